@@ -65,6 +65,7 @@ func (p *Protocol) becomeProposing(now time.Time, s *epochState) {
 func (p *Protocol) endPhase(now time.Time) error {
 	if !p.listening {
 		// Without the votes of peers, the result would be a beacon that only this node has.
+		p.coin.FinishRound()
 		p.becomeIdle()
 		return nil
 	}
@@ -163,7 +164,8 @@ func (p *Protocol) becomeIdle() {
 	p.evict(epoch)
 }
 
-// evict drops the state of an old epoch (spec 05 §12 step 5).
+// evict drops the state of an old epoch (spec 05 §12 step 5). A tally of ballots stays until it has a result:
+// a node that syncs may be in the middle of it.
 func (p *Protocol) evict(epoch wire.EpochID) {
 	old := func(e wire.EpochID) bool { return epoch > 3 && e <= epoch-3 }
 	for e := range p.epochs {
@@ -174,11 +176,6 @@ func (p *Protocol) evict(epoch wire.EpochID) {
 	for e := range p.beacons {
 		if old(e) {
 			delete(p.beacons, e)
-		}
-	}
-	for e := range p.ballots {
-		if old(e) {
-			delete(p.ballots, e)
 		}
 	}
 }

@@ -11,7 +11,7 @@ const (
 	// maxUnproven limits the cached messages whose seats were not checked; the oldest
 	// are dropped.
 	maxUnproven = 256
-	// maxServedPerSender limits a sender's messages in a layer.
+	// maxServedPerSender limits a sender's messages in an iteration.
 	maxServedPerSender = 4
 )
 
@@ -32,6 +32,7 @@ type served struct {
 
 type layerSender struct {
 	layer wire.LayerID
+	iter  uint8
 	node  wire.NodeID
 }
 
@@ -48,7 +49,7 @@ func (s *serving) add(id wire.Hash32, m *wire.HareMessage, proven bool) {
 	if s.proven == nil {
 		s.proven, s.senders = make(map[wire.Hash32]served), make(map[layerSender]int)
 	}
-	sender := layerSender{m.Body.Layer, m.Sender}
+	sender := layerSender{m.Body.Layer, m.Body.Iter, m.Sender}
 	if s.senders[sender] >= maxServedPerSender {
 		return
 	}
