@@ -45,6 +45,8 @@ type FetchedObject struct {
 	Current wire.LayerID `json:"current,omitzero"`
 	// Reference is that of a bus.Offer of the bytes. A large active set has it instead of Body.
 	Reference string `json:"reference,omitzero"`
+	// ForProposal is set for a transaction that a proposal lists. That of a block need not be valid.
+	ForProposal bool `json:"for_proposal,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -54,6 +56,7 @@ func (m *FetchedObject) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "body"}, &m.Body, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "current"}, &m.Current, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "reference", MaxLen: 256}, &m.Reference, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "for_proposal"}, &m.ForProposal, protobuf.Bool)
 }
 
 // FetchRequest lists objects to fetch, validate and store.

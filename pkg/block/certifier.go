@@ -133,7 +133,7 @@ func (c *Certifier) OnMessage(raw []byte, current wire.LayerID, rows Rows) (vali
 		return validation.Ignore, nil, err
 	}
 	l := c.layer(m.LayerID)
-	if l.messages[m.SmesherID] < maxPerSmesher {
+	if m.EligibilityCnt > 0 && l.messages[m.SmesherID] < maxPerSmesher { // others would only fill the certificate
 		l.messages[m.SmesherID]++
 		b := l.block(m.BlockID)
 		b.messages = append(b.messages, m)
@@ -251,4 +251,17 @@ func (c *Certifier) save(layer wire.LayerID, certificate wire.Certificate, rows 
 	}
 	c.layer(layer).block(certificate.BlockID).done = true
 	return s, refuse(RuleMultipleCertificates, "layer %d", layer)
+}
+
+// Pertinent returns the distinct messages of a fetched certificate that are for its block and a layer, as all are that
+// a node collects from gossip. The rule of spec 06 §11.4 counts the others too, by which any peer could relabel a true
+// certificate, or repeat one message, and so turn a node against those that took part in hare.
+func Pertinent(c *wire.Certificate, layer wire.LayerID) (out []wire.CertifyMessage) {
+	seen := make(map[wire.CertifyMessage]bool)
+	for _, m := range c.Signatures {
+		if m.LayerID == layer && m.BlockID == c.BlockID && !seen[m] {
+			seen[m], out = true, append(out, m)
+		}
+	}
+	return out
 }

@@ -58,11 +58,8 @@ func (p *Plan) Executed(txs []wire.TransactionID) *wire.Block {
 
 // Generate plans the block of a layer (spec 06 §10.2). prev is the node's aggregated
 // hash of the previous layer. There must be at least one candidate, because an empty
-// hare output has no plan. Errors are a *RuleError.
+// hare output has no plan. They are in the order of that output, which a leader need not sort. Errors are a *RuleError.
 func Generate(params Params, layer wire.LayerID, candidates []Candidate, prev wire.Hash32, lookup Txs) (*Plan, error) {
-	// Sorted by id, as in hare's output.
-	candidates = slices.Clone(candidates)
-	slices.SortFunc(candidates, func(a, b Candidate) int { return wire.Compare20(a.ID, b.ID) })
 	plan := &Plan{Layer: layer}
 	if err := plan.rewards(candidates); err != nil {
 		return nil, err

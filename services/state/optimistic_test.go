@@ -33,9 +33,8 @@ func TestExecuteOptimistic_MakesTheBlock(t *testing.T) {
 	_, err = bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(),
 		contract.OptimisticRequest{Block: proposed.InnerBlock})
 	require.ErrorIs(t, err, bus.NotFound)
-	for _, raw := range [][]byte{spawn, unspawned} {
-		require.Equal(t, validation.Accept, w.sync(wire.HintTX, hashOf(txID(raw)), raw).Action)
-	}
+	require.Equal(t, validation.Accept, w.fetchForProposal(spawn))
+	require.Equal(t, validation.Ignore, w.fetchForProposal(unspawned))
 	require.Equal(t, []wire.TransactionID{txID(spawn)}, w.selected(first, 10))
 	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
 		Layer: first, Transactions: proposed.TxIDs,
@@ -44,8 +43,9 @@ func TestExecuteOptimistic_MakesTheBlock(t *testing.T) {
 	require.Equal(t, []wire.TransactionID{txID(unspawned)}, links.Transactions,
 		"a block may list it, a proposal may not")
 	require.Equal(t, []wire.TransactionID{txID(spawn)}, w.selected(first+1, 10), "the proposal is not accepted")
+	require.Equal(t, validation.Accept, w.sync(wire.HintTX, hashOf(txID(unspawned)), unspawned).Action)
 	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
-		Layer: first, Transactions: proposed.TxIDs[:1],
+		Layer: first, Transactions: proposed.TxIDs, // stored ones are not validated again
 	})
 	require.NoError(t, err)
 	require.Empty(t, links.Transactions)

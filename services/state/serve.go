@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/mempool"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/vm/executor"
@@ -150,7 +151,11 @@ func (s *Service) submitted(ctx context.Context, calls []*bus.Call[[]byte, valid
 // fetched validates transactions that proposals or blocks list. A repeat is accepted.
 func (s *Service) fetched(ctx context.Context, calls []*bus.Call[contract.FetchedObject, validation.Result]) {
 	validateAll(ctx, s, intake.Fetched, calls, func(o *contract.FetchedObject) intake.Incoming {
-		return intake.Incoming{Raw: o.Body, Expected: wire.TransactionID(o.Hash)}
+		in := intake.Incoming{Raw: o.Body, Expected: wire.TransactionID(o.Hash), Source: mempool.ForBlock}
+		if o.ForProposal {
+			in.Source = mempool.ForProposal
+		}
+		return in
 	})
 }
 

@@ -93,8 +93,8 @@ func (b *Blocks) store(ctx context.Context, blocks []db.Block) error {
 	return nil
 }
 
-// references has the stored objects among those that blocks refer to.
-type references map[validation.Missing]bool
+// references has the stored objects among those that blocks refer to, with the weights of ATXs.
+type references map[validation.Missing]uint64
 
 func (b *Blocks) storedReferences(ctx context.Context, blocks []*wire.Block) (references, error) {
 	atxs, txs := db.References(blocks)
@@ -108,19 +108,25 @@ func (b *Blocks) storedReferences(ctx context.Context, blocks []*wire.Block) (re
 	}
 	stored := make(references, len(found)+len(known))
 	for i := range found {
-		stored[validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32(found[i].ID)}] = true
+		stored[validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32(found[i].ID)}] = found[i].Weight
 	}
 	for id := range known {
-		stored[validation.Missing{Hint: wire.HintTX, Hash: wire.Hash32(id)}] = true
+		stored[validation.Missing{Hint: wire.HintTX, Hash: wire.Hash32(id)}] = 0
 	}
 	return stored, nil
 }
 
 // check accepts a block if all objects that it refers to are stored.
 func (stored references) check(b *wire.Block) validation.Result {
+	if err := block.CheckWeights(b.Rewards, func(id wire.ATXID) bool {
+		return stored[validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32(id)}] == 0
+	}); err != nil {
+		return validation.Result{Action: validation.Reject, Rule: string(block.RuleZeroWeight), Detail: err.Error()}
+	}
 	var missing []validation.Missing
 	require := func(hint wire.Hint, hash wire.Hash32) {
-		if m := (validation.Missing{Hint: hint, Hash: hash}); !stored[m] {
+		m := validation.Missing{Hint: hint, Hash: hash}
+		if _, ok := stored[m]; !ok {
 			missing = append(missing, m)
 		}
 	}

@@ -27,9 +27,7 @@ type Origin uint8
 const (
 	// Gossip: a peer published it (spec 07 §14.1).
 	Gossip Origin = iota
-	// Fetched: requested by its hash, because a proposal or a block lists it. It is
-	// stored even if the mempool does not accept it, since a block may list invalid
-	// transactions (spec 07 §14.3).
+	// Fetched: requested by its hash, because a proposal or a block lists it (spec 07 §14.3).
 	Fetched
 	// Submitted: a local client submitted it (spec 07 §14.2).
 	Submitted
@@ -40,6 +38,8 @@ type Incoming struct {
 	Raw []byte
 	// Expected is the requested id; zero if the transaction was not requested.
 	Expected wire.TransactionID
+	// Source decides the rules.
+	Source mempool.Source
 }
 
 // Transactions validates and stores transactions.
@@ -65,8 +65,7 @@ type Pool interface {
 type batch struct {
 	origin   Origin
 	ids      []wire.TransactionID
-	raws     [][]byte
-	expected []wire.TransactionID
+	in       []Incoming
 	known    map[wire.TransactionID]db.Known
 	accounts *ledger.Accounts
 	verified []vm.Tx
@@ -99,7 +98,10 @@ func (t *Transactions) Validate(ctx context.Context, origin Origin, in []Incomin
 // newBatch drops repeats; the indices are those of each input in the batch. The same
 // bytes under two expected ids are two entries, of which one is refused.
 func newBatch(origin Origin, in []Incoming) (*batch, []int) {
-	type key struct{ id, expected wire.TransactionID }
+	type key struct {
+		id, expected wire.TransactionID
+		source       mempool.Source
+	}
 	b := &batch{origin: origin}
 	seen := make(map[key]int, len(in))
 	indices := make([]int, len(in))
@@ -109,13 +111,12 @@ func newBatch(origin Origin, in []Incoming) (*batch, []int) {
 			raw = []byte{}
 		}
 		id := wire.NewRawTx(raw).ID
-		index, again := seen[key{id, in[i].Expected}]
+		index, again := seen[key{id, in[i].Expected, in[i].Source}]
 		if !again {
 			index = len(b.ids)
-			seen[key{id, in[i].Expected}] = index
+			seen[key{id, in[i].Expected, in[i].Source}] = index
 			b.ids = append(b.ids, id)
-			b.raws = append(b.raws, raw)
-			b.expected = append(b.expected, in[i].Expected)
+			b.in = append(b.in, Incoming{Raw: raw, Expected: in[i].Expected, Source: in[i].Source})
 		}
 		indices[i] = index
 	}
@@ -139,22 +140,15 @@ func (t *Transactions) validate(ctx context.Context, b *batch) error {
 			b.outcomes[i] = mempool.Outcome{Action: validation.Accept} // submitted here and published already
 			continue
 		}
-		b.outcomes[i], b.errs[i] = t.check(b, i, now, source(b.origin))
+		b.outcomes[i], b.errs[i] = mempool.Check(t.Ledger.Machine(), mempool.Message{
+			Source: b.in[i].Source, Raw: b.in[i].Raw, Expected: b.in[i].Expected, Received: now,
+			Stored: known.Stored, Verified: b.verified[i].Verified,
+		}, b.accounts)
 	}
 	for i, err := range t.Pool.Receive(b.outcomes, b.accounts) {
 		b.errs[i] = errors.Join(b.errs[i], err)
 	}
-	if b.origin == Fetched {
-		t.validateForBlock(b, now)
-	}
 	return nil
-}
-
-func source(o Origin) mempool.Source {
-	if o == Fetched {
-		return mempool.ForProposal
-	}
-	return mempool.Gossip
 }
 
 // verify reads the principals' accounts and verifies the signatures of new transactions.
@@ -163,11 +157,11 @@ func (t *Transactions) verify(ctx context.Context, b *batch) error {
 	var room [4]wire.Address
 	principals := make([]wire.Address, 0, len(b.ids))
 	for i, id := range b.ids {
-		b.verified[i] = vm.Tx{ID: id, Raw: b.raws[i], Verified: b.known[id].Stored >= mempool.WithHeader}
+		b.verified[i] = vm.Tx{ID: id, Raw: b.in[i].Raw, Verified: b.known[id].Stored >= mempool.WithHeader}
 		if b.verified[i].Verified {
 			continue
 		}
-		if reads := vm.AppendReads(room[:0], b.raws[i]); len(reads) > 0 {
+		if reads := vm.AppendReads(room[:0], b.in[i].Raw); len(reads) > 0 {
 			principals = append(principals, reads[0])
 		}
 	}
@@ -176,27 +170,6 @@ func (t *Transactions) verify(ctx context.Context, b *batch) error {
 		return err
 	}
 	return t.Ledger.Machine().Preverify(b.verified, b.accounts)
-}
-
-func (t *Transactions) check(b *batch, i int, now int64, s mempool.Source) (mempool.Outcome, error) {
-	return mempool.Check(t.Ledger.Machine(), mempool.Message{
-		Source: s, Raw: b.raws[i], Expected: b.expected[i], Received: now,
-		Stored: b.known[b.ids[i]].Stored, Verified: b.verified[i].Verified,
-	}, b.accounts)
-}
-
-// validateForBlock validates the transactions that the mempool ignores once more, as
-// parts of a block.
-func (t *Transactions) validateForBlock(b *batch, now int64) {
-	for i := range b.outcomes {
-		if b.errs[i] != nil || b.outcomes[i].Action != validation.Ignore {
-			continue
-		}
-		reason := b.outcomes[i].Err
-		if b.outcomes[i], b.errs[i] = t.check(b, i, now, mempool.ForBlock); b.outcomes[i].Err == nil {
-			b.outcomes[i].Err = reason
-		}
-	}
 }
 
 // store writes the new transactions, in one database transaction.
@@ -211,7 +184,7 @@ func (t *Transactions) store(ctx context.Context, b *batch) error {
 			continue
 		}
 		stored[b.ids[i]] = true
-		row := db.Transaction{ID: b.ids[i], Raw: b.raws[i], Received: j.Tx.Received, Submitted: b.origin == Submitted}
+		row := db.Transaction{ID: b.ids[i], Raw: b.in[i].Raw, Received: j.Tx.Received, Submitted: b.origin == Submitted}
 		if j.Store == mempool.WithHeader {
 			row.Header = &j.Tx.Header
 			event.IDs = append(event.IDs, row.ID)
@@ -246,9 +219,8 @@ func (t *Transactions) store(ctx context.Context, b *batch) error {
 	return nil
 }
 
-// Missing returns the transactions that a proposal cannot list yet: those that are not
-// stored, and those that were stored for a block but are not valid by the current state.
-// No block could be built from them (spec 07 §14.3, §15.2).
+// Missing returns the transactions of a proposal that are not stored. One that was stored for a block is not
+// validated again, as in the whole network (spec 08 §6.4).
 func (t *Transactions) Missing(ctx context.Context, ids []wire.TransactionID) ([]wire.TransactionID, error) {
 	known, err := db.KnownTransactions(ctx, t.DB, ids)
 	if err != nil {
@@ -256,7 +228,7 @@ func (t *Transactions) Missing(ctx context.Context, ids []wire.TransactionID) ([
 	}
 	var missing []wire.TransactionID
 	for _, id := range ids {
-		if known[id].Stored < mempool.WithHeader {
+		if known[id].Stored == mempool.Absent {
 			missing = append(missing, id)
 		}
 	}

@@ -30,6 +30,23 @@ type Pool struct {
 	// runs.
 	journal  []added
 	selected sequence
+	// reloaded has the nonces and balances that the last layer has reloaded.
+	reloaded map[wire.Address]wire.Account
+}
+
+// current corrects accounts that were read before the last layer was applied. With an old nonce, the pool would
+// propose transactions that peers refuse.
+type current struct {
+	vm.AccountReader
+	reloaded map[wire.Address]wire.Account
+}
+
+// Account implements vm.AccountReader.
+func (c current) Account(address wire.Address) (wire.Account, error) {
+	if account, ok := c.reloaded[address]; ok {
+		return account, nil
+	}
+	return c.AccountReader.Account(address)
 }
 
 type added struct {
@@ -63,7 +80,7 @@ func (p *Pool) Receive(outcomes []mempool.Outcome, accounts vm.AccountReader) []
 	defer p.mu.Unlock()
 	errs := make([]error, len(outcomes))
 	for i := range outcomes {
-		outcomes[i], errs[i] = p.pool.Receive(outcomes[i], accounts)
+		outcomes[i], errs[i] = p.pool.Receive(outcomes[i], current{accounts, p.reloaded})
 		if p.journal != nil && errs[i] == nil && outcomes[i].Store == mempool.WithHeader {
 			p.journal = append(p.journal, added{outcomes[i].Tx, accounts})
 		}
@@ -138,7 +155,7 @@ func (p *Pool) Changed(ctx context.Context, applied wire.LayerID) error {
 	defer p.reload.Unlock()
 	p.beginReload()
 	p.mu.Lock()
-	p.stale = true // until it is done
+	p.stale, p.reloaded = true, nil // until it is done
 	p.mu.Unlock()
 	pending, err := db.AllPending(ctx, p.db, applied)
 	if err != nil {
@@ -170,7 +187,7 @@ func (p *Pool) Changed(ctx context.Context, applied wire.LayerID) error {
 }
 
 // executable returns the pending transactions from their accounts' next nonces on,
-// without those that were just executed.
+// without those that were just executed. One without a fee came with a block; peers refuse a proposal with it.
 func executable(accounts []wire.Account, pending []mempool.Tx, executed map[wire.TransactionID]bool) []mempool.Tx {
 	next := make(map[wire.Address]uint64, len(accounts))
 	for i := range accounts {
@@ -179,7 +196,7 @@ func executable(accounts []wire.Account, pending []mempool.Tx, executed map[wire
 	out := pending[:0]
 	for _, tx := range pending {
 		nonce, known := next[tx.Header.Principal]
-		if known && tx.Header.Nonce >= nonce && !executed[tx.ID] {
+		if known && tx.Header.Nonce >= nonce && !executed[tx.ID] && tx.Header.Fee() != 0 {
 			out = append(out, tx)
 		}
 	}
@@ -205,6 +222,6 @@ func (p *Pool) endReload(change func()) {
 	change()
 	for _, a := range journal {
 		// A transaction that is no longer valid stays stored.
-		_ = p.pool.Add(a.tx, a.state)
+		_ = p.pool.Add(a.tx, current{a.state, p.reloaded})
 	}
 }
