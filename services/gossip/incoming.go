@@ -24,11 +24,11 @@ func (s *Service) validate(
 		return bus.Request(ctx, s.deps.Bus, contract.GossipIn(topic), contract.PeerMessage{Peer: peer, Body: body})
 	}
 	complete := submit
-	if topic == contract.TopicATX { // consensus requests what proposals refer to itself
+	if topic == contract.TopicATX || topic == contract.TopicProposal {
 		complete = func() (validation.Result, error) {
 			ctx, cancel := context.WithTimeout(ctx, completeTimeout)
 			defer cancel()
-			return s.fetcher.Complete(ctx, peer, submit)
+			return s.fetcher.Complete(ctx, peer, topic, submit)
 		}
 	}
 	r, err := complete()
@@ -38,6 +38,10 @@ func (s *Service) validate(
 				telemetry.KeyErr, err)
 		}
 		return validation.Result{}
+	}
+	if r.Action != validation.Accept {
+		s.deps.Log.Debug("message not accepted", telemetry.KeyTopic, topic, telemetry.KeyPeer, peer,
+			"rule", r.Rule, "detail", r.Detail)
 	}
 	return r
 }

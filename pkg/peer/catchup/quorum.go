@@ -3,6 +3,13 @@ package catchup
 // Witnesses is the number of peers whose lists it takes to know that one is honest.
 const Witnesses = 2
 
+// Panel is the number of peers that are asked at least. Two of them that collude complete nothing, and a slow one
+// delays nothing.
+const Panel = 4
+
+// Majority returns how many of the peers that were asked must finish before the others are no longer awaited.
+func Majority(asked int) int { return max(Witnesses, asked/2+1) }
+
 // Result is how a peer's task ended. A task reads a list of the peer, and fetches what the node lacks of it.
 type Result uint8
 
@@ -10,6 +17,8 @@ type Result uint8
 const (
 	// Unanswered: the peer sent no list.
 	Unanswered Result = iota
+	// Declined: the peer said that it has no list, as one does that prunes.
+	Declined
 	// Unavailable: the node could not store something that the peer lists.
 	Unavailable
 	// Empty: the peer lists nothing at the end of what was asked, as a liar or a node that is not synced would.
@@ -27,14 +36,17 @@ type Quorum [Complete + 1]int
 func (q *Quorum) Add(r Result) { q[r]++ }
 
 // Reached reports whether the node has what an honest peer has, so that it need not wait for the other peers.
-// That lists have ended takes one peer more to believe.
-func (q *Quorum) Reached() bool {
-	return q[Complete] >= Witnesses || q[Complete]+q[Ended] > Witnesses
+// That lists have ended takes at least three peers to believe.
+func (q *Quorum) Reached(asked int) bool {
+	return q[Complete] >= Majority(asked) || q[Complete]+q[Ended] >= max(Majority(asked), Witnesses+1)
 }
 
 // Holds reports whether the task is done by the results so far, if no further ones are to be had. One peer can make it
 // neither hold against two others, nor fail against one.
 func (q *Quorum) Holds() bool {
-	done := q[Complete] + q[Ended] + q[Empty]
-	return q.Reached() || done > 0 && done >= q[Unavailable]+q[Unanswered]
+	done, failed := q[Complete]+q[Ended]+q[Empty], q[Unavailable]+q[Unanswered]
+	if q[Complete]+q[Ended] == 0 { // otherwise those that prune would outvote the only peer with the history
+		failed += q[Declined]
+	}
+	return q.Reached(Panel) || done > 0 && done >= failed
 }

@@ -48,7 +48,7 @@ func Lies() []Lie {
 		{"false ballot ids", true, on(fetch.LayerBallots, falseBallots)},
 		{"false layer hashes", true, on(fetch.Opinions, falseHashes)},
 		{"false certificates", true, on(fetch.Opinions, falseCertificates)},
-		{"relabelled certificates", true, on(fetch.Opinions, relabelled)},
+		{"relabelled certificates", false, on(fetch.Opinions, relabelled)}, // go-spacemesh passes them on
 		{"withheld objects", true, on(fetch.ByHash, withhold)},
 		{"forged objects", true, on(fetch.ByHash, forge)},
 	}

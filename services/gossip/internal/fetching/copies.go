@@ -5,15 +5,17 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/malfeasance"
+	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 const (
 	// maxCopies is the number of different copies of an object that are validated.
 	maxCopies = 3
-	// maxValidations is how often a copy is validated. A ballot needs the most: it lacks
-	// other ballots, then its active set, then the ATXs in that.
-	maxValidations = 5
 	// dependencyTime is how many times longer than a request a copy may wait for its dependencies before another
 	// copy is requested. A peer can change what a ballot builds on without changing its hash.
 	dependencyTime = 8
@@ -30,13 +32,11 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 			return outcome
 		}
 		checksum := d.checksum(f.seed)
-		if d.validations == 0 {
+		if len(d.lacked) == 0 {
 			if slices.Contains(seen, checksum) || len(seen) == maxCopies {
 				// Further peers would send the same. To try each would multiply the work with each level of a chain.
 				d.release()
-				if o.settled = true; o.open == 0 {
-					return outcome
-				}
+				o.settled = true
 				continue
 			}
 			seen = append(seen, checksum)
@@ -47,7 +47,7 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 			for _, l := range spoilers { // they have changed a part that the hash does not cover
 				f.fault(l, ruleSpoiled)
 			}
-		case outcome == contract.FetchRejected:
+		case outcome == contract.FetchRejected && o.kind != wire.HintActiveSet: // go-spacemesh serves false epochs
 			spoilers = append(spoilers, d.from)
 		}
 		if final {
@@ -56,14 +56,17 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 	}
 }
 
-// count counts a validation, unless it reports the next part of a long list. An active set can lack millions of ATXs.
-func (d *delivery) count(missing []validation.Missing) {
-	if d.validations == 0 || len(missing) < window || missing[0].Hash == d.lacked {
-		d.validations++
+// progress has the first object that each validation of a copy has lacked. An active set can lack millions of ATXs, of
+// which a result has some thousand, so that the validations are not counted.
+type progress []validation.Missing
+
+// advances reports whether a validation lacks something new. What it lacks again is of no use to it.
+func (p *progress) advances(missing []validation.Missing) bool {
+	if len(missing) == 0 || slices.Contains(*p, missing[0]) {
+		return false
 	}
-	if len(missing) > 0 {
-		d.lacked = missing[0].Hash
-	}
+	*p = append(*p, missing[0])
+	return true
 }
 
 // offer makes the copy that came with a need the first delivery, if it fits into its sender's memory.
@@ -79,30 +82,45 @@ func (f *Fetcher) offer(o *object) {
 func (f *Fetcher) tryCopy(
 	ctx context.Context, o *object, d delivery, checksum uint64,
 ) (outcome contract.FetchOutcome, final bool) {
-	if d.validations > 0 && d.dependencies != contract.FetchStored {
+	if len(d.lacked) > 0 && d.dependencies != contract.FetchStored {
 		d.release()
 		return d.dependencies, false
 	}
 	r, err := f.submit(ctx, o.key, d)
-	if d.count(r.Missing); err == nil && len(r.Missing) > 0 && d.validations < maxValidations {
+	if err == nil && d.lacked.advances(r.Missing) {
 		o.open++
-		o.delay *= dependencyTime
+		o.delay = min(o.delay*dependencyTime, maxDuration)
 		f.working.Spawn(func() {
 			d.from.memory.pin(int64(len(d.data)))
-			d.dependencies = f.dependencies(ctx, d.from, o.need.depth+1, r.Missing)
+			d.dependencies = f.dependencies(ctx, d.from, o.kind, o.need.depth+1, r.Missing)
 			d.from.memory.pin(-int64(len(d.data)))
 			f.deliver(o.search, d)
 		})
 		return contract.FetchFailed, false
 	}
 	d.release()
-	switch {
-	case err != nil:
+	if err != nil {
 		return contract.FetchFailed, true
-	case r.Action == validation.Accept:
-		return contract.FetchStored, true
-	case r.Action == validation.Reject && f.blame(d.from, offence{o.key, checksum}):
-		f.Ban(d.from.id, r.Rule)
 	}
-	return contract.FetchRejected, false
+	return f.judge(d.from, offence{o.key, checksum}, r), r.Action == validation.Accept
+}
+
+// judge returns the outcome of a copy's last validation, and bans the peer for an invalid one.
+func (f *Fetcher) judge(from *link, sent offence, r validation.Result) contract.FetchOutcome {
+	switch {
+	case r.Action == validation.Accept:
+		return contract.FetchStored
+	case r.Action == validation.Reject && !excusable(r.Rule) && f.blame(from, sent):
+		f.Ban(from.id, r.Rule)
+	}
+	f.deps.Log.Debug("object not accepted", "kind", sent.kind, "hash", sent.hash, telemetry.KeyPeer, from.id,
+		"rule", r.Rule, "detail", r.Detail)
+	return contract.FetchRejected
+}
+
+// excusable reports whether an honest peer can have accepted what breaks a rule, because it knew more, or less, or
+// got it in another epoch.
+func excusable(rule string) bool {
+	return rule == string(malfeasance.RuleUnknownIdentity) || rule == string(atx.RuleIndexOfMalicious) ||
+		rule == string(proposal.RuleSlotCount) || rule == string(proposal.RuleActiveSetWeight)
 }

@@ -1,8 +1,11 @@
 package fetching_test
 
 import (
+	"context"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -12,26 +15,50 @@ import (
 	"github.com/smeshery/smeshery/services/gossip/internal/fetching"
 )
 
-func TestFetch_LimitsTheDepthOfDependencies(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
-		const limit = 256
-		// Each ATX builds on the one before it.
-		chain := make([]wire.Hash32, limit+2)
-		for i := range chain {
-			chain[i] = wire.Hash32{1, byte(i), byte(i >> 8)}
-		}
-		w.owner.validate = func(f contract.FetchedObject) validation.Result {
-			if i := slices.Index(chain, f.Hash); i > 0 && w.owner.stored[chain[i-1]] == "" {
-				return validation.Result{
-					Action: validation.Ignore, Missing: []validation.Missing{{Hint: wire.HintATX, Hash: chain[i-1]}},
+// The chain is longer than any limit, larger than the peer's memory, and takes longer than its callers wait.
+func TestFetch_ChainOfAnyLength(t *testing.T) {
+	for kind, memory := range map[wire.Hint]int64{wire.HintATX: 4 * 27_000, wire.HintBallot: 4 * 2000} {
+		inWorld(t, fetching.Config{Memory: memory}, func(t *testing.T, w *world) {
+			chain := make([]wire.Hash32, 600)
+			for i := range chain {
+				chain[i] = wire.Hash32{1, byte(i), byte(i >> 8)}
+			}
+			w.owner.validate = func(f contract.FetchedObject) validation.Result {
+				if i := slices.Index(chain, f.Hash); i > 0 && w.owner.stored[chain[i-1]] == "" {
+					return validation.Result{
+						Action: validation.Ignore, Missing: []validation.Missing{{Hint: kind, Hash: chain[i-1]}},
+					}
 				}
+				return validation.Result{Action: validation.Accept}
+			}
+			w.join(1, having(strings.Repeat("x", 100), chain...), "")
+			for _, expected := range []contract.FetchOutcome{failed, stored} {
+				ctx, cancel := context.WithTimeout(t.Context(), 8*time.Second)
+				reply := w.Fetch(ctx, kind, contract.FetchRequest{Hashes: chain[len(chain)-1:]})
+				cancel()
+				require.Equal(t, []contract.FetchOutcome{expected}, reply.Outcomes, kind)
+				<-time.After(time.Minute)
+			}
+			w.requireBanned()
+		})
+	}
+}
+
+func TestFetch_TwoEqualSpoiledCopiesDoNotEndTheSearch(t *testing.T) {
+	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+		w.owner.validate = func(o contract.FetchedObject) validation.Result {
+			if string(o.Body) != "valid" {
+				return validation.Result{Action: validation.Ignore}
 			}
 			return validation.Result{Action: validation.Accept}
 		}
-		sender := w.join(1, having("valid", chain...), "")
-		require.Equal(t, []contract.FetchOutcome{failed}, w.fetchATXs([]*node{sender}, chain[limit+1]))
-		require.NotContains(t, sender.requests(), chain[0])
-		require.Equal(t, []contract.FetchOutcome{stored}, w.fetchATXs([]*node{sender}, chain[limit]))
-		w.requireBanned()
+		for n := range 12 { // the order of the holders is random
+			a := wire.Hash32{byte(n + 1)}
+			holders := []*node{
+				w.join(3*n, having("spoiled", a), ""), w.join(3*n+1, having("spoiled", a), ""),
+				w.join(3*n+2, valid(a), ""),
+			}
+			require.Equal(t, []contract.FetchOutcome{stored}, w.fetchATXs(holders, a))
+		}
 	})
 }

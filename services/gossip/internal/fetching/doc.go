@@ -12,6 +12,8 @@
 // would still spend its turn on it. An object that takes longer than usual is requested from a second peer as well,
 // and the first valid copy counts.
 //
+// A chain of dependencies may have any length: its lower part is fetched one object at a time (descent.go).
+//
 // A large active set is received into a file, and from one peer as long as that keeps a pace (sets.go, ADR 0047).
 // Transfers that are late give way to others, on the disk and on the node's connection (rivals.go).
 //

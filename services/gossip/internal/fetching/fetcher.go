@@ -144,7 +144,7 @@ func (f *Fetcher) Fetch(ctx context.Context, kind wire.Hint, r contract.FetchReq
 func needs(kind wire.Hint, hashes []wire.Hash32, like need) []need {
 	all := make([]need, len(hashes))
 	for i, hash := range hashes {
-		all[i], all[i].key = like, key{kind, hash}
+		all[i], all[i].key = like, key{kind: kind, hash: hash}
 	}
 	return all
 }

@@ -116,7 +116,8 @@ func TestComplete_StrangerBlocksNoOtherFetching(t *testing.T) {
 					binary.BigEndian.PutUint32(r.Missing[j].Hash[:], uint32(4*i+j))
 				}
 				messages.Spawn(func() {
-					_, _ = w.Complete(ctx, stranger.id.String(), func() (validation.Result, error) { return r, nil })
+					_, _ = w.Complete(ctx, stranger.id.String(), contract.TopicATX,
+						func() (validation.Result, error) { return r, nil })
 				})
 				<-time.After(10 * time.Millisecond) // each has its own request
 			}

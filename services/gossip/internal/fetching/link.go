@@ -22,6 +22,9 @@ type link struct {
 	// memory and disk are held by what it has sent, until that is validated.
 	memory, disk *memory
 
+	// descending is held while a long chain is fetched from it.
+	descending chan struct{}
+
 	lanes  map[string]*lane
 	queues map[wire.Hint]*queue
 	// dependencies is the number of objects that are fetched because its messages name them.

@@ -9,8 +9,6 @@ import (
 )
 
 const (
-	// maxDepth limits chains of dependencies. ATXs form the longest: one for each epoch.
-	maxDepth = 256
 	// A peer can make up trees of ATXs of any size. So its messages add no dependencies above maxDependencies, nor
 	// above minDependencies while maxObjects are fetched in all.
 	minDependencies, maxDependencies, maxObjects = 64, 1 << 13, 1 << 15
@@ -63,7 +61,7 @@ func (f *Fetcher) join(n *need) *object {
 // admit counts a dependency against the share of its sender, unless that is used up. The caller holds the lock.
 func (f *Fetcher) admit(n *need) bool {
 	used := n.sender.dependencies
-	if n.depth > maxDepth || used >= maxDependencies || used >= minDependencies && len(f.objects) >= maxObjects {
+	if used >= maxDependencies || used >= minDependencies && len(f.objects) >= maxObjects {
 		return false
 	}
 	n.sender.dependencies++

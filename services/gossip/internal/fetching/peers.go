@@ -38,6 +38,7 @@ func (f *Fetcher) refresh() {
 				id: id, name: name, memory: &memory{limit: f.cfg.Memory / memoryShares, all: f.memory},
 				disk:  &memory{limit: diskShare, all: f.disk},
 				lanes: make(map[string]*lane), queues: make(map[wire.Hint]*queue),
+				descending: make(chan struct{}, 1),
 			}
 			l.ctx, l.cancel = context.WithCancel(f.ctx)
 			f.links[id] = l
@@ -113,10 +114,10 @@ func (f *Fetcher) usual(protocol string) (took time.Duration) {
 // target returns the peer to ask next; nil if there is none. It prefers holders, but for the first request only
 // those that are about as fast as the fastest peer. The caller holds the lock.
 func (f *Fetcher) target(s *search) *link {
-	if s.settled || len(s.asked) > f.cfg.Batching.MaxRetries {
+	if len(s.asked) > f.cfg.Batching.MaxRetries {
 		return nil
 	}
-	if len(s.asked) == 0 {
+	if len(s.asked) == 0 && !s.settled {
 		limit, now := 2*f.usual(s.protocol), time.Now()
 		id, ok := f.ranking.Target(s.holders, func(id peer.ID) bool {
 			return !f.links[id].holdsUp(s.protocol, limit, now)
@@ -130,7 +131,7 @@ func (f *Fetcher) target(s *search) *link {
 		if l == nil || slices.Contains(s.asked, id) {
 			return false
 		}
-		return !l.suspect || !s.answered || slices.Contains(s.holders, id)
+		return !s.settled && (!l.suspect || !s.answered) || slices.Contains(s.holders, id)
 	}, rand.Uint64())
 	return f.links[id]
 }

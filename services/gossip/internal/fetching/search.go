@@ -32,6 +32,8 @@ var errAbsent = errors.New("peer does not have the object")
 type key struct {
 	kind wire.Hint
 	hash wire.Hash32
+	// forProposal is contract.FetchedObject.ForProposal.
+	forProposal bool
 }
 
 // delivery is a peer's copy of an object, or why there is none. Its bytes count against the peer's memory.
@@ -41,11 +43,9 @@ type delivery struct {
 	data []byte
 	file *setFile
 	err  error
-	// validations is how often the copy was validated and lacked dependencies, and dependencies their worst outcome.
-	validations  int
+	// dependencies is the worst outcome of those that the copy has lacked.
 	dependencies contract.FetchOutcome
-	// lacked is the first dependency of the last validation.
-	lacked wire.Hash32
+	lacked       progress
 }
 
 func (d *delivery) release() {
@@ -75,7 +75,7 @@ type search struct {
 	failed     []*link // in this round
 	rounds     int
 	crowded    bool // a request of this round failed with errCrowded
-	settled    bool // no further peer is asked
+	settled    bool // only holders are still asked
 	answered   bool // a peer has said that it does not have the object
 
 	// The lock of the Fetcher is for these.
@@ -169,9 +169,6 @@ func (s *search) record(d delivery) {
 
 // nextRound asks the peers again whose requests failed, after a pause. It returns false if none is left.
 func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
-	if s.settled {
-		return false
-	}
 	failed := slices.DeleteFunc(s.failed, func(l *link) bool { return l.ctx.Err() != nil && s.answered })
 	if !s.crowded { // a slow owner is no reason to abort
 		s.rounds++

@@ -23,14 +23,14 @@ const (
 )
 
 // Backlog returns how many fetched objects have been waiting for activation for more than a second, and how many
-// messages Complete has lost so far because no replica of their owner was running.
+// ATXs Complete has lost so far because no replica of it was running.
 func (f *Fetcher) Backlog() (overdue, missed int64) { return f.overdue.Load(), f.missed.Load() }
 
 // submit has the owner validate and store a copy. It repeats the request while the owner is busy or restarts.
 // After a timeout it repeats it with twice the time: a large set is too costly to be fetched again, and so is the
 // list of ATXs that would be dropped with those that wait while RandomX builds its dataset.
 func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.Result, err error) {
-	object := contract.FetchedObject{Peer: d.from.name, Hash: k.hash, Body: d.data}
+	object := contract.FetchedObject{Peer: d.from.name, Hash: k.hash, Body: d.data, ForProposal: k.forProposal}
 	if k.kind == wire.HintATX || k.kind == wire.HintPoet {
 		late := time.AfterFunc(time.Second, func() { f.overdue.Add(1) })
 		defer func() {
@@ -65,31 +65,34 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.R
 // Complete calls validate, and fetches what the message lacks, until nothing is missing or something is not
 // available. The message's sender has claimed to have that. Nothing is fetched for a sender that is gone.
 func (f *Fetcher) Complete(
-	ctx context.Context, sender string, validate func() (validation.Result, error),
+	ctx context.Context, sender string, topic contract.GossipTopic, validate func() (validation.Result, error),
 ) (r validation.Result, err error) {
-	for range maxValidations {
-		if r, err = validate(); errors.Is(err, bus.Unavailable) {
+	kind := wire.HintATX
+	if topic == contract.TopicProposal {
+		kind = wire.HintProposal
+	}
+	for lacked := (progress{}); ; {
+		if r, err = validate(); errors.Is(err, bus.Unavailable) && kind == wire.HintATX {
 			f.missed.Add(1)
 		}
-		if err != nil || len(r.Missing) == 0 {
+		if err != nil || !lacked.advances(r.Missing) {
 			return r, err
 		}
 		f.refresh()
 		id, _ := peer.ParseID(sender)
 		l := f.linkTo(id)
 		connected, cancel := l.while(ctx)
-		stored := l != nil && f.dependencies(connected, l, 1, r.Missing) == contract.FetchStored
+		stored := l != nil && f.dependencies(connected, l, kind, 1, r.Missing) == contract.FetchStored
 		if cancel(); !stored {
-			break
+			return r, nil
 		}
 	}
-	return r, nil
 }
 
-// dependencies fetches objects kind by kind, in the order in which they are listed, and returns the worst
+// dependencies fetches what an object of a kind lacks, kind by kind in the order of the list, and returns the worst
 // outcome. An invalid one says nothing about the sender: another peer may have sent it.
 func (f *Fetcher) dependencies(
-	ctx context.Context, sender *link, depth int, missing []validation.Missing,
+	ctx context.Context, sender *link, of wire.Hint, depth int, missing []validation.Missing,
 ) contract.FetchOutcome {
 	holders := []peer.ID{sender.id}
 	for len(missing) > 0 {
@@ -97,10 +100,14 @@ func (f *Fetcher) dependencies(
 		var others []validation.Missing
 		for _, m := range missing {
 			if m.Hint == missing[0].Hint {
-				all = append(all, need{key: key{m.Hint, m.Hash}, holders: holders, sender: sender, depth: depth})
+				k := key{m.Hint, m.Hash, m.Hint == wire.HintTX && of == wire.HintProposal}
+				all = append(all, need{key: k, holders: holders, sender: sender, depth: depth})
 			} else {
 				others = append(others, m)
 			}
+		}
+		if all[0].kind == of && depth > maxDepth(of) { // the next validation reports the others
+			return f.descend(ctx, sender, all[0].key)
 		}
 		outcomes := f.fetch(ctx, all)
 		for _, worst := range []contract.FetchOutcome{contract.FetchRejected, contract.FetchFailed} {

@@ -25,7 +25,7 @@ func (s *Syncer) readEpoch(ctx context.Context, publish wire.EpochID) (epoch, er
 }
 
 // atxWidth is the number of peers that are asked for ATXs at once: one more than are needed.
-func (s *Syncer) atxWidth() int { return max(s.cfg.ATXPeers, catchup.Witnesses) + 1 }
+func (s *Syncer) atxWidth() int { return max(s.cfg.ATXPeers+1, catchup.Panel) }
 
 // atxRound returns the round that fetches the ATXs of some epochs.
 func (s *Syncer) atxRound(epochs []epoch) round {

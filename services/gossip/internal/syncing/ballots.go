@@ -133,8 +133,8 @@ func tally(lists map[peer.ID]*ballotLists, layers int) (agreed []wire.Hash32, ho
 	return slices.Concat(byLayer...), holders
 }
 
-// fetchAgreed fetches the ballots that the node lacks of some that exist. It fails if one is not available; one that
-// consensus refuses is left out.
+// fetchAgreed fetches the ballots that the node lacks of some that exist. One that consensus refuses is left out.
+// One that is not available is deleted from holders, and so becomes the task of each: two peers can invent it, too.
 func (s *Syncer) fetchAgreed(ctx context.Context, agreed []wire.Hash32, holders map[wire.Hash32][]peer.ID) error {
 	c := claim{kind: wire.HintBallot}
 	for part := range slices.Chunk(agreed, contract.MaxChainBallots) {
@@ -142,9 +142,15 @@ func (s *Syncer) fetchAgreed(ctx context.Context, agreed []wire.Hash32, holders 
 		if err != nil {
 			return err
 		}
-		c.count(s.deps.Peers.FetchBallots(ctx, lacking, func(id wire.Hash32) []peer.ID { return holders[id] }))
-		if c.failed.Load() > 0 {
-			return c.err()
+		outcomes := make([]contract.FetchOutcome, len(lacking))
+		if !c.dubious() {
+			outcomes = s.deps.Peers.FetchBallots(ctx, lacking, func(id wire.Hash32) []peer.ID { return holders[id] })
+		}
+		c.count(outcomes)
+		for i, outcome := range outcomes {
+			if outcome == contract.FetchFailed {
+				delete(holders, lacking[i])
+			}
 		}
 	}
 	if good, refused := c.good.Load(), c.refused.Load(); good+refused > 0 {

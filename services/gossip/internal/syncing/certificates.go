@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -95,15 +96,15 @@ func (s *Syncer) takeCertificate(ctx context.Context, from peer.ID, c *certifica
 	if err != nil || opinion.Certified == nil {
 		return err
 	}
-	block := *opinion.Certified
-	certificate, err := s.deps.Peers.Certificate(ctx, from, c.layer, block)
+	id := *opinion.Certified
+	certificate, err := s.deps.Peers.Certificate(ctx, from, c.layer, id)
 	if err != nil {
 		return err
 	}
-	certificate.Signatures = pertinent(&certificate, c.layer)
+	pertinent := wire.Certificate{BlockID: id, Signatures: block.Pertinent(&certificate, c.layer)}
 	result := validation.Result{Action: validation.Reject}
-	if len(certificate.Signatures) > 0 && !c.contradicts(opinion) {
-		data := contract.LayerData{Layer: c.layer, Certificate: codec.MustEncode(&certificate)}
+	if len(pertinent.Signatures) > 0 && !c.contradicts(opinion) {
+		data := contract.LayerData{Layer: c.layer, Certificate: codec.MustEncode(&pertinent)}
 		if result, err = bus.Request(ctx, s.deps.Bus, contract.ImportLayer(), data); err != nil {
 			return fmt.Errorf("import: %w", err)
 		}
@@ -112,7 +113,8 @@ func (s *Syncer) takeCertificate(ctx context.Context, from peer.ID, c *certifica
 		s.deps.Peers.Ban(from, ruleCertificate)
 		return errUnavailable
 	}
-	if result.Action == validation.Accept || result.Action == validation.Reject {
+	whole := len(pertinent.Signatures) == len(certificate.Signatures) // go-spacemesh adopts and serves others, too
+	if result.Action == validation.Accept || result.Action == validation.Reject && whole {
 		for _, liar := range c.add(from, opinion, result.Action == validation.Accept) {
 			s.deps.Peers.Fault(liar, ruleCertificate)
 		}
@@ -120,22 +122,11 @@ func (s *Syncer) takeCertificate(ctx context.Context, from peer.ID, c *certifica
 	if result.Action != validation.Accept {
 		return nil
 	}
-	if !wire.IsZero(block) {
-		err = s.obtain(ctx, &claim{from: from, kind: wire.HintBlock}, []wire.Hash32{wire.Pad32(block)})
+	if !wire.IsZero(id) {
+		err = s.obtain(ctx, &claim{from: from, kind: wire.HintBlock}, []wire.Hash32{wire.Pad32(id)})
 	}
 	s.update(func() { s.certified = max(s.certified, c.layer) })
 	return err
-}
-
-// pertinent returns the messages of a certificate that are for its block and a layer, one for each identity. The rule
-// of spec 06 §11.4 counts all, by which a peer could relabel a true certificate, or repeat one message.
-func pertinent(c *wire.Certificate, layer wire.LayerID) []wire.CertifyMessage {
-	seen := make(map[wire.NodeID]bool)
-	return slices.DeleteFunc(c.Signatures, func(m wire.CertifyMessage) bool {
-		other := m.LayerID != layer || m.BlockID != c.BlockID || seen[m.SmesherID]
-		seen[m.SmesherID] = seen[m.SmesherID] || !other
-		return other
-	})
 }
 
 // signed reports whether one message of a certificate has a valid signature. No honest node makes one without that.

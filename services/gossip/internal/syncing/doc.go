@@ -8,7 +8,7 @@
 // again with what is stored.
 //
 // Each step is a round: several peers get the same task, which is to list something and to deliver what the node lacks
-// of it. The step is done when two peers have finished it, of which one is honest. The tasks of the others go on in
+// of it. The step is done when most of them, and at least two, have finished it. The other tasks continue in
 // the background, one of each kind for a peer, until they succeed or show that the peer lies.
 //
 // The Syncer decides whether the node participates: it does after it has completed its data, and has
@@ -22,8 +22,8 @@
 //   - Only the lists of peers complete a layer, also while the node participates; its own progress never does.
 //   - No layer and no epoch is completed by a clock that peers have not confirmed.
 //   - A node without peers stops to participate after one layer.
-//   - What one peer lists and does not deliver delays nothing. Ballots that two peers list must be stored before
+//   - What few peers list and do not deliver delays nothing. Ballots that most peers list must be stored before
 //     their layer is complete, unless it is older than the previous epoch and several attempts have failed.
-//   - A past epoch is listed at further peers until two have delivered its ATXs. An empty list counts for nothing.
+//   - A past epoch is listed at further peers until three have delivered its ATXs. An empty list counts for nothing.
 //   - A node that participates processes its layers itself, unless consensus falls behind.
 package syncing

@@ -22,7 +22,9 @@ const (
 // sources has the peers that have finished the task of a past epoch, with true for those whose list was whole.
 type sources map[peer.ID]bool
 
-func (s sources) enough() bool { return count(s) >= catchup.Witnesses || len(s) >= maxAsked }
+func (s sources) enough() bool {
+	return count(s) >= catchup.Majority(catchup.Panel) || len(s) >= maxAsked
+}
 
 // count returns the number of peers with true.
 func count(peers map[peer.ID]bool) (n int) {
@@ -83,7 +85,7 @@ func (s *Syncer) recordSource(ctx context.Context, publish wire.EpochID, from pe
 // completeEpochs fetches the ATXs of the past epochs before end that need further sources (spec 08 §8.3 step 1).
 func (s *Syncer) completeEpochs(ctx context.Context, end wire.EpochID) error {
 	for s.epoch < end {
-		next, err := s.takeEpochs(ctx, s.epoch, end)
+		next, err := s.takeEpochs(ctx, s.epoch, end, catchup.Witnesses) // confirmEpochs finds further ones
 		if err = s.persevere(err); err != nil {
 			return err
 		}
@@ -108,14 +110,17 @@ func (s *Syncer) persevere(err error) error {
 }
 
 // takeEpochs runs one round for the first epochs before end that are to be listed at one of the best peers, and
-// returns the epoch after them.
-func (s *Syncer) takeEpochs(ctx context.Context, first, end wire.EpochID) (next wire.EpochID, _ error) {
+// returns the epoch after them. It skips those with a number of sources.
+func (s *Syncer) takeEpochs(ctx context.Context, first, end wire.EpochID, skip int) (next wire.EpochID, _ error) {
 	r := s.atxRound(nil)
 	if len(r.peers) == 0 {
 		return end, errNoPeers
 	}
 	epochs, err := s.readEpochs(ctx, first, end, func(publish wire.EpochID) bool {
-		return slices.ContainsFunc(r.peers[:min(r.width, len(r.peers))], func(id peer.ID) bool {
+		s.mu.Lock()
+		known := count(s.sources[publish])
+		s.mu.Unlock()
+		return known < skip && slices.ContainsFunc(r.peers[:min(r.width, len(r.peers))], func(id peer.ID) bool {
 			wanted, _ := s.wants(publish, id)
 			return wanted
 		})
@@ -175,7 +180,7 @@ func (s *Syncer) confirmEpochs(ctx context.Context) {
 func (s *Syncer) confirm(ctx context.Context) (failure error) {
 	for next, end := s.firstEpoch(), s.presentEpoch(); next < end; {
 		var err error
-		if next, err = s.takeEpochs(ctx, next, end); err != nil {
+		if next, err = s.takeEpochs(ctx, next, end, catchup.Panel); err != nil {
 			failure = err
 		}
 	}

@@ -138,3 +138,24 @@ func TestSync_BesideOneLiarInTwo(t *testing.T) {
 		})
 	}
 }
+
+// The liars are faster than the honest peers, and tell the same lie.
+func TestSync_BesideTwoLiarsInFive(t *testing.T) {
+	for _, lie := range peertest.Lies() {
+		t.Run(lie.Name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := newNode(t, now-30)
+				for range 2 {
+					n.connect(everything, &lie).Unlimited = true
+				}
+				for range 3 {
+					n.connect(everything, peertest.Named("a little slow"))
+				}
+				n.start()
+				n.await("listening", 3*time.Minute, n.listening)
+				require.Zero(t, n.lacks(now))
+				require.Zero(t, n.lacked, "layers are processed with their ballots")
+			})
+		})
+	}
+}

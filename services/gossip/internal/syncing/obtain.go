@@ -17,7 +17,8 @@ const (
 	// sample is the number of objects that are fetched before the others of a list. A false list fails with them. Those
 	// of a true list bring the PoET proofs that the others would lack too, and be validated twice for.
 	sample = 8
-	// A list is dropped when more than one in badShare of its objects, and more than a sample, were not stored.
+	// A list is dropped when more than one in badShare of its objects, and more than a sample, are not available.
+	// Refused ones do not count: honest peers can have any number that were valid for them.
 	badShare = 8
 )
 
@@ -50,12 +51,12 @@ func (c *claim) count(outcomes []contract.FetchOutcome) {
 }
 
 func (c *claim) dubious() bool {
-	return c.failed.Load()+c.refused.Load() > sample+c.good.Load()/badShare
+	return c.failed.Load() > sample+c.good.Load()/badShare
 }
 
 func (c *claim) err() error {
-	if failed := c.failed.Load(); failed > 0 || c.dubious() {
-		return fmt.Errorf("%w: %d of kind %s", errUnavailable, failed+c.refused.Load(), c.kind)
+	if failed := c.failed.Load(); failed > 0 {
+		return fmt.Errorf("%w: %d of kind %s", errUnavailable, failed, c.kind)
 	}
 	return nil
 }

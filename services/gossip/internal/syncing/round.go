@@ -10,12 +10,13 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 const (
-	// graceShare is the inverse of the part of its time by which a round is prolonged for the peers after the first
-	// two. It bounds what a slow peer costs.
+	// graceShare is the inverse of the part of its time by which a round is prolonged for the peers after a
+	// majority. It bounds what a slow peer costs.
 	graceShare = 8
 	// maxGrace limits that for long rounds.
 	maxGrace = 5 * time.Second
@@ -99,6 +100,8 @@ func (r report) result(stocked bool) catchup.Result {
 	switch {
 	case errors.Is(r.err, errUnavailable):
 		return catchup.Unavailable
+	case errors.As(r.err, new(*fetch.PeerError)):
+		return catchup.Declined
 	case r.err != nil:
 		return catchup.Unanswered
 	case r.listed:
@@ -133,12 +136,12 @@ func (s *Syncer) gather(ctx context.Context, r round) error {
 	for range r.width {
 		s.assign(ctx, g)
 	}
-	start := time.Now()
+	start, asked := time.Now(), len(g.pending)
 	var limit <-chan time.Time
 	if s.nearClock() { // it must keep up with the layers, whatever its peers do
 		limit = time.After(s.cfg.Network.LayerDuration / 4)
 	}
-	for late := false; len(g.pending) > 0 && !g.quorum.Reached() && (!late || !g.quorum.Holds()); {
+	for late := false; len(g.pending) > 0 && !g.quorum.Reached(asked) && (!late || !g.quorum.Holds()); {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()

@@ -141,7 +141,7 @@ func (v *survey) over() bool {
 	switch {
 	case !v.heard:
 		return false
-	case count(v.done) >= catchup.Witnesses:
+	case count(v.done) >= catchup.Majority(min(len(v.open)+count(v.done), catchup.Panel)):
 		return len(v.open) == 0 || idle >= layer/4
 	case len(v.open) == 0: // after a start, the first peer to connect must not be the only one that counts
 		return time.Since(v.began) >= layer/4

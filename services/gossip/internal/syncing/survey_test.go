@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
@@ -135,9 +136,10 @@ func TestSurvey_IsRepeatedAfterAGap(t *testing.T) {
 	for name, gap := range map[string]func(*node){
 		"no peers": func(n *node) { n.network.Disconnect(peertest.ID(0)) },
 		"no activation": func(n *node) {
-			_, _ = n.deps.Peers.(*fetching.Fetcher).Complete(n.t.Context(), "", func() (validation.Result, error) {
-				return validation.Result{}, bus.Errorf(bus.Unavailable, "no responders")
-			})
+			_, _ = n.deps.Peers.(*fetching.Fetcher).Complete(n.t.Context(), "", contract.TopicATX,
+				func() (validation.Result, error) {
+					return validation.Result{}, bus.Errorf(bus.Unavailable, "no responders")
+				})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

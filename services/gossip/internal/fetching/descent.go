@@ -1,0 +1,98 @@
+package fetching
+
+import (
+	"context"
+	"slices"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// maxChain limits the hashes of a descent. A chain has at most one ballot for each layer of the tortoise's window.
+const maxChain = 1 << 16
+
+// maxDepth returns the length up to which a chain of dependencies waits in memory. Honest ATXs form chains of one for
+// each epoch, thousands at a time. A ballot can have megabytes.
+func maxDepth(kind wire.Hint) int {
+	if kind == wire.HintBallot {
+		return 8
+	}
+	return 256
+}
+
+// descend fetches the rest of a long chain. That continues after ctx has ended, or each attempt would begin at the top
+// and store nothing. A peer causes one descent at a time.
+func (f *Fetcher) descend(ctx context.Context, sender *link, top key) contract.FetchOutcome {
+	select {
+	case sender.descending <- struct{}{}:
+	case <-ctx.Done():
+		return contract.FetchFailed
+	}
+	outcome := make(chan contract.FetchOutcome, 1)
+	f.working.Spawn(func() {
+		defer func() { <-sender.descending }()
+		outcome <- f.walk(sender, top)
+	})
+	select {
+	case o := <-outcome:
+		return o
+	case <-ctx.Done():
+		return contract.FetchFailed
+	}
+}
+
+// step is an object of a chain that waits for those below it.
+type step struct {
+	key
+	lacked progress
+}
+
+// walk holds only hashes on its way down, and requests each object again on its way up.
+func (f *Fetcher) walk(sender *link, top key) (outcome contract.FetchOutcome) {
+	waiting := map[key]bool{top: true}
+	for chain := []step{{key: top}}; len(chain) > 0; {
+		s := &chain[len(chain)-1]
+		var missing []validation.Missing
+		if outcome, missing = f.try(sender, s.key); outcome == contract.FetchStored {
+			delete(waiting, s.key)
+			chain = chain[:len(chain)-1]
+			continue
+		}
+		if !s.lacked.advances(missing) {
+			return outcome
+		}
+		switch next := (key{kind: missing[0].Hint, hash: missing[0].Hash}); {
+		case next.kind != top.kind:
+			others := slices.DeleteFunc(missing, func(m validation.Missing) bool { return m.Hint == top.kind })
+			if outcome = f.dependencies(sender.ctx, sender, top.kind, 1, others); outcome != contract.FetchStored {
+				return outcome
+			}
+		case waiting[next] || len(chain) == maxChain:
+			return contract.FetchRejected
+		default:
+			waiting[next], chain = true, append(chain, step{key: next})
+		}
+	}
+	return outcome
+}
+
+// try has the sender's copy of an object validated. That of another peer might lead to a chain that it invents.
+func (f *Fetcher) try(sender *link, k key) (contract.FetchOutcome, []validation.Missing) {
+	ctx, cancel := context.WithTimeout(sender.ctx, maxDuration)
+	defer cancel()
+	s := newSearch(k)
+	s.holders, s.settled = []peer.ID{sender.id}, true
+	defer f.end(s)
+	d, ok := f.next(ctx, s)
+	if !ok {
+		return contract.FetchFailed, nil
+	}
+	defer d.release()
+	r, err := f.submit(ctx, k, d)
+	if err != nil {
+		return contract.FetchFailed, nil
+	}
+	return f.judge(d.from, offence{k, d.checksum(f.seed)}, r), r.Missing
+}
