@@ -7,6 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/proposal/setstream"
+	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -132,4 +133,13 @@ func usable(set *ActiveSet) (*ActiveSet, error) {
 		return nil, fmt.Errorf("%w: it has %d ATXs, and peers accept %d", ErrNoActiveSet, set.Size, wire.MaxActiveSet)
 	}
 	return set, nil
+}
+
+// CheckSetEpoch returns a RuleError unless a set states the target epoch of one of its ATXs. Otherwise no ballot can
+// name it (spec 06 §7.4). The hash of a set does not cover its epoch, so that another peer may have a true copy.
+func CheckSetEpoch(stated, target wire.EpochID) error {
+	if stated != target {
+		return broke(RuleActiveSetEpoch, validation.Ignore, "it states epoch %d, and has an ATX for %d", stated, target)
+	}
+	return nil
 }

@@ -133,6 +133,18 @@ func (j *Validator) eligibility(w World, v *Valid, setWeight uint64) error {
 	return j.proofs(w, v, epoch)
 }
 
+// CheckFirstProof applies the rules of spec 06 §7.6 to the first proof of a first ballot. They need no active set.
+func (j *Validator) CheckFirstProof(w World, b *wire.Ballot) error {
+	if len(b.EligibilityProofs) == 0 {
+		return broke(RuleNoProofs, validation.Reject, "")
+	}
+	epoch, first := b.Layer.Epoch(j.Params.LayersPerEpoch), *b
+	first.EligibilityProofs = b.EligibilityProofs[:1]
+	v := &Valid{Ballot: &first, Beacon: b.EpochData.Beacon, Slots: b.EpochData.EligibilityCount}
+	v.ATX, _ = w.ATX(epoch, b.AtxID) // without it the proof fails
+	return j.proofs(w, v, epoch)
+}
+
 // slots sets beacon and slot count (rows 4a to 4c of spec 06 §7.6).
 func (j *Validator) slots(w World, v *Valid, epoch wire.EpochID, setWeight uint64) error {
 	b, lpe := v.Ballot, j.Params.LayersPerEpoch

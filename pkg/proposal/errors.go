@@ -26,6 +26,7 @@ const (
 	RuleEpochDataTwice     Rule = "epoch_data_with_ref"   // §7.3 step 2
 	RuleNoSlots            Rule = "no_slots"              // §7.3, last paragraph
 	RuleActiveSetEmpty     Rule = "active_set_empty"      // §7.4
+	RuleActiveSetEpoch     Rule = "active_set_epoch"      // §7.4
 	RuleUndecodableVotes   Rule = "undecodable_votes"     // §7.3 step 4
 	RuleDoubleVote         Rule = "double_voting"         // §7.5 step 1
 	RuleConflictingVotes   Rule = "conflicting"           // §7.5 steps 2 and 4
@@ -43,6 +44,7 @@ const (
 	RuleWrongLayer         Rule = "wrong_layer"           // §7.6 row 8
 	RuleDuplicateTx        Rule = "duplicate_transaction" // §7.1 row 12
 	RuleTxsUnavailable     Rule = "transactions_missing"  // §7.1 row 13
+	RuleReferenceNotFirst  Rule = "reference_not_first"   // §7.1 row 14
 	RuleEvicted            Rule = "layer_evicted"         // §7.1 row 15
 	RuleMaliciousBallot    Rule = "malicious_ballot"      // §7.1 row 17
 	RuleDependencyMissing  Rule = "dependency_missing"    // §7.3 step 3

@@ -12,6 +12,9 @@ type Arrival struct {
 	ID       wire.ProposalID
 	Proposal *wire.Proposal
 	Ballot   Stored
+	// Beacon and Slots are those of the ballot or of its reference ballot.
+	Beacon wire.Beacon
+	Slots  uint32
 }
 
 // ProposalStore stores proposals of recent layers.
@@ -100,12 +103,32 @@ func (j *Validator) contents(s ProposalStore, a *Arrival) error {
 		}
 		return &RuleError{Rule: RuleTxsUnavailable, Action: validation.Ignore, Detail: err.Error()}
 	}
+	if err := a.declare(s); err != nil {
+		return err
+	}
 	if err := s.StoreProposal(a); err != nil {
 		return err
 	}
 	if stored.Malicious {
 		return broke(RuleMaliciousBallot, validation.Ignore, "smesher %s", a.Proposal.SmesherID)
 	}
+	return nil
+}
+
+// declare implements row 14. A ballot may inherit through several references, but that of a proposal may not.
+func (a *Arrival) declare(w World) error {
+	if data := a.Proposal.EpochData; data != nil {
+		a.Beacon, a.Slots = data.Beacon, data.EligibilityCount
+		return nil
+	}
+	ref, ok := w.Reference(a.Proposal.RefBallot)
+	switch {
+	case !ok:
+		return broke(RuleReferenceUnknown, validation.Ignore, "ballot %s", a.Proposal.RefBallot)
+	case ref.Inherited:
+		return broke(RuleReferenceNotFirst, validation.Ignore, "ballot %s", a.Proposal.RefBallot)
+	}
+	a.Beacon, a.Slots = ref.Beacon, ref.Slots
 	return nil
 }
 

@@ -31,6 +31,8 @@ type Reference struct {
 	Epoch   wire.EpochID
 	Beacon  wire.Beacon
 	Slots   uint32
+	// Inherited: the ballot has these values from its own reference ballot.
+	Inherited bool
 }
 
 // World provides the state of the node for validation. Methods that return an error may

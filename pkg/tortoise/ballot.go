@@ -51,6 +51,8 @@ type Reference struct {
 	ATX     wire.ATXID
 	Beacon  wire.Beacon
 	Slots   uint32
+	// Inherited: the ballot has no epoch data itself.
+	Inherited bool
 }
 
 // Knows reports whether a ballot is in the state.
@@ -71,7 +73,9 @@ func (r *Trial) Reference(id wire.BallotID) (Reference, bool) {
 	}
 	// A ballot is valid only with an ATX of its own identity, so that it need not store both.
 	atx, _ := r.t.index.ATX(r.t.epochOf(b.layer), b.atx)
-	return Reference{Layer: b.layer, Smesher: atx.Node, ATX: b.atx, Beacon: b.beacon, Slots: b.slots}, true
+	return Reference{
+		Layer: b.layer, Smesher: atx.Node, ATX: b.atx, Beacon: b.beacon, Slots: b.slots, Inherited: b.inherited,
+	}, true
 }
 
 // Decoded is a ballot with decoded votes that is not stored yet. It can be stored only
@@ -187,7 +191,7 @@ func (r *Trial) reference(b *Ballot, fresh *ballot) error {
 			return refuse(RuleCannotDecode, "reference ballot %s is unknown", b.Ref)
 		}
 		fresh.atx, fresh.atxWeight, fresh.height = ref.atx, ref.atxWeight, ref.height
-		fresh.beacon, fresh.slots = ref.beacon, ref.slots
+		fresh.beacon, fresh.slots, fresh.inherited = ref.beacon, ref.slots, true
 		return nil
 	}
 	if b.EpochData.Slots == 0 {

@@ -1,6 +1,10 @@
 package tortoise
 
-import "github.com/smeshery/smeshery/pkg/wire"
+import (
+	"slices"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
 
 // localVote is the local vote on a terminated layer, for a ballot in one layer.
 type localVote struct {
@@ -19,8 +23,9 @@ type encoder struct {
 }
 
 // EncodeVotes returns the local opinion for a ballot in layer current, as a difference
-// to the newest suitable ballot (spec 06 §9.9). The errors are a *RuleError.
-func (t *Tortoise) EncodeVotes(current wire.LayerID) (*wire.Opinion, error) {
+// to the first suitable one of the preferred ballots, or else to the newest (spec 06 §9.9). The errors are a
+// *RuleError.
+func (t *Tortoise) EncodeVotes(current wire.LayerID, preferred ...wire.BallotID) (*wire.Opinion, error) {
 	if len(t.retry) > 0 {
 		return nil, refuse(RuleUncounted, "%d ballots wait for a beacon", len(t.retry))
 	}
@@ -28,6 +33,13 @@ func (t *Tortoise) EncodeVotes(current wire.LayerID) (*wire.Opinion, error) {
 		return nil, refuse(RuleNoBase, "layer %d, evicted %d", current, t.evicted)
 	}
 	e := &encoder{t: t, current: current, local: make([]localVote, current-t.evicted-1)}
+	for _, id := range preferred {
+		if b, ok := (&Trial{t: t}).ballot(&id); ok && !b.malicious && b.layer < current {
+			if opinion, err := e.encode(b.opinion, id); err == nil {
+				return opinion, nil
+			}
+		}
+	}
 	err := refuse(RuleNoBase, "layer %d", current)
 	for id := current - 1; id > t.evicted; id-- {
 		opinion, failed := e.tryLayer(id)
@@ -80,6 +92,12 @@ func (e *encoder) encode(base *opinion, id wire.BallotID) (*wire.Opinion, error)
 	}
 	if n := len(e.votes.Support) + len(e.votes.Against); n > e.t.params.MaxExceptions {
 		return nil, refuse(RuleTooManyExceptions, "%d", n)
+	}
+	// A base may support a block in a false layer, which no valid ballot can correct (spec 06 §7.5 step 2).
+	for _, against := range e.votes.Against {
+		if slices.ContainsFunc(e.votes.Support, func(v wire.Vote) bool { return v.ID == against.ID }) {
+			return nil, refuse(RuleDuplicateVote, "for and against %s", against.ID)
+		}
 	}
 	d, err := e.t.decodeVotes(base, &e.votes, e.current, e.t.evicted+1)
 	if err != nil {

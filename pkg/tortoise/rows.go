@@ -27,6 +27,8 @@ type kind struct {
 	// become malicious later, by that ballot.
 	weightless, malicious bool
 	badBeacon             bool
+	// inherited: the ballot has no epoch data.
+	inherited bool
 }
 
 // ballot is a counted or countable ballot. For a stored one it is a copy.

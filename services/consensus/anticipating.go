@@ -4,10 +4,7 @@ import "context"
 
 // anticipate notifies anticipating. It never blocks.
 func (t *leadership) anticipate() {
-	select {
-	case t.idle <- struct{}{}:
-	default:
-	}
+	signal(t.idle)
 }
 
 // anticipating does the slow work of later layers after the duties of each layer, until ctx ends.

@@ -15,7 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -76,12 +75,6 @@ func crowded(t testing.TB, count, txs int) (n *liveNet, p *process, bodies [][]b
 	for i := range ids {
 		ids[i] = wire.TransactionID(wire.Sum(fmt.Append(nil, i)))
 	}
-	// The first proposal makes the leader read the feed of ATXs.
-	_, err := bus.Serve(n.ctx, n.gossip, contract.Fetch(wire.HintATX), bus.Queue{Length: 64, Full: actor.Reject},
-		func(context.Context, contract.FetchRequest) (contract.FetchReply, error) {
-			return contract.FetchReply{}, nil
-		})
-	require.NoError(t, err)
 	return n, p, n.crowd(local, count, ids)
 }
 

@@ -20,6 +20,7 @@ type duties struct {
 	failed  *prometheus.CounterVec
 	seconds *prometheus.HistogramVec
 	synced  prometheus.Gauge
+	refused *prometheus.GaugeVec
 }
 
 func newDuties(r prometheus.Registerer) *duties {
@@ -35,6 +36,10 @@ func newDuties(r prometheus.Registerer) *duties {
 		synced: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: prefix + "synced", Help: "1 while the node is synced and takes part.",
 		}),
+		refused: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: prefix + "refused_weight_ratio",
+			Help: "Share of the network's weight whose ballots were refused in the last six layers.",
+		}, []string{"rule"}),
 		failed: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "duties_failed_total", Help: "Duties of a layer that failed.",
 		}, []string{"duty"}),
@@ -49,7 +54,7 @@ func newDuties(r prometheus.Registerer) *duties {
 	} {
 		d.failed.WithLabelValues(duty)
 	}
-	r.MustRegister(d.layer, d.missed, d.failed, d.seconds, d.synced)
+	r.MustRegister(d.layer, d.missed, d.failed, d.seconds, d.synced, d.refused)
 	return d
 }
 
@@ -164,6 +169,7 @@ func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
 	t.duty(ctx, layer, "follow", t.engine.Follow)
 	t.engine.OnLayer(layer)
 	t.started = layer
+	signal(t.ended)
 	t.duty(ctx, layer, "beacon", func(ctx context.Context) error { return t.fallbacks(ctx, layer) })
 	if t.cfg.Standalone && layer > t.cfg.Network.EffectiveGenesis() {
 		// Hare takes the committee from this node's own active set. An error occurs
@@ -225,9 +231,12 @@ func (t *leadership) startHare(ctx context.Context, layer wire.LayerID) error {
 	return nil
 }
 
-func (t *leadership) notify() {
+func (t *leadership) notify() { signal(t.due) }
+
+// signal notifies the reader of a channel, unless it has a notification already.
+func signal(c chan<- struct{}) {
 	select {
-	case t.due <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }

@@ -56,6 +56,9 @@ func TestActiveSet_IsAcceptedOnlyWhenStoredUnderItsHash(t *testing.T) {
 	set := wire.EpochActiveSet{Epoch: 2, Set: []wire.ATXID{{2}}}
 	body := codec.MustEncode(&set)
 	require.Equal(t, validation.Reject, w.offer(wire.HintActiveSet, wire.Hash32{1}, body).Action)
+	require.Equal(t, []validation.Missing{{Hint: wire.HintATX, Hash: wire.Hash32{2}}},
+		w.offer(wire.HintActiveSet, set.Hash(), body).Missing)
+	w.addATXs(2, set.Set)
 	w.offerFails(wire.HintActiveSet, set.Hash(), body, storetest.Full("consensus.activesets"))
 	require.Equal(t, validation.Accept, w.offer(wire.HintActiveSet, set.Hash(), body).Action)
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 )
 
-// proposalWorkers mostly wait for a transaction, which stores the ballots of all of them. The proposals
-// of one peer occupy up to 32.
+// proposalWorkers mostly wait for a transaction, which stores the ballots of all of them. None waits for
+// a peer.
 const proposalWorkers = 128
 
 // subscribe joins the queue groups of everything that a leader serves. A full queue

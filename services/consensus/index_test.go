@@ -74,7 +74,7 @@ func (n *namer) name(layer wire.LayerID, set wire.Hash32) validation.Result {
 func (n *namer) ballot(layer wire.LayerID, set wire.Hash32) *wire.Ballot {
 	b := &wire.Ballot{SmesherID: n.atx.Node}
 	b.Layer, b.AtxID = layer, n.atx.ID
-	b.EpochData = &wire.EpochData{ActiveSetHash: set, Beacon: wire.Beacon{1}, EligibilityCount: 1}
+	b.EpochData = &wire.EpochData{ActiveSetHash: set, Beacon: wire.Beacon{1}, EligibilityCount: 1 << 20}
 	epoch := n.params.Epoch(layer)
 	for j := uint32(0); b.EligibilityProofs == nil; j++ {
 		proof := vrf.Prove([32]byte(n.key.Seed()), proposal.SlotMessage(b.EpochData.Beacon, epoch, 0, j))
@@ -95,8 +95,10 @@ func (n *namer) send(b *wire.Ballot) validation.Result {
 // weighed reports whether a ballot failed only after its set was weighed.
 func weighed(r validation.Result) bool { return r.Rule == string(proposal.RuleUndecodableVotes) }
 
-func (w *world) storeSet(ids []wire.ATXID) wire.Hash32 {
-	set := wire.EpochActiveSet{Epoch: 2, Set: ids}
+func (w *world) storeSet(ids []wire.ATXID) wire.Hash32 { return w.storeSetOf(2, ids) }
+
+func (w *world) storeSetOf(epoch wire.EpochID, ids []wire.ATXID) wire.Hash32 {
+	set := wire.EpochActiveSet{Epoch: epoch, Set: ids}
 	require.Equal(w.t, validation.Accept, w.offer(wire.HintActiveSet, set.Hash(), codec.MustEncode(&set)).Action)
 	return set.Hash()
 }
@@ -123,7 +125,7 @@ func TestActiveSet_WeighedOnceForAllBallots(t *testing.T) {
 func TestActiveSet_MissingATXsAreReportedInPieces(t *testing.T) {
 	n, ids := indexWorld(t).namer(), settest.IDs(10_000)
 	n.addATX(n.atx)
-	n.addATXs(2, ids[100:200])
+	n.addATXs(2, slices.Concat(ids[:1], ids[101:200]))
 	n.start()
 	defer n.stopService()
 	hash := n.storeSet(ids)
@@ -177,15 +179,15 @@ func TestActiveSet_IsRequestedOnlyWithAProofForTheLayer(t *testing.T) {
 	n.addATX(n.atx)
 	n.start()
 	defer n.stopService()
-	for _, change := range []func(*wire.Ballot){
-		func(b *wire.Ballot) { b.EligibilityProofs = nil },
-		func(b *wire.Ballot) { b.EligibilityProofs[0].J++ },
-		func(b *wire.Ballot) { b.Layer++ },
+	for rule, change := range map[proposal.Rule]func(*wire.Ballot){
+		proposal.RuleNoProofs:   func(b *wire.Ballot) { b.EligibilityProofs = nil },
+		proposal.RuleVRF:        func(b *wire.Ballot) { b.EligibilityProofs[0].J++ },
+		proposal.RuleWrongLayer: func(b *wire.Ballot) { b.Layer++ },
 	} {
 		b := n.ballot(n.genesis+1, wire.Hash32{7})
 		change(b)
 		r := n.send(b)
-		require.Equal(t, validation.Ignore, r.Action)
+		require.EqualValues(t, rule, r.Rule)
 		require.Empty(t, r.Missing)
 	}
 }
@@ -225,7 +227,7 @@ func TestIndex_InventedObjectsDoNotLoadTheNextEpoch(t *testing.T) {
 	n.addATX(n.atx)
 	n.start()
 	defer n.stopService()
-	require.NotEmpty(t, n.name(n.genesis+1, n.storeSet(settest.IDs(1))).Missing)
+	require.NotEmpty(t, n.name(n.genesis+1, n.storeSet([]wire.ATXID{n.atx.ID, {2}})).Missing)
 	b := n.ballot(n.params.FirstLayer(3), wire.Hash32{7})
 	require.Equal(t, validation.Ignore, n.send(b).Action)
 	b.EpochData, b.RefBallot = nil, wire.BallotID{1}
@@ -235,13 +237,18 @@ func TestIndex_InventedObjectsDoNotLoadTheNextEpoch(t *testing.T) {
 
 // The network does not compare the epoch of a set with that of its ballot (spec 06 §7.4).
 func TestActiveSet_OfAnEpochThatIsNotLoadedYet(t *testing.T) {
-	n, ids := indexWorld(t).namer(), settest.IDs(3)
+	params := network.Fastnet()
+	params.LayersPerEpoch = 300 // longer than the sync is ahead
+	n, ids := indexWorldOf(t, params).namer(), settest.IDs(3)
 	n.addATX(n.atx)
-	n.addATXs(3, ids)
+	n.addATXs(3, ids[:1])
+	n.addATXs(4, ids[1:]) // published one epoch early
 	n.start()
 	defer n.stopService()
-	r := n.name(n.genesis+1, n.storeSet(ids))
-	require.True(t, weighed(r), r)
+	for _, set := range []wire.Hash32{n.storeSetOf(3, ids[:1]), n.storeSetOf(4, ids[1:])} {
+		r := n.name(n.genesis+1, set)
+		require.True(t, weighed(r), r)
+	}
 }
 
 // A node that syncs has the ATXs of all epochs before their layers.

@@ -10,10 +10,7 @@ import (
 // setSync applies gossip's status. What is validated changes at once, and join does the rest.
 func (t *leadership) setSync(status contract.GossipReply) {
 	t.view.Set(status)
-	select {
-	case t.polled <- struct{}{}:
-	default:
-	}
+	signal(t.polled)
 	status = t.view.Status()
 	synced, listening := status.Synced, status.Synced || status.Listening
 	t.listening.Store(listening)
@@ -25,10 +22,7 @@ func (t *leadership) setSync(status contract.GossipReply) {
 	t.engine.Oracle().SetSynced(synced)
 	t.synced.Store(synced)
 	if synced {
-		select {
-		case t.joined <- struct{}{}:
-		default:
-		}
+		signal(t.joined)
 	}
 }
 

@@ -25,6 +25,7 @@ func requireSetIsStored(t *testing.T, size int) {
 	w.start()
 	defer w.stopService()
 	ids := settest.IDs(size)
+	w.addATXs(2, ids[:1])
 	object := contract.FetchedObject{Hash: setstream.Hash(ids)}
 	raw := append(codec.MustEncode(&setstream.Header{Epoch: 2, Size: uint32(size)}), setstream.Bytes(ids)...)
 	submit := func(from *bus.Conn) (action validation.Action, stored int) {

@@ -83,6 +83,8 @@ type leadership struct {
 	due chan struct{}
 	// idle notifies anticipating that the duties of a layer are done.
 	idle chan struct{}
+	// ended notifies reviewing that a layer has.
+	ended chan struct{}
 	// missing has blocks to fetch.
 	missing chan []wire.BlockID
 }
@@ -103,6 +105,7 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 		due:      make(chan struct{}, 1),
 		missing:  make(chan []wire.BlockID, 32),
 		idle:     make(chan struct{}, 1),
+		ended:    make(chan struct{}, 1),
 		polled:   make(chan struct{}, 1),
 		joined:   make(chan struct{}, 1),
 	}
@@ -194,6 +197,7 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	duties.Go(func() error { return t.processing(ctx) })
 	duties.Go(func() error { return t.fetching(ctx) })
 	duties.Spawn(func() { t.anticipating(ctx) })
+	duties.Spawn(func() { t.reviewing(ctx) })
 	duties.Spawn(func() { t.pruning(ctx) })
 	duties.Spawn(func() { t.witness.Run(ctx) })
 	t.candidate.Service.engine.Store(t.engine)

@@ -1,7 +1,6 @@
 package consensus_test
 
 import (
-	"context"
 	"crypto/ed25519"
 	"fmt"
 	"testing"
@@ -10,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -53,7 +51,7 @@ func remoteProposal(n *liveNet, local *wire.Proposal) (*wire.Proposal, wire.Epoc
 
 // A proposal whose ATX and active set are missing is ignored while peers have neither,
 // and accepted once they are fetched.
-func TestProposal_FetchesDependencies(t *testing.T) {
+func TestProposal_ReportsDependencies(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)
 	n.activate(2)
 	p := n.run("a")
@@ -74,34 +72,16 @@ func TestProposal_FetchesDependencies(t *testing.T) {
 		return j
 	}
 	require.Equal(t, validation.Reject, validate(body[1:]).Action)
-	require.Equal(t, validation.Ignore, validate(body).Action, "fetches have no responders")
-
-	q := bus.Queue{Length: 16, Full: actor.Reject}
-	fetched := make(chan string, 16)
-	_, err := bus.Serve(n.ctx, n.gossip, contract.Fetch(wire.HintATX), q,
-		func(_ context.Context, r contract.FetchRequest) (contract.FetchReply, error) {
-			fetched <- "atx from " + r.Peers[0]
-			n.addATX(activation.ATX{
-				ID: remote.AtxID, PublishEpoch: 1, Node: remote.SmesherID, Weight: 100, Ticks: 10,
-				VRFNonce: 3, Received: time.Now().UnixNano(),
-			})
-			return contract.FetchReply{Outcomes: []contract.FetchOutcome{contract.FetchStored}}, nil
-		})
-	require.NoError(t, err)
-	_, err = bus.Serve(n.ctx, n.gossip, contract.Fetch(wire.HintActiveSet), q,
-		func(ctx context.Context, r contract.FetchRequest) (contract.FetchReply, error) {
-			fetched <- "active set from " + r.Peers[0]
-			j, err := bus.Request(ctx, n.gossip, contract.SyncIn(wire.HintActiveSet), contract.FetchedObject{
-				Hash: r.Hashes[0], Body: codec.MustEncode(&set),
-			})
-			require.Equal(t, validation.Accept, j.Action)
-			return contract.FetchReply{Outcomes: []contract.FetchOutcome{contract.FetchStored}}, err
-		})
-	require.NoError(t, err)
+	require.Equal(t, []validation.Missing{{Hint: wire.HintATX, Hash: wire.Hash32(remote.AtxID)}},
+		validate(body).Missing)
+	n.addATX(activation.ATX{
+		ID: remote.AtxID, PublishEpoch: 1, Node: remote.SmesherID, Weight: 100, Ticks: 10,
+		VRFNonce: 3, Received: time.Now().UnixNano(),
+	})
+	require.Equal(t, []validation.Missing{{Hint: wire.HintActiveSet, Hash: set.Hash()}}, validate(body).Missing)
+	n.storeSet(set.Set)
 	j := validate(body)
 	require.Equal(t, validation.Accept, j.Action, "%s %s", j.Rule, j.Detail)
-	require.Equal(t, "atx from 12D3", <-fetched)
-	require.Equal(t, "active set from 12D3", <-fetched)
 	id := remote.Ballot.ID()
 	require.True(t, n.query("SELECT FROM consensus.ballots WHERE id = $1", id[:]))
 	require.True(t, n.query("SELECT FROM consensus.proposals WHERE blob = $1", body), "for peers")

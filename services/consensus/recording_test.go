@@ -326,7 +326,9 @@ func TestBallot_ActiveSetWithFalseEpoch(t *testing.T) {
 	var set wire.EpochActiveSet
 	require.NoError(t, codec.Decode(truth, &set))
 	set.Epoch += 100
-	require.Equal(t, validation.Accept, w.offer(wire.HintActiveSet, hash, codec.MustEncode(&set)).Action)
+	require.Equal(t, validation.Ignore, w.offer(wire.HintActiveSet, hash, codec.MustEncode(&set)).Action)
+	require.NotEmpty(t, w.offer(wire.HintBallot, wire.Hash32(b.ID), b.Blob).Missing)
+	require.Equal(t, validation.Accept, w.offer(wire.HintActiveSet, hash, truth).Action)
 	require.Equal(t, validation.Accept, w.offer(wire.HintBallot, wire.Hash32(b.ID), b.Blob).Action)
 	var served wire.EpochID
 	require.NoError(t, w.rows.QueryRow(t.Context(),

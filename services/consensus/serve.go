@@ -58,10 +58,7 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 
 // notifyRows makes follow read new rows. It never blocks.
 func (s *Service) notifyRows(context.Context, contract.None) {
-	select {
-	case s.rows <- struct{}{}:
-	default:
-	}
+	signal(s.rows)
 }
 
 // ballot validates and stores one fetched ballot. A repeat is harmless: a known ballot is

@@ -60,6 +60,7 @@ type world struct {
 	genesis   wire.LayerID
 	requester context.Context //nolint:containedctx // of the test
 	registry  *prometheus.Registry
+	running   *consensus.Service
 }
 
 func newWorld(t testing.TB, params network.Params) *world {
@@ -141,7 +142,7 @@ func (w *world) start() {
 	w.t.Helper()
 	s := w.service()
 	ctx, cancel := context.WithCancel(context.Background())
-	w.stop, w.ended = cancel, make(chan error, 1)
+	w.running, w.stop, w.ended = s, cancel, make(chan error, 1)
 	go func() { w.ended <- s.Run(ctx) }()
 	require.Eventually(w.t, func() bool { return s.Ready() == nil || len(w.ended) > 0 }, time.Minute, time.Millisecond)
 	require.Empty(w.t, w.ended, "the service ended at once")

@@ -52,6 +52,17 @@ var dutiesProblems = []*Problem{
 			"it with the log.",
 	},
 	{
+		Name: "ProposalsRefused", Severity: Critical,
+		Check:   exceeds(metric("consensus_proposals_refused_layers"), 2),
+		Summary: "The network has refused all proposals of this node in {count} layers",
+		Meaning: "Hare agreed on the proposals of others, so the identities of this node earn nothing. The protocol " +
+			"does not tell a node by which rule its peers refuse a proposal.",
+		Diagnosis: "ProposalsLate, if they were late; `beacon adopted` in the log, compared with another node; the " +
+			"debug log of a peer, which names the rule.",
+		Resolution: "Compare the configuration and the clock with those of the network, and check that peers receive " +
+			"what this node sends. If all is right, report it with the log.",
+	},
+	{
 		Name: "HareFailed", Severity: Warning,
 		Check:   rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 1, 15*time.Minute),
 		Summary: "Hare failed in {count} layers",

@@ -38,6 +38,16 @@ var layersProblems = []*Problem{
 			"report it.",
 	},
 	{
+		Name: "BallotsRefused", Severity: Critical,
+		Check:   exceeds(metric("consensus_refused_weight_ratio").by("rule"), 1.0/3),
+		Summary: "This node refuses more than a third of the network's votes, by the rule {subject}",
+		Meaning: "This node does not count ballots that others build on, so its state may differ from theirs. The " +
+			"rule is that of the first ballot that it refused.",
+		Diagnosis: "`docs/concepts/verdicts.md` explains the rules; the debug log has `message not accepted`.",
+		Resolution: "For `dependency_missing`, connect the node to further peers. Otherwise compare its " +
+			"configuration and its clock with those of the network. If they agree, report it with the log.",
+	},
+	{
 		Name: "StateReverted", Severity: Warning,
 		Check:   rises(metric("state_reverts_total"), 0, 15*time.Minute),
 		Summary: "Applied layers were reverted",

@@ -32,6 +32,7 @@ var steady = strings.Join([]string{
 	`process_unable{component="activation",cause="disk"} 0`,
 	"consensus_ballots_waiting_layers 1", "state_reverts_total 0", "consensus_layers_lost_total 0",
 	"consensus_layers_missed_total 0", `consensus_duties_failed_total{duty="hare"} 0`,
+	"consensus_proposals_refused_layers 1", `consensus_refused_weight_ratio{rule="vrf"} 0.01`,
 	"consensus_proposals_late_total 0", "consensus_proposals_invalid_total 0",
 	`activation_signing_records_repaired_total{copy="file"} 0`, `activation_signatures_total{outcome="not_held"} 0`,
 	`activation_poet_failing_identities{poet="a",reason=""} 0`, `activation_poet_mismatch{poet="a",setting=""} 0`,

@@ -244,3 +244,5 @@ func (t *activations) LocalIdentities(context.Context) (map[wire.NodeID]bool, er
 	}
 	return local, nil
 }
+
+func (*activations) Suspects(context.Context) ([]wire.NodeID, error) { return nil, nil }

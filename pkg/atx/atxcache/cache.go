@@ -13,12 +13,13 @@ type Cache struct {
 	epochs []*Epoch
 	// malicious has the times of the proofs; 0 if a proof is not stored yet.
 	malicious map[wire.NodeID]int64
+	suspects  map[wire.NodeID]bool
 }
 
 // New returns an empty cache. The seed should be random and secret: the position of
 // entries in the indexes depends on it.
 func New(seed uint64) *Cache {
-	return &Cache{seed: seed, malicious: make(map[wire.NodeID]int64)}
+	return &Cache{seed: seed, malicious: make(map[wire.NodeID]int64), suspects: make(map[wire.NodeID]bool)}
 }
 
 // Epoch returns the ATXs of a target epoch, nil if it is not open.
@@ -38,16 +39,6 @@ func (c *Cache) Open(target wire.EpochID) {
 	}
 }
 
-// Find returns the epoch that has an ATX, or nil.
-func (c *Cache) Find(id *wire.ATXID) *Epoch {
-	for _, e := range slices.Backward(c.epochs) {
-		if e.Has(id) {
-			return e
-		}
-	}
-	return nil
-}
-
 // SetMalicious marks an identity as malicious.
 func (c *Cache) SetMalicious(id wire.NodeID) {
 	if !c.Malicious(id) {
@@ -64,6 +55,12 @@ func (c *Cache) Malicious(id wire.NodeID) bool {
 	_, ok := c.malicious[id]
 	return ok
 }
+
+// SetSuspect marks an identity that has signed conflicting ATXs of version 2 (spec 04 §16).
+func (c *Cache) SetSuspect(id wire.NodeID) { c.suspects[id] = true }
+
+// Excluded reports whether an identity is malicious or a suspect. Only hare and the median height exclude suspects.
+func (c *Cache) Excluded(id wire.NodeID) bool { return c.suspects[id] || c.Malicious(id) }
 
 // Proofs returns a copy of the malicious identities, with the times of SetProof or 0.
 func (c *Cache) Proofs() map[wire.NodeID]int64 { return maps.Clone(c.malicious) }

@@ -92,10 +92,10 @@ func TestCache_OnlyOpenEpochsAcceptEntries(t *testing.T) {
 	c.Open(4)
 	require.True(t, c.Epoch(3).Add(entry))
 	c.Open(3)
-	require.EqualValues(t, 3, c.Find(&entry.ID).Target())
+	require.True(t, c.Epoch(3).Has(&entry.ID))
 	c.Evict(4)
 	require.False(t, c.Epoch(3).Add(entry))
-	require.Nil(t, c.Find(&entry.ID))
+	require.False(t, c.Epoch(3).Has(&entry.ID))
 	require.NotNil(t, c.Epoch(4))
 }
 

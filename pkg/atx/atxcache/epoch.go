@@ -11,6 +11,7 @@ type Epoch struct {
 	target wire.EpochID
 	hash   hasher
 	view   View
+	weight uint64
 	// kindAt has the indexes of the view's kinds.
 	kindAt map[kind]uint32
 	byID   index
@@ -31,8 +32,13 @@ func NewEpoch(target wire.EpochID, seed uint64) *Epoch {
 	}
 }
 
-// Target returns the target epoch.
-func (e *Epoch) Target() wire.EpochID { return e.target }
+// Weight returns that of all entries.
+func (e *Epoch) Weight() uint64 {
+	if e == nil {
+		return 0
+	}
+	return e.weight
+}
 
 // View returns the entries that the epoch has now.
 func (e *Epoch) View() View {
@@ -51,6 +57,7 @@ func (e *Epoch) Add(entry *Entry) bool {
 		e.grow()
 	}
 	number := e.view.add(entry, e.intern(entry))
+	e.weight += entry.Weight
 	e.byID.insert(e.hashID(&entry.ID), number)
 	if first, ok := e.first(&entry.NodeID); ok {
 		e.later[first] = append(e.later[first], number)

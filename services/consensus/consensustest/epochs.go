@@ -52,21 +52,18 @@ func (t *Tables) InsertActiveSet(
 	if unlock(); peer != "" {
 		return nil
 	}
-	return t.CorrectActiveSet(ctx, set.ID, set.Epoch)
-}
-
-// CorrectActiveSet implements db.Queries.
-func (t *Tables) CorrectActiveSet(_ context.Context, hash wire.Hash32, epoch wire.EpochID) error {
-	defer t.lock()()
-	if set, ok := t.sets[hash]; ok {
-		t.sets[hash] = wire.EpochActiveSet{Epoch: epoch, Set: set.Set}
-	}
-	return nil
+	_, err := t.RetainActiveSets(ctx, []wire.Hash32{set.ID}, set.Epoch)
+	return err
 }
 
 // RetainActiveSets implements db.Queries.
-func (t *Tables) RetainActiveSets(_ context.Context, hashes []wire.Hash32) ([]wire.Hash32, error) {
+func (t *Tables) RetainActiveSets(_ context.Context, hashes []wire.Hash32, ballot wire.EpochID) ([]wire.Hash32, error) {
 	defer t.lock()()
+	for _, hash := range hashes {
+		if t.activeSet(hash) != nil {
+			t.named[hash] = max(t.named[hash], ballot)
+		}
+	}
 	return slices.DeleteFunc(slices.Clone(hashes), func(h wire.Hash32) bool { return t.activeSet(h) != nil }), nil
 }
 
@@ -162,7 +159,13 @@ func (t *Tables) Schedules(_ context.Context, epoch wire.EpochID, nodes []wire.N
 // InsertDocument implements db.Queries.
 func (t *Tables) InsertDocument(_ context.Context, d *db.Document) error {
 	defer t.lock()()
-	insert(t.documents, d.Name, *d)
+	stored := *d
+	for _, first := range t.documents {
+		if first.Epoch == d.Epoch && first.ActiveSet != nil && d.ActiveSet != nil {
+			stored.ActiveSet = first.ActiveSet
+		}
+	}
+	insert(t.documents, d.Name, stored)
 	return nil
 }
 
@@ -204,6 +207,11 @@ func (t *Tables) PruneEpochs(_ context.Context, oldest wire.EpochID) error {
 	defer t.lock()()
 	maps.DeleteFunc(t.prepared, func(epoch wire.EpochID, _ db.PreparedSet) bool { return epoch < oldest })
 	maps.DeleteFunc(t.schedules, func(key scheduled, _ db.Schedule) bool { return key.epoch < oldest })
-	maps.DeleteFunc(t.sets, func(_ wire.Hash32, set wire.EpochActiveSet) bool { return set.Epoch < oldest })
+	for hash, set := range t.sets {
+		if max(set.Epoch, t.named[hash]) < oldest {
+			delete(t.sets, hash)
+			delete(t.named, hash)
+		}
+	}
 	return nil
 }

@@ -35,6 +35,7 @@ type Tables struct {
 
 	beacons   map[wire.EpochID]wire.Beacon
 	sets      map[wire.Hash32]wire.EpochActiveSet
+	named     map[wire.Hash32]wire.EpochID
 	prepared  map[wire.EpochID]db.PreparedSet
 	schedules map[scheduled]db.Schedule
 	documents map[string]db.Document
@@ -49,6 +50,7 @@ func NewTables() *Tables {
 		layers: make(map[wire.LayerID]db.Layer), validity: make(map[wire.BlockID]db.Validity),
 		executing: make(map[wire.LayerID]bool), outputs: make(map[wire.LayerID][]block.Row),
 		beacons: make(map[wire.EpochID]wire.Beacon), sets: make(map[wire.Hash32]wire.EpochActiveSet),
+		named:    make(map[wire.Hash32]wire.EpochID),
 		prepared: make(map[wire.EpochID]db.PreparedSet), schedules: make(map[scheduled]db.Schedule),
 		documents: make(map[string]db.Document),
 	}

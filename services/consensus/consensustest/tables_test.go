@@ -85,7 +85,10 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 			stored := db.ActiveSet{ID: set.Hash(), Epoch: epoch, Size: len(set.Set)}
 			return q.InsertActiveSet(ctx, stored, []string{"", "peer"}[d.IntN(2)], settest.Stream(set.Set))
 		},
-		func() error { return q.CorrectActiveSet(ctx, set.Hash(), epoch) },
+		func() error {
+			_, err := q.RetainActiveSets(ctx, []wire.Hash32{set.Hash()}, epoch)
+			return err
+		},
 		func() error {
 			return q.InsertPreparedSet(ctx, &db.PreparedSet{Epoch: epoch, Hash: set.Hash(), Weight: 1})
 		},

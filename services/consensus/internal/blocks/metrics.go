@@ -6,6 +6,7 @@ import "github.com/prometheus/client_golang/prometheus"
 type Metrics struct {
 	layers    *prometheus.CounterVec
 	certified prometheus.Counter
+	refused   prometheus.Gauge
 }
 
 // Results of making a layer's block.
@@ -24,6 +25,10 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Name: metricsName + "hare_outputs_total",
 			Help: "Outputs of hare by the kind of block that was made; none if that failed.",
 		}, []string{"made"}),
+		refused: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: metricsName + "proposals_refused_layers",
+			Help: "Consecutive layers with proposals of this node in which hare agreed only on those of others.",
+		}),
 		certified: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: metricsName + "certify_published_total",
 			Help: "Certify messages of this node's identities that were published.",
@@ -32,7 +37,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	for _, how := range []string{asEmpty, asBlock, asExecuted, asNoOutput} {
 		m.layers.WithLabelValues(how)
 	}
-	r.MustRegister(m.layers, m.certified)
+	r.MustRegister(m.layers, m.certified, m.refused)
 	return m
 }
 
@@ -45,5 +50,15 @@ func (m *Metrics) made(how string) {
 func (m *Metrics) published(messages int) {
 	if m != nil {
 		m.certified.Add(float64(messages))
+	}
+}
+
+func (m *Metrics) proposed(accepted bool) {
+	switch {
+	case m == nil:
+	case accepted:
+		m.refused.Set(0)
+	default:
+		m.refused.Inc()
 	}
 }

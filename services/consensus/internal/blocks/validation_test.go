@@ -2,7 +2,6 @@ package blocks_test
 
 import (
 	"context"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -93,19 +92,8 @@ func TestEngine_IgnoresAProposalWithUnavailableTransactions(t *testing.T) {
 		func(context.Context, contract.ProposedTransactions) (contract.SelectReply, error) {
 			return contract.SelectReply{Transactions: missing}, nil
 		})
-	expect(validation.Ignore, "gossip is unavailable")
-
-	var available atomic.Bool
-	serve(w, w.gossip, q, contract.Fetch(wire.HintTX),
-		func(context.Context, contract.FetchRequest) (contract.FetchReply, error) {
-			if !available.Load() {
-				return contract.FetchReply{Outcomes: []contract.FetchOutcome{contract.FetchFailed}}, nil
-			}
-			missing = nil
-			return contract.FetchReply{Outcomes: []contract.FetchOutcome{contract.FetchStored}}, nil
-		})
-	expect(validation.Ignore, "no peer has the transaction")
-	available.Store(true)
+	expect(validation.Ignore, "the transaction is missing")
+	missing = nil
 	expect(validation.Accept, "the transaction is fetched")
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -108,6 +109,7 @@ func (w *Worker) Notify() {
 func (w *Worker) Run(ctx context.Context) error {
 	certifying, ctx := actor.NewGroup(ctx)
 	defer certifying.Stop()
+	defer w.deps.Metrics.proposed(true) // the next leader counts for itself
 	certifying.Spawn(func() { w.certifyAll(ctx) })
 	for {
 		var poll <-chan time.Time
@@ -139,6 +141,7 @@ func (w *Worker) handle(ctx context.Context, out output) error {
 	var plan *block.Plan
 	var parts []hare.Accepted
 	if len(out.proposals) > 0 {
+		w.countLocal(out)
 		var err error
 		if plan, parts, err = w.plan(ctx, out); err != nil {
 			w.deps.HareLayers.Remove(out.layer)
@@ -165,6 +168,22 @@ func (w *Worker) handle(ctx context.Context, out output) error {
 	return w.finish(ctx, out.layer, id, parts)
 }
 
+// countLocal records whether the network has accepted any of the local proposals of a layer.
+func (w *Worker) countLocal(out output) {
+	identities := make(map[wire.NodeID]bool)
+	for _, id := range w.deps.Keys.Identities() {
+		identities[id] = true
+	}
+	local := w.deps.Proposals.Of(out.layer, func(id wire.NodeID) bool {
+		return identities[id] && !w.deps.Engine.IsMalicious(id)
+	})
+	if len(local) > 0 {
+		w.deps.Metrics.proposed(slices.ContainsFunc(local, func(id wire.ProposalID) bool {
+			return slices.Contains(out.proposals, id)
+		}))
+	}
+}
+
 // finish has a layer's output certified, and the layer processed.
 func (w *Worker) finish(ctx context.Context, layer wire.LayerID, id wire.BlockID, parts []hare.Accepted) error {
 	w.deps.Log.Info("block adopted", telemetry.KeyLayer, layer, telemetry.KeyBlock, id, "proposals", len(parts))
@@ -187,6 +206,7 @@ func (w *Worker) plan(ctx context.Context, out output) (*block.Plan, []hare.Acce
 	if err != nil {
 		return nil, nil, err
 	}
+	w.deps.Engine.Agreed(parts)
 	candidates, err := w.candidates(ctx, out.layer, parts)
 	if err != nil {
 		return nil, nil, err

@@ -21,7 +21,6 @@ var (
 	insertPieceSQL        = statement("insert_piece")
 	piecesSQL             = statement("pieces")
 	pieceIDsSQL           = statement("piece_ids")
-	correctActiveSetSQL   = statement("correct_activeset")
 	retainActiveSetsSQL   = statement("retain_activesets")
 	evictActiveSetsSQL    = statement("evict_activesets")
 	deleteUnusedPiecesSQL = statement("delete_unused_pieces")
@@ -62,8 +61,8 @@ func (q queries) InsertActiveSet(ctx context.Context, set ActiveSet, peer string
 	case err != nil:
 		return fmt.Errorf("store active set %s: %w", set.ID, err)
 	case peer == "":
-		_, err = q.RetainActiveSets(ctx, []wire.Hash32{set.ID})
-		return errors.Join(err, q.CorrectActiveSet(ctx, set.ID, set.Epoch))
+		_, err = q.RetainActiveSets(ctx, []wire.Hash32{set.ID}, set.Epoch)
+		return err
 	}
 	return q.evictActiveSets(ctx)
 }
@@ -104,13 +103,17 @@ func (q queries) deleteUnusedPieces(ctx context.Context) error {
 	return exec(ctx, q, "delete pieces of active sets", deleteUnusedPiecesSQL)
 }
 
-// RetainActiveSets retains sets until their epoch is pruned, and returns those that are not stored.
-func (q queries) RetainActiveSets(ctx context.Context, hashes []wire.Hash32) (absent []wire.Hash32, err error) {
+// RetainActiveSets retains sets until their epoch and that of a ballot are pruned, and returns those that are not
+// stored.
+func (q queries) RetainActiveSets(
+	ctx context.Context, hashes []wire.Hash32, ballot wire.EpochID,
+) (absent []wire.Hash32, err error) {
 	if len(hashes) == 0 {
 		return nil, nil
 	}
 	var hash []byte
-	rows, err := q.Query(ctx, retainActiveSetsSQL, store.Column(hashes, func(h *wire.Hash32) []byte { return h[:] }))
+	rows, err := q.Query(ctx, retainActiveSetsSQL, store.Column(hashes, func(h *wire.Hash32) []byte { return h[:] }),
+		int64(ballot))
 	if err == nil {
 		_, err = pgx.ForEachRow(rows, []any{&hash}, func() error {
 			absent = append(absent, wire.Hash32(hash))
@@ -121,12 +124,6 @@ func (q queries) RetainActiveSets(ctx context.Context, hashes []wire.Hash32) (ab
 		return nil, fmt.Errorf("retain active sets: %w", err)
 	}
 	return absent, nil
-}
-
-// CorrectActiveSet stores the target epoch of a set's ATXs. The hash of a set does not cover its epoch, so that a peer
-// can have sent a false one.
-func (q queries) CorrectActiveSet(ctx context.Context, hash wire.Hash32, epoch wire.EpochID) error {
-	return exec(ctx, q, "correct active set", correctActiveSetSQL, hash[:], int64(epoch))
 }
 
 // ActiveSet describes a set; nil if it is not stored.

@@ -111,7 +111,7 @@ func TestActiveSets_StreamThatEndsEarlyStoresNothing(t *testing.T) {
 func TestActiveSets_PeerEvictsOnlyItsOwnUnusedSets(t *testing.T) {
 	s, ids := newSets(t), settest.IDs(5)
 	honest, retained, invented := s.insert(3, "a", ids[:1]), s.insert(9, "b", ids[1:2]), s.insert(9, "b", ids[2:3])
-	absent, err := s.RetainActiveSets(t.Context(), []wire.Hash32{retained, {1}})
+	absent, err := s.RetainActiveSets(t.Context(), []wire.Hash32{retained, {1}}, 0)
 	require.NoError(t, err)
 	require.Equal(t, []wire.Hash32{{1}}, absent)
 	_, err = s.pool.Exec(t.Context(), fmt.Sprintf(`INSERT INTO activesets (id, epoch, size, peer)

@@ -20,6 +20,10 @@ func (q queries) MaliciousAfter(ctx context.Context, seq int64, limit int) ([]ac
 	return activation.MaliciousAfter(ctx, q, seq, limit)
 }
 
+func (q queries) Suspects(ctx context.Context) ([]wire.NodeID, error) {
+	return activation.Suspects(ctx, q)
+}
+
 func (q queries) EpochATXs(
 	ctx context.Context, publish wire.EpochID, after int64, yield func([]activation.Indexed),
 ) error {

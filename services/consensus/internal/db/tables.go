@@ -92,8 +92,7 @@ type EpochQueries interface {
 	InsertBeacon(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon, overwrite bool) error
 	Beacons(ctx context.Context) (map[wire.EpochID]wire.Beacon, error)
 	InsertActiveSet(ctx context.Context, set ActiveSet, peer string, ids iter.Seq[[]wire.ATXID]) error
-	CorrectActiveSet(ctx context.Context, hash wire.Hash32, epoch wire.EpochID) error
-	RetainActiveSets(ctx context.Context, hashes []wire.Hash32) (absent []wire.Hash32, _ error)
+	RetainActiveSets(ctx context.Context, hashes []wire.Hash32, ballot wire.EpochID) (absent []wire.Hash32, _ error)
 	ActiveSet(ctx context.Context, hash wire.Hash32) (*ActiveSet, error)
 	ActiveSetIDs(ctx context.Context, hash wire.Hash32, yield func(ids []wire.ATXID) error) error
 	Pieces(ctx context.Context, set wire.Hash32) ([]Piece, error)
@@ -115,6 +114,7 @@ type Activation interface {
 	ATXsByID(ctx context.Context, ids []wire.ATXID) ([]activation.ATX, error)
 	LastATXSeq(ctx context.Context) (int64, error)
 	MaliciousAfter(ctx context.Context, seq int64, limit int) ([]activation.Malicious, error)
+	Suspects(ctx context.Context) ([]wire.NodeID, error)
 	EpochATXs(ctx context.Context, publish wire.EpochID, after int64, yield func([]activation.Indexed)) error
 	RecentATXs(ctx context.Context, ids []wire.NodeID, from wire.EpochID) ([]wire.ATXID, error)
 	HeldIdentities(ctx context.Context) ([]activation.HeldIdentity, error)

@@ -56,7 +56,11 @@ func (e *Engine) reach(ctx context.Context, epoch wire.EpochID) error {
 		return nil
 	}
 	ahead := max(e.params.Tortoise.WindowSize, e.params.LayersPerEpoch, minReach)
-	if uint64(epoch) > (uint64(e.processed.Load())+uint64(ahead))/uint64(e.params.LayersPerEpoch) {
+	last := (uint64(e.processed.Load()) + uint64(ahead)) / uint64(e.params.LayersPerEpoch)
+	if present := uint64(e.params.Epoch(e.current())); last+1 >= present { // from here on, ballots need their sets
+		last = max(last, present+2) // an ATX may be published one epoch early (spec 04 §9)
+	}
+	if uint64(epoch) > last {
 		return fmt.Errorf("epoch %d: %w", epoch, errTooFarAhead)
 	}
 	return e.index.load(ctx, epoch)
@@ -113,7 +117,7 @@ func (x tortoiseIndex) Heights(target wire.EpochID) []uint64 {
 	atxs := x.cache.Epoch(target).View()
 	heights := make([]uint64, 0, atxs.Len())
 	for _, entry := range atxs.All {
-		if !x.cache.Malicious(entry.NodeID) {
+		if !x.cache.Excluded(entry.NodeID) {
 			heights = append(heights, entry.Height())
 		}
 	}

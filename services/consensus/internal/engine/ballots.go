@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/tortoise"
@@ -24,7 +24,7 @@ import (
 func (e *Engine) SyncedBallot(
 	ctx context.Context, blob []byte, id wire.BallotID, current wire.LayerID,
 ) (validation.Result, error) {
-	c := &ballotCase{engine: e, ctx: ctx, blob: blob, current: current}
+	c := &ballotCase{engine: e, ctx: ctx, known: e.tortoise, blob: blob, current: current}
 	_, err := e.validator.SyncedBallot(c, blob, id)
 	return c.result(err)
 }
@@ -36,11 +36,11 @@ type ballotCase struct {
 	ctx     context.Context //nolint:containedctx // of the request that brought the ballot; it ends with it
 	blob    []byte
 	decoded *tortoise.Decoded
+	known   knownBallots
+	// missing is for gossip to fetch. Nothing here waits for a peer, so that no peer can occupy a worker.
 	missing []validation.Missing
-	// fetches enables requests for missing objects, first to the peers that sent the
-	// ballot.
-	fetches bool
-	peers   []string
+	// signed is the ballot, once it is known that the owner of its ATX has signed it.
+	signed *wire.Ballot
 	// current is the layer to validate by if it is later than the clock's.
 	current wire.LayerID
 	// setWeight is that of the ballot's set, unless none was needed or the set is known to be retained.
@@ -62,7 +62,16 @@ func (c *ballotCase) result(err error) (validation.Result, error) {
 	case rule.Action == validation.Reject:
 		c.missing = nil
 	}
+	if c.signed != nil {
+		c.engine.refusals.add(c.signed, rule.Rule, c.missing)
+	}
 	return validation.Of(rule.Action, err, c.missing...)
+}
+
+func missing[T ~[32]byte](hint wire.Hint, ids ...T) []validation.Missing {
+	return store.Column(ids, func(id *T) validation.Missing {
+		return validation.Missing{Hint: hint, Hash: wire.Hash32(*id)}
+	})
 }
 
 // Layers implements proposal.World.
@@ -72,29 +81,25 @@ func (c *ballotCase) Layers() (processed, current wire.LayerID) {
 
 // BallotKnown implements proposal.World.
 func (c *ballotCase) BallotKnown(id wire.BallotID) bool {
-	c.engine.mu.RLock()
-	defer c.engine.mu.RUnlock()
-	return c.engine.tortoise.Knows(id)
+	_, ok := c.Reference(id)
+	return ok
 }
 
 // Reference implements proposal.World.
 func (c *ballotCase) Reference(id wire.BallotID) (proposal.Reference, bool) {
-	return c.engine.reference(c.engine.tortoise, id)
+	c.engine.mu.RLock()
+	defer c.engine.mu.RUnlock()
+	ref, ok := c.known.Reference(id)
+	return proposal.Reference{
+		Smesher: ref.Smesher, Atx: ref.ATX, Epoch: c.engine.params.Epoch(ref.Layer),
+		Beacon: ref.Beacon, Slots: ref.Slots, Inherited: ref.Inherited,
+	}, ok
 }
 
 // knownBallots is the tortoise or a trial of it.
 type knownBallots interface {
 	Reference(wire.BallotID) (tortoise.Reference, bool)
 	Decode(*tortoise.Ballot) (*tortoise.Decoded, error)
-}
-
-func (e *Engine) reference(known knownBallots, id wire.BallotID) (proposal.Reference, bool) {
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	ref, ok := known.Reference(id)
-	return proposal.Reference{
-		Smesher: ref.Smesher, Atx: ref.ATX, Epoch: e.params.Epoch(ref.Layer), Beacon: ref.Beacon, Slots: ref.Slots,
-	}, ok
 }
 
 // ATX implements proposal.World.
@@ -108,58 +113,71 @@ func (c *ballotCase) ATX(epoch wire.EpochID, id wire.ATXID) (proposal.ATX, bool)
 	return votingATX(entry), true
 }
 
-// Obtain implements proposal.World. It reads the feeds once; what is missing afterwards
-// is returned to the caller, who fetches it.
+// Obtain implements proposal.World. The ballot's ATX pays for the sets of the ballots that it lacks.
 func (c *ballotCase) Obtain(b *wire.Ballot) error {
-	if err := c.reach(b); err != nil {
+	if err := c.obtainATX(b); err != nil {
 		return err
 	}
-	c.missing = c.absent(b)
-	c.sponsor(b)
-	if len(c.missing) > 0 && c.fetches {
-		if err := c.fetch(); err != nil {
-			return err
+	for _, id := range [...]wire.BallotID{b.Votes.Base, b.RefBallot} {
+		if wire.IsZero(id) || c.BallotKnown(id) {
+			continue
 		}
-	}
-	// Only an ATX can arrive through a feed: ballots that name invented objects must not
-	// cause queries.
-	if slices.ContainsFunc(c.missing, func(m validation.Missing) bool { return m.Hint == wire.HintATX }) {
-		if err := c.engine.Follow(c.ctx); err != nil {
-			c.failure = err
-			return err
+		c.missing = append(c.missing, missing(wire.HintBallot, wire.Pad32(id))...)
+		if c.signed != nil {
+			c.engine.budget.sponsor(c.engine.current(), b, id)
 		}
-		c.missing = c.absent(b)
 	}
 	if len(c.missing) > 0 {
-		return fmt.Errorf("%d dependencies are missing, first %s %s",
-			len(c.missing), c.missing[0].Hint, c.missing[0].Hash)
+		return fmt.Errorf("ballot %s is missing", c.missing[0].Hash)
 	}
 	return nil
 }
 
-func (c *ballotCase) absent(b *wire.Ballot) (out []validation.Missing) {
-	c.engine.mu.RLock()
-	defer c.engine.mu.RUnlock()
-	for _, id := range [...]wire.BallotID{b.Votes.Base, b.RefBallot} {
-		if !wire.IsZero(id) && !c.engine.tortoise.Knows(id) {
-			out = append(out, validation.Missing{Hint: wire.HintBallot, Hash: wire.Pad32(id)})
+// obtainATX fails unless the index has the ballot's ATX, and sets signed.
+func (c *ballotCase) obtainATX(b *wire.Ballot) error {
+	epoch := c.engine.params.Epoch(b.Layer)
+	atx, ok := c.ATX(epoch, b.AtxID)
+	if !ok {
+		if err := c.loadATX(b, epoch); err != nil {
+			return err
+		}
+		atx, ok = c.ATX(epoch, b.AtxID)
+	}
+	if !ok {
+		return fmt.Errorf("ATX %s is not for epoch %d, or that is evicted", b.AtxID, epoch)
+	}
+	if atx.Node == b.SmesherID {
+		c.signed = b
+	}
+	return nil
+}
+
+// loadATX has a ballot's ATX indexed if it is stored. Only its owner can have an epoch loaded for that.
+func (c *ballotCase) loadATX(b *wire.Ballot, epoch wire.EpochID) error {
+	found, err := c.engine.deps.DB.ATXsByID(c.ctx, []wire.ATXID{b.AtxID})
+	switch {
+	case err != nil:
+	case len(found) == 0:
+		c.missing = missing(wire.HintATX, b.AtxID)
+		return fmt.Errorf("ATX %s is missing", b.AtxID)
+	case found[0].TargetEpoch() == epoch && found[0].Node == b.SmesherID:
+		if err = c.engine.reach(c.ctx, epoch); errors.Is(err, errTooFarAhead) {
+			return err
 		}
 	}
-	if c.engine.index.Epoch(c.engine.params.Epoch(b.Layer)).Get(&b.AtxID) == nil {
-		out = append(out, validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32(b.AtxID)})
+	if c.failure = err; err == nil {
+		c.failure = c.engine.index.follow(c.ctx)
 	}
-	return out
+	return c.failure
 }
 
 // DecodeVotes implements proposal.World.
-func (c *ballotCase) DecodeVotes(b *wire.Ballot) error { return c.decodeVotes(c.engine.tortoise, b) }
-
-func (c *ballotCase) decodeVotes(known knownBallots, b *wire.Ballot) error {
+func (c *ballotCase) DecodeVotes(b *wire.Ballot) error {
 	counted := tortoise.BallotOf(b)
 	// Decoding writes only to scratch space, but all callers share it.
 	c.engine.mu.Lock()
 	defer c.engine.mu.Unlock()
-	decoded, err := known.Decode(&counted)
+	decoded, err := c.known.Decode(&counted)
 	if err != nil {
 		return fmt.Errorf("decode votes: %w", err)
 	}
@@ -177,7 +195,7 @@ func (c *ballotCase) StoreBallot(v *proposal.Valid) (proposal.Stored, error) {
 	en := c.entry(v)
 	err := c.engine.writer.put(c.ctx, en)
 	if errors.Is(err, errSetEvicted) {
-		c.missing = []validation.Missing{{Hint: wire.HintActiveSet, Hash: v.Ballot.EpochData.ActiveSetHash}}
+		c.missing = missing(wire.HintActiveSet, v.Ballot.EpochData.ActiveSetHash)
 		return proposal.Stored{}, &proposal.RuleError{
 			Rule: proposal.RuleDependencyMissing, Action: validation.Ignore, Detail: err.Error(),
 		}

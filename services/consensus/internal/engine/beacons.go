@@ -5,6 +5,8 @@ import (
 	"iter"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -90,13 +92,28 @@ func (s beaconSource) FirstATX(id wire.NodeID, target wire.EpochID) (beacon.ATX,
 	return beacon.ATX{}, false
 }
 
-// Nonce implements beacons.Source. An identity whose messages the protocol accepts has an
-// ATX of the epoch before, which is in the index with the valid nonce.
-func (s beaconSource) Nonce(id wire.NodeID, epoch wire.EpochID) (uint64, bool) {
+// Nonce implements beacons.Source. An identity with only an older ATX can still toss the weak coin (spec 05 §17).
+func (s beaconSource) Nonce(id wire.NodeID, epoch wire.EpochID) (nonce uint64, ok bool) {
 	s.engine.mu.RLock()
-	defer s.engine.mu.RUnlock()
-	if entry := s.engine.index.Epoch(epoch).First(id); entry != nil {
+	entry := s.engine.index.Epoch(epoch).First(id)
+	if s.engine.mu.RUnlock(); entry != nil {
 		return entry.Nonce, true
 	}
-	return 0, false
+	ctx, cancel := context.WithTimeout(context.Background(), lookupTimeout)
+	defer cancel()
+	var atxs []activation.ATX
+	ids, err := s.engine.deps.DB.RecentATXs(ctx, []wire.NodeID{id}, 0)
+	if len(ids) > 0 {
+		atxs, err = s.engine.deps.DB.ATXsByID(ctx, ids)
+	}
+	if err != nil {
+		s.engine.deps.Log.Warn("reading a VRF nonce failed", telemetry.KeySmesher, id, telemetry.KeyErr, err)
+	}
+	var newest wire.EpochID
+	for i := range atxs {
+		if a := &atxs[i]; a.PublishEpoch < epoch && a.PublishEpoch >= newest {
+			nonce, newest, ok = a.VRFNonce, a.PublishEpoch, true
+		}
+	}
+	return nonce, ok
 }

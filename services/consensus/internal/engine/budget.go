@@ -1,28 +1,34 @@
 package engine
 
 import (
-	"errors"
+	"cmp"
 	"slices"
 	"sync"
 
+	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 const (
-	// setsPerLayer is how many sets without a cached weight are fetched and weighed for an ATX in a layer of the
-	// clock. An honest identity names one in an epoch.
+	// setsPerLayer is how many of the largest sets are fetched and weighed for an ATX in a layer of the clock. An
+	// honest identity names one in an epoch.
 	setsPerLayer = 2
+	// minSetSize is the number of ids that a smaller set counts as.
+	minSetSize = wire.MaxActiveSet / 128
 	// maxSponsored is the number of missing ballots whose sponsors are cached, and maxSponsors their number for each.
 	maxSponsored, maxSponsors = 10_000, 32
 )
 
-var errOverBudget = errors.New("the ATX has named too many new sets in this layer")
+// ruleDelayed is no rule of the protocol: the ballot is requested again in the next layer.
+const ruleDelayed proposal.Rule = "delayed"
 
 // budget limits the work for sets that identities invent (ADR 0047). It only delays: other nodes accept any number.
 type budget struct {
 	mu    sync.Mutex
 	layer wire.LayerID
 	spent map[wire.ATXID][]wire.Hash32
+	// sizes has those of the sets that have arrived. Any other counts as the largest.
+	sizes map[wire.Hash32]int
 	// sponsors has, for a missing ballot, ATXs whose ballots depend on it, also through others. Without them an
 	// identity could exhaust its budget in each layer, and this node would never accept the honest ballots that build
 	// on its own.
@@ -32,7 +38,7 @@ type budget struct {
 // advance renews the budget in a new layer. The lock is held.
 func (b *budget) advance(now wire.LayerID) {
 	if b.spent == nil || now > b.layer {
-		b.layer, b.spent = now, make(map[wire.ATXID][]wire.Hash32)
+		b.layer, b.spent, b.sizes = now, make(map[wire.ATXID][]wire.Hash32), make(map[wire.Hash32]int)
 		b.sponsors = newRecent[[]wire.ATXID](maxSponsored)
 	}
 }
@@ -50,10 +56,35 @@ func (b *budget) spend(now wire.LayerID, ballot *wire.Ballot) bool {
 }
 
 func (b *budget) charge(atx wire.ATXID, set wire.Hash32) bool {
-	if !slices.Contains(b.spent[atx], set) && len(b.spent[atx]) < setsPerLayer {
+	if !slices.Contains(b.spent[atx], set) && b.hasRoom(atx) {
 		b.spent[atx] = append(b.spent[atx], set)
 	}
 	return slices.Contains(b.spent[atx], set)
+}
+
+// hasRoom reports whether the budget of an ATX suffices for another set of any size.
+func (b *budget) hasRoom(atx wire.ATXID) bool {
+	left := setsPerLayer * wire.MaxActiveSet
+	for _, set := range b.spent[atx] {
+		left -= cmp.Or(b.sizes[set], wire.MaxActiveSet)
+	}
+	return left >= wire.MaxActiveSet
+}
+
+// refund records the size of a set that was paid for.
+func (b *budget) refund(set wire.Hash32, size int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.sizes[set] = max(size, minSetSize)
+}
+
+// grant gives a ballot a budget of its own, for its set and for those that it depends on.
+func (b *budget) grant(now wire.LayerID, id wire.BallotID) {
+	key := wire.Pad32(id)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.advance(now)
+	b.sponsors.put(key, []wire.ATXID{wire.ATXID(key)})
 }
 
 // sponsor offers the rest of the budgets of a ballot's ATX, and of its sponsors, for the set of a ballot that it lacks.
@@ -65,7 +96,7 @@ func (b *budget) sponsor(now wire.LayerID, ballot *wire.Ballot, missing wire.Bal
 	b.advance(now)
 	var all []wire.ATXID
 	for _, atx := range slices.Concat(b.sponsors.values[id], []wire.ATXID{ballot.AtxID}, b.sponsors.values[key]) {
-		if len(all) < maxSponsors && len(b.spent[atx]) < setsPerLayer && !slices.Contains(all, atx) {
+		if len(all) < maxSponsors && b.hasRoom(atx) && !slices.Contains(all, atx) {
 			all = append(all, atx)
 		}
 	}

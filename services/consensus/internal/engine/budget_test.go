@@ -35,3 +35,16 @@ func TestBudget_HonestBallotPaysForAllThatItDependsOn(t *testing.T) {
 	b.sponsor(now, second, hidden.ID())
 	require.True(t, b.spend(now, hidden))
 }
+
+func TestBudget_CountsSizesAndGrantsWhatHareNeeds(t *testing.T) {
+	var b budget
+	const small = wire.MaxActiveSet / minSetSize
+	for set := range byte(small + 1) {
+		require.True(t, b.spend(1, naming(1, 1, set)))
+		b.refund(wire.Hash32{set}, 1)
+	}
+	agreed := naming(1, 1, 255)
+	require.False(t, b.spend(1, agreed))
+	b.grant(1, agreed.ID())
+	require.True(t, b.spend(1, agreed))
+}

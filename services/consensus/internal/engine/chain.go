@@ -49,7 +49,7 @@ func (e *Engine) ImportBallots(ctx context.Context, r contract.BallotChain) (rep
 func (e *Engine) tryChain(ctx context.Context, ballots []contract.FetchedBallot) (links []*link, _ error) {
 	trial := e.tortoise.Trial()
 	for _, b := range ballots {
-		l := &link{ballotCase: ballotCase{engine: e, ctx: ctx, blob: b.Body}, trial: trial}
+		l := &link{ballotCase: ballotCase{engine: e, ctx: ctx, known: trial, blob: b.Body}, trial: trial}
 		_, err := e.validator.SyncedBallot(l, b.Body, b.ID)
 		if _, err := l.result(err); err != nil {
 			return nil, err
@@ -102,23 +102,6 @@ type slotProof struct {
 	message []byte
 	proof   *wire.VrfSignature
 }
-
-// BallotKnown implements proposal.World.
-func (l *link) BallotKnown(id wire.BallotID) bool {
-	_, ok := l.Reference(id)
-	return ok
-}
-
-// Reference implements proposal.World.
-func (l *link) Reference(id wire.BallotID) (proposal.Reference, bool) {
-	return l.engine.reference(l.trial, id)
-}
-
-// Obtain implements proposal.World. It fetches nothing: later rules fail without the dependencies.
-func (l *link) Obtain(b *wire.Ballot) error { return l.reach(b) }
-
-// DecodeVotes implements proposal.World.
-func (l *link) DecodeVotes(b *wire.Ballot) error { return l.decodeVotes(l.trial, b) }
 
 // VerifyVRF implements proposal.World.
 func (l *link) VerifyVRF(_ wire.NodeID, message []byte, proof *wire.VrfSignature) bool {

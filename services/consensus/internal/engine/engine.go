@@ -71,9 +71,12 @@ type Engine struct {
 	lastBlock wire.LayerID
 	// awaited are the certified blocks that are not stored yet. Only a committee can add one.
 	awaited map[wire.LayerID]wire.BlockID
+	// bases are ballots of the last outputs of hare.
+	bases []wire.BallotID
 
-	sets   *sets
-	budget budget
+	sets     *sets
+	budget   budget
+	refusals refusals
 
 	// beacons has its own lock, which comes before mu.
 	beacons *beacons.Service

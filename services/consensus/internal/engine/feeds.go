@@ -1,8 +1,11 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+
+	"github.com/smeshery/smeshery/pkg/atx"
 )
 
 // feedBatch is how many rows are read at a time.
@@ -14,7 +17,21 @@ func (e *Engine) Follow(ctx context.Context) error {
 	if err := e.index.follow(ctx); err != nil {
 		return err
 	}
-	return e.followBlocks(ctx)
+	return cmp.Or(e.followSuspects(ctx), e.followBlocks(ctx))
+}
+
+// followSuspects reads all of them, in a network that can have any.
+func (e *Engine) followSuspects(ctx context.Context) error {
+	if e.params.ATXVersionAt(e.params.Epoch(e.current())+1) == atx.Version1 {
+		return nil
+	}
+	ids, err := e.deps.DB.Suspects(ctx)
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, id := range ids {
+		e.index.SetSuspect(id)
+	}
+	return err
 }
 
 func (e *Engine) followBlocks(ctx context.Context) error {

@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -152,10 +153,11 @@ func (h history) stored(epoch wire.EpochID, hash wire.Hash32) (*atxcache.List, e
 		return nil, eligibility.ErrNotFound
 	case err != nil:
 		return nil, &unreadError{err}
-	case !set.complete:
+	case !set.complete():
 		return nil, &eligibility.MissingATXError{Epoch: epoch, ATX: set.Missing[0]}
-	case set.Found > 0 && set.epoch != epoch:
-		return nil, &eligibility.MissingATXError{Epoch: epoch, ATX: set.sample}
+	case set.Found > 0 && set.Epoch != epoch:
+		return nil, fmt.Errorf("set %s is for epoch %d: %w", hash, set.Epoch,
+			&eligibility.MissingATXError{Epoch: epoch})
 	}
 	return &set.List, nil
 }

@@ -167,8 +167,10 @@ func (x *Index) followMalicious(ctx context.Context) error {
 		x.guard.Lock()
 		for _, m := range rows {
 			x.malicious = m.Seq
+			if !x.Malicious(m.Node) { // otherwise this process has found it, and the tortoise knows what it should
+				x.observer.onMalicious(m.Node)
+			}
 			x.SetProof(m.Node, m.Received)
-			x.observer.onMalicious(m.Node)
 		}
 		x.guard.Unlock()
 		if len(rows) < feedBatch {

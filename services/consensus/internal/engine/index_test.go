@@ -84,8 +84,6 @@ func (g *generated) BootstrapSet(context.Context, wire.EpochID) (*db.ActiveSet, 
 	return nil, nil
 }
 
-func (g *generated) CorrectActiveSet(context.Context, wire.Hash32, wire.EpochID) error { return nil }
-
 func (g *generated) ActiveSet(_ context.Context, hash wire.Hash32) (*db.ActiveSet, error) {
 	return &db.ActiveSet{ID: hash, Epoch: testEpoch, Size: g.atxs - 1}, nil
 }
@@ -185,8 +183,8 @@ func TestSetWeight_IgnoresPiecesOfOtherEpochs(t *testing.T) {
 	for i := range 256 { // the first piece of each set
 		e.index.Epoch(testEpoch + 1).Add(&atxcache.Entry{ID: generatedID(i), Weight: 1})
 	}
-	set, err := e.resolve(t.Context(), wire.Hash32{2})
-	require.NoError(t, err)
+	set := resolved{ActiveSet: db.ActiveSet{Epoch: testEpoch + 1}}
+	require.NoError(t, e.readSet(t.Context(), wire.Hash32{2}, &set))
 	require.Len(t, set.Missing, 2000-256)
 
 	e.index.drop(testEpoch + 2)

@@ -75,16 +75,22 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 	}, nil
 }
 
-// unknown adds blocks that the tortoise does not report because their layers did not change.
+// unknown adds blocks that the tortoise does not report: those whose layers did not change, and certified ones for
+// which this node would still vote.
 func (e *Engine) unknown(missing []wire.BlockID) []wire.BlockID {
 	e.mu.RLock()
 	defer e.mu.RUnlock()
-	for _, id := range e.tortoise.Unknown(maxMissing) {
-		if !slices.Contains(missing, id) {
+	missing = slices.Concat(missing, e.tortoise.Unknown(maxMissing))
+	for layer, id := range e.awaited {
+		if layer+wire.LayerID(e.params.Tortoise.Hdist) > e.current() {
 			missing = append(missing, id)
 		}
 	}
-	return missing
+	seen := make(map[wire.BlockID]bool)
+	return slices.DeleteFunc(missing, func(id wire.BlockID) (again bool) {
+		again, seen[id] = seen[id], true
+		return again
+	})
 }
 
 // checkStarted fails for layers of the future: the tortoise allocates memory for every layer up

@@ -22,7 +22,7 @@ func (e *Engine) VerifyHare(id wire.NodeID, body []byte, sig wire.EdSignature) b
 func (e *Engine) IsMalicious(id wire.NodeID) bool {
 	e.mu.RLock()
 	defer e.mu.RUnlock()
-	return e.index.Malicious(id)
+	return e.index.Excluded(id)
 }
 
 // ATX returns an ATX from the index of its target epoch.
@@ -48,12 +48,12 @@ func (e *Engine) Heights(target wire.EpochID, identities []wire.NodeID) (out []u
 	return out
 }
 
-// ReportMalfeasance marks an identity as malicious and submits the proof to activation.
+// ReportMalfeasance marks an identity as malicious that has equivocated in hare, and submits the proof to activation.
+// Its ballots retain their weight until a restart, as in the whole network (spec 06 §9.15).
 func (e *Engine) ReportMalfeasance(ctx context.Context, proof *wire.MalfeasanceProof) {
 	node := proof.Data.MaliciousID()
 	e.mu.Lock()
 	e.index.SetMalicious(node)
-	e.tortoise.OnMalfeasance(node)
 	e.mu.Unlock()
 	e.submitProof(ctx, proof)
 }

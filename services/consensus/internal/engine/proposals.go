@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -28,20 +27,25 @@ type ProposalStore interface {
 }
 
 // GossipedProposal validates and stores a proposal, from gossip or local (spec 06 §7.1).
-// It fetches missing dependencies. An error is internal.
+// An error is internal.
 func (e *Engine) GossipedProposal(
 	ctx context.Context, proposals ProposalStore, m contract.PeerMessage,
 ) (validation.Result, error) {
-	c := newProposalCase(ctx, e, proposals, m.Peer, m.Body)
+	c := newProposalCase(ctx, e, proposals, m.Body)
 	_, err := e.validator.Gossip(c, m.Body)
 	return c.result(err)
 }
 
-// SyncedProposal validates and stores a proposal that was fetched.
+// SyncedProposal validates and stores a proposal that was fetched. Hare has agreed on it, so it cannot wait for a
+// later layer.
 func (e *Engine) SyncedProposal(
 	ctx context.Context, proposals ProposalStore, o contract.FetchedObject,
 ) (validation.Result, error) {
-	c := newProposalCase(ctx, e, proposals, o.Peer, o.Body)
+	c := newProposalCase(ctx, e, proposals, o.Body)
+	var ballot wire.InnerBallot // the first fields
+	if _, err := codec.DecodePrefix(o.Body, &ballot); err == nil {
+		e.budget.grant(e.current(), (&wire.Ballot{InnerBallot: ballot}).ID())
+	}
 	_, err := e.validator.Synced(c, o.Body, o.Hash)
 	return c.result(err)
 }
@@ -65,12 +69,9 @@ type proposalCase struct {
 	layer     wire.LayerID
 }
 
-func newProposalCase(ctx context.Context, e *Engine, proposals ProposalStore, peer string, raw []byte) *proposalCase {
-	c := &proposalCase{ballotCase: ballotCase{engine: e, ctx: ctx, fetches: true}, proposals: proposals, raw: raw}
+func newProposalCase(ctx context.Context, e *Engine, proposals ProposalStore, raw []byte) *proposalCase {
+	c := &proposalCase{ballotCase: ballotCase{engine: e, ctx: ctx, known: e.tortoise}, proposals: proposals, raw: raw}
 	_, _ = codec.DecodePrefix(raw, &c.layer) // the first field; the validation rejects what has none
-	if peer != "" {
-		c.peers = []string{peer}
-	}
 	return c
 }
 
@@ -87,47 +88,21 @@ func (c *proposalCase) ObtainTxs(ids []wire.TransactionID) error {
 	if ids = c.proposals.Unlisted(c.layer, ids); len(ids) == 0 {
 		return nil
 	}
-	missing, err := c.link(ids)
-	if err != nil || len(missing) == 0 {
-		return err
-	}
-	for _, id := range missing {
-		c.missing = append(c.missing, validation.Missing{Hint: wire.HintTX, Hash: wire.Hash32(id)})
-	}
-	if err := c.fetch(); err != nil {
-		return err
-	}
-	missing, err = c.link(ids)
-	if err == nil && len(missing) > 0 {
-		err = fmt.Errorf("%d transactions are missing, first %s", len(missing), missing[0])
-	}
-	return err
-}
-
-func (c *proposalCase) link(ids []wire.TransactionID) ([]wire.TransactionID, error) {
 	reply, err := bus.Request(c.ctx, c.engine.deps.Bus, contract.LinkProposal(),
 		contract.ProposedTransactions{Layer: c.layer, Transactions: ids})
 	if err != nil {
 		c.failure = fmt.Errorf("link transactions: %w", err)
-		return nil, c.failure
+		return c.failure
 	}
-	return reply.Transactions, nil
+	if c.missing = missing(wire.HintTX, reply.Transactions...); len(c.missing) > 0 {
+		return fmt.Errorf("%d transactions are missing, first %s", len(c.missing), c.missing[0].Hash)
+	}
+	return nil
 }
 
 // StoreProposal implements proposal.ProposalStore.
 func (c *proposalCase) StoreProposal(a *proposal.Arrival) error {
-	accepted := hare.Accepted{Proposal: a.Proposal, Malicious: a.Ballot.Malicious}
-	if data := a.Proposal.EpochData; data != nil {
-		accepted.Beacon, accepted.Slots = data.Beacon, data.EligibilityCount
-	} else {
-		ref, ok := c.Reference(a.Proposal.RefBallot)
-		if !ok {
-			return &proposal.RuleError{
-				Rule: proposal.RuleReferenceUnknown, Action: validation.Ignore, Detail: a.Proposal.RefBallot.String(),
-			}
-		}
-		accepted.Beacon, accepted.Slots = ref.Beacon, ref.Slots
-	}
+	accepted := hare.Accepted{Proposal: a.Proposal, Malicious: a.Ballot.Malicious, Beacon: a.Beacon, Slots: a.Slots}
 	switch err := c.proposals.Add(accepted); {
 	case errors.Is(err, protocol.ErrLayerEvicted):
 		return &proposal.RuleError{Rule: proposal.RuleEvicted, Action: validation.Ignore, Detail: a.ID.String()}
@@ -155,24 +130,4 @@ func (e *Engine) insertProposals(ctx context.Context, rows []db.Proposal) ([]str
 func (e *Engine) DeleteProposals(ctx context.Context, current wire.LayerID) error {
 	zdist := wire.LayerID(e.params.Tortoise.Zdist)
 	return e.deps.DB.DeleteProposals(ctx, current-min(current, zdist))
-}
-
-// fetch requests missing objects from peers. The caller checks again what is missing.
-func (c *ballotCase) fetch() error {
-	for _, kind := range []wire.Hint{wire.HintATX, wire.HintBallot, wire.HintActiveSet, wire.HintTX} {
-		var hashes []wire.Hash32
-		for _, m := range c.missing {
-			if m.Hint == kind {
-				hashes = append(hashes, m.Hash)
-			}
-		}
-		slices.SortFunc(hashes, wire.Compare[wire.Hash32])
-		for part := range slices.Chunk(slices.Compact(hashes), contract.MaxFetchHashes) {
-			if _, err := bus.Request(c.ctx, c.engine.deps.Bus, contract.Fetch(kind),
-				contract.FetchRequest{Hashes: part, Peers: c.peers}); err != nil {
-				return fmt.Errorf("fetch %d of %s: %w", len(part), kind, err)
-			}
-		}
-	}
-	return nil
 }

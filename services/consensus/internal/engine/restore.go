@@ -31,8 +31,10 @@ func (e *Engine) restore(ctx context.Context) error {
 	if err := e.adoptInterrupted(ctx, r); err != nil {
 		return err
 	}
-	if err := e.reportBallots(ctx, r); err != nil {
-		return err
+	for epoch := e.params.Epoch(r.start); epoch <= e.params.Epoch(r.lastBallot); epoch++ {
+		if err := e.reportBallots(ctx, epoch, min(r.lastBallot, e.params.FirstLayer(epoch+1)-1)); err != nil {
+			return err
+		}
 	}
 	return e.reportEquivocations(ctx)
 }
@@ -57,6 +59,11 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 	if err != nil {
 		return nil, fmt.Errorf("tortoise: %w", err)
 	}
+	for layer, blocks := range r.blocks {
+		for i := 0; layer > r.lastLayer && i < len(blocks); i++ {
+			e.tortoise.OnBlock(blocks[i].Header)
+		}
+	}
 	e.attachIndex()
 	e.mesh = mesh.Restore(r.processed, r.applied)
 	e.processed.Store(uint32(r.processed))
@@ -64,11 +71,11 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 	return r, nil
 }
 
-// reportBallots gives the stored ballots of the newest epoch to the beacon protocol, until its
+// reportBallots gives the stored ballots of an epoch to the beacon protocol, until its
 // beacon is known: the tally is in memory only.
-func (e *Engine) reportBallots(ctx context.Context, r *storedHistory) error {
-	epoch, digests := e.params.Epoch(r.lastBallot), db.NewDigestReader(e.deps.DB)
-	for layer := e.params.FirstLayer(epoch); layer <= r.lastBallot; layer++ {
+func (e *Engine) reportBallots(ctx context.Context, epoch wire.EpochID, last wire.LayerID) error {
+	digests := db.NewDigestReader(e.deps.DB)
+	for layer := e.params.FirstLayer(epoch); layer <= last; layer++ {
 		if _, known := e.beacons.Beacon(epoch); known {
 			break
 		}
@@ -220,7 +227,7 @@ func (r *storedHistory) readBlocks(start wire.LayerID) error {
 			tortoise.RecoveredBlock{Header: b.Vote(), Valid: valid, Invalid: decided && !valid})
 	}
 	r.outputs, err = tables.OutputsFrom(r.ctx, start)
-	r.lastLayer = max(r.lastLayer, end.Layer)
+	r.lastLayer = max(r.lastLayer, min(end.Layer, r.engine.current())) // a block may name any layer
 	for layer := range r.outputs {
 		r.lastLayer = max(r.lastLayer, layer)
 	}

@@ -29,21 +29,16 @@ const (
 // that a set costs one pass however often its ballots are validated.
 type resolved struct {
 	atxcache.List
-	// epoch is that of the first ATX that was found. The hash of a set does not cover the epoch
-	// that it states, so any peer can change that one.
-	epoch wire.EpochID
-	// sample is that ATX.
-	sample wire.ATXID
-	// complete is set when all ATXs were found. The list does not change afterwards.
-	complete bool
+	db.ActiveSet
 }
+
+// complete reports whether all ATXs were found. The list does not change afterwards.
+func (r *resolved) complete() bool { return r.Found == r.Size }
 
 // resolvedPiece is a piece of stored sets whose ATXs are all in one epoch of the index. The sets of an epoch
 // differ in few ATXs, so only the first one costs a pass.
 type resolvedPiece struct {
-	epoch wire.EpochID
-	// sample is the first ATX.
-	sample  wire.ATXID
+	epoch   wire.EpochID
 	numbers []uint32
 	weight  uint64
 }
@@ -96,10 +91,11 @@ func (e *Engine) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err
 		return r, err
 	case stored == nil:
 		return r, consensus.ErrNoActiveSet
-	case r.complete && stored.Epoch == r.epoch:
-		return r, nil
 	}
-	for r.Found < stored.Size {
+	for r.ActiveSet = *stored; !r.complete(); {
+		if err := e.reach(ctx, r.Epoch); err != nil && !errors.Is(err, errTooFarAhead) {
+			return r, err
+		}
 		if len(r.Missing) == 0 {
 			err = e.readSet(ctx, hash, &r)
 		} else if err = e.retryMissing(ctx, &r); len(r.Missing) > 0 {
@@ -109,11 +105,7 @@ func (e *Engine) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err
 			return r, err
 		}
 	}
-	if r.Found > 0 {
-		err = e.deps.DB.CorrectActiveSet(ctx, hash, r.epoch)
-	}
-	r.complete = err == nil
-	return r, err
+	return r, nil
 }
 
 // readSet looks up the IDs after those that were found, of which none is missing.
@@ -162,7 +154,7 @@ func (e *Engine) readPiece(ctx context.Context, set wire.Hash32, piece db.Piece,
 		}
 	}
 	if len(numbers) == len(ids) {
-		p = resolvedPiece{epoch: r.epoch, sample: ids[0], numbers: numbers, weight: r.Weight - weight}
+		p = resolvedPiece{epoch: r.Epoch, numbers: numbers, weight: r.Weight - weight}
 	}
 	return nil
 }
@@ -172,11 +164,8 @@ func (e *Engine) addPiece(p *resolvedPiece, r *resolved) bool {
 	e.mu.RLock()
 	loaded := e.index.Epoch(p.epoch) != nil
 	e.mu.RUnlock()
-	if p.numbers == nil || !loaded || r.Found > 0 && r.epoch != p.epoch {
+	if p.numbers == nil || !loaded || r.Epoch != p.epoch {
 		return false
-	}
-	if r.Found == 0 {
-		r.epoch, r.sample = p.epoch, p.sample
 	}
 	r.Add(p.numbers, p.weight)
 	return true
@@ -184,11 +173,6 @@ func (e *Engine) addPiece(p *resolvedPiece, r *resolved) bool {
 
 // retryMissing reads the feed of ATXs, and looks up the missing ones again.
 func (e *Engine) retryMissing(ctx context.Context, r *resolved) error {
-	if r.Found == 0 {
-		if err := e.reachATX(ctx, r.Missing[0]); err != nil && !errors.Is(err, errTooFarAhead) {
-			return err
-		}
-	}
 	if err := e.index.follow(ctx); err != nil {
 		return err
 	}
@@ -198,27 +182,9 @@ func (e *Engine) retryMissing(ctx context.Context, r *resolved) error {
 	return nil
 }
 
-// reachATX loads the epoch of a stored ATX: other nodes also accept a set of the next epoch's ATXs (spec 06 §7.4).
-func (e *Engine) reachATX(ctx context.Context, id wire.ATXID) error {
-	found, err := e.deps.DB.ATXsByID(ctx, []wire.ATXID{id})
-	if err != nil || len(found) == 0 || found[0].PublishEpoch > e.params.Epoch(e.current()) {
-		return err
-	}
-	return e.reach(ctx, found[0].TargetEpoch())
-}
-
 // lookUp adds IDs to r, and appends the numbers of those that were found.
 func (e *Engine) lookUp(ids []wire.ATXID, r *resolved, numbers []uint32) []uint32 {
 	e.mu.RLock()
 	defer e.mu.RUnlock()
-	if r.Found > 0 {
-		return e.index.Epoch(r.epoch).Resolve(ids, &r.List, numbers)
-	}
-	var table *atxcache.Epoch
-	for i := 0; table == nil && i < len(ids); i++ {
-		if table = e.index.Find(&ids[i]); table != nil {
-			r.epoch, r.sample = table.Target(), ids[i]
-		}
-	}
-	return table.Resolve(ids, &r.List, numbers)
+	return e.index.Epoch(r.Epoch).Resolve(ids, &r.List, numbers)
 }

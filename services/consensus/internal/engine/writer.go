@@ -215,7 +215,7 @@ func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) (ma
 			}
 		}
 	}
-	retained, err := w.engine.retainTx(ctx, tx, batch, seen)
+	retained, err := w.engine.retainTx(ctx, tx, batch)
 	if err != nil {
 		return nil, err
 	}

@@ -93,6 +93,16 @@ func (s *Proposals) Get(layer wire.LayerID, ids []wire.ProposalID) (found []Acce
 	return found, missing
 }
 
+// Of returns the ids of those proposals of a layer whose identities match.
+func (s *Proposals) Of(layer wire.LayerID, match func(wire.NodeID) bool) (ids []wire.ProposalID) {
+	for _, p := range s.layer(layer) {
+		if match(p.Smesher) {
+			ids = append(ids, p.ID)
+		}
+	}
+	return ids
+}
+
 // Find returns a proposal of any stored layer by its id.
 func (s *Proposals) Find(id wire.ProposalID) (*wire.Proposal, bool) {
 	s.mu.RLock()

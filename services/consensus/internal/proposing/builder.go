@@ -153,8 +153,7 @@ func (b *Builder) open(ctx context.Context, id wire.EpochID, layer wire.LayerID)
 		return nil, err
 	}
 	e := b.epochs[id]
-	if e == nil {
-		beacon, ok := b.deps.Node.BeaconOf(id)
+	if beacon, ok := b.deps.Node.BeaconOf(id); e == nil || e.beacon != beacon { // a bootstrap document can replace it
 		if !ok || beacon == (wire.Beacon{}) {
 			return nil, fmt.Errorf("%w: epoch %d", ErrNoBeacon, id)
 		}

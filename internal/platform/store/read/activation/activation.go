@@ -88,3 +88,9 @@ func MaliciousAfter(ctx context.Context, q store.Querier, seq int64, limit int) 
 	}
 	return out, nil
 }
+
+// Suspects reads the identities that have signed conflicting ATXs of version 2, for which there is no proof.
+func Suspects(ctx context.Context, q store.Querier) ([]wire.NodeID, error) {
+	return store.Collect(ctx, q, "suspects", func(id *wire.NodeID) []any { return []any{store.Fixed(id[:])} },
+		statement("suspects"))
+}

@@ -34,12 +34,13 @@ ORDER BY m.start
 -- name: piece_ids
 SELECT p.ids FROM activeset_pieces m JOIN pieces p ON p.hash = m.piece WHERE m.activeset = $1 AND m.start = $2
 
--- name: correct_activeset
-UPDATE activesets SET epoch = $2 WHERE id = $1 AND epoch <> $2
-
 -- name: retain_activesets
 -- An unused set that the snapshot shows may be gone by the time of the update.
-WITH retained AS (UPDATE activesets SET peer = NULL WHERE id = ANY ($1::bytea[]) AND peer IS NOT NULL RETURNING id)
+WITH retained AS (
+	UPDATE activesets SET peer = NULL, named = greatest(named, $2)
+	WHERE id = ANY ($1::bytea[]) AND (peer IS NOT NULL OR greatest(epoch, named) < $2)
+	RETURNING id
+)
 SELECT unnest($1::bytea[])
 EXCEPT SELECT id FROM retained
 EXCEPT SELECT id FROM activesets WHERE id = ANY ($1::bytea[]) AND peer IS NULL

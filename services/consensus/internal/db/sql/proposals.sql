@@ -29,7 +29,7 @@ WHERE epoch = $1 AND node_id = ANY ($2::bytea[])
 -- name: prune_epochs
 WITH prepared AS (DELETE FROM prepared_sets WHERE epoch < $1),
 	scheduled AS (DELETE FROM schedules WHERE epoch < $1)
-DELETE FROM activesets WHERE epoch < $1
+DELETE FROM activesets WHERE greatest(epoch, named) < $1
 
 -- name: insert_attempt
 -- A layer has a second attempt if the node became synced in it.

@@ -10,3 +10,4 @@ CREATE TABLE lease (name text PRIMARY KEY, holder text NOT NULL, expires_at time
 CREATE TABLE malicious (seq bigint NOT NULL UNIQUE, node_id bytea PRIMARY KEY, received bigint NOT NULL);
 CREATE TABLE members (identities bytea NOT NULL, expires_at timestamptz NOT NULL);
 CREATE TABLE signing_records (node_id bytea PRIMARY KEY, stopped boolean NOT NULL);
+CREATE TABLE malfeasance_v2 (node_id bytea PRIMARY KEY, marriage_id bigint, received bigint NOT NULL);

@@ -57,3 +57,9 @@ LIMIT $2
 
 -- name: proven_size
 SELECT count(*) FROM activation.malicious WHERE octet_length(proof) > 0
+
+-- name: suspects
+-- One that is married to the culprit counts only when it signs an ATX.
+SELECT node_id
+FROM activation.malfeasance_v2 AS m
+WHERE marriage_id IS NULL OR EXISTS (SELECT FROM activation.atxs_of(m.node_id) AS a WHERE a.received >= m.received)

@@ -1,0 +1,123 @@
+package engine
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/proposal"
+	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/vrf"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// maxRefusals limits the ballots that are remembered until the next layer, and maxRefusedProofs all their proofs.
+	maxRefusals, maxRefusedProofs = 10_000, 1 << 16
+	// maxCauses is through how many missing ballots the cause of a refusal is searched.
+	maxCauses = 64
+)
+
+// refusal is a ballot that the owner of an ATX has signed, and that was not accepted.
+type refusal struct {
+	slot
+	proofs []wire.VotingEligibility
+	rule   proposal.Rule
+	// lacks is a ballot on which it depends; zero if it lacks none.
+	lacks wire.Hash32
+}
+
+// refusals has those since the last review. The zero value has none.
+type refusals struct {
+	mu      sync.Mutex
+	ballots recent[refusal]
+	proofs  int
+}
+
+func (r *refusals) add(b *wire.Ballot, rule proposal.Rule, missing []validation.Missing) {
+	id, added := wire.Pad32(b.ID()), refusal{slot: slotOf(b), rule: rule}
+	if len(missing) > 0 && missing[0].Hint == wire.HintBallot {
+		added.lacks = missing[0].Hash
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.ballots.values == nil {
+		r.ballots, r.proofs = newRecent[refusal](maxRefusals), 0
+	}
+	// A ballot gets no more of the space than it leaves free for a thousand others.
+	added.proofs = slices.Clone(b.EligibilityProofs[:min(len(b.EligibilityProofs), (maxRefusedProofs-r.proofs)/1000+1)])
+	r.proofs = min(r.proofs+len(added.proofs), maxRefusedProofs)
+	r.ballots.put(id, added)
+}
+
+func (r *refusals) take() (taken recent[refusal]) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	taken, r.ballots = r.ballots, taken
+	return taken
+}
+
+// Review is what has become of the ballots that were not accepted at first.
+type Review struct {
+	// Delayed are to be fetched again: a limit has delayed them, or what they depend on.
+	Delayed []wire.Hash32
+	// Refused is the share of a layer's expected weight that was refused, by the rule that caused it.
+	Refused map[proposal.Rule]float64
+}
+
+// Review returns that of the time since the last call, with the weight of one layer.
+func (e *Engine) Review(layer wire.LayerID) Review {
+	all, out := e.refusals.take(), Review{Refused: make(map[proposal.Rule]float64)}
+	limited, weighed := false, make(map[slot]bool)
+	known := ballotCase{engine: e, known: e.tortoise}
+	for _, id := range slices.Backward(all.order) { // dependencies have arrived after what depends on them
+		r := all.values[id]
+		if known.BallotKnown(wire.BallotID(id[:])) {
+			continue
+		}
+		if limited = limited || r.rule == ruleDelayed; r.rule == ruleDelayed || !wire.IsZero(r.lacks) {
+			out.Delayed = append(out.Delayed, id)
+		}
+		if atx, ok := known.ATX(e.params.Epoch(layer), r.atx); ok && r.layer == layer && !weighed[r.slot] {
+			weighed[r.slot] = true
+			out.Refused[cause(all.values, r)] += e.share(&r, atx)
+		}
+	}
+	if !limited {
+		out.Delayed = nil
+	}
+	return out
+}
+
+// cause returns the rule of the first ballot in a chain of refused ones.
+func cause(all map[wire.Hash32]refusal, r refusal) proposal.Rule {
+	for range maxCauses {
+		earlier, ok := all[r.lacks]
+		if !ok {
+			break
+		}
+		r = earlier
+	}
+	return r.rule
+}
+
+// share returns the part of its layer's expected weight that a ballot would have. Only those slots count that an
+// honest identity would have, so that a small one cannot raise an alarm.
+func (e *Engine) share(r *refusal, atx proposal.ATX) (share float64) {
+	p, epoch := &e.params, e.params.Epoch(r.layer)
+	beacon, _ := e.BeaconOf(epoch)
+	e.mu.RLock()
+	total := e.index.Epoch(epoch).Weight()
+	e.mu.RUnlock()
+	minWeight := network.MinWeight(p.Tortoise.MinimalActiveSetWeight, epoch)
+	slots, _ := proposal.Slots(atx.Weight, minWeight, total, p.LayerAverageSize, p.LayersPerEpoch) // or there are none
+	for i, s := range r.proofs {
+		if s.J >= slots || i > 0 && s.J <= r.proofs[i-1].J ||
+			vrf.EligibleLayer(s.Sig, epoch, p.LayersPerEpoch) != r.layer ||
+			!e.verifyVRF(atx.Node, proposal.SlotMessage(beacon, epoch, atx.Nonce, s.J), s.Sig) {
+			break
+		}
+		share += float64(atx.Weight) / float64(slots) / float64(total) * float64(p.LayersPerEpoch)
+	}
+	return share
+}

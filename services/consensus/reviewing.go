@@ -1,0 +1,50 @@
+package consensus
+
+import (
+	"context"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/proposal"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// reviewedLayers is the number of layers over which the refused weight is averaged.
+const reviewedLayers = 6
+
+// reviewing reports after each layer how much weight was refused, and has the ballots fetched again that a limit has
+// delayed, until ctx ends.
+func (t *leadership) reviewing(ctx context.Context) {
+	var refused [reviewedLayers]map[proposal.Rule]float64
+	defer t.metrics.duties.refused.Reset()
+	for n := 0; ; n++ {
+		select {
+		case <-ctx.Done():
+			return
+		case <-t.ended:
+		}
+		review := t.engine.Review(t.calendar.LayerAt(t.clock.Now()) - 1)
+		refused[n%reviewedLayers] = review.Refused
+		t.metrics.duties.refused.Reset()
+		for _, layer := range refused {
+			for rule, share := range layer {
+				// One layer must not decide, however lucky an identity is in it.
+				t.metrics.duties.refused.WithLabelValues(string(rule)).Add(min(share, 1) / reviewedLayers)
+			}
+		}
+		t.fetchDelayed(ctx, review.Delayed)
+	}
+}
+
+// fetchDelayed fetches one ballot after the other, because each set counts as the largest until it has arrived. One
+// that is not available now is fetched when another depends on it, or if votes do not decide its layer.
+func (t *leadership) fetchDelayed(ctx context.Context, ballots []wire.Hash32) {
+	ctx, cancel := context.WithTimeout(ctx, t.cfg.Network.LayerDuration)
+	defer cancel()
+	for i := 0; i < len(ballots) && ctx.Err() == nil; i++ {
+		one, cancel := context.WithTimeout(ctx, t.cfg.Network.LayerDuration/4)
+		_, _ = bus.Request(one, t.deps.Bus, contract.Fetch(wire.HintBallot),
+			contract.FetchRequest{Hashes: ballots[i : i+1]})
+		cancel()
+	}
+}
