@@ -415,3 +415,17 @@ func BenchmarkEpochState(b *testing.B) {
 		_, _ = protocol.newEpochState(3)
 	}
 }
+
+func TestReportBallot_TallyOfAnOldEpochOutlastsANewEpoch(t *testing.T) {
+	p := testParams(0, time.Second)
+	p.WeightUnits = 2
+	protocol, _ := New(p.epochStart(9), p, &chain{}, fakeKeys{})
+	for i := range byte(2) {
+		protocol.evict(9)
+		_, err := protocol.ReportBallot(4, BallotReport{
+			Ballot: wire.BallotID{i}, Beacon: wire.Beacon{1}, Proofs: 1, Per: EligibilityWeight(10, 1),
+		})
+		require.NoError(t, err)
+	}
+	require.Equal(t, wire.Beacon{1}, protocol.beacons[4])
+}

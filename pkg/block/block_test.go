@@ -273,3 +273,21 @@ func BenchmarkGenerate(b *testing.B) {
 		}
 	}
 }
+
+func TestCertifier_CollectsNoMessagesWithoutSeats(t *testing.T) {
+	c := newCertifier(lenient{true, true, true})
+	for node, count := range []uint16{0, 0, 6} {
+		_, _, err := c.OnMessage(message(byte(node), 30, wire.BlockID{1}, count), 30, noRows)
+		require.NoError(t, err)
+	}
+	save, err := c.Register(30, wire.BlockID{1}, noRows)
+	require.NoError(t, err)
+	require.Len(t, save.Certificate.Signatures, 1)
+}
+
+func TestPertinent_RetainsWhatGossipCanDeliver(t *testing.T) {
+	var first, resigned, otherLayer, otherBlock wire.CertifyMessage
+	resigned.Signature[0], otherLayer.LayerID, otherBlock.BlockID[0] = 1, 1, 1
+	c := wire.Certificate{Signatures: []wire.CertifyMessage{otherLayer, first, first, otherBlock, resigned}}
+	require.Equal(t, []wire.CertifyMessage{first, resigned}, block.Pertinent(&c, 0))
+}

@@ -409,3 +409,21 @@ func TestEngine_ReportsEquivocatorOnce(t *testing.T) {
 	})
 	require.Equal(t, validation.Accept, third.Action, "%s %s", third.Rule, third.Detail)
 }
+
+func TestWorker_CountsLayersInWhichLocalProposalsAreRefused(t *testing.T) {
+	w := newWorld(t)
+	layer := w.genesis + 1
+	refusedAfter := func(output ...wire.ProposalID) float64 {
+		w.put(layer, output)
+		require.Eventually(t, func() bool { return !w.hareLayers.Contains(layer) }, time.Minute, time.Millisecond)
+		families, err := w.registry.Gather()
+		require.NoError(t, err)
+		last := families[len(families)-1]
+		require.Equal(t, "smeshery_consensus_proposals_refused_layers", last.GetName())
+		return last.GetMetric()[0].GetGauge().GetValue()
+	}
+	require.Zero(t, refusedAfter(wire.ProposalID{1}), "it has not proposed")
+	local := w.add(w.propose(layer, wire.Hash32{}))
+	require.EqualValues(t, 1, refusedAfter(wire.ProposalID{1}))
+	require.Zero(t, refusedAfter(local[0]))
+}

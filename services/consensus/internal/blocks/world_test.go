@@ -66,6 +66,7 @@ func (s *smesher) key() ed25519.PrivateKey { return ed25519.NewKeyFromSeed(s.see
 // world is an engine with a real database and bus and two identities, and replacements of
 // the other services that store rows and sign.
 type world struct {
+	registry *prometheus.Registry
 	t        testing.TB
 	params   network.Params
 	genesis  wire.LayerID
@@ -244,9 +245,10 @@ func (w *world) start() {
 	w.keys = signer.New(tables, conn, log)
 	require.NoError(w.t, w.keys.Refresh(w.t.Context()))
 	w.proposals, w.hareLayers = hare.NewProposals(w.params.Tortoise.Zdist, w.genesis), new(hare.Layers)
+	w.registry = prometheus.NewRegistry()
 	w.worker = blocks.New(w.params, blocks.Deps{
 		DB: tables, Bus: conn, Engine: w.engine, Keys: w.keys, Proposals: w.proposals, HareLayers: w.hareLayers,
-		Log: log, Listening: w.listening.Load,
+		Log: log, Listening: w.listening.Load, Metrics: blocks.NewMetrics(w.registry),
 		Missing: func(blocks []wire.BlockID) {
 			w.mu.Lock()
 			defer w.mu.Unlock()

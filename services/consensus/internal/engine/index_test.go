@@ -288,3 +288,22 @@ func BenchmarkMainnet(b *testing.B) {
 		}
 	})
 }
+
+// retired has the ATXs of an identity that has none for testEpoch.
+type retired struct{ db.Tables }
+
+func (retired) RecentATXs(context.Context, []wire.NodeID, wire.EpochID) ([]wire.ATXID, error) {
+	return make([]wire.ATXID, 2), nil
+}
+
+func (retired) ATXsByID(context.Context, []wire.ATXID) ([]activation.ATX, error) {
+	return []activation.ATX{{VRFNonce: 1}, {PublishEpoch: testEpoch, VRFNonce: 2}}, nil
+}
+
+func TestNonce_IsThatOfTheNewestEarlierATX(t *testing.T) {
+	e := indexOnly(t, &generated{atxs: 2})
+	e.deps.DB = retired{}
+	nonce, ok := beaconSource{e}.Nonce(wire.NodeID{9, 9, 9}, testEpoch)
+	require.True(t, ok)
+	require.EqualValues(t, 1, nonce)
+}

@@ -221,3 +221,18 @@ func BenchmarkBuilder_1000Identities(b *testing.B) {
 	b.ReportMetric(float64(proposals)/float64(layers), "proposals/layer")
 	b.ReportMetric(0, "ns/op")
 }
+
+func TestBuilder_UsesABeaconThatWasReplacedAfterPreparing(t *testing.T) {
+	w := newWorld(t, network.Standalone(), 1)
+	layer := w.params.FirstLayer(2)
+	w.at(layer)
+	b := w.builder(false)
+	require.NoError(t, b.Prepare(t.Context(), layer))
+	w.beacon = &wire.Beacon{9, 9, 9, 9}
+	_, err := b.Build(t.Context(), layer)
+	require.NoError(t, err)
+	p := w.proposals()[0]
+	require.Equal(t, *w.beacon, p.EpochData.Beacon)
+	message := proposal.SlotMessage(*w.beacon, 2, 3, p.EligibilityProofs[0].J)
+	require.True(t, vrf.Verify(p.SmesherID, message, p.EligibilityProofs[0].Sig))
+}

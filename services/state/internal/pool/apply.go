@@ -49,9 +49,9 @@ func (p *Pool) Applying(ctx context.Context, a ledger.Application) ([]db.Header,
 		p.endReload(func() {
 			p.applied, p.selected = a.Effects.Layer, sequence{}
 			p.proposed.apply(p.applied)
-			p.reloaded = make(map[wire.Address]wire.Account, len(snapshots))
-			for _, s := range snapshots {
-				p.reloaded[s.Address] = wire.Account{Address: s.Address, NextNonce: s.Nonce, Balance: s.Balance}
+			p.changed = make(map[wire.Address]*wire.Account, len(a.Effects.Accounts))
+			for i := range a.Effects.Accounts {
+				p.changed[a.Effects.Accounts[i].Address] = &a.Effects.Accounts[i]
 			}
 			if readErr != nil {
 				p.stale = true // Repair reloads it

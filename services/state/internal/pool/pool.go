@@ -30,21 +30,21 @@ type Pool struct {
 	// runs.
 	journal  []added
 	selected sequence
-	// reloaded has the nonces and balances that the last layer has reloaded.
-	reloaded map[wire.Address]wire.Account
+	// changed has the accounts that the last block has changed.
+	changed map[wire.Address]*wire.Account
 }
 
 // current corrects accounts that were read before the last layer was applied. With an old nonce, the pool would
 // propose transactions that peers refuse.
 type current struct {
 	vm.AccountReader
-	reloaded map[wire.Address]wire.Account
+	changed map[wire.Address]*wire.Account
 }
 
 // Account implements vm.AccountReader.
 func (c current) Account(address wire.Address) (wire.Account, error) {
-	if account, ok := c.reloaded[address]; ok {
-		return account, nil
+	if account, ok := c.changed[address]; ok {
+		return *account, nil
 	}
 	return c.AccountReader.Account(address)
 }
@@ -80,7 +80,7 @@ func (p *Pool) Receive(outcomes []mempool.Outcome, accounts vm.AccountReader) []
 	defer p.mu.Unlock()
 	errs := make([]error, len(outcomes))
 	for i := range outcomes {
-		outcomes[i], errs[i] = p.pool.Receive(outcomes[i], current{accounts, p.reloaded})
+		outcomes[i], errs[i] = p.pool.Receive(outcomes[i], current{accounts, p.changed})
 		if p.journal != nil && errs[i] == nil && outcomes[i].Store == mempool.WithHeader {
 			p.journal = append(p.journal, added{outcomes[i].Tx, accounts})
 		}
@@ -155,7 +155,7 @@ func (p *Pool) Changed(ctx context.Context, applied wire.LayerID) error {
 	defer p.reload.Unlock()
 	p.beginReload()
 	p.mu.Lock()
-	p.stale, p.reloaded = true, nil // until it is done
+	p.stale, p.changed = true, nil // until it is done
 	p.mu.Unlock()
 	pending, err := db.AllPending(ctx, p.db, applied)
 	if err != nil {
@@ -222,6 +222,6 @@ func (p *Pool) endReload(change func()) {
 	change()
 	for _, a := range journal {
 		// A transaction that is no longer valid stays stored.
-		_ = p.pool.Add(a.tx, current{a.state, p.reloaded})
+		_ = p.pool.Add(a.tx, current{a.state, p.changed})
 	}
 }

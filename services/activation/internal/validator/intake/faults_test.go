@@ -7,7 +7,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -85,4 +87,41 @@ func TestVerifyChains_InternalErrorMarksNoATXInvalid(t *testing.T) {
 	valid, err := in.VerifyChains(t.Context(), ids, Trust{}, false)
 	require.NoError(t, err)
 	require.Equal(t, []bool{true}, valid)
+}
+
+func TestHandle_ConflictWithAPrunedATXIsAccepted(t *testing.T) {
+	t.Parallel()
+	database, c := storetest.DB(t, schema), newChain(1)
+	items, in := epochs(t, database, c, 1), c.intake(t, database, anything{})
+	_, err := in.Handle(t.Context(), items, 10)
+	require.NoError(t, err)
+	_, err = database.Exec(t.Context(), "DELETE FROM atx_blobs")
+	require.NoError(t, err)
+	out, err := in.Handle(t.Context(), []Item{c.twist(t, items[0], 1)}, 10)
+	require.NoError(t, err)
+	require.Equal(t, validation.Accept, out[0].Action, out[0].Err)
+}
+
+// acceptsOneNonce refuses those of all other identities.
+type acceptsOneNonce refusesNonce
+
+func (r acceptsOneNonce) Nonce(c *post.NonceClaim) (bool, error) { return c.NodeID == r.of, nil }
+
+// The id of an ATX does not cover its signer.
+func TestHandle_CopiesWithOtherSignersFailNoBatch(t *testing.T) {
+	t.Parallel()
+	database, c := storetest.DB(t, schema), newChain(2*maxPasses)
+	items := epochs(t, database, c, 1)
+	m, err := atx.Decode(items[1].Blob, nil)
+	require.NoError(t, err)
+	for i := 1; i < len(items); i++ {
+		m.V1.SmesherID = c.keys[i].NodeID()
+		m.V1.Signature, err = c.keys[i].Sign(c.prefix, signing.SignATXv1{ATX: m.V1})
+		require.NoError(t, err)
+		items[i].Blob, items[i].Source = codec.MustEncode(m.V1), atx.Source{}
+	}
+	out, err := c.intake(t, database, acceptsOneNonce{of: c.keys[0].NodeID()}).Handle(t.Context(), items, 10)
+	require.NoError(t, err)
+	require.Equal(t, validation.Accept, out[0].Action)
+	require.Equal(t, atx.RuleVRFNonce, atx.RuleOf(out[len(out)-1].Err))
 }
