@@ -290,4 +290,9 @@ func TestPertinent_RetainsWhatGossipCanDeliver(t *testing.T) {
 	resigned.Signature[0], otherLayer.LayerID, otherBlock.BlockID[0] = 1, 1, 1
 	c := wire.Certificate{Signatures: []wire.CertifyMessage{otherLayer, first, first, otherBlock, resigned}}
 	require.Equal(t, []wire.CertifyMessage{first, resigned}, block.Pertinent(&c, 0))
+	for range 100 {
+		resigned.Signature[0]++
+		c.Signatures = append(c.Signatures, resigned)
+	}
+	require.Len(t, block.Pertinent(&c, 0), 8, "one seat must not make a certificate")
 }

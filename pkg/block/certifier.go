@@ -253,14 +253,15 @@ func (c *Certifier) save(layer wire.LayerID, certificate wire.Certificate, rows 
 	return s, refuse(RuleMultipleCertificates, "layer %d", layer)
 }
 
-// Pertinent returns the distinct messages of a fetched certificate that are for its block and a layer, as all are that
-// a node collects from gossip. The rule of spec 06 §11.4 counts the others too, by which any peer could relabel a true
-// certificate, or repeat one message, and so turn a node against those that took part in hare.
+// Pertinent returns those messages of a fetched certificate that a Certifier would collect from gossip: distinct ones
+// for its block and a layer, and few of each identity. The rule of spec 06 §11.4 counts all, by which any peer could
+// relabel a true certificate, or repeat one message, and so turn a node against those that took part in hare.
 func Pertinent(c *wire.Certificate, layer wire.LayerID) (out []wire.CertifyMessage) {
-	seen := make(map[wire.CertifyMessage]bool)
+	seen := make(map[wire.NodeID][]wire.CertifyMessage)
 	for _, m := range c.Signatures {
-		if m.LayerID == layer && m.BlockID == c.BlockID && !seen[m] {
-			seen[m], out = true, append(out, m)
+		own := seen[m.SmesherID]
+		if m.LayerID == layer && m.BlockID == c.BlockID && len(own) < maxPerSmesher && !slices.Contains(own, m) {
+			seen[m.SmesherID], out = append(own, m), append(out, m)
 		}
 	}
 	return out

@@ -7,8 +7,8 @@ const Witnesses = 2
 // delays nothing.
 const Panel = 4
 
-// Majority returns how many of the peers that were asked must finish before the others are no longer awaited.
-func Majority(asked int) int { return max(Witnesses, asked/2+1) }
+// Required returns how many of the peers that were asked must agree before the others are no longer awaited.
+func Required(asked int) int { return max(Witnesses, min(asked, Panel)-1) }
 
 // Result is how a peer's task ended. A task reads a list of the peer, and fetches what the node lacks of it.
 type Result uint8
@@ -35,18 +35,19 @@ type Quorum [Complete + 1]int
 // Add counts a result.
 func (q *Quorum) Add(r Result) { q[r]++ }
 
-// Reached reports whether the node has what an honest peer has, so that it need not wait for the other peers.
-// That lists have ended takes at least three peers to believe.
-func (q *Quorum) Reached(asked int) bool {
-	return q[Complete] >= Majority(asked) || q[Complete]+q[Ended] >= max(Majority(asked), Witnesses+1)
+// Reached reports whether the node has what an honest peer has, so that it need not wait for the pending peers.
+// That lists have ended always takes three peers to believe.
+func (q *Quorum) Reached(pending int) bool {
+	asked := pending + q[Unanswered] + q[Unavailable] + q[Empty] + q[Ended] + q[Complete]
+	return q[Complete] >= Required(asked) || q[Complete]+q[Ended] >= Required(Panel)
 }
 
 // Holds reports whether the task is done by the results so far, if no further ones are to be had. One peer can make it
 // neither hold against two others, nor fail against one.
 func (q *Quorum) Holds() bool {
 	done, failed := q[Complete]+q[Ended]+q[Empty], q[Unavailable]+q[Unanswered]
-	if q[Complete]+q[Ended] == 0 { // otherwise those that prune would outvote the only peer with the history
+	if q[Complete] == 0 { // otherwise those that prune would outvote the only peer with the history
 		failed += q[Declined]
 	}
-	return q.Reached(Panel) || done > 0 && done >= failed
+	return q.Reached(0) || done > 0 && done >= failed
 }

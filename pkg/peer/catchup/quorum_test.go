@@ -24,22 +24,22 @@ func TestQuorum_OnePeerDecidesNothing(t *testing.T) {
 		q = quorumOf(liar, Unanswered, Unanswered)
 		require.False(t, q.Holds(), "%d beside two peers that are busy", liar)
 		q = quorumOf(liar, Empty, Empty)
-		require.False(t, q.Reached(3), "%d beside two new nodes", liar)
+		require.False(t, q.Reached(0), "%d beside two new nodes", liar)
 	}
 	require.False(t, new(Quorum).Holds())
 }
 
 func TestQuorum_TwoPeersAreNoMajority(t *testing.T) {
 	q := quorumOf(Complete, Complete)
-	require.False(t, q.Reached(Panel))
+	require.False(t, q.Reached(2))
 	q.Add(Complete)
-	require.True(t, q.Reached(Panel+1))
+	require.True(t, q.Reached(5))
 	q = quorumOf(Complete, Complete, Unavailable, Unavailable, Unanswered)
 	require.False(t, q.Holds())
 }
 
 func TestQuorum_PeersThatPruneOutvoteOnlyAnEmptyList(t *testing.T) {
-	archive, fresh := quorumOf(Complete, Declined, Declined), quorumOf(Empty, Declined, Declined)
+	archive, fresh := quorumOf(Complete, Declined, Declined), quorumOf(Ended, Declined, Declined)
 	require.True(t, archive.Holds())
 	require.False(t, fresh.Holds())
 }

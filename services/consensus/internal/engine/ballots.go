@@ -123,9 +123,7 @@ func (c *ballotCase) Obtain(b *wire.Ballot) error {
 			continue
 		}
 		c.missing = append(c.missing, missing(wire.HintBallot, wire.Pad32(id))...)
-		if c.signed != nil {
-			c.engine.budget.sponsor(c.engine.current(), b, id)
-		}
+		c.engine.budget.sponsor(c.engine.current(), b, id)
 	}
 	if len(c.missing) > 0 {
 		return fmt.Errorf("ballot %s is missing", c.missing[0].Hash)
@@ -133,7 +131,8 @@ func (c *ballotCase) Obtain(b *wire.Ballot) error {
 	return nil
 }
 
-// obtainATX fails unless the index has the ballot's ATX, and sets signed.
+// obtainATX fails unless the index has the ballot's ATX, and its signer owns that. A later rule requires that anyway,
+// and a mere key must not have ballots or sets fetched.
 func (c *ballotCase) obtainATX(b *wire.Ballot) error {
 	epoch := c.engine.params.Epoch(b.Layer)
 	atx, ok := c.ATX(epoch, b.AtxID)
@@ -146,9 +145,10 @@ func (c *ballotCase) obtainATX(b *wire.Ballot) error {
 	if !ok {
 		return fmt.Errorf("ATX %s is not for epoch %d, or that is evicted", b.AtxID, epoch)
 	}
-	if atx.Node == b.SmesherID {
-		c.signed = b
+	if atx.Node != b.SmesherID {
+		return &proposal.RuleError{Rule: proposal.RuleForeignATX, Action: validation.Reject, Detail: b.AtxID.String()}
 	}
+	c.signed = b
 	return nil
 }
 

@@ -10,9 +10,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ActiveSetWeight implements proposal.World (spec 06 §7.4). A set may have 256 MB. So the later rules come first that
-// the ballot has all else, and an ATX of its own: a mere key causes no work, and each set of a chain leads to a stored
-// ballot.
+// ActiveSetWeight implements proposal.World (spec 06 §7.4). A set may have 256 MB. So it comes after all else that
+// the ballot lacks, and each set of a chain leads to a stored ballot.
 func (c *ballotCase) ActiveSetWeight(b *wire.Ballot) (uint64, error) {
 	if weight, ok := c.engine.sets.weight(b.EpochData.ActiveSetHash); ok {
 		return weight, nil
@@ -20,10 +19,6 @@ func (c *ballotCase) ActiveSetWeight(b *wire.Ballot) (uint64, error) {
 	switch err := c.Obtain(b); {
 	case err != nil:
 		return 0, err
-	case c.signed == nil:
-		return 0, &proposal.RuleError{
-			Rule: proposal.RuleForeignATX, Action: validation.Reject, Detail: b.AtxID.String(),
-		}
 	case !c.engine.budget.spend(c.engine.current(), b):
 		return 0, &proposal.RuleError{
 			Rule: ruleDelayed, Action: validation.Ignore, Detail: "the ATX has named too many new sets in this layer",

@@ -14,8 +14,10 @@ import (
 )
 
 const (
-	// maxCopies is the number of different copies of an object that are validated.
+	// maxCopies is the number of different copies of an object that are validated, besides those of holders.
 	maxCopies = 3
+	// maxExcused is the number of excusable objects for which a peer is not banned. Each may cost a PoST proof.
+	maxExcused = 256
 	// dependencyTime is how many times longer than a request a copy may wait for its dependencies before another
 	// copy is requested. A peer can change what a ballot builds on without changing its hash.
 	dependencyTime = 8
@@ -28,12 +30,15 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 	var spoilers []*link // their copies were not accepted
 	for {
 		d, ok := f.next(ctx, o.search)
+		if !ok && (o.unheard || ctx.Err() != nil) { // the copies so far may have been forged
+			return contract.FetchFailed
+		}
 		if !ok {
 			return outcome
 		}
 		checksum := d.checksum(f.seed)
 		if len(d.lacked) == 0 {
-			if slices.Contains(seen, checksum) || len(seen) == maxCopies {
+			if slices.Contains(seen, checksum) || len(seen) >= maxCopies && !f.holds(d.from, o.search) {
 				// Further peers would send the same. To try each would multiply the work with each level of a chain.
 				d.release()
 				o.settled = true
@@ -110,7 +115,8 @@ func (f *Fetcher) judge(from *link, sent offence, r validation.Result) contract.
 	switch {
 	case r.Action == validation.Accept:
 		return contract.FetchStored
-	case r.Action == validation.Reject && !excusable(r.Rule) && f.blame(from, sent):
+	case r.Action == validation.Reject && f.blame(from, sent) &&
+		(!excusable(r.Rule) || from.excused.Add(1) > maxExcused):
 		f.Ban(from.id, r.Rule)
 	}
 	f.deps.Log.Debug("object not accepted", "kind", sent.kind, "hash", sent.hash, telemetry.KeyPeer, from.id,

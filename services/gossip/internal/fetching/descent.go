@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// maxChain limits the hashes of a descent. A chain has at most one ballot for each layer of the tortoise's window.
+// maxChain limits the hashes of a descent. A longer chain takes several, each of which stores its lowest part.
 const maxChain = 1 << 16
 
 // maxDepth returns the length up to which a chain of dependencies waits in memory. Honest ATXs form chains of one for
@@ -23,16 +23,17 @@ func maxDepth(kind wire.Hint) int {
 }
 
 // descend fetches the rest of a long chain. That continues after ctx has ended, or each attempt would begin at the top
-// and store nothing. A peer causes one descent at a time.
+// and store nothing. A peer causes one descent of a kind at a time.
 func (f *Fetcher) descend(ctx context.Context, sender *link, top key) contract.FetchOutcome {
+	turn := sender.descending[top.kind == wire.HintBallot]
 	select {
-	case sender.descending <- struct{}{}:
+	case turn <- struct{}{}:
 	case <-ctx.Done():
 		return contract.FetchFailed
 	}
 	outcome := make(chan contract.FetchOutcome, 1)
 	f.working.Spawn(func() {
-		defer func() { <-sender.descending }()
+		defer func() { <-turn }()
 		outcome <- f.walk(sender, top)
 	})
 	select {
@@ -69,8 +70,12 @@ func (f *Fetcher) walk(sender *link, top key) (outcome contract.FetchOutcome) {
 			if outcome = f.dependencies(sender.ctx, sender, top.kind, 1, others); outcome != contract.FetchStored {
 				return outcome
 			}
-		case waiting[next] || len(chain) == maxChain:
+		case waiting[next]:
 			return contract.FetchRejected
+		case len(chain) == maxChain:
+			clear(waiting)
+			chain[0].lacked = nil
+			chain = append(slices.Delete(chain, 1, maxChain/2), step{key: next})
 		default:
 			waiting[next], chain = true, append(chain, step{key: next})
 		}

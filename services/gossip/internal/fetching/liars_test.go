@@ -2,6 +2,7 @@ package fetching_test
 
 import (
 	"encoding/binary"
+	"fmt"
 	"testing"
 	"time"
 
@@ -130,4 +131,28 @@ func TestComplete_StrangerBlocksNoOtherFetching(t *testing.T) {
 			w.requireBanned(stranger)
 		})
 	}
+}
+
+func TestComplete_ProposalOfASenderThatIsGone(t *testing.T) {
+	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+		base := wire.Hash32{1}
+		w.join(1, valid(base), "")
+		for _, topic := range []contract.GossipTopic{contract.TopicATX, contract.TopicProposal} {
+			_, err := w.Complete(t.Context(), "gone", topic, func() (validation.Result, error) {
+				return validation.Result{Missing: []validation.Missing{{Hint: wire.HintBallot, Hash: base}}}, nil
+			})
+			require.NoError(t, err)
+			require.Equal(t, topic == contract.TopicProposal, w.owner.has(base))
+		}
+	})
+}
+
+func TestFetch_ForgersDoNotOutrunASlowHolder(t *testing.T) {
+	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+		a := wire.Hash32{1}
+		for n := range 4 {
+			w.join(n, having(fmt.Sprint("forged ", n), a), "")
+		}
+		require.Equal(t, []contract.FetchOutcome{stored}, w.fetchATXs([]*node{w.join(9, valid(a), "sluggish")}, a))
+	})
 }

@@ -3,6 +3,7 @@ package fetching
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/peer"
@@ -22,8 +23,9 @@ type link struct {
 	// memory and disk are held by what it has sent, until that is validated.
 	memory, disk *memory
 
-	// descending is held while a long chain is fetched from it.
-	descending chan struct{}
+	// descending has a lock for long chains of ballots (true), and one for the others, on which those may depend.
+	descending map[bool]chan struct{}
+	excused    atomic.Int64
 
 	lanes  map[string]*lane
 	queues map[wire.Hint]*queue

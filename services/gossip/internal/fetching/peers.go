@@ -38,7 +38,7 @@ func (f *Fetcher) refresh() {
 				id: id, name: name, memory: &memory{limit: f.cfg.Memory / memoryShares, all: f.memory},
 				disk:  &memory{limit: diskShare, all: f.disk},
 				lanes: make(map[string]*lane), queues: make(map[wire.Hint]*queue),
-				descending: make(chan struct{}, 1),
+				descending: map[bool]chan struct{}{true: make(chan struct{}, 1), false: make(chan struct{}, 1)},
 			}
 			l.ctx, l.cancel = context.WithCancel(f.ctx)
 			f.links[id] = l

@@ -76,6 +76,7 @@ type search struct {
 	rounds     int
 	crowded    bool // a request of this round failed with errCrowded
 	settled    bool // only holders are still asked
+	unheard    bool // the requests to a holder have failed in all rounds
 	answered   bool // a peer has said that it does not have the object
 
 	// The lock of the Fetcher is for these.
@@ -176,7 +177,8 @@ func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
 	s.failed, s.crowded = nil, false
 	if s.rounds == maxRounds {
 		for _, l := range failed {
-			if s.answered && f.holds(l, s) {
+			holds := f.holds(l, s)
+			if s.unheard = s.unheard || holds; holds && s.answered {
 				f.withheld(l, s.key)
 			}
 		}

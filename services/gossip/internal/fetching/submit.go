@@ -63,7 +63,8 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.R
 }
 
 // Complete calls validate, and fetches what the message lacks, until nothing is missing or something is not
-// available. The message's sender has claimed to have that. Nothing is fetched for a sender that is gone.
+// available. The message's sender has claimed to have that. If it is gone, only a proposal is completed: that cannot
+// wait for a list, and gossip drops the copies of other peers.
 func (f *Fetcher) Complete(
 	ctx context.Context, sender string, topic contract.GossipTopic, validate func() (validation.Result, error),
 ) (r validation.Result, err error) {
@@ -82,7 +83,10 @@ func (f *Fetcher) Complete(
 		id, _ := peer.ParseID(sender)
 		l := f.linkTo(id)
 		connected, cancel := l.while(ctx)
-		stored := l != nil && f.dependencies(connected, l, kind, 1, r.Missing) == contract.FetchStored
+		if kind == wire.HintProposal {
+			connected = ctx
+		}
+		stored := connected.Err() == nil && f.dependencies(connected, l, kind, 1, r.Missing) == contract.FetchStored
 		if cancel(); !stored {
 			return r, nil
 		}
@@ -94,7 +98,10 @@ func (f *Fetcher) Complete(
 func (f *Fetcher) dependencies(
 	ctx context.Context, sender *link, of wire.Hint, depth int, missing []validation.Missing,
 ) contract.FetchOutcome {
-	holders := []peer.ID{sender.id}
+	var holders []peer.ID
+	if sender != nil {
+		holders = []peer.ID{sender.id}
+	}
 	for len(missing) > 0 {
 		var all []need
 		var others []validation.Missing

@@ -100,7 +100,7 @@ func (s *Syncer) fill(ctx context.Context, w *window) error {
 		}
 		s.ballotTurns.stock(from, hasBallots(l.layers))
 		return l.listed(), s.takeBallots(ctx, from, slices.DeleteFunc(slices.Concat(l.layers...),
-			func(id wire.Hash32) bool { return len(holders[id]) >= catchup.Witnesses }))
+			func(id wire.Hash32) bool { return len(holders[id]) >= catchup.Required(len(lists)) }))
 	}
 	peers := slices.Sorted(maps.Keys(lists))
 	if err := s.gather(ctx, round{peers: peers, width: len(peers), turns: &s.ballotTurns, task: rest}); err != nil {
@@ -124,7 +124,7 @@ func tally(lists map[peer.ID]*ballotLists, layers int) (agreed []wire.Hash32, ho
 				if slices.Contains(holders[id], from) {
 					continue
 				}
-				if holders[id] = append(holders[id], from); len(holders[id]) == catchup.Witnesses {
+				if holders[id] = append(holders[id], from); len(holders[id]) == catchup.Required(len(lists)) {
 					byLayer[i] = append(byLayer[i], id)
 				}
 			}
@@ -134,7 +134,7 @@ func tally(lists map[peer.ID]*ballotLists, layers int) (agreed []wire.Hash32, ho
 }
 
 // fetchAgreed fetches the ballots that the node lacks of some that exist. One that consensus refuses is left out.
-// One that is not available is deleted from holders, and so becomes the task of each: two peers can invent it, too.
+// One that is not available is deleted from holders, and so becomes the task of each: they may have invented it.
 func (s *Syncer) fetchAgreed(ctx context.Context, agreed []wire.Hash32, holders map[wire.Hash32][]peer.ID) error {
 	c := claim{kind: wire.HintBallot}
 	for part := range slices.Chunk(agreed, contract.MaxChainBallots) {

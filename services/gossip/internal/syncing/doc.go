@@ -8,7 +8,7 @@
 // again with what is stored.
 //
 // Each step is a round: several peers get the same task, which is to list something and to deliver what the node lacks
-// of it. The step is done when most of them, and at least two, have finished it. The other tasks continue in
+// of it. The step is done when three of them have finished it, or two of three. The other tasks continue in
 // the background, one of each kind for a peer, until they succeed or show that the peer lies.
 //
 // The Syncer decides whether the node participates: it does after it has completed its data, and has

@@ -23,7 +23,7 @@ const (
 type sources map[peer.ID]bool
 
 func (s sources) enough() bool {
-	return count(s) >= catchup.Majority(catchup.Panel) || len(s) >= maxAsked
+	return count(s) >= catchup.Required(catchup.Panel) || len(s) >= maxAsked
 }
 
 // count returns the number of peers with true.
@@ -134,6 +134,7 @@ func (s *Syncer) takeEpochs(ctx context.Context, first, end wire.EpochID, skip i
 			wanted, _ := s.wants(e.publish, from)
 			return !wanted
 		}))
+		s.unconfirmed.CompareAndSwap(false, err != nil)
 		if wanted, whole := s.wants(last, from); !wanted {
 			listed = whole
 		}
@@ -167,7 +168,7 @@ func (s *Syncer) confirmEpochs(ctx context.Context) {
 			continue // completeEpochs is at work
 		}
 		pause = s.cfg.Interval
-		if err := s.confirm(ctx); err != nil && ctx.Err() == nil {
+		if err := s.confirm(ctx); (s.unconfirmed.Swap(false) || err != nil) && ctx.Err() == nil {
 			s.deps.Log.Debug("listing past epochs failed; retrying", telemetry.KeyErr, err)
 			failures++
 			pause = s.relistAfter(failures)

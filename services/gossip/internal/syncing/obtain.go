@@ -18,8 +18,9 @@ const (
 	// of a true list bring the PoET proofs that the others would lack too, and be validated twice for.
 	sample = 8
 	// A list is dropped when more than one in badShare of its objects, and more than a sample, are not available.
-	// Refused ones do not count: honest peers can have any number that were valid for them.
 	badShare = 8
+	// refusalsPerFailure is how many refused objects count as one of those. An honest peer can have some.
+	refusalsPerFailure = 128
 )
 
 // errUnavailable is returned if the node lacks objects that peers list.
@@ -51,12 +52,12 @@ func (c *claim) count(outcomes []contract.FetchOutcome) {
 }
 
 func (c *claim) dubious() bool {
-	return c.failed.Load() > sample+c.good.Load()/badShare
+	return c.failed.Load()+c.refused.Load()/refusalsPerFailure > sample+c.good.Load()/badShare
 }
 
 func (c *claim) err() error {
-	if failed := c.failed.Load(); failed > 0 {
-		return fmt.Errorf("%w: %d of kind %s", errUnavailable, failed, c.kind)
+	if failed := c.failed.Load(); failed > 0 || c.dubious() {
+		return fmt.Errorf("%w: %d of kind %s", errUnavailable, failed+c.refused.Load(), c.kind)
 	}
 	return nil
 }

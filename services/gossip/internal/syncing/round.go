@@ -15,11 +15,13 @@ import (
 )
 
 const (
-	// graceShare is the inverse of the part of its time by which a round is prolonged for the peers after a
-	// majority. It bounds what a slow peer costs.
+	// graceShare is the inverse of the part of its time by which a round is prolonged for the peers after the
+	// required ones. It bounds what a slow peer costs.
 	graceShare = 8
 	// maxGrace limits that for long rounds.
 	maxGrace = 5 * time.Second
+	// spareDelay is the time after which one more peer is asked, in case that two are slow.
+	spareDelay = time.Minute
 )
 
 // task has one peer list something, and fetches what the node lacks of it. listed is false if the list, or its last
@@ -136,15 +138,17 @@ func (s *Syncer) gather(ctx context.Context, r round) error {
 	for range r.width {
 		s.assign(ctx, g)
 	}
-	start, asked := time.Now(), len(g.pending)
+	start, spare := time.Now(), time.After(spareDelay)
 	var limit <-chan time.Time
 	if s.nearClock() { // it must keep up with the layers, whatever its peers do
 		limit = time.After(s.cfg.Network.LayerDuration / 4)
 	}
-	for late := false; len(g.pending) > 0 && !g.quorum.Reached(asked) && (!late || !g.quorum.Holds()); {
+	for late := false; len(g.pending) > 0 && !g.quorum.Reached(len(g.pending)) && (!late || !g.quorum.Holds()); {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
+		case <-spare:
+			s.assign(ctx, g)
 		case <-limit:
 			late = true
 		case r := <-g.reports:

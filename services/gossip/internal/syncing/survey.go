@@ -141,10 +141,10 @@ func (v *survey) over() bool {
 	switch {
 	case !v.heard:
 		return false
-	case count(v.done) >= catchup.Majority(min(len(v.open)+count(v.done), catchup.Panel)):
-		return len(v.open) == 0 || idle >= layer/4
-	case len(v.open) == 0: // after a start, the first peer to connect must not be the only one that counts
-		return time.Since(v.began) >= layer/4
+	case len(v.open) == 0: // after a start, the first peers to connect must not be the only ones that count
+		return count(v.done) >= catchup.Required(catchup.Panel) || time.Since(v.began) >= layer/4
+	case count(v.done) >= catchup.Required(len(v.open)+count(v.done)):
+		return idle >= layer/4
 	}
 	return idle >= max(2*layer, 3*peer.QueueTime)
 }

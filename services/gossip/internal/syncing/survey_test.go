@@ -77,6 +77,11 @@ func TestSurvey_WaitsForTheHonestPeer(t *testing.T) {
 			pass(2 * time.Second)
 			n.connect(everything, nil)
 		},
+		"that connects after a second liar": func(n *node) {
+			n.connect(without(lostATXs...), nil).Unlimited = true
+			pass(2 * time.Second)
+			n.connect(everything, nil)
+		},
 		"among new nodes": func(n *node) {
 			for range 3 {
 				n.connect(nothing, nil)

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -106,6 +107,8 @@ type Syncer struct {
 	epoch     wire.EpochID
 	attempts  int
 	undecided catchup.Review
+	// unconfirmed is set when a peer fails to deliver a past epoch, as a relay or one that prunes always does.
+	unconfirmed atomic.Bool
 
 	mu    sync.Mutex
 	state *catchup.State
