@@ -69,6 +69,9 @@ func TestRun_PrintsTheCommandsThatImportARealNode(t *testing.T) {
 	require.Contains(t, text, "used in place")
 	require.Contains(t, text, "imported 1 identities")
 	require.NotContains(t, text, "missing")
+	backups, _ := filepath.Glob(filepath.Join(old+"-smeshery", keyfile.Dir, "signing", "c8f47600*.json"))
+	require.Len(t, backups, 1)
+	require.Regexp(t, `"post_rules":".*7fffffff`, logged(t, backups[0]), "they must move on with the key")
 	key := filepath.Join(old, keyfile.Dir, keyfile.LocalName)
 	before[key+".moved"] = before[key]
 	delete(before, key)

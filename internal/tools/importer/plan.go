@@ -179,6 +179,7 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Identity, *signed, error) {
 	id := k.Key.NodeID()
 	i := &Identity{Dir: r.Dir, Name: k.Name, Key: k.Key, Records: &activation.Records{Identity: id}}
+	i.Records.SetPostRules(&r.Network)
 	s := &signed{verifier: r.verifier, doc: i.Records}
 	atxs, err := r.node.ATXs(ctx, id)
 	if err != nil {

@@ -116,6 +116,11 @@ func (doc *Document) record() *signing.Record {
 	return r
 }
 
+// SetPostRules records the PoST parameters with which another program has run the identity.
+func (doc *Document) SetPostRules(n *network.Params) {
+	doc.Backup, _ = json.Marshal(journal.Rules{PostRules: atx.PostRules(n)}) // it has only text
+}
+
 // Encode returns the file of a document that another program's records were collected in. Like that of an export, it
 // has only the highest slots.
 func (doc *Document) Encode(n *network.Params, exported time.Time) ([]byte, error) {
@@ -123,7 +128,7 @@ func (doc *Document) Encode(n *network.Params, exported time.Time) ([]byte, erro
 		return nil, fmt.Errorf("%w: %w", ErrDocument, err)
 	}
 	out, genesis := *doc, n.Genesis.ID()
-	out.Backup, _ = json.Marshal(journal.Rules{PostRules: atx.PostRules(n)}) // it has only text
+	out.SetPostRules(n)
 	out.Version, out.Network, out.Exported = version, hex.EncodeToString(genesis[:]), exported.UTC()
 	out.Signed, out.Closed = slotsOf(doc.record())
 	return json.Marshal(&out)
