@@ -89,6 +89,9 @@ func (n *checker) checkEnd(ctx context.Context, r *Report, founders []member, en
 	r.check(ctx, "sync", n.start(end+2), func(ctx context.Context) (string, error) {
 		return n.syncNewNodes(ctx, founders)
 	})
+	r.check(ctx, "export", n.start(end+2), func(ctx context.Context) (string, error) {
+		return n.continueExport(ctx, founders[0])
+	})
 	r.check(ctx, "agreement", n.start(end+3), func(ctx context.Context) (string, error) {
 		return n.agree(ctx, params.EffectiveGenesis()+1, params.FirstLayer(end)-1)
 	})

@@ -112,6 +112,9 @@ func (w *writer) identity(i *Identity) {
 }
 
 func (w *writer) marriage(m *Marriage) {
+	if m.Signature == (wire.EdSignature{}) { // a recording has no index either, and those of an ATX must differ
+		m.Index += m.Place.Line
+	}
 	w.insert("marriages", m.NodeID[:], int64(m.ID), m.ATX[:], int64(m.Index), m.Target[:], m.Signature[:])
 	if m.Malicious {
 		w.insert("malfeasance", m.NodeID[:], int64(m.ID), 0, nil, nil)

@@ -15,8 +15,9 @@ import (
 
 const interopText = `Runs a new fastnet of two Smeshery nodes and two of go-spacemesh, which needs its
 post-service beside it. Checks that they agree, that transactions enter through both kinds, that a
-new node of each kind syncs from the other kind, and that no node rejects a message. Then it restarts
-the network from the state.sql of go-spacemesh, and checks it again. Exits with 1 if a check fails.`
+new node of each kind syncs from the other kind, that go-spacemesh continues an exported snapshot,
+and that no node rejects a message. Then it restarts the network from the state.sql of go-spacemesh,
+and checks it again. Exits with 1 if a check fails.`
 
 func interopCommand(program *string) *cobra.Command {
 	c := &cobra.Command{

@@ -1,67 +1,108 @@
--- The tables and columns that a state.sql of version 25 has. Their names and their order are the format;
--- the statements and the indexes are ours.
+-- The schema of a state.sql of version 25, as the file in testdata/go-spacemesh has it. These statements are the
+-- format: go-spacemesh refuses a file in which a word differs, or in which white space is added or missing between two
+-- signs. Only the amount of white space is free.
 
 -- name: tables
 PRAGMA user_version = 25;
 
 -- Activation.
-CREATE TABLE poets (ref BLOB PRIMARY KEY, poet BLOB, service_id BLOB, round_id TEXT);
-CREATE TABLE atxs (
-	id BLOB, epoch INTEGER NOT NULL, effective_num_units INTEGER NOT NULL, commitment_atx BLOB, nonce INTEGER,
-	base_tick_height INTEGER, tick_count INTEGER, sequence INTEGER, pubkey BLOB, coinbase BLOB, received INTEGER NOT NULL,
-	validity INTEGER DEFAULT 0, marriage_atx BLOB, weight INTEGER
-);
-CREATE TABLE atx_blobs (id BLOB, atx BLOB, version INTEGER);
-CREATE TABLE posts (
-	atxid BLOB NOT NULL, pubkey BLOB NOT NULL, prev_atxid BLOB, prev_atx_index INTEGER, units INTEGER NOT NULL,
-	publish_epoch INTEGER
-);
-CREATE TABLE marriages (
-	pubkey BLOB PRIMARY KEY, id INTEGER NOT NULL, marriage_atx BLOB NOT NULL, marriage_idx INTEGER NOT NULL,
-	marriage_target BLOB NOT NULL, marriage_sig BLOB NOT NULL
-);
-CREATE TABLE identities (pubkey BLOB PRIMARY KEY, proof BLOB NOT NULL, received INTEGER NOT NULL);
-CREATE TABLE malfeasance (pubkey BLOB PRIMARY KEY, marriage_id INTEGER, received INTEGER NOT NULL, domain INTEGER, proof BLOB);
+CREATE TABLE poets ( ref VARCHAR PRIMARY KEY, poet BLOB, service_id VARCHAR, round_id VARCHAR );
+CREATE TABLE atxs ( id CHAR(32), epoch INT NOT NULL, effective_num_units INT NOT NULL, commitment_atx CHAR(32),
+	nonce UNSIGNED LONG INT, base_tick_height UNSIGNED LONG INT, tick_count UNSIGNED LONG INT, sequence UNSIGNED LONG
+	INT, pubkey CHAR(32), coinbase CHAR(24), received INT NOT NULL, validity INTEGER DEFAULT false , marriage_atx
+	CHAR(32), weight INTEGER);
+CREATE TABLE atx_blobs ( id CHAR(32), atx BLOB , version INTEGER);
+CREATE TABLE posts ( atxid CHAR(32) NOT NULL, pubkey CHAR(32) NOT NULL, prev_atxid CHAR(32), prev_atx_index INT,
+	units INT NOT NULL , publish_epoch UNSIGNED INT);
+CREATE TABLE marriages ( pubkey CHAR(32) PRIMARY KEY, id INT NOT NULL, marriage_atx CHAR(32) NOT NULL, marriage_idx
+	INT NOT NULL, marriage_target CHAR(32) NOT NULL, marriage_sig BLOB NOT NULL, UNIQUE (marriage_atx, marriage_idx) );
+CREATE TABLE identities ( pubkey CHAR(32) PRIMARY KEY, proof BLOB NOT NULL, received INT NOT NULL );
+CREATE TABLE malfeasance ( pubkey CHAR(32) PRIMARY KEY, marriage_id INT, received INT NOT NULL, domain INT, proof
+	BLOB );
 
 -- Consensus.
-CREATE TABLE beacons (epoch INTEGER PRIMARY KEY, beacon BLOB);
-CREATE TABLE activesets (id BLOB PRIMARY KEY, active_set BLOB, epoch INTEGER NOT NULL DEFAULT 0);
-CREATE TABLE ballots (id BLOB PRIMARY KEY, atx BLOB NOT NULL, layer INTEGER NOT NULL, pubkey BLOB, ballot BLOB);
-CREATE TABLE blocks (id BLOB PRIMARY KEY, layer INTEGER NOT NULL, validity INTEGER, block BLOB);
-CREATE TABLE certificates (
-	layer INTEGER NOT NULL, block BLOB NOT NULL, cert BLOB, valid INTEGER NOT NULL, PRIMARY KEY (layer, block)
-);
-CREATE TABLE layers (
-	id INTEGER PRIMARY KEY, weak_coin INTEGER, processed INTEGER, applied_block BLOB, state_hash BLOB, aggregated_hash BLOB
-);
-CREATE TABLE recovery (id INTEGER PRIMARY KEY, restore INTEGER NOT NULL);
+CREATE TABLE beacons ( epoch INT NOT NULL PRIMARY KEY, beacon CHAR(4) ) WITHOUT ROWID;
+CREATE TABLE activesets ( id CHAR(32) PRIMARY KEY, active_set BLOB , epoch INT DEFAULT 0 NOT NULL) WITHOUT ROWID;
+CREATE TABLE ballots ( id CHAR(20) PRIMARY KEY, atx CHAR(32) NOT NULL, layer INT NOT NULL, pubkey VARCHAR, ballot
+	BLOB );
+CREATE TABLE blocks ( id CHAR(20) PRIMARY KEY, layer INT NOT NULL, validity SMALL INT, block BLOB );
+CREATE TABLE certificates ( layer INT NOT NULL, block VARCHAR NOT NULL, cert BLOB, valid bool NOT NULL, PRIMARY KEY
+	(layer, block) );
+CREATE TABLE layers ( id INT PRIMARY KEY DESC, weak_coin SMALL INT, processed SMALL INT, applied_block VARCHAR,
+	state_hash CHAR(32), aggregated_hash CHAR(32) ) WITHOUT ROWID;
+CREATE TABLE recovery ( id INTEGER PRIMARY KEY CHECK (id = 1), restore INT NOT NULL );
 
 -- State.
-CREATE TABLE accounts (
-	address BLOB, balance INTEGER, next_nonce INTEGER, layer_updated INTEGER, template BLOB, state BLOB,
-	PRIMARY KEY (address, layer_updated)
-);
-CREATE TABLE rewards (
-	pubkey BLOB, coinbase BLOB NOT NULL, layer INTEGER NOT NULL, total_reward INTEGER, layer_reward INTEGER,
-	PRIMARY KEY (pubkey, layer)
-);
-CREATE TABLE transactions (
-	id BLOB PRIMARY KEY, tx BLOB, header BLOB, result BLOB, layer INTEGER, block BLOB, principal BLOB, nonce BLOB,
-	timestamp INTEGER NOT NULL
-);
-CREATE TABLE transactions_results_addresses (address BLOB, tid BLOB, PRIMARY KEY (tid, address));
-CREATE TABLE block_transactions (tid BLOB, bid BLOB, layer INTEGER NOT NULL, PRIMARY KEY (tid, bid));
-CREATE TABLE proposal_transactions (tid BLOB, pid BLOB, layer INTEGER NOT NULL, PRIMARY KEY (tid, pid));
+CREATE TABLE accounts ( address CHAR(24), balance UNSIGNED LONG INT, next_nonce UNSIGNED LONG INT, layer_updated
+	UNSIGNED LONG INT, template CHAR(24), state BLOB, PRIMARY KEY (address, layer_updated DESC) );
+CREATE TABLE rewards ( pubkey CHAR(32), coinbase CHAR(24) NOT NULL, layer INT NOT NULL, total_reward UNSIGNED LONG
+	INT, layer_reward UNSIGNED LONG INT, PRIMARY KEY (pubkey, layer) );
+CREATE TABLE transactions ( id CHAR(32) PRIMARY KEY, tx BLOB, header BLOB, result BLOB, layer INT, block CHAR(20),
+	principal CHAR(24), nonce BLOB, timestamp INT NOT NULL ) WITHOUT ROWID;
+CREATE TABLE transactions_results_addresses ( address CHAR(24), tid CHAR(32), PRIMARY KEY (tid, address) ) WITHOUT
+	ROWID;
+CREATE TABLE block_transactions ( tid CHAR(32), bid CHAR(20), layer INT NOT NULL, PRIMARY KEY (tid, bid) ) WITHOUT
+	ROWID;
+CREATE TABLE proposal_transactions ( tid CHAR(32), pid CHAR(20), layer INT NOT NULL, PRIMARY KEY (tid, pid) )
+	WITHOUT ROWID;
 
 -- name: indexes
--- The remaining keys, and the orders in which a snapshot is read.
-CREATE UNIQUE INDEX key_of_atxs ON atxs (id);
-CREATE UNIQUE INDEX key_of_bodies ON atx_blobs (id);
-CREATE UNIQUE INDEX key_of_posts ON posts (atxid, pubkey);
-CREATE INDEX order_of_atxs ON atxs (epoch, id);
-CREATE INDEX order_of_sets ON activesets (epoch);
-CREATE INDEX order_of_ballots ON ballots (layer);
-CREATE INDEX order_of_blocks ON blocks (layer, id);
-CREATE INDEX order_of_accounts ON accounts (layer_updated);
-CREATE INDEX order_of_rewards ON rewards (layer);
-CREATE INDEX order_of_transactions ON transactions (layer);
+-- They and the triggers are created after the rows.
+CREATE INDEX poets_by_service_id_by_round_id
+	ON poets (service_id, round_id);
+CREATE INDEX atxs_by_coinbase
+	ON atxs (coinbase);
+CREATE INDEX atxs_by_epoch_by_pubkey
+	ON atxs (epoch, pubkey);
+CREATE INDEX atxs_by_epoch_by_pubkey_nonce
+	ON atxs (pubkey, epoch desc, nonce) WHERE nonce IS NOT NULL;
+CREATE INDEX atxs_by_epoch_id
+	on atxs (epoch, id);
+CREATE INDEX atxs_by_pubkey_by_epoch_desc
+	ON atxs (pubkey, epoch desc);
+CREATE UNIQUE INDEX atxs_id
+	ON atxs (id);
+CREATE UNIQUE INDEX atx_blobs_id
+	ON atx_blobs (id);
+CREATE UNIQUE INDEX posts_by_atxid_by_pubkey
+	ON posts (atxid, pubkey);
+CREATE INDEX posts_by_atxid_by_pubkey_epoch
+	ON posts (pubkey, publish_epoch);
+CREATE INDEX posts_by_atxid_by_pubkey_prev_atxid
+	ON posts (atxid, pubkey, prev_atxid);
+CREATE INDEX marriages_by_id
+	ON marriages (id);
+CREATE TRIGGER malfeasance_check_marriage_id_exists BEFORE INSERT ON malfeasance
+	FOR EACH ROW WHEN NEW.marriage_id IS NOT NULL BEGIN
+	SELECT RAISE(ABORT, 'marriage_id does not exist in marriages table')
+	WHERE NOT EXISTS (SELECT 1 FROM marriages WHERE id = NEW.marriage_id); END;
+CREATE TRIGGER malfeasance_check_marriage_id_update_exists BEFORE UPDATE ON malfeasance
+	FOR EACH ROW WHEN NEW.marriage_id IS NOT NULL BEGIN
+	SELECT RAISE(ABORT, 'marriage_id does not exist in marriages table')
+	WHERE NOT EXISTS (SELECT 1 FROM marriages WHERE id = NEW.marriage_id); END;
+CREATE TRIGGER malfeasance_check_proof_exists BEFORE INSERT ON malfeasance
+	FOR EACH ROW WHEN NEW.marriage_id IS NULL BEGIN
+	SELECT RAISE(ABORT, 'proof must be provided for malfeasance entry without marriage_id')
+	WHERE NEW.proof IS NULL OR NEW.domain IS NULL; END;
+CREATE INDEX activesets_by_epoch
+	ON activesets (epoch asc);
+CREATE INDEX ballots_by_atx_by_layer
+	ON ballots (atx, layer asc);
+CREATE INDEX ballots_by_layer_by_pubkey
+	ON ballots (layer asc, pubkey);
+CREATE INDEX blocks_by_layer
+	ON blocks (layer, id asc);
+CREATE INDEX layers_by_processed
+	ON layers (processed);
+CREATE INDEX accounts_by_layer_updated
+	ON accounts (layer_updated);
+CREATE INDEX rewards_by_coinbase
+	ON rewards (coinbase, layer);
+CREATE INDEX rewards_by_layer
+	ON rewards (layer asc);
+CREATE INDEX transaction_by_layer_principal
+	ON transactions (layer asc, principal);
+CREATE INDEX transaction_by_principal_nonce
+	ON transactions (principal, nonce);
+CREATE INDEX transactions_results_addresses_by_address
+	ON transactions_results_addresses(address);
