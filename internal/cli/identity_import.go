@@ -116,6 +116,9 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 	}
 	for _, plan := range plans {
 		m.show(e, plan, keys, &params)
+		if err := plan.CheckRestart(wire.LayerID(cfg.Recovery.Layer)); err != nil {
+			return exitError, err
+		}
 	}
 	if proceed, err := m.mayProceed(e, plans); !proceed {
 		return exitOK, err

@@ -19,7 +19,8 @@ type Config struct {
 	preset Settings
 	// set has the paths that the file, the environment or a flag set.
 	set map[string]bool
-	// unknown are variables that name no setting: those of another program, or with a typo.
+	// unknown are variables that name no setting: those of another program, or with a typo. The settings of a
+	// later go-spacemesh are among them.
 	unknown []string
 	// inexact are numbers that go-spacemesh accepts, but reads as other ones.
 	inexact Problems

@@ -416,3 +416,9 @@ func TestFiles_MayBeYAMLAndTOML(t *testing.T) {
 		require.NoError(t, c.Inexact())
 	}
 }
+
+func TestResolve_AcceptsTheSettingsOfVersion18(t *testing.T) {
+	c := resolve(t, `{"main":{"db-conn-idle-timeout":"1s"},"syncer":{"reconc-sync":{"enable":true,"a":{"b":1}}}}`)
+	require.Equal(t, []string{"main.db-conn-idle-timeout", "syncer.reconc-sync"}, c.Ignored())
+	require.NoError(t, c.Inexact())
+}

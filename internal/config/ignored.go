@@ -23,6 +23,17 @@ func (c *Config) Ignored() []string {
 	return out
 }
 
+// dropLater removes what go-spacemesh v1.8 is known to have added from the values of a file. The table cannot list
+// these settings, because not all keys of that section are known.
+func (c *Config) dropLater(values map[string]any) {
+	for name, key := range map[string]string{"main": "db-conn-idle-timeout", "syncer": "reconc-sync"} {
+		if section, _ := values[name].(map[string]any); section[key] != nil {
+			delete(section, key)
+			c.unknown = append(c.unknown, name+"."+key)
+		}
+	}
+}
+
 // changed reports whether a setting differs from its default.
 func (c *Config) changed(l leaf) bool { return l.String() != c.preset.leaf(l.path).String() }
 

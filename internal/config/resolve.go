@@ -171,6 +171,7 @@ func parse(raw []byte, extension string) (*viper.Viper, error) {
 
 // apply applies the values of a file.
 func (c *Config) apply(values map[string]any) error {
+	c.dropLater(values)
 	paths, err := decode(values, &c.Settings)
 	var problems *mapstructure.Error
 	if errors.As(err, &problems) {

@@ -54,7 +54,7 @@ func (p *Plan) CopyMissing(ctx context.Context, known func(wire.ATXID) bool) (in
 			return checkpoint.Links{}, errNotFound
 		case len(rows) >= maxChain:
 			return checkpoint.Links{}, errTooMany
-		case len(a.Blob) == 0:
+		case len(a.Blob) == 0, a.IsFinal():
 			return checkpoint.Links{FromCheckpoint: true}, nil
 		}
 		m, err := atx.Decode(a.Blob, p.network.ATXVersions)

@@ -171,6 +171,10 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 		i.noteData()
 		p.Identities, of[k.Key.NodeID()] = append(p.Identities, i), s
 	}
+	if p.CheckRestart(0) != nil {
+		p.Notes = append(p.Notes, "identities have ATXs of go-spacemesh v1.8, so they continue only in a network "+
+			"that was restarted from a checkpoint with their last ATXs")
+	}
 	return p, certifications(ctx, old, of)
 }
 

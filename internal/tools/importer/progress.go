@@ -51,6 +51,9 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 	case c.Publish < r.epoch:
 		i.Step = "expired: its epoch has passed"
 		return nil
+	case i.Last.IsFinal():
+		i.Step = "not imported: it is for an ATX of go-spacemesh v1.8"
+		return nil
 	case published && n == nil:
 		i.Step = "published"
 		return nil

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -58,6 +59,9 @@ func (s *signed) atx(a *source.ATX) error {
 	if err := codec.Decode(a.Blob, m); err != nil {
 		return fmt.Errorf("atx %v: %w", a.ID, err)
 	}
+	if a.IsFinal() {
+		return s.finalATX(a, m.Signature)
+	}
 	return s.add(signing.SignATXv2{ATX: m}, signing.ATX, m.SignedBytes(), m.Signature)
 }
 
@@ -78,6 +82,9 @@ func (s *signed) marriage(ctx context.Context, n *source.Node) error {
 	w, err := n.Wedding(ctx, s.doc.Identity)
 	if err != nil || w == nil {
 		return err
+	}
+	if a, err := n.ATX(ctx, w.ATX); err != nil || a.IsFinal() {
+		return cmp.Or(err, ErrMarried)
 	}
 	if w.Target == nil {
 		s.close(signing.SlotMarriage, math.MaxUint32)

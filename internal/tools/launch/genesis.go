@@ -80,6 +80,10 @@ func (n *Network) prepareNew(o *Options) error {
 			g.Time.Format(time.RFC3339))}}
 	}
 	g.Time = g.Time.Truncate(time.Second)
+	if n.useVersion1() {
+		return config.Problems{{Path: "main.atx-versions", Text: "Smeshery has only a draft of version 2, which " +
+			"go-spacemesh v1.8 refuses; remove the setting"}}
+	}
 	if err := n.fund(o); err != nil {
 		return err
 	}

@@ -75,6 +75,7 @@ func TestCreate_InheritsNothingOfMainnetButItsRules(t *testing.T) {
 	expected.Hare3.EnableLayer, expected.Hare3.Committee, expected.Hare3.Upgrade.Layer = 0, 50, 0
 	expected.Tortoise.HistoricalWindows = []network.WindowInterval{{Window: 4032}}
 	expected.Tortoise.MinimalActiveSetWeight = []network.EpochWeight{{}}
+	expected.ATXVersions = []network.ATXVersion{{Epoch: 45, Version: 1}, {Epoch: 1065220, Version: 2}}
 	require.Equal(t, expected, n.Params)
 	require.Equal(t, "demo", member.NetworkName())
 	require.Equal(t, []string{"http://127.0.0.1:10010"}, member.PoetURLs())

@@ -31,6 +31,8 @@ type history struct {
 	coins                        uint64
 	// golden: an ATX commits to the golden ATX, which shows that the genesis is the right one.
 	golden bool
+	// final: its last ATXs are those of go-spacemesh v1.8. A checkpoint does not show that.
+	final bool
 }
 
 // maxAge keeps the times of a restarted network far from the overflow of a duration.
@@ -100,6 +102,9 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	if err := n.verify(o, o.Now()); err != nil {
 		return fmt.Errorf("%s: %w; %s", o.Checkpoint, err, describeNetwork)
 	}
+	if err := n.continueVersions(); err != nil {
+		return err
+	}
 	if err := n.verifyProofs(ctx, o); err != nil {
 		return fmt.Errorf("%s: %w", o.Checkpoint, err)
 	}
@@ -150,6 +155,9 @@ func (n *Network) convert(ctx context.Context, path string, to io.Writer) error 
 		return err
 	}
 	defer db.Close()
+	if err := n.old.readVersion(ctx, db); err != nil {
+		return err
+	}
 	written, err := db.WriteCheckpoint(ctx, to)
 	if n.old.layer, n.old.golden = written.Layer, written.Golden; written.Malicious > 0 {
 		n.notef("%d malicious identities are left out. Checkpoints have no malfeasance proofs, so these identities "+

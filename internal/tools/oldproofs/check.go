@@ -105,6 +105,9 @@ func (c *checker) add(a *source.ATX) (post.Task, bool) {
 	}
 	commitment, known := c.commitments[a.NodeID]
 	m, err := atx.Decode(a.Blob, c.network.ATXVersions)
+	if m == nil && a.IsFinal() { // no node can decode it, so it is no evidence against its identity
+		return post.Task{}, false
+	}
 	if !known || err != nil || m.V1 == nil || m.V1.NIPost == nil || m.V1.NIPost.Post == nil ||
 		m.V1.NIPost.PostMetadata == nil {
 		c.Unverified++

@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
@@ -53,6 +54,8 @@ func (l *loader) checkUnique(ctx context.Context) (err error) {
 func decodeATX(a *source.ATX) (*atx.Message, []atx.Post, error) {
 	m, posts, err := a.Decode()
 	switch {
+	case (m == nil || m.ID != a.ID) && a.IsFinal():
+		return nil, nil, fmt.Errorf("ATX %v: %w", a.ID, source.ErrFinal)
 	case err != nil:
 		return nil, nil, damaged("ATX %v: %v", a.ID, err)
 	case len(posts) == 0 || m == nil && a.Received.UnixNano() != 0: // those of a checkpoint have no time

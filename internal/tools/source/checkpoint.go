@@ -28,24 +28,20 @@ func (s *Snapshot) WriteCheckpoint(ctx context.Context, w io.Writer) (out Writte
 	if err := s.db.QueryRowContext(ctx, statement("last_applied")).Scan(&out.Layer); err != nil {
 		return out, &Error{Path: s.path, Err: fmt.Errorf("%s: %w", Layers, err)}
 	}
-	malicious, weddings := make(map[wire.NodeID]bool), make(map[wire.ATXID]bool)
+	malicious, err := s.malicious(ctx)
+	if err != nil {
+		return out, err
+	}
+	weddings := make(map[wire.ATXID]bool)
 	rows := checkpoint.Source{
 		ATXs: s.checkpointATXs(ctx, weddings, &out.Golden), Versions: s.newestAccounts(ctx, out.Layer),
 		Malicious: func(id wire.NodeID) bool { return malicious[id] },
-	}
-	for identity, err := range s.Identities(ctx) {
-		if err != nil {
-			return out, err
-		}
-		malicious[identity.NodeID] = true
 	}
 	for m, err := range s.Marriages(ctx) {
 		if err != nil {
 			return out, err
 		}
-		if weddings[m.ATX] = true; m.Malicious {
-			malicious[m.NodeID] = true
-		}
+		weddings[m.ATX] = true
 		rows.Marriages = append(rows.Marriages, checkpoint.Marriage{
 			ID: int64(m.ID), ATX: m.ATX, Index: m.Index, Smesher: m.NodeID, MarriedTo: m.Target, Signature: m.Signature,
 		})

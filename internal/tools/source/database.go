@@ -47,7 +47,7 @@ func openDatabase(ctx context.Context, path string, params network.Params) (_ *d
 		return nil, &Error{Path: path, Err: err}
 	}
 	var problems []error
-	for _, k := range Kinds() {
+	for _, k := range append(Kinds(), malfeasance) {
 		q, err := tables()[k].query(columns)
 		if err != nil {
 			problems = append(problems, &Error{Path: path, Err: err})

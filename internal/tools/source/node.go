@@ -78,7 +78,7 @@ func localTables() map[Kind]table {
 func stateTables() map[Kind]table {
 	all := tables()
 	out := make(map[Kind]table)
-	for _, k := range []Kind{ATXs, Ballots, Certificates, PoetProofs, Identities, Layers} {
+	for _, k := range []Kind{ATXs, Ballots, Certificates, PoetProofs, Identities, malfeasance, Layers} {
 		out[k] = all[k]
 	}
 	out[Marriages] = table{names: []string{"marriages"}, optional: true, columns: []column{

@@ -167,6 +167,9 @@ func (n *Node) PoetProof(ctx context.Context, ref wire.PoetProofRef) (*PoetProof
 // Malicious reports whether the node has a malfeasance proof of an identity.
 func (n *Node) Malicious(ctx context.Context, id wire.NodeID) (bool, error) {
 	found, err := one(ctx, n.state, Identities, "node_id", id[:], readIdentity)
+	if found == nil && err == nil {
+		found, err = one(ctx, n.state, malfeasance, "node_id", id[:], readIdentity)
+	}
 	return found != nil, err
 }
 

@@ -48,13 +48,10 @@ func (s *Snapshot) ATXs(ctx context.Context) iter.Seq2[ATX, error] {
 // HonestATXs is ATXs without those of the identities that have a proof of malfeasance.
 func (s *Snapshot) HonestATXs(ctx context.Context) iter.Seq2[ATX, error] {
 	return func(yield func(ATX, error) bool) {
-		malicious := make(map[wire.NodeID]bool)
-		for identity, err := range s.Identities(ctx) {
-			if err != nil {
-				yield(ATX{}, err)
-				return
-			}
-			malicious[identity.NodeID] = true
+		malicious, err := s.malicious(ctx)
+		if err != nil {
+			yield(ATX{}, err)
+			return
 		}
 		for a, err := range s.ATXs(ctx) {
 			if (err != nil || !malicious[a.NodeID]) && !yield(a, err) {
@@ -62,6 +59,20 @@ func (s *Snapshot) HonestATXs(ctx context.Context) iter.Seq2[ATX, error] {
 			}
 		}
 	}
+}
+
+// malicious returns the identities with a proof of malfeasance of either version.
+func (s *Snapshot) malicious(ctx context.Context) (map[wire.NodeID]bool, error) {
+	all := make(map[wire.NodeID]bool)
+	for _, k := range []Kind{Identities, malfeasance} {
+		for identity, err := range scan(ctx, s.database, k, readIdentity) {
+			if err != nil {
+				return nil, err
+			}
+			all[identity.NodeID] = true
+		}
+	}
+	return all, nil
 }
 
 // atxRanges returns pairs of an epoch and the first rowid of a range.
@@ -149,6 +160,14 @@ func (s *Snapshot) Marriages(ctx context.Context) iter.Seq2[Marriage, error] {
 // ATX returns the ATX with an id; nil if there is none.
 func (s *Snapshot) ATX(ctx context.Context, id wire.ATXID) (*ATX, error) {
 	for a, err := range s.atxsWhere(ctx, "t.id = ?", id[:]) {
+		return &a, err
+	}
+	return nil, nil
+}
+
+// NewestATX returns an ATX of the last epoch; nil if there is none.
+func (s *Snapshot) NewestATX(ctx context.Context) (*ATX, error) {
+	for a, err := range s.atxsWhere(ctx, "t.epoch = (SELECT max(epoch) FROM atxs)") {
 		return &a, err
 	}
 	return nil, nil

@@ -41,6 +41,9 @@ func maybe(missing string, c column) column { c.missing = missing; return c }
 
 func inJoined(c column) column { c.joined = true; return c }
 
+// malfeasance has the identities with a proof of version 2, which go-spacemesh v1.8 also makes for unmarried ones.
+const malfeasance Kind = "malfeasance"
+
 // tables returns the tables of all kinds (spec 04 §13, spec 06 §15, spec 07 §3.2).
 func tables() map[Kind]table {
 	return map[Kind]table{
@@ -86,6 +89,9 @@ func tables() map[Kind]table {
 		}},
 		Identities: {names: []string{"identities"}, key: "node_id", body: "proof", columns: []column{
 			col("node_id", "pubkey"), col("proof"), maybe("NULL", col("received_ns", "received")),
+		}},
+		malfeasance: {names: []string{"malfeasance"}, optional: true, columns: []column{
+			col("node_id", "pubkey"), col("proof"),
 		}},
 		Marriages: {names: []string{"marriages"}, optional: true, columns: []column{
 			col("node_id", "pubkey"), col("atx", "marriage_atx"), maybe("NULL", col("id")),
