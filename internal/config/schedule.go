@@ -86,12 +86,16 @@ func (s *upgradeSchedule) divergence(a, b *Settings, last uint32) (at uint32, fo
 	return 0, false
 }
 
+// unitsAt returns the layer and the epoch of a time, by the unit of an upgradeSchedule.
+func (s *Settings) unitsAt(t time.Time) map[string]uint32 {
+	layer := uint32(min(max(0, t.Sub(s.Genesis.Time))/s.Main.LayerDuration, 1<<32-1))
+	return map[string]uint32{"layer": layer, "epoch": layer / s.Main.LayersPerEpoch}
+}
+
 // scheduled accepts upgrades after the time that the history has reached, and refuses changes
 // before it.
 func (r *resumption) scheduled(reached time.Time) {
-	layer := uint32(min(max(0, reached.Sub(r.Genesis.Time))/r.Main.LayerDuration, 1<<32-1))
-	last := map[string]uint32{"layer": layer, "epoch": layer / r.Main.LayersPerEpoch}
-	now, saved := &r.Settings, &r.saved.Settings
+	now, saved, last := &r.Settings, &r.saved.Settings, r.unitsAt(reached)
 	for _, s := range schedules() {
 		at, diverges := s.divergence(now, saved, last[s.unit])
 		// No preset knows the past of a private network. Restore only as much as that needs.

@@ -97,14 +97,23 @@ func CheckNetwork(ctx context.Context, db store.Querier, genesis network.Genesis
 	return have.Restored, nil
 }
 
-// checkPost refuses a database with other PoST parameters. A data directory pins them too, but a pod has none.
-func checkPost(ctx context.Context, db store.Querier, n *network.Params) error {
-	stored, err := state.PostRules(ctx, db)
-	if configured := atx.PostRules(n); stored != "" && stored != configured {
+// checkRules refuses a database whose history has other rules. A data directory pins them too, but a pod has none.
+func (c *Config) checkRules(ctx context.Context, db store.Querier) error {
+	stored, err := state.ReadRules(ctx, db)
+	if configured := atx.PostRules(&c.Network); stored.Post != "" && stored.Post != configured {
 		return fmt.Errorf("%w: its PoST parameters are %s, but the configuration has %s; configure the old ones, "+
-			"because with others anyone can have identities cancelled", ErrOtherDatabase, stored, configured)
+			"because with others anyone can have identities cancelled", ErrOtherDatabase, stored.Post, configured)
 	}
-	return unlessUnmigrated(err)
+	if err != nil || stored.Settings == "" || c.Settings == nil {
+		return unlessUnmigrated(err)
+	}
+	// A sync fetches ATXs before layers. The first layer of a genesis or a checkpoint is stored ahead of its time.
+	clock := c.Network.Clock()
+	reached := min(max(stored.Layer, c.Network.FirstLayer(stored.Epoch)), clock.LayerAt(c.Now()))
+	if err := c.Settings.CheckRules(stored.Settings, clock.Start(reached)); err != nil {
+		return fmt.Errorf("%w: %w, or sync again in another database", ErrOtherDatabase, err)
+	}
+	return nil
 }
 
 // unlessUnmigrated drops the error of a database that is not migrated yet, which the services report.

@@ -69,7 +69,9 @@ func live() []module {
 			}},
 		{name: contract.StateService, schema: state.Schema(), stage: 2,
 			build: func(cfg Config, w wiring) (service, error) {
-				return state.New(cfg.state(), state.Deps{
+				own := cfg.state()
+				own.Rules = cfg.Settings.Rules()
+				return state.New(own, state.Deps{
 					DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
 				})
 			}},

@@ -236,7 +236,7 @@ func (c *Config) recover(ctx context.Context, db store.Querier, log *slog.Logger
 	if slices.Equal(c.Targets, []string{contract.PoetService}) {
 		return nil // it reads no history, and must not depend on the server of the checkpoint
 	}
-	if err := checkPost(ctx, db, &c.Network); err != nil {
+	if err := c.checkRules(ctx, db); err != nil {
 		return err
 	}
 	if needed, _ := checkpoint.Recovery(restored, c.Recovery.Layer); c.Recovery.URI != "" && needed {

@@ -20,6 +20,8 @@ import (
 type Config struct {
 	// Network has the parameters of the network; required.
 	Network network.Params
+	// Rules are stored for the processes of the node, which compare their settings with them at a start; optional.
+	Rules string
 	// Replica names this process among the replicas of the service, in the lease; default
 	// "state".
 	Replica string

@@ -69,6 +69,7 @@ func (s *Service) build() (err error) {
 	if s.origin, err = originOf(&s.cfg.Network); err != nil {
 		return err
 	}
+	s.origin.Rules = s.cfg.Rules
 	id := s.origin.GenesisID
 	params := vm.ParamsOf(&s.cfg.Network)
 	s.pool = pool.New(s.deps.DB, params.BlockGasLimit)

@@ -63,6 +63,14 @@ func PinPostRules(ctx context.Context, q store.Execer, rules string) error {
 	return nil
 }
 
+// WriteRules replaces the pinned and the scheduled settings, unless rules is empty.
+func WriteRules(ctx context.Context, q store.Execer, rules string) error {
+	if _, err := q.Exec(ctx, `UPDATE genesis SET rules = $1 WHERE $1 NOT IN ('', rules)`, rules); err != nil {
+		return fmt.Errorf("store rules: %w", err)
+	}
+	return nil
+}
+
 // Layer is an applied layer.
 type Layer struct {
 	ID wire.LayerID

@@ -28,6 +28,8 @@ type Origin struct {
 	Restored wire.LayerID
 	// PostRules are stored once. Each process compares them before it starts a service.
 	PostRules string
+	// Rules replace the stored ones at a start.
+	Rules string
 }
 
 func (o *Origin) sum() wire.Hash32 {
@@ -60,7 +62,7 @@ func Start(ctx context.Context, d *store.DB, o Origin) error {
 	if err := compare(stored, expected); err != nil {
 		return err
 	}
-	return db.PinPostRules(ctx, d, o.PostRules)
+	return errors.Join(db.PinPostRules(ctx, d, o.PostRules), db.WriteRules(ctx, d, o.Rules))
 }
 
 func (o *Origin) genesis() db.Genesis {

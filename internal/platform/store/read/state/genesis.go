@@ -38,10 +38,22 @@ func ReadGenesis(ctx context.Context, q store.Querier) (g Genesis, found bool, e
 	return Genesis{wire.Hash20(raw), wire.LayerID(restored)}, true, nil
 }
 
-// PostRules returns the PoST parameters with which the history was validated; empty if none are stored.
-func PostRules(ctx context.Context, q store.Querier) (rules string, err error) {
-	if err := q.QueryRow(ctx, `SELECT coalesce(max(post_rules), '') FROM state.genesis`).Scan(&rules); err != nil {
-		return "", fmt.Errorf("read PoST parameters: %w", err)
+// Rules are those with which the history was validated. Each is empty if it is not stored.
+type Rules struct {
+	// Post has the PoST parameters. Unlike Settings, they are also stored with a snapshot or a checkpoint.
+	Post, Settings string
+	// Layer is the last applied one, and Epoch the last one with an ATX.
+	Layer wire.LayerID
+	Epoch wire.EpochID
+}
+
+// ReadRules reads the rules.
+func ReadRules(ctx context.Context, q store.Querier) (r Rules, err error) {
+	if err := q.QueryRow(ctx, `SELECT coalesce(max(post_rules), ''), coalesce(max(rules), ''),
+		(SELECT coalesce(max(layer), 0) FROM state.layers),
+		(SELECT coalesce(max(publish_epoch), 0) FROM activation.atxs) FROM state.genesis`).
+		Scan(&r.Post, &r.Settings, (*uint32)(&r.Layer), (*uint32)(&r.Epoch)); err != nil {
+		return r, fmt.Errorf("read rules: %w", err)
 	}
-	return rules, nil
+	return r, nil
 }
