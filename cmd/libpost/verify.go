@@ -50,7 +50,11 @@ func new_verifier(flags C.RandomXFlag, out **C.Verifier) (result C.NewVerifierRe
 	if out == nil {
 		return C.NewVerifierResult_InvalidArgument
 	}
-	pow, err := randomx.New(powConfig(flags, runtime.GOMAXPROCS(0)))
+	var pow *randomx.Hasher
+	err := randomx.Check()
+	if err == nil {
+		pow, err = randomx.New(powConfig(flags, runtime.GOMAXPROCS(0)))
+	}
 	if err != nil {
 		report(levelError, "new_verifier: %v", err)
 		return C.NewVerifierResult_Failed

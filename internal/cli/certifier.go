@@ -82,6 +82,9 @@ func serveCertifier(ctx context.Context, e *env, s *certifier.Settings) error {
 	if err != nil {
 		return err
 	}
+	if err := randomx.Check(); err != nil {
+		return err
+	}
 	mode := map[string]randomx.Mode{"Fast": randomx.Fast, "Light": randomx.Light}[s.RandomX]
 	pow, err := randomx.New(randomx.Config{
 		Key: []byte(post.PowKey), Mode: mode, VMs: cfg.Limits.Concurrent, InitCores: postThreads(),

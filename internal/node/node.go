@@ -120,6 +120,11 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	if slices.ContainsFunc(modules, func(m module) bool { return m.name == contract.ActivationService }) {
+		if err := randomx.Check(); err != nil {
+			return nil, err
+		}
+	}
 	return start(ctx, cfg, modules)
 }
 
