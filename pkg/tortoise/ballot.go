@@ -26,6 +26,8 @@ type Ballot struct {
 	Votes     wire.Votes
 	// Malicious: the identity is known to be malicious when the ballot arrives.
 	Malicious bool
+	// inherited: Restore has set EpochData to that of the reference.
+	inherited bool
 }
 
 // BallotOf returns the values of a message.
@@ -137,17 +139,16 @@ func (r *Trial) decode(b *Ballot, d *Decoded) (err error) {
 // decodeChecked decodes votes and compares the opinion. Ballots from the local database
 // are trusted.
 func (t *Tortoise) decodeChecked(b *Ballot, base *opinion) (*decoded, error) {
-	low := t.evicted + 1
 	if t.recovering {
-		low = 0
+		votes, err := t.decodeStored(b, base)
+		if err == nil {
+			votes.hash = b.Opinion
+		}
+		return votes, err
 	}
-	votes, err := t.decodeVotes(base, &b.Votes, b.Layer, low)
+	votes, err := t.decodeVotes(base, &b.Votes, b.Layer, t.evicted+1)
 	if err != nil {
 		return nil, err
-	}
-	if t.recovering {
-		votes.hash = b.Opinion
-		return votes, nil
 	}
 	if votes.from <= t.evicted {
 		return nil, refuse(RuleOutsideWindow, "layer %d, evicted %d", votes.from, t.evicted)
@@ -203,6 +204,6 @@ func (r *Trial) reference(b *Ballot, fresh *ballot) error {
 		return refuse(RuleATXMissing, "%s in epoch %d", b.ATX, target)
 	}
 	fresh.atx, fresh.atxWeight, fresh.height = b.ATX, atx.Weight, atx.Height
-	fresh.beacon, fresh.slots = b.EpochData.Beacon, b.EpochData.Slots
+	fresh.beacon, fresh.slots, fresh.inherited = b.EpochData.Beacon, b.EpochData.Slots, b.inherited
 	return nil
 }

@@ -42,7 +42,7 @@ func (m *model) decodeVotes(
 	}
 	var copied []modelVote
 	tail = base.votes
-	for ; tail != nil && tail.layer >= from; tail = tail.prev {
+	for ; tail != nil && tail.layer >= max(from, 1); tail = tail.prev {
 		copied = append(copied, *tail)
 	}
 	for i := len(copied) - 1; i >= 0; i-- {
@@ -180,6 +180,10 @@ func (m *model) decode(b *Ballot) (*modelBallot, wire.LayerID, Rule) {
 	case rule != "":
 		return nil, 0, rule
 	case m.recovering:
+		if own := m.layer(m.evicted + 1).prev; own != nil && votes.hash != b.Opinion && from <= m.evicted+1 &&
+			b.Layer > m.evicted+1 && m.rebased(votes, *own).hash == b.Opinion {
+			votes = m.rebased(votes, *own)
+		}
 		votes.hash = b.Opinion
 	case from <= m.evicted:
 		return nil, 0, RuleOutsideWindow
@@ -188,6 +192,14 @@ func (m *model) decode(b *Ballot) (*modelBallot, wire.LayerID, Rule) {
 	}
 	out.votes = votes
 	return out, from, ""
+}
+
+// rebased returns the votes within the window, after a hash in the place of all earlier ones.
+func (m *model) rebased(v *modelVote, before wire.Hash32) *modelVote {
+	if v == nil || v.layer <= m.evicted {
+		return &modelVote{hash: before}
+	}
+	return v.on(m.rebased(v.prev, before))
 }
 
 // meet adds a block that occurs only in a vote.
@@ -283,6 +295,13 @@ func (m *model) difference(base *modelBallot, current wire.LayerID) (*wire.Votes
 	}
 	if len(votes.Support)+len(votes.Against) > m.params.MaxExceptions {
 		return nil, RuleTooManyExceptions
+	}
+	for _, a := range votes.Against {
+		for _, s := range votes.Support {
+			if a.ID == s.ID {
+				return nil, RuleDuplicateVote
+			}
+		}
 	}
 	return votes, ""
 }

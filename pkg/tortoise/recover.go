@@ -37,6 +37,8 @@ type Reader interface {
 	// Ballots returns those of the layer's digests, the oldest first. Restore asks for one layer after
 	// the other, changes the result, and does not retain it.
 	Ballots(layer wire.LayerID) []Ballot
+	// Ballot returns one ballot with the votes that it arrived with. Honest histories need few calls.
+	Ballot(id wire.BallotID) (Ballot, bool)
 	Coin(layer wire.LayerID) (coin, known bool)
 	// Err returns the first read error. After an error, all other results are invalid.
 	Err() error
@@ -115,11 +117,11 @@ func (t *Tortoise) startOfRecovery(r Reader) (wire.LayerID, references) {
 			return x, readReferences(r, first, x)
 		}
 	}
-	return genesis + 1, nil
+	return genesis + 1, make(references)
 }
 
 // readReferences reads the layers from first to before end. It omits ballots of identities with one
-// slot, which have none in a later layer.
+// slot, which seldom have one in a later layer.
 func readReferences(r Reader, first, end wire.LayerID) references {
 	found := make(references)
 	for id := first; id < end && r.Err() == nil; id++ {
@@ -136,9 +138,26 @@ func readReferences(r Reader, first, end wire.LayerID) references {
 // resolve gives a ballot the epoch data of its reference, and reports whether it has any then.
 func (x references) resolve(b *Ballot) bool {
 	if b.EpochData == nil {
-		b.EpochData = x[b.Ref]
+		b.EpochData, b.inherited = x[b.Ref], true
 	}
 	return b.EpochData != nil
+}
+
+// read adds a ballot, and those through which it inherits. They may be in any layer of the epoch.
+func (x references) read(r Reader, id wire.BallotID) {
+	var path []wire.BallotID
+	for x[id] == nil {
+		b, ok := r.Ballot(id)
+		if !ok {
+			return
+		}
+		if x[id] = b.EpochData; b.EpochData == nil {
+			path, id = append(path, id), b.Ref
+		}
+	}
+	for _, heir := range path {
+		x[heir] = x[id]
+	}
 }
 
 func (t *Tortoise) recoverEpoch(r Reader, id wire.EpochID) {
@@ -167,34 +186,78 @@ func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID, evicted references) {
 		}
 	}
 	t.recoverBlocks(id, blocks, hare)
-	t.recoverBallots(id, r.Ballots(id), evicted)
+	t.recoverBallots(r, id, evicted)
 	if coin, known := r.Coin(id); known {
 		t.OnWeakCoin(id, coin)
 	}
 }
 
-// recoverBallots adds the ballots of a layer in their order, except that a ballot waits for a
-// reference that comes after it.
-func (t *Tortoise) recoverBallots(id wire.LayerID, ballots []Ballot, evicted references) {
+// recoverBallots adds the ballots of a layer in their order. None may be lost, because later ones get their votes
+// from their bases.
+func (t *Tortoise) recoverBallots(r Reader, id wire.LayerID, absent references) {
+	ballots := r.Ballots(id)
 	if len(ballots) == 0 {
 		return
 	}
-	t.layers.at(id).ballots = make([]row, 0, len(ballots))
+	l := t.layers.at(id)
+	l.ballots = make([]row, 0, len(ballots))
 	for i := range ballots {
 		atx, _ := t.index.ATX(t.epochOf(id), ballots[i].ATX)
 		ballots[i].Smesher = atx.Node
 	}
-	var waiting []*Ballot
 	for i := range ballots {
-		if b := &ballots[i]; !evicted.resolve(b) && !t.Knows(b.Ref) {
-			waiting = append(waiting, b)
-		} else {
-			t.recoverBallot(b)
+		b := &ballots[i]
+		if !absent.resolve(b) && !t.Knows(b.Ref) {
+			absent.read(r, b.Ref)
+			absent.resolve(b)
 		}
-	}
-	for _, b := range waiting {
+		if id > t.evicted+1 && l.knownOpinion(b.Opinion) == nil && !t.reproduces(b) {
+			t.findVotes(r, b, ballots[i+1:])
+		}
 		t.recoverBallot(b)
 	}
+}
+
+// findVotes gives a ballot the votes of another one with its opinion. The ballots of a snapshot are not in the order in
+// which they were accepted, and only the first one's votes were checked (spec 06 §9.5 step 6).
+func (t *Tortoise) findVotes(r Reader, b *Ballot, others []Ballot) {
+	for i := range others {
+		if others[i].Opinion != b.Opinion {
+			continue
+		}
+		if other, ok := r.Ballot(others[i].ID); ok && t.reproduces(&other) {
+			b.Votes = other.Votes
+			return
+		}
+	}
+}
+
+// reproduces reports whether the votes of a stored ballot have its opinion's hash.
+func (t *Tortoise) reproduces(b *Ballot) bool {
+	base, _ := (&Trial{t: t}).base(b)
+	if base == nil {
+		return false
+	}
+	votes, err := t.decodeStored(b, base)
+	return err == nil && votes.hash == b.Opinion
+}
+
+// decodeStored decodes votes of which some may be on layers that are evicted by now. If the ballot agreed with this
+// node on those, the hashes within the window begin with the node's own, and so are right for ballots that build on it.
+func (t *Tortoise) decodeStored(b *Ballot, base *opinion) (*decoded, error) {
+	votes, err := t.decodeVotes(base, &b.Votes, b.Layer, 0)
+	first := t.evicted + 1
+	if err != nil || votes.hash == b.Opinion || votes.start > first || b.Layer == first {
+		return votes, err
+	}
+	window := &decoded{
+		base: emptyOpinion(first), start: first, from: votes.from, votes: votes.votes[first-votes.start:],
+	}
+	window.base.hash, window.base.hasHash = t.before, true
+	if t.hashVotes(window); window.hash == b.Opinion {
+		return window, nil
+	}
+	return votes, nil
 }
 
 // recoverFrom makes a layer the first one that is retained, with two stored opinions

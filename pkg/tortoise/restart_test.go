@@ -322,3 +322,47 @@ func TestRestart_WhileHealing(t *testing.T) {
 		}
 	}
 }
+
+// In each case the first stored ballot of a layer, on which all later ones build, is odd but valid.
+func TestRestart_IsInvisibleAfterOddBallots(t *testing.T) {
+	const odd, end = 25, 31
+	for what, change := range map[string]func(*Ballot){
+		"reference in a later layer":  func(b *Ballot) { b.Ref = id20(name(odd+2, 0, "ballot")) },
+		"vote on an evicted layer":    func(b *Ballot) { b.Votes.Against = []wire.Vote{{LayerID: 15}} },
+		"votes that were not decoded": func(b *Ballot) { b.Votes.Support = nil },
+	} {
+		p := restartParams(2)
+		p.Window = 10
+		n := newNode(p)
+		n.until(0, end)
+		running, last := n.t, n.disk.ballots[end-1][0]
+		change(&n.disk.ballots[odd][0])
+		n.start()
+		require.True(t, n.t.stored(n.disk.ballots[odd][0].ID).inherited, what)
+		for layer := n.t.evicted + 1; layer < end; layer++ {
+			b := last
+			b.ID, b.Layer, b.Votes = wire.BallotID{1}, end, wire.Votes{Base: last.ID, Abstain: []wire.LayerID{layer}}
+			votes, err := running.decodeVotes(running.stored(last.ID).opinion, &b.Votes, end, 0)
+			require.NoError(t, err)
+			b.Opinion = votes.hash
+			_, err = n.t.Decode(&b)
+			require.NoError(t, err, "%s, and a difference in layer %d", what, layer)
+		}
+	}
+}
+
+func TestEncodeVotes_SkipsABaseWithABlockInAFalseLayer(t *testing.T) {
+	const layer = 14
+	n := newNode(restartParams(4))
+	n.until(0, layer)
+	b, block := n.disk.ballots[layer-1][0], n.disk.blocks[layer-1][0]
+	block.LayerID--
+	b.Votes, b.ID, b.Layer = wire.Votes{Base: b.ID, Support: []wire.Vote{block}}, wire.BallotID{1}, layer
+	votes, err := n.t.decodeVotes(n.t.stored(b.Votes.Base).opinion, &b.Votes, layer, 0)
+	require.NoError(t, err)
+	b.Opinion = votes.hash
+	require.NoError(t, n.t.OnBallot(&b))
+	opinion, err := n.t.EncodeVotes(layer + 1)
+	require.NoError(t, err)
+	require.NotEqual(t, b.ID, opinion.Votes.Base)
+}

@@ -101,6 +101,15 @@ func (d *disk) Ballots(l wire.LayerID) []Ballot {
 	return ballots
 }
 
+func (d *disk) Ballot(id wire.BallotID) (Ballot, bool) {
+	for _, layer := range d.ballots {
+		if i := slices.IndexFunc(layer, func(b Ballot) bool { return b.ID == id }); i >= 0 {
+			return layer[i], true
+		}
+	}
+	return Ballot{}, false
+}
+
 func (d *disk) Coin(l wire.LayerID) (bool, bool) {
 	coin, ok := d.coins[l]
 	return coin, ok

@@ -38,7 +38,7 @@ func newDuties(r prometheus.Registerer) *duties {
 		}),
 		refused: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: prefix + "refused_weight_ratio",
-			Help: "Share of the network's weight whose ballots were refused in the last six layers.",
+			Help: "Share of the network's weight that was refused in the last six layers, with the main rule.",
 		}, []string{"rule"}),
 		failed: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "duties_failed_total", Help: "Duties of a layer that failed.",

@@ -25,15 +25,27 @@ func (t *leadership) reviewing(ctx context.Context) {
 		}
 		review := t.engine.Review(t.calendar.LayerAt(t.clock.Now()) - 1)
 		refused[n%reviewedLayers] = review.Refused
+		rule, share := meanRefused(refused[:])
 		t.metrics.duties.refused.Reset()
-		for _, layer := range refused {
-			for rule, share := range layer {
-				// One layer must not decide, however lucky an identity is in it.
-				t.metrics.duties.refused.WithLabelValues(string(rule)).Add(min(share, 1) / reviewedLayers)
-			}
-		}
+		t.metrics.duties.refused.WithLabelValues(string(rule)).Set(share)
 		t.fetchDelayed(ctx, review.Delayed)
 	}
+}
+
+// meanRefused returns the refused share of the weight of some layers, and the rule that caused most of it.
+func meanRefused(layers []map[proposal.Rule]float64) (main proposal.Rule, mean float64) {
+	byRule := make(map[proposal.Rule]float64)
+	for _, layer := range layers {
+		sum := 0.0
+		for rule, share := range layer {
+			sum += share
+			if byRule[rule] += share; byRule[rule] > byRule[main] {
+				main = rule
+			}
+		}
+		mean += min(sum, 1) / float64(len(layers)) // one layer must not decide, however lucky an identity is in it
+	}
+	return main, mean
 }
 
 // fetchDelayed fetches one ballot after the other, because each set counts as the largest until it has arrived. One

@@ -147,3 +147,44 @@ func TestRestart_BetweenACertificateAndItsBlock(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []wire.Vote{{ID: id, LayerID: block.LayerIndex}}, opinion.Votes.Support)
 }
+
+func TestBallot_NamesAPrunedSetAfterARestart(t *testing.T) {
+	v := newVoter(t)
+	v.send(func(*wire.Ballot) {})
+	v.w.stopService()
+	v.w.exec("DELETE FROM consensus.activesets")
+	v.w.start()
+	defer v.w.stopService()
+	_, r := v.send(func(b *wire.Ballot) { b.Votes.Abstain, b.OpinionHash = nil, v.unvoted() })
+	require.Equal(t, validation.Accept, r.Action, r)
+}
+
+func TestActiveSet_StoredWithAFalseEpochIsFetchedAgain(t *testing.T) {
+	v := newVoter(t)
+	defer v.w.stopService()
+	v.w.exec("UPDATE consensus.activesets SET epoch = 777")
+	_, r := v.send(func(*wire.Ballot) {})
+	require.Equal(t, []validation.Missing{{Hint: wire.HintActiveSet, Hash: v.set.Hash()}}, r.Missing)
+	v.w.storeSet(v.set.Set)
+	_, r = v.send(func(*wire.Ballot) {})
+	require.Equal(t, validation.Accept, r.Action, r)
+}
+
+func TestBallot_OfALaterEpochMakesNoBeacon(t *testing.T) {
+	params := voterParams()
+	params.Beacon.SyncWeightUnits = 1
+	v := voterOf(newWorld(t, params))
+	v.w.at(v.w.genesis)
+	v.w.start()
+	v.join()
+	_, r := v.send(func(*wire.Ballot) {})
+	require.Equal(t, validation.Accept, r.Action, r)
+	for _, layer := range []wire.LayerID{v.w.genesis, v.layer()} {
+		v.w.stopService()
+		v.w.at(layer)
+		v.w.start()
+		_, known := v.w.running.Engine().BeaconOf(2)
+		require.Equal(t, layer == v.layer(), known)
+	}
+	v.w.stopService()
+}

@@ -235,3 +235,12 @@ func (t *Tables) PruneBallots(_ context.Context, oldest wire.LayerID) (bool, err
 	maps.DeleteFunc(t.digests, func(layer wire.LayerID, _ []db.Digest) bool { return layer < oldest })
 	return len(t.ballots) < before, nil
 }
+
+// Ballot implements db.Queries.
+func (t *Tables) Ballot(_ context.Context, id wire.BallotID) (*wire.Ballot, error) {
+	defer t.lock()()
+	if b := t.ballots[id]; b != nil {
+		return b.Decoded, nil
+	}
+	return nil, nil
+}

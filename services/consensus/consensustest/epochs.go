@@ -48,7 +48,7 @@ func (t *Tables) InsertActiveSet(
 		return db.ErrOtherIDs
 	}
 	unlock := t.lock()
-	insert(t.sets, set.ID, stored)
+	t.sets[set.ID] = stored
 	if unlock(); peer != "" {
 		return nil
 	}
@@ -214,4 +214,17 @@ func (t *Tables) PruneEpochs(_ context.Context, oldest wire.EpochID) error {
 		}
 	}
 	return nil
+}
+
+// InsertSetWeight implements db.Queries.
+func (t *Tables) InsertSetWeight(_ context.Context, w db.SetWeight) error {
+	defer t.lock()()
+	t.weights = append(t.weights[max(len(t.weights)+1-db.MaxSetWeights, 0):], w)
+	return nil
+}
+
+// SetWeights implements db.Queries.
+func (t *Tables) SetWeights(context.Context) ([]db.SetWeight, error) {
+	defer t.lock()()
+	return slices.Clone(t.weights), nil
 }

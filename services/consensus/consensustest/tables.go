@@ -35,6 +35,7 @@ type Tables struct {
 
 	beacons   map[wire.EpochID]wire.Beacon
 	sets      map[wire.Hash32]wire.EpochActiveSet
+	weights   []db.SetWeight
 	named     map[wire.Hash32]wire.EpochID
 	prepared  map[wire.EpochID]db.PreparedSet
 	schedules map[scheduled]db.Schedule

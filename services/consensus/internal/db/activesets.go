@@ -175,3 +175,25 @@ func (q queries) PieceIDs(ctx context.Context, set wire.Hash32, piece Piece) ([]
 	}
 	return setstream.IDs(raw), nil
 }
+
+// MaxSetWeights is the number of sets whose weight a node knows without them (spec 06 §7.4).
+const MaxSetWeights = 10_000
+
+// SetWeight is a row of set_weights. A ballot may name a set that all nodes have pruned.
+type SetWeight struct {
+	Set    wire.Hash32
+	Weight uint64
+}
+
+// InsertSetWeight stores a weight in the place of the oldest.
+func (q queries) InsertSetWeight(ctx context.Context, w SetWeight) error {
+	return exec(ctx, q, "store weight of a set", statement("insert_set_weight"),
+		w.Set[:], int64(w.Weight), MaxSetWeights)
+}
+
+// SetWeights reads all, the oldest first.
+func (q queries) SetWeights(ctx context.Context) ([]SetWeight, error) {
+	return store.Collect(ctx, q, "weights of sets",
+		func(w *SetWeight) []any { return []any{store.Fixed(w.Set[:]), store.Unsigned(&w.Weight)} },
+		statement("set_weights"))
+}

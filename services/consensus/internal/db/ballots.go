@@ -163,3 +163,12 @@ func one[T any](ctx context.Context, q store.Querier, sql string, args ...any) (
 func (q queries) SignedBallots(ctx context.Context, atxs []wire.ATXID) ([]*wire.Ballot, error) {
 	return ballots(ctx, q, signedBallotsSQL, store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }))
 }
+
+// Ballot reads one; nil if it is not stored.
+func (q queries) Ballot(ctx context.Context, id wire.BallotID) (*wire.Ballot, error) {
+	found, err := ballots(ctx, q, statement("ballot"), id[:])
+	if len(found) == 0 {
+		return nil, err
+	}
+	return found[0], nil
+}

@@ -39,6 +39,7 @@ type Queries interface {
 // BallotQueries are those of ballots and proposals.
 type BallotQueries interface {
 	InsertBallots(ctx context.Context, rows []Ballot) error
+	Ballot(ctx context.Context, id wire.BallotID) (*wire.Ballot, error)
 	BallotsOfSlots(ctx context.Context, rows []Ballot) ([]*wire.Ballot, error)
 	InsertEquivocation(ctx context.Context, proof *wire.MalfeasanceProof) error
 	Equivocations(ctx context.Context) ([]*wire.MalfeasanceProof, error)
@@ -94,6 +95,8 @@ type EpochQueries interface {
 	InsertActiveSet(ctx context.Context, set ActiveSet, peer string, ids iter.Seq[[]wire.ATXID]) error
 	RetainActiveSets(ctx context.Context, hashes []wire.Hash32, ballot wire.EpochID) (absent []wire.Hash32, _ error)
 	ActiveSet(ctx context.Context, hash wire.Hash32) (*ActiveSet, error)
+	InsertSetWeight(ctx context.Context, w SetWeight) error
+	SetWeights(ctx context.Context) ([]SetWeight, error)
 	ActiveSetIDs(ctx context.Context, hash wire.Hash32, yield func(ids []wire.ATXID) error) error
 	Pieces(ctx context.Context, set wire.Hash32) ([]Piece, error)
 	PieceIDs(ctx context.Context, set wire.Hash32, piece Piece) ([]wire.ATXID, error)

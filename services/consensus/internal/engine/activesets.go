@@ -83,5 +83,10 @@ func (e *Engine) retainTx(ctx context.Context, tx db.Queries, batch []*entry) (m
 			return nil, errSetEvicted
 		}
 	}
+	for hash, weight := range weights {
+		if err == nil {
+			err = tx.InsertSetWeight(ctx, db.SetWeight{Set: hash, Weight: weight})
+		}
+	}
 	return weights, err
 }

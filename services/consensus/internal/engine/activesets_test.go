@@ -21,6 +21,8 @@ func (r *retainer) RetainActiveSets(_ context.Context, _ []wire.Hash32, _ wire.E
 	return r.absent, nil
 }
 
+func (*retainer) InsertSetWeight(context.Context, db.SetWeight) error { return nil }
+
 func naming(atx byte, layer wire.LayerID, set byte) *wire.Ballot {
 	return &wire.Ballot{InnerBallot: wire.InnerBallot{
 		Layer: layer, AtxID: wire.ATXID{atx}, EpochData: &wire.EpochData{ActiveSetHash: wire.Hash32{set}},

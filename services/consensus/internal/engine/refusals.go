@@ -14,6 +14,8 @@ import (
 const (
 	// maxRefusals limits the ballots that are remembered until the next layer, and maxRefusedProofs all their proofs.
 	maxRefusals, maxRefusedProofs = 10_000, 1 << 16
+	// maxRefusalsOfATX leaves room for the others.
+	maxRefusalsOfATX = 256
 	// maxCauses is through how many missing ballots the cause of a refusal is searched.
 	maxCauses = 64
 )
@@ -32,6 +34,7 @@ type refusals struct {
 	mu      sync.Mutex
 	ballots recent[refusal]
 	proofs  int
+	ofATX   map[wire.ATXID]int
 }
 
 func (r *refusals) add(b *wire.Ballot, rule proposal.Rule, missing []validation.Missing) {
@@ -42,7 +45,12 @@ func (r *refusals) add(b *wire.Ballot, rule proposal.Rule, missing []validation.
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.ballots.values == nil {
-		r.ballots, r.proofs = newRecent[refusal](maxRefusals), 0
+		r.ballots, r.proofs, r.ofATX = newRecent[refusal](maxRefusals), 0, make(map[wire.ATXID]int)
+	}
+	if _, again := r.ballots.values[id]; !again {
+		if r.ofATX[b.AtxID]++; r.ofATX[b.AtxID] > maxRefusalsOfATX {
+			return
+		}
 	}
 	// A ballot gets no more of the space than it leaves free for a thousand others.
 	added.proofs = slices.Clone(b.EligibilityProofs[:min(len(b.EligibilityProofs), (maxRefusedProofs-r.proofs)/1000+1)])

@@ -26,13 +26,20 @@ func (e *Engine) restore(ctx context.Context) error {
 	if err := e.openBeacons(r.beacons); err != nil {
 		return err
 	}
+	weights, err := e.deps.DB.SetWeights(ctx)
+	if err != nil {
+		return err
+	}
+	for _, w := range weights {
+		e.sets.retained(w.Set, w.Weight)
+	}
 	e.oracle = e.newOracle()
 	e.certifier = block.NewCertifier(e.certifierParams(), certifyValidator{e})
 	if err := e.adoptInterrupted(ctx, r); err != nil {
 		return err
 	}
-	for epoch := e.params.Epoch(r.start); epoch <= e.params.Epoch(r.lastBallot); epoch++ {
-		if err := e.reportBallots(ctx, epoch, min(r.lastBallot, e.params.FirstLayer(epoch+1)-1)); err != nil {
+	for epoch := e.params.Epoch(r.start); epoch <= e.params.Epoch(e.seen); epoch++ {
+		if err := e.reportBallots(ctx, epoch, min(e.seen, e.params.FirstLayer(epoch+1)-1)); err != nil {
 			return err
 		}
 	}
@@ -67,7 +74,7 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 	e.attachIndex()
 	e.mesh = mesh.Restore(r.processed, r.applied)
 	e.processed.Store(uint32(r.processed))
-	e.seen, e.lastBlock = r.lastBallot, r.lastBlock
+	e.seen, e.lastBlock = min(r.lastBallot, e.current()), r.lastBlock
 	return r, nil
 }
 
@@ -234,9 +241,9 @@ func (r *storedHistory) readBlocks(start wire.LayerID) error {
 	return err
 }
 
-// LastCounted implements tortoise.Reader. A ballot that was signed with a wrong clock waits for its layer.
+// LastCounted implements tortoise.Reader. A ballot of a later layer does not show that those before it are complete.
 func (r *storedHistory) LastCounted() wire.LayerID {
-	return max(min(r.lastBallot, r.engine.current()), r.processed)
+	return max(min(r.lastBallot, r.engine.current(), r.processed+1), r.processed)
 }
 
 // LastApplied implements tortoise.Reader.
@@ -311,6 +318,15 @@ func (r *storedHistory) Ballots(layer wire.LayerID) []tortoise.Ballot {
 	ballots, err := r.digests.Layer(r.ctx, layer)
 	r.fail(err)
 	return ballots
+}
+
+// Ballot implements tortoise.Reader.
+func (r *storedHistory) Ballot(id wire.BallotID) (tortoise.Ballot, bool) {
+	b, err := r.engine.deps.DB.Ballot(r.ctx, id)
+	if r.fail(err); b == nil {
+		return tortoise.Ballot{}, false
+	}
+	return tortoise.BallotWithID(b, id), true
 }
 
 // Coin implements tortoise.Reader.

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -14,8 +15,6 @@ import (
 )
 
 const (
-	// maxWeights is the number of sets whose weight is cached (spec 06 §7.4).
-	maxWeights = 10_000
 	// maxResolved is the number of sets whose members are cached, in at most 1.3 MB each.
 	maxResolved = 64
 	// maxPieces is the number of pieces whose ATXs are cached, in 4 bytes each. The largest set has about 800.
@@ -46,7 +45,7 @@ type resolvedPiece struct {
 // sets caches what is known of stored active sets.
 type sets struct {
 	mu sync.Mutex
-	// weights are those of retained sets. Any other may be evicted from the database.
+	// weights are those of the sets that stored ballots name, also after they were pruned.
 	weights recent[uint64]
 	// A set is acquired before its pieces.
 	resolved *exclusive[resolved]
@@ -59,7 +58,7 @@ type sets struct {
 
 func newSets() *sets {
 	return &sets{
-		weights: newRecent[uint64](maxWeights), resolved: newExclusive[resolved](maxResolved),
+		weights: newRecent[uint64](db.MaxSetWeights), resolved: newExclusive[resolved](maxResolved),
 		pieces: newExclusive[resolvedPiece](maxPieces),
 	}
 }
@@ -173,6 +172,12 @@ func (e *Engine) addPiece(p *resolvedPiece, r *resolved) bool {
 
 // retryMissing reads the feed of ATXs, and looks up the missing ones again.
 func (e *Engine) retryMissing(ctx context.Context, r *resolved) error {
+	if r.Found == 0 { // a snapshot or release 0.1.0 may have left a false epoch, which a true copy corrects
+		found, err := e.deps.DB.ATXsByID(ctx, r.Missing[:1])
+		if err != nil || len(found) > 0 && found[0].TargetEpoch() != r.Epoch {
+			return cmp.Or(err, consensus.ErrNoActiveSet)
+		}
+	}
 	if err := e.index.follow(ctx); err != nil {
 		return err
 	}

@@ -157,7 +157,9 @@ func (w *writer) write(ctx context.Context, batch []*entry) error {
 	reports := make([]beacons.Report, 0, len(batch))
 	for _, en := range batch {
 		// Known ballots too: an earlier commit may have succeeded without a reply.
-		if en.err = e.count(ctx, en); en.err == nil {
+		en.err = e.count(ctx, en)
+		// Before an epoch only a liar has ballots, with any number of slots, and so would decide the beacon.
+		if en.err == nil && e.params.Epoch(en.row.Decoded.Layer) <= e.params.Epoch(e.current()) {
 			reports = append(reports,
 				beacons.Report{Epoch: e.params.Epoch(en.row.Decoded.Layer), BallotReport: beacon.BallotReport{
 					Ballot: en.valid.ID,
@@ -175,7 +177,7 @@ func (e *Engine) newLayers(batch []*entry) (out []events.Body) {
 	seen := e.seen
 	e.mu.RUnlock()
 	for _, en := range batch {
-		if en.row.Decoded.Layer > seen {
+		if en.row.Decoded.Layer > seen && en.row.Decoded.Layer <= e.current() {
 			seen = en.row.Decoded.Layer
 			out = append(out, &events.LayerUpdate{Layer: seen, Status: events.LayerSeen})
 		}
@@ -266,7 +268,9 @@ func (e *Engine) count(ctx context.Context, en *entry) (err error) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.seen = max(e.seen, en.row.Decoded.Layer)
+	if layer := en.row.Decoded.Layer; layer <= e.current() {
+		e.seen = max(e.seen, layer)
+	}
 	if en.decoded == nil {
 		en.decoded, err = e.tortoise.Decode(new(tortoise.BallotOf(en.valid.Ballot)))
 	}

@@ -11,6 +11,7 @@ LIMIT 1
 
 -- name: insert_activeset
 -- Waits for a transaction that stores the same set.
+WITH corrected AS (UPDATE activesets SET epoch = $2 WHERE id = $1 AND epoch <> $2)
 INSERT INTO activesets (id, epoch, size, peer)
 VALUES ($1, $2, $3, nullif($4, ''))
 ON CONFLICT (id) DO NOTHING
@@ -38,7 +39,7 @@ SELECT p.ids FROM activeset_pieces m JOIN pieces p ON p.hash = m.piece WHERE m.a
 -- An unused set that the snapshot shows may be gone by the time of the update.
 WITH retained AS (
 	UPDATE activesets SET peer = NULL, named = greatest(named, $2)
-	WHERE id = ANY ($1::bytea[]) AND (peer IS NOT NULL OR greatest(epoch, named) < $2)
+	WHERE id = ANY ($1::bytea[]) AND (peer IS NOT NULL OR named < $2)
 	RETURNING id
 )
 SELECT unnest($1::bytea[])
@@ -76,3 +77,10 @@ WHERE p.epoch = $1
 INSERT INTO prepared_sets (epoch, hash, weight)
 VALUES ($1, $2, $3)
 ON CONFLICT DO NOTHING
+
+-- name: insert_set_weight
+WITH added AS (INSERT INTO set_weights (id, weight) VALUES ($1, $2) RETURNING seq)
+DELETE FROM set_weights WHERE seq <= (SELECT seq FROM added) - $3
+
+-- name: set_weights
+SELECT id, weight FROM set_weights ORDER BY seq

@@ -87,3 +87,6 @@ WITH batch AS (SELECT least($1::bigint, min(layer) + $2) AS before FROM ballots 
 pruned_ballots AS (DELETE FROM ballots WHERE layer BETWEEN 0 AND (SELECT before - 1 FROM batch)),
 pruned_digests AS (DELETE FROM digests WHERE layer BETWEEN 0 AND (SELECT before - 1 FROM batch))
 UPDATE network SET retained = greatest(retained, before) FROM batch
+
+-- name: ballot
+SELECT blob FROM ballots WHERE id = $1

@@ -7,6 +7,7 @@ WHERE id = ANY ($1::bytea[])
 SELECT id
 FROM consensus.ballots
 WHERE layer = $1
+ORDER BY row_number() OVER (PARTITION BY atx) -- an identity that equivocates must not fill the list
 LIMIT $2
 
 -- name: schedules
