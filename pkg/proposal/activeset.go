@@ -143,3 +143,11 @@ func CheckSetEpoch(stated, target wire.EpochID) error {
 	}
 	return nil
 }
+
+// CheckSetSize returns a RuleError for a ballot that names an empty set (spec 06 §7.4).
+func CheckSetSize(hash wire.Hash32, size int) error {
+	if size == 0 {
+		return broke(RuleActiveSetEmpty, validation.Reject, "%s", hash)
+	}
+	return nil
+}

@@ -123,14 +123,22 @@ func (j *Validator) eligibility(w World, v *Valid, setWeight uint64) error {
 	if !ok {
 		return broke(RuleATXUnknown, validation.Ignore, "ATX %s in epoch %d", b.AtxID, epoch)
 	}
-	if atx.Node != b.SmesherID {
-		return broke(RuleForeignATX, validation.Reject, "ATX of %s", atx.Node)
+	if err := CheckOwner(b, atx); err != nil {
+		return err
 	}
 	v.ATX = atx
 	if err := j.slots(w, v, epoch, setWeight); err != nil {
 		return err
 	}
 	return j.proofs(w, v, epoch)
+}
+
+// CheckOwner implements row 3 of spec 06 §7.6.
+func CheckOwner(b *wire.Ballot, atx ATX) error {
+	if atx.Node != b.SmesherID {
+		return broke(RuleForeignATX, validation.Reject, "ATX of %s", atx.Node)
+	}
+	return nil
 }
 
 // CheckFirstProof applies the rules of spec 06 §7.6 to the first proof of a first ballot. They need no active set.

@@ -84,6 +84,8 @@ func (s *Service) sync(ctx context.Context, tables Tables, serving func()) error
 		Store: tables.Store, Epochs: tables.Epochs, Applied: tables.Applied, Clock: s.deps.Network.Clock,
 	})
 	syncer.Resume(ctx)
+	s.syncer.Store(syncer)
+	defer s.syncer.Store(nil)
 	s.metrics.spacemesh.position.Store(new(syncer.Position))
 	defer s.metrics.spacemesh.position.Store(nil)
 	if err := s.serveStatus(ctx, syncer.Report); err != nil {

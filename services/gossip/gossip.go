@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -77,7 +78,9 @@ type Service struct {
 	fetcher *fetching.Fetcher
 	// election is nil if the node does not sync.
 	election *lease.Election
-	life     telemetry.Lifecycle
+	// syncer is nil unless this replica leads.
+	syncer atomic.Pointer[syncing.Syncer]
+	life   telemetry.Lifecycle
 }
 
 // New returns a service. It does no I/O.

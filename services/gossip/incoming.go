@@ -20,6 +20,10 @@ func (s *Service) validate(
 	ctx context.Context, peer string, topic contract.GossipTopic, body []byte,
 ) (r validation.Result) {
 	defer func(arrived time.Time) { s.metrics.spacemesh.validated(topic, body, arrived, r.Action) }(time.Now())
+	// State would validate it by old accounts (spec 08 §4.2). The other owners know whether the node is synced.
+	if syncer := s.syncer.Load(); topic == contract.TopicTransaction && syncer != nil && !syncer.Status().Listening {
+		return validation.Result{Action: validation.Ignore, Rule: "not_listening"}
+	}
 	submit := func() (validation.Result, error) {
 		return bus.Request(ctx, s.deps.Bus, contract.GossipIn(topic), contract.PeerMessage{Peer: peer, Body: body})
 	}

@@ -121,3 +121,15 @@ func TestSync_NewNode(t *testing.T) {
 	}
 	require.NotEmpty(t, n.certified)
 }
+
+func TestValidate_IgnoresTransactionsUntilTheNodeListens(t *testing.T) {
+	connect, hub := connections(t), new(gossiptest.Hub)
+	node := &spy{Node: hub.Join("node"), results: make(chan validation.Result, 1)}
+	sender := hub.Join("peer")
+	run(t, gossip.Config{Sync: &gossip.SyncConfig{Network: network.Fastnet(), Interval: time.Hour}}, gossip.Deps{
+		Bus: connect(contract.GossipService), Network: node, DB: storetest.DB(t, gossip.Schema()),
+	})
+	require.Eventually(t, func() bool { return len(sender.Peers()) == 1 }, patience, tick)
+	require.NoError(t, sender.Publish(contract.TopicTransaction, []byte("x")))
+	require.Equal(t, "not_listening", (<-node.results).Rule)
+}

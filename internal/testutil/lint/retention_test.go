@@ -46,6 +46,7 @@ var untimedRetention = map[string][]string{
 		"services/consensus/internal/db:bootstrap", "services/consensus/internal/db:proposals",
 		"services/bootstrap/internal/db:documents", "services/bootstrap/internal/db:pieces",
 	},
+	"It counts entries, as go-spacemesh does.": {"services/consensus/internal/db:set_weights"},
 	"It is a cache, and the value is read or computed again.": {
 		"internal/engine/postdata:evict",
 		"internal/engine/postdata:choiceTTL", "internal/platform/bus:streamsTTL",

@@ -3,6 +3,7 @@ package db_test
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"slices"
 	"testing"
 
@@ -121,4 +122,27 @@ func TestActiveSets_PeerEvictsOnlyItsOwnUnusedSets(t *testing.T) {
 	require.True(t, s.has(honest) && s.has(retained) && s.has(newest))
 	require.False(t, s.has(invented))
 	require.Equal(t, 3, s.storedIDs())
+}
+
+func TestActiveSets_StayAsLongAsTheBallotsThatNameThem(t *testing.T) {
+	s := newSets(t)
+	old := s.insert(3, "a", settest.IDs(1))
+	_, err := s.RetainActiveSets(t.Context(), []wire.Hash32{old}, 4)
+	require.NoError(t, err)
+	for _, oldest := range []wire.EpochID{4, 5} {
+		require.NoError(t, s.PruneEpochs(t.Context(), oldest))
+		require.Equal(t, oldest == 4, s.has(old))
+	}
+}
+
+func TestSetWeights_AreTheNewest(t *testing.T) {
+	s, newest := newSets(t), db.SetWeight{Weight: math.MaxUint64}
+	_, err := s.pool.Exec(t.Context(), `INSERT INTO set_weights (id, weight)
+		SELECT sha256(int8send(n)), n FROM generate_series(1, $1) AS n`, db.MaxSetWeights)
+	require.NoError(t, err)
+	require.NoError(t, s.InsertSetWeight(t.Context(), newest))
+	weights, err := s.SetWeights(t.Context())
+	require.NoError(t, err)
+	require.EqualValues(t, 2, weights[0].Weight)
+	require.Equal(t, []db.SetWeight{newest}, weights[db.MaxSetWeights-1:])
 }

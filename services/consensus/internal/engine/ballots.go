@@ -145,8 +145,8 @@ func (c *ballotCase) obtainATX(b *wire.Ballot) error {
 	if !ok {
 		return fmt.Errorf("ATX %s is not for epoch %d, or that is evicted", b.AtxID, epoch)
 	}
-	if atx.Node != b.SmesherID {
-		return &proposal.RuleError{Rule: proposal.RuleForeignATX, Action: validation.Reject, Detail: b.AtxID.String()}
+	if err := proposal.CheckOwner(b, atx); err != nil {
+		return err
 	}
 	c.signed = b
 	return nil

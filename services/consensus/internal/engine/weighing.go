@@ -40,15 +40,10 @@ func (c *ballotCase) weigh(b *wire.Ballot, hash wire.Hash32) (uint64, error) {
 		return 0, err
 	}
 	c.engine.budget.refund(hash, set.Size)
-	switch {
-	case set.Size == 0:
-		return 0, &proposal.RuleError{
-			Rule: proposal.RuleActiveSetEmpty, Action: validation.Reject, Detail: hash.String(),
-		}
-	case !set.complete():
+	if !set.complete() {
 		c.missing = missing(wire.HintATX, set.Missing...)
 		return 0, fmt.Errorf("at least %d ATXs of active set %s are missing", len(c.missing), hash)
 	}
 	c.setWeight = new(set.Weight)
-	return set.Weight, nil
+	return set.Weight, proposal.CheckSetSize(hash, set.Size)
 }
