@@ -129,7 +129,11 @@ func TestValidate_IgnoresTransactionsUntilTheNodeListens(t *testing.T) {
 	run(t, gossip.Config{Sync: &gossip.SyncConfig{Network: network.Fastnet(), Interval: time.Hour}}, gossip.Deps{
 		Bus: connect(contract.GossipService), Network: node, DB: storetest.DB(t, gossip.Schema()),
 	})
-	require.Eventually(t, func() bool { return len(sender.Peers()) == 1 }, patience, tick)
+	api := connect(contract.APIService)
+	require.Eventually(t, func() bool {
+		_, err := bus.Request(t.Context(), api, contract.GossipStatus(), contract.None{}) // only a leader replies
+		return err == nil && len(sender.Peers()) == 1
+	}, patience, tick)
 	require.NoError(t, sender.Publish(contract.TopicTransaction, []byte("x")))
 	require.Equal(t, "not_listening", (<-node.results).Rule)
 }

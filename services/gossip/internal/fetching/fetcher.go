@@ -48,6 +48,7 @@ type Batching struct {
 	Collect time.Duration
 	Enough  int
 	// MaxRetries is the number of further peers that are asked for an object which the first did not deliver.
+	// All are asked for a block or a proposal.
 	MaxRetries int
 }
 

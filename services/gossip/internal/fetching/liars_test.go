@@ -156,3 +156,15 @@ func TestFetch_ForgersDoNotOutrunASlowHolder(t *testing.T) {
 		require.Equal(t, []contract.FetchOutcome{stored}, w.fetchATXs([]*node{w.join(9, valid(a), "sluggish")}, a))
 	})
 }
+
+func TestFetch_BlockThatOnlyOneOfManyPeersHas(t *testing.T) {
+	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+		for n := range 100 {
+			w.join(n, valid(), "")
+		}
+		request := contract.FetchRequest{Hashes: []wire.Hash32{{1}, {2}, {3}}}
+		w.join(100, valid(request.Hashes...), "")
+		require.Equal(t, []contract.FetchOutcome{stored, stored, stored},
+			w.Fetch(t.Context(), wire.HintBlock, request).Outcomes)
+	})
+}

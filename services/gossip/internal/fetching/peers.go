@@ -114,7 +114,9 @@ func (f *Fetcher) usual(protocol string) (took time.Duration) {
 // target returns the peer to ask next; nil if there is none. It prefers holders, but for the first request only
 // those that are about as fast as the fastest peer. The caller holds the lock.
 func (f *Fetcher) target(s *search) *link {
-	if len(s.asked) > f.cfg.Batching.MaxRetries {
+	// The state waits for these, and the best peers may be those that have nothing.
+	everywhere := s.kind == wire.HintBlock || s.kind == wire.HintProposal
+	if len(s.asked) > f.cfg.Batching.MaxRetries && !everywhere {
 		return nil
 	}
 	if len(s.asked) == 0 && !s.settled {
