@@ -91,6 +91,7 @@ bench-network: lab ## measure a node in a network of mainnet's size; see docs/be
 interop: lab ## check a network with nodes of go-spacemesh; needs GO_SPACEMESH=PATH
 	@test -n "$(GO_SPACEMESH)" || { echo "usage: make interop GO_SPACEMESH=PATH" >&2; exit 1; }
 	@rm -rf $(BUILD)/interop
+	$(DIFFERENTIAL) -program $(BIN)/smeshery -go-spacemesh "$$(realpath "$$(command -v "$(GO_SPACEMESH)")")"
 	@$(BIN)/smeshery-lab interop --smeshery $(BIN)/smeshery --go-spacemesh "$(GO_SPACEMESH)" --data-dir $(BUILD)/interop $(RUNFLAGS)
 
 operator: run-setup ## build bin/smeshery-operator
@@ -245,6 +246,11 @@ system-test-second:
 slice-accidents: SEED ?= 0x$(shell $(GIT) rev-parse --short=8 HEAD 2>/dev/null || echo 1)
 slice-accidents: run-setup ## draw accidents for whole nodes, and look for proofs of malfeasance; ROUNDS of ten sequences
 	$(TEST) -count=1 -timeout 0 -v ./test/accidents -rounds $(or $(ROUNDS),2) -seed $(SEED)
+
+DIFFERENTIAL = rm -rf $(BUILD)/differential && mkdir -p $(BUILD)/differential && \
+	$(TEST) -count=1 -artifacts -outputdir $(BUILD)/differential ./test/differential
+slice-differential: run-setup ## send unusual objects to whole nodes, and compare with the recorded verdicts of go-spacemesh
+	$(DIFFERENTIAL)
 
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas

@@ -1,0 +1,88 @@
+package differential_test
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"math"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// author returns what makes the objects of the history.
+func (w *world) author() *trial { return &trial{world: w, name: "history", store: w.shared} }
+
+// enrol returns an identity of the history, with an ATX for each of some epochs.
+func (c *trial) enrol(units uint32, from, to wire.EpochID) *smesher {
+	s := c.smesher()
+	s.units, s.ticks = units, 10
+	for target := from; target <= to; target++ {
+		c.store.atxs[target-1] = append(c.store.atxs[target-1], c.activate(s, target))
+	}
+	c.weight += s.weight()
+	return s
+}
+
+// writeHistory generates all epochs up to the live one. Each has one block, in its third layer.
+func (w *world) writeHistory() {
+	c := w.author()
+	w.honest = []*smesher{c.enrol(1900, 2, live), c.enrol(300, 2, live), c.enrol(300, 2, live)}
+	w.minor = c.enrol(40, 2, live)
+	w.voters = many(80, func(int) *smesher { return c.enrol(4, live-1, live) })
+	for e := wire.EpochID(2); e <= live; e++ {
+		b := c.block(w.params.FirstLayer(e)+2, w.honest[0], w.minor)
+		if e == 2 {
+			b.TxIDs = c.spawnAccounts()
+		}
+		w.blocks = append(w.blocks, b.vote())
+		c.writeBallots(e)
+		c.list(c.ballot(w.minor, b.LayerIndex))
+	}
+}
+
+func (c *trial) writeBallots(e wire.EpochID) {
+	references := make(map[*smesher]*ballot)
+	for l := c.params.FirstLayer(e); epochOf(l) == e && l < firstLive+past; l++ {
+		for _, s := range c.honest {
+			slots := s.slotsAmong(c.weight)
+			if e < live {
+				slots = s.units / 100 // nodes trust the number in past epochs, and few ballots are synced sooner
+			}
+			proofs := s.slots(l, beaconOf(e), 0, slots, math.MaxInt)
+			if len(proofs) == 0 {
+				continue
+			}
+			b := c.ballot(s, l).declare(e, c.weight, c.store.atxs[e-1]...)
+			b.EpochData.EligibilityCount, b.EligibilityProofs = slots, proofs
+			if references[s] == nil {
+				references[s] = b
+			} else {
+				b.refer(references[s])
+			}
+			c.list(b)
+			c.anchors = append(c.anchors, b)
+		}
+	}
+}
+
+func (c *trial) list(b *ballot) { c.store.ballots[b.Layer] = append(c.store.ballots[b.Layer], b.id()) }
+
+// writeGenesis generates only the ATXs of the first epoch, and serves its beacon and its active set.
+func (w *world) writeGenesis(t *testing.T) {
+	c := w.author()
+	w.honest, w.minor = []*smesher{c.enrol(900, 2, 2)}, c.enrol(100, 2, 2)
+	beacon, atxs := beaconOf(2), w.shared.atxs[1]
+	update := section{"version": "https://spacemesh.io/bootstrap.schema.json.1.0", "data": section{"epoch": section{
+		"number": 2, "beacon": hex.EncodeToString(beacon[:]),
+		"activeSet": many(len(atxs), func(i int) string { return hex.EncodeToString(atxs[i][:]) }),
+	}}}
+	mux := http.NewServeMux()
+	mux.HandleFunc("/epoch-2-update-bs", func(w http.ResponseWriter, _ *http.Request) {
+		json.NewEncoder(w).Encode(update)
+	})
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+	w.bootstrap = server.URL
+}
