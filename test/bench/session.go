@@ -110,6 +110,9 @@ func (s *session) background(f func() error) {
 }
 
 func (s *session) start(ctx context.Context, v variant) (err error) {
+	if _, err := s.run.db.Exec(ctx, statement("forget_rules")); err != nil {
+		return err
+	}
 	r := s.run
 	all := r.plan.network(r.plan.layerDuration(time.Now())).add(local())
 	if s.params, err = all.params(); err == nil && v != nil {
