@@ -34,7 +34,9 @@ func (t *Tortoise) EncodeVotes(current wire.LayerID, preferred ...wire.BallotID)
 	}
 	e := &encoder{t: t, current: current, local: make([]localVote, current-t.evicted-1)}
 	for _, id := range preferred {
-		if b, ok := (&Trial{t: t}).ballot(&id); ok && !b.malicious && b.layer < current {
+		// An old base makes a ballot large, and peers may have evicted it.
+		b, ok := (&Trial{t: t}).ballot(&id)
+		if ok && !b.malicious && b.layer < current && within(t.params.Hdist, b.layer, current) {
 			if opinion, err := e.encode(b.opinion, id); err == nil {
 				return opinion, nil
 			}

@@ -366,3 +366,13 @@ func TestEncodeVotes_SkipsABaseWithABlockInAFalseLayer(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEqual(t, b.ID, opinion.Votes.Base)
 }
+
+func TestEncodeVotes_PrefersOnlyARecentBase(t *testing.T) {
+	const layer = 14
+	n := newNode(restartParams(4))
+	n.until(0, layer)
+	old, recent := n.disk.ballots[layer-4][1].ID, n.disk.ballots[layer-3][1].ID
+	opinion, err := n.t.EncodeVotes(layer, old, recent)
+	require.NoError(t, err)
+	require.Equal(t, recent, opinion.Votes.Base)
+}
