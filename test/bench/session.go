@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/services/state/statetest"
 )
 
 const (
@@ -110,7 +111,7 @@ func (s *session) background(f func() error) {
 }
 
 func (s *session) start(ctx context.Context, v variant) (err error) {
-	if _, err := s.run.db.Exec(ctx, statement("forget_rules")); err != nil {
+	if err := statetest.ForgetRules(ctx, s.run.db); err != nil { // each session stretches the layers
 		return err
 	}
 	r := s.run

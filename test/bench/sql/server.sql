@@ -13,7 +13,3 @@ CREATE DATABASE restored;
 
 -- name: drop_restored
 DROP DATABASE IF EXISTS restored WITH (FORCE);
-
--- name: forget_rules
--- Each session has another duration of layers, which the node would refuse.
-UPDATE state.genesis SET rules = ''

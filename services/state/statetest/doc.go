@@ -1,0 +1,2 @@
+// Package statetest changes the tables of state for the benchmark, in ways that no node may.
+package statetest
