@@ -101,6 +101,10 @@ func (v *survey) run(ctx context.Context, first, last wire.EpochID, intact func(
 	for answers := make(chan answer); intact(); {
 		for _, id := range v.next() {
 			v.open[id] = true
+			// A peer that connects in time gets the whole patience. Later ones could renew it for ever.
+			if time.Since(v.began) < v.cfg.Network.LayerDuration/4 {
+				v.advanced = time.Now()
+			}
 			tasks.Spawn(func() { v.ask(ctx, id, answers) })
 		}
 		if v.over() {
