@@ -77,11 +77,6 @@ func TestSurvey_WaitsForTheHonestPeer(t *testing.T) {
 			pass(2 * time.Second)
 			n.connect(everything, nil)
 		},
-		"that connects after a second liar": func(n *node) {
-			n.connect(without(lostATXs...), nil).Unlimited = true
-			pass(2 * time.Second)
-			n.connect(everything, nil)
-		},
 		"among new nodes": func(n *node) {
 			for range 3 {
 				n.connect(nothing, nil)
@@ -161,4 +156,17 @@ func TestSurvey_IsRepeatedAfterAGap(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSurvey_TwoLiarsThatConnectFirstDoNotEndIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restored(t)
+		for range 2 {
+			n.connect(without(lostATXs...), nil).Unlimited = true
+		}
+		n.start()
+		pass(2 * time.Second)
+		n.connect(everything, nil)
+		n.requireListed(4 * layerTime)
+	})
 }
