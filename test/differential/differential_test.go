@@ -30,7 +30,7 @@ func TestDrafts(t *testing.T) {
 	w.runLive(t, draftStories(), slices.Concat(atxV2Cases(), hareCases(), compactCases()))
 }
 
-// Nodes fetch blocks and certificates only for layers that their hare has not decided. So nobody votes in this
+// Nodes fetch blocks and certificates only for layers that their hare has not decided. So no identity votes in this
 // network, and each case has one of its past layers.
 func TestBlocks(t *testing.T) {
 	cases := blockCases()

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// quiet is how long a case waits for what should not happen: a node tells nobody that it has ignored a message.
+	// quiet is how long a case waits for what should not happen: a node does not report that it has ignored a message.
 	quiet = layerTime * 2 / 3
 	// patience is how much longer it waits for what should happen, because a limit may delay an object.
 	patience = 4 * layerTime
@@ -72,7 +72,7 @@ func (w *world) begin(t *testing.T, tc testCase) bool {
 			selected <- true
 			c.connect()
 			tc.run(c)
-			c.judge()
+			c.compare()
 		})
 	})
 	return <-selected
@@ -89,8 +89,8 @@ func (c *trial) connect() {
 	}
 }
 
-// judge waits until each node has the expected verdict.
-func (c *trial) judge() {
+// compare waits until each node has the expected verdict.
+func (c *trial) compare() {
 	require.NotEmpty(c.t, c.facts)
 	for deadline := time.Now().Add(patience); ; {
 		elapse(quiet)

@@ -107,11 +107,11 @@ func (f *Fetcher) tryCopy(
 	if err != nil {
 		return contract.FetchFailed, true
 	}
-	return f.judge(d.from, offence{o.key, checksum}, r), r.Action == validation.Accept
+	return f.conclude(d.from, offence{o.key, checksum}, r), r.Action == validation.Accept
 }
 
-// judge returns the outcome of a copy's last validation, and bans the peer for an invalid one.
-func (f *Fetcher) judge(from *link, sent offence, r validation.Result) contract.FetchOutcome {
+// conclude returns the outcome of a copy's last validation, and bans the peer for an invalid one.
+func (f *Fetcher) conclude(from *link, sent offence, r validation.Result) contract.FetchOutcome {
 	switch {
 	case r.Action == validation.Accept:
 		return contract.FetchStored

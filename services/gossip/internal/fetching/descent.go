@@ -99,5 +99,5 @@ func (f *Fetcher) try(sender *link, k key) (contract.FetchOutcome, []validation.
 	if err != nil {
 		return contract.FetchFailed, nil
 	}
-	return f.judge(d.from, offence{k, d.checksum(f.seed)}, r), r.Missing
+	return f.conclude(d.from, offence{k, d.checksum(f.seed)}, r), r.Missing
 }

@@ -17,7 +17,8 @@
 // A large active set is received into a file, and from one peer as long as that keeps a pace (sets.go, ADR 0047).
 // Transfers that are late give way to others, on the disk and on the node's connection (rivals.go).
 //
-// A peer is banned if it sends an invalid object, if it repeatedly withholds what it has claimed to have or breaks
+// A peer is banned if it sends an invalid object that no honest peer can have accepted,
+// if it repeatedly withholds what it has claimed to have or breaks
 // the protocol, and if it fails to answer the same request three times while another peer answers.
 //
 // Invariants:
