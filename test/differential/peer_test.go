@@ -34,8 +34,8 @@ import (
 // floodsub is the protocol to whose speakers a node relays every message that it accepts, without a mesh.
 const floodsub = "/floodsub/1.0.0"
 
-// scripted is a peer that sends what the test gives it, and relays nothing. It lacks the gossip router of a node's host,
-// which would hide who has relayed a message, and would be too costly to have one peer for each case.
+// scripted is a peer that sends what the test gives it, and relays nothing. It lacks the gossip router of a node's
+// host, which would hide who has relayed a message, and would be too costly to have one peer for each case.
 type scripted struct {
 	host.Host
 	streams map[libpeer.ID]libnet.Stream
