@@ -76,8 +76,9 @@ type Service struct {
 	deps    Deps
 	metrics *metrics
 	fetcher *fetching.Fetcher
-	// election is nil if the node does not sync.
+	// election and progress are nil if the node does not sync.
 	election *lease.Election
+	progress *bus.Polled[contract.ConsensusReply]
 	// syncer is nil unless this replica leads.
 	syncer atomic.Pointer[syncing.Syncer]
 	life   telemetry.Lifecycle
@@ -178,6 +179,7 @@ func (s *Service) run(ctx context.Context, sync task, relayed []contract.GossipT
 	}
 	group.Go(func() error { return s.fetcher.Run(ctx) })
 	if s.election != nil {
+		s.progress = bus.Poll(ctx, s.deps.Bus, contract.ConsensusStatus(), s.cfg.Sync.Interval)
 		group.Spawn(func() { s.withdrawWhileAlone(ctx) })
 	}
 	if sync != nil {

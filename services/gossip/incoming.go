@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // completeTimeout limits how long a message waits for the objects that it refers to.
@@ -21,7 +22,7 @@ func (s *Service) validate(
 ) (r validation.Result) {
 	defer func(arrived time.Time) { s.metrics.spacemesh.validated(topic, body, arrived, r.Action) }(time.Now())
 	// State would validate it by old accounts (spec 08 §4.2). The other owners know whether the node is synced.
-	if syncer := s.syncer.Load(); topic == contract.TopicTransaction && syncer != nil && !syncer.Status().Listening {
+	if topic == contract.TopicTransaction && s.catchingUp() {
 		return validation.Result{Action: validation.Ignore, Rule: "not_listening"}
 	}
 	submit := func() (validation.Result, error) {
@@ -48,4 +49,16 @@ func (s *Service) validate(
 			"rule", r.Rule, "detail", r.Detail)
 	}
 	return r
+}
+
+// catchingUp reports whether the node is still syncing. A standby can tell that only by the progress of consensus.
+func (s *Service) catchingUp() bool {
+	if syncer := s.syncer.Load(); syncer != nil {
+		return !syncer.Status().Listening
+	}
+	if s.election == nil {
+		return false
+	}
+	progress, known := s.progress.Latest()
+	return !known || progress.Processed+wire.LayerID(s.cfg.Sync.Threshold) < progress.Current
 }

@@ -2,8 +2,10 @@ package gossip_test
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -136,4 +138,50 @@ func TestValidate_IgnoresTransactionsUntilTheNodeListens(t *testing.T) {
 	}, patience, tick)
 	require.NoError(t, sender.Publish(contract.TopicTransaction, []byte("x")))
 	require.Equal(t, "not_listening", (<-node.results).Rule)
+}
+
+func TestValidate_AStandbyIgnoresTransactionsWhileConsensusIsBehind(t *testing.T) {
+	connect, hub := connections(t), new(gossiptest.Hub)
+	url := storetest.URL(t, append(seedtest.Schemas(), gossip.Schema())...)
+	queue := bus.Queue{Length: 9, Full: actor.Reject}
+	var processed atomic.Uint32
+	_, err := bus.Serve(t.Context(), connect(contract.ConsensusService), contract.ConsensusStatus(), queue,
+		func(context.Context, contract.None) (contract.ConsensusReply, error) {
+			return contract.ConsensusReply{Current: 100, Processed: wire.LayerID(processed.Load())}, nil
+		})
+	require.NoError(t, err)
+	_, err = bus.Serve(t.Context(), connect(contract.StateService), contract.GossipIn(contract.TopicTransaction), queue,
+		func(context.Context, contract.PeerMessage) (validation.Result, error) {
+			return validation.Result{Action: validation.Accept}, nil
+		})
+	require.NoError(t, err)
+	sender, api := hub.Join("peer"), connect(contract.APIService)
+	leader := hub.Join("leader")
+	(&listener{received: make(map[string]int)}).run(t, sender) // a leader without peers would resign
+	require.Eventually(t, func() bool { return len(leader.Peers()) == 1 }, patience, tick)
+	start := func(name string, node gossip.Network) {
+		cfg := gossip.SyncConfig{Network: network.Fastnet(), Interval: 50 * time.Millisecond, Threshold: 3}
+		run(t, gossip.Config{Sync: &cfg, Replica: name}, gossip.Deps{
+			Bus: connect(contract.GossipService), Network: node, DB: storetest.Open(t, url, "gossip"),
+		})
+	}
+	start("leader", leader)
+	require.Eventually(t, func() bool {
+		_, err := bus.Request(t.Context(), api, contract.GossipStatus(), contract.None{})
+		return err == nil
+	}, patience, tick)
+	standby := &spy{Node: hub.Join("standby"), results: make(chan validation.Result, 1)}
+	start("standby", standby)
+	require.Eventually(t, func() bool { return len(sender.Peers()) == 2 }, patience, tick)
+
+	await := func(layer uint32, want validation.Action) {
+		processed.Store(layer)
+		require.Eventually(t, func() bool {
+			err := sender.Publish(contract.TopicTransaction, []byte(rand.Text()))
+			return err == nil && (<-standby.results).Action == want
+		}, patience, tick)
+	}
+	await(99, validation.Accept)
+	await(50, validation.Ignore)
+	await(99, validation.Accept)
 }
