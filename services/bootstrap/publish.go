@@ -136,7 +136,7 @@ func (s *Service) beacon(ctx context.Context, epoch wire.EpochID, now time.Time)
 		}
 	}
 	if since >= 0 {
-		voted, err := consensus.HasBallotsFrom(ctx, s.deps.DB, voting)
+		voted, err := consensus.HasBallots(ctx, s.deps.DB, voting, t.Clock().LayerAt(now))
 		if err != nil {
 			return none, err
 		}

@@ -46,10 +46,12 @@ func voterParams() network.Params {
 	return params
 }
 
-func voterOf(w *world) *voter {
-	v := &voter{w: w, seed: [32]byte{7}}
+func voterOf(w *world) *voter { return numberedVoter(w, 0) }
+
+func numberedVoter(w *world, number byte) *voter {
+	v := &voter{w: w, seed: [32]byte{7, number}}
 	v.id = wire.NodeID(ed25519.NewKeyFromSeed(v.seed[:]).Public().(ed25519.PublicKey))
-	v.atx = activation.ATX{ID: wire.ATXID{1}, PublishEpoch: 1, Node: v.id, Weight: 100, Ticks: 10, VRFNonce: 3}
+	v.atx = activation.ATX{ID: wire.ATXID{1, number}, PublishEpoch: 1, Node: v.id, Weight: 100, Ticks: 10, VRFNonce: 3}
 	v.set = wire.EpochActiveSet{Epoch: 2, Set: []wire.ATXID{v.atx.ID}}
 	v.slots = 8
 	proofs := make([]wire.VrfSignature, v.slots)

@@ -1,6 +1,7 @@
 package consensus_test
 
 import (
+	"math"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -65,7 +66,7 @@ func TestGenesisLayer_StoredAtFirstStart(t *testing.T) {
 	layers, err := consensusrows.Layers(t.Context(), w.rows, 0, w.genesis, consensusrows.Page{Limit: 10})
 	require.NoError(t, err)
 	require.Equal(t, []consensusrows.Layer{{ID: w.genesis, Processed: true, Aggregated: wire.HashATXList(nil)}}, layers)
-	progress, err := consensusrows.Progress(t.Context(), w.rows)
+	progress, err := consensusrows.Progress(t.Context(), w.rows, math.MaxUint32)
 	require.NoError(t, err)
 	require.Equal(t, consensusrows.Tip{Processed: w.genesis, Latest: w.genesis}, progress)
 }

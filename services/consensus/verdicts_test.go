@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/proposal"
@@ -74,32 +75,11 @@ func TestReview_WeighsRefusedBallotsByTheirCause(t *testing.T) {
 
 // The voter's ballot is the newest, but only this node may have it.
 func TestOpinion_BuildsOnWhatHareHasAgreedOn(t *testing.T) {
-	v := voterOf(newWorld(t, voterParams()))
-	v.w.at(v.w.params.FirstLayer(3))
-	v.w.exec(`INSERT INTO consensus.beacons VALUES (2, '\x01020304')`)
-	v.w.start()
+	v, plain := votedEpoch(t), func(*wire.Ballot) {}
 	defer v.w.stopService()
-	v.join()
-	var agreed wire.Proposal
-	v.send(func(b *wire.Ballot) {
-		b.Votes.Abstain, b.OpinionHash = nil, v.unvoted()
-		agreed.Ballot = *b
-	})
-	newest, r := v.send(func(b *wire.Ballot) {
-		b.Votes.Abstain, b.OpinionHash = nil, v.unvoted()
-		for b.EligibilityProofs = nil; b.EligibilityProofs == nil; b.EligibilityProofs = v.proofs[b.Layer] {
-			b.Layer, b.OpinionHash = b.Layer+1, wire.NewOpinionHasher(&b.OpinionHash).Sum()
-		}
-	})
-	require.Equal(t, validation.Accept, r.Action, r)
-	base := func() wire.Hash32 {
-		opinion, _, err := v.w.running.Engine().Opinion(t.Context(), v.w.params.FirstLayer(3))
-		require.NoError(t, err)
-		return wire.Pad32(opinion.Votes.Base)
-	}
-	require.Equal(t, newest, base())
-	v.w.running.Engine().Agreed([]hare.Accepted{{Proposal: &agreed}})
-	require.Equal(t, wire.Pad32(agreed.Ballot.ID()), base())
+	agreed, newest := v.propose(0, plain), v.propose(v.layer()+1, plain)
+	v.requireBase(newest)
+	v.requireBase(agreed, agreed)
 
 	// An equivocation in hare changes nothing for the tortoise, also when its proof returns by the feed.
 	proof := new(wire.HareProof)
@@ -170,7 +150,7 @@ func TestActiveSet_StoredWithAFalseEpochIsFetchedAgain(t *testing.T) {
 	require.Equal(t, validation.Accept, r.Action, r)
 }
 
-func TestBallot_OfALaterEpochMakesNoBeacon(t *testing.T) {
+func TestBallot_OfALaterEpochMakesNoBeaconAndNoProgress(t *testing.T) {
 	params := voterParams()
 	params.Beacon.SyncWeightUnits = 1
 	v := voterOf(newWorld(t, params))
@@ -180,6 +160,13 @@ func TestBallot_OfALaterEpochMakesNoBeacon(t *testing.T) {
 	_, r := v.send(func(*wire.Ballot) {})
 	require.Equal(t, validation.Accept, r.Action, r)
 	for _, layer := range []wire.LayerID{v.w.genesis, v.layer()} {
+		tip, err := consensus.Progress(t.Context(), v.w.rows, layer)
+		require.NoError(t, err)
+		require.Equal(t, layer, tip.Latest)
+		voted, err := consensus.HasBallots(t.Context(), v.w.rows, v.w.genesis, layer)
+		require.NoError(t, err)
+		require.Equal(t, layer == v.layer(), voted)
+
 		v.w.stopService()
 		v.w.at(layer)
 		v.w.start()
@@ -187,4 +174,78 @@ func TestBallot_OfALaterEpochMakesNoBeacon(t *testing.T) {
 		require.Equal(t, layer == v.layer(), known)
 	}
 	v.w.stopService()
+}
+
+func TestRestart_InventedSlotsMakeNoBeacon(t *testing.T) {
+	params := voterParams()
+	params.Beacon.SyncWeightUnits = 2
+	v := voterOf(newWorld(t, params))
+	v.w.at(v.w.genesis) // the number of slots is trusted
+	v.w.start()
+	v.join()
+	v.w.addATX(activation.ATX{ID: wire.ATXID{2}, PublishEpoch: 1, Node: wire.NodeID{2}, Weight: 1_000_000})
+	v.propose(v.layer(), func(*wire.Ballot) {})
+	v.propose(v.layer()+1, func(*wire.Ballot) {})
+	v.w.stopService()
+	v.w.at(v.w.params.FirstLayer(3) - 1)
+	v.w.start()
+	defer v.w.stopService()
+	_, known := v.w.running.Engine().BeaconOf(2)
+	require.False(t, known)
+}
+
+// propose has a ballot without votes stored, in the voter's first layer from one on.
+func (v *voter) propose(from wire.LayerID, change func(*wire.Ballot)) hare.Accepted {
+	var p wire.Proposal
+	_, r := v.send(func(b *wire.Ballot) {
+		b.Votes.Abstain, b.OpinionHash = nil, v.unvoted()
+		for ; b.Layer < from || b.EligibilityProofs == nil; b.EligibilityProofs = v.proofs[b.Layer] {
+			b.Layer, b.OpinionHash = b.Layer+1, wire.NewOpinionHasher(&b.OpinionHash).Sum()
+		}
+		change(b)
+		p.Ballot = *b
+	})
+	require.Equal(v.w.t, validation.Accept, r.Action, r)
+	return hare.Accepted{Proposal: &p}
+}
+
+// votedEpoch returns a voter whose epoch has just ended.
+func votedEpoch(t *testing.T) *voter {
+	v := voterOf(newWorld(t, voterParams()))
+	v.w.at(v.w.params.FirstLayer(3))
+	v.w.exec(`INSERT INTO consensus.beacons VALUES (2, '\x01020304')`)
+	v.w.start()
+	v.join()
+	return v
+}
+
+// other returns a further voter with another weight.
+func (v *voter) other(number byte, weight uint64) *voter {
+	o := numberedVoter(v.w, number)
+	o.atx.Weight = weight
+	o.join()
+	return o
+}
+
+func (v *voter) requireBase(want hare.Accepted, agreed ...hare.Accepted) {
+	v.w.t.Helper()
+	v.w.running.Engine().Agreed(agreed)
+	opinion, _, err := v.w.running.Engine().Opinion(v.w.t.Context(), v.w.params.FirstLayer(3))
+	require.NoError(v.w.t, err)
+	require.Equal(v.w.t, want.Proposal.Ballot.ID(), opinion.Votes.Base)
+}
+
+func TestOpinion_BuildsOnTheLargestIdentityWhoseBallotCanBeServed(t *testing.T) {
+	v, plain := votedEpoch(t), func(*wire.Ballot) {}
+	defer v.w.stopService()
+	small, large := v.propose(0, plain), v.other(1, 200).propose(0, plain)
+	v.requireBase(large, small, large)
+
+	v.w.exec("DELETE FROM consensus.activesets")
+	liar := v.other(2, 300)
+	pruned := liar.propose(0, naming(v.set.Hash()))
+	v.requireBase(large, pruned)
+	v.requireBase(large, liar.propose(pruned.Proposal.Layer+1, func(b *wire.Ballot) {
+		b.Votes.Base = pruned.Proposal.Ballot.ID()
+	}))
 }

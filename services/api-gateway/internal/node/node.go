@@ -129,7 +129,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 // Progress returns the layers of Status, which are in rows.
 func (n *Node) Progress(ctx context.Context) (Status, error) {
 	s := Status{Current: n.CurrentLayer()}
-	progress, err := consensus.Progress(ctx, n.DB)
+	progress, err := consensus.Progress(ctx, n.DB, s.Current)
 	if err != nil {
 		return s, err
 	}

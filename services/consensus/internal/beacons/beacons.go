@@ -24,8 +24,11 @@ type Source interface {
 	ATXs(ctx context.Context, target wire.EpochID) (iter.Seq[beacon.ATX], error)
 	// FirstATX returns the first of them that an identity has.
 	FirstATX(id wire.NodeID, target wire.EpochID) (beacon.ATX, bool)
-	// Nonce returns the VRF nonce of the identity's ATX that targets the epoch.
+	// Nonce returns the VRF nonce of the identity's ATX that targets the epoch. It does no I/O.
 	Nonce(id wire.NodeID, epoch wire.EpochID) (nonce uint64, ok bool)
+	// LoadNonce has Nonce fall back to the identity's newest earlier ATX, with which it can still toss the weak coin
+	// (spec 05 §17).
+	LoadNonce(ctx context.Context, id wire.NodeID, epoch wire.EpochID) error
 }
 
 // Deps are the dependencies of a service; all fields are required.

@@ -7,6 +7,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/beacon"
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -29,6 +30,12 @@ func (s *Service) Handle(topic contract.GossipTopic) bus.Handler[contract.PeerMe
 	}
 	return func(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
 		now := s.deps.Clock.Now()
+		// Anyone can cause this query, so it comes before the protocol's lock.
+		if toss := new(wire.WeakCoinMessage); topic == contract.TopicWeakCoin && codec.Decode(m.Body, toss) == nil {
+			if err := s.deps.Source.LoadNonce(ctx, toss.NodeID, toss.Epoch); err != nil {
+				return validation.Result{}, err
+			}
+		}
 		var outcome beacon.Outcome
 		_, err := s.step(ctx, func(p *beacon.Protocol) (effects beacon.Effects, _ error) {
 			outcome, effects = p.Handle(now, name, m.Body)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/proposal/setstream"
@@ -78,8 +79,10 @@ func (e *Engine) retainTx(ctx context.Context, tx db.Queries, batch []*entry) (m
 		}
 	}
 	absent, err := tx.RetainActiveSets(ctx, hashes, e.params.Epoch(last))
-	for _, hash := range absent {
-		if _, needed := weights[hash]; needed {
+	for _, en := range batch {
+		data := en.row.Decoded.EpochData
+		en.setAbsent = data != nil && slices.Contains(absent, data.ActiveSetHash)
+		if en.setAbsent && en.setWeight != nil {
 			return nil, errSetEvicted
 		}
 	}

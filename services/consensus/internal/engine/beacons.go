@@ -2,16 +2,16 @@ package engine
 
 import (
 	"context"
+	"encoding/binary"
 	"iter"
 	"time"
-
-	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/beacon"
+	"github.com/smeshery/smeshery/pkg/beacon/weakcoin"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
@@ -92,28 +92,42 @@ func (s beaconSource) FirstATX(id wire.NodeID, target wire.EpochID) (beacon.ATX,
 	return beacon.ATX{}, false
 }
 
-// Nonce implements beacons.Source. An identity with only an older ATX can still toss the weak coin (spec 05 §17).
-func (s beaconSource) Nonce(id wire.NodeID, epoch wire.EpochID) (nonce uint64, ok bool) {
+// maxOldNonces is above the number of tosses that wait for their round.
+const maxOldNonces = 2 * weakcoin.DefaultBuffer
+
+func nonceKey(id wire.NodeID, epoch wire.EpochID) wire.Hash32 {
+	return wire.Sum(binary.LittleEndian.AppendUint32(id[:], uint32(epoch)))
+}
+
+// Nonce implements beacons.Source.
+func (s beaconSource) Nonce(id wire.NodeID, epoch wire.EpochID) (uint64, bool) {
 	s.engine.mu.RLock()
-	entry := s.engine.index.Epoch(epoch).First(id)
-	if s.engine.mu.RUnlock(); entry != nil {
+	defer s.engine.mu.RUnlock()
+	if entry := s.engine.index.Epoch(epoch).First(id); entry != nil {
 		return entry.Nonce, true
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), lookupTimeout)
-	defer cancel()
-	var atxs []activation.ATX
+	nonce, ok := s.engine.oldNonces.values[nonceKey(id, epoch)]
+	return nonce, ok
+}
+
+// LoadNonce implements beacons.Source.
+func (s beaconSource) LoadNonce(ctx context.Context, id wire.NodeID, epoch wire.EpochID) error {
+	if _, ok := s.Nonce(id, epoch); ok {
+		return nil
+	}
 	ids, err := s.engine.deps.DB.RecentATXs(ctx, []wire.NodeID{id}, 0)
-	if len(ids) > 0 {
-		atxs, err = s.engine.deps.DB.ATXsByID(ctx, ids)
+	if len(ids) == 0 {
+		return err
 	}
-	if err != nil {
-		s.engine.deps.Log.Warn("reading a VRF nonce failed", telemetry.KeySmesher, id, telemetry.KeyErr, err)
-	}
+	atxs, err := s.engine.deps.DB.ATXsByID(ctx, ids)
+	s.engine.mu.Lock()
+	defer s.engine.mu.Unlock()
 	var newest wire.EpochID
 	for i := range atxs {
 		if a := &atxs[i]; a.PublishEpoch < epoch && a.PublishEpoch >= newest {
-			nonce, newest, ok = a.VRFNonce, a.PublishEpoch, true
+			newest = a.PublishEpoch
+			s.engine.oldNonces.put(nonceKey(id, epoch), a.VRFNonce)
 		}
 	}
-	return nonce, ok
+	return err
 }

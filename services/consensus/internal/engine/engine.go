@@ -73,6 +73,10 @@ type Engine struct {
 	awaited map[wire.LayerID]wire.BlockID
 	// bases are ballots of the last outputs of hare.
 	bases []wire.BallotID
+	// unservable has the ballots that a new node cannot validate, with the epoch from which on it can.
+	unservable recent[wire.EpochID]
+	// oldNonces has the VRF nonces of identities without an ATX in an epoch, by nonceKey.
+	oldNonces recent[uint64]
 
 	sets     *sets
 	budget   budget
@@ -116,6 +120,9 @@ func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error
 		index:   deps.Index,
 		sets:    newSets(),
 		awaited: make(map[wire.LayerID]wire.BlockID),
+
+		unservable: newRecent[wire.EpochID](maxUnservable),
+		oldNonces:  newRecent[uint64](maxOldNonces),
 	}
 	if err := e.claim(ctx); err != nil {
 		return nil, err

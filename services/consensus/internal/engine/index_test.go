@@ -302,7 +302,10 @@ func (retired) ATXsByID(context.Context, []wire.ATXID) ([]activation.ATX, error)
 
 func TestNonce_IsThatOfTheNewestEarlierATX(t *testing.T) {
 	e := indexOnly(t, &generated{atxs: 2})
-	e.deps.DB = retired{}
+	e.deps.DB, e.oldNonces = retired{}, newRecent[uint64](1)
+	_, ok := beaconSource{e}.Nonce(wire.NodeID{9, 9, 9}, testEpoch)
+	require.False(t, ok, "the protocol's lock is held, so it must not query")
+	require.NoError(t, beaconSource{e}.LoadNonce(t.Context(), wire.NodeID{9, 9, 9}, testEpoch))
 	nonce, ok := beaconSource{e}.Nonce(wire.NodeID{9, 9, 9}, testEpoch)
 	require.True(t, ok)
 	require.EqualValues(t, 1, nonce)

@@ -4,9 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/smeshery/smeshery/services/consensus/internal/hare"
-
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -32,19 +29,6 @@ func (e *Engine) Opinion(ctx context.Context, layer wire.LayerID) (*wire.Opinion
 		hash = wire.Hash32{}
 	}
 	return opinion, hash, nil
-}
-
-// maxBases is the number of ballots that are preferred as bases. Each may cost a pass over the window.
-const maxBases = 8
-
-// Agreed makes later ballots build on those of hare's output. Most of the network has accepted these, while any other
-// may have been given to this node alone, at a time at which it was still valid.
-func (e *Engine) Agreed(proposals []hare.Accepted) {
-	bases := store.Column(proposals[:min(len(proposals), maxBases)],
-		func(p *hare.Accepted) wire.BallotID { return p.Proposal.Ballot.ID() })
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.bases = append(bases, e.bases[:min(len(e.bases), maxBases-len(bases))]...)
 }
 
 // meshHash identifies the state on which the blocks of a layer would be executed; zero if

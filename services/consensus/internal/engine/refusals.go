@@ -115,10 +115,8 @@ func (e *Engine) share(r *refusal, atx proposal.ATX) (share float64) {
 	p, epoch := &e.params, e.params.Epoch(r.layer)
 	beacon, _ := e.BeaconOf(epoch)
 	e.mu.RLock()
-	total := e.index.Epoch(epoch).Weight()
+	total, slots := e.index.Epoch(epoch).Weight(), e.honestSlots(epoch, atx.Weight)
 	e.mu.RUnlock()
-	minWeight := network.MinWeight(p.Tortoise.MinimalActiveSetWeight, epoch)
-	slots, _ := proposal.Slots(atx.Weight, minWeight, total, p.LayerAverageSize, p.LayersPerEpoch) // or there are none
 	for i, s := range r.proofs {
 		if s.J >= slots || i > 0 && s.J <= r.proofs[i-1].J ||
 			vrf.EligibleLayer(s.Sig, epoch, p.LayersPerEpoch) != r.layer ||
@@ -128,4 +126,12 @@ func (e *Engine) share(r *refusal, atx proposal.ATX) (share float64) {
 		share += float64(atx.Weight) / float64(slots) / float64(total) * float64(p.LayersPerEpoch)
 	}
 	return share
+}
+
+// honestSlots returns the slots of an ATX by the set of all known ATXs. The lock is held.
+func (e *Engine) honestSlots(epoch wire.EpochID, weight uint64) uint32 {
+	p, total := &e.params, e.index.Epoch(epoch).Weight()
+	minWeight := network.MinWeight(p.Tortoise.MinimalActiveSetWeight, epoch)
+	slots, _ := proposal.Slots(weight, minWeight, total, p.LayerAverageSize, p.LayersPerEpoch) // or there are none
+	return slots
 }

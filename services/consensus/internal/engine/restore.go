@@ -81,7 +81,7 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 // reportBallots gives the stored ballots of an epoch to the beacon protocol, until its
 // beacon is known: the tally is in memory only.
 func (e *Engine) reportBallots(ctx context.Context, epoch wire.EpochID, last wire.LayerID) error {
-	digests := db.NewDigestReader(e.deps.DB)
+	digests, counted := db.NewDigestReader(e.deps.DB), make(map[wire.ATXID]uint32)
 	for layer := e.params.FirstLayer(epoch); layer <= last; layer++ {
 		if _, known := e.beacons.Beacon(epoch); known {
 			break
@@ -90,22 +90,28 @@ func (e *Engine) reportBallots(ctx context.Context, epoch wire.EpochID, last wir
 		if err != nil {
 			return err
 		}
-		if err := e.beacons.Report(ctx, e.reportsOf(epoch, ballots)...); err != nil {
+		if err := e.beacons.Report(ctx, e.reportsOf(epoch, ballots, counted)...); err != nil {
 			return fmt.Errorf("report ballots of layer %d: %w", layer, err)
 		}
 	}
 	return nil
 }
 
-func (e *Engine) reportsOf(epoch wire.EpochID, ballots []tortoise.Ballot) (out []beacons.Report) {
+// reportsOf counts no more proofs for an ATX than an honest identity has in the epoch. A ballot that arrived before its
+// epoch may claim any number, and would decide the beacon alone.
+func (e *Engine) reportsOf(
+	epoch wire.EpochID, ballots []tortoise.Ballot, counted map[wire.ATXID]uint32,
+) (out []beacons.Report) {
 	e.mu.RLock()
 	defer e.mu.RUnlock()
 	for i := range ballots {
 		b := &ballots[i]
 		ref, ok := e.tortoise.Reference(b.ID)
 		if atx := e.index.Epoch(epoch).Get(&b.ATX); ok && atx != nil {
+			proofs := min(uint32(b.Proofs), max(e.honestSlots(epoch, atx.Weight), counted[b.ATX])-counted[b.ATX])
+			counted[b.ATX] += proofs
 			out = append(out, beacons.Report{Epoch: epoch, BallotReport: beacon.BallotReport{
-				Ballot: b.ID, Beacon: ref.Beacon, Proofs: uint32(b.Proofs),
+				Ballot: b.ID, Beacon: ref.Beacon, Proofs: proofs,
 				Per: beacon.EligibilityWeight(atx.Weight, ref.Slots),
 			}})
 		}

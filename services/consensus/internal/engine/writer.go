@@ -45,6 +45,8 @@ type entry struct {
 	decoded *tortoise.Decoded
 	// setWeight is that of the ballot's set if that must be stored, and may have been evicted since it was weighed.
 	setWeight *uint64
+	// setAbsent is set when storing the ballot showed that its set is not stored.
+	setAbsent bool
 	// proof is set when storing the ballot showed an equivocation.
 	proof *wire.MalfeasanceProof
 	known bool
@@ -271,6 +273,7 @@ func (e *Engine) count(ctx context.Context, en *entry) (err error) {
 	if layer := en.row.Decoded.Layer; layer <= e.current() {
 		e.seen = max(e.seen, layer)
 	}
+	e.markUnservable(en)
 	if en.decoded == nil {
 		en.decoded, err = e.tortoise.Decode(new(tortoise.BallotOf(en.valid.Ballot)))
 	}

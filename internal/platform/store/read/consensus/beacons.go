@@ -10,8 +10,8 @@ import (
 
 // SQL of beacons.
 var (
-	beaconSQL         = statement("beacon")
-	hasBallotsFromSQL = statement("has_ballots_from")
+	beaconSQL     = statement("beacon")
+	hasBallotsSQL = statement("has_ballots")
 )
 
 // Beacon returns the beacon of an epoch; zero if it is unknown.
@@ -22,9 +22,9 @@ func Beacon(ctx context.Context, q store.Querier, epoch wire.EpochID) (b wire.Be
 	return b, nil
 }
 
-// HasBallotsFrom reports whether a layer or a later one has a ballot.
-func HasBallotsFrom(ctx context.Context, q store.Querier, layer wire.LayerID) (found bool, _ error) {
-	if err := q.QueryRow(ctx, hasBallotsFromSQL, int64(layer)).Scan(&found); err != nil {
+// HasBallots reports whether a layer from first to last has a ballot.
+func HasBallots(ctx context.Context, q store.Querier, first, last wire.LayerID) (found bool, _ error) {
+	if err := q.QueryRow(ctx, hasBallotsSQL, int64(first), int64(last)).Scan(&found); err != nil {
 		return false, fmt.Errorf("read last ballot: %w", err)
 	}
 	return found, nil

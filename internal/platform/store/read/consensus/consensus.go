@@ -16,10 +16,10 @@ type Tip struct {
 	Processed, Latest wire.LayerID
 }
 
-// Progress reads the progress of consensus.
-func Progress(ctx context.Context, q store.Querier) (Tip, error) {
+// Progress reads the progress of consensus. It leaves out ballots after the current layer, which any identity can send.
+func Progress(ctx context.Context, q store.Querier, current wire.LayerID) (Tip, error) {
 	var processed, latest int64
-	if err := q.QueryRow(ctx, progressSQL).Scan(&processed, &latest); err != nil {
+	if err := q.QueryRow(ctx, progressSQL, int64(current)).Scan(&processed, &latest); err != nil {
 		return Tip{}, fmt.Errorf("read progress: %w", err)
 	}
 	return Tip{wire.LayerID(processed), wire.LayerID(latest)}, nil

@@ -59,7 +59,8 @@ SELECT hashtextextended(concat(
 
 -- name: progress
 SELECT coalesce((SELECT layer FROM consensus.layers WHERE processed ORDER BY layer DESC LIMIT 1), 0),
-	greatest((SELECT max(layer) FROM consensus.ballots), (SELECT max(layer) FROM consensus.layers WHERE processed), 0)
+	greatest((SELECT max(layer) FROM consensus.ballots WHERE layer <= $1),
+		(SELECT max(layer) FROM consensus.layers WHERE processed), 0)
 
 -- name: summary
 SELECT l.layer,

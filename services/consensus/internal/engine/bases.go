@@ -1,0 +1,52 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/hare"
+)
+
+const (
+	// maxBases is the number of ballots that are preferred as bases. Each may cost a pass over the window.
+	maxBases = 8
+	// maxUnservable is above the number of ballots in the layers from which bases are preferred.
+	maxUnservable = 1 << 15
+)
+
+// Agreed makes later ballots build on those of hare's output. Most of the network has accepted these, while any other
+// may have been given to this node alone, at a time at which it was still valid. The largest identities come first,
+// because anyone can choose a low id.
+func (e *Engine) Agreed(proposals []hare.Accepted) {
+	type candidate struct {
+		id     wire.BallotID
+		weight uint64
+	}
+	all := store.Column(proposals, func(p *hare.Accepted) candidate {
+		atx, _ := (&ballotCase{engine: e}).ATX(e.params.Epoch(p.Proposal.Layer), p.Proposal.AtxID)
+		return candidate{p.Proposal.Ballot.ID(), atx.Weight}
+	})
+	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.weight, a.weight) })
+	ids := store.Column(all, func(c *candidate) wire.BallotID { return c.id })
+	lastResort := slices.Clone(ids[:min(len(ids), 1)])
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	ids = slices.DeleteFunc(ids, func(id wire.BallotID) bool { return e.unservable.values[wire.Pad32(id)] > 0 })
+	ids = append(ids, e.bases...)
+	e.bases = slices.Concat(ids[:min(len(ids), maxBases-1)], lastResort)
+}
+
+// markUnservable records a ballot that names a pruned set, or depends on one that does. Only nodes that remember the
+// set's weight accept it, until the set is no longer required (spec 06 §7.3). The lock is held.
+func (e *Engine) markUnservable(en *entry) {
+	b := en.row.Decoded
+	until := max(e.unservable.values[wire.Pad32(b.Votes.Base)], e.unservable.values[wire.Pad32(b.RefBallot)])
+	if en.setAbsent {
+		until = max(until, e.params.Epoch(b.Layer)+2)
+	}
+	if until > e.params.Epoch(e.current()) {
+		e.unservable.put(wire.Pad32(en.row.ID), until)
+	}
+}
