@@ -113,8 +113,8 @@ func newLedger(d *store.DB, observe func(string, time.Duration)) *ledger.Ledger 
 	return newLedgerWith(d, params, observe, func(int) error { return nil })
 }
 
-// newLedgerWith calls fail twice in each writing transaction: with 1 at its start, with 2
-// when all rows but the event are written.
+// newLedgerWith calls fail twice in each writing transaction: with 2 when all rows but the event are written, and
+// with 1 in the fence.
 func newLedgerWith(
 	d *store.DB, params vm.Params, observe func(string, time.Duration), fail func(int) error,
 ) *ledger.Ledger {
