@@ -183,6 +183,8 @@ func TestFullLists(t *testing.T) {
 		Peer: "peer", Body: make([]byte, 32),
 	})
 	require.Empty(t, list)
+	_, err = bus.Request(ctx, consensus, contract.RequestFullList(), contract.PeerMessage{Peer: "far", Body: known[:]})
+	require.ErrorIs(t, err, bus.NotFound, "consensus then asks another replica")
 }
 
 // A node is synced if consensus has processed all layers except the last one. A standalone node is
