@@ -1,8 +1,11 @@
 package smeshing
 
 import (
+	"context"
 	"log/slog"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -44,4 +47,18 @@ func TestSmesher_SupervisesLocalKeyOnly(t *testing.T) {
 	s.SetDataOptions(contract.DataOptions{Dir: "/disk"})
 	require.Equal(t, "/disk", s.dataOptionsFor(local).Dir)
 	require.Empty(t, s.dataOptionsFor(other))
+}
+
+// Workers whose disk hangs must not keep their leases from another replica.
+func TestSmesher_WaitsForHungWorkersOnlyUntilTheDeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		done, began := make(chan struct{}), time.Now()
+		defer time.AfterFunc(time.Hour, func() { close(done) }).Stop()
+		hung := func() *handle { return &handle{cancel: func() {}, done: done} }
+		s := &Smesher{workers: map[wire.NodeID]*handle{{1}: hung(), {2}: hung()}}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		s.End(ctx, []wire.NodeID{{1}, {2}})
+		require.Equal(t, time.Second, time.Since(began))
+	})
 }
