@@ -2,7 +2,6 @@ package node
 
 import (
 	"cmp"
-	"os"
 	"path/filepath"
 	"runtime"
 	"time"
@@ -49,7 +48,7 @@ func (c *Config) activation() activation.Config {
 func (c *Config) smeshing() activation.Smeshing {
 	s, certifier := c.Settings, &c.Settings.Certifier.Client
 	return activation.Smeshing{
-		Off: !s.Smeshing.Start && c.supervised(), Units: s.Smeshing.Opts.NumUnits, InitKeys: s.Smeshery.PostInitKeys,
+		Off: !s.Smeshing.Start, Units: s.Smeshing.Opts.NumUnits, InitKeys: s.Smeshery.PostInitKeys,
 		DataRoots:     store.Column(s.Disks(), func(d *config.Disk) string { return d.Path }),
 		CheckInterval: s.Smeshery.PostCheckInterval,
 		MaxRetries:    s.Poet.RetryMax, RetryDelay: s.Poet.RetryDelay,
@@ -57,13 +56,6 @@ func (c *Config) smeshing() activation.Smeshing {
 		CertifierRetries: certifier.MaxRetries, CertifierRetryDelay: certifier.RetryDelay,
 		CertifierMaxRetryDelay: certifier.MaxRetryDelay,
 	}
-}
-
-// supervised reports whether the node has the identity that only smeshes after its operator
-// started it; all others start when they have PoST data (spec 09 §12).
-func (c *Config) supervised() bool {
-	_, err := os.Stat(filepath.Join(c.DataDir, keyfile.Dir, keyfile.LocalName))
-	return err == nil
 }
 
 func (c *Config) worker() postworker.Config {

@@ -194,7 +194,7 @@ func TestSettings_ReachTheirFields(t *testing.T) {
 	plain := configure(t, config.Input{})
 	require.Equal(t, 8, plain.activation().Workers)
 	require.Equal(t, 50, plain.host().Requests.Servers["ax/1"].Requests)
-	require.False(t, plain.smeshing().Off, "identities of post-services smesh when these connect")
+	require.True(t, plain.smeshing().Off, "local.key may be copied from another replica later")
 
 	cfg := configure(t, file{
 		"fetch.batchsize": 7, "fetch.maxretriesforrequest": 0, "poet.info-cache-ttl": "9s", "poet.retry-max": 0,

@@ -8,8 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
 )
 
 // A replica with an empty directory gets the keys that are not retired, and takes over without the first directory.
@@ -39,4 +41,34 @@ func TestReplicas_CopyKeys(t *testing.T) {
 
 	w.stop()
 	require.Eventually(t, func() bool { return w.heldBy(t)["other"] == 3 }, time.Minute, 10*time.Millisecond)
+}
+
+func TestSmeshingOff_HoldsBackALocalKeyThatArrivesLater(t *testing.T) {
+	t.Parallel()
+	replica := func(name, url string) *world {
+		return start(t, network.Fastnet(), func(s *setup) {
+			s.url, s.config.Replica, s.config.Identities = url, name, t.TempDir()
+			s.config.Smeshing.Off, s.config.Smeshing.InitKeys = true, noInitKeys
+		})
+	}
+	smeshing := func(w *world, set *bool) bool {
+		reply, err := bus.Request(t.Context(), w.supervisor, contract.Smeshing(w.cfg.Replica),
+			contract.SmeshingRequest{Smeshing: set})
+		require.NoError(t, err)
+		return reply.Smeshing
+	}
+	receive := func(w *world) {
+		local := keyfile.Identity{Name: keyfile.LocalName, Key: signing.NewKey([32]byte{77})}
+		require.NoError(t, keyfile.Store(w.cfg.Identities, local))
+		require.NoError(t, w.keyring.Load())
+	}
+	a := replica("a", "")
+	require.True(t, smeshing(a, nil), "other identities do not wait")
+	receive(a)
+	require.False(t, smeshing(a, nil))
+
+	require.True(t, smeshing(a, new(true)))
+	b := replica("b", a.url)
+	receive(b)
+	require.True(t, smeshing(b, nil), "a replica that starts without the key does not undo the operator's start")
 }

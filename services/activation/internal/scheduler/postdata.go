@@ -65,7 +65,7 @@ func (s *Scheduler) requestData(ctx context.Context, r contract.DataRequest) (co
 
 func (s *Scheduler) deleteData(ctx context.Context, id wire.NodeID) error {
 	switch {
-	case s.smesher.Smeshing():
+	case s.isSmeshing():
 		return bus.Errorf(bus.Conflict, "stop smeshing before deleting PoST data")
 	case !s.deps.Keys.HasKey(id):
 		return bus.Errorf(bus.BadRequest, "identity %s has no key on this node", id)

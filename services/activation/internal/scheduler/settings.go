@@ -14,7 +14,7 @@ import (
 
 // configured returns the settings that hold unless an operator sets others.
 func (s *Scheduler) configured() contract.SmeshingRequest {
-	on := !s.cfg.Off
+	on := !s.cfg.Off || s.supervised() == nil
 	return contract.SmeshingRequest{
 		Smeshing: &on, Coinbase: &s.cfg.Coinbase, Data: &contract.DataOptions{Units: s.cfg.Units},
 	}
@@ -26,7 +26,11 @@ func (s *Scheduler) restoreSettings(ctx context.Context) error {
 	if s.smesher == nil {
 		return nil
 	}
-	old, err := settings.Expire(ctx, s.deps.DB, s.configured())
+	configured := s.configured()
+	if s.cfg.Off && s.supervised() == nil {
+		configured.Smeshing = nil // it is not known: this replica may yet copy local.key
+	}
+	old, err := settings.Expire(ctx, s.deps.DB, configured)
 	if err != nil {
 		return err
 	}
@@ -36,7 +40,7 @@ func (s *Scheduler) restoreSettings(ctx context.Context) error {
 	if err := s.applySettings(ctx); err != nil {
 		return err
 	}
-	if s.smesher.Smeshing() {
+	if s.isSmeshing() {
 		return nil
 	}
 	s.deps.Log.Warn("smeshing stopped; start it with StartSmeshing of the private API")
@@ -78,8 +82,8 @@ func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
 	s.smesher.SetCoinbase(*cmp.Or(set.Coinbase, byDefault.Coinbase))
 	s.smesher.SetDataOptions(*cmp.Or(set.Data, new(contract.DataOptions)))
 	// The configuration concerns the supervised identity only, an operator's setting all.
-	if on := *cmp.Or(set.Smeshing, byDefault.Smeshing); on != s.smesher.Smeshing() || set.Smeshing != nil &&
-		s.smesher.Waiting() {
+	on, waiting := *cmp.Or(set.Smeshing, byDefault.Smeshing), s.smesher.Waiting()
+	if waiting && set.Smeshing != nil || !waiting && on != s.smesher.Smeshing() {
 		return s.setSmeshing(ctx, on)
 	}
 	return nil
@@ -109,7 +113,7 @@ func (s *Scheduler) smeshing(ctx context.Context, r contract.SmeshingRequest) (c
 		}
 	}
 	reply := contract.SmeshingReply{
-		Smeshing: s.smesher.Smeshing(), Coinbase: s.smesher.Coinbase(), Supervised: s.supervised(),
+		Smeshing: s.isSmeshing(), Coinbase: s.smesher.Coinbase(), Supervised: s.supervised(),
 	}
 	if o := s.smesher.DataOptions(); o != (contract.DataOptions{}) {
 		reply.Data = &o
@@ -139,6 +143,11 @@ func (s *Scheduler) setSmeshing(ctx context.Context, on bool) error {
 		}
 	}
 	return s.smesher.MarkStopped(ctx, ids)
+}
+
+// isSmeshing reports whether no identity is stopped or held back.
+func (s *Scheduler) isSmeshing() bool {
+	return s.smesher.Smeshing() || s.smesher.Waiting() && s.supervised() == nil
 }
 
 // supervised returns the identity whose key file is local.key; nil if there is none.
