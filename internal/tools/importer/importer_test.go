@@ -397,3 +397,9 @@ func FuzzRead(f *testing.F) {
 		require.NoError(t, p.Identities[0].Records.Check())
 	})
 }
+
+func TestRead_OlderCopyNamesTheClock(t *testing.T) {
+	p, err := newOld(t).read(1000*time.Hour, true)
+	require.NoError(t, err)
+	require.Contains(t, strings.Join(p.Notes, "\n"), "2023-12-26 14:13:20 UTC")
+}

@@ -71,6 +71,8 @@ type Identity struct {
 	// there is none.
 	Publish wire.EpochID
 	Step    string
+	// expiredNIPoST: that ATX was complete, and is not imported.
+	expiredNIPoST bool
 	// Coinbase is that of a complete ATX under way; else nil.
 	Coinbase *wire.Address
 	// Malicious: the network has a malfeasance proof.
@@ -99,7 +101,8 @@ var ErrFuture = errors.New("its identities could not vote until then; correct th
 	"the old node was ahead, back up its state.sql, and delete the future rows of the table layers there")
 
 // lastVote returns the last layer in which the old node may have voted. Nothing opens a closed layer again, and no
-// peer has confirmed either clock, so neither of them closes the distant future alone.
+// peer has confirmed either clock, so neither of them closes the distant future alone. The exception is an older copy,
+// for which only this machine's clock bounds what was signed.
 func (o *Options) lastVote(recorded wire.LayerID) (wire.LayerID, error) {
 	clock := o.Network.Clock()
 	if recorded > max(clock.LayerAt(o.Now.Add(24*time.Hour)), o.Network.EffectiveGenesis()) {
@@ -155,7 +158,10 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	if p.Layer, err = o.lastVote(p.Recorded); err != nil {
 		return nil, err
 	}
-	p.Epoch = o.Network.Epoch(p.Layer)
+	if p.Epoch = o.Network.Epoch(p.Layer); o.Older {
+		p.Notes = append(p.Notes, "check this machine's clock: an older copy closes all layers and epochs up to "+
+			o.Now.UTC().Format(time.DateTime)+" UTC for good")
+	}
 	r := &reader{
 		Options: o, node: old, epoch: o.Network.Epoch(clock.LayerAt(o.Now)),
 		verifier: signing.NewVerifier(genesis[:]), coinbase: o.Coinbase,
