@@ -100,7 +100,7 @@ func (s *Syncer) fill(ctx context.Context, w *window) error {
 		}
 		s.ballotTurns.stock(from, hasBallots(l.layers))
 		return l.listed(), s.takeBallots(ctx, from, slices.DeleteFunc(slices.Concat(l.layers...),
-			func(id wire.Hash32) bool { return len(holders[id]) >= catchup.Required(len(lists)) }))
+			func(id wire.Hash32) bool { return len(holders[id]) > 0 }))
 	}
 	peers := slices.Sorted(maps.Keys(lists))
 	if err := s.gather(ctx, round{peers: peers, width: len(peers), turns: &s.ballotTurns, task: rest}); err != nil {
@@ -109,27 +109,35 @@ func (s *Syncer) fill(ctx context.Context, w *window) error {
 	return nil
 }
 
-// tally returns the peers of each ballot in the lists that have arrived, and the ballots with several, by layer.
+// tally returns the ballots that are in enough of the lists that have arrived, by layer, and the peers of each.
 func tally(lists map[peer.ID]*ballotLists, layers int) (agreed []wire.Hash32, holders map[wire.Hash32][]peer.ID) {
-	holders = make(map[wire.Hash32][]peer.ID)
-	byLayer := make([][]wire.Hash32, layers)
+	arrived, pending := make(map[peer.ID]*ballotLists), 0
 	for from, l := range lists {
 		select {
 		case <-l.done:
+			if l.err == nil {
+				arrived[from] = l
+			}
 		default:
-			continue
+			pending++
 		}
+	}
+	required := catchup.Required(len(arrived) + pending)
+	holders = make(map[wire.Hash32][]peer.ID)
+	byLayer := make([][]wire.Hash32, layers)
+	for from, l := range arrived {
 		for i, ids := range l.layers {
 			for _, id := range ids {
 				if slices.Contains(holders[id], from) {
 					continue
 				}
-				if holders[id] = append(holders[id], from); len(holders[id]) == catchup.Required(len(lists)) {
+				if holders[id] = append(holders[id], from); len(holders[id]) == required {
 					byLayer[i] = append(byLayer[i], id)
 				}
 			}
 		}
 	}
+	maps.DeleteFunc(holders, func(_ wire.Hash32, peers []peer.ID) bool { return len(peers) < required })
 	return slices.Concat(byLayer...), holders
 }
 
