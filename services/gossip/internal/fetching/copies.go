@@ -18,6 +18,8 @@ const (
 	maxCopies = 3
 	// maxExcused is the number of excusable objects for which a peer is not banned. Each may cost a PoST proof.
 	maxExcused = 256
+	// maxEvictions is how often an active set is fetched again for one copy.
+	maxEvictions = 2
 	// dependencyTime is how many times longer than a request a copy may wait for its dependencies before another
 	// copy is requested. A peer can change what a ballot builds on without changing its hash.
 	dependencyTime = 8
@@ -65,13 +67,25 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 // which a result has some thousand, so that the validations are not counted.
 type progress []validation.Missing
 
-// advances reports whether a validation lacks something new. What it lacks again is of no use to it.
+// advances reports whether a validation lacks something new. What it lacks again is of no use to it, unless that is an
+// active set: consensus may evict one until the ballot is stored.
 func (p *progress) advances(missing []validation.Missing) bool {
-	if len(missing) == 0 || slices.Contains(*p, missing[0]) {
+	if len(missing) == 0 {
 		return false
 	}
+	repeats := 0
+	for _, m := range *p {
+		if m == missing[0] {
+			repeats++
+		}
+	}
 	*p = append(*p, missing[0])
-	return true
+	return repeats == 0 || lacksSet(missing) && repeats <= maxEvictions
+}
+
+// lacksSet reports whether a validation lacks an active set. It then reports nothing else.
+func lacksSet(missing []validation.Missing) bool {
+	return len(missing) > 0 && missing[0].Hint == wire.HintActiveSet
 }
 
 // offer makes the copy that came with a need the first delivery, if it fits into its sender's memory.
@@ -107,7 +121,8 @@ func (f *Fetcher) tryCopy(
 	if err != nil {
 		return contract.FetchFailed, true
 	}
-	return f.conclude(d.from, offence{o.key, checksum}, r), r.Action == validation.Accept
+	outcome = f.conclude(d.from, offence{o.key, checksum}, r)
+	return outcome, outcome != contract.FetchRejected
 }
 
 // conclude returns the outcome of a copy's last validation, and bans the peer for an invalid one.
@@ -115,6 +130,8 @@ func (f *Fetcher) conclude(from *link, sent offence, r validation.Result) contra
 	switch {
 	case r.Action == validation.Accept:
 		return contract.FetchStored
+	case lacksSet(r.Missing): // an eviction is no verdict, and all copies name the same set
+		return contract.FetchFailed
 	case r.Action == validation.Reject && f.blame(from, sent) &&
 		(!excusable(r.Rule) || from.excused.Add(1) > maxExcused):
 		f.Ban(from.id, r.Rule)

@@ -6,6 +6,8 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 const (
@@ -34,7 +36,10 @@ type object struct {
 	cancel  context.CancelFunc
 	done    chan struct{} // closed when outcome is set
 	outcome contract.FetchOutcome
-	callers int // under the lock of the Fetcher
+
+	// The lock of the Fetcher is for these.
+	callers int
+	stored  time.Time // of a large set, which lingers
 }
 
 // join returns the object for a need, which the caller must leave. It is nil for a dependency above a limit, and
@@ -104,6 +109,22 @@ func (f *Fetcher) remove(o *object) {
 	}
 }
 
+// validated returns the result of validate. If that lacks a set which was stored before it began, the set was evicted,
+// and its lingering outcome is removed.
+func (f *Fetcher) validated(validate func() (validation.Result, error)) (validation.Result, error) {
+	began := time.Now()
+	r, err := validate()
+	if lacksSet(r.Missing) {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		o := f.objects[key{kind: wire.HintActiveSet, hash: r.Missing[0].Hash}]
+		if o != nil && !o.stored.IsZero() && !o.stored.After(began) {
+			f.remove(o)
+		}
+	}
+	return r, err
+}
+
 // obtain sets the outcome of an object.
 func (f *Fetcher) obtain(ctx context.Context, o *object) {
 	start := time.Now()
@@ -116,6 +137,9 @@ func (f *Fetcher) obtain(ctx context.Context, o *object) {
 	}
 	if o.large && o.outcome == contract.FetchStored {
 		// Ballots that were validated before the set was stored are about to request it.
+		f.mu.Lock()
+		o.stored = time.Now()
+		f.mu.Unlock()
 		time.AfterFunc(validationTimeout, remove)
 	} else {
 		remove()

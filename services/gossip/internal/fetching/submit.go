@@ -44,7 +44,9 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.R
 		if d.file != nil {
 			r, err = bus.SubmitActiveSet(attempt, f.deps.Bus, object, d.file)
 		} else {
-			r, err = bus.Request(attempt, f.deps.Bus, contract.SyncIn(k.kind), object)
+			r, err = f.validated(func() (validation.Result, error) {
+				return bus.Request(attempt, f.deps.Bus, contract.SyncIn(k.kind), object)
+			})
 		}
 		cancel()
 		busy := errors.Is(err, bus.Busy) || errors.Is(err, bus.Unavailable) || errors.Is(err, bus.Draining)
@@ -73,7 +75,7 @@ func (f *Fetcher) Complete(
 		kind = wire.HintProposal
 	}
 	for lacked := (progress{}); ; {
-		if r, err = validate(); errors.Is(err, bus.Unavailable) && kind == wire.HintATX {
+		if r, err = f.validated(validate); errors.Is(err, bus.Unavailable) && kind == wire.HintATX {
 			f.missed.Add(1)
 		}
 		if err != nil || !lacked.advances(r.Missing) {
