@@ -27,12 +27,16 @@ type PeerMessage struct {
 	Peer string `json:"peer,omitzero"`
 	// Body has the bytes of the message. Handlers may retain it, but not change it.
 	Body []byte `json:"body,omitzero"`
+	// Completes: gossip fetches what the result reports as missing, and submits the message again. Release 0.1.0 never
+	// sets it, and does that only for ATXs.
+	Completes bool `json:"completes,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *PeerMessage) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "peer"}, &m.Peer, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "body"}, &m.Body, protobuf.Bytes)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "completes"}, &m.Completes, protobuf.Bool)
 }
 
 // FetchedObject is an object that was fetched from a peer by its hash.

@@ -25,11 +25,13 @@ func (s *Service) validate(
 	if topic == contract.TopicTransaction && s.catchingUp() {
 		return validation.Result{Action: validation.Ignore, Rule: "not_listening"}
 	}
+	m := contract.PeerMessage{Peer: peer, Body: body}
 	submit := func() (validation.Result, error) {
-		return bus.Request(ctx, s.deps.Bus, contract.GossipIn(topic), contract.PeerMessage{Peer: peer, Body: body})
+		return bus.Request(ctx, s.deps.Bus, contract.GossipIn(topic), m)
 	}
 	complete := submit
 	if topic == contract.TopicATX || topic == contract.TopicProposal {
+		m.Completes = true
 		complete = func() (validation.Result, error) {
 			ctx, cancel := context.WithTimeout(ctx, completeTimeout)
 			defer cancel()

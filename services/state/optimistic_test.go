@@ -45,7 +45,12 @@ func TestExecuteOptimistic_MakesTheBlock(t *testing.T) {
 	require.Equal(t, []wire.TransactionID{txID(spawn)}, w.selected(first+1, 10), "the proposal is not accepted")
 	require.Equal(t, validation.Accept, w.sync(wire.HintTX, hashOf(txID(unspawned)), unspawned).Action)
 	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
-		Layer: first, Transactions: proposed.TxIDs, // stored ones are not validated again
+		Layer: first, Transactions: proposed.TxIDs,
+	})
+	require.NoError(t, err)
+	require.Equal(t, []wire.TransactionID{txID(unspawned)}, links.Transactions, "gossip of 0.1.0 may have fetched it")
+	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
+		Layer: first, Transactions: proposed.TxIDs, AllowRaw: true, // stored ones are not validated again
 	})
 	require.NoError(t, err)
 	require.Empty(t, links.Transactions)

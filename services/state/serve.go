@@ -237,7 +237,7 @@ func (s *Service) executeOptimistic(
 // leave them out. If some are missing it returns these and marks none: the proposal is
 // not accepted without them. A repeat changes nothing.
 func (s *Service) link(ctx context.Context, r contract.ProposedTransactions) (contract.SelectReply, error) {
-	missing, err := s.txs.Missing(ctx, r.Transactions)
+	missing, err := s.txs.Missing(ctx, r)
 	if err != nil {
 		return contract.SelectReply{}, err
 	}

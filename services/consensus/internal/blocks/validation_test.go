@@ -77,7 +77,7 @@ func TestEngine_IgnoresAProposalWithUnavailableTransactions(t *testing.T) {
 	ballot := one[[]byte](w, "SELECT blob FROM consensus.ballots WHERE id = $1", s.first[:])
 	require.NoError(t, codec.Decode(ballot, &p.Ballot))
 	p.Signature = w.sign(s, signing.Proposal, p.SignedBytes())
-	message := contract.PeerMessage{Peer: "peer", Body: codec.MustEncode(p)}
+	message := contract.PeerMessage{Peer: "peer", Body: codec.MustEncode(p), Completes: true}
 	expect := func(action validation.Action, why string) {
 		r, err := w.engine.GossipedProposal(t.Context(), w.proposals, message)
 		require.Equal(t, action, r.Action, "%s: %s %s %v", why, r.Rule, r.Detail, err)
@@ -89,11 +89,16 @@ func TestEngine_IgnoresAProposalWithUnavailableTransactions(t *testing.T) {
 
 	missing, q := p.TxIDs, bus.Queue{Length: 4, Full: actor.Reject}
 	serve(w, w.connect(contract.StateService), q, contract.LinkProposal(),
-		func(context.Context, contract.ProposedTransactions) (contract.SelectReply, error) {
+		func(_ context.Context, r contract.ProposedTransactions) (contract.SelectReply, error) {
+			if !r.AllowRaw {
+				return contract.SelectReply{Transactions: r.Transactions}, nil
+			}
 			return contract.SelectReply{Transactions: missing}, nil
 		})
 	expect(validation.Ignore, "the transaction is missing")
-	missing = nil
+	missing, message.Completes = nil, false
+	expect(validation.Ignore, "gossip of 0.1.0 has fetched bytes without a header")
+	message.Completes = true
 	expect(validation.Accept, "the transaction is fetched")
 }
 

@@ -219,16 +219,16 @@ func (t *Transactions) store(ctx context.Context, b *batch) error {
 	return nil
 }
 
-// Missing returns the transactions of a proposal that are not stored. One that was stored for a block is not
-// validated again, as in the whole network (spec 08 §6.4).
-func (t *Transactions) Missing(ctx context.Context, ids []wire.TransactionID) ([]wire.TransactionID, error) {
-	known, err := db.KnownTransactions(ctx, t.DB, ids)
+// Missing returns the transactions of a proposal that are not stored. With AllowRaw, one that was stored for a block
+// is not validated again, as in the whole network (spec 08 §6.4).
+func (t *Transactions) Missing(ctx context.Context, r contract.ProposedTransactions) ([]wire.TransactionID, error) {
+	known, err := db.KnownTransactions(ctx, t.DB, r.Transactions)
 	if err != nil {
 		return nil, err
 	}
 	var missing []wire.TransactionID
-	for _, id := range ids {
-		if known[id].Stored == mempool.Absent {
+	for _, id := range r.Transactions {
+		if stored := known[id].Stored; stored == mempool.Absent || stored == mempool.Raw && !r.AllowRaw {
 			missing = append(missing, id)
 		}
 	}
