@@ -71,8 +71,6 @@ type Identity struct {
 	// there is none.
 	Publish wire.EpochID
 	Step    string
-	// expiredNIPoST: that ATX was complete, and is not imported.
-	expiredNIPoST bool
 	// Coinbase is that of a complete ATX under way; else nil.
 	Coinbase *wire.Address
 	// Malicious: the network has a malfeasance proof.

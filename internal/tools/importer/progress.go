@@ -13,8 +13,8 @@ import (
 	"github.com/smeshery/smeshery/services/activation"
 )
 
-// progress reads the identity's progress towards its next ATX. If its epoch has passed, the clock may be
-// ahead, so the registration is left for the node to drop. A complete ATX is not: the node might register on it.
+// progress reads the identity's progress towards its next ATX. Progress for an epoch that has
+// passed is not imported.
 func (r *reader) progress(ctx context.Context, i *Identity) error {
 	id, p := i.Records.Identity, new(activation.RecordsProgress)
 	i.Records.Progress = p
@@ -49,11 +49,8 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 	case err != nil:
 		return err
 	case c.Publish < r.epoch:
-		if n == nil && !published && !i.Last.IsFinal() {
-			p.Challenge, err = challenge(c), r.registrations(ctx, i)
-		}
-		i.Step, i.expiredNIPoST = "expired by this machine's clock", n != nil && !published
-		return err
+		i.Step = "expired by this machine's clock"
+		return nil
 	case i.Last.IsFinal():
 		i.Step = "not imported: it is for an ATX of go-spacemesh v1.8"
 		return nil

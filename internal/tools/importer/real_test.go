@@ -49,7 +49,6 @@ func TestRead_DirectoryOfARealNode(t *testing.T) {
 	ahead, err := o.read(1000*time.Hour, false)
 	require.NoError(t, err)
 	require.EqualValues(t, 126+36, ahead.Layer, "a clock that is ahead must not close the future")
-	require.Equal(t, progress, ahead.Identities[0].Records.Progress, "nor drop the registration")
 
 	pow := oldproofs.NewPow()
 	defer pow.Close()

@@ -56,9 +56,9 @@ func (i *Identity) absorb(other *Identity) {
 
 	p, theirs := i.Records.Progress, other.Records.Progress
 	// With a NIPoST, the other node may have signed its ATX. This node would sign a different one.
-	if other.expiredNIPoST || theirs.NIPoST != nil && !(reflect.DeepEqual(p.NIPoST, theirs.NIPoST) &&
+	if theirs.NIPoST != nil && !(reflect.DeepEqual(p.NIPoST, theirs.NIPoST) &&
 		reflect.DeepEqual(p.Challenge, theirs.Challenge)) {
-		(&signed{doc: i.Records}).close(signing.SlotATX, uint32(other.Publish))
+		(&signed{doc: i.Records}).close(signing.SlotATX, theirs.Challenge.PublishEpoch)
 	}
 	p.InitialPost, i.first = cmp.Or(p.InitialPost, theirs.InitialPost), cmp.Or(i.first, other.first)
 	if i.Data == nil || !i.Data.Stored.Complete {

@@ -80,15 +80,3 @@ func TestUnite_SignsNoATXThatTheOtherNodeMayHaveSigned(t *testing.T) {
 	b.nipost(2)
 	united(t, a, b, func(i *importer.Identity) { require.True(t, closed(i)) })
 }
-
-// The clock may be ahead, and the registration still valid.
-func TestUnite_ClosesTheEpochOfAnExpiredNIPoST(t *testing.T) {
-	a, b := newOld(t), newOld(t)
-	for _, o := range []*old{a, b} {
-		o.challenge(3, o.publish(2).ID())
-	}
-	b.nipost(1)
-	united(t, a, b, func(i *importer.Identity) {
-		require.Contains(t, i.Records.Closed, activation.RecordsClosed{Kind: "atx", Through: 3})
-	})
-}

@@ -177,15 +177,3 @@ func TestClock_BehindDropsNoRegistration(t *testing.T) {
 	require.NoError(t, err)
 	require.JSONEq(t, string(before), string(after))
 }
-
-// The founder of a restarted network may have no peer that could confirm its clock.
-func TestClock_IsNotNeededToDropAChallengeFromBeforeARestart(t *testing.T) {
-	t.Parallel()
-	p := newSite(t, testNetwork(), 1, 300)
-	db := p.startUntil(t, "after registration", 1)
-	p.doubted.Store(true)
-	p.clock.Set(p.clock.Now().Add(time.Hour))
-	p.network.Restored = p.network.Clock().LayerAt(p.clock.Now())
-	w := p.start(t, db, nil, nil)
-	await(t, "the end of the registration", func() bool { return w.count(t, "registrations") == 0 })
-}

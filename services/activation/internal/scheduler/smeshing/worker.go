@@ -30,8 +30,6 @@ var (
 	errInactive = errors.New("the identity does not sign now")
 	// errPermanent: retries for this epoch are useless.
 	errPermanent = errors.New("no ATX can be published for this epoch")
-	// errBeforeCheckpoint: the challenge has expired, and no peer has to confirm that.
-	errBeforeCheckpoint = fmt.Errorf("%w before the checkpoint", atx.ErrChallengeExpired)
 )
 
 // isFinal reports whether an error ends the work on a challenge.
@@ -115,8 +113,7 @@ func (w *worker) handleFailure(
 		if w.resetDone(ctx, w.resetAll(ctx)) {
 			return w.prepare
 		}
-	case errors.Is(err, errBeforeCheckpoint),
-		isFinal(err) && w.clockConfirmed(): // with a clock that is ahead, a valid registration looks expired
+	case isFinal(err) && w.clockConfirmed(): // with a clock that is ahead, a valid registration looks expired
 		w.resetDone(ctx, w.reset(ctx))
 		_ = w.deps.Clock.Sleep(ctx, w.nextLayer())
 	default:
@@ -243,8 +240,6 @@ func (w *worker) complete(ctx context.Context, rows *rows) (_ *localATX, err err
 // resume returns why the work on a stored challenge cannot continue.
 func (w *worker) resume(ctx context.Context, rows *rows, listed bool) error {
 	switch c := rows.challenge; {
-	case c.Publish < min(w.times().EpochAt(w.now()), w.cfg.Network.Epoch(w.cfg.Network.Restored)):
-		return errBeforeCheckpoint
 	case c.Publish < w.times().EpochAt(w.now()):
 		return atx.ErrChallengeExpired
 	case len(w.poetNames(rows.registrations)) == 0 && c.Ref == nil && len(w.cfg.Schedules.Usable()) > 0:
