@@ -71,4 +71,11 @@ func TestSmeshingOff_HoldsBackALocalKeyThatArrivesLater(t *testing.T) {
 	b := replica("b", a.url)
 	receive(b)
 	require.True(t, smeshing(b, nil), "a replica that starts without the key does not undo the operator's start")
+
+	_, err := a.db.Exec(t.Context(), "DELETE FROM settings") // as a replica with another configuration does
+	require.NoError(t, err)
+	reply, err := bus.Request(t.Context(), b.supervisor, contract.Smeshing("b"),
+		contract.SmeshingRequest{Coinbase: &b.cfg.Coinbase})
+	require.NoError(t, err)
+	require.True(t, reply.Smeshing, "only an operator stops all identities")
 }

@@ -83,7 +83,10 @@ func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
 	s.smesher.SetDataOptions(*cmp.Or(set.Data, new(contract.DataOptions)))
 	// The configuration concerns the supervised identity only, an operator's setting all.
 	on, waiting := *cmp.Or(set.Smeshing, byDefault.Smeshing), s.smesher.Waiting()
-	if waiting && set.Smeshing != nil || !waiting && on != s.smesher.Smeshing() {
+	if set.Smeshing == nil && (waiting || !on) {
+		return nil
+	}
+	if waiting || on != s.smesher.Smeshing() {
 		return s.setSmeshing(ctx, on)
 	}
 	return nil
