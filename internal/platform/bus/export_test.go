@@ -1,11 +1,14 @@
 package bus
 
 import (
+	"context"
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nkeys"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Garbled returns an endpoint that sends body as its request.
@@ -34,3 +37,18 @@ func (c *Conn) Unacknowledged() int { return c.js.PublishAsyncPending() }
 
 // Sent returns the number of messages that the connection has sent.
 func (c *Conn) Sent() uint64 { return c.nc.Stats().OutMsgs }
+
+// SlowLogin has each login of a service take some time.
+func (s *Server) SlowLogin(service string, delay time.Duration) {
+	s.keys[service] = slowKey{s.keys[service], delay}
+}
+
+type slowKey struct {
+	nkeys.KeyPair
+	delay time.Duration
+}
+
+func (k slowKey) Sign(nonce []byte) ([]byte, error) {
+	_ = actor.Sleep(context.Background(), k.delay)
+	return k.KeyPair.Sign(nonce)
+}

@@ -138,7 +138,9 @@ func (cfg Config) login() ([]nats.Option, error) {
 	case cfg.Server != nil:
 		pair := cfg.Server.keys[cfg.Service]
 		public, err := pair.PublicKey()
-		return []nats.Option{nats.InProcessServer(cfg.Server.ns), nats.Nkey(public, pair.Sign)}, err
+		return []nats.Option{
+			nats.InProcessServer(cfg.Server.ns), nats.Nkey(public, pair.Sign), nats.Timeout(embeddedLogin),
+		}, err
 	case cfg.Credentials == "":
 		return nil, nil
 	}

@@ -39,6 +39,10 @@ type Server struct {
 	repairs  *actor.Supervisor
 }
 
+// embeddedLogin limits a login at an embedded server. With the 2 s of NATS, a node on an overloaded machine would
+// fail to start.
+const embeddedLogin = time.Minute
+
 // StartServer starts an embedded server and creates its streams.
 func StartServer(cfg ServerConfig) (*Server, error) {
 	keys, err := NewKeys()
@@ -63,6 +67,8 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 		JetStream:  true,
 		StoreDir:   cfg.StoreDir,
 		MaxPending: 256 << 20,
+
+		AuthTimeout: embeddedLogin.Seconds(),
 	}
 	if cfg.StoreDir == "" {
 		dir, err := os.MkdirTemp("", "smeshery-nats-")

@@ -42,3 +42,10 @@ func TestRequest_WaitsForAServiceThatStarts(t *testing.T) {
 	require.NoError(t, err)
 	require.GreaterOrEqual(t, series, 2, "that is counted")
 }
+
+func TestConnect_ToTheEmbeddedServerOfAnOverloadedMachine(t *testing.T) {
+	t.Parallel()
+	s := server(t)
+	s.SlowLogin(contract.GossipService, 3*time.Second)
+	require.NoError(t, connect(t, s, contract.GossipService).Ready())
+}
