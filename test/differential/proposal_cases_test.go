@@ -66,8 +66,12 @@ var orders = []testCase{
 	}},
 	{"after two ignored ones with other sets", func(c *trial) {
 		b := c.newcomer(c.next())
-		b.own(0).repeat(2).spoiled().ignored()
-		b.own(0).repeat(3).spoiled().ignored()
+		for _, copies := range []int{2, 3} {
+			set := b.own(0).repeat(copies).spoiled().ignored().EpochData.ActiveSetHash
+			// A set that has not arrived counts as the largest, and so would delay the last proposal.
+			c.until(layerTime/4, c.serves(wire.HintActiveSet, set))
+		}
+		elapse(layerTime / 14)
 		b.gossip()
 	}},
 	{"after its set was missing", late(func(b *ballot) wire.Hash32 { return b.EpochData.ActiveSetHash })},
