@@ -1,13 +1,17 @@
 package atomicfile
 
 import (
+	"cmp"
+	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
@@ -25,8 +29,48 @@ func ReplaceWith(path string, mode fs.FileMode, content func(*os.File) ([]byte, 
 // callers create it at the same time.
 func Create(path string, content []byte, mode fs.FileMode) error {
 	return in(path, func(dir *os.Root, name string) error {
-		return write(dir, name, fixed(content), mode, dir.Link) // unlike a rename, a link replaces nothing
+		return write(dir, name, fixed(content), mode, func(from, to string) error {
+			if err := dir.Link(from, to); !unsupported(err) { // unlike a rename, a link replaces nothing
+				return err
+			}
+			return renameNew(dir, from, to)
+		})
 	})
+}
+
+// unsupported reports whether a call on a file that was just created has failed because the file system lacks it. exFAT
+// has neither hard links nor modes.
+func unsupported(err error) bool {
+	return errors.Is(err, errors.ErrUnsupported) || errors.Is(err, fs.ErrPermission)
+}
+
+// lockWait is how long renameNew waits for another caller.
+const lockWait = 10 * time.Second
+
+// renameNew renames a file unless the name exists. A lock excludes other callers. Its file is removed only when the
+// name exists, so that all who could still rename lock the same file.
+func renameNew(dir *os.Root, from, to string) error {
+	lock, err := dir.OpenFile(to+".tmplock", os.O_RDWR|os.O_CREATE, 0o600)
+	if err == nil {
+		defer func() { _ = lock.Close() }()
+		ctx, cancel := context.WithTimeout(context.Background(), lockWait)
+		defer cancel()
+		for err = hostos.Lock(lock); errors.Is(err, hostos.ErrLocked) && actor.Sleep(ctx, time.Millisecond) == nil; {
+			err = hostos.Lock(lock)
+		}
+	}
+	switch _, missing := dir.Lstat(to); {
+	case missing == nil:
+		err = fs.ErrExist
+	case err != nil || !errors.Is(missing, fs.ErrNotExist):
+		return cmp.Or(err, missing)
+	default:
+		if err := dir.Rename(from, to); err != nil {
+			return err
+		}
+	}
+	_ = dir.Remove(to + ".tmplock") // one that stays does no harm
+	return err
 }
 
 // ReplaceIn is like Replace, in an open directory. A symbolic link with the name is
@@ -70,7 +114,9 @@ func write(
 		_, err = f.Write(b)
 	}
 	if err == nil {
-		err = f.Chmod(mode)
+		if err = f.Chmod(mode); unsupported(err) {
+			err = nil
+		}
 	}
 	if err == nil {
 		err = f.Sync()

@@ -2,9 +2,12 @@ package atomicfile_test
 
 import (
 	"bytes"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -51,4 +54,22 @@ func names(t *testing.T, dir string) (names []string) {
 		names = append(names, e.Name())
 	}
 	return names
+}
+
+func TestCreate_WithoutHardLinks_AsRoot(t *testing.T) {
+	dir := smalldisk.ExFAT(t, 0)
+	for round := range 20 {
+		path, results := filepath.Join(dir, fmt.Sprint(round)), make([]error, 8)
+		var callers sync.WaitGroup
+		for i := range results {
+			callers.Go(func() { results[i] = atomicfile.Create(path, []byte{byte(i)}, 0o644) })
+		}
+		callers.Wait()
+		winner, err := os.ReadFile(path)
+		require.NoError(t, err)
+		require.NoError(t, results[winner[0]])
+		for _, err := range slices.Delete(results, int(winner[0]), int(winner[0])+1) {
+			require.ErrorIs(t, err, fs.ErrExist)
+		}
+	}
 }

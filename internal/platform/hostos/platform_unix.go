@@ -38,7 +38,10 @@ func SyncDir(dir *os.Root) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(d.Sync(), d.Close())
+	if err = d.Sync(); errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
+		err = nil // some network file systems cannot sync a directory
+	}
+	return errors.Join(err, d.Close())
 }
 
 // InodeOf returns false for files that are not of the operating system.
