@@ -96,7 +96,7 @@ func newPlanFlags(set *pflag.FlagSet) *planFlags {
 	f.diskSpeed = add("disk-speed", "B/s", forecast.AssumedReadRate, 1e3, 1e12, "mean sequential speed of a disk")
 	f.units = add("units", "", 16, 1, 1<<20, "units of an identity")
 	f.identities = add("identities", "", 0, 0, maxPlannedProofs, "identities on a disk; 0 fills it")
-	f.cores = add("cores", "", 32, 1, 4096, "cores with which a server proves")
+	f.cores = add("cores", "", 32, 1, 4096, "cores of a server; its storage worker uses three quarters")
 	f.k2powCores = add("k2pow-cores", "", 0, 0, 1e6, "cores of all k2pow workers")
 	f.hashRate = add("hash-rate", "", forecast.AssumedHashRate, 1, 1e5, "RandomX hashes of a core in a second")
 	f.scanSpeed = add("scan-speed", "B/s", forecast.AssumedScanRate, 1e3, 1e12, "what a core scans for 16 nonces")
@@ -161,7 +161,8 @@ func (f *planFlags) hardware(p *network.PostParams) (*outlook.Hardware, error) {
 		Units: uint32(f.units.value), Nonces: uint32(f.nonces.value), DiskRate: float64(f.diskSpeed.value),
 		LabelRate: float64(f.gpus.value * f.gpuSpeed.value),
 		CPU: forecast.CPU{
-			Cores: int(f.cores.value), HashRate: float64(f.hashRate.value), ScanRate: float64(f.scanSpeed.value),
+			Cores:    max(1, int(f.cores.value)*3/4),
+			HashRate: float64(f.hashRate.value), ScanRate: float64(f.scanSpeed.value),
 			RemoteHashRate: float64(f.k2powCores.value*f.hashRate.value) / float64(f.servers.value),
 		},
 	}

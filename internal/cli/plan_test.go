@@ -70,3 +70,8 @@ func TestPlan_RefusesMistakes(t *testing.T) {
 		require.Contains(t, out, text, args)
 	}
 }
+
+func TestPlan_CoresAreThoseOfTheMachine(t *testing.T) {
+	r := planOf(t, "--gpus 0 --cores 32 --disks 1 --identities 1")
+	require.InEpsilon(t, float64(1<<40)/(24*assumedCoreLabels), float64(r.Initializing), 1e-6)
+}

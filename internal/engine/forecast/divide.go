@@ -30,7 +30,12 @@ type Identity struct {
 	Schedule int
 	// Fixed is true if its operator has chosen the schedule.
 	Fixed bool
+	// Slowness is the time for a byte of its data, divided by the mean of its disk; zero is 1.
+	Slowness float64
 }
+
+// weight returns the units that take as long at the mean rate of the disk.
+func (id Identity) weight() float64 { return float64(id.Units) * cmp.Or(id.Slowness, 1) }
 
 // Division is a physical device whose identities are divided among schedules.
 type Division struct {
@@ -88,7 +93,7 @@ type divider struct {
 // assign moves an identity.
 func (v *divider) assign(i, to int) {
 	id := &v.Identities[i]
-	seconds := secondsFor(v.model.Bytes(id.Units), v.Rate)
+	seconds := secondsFor(v.model.Bytes(1)*id.weight(), v.Rate)
 	mean, deviation := seconds*v.proof.Share, seconds*v.proof.Deviation
 	if from := id.Schedule; from != Unassigned {
 		v.loads[from] = load{v.loads[from].mean - mean, max(v.loads[from].variance-deviation*deviation, 0)}
@@ -118,7 +123,7 @@ func (v *divider) place() {
 		}
 	}
 	slices.SortStableFunc(unassigned, func(a, b int) int {
-		return cmp.Compare(v.Identities[b].Units, v.Identities[a].Units)
+		return cmp.Compare(v.Identities[b].weight(), v.Identities[a].weight())
 	})
 	for _, i := range unassigned {
 		best, most := Unassigned, 0.0

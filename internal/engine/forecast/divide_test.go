@@ -92,7 +92,9 @@ func TestDivide_IsStable(t *testing.T) {
 		}
 		for range random.IntN(30) {
 			s := random.IntN(len(d.Schedules)+1) - 1
-			d.Identities = append(d.Identities, Identity{4 + random.Uint32N(30), s, s >= 0 && random.IntN(5) == 0})
+			d.Identities = append(d.Identities, Identity{
+				4 + random.Uint32N(30), s, s >= 0 && random.IntN(5) == 0, 0.7 * (1 + random.Float64()),
+			})
 		}
 		out := mainnet.Divide(d)
 		for i, id := range d.Identities {

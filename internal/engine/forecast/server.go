@@ -28,6 +28,9 @@ const (
 	safeLoad = 0.8
 )
 
+// MinReading is how long a proof must read to show the rate of its own place on a disk.
+const MinReading = time.Second
+
 // CPU describes what computes for a server.
 type CPU struct {
 	Cores int
@@ -45,7 +48,9 @@ type Disk struct {
 	Rate float64
 	// Units has an entry for each identity.
 	Units []uint32
-	// Read has the bytes that the first of these have read already, so their k2pow is solved.
+	// Slowness is empty, or has that of each identity; see Identity.
+	Slowness []float64
+	// Read has the bytes that the first identities have read already, so their k2pow is solved.
 	Read []float64
 }
 
@@ -93,12 +98,18 @@ func (l load) at(deviations float64) float64 { return l.mean + deviations*math.S
 
 // demand is the work for a disk in seconds: of the disk, and of all cores and k2pow workers.
 type demand struct {
-	bytes                      load
+	// weighted are the bytes times their slowness.
+	bytes, weighted            load
 	reading, hashing, scanning float64
 }
 
+// alone returns the seconds of a disk that has all cores for its scanning.
+func (d *demand) alone(deviations, readRate, scanRate float64) float64 {
+	return max(secondsFor(d.weighted.at(deviations), readRate), secondsFor(d.bytes.at(deviations), scanRate))
+}
+
 // work returns the bytes and the hashes that the proofs of a disk still need, and the hashes before it can read.
-func (m *Model) work(d *Disk, p *Proof) (bytes load, hashes, first float64) {
+func (m *Model) work(d *Disk, p *Proof) (bytes, weighted load, hashes, first float64) {
 	for k, units := range d.Units {
 		mean, deviation := m.Bytes(units)*p.Share, m.Bytes(units)*p.Deviation
 		if k < len(d.Read) { // one that has read more than the mean is not done either
@@ -107,8 +118,12 @@ func (m *Model) work(d *Disk, p *Proof) (bytes load, hashes, first float64) {
 			first = hashes
 		}
 		bytes.add(mean, deviation)
+		if k < len(d.Slowness) && d.Slowness[k] > 0 {
+			mean, deviation = mean*d.Slowness[k], deviation*d.Slowness[k]
+		}
+		weighted.add(mean, deviation)
 	}
-	return bytes, hashes, first
+	return bytes, weighted, hashes, first
 }
 
 // Forecast returns the times of a server that reads each disk with one reader, and solves k2pow ahead for the disk
@@ -121,9 +136,9 @@ func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 	var lead, scanning float64 // any disk may be the last to get its first k2pow
 	for i, disk := range s.Disks {
 		d := &demands[i]
-		bytes, hashes, first := m.work(&disk, &f.Proof)
-		d.bytes, lead = bytes, lead+secondsFor(first, hashRate)
-		d.reading, d.scanning = secondsFor(d.bytes.mean, disk.Rate), secondsFor(d.bytes.mean, scanRate)
+		bytes, weighted, hashes, first := m.work(&disk, &f.Proof)
+		d.bytes, d.weighted, lead = bytes, weighted, lead+secondsFor(first, hashRate)
+		d.reading, d.scanning = secondsFor(weighted.mean, disk.Rate), secondsFor(d.bytes.mean, scanRate)
 		// While the cores scan, k2pow workers hash.
 		d.hashing = secondsFor(max(hashes-d.scanning*s.CPU.RemoteHashRate, 0), hashRate)
 		f.Hashes, scanning = f.Hashes+hashes, scanning+d.scanning
@@ -133,7 +148,7 @@ func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 		if len(disk.Units) == 0 {
 			continue
 		}
-		d, rate := &demands[i], min(disk.Rate, scanRate)
+		d := &demands[i]
 		hashing, scanning := until(demands, d.reading)
 		// The last identity is read after the last k2pow.
 		busy, last := hashing+scanning, max(d.reading-scanning, 0)/float64(len(disk.Units))
@@ -141,8 +156,8 @@ func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 		if len(disk.Read) > 0 {
 			waits = 0
 		}
-		expected := max(waits+secondsFor(d.bytes.mean, rate), busy+last)
-		safe := max(waits+secondsFor(d.bytes.at(safeDeviations), rate), busy/safeLoad+last)
+		expected := max(waits+d.alone(0, disk.Rate, scanRate), busy+last)
+		safe := max(waits+d.alone(safeDeviations, disk.Rate, scanRate), busy/safeLoad+last)
 		f.Disks[i] = DiskTimes{Times{duration(expected), duration(safe)}, duration(d.reading)}
 		if f.Safe = max(f.Safe, f.Disks[i].Safe); f.Disks[i].Expected > f.Expected {
 			f.Expected, f.CPUBound = f.Disks[i].Expected, busy > d.reading

@@ -100,7 +100,9 @@ func (a *adviser) moved(count int, name string) *gap {
 		if a.present.margins[device] < 0 {
 			own, leave = slices.Clone(own), min(count, len(own))
 			slices.SortStableFunc(own, func(a, b proof) int {
-				return cmp.Or(cmp.Compare(b.Units, a.Units), cmp.Compare(a.Read, b.Read))
+				// The advice names only a number, so it must also hold for the fastest of equally large ones.
+				return cmp.Or(cmp.Compare(b.Units, a.Units), cmp.Compare(a.Read, b.Read),
+					cmp.Compare(a.slowness, b.slowness))
 			})
 		}
 		moved, rest = append(moved, own[:leave]...), append(rest, own[leave:]...)
@@ -114,7 +116,7 @@ func (a *adviser) moved(count int, name string) *gap {
 		w = a.Schedules.Window(a.Network, st, publish+1)
 	}
 	for _, p := range moved {
-		p.Identity = &Identity{Units: p.Units}
+		p.Identity = &Identity{Units: p.Units, slowness: p.slowness}
 		rest = append(rest, a.within(p, w))
 	}
 	return a.newGap(rest, w)

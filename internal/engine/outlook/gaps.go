@@ -115,9 +115,10 @@ func (g *gap) load(cpu forecast.CPU, from time.Time, begun bool) forecast.Server
 		switch d := &load.Disks[p.device]; {
 		case p.start.Before(from):
 		case begun && p.Read > 0:
+			d.Slowness = slices.Insert(d.Slowness, len(d.Read), p.slowness)
 			d.Units, d.Read = slices.Insert(d.Units, len(d.Read), p.Units), append(d.Read, p.Read)
 		default:
-			d.Units = append(d.Units, p.Units)
+			d.Units, d.Slowness = append(d.Units, p.Units), append(d.Slowness, p.slowness)
 		}
 	}
 	return load
@@ -157,7 +158,7 @@ func (g *gap) describe(device int, e estimate, a *adviser) Gap {
 		Schedule: g.Schedule.Name, Opens: own[0].Opens, Closes: g.Closes, Proofs: len(own), Nonces: e.nonces,
 		Expected: e.expected[device], Ends: make(map[int64]time.Time), Margin: e.margins[device],
 	}
-	left := func(p *proof) float64 { return max(g.model.Bytes(p.Units)-p.Read, 1) }
+	left := func(p *proof) float64 { return max(g.model.Bytes(p.Units)-p.Read, 1) * p.slowness }
 	var all, done float64
 	for i := range own {
 		if all += left(&own[i]); own[i].Opens.Before(out.Opens) {

@@ -20,13 +20,15 @@ type Node struct {
 type Disk struct {
 	// Name is for people. Worker identifies its storage worker, and Device its physical device there, if that is known.
 	Name, Worker, Device string
-	// Costs are its recent rehearsals and proofs, the newest first.
+	// Costs are its recent rehearsals and proofs, the newest first. Provers is empty, or has the identity of each.
 	Costs      []contract.ProofCost
+	Provers    []wire.NodeID
 	Identities []Identity
 }
 
 // Identity is one that smeshes.
 type Identity struct {
+	Node  wire.NodeID
 	Units uint32
 	State schedule.State
 	// Pending is the publish epoch for which it is registered and lacks the proof. Without one, Proved is the last
@@ -36,6 +38,8 @@ type Identity struct {
 	// Speed their rate if it is reading now.
 	Task        int64
 	Read, Speed float64
+	// slowness is derived from the costs of its disk.
+	slowness float64
 }
 
 // Device is the outlook of a physical device.
@@ -91,8 +95,8 @@ type Pace struct {
 }
 
 // Paces returns the pace of each disk's device. It uses only the units of identities, so a division does not change it.
-// Where there are rehearsals it ignores proofs, whose speed depends on their place on the disk: a move between
-// schedules can cost an epoch.
+// Where there are rehearsals it ignores proofs, because a move between schedules can cost an epoch. Disk.Slowness has
+// the differences among the identities.
 func (n *Node) Paces(disks []Disk) []Pace {
 	out := make([]Pace, len(disks))
 	for _, s := range n.servers(disks) {

@@ -1,6 +1,7 @@
 package outlook
 
 import (
+	"math"
 	"slices"
 	"testing"
 	"time"
@@ -8,9 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/forecast"
 	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 var (
@@ -158,4 +161,57 @@ func BenchmarkForecast(b *testing.B) {
 			}
 		})
 	}
+}
+
+// zoned gives the identities of the first disk rates from a half to the whole of the outermost one, with the mean
+// of the rehearsal.
+func (f *farm) zoned() (d *Disk, rates []float64) {
+	d = &f.disks[0]
+	d.Provers = []wire.NodeID{{}}
+	for i := range d.Identities {
+		rates = append(rates, 2e8*math.Ln2*(1+(float64(i)+0.5)/16))
+		d.Identities[i].Node = wire.NodeID{byte(i + 1)}
+		d.Provers = append(d.Provers, d.Identities[i].Node)
+		d.Costs = append(d.Costs, contract.ProofCost{Passes: 1, Bytes: 9e11, ReadRate: uint64(rates[i])})
+	}
+	return d, rates
+}
+
+func TestForecast_UsesTheRateOfEachIdentity(t *testing.T) {
+	f, model := newFarm(288, 8, 8), forecast.New(mainnet.Post)
+	even := f.gaps(-week)
+	d, rates := f.zoned()
+	for s, g := range f.gaps(-week) {
+		var longer float64
+		for _, rate := range rates[8*s:][:8] {
+			longer += model.Bytes(16) * model.Proof(g.Nonces).Share * (1/rate - 1/2e8)
+		}
+		require.InDelta(t, longer, g.Expected.Sub(even[s].Expected).Seconds(), 120)
+		require.Equal(t, s == 0, g.Margin < 0, "the inner identities do not fit")
+	}
+
+	d.Costs, d.Provers = slices.Insert(d.Costs, 0, d.Costs[1]), slices.Insert(d.Provers, 0, d.Provers[1])
+	d.Identities[1].Read, d.Identities[1].Speed = 5e11, rates[1]
+	require.InEpsilon(t, 2e8, f.Forecast(f.disks, opens)[0].Rate, 0.01, "inner proofs show no slow disk")
+
+	before := d.Slowness()
+	d.Costs[0].ReadRate /= 3
+	require.Equal(t, before, d.Slowness(), "one proof may have met a backup")
+}
+
+func TestDivision_UsesTheRateOfEachIdentity(t *testing.T) {
+	f := newFarm(288, 8, 8)
+	d, _ := f.zoned()
+	in := f.Division(f.Paces(f.disks)[0])
+	for i, id := range d.Identities {
+		in.Identities = append(in.Identities, forecast.Identity{
+			Units: 16, Schedule: i / 8, Slowness: d.Slowness()[id.Node],
+		})
+	}
+	for i, s := range forecast.New(mainnet.Post).Divide(in).Schedules {
+		d.Identities[i].State.Option = f.Schedules.All[s].Name
+	}
+	gaps := f.gaps(-week)
+	require.Equal(t, 7, gaps[0].Proofs)
+	require.Positive(t, min(gaps[0].Margin, gaps[1].Margin))
 }

@@ -8,11 +8,19 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/forecast"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // trustedRehearsals is the number of rehearsals whose best one counts. A single slow one may have met a backup or a
 // scrub.
 const trustedRehearsals = 2
+
+const (
+	// recentProofs is the number of proofs that show the present speed of a disk.
+	recentProofs = 8
+	// minSlowness is that of the outermost track. One very slow proof must not make all others seem faster than that.
+	minSlowness = 0.7
+)
 
 // RehearsalInterval returns the time between two rehearsals of a disk: 12 hours on mainnet.
 func RehearsalInterval(epoch time.Duration) time.Duration { return max(epoch/28, 30*time.Second) }
@@ -33,6 +41,8 @@ type device struct {
 	// disks are indices of the input.
 	disks      []int
 	identities []Identity
+	// costs are by disk.
+	costs []measurements
 	// steady is the rate without what a running gap shows. Both rates are assumed unless measured is set.
 	steady   float64
 	measured bool
@@ -60,12 +70,51 @@ func (n *Node) servers(disks []Disk) (all []*server) {
 			d = &device{Device: Device{Name: disk.Name}}
 			devices[k], s.devices = d, append(s.devices, d)
 		}
-		d.disks, d.identities = append(d.disks, i), append(d.identities, disk.Identities...)
+		d.add(i, disk)
 	}
 	for _, s := range all {
-		s.measure(disks)
+		s.measure()
 	}
 	return all
+}
+
+// add adds the disk with an index.
+func (d *device) add(index int, disk *Disk) {
+	slowness, costs := disk.Slowness(), slices.Clone(disk.Costs)
+	for _, id := range disk.Identities {
+		id.slowness = cmp.Or(slowness[id.Node], 1)
+		d.identities = append(d.identities, id)
+	}
+	for i, node := range disk.Provers {
+		if c := &costs[i]; !c.IsRehearsal() { // a proof at the slow end does not show that the disk has become slow
+			c.ReadRate = uint64(float64(c.ReadRate) * cmp.Or(slowness[node], 1))
+		}
+	}
+	d.disks, d.costs = append(d.disks, index), append(d.costs, measurementsOf(costs))
+}
+
+// Slowness returns that of each identity whose proofs show it, as in forecast.Identity. The fastest of its recent
+// proofs counts. It is relative, so a disk that becomes slow as a whole changes the rates of all its identities.
+func (d *Disk) Slowness() map[wire.NodeID]float64 {
+	rates, out := make(map[wire.NodeID]float64), make(map[wire.NodeID]float64)
+	for i, node := range d.Provers {
+		if c := &d.Costs[i]; float64(c.Bytes) >= float64(c.ReadRate)*forecast.MinReading.Seconds() {
+			rates[node] = max(rates[node], float64(c.ReadRate))
+		}
+	}
+	var units, seconds float64
+	for _, id := range d.Identities {
+		if rate := rates[id.Node]; rate > 0 {
+			units, seconds = units+float64(id.Units), seconds+float64(id.Units)/rate
+		}
+	}
+	for _, id := range d.Identities {
+		if rate := rates[id.Node]; rate > 0 && units > 0 {
+			// In percent, because a division tries equal identities only once.
+			out[id.Node] = max(math.Round(100*units/seconds/rate)/100, minSlowness)
+		}
+	}
+	return out
 }
 
 // measurements are the costs of a disk that count.
@@ -82,7 +131,7 @@ func measurementsOf(costs []contract.ProofCost) (m measurements) {
 		switch {
 		case c.IsRehearsal() && len(m.rehearsals) < trustedRehearsals:
 			m.rehearsals = append(m.rehearsals, c)
-		case len(m.rehearsals) == 0:
+		case len(m.rehearsals) == 0 && len(m.proofs) < recentProofs:
 			m.proofs = append(m.proofs, c)
 		}
 	}
@@ -93,16 +142,12 @@ func measurementsOf(costs []contract.ProofCost) (m measurements) {
 }
 
 // measure sets the speeds of the cores and of the devices.
-func (s *server) measure(disks []Disk) {
+func (s *server) measure() {
 	var all []measurements
 	for _, d := range s.devices {
-		first := len(all)
-		for _, disk := range d.disks {
-			all = append(all, measurementsOf(disks[disk].Costs))
-		}
-		d.measure(all[first:], s.epoch())
-		if len(d.identities) == 0 { // it is not rehearsed any more, so its figures of the cores are old
-			all = all[:first]
+		d.measure(s.epoch())
+		if len(d.identities) > 0 { // otherwise it is not rehearsed any more, so its figures of the cores are old
+			all = append(all, d.costs...)
 		}
 	}
 	rehearsed := slices.ContainsFunc(all, func(m measurements) bool { return len(m.rehearsals) > 0 })
@@ -131,9 +176,9 @@ func (s *server) measure(disks []Disk) {
 
 // measure sets the rates of a device. The rehearsals count as much as an hour of proofs does on mainnet, so a gap shows
 // soon that a disk has become slow, but the slow end of a hard disk does not decide at once.
-func (d *device) measure(disks []measurements, epoch time.Duration) {
+func (d *device) measure(epoch time.Duration) {
 	var bytes, seconds float64
-	for _, m := range disks {
+	for _, m := range d.costs {
 		var best float64
 		for _, c := range m.rehearsals {
 			best = max(best, float64(c.ReadRate))
@@ -147,7 +192,7 @@ func (d *device) measure(disks []measurements, epoch time.Duration) {
 	}
 	for _, id := range d.identities {
 		if id.Speed > 0 {
-			bytes, seconds = bytes+id.Read, seconds+id.Read/id.Speed
+			bytes, seconds = bytes+id.Read, seconds+id.Read/id.Speed/id.slowness
 		}
 	}
 	if weight := epoch.Seconds() / (14 * 24); d.steady > 0 {

@@ -51,7 +51,8 @@ type Cost struct {
 	Nonces, Passes uint32
 	// K2Pow is the time of solving, and Reading that in which the proof had its disk. Neither includes waiting.
 	K2Pow, Reading time.Duration
-	// Rates are the scheduler's moving averages at the end, for the slowest of the devices.
+	// Rates are the scheduler's moving averages at the end, for the slowest of the devices. Read is the proof's own
+	// rate, if it has read long enough to have one.
 	Rates Rates
 }
 
@@ -124,8 +125,12 @@ func (s *Scheduler) cost(j *job, passes, nonces uint32) Cost {
 	c.Device, c.Passes, c.Nonces = strings.Join(sortedKeys(j.Devices), ","), passes, nonces
 	c.K2Pow, c.Rates.CPU = max(j.local.held, j.remote.held), s.cpu(j)
 	for i, p := range j.parts {
-		if c.Reading = max(c.Reading, p.held); i == 0 || p.disk.rate.rate() < c.Rates.Read {
-			c.Rates.Read = p.disk.rate.rate()
+		rate := p.disk.rate.rate()
+		if p.read.seconds >= forecast.MinReading.Seconds() {
+			rate = p.read.rate()
+		}
+		if c.Reading = max(c.Reading, p.held); i == 0 || rate < c.Rates.Read {
+			c.Rates.Read = rate
 		}
 	}
 	return c

@@ -16,9 +16,8 @@ import (
 )
 
 const (
-	// rehearsalPlaces is the number of places that are read: a hard disk is about twice as fast at its start as at its
-	// end.
-	rehearsalPlaces = 8
+	// The number of places that are read: a hard disk is about twice as fast at its start as at its end.
+	minPlaces, maxPlaces = 8, 64
 	// rehearsalNonces are few enough that the cores do not limit a disk.
 	rehearsalNonces = 64
 )
@@ -51,9 +50,10 @@ func Rehearse(ctx context.Context, of Rehearsal, cfg ProveConfig) (Rates, error)
 	cfg.setDefaults()
 	cfg.Deadline, cfg.Progress, cfg.Params.K2 = time.Time{}, nil, math.MaxUint32 // no nonce wins
 	r := &rehearsal{Scheduler: cfg.Scheduler, cfg: cfg, devices: make(map[string]uint64)}
-	for i := range rehearsalPlaces {
-		at, fraction := math.Modf((float64(i) + 0.5) / rehearsalPlaces * float64(len(dirs)))
-		if err := r.readAt(ctx, dirs[int(at)], fraction, of.Reading/rehearsalPlaces); err != nil {
+	places := min((minPlaces+len(dirs)-1)/len(dirs)*len(dirs), maxPlaces) // equally many in each directory
+	for i := range places {
+		at, fraction := math.Modf((float64(i) + 0.5) / float64(places) * float64(len(dirs)))
+		if err := r.readAt(ctx, dirs[int(at)], fraction, of.Reading/time.Duration(places)); err != nil {
 			return Rates{}, fmt.Errorf("rehearse %s: %w", dirs[int(at)], err)
 		}
 	}
@@ -76,7 +76,7 @@ func Rehearse(ctx context.Context, of Rehearsal, cfg ProveConfig) (Rates, error)
 	r.locked(func() {
 		r.speeds.scan = r.scanning
 		for _, p := range j.parts {
-			p.disk.rate = r.reading
+			p.disk.rate = assumed(rates.Read, of.Reading)
 		}
 	})
 	return rates, nil
@@ -110,11 +110,18 @@ func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, durat
 	r.devices[device] = 0
 	j, leave := r.enter(ctx, Job{Devices: map[string]uint64{device: 0}})
 	defer leave()
+	var here meter
+	// Times are added, and not rates: proofs spend longer at the slow places.
+	defer func() {
+		if size := float64(p.layout.Labels * post.LabelSize); here.amount > 0 {
+			r.reading = meter{r.reading.amount + size, r.reading.seconds + size/here.rate()}
+		}
+	}()
 	return r.hold(ctx, &j.parts[0].claim, func(ctx context.Context) (bool, error) {
 		reading, stop := context.WithTimeout(ctx, duration)
 		defer stop()
 		turn := r.turn(j.parts[0])
-		turn.reading, turn.scanning = &r.reading, &r.scanning
+		turn.reading, turn.scanning = &here, &r.scanning
 		_, err := p.Read(reading, turn)
 		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 			err = nil

@@ -57,6 +57,8 @@ type part struct {
 	disk *disk
 	// left is the bytes that the pass has not read.
 	left uint64
+	// read has all its reading: a hard disk is twice as fast outside as inside.
+	read meter
 }
 
 // NewScheduler returns a scheduler under which at most threads scan at a time. The proofs' solver must use as many.

@@ -142,6 +142,7 @@ func (s *Scheduler) turn(p *part) *Turn {
 func (t *Turn) Read(bytes uint64, took time.Duration) {
 	t.s.locked(func() {
 		t.reading.add(float64(bytes), took)
+		t.part.read = meter{t.part.read.amount + float64(bytes), t.part.read.seconds + took.Seconds()}
 		t.part.left -= min(bytes, t.part.left)
 		t.part.job.cost.Bytes += bytes
 	})

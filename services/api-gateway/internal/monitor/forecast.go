@@ -37,7 +37,10 @@ func (v *Inventory) forecastGaps() (ends map[int64]time.Time) {
 		if len(measured.Costs) > 0 {
 			d.Measured = timestamppb.New(measured.At)
 		}
-		disk := outlook.Disk{Name: d.Place, Worker: row.Worker, Device: row.Status.Device, Costs: measured.Costs}
+		disk := outlook.Disk{
+			Name: d.Place, Worker: row.Worker, Device: row.Status.Device, Costs: measured.Costs,
+			Provers: measured.Provers,
+		}
 		for _, s := range d.smeshing {
 			disk.Identities = append(disk.Identities, f.nextProof(s, open[s.Node]))
 		}
@@ -62,7 +65,7 @@ func (v *Inventory) forecastGaps() (ends map[int64]time.Time) {
 
 // nextProof describes an identity on its way to its next proof. t is its open proof, or nil.
 func (f *facts) nextProof(s *activation.IdentityStep, t *activation.Task) outlook.Identity {
-	id := outlook.Identity{Units: s.Units, State: f.scheduled[s.Node].State}
+	id := outlook.Identity{Node: s.Node, Units: s.Units, State: f.scheduled[s.Node].State}
 	switch s.Step {
 	case activation.StepWaitWindow, activation.StepRegister:
 		id.Proved = max(s.Publish, 1) - 1

@@ -17,13 +17,14 @@ type Cost struct {
 	contract.ProofCost
 	// Disk is the name in the queue.
 	Disk  string
+	Node  wire.NodeID
 	Ended time.Time
 }
 
 func (c *Cost) columns() []any {
 	return []any{
 		&c.Disk, &c.Ended, &c.Bytes, &c.Nonces, &c.Passes, &c.Solving, &c.Reading, &c.ReadRate, &c.HashRate,
-		&c.ScanRate, &c.RemoteHashRate, &c.Cores, &c.Version,
+		&c.ScanRate, &c.RemoteHashRate, &c.Cores, &c.Version, store.Fixed(c.Node[:]),
 	}
 }
 
@@ -37,6 +38,8 @@ type Measured struct {
 	// Costs are its last rehearsals and proofs, the newest first. At is the time of that one.
 	Costs []contract.ProofCost
 	At    time.Time
+	// Provers has the identity of each cost.
+	Provers []wire.NodeID
 }
 
 // Measurements reads those of all disks, by their names in the queue.
@@ -48,7 +51,7 @@ func Measurements(ctx context.Context, q store.Querier) (map[string]Measured, er
 		if !ok {
 			m.At = c.Ended
 		}
-		m.Costs = append(m.Costs, c.ProofCost)
+		m.Costs, m.Provers = append(m.Costs, c.ProofCost), append(m.Provers, c.Node)
 		all[c.Disk] = m
 	}
 	return all, err

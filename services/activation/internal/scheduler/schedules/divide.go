@@ -2,6 +2,7 @@ package schedules
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sort"
 	"time"
@@ -57,7 +58,8 @@ type divider struct {
 	model  *forecast.Model
 	node   *outlook.Node
 	// paces are by device.
-	paces map[string]outlook.Pace
+	paces    map[string]outlook.Pace
+	slowness map[wire.NodeID]float64
 }
 
 // newDivider returns a divider for all identities, with the measurements of their disks.
@@ -65,6 +67,7 @@ func (s *Store) newDivider(all []identity, measured map[string]read.Measured) *d
 	d := &divider{
 		Store: s, now: s.Now(), usable: s.Set.Usable(), model: forecast.New(s.Network.Post),
 		node: &outlook.Node{Network: s.Network, Schedules: s.Set}, paces: make(map[string]outlook.Pace),
+		slowness: make(map[wire.NodeID]float64),
 	}
 	var disks []outlook.Disk
 	index := make(map[string]int)
@@ -75,14 +78,15 @@ func (s *Store) newDivider(all []identity, measured map[string]read.Measured) *d
 		}
 		if _, ok := index[i.disk]; !ok {
 			index[i.disk], disks = len(disks), append(disks, outlook.Disk{
-				Worker: i.worker, Device: i.device, Costs: measured[i.disk].Costs,
+				Worker: i.worker, Device: i.device, Costs: measured[i.disk].Costs, Provers: measured[i.disk].Provers,
 			})
 		}
 		disk := &disks[index[i.disk]]
-		disk.Identities = append(disk.Identities, outlook.Identity{Units: i.units})
+		disk.Identities = append(disk.Identities, outlook.Identity{Node: i.node, Units: i.units})
 	}
 	for n, pace := range d.node.Paces(disks) {
 		d.paces[disks[n].Device] = pace
+		maps.Copy(d.slowness, disks[n].Slowness())
 	}
 	return d
 }
@@ -113,7 +117,7 @@ func (d *divider) division(ids []*identity) forecast.Division {
 			present, _ = d.Set.Settled(&i.state)
 		}
 		in.Identities = append(in.Identities, forecast.Identity{
-			Units: max(i.units, d.Network.Post.MinNumUnits), Fixed: fixed,
+			Units: max(i.units, d.Network.Post.MinNumUnits), Fixed: fixed, Slowness: d.slowness[i.node],
 			Schedule: slices.IndexFunc(d.usable, func(s schedule.Schedule) bool { return s.Name == present.Name }),
 		})
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 func (q *Queue) mustExec(t *testing.T, sql string, args ...any) {
@@ -53,6 +54,7 @@ func TestCosts_OutliveTheirTasksForAYearOfMainnet(t *testing.T) {
 	measured, err := read.Measurements(t.Context(), q.db)
 	require.NoError(t, err)
 	require.Equal(t, cost, measured[history[0].Disk].Costs[0])
+	require.Equal(t, []wire.NodeID{node(1), node(1)}, measured[history[0].Disk].Provers)
 }
 
 func TestCosts_AreBounded(t *testing.T) {

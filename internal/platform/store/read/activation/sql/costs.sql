@@ -1,11 +1,14 @@
 -- name: costs_of_disks
--- Continued by costs. The last two rehearsals and eight proofs of each disk.
+-- Continued by costs. The last two rehearsals of each disk, and the last two proofs of each identity on its disk.
 WITH chosen AS (
 	SELECT c.* FROM (SELECT DISTINCT name FROM activation.disks WHERE name <> '') AS d, LATERAL (
-		(SELECT * FROM activation.proof_costs WHERE disk = d.name AND rehearsal ORDER BY ended_at DESC LIMIT 2)
-		UNION ALL
-		(SELECT * FROM activation.proof_costs WHERE disk = d.name AND NOT rehearsal ORDER BY ended_at DESC LIMIT 8)
+		SELECT * FROM activation.proof_costs WHERE disk = d.name AND rehearsal ORDER BY ended_at DESC LIMIT 2
 	) AS c
+	UNION ALL
+	SELECT c.* FROM activation.post_data AS s, LATERAL (
+		SELECT * FROM activation.proof_costs WHERE node_id = s.node_id AND NOT rehearsal ORDER BY ended_at DESC LIMIT 2
+	) AS c
+	WHERE c.disk = s.disk
 )
 
 -- name: costs_of_identity
@@ -13,5 +16,6 @@ WITH chosen AS (
 WITH chosen AS (SELECT * FROM activation.proof_costs WHERE node_id = $1 AND NOT rehearsal)
 
 -- name: costs
-SELECT disk, ended_at, bytes, nonces, passes, solving, reading, read_rate, hash_rate, scan_rate, remote_hash_rate, cores, version
+SELECT disk, ended_at, bytes, nonces, passes, solving, reading, read_rate, hash_rate, scan_rate, remote_hash_rate, cores, version,
+	node_id
 FROM chosen ORDER BY ended_at DESC
