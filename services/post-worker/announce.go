@@ -2,6 +2,7 @@ package postworker
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"reflect"
 	"slices"
@@ -9,7 +10,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // announceInterval is how often a disk is announced on which nothing changed.
@@ -108,14 +108,18 @@ func (w *watcher) update(ctx context.Context, requested bool) error {
 	reply, err := w.announce(ctx, fresh)
 	if err == nil && reply != nil && w.isNew(reply) {
 		createErr := w.disk.call(ctx, func() error { return createSecret(w.disk.Path) })
-		if w.disk.full = hostos.Full(createErr); createErr != nil {
+		if w.disk.unwritable = createErr; createErr != nil {
 			w.log.Error("new disk cannot be written", "err", createErr)
 		}
 		w.rescan(ctx)
+		w.due = time.Time{} // the reply is needed also if nothing has changed
 		reply, err = w.announce(ctx, true)
 	}
 	if err == nil && reply != nil {
 		w.accept(ctx, reply)
+	}
+	if err == nil || errors.Is(err, bus.BadRequest) { // a disk that is refused must not block the others
+		w.disk.markKnown()
 	}
 	return err
 }
@@ -193,6 +197,9 @@ func (w *watcher) accept(ctx context.Context, reply *contract.AnnounceReply) {
 	d.mu.Unlock()
 	w.mounted = w.mounted || r.Disk != ""
 	w.logChanges(reply)
+}
+
+func (d *disk) markKnown() {
 	select {
 	case <-d.known:
 	default:

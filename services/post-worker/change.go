@@ -72,7 +72,7 @@ func (s *Service) copyLabels(ctx context.Context, j *job, o *postdata.Options, s
 		yieldSource, yieldTarget := s.yield(&job{mount: mount{disk: old}}), s.yield(j)
 		err = postdata.Copy(ctx, from, o.Dir, postdata.CopyConfig{
 			Yield:    func(ctx context.Context) { yieldSource(ctx); yieldTarget(ctx) },
-			Progress: j.done.Store, Skipped: skipped,
+			Progress: j.done.Store, Skipped: skipped, Scrypt: s.params.Scrypt,
 		})
 		if _, other := errors.AsType[*postdata.MismatchError](err); other { // as the copy of an earlier drain
 			skipped(err)

@@ -38,9 +38,9 @@ type disk struct {
 	// announcing orders announcements and ends of tasks that change data, so that an outdated scan is not announced
 	// after a result.
 	announcing sync.Mutex
-	// full is set if there was no space for the secret. Only the watcher uses it.
-	full     bool
-	suspects suspects
+	// unwritable is why the secret could not be created. Only the watcher uses it.
+	unwritable error
+	suspects   suspects
 
 	mu sync.Mutex
 	// secret is that of the last announcement; empty while the disk cannot be used.

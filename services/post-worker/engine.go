@@ -18,12 +18,28 @@ type devices struct {
 }
 
 // setEngine sets what computes the labels of a task, and its batch size. The caller must call release at the end.
-func (s *Service) setEngine(ctx context.Context, o *postdata.Options, rank uint64) (release func(), _ error) {
+func (s *Service) setEngine(ctx context.Context, o *postdata.Options, rank uint64) (release func(), err error) {
 	if s.gpus != nil {
-		return s.useGPUs(ctx, o, rank)
+		labels, _ := post.NumLabels(o.NumUnits, o.Params.LabelsPerUnit) // the session refuses an overflow
+		o.Engine, o.BatchSize, release, err = s.useGPUs(ctx, labels, rank)
+		return release, err
 	}
 	o.Engine, o.BatchSize, release = s.engine(ctx)
 	return release, nil
+}
+
+// repairEngine returns what computes a damaged file, before all new data. It does not wait for GPU workers: a farm
+// switches them off once its disks are full.
+func (s *Service) repairEngine(ctx context.Context, end uint64) (post.Engine, uint64, func(), error) {
+	if s.gpus != nil {
+		err := s.gpus.Probe(ctx)
+		if err == nil {
+			return s.useGPUs(ctx, end, 0)
+		}
+		s.deps.Log.Warn("GPU workers not available; repairing a file on this machine", "err", err)
+	}
+	engine, batch, release := s.engine(ctx)
+	return engine, batch, release, nil
 }
 
 // engine returns the engine of this machine, its batch size, and a function to call at the end.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/gpuworker"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -31,14 +30,12 @@ func newGPUs(cfg *Config, deps *Deps) (client *gpuworker.Client, err error) {
 }
 
 // useGPUs has GPU workers compute all labels of a task. It waits for them: its own cores would need months.
-func (s *Service) useGPUs(ctx context.Context, o *postdata.Options, rank uint64) (release func(), _ error) {
-	labels, _ := post.NumLabels(o.NumUnits, o.Params.LabelsPerUnit) // the session refuses an overflow
-	stream, err := s.gpus.Open(ctx, gpuworker.Data{N: o.Params.Scrypt.N, End: labels, Rank: rank})
+func (s *Service) useGPUs(ctx context.Context, end, rank uint64) (post.Engine, uint64, func(), error) {
+	stream, err := s.gpus.Open(ctx, gpuworker.Data{N: s.params.Scrypt.N, End: end, Rank: rank})
 	if err != nil {
-		return nil, err
+		return nil, 0, nil, err
 	}
-	o.Engine, o.BatchSize = stream, stream.BatchSize()
-	return stream.Close, nil
+	return stream, stream.BatchSize(), stream.Close, nil
 }
 
 var (

@@ -1,10 +1,14 @@
 package postworker
 
 import (
+	"errors"
 	"log/slog"
 	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -16,6 +20,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/gpuworker"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -82,4 +87,29 @@ func TestPostData_OnGPUWorkers(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(text), name+`{reason="wrong_labels",worker="`+liar+`"} 1`)
 	require.NotContains(t, string(text), honest+`"`)
+}
+
+func TestRepair_UsesGPUWorkersForMuchDamage(t *testing.T) {
+	server, client, err := mtls.NewPair(gpuworker.ServerName)
+	require.NoError(t, err)
+	serverDir, clientDir := t.TempDir(), t.TempDir()
+	require.NoError(t, errors.Join(server.Write(serverDir), client.Write(clientDir)))
+	var computed atomic.Int64
+	address := gpuWorker(t, serverDir, func(out []byte) { computed.Add(int64(len(out))) }).String()
+	w, dir := inOneFile(t, func(c *Config, _ *Deps) { c.GPUWorkers, c.GPUCerts = []string{address}, clientDir })
+	whole, name := snapshot(t, dir), postdata.FileName(0)
+	repair := func(task uint64, size int) int {
+		labels := []byte(whole[name])
+		clear(labels[4096:][:size])
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), labels, 0o600))
+		before := computed.Load()
+		w.mustRepair(t, task, contract.TaskDone)
+		require.Equal(t, whole, snapshot(t, dir))
+		return int(computed.Load() - before)
+	}
+	require.Zero(t, repair(2, 4096))
+	require.GreaterOrEqual(t, repair(4, 30_000), 30_000)
+	require.NoError(t, os.RemoveAll(clientDir))
+	repair(6, 30_000)
+	require.Contains(t, w.logs.text(), "repairing a file on this machine")
 }

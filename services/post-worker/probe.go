@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
@@ -50,7 +51,10 @@ func (d *disk) probe(ctx context.Context, last *scan) (changed bool, err error) 
 		} else if own == "" {
 			return false, nil
 		}
-		switch err = d.call(ctx, func() error { return postdata.Probe(dir, name) }); {
+		_, err = diskwatch.Run(ctx, dir.String(), d.timeout, func(context.Context) (contract.None, error) {
+			return contract.None{}, postdata.Probe(dir, name)
+		})
+		switch {
 		case err == nil, errors.Is(err, diskwatch.ErrHung):
 			return false, err
 		case errors.Is(err, fs.ErrNotExist), errors.Is(err, postdata.ErrRefused):

@@ -10,10 +10,22 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/pkg/post"
 )
 
 // smallFile is the number of labels up to which a repair checks all of a file, instead of one in each sector.
 const smallFile = 1 << 16
+
+var errForeignFile = errors.New(`it has no right label, and may belong to other data; move it out of the directory, ` +
+	`and run "smeshery identity initialize"`)
+
+// refuseForeign confirms the repair of one file, unless that may destroy good labels.
+func refuseForeign(of []postdata.Damage) error {
+	if of[0].Foreign {
+		return fmt.Errorf("%s: %w", of[0].File, errForeignFile)
+	}
+	return nil
+}
 
 // repair rewrites the wrong labels of the files in which a check has found one.
 func (s *Service) repair(ctx context.Context, j *job) (protobuf.Message, error) {
@@ -47,7 +59,8 @@ func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 	var repaired atomic.Uint64
 	cfg := postdata.RepairConfig{
 		Scrypt: s.params.Scrypt, Block: postdata.SectorLabels, Wrong: in.Wrong,
-		Nice: s.nice(cpu.InitializingNice), Yield: s.yield(j),
+		Nice: s.nice(cpu.InitializingNice), Yield: s.yield(j), Confirm: refuseForeign,
+		Engine: func(end uint64) (post.Engine, uint64, func(), error) { return s.repairEngine(ctx, end) },
 		Repaired: func(_ string, _, labels uint64) {
 			repaired.Add(labels)
 			s.metrics.repaired.Add(float64(labels))
@@ -57,13 +70,19 @@ func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 		cfg.Block = 1
 	}
 	j.total.Store(uint64(len(in.Wrong)) * layout.LabelsPerFile)
+	var refused error
 	for _, index := range in.Wrong {
 		cfg.Files = [2]uint64{index / layout.LabelsPerFile, index / layout.LabelsPerFile}
 		cfg.Yield(ctx) // a proof has the lock of the directory
-		if err := postdata.Repair(ctx, dir, cfg); err != nil {
+		if err := postdata.Repair(ctx, dir, cfg); errors.Is(err, errForeignFile) {
+			refused = errors.Join(refused, err)
+		} else if err != nil {
 			return nil, err
 		}
 		j.done.Add(layout.LabelsPerFile)
+	}
+	if refused != nil {
+		return nil, refused
 	}
 	s.deps.Log.Warn("PoST data repaired; check the disk", "smesher", j.task.Node, "dir", dir, "files", len(in.Wrong),
 		"labels", repaired.Load())

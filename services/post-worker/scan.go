@@ -103,7 +103,7 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	}
 	switch s.secret = s.own; {
 	case s.own != "":
-	case len(s.found) > 0 && (foreign || s.status.ReadOnly || d.full):
+	case len(s.found) > 0 && (foreign || s.status.ReadOnly || d.unwritable != nil):
 		s.secret, s.status.ReadOnly = d.surrogateSecret(ctx), true
 	case foreign || s.status.ReadOnly:
 		s.status.Error = reason(fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
@@ -112,6 +112,9 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 		s.blank = !d.unmounted(ctx)
 		s.status.Error = reason(fmt.Errorf("%s: no disk is mounted; to use the directory as a new disk, write a "+
 			"random UUID to the file %q there", d.Path, secretFile))
+		if s.blank && d.unwritable != nil {
+			s.status.Error = reason(fmt.Errorf("%s cannot be written: %w", d.Path, d.unwritable))
+		}
 	}
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // secretFile has the secret that identifies the disk to the queue. Workers that share a directory share it.
@@ -48,9 +49,22 @@ func createSecret(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("create directory: %w", err)
 	}
-	err := atomicfile.Create(filepath.Join(dir, secretFile), []byte(rand.Text()+"\n"), 0o600)
-	if err != nil && !errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("create secret: %w", err)
+	path := filepath.Join(dir, secretFile)
+	created := atomicfile.Create(path, []byte(rand.Text()+"\n"), 0o600)
+	if created != nil && !errors.Is(created, fs.ErrExist) {
+		return fmt.Errorf("create secret: %w", created)
+	}
+	info, err := os.Lstat(path)
+	if err != nil {
+		return err
+	}
+	if info.Size() == 0 {
+		return fmt.Errorf("%s is empty; delete it", path)
+	}
+	// The worker could not change the data that it begins there.
+	if inode, ok := hostos.InodeOf(info); ok && created == nil && int(inode.UID) != os.Geteuid() {
+		return errors.Join(fmt.Errorf("the file system gives new files to user %d; mount it with uid=%d",
+			inode.UID, os.Geteuid()), os.Remove(path))
 	}
 	return nil
 }

@@ -180,8 +180,7 @@ func (c *fileCheck) run(ctx context.Context, dir *folder, positions []uint64) er
 	}
 	defer dir.closeFile(f)
 	return c.compute(ctx, positions, func(pos uint64, want [post.LabelSize]byte) error {
-		defer dir.call()()
-		err := c.compare(f, pos, want)
+		err := c.compare(dir, f, pos, want)
 		if errors.Is(err, syscall.EIO) {
 			return &AlteredError{File: c.name, Offset: pos * post.LabelSize, Reason: "label cannot be read"}
 		}
@@ -213,10 +212,10 @@ func (c *fileCheck) compute(
 	return nil
 }
 
-func (c *fileCheck) compare(f *os.File, pos uint64, want [post.LabelSize]byte) error {
+func (c *fileCheck) compare(dir *folder, f *os.File, pos uint64, want [post.LabelSize]byte) error {
 	var got [post.LabelSize]byte
 	offset := pos * post.LabelSize
-	if _, err := f.ReadAt(got[:], int64(offset)); err != nil {
+	if _, err := dir.readLabels(c.name, f, got[:], offset); err != nil {
 		if errors.Is(err, io.EOF) {
 			return &AlteredError{File: c.name, Offset: offset, Reason: "label is missing", Missing: true}
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"syscall"
 
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -18,8 +19,12 @@ const copyFile = "postdata_copy.tmp"
 // ErrCopy means that a disk returned other bytes than were written to it.
 var ErrCopy = errors.New("postdata: the copy differs from its source")
 
-// CopyConfig has the functions that Copy calls; all are required.
+// maxComputed is the number of unreadable parts of a file that a copy computes, on one core.
+const maxComputed = 4
+
+// CopyConfig configures Copy. All fields are required.
 type CopyConfig struct {
+	Scrypt post.Scrypt
 	// Yield is called before each read. It may wait for more urgent work, until ctx ends.
 	Yield func(ctx context.Context)
 	// Progress gets the number of labels that are done.
@@ -29,8 +34,8 @@ type CopyConfig struct {
 }
 
 // Copy copies the metadata and the label files that a directory lacks. A file gets its name only after it was read back
-// from the disk and compared, so a repeat resumes. The source is only read. Files that are incomplete or unreadable
-// there are left to a Session.
+// from the disk and compared, so a repeat resumes. The source is only read. Files that are incomplete there, or have
+// more than a few unreadable parts, are left to a Session.
 func Copy(ctx context.Context, from, to Dir, cfg CopyConfig) (err error) {
 	c := &copier{CopyConfig: cfg, buffer: make([]byte, maxUnsynced)}
 	if c.source, err = from.open(); err != nil {
@@ -53,8 +58,9 @@ func Copy(ctx context.Context, from, to Dir, cfg CopyConfig) (err error) {
 	if err := c.describe(m); err != nil {
 		return err
 	}
+	c.commitment = post.Commitment(m.NodeID, m.CommitmentATX)
 	for k := range layout.Files {
-		c.first = layout.FirstOf(k)
+		c.first, c.computed = layout.FirstOf(k), 0
 		if err := c.file(ctx, FileName(k), layout.InFile(k)*post.LabelSize); err != nil {
 			return fmt.Errorf("copy %s to %s: %w", FileName(k), to, errors.Join(err, c.discard()))
 		}
@@ -66,8 +72,9 @@ type copier struct {
 	CopyConfig
 	source, target *folder
 	buffer         []byte
-	// first is the index of the first label of the present file.
-	first uint64
+	commitment     [32]byte
+	// first is the index of the first label of the present file, and computed counts its unreadable parts.
+	first, computed uint64
 }
 
 // describe gives the target the metadata, unless it has labels of other data.
@@ -164,9 +171,12 @@ func (c *copier) read(
 		if c.Yield(ctx); ctx.Err() != nil {
 			return nil, canceled(ctx)
 		}
-		part, done := c.buffer[:min(size-at, uint64(len(c.buffer)))], in.call()
-		_, err := direct.ReadAt(part, int64(at))
-		if done(); err != nil {
+		part := c.buffer[:min(size-at, uint64(len(c.buffer)))]
+		_, err := in.readLabels(name, direct, part, at)
+		if errors.Is(err, syscall.EIO) && in == c.source && c.computed < maxComputed && alive(in.dir, name) {
+			err = c.compute(ctx, at, part)
+		}
+		if err != nil {
 			return nil, fmt.Errorf("%s at byte %d: %w", file.Name(), at, err)
 		}
 		hash.Write(part)
@@ -174,4 +184,15 @@ func (c *copier) read(
 		more = use(at, part)
 	}
 	return hash.Sum(nil), nil
+}
+
+// compute replaces an unreadable part of the present file.
+func (c *copier) compute(ctx context.Context, offset uint64, part []byte) error {
+	c.computed++
+	labeler, err := post.NewLabeler(c.Scrypt)
+	for at := 0; at < len(part) && err == nil; at, err = at+sectorSize, ctx.Err() {
+		first := c.first + (offset+uint64(at))/post.LabelSize
+		labeler.Range(c.commitment, first, part[at:min(at+sectorSize, len(part))], nil)
+	}
+	return err
 }

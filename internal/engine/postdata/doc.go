@@ -3,8 +3,8 @@
 //
 // A Session initializes a directory and can resume after it was stopped at any point:
 // complete labels are retained, an incomplete label at the end of a file is removed and
-// computed again, and the metadata is replaced atomically. Labels are synced every 4 MiB; zeros
-// that a power cut left after that point are computed again, too.
+// computed again, and the metadata is replaced atomically. Labels are synced every 4 MiB; what
+// a power cut has spoiled at the end of a file is computed again, too.
 //
 // Prove reads all disks of a directory at once, large data without the kernel's cache. The proofs
 // of a process share disks and cores through a Scheduler, which measures both and chooses the number of nonces. A proof

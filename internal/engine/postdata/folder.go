@@ -159,6 +159,7 @@ func (f *folder) openLabels(name string) (*os.File, error) {
 	if errors.Is(err, fs.ErrExist) {
 		return f.openFile(name, os.O_RDWR)
 	}
+	f.rewritten(name)
 	return file, err
 }
 

@@ -16,8 +16,8 @@ import (
 // engineTries is the number of attempts to compute the same labels.
 const engineTries = 10
 
-// Run fills the files of the range and finds a VRF nonce (spec 02 §5.3–§5.5). Complete
-// files are not changed; an incomplete one is continued. When ctx is cancelled, the run
+// Run fills the files of the range and finds a VRF nonce (spec 02 §5.3–§5.5). Incomplete
+// files are continued, and torn ends are written again. When ctx is cancelled, the run
 // ends after the current batch with ErrCanceled, and the computed labels are on disk.
 func (s *Session) Run(ctx context.Context) error {
 	if !s.running.CompareAndSwap(false, true) {
@@ -139,7 +139,7 @@ func (s *Session) fillFile(ctx context.Context, k uint64, last bool) (err error)
 			return lockError("the ranges of two runs overlap", err)
 		}
 	}
-	have, err := s.resume(f, k, last)
+	have, err := s.resume(ctx, f, k, last)
 	if err != nil {
 		return err
 	}
@@ -160,29 +160,27 @@ func (s *Session) fillFile(ctx context.Context, k uint64, last bool) (err error)
 	return s.appendLabels(ctx, w, s.layout.FirstOf(k), have, total)
 }
 
-// resume returns the number of labels that file k retains, and removes the rest: what is too much
-// after a change of units, or was damaged by a crash.
-func (s *Session) resume(f *os.File, k uint64, last bool) (have uint64, err error) {
-	defer s.folder.call()()
-	info, err := f.Stat()
-	if err != nil || info.Size() == 0 {
-		return 0, errors.Join(err, writable(f))
+// resume returns the position from which a run writes file k. It removes what is too much after a change of units, and
+// a part of a label. What a crash has damaged is overwritten, so data that can be proved never becomes shorter.
+func (s *Session) resume(ctx context.Context, f *os.File, k uint64, last bool) (have uint64, err error) {
+	info, err := s.folder.stat(FileName(k))
+	if err != nil {
+		return 0, err
 	}
 	size, total := uint64(info.Size()), s.layout.InFile(k)
-	have = min(size/post.LabelSize, total)
-	// A run syncs a file before it creates the next one. The file after its last may be of another run.
-	if _, err := s.folder.stat(FileName(k + 1)); err != nil || have < total || last {
-		if have, err = intact(f, have); err != nil {
-			return 0, err
-		}
+	labels := min(size/post.LabelSize, total)
+	if have, err = s.intact(ctx, f, k, labels, last); err != nil {
+		return 0, err
 	}
+	defer s.folder.call()()
 	if have == total && size == total*post.LabelSize {
 		return have, nil
 	}
-	if err := writable(f); err != nil {
+	if err := writable(f); err != nil || size == 0 {
 		return 0, err
 	}
-	if err := f.Truncate(int64(have * post.LabelSize)); err != nil {
+	s.folder.rewritten(FileName(k))
+	if err := f.Truncate(int64(labels * post.LabelSize)); err != nil {
 		return 0, diskError(err)
 	}
 	return have, diskError(f.Sync())

@@ -97,7 +97,7 @@ func (f *folder) checkSizes(layout post.Layout) error {
 
 // Belongs recomputes the first and the last label of up to 16 label files, and fails
 // with an *AlteredError if they do not match the metadata's identity, commitment and
-// file size.
+// file size. Unfinished data may have files that a power cut has torn.
 func Belongs(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 	layout, err := m.Layout()
 	if err != nil {
@@ -125,7 +125,11 @@ func Belongs(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 			name: file.name, first: layout.FirstOf(file.number), commitment: post.Commitment(m.NodeID, m.CommitmentATX),
 			labeler: labeler,
 		}
-		if err := c.run(context.Background(), f, []uint64{0, labels - 1}); err != nil {
+		err := c.run(context.Background(), f, []uint64{0, labels - 1})
+		if err != nil && (m.Nonce == nil || f.checkSizes(layout) != nil) {
+			err = c.claim(f, layout, file.number, labels)
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -52,6 +53,9 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 		if err := Check(ctx, from, cfg); err != nil {
 			return added, err
 		}
+		if err := target.claimPart(theirs, layout, cfg.Scrypt, file.number); err != nil {
+			return added, err
+		}
 		if err := target.copy(ctx, source, file.name); err != nil {
 			return added, fmt.Errorf("copy %s: %w", file.name, err)
 		}
@@ -82,7 +86,23 @@ func (f *folder) adopt(theirs *post.Metadata, belong func() error) error {
 	return f.saveMetadata(ours)
 }
 
-// copy copies a label file. A part of one is continued: its labels are the same.
+// claimPart fails if file k exists, and may have labels of other data.
+func (f *folder) claimPart(m *post.Metadata, layout post.Layout, cost post.Scrypt, k uint64) error {
+	c := fileCheck{name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(m.NodeID, m.CommitmentATX)}
+	info, err := f.stat(c.name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err == nil {
+		c.labeler, err = post.NewLabeler(cost)
+	}
+	if err != nil {
+		return err
+	}
+	return c.claim(f, layout, k, uint64(info.Size())/post.LabelSize)
+}
+
+// copy copies a label file. A part of one is overwritten, since a power cut may have torn it.
 func (f *folder) copy(ctx context.Context, source *folder, name string) (err error) {
 	in, err := source.open(name)
 	if err != nil {
@@ -97,14 +117,6 @@ func (f *folder) copy(ctx context.Context, source *folder, name string) (err err
 	if err := writable(out); err != nil {
 		return err
 	}
-	info, err := out.Stat()
-	if err != nil {
-		return err
-	}
-	have := info.Size() - info.Size()%post.LabelSize
-	if err := errors.Join(seek(in, have), seek(out, have)); err != nil {
-		return err
-	}
 	for {
 		if ctx.Err() != nil {
 			return fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
@@ -115,9 +127,4 @@ func (f *folder) copy(ctx context.Context, source *folder, name string) (err err
 			return diskError(err)
 		}
 	}
-}
-
-func seek(f io.Seeker, offset int64) error {
-	_, err := f.Seek(offset, io.SeekStart)
-	return err
 }

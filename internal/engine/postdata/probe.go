@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"sync"
 
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -26,7 +27,7 @@ func Probe(dir Dir, name string) error {
 		return err
 	}
 	defer f.closeFile(file)
-	defer f.call()()
+	defer diskwatch.Read(f.path)()
 	info, err := file.Stat()
 	if err != nil {
 		return err
@@ -38,4 +39,14 @@ func Probe(dir Dir, name string) error {
 		return nil
 	}
 	return err
+}
+
+// alive reports whether one of a few random sectors of some files can be read.
+func alive(dir Dir, names ...string) bool {
+	for range probes {
+		if Probe(dir, names[rand.IntN(len(names))]) == nil {
+			return true
+		}
+	}
+	return false
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -129,31 +128,27 @@ func (s *scan) fill(ctx context.Context, f io.ReaderAt, b *batch) error {
 	if !errors.Is(err, syscall.EIO) {
 		return err
 	}
-	files := s.filesBeside(b.file)
-	for range probes {
-		if Probe(s.dir, FileName(files[rand.IntN(len(files))])) == nil {
-			b.skipped = true
-			return nil
-		}
+	if b.skipped = alive(s.dir, s.filesBeside(b.file)...); b.skipped {
+		return nil
 	}
 	return err
 }
 
-// filesBeside returns the numbers of the files on the device that has file k.
-func (s *scan) filesBeside(k uint64) []uint64 {
+// filesBeside returns the names of the files on the device that has file k.
+func (s *scan) filesBeside(k uint64) (names []string) {
 	for _, files := range s.disks {
 		if slices.Contains(files, k) {
-			return files
+			for _, other := range files {
+				names = append(names, FileName(other))
+			}
 		}
 	}
-	return []uint64{k}
+	return names
 }
 
 // read fills a batch. The labels of unreadable sectors are computed: they must not cost an epoch.
 func (s *scan) read(ctx context.Context, f io.ReaderAt, b batch) error {
-	done := s.folder.call()
-	n, err := f.ReadAt(b.data, int64(b.off))
-	done()
+	n, err := s.folder.readLabels(FileName(b.file), f, b.data, b.off)
 	switch {
 	case n == len(b.data):
 		return nil

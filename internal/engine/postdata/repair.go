@@ -31,10 +31,13 @@ type RepairConfig struct {
 	Yield func(ctx context.Context)
 	// Wrong are the indices of labels that are known to be wrong. Their blocks are always checked at these labels.
 	Wrong []uint64
+	// Engine, if set, returns what computes the labels of a file with much damage, up to the index end. The cores
+	// compute the others.
+	Engine func(end uint64) (engine post.Engine, batch uint64, release func(), err error)
 	// Confirm, if set, is called before anything is written, if there is damage. Its error ends the repair.
 	Confirm func([]Damage) error
-	// Repaired, if set, is called for each block with wrong labels, with the position in bytes of the
-	// block in its file. It must be safe for concurrent use.
+	// Repaired, if set, is called for each sector with wrong labels, with the position in bytes of the
+	// sector in its file. It must be safe for concurrent use.
 	Repaired func(file string, offset, labels uint64)
 }
 
@@ -42,6 +45,8 @@ type RepairConfig struct {
 type Damage struct {
 	File           string
 	Wrong, Checked uint64
+	// Foreign is set if no label is right, and some could be labels of other data.
+	Foreign bool
 }
 
 // Repair finds blocks with wrong labels, and rewrites these labels. Where it finds one, it also checks
@@ -83,7 +88,7 @@ func (c *RepairConfig) repair(ctx context.Context, files []*repair) error {
 	if len(files) > 0 && c.Confirm != nil {
 		var all []Damage
 		for _, r := range files {
-			all = append(all, r.damage)
+			all = append(all, Damage{r.name, r.found.bad(), r.found.bad() + r.found.right, r.found.foreign()})
 		}
 		if err := c.Confirm(all); err != nil {
 			return err
@@ -122,7 +127,10 @@ type repair struct {
 	cfg    *RepairConfig
 	dir    *folder
 	labels uint64
-	damage Damage
+	found  survey
+	// engine, if set, computes batch labels at a time.
+	engine post.Engine
+	batch  uint64
 	// starts has the first position of each sequence of blocks in which a wrong label was found.
 	starts []uint64
 }
@@ -137,14 +145,9 @@ func (r *repair) find(ctx context.Context, f *os.File) error {
 			File: r.name, Reason: "it is not complete; initialize the data again, which adds what is missing",
 		})
 	}
-	r.damage.File = r.name
 	wasWrong := false
 	visit := func(pos uint64, want [post.LabelSize]byte) error {
-		defer r.dir.call()()
-		wrong := r.compare(f, pos, want) != nil
-		if r.damage.Checked++; wrong {
-			r.damage.Wrong++
-		}
+		wrong := !r.found.count(r.dir, r.name, f, pos, want)
 		if wrong && !wasWrong {
 			r.starts = append(r.starts, pos)
 		}
@@ -166,17 +169,28 @@ func (r *repair) find(ctx context.Context, f *os.File) error {
 	return nil
 }
 
+// rewrite uses the engine if the damage would take a core longer than finding it did.
 func (r *repair) rewrite(ctx context.Context, f *os.File) (err error) {
-	next := uint64(0)
-	for _, start := range r.starts {
-		if start < next {
-			continue
-		}
-		if next, err = r.around(ctx, f, start); err != nil {
+	if err := writable(f); err != nil {
+		return err
+	}
+	if r.cfg.Engine != nil && r.found.bad()*r.cfg.Block > max(r.labels/SectorLabels, SectorLabels) {
+		var release func()
+		if r.engine, r.batch, release, err = r.cfg.Engine(r.first + r.labels); err != nil {
 			return err
 		}
+		defer release()
 	}
-	return nil
+	next := uint64(0)
+	for _, start := range r.starts {
+		if start >= next && err == nil {
+			next, err = r.around(ctx, f, next, start)
+		}
+	}
+	if err = errors.Join(err, diskError(f.Sync())); err == nil {
+		r.dir.rewritten(r.name)
+	}
+	return err
 }
 
 // onePerBlock returns a random position in each block from first to end.
@@ -187,50 +201,52 @@ func onePerBlock(first, end, block uint64) (out []uint64) {
 	return out
 }
 
-// around repairs the block of a wrong label, and those before and after it as long as they have
-// wrong labels. It returns the position after them.
-func (r *repair) around(ctx context.Context, f *os.File, position uint64) (next uint64, err error) {
-	if err := writable(f); err != nil {
-		return 0, err
-	}
-	defer func() { err = errors.Join(err, f.Sync()) }()
-	start := position - position%r.cfg.Block
-	for at, wrong := start, true; wrong && at > 0; {
-		at -= r.cfg.Block
-		if wrong, err = r.block(ctx, f, at); err != nil {
+// around repairs the batch of a wrong label, and those before and after it as long as they have wrong labels. Those
+// before done are right. It returns the position after them.
+func (r *repair) around(ctx context.Context, f *os.File, done, position uint64) (next uint64, err error) {
+	size := max(r.batch/SectorLabels, 1) * SectorLabels
+	next = position - position%size
+	for at, wrong := next, true; wrong && at > done; at -= size {
+		if wrong, err = r.replace(ctx, f, at-size, size); err != nil {
 			return 0, err
 		}
 	}
-	next = start
-	for wrong := true; wrong && next < r.labels; next += r.cfg.Block {
-		if wrong, err = r.block(ctx, f, next); err != nil {
+	for wrong := true; wrong && next < r.labels; next += size {
+		if wrong, err = r.replace(ctx, f, next, min(size, r.labels-next)); err != nil {
 			return 0, err
 		}
 	}
 	return next, nil
 }
 
-// block computes all labels of a block, and writes them if some are wrong.
-func (r *repair) block(ctx context.Context, f *os.File, start uint64) (wrong bool, err error) {
+// replace computes labels, and writes the sectors that differ. It writes them whole, because the kernel would have to
+// read the rest of a bad one.
+func (r *repair) replace(ctx context.Context, f *os.File, start, count uint64) (wrong bool, err error) {
 	if err := r.proceed(ctx); err != nil {
 		return false, err
 	}
-	want := make([]byte, min(r.cfg.Block, r.labels-start)*post.LabelSize)
-	r.labeler.Range(r.commitment, r.first+start, want, nil)
-	have := make([]byte, len(want))
-	offset := int64(start * post.LabelSize)
-	defer r.dir.call()()
-	// A sector that cannot be read may be readable once it is written.
-	if _, err := f.ReadAt(have, offset); err == nil && bytes.Equal(have, want) {
-		return false, nil
+	labels, offset := make([]byte, count*post.LabelSize), start*post.LabelSize
+	job := post.LabelJob{Commitment: r.commitment, N: r.cfg.Scrypt.N, Start: r.first + start}
+	if r.engine == nil {
+		r.labeler.Range(job.Commitment, job.Start, labels, nil)
+	} else if _, err := r.engine.Labels(job, labels); err != nil {
+		return false, err
 	}
-	if _, err := f.WriteAt(want, offset); err != nil {
-		return false, diskError(err)
+	for want := range slices.Chunk(labels, sectorSize) {
+		have := make([]byte, len(want))
+		if _, err := r.dir.readLabels(r.name, f, have, offset); err != nil || !bytes.Equal(have, want) {
+			done := r.dir.call()
+			_, err = f.WriteAt(want, int64(offset))
+			if done(); err != nil {
+				return false, diskError(err)
+			}
+			if wrong = true; r.cfg.Repaired != nil {
+				r.cfg.Repaired(r.name, offset, different(have, want))
+			}
+		}
+		offset += sectorSize
 	}
-	if r.cfg.Repaired != nil {
-		r.cfg.Repaired(r.name, uint64(offset), different(have, want))
-	}
-	return true, nil
+	return wrong, nil
 }
 
 // different counts the labels that differ.

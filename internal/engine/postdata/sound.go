@@ -33,7 +33,7 @@ func (s *scan) sound(indices []uint64) []uint64 {
 	if 2*len(sound) >= len(indices) {
 		return sound
 	}
-	if all, err := s.folder.survey(s.meta, s.cfg.Params.Scrypt); err != nil || all.right < all.wrong+all.lost {
+	if all, err := s.folder.survey(s.meta, s.cfg.Params.Scrypt); err != nil || !all.mostlyRight() {
 		return indices
 	}
 	return nil // lost labels are equal, and so all good for this nonce
@@ -41,12 +41,11 @@ func (s *scan) sound(indices []uint64) []uint64 {
 
 func (s *scan) compare(index uint64, want *post.FullLabel) error {
 	k := index / s.layout.LabelsPerFile
-	defer s.folder.call()()
 	check := fileCheck{name: FileName(k)}
 	f, err := s.folder.open(check.name)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Close() }()
-	return check.compare(f, index-s.layout.FirstOf(k), want.Short())
+	defer s.folder.closeFile(f)
+	return check.compare(s.folder, f, index-s.layout.FirstOf(k), want.Short())
 }

@@ -1,9 +1,11 @@
 package postdata
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"os"
 
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -11,8 +13,33 @@ import (
 // surveySize is about the number of files that a survey reads, and of labels in each.
 const surveySize = 16
 
-// survey counts labels from all over a directory. Lost ones are zero or unreadable.
-type survey struct{ right, wrong, lost int }
+// survey counts labels. Blank ones repeat one byte, as erased blocks do. Wrong ones could be labels of other data.
+type survey struct{ right, wrong, blank, unreadable uint64 }
+
+func (s *survey) bad() uint64 { return s.wrong + s.blank + s.unreadable }
+
+func (s *survey) mostlyRight() bool { return s.right >= s.bad() }
+
+func (s *survey) foreign() bool { return s.right == 0 && s.wrong > 0 }
+
+// count reads a label, and reports whether it is right.
+func (s *survey) count(dir *folder, name string, f *os.File, pos uint64, want [post.LabelSize]byte) bool {
+	var got [post.LabelSize]byte
+	switch _, err := dir.readLabels(name, f, got[:], pos*post.LabelSize); {
+	case err != nil:
+		s.unreadable++
+	case got == want:
+		s.right++
+		return true
+	case blank(got[:]):
+		s.blank++
+	default:
+		s.wrong++
+	}
+	return false
+}
+
+func blank(label []byte) bool { return bytes.Count(label, label[:1]) == len(label) }
 
 // Foreign fails if the directory has labels, but none of a sample is that of the metadata. Then
 // the metadata is more likely wrong than the labels, and they must not be replaced or continued.
@@ -23,7 +50,7 @@ func Foreign(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 	}
 	defer f.close()
 	s, err := f.survey(m, cost)
-	if s.right == 0 && s.wrong > 0 {
+	if s.foreign() {
 		return fmt.Errorf(
 			"%w: no label in %s is that of identity %s; restore the right %s, or delete the data with post reset",
 			ErrRefused, dir, m.NodeID, post.MetadataFile)
@@ -40,7 +67,7 @@ func MostlyRight(dir Dir, m *post.Metadata, cost post.Scrypt) bool {
 	}
 	defer f.close()
 	s, err := f.survey(m, cost)
-	return err == nil && s.right >= s.wrong+s.lost
+	return err == nil && s.mostlyRight()
 }
 
 func (f *folder) survey(m *post.Metadata, cost post.Scrypt) (s survey, _ error) {
@@ -65,19 +92,10 @@ func (s *survey) add(dir *folder, c *fileCheck, labels uint64) error {
 		return err
 	}
 	defer dir.closeFile(f)
-	return c.compute(context.Background(), onePerBlock(0, labels, 1+labels/surveySize),
-		func(pos uint64, want [post.LabelSize]byte) error {
-			var got [post.LabelSize]byte
-			defer dir.call()()
-			_, _ = f.ReadAt(got[:], int64(pos*post.LabelSize))
-			switch got {
-			case want:
-				s.right++
-			case [post.LabelSize]byte{}:
-				s.lost++
-			default:
-				s.wrong++
-			}
-			return nil
-		})
+	positions := onePerBlock(0, labels, 1+labels/surveySize)
+	clear(positions[:min(labels, 1)]) // the first label is the last that a power cut spoils
+	return c.compute(context.Background(), positions, func(pos uint64, want [post.LabelSize]byte) error {
+		s.count(dir, c.name, f, pos, want)
+		return nil
+	})
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
-	"github.com/smeshery/smeshery/pkg/post"
 )
 
 // maxUnsynced is the number of bytes at the end of a file that a power cut can damage.
@@ -79,21 +78,4 @@ func (w *writer) write(labels []byte) error {
 		w.unsynced = len(labels)
 	}
 	return w.append(labels)
-}
-
-// intact returns how many of a file's labels a run may build on. After a power cut, a file can
-// have its new size, and zeros in place of what was not synced.
-func intact(f *os.File, labels uint64) (uint64, error) {
-	good := labels - min(labels, maxUnsynced/post.LabelSize)
-	tail := make([]byte, (labels-good)*post.LabelSize)
-	if _, err := f.ReadAt(tail, int64(good*post.LabelSize)); err != nil {
-		return 0, err
-	}
-	for label := range slices.Chunk(tail, post.LabelSize) {
-		if [post.LabelSize]byte(label) == [post.LabelSize]byte{} {
-			break
-		}
-		good++
-	}
-	return good, nil
 }

@@ -2,8 +2,10 @@ package diskwatch
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -13,7 +15,15 @@ type call struct {
 	began time.Time
 	// mounts returns what was mounted at dir when the call was first found to be slow.
 	mounts func() string
+	// timeouts is how many of them the call may take. late is set when a Run has seen it take more than one.
+	timeouts time.Duration
+	read     bool
+	late     atomic.Bool
 }
+
+// readTimeouts is the patience with a bad sector. A desktop drive retries it until Linux has reset the drive six times,
+// after 30 seconds each.
+const readTimeouts = 8
 
 var calls = struct {
 	sync.Mutex
@@ -21,29 +31,47 @@ var calls = struct {
 }{all: make(map[*call]struct{})}
 
 // Call marks a system call on a directory or its files, or a few of them, until done is called.
-func Call(dir string) (done func()) {
-	c := &call{dir: filepath.Clean(dir), began: time.Now()}
+func Call(dir string) (done func()) { return begin(dir, false).end }
+
+// Read is Call for a read that may meet a bad sector. It may take several timeouts, and done reports whether it took
+// more than one.
+func Read(dir string) (done func() (late bool)) {
+	c := begin(dir, true)
+	return func() bool {
+		c.end()
+		return c.late.Load()
+	}
+}
+
+func begin(dir string, read bool) *call {
+	c := &call{dir: filepath.Clean(dir), began: time.Now(), timeouts: 1, read: read}
 	c.mounts = sync.OnceValue(func() string { return mountsOf(c.dir) })
 	calls.Lock()
 	defer calls.Unlock()
 	calls.all[c] = struct{}{}
-	return func() {
-		calls.Lock()
-		defer calls.Unlock()
-		delete(calls.all, c)
-	}
-}
-
-// slowest returns the oldest slow call on dir or above it; nil if there is none. Calls from before since are ignored
-// if their file system was detached, as by umount -l: they may hang for ever, and the path leads elsewhere now.
-func slowest(dir string, since time.Time) (oldest *call) {
-	for _, c := range slowCalls(dir) {
-		then := c.mounts()
-		if (oldest == nil || c.began.Before(oldest.began)) && (c.began.After(since) || then == mountsOf(c.dir)) {
-			oldest = c
+	for other := range calls.all {
+		if other.read && other.dir == c.dir { // a drive does nothing else while it retries a sector
+			c.timeouts = readTimeouts
 		}
 	}
-	return oldest
+	return c
+}
+
+func (c *call) end() {
+	calls.Lock()
+	defer calls.Unlock()
+	delete(calls.all, c)
+}
+
+// slow returns the slow calls on the directory or above it, the oldest first. Calls from before the Run are ignored
+// if their file system was detached, as by umount -l: they may hang for ever, and the path leads elsewhere now.
+func (w *watch) slow() []*call {
+	slow := slices.DeleteFunc(slowCalls(w.dir), func(c *call) bool {
+		then := c.mounts()
+		return !c.began.After(w.began) && then != mountsOf(c.dir)
+	})
+	slices.SortFunc(slow, func(a, b *call) int { return a.began.Compare(b.began) })
+	return slow
 }
 
 func slowCalls(dir string) (slow []*call) {

@@ -68,19 +68,21 @@ type watch struct {
 // admit waits while a call is about to hang: more work would only hang, too.
 func (w *watch) admit(ctx context.Context) error {
 	for {
-		c := slowest(w.dir, w.began)
-		switch {
-		case c == nil || time.Since(c.began) < min(w.timeout, stopTimeout):
+		slow := w.slow()
+		if len(slow) == 0 || time.Since(slow[0].began) < min(w.timeout, stopTimeout) {
 			return nil
-		case time.Since(c.began) >= w.timeout || actor.Sleep(ctx, poll) != nil:
-			return hung(c.dir)
+		}
+		if err := w.check(ctx); err != nil {
+			return err
+		}
+		if actor.Sleep(ctx, poll) != nil {
+			return hung(slow[0].dir)
 		}
 	}
 }
 
 // check returns an error if the work must be abandoned.
 func (w *watch) check(ctx context.Context) error {
-	timeout := w.timeout
 	if ctx.Err() != nil {
 		if w.stopped.IsZero() {
 			w.stopped = time.Now()
@@ -88,10 +90,15 @@ func (w *watch) check(ctx context.Context) error {
 		if time.Since(w.stopped) >= w.timeout { // in a call that is not marked
 			return hung(w.dir)
 		}
-		timeout = min(timeout, stopTimeout)
 	}
-	if c := slowest(w.dir, w.began); c != nil && time.Since(c.began) >= timeout {
-		return hung(c.dir)
+	for _, c := range w.slow() {
+		took := time.Since(c.began)
+		if took >= w.timeout {
+			c.late.Store(true)
+		}
+		if took >= c.timeouts*w.timeout || ctx.Err() != nil && took >= stopTimeout {
+			return hung(c.dir)
+		}
 	}
 	return nil
 }

@@ -84,3 +84,29 @@ func TestRun_UsesNewMountAtOnce_AsRoot(t *testing.T) {
 	detach()
 	require.NoError(t, list())
 }
+
+func TestRun_WaitsForABadSectorButNotForEver(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		read := func(takes time.Duration) (late bool, _ error) {
+			return diskwatch.Run(t.Context(), "/mnt/disk1/a", timeout, func(context.Context) (bool, error) {
+				done := diskwatch.Read("/mnt/disk1/a")
+				defer diskwatch.Call("/mnt/disk1/a")() // it waits behind the read
+				time.Sleep(takes)
+				return done(), nil
+			})
+		}
+		for _, takes := range []time.Duration{timeout / 2, 3 * time.Minute} {
+			late, err := read(takes)
+			require.NoError(t, err)
+			require.Equal(t, takes > timeout, late)
+		}
+		_, err := read(5 * time.Minute)
+		require.ErrorIs(t, err, diskwatch.ErrHung)
+		time.Sleep(time.Hour)
+
+		time.AfterFunc(time.Second, func() { _, _ = call(t.Context(), "/mnt/disk1", time.Minute) })
+		_, err = read(time.Minute)
+		require.EqualError(t, err, "/mnt/disk1: the disk does not respond", "other calls have one timeout")
+		time.Sleep(time.Hour)
+	})
+}

@@ -28,6 +28,7 @@ var testedRetention = map[string][]string{
 		"services/activation/internal/scheduler/tasks:disks", "services/activation/internal/scheduler/tasks:workers",
 	},
 	"TestCosts_OutliveTheirTasksForAYearOfMainnet": {"services/activation/internal/scheduler/tasks:proof_costs"},
+	"TestSlowRange_IsNotReadAgainInAGapOfMainnet":  {"internal/engine/postdata:slowTTL"},
 	"TestPruning_WithMainnetsTimes": {
 		"services/consensus:prune", "services/consensus:pruneBallots", "services/consensus/internal/db:PruneAttempts",
 		"services/consensus/internal/db:PruneBallots", "services/consensus/internal/db:PruneCertificates",

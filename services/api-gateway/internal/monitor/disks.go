@@ -93,9 +93,9 @@ func (v *Inventory) placeData() {
 		}
 	}
 	// GPU workers are stopped at 0, but the search for a VRF nonce needs them after the last label, and a copy for a
-	// file that cannot be read.
+	// file that cannot be read. So does a large repair.
 	if slices.ContainsFunc(f.tasks, func(t activation.Task) bool {
-		return t.Kind == contract.PostInit && f.stateOf(&t) == running
+		return (t.Kind == contract.PostInit || t.Kind == contract.PostRepair) && f.stateOf(&t) == running
 	}) {
 		v.work.LabelsToInitialize = max(1, v.work.LabelsToInitialize)
 	}

@@ -1,0 +1,83 @@
+package postdata
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+)
+
+const (
+	// slowFailure is the time from which on a failed read is too expensive to repeat.
+	slowFailure = time.Second
+	// slowTTL outlasts a gap, and the check and the repair that follow it.
+	slowTTL = 72 * time.Hour
+)
+
+// errSlow is the error of a range that is not read any more. Callers treat it like any unreadable sector.
+var errSlow = fmt.Errorf("the disk needs too long for this range: %w", syscall.EIO)
+
+// slowRanges are parts of files whose reading has stopped their disk, by path (ADR 0074).
+type slowRanges struct {
+	mu    sync.Mutex
+	files map[string][]slowRange
+}
+
+type slowRange struct {
+	from, to int64
+	found    time.Time
+}
+
+// slow is for the whole process: a read may return long after its task was abandoned.
+var slow = slowRanges{files: make(map[string][]slowRange)}
+
+// add records whole sectors. Each range of a file reaches four times as far as the one before, because a scratch has
+// thousands of bad sectors, and each may cost minutes.
+func (s *slowRanges) add(path string, off, size int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	known := slices.DeleteFunc(s.files[path], func(r slowRange) bool { return time.Since(r.found) >= slowTTL })
+	off -= off % sectorSize
+	s.files[path] = append(known, slowRange{off, off + max(size, sectorSize)<<min(2*len(known), 20), time.Now()})
+}
+
+func (s *slowRanges) overlaps(path string, off, size int64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.ContainsFunc(s.files[path], func(r slowRange) bool {
+		return off < r.to && off+size > r.from && time.Since(r.found) < slowTTL
+	})
+}
+
+// rewritten lets all of a file be read again. A drive replaces a bad sector when it is written.
+func (f *folder) rewritten(name string) {
+	slow.mu.Lock()
+	defer slow.mu.Unlock()
+	delete(slow.files, filepath.Join(f.path, name))
+}
+
+// readLabels fills data from the open file with a name. A range that fails slowly, or is late twice in a row, fails at
+// once from then on. A single late read may only have waited for the disk.
+func (f *folder) readLabels(name string, file io.ReaderAt, data []byte, offset uint64) (int, error) {
+	path, off, size := filepath.Join(f.path, name), int64(offset), int64(len(data))
+	for again := false; !slow.overlaps(path, off, size); again = true {
+		began, done := time.Now(), diskwatch.Read(f.path)
+		n, err := file.ReadAt(data, off)
+		late := done() && err == nil
+		if errors.Is(err, syscall.ENODATA) || errors.Is(err, syscall.EILSEQ) { // direct reads name a medium error
+			err = fmt.Errorf("%w: %w", syscall.EIO, err)
+		}
+		if late && again || errors.Is(err, syscall.EIO) && time.Since(began) >= slowFailure {
+			slow.add(path, off, size)
+		} else if !late {
+			return n, err
+		}
+	}
+	return 0, errSlow
+}

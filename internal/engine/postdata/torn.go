@@ -1,0 +1,98 @@
+package postdata
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"syscall"
+
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// tornLabels is the number of labels in the smallest block that a power cut spoils: 512 bytes.
+const tornLabels = 32
+
+// claim fails with an *AlteredError unless the wrong labels of file k may be overwritten: it also has right ones, or is
+// blank, or was begun behind a right file and never synced. Any other file may have labels of other data.
+func (c *fileCheck) claim(dir *folder, layout post.Layout, k, labels uint64) error {
+	var s survey
+	if err := s.add(dir, c, labels); err != nil || s.right > 0 || s.blank == s.bad() {
+		return err
+	}
+	if k > 0 && labels < layout.InFile(k) && labels <= maxUnsynced/post.LabelSize {
+		before, s := *c, survey{}
+		before.name, before.first = FileName(k-1), layout.FirstOf(k-1)
+		if dir.complete(layout, k-1) && s.add(dir, &before, layout.InFile(k-1)) == nil && s.right > 0 {
+			return nil
+		}
+	}
+	return &AlteredError{
+		File: c.name, Reason: "no label of a sample is right; restore the metadata of this file, or move the file away",
+	}
+}
+
+// complete reports whether file k has at least its size.
+func (f *folder) complete(layout post.Layout, k uint64) bool {
+	info, err := f.stat(FileName(k))
+	return err == nil && uint64(info.Size()) >= layout.InFile(k)*post.LabelSize
+}
+
+// intact returns how many of the labels of file k a run may build on. After a power cut, a file can have its new size,
+// and zeros or old blocks in place of what was not synced. Some drives also lose what was synced, so the search goes
+// back until it finds no more damage.
+func (s *Session) intact(ctx context.Context, f *os.File, k, labels uint64, last bool) (good uint64, _ error) {
+	if _, err := s.reference(0); err != nil || labels == 0 { // it creates the labeler
+		return 0, err
+	}
+	c := &fileCheck{name: FileName(k), first: s.layout.FirstOf(k), commitment: s.commitment, labeler: s.labeler}
+	whole := labels == s.layout.InFile(k)
+	// The file after the last of a run may be of another run.
+	if whole && !last && s.folder.complete(s.layout, k+1) && c.run(ctx, s.folder, []uint64{labels - 1}) == nil {
+		return labels, nil
+	}
+	if err := c.claim(s.folder, s.layout, k, labels); err != nil {
+		if _, foreign := errors.AsType[*AlteredError](err); foreign && whole {
+			err = nil // nothing is written to it, and checks report it
+		}
+		return labels, err
+	}
+	for good = labels; good > 0; {
+		first, err := c.firstTorn(ctx, s.folder, f, good)
+		if err != nil || first == good {
+			return good, err
+		}
+		good = first - first%SectorLabels
+	}
+	return 0, nil
+}
+
+// firstTorn returns a position in the first spoiled block of the maxUnsynced bytes before end; end if there is none.
+func (c *fileCheck) firstTorn(ctx context.Context, dir *folder, f *os.File, end uint64) (first uint64, _ error) {
+	from := (end - min(end, maxUnsynced/post.LabelSize)) / SectorLabels * SectorLabels
+	tail := make([]byte, (end-from)*post.LabelSize)
+	if _, err := dir.readLabels(c.name, f, tail, from*post.LabelSize); errors.Is(err, syscall.EIO) {
+		return from, nil // a sector that was half written
+	} else if err != nil {
+		return 0, err
+	}
+	label := func(pos uint64) []byte { return tail[(pos-from)*post.LabelSize:][:post.LabelSize] }
+	var positions []uint64
+	for first = from; first < end && !blank(label(first)); first++ {
+		if (first+1)%tornLabels == 0 || first+1 == end {
+			positions = append(positions, first)
+		}
+	}
+	err := c.compute(ctx, positions, func(pos uint64, want [post.LabelSize]byte) error {
+		if bytes.Equal(label(pos), want[:]) {
+			return nil
+		}
+		first = pos
+		return io.EOF
+	})
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return first, err
+}
