@@ -255,6 +255,10 @@ slice-differential: run-setup ## send unusual objects to whole nodes, and compar
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
 
+slice-kernels: ## compile the OpenCL kernel for NVIDIA and AMD, and run it with a GPU's layout of memory under Oclgrind
+	@scripts/setup ocl-icd-libopencl1 oclgrind clang-15
+	scripts/kernels
+
 slice-tutorials: setup build ## follow the tutorials that need no cluster
 	$(TEST) -count=1 ./test/tutorials
 

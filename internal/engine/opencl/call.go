@@ -40,11 +40,12 @@ func (c *call) progress() int {
 	return c.delivered
 }
 
-// advance reports that the device works.
-func (c *call) advance() {
+// advance reports that the device works. It returns false if the call was abandoned.
+func (c *call) advance() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.delivered++
+	return c.awaited()
 }
 
 // abandon returns the output to the caller: later deliveries fail. It returns false if the
@@ -65,6 +66,10 @@ func (c *call) end() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ended = true
+	return c.awaited()
+}
+
+func (c *call) awaited() bool {
 	select {
 	case <-c.abandoned:
 		return false
@@ -77,10 +82,8 @@ func (c *call) end() bool {
 func (c *call) deliver(from uint64, labels []byte) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	select {
-	case <-c.abandoned:
+	if !c.awaited() {
 		return ErrHung
-	default:
 	}
 	if err := c.sample(from, labels); err != nil {
 		return err

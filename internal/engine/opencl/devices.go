@@ -49,7 +49,9 @@ type Device struct {
 	Memory         uint64 // bytes
 	MaxAlloc       uint64 // bytes of the largest buffer
 	ComputeUnits   uint32
-	handle         handle
+	// Integrated is set for a GPU that uses the memory of the machine.
+	Integrated bool
+	handle     handle
 }
 
 // String returns the name by which other tools list the device (spec 02 §13.1).
@@ -123,6 +125,9 @@ func (l *library) describe(h handle) Device {
 	_ = l.deviceInfo(h, 0x1010, 8, unsafe.Pointer(&d.MaxAlloc), nil)
 	_ = l.deviceInfo(h, 0x1002, 4, unsafe.Pointer(&d.ComputeUnits), nil)
 	d.Kind &= CPU | GPU | Accelerator // without the bit of default devices
+	var unified uint32
+	_ = l.deviceInfo(h, 0x1035, 4, unsafe.Pointer(&unified), nil)
+	d.Integrated = d.Kind == GPU && unified != 0
 	return d
 }
 

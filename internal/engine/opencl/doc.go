@@ -4,7 +4,8 @@
 // libOpenCL is loaded when devices are listed, without cgo. If it is missing, Devices
 // returns ErrUnavailable, which names what to install.
 //
-// The kernel has variants. The first call for a scrypt cost measures them on the device, and stores the fastest.
+// The kernel has variants. The first call for a scrypt cost measures them on the device, and stores the fastest
+// that works. A launch has as many labels as fit into the memory and into half a second.
 //
 // Invariants:
 //   - Labels of each launch are compared with those of the CPU. A wrong one fails the call.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"sync"
 	"unsafe"
 
 	"github.com/smeshery/smeshery/pkg/post"
@@ -45,6 +46,7 @@ type driver struct {
 	fixed           bool   // the variant is never changed
 	chosen          uint64 // scrypt cost that the variant was chosen for
 	variants        variants
+	speeds          *sync.Map // see Engine
 	program         objects
 
 	n       uint64 // scrypt cost; 0 without memory
@@ -115,10 +117,7 @@ func (d *driver) compile() (handle, error) {
 	if err != nil {
 		return 0, err
 	}
-	options := fmt.Sprintf("-D GAP=%d", d.variant.Gap)
-	if d.variant.Teams {
-		options += " -D TEAMS"
-	}
+	options := d.variant.options()
 	if err := status("clBuildProgram", l.build(program, 1, &d.device.handle, options, 0, 0)); err != nil {
 		return 0, fmt.Errorf("%w: %s", err, buildLog(l, program, d.device.handle))
 	}
@@ -160,7 +159,7 @@ func (d *driver) allocate(c *call) (err error) {
 	for {
 		if err = d.reserve(c); err == nil {
 			d.n = c.job.N
-			return nil
+			return d.bound(c)
 		}
 		d.release()
 		d.size = d.device.sized(d.size.share*3/4/d.local*d.local, d.size.buffers, d.local)

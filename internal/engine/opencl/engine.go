@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -36,6 +37,8 @@ type Engine struct {
 	driver  *driver
 	labeler *post.Labeler
 	n       uint64 // cost of the labeler
+	// speeds has those of an unfinished measurement, by trial. It outlasts a driver that hangs.
+	speeds sync.Map
 }
 
 var _ post.Engine = (*Engine)(nil)
@@ -57,7 +60,7 @@ func New(device Device, opts Options) (*Engine, error) {
 
 func (e *Engine) reset() {
 	e.driver = &driver{
-		lib: e.lib, device: &e.device, variants: variants{path: e.opts.Cache},
+		lib: e.lib, device: &e.device, variants: variants{path: e.opts.Cache}, speeds: &e.speeds,
 		variant: cmp.Or(e.opts.Variant, Variant{Gap: 1}), fixed: e.opts.Variant != Variant{},
 	}
 }

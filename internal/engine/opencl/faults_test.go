@@ -149,3 +149,22 @@ func TestVariant_WrongOneIsNotChosen_WithTools(t *testing.T) {
 	requireLabels(t, e, minCost)
 	require.False(t, e.driver.variant.Teams)
 }
+
+func TestVariant_FailedOnesDiscardNoOthers_WithTools(t *testing.T) {
+	e := faulty(t)
+	e.driver.fixed, e.driver.variants.path = false, filepath.Join(t.TempDir(), "opencl.json")
+	require.NoError(t, e.prepare(minCost))
+	build, first := e.lib.build, newCall(post.LabelJob{N: minCost}, nil, e.labeler)
+	e.lib.build = func(program handle, count uint32, devices *handle, options string, notify, data uintptr) int32 {
+		switch options {
+		case Variant{Gap: 2}.options():
+			return build(program, count, devices, options, notify, data)
+		case Variant{Gap: 4}.options():
+			first.abandon() // as if it hung; a second time would panic
+		}
+		return -5
+	}
+	require.ErrorIs(t, e.driver.compute(first), ErrHung)
+	requireLabels(t, e, minCost)
+	require.Equal(t, Variant{Gap: 2}, e.driver.variant)
+}

@@ -6,6 +6,8 @@
 //
 // With TEAMS, eight neighbouring work items move each state together, through local memory.
 // Without it, each work item moves its own states.
+//
+// No name here may be that of a built-in function, such as mix, round or step: some compilers refuse that.
 
 #define INNER 0x3636363636363636UL
 #define OUTER 0x5c5c5c5c5c5c5c5cUL
@@ -25,7 +27,7 @@ constant uchar TURN[24] = {1, 3, 6, 10, 15, 21, 28, 36, 45, 55, 2, 14, 27, 41, 5
 
 void keccak(ulong *s)
 {
-	for (int round = 0; round < 24; round++) {
+	for (int turn = 0; turn < 24; turn++) {
 		ulong row[5];
 #pragma unroll
 		for (int x = 0; x < 5; x++)
@@ -53,7 +55,7 @@ void keccak(ulong *s)
 			for (int x = 0; x < 5; x++)
 				s[y + x] = row[x] ^ (~row[(x + 1) % 5] & row[(x + 2) % 5]);
 		}
-		s[0] ^= ROUNDS[round];
+		s[0] ^= ROUNDS[turn];
 	}
 }
 
@@ -151,7 +153,7 @@ void chacha(uint4 *x)
 	x[3] += d;
 }
 
-void mix(uint4 *x)
+void block_mix(uint4 *x)
 {
 #pragma unroll
 	for (int i = 0; i < 4; i++)
@@ -172,7 +174,7 @@ void mix(uint4 *x)
 // romix turns the first state of a label into the last. Each item of a team moves the same
 // 16 bytes of the states of all eight, so that the team accesses 128 contiguous bytes at once.
 // An item reads only what it has written to global memory, which therefore needs no fence.
-void romix(uint4 *x, uint n, global uint4 *states, ulong place, ulong step, local uint4 *rows, local uint *slots)
+void romix(uint4 *x, uint n, global uint4 *states, ulong place, ulong stride, local uint4 *rows, local uint *slots)
 {
 	const uint item = get_local_id(0), lane = item % 8, team = item - lane;
 	global uint4 *column = states - lane * place + lane;
@@ -183,10 +185,10 @@ void romix(uint4 *x, uint n, global uint4 *states, ulong place, ulong step, loca
 		barrier(CLK_LOCAL_MEM_FENCE);
 #pragma unroll
 		for (int member = 0; member < 8; member++)
-			column[member * place + k / GAP * step] = rows[(team + member) * ROW + lane];
+			column[member * place + k / GAP * stride] = rows[(team + member) * ROW + lane];
 		barrier(CLK_LOCAL_MEM_FENCE);
 		for (uint left = min((uint)GAP, n); left > 0; left--)
-			mix(x);
+			block_mix(x);
 	}
 
 	// All items of a group must reach the same barriers. So they wait for the one that computes
@@ -197,33 +199,33 @@ void romix(uint4 *x, uint n, global uint4 *states, ulong place, ulong step, loca
 		barrier(CLK_LOCAL_MEM_FENCE);
 #pragma unroll
 		for (int member = 0; member < 8; member++)
-			rows[(team + member) * ROW + lane] = column[member * place + slots[team + member] * step];
+			rows[(team + member) * ROW + lane] = column[member * place + slots[team + member] * stride];
 		barrier(CLK_LOCAL_MEM_FENCE);
 		uint4 y[8];
 #pragma unroll
 		for (int i = 0; i < 8; i++)
 			y[i] = rows[item * ROW + i];
 		for (uint again = j % GAP; again > 0; again--)
-			mix(y);
+			block_mix(y);
 #pragma unroll
 		for (int i = 0; i < 8; i++)
 			x[i] ^= y[i];
-		mix(x);
+		block_mix(x);
 	}
 }
 
 #else
 
 // romix turns the first state of a label into the last.
-void romix(uint4 *x, uint n, global uint4 *states, ulong step)
+void romix(uint4 *x, uint n, global uint4 *states, ulong stride)
 {
 	for (uint k = 0; k < n; k++) {
 		if (k % GAP == 0) {
 #pragma unroll
 			for (int i = 0; i < 8; i++)
-				states[k / GAP * step + i] = x[i];
+				states[k / GAP * stride + i] = x[i];
 		}
-		mix(x);
+		block_mix(x);
 	}
 
 	// Every pass of this loop mixes once, either to compute a state again or to go on with
@@ -244,14 +246,14 @@ void romix(uint4 *x, uint n, global uint4 *states, ulong step)
 			again = j % GAP + 1;
 #pragma unroll
 			for (int i = 0; i < 8; i++)
-				y[i] = states[j / GAP * step + i];
+				y[i] = states[j / GAP * stride + i];
 		}
 		if (--again == 0) {
 #pragma unroll
 			for (int i = 0; i < 8; i++)
 				y[i] ^= x[i];
 		}
-		mix(y);
+		block_mix(y);
 	}
 }
 
@@ -259,9 +261,9 @@ void romix(uint4 *x, uint n, global uint4 *states, ulong step)
 
 // labels writes the labels from start on. Each of the four buffers has the stored states of
 // share work items, which are whole groups. In units of 16 bytes, place is the distance between
-// work items, and step the one between states of a work item.
+// work items, and stride the one between states of a work item.
 kernel void labels(
-	uint n, ulong start, ulong4 commitment, uint share, ulong place, ulong step, global uint4 *out,
+	uint n, ulong start, ulong4 commitment, uint share, ulong place, ulong stride, global uint4 *out,
 	global uint4 *states0, global uint4 *states1, global uint4 *states2, global uint4 *states3
 #ifdef TEAMS
 	, local uint4 *rows, local uint *slots
@@ -277,9 +279,9 @@ kernel void labels(
 	derive(x, commitment, index, 1);
 	derive(x + 4, commitment, index, 2);
 #ifdef TEAMS
-	romix(x, n, states, place, step, rows, slots);
+	romix(x, n, states, place, stride, rows, slots);
 #else
-	romix(x, n, states, step);
+	romix(x, n, states, stride);
 #endif
 	out[item] = conclude(x, commitment, index);
 }

@@ -117,6 +117,32 @@ func (d *driver) complete(l launch, out []byte, c *call) error {
 	return d.collect(l, out, c)
 }
 
+// time returns how long a launch for some labels takes. Of two the faster counts: drivers do some work in the first.
+func (d *driver) time(c *call, out []byte) (time.Duration, error) {
+	var took [2]time.Duration
+	for i := range took {
+		began, count := time.Now(), uint64(len(out))/post.LabelSize
+		if err := d.complete(launch{count: count, result: d.results[0]}, out, c); err != nil {
+			return 0, err
+		}
+		took[i] = time.Since(began)
+		c.advance()
+	}
+	return min(took[0], took[1]), nil
+}
+
+// bound reduces a launch to what the device computes in launchTime.
+func (d *driver) bound(c *call) (err error) {
+	if err := d.describe(&c.job); err != nil || c.job.N < minCost {
+		return err
+	}
+	wave := d.device.wave(d.size.width, d.local)
+	d.size.width, err = timely(wave, d.size.width, func(width uint64) (time.Duration, error) {
+		return d.time(c, make([]byte, width*post.LabelSize))
+	})
+	return err
+}
+
 // poll is the interval between checks of a launch. Drivers may use a whole core to wait.
 const poll = time.Millisecond
 

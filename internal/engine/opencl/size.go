@@ -1,6 +1,9 @@
 package opencl
 
-import "fmt"
+import (
+	"fmt"
+	"time"
+)
 
 // maxBuffers is the number of scratch buffers of the kernel. OpenCL guarantees that a buffer
 // may have a quarter of a device's memory.
@@ -48,4 +51,21 @@ func (d *Device) wave(width, local uint64) uint64 {
 		return wave
 	}
 	return local
+}
+
+// launchTime is how long a launch should take at most. The watchdog of a display resets a device after 2 seconds, and
+// other devices wait for a slow one.
+const launchTime = 500 * time.Millisecond
+
+// timely returns the labels of the largest launch that takes about launchTime at most: whole waves, and at least one.
+// It doubles them, so that no trial takes much longer.
+func timely(wave, most uint64, try func(width uint64) (time.Duration, error)) (uint64, error) {
+	for good, width := wave, wave; ; good, width = width, min(2*width, most) {
+		switch took, err := try(width); {
+		case took > launchTime:
+			return max(good, uint64(float64(width/wave)*launchTime.Seconds()/took.Seconds())*wave), err
+		case err != nil || width == most:
+			return width, err
+		}
+	}
 }

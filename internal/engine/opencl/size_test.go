@@ -2,6 +2,7 @@ package opencl
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
@@ -55,4 +56,16 @@ func TestFit_StaysWithinDevice(t *testing.T) {
 		require.LessOrEqual(t, got.share*scratch, d.MaxAlloc)
 		require.LessOrEqual(t, got.share*got.buffers*scratch, d.Memory)
 	})
+}
+
+func TestLaunch_IsBoundedByTime(t *testing.T) {
+	for perWave, waves := range map[time.Duration]uint64{time.Millisecond: 100, launchTime / 20: 20, time.Second: 1} {
+		width, err := timely(64, 6400, func(width uint64) (time.Duration, error) {
+			took := time.Duration(width/64) * perWave
+			require.LessOrEqual(t, took, 2*launchTime)
+			return took, nil
+		})
+		require.NoError(t, err)
+		require.Equal(t, waves*64, width)
+	}
 }

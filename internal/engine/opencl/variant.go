@@ -1,13 +1,12 @@
 package opencl
 
 import (
+	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"sync"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -27,6 +26,14 @@ type Variant struct {
 	Gap uint64 `json:"gap"`
 	// Teams lets eight neighbouring work items move each state together, through local memory.
 	Teams bool `json:"teams"`
+}
+
+// options returns those of the compiler.
+func (v Variant) options() string {
+	if v.Teams {
+		return fmt.Sprintf("-D GAP=%d -D TEAMS", v.Gap)
+	}
+	return fmt.Sprintf("-D GAP=%d", v.Gap)
 }
 
 // variants are the fastest variants by device and scrypt cost, in a file.
@@ -103,42 +110,45 @@ func (d *driver) choose(c *call) error {
 	return nil
 }
 
-// measure returns the fastest variant.
-func (d *driver) measure(c *call) (Variant, error) {
+// measure returns the fastest variant that works. A larger gap needs less memory, so that more work items run at once,
+// but more computation.
+func (d *driver) measure(c *call) (best Variant, failure error) {
 	d.close() // the trials need its memory
-	plain, plainSpeed, err := d.measureGaps(c, false)
-	if err != nil {
-		return plain, err
+	var fastest float64
+	for _, teams := range []bool{false, true} {
+		for v, peak := (Variant{1, teams}), 0.0; v.Gap <= maxGap; v.Gap *= 2 {
+			speed, err := d.try(c, v)
+			if !c.advance() {
+				return best, ErrHung
+			}
+			if failure = cmp.Or(failure, err); speed > fastest {
+				best, fastest = v, speed
+			}
+			if peak = max(peak, speed); speed > 0 && speed < peak/2 {
+				break
+			}
+		}
 	}
-	// After an error the speed is 0: a driver that gets barriers wrong can still compute labels.
-	teams, teamsSpeed, err := d.measureGaps(c, true)
-	switch {
-	case errors.Is(err, ErrHung):
-		return plain, err
-	case teamsSpeed > plainSpeed:
-		return teams, nil
+	if d.speeds.Clear(); fastest == 0 {
+		return best, cmp.Or(failure, ErrHung)
 	}
-	return plain, nil
+	return best, nil
 }
 
-// measureGaps returns the fastest lookup gap. A larger gap needs less memory, so that more work
-// items run at once, but more computation.
-func (d *driver) measureGaps(c *call, teams bool) (best Variant, fastest float64, err error) {
-	for gap := uint64(1); gap <= maxGap; gap *= 2 {
-		trial := &driver{lib: d.lib, device: d.device, variant: Variant{Gap: gap, Teams: teams}}
-		speed, err := trial.speed(c)
-		trial.close()
-		c.advance()
-		if err != nil {
-			return best, 0, err
-		}
-		if speed > fastest {
-			fastest, best = speed, trial.variant
-		} else if speed < fastest/2 {
-			break
-		}
+// try returns the speed of a variant; 0 if it fails, or has hung in an earlier call.
+func (d *driver) try(c *call, v Variant) (float64, error) {
+	key := fmt.Sprint(v, c.job.N)
+	if speed, tried := d.speeds.LoadOrStore(key, 0.0); tried {
+		return speed.(float64), nil
 	}
-	return best, fastest, nil
+	trial := &driver{lib: d.lib, device: d.device, variant: v}
+	defer trial.close()
+	speed, err := trial.speed(c)
+	if err != nil {
+		return 0, err
+	}
+	d.speeds.Store(key, speed)
+	return speed, nil
 }
 
 // speed returns the labels per second of a full launch, or an error if its labels are wrong.
@@ -147,13 +157,9 @@ func (d *driver) speed(c *call) (float64, error) {
 		return 0, err
 	}
 	out := make([]byte, d.size.width*post.LabelSize)
-	var took time.Duration
-	for range 2 { // drivers do some work in the first launch
-		began := time.Now()
-		if err := d.complete(launch{count: d.size.width, result: d.results[0]}, out, c); err != nil {
-			return 0, err
-		}
-		took = time.Since(began)
+	took, err := d.time(c, out)
+	if err != nil {
+		return 0, err
 	}
 	return float64(d.size.width) / max(took.Seconds(), 1e-9), c.sample(0, out)
 }
