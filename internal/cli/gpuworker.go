@@ -36,7 +36,7 @@ func gpuWorkerCommand(e *env) *cobra.Command {
 	set.StringVar(&f.server.Address, "listen", ":"+gpuworker.Port, "`address` for clients")
 	set.StringVar(&f.admin, "admin", "", "`address` that serves /metrics, /healthz and /readyz, without authentication")
 	set.UintSliceVar(&f.providers, "provider", nil,
-		"`ids` of the devices, as in post providers; default is all GPUs, or else all OpenCL devices")
+		"`ids` of the devices, as in post providers; default is the discrete GPUs, or else all GPUs or devices")
 	set.IntVar(&f.threads, "threads", postThreads(), "`cores` to use if --provider selects the CPU")
 	set.TextVar(&f.logs.Level, "log-level", f.logs.Level, "`level`: debug, info, warn or error")
 	set.StringVar(&f.logs.Format, "log-format", f.logs.Format, "`format`: text or json")

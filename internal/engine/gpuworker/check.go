@@ -26,6 +26,8 @@ type labeler interface {
 	Fill(places []post.Place, out []post.FullLabel)
 }
 
+func newLabeler(n uint64) (labeler, error) { return post.NewLabeler(post.Scrypt{N: n, R: 1, P: 1}) }
+
 // checker recomputes labels. It may be used by several goroutines.
 type checker struct{ idle chan labeler }
 

@@ -14,7 +14,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
-	"github.com/smeshery/smeshery/pkg/post"
 )
 
 const (
@@ -54,7 +53,7 @@ func NewClient(cfg ClientConfig) (*Client, error) {
 	c := &Client{
 		log: cfg.Log, workers: newWorkers(cfg.Log), window: windowLabels, lookup: net.DefaultResolver.LookupNetIP,
 		dial:    func(ctx context.Context, address string) (net.Conn, error) { return dialTLS(ctx, files, address) },
-		labeler: func(n uint64) (labeler, error) { return post.NewLabeler(post.Scrypt{N: n, R: 1, P: 1}) },
+		labeler: newLabeler,
 	}
 	for _, name := range cfg.Names {
 		full, err := WithPort(name)

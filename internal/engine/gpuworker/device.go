@@ -1,6 +1,7 @@
 package gpuworker
 
 import (
+	"errors"
 	"log/slog"
 	"strconv"
 	"sync"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/engine/opencl"
 	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -20,6 +22,12 @@ const rangeTime = 500 * time.Millisecond
 
 // deviceBackoff is for failed devices.
 var deviceBackoff = actor.Backoff{Initial: 10 * time.Second, Max: 10 * time.Minute, ResetAfter: 10 * time.Minute}
+
+// wrongDeviceBackoff is for devices with a wrong label. A client that finds the next one drops the whole server.
+var wrongDeviceBackoff = actor.Backoff{Initial: time.Hour, Max: 24 * time.Hour, ResetAfter: 24 * time.Hour}
+
+// testLabels is the number of labels in the test of a device.
+const testLabels = 4096
 
 // penalty is the time for which a device or a server is not used after failures.
 type penalty struct {
@@ -46,8 +54,8 @@ type device struct {
 	provider.Device
 	log              *slog.Logger
 	labels, failures prometheus.Counter
-	// busy has a value while the engine is in use.
-	busy chan struct{}
+	// busy has a value while the engine is in use, and preparing during prepare.
+	busy, preparing chan struct{}
 
 	mu      sync.Mutex
 	n       uint64  // scrypt cost that it is prepared for; 0 after a failure
@@ -60,21 +68,56 @@ type device struct {
 func newDevice(d provider.Device, log *slog.Logger, m *serverMetrics) *device {
 	id := strconv.FormatUint(uint64(d.ID), 10)
 	return &device{
-		Device: d, log: log, busy: make(chan struct{}, 1),
+		Device: d, log: log, busy: make(chan struct{}, 1), preparing: make(chan struct{}, 1),
 		labels: m.labels.WithLabelValues(id), failures: m.failures.WithLabelValues(id),
 	}
 }
 
-// prepare computes a first label, which may take minutes for compiling and measuring kernels. It also keeps a device
-// that has failed away from clients until it works.
-func (d *device) prepare(n uint64) error {
+// state returns the scrypt cost that the device is prepared for, and its speed.
+func (d *device) state() (n uint64, speed float64) {
 	d.mu.Lock()
-	prepared := d.n == n
-	d.mu.Unlock()
-	if prepared {
-		return nil
+	defer d.mu.Unlock()
+	return d.n, d.speed
+}
+
+// prepare computes a first label, which may take minutes for compiling and measuring kernels. It also keeps a device
+// that has failed away from clients until it works. With a reference, a device that is new or has failed is tested.
+func (d *device) prepare(n uint64, reference func(n uint64) (labeler, error)) error {
+	d.preparing <- struct{}{}
+	defer func() { <-d.preparing }()
+	prepared, _ := d.state()
+	if err := d.failure(); err != nil || prepared == n {
+		return err
 	}
+	d.busy <- struct{}{}
+	defer func() { <-d.busy }()
 	_, err := d.compute(post.LabelJob{N: n}, 1)
+	if err == nil && prepared == 0 && reference != nil {
+		err = d.test(n, reference)
+	}
+	if err != nil {
+		return d.drop(err)
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.n = n
+	return nil
+}
+
+// test compares all labels of a small range. It finds rare wrong labels, which samples would leave to a client.
+func (d *device) test(n uint64, reference func(n uint64) (labeler, error)) error {
+	labels, err := d.compute(post.LabelJob{N: n}, testLabels)
+	if err != nil {
+		return err
+	}
+	offsets := make([]uint64, testLabels)
+	for i := range offsets {
+		offsets[i] = uint64(i)
+	}
+	c, err := newChecker(n, reference)
+	if err == nil {
+		_, err = c.compare(new(order), labels, offsets)
+	}
 	return err
 }
 
@@ -87,23 +130,31 @@ func (d *device) offer() uint32 {
 	return uint32(min(launches*d.launch, maxOffer))
 }
 
+// compute returns the labels of a range. The caller has made the device busy.
 func (d *device) compute(job post.LabelJob, count uint32) ([]byte, error) {
-	labels := make([]byte, uint64(count)*post.LabelSize)
-	d.busy <- struct{}{}
-	defer func() { <-d.busy }()
-	began := time.Now()
-	_, err := d.Labels(job, labels)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if err != nil {
-		d.n, d.err = 0, err
-		d.failures.Inc()
-		d.log.Error("device failed", "device", d.ID, telemetry.KeyErr, err, "retry", d.penalty.add(deviceBackoff))
+	labels, began := make([]byte, uint64(count)*post.LabelSize), time.Now()
+	if _, err := d.Labels(job, labels); err != nil {
 		return nil, err
 	}
-	d.n, d.launch, d.speed = job.N, max(d.Launch(), 1), float64(count)/max(time.Since(began).Seconds(), 1e-3)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.launch, d.speed = max(d.Launch(), 1), float64(count)/max(time.Since(began).Seconds(), 1e-3)
 	d.labels.Add(float64(count))
 	return labels, nil
+}
+
+// drop pauses the device for an error, and returns that.
+func (d *device) drop(err error) error {
+	backoff := deviceBackoff
+	if errors.Is(err, errWrong) || errors.Is(err, opencl.ErrWrongLabel) {
+		backoff = wrongDeviceBackoff
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.n, d.err = 0, err
+	d.failures.Inc()
+	d.log.Error("device failed", "device", d.ID, telemetry.KeyErr, err, "retry", d.penalty.add(backoff))
+	return err
 }
 
 // failure returns the error of a device that is not used at present.

@@ -13,7 +13,7 @@
 //	server: labels    or failure, with a text
 //
 // A range is assigned only after an offer. So a client may wait for its turn for days, while a server that has a range
-// has seconds.
+// has seconds. If a device fails or is slow, the server drops it, and another device computes its ranges in that time.
 //
 // Invariants of the client, which trusts no server:
 //   - Of each range it recomputes at least one label in 16,384, chosen at random after the range has arrived.

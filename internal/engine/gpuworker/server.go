@@ -177,7 +177,7 @@ func deliver(conn net.Conn, t *turn) error {
 	if o.Count > offer {
 		return fmt.Errorf("%w: order of %d labels, expected at most %d", errProtocol, o.Count, offer)
 	}
-	labels, err := t.device.compute(post.LabelJob{Commitment: o.Commitment, N: t.N, Start: o.Start}, o.Count)
+	labels, err := t.turns.compute(t.device, post.LabelJob{Commitment: o.Commitment, N: t.N, Start: o.Start}, o.Count)
 	t.leaveDevice() // it does not wait for a slow network
 	if err != nil {
 		return errors.Join(err, sendFailure(conn, err))

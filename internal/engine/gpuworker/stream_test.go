@@ -296,7 +296,7 @@ func TestServer_HidesBrokenDevice(t *testing.T) {
 	inFarm(t, func(t *testing.T, f *farm) {
 		f.server(new(broken), &card{speed: speed})
 		c := f.client()
-		require.InDelta(t, 40, initialize(t, c, 40*speed).Seconds(), 1)
+		require.InDelta(t, 40+testLabels/speed, initialize(t, c, 40*speed).Seconds(), 1)
 		require.Empty(t, c.Status().Dropped)
 
 		q := newTurns(devicesOf(new(broken)), discard)
@@ -411,5 +411,44 @@ func FuzzSession_SettlesEveryPiece(f *testing.F) {
 		} else {
 			require.Zero(t, s.window.vacancy("other"))
 		}
+	})
+}
+
+func TestServer_DropsABadDeviceAndIsNotDropped(t *testing.T) {
+	// later is a card that passes its test.
+	later := func(fault func() error) *card {
+		return &card{speed: speed, after: func(job post.LabelJob, _ []byte) error {
+			if job.Start < 10*speed {
+				return nil
+			}
+			return fault()
+		}}
+	}
+	for name, bad := range map[string]*card{
+		"launch of 1 s": {speed: minOffer}, "launch of 2 s": {speed: minOffer / 2},
+		"launch of 4 s": {speed: minOffer / 4},
+		"fails":         later(func() error { return errors.New("reset") }),
+		"hangs":         later(func() error { time.Sleep(4 * time.Minute); return nil }),
+		"one wrong label in 1,000": {speed: speed, after: func(_ post.LabelJob, out []byte) error {
+			for i := 999 * post.LabelSize; i < len(out); i += 1000 * post.LabelSize {
+				out[i]++
+			}
+			return nil
+		}},
+	} {
+		inFarm(t, func(t *testing.T, f *farm) {
+			f.server(bad, &card{speed: speed}, &card{speed: speed})
+			f.server(&card{speed: 2 * speed})
+			c := f.client()
+			require.Less(t, initialize(t, c, 4*speed*40), 44*time.Second, name)
+			require.Empty(t, c.Status().Dropped, name)
+		})
+	}
+}
+
+func TestServer_RetainsEquallySlowDevices(t *testing.T) {
+	inFarm(t, func(t *testing.T, f *farm) {
+		f.server(&card{speed: minOffer / 2}, &card{speed: minOffer / 2})
+		require.InDelta(t, 60+2*testLabels/minOffer, initialize(t, f.client(), 60*minOffer).Seconds(), 1)
 	})
 }

@@ -15,6 +15,8 @@ import (
 type turns struct {
 	devices []*device
 	metrics *serverMetrics
+	// reference tests devices. It is nil for a single one, whose faults cannot cost the work of others.
+	reference func(n uint64) (labeler, error)
 
 	mu      sync.Mutex
 	waiting []*turn // by rank
@@ -41,6 +43,9 @@ func newTurns(devices []provider.Device, log *slog.Logger) *turns {
 	for _, d := range devices {
 		q.devices = append(q.devices, newDevice(d, log, q.metrics))
 	}
+	if len(devices) > 1 {
+		q.reference = newLabeler
+	}
 	return q
 }
 
@@ -64,7 +69,7 @@ func (q *turns) acquire(ctx context.Context, client netip.Prefix, r request) (*t
 		if t.err != nil {
 			return nil, t.err
 		}
-		if t.device.prepare(r.N) == nil {
+		if t.device.prepare(r.N, q.reference) == nil {
 			return t, nil
 		}
 		t.end() // another device may work
@@ -143,6 +148,8 @@ func (q *turns) ready() (err error) {
 
 func (q *turns) close() {
 	for _, d := range q.devices {
+		d.busy <- struct{}{} // one that was dropped may still compute
 		d.Close()
+		<-d.busy
 	}
 }

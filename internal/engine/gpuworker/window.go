@@ -9,8 +9,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// overtakenAfter is how long a range may hold up the ranges after it. An honest server needs two times rangeTime.
-const overtakenAfter = 3 * time.Second
+// overtakenAfter is how long a range may hold up the ranges after it. An honest server needs two times rangeTime,
+// and up to seven times when it replaces a device.
+const overtakenAfter = 4 * time.Second
 
 // piece is a range in the window. It is missing without a worker, and complete with labels.
 type piece struct {

@@ -25,16 +25,23 @@ type Device struct {
 	Engine
 }
 
-// Devices returns the providers with some ids; threads is for the cores. Without ids it returns all GPUs, or else all
-// OpenCL devices. The other devices of a machine with GPUs are its cores, which their drivers need.
+// defaults returns the ids of all discrete GPUs, or else of all GPUs, or else of all OpenCL devices. The others are
+// far slower, and use the cores and the memory that the drivers need.
+func defaults(all []Provider) (ids []uint32) {
+	discrete := slices.ContainsFunc(all, func(p Provider) bool { return p.GPU && !p.Integrated })
+	for _, p := range all {
+		if p.ID != CPU && p.GPU == all[0].GPU && (!discrete || !p.Integrated) { // GPUs are first
+			ids = append(ids, p.ID)
+		}
+	}
+	return ids
+}
+
+// Devices returns the providers with some ids, or the default ones; threads is for the cores.
 func Devices(ids []uint32, threads int) (devices []Device, err error) {
 	all, missing := List()
 	if len(ids) == 0 {
-		for _, p := range all {
-			if p.device != nil && p.GPU == all[0].GPU { // GPUs are first
-				ids = append(ids, p.ID)
-			}
-		}
+		ids = defaults(all)
 	}
 	if len(ids) == 0 {
 		return nil, fmt.Errorf("no OpenCL device: %w", cmp.Or(missing, errors.New("the drivers list none")))

@@ -24,6 +24,7 @@ type Provider struct {
 	ID           uint32 `json:"id"`
 	Name         string `json:"name"`
 	GPU          bool   `json:"gpu"`
+	Integrated   bool   `json:"integrated,omitempty"`
 	ComputeUnits int    `json:"compute_units"`
 	Memory       uint64 `json:"memory,omitempty"`
 	MaxAlloc     uint64 `json:"max_allocation,omitempty"`
@@ -38,7 +39,7 @@ func List() ([]Provider, error) {
 	for _, d := range devices {
 		out = append(out, Provider{
 			ID: d.ID, Name: d.String(), GPU: d.Kind == opencl.GPU, ComputeUnits: int(d.ComputeUnits),
-			Memory: d.Memory, MaxAlloc: d.MaxAlloc, device: &d,
+			Memory: d.Memory, MaxAlloc: d.MaxAlloc, Integrated: d.Integrated, device: &d,
 		})
 	}
 	return append(out, Provider{ID: CPU, Name: "[CPU] smeshery", ComputeUnits: runtime.GOMAXPROCS(0)}), err

@@ -95,6 +95,8 @@ const minBatch = 1 << 14
 // BatchSize returns how many labels of scrypt cost n a call should have, so that the devices
 // are busy.
 func (p *Pool) BatchSize(n uint64) uint64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	var sum uint64
 	for _, d := range p.devices {
 		sum += d.BatchSize(n)

@@ -2,6 +2,7 @@ package provider
 
 import (
 	"errors"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -132,4 +133,18 @@ func TestOpen_SelectsProviders_WithTools(t *testing.T) {
 		require.Positive(t, speed)
 		p.Close()
 	}
+}
+
+func TestShare_OfASlowDeviceDelaysNoOther(t *testing.T) {
+	all := []*device{{speed: 1}, {speed: 1000}}
+	part := newWork(post.LabelJob{}, make([]byte, 10_000*post.LabelSize)).share(all[0], all)
+	require.LessOrEqual(t, part.count, uint64(10))
+}
+
+func TestDefaults_PreferDiscreteGPUs(t *testing.T) {
+	all := []Provider{{GPU: true, Integrated: true}, {ID: 1, GPU: true}, {ID: 2}, {ID: CPU}}
+	require.Equal(t, []uint32{1}, defaults(all))
+	require.Equal(t, []uint32{2}, defaults(all[2:]))
+	require.Empty(t, defaults(all[3:]))
+	require.Equal(t, []uint32{0}, defaults(slices.Delete(all, 1, 2)))
 }

@@ -79,7 +79,8 @@ func (w *work) share(d *device, all []*device) part {
 	if sum > 0 {
 		fraction = d.speed / sum
 	}
-	least := uint64(len(w.out))/post.LabelSize/64 + 1
+	// The smallest part is smaller for a slow device, or all others would wait for it.
+	least := uint64(float64(len(w.out)/post.LabelSize/64)*min(fraction*float64(len(all)), 1)) + 1
 	return w.cut(max(uint64(float64(left)*fraction/2), least))
 }
 

@@ -182,14 +182,15 @@ var vendor = regexp.MustCompile(`^\[\w+\] ([A-Za-z0-9]{1,63})`)
 
 // provider is an entry of `smeshery post providers --json`.
 type provider struct {
-	ID     uint32
-	Name   string
-	GPU    bool
-	Memory uint64
+	ID         uint32
+	Name       string
+	GPU        bool
+	Integrated bool
+	Memory     uint64
 }
 
 // parseProviders returns labels for the devices that a GPU worker uses: the GPUs, which are listed first, or else all
-// but the cores.
+// but the cores. Integrated GPUs count only without discrete ones.
 func parseProviders(output string) (map[string]string, error) {
 	var devices []provider
 	if err := json.Unmarshal([]byte(output), &devices); err != nil {
@@ -197,6 +198,9 @@ func parseProviders(output string) (map[string]string, error) {
 	}
 	gpus := len(devices) > 0 && devices[0].GPU
 	devices = slices.DeleteFunc(devices, func(d provider) bool { return d.ID == math.MaxUint32 || d.GPU != gpus })
+	if slices.ContainsFunc(devices, func(d provider) bool { return !d.Integrated }) {
+		devices = slices.DeleteFunc(devices, func(d provider) bool { return d.Integrated })
+	}
 	found := map[string]string{labelDevices: strconv.Itoa(len(devices))}
 	if len(devices) == 0 {
 		return found, nil

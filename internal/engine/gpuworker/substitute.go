@@ -1,0 +1,77 @@
+package gpuworker
+
+import (
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// slowFactor is how many times as long as the fastest other device a device may need for a range of its own size.
+const slowFactor = 2.5
+
+var errSlow = errors.New("the device is so slow that the others wait for it")
+
+// compute returns the labels of a range. If its device fails or is slow, another one computes it: the client could
+// only drop the whole server.
+func (q *turns) compute(d *device, job post.LabelJob, count uint32) (labels []byte, err error) {
+	for range q.devices {
+		if labels, err = q.attempt(d, job, count); err == nil {
+			break
+		}
+		if d, _ = q.substitute(d, job.N); d == nil {
+			break
+		}
+	}
+	return labels, err
+}
+
+// substitute returns the fastest other device that is prepared, and its seconds for a range; nil if there is none.
+func (q *turns) substitute(of *device, n uint64) (best *device, seconds float64) {
+	var fastest float64
+	for _, d := range q.devices {
+		if prepared, speed := d.state(); d != of && prepared == n && speed > fastest {
+			best, fastest, seconds = d, speed, max(float64(d.offer())/speed, rangeTime.Seconds())
+		}
+	}
+	return best, seconds
+}
+
+// attempt waits for a device, and has it compute a range. It returns as soon as the device is dropped.
+func (q *turns) attempt(d *device, job post.LabelJob, count uint32) ([]byte, error) {
+	check := time.NewTicker(rangeTime / 5)
+	defer check.Stop()
+	ranges, done := max(float64(count)/float64(d.offer()), 1), make(chan error, 1)
+	var labels []byte
+	var began atomic.Pointer[time.Time]
+	actor.Detach(func() (err error) {
+		d.busy <- struct{}{} // here, so that the checks do not cost its place in the queue
+		began.Store(new(time.Now()))
+		if err = d.failure(); err == nil {
+			labels, err = d.compute(job, count)
+		}
+		return err
+	}, func(err error) {
+		if err != nil && d.failure() == nil {
+			_ = d.drop(err)
+		}
+		<-d.busy
+		done <- err
+	})
+	for {
+		select {
+		case err := <-done:
+			return labels, err
+		case <-check.C:
+			if err := d.failure(); err != nil {
+				return nil, err
+			}
+			other, seconds := q.substitute(d, job.N)
+			if at := began.Load(); at != nil && other != nil && time.Since(*at).Seconds() > slowFactor*seconds*ranges {
+				return nil, d.drop(errSlow)
+			}
+		}
+	}
+}
