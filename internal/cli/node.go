@@ -28,6 +28,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
@@ -151,7 +152,9 @@ func (n *nodeClient) dialSocket(ctx context.Context) (context.Context, *grpc.Cli
 		return nil, nil, err
 	}
 	dial := func(ctx context.Context, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", datadir.Socket(*n.dir))
+		return hostos.AtSocket(datadir.Socket(*n.dir), func(path string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "unix", path)
+		})
 	}
 	switch probe, err := dial(ctx, ""); {
 	case errors.Is(err, fs.ErrPermission):

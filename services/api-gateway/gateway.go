@@ -224,8 +224,7 @@ func (s *Service) guard(o *serve.Options) (err error) {
 	return err
 }
 
-// openSocket adds the socket to open. A node runs without it, since a path may be too long for a socket, or its file
-// system may have none.
+// openSocket adds the socket to open. A node runs without it, since its file system may have no sockets.
 func (s *Service) openSocket(ctx context.Context, open map[string]runner, calls *budget.Budget) {
 	server, err := serve.ListenSocket(ctx, serve.Options{
 		Name: serve.Socket, Address: s.cfg.Socket, Limits: s.cfg.limits(serve.Private),

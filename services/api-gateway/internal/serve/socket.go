@@ -7,6 +7,8 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // ListenSocket is Listen for the Unix socket at o.Address. The permissions of its directory, which it makes private,
@@ -19,7 +21,13 @@ func ListenSocket(ctx context.Context, o Options, services []Service) (*Server, 
 	if err := os.Remove(o.Address); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	lis, err := new(net.ListenConfig).Listen(ctx, "unix", o.Address)
+	lis, err := hostos.AtSocket(o.Address, func(path string) (net.Listener, error) {
+		lis, err := new(net.ListenConfig).Listen(ctx, "unix", path)
+		if unix, ok := lis.(*net.UnixListener); ok {
+			unix.SetUnlinkOnClose(path == o.Address)
+		}
+		return lis, err
+	})
 	if err != nil {
 		return nil, err
 	}
