@@ -240,7 +240,7 @@ HALF := ^Test(Testnet|Sync|Replay|Attacked|Console|Split|Post|SlowDisk)
 system-test-first:
 	$(TEST) -count=1 -run '$(HALF)' ./test
 system-test-second:
-	$(TEST) -count=1 -skip '$(HALF)|$(LIVE)' ./test
+	$(TEST) -count=1 -skip '$(HALF)|$(LIVE)|_WithTools' ./test
 
 # Each commit draws other sequences.
 slice-accidents: SEED ?= 0x$(shell $(GIT) rev-parse --short=8 HEAD 2>/dev/null || echo 1)

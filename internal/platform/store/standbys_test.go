@@ -67,7 +67,7 @@ func TestMetrics_ReportAsynchronousStandbys(t *testing.T) {
 	r := replicated{t, server, storetest.Open(t, server.URL("postgres"), "")}
 	r.exec("CREATE ROLE plain LOGIN")
 
-	programs, err := postgres.FindBinDir(t.Context(), "")
+	programs, err := postgres.FindBinDir(t.Context(), 0)
 	require.NoError(t, err)
 	archiver := exec.CommandContext(t.Context(), filepath.Join(programs, "pg_receivewal"), "--no-sync",
 		"--dbname", server.URL("postgres"), "--directory", t.TempDir())

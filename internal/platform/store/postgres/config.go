@@ -67,6 +67,10 @@ var defaults = map[string]string{
 	"random_page_cost":        "1.1",
 	"log_timezone":            "UTC",
 	"timezone":                "UTC",
+	"port":                    "5432", // it is part of the socket's name
+
+	// systemd-logind deletes the other kinds when the user logs out, and all new connections then fail.
+	"dynamic_shared_memory_type": "mmap",
 }
 
 // arguments returns the arguments of the server program, in a stable order.

@@ -46,27 +46,10 @@ func writeAt(f *os.File, s string) error {
 	return err
 }
 
-// dataMajor returns the major version of the data, "" if there is none.
-func dataMajor(dataDir string) string {
-	b, err := os.ReadFile(filepath.Join(dataDir, "PG_VERSION"))
-	if err != nil {
-		return ""
-	}
-	return strings.TrimSpace(string(b))
-}
-
-// initialize creates the database cluster with initdb, if there is none. It uses another
-// directory, which it then renames.
+// initialize creates an empty database cluster in data.new/, which never has the only copy of anything.
 func (s *Server) initialize(ctx context.Context, bin string) error {
-	if dataMajor(s.layout.data) != "" {
-		return nil
-	}
-	s.log.Info("creating database", "dir", s.layout.dir)
-	for _, dir := range []string{s.layout.data, s.layout.fresh} {
-		// Without PG_VERSION they have no data.
-		if err := os.RemoveAll(dir); err != nil {
-			return err
-		}
+	if err := s.removeFresh(ctx); err != nil {
+		return err
 	}
 	if err := s.runner.mkdir(s.layout.fresh); err != nil {
 		return err
@@ -90,15 +73,22 @@ func (s *Server) initialize(ctx context.Context, bin string) error {
 	if err != nil {
 		return fmt.Errorf("initdb: %w: %s", err, strings.TrimSpace(out))
 	}
-	if err := os.Rename(s.layout.fresh, s.layout.data); err != nil {
-		return err
-	}
-	return syncDir(s.layout.dir)
+	return nil
 }
 
-// syncDir makes a rename in dir durable.
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
+func (s *Server) removeFresh(ctx context.Context) error {
+	if err := stopOld(ctx, s.layout.fresh, s.log); err != nil { // a killed pg_upgrade leaves its server
+		return err
+	}
+	return os.RemoveAll(s.layout.fresh)
+}
+
+// rename renames a directory durably. It fails if the new name exists.
+func rename(from, to string) error {
+	if err := os.Rename(from, to); err != nil {
+		return err
+	}
+	d, err := os.Open(filepath.Dir(to))
 	if err != nil {
 		return err
 	}
@@ -106,17 +96,15 @@ func syncDir(dir string) error {
 	return d.Sync()
 }
 
-// maxSocketPath is the length of sun_path without the final zero.
-const maxSocketPath = 107
-
 // socketName is the name of the server's socket.
 const socketName = ".s.PGSQL.5432"
 
 // makeSocketDir creates the directory of the socket: run/, or one below /tmp if the path of run/
-// is too long, or if the runner has no access to it. The path of the latter is stored in a file
-// and reused, so that connection strings stay valid after a restart.
+// is too long, would be read as a list, or if the runner has no access to it. The path of the latter is stored in a
+// file and reused, so that connection strings stay valid after a restart.
 func (s *Server) makeSocketDir() (string, error) {
-	if s.runner.hasAccess(s.layout.dir) && len(filepath.Join(s.layout.run, socketName)) <= maxSocketPath {
+	socket := filepath.Join(s.layout.run, socketName)
+	if s.runner.hasAccess(s.layout.dir) && len(socket) <= hostos.MaxSocketPath && !strings.Contains(socket, ",") {
 		return s.layout.run, s.runner.mkdir(s.layout.run)
 	}
 	dir, ok := s.storedSocketDir()

@@ -5,6 +5,8 @@
 //
 //	lock      locked by the smeshery process that uses the directory (flock)
 //	data/     the database cluster, created by initdb on the first start
+//	data.new/ a cluster that is being created or converted
+//	data.old/ the cluster from before Upgrade
 //	run/      the Unix socket; there is no TCP port
 //	log       the output of the server, rotated by size (package logfile)
 //
@@ -19,6 +21,8 @@
 // Invariants and failures:
 //   - Only one process can use a Dir; others get ErrInUse.
 //   - data/ is always complete: initdb uses another directory, which is then renamed.
+//   - data/ is never removed, and is created only if nothing has that name. Start rebuilds only files without data.
+//   - Start removes the variables PG* from the environment of this process.
 //   - The server stops with this process. It has its own process group, so that Ctrl-C
 //     signals only this process, and the kernel signals the server when this process ends.
 //   - After a kill -9, the old server may still be stopping. Start waits for all processes

@@ -14,7 +14,7 @@ import (
 
 // ErrNotInstalled is returned if the PostgreSQL server programs are not found.
 var ErrNotInstalled = errors.New("no PostgreSQL server programs found; install the Debian package postgresql " +
-	"(apt-get install postgresql), or name their directory in the configuration")
+	"(apt-get install postgresql), or add their directory to PATH")
 
 // programs are required in a directory of server programs.
 var programs = []string{"postgres", "initdb"}
@@ -22,25 +22,30 @@ var programs = []string{"postgres", "initdb"}
 // distributionDirs are the directories of distributions that are not in PATH.
 var distributionDirs = []string{"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin", "/usr/libexec/postgresql*"}
 
-// FindBinDir returns the directory of the server programs with a major version, which must be
-// that of existing data; empty is the newest.
-func FindBinDir(ctx context.Context, major string) (string, error) {
+// installed returns the directories with server programs: the distribution's from the newest on, then those in PATH.
+func installed() []string {
 	var dirs []string
 	for _, pattern := range distributionDirs {
 		found, _ := filepath.Glob(pattern)
 		dirs = append(dirs, found...)
 	}
 	slices.SortFunc(dirs, func(a, b string) int { return versionOf(b) - versionOf(a) })
-	if path, err := exec.LookPath("postgres"); err == nil {
-		if real, err := filepath.EvalSymlinks(path); err == nil {
+	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
+		if real, err := filepath.EvalSymlinks(filepath.Join(dir, "postgres")); err == nil && filepath.IsAbs(dir) {
 			dirs = append(dirs, filepath.Dir(real))
 		}
 	}
-	dirs = slices.DeleteFunc(dirs, func(d string) bool { return !complete(d) })
+	return slices.DeleteFunc(dirs, func(d string) bool { return !complete(d) })
+}
+
+// FindBinDir returns the directory of the server programs with a major version, which must be
+// that of existing data; 0 is the newest.
+func FindBinDir(ctx context.Context, major int) (string, error) {
+	dirs := installed()
 	if len(dirs) == 0 {
 		return "", ErrNotInstalled
 	}
-	if major == "" {
+	if major == 0 {
 		return dirs[0], nil
 	}
 	for _, d := range dirs {
@@ -48,9 +53,10 @@ func FindBinDir(ctx context.Context, major string) (string, error) {
 			return d, nil
 		}
 	}
-	return "", fmt.Errorf("the data requires PostgreSQL %s, which is not installed; install the Debian package "+
-		"postgresql-%s (found only %s)",
-		major, major, strings.Join(dirs, ", "))
+	return "", fmt.Errorf("the data requires PostgreSQL %[1]d, which is not installed (found only %[2]s); install "+
+		"postgresql-%[1]d from your distribution or from apt.postgresql.org, or add a directory with its programs to "+
+		"PATH. Then `smeshery migrate --data-dir DIR --upgrade-postgres` can convert the data to a newer version",
+		major, strings.Join(dirs, ", "))
 }
 
 func complete(dir string) bool {
@@ -72,16 +78,11 @@ func versionOf(dir string) int {
 	return 0
 }
 
-// programMajor returns the major version of the server program.
-func programMajor(ctx context.Context, dir string) string {
-	out, err := exec.CommandContext(ctx, filepath.Join(dir, "postgres"), "--version").Output()
-	if err != nil {
-		return ""
-	}
-	// postgres (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)
-	if fields := strings.Fields(string(out)); len(fields) >= 3 {
-		major, _, _ := strings.Cut(fields[2], ".")
-		return major
-	}
-	return ""
+// programMajor returns the major version of the server program; 0 if that does not run.
+func programMajor(ctx context.Context, dir string) (major int) {
+	cmd := exec.CommandContext(ctx, filepath.Join(dir, "postgres"), "--version")
+	cmd.Dir, cmd.Env = "/", []string{} // the server gets no LD_LIBRARY_PATH either
+	out, _ := cmd.Output()
+	_, _ = fmt.Sscanf(string(out), "postgres (PostgreSQL) %d", &major)
+	return major
 }

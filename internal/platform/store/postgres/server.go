@@ -42,63 +42,55 @@ type Server struct {
 
 // layout has the paths of the files in Config.Dir.
 type layout struct {
-	dir, data, fresh, run, lock, log, socket string
+	dir, data, fresh, old, run, lock, log, socket string
 }
 
 func layoutOf(dir string) layout {
 	in := func(name string) string { return filepath.Join(dir, name) }
-	return layout{dir, in("data"), in("data.new"), in("run"), in("lock"), in("log"), in("socket")}
+	return layout{dir, in("data"), in("data.new"), in("data.old"), in("run"), in("lock"), in("log"), in("socket")}
 }
 
 // Start starts the server, creates the database if it does not exist, and returns when it accepts
 // connections. This may take long after a crash; ctx is the limit. The error is ErrInUse,
-// ErrNotInstalled, or has the end of the server's log.
+// ErrNotInstalled, ErrUnreadable, or has the end of the server's log.
 func Start(ctx context.Context, cfg Config) (*Server, error) {
-	cfg, err := cfg.withDefaults()
+	s, err := open(cfg)
 	if err != nil {
-		return nil, err
-	}
-	s := &Server{
-		cfg: cfg, layout: layoutOf(cfg.Dir), log: cfg.Log,
-		detached: cfg.WhileLocked != "", done: make(chan struct{}),
-	}
-	if err := os.MkdirAll(cfg.Dir, 0o711); err != nil {
-		return nil, fmt.Errorf("postgres directory: %w", err)
-	}
-	if s.lock, err = lockDir(s.layout.lock); err != nil {
 		return nil, err
 	}
 	if err := s.start(ctx); err != nil {
 		s.Stop(context.Background())
-		return nil, fmt.Errorf("start postgres in %s: %w", cfg.Dir, err)
+		return nil, fmt.Errorf("start postgres in %s: %w", s.cfg.Dir, err)
 	}
 	return s, nil
 }
 
-func (s *Server) start(ctx context.Context) (err error) {
-	if s.runner, err = chooseRunner(s.cfg, s.layout.data); err != nil {
-		return err
+// open locks the directory.
+func open(cfg Config) (*Server, error) {
+	clearEnvironment()
+	cfg, err := cfg.withDefaults()
+	if err != nil {
+		return nil, err
 	}
+	s := &Server{cfg: cfg, layout: layoutOf(cfg.Dir), log: cfg.Log, detached: cfg.WhileLocked != ""}
+	if err := os.MkdirAll(cfg.Dir, 0o711); err != nil {
+		return nil, fmt.Errorf("postgres directory: %w", err)
+	}
+	if s.runner, err = chooseRunner(s.cfg, s.layout.data); err != nil {
+		return nil, err
+	}
+	s.lock, err = lockDir(s.layout.lock)
+	return s, err
+}
+
+func (s *Server) start(ctx context.Context) (err error) {
 	if s.runner.drop {
 		if err := os.Chmod(s.layout.dir, 0o711); err != nil {
 			return err
 		}
 	}
-	bin := s.cfg.BinDir
-	if bin == "" {
-		if bin, err = FindBinDir(ctx, dataMajor(s.layout.data)); err != nil {
-			return err
-		}
-	} else if !complete(bin) {
-		return fmt.Errorf("%s: %w", bin, ErrNotInstalled)
-	}
-	if err := stopOld(ctx, s.layout.data, s.log); err != nil {
-		return err
-	}
-	if err := s.initialize(ctx, bin); err != nil {
-		return err
-	}
-	if err := os.Remove(filepath.Join(s.layout.data, "postmaster.pid")); err != nil && !errors.Is(err, os.ErrNotExist) {
+	bin, err := s.prepareData(ctx)
+	if err != nil {
 		return err
 	}
 	if s.socket, err = s.makeSocketDir(); err != nil {
@@ -111,6 +103,31 @@ func (s *Server) start(ctx context.Context) (err error) {
 		return err
 	}
 	return s.setUp(ctx)
+}
+
+// prepareData creates or repairs data/, and returns the directory of its programs.
+func (s *Server) prepareData(ctx context.Context) (bin string, err error) {
+	major, err := s.layout.dataMajor()
+	if err != nil {
+		return "", err
+	}
+	if bin = s.cfg.BinDir; bin == "" {
+		if bin, err = FindBinDir(ctx, major); err != nil {
+			return "", err
+		}
+	} else if !complete(bin) {
+		return "", fmt.Errorf("%s: %w", bin, ErrNotInstalled)
+	}
+	if major != 0 {
+		err = stopOld(ctx, s.layout.data, s.log)
+	} else if err = s.initialize(ctx, bin); err == nil {
+		s.log.Info("creating database", "dir", s.layout.dir)
+		err = rename(s.layout.fresh, s.layout.data)
+	}
+	if err != nil {
+		return "", err
+	}
+	return bin, s.repair(major)
 }
 
 // launch starts the server program. The kernel sends the parent-death signal when the thread that
@@ -133,6 +150,7 @@ func (s *Server) launch(bin string) error {
 	// Backends that outlive a killed server still have the pipe to the log.
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = out, out, time.Second
 	started := make(chan error)
+	s.done = make(chan struct{})
 	actor.Detach(func() error {
 		runtime.LockOSThread()
 		defer func() { _ = out.Close() }()
@@ -167,11 +185,11 @@ wait $server
 kill $watcher`
 
 // command returns a command that runs as the runner, with a directory as an argument. If the
-// runner has no access to its path, the command receives it as file descriptor 3.
+// runner has no access to its path, or a shell would misread it, the command receives it as file descriptor 3.
 func (s *Server) command(dir string, argv func(dir string) []string) (*exec.Cmd, io.Closer, error) {
 	var extra []*os.File
 	var closer io.Closer = io.NopCloser(nil)
-	if !s.runner.hasAccess(dir) {
+	if !s.runner.hasAccess(dir) || strings.ContainsAny(dir, "\"'`$\\\r\n") {
 		f, err := os.Open(dir)
 		if err != nil {
 			return nil, nil, err
@@ -223,6 +241,10 @@ func (s *Server) Err() error {
 // Config.WhileLocked it only unlocks the directory.
 func (s *Server) Stop(ctx context.Context) {
 	defer s.unlock()
+	s.terminate(ctx)
+}
+
+func (s *Server) terminate(ctx context.Context) {
 	if s.detached || s.pid == 0 {
 		return
 	}
@@ -247,20 +269,27 @@ func (s *Server) Stop(ctx context.Context) {
 }
 
 func (s *Server) unlock() {
-	if err := s.lock.Close(); err != nil {
+	if err := s.lock.Close(); err != nil && !errors.Is(err, os.ErrClosed) {
 		s.log.Error("unlocking the postgres directory failed", "dir", s.layout.dir, telemetry.KeyErr, err)
 	}
 }
 
+// probe opens a new connection.
+func (s *Server) probe(ctx context.Context) error {
+	conn, err := pgx.Connect(ctx, s.URL("postgres"))
+	if err != nil {
+		return err
+	}
+	return conn.Close(ctx)
+}
+
 // waitReady waits until the server accepts connections.
 func (s *Server) waitReady(ctx context.Context) error {
-	var last error
 	for {
-		conn, err := pgx.Connect(ctx, s.URL("postgres"))
-		if err == nil {
-			return conn.Close(ctx)
+		last := s.probe(ctx)
+		if last == nil {
+			return nil
 		}
-		last = err
 		select {
 		case <-s.done:
 			return fmt.Errorf("the server exited: %w: %s", s.err, tail(s.layout.log))
@@ -308,5 +337,3 @@ func tail(path string) string {
 	lines := strings.Split(strings.TrimSpace(string(b)), "\n")
 	return strings.Join(lines[max(0, len(lines)-6):], " | ")
 }
-
-func parent(dir string) string { return filepath.Dir(dir) }

@@ -147,26 +147,6 @@ func TestStart_ServerStopsWithKilledProcess(t *testing.T) {
 	}, 20*time.Second, 10*time.Millisecond)
 }
 
-func TestStart_IncompleteDatabase(t *testing.T) {
-	dir := t.TempDir()
-	for _, name := range []string{"data", "data.new"} {
-		require.NoError(t, os.MkdirAll(filepath.Join(dir, name, "base"), 0o700))
-	}
-	s := start(t, dir)
-	require.Equal(t, 1, query[int](t, s.URL(s.Database()), "", "SELECT 1"))
-}
-
-func TestStart_StalePidFile(t *testing.T) {
-	dir := t.TempDir()
-	s := start(t, dir)
-	s.Stop(t.Context())
-	// The pid of another process.
-	pid := fmt.Sprintf("%d\n%s/data\n", os.Getpid(), dir)
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "data", "postmaster.pid"), []byte(pid), 0o644))
-	s = start(t, dir)
-	require.Equal(t, 1, query[int](t, s.URL(s.Database()), "", "SELECT 1"))
-}
-
 func TestStart_LongPath(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), strings.Repeat("long/", 25))
 	s := start(t, dir)

@@ -7,13 +7,18 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"syscall"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
-// Supervised is a private server that is restarted, on the same socket, whenever it exits.
+// Supervised is a private server that is restarted, on the same socket, whenever it exits or refuses connections.
 type Supervised struct {
-	cfg Config
+	cfg           Config
+	probeInterval time.Duration
 
 	mu     sync.Mutex
 	server *Server
@@ -30,7 +35,7 @@ func StartSupervised(ctx context.Context, cfg Config) (*Supervised, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Supervised{cfg: cfg, server: server}, nil
+	return &Supervised{cfg: cfg, probeInterval: 3 * time.Second, server: server}, nil
 }
 
 func (s *Supervised) current() *Server {
@@ -56,14 +61,47 @@ func (s *Supervised) Supervise(ctx context.Context, fail func(error)) {
 			} else if err != nil {
 				return err
 			}
-			server := s.current()
-			select {
-			case <-ctx.Done():
-				return nil
-			case <-server.Done():
-				return fmt.Errorf("database exited unexpectedly: %w", server.Err())
-			}
+			return s.current().watch(ctx, s.probeInterval)
 		})
+}
+
+// refusals is the number of probes in a row after which a server is restarted.
+const refusals = 3
+
+// watch returns an error when the server has exited. It stops a server that refuses connections.
+func (s *Server) watch(ctx context.Context, interval time.Duration) (err error) {
+	probes := time.NewTicker(interval)
+	defer probes.Stop()
+	for refused := 0; refused < refusals; {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-s.done:
+			return fmt.Errorf("database exited unexpectedly: %w", s.Err())
+		case <-probes.C:
+		}
+		refused++
+		if err = s.probe(ctx); !needsRestart(err) {
+			refused = 0
+		}
+	}
+	stopping, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	s.terminate(stopping)
+	return fmt.Errorf("database refused connections: %w", err)
+}
+
+// needsRestart is false for a server that is slow, lacks resources, or recovers: a restart would only delay it.
+func needsRestart(err error) bool {
+	refusal, ok := errors.AsType[*pgconn.PgError](err)
+	switch {
+	case !ok:
+		return errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ECONNREFUSED)
+	case refusal.Code == "57P03": // after SIGTERM it waits for the end of the node's sessions
+		return strings.Contains(refusal.Message, "shutting down")
+	}
+	// Errors of the system, internal errors, and shared memory that cannot be attached.
+	return strings.HasPrefix(refusal.Code, "58") || strings.HasPrefix(refusal.Code, "XX") || refusal.Code == "55000"
 }
 
 // restarts is how often a restart is tried, over about two minutes. A full disk has no

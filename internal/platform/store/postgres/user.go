@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/user"
+	"path/filepath"
 	"strconv"
 
 	"github.com/smeshery/smeshery/internal/platform/hostos"
@@ -67,7 +68,10 @@ func (r runner) hasAccess(dir string) bool {
 	if !r.drop {
 		return true
 	}
-	for ; ; dir = parent(dir) {
+	if target, err := filepath.EvalSymlinks(dir); err != nil || target != dir && !r.hasAccess(target) {
+		return false
+	}
+	for ; ; dir = filepath.Dir(dir) {
 		st, err := os.Stat(dir)
 		if err != nil {
 			return false

@@ -3,6 +3,8 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"os"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -23,4 +25,19 @@ func compressWAL(ctx context.Context, conn *pgx.Conn) error {
 		return fmt.Errorf("select compression of the WAL: %w", err)
 	}
 	return nil
+}
+
+// resetCompression undoes compressWAL until the next start. The old programs for an upgrade may be of another build.
+func (s *Server) resetCompression() error {
+	const name = "postgresql.auto.conf"
+	data, err := os.OpenRoot(s.layout.data)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = data.Close() }()
+	raw, err := data.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	return s.replace(name, strings.Replace(string(raw), "\nwal_compression = 'zstd'", "", 1))
 }

@@ -17,7 +17,7 @@ import (
 // which follows no primary, so it lacks every later commit when it is promoted.
 func BaseBackup(t TB, primary *postgres.Server) string {
 	t.Helper()
-	programs, err := postgres.FindBinDir(t.Context(), "")
+	programs, err := postgres.FindBinDir(t.Context(), 0)
 	require.NoError(t, err)
 	dir := t.TempDir()
 	data := filepath.Join(dir, "data")

@@ -1,0 +1,118 @@
+package postgres_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+)
+
+// openDir returns a short path that the server's user can enter.
+func openDir(t *testing.T) string {
+	dir, err := os.MkdirTemp("/tmp", "pg") //nolint:usetesting // that of the test is private
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	require.NoError(t, os.Chmod(dir, 0o711))
+	return dir
+}
+
+func TestStart_LeavesWhatItCannotRead(t *testing.T) {
+	const version = "data/PG_VERSION"
+	for name, accident := range map[string]func(*os.Root) error{
+		"no version":          func(*os.Root) error { return nil },
+		"empty version":       func(r *os.Root) error { return r.WriteFile(version, nil, 0o600) },
+		"damaged version":     func(r *os.Root) error { return r.WriteFile(version, []byte("x"), 0o600) },
+		"unreadable version":  func(r *os.Root) error { return r.Mkdir(version, 0o700) },
+		"interrupted upgrade": func(r *os.Root) error { return r.Rename("data", "data.old") },
+		"unplugged disk": func(r *os.Root) error {
+			require.NoError(t, r.Rename("data", "away"))
+			return r.Symlink("disk", "data")
+		},
+	} {
+		root, err := os.OpenRoot(t.TempDir())
+		require.NoError(t, err)
+		require.NoError(t, root.MkdirAll("data/rows", 0o700))
+		require.NoError(t, accident(root))
+		require.NoError(t, root.Close())
+		_, err = postgres.Start(t.Context(), postgres.Config{Dir: root.Name()})
+		require.ErrorIs(t, err, postgres.ErrUnreadable, name)
+		rows, _ := filepath.Glob(root.Name() + "/*/rows")
+		require.Len(t, rows, 1, name)
+	}
+}
+
+func TestStart_RebuildsWhatIsDisposable(t *testing.T) {
+	dir := openDir(t)
+	require.NoError(t, os.MkdirAll(dir+"/data.new/base", 0o700)) // of an interrupted first start
+	s := start(t, dir)
+	query[int](t, s.URL(s.Database()), "CREATE TABLE t AS SELECT 7 AS n", "SELECT 1")
+	restart := func() {
+		s = start(t, dir)
+		require.Equal(t, 7, query[int](t, s.URL(s.Database()), "", "SELECT n FROM t"))
+		s.Stop(t.Context())
+	}
+	s.Stop(t.Context())
+	for _, size := range []int{0, 10} {
+		for _, name := range []string{
+			"lock", "socket", "run/.s.PGSQL.5432", "run/.s.PGSQL.5432.lock", "data/postmaster.pid", "data/PG_VERSION",
+			"data/postmaster.opts", "data/pg_hba.conf", "data/pg_ident.conf", "data/postgresql.conf",
+			"data/postgresql.auto.conf", "data/pg_logical/replorigin_checkpoint", "data/pg_stat/pgstat.stat",
+		} {
+			require.NoError(t, os.WriteFile(filepath.Join(dir, name), make([]byte, size), 0o644))
+		}
+		restart()
+	}
+
+	all, _ := filepath.Glob(dir + "/data/*")
+	for _, path := range all {
+		_ = syscall.Rmdir(path) // those that are empty
+	}
+	require.NoError(t, os.Chmod(dir+"/data", 0o777))
+	require.NoError(t, os.WriteFile(dir+"/data/postmaster.pid", fmt.Appendln(nil, os.Getpid()), 0o644))
+	for _, name := range []string{"PGUSER", "PGPORT", "PGSERVICE", "PGOPTIONS", "PGTZ", "PGTARGETSESSIONATTRS"} {
+		t.Setenv(name, "other")
+	}
+	renamed := filepath.Join(openDir(t), `a, "ü" $b%+&'`)
+	require.NoError(t, os.Rename(dir, renamed))
+	dir = renamed
+	restart()
+}
+
+func TestSupervised_RestartsAServerThatRefuses(t *testing.T) {
+	dir := openDir(t)
+	server, err := postgres.StartSupervised(t.Context(), postgres.Config{Dir: dir, Settings: fast})
+	require.NoError(t, err)
+	server.SetProbeInterval(50 * time.Millisecond)
+	var running sync.WaitGroup
+	running.Go(func() { server.Supervise(t.Context(), func(err error) { t.Error(err) }) })
+	t.Cleanup(func() {
+		running.Wait()
+		server.Stop(context.Background())
+	})
+	for name, accident := range map[string]func(pid int) error{
+		"socket removed": func(int) error { return os.RemoveAll(dir + "/run") },
+		"SIGTERM":        func(pid int) error { return syscall.Kill(pid, syscall.SIGTERM) },
+		"shared memory removed": func(pid int) error {
+			maps, _ := os.ReadFile(fmt.Sprintf("/proc/%d/maps", pid))
+			require.NotContains(t, string(maps), "/dev/shm/PostgreSQL", "logind would remove it")
+			return os.RemoveAll(dir + "/data/pg_dynshmem")
+		},
+	} {
+		session, err := pgx.Connect(t.Context(), server.URL())
+		require.NoError(t, err)
+		before := server.PID()
+		require.NoError(t, accident(before))
+		require.Eventually(t, func() bool { return server.PID() != before }, time.Minute, 10*time.Millisecond, name)
+		require.Equal(t, 1, query[int](t, server.URL(), "", "SELECT 1"))
+		_ = session.Close(t.Context())
+	}
+}

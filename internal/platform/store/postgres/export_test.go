@@ -1,0 +1,9 @@
+package postgres
+
+import "time"
+
+// SetProbeInterval must be called before Supervise.
+func (s *Supervised) SetProbeInterval(d time.Duration) { s.probeInterval = d }
+
+// PID returns that of the last server that has started.
+func (s *Supervised) PID() int { return s.current().pid }
