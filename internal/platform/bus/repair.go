@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -69,4 +71,18 @@ func writable(dir string) bool {
 	}
 	_, err = f.Write(make([]byte, repairSpace))
 	return errors.Join(err, f.Sync(), f.Close(), os.Remove(f.Name())) == nil
+}
+
+// dropConsumers removes the consumers of a single server that is stopped, because one damaged file of a consumer
+// prevents its creation for good. Nothing is lost: a work queue has only the messages that are not acknowledged, and
+// followers have their own cursors.
+func dropConsumers(storeDir string) (err error) {
+	for _, stream := range contract.Streams(1) {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(streamDir(storeDir, stream.Name), "obs")))
+	}
+	return err
+}
+
+func streamDir(storeDir, name string) string {
+	return filepath.Join(storeDir, natsd.JetStreamStoreDir, natsd.DEFAULT_GLOBAL_ACCOUNT, "streams", name)
 }

@@ -78,7 +78,7 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 		s.temp, opts.StoreDir = dir, dir
 	}
 	s.storeDir = opts.StoreDir
-	ns, err := natsd.NewServer(opts)
+	ns, err := newServer(opts)
 	if err != nil {
 		s.removeTemp()
 		return nil, fmt.Errorf("start nats: %w", err)
@@ -112,7 +112,7 @@ func RunServer(ctx context.Context, file string) error {
 		return fmt.Errorf("configure nats: %w", err)
 	}
 	opts.NoSigs, opts.MaxSubs = true, cmp.Or(opts.MaxSubs, maxSubscriptions)
-	ns, err := natsd.NewServer(opts)
+	ns, err := newServer(opts)
 	if err != nil {
 		return fmt.Errorf("start nats: %w", err)
 	}
@@ -128,6 +128,15 @@ func RunServer(ctx context.Context, file string) error {
 	}
 	ns.WaitForShutdown()
 	return nil
+}
+
+func newServer(opts *natsd.Options) (*natsd.Server, error) {
+	if opts.StoreDir != "" && opts.Cluster.Port == 0 {
+		if err := dropConsumers(opts.StoreDir); err != nil {
+			return nil, err
+		}
+	}
+	return natsd.NewServer(opts)
 }
 
 func (s *Server) makeStreams() error {
