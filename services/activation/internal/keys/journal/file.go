@@ -94,7 +94,7 @@ func (j *Journal) reload(f *os.File, place string) error {
 	if err := j.readFrames(found, frames); err != nil {
 		return err
 	}
-	j.inPlace = place != "" && place == j.header.Place
+	j.inPlace = place != "" && place == j.header.Place && !hasGap(frames)
 	for id, r := range j.known {
 		onDisk := found[id]
 		if onDisk != nil {

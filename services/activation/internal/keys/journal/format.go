@@ -55,6 +55,22 @@ func cutFrame(b []byte) (payload, rest []byte) {
 	return body[:size], body[size:]
 }
 
+// hasGap reports whether the last frame follows a damaged one. Unlike a frame that a crash has cut off, that one was
+// complete, so its signatures may have been sent.
+func hasGap(frames []byte) bool {
+	for payload := frames; payload != nil; {
+		payload, frames = cutFrame(frames)
+	}
+	for ; len(frames) > frameStart; frames = frames[1:] {
+		if int64(binary.BigEndian.Uint32(frames)) == int64(len(frames)-frameStart) {
+			if payload, _ := cutFrame(frames); payload != nil {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // cutHeader returns the zero header, and no rest, if the header is damaged.
 func cutHeader(b []byte) (h header, rest []byte, err error) {
 	payload, rest := cutFrame(b)

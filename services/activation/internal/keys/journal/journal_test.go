@@ -66,6 +66,20 @@ func TestJournal_IncompleteFrameLosesNothingElse(t *testing.T) {
 	}
 }
 
+// Such a file must not vouch for a database that was restored.
+func TestJournal_NoticesADamagedFrame(t *testing.T) {
+	dir, j := generated(t)
+	put(t, j, 1)
+	second := j.read.offset
+	put(t, j, 2)
+	put(t, j, 3)
+	raw, err := os.ReadFile(j.path())
+	require.NoError(t, err)
+	clear(raw[second : second+frameStart])
+	require.NoError(t, os.WriteFile(j.path(), raw, 0o600))
+	expect(t, New(dir), 1, false)
+}
+
 func TestJournal_NoticesThatItWasSetBack(t *testing.T) {
 	dir, j := generated(t)
 	put(t, j, 1)
