@@ -141,7 +141,7 @@ func CheckDir(dir string, network network.Genesis) error {
 		return err
 	}
 	if d := found.difference(genesisOf(network)); d != "" {
-		return fmt.Errorf("%s: %w: it has %s; use another --data-dir, or remove this one", dir, ErrOtherNetwork, d)
+		return fmt.Errorf("%s: %w: it has %s; use its settings, or another --data-dir", dir, ErrOtherNetwork, d)
 	}
 	return nil
 }

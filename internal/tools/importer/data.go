@@ -96,6 +96,8 @@ func (d *Data) Use(dir string, move bool) error {
 			return fmt.Errorf("%w: %s, not %s", ErrOtherData, at, d.Dir)
 		}
 		return nil
+	} else if !errors.Is(err, os.ErrNotExist) {
+		return err
 	}
 	if !move {
 		there, err := filepath.EvalSymlinks(d.Dir)

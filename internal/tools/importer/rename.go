@@ -79,7 +79,10 @@ func (i *Identity) RenameKey() error {
 		if !moved && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("%s exists; rename %s manually", filepath.Join(dir, c.Name+movedSuffix), c.Name)
 		}
-		if inUse, err := has(c.Name); moved && !inUse && (err == nil || errors.Is(err, fs.ErrNotExist)) {
+		if inUse, err := has(c.Name); moved && !inUse {
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return err // it may be another key, which must not replace the renamed one
+			}
 			continue
 		}
 		if err := os.Rename(filepath.Join(dir, c.Name), filepath.Join(dir, c.Name+movedSuffix)); err != nil {

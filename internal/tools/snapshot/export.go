@@ -32,6 +32,8 @@ var ErrPruned = errors.New("this node has deleted old ballots or ATXs (--retain-
 func Export(ctx context.Context, url, path string, progress Progress) (map[source.Kind]int, error) {
 	if _, err := os.Lstat(path); err == nil {
 		return nil, fmt.Errorf("%s: %w", path, fs.ErrExist)
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
 	}
 	if !strings.HasSuffix(path, ".zst") {
 		return export(ctx, url, path, progress)

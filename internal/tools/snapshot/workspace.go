@@ -120,6 +120,9 @@ func isCompressed(path string) (bool, error) {
 	defer f.Close()
 	start := make([]byte, zstd.HeaderMaxSize)
 	n, err := io.ReadFull(f, start)
+	if errors.As(err, new(*os.PathError)) {
+		return false, err // a damaged download would be removed
+	}
 	if bytes.HasPrefix(start, []byte("SQLite format 3")) {
 		return false, nil
 	}
