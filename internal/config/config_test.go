@@ -422,3 +422,7 @@ func TestResolve_AcceptsTheSettingsOfVersion18(t *testing.T) {
 	require.Equal(t, []string{"main.db-conn-idle-timeout", "syncer.reconc-sync"}, c.Ignored())
 	require.NoError(t, c.Inexact())
 }
+
+func TestResolve_FileOfAnEditorOnWindows(t *testing.T) {
+	require.Equal(t, "x", resolve(t, "\ufeff{\r\n\"smeshery\": {\"name\": \"x\"}}\r\n").Smeshery.Name)
+}

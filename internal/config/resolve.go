@@ -163,10 +163,15 @@ func parse(raw []byte, extension string) (*viper.Viper, error) {
 	if kind := strings.TrimPrefix(extension, "."); slices.Contains([]string{"yaml", "yml", "toml"}, kind) {
 		v.SetConfigType(kind)
 	}
-	if err := v.ReadConfig(bytes.NewReader(raw)); err != nil {
+	if err := v.ReadConfig(withoutBOM(raw)); err != nil {
 		return nil, fmt.Errorf("can't load config: %w", err)
 	}
 	return v, nil
+}
+
+// withoutBOM omits the byte order mark that some editors add.
+func withoutBOM(raw []byte) *bytes.Reader {
+	return bytes.NewReader(bytes.TrimPrefix(raw, []byte("\ufeff")))
 }
 
 // apply applies the values of a file.
@@ -208,7 +213,7 @@ func (c *Config) environ(v *viper.Viper) {
 
 // exact returns the values of a file, with JSON's numbers as they are written.
 func exact(raw []byte, v *viper.Viper) map[string]any {
-	d := json.NewDecoder(bytes.NewReader(raw))
+	d := json.NewDecoder(withoutBOM(raw))
 	d.UseNumber()
 	var values map[string]any
 	if d.Decode(&values) == nil {

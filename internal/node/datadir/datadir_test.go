@@ -273,6 +273,9 @@ func TestSeed_IsGeneratedOnce(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "seed"), []byte("abc\n"), 0o600))
 	_, err = datadir.Seed(dir, rand.Reader)
 	require.ErrorContains(t, err, "remove it, and a new one is generated")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "seed"), make([]byte, 65), 0o600))
+	_, err = datadir.Seed(dir, rand.Reader)
+	require.NoError(t, err, "a zeroed file is replaced")
 }
 
 func TestToken_IsPrivate(t *testing.T) {

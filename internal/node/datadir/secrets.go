@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -36,6 +37,9 @@ func Token(dir string, random io.Reader) (string, error) {
 func secret(dir, name string, random io.Reader) ([]byte, error) {
 	path := filepath.Join(dir, name)
 	raw, err := os.ReadFile(path)
+	if err == nil && strings.Trim(string(raw), "\x00") == "" { // nothing is left of it
+		err = cmp.Or(os.Remove(path), fs.ErrNotExist)
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		if err := generate(dir, path, random); err != nil {
 			return nil, fmt.Errorf("--data-dir: %w", err)

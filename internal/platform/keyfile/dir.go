@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
@@ -41,7 +42,9 @@ func Load(dir string) ([]Identity, error) {
 	var found []Identity
 	names := map[wire.NodeID]string{}
 	for _, entry := range entries {
-		if entry.IsDir() || filepath.Ext(entry.Name()) != extension {
+		// Emacs and macOS put such files beside a key.
+		sidecar := strings.HasPrefix(entry.Name(), ".#") || strings.HasPrefix(entry.Name(), "._")
+		if sidecar || entry.IsDir() || filepath.Ext(entry.Name()) != extension {
 			continue
 		}
 		file, err := Read(dir, entry.Name())
@@ -72,6 +75,10 @@ func Read(dir, name string) (Identity, error) {
 	if len(content) == 0 {
 		return Identity{}, fmt.Errorf(
 			"%w: %s is empty, as a full disk can leave it; restore it from a backup, or remove it", ErrLength, name)
+	}
+	if len(content) > Size && strings.TrimSpace(string(content[Size:])) == "" { // spec 01 §19 refuses it
+		return Identity{}, fmt.Errorf("%w: %s ends with a line break, as editors add it: truncate -s %d %q",
+			ErrLength, name, Size, filepath.Join(dir, name))
 	}
 	key, err := Parse(content)
 	if err != nil {

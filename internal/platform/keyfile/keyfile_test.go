@@ -129,3 +129,16 @@ func TestLoad_NamesAnEmptyFile(t *testing.T) {
 	_, err := Load(dir)
 	require.ErrorContains(t, err, "a.key is empty")
 }
+
+func TestLoad_AfterAnEditor(t *testing.T) {
+	dir, key := t.TempDir(), signing.NewKey([32]byte{1})
+	require.NoError(t, os.Symlink("user@host.1", filepath.Join(dir, ".#a.key")))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "._a.key"), nil, 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "a.key"), append(Format(key), '\n'), 0o600))
+	_, err := Load(dir)
+	require.ErrorContains(t, err, "truncate -s 128")
+	require.NoError(t, os.Truncate(filepath.Join(dir, "a.key"), 128))
+	found, err := Load(dir)
+	require.NoError(t, err)
+	require.Equal(t, []Identity{{"a.key", key}}, found)
+}

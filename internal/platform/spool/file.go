@@ -18,7 +18,10 @@ type File struct {
 // Write implements io.Writer.
 func (f *File) Write(p []byte) (n int, err error) {
 	if f.file == nil {
-		if f.file, err = os.CreateTemp("", "smeshery-spool-"); err == nil {
+		if f.file, err = os.CreateTemp("", "smeshery-spool-"); errors.Is(err, os.ErrNotExist) {
+			f.file, err = os.CreateTemp("/tmp", "smeshery-spool-") // $TMPDIR may end with the user's session
+		}
+		if err == nil {
 			_ = os.Remove(f.file.Name()) // so that a crash leaves nothing; Close repeats it where open files stay
 		}
 	}
