@@ -141,6 +141,9 @@ func databaseBoard() *dashboard.DashboardBuilder {
 		WithPanel(graph("Processes that cannot work", units.Short,
 			query("sum by (component, cause) (smeshery_process_unable)", "{{component}}: {{cause}}"),
 		)).
+		WithPanel(graph("Time until certificates expire", units.Seconds,
+			query("min by (certificate) (smeshery_process_certificate_remaining_seconds)", "{{certificate}}"),
+		)).
 		WithPanel(graph("Hit rate of the account cache", units.PercentUnit,
 			query(
 				orZero("sum(rate(smeshery_state_cache_hits_total"+rate+")) / "+

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -70,6 +71,7 @@ func (f *gpuWorkerFlags) parse(args []string) error {
 func (f *gpuWorkerFlags) serve(ctx context.Context, e *env) error {
 	log := telemetry.NewLogger(e.stderr, f.logs)
 	registry := telemetry.NewProcessRegistry(version.Get().Version, version.Get().Commit)
+	registry.MustRegister(mtls.Metrics())
 	f.server.Log, f.server.Registry = log, registry
 	var probes net.Listener
 	if f.admin != "" {
@@ -94,7 +96,11 @@ func (f *gpuWorkerFlags) serve(ctx context.Context, e *env) error {
 	for _, d := range f.server.Devices {
 		log.Info("device selected", "device", d.ID, "name", d.Name)
 	}
-	log.Info("gpu-worker ready", "address", server.Addr().String())
+	if err := mtls.In(f.server.Certs).Valid(time.Now()); err != nil {
+		log.Error("gpu-worker not ready", telemetry.KeyErr, err)
+	} else {
+		log.Info("gpu-worker ready", "address", server.Addr().String())
+	}
 	return server.Run(ctx)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -41,7 +42,7 @@ func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
 		unable:   telemetry.NewUnable(),
 		reported: make(map[string]bool),
 	}
-	c.process.MustRegister(c.tracker, c.unable, telemetry.NewDisks(dirs))
+	c.process.MustRegister(c.tracker, c.unable, telemetry.NewDisks(dirs), mtls.Metrics())
 	return c
 }
 

@@ -63,7 +63,7 @@ func (w *wiring) build(ctx context.Context) (err error) {
 	w.closers = append(w.closers, w.server.Stop)
 	unable := telemetry.NewUnable()
 	unable.WithLabelValues(contract.ActivationService, "disk")
-	w.registry.MustRegister(telemetry.NewProcessRegistry("version", "commit"), unable,
+	w.registry.MustRegister(telemetry.NewProcessRegistry("version", "commit"), unable, mtls.Metrics(),
 		telemetry.NewDisks(map[string]string{"data": w.dir}), problems.NewTracker(problems.ProcessMetric))
 	certifier.New(certifier.Config{}, certifier.Deps{Registry: w.registry})
 	return errors.Join(

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -34,6 +35,7 @@ type ServerConfig struct {
 type Server struct {
 	listener  net.Listener
 	tls       *tls.Config
+	certs     mtls.Files
 	log       *slog.Logger
 	turns     *turns
 	lifecycle telemetry.Lifecycle
@@ -46,7 +48,8 @@ func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	}
 	s := &Server{log: cfg.Log, turns: newTurns(cfg.Devices, cfg.Log)}
 	var err error
-	if s.tls, err = mtls.In(cfg.Certs).Load(); err != nil {
+	s.certs = mtls.In(cfg.Certs)
+	if s.tls, err = s.certs.Load(); err != nil {
 		return nil, err
 	}
 	s.tls.MinVersion, s.tls.NextProtos = tls.VersionTLS13, []string{protocol}
@@ -68,9 +71,9 @@ func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
 // Addr returns the address of the listener.
 func (s *Server) Addr() net.Addr { return s.listener.Addr() }
 
-// Ready returns nil while the server accepts requests, and has a device that works.
+// Ready returns nil while the server accepts requests, and has valid certificates and a device that works.
 func (s *Server) Ready() error {
-	if err := s.lifecycle.Ready(); err != nil {
+	if err := errors.Join(s.lifecycle.Ready(), s.certs.Valid(time.Now())); err != nil {
 		return err
 	}
 	return s.turns.ready()

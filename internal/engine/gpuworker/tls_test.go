@@ -7,6 +7,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -15,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -58,6 +60,25 @@ func TestServer_RequiresClientCertificate(t *testing.T) {
 	require.ErrorContains(t, newClient(t, stranger, address).Probe(t.Context()), "unknown authority")
 	require.NoError(t, os.Rename(mtls.In(client).CA, mtls.In(stranger).CA))
 	require.ErrorContains(t, newClient(t, stranger, address).Probe(t.Context()), address)
+}
+
+func TestServer_IsNotReadyWithAnExpiredCertificate(t *testing.T) {
+	dir, _ := certs(t)
+	s, err := Listen(t.Context(), ServerConfig{
+		Address: "127.0.0.1:0", Certs: dir, Devices: devicesOf(new(card)), Log: discard,
+	})
+	require.NoError(t, err)
+	var running sync.WaitGroup
+	running.Go(func() { assert.NoError(t, s.Run(t.Context())) })
+	t.Cleanup(running.Wait)
+	install := func(cert, key string) {
+		require.NoError(t, os.Rename(cert, mtls.In(dir).Cert))
+		require.NoError(t, os.Rename(key, mtls.In(dir).Key))
+	}
+	install(certtest.New(t).IssueUntil(t, time.Now().Add(-time.Minute)))
+	require.ErrorIs(t, s.Ready(), mtls.ErrExpired)
+	install(certtest.New(t).Issue(t))
+	require.Eventually(t, func() bool { return s.Ready() == nil }, time.Minute, time.Millisecond)
 }
 
 // cores computes true labels. Its hook may change those of a range.

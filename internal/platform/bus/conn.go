@@ -17,6 +17,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -179,6 +180,7 @@ func (c *Conn) options(cfg Config) []nats.Option {
 			}
 		}),
 	}
+	mtls.Files{CA: cfg.RootCAs, Cert: cfg.CertFile}.Watch()
 	if cfg.RootCAs != "" {
 		opts = append(opts, nats.RootCAs(cfg.RootCAs))
 	}

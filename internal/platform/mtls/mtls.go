@@ -30,6 +30,7 @@ func (f Files) Load() (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+	f.watch(false)
 	var last atomic.Pointer[tls.Certificate]
 	last.Store(&c.Certificates[0])
 	c.Certificates, c.GetCertificate = nil, func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
@@ -52,7 +53,7 @@ func (f Files) read() (*tls.Config, error) {
 		return nil, err
 	}
 	return &tls.Config{
-		Certificates: []tls.Certificate{pair}, ClientCAs: pool,
+		Certificates: []tls.Certificate{pair}, ClientCAs: pool, VerifyConnection: watchPeer,
 		ClientAuth: tls.RequireAndVerifyClientCert, MinVersion: tls.VersionTLS12,
 	}, nil
 }
@@ -63,8 +64,10 @@ func (f Files) LoadClient(serverName string) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+	f.Watch()
 	return &tls.Config{
 		Certificates: c.Certificates, RootCAs: c.ClientCAs, ServerName: serverName, MinVersion: c.MinVersion,
+		VerifyConnection: watchPeer,
 	}, nil
 }
 

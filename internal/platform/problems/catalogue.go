@@ -14,5 +14,6 @@ func Catalogue() []Group {
 		{"Bus and gossip", busProblems},
 		{"Database and disks", databaseProblems},
 		{"API", apiProblems},
+		{"TLS certificates", tlsProblems},
 	}
 }

@@ -30,6 +30,7 @@ var (
 var steady = strings.Join([]string{
 	`activation_lease_changes_total{event="acquired"} 1920`, "activation_lease_renewals_failed_total 0",
 	`process_unable{component="activation",cause="disk"} 0`,
+	`process_certificate_remaining_seconds{certificate="a"} 2592000`,
 	"consensus_ballots_waiting_layers 1", "state_reverts_total 0", "consensus_layers_lost_total 0",
 	"consensus_layers_missed_total 0", `consensus_duties_failed_total{duty="hare"} 0`,
 	"consensus_proposals_refused_layers 1", `consensus_refused_weight_ratio{rule="vrf"} 0.01`,

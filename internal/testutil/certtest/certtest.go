@@ -35,7 +35,7 @@ func New(t *testing.T) *Authority {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	require.NoError(t, err)
 	cert := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "ca"}, NotAfter: time.Now().Add(time.Hour),
+		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "ca"}, NotAfter: time.Now().AddDate(1, 0, 0),
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
 	der, err := x509.CreateCertificate(rand.Reader, cert, cert, &key.PublicKey, key)
@@ -53,7 +53,7 @@ func writePEM(t *testing.T, path, kind string, der []byte) {
 
 // Issue creates a certificate for clients and servers on this machine, and returns its files.
 func (a *Authority) Issue(t *testing.T) (certFile, keyFile string) {
-	return a.IssueUntil(t, time.Now().Add(time.Hour))
+	return a.IssueUntil(t, time.Now().AddDate(1, 0, 0))
 }
 
 // IssueUntil is Issue with the time at which the certificate expires.

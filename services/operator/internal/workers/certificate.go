@@ -1,15 +1,12 @@
 package workers
 
 import (
-	"crypto/x509"
-	"encoding/pem"
-	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 )
 
@@ -27,15 +24,9 @@ func (p *pass) checkCertificates() error {
 func certificateProblem(path string, now time.Time) error {
 	entry := filepath.Base(path)
 	name := entry + " in the Secret " + filepath.Base(filepath.Dir(path))
-	raw, _ := os.ReadFile(path) // there is no file if the Secret lacks the entry
-	all := certificates(raw)
-	if len(all) == 0 {
+	c, err := mtls.Limiting(path, entry != corev1.TLSCertKey)
+	if err != nil { // there is no file if the Secret lacks the entry
 		return cluster.Problem("InvalidCertificate", "%s is missing, or has no certificate; add it", name)
-	}
-	c := all[0] // a chain begins with the holder's certificate
-	if entry != corev1.TLSCertKey {
-		// A bundle may retain an old authority beside the new one.
-		c = slices.MaxFunc(all, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 	}
 	if now.After(c.NotAfter) {
 		return cluster.Problem("CertificateExpired",
@@ -43,13 +34,4 @@ func certificateProblem(path string, now time.Time) error {
 			c.Subject, c.DNSNames, name, c.NotBefore.Format(time.RFC3339), c.NotAfter.Format(time.RFC3339))
 	}
 	return nil
-}
-
-func certificates(file []byte) (all []*x509.Certificate) {
-	for block, rest := pem.Decode(file); block != nil; block, rest = pem.Decode(rest) {
-		if c, err := x509.ParseCertificate(block.Bytes); err == nil {
-			all = append(all, c)
-		}
-	}
-	return all
 }

@@ -1,0 +1,49 @@
+package mtls
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+)
+
+// ErrExpired is returned for a certificate that is not valid at present.
+var ErrExpired = errors.New("certificate is expired, or not valid yet")
+
+// Limiting returns the certificate with which a file expires. In a chain that is the first one to expire. In a bundle
+// of authorities it is the last one, because a bundle may retain an old authority beside the new one.
+func Limiting(path string, bundle bool) (*x509.Certificate, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	var all []*x509.Certificate
+	for block, rest := pem.Decode(raw); block != nil; block, rest = pem.Decode(rest) {
+		if c, err := x509.ParseCertificate(block.Bytes); err == nil {
+			all = append(all, c)
+		}
+	}
+	switch {
+	case len(all) == 0:
+		return nil, fmt.Errorf("no certificate in %s", path)
+	case bundle:
+		return slices.MaxFunc(all, byExpiry), nil
+	}
+	return slices.MinFunc(all, byExpiry), nil
+}
+
+func byExpiry(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }
+
+// Valid returns ErrExpired unless the certificates that this process has loaded from the files are valid.
+func (f Files) Valid(now time.Time) error {
+	for _, path := range []string{f.Cert, f.CA} {
+		if c := inUse.current(path); c != nil && (now.After(c.NotAfter) || now.Before(c.NotBefore)) {
+			return fmt.Errorf("%w: %s is valid from %s to %s; renew it, or check the clock",
+				ErrExpired, path, c.NotBefore.Format(time.RFC3339), c.NotAfter.Format(time.RFC3339))
+		}
+	}
+	return nil
+}

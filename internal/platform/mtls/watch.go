@@ -1,0 +1,114 @@
+package mtls
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+)
+
+// maxWatched bounds the series. All peers have a certificate of a configured authority.
+const maxWatched = 256
+
+// inUse belongs to the process, so that no caller can load a certificate without having it watched.
+var inUse = &watchlist{all: make(map[string]watched)}
+
+// watchlist has certificates by the path of their file, or by the name of their peer.
+type watchlist struct {
+	mu  sync.Mutex
+	all map[string]watched
+}
+
+type watched struct {
+	cert *x509.Certificate
+	// reread is set for a file whose renewal needs no restart.
+	bundle, reread, peer bool
+}
+
+// Watch adds the files of a client that reads them for each connection to Metrics. Any of them may be empty. Load
+// and LoadClient need no such call.
+func (f Files) Watch() { f.watch(true) }
+
+func (f Files) watch(rereadsCA bool) {
+	for path, w := range map[string]watched{f.Cert: {reread: true}, f.CA: {bundle: true, reread: rereadsCA}} {
+		if w.cert, _ = Limiting(path, w.bundle); w.cert != nil { // the connection reports the error
+			inUse.put(path, w)
+		}
+	}
+}
+
+// watchPeer covers GPU workers, post-services and operators, whose files are on other machines.
+func watchPeer(state tls.ConnectionState) error {
+	var ends []*x509.Certificate
+	for _, chain := range state.VerifiedChains {
+		ends = append(ends, slices.MinFunc(chain, byExpiry))
+	}
+	if len(ends) > 0 {
+		leaf := state.PeerCertificates[0]
+		name := cmp.Or(leaf.Subject.CommonName, strings.Join(leaf.DNSNames, ","))
+		inUse.put(fmt.Sprintf("of the peer %.60s", name), watched{cert: slices.MaxFunc(ends, byExpiry), peer: true})
+	}
+	return nil
+}
+
+func (l *watchlist) put(name string, w watched) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !w.peer || len(l.all) < maxWatched || l.all[name].peer {
+		l.all[name] = w
+	}
+}
+
+// current returns nil for an unknown name, and the last certificate of a file that cannot be read.
+func (l *watchlist) current(name string) *x509.Certificate {
+	l.mu.Lock()
+	w := l.all[name]
+	l.mu.Unlock()
+	if !w.reread {
+		return w.cert
+	}
+	cert, err := diskwatch.Run(context.Background(), name, time.Second,
+		func(context.Context) (*x509.Certificate, error) {
+			defer diskwatch.Call(name)()
+			return Limiting(name, w.bundle)
+		})
+	if err == nil {
+		w.cert = cert
+		l.put(name, w)
+	}
+	return w.cert
+}
+
+var remaining = prometheus.NewDesc("smeshery_process_certificate_remaining_seconds",
+	"Time until a TLS certificate expires: a file, or the last one that a peer with this name has shown.",
+	[]string{"certificate"}, nil)
+
+// Metrics returns a collector for all certificates that this process uses.
+func Metrics() prometheus.Collector { return inUse }
+
+// Describe implements prometheus.Collector.
+func (*watchlist) Describe(out chan<- *prometheus.Desc) { out <- remaining }
+
+// Collect implements prometheus.Collector.
+func (l *watchlist) Collect(out chan<- prometheus.Metric) {
+	l.mu.Lock()
+	names := slices.Collect(maps.Keys(l.all))
+	l.mu.Unlock()
+	for _, name := range names {
+		if c := l.current(name); c != nil {
+			label := strings.ToValidUTF8(name[max(0, len(name)-256):], "") // the limit of a problem's subject
+			out <- prometheus.MustNewConstMetric(remaining, prometheus.GaugeValue, time.Until(c.NotAfter).Seconds(),
+				label)
+		}
+	}
+}

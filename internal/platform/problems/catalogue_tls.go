@@ -1,0 +1,31 @@
+package problems
+
+var certificateTime = metric("process_certificate_remaining_seconds").by("certificate")
+
+const (
+	// certificateNotice is in seconds. It is less than the 30 days at which cert-manager renews by default.
+	certificateNotice = 28 * 24 * 60 * 60
+
+	certificateDiagnosis = "`openssl x509 -noout -enddate -in FILE`, also for its authority. A peer is a GPU worker, " +
+		"a post-service or a client of the API, with the certificate of its last connection."
+	certificateResolution = "Replace the certificate and its key. After a change of the authority, restart both " +
+		"sides. Restart a peer, so that it connects with its new certificate. If a peer no longer connects, restart " +
+		"the process that reports it. `smeshery gpu-worker certs` creates new certificates for GPU workers."
+)
+
+var tlsProblems = []*Problem{
+	{
+		Name: "CertificateExpiring", Severity: Warning,
+		Check:     func(m Metrics) Values { return m.Value(certificateTime).above(0).below(certificateNotice) },
+		Summary:   "The TLS certificate {subject} expires in {duration}",
+		Meaning:   "In less than four weeks, all new connections that need this certificate will be refused.",
+		Diagnosis: certificateDiagnosis, Resolution: certificateResolution,
+	},
+	{
+		Name: "CertificateExpired", Severity: Warning,
+		Check:     func(m Metrics) Values { return m.Value(certificateTime).below(0) },
+		Summary:   "The TLS certificate {subject} has expired",
+		Meaning:   "New connections that need this certificate are refused. Existing connections continue.",
+		Diagnosis: certificateDiagnosis, Resolution: certificateResolution,
+	},
+}
