@@ -52,7 +52,7 @@ func TestIdentities(t *testing.T) {
 		test func(*world)
 	}{
 		{"Set", testSet}, {"BroughtKey", testBroughtKey}, {"Stray", testStray}, {"Mistakes", testMistakes},
-		{"Upgrade", testUpgrade},
+		{"Upgrade", testUpgrade}, {"RestoredLate", testRestoredLate},
 		{"LostKeys", func(w *world) { testLostKeys(w, leader, a, b) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -219,10 +219,10 @@ func testUpgrade(w *world) {
 
 // testLostKeys replaces the operator's leader, and the volume with the keys.
 func testLostKeys(w *world, leader *process, activations ...*process) {
-	stays, goes := newIdentity("stays"), newIdentity("goes")
+	stays, goes, early := newIdentity("stays"), newIdentity("goes"), newIdentity("early")
 	w.startOperator("300ms")
 	leader.stop()
-	for _, i := range []*api.Identity{stays, goes} {
+	for _, i := range []*api.Identity{stays, goes, early} {
 		w.create(i)
 		w.awaitReason(i, api.Ready)
 	}
@@ -233,7 +233,15 @@ func testLostKeys(w *world, leader *process, activations ...*process) {
 	w.remove(goes)
 	w.awaitReason(goes, "NodeUnavailable")
 
+	// As in a new cluster, its resource has no status and its Secret is missing.
+	secret := w.identitySecret(early.KeySecret())
+	w.remove(secret)
+	require.NoError(w.t, w.Status().Patch(w.t.Context(), early, merge(`{"status": {"id": null}}`)))
+
 	w.startServices("activation", "empty")
+	require.Contains(w.t, w.awaitReason(early, "KeyMissing"), "restore the Secret")
+	w.create(&corev1.Secret{ObjectMeta: inKeys(secret.Name), Data: secret.Data})
+	w.awaitReason(early, api.Ready)
 	w.awaitGone(goes)
 	w.awaitRows(1, loaded, stays.Status.ID) // the database shows that it belongs here
 	w.awaitRows(1, held, stays.Status.ID)

@@ -40,7 +40,7 @@ func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Sna
 	if err := s.Available(); err != nil {
 		return cluster.Unavailable(err)
 	}
-	k := keyImport{r, i, s.Actions, &pb.ImportKeyRequest{
+	k := keyImport{r, i, s.Actions, s.Active[i.Name], &pb.ImportKeyRequest{
 		Name: i.KeyFile(), Units: o.Units, Coinbase: o.Coinbase, Placement: o.Placement, Shrink: o.Shrink,
 		Schedule: c.requestedSchedule(&row),
 	}}
@@ -56,7 +56,9 @@ type keyImport struct {
 	*reconciler
 	identity *api.Identity
 	actions  pb.ActionServiceClient
-	request  *pb.ImportKeyRequest
+	// known is the id that the node has under this name, or empty.
+	known   string
+	request *pb.ImportKeyRequest
 }
 
 func (k *keyImport) run(ctx context.Context) (err error) {
@@ -83,6 +85,10 @@ func (k *keyImport) generate(ctx context.Context) error {
 	reply, err := k.send(ctx)
 	if err != nil {
 		return err
+	}
+	if k.known != "" { // only the node's database is restored so far
+		return cluster.Problem("KeyMissing", "the node knows this name as the identity %s; restore the Secret %s, "+
+			"or use another name", k.known, k.SecretKey(k.identity.KeySecret()))
 	}
 	secret := &corev1.Secret{
 		ObjectMeta: retained(k.identity, k.SecretKey(k.identity.KeySecret())), Immutable: new(true),

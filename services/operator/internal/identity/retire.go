@@ -2,6 +2,7 @@ package identity
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -99,16 +100,27 @@ func (r *reconciler) retireStray(ctx context.Context, name string, s *node.Snaps
 	return reconcile.Result{}
 }
 
-// storeRecords retains newer ones that were brought from another node, but never imported.
+// storeRecords retains newer ones that were brought from another node, but never imported. Records that it cannot
+// read, or that are of an earlier key with this name, move to another entry.
 func (r *reconciler) storeRecords(ctx context.Context, i *api.Identity, reply *pb.RetireIdentityResponse) error {
 	secret := &corev1.Secret{ObjectMeta: retained(i, r.SecretKey(i.RecordsSecret()))}
 	_, err := controllerutil.CreateOrUpdate(ctx, r.Client, secret, func() error {
-		var stored struct{ Exported time.Time }
-		newer := json.Unmarshal(secret.Data[api.RecordsEntry], &stored) == nil &&
-			stored.Exported.After(reply.Since.AsTime())
-		if !newer {
-			secret.Data = map[string][]byte{api.RecordsEntry: reply.Records}
+		var stored, fresh struct {
+			Identity string
+			Exported time.Time
 		}
+		if err := json.Unmarshal(reply.Records, &fresh); err != nil {
+			return err
+		}
+		switch old := secret.Data[api.RecordsEntry]; {
+		case secret.Data == nil:
+			secret.Data = make(map[string][]byte)
+		case json.Unmarshal(old, &stored) != nil || stored.Identity != fresh.Identity:
+			secret.Data[fmt.Sprintf("other-%.8x.json", sha256.Sum256(old))] = old
+		case stored.Exported.After(reply.Since.AsTime()):
+			return nil
+		}
+		secret.Data[api.RecordsEntry] = reply.Records
 		return nil
 	})
 	return err

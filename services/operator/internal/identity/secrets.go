@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -51,17 +52,22 @@ func (r *reconciler) readKey(
 	case err != nil:
 		return key, nil, fmt.Errorf("read key: %w", err)
 	}
-	if key, err = keyfile.Parse(bytes.TrimSpace(secret.Data[api.KeyEntry])); err != nil {
+	if key, err = keyOf(&secret); err != nil {
 		return key, nil, fmt.Errorf("%w: %w", errNoKey, err)
 	}
 	return key, secret.Annotations, nil
 }
 
-// retainKey gives the Secret of an imported key the label by which backups find it.
+func keyOf(secret *corev1.Secret) (signing.Key, error) {
+	return keyfile.Parse(bytes.TrimSpace(secret.Data[api.KeyEntry]))
+}
+
+// retainKey gives the Secret of an imported key the label by which backups find it. It checks the key of a Secret that
+// was created after the import, as by a restore.
 func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
-	if r.cache.Get(ctx, r.SecretKey(i.KeySecret()), &metav1.PartialObjectMetadata{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-	}) == nil {
+	cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
+	since := meta.FindStatusCondition(i.Status.Conditions, api.KeyImported).LastTransitionTime
+	if r.cache.Get(ctx, r.SecretKey(i.KeySecret()), cached) == nil && !cached.CreationTimestamp.After(since.Time) {
 		return nil
 	}
 	var secret corev1.Secret
@@ -71,8 +77,17 @@ func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
 			"the Secret %s was deleted, so backups lack the key; the node still signs. "+
 				"Create it with --from-file=%s=FILE, from /data/node/identities/%s of the toolbox",
 			r.SecretKey(i.KeySecret()), api.KeyEntry, i.KeyFile())
-	case err != nil, secret.Labels[api.LabelIdentity] == i.Name:
+	case err != nil:
 		return err
+	}
+	if key, err := keyOf(&secret); err != nil || key.NodeID().String() != i.Status.ID {
+		return cluster.Problem("KeyMissing",
+			"the Secret %s has another key than the one with which the node signs, so backups lack "+
+				"/data/node/identities/%s of the toolbox. To use the Secret's key, restore it under another name",
+			r.SecretKey(i.KeySecret()), i.KeyFile())
+	}
+	if secret.Labels[api.LabelIdentity] == i.Name {
+		return nil
 	}
 	metav1.SetMetaDataLabel(&secret.ObjectMeta, api.LabelIdentity, i.Name)
 	return r.Update(ctx, &secret)
