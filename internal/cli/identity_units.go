@@ -24,7 +24,7 @@ such as 'rack7-*'.
 Data grows on its disk, which needs the room. The identity proves with its old size meanwhile, and
 loses no epoch. The network counts the new size from the second ATX that has it.
 
-Fewer units delete labels, so the command asks first.`,
+Fewer units than the disk has labels for delete those, also during a growth. The command asks first.`,
 	}
 	n := newNodeClient(e, c.Flags(), dataDirFlag(c.Flags()))
 	c.Flags().BoolVar(&n.asJSON, "json", false, "print the reply as JSON")
@@ -45,8 +45,8 @@ Fewer units delete labels, so the command asks first.`,
 			return err
 		}
 		if err = n.call(ctx, set); err == nil && !*dryRun {
-			if r.Shrink, err = confirmShrink(e, *yes, reply.Changes); err == nil {
-				r.DryRun = false
+			if r.Deletable, err = confirmShrink(e, *yes, reply.Changes); err == nil {
+				r.DryRun, r.Shrink = false, r.Deletable > 0
 				err = n.call(ctx, set)
 			}
 		}
@@ -62,19 +62,20 @@ Fewer units delete labels, so the command asks first.`,
 	})
 }
 
-// confirmShrink asks if changes delete labels, and reports whether they do.
-func confirmShrink(e *env, yes bool, changes []*pb.SizeChange) (shrinks bool, _ error) {
+// confirmShrink asks if changes delete labels, and returns the most bytes that were confirmed.
+func confirmShrink(e *env, yes bool, changes []*pb.SizeChange) (deletable uint64, _ error) {
 	var lines strings.Builder
 	for _, c := range changes {
-		if c.To < c.From {
+		if c.Deletable > 0 || c.To < c.From { // a node of 0.1.0 has only the latter
+			deletable += max(c.Deletable, c.Bytes)
 			printRow(&lines, sizeText(c))
 		}
 	}
 	if lines.Len() == 0 {
-		return false, nil
+		return 0, nil
 	}
-	return true, confirm(e, yes, lines.String()+
-		"Their weight falls with their next ATX. To get it back, the labels must be computed again.")
+	return deletable, confirm(e, yes, lines.String()+
+		"To get these labels back, they must be computed again. Fewer units have less weight from the next ATX on.")
 }
 
 func sizeText(c *pb.SizeChange) string {
@@ -85,10 +86,13 @@ func sizeText(c *pb.SizeChange) string {
 	switch {
 	case c.From == 0:
 		return fmt.Sprintf("%s: has no data yet, and gets %d units", c.Identity, c.To)
+	case c.Deletable > c.Bytes:
+		return fmt.Sprintf("%s; deletes the last %s of labels in %s, and what its growth adds until it stops: "+
+			"at most %s in all", text, humanize.IBytes(c.Bytes), c.Location, humanize.IBytes(c.Deletable))
+	case c.Deletable > 0, c.To < c.From:
+		return fmt.Sprintf("%s; deletes the last %s of labels in %s", text, humanize.IBytes(c.Bytes), c.Location)
 	case c.From == c.To:
 		return fmt.Sprintf("%s: retains its %d units", c.Identity, c.To)
-	case c.To < c.From:
-		return fmt.Sprintf("%s; deletes the last %s of labels in %s", text, humanize.IBytes(c.Bytes), c.Location)
 	}
 	return fmt.Sprintf("%s; adds %s of labels in %s", text, humanize.IBytes(c.Bytes), c.Location)
 }

@@ -20,7 +20,7 @@ func nodeDrain(e *env) *cobra.Command {
 
 Data is copied and verified if the disk can be read and its machine has room. Otherwise it is
 initialized again, and the command asks first. An identity proves from the old disk until its new
-data is complete. Nothing is deleted there.`,
+data is verified. Nothing is deleted there.`,
 	}
 	n, r := newNodeClient(e, c.Flags(), dataDirFlag(c.Flags())), &pb.DrainDiskRequest{DryRun: true}
 	c.Flags().BoolVar(&n.asJSON, "json", false, "print the reply as JSON")
@@ -57,11 +57,19 @@ data is complete. Nothing is deleted there.`,
 }
 
 func drainForecast(r *pb.DrainDiskResponse) string {
-	return fmt.Sprintf("%d identities are copied, %d are initialized again, and %d wait for a disk with room.",
+	text := fmt.Sprintf("%d identities are copied, %d are initialized again, and %d wait for a disk with room.",
 		r.Copied, r.Initialized, r.WithoutRoom)
+	if r.Obstacle != "" {
+		text += fmt.Sprintf(" This keeps the disk from being removed: %q", r.Obstacle)
+	}
+	return text
 }
 
-func drainText(p *pb.Progress) string {
+func drainText(d *pb.Disk) string {
+	p := d.Drain
+	if d.DrainObstacle != "" {
+		return fmt.Sprintf("draining: %s, do not remove it: %s", progressText(p), d.DrainObstacle)
+	}
 	if p.Done == p.Total {
 		return "drained: it can be removed"
 	}

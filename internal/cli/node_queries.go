@@ -36,6 +36,11 @@ func nodeQueries(e *env) []*cobra.Command {
 			all, err := pb.NewNodeServiceClient(c).GetWork(ctx, new(pb.GetWorkRequest))
 			return &pb.Work{Disks: all.GetDisks(), LabelsToInitialize: all.GetLabelsToInitialize()}, err
 		}, showDisks)
+	data := nodeCall(e, "data", "list duplicate, keyless and invalid PoST data",
+		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
+			all, err := pb.NewNodeServiceClient(c).GetWork(ctx, queue)
+			return &pb.Work{Copies: all.GetCopies(), TotalCopies: all.GetTotalCopies()}, err
+		}, showCopies)
 	coinbases := nodeCall(e, "coinbases", "list coinbases with balances and rewards",
 		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListCoinbasesResponse, error) {
 			return pb.NewNodeServiceClient(c).ListCoinbases(ctx, wallet)
@@ -45,10 +50,12 @@ func nodeQueries(e *env) []*cobra.Command {
 			return pb.NewActionServiceClient(c).ListActions(ctx, older)
 		}, showActions)
 	audit.Flags().Int64Var(&older.Before, "before", 0, "only actions before this `id`")
-	for c, offset := range map[*cobra.Command]*uint32{work: &queue.Offset, coinbases: &wallet.Offset} {
+	for c, offset := range map[*cobra.Command]*uint32{
+		work: &queue.Offset, data: &queue.Offset, coinbases: &wallet.Offset,
+	} {
 		c.Flags().Uint32Var(offset, "offset", 0, "`number` of rows to skip")
 	}
-	return []*cobra.Command{overview, work, disks, nodeForecast(e), nodeSchedules(e), coinbases, audit}
+	return []*cobra.Command{overview, work, disks, data, nodeForecast(e), nodeSchedules(e), coinbases, audit}
 }
 
 func localTime(t *timestamppb.Timestamp) string {
@@ -150,13 +157,25 @@ func showDisks(w io.Writer, r *pb.Work) {
 		if d.Warning != "" {
 			state += "; " + d.Warning
 		}
-		if state = cmp.Or(d.Error, state); d.Drain != nil {
-			state = drainText(d.Drain) + "; " + state
+		if state = cmp.Or(d.Error, state); d.UnusedBytes > 0 {
+			state += fmt.Sprintf(`; %s not in use, see "node data"`, humanize.IBytes(d.UnusedBytes))
+		}
+		if d.Drain != nil {
+			state = drainText(d) + "; " + state
 		}
 		printRow(w, d.Place, d.Device, humanize.IBytes(d.Size), humanize.IBytes(d.Free), humanize.IBytes(d.Room),
 			d.Identities, humanize.IBytes(d.Bytes), state)
 	}
 	fmt.Fprintf(w, "%s wait to be initialized\n", humanize.IBytes(r.LabelsToInitialize*post.LabelSize))
+}
+
+func showCopies(w io.Writer, r *pb.Work) {
+	printRow(w, "disk", "identity", "state", "labels", "verified", "directory", "note")
+	for _, c := range r.Copies {
+		printRow(w, c.Place, cmp.Or(c.IdentityName, fmt.Sprintf("%.10s", c.Identity)), c.State,
+			humanize.IBytes(c.Bytes), localTime(c.Verified), c.Directory, c.Note)
+	}
+	fmt.Fprintf(w, "directories that are not in use, or damaged: %d of %d\n", len(r.Copies), r.TotalCopies)
 }
 
 func showCoinbases(w io.Writer, r *pb.ListCoinbasesResponse) {

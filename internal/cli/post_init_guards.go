@@ -64,7 +64,7 @@ func (f *initFlags) unusual(o *postdata.Options) (out []string) {
 	return out
 }
 
-// shrinking describes what a run would take from existing data; empty if nothing.
+// shrinking describes what a run would take from existing data, and allows the run no more; empty if nothing.
 func (f *initFlags) shrinking(o *postdata.Options) (string, error) {
 	meta, _ := f.metadata() // restoring a lost one deletes nothing
 	if meta == nil || meta.LabelsPerUnit != o.Params.LabelsPerUnit || meta.MaxFileSize != o.MaxFileSize {
@@ -80,6 +80,7 @@ func (f *initFlags) shrinking(o *postdata.Options) (string, error) {
 	}
 	layout, _ := post.NewLayout(o.Params.LabelsPerUnit, o.NumUnits, o.MaxFileSize) // o is valid
 	excess, err := postdata.Beyond(o.Dir, layout)
+	o.Deletable = excess.Bytes
 	return fmt.Sprintf("This deletes %s in %s, and reduces the data of identity %s\n"+
 		"to %d units (%s has %d).",
 		excessText(excess), *f.dir, meta.NodeID, o.NumUnits, post.MetadataFile, meta.NumUnits), err

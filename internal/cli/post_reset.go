@@ -35,7 +35,7 @@ func postReset(e *env) *cobra.Command {
 		if err := confirm(e, *yes, "This deletes "+what+"."); err != nil {
 			return exitError, err
 		}
-		if err := postdata.Reset(postdata.At(*f.dir)); err != nil {
+		if err := postdata.Reset(postdata.At(*f.dir), excess.Bytes); err != nil {
 			return exitError, err
 		}
 		fmt.Fprintf(e.stdout, "deleted %s\n", what)

@@ -127,6 +127,8 @@ type IdentityOptions struct {
 	Schedule string `json:"schedule,omitzero"`
 	// Shrink confirms that labels are deleted if the data has more units.
 	Shrink bool `json:"shrink,omitzero"`
+	// Deletable is the most bytes that Shrink confirms; 0 is those of the units that complete data loses.
+	Deletable uint64 `json:"deletable,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -136,6 +138,7 @@ func (m *IdentityOptions) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "placement"}, &m.Placement, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "schedule"}, &m.Schedule, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 11, Name: "shrink"}, &m.Shrink, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 12, Name: "deletable"}, &m.Deletable, protobuf.Uint)
 }
 
 // ConfigureIdentityRequest replaces all options of an identity.

@@ -120,6 +120,8 @@ var messages = map[string]protobuf.Message{
 	"HeartbeatReply":           new(contract.HeartbeatReply),
 	"FinishRequest":            new(contract.FinishRequest),
 	"PostData":                 new(contract.PostData),
+	"LabelFiles":               new(contract.LabelFiles),
+	"Copy":                     new(contract.Copy),
 	"DamagedData":              new(contract.DamagedData),
 	"DiskStatus":               new(contract.DiskStatus),
 	"AnnounceRequest":          new(contract.AnnounceRequest),

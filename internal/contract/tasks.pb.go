@@ -78,6 +78,8 @@ type AcquireRequest struct {
 	Disks []string   `json:"disks,omitzero"`
 	Kinds []TaskKind `json:"kinds,omitzero"`
 	Max   uint32     `json:"max,omitzero"`
+	// Place is the name of the storage worker. Workers of 0.1.0 send none, and get the tasks of all places of their disks.
+	Place string `json:"place,omitzero"`
 }
 
 // MaxDisks limits AcquireRequest.Disks.
@@ -89,6 +91,7 @@ func (m *AcquireRequest) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "disks", MaxCount: 256}, &m.Disks, protobuf.String)
 	protobuf.Packed(c, protobuf.Field{Number: 3, Name: "kinds", MaxCount: 64}, &m.Kinds)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max"}, &m.Max, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
 }
 
 // Task is assigned to a worker until it is finished or the worker is lost.
@@ -106,6 +109,14 @@ type Task struct {
 	Disk string `json:"disk,omitzero"`
 	// Due is the time until the cycle gap of a proof ends, in milliseconds; 0 if there is none, or if it has ended.
 	Due uint64 `json:"due,omitzero"`
+	// Place and Dir name the copy on that disk. The worker chooses what is empty.
+	Place string `json:"place,omitzero"`
+	Dir   string `json:"dir,omitzero"`
+	// SourceDisk and SourceDir name another copy. A worker that has it copies labels instead of computing them.
+	SourceDisk string `json:"source_disk,omitzero"`
+	SourceDir  string `json:"source_dir,omitzero"`
+	// Deletable is the most bytes of labels that a PostInit may delete.
+	Deletable uint64 `json:"deletable,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -118,6 +129,11 @@ func (m *Task) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "input", MaxLen: 1048576}, &m.Input, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "due"}, &m.Due, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 11, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 12, Name: "dir", MaxLen: 4096}, &m.Dir, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 13, Name: "source_disk", MaxLen: 128}, &m.SourceDisk, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 14, Name: "source_dir", MaxLen: 4096}, &m.SourceDir, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 15, Name: "deletable"}, &m.Deletable, protobuf.Uint)
 }
 
 // AcquireReply has the most urgent task first.
@@ -212,6 +228,8 @@ type PostData struct {
 	Dir string `json:"dir,omitzero"`
 	// Growing is a larger size for which the directory has labels, too; 0 if there is none.
 	Growing uint32 `json:"growing,omitzero"`
+	// Files is set in announcements and in the result of a PostInit, except by workers of 0.1.0.
+	Files *LabelFiles `json:"files,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -224,6 +242,43 @@ func (m *PostData) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "complete"}, &m.Complete, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "dir", MaxLen: 4096}, &m.Dir, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 8, Name: "growing"}, &m.Growing, protobuf.Uint)
+	protobuf.Optional(c, protobuf.Field{Number: 9, Name: "files"}, &m.Files, protobuf.Nested)
+}
+
+// LabelFiles describes the label files of a directory.
+type LabelFiles struct {
+	// Bytes is their size. Extent is the position after the last label, in bytes of the whole data.
+	Bytes  uint64 `json:"bytes,omitzero"`
+	Extent uint64 `json:"extent,omitzero"`
+	// Stamp changes when a file of the complete size is written, so that it is sampled again.
+	Stamp uint64 `json:"stamp,omitzero"`
+	// Origin is the same for two paths that lead to the same files; 0 is unknown.
+	Origin uint64 `json:"origin,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *LabelFiles) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "bytes"}, &m.Bytes, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "extent"}, &m.Extent, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "stamp"}, &m.Stamp, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "origin"}, &m.Origin, protobuf.Uint)
+}
+
+// Copy is a directory with PoST data.
+type Copy struct {
+	Data PostData `json:"data,omitzero"`
+	// Flaw is why it cannot be proved; empty if it is complete.
+	Flaw string `json:"flaw,omitzero"`
+	// Invalid: it cannot be read, or has no metadata that matches its labels. Data then has only the directory, what is
+	// known of its files, and the identity that is expected there.
+	Invalid bool `json:"invalid,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *Copy) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "data"}, &m.Data, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "flaw", MaxLen: 512}, &m.Flaw, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "invalid"}, &m.Invalid, protobuf.Bool)
 }
 
 // DamagedData is PoST data that cannot be used.
@@ -276,16 +331,17 @@ func (m *DiskStatus) Fields(c *protobuf.Coder) {
 type AnnounceRequest struct {
 	// Disk is the disk's secret; empty if the directory has none: it is new, or its disk is not
 	// mounted.
-	Disk string     `json:"disk,omitzero"`
+	Disk string `json:"disk,omitzero"`
+	// Data and Damaged are the form of release 0.1.0, which has only the best copy of each identity.
 	Data []PostData `json:"data,omitzero"`
 	// Place is WORKER:DISK, the names of the storage worker and of the disk. A disk without a name has its path.
-	Place string `json:"place,omitzero"`
-	// Damaged is data that cannot be used as it is, also of Spaces.
+	Place   string        `json:"place,omitzero"`
 	Damaged []DamagedData `json:"damaged,omitzero"`
 	Worker  Worker        `json:"worker,omitzero"`
 	// Pending are identities whose data a task has changed while the disk was read. What is known of them stays.
 	Pending []wire.NodeID `json:"pending,omitzero"`
 	Status  DiskStatus    `json:"status,omitzero"`
+	Copies  []Copy        `json:"copies,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -297,6 +353,7 @@ func (m *AnnounceRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "pending", MaxCount: 65536}, &m.Pending, protobuf.IDs)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "status"}, &m.Status, protobuf.Nested)
+	protobuf.Repeated(c, protobuf.Field{Number: 8, Name: "copies", MaxCount: 65536}, &m.Copies, protobuf.Nested)
 }
 
 // AnnounceReply tells a worker about announced data that it cannot use alone.
@@ -371,10 +428,8 @@ type PostInitInput struct {
 	// Rank orders the running initializations of all workers, the lowest first. The queue sets it when it assigns the
 	// task.
 	Rank uint64 `json:"rank,omitzero"`
-	// Shrink allows to delete the labels beyond Units.
-	Shrink bool `json:"shrink,omitzero"`
-	// Source is the public name of a drained disk that has the data. A worker with that disk copies the labels. The queue
-	// sets it when it assigns the task.
+	// Shrink and Source are what release 0.1.0 has for Task.Deletable and Task.SourceDisk.
+	Shrink bool   `json:"shrink,omitzero"`
 	Source string `json:"source,omitzero"`
 }
 

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/dustin/go-humanize"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -24,6 +25,8 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 		INSERT INTO steps (node_id, name, step) VALUES (sha256('a'), 'a.key', 'waiting_for_window');
 		INSERT INTO members (instance, identities, expires_at) VALUES ('one', sha256('a'), now() + interval '1 day');
 		INSERT INTO disks (name, place) VALUES ('d', 'rack1:d1');
+		INSERT INTO copies (disk, place, dir, node_id, commitment, units, complete, bytes, extent, used)
+		VALUES ('d', 'rack1:d1', '/a', sha256('a'), sha256('c'), 8, true, 1::bigint << 40, 0, true);
 		INSERT INTO post_data (node_id, disk, commitment, units, nonce, complete)
 		VALUES (sha256('a'), 'd', sha256('c'), 8, 1, true)`)
 	require.NoError(t, err)
@@ -49,8 +52,13 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 	require.Nil(t, options.Load())
 	r.Shrink = true
 	_, err = client.SetUnits(ctx, r)
+	require.Equal(t, codes.FailedPrecondition, status.Code(err), "the disk has more than four units beyond")
+	plan, err := client.SetUnits(ctx, &pb.SetUnitsRequest{Identities: r.Identities, Units: 4, DryRun: true})
 	require.NoError(t, err)
-	require.Equal(t, &contract.IdentityOptions{Units: 4, Shrink: true}, options.Load())
+	r.Deletable = plan.Changes[0].Deletable
+	_, err = client.SetUnits(ctx, r)
+	require.NoError(t, err)
+	require.Equal(t, &contract.IdentityOptions{Units: 4, Shrink: true, Deletable: r.Deletable}, options.Load())
 
 	reply, err := client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "d1", DryRun: true})
 	require.NoError(t, err)
@@ -63,6 +71,8 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 	g.audit.mu.Lock()
 	defer g.audit.mu.Unlock()
 	require.Equal(t, []string{
-		"Set the units of a.key (ca978112ca) to 4, deleting the labels beyond them", `Drain disk "rack1:d1"`,
+		"Set the units of a.key (ca978112ca) to 4, deleting up to " + humanize.IBytes(r.Deletable) +
+			" of labels beyond them",
+		`Drain disk "rack1:d1"`,
 	}, g.audit.descriptions)
 }

@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/pkg/post"
 )
 
 // errResized stops a task that reads data whose size changes. It is repeated at once.
@@ -17,13 +17,18 @@ var errResized = errors.New("the size of the data has changed")
 
 // resize gives existing data the size of a task, and reports whether it is complete then. The data can be proved all
 // the time, and changes its size only between two proofs.
-func (s *Service) resize(ctx context.Context, j *job, o *postdata.Options) (complete bool, _ error) {
+func (s *Service) resize(ctx context.Context, j *job, o *postdata.Options, shrink bool) (complete bool, _ error) {
 	data, _, _, err := j.disk.data(o.Dir)
 	switch {
 	case errors.Is(err, postdata.ErrMetadataMissing), err == nil && data.Units == o.NumUnits && data.Growing == 0:
 		return false, nil
 	case err == nil && data.Units < o.NumUnits:
 		err = postdata.Grow(ctx, *o)
+	case err == nil && shrink && o.Deletable == 0: // release 0.1.0 has asked about whole units
+		o.Deletable = uint64(data.Units-o.NumUnits) * data.LabelsPerUnit * post.LabelSize
+	case err == nil && data.Units > o.NumUnits && !shrink:
+		err = fmt.Errorf(`%w: it has %d units, the task %d; shrink it with "smeshery identity units"`,
+			postdata.ErrUnconfirmed, data.Units, o.NumUnits)
 	}
 	proof := func(other *job) bool { return other.task.Kind == contract.PostProve && other.task.Node == o.NodeID }
 	switch {
@@ -38,7 +43,12 @@ func (s *Service) resize(ctx context.Context, j *job, o *postdata.Options) (comp
 		return proof(other) || other.task.Kind == contract.PostCheck && other.task.Node == o.NodeID
 	}
 	s.running.stopMatching(reader, errResized)
-	if err := postdata.SetUnits(o.Dir, o.NumUnits); err != nil {
+	j.disk.outdate(o.NodeID) // a scan could compare the old metadata with the new files
+	switch err := postdata.SetUnits(o.Dir, o.NumUnits, o.Deletable); {
+	case errors.Is(err, postdata.ErrUnconfirmed) && data.Units == o.NumUnits: // the labels of a growth stay
+		o.Deletable = 0
+		return data.Complete, nil
+	case err != nil:
 		return false, err
 	}
 	s.running.stopMatching(reader, errResized) // it has begun in between
@@ -47,18 +57,40 @@ func (s *Service) resize(ctx context.Context, j *job, o *postdata.Options) (comp
 	return data.Complete, err
 }
 
-// copyLabels copies what the task's source can provide, if that is a disk of this worker. The rest is computed.
-func (s *Service) copyLabels(ctx context.Context, j *job, o *postdata.Options, source string) error {
-	at := slices.IndexFunc(s.disks, func(d *disk) bool {
-		return source != "" && contract.DiskName(d.offered()) == source
-	})
-	if at < 0 {
-		return nil
+// source returns the copy that a task may read, if it is on a disk of this worker; otherwise the disk is nil.
+func (s *Service) source(ctx context.Context, j *job, name string) (*disk, postdata.Dir) {
+	for _, d := range s.disks {
+		path := j.task.SourceDir // copies of a whole disk have the same name
+		if name == "" || contract.DiskName(d.offered()) != name ||
+			path != "" && !within(d.Path, path) && d.findingAt(path) == nil {
+			continue
+		}
+		if dir, err := d.of(ctx, j.task.Node, path); err == nil {
+			return d, dir
+		}
 	}
-	old := s.disks[at]
-	from, err := old.of(ctx, o.NodeID)
-	if err != nil {
-		return err
+	return nil, postdata.Dir{}
+}
+
+// reading returns an engine that computes only the labels that the task's source lacks.
+func (s *Service) reading(ctx context.Context, j *job, next post.Engine) post.Engine {
+	on, from := s.source(ctx, j, j.task.SourceDisk)
+	if on == nil {
+		return next
+	}
+	return &postdata.Source{Dir: from, Next: next, Watch: func(read func() ([]byte, error)) ([]byte, error) {
+		s.yield(&job{mount: mount{disk: on}})(ctx)
+		return diskwatch.Run(ctx, from.String(), s.cfg.DiskTimeout, func(context.Context) ([]byte, error) {
+			return read()
+		})
+	}}
+}
+
+// copyLabels copies the whole files of a source with the task's size. Other labels are left to the engine.
+func (s *Service) copyLabels(ctx context.Context, j *job, o *postdata.Options, source string) (err error) {
+	old, from := s.source(ctx, j, source)
+	if has, _ := postdata.LoadMetadata(o.Dir); old == nil || has != nil && has.NumUnits != o.NumUnits {
+		return nil
 	}
 	skipped := func(err error) {
 		s.deps.Log.Warn("PoST data cannot be copied; computing the labels", "smesher", o.NodeID, "err", err)

@@ -25,7 +25,7 @@ func (e *rotError) Unwrap() error { return e.error }
 
 // check compares a sample of an identity's labels with computed ones. It changes no file.
 func (s *Service) check(ctx context.Context, j *job) (protobuf.Message, error) {
-	dir, err := j.disk.of(ctx, j.task.Node)
+	dir, err := j.disk.of(ctx, j.task.Node, j.task.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("check: %w", err)
 	}

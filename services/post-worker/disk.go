@@ -67,7 +67,7 @@ type mount struct {
 func newDisk(cfg *Config, i int, params *post.Params) *disk {
 	d := &disk{
 		Disk: cfg.Disks[i], params: params, timeout: cfg.DiskTimeout,
-		rescans: make(chan chan struct{}), known: make(chan struct{}), scanned: new(scan),
+		rescans: make(chan chan struct{}, 1), known: make(chan struct{}), scanned: new(scan),
 		checked: make(map[string]string), located: make(map[wire.NodeID]postdata.Dir),
 		outdated: make(map[wire.NodeID]bool),
 	}
@@ -101,18 +101,30 @@ func (d *disk) call(ctx context.Context, calls func() error) error {
 	return err
 }
 
-// of returns the directory of an identity: where it was found, or else where new data belongs.
-func (d *disk) of(ctx context.Context, id wire.NodeID) (dir postdata.Dir, err error) {
+// of returns the directory of an identity that a task names. Without a name, that is where it was found, or else where
+// new data belongs.
+func (d *disk) of(ctx context.Context, id wire.NodeID, name string) (dir postdata.Dir, err error) {
 	d.mu.Lock()
 	dir, found := d.located[id]
 	d.mu.Unlock()
-	if !found {
+	if f := d.findingAt(name); f != nil {
+		dir = f.dir
+	} else if named, refused := (postdata.Roots{d.Path}).Dir(name); refused == nil {
+		dir = named
+	} else if !found {
 		dir, err = d.entryOf(ctx, id)
 	}
 	if d.state != "" {
 		dir = dir.SavingIn(filepath.Join(d.state, id.String()))
 	}
 	return dir, err
+}
+
+// findingAt returns what the last scan has found in a directory; nil if nothing.
+func (d *disk) findingAt(name string) *finding {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.scanned.all[name]
 }
 
 // entryOf returns the directory that the root of the disk has for an identity.
@@ -128,6 +140,14 @@ func (d *disk) outdate(id wire.NodeID) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.outdated[id] = true
+}
+
+// requestScan is rescan without waiting.
+func (d *disk) requestScan() {
+	select {
+	case d.rescans <- make(chan struct{}):
+	default:
+	}
 }
 
 // rescan returns when the queue knows the present state of the disk, or ctx ends.

@@ -11,8 +11,8 @@
 //
 // Invariants:
 //   - All progress is in files: a run resumes where they end, whichever tool made them.
-//   - Data of another identity is never changed, nor data that has more units than the
-//     task.
+//   - Data of another identity is never changed, and no more labels are deleted than a task confirms.
+//   - Each directory with data is announced. The queue chooses among the copies (ADR 0072).
 //   - The disk's secret is read before anything is written: another disk, or none, may be
 //     mounted by now.
 //   - Files are used only below the directories that operators allow, and never through

@@ -15,45 +15,56 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// errLarger: only an operator may decide to shrink data.
-var errLarger = errors.New("the data is larger than requested")
-
 // initialize gives a disk the data of an identity: it makes, completes, resizes or copies it.
 func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, error) {
 	var in contract.PostInitInput
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	dir, err := j.disk.place(ctx, j.task.Node, in.Dir)
+	dir, err := j.disk.place(ctx, j.task, in.Dir)
 	if err != nil {
 		return nil, err
 	}
+	defer func() { // what a stopped growth has written is named in the question whether to delete it
+		if errors.Is(context.Cause(ctx), errSuperseded) {
+			j.disk.requestScan()
+		}
+	}()
 	return s.inDir(ctx, j, dir, func(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 		// Data that was found meanwhile may be on a read-only disk.
-		if data, _, _, err := j.disk.data(dir); err == nil && data.Complete && data.Node == j.task.Node &&
-			data.Units == in.Units && data.Growing == 0 {
-			return &data, nil
+		data, _, _, err := j.disk.data(dir)
+		if err != nil || !data.Complete || data.Node != j.task.Node || data.Units != in.Units || data.Growing > 0 {
+			if err := s.checkWritable(ctx, j); err != nil {
+				return nil, err
+			}
+			made, err := s.initializeIn(ctx, j, dir, &in)
+			if err != nil {
+				return nil, err
+			}
+			data = *made
 		}
-		if err := s.checkWritable(ctx, j); err != nil {
-			return nil, err
+		files, err := postdata.ListFiles(dir)
+		if data.Files = (*contract.LabelFiles)(&files); err != nil {
+			return nil, &retryError{error: err, after: s.cfg.Retry}
 		}
-		return s.initializeIn(ctx, j, dir, &in)
+		return &data, nil
 	})
 }
 
 func (s *Service) initializeIn(
 	ctx context.Context, j *job, dir postdata.Dir, in *contract.PostInitInput,
-) (protobuf.Message, error) {
+) (*contract.PostData, error) {
 	opts := postdata.Options{
 		Dir: dir, NodeID: j.task.Node, CommitmentATX: in.Commitment, NumUnits: in.Units,
 		MaxFileSize: cmp.Or(in.MaxFileSize, s.cfg.MaxFileSize), Params: s.params, ReadForNonce: true,
-		Yield: s.yield(j),
+		Yield: s.yield(j), Deletable: j.task.Deletable,
 	}
 	release, err := s.setEngine(ctx, &opts, in.Rank)
 	if err != nil {
 		return nil, err
 	}
 	defer release()
+	opts.Engine = s.reading(ctx, j, opts.Engine)
 	total, _ := post.NumLabels(opts.NumUnits, s.params.LabelsPerUnit)
 	j.total.Store(total)
 	var last uint64
@@ -82,13 +93,13 @@ func (s *Service) initializeIn(
 
 // fill writes the labels that the directory lacks.
 func (s *Service) fill(ctx context.Context, j *job, o *postdata.Options, in *contract.PostInitInput) error {
-	if err := s.copyLabels(ctx, j, o, in.Source); err != nil {
+	if err := s.copyLabels(ctx, j, o, cmp.Or(j.task.SourceDisk, in.Source)); err != nil {
 		return err
 	}
-	if err := s.adopt(ctx, j.disk, o, in.Shrink); err != nil {
+	if err := s.adopt(ctx, j.disk, o); err != nil {
 		return err
 	}
-	if complete, err := s.resize(ctx, j, o); err != nil || complete {
+	if complete, err := s.resize(ctx, j, o, in.Shrink); err != nil || complete {
 		return err
 	}
 	session, err := postdata.Open(*o)
@@ -98,9 +109,9 @@ func (s *Service) fill(ctx context.Context, j *job, o *postdata.Options, in *con
 	return session.Run(ctx)
 }
 
-// adopt sets the options that existing data was initialized with: its commitment and file size. It fails
-// if the task would destroy data without shrink. Lost metadata is restored if the labels match the task.
-func (s *Service) adopt(ctx context.Context, d *disk, o *postdata.Options, shrink bool) error {
+// adopt sets the options that existing data was initialized with: its commitment and file size. Lost
+// metadata is restored if the labels match the task.
+func (s *Service) adopt(ctx context.Context, d *disk, o *postdata.Options) error {
 	labels, err := postdata.HasLabels(o.Dir)
 	if err != nil {
 		return err
@@ -121,10 +132,6 @@ func (s *Service) adopt(ctx context.Context, d *disk, o *postdata.Options, shrin
 	if data.Node != o.NodeID {
 		return fmt.Errorf("%w: %s has data of %s, expected %s", ErrOtherIdentity, o.Dir, data.Node, o.NodeID)
 	}
-	if data.Units > o.NumUnits && !shrink {
-		return fmt.Errorf("%w: %s has %d units, the task %d; shrink it with \"smeshery identity units\"",
-			errLarger, o.Dir, data.Units, o.NumUnits)
-	}
 	if m.CommitmentATX != o.CommitmentATX {
 		s.deps.Log.Info("PoST data retains its commitment", "smesher", o.NodeID, "commitment", m.CommitmentATX)
 	}
@@ -141,7 +148,7 @@ func (s *Service) classifyInit(ctx context.Context, j *job, o *postdata.Options,
 	var altered *postdata.AlteredError
 	switch {
 	case errors.As(err, &mismatch), errors.As(err, &altered), errors.Is(err, ErrOtherIdentity),
-		errors.Is(err, errLarger), errors.Is(err, postdata.ErrConfig),
+		errors.Is(err, postdata.ErrUnconfirmed), errors.Is(err, postdata.ErrConfig),
 		errors.Is(err, postdata.ErrRefused),
 		errors.Is(err, post.ErrMetadata), errors.Is(err, postdata.ErrMetadataMissing):
 		return fmt.Errorf("initialize %s: %w", o.Dir, err)
@@ -155,7 +162,7 @@ func (s *Service) classifyInit(ctx context.Context, j *job, o *postdata.Options,
 	}
 	begun, listErr := postdata.HasLabels(o.Dir)
 	if errors.Is(err, postdata.ErrDiskFull) && !begun && listErr == nil {
-		_ = postdata.Reset(o.Dir) // its metadata would claim the identity for this disk again
+		_ = postdata.Reset(o.Dir, 0) // its metadata would claim the identity for this disk again
 	}
 	// A disk that has failed or is unmounted shows no labels either, and may return with those of many days.
 	empty := !begun && listErr == nil && j.done.Load() == 0 && s.checkWritable(ctx, j) == nil

@@ -21,7 +21,7 @@ func (d *disk) data(dir postdata.Dir) (data contract.PostData, m *post.Metadata,
 	}
 	data = contract.PostData{
 		Node: m.NodeID, Commitment: m.CommitmentATX, Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit, Nonce: m.Nonce,
-		Dir: limited(dir.String(), contract.MaxDataDir), Growing: postdata.Growing(dir, m),
+		Dir: nameOf(dir), Growing: postdata.Growing(dir, m),
 	}
 	if want := d.params.LabelsPerUnit; m.LabelsPerUnit != want {
 		return data, m, nil, &postdata.MismatchError{

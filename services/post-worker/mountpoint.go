@@ -59,8 +59,11 @@ func (d *disk) unmounted(ctx context.Context) bool {
 		return false
 	}
 	bare, err := diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (bool, error) {
-		was, _ := postdata.ReadFile(postdata.At(d.state), mountFile) // a new disk has none
-		if len(was) == 0 || !within(string(was), d.Path) {           // a disk with a name may have got another path
+		was, err := postdata.ReadFile(postdata.At(d.state), mountFile)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // a new disk has none
+			return true, err
+		}
+		if len(was) == 0 || !within(string(was), d.Path) { // a disk with a name may have got another path
 			return false, nil
 		}
 		point, err := mountPoint(d.Path)

@@ -21,7 +21,7 @@ import (
 // prove makes a PoST proof.
 func (s *Service) prove(ctx context.Context, j *job) (protobuf.Message, error) {
 	var result protobuf.Message
-	dir, err := j.disk.of(ctx, j.task.Node)
+	dir, err := j.disk.of(ctx, j.task.Node, j.task.Dir)
 	if err != nil {
 		err = s.classifyProve(dir, err)
 	} else {

@@ -21,8 +21,16 @@ import (
 var errPlace = errors.New("the data cannot be placed there")
 
 // place returns the directory for an identity's data: where it was found, or else the requested or the default one.
-func (d *disk) place(ctx context.Context, id wire.NodeID, requested string) (postdata.Dir, error) {
-	dir, err := d.of(ctx, id)
+func (d *disk) place(ctx context.Context, t *contract.Task, requested string) (postdata.Dir, error) {
+	id := t.Node
+	if t.SourceDir != "" && t.Dir == "" { // the queue has found no copy here that a move can complete
+		name := filepath.Join(d.Path, id.String())
+		for n := 2; d.findingAt(name) != nil; n++ {
+			name = filepath.Join(d.Path, fmt.Sprint(id, "-", n))
+		}
+		return postdata.Roots{d.Path}.Dir(name)
+	}
+	dir, err := d.of(ctx, id, t.Dir)
 	if err != nil && !errors.Is(err, postdata.ErrRefused) {
 		return dir, &retryError{error: err, after: time.Minute}
 	}
@@ -80,7 +88,7 @@ func (s *Service) remove(ctx context.Context, j *job) (protobuf.Message, error) 
 		err := fmt.Errorf("%w: it is being initialized", postdata.ErrLocked)
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, time.Second)}
 	}
-	dir, err := j.disk.of(ctx, j.task.Node)
+	dir, err := j.disk.of(ctx, j.task.Node, j.task.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("delete: %w", err)
 	}
@@ -90,6 +98,7 @@ func (s *Service) remove(ctx context.Context, j *job) (protobuf.Message, error) 
 func (s *Service) removeIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 	id := j.task.Node
 	var data contract.PostData
+	var described uint64 // the request is for all labels of the identity, and for no others
 	switch m, err := postdata.LoadMetadata(dir); {
 	case errors.Is(err, postdata.ErrMetadataMissing):
 	case err != nil:
@@ -98,15 +107,16 @@ func (s *Service) removeIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 		data = contract.PostData{
 			Node: m.NodeID, Commitment: m.CommitmentATX, Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
 		}
+		described = uint64(max(m.NumUnits, postdata.Growing(dir, m))) * m.LabelsPerUnit * post.LabelSize
 		if m.NodeID != id {
 			return nil, fmt.Errorf("delete: %w: %s has data of %s, expected %s", ErrOtherIdentity, dir, data.Node, id)
 		}
 	}
-	switch err := postdata.Reset(dir); {
+	switch err := postdata.Reset(dir, described); {
 	case err == nil, errors.Is(err, fs.ErrNotExist):
 	case errors.Is(err, postdata.ErrLocked):
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, time.Second)}
-	case errors.Is(err, postdata.ErrRefused):
+	case errors.Is(err, postdata.ErrRefused), errors.Is(err, postdata.ErrUnconfirmed):
 		return nil, fmt.Errorf("delete: %w", err)
 	default:
 		return nil, &retryError{error: err, after: s.cfg.Retry}

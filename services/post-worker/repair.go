@@ -32,7 +32,7 @@ func (s *Service) repair(ctx context.Context, j *job) (protobuf.Message, error) 
 	if err := s.checkWritable(ctx, j); err != nil {
 		return nil, err
 	}
-	dir, err := j.disk.of(ctx, j.task.Node)
+	dir, err := j.disk.of(ctx, j.task.Node, j.task.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("repair: %w", err)
 	}
@@ -60,7 +60,10 @@ func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 	cfg := postdata.RepairConfig{
 		Scrypt: s.params.Scrypt, Block: postdata.SectorLabels, Wrong: in.Wrong,
 		Nice: s.nice(cpu.InitializingNice), Yield: s.yield(j), Confirm: refuseForeign,
-		Engine: func(end uint64) (post.Engine, uint64, func(), error) { return s.repairEngine(ctx, end) },
+		Engine: func(end uint64) (post.Engine, uint64, func(), error) {
+			engine, batch, release, err := s.repairEngine(ctx, end)
+			return s.reading(ctx, j, engine), batch, release, err
+		},
 		Repaired: func(_ string, _, labels uint64) {
 			repaired.Add(labels)
 			s.metrics.repaired.Add(float64(labels))

@@ -110,7 +110,7 @@ func (s *Service) listen(ctx context.Context, lanes []*lane) error {
 	for _, l := range lanes {
 		for _, kind := range l.kinds {
 			_, err := bus.Subscribe(ctx, s.deps.Bus, contract.Work(kind.String()), false,
-				bus.Queue{Length: 4, Full: actor.DropOldest}, func(context.Context, contract.None) { l.notify() })
+				bus.Queue{Length: 256, Full: actor.DropOldest}, func(context.Context, contract.None) { l.notify() })
 			if err != nil {
 				return err
 			}
@@ -177,11 +177,12 @@ func (s *Service) yields(l *lane) bool {
 }
 
 func (s *Service) take(ctx context.Context, l *lane, room int) (jobs []*job) {
-	r := contract.AcquireRequest{Worker: s.worker, Kinds: l.kinds, Max: uint32(room)}
-	mounts := make(map[string]mount)
+	r := contract.AcquireRequest{Worker: s.worker, Kinds: l.kinds, Max: uint32(room), Place: s.cfg.Place}
+	mounts := make(map[[2]string]mount) // by name and place; a task may have no place
 	for _, d := range s.disks {
 		if secret := d.offered(); secret != "" {
-			r.Disks, mounts[contract.DiskName(secret)] = append(r.Disks, secret), mount{d, secret}
+			name, m := contract.DiskName(secret), mount{d, secret}
+			r.Disks, mounts[[2]string{name}], mounts[[2]string{name, d.at.String()}] = append(r.Disks, secret), m, m
 		}
 	}
 	reply, err := bus.Request(ctx, s.deps.Bus, contract.AcquireTasks(), r)
@@ -189,7 +190,7 @@ func (s *Service) take(ctx context.Context, l *lane, room int) (jobs []*job) {
 		s.deps.Log.Debug("taking tasks failed", "err", err)
 	}
 	for _, t := range reply.Tasks {
-		jobs = append(jobs, &job{task: &t, mount: mounts[t.Disk]})
+		jobs = append(jobs, &job{task: &t, mount: mounts[[2]string{t.Disk, t.Place}]})
 	}
 	return jobs
 }

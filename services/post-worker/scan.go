@@ -28,7 +28,9 @@ type scan struct {
 	// blank is set for a directory that has no secret, and may get one.
 	blank  bool
 	status contract.DiskStatus
-	found  map[wire.NodeID]*finding
+	// all has each directory with data by its name, and found the best one of each identity.
+	all   map[string]*finding
+	found map[wire.NodeID]*finding
 	// readable are those that have complete data on the file system of the root.
 	readable []*finding
 }
@@ -59,10 +61,10 @@ func (d *disk) scan(ctx context.Context) *scan {
 
 // failed returns the scan of a disk that is still mounted, as far as is known, but cannot be read.
 func (s *scan) failed(path string, err error) *scan {
-	out := &scan{own: s.own, secret: s.secret, status: s.status, found: make(map[wire.NodeID]*finding)}
+	out := &scan{own: s.own, secret: s.secret, status: s.status, all: make(map[string]*finding)}
 	out.status.Path, out.status.Error = limited(path, contract.MaxDataDir), reason(explained(err))
-	for id, f := range s.found {
-		out.found[id] = &finding{node: id, dir: f.dir, flaw: err}
+	for name, f := range s.all {
+		out.all[name] = &finding{node: f.node, dir: f.dir, flaw: err}
 	}
 	return out
 }
@@ -94,12 +96,12 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	if now, err := d.ownSecret(ctx); now != s.own {
 		return cmp.Or(err, errDiskChanged)
 	}
-	for _, f := range s.found {
+	for _, f := range s.all {
 		s.status.Room -= min(s.status.Room, f.missing)
 		if f.data != nil && f.data.Complete && f.device == root.device {
 			s.readable = append(s.readable, f)
 		}
-		foreign = foreign || s.own == "" && d.foreign(ctx, f)
+		foreign = foreign || s.own == "" && f.node != wire.NodeID{} && d.foreign(ctx, f)
 	}
 	switch s.secret = s.own; {
 	case s.own != "":
@@ -197,13 +199,14 @@ func (d *disk) request(s *scan) contract.AnnounceRequest {
 		Disk: s.secret, Place: d.at.String(), Status: s.status,
 		Pending: slices.SortedFunc(maps.Keys(d.outdated), byID),
 	}
-	for _, id := range slices.SortedFunc(maps.Keys(s.found), byID) {
-		f := s.found[id]
-		if f.data != nil && !d.outdated[id] {
-			r.Data = append(r.Data, *f.data)
+	for _, f := range slices.SortedFunc(maps.Values(s.all), func(a, b *finding) int {
+		if order := cmp.Or(byID(a.node, b.node), b.quality()-a.quality()); order != 0 {
+			return order
 		}
-		if f.flaw != nil && !d.outdated[id] {
-			r.Damaged = append(r.Damaged, contract.DamagedData{Node: id, Reason: reason(f.flaw)})
+		return cmp.Compare(a.dir.String(), b.dir.String())
+	}) {
+		if !d.outdated[f.node] {
+			r.Add(f.copy())
 		}
 	}
 	return r

@@ -30,9 +30,22 @@ type finding struct {
 	// files is the number of label files, and missing the bytes that they lack.
 	files, missing uint64
 	device         uint64
+	labels         contract.LabelFiles
 }
 
-// quality decides among the directories of one identity.
+// copy returns the finding for the inventory.
+func (f *finding) copy() contract.Copy {
+	c := contract.Copy{Data: *cmp.Or(f.data, &contract.PostData{Node: f.node}), Invalid: f.data == nil}
+	if c.Data.Dir, c.Data.Files = nameOf(f.dir), &f.labels; f.flaw != nil {
+		c.Flaw = reason(f.flaw)
+	}
+	return c
+}
+
+// nameOf returns the path of a directory as the queue stores it.
+func nameOf(dir postdata.Dir) string { return limited(dir.String(), 1000) }
+
+// quality decides among the directories of one identity, for a task that names none.
 func (f *finding) quality() int {
 	switch {
 	case f == nil:
@@ -53,7 +66,7 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 	if err != nil {
 		return err
 	}
-	s.found = make(map[wire.NodeID]*finding)
+	s.all, s.found = make(map[string]*finding), make(map[wire.NodeID]*finding)
 	expected := d.expected(ctx, s, candidates.Named)
 	known := slices.SortedFunc(maps.Keys(expected), func(a, b postdata.Dir) int {
 		return cmp.Compare(a.String(), b.String())
@@ -64,7 +77,11 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 			continue
 		}
 		seen[dir.String()] = true
-		switch f := d.inspect(ctx, dir, expected[dir]); {
+		f := d.inspect(ctx, dir, expected[dir])
+		if f.data != nil || f.flaw != nil {
+			s.all[nameOf(dir)] = f
+		}
+		switch {
 		case f.node == wire.NodeID{}:
 			missed = cmp.Or(missed, f.flaw)
 		case f.quality() > s.found[f.node].quality():
@@ -84,6 +101,7 @@ func (d *disk) expected(ctx context.Context, s *scan, named []wire.NodeID) map[p
 		dir, err := d.entryOf(ctx, id)
 		if err != nil {
 			s.found[id] = &finding{node: id, flaw: flawAt(filepath.Join(d.Path, id.String()), err)}
+			s.all[id.String()] = s.found[id]
 		} else if !d.elsewhere(dir) {
 			expected[dir] = id
 		}
@@ -115,12 +133,18 @@ func (d *disk) inspect(ctx context.Context, dir postdata.Dir, expected wire.Node
 	// Corrupt files of one identity must not restart the worker of all.
 	err := actor.Safely(func() (err error) {
 		f, err = diskwatch.Run(ctx, dir.String(), d.timeout, func(context.Context) (finding, error) {
-			return d.describe(dir)
+			// First, so that files which change meanwhile get another stamp in the next scan.
+			files, listErr := postdata.ListFiles(dir)
+			f, err := d.describe(dir)
+			if f.labels = contract.LabelFiles(files); f.data != nil {
+				err = cmp.Or(err, listErr)
+			}
+			return f, err
 		})
 		return err
 	})
 	if err != nil {
-		f = finding{node: cmp.Or(expected, f.node), flaw: err}
+		f = finding{node: cmp.Or(expected, f.node), flaw: err, labels: f.labels}
 	}
 	f.dir, f.flaw = dir, flawAt(dir.String(), f.flaw)
 	return &f

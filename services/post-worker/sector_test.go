@@ -85,7 +85,7 @@ func TestDisk_ExFAT_AsRoot(t *testing.T) {
 }
 
 func TestDisk_ThatCannotBeWrittenBlocksNoOther_AsRoot(t *testing.T) {
-	disks := append(twoDisks(t)[:1], Disk{Path: smalldisk.ExFAT(t, 1234)})
+	disks := []Disk{twoDisks(t)[0], {Path: smalldisk.ExFAT(t, 1234)}}
 	w := start(t, "", func(c *Config, _ *Deps) { c.Disks = disks })
 	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
 		return strings.Contains(r.Status.Error, "gives new files to user 1234; mount it with uid=0")

@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,14 +49,23 @@ func (j *job) stop(cause error) {
 	j.stopped.Store(true)
 }
 
+// continuesAs reports whether the work is that of a later attempt.
+func (j *job) continuesAs(next *job) bool {
+	a, b := j.task, next.task
+	return !j.stopped.Load() && !j.ended.Load() && j.mount == next.mount && cmp.Or(a.Dir, b.Dir) == b.Dir &&
+		a.SourceDir == b.SourceDir && a.Deletable == b.Deletable
+}
+
 // add returns false for a task that is still in progress here after the queue considered this
-// worker lost: the work continues as the new attempt.
+// worker lost: the work continues as the new attempt. Work that has ended, or is for another copy, is replaced.
 func (r *running) add(j *job) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if working, ok := r.tasks[j.task.ID]; ok {
+	if working, ok := r.tasks[j.task.ID]; ok && working.continuesAs(j) {
 		working.attempt.Store(j.task.Attempt)
 		return false
+	} else if ok {
+		working.stop(errSuperseded)
 	}
 	j.attempt.Store(j.task.Attempt)
 	r.tasks[j.task.ID] = j
@@ -68,7 +78,9 @@ func (r *running) add(j *job) bool {
 func (r *running) remove(j *job) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	delete(r.tasks, j.task.ID)
+	if r.tasks[j.task.ID] == j {
+		delete(r.tasks, j.task.ID)
+	}
 }
 
 func (r *running) stopAll(cause error) {
@@ -141,7 +153,10 @@ func (s *Service) heartbeat(ctx context.Context) {
 			s.deps.Log.Debug("heartbeat failed; retrying", "err", err)
 			continue
 		}
-		s.running.stopMatching(func(j *job) bool { return slices.Contains(r.Stop, j.task.ID) }, errSuperseded)
+		s.running.stopMatching(func(j *job) bool { // a later attempt may have begun meanwhile
+			sent := func(b contract.Heartbeat) bool { return b.ID == j.task.ID && b.Attempt == j.attempt.Load() }
+			return slices.Contains(r.Stop, j.task.ID) && slices.ContainsFunc(heartbeats, sent)
+		}, errSuperseded)
 	}
 }
 

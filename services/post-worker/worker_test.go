@@ -241,6 +241,8 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 	require.NoError(t, protobuf.Unmarshal(end.Result, &data))
 	require.Equal(t, node(1), data.Node)
 	require.True(t, data.Complete)
+	require.Equal(t, 2*data.LabelsPerUnit*post.LabelSize, data.Files.Bytes)
+	data.Files = nil
 	w.give(proveTask(2, 1))
 	end = <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)

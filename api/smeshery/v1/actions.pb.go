@@ -729,7 +729,10 @@ type SetUnitsRequest struct {
 	// Confirms that labels are deleted.
 	Shrink bool `protobuf:"varint,3,opt,name=shrink,proto3" json:"shrink,omitempty"`
 	// Only returns the changes, and is not audited.
-	DryRun        bool `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	DryRun bool `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// The most bytes that shrink confirms: the sum of SizeChange.deletable in a dry run. With 0 it confirms only the units
+	// that complete data loses, and no labels of an unfinished growth.
+	Deletable     uint64 `protobuf:"varint,5,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -792,6 +795,13 @@ func (x *SetUnitsRequest) GetDryRun() bool {
 	return false
 }
 
+func (x *SetUnitsRequest) GetDeletable() uint64 {
+	if x != nil {
+		return x.Deletable
+	}
+	return 0
+}
+
 type SetUnitsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Not set for a dry run.
@@ -852,12 +862,14 @@ type SizeChange struct {
 	// In units. From is 0 if it has no data yet.
 	From uint32 `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`
 	To   uint32 `protobuf:"varint,3,opt,name=to,proto3" json:"to,omitempty"`
-	// The bytes of labels that are computed, or deleted.
+	// The bytes of labels that are computed. With deletable, those on the disk that are deleted.
 	Bytes uint64 `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	// The machine and the directory of its data.
 	Location string `protobuf:"bytes,5,opt,name=location,proto3" json:"location,omitempty"`
 	// The change begins only after the identity's first ATX.
 	AfterFirstAtx bool `protobuf:"varint,6,opt,name=after_first_atx,json=afterFirstAtx,proto3" json:"after_first_atx,omitempty"`
+	// The most bytes that are deleted; 0 if none are. It exceeds bytes while a growth still adds labels.
+	Deletable     uint64 `protobuf:"varint,7,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -934,6 +946,13 @@ func (x *SizeChange) GetAfterFirstAtx() bool {
 	return false
 }
 
+func (x *SizeChange) GetDeletable() uint64 {
+	if x != nil {
+		return x.Deletable
+	}
+	return 0
+}
+
 type DrainDiskRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A Disk.place, or a name that only one disk has. If a disk with data is missing at that place, that one is meant.
@@ -1002,9 +1021,11 @@ type DrainDiskResponse struct {
 	// Not set for a dry run.
 	Action *Action `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
 	// The identities that will be copied within the machine, initialized again, or wait for a disk with room.
-	Copied        uint32 `protobuf:"varint,2,opt,name=copied,proto3" json:"copied,omitempty"`
-	Initialized   uint32 `protobuf:"varint,3,opt,name=initialized,proto3" json:"initialized,omitempty"`
-	WithoutRoom   uint32 `protobuf:"varint,4,opt,name=without_room,json=withoutRoom,proto3" json:"without_room,omitempty"`
+	Copied      uint32 `protobuf:"varint,2,opt,name=copied,proto3" json:"copied,omitempty"`
+	Initialized uint32 `protobuf:"varint,3,opt,name=initialized,proto3" json:"initialized,omitempty"`
+	WithoutRoom uint32 `protobuf:"varint,4,opt,name=without_room,json=withoutRoom,proto3" json:"without_room,omitempty"`
+	// What the drain will not move, so that the disk cannot be removed; empty if there is nothing.
+	Obstacle      string `protobuf:"bytes,5,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1067,6 +1088,13 @@ func (x *DrainDiskResponse) GetWithoutRoom() uint32 {
 	return 0
 }
 
+func (x *DrainDiskResponse) GetObstacle() string {
+	if x != nil {
+		return x.Obstacle
+	}
+	return ""
+}
+
 type ImportKeyRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -1080,7 +1108,8 @@ type ImportKeyRequest struct {
 	// Empty retains the stored or transferred one; "-" is the node's. It may cost an epoch: see SetSchedule's dry run.
 	Schedule string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
 	// As in IdentityOptions.
-	Shrink        bool `protobuf:"varint,11,opt,name=shrink,proto3" json:"shrink,omitempty"`
+	Shrink        bool   `protobuf:"varint,11,opt,name=shrink,proto3" json:"shrink,omitempty"`
+	Deletable     uint64 `protobuf:"varint,12,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1169,6 +1198,13 @@ func (x *ImportKeyRequest) GetShrink() bool {
 		return x.Shrink
 	}
 	return false
+}
+
+func (x *ImportKeyRequest) GetDeletable() uint64 {
+	if x != nil {
+		return x.Deletable
+	}
+	return 0
 }
 
 // KeyTransfer is a key, with its owner's statement that no other node signs with it.
@@ -1734,17 +1770,18 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05units\x18\x02 \x01(\rR\x05units\"H\n" +
 	"\x10CheckDataRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
-	"\apercent\x18\x02 \x01(\x01R\apercent\"x\n" +
+	"\apercent\x18\x02 \x01(\x01R\apercent\"\x96\x01\n" +
 	"\x0fSetUnitsRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +
 	"identities\x12\x14\n" +
 	"\x05units\x18\x02 \x01(\rR\x05units\x12\x16\n" +
 	"\x06shrink\x18\x03 \x01(\bR\x06shrink\x12\x17\n" +
-	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"r\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\x12\x1c\n" +
+	"\tdeletable\x18\x05 \x01(\x04R\tdeletable\"r\n" +
 	"\x10SetUnitsResponse\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x121\n" +
-	"\achanges\x18\x02 \x03(\v2\x17.smeshery.v1.SizeChangeR\achanges\"\xa6\x01\n" +
+	"\achanges\x18\x02 \x03(\v2\x17.smeshery.v1.SizeChangeR\achanges\"\xc4\x01\n" +
 	"\n" +
 	"SizeChange\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x12\n" +
@@ -1752,16 +1789,18 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x02to\x18\x03 \x01(\rR\x02to\x12\x14\n" +
 	"\x05bytes\x18\x04 \x01(\x04R\x05bytes\x12\x1a\n" +
 	"\blocation\x18\x05 \x01(\tR\blocation\x12&\n" +
-	"\x0fafter_first_atx\x18\x06 \x01(\bR\rafterFirstAtx\"W\n" +
+	"\x0fafter_first_atx\x18\x06 \x01(\bR\rafterFirstAtx\x12\x1c\n" +
+	"\tdeletable\x18\a \x01(\x04R\tdeletable\"W\n" +
 	"\x10DrainDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x16\n" +
 	"\x06cancel\x18\x02 \x01(\bR\x06cancel\x12\x17\n" +
-	"\adry_run\x18\x03 \x01(\bR\x06dryRun\"\x9d\x01\n" +
+	"\adry_run\x18\x03 \x01(\bR\x06dryRun\"\xb9\x01\n" +
 	"\x11DrainDiskResponse\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x16\n" +
 	"\x06copied\x18\x02 \x01(\rR\x06copied\x12 \n" +
 	"\vinitialized\x18\x03 \x01(\rR\vinitialized\x12!\n" +
-	"\fwithout_room\x18\x04 \x01(\rR\vwithoutRoom\"\xf0\x01\n" +
+	"\fwithout_room\x18\x04 \x01(\rR\vwithoutRoom\x12\x1a\n" +
+	"\bobstacle\x18\x05 \x01(\tR\bobstacle\"\x8e\x02\n" +
 	"\x10ImportKeyRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
@@ -1771,7 +1810,8 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\x12\x1a\n" +
 	"\bschedule\x18\n" +
 	" \x01(\tR\bschedule\x12\x16\n" +
-	"\x06shrink\x18\v \x01(\bR\x06shrink\"|\n" +
+	"\x06shrink\x18\v \x01(\bR\x06shrink\x12\x1c\n" +
+	"\tdeletable\x18\f \x01(\x04R\tdeletable\"|\n" +
 	"\vKeyTransfer\x12\x16\n" +
 	"\x06ticket\x18\x01 \x01(\tR\x06ticket\x12\x1d\n" +
 	"\n" +

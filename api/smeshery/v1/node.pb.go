@@ -2143,8 +2143,10 @@ type IdentityOptions struct {
 	Placement string `protobuf:"bytes,3,opt,name=placement,proto3" json:"placement,omitempty"`
 	// The name of a PoET schedule, or auto.
 	Schedule string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
-	// Confirms that the labels beyond units are deleted.
-	Shrink        bool `protobuf:"varint,11,opt,name=shrink,proto3" json:"shrink,omitempty"`
+	// Confirms that the labels beyond units are deleted. The node resets it when they are gone.
+	Shrink bool `protobuf:"varint,11,opt,name=shrink,proto3" json:"shrink,omitempty"`
+	// The most bytes that shrink confirms; 0 is those of the units that complete data loses.
+	Deletable     uint64 `protobuf:"varint,12,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2212,6 +2214,13 @@ func (x *IdentityOptions) GetShrink() bool {
 		return x.Shrink
 	}
 	return false
+}
+
+func (x *IdentityOptions) GetDeletable() uint64 {
+	if x != nil {
+		return x.Deletable
+	}
+	return 0
 }
 
 // Signing is an identity's signing state with its reason.
@@ -2295,7 +2304,9 @@ type Storage struct {
 	// When a sample of its labels was last right.
 	Checked *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=checked,proto3" json:"checked,omitempty"`
 	// How its size or its disk is changing, or what that waits for; empty if no change is requested.
-	Change        string `protobuf:"bytes,10,opt,name=change,proto3" json:"change,omitempty"`
+	Change string `protobuf:"bytes,10,opt,name=change,proto3" json:"change,omitempty"`
+	// The bytes of labels beyond the requested size, if no confirmation covers them.
+	Unconfirmed   uint64 `protobuf:"varint,11,opt,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2391,6 +2402,13 @@ func (x *Storage) GetChange() string {
 		return x.Change
 	}
 	return ""
+}
+
+func (x *Storage) GetUnconfirmed() uint64 {
+	if x != nil {
+		return x.Unconfirmed
+	}
+	return 0
 }
 
 type OpenTask struct {
@@ -3149,7 +3167,7 @@ func (x *Signature) GetRefusal() string {
 
 type GetWorkRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// In the queue.
+	// In the queue, and in the copies.
 	Offset        uint32 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3207,7 +3225,10 @@ type Work struct {
 	// disk is unavailable or no disk has room for it.
 	LabelsToInitialize uint64 `protobuf:"varint,9,opt,name=labels_to_initialize,json=labelsToInitialize,proto3" json:"labels_to_initialize,omitempty"`
 	// Not set unless a running storage worker has its k2pow solved by k2pow workers.
-	K2Pow         *K2PowWork `protobuf:"bytes,10,opt,name=k2pow,proto3" json:"k2pow,omitempty"`
+	K2Pow *K2PowWork `protobuf:"bytes,10,opt,name=k2pow,proto3" json:"k2pow,omitempty"`
+	// At most 50 of the directories on available disks that no identity uses, or that are damaged; and their number.
+	Copies        []*Copy `protobuf:"bytes,11,rep,name=copies,proto3" json:"copies,omitempty"`
+	TotalCopies   uint32  `protobuf:"varint,12,opt,name=total_copies,json=totalCopies,proto3" json:"total_copies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3305,6 +3326,136 @@ func (x *Work) GetK2Pow() *K2PowWork {
 	return nil
 }
 
+func (x *Work) GetCopies() []*Copy {
+	if x != nil {
+		return x.Copies
+	}
+	return nil
+}
+
+func (x *Work) GetTotalCopies() uint32 {
+	if x != nil {
+		return x.TotalCopies
+	}
+	return 0
+}
+
+// Copy is a directory with PoST data.
+type Copy struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The id and the name of its identity; empty if they are not known.
+	Identity     string `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
+	IdentityName string `protobuf:"bytes,2,opt,name=identity_name,json=identityName,proto3" json:"identity_name,omitempty"`
+	// A Disk.place.
+	Place     string `protobuf:"bytes,3,opt,name=place,proto3" json:"place,omitempty"`
+	Directory string `protobuf:"bytes,4,opt,name=directory,proto3" json:"directory,omitempty"`
+	// keyless, retired, invalid, damaged, partial or duplicate.
+	State string `protobuf:"bytes,5,opt,name=state,proto3" json:"state,omitempty"`
+	// Of its label files.
+	Bytes uint64 `protobuf:"varint,6,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	// When a sample of these files was last right.
+	Verified *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=verified,proto3" json:"verified,omitempty"`
+	// Another verified copy has all its labels, so it can be deleted.
+	Spare bool `protobuf:"varint,8,opt,name=spare,proto3" json:"spare,omitempty"`
+	// What is wrong with it, and whether it can be deleted.
+	Note          string `protobuf:"bytes,9,opt,name=note,proto3" json:"note,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Copy) Reset() {
+	*x = Copy{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Copy) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Copy) ProtoMessage() {}
+
+func (x *Copy) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Copy.ProtoReflect.Descriptor instead.
+func (*Copy) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *Copy) GetIdentity() string {
+	if x != nil {
+		return x.Identity
+	}
+	return ""
+}
+
+func (x *Copy) GetIdentityName() string {
+	if x != nil {
+		return x.IdentityName
+	}
+	return ""
+}
+
+func (x *Copy) GetPlace() string {
+	if x != nil {
+		return x.Place
+	}
+	return ""
+}
+
+func (x *Copy) GetDirectory() string {
+	if x != nil {
+		return x.Directory
+	}
+	return ""
+}
+
+func (x *Copy) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *Copy) GetBytes() uint64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
+func (x *Copy) GetVerified() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Verified
+	}
+	return nil
+}
+
+func (x *Copy) GetSpare() bool {
+	if x != nil {
+		return x.Spare
+	}
+	return false
+}
+
+func (x *Copy) GetNote() string {
+	if x != nil {
+		return x.Note
+	}
+	return ""
+}
+
 // K2PowWork is the work for post-workers without disks. None is needed while open is 0 and expected is far away.
 type K2PowWork struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3320,7 +3471,7 @@ type K2PowWork struct {
 
 func (x *K2PowWork) Reset() {
 	*x = K2PowWork{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3332,7 +3483,7 @@ func (x *K2PowWork) String() string {
 func (*K2PowWork) ProtoMessage() {}
 
 func (x *K2PowWork) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3345,7 +3496,7 @@ func (x *K2PowWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use K2PowWork.ProtoReflect.Descriptor instead.
 func (*K2PowWork) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *K2PowWork) GetOpen() uint32 {
@@ -3386,7 +3537,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3398,7 +3549,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3411,7 +3562,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Task) GetId() int64 {
@@ -3510,7 +3661,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3522,7 +3673,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3535,7 +3686,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Worker) GetName() string {
@@ -3622,8 +3773,12 @@ type Disk struct {
 	ReadOnly bool `protobuf:"varint,16,opt,name=read_only,json=readOnly,proto3" json:"read_only,omitempty"`
 	// Why the search for PoST data may have missed some; empty if it was complete.
 	Warning string `protobuf:"bytes,17,opt,name=warning,proto3" json:"warning,omitempty"`
-	// Set from DrainDisk on, in bytes. When done equals total, no identity needs the disk any more.
+	// Set from DrainDisk on, in bytes. When done equals total, other disks have verified copies of all its labels.
 	Drain *Progress `protobuf:"bytes,18,opt,name=drain,proto3" json:"drain,omitempty"`
+	// What the drain does not move by itself; empty if there is nothing.
+	DrainObstacle string `protobuf:"bytes,19,opt,name=drain_obstacle,json=drainObstacle,proto3" json:"drain_obstacle,omitempty"`
+	// The size of the copies on it that are not in use.
+	UnusedBytes uint64 `protobuf:"varint,20,opt,name=unused_bytes,json=unusedBytes,proto3" json:"unused_bytes,omitempty"`
 	// The time of its last rehearsal or proof.
 	Measured *timestamppb.Timestamp `protobuf:"bytes,30,opt,name=measured,proto3" json:"measured,omitempty"`
 	// The cores with which its storage worker proves, the RandomX hashes of one in a second, and those that k2pow workers
@@ -3640,7 +3795,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3652,7 +3807,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3665,7 +3820,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Disk) GetPlace() string {
@@ -3780,6 +3935,20 @@ func (x *Disk) GetDrain() *Progress {
 	return nil
 }
 
+func (x *Disk) GetDrainObstacle() string {
+	if x != nil {
+		return x.DrainObstacle
+	}
+	return ""
+}
+
+func (x *Disk) GetUnusedBytes() uint64 {
+	if x != nil {
+		return x.UnusedBytes
+	}
+	return 0
+}
+
 func (x *Disk) GetMeasured() *timestamppb.Timestamp {
 	if x != nil {
 		return x.Measured
@@ -3837,7 +4006,7 @@ type GapForecast struct {
 
 func (x *GapForecast) Reset() {
 	*x = GapForecast{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3849,7 +4018,7 @@ func (x *GapForecast) String() string {
 func (*GapForecast) ProtoMessage() {}
 
 func (x *GapForecast) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3862,7 +4031,7 @@ func (x *GapForecast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GapForecast.ProtoReflect.Descriptor instead.
 func (*GapForecast) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *GapForecast) GetSchedule() string {
@@ -3930,7 +4099,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3942,7 +4111,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3955,7 +4124,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -3976,7 +4145,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3988,7 +4157,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4001,7 +4170,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -4031,7 +4200,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4043,7 +4212,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4056,7 +4225,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -4278,18 +4447,19 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\tcycle_gap\x18\x1a \x01(\v2\x15.smeshery.v1.CycleGapR\bcycleGap\x124\n" +
 	"\blast_atx\x18\x1b \x01(\v2\x19.smeshery.v1.PublishedATXR\alastAtx\x12\x1a\n" +
 	"\bschedule\x18\x1e \x01(\tR\bschedule\x12#\n" +
-	"\rnext_schedule\x18\x1f \x01(\tR\fnextSchedule\"\x95\x01\n" +
+	"\rnext_schedule\x18\x1f \x01(\tR\fnextSchedule\"\xb3\x01\n" +
 	"\x0fIdentityOptions\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x1c\n" +
 	"\tplacement\x18\x03 \x01(\tR\tplacement\x12\x1a\n" +
 	"\bschedule\x18\n" +
 	" \x01(\tR\bschedule\x12\x16\n" +
-	"\x06shrink\x18\v \x01(\bR\x06shrink\"l\n" +
+	"\x06shrink\x18\v \x01(\bR\x06shrink\x12\x1c\n" +
+	"\tdeletable\x18\f \x01(\x04R\tdeletable\"l\n" +
 	"\aSigning\x12/\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x19.smeshery.v1.SigningStateR\x05state\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\"\xa9\x02\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"\xcb\x02\n" +
 	"\aStorage\x12\x14\n" +
 	"\x05begun\x18\x01 \x01(\bR\x05begun\x12\x1a\n" +
 	"\bcomplete\x18\x02 \x01(\bR\bcomplete\x12\x14\n" +
@@ -4300,7 +4470,8 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\tdirectory\x18\b \x01(\tR\tdirectory\x124\n" +
 	"\achecked\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\achecked\x12\x16\n" +
 	"\x06change\x18\n" +
-	" \x01(\tR\x06changeJ\x04\b\x05\x10\x06\"N\n" +
+	" \x01(\tR\x06change\x12 \n" +
+	"\vunconfirmed\x18\v \x01(\x04R\vunconfirmedJ\x04\b\x05\x10\x06\"N\n" +
 	"\bOpenTask\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
@@ -4363,7 +4534,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04hash\x18\x05 \x01(\tR\x04hash\x12\x18\n" +
 	"\arefusal\x18\x06 \x01(\tR\arefusal\"(\n" +
 	"\x0eGetWorkRequest\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\rR\x06offset\"\xde\x02\n" +
+	"\x06offset\x18\x01 \x01(\rR\x06offset\"\xac\x03\n" +
 	"\x04Work\x12'\n" +
 	"\x05queue\x18\x01 \x03(\v2\x11.smeshery.v1.TaskR\x05queue\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\rR\arunning\x12\x18\n" +
@@ -4374,7 +4545,19 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05disks\x18\a \x03(\v2\x11.smeshery.v1.DiskR\x05disks\x120\n" +
 	"\x14labels_to_initialize\x18\t \x01(\x04R\x12labelsToInitialize\x12,\n" +
 	"\x05k2pow\x18\n" +
-	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2powJ\x04\b\b\x10\t\"W\n" +
+	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\x12)\n" +
+	"\x06copies\x18\v \x03(\v2\x11.smeshery.v1.CopyR\x06copies\x12!\n" +
+	"\ftotal_copies\x18\f \x01(\rR\vtotalCopiesJ\x04\b\b\x10\t\"\x89\x02\n" +
+	"\x04Copy\x12\x1a\n" +
+	"\bidentity\x18\x01 \x01(\tR\bidentity\x12#\n" +
+	"\ridentity_name\x18\x02 \x01(\tR\fidentityName\x12\x14\n" +
+	"\x05place\x18\x03 \x01(\tR\x05place\x12\x1c\n" +
+	"\tdirectory\x18\x04 \x01(\tR\tdirectory\x12\x14\n" +
+	"\x05state\x18\x05 \x01(\tR\x05state\x12\x14\n" +
+	"\x05bytes\x18\x06 \x01(\x04R\x05bytes\x126\n" +
+	"\bverified\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\bverified\x12\x14\n" +
+	"\x05spare\x18\b \x01(\bR\x05spare\x12\x12\n" +
+	"\x04note\x18\t \x01(\tR\x04note\"W\n" +
 	"\tK2PowWork\x12\x12\n" +
 	"\x04open\x18\x01 \x01(\rR\x04open\x126\n" +
 	"\bexpected\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bexpected\"\xe0\x02\n" +
@@ -4402,7 +4585,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\b \x01(\x01R\x0ebytesPerSecond\x1a?\n" +
 	"\x11TemperaturesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x9a\x05\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xe4\x05\n" +
 	"\x04Disk\x12\x14\n" +
 	"\x05place\x18\x01 \x01(\tR\x05place\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12\x1e\n" +
@@ -4422,7 +4605,9 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04room\x18\x0f \x01(\x04R\x04room\x12\x1b\n" +
 	"\tread_only\x18\x10 \x01(\bR\breadOnly\x12\x18\n" +
 	"\awarning\x18\x11 \x01(\tR\awarning\x12+\n" +
-	"\x05drain\x18\x12 \x01(\v2\x15.smeshery.v1.ProgressR\x05drain\x126\n" +
+	"\x05drain\x18\x12 \x01(\v2\x15.smeshery.v1.ProgressR\x05drain\x12%\n" +
+	"\x0edrain_obstacle\x18\x13 \x01(\tR\rdrainObstacle\x12!\n" +
+	"\funused_bytes\x18\x14 \x01(\x04R\vunusedBytes\x126\n" +
 	"\bmeasured\x18\x1e \x01(\v2\x1a.google.protobuf.TimestampR\bmeasured\x12\x14\n" +
 	"\x05cores\x18\x1f \x01(\rR\x05cores\x12*\n" +
 	"\x11hashes_per_second\x18  \x01(\x01R\x0fhashesPerSecond\x127\n" +
@@ -4475,7 +4660,7 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 49)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(SigningState)(0),              // 0: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
@@ -4518,20 +4703,21 @@ var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(*Signature)(nil),              // 38: smeshery.v1.Signature
 	(*GetWorkRequest)(nil),         // 39: smeshery.v1.GetWorkRequest
 	(*Work)(nil),                   // 40: smeshery.v1.Work
-	(*K2PowWork)(nil),              // 41: smeshery.v1.K2PowWork
-	(*Task)(nil),                   // 42: smeshery.v1.Task
-	(*Worker)(nil),                 // 43: smeshery.v1.Worker
-	(*Disk)(nil),                   // 44: smeshery.v1.Disk
-	(*GapForecast)(nil),            // 45: smeshery.v1.GapForecast
-	(*ListCoinbasesRequest)(nil),   // 46: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 47: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 48: smeshery.v1.Coinbase
-	nil,                            // 49: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 50: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 51: google.protobuf.Duration
+	(*Copy)(nil),                   // 41: smeshery.v1.Copy
+	(*K2PowWork)(nil),              // 42: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 43: smeshery.v1.Task
+	(*Worker)(nil),                 // 44: smeshery.v1.Worker
+	(*Disk)(nil),                   // 45: smeshery.v1.Disk
+	(*GapForecast)(nil),            // 46: smeshery.v1.GapForecast
+	(*ListCoinbasesRequest)(nil),   // 47: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 48: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 49: smeshery.v1.Coinbase
+	nil,                            // 50: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 51: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 52: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	50, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	51, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	9,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
 	10, // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
 	11, // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
@@ -4544,25 +4730,25 @@ var file_api_smeshery_v1_node_proto_depIdxs = []int32{
 	8,  // 10: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
 	5,  // 11: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
 	4,  // 12: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	51, // 13: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	51, // 14: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	51, // 15: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	52, // 13: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	52, // 14: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	52, // 15: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
 	30, // 16: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
 	32, // 17: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	50, // 18: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	51, // 19: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	50, // 20: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	50, // 21: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	50, // 22: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	51, // 18: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	52, // 19: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	51, // 20: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	51, // 21: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	51, // 22: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
 	13, // 23: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
 	14, // 24: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	50, // 25: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	51, // 25: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
 	15, // 26: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
 	17, // 27: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	50, // 28: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	51, // 28: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
 	25, // 29: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
 	25, // 30: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	50, // 31: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	51, // 31: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
 	32, // 32: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
 	14, // 33: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
 	20, // 34: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
@@ -4575,61 +4761,63 @@ var file_api_smeshery_v1_node_proto_depIdxs = []int32{
 	31, // 41: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
 	0,  // 42: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
 	29, // 43: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	50, // 44: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	50, // 45: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	50, // 46: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	50, // 47: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	51, // 44: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	51, // 45: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	51, // 46: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	51, // 47: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
 	25, // 48: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
 	37, // 49: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
 	36, // 50: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	42, // 51: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	43, // 51: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
 	38, // 52: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
 	20, // 53: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
 	35, // 54: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	50, // 55: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	51, // 56: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	51, // 57: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	51, // 55: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	52, // 56: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	52, // 57: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
 	37, // 58: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
 	14, // 59: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	50, // 60: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	50, // 61: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	42, // 62: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	42, // 63: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	43, // 64: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	44, // 65: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	41, // 66: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	50, // 67: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	32, // 68: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	50, // 69: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	50, // 70: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	50, // 71: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	49, // 72: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	32, // 73: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	50, // 74: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	45, // 75: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	30, // 76: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	50, // 77: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	51, // 78: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	48, // 79: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 80: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 81: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	21, // 82: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	23, // 83: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	33, // 84: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	39, // 85: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	46, // 86: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 87: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 88: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	22, // 89: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	24, // 90: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	34, // 91: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	40, // 92: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	47, // 93: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	87, // [87:94] is the sub-list for method output_type
-	80, // [80:87] is the sub-list for method input_type
-	80, // [80:80] is the sub-list for extension type_name
-	80, // [80:80] is the sub-list for extension extendee
-	0,  // [0:80] is the sub-list for field type_name
+	51, // 60: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	51, // 61: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	43, // 62: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	43, // 63: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	44, // 64: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	45, // 65: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	42, // 66: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	41, // 67: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
+	51, // 68: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	51, // 69: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	32, // 70: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	51, // 71: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	51, // 72: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	51, // 73: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	50, // 74: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	32, // 75: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	51, // 76: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	46, // 77: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	30, // 78: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	51, // 79: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	52, // 80: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	49, // 81: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 82: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 83: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	21, // 84: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	23, // 85: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	33, // 86: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	39, // 87: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	47, // 88: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 89: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 90: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	22, // 91: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	24, // 92: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	34, // 93: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	40, // 94: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	48, // 95: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	89, // [89:96] is the sub-list for method output_type
+	82, // [82:89] is the sub-list for method input_type
+	82, // [82:82] is the sub-list for extension type_name
+	82, // [82:82] is the sub-list for extension extendee
+	0,  // [0:82] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -4645,7 +4833,7 @@ func file_api_smeshery_v1_node_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   49,
+			NumMessages:   50,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -76,7 +76,7 @@ func TestAttack_ReplacedLinks(t *testing.T) {
 			if s, err := Open(opts); err == nil && s.Run(t.Context()) == nil {
 				worked++
 			}
-			_ = Reset(dir)
+			_ = Reset(dir, anyBytes)
 		}
 		for name, secret := range secrets {
 			raw, err := os.ReadFile(filepath.Join(others, name))

@@ -101,8 +101,10 @@ func (c *copier) discard() error {
 }
 
 func (c *copier) file(ctx context.Context, name string, size uint64) error {
-	if info, err := c.target.stat(name); err == nil && uint64(info.Size()) == size {
+	if info, err := c.target.stat(name); err == nil && info.Size() > 0 { // a Session completes it
 		return nil
+	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
 	}
 	if err := c.discard(); err != nil {
 		return err

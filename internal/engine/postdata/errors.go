@@ -20,6 +20,7 @@ var (
 	ErrReferenceLabel = errors.New("postdata: reference label mismatch")
 	ErrNonceNotFound  = errors.New("postdata: nonce not found")
 	ErrDiskFull       = errors.New("postdata: disk is full")
+	ErrUnconfirmed    = errors.New("postdata: the deletion of these labels is not confirmed")
 	ErrCanceled       = errors.New("postdata: canceled")
 	// ErrInvalidProof is about labels on disk: proofs are verified before they are returned.
 	ErrInvalidProof = errors.New(

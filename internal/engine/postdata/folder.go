@@ -66,6 +66,7 @@ type labelFile struct {
 	number uint64
 	name   string
 	size   uint64
+	info   fs.FileInfo
 }
 
 // list returns the label files in numeric order.
@@ -82,10 +83,13 @@ func (f *folder) list() ([]labelFile, error) {
 			continue // not a label file
 		}
 		info, err := f.stat(name)
+		if errors.Is(err, fs.ErrNotExist) { // a shrink has just deleted it
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
-		files = append(files, labelFile{number, name, uint64(info.Size())})
+		files = append(files, labelFile{number, name, uint64(info.Size()), info})
 	}
 	slices.SortFunc(files, func(a, b labelFile) int {
 		if a.number < b.number {

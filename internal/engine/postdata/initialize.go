@@ -49,7 +49,7 @@ func (s *Session) Run(ctx context.Context) error {
 		if err := s.save(); err != nil {
 			return err
 		}
-	} else if err := s.removeRedundant(); err != nil {
+	} else if err := s.folder.deleteLabels(s.retained(), s.opts.Deletable, nil); err != nil {
 		return err
 	}
 	return s.fill(ctx, from, to)
@@ -83,22 +83,6 @@ func (s *Session) fill(ctx context.Context, from, to uint64) error {
 		}
 	}
 	return s.searchBeyond(ctx)
-}
-
-// removeRedundant deletes the files that are not needed for a reduced number of units.
-func (s *Session) removeRedundant() error {
-	files, err := s.folder.list()
-	if err != nil {
-		return err
-	}
-	for _, f := range files {
-		if f.number >= s.layout.Files {
-			if err := s.folder.remove(f.name); err != nil {
-				return fmt.Errorf("remove redundant file: %w", err)
-			}
-		}
-	}
-	return nil
 }
 
 // checkSpace fails with ErrDiskFull if the labels do not fit on the disk, before days of work.
@@ -160,8 +144,8 @@ func (s *Session) fillFile(ctx context.Context, k uint64, last bool) (err error)
 	return s.appendLabels(ctx, w, s.layout.FirstOf(k), have, total)
 }
 
-// resume returns the position from which a run writes file k. It removes what is too much after a change of units, and
-// a part of a label. What a crash has damaged is overwritten, so data that can be proved never becomes shorter.
+// resume returns the position from which a run writes file k. What a crash has damaged is overwritten, also a part of a
+// label, so no file becomes shorter.
 func (s *Session) resume(ctx context.Context, f *os.File, k uint64, last bool) (have uint64, err error) {
 	info, err := s.folder.stat(FileName(k))
 	if err != nil {
@@ -173,17 +157,11 @@ func (s *Session) resume(ctx context.Context, f *os.File, k uint64, last bool) (
 		return 0, err
 	}
 	defer s.folder.call()()
-	if have == total && size == total*post.LabelSize {
+	if have == total {
 		return have, nil
 	}
-	if err := writable(f); err != nil || size == 0 {
-		return 0, err
-	}
 	s.folder.rewritten(FileName(k))
-	if err := f.Truncate(int64(labels * post.LabelSize)); err != nil {
-		return 0, diskError(err)
-	}
-	return have, diskError(f.Sync())
+	return have, writable(f)
 }
 
 // appendLabels writes the labels have…total-1 of a file whose first is base.

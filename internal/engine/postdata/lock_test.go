@@ -25,7 +25,7 @@ func assertInUse(t *testing.T, opts Options) {
 		opts.FromFile, opts.ToFile = 0, to
 		assert.ErrorIs(t, initialize(t, opts), ErrLocked)
 	}
-	assert.ErrorIs(t, Reset(opts.Dir), ErrLocked)
+	assert.ErrorIs(t, Reset(opts.Dir, anyBytes), ErrLocked)
 	assert.ErrorIs(t, Repair(t.Context(), opts.Dir, RepairConfig{Scrypt: opts.Params.Scrypt, Block: 1}), ErrLocked)
 }
 
@@ -42,7 +42,7 @@ func TestLock_ProofProtectsTheLabelsThatItReads(t *testing.T) {
 	})
 	require.NoError(t, err)
 	once.Do(func() { t.Error("no progress was reported") })
-	require.NoError(t, Reset(opts.Dir))
+	require.NoError(t, Reset(opts.Dir, anyBytes))
 }
 
 // Other runs begin and end inside the first, which then stores its nonces.

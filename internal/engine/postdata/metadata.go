@@ -23,8 +23,9 @@ func LoadMetadata(dir Dir) (*post.Metadata, error) {
 }
 
 // Reset deletes all label files, the metadata, and the work of a proof or a growth, nothing else (spec 02 §5.9). If one
-// is a link or belongs to another user, it fails with ErrRefused and deletes nothing.
-func Reset(dir Dir) error {
+// is a link or belongs to another user, it fails with ErrRefused and deletes nothing; likewise with ErrUnconfirmed if
+// the labels have more bytes than deletable.
+func Reset(dir Dir, deletable uint64) error {
 	f, err := dir.open()
 	if err != nil {
 		return err
@@ -35,19 +36,13 @@ func Reset(dir Dir) error {
 		return err
 	}
 	defer unlock()
-	files, err := f.list()
-	if err != nil {
-		return err
-	}
 	for _, name := range []string{post.MetadataFile, provingFile, resizeFile} {
 		if _, err := f.stat(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("reset: %w", err)
 		}
 	}
-	for _, file := range files {
-		if err := f.remove(file.name); err != nil {
-			return fmt.Errorf("reset: %w", err)
-		}
+	if err := f.deleteLabels(post.Layout{}, deletable, nil); err != nil {
+		return fmt.Errorf("reset: %w", err)
 	}
 	if err := f.remove(post.MetadataFile); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("reset: %w", err)

@@ -15,7 +15,7 @@ func TestReset_DeletesNothingIfAFileIsALink(t *testing.T) {
 		dir := t.TempDir()
 		require.NoError(t, os.WriteFile(filepath.Join(dir, FileName(0)), make([]byte, post.LabelSize), 0o600))
 		require.NoError(t, os.Symlink("elsewhere", filepath.Join(dir, name)))
-		require.ErrorIs(t, Reset(At(dir)), ErrRefused, name)
+		require.ErrorIs(t, Reset(At(dir), anyBytes), ErrRefused, name)
 		require.FileExists(t, filepath.Join(dir, FileName(0)), name)
 	}
 }

@@ -20,6 +20,8 @@ type Options struct {
 	BatchSize     uint64 // labels
 	FromFile      uint64
 	ToFile        *uint64 // inclusive; nil is the last
+	// Deletable is the most bytes of labels beyond NumUnits that an operator has agreed to lose.
+	Deletable uint64
 	// Params has the allowed units, LabelsPerUnit, K1 and Scrypt.
 	Params post.Params
 	// Engine computes the labels; if it is nil, a run fails with ErrNoProvider.

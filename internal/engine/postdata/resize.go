@@ -1,11 +1,11 @@
 package postdata
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -128,15 +128,16 @@ func (s *Session) beginGrowth() error {
 			s.meta.Nonce, s.meta.NonceValue = known.Nonce, label[:post.LabelSize]
 		}
 	}
-	if err := s.folder.trim(s.layout); err != nil { // the last Grow may have been for more
+	if err := s.folder.deleteLabels(s.layout, s.opts.Deletable, nil); err != nil { // of a larger growth
 		return err
 	}
 	return s.save()
 }
 
 // SetUnits changes the size in the metadata, and deletes all labels beyond it. A larger size requires a complete Grow.
-// It fails with ErrLocked while the data is read for a proof.
-func SetUnits(dir Dir, units uint32) error {
+// It fails with ErrLocked while the data is read for a proof, and with ErrUnconfirmed if more bytes than deletable
+// would go.
+func SetUnits(dir Dir, units uint32, deletable uint64) error {
 	f, err := dir.open()
 	if err != nil {
 		return err
@@ -147,7 +148,7 @@ func SetUnits(dir Dir, units uint32) error {
 		return err
 	}
 	defer unlock()
-	next, err := f.prepareUnits(units)
+	next, larger, err := f.prepareUnits(units)
 	if err != nil {
 		return err
 	}
@@ -155,67 +156,37 @@ func SetUnits(dir Dir, units uint32) error {
 	if err != nil {
 		return err
 	}
-	if err := f.removeWork(); err != nil { // it is for the old size
-		return err
-	}
-	if err := f.saveMetadata(next); err != nil {
-		return err
-	}
-	if err := f.trim(layout); err != nil {
+	err = f.deleteLabels(layout, deletable, func() error {
+		if err := errors.Join(f.saveLarger(larger), f.removeWork()); err != nil { // that is for the old size
+			return err
+		}
+		return f.saveMetadata(next)
+	})
+	if err != nil {
 		return err
 	}
 	return f.removeLarger()
 }
 
-// prepareUnits returns the metadata for a size. A nonce stays valid for smaller sizes (spec 02 §5.7).
-func (f *folder) prepareUnits(units uint32) (*post.Metadata, error) {
+// prepareUnits returns the metadata for a size, and that which covers all labels until then. A nonce stays valid for
+// smaller sizes (spec 02 §5.7).
+func (f *folder) prepareUnits(units uint32) (next, larger *post.Metadata, _ error) {
 	m, layout, err := f.described()
 	if err == nil {
 		err = f.surplus(layout)
 	}
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	larger := f.larger(m)
-	if units <= m.NumUnits {
-		if larger == nil {
-			err = f.saveLarger(m)
-		}
+	if larger = cmp.Or(f.larger(m), new(*m)); units <= m.NumUnits {
 		m.NumUnits = units
-		return m, err
+		return m, larger, nil
 	}
-	if larger == nil || larger.NumUnits != units || larger.Nonce == nil {
-		return nil, &MismatchError{Param: "NumUnits", Have: fmt.Sprint(m.NumUnits), Expected: fmt.Sprint(units)}
+	if larger.NumUnits != units || larger.Nonce == nil {
+		return nil, nil, &MismatchError{Param: "NumUnits", Have: fmt.Sprint(m.NumUnits), Expected: fmt.Sprint(units)}
 	}
 	if layout, err = larger.Layout(); err == nil {
 		err = f.checkSizes(layout)
 	}
-	return larger, err
-}
-
-// trim deletes the labels beyond a layout.
-func (f *folder) trim(layout post.Layout) error {
-	files, err := f.list()
-	for i := len(files) - 1; i >= 0 && err == nil; i-- {
-		switch size := layout.InFile(files[i].number) * post.LabelSize; {
-		case size == 0:
-			err = f.remove(files[i].name)
-		case files[i].size > size:
-			err = f.truncate(files[i].name, size)
-		}
-	}
-	return err
-}
-
-func (f *folder) truncate(name string, size uint64) error {
-	file, err := f.openFile(name, os.O_RDWR)
-	if err != nil {
-		return err
-	}
-	defer f.closeFile(file)
-	defer f.call()()
-	if err := writable(file); err != nil {
-		return err
-	}
-	return errors.Join(file.Truncate(int64(size)), file.Sync())
+	return larger, larger, err
 }

@@ -66,16 +66,16 @@ func TestGrow_DataIsUsableAllTheTime(t *testing.T) {
 		opts.Progress = func(position uint64) {
 			if position > 1000 && ctx.Err() == nil {
 				usable(t, opts, 1)
-				require.ErrorIs(t, SetUnits(opts.Dir, 10), ErrLocked)
+				require.ErrorIs(t, SetUnits(opts.Dir, 10, anyBytes), ErrLocked)
 				cancel()
 			}
 		}
 		require.ErrorIs(t, Grow(ctx, opts), ErrCanceled)
-		require.Error(t, SetUnits(opts.Dir, 10), "labels are missing")
+		require.Error(t, SetUnits(opts.Dir, 10, anyBytes), "labels are missing")
 		require.EqualValues(t, 10, Growing(opts.Dir, usable(t, opts, 1)))
 		require.NoError(t, Grow(t.Context(), opts))
 		usable(t, opts, 1)
-		require.NoError(t, SetUnits(opts.Dir, 10))
+		require.NoError(t, SetUnits(opts.Dir, 10, anyBytes))
 		require.Equal(t, labelsIn(t, initializedWith(t, id, 10).Dir.String()), labelsIn(t, opts.Dir.String()))
 		usable(t, opts, 10)
 	}
@@ -85,10 +85,10 @@ func TestGrow_DataIsUsableAllTheTime(t *testing.T) {
 func TestSetUnits_DeletesWhatIsBeyond(t *testing.T) {
 	opts := initializedWith(t, 1, 4)
 	for _, step := range []struct{ grow, units uint32 }{{9, 4}, {9, 0}, {6, 6}, {8, 3}, {3, 2}} {
-		opts.NumUnits = step.grow
+		opts.NumUnits, opts.Deletable = step.grow, anyBytes
 		require.NoError(t, Grow(t.Context(), opts))
 		if step.units > 0 {
-			require.NoError(t, SetUnits(opts.Dir, step.units))
+			require.NoError(t, SetUnits(opts.Dir, step.units, anyBytes))
 			fresh := initializedWith(t, 1, step.units)
 			require.Equal(t, labelsIn(t, fresh.Dir.String()), labelsIn(t, opts.Dir.String()))
 		}
@@ -101,10 +101,10 @@ func TestSetUnits_InterruptedLeavesUsableData(t *testing.T) {
 	opts := initializedWith(t, 1, 4)
 	link := filepath.Join(t.TempDir(), "link")
 	require.NoError(t, os.Link(filepath.Join(opts.Dir.String(), FileName(1)), link))
-	require.ErrorIs(t, SetUnits(opts.Dir, 2), ErrRefused)
+	require.ErrorIs(t, SetUnits(opts.Dir, 2, anyBytes), ErrRefused)
 	require.EqualValues(t, 4, Growing(opts.Dir, usable(t, opts, 2)))
 	require.NoError(t, os.Remove(link))
-	require.NoError(t, SetUnits(opts.Dir, 2))
+	require.NoError(t, SetUnits(opts.Dir, 2, anyBytes))
 	require.Zero(t, Growing(opts.Dir, usable(t, opts, 2)))
 }
 
@@ -114,7 +114,7 @@ func TestSetUnits_RefusesSurplusOfOtherData(t *testing.T) {
 	before := labelsIn(t, opts.Dir.String())
 	opts.NumUnits = 3
 	require.Error(t, Grow(t.Context(), opts))
-	require.Error(t, SetUnits(opts.Dir, 1))
+	require.Error(t, SetUnits(opts.Dir, 1, anyBytes))
 	require.Equal(t, before, labelsIn(t, opts.Dir.String()))
 }
 
@@ -122,9 +122,9 @@ func TestSetUnits_FailureDeletesNothing(t *testing.T) {
 	opts := initializedWith(t, 1, 4)
 	dir := opts.Dir.String()
 	before := labelsIn(t, dir)
-	require.ErrorAs(t, SetUnits(opts.Dir, 5), new(*MismatchError), "the data has not grown")
+	require.ErrorAs(t, SetUnits(opts.Dir, 5, anyBytes), new(*MismatchError), "the data has not grown")
 	require.NoError(t, os.Mkdir(filepath.Join(dir, resizeFile), 0o700))
-	require.ErrorContains(t, SetUnits(opts.Dir, 2), resizeFile)
+	require.ErrorContains(t, SetUnits(opts.Dir, 2, anyBytes), resizeFile)
 	require.NoError(t, os.Remove(filepath.Join(dir, resizeFile)))
 	require.Equal(t, before, labelsIn(t, dir))
 	usable(t, opts, 4)

@@ -130,6 +130,7 @@ func TestInitScenarios_Vectors(t *testing.T) {
 
 func (c *scenario) init(t *testing.T, dir string, s *step) {
 	opts := c.options(dir, s)
+	opts.Deletable = anyBytes // the vectors' tool does not ask
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	if s.CancelledIn > 0 {

@@ -58,6 +58,6 @@ func TestWork_IsSavedBesideForeignData_AsRoot(t *testing.T) {
 	require.Equal(t, "work", string(saved))
 	require.NoError(t, f.removeWork())
 	require.NoFileExists(t, filepath.Join(spare, provingFile))
-	require.ErrorIs(t, Reset(At(path)), ErrForeign)
+	require.ErrorIs(t, Reset(At(path), anyBytes), ErrForeign)
 	require.FileExists(t, filepath.Join(path, FileName(1)))
 }

@@ -22,8 +22,8 @@ type Session struct {
 }
 
 // Open checks the options and the directory against each other and writes the metadata
-// (spec 02 §5.2). It fails with ErrConfig, ErrMetadataMissing, a *MismatchError or
-// ErrLocked, and then writes nothing.
+// (spec 02 §5.2). It fails with ErrConfig, ErrMetadataMissing,
+// a *MismatchError, ErrUnconfirmed or ErrLocked, and then writes nothing.
 func Open(opts Options) (*Session, error) {
 	s, err := newSession(opts)
 	if err != nil {
@@ -47,7 +47,18 @@ func Open(opts Options) (*Session, error) {
 			return nil, err
 		}
 	}
+	if _, err := s.folder.confirmed(s.retained(), opts.Deletable); err != nil {
+		return nil, err
+	}
 	return s, s.save()
+}
+
+// retained returns the labels that a run does not delete. Those of a growth stay unless a deletion is confirmed.
+func (s *Session) retained() post.Layout {
+	if s.opts.Deletable == 0 {
+		return s.folder.limit(s.layout)
+	}
+	return s.layout
 }
 
 func newSession(opts Options) (*Session, error) {

@@ -1,8 +1,12 @@
 package postdata
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
+	"hash/fnv"
 
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -45,35 +49,28 @@ func Measure(dir Dir, m *post.Metadata) (Stored, error) {
 	return s, nil
 }
 
-// Excess describes the labels that a smaller layout has no place for.
-type Excess struct {
-	// Files are the names of the files to delete or to shorten, in their order.
-	Files []string
-	Bytes uint64
-}
+// Files describes the label files of a directory, as contract.LabelFiles does.
+type Files struct{ Bytes, Extent, Stamp, Origin uint64 }
 
-// Beyond returns what a run with the layout would delete; with the zero layout, what Reset would. It fails
-// with ErrLocked if the directory is in use, so that an operator is not asked in vain.
-func Beyond(dir Dir, layout post.Layout) (e Excess, err error) {
+// ListFiles reads the sizes and times of the label files. Without valid metadata, the result has only Bytes.
+func ListFiles(dir Dir) (all Files, _ error) {
 	f, err := dir.open()
 	if err != nil {
-		return e, err
+		return all, err
 	}
 	defer f.close()
-	unlock, err := f.lock()
-	if err != nil {
-		return e, err
-	}
-	defer unlock()
+	_, layout, undescribed := f.described()
 	files, err := f.list()
+	stamp := fnv.New64()
 	for _, file := range files {
-		var retained uint64
-		if file.number < layout.Files {
-			retained = layout.InFile(file.number) * post.LabelSize
+		if all.Bytes += file.size; undescribed != nil || file.size == 0 {
+			continue
 		}
-		if file.size > retained {
-			e.Files, e.Bytes = append(e.Files, file.name), e.Bytes+file.size-retained
+		all.Extent = file.number*layout.LabelsPerFile*post.LabelSize + file.size
+		if all.Origin = cmp.Or(all.Origin, hostos.Origin(file.info)); file.number < layout.Files {
+			fmt.Fprintln(stamp, file.number, file.size, file.info.ModTime().UnixNano())
+			all.Stamp = stamp.Sum64()
 		}
 	}
-	return e, err
+	return all, err
 }

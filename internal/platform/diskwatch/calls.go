@@ -16,7 +16,7 @@ type call struct {
 	// mounts returns what was mounted at dir when the call was first found to be slow.
 	mounts func() string
 	// timeouts is how many of them the call may take. late is set when a Run has seen it take more than one.
-	timeouts time.Duration
+	timeouts int
 	read     bool
 	late     atomic.Bool
 }

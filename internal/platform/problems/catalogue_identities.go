@@ -67,11 +67,13 @@ var identitiesProblems = []*Problem{
 	{
 		Name: "PostDataSizeDiffers", For: time.Minute, Severity: Warning,
 		Check:   exceeds(metric("activation_post_data_other_size"), 0),
-		Summary: "The PoST data of {count} identities is larger than requested",
-		Meaning: "Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data. " +
-			"No setting deletes labels, so the identities smesh with the data that they have.",
-		Diagnosis:  "`smeshery identity list` has the units of the data.",
-		Resolution: "Set the size that the data has, or shrink the data with `smeshery identity units`.",
+		Summary: "The PoST data of {count} identities is larger than requested, or smaller than before",
+		Meaning: "Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data, " +
+			"or than an unfinished growth has written. " +
+			"No setting deletes labels, so the identities smesh with the data that they have. " +
+			"Or their data is missing or damaged, and they use a smaller copy.",
+		Diagnosis:  "`smeshery identity list` has the units of the data, and the bytes beyond them.",
+		Resolution: "Set the size that the data has, or choose another one with `smeshery identity units`.",
 	},
 }
 

@@ -13,6 +13,7 @@ var workProblems = []*Problem{
 	TaskWithoutWorker,
 	DiskUnavailable,
 	PostDataUnavailable,
+	PostDataWithoutKey,
 	NoRoomForData,
 	ProofsLate,
 	DiskTooSlow,
@@ -114,6 +115,14 @@ var (
 			"identities; `dmesg` on its machine; the NFS server or the FUSE daemon.",
 		Resolution: "Start its worker, repair the disk, or detach it with `umount -l` and mount it again. It is used " +
 			"again within seconds, without a restart.",
+	}
+	PostDataWithoutKey = &Problem{
+		Name: "PostDataWithoutKey", For: 10 * time.Minute, Severity: Warning,
+		Summary:   "A disk has PoST data of identities whose keys this node lacks",
+		Meaning:   "That data earns nothing on this node. Its key may be in a backup, or on another node.",
+		Diagnosis: "`smeshery node data` lists each directory with its identity.",
+		Resolution: "Restore or import the key. If another node uses the data, move it out of this node's disks. " +
+			"No new key can use it.",
 	}
 	NoRoomForData = &Problem{
 		Name: "NoRoomForData", For: 10 * time.Minute, Severity: Warning,

@@ -174,7 +174,7 @@ func (f *farm) published(epoch wire.EpochID) (_ *wire.ActivationTxV1, effective 
 // drain returns the place of the data after it has left its disk.
 func (f *farm) drain() (place string) {
 	var disk string
-	const selectDisk = "SELECT name, place FROM disks JOIN post_data ON disk = name WHERE node_id = $1"
+	const selectDisk = "SELECT name, disks.place FROM disks JOIN post_data ON disk = name WHERE node_id = $1"
 	require.NoError(f.t, f.db.QueryRow(f.t.Context(), selectDisk, f.id[:]).Scan(&disk, &place))
 	ask(f, f.api, contract.DrainDisk(), contract.DrainRequest{Disk: disk})
 	f.await("post_data WHERE node_id = $1 AND disk <> $2 AND complete", disk)
@@ -237,7 +237,7 @@ func TestFarm_LosesNoEpoch(t *testing.T) {
 	require.Equal(t, []uint32{4, 2}, []uint32{a.NumUnits, effective})
 
 	require.NoError(t, os.RemoveAll(data))
-	f.await("post_data, disks WHERE node_id = $1 AND place = $2 AND status->>'error' <> ''", "rack:"+data)
+	f.await("post_data, disks WHERE node_id = $1 AND disks.place = $2 AND status->>'error' <> ''", "rack:"+data)
 	require.NoError(t, os.Rename(second, second+".dead"))
 	f.await("post_data WHERE node_id = $1 AND trouble <> ''")
 	require.NotEqual(t, second, f.drain())

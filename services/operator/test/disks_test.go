@@ -5,6 +5,7 @@ package test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -48,9 +49,10 @@ func TestDisks_AsRoot(t *testing.T) {
 
 	const shrinks = "activation.identity_options WHERE units = 1 AND shrink"
 	w.patch(fresh, `{"spec": {"units": 1}}`)
-	require.Contains(t, w.awaitReason(fresh, "ConfirmationRequired"), api.Confirm+"=units=1")
+	_, confirmation, _ := strings.Cut(w.awaitReason(fresh, "ConfirmationRequired"), api.Confirm+"=")
+	require.Regexp(t, `^units=1,bytes=[1-9]\d+$`, confirmation)
 	require.Zero(t, w.count(shrinks))
-	w.patch(fresh, `{"metadata": {"annotations": {%q: "units=1"}}}`, api.Confirm)
+	w.patch(fresh, `{"metadata": {"annotations": {%q: %q}}}`, api.Confirm, confirmation)
 	w.awaitRows(1, shrinks)
 	require.EventuallyWithT(t, func(c *assert.CollectT) {
 		now := newIdentity(fresh.Name)

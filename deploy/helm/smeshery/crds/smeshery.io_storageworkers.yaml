@@ -346,7 +346,8 @@ spec:
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
                     warning:
-                      description: Why the search for PoST data may have missed some.
+                      description: What a drain does not move, or why the search for
+                        PoST data may have missed some.
                       type: string
                   required:
                   - identities

@@ -56,7 +56,7 @@ func (s *Scheduler) requestData(ctx context.Context, r contract.DataRequest) (co
 	if r.Check != nil {
 		return contract.None{}, s.tasks.CheckData(ctx, r.Node, r.Check)
 	}
-	err := tasks.Reinitialize(ctx, s.deps.DB, r.Node)
+	err := s.tasks.Reinitialize(ctx, r.Node)
 	if errors.Is(err, tasks.ErrComplete) || errors.Is(err, tasks.ErrCommitment) {
 		err = bus.Errorf(bus.Conflict, "%v", err)
 	}

@@ -1,15 +1,21 @@
 package actions
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/dustin/go-humanize"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // SetUnits implements ActionService.
@@ -28,22 +34,25 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 	if err != nil {
 		return nil, err
 	}
+	ids := store.Column(identities, func(s **activation.IdentityStep) wire.NodeID { return (*s).Node })
+	holdings, err := s.Monitor.Holdings(ctx, "", ids...)
+	if err != nil {
+		return nil, err
+	}
 	out := new(pb.SetUnitsResponse)
-	if out.Changes, err = now.PlanUnits(identities, r.Units); err != nil || r.DryRun {
+	if out.Changes, err = now.PlanUnits(identities, holdings, r.Units); err != nil || r.DryRun {
 		return out, err
 	}
 	description := fmt.Sprintf("Set the units of %s to %d", whose(identities, r.Identities), r.Units)
-	if i := slices.IndexFunc(out.Changes, shrinks); i >= 0 {
-		if c := out.Changes[i]; !r.Shrink {
-			return nil, status.Errorf(codes.FailedPrecondition,
-				"%s has %d units; confirm with shrink that the labels beyond %d are deleted", c.Identity, c.From, c.To)
-		}
-		description += ", deleting the labels beyond them"
+	if deleted, err := s.confirmed(r, out.Changes); err != nil {
+		return nil, err
+	} else if deleted > 0 {
+		description += fmt.Sprintf(", deleting up to %s of labels beyond them", humanize.IBytes(deleted))
 	}
 	out.Action, err = s.audited(ctx, description, func(ctx context.Context) error {
 		for i, identity := range identities {
 			err := s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) {
-				o.Units, o.Shrink = r.Units, shrinks(out.Changes[i])
+				o.Units, o.Shrink, o.Deletable = r.Units, out.Changes[i].Deletable > 0, out.Changes[i].Deletable
 			})
 			if failure := statusOf(err); failure != nil {
 				return status.Errorf(failure.Code(), "%d of %d identities were changed; %s: %s",
@@ -55,7 +64,19 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 	return out, err
 }
 
-func shrinks(c *pb.SizeChange) bool { return c.To < c.From }
+// confirmed returns the most bytes that changes delete, or an error if the request confirms fewer.
+func (s *Server) confirmed(r *pb.SetUnitsRequest, changes []*pb.SizeChange) (deleted uint64, _ error) {
+	var lostUnits uint64
+	for _, c := range changes {
+		deleted, lostUnits = deleted+c.Deletable, lostUnits+uint64(c.From-min(c.From, c.To))
+	}
+	limit := cmp.Or(r.Deletable, lostUnits*s.Node.Network.Post.LabelsPerUnit*post.LabelSize)
+	if deleted > 0 && (!r.Shrink || deleted > limit) {
+		return 0, status.Errorf(codes.FailedPrecondition, "this deletes up to %s of labels, which is more than was "+
+			"confirmed; confirm it with shrink, and %d as deletable", humanize.IBytes(deleted), deleted)
+	}
+	return deleted, nil
+}
 
 // DrainDisk implements ActionService.
 func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.DrainDiskResponse, error) {
@@ -69,10 +90,14 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 	}
 	out, description := new(pb.DrainDiskResponse), fmt.Sprintf("Cancel the drain of disk %.512q", disk.Place)
 	if !r.Cancel {
-		out, description = now.PlanDrain(disk.Name), fmt.Sprintf("Drain disk %.512q", disk.Place)
+		var holdings []activation.Holding
+		if holdings, err = s.Monitor.Holdings(ctx, disk.Name); err == nil {
+			out, err = now.PlanDrain(disk, holdings)
+		}
+		description = fmt.Sprintf("Drain disk %.512q", disk.Place)
 	}
-	if r.DryRun {
-		return out, nil
+	if err != nil || r.DryRun {
+		return out, err
 	}
 	out.Action, err = s.audited(ctx, description, func(ctx context.Context) error {
 		_, err := request(ctx, s.Node, contract.DrainDisk(), contract.DrainRequest{Disk: disk.Name, Cancel: r.Cancel})

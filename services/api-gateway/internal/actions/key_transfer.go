@@ -42,6 +42,7 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 	}
 	k := keyImport{s.Node, replicas, contract.ImportKeyRequest{NamedIdentity: id, Options: contract.IdentityOptions{
 		Units: r.Units, Coinbase: coinbase, Placement: r.Placement, Schedule: r.Schedule, Shrink: r.Shrink,
+		Deletable: r.Deletable,
 	}}}
 	options := fmt.Sprintf("units: %d, coinbase: %s, placement: %.512q",
 		r.Units, cmp.Or(r.Coinbase, "the node's"), r.Placement)

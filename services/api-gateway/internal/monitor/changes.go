@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 
@@ -9,127 +10,69 @@ import (
 	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/inventory"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// holder is an identity with its details.
-type holder struct {
-	*pb.Identity
-	*activation.LocalDetails
-}
-
-// holders returns the identities that work, and have data on a disk.
-func (v *Inventory) holders() map[wire.NodeID]holder {
-	all := make(map[wire.NodeID]holder)
-	for i := range v.facts.details {
-		d := &v.facts.details[i]
-		if at, ok := v.index[d.Node]; ok && v.disks[d.Disk] != nil {
-			if s := &v.facts.steps[at]; !s.Step.Silent() && s.Step != noKey {
-				all[d.Node] = holder{v.identities[at], d}
-			}
+// Holdings reads the PoST data of some identities, and of those on the disk with a name.
+func (m *Monitor) Holdings(ctx context.Context, disk string, ids ...wire.NodeID) (all []activation.Holding, err error) {
+	err = m.node.Snapshot(ctx, func(q store.Querier) error {
+		more, err := activation.OnDisk(ctx, q, disk)
+		if err == nil {
+			all, err = activation.Holdings(ctx, q, append(more, ids...))
 		}
-	}
-	return all
-}
-
-// describeChanges adds the progress of drains, and what happens to data whose size or disk changes.
-func (v *Inventory) describeChanges() {
-	f, inits := v.facts, make(map[wire.NodeID]*activation.Task)
-	for i := range f.tasks {
-		if t := &f.tasks[i]; t.Kind == contract.PostInit && t.Ended == nil {
-			inits[t.Node] = t
-		}
-	}
-	left := make(map[string]uint64) // bytes by disk
-	for id, h := range v.holders() {
-		t := cmp.Or(inits[id], new(activation.Task))
-		if v.disks[h.Disk].Drain == nil {
-			h.Storage.Change = v.resizing(h, t)
-			continue
-		}
-		size, moved := uint64(h.DataUnits)*f.unitBytes(), uint64(0)
-		switch to := v.disks[t.MovingTo]; {
-		case v.homeless[t.ID]:
-			h.Storage.Change = "its disk is drained, and no other disk has room"
-		case to == nil:
-			h.Storage.Change = "its disk is drained; it waits for its turn to move"
-		default:
-			h.Storage.Change, moved = "moving to "+to.Place, t.Done*post.LabelSize
-		}
-		left[h.Disk] += max(1, size-min(size, moved)) // it needs the disk until the end
-	}
-	for name, d := range v.disks {
-		if p := d.Drain; p != nil {
-			p.Total = max(p.Total, left[name])
-			p.Done = p.Total - left[name]
-		}
-	}
-}
-
-// resizing describes the change of an identity's size. t is its open initialization, or the zero task.
-func (v *Inventory) resizing(h holder, t *activation.Task) string {
-	switch has, to := h.DataUnits, cmp.Or(h.LocalDetails.Units, t.Units, h.DataUnits); {
-	case to == has:
-		return ""
-	case to < has && !h.Shrink:
-		return fmt.Sprintf("it has %d units, and is not shrunk to %d without a confirmation", has, to)
-	case h.LastAtx == nil:
-		return fmt.Sprintf("it gets %d units after its first ATX", to)
-	case to < has:
-		return fmt.Sprintf("shrinking from %d to %d units", has, to)
-	case v.homeless[t.ID]:
-		return fmt.Sprintf("its disk has no room to grow from %d to %d units", has, to)
-	default:
-		return fmt.Sprintf("growing from %d to %d units", has, to)
-	}
+		return err
+	})
+	return all, node.Failed(err)
 }
 
 // PlanUnits returns what another size does to each identity, or FailedPrecondition if one cannot get it.
-func (v *Inventory) PlanUnits(identities []*activation.IdentityStep, units uint32) (out []*pb.SizeChange, _ error) {
-	holders, disks, unit := v.holders(), slices.Clone(v.planned), v.facts.unitBytes()
+func (v *Inventory) PlanUnits(
+	identities []*activation.IdentityStep, holdings []activation.Holding, units uint32,
+) (out []*pb.SizeChange, _ error) {
+	farm, plans := v.facts.farm(slices.Clone(v.planned)), make(map[wire.NodeID]*inventory.Plan)
+	for i := range holdings {
+		plans[holdings[i].Node] = farm.Decide(&holdings[i])
+	}
 	for _, s := range identities {
-		h, placed := holders[s.Node]
-		c := &pb.SizeChange{Identity: s.Name, To: units}
+		p, c := plans[s.Node], &pb.SizeChange{Identity: s.Name, To: units, Bytes: uint64(units) * farm.Unit}
 		switch {
 		case s.Step.Silent(), s.Step == noKey:
 			return nil, status.Errorf(codes.FailedPrecondition, "%s does not work on this node: %s", s.Name, s.Step)
-		case s.Connected, s.Remote && !placed:
+		case s.Connected, s.Remote && p.Home == nil:
 			return nil, status.Errorf(codes.FailedPrecondition, "a post-service has the data of %s", s.Name)
-		case placed:
-			c.From, c.Location = h.DataUnits, place(h.Storage.StorageWorker, h.Dir)
-			c.AfterFirstAtx = h.LastAtx == nil && c.From != c.To
-			if err := v.reserve(disks, h, units); err != nil {
-				return nil, err
+		case p.Home != nil:
+			c.From, c.Location = p.Units, place(workerName(p.Home.Place.Worker), p.Dir)
+			c.AfterFirstAtx = p.Holding.ATXUnits == 0 && c.From != c.To
+			c.Bytes, c.Deletable = p.Resizing(units)
+			if why := v.reserve(p, units); why != "" {
+				return nil, status.Errorf(codes.FailedPrecondition, "the disk %s of %s: %s",
+					placeOf(p.Home), s.Name, why)
 			}
 		}
-		c.Bytes = uint64(max(c.From, c.To)-min(c.From, c.To)) * unit
 		out = append(out, c)
 	}
 	return out, nil
 }
 
-// reserve counts a new size on the identity's disk.
-func (v *Inventory) reserve(disks []activation.Disk, h holder, units uint32) error {
-	d, unit := &disks[slices.IndexFunc(disks, func(d activation.Disk) bool { return d.Name == h.Disk })],
-		v.facts.unitBytes()
-	more := uint64(units - min(units, max(h.DataUnits, h.Growing, h.LocalDetails.Units)))
-	var why string
+// reserve counts a new size on the identity's disk, and returns why that is not possible.
+func (v *Inventory) reserve(p *inventory.Plan, units uint32) (why string) {
+	d, unit := p.Home, v.facts.unitBytes()
+	more := uint64(units - min(units, max(p.Units, p.Growing, p.Holding.Options.Units)))
 	switch {
-	case units == h.DataUnits:
+	case units == p.Units && p.Growing == 0:
 	case d.Draining:
 		why = "is being drained; wait until the identity has moved"
 	case d.Status.ReadOnly:
 		why = "is read-only, or has the data of another user"
 	case d.Room(unit)/unit < more:
-		why = cmp.Or(v.disks[h.Disk].Error, fmt.Sprintf("has room for %d more units, not %d", d.Room(unit)/unit, more))
+		why = cmp.Or(v.facts.disk(d).Error, fmt.Sprintf("has room for %d more units, not %d", d.Room(unit)/unit, more))
 	}
-	if d.Units += more; why != "" {
-		return status.Errorf(codes.FailedPrecondition, "the disk %s of %s: %s", v.disks[h.Disk].Place, h.Name, why)
-	}
-	return nil
+	d.Units += more
+	return why
 }
 
 // FindDisk returns the disk that an operator names. A place may have two: one that is missing, and its replacement.
@@ -153,29 +96,34 @@ func (v *Inventory) FindDisk(text string, drained bool) (found *activation.Disk,
 	return found, nil
 }
 
-// PlanDrain returns what would happen to the identities of a disk. Their moves precede all waiting data.
-func (v *Inventory) PlanDrain(name string) *pb.DrainDiskResponse {
-	f, out := v.facts, new(pb.DrainDiskResponse)
-	disks := f.usableDisks()
-	from := &disks[slices.IndexFunc(disks, func(d activation.Disk) bool { return d.Name == name })]
+// PlanDrain returns what would happen to the data on a disk. Its moves precede all waiting data.
+func (v *Inventory) PlanDrain(disk *activation.Disk, holdings []activation.Holding) (*pb.DrainDiskResponse, error) {
+	if twin := v.facts.twinOf(disk); twin != "" {
+		return nil, status.Errorf(codes.FailedPrecondition, "both disks would be drained: %s", twin)
+	}
+	farm, out := v.facts.farm(v.facts.usableDisks()), new(pb.DrainDiskResponse)
+	from := activation.DiskAt(farm.Disks, disk.Location())
 	from.Draining = true
-	holders := v.holders()
-	for i := range f.steps {
-		h, placed := holders[f.steps[i].Node]
-		if !placed || h.Disk != name {
-			continue
+	plans := store.Column(holdings, func(h *activation.Holding) *inventory.Plan {
+		p := farm.Decide(h)
+		if p.Home != from || p.Work.Kind == 0 && !p.Copied {
+			return p
 		}
-		demand := activation.Demand{Units: h.DataUnits, Placement: h.Placement, Disk: name}
-		to := demand.Target(disks, disks, f.unitBytes(), f.now)
-		if to == nil {
-			out.WithoutRoom++
-			continue
+		if p.Work.Kind != 0 && p.Work.Target.Disk == "" {
+			to := p.Demand().Target(farm.Disks, farm.Disks, farm.Unit, farm.Now)
+			if to == nil {
+				out.WithoutRoom++
+				return p
+			}
+			to.Units += uint64(p.Units)
 		}
-		if to.Units += uint64(h.DataUnits); from.CopiesTo(to, f.now) && h.DataComplete {
+		if p.Copied && p.Complete {
 			out.Copied++
 		} else {
 			out.Initialized++
 		}
-	}
-	return out
+		return p
+	})
+	out.Obstacle = farm.Removal(from, plans).Obstacle
+	return out, nil
 }

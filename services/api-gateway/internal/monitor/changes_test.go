@@ -6,23 +6,43 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 func withData() *facts {
 	f := onDisks()
+	id := wire.NodeID{9} // the zero id is no identity's
+	f.steps[0].Node, f.details[0].Node, f.keys[id] = id, id, true
 	for i := range f.details {
-		f.details[i].DataUnits, f.details[i].DataComplete, f.details[i].Weight = 4, true, 1
+		f.details[i].DataComplete, f.details[i].Weight, f.disks[i].Listed = true, 1, true
+		c := f.copyOn(i)
+		f.holdings = append(f.holdings, activation.Holding{
+			Node: f.details[i].Node, Choice: activation.Choice{Labels: c.Labels, Finished: true},
+			Copies: []activation.Copy{c}, ATXUnits: 4, Step: f.steps[i].Step,
+		})
 	}
 	return f
+}
+
+// copyOn returns a verified copy of four units.
+func (f *facts) copyOn(disk int) activation.Copy {
+	at, size := f.disks[disk].Location(), 4*f.unitBytes()
+	at.Dir = "/data"
+	return activation.Copy{
+		Labels: activation.Labels{Location: at, Commitment: wire.ATXID{1}, Units: 4, Complete: true},
+		Bytes:  size, Extent: size, Verified: &f.now,
+	}
 }
 
 // change adds an initialization of the first identity.
 func (f *facts) change(units uint32) *activation.Task {
 	f.tasks = append(f.tasks, activation.Task{
 		ID: 1, Kind: contract.PostInit, State: contract.TaskWaiting, Disk: "a", Units: units, Reserved: 4,
-		Created: f.now,
+		Created: f.now, Node: f.steps[0].Node,
 	})
 	return &f.tasks[len(f.tasks)-1]
 }
@@ -30,28 +50,28 @@ func (f *facts) change(units uint32) *activation.Task {
 func TestChanges_Growth(t *testing.T) {
 	f := withData()
 	first := []*activation.IdentityStep{&f.steps[0]}
-	changes, err := newInventory(f).PlanUnits(first, 8)
+	changes, err := newInventory(f).PlanUnits(first, f.holdings, 8)
 	require.NoError(t, err)
 	require.Equal(t, 4*f.unitBytes(), changes[0].Bytes)
-	_, err = newInventory(f).PlanUnits(first, 9)
+	_, err = newInventory(f).PlanUnits(first, f.holdings, 9)
 	require.ErrorContains(t, err, "has room for 4 more units, not 5")
 
-	f.details[0].Units = 8
+	f.holdings[0].Options.Units = 8
 	task := f.change(8)
 	v := newInventory(f)
 	require.Empty(t, v.problems)
 	require.Equal(t, "growing from 4 to 8 units", v.identities[0].Storage.Change)
 	require.EqualValues(t, 4, v.identities[0].Units)
 	require.Equal(t, f.labels(4), v.Work(0).LabelsToInitialize)
-	_, err = v.PlanUnits(first, 8)
+	_, err = v.PlanUnits(first, f.holdings, 8)
 	require.NoError(t, err, "a repeat needs no more room")
 
-	f.details[0].Units, task.Units = 9, 9
+	f.holdings[0].Options.Units, task.Units = 9, 9
 	v = newInventory(f)
 	require.Equal(t, "NoRoomForData", v.problems[0].Name)
 	require.Zero(t, v.Work(0).LabelsToInitialize)
 
-	f.details[0].Units, f.tasks = 2, nil
+	f.holdings[0].Options.Units, f.tasks = 2, nil
 	require.Contains(t, newInventory(f).identities[0].Storage.Change, "without a confirmation")
 }
 
@@ -60,7 +80,7 @@ func TestChanges_GrowthWaitsForProofs(t *testing.T) {
 		contract.TaskWaiting: "TaskWithoutWorker", contract.TaskRunning: "TaskStalled",
 	} {
 		f := withData()
-		f.details[0].Units = 8
+		f.holdings[0].Options.Units = 8
 		task := f.change(8)
 		if task.Created, task.State = f.now.Add(-time.Hour), state; state == contract.TaskRunning {
 			task.Heartbeat = &f.now
@@ -69,30 +89,92 @@ func TestChanges_GrowthWaitsForProofs(t *testing.T) {
 		require.Equal(t, problem, newInventory(f).problems[0].Name)
 		f.tasks = append(f.tasks, activation.Task{
 			ID: 2, Kind: contract.PostProve, State: contract.TaskRunning, Disk: "a", Created: f.now, Heartbeat: &f.now,
+			Node: task.Node,
 		})
 		require.Empty(t, newInventory(f).problems)
 	}
 }
 
+func TestChanges_LabelsOfAGrowthAreNamed(t *testing.T) {
+	f := withData()
+	h := &f.holdings[0]
+	h.Copies[0].Growing, h.Copies[0].Bytes = 40, 20*f.unitBytes()
+	planned := func() []uint64 {
+		changes, err := newInventory(f).PlanUnits([]*activation.IdentityStep{&f.steps[0]}, f.holdings, 6)
+		require.NoError(t, err)
+		return []uint64{changes[0].Bytes / f.unitBytes(), changes[0].Deletable / f.unitBytes()}
+	}
+	require.Equal(t, []uint64{14, 14}, planned())
+	require.Equal(t, 16*f.unitBytes(), newInventory(f).identities[0].Storage.Unconfirmed)
+	h.Changes = []activation.Change{{
+		Work:    activation.Work{Kind: contract.PostInit, Units: 40, Target: h.Location},
+		Running: true, Done: f.labels(21),
+	}}
+	require.Equal(t, []uint64{15, 34}, planned())
+}
+
 func TestChanges_Drain(t *testing.T) {
 	f := withData()
-	require.EqualValues(t, 1, newInventory(f).PlanDrain("a").Copied)
+	planned := func() *pb.DrainDiskResponse {
+		plan, err := newInventory(f).PlanDrain(&f.disks[0], f.holdings)
+		require.NoError(t, err)
+		return plan
+	}
+	require.EqualValues(t, 1, planned().Copied)
 	f.disks[0].Draining, f.disks[0].DrainUnits = true, 12
 	task := f.change(4)
 	task.MovingTo, task.Done = "b", f.labels(1)
+	f.holdings[0].Changes = []activation.Change{{
+		Work:    activation.Work{Kind: contract.PostInit, Units: 4, Target: f.disks[1].Location()},
+		Running: true, Done: task.Done,
+	}}
 	v := newInventory(f)
 	require.Equal(t, "moving to rack1:b", v.identities[0].Storage.Change)
 	require.Equal(t, 9*f.unitBytes(), v.Work(0).Disks[0].Drain.Done)
 	require.Zero(t, v.Work(0).LabelsToInitialize, "a copy needs no GPU")
 
 	f.disks[0].Status.Error, f.details[0].DataComplete = "dead", false
-	v = newInventory(f)
-	require.Equal(t, f.labels(3), v.Work(0).LabelsToInitialize)
-	require.EqualValues(t, 1, v.PlanDrain("a").Initialized)
+	require.Equal(t, f.labels(3), newInventory(f).Work(0).LabelsToInitialize)
+	require.EqualValues(t, 1, planned().Initialized)
+	f.holdings[0].Signing = signing.Exported
+	require.Contains(t, planned().Obstacle, "/data is the only good copy")
+}
 
-	f.steps[0].Step, f.tasks = activation.StepRetired, nil
-	drain := newInventory(f).Work(0).Disks[0].Drain
-	require.Equal(t, drain.Total, drain.Done)
+func TestDrain_EndsOnlyWithAVerifiedCopy(t *testing.T) {
+	for state, change := range map[string]func(*activation.Holding){
+		"duplicate": func(h *activation.Holding) { h.Signing = signing.OtherSigner },
+		"retired":   func(h *activation.Holding) { h.Signing = signing.Exported },
+		"keyless":   func(h *activation.Holding) { h.Node, h.Step = wire.NodeID{7}, "" },
+	} {
+		f := withData()
+		h := &f.holdings[0]
+		change(h)
+		f.disks[0].Draining = true
+		removable := func() bool {
+			p := newInventory(f).Work(0).Disks[0].Drain
+			return p.Done == p.Total
+		}
+		require.False(t, removable(), state)
+		h.Copies[0].Origin = 5
+		for why, spoil := range map[string]func(*activation.Copy){
+			"not sampled":      func(c *activation.Copy) { c.Verified = nil },
+			"sampled long ago": func(c *activation.Copy) { c.Due = true },
+			"smaller":          func(c *activation.Copy) { c.Units = 3 },
+			"other labels":     func(c *activation.Copy) { c.Commitment[1]++ },
+			"the same files":   func(c *activation.Copy) { c.Origin = 5 },
+		} {
+			h.Copies = append(h.Copies[:1], f.copyOn(1))
+			spoil(&h.Copies[1])
+			require.False(t, removable(), why)
+		}
+		h.Copies[1] = f.copyOn(1)
+		require.True(t, removable(), state)
+		listed := newInventory(f).Work(0).Copies
+		old := listed[len(listed)-1]
+		require.Equal(t, []any{state, "rack1:a", true}, []any{old.State, old.Place, old.Spare})
+		f.disks[0].Status.Warning = "a directory cannot be read"
+		require.False(t, removable(), state)
+	}
 }
 
 func TestFindDisk_PrefersTheMissingOne(t *testing.T) {

@@ -66,7 +66,7 @@ func (v *Inventory) addDetails() {
 }
 
 func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activation.LocalDetails) {
-	i.Options = &pb.IdentityOptions{Units: d.Units, Placement: d.Placement, Shrink: d.Shrink}
+	i.Options = &pb.IdentityOptions{Units: d.Units, Placement: d.Placement, Shrink: d.Shrink, Deletable: d.Deletable}
 	if s.Since.IsZero() {
 		i.Since = nil
 	}

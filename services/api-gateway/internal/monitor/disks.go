@@ -1,6 +1,8 @@
 package monitor
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -28,7 +30,8 @@ func (v *Inventory) describeDisks() {
 	v.work, v.disks = new(pb.Work), make(map[string]*diskState, len(f.disks))
 	for i := range f.disks {
 		d := f.disk(&f.disks[i])
-		if v.work.Disks = append(v.work.Disks, d); f.disks[i].Name != "" {
+		v.work.Disks = append(v.work.Disks, d)
+		if twin := v.disks[f.disks[i].Name]; f.disks[i].Name != "" && (twin == nil || twin.Identities < d.Identities) {
 			v.disks[f.disks[i].Name] = &diskState{Disk: d, row: &f.disks[i]}
 		}
 	}
@@ -37,12 +40,10 @@ func (v *Inventory) describeDisks() {
 func (f *facts) disk(d *activation.Disk) *pb.Disk {
 	s, worker := &d.Status, workerName(d.Place.Worker)
 	out := &pb.Disk{
-		Place: place(worker, d.Place.Disk), StorageWorker: worker, Name: d.Place.Disk, Path: s.Path, Device: s.Device,
+		Place: placeOf(d), StorageWorker: worker, Name: d.Place.Disk, Path: s.Path, Device: s.Device,
 		Size: s.Size, Free: s.Free, Room: d.Room(f.unitBytes()), ReadOnly: s.ReadOnly, Error: s.Error,
-		Warning: s.Warning, Identities: d.Identities, Bytes: d.Units * f.unitBytes(),
-	}
-	if d.Draining {
-		out.Drain = &pb.Progress{Total: d.DrainUnits * f.unitBytes()}
+		Warning: cmp.Or(f.twinOf(d), s.Warning), Identities: d.Identities, Bytes: d.Units * f.unitBytes(),
+		UnusedBytes: d.UnusedBytes,
 	}
 	switch {
 	case !d.Mounted && s.Error == "":
@@ -53,10 +54,22 @@ func (f *facts) disk(d *activation.Disk) *pb.Disk {
 	return out
 }
 
+// twinOf describes another place at which a disk with the same name is mounted; empty if there is none.
+func (f *facts) twinOf(d *activation.Disk) string {
+	for i := range f.disks {
+		if o := &f.disks[i]; o.Name == d.Name && o.Place != d.Place && o.Mounted && f.served(o) {
+			return fmt.Sprintf(`%s has the same file "disk" as %s; if one of them is a copy, delete that file there`,
+				placeOf(d), placeOf(o))
+		}
+	}
+	return ""
+}
+
 // locate adds the disk of an identity's data.
 func (v *Inventory) locate(data *pb.Storage, s *activation.IdentityStep, details *activation.LocalDetails) {
 	if d := v.disks[details.Disk]; d != nil {
-		data.StorageWorker, data.Disk, data.Directory = d.StorageWorker, d.Name, details.Dir
+		at := contract.ParsePlace(cmp.Or(details.Place, d.row.Place.String()))
+		data.StorageWorker, data.Disk, data.Directory = workerName(at.Worker), at.Disk, details.Dir
 		if !s.Step.Silent() && s.Step != noKey && !s.Connected {
 			if d.needed = true; s.Units > 0 && s.Step != activation.StepStopped {
 				d.smeshing = append(d.smeshing, s)
@@ -86,7 +99,7 @@ func (v *Inventory) placeData() {
 	for _, moves := range []bool{true, false} {
 		for i := range f.tasks {
 			t := &f.tasks[i]
-			drained := v.disks[t.Disk] != nil && v.disks[t.Disk].Drain != nil
+			drained := v.disks[t.Disk] != nil && v.disks[t.Disk].row.Draining
 			if t.Kind == contract.PostInit && t.Ended == nil && moves == drained {
 				v.homeless[t.ID] = !v.placeTask(t, moves) && served
 			}
@@ -110,7 +123,7 @@ func (v *Inventory) placeTask(t *activation.Task, moves bool) bool {
 	}
 	demand := activation.Demand{
 		Units: t.Units, Dir: t.Dir, Placement: identity.GetOptions().GetPlacement(),
-		Disk: t.Disk, MovingTo: t.MovingTo, Reserved: t.Reserved,
+		At: activation.Location{Disk: t.Disk}, MovingTo: activation.Location{Disk: t.MovingTo}, Reserved: t.Reserved,
 	}
 	to := demand.Target(v.planned, v.planned, f.unitBytes(), f.now)
 	if to == nil {
@@ -143,7 +156,8 @@ func (v *Inventory) unavailableDisks() (texts []string) {
 	for i, d := range v.work.Disks {
 		row := &v.facts.disks[i]
 		state := v.disks[row.Name]
-		if d.Error != "" && (row.Status.Error != "" && v.facts.served(row) || state != nil && state.needed) {
+		needed := state != nil && state.needed && (state.row == row || row.Identities > 0)
+		if d.Error != "" && (row.Status.Error != "" && v.facts.served(row) || needed) {
 			texts = append(texts, d.Place+" ("+d.Error+")")
 		}
 	}
@@ -165,3 +179,5 @@ func place(worker, name string) string {
 	}
 	return contract.Place{Worker: worker, Disk: name}.String()
 }
+
+func placeOf(d *activation.Disk) string { return place(workerName(d.Place.Worker), d.Place.Disk) }

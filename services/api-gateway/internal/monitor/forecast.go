@@ -31,7 +31,7 @@ func (v *Inventory) forecastGaps() (ends map[int64]time.Time) {
 	for i := range f.disks {
 		row := &f.disks[i]
 		d, measured := v.disks[row.Name], f.measured[row.Name]
-		if d == nil || d.Error != "" {
+		if d == nil || d.row != row || d.Error != "" {
 			continue
 		}
 		if len(measured.Costs) > 0 {

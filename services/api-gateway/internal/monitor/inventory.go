@@ -48,6 +48,7 @@ type facts struct {
 	tasks     []activation.Task
 	workers   []activation.Worker
 	disks     []activation.Disk
+	holdings  []activation.Holding
 	measured  map[string]activation.Measured
 	incidents []activation.Incident
 	refused   []activation.UnknownPostService
@@ -65,7 +66,7 @@ func (f *facts) read(ctx context.Context, q store.Querier) error {
 	f.keys = f.copies.Any()
 	f.addStepless()
 	f.refused, errs[6] = activation.UnknownPostServices(ctx, q)
-	f.disks, errs[7] = activation.Disks(ctx, q, nil)
+	errs[7] = f.readCopies(ctx, q)
 	f.scheduled, errs[8] = activation.Schedules(ctx, q)
 	f.measured, errs[9] = activation.Measurements(ctx, q)
 	return cmp.Or(errs[:]...)
@@ -86,9 +87,10 @@ type Inventory struct {
 	// followers counts the smeshing identities by the name of their schedule; inUse is for SchedulesInUse.
 	followers map[string]uint32
 	inUse     []schedule.Schedule
-	// work has no Queue; its pages are from queue.
+	// work has neither Queue nor Copies; their pages are from queue and copies.
 	work     *pb.Work
 	queue    []*pb.Task
+	copies   []*pb.Copy
 	problems []problem
 	// disks are by their names in the queue. homeless are the initializations for which no disk has room.
 	disks    map[string]*diskState
@@ -124,7 +126,7 @@ func newInventory(f *facts) *Inventory {
 	v.addDetails()
 	v.addSchedules()
 	v.planWork()
-	v.describeChanges()
+	v.describeCopies()
 	v.findProblems()
 	v.sum()
 	return v

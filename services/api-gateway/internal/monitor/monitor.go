@@ -12,6 +12,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -211,7 +212,7 @@ func (m *Monitor) readParts(ctx context.Context, factor int) error {
 		return nil
 	}
 	f := &facts{network: &m.node.Network, schedules: m.node.Schedules, now: m.node.Now()}
-	if err := f.read(ctx, m.node.DB); err != nil {
+	if err := m.node.Snapshot(ctx, func(q store.Querier) error { return f.read(ctx, q) }); err != nil {
 		return err
 	}
 	if newEpoch || len(f.steps) != identities || due(m.earningsAt, 2*interval, earningsPause) {

@@ -207,4 +207,5 @@ func (v *Inventory) checkMachines() {
 	}
 	add(problems.DiskUnavailable, v.unavailableDisks())
 	add(problems.WorkerLost, lost)
+	add(problems.PostDataWithoutKey, v.keylessData())
 }

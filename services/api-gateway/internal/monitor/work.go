@@ -20,13 +20,14 @@ const (
 	running = "running"
 )
 
-// Work returns the node's work with a page of its queue.
+// Work returns the node's work with a page of its queue, and of its copies.
 func (v *Inventory) Work(offset uint32) *pb.Work {
 	w := v.work
 	return &pb.Work{
 		Queue: Window(v.queue, offset, PageSize), Running: w.Running, Waiting: w.Waiting, Late: w.Late,
 		Ended: w.Ended, Workers: w.Workers, Disks: w.Disks,
 		LabelsToInitialize: w.LabelsToInitialize, K2Pow: w.K2Pow,
+		Copies: Window(v.copies, offset, PageSize), TotalCopies: uint32(len(v.copies)),
 	}
 }
 

@@ -106,7 +106,7 @@ type DiskStatus struct {
 	Drained string `json:"drained,omitempty"`
 	// Why it cannot be used.
 	Problem string `json:"problem,omitempty"`
-	// Why the search for PoST data may have missed some.
+	// What a drain does not move, or why the search for PoST data may have missed some.
 	Warning string `json:"warning,omitempty"`
 }
 

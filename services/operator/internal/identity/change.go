@@ -29,13 +29,18 @@ func changeOf(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) cha
 		Units: uint32(i.Spec.Units), Coinbase: strings.ToLower(i.Spec.Coinbase),
 		Placement: i.Spec.Placement, Schedule: i.Spec.Schedule,
 	}
-	spec.Shrink = row.Options.Shrink && row.Options.Units == spec.Units // it was confirmed earlier
+	// The node gets the units first. That stops a growth, and it reports what is on the disk beyond them.
+	requested := row.Options.Units == spec.Units
+	if requested {
+		spec.Shrink, spec.Deletable = row.Options.Shrink, row.Options.Deletable
+	}
 	c := change{options: spec}
 	var values []string
-	if row.Begun && spec.Units < row.Units && !spec.Shrink {
-		spec.Shrink, values = true, append(values, fmt.Sprint("units=", spec.Units))
-		c.costs = append(c.costs, fmt.Sprintf("shrinking from %d to %d units deletes labels, and lowers the rewards",
-			row.Units, spec.Units))
+	if requested && row.Unconfirmed > 0 {
+		spec.Shrink, spec.Deletable = true, row.Unconfirmed
+		values = append(values, fmt.Sprintf("units=%d,bytes=%d", spec.Units, spec.Deletable))
+		c.costs = append(c.costs, fmt.Sprintf("%d units delete the %.1f GiB of labels beyond them",
+			spec.Units, float64(spec.Deletable)/(1<<30)))
 	}
 	if spec.Schedule != row.Options.Schedule && mayCostEpoch(i, row, schedules) {
 		c.options.Schedule, values = row.Options.Schedule, append(values, "schedule="+spec.Schedule)

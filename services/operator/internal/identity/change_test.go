@@ -20,6 +20,9 @@ func TestChange_WaitsForAConfirmationOfLosses(t *testing.T) {
 	}
 	now := node.Options{Units: 16, Schedule: "late"}
 	smeshing := node.Identity{Options: now, Schedule: "late", Begun: true, Units: 16, Epoch: 7}
+	larger, growing := smeshing, smeshing
+	larger.Options.Units, larger.Unconfirmed = 8, 800
+	growing.Options.Units, growing.Unconfirmed = 20, 300
 	for _, c := range []struct {
 		row   node.Identity
 		spec  api.IdentitySpec
@@ -29,9 +32,10 @@ func TestChange_WaitsForAConfirmationOfLosses(t *testing.T) {
 		{node.Identity{Options: now, Schedule: "late"}, api.IdentitySpec{Units: 8, Schedule: "default"}, ""},
 		{smeshing, api.IdentitySpec{Units: 32, Schedule: "last"}, ""},
 		{smeshing, api.IdentitySpec{Units: 16, Schedule: "auto"}, "schedule=auto"},
-		{smeshing, api.IdentitySpec{Units: 8, Schedule: "late"}, "units=8"},
+		{larger, api.IdentitySpec{Units: 8, Schedule: "late"}, "units=8,bytes=800"},
+		{growing, api.IdentitySpec{Units: 20, Schedule: "late"}, "units=20,bytes=300"},
 		{smeshing, api.IdentitySpec{Units: 16}, "schedule="},
-		{smeshing, api.IdentitySpec{Units: 8, Schedule: "default"}, "units=8,schedule=default"},
+		{larger, api.IdentitySpec{Units: 8, Schedule: "default"}, "units=8,bytes=800,schedule=default"},
 	} {
 		i := &api.Identity{Spec: c.spec}
 		i.Spec.Placement, i.Annotations = "rack", map[string]string{api.Confirm: "units=12"}
@@ -43,6 +47,7 @@ func TestChange_WaitsForAConfirmationOfLosses(t *testing.T) {
 		i.Annotations[api.Confirm] = c.value
 		made := changeOf(i, &c.row, schedules)
 		expected.Schedule, expected.Shrink = c.spec.Schedule, strings.Contains(c.value, "units")
+		expected.Deletable, c.row.Unconfirmed = c.row.Unconfirmed, 0
 		require.Equal(t, expected, made.options)
 		require.NoError(t, made.problem(i))
 

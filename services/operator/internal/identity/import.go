@@ -42,7 +42,8 @@ func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Sna
 	}
 	k := keyImport{r, i, s.Actions, s.Active[i.Name], &pb.ImportKeyRequest{
 		Name: i.KeyFile(), Units: o.Units, Coinbase: o.Coinbase, Placement: o.Placement, Shrink: o.Shrink,
-		Schedule: c.requestedSchedule(&row),
+		Deletable: o.Deletable,
+		Schedule:  c.requestedSchedule(&row),
 	}}
 	if err := k.run(ctx); err != nil {
 		return err

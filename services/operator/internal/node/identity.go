@@ -34,6 +34,8 @@ type Identity struct {
 	// Units is the size in use. Change is how the node resizes or moves the data; empty if it does not.
 	Units  uint32
 	Change string
+	// Unconfirmed are the bytes of labels beyond the units of its options, unless those allow to delete them.
+	Unconfirmed uint64
 	// StorageWorker and Disk have its data. Unplaced is why its initialization finds no disk; empty if it only waits
 	// for its turn.
 	StorageWorker, Disk, Unplaced string
@@ -57,8 +59,9 @@ type Identity struct {
 type Options struct {
 	Units                         uint32
 	Coinbase, Placement, Schedule string
-	// Shrink allows the node to delete the labels beyond Units.
-	Shrink bool
+	// Shrink allows the node to delete the labels beyond Units, up to Deletable bytes.
+	Shrink    bool
+	Deletable uint64
 }
 
 // Signing is an identity's signing state. Text is as all clients show it.
@@ -89,12 +92,14 @@ func identityOf(name string, i *pb.Identity, last Progress, now time.Time) Ident
 	data, task, reward := i.Storage, i.Storage.GetTask(), i.LastReward
 	o := i.Options
 	out := Identity{
-		Name: name, Options: Options{o.GetUnits(), o.GetCoinbase(), o.GetPlacement(), o.GetSchedule(), o.GetShrink()},
+		Name: name, Options: Options{
+			o.GetUnits(), o.GetCoinbase(), o.GetPlacement(), o.GetSchedule(), o.GetShrink(), o.GetDeletable(),
+		},
 		Loaded: i.ReplicasWithoutKey == 0, StorageWorker: data.GetStorageWorker(), Disk: data.GetDisk(),
 		State: i.State, Deadline: timeOf(i.NextDeadline.GetTime()), Failure: i.Failure,
 		Signing: Signing{i.Signing.GetState(), i.Signing.Text()},
 		Begun:   data.GetBegun(), Complete: data.GetComplete(), DataError: data.GetError(),
-		Units: i.Units, Change: data.GetChange(),
+		Units: i.Units, Change: data.GetChange(), Unconfirmed: data.GetUnconfirmed(),
 		Task: task.GetKind(), TaskError: task.GetError(), Progress: progressOf(i, last, now),
 		Schedule: i.Schedule, GapOpens: timeOf(i.CycleGap.GetOpens()), GapCloses: timeOf(i.CycleGap.GetCloses()),
 		Epoch: int64(i.LastAtx.GetEpoch()), Weight: int64(i.LastAtx.GetWeight()),

@@ -63,9 +63,9 @@ func (p *storagePass) describeDisks() (problem error) {
 		}
 		size, room, s.Identities = size+row.Size, room+row.Room, s.Identities+int32(row.Identities)
 		s.Disks = append(s.Disks, api.DiskStatus{
-			Name: d.Name, Device: row.Device, ReadOnly: row.ReadOnly, Problem: row.Error, Warning: row.Warning,
-			Drained: drained(row.Drain),
-			Space:   api.Space{Identities: int32(row.Identities), Size: rounded(row.Size), Room: rounded(row.Room)},
+			Name: d.Name, Device: row.Device, ReadOnly: row.ReadOnly, Problem: row.Error,
+			Warning: cmp.Or(row.DrainObstacle, row.Warning), Drained: drained(row.Drain),
+			Space: api.Space{Identities: int32(row.Identities), Size: rounded(row.Size), Room: rounded(row.Room)},
 		})
 	}
 	s.Available, s.Size, s.Room = fmt.Sprintf("%d/%d", available, len(p.disks)), rounded(size), rounded(room)
@@ -80,7 +80,9 @@ func merged(rows []*pb.Disk) *pb.Disk {
 			out.Size, out.Room, out.Device, out.ReadOnly, out.Warning = d.Size, d.Room, d.Device, d.ReadOnly, d.Warning
 		}
 		out.Error, out.Identities = cmp.Or(out.Error, d.Error), out.Identities+d.Identities
-		out.Drain = cmp.Or(out.Drain, d.Drain)
+		if out.Drain == nil || d.Drain.GetDone() < d.Drain.GetTotal() {
+			out.Drain, out.DrainObstacle = d.Drain, d.DrainObstacle
+		}
 	}
 	return out
 }

@@ -13,7 +13,7 @@ import (
 
 var disksSQL = statement("disks")
 
-// Disk is a disk of a storage worker, or a place at which one is missing.
+// Disk is a disk at a place of a storage worker, or a place at which one is missing.
 type Disk struct {
 	// Name is that in the queue; empty for a place without a disk.
 	Name  string
@@ -25,10 +25,12 @@ type Disk struct {
 	Status  contract.DiskStatus
 	// Seen is when its worker was last known to run.
 	Seen time.Time
-	// Identities and Units are of the data that is placed on it, complete or not. Capacity is the most bytes that
-	// this data may have.
-	Identities      uint32
-	Units, Capacity uint64
+	// Listed is set if the inventory has its copies. An activation of 0.1.0 does not store them.
+	Listed bool
+	// Identities and Units are of the data that is placed on it, complete or not. UnusedUnits and UnusedBytes are of
+	// its other copies. Capacity is the most bytes that all of them may have.
+	Identities                                uint32
+	Units, UnusedUnits, UnusedBytes, Capacity uint64
 	// Draining is set if its data moves to other disks. DrainUnits are those that it had when that began.
 	Draining   bool
 	DrainUnits uint64
@@ -39,7 +41,7 @@ func Disks(ctx context.Context, q store.Querier, names []string) (disks []Disk, 
 	rows, err := store.Collect(ctx, q, "disks", func(d *Disk) []any {
 		return []any{
 			&d.Name, &d.Place.Worker, &d.Place.Disk, &d.Mounted, &d.Status, &d.Seen, &d.Identities, &d.Units,
-			&d.Capacity, &d.Draining, &d.DrainUnits, &d.Worker,
+			&d.Capacity, &d.Draining, &d.DrainUnits, &d.Worker, &d.UnusedUnits, &d.UnusedBytes, &d.Listed,
 		}
 	}, disksSQL, names)
 	slices.SortFunc(rows, func(a, b Disk) int {
@@ -60,25 +62,39 @@ func Disks(ctx context.Context, q store.Querier, names []string) (disks []Disk, 
 	return disks, err
 }
 
-// Room returns the bytes that are left for new data. unit is the size of a unit.
-func (d *Disk) Room(unit uint64) uint64 {
-	if !d.writable() || d.Units > d.Capacity/unit {
-		return 0
+// DisksNow is Disks for all of them, with the time of the clock that their Seen is from.
+func DisksNow(ctx context.Context, q store.Querier) (disks []Disk, now time.Time, err error) {
+	if err = q.QueryRow(ctx, "SELECT clock_timestamp()").Scan(&now); err == nil {
+		disks, err = Disks(ctx, q, nil)
 	}
-	return d.Capacity - d.Units*unit
+	return disks, now, err
 }
 
-func (d *Disk) writable() bool {
-	return d.Mounted && !d.Status.ReadOnly && d.Status.Error == "" && !d.Draining
+// Room returns the bytes that are left for new data. unit is the size of a unit.
+func (d *Disk) Room(unit uint64) uint64 {
+	units := d.Units + d.UnusedUnits
+	if !d.Writable() || units > d.Capacity/unit {
+		return 0
+	}
+	return d.Capacity - units*unit
 }
+
+// Available reports whether the disk could be read when it was last announced. d may be nil.
+func (d *Disk) Available() bool { return d != nil && d.Mounted && d.Status.Error == "" }
+
+// Writable reports whether labels may be written to the disk. d may be nil.
+func (d *Disk) Writable() bool { return d.Available() && !d.Status.ReadOnly && !d.Draining }
 
 // absence is how long a move waits for a worker that is not running. A restart must not turn a copy into days of
 // computing.
 const absence = time.Hour
 
+// Expected reports whether the disk is available, and its worker runs or is waited for.
+func (d *Disk) Expected(now time.Time) bool { return d.Available() && now.Sub(d.Seen) < absence }
+
 // CopiesTo reports whether data can be copied to another disk: one worker has both.
 func (d *Disk) CopiesTo(to *Disk, now time.Time) bool {
-	return d.Mounted && d.Status.Error == "" && now.Sub(d.Seen) < absence && d.Place.Worker == to.Place.Worker
+	return d.Expected(now) && d.Place.Worker == to.Place.Worker
 }
 
 // Has reports whether a path is on the disk.
@@ -92,22 +108,23 @@ type Demand struct {
 	Units uint32
 	// Placement is that of the identity's options, and Dir a requested directory. Empty is any.
 	Placement, Dir string
-	// Disk is the name of the disk on which the data is placed already, and Reserved the units that count there.
-	// MovingTo is the disk that has begun to receive it.
-	Disk, MovingTo string
-	Reserved       uint32
+	// At is where the data is placed already, and Reserved the units that count there. MovingTo receives it.
+	At, MovingTo Location
+	Reserved     uint32
 }
 
 // Target returns the disk on which the labels are written; nil if none has room. Data that is not copied goes to one of
 // the disks of own. all has those of all workers.
 func (n *Demand) Target(own, all []Disk, unit uint64, now time.Time) *Disk {
-	switch at := named(all, n.Disk); {
-	case n.Disk == "":
+	switch at := DiskAt(all, n.At); {
+	case n.At.Disk == "":
 		return n.Choose(own, unit)
 	case at == nil:
-		return nil
+		return DiskAt(all, n.MovingTo)
 	case at.Draining:
 		return n.move(at, own, all, unit, now)
+	case n.MovingTo.Disk != "" && DiskAt(all, n.MovingTo) != at: // another copy is completed
+		return DiskAt(all, n.MovingTo)
 	case n.Units > n.Reserved && at.Room(unit)/unit < uint64(n.Units-n.Reserved):
 		return nil
 	default:
@@ -117,7 +134,7 @@ func (n *Demand) Target(own, all []Disk, unit uint64, now time.Time) *Disk {
 
 // move prefers the disk that has begun, and then those to which the data can be copied.
 func (n *Demand) move(from *Disk, own, all []Disk, unit uint64, now time.Time) *Disk {
-	if to := named(all, n.MovingTo); to != nil && to.writable() && now.Sub(to.Seen) < absence {
+	if to := DiskAt(all, n.MovingTo); to.Writable() && to.Expected(now) {
 		return to
 	}
 	elsewhere := Demand{Units: n.Units, Placement: n.Placement}
@@ -126,16 +143,26 @@ func (n *Demand) move(from *Disk, own, all []Disk, unit uint64, now time.Time) *
 	}
 	near := slices.DeleteFunc(slices.Clone(all), func(d Disk) bool { return !from.CopiesTo(&d, now) })
 	if to := elsewhere.Choose(near, unit); to != nil {
-		return named(all, to.Name)
+		return DiskAt(all, to.Location())
 	}
 	return elsewhere.Choose(own, unit)
 }
 
-func named(disks []Disk, name string) *Disk {
-	if i := slices.IndexFunc(disks, func(d Disk) bool { return d.Name == name }); i >= 0 && name != "" {
-		return &disks[i]
+// Location returns that of a new copy on the disk.
+func (d *Disk) Location() Location { return Location{Disk: d.Name, Place: d.Place.String()} }
+
+// DiskAt returns the disk of a location; nil if it is unknown. If it is not known at that place, any other one counts.
+func DiskAt(disks []Disk, at Location) (found *Disk) {
+	for i := range disks {
+		switch d := &disks[i]; {
+		case d.Name != at.Disk || at.Disk == "":
+		case d.Place == contract.ParsePlace(at.Place):
+			return d
+		case !found.Available():
+			found = d
+		}
 	}
-	return nil
+	return found
 }
 
 // Choose returns the disk for new data; nil if none has room. It is the one with the least data, because the time of a

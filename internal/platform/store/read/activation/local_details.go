@@ -15,20 +15,19 @@ var localDetailsSQL = statement("local_details")
 // LocalDetails is what activation stores of a local identity, beside its step.
 type LocalDetails struct {
 	Node wire.NodeID
-	// KeyFile, Units, Coinbase, Placement and Shrink are its options; zero values are those of the node.
+	// KeyFile, Units, Coinbase, Placement, Shrink and Deletable are its options; zero values are those of the node.
 	KeyFile   string
 	Units     uint32
 	Coinbase  wire.Address
 	Placement string
 	Shrink    bool
+	Deletable uint64
 	// Signing is why it signs or not.
 	Signing signing.Reason
 	// These are about its data on a post-worker's disk. Disk is the name in the queue; empty until the data is placed.
-	Disk, Dir    string
-	DataComplete bool
-	DataError    string
-	// DataUnits is its size. Growing is a larger one for which the disk has labels; 0 is none.
-	DataUnits, Growing uint32
+	Disk, Place, Dir string
+	DataComplete     bool
+	DataError        string
 	// Checked is when a check last found no wrong label; nil if there is none.
 	Checked *time.Time
 	// Published and Weight are of its last ATX; without one the weight is 0.
@@ -43,7 +42,7 @@ func AllLocalDetails(ctx context.Context, q store.Querier) ([]LocalDetails, erro
 			store.Fixed(d.Node[:]), &d.KeyFile, &d.Units, store.Fixed(d.Coinbase[:]), &d.Placement,
 			&d.Signing, &d.Disk, &d.Dir, &d.DataComplete, &d.DataError, &d.Checked,
 			(*uint32)(&d.Published), store.Unsigned(&d.Weight),
-			&d.Shrink, &d.DataUnits, &d.Growing,
+			&d.Shrink, &d.Deletable, &d.Place,
 		}
 	}, localDetailsSQL)
 }

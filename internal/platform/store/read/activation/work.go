@@ -28,7 +28,7 @@ type Task struct {
 	Units        uint32
 	// Dir is the directory that was requested for new data.
 	Dir string
-	// Reserved and MovingTo are as in Demand.
+	// Reserved is as in Demand. MovingTo is the disk that has begun to receive the data.
 	Reserved uint32
 	MovingTo string
 	// Done, Total and PerSecond are in a unit of the kind; 0 is unknown.

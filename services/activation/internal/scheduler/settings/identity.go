@@ -20,8 +20,8 @@ func SaveIdentity(
 	if o.Coinbase != nil {
 		coinbase = o.Coinbase[:]
 	}
-	err = db.QueryRow(ctx, statement("save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Placement, o.Shrink).
-		Scan(&restart)
+	err = db.QueryRow(ctx, statement("save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Placement, o.Shrink,
+		o.Deletable).Scan(&restart)
 	if err != nil {
 		return false, fmt.Errorf("store options of identity: %w", err)
 	}

@@ -118,7 +118,6 @@ func TestAttack_FalseResultReopensTheTask(t *testing.T) {
 			&contract.K2PowResult{Pow: 1},
 		}},
 		{contract.K2Pow, nil, &contract.K2PowResult{Pow: 1}, []protobuf.Message{&contract.K2PowResult{Pow: forged}}},
-		{contract.PostDelete, nil, &good, []protobuf.Message{new(data(2))}},
 	} {
 		q := queue(t, Config{})
 		take := func(label string) *claim {
@@ -140,6 +139,15 @@ func TestAttack_FalseResultReopensTheTask(t *testing.T) {
 		require.NoError(t, q.Finish(t.Context(), done(take("honest"), c.good)))
 		require.Equal(t, protobuf.MustMarshal(c.good), q.submit(t, c.kind, c.input).Result)
 	}
+}
+
+func TestAttack_FalseResultOfADeletion(t *testing.T) {
+	q := queue(t, Config{})
+	q.announce(t, "w", "a", data(1))
+	q.submit(t, contract.PostDelete, nil)
+	result := done(q.takeOne(t, "w", "w", contract.PostDelete), new(data(2)))
+	require.ErrorIs(t, q.Finish(t.Context(), result), bus.BadRequest)
+	require.Equal(t, contract.TaskWaiting, q.submit(t, contract.PostDelete, nil).State)
 }
 
 func TestFinish_OnlyDiskRetriesAfterFalseResult(t *testing.T) {
@@ -189,6 +197,9 @@ func TestRequestK2Pow_DerivesTheTaskFromTheProof(t *testing.T) {
 func TestAttack_DiskOfAnotherWorker(t *testing.T) {
 	q := queue(t, Config{})
 	q.announce(t, "honest", "a", data(1))
+	q.submit(t, contract.PostProve, challenge(0))
+	first := q.takeOne(t, "honest", "honest", contract.PostProve)
+	require.NoError(t, q.Finish(t.Context(), done(first, proofOf(data(1), 1))))
 	q.submit(t, contract.PostProve, challenge(1))
 	for _, disk := range []string{"", "hostile", contract.DiskName("honest")} {
 		for _, all := range [][]contract.PostData{nil, {data(1)}} {
@@ -200,6 +211,10 @@ func TestAttack_DiskOfAnotherWorker(t *testing.T) {
 			require.True(t, reply.Repeat)
 			require.EqualValues(t, 1, reply.Lost, "a worker that restarts without its disk must not create one")
 			require.Empty(t, q.trouble(t, 1))
+			if own := q.takeOne(t, "hostile", disk, contract.PostCheck); own != nil {
+				require.Equal(t, contract.DiskName(disk), own.Disk)
+				require.NoError(t, q.Finish(t.Context(), done(own, new(data(1)))))
+			}
 			require.Nil(t, q.takeOne(t, "hostile", disk, contract.TaskKinds()...))
 		}
 	}
@@ -246,12 +261,10 @@ func TestAttack_WorkerHoldsWhatItCannotDo(t *testing.T) {
 	require.NotNil(t, q.takeOne(t, "hostile", "hostile", contract.PostInit))
 	require.NotEmpty(t, q.announce(t, "honest", "a", data(2)).Elsewhere)
 
-	_, err := q.db.Exec(t.Context(),
-		"UPDATE workers SET seen = seen - interval '1 min'; UPDATE tasks SET heartbeat = heartbeat - interval '1 min'")
-	require.NoError(t, err)
+	q.pass(t, time.Minute)
 	require.Empty(t, q.announce(t, "honest", "a", data(2)).Elsewhere)
 	require.Nil(t, q.takeOne(t, "honest", "honest", contract.PostInit), "a disk may have days of work")
-	require.NoError(t, Reinitialize(t.Context(), q.db, node(1)))
+	require.NoError(t, q.Reinitialize(t.Context(), node(1)))
 	require.NotNil(t, q.takeOne(t, "honest", "honest", contract.PostInit))
 }
 

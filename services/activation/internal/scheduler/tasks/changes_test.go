@@ -1,7 +1,6 @@
 package tasks
 
 import (
-	"context"
 	"testing"
 	"time"
 
@@ -47,8 +46,7 @@ func (q *Queue) publish(t *testing.T, identities ...byte) {
 func (q *Queue) changes(t *testing.T, units uint32, places ...string) []*claim {
 	t.Helper()
 	require.NoError(t, q.Reconcile(t.Context(), &Requests{
-		Held: func(id wire.NodeID) bool { return id != node(9) }, Units: units,
-		Registration: func(context.Context, wire.NodeID) (time.Time, error) { return time.Now(), nil },
+		Held: []wire.NodeID{node(1), node(2), node(3)}, Units: units,
 	}))
 	return q.takeAll(t, contract.PostInit, 9, places...)
 }
@@ -106,51 +104,77 @@ func TestReconcile_ShrinksOnlyWithAConfirmation(t *testing.T) {
 	require.EqualValues(t, 2, units)
 }
 
-func TestReconcile_WithdrawnGrowthIsCleanedUp(t *testing.T) {
-	q := queue(t, Config{WorkerTimeout: time.Hour})
-	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, data(1))
-	q.smeshes(t, 1, 5, false)
+// growing returns a queue in which identity 1 grows from 2 to 9 units, and has the labels of 6.
+func growing(t *testing.T, own, byDefault uint32) *Queue {
+	q, d := queue(t, Config{WorkerTimeout: time.Hour}), sized(1, 2)
+	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, d)
+	q.smeshes(t, 1, own, false)
 	q.publish(t, 1)
-	require.Len(t, q.changes(t, 1, "w:a"), 1)
-	q.smeshes(t, 1, 1, false)
+	require.Len(t, q.changes(t, byDefault, "w:a"), 1)
+	d.Growing, d.Files = 9, &contract.LabelFiles{Bytes: 6 * unit, Extent: 6 * unit}
+	q.mount(t, "w:a", contract.DiskStatus{}, d)
+	return q
+}
+
+// rests requires that no change is submitted, also once the worker of a cancelled one has stopped.
+func (q *Queue) rests(t *testing.T, why string) {
+	t.Helper()
 	for range 2 {
-		require.Empty(t, q.changes(t, 1, "w:a"), "its worker must stop first")
+		require.Empty(t, q.changes(t, 1, "w:a"), why)
+		q.exec(t, "UPDATE tasks SET ended_at = ended_at - interval '1 hour'")
 	}
-	q.exec(t, "UPDATE tasks SET ended_at = ended_at - interval '1 hour'")
-	task := q.changes(t, 1, "w:a")[0]
-	require.Equal(t, contract.PostInitInput{Commitment: wire.ATXID{2}, Units: 1, Rank: task.initInput(t).Rank},
-		task.initInput(t))
-	require.NoError(t, q.Finish(t.Context(), done(task, new(data(1)))))
-	require.Empty(t, q.changes(t, 1, "w:a"))
+}
+
+func TestReconcile_LabelsOfAGrowthNeedAConfirmation(t *testing.T) {
+	for _, units := range []uint32{1, 2, 4} {
+		q, excess := growing(t, 9, 1), uint64(6-units)*unit
+		q.smeshes(t, 1, units, false)
+		q.rests(t, "nothing is confirmed")
+		q.smeshes(t, 1, units, true)
+		q.rests(t, "only whole units are confirmed")
+		q.exec(t, "UPDATE identity_options SET deletable = $1", excess-1)
+		q.rests(t, "fewer bytes are confirmed")
+		require.InDelta(t, 1, testutil.ToFloat64(q.metrics.larger), 0)
+		q.exec(t, "UPDATE identity_options SET deletable = $1", excess)
+		task := q.changes(t, 1, "w:a")[0]
+		require.Equal(t, excess, task.Deletable)
+		require.NoError(t, q.Finish(t.Context(), done(task, new(sized(1, units)))))
+		q.mount(t, "w:a", contract.DiskStatus{}, sized(1, 6))
+		q.rests(t, "a confirmation is used once")
+	}
 }
 
 func TestReconcile_GrowthThatNobodyWithdrewIsRetained(t *testing.T) {
-	growing := func() (*Queue, *claim) {
-		q := queue(t, Config{WorkerTimeout: time.Hour})
-		q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, sized(1, 2))
-		q.smeshes(t, 1, 4, false)
-		q.publish(t, 1)
-		return q, q.changes(t, 1, "w:a")[0]
-	}
-	idle := func(q *Queue, why string) {
-		for range 2 {
-			require.Empty(t, q.changes(t, 1, "w:a"), why)
-			q.exec(t, "UPDATE tasks SET ended_at = ended_at - interval '1 hour'")
-		}
-	}
-	q, task := growing()
-	q.smeshes(t, 1, 1, false)
-	idle(q, "fewer units are not confirmed")
-	require.NoError(t, q.Finish(t.Context(), done(task, new(sized(1, 4)))))
-
-	q, _ = growing()
+	growing(t, 0, 9).rests(t, "the setting is gone")
+	q := growing(t, 9, 1)
 	q.exec(t, "DELETE FROM tasks; DELETE FROM atxs")
-	idle(q, "a new database lacks the ATX")
+	q.rests(t, "a new database lacks the ATX")
 	q.smeshes(t, 1, 0, false)
 	q.publish(t, 1)
-	idle(q, "a new database lacks the request")
-	q.smeshes(t, 1, 4, false)
-	require.EqualValues(t, 4, q.changes(t, 1, "w:a")[0].initInput(t).Units)
+	q.rests(t, "a new database lacks the request")
+	q.smeshes(t, 1, 9, false)
+	require.EqualValues(t, 9, q.changes(t, 1, "w:a")[0].initInput(t).Units)
+}
+
+// sample has the due sample of a disk succeed.
+func (q *Queue) sample(t *testing.T, place string) {
+	t.Helper()
+	task := q.takeAll(t, contract.PostCheck, 1, place)[0]
+	require.NoError(t, q.Finish(t.Context(), done(task, &contract.PostData{Node: task.Node})))
+}
+
+func TestReconcile_LargerCopyIsUsedAfterATrial(t *testing.T) {
+	q := growing(t, 9, 1)
+	q.exec(t, "UPDATE copies SET preferred = true; UPDATE disks SET seen = now() + interval '1 hour'")
+	q.mount(t, "v:b", contract.DiskStatus{}, sized(1, 9))
+	q.sample(t, "v:b")
+	q.rests(t, "its labels are not computed again")
+	disk, _ := q.stored(t, 1)
+	require.Equal(t, "w:a", disk, "a worker's word is not enough")
+	trial := q.takeAll(t, contract.PostProve, 1, "v:b")[0]
+	require.NoError(t, q.Finish(t.Context(), done(trial, proofOf(sized(1, 9), 1))))
+	disk, _ = q.stored(t, 1)
+	require.Equal(t, "v:b", disk)
 }
 
 // draining returns a queue in which w:a, the disk that has proved last for identity 1, is drained.
@@ -162,7 +186,7 @@ func draining(t *testing.T, nearRoom uint64) *Queue {
 	q.smeshes(t, 1, 0, false)
 	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker("w")})
 	require.NoError(t, err)
-	q.exec(t, "UPDATE workers SET seen = seen + interval '1 hour'; UPDATE post_data SET proved_by = disk")
+	q.exec(t, "UPDATE workers SET seen = seen + interval '1 hour'; UPDATE copies SET preferred = true")
 	require.NoError(t, q.Drain(t.Context(), contract.DrainRequest{Disk: contract.DiskName("w:a")}))
 	return q
 }
@@ -179,6 +203,7 @@ func TestDrain_CopiesWithinTheMachine(t *testing.T) {
 	proof := q.takeAll(t, contract.PostProve, 1, "w:a", "w:b")[0]
 	require.Equal(t, "w:a", proof.disk)
 	require.NoError(t, q.Finish(t.Context(), done(move, new(data(1)))))
+	q.sample(t, "w:b")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
 	result := &contract.PostProveResult{Post: wire.PostV1{Indices: []byte{1}}, Data: data(1)}
 	require.NoError(t, q.Finish(t.Context(), done(proof, result)), "a proof is not interrupted")
@@ -206,6 +231,7 @@ func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {
 	q.exec(t, `UPDATE tasks SET heartbeat = heartbeat - interval '2 min' WHERE kind = 2;
 		INSERT INTO held_proofs SELECT worker, ARRAY[id], now() + interval '1 hour' FROM tasks WHERE kind = 2`)
 	require.NoError(t, q.Finish(t.Context(), done(move, new(data(1)))))
+	q.sample(t, "w:b")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
 	var open int
 	err = q.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 1 AND state = 1").Scan(&open)
@@ -215,7 +241,8 @@ func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {
 	q.exec(t, "UPDATE tasks SET state = 1, result = NULL, ended_at = NULL WHERE kind = 1")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "nor is one taken")
 	q.exec(t, "DELETE FROM held_proofs")
-	require.Len(t, q.changes(t, 1, "w:a", "w:b"), 1, "the worker of the proof is lost")
+	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
+	require.Len(t, q.takeAll(t, contract.PostProve, 1, "w:b"), 1, "the worker of the proof is lost")
 }
 
 func TestDrain_InitializesWhatCannotBeCopied(t *testing.T) {
@@ -235,12 +262,17 @@ func TestDrain_InitializesWhatCannotBeCopied(t *testing.T) {
 		require.Len(t, tasks, 2, name)
 		require.Equal(t, node(1), tasks[0].Node, "it precedes new identities")
 		require.NoError(t, q.Finish(t.Context(), done(tasks[0], new(data(1)))))
+		if name == "its machine is full" { // the old copy is used until then
+			require.Empty(t, q.takeAll(t, contract.PostProve, 1, "v:c"))
+			q.sample(t, "v:c")
+		}
 		require.Len(t, q.takeAll(t, contract.PostProve, 1, "v:c"), 1, name)
 	}
 }
 
 func TestDrain_DisplacesAnOrdinaryInitialization(t *testing.T) {
 	q := draining(t, 9*unit)
+	q.exec(t, "DELETE FROM tasks") // the move comes later
 	// stops has the worker report that it is busy, and returns whether it is then told to stop a task.
 	stops := func(c *claim) bool {
 		require.Empty(t, q.takeAll(t, contract.PostInit, 0, "w:a", "w:b"))

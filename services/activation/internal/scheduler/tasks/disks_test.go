@@ -114,7 +114,9 @@ func TestPlacement_CompleteDataReplacesAnInitialization(t *testing.T) {
 	require.NotNil(t, q.takeOne(t, "new", "new", contract.PostInit))
 	require.Empty(t, q.announce(t, "old", "b", data(1)).Elsewhere)
 	require.Nil(t, q.takeOne(t, "new", "new", contract.PostInit))
-	require.NotNil(t, q.takeOne(t, "old", "old", contract.PostInit))
+	require.Nil(t, q.takeOne(t, "old", "old", contract.PostInit))
+	disk, _ := q.stored(t, 1)
+	require.Equal(t, "b:", disk)
 }
 
 func TestAnnounce_CopyOnTheSameWorkerIsNotUsedAfterAnOutage(t *testing.T) {
@@ -131,7 +133,7 @@ func TestReinitialize_UsesTheDirectoryThatTheDataHad(t *testing.T) {
 	q.announce(t, "w", "w:a")
 	q.mount(t, "w:a", contract.DiskStatus{Path: "/mnt"}, d)
 	q.mount(t, "w:a", contract.DiskStatus{Path: "/mnt"}) // its metadata is lost
-	require.NoError(t, Reinitialize(t.Context(), q.db, node(1)))
+	require.NoError(t, q.Reinitialize(t.Context(), node(1)))
 	require.Equal(t, d.Dir, q.takeAll(t, contract.PostInit, 1, "w:a")[0].initInput(t).Dir)
 }
 
@@ -175,13 +177,13 @@ func TestSamples_AreDailyAndSpareDisksThatProve(t *testing.T) {
 	require.ElementsMatch(t, []wire.NodeID{node(1), node(2)}, sample())
 	q.mount(t, "w:b", contract.DiskStatus{}, data(3))
 	require.Empty(t, sample())
-	_, err := q.db.Exec(t.Context(), "UPDATE post_data SET sampled_at = sampled_at - interval '25 hours'")
+	_, err := q.db.Exec(t.Context(), "UPDATE copies SET sampled_at = sampled_at - interval '25 hours'")
 	require.NoError(t, err)
 	require.Len(t, sample(), 3)
 
 	q.mount(t, "w:a", contract.DiskStatus{}, data(2))
 	q.submit(t, contract.PostProve, challenge(2))
-	q.exec(t, "UPDATE post_data SET sampled_at = '-infinity'")
+	q.exec(t, "UPDATE copies SET sampled_at = '-infinity'")
 	require.ElementsMatch(t, []wire.NodeID{node(2), node(3)}, sample(), "a proof of missing data does not read")
 }
 

@@ -11,7 +11,7 @@
 //	   └── retry, an invalid result, or no heartbeat for WorkerTimeout ┘
 //
 // The nearest deadline goes first. A result is stored in the transaction that completes
-// the task. The data of an identity is on one disk, and only workers with that disk get its
+// the task. An identity uses one copy of its data, and only workers with that one get its
 // tasks. New data is placed when a worker with room takes its initialization; the one that
 // can reach the earliest registration goes first (ADR 0055). A worker that asks for checks
 // gets the sample that is due, and a check that finds wrong labels is followed by a repair.
@@ -19,7 +19,8 @@
 // connected for an identity proves concurrently to the disk with its data, or instead of it
 // if it proved before: the first proof is stored.
 //
-// A PostInit also resizes complete data, and moves it from a drained disk. Reconcile submits those (ADR 0062).
+// Workers announce each copy of the data. Every transaction that changes this inventory has package inventory decide
+// which copy is used, and which is repaired, resized or moved (ADR 0072).
 //
 // Workers are not trusted (ADR 0037). The names of a worker and of a disk are hashes of secrets
 // in their requests. Proofs, proofs of work and VRF nonces are verified before they are stored.

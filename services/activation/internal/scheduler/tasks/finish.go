@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -30,17 +31,25 @@ type task struct {
 	attempt uint32
 	worker  string
 	// left is the time until the deadline in milliseconds; nil without one.
-	left       *int64
-	disk       string
-	commitment wire.ATXID
-	units      uint32
+	left *int64
+	// These are of its copy, which is the used one unless the task is targeted.
+	disk, place, dir string
+	commitment       wire.ATXID
+	units            uint32
+	targeted         bool
+}
+
+// copy returns the arguments of a statement about the task's copy.
+func (t *task) copy(more ...any) []any {
+	return append([]any{t.node[:], t.disk, t.place, t.dir}, more...)
 }
 
 // lockTask reads a task. In a transaction, it locks the row.
 func lockTask(ctx context.Context, db store.Querier, id uint64) (*task, error) {
 	t := new(task)
 	err := db.QueryRow(ctx, lockSQL, int64(id)).Scan((*uint8)(&t.kind), store.Fixed(t.node[:]), &t.input,
-		(*uint8)(&t.state), &t.attempt, &t.worker, &t.left, &t.disk, store.Fixed(t.commitment[:]), &t.units)
+		(*uint8)(&t.state), &t.attempt, &t.worker, &t.left, &t.disk, &t.place, &t.dir, store.Fixed(t.commitment[:]),
+		&t.units, &t.targeted)
 	if store.NotFound(err) {
 		return nil, errSuperseded
 	}
@@ -63,6 +72,10 @@ type ending struct {
 	remote bool
 	// invalid is why the result is not stored.
 	invalid error
+	// units is the size for which the result was verified.
+	units uint32
+	// decisive is set if the inventory has changed so that it may change a decision.
+	decisive bool
 }
 
 // current reports whether e ends the attempt that is running.
@@ -75,10 +88,10 @@ func (e *ending) allowed(t *task) bool {
 		return e.current(t)
 	}
 	hasData := e.remote || e.disk != "" && e.disk == t.disk
-	if t.kind == contract.PostProve {
+	if t.kind == contract.PostProve && !t.targeted {
 		return hasData && t.state != contract.TaskCompleted
 	}
-	return e.current(t) && (hasData || t.disk == "" && t.kind == contract.PostDelete)
+	return e.current(t) && hasData
 }
 
 // Finish ends an attempt of a worker. Its result is verified, and stored in the transaction that completes the task.
@@ -95,6 +108,7 @@ func (q *Queue) Finish(ctx context.Context, r contract.FinishRequest) error {
 	if !e.allowed(t) {
 		return errSuperseded
 	}
+	e.units = t.units
 	if e.invalid = q.verify(t, r.Result); e.invalid != nil && !isInvalid(e.invalid) {
 		return fmt.Errorf("verify result: %w", e.invalid)
 	}
@@ -114,7 +128,10 @@ func (q *Queue) FinishRemote(ctx context.Context, worker string, r contract.Fini
 func (q *Queue) end(ctx context.Context, e *ending) error {
 	var t *task
 	var event string
-	err := store.RetryTx(ctx, q.db, func(tx pgx.Tx) (err error) {
+	_, err := q.revise(ctx, func(tx *revision) (err error) {
+		if _, err = tx.Exec(ctx, statement("lock_data_of"), int64(e.ID)); err != nil {
+			return err
+		}
 		if t, err = lockTask(ctx, tx, e.ID); err != nil {
 			return err
 		}
@@ -124,6 +141,9 @@ func (q *Queue) end(ctx context.Context, e *ending) error {
 		event, err = e.apply(ctx, tx, t)
 		if err == nil && event == "done" && (t.kind == contract.PostProve || t.kind == contract.PostRehearse) {
 			err = q.recordCost(ctx, tx, t, e)
+		}
+		if err == nil && e.decisive {
+			err = tx.decide(ctx, t.node)
 		}
 		return err
 	})
@@ -146,7 +166,7 @@ func (q *Queue) end(ctx context.Context, e *ending) error {
 }
 
 // apply changes the rows, and returns the event for metrics.
-func (e *ending) apply(ctx context.Context, tx pgx.Tx, t *task) (event string, err error) {
+func (e *ending) apply(ctx context.Context, tx *revision, t *task) (event string, err error) {
 	switch {
 	case e.invalid != nil:
 		return eventInvalid, e.reopen(ctx, tx, t)
@@ -154,14 +174,14 @@ func (e *ending) apply(ctx context.Context, tx pgx.Tx, t *task) (event string, e
 		return "done", e.complete(ctx, tx, t)
 	case e.Outcome == contract.TaskFailed:
 		if _, err = tx.Exec(ctx, failedSQL, int64(e.ID), message(e.Text)); err == nil {
-			err = e.submitRepair(ctx, tx, t)
+			err = e.blame(ctx, tx, t, e.Text)
 		}
 		return "failed", err
 	case e.Outcome != contract.TaskRetry:
 		return "", bus.Errorf(bus.BadRequest, "unknown outcome %d", e.Outcome)
 	}
 	if e.Release && t.kind == contract.PostInit {
-		if _, err := tx.Exec(ctx, releaseSQL, t.node[:]); err != nil {
+		if _, err := tx.Exec(ctx, statement("copy_released"), t.copy()...); err != nil {
 			return "", err
 		}
 	}
@@ -175,7 +195,7 @@ func (e *ending) reopen(ctx context.Context, tx pgx.Tx, t *task) error {
 		return nil
 	}
 	if t.kind == contract.PostInit {
-		if _, err := tx.Exec(ctx, releaseSQL, t.node[:]); err != nil {
+		if _, err := tx.Exec(ctx, statement("copy_released"), t.copy()...); err != nil {
 			return err
 		}
 	}
@@ -185,32 +205,64 @@ func (e *ending) reopen(ctx context.Context, tx pgx.Tx, t *task) error {
 	}
 	text := fmt.Sprintf("worker %s returned an invalid result: %v", e.worker, e.invalid)
 	_, err := tx.Exec(ctx, statement("reopen"), int64(e.ID), message(text), suspect)
+	if err != nil || t.kind != contract.PostProve {
+		return err
+	}
+	return e.blame(ctx, tx, t, text)
+}
+
+// blame stores that a check or a proof has failed on its copy.
+func (e *ending) blame(ctx context.Context, tx pgx.Tx, t *task, why string) (err error) {
+	switch {
+	case e.remote || e.disk != t.disk:
+	case t.kind == contract.PostCheck:
+		err = e.sampled(ctx, tx, t)
+	case t.kind == contract.PostProve:
+		e.decisive = true
+		_, err = tx.Exec(ctx, statement("copy_failed"), t.copy(message("its proof has failed: "+why))...)
+		if err == nil {
+			err = sampleDamage(ctx, tx, t)
+		}
+	}
 	return err
 }
 
 // complete stores a result and its consequences.
-func (e *ending) complete(ctx context.Context, tx pgx.Tx, t *task) (err error) {
-	switch t.kind {
-	case contract.PostDelete:
-		_, err = tx.Exec(ctx, deletedSQL, t.node[:])
-	case contract.PostProve:
-		if _, err = tx.Exec(ctx, statement("proved_by"), t.node[:], e.disk); err == nil {
-			_, err = tx.Exec(ctx, cancelSQL, [][]byte{t.node[:]}, []int16{int16(contract.K2Pow)})
-		}
-		if err == nil {
-			err = e.sampleDamage(ctx, tx, t)
-		}
-	case contract.PostInit:
-		var data contract.PostData
-		if err = protobuf.Unmarshal(e.Result, &data); err == nil {
-			_, err = tx.Exec(ctx, statement("initialized"), t.node[:], int64(data.Units))
-		}
-		if err == nil { // data that has moved is sampled soon
-			_, err = putData(ctx, tx, e.disk, []contract.PostData{data})
-		}
+func (e *ending) complete(ctx context.Context, tx *revision, t *task) (err error) {
+	if _, err = tx.Exec(ctx, doneSQL, int64(e.ID), e.Result); err != nil {
+		return err
 	}
-	if err == nil {
-		_, err = tx.Exec(ctx, doneSQL, int64(e.ID), e.Result)
+	switch e.decisive = t.targeted || t.kind == contract.PostInit; t.kind {
+	case contract.PostDelete:
+		_, err = tx.Exec(ctx, deletedSQL, t.copy()...)
+	case contract.PostCheck:
+		err = e.sampled(ctx, tx, t)
+	case contract.PostRepair:
+		_, err = tx.Exec(ctx, statement("copy_repaired"), t.copy()...)
+	case contract.PostProve:
+		err = e.proved(ctx, tx, t)
+	case contract.PostInit:
+		made := make([]contract.Copy, 1)
+		if err = protobuf.Unmarshal(e.Result, &made[0].Data); err == nil {
+			err = tx.putCopies(ctx, read.Location{Disk: t.disk, Place: t.place}, made, nil)
+		}
+		if t.dir = message(made[0].Data.Dir); err == nil {
+			_, err = tx.Exec(ctx, statement("copy_initialized"), t.copy(made[0].Data.Units)...)
+		}
 	}
 	return err
+}
+
+// proved stores which copy has made a proof. One with a text has met damage.
+func (e *ending) proved(ctx context.Context, tx pgx.Tx, t *task) (err error) {
+	if !t.targeted {
+		_, err = tx.Exec(ctx, cancelSQL, [][]byte{t.node[:]}, []int16{int16(contract.K2Pow)})
+	}
+	if err != nil || e.remote || t.units != e.units { // its worker may have announced more during the verification
+		return err
+	}
+	if _, err = tx.Exec(ctx, statement("copy_proved"), t.copy(t.units)...); err != nil || e.Text == "" {
+		return err
+	}
+	return sampleDamage(ctx, tx, t)
 }

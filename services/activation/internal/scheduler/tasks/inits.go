@@ -6,7 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
@@ -32,7 +35,7 @@ type initialization struct {
 	read.Demand
 	drained bool
 	// disk is where its data would be written. done are the labels that are there.
-	disk string
+	disk *read.Disk
 	done uint64
 	// class orders tasks before their registrations do: lost data, then data that moves or shrinks, then new labels.
 	class int32
@@ -48,14 +51,16 @@ func (q *Queue) phaseOf(registration time.Time) int64 {
 func (q *Queue) unitBytes() uint64 { return q.verifier.Params().LabelsPerUnit * post.LabelSize }
 
 // acquireInits assigns initializations to a worker, and places new data on its disks.
-func (q *Queue) acquireInits(ctx context.Context, worker string, names []string, limit int) ([]contract.Task, error) {
+func (q *Queue) acquireInits(
+	ctx context.Context, worker, places string, names []string, limit int,
+) ([]contract.Task, error) {
 	var tasks []contract.Task
 	for races := 0; len(tasks) < limit && races < maxRaces; {
-		next, disks, err := q.nextInit(ctx, worker, names)
+		next, err := q.nextInit(ctx, worker, places, names)
 		if err != nil || next == nil {
 			return tasks, err
 		}
-		t, err := q.takeInit(ctx, worker, next, disks)
+		t, err := q.takeInit(ctx, worker, next)
 		switch {
 		case store.NotFound(err):
 			races++
@@ -70,8 +75,8 @@ func (q *Queue) acquireInits(ctx context.Context, worker string, names []string,
 
 // displaceInit requeues an ordinary initialization of a busy worker if one of a more urgent class waits for it. The
 // worker learns of that with its next heartbeat, and resumes the data later.
-func (q *Queue) displaceInit(ctx context.Context, worker string, names []string) error {
-	next, _, err := q.nextInit(ctx, worker, names)
+func (q *Queue) displaceInit(ctx context.Context, worker, places string, names []string) error {
+	next, err := q.nextInit(ctx, worker, places, names)
 	if err != nil || next == nil || next.class >= ordinary {
 		return err
 	}
@@ -82,19 +87,22 @@ func (q *Queue) displaceInit(ctx context.Context, worker string, names []string)
 }
 
 // nextInit returns the most urgent initialization that a worker's disks can have; nil if there is none.
-func (q *Queue) nextInit(ctx context.Context, worker string, names []string) (*initialization, []read.Disk, error) {
+func (q *Queue) nextInit(ctx context.Context, worker, places string, names []string) (*initialization, error) {
 	timeout := q.cfg.WorkerTimeout.Milliseconds()
 	open, err := store.Collect(ctx, q.db, "initializations", func(i *initialization) []any {
 		return []any{
-			store.Unsigned(&i.id), &i.Disk, &i.Units, &i.Placement, &i.Dir, &i.phase, store.Unsigned(&i.done),
-			&i.Reserved, &i.MovingTo, &i.drained, &i.class,
+			store.Unsigned(&i.id), &i.At.Disk, &i.At.Place, &i.Units, &i.Placement, &i.Dir, &i.phase,
+			store.Unsigned(&i.done), &i.Reserved, &i.MovingTo.Disk, &i.MovingTo.Place, &i.drained, &i.class,
 		}
 	}, statement("init_candidates"), worker, names, timeout)
 	if err != nil || len(open) == 0 {
-		return nil, nil, err
+		return nil, err
 	}
-	disks, e1 := read.Disks(ctx, q.db, names)
-	all := disks
+	foreign := func(d read.Disk) bool {
+		return !slices.Contains(names, d.Name) || !strings.HasPrefix(d.Place.String(), places)
+	}
+	all, e1 := read.Disks(ctx, q.db, names)
+	disks := slices.DeleteFunc(slices.Clone(all), foreign)
 	if e1 == nil && slices.ContainsFunc(open, func(i initialization) bool { return i.drained }) {
 		all, e1 = read.Disks(ctx, q.db, nil)
 	}
@@ -104,35 +112,34 @@ func (q *Queue) nextInit(ctx context.Context, worker string, names []string) (*i
 		return []any{&i.registration, &i.Units, store.Unsigned(&i.done)}
 	}, statement("init_running"), timeout)
 	if err := errors.Join(e1, e2, err); err != nil {
-		return nil, nil, fmt.Errorf("order initializations: %w", err)
+		return nil, fmt.Errorf("order initializations: %w", err)
 	}
 	var next *initialization
 	for i := range open {
 		candidate := &open[i]
-		if candidate.disk = candidate.Disk; candidate.disk == "" || candidate.drained ||
-			candidate.Units > candidate.Reserved {
-			d := candidate.Target(disks, all, q.unitBytes(), time.Now())
-			if d == nil || !slices.Contains(names, d.Name) {
-				continue
-			}
-			candidate.disk = d.Name
+		candidate.disk = candidate.Target(disks, all, q.unitBytes(), time.Now())
+		if candidate.disk == nil || foreign(*candidate.disk) {
+			continue
 		}
 		if candidate.registration = p.reachable(candidate); next == nil || p.compare(candidate, next) < 0 {
 			next = candidate
 		}
 	}
-	return next, disks, nil
+	return next, nil
 }
 
-func (q *Queue) takeInit(
-	ctx context.Context, worker string, i *initialization, disks []read.Disk,
-) (contract.Task, error) {
-	t := contract.Task{ID: i.id, Kind: contract.PostInit, Disk: i.disk}
+func (q *Queue) takeInit(ctx context.Context, worker string, i *initialization) (contract.Task, error) {
+	t := contract.Task{ID: i.id, Kind: contract.PostInit, Disk: i.disk.Name, Place: i.disk.Place.String()}
 	var lost bool
-	var dir string
 	var in contract.PostInitInput
-	err := q.db.QueryRow(ctx, statement("take_init"), worker, int64(i.id), i.disk, q.cfg.WorkerTimeout.Milliseconds(),
-		i.registration).Scan(&t.Attempt, store.Fixed(t.Node[:]), &t.Input, &lost, &dir)
+	err := store.RetryTx(ctx, q.db, func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, statement("lock_data_of"), int64(i.id)); err != nil { // in the order of a revision
+			return err
+		}
+		return tx.QueryRow(ctx, statement("take_init"), worker, int64(i.id), t.Disk, q.cfg.WorkerTimeout.Milliseconds(),
+			i.registration, t.Place).
+			Scan(&t.Attempt, store.Fixed(t.Node[:]), &t.Input, &lost, &t.Dir, &t.SourceDisk, &t.SourceDir, &t.Deletable)
+	})
 	if err != nil {
 		return t, err
 	}
@@ -144,11 +151,10 @@ func (q *Queue) takeInit(
 		return t, err
 	}
 	// A worker does not know whose labels a directory has if their metadata is lost.
-	if slices.ContainsFunc(disks, func(d read.Disk) bool { return d.Name == i.disk && d.Has(dir) }) {
-		in.Dir = cmp.Or(in.Dir, dir)
-	}
-	if i.drained {
-		in.Source, in.Dir = i.Disk, ""
+	if in.Shrink, in.Source = t.Deletable > 0, t.SourceDisk; i.drained {
+		in.Dir = ""
+	} else if i.disk.Has(t.Dir) {
+		in.Dir = cmp.Or(in.Dir, t.Dir)
 	}
 	in.Rank = uint64(i.registration)<<rankIDBits | i.id%(1<<rankIDBits)
 	t.Input = protobuf.MustMarshal(&in)

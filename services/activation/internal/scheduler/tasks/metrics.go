@@ -50,7 +50,7 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 		}),
 		larger: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "smeshery_activation_post_data_other_size",
-			Help: "Identities whose PoST data is larger than requested, and is not shrunk without a confirmation.",
+			Help: "Identities whose PoST data is larger than requested or smaller than before, and waits for a choice.",
 		}),
 	}
 	for _, kind := range contract.TaskKinds() {

@@ -17,36 +17,11 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Messages for operators about PoST data that cannot be used.
-const (
-	causeDisk    = "its PoST data is on a disk that is not mounted where it was"
-	causeMissing = "its PoST data is missing on its disk"
-	remedy       = ": mount or restore it, or run \"smeshery identity initialize\""
-)
-
 // trouble is a change of whether PoST data can be used.
 type trouble struct {
 	node       wire.NodeID
 	text       string // empty: the data can be used again
 	commitment wire.ATXID
-}
-
-// markMissing marks data that is not where it was.
-func markMissing(ctx context.Context, tx pgx.Tx, r *contract.AnnounceRequest) error {
-	here := store.Column(r.Data, func(s *contract.PostData) []byte { return s.Node[:] })
-	found := append(store.Column(r.Damaged, func(d *contract.DamagedData) []byte { return d.Node[:] }), here...)
-	found = append(found, store.Column(r.Pending, func(id *wire.NodeID) []byte { return id[:] })...)
-	missing := fmt.Sprintf("%s (%s)%s", causeMissing, message(r.Place), remedy)
-	_, err := tx.Exec(ctx, missingSQL, r.Disk, found, causeDisk+remedy, missing)
-	return err
-}
-
-func markDamaged(ctx context.Context, tx pgx.Tx, r *contract.AnnounceRequest) error {
-	here := store.Column(r.Data, func(s *contract.PostData) []byte { return s.Node[:] })
-	_, err := tx.Exec(ctx, damagedSQL, r.Disk,
-		store.Column(r.Damaged, func(d *contract.DamagedData) []byte { return d.Node[:] }),
-		store.Column(r.Damaged, func(d *contract.DamagedData) string { return message(d.Reason) + remedy }), here)
-	return err
 }
 
 // reportTroubles publishes changes to operators, in the transaction that makes them.
@@ -101,7 +76,7 @@ var ErrCommitment = errors.New("the PoST data on its disk contradicts the identi
 // rebind prevents that data is initialized with a wrong commitment a second time.
 func rebind(ctx context.Context, tx pgx.Tx, id wire.NodeID) error {
 	var bound []byte
-	err := tx.QueryRow(ctx, statement("rebind_data"), id[:], causeDisk, causeMissing).Scan(&bound)
+	err := tx.QueryRow(ctx, statement("rebind_data"), id[:]).Scan(&bound)
 	if err == nil && bound != nil {
 		return fmt.Errorf("%w: expected commitment %x", ErrCommitment, bound)
 	}
@@ -109,9 +84,9 @@ func rebind(ctx context.Context, tx pgx.Tx, id wire.NodeID) error {
 }
 
 // Reinitialize requests that missing PoST data of an identity is initialized again. Labels on disk
-// are retained. db connects as activation.
-func Reinitialize(ctx context.Context, db *store.DB, id wire.NodeID) error {
-	err := store.RetryTx(ctx, db, func(tx pgx.Tx) error {
+// are retained.
+func (q *Queue) Reinitialize(ctx context.Context, id wire.NodeID) error {
+	_, err := q.reviseData(ctx, []wire.NodeID{id}, func(tx pgx.Tx) error {
 		var commitment []byte
 		var units int64
 		if err := rebind(ctx, tx, id); err != nil {

@@ -84,10 +84,10 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			_, known, err = q.Info(t.Context(), node(1))
 			require.NoError(t, err)
 			require.True(t, known)
-			require.ErrorIs(t, Reinitialize(t.Context(), q.db, node(1)), ErrComplete)
+			require.ErrorIs(t, q.Reinitialize(t.Context(), node(1)), ErrComplete)
 
 			announce(c.then)
-			require.NoError(t, Reinitialize(t.Context(), q.db, node(1)))
+			require.NoError(t, q.Reinitialize(t.Context(), node(1)))
 			announce(c.then)
 			require.Empty(t, q.trouble(t, 1))
 			_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
@@ -186,7 +186,7 @@ func TestReinitialize_UsesCommitmentOfATXs(t *testing.T) {
 	r.Data[0].Complete = false
 	_, err = q.Announce(t.Context(), r)
 	require.NoError(t, err)
-	require.ErrorIs(t, Reinitialize(t.Context(), q.db, id), ErrCommitment)
+	require.ErrorIs(t, q.Reinitialize(t.Context(), id), ErrCommitment)
 	running, err := q.Submit(t.Context(), contract.PostInit, id,
 		protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
 	require.NoError(t, err)
@@ -200,7 +200,7 @@ func TestReinitialize_UsesCommitmentOfATXs(t *testing.T) {
 	r.Data = nil // its operator has removed it
 	_, err = q.Announce(t.Context(), r)
 	require.NoError(t, err)
-	require.NoError(t, Reinitialize(t.Context(), q.db, id))
+	require.NoError(t, q.Reinitialize(t.Context(), id))
 	require.NoError(t, q.Reap(t.Context()))
 	var in contract.PostInitInput
 	require.NoError(t, protobuf.Unmarshal(q.takeOne(t, "w", "disk", contract.PostInit).Input, &in))

@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
 )
@@ -71,6 +72,11 @@ func (s *Provider) initialize(ctx context.Context, task *submission) error {
 	if errors.Is(context.Cause(working), errConnected) {
 		return s.Queue.CancelInit(ctx, id)
 	}
+	if errors.Is(err, ErrTask) { // it is cancelled when a complete copy is found
+		if _, found, _ := s.Queue.Info(ctx, id); found {
+			return nil
+		}
+	}
 	return err
 }
 
@@ -123,8 +129,7 @@ var ErrElsewhere = errors.New("a post-service has the identity's PoST data; dele
 // ErrAbsent means that the data is on a disk that no worker has mounted.
 var ErrAbsent = errors.New("the disk with the identity's PoST data is not mounted; mount it before deleting")
 
-// Delete deletes an identity's data permanently, and returns when it is deleted. A repeat joins, or
-// finds nothing to delete.
+// Delete permanently deletes the copy that an identity uses, and returns when it is deleted. A repeat joins.
 func (s *Provider) Delete(ctx context.Context, id wire.NodeID) error {
 	_, ok, remote, err := s.Queue.info(ctx, id)
 	if err != nil {
@@ -133,19 +138,19 @@ func (s *Provider) Delete(ctx context.Context, id wire.NodeID) error {
 	if ok && remote {
 		return ErrElsewhere
 	}
-	begun, absent, err := s.Queue.begun(ctx, id)
+	at, absent, err := s.Queue.begun(ctx, id)
 	switch {
 	case err != nil:
 		return err
 	case absent:
 		return ErrAbsent
-	case !begun: // no data: the request allows to initialize it again
-		if err := Reinitialize(ctx, s.Queue.db, id); !errors.Is(err, ErrComplete) {
+	case at.Disk == "": // no data: the request allows to initialize it again
+		if err := s.Queue.Reinitialize(ctx, id); !errors.Is(err, ErrComplete) {
 			return err
 		}
 		return nil
 	}
-	_, _, err = s.do(ctx, &submission{kind: contract.PostDelete, node: id, again: true})
+	_, _, err = s.do(ctx, &submission{kind: contract.PostDelete, node: id, again: true, work: &read.Work{Target: at}})
 	return err
 }
 

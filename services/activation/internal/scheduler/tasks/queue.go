@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -16,23 +17,20 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // Statements.
 var (
-	submitSQL, takeSQL, takeRemoteSQL  = statement("submit"), statement("take"), statement("take_remote")
-	heartbeatSQL, lockSQL, reapSQL     = statement("heartbeat"), statement("lock"), statement("reap")
-	requeueAllSQL                      = statement("requeue_all")
-	doneSQL, failedSQL, retrySQL       = statement("done"), statement("failed"), statement("retry")
-	deletedSQL                         = statement("deleted")
-	releaseSQL, putSpacesSQL           = statement("release"), statement("put_data")
-	infoSQL, endedSQL, cancelSQL       = statement("info"), statement("ended"), statement("cancel")
-	provingSQL, countsSQL              = statement("proving"), statement("counts")
-	seeDiskSQL, missingSQL, damagedSQL = statement("see_disk"), statement("missing_data"),
-		statement("damaged_data")
-	reportSQL, lostHereSQL, reinitializeSQL = statement("report_data"), statement("lost_here"),
-		statement("reinitialize")
+	submitSQL, takeSQL, takeRemoteSQL   = statement("submit"), statement("take"), statement("take_remote")
+	heartbeatSQL, lockSQL, reapSQL      = statement("heartbeat"), statement("lock"), statement("reap")
+	requeueAllSQL                       = statement("requeue_all")
+	doneSQL, failedSQL, retrySQL        = statement("done"), statement("failed"), statement("retry")
+	deletedSQL                          = statement("deleted")
+	infoSQL, endedSQL, cancelSQL        = statement("info"), statement("ended"), statement("cancel")
+	provingSQL, countsSQL               = statement("proving"), statement("counts")
+	reportSQL, reinitializeSQL          = statement("report_data"), statement("reinitialize")
 	begunSQL, unavailableSQL            = statement("begun"), statement("unavailable")
 	connectSQL, renewSQL, disconnectSQL = statement("connect"), statement("renew"), statement("disconnect")
 	openProofsSQL, provedSQL            = statement("open_proofs"), statement("proved")
@@ -53,6 +51,8 @@ type Config struct {
 	// refer to; default time.Now.
 	Epoch time.Duration
 	Now   func() time.Time
+	// Registration returns when one of an identity's registrations closes; by default now.
+	Registration func(context.Context, store.Querier, wire.NodeID) (time.Time, error)
 	// Paused, if set, reports whether the clock is wrong, so that no task may be ended or deleted for its age.
 	Paused func() bool
 }
@@ -69,6 +69,9 @@ func (c *Config) setDefaults() {
 	or(&c.Epoch, 14*24*time.Hour)
 	if c.Now == nil {
 		c.Now = time.Now
+	}
+	if c.Registration == nil {
+		c.Registration = func(context.Context, store.Querier, wire.NodeID) (time.Time, error) { return c.Now(), nil }
 	}
 }
 
@@ -129,10 +132,16 @@ type submission struct {
 	phase *int64
 	// due is the time until the cycle gap of a proof ends; 0 is none.
 	due time.Duration
+	// work names a copy; nil is the one that is used.
+	work *read.Work
 }
 
-func (q *Queue) enqueue(ctx context.Context, s *submission) (Status, error) {
-	r, err := s.store(ctx, q.db)
+func (q *Queue) enqueue(ctx context.Context, s *submission) (r Status, err error) {
+	if s.work == nil {
+		r, err = s.store(ctx, q.db)
+	} else {
+		err = store.RetryTx(ctx, q.db, func(tx pgx.Tx) (err error) { r, err = s.storeTargeted(ctx, tx); return err })
+	}
 	if err == nil && r.State == contract.TaskWaiting {
 		q.notifyWorkers(s.kind)
 	}
@@ -142,8 +151,10 @@ func (q *Queue) enqueue(ctx context.Context, s *submission) (Status, error) {
 // key returns what makes submissions of a kind and an identity the same task.
 func (s *submission) key() []byte {
 	switch {
-	case s.kind == contract.PostCheck && slices.Equal(s.input, sampleInput): // it does not replace an operator's check
-		return s.input
+	case s.kind == contract.PostCheck && s.work != nil:
+		return new(sha256.Sum256(fmt.Append(nil, s.work.Target)))[:]
+	case s.kind == contract.PostCheck && slices.Equal(s.input, sampleInput):
+		return s.input // it does not replace an operator's check
 	case s.kind == contract.PostProve, s.kind == contract.K2Pow:
 		return s.input
 	}
@@ -177,6 +188,15 @@ func (s *submission) store(ctx context.Context, db store.Querier) (r Status, err
 	return r, nil
 }
 
+// storeTargeted is store for a submission with work, which no worker may take without its target.
+func (s *submission) storeTargeted(ctx context.Context, tx pgx.Tx) (Status, error) {
+	r, err := s.store(ctx, tx)
+	if err == nil && r.State == contract.TaskWaiting {
+		err = setWork(ctx, tx, int64(r.ID), s.work, true)
+	}
+	return r, err
+}
+
 // notifyWorkers notifies workers of a kind that there may be tasks, best-effort.
 func (q *Queue) notifyWorkers(kind contract.TaskKind) {
 	if err := bus.Notify(q.bus, contract.Work(kind.String()), contract.None{}); err != nil {
@@ -190,11 +210,14 @@ func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contr
 	worker, limit := r.Worker.Name(), int(min(r.Max, 256))
 	disks := store.Column(r.Disks, func(secret *string) string { return contract.DiskName(*secret) })
 	disks = append([]string{}, slices.DeleteFunc(disks, func(name string) bool { return name == "" })...) // not NULL
+
+	// The places of its disks begin with this. It is empty for a worker of 0.1.0.
+	places := strings.TrimPrefix(message(r.Place)+":", ":")
 	if limit == 0 && slices.Contains(r.Kinds, contract.PostInit) {
-		return nil, q.displaceInit(ctx, worker, disks)
+		return nil, q.displaceInit(ctx, worker, places, disks)
 	}
 	take := func() ([]contract.Task, error) {
-		return q.acquire(ctx, takeSQL, worker, kinds, disks, limit, q.cfg.WorkerTimeout.Milliseconds())
+		return q.acquire(ctx, takeSQL, worker, kinds, disks, limit, q.cfg.WorkerTimeout.Milliseconds(), places)
 	}
 	tasks, err := take()
 	switch {
@@ -202,7 +225,7 @@ func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contr
 		return tasks, err
 	case len(tasks) == 0 && slices.Contains(r.Kinds, contract.PostCheck):
 		var due bool
-		if due, err = q.submitSample(ctx, disks); due {
+		if due, err = q.submitSample(ctx, places, disks); due {
 			return take()
 		}
 	case len(tasks) == 0 && slices.Contains(r.Kinds, contract.PostRehearse):
@@ -214,7 +237,7 @@ func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contr
 	if err != nil || !slices.Contains(r.Kinds, contract.PostInit) {
 		return tasks, err
 	}
-	inits, err := q.acquireInits(ctx, worker, disks, limit-len(tasks))
+	inits, err := q.acquireInits(ctx, worker, places, disks, limit-len(tasks))
 	return append(tasks, inits...), err
 }
 
@@ -251,7 +274,7 @@ func (q *Queue) read(ctx context.Context, sql string, args ...any) ([]contract.T
 		var node []byte
 		var lost bool
 		if err := row.Scan(&id, &attempt, &kind, &node, &timeout, &t.Input, &lost, &t.Disk,
-			store.Unsigned(&t.Due)); err != nil {
+			store.Unsigned(&t.Due), &t.Place, &t.Dir, &t.SourceDisk, &t.SourceDir); err != nil {
 			return t, err
 		}
 		if lost {

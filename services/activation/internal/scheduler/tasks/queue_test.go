@@ -68,7 +68,7 @@ func (q *Queue) takeOne(t *testing.T, label, disk string, kinds ...contract.Task
 	t.Helper()
 	if disk != "" && slices.Contains(kinds, contract.PostInit) { // the disk has room, whatever was announced
 		_, err := q.db.Exec(t.Context(), `WITH known AS (UPDATE disks SET capacity = 1e9 WHERE name = $1 RETURNING name)
-			INSERT INTO disks (name, place, capacity) SELECT $1, $1, 1e9 WHERE NOT EXISTS (SELECT FROM known)`,
+			INSERT INTO disks (name, place, capacity) SELECT $1, $1 || ':', 1e9 WHERE NOT EXISTS (SELECT FROM known)`,
 			contract.DiskName(disk))
 		require.NoError(t, err)
 	}
@@ -201,13 +201,16 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 	task := q.takeOne(t, "w", "b", contract.PostInit)
 	require.NotNil(t, task)
 	// Data in progress is not missing, though there is no file yet.
-	q.announce(t, "b", "host:/b")
+	q.announce(t, "b", "")
 	d := data(1)
 	require.NoError(t, q.Finish(t.Context(), done(task, &d)))
 	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "a", Data: []contract.PostData{d}})
 	require.NoError(t, err)
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
 	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "b"}) // it was deleted
+	require.NoError(t, err)
+	require.Empty(t, q.trouble(t, 1), "the other copy is used")
+	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "a"})
 	require.NoError(t, err)
 	_, ok, err := q.Info(t.Context(), node(1))
 	require.NoError(t, err)

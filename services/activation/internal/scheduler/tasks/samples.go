@@ -1,8 +1,8 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 )
 
 // sampleLabels is the size of a regular sample. It finds damage to a thousandth of the labels with a chance of 98 %,
@@ -19,51 +20,52 @@ const sampleLabels = 4096
 
 var sampleInput = protobuf.MustMarshal(&contract.PostCheckInput{Labels: sampleLabels})
 
-// submitSample submits a check for one identity of some disks, and reports whether one was due. Checks are submitted
-// only for a worker that is idle, so they never pile up.
-func (q *Queue) submitSample(ctx context.Context, disks []string) (due bool, err error) {
-	if q.cfg.CheckInterval <= 0 {
-		return false, nil
-	}
+// submitSample submits a check for one copy on some disks, and reports whether one was due. Checks are submitted only
+// for a worker that is idle, so they never pile up.
+func (q *Queue) submitSample(ctx context.Context, places string, disks []string) (due bool, err error) {
 	s := &submission{kind: contract.PostCheck, input: sampleInput, again: true}
-	err = q.db.QueryRow(ctx, statement("next_sample"), disks, q.cfg.CheckInterval.Milliseconds()).
-		Scan(store.Fixed(s.node[:]))
-	if store.NotFound(err) {
+	var at read.Location
+	var used bool
+	err = q.db.QueryRow(ctx, statement("next_sample"), disks, max(q.cfg.CheckInterval, 0).Milliseconds(), places).
+		Scan(store.Fixed(s.node[:]), &used, &at.Disk, &at.Place, &at.Dir)
+	switch {
+	case store.NotFound(err):
 		return false, nil
-	}
-	if err != nil {
+	case err != nil:
 		return false, fmt.Errorf("choose the next sample: %w", err)
+	case used:
+		_, err = s.store(ctx, q.db)
+	default:
+		s.work, s.timeout = &read.Work{Target: at}, q.cfg.Epoch // a cancelled one is deleted after that
+		_, err = q.enqueue(ctx, s)
 	}
-	_, err = s.store(ctx, q.db)
 	return err == nil, err
 }
 
-// sampleDamage submits a sample if a proof has a text: then it has met damage. Its worker knows where, and adds these
-// labels to the sample.
-func (e *ending) sampleDamage(ctx context.Context, tx pgx.Tx, t *task) error {
-	if e.Text == "" || e.remote {
-		return nil
+// sampleDamage submits a sample after a proof that has met damage. Its worker knows where, and adds these labels.
+func sampleDamage(ctx context.Context, tx pgx.Tx, t *task) error {
+	doubted, err := tx.Exec(ctx, statement("copy_doubted"), t.copy()...)
+	if err != nil || doubted.RowsAffected() == 0 || t.targeted {
+		return err
 	}
-	_, err := (&submission{kind: contract.PostCheck, node: t.node, input: sampleInput, again: true}).store(ctx, tx)
+	_, err = (&submission{kind: contract.PostCheck, node: t.node, input: sampleInput, again: true}).store(ctx, tx)
 	return err
 }
 
-// submitRepair submits the repair of the labels that a failed check has found to be wrong. Only the disk with the data
-// can request that, and the repair runs only there.
-func (e *ending) submitRepair(ctx context.Context, tx pgx.Tx, t *task) error {
-	var in contract.PostRepairInput
-	if t.kind != contract.PostCheck || e.disk != t.disk {
-		return nil
+// sampled stores the result of a check for its copy. Only the disk with that copy can have it repaired.
+func (e *ending) sampled(ctx context.Context, tx pgx.Tx, t *task) error {
+	var found contract.PostRepairInput
+	var failure string
+	if e.Outcome == contract.TaskFailed {
+		if err := protobuf.Unmarshal(e.Result, &found); err != nil {
+			return bus.Errorf(bus.BadRequest, "result of %s: %v", t.kind, err)
+		}
+		failure = cmp.Or(message(e.Text), "its sample has failed")
 	}
-	if err := protobuf.Unmarshal(e.Result, &in); err != nil {
-		return bus.Errorf(bus.BadRequest, "result of %s: %v", t.kind, err)
+	wrong := store.Column(found.Wrong, func(index *uint64) uint64 { return min(*index, maxProgress) })
+	err := tx.QueryRow(ctx, statement("copy_sampled"), t.copy(failure, wrong)...).Scan(&e.decisive)
+	if err == nil && t.targeted {
+		_, err = tx.Exec(ctx, statement("forget_sample"), int64(e.ID))
 	}
-	if len(in.Wrong) == 0 {
-		return nil
-	}
-	repair := &submission{kind: contract.PostRepair, node: t.node, input: protobuf.MustMarshal(&in), again: true}
-	if _, err := repair.store(ctx, tx); !errors.Is(err, bus.Conflict) {
-		return err
-	}
-	return nil // the next sample finds what the running repair leaves
+	return err
 }

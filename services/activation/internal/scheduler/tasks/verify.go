@@ -101,8 +101,8 @@ func (q *Queue) verifyData(d *contract.PostData) error {
 // announceTimeout bounds the labels that one announcement has computed.
 const announceTimeout = 10 * time.Second
 
-// verifyAnnounced moves complete data with an invalid VRF nonce to the damaged data: otherwise a worker could
-// announce what Finish has refused. Stored nonces are not verified again.
+// verifyAnnounced marks complete copies with a wrong VRF nonce as invalid: otherwise a worker could announce what
+// Finish has refused. Stored nonces are not verified again.
 func (q *Queue) verifyAnnounced(ctx context.Context, r *contract.AnnounceRequest) error {
 	ctx, cancel := context.WithTimeout(ctx, announceTimeout)
 	defer cancel()
@@ -110,39 +110,32 @@ func (q *Queue) verifyAnnounced(ctx context.Context, r *contract.AnnounceRequest
 	if err != nil {
 		return err
 	}
-	all := r.Data
-	r.Data = nil
-	for _, d := range all {
-		err := ctx.Err()
-		if err == nil && d.Complete && d.Nonce != nil && !verified[post.NonceClaim{
-			NodeID: d.Node, CommitmentATX: d.Commitment, NumUnits: d.Units, LabelsPerUnit: d.LabelsPerUnit,
-			Nonce: *d.Nonce,
+	var refused []error
+	for i := range r.Copies {
+		c, d, err := &r.Copies[i], &r.Copies[i].Data, ctx.Err()
+		d.Complete = d.Complete && d.Nonce != nil && !c.Invalid
+		if err == nil && d.Complete && !verified[post.NonceClaim{
+			NodeID: d.Node, CommitmentATX: d.Commitment, NumUnits: d.Units, Nonce: *d.Nonce,
 		}] {
-			err = q.verifyData(&d)
+			err = q.verifyData(d)
 		}
-		switch {
-		case err == nil:
-			r.Data = append(r.Data, d)
-		case isInvalid(err):
-			r.Damaged = append(r.Damaged, contract.DamagedData{Node: d.Node, Reason: "its PoST data: " + err.Error()})
-		default:
+		if isInvalid(err) {
+			d.Complete, c.Invalid, c.Flaw, refused = false, true, "its PoST data: "+err.Error(), append(refused, err)
+		} else if err != nil {
 			return err
 		}
 	}
-	if invalid := len(all) - len(r.Data); invalid > 0 {
+	if len(refused) > 0 {
 		q.metrics.ended.WithLabelValues(contract.PostInit.String(), eventInvalid).Inc()
-		q.log.Error("invalid result of a worker refused", "kind", contract.PostInit.String(), "identities", invalid,
-			"worker", r.Worker.Name(), "disk", r.Disk, "err", r.Damaged[len(r.Damaged)-1].Reason)
+		q.log.Error("invalid result of a worker refused", "kind", contract.PostInit.String(), "copies", len(refused),
+			"worker", r.Worker.Name(), "disk", r.Disk, "err", refused[0])
 	}
 	return nil
 }
 
 func (q *Queue) verified(ctx context.Context, disk string) (map[post.NonceClaim]bool, error) {
 	claims, err := store.Collect(ctx, q.db, "VRF nonces", func(c *post.NonceClaim) []any {
-		return []any{
-			store.Fixed(c.NodeID[:]), store.Fixed(c.CommitmentATX[:]), &c.NumUnits, store.Unsigned(&c.LabelsPerUnit),
-			store.Unsigned(&c.Nonce),
-		}
+		return []any{store.Fixed(c.NodeID[:]), store.Fixed(c.CommitmentATX[:]), &c.NumUnits, store.Unsigned(&c.Nonce)}
 	}, statement("verified"), disk)
 	set := make(map[post.NonceClaim]bool, len(claims))
 	for _, c := range claims {

@@ -2,7 +2,8 @@
 SELECT DISTINCT coinbase FROM activation.identity_options WHERE coinbase IS NOT NULL
 
 -- name: options
-SELECT coalesce(o.units, 0), o.coinbase, coalesce(o.placement, ''), coalesce(s.option, ''), coalesce(o.shrink, false)
+SELECT coalesce(o.units, 0), o.coinbase, coalesce(o.placement, ''), coalesce(s.option, ''), coalesce(o.shrink, false),
+	coalesce(o.deletable, 0)
 FROM (SELECT $1::bytea AS node_id) AS n
 LEFT JOIN activation.identity_options AS o USING (node_id)
 LEFT JOIN activation.identity_schedules AS s USING (node_id)
@@ -15,7 +16,7 @@ SELECT node_id, coalesce(o.key_file, ''), coalesce(o.units, 0), o.coinbase, coal
 	coalesce(r.reason, 'no_history'),
 	coalesce(d.disk, ''), coalesce(d.dir, ''), coalesce(d.complete, false), coalesce(d.trouble, ''), c.checked,
 	coalesce(a.publish_epoch, 0), coalesce(a.weight, 0),
-	coalesce(o.shrink, false), coalesce(d.units, 0), coalesce(d.growing, 0)
+	coalesce(o.shrink, false), coalesce(o.deletable, 0), coalesce(d.place, '')
 FROM (
 	SELECT node_id FROM activation.steps UNION SELECT node_id FROM activation.identity_options
 	UNION SELECT node_id FROM activation.signing_records WHERE stopped

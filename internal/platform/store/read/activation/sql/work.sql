@@ -13,23 +13,28 @@ LEFT JOIN activation.tasks t ON t.kind = 1 AND t.node_id = n.node_id
 WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.trouble <> ''
 
 -- name: disks
--- A disk that several workers share, or that has moved, is at the place where it was seen last.
+-- Disks that a worker invents do not displace those that have proved.
 WITH stored AS (
-	SELECT disk, count(*) AS identities, sum(greatest(units, growing)) AS units FROM activation.post_data
-	WHERE $1::text[] IS NULL OR disk = ANY ($1) GROUP BY disk
-), located AS (
-	SELECT DISTINCT ON (d.name, CASE WHEN d.name = '' THEN d.place END) d.name, d.place, d.present, d.status, d.capacity,
-		d.worker, greatest(d.seen, w.seen) AS seen
-	FROM activation.disks AS d LEFT JOIN activation.workers AS w ON w.name = d.worker
-	WHERE $1 IS NULL OR d.name = ANY ($1)
-	ORDER BY d.name, CASE WHEN d.name = '' THEN d.place END, d.present DESC,
-		greatest(d.seen, w.seen) > now() - interval '20 s' DESC, d.seen DESC
+	SELECT disk, place, count(*) AS identities, sum(greatest(units, growing)) AS units, max(full_units) > 0 AS proved
+	FROM activation.post_data WHERE $1::text[] IS NULL OR disk = ANY ($1) GROUP BY disk, place
+), unused AS (
+	SELECT disk AS name, place, sum(greatest(units, growing)) AS units, least(1e18, sum(bytes)) AS bytes
+	FROM activation.copies WHERE NOT used GROUP BY disk, place
 )
-SELECT d.name, split_part(d.place, ':', 1), substr(d.place, length(split_part(d.place, ':', 1)) + 2), d.present, d.status, d.seen,
-	coalesce(s.identities, 0), coalesce(s.units, 0)::bigint, d.capacity, r.disk IS NOT NULL, coalesce(r.units, 0), d.worker
-FROM located AS d LEFT JOIN stored AS s ON s.disk = d.name LEFT JOIN activation.drains AS r ON r.disk = d.name
-WHERE $1 IS NOT NULL OR s.identities > 0 OR (d.present OR d.name = '') AND d.seen > now() - interval '20 s'
-ORDER BY s.identities IS NULL LIMIT 10000
+SELECT d.name, split_part(d.place, ':', 1), substr(d.place, length(split_part(d.place, ':', 1)) + 2), d.present, d.status,
+	greatest(d.seen, w.seen), coalesce(s.identities, 0)::bigint, coalesce(s.units, 0)::bigint, d.capacity, r.disk IS NOT NULL,
+	coalesce(r.units, 0), d.worker, coalesce(u.units, 0)::bigint, coalesce(u.bytes, 0)::bigint, d.status ? 'listed'
+FROM activation.disks AS d
+LEFT JOIN unused AS u USING (name, place)
+LEFT JOIN (
+	SELECT d.name, d.place, sum(identities) AS identities, sum(units) AS units, bool_or(proved) AS proved
+	FROM activation.disks AS d JOIN stored AS s ON s.disk = d.name AND s.place IN (d.place, '') GROUP BY 1, 2
+) AS s USING (name, place)
+LEFT JOIN activation.workers AS w ON w.name = d.worker
+LEFT JOIN activation.drains AS r ON r.disk = d.name
+WHERE CASE WHEN $1 IS NOT NULL THEN d.name = ANY ($1)
+	ELSE s.identities > 0 OR u.units IS NOT NULL OR (d.present OR d.name = '') AND greatest(d.seen, w.seen) > now() - interval '20 s' END
+ORDER BY s.proved DESC NULLS LAST LIMIT 10000
 
 -- name: tasks_of
 -- Continued by tasks.sql.
@@ -54,13 +59,13 @@ LEFT JOIN activation.post_services AS p USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)
 
 -- name: tasks
-SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(s.disk, ''),
+SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(CASE WHEN t.kind <> 1 THEN t.target_disk END, s.disk, ''),
 	coalesce(nullif(t.units, 0), nullif(s.units, 0), i.units, 0), t.done, t.total,
 	CASE WHEN t.state = 2 AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at) ELSE 0 END,
 	t.created_at, nullif(t.deadline, 'infinity'), greatest(t.heartbeat, h.heartbeat),
 	t.advanced_at, t.ended_at, t.error, t.not_before > now(), t.dir,
-	coalesce(greatest(s.units, s.growing), 0), coalesce(s.moving_to, '')
+	coalesce(greatest(s.units, s.growing), 0), coalesce(nullif(t.target_disk, s.disk), '')
 FROM chosen AS t
 LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)

@@ -2,9 +2,10 @@
 -- Data that no disk has begun gets the new size at once. It returns whether the identity's worker must start again:
 -- it waits for a post-service, or for such data with another size.
 WITH saved AS (
-	INSERT INTO identity_options AS o (node_id, key_file, units, coinbase, placement, shrink) VALUES ($1, $2, $3, $4, $5, $6)
+	INSERT INTO identity_options AS o (node_id, key_file, units, coinbase, placement, shrink, deletable)
+	VALUES ($1, $2, $3, $4, $5, $6, $7)
 	ON CONFLICT (node_id) DO UPDATE SET key_file = excluded.key_file, units = excluded.units, coinbase = excluded.coinbase,
-		placement = excluded.placement, shrink = excluded.shrink
+		placement = excluded.placement, shrink = excluded.shrink, deletable = excluded.deletable
 ), unbegun AS (
 	UPDATE initializations SET units = $3 WHERE node_id = $1 AND $3::bigint > 0 AND NOT complete
 		AND NOT EXISTS (SELECT FROM post_data WHERE node_id = $1 AND (disk IS NOT NULL OR commitment IS NOT NULL))

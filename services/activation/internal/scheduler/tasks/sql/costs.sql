@@ -6,7 +6,7 @@ WITH chosen AS (
 		d.rehearsed_by <> $1 OR d.rehearsed_at < now() - $3::bigint * interval '1 millisecond' AS due
 	FROM disks AS d, LATERAL (
 		SELECT node_id FROM post_data AS s
-		WHERE disk = d.name AND complete AND EXISTS (SELECT FROM steps WHERE node_id = s.node_id)
+		WHERE disk = d.name AND place IN (d.place, '') AND complete AND EXISTS (SELECT FROM steps WHERE node_id = s.node_id)
 		ORDER BY node_id LIMIT 1
 	) AS s
 	WHERE d.name = ANY ($2::text[]) AND d.worker = $1 AND d.present

@@ -1,14 +1,21 @@
 -- name: next_sample
--- Chooses the identity of disks $1 whose sample is most overdue. Disks with open proofs are left alone.
+-- Chooses the copy on the disks $1 at the places that begin with $3 whose sample is most overdue. Disks with open proofs
+-- are left alone. Without an interval $2, a copy is only sampled in order to choose among several. A sample could miss
+-- wrong labels that are known, so they stay until the files change.
 WITH busy AS MATERIALIZED (
-	SELECT DISTINCT s.disk FROM tasks AS t JOIN post_data AS s USING (node_id) WHERE t.kind = 2 AND t.state IN (1, 2) AND s.complete
+	SELECT DISTINCT coalesce(t.target_disk, s.disk) AS disk FROM tasks AS t JOIN post_data AS s USING (node_id)
+	WHERE t.kind = 2 AND t.state IN (1, 2) AND s.complete
 )
-UPDATE post_data SET sampled_at = clock_timestamp()
-WHERE node_id = (
-	SELECT node_id FROM post_data AS s
-	WHERE disk = ANY ($1::text[]) AND sampled_at < now() - $2::bigint * interval '1 millisecond' AND complete
-		AND disk NOT IN (SELECT disk FROM busy WHERE disk IS NOT NULL)
-		AND NOT EXISTS (SELECT FROM tasks WHERE kind = 7 AND node_id = s.node_id AND state IN (1, 2))
-	ORDER BY sampled_at LIMIT 1
-)
-RETURNING node_id
+SELECT node_id, used, disk, place, dir FROM copies AS c
+WHERE disk = ANY ($1::text[]) AND starts_with(place, $3) AND complete
+	AND sampled_at < now() - $2::bigint * interval '1 millisecond' AND (sampled_at = '-infinity' OR $2 > 0 AND wrong = '{}')
+	AND ($2 > 0 OR EXISTS (SELECT FROM copies WHERE node_id = c.node_id AND NOT used))
+	AND disk NOT IN (SELECT disk FROM busy WHERE disk IS NOT NULL)
+	AND (disk, place) IN (SELECT name, place FROM disks WHERE present AND coalesce(status->>'error', '') = '')
+	AND NOT EXISTS (SELECT FROM tasks WHERE kind IN (6, 7) AND node_id = c.node_id AND state IN (1, 2)
+		AND coalesce((target_place, target_dir) = (c.place, c.dir), c.used))
+ORDER BY sampled_at, used LIMIT 1
+
+-- name: forget_sample
+-- The result for a copy that is not in use is only in the inventory.
+DELETE FROM tasks WHERE id = $1 AND target_disk IS NOT NULL

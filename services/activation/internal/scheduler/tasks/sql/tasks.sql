@@ -49,22 +49,25 @@ SELECT id FROM beats WHERE (id, attempt) NOT IN (SELECT id, attempt FROM kept)
 -- name: lock
 SELECT t.kind, t.node_id, t.input, t.state, t.attempts, coalesce(t.worker, ''),
 	CASE WHEN t.deadline <> 'infinity' THEN (extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END,
-	coalesce(CASE WHEN t.kind = 1 THEN s.moving_to END, s.disk, ''), s.commitment, coalesce(s.units, 0)
-FROM tasks AS t LEFT JOIN post_data AS s USING (node_id) WHERE t.id = $1 FOR UPDATE OF t
+	coalesce(t.target_disk, s.disk, ''), coalesce(t.target_place, s.place, ''), coalesce(t.target_dir, s.dir, ''), s.commitment,
+	coalesce(c.units, s.units, 0), t.target_disk IS NOT NULL
+FROM tasks AS t LEFT JOIN post_data AS s USING (node_id)
+LEFT JOIN copies AS c ON (c.node_id, c.disk, c.place, c.dir) = (t.node_id, t.target_disk, t.target_place, t.target_dir)
+WHERE t.id = $1 FOR UPDATE OF t
 
 -- name: open_proofs
 -- Proofs that post-services make concurrently to workers with the same data: the first one
 -- is stored.
 SELECT t.id, 0, t.kind, t.node_id, CASE WHEN t.deadline = 'infinity' THEN 0
-	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, false, '', 0
+	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, false, '', 0, '', '', '', ''
 FROM tasks AS t JOIN post_data AS s ON s.node_id = t.node_id AND s.complete
-WHERE t.kind = 2 AND t.state IN (1, 2) AND t.node_id = ANY ($1::bytea[]) AND t.deadline > clock_timestamp()
+WHERE t.kind = 2 AND t.state IN (1, 2) AND t.target_disk IS NULL AND t.node_id = ANY ($1::bytea[]) AND t.deadline > clock_timestamp()
 
 -- name: proved
 UPDATE post_services SET proved = true WHERE node_id = $1 AND holder = $2 AND connection = $3
 
 -- name: proving
-SELECT DISTINCT node_id FROM tasks WHERE kind = 2 AND state IN (1, 2)
+SELECT DISTINCT node_id FROM tasks WHERE kind = 2 AND state IN (1, 2) AND target_disk IS NULL
 
 -- name: reap
 WITH late AS (
@@ -88,9 +91,6 @@ SELECT DISTINCT kind, true FROM tasks
 WHERE state = 2 AND deadline > clock_timestamp() AND heartbeat < clock_timestamp() - $1::bigint * interval '1 millisecond'
 	AND (worker, id) NOT IN (SELECT * FROM held_within($1))
 UNION ALL SELECT kind, false FROM late
-
--- name: release
-UPDATE post_data SET disk = NULL, complete = false WHERE node_id = $1 AND NOT finished
 
 -- name: renew
 UPDATE post_services SET seen = clock_timestamp() WHERE holder = $1 AND node_id = ANY ($2::bytea[])
@@ -126,35 +126,39 @@ ON CONFLICT (kind, node_id, key) DO UPDATE SET
 	ended_at = CASE WHEN t.state = 4 OR (t.state = 3 AND (t.input <> excluded.input OR $6)) THEN NULL ELSE t.ended_at END,
 	done = CASE WHEN t.state = 3 AND $6 THEN 0 ELSE t.done END,
 	created_at = CASE WHEN t.kind <> 2 AND (t.state = 4 OR t.state = 3 AND $6) THEN excluded.created_at ELSE t.created_at END,
-	error = CASE WHEN t.state = 4 THEN '' ELSE t.error END
+	error = CASE WHEN t.state = 4 THEN '' ELSE t.error END,
+	target_disk = CASE WHEN t.state < 3 THEN t.target_disk END, target_place = CASE WHEN t.state < 3 THEN t.target_place END,
+	target_dir = CASE WHEN t.state < 3 THEN t.target_dir END, source_disk = CASE WHEN t.state < 3 THEN t.source_disk ELSE '' END,
+	source_dir = CASE WHEN t.state < 3 THEN t.source_dir ELSE '' END, deletable = CASE WHEN t.state = 2 THEN t.deletable ELSE 0 END
 RETURNING id, state, input = $4, coalesce(result, ''), error
 
 -- name: take
 -- A lost worker's task stays assigned until another worker takes it: a proof that took days
 -- must not be dropped because the queue was unavailable for a while. Initializations have take_init.
+-- The places of the worker's disks $3 begin with $6.
 WITH next AS (
-	SELECT t.id, t.state = 2 AS lost, CASE WHEN t.kind = 3 THEN '' ELSE coalesce(s.disk, ($3::text[])[1]) END AS disk
+	SELECT t.id, t.state = 2 AS lost, c.*
 	FROM tasks AS t
-	LEFT JOIN post_data AS s ON s.node_id = t.node_id
+	LEFT JOIN post_data AS s ON s.node_id = t.node_id AND t.kind <> 3, LATERAL (
+		SELECT coalesce(t.target_disk, s.disk, '') AS disk, coalesce(t.target_place, s.place, '') AS place,
+			coalesce(t.target_dir, s.dir, '') AS dir
+	) AS c
 	WHERE (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $5::bigint * interval '1 millisecond')
 		AND (t.state = 1 OR (t.worker, t.id) NOT IN (SELECT * FROM held_within($5)))
 		AND t.kind = ANY ($2::smallint[])
 		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
 		-- After an invalid result, other workers and disks have a minute to take the task.
-		AND (t.suspect IS NULL OR t.suspect NOT IN ($1, coalesce(s.disk, ($3)[1], ''))
+		AND (t.suspect IS NULL OR t.suspect NOT IN ($1, c.disk)
 			OR t.suspected_at < clock_timestamp() - interval '1 min')
+		AND (t.kind = 3 OR c.disk = ANY ($3::text[]) AND (c.place = '' OR starts_with(c.place, $6)))
 		AND CASE t.kind
 			-- A post-service that proved before is preferred for half of the time.
-			WHEN 2 THEN s.disk = ANY ($3) AND s.complete AND NOT EXISTS (
+			WHEN 2 THEN s.complete AND NOT EXISTS (
 				SELECT FROM post_services AS p
 				WHERE p.node_id = t.node_id AND p.proved AND p.seen > clock_timestamp() - $5::bigint * interval '1 millisecond'
 					AND CASE WHEN t.deadline = 'infinity' THEN true
 						ELSE clock_timestamp() < t.created_at + (t.deadline - t.created_at) / 2 END)
-			WHEN 3 THEN true
-			WHEN 5 THEN coalesce(s.disk, ($3)[1]) = ANY ($3)
-			WHEN 6 THEN s.disk = ANY ($3)
-			WHEN 7 THEN s.disk = ANY ($3) AND s.complete
-			WHEN 8 THEN s.disk = ANY ($3)
+			ELSE t.kind <> 1
 		END
 	ORDER BY t.deadline, t.id
 	LIMIT $4
@@ -163,11 +167,12 @@ WITH next AS (
 	UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = '',
 		taken_at = clock_timestamp(), advanced_at = clock_timestamp(), measured_done = 0
 	FROM next WHERE t.id = next.id
-	RETURNING t.id, t.attempts, t.kind, t.node_id, t.deadline, t.input, next.lost, next.disk, t.due
+	RETURNING t.id, t.attempts, t.kind, t.node_id, t.deadline, t.input, next.lost, next.disk, t.due, next.place, next.dir,
+		t.source_disk, t.source_dir
 )
 SELECT id, attempts, kind, node_id, CASE WHEN deadline = 'infinity' THEN 0
 	ELSE greatest(1, extract(epoch FROM deadline - clock_timestamp()) * 1000)::bigint END, input, lost, disk,
-	greatest(0, extract(epoch FROM due - clock_timestamp()) * 1000)::bigint
+	greatest(0, extract(epoch FROM due - clock_timestamp()) * 1000)::bigint, place, dir, source_disk, source_dir
 FROM taken ORDER BY deadline, id
 
 -- name: take_remote
@@ -187,4 +192,4 @@ WITH next AS (
 UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = ''
 FROM next WHERE t.id = next.id
 RETURNING t.id, t.attempts, t.kind, t.node_id, CASE WHEN t.deadline = 'infinity' THEN 0
-	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, next.lost, '', 0
+	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, next.lost, '', 0, '', '', '', ''

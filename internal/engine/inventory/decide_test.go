@@ -1,0 +1,64 @@
+package inventory
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Workers may lie, and release 0.1.0 changes rows without the inventory. So any rows may occur.
+func TestDecide_AnyRows(t *testing.T) {
+	for seed := range uint64(100_000) {
+		f, h := anyRows(rand.New(rand.NewPCG(seed, 0)))
+		p := f.Decide(h)
+		p.Tasks(0)
+		p.Resizing(1)
+		f.Removal(&f.Disks[0], []*Plan{p})
+		require.True(t, p.Work.Deletable == 0 || h.Options.Shrink, seed)
+		for _, c := range p.Copies {
+			if c.Needed == "" && c.Bytes > 0 {
+				require.True(t, c != p.Used && p.Used.Complete && p.Used.Verified != nil && !p.Home.Draining, seed)
+			}
+		}
+	}
+}
+
+func anyRows(r *rand.Rand) (*Farm, *read.Holding) {
+	f := &Farm{Now: time.Unix(1e9, 0), Unit: 16}
+	often := func() bool { return r.IntN(4) > 0 }
+	name := func() string { return []string{"", "a", "a", "b", "c"}[r.IntN(5)] }
+	labels := func() read.Labels {
+		return read.Labels{
+			Location: read.Location{Disk: name(), Place: "w:" + name(), Dir: name()}, Complete: often(),
+			Commitment: wire.ATXID{byte(r.IntN(2))}, Units: r.Uint32N(3), Growing: r.Uint32N(3),
+		}
+	}
+	h := &read.Holding{
+		Node: wire.NodeID{1}, ATXUnits: r.Uint32N(3), Step: read.Step(name()), Proving: !often(),
+		Choice:  read.Choice{Labels: labels(), Finished: often(), Reinitialize: !often(), FullUnits: r.Uint32N(3)},
+		Options: contract.IdentityOptions{Units: r.Uint32N(3), Shrink: often(), Deletable: r.Uint64N(40)},
+		Changes: []read.Change{{
+			Work: read.Work{Kind: contract.PostInit, Units: r.Uint32N(3), Target: labels().Location}, Running: often(),
+		}},
+	}
+	for range 3 {
+		f.Disks = append(f.Disks, read.Disk{
+			Name: name(), Place: contract.Place{Worker: "w", Disk: name()}, Mounted: often(), Listed: often(),
+			Draining: !often(), Capacity: r.Uint64N(99), Seen: f.Now.Add(-time.Duration(r.IntN(16)) * time.Second),
+		})
+		c := read.Copy{Labels: labels(), Bytes: r.Uint64N(48), Extent: r.Uint64N(48), Preferred: !often()}
+		if c.Invalid = !c.Complete && often(); often() {
+			c.Verified = &f.Now
+		} else {
+			c.Failure, c.Wrong = "wrong", make([]uint64, r.IntN(2))
+		}
+		h.Copies = append(h.Copies, c)
+	}
+	return f, h
+}

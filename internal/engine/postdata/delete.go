@@ -1,0 +1,90 @@
+package postdata
+
+import (
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// Excess describes the labels that a smaller layout has no place for.
+type Excess struct {
+	// Files are the names of the files to delete or to shorten, in their order.
+	Files []string
+	Bytes uint64
+}
+
+// Beyond returns what a run with the layout would delete; with the zero layout, what Reset would. It fails
+// with ErrLocked if the directory is in use, so that an operator is not asked in vain.
+func Beyond(dir Dir, layout post.Layout) (Excess, error) {
+	f, err := dir.open()
+	if err != nil {
+		return Excess{}, err
+	}
+	defer f.close()
+	unlock, err := f.lock()
+	if err != nil {
+		return Excess{}, err
+	}
+	defer unlock()
+	files, err := f.list()
+	return excess(files, layout), err
+}
+
+func excess(files []labelFile, layout post.Layout) (e Excess) {
+	for _, file := range files {
+		if size := retained(file, layout); file.size > size {
+			e.Files, e.Bytes = append(e.Files, file.name), e.Bytes+file.size-size
+		}
+	}
+	return e
+}
+
+func retained(file labelFile, layout post.Layout) uint64 {
+	if file.number >= layout.Files {
+		return 0
+	}
+	return layout.InFile(file.number) * post.LabelSize
+}
+
+// confirmed returns the label files, or ErrUnconfirmed if they have more than some bytes beyond a layout.
+func (f *folder) confirmed(layout post.Layout, bytes uint64) ([]labelFile, error) {
+	files, err := f.list()
+	if e := excess(files, layout); e.Bytes > bytes {
+		return nil, fmt.Errorf("%w: %d bytes would be deleted in %s, from %s on, and %d are confirmed",
+			ErrUnconfirmed, e.Bytes, f.path, e.Files[0], bytes)
+	}
+	return files, err
+}
+
+// deleteLabels is the only function that deletes labels: those beyond a layout. If the disk has more of them than the
+// confirmed bytes, it fails with ErrUnconfirmed and changes nothing. Otherwise it calls prepare first, if that is set.
+func (f *folder) deleteLabels(layout post.Layout, confirmed uint64, prepare func() error) error {
+	files, err := f.confirmed(layout, confirmed)
+	if err == nil && prepare != nil {
+		err = prepare()
+	}
+	for i := len(files) - 1; i >= 0 && err == nil; i-- {
+		switch size := retained(files[i], layout); {
+		case size == 0:
+			err = f.remove(files[i].name)
+		case files[i].size > size:
+			err = f.truncate(files[i].name, size)
+		}
+	}
+	return err
+}
+
+func (f *folder) truncate(name string, size uint64) error {
+	file, err := f.openFile(name, os.O_RDWR)
+	if err != nil {
+		return err
+	}
+	defer f.closeFile(file)
+	defer f.call()()
+	if err := writable(file); err != nil {
+		return err
+	}
+	return errors.Join(file.Truncate(int64(size)), file.Sync())
+}

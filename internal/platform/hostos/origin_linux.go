@@ -1,0 +1,16 @@
+package hostos
+
+import (
+	"io/fs"
+	"math/bits"
+	"syscall"
+)
+
+// Origin returns a number that is the same on all paths to a file, and differs for a copy of it: no program can set the
+// time at which an inode has changed.
+func Origin(info fs.FileInfo) uint64 {
+	if s, ok := info.Sys().(*syscall.Stat_t); ok {
+		return uint64(s.Ctim.Nano()) ^ bits.Reverse64(s.Ino)
+	}
+	return 0
+}

@@ -1,0 +1,51 @@
+-- name: unsettled
+-- All other identities have one sound copy of the requested size, or wait for their only one.
+SELECT node_id FROM activation.copies WHERE NOT used OR failure <> '' OR flaw <> ''
+UNION SELECT node_id FROM activation.post_data AS s LEFT JOIN activation.identity_options AS o USING (node_id)
+WHERE s.disk IN (SELECT disk FROM activation.drains) OR o.shrink
+	OR s.complete AND (s.growing > 0 OR s.units <> coalesce(nullif(o.units, 0), greatest(s.default_units, s.full_units, s.units)))
+UNION SELECT node_id FROM activation.tasks AS t JOIN activation.post_data AS s USING (node_id)
+WHERE t.state IN (1, 2) AND (t.target_disk IS NOT NULL OR t.kind = 1 AND s.complete)
+
+-- name: keyless
+-- Without a running activation, it is not known which keys the node has.
+SELECT DISTINCT node_id FROM activation.copies
+WHERE node_id IN (SELECT node_id FROM activation.signing_records WHERE stopped) OR EXISTS (SELECT FROM activation.members WHERE expires_at > clock_timestamp()) AND node_id NOT IN (
+	SELECT substring(m.ids FROM i FOR 32)
+	FROM (SELECT identities || ''::bytea AS ids FROM activation.members WHERE expires_at > clock_timestamp() OFFSET 0) AS m,
+		generate_series(1, length(m.ids), 32) AS i)
+
+-- name: on_disk
+SELECT node_id FROM activation.copies WHERE disk = $1 UNION SELECT node_id FROM activation.post_data WHERE disk = $1
+
+-- name: holdings
+SELECT node_id, coalesce(s.disk, ''), CASE WHEN s.disk IS NULL THEN '' ELSE s.place END,
+	CASE WHEN s.disk IS NULL THEN '' ELSE s.dir END, s.commitment, coalesce(s.units, 0),
+	coalesce(s.growing, 0), coalesce(s.nonce, 0), s.complete IS TRUE, s.finished IS TRUE, s.reinitialize IS TRUE,
+	coalesce(s.trouble, ''), coalesce(s.full_units, 0),
+	coalesce((SELECT commitment FROM activation.atxs_of(n.node_id) WHERE commitment IS NOT NULL ORDER BY publish_epoch DESC, seq DESC LIMIT 1),
+		(SELECT commitment FROM activation.initial_posts WHERE node_id = n.node_id)),
+	coalesce((SELECT effective_units FROM activation.atxs_of(n.node_id) ORDER BY publish_epoch DESC LIMIT 1), 0),
+	coalesce(o.units, 0), coalesce(s.default_units, 0), coalesce(o.placement, ''), o.shrink IS TRUE, coalesce(o.deletable, 0),
+	coalesce(p.step, ''), coalesce(r.reason, 'no_history'),
+	EXISTS (SELECT FROM activation.tasks WHERE kind = 2 AND node_id = n.node_id AND state = 2 AND target_disk IS NULL
+		AND (heartbeat > clock_timestamp() - interval '1 min' OR (worker, id) IN (
+			SELECT worker, unnest(tasks) FROM activation.held_proofs WHERE heartbeat > now() - interval '1 min')))
+FROM (SELECT DISTINCT unnest($1::bytea[])) AS n (node_id)
+LEFT JOIN activation.post_data AS s USING (node_id)
+LEFT JOIN activation.identity_options AS o USING (node_id)
+LEFT JOIN activation.steps AS p USING (node_id)
+LEFT JOIN activation.signing_records AS r USING (node_id)
+ORDER BY node_id
+
+-- name: copies
+SELECT node_id, id, disk, place, dir, commitment, units, growing, nonce, complete, invalid, flaw, bytes, extent, origin,
+	verified_at, sampled_at = '-infinity', failure, wrong, unprovable, preferred, used
+FROM activation.copies WHERE node_id = ANY ($1::bytea[]) ORDER BY id
+
+-- name: changes
+SELECT node_id, id, kind, units, coalesce(target_disk, ''), coalesce(target_place, ''), coalesce(target_dir, ''),
+	source_disk, source_dir, deletable, done, state = 2 AND heartbeat > clock_timestamp() - interval '1 min',
+	state = 4 AND error <> 'cancelled', ended_at
+FROM activation.tasks
+WHERE kind IN (1, 2, 6, 7) AND node_id = ANY ($1::bytea[]) AND state <> 3 AND (kind IN (1, 7) OR target_disk IS NOT NULL)
