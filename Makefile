@@ -226,7 +226,7 @@ test-all: ## run all slices, or those in SLICES, and print a table; again to res
 	@scripts/checks all $(SLICES)
 
 # The packages that have a test with this in its name.
-with-tests = $$($(GIT) grep -lE '^func Test.*($(1))' -- '*_test.go' ':!services/operator' ':!test/tutorials' ':!test/replicas' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+with-tests = $$($(GIT) grep -lE '^func Test.*($(1))' -- '*_test.go' ':!services/operator' ':!test/tutorials' ':!test/replicas' ':!test/farm' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 slice-extended: setup vectors ## tests of whole programs, all simulations, and tests with root, tools or the largest objects
 	$(TEST) -count=1 ./cmd/... ./internal/testutil/simulation ./test/bench/... ./test/harness ./test/interop
 	$(TEST) -count=1 -run '_AsRoot|_WithTools' $(call with-tests,_AsRoot|_WithTools)
@@ -251,6 +251,9 @@ DIFFERENTIAL = rm -rf $(BUILD)/differential && mkdir -p $(BUILD)/differential &&
 	$(TEST) -count=1 -artifacts -outputdir $(BUILD)/differential ./test/differential
 slice-differential: run-setup ## send unusual objects to whole nodes, and compare with the recorded verdicts of go-spacemesh
 	$(DIFFERENTIAL)
+
+slice-farm: setup ## draw accidents for disks, follow all advice, and look for lost labels
+	$(TEST) -count=1 -v ./internal/engine/inventory ./test/farm
 
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas

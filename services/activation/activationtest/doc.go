@@ -1,2 +1,2 @@
-// Package activationtest has the fakes that tests of other packages need to run the service.
+// Package activationtest has what tests of other packages need to run the service, or its queue.
 package activationtest

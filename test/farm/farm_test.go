@@ -1,0 +1,293 @@
+package farm
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/inventory"
+	it "github.com/smeshery/smeshery/internal/engine/inventory/inventorytest"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/activationtest"
+	postworker "github.com/smeshery/smeshery/services/post-worker"
+)
+
+var sequences = flag.Uint64("sequences", 50, "the number of sequences on real workers")
+
+// The sequences of package inventory, with the real queue, workers, proofs and files.
+func TestSequences_AsRoot(t *testing.T) {
+	asroot.Require(t)
+	events := make(it.Events)
+	for seed := range *sequences {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { it.Run(t, newFarm(t), seed, events) })
+	}
+	t.Log(events)
+}
+
+// farm lets workers take tasks and compute labels only during Run, so that the files can be checked in between.
+type farm struct {
+	*activationtest.Queue
+	*farmDisks
+	server *bus.Server
+	bus    *bus.Conn
+	stop   [it.Workers]func()
+	units  uint32
+
+	mu           sync.Mutex
+	tasks, files int
+	computed     []it.Computed
+	// assigned counts tasks, and settled is that count after the last round. idle has the requests that got none.
+	assigned, settled int
+	idle              map[string]bool
+}
+
+func newFarm(t *testing.T) *farm {
+	f := &farm{farmDisks: newFarmDisks(t), idle: make(map[string]bool)}
+	var errs [5]error
+	f.server, errs[0] = bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	verifier, err := post.NewVerifier(atx.PostParams(&f.network), pow, 1)
+	require.NoError(t, errors.Join(errs[0], err))
+	t.Cleanup(f.server.Stop)
+	f.bus, err = bus.Connect(bus.Config{Service: contract.ActivationService, Server: f.server}, bus.Deps{})
+	require.NoError(t, err)
+	t.Cleanup(f.bus.Close)
+	f.Queue = activationtest.NewQueue(t, f.bus, verifier)
+	inbox := bus.Queue{Length: 1024, Full: actor.Reject, Workers: 2}
+	_, errs[1] = bus.Serve(t.Context(), f.bus, contract.AcquireTasks(), inbox, f.acquire)
+	_, errs[2] = bus.Serve(t.Context(), f.bus, contract.AnnouncePostData(), inbox, f.Announce)
+	_, errs[3] = bus.Serve(t.Context(), f.bus, contract.ReportWorker(), inbox, f.ReportWorker)
+	_, errs[4] = bus.Serve(t.Context(), f.bus, contract.FinishTask(), inbox,
+		func(ctx context.Context, r contract.FinishRequest) (contract.None, error) {
+			return contract.None{}, f.Finish(ctx, r)
+		})
+	require.NoError(t, errors.Join(errs[:]...))
+	for _, id := range identities {
+		f.exec("INSERT INTO steps (node_id, name, step) VALUES ($1, '', 'proving')", id[:])
+		f.exec(`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence,
+			vrf_nonce, effective_units, received, validity, version, commitment)
+			VALUES ($1, $2, 1, $2, $3, 0, 0, 0, 0, 0, 1, 0, 0, 1, $4)`, id[0], id[:], make([]byte, 24), commitment[:])
+	}
+	return f
+}
+
+func (f *farm) exec(sql string, args ...any) {
+	_, err := f.DB.Exec(f.t.Context(), sql, args...)
+	require.NoError(f.t, err)
+}
+
+func (f *farm) acquire(ctx context.Context, r contract.AcquireRequest) (reply contract.AcquireReply, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.tasks > 0 && r.Max > 0 {
+		reply.Tasks, err = f.Acquire(ctx, r)
+	}
+	// A worker offers a disk only when it has the reply to its announcement.
+	if len(reply.Tasks) == 0 && r.Max > 0 && err == nil && slices.Equal(r.Disks, f.secrets(it.DiskOf(r.Place))) {
+		f.idle[r.Place+r.Kinds[0].String()] = true
+	}
+	f.tasks, f.assigned = f.tasks-len(reply.Tasks), f.assigned+len(reply.Tasks)
+	return reply, err
+}
+
+// rationed is an engine whose batches are files. It fails when Run allows no more.
+type rationed struct {
+	*farm
+	worker int
+}
+
+func (e rationed) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.files--; e.files < 0 {
+		return post.NonceSearch{}, fmt.Errorf("switched off: %w", post.ErrScryptParams) // that is not retried at once
+	}
+	for n := range it.Identities {
+		if post.Commitment(it.Node(n), commitment) == job.Commitment {
+			file := it.Computed{Worker: e.worker, Node: it.Node(n), File: int(job.Start / perFile)}
+			e.computed = append(e.computed, file)
+		}
+	}
+	return cpu.NewNice(1, 0).Labels(job, out)
+}
+
+var identities = []wire.NodeID{it.Node(0), it.Node(1), it.Node(2)}
+
+var farmKinds = []contract.TaskKind{contract.PostInit, contract.PostProve, contract.PostCheck, contract.PostRepair}
+
+func (f *farm) start(worker int) (stop func()) {
+	conn, err := bus.Connect(bus.Config{Service: contract.PostWorkerService, Server: f.server}, bus.Deps{})
+	require.NoError(f.t, err)
+	cfg := postworker.Config{
+		Network: f.network, Place: it.Place(worker).Worker, Kinds: farmKinds, Batch: perFile, MaxFileSize: it.FileSize,
+		Threads: 1, Nonces: 64, Normal: true, Poll: 200 * time.Millisecond, Scan: 3 * time.Millisecond,
+		StateDir: filepath.Join(f.root, "state"),
+	}
+	for disk := worker; disk < it.Disks; disk += it.Workers {
+		cfg.Disks = append(cfg.Disks, postworker.Disk{Name: it.Place(disk).Disk, Path: f.mountPoint(disk)})
+	}
+	service, err := postworker.New(cfg, postworker.Deps{
+		Bus: conn, Log: slog.New(slog.DiscardHandler), Pow: pow,
+		Engine: func() post.Engine { return rationed{f, worker} },
+	})
+	require.NoError(f.t, err)
+	group, ctx := actor.NewGroup(context.Background())
+	group.Go(func() error { return service.Run(ctx) })
+	stop = sync.OnceFunc(func() { group.Stop(); conn.Close() })
+	f.t.Cleanup(stop)
+	return stop
+}
+
+func (f *farm) Set(h it.Hardware) {
+	f.mu.Lock()
+	f.plug(h)
+	f.mu.Unlock()
+	for worker, stop := range f.stop {
+		if h.Killed[worker] && stop != nil {
+			stop()
+			f.stop[worker] = nil
+		} else if !h.Killed[worker] && stop == nil {
+			f.stop[worker] = f.start(worker)
+		}
+	}
+}
+
+func (f *farm) Write(folder it.Folder, rot bool) {
+	if f.write(folder, rot); rot {
+		f.exec("UPDATE copies SET sampled_at = sampled_at - interval '25 hours'")
+	}
+}
+
+func (f *farm) Status() (*inventory.Farm, []read.Holding) {
+	disks, now, e1 := read.DisksNow(f.t.Context(), f.DB)
+	holdings, e2 := read.Holdings(f.t.Context(), f.DB, identities)
+	require.NoError(f.t, errors.Join(e1, e2))
+	return &inventory.Farm{Disks: disks, Now: now, Unit: it.Unit}, holdings
+}
+
+func (f *farm) await(what string, done func() bool) {
+	for began := time.Now(); !done(); _ = actor.Sleep(f.t.Context(), 5*time.Millisecond) {
+		require.Less(f.t, time.Since(began), time.Minute, what)
+	}
+}
+
+// informed reports whether the inventory has what is on the disks of the running workers, and they have no task.
+func (f *farm) informed() bool {
+	known, err := store.Collect(f.t.Context(), f.DB, "inventory", func(s *string) []any { return []any{s} }, `
+		WITH d AS (SELECT * FROM disks WHERE present AND worker IN (SELECT name FROM workers))
+		SELECT concat_ws(' ', place, name, nullif(status->>'error', ''), (coalesce(status->>'free', '0') = '0')::text)
+			FROM d
+		UNION ALL SELECT concat_ws(' ', dir, bytes, stamp) FROM d JOIN copies AS c ON (disk, c.place) = (name, d.place)
+		UNION ALL SELECT 'running' FROM tasks WHERE state = 2
+		UNION ALL SELECT 'not announced' FROM workers AS w
+			WHERE (SELECT count(DISTINCT place) FROM disks WHERE worker = w.name) < 2
+		UNION ALL SELECT report->>'place' FROM workers`)
+	require.NoError(f.t, err)
+	slices.Sort(known)
+	return slices.Equal(known, f.listing())
+}
+
+func (f *farm) Run(tasks, files int) []it.Computed {
+	f.await("the inventory is wrong", f.informed)
+	f.exec(`UPDATE disks SET seen = least(seen, now() - interval '1 min')
+			WHERE worker NOT IN (SELECT name FROM workers);
+		UPDATE tasks SET not_before = '-infinity', ended_at = ended_at - interval '1 hour'`)
+	f.reconcile()
+	f.mu.Lock()
+	f.tasks, f.files, f.computed = tasks, files, nil
+	f.mu.Unlock()
+	for tasks > 0 && f.round() {
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.tasks = 0
+	return f.computed
+}
+
+func (f *farm) reconcile() {
+	r := &activationtest.Requests{Held: identities, Units: f.units}
+	for again := true; again; {
+		require.NoError(f.t, f.Reconcile(f.t.Context(), r))
+		tag, err := f.DB.Exec(f.t.Context(), `UPDATE tasks SET ended_at = ended_at - interval '1 hour'
+			WHERE error = 'cancelled' AND ended_at > now() - interval '1 hour'`)
+		require.NoError(f.t, err)
+		again = tag.RowsAffected() > 0
+	}
+}
+
+// round has all workers ask for tasks, and reports whether one got any.
+func (f *farm) round() (worked bool) {
+	f.mu.Lock()
+	before := f.settled
+	clear(f.idle)
+	f.mu.Unlock()
+	for _, kind := range farmKinds {
+		require.NoError(f.t, bus.Notify(f.bus, contract.Work(kind.String()), contract.None{}))
+	}
+	f.await("a worker stays busy", func() bool {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		running := slices.DeleteFunc(slices.Clone(f.stop[:]), func(stop func()) bool { return stop == nil })
+		if f.settled = f.assigned; len(f.idle) < len(running)*len(farmKinds) {
+			return false
+		}
+		if worked = f.assigned > before; !worked {
+			f.tasks = 0
+		}
+		return true
+	})
+	if worked {
+		f.await("the inventory is wrong after a task", f.informed)
+		f.reconcile()
+	}
+	return worked
+}
+
+func (f *farm) Prove(id wire.NodeID) bool {
+	task, err := f.Submit(f.t.Context(), contract.PostProve, id, nil, time.Hour, true)
+	require.NoError(f.t, err)
+	f.Run(100, 0)
+	var done bool
+	require.NoError(f.t, f.DB.QueryRow(f.t.Context(), "DELETE FROM tasks WHERE id = $1 RETURNING state = 3", task.ID).
+		Scan(&done))
+	return done
+}
+
+func (f *farm) Configure(id wire.NodeID, o contract.IdentityOptions) { f.SaveOptions(f.t, id, &o) }
+
+func (f *farm) SetDefault(units uint32)       { f.units = units }
+func (f *farm) Drain(r contract.DrainRequest) { require.NoError(f.t, f.Queue.Drain(f.t.Context(), r)) }
+func (f *farm) Initialize(id wire.NodeID)     { require.NoError(f.t, f.Reinitialize(f.t.Context(), id)) }
+
+func (f *farm) SetSigning(id wire.NodeID, r signing.Reason) {
+	f.exec(`INSERT INTO signing_records (node_id, marks, reason) VALUES ($1, '', $2)
+		ON CONFLICT (node_id) DO UPDATE SET reason = $2`, id[:], r.String())
+}
+
+// Restore also restarts the workers, which would otherwise repeat their announcements only after minutes.
+func (f *farm) Restore() {
+	was, off := f.hardware, f.hardware
+	off.Killed = [...]bool{true, true}
+	f.Set(off)
+	f.exec(`DELETE FROM tasks; DELETE FROM post_data; DELETE FROM disks; DELETE FROM drains;
+		DELETE FROM identity_options; DELETE FROM initializations`)
+	f.Set(was)
+}
