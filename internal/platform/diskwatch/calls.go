@@ -15,10 +15,9 @@ type call struct {
 	began time.Time
 	// mounts returns what was mounted at dir when the call was first found to be slow.
 	mounts func() string
-	// timeouts is how many of them the call may take. late is set when a Run has seen it take more than one.
-	timeouts int
-	read     bool
-	late     atomic.Bool
+	read   bool
+	// late is set when a Run has seen the call take a timeout, and queued when it has seen it wait behind a read.
+	late, queued atomic.Bool
 }
 
 // readTimeouts is the patience with a bad sector. A desktop drive retries it until Linux has reset the drive six times,
@@ -39,22 +38,30 @@ func Read(dir string) (done func() (late bool)) {
 	c := begin(dir, true)
 	return func() bool {
 		c.end()
-		return c.late.Load()
+		return c.late.Load() || time.Since(c.began) >= DefaultTimeout // its Run may have ended
 	}
 }
 
 func begin(dir string, read bool) *call {
-	c := &call{dir: filepath.Clean(dir), began: time.Now(), timeouts: 1, read: read}
+	c := &call{dir: filepath.Clean(dir), began: time.Now(), read: read}
 	c.mounts = sync.OnceValue(func() string { return mountsOf(c.dir) })
 	calls.Lock()
 	defer calls.Unlock()
 	calls.all[c] = struct{}{}
-	for other := range calls.all {
-		if other.read && other.dir == c.dir { // a drive does nothing else while it retries a sector
-			c.timeouts = readTimeouts
-		}
-	}
 	return c
+}
+
+// timeouts returns how many of them a slow call may take. A drive does nothing else while it retries a sector, so
+// calls that began behind a read of their file system may take as long as that.
+func (c *call) timeouts() time.Duration {
+	ahead := slowCalls(func(other *call) bool { return other.read && other.began.Sub(c.began) < poll })
+	if slices.ContainsFunc(ahead, func(other *call) bool { return other.mounts() == c.mounts() }) {
+		c.queued.Store(true)
+	}
+	if c.read || c.queued.Load() {
+		return readTimeouts
+	}
+	return 1
 }
 
 func (c *call) end() {
@@ -66,7 +73,7 @@ func (c *call) end() {
 // slow returns the slow calls on the directory or above it, the oldest first. Calls from before the Run are ignored
 // if their file system was detached, as by umount -l: they may hang for ever, and the path leads elsewhere now.
 func (w *watch) slow() []*call {
-	slow := slices.DeleteFunc(slowCalls(w.dir), func(c *call) bool {
+	slow := slices.DeleteFunc(slowCalls(func(c *call) bool { return within(w.dir, c.dir) }), func(c *call) bool {
 		then := c.mounts()
 		return !c.began.After(w.began) && then != mountsOf(c.dir)
 	})
@@ -74,11 +81,11 @@ func (w *watch) slow() []*call {
 	return slow
 }
 
-func slowCalls(dir string) (slow []*call) {
+func slowCalls(selected func(*call) bool) (slow []*call) {
 	calls.Lock()
 	defer calls.Unlock()
 	for c := range calls.all {
-		if within(dir, c.dir) && time.Since(c.began) >= poll {
+		if selected(c) && time.Since(c.began) >= poll {
 			slow = append(slow, c)
 		}
 	}

@@ -3,6 +3,7 @@ package diskwatch_test
 import (
 	"context"
 	"os"
+	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -104,9 +105,15 @@ func TestRun_WaitsForABadSectorButNotForEver(t *testing.T) {
 		require.ErrorIs(t, err, diskwatch.ErrHung)
 		time.Sleep(time.Hour)
 
-		time.AfterFunc(time.Second, func() { _, _ = call(t.Context(), "/mnt/disk1", time.Minute) })
-		_, err = read(time.Minute)
-		require.EqualError(t, err, "/mnt/disk1: the disk does not respond", "other calls have one timeout")
-		time.Sleep(time.Hour)
+		for _, dir := range []string{"/mnt/disk1", "/mnt/disk1/b"} {
+			done, late := diskwatch.Read("/mnt/disk1/a"), make(chan bool, 1)
+			time.AfterFunc(time.Minute, func() { late <- done() })
+			time.Sleep(time.Second)
+			_, err = call(t.Context(), "/proc", timeout+time.Second)
+			require.Equal(t, runtime.GOOS == "linux", err != nil, "another file system has one timeout")
+			_, err = call(t.Context(), dir, time.Minute)
+			require.NoError(t, err, "it waits behind the read")
+			require.True(t, <-late, "also without a Run")
+		}
 	})
 }
