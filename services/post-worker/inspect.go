@@ -74,7 +74,14 @@ func (d *disk) belongs(dir postdata.Dir, m *post.Metadata, complete bool) error 
 	if _, wrong := errors.AsType[*postdata.AlteredError](err); !wrong && err != nil {
 		return err
 	}
-	if err != nil && !(complete && postdata.MostlyRight(dir, m, d.params.Scrypt)) {
+	if err != nil && complete {
+		if right, unknown := postdata.MostlyRight(dir, m, d.params.Scrypt); unknown != nil {
+			return unknown
+		} else if right {
+			err = nil
+		}
+	}
+	if err != nil {
 		return fmt.Errorf("%s does not belong to the labels: %w", post.MetadataFile, err)
 	}
 	d.mu.Lock()

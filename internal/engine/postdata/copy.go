@@ -175,7 +175,7 @@ func (c *copier) read(
 		}
 		part := c.buffer[:min(size-at, uint64(len(c.buffer)))]
 		_, err := in.readLabels(name, direct, part, at)
-		if errors.Is(err, syscall.EIO) && in == c.source && c.computed < maxComputed && alive(in.dir, name) {
+		if errors.Is(err, syscall.EIO) && in == c.source && c.computed < maxComputed && in.outage() == nil {
 			err = c.compute(ctx, at, part)
 		}
 		if err != nil {

@@ -53,10 +53,11 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 		if err := Check(ctx, from, cfg); err != nil {
 			return added, err
 		}
-		if err := target.claimPart(theirs, layout, cfg.Scrypt, file.number); err != nil {
+		good, err := target.claimPart(ctx, theirs, layout, cfg.Scrypt, file.number)
+		if err != nil {
 			return added, err
 		}
-		if err := target.copy(ctx, source, file.name); err != nil {
+		if err := target.copy(ctx, source, file.name, int64(good*post.LabelSize)); err != nil {
 			return added, fmt.Errorf("copy %s: %w", file.name, err)
 		}
 		added++
@@ -86,24 +87,35 @@ func (f *folder) adopt(theirs *post.Metadata, belong func() error) error {
 	return f.saveMetadata(ours)
 }
 
-// claimPart fails if file k exists, and may have labels of other data.
-func (f *folder) claimPart(m *post.Metadata, layout post.Layout, cost post.Scrypt, k uint64) error {
+// claimPart returns the number of labels of file k that stay. It fails if the file may have labels of other data.
+func (f *folder) claimPart(
+	ctx context.Context, m *post.Metadata, layout post.Layout, cost post.Scrypt, k uint64,
+) (uint64, error) {
 	c := fileCheck{name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(m.NodeID, m.CommitmentATX)}
 	info, err := f.stat(c.name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil
+		return 0, nil
 	}
 	if err == nil {
 		c.labeler, err = post.NewLabeler(cost)
 	}
 	if err != nil {
-		return err
+		return 0, err
 	}
-	return c.claim(f, layout, k, uint64(info.Size())/post.LabelSize)
+	labels := uint64(info.Size()) / post.LabelSize
+	if err := c.claim(f, layout, k, labels); err != nil {
+		return 0, err
+	}
+	part, err := f.open(c.name)
+	if err != nil {
+		return 0, err
+	}
+	defer f.closeFile(part)
+	return c.untorn(ctx, f, part, min(labels, layout.InFile(k)))
 }
 
-// copy copies a label file. A part of one is overwritten, since a power cut may have torn it.
-func (f *folder) copy(ctx context.Context, source *folder, name string) (err error) {
+// copy copies a label file from an offset on.
+func (f *folder) copy(ctx context.Context, source *folder, name string, offset int64) (err error) {
 	in, err := source.open(name)
 	if err != nil {
 		return err
@@ -114,7 +126,9 @@ func (f *folder) copy(ctx context.Context, source *folder, name string) (err err
 		return diskError(err)
 	}
 	defer func() { err = errors.Join(err, diskError(out.Close())) }()
-	if err := writable(out); err != nil {
+	_, e1 := in.Seek(offset, io.SeekStart)
+	_, e2 := out.Seek(offset, io.SeekStart)
+	if err := errors.Join(writable(out), e1, e2); err != nil {
 		return err
 	}
 	for {

@@ -1,13 +1,12 @@
 package postdata
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
+	"syscall"
 
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -146,30 +145,38 @@ func DropWrongNonce(dir Dir, cost post.Scrypt) error {
 }
 
 // search returns the smallest label below best and its index in the file. A label of 16
-// bytes that equals the first half of the difficulty is smaller.
+// bytes that equals the first half of the difficulty is smaller. It skips what is unreadable: any label
+// below the difficulty is a valid nonce.
 func (f *folder) search(ctx context.Context, file labelFile, best []byte) (place uint64, value []byte, err error) {
 	in, err := f.open(file.name)
 	if err != nil {
 		return 0, nil, err
 	}
 	defer func() { _ = in.Close() }()
-	r := bufio.NewReaderSize(in, 1<<20)
-	var label [post.LabelSize]byte
-	for i := uint64(0); ; i++ {
-		if i%(1<<20) == 0 && ctx.Err() != nil {
+	if rest := file.size % post.LabelSize; rest > 0 {
+		return 0, nil, &AlteredError{File: file.name, Offset: file.size - rest, Reason: "ends inside a label"}
+	}
+	buffer := make([]byte, min(file.size, 1<<20))
+	for at := uint64(0); at < file.size; at += uint64(len(buffer)) {
+		if ctx.Err() != nil {
 			return 0, nil, fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
 		}
-		switch _, err := io.ReadFull(r, label[:]); {
-		case err == io.EOF:
-			return place, value, nil
-		case errors.Is(err, io.ErrUnexpectedEOF):
-			return 0, nil, &AlteredError{File: file.name, Offset: i * post.LabelSize, Reason: "ends inside a label"}
-		case err != nil:
+		part := buffer[:min(file.size-at, uint64(len(buffer)))]
+		if f.avoids(file.name, at, len(part)) {
+			continue
+		}
+		if _, err = f.readLabels(file.name, in, part, at); errors.Is(err, syscall.EIO) {
+			part, err = nil, f.outage()
+		}
+		if err != nil {
 			return 0, nil, err
 		}
-		if bytes.Compare(label[:], best) < 0 && label != [post.LabelSize]byte{} { // zeros are a lost sector
-			place, value = i, bytes.Clone(label[:])
-			best = value
+		for i := 0; i < len(part); i += post.LabelSize {
+			if label := part[i:][:post.LabelSize]; bytes.Compare(label, best) < 0 && !blank(label) {
+				place, value = (at+uint64(i))/post.LabelSize, bytes.Clone(label)
+				best = value
+			}
 		}
 	}
+	return place, value, nil
 }

@@ -124,11 +124,12 @@ func (s *scan) readFile(ctx context.Context, k uint64) {
 // fill reads a batch, or skips it if it has more damage than can be computed in time. That makes a proof less likely
 // only by the share of its labels. It fails if the whole disk is lost.
 func (s *scan) fill(ctx context.Context, f io.ReaderAt, b *batch) error {
+	known := s.folder.avoids(FileName(b.file), b.off, len(b.data))
 	err := s.read(ctx, f, *b)
 	if !errors.Is(err, syscall.EIO) {
 		return err
 	}
-	if b.skipped = alive(s.dir, s.filesBeside(b.file)...); b.skipped {
+	if b.skipped = known || alive(s.dir, s.filesBeside(b.file)...); b.skipped {
 		return nil
 	}
 	return err

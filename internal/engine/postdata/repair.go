@@ -146,14 +146,6 @@ func (r *repair) find(ctx context.Context, f *os.File) error {
 		})
 	}
 	wasWrong := false
-	visit := func(pos uint64, want [post.LabelSize]byte) error {
-		wrong := !r.found.count(r.dir, r.name, f, pos, want)
-		if wrong && !wasWrong {
-			r.starts = append(r.starts, pos)
-		}
-		wasWrong = wrong
-		return nil
-	}
 	for next := uint64(0); next < r.labels; next += repairRun * r.cfg.Block {
 		end := min(next+repairRun*r.cfg.Block, r.labels)
 		positions := onePerBlock(next, end, r.cfg.Block)
@@ -162,8 +154,15 @@ func (r *repair) find(ctx context.Context, f *os.File) error {
 				positions[(index-r.first-next)/r.cfg.Block] = index - r.first
 			}
 		}
-		if err := r.compute(ctx, positions, visit); err != nil {
+		right, err := r.found.count(ctx, r.dir, &r.fileCheck, f, positions)
+		if err != nil {
 			return err
+		}
+		for _, pos := range positions {
+			if !right[pos] && !wasWrong {
+				r.starts = append(r.starts, pos)
+			}
+			wasWrong = !right[pos]
 		}
 	}
 	return nil
@@ -234,7 +233,11 @@ func (r *repair) replace(ctx context.Context, f *os.File, start, count uint64) (
 	}
 	for want := range slices.Chunk(labels, sectorSize) {
 		have := make([]byte, len(want))
-		if _, err := r.dir.readLabels(r.name, f, have, offset); err != nil || !bytes.Equal(have, want) {
+		_, err := r.dir.readLabels(r.name, f, have, offset)
+		if err == nil && r.engine != nil {
+			r.arbitrate(r.first+offset/post.LabelSize, have, want)
+		}
+		if err != nil || !bytes.Equal(have, want) {
 			done := r.dir.call()
 			_, err = f.WriteAt(want, int64(offset))
 			if done(); err != nil {
@@ -247,6 +250,21 @@ func (r *repair) replace(ctx context.Context, f *os.File, start, count uint64) (
 		offset += sectorSize
 	}
 	return wrong, nil
+}
+
+// arbitrate checks the first label of a sector in which the engine contradicts the disk. If the engine is wrong, this
+// core computes want again.
+func (r *repair) arbitrate(first uint64, have, want []byte) {
+	for i := 0; i < len(have); i += post.LabelSize {
+		if stored := have[i:][:post.LabelSize]; blank(stored) || bytes.HasPrefix(want[i:], stored) {
+			continue
+		}
+		right := r.labeler.Label(post.Place{Commitment: r.commitment, Index: first + uint64(i/post.LabelSize)})
+		if !bytes.HasPrefix(want[i:], right[:post.LabelSize]) {
+			r.labeler.Range(r.commitment, first, want, nil)
+		}
+		return
+	}
 }
 
 // different counts the labels that differ.

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/pkg/post"
 )
 
 // damage overwrites labels of a file.
@@ -69,4 +71,26 @@ func TestRepair_RewritesWrongLabels(t *testing.T) {
 	require.NoError(t, os.Truncate(path(0), 16))
 	err := Repair(t.Context(), opts.Dir, RepairConfig{Scrypt: opts.Params.Scrypt, Block: block})
 	require.ErrorAs(t, err, new(*AlteredError))
+}
+
+// lastWrong spoils the last label of each call.
+type lastWrong struct{ post.Engine }
+
+func (e lastWrong) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
+	defer func() { out[len(out)-1]++ }()
+	return e.Engine.Labels(job, out)
+}
+
+func TestRepair_RetainsLabelsThatItsEngineGetsWrong(t *testing.T) {
+	dir, opts := initialized(t)
+	whole, used := labelsIn(t, dir), false
+	damage(t, filepath.Join(dir, FileName(0)), 0, 8)
+	require.NoError(t, Repair(t.Context(), opts.Dir, RepairConfig{
+		Scrypt: opts.Params.Scrypt, Block: 2 * SectorLabels, Wrong: []uint64{0},
+		Engine: func(uint64) (post.Engine, uint64, func(), error) {
+			return lastWrong{opts.Engine}, SectorLabels, func() { used = true }, nil
+		},
+	}))
+	require.True(t, used)
+	require.Equal(t, whole, labelsIn(t, dir))
 }

@@ -4,9 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -27,6 +30,7 @@ var errSlow = fmt.Errorf("the disk needs too long for this range: %w", syscall.E
 type slowRanges struct {
 	mu    sync.Mutex
 	files map[string][]slowRange
+	added atomic.Uint64
 }
 
 type slowRange struct {
@@ -42,15 +46,18 @@ var slow = slowRanges{files: make(map[string][]slowRange)}
 func (s *slowRanges) add(path string, off, size int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.added.Add(1)
 	known := slices.DeleteFunc(s.files[path], func(r slowRange) bool { return time.Since(r.found) >= slowTTL })
 	off -= off % sectorSize
 	s.files[path] = append(known, slowRange{off, off + max(size, sectorSize)<<min(2*len(known), 20), time.Now()})
 }
 
-func (s *slowRanges) overlaps(path string, off, size int64) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.ContainsFunc(s.files[path], func(r slowRange) bool {
+// avoids reports whether a part of a file overlaps a slow range.
+func (f *folder) avoids(name string, offset uint64, length int) bool {
+	slow.mu.Lock()
+	defer slow.mu.Unlock()
+	off, size := int64(offset), int64(length)
+	return slices.ContainsFunc(slow.files[filepath.Join(f.path, name)], func(r slowRange) bool {
 		return off < r.to && off+size > r.from && time.Since(r.found) < slowTTL
 	})
 }
@@ -62,14 +69,23 @@ func (f *folder) rewritten(name string) {
 	delete(slow.files, filepath.Join(f.path, name))
 }
 
+// ForgetSlow lets all files below a directory be read again, because their disk was replaced or has failed as a whole.
+func ForgetSlow(dir string) {
+	const separator = string(filepath.Separator)
+	prefix := strings.TrimSuffix(filepath.Clean(dir), separator) + separator
+	slow.mu.Lock()
+	defer slow.mu.Unlock()
+	maps.DeleteFunc(slow.files, func(path string, _ []slowRange) bool { return strings.HasPrefix(path, prefix) })
+}
+
 // readLabels fills data from the open file with a name. A range that fails slowly, or is late twice in a row, fails at
 // once from then on. A single late read may only have waited for the disk.
 func (f *folder) readLabels(name string, file io.ReaderAt, data []byte, offset uint64) (int, error) {
 	path, off, size := filepath.Join(f.path, name), int64(offset), int64(len(data))
-	for again := false; !slow.overlaps(path, off, size); again = true {
-		began, done := time.Now(), diskwatch.Read(f.path)
+	for again := false; !f.avoids(name, offset, len(data)); again = true {
+		began, added, done := time.Now(), slow.added.Load(), diskwatch.Read(f.path)
 		n, err := file.ReadAt(data, off)
-		late := done() && err == nil
+		late := done() && err == nil && added == slow.added.Load()             // or it has waited behind a slow range
 		if errors.Is(err, syscall.ENODATA) || errors.Is(err, syscall.EILSEQ) { // direct reads name a medium error
 			err = fmt.Errorf("%w: %w", syscall.EIO, err)
 		}

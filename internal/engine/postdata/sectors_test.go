@@ -3,6 +3,8 @@ package postdata
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -67,3 +69,47 @@ func TestSlowRange_AScratchCostsFewReads(t *testing.T) {
 		require.Equal(t, 7*time.Minute, time.Since(began))
 	})
 }
+
+func TestSlowRange_SparesReadsBehindIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, late := &folder{path: t.TempDir()}, func() error { time.Sleep(time.Minute); return nil }
+		go func() { _ = readFrom(t, f, late, 5) }()
+		time.Sleep(time.Second)
+		require.NoError(t, readFrom(t, f, late, 6))
+		require.ErrorIs(t, readFrom(t, f, late, 5), errSlow)
+	})
+}
+
+func TestSlowRange_SaysNothingOfTheOtherLabels(t *testing.T) {
+	dir, opts := initialized(t)
+	m, err := LoadMetadata(opts.Dir)
+	require.NoError(t, err)
+	for k := range uint64(4) {
+		if k != *m.Nonce*16/opts.MaxFileSize {
+			slow.add(filepath.Join(dir, FileName(k)), 0, 1<<20)
+		}
+	}
+	right, err := MostlyRight(opts.Dir, m, opts.Params.Scrypt)
+	require.NoError(t, err)
+	require.True(t, right)
+	found, err := SearchNonce(t.Context(), opts.Dir, nil, nil)
+	require.NoError(t, err)
+	require.Equal(t, m.Nonce, found.Nonce)
+}
+
+func TestSlowRange_IsSkippedWithoutProbesUntilAnOutage(t *testing.T) {
+	dir, opts := initialized(t)
+	p, err := newProver(opts.Dir, [32]byte{}, ProveConfig{Params: opts.Params})
+	require.NoError(t, err)
+	p.unreadable.Store(maxUnreadable)
+	s, dead := &scan{folder: &folder{path: dir}, prover: p}, deadDrive{}
+	slow.add(filepath.Join(dir, FileName(1)), 0, 1)
+	require.NoError(t, os.RemoveAll(dir)) // probes fail
+	require.NoError(t, s.fill(t.Context(), dead, &batch{file: 1, data: mebibyte[:]}))
+	require.ErrorIs(t, s.fill(t.Context(), dead, &batch{file: 2, data: mebibyte[:]}), syscall.EIO)
+	require.False(t, s.folder.avoids(FileName(1), 0, 1))
+}
+
+type deadDrive struct{}
+
+func (deadDrive) ReadAt([]byte, int64) (int, error) { return 0, syscall.EIO }

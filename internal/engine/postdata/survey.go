@@ -5,7 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/bits"
 	"os"
+	"slices"
+	"syscall"
 
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -14,29 +17,60 @@ import (
 const surveySize = 16
 
 // survey counts labels. Blank ones repeat one byte, as erased blocks do. Wrong ones could be labels of other data.
-type survey struct{ right, wrong, blank, unreadable uint64 }
+type survey struct {
+	right, wrong, blank, unreadable uint64
+	// failed counts the unreadable ones outside the slow ranges.
+	failed uint64
+}
 
 func (s *survey) bad() uint64 { return s.wrong + s.blank + s.unreadable }
 
-func (s *survey) mostlyRight() bool { return s.right >= s.bad() }
+func (s *survey) mostlyRight() bool { return s.right >= s.wrong+s.blank }
 
 func (s *survey) foreign() bool { return s.right == 0 && s.wrong > 0 }
 
-// count reads a label, and reports whether it is right.
-func (s *survey) count(dir *folder, name string, f *os.File, pos uint64, want [post.LabelSize]byte) bool {
-	var got [post.LabelSize]byte
-	switch _, err := dir.readLabels(name, f, got[:], pos*post.LabelSize); {
+// count reads labels, and returns the positions of the right ones. It computes only those that could be right.
+func (s *survey) count(
+	ctx context.Context, dir *folder, c *fileCheck, f *os.File, positions []uint64,
+) (map[uint64]bool, error) {
+	right, labels := make(map[uint64]bool), make(map[uint64][]byte)
+	for _, pos := range positions {
+		err := c.proceed(ctx)
+		if err == nil {
+			labels[pos], err = s.read(dir, c.name, f, pos)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	positions = slices.DeleteFunc(slices.Clone(positions), func(pos uint64) bool { return labels[pos] == nil })
+	return right, c.compute(ctx, positions, func(pos uint64, want [post.LabelSize]byte) error {
+		if right[pos] = bytes.Equal(labels[pos], want[:]); right[pos] {
+			s.right++
+		} else {
+			s.wrong++
+		}
+		return nil
+	})
+}
+
+// read returns a label, or counts it as blank or unreadable. It fails if the whole disk is lost.
+func (s *survey) read(dir *folder, name string, f *os.File, pos uint64) ([]byte, error) {
+	got, known := make([]byte, post.LabelSize), dir.avoids(name, pos*post.LabelSize, post.LabelSize)
+	switch _, err := dir.readLabels(name, f, got, pos*post.LabelSize); {
+	case known:
+		s.unreadable++
 	case err != nil:
 		s.unreadable++
-	case got == want:
-		s.right++
-		return true
-	case blank(got[:]):
+		if s.failed++; bits.OnesCount64(s.failed) == 1 { // ever more rarely, since a file has a million sectors
+			return nil, dir.outage()
+		}
+	case blank(got):
 		s.blank++
 	default:
-		s.wrong++
+		return got, nil
 	}
-	return false
+	return nil, nil
 }
 
 func blank(label []byte) bool { return bytes.Count(label, label[:1]) == len(label) }
@@ -59,15 +93,18 @@ func Foreign(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 }
 
 // MostlyRight reports whether at least half of a sample of the labels are those of the metadata. Then wrong ones are
-// damage that Repair can fix.
-func MostlyRight(dir Dir, m *post.Metadata, cost post.Scrypt) bool {
+// damage that Repair can fix. Unreadable labels do not count, and it fails if there are no others.
+func MostlyRight(dir Dir, m *post.Metadata, cost post.Scrypt) (bool, error) {
 	f, err := dir.open()
 	if err != nil {
-		return false
+		return false, err
 	}
 	defer f.close()
 	s, err := f.survey(m, cost)
-	return err == nil && s.mostlyRight()
+	if err == nil && s.right+s.wrong+s.blank == 0 {
+		err = fmt.Errorf("no label of a sample can be read: %w", syscall.EIO)
+	}
+	return s.mostlyRight(), err
 }
 
 func (f *folder) survey(m *post.Metadata, cost post.Scrypt) (s survey, _ error) {
@@ -94,8 +131,6 @@ func (s *survey) add(dir *folder, c *fileCheck, labels uint64) error {
 	defer dir.closeFile(f)
 	positions := onePerBlock(0, labels, 1+labels/surveySize)
 	clear(positions[:min(labels, 1)]) // the first label is the last that a power cut spoils
-	return c.compute(context.Background(), positions, func(pos uint64, want [post.LabelSize]byte) error {
-		s.count(dir, c.name, f, pos, want)
-		return nil
-	})
+	_, err = s.count(context.Background(), dir, c, f, positions)
+	return err
 }

@@ -58,8 +58,13 @@ func (s *Session) intact(ctx context.Context, f *os.File, k, labels uint64, last
 		}
 		return labels, err
 	}
-	for good = labels; good > 0; {
-		first, err := c.firstTorn(ctx, s.folder, f, good)
+	return c.untorn(ctx, s.folder, f, labels)
+}
+
+// untorn returns the number of labels before the damage at the end of a file.
+func (c *fileCheck) untorn(ctx context.Context, dir *folder, f *os.File, labels uint64) (uint64, error) {
+	for good := labels; good > 0; {
+		first, err := c.firstTorn(ctx, dir, f, good)
 		if err != nil || first == good {
 			return good, err
 		}

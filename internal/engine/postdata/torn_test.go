@@ -97,3 +97,14 @@ func TestPowerCut_IsNotAssumedForOtherLabels(t *testing.T) {
 	require.ErrorAs(t, fillAll(t, opts), new(*AlteredError))
 	require.Equal(t, before, labelsIn(t, dir))
 }
+
+func TestMerge_RetainsTheGoodPartOfAFile(t *testing.T) {
+	source, _ := initialized(t)
+	dir, opts := initialized(t)
+	whole := labelsIn(t, dir)
+	damage(t, filepath.Join(source, FileName(1)), 5, 1)
+	require.NoError(t, os.Truncate(filepath.Join(dir, FileName(1)), 1000))
+	_, err := Merge(t.Context(), opts.Dir, At(source), CheckConfig{Scrypt: opts.Params.Scrypt})
+	require.NoError(t, err)
+	require.True(t, maps.Equal(whole, labelsIn(t, dir)))
+}
