@@ -108,9 +108,10 @@ func (w *watcher) update(ctx context.Context, requested bool) error {
 	reply, err := w.announce(ctx, fresh)
 	if err == nil && reply != nil && w.isNew(reply) {
 		createErr := w.disk.call(ctx, func() error { return createSecret(w.disk.Path) })
-		if w.disk.unwritable = createErr; createErr != nil {
+		if createErr != nil && w.disk.unwritable == nil {
 			w.log.Error("new disk cannot be written", "err", createErr)
 		}
+		w.disk.unwritable = createErr
 		w.rescan(ctx)
 		w.due = time.Time{} // the reply is needed also if nothing has changed
 		reply, err = w.announce(ctx, true)

@@ -31,15 +31,48 @@ func (s *Service) setEngine(ctx context.Context, o *postdata.Options, rank uint6
 // repairEngine returns what computes a damaged file, before all new data. It does not wait for GPU workers: a farm
 // switches them off once its disks are full.
 func (s *Service) repairEngine(ctx context.Context, end uint64) (post.Engine, uint64, func(), error) {
-	if s.gpus != nil {
-		err := s.gpus.Probe(ctx)
-		if err == nil {
-			return s.useGPUs(ctx, end, 0)
+	local := func(cause error) (post.Engine, uint64, func()) {
+		if cause != nil {
+			s.deps.Log.Warn("GPU workers not available; repairing a file on this machine", "err", cause)
 		}
-		s.deps.Log.Warn("GPU workers not available; repairing a file on this machine", "err", err)
+		return s.engine(ctx)
 	}
-	engine, batch, release := s.engine(ctx)
-	return engine, batch, release, nil
+	var err error
+	if s.gpus != nil {
+		err = s.gpus.Probe(ctx)
+	}
+	if s.gpus == nil || err != nil {
+		engine, batch, release := local(err)
+		return engine, batch, release, nil
+	}
+	remote, stop := context.WithCancel(ctx)
+	engine, batch, release, err := s.useGPUs(remote, end, 0)
+	f := &fallback{engine: engine, release: release, stop: stop, next: local}
+	return f, batch, func() { stop(); f.release() }, err
+}
+
+// gpuPatience is how long a repair waits for a batch. A GPU worker may need minutes to measure its kernels.
+const gpuPatience = 10 * time.Minute
+
+// fallback is an engine that is stopped, and replaced by the next, once a call takes gpuPatience.
+type fallback struct {
+	engine        post.Engine
+	stop, release func()
+	next          func(cause error) (post.Engine, uint64, func())
+}
+
+// Labels implements post.Engine.
+func (f *fallback) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
+	if f.next != nil {
+		limit := time.AfterFunc(gpuPatience, f.stop)
+		if found, err := f.engine.Labels(job, out); limit.Stop() {
+			return found, err
+		}
+		f.release()
+		f.engine, _, f.release = f.next(context.DeadlineExceeded)
+		f.next = nil
+	}
+	return f.engine.Labels(job, out)
 }
 
 // engine returns the engine of this machine, its batch size, and a function to call at the end.

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -19,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/gpuworker"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/provider"
@@ -112,4 +114,27 @@ func TestRepair_UsesGPUWorkersForMuchDamage(t *testing.T) {
 	require.NoError(t, os.RemoveAll(clientDir))
 	repair(6, 30_000)
 	require.Contains(t, w.logs.text(), "repairing a file on this machine")
+}
+
+// vanished is a stream without GPU workers.
+type vanished chan struct{}
+
+func (v vanished) Labels(post.LabelJob, []byte) (post.NonceSearch, error) {
+	<-v
+	return post.NonceSearch{}, gpuworker.ErrStopped
+}
+
+func TestRepair_OutlivesItsGPUWorkers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stream, began := make(vanished), time.Now()
+		f := &fallback{
+			engine: stream, stop: func() { close(stream) }, release: func() {},
+			next: func(error) (post.Engine, uint64, func()) { return cpu.New(1), 1, nil },
+		}
+		for range 2 {
+			_, err := f.Labels(post.LabelJob{N: 2}, make([]byte, post.LabelSize))
+			require.NoError(t, err)
+			require.Equal(t, gpuPatience, time.Since(began))
+		}
+	})
 }

@@ -20,11 +20,15 @@ const probeTries = 3
 // monitor probes the disk until ctx ends, and has it scanned when it dies, returns or is replaced. A probe costs one
 // seek. It does not wait for scans, which can be rare and slow.
 func (d *disk) monitor(ctx context.Context, interval time.Duration) {
-	for actor.Sleep(ctx, interval) == nil {
+	for outage := false; actor.Sleep(ctx, interval) == nil; {
 		d.mu.Lock()
 		last, failed := d.scanned, d.failure != nil
 		d.mu.Unlock()
 		changed, err := d.probe(ctx, last)
+		if outage {
+			postdata.ForgetSlow(d.Path)
+		}
+		outage = changed || err != nil && !errors.Is(err, diskwatch.ErrHung) // a hang may be one very slow sector
 		d.mu.Lock()
 		d.failure = err
 		d.mu.Unlock()

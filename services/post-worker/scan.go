@@ -106,6 +106,7 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	switch s.secret = s.own; {
 	case s.own != "":
 	case len(s.found) > 0 && (foreign || s.status.ReadOnly || d.unwritable != nil):
+		s.blank = !foreign && !s.status.ReadOnly && !d.unmounted(ctx) // each announcement tries again
 		s.secret, s.status.ReadOnly = d.surrogateSecret(ctx), true
 	case foreign || s.status.ReadOnly:
 		s.status.Error = reason(fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
@@ -167,6 +168,7 @@ func (d *disk) foreign(ctx context.Context, f *finding) bool {
 
 // forget discards what is known of the directories of another disk.
 func (d *disk) forget() {
+	postdata.ForgetSlow(d.Path)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	clear(d.located)

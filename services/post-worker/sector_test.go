@@ -94,3 +94,14 @@ func TestDisk_ThatCannotBeWrittenBlocksNoOther_AsRoot(t *testing.T) {
 	task.Disk = contract.DiskName(secretOf(1))
 	w.mustEnd(t, task, contract.TaskDone)
 }
+
+func TestDisk_GetsItsSecretOnceItCanBeWritten(t *testing.T) {
+	root := t.TempDir()
+	initializeData(t, filepath.Join(root, "a"), node(1), wire.ATXID{1}, 2)
+	require.NoError(t, os.WriteFile(filepath.Join(root, secretFile), nil, 0o600))
+	w := start(t, "", func(c *Config, _ *Deps) { c.Disks, c.Scan = []Disk{{Path: root}}, 5*time.Millisecond })
+	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool { return r.Status.ReadOnly })
+	require.NoError(t, os.Remove(filepath.Join(root, secretFile)))
+	require.NoError(t, os.Rename(filepath.Join(root, "a"), filepath.Join(root, "b"))) // causes an announcement
+	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool { return r.Disk != "" && !r.Status.ReadOnly })
+}
