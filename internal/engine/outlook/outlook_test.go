@@ -174,6 +174,7 @@ func (f *farm) zoned() (d *Disk, rates []float64) {
 		d.Provers = append(d.Provers, d.Identities[i].Node)
 		d.Costs = append(d.Costs, contract.ProofCost{Passes: 1, Bytes: 9e11, ReadRate: uint64(rates[i])})
 	}
+	d.Provers, d.Costs = append(d.Provers, d.Provers[1:]...), append(d.Costs, d.Costs[1:]...)
 	return d, rates
 }
 
@@ -214,4 +215,15 @@ func TestDivision_UsesTheRateOfEachIdentity(t *testing.T) {
 	gaps := f.gaps(-week)
 	require.Equal(t, 7, gaps[0].Proofs)
 	require.Positive(t, min(gaps[0].Margin, gaps[1].Margin))
+}
+
+func TestSlowness_OfFewProofs(t *testing.T) {
+	d, rates := newFarm(288, 8, 8).zoned()
+	d.Provers, d.Costs = d.Provers[:17], d.Costs[:17]
+	d.Costs[12].ReadRate /= 10
+	for _, slowness := range d.Slowness() {
+		require.GreaterOrEqual(t, slowness, 1.0, "a scrub makes no other identity fast")
+	}
+	d.Provers, d.Costs = d.Provers[:9], d.Costs[:9]
+	require.InDelta(t, 2e8/rates[3], d.Slowness()[d.Identities[3].Node], 0.01, "only the inner half has proved")
 }

@@ -20,6 +20,8 @@ const (
 	recentProofs = 8
 	// minSlowness is that of the outermost track. One very slow proof must not make all others seem faster than that.
 	minSlowness = 0.7
+	// innerSlowness is that of the innermost track.
+	innerSlowness = 2 * minSlowness
 )
 
 // RehearsalInterval returns the time between two rehearsals of a disk: 12 hours on mainnet.
@@ -96,25 +98,47 @@ func (d *device) add(index int, disk *Disk) {
 // Slowness returns that of each identity whose proofs show it, as in forecast.Identity. The fastest of its recent
 // proofs counts. It is relative, so a disk that becomes slow as a whole changes the rates of all its identities.
 func (d *Disk) Slowness() map[wire.NodeID]float64 {
-	rates, out := make(map[wire.NodeID]float64), make(map[wire.NodeID]float64)
+	rates, proofs, out := make(map[wire.NodeID]float64), make(map[wire.NodeID]int), make(map[wire.NodeID]float64)
 	for i, node := range d.Provers {
-		if c := &d.Costs[i]; float64(c.Bytes) >= float64(c.ReadRate)*forecast.MinReading.Seconds() {
+		if c := &d.Costs[i]; !c.IsRehearsal() && float64(c.Bytes) >= float64(c.ReadRate)*forecast.MinReading.Seconds() {
 			rates[node] = max(rates[node], float64(c.ReadRate))
+			proofs[node]++
 		}
 	}
-	var units, seconds float64
+	mean := d.meanRate(rates, proofs)
 	for _, id := range d.Identities {
-		if rate := rates[id.Node]; rate > 0 {
-			units, seconds = units+float64(id.Units), seconds+float64(id.Units)/rate
-		}
-	}
-	for _, id := range d.Identities {
-		if rate := rates[id.Node]; rate > 0 && units > 0 {
+		if rate, least := rates[id.Node], minSlowness; rate > 0 && mean > 0 {
+			if proofs[id.Node] == 1 { // the others may have met a scrub
+				least = 1
+			}
 			// In percent, because a division tries equal identities only once.
-			out[id.Node] = max(math.Round(100*units/seconds/rate)/100, minSlowness)
+			out[id.Node] = max(math.Round(100*mean/rate)/100, least)
 		}
 	}
 	return out
+}
+
+// meanRate returns that of all identities; 0 without proofs. The rehearsals correct it as far as the tracks of those
+// without a proof can explain. Any further difference is a change of the whole disk.
+func (d *Disk) meanRate(rates map[wire.NodeID]float64, proofs map[wire.NodeID]int) float64 {
+	var all, units, seconds, fastest float64
+	for _, id := range d.Identities {
+		all, fastest = all+float64(id.Units), max(fastest, rates[id.Node])
+	}
+	for _, id := range d.Identities {
+		if rate := rates[id.Node]; rate > 0 {
+			if proofs[id.Node] == 1 { // no track explains a lower rate
+				rate = max(rate, fastest*minSlowness/innerSlowness)
+			}
+			units, seconds = units+float64(id.Units), seconds+float64(id.Units)/rate
+		}
+	}
+	if units == 0 {
+		return 0
+	}
+	mean, unknown := units/seconds, 1-units/all
+	rehearsed := cmp.Or(measurementsOf(d.Costs).rehearsed(), mean)
+	return min(max(rehearsed, mean*(1+unknown*(minSlowness-1))), mean*(1+unknown*(innerSlowness-1)))
 }
 
 // measurements are the costs of a disk that count.
@@ -139,6 +163,14 @@ func measurementsOf(costs []contract.ProofCost) (m measurements) {
 		m.remote = costs[i].RemoteHashRate
 	}
 	return m
+}
+
+// rehearsed returns the rate of the best rehearsal; 0 if there is none.
+func (m measurements) rehearsed() (best float64) {
+	for _, c := range m.rehearsals {
+		best = max(best, float64(c.ReadRate))
+	}
+	return best
 }
 
 // measure sets the speeds of the cores and of the devices.
@@ -179,11 +211,7 @@ func (s *server) measure() {
 func (d *device) measure(epoch time.Duration) {
 	var bytes, seconds float64
 	for _, m := range d.costs {
-		var best float64
-		for _, c := range m.rehearsals {
-			best = max(best, float64(c.ReadRate))
-		}
-		if best > 0 {
+		if best := m.rehearsed(); best > 0 {
 			d.steady = min(cmp.Or(d.steady, best), best)
 		}
 		for _, c := range m.proofs {
