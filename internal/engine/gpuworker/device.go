@@ -63,6 +63,8 @@ type device struct {
 	speed   float64 // labels per second
 	penalty penalty
 	err     error
+	// began and ended are the times of the last range that it has completed.
+	began, ended time.Time
 }
 
 func newDevice(d provider.Device, log *slog.Logger, m *serverMetrics) *device {
@@ -139,6 +141,7 @@ func (d *device) compute(job post.LabelJob, count uint32) ([]byte, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.launch, d.speed = max(d.Launch(), 1), float64(count)/max(time.Since(began).Seconds(), 1e-3)
+	d.began, d.ended = began, time.Now()
 	d.labels.Add(float64(count))
 	return labels, nil
 }

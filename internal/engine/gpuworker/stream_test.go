@@ -452,3 +452,26 @@ func TestServer_RetainsEquallySlowDevices(t *testing.T) {
 		require.InDelta(t, 60+2*testLabels/minOffer, initialize(t, f.client(), 60*minOffer).Seconds(), 1)
 	})
 }
+
+func TestServer_DropsNoDeviceWhenAllStall(t *testing.T) {
+	inFarm(t, func(t *testing.T, _ *farm) {
+		stalling := func(pause time.Duration) *card {
+			return &card{speed: speed, after: func(job post.LabelJob, _ []byte) error {
+				time.Sleep(time.Duration(job.Start) * pause)
+				return nil
+			}}
+		}
+		q := newTurns(devicesOf(stalling(3*time.Second), stalling(3200*time.Millisecond)), discard)
+		for _, d := range q.devices {
+			require.NoError(t, d.prepare(2, nil))
+		}
+		ended := make(chan error)
+		for _, d := range q.devices {
+			go func() {
+				_, err := q.attempt(d, post.LabelJob{N: 2, Start: 1}, minOffer)
+				ended <- err
+			}()
+		}
+		require.NoError(t, errors.Join(<-ended, <-ended))
+	})
+}

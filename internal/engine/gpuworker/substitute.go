@@ -2,6 +2,7 @@ package gpuworker
 
 import (
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -65,13 +66,32 @@ func (q *turns) attempt(d *device, job post.LabelJob, count uint32) ([]byte, err
 		case err := <-done:
 			return labels, err
 		case <-check.C:
+			if at := began.Load(); at != nil {
+				q.dropIfSlow(d, job.N, *at, ranges)
+			}
 			if err := d.failure(); err != nil {
 				return nil, err
 			}
-			other, seconds := q.substitute(d, job.N)
-			if at := began.Load(); at != nil && other != nil && time.Since(*at).Seconds() > slowFactor*seconds*ranges {
-				return nil, d.drop(errSlow)
-			}
 		}
 	}
+}
+
+// dropIfSlow drops a device that is late with some ranges, unless the whole server stalls.
+func (q *turns) dropIfSlow(d *device, n uint64, began time.Time, ranges float64) {
+	q.mu.Lock() // the last two must not drop each other
+	defer q.mu.Unlock()
+	_, seconds := q.substitute(d, n)
+	due := began.Add(time.Duration(seconds * ranges * float64(time.Second)))
+	if seconds > 0 && time.Since(began).Seconds() > slowFactor*seconds*ranges && d.failure() == nil &&
+		slices.ContainsFunc(q.devices, func(other *device) bool { return other != d && other.worksSince(due, n) }) {
+		_ = d.drop(errSlow)
+	}
+}
+
+// worksSince reports whether a prepared device has begun and completed a range since a time, or has been idle for a
+// while: after a stall, the devices do not return at the same moment.
+func (d *device) worksSince(t time.Time, n uint64) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.n == n && (d.began.After(t) || len(d.busy) == 0 && time.Since(d.ended) >= rangeTime)
 }
