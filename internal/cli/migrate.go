@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/services/activation"
 )
 
 func migrateCommand(e *env) *cobra.Command {
@@ -79,7 +80,7 @@ func upgradePostgres(ctx context.Context, e *env, url, dir string) error {
 	if err := datadir.Check(dir); err != nil {
 		return err
 	}
-	major, old, err := postgres.Upgrade(ctx, filepath.Join(dir, postgres.Dir))
+	major, old, err := postgres.Upgrade(ctx, filepath.Join(dir, postgres.Dir), activation.ForgetPlace)
 	if err != nil {
 		return fmt.Errorf("--upgrade-postgres: %w", err)
 	}

@@ -42,3 +42,9 @@ func RecordGenerated(ctx context.Context, dir string, files ...keyfile.Identity)
 func Audit(ctx context.Context, db *store.DB, r contract.AuditRequest) (id int64, err error) {
 	return tables.InsertAction(ctx, db, r)
 }
+
+// ForgetPlace is a statement after which a database counts as a copy. Without it, one that is put aside and brought
+// back would vouch for its outdated signing records.
+const ForgetPlace = `DO $$ BEGIN
+	DELETE FROM activation.signing_database;
+EXCEPTION WHEN undefined_table THEN NULL; END $$`

@@ -2,6 +2,7 @@ package postgres_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -28,11 +29,14 @@ func openDir(t *testing.T) string {
 func TestStart_LeavesWhatItCannotRead(t *testing.T) {
 	const version = "data/PG_VERSION"
 	for name, accident := range map[string]func(*os.Root) error{
-		"no version":          func(*os.Root) error { return nil },
-		"empty version":       func(r *os.Root) error { return r.WriteFile(version, nil, 0o600) },
-		"damaged version":     func(r *os.Root) error { return r.WriteFile(version, []byte("x"), 0o600) },
-		"unreadable version":  func(r *os.Root) error { return r.Mkdir(version, 0o700) },
-		"interrupted upgrade": func(r *os.Root) error { return r.Rename("data", "data.old") },
+		"no version":         func(*os.Root) error { return nil },
+		"empty version":      func(r *os.Root) error { return r.WriteFile(version, nil, 0o600) },
+		"damaged version":    func(r *os.Root) error { return r.WriteFile(version, []byte("x"), 0o600) },
+		"unreadable version": func(r *os.Root) error { return r.Mkdir(version, 0o700) },
+		"only the old one":   func(r *os.Root) error { return r.Rename("data", "data.old") },
+		"unmounted volume": func(r *os.Root) error {
+			return errors.Join(r.Rename("data", "away"), r.Mkdir("data", 0o700), r.Mkdir("run", 0o700))
+		},
 		"unplugged disk": func(r *os.Root) error {
 			require.NoError(t, r.Rename("data", "away"))
 			return r.Symlink("disk", "data")
@@ -45,6 +49,7 @@ func TestStart_LeavesWhatItCannotRead(t *testing.T) {
 		require.NoError(t, root.Close())
 		_, err = postgres.Start(t.Context(), postgres.Config{Dir: root.Name()})
 		require.ErrorIs(t, err, postgres.ErrUnreadable, name)
+		require.NotContains(t, err.Error(), "rename it to data", name)
 		rows, _ := filepath.Glob(root.Name() + "/*/rows")
 		require.Len(t, rows, 1, name)
 	}
@@ -53,10 +58,13 @@ func TestStart_LeavesWhatItCannotRead(t *testing.T) {
 func TestStart_RebuildsWhatIsDisposable(t *testing.T) {
 	dir := openDir(t)
 	require.NoError(t, os.MkdirAll(dir+"/data.new/base", 0o700)) // of an interrupted first start
+	require.NoError(t, os.Mkdir(dir+"/data", 0o700))
 	s := start(t, dir)
 	query[int](t, s.URL(s.Database()), "CREATE TABLE t AS SELECT 7 AS n", "SELECT 1")
 	restart := func() {
+		require.NoError(t, os.MkdirAll(dir+"/data.new/base", 0o700)) // of an interrupted upgrade
 		s = start(t, dir)
+		require.NoDirExists(t, dir+"/data.new")
 		require.Equal(t, 7, query[int](t, s.URL(s.Database()), "", "SELECT n FROM t"))
 		s.Stop(t.Context())
 	}
@@ -85,6 +93,14 @@ func TestStart_RebuildsWhatIsDisposable(t *testing.T) {
 	require.NoError(t, os.Rename(dir, renamed))
 	dir = renamed
 	restart()
+
+	require.NoError(t, os.Mkdir(dir+"/data.new", 0o700))
+	for _, database := range []string{"16384", "5"} { // the node's, and postgres
+		require.NoError(t, os.Truncate(filepath.Join(dir, "data/base", database, "pg_filenode.map"), 0))
+		_, err := postgres.Start(t.Context(), postgres.Config{Dir: dir, Settings: fast})
+		require.ErrorContains(t, err, database+"/pg_filenode.map")
+		require.DirExists(t, dir+"/data.new")
+	}
 }
 
 func TestSupervised_RestartsAServerThatRefuses(t *testing.T) {
@@ -115,4 +131,38 @@ func TestSupervised_RestartsAServerThatRefuses(t *testing.T) {
 		require.Equal(t, 1, query[int](t, server.URL(), "", "SELECT 1"))
 		_ = session.Close(t.Context())
 	}
+}
+
+func TestCheckLocks_RefusesOnlyWhatMayBeTheServer(t *testing.T) {
+	proc, me := t.TempDir(), os.Geteuid()
+	require.NoError(t, errors.Join(os.Mkdir(proc+"/7", 0o700), os.WriteFile(proc+"/lock", []byte("7\n"), 0o600)))
+	check := func(name, state string, uid int) error {
+		status := fmt.Appendf(nil, "Name:\t%s\nState:\t%s\nUid:\t%d\t0\n", name, state, uid)
+		require.NoError(t, os.WriteFile(proc+"/7/status", status, 0o600))
+		return postgres.CheckLocks(proc, proc+"/lock")
+	}
+	require.ErrorContains(t, check("postgres", "S", me), "process 7")
+	require.NoError(t, errors.Join(check("sh", "S", me), check("postgres", "Z", me), check("postgres", "S", me+1)))
+	require.NoError(t, os.Symlink("/other", proc+"/7/cwd"))
+	require.NoError(t, check("postgres", "S", me))
+}
+
+// The newer programs only print their version, so the upgrade fails.
+func TestUpgrade_MarksTheOldDatabase(t *testing.T) {
+	dir, bin := openDir(t), openDir(t)
+	for _, name := range []string{"/postgres", "/initdb"} {
+		require.NoError(t, os.WriteFile(bin+name, []byte("#!/bin/sh\necho 'postgres (PostgreSQL) 99.1'\n"), 0o755))
+	}
+	s := start(t, dir)
+	t.Setenv("PATH", os.Getenv("PATH")+":"+bin)
+	s.Stop(t.Context())
+	_, _, err := postgres.Upgrade(t.Context(), dir, "CREATE TABLE t AS SELECT 7 AS n")
+	require.ErrorContains(t, err, "pg_upgrade")
+	s = start(t, dir)
+	require.Equal(t, 7, query[int](t, s.URL(s.Database()), "", "SELECT n FROM t"))
+
+	linked := t.TempDir()
+	require.NoError(t, os.Symlink(t.TempDir(), linked+"/data"))
+	_, _, err = postgres.Upgrade(t.Context(), linked, "")
+	require.ErrorContains(t, err, "is a link")
 }

@@ -160,9 +160,11 @@ func (s *Server) removeSocketDir() {
 	}
 }
 
-// pidFile returns the process id in postmaster.pid.
-func pidFile(dataDir string) (int, bool) {
-	b, err := os.ReadFile(filepath.Join(dataDir, "postmaster.pid"))
+const pidName = "postmaster.pid"
+
+// pidFile returns the process id in a lock file of the server.
+func pidFile(path string) (int, bool) {
+	b, err := os.ReadFile(path)
 	if err != nil {
 		return 0, false
 	}
@@ -185,7 +187,8 @@ func stopOld(ctx context.Context, dataDir string, log *slog.Logger) error {
 		if len(pids) == 0 {
 			return nil
 		}
-		if main, ok := pidFile(dataDir); ok && step.signal != syscall.SIGKILL && slices.Contains(pids, main) {
+		main, ok := pidFile(filepath.Join(dataDir, pidName))
+		if ok && step.signal != syscall.SIGKILL && slices.Contains(pids, main) {
 			pids = []int{main} // it stops the others
 		}
 		log.Warn("stopping orphaned postgres", "pids", pids, "signal", step.signal.String())

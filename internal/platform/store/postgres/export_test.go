@@ -7,3 +7,6 @@ func (s *Supervised) SetProbeInterval(d time.Duration) { s.probeInterval = d }
 
 // PID returns that of the last server that has started.
 func (s *Supervised) PID() int { return s.current().pid }
+
+// CheckLocks takes the directory of the processes.
+var CheckLocks = checkLocks

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // ErrUnreadable is returned if there may be a database that cannot be used.
@@ -24,8 +25,11 @@ func (l layout) dataMajor() (int, error) {
 		if absent(l.old) {
 			return 0, nil
 		}
-		return 0, fmt.Errorf("%w: %s is missing, but %s exists; after an interrupted upgrade rename it to data, "+
-			"and otherwise move it away", ErrUnreadable, l.data, l.old)
+		advice := "it is outdated, so bring data back, or move data.old away to sync again"
+		if !absent(l.fresh) {
+			advice = "an upgrade was interrupted, so rename it to data"
+		}
+		return 0, fmt.Errorf("%w: %s is missing, but %s exists; %s", ErrUnreadable, l.data, l.old, advice)
 	}
 	raw, err := os.ReadFile(filepath.Join(l.data, versionFile))
 	if err == nil && blank(raw) {
@@ -69,8 +73,11 @@ func (s *Server) repair(major int) error {
 		_ = data.Chmod(".", 0o700) // otherwise the server reports the mode
 	}
 	socket := filepath.Join(s.layout.run, socketName)
+	if err := checkLocks("/proc", socket+".lock", filepath.Join(s.layout.data, pidName)); err != nil {
+		return err
+	}
 	err = errors.Join(
-		os.RemoveAll(socket), os.RemoveAll(socket+".lock"), data.RemoveAll("postmaster.pid"),
+		os.RemoveAll(socket), os.RemoveAll(socket+".lock"), data.RemoveAll(pidName),
 		data.RemoveAll("pg_logical/replorigin_checkpoint"), // only subscribers of logical replication need it
 	)
 	for _, name := range emptyDirs {
@@ -88,6 +95,27 @@ func (s *Server) repair(major int) error {
 		}
 	}
 	return err
+}
+
+// checkLocks fails if a lock file names a server that stopOld cannot recognize, as in a container without
+// CAP_SYS_PTRACE. A process of another user than the file's has only got the same id.
+func checkLocks(proc string, locks ...string) error {
+	for _, lock := range locks {
+		pid, ok := pidFile(lock)
+		st, err := os.Stat(lock)
+		if !ok || err != nil {
+			continue
+		}
+		owner, _ := hostos.InodeOf(st)
+		process := filepath.Join(proc, strconv.Itoa(pid))
+		status, _ := os.ReadFile(filepath.Join(process, "status"))
+		has := func(text string) bool { return bytes.Contains(status, []byte(text)) }
+		_, err = os.Readlink(filepath.Join(process, "cwd"))
+		if err != nil && has("Name:\tpostgres") && has(fmt.Sprintf("Uid:\t%d\t", owner.UID)) && !has("State:\tZ") {
+			return fmt.Errorf("%s names a running postgres (process %d); stop it first: %w", lock, pid, err)
+		}
+	}
+	return nil
 }
 
 // replace writes a file of the runner in data/.

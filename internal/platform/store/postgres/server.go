@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
@@ -62,6 +63,9 @@ func Start(ctx context.Context, cfg Config) (*Server, error) {
 		s.Stop(context.Background())
 		return nil, fmt.Errorf("start postgres in %s: %w", s.cfg.Dir, err)
 	}
+	if err := s.removeFresh(ctx); err != nil { // only now is data/ known to work
+		s.log.Warn("removing the copy of an interrupted upgrade failed", telemetry.KeyErr, err)
+	}
 	return s, nil
 }
 
@@ -99,14 +103,21 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err := s.launch(bin); err != nil {
 		return err
 	}
-	if err := s.waitReady(ctx); err != nil {
+	if err := s.waitReady(ctx, "postgres"); err != nil {
 		return err
 	}
-	return s.setUp(ctx)
+	if err := s.setUp(ctx); err != nil {
+		return err
+	}
+	return s.waitReady(ctx, s.cfg.Database)
 }
 
 // prepareData creates or repairs data/, and returns the directory of its programs.
 func (s *Server) prepareData(ctx context.Context) (bin string, err error) {
+	// Where a server has run, an empty data/ may be the mount point of its volume.
+	if absent(s.layout.log) && absent(s.layout.run) && absent(s.layout.socket) {
+		_ = syscall.Rmdir(s.layout.data) // fails unless it is empty
+	}
 	major, err := s.layout.dataMajor()
 	if err != nil {
 		return "", err
@@ -275,20 +286,28 @@ func (s *Server) unlock() {
 }
 
 // probe opens a new connection.
-func (s *Server) probe(ctx context.Context) error {
-	conn, err := pgx.Connect(ctx, s.URL("postgres"))
+func (s *Server) probe(ctx context.Context, database string) error {
+	conn, err := pgx.Connect(ctx, s.URL(database))
 	if err != nil {
 		return err
 	}
 	return conn.Close(ctx)
 }
 
-// waitReady waits until the server accepts connections.
-func (s *Server) waitReady(ctx context.Context) error {
-	for {
-		last := s.probe(ctx)
-		if last == nil {
+// readyLimit bounds the wait for a server that does not say that it recovers.
+const readyLimit = 5 * time.Minute
+
+// waitReady waits until a database accepts connections. Only a recovery may take any time.
+func (s *Server) waitReady(ctx context.Context, database string) error {
+	for since := time.Now(); ; {
+		last := s.probe(ctx, database)
+		switch refusal, refused := errors.AsType[*pgconn.PgError](last); {
+		case last == nil:
 			return nil
+		case refused && strings.HasPrefix(refusal.Code, "57"): // it starts, recovers or exits
+			since = time.Now()
+		case refused && refusal.Code != "53300", time.Since(since) > readyLimit: // 53300: too many connections
+			return fmt.Errorf("%w: %s", last, tail(s.layout.log))
 		}
 		select {
 		case <-s.done:

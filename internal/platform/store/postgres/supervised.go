@@ -81,7 +81,7 @@ func (s *Server) watch(ctx context.Context, interval time.Duration) (err error) 
 		case <-probes.C:
 		}
 		refused++
-		if err = s.probe(ctx); !needsRestart(err) {
+		if err = s.probe(ctx, s.cfg.Database); !needsRestart(err) {
 			refused = 0
 		}
 	}

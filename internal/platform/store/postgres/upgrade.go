@@ -10,11 +10,14 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // Upgrade converts a copy of the database in dir to a newer major version, and replaces the database with it. The
 // programs of both versions must be installed. It returns the new version, and the directory with the old database.
-func Upgrade(ctx context.Context, dir string) (major int, old string, err error) {
+// The statement before runs first, so that it applies to both databases.
+func Upgrade(ctx context.Context, dir, before string) (major int, old string, err error) {
 	if absent(dir) {
 		return 0, "", fmt.Errorf("%s: %w", dir, os.ErrNotExist)
 	}
@@ -23,11 +26,15 @@ func Upgrade(ctx context.Context, dir string) (major int, old string, err error)
 		return 0, "", err
 	}
 	defer s.Stop(ctx)
+	if s.layout.dataElsewhere() {
+		return 0, "", fmt.Errorf("%s is a link or a mount point, which an upgrade cannot replace; "+
+			"link or mount %s instead", s.layout.data, s.layout.dir)
+	}
 	from, to, err := s.upgradePrograms(ctx)
 	if err != nil {
 		return 0, "", err
 	}
-	if err := s.convert(ctx, from, to); err != nil {
+	if err := s.convert(ctx, from, to, before); err != nil {
 		ctx := context.WithoutCancel(ctx)
 		err = errors.Join(err, stopOld(ctx, s.layout.data, s.log), s.removeFresh(ctx))
 		return 0, "", fmt.Errorf("the database remains at its version: %w", err)
@@ -36,6 +43,14 @@ func Upgrade(ctx context.Context, dir string) (major int, old string, err error)
 		err = rename(s.layout.fresh, s.layout.data)
 	}
 	return programMajor(ctx, to), s.layout.old, err
+}
+
+// dataElsewhere reports whether data/ is a link or a mount point.
+func (l layout) dataElsewhere() bool {
+	_, noLink := os.Readlink(l.data)
+	path, _ := filepath.EvalSymlinks(l.data) // dataMajor reports the error
+	mounted := slices.ContainsFunc(hostos.MountsOf(path), func(m hostos.Mount) bool { return m.Point == path })
+	return noLink == nil || mounted
 }
 
 // upgradePrograms returns the directories of the present version and of a newer one.
@@ -58,11 +73,11 @@ func (s *Server) upgradePrograms(ctx context.Context) (from, to string, err erro
 }
 
 // convert fills data.new/.
-func (s *Server) convert(ctx context.Context, from, to string) error {
+func (s *Server) convert(ctx context.Context, from, to, before string) error {
 	if err := s.resetCompression(); err != nil {
 		return err
 	}
-	if err := s.session(ctx, "SELECT"); err != nil { // pg_upgrade requires a clean shutdown
+	if err := s.session(ctx, before); err != nil { // pg_upgrade also requires a clean shutdown
 		return err
 	}
 	if err := s.initialize(ctx, to); err != nil {
