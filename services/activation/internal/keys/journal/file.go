@@ -56,7 +56,7 @@ func (j *Journal) catchUp() error {
 		if err != nil {
 			return err
 		}
-		if added, ok := bytes.CutPrefix(b, j.read.last); ok {
+		if added, ok := bytes.CutPrefix(b, j.read.last); ok && !hasGap(added) {
 			return j.readFrames(j.known, added)
 		}
 	}

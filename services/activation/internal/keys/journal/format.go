@@ -55,20 +55,40 @@ func cutFrame(b []byte) (payload, rest []byte) {
 	return body[:size], body[size:]
 }
 
-// hasGap reports whether the last frame follows a damaged one. Unlike a frame that a crash has cut off, that one was
+// searchLimit bounds the bytes of which hasGap computes checksums in vain.
+const searchLimit = 1 << 32
+
+// hasGap reports whether any valid frame follows a damaged one. Unlike a frame that a crash has cut off, that one was
 // complete, so its signatures may have been sent.
 func hasGap(frames []byte) bool {
 	for payload := frames; payload != nil; {
 		payload, frames = cutFrame(frames)
 	}
-	for ; len(frames) > frameStart; frames = frames[1:] {
-		if int64(binary.BigEndian.Uint32(frames)) == int64(len(frames)-frameStart) {
-			if payload, _ := cutFrame(frames); payload != nil {
-				return true
-			}
+	for left := int64(searchLimit); len(frames) > frameStart; frames = frames[1:] {
+		size, body := int64(binary.BigEndian.Uint32(frames)), frames[frameStart:]
+		if size > min(left, int64(len(body))) || !startsWithEntries(body[:size]) {
+			continue
 		}
+		if payload, _ := cutFrame(frames); payload != nil {
+			return true
+		}
+		left -= size
 	}
 	return false
+}
+
+// startsWithEntries spares hasGap the checksums for the many numbers in a record that look like a frame's length.
+func startsWithEntries(b []byte) bool {
+	for range 4 {
+		if len(b) < entryStart {
+			return false
+		}
+		_, rest, err := cutEntry(b)
+		if b = rest; len(b) == 0 {
+			return err == nil
+		}
+	}
+	return true
 }
 
 // cutHeader returns the zero header, and no rest, if the header is damaged.
@@ -122,16 +142,25 @@ func (all records) readFrames(b []byte) (rest []byte, err error) {
 
 func (all records) readEntries(b []byte) error {
 	for len(b) > 0 {
-		if len(b) < entryStart || len(b) < entryStart+int(binary.BigEndian.Uint16(b[41:])) {
-			return fmt.Errorf("%w: an entry is incomplete", signing.ErrRecord)
-		}
-		end := entryStart + int(binary.BigEndian.Uint16(b[41:]))
-		r, err := signing.DecodeRecord(signing.Reason(b[32]), int64(binary.BigEndian.Uint64(b[33:])), b[entryStart:end])
+		r, rest, err := cutEntry(b)
 		if err != nil {
 			return err
 		}
 		all.merge(wire.NodeID(b), &r)
-		b = b[end:]
+		b = rest
 	}
 	return nil
+}
+
+// cutEntry returns no rest with an error.
+func cutEntry(b []byte) (r signing.Record, rest []byte, err error) {
+	if len(b) < entryStart || len(b) < entryStart+int(binary.BigEndian.Uint16(b[41:])) {
+		return r, nil, fmt.Errorf("%w: an entry is incomplete", signing.ErrRecord)
+	}
+	end := entryStart + int(binary.BigEndian.Uint16(b[41:]))
+	r, err = signing.DecodeRecord(signing.Reason(b[32]), int64(binary.BigEndian.Uint64(b[33:])), b[entryStart:end])
+	if err != nil {
+		return r, nil, err
+	}
+	return r, b[end:], nil
 }

@@ -1,7 +1,9 @@
 package journal
 
 import (
+	"crypto/sha256"
 	"os"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -70,14 +72,33 @@ func TestJournal_IncompleteFrameLosesNothingElse(t *testing.T) {
 func TestJournal_NoticesADamagedFrame(t *testing.T) {
 	dir, j := generated(t)
 	put(t, j, 1)
-	second := j.read.offset
+	second, running := j.read.offset, New(dir)
+	expect(t, running, 1, true)
 	put(t, j, 2)
 	put(t, j, 3)
 	raw, err := os.ReadFile(j.path())
 	require.NoError(t, err)
 	clear(raw[second : second+frameStart])
-	require.NoError(t, os.WriteFile(j.path(), raw, 0o600))
-	expect(t, New(dir), 1, false)
+	for _, torn := range [][]byte{nil, {0, 0, 1}} {
+		require.NoError(t, os.WriteFile(j.path(), append(raw, torn...), 0o600))
+		expect(t, New(dir), 1, false)
+		expect(t, running, 1, false)
+	}
+}
+
+func TestHasGap_SearchesTheFrameOfALargeFarm(t *testing.T) {
+	all := records{}
+	for n := range 10_000 {
+		r, hash := signing.Generated(), sha256.Sum256([]byte{byte(n), byte(n >> 8)})
+		for layer := range uint32(8) {
+			r.Add(signing.Slot{Kind: signing.SlotBallot, Major: 300_000 + layer}, hash)
+		}
+		all[hash] = &r
+	}
+	frame := all.appendTo(nil)
+	torn := frame[:len(frame)-9]
+	require.False(t, hasGap(torn))
+	require.True(t, hasGap(slices.Concat(torn, frame, torn)))
 }
 
 func TestJournal_NoticesThatItWasSetBack(t *testing.T) {
