@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
@@ -46,11 +45,7 @@ func testRestoredLate(w *world) {
 	w.confirm(restored)
 	require.Equal(t, old.NodeID().String(), restored.Status.ID)
 
-	// The Secrets are replaced by force. Timestamps of Kubernetes have whole seconds.
-	w.await(i, func() bool {
-		return time.Since(meta.FindStatusCondition(i.Status.Conditions, api.KeyImported).LastTransitionTime.Time) >
-			time.Second
-	})
+	// The Secrets are replaced by force.
 	w.remove(w.identitySecret(saved.Name))
 	w.create(&saved)
 	w.await(i, func() bool {

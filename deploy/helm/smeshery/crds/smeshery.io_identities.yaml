@@ -137,6 +137,9 @@ spec:
               change:
                 description: How its data is being resized or moved, or why that waits.
                 type: string
+              checkedSecret:
+                description: The UID and version of the Secret that had the key.
+                type: string
               conditions:
                 description: KeyImported and Ready.
                 items:

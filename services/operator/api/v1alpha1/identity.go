@@ -69,6 +69,8 @@ type IdentityStatus struct {
 	Signing string `json:"signing,omitempty"`
 	// The value for the annotation that confirms a key transfer, while one is required.
 	Ticket string `json:"ticket,omitempty"`
+	// The UID and version of the Secret that had the key.
+	CheckedSecret string `json:"checkedSecret,omitempty"`
 	// The share of the labels that are written.
 	Initialized string `json:"initialized,omitempty"`
 	// The present speed of the initialization.

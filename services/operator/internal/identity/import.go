@@ -40,7 +40,7 @@ func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Sna
 	if err := s.Available(); err != nil {
 		return cluster.Unavailable(err)
 	}
-	k := keyImport{r, i, s.Actions, s.Active[i.Name], &pb.ImportKeyRequest{
+	k := keyImport{r, i, s.Actions, s.Named[i.Name], &pb.ImportKeyRequest{
 		Name: i.KeyFile(), Units: o.Units, Coinbase: o.Coinbase, Placement: o.Placement, Shrink: o.Shrink,
 		Deletable: o.Deletable,
 		Schedule:  c.requestedSchedule(&row),
@@ -57,7 +57,7 @@ type keyImport struct {
 	*reconciler
 	identity *api.Identity
 	actions  pb.ActionServiceClient
-	// known is the id that the node has under this name, or empty.
+	// known is the id that the node has under this name, or empty. retireStray may have retired it.
 	known   string
 	request *pb.ImportKeyRequest
 }

@@ -83,7 +83,7 @@ const strayRetry = 30 * time.Second
 // were deleted after it, and may sign elsewhere by now. Its records are old, so they are not stored.
 func (r *reconciler) retireStray(ctx context.Context, name string, s *node.Snapshot) reconcile.Result {
 	i := &api.Identity{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	if i.Status.ID = s.Active[name]; i.Status.ID == "" {
+	if i.Status.ID = s.Named[name]; i.Status.ID == "" || s.Identities[i.Status.ID].Signing.Retired() {
 		return reconcile.Result{}
 	}
 	if s.Available() != nil {

@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -63,11 +62,10 @@ func keyOf(secret *corev1.Secret) (signing.Key, error) {
 }
 
 // retainKey gives the Secret of an imported key the label by which backups find it. It checks the key of a Secret that
-// was created after the import, as by a restore.
+// has changed since the last check, as by a restore.
 func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
 	cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
-	since := meta.FindStatusCondition(i.Status.Conditions, api.KeyImported).LastTransitionTime
-	if r.cache.Get(ctx, r.SecretKey(i.KeySecret()), cached) == nil && !cached.CreationTimestamp.After(since.Time) {
+	if r.cache.Get(ctx, r.SecretKey(i.KeySecret()), cached) == nil && versionOf(cached) == i.Status.CheckedSecret {
 		return nil
 	}
 	var secret corev1.Secret
@@ -86,12 +84,18 @@ func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
 				"/data/node/identities/%s of the toolbox. To use the Secret's key, restore it under another name",
 			r.SecretKey(i.KeySecret()), i.KeyFile())
 	}
-	if secret.Labels[api.LabelIdentity] == i.Name {
-		return nil
+	if secret.Labels[api.LabelIdentity] != i.Name {
+		metav1.SetMetaDataLabel(&secret.ObjectMeta, api.LabelIdentity, i.Name)
+		if err := r.Update(ctx, &secret); err != nil {
+			return err
+		}
 	}
-	metav1.SetMetaDataLabel(&secret.ObjectMeta, api.LabelIdentity, i.Name)
-	return r.Update(ctx, &secret)
+	i.Status.CheckedSecret = versionOf(&secret)
+	return nil
 }
+
+// versionOf has more than the UID, because a Secret that people have created can be edited.
+func versionOf(o client.Object) string { return string(o.GetUID()) + "/" + o.GetResourceVersion() }
 
 func keyMissing(err error) bool { return errors.Is(err, errNoSecret) || errors.Is(err, errNoKey) }
 

@@ -26,7 +26,7 @@ var phases = map[string]string{
 func describe(s *api.IdentityStatus, row *node.Identity) {
 	p := row.Progress
 	*s = api.IdentityStatus{
-		ID: s.ID, Ticket: s.Ticket, Conditions: s.Conditions,
+		ID: s.ID, Ticket: s.Ticket, CheckedSecret: s.CheckedSecret, Conditions: s.Conditions,
 		Phase: cmp.Or(phases[row.State], "Pending"), Epoch: row.Epoch, Weight: row.Weight, LabelsPerSecond: p.PerSecond,
 		Signing: row.Signing.Text, Schedule: row.Schedule, Units: int64(row.Units), Change: row.Change,
 	}

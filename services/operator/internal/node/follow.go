@@ -140,7 +140,7 @@ func (s *session) add(c *pb.IdentityChanges) {
 	}
 	s.update.Reset()
 	s.complete = true
-	s.publish(Snapshot{Identities: next, Active: activeOf(next)})
+	s.publish(Snapshot{Identities: next, Named: byName(next)})
 	for id, i := range next {
 		if i != old[id] {
 			s.changed(i.Name)

@@ -22,8 +22,8 @@ type Snapshot struct {
 	Work   *pb.Work
 	// Identities are those with the key file of a resource, by their ids in hex.
 	Identities map[string]Identity
-	// Active has the ids of those that are not retired, or only because of a restore, by their names.
-	Active map[string]string
+	// Named has their ids by their names. If several have one name, a retired one comes last.
+	Named map[string]string
 	// Actions changes the node. Check Available before.
 	Actions pb.ActionServiceClient
 }
@@ -55,12 +55,12 @@ func unavailable(status *pb.Status, name string) error {
 	return fmt.Errorf("%s is unavailable", name)
 }
 
-func activeOf(identities map[string]Identity) map[string]string {
-	active := make(map[string]string, len(identities))
+func byName(identities map[string]Identity) map[string]string {
+	named := make(map[string]string, len(identities))
 	for id, i := range identities {
-		if !i.Signing.Retired() {
-			active[i.Name] = id
+		if named[i.Name] == "" || !i.Signing.Retired() {
+			named[i.Name] = id
 		}
 	}
-	return active
+	return named
 }
