@@ -76,9 +76,11 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 			return nil, fmt.Errorf("directory for streams: %w", err)
 		}
 		s.temp, opts.StoreDir = dir, dir
+	} else if err := dropConsumers(cfg.StoreDir); err != nil {
+		return nil, fmt.Errorf("start nats: %w", err)
 	}
 	s.storeDir = opts.StoreDir
-	ns, err := newServer(opts)
+	ns, err := natsd.NewServer(opts)
 	if err != nil {
 		s.removeTemp()
 		return nil, fmt.Errorf("start nats: %w", err)
@@ -112,7 +114,7 @@ func RunServer(ctx context.Context, file string) error {
 		return fmt.Errorf("configure nats: %w", err)
 	}
 	opts.NoSigs, opts.MaxSubs = true, cmp.Or(opts.MaxSubs, maxSubscriptions)
-	ns, err := newServer(opts)
+	ns, err := natsd.NewServer(opts)
 	if err != nil {
 		return fmt.Errorf("start nats: %w", err)
 	}
@@ -128,15 +130,6 @@ func RunServer(ctx context.Context, file string) error {
 	}
 	ns.WaitForShutdown()
 	return nil
-}
-
-func newServer(opts *natsd.Options) (*natsd.Server, error) {
-	if opts.StoreDir != "" && opts.Cluster.Port == 0 {
-		if err := dropConsumers(opts.StoreDir); err != nil {
-			return nil, err
-		}
-	}
-	return natsd.NewServer(opts)
 }
 
 func (s *Server) makeStreams() error {
