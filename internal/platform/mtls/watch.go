@@ -20,6 +20,10 @@ import (
 // maxWatched bounds the series. All peers have a certificate of a configured authority.
 const maxWatched = 256
 
+// peerMemory is how long a certificate counts beside a renewed one. All GPU workers have one name, and the addresses
+// of pods change, so a renewed peer cannot be told from another one.
+const peerMemory = 24 * time.Hour
+
 // inUse belongs to the process, so that no caller can load a certificate without having it watched.
 var inUse = &watchlist{all: make(map[string]watched)}
 
@@ -33,6 +37,11 @@ type watched struct {
 	cert *x509.Certificate
 	// reread is set for a file whose renewal needs no restart.
 	bundle, reread, peer bool
+	// key is the file of the certificate's key, if it is known.
+	key string
+	// shown is when a peer has last shown cert. renewed expires later, and was shown under its name since.
+	shown   time.Time
+	renewed *x509.Certificate
 }
 
 // Watch adds the files of a client that reads them for each connection to Metrics. Any of them may be empty. Load
@@ -40,7 +49,8 @@ type watched struct {
 func (f Files) Watch() { f.watch(true) }
 
 func (f Files) watch(rereadsCA bool) {
-	for path, w := range map[string]watched{f.Cert: {reread: true}, f.CA: {bundle: true, reread: rereadsCA}} {
+	files := map[string]watched{f.Cert: {reread: true, key: f.Key}, f.CA: {bundle: true, reread: rereadsCA}}
+	for path, w := range files {
 		if w.cert, _ = Limiting(path, w.bundle); w.cert != nil { // the connection reports the error
 			inUse.put(path, w)
 		}
@@ -64,6 +74,11 @@ func watchPeer(state tls.ConnectionState) error {
 func (l *watchlist) put(name string, w watched) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	w.shown = time.Now()
+	if old := l.all[name]; old.peer && time.Since(old.shown) < peerMemory && byExpiry(old.cert, w.cert) < 0 {
+		old.renewed = w.cert
+		w = old
+	}
 	if !w.peer || len(l.all) < maxWatched || l.all[name].peer {
 		l.all[name] = w
 	}
@@ -74,12 +89,20 @@ func (l *watchlist) current(name string) *x509.Certificate {
 	l.mu.Lock()
 	w := l.all[name]
 	l.mu.Unlock()
+	if w.renewed != nil && time.Since(w.shown) >= peerMemory {
+		return w.renewed
+	}
 	if !w.reread {
 		return w.cert
 	}
 	cert, err := diskwatch.Run(context.Background(), name, time.Second,
 		func(context.Context) (*x509.Certificate, error) {
 			defer diskwatch.Call(name)()
+			if w.key != "" { // a server continues with its old pair until both files match
+				if _, err := tls.LoadX509KeyPair(name, w.key); err != nil {
+					return nil, err
+				}
+			}
 			return Limiting(name, w.bundle)
 		})
 	if err == nil {
@@ -90,7 +113,7 @@ func (l *watchlist) current(name string) *x509.Certificate {
 }
 
 var remaining = prometheus.NewDesc("smeshery_process_certificate_remaining_seconds",
-	"Time until a TLS certificate expires: a file, or the last one that a peer with this name has shown.",
+	"Time until a TLS certificate expires: a file, or the first to expire among the peers with this name.",
 	[]string{"certificate"}, nil)
 
 // Metrics returns a collector for all certificates that this process uses.

@@ -47,7 +47,10 @@ func TestMetrics_HasFilesAndPeers(t *testing.T) {
 	require.Subset(t, daysLeft(t),
 		map[string]int{server.Cert: 10, client.Cert: 20, "of the peer server": 10, "of the peer client": 20})
 
-	require.NoError(t, os.Rename(issue("server", 900).Cert, server.Cert))
+	renewed := issue("server", 900)
+	require.NoError(t, os.Rename(renewed.Cert, server.Cert))
+	require.Equal(t, 10, daysLeft(t)[server.Cert], "it still serves the old pair")
+	require.NoError(t, os.Rename(renewed.Key, server.Key))
 	require.NoError(t, os.Remove(client.Cert))
 	require.Subset(t, daysLeft(t), map[string]int{server.Cert: 900, client.Cert: 20})
 
