@@ -228,6 +228,7 @@ test-all: ## run all slices, or those in SLICES, and print a table; again to res
 # The packages that have a test with this in its name.
 with-tests = $$($(GIT) grep -lE '^func Test.*($(1))' -- '*_test.go' ':!services/operator' ':!test/tutorials' ':!test/replicas' ':!test/farm' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 slice-extended: setup vectors ## tests of whole programs, all simulations, and tests with root, tools or the largest objects
+	@command -v micromamba >/dev/null || { echo "setup: install micromamba, which provides a newer Postgres" >&2; exit 1; }
 	$(TEST) -count=1 ./cmd/... ./internal/testutil/simulation ./test/bench/... ./test/harness ./test/interop
 	$(TEST) -count=1 -run '_AsRoot|_WithTools' $(call with-tests,_AsRoot|_WithTools)
 	$(TEST) -count=1 -p 1 -run _Largest $(call with-tests,_Largest)
