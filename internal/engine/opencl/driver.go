@@ -14,6 +14,8 @@ import (
 //go:embed kernel.cl
 var source string
 
+var errCompile = errors.New("the kernel does not compile")
+
 // objects are released together, the last one first.
 type objects []func()
 
@@ -119,7 +121,7 @@ func (d *driver) compile() (handle, error) {
 	}
 	options := d.variant.options()
 	if err := status("clBuildProgram", l.build(program, 1, &d.device.handle, options, 0, 0)); err != nil {
-		return 0, fmt.Errorf("%w: %s", err, buildLog(l, program, d.device.handle))
+		return 0, fmt.Errorf("%w: %w: %s", errCompile, err, buildLog(l, program, d.device.handle))
 	}
 	return program, nil
 }

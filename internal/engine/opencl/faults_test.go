@@ -167,4 +167,5 @@ func TestVariant_FailedOnesDiscardNoOthers_WithTools(t *testing.T) {
 	require.ErrorIs(t, e.driver.compute(first), ErrHung)
 	requireLabels(t, e, minCost)
 	require.Equal(t, Variant{Gap: 2}, e.driver.variant)
+	require.NoFileExists(t, e.driver.variants.path, "the next process tries the one that hung")
 }

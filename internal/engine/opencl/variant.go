@@ -3,6 +3,7 @@ package opencl
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -96,10 +97,12 @@ func (d *driver) choose(c *call) error {
 		var ok bool
 		if v, ok = d.variants.get(key); !ok {
 			var err error
-			if v, err = d.measure(c); err != nil {
+			if v, ok, err = d.measure(c); err != nil {
 				return fmt.Errorf("measure variants of the kernel: %w", err)
 			}
-			_ = d.variants.put(key, v) // without the file, the next process measures again
+			if ok {
+				_ = d.variants.put(key, v) // without the file, the next process measures again
+			}
 		}
 	}
 	if v != d.variant {
@@ -111,16 +114,17 @@ func (d *driver) choose(c *call) error {
 }
 
 // measure returns the fastest variant that works. A larger gap needs less memory, so that more work items run at once,
-// but more computation.
-func (d *driver) measure(c *call) (best Variant, failure error) {
+// but more computation. The result is not final if a trial failed at run time, as when another program had the memory.
+func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
 	d.close() // the trials need its memory
-	var fastest float64
+	fastest, final := 0.0, true
 	for _, teams := range []bool{false, true} {
 		for v, peak := (Variant{1, teams}), 0.0; v.Gap <= maxGap; v.Gap *= 2 {
 			speed, err := d.try(c, v)
 			if !c.advance() {
-				return best, ErrHung
+				return best, false, ErrHung
 			}
+			final = final && (speed > 0 || errors.Is(err, errCompile))
 			if failure = cmp.Or(failure, err); speed > fastest {
 				best, fastest = v, speed
 			}
@@ -130,9 +134,9 @@ func (d *driver) measure(c *call) (best Variant, failure error) {
 		}
 	}
 	if d.speeds.Clear(); fastest == 0 {
-		return best, cmp.Or(failure, ErrHung)
+		return best, false, cmp.Or(failure, ErrHung)
 	}
-	return best, nil
+	return best, final, nil
 }
 
 // try returns the speed of a variant; 0 if it fails, or has hung in an earlier call.
