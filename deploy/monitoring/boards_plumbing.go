@@ -141,8 +141,9 @@ func databaseBoard() *dashboard.DashboardBuilder {
 		WithPanel(graph("Processes that cannot work", units.Short,
 			query("sum by (component, cause) (smeshery_process_unable)", "{{component}}: {{cause}}"),
 		)).
-		WithPanel(graph("Time until certificates expire", units.Seconds,
-			query("min by (certificate) (smeshery_process_certificate_remaining_seconds)", "{{certificate}}"),
+		WithPanel(graph("Certificates that expire within four weeks", units.Short,
+			query(orZero("count by (certificate) (smeshery_process_certificate_remaining_seconds < 28 * 86400)"),
+				"{{certificate}}"),
 		)).
 		WithPanel(graph("Hit rate of the account cache", units.PercentUnit,
 			query(
