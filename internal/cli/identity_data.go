@@ -17,8 +17,8 @@ func identityInitialize(e *env) *cobra.Command {
 		})
 	c.Long = `Has a running node initialize missing or damaged PoST data. Without this command a node waits
 for data that an identity had before, since its disk may not be mounted. Only missing labels
-are computed; postdata_metadata.json is restored from existing ones. Delete a corrupt label
-file first; "smeshery post verify" finds it.`
+are computed; postdata_metadata.json is restored from existing ones. Move a corrupt label
+file away first; "smeshery post verify" finds it.`
 	c.Flags().Uint32Var(&r.Units, "units", 0, "`number` of units, for an identity that has waited for a post-service")
 	return c
 }

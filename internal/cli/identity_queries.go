@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,7 +61,7 @@ func showIdentities(w io.Writer, r *pb.ListIdentitiesResponse) {
 		printRow(w, i.Name, fmt.Sprintf("%.10s", i.Id), i.State, i.Signing.Text(), i.Units, progressText(i.Data),
 			i.Weight, i.Eligibilities.GetTotal(), i.Eligibilities.GetRewarded(), i.Eligibilities.GetLost(),
 			rewards.Coins(i.LastReward.GetAmount()), rewards.Rounded(pb.TotalLost(i.Income)), i.ScheduleText(),
-			localTime(i.NextDeadline.GetTime()), cmp.Or(i.Note, i.Storage.GetChange()))
+			localTime(i.NextDeadline.GetTime()), strings.Trim(i.Note+"; "+i.Storage.GetChange(), "; "))
 	}
 	fmt.Fprintf(w, "identities: %d\n", r.Total)
 	for _, id := range r.RefusedPostServices {

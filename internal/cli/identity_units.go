@@ -75,11 +75,14 @@ func confirmShrink(e *env, yes bool, changes []*pb.SizeChange) (deletable uint64
 		return 0, nil
 	}
 	return deletable, confirm(e, yes, lines.String()+
-		"To get these labels back, they must be computed again. Fewer units have less weight from the next ATX on.")
+		"To get these labels back, they must be computed again. An identity's weight follows its units.")
 }
 
 func sizeText(c *pb.SizeChange) string {
 	text := fmt.Sprintf("%s: from %d to %d units", c.Identity, c.From, c.To)
+	if c.Deletable > 0 && c.To >= c.From {
+		text = fmt.Sprintf("%s: its growth ends at %d units", c.Identity, c.To)
+	}
 	if c.AfterFirstAtx {
 		text += " after its first ATX"
 	}

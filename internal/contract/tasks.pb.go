@@ -313,6 +313,8 @@ type DiskStatus struct {
 	Error string `json:"error,omitzero"`
 	// Warning is why the search for data may have missed some.
 	Warning string `json:"warning,omitzero"`
+	// KeyFile is the path of one file that may have a private key, which no drain copies.
+	KeyFile string `json:"key_file,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -325,6 +327,7 @@ func (m *DiskStatus) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "read_only"}, &m.ReadOnly, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "error", MaxLen: 512}, &m.Error, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 8, Name: "warning", MaxLen: 512}, &m.Warning, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 9, Name: "key_file", MaxLen: 512}, &m.KeyFile, protobuf.String)
 }
 
 // AnnounceRequest describes all PoST data on a disk.

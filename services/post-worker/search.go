@@ -66,6 +66,7 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 	if err != nil {
 		return err
 	}
+	s.status.KeyFile = limited(candidates.KeyFile, contract.MaxReason)
 	s.all, s.found = make(map[string]*finding), make(map[wire.NodeID]*finding)
 	expected := d.expected(ctx, s, candidates.Named)
 	known := slices.SortedFunc(maps.Keys(expected), func(a, b postdata.Dir) int {

@@ -24,7 +24,8 @@ func (p *Plan) need(c *Copy) string {
 	case c.Commitment != used.Commitment:
 		return "it has another commitment than the copy in use"
 	case c.Extent > p.farm.bytes(used.Units):
-		return fmt.Sprintf("it has labels beyond the %d units of the copy in use", used.Units)
+		return fmt.Sprintf(`it has labels beyond the %d units of the copy in use; let the identity grow, `+
+			`or give them up with "smeshery post reset"`, used.Units)
 	case c.Origin != 0 && c.Origin == used.Origin, c.Disk == used.Disk && c.Place != used.Place:
 		return "it may be the same files as the copy in use on " + used.Place
 	case used.On.Draining:
@@ -46,7 +47,7 @@ type Removal struct {
 // Removal returns that of one of the farm's disks. plans must have all identities with data on it.
 func (f *Farm) Removal(d *read.Disk, plans []*Plan) (r Removal) {
 	for _, p := range plans {
-		left, moves := uint64(0), p.Copied || p.Work.Kind != 0
+		left, moves := uint64(0), p.Home != nil && p.Home.Draining && (p.Copied || p.Work.Kind != 0)
 		if p.Home == d && p.Used == nil && (moves || p.unknown) {
 			left = max(1, f.bytes(p.Units))
 		}
@@ -67,6 +68,10 @@ func (f *Farm) Removal(d *read.Disk, plans []*Plan) (r Removal) {
 	}
 	if r.Left == 0 && (!d.Listed || d.Status.Warning != "" || d.Available() && !f.reachable(d)) {
 		return Removal{Left: 1, Obstacle: "the known data has moved, but the disk cannot be searched for more"}
+	}
+	if key := d.Status.KeyFile; key != "" && d.Available() {
+		r.Left = max(r.Left, 1)
+		r.Obstacle = cmp.Or(r.Obstacle, key+" may be a private key, which is not copied; move it to a safe place")
 	}
 	return r
 }

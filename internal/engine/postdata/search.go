@@ -44,6 +44,8 @@ type Candidates struct {
 	Dirs []Dir
 	// Named are the identities that have an entry in the root; see Find.
 	Named []wire.NodeID
+	// KeyFile is the path of a file that is named like a private key; empty if there is none.
+	KeyFile string
 	// Missed is the first reason why the search may have missed data.
 	Missed error
 }
@@ -51,6 +53,7 @@ type Candidates struct {
 // listing is what a search needs of a directory.
 type listing struct {
 	data, truncated bool
+	key             string
 	dirs            []string
 	named           []wire.NodeID
 }
@@ -74,6 +77,9 @@ func (s *Search) Run(ctx context.Context) (found Candidates, _ error) {
 		}
 		if l.truncated {
 			found.miss(fmt.Errorf("%s has more than %d entries", dir, searchEntries))
+		}
+		if l.key != "" && found.KeyFile == "" {
+			found.KeyFile = filepath.Join(dir.String(), l.key)
 		}
 		if l.data {
 			found.Dirs = append(found.Dirs, dir)
@@ -145,6 +151,9 @@ func (l *listing) add(e fs.DirEntry) {
 	name := e.Name()
 	if raw, err := hex.DecodeString(name); err == nil && len(raw) == len(wire.NodeID{}) {
 		l.named = append(l.named, wire.NodeID(raw))
+	}
+	if !e.IsDir() && (name == "key.bin" || name == "wallet.json" || filepath.Ext(name) == ".key") {
+		l.key = max(l.key, name)
 	}
 	l.data = l.data || name == post.MetadataFile || strings.HasPrefix(name, "postdata_") && filepath.Ext(name) == ".bin"
 	if e.IsDir() && !slices.ContainsFunc(unsearched, func(pattern string) bool {

@@ -1,6 +1,7 @@
 package postdata
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -60,4 +61,15 @@ func TestWork_IsSavedBesideForeignData_AsRoot(t *testing.T) {
 	require.NoFileExists(t, filepath.Join(spare, provingFile))
 	require.ErrorIs(t, Reset(At(path), anyBytes), ErrForeign)
 	require.FileExists(t, filepath.Join(path, FileName(1)))
+}
+
+func TestSearch_FindsKeys(t *testing.T) {
+	for _, name := range []string{"post/identity.key", "post/key.bin", "node/identities/local.key"} {
+		search := Search{Root: t.TempDir(), Timeout: time.Minute}
+		path := filepath.Join(search.Root, name)
+		require.NoError(t, errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, nil, 0o600)))
+		found, err := search.Run(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, path, found.KeyFile)
+	}
 }

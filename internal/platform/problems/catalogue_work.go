@@ -172,7 +172,7 @@ var (
 		Meaning:   "No attempt can succeed, for example because the data is damaged.",
 		Diagnosis: "`activation.tasks.error` of the newest failed tasks; the worker's logs.",
 		Resolution: "Wrong labels are repaired automatically, unless the data is read-only or of another user: then " +
-			"run `smeshery post repair` as its owner. For other damage run `smeshery post verify`, delete corrupt " +
-			"files, and initialize them again.",
+			"run `smeshery post repair` as its owner. For other damage run `smeshery post verify`, move corrupt " +
+			"files away, and run `smeshery identity initialize`.",
 	}
 )

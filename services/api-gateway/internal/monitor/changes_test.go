@@ -172,8 +172,9 @@ func TestDrain_EndsOnlyWithAVerifiedCopy(t *testing.T) {
 		listed := newInventory(f).Work(0).Copies
 		old := listed[len(listed)-1]
 		require.Equal(t, []any{state, "rack1:a", true}, []any{old.State, old.Place, old.Spare})
-		f.disks[0].Status.Warning = "a directory cannot be read"
-		require.False(t, removable(), state)
+		for _, f.disks[0].Status = range []contract.DiskStatus{{Warning: "unreadable"}, {KeyFile: "identity.key"}} {
+			require.False(t, removable(), state)
+		}
 	}
 }
 

@@ -93,7 +93,7 @@ func (v *Inventory) copy(p *inventory.Plan, c *inventory.Copy, state string) *pb
 		out.Identity, out.IdentityName = hex.EncodeToString(id[:]), v.Identity(id).GetName()
 	}
 	if out.Spare {
-		out.Note = "it can be deleted"
+		out.Note = `its labels can be deleted with "smeshery post reset"` // that spares a key beside them
 	}
 	if flaw := cmp.Or(c.Flaw, c.Failure); flaw != "" {
 		out.Note += "; " + strings.TrimPrefix(flaw, c.Dir+": ")

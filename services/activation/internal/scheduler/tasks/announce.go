@@ -23,7 +23,8 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 	}
 	r.Disk = contract.DiskName(r.Disk) // the secret is not stored
 	r.Place = contract.ParsePlace(cmp.Or(message(r.Place), r.Disk)).String()
-	for _, text := range []*string{&r.Status.Path, &r.Status.Device, &r.Status.Error, &r.Status.Warning} {
+	s := &r.Status
+	for _, text := range []*string{&s.Path, &s.Device, &s.Error, &s.Warning, &s.KeyFile} {
 		*text = message(*text)
 	}
 	if r.Copies = slices.Clone(r.Inventory()); !searched(&r) {
