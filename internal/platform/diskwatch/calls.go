@@ -53,7 +53,7 @@ func begin(dir string, read bool) *call {
 
 // timeouts returns how many of them a slow call may take. A drive does nothing else while it retries a sector, so
 // calls that began behind a read of their file system may take as long as that.
-func (c *call) timeouts() time.Duration {
+func (c *call) timeouts() int {
 	ahead := slowCalls(func(other *call) bool { return other.read && other.began.Sub(c.began) < poll })
 	if slices.ContainsFunc(ahead, func(other *call) bool { return other.mounts() == c.mounts() }) {
 		c.queued.Store(true)

@@ -96,7 +96,7 @@ func (w *watch) check(ctx context.Context) error {
 		if took >= w.timeout {
 			c.late.Store(true)
 		}
-		if took >= c.timeouts()*w.timeout || ctx.Err() != nil && took >= stopTimeout {
+		if took >= time.Duration(c.timeouts())*w.timeout || ctx.Err() != nil && took >= stopTimeout {
 			return hung(c.dir)
 		}
 	}
