@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -239,7 +240,10 @@ func testLostKeys(w *world, leader *process, activations ...*process) {
 	require.NoError(w.t, w.Status().Patch(w.t.Context(), early, merge(`{"status": {"id": null}}`)))
 
 	w.startServices("activation", "empty")
-	require.Contains(w.t, w.awaitReason(early, "KeyMissing"), "restore the Secret")
+	w.await(early, func() bool { // the deletion of the Secret may have been reported first, with the same reason
+		c := meta.FindStatusCondition(early.Status.Conditions, api.Ready)
+		return c.Reason == "KeyMissing" && strings.Contains(c.Message, "restore the Secret")
+	})
 	w.create(&corev1.Secret{ObjectMeta: inKeys(secret.Name), Data: secret.Data})
 	w.awaitReason(early, api.Ready)
 	w.awaitGone(goes)
