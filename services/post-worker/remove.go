@@ -25,7 +25,9 @@ func (d *disk) place(ctx context.Context, t *contract.Task, requested string) (p
 	id := t.Node
 	if t.SourceDir != "" && t.Dir == "" { // the queue has found no copy here that a move can complete
 		name := filepath.Join(d.Path, id.String())
-		for n := 2; d.findingAt(name) != nil; n++ {
+		entry, err := d.entryOf(ctx, id)
+		imported := err != nil || entry.String() != name // a file with that name has the path of other data
+		for n := 2; d.findingAt(name) != nil || imported && n == 2; n++ {
 			name = filepath.Join(d.Path, fmt.Sprint(id, "-", n))
 		}
 		return postdata.Roots{d.Path}.Dir(name)

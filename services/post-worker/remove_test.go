@@ -48,3 +48,13 @@ func TestDelete_RefusalDeletesNothing(t *testing.T) {
 	w.mustEnd(t, contract.Task{ID: 6, Kind: contract.PostDelete, Node: node(1)}, contract.TaskDone)
 	require.NoDirExists(t, dir)
 }
+
+// An import leaves a file with the identity's name, which has the path of its data.
+func TestMove_AvoidsTheFileOfAnImport(t *testing.T) {
+	w, old := start(t, t.TempDir(), nil), t.TempDir()
+	require.NoError(t, postdata.Point(w.dir, node(1), old))
+	move := initTask(1, 1, 2)
+	move.SourceDisk, move.SourceDir = "drained", old
+	w.mustEnd(t, move, contract.TaskDone)
+	require.FileExists(t, filepath.Join(w.dir, node(1).String()+"-2", postdata.FileName(0)))
+}

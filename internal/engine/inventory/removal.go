@@ -25,7 +25,7 @@ func (p *Plan) need(c *Copy) string {
 		return "it has another commitment than the copy in use"
 	case c.Extent > p.farm.bytes(used.Units):
 		return fmt.Sprintf(`it has labels beyond the %d units of the copy in use; let the identity grow, `+
-			`or give them up with "smeshery post reset"`, used.Units)
+			`or delete them with "smeshery post reset"`, used.Units)
 	case c.Origin != 0 && c.Origin == used.Origin, c.Disk == used.Disk && c.Place != used.Place:
 		return "it may be the same files as the copy in use on " + used.Place
 	case used.On.Draining:
@@ -71,7 +71,8 @@ func (f *Farm) Removal(d *read.Disk, plans []*Plan) (r Removal) {
 	}
 	if key := d.Status.KeyFile; key != "" && d.Available() {
 		r.Left = max(r.Left, 1)
-		r.Obstacle = cmp.Or(r.Obstacle, key+" may be a private key, which is not copied; move it to a safe place")
+		r.Obstacle = cmp.Or(r.Obstacle, key+" may be a private key, which is not copied; back it up, "+
+			"and move it off the disk once no node uses it there")
 	}
 	return r
 }

@@ -51,7 +51,7 @@ func (p *Plan) copyFrom(useful func(*Copy) bool) {
 	}
 }
 
-// Resizing returns what an operator is told about another size. If it deletes labels, those are the bytes on the disk,
+// Resizing returns what is reported about another size. If it deletes labels, those are the bytes on the disk,
 // and the most that there can be when a running growth has stopped. Otherwise they are the bytes that are added, and 0.
 func (p *Plan) Resizing(units uint32) (bytes, deletable uint64) {
 	size := p.farm.bytes(units)
@@ -118,7 +118,7 @@ func (p *Plan) awaitsLarger(to uint32) bool {
 		return false
 	case !c.Reachable:
 		p.Change = fmt.Sprintf("it does not grow while %s, which has more of its labels, is not available; "+
-			"drain that disk to give it up", c.Place)
+			"drain that disk if it is lost", c.Place)
 		return true
 	case c.Verified != nil:
 		p.Work = read.Work{Kind: contract.PostProve, Target: c.Location}

@@ -2,7 +2,7 @@
 // compatible with the other PoST tools (spec 02 §3, §5, §6, §7).
 //
 // A Session initializes a directory and can resume after it was stopped at any point:
-// complete labels are retained, an incomplete label at the end of a file is removed and
+// complete labels are retained, an incomplete label at the end of a file is
 // computed again, and the metadata is replaced atomically. Labels are synced every 4 MiB; what
 // a power cut has spoiled at the end of a file is computed again, too.
 //

@@ -11,7 +11,7 @@ import (
 type Source struct {
 	Dir  Dir
 	Next post.Engine
-	// Watch runs the reads of a batch. It may wait for more urgent work, and give up on a disk that hangs.
+	// Watch runs the reads of a batch. It may wait for more urgent work, and abandon a disk that hangs.
 	Watch func(read func() ([]byte, error)) ([]byte, error)
 }
 

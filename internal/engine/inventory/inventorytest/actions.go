@@ -156,7 +156,7 @@ func (s *sequence) followAdvice() {
 				s.Delete(find(before, c.Location))
 			}
 			if strings.Contains(p.Change, c.Place) && strings.Contains(p.Change, "drain that disk") && !c.Reachable {
-				s.note("give up", c.Place)
+				s.note("drain lost disk", c.Place)
 				s.Drain(contract.DrainRequest{Disk: c.Disk})
 			}
 		}

@@ -62,7 +62,7 @@ func (v *Inventory) describeCopies() {
 	}
 }
 
-// keyless is the state of a copy whose identity the node cannot sign for, and has not given up.
+// keyless is the state of a copy whose identity the node cannot sign for, and has not retired.
 const keyless = "keyless"
 
 // stateOf returns Copy.State; empty for one that is in use and sound.
