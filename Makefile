@@ -197,11 +197,11 @@ TEST := $(GO) test -vet=off -timeout 40m
 # TEST_PACKAGES. With -short, the simulation runs 5 networks instead of all, and tests with _Largest are skipped.
 QUICK := -short -skip '_AsRoot|_WithTools'
 # The longest ones start first.
-WITH_IO := ./internal/cli ./internal/node ./services/... ./internal/... ./deploy/...
+WITH_IO := ./internal/app/cli ./internal/app/node ./services/... ./internal/... ./deploy/...
 # The packages with I/O, except for some.
 except = $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(1))")
 NO_DEADLINES := ./internal/testutil/... ./services/gossip/internal/syncing ./services/activation/internal/scheduler/schedules \
-	./internal/config ./internal/reference ./internal/engine/roundstore ./internal/tools/launch ./internal/tools/source ./pkg/...
+	./internal/app/config ./internal/app/reference ./internal/engine/roundstore ./internal/app/tools/launch ./internal/app/tools/source ./pkg/...
 LIVE := ^TestStandalone_FourEpochs$$
 
 # OpenCL's drivers are hidden, so that the result is the same on a machine that has them.
@@ -273,7 +273,7 @@ slice-race-services: setup ## the services under the race detector
 	cd services/operator && $(RACE) ./...
 
 slice-race-node: setup ## all other packages with I/O, and a live network, under the race detector
-	$(RACE) $(call except,./services/... ./internal/config ./internal/testutil/lint) ./test/harness
+	$(RACE) $(call except,./services/... ./internal/app/config ./internal/testutil/lint) ./test/harness
 	$(RACE) -run '$(LIVE)' ./test
 
 slice-fuzz: FUZZTIME = 5s

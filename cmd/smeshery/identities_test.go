@@ -9,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/tools/replay"
+	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
-	"github.com/smeshery/smeshery/internal/tools/replay"
-	"github.com/smeshery/smeshery/internal/tools/source"
-	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

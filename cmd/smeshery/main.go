@@ -4,7 +4,7 @@ package main
 import (
 	"os"
 
-	"github.com/smeshery/smeshery/internal/cli"
+	"github.com/smeshery/smeshery/internal/app/cli"
 )
 
 func main() {

@@ -12,11 +12,11 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/cli"
+	"github.com/smeshery/smeshery/internal/app/cli"
+	"github.com/smeshery/smeshery/internal/app/tools/replay"
+	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
-	"github.com/smeshery/smeshery/internal/tools/replay"
-	"github.com/smeshery/smeshery/internal/tools/source"
-	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 )
 
 // TestMain lets this test binary run as the command smeshery, for scripts and for tests that

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
+	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
 )
 
 // A node starts from the snapshot of a real one, receives the layers after it, and has the results of the real node

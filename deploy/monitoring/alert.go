@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/internal/domain/problems"
 )
 
 // Alert is a rule of Prometheus. Its texts are templates.

@@ -4,7 +4,7 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/units"
 
-	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/internal/domain/problems"
 )
 
 const rate = "[$__rate_interval]"

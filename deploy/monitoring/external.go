@@ -3,7 +3,7 @@ package monitoring
 import (
 	"time"
 
-	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/internal/domain/problems"
 )
 
 // OperatorResources is the operator's gauge of resources by kind, and by the reason of their

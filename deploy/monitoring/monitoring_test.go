@@ -22,8 +22,8 @@ import (
 	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/deploy/monitoring/check"
 	"github.com/smeshery/smeshery/deploy/monitoring/inventory"
-	"github.com/smeshery/smeshery/internal/node"
-	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/internal/app/node"
+	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )

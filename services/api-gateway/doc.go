@@ -1,7 +1,7 @@
 // Package apigateway serves the APIs of the network's existing clients: gRPC
 // spacemesh.v1, v2alpha1 and v2beta1, and JSON over HTTP (spec 09 §1–§10).
 //
-// It owns no tables. It reads those of the other services through internal/platform/store/read,
+// It owns no tables. It reads those of the other services through internal/domain/read,
 // requests their state in memory over the bus, and follows the stream of events for
 // subscriptions.
 //

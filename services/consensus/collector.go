@@ -3,7 +3,7 @@ package consensus
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/internal/platform/syncview"
+	"github.com/smeshery/smeshery/internal/domain/syncview"
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/platform/keyfile"
-	"github.com/smeshery/smeshery/internal/tools/snapshot"
-	"github.com/smeshery/smeshery/internal/tools/source"
+	"github.com/smeshery/smeshery/internal/app/tools/snapshot"
+	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/services/activation"
 )
 

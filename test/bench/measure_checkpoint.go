@@ -11,8 +11,8 @@ import (
 
 	v1 "github.com/spacemeshos/api/release/go/spacemesh/v1"
 
+	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/checkpoint"

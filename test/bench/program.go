@@ -14,10 +14,10 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/app/tools/process"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/testutil/ports"
-	"github.com/smeshery/smeshery/internal/tools/process"
 )
 
 // program is a child process.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/tools/testnet"
+	"github.com/smeshery/smeshery/internal/app/tools/testnet"
 )
 
 // continueExport starts a new go-spacemesh node on the snapshot of a Smeshery node, and waits until it has applied a

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/app/tools/testnet"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/tools/testnet"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

@@ -1,6 +1,6 @@
 package interop
 
-import "github.com/smeshery/smeshery/internal/tools/testnet"
+import "github.com/smeshery/smeshery/internal/app/tools/testnet"
 
 // checker has the checks of a network.
 type checker struct {

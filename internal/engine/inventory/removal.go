@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
 // failedPause is the time after which work that has failed is tried again.

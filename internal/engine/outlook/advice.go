@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/engine/forecast"
-	"github.com/smeshery/smeshery/internal/platform/schedule"
 )
 
 // Advice has changes of which each one alone makes a gap fit. Zero values are changes that do not.

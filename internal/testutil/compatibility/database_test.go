@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
@@ -94,7 +94,7 @@ func databaseOf(t *testing.T, url string, tree fs.FS) surface {
 	t.Helper()
 	conn, s := connect(t, url), newSurface()
 	prepared, all := 0, 0
-	for _, dir := range find(t, tree, `^(services|internal/platform)/.*/sql$`) {
+	for _, dir := range find(t, tree, `^(services|internal/(platform|domain))/.*/sql$`) {
 		sub, err := fs.Sub(tree, path.Dir(dir))
 		require.NoError(t, err)
 		statements, err := store.LoadStatements(sub)

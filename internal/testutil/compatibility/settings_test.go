@@ -13,7 +13,7 @@ func settingsOf(t *testing.T, tree fs.FS) surface {
 	t.Helper()
 	s := newSurface()
 	s.offers["network.json"] = true
-	for row := range strings.Lines(read(t, tree, "internal/config/settings.tsv")) {
+	for row := range strings.Lines(read(t, tree, find(t, tree, `/config/settings\.tsv$`)[0])) {
 		columns := strings.Split(row, "\t")
 		path, flag, kind := columns[0], columns[1], columns[2]
 		s.offers["setting "+path] = true

@@ -19,7 +19,7 @@ import (
 const module = "github.com/smeshery/smeshery/"
 
 // unshipped matches the packages of tests and generators.
-var unshipped = regexp.MustCompile(`test$|^(test|deploy|internal/(testutil|reference|tools/busgen))(/|$)`)
+var unshipped = regexp.MustCompile(`test$|^(test|deploy|internal/(testutil|app/reference|app/tools/busgen))(/|$)`)
 
 // exemptions match the functions that count as called, with all that they call. None of them decides a rule.
 var exemptions = []string{
@@ -28,16 +28,16 @@ var exemptions = []string{
 	// The console's templates call these.
 	`services/api-gateway/internal/console\.(frame\.(With|Verdict)|identitiesView\.(Position|RowCount))`,
 	// The generator of the reference lists the commands.
-	`internal/cli\.Commands`,
+	`internal/app/cli\.Commands`,
 	// The simulation runs the real services with these (ADR 0042).
 	`internal/platform/bus\.(NewMemory|Memory\.Connect)`,
 	`services/(consensus|gossip)\.Lead`,
 	`services/consensus\.Service\.Notify`,
 	// The benchmark generates and loads a history with these, which need the internals of their packages.
 	`pkg/vrf\.(NewDrawer|Drawer\.(Variants|Prove))`,
-	`internal/tools/snapshot\.Load`,
+	`internal/app/tools/snapshot\.Load`,
 	// The interop checks restart a testnet, and dial its nodes.
-	`internal/tools/testnet\.(Network\.Restart|Node\.Address)`,
+	`internal/app/tools/testnet\.(Network\.Restart|Node\.Address)`,
 	// The node streams these messages, and tests compare the streams with the layout of the whole message.
 	`pkg/wire\.(ResponseBatch|MeshHashes|MaliciousIDs|EpochATXs|EpochActiveSet)\.(Serialize|Hash)`,
 	// These messages have vectors, but no network sends them yet.

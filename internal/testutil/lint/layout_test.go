@@ -17,12 +17,13 @@ var layers = [][]string{
 	{"pkg"},
 	{"api", "internal/contract"},
 	{"internal/platform"},
+	{"internal/domain"},
 	{"internal/engine"},
 	{"services"},
-	{"internal/config"},
-	{"internal/node"},
-	{"internal/tools"},
-	{"internal/cli"},
+	{"internal/app/config"},
+	{"internal/app/node"},
+	{"internal/app/tools"},
+	{"internal/app/cli"},
 	{"cmd"},
 }
 

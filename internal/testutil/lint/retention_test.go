@@ -51,7 +51,7 @@ var untimedRetention = map[string][]string{
 	"It is a cache, and the value is read or computed again.": {
 		"internal/engine/postdata:evict",
 		"internal/engine/postdata:choiceTTL", "internal/platform/bus:streamsTTL",
-		"internal/platform/store/read/pagecache:evict", "internal/platform/store:serverTTL",
+		"internal/domain/read/pagecache:evict", "internal/platform/store:serverTTL",
 		"internal/platform/store:sizesTTL", "services/activation/internal/scheduler/poets:errorTTL",
 		"services/api-gateway/internal/monitor:settledTTL",
 	},

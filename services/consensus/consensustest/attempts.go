@@ -3,7 +3,7 @@ package consensustest
 import (
 	"context"
 
-	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
+	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

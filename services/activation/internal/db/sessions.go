@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 )
 
 // EndSession stores that a session of the console has ended, and deletes the rows that read.EndedSessions implies.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 )
 

@@ -6,7 +6,7 @@
 // changed, and htmx morphs it into the page, which retains focus and scroll position.
 //
 // The state of the node comes from package monitor, actions go to package actions, and the explorer reads
-// internal/platform/store/read. Only GET requests are allowed without the operator's role, and none changes
+// internal/domain/read. Only GET requests are allowed without the operator's role, and none changes
 // anything.
 //
 // Texts of rows and requests are escaped by html/template. Functions that return template.HTML format

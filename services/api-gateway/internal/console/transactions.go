@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/wire"
 	v2 "github.com/smeshery/smeshery/services/api-gateway/internal/v2"
 )

@@ -2,8 +2,8 @@ package monitor
 
 import (
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/problems"
-	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
 // turns knows whether a task only waits for others, which may take months and is no problem.

@@ -6,7 +6,7 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

@@ -6,7 +6,7 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	rpc "google.golang.org/genproto/googleapis/rpc/status"
 
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
+	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

@@ -2,7 +2,7 @@
 // messages of both have the same encoding, so the services of v2beta1 convert them and
 // use the handlers of v2alpha1.
 //
-// A list needs two queries (internal/platform/store/read): one for the page, one for the version of the
+// A list needs two queries (internal/domain/read): one for the page, one for the version of the
 // cached cursors. Streams read past rows by key, a page at a time, and never hold a
 // database connection while a client is slow.
 package v2

@@ -9,7 +9,7 @@ import (
 	"unicode"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/internal/domain/problems"
 )
 
 // In bytes. Discord refuses more than 2,000 characters.

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
+	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
 // hadData selects what is wrong with the identity's data, whether it ever had any that was not

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
 // Data that an identity had is not initialized again because its directory is missing at a start.

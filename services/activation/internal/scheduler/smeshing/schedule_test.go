@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/platform/schedule"
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
 )
 
 // The places of schedules in phases.all.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 )
 
 func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {

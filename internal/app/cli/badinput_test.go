@@ -1,0 +1,188 @@
+package cli
+
+import (
+	"encoding/hex"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
+
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
+)
+
+// refused runs smeshery standalone, which must exit with an error, and returns its stderr.
+func refused(t *testing.T, args ...string) string {
+	t.Helper()
+	stderr := new(output)
+	code := run(t.Context(), &env{stdout: io.Discard, stderr: stderr}, append([]string{
+		"standalone", "--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
+		"--metrics-listener", "127.0.0.1:0", "--poet-listener", porttest.Reserve(t),
+	}, args...))
+	require.Equal(t, exitError, code, "%v: %s", args, stderr)
+	return stderr.String()
+}
+
+// filesIn returns the names in a directory, except for the lock.
+func filesIn(t *testing.T, dir string) (names []string) {
+	t.Helper()
+	entries, err := os.ReadDir(dir)
+	if !os.IsNotExist(err) {
+		require.NoError(t, err)
+	}
+	for _, e := range entries {
+		if e.Name() != "LOCK" {
+			names = append(names, e.Name())
+		}
+	}
+	return names
+}
+
+func TestStandalone_RefusesInvalidSettings(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "net")
+	for args, want := range map[string]string{
+		"--layer-duration 0s":                       "--layer-duration (main.layer-duration): 0s, expected more than 0",
+		"--layer-duration 1s --layers-per-epoch 80": "hare terminates later",
+		"--layer-duration soon":                     `"--layer-duration" flag`,
+		"--layers-per-epoch 0":                      "--layers-per-epoch (main.layers-per-epoch): 0 layers",
+		"--layers-per-epoch -3":                     `"--layers-per-epoch" flag`,
+		"--layers-per-epoch 2":                      "--eligibility-confidence-param",
+		"--layers-per-epoch 4 --cycle-gap 13s": "--layers-per-epoch (main.layers-per-epoch): " +
+			"the beacon takes 24s, but an epoch of 4 layers of 6s is only 24s",
+		"--identities 0":                "--identities (smeshery.identities): 0 identities",
+		"--phase-shift 10h":             "--phase-shift (poet.phase-shift)",
+		"--cycle-gap 1m":                "--cycle-gap (poet.cycle-gap)",
+		"--cycle-gap 9s":                "--grace-period (poet.grace-period)",
+		"--grpc-json-listener nonsense": "--grpc-json-listener (api.grpc-json-listener)",
+		"--metrics-listener 127.0.0.1:99999": "--metrics-listener (smeshery.metrics-listener): " +
+			"\"127.0.0.1:99999\", expected an address",
+		"--log-level loud":           "--log-level (smeshery.log-level)",
+		"--log-encoder xml":          "--log-encoder",
+		"--smeshing-opts-numunits 0": "--smeshing-opts-numunits",
+		"--coinbase banana":          "--smeshing-coinbase",
+		"--preset moon":              "preset moon is not registered",
+		"--genesis-time yesterday":   `"--genesis-time" flag`,
+		"--genesis-time 2020-01-01T00:00:00Z": "--genesis-time (genesis.genesis-time): " +
+			"2020-01-01T00:00:00Z is in the past",
+		"--genesis-time 2999-01-01T00:00:00Z": "--genesis-time (genesis.genesis-time): " +
+			"2999-01-01T00:00:00Z is more than 24h0m0s away",
+		"--genesis-extra-data=":  "--genesis-extra-data",
+		"--smeshing-start=false": "--smeshing-start=false",
+		"--database nonsense":    "--database (smeshery.database)",
+		"--nats nonsense":        "--nats (smeshery.nats)",
+		"--target gossip":        "--target",
+		"--config nowhere.json":  "nowhere.json: no such file",
+		"--colour blue":          "unknown flag: --colour",
+	} {
+		stderr := refused(t, append([]string{"--data-dir", dir}, strings.Fields(args)...)...)
+		require.Contains(t, stderr, want, args)
+		require.Empty(t, filesIn(t, dir), "%s: nothing must be written", args)
+	}
+	require.Contains(t, refused(t, "--data-dir", "/proc/none"), "--data-dir: ")
+}
+
+func TestStandalone_RefusesPortsInUse(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer func() { _ = l.Close() }()
+	for _, flag := range []string{
+		"grpc-public-listener", "grpc-private-listener", "grpc-json-listener", "poet-listener", "metrics-listener",
+	} {
+		dir := filepath.Join(t.TempDir(), "net")
+		stderr := refused(t, "--data-dir", dir, "--"+flag, l.Addr().String())
+		require.Contains(t, stderr, "--"+flag)
+		require.Contains(t, stderr, "address already in use; use another address")
+		require.Empty(t, filesIn(t, dir), "no network must be created")
+	}
+}
+
+func TestStandalone_RefusesForeignDirectoryAndExposedKey(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "genesis.json"), []byte("{}"), 0o600))
+	require.Contains(t, refused(t, "--data-dir", dir), "belongs to another node or to a replay")
+	require.Equal(t, []string{"genesis.json"}, filesIn(t, dir))
+
+	dir = filepath.Join(t.TempDir(), "net")
+	keys := filepath.Join(dir, "identities")
+	require.NoError(t, os.MkdirAll(keys, 0o700))
+	exposed := filepath.Join(keys, "a.key")
+	//nolint:gosec // the mode under test
+	require.NoError(t, os.WriteFile(exposed, []byte(strings.Repeat("ab", 64)), 0o644))
+	stderr := refused(t, "--data-dir", dir)
+	require.Contains(t, stderr, exposed)
+	require.Contains(t, stderr, "chmod 600")
+	require.Equal(t, []string{"identities"}, filesIn(t, dir))
+}
+
+// A start on a full or read-only disk fails. Once that is fixed, the same command continues
+// with the same keys.
+func TestStandalone_FullOrReadOnlyDisk_AsRoot(t *testing.T) {
+	asroot.Require(t)
+	disk := place(t)
+	require.NoError(t, os.Mkdir(disk, 0o711))
+	require.NoError(t, unix.Mount("tmpfs", disk, "tmpfs", 0, "size=4m,mode=711"))
+	t.Cleanup(func() { _ = unix.Unmount(disk, unix.MNT_DETACH) })
+	dir := filepath.Join(disk, "net")
+	require.Contains(t, refused(t, "--data-dir", dir), "not enough disk space for a database in "+dir)
+	key, err := os.ReadFile(filepath.Join(dir, "identities", "local.key"))
+	require.NoError(t, err)
+
+	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT, "size=40m"))
+	require.Regexp(t, "not enough disk space for (a database|streams) in "+dir, refused(t, "--data-dir", dir))
+
+	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT|unix.MS_RDONLY, ""))
+	require.Contains(t, refused(t, "--data-dir", dir),
+		"--data-dir: open "+filepath.Join(dir, "LOCK")+": read-only file system")
+	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT, "size=4g"))
+	out, stop := start(t, "standalone", "--data-dir", dir,
+		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
+		"--metrics-listener", "127.0.0.1:0", "--poet-listener", porttest.Reserve(t))
+	await(t, out, `identity local [0-9a-f]{8}: `)
+	require.Contains(t, out.String(), "resumed, genesis")
+	require.Zero(t, stop(), out)
+	again, err := os.ReadFile(filepath.Join(dir, "identities", "local.key"))
+	require.NoError(t, err)
+	require.Equal(t, key, again)
+}
+
+// A start refuses the database of another network, and does not change PoST data of another
+// identity, which the live view reports.
+func TestStandalone_DatabaseOrDataOfOthers(t *testing.T) {
+	ports := func(poet string) []string {
+		return []string{
+			"standalone", "--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
+			"--metrics-listener", "127.0.0.1:0", "--poet-listener", poet,
+		}
+	}
+	first, second, poet := place(t), place(t), porttest.Reserve(t)
+	out, stop := start(t, append(ports(poet), "--data-dir", first)...)
+	await(t, out, `identity local [0-9a-f]{8}: waiting for the PoET`)
+	database := "host=" + filepath.Join(first, "postgres", "run") + " dbname=smeshery"
+	stderr := refused(t, "--data-dir", second, "--genesis-extra-data", "second", "--database", database)
+	require.Contains(t, stderr, "--database: the database belongs to another network: expected genesis id")
+	require.Zero(t, stop(), out)
+
+	ids, err := keyfile.Load(filepath.Join(first, "identities"))
+	require.NoError(t, err)
+	others, err := keyfile.Load(filepath.Join(second, "identities"))
+	require.NoError(t, err)
+	dir := func(base string, id keyfile.Identity) string {
+		node := id.Key.NodeID()
+		return filepath.Join(base, "post", hex.EncodeToString(node[:]))
+	}
+	require.NoError(t, os.CopyFS(dir(second, others[0]), os.DirFS(dir(first, ids[0]))))
+	before, err := os.ReadFile(filepath.Join(dir(second, others[0]), "postdata_metadata.json"))
+	require.NoError(t, err)
+	out, stop = start(t, append(ports(poet), "--data-dir", second)...)
+	await(t, out, `identity local [0-9a-f]{8}: initializing \(.*the data belongs to another identity`)
+	require.Zero(t, stop(), out)
+	after, err := os.ReadFile(filepath.Join(dir(second, others[0]), "postdata_metadata.json"))
+	require.NoError(t, err)
+	require.Equal(t, before, after)
+}

@@ -1,0 +1,91 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"syscall"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/internal/app/node"
+	"github.com/smeshery/smeshery/internal/app/node/datadir"
+)
+
+const configText = `Reads the configuration as a node does: the defaults of --preset (-p; mainnet without
+it), overridden by the file of --config (-c), then by variables such as
+SMESHERY_MAIN_LAYER_DURATION, then by flags. The network of an existing data
+directory applies too.`
+
+func configCommand(e *env) *cobra.Command {
+	c := e.parent("config", "check and print the configuration of a node", configText)
+	for _, s := range []struct {
+		name, summary string
+		run           func(*env, *config.Config) (int, error)
+	}{
+		{"check", "report all invalid settings; the exit code is 2 then", configCheck},
+		{"print", "print the settings with which a node runs, as a configuration file", configPrint},
+		{"diff", "print the settings that differ from the preset, or from mainnet", configDiff},
+	} {
+		help := func() string {
+			return fmt.Sprintf("Usage: smeshery config %s [flags of smeshery run]\n\n%s\n", s.name, configText)
+		}
+		run := func(_ context.Context, cfg *config.Config) (int, error) {
+			cfg, err := asStarted(cfg)
+			if err != nil {
+				return exitError, err
+			}
+			return s.run(e, cfg)
+		}
+		c.AddCommand(e.configured(s.name, s.summary, help, config.Input{}, run))
+	}
+	return c
+}
+
+// asStarted applies the data directory to a configuration, if a start would.
+func asStarted(cfg *config.Config) (*config.Config, error) {
+	if standalone := cfg.Main.Standalone && len(cfg.Smeshery.Targets) == 0; !standalone && !wholeNode(cfg) {
+		return cfg, nil
+	}
+	resumed, err := datadir.Resume(cfg, time.Now())
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) { // Check reports the latter
+		return cfg, nil
+	}
+	return resumed, err
+}
+
+func configCheck(e *env, cfg *config.Config) (int, error) {
+	for _, n := range cfg.Notes() {
+		fmt.Fprintf(e.stderr, "note: %s\n", n)
+	}
+	if err := node.Check(cfg); err != nil {
+		return exitError, err
+	}
+	fmt.Fprintln(e.stdout, "the configuration is valid")
+	return exitOK, nil
+}
+
+func configPrint(e *env, cfg *config.Config) (int, error) {
+	file, err := cfg.Export()
+	if err != nil {
+		return exitError, err
+	}
+	_, err = e.stdout.Write(file)
+	return exitOK, err
+}
+
+func configDiff(e *env, cfg *config.Config) (int, error) {
+	changes, err := cfg.Changes()
+	if err != nil {
+		return exitError, err
+	}
+	table := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
+	for _, c := range changes {
+		fmt.Fprintf(table, "%s\t%s\t→ %s\n", c.Path, c.Default, c.Value)
+	}
+	return exitOK, table.Flush()
+}

@@ -1,0 +1,83 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+)
+
+func identityCommand(e *env) *cobra.Command {
+	return e.parent("identity", "inspect and change identities, their keys and their PoST data",
+		"Commands use the API of a running node. Only for a stopped node do they use its files and its database.",
+		identityList(e), identityInfo(e), identityCreate(e), identityInitialize(e), identityCheckData(e),
+		identitySchedule(e), identityExport(e), identityImport(e), identityPack(e), identityUnits(e),
+		identityResume(e))
+}
+
+// identityFlags are the flags that identity commands share.
+type identityFlags struct {
+	command  *cobra.Command
+	set      *pflag.FlagSet
+	dir      *string
+	database *string
+	config   *string
+	rest     []string
+}
+
+func newIdentityFlags(use, summary, text string) *identityFlags {
+	c := &cobra.Command{Use: use, Short: summary, Long: text}
+	fs := c.Flags()
+	return &identityFlags{command: c, set: fs, dir: dataDirFlag(fs)}
+}
+
+func (f *identityFlags) withDatabase() *identityFlags {
+	f.database = f.set.String("database", "",
+		"`URL` of the stopped node's Postgres, if it is not in the data directory")
+	f.config = f.set.String("config", "",
+		"configuration `file` of the node's network; default is that of the data directory")
+	return f
+}
+
+// parse checks the number of arguments and sets the default of --data-dir.
+func (f *identityFlags) parse(args []string, least, most int) error {
+	f.rest = args
+	switch {
+	case len(f.rest) < least:
+		return usagef("missing argument")
+	case most >= 0 && len(f.rest) > most:
+		return usagef("unexpected argument %q", f.rest[most])
+	}
+	return defaultDataDir(f.dir)
+}
+
+func (f *identityFlags) keys() string { return filepath.Join(*f.dir, keyfile.Dir) }
+
+// loadKeys reads the key files of a data directory.
+func loadKeys(dir string) ([]keyfile.Identity, error) {
+	found, err := keyfile.Load(filepath.Join(dir, keyfile.Dir))
+	if errors.Is(err, keyfile.ErrExposed) {
+		err = fmt.Errorf("%w; run `chmod 600` on it if no other user has read it", err)
+	}
+	return found, err
+}
+
+// findKey returns the identity with a file name or id.
+func findKey(dir, name string) (keyfile.Identity, error) {
+	found, err := loadKeys(dir)
+	if err != nil {
+		return keyfile.Identity{}, err
+	}
+	i := slices.IndexFunc(found, func(k keyfile.Identity) bool {
+		return k.Name == name || k.Name == name+".key" || k.Key.NodeID().String() == name
+	})
+	if i < 0 {
+		return keyfile.Identity{}, fmt.Errorf("identity %s not found in %s", name, filepath.Join(dir, keyfile.Dir))
+	}
+	return found[i], nil
+}

@@ -1,0 +1,124 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
+)
+
+func identitySchedule(e *env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "schedule SCHEDULE IDENTITY … [flags]", Short: "change the PoET schedule of identities",
+		Long: `Has a running node register identities with the PoETs of another schedule. SCHEDULE is a name
+from "smeshery node schedules", auto, which divides each disk among the schedules, or - for the
+node's setting. IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'.
+
+Each identity finishes its pending ATX first. If the change may cost an epoch, as one to an
+earlier phase does, the command asks before it changes anything.`,
+	}
+	n := newNodeClient(e, c.Flags(), dataDirFlag(c.Flags()))
+	c.Flags().BoolVar(&n.asJSON, "json", false, "print the reply as JSON")
+	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
+	yes := c.Flags().Bool("yes", false, "accept the loss of an epoch without a question")
+	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
+		if len(args) < 2 || slices.Contains(args, "") {
+			return exitError, usagef("expected a schedule and at least one identity")
+		}
+		r := &pb.SetScheduleRequest{Identities: args[1:], DryRun: true}
+		if args[0] != schedule.Unset {
+			r.Schedule = args[0]
+		}
+		reply, err := setSchedule(ctx, n, r)
+		if err == nil && !*dryRun {
+			if r.AcceptLostEpoch, err = confirmCost(e, *yes, reply); err == nil {
+				r.DryRun = false
+				reply, err = setSchedule(ctx, n, r)
+			}
+		}
+		if err != nil {
+			return exitError, err
+		}
+		return n.print(reply, func(w io.Writer) { showScheduleChanges(w, reply) })
+	})
+}
+
+func setSchedule(
+	ctx context.Context, n *nodeClient, r *pb.SetScheduleRequest,
+) (reply *pb.SetScheduleResponse, err error) {
+	err = n.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
+		reply, err = pb.NewActionServiceClient(conn).SetSchedule(ctx, r)
+		return err
+	})
+	return reply, err
+}
+
+// confirmCost asks if a dry run has found changes that are not free, and reports whether it has.
+func confirmCost(e *env, yes bool, dryRun *pb.SetScheduleResponse) (costly bool, err error) {
+	var lines []string
+	for _, c := range dryRun.Changes {
+		if c.Cost != pb.ScheduleCost_SCHEDULE_COST_FREE {
+			lines = append(lines, changeText(c))
+		}
+	}
+	if len(lines) == 0 {
+		return false, nil
+	}
+	return true, confirm(e, yes, strings.Join(lines, "\n"))
+}
+
+// namedIdentities is how many identities of a change are named.
+const namedIdentities = 3
+
+func changeText(c *pb.ScheduleChange) string {
+	who := strings.Join(c.Identities[:min(len(c.Identities), namedIdentities)], ", ")
+	if more := len(c.Identities) - namedIdentities; more > 0 {
+		who += fmt.Sprintf(" and %d more", more)
+	}
+	cost := "costs no epoch"
+	switch c.Cost {
+	case pb.ScheduleCost_SCHEDULE_COST_TIGHT:
+		cost = "costs an epoch unless the pending ATX is published before the registration closes"
+	case pb.ScheduleCost_SCHEDULE_COST_LOSES_EPOCH:
+		cost = fmt.Sprintf("costs an epoch: no rewards in epoch %d", c.PublishEpoch)
+	}
+	return fmt.Sprintf("%s: from %s to %s %s. The registration for the ATX of epoch %d closes at %s.",
+		who, c.From, c.To, cost, c.PublishEpoch, localTime(c.RegistrationCloses))
+}
+
+func showScheduleChanges(w io.Writer, r *pb.SetScheduleResponse) {
+	for _, c := range r.Changes {
+		printRow(w, changeText(c))
+	}
+	if len(r.Changes) == 0 {
+		fmt.Fprintln(w, "No identity gets another schedule now.")
+	}
+	for _, text := range r.Warnings {
+		printRow(w, "warning: "+text)
+	}
+	showOutcome(w, r.Action)
+}
+
+func nodeSchedules(e *env) *cobra.Command {
+	return nodeCall(e, "schedules", "list PoET schedules with their next gaps",
+		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Status, error) {
+			s, err := pb.NewNodeServiceClient(c).GetStatus(ctx, new(pb.GetStatusRequest))
+			return &pb.Status{Schedules: s.GetSchedules()}, err
+		}, showSchedules)
+}
+
+func showSchedules(w io.Writer, s *pb.Status) {
+	printRow(w, "name", "identities", "phase shift", "cycle gap", "grace period", "gap opens", "gap closes", "PoETs")
+	for _, c := range s.Schedules {
+		printRow(w, c.Name, c.Identities, c.PhaseShift.AsDuration(), c.CycleGap.AsDuration(),
+			c.GracePeriod.AsDuration(), localTime(c.NextGap.GetOpens()), localTime(c.NextGap.GetCloses()),
+			strings.Join(c.Poets, ", "))
+	}
+}

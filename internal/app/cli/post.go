@@ -1,0 +1,182 @@
+package cli
+
+import (
+	"encoding/base64"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// postKeyFile is the key file that post init creates next to the data.
+const postKeyFile = "identity.key"
+
+func postCommand(e *env) *cobra.Command {
+	return e.parent("post", "initialize, prove and verify PoST data manually", "",
+		postInit(e), postProve(e), postVerify(e), postInfo(e), postProviders(e), postBench(e), postServiceFlags(e),
+		postNonce(e), postRepair(e), postMerge(e), postReset(e))
+}
+
+// postFlags are the flags that commands on PoST data share.
+type postFlags struct {
+	command       *cobra.Command
+	set           *pflag.FlagSet
+	dir, preset   *string
+	labelsPerUnit *uint64
+	scryptN       *uint64
+	json          bool
+}
+
+func (f *postFlags) jsonFlag() { f.set.BoolVar(&f.json, "json", false, "print the result as JSON") }
+
+func (f *postFlags) yesFlag(what string) *bool {
+	return f.set.Bool("yes", false, "do not ask before "+what)
+}
+
+// messages returns where text goes, so that it is not mixed with JSON.
+func (f *postFlags) messages(e *env) io.Writer {
+	if f.json {
+		return e.stderr
+	}
+	return e.stdout
+}
+
+func newPostFlags(use, summary, text string) *postFlags {
+	c := &cobra.Command{Use: use, Short: summary, Long: text}
+	fs := c.Flags()
+	fs.SetNormalizeFunc(postcliNames)
+	return &postFlags{
+		command: c, set: fs, dir: fs.String("dir", "", "`directory` of the PoST data"),
+		preset:        fs.String("preset", network.MainnetName, "`network` whose parameters to use"),
+		labelsPerUnit: fs.Uint64("labels-per-unit", 0, "`number` of labels per unit; default is the network's"),
+		scryptN:       fs.Uint64("scrypt-n", 0, "scrypt `N` of a label; default is the network's"),
+	}
+}
+
+// parse returns the network's parameters, with those that flags override.
+func (f *postFlags) parse(args []string) (post.Params, error) {
+	if err := noArguments(args); err != nil {
+		return post.Params{}, err
+	}
+	if *f.dir == "" {
+		return post.Params{}, usagef("--dir is missing")
+	}
+	if threads, _ := f.set.GetInt("threads"); threads < 0 { // some commands have none
+		return post.Params{}, usagef("--threads: %d is negative", threads)
+	}
+	n, err := network.Preset(*f.preset)
+	if err != nil {
+		return post.Params{}, errUsage{err}
+	}
+	p := post.Params{
+		MinNumUnits: n.Post.MinNumUnits, MaxNumUnits: n.Post.MaxNumUnits, LabelsPerUnit: n.Post.LabelsPerUnit,
+		K1: n.Post.K1, K2: n.Post.K2, K3: n.Post.K3, PowDifficulty: n.Post.PowDifficulty,
+		Scrypt: post.Scrypt{N: uint64(n.Post.ScryptN), R: 1, P: 1},
+	}
+	if *f.labelsPerUnit > 0 {
+		p.LabelsPerUnit = *f.labelsPerUnit
+	}
+	if n := *f.scryptN; n == 1 || n&(n-1) != 0 {
+		return post.Params{}, usagef("--scrypt-n: %d, expected a power of two from 2 on", n)
+	}
+	if *f.scryptN > 0 {
+		p.Scrypt.N = *f.scryptN
+	}
+	return p, nil
+}
+
+// cost returns the scrypt cost of the labels in the directory; that of the flags if there are none.
+func (f *postFlags) cost(meta *post.Metadata, params *post.Params) (post.Scrypt, error) {
+	if labels, err := postdata.HasLabels(postdata.At(*f.dir)); err != nil || !labels {
+		return params.Scrypt, err
+	}
+	return postdata.FindCost(postdata.At(*f.dir), meta)
+}
+
+// checkCost fails if the directory has labels of another network's cost: all would seem to be wrong.
+// Missing and damaged files are left to the command.
+func checkCost(dir string, params *post.Params) error {
+	if meta, _ := postdata.LoadMetadata(postdata.At(dir)); meta != nil {
+		if cost, err := postdata.FindCost(postdata.At(dir), meta); err == nil && cost.N != params.Scrypt.N {
+			return fmt.Errorf("the labels in %s have scrypt N %d, not %d: set --preset or --scrypt-n",
+				dir, cost.N, params.Scrypt.N)
+		}
+	}
+	return nil
+}
+
+// checkLabels fails if a command would overwrite or continue labels that it only takes for wrong.
+func (f *postFlags) checkLabels(params *post.Params) error {
+	meta, _ := f.metadata()
+	if err := checkCost(*f.dir, params); err != nil || meta == nil {
+		return err
+	}
+	return postdata.Foreign(postdata.At(*f.dir), meta, params.Scrypt)
+}
+
+// isSet reports whether a flag is on the command line.
+func (f *postFlags) isSet(name string) bool { return f.set.Changed(name) }
+
+// metadata reads the directory's metadata; nil if there is none.
+func (f *postFlags) metadata() (*post.Metadata, error) {
+	m, err := postdata.LoadMetadata(postdata.At(*f.dir))
+	if errors.Is(err, postdata.ErrMetadataMissing) {
+		return nil, nil
+	}
+	return m, err
+}
+
+// key returns the identity of the key file next to the data; ok is false without one.
+func (f *postFlags) key() (id wire.NodeID, ok bool, err error) {
+	raw, err := os.ReadFile(filepath.Join(*f.dir, postKeyFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return id, false, nil
+	}
+	if err != nil {
+		return id, false, fmt.Errorf("%s: %w", postKeyFile, err)
+	}
+	key, err := keyfile.Parse(raw)
+	if err != nil {
+		return id, false, fmt.Errorf("%s: %w", postKeyFile, err)
+	}
+	return key.NodeID(), true, nil
+}
+
+// createKey creates an identity and stores its key next to the data.
+func (f *postFlags) createKey(seed [32]byte) (wire.NodeID, error) {
+	key := signing.NewKey(seed)
+	if err := os.MkdirAll(*f.dir, 0o700); err != nil {
+		return wire.NodeID{}, err
+	}
+	return key.NodeID(), keyfile.Store(*f.dir, keyfile.Identity{Name: postKeyFile, Key: key})
+}
+
+// id32 parses 32 bytes in hex or base64.
+func id32(name, text string) (out [32]byte, err error) {
+	raw, err := hex.DecodeString(strings.TrimPrefix(text, "0x"))
+	if err != nil {
+		raw, err = base64.StdEncoding.DecodeString(text)
+	}
+	if err != nil || len(raw) != 32 {
+		return out, usagef("--%s: %q is not 32 bytes in hex or base64", name, text)
+	}
+	return [32]byte(raw), nil
+}
+
+// postThreads is three quarters of the cores.
+func postThreads() int { return max(1, runtime.GOMAXPROCS(0)*3/4) }

@@ -1,0 +1,260 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/internal/app/node"
+	"github.com/smeshery/smeshery/internal/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/app/tools/snapshot"
+	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+)
+
+const snapshotImportText = `Starts a node from the history of another one, instead of syncing it. The snapshot is the
+state.sql of a go-spacemesh node, or a file of snapshot export. It may be compressed with zstd,
+and may be an http or https URL. You trust its author: only the genesis, the chain of layer
+hashes, the ids of all objects and a random sample of signatures are checked.
+
+The node must be stopped, and must have no history yet. Its keys and signing records are not
+changed. Name its network with the settings of smeshery run, such as --config or --preset.
+
+If the import is interrupted or killed, the same command resumes it, and also the download. The
+node does not start until the import has finished.
+See "Starting from a snapshot" in docs/operations.`
+
+const snapshotExportText = `Writes the history of a node to a new FILE, for snapshot import. The node may run meanwhile.
+FILE is a state.sql in the schema of go-spacemesh, and is compressed if its name ends with .zst.
+It has only what the whole network knows: no keys and no signing records.`
+
+func snapshotCommand(e *env) *cobra.Command {
+	return e.parent("snapshot", "start a node from the history of another", "",
+		snapshotImportCommand(e), snapshotExportCommand(e), snapshotDiscardCommand(e))
+}
+
+// snapshotNode declares the settings of a node as flags, and returns a function that resolves them.
+func snapshotNode(c *cobra.Command, database string) func() (*config.Config, error) {
+	var args []string
+	shown := map[string]string{
+		"data-dir": "`directory` of the node", "config": "configuration `FILE` of the node",
+		"preset": "`NAME` of the network (default mainnet)", "database": database,
+	}
+	recordSettings(&args).VisitAll(func(s *pflag.Flag) {
+		s.Usage, s.Hidden, s.DefValue = shown[s.Name], shown[s.Name] == "", ""
+		c.Flags().AddFlag(s)
+	})
+	completePresets(c)
+	return func() (*config.Config, error) {
+		cfg, _, err := config.Resolve(config.Input{Optional: true, Environ: os.Environ(), Args: args})
+		if err != nil {
+			return nil, errUsage{err}
+		}
+		return asStarted(cfg)
+	}
+}
+
+const ownerText = "`URL` of an external Postgres, with the login of smeshery migrate"
+
+// ownerURL is empty for a private Postgres.
+func ownerURL(cfg *config.Config) string {
+	return cmp.Or(cfg.Smeshery.DatabaseAdmin, cfg.Smeshery.Database)
+}
+
+// oneArgument returns an error unless there is exactly one.
+func oneArgument(args []string, what string) error {
+	if len(args) == 0 {
+		return usagef("missing argument: %s", what)
+	}
+	return noArguments(args[1:])
+}
+
+func snapshotImportCommand(e *env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "import FILE|URL [flags]", Short: "load a snapshot into a new node", Long: snapshotImportText,
+	}
+	var o snapshot.Options
+	c.Flags().IntVar(&o.Sample, "sample", 2000,
+		"verify the signatures of `N` random ATXs and N ballots; 0 for a generated history")
+	c.Flags().StringVar(&o.WorkDir, "work-dir", "",
+		"`directory` for the download and the decompressed file (default the data directory)")
+	ifEmpty := c.Flags().Bool("if-empty", false, "do nothing, and succeed, if the node has a history")
+	settings := snapshotNode(c, ownerText)
+	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
+		if err := oneArgument(args, "the path or URL of a snapshot"); err != nil {
+			return exitError, err
+		}
+		if o.Sample < 0 {
+			return exitError, usagef("--sample %d, expected 0 or more", o.Sample)
+		}
+		cfg, err := settings()
+		if err != nil {
+			return exitError, err
+		}
+		err = importSnapshot(ctx, e, cfg, args[0], o)
+		if *ifEmpty && errors.Is(err, snapshot.ErrHistory) {
+			fmt.Fprintln(e.stdout, "this node has a history; nothing was imported")
+			return exitOK, nil
+		}
+		return exitError * bit(err != nil), err
+	})
+}
+
+func importSnapshot(ctx context.Context, e *env, cfg *config.Config, from string, o snapshot.Options) (err error) {
+	if o.Network, err = cfg.Params(); err != nil {
+		return err
+	}
+	if o.Network.Genesis.Time.IsZero() {
+		return usagef("the genesis time is missing; name the network with --config, as for smeshery run")
+	}
+	dir := cfg.Main.DataFolder
+	if o.WorkDir = cmp.Or(o.WorkDir, dir); ownerURL(cfg) == "" {
+		o.DatabaseDir = dir
+		if err := node.CheckDir(dir, o.Network.Genesis); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	if source.LacksLog(from) {
+		fmt.Fprintf(e.stderr, "note: %s: %s\n", from, source.LogHint)
+	}
+	url, stop, err := reachNewDatabase(ctx, ownerURL(cfg), dir)
+	if err != nil {
+		return err
+	}
+	defer stop()
+	b, began := newSteps(e), time.Now()
+	o.Database, o.Progress = url, b.show
+	report, err := snapshot.Import(ctx, from, o)
+	if b.close(); report != nil {
+		printImport(e.stdout, report, &o, time.Since(began))
+	}
+	return err
+}
+
+// reachNewDatabase is reachDatabase for a data directory that may not exist yet.
+func reachNewDatabase(ctx context.Context, url, dir string) (_ string, stop func(), err error) {
+	if url == "" {
+		if err := datadir.Check(dir); err != nil {
+			return "", nil, err
+		}
+		// Postgres may run as another user in a subdirectory.
+		if err := os.MkdirAll(dir, 0o711); err != nil {
+			return "", nil, fmt.Errorf("--data-dir: %w", err)
+		}
+	}
+	return reachDatabase(ctx, url, dir)
+}
+
+func printImport(out io.Writer, r *snapshot.Report, o *snapshot.Options, took time.Duration) {
+	fmt.Fprintf(out, "imported   %s, in %v", rowCounts(r.Rows), took.Round(100*time.Millisecond))
+	if r.Resumed {
+		fmt.Fprint(out, " (resumed)")
+	}
+	fmt.Fprintf(out, "\nlast layer %v\n  hash       %x\n  state root %x\n", r.Tip, r.Hash[:], r.Root[:])
+	genesis := o.Network.Genesis.ID()
+	fmt.Fprintf(out, "checked    the chain of layer hashes from layer %v; the ids of all objects\n", r.First)
+	if r.ATXs+r.Ballots > 0 {
+		fmt.Fprintf(out, "           genesis id %x; a random sample of %d ATXs and %d ballots, with signatures\n",
+			genesis[:], r.ATXs, r.Ballots)
+	} else {
+		fmt.Fprintln(out, "           no sample, and therefore not the genesis id")
+	}
+	fmt.Fprint(out, `trusted    all other signatures and weights; PoST and PoET proofs, eligibilities, certificates and
+           malfeasance proofs; beacons and the validity of blocks; accounts, rewards and results
+           of transactions; that nothing is missing
+`)
+	for _, note := range r.Notes {
+		fmt.Fprintf(out, "note: %s\n", note)
+	}
+	fmt.Fprintln(out, "Compare the hash and the state root with a node that you trust. "+
+		"Then start the node; it syncs the rest.")
+}
+
+func rowCounts(rows map[source.Kind]int) string {
+	var parts []string
+	for _, k := range []source.Kind{source.ATXs, source.Ballots, source.Blocks, source.Transactions} {
+		parts = append(parts, fmt.Sprintf("%d %s", rows[k], k))
+	}
+	return strings.Replace(strings.Join(parts, ", "), string(source.ATXs), "ATXs", 1)
+}
+
+func snapshotExportCommand(e *env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "export FILE [flags]", Short: "write the history of a node to a file", Long: snapshotExportText,
+	}
+	settings := snapshotNode(c, "`URL` of an external Postgres")
+	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
+		if err := oneArgument(args, "the file to write"); err != nil {
+			return exitError, err
+		}
+		cfg, err := settings()
+		if err != nil {
+			return exitError, err
+		}
+		url, stop, err := reachExisting(ctx, cmp.Or(cfg.Smeshery.Database, ownerURL(cfg)), cfg.Main.DataFolder)
+		if errors.Is(err, postgres.ErrInUse) {
+			stop = func() {}
+			url, err = postgres.Running(postgres.Config{Dir: filepath.Join(cfg.Main.DataFolder, postgres.Dir)})
+		}
+		if err != nil {
+			return exitError, err
+		}
+		defer stop()
+		b := newSteps(e)
+		rows, err := snapshot.Export(ctx, url, args[0], b.show)
+		if b.close(); err != nil {
+			return exitError, err
+		}
+		fmt.Fprintf(e.stdout, "wrote %s to %s\n", rowCounts(rows), args[0])
+		return exitOK, nil
+	})
+}
+
+// reachExisting is reachDatabase, but creates no database.
+func reachExisting(ctx context.Context, url, dir string) (_ string, stop func(), err error) {
+	if _, err := os.Stat(filepath.Join(dir, postgres.Dir)); url == "" && errors.Is(err, fs.ErrNotExist) {
+		return "", nil, usagef("%s has no database; name the node with --data-dir or --database", dir)
+	}
+	return reachDatabase(ctx, url, dir)
+}
+
+func snapshotDiscardCommand(e *env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "discard [flags]", Short: "delete what an unfinished import has loaded",
+		Long: "Deletes what an unfinished import has loaded, so that the node can start and sync. It never\n" +
+			"deletes the history of a finished import or of a node, nor keys or signing records.",
+	}
+	settings := snapshotNode(c, ownerText)
+	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
+		if err := noArguments(args); err != nil {
+			return exitError, err
+		}
+		cfg, err := settings()
+		if err != nil {
+			return exitError, err
+		}
+		url, stop, err := reachExisting(ctx, ownerURL(cfg), cfg.Main.DataFolder)
+		if err != nil {
+			return exitError, err
+		}
+		defer stop()
+		b := newSteps(e)
+		err = snapshot.Discard(ctx, url, b.show)
+		if b.close(); err != nil {
+			return exitError, err
+		}
+		fmt.Fprintln(e.stdout, "the unfinished import was discarded")
+		return exitOK, nil
+	})
+}

@@ -1,0 +1,321 @@
+package cli
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/internal/app/node/datadir"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/wallet"
+)
+
+func walletCommand(e *env) *cobra.Command {
+	return e.parent("wallet", "manage accounts and send coins", "",
+		walletCreate(e), walletShow(e), walletAddress(e), walletBalance(e), walletSpawn(e), walletSend(e))
+}
+
+// walletFlags are the flags that wallet commands share.
+type walletFlags struct {
+	command             *cobra.Command
+	set                 *pflag.FlagSet
+	file, dir, password *string
+	hrp, api            *string
+	account             *uint
+	full, private       *bool
+	parent              *bool
+	gasPrice            *uint64
+	wait                *bool
+	timeout             *time.Duration
+	rest                []string
+}
+
+func newWalletFlags(use, summary, text string) *walletFlags {
+	c := &cobra.Command{Use: use, Short: summary, Long: text}
+	fs := c.Flags()
+	return &walletFlags{
+		command: c, set: fs, file: fs.String("file", "", "wallet `file`, in smcli's format"),
+		dir: fs.String("data-dir", "",
+			"data `directory` of a node, to use its wallet; default ~/smeshery/standalone"),
+		password: fs.String("password-file", "",
+			"`file` with the password in its first line; default is to ask on the terminal"),
+	}
+}
+
+func (f *walletFlags) parse(args []string) error {
+	f.rest = args
+	if *f.file != "" && *f.dir != "" {
+		return usagef("--file and --data-dir cannot be used together")
+	}
+	return nil
+}
+
+func (f *walletFlags) noArguments() error {
+	if len(f.rest) > 0 {
+		return usagef("unexpected argument %q", f.rest[0])
+	}
+	return nil
+}
+
+// path returns the path of the wallet that the flags select.
+func (f *walletFlags) path() (string, error) {
+	switch {
+	case *f.file != "":
+		return *f.file, nil
+	case *f.dir != "":
+		return filepath.Join(*f.dir, datadir.WalletFile), nil
+	}
+	home, err := os.UserHomeDir()
+	return filepath.Join(home, "smeshery", "standalone", datadir.WalletFile), err
+}
+
+// open opens the wallet. It asks for the password unless that is empty or in a file.
+func (f *walletFlags) open(e *env) (wallet.Secrets, error) {
+	path, err := f.path()
+	if err != nil {
+		return wallet.Secrets{}, err
+	}
+	raw, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return wallet.Secrets{}, fmt.Errorf("wallet %s not found; select one with --file or --data-dir, "+
+			"or create one with smeshery wallet create", path)
+	}
+	if err != nil {
+		return wallet.Secrets{}, err
+	}
+	file, err := wallet.Parse(raw)
+	if err != nil {
+		return wallet.Secrets{}, fmt.Errorf("%s is not a wallet: %w", path, err)
+	}
+	if file.Weak() {
+		fmt.Fprintf(e.stderr, "warning: the key derivation of %s is weak, so its password is easy to guess\n", path)
+	}
+	if *f.password != "" {
+		password, err := firstLine(*f.password)
+		if err != nil {
+			return wallet.Secrets{}, err
+		}
+		return decrypt(path, &file, password)
+	}
+	if s, err := wallet.Open(&file, ""); err == nil {
+		return s, nil
+	}
+	password, err := askHidden(e, "password of "+path+": ")
+	if err != nil {
+		return wallet.Secrets{}, err
+	}
+	return decrypt(path, &file, password)
+}
+
+func decrypt(path string, file *wallet.File, password string) (wallet.Secrets, error) {
+	s, err := wallet.Open(file, password)
+	if errors.Is(err, wallet.ErrPassword) {
+		return s, fmt.Errorf("wrong password for %s, or the file is damaged", path)
+	}
+	if err != nil {
+		return s, fmt.Errorf("%s: %w", path, err)
+	}
+	return s, nil
+}
+
+func firstLine(path string) (string, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return "", err
+	}
+	line, _, _ := strings.Cut(string(raw), "\n")
+	return strings.TrimSuffix(line, "\r"), nil
+}
+
+func walletCreate(e *env) *cobra.Command {
+	f := newWalletFlags("create [N] [flags]", "create a wallet with N accounts",
+		`Creates a wallet file with N accounts (default 1), in smcli's format. Its mnemonic is new,
+or that of --words-file. Write the mnemonic down: it restores the accounts.`)
+	words := f.set.String("words-file", "", "`file` with the mnemonic of a wallet to restore")
+	show := f.set.Bool("show-words", false, "print the mnemonic of the new wallet")
+	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
+		if err := f.parse(args); err != nil {
+			return exitError, err
+		}
+		n := 1
+		if len(f.rest) > 1 {
+			return exitError, usagef("unexpected argument %q", f.rest[1])
+		}
+		var err error
+		if len(f.rest) == 1 {
+			if n, err = strconv.Atoi(f.rest[0]); err != nil || n < 0 || n > wallet.MaxAccounts {
+				return exitError, usagef("%q, expected a number of accounts from 0 to %d",
+					f.rest[0], wallet.MaxAccounts)
+			}
+		}
+		path, err := newWalletPath(f)
+		if err != nil {
+			return exitError, err
+		}
+		var s wallet.Secrets
+		if *words != "" {
+			var line string
+			if line, err = firstLine(*words); err == nil {
+				s, err = wallet.Derive(line, n, time.Now())
+			}
+		} else {
+			s, err = datadir.NewWallet(n, time.Now(), rand.Reader)
+		}
+		if err != nil {
+			return exitError, err
+		}
+		password, err := newPassword(e, f)
+		if err != nil {
+			return exitError, err
+		}
+		if err := datadir.SaveWallet(path, &s, password, time.Now(), rand.Reader); err != nil {
+			return exitError, err
+		}
+		fmt.Fprintln(e.stdout, path)
+		if *show {
+			fmt.Fprintln(e.stdout, s.Mnemonic)
+		}
+		return exitOK, nil
+	})
+}
+
+// newWalletPath returns the path of a new wallet, by default in smcli's directory.
+func newWalletPath(f *walletFlags) (string, error) {
+	path, err := f.path()
+	if *f.file == "" && *f.dir == "" {
+		home, err := os.UserHomeDir()
+		if err != nil {
+			return "", usagef("--file is required without a home directory: %w", err)
+		}
+		path = filepath.Join(home, ".spacemesh", "wallet_"+time.Now().UTC().Format(wallet.CreatedLayout)+".json")
+	}
+	if _, err := os.Lstat(path); err == nil {
+		return "", fmt.Errorf("%s already exists; wallets are never overwritten", path)
+	}
+	return path, err
+}
+
+func newPassword(e *env, f *walletFlags) (string, error) {
+	if *f.password != "" {
+		return firstLine(*f.password)
+	}
+	password, err := askHidden(e, "password of the new wallet (may be empty): ")
+	if err != nil || password == "" {
+		return password, err
+	}
+	again, err := askHidden(e, "again: ")
+	if err == nil && again != password {
+		err = errors.New("the two passwords differ")
+	}
+	return password, err
+}
+
+func walletShow(e *env) *cobra.Command {
+	f := newWalletFlags("show [flags]", "list the accounts of a wallet", "Lists the accounts of a wallet.")
+	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --data-dir's network, or sm")
+	f.full = f.set.Bool("full", false, "do not shorten keys")
+	f.private = f.set.Bool("private", false, "show private keys and the mnemonic, too")
+	f.parent = f.set.Bool("parent", false, "show the master key, too")
+	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
+		if err := errors.Join(f.parse(args), f.noArguments()); err != nil {
+			return exitError, err
+		}
+		s, err := f.open(e)
+		if err != nil {
+			return exitError, err
+		}
+		table := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
+		head := "address\tpublic key"
+		if *f.private {
+			head += "\tprivate key"
+		}
+		fmt.Fprintln(table, head+"\tpath\tname\tcreated")
+		if *f.parent && s.Master != nil {
+			f.row(table, "N/A", s.Master)
+		}
+		for i := range s.Accounts {
+			a, err := s.Accounts[i].Address()
+			if err != nil {
+				return exitError, err
+			}
+			f.row(table, address.Text(f.prefix(), a), &s.Accounts[i])
+		}
+		if *f.private {
+			fmt.Fprintf(table, "\n%s\n", s.Mnemonic)
+		}
+		return exitOK, table.Flush()
+	})
+}
+
+func (f *walletFlags) row(table *tabwriter.Writer, name string, k *wallet.KeyPair) {
+	short := func(key string) string {
+		if *f.full || len(key) <= 20 {
+			return key
+		}
+		return key[:20] + "…"
+	}
+	keys := short(k.PublicKey)
+	if *f.private {
+		keys += "\t" + short(k.SecretKey)
+	}
+	fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", name, keys, k.Path, k.DisplayName, k.Created)
+}
+
+// prefix returns the address prefix for commands that do not ask a node.
+func (f *walletFlags) prefix() string {
+	if *f.hrp != "" {
+		return *f.hrp
+	}
+	path, err := f.path()
+	if err != nil || *f.file != "" {
+		return "sm"
+	}
+	if hrp := datadir.HRP(filepath.Dir(path)); hrp != "" {
+		return hrp
+	}
+	return "sm"
+}
+
+func walletAddress(e *env) *cobra.Command {
+	f := newWalletFlags("address [flags]", "print the address of an account", "Prints the address of an account.")
+	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --data-dir's network, or sm")
+	f.account = f.set.Uint("account", 0, "`number` of the account, starting with 0")
+	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
+		if err := errors.Join(f.parse(args), f.noArguments()); err != nil {
+			return exitError, err
+		}
+		k, err := f.pair(e)
+		if err != nil {
+			return exitError, err
+		}
+		a, err := k.Address()
+		if err != nil {
+			return exitError, err
+		}
+		fmt.Fprintln(e.stdout, address.Text(f.prefix(), a))
+		return exitOK, nil
+	})
+}
+
+// pair returns the account of --account.
+func (f *walletFlags) pair(e *env) (*wallet.KeyPair, error) {
+	s, err := f.open(e)
+	if err != nil {
+		return nil, err
+	}
+	if *f.account >= uint(len(s.Accounts)) {
+		return nil, fmt.Errorf("--account %d: the wallet has %d accounts, starting with 0", *f.account, len(s.Accounts))
+	}
+	return &s.Accounts[*f.account], nil
+}

@@ -1,0 +1,212 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"math/big"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/internal/app/cli/coins"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/rewards"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// callTimeout is for all calls except waiting for a layer.
+const callTimeout = 30 * time.Second
+
+func (f *walletFlags) withAPI() *walletFlags {
+	f.api = f.set.String("api", "127.0.0.1:10092", "`address` of a node's public API; smeshery run uses port 9092")
+	return f
+}
+
+func (f *walletFlags) withTransaction() *walletFlags {
+	f.account = f.set.Uint("account", 0, "`number` of the account, starting with 0")
+	f.gasPrice = f.set.Uint64("gas-price", 1, "`smidge` per unit of gas")
+	f.wait = f.set.Bool("wait", true, "wait until the transaction is executed, and print its result")
+	f.timeout = f.set.Duration("timeout", 5*time.Minute, "maximum `time` to wait")
+	return f.withAPI()
+}
+
+func walletBalance(e *env) *cobra.Command {
+	f := newWalletFlags("balance [flags]", "show balances",
+		"Shows the balances of the wallet's accounts, or of other addresses, as reported by a node.").withAPI()
+	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
+		if err := f.parse(args); err != nil {
+			return exitError, err
+		}
+		calling, cancel := context.WithTimeout(ctx, callTimeout)
+		defer cancel()
+		node, err := coins.Dial(calling, *f.api)
+		if err != nil {
+			return exitError, err
+		}
+		defer node.Close()
+		addresses, err := f.addresses(e, node.HRP)
+		if err != nil {
+			return exitError, err
+		}
+		table := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
+		fmt.Fprintln(table, "address\tbalance\tprojected\tspawned")
+		for _, a := range addresses {
+			account, err := node.Account(calling, a)
+			if err != nil {
+				return exitError, err
+			}
+			spawned := "no"
+			if account.Spawned {
+				spawned = "yes"
+			}
+			fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", address.Text(node.HRP, a), rewards.Coins(account.Balance),
+				rewards.Coins(account.Pending), spawned)
+		}
+		return exitOK, table.Flush()
+	})
+}
+
+// addresses returns the addresses of the arguments, or of the wallet's accounts.
+func (f *walletFlags) addresses(e *env, hrp string) (out []wire.Address, err error) {
+	for _, text := range f.rest {
+		a, err := address.Parse(hrp, text)
+		if err != nil {
+			return nil, usagef("%s: %w", text, err)
+		}
+		out = append(out, a)
+	}
+	if len(out) > 0 {
+		return out, nil
+	}
+	s, err := f.open(e)
+	if err != nil {
+		return nil, err
+	}
+	for i := range s.Accounts {
+		a, err := s.Accounts[i].Address()
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, a)
+	}
+	return out, nil
+}
+
+func walletSpawn(e *env) *cobra.Command {
+	f := newWalletFlags("spawn [flags]", "spawn an account, so that it can send",
+		`Spawns an account: it publishes the public key, which is required before the account can
+send coins. The account needs coins for the fee. Receiving needs no spawn.`).withTransaction()
+	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
+		if err := errors.Join(f.parse(args), f.noArguments()); err != nil {
+			return exitError, err
+		}
+		return f.transact(ctx, e,
+			func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
+				return node.Spawn(ctx, key, *f.gasPrice)
+			})
+	})
+}
+
+func walletSend(e *env) *cobra.Command {
+	f := newWalletFlags("send TO AMOUNT [flags]", "send coins",
+		`Sends coins to an address. AMOUNT is in smidge, or in SMH with that suffix: 1500000
+or 1.5SMH; 1 SMH is 1000000000 smidge.`).withTransaction()
+	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
+		if err := f.parse(args); err != nil {
+			return exitError, err
+		}
+		if len(f.rest) != 2 {
+			return exitError, usagef("expected two arguments: an address and an amount")
+		}
+		amount, err := parseAmount(f.rest[1])
+		if err != nil {
+			return exitError, usagef("%w", err)
+		}
+		return f.transact(ctx, e,
+			func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
+				to, err := address.Parse(node.HRP, f.rest[0])
+				if err != nil {
+					return wire.TransactionID{}, fmt.Errorf("%s: %w", f.rest[0], err)
+				}
+				return node.Send(ctx, key, to, amount, *f.gasPrice)
+			})
+	})
+}
+
+// transact calls send, and prints the transaction's id and, with --wait, its result.
+func (f *walletFlags) transact(
+	ctx context.Context, e *env, send func(
+		context.Context, *coins.Client, signing.WalletKey,
+	) (wire.TransactionID, error),
+) (int, error) {
+	pair, err := f.pair(e)
+	if err != nil {
+		return exitError, err
+	}
+	key, err := pair.Key()
+	if err != nil {
+		return exitError, err
+	}
+	calling, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	node, err := coins.Dial(calling, *f.api)
+	if err != nil {
+		return exitError, err
+	}
+	defer node.Close()
+	id, err := send(calling, node, key)
+	if err != nil {
+		return exitError, err
+	}
+	fmt.Fprintf(e.stdout, "transaction %x\n", id[:])
+	if !*f.wait {
+		return exitOK, nil
+	}
+	waiting, stop := context.WithTimeout(ctx, *f.timeout)
+	defer stop()
+	r, err := node.Wait(waiting, id)
+	if err != nil {
+		return exitError, err
+	}
+	if !r.Success {
+		fmt.Fprintf(e.stdout, "failed in layer %d: %s; fee %s\n", r.Layer, r.Message, rewards.Coins(r.Fee))
+		return exitDifferent, nil
+	}
+	fmt.Fprintf(e.stdout, "executed in layer %d, fee %s\n", r.Layer, rewards.Coins(r.Fee))
+	return exitOK, nil
+}
+
+// parseAmount parses an amount in smidge, or in SMH with that suffix.
+func parseAmount(text string) (uint64, error) {
+	fail := fmt.Errorf("%q, expected an amount such as 1500000 or 1.5SMH", text)
+	if len(text) > 40 {
+		return 0, fail
+	}
+	number, ok := strings.CutSuffix(strings.ToLower(text), "smh")
+	if !ok {
+		n, err := strconv.ParseUint(text, 10, 64)
+		if err != nil {
+			return 0, fail
+		}
+		return n, nil
+	}
+	number = strings.TrimSpace(number)
+	if strings.Trim(number, "0123456789.") != "" {
+		return 0, fail
+	}
+	r, ok := new(big.Rat).SetString(number)
+	if !ok {
+		return 0, fail
+	}
+	r.Mul(r, big.NewRat(1_000_000_000, 1))
+	if !r.IsInt() || r.Num().Cmp(new(big.Int).SetUint64(math.MaxUint64)) > 0 {
+		return 0, fail
+	}
+	return r.Num().Uint64(), nil
+}

@@ -1,0 +1,91 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// selfCheck finds the problems of this process in its metrics. It exports them, and reports them to
+// the gateways.
+type selfCheck struct {
+	node    *Node
+	replica string
+	// process has the metrics of the process that the checks need.
+	process *prometheus.Registry
+	unable  *prometheus.GaugeVec
+	sampler *problems.Sampler
+	tracker *problems.Tracker
+	// reported are the services whose last report had problems.
+	reported map[string]bool
+}
+
+// newSelfCheck also watches the free space of dirs, whose keys name them in problems.
+func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
+	host, _ := os.Hostname() // only for messages
+	c := &selfCheck{
+		node: n, replica: cmp.Or(n.cfg.Settings.Smeshery.Name, host), process: prometheus.NewRegistry(),
+		sampler:  problems.NewSampler(),
+		tracker:  problems.NewTracker(problems.ProcessMetric),
+		unable:   telemetry.NewUnable(),
+		reported: make(map[string]bool),
+	}
+	c.process.MustRegister(c.tracker, c.unable, telemetry.NewDisks(dirs), mtls.Metrics())
+	return c
+}
+
+// needSpace returns the directories whose disks must not fill up. Those with PoST data are meant to be full, and a
+// storage worker may have its data directory on one.
+func (c *Config) needSpace() map[string]string {
+	if slices.Equal(c.Settings.Smeshery.Targets, []string{contract.PostWorkerService}) {
+		return nil
+	}
+	return map[string]string{"data": c.DataDir, "poet": c.poet().Dir}
+}
+
+func (c *selfCheck) run(ctx context.Context) error {
+	for actor.Sleep(ctx, contract.ProblemsInterval) == nil {
+		c.check(time.Now())
+	}
+	return nil
+}
+
+func (c *selfCheck) check(now time.Time) {
+	c.node.measureHealth(c.unable)
+	families, err := c.node.gatherer(c.process).Gather()
+	if err != nil { // the other metrics are valid
+		c.node.log.Warn("gathering metrics failed", telemetry.KeyErr, err)
+	}
+	c.report(c.tracker.Update(now, c.sampler.Find(now, families)))
+}
+
+// report sends each service's problems with that service's login.
+func (c *selfCheck) report(found []problems.Finding) {
+	services := c.node.services()
+	for i, name := range slices.Sorted(maps.Keys(services)) {
+		r := contract.ProblemReport{Replica: c.replica}
+		for _, f := range found {
+			if f.Service == name || f.Service == "" && i == 0 { // one service reports for the whole process
+				finding := contract.ProblemFinding{Problem: f.Name, Subject: f.Subject, Value: f.Value}
+				r.Findings = append(r.Findings, finding)
+			}
+		}
+		r.Findings = r.Findings[:min(len(r.Findings), contract.MaxProblemFindings)]
+		if len(r.Findings) > 0 || c.reported[name] {
+			_ = bus.Notify(services[name].bus, contract.Problems(name), r) // the next check repeats it, or it expires
+		}
+		c.reported[name] = len(r.Findings) > 0
+	}
+}

@@ -1,0 +1,64 @@
+package node
+
+import (
+	"context"
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+)
+
+func TestSelfCheck_ExportsAndReports(t *testing.T) {
+	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	require.NoError(t, err)
+	t.Cleanup(server.Stop)
+	connect := func(service string) *bus.Conn {
+		c, err := bus.Connect(bus.Config{Service: service, Server: server}, bus.Deps{})
+		require.NoError(t, err)
+		t.Cleanup(c.Close)
+		return c
+	}
+	reports := make(chan contract.ProblemReport, 8)
+	_, err = bus.Subscribe(t.Context(), connect(contract.APIService), contract.Problems(contract.StateService), false,
+		bus.Queue{Length: 8, Full: actor.DropOldest},
+		func(_ context.Context, r contract.ProblemReport) { reports <- r })
+	require.NoError(t, err)
+
+	state := running{bus: connect(contract.StateService), registry: prometheus.NewRegistry()}
+	age := prometheus.NewGauge(prometheus.GaugeOpts{Name: "smeshery_state_outbox_oldest_seconds"})
+	state.registry.MustRegister(age)
+	n := &Node{
+		cfg:     *configure(t, file{"smeshery.name": "state-1", "main.data-folder": t.TempDir()}.input(t)),
+		log:     slog.New(slog.DiscardHandler),
+		running: map[string]running{contract.StateService: state},
+	}
+	c, now := newSelfCheck(n, nil), time.Now() // the machine's disk may be almost full
+	exported := func(seconds float64) (series []*dto.Metric) {
+		age.Set(seconds)
+		now = now.Add(time.Minute)
+		c.check(now)
+		families, err := c.process.Gather()
+		require.NoError(t, err)
+		for _, f := range families {
+			if f.GetName() == problems.ProcessMetric {
+				series = f.GetMetric()
+			}
+		}
+		return series
+	}
+	require.Empty(t, exported(40), "it has not lasted yet")
+	require.Len(t, exported(100), 1)
+	require.Equal(t, contract.ProblemReport{
+		Replica: "state-1", Findings: []contract.ProblemFinding{{Problem: "OutboxOld", Value: 100}},
+	}, <-reports)
+	require.Empty(t, exported(0))
+	require.Empty(t, (<-reports).Findings)
+}

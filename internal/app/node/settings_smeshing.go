@@ -1,0 +1,84 @@
+package node
+
+import (
+	"cmp"
+	"path/filepath"
+	"runtime"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/services/activation"
+	postworker "github.com/smeshery/smeshery/services/post-worker"
+)
+
+// workerTimeout is the time without heartbeats after which a local worker is lost.
+const workerTimeout = 5 * time.Second
+
+// diskStateDir has what cannot be written to read-only disks.
+const diskStateDir = "disks"
+
+func (c *Config) activation() activation.Config {
+	s, verifying := c.Settings, &c.Settings.Smeshing.VerifyingOpts
+	coinbase, _ := address.Parse(c.Network.HRP, s.Smeshing.Coinbase) // it is valid or empty: see Check
+	out := activation.Config{
+		Network: c.Network, Live: true, Identities: filepath.Join(c.DataDir, keyfile.Dir), Seed: c.Seed,
+		Replica: c.replica(contract.ActivationService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.identityLeaseTTL(),
+		Workers: verifying.Workers, MinWorkers: verifying.MinWorkers, SkipPosts: verifying.Disable,
+		Schedules: s.Schedules(), Coinbase: coinbase, Smeshing: c.smeshing(), WorkerTimeout: workerTimeout,
+		Retention:      activation.Retention{Epochs: s.Smeshery.RetainEpochs, Interval: s.Main.DBPruneInterval},
+		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
+		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: c.connectionLimits()},
+	}
+	if c.DatabaseURL == "" {
+		out.DatabaseDir = filepath.Join(c.DataDir, postgres.Dir)
+	}
+	if p := &out.PostServices; c.tlsForPost() {
+		p.TLS, p.CAFile, p.CertFile, p.KeyFile = s.API.TLSListener, s.API.TLSCACert, s.API.TLSCert, s.API.TLSKey
+	}
+	return out
+}
+
+func (c *Config) smeshing() activation.Smeshing {
+	s, certifier := c.Settings, &c.Settings.Certifier.Client
+	return activation.Smeshing{
+		Off: !s.Smeshing.Start, Units: s.Smeshing.Opts.NumUnits, InitKeys: s.Smeshery.PostInitKeys,
+		DataRoots:     store.Column(s.Disks(), func(d *config.Disk) string { return d.Path }),
+		CheckInterval: s.Smeshery.PostCheckInterval,
+		MaxRetries:    s.Poet.RetryMax, RetryDelay: s.Poet.RetryDelay,
+		InfoTTL: s.Poet.InfoCacheTTL, PowParamsTTL: s.Poet.PowParamsCacheTTL,
+		CertifierRetries: certifier.MaxRetries, CertifierRetryDelay: certifier.RetryDelay,
+		CertifierMaxRetryDelay: certifier.MaxRetryDelay,
+	}
+}
+
+func (c *Config) worker() postworker.Config {
+	own, data, proving := &c.Settings.Smeshery, &c.Settings.Smeshing.Opts, &c.Settings.Smeshing.ProvingOpts
+	out := postworker.Config{
+		Network: c.Network, Name: own.Name,
+		Place:    cmp.Or(own.Name, c.exclusiveID()), // survives a change of the host name
+		Disks:    store.Column(c.Settings.Disks(), func(d *config.Disk) postworker.Disk { return postworker.Disk(*d) }),
+		StateDir: filepath.Join(c.DataDir, diskStateDir), MaxFileSize: data.MaxFileSize,
+		Nonces: uint32(proving.Nonces), Threads: int(proving.Threads), RemotePow: own.RemoteK2Pow,
+		Heartbeat: workerTimeout / 5, Retry: min(time.Minute, c.Network.LayerDuration),
+		DiskTimeout: min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, workerTimeout)),
+	}
+	if own.RemoteK2Pow == config.ClusterPow {
+		out.RemotePow, out.DelegatePow = "", true
+	}
+	out.GPUWorkers, out.GPUCerts = own.GPUWorkers, own.GPUCerts
+	if id, ok := data.Provider.ID(); ok && id != provider.CPU {
+		out.Providers = []uint32{id}
+	}
+	// Small data is initialized for several identities in parallel.
+	if c.Network.Post.LabelsPerUnit*uint64(max(data.NumUnits, c.Network.Post.MinNumUnits)) < 1<<20 {
+		out.Inits = max(1, runtime.GOMAXPROCS(0)/out.Threads)
+	}
+	return out
+}

@@ -1,0 +1,102 @@
+package importer
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+)
+
+// movedSuffix is appended to the names of keys in the old directory, so that go-spacemesh
+// does not load them.
+const movedSuffix = ".moved"
+
+// keys reads those of the old directory, with the names that they had there.
+func (o *Options) keys() (keys []keyfile.Identity, notes []string, _ error) {
+	dir := filepath.Join(o.Dir, keyfile.Dir)
+	keys, none := keyfile.Load(dir)
+	if none != nil && !errors.Is(none, keyfile.ErrNoKeys) {
+		return nil, nil, none
+	}
+	renamed, err := renamedKeys(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	if none != nil && len(renamed) > 0 {
+		none = fmt.Errorf("%w: they were imported already, and were renamed to *.key%s", none, movedSuffix)
+	}
+	renamed = slices.DeleteFunc(renamed, func(k keyfile.Identity) bool {
+		return o.Renamed == nil || !o.Renamed(k.Key.NodeID())
+	})
+	if len(renamed) == 0 {
+		return keys, nil, none
+	}
+	notes = []string{fmt.Sprintf("%d keys were renamed before. If another node has signed with them since, these "+
+		"records are outdated: export the identities there", len(renamed))}
+	byName := make(map[string]keyfile.Identity, len(keys))
+	for _, k := range slices.Concat(keys, renamed) {
+		// A node that finds no key generates one.
+		if other, found := byName[k.Name]; found && other.Key.NodeID() != k.Key.NodeID() {
+			notes = append(notes, fmt.Sprintf("%s is left out: it is a new key beside %[1]s%s", k.Name, movedSuffix))
+		}
+		byName[k.Name] = k
+	}
+	return slices.SortedFunc(maps.Values(byName), func(a, b keyfile.Identity) int {
+		return strings.Compare(a.Name, b.Name)
+	}), notes, nil
+}
+
+func renamedKeys(dir string) (keys []keyfile.Identity, _ error) {
+	entries, _ := os.ReadDir(dir) // keyfile.Load has the same error
+	for _, e := range entries {
+		if strings.HasSuffix(e.Name(), ".key"+movedSuffix) {
+			k, err := keyfile.Read(dir, e.Name())
+			if err != nil {
+				return nil, err
+			}
+			keys = append(keys, keyfile.Identity{Name: strings.TrimSuffix(k.Name, movedSuffix), Key: k.Key})
+		}
+	}
+	return keys, nil
+}
+
+// RenameKey renames the key in the old directories, so that no old node can use it by
+// mistake. A repeat changes nothing.
+func (i *Identity) RenameKey() error {
+	for _, c := range append([]*Identity{i}, i.Copies...) {
+		dir := filepath.Join(c.Dir, keyfile.Dir)
+		has := func(name string) (bool, error) {
+			k, err := keyfile.Read(dir, name)
+			return err == nil && k.Key.NodeID() == i.Key.NodeID(), err
+		}
+		moved, err := has(c.Name + movedSuffix)
+		if !moved && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("%s exists; rename %s manually", filepath.Join(dir, c.Name+movedSuffix), c.Name)
+		}
+		if inUse, err := has(c.Name); moved && !inUse {
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return err // it may be another key, which must not replace the renamed one
+			}
+			continue
+		}
+		if err := os.Rename(filepath.Join(dir, c.Name), filepath.Join(dir, c.Name+movedSuffix)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// CheckStopped fails if a node has begun to use the directory since it was read.
+func (p *Plan) CheckStopped() error {
+	running, err := findRunning(p.Dir)
+	if err == nil && len(running) > 0 {
+		err = fmt.Errorf("%s: the old node may have been started again: %s", p.Dir, running[0])
+	}
+	return err
+}

@@ -1,0 +1,135 @@
+package snapshot
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/store/bulk"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// Options configure an import.
+type Options struct {
+	// Database is a URL with the login of the database's owner.
+	Database string
+	// DatabaseDir is on the file system of the database; empty if that is on another machine.
+	DatabaseDir string
+	// WorkDir is for the download and the decompressed file. They are deleted when the import has finished.
+	WorkDir string
+	Network network.Params
+	// Sample is the number of ATXs, and of ballots, whose signatures are verified.
+	Sample int
+	// Pow verifies proofs of work; nil is a new RandomX.
+	Pow post.PowHasher
+	// Progress may be nil.
+	Progress Progress
+}
+
+// Import checks a snapshot and loads it. from is a path or an http(s) URL. The error is ErrHistory, before anything is
+// downloaded, if the node has one.
+func Import(ctx context.Context, from string, o Options) (*Report, error) {
+	s, err := connect(ctx, o.Database, o.Progress)
+	if err != nil {
+		return nil, err
+	}
+	defer s.close(ctx)
+	w := newWorkspace(o.WorkDir, from, o.Progress)
+	defer w.close()
+	// The download takes hours. A node that started meanwhile would get a history of its own.
+	if err := s.claim(ctx, o.Network.Genesis); err != nil {
+		if errors.Is(err, ErrHistory) && w.has(lockFile) && w.open() == nil {
+			err = errors.Join(err, w.remove()) // an import was killed at its very end
+		}
+		return nil, err
+	}
+	path, err := w.obtain(ctx, from)
+	if err != nil {
+		return nil, s.fail(ctx, err)
+	}
+	report, err := s.importFile(ctx, path, &o)
+	switch {
+	case err == nil:
+		return report, w.remove()
+	case path != from:
+		err = fmt.Errorf("%w\nthe next attempt uses the copy in %s; delete it to fetch the file again", err, w.dir)
+	}
+	return nil, s.fail(ctx, err)
+}
+
+// fail removes the mark if a snapshot was refused before any row was loaded. Otherwise it adds to the error that the
+// node does not start, and what to do.
+func (s *session) fail(ctx context.Context, cause error) error {
+	if ctx.Err() == nil && !errors.Is(cause, errDownload) && !errors.Is(cause, ErrSpace) {
+		var loading bool
+		if err := s.QueryRow(ctx, statement("loading")).Scan(&loading); err == nil && !loading {
+			if _, err := s.Exec(ctx, statement("unmark")); err == nil {
+				return cause
+			}
+		}
+	}
+	return fmt.Errorf("%w\nthe node does not start: %w", cause, bulk.ErrIncomplete)
+}
+
+func (s *session) importFile(ctx context.Context, path string, o *Options) (*Report, error) {
+	o.Progress.report("counting rows", 0, 0)
+	src, err := source.OpenSnapshot(ctx, path, o.Network)
+	if err != nil {
+		return nil, err
+	}
+	defer src.Close()
+	if err := checkAccounts(ctx, src); err != nil {
+		return nil, err
+	}
+	sampled, err := checkSample(ctx, src, o.Sample, o.Progress)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkProofs(ctx, src, o.Pow, o.Sample/proofCost); err != nil {
+		return nil, err
+	}
+	if err := s.checkSpace(ctx, path, o.DatabaseDir); err != nil {
+		return nil, err
+	}
+	report, err := s.load(ctx, src)
+	if err != nil {
+		return nil, err
+	}
+	report.ATXs, report.Ballots = sampled.atxs, sampled.ballots
+	return report, nil
+}
+
+// maxWAL is the most that a private Postgres retains of its write-ahead log.
+const maxWAL = 4 << 30
+
+// checkSpace estimates from the size of a state.sql whether its rows, their indexes and the log fit into dir.
+func (s *session) checkSpace(ctx context.Context, path, dir string) error {
+	file, err := os.Stat(path)
+	if err != nil || dir == "" {
+		return err
+	}
+	var loaded int64
+	if err := s.QueryRow(ctx, statement("database_size")).Scan(&loaded); err != nil {
+		return err
+	}
+	rows := max(0, file.Size()+file.Size()/4-loaded)
+	return requireSpace(dir, rows+min(file.Size(), max(0, maxWAL-loaded)), "the database")
+}
+
+// ErrSpace is returned before a disk is full.
+var ErrSpace = errors.New("not enough disk space")
+
+// reserve is the space that must remain free, for Postgres and everything else on the disk.
+const reserve = 64 << 20
+
+func requireSpace(dir string, needed int64, what string) error {
+	if free, _, err := hostos.Space(dir); err == nil && free < uint64(needed)+reserve {
+		return fmt.Errorf("%w in %s: %s needs about %d MiB more, and %d MiB are free",
+			ErrSpace, dir, what, needed>>20+reserve>>20, free>>20)
+	}
+	return nil // not every system reports its free space
+}

@@ -1,0 +1,207 @@
+package testnet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"text/tabwriter"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/status"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+)
+
+// Status is a row of the table: figures of a node's smeshery.v1.Status, and of its process.
+type Status struct {
+	Name string `json:"name"`
+	// State is "running", "starting" or "stopped".
+	State      string `json:"state"`
+	Identities int    `json:"identities"`
+	Peers      uint64 `json:"peers"`
+	Synced     bool   `json:"synced"`
+	// Layer is the current one, Applied the last one in the state, whose root is Root.
+	Layer   uint32 `json:"layer"`
+	Applied uint32 `json:"applied"`
+	Root    string `json:"root"`
+	// Balance of the account that receives the node's rewards, in smidge.
+	Balance uint64 `json:"balance"`
+	// Rewarded is the layer of the last reward of its identities; 0 if there is none.
+	Rewarded uint32 `json:"rewarded"`
+	// Problems is how many the node reports.
+	Problems int `json:"problems"`
+	// Separated: the node was separated from others by a partition.
+	Separated bool `json:"separated"`
+	// Differs: another node has another root after the same layer.
+	Differs bool `json:"differs"`
+	// Memory is the resident size of the node's processes in bytes, without Postgres.
+	Memory int64 `json:"memory"`
+	// CPU is the time that they used, in seconds.
+	CPU float64 `json:"cpu"`
+}
+
+// polled is the connection to a node.
+type polled struct {
+	mu   sync.Mutex
+	conn *grpc.ClientConn
+}
+
+// Dial returns the connection to the node's public API.
+func (m *Member) Dial() (_ *grpc.ClientConn, err error) {
+	m.polled.mu.Lock()
+	defer m.polled.mu.Unlock()
+	if m.polled.conn == nil {
+		// By default gRPC waits up to two minutes until it resolves and dials again.
+		redial := grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: pollTimeout}
+		redial.Backoff.MaxDelay = pollTimeout
+		m.polled.conn, err = grpc.NewClient("passthrough:///"+m.Public,
+			grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithConnectParams(redial))
+	}
+	return m.polled.conn, err
+}
+
+// record drops a connection to a server that is not a node. Until Kubernetes routes a new
+// Service, its address leads out of the cluster, where a proxy may accept the connection.
+func (p *polled) record(err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if status.Code(err) == codes.Unimplemented && p.conn != nil {
+		_ = p.conn.Close()
+		p.conn = nil
+	}
+}
+
+const pollTimeout = 2 * time.Second
+
+// Status asks all nodes at once.
+func (n *Network) Status(ctx context.Context) []Status {
+	nodes := n.Members()
+	out := make([]Status, len(nodes))
+	var all actor.Group
+	for i, m := range nodes {
+		all.Spawn(func() { out[i] = m.Status(ctx) })
+	}
+	var usage map[string]stat
+	if n.prometheus != "" {
+		usage, _ = readUsage(ctx, n.prometheus) // while it is unavailable, the table has no figures
+	}
+	all.Join()
+	for i := range out {
+		if used, ok := usage[out[i].Name]; ok {
+			out[i].Memory, out[i].CPU = used.memory, used.cpu
+		}
+	}
+	compare(out)
+	return out
+}
+
+// Status asks the node.
+func (m *Member) Status(ctx context.Context) Status {
+	s := Status{Name: m.Name, State: "stopped", Identities: m.Identities, Separated: m.separated.Load()}
+	if !m.running() {
+		return s
+	}
+	s.State = "starting"
+	used := readStat(m.Process.PID())
+	s.Memory, s.CPU = used.memory, used.cpu
+	conn, err := m.Dial()
+	if err != nil {
+		return s
+	}
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
+	defer cancel()
+	read := s.read
+	if m.GoSpacemesh {
+		read = s.readGoSpacemesh
+	}
+	err = read(ctx, conn)
+	m.polled.record(err)
+	if err == nil {
+		s.State = "running"
+	}
+	return s
+}
+
+var errStarting = errors.New("services of the node are starting")
+
+// read reads the status that a node has read last. Unlike GetStatus, that costs the node no query.
+func (s *Status) read(ctx context.Context, conn *grpc.ClientConn) error {
+	stream, err := pb.NewNodeServiceClient(conn).WatchStatus(ctx, new(pb.WatchStatusRequest))
+	if err != nil {
+		return err
+	}
+	now, err := stream.Recv()
+	if err != nil {
+		return err
+	}
+	s.Peers, s.Synced = uint64(now.Peers), now.Synced
+	s.Layer, s.Applied, s.Root = now.Layer, now.AppliedLayer, now.StateRoot
+	s.Balance, s.Rewarded, s.Problems = now.Balance, now.Totals.GetLastRewardLayer(), len(now.Problems)
+	s.Identities = int(now.Totals.GetIdentities())
+	if slices.ContainsFunc(now.Problems, func(p *pb.Problem) bool { return p.Alert == problems.ServiceStarting.Name }) {
+		return errStarting
+	}
+	return nil
+}
+
+// compare marks nodes that disagree about the state after a layer.
+func compare(all []Status) {
+	for i := range all {
+		for _, other := range all {
+			a := &all[i]
+			a.Differs = a.Differs || a.Root != "" && other.Root != "" && a.Applied == other.Applied &&
+				a.Root != other.Root
+		}
+	}
+}
+
+// Table returns one line for each node.
+func Table(all []Status) string {
+	var b strings.Builder
+	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "node\tstate\tlayer\tapplied\tstate root\tpeers\tsynced\tidentities\tbalance\tlast "+
+		"reward\tproblems\tmemory\tCPU")
+	for _, s := range all {
+		applied, root := strconv.FormatUint(uint64(s.Applied), 10), s.Root
+		switch {
+		case root == "" && s.Applied > 0: // go-spacemesh's status has none
+			root = "-"
+		case strings.Trim(root, "0") == "": // before the first layer with a state
+			applied, root = "-", "-"
+		}
+		if len(root) > 10 {
+			root = root[:10]
+		}
+		if s.Differs {
+			root += " DIFFERS"
+		}
+		state := s.State
+		if s.Separated {
+			state += ", separated"
+		}
+		rewarded := "-"
+		if s.Rewarded > 0 {
+			rewarded = fmt.Sprint("layer ", s.Rewarded)
+		}
+		used := "-\t-" // the node is stopped, or was not scraped yet
+		if s.Memory > 0 {
+			used = fmt.Sprintf("%d MB\t%.0f s", s.Memory>>20, s.CPU)
+		}
+		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%d\t%t\t%d\t%.1f SMH\t%s\t%d\t%s\n",
+			s.Name, state, s.Layer, applied, root, s.Peers, s.Synced, s.Identities,
+			float64(s.Balance)/coin, rewarded, s.Problems, used)
+	}
+	_ = w.Flush()
+	return b.String()
+}

@@ -1,0 +1,30 @@
+package activation
+
+import (
+	"context"
+
+	"github.com/smeshery/smeshery/internal/domain/read/blob"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// SQL of what peers request.
+var (
+	atxBlobsSQL   = statement("atx_blobs")
+	poetBlobsSQL  = statement("poet_blobs")
+	proofBlobsSQL = statement("proof_blobs")
+)
+
+// ATXBlobs reads ATXs by id. Those of a checkpoint have no bytes and are omitted.
+func ATXBlobs(ctx context.Context, q store.Querier, ids [][]byte, r blob.Range) ([]blob.Part, error) {
+	return blob.Read(ctx, q, atxBlobsSQL, ids, r)
+}
+
+// PoETBlobs reads PoET proofs by reference.
+func PoETBlobs(ctx context.Context, q store.Querier, refs [][]byte, r blob.Range) ([]blob.Part, error) {
+	return blob.Read(ctx, q, poetBlobsSQL, refs, r)
+}
+
+// ProofBlobs reads malfeasance proofs by identity.
+func ProofBlobs(ctx context.Context, q store.Querier, nodes [][]byte, r blob.Range) ([]blob.Part, error) {
+	return blob.Read(ctx, q, proofBlobsSQL, nodes, r)
+}

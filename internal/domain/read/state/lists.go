@@ -1,0 +1,115 @@
+package state
+
+import (
+	"context"
+	"fmt"
+	"math"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/domain/read/pagecache"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+var listMomentSQL = statement("list_moment")
+
+// Page selects a part of a list.
+type Page struct {
+	// Limit is the maximum number of rows, Offset the number of rows to skip.
+	Limit, Offset int64
+	// Descending reverses the list.
+	Descending bool
+	// Cursors is optional. With it, a page must be read in a repeatable-read transaction.
+	Cursors Cursors
+}
+
+// Cursors caches the cursors of the lists of accounts and transactions.
+// Their version is that of the applied layers.
+type Cursors struct {
+	accounts *pagecache.Cursors[struct{}, place]
+	executed *pagecache.Cursors[executedList, place]
+}
+
+// NewCursors returns an empty cache.
+func NewCursors() Cursors {
+	return Cursors{pagecache.New[struct{}, place](), pagecache.New[executedList, place]()}
+}
+
+// place is the cursor of a list of accounts or transactions.
+type place struct {
+	layer wire.LayerID
+	id    []byte
+}
+
+// args returns the cursor as arguments of a query.
+func (p *place) args() (layer *int64, id []byte) {
+	if p == nil {
+		return nil, nil
+	}
+	l := int64(p.layer)
+	return &l, p.id
+}
+
+// moment is the version of the tables for lists.
+type moment struct {
+	// listed is the last layer in the tables for lists by account. There may be accounts and
+	// results of later layers.
+	listed                     int64
+	lateAccounts, lateExecuted bool
+	// version changes whenever a layer is applied, also after a revert or a restored checkpoint.
+	version int64
+}
+
+func readMoment(ctx context.Context, q store.Querier) (m moment, err error) {
+	if err = q.QueryRow(ctx, listMomentSQL).Scan(&m.listed, &m.lateAccounts, &m.lateExecuted, &m.version); err != nil {
+		return m, fmt.Errorf("read version of lists: %w", err)
+	}
+	return m, nil
+}
+
+// part is a part of a joined list.
+type part[T any] struct {
+	page  func(limit, offset int64) ([]T, error)
+	count func() (int64, error)
+}
+
+// joined reads a page of the concatenation of several lists.
+func joined[T any](limit, offset int64, parts ...part[T]) (out []T, err error) {
+	for i, p := range parts {
+		found, err := p.page(limit-int64(len(out)), offset)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, found...)
+		if int64(len(out)) == limit || i == len(parts)-1 {
+			break
+		}
+		if len(found) == 0 && offset > 0 {
+			n, err := p.count()
+			if err != nil {
+				return nil, err
+			}
+			offset = max(0, offset-n)
+		} else {
+			offset = 0
+		}
+	}
+	return out, nil
+}
+
+// counted returns a function that runs a count query.
+func counted(ctx context.Context, q store.Querier, sql string, args ...any) func() (int64, error) {
+	return func() (n int64, err error) {
+		if err = q.QueryRow(ctx, sql, append([]any{pgx.QueryExecModeCacheDescribe}, args...)...).Scan(&n); err != nil {
+			return 0, fmt.Errorf("count rows of a list: %w", err)
+		}
+		return n, nil
+	}
+}
+
+// Range has the layers From to To, both included.
+type Range struct{ From, To wire.LayerID }
+
+// Everything returns the range of all layers.
+func Everything() Range { return Range{0, math.MaxUint32} }
