@@ -166,11 +166,11 @@ func (s *Service) Degraded() error {
 		return nil
 	}
 	// Hare may decide a layer for zdist layers, and the last one is being processed.
-	st, slack := e.Status(), wire.LayerID(s.cfg.Network.Tortoise.Zdist)+2
+	st, slack := e.Progress.Status(), wire.LayerID(s.cfg.Network.Tortoise.Zdist)+2
 	switch {
 	case st.Processed+slack < st.Current:
 		return fmt.Errorf("behind the clock: layer %d of %d is processed", st.Processed, st.Current)
-	case e.Behind() && st.InState+slack < st.Current:
+	case e.Progress.Behind() && st.InState+slack < st.Current:
 		return fmt.Errorf("state is behind: layer %d of %d is applied", st.InState, st.Current)
 	}
 	return nil
@@ -219,7 +219,7 @@ func (s *Service) open(ctx context.Context, deps engine.Deps) (*engine.Engine, e
 	if err != nil {
 		return nil, err
 	}
-	st := e.Status()
+	st := e.Progress.Status()
 	s.deps.Log.Info("consensus recovered", "processed", st.Processed, "in_state", st.InState,
 		telemetry.KeyTook, time.Since(began))
 	return e, nil

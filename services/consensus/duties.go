@@ -167,7 +167,7 @@ func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
 	defer cancel()
 	t.duty(ctx, layer, "identities", t.refresh)
 	t.duty(ctx, layer, "follow", t.engine.Follow)
-	t.engine.OnLayer(layer)
+	t.engine.Certificates.OnLayer(layer)
 	t.started = layer
 	signal(t.ended)
 	t.duty(ctx, layer, "beacon", func(ctx context.Context) error { return t.fallbacks(ctx, layer) })

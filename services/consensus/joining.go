@@ -19,7 +19,7 @@ func (t *leadership) setSync(status contract.GossipReply) {
 	if t.synced.Load() == synced {
 		return
 	}
-	t.engine.Oracle().SetSynced(synced)
+	t.engine.Oracle.SetSynced(synced)
 	t.synced.Store(synced)
 	if synced {
 		signal(t.joined)

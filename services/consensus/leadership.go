@@ -98,7 +98,7 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 		return nil, err
 	}
 	t := &leadership{
-		candidate: l, term: term, engine: e, beacons: e.Beacons(), view: view,
+		candidate: l, term: term, engine: e, beacons: e.Beacons, view: view,
 		clock:    clock.Clock{Now: view.Now, Timer: l.deps.Timer},
 		calendar: l.cfg.Network.Clock(),
 		signer:   signer.New(term.Tables, l.deps.Bus, l.deps.Log),
@@ -120,7 +120,7 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 		Log: l.deps.Log, Listening: t.listening.Load, Missing: t.lacks, Metrics: l.metrics.blocks,
 	})
 	t.driver, err = hare.New(l.cfg.Network, hare.Deps{
-		Node: e, Oracle: e.Oracle(), Keys: t.signer, Publisher: l.deps.Bus, Results: t.worker,
+		Node: e, Oracle: e.Oracle, Keys: t.signer, Publisher: l.deps.Bus, Results: t.worker,
 		Proposals: t.proposals, HareLayers: t.hareLayers, Log: l.deps.Log, Now: t.clock.Now, Timer: t.clock.Timer,
 		Metrics:  l.metrics.hare,
 		Exchange: t.requestFullList,
@@ -166,7 +166,7 @@ func (l *candidate) leadOnce(leading context.Context, term Term) error {
 	bus.DrainAll(subs, l.cfg.Drain)
 	background.Stop()
 	if err = errors.Join(err, background.Wait()); errors.Is(err, errRewound) {
-		return cmp.Or(t.engine.Rewind(leading), err)
+		return cmp.Or(t.engine.Progress.Rewind(leading), err)
 	}
 	return err
 }

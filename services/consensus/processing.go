@@ -31,18 +31,18 @@ func (t *leadership) process(ctx context.Context) error {
 	if !t.synced.Load() {
 		return nil // the syncer requests the processing of its layers
 	}
-	lost, err := t.engine.StateLost(ctx)
+	lost, err := t.engine.Progress.StateLost(ctx)
 	if err != nil {
 		return err
 	}
-	st := t.engine.Status()
-	if (lost || t.engine.Behind()) && st.Processed > t.cfg.Network.EffectiveGenesis() {
+	st := t.engine.Progress.Status()
+	if (lost || t.engine.Progress.Behind()) && st.Processed > t.cfg.Network.EffectiveGenesis() {
 		if err := t.processOne(ctx, st.Processed); err != nil {
 			return err
 		}
 	}
 	for {
-		st := t.engine.Status()
+		st := t.engine.Progress.Status()
 		layer := st.Processed + 1
 		if layer >= st.Current || t.hareLayers.Contains(layer) &&
 			uint32(st.Current-layer) < t.cfg.Network.Tortoise.Zdist {
@@ -55,7 +55,7 @@ func (t *leadership) process(ctx context.Context) error {
 }
 
 func (t *leadership) processOne(ctx context.Context, layer wire.LayerID) error {
-	reply, err := t.engine.Process(ctx, layer)
+	reply, err := t.engine.Progress.Process(ctx, layer)
 	t.lacks(reply.Missing)
 	return err
 }
@@ -82,7 +82,7 @@ func (t *leadership) fetching(ctx context.Context) error {
 		case blocks := <-t.missing:
 			stored, err := t.fetchBlocks(ctx, blocks)
 			if err == nil && stored {
-				_, err = t.engine.Process(ctx, t.engine.Status().Processed)
+				_, err = t.engine.Progress.Process(ctx, t.engine.Progress.Status().Processed)
 			}
 			if err != nil && ctx.Err() == nil {
 				t.deps.Log.Warn("fetching missing blocks failed; the next layer retries", telemetry.KeyErr, err)

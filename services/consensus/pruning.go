@@ -64,7 +64,7 @@ func (t *leadership) pruneBallots(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	oldest := oldestBallots(params, min(followed, t.engine.Status().Verified), retain)
+	oldest := oldestBallots(params, min(followed, t.engine.Progress.Status().Verified), retain)
 	pruned, err := t.term.Tables.PruneBallots(ctx, params.FirstLayer(oldest))
 	if pruned && err == nil {
 		t.deps.Log.Info("ballots pruned", "before_epoch", oldest)

@@ -30,7 +30,7 @@ func (t *leadership) awaitRewind(ctx context.Context) error {
 		case <-t.polled:
 		}
 		current := t.calendar.LayerAt(t.clock.Now())
-		if seen = max(seen, current); !t.view.Status().ClockDoubted && (seen > current+1 || t.engine.Ahead()) {
+		if seen = max(seen, current); !t.view.Status().ClockDoubted && (seen > current+1 || t.engine.Progress.Ahead()) {
 			t.deps.Log.Warn("local clock was ahead; recovering again", telemetry.KeyLayer, current)
 			return errRewound
 		}

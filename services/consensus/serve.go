@@ -40,11 +40,11 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 	add(bus.Serve(ctx, c, contract.ImportLayer(), single, e.ImportLayer))
 	add(bus.Serve(ctx, c, contract.ProcessLayer(), single,
 		func(ctx context.Context, r contract.ProcessRequest) (contract.ProcessReply, error) {
-			return e.ProcessAll(ctx, cmp.Or(r.From, r.Layer), r.Layer)
+			return e.Progress.ProcessAll(ctx, cmp.Or(r.From, r.Layer), r.Layer)
 		}))
 	add(bus.Serve(ctx, c, contract.ConsensusStatus(), single,
 		func(context.Context, contract.None) (contract.ConsensusReply, error) {
-			st := e.Status()
+			st := e.Progress.Status()
 			return contract.ConsensusReply{Current: st.Current, Processed: st.Processed, Verified: st.Verified}, nil
 		}))
 	for _, rows := range []contract.Topic[contract.None]{
@@ -83,6 +83,6 @@ func (s *Service) activeSet(e *engine.Engine) bus.Handler[contract.FetchedObject
 		if err != nil {
 			return validation.Result{}, err
 		}
-		return e.SyncedActiveSet(ctx, o.Peer, o.Hash, set)
+		return e.Sets.Store(ctx, o.Peer, o.Hash, set)
 	}
 }

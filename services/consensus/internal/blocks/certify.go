@@ -24,7 +24,7 @@ func (w *Worker) Handle(ctx context.Context, m contract.PeerMessage) (validation
 	if !w.deps.Listening() {
 		return validation.Result{Action: validation.Ignore, Rule: "not_listening"}, nil
 	}
-	return w.deps.Engine.Certify(ctx, m.Body)
+	return w.deps.Engine.Certificates.Certify(ctx, m.Body)
 }
 
 // certifyAll certifies outputs one after the other, in parallel with the making of
@@ -32,7 +32,7 @@ func (w *Worker) Handle(ctx context.Context, m contract.PeerMessage) (validation
 func (w *Worker) certifyAll(ctx context.Context) {
 	// An earlier process may have died before it certified these. Signing again returns
 	// the same messages.
-	again, err := w.deps.Engine.Uncertified(ctx)
+	again, err := w.deps.Engine.Certificates.Uncertified(ctx)
 	if err != nil && ctx.Err() == nil {
 		w.deps.Log.Warn("reading uncertified layers failed", telemetry.KeyErr, err)
 	}
@@ -68,8 +68,8 @@ func (w *Worker) certifyOne(ctx context.Context, c engine.Uncertified) error {
 	if !ok {
 		return fmt.Errorf("epoch %d has no beacon", w.params.Epoch(c.Layer))
 	}
-	identities = hare.Candidates(ctx, w.deps.Keys, w.deps.Engine.Oracle(), beacon,
-		w.deps.Engine.CertifierSeat(c.Layer, wire.NodeID{}, wire.VrfSignature{}), identities)
+	identities = hare.Candidates(ctx, w.deps.Keys, w.deps.Engine.Oracle, beacon,
+		w.deps.Engine.Certificates.Seat(c.Layer, wire.NodeID{}, wire.VrfSignature{}), identities)
 	message := eligibility.Message(beacon, block.Round, c.Layer)
 	items := make([]contract.VRFItem, len(identities))
 	for i, id := range identities {
@@ -80,7 +80,7 @@ func (w *Worker) certifyOne(ctx context.Context, c engine.Uncertified) error {
 		if r.Outcome != contract.Signed {
 			continue
 		}
-		count, err := w.deps.Engine.Oracle().Count(w.deps.Engine.CertifierSeat(c.Layer, identities[i], r.Proof))
+		count, err := w.deps.Engine.Oracle.Count(w.deps.Engine.Certificates.Seat(c.Layer, identities[i], r.Proof))
 		if err == nil && count > 0 {
 			messages = append(messages, wire.CertifyMessage{
 				CertifyContent: wire.CertifyContent{
@@ -122,7 +122,7 @@ func (w *Worker) publishCertify(ctx context.Context, messages []wire.CertifyMess
 	var outgoing []bus.StreamMessage
 	for i := range messages {
 		raw := codec.MustEncode(&messages[i])
-		j, err := w.deps.Engine.Certify(ctx, raw)
+		j, err := w.deps.Engine.Certificates.Certify(ctx, raw)
 		if err != nil {
 			return err
 		}

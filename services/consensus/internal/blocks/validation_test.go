@@ -27,7 +27,7 @@ func TestEngine_CertifierCannotClaimMoreSeats(t *testing.T) {
 		m := &c.Signatures[i]
 		m.EligibilityCnt++
 		m.Signature = w.sign(w.smesher(m.SmesherID), signing.Hare, m.SignedBytes())
-		r, err := w.engine.Certify(t.Context(), codec.MustEncode(m))
+		r, err := w.engine.Certificates.Certify(t.Context(), codec.MustEncode(m))
 		require.NoError(t, err)
 		require.Equal(t, validation.Result{Action: validation.Ignore, Rule: "not_eligible"}, r)
 	}
@@ -55,13 +55,13 @@ func TestEngine_CertificateHasNoResultWhileATableFails(t *testing.T) {
 
 func TestEngine_VerifiesProofsOfBeaconProposals(t *testing.T) {
 	w := newWorld(t)
-	w.engine.Beacons().SetSync(true, true)
+	w.engine.Beacons.SetSync(true, true)
 	provedBy := func(s *smesher) validation.Action {
 		input := vrf.BeaconMessage{Nonce: 3, Epoch: second}
 		m := wire.BeaconProposalMessage{
 			EpochID: second, NodeID: w.smeshers[0].id, VRFSignature: vrf.Prove(s.seed, input.Bytes()),
 		}
-		r, err := w.engine.Beacons().Handle(contract.TopicBeaconProposal)(t.Context(),
+		r, err := w.engine.Beacons.Handle(contract.TopicBeaconProposal)(t.Context(),
 			contract.PeerMessage{Body: codec.MustEncode(&m)})
 		require.NoError(t, err)
 		return r.Action
@@ -135,11 +135,11 @@ func TestEngine_NextMessageStoresACertificateAfterAFailure(t *testing.T) {
 	require.NoError(t, codec.Decode(w.certificate(layer, wire.BlockID{}), &c))
 	storetest.Full("consensus.certificates").During(t, w.rows, func() {
 		for i := range c.Signatures {
-			_, err = w.engine.Certify(t.Context(), codec.MustEncode(&c.Signatures[i]))
+			_, err = w.engine.Certificates.Certify(t.Context(), codec.MustEncode(&c.Signatures[i]))
 		}
 		require.Error(t, err)
 	})
-	_, err = w.engine.Certify(t.Context(), codec.MustEncode(&c.Signatures[0]))
+	_, err = w.engine.Certificates.Certify(t.Context(), codec.MustEncode(&c.Signatures[0]))
 	require.NoError(t, err)
 	w.certified(layer)
 }

@@ -192,7 +192,7 @@ func (w *Worker) finish(ctx context.Context, layer wire.LayerID, id wire.BlockID
 	default:
 		w.deps.Log.Warn("layer not certified: queue full", telemetry.KeyLayer, layer)
 	}
-	reply, err := w.deps.Engine.Process(ctx, layer)
+	reply, err := w.deps.Engine.Progress.Process(ctx, layer)
 	if err != nil {
 		return fmt.Errorf("process layer %d: %w", layer, err)
 	}

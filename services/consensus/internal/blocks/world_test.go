@@ -175,7 +175,7 @@ func (w *world) vote() {
 	for _, s := range w.smeshers {
 		set.Set = append(set.Set, s.atx)
 	}
-	j, err := w.engine.SyncedActiveSet(ctx, "", set.Hash(), bytes.NewReader(codec.MustEncode(&set)))
+	j, err := w.engine.Sets.Store(ctx, "", set.Hash(), bytes.NewReader(codec.MustEncode(&set)))
 	require.NoError(w.t, err)
 	require.Equal(w.t, validation.Accept, j.Action)
 	for _, s := range w.smeshers {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/proposal/setstream"
@@ -13,10 +12,10 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// SyncedActiveSet validates and stores a set that was fetched under its hash (spec 06 §5.5). All but its first ATX
+// Store validates and stores a set that was fetched under its hash (spec 06 §5.5). All but its first ATX
 // are fetched when a ballot needs the weight. It reads the set twice, so that an invalid one costs no write. An error
 // is internal.
-func (e *Engine) SyncedActiveSet(
+func (s *ActiveSets) Store(
 	ctx context.Context, peer string, hash wire.Hash32, encoded setstream.Encoded,
 ) (validation.Result, error) {
 	r, err := setstream.Open(encoded)
@@ -29,11 +28,11 @@ func (e *Engine) SyncedActiveSet(
 	if err != nil {
 		return validation.Result{}, err
 	}
-	if result, err := e.checkEpoch(ctx, r); result.Action != validation.Accept {
+	if result, err := s.checkEpoch(ctx, r); result.Action != validation.Accept {
 		return result, err
 	}
 	set := db.ActiveSet{ID: hash, Epoch: r.Epoch, Size: int(r.Size)}
-	if err := e.deps.DB.InsertActiveSet(ctx, set, peer, r.All); err != nil {
+	if err := s.deps.DB.InsertActiveSet(ctx, set, peer, r.All); err != nil {
 		return validation.Result{}, cmp.Or(r.Err(), err)
 	}
 	return validation.Result{Action: validation.Accept}, nil
@@ -41,9 +40,9 @@ func (e *Engine) SyncedActiveSet(
 
 // checkEpoch compares the epoch of a set with that of its first ATX. A false copy must not be stored, or it would take
 // the place of the true one.
-func (e *Engine) checkEpoch(ctx context.Context, set *setstream.Reader) (validation.Result, error) {
+func (s *ActiveSets) checkEpoch(ctx context.Context, set *setstream.Reader) (validation.Result, error) {
 	for ids := range set.All {
-		found, err := e.deps.DB.ATXsByID(ctx, ids[:1])
+		found, err := s.deps.DB.ATXsByID(ctx, ids[:1])
 		if err != nil {
 			return validation.Result{}, err
 		}
@@ -59,37 +58,4 @@ func (e *Engine) checkEpoch(ctx context.Context, set *setstream.Reader) (validat
 		return validation.Result{}, err
 	}
 	return validation.Result{Action: validation.Accept}, nil
-}
-
-// errSetEvicted is that newer sets have replaced that of a ballot since it was weighed.
-var errSetEvicted = errors.New("the active set was evicted")
-
-// retainTx retains the sets of ballots that are about to be stored, and returns the weights that these have found.
-// Peers cannot validate a ballot without its set, and hare's committee may depend on it.
-func (e *Engine) retainTx(ctx context.Context, tx db.Queries, batch []*entry) (map[wire.Hash32]uint64, error) {
-	var hashes []wire.Hash32
-	var last wire.LayerID
-	weights := make(map[wire.Hash32]uint64)
-	for _, en := range batch {
-		if b := en.row.Decoded; b.EpochData != nil {
-			hashes, last = append(hashes, b.EpochData.ActiveSetHash), max(last, b.Layer)
-			if en.setWeight != nil {
-				weights[b.EpochData.ActiveSetHash] = *en.setWeight
-			}
-		}
-	}
-	absent, err := tx.RetainActiveSets(ctx, hashes, e.params.Epoch(last))
-	for _, en := range batch {
-		data := en.row.Decoded.EpochData
-		en.setAbsent = data != nil && slices.Contains(absent, data.ActiveSetHash)
-		if en.setAbsent && en.setWeight != nil {
-			return nil, errSetEvicted
-		}
-	}
-	for hash, weight := range weights {
-		if err == nil {
-			err = tx.InsertSetWeight(ctx, db.SetWeight{Set: hash, Weight: weight})
-		}
-	}
-	return weights, err
 }

@@ -30,7 +30,7 @@ func naming(atx byte, layer wire.LayerID, set byte) *wire.Ballot {
 }
 
 func TestRetain_FailsForASetThatWasWeighedAndEvicted(t *testing.T) {
-	e, tx := &Engine{params: network.Mainnet()}, &retainer{absent: []wire.Hash32{{1}}}
+	e, tx := &writer{core: &core{params: network.Mainnet()}}, &retainer{absent: []wire.Hash32{{1}}}
 	batch := []*entry{{row: db.Ballot{Decoded: naming(1, 9, 1)}}}
 	weights, err := e.retainTx(t.Context(), tx, batch)
 	require.NoError(t, err, "a ballot of an old epoch needs no set")

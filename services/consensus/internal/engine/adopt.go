@@ -24,8 +24,8 @@ func (e *Engine) AdoptOutput(
 	if err := e.checkStarted(layer); err != nil {
 		return id, err
 	}
-	e.processing.Lock()
-	defer e.processing.Unlock()
+	e.Progress.processing.Lock()
+	defer e.Progress.processing.Unlock()
 	if b != nil {
 		id = b.ID()
 		j, err := bus.Request(ctx, e.deps.Bus, contract.StoreBlock(), *b)
@@ -48,8 +48,8 @@ func (e *Engine) AdoptOptimistic(
 	if err := e.checkStarted(plan.LayerIndex); err != nil {
 		return contract.OptimisticReply{}, err
 	}
-	e.processing.Lock()
-	defer e.processing.Unlock()
+	e.Progress.processing.Lock()
+	defer e.Progress.processing.Unlock()
 	err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.InsertExecuting(ctx, plan.LayerIndex) })
 	if err != nil {
 		return contract.OptimisticReply{}, err
@@ -106,7 +106,7 @@ func (e *Engine) adoptInterrupted(ctx context.Context, r *storedHistory) error {
 // adoptApplied makes the block that the state applied in a layer the output of hare, if
 // there is a block and no output yet.
 func (e *Engine) adoptApplied(ctx context.Context, layer wire.LayerID) error {
-	applied, err := e.readApplied(ctx, layer)
+	applied, err := e.Progress.readApplied(ctx, layer)
 	if err != nil {
 		return err
 	}
@@ -133,7 +133,7 @@ func (e *Engine) adopt(ctx context.Context, layer wire.LayerID, id wire.BlockID,
 	if err := e.Follow(ctx); err != nil {
 		return err
 	}
-	if err := e.register(ctx, layer, id); err != nil {
+	if err := e.Certificates.register(ctx, layer, id); err != nil {
 		e.deps.Log.Warn("registering hare output with the certifier failed", telemetry.KeyLayer, layer,
 			telemetry.KeyBlock, id, telemetry.KeyErr, err)
 	}
@@ -141,5 +141,35 @@ func (e *Engine) adopt(ctx context.Context, layer wire.LayerID, id wire.BlockID,
 	for _, p := range included {
 		published = append(published, p)
 	}
-	return e.output(ctx, layer, id, published...)
+	return e.Certificates.output(ctx, layer, id, published...)
+}
+
+// ImportLayer adopts what is known about a layer: hare's output or a certificate, and the
+// weak coin. A layer that has not started is an error.
+func (e *Engine) ImportLayer(ctx context.Context, data contract.LayerData) (validation.Result, error) {
+	if err := e.checkStarted(data.Layer); err != nil {
+		return validation.Result{}, err
+	}
+	e.Progress.processing.Lock()
+	defer e.Progress.processing.Unlock()
+	if err := e.Follow(ctx); err != nil {
+		return validation.Result{}, err
+	}
+	if data.Coin != nil {
+		if err := e.deps.DB.Write(ctx, func(tx db.Queries) error {
+			return tx.SetCoin(ctx, data.Layer, *data.Coin)
+		}); err != nil {
+			return validation.Result{}, err
+		}
+		e.mu.Lock()
+		e.tortoise.OnWeakCoin(data.Layer, *data.Coin)
+		e.mu.Unlock()
+	}
+	switch {
+	case data.Certificate != nil:
+		return e.Certificates.certified(ctx, data.Layer, data.Certificate)
+	case data.Output != nil:
+		return validation.Result{Action: validation.Accept}, e.Certificates.output(ctx, data.Layer, *data.Output)
+	}
+	return validation.Result{Action: validation.Accept}, nil
 }

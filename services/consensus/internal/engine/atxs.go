@@ -16,31 +16,31 @@ import (
 )
 
 // coverIndex loads the ATXs for the ballots of a range of layers, which may be empty.
-func (e *Engine) coverIndex(ctx context.Context, first, last wire.LayerID) (err error) {
-	if e.index == nil {
-		if e.index, err = NewIndex(ctx, e.deps.DB, e.deps.Seed, e.deps.Costs); err != nil {
+func (c *core) coverIndex(ctx context.Context, first, last wire.LayerID) (err error) {
+	if c.index == nil {
+		if c.index, err = NewIndex(ctx, c.deps.DB, c.deps.Seed, c.deps.Costs); err != nil {
 			return err
 		}
 	}
-	return e.index.Cover(ctx, e.params.Epoch(first), e.params.Epoch(max(first, last)))
+	return c.index.Cover(ctx, c.params.Epoch(first), c.params.Epoch(max(first, last)))
 }
 
 // attachIndex makes the engine's lock guard the index, and the restored tortoise count its changes.
 // The lock is held.
-func (e *Engine) attachIndex() {
-	e.index.guard, e.index.observer = &e.mu, e
-	e.index.drop(e.params.Epoch(e.tortoise.Status().Evicted + 1))
+func (c *core) attachIndex() {
+	c.index.guard, c.index.observer = &c.mu, c
+	c.index.drop(c.params.Epoch(c.tortoise.Status().Evicted + 1))
 }
 
 // onATX implements observer.
-func (e *Engine) onATX(target wire.EpochID, entry *atxcache.Entry) {
-	if err := e.tortoise.OnATX(target, countedATX(entry)); err != nil {
-		e.deps.Log.Warn("ATX weight not counted", telemetry.KeyATX, entry.ID, telemetry.KeyErr, err)
+func (c *core) onATX(target wire.EpochID, entry *atxcache.Entry) {
+	if err := c.tortoise.OnATX(target, countedATX(entry)); err != nil {
+		c.deps.Log.Warn("ATX weight not counted", telemetry.KeyATX, entry.ID, telemetry.KeyErr, err)
 	}
 }
 
 // onMalicious implements observer.
-func (e *Engine) onMalicious(node wire.NodeID) { e.tortoise.OnMalfeasance(node) }
+func (c *core) onMalicious(node wire.NodeID) { c.tortoise.OnMalfeasance(node) }
 
 // errTooFarAhead is that an object is for an epoch that the node has yet to come near.
 var errTooFarAhead = errors.New("the epoch is too far ahead")
@@ -51,39 +51,25 @@ const minReach = 256
 
 // reach loads the ATXs up to an epoch that a peer names. It refuses epochs that are far ahead, or
 // the peers of a node that syncs could make it load the whole history at once.
-func (e *Engine) reach(ctx context.Context, epoch wire.EpochID) error {
-	if epoch < e.index.end() {
+func (c *core) reach(ctx context.Context, epoch wire.EpochID) error {
+	if epoch < c.index.end() {
 		return nil
 	}
-	ahead := max(e.params.Tortoise.WindowSize, e.params.LayersPerEpoch, minReach)
-	last := (uint64(e.processed.Load()) + uint64(ahead)) / uint64(e.params.LayersPerEpoch)
-	if present := uint64(e.params.Epoch(e.current())); last+1 >= present { // from here on, ballots need their sets
+	ahead := max(c.params.Tortoise.WindowSize, c.params.LayersPerEpoch, minReach)
+	last := (uint64(c.processed.Load()) + uint64(ahead)) / uint64(c.params.LayersPerEpoch)
+	if present := uint64(c.params.Epoch(c.current())); last+1 >= present { // from here on, ballots need their sets
 		last = max(last, present+2) // an ATX may be published one epoch early (spec 04 §9)
 	}
 	if uint64(epoch) > last {
 		return fmt.Errorf("epoch %d: %w", epoch, errTooFarAhead)
 	}
-	return e.index.load(ctx, epoch)
+	return c.index.load(ctx, epoch)
 }
 
-// upcoming returns the clock's epoch, or the next one from shortly before its ATXs are needed.
-func (e *Engine) upcoming() wire.EpochID { return upcomingAt(&e.params, e.deps.Now()) }
-
+// upcomingAt returns the clock's epoch, or the next one from shortly before its ATXs are needed.
 func upcomingAt(params *network.Params, now time.Time) wire.EpochID {
 	lead := max(params.ActiveSet.Window, params.Beacon.GracePeriod) + 2*params.LayerDuration
 	return params.Epoch(params.Clock().LayerAt(now.Add(lead)))
-}
-
-// Anticipate does the slow work of later layers in advance: it loads the next epoch's ATXs shortly
-// before they are needed, and reads the active sets of the committees up to the end of the epoch.
-func (e *Engine) Anticipate(ctx context.Context) error {
-	err := e.reach(ctx, e.upcoming())
-	if err != nil && !errors.Is(err, errTooFarAhead) {
-		return err
-	}
-	e.oracle.anticipate(ctx, e.current()+1)
-	e.oracle.anticipate(ctx, e.params.FirstLayer(e.params.Epoch(e.current())+1)-1)
-	return nil
 }
 
 // CoverStart is Cover for the epochs that an engine would need if it was opened now.

@@ -104,13 +104,8 @@ type knownBallots interface {
 
 // ATX implements proposal.World.
 func (c *ballotCase) ATX(epoch wire.EpochID, id wire.ATXID) (proposal.ATX, bool) {
-	c.engine.mu.RLock()
-	defer c.engine.mu.RUnlock()
-	entry := c.engine.index.Epoch(epoch).Get(&id)
-	if entry == nil {
-		return proposal.ATX{}, false
-	}
-	return votingATX(entry), true
+	entry, ok := c.engine.ATX(epoch, id)
+	return votingATX(&entry), ok
 }
 
 // Obtain implements proposal.World. The ballot's ATX pays for the sets of the ballots that it lacks.

@@ -25,7 +25,7 @@ func (e *Engine) Agreed(proposals []hare.Accepted) {
 		weight uint64
 	}
 	all := store.Column(proposals, func(p *hare.Accepted) candidate {
-		atx, _ := (&ballotCase{engine: e}).ATX(e.params.Epoch(p.Proposal.Layer), p.Proposal.AtxID)
+		atx, _ := e.ATX(e.params.Epoch(p.Proposal.Layer), p.Proposal.AtxID)
 		return candidate{p.Proposal.Ballot.ID(), atx.Weight}
 	})
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.weight, a.weight) })
@@ -33,20 +33,7 @@ func (e *Engine) Agreed(proposals []hare.Accepted) {
 	lastResort := slices.Clone(ids[:min(len(ids), 1)])
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	ids = slices.DeleteFunc(ids, func(id wire.BallotID) bool { return e.unservable.values[wire.Pad32(id)] > 0 })
+	ids = slices.DeleteFunc(ids, func(id wire.BallotID) bool { return e.writer.unservable.values[wire.Pad32(id)] > 0 })
 	ids = append(ids, e.bases...)
 	e.bases = slices.Concat(ids[:min(len(ids), maxBases-1)], lastResort)
-}
-
-// markUnservable records a ballot that names a pruned set, or depends on one that does. Only nodes that remember the
-// set's weight accept it, until the set is no longer required (spec 06 §7.3). The lock is held.
-func (e *Engine) markUnservable(en *entry) {
-	b := en.row.Decoded
-	until := max(e.unservable.values[wire.Pad32(b.Votes.Base)], e.unservable.values[wire.Pad32(b.RefBallot)])
-	if en.setAbsent {
-		until = max(until, e.params.Epoch(b.Layer)+2)
-	}
-	if until > e.params.Epoch(e.current()) {
-		e.unservable.put(wire.Pad32(en.row.ID), until)
-	}
 }

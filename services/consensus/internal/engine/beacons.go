@@ -17,12 +17,9 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// Beacons is the node's beacon protocol.
-func (e *Engine) Beacons() *beacons.Service { return e.beacons }
-
 func (e *Engine) openBeacons(stored map[wire.EpochID]wire.Beacon) (err error) {
 	verifier := beaconKeys{beacon.Keys{Signatures: e.deps.Verifier}, e.deps.Verifier}
-	e.beacons, err = beacons.New(beacon.ParamsOf(&e.params, e.genesis), verifier, stored, beacons.Deps{
+	e.Beacons, err = beacons.New(beacon.ParamsOf(&e.params, e.genesis), verifier, stored, beacons.Deps{
 		Clock: clock.Clock{Now: e.deps.Now, Timer: e.deps.Timer}, Log: e.deps.Log,
 		Source: beaconSource{e}, Adopt: e.adoptBeacons,
 	})
@@ -130,4 +127,9 @@ func (s beaconSource) LoadNonce(ctx context.Context, id wire.NodeID, epoch wire.
 		}
 	}
 	return err
+}
+
+// BeaconOf returns an epoch's beacon, if it is known.
+func (e *Engine) BeaconOf(epoch wire.EpochID) (wire.Beacon, bool) {
+	return e.Beacons.Beacon(epoch)
 }

@@ -1,6 +1,9 @@
 // Package engine holds consensus's state: the tortoise, the mesh's markers, the ATX
 // index, beacons and certificates, with the database behind them.
 //
+// The Engine validates ballots and proposals. Its parts are ActiveSets, Certificates, the Oracle, and the Progress of
+// layers. They share a core, which has the tortoise and the index.
+//
 // One lock guards the state of the pure packages. Handlers verify signatures and VRF
 // proofs without it, in parallel; one writer stores ballots in batches, and they enter
 // the tortoise after they are stored. Layers are processed one at a time.

@@ -13,42 +13,42 @@ const feedBatch = 5000
 
 // Follow reads the feeds of the other services to their ends. A repeat is harmless:
 // positions only grow, and the index ignores known entries.
-func (e *Engine) Follow(ctx context.Context) error {
-	if err := e.index.follow(ctx); err != nil {
+func (c *core) Follow(ctx context.Context) error {
+	if err := c.index.follow(ctx); err != nil {
 		return err
 	}
-	return cmp.Or(e.followSuspects(ctx), e.followBlocks(ctx))
+	return cmp.Or(c.followSuspects(ctx), c.followBlocks(ctx))
 }
 
 // followSuspects reads all of them, in a network that can have any.
-func (e *Engine) followSuspects(ctx context.Context) error {
-	if e.params.ATXVersionAt(e.params.Epoch(e.current())+1) == atx.Version1 {
+func (c *core) followSuspects(ctx context.Context) error {
+	if c.params.ATXVersionAt(c.params.Epoch(c.current())+1) == atx.Version1 {
 		return nil
 	}
-	ids, err := e.deps.DB.Suspects(ctx)
-	e.mu.Lock()
-	defer e.mu.Unlock()
+	ids, err := c.deps.DB.Suspects(ctx)
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for _, id := range ids {
-		e.index.SetSuspect(id)
+		c.index.SetSuspect(id)
 	}
 	return err
 }
 
-func (e *Engine) followBlocks(ctx context.Context) error {
-	e.feeding.Lock()
-	defer e.feeding.Unlock()
+func (c *core) followBlocks(ctx context.Context) error {
+	c.feeding.Lock()
+	defer c.feeding.Unlock()
 	for {
-		rows, err := e.deps.DB.BlocksAfter(ctx, e.blocksRead, feedBatch)
+		rows, err := c.deps.DB.BlocksAfter(ctx, c.blocksRead, feedBatch)
 		if err != nil {
 			return err
 		}
-		e.mu.Lock()
+		c.mu.Lock()
 		for i := range rows {
-			e.blocksRead = rows[i].Seq
-			e.tortoise.OnBlock(rows[i].Vote())
-			e.adoptAwaited(rows[i].Layer)
+			c.blocksRead = rows[i].Seq
+			c.tortoise.OnBlock(rows[i].Vote())
+			c.adoptAwaited(rows[i].Layer)
 		}
-		e.mu.Unlock()
+		c.mu.Unlock()
 		if len(rows) < feedBatch {
 			return nil
 		}
@@ -57,11 +57,19 @@ func (e *Engine) followBlocks(ctx context.Context) error {
 
 // skipBlocks moves to the end of the feed of blocks, before restore reads them. The tortoise gets
 // one that is stored meanwhile twice, which is harmless.
-func (e *Engine) skipBlocks(ctx context.Context) error {
-	end, err := e.deps.DB.LastBlock(ctx)
+func (c *core) skipBlocks(ctx context.Context) error {
+	end, err := c.deps.DB.LastBlock(ctx)
 	if err != nil {
 		return fmt.Errorf("position in the feed of blocks: %w", err)
 	}
-	e.blocksRead = end.Seq
+	c.blocksRead = end.Seq
 	return nil
+}
+
+// rereadBlocks resets the position in the feed of blocks: positions in an older backup
+// are lower than those that were read.
+func (c *core) rereadBlocks() {
+	c.feeding.Lock()
+	defer c.feeding.Unlock()
+	c.blocksRead = 0
 }

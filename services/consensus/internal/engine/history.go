@@ -138,16 +138,16 @@ func (h history) ActiveSet(epoch wire.EpochID, hash wire.Hash32) (*atxcache.Set,
 
 // Union implements eligibility.History.
 func (h history) Union(epoch wire.EpochID, use func(*eligibility.Union)) {
-	h.engine.sets.joining.Lock()
-	defer h.engine.sets.joining.Unlock()
-	use(&h.engine.sets.unions[epoch%2])
+	h.engine.Sets.joining.Lock()
+	defer h.engine.Sets.joining.Unlock()
+	use(&h.engine.Sets.unions[epoch%2])
 }
 
 // stored returns a stored set whose ATXs are all in the epoch, with the errors of eligibility.History.
 func (h history) stored(epoch wire.EpochID, hash wire.Hash32) (*atxcache.List, error) {
 	ctx, cancel := context.WithTimeout(h.ctx, bulkTimeout)
 	defer cancel()
-	set, err := h.engine.resolve(ctx, hash)
+	set, err := h.engine.Sets.resolve(ctx, hash)
 	switch {
 	case errors.Is(err, consensus.ErrNoActiveSet):
 		return nil, eligibility.ErrNotFound
@@ -175,7 +175,7 @@ func (h history) reach(epoch wire.EpochID) error {
 
 // Beacon implements eligibility.History.
 func (h history) Beacon(epoch wire.EpochID) (wire.Beacon, error) {
-	b, ok := h.engine.beacons.Beacon(epoch)
+	b, ok := h.engine.Beacons.Beacon(epoch)
 	if !ok {
 		return b, eligibility.ErrNotFound
 	}
@@ -187,4 +187,19 @@ func (h history) ReadATXs(target wire.EpochID, read func(*atxcache.Epoch)) {
 	h.engine.mu.RLock()
 	defer h.engine.mu.RUnlock()
 	read(h.engine.index.Epoch(target))
+}
+
+// SetWeight returns the weight of a stored set of a loaded target epoch. It fails if an ATX is missing.
+func (e *Engine) SetWeight(ctx context.Context, target wire.EpochID, hash wire.Hash32) (uint64, error) {
+	set, err := history{e, ctx}.stored(target, hash)
+	if err != nil {
+		return 0, fmt.Errorf("active set %s: %w", hash, err)
+	}
+	return set.Weight, nil
+}
+
+// FirstBlockSet is the active set from the first applied block of a loaded epoch (spec 06 §5.3). The
+// error is eligibility.ErrNotFound if there is none yet.
+func (e *Engine) FirstBlockSet(ctx context.Context, epoch wire.EpochID) (*atxcache.Set, error) {
+	return eligibility.FirstBlockATXs(history{e, ctx}, epoch)
 }

@@ -138,9 +138,10 @@ func (g *generated) ReferenceBallots(
 // indexOnly returns an engine without a tortoise, which has the ATXs of testEpoch.
 func indexOnly(tb testing.TB, g *generated) *Engine {
 	params := network.Mainnet()
-	e := &Engine{params: params, sets: newSets(), deps: Deps{DB: g, Costs: NewCosts(prometheus.NewRegistry())}}
+	c := &core{params: params, deps: Deps{DB: g, Costs: NewCosts(prometheus.NewRegistry())}}
+	e := &Engine{core: c, Sets: newActiveSets(c)}
 	require.NoError(tb, e.coverIndex(tb.Context(), params.FirstLayer(testEpoch), 0))
-	e.oracle = e.newOracle()
+	e.Oracle = e.newOracle()
 	return e
 }
 
@@ -155,7 +156,7 @@ func checkFirstBlockSet(t *testing.T, atxs int) {
 	set, err := e.FirstBlockSet(t.Context(), testEpoch)
 	require.NoError(t, err)
 	require.Equal(t, atxs, set.Len())
-	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+	require.NoError(t, e.Oracle.Known(e.lastLayerOfTestEpoch()))
 	weight, err := e.SetWeight(t.Context(), testEpoch, wire.Hash32{1})
 	require.NoError(t, err)
 	require.EqualValues(t, atxs-1, weight)
@@ -184,11 +185,11 @@ func TestSetWeight_IgnoresPiecesOfOtherEpochs(t *testing.T) {
 		e.index.Epoch(testEpoch + 1).Add(&atxcache.Entry{ID: generatedID(i), Weight: 1})
 	}
 	set := resolved{ActiveSet: db.ActiveSet{Epoch: testEpoch + 1}}
-	require.NoError(t, e.readSet(t.Context(), wire.Hash32{2}, &set))
+	require.NoError(t, e.Sets.readSet(t.Context(), wire.Hash32{2}, &set))
 	require.Len(t, set.Missing, 2000-256)
 
 	e.index.drop(testEpoch + 2)
-	set, err = e.resolve(t.Context(), wire.Hash32{3})
+	set, err = e.Sets.resolve(t.Context(), wire.Hash32{3})
 	require.NoError(t, err)
 	require.Zero(t, set.Found)
 }
@@ -203,10 +204,10 @@ func TestFirstBlockSet_Largest(t *testing.T) {
 func TestOracle_AnticipatingDecidesNothing(t *testing.T) {
 	g := &generated{atxs: 2000}
 	e := indexOnly(t, g)
-	e.oracle.anticipate(t.Context(), e.lastLayerOfTestEpoch())
+	e.Oracle.anticipate(t.Context(), e.lastLayerOfTestEpoch())
 	require.Equal(t, blockSets, g.sets)
-	require.False(t, e.oracle.has(testEpoch))
-	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+	require.False(t, e.Oracle.has(testEpoch))
+	require.NoError(t, e.Oracle.Known(e.lastLayerOfTestEpoch()))
 	require.Equal(t, blockSets, g.sets)
 }
 
@@ -214,17 +215,17 @@ func TestOracle_AnticipatingDecidesNothing(t *testing.T) {
 func TestOracle_DrawsDecideNothing(t *testing.T) {
 	e := indexOnly(t, &generated{atxs: 2000})
 	stranger := eligibility.Seat{Layer: e.lastLayerOfTestEpoch(), Committee: 50, Node: wire.NodeID{31: 0xff}}
-	require.False(t, e.oracle.Loses(stranger))
-	require.False(t, e.oracle.has(testEpoch))
-	require.NoError(t, e.oracle.Known(stranger.Layer))
-	require.True(t, e.oracle.Loses(stranger))
+	require.False(t, e.Oracle.Loses(stranger))
+	require.False(t, e.Oracle.has(testEpoch))
+	require.NoError(t, e.Oracle.Known(stranger.Layer))
+	require.True(t, e.Oracle.Loses(stranger))
 }
 
 func TestOracle_ReadsMoreSetsThanAreCachedOnce(t *testing.T) {
 	g := &generated{atxs: 2000, named: 2 * maxResolved}
 	e := indexOnly(t, g)
-	e.oracle.anticipate(t.Context(), e.lastLayerOfTestEpoch())
-	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+	e.Oracle.anticipate(t.Context(), e.lastLayerOfTestEpoch())
+	require.NoError(t, e.Oracle.Known(e.lastLayerOfTestEpoch()))
 	require.Equal(t, 2*maxResolved, g.sets)
 
 	g.named = 1 // another block, whose ballots all name the set without ATX 0
@@ -236,18 +237,18 @@ func TestOracle_ReadsMoreSetsThanAreCachedOnce(t *testing.T) {
 
 func TestOracle_AnswersWhileAnotherSetIsComputed(t *testing.T) {
 	e := indexOnly(t, &generated{atxs: 2000})
-	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
-	e.oracle.building.Lock()
-	defer e.oracle.building.Unlock()
-	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+	require.NoError(t, e.Oracle.Known(e.lastLayerOfTestEpoch()))
+	e.Oracle.building.Lock()
+	defer e.Oracle.building.Unlock()
+	require.NoError(t, e.Oracle.Known(e.lastLayerOfTestEpoch()))
 }
 
 // Otherwise a valid certificate would count against its peer.
 func TestOracle_EvictedEpochIsUnknown(t *testing.T) {
 	e := indexOnly(t, &generated{atxs: 2000})
-	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+	require.NoError(t, e.Oracle.Known(e.lastLayerOfTestEpoch()))
 	e.index.drop(testEpoch + 1)
-	require.ErrorIs(t, e.oracle.Known(e.lastLayerOfTestEpoch()), eligibility.ErrEvicted)
+	require.ErrorIs(t, e.Oracle.Known(e.lastLayerOfTestEpoch()), eligibility.ErrEvicted)
 }
 
 func TestIndex_LoadingResumes(t *testing.T) {
@@ -276,13 +277,13 @@ func BenchmarkMainnet(b *testing.B) {
 	e := indexOnly(b, &generated{atxs: 5_400_000})
 	b.Run("weigh", func(b *testing.B) {
 		for b.Loop() {
-			e.sets = newSets()
+			e.Sets = newActiveSets(e.core)
 			_, err := e.SetWeight(b.Context(), testEpoch, wire.Hash32{})
 			require.NoError(b, err)
 		}
 	})
 	b.Run("oracle", func(b *testing.B) {
-		e.oracle.anticipate(b.Context(), e.lastLayerOfTestEpoch())
+		e.Oracle.anticipate(b.Context(), e.lastLayerOfTestEpoch())
 		for b.Loop() {
 			require.NoError(b, e.newOracle().Known(e.lastLayerOfTestEpoch()))
 		}

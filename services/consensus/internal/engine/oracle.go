@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -39,9 +40,6 @@ const (
 	// queries, so the error is repeated for failurePause times as long as the attempt took.
 	costlyATXs, failurePause = 1 << 16, 4
 )
-
-// Oracle returns the engine's oracle.
-func (e *Engine) Oracle() *Oracle { return e.oracle }
 
 func (e *Engine) newOracle() *Oracle {
 	params := eligibility.Params{
@@ -189,4 +187,16 @@ func (m *proofCache) verify(node wire.NodeID, message []byte, proof wire.VrfSign
 	}
 	m.young[key] = struct{}{}
 	return true
+}
+
+// Anticipate does the slow work of later layers in advance: it loads the next epoch's ATXs shortly
+// before they are needed, and reads the active sets of the committees up to the end of the epoch.
+func (e *Engine) Anticipate(ctx context.Context) error {
+	err := e.reach(ctx, upcomingAt(&e.params, e.deps.Now()))
+	if err != nil && !errors.Is(err, errTooFarAhead) {
+		return err
+	}
+	e.Oracle.anticipate(ctx, e.current()+1)
+	e.Oracle.anticipate(ctx, e.params.FirstLayer(e.params.Epoch(e.current())+1)-1)
+	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/vrf"
@@ -126,12 +125,4 @@ func (e *Engine) share(r *refusal, atx proposal.ATX) (share float64) {
 		share += float64(atx.Weight) / float64(slots) / float64(total) * float64(p.LayersPerEpoch)
 	}
 	return share
-}
-
-// honestSlots returns the slots of an ATX by the set of all known ATXs. The lock is held.
-func (e *Engine) honestSlots(epoch wire.EpochID, weight uint64) uint32 {
-	p, total := &e.params, e.index.Epoch(epoch).Weight()
-	minWeight := network.MinWeight(p.Tortoise.MinimalActiveSetWeight, epoch)
-	slots, _ := proposal.Slots(weight, minWeight, total, p.LayerAverageSize, p.LayersPerEpoch) // or there are none
-	return slots
 }

@@ -3,13 +3,8 @@ package engine
 import (
 	"context"
 	"fmt"
-	"iter"
-	"maps"
-	"slices"
 
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/beacon"
-	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mesh"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -31,51 +26,22 @@ func (e *Engine) restore(ctx context.Context) error {
 		return err
 	}
 	for _, w := range weights {
-		e.sets.retained(w.Set, w.Weight)
+		e.Sets.retained(w.Set, w.Weight)
 	}
-	e.oracle = e.newOracle()
-	e.certifier = block.NewCertifier(e.certifierParams(), certifyValidator{e})
+	e.Oracle = e.newOracle()
+	e.Certificates = newCertificates(e.core, e.Oracle, e.Beacons)
+	e.Progress = &Progress{core: e.core, mesh: mesh.Restore(r.processed, r.applied), lastBlock: r.lastBlock}
+	seen := min(r.lastBallot, e.current())
+	e.writer = newWriter(e.core, e.Sets, e.Beacons, seen)
 	if err := e.adoptInterrupted(ctx, r); err != nil {
 		return err
 	}
-	for epoch := e.params.Epoch(r.start); epoch <= e.params.Epoch(e.seen); epoch++ {
-		if err := e.reportBallots(ctx, epoch, min(e.seen, e.params.FirstLayer(epoch+1)-1)); err != nil {
+	for epoch := e.params.Epoch(r.start); epoch <= e.params.Epoch(seen); epoch++ {
+		if err := e.reportBallots(ctx, epoch, min(seen, e.params.FirstLayer(epoch+1)-1)); err != nil {
 			return err
 		}
 	}
 	return e.reportEquivocations(ctx)
-}
-
-// rebuild restores the tortoise and the mesh.
-func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if err := e.skipBlocks(ctx); err != nil {
-		return nil, err
-	}
-	params := tortoise.ParamsOf(&e.params, e.genesis)
-	params.Standalone = e.deps.Standalone
-	r, err := e.readStored(ctx, &params)
-	if err != nil {
-		return nil, err
-	}
-	if err := e.coverIndex(ctx, r.start, max(r.lastBallot, r.processed)); err != nil {
-		return nil, err
-	}
-	e.tortoise, err = tortoise.Restore(params, tortoiseIndex{e.index.Cache}, r)
-	if err != nil {
-		return nil, fmt.Errorf("tortoise: %w", err)
-	}
-	for layer, blocks := range r.blocks {
-		for i := 0; layer > r.lastLayer && i < len(blocks); i++ {
-			e.tortoise.OnBlock(blocks[i].Header)
-		}
-	}
-	e.attachIndex()
-	e.mesh = mesh.Restore(r.processed, r.applied)
-	e.processed.Store(uint32(r.processed))
-	e.seen, e.lastBlock = min(r.lastBallot, e.current()), r.lastBlock
-	return r, nil
 }
 
 // reportBallots gives the stored ballots of an epoch to the beacon protocol, until its
@@ -83,14 +49,14 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 func (e *Engine) reportBallots(ctx context.Context, epoch wire.EpochID, last wire.LayerID) error {
 	digests, counted := db.NewDigestReader(e.deps.DB), make(map[wire.ATXID]uint32)
 	for layer := e.params.FirstLayer(epoch); layer <= last; layer++ {
-		if _, known := e.beacons.Beacon(epoch); known {
+		if _, known := e.Beacons.Beacon(epoch); known {
 			break
 		}
 		ballots, err := digests.Layer(ctx, layer)
 		if err != nil {
 			return err
 		}
-		if err := e.beacons.Report(ctx, e.reportsOf(epoch, ballots, counted)...); err != nil {
+		if err := e.Beacons.Report(ctx, e.reportsOf(epoch, ballots, counted)...); err != nil {
 			return fmt.Errorf("report ballots of layer %d: %w", layer, err)
 		}
 	}
@@ -129,225 +95,4 @@ func (e *Engine) reportEquivocations(ctx context.Context) error {
 		}
 	}
 	return err
-}
-
-// storedHistory reads the database for the tortoise (tortoise.Reader), from the start of its
-// window on.
-type storedHistory struct {
-	engine *Engine
-	ctx    context.Context //nolint:containedctx // of Open, which the reader does not outlive
-	err    error
-
-	// start is the first layer that is read.
-	start wire.LayerID
-
-	lastBallot, lastLayer, processed, applied, lastBlock, lastValid wire.LayerID
-	// followed is the last layer that the state had applied, which it may have lost.
-	followed wire.LayerID
-
-	layers  map[wire.LayerID]db.Layer
-	blocks  map[wire.LayerID][]tortoise.RecoveredBlock
-	outputs map[wire.LayerID][]block.Row
-	beacons map[wire.EpochID]wire.Beacon
-	digests *db.DigestReader
-}
-
-func (e *Engine) readStored(ctx context.Context, params *tortoise.Params) (_ *storedHistory, err error) {
-	r := &storedHistory{engine: e, ctx: ctx, applied: e.genesis, digests: db.NewDigestReader(e.deps.DB)}
-	if r.lastBallot, err = e.deps.DB.LastBallotLayer(ctx); err != nil {
-		return nil, err
-	}
-	r.lastBallot = max(r.lastBallot, e.genesis)
-	r.lastLayer = r.lastBallot
-	if r.beacons, err = e.deps.DB.Beacons(ctx); err != nil {
-		return nil, err
-	}
-	if last, ok, err := e.deps.DB.LastApplied(ctx); err != nil {
-		return nil, err
-	} else if ok {
-		r.applied = last
-	}
-	if r.lastBlock, err = e.deps.DB.LastAppliedBlock(ctx); err != nil {
-		return nil, err
-	}
-	if r.followed, err = e.deps.DB.LastFollowed(ctx); err != nil {
-		return nil, err
-	}
-	return r, r.readFrom(params.RecoveryStart(r.followed))
-}
-
-// readFrom reads all but ballots from a layer on. Without the opinions there, the tortoise starts at
-// genesis (spec 06 §9.14 step 2).
-func (r *storedHistory) readFrom(start wire.LayerID) error {
-	if err := r.readLayers(start); err != nil {
-		return err
-	}
-	if first := r.engine.genesis + 1; start > first && (r.layers[start-1].Hash == nil || r.layers[start].Hash == nil) {
-		r.engine.deps.Log.Warn("aggregated hash missing; recovering from genesis", telemetry.KeyLayer, start)
-		return r.readFrom(first)
-	}
-	r.start = start
-	return r.readBlocks(start)
-}
-
-// readLayers reads the rows of layers from the one before start on, whose opinion the tortoise needs.
-func (r *storedHistory) readLayers(start wire.LayerID) error {
-	marked, err := r.engine.deps.DB.LastProcessed(r.ctx)
-	if err != nil {
-		return err
-	}
-	r.processed = max(r.engine.genesis, min(marked, start-1))
-	rows, err := r.engine.deps.DB.LayersFrom(r.ctx, start-1)
-	if err != nil {
-		return err
-	}
-	r.layers = make(map[wire.LayerID]db.Layer, len(rows))
-	for _, row := range rows {
-		r.layers[row.Layer] = row
-		r.lastLayer = max(r.lastLayer, row.Layer)
-	}
-	for r.layers[r.processed+1].Processed {
-		r.processed++
-	}
-	return nil
-}
-
-// readBlocks reads blocks with their validity, and the outputs of hare, from a layer on.
-func (r *storedHistory) readBlocks(start wire.LayerID) error {
-	tables := r.engine.deps.DB
-	decisions, err := tables.ValidityFrom(r.ctx, start)
-	if err != nil {
-		return err
-	}
-	validity := make(map[wire.BlockID]bool, len(decisions))
-	for _, v := range decisions {
-		if validity[v.Block] = v.Valid; v.Valid {
-			r.lastValid = max(r.lastValid, v.Layer)
-		}
-	}
-	end, err := tables.LastBlock(r.ctx)
-	if err != nil {
-		return err
-	}
-	rows, err := tables.BlocksBetween(r.ctx, start, end.Layer)
-	if err != nil {
-		return err
-	}
-	r.blocks = make(map[wire.LayerID][]tortoise.RecoveredBlock, len(rows))
-	for _, b := range rows {
-		valid, decided := validity[b.ID]
-		r.blocks[b.Layer] = append(r.blocks[b.Layer],
-			tortoise.RecoveredBlock{Header: b.Vote(), Valid: valid, Invalid: decided && !valid})
-	}
-	r.outputs, err = tables.OutputsFrom(r.ctx, start)
-	r.lastLayer = max(r.lastLayer, min(end.Layer, r.engine.current())) // a block may name any layer
-	for layer := range r.outputs {
-		r.lastLayer = max(r.lastLayer, layer)
-	}
-	return err
-}
-
-// LastCounted implements tortoise.Reader. A ballot of a later layer does not show that those before it are complete.
-func (r *storedHistory) LastCounted() wire.LayerID {
-	return max(min(r.lastBallot, r.engine.current(), r.processed+1), r.processed)
-}
-
-// LastApplied implements tortoise.Reader.
-func (r *storedHistory) LastApplied() wire.LayerID { return r.followed }
-
-// LastValid implements tortoise.Reader.
-func (r *storedHistory) LastValid() wire.LayerID { return r.lastValid }
-
-// LastLayer implements tortoise.Reader.
-func (r *storedHistory) LastLayer() wire.LayerID { return r.lastLayer }
-
-// LastEpoch implements tortoise.Reader. Epochs without any data may lie in between, if
-// the network paused.
-func (r *storedHistory) LastEpoch() wire.EpochID {
-	last := r.engine.index.end() // a standby may have loaded a part of that epoch
-	for epoch := range r.beacons {
-		last = max(last, epoch)
-	}
-	return last
-}
-
-// Malicious implements tortoise.Reader.
-func (r *storedHistory) Malicious() []wire.NodeID {
-	return slices.SortedFunc(maps.Keys(r.engine.index.Proofs()), wire.Compare[wire.NodeID])
-}
-
-// ATXs implements tortoise.Reader. Those of later epochs are counted when they are loaded.
-func (r *storedHistory) ATXs(target wire.EpochID) iter.Seq[tortoise.ATX] {
-	return func(yield func(tortoise.ATX) bool) {
-		for _, entry := range r.engine.index.Epoch(target).View().All {
-			if !yield(countedATX(entry)) {
-				return
-			}
-		}
-	}
-}
-
-// Beacon implements tortoise.Reader.
-func (r *storedHistory) Beacon(epoch wire.EpochID) (wire.Beacon, bool) {
-	b, ok := r.beacons[epoch]
-	return b, ok
-}
-
-// Opinion implements tortoise.Reader.
-func (r *storedHistory) Opinion(layer wire.LayerID) (wire.Hash32, bool) {
-	if hash := r.layers[layer].Hash; hash != nil {
-		return *hash, true
-	}
-	if layer == r.engine.genesis {
-		return wire.HashATXList(nil), true
-	}
-	return wire.Hash32{}, false
-}
-
-// Blocks implements tortoise.Reader.
-func (r *storedHistory) Blocks(layer wire.LayerID) []tortoise.RecoveredBlock { return r.blocks[layer] }
-
-// HareOutput implements tortoise.Reader. A certified block that is not stored yet is awaited, as it was
-// before the restart.
-func (r *storedHistory) HareOutput(layer wire.LayerID) (wire.BlockID, bool) {
-	id, ok := block.Output(r.outputs[layer])
-	stored := func(b tortoise.RecoveredBlock) bool { return b.Header.ID == id }
-	if ok && !wire.IsZero(id) && !slices.ContainsFunc(r.Blocks(layer), stored) {
-		r.engine.awaited[layer] = id
-		return wire.BlockID{}, false
-	}
-	return id, ok
-}
-
-// Ballots implements tortoise.Reader.
-func (r *storedHistory) Ballots(layer wire.LayerID) []tortoise.Ballot {
-	ballots, err := r.digests.Layer(r.ctx, layer)
-	r.fail(err)
-	return ballots
-}
-
-// Ballot implements tortoise.Reader.
-func (r *storedHistory) Ballot(id wire.BallotID) (tortoise.Ballot, bool) {
-	b, err := r.engine.deps.DB.Ballot(r.ctx, id)
-	if r.fail(err); b == nil {
-		return tortoise.Ballot{}, false
-	}
-	return tortoise.BallotWithID(b, id), true
-}
-
-// Coin implements tortoise.Reader.
-func (r *storedHistory) Coin(layer wire.LayerID) (coin, known bool) {
-	if c := r.layers[layer].Coin; c != nil {
-		return *c, true
-	}
-	return false, false
-}
-
-// Err implements tortoise.Reader.
-func (r *storedHistory) Err() error { return r.err }
-
-func (r *storedHistory) fail(err error) {
-	if r.err == nil {
-		r.err = err
-	}
 }

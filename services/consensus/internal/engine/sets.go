@@ -42,9 +42,10 @@ type resolvedPiece struct {
 	weight  uint64
 }
 
-// sets caches what is known of stored active sets.
-type sets struct {
-	mu sync.Mutex
+// ActiveSets stores the active sets of peers, and finds their members and weights in the index.
+type ActiveSets struct {
+	*core
+	weighing sync.Mutex
 	// weights are those of the sets that stored ballots name, also after they were pruned.
 	weights recent[uint64]
 	// A set is acquired before its pieces.
@@ -56,35 +57,36 @@ type sets struct {
 	unions  [2]eligibility.Union
 }
 
-func newSets() *sets {
-	return &sets{
+func newActiveSets(c *core) *ActiveSets {
+	return &ActiveSets{
+		core:    c,
 		weights: newRecent[uint64](db.MaxSetWeights), resolved: newExclusive[resolved](maxResolved),
 		pieces: newExclusive[resolvedPiece](maxPieces),
 	}
 }
 
-func (s *sets) weight(hash wire.Hash32) (uint64, bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (s *ActiveSets) weight(hash wire.Hash32) (uint64, bool) {
+	s.weighing.Lock()
+	defer s.weighing.Unlock()
 	weight, ok := s.weights.values[hash]
 	return weight, ok
 }
 
 // retained caches the weight of a set that stays in the database.
-func (s *sets) retained(hash wire.Hash32, weight uint64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (s *ActiveSets) retained(hash wire.Hash32, weight uint64) {
+	s.weighing.Lock()
+	defer s.weighing.Unlock()
 	s.weights.put(hash, weight)
 }
 
 // resolve looks up the ATXs of a stored set, up to the first piece of missing ones. The members of
 // an incomplete result must not be read. The error is consensus.ErrNoActiveSet, or internal.
-func (e *Engine) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err error) {
-	if r, err = e.sets.resolved.acquire(ctx, hash); err != nil {
+func (s *ActiveSets) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err error) {
+	if r, err = s.resolved.acquire(ctx, hash); err != nil {
 		return r, err
 	}
-	defer func() { e.sets.resolved.release(hash, r, r.Found > 0) }()
-	stored, err := e.deps.DB.ActiveSet(ctx, hash)
+	defer func() { s.resolved.release(hash, r, r.Found > 0) }()
+	stored, err := s.deps.DB.ActiveSet(ctx, hash)
 	switch {
 	case err != nil:
 		return r, err
@@ -92,12 +94,12 @@ func (e *Engine) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err
 		return r, consensus.ErrNoActiveSet
 	}
 	for r.ActiveSet = *stored; !r.complete(); {
-		if err := e.reach(ctx, r.Epoch); err != nil && !errors.Is(err, errTooFarAhead) {
+		if err := s.reach(ctx, r.Epoch); err != nil && !errors.Is(err, errTooFarAhead) {
 			return r, err
 		}
 		if len(r.Missing) == 0 {
-			err = e.readSet(ctx, hash, &r)
-		} else if err = e.retryMissing(ctx, &r); len(r.Missing) > 0 {
+			err = s.readSet(ctx, hash, &r)
+		} else if err = s.retryMissing(ctx, &r); len(r.Missing) > 0 {
 			return r, err
 		}
 		if err != nil {
@@ -108,9 +110,9 @@ func (e *Engine) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err
 }
 
 // readSet looks up the IDs after those that were found, of which none is missing.
-func (e *Engine) readSet(ctx context.Context, hash wire.Hash32, r *resolved) error {
-	defer e.deps.Costs.time(workWeighSet)()
-	pieces, err := e.deps.DB.Pieces(ctx, hash)
+func (s *ActiveSets) readSet(ctx context.Context, hash wire.Hash32, r *resolved) error {
+	defer s.deps.Costs.time(workWeighSet)()
+	pieces, err := s.deps.DB.Pieces(ctx, hash)
 	if err != nil {
 		return err
 	}
@@ -119,7 +121,7 @@ func (e *Engine) readSet(ctx context.Context, hash wire.Hash32, r *resolved) err
 		if piece.Start+piece.Size <= before {
 			continue
 		}
-		if err := e.readPiece(ctx, hash, piece, max(before-piece.Start, 0), r); err != nil {
+		if err := s.readPiece(ctx, hash, piece, max(before-piece.Start, 0), r); err != nil {
 			return err
 		}
 		if len(r.Missing) >= setPiece {
@@ -133,22 +135,22 @@ func (e *Engine) readSet(ctx context.Context, hash wire.Hash32, r *resolved) err
 }
 
 // readPiece looks up the IDs of a piece except the first skip ones, until enough are missing.
-func (e *Engine) readPiece(ctx context.Context, set wire.Hash32, piece db.Piece, skip int, r *resolved) error {
-	p, err := e.sets.pieces.acquire(ctx, piece.Hash)
+func (s *ActiveSets) readPiece(ctx context.Context, set wire.Hash32, piece db.Piece, skip int, r *resolved) error {
+	p, err := s.pieces.acquire(ctx, piece.Hash)
 	if err != nil {
 		return err
 	}
-	defer func() { e.sets.pieces.release(piece.Hash, p, p.numbers != nil) }()
-	if skip == 0 && e.addPiece(&p, r) {
+	defer func() { s.pieces.release(piece.Hash, p, p.numbers != nil) }()
+	if skip == 0 && s.addPiece(&p, r) {
 		return nil
 	}
-	ids, err := e.deps.DB.PieceIDs(ctx, set, piece)
+	ids, err := s.deps.DB.PieceIDs(ctx, set, piece)
 	if err != nil {
 		return err
 	}
 	numbers, weight := make([]uint32, 0, len(ids)), r.Weight
 	for part := range slices.Chunk(ids[skip:], setPiece) {
-		if numbers = e.lookUp(part, r, numbers); len(r.Missing) >= setPiece {
+		if numbers = s.lookUp(part, r, numbers); len(r.Missing) >= setPiece {
 			break
 		}
 	}
@@ -159,10 +161,10 @@ func (e *Engine) readPiece(ctx context.Context, set wire.Hash32, piece db.Piece,
 }
 
 // addPiece adds a cached piece if looking up its IDs would have the same result, and reports whether it did.
-func (e *Engine) addPiece(p *resolvedPiece, r *resolved) bool {
-	e.mu.RLock()
-	loaded := e.index.Epoch(p.epoch) != nil
-	e.mu.RUnlock()
+func (s *ActiveSets) addPiece(p *resolvedPiece, r *resolved) bool {
+	s.mu.RLock()
+	loaded := s.index.Epoch(p.epoch) != nil
+	s.mu.RUnlock()
 	if p.numbers == nil || !loaded || r.Epoch != p.epoch {
 		return false
 	}
@@ -171,25 +173,25 @@ func (e *Engine) addPiece(p *resolvedPiece, r *resolved) bool {
 }
 
 // retryMissing reads the feed of ATXs, and looks up the missing ones again.
-func (e *Engine) retryMissing(ctx context.Context, r *resolved) error {
+func (s *ActiveSets) retryMissing(ctx context.Context, r *resolved) error {
 	if r.Found == 0 { // a snapshot or release 0.1.0 may have left a false epoch, which a true copy corrects
-		found, err := e.deps.DB.ATXsByID(ctx, r.Missing[:1])
+		found, err := s.deps.DB.ATXsByID(ctx, r.Missing[:1])
 		if err != nil || len(found) > 0 && found[0].TargetEpoch() != r.Epoch {
 			return cmp.Or(err, consensus.ErrNoActiveSet)
 		}
 	}
-	if err := e.index.follow(ctx); err != nil {
+	if err := s.index.follow(ctx); err != nil {
 		return err
 	}
 	missing := r.Missing
 	r.Missing = nil // earlier callers still read the old slice
-	e.lookUp(missing, r, nil)
+	s.lookUp(missing, r, nil)
 	return nil
 }
 
 // lookUp adds IDs to r, and appends the numbers of those that were found.
-func (e *Engine) lookUp(ids []wire.ATXID, r *resolved, numbers []uint32) []uint32 {
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	return e.index.Epoch(r.Epoch).Resolve(ids, &r.List, numbers)
+func (s *ActiveSets) lookUp(ids []wire.ATXID, r *resolved, numbers []uint32) []uint32 {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.index.Epoch(r.Epoch).Resolve(ids, &r.List, numbers)
 }

@@ -4,17 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/beacon"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/tortoise"
-	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
@@ -27,7 +24,7 @@ const writeBatch = 512
 // one by one, and a transaction for each would cost as much as all their signatures and proofs.
 // Gossip relays them that much later, so it is a small part of the time that they have: 50 ms on mainnet.
 func (w *writer) proposalPause() time.Duration {
-	p := &w.engine.params
+	p := &w.params
 	if p.Hare3.Enable {
 		return p.Hare3.PreroundDelay / 500
 	}
@@ -64,13 +61,23 @@ type submission struct {
 
 // writer stores ballots: those that arrive during a transaction share the next one.
 type writer struct {
-	engine *Engine
-	queue  chan submission
-	ended  chan struct{}
+	*core
+	sets    *ActiveSets
+	beacons *beacons.Service
+	// seen is the highest layer with ballots of which an event was published. The lock guards it and unservable.
+	seen wire.LayerID
+	// unservable has the ballots that a new node cannot validate, with the epoch from which on it can.
+	unservable recent[wire.EpochID]
+
+	queue chan submission
+	ended chan struct{}
 }
 
-func newWriter(e *Engine) *writer {
-	return &writer{engine: e, queue: make(chan submission, writeBatch), ended: make(chan struct{})}
+func newWriter(c *core, sets *ActiveSets, beacons *beacons.Service, seen wire.LayerID) *writer {
+	return &writer{
+		core: c, sets: sets, beacons: beacons, seen: seen, unservable: newRecent[wire.EpochID](maxUnservable),
+		queue: make(chan submission, writeBatch), ended: make(chan struct{}),
+	}
 }
 
 // put returns when ballots are stored and counted, in their order. After an error the entries may
@@ -142,49 +149,34 @@ func (w *writer) serve(ctx context.Context, all []submission) {
 
 // write stores a batch, and gives it to the tortoise and to the beacon protocol.
 func (w *writer) write(ctx context.Context, batch []*entry) error {
-	e := w.engine
 	var retained map[wire.Hash32]uint64
-	err := e.deps.DB.Write(ctx, func(tx db.Queries) (err error) {
+	err := w.deps.DB.Write(ctx, func(tx db.Queries) (err error) {
 		if retained, err = w.storeTx(ctx, tx, batch); err != nil {
 			return err
 		}
-		return e.emitTx(ctx, tx, e.newLayers(batch)...)
+		return w.emitTx(ctx, tx, w.newLayers(batch)...)
 	})
 	if err != nil {
 		return err
 	}
 	for hash, weight := range retained {
-		e.sets.retained(hash, weight)
+		w.sets.retained(hash, weight)
 	}
 	reports := make([]beacons.Report, 0, len(batch))
 	for _, en := range batch {
 		// Known ballots too: an earlier commit may have succeeded without a reply.
-		en.err = e.count(ctx, en)
+		en.err = w.count(ctx, en)
 		// Before an epoch only a liar has ballots, with any number of slots, and so would decide the beacon.
-		if en.err == nil && e.params.Epoch(en.row.Decoded.Layer) <= e.params.Epoch(e.current()) {
+		if en.err == nil && w.params.Epoch(en.row.Decoded.Layer) <= w.params.Epoch(w.current()) {
 			reports = append(reports,
-				beacons.Report{Epoch: e.params.Epoch(en.row.Decoded.Layer), BallotReport: beacon.BallotReport{
+				beacons.Report{Epoch: w.params.Epoch(en.row.Decoded.Layer), BallotReport: beacon.BallotReport{
 					Ballot: en.valid.ID,
 					Beacon: en.valid.Beacon, Proofs: uint32(len(en.valid.Ballot.EligibilityProofs)),
 					Per: beacon.EligibilityWeight(en.valid.ATX.Weight, en.valid.Slots),
 				}})
 		}
 	}
-	return e.beacons.Report(ctx, reports...)
-}
-
-// newLayers returns an event for each ballot of a higher layer than all before it.
-func (e *Engine) newLayers(batch []*entry) (out []events.Body) {
-	e.mu.RLock()
-	seen := e.seen
-	e.mu.RUnlock()
-	for _, en := range batch {
-		if en.row.Decoded.Layer > seen && en.row.Decoded.Layer <= e.current() {
-			seen = en.row.Decoded.Layer
-			out = append(out, &events.LayerUpdate{Layer: seen, Status: events.LayerSeen})
-		}
-	}
-	return out
+	return w.beacons.Report(ctx, reports...)
 }
 
 // storeTx inserts the batch and finds the equivocations in it (spec 06 §7.7). One proof
@@ -219,7 +211,7 @@ func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) (ma
 			}
 		}
 	}
-	retained, err := w.engine.retainTx(ctx, tx, batch)
+	retained, err := w.retainTx(ctx, tx, batch)
 	if err != nil {
 		return nil, err
 	}
@@ -229,10 +221,10 @@ func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) (ma
 // malicious returns the authors of ballots that are known to be malicious.
 func (w *writer) malicious(rows []db.Ballot) map[wire.NodeID]bool {
 	out := make(map[wire.NodeID]bool)
-	w.engine.mu.RLock()
-	defer w.engine.mu.RUnlock()
+	w.mu.RLock()
+	defer w.mu.RUnlock()
 	for i := range rows {
-		if node := rows[i].Decoded.SmesherID; w.engine.index.Malicious(node) {
+		if node := rows[i].Decoded.SmesherID; w.index.Malicious(node) {
 			out[node] = true
 		}
 	}
@@ -262,27 +254,87 @@ func equivocation(a, b *wire.Ballot) *wire.MalfeasanceProof {
 	}
 }
 
+// errSetEvicted is that newer sets have replaced that of a ballot since it was weighed.
+var errSetEvicted = errors.New("the active set was evicted")
+
+// retainTx retains the sets of ballots that are about to be stored, and returns the weights that these have found.
+// Peers cannot validate a ballot without its set, and hare's committee may depend on it.
+func (w *writer) retainTx(ctx context.Context, tx db.Queries, batch []*entry) (map[wire.Hash32]uint64, error) {
+	var hashes []wire.Hash32
+	var last wire.LayerID
+	weights := make(map[wire.Hash32]uint64)
+	for _, en := range batch {
+		if b := en.row.Decoded; b.EpochData != nil {
+			hashes, last = append(hashes, b.EpochData.ActiveSetHash), max(last, b.Layer)
+			if en.setWeight != nil {
+				weights[b.EpochData.ActiveSetHash] = *en.setWeight
+			}
+		}
+	}
+	absent, err := tx.RetainActiveSets(ctx, hashes, w.params.Epoch(last))
+	for _, en := range batch {
+		data := en.row.Decoded.EpochData
+		en.setAbsent = data != nil && slices.Contains(absent, data.ActiveSetHash)
+		if en.setAbsent && en.setWeight != nil {
+			return nil, errSetEvicted
+		}
+	}
+	for hash, weight := range weights {
+		if err == nil {
+			err = tx.InsertSetWeight(ctx, db.SetWeight{Set: hash, Weight: weight})
+		}
+	}
+	return weights, err
+}
+
+// markUnservable records a ballot that names a pruned set, or depends on one that does. Only nodes that remember the
+// set's weight accept it, until the set is no longer required (spec 06 §7.3). The lock is held.
+func (w *writer) markUnservable(en *entry) {
+	b := en.row.Decoded
+	until := max(w.unservable.values[wire.Pad32(b.Votes.Base)], w.unservable.values[wire.Pad32(b.RefBallot)])
+	if en.setAbsent {
+		until = max(until, w.params.Epoch(b.Layer)+2)
+	}
+	if until > w.params.Epoch(w.current()) {
+		w.unservable.put(wire.Pad32(en.row.ID), until)
+	}
+}
+
+// newLayers returns an event for each ballot of a higher layer than all before it.
+func (w *writer) newLayers(batch []*entry) (out []events.Body) {
+	w.mu.RLock()
+	seen := w.seen
+	w.mu.RUnlock()
+	for _, en := range batch {
+		if en.row.Decoded.Layer > seen && en.row.Decoded.Layer <= w.current() {
+			seen = en.row.Decoded.Layer
+			out = append(out, &events.LayerUpdate{Layer: seen, Status: events.LayerSeen})
+		}
+	}
+	return out
+}
+
 // count gives a stored ballot to the tortoise.
-func (e *Engine) count(ctx context.Context, en *entry) (err error) {
+func (w *writer) count(ctx context.Context, en *entry) (err error) {
 	malicious := en.proof != nil
 	if malicious {
-		e.submitProof(ctx, en.proof)
+		w.submitProof(ctx, en.proof)
 	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if layer := en.row.Decoded.Layer; layer <= e.current() {
-		e.seen = max(e.seen, layer)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if layer := en.row.Decoded.Layer; layer <= w.current() {
+		w.seen = max(w.seen, layer)
 	}
-	e.markUnservable(en)
+	w.markUnservable(en)
 	if en.decoded == nil {
-		en.decoded, err = e.tortoise.Decode(new(tortoise.BallotOf(en.valid.Ballot)))
+		en.decoded, err = w.tortoise.Decode(new(tortoise.BallotOf(en.valid.Ballot)))
 	}
 	if malicious {
-		e.index.SetMalicious(en.row.Decoded.SmesherID)
-		e.tortoise.OnMalfeasance(en.row.Decoded.SmesherID)
+		w.index.SetMalicious(en.row.Decoded.SmesherID)
+		w.tortoise.OnMalfeasance(en.row.Decoded.SmesherID)
 	}
 	if err == nil {
-		err = e.tortoise.Store(en.decoded, malicious)
+		err = w.tortoise.Store(en.decoded, malicious)
 	}
 	if errors.Is(err, &tortoise.RuleError{Rule: tortoise.RuleBallotExists}) {
 		en.known = true
@@ -290,14 +342,4 @@ func (e *Engine) count(ctx context.Context, en *entry) (err error) {
 		return fmt.Errorf("count ballot %s: %w", en.row.ID, err)
 	}
 	return nil
-}
-
-// submitProof sends a proof to activation, which stores and publishes it. If that fails
-// the next start submits it again, from its row.
-func (e *Engine) submitProof(ctx context.Context, proof *wire.MalfeasanceProof) {
-	r, err := bus.Request(ctx, e.deps.Bus, contract.ReportMalfeasance(), *proof)
-	if err != nil || r.Action == validation.Reject {
-		e.deps.Log.Error("malfeasance proof not accepted", telemetry.KeySmesher, proof.Data.MaliciousID(),
-			telemetry.KeyReason, r.Rule, telemetry.KeyErr, err)
-	}
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
+	"sync/atomic"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
@@ -15,51 +17,65 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
+// Progress counts the votes of each layer, makes the state follow, and stores how far both have come.
+type Progress struct {
+	*core
+	// The core's lock guards mesh and lastBlock, which is the highest layer with an applied block, or 0.
+	mesh      *mesh.Mesh
+	lastBlock wire.LayerID
+	behind    atomic.Bool
+
+	// processing serialises the processing and the import of layers.
+	processing sync.Mutex
+	// incomplete is set while the state lacks layers that it had applied. Guarded by processing.
+	incomplete bool
+}
+
 // Process counts the votes up to a layer and makes the state follow (spec 06 §12.2). A
 // repeat changes nothing. A layer that has not started is an error.
-func (e *Engine) Process(ctx context.Context, layer wire.LayerID) (contract.ProcessReply, error) {
-	return e.ProcessAll(ctx, layer, layer)
+func (p *Progress) Process(ctx context.Context, layer wire.LayerID) (contract.ProcessReply, error) {
+	return p.ProcessAll(ctx, layer, layer)
 }
 
 // ProcessAll is Process for the layers from first to last, which costs little more than for one.
-func (e *Engine) ProcessAll(ctx context.Context, first, last wire.LayerID) (contract.ProcessReply, error) {
-	if err := e.checkStarted(last); err != nil {
+func (p *Progress) ProcessAll(ctx context.Context, first, last wire.LayerID) (contract.ProcessReply, error) {
+	if err := p.checkStarted(last); err != nil {
 		return contract.ProcessReply{}, err
 	}
-	e.processing.Lock()
-	defer e.processing.Unlock()
-	reply, err := e.process(ctx, first, last)
-	e.behind.Store(err != nil || e.incomplete)
+	p.processing.Lock()
+	defer p.processing.Unlock()
+	reply, err := p.process(ctx, first, last)
+	p.behind.Store(err != nil || p.incomplete)
 	return reply, err
 }
 
 // Behind reports whether the last attempt to process a layer failed, so that the state
 // may lack layers that count as processed.
-func (e *Engine) Behind() bool { return e.behind.Load() }
+func (p *Progress) Behind() bool { return p.behind.Load() }
 
-func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contract.ProcessReply, error) {
-	if err := e.index.load(ctx, e.params.Epoch(last)); err != nil {
+func (p *Progress) process(ctx context.Context, first, last wire.LayerID) (contract.ProcessReply, error) {
+	if err := p.index.load(ctx, p.params.Epoch(last)); err != nil {
 		return contract.ProcessReply{}, err
 	}
-	if err := e.Follow(ctx); err != nil {
+	if err := p.Follow(ctx); err != nil {
 		return contract.ProcessReply{}, err
 	}
-	e.mu.Lock()
-	first = min(max(first, e.mesh.Processed()+1), last)
+	p.mu.Lock()
+	first = min(max(first, p.mesh.Processed()+1), last)
 	for layer := first; layer <= last; layer++ {
-		e.evict(e.tortoise.Tally(layer))
-		e.mesh.Advance(layer)
+		p.evict(p.tortoise.Tally(layer))
+		p.mesh.Advance(layer)
 	}
-	e.processed.Store(uint32(e.mesh.Processed()))
-	updates := meshUpdates(e.tortoise.Updates())
-	e.mu.Unlock()
-	missing, err := e.carryOut(ctx, updates)
+	p.processed.Store(uint32(p.mesh.Processed()))
+	updates := meshUpdates(p.tortoise.Updates())
+	p.mu.Unlock()
+	missing, err := p.carryOut(ctx, updates)
 	if err != nil {
 		return contract.ProcessReply{}, fmt.Errorf("process layer %d: %w", last, err)
 	}
-	missing = e.unknown(missing)
+	missing = p.unknown(missing)
 	// The mark is stored last: after a crash a marked layer needs no further work.
-	err = e.deps.DB.Write(ctx, func(tx db.Queries) error {
+	err = p.deps.DB.Write(ctx, func(tx db.Queries) error {
 		if err := tx.MergeDigests(ctx, first, last); err != nil {
 			return err
 		}
@@ -68,57 +84,30 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 	if err != nil {
 		return contract.ProcessReply{}, err
 	}
-	e.deps.Costs.Layers.Add(float64(last - first + 1))
-	s := e.Status()
+	p.deps.Costs.Layers.Add(float64(last - first + 1))
+	s := p.Status()
 	return contract.ProcessReply{
 		Processed: s.Processed, Verified: s.Verified, InState: s.InState, Missing: missing,
 	}, nil
 }
 
-// unknown adds blocks that the tortoise does not report: those whose layers did not change, and certified ones for
-// which this node would still vote.
-func (e *Engine) unknown(missing []wire.BlockID) []wire.BlockID {
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	missing = slices.Concat(missing, e.tortoise.Unknown(maxMissing))
-	for layer, id := range e.awaited {
-		if layer+wire.LayerID(e.params.Tortoise.Hdist) > e.current() {
-			missing = append(missing, id)
-		}
-	}
-	seen := make(map[wire.BlockID]bool)
-	return slices.DeleteFunc(missing, func(id wire.BlockID) (again bool) {
-		again, seen[id] = seen[id], true
-		return again
-	})
-}
-
-// checkStarted fails for layers of the future: the tortoise allocates memory for every layer up
-// to the highest one.
-func (e *Engine) checkStarted(layer wire.LayerID) error {
-	if current := e.current(); layer > current {
-		return bus.Errorf(bus.BadRequest, "layer %d has not started, the current layer is %d", layer, current)
-	}
-	return nil
-}
-
 // carryOut plans the changes to the state and executes the plan.
-func (e *Engine) carryOut(ctx context.Context, updates []mesh.Update) ([]wire.BlockID, error) {
-	if missing, err := e.applyLost(ctx); err != nil || len(missing) > 0 || len(updates) == 0 {
+func (p *Progress) carryOut(ctx context.Context, updates []mesh.Update) ([]wire.BlockID, error) {
+	if missing, err := p.applyLost(ctx); err != nil || len(missing) > 0 || len(updates) == 0 {
 		return missing, err
 	}
-	applied, err := e.readApplied(ctx, updates[0].Layer)
+	applied, err := p.readApplied(ctx, updates[0].Layer)
 	if err != nil {
 		return nil, err
 	}
-	plan := e.mesh.Process(updates, applied)
+	plan := p.mesh.Process(updates, applied)
 	if plan.Revert {
-		if err := e.revert(ctx, plan.RevertTo); err != nil {
+		if err := p.revert(ctx, plan.RevertTo); err != nil {
 			return nil, err
 		}
 	}
 	for steps := range slices.Chunk(plan.Steps, maxSteps) {
-		if err := e.apply(ctx, steps); err != nil {
+		if err := p.apply(ctx, steps); err != nil {
 			return nil, err
 		}
 	}
@@ -140,16 +129,16 @@ func (m markers) Block(l wire.LayerID) (wire.BlockID, bool) {
 // Last implements mesh.Applied.
 func (m markers) Last() wire.LayerID { return m.last }
 
-func (e *Engine) readApplied(ctx context.Context, from wire.LayerID) (markers, error) {
-	rows, err := e.deps.DB.AppliedFrom(ctx, from)
+func (p *Progress) readApplied(ctx context.Context, from wire.LayerID) (markers, error) {
+	rows, err := p.deps.DB.AppliedFrom(ctx, from)
 	if err != nil {
 		return markers{}, err
 	}
-	m := markers{blocks: make(map[wire.LayerID]wire.BlockID, len(rows)), last: e.genesis}
+	m := markers{blocks: make(map[wire.LayerID]wire.BlockID, len(rows)), last: p.genesis}
 	for _, row := range rows {
 		m.blocks[row.Layer] = row.Block
 	}
-	last, ok, err := e.deps.DB.LastApplied(ctx)
+	last, ok, err := p.deps.DB.LastApplied(ctx)
 	if ok {
 		m.last = last
 	}
@@ -158,18 +147,18 @@ func (e *Engine) readApplied(ctx context.Context, from wire.LayerID) (markers, e
 
 // revert makes the state revert to a layer. The marks of the layers above are cleared
 // first, so that a crash leaves marks only for layers that the state has.
-func (e *Engine) revert(ctx context.Context, to wire.LayerID) error {
-	if err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.ClearHashes(ctx, to) }); err != nil {
+func (p *Progress) revert(ctx context.Context, to wire.LayerID) error {
+	if err := p.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.ClearHashes(ctx, to) }); err != nil {
 		return err
 	}
-	if _, err := bus.Request(ctx, e.deps.Bus, contract.Revert(), contract.RevertRequest{To: to}); err != nil {
+	if _, err := bus.Request(ctx, p.deps.Bus, contract.Revert(), contract.RevertRequest{To: to}); err != nil {
 		return fmt.Errorf("revert to layer %d: %w", to, err)
 	}
-	e.mu.Lock()
-	e.mesh.Reverted(to)
-	e.lastBlock = min(e.lastBlock, to)
-	e.mu.Unlock()
-	e.deps.Log.Warn("layers reverted", "to", to)
+	p.mu.Lock()
+	p.mesh.Reverted(to)
+	p.lastBlock = min(p.lastBlock, to)
+	p.mu.Unlock()
+	p.deps.Log.Warn("layers reverted", "to", to)
 	return nil
 }
 
@@ -178,38 +167,38 @@ const maxSteps = 128
 
 // apply executes layers where the plan requires it, stores their marks, and reports verified layers
 // to the tortoise. After an error, this is done for the layers before it.
-func (e *Engine) apply(ctx context.Context, steps []mesh.Step) error {
-	done, failure := e.execute(ctx, steps)
+func (p *Progress) apply(ctx context.Context, steps []mesh.Step) error {
+	done, failure := p.execute(ctx, steps)
 	if done == 0 {
 		return failure
 	}
-	if err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return e.markTx(ctx, tx, steps[:done]) }); err != nil {
+	if err := p.deps.DB.Write(ctx, func(tx db.Queries) error { return p.markTx(ctx, tx, steps[:done]) }); err != nil {
 		return errors.Join(failure, err)
 	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	for i := range steps[:done] {
 		s := &steps[i]
 		if s.Verified {
-			_, effects := e.tortoise.OnApplied(s.Layer, s.Opinion)
-			e.evict(effects)
+			_, effects := p.tortoise.OnApplied(s.Layer, s.Opinion)
+			p.evict(effects)
 		}
-		e.applied(s.Layer, s.Block)
+		p.applied(s.Layer, s.Block)
 	}
 	return failure
 }
 
 // execute returns the number of steps that the state has executed.
-func (e *Engine) execute(ctx context.Context, steps []mesh.Step) (done int, err error) {
+func (p *Progress) execute(ctx context.Context, steps []mesh.Step) (done int, err error) {
 	for ; done < len(steps); done++ {
 		if !steps[done].Execute {
 			continue
 		}
 		r := executeRequest(steps[done:])
-		reply, err := bus.Request(ctx, e.deps.Bus, contract.Execute(), r)
+		reply, err := bus.Request(ctx, p.deps.Bus, contract.Execute(), r)
 		if len(r.Next) > 0 && (errors.Is(err, bus.BadRequest) || errors.Is(err, bus.NotFound)) {
 			r.Next = nil // state is of an older release, or a later layer lacks something
-			reply, err = bus.Request(ctx, e.deps.Bus, contract.Execute(), r)
+			reply, err = bus.Request(ctx, p.deps.Bus, contract.Execute(), r)
 		}
 		if err != nil {
 			return done, fmt.Errorf("apply layer %d: %w", r.Layer, err)
@@ -229,7 +218,7 @@ func executeRequest(steps []mesh.Step) contract.ExecuteRequest {
 }
 
 // markTx stores what was decided about layers that the state has applied.
-func (e *Engine) markTx(ctx context.Context, tx db.Queries, steps []mesh.Step) error {
+func (p *Progress) markTx(ctx context.Context, tx db.Queries, steps []mesh.Step) error {
 	if err := tx.SetHashes(ctx, steps...); err != nil {
 		return err
 	}
@@ -242,14 +231,14 @@ func (e *Engine) markTx(ctx context.Context, tx db.Queries, steps []mesh.Step) e
 			verified = append(verified, &events.LayerUpdate{Layer: steps[i].Layer, Status: events.LayerApplied})
 		}
 	}
-	return e.emitTx(ctx, tx, verified...)
+	return p.emitTx(ctx, tx, verified...)
 }
 
 // applied records that the state has a layer. The lock is held.
-func (e *Engine) applied(layer wire.LayerID, id wire.BlockID) {
-	e.mesh.Applied(layer)
+func (p *Progress) applied(layer wire.LayerID, id wire.BlockID) {
+	p.mesh.Applied(layer)
 	if !wire.IsZero(id) {
-		e.lastBlock = max(e.lastBlock, layer)
+		p.lastBlock = max(p.lastBlock, layer)
 	}
 }
 
@@ -263,4 +252,28 @@ func meshUpdates(results []tortoise.LayerResult) []mesh.Update {
 		}
 	}
 	return updates
+}
+
+// Status is the node's progress.
+type Status struct {
+	Current, Processed, Verified, InState wire.LayerID
+	// LastBlock is the highest layer with an applied block; 0 if there was none yet.
+	LastBlock wire.LayerID
+	// Waiting is for how many layers a ballot has been waiting for its epoch's beacon,
+	// without which this node cannot vote; 0 if none waits.
+	Waiting uint32
+}
+
+// Status returns the node's progress.
+func (p *Progress) Status() Status {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	s := Status{
+		Current: p.current(), Processed: p.mesh.Processed(),
+		Verified: p.tortoise.Verified(), InState: p.mesh.InState(), LastBlock: p.lastBlock,
+	}
+	if t := p.tortoise.Status(); t.Retriable > 0 {
+		s.Waiting = uint32(max(s.Current, t.RetriableSince)-t.RetriableSince) + 1
+	}
+	return s
 }
