@@ -58,6 +58,19 @@ func TestDocs_IndexHasEveryPage(t *testing.T) {
 	}
 }
 
+func TestDocs_IndexHasEveryADRWithItsTitle(t *testing.T) {
+	const index = "docs/adr/README.md"
+	all := texts(t)
+	for name, text := range all {
+		if path.Dir(name) != "docs/adr" || name == index || path.Base(name) == "0000-template.md" {
+			continue
+		}
+		title, _, _ := strings.Cut(strings.TrimPrefix(text, "# "), "\n")
+		entry := "[" + title + "](" + path.Base(name) + ")"
+		assert.True(t, strings.Contains(all[index], entry), "%s lacks %s", index, entry)
+	}
+}
+
 func TestDocs_AreNoDiary(t *testing.T) {
 	for name, text := range texts(t) {
 		if name != "internal/testutil/lint/docs_test.go" {
