@@ -19,7 +19,6 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
@@ -102,7 +101,7 @@ func farmBus(t testing.TB, coinbase wire.Address) *bus.Conn {
 }
 
 func constant[Req, Rep any](t testing.TB, c *bus.Conn, e contract.Endpoint[Req, Rep], reply Rep) {
-	_, err := bus.Serve(t.Context(), c, e, bus.Queue{Length: 64, Full: actor.Reject},
+	_, err := bus.Serve(t.Context(), c, e, bus.Queue{Length: 64},
 		func(context.Context, Req) (Rep, error) { return reply, nil })
 	require.NoError(t, err)
 }

@@ -6,7 +6,6 @@ import "fmt"
 type Endpoint[Req, Rep any] struct {
 	subject string
 	owner   string
-	gossip  bool
 	urgent  bool
 
 	Request Form[Req]
@@ -21,9 +20,6 @@ func (e Endpoint[Req, Rep]) Urgent() bool { return e.urgent }
 
 // Owner returns the name of the service that serves it.
 func (e Endpoint[Req, Rep]) Owner() string { return e.owner }
-
-// Gossip reports whether requests come from peers. Their queue must not block.
-func (e Endpoint[Req, Rep]) Gossip() bool { return e.gossip }
 
 // Stream returns "": requests are not stored.
 func (e Endpoint[Req, Rep]) Stream() string { return "" }

@@ -86,7 +86,7 @@ func ownerOf(h wire.Hint) string {
 // result.
 func GossipIn(t GossipTopic) Endpoint[PeerMessage, validation.Result] {
 	return Endpoint[PeerMessage, validation.Result]{
-		subject: "gossip.in." + string(t), owner: t.Owner(), gossip: true,
+		subject: "gossip.in." + string(t), owner: t.Owner(),
 		urgent:  t.Owner() == ConsensusService,
 		Request: message[PeerMessage](), Reply: result(),
 	}
@@ -124,7 +124,7 @@ func UrgentSubjects() (round, lasting []string) {
 // its hash. A repeat returns the same result.
 func SyncIn(h wire.Hint) Endpoint[FetchedObject, validation.Result] {
 	return Endpoint[FetchedObject, validation.Result]{
-		subject: "sync.in." + string(h), owner: ownerOf(h), gossip: true,
+		subject: "sync.in." + string(h), owner: ownerOf(h),
 		Request: message[FetchedObject](), Reply: result(),
 	}
 }

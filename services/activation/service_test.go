@@ -62,8 +62,8 @@ func TestATX_Gossiped(t *testing.T) {
 	w.clock.Set(time.Unix(0, a.Received))
 	heard := make(chan struct{}, 8)
 	_, err := bus.Subscribe(t.Context(), w.consensus, contract.NewRows(contract.ActivationService, contract.FeedATXs),
-		false,
-		bus.Queue{Length: 8, Full: 2}, func(context.Context, contract.None) { heard <- struct{}{} })
+
+		bus.Queue{Length: 8}, func(context.Context, contract.None) { heard <- struct{}{} })
 	require.NoError(t, err)
 
 	j := w.offer(t, contract.TopicATX, "peer", a.Blob)

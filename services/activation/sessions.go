@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
@@ -15,7 +14,7 @@ const maxSession = 24 * time.Hour
 
 // serveSessions stores the sessions that users of the console end, since the gateway cannot write tables.
 func (s *Service) serveSessions(ctx context.Context) error {
-	_, err := bus.Serve(ctx, s.deps.Bus, contract.EndSession(), bus.Queue{Length: 64, Full: actor.Reject}, s.endSession)
+	_, err := bus.Serve(ctx, s.deps.Bus, contract.EndSession(), bus.Queue{Length: 64}, s.endSession)
 	return err
 }
 

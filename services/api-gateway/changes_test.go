@@ -12,7 +12,6 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
@@ -32,7 +31,7 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 	require.NoError(t, err)
 	var options atomic.Pointer[contract.IdentityOptions]
 	var drain atomic.Pointer[contract.DrainRequest]
-	conn, queue := g.Connect(contract.ActivationService), bus.Queue{Length: 1, Full: actor.Reject}
+	conn, queue := g.Connect(contract.ActivationService), bus.Queue{Length: 1}
 	_, err = bus.Serve(ctx, conn, contract.ConfigureIdentity("one"), queue,
 		func(_ context.Context, r contract.ConfigureIdentityRequest) (contract.None, error) {
 			options.Store(&r.Options)

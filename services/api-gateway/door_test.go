@@ -17,7 +17,6 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -32,7 +31,7 @@ type auditLog struct {
 }
 
 func (g *gateway) serveAudit(t testing.TB) {
-	a, queue := &g.audit, bus.Queue{Length: 8, Full: actor.Reject}
+	a, queue := &g.audit, bus.Queue{Length: 8}
 	_, err := bus.Serve(t.Context(), g.Connect(contract.ActivationService), contract.Audit(), queue,
 		func(_ context.Context, r contract.AuditRequest) (contract.AuditReply, error) {
 			a.mu.Lock()

@@ -9,7 +9,6 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
@@ -24,7 +23,7 @@ func TestImportKey_SucceedsBesideABrokenReplica(t *testing.T) {
 	require.NoError(t, err)
 	conn := g.Connect(contract.ActivationService)
 	for _, replica := range []string{"broken", "working"} {
-		_, err = bus.Serve(ctx, conn, contract.ImportKey(replica), bus.Queue{Length: 2, Full: actor.Reject},
+		_, err = bus.Serve(ctx, conn, contract.ImportKey(replica), bus.Queue{Length: 2},
 			func(_ context.Context, r contract.ImportKeyRequest) (reply contract.ImportKeyReply, _ error) {
 				if replica == "broken" || r.Name == "refused.key" {
 					return reply, bus.Errorf(bus.Conflict, "%s stores no key", replica)

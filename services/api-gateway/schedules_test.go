@@ -11,7 +11,6 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
@@ -25,7 +24,7 @@ func TestSetSchedule_IsAuditedUnlessItIsADryRun(t *testing.T) {
 		SELECT sha256(name::bytea), name, 'waiting_for_window' FROM unnest('{a-1.key,a-2.key,b.key}'::text[]) AS name`)
 	require.NoError(t, err)
 	_, err = bus.Serve(ctx, g.Connect(contract.ActivationService), contract.SetSchedule(),
-		bus.Queue{Length: 1, Full: actor.Reject},
+		bus.Queue{Length: 1},
 		func(_ context.Context, r contract.SetScheduleRequest) (reply contract.SetScheduleReply, _ error) {
 			if !r.DryRun && !r.AcceptLostEpoch {
 				return reply, bus.Errorf(bus.Conflict, "it costs an epoch")

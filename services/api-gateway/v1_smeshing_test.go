@@ -14,7 +14,6 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
@@ -103,7 +102,7 @@ func (g *gateway) activation(
 	if local != (wire.NodeID{}) {
 		now.Supervised = &local
 	}
-	queue := bus.Queue{Length: 8, Full: actor.Reject}
+	queue := bus.Queue{Length: 8}
 	_, err := bus.Serve(t.Context(), g.Connect(contract.ActivationService), contract.Smeshing("one"), queue,
 		func(_ context.Context, r contract.SmeshingRequest) (contract.SmeshingReply, error) {
 			if r.Smeshing != nil || r.Delete != nil {

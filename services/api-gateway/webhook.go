@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/webhook"
 )
@@ -22,8 +21,8 @@ func (s *Service) addWebhook() (*webhook.Sender, error) {
 		},
 	})
 	s.background = append(s.background, func(ctx context.Context) error {
-		queue := bus.Queue{Length: 16, Full: actor.DropOldest}
-		_, err := bus.Subscribe(ctx, s.deps.Bus, contract.WebhookStates(), false, queue, sender.Receive)
+		queue := bus.Queue{Length: 16}
+		_, err := bus.Subscribe(ctx, s.deps.Bus, contract.WebhookStates(), queue, sender.Receive)
 		if err != nil {
 			return fmt.Errorf("states of the webhook: %w", err)
 		}

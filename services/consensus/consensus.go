@@ -85,7 +85,7 @@ type Service struct {
 	costs  *engine.Costs
 	engine atomic.Pointer[engine.Engine]
 	// rows notifies follow of new rows in the feeds.
-	rows chan struct{}
+	rows actor.Signal
 	// candidate is nil unless Config.Live is set.
 	candidate *candidate
 }
@@ -124,7 +124,7 @@ func newService(cfg Config, deps Deps) *Service {
 		deps.Registry = prometheus.NewRegistry()
 	}
 	s := &Service{
-		cfg: cfg.withDefaults(), deps: deps, costs: engine.NewCosts(deps.Registry), rows: make(chan struct{}, 1),
+		cfg: cfg.withDefaults(), deps: deps, costs: engine.NewCosts(deps.Registry),
 	}
 	deps.Registry.MustRegister(newCollector(s))
 	return s
@@ -227,17 +227,10 @@ func (s *Service) open(ctx context.Context, deps engine.Deps) (*engine.Engine, e
 
 // follow reads new rows of the other services' feeds, until ctx ends.
 func (s *Service) follow(ctx context.Context, e *engine.Engine) error {
-	tick := time.NewTicker(s.cfg.FollowEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-s.rows:
-		case <-tick.C:
-		}
+	for range s.rows.Every(ctx, s.cfg.FollowEvery) {
 		if err := e.Follow(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("reading feeds failed", telemetry.KeyErr, err)
 		}
 	}
+	return nil
 }

@@ -70,8 +70,8 @@ func (t *leadership) begin(ctx context.Context) {
 			return errors.Join(t.builder.Resume(ctx, current), t.engine.RestoreProposals(ctx, t.proposals, current))
 		})
 	}
-	t.notify()
-	t.anticipate()
+	t.due.Notify()
+	t.idle.Notify()
 }
 
 // layers does the duties of each layer at its start, and prepares epochs before they
@@ -169,7 +169,7 @@ func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
 	t.duty(ctx, layer, "follow", t.engine.Follow)
 	t.engine.Certificates.OnLayer(layer)
 	t.started = layer
-	signal(t.ended)
+	t.ended.Notify()
 	t.duty(ctx, layer, "beacon", func(ctx context.Context) error { return t.fallbacks(ctx, layer) })
 	if t.cfg.Standalone && layer > t.cfg.Network.EffectiveGenesis() {
 		// Hare takes the committee from this node's own active set. An error occurs
@@ -183,8 +183,8 @@ func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
 			return t.engine.DeleteProposals(ctx, layer)
 		})
 	}
-	t.notify()
-	t.anticipate()
+	t.due.Notify()
+	t.idle.Notify()
 }
 
 func (t *leadership) duty(ctx context.Context, layer wire.LayerID, name string, f func(context.Context) error) {
@@ -229,14 +229,4 @@ func (t *leadership) startHare(ctx context.Context, layer wire.LayerID) error {
 		t.hareLayer = l
 	}
 	return nil
-}
-
-func (t *leadership) notify() { signal(t.due) }
-
-// signal notifies the reader of a channel, unless it has a notification already.
-func signal(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -29,10 +28,10 @@ func (t *leadership) subscribe(ctx context.Context) (subs []*bus.Subscription, e
 	}
 	subs, err = t.serve(ctx, t.engine)
 	c := t.deps.Bus
-	proposals := bus.Queue{Length: t.cfg.QueueLength, Full: actor.Reject, Workers: proposalWorkers}
-	votes := bus.Queue{Length: t.cfg.QueueLength, Full: actor.Reject, Workers: 2}
+	proposals := bus.Queue{Length: t.cfg.QueueLength, Workers: proposalWorkers}
+	votes := bus.Queue{Length: t.cfg.QueueLength, Workers: 2}
 	// These workers wait for hare's one goroutine.
-	sessions := bus.Queue{Length: t.cfg.QueueLength, Full: actor.Reject, Workers: 64}
+	sessions := bus.Queue{Length: t.cfg.QueueLength, Workers: 64}
 	add(bus.Serve(ctx, c, contract.GossipIn(contract.TopicProposal), proposals, t.proposal))
 	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintProposal), proposals,
 		func(ctx context.Context, o contract.FetchedObject) (validation.Result, error) {

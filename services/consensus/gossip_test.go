@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -20,7 +19,7 @@ func TestFullList_IsRequestedUntilAReplicaHasThePeer(t *testing.T) {
 	require.NoError(t, err)
 	defer gossip.Close()
 	var requests atomic.Int32
-	_, err = bus.Serve(t.Context(), gossip, contract.RequestFullList(), bus.Queue{Length: 2, Full: actor.Reject},
+	_, err = bus.Serve(t.Context(), gossip, contract.RequestFullList(), bus.Queue{Length: 2},
 		func(_ context.Context, m contract.PeerMessage) ([]byte, error) {
 			switch n := requests.Add(1); {
 			case m.Peer == "failing":

@@ -10,7 +10,7 @@ import (
 // setSync applies gossip's status. What is validated changes at once, and join does the rest.
 func (t *leadership) setSync(status contract.GossipReply) {
 	t.view.Set(status)
-	signal(t.polled)
+	t.polled.Notify()
 	status = t.view.Status()
 	synced, listening := status.Synced, status.Synced || status.Listening
 	t.listening.Store(listening)
@@ -22,14 +22,14 @@ func (t *leadership) setSync(status contract.GossipReply) {
 	t.engine.Oracle.SetSynced(synced)
 	t.synced.Store(synced)
 	if synced {
-		signal(t.joined)
+		t.joined.Notify()
 	}
 }
 
 // await reports whether the time has come. It returns earlier if ctx ends, or after it has joined
 // the current layer.
 func (t *leadership) await(ctx context.Context, at time.Time) bool {
-	if t.clock.Until(ctx, at, t.joined) != nil {
+	if t.clock.Until(ctx, at, t.joined.C()) != nil {
 		return false
 	}
 	if !t.clock.Now().Before(at) {
@@ -42,8 +42,8 @@ func (t *leadership) await(ctx context.Context, at time.Time) bool {
 // join does what is still possible in the current layer and epoch when the node has become synced.
 // After hare's preround a session would lack its first messages, and a proposal would earn nothing.
 func (t *leadership) join(ctx context.Context) {
-	defer t.anticipate()
-	defer t.notify()
+	defer t.idle.Notify()
+	defer t.due.Notify()
 	layer := t.calendar.LayerAt(t.clock.Now())
 	if layer <= t.cfg.Network.EffectiveGenesis() || !t.synced.Load() || !t.term.Trusted() {
 		return

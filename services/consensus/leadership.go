@@ -67,12 +67,12 @@ type leadership struct {
 	gossip *bus.Polled[contract.GossipReply]
 	view   *syncview.View
 	// polled notifies awaitRewind of a status of gossip.
-	polled chan struct{}
+	polled actor.Signal
 	synced atomic.Bool
 	// listening: gossip is validated.
 	listening atomic.Bool
 	// joined notifies the duties that the node has become synced.
-	joined chan struct{}
+	joined actor.Signal
 	// first is the first layer in which this term takes part.
 	first wire.LayerID
 	// started is the last layer whose duties were done in this term; 0 if there is none.
@@ -80,11 +80,11 @@ type leadership struct {
 	// hareLayer is the last layer that hare was started for.
 	hareLayer wire.LayerID
 	// due notifies processing of layers that may be processed.
-	due chan struct{}
+	due actor.Signal
 	// idle notifies anticipating that the duties of a layer are done.
-	idle chan struct{}
+	idle actor.Signal
 	// ended notifies reviewing that a layer has.
-	ended chan struct{}
+	ended actor.Signal
 	// missing has blocks to fetch.
 	missing chan []wire.BlockID
 }
@@ -102,14 +102,9 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 		clock:    clock.Clock{Now: view.Now, Timer: l.deps.Timer},
 		calendar: l.cfg.Network.Clock(),
 		signer:   signer.New(term.Tables, l.deps.Bus, l.deps.Log),
-		due:      make(chan struct{}, 1),
 		missing:  make(chan []wire.BlockID, 32),
-		idle:     make(chan struct{}, 1),
-		ended:    make(chan struct{}, 1),
-		polled:   make(chan struct{}, 1),
-		joined:   make(chan struct{}, 1),
 	}
-	t.hareLayers = &hare.Layers{Removed: t.notify}
+	t.hareLayers = &hare.Layers{Removed: t.due.Notify}
 	t.witness = witness.New(l.cfg.Network,
 		witness.Deps{DB: term.Tables, Bus: l.deps.Bus, Log: l.deps.Log, Now: t.clock.Now})
 	t.first = hare.FirstLayer(&l.cfg.Network, t.clock.Now())

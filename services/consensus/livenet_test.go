@@ -18,7 +18,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -84,7 +83,7 @@ func newLiveNet(t testing.TB, params network.Params, identities int) *liveNet {
 	t.Cleanup(func() { cancel(); loops.Wait() })
 	n.activation()
 	n.state()
-	_, err := bus.Serve(ctx, n.gossip, contract.GossipStatus(), bus.Queue{Length: 64, Full: actor.Reject},
+	_, err := bus.Serve(ctx, n.gossip, contract.GossipStatus(), bus.Queue{Length: 64},
 		func(context.Context, contract.None) (contract.GossipReply, error) {
 			return contract.GossipReply{Synced: !n.unsynced.Load()}, nil
 		})
@@ -150,7 +149,7 @@ func (n *liveNet) slotOf(i *contract.SignItem) string {
 
 // activation signs and proves as the identities' holder.
 func (n *liveNet) activation() {
-	conn, q := n.connect(contract.ActivationService), bus.Queue{Length: 64, Full: actor.Reject}
+	conn, q := n.connect(contract.ActivationService), bus.Queue{Length: 64}
 	genesis := n.params.Genesis.ID()
 	_, err := bus.Serve(n.ctx, conn, contract.Sign("main"), q,
 		func(_ context.Context, r contract.SignRequest) (contract.SignReply, error) {
@@ -192,7 +191,7 @@ func (n *liveNet) activation() {
 
 // state stores blocks and layers; there are no transactions.
 func (n *liveNet) state() {
-	conn, q := n.connect(contract.StateService), bus.Queue{Length: 64, Full: actor.Reject}
+	conn, q := n.connect(contract.StateService), bus.Queue{Length: 64}
 	serve := func(_ *bus.Subscription, err error) { require.NoError(n.t, err) }
 	serve(bus.Serve(n.ctx, conn, contract.StoreBlock(), q,
 		func(ctx context.Context, b wire.Block) (validation.Result, error) {

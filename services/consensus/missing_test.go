@@ -8,7 +8,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -77,7 +76,7 @@ func TestFetching_OfABlockWithAnotherHeight(t *testing.T) {
 		processed float64 // before
 	}
 	requests := make(chan request, 1<<16)
-	_, err := bus.Serve(n.ctx, n.gossip, contract.Fetch(wire.HintBlock), bus.Queue{Length: 16, Full: actor.Reject},
+	_, err := bus.Serve(n.ctx, n.gossip, contract.Fetch(wire.HintBlock), bus.Queue{Length: 16},
 		func(_ context.Context, r contract.FetchRequest) (contract.FetchReply, error) {
 			requests <- request{r.Hashes, processed()}
 			return contract.FetchReply{Outcomes: []contract.FetchOutcome{contract.FetchStored}}, nil

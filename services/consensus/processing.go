@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -14,17 +15,13 @@ import (
 // processing processes the layers that hare did not: once it is done with a layer, or
 // after zdist layers (spec 06 §14).
 func (t *leadership) processing(ctx context.Context) error {
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-t.due:
-		}
+	for t.due.Sleep(ctx, actor.Never) == nil {
 		if err := t.process(ctx); err != nil && ctx.Err() == nil {
 			t.metrics.duties.failed.WithLabelValues("processing").Inc()
 			t.deps.Log.Warn("processing layers failed", telemetry.KeyErr, err)
 		}
 	}
+	return nil
 }
 
 func (t *leadership) process(ctx context.Context) error {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/proposal"
@@ -112,7 +111,7 @@ func TestProposal_IsCompletedForOldGossip(t *testing.T) {
 	remote, set := remoteProposal(n, local)
 	kinds := make(chan wire.Hint, 16)
 	for _, kind := range []wire.Hint{wire.HintATX, wire.HintActiveSet} {
-		_, err := bus.Serve(n.ctx, n.gossip, contract.Fetch(kind), bus.Queue{Length: 4, Full: actor.Reject},
+		_, err := bus.Serve(n.ctx, n.gossip, contract.Fetch(kind), bus.Queue{Length: 4},
 			func(context.Context, contract.FetchRequest) (contract.FetchReply, error) {
 				if kinds <- kind; kind == wire.HintActiveSet {
 					n.storeSet(set.Set)

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -17,12 +18,7 @@ const reviewedLayers = 6
 func (t *leadership) reviewing(ctx context.Context) {
 	var refused [reviewedLayers]map[proposal.Rule]float64
 	defer t.metrics.duties.refused.Reset()
-	for n := 0; ; n++ {
-		select {
-		case <-ctx.Done():
-			return
-		case <-t.ended:
-		}
+	for n := 0; t.ended.Sleep(ctx, actor.Never) == nil; n++ {
 		review := t.engine.Review(t.calendar.LayerAt(t.clock.Now()) - 1)
 		refused[n%reviewedLayers] = review.Refused
 		rule, share := meanRefused(refused[:])

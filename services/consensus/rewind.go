@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -23,16 +24,12 @@ func (l *candidate) lead(ctx context.Context, term Term) error {
 // awaitRewind returns errRewound when a clock that is not doubted is behind what this leader has seen, or behind the
 // stored progress.
 func (t *leadership) awaitRewind(ctx context.Context) error {
-	for seen := t.first - 1; ; {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-t.polled:
-		}
+	for seen := t.first - 1; t.polled.Sleep(ctx, actor.Never) == nil; {
 		current := t.calendar.LayerAt(t.clock.Now())
 		if seen = max(seen, current); !t.view.Status().ClockDoubted && (seen > current+1 || t.engine.Progress.Ahead()) {
 			t.deps.Log.Warn("local clock was ahead; recovering again", telemetry.KeyLayer, current)
 			return errRewound
 		}
 	}
+	return nil
 }

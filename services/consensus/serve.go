@@ -8,7 +8,6 @@ import (
 	"runtime"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -29,13 +28,13 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 			subs = append(subs, sub)
 		}
 	}
-	objects := bus.Queue{Length: s.cfg.QueueLength, Full: actor.Reject, Workers: s.cfg.Workers}
-	single := bus.Queue{Length: 64, Full: actor.Reject, Workers: 1}
-	sets := bus.Queue{Length: 256, Full: actor.Reject, Workers: 2}
+	objects := bus.Queue{Length: s.cfg.QueueLength, Workers: s.cfg.Workers}
+	single := bus.Queue{Length: 64, Workers: 1}
+	sets := bus.Queue{Length: 256, Workers: 2}
 	c := s.deps.Bus
 	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintBallot), objects, s.ballot(e)))
 	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintActiveSet), sets, s.activeSet(e)))
-	add(bus.Serve(ctx, c, contract.ImportBallots(), bus.Queue{Length: 4, Full: actor.Reject, Workers: 1},
+	add(bus.Serve(ctx, c, contract.ImportBallots(), bus.Queue{Length: 4, Workers: 1},
 		e.ImportBallots))
 	add(bus.Serve(ctx, c, contract.ImportLayer(), single, e.ImportLayer))
 	add(bus.Serve(ctx, c, contract.ProcessLayer(), single,
@@ -51,14 +50,9 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 		contract.NewRows(contract.ActivationService, contract.FeedATXs), contract.NewRows(contract.ActivationService,
 			contract.FeedMalicious), contract.NewRows(contract.StateService, contract.FeedBlocks),
 	} {
-		add(bus.Subscribe(ctx, c, rows, false, bus.Queue{Length: 16, Full: actor.DropOldest}, s.notifyRows))
+		add(bus.Wake(ctx, c, rows, s.rows.Notify))
 	}
 	return subs, err
-}
-
-// notifyRows makes follow read new rows. It never blocks.
-func (s *Service) notifyRows(context.Context, contract.None) {
-	signal(s.rows)
 }
 
 // ballot validates and stores one fetched ballot. A repeat is harmless: a known ballot is

@@ -8,7 +8,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -29,7 +28,7 @@ func TestWitness_ShowsMessagesOfLocalIdentities(t *testing.T) {
 	}
 	shown := make(chan wire.EdSignature, 9)
 	_, err := bus.Serve(t.Context(), n.connect(contract.ActivationService), contract.Witness(),
-		bus.Queue{Length: 8, Full: actor.Reject},
+		bus.Queue{Length: 8},
 		func(_ context.Context, r contract.WitnessRequest) (contract.None, error) {
 			for _, m := range r.Messages {
 				shown <- m.Signature

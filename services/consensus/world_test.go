@@ -15,7 +15,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -96,7 +95,7 @@ func (w *world) exec(sql string, args ...any) {
 // neighbours replies for state and activation.
 func (w *world) neighbours() {
 	w.t.Helper()
-	ctx, q := context.Background(), bus.Queue{Length: 64, Full: actor.Reject}
+	ctx, q := context.Background(), bus.Queue{Length: 64}
 	state := w.connect(contract.StateService)
 	_, err := bus.Serve(ctx, state, contract.Execute(), q,
 		func(ctx context.Context, r contract.ExecuteRequest) (contract.ExecuteReply, error) {

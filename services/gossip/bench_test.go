@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
@@ -56,7 +55,7 @@ func BenchmarkValidate(b *testing.B) {
 	}
 	for _, topic := range topics {
 		_, err := bus.Serve(b.Context(), owners[topic.Owner()], contract.GossipIn(topic), bus.Queue{
-			Length: 1024, Full: actor.Reject, Workers: 4,
+			Length: 1024, Workers: 4,
 		},
 			func(context.Context, contract.PeerMessage) (validation.Result, error) {
 				return validation.Result{Action: validation.Accept}, nil
@@ -113,7 +112,7 @@ func BenchmarkFetch(b *testing.B) {
 	})
 	connect, fresh := connections(b), localHost(b, full.Addrs()...)
 	_, err = bus.Serve(b.Context(), connect(contract.ActivationService), contract.SyncIn(wire.HintATX),
-		bus.Queue{Length: 4096, Full: actor.Reject},
+		bus.Queue{Length: 4096},
 		func(context.Context, contract.FetchedObject) (validation.Result, error) {
 			return validation.Result{Action: validation.Accept}, nil
 		})

@@ -143,10 +143,10 @@ func (s *Service) Ready() error {
 }
 
 // requests is the queue for requests of other services, except Fetch.
-var requests = bus.Queue{Length: 256, Full: actor.Reject}
+var requests = bus.Queue{Length: 256}
 
 // fullLists has a worker for each of hare's, so that a request to a slow peer delays no other.
-var fullLists = bus.Queue{Length: 256, Full: actor.Reject, Workers: 64}
+var fullLists = bus.Queue{Length: 256, Workers: 64}
 
 // Run serves until ctx ends. It returns after all its goroutines.
 func (s *Service) Run(ctx context.Context) error {
@@ -166,7 +166,7 @@ func (s *Service) run(ctx context.Context, sync task, relayed []contract.GossipT
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	for _, kind := range contract.Hints() {
-		q := bus.Queue{Length: 256, Full: actor.Reject, Workers: 64}
+		q := bus.Queue{Length: 256, Workers: 64}
 		if _, err := bus.Serve(ctx, s.deps.Bus, contract.Fetch(kind), q, s.fetch(kind)); err != nil {
 			return fmt.Errorf("gossip: %w", err)
 		}

@@ -35,7 +35,7 @@ func requireSetIsFetched(t *testing.T, size int) {
 
 	consensus := connect(contract.ConsensusService)
 	_, err := bus.Serve(t.Context(), consensus, contract.SyncIn(wire.HintActiveSet),
-		bus.Queue{Length: 8, Full: actor.Reject},
+		bus.Queue{Length: 8},
 		func(ctx context.Context, o contract.FetchedObject) (validation.Result, error) {
 			encoded, err := bus.SubmittedActiveSet(ctx, consensus, &o)
 			if err != nil {

@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/peer"
@@ -69,7 +68,7 @@ func run(t testing.TB, cfg gossip.Config, deps gossip.Deps) {
 func TestValidate_MessagesOfPeers(t *testing.T) {
 	connect, hub := connections(t), new(gossiptest.Hub)
 	_, err := bus.Serve(t.Context(), connect(contract.StateService), contract.GossipIn(contract.TopicTransaction),
-		bus.Queue{Length: 9, Full: actor.Reject},
+		bus.Queue{Length: 9},
 		func(_ context.Context, m contract.PeerMessage) (validation.Result, error) {
 			if string(m.Body) == "fail" {
 				return validation.Result{}, errors.New("no database")
@@ -93,7 +92,7 @@ func TestValidate_FetchesWhatAnATXRefersTo(t *testing.T) {
 	activation, proof := connect(contract.ActivationService), wire.Hash32{1}
 	var stored atomic.Bool
 	_, err := bus.Serve(t.Context(), activation, contract.GossipIn(contract.TopicATX),
-		bus.Queue{Length: 9, Full: actor.Reject},
+		bus.Queue{Length: 9},
 		func(_ context.Context, m contract.PeerMessage) (validation.Result, error) {
 			if !m.Completes {
 				return validation.Result{}, errors.New("the owner takes this gossip for an old one")
@@ -107,7 +106,7 @@ func TestValidate_FetchesWhatAnATXRefersTo(t *testing.T) {
 		})
 	require.NoError(t, err)
 	_, err = bus.Serve(t.Context(), activation, contract.SyncIn(wire.HintPoet),
-		bus.Queue{Length: 9, Full: actor.Reject},
+		bus.Queue{Length: 9},
 		func(_ context.Context, o contract.FetchedObject) (validation.Result, error) {
 			stored.Store(o.Hash == proof && string(o.Body) == "proof")
 			return validation.Result{Action: validation.Accept}, nil
@@ -161,7 +160,7 @@ func TestFullLists(t *testing.T) {
 	asking, serving := connections(t), connections(t)
 	known := wire.Hash32{1}
 	_, err := bus.Serve(ctx, serving(contract.ConsensusService), contract.ServeFullList(),
-		bus.Queue{Length: 9, Full: actor.Reject},
+		bus.Queue{Length: 9},
 		func(_ context.Context, message []byte) ([]byte, error) {
 			if string(message) == string(known[:]) {
 				return []byte("list"), nil
@@ -196,7 +195,7 @@ func TestStatus_Synced(t *testing.T) {
 	connect := connections(t)
 	var processed atomic.Uint32
 	_, err := bus.Serve(t.Context(), connect(contract.ConsensusService), contract.ConsensusStatus(),
-		bus.Queue{Length: 9, Full: actor.Reject},
+		bus.Queue{Length: 9},
 		func(context.Context, contract.None) (contract.ConsensusReply, error) {
 			return contract.ConsensusReply{Current: 9, Processed: wire.LayerID(processed.Load())}, nil
 		})

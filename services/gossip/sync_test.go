@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
@@ -34,7 +33,7 @@ type newcomer struct {
 }
 
 func (n *newcomer) serve(t *testing.T, connect func(service string) *bus.Conn) {
-	queue, services := bus.Queue{Length: 1024, Full: actor.Reject}, make(map[string]*bus.Conn)
+	queue, services := bus.Queue{Length: 1024}, make(map[string]*bus.Conn)
 	for _, hint := range contract.Hints() {
 		n.objects[hint] = make(map[wire.Hash32][]byte)
 		endpoint := contract.SyncIn(hint)
@@ -143,7 +142,7 @@ func TestValidate_IgnoresTransactionsUntilTheNodeListens(t *testing.T) {
 func TestValidate_AStandbyIgnoresTransactionsWhileConsensusIsBehind(t *testing.T) {
 	connect, hub := connections(t), new(gossiptest.Hub)
 	url := storetest.URL(t, append(seedtest.Schemas(), gossip.Schema())...)
-	queue := bus.Queue{Length: 9, Full: actor.Reject}
+	queue := bus.Queue{Length: 9}
 	var processed atomic.Uint32
 	_, err := bus.Serve(t.Context(), connect(contract.ConsensusService), contract.ConsensusStatus(), queue,
 		func(context.Context, contract.None) (contract.ConsensusReply, error) {

@@ -31,7 +31,7 @@ const submitPath = "/v1/submit"
 const refreshEvery = 2 * time.Second
 
 // serve starts the front end over HTTP.
-func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Server, proved <-chan struct{}) error {
+func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Server, proved *actor.Signal) error {
 	info := rest.Info{
 		ServicePubkey: identity.Key.Public().(ed25519.PublicKey),
 		PhaseShift:    s.schedule.PhaseShift, CycleGap: s.schedule.CycleGap,
@@ -72,20 +72,13 @@ func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Ser
 	return nil
 }
 
-func (s *Service) refresh(ctx context.Context, r *registry.Registry, proved <-chan struct{}) error {
-	tick := time.NewTicker(refreshEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		case <-proved:
-		}
+func (s *Service) refresh(ctx context.Context, r *registry.Registry, proved *actor.Signal) error {
+	for range proved.Every(ctx, refreshEvery) {
 		if err := r.Refresh(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("polling for new proofs failed", "err", err)
 		}
 	}
+	return nil
 }
 
 // handle returns the response to a request, or an error if its client registers too

@@ -294,7 +294,7 @@ func (s *Service) Run(ctx context.Context) error {
 		return fmt.Errorf("poet: %w", err)
 	}
 	group, ctx := actor.NewGroup(ctx)
-	proved := make(chan struct{}, 1)
+	proved := new(actor.Signal)
 	if s.cfg.Listen != "" {
 		if err := s.serve(ctx, group, identity, proved); err != nil {
 			return fmt.Errorf("poet: %w", err)
@@ -330,7 +330,7 @@ func (s *Service) claim(ctx context.Context) (db.Server, error) {
 	return stored, err
 }
 
-func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Server, proved chan<- struct{}) error {
+func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Server, proved *actor.Signal) error {
 	if err := os.MkdirAll(s.cfg.Dir, 0o700); err != nil {
 		return fmt.Errorf("work directory: %w", err)
 	}
@@ -346,10 +346,7 @@ func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Serv
 		Paused: s.deps.Paused,
 	}, identity.Key.Public().(ed25519.PublicKey), s.deps.DB, s.deps.Log, s.deps.Now, func() {
 		s.metrics.proved.Inc()
-		select {
-		case proved <- struct{}{}:
-		default:
-		}
+		proved.Notify()
 	})
 	s.worker.Store(w)
 	group.Go(func() error { return lease.NewElection(holder, db.Worker).Run(ctx, w.Lead) })

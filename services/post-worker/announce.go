@@ -36,10 +36,8 @@ type watcher struct {
 // watch scans a disk and announces it until ctx ends: disks are mounted, unmounted and repaired while the worker runs.
 func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 	w := &watcher{Service: s, disk: d, log: s.deps.Log.With("dir", d.Path)}
-	next := time.NewTimer(0)
-	defer next.Stop()
-	for failures := 0; ; {
-		requests := w.await(ctx, next.C)
+	for failures, pause := 0, time.Duration(0); ; {
+		requests := w.await(ctx, time.After(pause))
 		offered := d.offered()
 		err := w.update(ctx, len(requests) > 0)
 		if ctx.Err() != nil {
@@ -50,18 +48,17 @@ func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 		}
 		if d.offered() != offered {
 			for _, l := range lanes {
-				l.notify()
+				l.notified.Notify()
 			}
 		}
 		if err == nil {
-			failures = 0
-			next.Reset(s.cfg.Scan)
+			failures, pause = 0, s.cfg.Scan
 			continue
 		}
 		failures++
 		w.log.Warn("announcing PoST data failed; retrying", "err", err)
 		_ = requestBackoff.Sleep(ctx, failures)
-		next.Reset(0)
+		pause = 0
 	}
 }
 

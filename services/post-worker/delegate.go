@@ -24,7 +24,7 @@ type delegated struct {
 	task      uint64
 	node      wire.NodeID
 	challenge [8]byte
-	changed   wakeUp
+	changed   actor.Signal
 
 	mu      sync.Mutex
 	waiting map[uint8]chan uint64
@@ -64,7 +64,7 @@ func (all *delegates) deliver(_ context.Context, solution contract.K2PowSolution
 // delegate returns the remote solver of a proof, which works until stop is called.
 func (s *Service) delegate(ctx context.Context, t *contract.Task, challenge wire.Hash32) (d *delegated, stop func()) {
 	d = &delegated{
-		s: s, task: t.ID, node: t.Node, challenge: [8]byte(challenge[:8]), changed: newWakeUp(),
+		s: s, task: t.ID, node: t.Node, challenge: [8]byte(challenge[:8]),
 		waiting: make(map[uint8]chan uint64),
 	}
 	remove := s.delegates.add(d)
@@ -90,7 +90,7 @@ func (d *delegated) change(f func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f()
-	d.changed.notify()
+	d.changed.Notify()
 }
 
 func (d *delegated) deliver(solution contract.K2PowSolution) {
@@ -105,18 +105,10 @@ func (d *delegated) deliver(solution contract.K2PowSolution) {
 // run sends the changes until ctx ends. While groups are open it repeats the request rarely, since a notification may
 // be lost.
 func (d *delegated) run(ctx context.Context) {
-	var repeat <-chan time.Time // nil while the queue has no open group
-	for {
-		select {
-		case <-ctx.Done():
-		case <-d.changed:
-		case <-repeat:
-		}
-		if actor.Sleep(ctx, gather) != nil {
-			return
-		}
+	repeat := actor.Never // while the queue has no open group
+	for d.changed.Sleep(ctx, repeat) == nil && actor.Sleep(ctx, gather) == nil {
 		groups := d.groups()
-		if len(groups) == 0 && repeat == nil {
+		if len(groups) == 0 && repeat == actor.Never {
 			continue
 		}
 		reply, err := bus.Request(ctx, d.s.deps.Bus, contract.RequestK2Pow(),
@@ -127,11 +119,11 @@ func (d *delegated) run(ctx context.Context) {
 		switch {
 		case err != nil:
 			d.s.deps.Log.Debug("requesting k2pow failed; retrying", "err", err)
-			repeat = time.After(d.s.cfg.Poll)
+			repeat = d.s.cfg.Poll
 		case len(groups) > len(reply.Solutions):
-			repeat = time.After(rarely * d.s.cfg.Poll)
+			repeat = rarely * d.s.cfg.Poll
 		default:
-			repeat = nil
+			repeat = actor.Never
 		}
 	}
 }
@@ -141,7 +133,7 @@ func (d *delegated) groups() []uint8 {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	select {
-	case <-d.changed:
+	case <-d.changed.C():
 	default:
 	}
 	return slices.Sorted(maps.Keys(d.waiting))

@@ -11,7 +11,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -36,7 +35,7 @@ func delegating(
 	w := start(t, dir, func(c *Config, d *Deps) {
 		c.DelegatePow, c.Nonces, c.Poll, d.Pow = true, 288, poll, stuckPow{}
 	})
-	_, err := bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64, Full: actor.Reject},
+	_, err := bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64},
 		func(_ context.Context, r contract.K2PowRequest) (contract.K2PowReply, error) {
 			requests <- r
 			return contract.K2PowReply{Solutions: reply(r)}, nil

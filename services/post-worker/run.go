@@ -31,7 +31,7 @@ const (
 type lane struct {
 	kinds    []contract.TaskKind
 	slots    int
-	notified wakeUp
+	notified actor.Signal
 }
 
 // Run works until ctx ends; then tasks are stopped and requeued. It returns when all goroutines
@@ -86,7 +86,7 @@ func (s *Service) lanes() []*lane {
 	add := func(slots int, kinds ...contract.TaskKind) {
 		kinds = slices.DeleteFunc(kinds, func(k contract.TaskKind) bool { return !slices.Contains(s.cfg.Kinds, k) })
 		if len(kinds) > 0 {
-			lanes = append(lanes, &lane{kinds: kinds, slots: slots, notified: newWakeUp()})
+			lanes = append(lanes, &lane{kinds: kinds, slots: slots})
 		}
 	}
 	add(s.cfg.Inits, contract.PostInit)
@@ -101,36 +101,21 @@ func (s *Service) lanes() []*lane {
 
 func (s *Service) listen(ctx context.Context, lanes []*lane) error {
 	if s.cfg.DelegatePow {
-		_, err := bus.Subscribe(ctx, s.deps.Bus, contract.K2PowSolved(), false,
-			bus.Queue{Length: 4096, Full: actor.DropOldest}, s.delegates.deliver)
+		_, err := bus.Subscribe(ctx, s.deps.Bus, contract.K2PowSolved(),
+			bus.Queue{Length: 4096}, s.delegates.deliver)
 		if err != nil {
 			return err
 		}
 	}
 	for _, l := range lanes {
 		for _, kind := range l.kinds {
-			_, err := bus.Subscribe(ctx, s.deps.Bus, contract.Work(kind.String()), false,
-				bus.Queue{Length: 256, Full: actor.DropOldest}, func(context.Context, contract.None) { l.notify() })
+			_, err := bus.Wake(ctx, s.deps.Bus, contract.Work(kind.String()), l.notified.Notify)
 			if err != nil {
 				return err
 			}
 		}
 	}
 	return nil
-}
-
-func (l *lane) notify() { l.notified.notify() }
-
-// wakeUp retains one notification for a loop.
-type wakeUp chan struct{}
-
-func newWakeUp() wakeUp { return make(wakeUp, 1) }
-
-func (w wakeUp) notify() {
-	select {
-	case w <- struct{}{}:
-	default:
-	}
 }
 
 // work takes tasks while the lane has free slots. Tasks run under background, so that they can be
@@ -146,25 +131,18 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 	if slices.Contains(l.kinds, contract.K2Pow) {
 		interval *= rarely
 	}
-	poll := time.NewTicker(interval)
-	defer poll.Stop()
-	for ctx.Err() == nil {
+	for range l.notified.Every(ctx, interval) {
 		// A request without room lets the queue stop an initialization for a more urgent one.
 		if room := len(free); (room > 0 || slices.Contains(l.kinds, contract.PostInit)) && !s.yields(l) {
 			for _, j := range s.take(ctx, l, room) {
 				<-free
-				l.notify() // a reply may have only a part of the open tasks
+				l.notified.Notify() // a reply may have only a part of the open tasks
 				running.Spawn(func() {
 					s.do(background, j)
 					free <- struct{}{}
-					l.notify()
+					l.notified.Notify()
 				})
 			}
-		}
-		select {
-		case <-ctx.Done():
-		case <-l.notified:
-		case <-poll.C:
 		}
 	}
 }

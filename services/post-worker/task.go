@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 )
@@ -135,14 +136,7 @@ func (r *running) proving(d *disk) bool {
 
 // heartbeat renews tasks, and stops those that are not needed any more.
 func (s *Service) heartbeat(ctx context.Context) {
-	tick := time.NewTicker(s.cfg.Heartbeat)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for range actor.Every(ctx, s.cfg.Heartbeat) {
 		heartbeats := s.running.heartbeats()
 		if len(heartbeats) == 0 {
 			continue

@@ -22,7 +22,6 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/powserver"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/powtest"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
@@ -129,7 +128,7 @@ func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Dep
 }
 
 func (q *fakeQueue) serve(t *testing.T, c *bus.Conn) {
-	queue := bus.Queue{Length: 64, Full: actor.Reject}
+	queue := bus.Queue{Length: 64}
 	_, err := bus.Serve(t.Context(), c, contract.AcquireTasks(), queue,
 		func(_ context.Context, r contract.AcquireRequest) (contract.AcquireReply, error) {
 			q.mu.Lock()
@@ -582,7 +581,7 @@ func TestAttack_K2PowIsTakenAndNeverSolved(t *testing.T) {
 	dir := t.TempDir()
 	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
 	w := start(t, dir, func(c *Config, _ *Deps) { c.DelegatePow = true })
-	_, err := bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64, Full: actor.Reject},
+	_, err := bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64},
 		func(context.Context, contract.K2PowRequest) (contract.K2PowReply, error) {
 			return contract.K2PowReply{}, nil
 		})

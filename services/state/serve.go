@@ -24,14 +24,14 @@ import (
 
 // Queues of the service. None blocks: a request that does not fit gets the reply busy.
 var (
-	gossipQueue  = bus.Queue{Length: 16_384, Full: actor.Reject, Batch: 512}
-	fetchQueue   = bus.Queue{Length: 16_384, Full: actor.Reject, Batch: 512}
-	submitQueue  = bus.Queue{Length: 16_384, Full: actor.Reject, Bytes: 64 << 20, Batch: 512}
-	blockQueue   = bus.Queue{Length: 256, Full: actor.Reject, Bytes: 256 << 20, Batch: 32}
-	executeQueue = bus.Queue{Length: 16, Full: actor.Reject}
-	linkQueue    = bus.Queue{Length: 4096, Full: actor.Reject, Workers: 2}
-	selectQueue  = bus.Queue{Length: 4096, Full: actor.Reject, Workers: 2}
-	projectQueue = bus.Queue{Length: 1024, Full: actor.Reject, Workers: 2}
+	gossipQueue  = bus.Queue{Length: 16_384, Batch: 512}
+	fetchQueue   = bus.Queue{Length: 16_384, Batch: 512}
+	submitQueue  = bus.Queue{Length: 16_384, Bytes: 64 << 20, Batch: 512}
+	blockQueue   = bus.Queue{Length: 256, Bytes: 256 << 20, Batch: 32}
+	executeQueue = bus.Queue{Length: 16}
+	linkQueue    = bus.Queue{Length: 4096, Workers: 2}
+	selectQueue  = bus.Queue{Length: 4096, Workers: 2}
+	projectQueue = bus.Queue{Length: 1024, Workers: 2}
 )
 
 // serve loads the state that a new leader needs, and handles requests until ctx ends.
@@ -70,16 +70,9 @@ func (s *Service) serve(ctx context.Context, term lease.Leadership) error {
 }
 
 func (s *Service) reloadMempool(ctx context.Context) {
-	tick := time.NewTicker(s.cfg.Repair)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			if err := s.pool.Repair(ctx); err != nil && ctx.Err() == nil {
-				s.log.Warn("reloading the mempool failed", "err", err)
-			}
+	for range actor.Every(ctx, s.cfg.Repair) {
+		if err := s.pool.Repair(ctx); err != nil && ctx.Err() == nil {
+			s.log.Warn("reloading the mempool failed", "err", err)
 		}
 	}
 }
@@ -87,21 +80,14 @@ func (s *Service) reloadMempool(ctx context.Context) {
 // updateLists adds applied layers to the tables for lists, after each change, and Repair
 // after a failure. Readers query the layers that are not in them yet.
 func (s *Service) updateLists(ctx context.Context) {
-	for {
-		var retry <-chan time.Time
+	for range s.applications.Every(ctx, actor.Never) {
 		more, err := db.UpdateLists(ctx, s.deps.DB, db.ListedLive)
 		if err != nil && ctx.Err() == nil {
-			retry = time.After(s.cfg.Repair)
 			s.log.Warn("updating the tables for lists failed", "err", err)
+			more = actor.Sleep(ctx, s.cfg.Repair) == nil
 		}
-		if more && ctx.Err() == nil {
-			continue
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-s.applications:
-		case <-retry:
+		if more {
+			s.applications.Notify()
 		}
 	}
 }
@@ -251,7 +237,7 @@ func (s *Service) link(ctx context.Context, r contract.ProposedTransactions) (co
 func (s *Service) applied(e *vm.Effects) {
 	s.metrics.countBlock(e)
 	s.relay.Notify()
-	notify(s.applications)
+	s.applications.Notify()
 }
 
 // revert undoes layers. A repeat changes nothing.

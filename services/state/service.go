@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -42,7 +43,7 @@ type Service struct {
 	election *lease.Election
 	// term is the current leadership; nil in a standby.
 	term         atomic.Pointer[lease.Leadership]
-	applications chan struct{} // notified of applied layers
+	applications actor.Signal // notified of applied layers
 	metrics      *metrics
 }
 
@@ -58,7 +59,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if deps.Now == nil {
 		deps.Now = time.Now
 	}
-	s := &Service{cfg: cfg, deps: deps, log: deps.Log, applications: make(chan struct{}, 1)}
+	s := &Service{cfg: cfg, deps: deps, log: deps.Log}
 	if err := s.build(); err != nil {
 		return nil, fmt.Errorf("state: %w", err)
 	}
@@ -159,13 +160,5 @@ func (s *Service) notifyBlocks() {
 	if err := bus.Notify(s.deps.Bus, contract.NewRows(contract.StateService, contract.FeedBlocks),
 		contract.None{}); err != nil {
 		s.log.Warn("block notification failed; followers poll", "err", err)
-	}
-}
-
-// notify never blocks: a pending notification is enough.
-func notify(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
 	}
 }

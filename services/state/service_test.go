@@ -432,8 +432,8 @@ func TestBlockFeed_HasNoLateRows(t *testing.T) {
 	s := w.start()
 	const writers, each = 8, 20
 	hints := make(chan struct{}, writers*each)
-	_, err := bus.Subscribe(t.Context(), w.caller, contract.NewRows(contract.StateService, contract.FeedBlocks), false,
-		bus.Queue{Length: 1024, Full: 1},
+	_, err := bus.Subscribe(t.Context(), w.caller, contract.NewRows(contract.StateService, contract.FeedBlocks),
+		bus.Queue{Length: 1024},
 		func(context.Context, contract.None) { hints <- struct{}{} })
 	require.NoError(t, err)
 	var all sync.WaitGroup

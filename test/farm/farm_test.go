@@ -71,7 +71,7 @@ func newFarm(t *testing.T) *farm {
 	require.NoError(t, err)
 	t.Cleanup(f.bus.Close)
 	f.Queue = activationtest.NewQueue(t, f.bus, verifier)
-	inbox := bus.Queue{Length: 1024, Full: actor.Reject, Workers: 2}
+	inbox := bus.Queue{Length: 1024, Workers: 2}
 	_, errs[1] = bus.Serve(t.Context(), f.bus, contract.AcquireTasks(), inbox, f.acquire)
 	_, errs[2] = bus.Serve(t.Context(), f.bus, contract.AnnouncePostData(), inbox, f.Announce)
 	_, errs[3] = bus.Serve(t.Context(), f.bus, contract.ReportWorker(), inbox, f.ReportWorker)

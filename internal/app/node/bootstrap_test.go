@@ -63,7 +63,7 @@ func newBootstrapWorld(t *testing.T, rounds uint32, restored wire.LayerID, check
 		return c
 	}
 	_, err = bus.Serve(t.Context(), connect(contract.GossipService), contract.GossipStatus(),
-		bus.Queue{Length: 8, Full: actor.Reject},
+		bus.Queue{Length: 8},
 		func(context.Context, contract.None) (contract.GossipReply, error) {
 			return contract.GossipReply{Synced: w.synced.Load(), ATXSynced: true, ClockDoubted: w.doubted.Load()}, nil
 		})

@@ -9,7 +9,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
@@ -137,8 +136,8 @@ func (n *Node) api() *apigateway.Service {
 
 // followLogLevels applies the log levels that operators set at any gateway, until ctx ends.
 func followLogLevels(ctx context.Context, w wiring) error {
-	queue := bus.Queue{Length: 16, Full: actor.DropOldest}
-	_, err := bus.Subscribe(ctx, w.bus, contract.LogLevels(), false, queue,
+	queue := bus.Queue{Length: 16}
+	_, err := bus.Subscribe(ctx, w.bus, contract.LogLevels(), queue,
 		func(_ context.Context, l contract.LogLevel) {
 			if err := w.levels.Set(l.Module, l.Level); err != nil {
 				w.log.Warn("log level ignored", telemetry.KeyErr, err)

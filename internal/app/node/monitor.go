@@ -78,15 +78,8 @@ func (w *databaseWatch) check(ctx context.Context, db store.Querier) (replaced b
 // monitorDatabase logs once when Postgres becomes unavailable and when it is back, since services do not log every
 // failed statement. It notices a fail-over or a restore.
 func (n *Node) monitorDatabase(ctx context.Context) {
-	tick := time.NewTicker(pingInterval)
-	defer tick.Stop()
 	var since time.Time
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for range actor.Every(ctx, pingInterval) {
 		ping, done := context.WithTimeout(ctx, pingTimeout)
 		replaced, err := n.watch.check(ping, n.reader)
 		if done(); replaced {

@@ -89,7 +89,7 @@ type Node struct {
 
 	cancel     context.CancelFunc
 	runs       actor.Group
-	supervisor *actor.Supervisor
+	supervisor actor.Supervisor
 	// stages run the services, in the order of their stop.
 	stages []stage
 
@@ -136,9 +136,9 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 		cfg: cfg, log: cfg.Log, url: cfg.DatabaseURL, modules: modules,
 		running: make(map[string]running), starting: make(map[string]error), failed: make(chan struct{}),
 	}
-	n.supervisor = actor.NewSupervisor(actor.Backoff{
+	n.supervisor = actor.Supervisor{Log: n.log, Backoff: actor.Backoff{
 		Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute,
-	}, n.log, nil)
+	}}
 	n.pow, n.proofs = sharedPost(&cfg)
 	defer func() {
 		if err != nil {

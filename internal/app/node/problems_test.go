@@ -12,7 +12,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
@@ -27,8 +26,8 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 		return c
 	}
 	reports := make(chan contract.ProblemReport, 8)
-	_, err = bus.Subscribe(t.Context(), connect(contract.APIService), contract.Problems(contract.StateService), false,
-		bus.Queue{Length: 8, Full: actor.DropOldest},
+	_, err = bus.Subscribe(t.Context(), connect(contract.APIService), contract.Problems(contract.StateService),
+		bus.Queue{Length: 8},
 		func(_ context.Context, r contract.ProblemReport) { reports <- r })
 	require.NoError(t, err)
 

@@ -95,7 +95,7 @@ func newProver(dir Dir, challenge wire.Hash32, cfg ProveConfig) (*prover, error)
 	}
 	defer f.close()
 	cfg.setDefaults()
-	p := &prover{cfg: cfg, dir: dir, challenge: challenge, changed: make(chan struct{}, 1)}
+	p := &prover{cfg: cfg, dir: dir, challenge: challenge}
 	if p.meta, err = f.metadata(); err != nil {
 		return nil, err
 	}

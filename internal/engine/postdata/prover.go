@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -24,7 +25,7 @@ type prover struct {
 	// unreadable counts the sectors of the pass.
 	unreadable atomic.Int64
 	// changed notifies of work that is not saved.
-	changed chan struct{}
+	changed actor.Signal
 	saved   time.Time
 
 	mu   sync.Mutex // hits are rare, and batches large
@@ -149,10 +150,7 @@ func (p *prover) EndPass() (nonces uint32, err error) {
 // progress reports a step that has read some bytes. The caller holds the mutex.
 func (p *prover) progress(read uint64) {
 	if len(p.work.Pows) > 0 { // otherwise there is nothing to save
-		select {
-		case p.changed <- struct{}{}:
-		default:
-		}
+		p.changed.Notify()
 	}
 	if p.cfg.Progress != nil {
 		p.cfg.Progress(p.work.pass(), read)

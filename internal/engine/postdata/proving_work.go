@@ -111,12 +111,7 @@ func (p *prover) load(f *folder) {
 
 // saveChanges saves the work when it has changed, at most once in SaveEvery, until ctx ends.
 func (p *prover) saveChanges(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-p.changed:
-		}
+	for p.changed.Sleep(ctx, actor.Never) == nil {
 		if actor.Sleep(ctx, p.cfg.SaveEvery) != nil {
 			return
 		}

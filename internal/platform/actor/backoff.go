@@ -6,27 +6,11 @@ import (
 	"time"
 )
 
-// Sleep returns nil after d, or the cause of ctx's end before. To wait for a time of the protocol, use clock.Clock.
-func Sleep(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-	case <-timer.C:
-	}
-	return context.Cause(ctx)
-}
-
 // Backoff configures the pause after a failure: Initial, doubled with each consecutive failure up to Max.
 type Backoff struct {
 	Initial, Max time.Duration
 	// ResetAfter is for a Supervisor: after a run of this length, the next pause is Initial again.
 	ResetAfter time.Duration
-}
-
-// DefaultBackoff is for actors that fail when Postgres or NATS are unavailable.
-func DefaultBackoff() Backoff {
-	return Backoff{Initial: 100 * time.Millisecond, Max: 30 * time.Second, ResetAfter: time.Minute}
 }
 
 // Pause returns the pause after the nth consecutive failure, n from 1. Up to half of it is randomly left out, so that

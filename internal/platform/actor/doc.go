@@ -1,23 +1,18 @@
-// Package actor runs protocol state machines: a bounded mailbox, a loop that handles one
-// message at a time, and a supervisor that restarts it after failures.
+// Package actor starts, wakes and restarts the goroutines of a service.
 //
-// Actors are the concurrent parts of a service, such as identity workers, hare sessions
-// and sync tasks. Each has one goroutine, which uses its state machine without locks. Slow
-// work runs in other goroutines, which send their results to the mailbox.
+// An actor is a goroutine that owns some state, such as the worker of an identity, the driver of hare, or the holder of
+// leases. It is a plain function with a loop, and implements no interface. Most actors receive no messages: others
+// change rows or fields, and notify a Signal. The actor then reads what there is to do, and stores each step.
 //
-//	Send ──► Mailbox ──► Actor.Handle ──► (one transaction) ──► effects
-//	           │ full: Block, DropOldest or Reject
+//	Signal.Notify ──┐
+//	                ├──► Signal.Every ──► read, act, store
+//	interval ───────┘
 //
-// Invariants:
-//   - A mailbox has a limit for messages, and optionally for bytes. Its overflow policy has
-//     no default.
-//   - A mailbox is first in, first out.
-//   - A closed mailbox accepts no messages; those that are in it can still be received.
-//   - Supervisor.Wait returns only after all its goroutines have ended.
+// The interval repairs what no notification has announced, so it is long (ADR 0076). Requests of other services wait
+// in the bounded queues of package bus.
 //
-// Failure: after a panic or an error of an actor, the supervisor waits for a backoff, and
-// starts a new actor from persisted data. Pending messages stay in the mailbox. The message
-// that was being handled is lost, as in a crash, so handlers must be idempotent.
+// Failure: after a panic or an error of an actor, a Supervisor waits for a backoff, and calls the function again, which
+// starts from stored data. The step that was in progress is lost, as in a crash, so steps must be idempotent.
 //
 // There is one policy for panics. Every goroutine starts through a Group, which continues a panic
 // in the goroutine that waits for it. So a panic rises to the nearest supervisor: that of an

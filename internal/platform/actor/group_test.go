@@ -44,11 +44,11 @@ func TestGroup_PanicRisesPastCodeThatIgnoresErrors(t *testing.T) {
 func TestGroup_PanicRestartsTheActor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var runs []context.Context
-		s := NewSupervisor(DefaultBackoff(), nil, nil)
+		s := Supervisor{}
 		s.Supervise(t.Context(), "actor", func(ctx context.Context) error {
 			if runs = append(runs, ctx); len(runs) > 1 {
 				require.Error(t, runs[0].Err(), "what the first run started must end")
-				return ErrDone
+				return nil
 			}
 			g, ctx := NewGroup(ctx)
 			defer g.Stop()
@@ -56,7 +56,7 @@ func TestGroup_PanicRestartsTheActor(t *testing.T) {
 			<-ctx.Done()
 			return nil
 		})
-		require.EqualValues(t, 1, s.Restarts())
+		require.Len(t, runs, 2)
 	})
 }
 

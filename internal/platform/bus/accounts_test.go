@@ -175,7 +175,7 @@ func TestAccounts_NotInContract(t *testing.T) {
 		contract.ErrNotInContract)
 	_, err = bus.SpanOf(t.Context(), state, contract.AllEvents())
 	require.ErrorIs(t, err, contract.ErrNotInContract)
-	_, err = bus.Subscribe(t.Context(), state, contract.LayerTick(), false, queue,
+	_, err = bus.Subscribe(t.Context(), state, contract.LayerTick(), queue,
 		func(context.Context, contract.Tick) {})
 	require.ErrorIs(t, err, contract.ErrNotInContract)
 	_, err = bus.Connect(bus.Config{Service: "stranger", Server: s}, bus.Deps{})

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -35,7 +34,7 @@ func connect(t testing.TB, s *bus.Server, service string) *bus.Conn {
 	return c
 }
 
-var queue = bus.Queue{Length: 64, Full: actor.Reject}
+var queue = bus.Queue{Length: 64}
 
 func accept(context.Context, contract.PeerMessage) (validation.Result, error) {
 	return validation.Result{Action: validation.Accept}, nil
@@ -113,16 +112,6 @@ func TestServe_OnlyByOwner(t *testing.T) {
 	c := connect(t, server(t), contract.GossipService)
 	_, err := bus.Serve(t.Context(), c, contract.GossipIn(contract.TopicATX), queue, accept)
 	require.ErrorContains(t, err, "its owner is activation")
-}
-
-func TestServe_GossipMustNotBlock(t *testing.T) {
-	t.Parallel()
-	c := connect(t, server(t), contract.ActivationService)
-	_, err := bus.Serve(t.Context(), c, contract.GossipIn(contract.TopicATX), bus.Queue{Length: 1, Full: actor.Block},
-		accept)
-	require.ErrorContains(t, err, "must not block")
-	_, err = bus.Serve(t.Context(), c, contract.GossipIn(contract.TopicATX), bus.Queue{Length: 1}, accept)
-	require.ErrorContains(t, err, "policy")
 }
 
 func TestServe_ReplicasShareRequests(t *testing.T) {
@@ -246,7 +235,7 @@ func TestMetrics_TwoConnections(t *testing.T) {
 		require.NoError(t, err)
 		t.Cleanup(c.Close)
 		registries = append(registries, reg)
-		_, err = bus.Subscribe(t.Context(), c, contract.Work("K2Pow"), false, queue,
+		_, err = bus.Subscribe(t.Context(), c, contract.Work("K2Pow"), queue,
 			func(context.Context, contract.None) {})
 		require.NoError(t, err)
 	}
@@ -262,7 +251,7 @@ func BenchmarkGossipIn(b *testing.B) {
 	s := server(b)
 	owner, gossip := connect(b, s, contract.ActivationService), connect(b, s, contract.GossipService)
 	_, err := bus.ServeBatch(b.Context(), owner, contract.GossipIn(contract.TopicATX),
-		bus.Queue{Length: 4096, Full: actor.Reject},
+		bus.Queue{Length: 4096},
 		func(_ context.Context, calls []*bus.Call[contract.PeerMessage, validation.Result]) {
 			for _, call := range calls {
 				call.Reply(validation.Result{Action: validation.Accept})

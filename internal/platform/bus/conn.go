@@ -72,6 +72,10 @@ type Conn struct {
 	metrics  *metrics
 	replicas int
 	startup  startup
+	// server is nil unless it is embedded.
+	server *Server
+	// repeats has the functions that make up for lost notifications after a reconnect.
+	repeats sync.Map
 	// ensured is set once this connection created the streams.
 	ensured atomic.Bool
 
@@ -117,6 +121,7 @@ func newConn(cfg Config, deps Deps) (*Conn, error) {
 	c := &Conn{
 		service: cfg.Service,
 		account: account,
+		server:  cfg.Server,
 		timeout: cfg.Timeout,
 		log:     deps.Log,
 		subs:    make(map[*Subscription]struct{}),
@@ -171,6 +176,9 @@ func (c *Conn) options(cfg Config) []nats.Option {
 		}),
 		nats.ReconnectHandler(func(nc *nats.Conn) {
 			c.log.Info("nats reconnected", "server", nc.ConnectedUrlRedacted())
+			for _, repeat := range c.repeats.Range {
+				repeat.(func())()
+			}
 			if c.ensured.Load() {
 				actor.Detach(c.restoreStreams, func(err error) {
 					if err != nil {

@@ -83,7 +83,7 @@ func TestDeputies_MessagesAreNotHandled(t *testing.T) {
 					return contract.SignReply{}, nil
 				})
 			require.NoError(t, err)
-			_, err = bus.Subscribe(t.Context(), consensus, rows, false, queue, func(context.Context, contract.None) {
+			_, err = bus.Subscribe(t.Context(), consensus, rows, queue, func(context.Context, contract.None) {
 				hinted <- struct{}{}
 			})
 			require.NoError(t, err)

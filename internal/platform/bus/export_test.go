@@ -18,10 +18,10 @@ func Garbled[Req, Rep any](e contract.Endpoint[Req, Rep], body []byte) contract.
 }
 
 // Waiting returns the number of queued messages of a subject.
-func (c *Conn) Waiting(subject string) int { return c.metrics.queues()[subject].Length }
+func (c *Conn) Waiting(subject string) int { return c.metrics.queues()[subject].length }
 
 // Oldest returns the age of the oldest queued message of a subject.
-func (c *Conn) Oldest(subject string) time.Duration { return c.metrics.queues()[subject].Oldest }
+func (c *Conn) Oldest(subject string) time.Duration { return c.metrics.queues()[subject].oldest }
 
 // Raw returns a NATS connection with a service's key, without the checks of Conn.
 func Raw(cfg Config) (*nats.Conn, error) {

@@ -66,11 +66,17 @@ func Follow[M any](
 	}
 }
 
-// A lost consumer is detected after two missing heartbeats, and created again after a pause.
-const (
-	heartbeat   = jetstream.PullHeartbeat(2 * time.Second)
-	followRetry = 250 * time.Millisecond
-)
+// followRetry is the pause before a lost consumer is created again.
+const followRetry = 250 * time.Millisecond
+
+// heartbeat returns the interval of which two must pass in silence until a consumer counts as lost. An embedded server
+// tells when it loses them.
+func (c *Conn) heartbeat() jetstream.PullHeartbeat {
+	if c.server != nil {
+		return jetstream.PullHeartbeat(15 * time.Second)
+	}
+	return jetstream.PullHeartbeat(pingInterval)
+}
 
 // lossLevel is the level at which the loss of a consumer is logged. Heartbeats are also missed while this process gets
 // no processor time, and the connection itself warns of a server that is gone.
@@ -97,11 +103,12 @@ func follow[M any](
 	if err != nil {
 		return err
 	}
-	messages, err := consumer.Messages(jetstream.PullMaxMessages(256), heartbeat)
+	messages, err := consumer.Messages(jetstream.PullMaxMessages(256), c.heartbeat())
 	if err != nil {
 		return err
 	}
 	defer messages.Stop()
+	defer c.server.afterRestart(messages.Stop)()
 	defer context.AfterFunc(ctx, messages.Stop)()
 	for {
 		m, err := messages.Next()

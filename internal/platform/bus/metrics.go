@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // metrics of one connection. The labels are subjects of package contract, and codes.
@@ -81,25 +79,25 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 		put := func(d *prometheus.Desc, t prometheus.ValueType, v float64) {
 			ch <- prometheus.MustNewConstMetric(d, t, v, subject)
 		}
-		put(m.length, prometheus.GaugeValue, float64(st.Length))
-		put(m.bytes, prometheus.GaugeValue, float64(st.Bytes))
-		put(m.oldest, prometheus.GaugeValue, st.Oldest.Seconds())
-		put(m.dropped, prometheus.CounterValue, float64(st.Dropped))
-		put(m.rejected, prometheus.CounterValue, float64(st.Rejected))
+		put(m.length, prometheus.GaugeValue, float64(st.length))
+		put(m.bytes, prometheus.GaugeValue, float64(st.bytes))
+		put(m.oldest, prometheus.GaugeValue, st.oldest.Seconds())
+		put(m.dropped, prometheus.CounterValue, float64(st.dropped))
+		put(m.rejected, prometheus.CounterValue, float64(st.rejected))
 	}
 }
 
 // queues sums the queues of each subject: a topic may have several subscriptions.
-func (m *metrics) queues() map[string]actor.Stats {
-	sum := make(map[string]actor.Stats)
+func (m *metrics) queues() map[string]queueStats {
+	sum := make(map[string]queueStats)
 	for _, s := range m.conn.subscriptions() {
-		a, b := sum[s.subject], s.box.Stats()
-		sum[s.subject] = actor.Stats{
-			Length:   a.Length + b.Length,
-			Bytes:    a.Bytes + b.Bytes,
-			Oldest:   max(a.Oldest, b.Oldest),
-			Dropped:  a.Dropped + b.Dropped,
-			Rejected: a.Rejected + b.Rejected,
+		a, b := sum[s.subject], s.box.stats()
+		sum[s.subject] = queueStats{
+			length:   a.length + b.length,
+			bytes:    a.bytes + b.bytes,
+			oldest:   max(a.oldest, b.oldest),
+			dropped:  a.dropped + b.dropped,
+			rejected: a.rejected + b.rejected,
 		}
 	}
 	return sum

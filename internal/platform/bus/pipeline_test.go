@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -31,7 +30,7 @@ func BenchmarkStoreFromGossip(b *testing.B) {
 	s := server(b)
 	owner, gossip := connect(b, s, contract.ActivationService), connect(b, s, contract.GossipService)
 	_, err := bus.ServeBatch(b.Context(), owner, contract.GossipIn(contract.TopicATX), bus.Queue{
-		Length: 4096, Full: actor.Reject, Workers: 2,
+		Length: 4096, Workers: 2,
 	},
 		func(ctx context.Context, calls []*bus.Call[contract.PeerMessage, validation.Result]) {
 			_, err := db.Exec(ctx,

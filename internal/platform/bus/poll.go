@@ -13,7 +13,7 @@ import (
 type Polled[Rep any] struct {
 	latest atomic.Pointer[Rep]
 	first  chan struct{} // closed with the first reply
-	stale  chan struct{} // makes it poll at once
+	stale  actor.Signal  // makes it poll at once
 }
 
 // Latest returns the latest reply; false if there was none yet.
@@ -58,14 +58,7 @@ func Watch[Rep any](
 	replied func(Rep),
 ) (*Polled[Rep], error) {
 	p := newPolled[Rep]()
-	_, err := Subscribe(ctx, c, changes, false, Queue{Length: 16, Full: actor.DropOldest},
-		func(context.Context, contract.None) {
-			select {
-			case p.stale <- struct{}{}:
-			default:
-			}
-		})
-	if err != nil {
+	if _, err := Wake(ctx, c, changes, p.stale.Notify); err != nil {
 		return nil, err
 	}
 	p.start(ctx, c, e, watchInterval, replied)
@@ -73,13 +66,13 @@ func Watch[Rep any](
 }
 
 func newPolled[Rep any]() *Polled[Rep] {
-	return &Polled[Rep]{first: make(chan struct{}), stale: make(chan struct{}, 1)}
+	return &Polled[Rep]{first: make(chan struct{})}
 }
 
 func (p *Polled[Rep]) start(
 	ctx context.Context, c *Conn, e contract.Endpoint[contract.None, Rep], interval time.Duration, replied func(Rep),
 ) {
-	_ = actor.NewSupervisor(actor.DefaultBackoff(), c.log, nil).Go(ctx, "poll", func(ctx context.Context) error {
+	poll := func(ctx context.Context) error {
 		for ctx.Err() == nil {
 			request, cancel := context.WithTimeout(ctx, pollTimeout)
 			rep, err := Request(request, c, e, contract.None{})
@@ -98,14 +91,9 @@ func (p *Polled[Rep]) start(
 			case err != nil:
 				wait = min(interval, pollTimeout)
 			}
-			timer := time.NewTimer(wait)
-			select {
-			case <-ctx.Done():
-			case <-p.stale:
-			case <-timer.C:
-			}
-			timer.Stop()
+			_ = p.stale.Sleep(ctx, wait)
 		}
 		return nil
-	})
+	}
+	new(actor.Group).Spawn(func() { actor.Supervisor{Log: c.log}.Supervise(ctx, "poll", poll) })
 }

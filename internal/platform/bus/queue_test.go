@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/validation"
 )
@@ -36,14 +35,14 @@ func blocked(t *testing.T, c *bus.Conn, q bus.Queue) (started chan string, relea
 func TestQueue_FullRepliesBusy(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		full actor.Overflow
+		full bool
 		busy string
-	}{"refuse": {actor.Reject, "third"}, "drop oldest": {actor.DropOldest, "second"}} {
+	}{"refuse": {false, "third"}, "drop oldest": {true, "second"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := server(t)
 			owner, gossip := connect(t, s, contract.ActivationService), connect(t, s, contract.GossipService)
-			started, release := blocked(t, owner, bus.Queue{Length: 1, Full: c.full})
+			started, release := blocked(t, owner, bus.Queue{Length: 1, DropOldest: c.full})
 			results := make(map[string]chan error)
 			for _, body := range []string{"first", "second", "third"} {
 				done := make(chan error, 1)
@@ -136,7 +135,7 @@ func TestServeBatch_QueuedRequests(t *testing.T) {
 	sizes := make(chan int, n)
 	gate := make(chan struct{})
 	_, err := bus.ServeBatch(t.Context(), owner, contract.GossipIn(contract.TopicATX), bus.Queue{
-		Length: n, Full: actor.Reject, Batch: 8,
+		Length: n, Batch: 8,
 	},
 		func(ctx context.Context, calls []*bus.Call[contract.PeerMessage, validation.Result]) {
 			sizes <- len(calls)

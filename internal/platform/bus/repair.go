@@ -31,6 +31,7 @@ func (s *Server) repair(ctx context.Context) error {
 		cause := s.writeError()
 		if cause == "" {
 			restarts = 0
+			_ = s.refused.Sleep(ctx, repairMax) // the loop checks ctx
 			continue
 		}
 		if !writable(s.storeDir) {
@@ -38,9 +39,21 @@ func (s *Server) repair(ctx context.Context) error {
 		}
 		err := s.restartStreams()
 		s.log.Warn("streams restarted after a failed write", "cause", cause, telemetry.KeyErr, err)
+		for _, stop := range s.readers.Range {
+			stop.(func())()
+		}
 		restarts++
 	}
 	return nil
+}
+
+// afterRestart has stop called when JetStream was restarted, until cancel is called. The server may be nil.
+func (s *Server) afterRestart(stop func()) (cancel func()) {
+	if s == nil {
+		return func() {}
+	}
+	s.readers.Store(&stop, stop)
+	return func() { s.readers.Delete(&stop) }
 }
 
 // writeError returns why JetStream cannot write; empty if it can.

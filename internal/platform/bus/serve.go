@@ -10,17 +10,14 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
-// Queue configures the queue of a subscription. Length and Full are required.
+// Queue configures the queue of a subscription. Length is required.
 type Queue struct {
 	// Length is the maximum number of queued messages.
 	Length int
-	// Full is the policy of a full queue. With actor.Reject the new message gets the reply
-	// Busy, with actor.DropOldest the oldest one. With actor.Block the client stops reading
-	// from NATS, which then drops messages: this is not allowed for gossip.
-	Full actor.Overflow
+	// DropOldest makes the oldest message of a full queue get the reply Busy, instead of the new one.
+	DropOldest bool
 	// Bytes is the maximum size of all queued messages; 0 is 64 MiB.
 	Bytes int
 	// Workers is the number of concurrent handlers; 0 is 1.
@@ -94,13 +91,7 @@ func ServeBatch[Req, Rep any](
 	if e.Owner() != c.service {
 		return nil, fmt.Errorf("serve %s: its owner is %s, not %s", e.Subject(), e.Owner(), c.service)
 	}
-	if e.Gossip() && q.Full == actor.Block {
-		return nil, fmt.Errorf("serve %s: queues for gossip must not block", e.Subject())
-	}
-	s, err := newSubscription(ctx, c, e.Subject(), q)
-	if err != nil {
-		return nil, err
-	}
+	s := newSubscription(ctx, c, e.Subject(), q)
 	s.urgent = e.Urgent()
 	s.process = func(ctx context.Context, batch []*inbound) {
 		calls := decodeCalls(s, e, batch)

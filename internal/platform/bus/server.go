@@ -36,7 +36,11 @@ type Server struct {
 	temp     string
 	log      *slog.Logger
 	once     sync.Once
-	repairs  *actor.Supervisor
+	repairs  *actor.Group
+	// refused is notified of each message that a stream has not stored.
+	refused actor.Signal
+	// readers has the functions that end the readers of streams.
+	readers sync.Map
 }
 
 // embeddedLogin limits a login at an embedded server. With the 2 s of NATS, a node on an overloaded machine would
@@ -57,7 +61,8 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}
-	s.repairs = actor.NewSupervisor(actor.DefaultBackoff(), s.log, nil)
+	var repairing context.Context
+	s.repairs, repairing = actor.NewGroup(context.Background())
 	opts := &natsd.Options{
 		ServerName: cfg.Name,
 		DontListen: true,
@@ -103,7 +108,8 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 		s.Stop()
 		return nil, fmt.Errorf("start nats: %w", err)
 	}
-	return s, s.repairs.Go(context.Background(), "repair", s.repair)
+	s.repairs.Spawn(func() { actor.Supervisor{Log: s.log}.Supervise(repairing, "repair", s.repair) })
+	return s, nil
 }
 
 // RunServer runs a server for other processes, with a configuration file of nats-server, until ctx
@@ -144,7 +150,7 @@ func (s *Server) makeStreams() error {
 // Stop stops the server and waits for it. It may be called more than once.
 func (s *Server) Stop() {
 	s.once.Do(func() {
-		s.repairs.Stop("repair")
+		s.repairs.Stop()
 		s.ns.Shutdown()
 		s.ns.WaitForShutdown()
 		s.removeTemp()

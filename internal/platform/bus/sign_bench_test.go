@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -17,7 +16,7 @@ import (
 func BenchmarkSign(b *testing.B) {
 	s := server(b)
 	owner, caller := connect(b, s, contract.ActivationService), connect(b, s, contract.ConsensusService)
-	_, err := bus.Serve(b.Context(), owner, contract.Sign("a"), bus.Queue{Length: 1, Full: actor.Reject},
+	_, err := bus.Serve(b.Context(), owner, contract.Sign("a"), bus.Queue{Length: 1},
 		func(_ context.Context, r contract.SignRequest) (contract.SignReply, error) {
 			results := make([]contract.SignResult, len(r.Items))
 			for i := range results {

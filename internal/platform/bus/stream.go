@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -76,7 +77,11 @@ func (c *Conn) store(ctx context.Context, messages []StreamMessage, timeout time
 	if slices.ContainsFunc(messages, func(m StreamMessage) bool { return len(m.Body) > MaxInline }) {
 		attempt = ctx // a repeat would begin with the first piece
 	}
-	return c.storeAgain(ctx, messages, c.link.store(attempt, messages), DeadlineExceeded, 2*timeout)
+	errs := c.link.store(attempt, messages)
+	if c.server != nil && cmp.Or(errs...) != nil {
+		c.server.refused.Notify()
+	}
+	return c.storeAgain(ctx, messages, errs, DeadlineExceeded, 2*timeout)
 }
 
 // storeAgain stores the messages whose errors have a code, and replaces those errors.

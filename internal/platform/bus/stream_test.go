@@ -114,7 +114,7 @@ func TestNotify_AllSubscribers(t *testing.T) {
 	s := server(t)
 	heard := make(chan contract.Tick, 2)
 	for range 2 {
-		_, err := bus.Subscribe(t.Context(), connect(t, s, contract.APIService), contract.LayerTick(), false, queue,
+		_, err := bus.Subscribe(t.Context(), connect(t, s, contract.APIService), contract.LayerTick(), queue,
 			func(_ context.Context, m contract.Tick) { heard <- m })
 		require.NoError(t, err)
 	}
@@ -132,7 +132,7 @@ func TestNotify_DroppedWithoutReply(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	started := make(chan struct{})
-	sub, err := bus.Subscribe(ctx, subscriber, contract.LayerTick(), false, queue,
+	sub, err := bus.Subscribe(ctx, subscriber, contract.LayerTick(), queue,
 		func(context.Context, contract.Tick) {
 			close(started)
 			<-ctx.Done()

@@ -1,8 +1,8 @@
 package bus
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -33,7 +33,7 @@ type Subscription struct {
 	queue   Queue
 	// senders are the inbox prefixes of the services that may use the subject.
 	senders []string
-	box     *actor.Mailbox[*inbound]
+	box     *mailbox
 	process func(context.Context, []*inbound)
 
 	ctx      context.Context //nolint:containedctx // of handlers; ends with that of Serve, or with that of Drain
@@ -52,30 +52,11 @@ type Subscription struct {
 	forbidden sync.Once
 }
 
-func newSubscription(ctx context.Context, c *Conn, subject string, q Queue) (*Subscription, error) {
-	if q.Bytes <= 0 {
-		q.Bytes = 64 << 20
-	}
-	if q.Batch <= 0 {
-		q.Batch = 256
-	}
-	q.Workers = max(1, q.Workers)
-	s := &Subscription{
-		conn: c, subject: subject, queue: q, senders: contract.Senders(subject),
-	}
-	box, err := actor.NewMailbox(actor.MailboxConfig[*inbound]{
-		Length:   q.Length,
-		Overflow: q.Full,
-		Bytes:    q.Bytes,
-		Size:     func(in *inbound) int { return len(in.msg.Data) },
-		Dropped:  func(in *inbound) { s.fail(in, &Error{Busy, "queue is full; dropped for a newer request"}) },
-	})
-	if err != nil {
-		return nil, fmt.Errorf("serve %s: %w", subject, err)
-	}
-	s.box = box
+func newSubscription(ctx context.Context, c *Conn, subject string, q Queue) *Subscription {
+	q.Bytes, q.Batch, q.Workers = cmp.Or(q.Bytes, 64<<20), cmp.Or(q.Batch, 256), max(1, q.Workers)
+	s := &Subscription{conn: c, subject: subject, queue: q, senders: contract.Senders(subject), box: newMailbox(q)}
 	s.ctx, s.abort = context.WithCancel(ctx)
-	return s, nil
+	return s
 }
 
 // start subscribes, as a member of the queue group if that is not empty. It returns when the
@@ -96,7 +77,7 @@ func (s *Subscription) start(group string) error {
 	s.addWorker()
 	context.AfterFunc(s.ctx, func() {
 		s.interest.end()
-		s.box.Close()
+		s.box.close()
 	})
 	return nil
 }
@@ -128,11 +109,9 @@ func (s *Subscription) receive(m *nats.Msg) {
 }
 
 func (s *Subscription) enqueue(in *inbound) {
-	switch err := s.box.Send(s.ctx, in); {
-	case errors.Is(err, actor.ErrFull):
-		s.fail(in, &Error{Busy, "queue is full"})
-	case err != nil:
-		s.fail(in, &Error{Draining, "service is stopping"})
+	refused, why := s.box.add(in)
+	for _, in := range refused {
+		s.fail(in, why)
 	}
 }
 
@@ -146,24 +125,22 @@ func (s *Subscription) allowed(m *nats.Msg) bool {
 // addWorker starts a worker, unless there are enough. Most queues never need all of theirs.
 func (s *Subscription) addWorker() {
 	if s.started.Add(1) <= int64(s.queue.Workers) {
-		restarts := actor.NewSupervisor(actor.DefaultBackoff(), s.conn.log, nil)
+		restarts := actor.Supervisor{Log: s.conn.log}
 		s.workers.Spawn(func() { restarts.Supervise(s.ctx, s.subject, s.work) })
 	}
 }
 
 func (s *Subscription) work(context.Context) error {
-	batch := make([]*inbound, s.queue.Batch)
 	for {
 		s.idle.Add(1)
-		n, err := s.box.ReceiveBatch(context.Background(), batch)
-		if err != nil {
-			return actor.ErrDone
+		batch := s.box.take()
+		if len(batch) == 0 {
+			return nil
 		}
 		if s.idle.Add(-1) == 0 {
 			s.addWorker()
 		}
-		s.handle(batch[:n])
-		clear(batch[:n])
+		s.handle(batch)
 	}
 }
 
@@ -203,7 +180,7 @@ func (s *Subscription) Drain(ctx context.Context) {
 	defer stop()
 	s.drain.Do(func() {
 		s.interest.leave(ctx)
-		s.box.Close()
+		s.box.close()
 	})
 	s.workers.Join()
 	s.abort()

@@ -28,21 +28,33 @@ func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
 		return err
 	}
 	msg := &nats.Msg{Subject: out.Subject, Reply: contract.InboxOf(c.service) + noReply, Data: out.Body}
+	if _, wakes := any(m).(contract.None); wakes {
+		c.repeats.Store(out.Subject, func() { _ = c.link.send(msg) })
+	}
 	if err := c.link.send(msg); err != nil {
 		return fmt.Errorf("publish %s: %w", t.Subject(), err)
 	}
 	return nil
 }
 
-// Subscribe calls h for each notification of a topic, until ctx ends or the subscription is
-// drained. With shared, only one replica of the service receives each message.
-func Subscribe[M any](
-	ctx context.Context, c *Conn, t contract.Topic[M], shared bool, q Queue, h func(context.Context, M),
-) (*Subscription, error) {
-	s, err := newSubscription(ctx, c, t.Subject(), q)
-	if err != nil {
-		return nil, err
+// Wake calls notify for each notification of a topic. A lost connection loses none for good: a subscriber that
+// reconnects is notified, and a sender that reconnects repeats its own.
+func Wake(ctx context.Context, c *Conn, t contract.Topic[contract.None], notify func()) (*Subscription, error) {
+	s, err := Subscribe(ctx, c, t, Queue{Length: 16}, func(context.Context, contract.None) { notify() })
+	if err == nil {
+		c.repeats.Store(s, notify)
+		context.AfterFunc(s.ctx, func() { c.repeats.Delete(s) })
 	}
+	return s, err
+}
+
+// Subscribe calls h for each notification of a topic, until ctx ends or the subscription is
+// drained. A full queue drops the oldest.
+func Subscribe[M any](
+	ctx context.Context, c *Conn, t contract.Topic[M], q Queue, h func(context.Context, M),
+) (*Subscription, error) {
+	q.DropOldest = true
+	s := newSubscription(ctx, c, t.Subject(), q)
 	s.process = func(ctx context.Context, batch []*inbound) {
 		for _, in := range batch {
 			s.notify(ctx, in, func(ctx context.Context) error {
@@ -55,11 +67,7 @@ func Subscribe[M any](
 			})
 		}
 	}
-	group := ""
-	if shared {
-		group = c.service
-	}
-	if err := s.start(group); err != nil {
+	if err := s.start(""); err != nil {
 		return nil, err
 	}
 	return s, nil
@@ -207,32 +215,21 @@ func (c *Conn) consumer(ctx context.Context, subject, stream string, o *Consumer
 	return consumer, nil
 }
 
-// pull passes messages from the consumer to the workers. Its queue blocks, so that messages
+// pull passes messages from the consumer to the workers. It blocks, so that messages
 // stay in the stream while all workers are busy.
 func (c *Conn) pull(
 	ctx context.Context, consumer jetstream.Consumer, o ConsumerConfig, h func(context.Context, jetstream.Msg) error,
 ) error {
-	box, err := actor.NewMailbox(actor.MailboxConfig[jetstream.Msg]{Length: o.Workers, Overflow: actor.Block})
-	if err != nil {
-		return err
-	}
-	iter, err := consumer.Messages(jetstream.PullMaxMessages(o.MaxAckPending), heartbeat)
+	iter, err := consumer.Messages(jetstream.PullMaxMessages(o.MaxAckPending), c.heartbeat())
 	if err != nil {
 		return fmt.Errorf("consume %s: %w", o.Subject, err)
 	}
 	workers, ctx := actor.NewGroup(ctx)
 	defer workers.Join()
-	defer box.Close()
+	workers.SetLimit(o.Workers)
 	defer iter.Stop()
 	defer context.AfterFunc(ctx, iter.Stop)()
-	for range o.Workers {
-		workers.Spawn(func() {
-			// Messages that are left when ctx ends are redelivered.
-			for m, err := box.Receive(ctx); err == nil && ctx.Err() == nil; m, err = box.Receive(ctx) {
-				c.settleDelivery(ctx, m, o, h)
-			}
-		})
-	}
+	defer c.server.afterRestart(iter.Stop)()
 	for {
 		m, err := iter.Next()
 		if err != nil {
@@ -241,7 +238,11 @@ func (c *Conn) pull(
 			}
 			return fmt.Errorf("consume %s: %w", o.Subject, err)
 		}
-		_ = box.Send(ctx, m)
+		workers.Spawn(func() {
+			if ctx.Err() == nil { // otherwise it is redelivered
+				c.settleDelivery(ctx, m, o, h)
+			}
+		})
 	}
 }
 

@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/natstest"
 )
@@ -31,7 +30,7 @@ func TestUrgent_SlowHandlerRunsOnceAndFrozenOneIsPassed(t *testing.T) {
 		var calls atomic.Int64
 		serve := func(ctx context.Context, takes time.Duration) {
 			_, err := bus.Serve(ctx, as(contract.StateService), contract.Select(),
-				bus.Queue{Length: 1, Full: actor.Reject},
+				bus.Queue{Length: 1},
 				func(context.Context, contract.SelectRequest) (contract.SelectReply, error) {
 					calls.Add(1)
 					time.Sleep(takes)

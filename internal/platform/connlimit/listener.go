@@ -37,7 +37,7 @@ type Listener struct {
 	closed chan struct{}
 	close  func()
 	// arrived has a value if there may be connections in complete or partial.
-	arrived chan struct{}
+	arrived actor.Signal
 
 	mu sync.Mutex
 	// waiting has the connections before Accept, served those after it.
@@ -66,7 +66,7 @@ func Listen(ctx context.Context, address, name string, limits Limits, metrics *M
 		Listener: raw, name: name, limits: limits,
 		metrics: metrics, acceptRate: newBucket(acceptedPerSecond, acceptedBurst),
 		floods: NewRates(floodPerSecond, floodBurst), left: NewRates(leftPerSecond, leftBurst),
-		closed: make(chan struct{}), arrived: make(chan struct{}, 1),
+		closed:  make(chan struct{}),
 		waiting: newSlots(waiting, waiting), served: newSlots(limits.Connections, limits.PerAddress),
 	}
 	l.close = sync.OnceFunc(func() { close(l.closed) })
@@ -179,10 +179,7 @@ func (l *Listener) enqueue(c *conn, requested bool) {
 		l.complete.add(c, l.waiting.most)
 	}
 	l.mu.Unlock()
-	select {
-	case l.arrived <- struct{}{}:
-	default:
-	}
+	l.arrived.Notify()
 }
 
 // Accept implements net.Listener. It returns connections that have sent data, with a limited rate,
@@ -202,7 +199,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 			continue
 		}
 		select {
-		case <-l.arrived:
+		case <-l.arrived.C():
 		case <-l.closed:
 			l.mu.Lock()
 			defer l.mu.Unlock()

@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -206,19 +207,13 @@ func (h *Holder) Held() map[string]Term {
 // Run calls Renew every RenewInterval until ctx ends. Errors are logged and retried. It does
 // not release leases: the caller calls Resign after it has ended what they protect.
 func (h *Holder) Run(ctx context.Context) error {
-	tick := time.NewTicker(h.cfg.RenewInterval)
-	defer tick.Stop()
-	for {
+	for range actor.Every(ctx, h.cfg.RenewInterval) {
 		if err := h.Renew(ctx); err != nil && ctx.Err() == nil {
 			h.metrics.failed.Inc()
 			h.log.Warn("lease renewal failed", telemetry.KeyErr, err)
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
 	}
+	return nil
 }
 
 // Renew renews the held leases, and tries to acquire the requested ones, once. It is

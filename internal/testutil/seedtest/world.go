@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -72,7 +71,7 @@ func (w *World) Connect(service string) *bus.Conn {
 
 // serve replies for consensus and gossip.
 func (w *World) serve() {
-	q := bus.Queue{Length: 64, Full: actor.Reject}
+	q := bus.Queue{Length: 64}
 	_, err := bus.Serve(context.Background(), w.Connect(contract.ConsensusService), contract.ConsensusStatus(), q,
 		func(context.Context, contract.None) (contract.ConsensusReply, error) {
 			return contract.ConsensusReply{Current: wire.LayerID(w.Seed.CurrentLayer)}, nil

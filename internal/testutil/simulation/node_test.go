@@ -196,7 +196,7 @@ func (p *process) write() error {
 
 // serve serves a subject with the network's lock held.
 func serve[Req, Rep any](p *process, c *bus.Conn, e contract.Endpoint[Req, Rep], h func(Req) (Rep, error)) {
-	must(bus.Serve(p.ctx, c, e, bus.Queue{Length: 4096, Full: actor.Reject},
+	must(bus.Serve(p.ctx, c, e, bus.Queue{Length: 4096},
 		func(_ context.Context, request Req) (reply Rep, _ error) {
 			defer p.net.lock()()
 			if err := p.ctx.Err(); err != nil {

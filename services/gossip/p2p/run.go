@@ -86,14 +86,7 @@ func (h *Host) work(ctx context.Context, task func(context.Context)) error {
 
 // every calls a function after each interval until ctx ends.
 func every(ctx context.Context, interval time.Duration, call func()) {
-	ticker := time.NewTicker(interval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-			call()
-		}
+	for actor.Sleep(ctx, interval) == nil {
+		call()
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
@@ -173,8 +174,6 @@ var (
 
 // Wait polls a transaction until it is executed, or can never be executed.
 func (c *Client) Wait(ctx context.Context, id wire.TransactionID) (Result, error) {
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
 	superseded := false
 	for {
 		found, err := c.transaction(ctx, id)
@@ -202,10 +201,7 @@ func (c *Client) Wait(ctx context.Context, id wire.TransactionID) (Result, error
 				continue
 			}
 		}
-		select {
-		case <-ctx.Done():
-		case <-tick.C:
-		}
+		_ = actor.Sleep(ctx, pollInterval) // the next call fails if ctx has ended
 	}
 }
 

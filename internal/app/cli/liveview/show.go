@@ -10,6 +10,7 @@ import (
 	"golang.org/x/term"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Screen is the output of the view.
@@ -34,9 +35,7 @@ func (s *Screen) size() (width, height int) {
 func Repaint(ctx context.Context, s Screen, interval time.Duration, text func(context.Context) string) error {
 	v := New(s)
 	defer v.Close()
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for {
+	for range actor.Every(ctx, interval) {
 		now := text(ctx)
 		if ctx.Err() != nil {
 			return nil
@@ -44,12 +43,8 @@ func Repaint(ctx context.Context, s Screen, interval time.Duration, text func(co
 		if err := v.paint(now); err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
 	}
+	return nil
 }
 
 func (v *View) paint(text string) error {

@@ -38,7 +38,7 @@ const stopTimeout = 4 * time.Second
 // for each exit.
 func (p *Process) Supervise(ctx context.Context, notify func(format string, args ...any)) {
 	backoff := actor.Backoff{Initial: 2 * time.Second, Max: 30 * time.Second, ResetAfter: time.Minute}
-	actor.NewSupervisor(backoff, nil, nil).Supervise(ctx, p.Name, func(ctx context.Context) error {
+	actor.Supervisor{Backoff: backoff}.Supervise(ctx, p.Name, func(ctx context.Context) error {
 		err := cmp.Or(p.run(ctx), errors.New("exit status 0"))
 		if ctx.Err() == nil {
 			notify("%s exited (%v); restarting it; its log is %s", p.Name, err, p.Log)

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -21,7 +22,7 @@ type lane struct {
 	// match is the SQL condition for the lane's rows; $2 is subjects.
 	match    string
 	subjects []string
-	notify   chan struct{}
+	notify   actor.Signal
 }
 
 func (r *Relay) newLanes() []*lane {
@@ -32,22 +33,17 @@ func (r *Relay) newLanes() []*lane {
 		{match: "subject <> ALL ($2)", subjects: slices.Concat(round, lasting)},
 	}
 	for _, l := range lanes {
-		l.Relay, l.notify = r, make(chan struct{}, 1)
+		l.Relay = r
 	}
 	return lanes
 }
 
 // run relays until ctx ends.
 func (l *lane) run(ctx context.Context) {
-	for {
+	for range l.notify.Every(ctx, actor.Never) {
 		if _, err := l.flush(ctx); err != nil && ctx.Err() == nil {
 			l.log.Warn("publishing the outbox failed; retrying", telemetry.KeySchema, l.db.Schema(),
 				telemetry.KeyErr, err)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-l.notify:
 		}
 	}
 }

@@ -95,10 +95,7 @@ func (r *Relay) register(registry prometheus.Registerer) error {
 // Notify notifies the relay of committed rows. It never blocks.
 func (r *Relay) Notify() {
 	for _, l := range r.lanes {
-		select {
-		case l.notify <- struct{}{}:
-		default:
-		}
+		l.notify.Notify()
 	}
 }
 

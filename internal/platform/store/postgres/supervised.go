@@ -53,7 +53,7 @@ func (s *Supervised) URL() string {
 // Supervise restarts the server whenever it exits, until ctx ends. fail is called once if
 // that is not possible.
 func (s *Supervised) Supervise(ctx context.Context, fail func(error)) {
-	actor.NewSupervisor(actor.DefaultBackoff(), s.cfg.Log, nil).Supervise(ctx,
+	actor.Supervisor{Log: s.cfg.Log}.Supervise(ctx,
 		"postgres", func(ctx context.Context) error {
 			if err := s.restart(ctx); errors.Is(err, errGivenUp) && ctx.Err() == nil {
 				fail(fmt.Errorf("restarting the database failed: %w", err))

@@ -3,7 +3,6 @@ package keys
 import (
 	"context"
 	"sync"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -14,7 +13,7 @@ import (
 
 // serveAudit records the actions of operators; any replica can.
 func (h *Holder) serveAudit(ctx context.Context) error {
-	_, err := bus.Serve(ctx, h.deps.Bus, contract.Audit(), bus.Queue{Length: 64, Full: actor.Reject}, h.audit)
+	_, err := bus.Serve(ctx, h.deps.Bus, contract.Audit(), bus.Queue{Length: 64}, h.audit)
 	return err
 }
 
@@ -25,18 +24,13 @@ func (h *Holder) audit(ctx context.Context, r contract.AuditRequest) (contract.A
 
 // auditLeaseChanges reports changes of leases to the scheduler, and writes them to the audit table.
 func (h *Holder) auditLeaseChanges(ctx context.Context) error {
-	tick := time.NewTicker(h.cfg.LeaseTTL / 5)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C: // retries, and notices leases that are no longer trusted
-		case <-h.changes.added:
-			h.scheduler.NotifyLeases()
-		}
+	// The interval is for retries, and for leases that are no longer trusted.
+	for range h.changes.added.Every(ctx, h.cfg.LeaseTTL/5) {
 		h.deps.Metrics.Held.Set(float64(len(h.guard.Terms())))
 		changes := h.changes.drain()
+		if len(changes) > 0 {
+			h.scheduler.NotifyLeases()
+		}
 		if err := h.guard.AuditLeases(ctx, h.deps.DB, changes); err != nil {
 			h.changes.add(changes...)
 			if ctx.Err() == nil {
@@ -44,12 +38,13 @@ func (h *Holder) auditLeaseChanges(ctx context.Context) error {
 			}
 		}
 	}
+	return nil
 }
 
 // leaseChanges are changes that are not in the audit table yet. There are few, because no lease
 // changes while Postgres is unavailable.
 type leaseChanges struct {
-	added chan struct{} // notified of changes that the lease holder adds
+	added actor.Signal // notified of changes that the lease holder adds
 
 	mu   sync.Mutex
 	list []lease.Change

@@ -10,14 +10,13 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
 
 func (h *Holder) serveIdentities(ctx context.Context) error {
-	queue := bus.Queue{Length: 64, Full: actor.Reject}
+	queue := bus.Queue{Length: 64}
 	_, e1 := bus.Serve(ctx, h.deps.Bus, contract.AddIdentity(h.cfg.Replica), queue, h.addIdentity)
 	_, e2 := bus.Serve(ctx, h.deps.Bus, contract.ExportIdentity(h.cfg.Replica), queue, h.exportIdentity)
 	return errors.Join(e1, e2)

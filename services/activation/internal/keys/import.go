@@ -13,7 +13,6 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -23,7 +22,7 @@ import (
 // serveImports subscribes to the subjects for keys that are stored elsewhere, too (ADR 0025).
 func (h *Holder) serveImports(ctx context.Context) error {
 	// One at a time: a key must not be stored under two names.
-	queue := bus.Queue{Length: 64, Full: actor.Reject, Bytes: queueBytes}
+	queue := bus.Queue{Length: 64, Bytes: queueBytes}
 	_, e1 := bus.Serve(ctx, h.deps.Bus, contract.ImportKey(h.cfg.Replica), queue, h.importKey)
 	_, e2 := bus.Serve(ctx, h.deps.Bus, contract.RetireIdentity(h.cfg.Replica), queue, h.retire)
 	return errors.Join(e1, e2)

@@ -60,16 +60,12 @@ type Keyring struct {
 // NewKeyring returns a Keyring without keys; it does no I/O.
 func NewKeyring(cfg Config, deps Deps) (*Keyring, error) {
 	k := &Keyring{cfg: cfg, deps: deps, names: make(map[wire.NodeID]string)}
-	k.changes.added = make(chan struct{}, 1)
 	var err error
 	k.leases, err = lease.New(deps.DB, lease.Config{
 		Replica: cfg.Replica, ExclusiveID: cfg.ExclusiveID, TTL: cfg.LeaseTTL, Registry: deps.Registry,
 		Changed: func(c lease.Change) {
 			k.changes.add(c)
-			select {
-			case k.changes.added <- struct{}{}:
-			default:
-			}
+			k.changes.added.Notify()
 		},
 	}, deps.Log)
 	if err != nil {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
@@ -85,16 +85,10 @@ func leaseNames(ids []wire.NodeID) []string {
 // runRebalancing repeats one step of rebalance until ctx ends. Each step has its own loop, so that a disk that hangs
 // does not stop the leases from moving.
 func (h *Holder) runRebalancing(ctx context.Context, step func(context.Context) error) error {
-	tick := time.NewTicker(h.cfg.LeaseTTL / 5)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	for range actor.Every(ctx, h.cfg.LeaseTTL/5) {
 		if err := step(ctx); err != nil && ctx.Err() == nil {
 			h.deps.Log.Warn("rebalancing identities failed; retrying", "err", err)
 		}
 	}
+	return nil
 }

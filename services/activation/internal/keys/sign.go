@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
@@ -17,8 +16,8 @@ const queueBytes = 64 << 20
 
 func (h *Holder) serveSigning(ctx context.Context) error {
 	// A round of hare must not wait for the transaction of proposals or certificates.
-	signatures := bus.Queue{Length: 4096, Full: actor.Reject, Bytes: queueBytes, Batch: 64, Workers: 4}
-	proving := bus.Queue{Length: 4096, Full: actor.Reject, Bytes: queueBytes, Batch: 64, Workers: 2}
+	signatures := bus.Queue{Length: 4096, Bytes: queueBytes, Batch: 64, Workers: 4}
+	proving := bus.Queue{Length: 4096, Bytes: queueBytes, Batch: 64, Workers: 2}
 	_, e1 := bus.ServeBatch(ctx, h.deps.Bus, contract.Sign(h.cfg.Replica), signatures, h.sign)
 	_, e2 := bus.ServeBatch(ctx, h.deps.Bus, contract.ProveVRF(h.cfg.Replica), proving, h.prove)
 	return errors.Join(e1, e2)

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
@@ -16,7 +15,7 @@ func (k *Keyring) Witness(ctx context.Context, seen ...guard.Sighting) error {
 }
 
 func (h *Holder) serveSightings(ctx context.Context) error {
-	queue := bus.Queue{Length: 64, Full: actor.Reject, Bytes: queueBytes}
+	queue := bus.Queue{Length: 64, Bytes: queueBytes}
 	_, err := bus.Serve(ctx, h.deps.Bus, contract.Witness(), queue, h.witness)
 	return err
 }

@@ -20,24 +20,11 @@ const changesInterval, changesPause = 10 * time.Second, 500 * time.Millisecond
 
 // followChanges has data resized and moved, until ctx ends.
 func (s *Scheduler) followChanges(ctx context.Context) {
-	tick := time.NewTicker(changesInterval)
-	defer tick.Stop()
 	for actor.Sleep(ctx, changesPause) == nil {
 		if err := s.tasks.Reconcile(ctx, s.requests()); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("requesting changes of PoST data failed; retrying", "err", err)
 		}
-		select {
-		case <-ctx.Done():
-		case <-tick.C:
-		case <-s.changes:
-		}
-	}
-}
-
-func (s *Scheduler) notifyChanges() {
-	select {
-	case s.changes <- struct{}{}:
-	default:
+		_ = s.changes.Sleep(ctx, changesInterval)
 	}
 }
 

@@ -52,6 +52,6 @@ func (s *Scheduler) SaveOptions(
 	if err != nil {
 		return err
 	}
-	s.notifyChanges()
+	s.changes.Notify()
 	return s.schedules.SaveOption(ctx, id, o.Schedule)
 }

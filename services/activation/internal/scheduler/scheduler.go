@@ -100,7 +100,7 @@ type Scheduler struct {
 	// settingsTurn is held from reading or writing the settings until identities follow them.
 	settingsTurn sync.Mutex
 	// changes wakes followChanges.
-	changes chan struct{}
+	changes actor.Signal
 }
 
 // New returns a Scheduler; it does no I/O.
@@ -111,7 +111,6 @@ func New(cfg Config, deps Deps) (*Scheduler, error) {
 		return nil, err
 	}
 	s := &Scheduler{cfg: cfg, deps: deps, tasks: queue, provider: &tasks.Provider{Queue: queue, Now: deps.Clock.Now}}
-	s.changes = make(chan struct{}, 1)
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
 	s.poets, err = poets.New(cfg.Schedules.All, cfg.PoETs, poets.Deps{
 		Now: deps.Clock.Now, Log: deps.Log, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
@@ -186,7 +185,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 
 // Serve handles the requests of post-workers and operators, until the connection drains.
 func (s *Scheduler) Serve(ctx context.Context) error {
-	queue := bus.Queue{Length: 64, Full: actor.Reject}
+	queue := bus.Queue{Length: 64}
 	_, e1 := bus.Serve(ctx, s.deps.Bus, contract.Smeshing(s.cfg.Replica), queue, s.smeshing)
 	_, e2 := bus.Serve(ctx, s.deps.Bus, contract.ConfigureIdentity(s.cfg.Replica), queue, s.configureIdentity)
 	_, e3 := bus.Serve(ctx, s.deps.Bus, contract.RequestData(), queue, s.requestData)

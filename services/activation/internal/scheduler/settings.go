@@ -3,10 +3,10 @@ package scheduler
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
@@ -53,18 +53,12 @@ func (s *Scheduler) restoreSettings(ctx context.Context) error {
 
 // followSettings applies the stored settings, which another process may have written, until ctx ends.
 func (s *Scheduler) followSettings(ctx context.Context) error {
-	tick := time.NewTicker(s.cfg.SettingsInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	for actor.Sleep(ctx, s.cfg.SettingsInterval) == nil {
 		if err := s.applySettings(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("updating smeshing settings failed; retrying", "err", err)
 		}
 	}
+	return nil
 }
 
 func (s *Scheduler) applySettings(ctx context.Context) error {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -27,12 +26,12 @@ const (
 
 // Serve validates what gossip, sync and consensus send, until the connection drains.
 func (v *Validator) Serve(ctx context.Context) error {
-	gossip := bus.Queue{Length: v.cfg.GossipQueue, Full: actor.DropOldest, Bytes: gossipBytes, Batch: v.cfg.Batch}
+	gossip := bus.Queue{Length: v.cfg.GossipQueue, DropOldest: true, Bytes: gossipBytes, Batch: v.cfg.Batch}
 	sync := bus.Queue{
-		Length: v.cfg.SyncQueue, Full: actor.Reject, Bytes: syncBytes, Batch: v.cfg.Batch,
+		Length: v.cfg.SyncQueue, Bytes: syncBytes, Batch: v.cfg.Batch,
 		Workers: intake.PipelineDepth,
 	}
-	proofs := bus.Queue{Length: 1024, Full: actor.Reject, Bytes: gossipBytes, Batch: 64}
+	proofs := bus.Queue{Length: 1024, Bytes: gossipBytes, Batch: 64}
 	conn := v.deps.Bus
 	_, e1 := bus.ServeBatch(ctx, conn, contract.GossipIn(contract.TopicATX), gossip, validateATXs(v, gossipedATX))
 	_, e2 := bus.ServeBatch(ctx, conn, contract.SyncIn(wire.HintATX), sync, validateATXs(v, fetchedATX))

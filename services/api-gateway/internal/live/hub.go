@@ -85,7 +85,7 @@ func (h *Hub) SubscribeUsers() ([]User, *Subscription) {
 }
 
 func (h *Hub) subscribe(size int, match func(Event) bool, of []Kind) *Subscription {
-	s := &Subscription{hub: h, match: match, ready: make(chan struct{}, 1)}
+	s := &Subscription{hub: h, match: match}
 	for _, k := range of {
 		s.limit[k] = size
 		h.subs[k][s] = struct{}{}

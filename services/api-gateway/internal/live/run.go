@@ -81,8 +81,8 @@ func (h *Hub) retry(ctx context.Context, message string, f func() error) bool {
 
 // listen emits a status event for each tick of the layer clock.
 func (h *Hub) listen(ctx context.Context) error {
-	q := bus.Queue{Length: 16, Full: actor.DropOldest}
-	sub, err := bus.Subscribe(ctx, h.deps.Bus, contract.LayerTick(), false, q,
+	q := bus.Queue{Length: 16}
+	sub, err := bus.Subscribe(ctx, h.deps.Bus, contract.LayerTick(), q,
 		func(context.Context, contract.Tick) { h.Emit(Status{}) })
 	if err != nil {
 		return err

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"sync"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Buffer sizes by kind of subscriber, in items (spec 09 §7.1).
@@ -23,7 +25,7 @@ type Subscription struct {
 	hub   *Hub
 	limit [kinds]int // 0: not subscribed
 	match func(Event) bool
-	ready chan struct{}
+	ready actor.Signal
 
 	mu    sync.Mutex
 	queue []Event
@@ -54,10 +56,7 @@ func (s *Subscription) push(e Event) {
 		s.held[k] += n
 		s.queue = append(s.queue, e)
 	}
-	select {
-	case s.ready <- struct{}{}:
-	default:
-	}
+	s.ready.Notify()
 }
 
 // Poll removes and returns the next event, if there is one.
@@ -92,7 +91,7 @@ func (s *Subscription) Next(ctx context.Context) (Event, error) {
 			return e, err
 		}
 		select {
-		case <-s.ready:
+		case <-s.ready.C():
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}

@@ -54,7 +54,7 @@ type Monitor struct {
 	calendar atx.Calendar
 	current  atomic.Pointer[Snapshot]
 	// used is notified by each client of a snapshot.
-	used chan struct{}
+	used actor.Signal
 
 	// reading guards the fields below.
 	reading                 sync.Mutex
@@ -74,7 +74,6 @@ func New(n *node.Node, starting func() map[string]string) *Monitor {
 	m := &Monitor{
 		node: n, starting: starting, calendar: atx.CalendarOf(&n.Network), earnings: new(earnings),
 		unavailable: make(map[string]time.Time), tracker: problems.NewTracker(problems.NodeMetric),
-		used: make(chan struct{}, 1),
 	}
 	m.inventory = newInventory(&facts{network: &n.Network, schedules: n.Schedules, earnings: m.earnings})
 	return m
@@ -89,13 +88,13 @@ func (m *Monitor) Run(ctx context.Context) error {
 	for factor := 1; ; {
 		next := time.Now().Add(interval)
 		if m.refresh(ctx, factor).starting > 0 {
-			m.notify()
+			m.used.Notify()
 		}
 		_ = actor.Sleep(ctx, time.Until(next)) // select checks ctx
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-m.used:
+		case <-m.used.C():
 			factor = 1
 		case <-time.After(time.Duration(idleFactor-1) * interval):
 			factor = idleFactor
@@ -105,7 +104,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 
 // Current returns the last snapshot. It waits only for the first one, and for the first after a service has started.
 func (m *Monitor) Current(ctx context.Context) *Snapshot {
-	m.notify()
+	m.used.Notify()
 	return m.last(ctx)
 }
 
@@ -119,25 +118,17 @@ func (m *Monitor) last(ctx context.Context) *Snapshot {
 	return m.Fresh(ctx)
 }
 
-// notify makes Run read the next snapshot after the short interval.
-func (m *Monitor) notify() {
-	select {
-	case m.used <- struct{}{}:
-	default:
-	}
-}
-
 // Next waits for a newer snapshot than last, and returns the newest. It returns last again after
 // heartbeat, or when ctx ends.
 func (m *Monitor) Next(ctx context.Context, last *Snapshot) *Snapshot {
-	m.notify()
+	m.used.Notify()
 	return m.next(ctx, last)
 }
 
 // NextStatus is Next for a status, which may be nil. Unless the client is live, it does not shorten the interval.
 func (m *Monitor) NextStatus(ctx context.Context, last *pb.Status, live bool) *pb.Status {
 	if live {
-		m.notify()
+		m.used.Notify()
 	}
 	now := m.last(ctx)
 	if now.Status == last {

@@ -10,11 +10,11 @@ import (
 
 // The lines in the output of a node must not make it read its status every second for ever.
 func TestNextStatus_OnlyALiveClientShortensTheInterval(t *testing.T) {
-	m := &Monitor{used: make(chan struct{}, 1)}
+	m := &Monitor{}
 	s := &Snapshot{Status: new(pb.Status)}
 	m.current.Store(s)
 	require.Same(t, s.Status, m.NextStatus(t.Context(), nil, false))
-	require.Empty(t, m.used)
+	require.Empty(t, m.used.C())
 	require.Same(t, s.Status, m.NextStatus(t.Context(), nil, true))
-	require.Len(t, m.used, 1)
+	require.Len(t, m.used.C(), 1)
 }

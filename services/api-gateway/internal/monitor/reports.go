@@ -11,7 +11,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -39,10 +38,10 @@ type report struct {
 
 // subscribe receives reports until ctx ends.
 func (r *reports) subscribe(ctx context.Context, n *node.Node) error {
-	queue := bus.Queue{Length: maxReports, Bytes: reportsQueue, Full: actor.DropOldest}
+	queue := bus.Queue{Length: maxReports, Bytes: reportsQueue}
 	for _, service := range contract.Services() {
 		receive := func(_ context.Context, in contract.ProblemReport) { r.add(n.Now(), service, in) }
-		if _, err := bus.Subscribe(ctx, n.Bus, contract.Problems(service), false, queue, receive); err != nil {
+		if _, err := bus.Subscribe(ctx, n.Bus, contract.Problems(service), queue, receive); err != nil {
 			return fmt.Errorf("problems of %s: %w", service, err)
 		}
 	}

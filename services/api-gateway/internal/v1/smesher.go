@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	rpc "google.golang.org/genproto/googleapis/rpc/status"
@@ -14,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
@@ -201,14 +201,7 @@ func (s *smesherService) setup(ctx context.Context) (*pb.PostSetupStatus, error)
 func (s *smesherService) PostSetupStatusStream(
 	_ *emptypb.Empty, stream grpc.ServerStreamingServer[pb.PostSetupStatusStreamResponse],
 ) error {
-	ticker := time.NewTicker(s.StatusInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-stream.Context().Done():
-			return nil
-		case <-ticker.C:
-		}
+	for actor.Sleep(stream.Context(), s.StatusInterval) == nil {
 		now, err := s.setup(stream.Context())
 		if err != nil {
 			return err
@@ -217,6 +210,7 @@ func (s *smesherService) PostSetupStatusStream(
 			return err
 		}
 	}
+	return nil
 }
 
 // PostSetupProviders lists the devices that create PoST data.

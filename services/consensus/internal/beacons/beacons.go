@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/beacon"
@@ -45,7 +46,7 @@ type Deps struct {
 type Service struct {
 	deps Deps
 	// notified wakes Run.
-	notified chan struct{}
+	notified actor.Signal
 
 	// mu guards the protocol and what follows.
 	mu       sync.Mutex
@@ -63,7 +64,7 @@ type Service struct {
 // New returns a service with the beacons that are stored.
 func New(params beacon.Params, keys beacon.Verifier, stored map[wire.EpochID]wire.Beacon, deps Deps) (*Service, error) {
 	s := &Service{
-		deps: deps, notified: make(chan struct{}, 1), locals: make(map[wire.NodeID]bool),
+		deps: deps, locals: make(map[wire.NodeID]bool),
 		known: maps.Clone(stored),
 	}
 	if s.known == nil {
@@ -158,7 +159,7 @@ func (s *Service) step(
 	s.unsaved = nil
 	s.mu.Unlock()
 	if earlier {
-		s.notify()
+		s.notified.Notify()
 	}
 	if conflict, ok := errors.AsType[*beacon.ConflictError](err); ok {
 		s.deps.Log.Warn("conflicting beacon ignored", telemetry.KeyEpoch, conflict.Epoch, "known", conflict.Known,
@@ -179,13 +180,6 @@ func (s *Service) adopt(ctx context.Context, records []beacon.Record) error {
 		s.mu.Unlock()
 	}
 	return err
-}
-
-func (s *Service) notify() {
-	select {
-	case s.notified <- struct{}{}:
-	default:
-	}
 }
 
 // reader implements beacon.Reader. The protocol calls it only inside of step.

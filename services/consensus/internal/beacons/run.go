@@ -81,7 +81,7 @@ func (s *Service) Run(ctx context.Context, node Participant) error {
 			// Storing the beacons is retried.
 			at = s.deps.Clock.Now().Add(time.Second)
 		}
-		if err := s.deps.Clock.Until(ctx, at, s.notified); err != nil {
+		if err := s.deps.Clock.Until(ctx, at, s.notified.C()); err != nil {
 			return nil
 		}
 	}

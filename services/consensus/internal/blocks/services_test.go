@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -20,7 +19,7 @@ import (
 // state replies for the service of that name.
 func (w *world) state() {
 	w.t.Helper()
-	conn, q := w.connect(contract.StateService), bus.Queue{Length: 64, Full: actor.Reject}
+	conn, q := w.connect(contract.StateService), bus.Queue{Length: 64}
 	serve(w, conn, q, contract.Execute(),
 		func(ctx context.Context, r contract.ExecuteRequest) (contract.ExecuteReply, error) {
 			w.executed = append(w.executed, r)
@@ -69,7 +68,7 @@ func (w *world) storeBlock(ctx context.Context, b *wire.Block) error {
 // activation signs for the identities, one certify message for a layer.
 func (w *world) activation() {
 	w.t.Helper()
-	conn, q := w.connect(contract.ActivationService), bus.Queue{Length: 64, Full: actor.Reject}
+	conn, q := w.connect(contract.ActivationService), bus.Queue{Length: 64}
 	serve(w, conn, q, contract.ProveVRF(holder),
 		func(_ context.Context, r contract.VRFRequest) (reply contract.VRFReply, _ error) {
 			for _, item := range r.Items {
@@ -109,7 +108,7 @@ func (w *world) activation() {
 // fetcher replies to gossip's fetch requests for proposals.
 func (w *world) fetcher() {
 	w.t.Helper()
-	q := bus.Queue{Length: 64, Full: actor.Reject}
+	q := bus.Queue{Length: 64}
 	serve(w, w.gossip, q, contract.Fetch(wire.HintProposal),
 		func(_ context.Context, r contract.FetchRequest) (contract.FetchReply, error) {
 			for _, a := range w.peers {

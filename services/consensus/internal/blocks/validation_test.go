@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -87,7 +86,7 @@ func TestEngine_IgnoresAProposalWithUnavailableTransactions(t *testing.T) {
 	}
 	expect(validation.Unknown, "state is unavailable")
 
-	missing, q := p.TxIDs, bus.Queue{Length: 4, Full: actor.Reject}
+	missing, q := p.TxIDs, bus.Queue{Length: 4}
 	serve(w, w.connect(contract.StateService), q, contract.LinkProposal(),
 		func(_ context.Context, r contract.ProposedTransactions) (contract.SelectReply, error) {
 			if !r.AllowRaw {

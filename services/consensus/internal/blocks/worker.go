@@ -73,7 +73,7 @@ type Worker struct {
 
 	queue   chan output
 	certify chan engine.Uncertified
-	notify  chan struct{}
+	notify  actor.Signal
 	// waiting belongs to Run's goroutine.
 	waiting map[wire.LayerID]waiting
 }
@@ -83,7 +83,7 @@ func New(params network.Params, deps Deps) *Worker {
 	return &Worker{
 		deps: deps, params: params,
 		queue: make(chan output, queueLength), certify: make(chan engine.Uncertified, queueLength),
-		notify: make(chan struct{}, 1), waiting: make(map[wire.LayerID]waiting),
+		waiting: make(map[wire.LayerID]waiting),
 	}
 }
 
@@ -99,10 +99,7 @@ func (w *Worker) Enqueue(layer wire.LayerID, proposals []wire.ProposalID) {
 
 // Notify makes the worker check waiting layers before the next poll.
 func (w *Worker) Notify() {
-	select {
-	case w.notify <- struct{}{}:
-	default:
-	}
+	w.notify.Notify()
 }
 
 // Run makes and certifies blocks until ctx ends.
@@ -125,7 +122,7 @@ func (w *Worker) Run(ctx context.Context) error {
 					telemetry.KeyErr, err)
 			}
 		case <-poll:
-		case <-w.notify:
+		case <-w.notify.C():
 		}
 		if err := w.executeWaiting(ctx); err != nil && ctx.Err() == nil {
 			w.deps.Log.Warn("executing layers failed; retrying", telemetry.KeyErr, err)

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/eligibility"
@@ -28,7 +29,7 @@ type ahead struct {
 	started chan struct{}
 	// reach is the last iteration to prepare; more notifies that it grew.
 	reach atomic.Uint32
-	more  chan struct{}
+	more  actor.Signal
 	// at is the absolute number of the next round in which the session sends.
 	at atomic.Uint32
 
@@ -65,8 +66,8 @@ func (d *Driver) prepare(v *version, layer wire.LayerID, beacon wire.Beacon, ide
 	ctx, stop := context.WithCancel(d.ctx)
 	a := &ahead{
 		version: v, layer: layer, beacon: beacon, identities: slices.Clone(identities), stop: stop,
-		started: make(chan struct{}), more: make(chan struct{}, 1),
-		ready: make(map[wire.IterRound]*prepared), requested: make(map[wire.IterRound]bool),
+		started: make(chan struct{}),
+		ready:   make(map[wire.IterRound]*prepared), requested: make(map[wire.IterRound]bool),
 	}
 	a.reach.Store(1)
 	v.ahead[layer] = a
@@ -129,10 +130,7 @@ func (a *ahead) begin() {
 func (a *ahead) extend(iteration uint32) {
 	if iteration > a.reach.Load() {
 		a.reach.Store(iteration)
-		select {
-		case a.more <- struct{}{}:
-		default:
-		}
+		a.more.Notify()
 	}
 }
 
@@ -219,14 +217,12 @@ func (d *Driver) proveAhead(ctx context.Context, a *ahead, out chan<- chunk) {
 
 // await waits until an iteration is to be prepared. It returns false once ctx has ended.
 func (a *ahead) await(ctx context.Context, iteration uint8) bool {
-	for uint32(iteration) > a.reach.Load() {
-		select {
-		case <-a.more:
-		case <-ctx.Done():
-			return false
+	for range a.more.Every(ctx, actor.Never) {
+		if uint32(iteration) <= a.reach.Load() {
+			return true
 		}
 	}
-	return ctx.Err() == nil
+	return false
 }
 
 // passed reports whether the session does not need the round any more: proofs may arrive

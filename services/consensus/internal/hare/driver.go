@@ -110,7 +110,7 @@ type Driver struct {
 
 	inbox  chan *delivery
 	steps  chan func()
-	notify chan struct{}
+	notify actor.Signal
 	coins  chan protocol.WeakCoin
 	outbox chan []outgoing
 	ended  chan struct{}
@@ -160,7 +160,6 @@ func New(params network.Params, deps Deps) (*Driver, error) {
 		},
 		inbox:  make(chan *delivery, inboxLength),
 		steps:  make(chan func(), stepsLength),
-		notify: make(chan struct{}, 1),
 		coins:  make(chan protocol.WeakCoin, 32),
 		outbox: make(chan []outgoing, 256),
 		ended:  make(chan struct{}),
@@ -208,7 +207,7 @@ func (d *Driver) Run(ctx context.Context) error {
 			d.validate(in)
 		case <-timer.fired:
 			timer.disarm()
-		case <-d.notify:
+		case <-d.notify.C():
 		}
 	}
 }
@@ -254,10 +253,7 @@ func (t *roundTimer) disarm() {
 
 // Notify makes the driver check the clock.
 func (d *Driver) Notify() {
-	select {
-	case d.notify <- struct{}{}:
-	default:
-	}
+	d.notify.Notify()
 }
 
 // OnLayer starts a layer: it drops proposals of old layers, and starts a session of the

@@ -12,7 +12,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -26,7 +25,7 @@ func (oneIdentity) HeldIdentities(context.Context) ([]activation.HeldIdentity, e
 
 // Only its place assigns a result to an item.
 func TestSigner_DropsAReplyOfAnotherLength(t *testing.T) {
-	memory, q := bus.NewMemory(func(contract.Outgoing) {}), bus.Queue{Length: 4, Full: actor.Reject}
+	memory, q := bus.NewMemory(func(contract.Outgoing) {}), bus.Queue{Length: 4}
 	holder := connect(t, memory, contract.ActivationService)
 	_, err := bus.Serve(t.Context(), holder, contract.Sign("a"), q,
 		func(context.Context, contract.SignRequest) (contract.SignReply, error) {
@@ -64,7 +63,7 @@ func TestSigner_LeavesAFrozenHolderForItsSuccessor(t *testing.T) {
 		memory := bus.NewMemory(nil)
 		for holder, takes := range map[string]time.Duration{"a": time.Hour, "b": 0} {
 			_, err := bus.Serve(t.Context(), connect(t, memory, contract.ActivationService), contract.Sign(holder),
-				bus.Queue{Length: 4, Full: actor.Reject},
+				bus.Queue{Length: 4},
 				func(context.Context, contract.SignRequest) (contract.SignReply, error) {
 					time.Sleep(takes)
 					return contract.SignReply{Results: []contract.SignResult{{Outcome: contract.Signed}}}, nil

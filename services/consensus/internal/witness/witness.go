@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -32,7 +33,7 @@ type Witness struct {
 	params   network.Params
 	deps     Deps
 	verifier signing.Verifier
-	wake     chan struct{}
+	wake     actor.Signal
 
 	mu      sync.Mutex
 	local   map[wire.NodeID]bool
@@ -59,7 +60,7 @@ func (s sighting) covers(slot uint64, signature wire.EdSignature) bool {
 func New(params network.Params, deps Deps) *Witness {
 	genesis := params.Genesis.ID()
 	return &Witness{
-		params: params, deps: deps, verifier: signing.NewVerifier(genesis[:]), wake: make(chan struct{}, 1),
+		params: params, deps: deps, verifier: signing.NewVerifier(genesis[:]),
 		highest: make(map[source]sighting), waiting: make(map[source][]contract.SignedMessage),
 	}
 }
@@ -112,30 +113,21 @@ func (w *Witness) add(from source, slot signing.Slot, body []byte, signature wir
 	w.waiting[from] = append(w.waiting[from], contract.SignedMessage{
 		NodeID: from.id, Domain: uint8(from.domain), Body: body, Signature: signature,
 	})
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
+	w.wake.Notify()
 }
 
 // Run shows the guard what was found, until ctx ends.
 func (w *Witness) Run(ctx context.Context) {
 	// Twice in a layer, so that an identity that listens for two layers is looked at several times.
 	interval := min(max(w.params.LayerDuration/2, time.Second), time.Minute)
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	err := w.scan(ctx)
-	for {
+	for due := time.Now(); w.wake.Sleep(ctx, time.Until(due)) == nil; {
+		var err error
+		if !time.Now().Before(due) {
+			due = time.Now().Add(interval)
+			err = w.scan(ctx)
+		}
 		if err = errors.Join(err, w.show(ctx)); err != nil && ctx.Err() == nil {
 			w.deps.Log.Warn("looking for other signers failed; retrying", telemetry.KeyErr, err)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-w.wake:
-			err = nil
-		case <-tick.C:
-			err = w.scan(ctx)
 		}
 	}
 }

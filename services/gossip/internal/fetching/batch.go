@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
@@ -15,7 +16,7 @@ import (
 // objects only by their hashes.
 type queue struct {
 	waiting []*search
-	enough  chan struct{} // they wait for no others
+	enough  actor.Signal // they wait for no others
 }
 
 // enqueue has a peer asked for an object. The search gets one delivery for it. The caller holds the lock.
@@ -23,24 +24,18 @@ func (f *Fetcher) enqueue(l *link, s *search) {
 	q, n := l.queues[s.kind], l.lane(s.protocol)
 	n.asked = time.Now()
 	if q == nil {
-		q = &queue{enough: make(chan struct{}, 1)}
+		q = new(queue)
 		l.queues[s.kind] = q
 		f.working.Spawn(func() { f.dispatch(l, n, s.kind, q) })
 	}
 	if q.waiting = append(q.waiting, s); len(q.waiting) >= f.cfg.Batching.Enough {
-		select {
-		case q.enough <- struct{}{}:
-		default:
-		}
+		q.enough.Notify()
 	}
 }
 
 // dispatch sends the requests of a queue as its lane has room for them, and removes it when it is empty.
 func (f *Fetcher) dispatch(l *link, n *lane, kind wire.Hint, q *queue) {
-	select {
-	case <-time.After(f.cfg.Batching.Collect):
-	case <-q.enough:
-	}
+	_ = q.enough.Sleep(l.ctx, f.cfg.Batching.Collect) // acquire fails if the peer is gone
 	for more := true; more; {
 		err := n.acquire(l.ctx)
 		var batch []*search

@@ -163,7 +163,7 @@ func inWorld(t *testing.T, cfg fetching.Config, test func(t *testing.T, w *world
 			return c
 		}
 		w.owner.bus = connect(contract.ConsensusService)
-		queue := bus.Queue{Length: 64, Full: actor.Reject}
+		queue := bus.Queue{Length: 64}
 		for _, kind := range contract.Hints() {
 			endpoint := contract.SyncIn(kind)
 			_, err := bus.Serve(t.Context(), connect(endpoint.Owner()), endpoint, queue, w.owner.submit)

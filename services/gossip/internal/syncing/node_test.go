@@ -126,7 +126,7 @@ func (n *node) start() {
 }
 
 func (n *node) serve(ctx context.Context, connect func(string) *bus.Conn) {
-	queue := bus.Queue{Length: 4096, Full: actor.Reject, Workers: 1}
+	queue := bus.Queue{Length: 4096, Workers: 1}
 	for _, kind := range contract.Hints() {
 		_, err := bus.Serve(ctx, connect(contract.SyncIn(kind).Owner()), contract.SyncIn(kind), queue,
 			func(_ context.Context, o contract.FetchedObject) (validation.Result, error) {

@@ -113,19 +113,15 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 				busy = w.start(ctx, rounds, term, *next)
 			}
 		}
-		timer := time.NewTimer(min(w.cfg.Schedule.RoundStart(open).Sub(w.now()), time.Second))
 		select {
 		case <-ctx.Done():
-			timer.Stop()
 			return nil
-		case <-timer.C:
+		case <-time.After(min(w.cfg.Schedule.RoundStart(open).Sub(w.now()), time.Second)):
 		case err := <-busy:
 			if busy = nil; err != nil {
-				timer.Stop()
 				return err
 			}
 		}
-		timer.Stop()
 	}
 }
 

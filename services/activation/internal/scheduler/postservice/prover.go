@@ -95,15 +95,7 @@ func (s *Server) work(ctx context.Context, poll time.Duration) {
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	group.Spawn(func() { s.heartbeat(ctx, running) })
-	tick := time.NewTicker(poll)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-s.notified:
-		case <-tick.C:
-		}
+	for range s.notified.Every(ctx, poll) {
 		for _, t := range s.tasks(ctx, running) {
 			work, cancel := context.WithCancelCause(ctx)
 			if !running.add(&t, cancel) {
@@ -139,14 +131,7 @@ func (s *Server) tasks(ctx context.Context, running *provers) []contract.Task {
 
 // heartbeat renews registrations and tasks until ctx ends.
 func (s *Server) heartbeat(ctx context.Context, running *provers) {
-	tick := time.NewTicker(s.deps.Queue.WorkerTimeout() / 5)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for range actor.Every(ctx, s.deps.Queue.WorkerTimeout()/5) {
 		nodes := s.connected()
 		s.countUnknown(ctx, nodes)
 		if len(nodes) > 0 {

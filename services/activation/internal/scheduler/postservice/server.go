@@ -91,7 +91,7 @@ type Server struct {
 	numbers   atomic.Int64
 	// unidentified have not sent their metadata yet.
 	unidentified connectionLimit
-	notified     chan struct{}
+	notified     actor.Signal
 	metrics      *metrics
 	unknown      unknown
 
@@ -129,8 +129,8 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s := &Server{
 		cfg: cfg, deps: deps, holder: "post-services-" + hex.EncodeToString(b[:]), metrics: m,
 		unidentified: connectionLimit{max: maxUnidentified},
-		notified:     make(chan struct{}, 1), clients: make(map[wire.NodeID]*client),
-		unknown: unknown{refused: make(map[wire.NodeID]refusal), reported: make(map[wire.NodeID]time.Time)},
+		clients:      make(map[wire.NodeID]*client),
+		unknown:      unknown{refused: make(map[wire.NodeID]refusal), reported: make(map[wire.NodeID]time.Time)},
 	}
 	if err := s.listen(); err != nil {
 		s.close()
@@ -186,7 +186,7 @@ func (s *Server) serve(ctx context.Context, c *client) error {
 	}
 	defer s.disconnect(c, c.link)
 	log.Info("post-service connected", "units", data.Units)
-	s.notify()
+	s.notified.Notify()
 	select {
 	case <-ctx.Done():
 		log.Info("post-service disconnected")
@@ -334,13 +334,6 @@ func (s *Server) disconnect(c *client, link *tasks.Connection) {
 func (s *Server) unregister(ctx context.Context, link *tasks.Connection) {
 	if err := s.deps.Queue.Disconnect(ctx, link); err != nil {
 		s.deps.Log.Warn("deleting registration of post-service failed; it expires", "err", err)
-	}
-}
-
-func (s *Server) notify() {
-	select {
-	case s.notified <- struct{}{}:
-	default:
 	}
 }
 

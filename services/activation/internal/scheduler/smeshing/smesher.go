@@ -53,7 +53,7 @@ type Smesher struct {
 	updates  chan struct{} // wakes Run
 
 	// supervisor restarts a worker that panics.
-	supervisor *actor.Supervisor
+	supervisor actor.Supervisor
 	goroutines actor.Group
 
 	mu      sync.Mutex
@@ -106,7 +106,7 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	s.SetDataOptions(contract.DataOptions{})
 	s.running.Store(true)
 	s.metrics = newMetrics(s)
-	s.supervisor = actor.NewSupervisor(actor.DefaultBackoff(), deps.Log, s.metrics.restarts)
+	s.supervisor = actor.Supervisor{Log: deps.Log, Restarts: s.metrics.restarts}
 	return s, s.metrics.register(deps.Registry)
 }
 

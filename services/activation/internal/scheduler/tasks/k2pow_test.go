@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
@@ -39,7 +38,7 @@ func (q *Queue) openK2Pow(t *testing.T) (open int) {
 
 func TestRequestK2Pow_WritesOnlyChanges(t *testing.T) {
 	q, solved := queue(t, Config{}), make(chan contract.K2PowSolution, 1)
-	_, err := bus.Subscribe(t.Context(), q.bus, contract.K2PowSolved(), false, bus.Queue{Length: 4, Full: actor.Reject},
+	_, err := bus.Subscribe(t.Context(), q.bus, contract.K2PowSolved(), bus.Queue{Length: 4},
 		func(_ context.Context, s contract.K2PowSolution) { solved <- s })
 	require.NoError(t, err)
 	woken := make(chan struct{}, 64)

@@ -13,7 +13,7 @@ import (
 
 // Serve handles requests of workers until the connection drains.
 func (q *Queue) Serve(ctx context.Context) error {
-	queue := bus.Queue{Length: 1024, Full: actor.Reject, Workers: 2}
+	queue := bus.Queue{Length: 1024, Workers: 2}
 	_, e1 := bus.Serve(ctx, q.bus, contract.AcquireTasks(), queue,
 		func(ctx context.Context, r contract.AcquireRequest) (contract.AcquireReply, error) {
 			tasks, err := q.Acquire(ctx, r)
@@ -30,8 +30,8 @@ func (q *Queue) Serve(ctx context.Context) error {
 		})
 	_, e4 := bus.Serve(ctx, q.bus, contract.AnnouncePostData(), queue, q.Announce)
 	_, e5 := bus.Serve(ctx, q.bus, contract.RequestK2Pow(), queue, q.RequestK2Pow)
-	_, e6 := bus.Subscribe(ctx, q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks), false,
-		bus.Queue{Length: 16, Full: actor.DropOldest}, func(context.Context, contract.None) { q.waiters.notify() })
+	_, e6 := bus.Wake(ctx, q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks),
+		q.waiters.notified.Notify)
 	_, e7 := bus.Serve(ctx, q.bus, contract.ReportWorker(), queue, q.ReportWorker)
 	return errors.Join(e1, e2, e3, e4, e5, e6, e7)
 }
@@ -39,8 +39,7 @@ func (q *Queue) Serve(ctx context.Context) error {
 // OnWork calls f when there may be tasks of a kind, until ctx ends or the connection drains.
 // Notifications are best-effort.
 func (q *Queue) OnWork(ctx context.Context, kind contract.TaskKind, f func()) error {
-	_, err := bus.Subscribe(ctx, q.bus, contract.Work(kind.String()), false,
-		bus.Queue{Length: 4, Full: actor.DropOldest}, func(context.Context, contract.None) { f() })
+	_, err := bus.Wake(ctx, q.bus, contract.Work(kind.String()), f)
 	return err
 }
 

@@ -5,11 +5,11 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
@@ -17,18 +17,11 @@ import (
 type waiters struct {
 	mu       sync.Mutex
 	tasks    map[uint64][]chan Status
-	notified chan struct{}
+	notified actor.Signal
 }
 
 func newWaiters() *waiters {
-	return &waiters{tasks: make(map[uint64][]chan Status), notified: make(chan struct{}, 1)}
-}
-
-func (w *waiters) notify() {
-	select {
-	case w.notified <- struct{}{}:
-	default:
-	}
+	return &waiters{tasks: make(map[uint64][]chan Status)}
 }
 
 func (w *waiters) add(id uint64) chan Status {
@@ -36,7 +29,7 @@ func (w *waiters) add(id uint64) chan Status {
 	w.mu.Lock()
 	w.tasks[id] = append(w.tasks[id], c)
 	w.mu.Unlock()
-	w.notify()
+	w.notified.Notify()
 	return c
 }
 
@@ -84,7 +77,7 @@ func (q *Queue) Await(ctx context.Context, id uint64) (Status, error) {
 
 // notifyWaiters notifies waiters of this and other processes.
 func (q *Queue) notifyWaiters() {
-	q.waiters.notify()
+	q.waiters.notified.Notify()
 	if err := bus.Notify(q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks),
 		contract.None{}); err != nil {
 		q.log.Debug("waiters not notified", "err", err)
@@ -93,17 +86,7 @@ func (q *Queue) notifyWaiters() {
 
 // deliver passes results to waiters until ctx ends.
 func (q *Queue) deliver(ctx context.Context) {
-	for {
-		var poll <-chan time.Time
-		if len(q.waiters.ids()) > 0 { // a new waiter notifies
-			poll = time.After(q.cfg.Poll)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-poll:
-		case <-q.waiters.notified:
-		}
+	for range q.waiters.notified.Every(ctx, q.cfg.Poll) {
 		if err := q.deliverOnce(ctx); err != nil && ctx.Err() == nil {
 			q.log.Warn("reading task results failed; retrying", "err", err)
 		}
