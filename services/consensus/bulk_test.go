@@ -57,8 +57,8 @@ func TestCopyBallotsTx_CountsAtTheStart(t *testing.T) {
 	const reached = 40
 	w, r := follow(t, reached)
 	w.stopService()
-	blobs, err := store.Collect(t.Context(), w.rows, "ballots", func(b *[]byte) []any { return []any{b} },
-		"SELECT blob FROM consensus.ballots ORDER BY layer, id")
+	blobs, err := store.Query[[]byte](t.Context(), w.rows,
+		"SELECT blob FROM consensus.ballots ORDER BY layer, id").All()
 	require.NoError(t, err)
 	rows := make([]consensus.Ballot, len(blobs))
 	for i, blob := range blobs {

@@ -119,8 +119,8 @@ func TestProposal_TransactionsAreLinkedOnce(t *testing.T) {
 
 // postgresSeconds returns the CPU time of the processes that serve the test's database.
 func (w *world) postgresSeconds() (sum float64) {
-	pids, err := store.Collect(context.Background(), w.rows, "processes", func(p *int) []any { return []any{p} },
-		"SELECT pid FROM pg_stat_activity WHERE datname = current_database()")
+	pids, err := store.Query[int](context.Background(), w.rows,
+		"SELECT pid FROM pg_stat_activity WHERE datname = current_database()").All()
 	require.NoError(w.t, err)
 	for _, pid := range pids {
 		var nanoseconds float64

@@ -47,7 +47,7 @@ func (w *world) works(kind string) int {
 
 // addATXs stores ATXs, each of an identity that has the same ID.
 func (w *world) addATXs(target wire.EpochID, ids []wire.ATXID) {
-	w.exec(`INSERT INTO activation.atxs SELECT $1 + n, id, $2, id, id, 1, 0, 1, 0, 1
+	w.exec(`INSERT INTO activation.atxs SELECT $1 + n, id, $2, id, substr(id, 1, 24), 1, 0, 1, 0, 1
 		FROM unnest($3::bytea[]) WITH ORDINALITY AS a (id, n)`,
 		w.seq, int64(target-1), store.Column(ids, func(id *wire.ATXID) []byte { return id[:] }))
 	w.seq += int64(len(ids))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -25,7 +26,7 @@ func ClearTx(ctx context.Context, tx pgx.Tx, aside string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := tx.Exec(ctx, "DELETE FROM outbox WHERE sent_at IS NULL"); err != nil {
+	if err := outbox.DiscardTx(ctx, tx); err != nil {
 		return fmt.Errorf("delete unpublished proposals of the old history: %w", err)
 	}
 	return nil

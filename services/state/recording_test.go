@@ -213,7 +213,7 @@ func (r *recording) execute(t *testing.T, w *world, layers []recordedLayer) {
 // compare requires that the service's rows equal those of the recording.
 func (r *recording) compare(t *testing.T, s *running, when string) {
 	t.Helper()
-	markers, err := read.AppliedFrom(t.Context(), s.db, r.net.FirstEffectiveGenesis()+1)
+	markers, err := read.AppliedBetween(t.Context(), s.db, r.net.FirstEffectiveGenesis()+1, read.Latest)
 	require.NoError(t, err)
 	layers := r.applied()
 	require.Len(t, markers, len(layers), when)

@@ -82,8 +82,8 @@ func UpdateLists(ctx context.Context, d *store.DB, progress func(listed wire.Lay
 		if err != nil || !more {
 			return err
 		}
-		var listed wire.LayerID
-		if err := d.QueryRow(ctx, "SELECT layer FROM listed").Scan(&listed); err != nil {
+		listed, err := db.Listed(ctx, d)
+		if err != nil {
 			return err
 		}
 		progress(listed)

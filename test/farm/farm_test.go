@@ -191,7 +191,7 @@ func (f *farm) await(what string, done func() bool) {
 
 // informed reports whether the inventory has what is on the disks of the running workers, and they have no task.
 func (f *farm) informed() bool {
-	known, err := store.Collect(f.t.Context(), f.DB, "inventory", func(s *string) []any { return []any{s} }, `
+	known, err := store.Query[string](f.t.Context(), f.DB, `
 		WITH d AS (SELECT * FROM disks WHERE present AND worker IN (SELECT name FROM workers))
 		SELECT concat_ws(' ', place, name, nullif(status->>'error', ''), (coalesce(status->>'free', '0') = '0')::text)
 			FROM d
@@ -199,7 +199,7 @@ func (f *farm) informed() bool {
 		UNION ALL SELECT 'running' FROM tasks WHERE state = 2
 		UNION ALL SELECT 'not announced' FROM workers AS w
 			WHERE (SELECT count(DISTINCT place) FROM disks WHERE worker = w.name) < 2
-		UNION ALL SELECT report->>'place' FROM workers`)
+		UNION ALL SELECT report->>'place' FROM workers`).All()
 	require.NoError(f.t, err)
 	slices.Sort(known)
 	return slices.Equal(known, f.listing())

@@ -88,7 +88,7 @@ func (h *history) revert(to wire.LayerID) {
 
 func (h *history) roots() []state.Applied {
 	h.Helper()
-	applied, err := state.AppliedFrom(h.Context(), h.node.DB(), 0)
+	applied, err := state.AppliedBetween(h.Context(), h.node.DB(), 0, state.Latest)
 	require.NoError(h, err)
 	return applied
 }

@@ -78,8 +78,7 @@ func (l Leadership) Trusted() bool {
 // must call it. The lease cannot be renewed from then until the commit, so a long transaction calls it last. The
 // search_path must have the lease's schema.
 func (l Leadership) Fence(ctx context.Context, tx pgx.Tx) error {
-	held, err := tx.Exec(ctx, "SELECT FROM lease WHERE name = $1 AND term = $2 FOR SHARE", l.election.name,
-		int64(l.Term))
+	held, err := tx.Exec(ctx, statement("fence"), l.election.name, l.Term)
 	if err != nil {
 		return fmt.Errorf("check lease: %w", err)
 	}

@@ -39,8 +39,8 @@ func (s Schema) archiveTx(ctx context.Context, tx pgx.Tx, archive string, keep f
 	if err := s.migrate(ctx, tx); err != nil {
 		return err
 	}
-	tables, err := names(ctx, tx,
-		"SELECT relname FROM pg_class WHERE relnamespace = $1::regnamespace AND relkind = 'r' ORDER BY 1", archive)
+	tables, err := Query[string](ctx, tx,
+		statement("archived_tables"), archive).All()
 	if err != nil {
 		return err
 	}
@@ -60,9 +60,7 @@ func (s Schema) archiveTx(ctx context.Context, tx pgx.Tx, archive string, keep f
 // moveTriggersTx moves the functions of the retained tables' triggers: otherwise dropping the
 // archive would drop the triggers.
 func (s Schema) moveTriggersTx(ctx context.Context, tx pgx.Tx, archive string) error {
-	functions, err := names(ctx, tx, `SELECT DISTINCT p.proname
-		FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_proc p ON p.oid = t.tgfoid
-		WHERE c.relnamespace = $1::regnamespace AND p.pronamespace = $2::regnamespace`, s.Name, archive)
+	functions, err := Query[string](ctx, tx, statement("trigger_functions"), s.Name, archive).All()
 	if err != nil {
 		return err
 	}
@@ -75,12 +73,4 @@ func (s Schema) moveTriggersTx(ctx context.Context, tx pgx.Tx, archive string) e
 		}
 	}
 	return nil
-}
-
-func names(ctx context.Context, tx pgx.Tx, sql string, args ...any) ([]string, error) {
-	rows, err := tx.Query(ctx, sql, args...)
-	if err != nil {
-		return nil, err
-	}
-	return pgx.CollectRows(rows, pgx.RowTo[string])
 }

@@ -27,6 +27,13 @@
 // Frozen parties. A replica that is frozen inside a transaction loses its sessions to the replica that it blocks
 // (TerminateFrozen). Disconnect leaves a server that is frozen. Neither limits the time of a statement (ADR 0069).
 //
+// Rows. Statements are in the files sql/*.sql of the package that runs them, and Query, Map and Set read their rows.
+// A single row for variables that exist already is read with QueryRow.
+//
+// Types. All connections of this package know the protocol's types in arguments, arrays, COPY and results. An id
+// is a bytea, and one of another length is an error. A bigint has the bits of an unsigned number. In both, NULL is read
+// as zero, or as nil into a pointer. A bytea is decoded if its target is a codec.Serializer. A nil slice is NULL.
+//
 // Transactions. InTx commits or rolls back. If the reply to a commit is lost, the error is
 // ErrCommitUnknown: the rows may exist. RetryTx repeats the function after serialization
 // failures and deadlocks. Transactions must not send or publish messages: they add rows to

@@ -23,9 +23,7 @@ func checkLogin(ctx context.Context, pool *pgxpool.Pool, role string, allowSuper
 	if role == "" || allowSuperuser {
 		return pool.Ping(ctx)
 	}
-	var super bool
-	err := pool.QueryRow(ctx, "SELECT rolsuper OR rolcreaterole FROM pg_roles WHERE rolname = session_user").
-		Scan(&super)
+	super, err := Query[bool](ctx, pool, statement("is_superuser")).One()
 	if err == nil && super {
 		return ErrSuperuser
 	}

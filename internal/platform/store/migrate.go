@@ -185,7 +185,7 @@ func (s Schema) migrate(ctx context.Context, tx pgx.Tx) error {
 				return fmt.Errorf("%s %04d_%s: %w", part.Name, m.version, m.name, err)
 			}
 			_, err := tx.Exec(ctx,
-				"INSERT INTO schema_version (part, version, name, sum, oldest) VALUES ($1, $2, $3, $4, $5)",
+				statement("insert_version"),
 				part.Name, m.version, m.name, m.sum, m.oldest)
 			if err != nil {
 				return err
@@ -215,15 +215,12 @@ func (p Part) compare(ctx context.Context, db Querier, schema string) (compariso
 		return comparison{}, err
 	}
 	table := pgx.Identifier{schema, "schema_version"}.Sanitize()
-	rows, err := db.Query(ctx, "SELECT sum, oldest FROM "+table+" WHERE part = $1 ORDER BY version", p.Name)
-	if err != nil {
-		return comparison{}, err
-	}
 	type row struct {
 		Sum    string
 		Oldest int
 	}
-	applied, err := pgx.CollectRows(rows, pgx.RowToStructByPos[row])
+	applied, err := Query[row](ctx, db, "SELECT sum, oldest FROM "+table+" WHERE part = $1 ORDER BY version",
+		p.Name).All()
 	if err != nil {
 		return comparison{}, err
 	}

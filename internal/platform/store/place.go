@@ -2,25 +2,18 @@ package store
 
 import (
 	"context"
-	"fmt"
 )
 
 // Place returns a text that changes when a database may have lost commits: after a fail-over, a recovery to a point
 // in time, or the restore of a dump. It does not change with a restart, or with a snapshot of the server's disk.
-func Place(ctx context.Context, q Querier) (place string, err error) {
-	if err := q.QueryRow(ctx, statement("place")).Scan(&place); err != nil {
-		return "", fmt.Errorf("read place of database: %w", err)
-	}
-	return place, nil
+func Place(ctx context.Context, q Querier) (string, error) {
+	return Query[string](ctx, q, statement("place")).One()
 }
 
 // Incarnation returns a text that changes with Place, and also with each start of the server.
 func Incarnation(ctx context.Context, q Querier) (text string, err error) {
 	const started = " || ', started ' || extract(epoch FROM pg_postmaster_start_time())"
-	if err := q.QueryRow(ctx, statement("place")+started).Scan(&text); err != nil {
-		return "", fmt.Errorf("read incarnation of database: %w", err)
-	}
-	return text, nil
+	return Query[string](ctx, q, statement("place")+started).One()
 }
 
 // Position is how far a database has come.
@@ -33,10 +26,9 @@ type Position struct {
 // ReadPosition returns the present one.
 func ReadPosition(ctx context.Context, q Querier) (p Position, err error) {
 	const flushed = ", CASE WHEN pg_is_in_recovery() THEN 0 ELSE pg_current_wal_flush_lsn() - '0/0' END::bigint"
-	if err := q.QueryRow(ctx, statement("place")+flushed).Scan(&p.place, &p.flushed); err != nil {
-		return p, fmt.Errorf("read position of database: %w", err)
-	}
-	return p, nil
+	return Query[Position](ctx, q, statement("place")+flushed).Into(func(p *Position) []any {
+		return []any{&p.place, &p.flushed}
+	}).One()
 }
 
 // Continues reports whether the database has all commits of a position that was read just before, or of the zero one.

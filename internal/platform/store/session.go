@@ -28,6 +28,7 @@ func newSession(settings map[string]string) *session { return &session{settings:
 // start also has the server end connections to dead machines within half a minute, unless the URL has other values.
 // With the defaults, their locks would last for hours.
 func (s *session) start(ctx context.Context, conn *pgx.Conn) error {
+	registerTypes(conn.TypeMap())
 	settings, cfg := map[string]string{
 		"tcp_keepalives_idle": "10", "tcp_keepalives_interval": "5",
 		"tcp_keepalives_count": "3", "tcp_user_timeout": "25000",
@@ -56,8 +57,8 @@ func requireSessionMode(ctx context.Context, conn *pgx.Conn, backend uint32) err
 	}
 	defer func() { _ = second.Close(ctx) }()
 	for _, c := range slices.Repeat([]*pgx.Conn{second, conn}, 4) {
-		var now uint32
-		if err := c.QueryRow(ctx, "SELECT pg_backend_pid()", pgx.QueryExecModeExec).Scan(&now); err != nil {
+		now, err := Query[uint32](ctx, c, statement("backend"), pgx.QueryExecModeExec).One()
+		if err != nil {
 			return err
 		}
 		if (now == backend) != (c == conn) {

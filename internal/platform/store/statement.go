@@ -6,6 +6,8 @@ import (
 	"strings"
 )
 
+const namePrefix = "-- name: "
+
 // Statements are the SQL statements of a package, by name.
 type Statements map[string]string
 
@@ -22,7 +24,7 @@ func LoadStatements(files fs.FS) (Statements, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, section := range strings.Split("\n"+string(text), "\n-- name: ")[1:] {
+		for _, section := range strings.Split("\n"+string(text), "\n"+namePrefix)[1:] {
 			name, body, _ := strings.Cut(section, "\n")
 			name, body = strings.TrimSpace(name), strings.TrimSpace(body)
 			if body == "" {
@@ -46,11 +48,21 @@ func MustLoadStatements(files fs.FS) Statements {
 	return all
 }
 
-// Named returns the text of a statement. It panics if there is none with that name.
+// Named returns the text of a statement, after the line with its name, which errors and the server's logs show. It
+// panics if there is none with that name.
 func (s Statements) Named(name string) string {
 	text, found := s[name]
 	if !found {
 		panic(fmt.Sprintf("no SQL statement is named %q", name))
 	}
-	return text
+	return namePrefix + name + "\n" + text
+}
+
+// named adds the name of a statement to its error.
+func named(sql string, err error) error {
+	if err == nil {
+		return nil
+	}
+	name, _, _ := strings.Cut(strings.TrimPrefix(sql, namePrefix), "\n")
+	return fmt.Errorf("statement %s: %w", name, err)
 }

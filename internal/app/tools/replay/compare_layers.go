@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -86,18 +84,18 @@ func within[T any](c *cursor[T], from, to wire.LayerID, layer func(*T) int64) ([
 
 func (f *follower) compareLayers(ctx context.Context, from, to wire.LayerID) error {
 	type row struct {
-		coin                    *bool
-		processed               bool
-		aggregated, block, root []byte
+		coin             *bool
+		processed        bool
+		aggregated, root *wire.Hash32
+		block            *wire.BlockID
 	}
 	there, err := within(f.layers, from, to, func(l *source.Layer) int64 { return int64(l.Layer) })
 	if err != nil {
 		return err
 	}
-	here, err := index(ctx, f.r, "layers", compareLayersSQL,
-		func(rows pgx.CollectableRow) (layer int64, v row, err error) {
-			err = rows.Scan(&layer, &v.coin, &v.processed, &v.aggregated, &v.block, &v.root)
-			return layer, v, err
+	here, err := index(ctx, f.r, "layers", statement("compare_layers"),
+		func(layer *int64, v *row) []any {
+			return []any{layer, &v.coin, &v.processed, &v.aggregated, &v.block, &v.root}
 		}, int64(from), int64(to))
 	if err != nil {
 		return err
@@ -112,13 +110,13 @@ func (f *follower) compareLayers(ctx context.Context, from, to wire.LayerID) err
 			same(c, "processed", v.processed, true)
 		}
 		if l.Applied != nil {
-			sameOptional(c, "applied_block", optional[wire.BlockID](v.block), l.Applied)
+			sameOptional(c, "applied_block", v.block, l.Applied)
 		}
 		if l.Root != nil {
-			sameOptional(c, "state_hash", optional[wire.Hash32](v.root), l.Root)
+			sameOptional(c, "state_hash", v.root, l.Root)
 		}
 		if l.Aggregated != nil {
-			sameOptional(c, "aggregated_hash", optional[wire.Hash32](v.aggregated), l.Aggregated)
+			sameOptional(c, "aggregated_hash", v.aggregated, l.Aggregated)
 		}
 		f.r.tally(source.Layers).Compared++
 	}
@@ -134,7 +132,7 @@ func (f *follower) compareBlocks(ctx context.Context, from, to wire.LayerID) err
 		layer int64
 		valid *bool
 	}
-	here, err := byID[wire.BlockID](ctx, f.r, "blocks", compareBlocksSQL,
+	here, err := byID[wire.BlockID](ctx, f.r, "blocks", statement("compare_blocks"),
 		func(v *row) []any { return []any{&v.layer, &v.valid} }, int64(from), int64(to))
 	if err != nil {
 		return err
@@ -163,13 +161,8 @@ func (f *follower) compareCertificates(ctx context.Context, from, to wire.LayerI
 	if err != nil {
 		return err
 	}
-	here, err := index(ctx, f.r, "certificates", compareCertificatesSQL,
-		func(rows pgx.CollectableRow) (k key, v row, err error) {
-			var block []byte
-			err = rows.Scan(&k.layer, &block, &v.certified, &v.valid)
-			copy(k.block[:], block)
-			return k, v, err
-		}, int64(from), int64(to))
+	here, err := index(ctx, f.r, "certificates", statement("compare_certificates"),
+		func(k *key, v *row) []any { return []any{&k.layer, &k.block, &v.certified, &v.valid} }, int64(from), int64(to))
 	if err != nil {
 		return err
 	}

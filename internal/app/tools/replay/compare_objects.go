@@ -3,12 +3,10 @@ package replay
 import (
 	"context"
 	"encoding/hex"
-	"fmt"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -19,7 +17,7 @@ const invalid = 2
 func (r *run) comparePoets(ctx context.Context, batch []source.PoetProof) error {
 	type row struct{ service, round []byte }
 	keys := store.Column(batch, func(p *source.PoetProof) []byte { return p.Ref[:] })
-	here, err := byID[wire.PoetProofRef](ctx, r, "PoET proofs", comparePoetsSQL,
+	here, err := byID[wire.PoetProofRef](ctx, r, "PoET proofs", statement("compare_poets"),
 		func(v *row) []any { return []any{&v.service, &v.round} }, keys)
 	if err != nil {
 		return err
@@ -49,13 +47,15 @@ func (r *run) stored(c *comparison, k wire.Hint, hash wire.Hash32, ok bool) bool
 // atxRow has the values that activation derived from an ATX.
 type atxRow struct {
 	epoch, units, weight, base, ticks, sequence, nonce, received int64
-	node, coinbase, commitment, marriage                         []byte
+	node                                                         wire.NodeID
+	coinbase                                                     wire.Address
+	commitment, marriage                                         *wire.ATXID
 	validity, version                                            int16
 }
 
 func (r *run) compareATXs(ctx context.Context, batch []source.ATX) error {
 	keys := store.Column(batch, func(a *source.ATX) []byte { return a.ID[:] })
-	here, err := byID[wire.ATXID](ctx, r, "ATXs", compareATXsSQL, (*atxRow).columns, keys)
+	here, err := byID[wire.ATXID](ctx, r, "ATXs", statement("compare_atxs"), (*atxRow).columns, keys)
 	if err != nil {
 		return err
 	}
@@ -81,16 +81,16 @@ func (v *atxRow) columns() []any {
 
 func (v *atxRow) compare(c *comparison, a *source.ATX) {
 	same(c, "publish_epoch", v.epoch, int64(a.PublishEpoch))
-	same(c, "node_id", *optional[wire.NodeID](v.node), a.NodeID)
+	same(c, "node_id", v.node, a.NodeID)
 	same(c, "effective_num_units", v.units, int64(a.Units))
 	same(c, "weight", uint64(v.weight), a.Weight)
 	same(c, "base_tick_height", uint64(v.base), a.BaseHeight)
 	same(c, "tick_count", uint64(v.ticks), a.Ticks)
 	same(c, "sequence", uint64(v.sequence), a.Sequence)
 	same(c, "vrf_nonce", uint64(v.nonce), a.VRFNonce)
-	same(c, "coinbase", *optional[wire.Address](v.coinbase), a.Coinbase)
-	sameOptional(c, "commitment_atx", optional[wire.ATXID](v.commitment), a.Commitment)
-	sameOptional(c, "marriage_atx", optional[wire.ATXID](v.marriage), a.Marriage)
+	same(c, "coinbase", v.coinbase, a.Coinbase)
+	sameOptional(c, "commitment_atx", v.commitment, a.Commitment)
+	sameOptional(c, "marriage_atx", v.marriage, a.Marriage)
 	same(c, "version", int(v.version), a.Version)
 	// Nodes verify different labels, so only invalidity must be the same.
 	same(c, "invalid", v.validity == invalid, a.Validity == invalid)
@@ -99,12 +99,13 @@ func (v *atxRow) compare(c *comparison, a *source.ATX) {
 
 func (r *run) compareBallots(ctx context.Context, batch []source.Ballot) error {
 	type row struct {
-		layer     int64
-		atx, blob []byte
+		layer  int64
+		atx    wire.ATXID
+		ballot wire.Ballot
 	}
 	keys := store.Column(batch, func(b *source.Ballot) []byte { return b.ID[:] })
-	here, err := byID[wire.BallotID](ctx, r, "ballots", compareBallotsSQL,
-		func(v *row) []any { return []any{&v.layer, &v.atx, &v.blob} }, keys)
+	here, err := byID[wire.BallotID](ctx, r, "ballots", statement("compare_ballots"),
+		func(v *row) []any { return []any{&v.layer, &v.atx, &v.ballot} }, keys)
 	if err != nil {
 		return err
 	}
@@ -114,12 +115,8 @@ func (r *run) compareBallots(ctx context.Context, batch []source.Ballot) error {
 		v, ok := here[b.ID]
 		if r.stored(c, wire.HintBallot, wire.Pad32(b.ID), ok) {
 			same(c, "layer", v.layer, int64(b.Layer))
-			same(c, "atx", *optional[wire.ATXID](v.atx), b.ATX)
-			var stored wire.Ballot
-			if err := codec.Decode(v.blob, &stored); err != nil {
-				return fmt.Errorf("stored ballot %s: %w", b.ID, err)
-			}
-			same(c, "node_id", stored.SmesherID, b.NodeID)
+			same(c, "atx", v.atx, b.ATX)
+			same(c, "node_id", v.ballot.SmesherID, b.NodeID)
 		}
 		r.tally(source.Ballots).Compared++
 	}

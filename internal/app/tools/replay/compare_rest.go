@@ -5,8 +5,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -40,13 +38,8 @@ func (r *run) compareRest(ctx context.Context) error {
 // compareBeacons compares the beacons of epochs with ballots. Later ones come from the beacon
 // protocol, in which a replay does not participate.
 func (r *run) compareBeacons(ctx context.Context) error {
-	here, err := index(ctx, r, "beacons", compareBeaconsSQL,
-		func(rows pgx.CollectableRow) (epoch int64, b wire.Beacon, err error) {
-			var raw []byte
-			err = rows.Scan(&epoch, &raw)
-			copy(b[:], raw)
-			return epoch, b, err
-		})
+	here, err := index(ctx, r, "beacons", statement("compare_beacons"),
+		func(epoch *int64, b *wire.Beacon) []any { return []any{epoch, b} })
 	if err != nil {
 		return err
 	}
@@ -81,7 +74,7 @@ func (r *run) comparePending(ctx context.Context) error {
 			return err
 		}
 		keys := store.Column(batch, func(t *source.Transaction) []byte { return t.ID[:] })
-		here, err := byID[wire.TransactionID](ctx, r, "transactions", comparePendingSQL,
+		here, err := byID[wire.TransactionID](ctx, r, "transactions", statement("compare_pending"),
 			func(v *row) []any { return []any{&v.header, &v.applied} }, keys)
 		if err != nil {
 			return err
@@ -102,7 +95,7 @@ func (r *run) comparePending(ctx context.Context) error {
 }
 
 func (r *run) compareMalicious(ctx context.Context) error {
-	here, err := byID[wire.NodeID](ctx, r, "malicious identities", compareMaliciousSQL,
+	here, err := byID[wire.NodeID](ctx, r, "malicious identities", statement("compare_malicious"),
 		func(*struct{}) []any { return nil })
 	if err != nil {
 		return err
@@ -124,7 +117,7 @@ func (r *run) compareMalicious(ctx context.Context) error {
 }
 
 func (r *run) compareMarriages(ctx context.Context) error {
-	here, err := byID[wire.NodeID](ctx, r, "marriages", compareMarriagesSQL, func(atx *[]byte) []any {
+	here, err := byID[wire.NodeID](ctx, r, "marriages", statement("compare_marriages"), func(atx *wire.ATXID) []any {
 		return []any{atx}
 	})
 	if err != nil {
@@ -138,7 +131,7 @@ func (r *run) compareMarriages(ctx context.Context) error {
 		atx, ok := here[s.NodeID]
 		delete(here, s.NodeID)
 		if same(c, "stored", ok, true); ok {
-			same(c, "marriage_atx", *optional[wire.ATXID](atx), s.ATX)
+			same(c, "marriage_atx", atx, s.ATX)
 		}
 		r.tally(source.Marriages).Compared++
 	}

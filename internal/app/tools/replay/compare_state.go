@@ -95,8 +95,9 @@ func (f *follower) compareRewards(ctx context.Context, from, to wire.LayerID) er
 
 // result is the result of an applied transaction.
 type result struct {
-	layer                 int64
-	block, header, result []byte
+	layer          int64
+	block          *wire.BlockID
+	header, result []byte
 }
 
 func (f *follower) compareResults(ctx context.Context, from, to wire.LayerID) error {
@@ -109,7 +110,7 @@ func (f *follower) compareResults(ctx context.Context, from, to wire.LayerID) er
 	if err != nil {
 		return err
 	}
-	here, err := byID[wire.TransactionID](ctx, f.r, "transactions", compareResultsSQL,
+	here, err := byID[wire.TransactionID](ctx, f.r, "transactions", statement("compare_results"),
 		func(v *result) []any { return []any{&v.layer, &v.block, &v.header, &v.result} }, int64(from), int64(to))
 	if err != nil {
 		return err
@@ -121,7 +122,7 @@ func (f *follower) compareResults(ctx context.Context, from, to wire.LayerID) er
 		delete(here, t.ID)
 		if same(c, "applied", ok, true); ok {
 			same(c, "layer", v.layer, int64(*t.Layer))
-			sameOptional(c, "block", optional[wire.BlockID](v.block), t.Block)
+			sameOptional(c, "block", v.block, t.Block)
 			if !bytes.Equal(v.header, t.Header) {
 				c.differ("header", v.header, t.Header)
 			}

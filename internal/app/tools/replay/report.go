@@ -78,7 +78,7 @@ func (r *run) finishReport(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
-	applied, err := state.AppliedFrom(ctx, r.target.DB(), r.genesis+1)
+	applied, err := state.AppliedBetween(ctx, r.target.DB(), r.genesis+1, state.Latest)
 	if err != nil || len(applied) == 0 {
 		return
 	}

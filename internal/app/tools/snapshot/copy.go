@@ -40,8 +40,8 @@ type piece[B any] struct {
 
 // copyRows loads the rows that an earlier run has not loaded.
 func copyRows[T, B any](ctx context.Context, l *loader, t table[T, B]) error {
-	var done int64
-	if err := l.QueryRow(ctx, statement("done"), t.kind).Scan(&done); err != nil {
+	done, err := store.Query[int64](ctx, l, statement("done"), t.kind).One()
+	if err != nil {
 		return err
 	}
 	total := int64(l.src.Count(t.kind))
@@ -51,7 +51,7 @@ func copyRows[T, B any](ctx context.Context, l *loader, t table[T, B]) error {
 	step := "loading " + string(t.kind)
 	l.progress.report(step, done, total)
 	batches := 0
-	err := bulk.Pipe(ctx, func(ctx context.Context, send func(piece[B]) error) error {
+	err = bulk.Pipe(ctx, func(ctx context.Context, send func(piece[B]) error) error {
 		return t.read(ctx, done, total, l.batchBytes, send)
 	}, func(p piece[B]) error {
 		err := store.InTx(ctx, l, func(tx pgx.Tx) error {
@@ -61,8 +61,7 @@ func copyRows[T, B any](ctx context.Context, l *loader, t table[T, B]) error {
 			if err := t.write(ctx, tx, p.batch); err != nil {
 				return err
 			}
-			_, err := tx.Exec(ctx, statement("set_done"), t.kind, p.through)
-			return err
+			return store.Exec(ctx, tx, statement("set_done"), t.kind, p.through)
 		})
 		if err != nil {
 			return err

@@ -67,8 +67,8 @@ func export(ctx context.Context, url, path string, progress Progress) (map[sourc
 	if err != nil {
 		return nil, err
 	}
-	var size int64
-	if err := tx.QueryRow(ctx, statement("history_size")).Scan(&size); err != nil {
+	size, err := store.Query[int64](ctx, tx, statement("history_size")).One()
+	if err != nil {
 		return nil, err
 	}
 	if err := requireSpace(filepath.Dir(path), size, "the snapshot"); err != nil {
@@ -102,19 +102,11 @@ func openHistory(ctx context.Context, tx pgx.Tx) (*history, error) {
 	if err != nil {
 		return nil, err
 	}
-	type count struct {
-		kind string
-		rows int
-	}
-	counts, err := store.Collect(ctx, tx, "numbers of rows",
-		func(c *count) []any { return []any{&c.kind, &c.rows} }, statement("counts"))
+	counts, err := store.Map[source.Kind, int](ctx, tx, statement("counts"))
 	if err != nil {
 		return nil, err
 	}
-	h := &history{tx: tx, restored: genesis.Restored, counts: make(map[source.Kind]int)}
-	for _, c := range counts {
-		h.counts[source.Kind(c.kind)] = c.rows
-	}
+	h := &history{tx: tx, restored: genesis.Restored, counts: counts}
 	_, err = tx.Exec(ctx, statement("prepare_export"))
 	return h, err
 }

@@ -3,7 +3,6 @@ package snapshot
 import (
 	"context"
 	"encoding/binary"
-	"fmt"
 	"iter"
 	"slices"
 	"time"
@@ -32,52 +31,44 @@ func (h *history) Count(k source.Kind) int { return h.counts[k] }
 // Params has only the restored layer: a database does not have the other parameters of its network.
 func (h *history) Params() network.Params { return network.Params{Restored: h.restored} }
 
-// scan yields the rows of a query.
-func scan[T any](ctx context.Context, h *history, name string, read func(pgx.Row, *T) error) iter.Seq2[T, error] {
+// completed yields the rows after complete has derived their other fields.
+func completed[T any](rows store.Rows[T], complete func(*T) error) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		rows, _ := h.tx.Query(ctx, statement(name)) // rows has the error
-		defer rows.Close()
-		for rows.Next() {
-			var row T
-			if err := read(rows, &row); !yield(row, err) || err != nil {
+		for row, err := range rows.Stream() {
+			if err == nil {
+				err = complete(&row)
+			}
+			if !yield(row, err) || err != nil {
 				return
 			}
 		}
-		if err := rows.Err(); err != nil {
-			yield(*new(T), fmt.Errorf("read the database: %w", err))
-		}
 	}
-}
-
-// optional returns nil for NULL. The tables check the lengths of ids.
-func optional[T ~[20]byte | ~[24]byte | ~[32]byte](b []byte) *T {
-	if b == nil {
-		return nil
-	}
-	return new(T(b))
 }
 
 func (h *history) PoetProofs(ctx context.Context) iter.Seq2[source.PoetProof, error] {
-	return scan(ctx, h, "export_poet_proofs", func(row pgx.Row, p *source.PoetProof) error {
-		var round []byte
-		err := row.Scan(store.Fixed(p.Ref[:]), &p.ServiceID, &round, &p.Blob)
+	var round []byte
+	rows := store.Query[source.PoetProof](ctx, h.tx, statement("export_poet_proofs")).
+		Into(func(p *source.PoetProof) []any { return []any{&p.Ref, &p.ServiceID, &round, &p.Blob} })
+	return completed(rows, func(p *source.PoetProof) error {
 		p.RoundID = string(round)
-		return err
+		return nil
 	})
 }
 
 func (h *history) ATXs(ctx context.Context) iter.Seq2[source.ATX, error] {
-	return scan(ctx, h, "export_atxs", func(row pgx.Row, a *source.ATX) error {
-		var received int64
-		var commitment, marriage, merged []byte
-		var units *uint32
-		var previous wire.ATXID
-		err := row.Scan(store.Fixed(a.ID[:]), &a.PublishEpoch, store.Fixed(a.NodeID[:]), &received, &a.Units,
-			store.Unsigned(&a.Weight), store.Unsigned(&a.BaseHeight), store.Unsigned(&a.Ticks),
-			store.Unsigned(&a.Sequence), store.Unsigned(&a.VRFNonce), store.Fixed(a.Coinbase[:]), &commitment,
-			&a.Validity, &marriage, &a.Version, &a.Blob, &units, store.Fixed(previous[:]), &merged)
+	var received int64
+	var merged []byte
+	var units *uint32
+	var previous wire.ATXID
+	rows := store.Query[source.ATX](ctx, h.tx, statement("export_atxs")).Into(func(a *source.ATX) []any {
+		return []any{
+			&a.ID, &a.PublishEpoch, &a.NodeID, &received, &a.Units, &a.Weight, &a.BaseHeight, &a.Ticks, &a.Sequence,
+			&a.VRFNonce,
+			&a.Coinbase, &a.Commitment, &a.Validity, &a.Marriage, &a.Version, &a.Blob, &units, &previous, &merged,
+		}
+	})
+	return completed(rows, func(a *source.ATX) error {
 		a.Received = time.Unix(0, received)
-		a.Commitment, a.Marriage = optional[wire.ATXID](commitment), optional[wire.ATXID](marriage)
 		if units != nil {
 			a.Posts = []atx.Post{{NodeID: a.NodeID, Previous: previous, Units: *units}}
 		}
@@ -87,24 +78,24 @@ func (h *history) ATXs(ctx context.Context) iter.Seq2[source.ATX, error] {
 				PrevIndex: uint32(binary.BigEndian.Uint64(p[64:])), Units: uint32(binary.BigEndian.Uint64(p[72:])),
 			})
 		}
-		return err
+		return nil
 	})
 }
 
 func (h *history) Identities(ctx context.Context) iter.Seq2[source.Identity, error] {
-	return scan(ctx, h, "export_identities", func(row pgx.Row, i *source.Identity) error {
-		var received int64
-		err := row.Scan(store.Fixed(i.NodeID[:]), &received, &i.Proof)
+	var received int64
+	rows := store.Query[source.Identity](ctx, h.tx, statement("export_identities")).
+		Into(func(i *source.Identity) []any { return []any{&i.NodeID, &received, &i.Proof} })
+	return completed(rows, func(i *source.Identity) error {
 		i.Received = time.Unix(0, received)
-		return err
+		return nil
 	})
 }
 
 func (h *history) Marriages(ctx context.Context) iter.Seq2[source.Marriage, error] {
-	return scan(ctx, h, "export_marriages", func(row pgx.Row, m *source.Marriage) error {
-		return row.Scan(store.Fixed(m.NodeID[:]), store.Fixed(m.ATX[:]), &m.ID, &m.Index, store.Fixed(m.Target[:]),
-			store.Fixed(m.Signature[:]), &m.Malicious)
-	})
+	return store.Query[source.Marriage](ctx, h.tx, statement("export_marriages")).Into(func(m *source.Marriage) []any {
+		return []any{&m.NodeID, &m.ATX, &m.ID, &m.Index, &m.Target, &m.Signature, &m.Malicious}
+	}).Stream()
 }
 
 func (h *history) ActiveSets(ctx context.Context) iter.Seq2[source.ActiveSet, error] {
@@ -113,9 +104,9 @@ func (h *history) ActiveSets(ctx context.Context) iter.Seq2[source.ActiveSet, er
 		size uint64
 	}
 	return func(yield func(source.ActiveSet, error) bool) {
-		sets, err := store.Collect(ctx, h.tx, "active sets", func(s *stored) []any {
-			return []any{store.Fixed(s.ID[:]), &s.Epoch, &s.size}
-		}, statement("export_activesets"))
+		sets, err := store.Query[stored](ctx, h.tx, statement("export_activesets")).Into(func(s *stored) []any {
+			return []any{&s.ID, &s.Epoch, &s.size}
+		}).All()
 		if err != nil {
 			yield(source.ActiveSet{}, err)
 		}
@@ -135,10 +126,10 @@ func (h *history) ActiveSets(ctx context.Context) iter.Seq2[source.ActiveSet, er
 }
 
 func (h *history) Ballots(ctx context.Context) iter.Seq2[source.Ballot, error] {
-	return scan(ctx, h, "export_ballots", func(row pgx.Row, b *source.Ballot) error {
-		if err := row.Scan(store.Fixed(b.ID[:]), &b.Layer, store.Fixed(b.ATX[:]), &b.Blob); err != nil {
-			return err
-		}
+	rows := store.Query[source.Ballot](ctx, h.tx, statement("export_ballots")).Into(func(b *source.Ballot) []any {
+		return []any{&b.ID, &b.Layer, &b.ATX, &b.Blob}
+	})
+	return completed(rows, func(b *source.Ballot) error {
 		var body wire.Ballot
 		err := codec.Decode(b.Blob, &body)
 		b.NodeID = body.SmesherID
@@ -147,42 +138,43 @@ func (h *history) Ballots(ctx context.Context) iter.Seq2[source.Ballot, error] {
 }
 
 func (h *history) Certificates(ctx context.Context) iter.Seq2[source.Certificate, error] {
-	return scan(ctx, h, "export_certificates", func(row pgx.Row, c *source.Certificate) error {
-		return row.Scan(&c.Layer, store.Fixed(c.Block[:]), &c.Blob, &c.Valid)
-	})
+	return store.Query[source.Certificate](ctx, h.tx, statement("export_certificates")).
+		Into(func(c *source.Certificate) []any { return []any{&c.Layer, &c.Block, &c.Blob, &c.Valid} }).Stream()
 }
 
 func (h *history) Beacons(ctx context.Context) iter.Seq2[source.Beacon, error] {
-	return scan(ctx, h, "export_beacons", func(row pgx.Row, b *source.Beacon) error {
-		return row.Scan(&b.Epoch, store.Fixed(b.Beacon[:]))
-	})
+	return store.Query[source.Beacon](ctx, h.tx, statement("export_beacons")).Into(func(b *source.Beacon) []any {
+		return []any{&b.Epoch, &b.Beacon}
+	}).Stream()
 }
 
 func (h *history) Layers(ctx context.Context) iter.Seq2[source.Layer, error] {
-	return scan(ctx, h, "export_layers", func(row pgx.Row, l *source.Layer) error {
-		var applied, root, hash []byte
-		err := row.Scan(&l.Layer, &l.WeakCoin, &l.Processed, &applied, &root, &hash)
-		l.Applied = optional[wire.BlockID](applied)
-		l.Root, l.Aggregated = optional[wire.Hash32](root), optional[wire.Hash32](hash)
-		if applied != nil && root == nil && hash == nil { // the effective genesis, which consensus does not store
+	rows := store.Query[source.Layer](ctx, h.tx, statement("export_layers")).Into(func(l *source.Layer) []any {
+		return []any{&l.Layer, &l.WeakCoin, &l.Processed, &l.Applied, &l.Root, &l.Aggregated}
+	})
+	return completed(rows, func(l *source.Layer) error {
+		if l.Applied != nil && l.Root == nil && l.Aggregated == nil {
+			// This is the effective genesis, which consensus does not store.
 			l.Processed, l.Aggregated = true, new(wire.HashATXList(nil))
 		}
-		return err
+		return nil
 	})
 }
 
 func (h *history) Blocks(ctx context.Context) iter.Seq2[source.Block, error] {
-	return scan(ctx, h, "export_blocks", func(row pgx.Row, b *source.Block) error {
-		return row.Scan(store.Fixed(b.ID[:]), &b.Layer, &b.Validity, &b.Blob)
-	})
+	return store.Query[source.Block](ctx, h.tx, statement("export_blocks")).Into(func(b *source.Block) []any {
+		return []any{&b.ID, &b.Layer, &b.Validity, &b.Blob}
+	}).Stream()
 }
 
 func (h *history) Transactions(ctx context.Context) iter.Seq2[source.Transaction, error] {
-	return scan(ctx, h, "export_transactions", func(row pgx.Row, t *source.Transaction) error {
-		var block []byte
-		err := row.Scan(store.Fixed(t.ID[:]), &t.Layer, &block, &t.Header, &t.Result, &t.Raw, &t.Received)
-		if t.Block = optional[wire.BlockID](block); err != nil || t.Header == nil {
-			return err
+	rows := store.Query[source.Transaction](ctx, h.tx, statement("export_transactions")).
+		Into(func(t *source.Transaction) []any {
+			return []any{&t.ID, &t.Layer, &t.Block, &t.Header, &t.Result, &t.Raw, &t.Received}
+		})
+	return completed(rows, func(t *source.Transaction) error {
+		if t.Header == nil {
+			return nil
 		}
 		var header wire.TxHeader
 		t.Principal, t.Nonce = &header.Principal, &header.Nonce
@@ -191,20 +183,19 @@ func (h *history) Transactions(ctx context.Context) iter.Seq2[source.Transaction
 }
 
 func (h *history) Accounts(ctx context.Context) iter.Seq2[source.Account, error] {
-	return scan(ctx, h, "export_accounts", func(row pgx.Row, a *source.Account) error {
-		var template []byte
-		err := row.Scan(store.Fixed(a.Address[:]), store.Unsigned(&a.Balance), store.Unsigned(&a.NextNonce), &a.Layer,
-			&template, &a.State)
-		if a.Template = optional[wire.Address](template); len(a.State) == 0 {
+	rows := store.Query[source.Account](ctx, h.tx, statement("export_accounts")).Into(func(a *source.Account) []any {
+		return []any{&a.Address, &a.Balance, &a.NextNonce, &a.Layer, &a.Template, &a.State}
+	})
+	return completed(rows, func(a *source.Account) error {
+		if len(a.State) == 0 {
 			a.State = nil
 		}
-		return err
+		return nil
 	})
 }
 
 func (h *history) Rewards(ctx context.Context) iter.Seq2[source.Reward, error] {
-	return scan(ctx, h, "export_rewards", func(row pgx.Row, r *source.Reward) error {
-		return row.Scan(store.Fixed(r.NodeID[:]), store.Fixed(r.Coinbase[:]), &r.Layer, store.Unsigned(&r.Total),
-			store.Unsigned(&r.LayerReward))
-	})
+	return store.Query[source.Reward](ctx, h.tx, statement("export_rewards")).Into(func(r *source.Reward) []any {
+		return []any{&r.NodeID, &r.Coinbase, &r.Layer, &r.Total, &r.LayerReward}
+	}).Stream()
 }

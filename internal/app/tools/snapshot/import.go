@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -65,8 +66,8 @@ func Import(ctx context.Context, from string, o Options) (*Report, error) {
 // node does not start, and what to do.
 func (s *session) fail(ctx context.Context, cause error) error {
 	if ctx.Err() == nil && !errors.Is(cause, errDownload) && !errors.Is(cause, ErrSpace) {
-		var loading bool
-		if err := s.QueryRow(ctx, statement("loading")).Scan(&loading); err == nil && !loading {
+		loading, err := store.Query[bool](ctx, s, statement("loading")).One()
+		if err == nil && !loading {
 			if _, err := s.Exec(ctx, statement("unmark")); err == nil {
 				return cause
 			}
@@ -112,8 +113,8 @@ func (s *session) checkSpace(ctx context.Context, path, dir string) error {
 	if err != nil || dir == "" {
 		return err
 	}
-	var loaded int64
-	if err := s.QueryRow(ctx, statement("database_size")).Scan(&loaded); err != nil {
+	loaded, err := store.Query[int64](ctx, s, statement("database_size")).One()
+	if err != nil {
 		return err
 	}
 	rows := max(0, file.Size()+file.Size()/4-loaded)

@@ -101,11 +101,10 @@ func (l *loader) begin(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if _, err := tx.Exec(ctx, statement("forget")); err != nil {
+		if err := store.Exec(ctx, tx, statement("forget")); err != nil {
 			return err
 		}
-		_, err = tx.Exec(ctx, statement("begin"), l.fingerprint(), build)
-		return err
+		return store.Exec(ctx, tx, statement("begin"), l.fingerprint(), build)
 	})
 }
 
@@ -115,8 +114,9 @@ func (l *loader) buildIndexes(ctx context.Context) error {
 		build string
 		built bool
 	}
-	indexes, err := store.Collect(ctx, l, "indexes",
-		func(i *index) []any { return []any{&i.place, &i.build, &i.built} }, statement("indexes"))
+	indexes, err := store.Query[index](ctx, l, statement("indexes")).Into(func(i *index) []any {
+		return []any{&i.place, &i.build, &i.built}
+	}).All()
 	if err != nil {
 		return err
 	}
@@ -128,8 +128,7 @@ func (l *loader) buildIndexes(ctx context.Context) error {
 			if _, err := tx.Exec(ctx, i.build); err != nil {
 				return fmt.Errorf("%s: %w", i.build, err)
 			}
-			_, err := tx.Exec(ctx, statement("set_built"), i.place)
-			return err
+			return store.Exec(ctx, tx, statement("set_built"), i.place)
 		})
 		if err != nil {
 			return err
@@ -144,7 +143,7 @@ func (l *loader) analyze(ctx context.Context) error { return l.vacuum(ctx, "ANAL
 
 // vacuum reads the pages that have changed since the last call. progress may be nil.
 func (l *loader) vacuum(ctx context.Context, options string, progress Progress) error {
-	tables, err := store.Collect(ctx, l, "tables", func(t *string) []any { return []any{t} }, statement("tables"))
+	tables, err := store.Query[string](ctx, l, statement("tables")).All()
 	if err != nil {
 		return err
 	}
@@ -191,7 +190,6 @@ func (l *loader) finish(ctx context.Context) error {
 				return err
 			}
 		}
-		_, err := tx.Exec(ctx, statement("unmark"))
-		return err
+		return store.Exec(ctx, tx, statement("unmark"))
 	})
 }

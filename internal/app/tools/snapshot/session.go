@@ -3,7 +3,6 @@ package snapshot
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -48,7 +47,7 @@ func connect(ctx context.Context, url string, progress Progress) (*session, erro
 	s := &session{Conn: conn, url: url, progress: progress, batchBytes: batchBytes}
 	err = bulk.Configure(ctx, conn)
 	for locked := false; err == nil; err = actor.Sleep(ctx, 200*time.Millisecond) {
-		if err = conn.QueryRow(ctx, statement("lock")).Scan(&locked); err != nil {
+		if locked, err = store.Query[bool](ctx, conn, statement("lock")).One(); err != nil {
 			break
 		}
 		if locked {
@@ -70,8 +69,7 @@ func (s *session) inspect(ctx context.Context) (begun bool, err error) {
 		}
 		return false, err
 	}
-	var found bool
-	err = s.QueryRow(ctx, statement("has_history")).Scan(&found)
+	found, err := store.Query[bool](ctx, s, statement("has_history")).One()
 	switch code := store.Code(err); {
 	case code == "42P01" || code == "3F000": // no such table or schema: not migrated yet
 		return false, nil
@@ -99,8 +97,8 @@ func (s *session) claim(ctx context.Context, genesis network.Genesis) error {
 		if _, err := node.CheckNetwork(ctx, s, genesis); err != nil {
 			return err
 		}
-		if _, err := s.Exec(ctx, statement("mark")); err != nil {
-			return fmt.Errorf("mark the database: %w", err)
+		if err := store.Exec(ctx, s, statement("mark")); err != nil {
+			return err
 		}
 	}
 	return bulk.AwaitIdle(ctx, s.Conn, sessionTimeout, true) // a node may have started before the mark
@@ -120,8 +118,7 @@ func clearTx(ctx context.Context, tx pgx.Tx) error {
 	if err := state.ClearTx(ctx, tx, "cleared_state"); err != nil {
 		return err
 	}
-	_, err := tx.Exec(ctx, statement("drop_archives"))
-	return err
+	return store.Exec(ctx, tx, statement("drop_archives"))
 }
 
 // Discard deletes what an unfinished import has loaded, so that the node can start and sync. url has the login of
@@ -144,7 +141,6 @@ func Discard(ctx context.Context, url string, progress Progress) error {
 		if err := clearTx(ctx, tx); err != nil {
 			return err
 		}
-		_, err := tx.Exec(ctx, statement("unmark"))
-		return err
+		return store.Exec(ctx, tx, statement("unmark"))
 	})
 }

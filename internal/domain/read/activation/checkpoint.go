@@ -3,7 +3,6 @@ package activation
 import (
 	"context"
 	"encoding/binary"
-	"fmt"
 	"iter"
 	"slices"
 
@@ -15,13 +14,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL of checkpoints.
-var (
-	checkpointATXsSQL      = statement("checkpoint_atxs")
-	checkpointMarriagesSQL = statement("checkpoint_marriages")
-	maliciousIDsSQL        = statement("malicious_ids")
-)
-
 // CheckpointATXs reads all ATXs for checkpoint.Source, row by row. Postgres sorts one range of identities at a time.
 // The ranges grow from a very small one, so that the first row is early, to an eighth of all.
 func CheckpointATXs(ctx context.Context, q store.Querier) iter.Seq2[checkpoint.ATX, error] {
@@ -29,7 +21,7 @@ func CheckpointATXs(ctx context.Context, q store.Querier) iter.Seq2[checkpoint.A
 		for from, size := uint64(0), uint64(1<<20); from < 1<<32; from, size = from+size, min(from+size, 1<<29) {
 			// The keys are the first bytes of identities, as signed numbers; from is their upper half.
 			// No range has both signs.
-			for a, err := range checkpointATXs(ctx, q, checkpointATXsSQL, pgx.QueryExecModeCacheDescribe,
+			for a, err := range checkpointATXs(ctx, q, statement("checkpoint_atxs"), pgx.QueryExecModeCacheDescribe,
 				int64(from<<32), int64((from+size)<<32-1)) {
 				if !yield(a, err) || err != nil {
 					return
@@ -47,68 +39,37 @@ func RepeatedATXs(ctx context.Context, q store.Querier) iter.Seq2[checkpoint.ATX
 
 func checkpointATXs(ctx context.Context, q store.Querier, sql string, args ...any) iter.Seq2[checkpoint.ATX, error] {
 	return func(yield func(checkpoint.ATX, error) bool) {
-		var a checkpoint.ATX
 		var units pgtype.Int8
 		var merged []byte
-		rows, _ := q.Query(ctx, sql, args...) // rows has the error
-		defer rows.Close()
-		targets := []any{
-			store.Fixed(a.ID[:]), (*uint32)(&a.PublishEpoch), store.Fixed(a.Commitment[:]), store.Fixed(a.Marriage[:]),
-			store.Unsigned(&a.VRFNonce), store.Unsigned(&a.BaseTickHeight), store.Unsigned(&a.TickCount),
-			store.Fixed(a.Smesher[:]), store.Unsigned(&a.Sequence), store.Fixed(a.Coinbase[:]), &a.NumUnits,
-			&units, &merged,
-		}
-		for ; rows.Next() && rows.Scan(targets...) == nil; a = (checkpoint.ATX{}) {
+		rows := store.Query[checkpoint.ATX](ctx, q, sql, args...).Into(func(a *checkpoint.ATX) []any {
+			return []any{
+				&a.ID, &a.PublishEpoch, &a.Commitment, &a.Marriage, &a.VRFNonce, &a.BaseTickHeight, &a.TickCount,
+				&a.Smesher, &a.Sequence, &a.Coinbase, &a.NumUnits, &units, &merged,
+			}
+		})
+		for a, err := range rows.Stream() {
 			if a.Units = make(map[wire.NodeID]uint32, 1); units.Valid {
 				a.Units[a.Smesher] = uint32(units.Int64)
 			}
 			for post := range slices.Chunk(merged, 32+8) {
 				a.Units[wire.NodeID(post)] = uint32(binary.BigEndian.Uint64(post[32:]))
 			}
-			if !yield(a, nil) {
+			if !yield(a, err) {
 				return
 			}
-		}
-		if err := rows.Err(); err != nil { // also that of Scan
-			yield(checkpoint.ATX{}, fmt.Errorf("read atxs of a checkpoint: %w", err))
 		}
 	}
 }
 
 // CheckpointMarriages reads all married identities.
 func CheckpointMarriages(ctx context.Context, q store.Querier) ([]checkpoint.Marriage, error) {
-	rows, err := q.Query(ctx, checkpointMarriagesSQL)
-	if err != nil {
-		return nil, fmt.Errorf("read marriages: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (m checkpoint.Marriage, err error) {
-		var id, node, target, signature []byte
-		if err = row.Scan(&m.ID, &id, &m.Index, &node, &target, &signature); err != nil {
-			return m, err
-		}
-		m.ATX, m.Smesher, m.MarriedTo, m.Signature = wire.ATXID(id), wire.NodeID(node), wire.NodeID(target),
-			wire.EdSignature(signature)
-		return m, nil
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read marriages: %w", err)
-	}
-	return out, nil
+	return store.Query[checkpoint.Marriage](ctx, q, statement("checkpoint_marriages")).
+		Into(func(m *checkpoint.Marriage) []any {
+			return []any{&m.ID, &m.ATX, &m.Index, &m.Smesher, &m.MarriedTo, &m.Signature}
+		}).All()
 }
 
 // MaliciousIDs reads all malicious identities.
 func MaliciousIDs(ctx context.Context, q store.Querier) (map[wire.NodeID]bool, error) {
-	rows, err := q.Query(ctx, maliciousIDsSQL)
-	if err != nil {
-		return nil, fmt.Errorf("read malicious identities: %w", err)
-	}
-	out := make(map[wire.NodeID]bool)
-	var node []byte
-	if _, err = pgx.ForEachRow(rows, []any{&node}, func() error {
-		out[wire.NodeID(node)] = true
-		return nil
-	}); err != nil {
-		return nil, fmt.Errorf("read malicious identities: %w", err)
-	}
-	return out, nil
+	return store.Set[wire.NodeID](ctx, q, statement("malicious_ids"))
 }

@@ -31,7 +31,7 @@ type Labels struct {
 
 func (l *Labels) columns(more ...any) []any {
 	return append([]any{
-		&l.Disk, &l.Place, &l.Dir, store.Fixed(l.Commitment[:]), &l.Units, &l.Growing, store.Unsigned(&l.Nonce),
+		&l.Disk, &l.Place, &l.Dir, &l.Commitment, &l.Units, &l.Growing, &l.Nonce,
 		&l.Complete,
 	}, more...)
 }
@@ -115,20 +115,19 @@ func Holdings(ctx context.Context, q store.Querier, ids []wire.NodeID) ([]Holdin
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	keys := store.Column(ids, func(id *wire.NodeID) []byte { return id[:] })
-	all, e1 := store.Collect(ctx, q, "PoST data", func(h *Holding) []any {
+	all, e1 := store.Query[Holding](ctx, q, statement("holdings"), ids).Into(func(h *Holding) []any {
 		o := &h.Options
-		return append([]any{store.Fixed(h.Node[:])}, h.columns(&h.Finished, &h.Reinitialize, &h.Trouble, &h.FullUnits,
-			store.Fixed(h.Bound[:]), &h.ATXUnits, &o.Units, &h.DefaultUnits, &o.Placement, &o.Shrink, &o.Deletable,
-			(*string)(&h.Step), &h.Signing, &h.Proving)...)
-	}, statement("holdings"), keys)
-	copies, e2 := byNode(ctx, q, "copies", keys, func(c *Copy) []any {
-		return append([]any{&c.ID}, c.columns(&c.Invalid, &c.Flaw, &c.Bytes, &c.Extent, store.Unsigned(&c.Origin),
+		return append([]any{&h.Node}, h.columns(&h.Finished, &h.Reinitialize, &h.Trouble, &h.FullUnits,
+			&h.Bound, &h.ATXUnits, &o.Units, &h.DefaultUnits, &o.Placement, &o.Shrink, &o.Deletable,
+			&h.Step, &h.Signing, &h.Proving)...)
+	}).All()
+	copies, e2 := byNode(ctx, q, "copies", ids, func(c *Copy) []any {
+		return append([]any{&c.ID}, c.columns(&c.Invalid, &c.Flaw, &c.Bytes, &c.Extent, &c.Origin,
 			&c.Verified, &c.Due, &c.Failure, &c.Wrong, &c.Unprovable, &c.Preferred, &c.Used)...)
 	})
-	changes, e3 := byNode(ctx, q, "changes", keys, func(c *Change) []any {
+	changes, e3 := byNode(ctx, q, "changes", ids, func(c *Change) []any {
 		return []any{
-			&c.ID, (*uint8)(&c.Kind), &c.Units, &c.Target.Disk, &c.Target.Place, &c.Target.Dir, &c.Source.Disk,
+			&c.ID, &c.Kind, &c.Units, &c.Target.Disk, &c.Target.Place, &c.Target.Dir, &c.Source.Disk,
 			&c.Source.Dir, &c.Deletable, &c.Done, &c.Running, &c.Failed, &c.Ended,
 		}
 	})
@@ -140,15 +139,15 @@ func Holdings(ctx context.Context, q store.Querier, ids []wire.NodeID) ([]Holdin
 
 // byNode groups the rows of a statement by their first column.
 func byNode[T any](
-	ctx context.Context, q store.Querier, name string, keys [][]byte, columns func(*T) []any,
+	ctx context.Context, q store.Querier, name string, ids []wire.NodeID, columns func(*T) []any,
 ) (map[wire.NodeID][]T, error) {
 	type row struct {
 		node  wire.NodeID
 		value T
 	}
-	rows, err := store.Collect(ctx, q, name, func(r *row) []any {
-		return append([]any{store.Fixed(r.node[:])}, columns(&r.value)...)
-	}, statement(name), keys)
+	rows, err := store.Query[row](ctx, q, statement(name), ids).Into(func(r *row) []any {
+		return append([]any{&r.node}, columns(&r.value)...)
+	}).All()
 	groups := make(map[wire.NodeID][]T)
 	for i := range rows {
 		groups[rows[i].node] = append(groups[rows[i].node], rows[i].value)
@@ -158,20 +157,15 @@ func byNode[T any](
 
 // Unsettled reads the identities that have more than one copy, a flawed one, or one that is to change.
 func Unsettled(ctx context.Context, q store.Querier) ([]wire.NodeID, error) {
-	return owners(ctx, q, "unsettled")
+	return store.Query[wire.NodeID](ctx, q, statement("unsettled")).All()
 }
 
 // Keyless reads the identities that have PoST data, and that sign nothing or whose key no running activation has.
 func Keyless(ctx context.Context, q store.Querier) ([]wire.NodeID, error) {
-	return owners(ctx, q, "keyless")
+	return store.Query[wire.NodeID](ctx, q, statement("keyless")).All()
 }
 
 // OnDisk reads the identities that have a copy on the disk with a name, or expect their data there.
 func OnDisk(ctx context.Context, q store.Querier, name string) ([]wire.NodeID, error) {
-	return owners(ctx, q, "on_disk", name)
-}
-
-func owners(ctx context.Context, q store.Querier, name string, args ...any) ([]wire.NodeID, error) {
-	return store.Collect(ctx, q, name, func(id *wire.NodeID) []any { return []any{store.Fixed(id[:])} },
-		statement(name), args...)
+	return store.Query[wire.NodeID](ctx, q, statement("on_disk"), name).All()
 }

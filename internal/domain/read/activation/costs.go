@@ -9,9 +9,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var costsSQL, diskCostsSQL, identityCostsSQL = statement("costs"), statement("costs_of_disks"),
-	statement("costs_of_identity")
-
 // Cost is a proof or a rehearsal in the history.
 type Cost struct {
 	contract.ProofCost
@@ -24,13 +21,13 @@ type Cost struct {
 func (c *Cost) columns() []any {
 	return []any{
 		&c.Disk, &c.Ended, &c.Bytes, &c.Nonces, &c.Passes, &c.Solving, &c.Reading, &c.ReadRate, &c.HashRate,
-		&c.ScanRate, &c.RemoteHashRate, &c.Cores, &c.Version, store.Fixed(c.Node[:]),
+		&c.ScanRate, &c.RemoteHashRate, &c.Cores, &c.Version, &c.Node,
 	}
 }
 
 // CostsOf reads the history of an identity's proofs, the newest first.
 func CostsOf(ctx context.Context, q store.Querier, id wire.NodeID) ([]Cost, error) {
-	return store.Collect(ctx, q, "proofs of an identity", (*Cost).columns, identityCostsSQL+costsSQL, id[:])
+	return store.Query[Cost](ctx, q, statement("costs_of_identity")+statement("costs"), id).Into((*Cost).columns).All()
 }
 
 // Measured is what is known of the speed of a disk.
@@ -44,7 +41,7 @@ type Measured struct {
 
 // Measurements reads those of all disks, by their names in the queue.
 func Measurements(ctx context.Context, q store.Querier) (map[string]Measured, error) {
-	rows, err := store.Collect(ctx, q, "measurements of disks", (*Cost).columns, diskCostsSQL+costsSQL)
+	rows, err := store.Query[Cost](ctx, q, statement("costs_of_disks")+statement("costs")).Into((*Cost).columns).All()
 	all := make(map[string]Measured)
 	for _, c := range rows {
 		m, ok := all[c.Disk]

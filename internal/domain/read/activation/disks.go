@@ -11,8 +11,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
-var disksSQL = statement("disks")
-
 // Disk is a disk at a place of a storage worker, or a place at which one is missing.
 type Disk struct {
 	// Name is that in the queue; empty for a place without a disk.
@@ -38,12 +36,12 @@ type Disk struct {
 
 // Disks reads the disks with some names, sorted by place. With nil it reads those that have data or a running worker.
 func Disks(ctx context.Context, q store.Querier, names []string) (disks []Disk, _ error) {
-	rows, err := store.Collect(ctx, q, "disks", func(d *Disk) []any {
+	rows, err := store.Query[Disk](ctx, q, statement("disks"), names).Into(func(d *Disk) []any {
 		return []any{
 			&d.Name, &d.Place.Worker, &d.Place.Disk, &d.Mounted, &d.Status, &d.Seen, &d.Identities, &d.Units,
 			&d.Capacity, &d.Draining, &d.DrainUnits, &d.Worker, &d.UnusedUnits, &d.UnusedBytes, &d.Listed,
 		}
-	}, disksSQL, names)
+	}).All()
 	slices.SortFunc(rows, func(a, b Disk) int {
 		return cmp.Or(cmp.Compare(a.Place.Worker, b.Place.Worker), cmp.Compare(a.Place.Disk, b.Place.Disk),
 			cmp.Compare(b.Name, a.Name))
@@ -64,7 +62,7 @@ func Disks(ctx context.Context, q store.Querier, names []string) (disks []Disk, 
 
 // DisksNow is Disks for all of them, with the time of the clock that their Seen is from.
 func DisksNow(ctx context.Context, q store.Querier) (disks []Disk, now time.Time, err error) {
-	if err = q.QueryRow(ctx, "SELECT clock_timestamp()").Scan(&now); err == nil {
+	if now, err = store.Query[time.Time](ctx, q, statement("now")).One(); err == nil {
 		disks, err = Disks(ctx, q, nil)
 	}
 	return disks, now, err

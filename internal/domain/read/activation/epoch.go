@@ -12,12 +12,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var (
-	atxsAfterSQL  = statement("atxs_after")
-	epochATXsSQL  = statement("epoch_atxs")
-	lastATXSeqSQL = statement("last_atx_seq")
-)
-
 // Indexed has the fields of an ATX that consensus holds in memory.
 type Indexed struct {
 	Seq    int64
@@ -29,17 +23,14 @@ type Indexed struct {
 const indexedBatch = 512
 
 // LastATXSeq reads the end of the feed of ATXs.
-func LastATXSeq(ctx context.Context, q store.Querier) (seq int64, err error) {
-	if err := q.QueryRow(ctx, lastATXSeqSQL).Scan(&seq); err != nil {
-		return 0, fmt.Errorf("read the end of the feed of atxs: %w", err)
-	}
-	return seq, nil
+func LastATXSeq(ctx context.Context, q store.Querier) (int64, error) {
+	return store.Query[int64](ctx, q, statement("last_atx_seq")).One()
 }
 
 // ATXsAfter reads the feed of ATXs.
 func ATXsAfter(ctx context.Context, q store.Querier, seq int64, limit int) (out []Indexed, _ error) {
 	add := func(row *Indexed) { out = append(out, *row) }
-	if err := indexed(ctx, q, add, atxsAfterSQL, seq, limit); err != nil {
+	if err := indexed(ctx, q, add, statement("atxs_after"), seq, limit); err != nil {
 		return nil, fmt.Errorf("read atxs: %w", err)
 	}
 	return out, nil
@@ -54,7 +45,7 @@ func EpochATXs(ctx context.Context, q store.Querier, publish wire.EpochID, after
 			yield(batch)
 			batch = batch[:0]
 		}
-	}, epochATXsSQL, int64(publish), after)
+	}, statement("epoch_atxs"), int64(publish), after)
 	if err != nil {
 		return fmt.Errorf("read atxs of epoch %d: %w", publish, err)
 	}

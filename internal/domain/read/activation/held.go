@@ -5,13 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-var holdersSQL = statement("holders")
 
 // HeldIdentity is a local identity with the replica of activation that holds its lease, and signs for it.
 type HeldIdentity struct {
@@ -22,29 +18,18 @@ type HeldIdentity struct {
 
 // HeldIdentities reads all identities with a current lease, ascending.
 func HeldIdentities(ctx context.Context, q store.Querier) ([]HeldIdentity, error) {
-	rows, err := q.Query(ctx, holdersSQL)
-	if err != nil {
-		return nil, fmt.Errorf("read held identities: %w", err)
-	}
-	var out []HeldIdentity
-	var name, holder string
-	_, err = pgx.ForEachRow(rows, []any{&name, &holder}, func() error {
-		h := HeldIdentity{}
-		h.Replica, _, _ = strings.Cut(holder, "/") // without the id of the process
-		if err := h.Node.UnmarshalText([]byte(strings.TrimPrefix(name, "identity/"))); err != nil {
-			return fmt.Errorf("lease %q: %w", name, err)
+	leases, err := store.Query[struct{ Name, Holder string }](ctx, q, statement("holders")).All()
+	out := make([]HeldIdentity, len(leases))
+	for i, l := range leases {
+		out[i].Replica, _, _ = strings.Cut(l.Holder, "/") // without the id of the process
+		if err := out[i].Node.UnmarshalText([]byte(strings.TrimPrefix(l.Name, "identity/"))); err != nil {
+			return nil, fmt.Errorf("lease %q: %w", l.Name, err)
 		}
-		out = append(out, h)
-		return nil
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read held identities: %w", err)
 	}
-	return out, nil
+	return out, err
 }
 
 // RecentATXs reads the ids of the ATXs that identities published in an epoch or later.
 func RecentATXs(ctx context.Context, q store.Querier, ids []wire.NodeID, from wire.EpochID) ([]wire.ATXID, error) {
-	return store.Collect(ctx, q, "recent ATXs", func(id *wire.ATXID) []any { return []any{store.Fixed(id[:])} },
-		statement("recent_atxs"), store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }), int64(from))
+	return store.Query[wire.ATXID](ctx, q, statement("recent_atxs"), ids, from).All()
 }

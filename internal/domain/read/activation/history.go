@@ -2,24 +2,12 @@ package activation
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-)
-
-// SQL for what operators see of local identities.
-var (
-	stepHistorySQL = statement("step_history")
-	refusalsSQL    = statement("refusals")
-	recordSQL      = statement("signing_record")
-	coinbasesSQL   = statement("coinbases")
-	incidentsSQL   = statement("incidents")
-	actionsSQL     = statement("actions")
-	endedSQL       = statement("ended_actions")
 )
 
 // PastStep is a step that an identity has begun. Publish is 0 for steps that belong to no ATX.
@@ -34,9 +22,7 @@ type PastStep struct {
 // StepHistory reads an identity's steps for the publish epochs from to to, and those without an
 // epoch, ascending by time.
 func StepHistory(ctx context.Context, q store.Querier, id wire.NodeID, from, to wire.EpochID) ([]PastStep, error) {
-	return store.Collect(ctx, q, "history of steps", func(s *PastStep) []any {
-		return []any{&s.Publish, &s.Step, &s.Began, &s.Failure}
-	}, stepHistorySQL, id[:], int64(from), int64(to))
+	return store.Query[PastStep](ctx, q, statement("step_history"), id, from, to).All()
 }
 
 // Signature is a slot that was signed, or a refusal. Only a refusal has At and Refusal.
@@ -49,15 +35,15 @@ type Signature struct {
 
 // Signatures reads an identity's newest refusals, and then the highest signed slots of each kind.
 func Signatures(ctx context.Context, q store.Querier, id wire.NodeID) ([]Signature, error) {
-	out, err := store.Collect(ctx, q, "refusals", func(s *Signature) []any {
+	out, err := store.Query[Signature](ctx, q, statement("refusals"), id).Into(func(s *Signature) []any {
 		return []any{&s.At, &s.Slot.Kind, &s.Slot.Major, &s.Slot.Minor, &s.Hash, &s.Refusal}
-	}, refusalsSQL, id[:])
+	}).All()
 	if err != nil {
 		return nil, err
 	}
-	var marks []byte
-	if err := q.QueryRow(ctx, recordSQL, id[:]).Scan(&marks); err != nil && !store.NotFound(err) {
-		return nil, fmt.Errorf("read signing record: %w", err)
+	marks, err := store.Query[[]byte](ctx, q, statement("signing_record"), id).OrZero()
+	if err != nil {
+		return nil, err
 	}
 	record, err := signing.DecodeRecord(signing.NoHistory, 0, marks)
 	for slot, hash := range record.Marks() {
@@ -69,18 +55,13 @@ func Signatures(ctx context.Context, q store.Querier, id wire.NodeID) ([]Signatu
 }
 
 // DataCommitment reads the commitment of an identity's PoST data; empty if there is none.
-func DataCommitment(ctx context.Context, q store.Querier, id wire.NodeID) (commitment []byte, err error) {
-	if err := q.QueryRow(ctx, statement("commitment"), id[:]).Scan(&commitment); err != nil {
-		return nil, fmt.Errorf("read commitment of PoST data: %w", err)
-	}
-	return commitment, nil
+func DataCommitment(ctx context.Context, q store.Querier, id wire.NodeID) ([]byte, error) {
+	return store.Query[[]byte](ctx, q, statement("commitment"), id).One()
 }
 
 // Coinbases reads the coinbases that single identities have instead of the node's.
 func Coinbases(ctx context.Context, q store.Querier) ([]wire.Address, error) {
-	return store.Collect(ctx, q, "coinbases", func(a *wire.Address) []any {
-		return []any{store.Fixed(a[:])}
-	}, coinbasesSQL)
+	return store.Query[wire.Address](ctx, q, statement("coinbases")).All()
 }
 
 // Events of incidents.
@@ -107,9 +88,7 @@ type Incident struct {
 
 // Incidents reads the incidents of all identities.
 func Incidents(ctx context.Context, q store.Querier) ([]Incident, error) {
-	return store.Collect(ctx, q, "incidents", func(i *Incident) []any {
-		return []any{&i.Event, store.Fixed(i.Node[:]), &i.Kind, &i.Text}
-	}, incidentsSQL)
+	return store.Query[Incident](ctx, q, statement("incidents")).All()
 }
 
 // Action is an operator's action in the audit. Result is nil until it is stored.
@@ -121,15 +100,11 @@ type Action struct {
 }
 
 // EndedActions counts the actions that have ended.
-func EndedActions(ctx context.Context, q store.Querier) (n int64, _ error) {
-	if err := q.QueryRow(ctx, endedSQL).Scan(&n); err != nil {
-		return 0, fmt.Errorf("count actions: %w", err)
-	}
-	return n, nil
+func EndedActions(ctx context.Context, q store.Querier) (int64, error) {
+	return store.Query[int64](ctx, q, statement("ended_actions")).One()
 }
 
 // Actions reads the actions before an id, descending.
 func Actions(ctx context.Context, q store.Querier, before int64, limit int) ([]Action, error) {
-	return store.Collect(ctx, q, "actions", func(a *Action) []any { return []any{&a.ID, &a.At, &a.Request, &a.Result} },
-		actionsSQL, before, limit)
+	return store.Query[Action](ctx, q, statement("actions"), before, limit).All()
 }

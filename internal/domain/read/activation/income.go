@@ -8,15 +8,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL for the income of local identities. Its cost does not grow with the number of the network's ATXs.
-var (
-	epochWeightsSQL  = statement("epoch_weights")
-	localATXsSQL     = statement("local_atxs")
-	poetRoundsSQL    = statement("poet_rounds")
-	interruptionsSQL = statement("interruptions")
-	lastStepsSQL     = statement("last_steps")
-)
-
 // EpochWeight has the sums over all ATXs of a target epoch.
 type EpochWeight struct {
 	Target        wire.EpochID
@@ -25,9 +16,7 @@ type EpochWeight struct {
 
 // EpochWeights reads those of the target epochs from one on, ascending.
 func EpochWeights(ctx context.Context, q store.Querier, from wire.EpochID) ([]EpochWeight, error) {
-	return store.Collect(ctx, q, "weights of epochs", func(w *EpochWeight) []any {
-		return []any{(*uint32)(&w.Target), &w.Weight, &w.Units}
-	}, epochWeightsSQL, int64(from))
+	return store.Query[EpochWeight](ctx, q, statement("epoch_weights"), from).All()
 }
 
 // LocalATX is an ATX of a local identity.
@@ -39,9 +28,7 @@ type LocalATX struct {
 
 // LocalATXs reads at most some of the newest ATXs of each local identity, in any order.
 func LocalATXs(ctx context.Context, q store.Querier, each int) ([]LocalATX, error) {
-	return store.Collect(ctx, q, "local ATXs", func(a *LocalATX) []any {
-		return []any{store.Fixed(a.Node[:]), (*uint32)(&a.Target), store.Unsigned(&a.Weight), store.Unsigned(&a.Ticks)}
-	}, localATXsSQL, each)
+	return store.Query[LocalATX](ctx, q, statement("local_atxs"), each).All()
 }
 
 // PoetRound is a valid proof that a PoET returned.
@@ -53,9 +40,7 @@ type PoetRound struct {
 
 // PoetRounds reads those of the target epochs from one on: the newest first, then by ticks.
 func PoetRounds(ctx context.Context, q store.Querier, from wire.EpochID) ([]PoetRound, error) {
-	return store.Collect(ctx, q, "rounds of PoETs", func(r *PoetRound) []any {
-		return []any{&r.Poet, (*uint32)(&r.Target), store.Unsigned(&r.Ticks)}
-	}, poetRoundsSQL, int64(from))
+	return store.Query[PoetRound](ctx, q, statement("poet_rounds"), from).All()
 }
 
 // Interruption is a time in which an identity could not work on ATXs. One that lasts ends in the far future.
@@ -68,9 +53,7 @@ type Interruption struct {
 
 // Interruptions reads those that had not ended at a time, in any order.
 func Interruptions(ctx context.Context, q store.Querier, since time.Time) ([]Interruption, error) {
-	return store.Collect(ctx, q, "interruptions", func(i *Interruption) []any {
-		return []any{store.Fixed(i.Node[:]), &i.Cause, &i.Began, &i.Ended}
-	}, interruptionsSQL, since)
+	return store.Query[Interruption](ctx, q, statement("interruptions"), since).All()
 }
 
 // MissedATX is a publish epoch for which an identity has no ATX. Closes is the end of its registration.
@@ -96,10 +79,10 @@ type LastSteps struct {
 
 // LastStepsOf reads them for each missed ATX, in their order.
 func LastStepsOf(ctx context.Context, q store.Querier, missed []MissedATX) ([]LastSteps, error) {
-	return store.Collect(ctx, q, "last steps", func(s *LastSteps) []any {
-		return []any{&s.Begun, &s.Own.Step, &s.Own.Failed, &s.Earlier.Step, &s.Earlier.Failed}
-	}, lastStepsSQL,
+	return store.Query[LastSteps](ctx, q, statement("last_steps"),
 		store.Column(missed, func(m *MissedATX) []byte { return m.Node[:] }),
 		store.Column(missed, func(m *MissedATX) int64 { return int64(m.Publish) }),
-		store.Column(missed, func(m *MissedATX) time.Time { return m.Closes }))
+		store.Column(missed, func(m *MissedATX) time.Time { return m.Closes })).Into(func(s *LastSteps) []any {
+		return []any{&s.Begun, &s.Own.Step, &s.Own.Failed, &s.Earlier.Step, &s.Earlier.Failed}
+	}).All()
 }

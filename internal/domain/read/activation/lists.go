@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	"fmt"
 	"math"
 
 	"github.com/jackc/pgx/v5"
@@ -12,20 +11,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL of lists. They are planned for each call, so that unused filters cost nothing.
-var (
-	listATXsSQL     = statement("list_atxs")
-	seekATXsSQL     = statement("seek_atxs")
-	countPassedSQL  = statement("count_passed_atxs")
-	listCoinbaseSQL = statement("list_coinbase_atxs")
-	listNamedSQL    = statement("list_named_atxs")
-	lastATXSQL      = statement("last_atx")
-	countATXsSQL    = statement("count_atxs")
-	highestATXSQL   = statement("highest_atx")
-	listProofsSQL   = statement("list_proofs")
-	lastProofSQL    = statement("last_proof")
-)
-
 // Listed is an ATX in a list.
 type Listed struct {
 	ID           wire.ATXID
@@ -33,8 +18,8 @@ type Listed struct {
 	PublishEpoch wire.EpochID
 	Coinbase     wire.Address
 	Weight       uint64
-	// Height is its tick height.
-	Height uint64
+	BaseHeight   uint64
+	Ticks        uint64
 	// Units is the number of effective units.
 	Units uint32
 }
@@ -69,12 +54,12 @@ func ListATXs(
 	ctx context.Context, q store.Querier, f ATXFilter, cursors Cursors, limit, offset int64,
 ) ([]Listed, error) {
 	if cursors == nil || f.After != nil || f.IDs != nil || f.Nodes != nil {
-		return atxsAfter(ctx, q, f, limit, offset)
+		return f.page(ctx, q, limit, offset)
 	}
 	// Rows are never changed, and only deleted all together, so the last one of the epochs is the version.
-	var last int64
-	if err := q.QueryRow(ctx, lastATXSQL, int64(f.From), f.last()).Scan(&last); err != nil {
-		return nil, fmt.Errorf("read last atx: %w", err)
+	last, err := store.Query[int64](ctx, q, statement("last_atx"), f.From, f.last()).One()
+	if err != nil {
+		return nil, err
 	}
 	list := atxList{from: f.From, to: f.To}
 	if f.Coinbase != nil {
@@ -83,7 +68,7 @@ func ListATXs(
 	key := func(a *Listed) Listed { return *a }
 	return pagecache.Read(cursors, list, last, offset, key, func(after *Listed, skip int64) ([]Listed, error) {
 		f.After = after
-		return atxsAfter(ctx, q, f, limit, skip)
+		return f.page(ctx, q, limit, skip)
 	})
 }
 
@@ -107,90 +92,46 @@ type place struct {
 func (p place) seek(ctx context.Context, q store.Querier, lastEpoch int64) (near place, err error) {
 	const mode = pgx.QueryExecModeCacheDescribe
 	var passed int64
-	if err = q.QueryRow(ctx, countPassedSQL, mode, p.epoch, p.id).Scan(&passed); err == nil {
+	if passed, err = store.Query[int64](ctx, q, statement("count_passed_atxs"), mode, p.epoch, p.id).One(); err == nil {
 		offset := min(p.offset, math.MaxInt64-passed-1) + passed
-		err = q.QueryRow(ctx, seekATXsSQL, mode, p.epoch, p.id, lastEpoch, offset).
+		err = q.QueryRow(ctx, statement("seek_atxs"), mode, p.epoch, p.id, lastEpoch, offset).
 			Scan(&near.epoch, &near.id, &near.offset)
 	}
 	return near, err
 }
 
-// query runs the statement for the index that fits the filter.
-func (f *ATXFilter) query(ctx context.Context, q store.Querier, limit, offset int64) (_ pgx.Rows, err error) {
+// page runs the statement for the index that fits the filter.
+func (f *ATXFilter) page(ctx context.Context, q store.Querier, limit, offset int64) (_ []Listed, err error) {
 	from := place{epoch: int64(f.From), id: []byte{}, offset: offset}
 	if f.After != nil && f.After.PublishEpoch >= f.From {
 		from.epoch, from.id = int64(f.After.PublishEpoch), f.After.ID[:]
 	}
-	var coinbase []byte
-	if f.Coinbase != nil {
-		coinbase = f.Coinbase[:]
-	}
-	sql, more := listATXsSQL, []any{}
+	sql, more := statement("list_atxs"), []any{}
 	switch {
 	case f.IDs != nil || f.Nodes != nil:
-		sql, more = listNamedSQL, []any{coinbase, f.IDs, f.Nodes}
-	case coinbase != nil:
-		sql, more = listCoinbaseSQL, []any{coinbase}
+		sql, more = statement("list_named_atxs"), []any{f.Coinbase, f.IDs, f.Nodes}
+	case f.Coinbase != nil:
+		sql, more = statement("list_coinbase_atxs"), []any{f.Coinbase}
 	case offset > 0:
-		if from, err = from.seek(ctx, q, f.last()); err != nil {
+		if from, err = from.seek(ctx, q, f.last()); store.NotFound(err) {
+			return nil, nil
+		} else if err != nil {
 			return nil, err
 		}
 	}
 	args := []any{pgx.QueryExecModeCacheDescribe, from.epoch, from.id, f.last(), limit, from.offset}
-	return q.Query(ctx, sql, append(args, more...)...)
-}
-
-func atxsAfter(ctx context.Context, q store.Querier, f ATXFilter, limit, offset int64) ([]Listed, error) {
-	rows, err := f.query(ctx, q, limit, offset)
-	if store.NotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("list atxs: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, scanListed)
-	if err != nil {
-		return nil, fmt.Errorf("list atxs: %w", err)
-	}
-	return out, nil
-}
-
-func scanListed(row pgx.CollectableRow) (a Listed, err error) {
-	var id, node, coinbase []byte
-	var epoch, weight, base, ticks, units int64
-	if err = row.Scan(&id, &node, &epoch, &coinbase, &weight, &base, &ticks, &units); err != nil {
-		return a, err
-	}
-	return Listed{
-		ID: wire.ATXID(id), Node: wire.NodeID(node),
-		PublishEpoch: wire.EpochID(epoch), Coinbase: wire.Address(coinbase),
-		Weight: uint64(weight), Height: uint64(base) + uint64(ticks), Units: uint32(units),
-	}, nil
+	return store.Query[Listed](ctx, q, sql, append(args, more...)...).All()
 }
 
 // CountATXs returns the number of ATXs published in an epoch, or of all if it is nil.
-func CountATXs(ctx context.Context, q store.Querier, publish *wire.EpochID) (n int64, err error) {
-	if err = q.QueryRow(ctx, countATXsSQL, publish).Scan(&n); err != nil {
-		return 0, fmt.Errorf("count atxs: %w", err)
-	}
-	return n, nil
+func CountATXs(ctx context.Context, q store.Querier, publish *wire.EpochID) (int64, error) {
+	return store.Query[int64](ctx, q, statement("count_atxs"), publish).One()
 }
 
 // HighestATX returns the ATX with the greatest tick height, except those of malicious identities;
 // false if there is none.
 func HighestATX(ctx context.Context, q store.Querier) (Listed, bool, error) {
-	rows, err := q.Query(ctx, highestATXSQL)
-	if err != nil {
-		return Listed{}, false, fmt.Errorf("read highest atx: %w", err)
-	}
-	a, err := pgx.CollectExactlyOneRow(rows, scanListed)
-	if store.NotFound(err) {
-		return Listed{}, false, nil
-	}
-	if err != nil {
-		return Listed{}, false, fmt.Errorf("read highest atx: %w", err)
-	}
-	return a, true, nil
+	return store.Query[Listed](ctx, q, statement("highest_atx")).Find()
 }
 
 // ProofCursors caches the cursors of lists of malfeasance proofs; nil is no cache.
@@ -216,9 +157,9 @@ func ListProofs(
 		return proofsFrom(ctx, q, f, limit, offset)
 	}
 	// As for ATXs, the last row is the version.
-	var last int64
-	if err := q.QueryRow(ctx, lastProofSQL).Scan(&last); err != nil {
-		return nil, fmt.Errorf("read last proof of malfeasance: %w", err)
+	last, err := store.Query[int64](ctx, q, statement("last_proof")).One()
+	if err != nil {
+		return nil, err
 	}
 	key := func(e *Evidence) wire.NodeID { return e.Node }
 	return pagecache.Read(cursors, struct{}{}, last, offset, key,
@@ -229,9 +170,6 @@ func ListProofs(
 }
 
 func proofsFrom(ctx context.Context, q store.Querier, f ProofFilter, limit, offset int64) ([]Evidence, error) {
-	var after []byte
-	if f.After != nil {
-		after = f.After[:]
-	}
-	return evidence(ctx, q, listProofsSQL, pgx.QueryExecModeCacheDescribe, f.Nodes, after, limit, offset)
+	return store.Query[Evidence](ctx, q, statement("list_proofs"), pgx.QueryExecModeCacheDescribe, f.Nodes, f.After,
+		limit, offset).All()
 }

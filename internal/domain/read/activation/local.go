@@ -5,35 +5,19 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL for local identities.
-var (
-	membersSQL  = statement("members")
-	replicasSQL = statement("replicas")
-	dataOfSQL   = statement("data_of")
-)
-
 // Replicas reads the names of the running activations, for the endpoints of a replica.
 func Replicas(ctx context.Context, q store.Querier) ([]string, error) {
-	rows, err := q.Query(ctx, replicasSQL)
-	if err != nil {
-		return nil, fmt.Errorf("read activations: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		return nil, fmt.Errorf("read activations: %w", err)
-	}
+	out, err := store.Query[string](ctx, q, statement("replicas")).All()
 	for i := range out {
 		out[i], _, _ = strings.Cut(out[i], "/") // without the id of the process
 	}
-	return out, nil
+	return out, err
 }
 
 // Data describes the PoST data of an identity.
@@ -57,19 +41,12 @@ const cancelled = "cancelled"
 
 // DataOf reads the state of an identity's PoST data; false if there is none.
 func DataOf(ctx context.Context, q store.Querier, node wire.NodeID) (d Data, ok bool, err error) {
-	var units, labels int64
 	var failed bool
 	var input []byte
 	var missing string
-	err = q.QueryRow(ctx, dataOfSQL, node[:]).Scan(&units, &d.Complete, &d.Begun, &labels, &failed, &d.Trouble,
-		&input, &missing)
-	if store.NotFound(err) {
-		return d, false, nil
-	}
-	if err != nil {
-		return d, false, fmt.Errorf("read an identity's data: %w", err)
-	}
-	d.Units, d.Labels = uint32(units), uint64(labels)
+	d, ok, err = store.Query[Data](ctx, q, statement("data_of"), node).Into(func(d *Data) []any {
+		return []any{&d.Units, &d.Complete, &d.Begun, &d.Labels, &failed, &d.Trouble, &input, &missing}
+	}).Find()
 	if d.Stopped = failed && d.Trouble == cancelled; !failed || d.Stopped {
 		d.Trouble = ""
 	}
@@ -83,5 +60,5 @@ func DataOf(ctx context.Context, q store.Querier, node wire.NodeID) (d Data, ok 
 		}
 		d.Dir, d.MaxFileSize = made.Dir, made.MaxFileSize
 	}
-	return d, true, nil
+	return d, ok, err
 }

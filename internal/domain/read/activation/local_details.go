@@ -10,8 +10,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var localDetailsSQL = statement("local_details")
-
 // LocalDetails is what activation stores of a local identity, beside its step.
 type LocalDetails struct {
 	Node wire.NodeID
@@ -37,14 +35,12 @@ type LocalDetails struct {
 
 // AllLocalDetails reads the details of all identities that have a step, options, or a reason not to sign.
 func AllLocalDetails(ctx context.Context, q store.Querier) ([]LocalDetails, error) {
-	return store.Collect(ctx, q, "details of identities", func(d *LocalDetails) []any {
+	return store.Query[LocalDetails](ctx, q, statement("local_details")).Into(func(d *LocalDetails) []any {
 		return []any{
-			store.Fixed(d.Node[:]), &d.KeyFile, &d.Units, store.Fixed(d.Coinbase[:]), &d.Placement,
-			&d.Signing, &d.Disk, &d.Dir, &d.DataComplete, &d.DataError, &d.Checked,
-			(*uint32)(&d.Published), store.Unsigned(&d.Weight),
-			&d.Shrink, &d.Deletable, &d.Place,
+			&d.Node, &d.KeyFile, &d.Units, &d.Coinbase, &d.Placement, &d.Signing, &d.Disk, &d.Dir, &d.DataComplete,
+			&d.DataError, &d.Checked, &d.Published, &d.Weight, &d.Shrink, &d.Deletable, &d.Place,
 		}
-	}, localDetailsSQL)
+	}).All()
 }
 
 // KeyCopies states how many of the running activations have each key.
@@ -55,7 +51,7 @@ type KeyCopies struct {
 
 // CountKeys reads which keys the running activations have.
 func CountKeys(ctx context.Context, q store.Querier) (KeyCopies, error) {
-	members, err := store.Collect(ctx, q, "local identities", func(ids *[]byte) []any { return []any{ids} }, membersSQL)
+	members, err := store.Query[[]byte](ctx, q, statement("members")).All()
 	copies := KeyCopies{Replicas: uint32(len(members)), Loaded: make(map[wire.NodeID]uint32)}
 	for _, ids := range members {
 		for id := range slices.Chunk(ids, len(wire.NodeID{})) {

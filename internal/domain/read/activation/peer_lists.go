@@ -7,17 +7,9 @@ import (
 	"math"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
-)
-
-// SQL of the lists that peers request.
-var (
-	epochIDsSQL   = statement("epoch_ids")
-	provenSizeSQL = statement("proven_size")
-	provenIDsSQL  = statement("proven_ids")
 )
 
 // List has the ids of the rows that existed when they were counted. Rows are only added, and become visible
@@ -31,12 +23,12 @@ type List struct {
 
 // EpochIDs returns the list of the ATXs that were published in an epoch.
 func EpochIDs(ctx context.Context, q store.Querier, publish wire.EpochID) (List, error) {
-	return newList(ctx, q, countATXsSQL, epochIDsSQL, int64(publish))
+	return newList(ctx, q, statement("count_atxs"), statement("epoch_ids"), int64(publish))
 }
 
 // ProvenIDs returns the list of the identities with a malfeasance proof.
 func ProvenIDs(ctx context.Context, q store.Querier) (List, error) {
-	return newList(ctx, q, provenSizeSQL, provenIDsSQL)
+	return newList(ctx, q, statement("proven_size"), statement("proven_ids"))
 }
 
 func newList(ctx context.Context, q store.Querier, sizeSQL, pageSQL string, args ...any) (List, error) {
@@ -69,15 +61,10 @@ func (l List) Pages(ctx context.Context, q store.Querier, size int) iter.Seq2[[]
 func (l List) read(
 	ctx context.Context, q store.Querier, after int64, size int, page []wire.Hash32,
 ) (_ []wire.Hash32, last int64, _ error) {
-	rows, err := q.Query(ctx, l.sql, append([]any{after, size}, l.args...)...)
-	if err != nil {
-		return nil, 0, err
-	}
-	var id pgtype.DriverBytes
-	if _, err = pgx.ForEachRow(rows, []any{&id, &last}, func() error {
-		page = append(page, wire.Hash32(id))
-		return nil
-	}); err == nil && len(page) == 0 {
+	err := store.Query[wire.Hash32](ctx, q, l.sql, append([]any{after, size}, l.args...)...).
+		Into(func(id *wire.Hash32) []any { return []any{id, &last} }).
+		Each(func(id wire.Hash32) { page = append(page, id) })
+	if err == nil && len(page) == 0 {
 		err = pgx.ErrNoRows
 	}
 	return page, last, err

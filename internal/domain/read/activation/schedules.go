@@ -2,22 +2,17 @@ package activation
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var scheduleOfSQL, schedulesSQL = statement("schedule_of"), statement("schedules")
-
 // ScheduleOf reads the state of an identity's schedule; it is zero if none is stored.
-func ScheduleOf(ctx context.Context, q store.Querier, id wire.NodeID) (st schedule.State, err error) {
-	err = q.QueryRow(ctx, scheduleOfSQL, id[:]).Scan(&st.Option, &st.Assigned, &st.Changed, &st.Last)
-	if err != nil && !store.NotFound(err) {
-		return st, fmt.Errorf("read schedule of identity: %w", err)
-	}
-	return st, nil
+func ScheduleOf(ctx context.Context, q store.Querier, id wire.NodeID) (schedule.State, error) {
+	return store.Query[schedule.State](ctx, q, statement("schedule_of"), id).Into(func(s *schedule.State) []any {
+		return []any{&s.Option, &s.Assigned, &s.Changed, &s.Last}
+	}).OrZero()
 }
 
 // IdentitySchedule is the state of an identity's schedule. The zero value is that of a new identity.
@@ -33,9 +28,9 @@ func Schedules(ctx context.Context, q store.Querier) (map[wire.NodeID]IdentitySc
 		node wire.NodeID
 		IdentitySchedule
 	}
-	rows, err := store.Collect(ctx, q, "schedules of identities", func(r *row) []any {
-		return []any{store.Fixed(r.node[:]), &r.Option, &r.Assigned, &r.Changed, &r.Last, (*uint32)(&r.Pending)}
-	}, schedulesSQL)
+	rows, err := store.Query[row](ctx, q, statement("schedules")).Into(func(r *row) []any {
+		return []any{&r.node, &r.Option, &r.Assigned, &r.Changed, &r.Last, &r.Pending}
+	}).All()
 	all := make(map[wire.NodeID]IdentitySchedule, len(rows))
 	for i := range rows {
 		all[rows[i].node] = rows[i].IdentitySchedule

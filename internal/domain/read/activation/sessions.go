@@ -2,10 +2,7 @@ package activation
 
 import (
 	"context"
-	"fmt"
 	"time"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
@@ -33,23 +30,21 @@ func (e *EndedSessions) Contains(id string, operator bool, expires time.Time) bo
 
 // ReadEndedSessions returns the sessions that were ended, or have expired by now.
 func ReadEndedSessions(ctx context.Context, q store.Querier, now time.Time) (*EndedSessions, error) {
-	rows, err := q.Query(ctx, statement("ended_sessions"), now)
-	if err != nil {
-		return nil, fmt.Errorf("read ended sessions: %w", err)
+	type session struct {
+		ID       string
+		Operator bool
+		Expires  time.Time
 	}
 	e, count := SessionsEndedThrough(now), make(map[bool]int)
 	e.ids = make(map[string]bool)
-	var id string
-	var operator bool
-	var expires time.Time
-	if _, err := pgx.ForEachRow(rows, []any{&id, &operator, &expires}, func() error {
-		e.ids[id] = true
-		if count[operator]++; count[operator] == MaxEndedSessions {
-			e.through[operator] = expires
+	err := store.Query[session](ctx, q, statement("ended_sessions"), now).Each(func(s session) {
+		e.ids[s.ID] = true
+		if count[s.Operator]++; count[s.Operator] == MaxEndedSessions {
+			e.through[s.Operator] = s.Expires
 		}
-		return nil
-	}); err != nil {
-		return nil, fmt.Errorf("read ended sessions: %w", err)
+	})
+	if err != nil {
+		return nil, err
 	}
 	return e, nil
 }

@@ -5,14 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-var stepsSQL = statement("steps")
 
 // Step is the step of an identity towards its next ATX (spec 04 §5.2).
 type Step string
@@ -91,18 +87,15 @@ func (s *IdentityStep) Data() string {
 
 // Steps reads the steps of all identities, sorted by name.
 func Steps(ctx context.Context, q store.Querier) ([]IdentityStep, error) {
-	rows, err := q.Query(ctx, stepsSQL)
-	if err != nil {
-		return nil, fmt.Errorf("read steps: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s IdentityStep, err error) {
-		var node []byte
-		var publish, until, units int64
-		if err = row.Scan(&node, &s.Name, &s.Step, &publish, &until, &s.Message, &s.Since, &s.Remote, &s.Connected,
-			&units, &s.Unavailable, &s.WrongCommitment); err != nil {
-			return s, err
+	var until int64
+	var out []IdentityStep
+	rows := store.Query[IdentityStep](ctx, q, statement("steps")).Into(func(i *IdentityStep) []any {
+		return []any{
+			&i.Node, &i.Name, &i.Step, &i.Publish, &until, &i.Message, &i.Since, &i.Remote, &i.Connected, &i.Units,
+			&i.Unavailable, &i.WrongCommitment,
 		}
-		s.Node, s.Publish, s.Units = wire.NodeID(node), wire.EpochID(publish), uint32(units)
+	})
+	for s, err := range rows.Stream() {
 		if until != 0 {
 			s.Until = time.Unix(0, until)
 		}
@@ -116,10 +109,10 @@ func Steps(ctx context.Context, q store.Querier) ([]IdentityStep, error) {
 		} else if s.Step == StepChainBroken {
 			s.Step = StepHalted
 		}
-		return s, err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read steps: %w", err)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, s)
 	}
 	return out, nil
 }

@@ -9,14 +9,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL for the work of post-workers.
-var (
-	tasksSQL       = statement("tasks")
-	recentTasksSQL = statement("tasks_recent")
-	tasksOfSQL     = statement("tasks_of")
-	workersSQL     = statement("workers")
-)
-
 // Task is a task of the queue, as operators see it.
 type Task struct {
 	ID    int64
@@ -47,8 +39,8 @@ func (t *Task) Cancelled() bool { return t.State == contract.TaskRefused && t.Er
 
 func (t *Task) columns() []any {
 	return []any{
-		&t.ID, (*uint8)(&t.Kind), (*uint8)(&t.State), store.Fixed(t.Node[:]), &t.Worker, &t.Disk, &t.Units,
-		store.Unsigned(&t.Done), store.Unsigned(&t.Total), &t.PerSecond,
+		&t.ID, &t.Kind, &t.State, &t.Node, &t.Worker, &t.Disk, &t.Units,
+		&t.Done, &t.Total, &t.PerSecond,
 		&t.Created, &t.Deadline, &t.Heartbeat, &t.Advanced, &t.Ended, &t.Error, &t.Delayed, &t.Dir,
 		&t.Reserved, &t.MovingTo,
 	}
@@ -56,13 +48,13 @@ func (t *Task) columns() []any {
 
 // RecentTasks reads all open tasks in the order of the queue, then the last ten that ended.
 func RecentTasks(ctx context.Context, q store.Querier) ([]Task, error) {
-	return store.Collect(ctx, q, "tasks", (*Task).columns, recentTasksSQL+tasksSQL)
+	return store.Query[Task](ctx, q, statement("tasks_recent")+statement("tasks")).Into((*Task).columns).All()
 }
 
 // TasksOf reads an identity's newest tasks of each kind, the open ones first.
 func TasksOf(ctx context.Context, q store.Querier, id wire.NodeID) ([]Task, error) {
 	kinds := store.Column(contract.TaskKinds(), func(k *contract.TaskKind) int16 { return int16(*k) })
-	return store.Collect(ctx, q, "tasks of an identity", (*Task).columns, tasksOfSQL+tasksSQL, id[:], kinds)
+	return store.Query[Task](ctx, q, statement("tasks_of")+statement("tasks"), id, kinds).Into((*Task).columns).All()
 }
 
 // Worker is a post-worker's last report.
@@ -73,7 +65,7 @@ type Worker struct {
 
 // Workers reads the post-workers that run or were lost, sorted by place.
 func Workers(ctx context.Context, q store.Querier) ([]Worker, error) {
-	return store.Collect(ctx, q, "workers", func(w *Worker) []any {
+	return store.Query[Worker](ctx, q, statement("workers")).Into(func(w *Worker) []any {
 		return []any{&w.WorkerReport, &w.Seen}
-	}, workersSQL)
+	}).All()
 }

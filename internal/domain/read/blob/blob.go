@@ -2,9 +2,6 @@ package blob
 
 import (
 	"context"
-	"fmt"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
@@ -23,13 +20,5 @@ type Part struct {
 // Read reads a part of each object. The parameters of the query are the keys, the position of the
 // first byte, which is 1 in SQL, and the length. Its columns are those of Part.
 func Read(ctx context.Context, q store.Querier, sql string, keys [][]byte, r Range) ([]Part, error) {
-	rows, err := q.Query(ctx, sql, keys, r.Offset+1, r.Length)
-	if err != nil {
-		return nil, fmt.Errorf("read objects: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, pgx.RowToStructByPos[Part])
-	if err != nil {
-		return nil, fmt.Errorf("read objects: %w", err)
-	}
-	return out, nil
+	return store.Query[Part](ctx, q, sql, keys, r.Offset+1, r.Length).All()
 }

@@ -12,12 +12,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var (
-	activeSetHeaderSQL = statement("activeset_header")
-	activeSetBytesSQL  = statement("activeset_bytes")
-	preparedSetSQL     = statement("prepared_set")
-)
-
 // ErrNoActiveSet is that a set is not stored, or was deleted while it was read.
 var ErrNoActiveSet = errors.New("active set is not stored")
 
@@ -67,13 +61,13 @@ func activeSetPart(ctx context.Context, q store.Querier, hash []byte, r blob.Ran
 }
 
 func activeSetHeader(ctx context.Context, q store.Querier, hash []byte) (h setstream.Header, err error) {
-	err = q.QueryRow(ctx, activeSetHeaderSQL, hash).Scan(&h.Epoch, &h.Size)
+	err = q.QueryRow(ctx, statement("activeset_header"), hash).Scan(&h.Epoch, &h.Size)
 	return h, activeSetError(hash, err)
 }
 
 // activeSetBytes reads at least one byte of a range of the ids.
 func activeSetBytes(ctx context.Context, q store.Querier, hash []byte, r blob.Range) (raw []byte, err error) {
-	err = q.QueryRow(ctx, activeSetBytesSQL, hash, r.Offset, r.Length).Scan(&raw)
+	raw, err = store.Query[[]byte](ctx, q, statement("activeset_bytes"), hash, r.Offset, r.Length).One()
 	if err == nil && len(raw) == 0 {
 		err = errors.New("a piece is missing")
 	}
@@ -98,15 +92,11 @@ var ErrActiveSetTooLarge = errors.New("active set is too large")
 func PreparedSet(
 	ctx context.Context, q store.Querier, epoch wire.EpochID, limit int,
 ) (all []wire.ATXID, _ bool, _ error) {
-	var hash []byte
-	err := q.QueryRow(ctx, preparedSetSQL, int64(epoch)).Scan(&hash)
-	if store.NotFound(err) {
-		return nil, false, nil
+	hash, found, err := store.Query[wire.Hash32](ctx, q, statement("prepared_set"), epoch).Find()
+	if !found {
+		return nil, false, err
 	}
-	if err != nil {
-		return nil, false, fmt.Errorf("read active set of epoch %d: %w", epoch, err)
-	}
-	err = ActiveSetIDs(ctx, q, wire.Hash32(hash), func(ids []wire.ATXID) error {
+	err = ActiveSetIDs(ctx, q, hash, func(ids []wire.ATXID) error {
 		if all = append(all, ids...); len(all) > limit {
 			return ErrActiveSetTooLarge
 		}

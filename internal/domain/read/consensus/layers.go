@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	"fmt"
 	"math"
 
 	"github.com/jackc/pgx/v5"
@@ -10,13 +9,6 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/pagecache"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
-)
-
-// SQL of the list of layers.
-var (
-	layersAscSQL     = statement("layers_asc")
-	layersDescSQL    = statement("layers_desc")
-	layersVersionSQL = statement("layers_version")
 )
 
 // Layer is a layer as users see it, from rows of consensus and state.
@@ -64,9 +56,9 @@ func Layers(ctx context.Context, q store.Querier, from, to wire.LayerID, p Page)
 	if p.Cursors == nil {
 		return list.page(ctx, q, p.Limit, p.Offset)
 	}
-	var version int64
-	if err := q.QueryRow(ctx, layersVersionSQL).Scan(&version); err != nil {
-		return nil, fmt.Errorf("read version of layers: %w", err)
+	version, err := store.Query[int64](ctx, q, statement("layers_version")).One()
+	if err != nil {
+		return nil, err
 	}
 	key := func(l *Layer) wire.LayerID { return l.ID }
 	found, err := pagecache.ReadRuns(p.Cursors, list, version, p.Offset, key,
@@ -89,31 +81,12 @@ func (l layerList) behind(layer *wire.LayerID) layerList {
 }
 
 func (l layerList) page(ctx context.Context, q store.Querier, limit, offset int64) ([]Layer, error) {
-	sql := layersAscSQL
+	sql := statement("layers_asc")
 	if l.descending {
-		sql = layersDescSQL
+		sql = statement("layers_desc")
 	}
-	rows, err := q.Query(ctx, sql, pgx.QueryExecModeCacheDescribe, int64(l.from), int64(l.to), limit,
-		min(offset, maxOffset))
-	if err != nil {
-		return nil, fmt.Errorf("read layers: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, scanLayer)
-	if err != nil {
-		return nil, fmt.Errorf("read layers: %w", err)
-	}
-	return out, nil
-}
-
-func scanLayer(row pgx.CollectableRow) (l Layer, err error) {
-	var id int64
-	var aggregated, applied, root []byte
-	if err = row.Scan(&id, &l.Processed, &aggregated, &applied, &root, &l.HasBlock); err != nil {
-		return l, err
-	}
-	l.ID = wire.LayerID(id)
-	copy(l.Aggregated[:], aggregated)
-	copy(l.StateRoot[:], root)
-	copy(l.Applied[:], applied)
-	return l, nil
+	return store.Query[Layer](ctx, q, sql, pgx.QueryExecModeCacheDescribe, l.from, l.to, limit, min(offset, maxOffset)).
+		Into(func(l *Layer) []any {
+			return []any{&l.ID, &l.Processed, &l.Aggregated, &l.Applied, &l.StateRoot, &l.HasBlock}
+		}).All()
 }

@@ -7,11 +7,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var (
-	schedulesSQL     = statement("schedules")
-	layerOutcomesSQL = statement("layer_outcomes")
-)
-
 // Schedule has the eligibilities of a local identity in an epoch.
 type Schedule struct {
 	Node wire.NodeID
@@ -28,9 +23,7 @@ type Schedule struct {
 func Schedules(
 	ctx context.Context, q store.Querier, epoch wire.EpochID, from, to wire.LayerID, node []byte,
 ) ([]Schedule, error) {
-	return store.Collect(ctx, q, "schedules", func(s *Schedule) []any {
-		return []any{store.Fixed(s.Node[:]), &s.Proofs, &s.Ballots, &s.Rewards, &s.Malicious}
-	}, schedulesSQL, int64(epoch), node, int64(from), int64(to))
+	return store.Query[Schedule](ctx, q, statement("schedules"), epoch, node, from, to).All()
 }
 
 // Attempt is how proposing ended in a layer; empty if consensus did not run at its start.
@@ -55,7 +48,5 @@ type LayerOutcome struct {
 
 // LayerOutcomes returns one for each of the layers from to to, both included.
 func LayerOutcomes(ctx context.Context, q store.Querier, from, to wire.LayerID) ([]LayerOutcome, error) {
-	return store.Collect(ctx, q, "outcomes of layers", func(o *LayerOutcome) []any {
-		return []any{&o.Attempt, &o.Output, &o.Applied}
-	}, layerOutcomesSQL, int64(from), int64(to))
+	return store.Query[LayerOutcome](ctx, q, statement("layer_outcomes"), from, to).All()
 }

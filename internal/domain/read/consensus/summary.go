@@ -2,15 +2,10 @@ package consensus
 
 import (
 	"context"
-	"fmt"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-var summarySQL = statement("summary")
 
 // Summary is the present state of a layer.
 type Summary struct {
@@ -25,24 +20,15 @@ type Summary struct {
 
 // Summaries returns one summary for each of the layers from to to, both included.
 func Summaries(ctx context.Context, q store.Querier, from, to wire.LayerID) ([]Summary, error) {
-	rows, err := q.Query(ctx, summarySQL, int64(from), int64(to))
-	if err != nil {
-		return nil, fmt.Errorf("read summaries: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s Summary, err error) {
-		var layer int64
-		var block []byte
-		if err = row.Scan(&layer, &s.Ballots, &block, &s.Certified, &s.Processed); err != nil {
-			return s, err
+	var out []Summary
+	var output *wire.BlockID
+	err := store.Query[Summary](ctx, q, statement("summary"), from, to).Into(func(s *Summary) []any {
+		return []any{&s.Layer, &s.Ballots, &output, &s.Certified, &s.Processed}
+	}).Each(func(s Summary) {
+		if output != nil {
+			s.Decided, s.Output = true, *output
 		}
-		s.Layer = wire.LayerID(layer)
-		if block != nil {
-			s.Decided, s.Output = true, wire.BlockID(block)
-		}
-		return s, nil
+		out = append(out, s)
 	})
-	if err != nil {
-		return nil, fmt.Errorf("read summaries: %w", err)
-	}
-	return out, nil
+	return out, err
 }

@@ -2,14 +2,11 @@ package health
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-var signsSQL = statement("signs")
 
 // Signs has the times until which services are known to be alive, by the clock of the database;
 // nil if a service left none.
@@ -21,10 +18,6 @@ type Signs struct {
 }
 
 // Read reads the signs of life in an epoch.
-func Read(ctx context.Context, q store.Querier, epoch wire.EpochID) (s Signs, err error) {
-	if err := q.QueryRow(ctx, signsSQL, int64(epoch)).Scan(&s.Consensus, &s.State, &s.PoET, &s.Activation, &s.Worker,
-		&s.Beacon, &s.Now); err != nil {
-		return s, fmt.Errorf("read signs of life: %w", err)
-	}
-	return s, nil
+func Read(ctx context.Context, q store.Querier, epoch wire.EpochID) (Signs, error) {
+	return store.Query[Signs](ctx, q, statement("signs"), epoch).One()
 }

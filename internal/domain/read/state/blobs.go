@@ -7,18 +7,12 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
-// SQL of what peers request.
-var (
-	blockBlobsSQL       = statement("block_blobs")
-	transactionBlobsSQL = statement("transaction_blobs")
-)
-
 // BlockBlobs reads blocks by id.
 func BlockBlobs(ctx context.Context, q store.Querier, ids [][]byte, r blob.Range) ([]blob.Part, error) {
-	return blob.Read(ctx, q, blockBlobsSQL, ids, r)
+	return blob.Read(ctx, q, statement("block_blobs"), ids, r)
 }
 
 // TransactionBlobs reads raw transactions by id.
 func TransactionBlobs(ctx context.Context, q store.Querier, ids [][]byte, r blob.Range) ([]blob.Part, error) {
-	return blob.Read(ctx, q, transactionBlobsSQL, ids, r)
+	return blob.Read(ctx, q, statement("transaction_blobs"), ids, r)
 }

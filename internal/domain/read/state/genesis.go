@@ -2,16 +2,10 @@ package state
 
 import (
 	"context"
-	"errors"
-	"fmt"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-var genesisSQL = statement("genesis")
 
 // Genesis is the start of the state.
 type Genesis struct {
@@ -23,19 +17,7 @@ type Genesis struct {
 
 // ReadGenesis reads the genesis; false before the first start.
 func ReadGenesis(ctx context.Context, q store.Querier) (g Genesis, found bool, err error) {
-	var raw []byte
-	var restored int64
-	err = q.QueryRow(ctx, genesisSQL).Scan(&raw, &restored)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return g, false, nil
-	}
-	if err != nil {
-		return g, false, fmt.Errorf("read genesis: %w", err)
-	}
-	if len(raw) != len(g.ID) {
-		return g, false, fmt.Errorf("read genesis: invalid id of %d bytes", len(raw))
-	}
-	return Genesis{wire.Hash20(raw), wire.LayerID(restored)}, true, nil
+	return store.Query[Genesis](ctx, q, statement("genesis")).Find()
 }
 
 // Rules are those with which the history was validated. Each is empty if it is not stored.
@@ -48,12 +30,6 @@ type Rules struct {
 }
 
 // ReadRules reads the rules.
-func ReadRules(ctx context.Context, q store.Querier) (r Rules, err error) {
-	if err := q.QueryRow(ctx, `SELECT coalesce(max(post_rules), ''), coalesce(max(rules), ''),
-		(SELECT coalesce(max(layer), 0) FROM state.layers),
-		(SELECT coalesce(max(publish_epoch), 0) FROM activation.atxs) FROM state.genesis`).
-		Scan(&r.Post, &r.Settings, (*uint32)(&r.Layer), (*uint32)(&r.Epoch)); err != nil {
-		return r, fmt.Errorf("read rules: %w", err)
-	}
-	return r, nil
+func ReadRules(ctx context.Context, q store.Querier) (Rules, error) {
+	return store.Query[Rules](ctx, q, statement("rules")).One()
 }

@@ -3,21 +3,12 @@ package state
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
-)
-
-// SQL of the history for users.
-var (
-	principalTransactionsSQL = statement("principal_transactions")
-	blockMembersSQL          = statement("block_members")
-	appliedBetweenSQL        = statement("applied_between")
 )
 
 // PrincipalTransaction is a transaction of a principal.
@@ -39,22 +30,11 @@ func TransactionsOfPrincipal(
 	if err != nil {
 		return nil, err
 	}
-	rows, err := q.Query(ctx, principalTransactionsSQL, pgx.QueryExecModeCacheDescribe, a[:], int64(from), int64(to),
-		now.listed)
+	out, err := store.Query[PrincipalTransaction](ctx, q, statement("principal_transactions"),
+		pgx.QueryExecModeCacheDescribe, a, from, to, now.listed).
+		Into(func(p *PrincipalTransaction) []any { return []any{&p.ID, &p.Header, &p.Layer, &p.received} }).All()
 	if err != nil {
-		return nil, fmt.Errorf("read transactions of a principal: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (t PrincipalTransaction, err error) {
-		var id, header []byte
-		var layer int64
-		if err = row.Scan(&id, &header, &layer, &t.received); err != nil {
-			return t, err
-		}
-		t.ID, t.Layer = wire.TransactionID(id), wire.LayerID(layer)
-		return t, codec.Decode(header, &t.Header)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read transactions of a principal: %w", err)
+		return nil, err
 	}
 	slices.SortFunc(out, func(a, b PrincipalTransaction) int {
 		return cmp.Or(
@@ -93,29 +73,15 @@ func ResultsPage(
 
 // BlockMembers reads the transactions in the stored blocks of a layer.
 func BlockMembers(ctx context.Context, q store.Querier, layer wire.LayerID) (map[wire.TransactionID]struct{}, error) {
-	rows, err := q.Query(ctx, blockMembersSQL, int64(layer))
-	if err != nil {
-		return nil, fmt.Errorf("read members of blocks: %w", err)
-	}
 	out := make(map[wire.TransactionID]struct{})
-	var blob []byte
-	_, err = pgx.ForEachRow(rows, []any{&blob}, func() error {
-		var block wire.InnerBlock
-		if err := codec.Decode(blob, &block); err != nil {
-			return err
-		}
-		for _, id := range block.TxIDs {
+	return out, store.Query[wire.InnerBlock](ctx, q, statement("block_members"), layer).Each(func(b wire.InnerBlock) {
+		for _, id := range b.TxIDs {
 			out[id] = struct{}{}
 		}
-		return nil
 	})
-	if err != nil {
-		return nil, fmt.Errorf("read members of blocks: %w", err)
-	}
-	return out, nil
 }
 
 // AppliedBetween reads the applied layers from from to to, both included.
 func AppliedBetween(ctx context.Context, q store.Querier, from, to wire.LayerID) ([]Applied, error) {
-	return applied(ctx, q, appliedBetweenSQL, int64(from), int64(to))
+	return store.Query[Applied](ctx, q, statement("applied_between"), from, to).All()
 }

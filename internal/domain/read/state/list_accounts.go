@@ -11,13 +11,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL of lists of accounts.
-var (
-	listAccountsSQL      = statement("list_accounts")
-	listLateAccountsSQL  = statement("list_late_accounts")
-	countLateAccountsSQL = statement("count_late_accounts")
-)
-
 // ListAccounts lists the newest versions of all accounts, descending by layer and ascending by
 // address. It needs several queries: run it in a repeatable-read transaction.
 func ListAccounts(ctx context.Context, q store.Querier, p Page) ([]wire.Account, error) {
@@ -28,10 +21,11 @@ func ListAccounts(ctx context.Context, q store.Querier, p Page) ([]wire.Account,
 	if now.lateAccounts {
 		return joined(p.Limit, p.Offset, part[wire.Account]{
 			page: func(limit, offset int64) ([]wire.Account, error) {
-				return accounts(ctx, q, int(limit), listLateAccountsSQL, pgx.QueryExecModeCacheDescribe, now.listed,
+				return accounts(ctx, q, int(limit), statement("list_late_accounts"), pgx.QueryExecModeCacheDescribe,
+					now.listed,
 					limit, offset)
 			},
-			count: counted(ctx, q, countLateAccountsSQL, now.listed),
+			count: counted(ctx, q, statement("count_late_accounts"), now.listed),
 		}, part[wire.Account]{
 			page: func(limit, offset int64) ([]wire.Account, error) {
 				return accountsAfter(ctx, q, &now.listed, nil, limit, offset)
@@ -50,6 +44,7 @@ func accountsAfter(
 	ctx context.Context, q store.Querier, unchanged *int64, after *place, limit, offset int64,
 ) ([]wire.Account, error) {
 	layer, address := after.args()
-	return accounts(ctx, q, int(limit), listAccountsSQL, pgx.QueryExecModeCacheDescribe, unchanged, layer, address,
+	return accounts(ctx, q, int(limit), statement("list_accounts"), pgx.QueryExecModeCacheDescribe, unchanged, layer,
+		address,
 		limit, offset)
 }

@@ -10,15 +10,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL of lists of rewards. It is planned for each call, so that unused filters cost nothing.
-var (
-	listRewardsAscSQL   = statement("list_rewards_asc")
-	listRewardsDescSQL  = statement("list_rewards_desc")
-	countRewardsSQL     = statement("count_rewards")
-	rewardCountBelowSQL = statement("reward_count_below")
-	rewardCountAboveSQL = statement("reward_count_above")
-)
-
 // RewardFilter filters rewards. Nil fields match all.
 type RewardFilter struct {
 	Layers Range
@@ -30,15 +21,15 @@ type RewardFilter struct {
 
 // CountRewards counts the rewards of a coinbase, or with nil all, up to and including a layer.
 func CountRewards(ctx context.Context, q store.Querier, coinbase []byte, to wire.LayerID) (int64, error) {
-	return counted(ctx, q, countRewardsSQL, coinbase, int64(to))()
+	return counted(ctx, q, statement("count_rewards"), coinbase, to)()
 }
 
 // ListRewards lists rewards by layer, coinbase and identity. An offset needs several queries: run
 // it in a repeatable-read transaction.
 func ListRewards(ctx context.Context, q store.Querier, f RewardFilter, p Page) (_ []wire.Reward, err error) {
-	sql, seek := listRewardsAscSQL, f.seekForward
+	sql, seek := statement("list_rewards_asc"), f.seekForward
 	if p.Descending {
-		sql, seek = listRewardsDescSQL, f.seekBackward
+		sql, seek = statement("list_rewards_desc"), f.seekBackward
 	}
 	// An identity has at most one reward in a layer, so its list is short.
 	if p.Offset > 0 && f.Node == nil && f.After == nil {
@@ -51,8 +42,8 @@ func ListRewards(ctx context.Context, q store.Querier, f RewardFilter, p Page) (
 	if f.After != nil {
 		layer, coinbase, node = new(int64(f.After.Layer)), f.After.Coinbase[:], f.After.SmesherID[:]
 	}
-	return rewards(ctx, q, sql, pgx.QueryExecModeCacheDescribe, int64(f.Layers.From), int64(f.Layers.To),
-		f.Coinbase, f.Node, layer, coinbase, node, p.Limit, p.Offset)
+	return rewards(ctx, q, sql, pgx.QueryExecModeCacheDescribe, f.Layers.From, f.Layers.To, f.Coinbase, f.Node, layer,
+		coinbase, node, p.Limit, p.Offset)
 }
 
 // maxOffset is beyond the end of every list, and leaves room to add counts.
@@ -66,7 +57,7 @@ func (f *RewardFilter) seekForward(ctx context.Context, q store.Querier, offset 
 			return 0, err
 		}
 	}
-	layer, count, found, err := f.storedCount(ctx, q, rewardCountBelowSQL, before+offset)
+	layer, count, found, err := f.storedCount(ctx, q, statement("reward_count_below"), before+offset)
 	if !found {
 		return offset, err
 	}
@@ -80,7 +71,7 @@ func (f *RewardFilter) seekBackward(ctx context.Context, q store.Querier, offset
 	if err != nil {
 		return 0, err
 	}
-	layer, count, found, err := f.storedCount(ctx, q, rewardCountAboveSQL, all-offset)
+	layer, count, found, err := f.storedCount(ctx, q, statement("reward_count_above"), all-offset)
 	if !found {
 		return offset, err
 	}
@@ -92,7 +83,7 @@ func (f *RewardFilter) seekBackward(ctx context.Context, q store.Querier, offset
 func (f *RewardFilter) storedCount(
 	ctx context.Context, q store.Querier, sql string, near int64,
 ) (layer wire.LayerID, count int64, found bool, err error) {
-	err = q.QueryRow(ctx, sql, f.Coinbase, near).Scan((*uint32)(&layer), &count)
+	err = q.QueryRow(ctx, sql, f.Coinbase, near).Scan(&layer, &count)
 	if err != nil && !store.NotFound(err) {
 		return 0, 0, false, fmt.Errorf("read count of rewards: %w", err)
 	}

@@ -3,27 +3,12 @@ package state
 import (
 	"bytes"
 	"context"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/domain/read/pagecache"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
-)
-
-// SQL of lists of transactions.
-var (
-	listExecutedAscSQL  = statement("list_executed_asc")
-	listExecutedDescSQL = statement("list_executed_desc")
-	listTouchedAscSQL   = statement("list_touched_asc")
-	listTouchedDescSQL  = statement("list_touched_desc")
-	listWaitingSQL      = statement("list_waiting")
-	listChosenAscSQL    = statement("list_chosen_asc")
-	listChosenDescSQL   = statement("list_chosen_desc")
-	countWaitingSQL     = statement("count_waiting")
-	countExecutedSQL    = statement("count_executed")
-	countTouchedSQL     = statement("count_touched")
 )
 
 // TransactionFilter filters transactions. Nil fields match all.
@@ -65,13 +50,13 @@ func ListTransactions(ctx context.Context, q store.Querier, f TransactionFilter,
 		page: func(limit, offset int64) ([]Transaction, error) {
 			return l.cached(ctx, q, now, p.Cursors.executed, limit, offset)
 		},
-		count: counted(ctx, q, countExecutedSQL, int64(l.layers.From), int64(l.layers.To), nil),
+		count: counted(ctx, q, statement("count_executed"), l.layers.From, l.layers.To, nil),
 	}
 	waiting := part[Transaction]{
 		page: func(limit, offset int64) ([]Transaction, error) {
-			return transactions(ctx, q, listWaitingSQL, limit, offset)
+			return transactions(ctx, q, statement("list_waiting"), limit, offset)
 		},
-		count: counted(ctx, q, countWaitingSQL),
+		count: counted(ctx, q, statement("count_waiting")),
 	}
 	switch {
 	case f.From != nil || f.To != nil || f.Address != nil:
@@ -83,15 +68,11 @@ func ListTransactions(ctx context.Context, q store.Querier, f TransactionFilter,
 }
 
 func chosen(ctx context.Context, q store.Querier, f TransactionFilter, p Page) ([]Transaction, error) {
-	sql := listChosenAscSQL
+	sql := statement("list_chosen_asc")
 	if p.Descending {
-		sql = listChosenDescSQL
+		sql = statement("list_chosen_desc")
 	}
-	var address []byte
-	if f.Address != nil {
-		address = f.Address[:]
-	}
-	return transactions(ctx, q, sql, f.IDs, f.From, f.To, address, p.Limit, p.Offset)
+	return transactions(ctx, q, sql, f.IDs, f.From, f.To, f.Address, p.Limit, p.Offset)
 }
 
 // executedList identifies a list of executed transactions of some layers: all, or those of an account.
@@ -120,9 +101,9 @@ func (l executedList) cached(
 func (l executedList) after(
 	ctx context.Context, q store.Querier, now moment, after *place, limit, offset int64,
 ) ([]Transaction, error) {
-	executed, touched := listExecutedAscSQL, listTouchedAscSQL
+	executed, touched := statement("list_executed_asc"), statement("list_touched_asc")
 	if l.descending {
-		executed, touched = listExecutedDescSQL, listTouchedDescSQL
+		executed, touched = statement("list_executed_desc"), statement("list_touched_desc")
 	}
 	layer, id := after.args()
 	read := func(sql string, from int64, address []byte) part[Transaction] {
@@ -141,8 +122,8 @@ func (l executedList) after(
 	}
 	since := max(from, now.listed+1)
 	late := read(executed, since, address)
-	known.count = counted(ctx, q, countTouchedSQL, from, int64(l.layers.To), address)
-	late.count = counted(ctx, q, countExecutedSQL, since, int64(l.layers.To), address)
+	known.count = counted(ctx, q, statement("count_touched"), from, l.layers.To, address)
+	late.count = counted(ctx, q, statement("count_executed"), since, l.layers.To, address)
 	if l.descending {
 		return joined(limit, offset, late, known)
 	}
@@ -150,13 +131,5 @@ func (l executedList) after(
 }
 
 func transactions(ctx context.Context, q store.Querier, sql string, args ...any) ([]Transaction, error) {
-	rows, err := q.Query(ctx, sql, append([]any{pgx.QueryExecModeCacheDescribe}, args...)...)
-	if err != nil {
-		return nil, fmt.Errorf("list transactions: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, scanTransaction)
-	if err != nil {
-		return nil, fmt.Errorf("list transactions: %w", err)
-	}
-	return out, nil
+	return store.Query[Transaction](ctx, q, sql, append([]any{pgx.QueryExecModeCacheDescribe}, args...)...).All()
 }

@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	"fmt"
 	"math"
 
 	"github.com/jackc/pgx/v5"
@@ -11,8 +10,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-var listMomentSQL = statement("list_moment")
 
 // Page selects a part of a list.
 type Page struct {
@@ -61,11 +58,10 @@ type moment struct {
 	version int64
 }
 
-func readMoment(ctx context.Context, q store.Querier) (m moment, err error) {
-	if err = q.QueryRow(ctx, listMomentSQL).Scan(&m.listed, &m.lateAccounts, &m.lateExecuted, &m.version); err != nil {
-		return m, fmt.Errorf("read version of lists: %w", err)
-	}
-	return m, nil
+func readMoment(ctx context.Context, q store.Querier) (moment, error) {
+	return store.Query[moment](ctx, q, statement("list_moment")).Into(func(m *moment) []any {
+		return []any{&m.listed, &m.lateAccounts, &m.lateExecuted, &m.version}
+	}).One()
 }
 
 // part is a part of a joined list.
@@ -100,12 +96,7 @@ func joined[T any](limit, offset int64, parts ...part[T]) (out []T, err error) {
 
 // counted returns a function that runs a count query.
 func counted(ctx context.Context, q store.Querier, sql string, args ...any) func() (int64, error) {
-	return func() (n int64, err error) {
-		if err = q.QueryRow(ctx, sql, append([]any{pgx.QueryExecModeCacheDescribe}, args...)...).Scan(&n); err != nil {
-			return 0, fmt.Errorf("count rows of a list: %w", err)
-		}
-		return n, nil
-	}
+	return store.Query[int64](ctx, q, sql, append([]any{pgx.QueryExecModeCacheDescribe}, args...)...).One
 }
 
 // Range has the layers From to To, both included.

@@ -7,10 +7,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var pendingOfSQL = statement("pending_of")
-
 // PendingOf reads the ids of an account's transactions from its next nonce on, ascending by nonce.
 func PendingOf(ctx context.Context, q store.Querier, a wire.Address, nextNonce uint64, limit int) ([][]byte, error) {
-	return store.Collect(ctx, q, "pending transactions", func(id *[]byte) []any { return []any{id} }, pendingOfSQL,
-		a[:], int64(nextNonce), limit)
+	return store.Query[[]byte](ctx, q, statement("pending_of"), a, nextNonce, limit).All()
 }

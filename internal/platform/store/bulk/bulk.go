@@ -18,10 +18,7 @@ var statement = store.MustLoadStatements(sqlFiles).Named
 
 // Configure prepares a session for loading: it may be idle or busy for hours, and has memory to sort.
 func Configure(ctx context.Context, session store.Execer) error {
-	if _, err := session.Exec(ctx, statement("configure")); err != nil {
-		return fmt.Errorf("configure session: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, session, statement("configure"))
 }
 
 // UseTx selects the schema of a service until the transaction ends, for the writers of that service.
@@ -39,8 +36,9 @@ func DropIndexesTx(ctx context.Context, tx pgx.Tx, tables ...string) (build []st
 	if err := UseTx(ctx, tx, "pg_catalog"); err != nil {
 		return nil, err
 	}
-	indexes, err := store.Collect(ctx, tx, "indexes", func(s *[2]string) []any { return []any{&s[0], &s[1]} },
-		statement("indexes"), tables)
+	indexes, err := store.Query[[2]string](ctx, tx, statement("indexes"), tables).Into(func(s *[2]string) []any {
+		return []any{&s[0], &s[1]}
+	}).All()
 	if err != nil {
 		return nil, err
 	}

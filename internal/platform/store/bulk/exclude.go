@@ -24,9 +24,9 @@ var (
 // CheckComplete returns ErrIncomplete while the schema exists in which an import records its progress. Every role
 // can see that.
 func CheckComplete(ctx context.Context, q store.Querier) error {
-	var importing bool
-	if err := q.QueryRow(ctx, statement("importing")).Scan(&importing); err != nil {
-		return fmt.Errorf("check for an import: %w", err)
+	importing, err := store.Query[bool](ctx, q, statement("importing")).One()
+	if err != nil {
+		return err
 	}
 	if importing {
 		return ErrIncomplete
@@ -42,11 +42,10 @@ const sessionPoll = 200 * time.Millisecond
 func AwaitIdle(ctx context.Context, conn *pgx.Conn, timeout time.Duration, readers bool) error {
 	for deadline := time.Now().Add(timeout); ; {
 		// Otherwise a transaction always sees the sessions of its first query.
-		if _, err := conn.Exec(ctx, "SELECT pg_stat_clear_snapshot()"); err != nil {
+		if err := store.Exec(ctx, conn, statement("refresh_sessions")); err != nil {
 			return err
 		}
-		var n int
-		err := conn.QueryRow(ctx, statement("sessions"), readers, store.ReaderRole).Scan(&n)
+		n, err := store.Query[int](ctx, conn, statement("sessions"), readers, store.ReaderRole).One()
 		if err != nil || n == 0 {
 			return err
 		}

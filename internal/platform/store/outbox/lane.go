@@ -3,24 +3,22 @@ package outbox
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 // lane relays some of the subjects, so that a slow or full stream delays no other lane.
 type lane struct {
 	*Relay
-	// match is the SQL condition for the lane's rows; $2 is subjects.
-	match    string
+	// others selects all subjects but these.
+	others   bool
 	subjects []string
 	notify   actor.Signal
 }
@@ -28,9 +26,9 @@ type lane struct {
 func (r *Relay) newLanes() []*lane {
 	round, lasting := contract.UrgentSubjects()
 	lanes := []*lane{
-		{match: "subject = ANY ($2)", subjects: round},
-		{match: "subject = ANY ($2)", subjects: lasting},
-		{match: "subject <> ALL ($2)", subjects: slices.Concat(round, lasting)},
+		{subjects: round},
+		{subjects: lasting},
+		{others: true, subjects: slices.Concat(round, lasting)},
 	}
 	for _, l := range lanes {
 		l.Relay = r
@@ -73,19 +71,8 @@ type row struct {
 }
 
 func (l *lane) read(ctx context.Context, after int64) ([]row, error) {
-	found, err := l.db.Query(ctx, `SELECT id, subject, body FROM outbox
-		WHERE sent_at IS NULL AND id > $1 AND `+l.match+` ORDER BY id LIMIT $3`, after, l.subjects, l.cfg.Batch)
-	if err != nil {
-		return nil, fmt.Errorf("read outbox: %w", err)
-	}
-	rows, err := pgx.CollectRows(found, func(f pgx.CollectableRow) (m row, err error) {
-		err = f.Scan(&m.id, &m.subject, &m.body)
-		return
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read outbox: %w", err)
-	}
-	return rows, nil
+	return store.Query[row](ctx, l.db, statement("unsent"), after, l.subjects, l.cfg.Batch, l.others).
+		Into(func(r *row) []any { return []any{&r.id, &r.subject, &r.body} }).All()
 }
 
 func (l *lane) publish(ctx context.Context, rows []row) (int, error) {
@@ -108,8 +95,8 @@ func (l *lane) publish(ctx context.Context, rows []row) (int, error) {
 		// Mark published rows also if the service is stopping, to avoid duplicates.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 		defer cancel()
-		if _, err := l.db.Exec(ctx, "UPDATE outbox SET sent_at = now() WHERE id = ANY($1)", sent); err != nil {
-			return 0, fmt.Errorf("mark outbox: %w", err)
+		if err := store.Exec(ctx, l.db, statement("mark_sent"), sent); err != nil {
+			return 0, err
 		}
 		l.published.Add(float64(len(sent)))
 	}

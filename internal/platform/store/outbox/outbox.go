@@ -3,7 +3,6 @@ package outbox
 import (
 	"context"
 	"embed"
-	"fmt"
 	"io/fs"
 
 	"github.com/jackc/pgx/v5"
@@ -30,8 +29,7 @@ func AddTx(ctx context.Context, tx pgx.Tx, messages ...contract.Outgoing) error 
 	if len(messages) == 0 {
 		return nil
 	}
-	_, err := tx.Exec(ctx, `INSERT INTO outbox (subject, body)
-		SELECT subject, body FROM unnest($1::text[], $2::bytea[]) WITH ORDINALITY AS m (subject, body, n) ORDER BY n`,
+	return store.Exec(ctx, tx, statement("add"),
 		store.Column(messages, func(m *contract.Outgoing) string { return m.Subject }),
 		store.Column(messages, func(m *contract.Outgoing) []byte {
 			if m.Body == nil {
@@ -39,8 +37,9 @@ func AddTx(ctx context.Context, tx pgx.Tx, messages ...contract.Outgoing) error 
 			}
 			return m.Body
 		}))
-	if err != nil {
-		return fmt.Errorf("add to outbox: %w", err)
-	}
-	return nil
+}
+
+// DiscardTx deletes the messages that were not published yet.
+func DiscardTx(ctx context.Context, tx pgx.Tx) error {
+	return store.Exec(ctx, tx, statement("discard"))
 }

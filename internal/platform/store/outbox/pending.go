@@ -43,8 +43,7 @@ func (r *Relay) poll(ctx context.Context) {
 
 func (p *pending) count(ctx context.Context, db store.Querier) error {
 	var rows, oldest int64
-	err := db.QueryRow(ctx, `SELECT count(*), coalesce(extract(epoch FROM min(created_at)) * 1e6, 0)::bigint
-		FROM outbox WHERE sent_at IS NULL`).Scan(&rows, &oldest)
+	err := db.QueryRow(ctx, statement("pending")).Scan(&rows, &oldest)
 	if err != nil {
 		return err
 	}

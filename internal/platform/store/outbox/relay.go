@@ -135,7 +135,6 @@ func (r *Relay) Flush(ctx context.Context) (int, error) {
 }
 
 func (r *Relay) prune(ctx context.Context) error {
-	_, err := r.db.Exec(ctx, "DELETE FROM outbox WHERE sent_at < now() - make_interval(secs => $1)",
+	return store.Exec(ctx, r.db, statement("prune"),
 		r.cfg.Retention.Seconds())
-	return err
 }

@@ -330,7 +330,7 @@ func (s *Server) setUp(ctx context.Context) error {
 		return err
 	}
 	var exists bool
-	err = conn.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_database WHERE datname = $1)", s.cfg.Database).Scan(&exists)
+	err = conn.QueryRow(ctx, statement("has_database"), s.cfg.Database).Scan(&exists)
 	if err != nil || exists {
 		return err
 	}

@@ -14,11 +14,10 @@ import (
 func compressWAL(ctx context.Context, conn *pgx.Conn) error {
 	var method string
 	var selected bool
-	err := conn.QueryRow(ctx, `SELECT CASE WHEN 'zstd' = ANY (enumvals) THEN 'zstd' ELSE 'on' END, source <> 'default'
-		FROM pg_settings WHERE name = 'wal_compression'`).Scan(&method, &selected)
+	err := conn.QueryRow(ctx, statement("wal_compression")).Scan(&method, &selected)
 	if err == nil && !selected {
 		if _, err = conn.Exec(ctx, "ALTER SYSTEM SET wal_compression = "+method); err == nil {
-			_, err = conn.Exec(ctx, "SELECT pg_reload_conf()")
+			_, err = conn.Exec(ctx, statement("reload"))
 		}
 	}
 	if err != nil {

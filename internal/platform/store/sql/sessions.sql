@@ -14,3 +14,9 @@ WITH sessions AS (
 	HAVING count(blockers.pid) > 0 AND max(state_change) < now() - make_interval(secs => $1)
 )
 SELECT pg_terminate_backend(pid) FROM sessions JOIN frozen USING (pool)
+
+-- name: is_superuser
+SELECT rolsuper OR rolcreaterole FROM pg_roles WHERE rolname = session_user
+
+-- name: backend
+SELECT pg_backend_pid()

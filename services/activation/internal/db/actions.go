@@ -21,8 +21,5 @@ func InsertAction(ctx context.Context, q store.Querier, r contract.AuditRequest)
 	if len(detail) > maxAction {
 		return 0, fmt.Errorf("action has %d bytes, expected at most %d", len(detail), maxAction)
 	}
-	if err := q.QueryRow(ctx, statement("insert_action"), r.ID, string(detail)).Scan(&id); err != nil {
-		return 0, fmt.Errorf("store action: %w", err)
-	}
-	return id, nil
+	return store.Query[int64](ctx, q, statement("insert_action"), r.ID, string(detail)).One()
 }

@@ -2,10 +2,10 @@ package db
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -30,10 +30,9 @@ func (a *ATX) single() *atx.Post {
 // CopyATXsTx stores ATXs with their blobs and posts. It uses no index, and does not check that the ATXs are new.
 func CopyATXsTx(ctx context.Context, tx pgx.Tx, atxs []ATX) error {
 	var blobs, posts [][]any
-	rows := make([][]any, len(atxs))
+	asIs := func(row *[]any) []any { return *row }
 	for i := range atxs {
 		a := &atxs[i]
-		rows[i] = a.columns()
 		if a.Blob != nil {
 			blobs = append(blobs, []any{a.Seq, a.Blob})
 		}
@@ -41,15 +40,16 @@ func CopyATXsTx(ctx context.Context, tx pgx.Tx, atxs []ATX) error {
 			posts = a.appendPosts(posts)
 		}
 	}
-	if err := copyTx(ctx, tx, "atxs", rows, "seq", "weight", "base_height", "tick_count", "sequence", "vrf_nonce",
+	if err := store.CopyTx(ctx, tx, "atxs", atxs, (*ATX).columns, "seq", "weight", "base_height", "tick_count",
+		"sequence", "vrf_nonce",
 		"received", "effective_units", "units", "publish_epoch", "validity", "version", "id", "node_id", "coinbase",
 		"previous", "commitment", "marriage_atx"); err != nil {
 		return err
 	}
-	if err := copyTx(ctx, tx, "atx_blobs", blobs, "seq", "blob"); err != nil {
+	if err := store.CopyTx(ctx, tx, "atx_blobs", blobs, asIs, "seq", "blob"); err != nil {
 		return err
 	}
-	return copyTx(ctx, tx, "merged_posts", posts,
+	return store.CopyTx(ctx, tx, "merged_posts", posts, asIs,
 		"seq", "prev_index", "units", "publish_epoch", "place", "atx", "node_id", "previous")
 }
 
@@ -62,7 +62,7 @@ func (a *ATX) columns() []any {
 	return []any{
 		a.Seq, int64(r.Weight), int64(r.BaseHeight), int64(r.Ticks), int64(r.Sequence), int64(r.VRFNonce),
 		r.Received, int64(r.EffectiveUnits), units, int64(r.PublishEpoch), int16(r.Validity), int16(a.Version),
-		r.ID[:], r.NodeID[:], r.Coinbase[:], previous, optional(r.Commitment), optional(r.MarriageATX),
+		r.ID[:], r.NodeID[:], r.Coinbase[:], previous, r.Commitment, r.MarriageATX,
 	}
 }
 
@@ -77,23 +77,12 @@ func (a *ATX) appendPosts(rows [][]any) [][]any {
 	return rows
 }
 
-func copyTx(ctx context.Context, tx pgx.Tx, table string, rows [][]any, columns ...string) error {
-	if len(rows) == 0 {
-		return nil
-	}
-	if _, err := tx.CopyFrom(ctx, pgx.Identifier{table}, columns, pgx.CopyFromRows(rows)); err != nil {
-		return fmt.Errorf("store %s: %w", table, err)
-	}
-	return nil
-}
-
 // Candidates reads at most limit of the highest ATXs in the newest publish epoch up to last that has any. ATXs of
 // malicious identities and invalid ones are omitted; with onlyValid, also those that are not verified yet.
 func (l *Loader) Candidates(last wire.EpochID, limit int, onlyValid bool, each func(c atx.Candidate, valid bool)) {
-	var id raw
-	var base, ticks int64
+	var r atx.Row
 	var valid bool
-	l.query("candidates", []any{&id, &base, &ticks, &valid}, func() {
-		each(atx.Candidate{ID: wire.ATXID(id), Height: uint64(base) + uint64(ticks)}, valid)
-	}, int64(last), limit, onlyValid)
+	l.query("candidates", 1, []any{&r.ID, &r.BaseHeight, &r.Ticks, &valid}, func() {
+		each(atx.Candidate{ID: r.ID, Height: r.BaseHeight + r.Ticks}, valid)
+	}, last, limit, onlyValid)
 }

@@ -68,7 +68,7 @@ func WriteTx(ctx context.Context, tx pgx.Tx, c *Changes) (fresh []wire.NodeID, e
 			id := int64(s.Set)
 			set = &id
 		}
-		b.Queue(statement("insert_malicious_married"), keys(s.Nodes), set, s.ATX[:], s.Received)
+		b.Queue(statement("insert_malicious_married"), s.Nodes, set, s.ATX, s.Received)
 	}
 	if len(c.Malicious) > 0 {
 		queueMalicious(b, c.Malicious, &fresh)
@@ -94,8 +94,7 @@ func queueMarriage(b *pgx.Batch, m *atx.MarriageChange) {
 		)
 	}
 	if len(m.Join) > 0 {
-		b.Queue(statement("join_marriages"), int64(m.ID),
-			store.Column(m.Join, func(id *atx.MarriageID) int64 { return int64(*id) }))
+		b.Queue(statement("join_marriages"), m.ID, m.Join)
 	}
 }
 
@@ -104,12 +103,8 @@ func queueMalicious(b *pgx.Batch, rows []Malicious, fresh *[]wire.NodeID) {
 		store.Column(rows, func(m *Malicious) []byte { return m.Node[:] }),
 		store.Column(rows, func(m *Malicious) int64 { return m.Received }),
 		store.Column(rows, func(m *Malicious) []byte { return m.Proof }),
-	).Query(func(rows pgx.Rows) error {
-		var node raw
-		_, err := pgx.ForEachRow(rows, []any{&node}, func() error {
-			*fresh = append(*fresh, wire.NodeID(node))
-			return nil
-		})
+	).Query(func(rows pgx.Rows) (err error) {
+		*fresh, err = pgx.AppendRows(*fresh, rows, pgx.RowTo[wire.NodeID])
 		return err
 	})
 }
@@ -127,7 +122,7 @@ func StorePoets(ctx context.Context, db store.Execer, rows []PoetProof) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	_, err := db.Exec(ctx, statement("insert_poets"),
+	return store.Exec(ctx, db, statement("insert_poets"),
 		store.Column(rows, func(p *PoetProof) []byte { return p.Ref[:] }),
 		store.Column(rows, func(p *PoetProof) int64 { return int64(p.Leaves) }),
 		store.Column(rows, func(p *PoetProof) []byte { return p.Statement[:] }),
@@ -135,10 +130,6 @@ func StorePoets(ctx context.Context, db store.Execer, rows []PoetProof) error {
 		store.Column(rows, func(p *PoetProof) []byte { return nonNil(p.RoundID) }),
 		store.Column(rows, func(p *PoetProof) []byte { return p.Bytes }),
 	)
-	if err != nil {
-		return fmt.Errorf("store PoET proofs: %w", err)
-	}
-	return nil
 }
 
 func nonNil(b []byte) []byte {
@@ -153,11 +144,7 @@ func MarkValidity(ctx context.Context, db store.Execer, marks []atx.Mark) error 
 	if len(marks) == 0 {
 		return nil
 	}
-	_, err := db.Exec(ctx, statement("mark_validity"),
+	return store.Exec(ctx, db, statement("mark_validity"),
 		store.Column(marks, func(m *atx.Mark) []byte { return m.ID[:] }),
 		store.Column(marks, func(m *atx.Mark) int16 { return int16(m.Validity) }))
-	if err != nil {
-		return fmt.Errorf("mark validity: %w", err)
-	}
-	return nil
 }

@@ -42,26 +42,6 @@ type ATXEpoch struct {
 	Epoch wire.EpochID
 }
 
-// keys returns IDs in the type of the driver.
-func keys[T ~[32]byte](ids []T) [][]byte {
-	out := make([][]byte, len(ids))
-	flat := make([]byte, 0, 32*len(ids))
-	for i := range ids {
-		id := [32]byte(ids[i])
-		flat = append(flat, id[:]...)
-		out[i] = flat[32*i : 32*i+32 : 32*i+32]
-	}
-	return out
-}
-
-// optional is an id that may be absent.
-func optional(id *wire.ATXID) []byte {
-	if id == nil {
-		return nil
-	}
-	return id[:]
-}
-
 // orNull is an id whose zero is NULL.
 func orNull(id *wire.ATXID) []byte {
 	if wire.IsZero(*id) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -29,14 +28,12 @@ type Loader struct {
 func NewLoader() *Loader {
 	l := &Loader{heads: new(Heads)}
 	// A plan that was cached while the tables were empty would scan them sequentially for ever.
-	l.batch.Queue(statement("plan")).Query(ignore)
+	l.batch.Queue(statement("plan"))
 	l.batch.Queue(statement("heads")).QueryRow(func(row pgx.Row) error {
 		return row.Scan(&l.heads.ATXs, &l.heads.Malicious)
 	})
 	return l
 }
-
-func ignore(rows pgx.Rows) error { rows.Close(); return rows.Err() }
 
 // Run sends all queries and returns the heads as they were before.
 func (l *Loader) Run(ctx context.Context, db Batcher) (Heads, error) {
@@ -46,98 +43,56 @@ func (l *Loader) Run(ctx context.Context, db Batcher) (Heads, error) {
 	return *l.heads, nil
 }
 
-func (l *Loader) query(name string, into []any, each func(), args ...any) {
+// query queues a statement about n keys, unless there are none. It reads each row into the same targets.
+func (l *Loader) query(name string, n int, into []any, each func(), args ...any) {
+	if n == 0 {
+		return
+	}
 	l.batch.Queue(statement(name), args...).Query(func(rows pgx.Rows) error {
-		_, err := pgx.ForEachRow(rows, into, func() error { each(); return nil })
-		if err != nil {
+		if _, err := pgx.ForEachRow(rows, into, func() error { each(); return nil }); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		return nil
 	})
 }
 
-// raw is a column of bytes that is only valid until the next row.
-type raw = pgtype.DriverBytes
-
 // ATXs reads rows.
 func (l *Loader) ATXs(ids []wire.ATXID, each func(*atx.Row)) {
-	if len(ids) == 0 {
-		return
-	}
-	var id, node, coinbase, commitment, marriage raw
-	var publish, weight, base, ticks, sequence, nonce, units, received int64
-	var validity int16
-	l.query("load_atxs", []any{&id, &publish, &node, &coinbase, &weight, &base, &ticks, &sequence, &nonce, &units,
-		&commitment, &marriage, &received, &validity}, func() {
-		each(&atx.Row{
-			ID: wire.ATXID(id), PublishEpoch: wire.EpochID(publish), NodeID: wire.NodeID(node),
-			EffectiveUnits: uint32(units), Commitment: optionalID(commitment), VRFNonce: uint64(nonce),
-			Coinbase: wire.Address(coinbase), BaseHeight: uint64(base), Ticks: uint64(ticks),
-			Weight: uint64(weight), Sequence: uint64(sequence), MarriageATX: optionalID(marriage),
-			Received: received, Validity: atx.Validity(validity),
-		})
-	}, keys(ids))
-}
-
-func optionalID(b raw) *wire.ATXID {
-	if b == nil {
-		return nil
-	}
-	id := wire.ATXID(b)
-	return &id
+	var r atx.Row
+	l.query("load_atxs", len(ids), []any{&r.ID, &r.PublishEpoch, &r.NodeID, &r.Coinbase, &r.Weight, &r.BaseHeight,
+		&r.Ticks, &r.Sequence, &r.VRFNonce, &r.EffectiveUnits, &r.Commitment, &r.MarriageATX, &r.Received, &r.Validity},
+		func() { each(new(r)) }, ids)
 }
 
 // Blobs reads ATXs as they were received; those of a checkpoint have none.
 func (l *Loader) Blobs(ids []wire.ATXID, each func(wire.ATXID, []byte)) {
-	if len(ids) == 0 {
-		return
-	}
-	var id raw
 	var blob []byte
-	l.query("load_blobs", []any{&id, &blob}, func() {
-		each(wire.ATXID(id), append([]byte(nil), blob...))
-	}, keys(ids))
+	var id wire.ATXID
+	l.query("load_blobs", len(ids), []any{&id, &blob}, func() { each(id, append([]byte(nil), blob...)) }, ids)
 }
 
 // Units reads the units that the identities in ATXs declared.
 func (l *Loader) Units(ids []wire.ATXID, each func(NodeATX, uint32)) {
-	if len(ids) == 0 {
-		return
-	}
-	var id, node raw
-	var units int64
-	l.query("load_units", []any{&id, &node, &units}, func() {
-		each(NodeATX{wire.NodeID(node), wire.ATXID(id)}, uint32(units))
-	}, keys(ids))
+	var key NodeATX
+	var units uint32
+	l.query("load_units", len(ids), []any{&key.ATX, &key.Node, &units}, func() { each(key, units) }, ids)
 }
 
 // Posts reads the shares of ATXs, each ATX's in its order.
 func (l *Loader) Posts(ids []wire.ATXID, each func(wire.ATXID, atx.Post)) {
-	if len(ids) == 0 {
-		return
-	}
-	var id, node, previous raw
-	var index, units int64
-	l.query("load_posts", []any{&id, &node, &previous, &index, &units}, func() {
-		p := atx.Post{NodeID: wire.NodeID(node), PrevIndex: uint32(index), Units: uint32(units)}
-		if previous != nil {
-			p.Previous = wire.ATXID(previous)
-		}
-		each(wire.ATXID(id), p)
-	}, keys(ids))
+	var p atx.Post
+	var id wire.ATXID
+	l.query("load_posts", len(ids), []any{&id, &p.NodeID, &p.Previous, &p.PrevIndex, &p.Units}, func() { each(id, p) },
+		ids)
 }
 
 // Commitments reads the commitment of each identity's newest ATX with one, and
 // that ATX's publish epoch.
 func (l *Loader) Commitments(nodes []wire.NodeID, each func(wire.NodeID, wire.EpochID, wire.ATXID)) {
-	if len(nodes) == 0 {
-		return
-	}
-	var node, commitment raw
-	var publish int64
-	l.query("load_commitments", []any{&node, &publish, &commitment}, func() {
-		each(wire.NodeID(node), wire.EpochID(publish), wire.ATXID(commitment))
-	}, keys(nodes))
+	var of NodeEpoch
+	var id wire.ATXID
+	l.query("load_commitments", len(nodes), []any{&of.Node, &of.Epoch, &id}, func() { each(of.Node, of.Epoch, id) },
+		nodes)
 }
 
 // Signed reads the first ATX that an identity signed for an epoch.
@@ -151,15 +106,10 @@ func (l *Loader) Posted(q []NodeEpoch, each func(NodeEpoch, wire.ATXID)) {
 }
 
 func (l *Loader) byNodeEpoch(name string, q []NodeEpoch, each func(NodeEpoch, wire.ATXID)) {
-	if len(q) == 0 {
-		return
-	}
-	var node, id raw
-	var epoch int64
+	var key NodeEpoch
+	var id wire.ATXID
 	nodes, epochs := splitNodeEpochs(q)
-	l.query(name, []any{&node, &epoch, &id}, func() {
-		each(NodeEpoch{wire.NodeID(node), wire.EpochID(epoch)}, wire.ATXID(id))
-	}, nodes, epochs)
+	l.query(name, len(q), []any{&key.Node, &key.Epoch, &id}, func() { each(key, id) }, nodes, epochs)
 }
 
 func splitNodeEpochs(q []NodeEpoch) (nodes [][]byte, epochs []int64) {
@@ -173,27 +123,20 @@ func splitNodeEpochs(q []NodeEpoch) (nodes [][]byte, epochs []int64) {
 // Last reads the newest ATX with a PoST proof of an identity before an epoch, and its publish
 // epoch.
 func (l *Loader) Last(q []NodeEpoch, each func(NodeEpoch, wire.EpochID, wire.ATXID)) {
-	if len(q) == 0 {
-		return
-	}
-	var node, id raw
-	var epoch, publish int64
+	var key NodeEpoch
+	var last ATXEpoch
 	nodes, epochs := splitNodeEpochs(q)
-	l.query("load_last", []any{&node, &epoch, &publish, &id}, func() {
-		each(NodeEpoch{wire.NodeID(node), wire.EpochID(epoch)}, wire.EpochID(publish), wire.ATXID(id))
+	l.query("load_last", len(q), []any{&key.Node, &key.Epoch, &last.Epoch, &last.ATX}, func() {
+		each(key, last.Epoch,
+			last.ATX)
 	}, nodes, epochs)
 }
 
 // Poets reads the columns of PoET proofs that ATX validation needs.
 func (l *Loader) Poets(refs []wire.PoetProofRef, each func(wire.PoetProofRef, atx.PoetProof)) {
-	if len(refs) == 0 {
-		return
-	}
-	var ref, statement raw
-	var leaves int64
-	l.query("load_poets", []any{&ref, &leaves, &statement}, func() {
-		each(wire.PoetProofRef(ref), atx.PoetProof{Leaves: uint64(leaves), Statement: wire.Hash32(statement)})
-	}, keys(refs))
+	var ref wire.PoetProofRef
+	var p atx.PoetProof
+	l.query("load_poets", len(refs), []any{&ref, &p.Leaves, &p.Statement}, func() { each(ref, p) }, refs)
 }
 
 // PoetRefs reads which PoET proofs are stored.

@@ -1,8 +1,7 @@
 package db
 
 import (
-	"github.com/jackc/pgx/v5"
-
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -10,37 +9,20 @@ import (
 // On reads the first ATX with a PoST proof of an identity on a previous ATX; the zero ID is for one
 // without.
 func (l *Loader) On(q []NodeATX, each func(NodeATX, wire.ATXID)) {
-	if len(q) == 0 {
-		return
-	}
-	nodes, previous := make([][]byte, len(q)), make([][]byte, len(q))
-	for i := range q {
-		nodes[i], previous[i] = q[i].Node[:], orNull(&q[i].ATX)
-	}
-	var node, prev, id raw
-	l.query("load_on", []any{&node, &prev, &id}, func() {
-		key := NodeATX{Node: wire.NodeID(node)}
-		if prev != nil {
-			key.ATX = wire.ATXID(prev)
-		}
-		each(key, wire.ATXID(id))
-	}, nodes, previous)
+	var key NodeATX
+	var id wire.ATXID
+	l.query("load_on", len(q), []any{&key.Node, &key.ATX, &id}, func() { each(key, id) },
+		store.Column(q, func(k *NodeATX) wire.NodeID { return k.Node }),
+		store.Column(q, func(k *NodeATX) []byte { return orNull(&k.ATX) }))
 }
 
 // Merged reads the first ATX with a marriage ATX in an epoch.
 func (l *Loader) Merged(q []ATXEpoch, each func(ATXEpoch, wire.ATXID)) {
-	if len(q) == 0 {
-		return
-	}
-	marriages, epochs := make([][]byte, len(q)), make([]int64, len(q))
-	for i := range q {
-		marriages[i], epochs[i] = q[i].ATX[:], int64(q[i].Epoch)
-	}
-	var marriage, id raw
-	var epoch int64
-	l.query("load_merged", []any{&marriage, &epoch, &id}, func() {
-		each(ATXEpoch{wire.ATXID(marriage), wire.EpochID(epoch)}, wire.ATXID(id))
-	}, marriages, epochs)
+	var key ATXEpoch
+	var id wire.ATXID
+	l.query("load_merged", len(q), []any{&key.ATX, &key.Epoch, &id}, func() { each(key, id) },
+		store.Column(q, func(k *ATXEpoch) wire.ATXID { return k.ATX }),
+		store.Column(q, func(k *ATXEpoch) wire.EpochID { return k.Epoch }))
 }
 
 // Malicious reads which identities have a malfeasance proof.
@@ -59,51 +41,25 @@ func (l *Loader) Known(nodes []wire.NodeID, each func(wire.NodeID)) {
 }
 
 func (l *Loader) nodes(name string, nodes []wire.NodeID, each func(wire.NodeID)) {
-	if len(nodes) == 0 {
-		return
-	}
-	var node raw
-	l.query(name, []any{&node}, func() { each(wire.NodeID(node)) }, keys(nodes))
+	var node wire.NodeID
+	l.query(name, len(nodes), []any{&node}, func() { each(node) }, nodes)
 }
 
 // Marriages reads the rows of married identities.
 func (l *Loader) Marriages(nodes []wire.NodeID, each func(atx.Marriage)) {
-	if len(nodes) == 0 {
-		return
-	}
-	var node, id, target, signature raw
-	var set int64
-	var place int16
-	l.query("load_marriages", []any{&node, &set, &id, &place, &target, &signature}, func() {
-		each(atx.Marriage{
-			ID: atx.MarriageID(set), ATX: wire.ATXID(id), NodeID: wire.NodeID(node), Index: int(place),
-			Target: wire.NodeID(target), Signature: wire.EdSignature(signature),
-		})
-	}, keys(nodes))
+	var m atx.Marriage
+	l.query("load_marriages", len(nodes), []any{&m.NodeID, &m.ID, &m.ATX, &m.Index, &m.Target, &m.Signature},
+		func() { each(m) }, nodes)
 }
 
 // MarriageSets reads the members of sets, each set's in the order of insertion.
 func (l *Loader) MarriageSets(sets []atx.MarriageID, each func(atx.MarriageID, wire.NodeID)) {
-	if len(sets) == 0 {
-		return
-	}
-	ids := make([]int64, len(sets))
-	for i := range sets {
-		ids[i] = int64(sets[i])
-	}
-	var set int64
-	var node raw
-	l.query("load_marriage_sets", []any{&set, &node}, func() {
-		each(atx.MarriageID(set), wire.NodeID(node))
-	}, ids)
+	var m atx.Marriage
+	l.query("load_marriage_sets", len(sets), []any{&m.ID, &m.NodeID}, func() { each(m.ID, m.NodeID) }, sets)
 }
 
 // LastMarriage reads the greatest id of a set, 0 if there is none.
 func (l *Loader) LastMarriage(each func(atx.MarriageID)) {
-	l.batch.Queue(statement("last_marriage")).QueryRow(func(row pgx.Row) error {
-		var last int64
-		err := row.Scan(&last)
-		each(atx.MarriageID(last))
-		return err
-	})
+	var last atx.MarriageID
+	l.query("last_marriage", 1, []any{&last}, func() { each(last) })
 }

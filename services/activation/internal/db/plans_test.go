@@ -40,7 +40,7 @@ type history struct {
 }
 
 func newEmptyHistory(t *testing.T) history {
-	conn, err := pgx.Connect(t.Context(),
+	conn, err := store.Connect(t.Context(),
 		storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{Part()}}))
 	require.NoError(t, err)
 	t.Cleanup(func() { conn.Close(t.Context()) })
@@ -196,7 +196,7 @@ func (h history) lookups(epoch wire.EpochID) {
 	h.reads("honest", 15, func() error { return failure(read.HonestIDs(ctx, h.tx, epoch, id[:], 10)) })
 	h.reads("highest", epochs+3, func() error {
 		a, _, err := read.HighestATX(ctx, h.tx)
-		require.EqualValues(h, (epochs-1)*10+2, a.Height)
+		require.EqualValues(h, (epochs-1)*10+2, a.BaseHeight+a.Ticks)
 		return err
 	})
 	h.reads("epoch", identities+10, func() error {
@@ -277,6 +277,6 @@ func TestListATXs_OrdersIDsWithEqualPrefix(t *testing.T) {
 		}
 		honest, err := read.HonestIDs(t.Context(), h.tx, 1, after, limit)
 		require.NoError(t, err)
-		require.Equal(t, page(ids[passed:perEpoch], 0), honest)
+		require.Equal(t, page(ids[passed:perEpoch], 0), append([]wire.ATXID{}, honest...))
 	}
 }

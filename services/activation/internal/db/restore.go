@@ -22,44 +22,26 @@ func LocalTx(ctx context.Context, tx pgx.Tx, versions atx.Versions) ([]checkpoin
 	if err != nil {
 		return nil, err
 	}
-	rows, err := tx.Query(ctx, statement("own"))
-	if err != nil {
-		return nil, fmt.Errorf("read local identities: %w", err)
-	}
 	var out []checkpoint.Local
-	var node, latest, commitment, positioning raw
-	_, err = pgx.ForEachRow(rows, []any{&node, &latest, &commitment, &positioning}, func() error {
-		own := checkpoint.Local{Smesher: wire.NodeID(node)}
-		copy(own.Latest[:], latest)
-		copy(own.Commitment[:], commitment)
-		copy(own.Positioning[:], positioning)
+	err = store.Query[checkpoint.Local](ctx, tx, statement("own")).Into(func(l *checkpoint.Local) []any {
+		return []any{&l.Smesher, &l.Latest, &l.Commitment, &l.Positioning}
+	}).Each(func(own checkpoint.Local) {
 		out = append(out, own)
 		if last, ok := waiting[own.Smesher]; ok {
 			out = append(out, checkpoint.Local{Smesher: own.Smesher, Latest: last.ID})
 		}
-		return nil
 	})
-	if err != nil {
-		return nil, fmt.Errorf("read local identities: %w", err)
-	}
-	return out, nil
+	return out, err
 }
 
 // lastPreserved returns each identity's last ATX among those that an import or a recovery has left for the next start.
 func lastPreserved(ctx context.Context, tx pgx.Tx, versions atx.Versions) (map[wire.NodeID]signing.Link, error) {
 	last := make(map[wire.NodeID]signing.Link)
-	var blob []byte
-	rows, _ := tx.Query(ctx, "SELECT blob FROM preserved")
-	_, err := pgx.ForEachRow(rows, []any{&blob}, func() error {
+	return last, store.Query[[]byte](ctx, tx, statement("preserved_blobs")).Each(func(blob []byte) {
 		if m, err := atx.Decode(blob, versions); err == nil && m.PublishEpoch() >= last[m.NodeID()].Publish {
 			last[m.NodeID()] = signing.Link{Publish: m.PublishEpoch(), ID: m.ID}
 		}
-		return nil
 	})
-	if err != nil {
-		return nil, fmt.Errorf("read preserved ATXs: %w", err)
-	}
-	return last, nil
 }
 
 // archived returns a subquery of the ATXs in an archived schema, also those that were not validated yet.
@@ -72,20 +54,17 @@ func archived(aside string) string {
 var ErrNoATX = errors.New("ATX not stored")
 
 // StoredTx reports whether an ATX is stored.
-func StoredTx(ctx context.Context, tx pgx.Tx, id wire.ATXID) (stored bool, err error) {
-	if err := tx.QueryRow(ctx, statement("is_stored"), id[:]).Scan(&stored); err != nil {
-		return false, fmt.Errorf("look up ATX %v: %w", id, err)
-	}
-	return stored, nil
+func StoredTx(ctx context.Context, tx pgx.Tx, id wire.ATXID) (bool, error) {
+	return store.Query[bool](ctx, tx, statement("is_stored"), id).One()
 }
 
 // LinksTx reads what an ATX of the archived schema refers to.
 func LinksTx(
 	ctx context.Context, tx pgx.Tx, aside string, id wire.ATXID, golden wire.ATXID, versions atx.Versions,
 ) (checkpoint.Links, error) {
-	var blob []byte
-	err := tx.QueryRow(ctx, "SELECT blob FROM "+archived(aside)+" AS a WHERE id = $1 ORDER BY blob IS NULL LIMIT 1",
-		id[:]).Scan(&blob)
+	blob, err := store.Query[[]byte](ctx, tx,
+		"SELECT blob FROM "+archived(aside)+" AS a WHERE id = $1 ORDER BY blob IS NULL LIMIT 1",
+		id).One()
 	if store.NotFound(err) {
 		return checkpoint.Links{}, ErrNoATX
 	}
@@ -111,12 +90,12 @@ func PreserveTx(ctx context.Context, tx pgx.Tx, aside string, p *checkpoint.Pres
 		SELECT a.* FROM unnest($1::bytea[]) WITH ORDINALITY AS w (id, n),
 		LATERAL (SELECT * FROM `+archived(aside)+` AS a WHERE a.id = w.id AND blob IS NOT NULL LIMIT 1) AS a
 		ORDER BY w.n`,
-		keys(p.ATXs)); err != nil {
+		p.ATXs); err != nil {
 		return fmt.Errorf("preserve ATXs: %w", err)
 	}
 	if _, err := tx.Exec(ctx, `INSERT INTO poet_proofs SELECT * FROM `+from+`.poet_proofs
 		WHERE ref = ANY ($1::bytea[]) OR ref IN (SELECT poet_ref FROM challenges WHERE poet_ref IS NOT NULL)`,
-		keys(p.PoetProofs)); err != nil {
+		p.PoetProofs); err != nil {
 		return fmt.Errorf("preserve PoET proofs: %w", err)
 	}
 	return nil
@@ -153,13 +132,10 @@ func DeleteRepeatedTx(ctx context.Context, tx pgx.Tx, ids []wire.ATXID) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	if _, err := tx.Exec(ctx, statement("delete_repeated"), keys(ids)); err != nil {
-		return fmt.Errorf("delete repeated ATXs: %w", err)
+	if err := store.Exec(ctx, tx, statement("delete_repeated"), ids); err != nil {
+		return err
 	}
-	if _, err := tx.Exec(ctx, statement("count_again")); err != nil {
-		return fmt.Errorf("count ATXs: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, tx, statement("count_again"))
 }
 
 // restored returns the row of an ATX, which has neither blob nor time because it is from a
@@ -194,27 +170,10 @@ type Preserved struct {
 
 // ReadPreserved reads the next ATXs, in order.
 func ReadPreserved(ctx context.Context, q store.Querier, limit int) ([]Preserved, error) {
-	rows, err := q.Query(ctx, "SELECT place, id, received, blob FROM preserved ORDER BY place LIMIT $1", limit)
-	if err != nil {
-		return nil, fmt.Errorf("read preserved ATXs: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p Preserved, err error) {
-		var id []byte
-		if err = row.Scan(&p.Place, &id, &p.Received, &p.Blob); err == nil {
-			p.ID = wire.ATXID(id)
-		}
-		return p, err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read preserved ATXs: %w", err)
-	}
-	return out, nil
+	return store.Query[Preserved](ctx, q, statement("preserved"), limit).All()
 }
 
 // DeletePreserved deletes ATXs up to a place.
 func DeletePreserved(ctx context.Context, db store.Execer, through int64) error {
-	if _, err := db.Exec(ctx, "DELETE FROM preserved WHERE place <= $1", through); err != nil {
-		return fmt.Errorf("delete preserved ATXs: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, db, statement("delete_preserved"), through)
 }

@@ -8,8 +8,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var pruneBodiesSQL = statement("prune_bodies")
-
 // pruneBatch is the number of ATXs whose bodies one transaction deletes.
 const pruneBatch = 1000
 
@@ -18,7 +16,7 @@ const pruneBatch = 1000
 // It reports whether there were any.
 func PruneBodies(ctx context.Context, q store.Execer, current wire.EpochID, retain uint32) (bool, error) {
 	for pruned := false; ; pruned = true {
-		tag, err := q.Exec(ctx, pruneBodiesSQL, int64(current), int64(retain), pruneBatch)
+		tag, err := q.Exec(ctx, statement("prune_bodies"), current, retain, pruneBatch)
 		if err != nil {
 			return pruned, fmt.Errorf("prune bodies of ATXs: %w", err)
 		}

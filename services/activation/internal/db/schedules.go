@@ -2,11 +2,11 @@ package db
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -14,11 +14,8 @@ import (
 // returns the row.
 func MergeScheduleTx(
 	ctx context.Context, tx pgx.Tx, id wire.NodeID, st *schedule.State,
-) (row schedule.State, err error) {
-	err = tx.QueryRow(ctx, statement("merge_schedule"), id[:], st.Option, st.Assigned, st.Changed, st.Last).
-		Scan(&row.Option, &row.Assigned, &row.Changed, &row.Last)
-	if err != nil {
-		return row, fmt.Errorf("store schedule of identity: %w", err)
-	}
-	return row, nil
+) (schedule.State, error) {
+	return store.Query[schedule.State](ctx, tx, statement("merge_schedule"), id, st.Option, st.Assigned, st.Changed,
+		st.Last).
+		Into(func(s *schedule.State) []any { return []any{&s.Option, &s.Assigned, &s.Changed, &s.Last} }).One()
 }

@@ -2,7 +2,6 @@ package db
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
@@ -11,9 +10,5 @@ import (
 
 // EndSession stores that a session of the console has ended, and deletes the rows that read.EndedSessions implies.
 func EndSession(ctx context.Context, q store.Execer, r contract.EndSessionRequest) error {
-	_, err := q.Exec(ctx, statement("end_session"), r.Session, r.Operator, r.Expires, read.MaxEndedSessions)
-	if err != nil {
-		return fmt.Errorf("end session: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, q, statement("end_session"), r.Session, r.Operator, r.Expires, read.MaxEndedSessions)
 }

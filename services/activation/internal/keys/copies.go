@@ -15,22 +15,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-const (
-	// requestKeys takes the answer to the last request, and leaves one for the identities $2 that are not retired.
-	// Its answer is read from before the change.
-	requestKeys = `WITH abandoned AS (
-		DELETE FROM key_requests
-		WHERE recipient <> $1 AND (instance = $3 OR instance NOT IN (SELECT instance FROM members))
-	), requested AS (
-		INSERT INTO key_requests (recipient, instance, identities)
-		SELECT $1, $3, string_agg(node_id, '') FROM signing_records
-		WHERE node_id = ANY ($2::bytea[]) AND state <> 'retired' HAVING count(*) > 0
-		ON CONFLICT (recipient) DO UPDATE SET identities = excluded.identities, sealed = NULL
-	) SELECT (SELECT sealed FROM key_requests WHERE recipient = $1)`
-	openRequests  = `SELECT recipient, identities FROM key_requests WHERE sealed IS NULL AND recipient <> $1`
-	answerRequest = `UPDATE key_requests SET sealed = $2 WHERE recipient = $1`
-)
-
 // runCopying exchanges key files with the replicas that have the same transfer secret, until ctx ends. So they need no
 // common volume (ADR 0068).
 func (h *Holder) runCopying(ctx context.Context) error {
@@ -72,9 +56,8 @@ func (h *Holder) copyKeys(ctx context.Context, recipient keyfile.Recipient) erro
 // sendKeys answers the requests of other replicas.
 func (h *Holder) sendKeys(ctx context.Context, self keyfile.Recipient) error {
 	type request struct{ recipient, identities []byte }
-	requests, err := store.Collect(ctx, h.deps.DB, "requests for keys", func(r *request) []any {
-		return []any{&r.recipient, &r.identities}
-	}, openRequests, self.Public())
+	requests, err := store.Query[request](ctx, h.deps.DB, statement("open_requests"), self.Public()).
+		Into(func(r *request) []any { return []any{&r.recipient, &r.identities} }).All()
 	for _, r := range requests {
 		files := h.filesOf(r.identities)
 		if len(files) == 0 {
@@ -82,7 +65,7 @@ func (h *Holder) sendKeys(ctx context.Context, self keyfile.Recipient) error {
 		}
 		sealed, failed := h.cfg.TransferSecret.SealCopies(r.recipient, files)
 		if failed == nil {
-			_, failed = h.deps.DB.Exec(ctx, answerRequest, r.recipient, sealed)
+			_, failed = h.deps.DB.Exec(ctx, statement("answer_request"), r.recipient, sealed)
 		}
 		err = errors.Join(err, failed)
 	}
@@ -105,8 +88,8 @@ func (h *Holder) filesOf(ids []byte) (files []keyfile.Identity) {
 
 // receiveKeys requests keys, and stores those that have arrived.
 func (h *Holder) receiveKeys(ctx context.Context, recipient keyfile.Recipient, missing [][]byte) error {
-	var sealed []byte
-	err := h.deps.DB.QueryRow(ctx, requestKeys, recipient.Public(), missing, h.cfg.Replica).Scan(&sealed)
+	sealed, err := store.Query[[]byte](ctx, h.deps.DB, statement("request_keys"), recipient.Public(), missing,
+		h.cfg.Replica).One()
 	if sealed == nil {
 		return err
 	}

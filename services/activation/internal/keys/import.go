@@ -14,6 +14,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
@@ -178,9 +179,8 @@ func (h *Holder) retire(ctx context.Context, id contract.NamedIdentity) (reply c
 
 // nameOf returns the name of an identity's key file, also if this process has not loaded it; empty if there is none.
 func (h *Holder) nameOf(ctx context.Context, id wire.NodeID) (name string, err error) {
-	if name = h.Name(id); name == "" {
-		err = h.deps.DB.QueryRow(ctx, `SELECT coalesce((SELECT key_file FROM identity_options WHERE node_id = $1), '')`,
-			id[:]).Scan(&name)
+	if name = h.Name(id); name != "" {
+		return name, nil
 	}
-	return name, err
+	return store.Query[string](ctx, h.deps.DB, statement("key_file"), id).One()
 }

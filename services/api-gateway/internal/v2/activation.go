@@ -57,7 +57,7 @@ func atxFilter(
 func activationOf(n *node.Node, a *activation.Listed) *pb.Activation {
 	return &pb.Activation{
 		Id: a.ID[:], SmesherId: a.Node[:], PublishEpoch: uint32(a.PublishEpoch), Coinbase: n.Text(a.Coinbase),
-		Weight: a.Weight, Height: a.Height, NumUnits: a.Units,
+		Weight: a.Weight, Height: a.BaseHeight + a.Ticks, NumUnits: a.Units,
 	}
 }
 

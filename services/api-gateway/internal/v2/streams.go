@@ -36,7 +36,7 @@ func (s *activationStream) Stream(
 	list := func(a activation.ATXDetails) *activation.Listed {
 		return &activation.Listed{
 			ID: a.ID, Node: a.Node, PublishEpoch: a.PublishEpoch, Coinbase: a.Coinbase, Weight: a.Weight,
-			Height: a.Height(), Units: a.Units,
+			BaseHeight: a.BaseHeight, Ticks: a.Ticks, Units: a.Units,
 		}
 	}
 	flow := flow[pb.Activation]{hub: s.hub, kind: live.KindActivations}

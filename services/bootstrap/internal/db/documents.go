@@ -14,16 +14,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL of documents.
-var (
-	documentsSQL      = statement("documents")
-	insertDocumentSQL = statement("insert_document")
-	setSizeSQL        = statement("set_size")
-	insertPieceSQL    = statement("insert_piece")
-	pieceSQL          = statement("piece")
-	deleteOutsideSQL  = statement("delete_outside")
-)
-
 const (
 	idSize = len(wire.ATXID{})
 	// pieceIDs is small, because each download has a piece in memory.
@@ -44,19 +34,10 @@ type Document struct {
 
 // Documents returns all documents by their names.
 func Documents(ctx context.Context, q store.Querier) (map[string]Document, error) {
-	rows, err := q.Query(ctx, documentsSQL)
-	if err != nil {
-		return nil, fmt.Errorf("read documents: %w", err)
-	}
 	out := make(map[string]Document)
-	var d Document
-	if _, err := pgx.ForEachRow(rows, []any{&d.Epoch, &d.Kind, store.Fixed(d.Beacon[:]), &d.IDs}, func() error {
+	return out, store.Query[Document](ctx, q, statement("documents")).Each(func(d Document) {
 		out[bootstrap.Name(d.Epoch, d.Kind)] = d
-		return nil
-	}); err != nil {
-		return nil, fmt.Errorf("read documents: %w", err)
-	}
-	return out, nil
+	})
 }
 
 // Insert stores a document with the ids of its active set, if it is one. It reports false if the document exists.
@@ -66,7 +47,7 @@ func Insert(ctx context.Context, db *store.DB, d Document, set iter.Seq2[[]wire.
 		if err := store.RequireDurable(ctx, tx); err != nil {
 			return err
 		}
-		tag, err := tx.Exec(ctx, insertDocumentSQL, int64(d.Epoch), string(d.Kind), d.Beacon[:])
+		tag, err := tx.Exec(ctx, statement("insert_document"), d.Epoch, string(d.Kind), d.Beacon)
 		if added = tag.RowsAffected() > 0; err != nil || !added || d.Kind != bootstrap.ActiveSetOnly {
 			return err
 		}
@@ -89,7 +70,7 @@ func insertSetTx(ctx context.Context, tx pgx.Tx, epoch wire.EpochID, set iter.Se
 			for i := range piece {
 				raw = append(raw, piece[i][:]...)
 			}
-			if _, err := tx.Exec(ctx, insertPieceSQL, int64(epoch), size, raw); err != nil {
+			if err := store.Exec(ctx, tx, statement("insert_piece"), epoch, size, raw); err != nil {
 				return err
 			}
 			size += len(piece)
@@ -98,8 +79,7 @@ func insertSetTx(ctx context.Context, tx pgx.Tx, epoch wire.EpochID, set iter.Se
 	if size == 0 {
 		return ErrEmpty
 	}
-	_, err := tx.Exec(ctx, setSizeSQL, int64(epoch), size)
-	return err
+	return store.Exec(ctx, tx, statement("set_size"), epoch, size)
 }
 
 // ActiveSet yields the ids of a document. It holds no connection while the caller uses one.
@@ -107,7 +87,7 @@ func ActiveSet(ctx context.Context, q store.Querier, d Document) iter.Seq2[wire.
 	return func(yield func(wire.ATXID, error) bool) {
 		var raw []byte
 		for start := 0; start < d.IDs; start += len(raw) / idSize {
-			if err := q.QueryRow(ctx, pieceSQL, int64(d.Epoch), start).Scan(&raw); err != nil {
+			if err := q.QueryRow(ctx, statement("piece"), d.Epoch, start).Scan(&raw); err != nil {
 				yield(wire.ATXID{}, fmt.Errorf("read active set of epoch %d: %w", d.Epoch, err))
 				return
 			}
@@ -122,8 +102,5 @@ func ActiveSet(ctx context.Context, q store.Querier, d Document) iter.Seq2[wire.
 
 // DeleteOutside deletes the documents about all epochs but those from first to last.
 func DeleteOutside(ctx context.Context, db *store.DB, first, last wire.EpochID) error {
-	if _, err := db.Exec(ctx, deleteOutsideSQL, int64(first), int64(last)); err != nil {
-		return fmt.Errorf("delete documents: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, db, statement("delete_outside"), first, last)
 }

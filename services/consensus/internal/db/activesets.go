@@ -14,18 +14,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var (
-	activeSetSQL          = statement("activeset")
-	insertActiveSetSQL    = statement("insert_activeset")
-	linkPieceSQL          = statement("link_piece")
-	insertPieceSQL        = statement("insert_piece")
-	piecesSQL             = statement("pieces")
-	pieceIDsSQL           = statement("piece_ids")
-	retainActiveSetsSQL   = statement("retain_activesets")
-	evictActiveSetsSQL    = statement("evict_activesets")
-	deleteUnusedPiecesSQL = statement("delete_unused_pieces")
-)
-
 // Limits for unused sets, in ids. Any peer with an ATX can name sets that it invents.
 const (
 	unusedOfPeer = 4 * wire.MaxActiveSet
@@ -51,7 +39,7 @@ type ActiveSet struct {
 // it is retained at once.
 func (q queries) InsertActiveSet(ctx context.Context, set ActiveSet, peer string, ids iter.Seq[[]wire.ATXID]) error {
 	err := store.InTx(ctx, q, func(tx pgx.Tx) error {
-		tag, err := tx.Exec(ctx, insertActiveSetSQL, set.ID[:], int64(set.Epoch), set.Size, peer)
+		tag, err := tx.Exec(ctx, statement("insert_activeset"), set.ID, set.Epoch, set.Size, peer)
 		if err != nil || tag.RowsAffected() == 0 {
 			return err
 		}
@@ -72,9 +60,9 @@ func insertPieces(ctx context.Context, tx pgx.Tx, set ActiveSet, ids iter.Seq[[]
 	whole, start := setstream.NewHasher(), 0
 	for piece := range setstream.Cut(ids) {
 		hash := setstream.Hash(piece)
-		tag, err := tx.Exec(ctx, linkPieceSQL, set.ID[:], start, hash[:])
+		tag, err := tx.Exec(ctx, statement("link_piece"), set.ID, start, hash)
 		if err == nil && tag.RowsAffected() == 0 {
-			_, err = tx.Exec(ctx, insertPieceSQL, set.ID[:], start, hash[:], setstream.Bytes(piece))
+			_, err = tx.Exec(ctx, statement("insert_piece"), set.ID, start, hash, setstream.Bytes(piece))
 		}
 		if err != nil {
 			return err
@@ -89,7 +77,7 @@ func insertPieces(ctx context.Context, tx pgx.Tx, set ActiveSet, ids iter.Seq[[]
 }
 
 func (q queries) evictActiveSets(ctx context.Context) error {
-	tag, err := q.Exec(ctx, evictActiveSetsSQL, unusedOfPeer, unusedOfAll, minUnused)
+	tag, err := q.Exec(ctx, statement("evict_activesets"), unusedOfPeer, unusedOfAll, minUnused)
 	if err != nil {
 		return fmt.Errorf("delete unused active sets: %w", err)
 	}
@@ -100,7 +88,7 @@ func (q queries) evictActiveSets(ctx context.Context) error {
 }
 
 func (q queries) deleteUnusedPieces(ctx context.Context) error {
-	return exec(ctx, q, "delete pieces of active sets", deleteUnusedPiecesSQL)
+	return store.Exec(ctx, q, statement("delete_unused_pieces"))
 }
 
 // RetainActiveSets retains sets until their epoch and that of a ballot are pruned, and returns those that are not
@@ -111,38 +99,16 @@ func (q queries) RetainActiveSets(
 	if len(hashes) == 0 {
 		return nil, nil
 	}
-	var hash []byte
-	rows, err := q.Query(ctx, retainActiveSetsSQL, store.Column(hashes, func(h *wire.Hash32) []byte { return h[:] }),
-		int64(ballot))
-	if err == nil {
-		_, err = pgx.ForEachRow(rows, []any{&hash}, func() error {
-			absent = append(absent, wire.Hash32(hash))
-			return nil
-		})
-	}
-	if err != nil {
-		return nil, fmt.Errorf("retain active sets: %w", err)
-	}
-	return absent, nil
+	return store.Query[wire.Hash32](ctx, q, statement("retain_activesets"), hashes, ballot).All()
 }
 
 // ActiveSet describes a set; nil if it is not stored.
 func (q queries) ActiveSet(ctx context.Context, hash wire.Hash32) (*ActiveSet, error) {
-	return q.activeSet(ctx, activeSetSQL, hash[:])
+	return q.activeSet(ctx, statement("activeset"), hash)
 }
 
 func (q queries) activeSet(ctx context.Context, sql string, key any) (*ActiveSet, error) {
-	var id []byte
-	var set ActiveSet
-	err := q.QueryRow(ctx, sql, key).Scan(&id, &set.Epoch, &set.Size)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read active set: %w", err)
-	}
-	set.ID = wire.Hash32(id)
-	return &set, nil
+	return store.Query[ActiveSet](ctx, q, sql, key).OrNil()
 }
 
 // ActiveSetIDs is consensus.ActiveSetIDs.
@@ -160,13 +126,12 @@ type Piece struct {
 
 // Pieces reads the pieces of a set in their order; none if it is not stored.
 func (q queries) Pieces(ctx context.Context, set wire.Hash32) ([]Piece, error) {
-	return store.Collect(ctx, q, "pieces of an active set",
-		func(p *Piece) []any { return []any{store.Fixed(p.Hash[:]), &p.Start, &p.Size} }, piecesSQL, set[:])
+	return store.Query[Piece](ctx, q, statement("pieces"), set).All()
 }
 
 // PieceIDs reads the ids of a piece. The error is consensus.ErrNoActiveSet if the set is no longer stored.
 func (q queries) PieceIDs(ctx context.Context, set wire.Hash32, piece Piece) ([]wire.ATXID, error) {
-	raw, err := one[[]byte](ctx, q, pieceIDsSQL, set[:], piece.Start)
+	raw, err := store.Query[[]byte](ctx, q, statement("piece_ids"), set, piece.Start).One()
 	if errors.Is(err, pgx.ErrNoRows) {
 		err = consensus.ErrNoActiveSet
 	}
@@ -187,13 +152,10 @@ type SetWeight struct {
 
 // InsertSetWeight stores a weight in the place of the oldest.
 func (q queries) InsertSetWeight(ctx context.Context, w SetWeight) error {
-	return exec(ctx, q, "store weight of a set", statement("insert_set_weight"),
-		w.Set[:], int64(w.Weight), MaxSetWeights)
+	return store.Exec(ctx, q, statement("insert_set_weight"), w.Set, w.Weight, MaxSetWeights)
 }
 
 // SetWeights reads all, the oldest first.
 func (q queries) SetWeights(ctx context.Context) ([]SetWeight, error) {
-	return store.Collect(ctx, q, "weights of sets",
-		func(w *SetWeight) []any { return []any{store.Fixed(w.Set[:]), store.Unsigned(&w.Weight)} },
-		statement("set_weights"))
+	return store.Query[SetWeight](ctx, q, statement("set_weights")).All()
 }

@@ -4,15 +4,16 @@ import (
 	"context"
 
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // InsertAttempt stores how proposing ended in a layer.
 func (q queries) InsertAttempt(ctx context.Context, layer wire.LayerID, outcome consensus.Attempt) error {
-	return exec(ctx, q, "store outcome of proposing", insertAttemptSQL, int64(layer), string(outcome))
+	return store.Exec(ctx, q, statement("insert_attempt"), layer, string(outcome))
 }
 
 // PruneAttempts deletes those before a layer.
 func (q queries) PruneAttempts(ctx context.Context, oldest wire.LayerID) error {
-	return exec(ctx, q, "prune outcomes of proposing", pruneAttemptsSQL, int64(oldest))
+	return store.Exec(ctx, q, statement("prune_attempts"), oldest)
 }

@@ -2,7 +2,6 @@ package db
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -10,11 +9,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
-)
-
-var (
-	signedBallotsSQL      = statement("signed_ballots")
-	insertEquivocationSQL = statement("insert_equivocation")
 )
 
 // Ballot is a row of ballots.
@@ -35,8 +29,7 @@ func DecodeBallot(blob []byte) (Ballot, error) {
 
 // InsertBallots stores ballots and their digests; known ones do not change. It requires a transaction.
 func (q queries) InsertBallots(ctx context.Context, rows []Ballot) error {
-	ids, err := store.Collect(ctx, q, "ids of stored ballots",
-		func(id *wire.BallotID) []any { return []any{store.Fixed(id[:])} }, insertBallotsSQL,
+	inserted, err := store.Set[wire.BallotID](ctx, q, statement("insert_ballots"),
 		store.Column(rows, func(r *Ballot) int64 { return int64(r.Decoded.Layer) }),
 		store.Column(rows, func(r *Ballot) []byte { return r.ID[:] }),
 		store.Column(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] }),
@@ -45,11 +38,7 @@ func (q queries) InsertBallots(ctx context.Context, rows []Ballot) error {
 	if err != nil {
 		return err
 	}
-	inserted := make(map[wire.BallotID]bool, len(ids))
-	for _, id := range ids {
-		inserted[id] = true
-	}
-	fresh := make([]Ballot, 0, len(ids))
+	fresh := make([]Ballot, 0, len(inserted))
 	for _, r := range rows {
 		if inserted[r.ID] {
 			fresh, inserted[r.ID] = append(fresh, r), false
@@ -64,111 +53,59 @@ func CopyBallotsTx(ctx context.Context, tx pgx.Tx, rows []Ballot) error {
 	if err != nil {
 		return err
 	}
-	_, err = tx.CopyFrom(ctx, pgx.Identifier{"consensus", "ballots"}, []string{"layer", "id", "atx", "first", "blob"},
-		pgx.CopyFromSlice(len(rows), func(i int) ([]any, error) {
-			b := rows[i].Decoded
-			return []any{int64(b.Layer), rows[i].ID[:], b.AtxID[:], b.EpochData != nil, rows[i].Blob}, nil
-		}))
+	err = store.CopyTx(ctx, tx, "consensus.ballots", rows, func(b *Ballot) []any {
+		return []any{b.Decoded.Layer, b.ID, b.Decoded.AtxID, b.Decoded.EpochData != nil, b.Blob}
+	}, "layer", "id", "atx", "first", "blob")
 	if err != nil {
-		return fmt.Errorf("copy ballots: %w", err)
+		return err
 	}
-	_, err = tx.CopyFrom(ctx, pgx.Identifier{"consensus", "digests"}, []string{"layer", "digest"},
-		pgx.CopyFromSlice(len(digests), func(i int) ([]any, error) {
-			return []any{int64(digests[i].Layer), digests[i].Raw}, nil
-		}))
-	if err != nil {
-		return fmt.Errorf("copy digests: %w", err)
-	}
-	return nil
+	return store.CopyTx(ctx, tx, "consensus.digests", digests, func(d *Digest) []any {
+		return []any{d.Layer, d.Raw}
+	}, "layer", "digest")
 }
 
 // BallotsOfSlots reads a stored ballot for each layer and ATX of the given ones, to find equivocations.
 func (q queries) BallotsOfSlots(ctx context.Context, rows []Ballot) ([]*wire.Ballot, error) {
-	return ballots(ctx, q, ballotsOfSlotsSQL,
+	return store.Query[*wire.Ballot](ctx, q, statement("ballots_of_slots"),
 		store.Column(rows, func(r *Ballot) int64 { return int64(r.Decoded.Layer) }),
-		store.Column(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] }))
+		store.Column(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] })).All()
 }
 
 // InsertEquivocation stores a proof, unless there is one against its identity.
 func (q queries) InsertEquivocation(ctx context.Context, proof *wire.MalfeasanceProof) error {
 	node := proof.Data.MaliciousID()
-	return exec(ctx, q, "store equivocation", insertEquivocationSQL, node[:], codec.MustEncode(proof))
+	return store.Exec(ctx, q, statement("insert_equivocation"), node, codec.MustEncode(proof))
 }
 
 // Equivocations reads the stored proofs, ascending by identity.
 func (q queries) Equivocations(ctx context.Context) ([]*wire.MalfeasanceProof, error) {
-	return decodeAll[wire.MalfeasanceProof](ctx, q, "equivocations", equivocationsSQL)
+	return store.Query[*wire.MalfeasanceProof](ctx, q, statement("equivocations")).All()
 }
 
 // ReferenceBallots reads the earliest ballot with epoch data in a range of layers, of each ATX that has one.
 func (q queries) ReferenceBallots(
 	ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID,
 ) ([]*wire.Ballot, error) {
-	return ballots(ctx, q, referencesSQL, store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }),
-		int64(from), int64(to), true)
-}
-
-func ballots(ctx context.Context, q store.Querier, sql string, args ...any) ([]*wire.Ballot, error) {
-	return decodeAll[wire.Ballot](ctx, q, "ballots", sql, args...)
-}
-
-// decodeAll reads a column of encoded objects.
-func decodeAll[T any, P codec.Pointer[T]](
-	ctx context.Context, q store.Querier, what, sql string, args ...any,
-) ([]*T, error) {
-	blobs, err := store.Collect(ctx, q, what, func(b *[]byte) []any { return []any{b} }, sql, args...)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]*T, len(blobs))
-	for i, blob := range blobs {
-		out[i] = new(T)
-		if err := codec.Decode(blob, P(out[i])); err != nil {
-			return nil, fmt.Errorf("read %s: %w", what, err)
-		}
-	}
-	return out, nil
+	return store.Query[*wire.Ballot](ctx, q, statement("references"), atxs, from, to, true).All()
 }
 
 // LastBallotLayer is the highest layer with a ballot, or 0.
 func (q queries) LastBallotLayer(ctx context.Context) (wire.LayerID, error) {
-	n, err := one[int64](ctx, q, maxBallotLayerSQL)
-	return wire.LayerID(n), err
+	return store.Query[wire.LayerID](ctx, q, statement("max_ballot_layer")).One()
 }
 
 // FirstAppliedBlock reads the block of the lowest non-empty layer that the state
 // applied in a range of layers; nil if there is none.
 func (q queries) FirstAppliedBlock(ctx context.Context, from, to wire.LayerID) (*wire.Block, error) {
-	blob, err := one[[]byte](ctx, q, firstAppliedBlockSQL, int64(from), int64(to))
-	if errors.Is(err, pgx.ErrNoRows) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	b := new(wire.Block)
-	return b, codec.Decode(blob, b)
-}
-
-// one reads a single value.
-func one[T any](ctx context.Context, q store.Querier, sql string, args ...any) (v T, err error) {
-	rows, err := q.Query(ctx, sql, args...)
-	if err != nil {
-		return v, fmt.Errorf("query: %w", err)
-	}
-	return pgx.CollectExactlyOneRow(rows, pgx.RowTo[T])
+	return store.Query[wire.Block](ctx, q, statement("first_applied_block"), from, to).OrNil()
 }
 
 // SignedBallots reads the ballot with the highest layer of each ATX that has one.
 func (q queries) SignedBallots(ctx context.Context, atxs []wire.ATXID) ([]*wire.Ballot, error) {
-	return ballots(ctx, q, signedBallotsSQL, store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }))
+	return store.Query[*wire.Ballot](ctx, q, statement("signed_ballots"), atxs).All()
 }
 
 // Ballot reads one; nil if it is not stored.
 func (q queries) Ballot(ctx context.Context, id wire.BallotID) (*wire.Ballot, error) {
-	found, err := ballots(ctx, q, statement("ballot"), id[:])
-	if len(found) == 0 {
-		return nil, err
-	}
-	return found[0], nil
+	return store.Query[wire.Ballot](ctx, q, statement("ballot"), id).OrNil()
 }

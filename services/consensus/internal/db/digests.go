@@ -11,14 +11,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var (
-	insertDigestsSQL      = statement("insert_digests")
-	digestsSQL            = statement("digests")
-	scatteredLayersSQL    = statement("scattered_layers")
-	deleteDigestsSQL      = statement("delete_digests")
-	insertMergedDigestSQL = statement("insert_merged_digest")
-)
-
 // Digest is a row of digests: what the tortoise needs of some ballots of a layer.
 type Digest struct {
 	Layer wire.LayerID
@@ -48,15 +40,14 @@ func (q queries) insertDigests(ctx context.Context, rows []Ballot) error {
 	if err != nil || len(digests) == 0 {
 		return err
 	}
-	return exec(ctx, q, "store digests", insertDigestsSQL,
+	return store.Exec(ctx, q, statement("insert_digests"),
 		store.Column(digests, func(d *Digest) int64 { return int64(d.Layer) }),
 		store.Column(digests, func(d *Digest) []byte { return d.Raw }))
 }
 
 // Digests reads the digests of a range of layers, ascending by layer and then by age.
 func (q queries) Digests(ctx context.Context, from, to wire.LayerID) ([]Digest, error) {
-	return store.Collect(ctx, q, "digests", func(d *Digest) []any { return []any{&d.Layer, &d.Raw} },
-		digestsSQL, int64(from), int64(to))
+	return store.Query[Digest](ctx, q, statement("digests"), from, to).All()
 }
 
 // Limits of MergeDigests. A few digests in a layer cost a start nothing. The ballots of a full layer
@@ -69,8 +60,8 @@ const (
 // MergeDigests replaces the digests of each layer of a range by one, if it has many: proposals
 // arrive one by one. It requires a transaction.
 func (q queries) MergeDigests(ctx context.Context, from, to wire.LayerID) error {
-	layers, err := store.Collect(ctx, q, "layers with many digests", func(l *wire.LayerID) []any { return []any{l} },
-		scatteredLayersSQL, int64(from), int64(to), fewDigests, maxMergedBytes)
+	layers, err := store.Query[wire.LayerID](ctx, q, statement("scattered_layers"), from, to, fewDigests,
+		maxMergedBytes).All()
 	for i := 0; i < len(layers) && err == nil; i++ {
 		err = q.mergeLayer(ctx, layers[i])
 	}
@@ -82,8 +73,9 @@ func (q queries) mergeLayer(ctx context.Context, layer wire.LayerID) error {
 		seq int64
 		raw []byte
 	}
-	parts, err := store.Collect(ctx, q, "digests", func(p *part) []any { return []any{&p.seq, &p.raw} },
-		deleteDigestsSQL, int64(layer))
+	parts, err := store.Query[part](ctx, q, statement("delete_digests"), layer).Into(func(p *part) []any {
+		return []any{&p.seq, &p.raw}
+	}).All()
 	if err != nil || len(parts) == 0 {
 		return err
 	}
@@ -98,7 +90,7 @@ func (q queries) mergeLayer(ctx context.Context, layer wire.LayerID) error {
 		return err
 	}
 	// With the oldest number it stays before a digest that is being written meanwhile.
-	return exec(ctx, q, "store merged digest", insertMergedDigestSQL, int64(layer), parts[0].seq, merged)
+	return store.Exec(ctx, q, statement("insert_merged_digest"), layer, parts[0].seq, merged)
 }
 
 // digestRun is the number of layers whose digests are read at a time: 5 MB on mainnet.

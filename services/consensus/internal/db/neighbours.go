@@ -65,7 +65,7 @@ func (q queries) LastAppliedBlock(ctx context.Context) (wire.LayerID, error) {
 }
 
 func (q queries) AppliedFrom(ctx context.Context, from wire.LayerID) ([]state.Applied, error) {
-	return state.AppliedFrom(ctx, q, from)
+	return state.AppliedBetween(ctx, q, from, state.Latest)
 }
 
 func (q queries) TransactionsByID(ctx context.Context, ids []wire.TransactionID) ([]state.Transaction, error) {

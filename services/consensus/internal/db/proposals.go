@@ -16,7 +16,7 @@ type Proposal struct {
 
 // InsertProposals stores proposals for peers; known ones do not change.
 func (q queries) InsertProposals(ctx context.Context, rows ...Proposal) error {
-	return exec(ctx, q, "store proposals", insertProposalsSQL,
+	return store.Exec(ctx, q, statement("insert_proposals"),
 		store.Column(rows, func(r *Proposal) []byte { return r.ID[:] }),
 		store.Column(rows, func(r *Proposal) int64 { return int64(r.Layer) }),
 		store.Column(rows, func(r *Proposal) []byte { return r.Blob }))
@@ -24,10 +24,10 @@ func (q queries) InsertProposals(ctx context.Context, rows ...Proposal) error {
 
 // Proposals reads the encoded proposals of a layer, ascending by id.
 func (q queries) Proposals(ctx context.Context, layer wire.LayerID) ([][]byte, error) {
-	return store.Collect(ctx, q, "proposals", func(b *[]byte) []any { return []any{b} }, proposalsSQL, int64(layer))
+	return store.Query[[]byte](ctx, q, statement("proposals"), layer).All()
 }
 
 // DeleteProposals deletes the proposals of layers before one.
 func (q queries) DeleteProposals(ctx context.Context, layer wire.LayerID) error {
-	return exec(ctx, q, "delete proposals", deleteProposalsSQL, int64(layer))
+	return store.Exec(ctx, q, statement("delete_proposals"), layer)
 }

@@ -4,17 +4,18 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // PruneCertificates deletes the bytes of the certificates before a layer. Their blocks stay hare's outputs.
 func (q queries) PruneCertificates(ctx context.Context, oldest wire.LayerID) error {
-	return exec(ctx, q, "prune certificates", pruneCertificatesSQL, int64(oldest))
+	return store.Exec(ctx, q, statement("prune_certificates"), oldest)
 }
 
 // PruneEpochs deletes the active sets before an epoch, and the schedules that were made of them.
 func (q queries) PruneEpochs(ctx context.Context, oldest wire.EpochID) error {
-	if err := exec(ctx, q, "prune active sets", pruneEpochsSQL, int64(oldest)); err != nil {
+	if err := store.Exec(ctx, q, statement("prune_epochs"), oldest); err != nil {
 		return err
 	}
 	return q.deleteUnusedPieces(ctx)
@@ -27,7 +28,7 @@ const pruneLayers = 8
 // reports whether there were any.
 func (q queries) PruneBallots(ctx context.Context, oldest wire.LayerID) (bool, error) {
 	for pruned := false; ; pruned = true {
-		tag, err := q.Exec(ctx, pruneBallotsSQL, int64(oldest), pruneLayers)
+		tag, err := q.Exec(ctx, statement("prune_ballots"), oldest, pruneLayers)
 		if err != nil {
 			return pruned, fmt.Errorf("prune ballots: %w", err)
 		}

@@ -3,10 +3,10 @@ package db
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -36,34 +36,17 @@ type EpochBeacon struct {
 // CopyResultsTx stores rows that are not stored yet.
 func CopyResultsTx(ctx context.Context, tx pgx.Tx, r *Results) error {
 	return cmp.Or(
-		copyResults(ctx, tx, "layers", r.Layers, func(l *Layer) []any {
-			var hash []byte
-			if l.Hash != nil {
-				hash = l.Hash[:]
-			}
-			return []any{int64(l.Layer), l.Coin, l.Processed, hash}
+		store.CopyTx(ctx, tx, "layers", r.Layers, func(l *Layer) []any {
+			return []any{l.Layer, l.Coin, l.Processed, l.Hash}
 		}, "layer", "weak_coin", "processed", "aggregated_hash"),
-		copyResults(ctx, tx, "block_validity", r.Validity, func(v *Validity) []any {
-			return []any{v.Block[:], int64(v.Layer), v.Valid}
+		store.CopyTx(ctx, tx, "block_validity", r.Validity, func(v *Validity) []any {
+			return []any{v.Block, v.Layer, v.Valid}
 		}, "block", "layer", "valid"),
-		copyResults(ctx, tx, "certificates", r.Outputs, func(o *Output) []any {
-			return []any{int64(o.Layer), o.Block[:], o.Certificate, o.Valid}
+		store.CopyTx(ctx, tx, "certificates", r.Outputs, func(o *Output) []any {
+			return []any{o.Layer, o.Block, o.Certificate, o.Valid}
 		}, "layer", "block", "blob", "valid"),
-		copyResults(ctx, tx, "beacons", r.Beacons, func(b *EpochBeacon) []any {
-			return []any{int64(b.Epoch), b.Beacon[:]}
+		store.CopyTx(ctx, tx, "beacons", r.Beacons, func(b *EpochBeacon) []any {
+			return []any{b.Epoch, b.Beacon}
 		}, "epoch", "beacon"),
 	)
-}
-
-func copyResults[T any](
-	ctx context.Context, tx pgx.Tx, table string, rows []T, values func(*T) []any, columns ...string,
-) error {
-	if len(rows) == 0 {
-		return nil
-	}
-	source := pgx.CopyFromSlice(len(rows), func(i int) ([]any, error) { return values(&rows[i]), nil })
-	if _, err := tx.CopyFrom(ctx, pgx.Identifier{table}, columns, source); err != nil {
-		return fmt.Errorf("store %s: %w", table, err)
-	}
-	return nil
 }

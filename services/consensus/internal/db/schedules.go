@@ -2,10 +2,7 @@ package db
 
 import (
 	"context"
-	"errors"
 	"fmt"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -15,8 +12,7 @@ import (
 func (q queries) References(
 	ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID,
 ) ([]*wire.Ballot, error) {
-	return ballots(ctx, q, referencesSQL, store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }),
-		int64(from), int64(to), false)
+	return store.Query[*wire.Ballot](ctx, q, statement("references"), atxs, from, to, false).All()
 }
 
 // Owner is an identity with its ATX.
@@ -30,23 +26,9 @@ type Owner struct {
 func (q queries) LastBallots(
 	ctx context.Context, owners []Owner, from, to wire.LayerID,
 ) (map[wire.NodeID]wire.LayerID, error) {
-	rows, err := q.Query(ctx, lastBallotsSQL,
+	return store.Map[wire.NodeID, wire.LayerID](ctx, q, statement("last_ballots"),
 		store.Column(owners, func(o *Owner) []byte { return o.Atx[:] }),
-		store.Column(owners, func(o *Owner) []byte { return o.Node[:] }), int64(from), int64(to))
-	if err != nil {
-		return nil, fmt.Errorf("read last ballots: %w", err)
-	}
-	out := make(map[wire.NodeID]wire.LayerID)
-	var node []byte
-	var layer int64
-	_, err = pgx.ForEachRow(rows, []any{&node, &layer}, func() error {
-		out[wire.NodeID(node)] = wire.LayerID(layer)
-		return nil
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read last ballots: %w", err)
-	}
-	return out, nil
+		store.Column(owners, func(o *Owner) []byte { return o.Node[:] }), from, to)
 }
 
 // PreparedSet is the active set that this node's first ballots of an epoch name.
@@ -60,22 +42,18 @@ type PreparedSet struct {
 
 // InsertPreparedSet makes a stored set that of the epoch, unless the epoch has one.
 func (q queries) InsertPreparedSet(ctx context.Context, p *PreparedSet) error {
-	return exec(ctx, q, "store prepared set", upsertPreparedSQL, int64(p.Epoch), p.Hash[:], int64(p.Weight))
+	return store.Exec(ctx, q, statement("upsert_prepared_set"), p.Epoch, p.Hash, p.Weight)
 }
 
 // PreparedSet reads the epoch's set; nil if none was prepared.
 func (q queries) PreparedSet(ctx context.Context, epoch wire.EpochID) (*PreparedSet, error) {
-	var hash []byte
-	var weight int64
-	var size int
-	err := q.QueryRow(ctx, preparedSetSQL, int64(epoch)).Scan(&hash, &weight, &size)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return nil, nil
+	set, err := store.Query[PreparedSet](ctx, q, statement("prepared_set"), epoch).Into(func(p *PreparedSet) []any {
+		return []any{&p.Hash, &p.Weight, &p.Size}
+	}).OrNil()
+	if set != nil {
+		set.Epoch = epoch
 	}
-	if err != nil {
-		return nil, fmt.Errorf("read prepared set: %w", err)
-	}
-	return &PreparedSet{Epoch: epoch, Hash: wire.Hash32(hash), Weight: uint64(weight), Size: size}, nil
+	return set, err
 }
 
 // Schedule holds an identity's proofs of eligibility in an epoch, by slot.
@@ -96,7 +74,7 @@ func (s *Schedule) bytes() []byte {
 
 // InsertSchedules stores schedules, and replaces earlier ones.
 func (q queries) InsertSchedules(ctx context.Context, epoch wire.EpochID, rows []Schedule) error {
-	return exec(ctx, q, "store schedules", insertSchedulesSQL, int64(epoch),
+	return store.Exec(ctx, q, statement("insert_schedules"), epoch,
 		store.Column(rows, func(r *Schedule) []byte { return r.Node[:] }),
 		store.Column(rows, func(r *Schedule) []byte { return r.Atx[:] }),
 		store.Column(rows, func(r *Schedule) []byte { return r.Beacon[:] }),
@@ -105,64 +83,33 @@ func (q queries) InsertSchedules(ctx context.Context, epoch wire.EpochID, rows [
 
 // Schedules reads the schedules of identities in an epoch.
 func (q queries) Schedules(ctx context.Context, epoch wire.EpochID, nodes []wire.NodeID) ([]Schedule, error) {
-	rows, err := q.Query(ctx, schedulesSQL, int64(epoch),
-		store.Column(nodes, func(n *wire.NodeID) []byte { return n[:] }))
-	if err != nil {
-		return nil, fmt.Errorf("read schedules: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s Schedule, err error) {
-		var node, atx, beacon, proofs []byte
-		if err = row.Scan(&node, &atx, &beacon, &proofs); err != nil {
-			return s, err
+	var out []Schedule
+	var proofs []byte
+	err := store.Query[Schedule](ctx, q, statement("schedules"), epoch, nodes).Into(func(s *Schedule) []any {
+		return []any{&s.Node, &s.Atx, &s.Beacon, &proofs}
+	}).Each(func(s Schedule) {
+		for size := len(wire.VrfSignature{}); len(proofs) >= size; proofs = proofs[size:] {
+			s.Proofs = append(s.Proofs, wire.VrfSignature(proofs))
 		}
-		s = Schedule{Node: wire.NodeID(node), Atx: wire.ATXID(atx), Beacon: wire.Beacon(beacon)}
-		const size = len(wire.VrfSignature{})
-		for ; len(proofs) >= size; proofs = proofs[size:] {
-			s.Proofs = append(s.Proofs, wire.VrfSignature(proofs[:size]))
-		}
-		return s, nil
+		out = append(out, s)
 	})
-	if err != nil {
-		return nil, fmt.Errorf("read schedules: %w", err)
-	}
-	return out, nil
+	return out, err
 }
 
 // MarkBuilt records that ballots for the layer will be signed, and returns the
 // identities that may have one. The others have one in the layer or above.
 func (q queries) MarkBuilt(ctx context.Context, layer wire.LayerID, nodes []wire.NodeID) (map[wire.NodeID]bool, error) {
-	rows, err := q.Query(ctx, markBuiltSQL, store.Column(nodes, func(n *wire.NodeID) []byte { return n[:] }),
-		int64(layer))
-	if err != nil {
-		return nil, fmt.Errorf("mark built: %w", err)
-	}
-	fresh := make(map[wire.NodeID]bool, len(nodes))
-	var node []byte
-	_, err = pgx.ForEachRow(rows, []any{&node}, func() error {
-		fresh[wire.NodeID(node)] = true
-		return nil
-	})
-	if err != nil {
-		return nil, fmt.Errorf("mark built: %w", err)
-	}
-	return fresh, nil
+	return store.Set[wire.NodeID](ctx, q, statement("mark_built"), nodes, layer)
 }
 
 // AggregatedHash reads the hash with which the state applied a layer; zero if it has not.
 func (q queries) AggregatedHash(ctx context.Context, layer wire.LayerID) (h wire.Hash32, err error) {
-	raw, err := one[[]byte](ctx, q, aggregatedHashSQL, int64(layer))
-	if errors.Is(err, pgx.ErrNoRows) {
-		return h, nil
-	}
-	if err != nil {
-		return h, fmt.Errorf("read aggregated hash: %w", err)
-	}
-	return wire.Hash32(raw), nil
+	return store.Query[wire.Hash32](ctx, q, statement("aggregated_hash"), layer).OrZero()
 }
 
 // ValidOutputs counts the layers of a range that have a valid output of hare.
 func (q queries) ValidOutputs(ctx context.Context, from, to wire.LayerID) (int, error) {
-	n, err := one[int64](ctx, q, validOutputsSQL, int64(from), int64(to))
+	n, err := store.Query[int64](ctx, q, statement("valid_outputs"), from, to).One()
 	if err != nil {
 		return 0, fmt.Errorf("count hare outputs: %w", err)
 	}

@@ -27,7 +27,7 @@ type Server struct {
 // ones return what is stored, or ErrSchedule if schedule differs.
 func Claim(ctx context.Context, db *store.DB, offer Server, schedule string) (Server, error) {
 	_, err := db.Exec(ctx,
-		`INSERT INTO server (seed, pow_challenge, schedule) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`,
+		statement("insert_server"),
 		offer.Key.Seed(), offer.PowChallenge, schedule)
 	if err != nil {
 		return Server{}, fmt.Errorf("write server identity: %w", err)
@@ -35,7 +35,7 @@ func Claim(ctx context.Context, db *store.DB, offer Server, schedule string) (Se
 	var seed []byte
 	var stored string
 	var s Server
-	if err := db.QueryRow(ctx, `SELECT seed, pow_challenge, schedule FROM server`).Scan(&seed, &s.PowChallenge,
+	if err := db.QueryRow(ctx, statement("server")).Scan(&seed, &s.PowChallenge,
 		&stored); err != nil {
 		return Server{}, fmt.Errorf("read server identity: %w", err)
 	}
@@ -95,31 +95,16 @@ func (w *pieceWriter) flush(n int) error {
 }
 
 // ProofSize returns the length of the response for a round; 0 if it has no proof.
-func ProofSize(ctx context.Context, db *store.DB, round uint32) (size int64, err error) {
-	err = db.QueryRow(ctx, statement("proof_size"), int64(round)).Scan(&size)
-	if err != nil && !store.NotFound(err) {
-		return 0, fmt.Errorf("read proof of round %d: %w", round, err)
-	}
-	return size, nil
+func ProofSize(ctx context.Context, db *store.DB, round uint32) (int64, error) {
+	return store.Query[int64](ctx, db, statement("proof_size"), round).OrZero()
 }
 
 // ProofPiece returns the piece of that response which starts at a multiple of PieceSize.
-func ProofPiece(ctx context.Context, db *store.DB, round uint32, start int64) (piece []byte, err error) {
-	if err := db.QueryRow(ctx, statement("proof_piece"), int64(round), start).Scan(&piece); err != nil {
-		return nil, fmt.Errorf("read proof of round %d at %d: %w", round, start, err)
-	}
-	return piece, nil
+func ProofPiece(ctx context.Context, db *store.DB, round uint32, start int64) ([]byte, error) {
+	return store.Query[[]byte](ctx, db, statement("proof_piece"), round, start).One()
 }
 
 // Roots returns the roots of the two newest proofs, newest first.
 func Roots(ctx context.Context, db *store.DB) ([][]byte, error) {
-	rows, err := db.Query(ctx, `SELECT root FROM proofs ORDER BY round DESC LIMIT 2`)
-	if err != nil {
-		return nil, fmt.Errorf("read roots: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, pgx.RowTo[[]byte])
-	if err != nil {
-		return nil, fmt.Errorf("read roots: %w", err)
-	}
-	return out, nil
+	return store.Query[[]byte](ctx, db, statement("roots")).All()
 }

@@ -10,8 +10,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet"
 )
 
-var registerSQL = statement("register")
-
 // Register stores registrations of an open round. accepted reports for each whether the
 // round has exactly this one: an identity that registered another challenge before
 // retains that. fresh counts the new ones. The error is ErrClosed for a closed round.
@@ -21,7 +19,7 @@ func Register(
 	accepted = make([]bool, len(list))
 	err = store.RetryTx(ctx, db, func(tx pgx.Tx) error {
 		var open int
-		err := tx.QueryRow(ctx, registerSQL, int64(round),
+		err := tx.QueryRow(ctx, statement("register"), round,
 			store.Column(list, func(r *poet.Registration) []byte { return r.NodeID[:] }),
 			store.Column(list, func(r *poet.Registration) []byte { return r.Challenge[:] })).Scan(&open, &fresh)
 		if err != nil {
@@ -45,17 +43,8 @@ func Register(
 }
 
 func readBack(ctx context.Context, tx pgx.Tx, round uint32, list []poet.Registration, accepted []bool) error {
-	rows, err := tx.Query(ctx, `SELECT node_id, challenge FROM registrations WHERE round = $1 AND node_id = ANY($2)`,
-		int64(round), store.Column(list, func(r *poet.Registration) []byte { return r.NodeID[:] }))
-	if err != nil {
-		return err
-	}
-	stored := make(map[[32]byte][32]byte, len(list))
-	var node, challenge []byte
-	_, err = pgx.ForEachRow(rows, []any{&node, &challenge}, func() error {
-		stored[[32]byte(node)] = [32]byte(challenge)
-		return nil
-	})
+	stored, err := store.Map[[32]byte, [32]byte](ctx, tx, statement("challenges_of"),
+		round, store.Column(list, func(r *poet.Registration) []byte { return r.NodeID[:] }))
 	for i := range list {
 		challenge, ok := stored[list[i].NodeID]
 		accepted[i] = ok && challenge == list[i].Challenge
@@ -65,10 +54,5 @@ func readBack(ctx context.Context, tx pgx.Tx, round uint32, list []poet.Registra
 
 // Members returns the number of registrations of a round.
 func Members(ctx context.Context, db *store.DB, round uint32) (uint64, error) {
-	var n int64
-	if err := db.QueryRow(ctx, `SELECT count(*) FROM registrations WHERE round = $1`, int64(round)).
-		Scan(&n); err != nil {
-		return 0, fmt.Errorf("count registrations of round %d: %w", round, err)
-	}
-	return uint64(n), nil
+	return store.Query[uint64](ctx, db, statement("count_members"), round).One()
 }

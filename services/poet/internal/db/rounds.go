@@ -21,39 +21,18 @@ const Worker = "worker"
 
 // Open creates an open round, unless the round exists.
 func Open(ctx context.Context, db *store.DB, round uint32) error {
-	_, err := db.Exec(ctx, `INSERT INTO rounds (round) VALUES ($1) ON CONFLICT DO NOTHING`, int64(round))
-	if err != nil {
-		return fmt.Errorf("open round %d: %w", round, err)
-	}
-	return nil
+	return store.Exec(ctx, db, statement("open_round"), round)
 }
 
 // Closed reports whether the registration of a round is over. It is also for a round that was left out. ok is false if
 // the round is yet to be opened. Rounds after the next one do not count: a wrong clock has opened them.
 func Closed(ctx context.Context, db *store.DB, round uint32) (closed, ok bool, err error) {
-	err = db.QueryRow(ctx, `SELECT round > $1 OR closed_at IS NOT NULL FROM rounds WHERE round IN ($1, $1 + 1)
-		ORDER BY round LIMIT 1`, int64(round)).Scan(&closed)
-	if store.NotFound(err) {
-		return false, false, nil
-	}
-	if err != nil {
-		return false, false, fmt.Errorf("read round %d: %w", round, err)
-	}
-	return closed, true, nil
+	return store.Query[bool](ctx, db, statement("closed"), round).Find()
 }
 
 // Unproved returns the closed rounds without a proof, oldest first.
 func Unproved(ctx context.Context, db *store.DB) ([]uint32, error) {
-	rows, err := db.Query(ctx, `SELECT r.round FROM rounds r LEFT JOIN proofs p USING (round)
-		WHERE r.closed_at IS NOT NULL AND r.skipped IS NULL AND p.round IS NULL ORDER BY r.round`)
-	if err != nil {
-		return nil, fmt.Errorf("read closed rounds: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, pgx.RowTo[uint32])
-	if err != nil {
-		return nil, fmt.Errorf("read closed rounds: %w", err)
-	}
-	return out, nil
+	return store.Query[uint32](ctx, db, statement("unproved")).All()
 }
 
 // fenced runs a transaction of the worker. It fails if another replica has the lease.
@@ -74,9 +53,7 @@ const Late = "over before work began"
 func Advance(ctx context.Context, db *store.DB, term lease.Leadership, open uint32) error {
 	err := fenced(ctx, db, term, func(tx pgx.Tx) error {
 		// The update waits for registrations that are being written.
-		_, err := tx.Exec(ctx, `UPDATE rounds SET skipped = NULL, closed_at = CASE WHEN round < $1 THEN now() END
-			WHERE round < $1 AND closed_at IS NULL OR round >= $1 - 1 AND skipped = $2`, int64(open), Late)
-		return err
+		return store.Exec(ctx, tx, statement("reopen_rounds"), open, Late)
 	})
 	if err != nil {
 		return fmt.Errorf("close the rounds before %d: %w", open, err)
@@ -87,8 +64,7 @@ func Advance(ctx context.Context, db *store.DB, term lease.Leadership, open uint
 // Skip marks a round as lost, with the reason. It will have no proof.
 func Skip(ctx context.Context, db *store.DB, term lease.Leadership, round uint32, why string) error {
 	err := fenced(ctx, db, term, func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, `UPDATE rounds SET skipped = $2 WHERE round = $1`, int64(round), why)
-		return err
+		return store.Exec(ctx, tx, statement("skip_round"), round, why)
 	})
 	if err != nil {
 		return fmt.Errorf("skip round %d: %w", round, err)
@@ -101,16 +77,12 @@ func Skip(ctx context.Context, db *store.DB, term lease.Leadership, round uint32
 func Challenges(ctx context.Context, db *store.DB, round uint32) iter.Seq2[poet.Node, error] {
 	const pageSize = 1 << 14
 	return func(yield func(poet.Node, error) bool) {
-		node, challenge := []byte{}, []byte{}
+		node := []byte{}
 		for page := make([]poet.Node, pageSize); len(page) == pageSize; {
 			page = page[:0]
-			rows, err := db.Query(ctx, statement("members"), int64(round), node, pageSize)
-			if err == nil {
-				_, err = pgx.ForEachRow(rows, []any{&node, &challenge}, func() error {
-					page = append(page, poet.Node(challenge))
-					return nil
-				})
-			}
+			err := store.Query[poet.Node](ctx, db, statement("members"), round, node, pageSize).
+				Into(func(challenge *poet.Node) []any { return []any{&node, challenge} }).
+				Each(func(challenge poet.Node) { page = append(page, challenge) })
 			if err != nil {
 				yield(poet.Node{}, fmt.Errorf("read registrations of round %d: %w", round, err))
 				return

@@ -2,7 +2,6 @@ package db
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -10,13 +9,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
-)
-
-// SQL about blocks.
-var (
-	lockBlocksSQL  = statement("lock_blocks")
-	storeBlocksSQL = statement("store_blocks")
-	readBlocksSQL  = statement("read_blocks")
 )
 
 const copyLinksSQL = "COPY block_transactions (id, layer, block) FROM STDIN BINARY"
@@ -35,22 +27,20 @@ func BlockOf(b *wire.Block) Block { return Block{b.ID(), b, codec.MustEncode(b)}
 // new. The lock is held until the transaction ends, so that a reader never sees a number
 // before all lower ones.
 func StoreBlocksTx(ctx context.Context, tx pgx.Tx, blocks ...Block) ([]Block, error) {
-	if _, err := tx.Exec(ctx, lockBlocksSQL); err != nil {
-		return nil, fmt.Errorf("lock blocks: %w", err)
+	if err := store.Exec(ctx, tx, statement("lock_blocks")); err != nil {
+		return nil, err
 	}
-	rows, _ := tx.Query(ctx, storeBlocksSQL, // rows has the error
+	ids, err := store.Query[wire.BlockID](ctx, tx, statement("store_blocks"), // rows has the error
 		store.Column(blocks, func(b *Block) []byte { return b.ID[:] }),
 		store.Column(blocks, func(b *Block) int64 { return int64(b.Body.LayerIndex) }),
 		store.Column(blocks, func(b *Block) int64 { return int64(b.Body.TickHeight) }),
-		store.Column(blocks, func(b *Block) []byte { return b.Blob }))
-	var fresh []Block
-	var id []byte
-	_, err := pgx.ForEachRow(rows, []any{&id}, func() error {
-		fresh = append(fresh, blocks[slices.IndexFunc(blocks, func(b Block) bool { return b.ID == wire.BlockID(id) })])
-		return nil
-	})
+		store.Column(blocks, func(b *Block) []byte { return b.Blob })).All()
 	if err != nil {
-		return nil, fmt.Errorf("store blocks: %w", err)
+		return nil, err
+	}
+	var fresh []Block
+	for _, id := range ids {
+		fresh = append(fresh, blocks[slices.IndexFunc(blocks, func(b Block) bool { return b.ID == id })])
 	}
 	return fresh, linkTx(ctx, tx, fresh)
 }
@@ -83,22 +73,7 @@ func ReadBlock(ctx context.Context, q store.Querier, id wire.BlockID) (*wire.Blo
 // ReadBlocks returns the first block, and the following ones while all have at most limit bytes.
 // Those that are not stored are nil.
 func ReadBlocks(ctx context.Context, q store.Querier, ids []wire.BlockID, limit int) ([]*wire.Block, error) {
-	rows, err := q.Query(ctx, readBlocksSQL, store.Column(ids, func(id *wire.BlockID) []byte { return id[:] }), limit)
-	if err != nil {
-		return nil, fmt.Errorf("read blocks: %w", err)
-	}
-	blocks, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*wire.Block, error) {
-		var blob []byte
-		if err := row.Scan(&blob); err != nil || blob == nil {
-			return nil, err
-		}
-		b := new(wire.Block)
-		return b, codec.Decode(blob, b)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read blocks: %w", err)
-	}
-	return blocks, nil
+	return store.Query[*wire.Block](ctx, q, statement("read_blocks"), ids, limit).All()
 }
 
 // References returns the rewarded ATXs of blocks, each once, and their transactions in order.

@@ -15,15 +15,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL that writes and reverts the effects of layers.
-var (
-	revertAccountsSQL        = statement("revert_accounts")
-	revertRewardsSQL         = statement("revert_rewards")
-	revertResultsSQL         = statement("revert_results")
-	revertLayersSQL          = statement("revert_layers")
-	revertedWithoutHeaderSQL = statement("reverted_without_header")
-)
-
 // Statements of COPY; their columns stand in the functions below.
 const (
 	copyAccountsSQL = "COPY accounts (address, layer, balance, next_nonce, template, state) FROM STDIN BINARY"
@@ -118,8 +109,9 @@ func RevertTx(ctx context.Context, tx pgx.Tx, to wire.LayerID) error {
 	if err := revertListsTx(ctx, tx, to); err != nil {
 		return err
 	}
-	for _, sql := range []string{revertAccountsSQL, revertRewardsSQL, revertResultsSQL, revertLayersSQL} {
-		if _, err := tx.Exec(ctx, sql, int64(to)); err != nil {
+	for _, sql := range []string{statement("revert_accounts"), statement("revert_rewards"), statement("revert_results"),
+		statement("revert_layers")} {
+		if _, err := tx.Exec(ctx, sql, to); err != nil {
 			return fmt.Errorf("revert to layer %v: %w", to, err)
 		}
 	}
@@ -127,20 +119,9 @@ func RevertTx(ctx context.Context, tx pgx.Tx, to wire.LayerID) error {
 }
 
 func retainHeadersTx(ctx context.Context, tx pgx.Tx, to wire.LayerID) error {
-	rows, err := tx.Query(ctx, revertedWithoutHeaderSQL, int64(to))
+	headers, err := store.Query[Header](ctx, tx, statement("reverted_without_header"), to).All()
 	if err != nil {
-		return fmt.Errorf("read headers of reverted transactions: %w", err)
-	}
-	headers, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (h Header, err error) {
-		var id, header []byte
-		if err = row.Scan(&id, &header); err != nil {
-			return h, err
-		}
-		h.ID = wire.TransactionID(id)
-		return h, codec.Decode(header, &h.Header)
-	})
-	if err != nil {
-		return fmt.Errorf("read headers of reverted transactions: %w", err)
+		return err
 	}
 	return SetHeadersTx(ctx, tx, headers)
 }
@@ -151,20 +132,14 @@ type Header struct {
 	Header wire.TxHeader
 }
 
-var setHeadersSQL = statement("set_headers")
-
 // SetHeadersTx stores the headers of transactions that have none yet.
 func SetHeadersTx(ctx context.Context, tx pgx.Tx, headers []Header) error {
 	if len(headers) == 0 {
 		return nil
 	}
-	_, err := tx.Exec(ctx, setHeadersSQL,
+	return store.Exec(ctx, tx, statement("set_headers"),
 		store.Column(headers, func(h *Header) []byte { return h.ID[:] }),
 		store.Column(headers, func(h *Header) []byte { return codec.MustEncode(&h.Header) }),
 		store.Column(headers, func(h *Header) []byte { return h.Header.Principal[:] }),
 		store.Column(headers, func(h *Header) int64 { return int64(h.Header.Nonce) }))
-	if err != nil {
-		return fmt.Errorf("store headers: %w", err)
-	}
-	return nil
 }

@@ -11,16 +11,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL about layers and the origin of the state.
-var (
-	readGenesisSQL  = statement("read_genesis")
-	writeGenesisSQL = statement("write_genesis")
-	writeLayersSQL  = statement("write_layers")
-	layerAtSQL      = statement("layer_at")
-	tipSQL          = statement("tip")
-	lockLayersSQL   = statement("lock_layers")
-)
-
 // Genesis is the origin of the state.
 type Genesis struct {
 	ID wire.Hash20
@@ -34,21 +24,12 @@ type Genesis struct {
 
 // ReadGenesis returns false if the database is empty.
 func ReadGenesis(ctx context.Context, q store.Querier) (g Genesis, found bool, err error) {
-	var id, sum []byte
-	var layer, restored int64
-	err = q.QueryRow(ctx, readGenesisSQL).Scan(&id, &sum, &layer, &restored)
-	if store.NotFound(err) {
-		return Genesis{}, false, nil
-	}
-	if err != nil {
-		return Genesis{}, false, fmt.Errorf("read genesis: %w", err)
-	}
-	return Genesis{wire.Hash20(id), wire.Hash32(sum), wire.LayerID(layer), wire.LayerID(restored)}, true, nil
+	return store.Query[Genesis](ctx, q, statement("read_genesis")).Find()
 }
 
 // WriteGenesisTx returns false if there is a genesis already.
 func WriteGenesisTx(ctx context.Context, tx pgx.Tx, g Genesis) (bool, error) {
-	tag, err := tx.Exec(ctx, writeGenesisSQL, g.ID[:], g.AccountsSum[:], int64(g.Effective), int64(g.Restored))
+	tag, err := tx.Exec(ctx, statement("write_genesis"), g.ID, g.AccountsSum, g.Effective, g.Restored)
 	if err != nil {
 		return false, fmt.Errorf("write genesis: %w", err)
 	}
@@ -57,18 +38,12 @@ func WriteGenesisTx(ctx context.Context, tx pgx.Tx, g Genesis) (bool, error) {
 
 // PinPostRules stores the PoST parameters of the network, unless the genesis has some.
 func PinPostRules(ctx context.Context, q store.Execer, rules string) error {
-	if _, err := q.Exec(ctx, `UPDATE genesis SET post_rules = $1 WHERE post_rules = ''`, rules); err != nil {
-		return fmt.Errorf("store PoST parameters: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, q, statement("set_post_rules"), rules)
 }
 
 // WriteRules replaces the pinned and the scheduled settings, unless rules is empty.
 func WriteRules(ctx context.Context, q store.Execer, rules string) error {
-	if _, err := q.Exec(ctx, `UPDATE genesis SET rules = $1 WHERE $1 NOT IN ('', rules)`, rules); err != nil {
-		return fmt.Errorf("store rules: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, q, statement("set_rules"), rules)
 }
 
 // Layer is an applied layer.
@@ -93,26 +68,16 @@ func (l *Layer) StateRoot() wire.Hash32 {
 
 // WriteLayersTx writes the markers of consecutive layers and sets their Seq.
 func WriteLayersTx(ctx context.Context, tx pgx.Tx, layers []Layer) error {
-	rows, _ := tx.Query(ctx, writeLayersSQL, // rows has the error
+	seqs, err := store.Map[wire.LayerID, int64](ctx, tx, statement("write_layers"), // rows has the error
 		store.Column(layers, func(l *Layer) int64 { return int64(l.ID) }),
 		store.Column(layers, func(l *Layer) []byte { return l.Block[:] }),
-		store.Column(layers, func(l *Layer) []byte {
-			if l.Root == nil {
-				return nil
-			}
-			return l.Root[:]
-		}),
+		store.Column(layers, func(l *Layer) *wire.Hash32 { return l.Root }),
 		store.Column(layers, func(l *Layer) int64 { return int64(l.Executed) }),
 		store.Column(layers, func(l *Layer) int64 { return int64(l.Ineffective) }))
-	var layer, seq int64
-	_, err := pgx.ForEachRow(rows, []any{&layer, &seq}, func() error {
-		layers[wire.LayerID(layer)-layers[0].ID].Seq = seq
-		return nil
-	})
-	if err != nil {
-		return fmt.Errorf("write layer %v: %w", layers[0].ID, err)
+	for layer, seq := range seqs {
+		layers[layer-layers[0].ID].Seq = seq
 	}
-	return nil
+	return err
 }
 
 // ErrNoGenesis means that the database is empty.
@@ -120,7 +85,7 @@ var ErrNoGenesis = errors.New("state has no genesis")
 
 // Tip returns the highest applied layer.
 func Tip(ctx context.Context, q store.Querier) (Layer, error) {
-	l, found, err := scanLayer(q.QueryRow(ctx, tipSQL))
+	l, found, err := store.Query[Layer](ctx, q, statement("tip")).Find()
 	if err == nil && !found {
 		err = ErrNoGenesis
 	}
@@ -129,32 +94,10 @@ func Tip(ctx context.Context, q store.Querier) (Layer, error) {
 
 // LayerAt returns false if the layer is not applied.
 func LayerAt(ctx context.Context, q store.Querier, layer wire.LayerID) (Layer, bool, error) {
-	return scanLayer(q.QueryRow(ctx, layerAtSQL, int64(layer)))
-}
-
-func scanLayer(row pgx.Row) (l Layer, found bool, err error) {
-	var id, executed, ineffective int64
-	var block, root []byte
-	err = row.Scan(&id, &l.Seq, &block, &root, &executed, &ineffective)
-	if store.NotFound(err) {
-		return Layer{}, false, nil
-	}
-	if err != nil {
-		return Layer{}, false, fmt.Errorf("read layer: %w", err)
-	}
-	l.ID, l.Block = wire.LayerID(id), wire.BlockID(block)
-	l.Executed, l.Ineffective = uint32(executed), uint32(ineffective)
-	if root != nil {
-		r := wire.Hash32(root)
-		l.Root = &r
-	}
-	return l, true, nil
+	return store.Query[Layer](ctx, q, statement("layer_at"), layer).Find()
 }
 
 // LockLayersTx serialises the transactions that change applied layers.
 func LockLayersTx(ctx context.Context, tx pgx.Tx) error {
-	if _, err := tx.Exec(ctx, lockLayersSQL); err != nil {
-		return fmt.Errorf("lock layers: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, tx, statement("lock_layers"))
 }

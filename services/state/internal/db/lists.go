@@ -24,22 +24,6 @@ func ListsPart() store.Part {
 	return store.Part{Name: "lists", Files: sub}
 }
 
-// SQL of the tables for lists.
-var (
-	behindSQL        = statement("behind")
-	lockListedSQL    = statement("lock_listed")
-	nextListedSQL    = statement("next_listed")
-	listAccountsSQL  = statement("list_accounts")
-	listTouchesSQL   = statement("list_touches")
-	listRewardsSQL   = statement("list_rewards")
-	listExecutedSQL  = statement("list_executed")
-	revertCountsSQL  = statement("revert_reward_counts")
-	setListedSQL     = statement("set_listed")
-	revertListedSQL  = statement("revert_listed")
-	revertNewestSQL  = statement("revert_newest")
-	revertTouchesSQL = statement("revert_touches")
-)
-
 // The numbers of layers that one transaction adds to the lists. It writes each changed account once, so a long one
 // saves work, but a revert waits for it.
 const (
@@ -51,29 +35,28 @@ const (
 // reports whether there were any. The lock on the marker excludes reverts and other
 // processes.
 func UpdateLists(ctx context.Context, d *store.DB, limit int) (more bool, err error) {
-	if err := d.QueryRow(ctx, behindSQL).Scan(&more); err != nil || !more {
+	if err := d.QueryRow(ctx, statement("behind")).Scan(&more); err != nil || !more {
 		return false, err
 	}
 	err = store.InTx(ctx, d, func(tx pgx.Tx) error {
-		var done, next int64
-		if err := tx.QueryRow(ctx, lockListedSQL).Scan(&done); err != nil {
-			return fmt.Errorf("read the last listed layer: %w", err)
+		done, err := store.Query[int64](ctx, tx, statement("lock_listed")).One()
+		if err != nil {
+			return err
 		}
-		if err := tx.QueryRow(ctx, nextListedSQL, done, limit).Scan(&next); err != nil {
-			return fmt.Errorf("read the next layers to list: %w", err)
+		next, err := store.Query[int64](ctx, tx, statement("next_listed"), done, limit).One()
+		if err != nil {
+			return err
 		}
 		if more = next > done; !more {
 			return nil
 		}
-		for _, sql := range []string{listAccountsSQL, listTouchesSQL, listRewardsSQL, listExecutedSQL} {
+		for _, sql := range []string{statement("list_accounts"), statement("list_touches"), statement("list_rewards"),
+			statement("list_executed")} {
 			if _, err := tx.Exec(ctx, sql, pgx.QueryExecModeCacheDescribe, done, next); err != nil {
 				return fmt.Errorf("list layers up to %d: %w", next, err)
 			}
 		}
-		if _, err := tx.Exec(ctx, setListedSQL, next); err != nil {
-			return fmt.Errorf("list layers up to %d: %w", next, err)
-		}
-		return nil
+		return store.Exec(ctx, tx, statement("set_listed"), next)
 	})
 	return more && err == nil, err
 }
@@ -81,10 +64,16 @@ func UpdateLists(ctx context.Context, d *store.DB, limit int) (more bool, err er
 // revertListsTx removes layers above to from the tables for lists. It needs their rows,
 // and so runs before these are deleted.
 func revertListsTx(ctx context.Context, tx pgx.Tx, to wire.LayerID) error {
-	for _, sql := range []string{revertListedSQL, revertNewestSQL, revertTouchesSQL, revertCountsSQL} {
-		if _, err := tx.Exec(ctx, sql, int64(to)); err != nil {
+	for _, sql := range []string{statement("revert_listed"), statement("revert_newest"), statement("revert_touches"),
+		statement("revert_reward_counts")} {
+		if _, err := tx.Exec(ctx, sql, to); err != nil {
 			return fmt.Errorf("remove layers from lists: %w", err)
 		}
 	}
 	return nil
+}
+
+// Listed returns the last layer that the lists have.
+func Listed(ctx context.Context, q store.Querier) (wire.LayerID, error) {
+	return store.Query[wire.LayerID](ctx, q, statement("listed")).One()
 }

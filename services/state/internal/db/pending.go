@@ -3,22 +3,11 @@ package db
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/mempool"
 	"github.com/smeshery/smeshery/pkg/wire"
-)
-
-// SQL about pending transactions.
-var (
-	pendingOfSQL      = statement("pending_of")
-	allPendingSQL     = statement("all_pending")
-	nextInclusionsSQL = statement("next_inclusions")
 )
 
 // PendingOf returns the pending transactions of accounts: verified, without a result,
@@ -27,36 +16,21 @@ var (
 func PendingOf(
 	ctx context.Context, q store.Querier, accounts []wire.Account, applied wire.LayerID,
 ) ([]mempool.Tx, error) {
-	return pending(ctx, q, pendingOfSQL,
+	return pending(ctx, q, statement("pending_of"),
 		store.Column(accounts, func(a *wire.Account) []byte { return a.Address[:] }),
 		store.Column(accounts, func(a *wire.Account) int64 { return int64(a.NextNonce) }),
-		int64(applied))
+		applied)
 }
 
 // AllPending returns all verified transactions without a result, in any order.
 func AllPending(ctx context.Context, q store.Querier, applied wire.LayerID) ([]mempool.Tx, error) {
-	return pending(ctx, q, allPendingSQL, int64(applied))
+	return pending(ctx, q, statement("all_pending"), applied)
 }
 
 func pending(ctx context.Context, q store.Querier, sql string, args ...any) ([]mempool.Tx, error) {
-	rows, err := q.Query(ctx, sql, args...)
-	if err != nil {
-		return nil, fmt.Errorf("read pending transactions: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (t mempool.Tx, err error) {
-		var id, header, block []byte
-		var layer int64
-		if err = row.Scan(&id, &header, &t.Received, &layer, &block); err != nil {
-			return t, err
-		}
-		t.ID, t.Layer = wire.TransactionID(id), wire.LayerID(layer)
-		copy(t.Block[:], block)
-		return t, codec.Decode(header, &t.Header)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read pending transactions: %w", err)
-	}
-	return out, nil
+	return store.Query[mempool.Tx](ctx, q, sql, args...).Into(func(t *mempool.Tx) []any {
+		return []any{&t.ID, &t.Header, &t.Received, &t.Layer, &t.Block}
+	}).All()
 }
 
 // Snapshots groups pending transactions by account, in the order that mempool.Pool
@@ -86,22 +60,6 @@ func Snapshots(accounts []wire.Account, pending []mempool.Tx) []mempool.Snapshot
 func NextInclusions(
 	ctx context.Context, q store.Querier, ids []wire.TransactionID, after wire.LayerID,
 ) ([]mempool.Inclusion, error) {
-	rows, err := q.Query(ctx, nextInclusionsSQL, txKeys(ids), int64(after))
-	if err != nil {
-		return nil, fmt.Errorf("read inclusions: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (n mempool.Inclusion, err error) {
-		var id, block []byte
-		var layer int64
-		err = row.Scan(&id, &layer, &block)
-		if err == nil {
-			n.ID, n.Layer = wire.TransactionID(id), wire.LayerID(layer)
-			copy(n.Block[:], block)
-		}
-		return n, err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read inclusions: %w", err)
-	}
-	return out, nil
+	return store.Query[mempool.Inclusion](ctx, q, statement("next_inclusions"), ids, after).
+		Into(func(i *mempool.Inclusion) []any { return []any{&i.ID, &i.Layer, &i.Block} }).All()
 }

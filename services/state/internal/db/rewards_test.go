@@ -70,7 +70,7 @@ func TestRewards_CountsAndPagesDoNotReadHistory(t *testing.T) {
 				require.Less(t, rowsRead(t, d, "rewards", func(tx pgx.Tx) {
 					page, err := state.ListRewards(t.Context(), tx, f, p)
 					require.NoError(t, err)
-					require.Equal(t, cut(all, p), page)
+					require.Equal(t, cut(all, p), append([]wire.Reward{}, page...))
 				}), most, "%+v", p)
 			}
 		}

@@ -3,24 +3,15 @@ package db
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/mempool"
 	"github.com/smeshery/smeshery/pkg/vm/executor"
 	"github.com/smeshery/smeshery/pkg/wire"
-)
-
-// SQL about transactions.
-var (
-	storeTransactionsSQL = statement("store_transactions")
-	transactionStatesSQL = statement("transaction_states")
-	loadTransactionsSQL  = statement("load_transactions")
 )
 
 // Transaction is a transaction to be stored.
@@ -44,7 +35,7 @@ func StoreTransactionsTx(ctx context.Context, tx pgx.Tx, txs []Transaction) erro
 	// One order for all writers, so that they cannot deadlock.
 	txs = slices.Clone(txs)
 	slices.SortFunc(txs, func(a, b Transaction) int { return bytes.Compare(a.ID[:], b.ID[:]) })
-	_, err := tx.Exec(ctx, storeTransactionsSQL,
+	return store.Exec(ctx, tx, statement("store_transactions"),
 		store.Column(txs, func(t *Transaction) []byte { return t.ID[:] }),
 		store.Column(txs, func(t *Transaction) []byte { return t.Raw }),
 		store.Column(txs, func(t *Transaction) int64 { return t.Received }),
@@ -60,10 +51,6 @@ func StoreTransactionsTx(ctx context.Context, tx pgx.Tx, txs []Transaction) erro
 			nonce := int64(t.Header.Nonce)
 			return &nonce
 		}))
-	if err != nil {
-		return fmt.Errorf("store %d transactions: %w", len(txs), err)
-	}
-	return nil
 }
 
 // headerColumn returns NULL for a transaction without a header.
@@ -86,20 +73,10 @@ func KnownTransactions(
 	ctx context.Context, q store.Querier, ids []wire.TransactionID,
 ) (map[wire.TransactionID]Known, error) {
 	out := make(map[wire.TransactionID]Known)
-	rows, err := q.Query(ctx, transactionStatesSQL, txKeys(ids))
-	if err != nil {
-		return nil, fmt.Errorf("look up transactions: %w", err)
-	}
-	var id pgtype.DriverBytes
 	var header, submitted, applied bool
-	_, err = pgx.ForEachRow(rows, []any{&id, &header, &submitted, &applied}, func() error {
-		out[wire.TransactionID(id)] = Known{storedAs(header, applied), submitted}
-		return nil
-	})
-	if err != nil {
-		return nil, fmt.Errorf("look up transactions: %w", err)
-	}
-	return out, nil
+	return out, store.Query[wire.TransactionID](ctx, q, statement("transaction_states"), ids).
+		Into(func(id *wire.TransactionID) []any { return []any{id, &header, &submitted, &applied} }).
+		Each(func(id wire.TransactionID) { out[id] = Known{storedAs(header, applied), submitted} })
 }
 
 func storedAs(header, applied bool) mempool.Stored {
@@ -119,24 +96,8 @@ func LoadTransactions(ctx context.Context, q store.Querier, ids []wire.Transacti
 	for i, id := range ids {
 		indices[id] = i
 	}
-	rows, err := q.Query(ctx, loadTransactionsSQL, txKeys(ids))
-	if err != nil {
-		return fmt.Errorf("load transactions: %w", err)
-	}
-	var id, raw pgtype.DriverBytes
-	var header, applied bool
-	_, err = pgx.ForEachRow(rows, []any{&id, &raw, &header, &applied}, func() error {
-		out[indices[wire.TransactionID(id)]] = executor.StoredTx{
-			Raw: append(make([]byte, 0, len(raw)), raw...), Verified: header, Applied: applied,
-		}
-		return nil
-	})
-	if err != nil {
-		return fmt.Errorf("load transactions: %w", err)
-	}
-	return nil
-}
-
-func txKeys(ids []wire.TransactionID) [][]byte {
-	return store.Column(ids, func(id *wire.TransactionID) []byte { return id[:] })
+	var id wire.TransactionID
+	return store.Query[executor.StoredTx](ctx, q, statement("load_transactions"), ids).
+		Into(func(s *executor.StoredTx) []any { return []any{&id, &s.Raw, &s.Verified, &s.Applied} }).
+		Each(func(t executor.StoredTx) { out[indices[id]] = t })
 }

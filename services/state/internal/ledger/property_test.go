@@ -252,7 +252,7 @@ func (f *fixture) check(t require.TestingT) {
 	versions, err := state.AccountVersions(ctx, f.db, 0, state.Latest)
 	require.NoError(t, err)
 	require.Equal(t, f.model.all(), versions)
-	layers, err := state.AppliedFrom(ctx, f.db, genesisLayer+1)
+	layers, err := state.AppliedBetween(ctx, f.db, genesisLayer+1, state.Latest)
 	require.NoError(t, err)
 	require.Len(t, layers, len(f.model.layers))
 	for i, l := range layers {

@@ -74,3 +74,6 @@ ORDER BY t.ended_at DESC, t.deadline, t.id
 
 -- name: workers
 SELECT report, seen FROM activation.workers ORDER BY report->>'place', name LIMIT 1000
+
+-- name: now
+SELECT clock_timestamp()

@@ -1,9 +1,3 @@
--- name: applied_after
-SELECT layer, applied_block, state_root
-FROM state.layers
-WHERE layer >= $1
-ORDER BY layer
-
 -- name: applied_between
 SELECT layer, applied_block, state_root
 FROM state.layers
@@ -23,3 +17,8 @@ WHERE applied_block <> decode(repeat('00', 20), 'hex')
 -- name: genesis
 SELECT genesis_id, restored
 FROM state.genesis
+
+-- name: rules
+SELECT coalesce(max(post_rules), ''), coalesce(max(rules), ''),
+(SELECT coalesce(max(layer), 0) FROM state.layers),
+(SELECT coalesce(max(publish_epoch), 0) FROM activation.atxs) FROM state.genesis

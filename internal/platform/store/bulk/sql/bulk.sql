@@ -25,3 +25,6 @@ SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = 'snapshot_import')
 SELECT count(*)
 FROM pg_stat_activity
 WHERE datname = current_database() AND (application_name ~ ' (activation|consensus|state)$' OR $1 AND usename = $2)
+
+-- name: refresh_sessions
+SELECT pg_stat_clear_snapshot()

@@ -16,3 +16,12 @@ FROM (
 	FROM atxs GROUP BY publish_epoch
 ) AS n
 WHERE n.publish_epoch = e.publish_epoch
+
+-- name: preserved_blobs
+SELECT blob FROM preserved
+
+-- name: preserved
+SELECT place, id, received, blob FROM preserved ORDER BY place LIMIT $1
+
+-- name: delete_preserved
+DELETE FROM preserved WHERE place <= $1

@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -57,7 +56,7 @@ func TestSign_ATXOnAStoredOneWhoseBytesAreUnknown(t *testing.T) {
 	n.clock.layer.Store(40)
 	n.storeATX(2)
 	next := atx(10, 1)
-	require.NoError(t, n.db.QueryRow(t.Context(), "SELECT id FROM atxs").Scan(store.Fixed(next.ATX.PrevATXID[:])))
+	require.NoError(t, n.db.QueryRow(t.Context(), "SELECT id FROM atxs").Scan(&next.ATX.PrevATXID))
 	require.Equal(t, []Outcome{Refused, Refused, Signed}, n.sign(g, atx(10, 1), after(atx(2, 1), 10, 1), next))
 }
 

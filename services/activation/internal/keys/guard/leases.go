@@ -2,7 +2,6 @@ package guard
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -14,15 +13,10 @@ func (g *Guard) AuditLeases(ctx context.Context, db store.Execer, changes []leas
 	if len(changes) == 0 {
 		return nil
 	}
-	_, err := db.Exec(ctx, `INSERT INTO audit (event, term, detail)
-		SELECT 'lease_' || what, term, name FROM unnest($1::text[], $2::bigint[], $3::text[]) AS c (what, term, name)`,
+	return store.Exec(ctx, db, statement("audit_leases"),
 		store.Column(changes, func(c *lease.Change) string { return string(c.Event) }),
 		store.Column(changes, func(c *lease.Change) int64 { return int64(c.Term) }),
 		store.Column(changes, func(c *lease.Change) string { return c.Name }))
-	if err != nil {
-		return fmt.Errorf("audit lease changes: %w", err)
-	}
-	return nil
 }
 
 // Terms returns the identities that may sign now, with the terms of their leases.

@@ -50,9 +50,9 @@ type summary struct {
 }
 
 func (g *Guard) summaries(ctx context.Context) ([]summary, error) {
-	return store.Collect(ctx, g.deps.DB, "signing records", func(s *summary) []any {
-		return []any{store.Fixed(s.id[:]), &s.reason, &s.since, &s.digest}
-	}, statement("summaries"))
+	return store.Query[summary](ctx, g.deps.DB, statement("summaries")).Into(func(s *summary) []any {
+		return []any{&s.id, &s.reason, &s.since, &s.digest}
+	}).All()
 }
 
 func (g *Guard) repair(ctx context.Context, synced bool) error {

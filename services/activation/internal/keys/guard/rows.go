@@ -13,10 +13,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func bytesOf(ids []wire.NodeID) [][]byte {
-	return store.Column(ids, func(id *wire.NodeID) []byte { return id[:] })
-}
-
 // digestOf only decides how soon a difference is repaired, never whether something is signed.
 func digestOf(marks []byte) int64 { return int64(crc32.ChecksumIEEE(marks)) }
 
@@ -24,7 +20,7 @@ func digestOf(marks []byte) int64 { return int64(crc32.ChecksumIEEE(marks)) }
 func lockRows(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (*change, error) {
 	c, err := readRows(ctx, tx, "lock_records", ids)
 	if err == nil && len(c.entries) < len(ids) {
-		if _, err = tx.Exec(ctx, statement("create_records"), bytesOf(ids)); err == nil {
+		if _, err = tx.Exec(ctx, statement("create_records"), ids); err == nil {
 			c, err = readRows(ctx, tx, "lock_records", ids)
 		}
 	}
@@ -36,23 +32,26 @@ func lockRows(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (*change, error
 
 func readRows(ctx context.Context, q store.Querier, query string, ids []wire.NodeID) (*change, error) {
 	c := &change{entries: make([]entry, 0, len(ids)), index: make(map[wire.NodeID]int, len(ids))}
-	var id wire.NodeID
-	var reason signing.Reason
-	var since int64
-	var marks pgtype.DriverBytes
-	rows, err := q.Query(ctx, statement(query), bytesOf(ids))
-	if err != nil {
-		return nil, err
+	type stored struct {
+		id     wire.NodeID
+		reason signing.Reason
+		since  int64
+		marks  pgtype.DriverBytes
 	}
-	_, err = pgx.ForEachRow(rows, []any{store.Fixed(id[:]), &reason, &since, &marks}, func() error {
-		row, err := signing.DecodeRecord(reason, since, marks)
-		if err != nil {
-			return fmt.Errorf("identity %s: %w", id, err)
-		}
-		c.index[id], c.entries = len(c.entries), append(c.entries, entry{id: id, row: row})
-		return nil
+	rows := store.Query[stored](ctx, q, statement(query), ids).Into(func(s *stored) []any {
+		return []any{&s.id, &s.reason, &s.since, &s.marks}
 	})
-	return c, err
+	for s, err := range rows.Stream() {
+		if err != nil {
+			return nil, err
+		}
+		row, err := signing.DecodeRecord(s.reason, s.since, s.marks)
+		if err != nil {
+			return nil, fmt.Errorf("identity %s: %w", s.id, err)
+		}
+		c.index[s.id], c.entries = len(c.entries), append(c.entries, entry{id: s.id, row: row})
+	}
+	return c, nil
 }
 
 // Stored returns an identity's row. It may be behind the journal, so it only predicts what Sign will decide.
@@ -94,10 +93,6 @@ func (g *Guard) writeRows(ctx context.Context, tx pgx.Tx, c *change) error {
 
 // CancelTx retires identities that are proven malicious. Reconcile copies that to the journal.
 func CancelTx(ctx context.Context, tx store.Execer, ids []wire.NodeID) error {
-	_, err := tx.Exec(ctx, statement("cancel"), bytesOf(ids), string(signing.Malicious.State()),
+	return store.Exec(ctx, tx, statement("cancel"), ids, string(signing.Malicious.State()),
 		signing.Malicious.String())
-	if err != nil {
-		return fmt.Errorf("retire malicious identities: %w", err)
-	}
-	return nil
 }

@@ -189,13 +189,11 @@ func (g *Guard) continues(r *signing.Record, atx signing.Request, stored signing
 // lockLeases returns the terms of leases, which do not change until the transaction ends.
 func lockLeases(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (map[wire.NodeID]lease.Term, error) {
 	terms := make(map[wire.NodeID]lease.Term, len(ids))
-	rows, _ := tx.Query(ctx, statement("lock_leases"),
+	byPosition, err := store.Map[int, lease.Term](ctx, tx, statement("lock_leases"),
 		store.Column(ids, func(id *wire.NodeID) string { return LeaseName(*id) }))
-	var at, term int64
-	_, err := pgx.ForEachRow(rows, []any{&at, &term}, func() error {
-		terms[ids[at-1]] = lease.Term(term)
-		return nil
-	})
+	for at, term := range byPosition {
+		terms[ids[at-1]] = term
+	}
 	return terms, err
 }
 

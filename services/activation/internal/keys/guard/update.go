@@ -69,7 +69,7 @@ func (g *Guard) transact(ctx context.Context, ids []wire.NodeID, op operation) e
 	}))
 	var c *change
 	err := store.RetryTx(ctx, g.deps.DB, func(tx pgx.Tx) (err error) {
-		if _, err := tx.Exec(ctx, statement("begin")); err != nil {
+		if err := store.Exec(ctx, tx, statement("begin")); err != nil {
 			return err
 		}
 		server, err := g.server(ctx, tx)

@@ -16,7 +16,7 @@ import (
 // databasePlace returns where the database is, and where it was when it was verified last.
 func (g *Guard) databasePlace(ctx context.Context, q store.Querier) (is, was string, err error) {
 	if is, err = store.Place(ctx, q); err == nil {
-		err = q.QueryRow(ctx, statement("place")).Scan(&was)
+		was, err = store.Query[string](ctx, q, statement("place")).One()
 	}
 	if err != nil || g.cfg.DatabaseDir == "" {
 		return is, was, err

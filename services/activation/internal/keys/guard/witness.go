@@ -75,9 +75,9 @@ func (g *Guard) storedATXs(ctx context.Context, ids []wire.NodeID) (map[wire.Nod
 		node wire.NodeID
 		signing.Link
 	}
-	rows, err := store.Collect(ctx, g.deps.DB, "last ATXs", func(r *row) []any {
-		return []any{store.Fixed(r.node[:]), &r.Publish, store.Fixed(r.ID[:])}
-	}, statement("last_atxs"), bytesOf(ids))
+	rows, err := store.Query[row](ctx, g.deps.DB, statement("last_atxs"), ids).Into(func(r *row) []any {
+		return []any{&r.node, &r.Publish, &r.ID}
+	}).All()
 	stored := make(map[wire.NodeID]signing.Link, len(rows))
 	for _, r := range rows {
 		stored[r.node] = r.Link

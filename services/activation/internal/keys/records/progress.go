@@ -165,7 +165,7 @@ func exportProgress(ctx context.Context, q store.Querier, id wire.NodeID) (*Prog
 	var raw []byte
 	var last []byte
 	var epoch *int64
-	if err := q.QueryRow(ctx, statement("export"), id[:]).Scan(&raw, &last, &epoch); err != nil {
+	if err := q.QueryRow(ctx, statement("export"), id).Scan(&raw, &last, &epoch); err != nil {
 		return nil, nil, fmt.Errorf("export progress: %w", err)
 	}
 	p := new(Progress)

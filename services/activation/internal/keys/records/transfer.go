@@ -128,9 +128,7 @@ func (t Transfer) Resume(ctx context.Context, ids ...wire.NodeID) (listening int
 	if err := t.Guard.Resume(ctx, ids...); err != nil {
 		return 0, err
 	}
-	err = t.DB.QueryRow(ctx, "SELECT count(*) FROM signing_records WHERE node_id = ANY ($1) AND state = 'listening'",
-		store.Column(ids, func(id *wire.NodeID) []byte { return id[:] })).Scan(&listening)
-	return listening, err
+	return store.Query[int](ctx, t.DB, statement("count_listening"), ids).One()
 }
 
 func importTx(ctx context.Context, tx pgx.Tx, doc *Document) error {
@@ -139,11 +137,7 @@ func importTx(ctx context.Context, tx pgx.Tx, doc *Document) error {
 	}
 	if c := doc.Chain; c != nil {
 		// They are validated before identity workers start.
-		_, err := tx.Exec(ctx, `INSERT INTO preserved (id, received, blob)
-			SELECT id, received, blob FROM unnest($1::bytea[], $2::bigint[], $3::bytea[]) WITH ORDINALITY AS c (id,
-			received, blob, n)
-			WHERE NOT EXISTS (SELECT FROM atxs WHERE id = c.id) AND NOT EXISTS (SELECT FROM preserved WHERE id = c.id)
-			ORDER BY n`,
+		_, err := tx.Exec(ctx, statement("import_chain"),
 			store.Column(c.ATXs, func(a *ChainATX) []byte { return a.ID[:] }),
 			store.Column(c.ATXs, func(a *ChainATX) int64 { return a.Received }),
 			store.Column(c.ATXs, func(a *ChainATX) []byte { return a.Blob }))
@@ -152,11 +146,7 @@ func importTx(ctx context.Context, tx pgx.Tx, doc *Document) error {
 		}
 	}
 	if a := doc.LastATX; a != nil {
-		_, err := tx.Exec(ctx, `INSERT INTO awaited_atxs AS a (node_id, atx, publish_epoch) VALUES ($1, $2, $3)
-			ON CONFLICT (node_id) DO UPDATE
-			SET atx = excluded.atx, publish_epoch = excluded.publish_epoch
-			WHERE excluded.publish_epoch > a.publish_epoch`,
-			doc.Identity[:], a.ID[:], int64(a.PublishEpoch))
+		_, err := tx.Exec(ctx, statement("await_atx"), doc.Identity, a.ID, a.PublishEpoch)
 		if err != nil {
 			return err
 		}
@@ -166,16 +156,5 @@ func importTx(ctx context.Context, tx pgx.Tx, doc *Document) error {
 
 // Waiting returns those identities whose last ATX is neither stored here nor part of the import.
 func (t Transfer) Waiting(ctx context.Context, ids []wire.NodeID) ([]wire.NodeID, error) {
-	rows, err := t.DB.Query(ctx, `SELECT node_id FROM awaited_atxs AS w
-		WHERE node_id = ANY ($1::bytea[]) AND NOT EXISTS (SELECT FROM atxs WHERE id = w.atx)
-			AND NOT EXISTS (SELECT FROM preserved WHERE id = w.atx) ORDER BY node_id`,
-		store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }))
-	if err != nil {
-		return nil, fmt.Errorf("read awaited atxs: %w", err)
-	}
-	found, err := pgx.CollectRows(rows, pgx.RowTo[[]byte])
-	if err != nil {
-		return nil, fmt.Errorf("read awaited atxs: %w", err)
-	}
-	return store.Column(found, func(id *[]byte) wire.NodeID { return wire.NodeID(*id) }), nil
+	return store.Query[wire.NodeID](ctx, t.DB, statement("waiting"), ids).All()
 }

@@ -27,10 +27,6 @@ func New(db *store.DB, instance string, ttl time.Duration, wait func() time.Dura
 	return &Member{db: db, instance: instance, ttl: ttl, wait: wait}
 }
 
-// rankSQL is 0 for a member that works, 1 for one that has just joined or returned, and 2 for one that cannot work.
-// The lowest rank wins.
-const rankSQL = `(waits_until > now())::int + (waits_until = 'infinity')::int`
-
 // Heartbeat renews the membership with the identities whose keys the process has, and returns those
 // that it should hold. A process that is not able to work gets only those that no able one has.
 func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID, able bool) ([]wire.NodeID, error) {
@@ -42,26 +38,19 @@ func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID, able bool) (
 	var rank int
 	stopped := make(map[wire.NodeID]bool)
 	b := new(pgx.Batch)
-	b.Queue(`INSERT INTO members AS m (instance, identities, expires_at, waits_until)
-		VALUES ($1, $2, clock_timestamp() + make_interval(secs => $3),
-			CASE WHEN $5 THEN now() + make_interval(secs => $4) ELSE 'infinity' END)
-		ON CONFLICT (instance) DO UPDATE SET identities = excluded.identities, expires_at = excluded.expires_at,
-			waits_until = CASE WHEN $5 AND m.waits_until < 'infinity' AND m.expires_at > now() THEN m.waits_until
-				ELSE excluded.waits_until END
-		RETURNING `+rankSQL,
+	b.Queue(statement("heartbeat"),
 		m.instance, flat, m.ttl.Seconds(), m.wait().Seconds(), able).QueryRow(func(row pgx.Row) error {
 		return row.Scan(&rank)
 	})
-	b.Queue(`DELETE FROM members WHERE expires_at < clock_timestamp() - interval '1 day'`)
-	b.Queue(`SELECT instance, identities, `+rankSQL+` FROM members WHERE expires_at > clock_timestamp()
-		AND instance <> $1`, m.instance).
+	b.Queue(statement("prune"))
+	b.Queue(statement("others"), m.instance).
 		Query(func(rows pgx.Rows) (err error) {
 			others, err = pgx.CollectRows(rows, scanOther)
 			return err
 		})
-	b.Queue(`SELECT node_id FROM signing_records WHERE state = 'retired'`).Query(func(rows pgx.Rows) error {
-		var id []byte
-		_, err := pgx.ForEachRow(rows, []any{&id}, func() error { stopped[wire.NodeID(id)] = true; return nil })
+	b.Queue(statement("retired")).Query(func(rows pgx.Rows) error {
+		var id wire.NodeID
+		_, err := pgx.ForEachRow(rows, []any{&id}, func() error { stopped[id] = true; return nil })
 		return err
 	})
 	if err := m.db.SendBatch(ctx, b).Close(); err != nil {
@@ -121,8 +110,5 @@ func weight(instance string, id wire.NodeID) [32]byte {
 
 // Leave ends the membership, so that others take over at once.
 func (m *Member) Leave(ctx context.Context) error {
-	if _, err := m.db.Exec(ctx, `DELETE FROM members WHERE instance = $1`, m.instance); err != nil {
-		return fmt.Errorf("delete member: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, m.db, statement("leave"), m.instance)
 }

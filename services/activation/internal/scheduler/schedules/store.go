@@ -2,7 +2,6 @@ package schedules
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -44,8 +43,8 @@ func (i *identity) isReady() bool {
 // locked runs f while no other transaction changes an option or an assignment.
 func (s *Store) locked(ctx context.Context, f func(pgx.Tx) error) error {
 	return store.RetryTx(ctx, s.DB, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, statement("lock")); err != nil {
-			return fmt.Errorf("lock schedules: %w", err)
+		if err := store.Exec(ctx, tx, statement("lock")); err != nil {
+			return err
 		}
 		return f(tx)
 	})
@@ -57,9 +56,9 @@ func load(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) ([]identity, error)
 	if err != nil {
 		return nil, err
 	}
-	all, err := store.Collect(ctx, tx, "identities", func(i *identity) []any {
-		return []any{store.Fixed(i.node[:]), &i.device, &i.units, &i.disk, &i.worker}
-	}, statement("identities"), store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }))
+	all, err := store.Query[identity](ctx, tx, statement("identities"), ids).Into(func(i *identity) []any {
+		return []any{&i.node, &i.device, &i.units, &i.disk, &i.worker}
+	}).All()
 	for i := range all {
 		all[i].stored = states[all[i].node]
 		all[i].state = all[i].stored.State
@@ -80,10 +79,7 @@ func save(ctx context.Context, tx pgx.Tx, all []identity) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	if _, err := tx.Exec(ctx, statement("save"), ids, options, assigned); err != nil {
-		return fmt.Errorf("store schedules: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, tx, statement("save"), ids, options, assigned)
 }
 
 // SaveOption stores the option of one identity, whatever that costs. Its holder divides its disk, if necessary.
@@ -104,15 +100,9 @@ func (s *Store) SaveOption(ctx context.Context, id wire.NodeID, option string) e
 
 // ChangedAfter returns the identities whose State.Changed is after a time, and the time for the next call.
 func (s *Store) ChangedAfter(ctx context.Context, after int64) (ids []wire.NodeID, last int64, err error) {
-	type row struct {
-		node    wire.NodeID
-		changed int64
-	}
-	rows, err := store.Collect(ctx, s.DB, "changed schedules", func(r *row) []any {
-		return []any{store.Fixed(r.node[:]), &r.changed}
-	}, statement("changed_after"), after)
-	for _, r := range rows {
-		ids, after = append(ids, r.node), max(after, r.changed)
+	changed, err := store.Map[wire.NodeID, int64](ctx, s.DB, statement("changed_after"), after)
+	for id, at := range changed {
+		ids, after = append(ids, id), max(after, at)
 	}
 	return ids, after, err
 }

@@ -3,9 +3,6 @@ package settings
 import (
 	"context"
 	"encoding/json"
-	"fmt"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -38,17 +35,8 @@ func Save(ctx context.Context, db *store.DB, configured, r contract.SmeshingRequ
 	if err != nil {
 		return err
 	}
-	_, err = db.Exec(ctx, `INSERT INTO settings (name, value, configured)
-		SELECT s.name, s.value, c.value
-		FROM unnest($1::text[], $2::text[]) AS s (name, value) JOIN unnest($3::text[], $4::text[]) AS c (name,
-		value) USING (name)
-		ON CONFLICT (name) DO UPDATE SET value = excluded.value, configured = excluded.configured,
-		since = clock_timestamp()`,
+	return store.Exec(ctx, db, statement("save"),
 		names, values, known, now)
-	if err != nil {
-		return fmt.Errorf("store settings: %w", err)
-	}
-	return nil
 }
 
 // Expire deletes the settings that are older than the configuration, and returns their names.
@@ -57,27 +45,10 @@ func Expire(ctx context.Context, db *store.DB, configured contract.SmeshingReque
 	if err != nil {
 		return nil, err
 	}
-	rows, err := db.Query(ctx, `DELETE FROM settings AS s USING unnest($1::text[], $2::text[]) AS c (name, value)
-		WHERE s.name = c.name AND s.configured <> c.value RETURNING s.name`, names, values)
-	if err != nil {
-		return nil, fmt.Errorf("compare settings: %w", err)
-	}
-	old, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		return nil, fmt.Errorf("compare settings: %w", err)
-	}
-	return old, nil
+	return store.Query[string](ctx, db, statement("expire"), names, values).All()
 }
 
 // Load returns the settings; fields that are not set are nil.
-func Load(ctx context.Context, db *store.DB) (r contract.SmeshingRequest, err error) {
-	var raw []byte
-	err = db.QueryRow(ctx, "SELECT coalesce(json_object_agg(name, value::json), '{}')::text FROM settings").Scan(&raw)
-	if err == nil {
-		err = json.Unmarshal(raw, &r)
-	}
-	if err != nil {
-		return r, fmt.Errorf("read settings: %w", err)
-	}
-	return r, nil
+func Load(ctx context.Context, db *store.DB) (contract.SmeshingRequest, error) {
+	return store.Query[contract.SmeshingRequest](ctx, db, statement("load")).One()
 }

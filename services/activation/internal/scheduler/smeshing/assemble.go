@@ -79,14 +79,13 @@ func (w *worker) assembleV1(ctx context.Context, c *challenge, n *nipost) (*loca
 	if c.Previous == nil {
 		a.NodeID, a.VRFNonce = &w.id, &n.VRFNonce
 	} else {
-		var nonce int64
-		err := w.deps.DB.QueryRow(ctx, `SELECT vrf_nonce FROM atxs WHERE id = $1`, c.Previous[:]).Scan(&nonce)
+		nonce, err := store.Query[uint64](ctx, w.deps.DB, statement("vrf_nonce"), c.Previous).One()
 		if store.NotFound(err) {
 			return nil, fmt.Errorf("%w: %v", errAwaited, *c.Previous)
 		} else if err != nil {
 			return nil, fmt.Errorf("read VRF nonce of previous ATX: %w", err)
 		}
-		if uint64(nonce) != n.VRFNonce {
+		if nonce != n.VRFNonce {
 			a.VRFNonce = &n.VRFNonce
 		}
 	}

@@ -146,13 +146,10 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 	return nil, err
 }
 
-// selectBlob selects the bytes of a stored ATX, or NULL if it has none.
-const selectBlob = "SELECT blob FROM atxs LEFT JOIN atx_blobs USING (seq) WHERE id = $1"
-
 // backUpStored repairs a backup that lacks the last ATX, as after an import. One of a checkpoint has no bytes.
 func (w *worker) backUpStored(ctx context.Context, last *atx.Row) error {
 	a := &localATX{Publish: last.PublishEpoch, ID: last.ID}
-	err := w.deps.DB.QueryRow(ctx, selectBlob, last.ID[:]).Scan(&a.Blob)
+	err := w.deps.DB.QueryRow(ctx, statement("atx_blob"), last.ID).Scan(&a.Blob)
 	if err != nil || a.Blob == nil {
 		return err
 	}

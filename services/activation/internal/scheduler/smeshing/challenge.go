@@ -13,6 +13,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -46,21 +47,9 @@ func (c *challenge) previous() wire.ATXID { return *cmp.Or(c.Previous, new(wire.
 func (c *challenge) buildsOn(a *localATX) bool { return c != nil && c.previous() == a.ID }
 
 func (w *worker) lastATX(ctx context.Context) (*atx.Row, error) {
-	var id []byte
-	var publish, base, ticks, sequence, nonce int64
-	err := w.deps.DB.QueryRow(ctx, `SELECT id, publish_epoch, base_height, tick_count, sequence, vrf_nonce
-		FROM atxs_of($1) ORDER BY publish_epoch DESC, received DESC LIMIT 1`, w.id[:]).
-		Scan(&id, &publish, &base, &ticks, &sequence, &nonce)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read last ATX: %w", err)
-	}
-	return &atx.Row{
-		ID: wire.ATXID(id), PublishEpoch: wire.EpochID(publish), NodeID: w.id, BaseHeight: uint64(base),
-		Ticks: uint64(ticks), Sequence: uint64(sequence), VRFNonce: uint64(nonce),
-	}, nil
+	return store.Query[atx.Row](ctx, w.deps.DB, statement("last_atx"), w.id).Into(func(r *atx.Row) []any {
+		return []any{&r.NodeID, &r.ID, &r.PublishEpoch, &r.BaseHeight, &r.Ticks, &r.Sequence, &r.VRFNonce}
+	}).OrNil()
 }
 
 // errSpent: the identity had another challenge for the epoch.
@@ -206,7 +195,7 @@ func (w *worker) build(
 		if err := w.insertChallenge(ctx, tx, c); err != nil {
 			return err
 		}
-		err := scanChallenge(tx.QueryRow(ctx, selectChallenge, w.id[:]), stored)
+		err := scanChallenge(tx.QueryRow(ctx, statement("challenge"), w.id), stored)
 		if err == nil {
 			w.noteChallenge(&noted, stored)
 			noted, err = db.MergeScheduleTx(ctx, tx, w.id, &noted)
@@ -269,12 +258,8 @@ func (w *worker) insertChallenge(ctx context.Context, tx pgx.Tx, c *challenge) e
 			indices = []byte{}
 		}
 	}
-	_, err := tx.Exec(ctx, `INSERT INTO challenges (node_id, publish_epoch, sequence, previous, positioning, commitment,
-		nonce, indices, pow, withheld)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) ON CONFLICT (node_id) DO NOTHING`,
-		w.id[:], int64(c.Publish), int64(c.Sequence), bytesOf(c.Previous),
-		c.Positioning[:], bytesOf(c.Commitment), nonce, indices, pow, c.Withheld)
-	return err
+	return store.Exec(ctx, tx, statement("insert_challenge"), w.id, c.Publish, c.Sequence, bytesOf(c.Previous),
+		c.Positioning, bytesOf(c.Commitment), nonce, indices, pow, c.Withheld)
 }
 
 func bytesOf(id *wire.ATXID) []byte {

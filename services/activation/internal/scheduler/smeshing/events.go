@@ -69,18 +69,11 @@ func (s *Smesher) Downloaded(address, round string, leaves uint64) {
 
 // MarkStopped stores that identities wait for an operator.
 func (s *Smesher) MarkStopped(ctx context.Context, ids []wire.NodeID) error {
-	_, err := s.deps.DB.Exec(ctx,
-		`INSERT INTO steps AS s (node_id, name, step) SELECT *, $3 FROM unnest($1::bytea[], $2::text[])
-		ON CONFLICT (node_id) DO UPDATE SET step = excluded.step, publish_epoch = 0, until = 0, message = '',
-		since = clock_timestamp()
-		WHERE s.step <> excluded.step`,
-		store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }),
+	return store.Exec(ctx, s.deps.DB,
+		statement("mark_stopped"),
+		ids,
 		store.Column(ids, func(id *wire.NodeID) string { return s.deps.Name(*id) }),
 		string(read.StepStopped))
-	if err != nil {
-		return fmt.Errorf("store stopped identities: %w", err)
-	}
-	return nil
 }
 
 // setStep stores the identity's step, for operators.
@@ -93,9 +86,8 @@ func (w *worker) setMessage(ctx context.Context, reason error) {
 	w.written = stepRow{}
 	message := strings.NewReplacer("\x00", "?", "\n", "; ").Replace(fmt.Sprintf("%.500s", reason))
 	err := w.inTime(ctx, "message", func(ctx context.Context) error {
-		_, err := w.deps.DB.Exec(ctx, statement("save_message"), w.id[:], w.deps.Name(w.id),
-			string(cmp.Or(w.lastStep, read.StepWaitWindow)), strings.ToValidUTF8(message, "?"), w.lease, int64(w.term))
-		return err
+		return store.Exec(ctx, w.deps.DB, statement("save_message"), w.id, w.deps.Name(w.id), string(cmp.Or(w.lastStep,
+			read.StepWaitWindow)), strings.ToValidUTF8(message, "?"), w.lease, w.term)
 	})
 	if err != nil && ctx.Err() == nil {
 		w.log.Warn("storing message of identity failed", "err", err)

@@ -170,8 +170,8 @@ func (w *worker) choose(ctx context.Context, c *challenge, poet string, f *found
 		nodes = append(nodes, f.Proof.Nodes[i][:]...)
 	}
 	err := w.tx(ctx, "poet proof", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, statement("choose_proof"), w.id[:], f.Ref[:], poet, nodes, int64(f.Proof.LeafIndex),
-			int64(c.Publish), store.Column(all, func(p *atx.FetchedProof) string { return p.Poet }),
+		_, err := tx.Exec(ctx, statement("choose_proof"), w.id, f.Ref, poet, nodes, f.Proof.LeafIndex,
+			c.Publish, store.Column(all, func(p *atx.FetchedProof) string { return p.Poet }),
 			store.Column(all, func(p *atx.FetchedProof) int64 { return int64(p.Leaves / w.cfg.Network.TickSize) }))
 		if err != nil {
 			return err

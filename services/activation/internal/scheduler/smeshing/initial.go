@@ -9,9 +9,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -111,8 +111,7 @@ func (w *worker) initialize(ctx context.Context) error {
 		return nil
 	}
 	return w.tx(ctx, "initialized", func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, `UPDATE initializations SET complete = true WHERE node_id = $1`,
-			w.id[:]); err != nil {
+		if err := store.Exec(ctx, tx, statement("complete_setup"), w.id); err != nil {
 			return err
 		}
 		return w.emitTx(ctx, tx, "init", &events.InitComplete{Node: w.id})
@@ -128,9 +127,7 @@ func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 	if err == nil && !w.hasUnits && options.Units > 0 && options.Units != setup.Units {
 		setup.Units = options.Units
 		return setup, false, w.tx(ctx, "units", func(tx pgx.Tx) error {
-			_, err := tx.Exec(ctx, `UPDATE initializations SET units = $2, complete = false WHERE node_id = $1`,
-				w.id[:], int64(setup.Units))
-			return err
+			return store.Exec(ctx, tx, statement("resize_setup"), w.id, setup.Units)
 		})
 	}
 	if err == nil || !errors.Is(err, pgx.ErrNoRows) {
@@ -146,24 +143,16 @@ func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 	}
 	setup.Units = cmp.Or(own.Units, options.Units, w.cfg.Units)
 	return setup, false, w.tx(ctx, "commitment", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, `INSERT INTO initializations (node_id, commitment, units) VALUES ($1, $2, $3)`,
-			w.id[:], setup.Commitment[:], int64(setup.Units))
-		return err
+		return store.Exec(ctx, tx, statement("insert_setup"), w.id, setup.Commitment, setup.Units)
 	})
 }
 
 func (w *worker) storedSetup(ctx context.Context) (setup PostSetup, complete bool, err error) {
-	var commitment []byte
-	var units int64
-	err = w.deps.DB.QueryRow(ctx, `SELECT commitment, units, complete FROM initializations WHERE node_id = $1`,
-		w.id[:]).
-		Scan(&commitment, &units, &complete)
-	if err != nil {
-		return setup, false, err
-	}
-	return PostSetup{
-		Node: w.id, Commitment: wire.ATXID(commitment), DataOptions: contract.DataOptions{Units: uint32(units)},
-	}, complete, nil
+	setup, err = store.Query[PostSetup](ctx, w.deps.DB, statement("setup"), w.id).Into(func(p *PostSetup) []any {
+		return []any{&p.Commitment, &p.Units, &complete}
+	}).One()
+	setup.Node = w.id
+	return setup, complete, err
 }
 
 // chooseCommitment returns the ATX that new data is bound to (spec 04 §6.5).
@@ -188,13 +177,7 @@ func (w *worker) chooseCommitment(ctx context.Context) (wire.ATXID, error) {
 
 // commitment returns that of the identity's ATXs.
 func (w *worker) commitment(ctx context.Context) (wire.ATXID, error) {
-	var id []byte
-	err := w.deps.DB.QueryRow(ctx, `SELECT commitment FROM atxs_of($1) WHERE commitment IS NOT NULL
-		ORDER BY publish_epoch DESC, seq DESC LIMIT 1`, w.id[:]).Scan(&id)
-	if err != nil {
-		return wire.ATXID{}, fmt.Errorf("commitment of the identity's first ATX: %w", err)
-	}
-	return wire.ATXID(id), nil
+	return store.Query[wire.ATXID](ctx, w.deps.DB, statement("commitment"), w.id).One()
 }
 
 // initialPost has no deadline: no epoch waits for the proof, which may take days.
@@ -213,12 +196,8 @@ func (w *worker) initialPost(ctx context.Context) error {
 }
 
 func (w *worker) insertInitial(ctx context.Context, tx pgx.Tx, p *initialPost) error {
-	_, err := tx.Exec(ctx,
-		`INSERT INTO initial_posts (node_id, nonce, indices, pow, challenge, units, commitment, vrf_nonce)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (node_id) DO NOTHING`, w.id[:], int64(p.Post.Nonce),
-		p.Post.Indices,
-		int64(p.Post.Pow), p.Challenge[:], int64(p.Units), p.Commitment[:], int64(p.VRFNonce))
-	return err
+	return store.Exec(ctx, tx, statement("insert_initial_post"), w.id, p.Post.Nonce, p.Post.Indices, p.Post.Pow,
+		p.Challenge, p.Units, p.Commitment, p.VRFNonce)
 }
 
 // checkInitial reports whether the initial PoST proof is valid for the data as it is now.
@@ -260,9 +239,9 @@ func (w *worker) lastPost(ctx context.Context) (*initialPost, error) {
 	if last == nil {
 		return nil, errNothingToCertify
 	}
-	var blob []byte
-	if err := w.deps.DB.QueryRow(ctx, selectBlob, last.ID[:]).Scan(&blob); err != nil {
-		return nil, fmt.Errorf("read last ATX: %w", err)
+	blob, err := store.Query[[]byte](ctx, w.deps.DB, statement("atx_blob"), last.ID).One()
+	if err != nil {
+		return nil, err
 	}
 	commitment, err := w.commitment(ctx)
 	if err != nil {

@@ -9,16 +9,6 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
-// hadData selects what is wrong with the identity's data, whether it ever had any that was not
-// requested to be initialized again, and whether it was proved.
-const hadData = `SELECT coalesce(s.trouble, ''),
-	NOT coalesce(s.reinitialize, false) AND (coalesce(s.finished OR s.trouble <> '', false)
-		OR EXISTS (SELECT FROM initializations WHERE node_id = $1 AND complete)
-		OR EXISTS (SELECT FROM initial_posts WHERE node_id = $1)
-		OR EXISTS (SELECT FROM atxs_of($1)) OR EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1)),
-	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR EXISTS (SELECT FROM atxs_of($1))
-FROM (SELECT) AS one LEFT JOIN post_data AS s ON s.node_id = $1`
-
 const noDataHere = "it had PoST data, but no disk of this node has it so far; after a start, the disks report " +
 	"within a minute. If this lasts, bring the data here, connect its post-service, " +
 	`or run "smeshery identity initialize"`
@@ -31,7 +21,7 @@ func (w *worker) neverHadData(ctx context.Context) (never bool, err error) {
 	for {
 		var trouble string
 		var had, proved bool
-		if err := w.deps.DB.QueryRow(ctx, hadData, w.id[:]).Scan(&trouble, &had, &proved); err != nil {
+		if err := w.deps.DB.QueryRow(ctx, statement("had_data"), w.id).Scan(&trouble, &had, &proved); err != nil {
 			return false, fmt.Errorf("read state of PoST data: %w", err)
 		}
 		if !had || trouble != "" && proved {

@@ -68,23 +68,17 @@ type rows struct {
 	backedUp *localATX
 }
 
-const selectChallenge = `SELECT publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow,
-	poet_ref, member_nodes, member_index, withheld FROM challenges WHERE node_id = $1`
-
 func (w *worker) load(ctx context.Context) (*rows, error) {
 	r := new(rows)
 	b := new(pgx.Batch)
-	b.Queue(`SELECT nonce, indices, pow, challenge, units, commitment, vrf_nonce FROM initial_posts WHERE node_id = $1`,
-		w.id[:]).QueryRow(optionalRow(&r.initial, scanInitial))
-	b.Queue(selectChallenge, w.id[:]).QueryRow(optionalRow(&r.challenge, scanChallenge))
-	b.Queue(`SELECT poet, poet_key, round, challenge, round_end FROM registrations WHERE node_id = $1 ORDER BY poet`,
-		w.id[:]).Query(func(rows pgx.Rows) error {
+	b.Queue(statement("initial_post"), w.id).QueryRow(optionalRow(&r.initial, scanInitial))
+	b.Queue(statement("challenge"), w.id).QueryRow(optionalRow(&r.challenge, scanChallenge))
+	b.Queue(statement("registrations"), w.id).Query(func(rows pgx.Rows) error {
 		var err error
 		r.registrations, err = pgx.CollectRows(rows, scanRegistration)
 		return err
 	})
-	b.Queue(`SELECT nonce, indices, pow, labels_per_unit, units, vrf_nonce, coinbase FROM niposts WHERE node_id = $1`,
-		w.id[:]).QueryRow(optionalRow(&r.nipost, scanNipost))
+	b.Queue(statement("nipost"), w.id).QueryRow(optionalRow(&r.nipost, scanNipost))
 	if err := w.deps.DB.SendBatch(ctx, b).Close(); err != nil {
 		return nil, fmt.Errorf("load progress of identity: %w", err)
 	}
@@ -105,65 +99,33 @@ func optionalRow[T any](into **T, scan func(pgx.Row, *T) error) func(pgx.Row) er
 }
 
 func scanInitial(row pgx.Row, p *initialPost) error {
-	var nonce, pow, units, vrf int64
-	var challenge, commitment []byte
-	if err := row.Scan(&nonce, &p.Post.Indices, &pow, &challenge, &units, &commitment, &vrf); err != nil {
-		return err
-	}
-	p.Post.Nonce, p.Post.Pow, p.Units, p.VRFNonce = uint32(nonce), uint64(pow), uint32(units), uint64(vrf)
-	p.Challenge, p.Commitment = wire.Hash32(challenge), wire.ATXID(commitment)
-	return nil
+	return row.Scan(&p.Post.Nonce, &p.Post.Indices, &p.Post.Pow, &p.Challenge, &p.Units, &p.Commitment, &p.VRFNonce)
 }
 
 func scanChallenge(row pgx.Row, c *challenge) error {
-	var publish, sequence int64
-	var previous, positioning, commitment, indices, ref, nodes []byte
-	var nonce, pow, index *int64
-	err := row.Scan(&publish, &sequence, &previous, &positioning, &commitment, &nonce, &indices, &pow, &ref,
-		&nodes, &index, &c.Withheld)
-	if err != nil {
-		return err
-	}
-	c.Publish, c.Sequence, c.Positioning = wire.EpochID(publish), uint64(sequence), wire.ATXID(positioning)
-	c.Previous, c.Commitment = id32[wire.ATXID](previous), id32[wire.ATXID](commitment)
+	var indices, nodes []byte
+	var nonce *uint32
+	var pow *uint64
+	err := row.Scan(&c.Publish, &c.Sequence, &c.Previous, &c.Positioning, &c.Commitment, &nonce, &indices, &pow, &c.Ref,
+		&nodes, &c.Membership.LeafIndex, &c.Withheld)
 	if nonce != nil && pow != nil {
-		c.Initial = &wire.PostV1{Nonce: uint32(*nonce), Indices: indices, Pow: uint64(*pow)}
+		c.Initial = &wire.PostV1{Nonce: *nonce, Indices: indices, Pow: *pow}
 	}
-	if c.Ref = id32[wire.PoetProofRef](ref); c.Ref != nil {
-		c.Membership.LeafIndex = uint64(*index)
-		for ; len(nodes) >= 32; nodes = nodes[32:] {
-			c.Membership.Nodes = append(c.Membership.Nodes, wire.Hash32(nodes[:32]))
-		}
+	for ; len(nodes) >= 32; nodes = nodes[32:] {
+		c.Membership.Nodes = append(c.Membership.Nodes, wire.Hash32(nodes))
 	}
-	return nil
-}
-
-func id32[T ~[32]byte](b []byte) *T {
-	if b == nil {
-		return nil
-	}
-	id := T([32]byte(b))
-	return &id
+	return err
 }
 
 func scanRegistration(row pgx.CollectableRow) (r registration, err error) {
-	var challenge []byte
 	var end int64
-	if err = row.Scan(&r.Poet, &r.Key, &r.Round, &challenge, &end); err == nil {
-		r.Challenge, r.End = wire.Hash32(challenge), time.Unix(0, end)
-	}
+	err = row.Scan(&r.Poet, &r.Key, &r.Round, &r.Challenge, &end)
+	r.End = time.Unix(0, end)
 	return r, err
 }
 
 func scanNipost(row pgx.Row, n *nipost) error {
-	var nonce, pow, labels, units, vrf int64
-	var coinbase []byte
-	if err := row.Scan(&nonce, &n.Post.Indices, &pow, &labels, &units, &vrf, &coinbase); err != nil {
-		return err
-	}
-	n.Post.Nonce, n.Post.Pow, n.LabelsPerUnit = uint32(nonce), uint64(pow), uint64(labels)
-	n.Units, n.VRFNonce, n.Coinbase = uint32(units), uint64(vrf), wire.Address(coinbase)
-	return nil
+	return row.Scan(&n.Post.Nonce, &n.Post.Indices, &n.Post.Pow, &n.LabelsPerUnit, &n.Units, &n.VRFNonce, &n.Coinbase)
 }
 
 // tx runs f in a transaction, if the identity's lease still has the worker's term and the identity
@@ -192,14 +154,12 @@ func (w *worker) tx(ctx context.Context, place string, f func(pgx.Tx) error) err
 
 // lockHolders reports for each worker whether it may write, and locks the leases of those that may.
 func lockHolders(ctx context.Context, tx pgx.Tx, workers ...*worker) ([]bool, error) {
-	rows, _ := tx.Query(ctx, statement("lock_holders"),
+	held := make([]bool, len(workers))
+	rows := store.Query[int](ctx, tx, statement("lock_holders"),
 		store.Column(workers, func(w **worker) []byte { return (*w).id[:] }),
 		store.Column(workers, func(w **worker) string { return (*w).lease }),
 		store.Column(workers, func(w **worker) int64 { return int64((*w).term) }))
-	held := make([]bool, len(workers))
-	var at int64
-	_, err := pgx.ForEachRow(rows, []any{&at}, func() error { held[at-1] = true; return nil })
-	return held, err
+	return held, rows.Each(func(at int) { held[at-1] = true })
 }
 
 // storeBackoff is for results that could not be stored.
@@ -219,7 +179,7 @@ func (w *worker) resetAll(ctx context.Context) error {
 		return err
 	}
 	return w.tx(ctx, "forget", func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, `DELETE FROM initial_posts WHERE node_id = $1`, w.id[:]); err != nil {
+		if err := store.Exec(ctx, tx, statement("delete_initial_post"), w.id); err != nil {
 			return err
 		}
 		return w.clear(ctx, tx)
@@ -227,8 +187,5 @@ func (w *worker) resetAll(ctx context.Context) error {
 }
 
 func (w *worker) clear(ctx context.Context, tx pgx.Tx) error {
-	_, err := tx.Exec(ctx,
-		`WITH r AS (DELETE FROM registrations WHERE node_id = $1), n AS (DELETE FROM niposts WHERE node_id = $1)
-		DELETE FROM challenges WHERE node_id = $1`, w.id[:])
-	return err
+	return store.Exec(ctx, tx, statement("clear"), w.id)
 }

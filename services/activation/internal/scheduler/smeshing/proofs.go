@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 )
@@ -49,9 +50,9 @@ func (p *proofs) best(ctx context.Context, c *challenge, began time.Time) (outco
 	}
 	p.collect(ctx, c, usual, func() bool { return len(p.awaited) == 0 })
 	if len(p.awaited) > 0 && len(p.fetched) > 0 {
-		var ticks int64
-		if err := w.deps.DB.QueryRow(ctx, statement("ticks"), c.Positioning[:]).Scan(&ticks); err != nil {
-			return outcome[found]{}, fmt.Errorf("read ticks of positioning ATX: %w", err)
+		ticks, err := store.Query[int64](ctx, w.deps.DB, statement("ticks"), c.Positioning).One()
+		if err != nil {
+			return outcome[found]{}, err
 		}
 		p.collect(ctx, c, longest, func() bool {
 			best, _ := atx.BestProof(p.fetched)

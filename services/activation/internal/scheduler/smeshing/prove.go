@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -49,11 +50,8 @@ func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, 
 		VRFNonce: *proof.Info.Nonce, Coinbase: *cmp.Or(options.Coinbase, w.coinbase.Load()),
 	}
 	err = w.tx(ctx, "nipost", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx,
-			`INSERT INTO niposts (node_id, nonce, indices, pow, labels_per_unit, units, vrf_nonce, coinbase)
-			VALUES ($1, $2, $3, $4, $5, $6, $7, $8)`, w.id[:], int64(n.Post.Nonce), n.Post.Indices, int64(n.Post.Pow),
-			int64(n.LabelsPerUnit), int64(n.Units), int64(n.VRFNonce), n.Coinbase[:])
-		return err
+		return store.Exec(ctx, tx, statement("insert_nipost"), w.id, n.Post.Nonce, n.Post.Indices, n.Post.Pow,
+			n.LabelsPerUnit, n.Units, n.VRFNonce, n.Coinbase)
 	})
 	if err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -142,8 +143,7 @@ func (w *worker) submit(ctx context.Context, a *localATX, c *challenge) error {
 		if !c.buildsOn(a) {
 			return w.clear(ctx, tx)
 		}
-		_, err := tx.Exec(ctx, "UPDATE challenges SET withheld = NULL WHERE node_id = $1", w.id[:])
-		return err
+		return store.Exec(ctx, tx, statement("clear_withheld"), w.id)
 	})
 	if err == nil {
 		w.metrics.published.Inc()

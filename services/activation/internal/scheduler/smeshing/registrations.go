@@ -65,12 +65,11 @@ func (s *Smesher) saveRegistrations(ctx context.Context, rows []registrationRow)
 }
 
 func insertRegistrations(ctx context.Context, tx pgx.Tx, rows ...registrationRow) error {
-	_, err := tx.Exec(ctx, statement("save_registrations"),
+	return store.Exec(ctx, tx, statement("save_registrations"),
 		store.Column(rows, func(r *registrationRow) []byte { return r.w.id[:] }),
 		store.Column(rows, func(r *registrationRow) string { return r.Poet }),
 		store.Column(rows, func(r *registrationRow) []byte { return r.Key }),
 		store.Column(rows, func(r *registrationRow) []byte { return r.Challenge[:] }),
 		store.Column(rows, func(r *registrationRow) string { return r.Round }),
 		store.Column(rows, func(r *registrationRow) int64 { return r.End.UnixNano() }))
-	return err
 }

@@ -48,14 +48,7 @@ func (s *Smesher) regossip(ctx context.Context, share int, now time.Time) error 
 	}
 	defer s.deps.NotifyOutbox()
 	return store.InTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
-		rows, err := tx.Query(ctx,
-			`SELECT blob FROM unnest($1::bytea[]) AS n (node), atxs_of(n.node) JOIN atx_blobs USING (seq)
-			WHERE publish_epoch = $2::bigint`,
-			store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }), int64(s.calendar.EpochAt(now)))
-		if err != nil {
-			return err
-		}
-		blobs, err := pgx.CollectRows(rows, pgx.RowTo[[]byte])
+		blobs, err := store.Query[[]byte](ctx, tx, statement("epoch_blobs"), ids, int64(s.calendar.EpochAt(now))).All()
 		if err != nil {
 			return err
 		}

@@ -32,8 +32,7 @@ func (w *worker) rewind(ctx context.Context, rows *rows) error {
 	}
 	w.log.Warn("progress of identity is ahead of the clock; rewinding it", "publish_epoch", rows.latest())
 	return w.tx(ctx, "rewind", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, "UPDATE identity_schedules SET last_challenge = $2 WHERE node_id = $1",
-			w.id[:], schedule.Challenge{})
+		_, err := tx.Exec(ctx, statement("set_last_challenge"), w.id, schedule.Challenge{})
 		if err == nil && rows.challenge != nil && w.isFuture(rows.challenge.Publish) {
 			err = w.clear(ctx, tx)
 		}

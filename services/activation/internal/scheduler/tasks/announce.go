@@ -53,9 +53,7 @@ func searched(a *contract.AnnounceRequest) bool { return a.Disk != "" && a.Statu
 func (r *revision) announce(ctx context.Context, a *contract.AnnounceRequest, reply *contract.AnnounceReply) error {
 	found := store.Column(a.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
 	found = slices.DeleteFunc(found, func(id wire.NodeID) bool { return id == wire.NodeID{} })
-	ids, err := store.Collect(ctx, r, "identities of a place", func(id *wire.NodeID) []any {
-		return []any{store.Fixed(id[:])}
-	}, statement("concerned"), a.Place, keys(found))
+	ids, err := store.Query[wire.NodeID](ctx, r, statement("concerned"), a.Place, found).All()
 	if err == nil {
 		err = r.lock(ctx, ids...)
 	}
@@ -63,7 +61,7 @@ func (r *revision) announce(ctx context.Context, a *contract.AnnounceRequest, re
 		err = r.QueryRow(ctx, statement("see_disk"), a.Disk, a.Place, a.Worker.Name(), a.Status, searched(a)).
 			Scan(&reply.Repeat)
 	}
-	if pending := append([][]byte{}, keys(a.Pending)...); err == nil && searched(a) {
+	if pending := append([]wire.NodeID{}, a.Pending...); err == nil && searched(a) {
 		if err = r.putCopies(ctx, read.Location{Disk: a.Disk, Place: a.Place}, a.Copies, pending); err == nil {
 			_, err = r.Exec(ctx, statement("capacity"), a.Disk, a.Place, min(a.Status.Room, math.MaxInt64),
 				r.q.unitBytes(), pending)
@@ -79,7 +77,7 @@ func (r *revision) announce(ctx context.Context, a *contract.AnnounceRequest, re
 }
 
 // putCopies stores copies of a disk. Unless retained is nil, the disk has no others, except of those identities.
-func (r *revision) putCopies(ctx context.Context, on read.Location, all []contract.Copy, retained [][]byte) error {
+func (r *revision) putCopies(ctx context.Context, on read.Location, all []contract.Copy, retained []wire.NodeID) error {
 	numbers := func(of func(*contract.PostData, *contract.LabelFiles) uint64) []int64 {
 		return store.Column(all, func(c *contract.Copy) int64 {
 			// A worker of 0.1.0 may have all labels that it has begun, or hardly any.
@@ -95,7 +93,7 @@ func (r *revision) putCopies(ctx context.Context, on read.Location, all []contra
 		data  = contract.PostData
 		files = contract.LabelFiles
 	)
-	_, err := r.Exec(ctx, statement("put_copies"), on.Disk, on.Place,
+	return store.Exec(ctx, r, statement("put_copies"), on.Disk, on.Place,
 		store.Column(all, func(c *contract.Copy) []byte { return c.Data.Node[:] }),
 		store.Column(all, func(c *contract.Copy) string { return message(c.Data.Dir) }),
 		store.Column(all, func(c *contract.Copy) []byte { return c.Data.Commitment[:] }),
@@ -109,5 +107,4 @@ func (r *revision) putCopies(ctx context.Context, on read.Location, all []contra
 		numbers(func(_ *data, f *files) uint64 { return min(f.Extent, maxProgress) }),
 		numbers(func(_ *data, f *files) uint64 { return f.Stamp }), retained,
 		numbers(func(_ *data, f *files) uint64 { return f.Origin }))
-	return err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/engine/inventory"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -25,9 +26,8 @@ type Requests struct {
 // Reconcile decides again about all data that may have to change. Announcements and results do that at once, so this is
 // for changed options, first ATXs, and workers that have fallen silent.
 func (q *Queue) Reconcile(ctx context.Context, r *Requests) error {
-	var larger float64
-	err := q.db.QueryRow(ctx, statement("default_units"), keys(r.Held), r.Units, r.Supervised[:], r.SupervisedUnits).
-		Scan(&larger)
+	larger, err := store.Query[float64](ctx, q.db, statement("default_units"), r.Held, r.Units, r.Supervised,
+		r.SupervisedUnits).One()
 	if err != nil {
 		return fmt.Errorf("store requested units: %w", err)
 	}
@@ -72,7 +72,7 @@ func (q *Queue) Drain(ctx context.Context, r contract.DrainRequest) error {
 	ids, err := read.OnDisk(ctx, q.db, r.Disk)
 	if err == nil {
 		_, err = q.reviseData(ctx, ids, func(tx pgx.Tx) error {
-			_, err := tx.Exec(ctx, sql, r.Disk, keys(ids))
+			_, err := tx.Exec(ctx, sql, r.Disk, ids)
 			return err
 		})
 	}

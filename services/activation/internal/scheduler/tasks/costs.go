@@ -2,7 +2,6 @@ package tasks
 
 import (
 	"context"
-	"fmt"
 	"regexp"
 	"time"
 
@@ -37,9 +36,9 @@ var release = regexp.MustCompile(`^v[0-9A-Za-z.-]+$`)
 // submitRehearsals submits one for each disk of a worker, and reports whether they were due. Like samples, they are
 // submitted only for a worker that asks for them, which it does not during a gap.
 func (q *Queue) submitRehearsals(ctx context.Context, worker string, disks []string) (due bool, err error) {
-	all, err := store.Collect(ctx, q.db, "due rehearsals", func(s *submission) []any {
-		return []any{store.Fixed(s.node[:])}
-	}, statement("due_rehearsals"), worker, disks, outlook.RehearsalInterval(q.cfg.Epoch).Milliseconds())
+	all, err := store.Query[submission](ctx, q.db, statement("due_rehearsals"), worker, disks,
+		outlook.RehearsalInterval(q.cfg.Epoch).Milliseconds()).
+		Into(func(s *submission) []any { return []any{&s.node} }).All()
 	for i := 0; err == nil && i < len(all); i++ {
 		s := &all[i]
 		s.kind, s.timeout, s.again = contract.PostRehearse, rehearsalTimeout, true
@@ -62,12 +61,8 @@ func (q *Queue) recordCost(ctx context.Context, tx pgx.Tx, t *task, e *ending) e
 		return err
 	}
 	c := q.bounded(r.Cost, t)
-	_, err := tx.Exec(ctx, statement("record_cost"), t.node[:], t.disk, retainedCosts-1, c.Bytes, c.Nonces, c.Passes,
+	return store.Exec(ctx, tx, statement("record_cost"), t.node, t.disk, retainedCosts-1, c.Bytes, c.Nonces, c.Passes,
 		c.Solving, c.Reading, c.ReadRate, c.HashRate, c.ScanRate, c.RemoteHashRate, c.Cores, c.Version)
-	if err != nil {
-		return fmt.Errorf("store cost of proof: %w", err)
-	}
-	return nil
 }
 
 // bounded returns what is possible of a worker's claim. A valid proof is not refused for it.

@@ -57,8 +57,7 @@ func (q *Queue) revise(ctx context.Context, change func(*revision) error) ([]*in
 
 // lock keeps other revisions from the identities. It comes before changes of their copies.
 func (r *revision) lock(ctx context.Context, ids ...wire.NodeID) error {
-	_, err := r.Exec(ctx, statement("lock_data"), keys(ids))
-	return err
+	return store.Exec(ctx, r, statement("lock_data"), ids)
 }
 
 // decide makes the rows of locked identities follow inventory's decision.
@@ -102,19 +101,19 @@ func (r *revision) choose(b *pgx.Batch, p *inventory.Plan) bool {
 	moved := !h.Covers(p.Location)
 	mismarked := func(c read.Copy) bool { return c.Used != (c.ID == used) }
 	if p.Choice != h.Choice || slices.ContainsFunc(h.Copies, mismarked) {
-		b.Queue(statement("choose"), h.Node[:], p.Disk, p.Place, p.Dir, p.Commitment[:], p.Units, p.Growing,
-			int64(p.Nonce), p.Complete, p.Finished, p.Reinitialize, p.Trouble, p.FullUnits,
-			r.q.verifier.Params().LabelsPerUnit, used, moved && h.Disk != "")
+		b.Queue(statement("choose"), h.Node, p.Disk, p.Place, p.Dir, p.Commitment, p.Units, p.Growing, p.Nonce,
+			p.Complete, p.Finished, p.Reinitialize, p.Trouble, p.FullUnits, r.q.verifier.Params().LabelsPerUnit, used,
+			moved && h.Disk != "")
 	}
 	if p.Spent {
-		b.Queue(statement("spend_confirmation"), h.Node[:], h.Options.Units, h.Options.Deletable)
+		b.Queue(statement("spend_confirmation"), h.Node, h.Options.Units, h.Options.Deletable)
 	}
 	return moved || p.Trouble != h.Trouble
 }
 
 func (r *revision) assign(ctx context.Context, p *inventory.Plan, tasks inventory.Tasks) (err error) {
 	if len(tasks.Cancel) > 0 {
-		if _, err := r.Exec(ctx, statement("cancel_changes"), tasks.Cancel); err != nil {
+		if err := store.Exec(ctx, r, statement("cancel_changes"), tasks.Cancel); err != nil {
 			return err
 		}
 	}
@@ -145,7 +144,6 @@ func (r *revision) submit(ctx context.Context, p *inventory.Plan) error {
 }
 
 func setWork(ctx context.Context, tx pgx.Tx, task int64, w *read.Work, restart bool) error {
-	_, err := tx.Exec(ctx, statement("set_work"), task, w.Target.Disk, w.Target.Place, w.Target.Dir, w.Source.Disk,
+	return store.Exec(ctx, tx, statement("set_work"), task, w.Target.Disk, w.Target.Place, w.Target.Dir, w.Source.Disk,
 		w.Source.Dir, w.Deletable, restart)
-	return err
 }

@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,15 +47,14 @@ func (t *task) copy(more ...any) []any {
 
 // lockTask reads a task. In a transaction, it locks the row.
 func lockTask(ctx context.Context, db store.Querier, id uint64) (*task, error) {
-	t := new(task)
-	err := db.QueryRow(ctx, lockSQL, int64(id)).Scan((*uint8)(&t.kind), store.Fixed(t.node[:]), &t.input,
-		(*uint8)(&t.state), &t.attempt, &t.worker, &t.left, &t.disk, &t.place, &t.dir, store.Fixed(t.commitment[:]),
-		&t.units, &t.targeted)
-	if store.NotFound(err) {
-		return nil, errSuperseded
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read task: %w", err)
+	t, err := store.Query[task](ctx, db, statement("lock"), id).Into(func(t *task) []any {
+		return []any{
+			&t.kind, &t.node, &t.input, &t.state, &t.attempt, &t.worker, &t.left, &t.disk, &t.place, &t.dir,
+			&t.commitment, &t.units, &t.targeted,
+		}
+	}).OrNil()
+	if t == nil {
+		return nil, cmp.Or[error](err, errSuperseded)
 	}
 	return t, nil
 }
@@ -129,7 +129,7 @@ func (q *Queue) end(ctx context.Context, e *ending) error {
 	var t *task
 	var event string
 	_, err := q.revise(ctx, func(tx *revision) (err error) {
-		if _, err = tx.Exec(ctx, statement("lock_data_of"), int64(e.ID)); err != nil {
+		if err := store.Exec(ctx, tx, statement("lock_data_of"), e.ID); err != nil {
 			return err
 		}
 		if t, err = lockTask(ctx, tx, e.ID); err != nil {
@@ -173,7 +173,7 @@ func (e *ending) apply(ctx context.Context, tx *revision, t *task) (event string
 	case e.Outcome == contract.TaskDone:
 		return "done", e.complete(ctx, tx, t)
 	case e.Outcome == contract.TaskFailed:
-		if _, err = tx.Exec(ctx, failedSQL, int64(e.ID), message(e.Text)); err == nil {
+		if _, err = tx.Exec(ctx, statement("failed"), e.ID, message(e.Text)); err == nil {
 			err = e.blame(ctx, tx, t, e.Text)
 		}
 		return "failed", err
@@ -181,11 +181,12 @@ func (e *ending) apply(ctx context.Context, tx *revision, t *task) (event string
 		return "", bus.Errorf(bus.BadRequest, "unknown outcome %d", e.Outcome)
 	}
 	if e.Release && t.kind == contract.PostInit {
-		if _, err := tx.Exec(ctx, statement("copy_released"), t.copy()...); err != nil {
+		if err := store.Exec(ctx, tx, statement("copy_released"), t.copy()...); err != nil {
 			return "", err
 		}
 	}
-	_, err = tx.Exec(ctx, retrySQL, int64(e.ID), message(e.Text), int64(min(e.Delay, uint64(maxDelay.Milliseconds()))))
+	_, err = tx.Exec(ctx, statement("retry"), e.ID, message(e.Text), int64(min(e.Delay,
+		uint64(maxDelay.Milliseconds()))))
 	return "retry", err
 }
 
@@ -195,7 +196,7 @@ func (e *ending) reopen(ctx context.Context, tx pgx.Tx, t *task) error {
 		return nil
 	}
 	if t.kind == contract.PostInit {
-		if _, err := tx.Exec(ctx, statement("copy_released"), t.copy()...); err != nil {
+		if err := store.Exec(ctx, tx, statement("copy_released"), t.copy()...); err != nil {
 			return err
 		}
 	}
@@ -204,7 +205,7 @@ func (e *ending) reopen(ctx context.Context, tx pgx.Tx, t *task) error {
 		suspect = e.disk
 	}
 	text := fmt.Sprintf("worker %s returned an invalid result: %v", e.worker, e.invalid)
-	_, err := tx.Exec(ctx, statement("reopen"), int64(e.ID), message(text), suspect)
+	_, err := tx.Exec(ctx, statement("reopen"), e.ID, message(text), suspect)
 	if err != nil || t.kind != contract.PostProve {
 		return err
 	}
@@ -229,12 +230,12 @@ func (e *ending) blame(ctx context.Context, tx pgx.Tx, t *task, why string) (err
 
 // complete stores a result and its consequences.
 func (e *ending) complete(ctx context.Context, tx *revision, t *task) (err error) {
-	if _, err = tx.Exec(ctx, doneSQL, int64(e.ID), e.Result); err != nil {
+	if err := store.Exec(ctx, tx, statement("done"), e.ID, e.Result); err != nil {
 		return err
 	}
 	switch e.decisive = t.targeted || t.kind == contract.PostInit; t.kind {
 	case contract.PostDelete:
-		_, err = tx.Exec(ctx, deletedSQL, t.copy()...)
+		_, err = tx.Exec(ctx, statement("deleted"), t.copy()...)
 	case contract.PostCheck:
 		err = e.sampled(ctx, tx, t)
 	case contract.PostRepair:
@@ -256,7 +257,7 @@ func (e *ending) complete(ctx context.Context, tx *revision, t *task) (err error
 // proved stores which copy has made a proof. One with a text has met damage.
 func (e *ending) proved(ctx context.Context, tx pgx.Tx, t *task) (err error) {
 	if !t.targeted {
-		_, err = tx.Exec(ctx, cancelSQL, [][]byte{t.node[:]}, []int16{int16(contract.K2Pow)})
+		_, err = tx.Exec(ctx, statement("cancel"), [][]byte{t.node[:]}, []int16{int16(contract.K2Pow)})
 	}
 	if err != nil || e.remote || t.units != e.units { // its worker may have announced more during the verification
 		return err

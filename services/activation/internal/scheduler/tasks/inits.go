@@ -80,21 +80,19 @@ func (q *Queue) displaceInit(ctx context.Context, worker, places string, names [
 	if err != nil || next == nil || next.class >= ordinary {
 		return err
 	}
-	if _, err := q.db.Exec(ctx, statement("displace_init"), worker); err != nil {
-		return fmt.Errorf("displace initialization: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, q.db, statement("displace_init"), worker)
 }
 
 // nextInit returns the most urgent initialization that a worker's disks can have; nil if there is none.
 func (q *Queue) nextInit(ctx context.Context, worker, places string, names []string) (*initialization, error) {
 	timeout := q.cfg.WorkerTimeout.Milliseconds()
-	open, err := store.Collect(ctx, q.db, "initializations", func(i *initialization) []any {
-		return []any{
-			store.Unsigned(&i.id), &i.At.Disk, &i.At.Place, &i.Units, &i.Placement, &i.Dir, &i.phase,
-			store.Unsigned(&i.done), &i.Reserved, &i.MovingTo.Disk, &i.MovingTo.Place, &i.drained, &i.class,
-		}
-	}, statement("init_candidates"), worker, names, timeout)
+	open, err := store.Query[initialization](ctx, q.db, statement("init_candidates"), worker, names, timeout).
+		Into(func(i *initialization) []any {
+			return []any{
+				&i.id, &i.At.Disk, &i.At.Place, &i.Units, &i.Placement, &i.Dir, &i.phase, &i.done, &i.Reserved,
+				&i.MovingTo.Disk, &i.MovingTo.Place, &i.drained, &i.class,
+			}
+		}).All()
 	if err != nil || len(open) == 0 {
 		return nil, err
 	}
@@ -108,9 +106,8 @@ func (q *Queue) nextInit(ctx context.Context, worker, places string, names []str
 	}
 	p := &progress{now: q.cfg.Now(), epoch: q.cfg.Epoch, unit: q.verifier.Params().LabelsPerUnit}
 	e2 := q.db.QueryRow(ctx, statement("init_speed")).Scan(&p.perSecond)
-	p.running, err = store.Collect(ctx, q.db, "running initializations", func(i *initialization) []any {
-		return []any{&i.registration, &i.Units, store.Unsigned(&i.done)}
-	}, statement("init_running"), timeout)
+	p.running, err = store.Query[initialization](ctx, q.db, statement("init_running"), timeout).
+		Into(func(i *initialization) []any { return []any{&i.registration, &i.Units, &i.done} }).All()
 	if err := errors.Join(e1, e2, err); err != nil {
 		return nil, fmt.Errorf("order initializations: %w", err)
 	}
@@ -133,12 +130,12 @@ func (q *Queue) takeInit(ctx context.Context, worker string, i *initialization) 
 	var lost bool
 	var in contract.PostInitInput
 	err := store.RetryTx(ctx, q.db, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, statement("lock_data_of"), int64(i.id)); err != nil { // in the order of a revision
+		if _, err := tx.Exec(ctx, statement("lock_data_of"), i.id); err != nil { // in the order of a revision
 			return err
 		}
-		return tx.QueryRow(ctx, statement("take_init"), worker, int64(i.id), t.Disk, q.cfg.WorkerTimeout.Milliseconds(),
+		return tx.QueryRow(ctx, statement("take_init"), worker, i.id, t.Disk, q.cfg.WorkerTimeout.Milliseconds(),
 			i.registration, t.Place).
-			Scan(&t.Attempt, store.Fixed(t.Node[:]), &t.Input, &lost, &t.Dir, &t.SourceDisk, &t.SourceDir, &t.Deletable)
+			Scan(&t.Attempt, &t.Node, &t.Input, &lost, &t.Dir, &t.SourceDisk, &t.SourceDir, &t.Deletable)
 	})
 	if err != nil {
 		return t, err

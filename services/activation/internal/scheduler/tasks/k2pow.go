@@ -39,8 +39,8 @@ func (q *Queue) RequestK2Pow(ctx context.Context, r contract.K2PowRequest) (repl
 	}
 	// A row without an input stands for the tasks that were added.
 	type row struct{ input, result []byte }
-	rows, err := store.Collect(ctx, q.db, "k2pow", func(r *row) []any { return []any{&r.input, &r.result} },
-		statement("request_k2pow"), int64(r.Task), t.node[:], in.Challenge[:], keys, inputs)
+	rows, err := store.Query[row](ctx, q.db, statement("request_k2pow"), r.Task, t.node, in.Challenge, keys, inputs).
+		Into(func(r *row) []any { return []any{&r.input, &r.result} }).All()
 	if err != nil {
 		return reply, err
 	}

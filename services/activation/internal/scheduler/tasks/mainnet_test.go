@@ -18,11 +18,11 @@ import (
 // pass lets time pass for Postgres, whose clock the queue uses: it moves all stored times back.
 func (q *Queue) pass(t *testing.T, d time.Duration) {
 	t.Helper()
-	updates, err := store.Collect(t.Context(), q.db, "times", func(sql *string) []any { return []any{sql} }, `
+	updates, err := store.Query[string](t.Context(), q.db, `
 		SELECT format('UPDATE %I SET %s', table_name, string_agg(format('%I = %1$I - $1::interval', column_name), ', '))
 		FROM information_schema.columns
 		WHERE table_schema = 'activation' AND table_name <> 'schema_version' AND data_type LIKE 'timestamp%'
-		GROUP BY table_name`)
+		GROUP BY table_name`).All()
 	require.NoError(t, err)
 	for _, sql := range updates {
 		_, err := q.db.Exec(t.Context(), sql, d)

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // eventInvalid counts results that were refused.
@@ -71,44 +72,32 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 
 // count updates the gauges of the queue.
 func (q *Queue) count(ctx context.Context) error {
-	rows, err := q.db.Query(ctx, countsSQL)
-	if err != nil {
-		return fmt.Errorf("count tasks: %w", err)
-	}
 	type key struct {
-		kind  contract.TaskKind
-		state contract.TaskState
+		Kind  contract.TaskKind
+		State contract.TaskState
 	}
-	open, age := make(map[key]float64), make(map[key]float64)
-	done, total := make(map[contract.TaskKind]float64), make(map[contract.TaskKind]float64)
-	for rows.Next() {
-		var kind, state int16
-		var n int64
-		var oldest, did, all float64
-		if err := rows.Scan(&kind, &state, &n, &oldest, &did, &all); err != nil {
-			return fmt.Errorf("count tasks: %w", err)
-		}
-		k := key{contract.TaskKind(kind), contract.TaskState(state)}
-		open[k], age[k] = float64(n), oldest
-		done[k.kind] += did
-		total[k.kind] += all
+	type counts struct {
+		key
+		Open, Age, Done, Total float64
 	}
-	names := map[contract.TaskState]string{contract.TaskWaiting: "waiting", contract.TaskRunning: "running"}
+	open := make(map[key]counts)
+	err := store.Query[counts](ctx, q.db, statement("counts")).Each(func(c counts) { open[c.key] = c })
+	if err != nil {
+		return err
+	}
 	for _, kind := range contract.TaskKinds() {
-		q.metrics.done.WithLabelValues(kind.String()).Set(done[kind])
-		q.metrics.total.WithLabelValues(kind.String()).Set(total[kind])
-		for state, name := range names {
-			q.metrics.open.WithLabelValues(kind.String(), name).Set(open[key{kind, state}])
-			q.metrics.age.WithLabelValues(kind.String(), name).Set(age[key{kind, state}])
+		waiting, running := open[key{kind, contract.TaskWaiting}], open[key{kind, contract.TaskRunning}]
+		q.metrics.done.WithLabelValues(kind.String()).Set(waiting.Done + running.Done)
+		q.metrics.total.WithLabelValues(kind.String()).Set(waiting.Total + running.Total)
+		for state, c := range map[string]counts{"waiting": waiting, "running": running} {
+			q.metrics.open.WithLabelValues(kind.String(), state).Set(c.Open)
+			q.metrics.age.WithLabelValues(kind.String(), state).Set(c.Age)
 		}
-	}
-	if err := rows.Err(); err != nil {
-		return fmt.Errorf("count tasks: %w", err)
 	}
 	q.empty.Store(len(open) == 0)
-	var lost float64
-	if err := q.db.QueryRow(ctx, unavailableSQL).Scan(&lost); err != nil {
-		return fmt.Errorf("count unavailable PoST data: %w", err)
+	lost, err := store.Query[float64](ctx, q.db, statement("unavailable")).One()
+	if err != nil {
+		return err
 	}
 	q.metrics.lost.Set(lost)
 	return nil

@@ -26,17 +26,9 @@ type trouble struct {
 
 // reportTroubles publishes changes to operators, in the transaction that makes them.
 func reportTroubles(ctx context.Context, tx pgx.Tx) ([]trouble, error) {
-	rows, err := tx.Query(ctx, reportSQL)
-	if err != nil {
-		return nil, err
-	}
-	changed, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (t trouble, err error) {
-		var node, commitment []byte
-		if err = row.Scan(&node, &t.text, &commitment); err == nil {
-			t.node, t.commitment = wire.NodeID(node), wire.ATXID(commitment)
-		}
-		return t, err
-	})
+	changed, err := store.Query[trouble](ctx, tx, statement("report_data")).Into(func(t *trouble) []any {
+		return []any{&t.node, &t.text, &t.commitment}
+	}).All()
 	if err != nil {
 		return nil, err
 	}
@@ -75,8 +67,7 @@ var ErrCommitment = errors.New("the PoST data on its disk contradicts the identi
 
 // rebind prevents that data is initialized with a wrong commitment a second time.
 func rebind(ctx context.Context, tx pgx.Tx, id wire.NodeID) error {
-	var bound []byte
-	err := tx.QueryRow(ctx, statement("rebind_data"), id[:]).Scan(&bound)
+	bound, err := store.Query[[]byte](ctx, tx, statement("rebind_data"), id).One()
 	if err == nil && bound != nil {
 		return fmt.Errorf("%w: expected commitment %x", ErrCommitment, bound)
 	}
@@ -92,7 +83,7 @@ func (q *Queue) Reinitialize(ctx context.Context, id wire.NodeID) error {
 		if err := rebind(ctx, tx, id); err != nil {
 			return err
 		}
-		err := tx.QueryRow(ctx, reinitializeSQL, id[:]).Scan(&commitment, &units)
+		err := tx.QueryRow(ctx, statement("reinitialize"), id).Scan(&commitment, &units)
 		if store.NotFound(err) {
 			return ErrComplete
 		}

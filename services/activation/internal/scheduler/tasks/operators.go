@@ -2,19 +2,19 @@ package tasks
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // ReportWorker stores a worker's description of itself.
 func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (contract.None, error) {
 	r.Report.Name = r.Worker.Name()
-	if _, err := q.db.Exec(ctx, statement("report_worker"), r.Report.Name, r.Report, r.Report.Stopped); err != nil {
-		return contract.None{}, fmt.Errorf("store report of worker: %w", err)
+	if err := store.Exec(ctx, q.db, statement("report_worker"), r.Report.Name, r.Report, r.Report.Stopped); err != nil {
+		return contract.None{}, err
 	}
 	return contract.None{}, nil
 }
@@ -40,9 +40,9 @@ func (q *Queue) CheckData(ctx context.Context, id wire.NodeID, in *contract.Post
 
 // mayReplaceCheck refuses a sample that would miss damage which a larger one has found.
 func (q *Queue) mayReplaceCheck(ctx context.Context, id wire.NodeID, in *contract.PostCheckInput) error {
-	var input []byte
-	if err := q.db.QueryRow(ctx, statement("failed_check"), id[:]).Scan(&input); err != nil {
-		return fmt.Errorf("read last check: %w", err)
+	input, err := store.Query[[]byte](ctx, q.db, statement("failed_check"), id).One()
+	if err != nil {
+		return err
 	}
 	var failed contract.PostCheckInput
 	if protobuf.Unmarshal(input, &failed) == nil && failed.PerMillion > in.PerMillion {

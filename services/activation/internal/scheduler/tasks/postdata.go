@@ -28,33 +28,23 @@ func (q *Queue) Info(ctx context.Context, id wire.NodeID) (smeshing.PostInfo, bo
 
 // info also reports whether the description is that of a post-service.
 func (q *Queue) info(ctx context.Context, id wire.NodeID) (info smeshing.PostInfo, ok, remote bool, err error) {
-	var commitment []byte
-	var units, labels int64
-	var nonce *int64
-	err = q.db.QueryRow(ctx, infoSQL, id[:], q.cfg.WorkerTimeout.Milliseconds()).Scan(&commitment, &units, &labels,
-		&nonce, &remote, &info.Claimed)
-	if store.NotFound(err) {
-		return info, false, false, nil
+	info, ok, err = store.Query[smeshing.PostInfo](ctx, q.db, statement("info"), id,
+		q.cfg.WorkerTimeout.Milliseconds()).
+		Into(func(p *smeshing.PostInfo) []any {
+			return []any{&p.Commitment, &p.Units, &p.LabelsPerUnit, &p.Nonce, &remote, &p.Claimed}
+		}).Find()
+	if ok {
+		info.Node = id
 	}
-	if err != nil {
-		return info, false, false, fmt.Errorf("read PoST data: %w", err)
-	}
-	info.Node, info.Commitment, info.Units, info.LabelsPerUnit = id, wire.ATXID(commitment), uint32(units),
-		uint64(labels)
-	if nonce != nil {
-		n := uint64(*nonce)
-		info.Nonce = &n
-	}
-	return info, true, remote, nil
+	return info, ok, remote, err
 }
 
 // begun returns where an identity's data is placed, if anywhere, and whether that disk is absent.
 func (q *Queue) begun(ctx context.Context, id wire.NodeID) (at read.Location, absent bool, err error) {
-	err = q.db.QueryRow(ctx, begunSQL, id[:]).Scan(&at.Disk, &at.Place, &at.Dir, &absent)
-	if err != nil && !store.NotFound(err) {
-		return at, false, fmt.Errorf("read PoST data: %w", err)
-	}
-	return at, absent, nil
+	at, err = store.Query[read.Location](ctx, q.db, statement("begun"), id).Into(func(l *read.Location) []any {
+		return []any{&l.Disk, &l.Place, &l.Dir, &absent}
+	}).OrZero()
+	return at, absent, err
 }
 
 // Connection is a connected post-service.
@@ -68,8 +58,8 @@ type Connection struct {
 // Connect registers a post-service; false if the identity has one.
 func (q *Queue) Connect(ctx context.Context, c *Connection) (bool, error) {
 	d := &c.Data
-	tag, err := q.db.Exec(ctx, connectSQL, d.Node[:], c.Holder, c.Number, d.Commitment[:], int64(d.Units),
-		int64(d.LabelsPerUnit), signed(d.Nonce), q.cfg.WorkerTimeout.Milliseconds())
+	tag, err := q.db.Exec(ctx, statement("connect"), d.Node, c.Holder, c.Number, d.Commitment, d.Units, d.LabelsPerUnit,
+		signed(d.Nonce), q.cfg.WorkerTimeout.Milliseconds())
 	if err != nil {
 		return false, fmt.Errorf("register post-service: %w", err)
 	}
@@ -79,24 +69,15 @@ func (q *Queue) Connect(ctx context.Context, c *Connection) (bool, error) {
 
 // MarkProved stores that a post-service has the data that it claims.
 func (q *Queue) MarkProved(ctx context.Context, c *Connection) error {
-	if _, err := q.db.Exec(ctx, provedSQL, c.Data.Node[:], c.Holder, c.Number); err != nil {
-		return fmt.Errorf("store proof of post-service: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, q.db, statement("proved"), c.Data.Node, c.Holder, c.Number)
 }
 
 // RenewConnections renews the registrations of a process.
 func (q *Queue) RenewConnections(ctx context.Context, holder string, nodes []wire.NodeID) error {
-	if _, err := q.db.Exec(ctx, renewSQL, holder, keys(nodes)); err != nil {
-		return fmt.Errorf("renew post-services: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, q.db, statement("renew"), holder, nodes)
 }
 
 // Disconnect deletes a registration.
 func (q *Queue) Disconnect(ctx context.Context, c *Connection) error {
-	if _, err := q.db.Exec(ctx, disconnectSQL, c.Data.Node[:], c.Holder, c.Number); err != nil {
-		return fmt.Errorf("delete post-service: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, q.db, statement("disconnect"), c.Data.Node, c.Holder, c.Number)
 }

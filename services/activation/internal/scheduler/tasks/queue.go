@@ -21,21 +21,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Statements.
-var (
-	submitSQL, takeSQL, takeRemoteSQL   = statement("submit"), statement("take"), statement("take_remote")
-	heartbeatSQL, lockSQL, reapSQL      = statement("heartbeat"), statement("lock"), statement("reap")
-	requeueAllSQL                       = statement("requeue_all")
-	doneSQL, failedSQL, retrySQL        = statement("done"), statement("failed"), statement("retry")
-	deletedSQL                          = statement("deleted")
-	infoSQL, endedSQL, cancelSQL        = statement("info"), statement("ended"), statement("cancel")
-	provingSQL, countsSQL               = statement("proving"), statement("counts")
-	reportSQL, reinitializeSQL          = statement("report_data"), statement("reinitialize")
-	begunSQL, unavailableSQL            = statement("begun"), statement("unavailable")
-	connectSQL, renewSQL, disconnectSQL = statement("connect"), statement("renew"), statement("disconnect")
-	openProofsSQL, provedSQL            = statement("open_proofs"), statement("proved")
-)
-
 // Config of a queue. Zero values take the defaults.
 type Config struct {
 	// WorkerTimeout is how long a worker may send no heartbeat before others may take its tasks;
@@ -176,9 +161,9 @@ func (s *submission) store(ctx context.Context, db store.Querier) (r Status, err
 		}
 	}
 	var same bool
-	err = db.QueryRow(ctx, submitSQL, int16(s.kind), s.node[:], s.key(), s.input, ms, s.again, int64(in.Units),
+	err = db.QueryRow(ctx, statement("submit"), int16(s.kind), s.node, s.key(), s.input, ms, s.again, in.Units,
 		message(in.Dir), s.phase, s.due.Milliseconds()).
-		Scan(store.Unsigned(&r.ID), (*uint8)(&r.State), &same, &r.Result, &r.Text)
+		Scan(&r.ID, &r.State, &same, &r.Result, &r.Text)
 	if err != nil {
 		return r, fmt.Errorf("submit task: %w", err)
 	}
@@ -217,7 +202,8 @@ func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contr
 		return nil, q.displaceInit(ctx, worker, places, disks)
 	}
 	take := func() ([]contract.Task, error) {
-		return q.acquire(ctx, takeSQL, worker, kinds, disks, limit, q.cfg.WorkerTimeout.Milliseconds(), places)
+		return q.acquire(ctx, statement("take"), worker, kinds, disks, limit, q.cfg.WorkerTimeout.Milliseconds(),
+			places)
 	}
 	tasks, err := take()
 	switch {
@@ -244,14 +230,14 @@ func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contr
 // AcquireRemote assigns the proofs of identities whose post-services are connected to this process,
 // which worker names.
 func (q *Queue) AcquireRemote(ctx context.Context, worker string, nodes []wire.NodeID) ([]contract.Task, error) {
-	return q.acquire(ctx, takeRemoteSQL, worker, keys(nodes), q.cfg.WorkerTimeout.Milliseconds())
+	return q.acquire(ctx, statement("take_remote"), worker, nodes, q.cfg.WorkerTimeout.Milliseconds())
 }
 
 // OpenProofs returns the open proofs of identities whose post-services are connected to this
 // process while their data is on a disk of the node, too. They are not assigned: their Attempt is
 // 0, and FinishRemote accepts only a proof for them.
 func (q *Queue) OpenProofs(ctx context.Context, nodes []wire.NodeID) ([]contract.Task, error) {
-	return q.read(ctx, openProofsSQL, keys(nodes))
+	return q.read(ctx, statement("open_proofs"), nodes)
 }
 
 func (q *Queue) acquire(ctx context.Context, sql string, args ...any) ([]contract.Task, error) {
@@ -263,29 +249,20 @@ func (q *Queue) acquire(ctx context.Context, sql string, args ...any) ([]contrac
 }
 
 func (q *Queue) read(ctx context.Context, sql string, args ...any) ([]contract.Task, error) {
-	rows, err := q.db.Query(ctx, sql, args...)
-	if err != nil {
-		return nil, fmt.Errorf("take tasks: %w", err)
-	}
-	tasks, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (t contract.Task, err error) {
-		var id, timeout int64
-		var attempt int32
-		var kind int16
-		var node []byte
-		var lost bool
-		if err := row.Scan(&id, &attempt, &kind, &node, &timeout, &t.Input, &lost, &t.Disk,
-			store.Unsigned(&t.Due), &t.Place, &t.Dir, &t.SourceDisk, &t.SourceDir); err != nil {
-			return t, err
+	var tasks []contract.Task
+	var lost bool
+	err := store.Query[contract.Task](ctx, q.db, sql, args...).Into(func(t *contract.Task) []any {
+		return []any{
+			&t.ID, &t.Attempt, &t.Kind, &t.Node, &t.Timeout, &t.Input, &lost, &t.Disk, &t.Due, &t.Place, &t.Dir,
+			&t.SourceDisk, &t.SourceDir,
 		}
-		if lost {
-			q.metrics.ended.WithLabelValues(contract.TaskKind(kind).String(), "lost").Inc()
+	}).Each(func(t contract.Task) {
+		if tasks = append(tasks, t); lost {
+			q.metrics.ended.WithLabelValues(t.Kind.String(), "lost").Inc()
 		}
-		t.ID, t.Attempt, t.Kind = uint64(id), uint32(attempt), contract.TaskKind(kind)
-		t.Node, t.Timeout = wire.NodeID(node), uint64(timeout)
-		return t, nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("take tasks: %w", err)
+		return nil, err
 	}
 	return tasks, nil
 }
@@ -298,20 +275,12 @@ func (q *Queue) Heartbeat(ctx context.Context, worker string, heartbeats []contr
 	if len(heartbeats) == 0 {
 		return nil, nil
 	}
-	rows, err := q.db.Query(ctx, heartbeatSQL,
+	return store.Query[uint64](ctx, q.db, statement("heartbeat"),
 		store.Column(heartbeats, func(b *contract.Heartbeat) int64 { return int64(b.ID) }),
 		store.Column(heartbeats, func(b *contract.Heartbeat) int32 { return int32(b.Attempt) }),
 		store.Column(heartbeats, func(b *contract.Heartbeat) int64 { return int64(min(b.Done, maxProgress)) }),
 		store.Column(heartbeats, func(b *contract.Heartbeat) int64 { return int64(min(b.Total, maxProgress)) }),
-		worker)
-	if err != nil {
-		return nil, fmt.Errorf("heartbeat: %w", err)
-	}
-	stop, err := pgx.CollectRows(rows, pgx.RowTo[int64])
-	if err != nil {
-		return nil, fmt.Errorf("heartbeat: %w", err)
-	}
-	return store.Column(stop, func(id *int64) uint64 { return uint64(*id) }), nil
+		worker).All()
 }
 
 // Cancel cancels the tasks of identities, except deletions and checks. Workers learn of it with their next
@@ -327,8 +296,8 @@ func (q *Queue) CancelInit(ctx context.Context, nodes ...wire.NodeID) error {
 
 func (q *Queue) cancel(ctx context.Context, nodes []wire.NodeID, kinds ...contract.TaskKind) error {
 	of := store.Column(kinds, func(k *contract.TaskKind) int16 { return int16(*k) })
-	if _, err := q.db.Exec(ctx, cancelSQL, keys(nodes), of); err != nil {
-		return fmt.Errorf("cancel tasks: %w", err)
+	if err := store.Exec(ctx, q.db, statement("cancel"), nodes, of); err != nil {
+		return err
 	}
 	q.notifyWaiters()
 	return nil
@@ -336,19 +305,7 @@ func (q *Queue) cancel(ctx context.Context, nodes []wire.NodeID, kinds ...contra
 
 // Proving returns the identities with an open proof.
 func (q *Queue) Proving(ctx context.Context) (map[wire.NodeID]bool, error) {
-	rows, err := q.db.Query(ctx, provingSQL)
-	if err != nil {
-		return nil, fmt.Errorf("read proving identities: %w", err)
-	}
-	ids, err := pgx.CollectRows(rows, pgx.RowTo[[]byte])
-	if err != nil {
-		return nil, fmt.Errorf("read proving identities: %w", err)
-	}
-	out := make(map[wire.NodeID]bool, len(ids))
-	for _, id := range ids {
-		out[wire.NodeID(id)] = true
-	}
-	return out, nil
+	return store.Set[wire.NodeID](ctx, q.db, statement("proving"))
 }
 
 // message limits a text to what rows and replies allow.
@@ -358,8 +315,4 @@ func message(s string) string {
 		s = strings.ToValidUTF8(s[:1000], "")
 	}
 	return s
-}
-
-func keys(ids []wire.NodeID) [][]byte {
-	return store.Column(ids, func(id *wire.NodeID) []byte { return id[:] })
 }

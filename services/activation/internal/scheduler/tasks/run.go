@@ -3,12 +3,12 @@ package tasks
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // Serve handles requests of workers until the connection drains.
@@ -72,36 +72,29 @@ func (q *Queue) reap(ctx context.Context) {
 // RequeueAll requeues all running tasks. Call it at a start where no worker can have survived, so
 // that their timeout is not waited for. A worker that did survive finds its attempt superseded.
 func (q *Queue) RequeueAll(ctx context.Context) error {
-	if _, err := q.db.Exec(ctx, requeueAllSQL); err != nil {
-		return fmt.Errorf("requeue all tasks: %w", err)
-	}
-	return nil
+	return store.Exec(ctx, q.db, statement("requeue_all"))
 }
 
 // Reap notifies workers of tasks whose worker is lost, ends late tasks and initializations with a wrong
 // commitment, and deletes old tasks.
 func (q *Queue) Reap(ctx context.Context) error {
-	rows, err := q.db.Query(ctx, reapSQL, q.cfg.WorkerTimeout.Milliseconds(), q.cfg.Retention.Milliseconds())
+	type reaped struct {
+		Kind contract.TaskKind
+		Lost bool
+	}
+	all, err := store.Query[reaped](ctx, q.db, statement("reap"), q.cfg.WorkerTimeout.Milliseconds(),
+		q.cfg.Retention.Milliseconds()).All()
 	if err != nil {
-		return fmt.Errorf("reap: %w", err)
+		return err
 	}
 	woken, late := make(map[contract.TaskKind]bool), false
-	for rows.Next() {
-		var kind int16
-		var lost bool
-		if err := rows.Scan(&kind, &lost); err != nil {
-			return fmt.Errorf("reap: %w", err)
-		}
-		k := contract.TaskKind(kind)
-		if lost {
-			woken[k] = true
+	for _, t := range all {
+		if t.Lost {
+			woken[t.Kind] = true
 			continue
 		}
 		late = true
-		q.metrics.ended.WithLabelValues(k.String(), "late").Inc()
-	}
-	if err := rows.Err(); err != nil {
-		return fmt.Errorf("reap: %w", err)
+		q.metrics.ended.WithLabelValues(t.Kind.String(), "late").Inc()
 	}
 	for k := range woken {
 		q.notifyWorkers(k)

@@ -27,7 +27,7 @@ func (q *Queue) submitSample(ctx context.Context, places string, disks []string)
 	var at read.Location
 	var used bool
 	err = q.db.QueryRow(ctx, statement("next_sample"), disks, max(q.cfg.CheckInterval, 0).Milliseconds(), places).
-		Scan(store.Fixed(s.node[:]), &used, &at.Disk, &at.Place, &at.Dir)
+		Scan(&s.node, &used, &at.Disk, &at.Place, &at.Dir)
 	switch {
 	case store.NotFound(err):
 		return false, nil
@@ -65,7 +65,7 @@ func (e *ending) sampled(ctx context.Context, tx pgx.Tx, t *task) error {
 	wrong := store.Column(found.Wrong, func(index *uint64) uint64 { return min(*index, maxProgress) })
 	err := tx.QueryRow(ctx, statement("copy_sampled"), t.copy(failure, wrong)...).Scan(&e.decisive)
 	if err == nil && t.targeted {
-		_, err = tx.Exec(ctx, statement("forget_sample"), int64(e.ID))
+		_, err = tx.Exec(ctx, statement("forget_sample"), e.ID)
 	}
 	return err
 }

@@ -134,9 +134,8 @@ func (q *Queue) verifyAnnounced(ctx context.Context, r *contract.AnnounceRequest
 }
 
 func (q *Queue) verified(ctx context.Context, disk string) (map[post.NonceClaim]bool, error) {
-	claims, err := store.Collect(ctx, q.db, "VRF nonces", func(c *post.NonceClaim) []any {
-		return []any{store.Fixed(c.NodeID[:]), store.Fixed(c.CommitmentATX[:]), &c.NumUnits, store.Unsigned(&c.Nonce)}
-	}, statement("verified"), disk)
+	claims, err := store.Query[post.NonceClaim](ctx, q.db, statement("verified"), disk).
+		Into(func(c *post.NonceClaim) []any { return []any{&c.NodeID, &c.CommitmentATX, &c.NumUnits, &c.Nonce} }).All()
 	set := make(map[post.NonceClaim]bool, len(claims))
 	for _, c := range claims {
 		set[c] = true

@@ -6,11 +6,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // waiters are callers in this process that wait for tasks to end. One query serves all of them.
@@ -98,17 +97,7 @@ func (q *Queue) deliverOnce(ctx context.Context) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	rows, err := q.db.Query(ctx, endedSQL, ids)
-	if err != nil {
-		return err
-	}
-	replies, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r Status, err error) {
-		var id int64
-		var state int16
-		err = row.Scan(&id, &state, &r.Result, &r.Text)
-		r.ID, r.State = uint64(id), contract.TaskState(state)
-		return r, err
-	})
+	replies, err := store.Query[Status](ctx, q.db, statement("ended"), ids).All()
 	for _, r := range replies {
 		q.waiters.deliver(r)
 	}

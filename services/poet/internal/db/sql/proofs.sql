@@ -15,3 +15,12 @@ SELECT size FROM proofs WHERE round = $1
 
 -- name: proof_piece
 SELECT body FROM proof_pieces WHERE round = $1 AND start = $2
+
+-- name: insert_server
+INSERT INTO server (seed, pow_challenge, schedule) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING
+
+-- name: server
+SELECT seed, pow_challenge, schedule FROM server
+
+-- name: roots
+SELECT root FROM proofs ORDER BY round DESC LIMIT 2

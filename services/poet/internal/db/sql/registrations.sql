@@ -10,3 +10,9 @@ WITH open AS (
 	RETURNING node_id, challenge
 )
 SELECT (SELECT count(*) FROM open), (SELECT count(*) FROM new)
+
+-- name: challenges_of
+SELECT node_id, challenge FROM registrations WHERE round = $1 AND node_id = ANY($2)
+
+-- name: count_members
+SELECT count(*) FROM registrations WHERE round = $1

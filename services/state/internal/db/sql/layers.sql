@@ -22,3 +22,9 @@ INSERT INTO locks VALUES ('layers') ON CONFLICT (name) DO UPDATE SET name = excl
 
 -- name: revert_layers
 DELETE FROM layers WHERE layer > $1
+
+-- name: set_post_rules
+UPDATE genesis SET post_rules = $1 WHERE post_rules = ''
+
+-- name: set_rules
+UPDATE genesis SET rules = $1 WHERE $1 NOT IN ('', rules)

@@ -74,3 +74,6 @@ WHERE t.address = r.address AND t.layer = r.layer AND t.id = r.id
 
 -- name: set_listed
 UPDATE listed SET layer = $1
+
+-- name: listed
+SELECT layer FROM listed

@@ -1,5 +1,5 @@
 -- name: all_pending
-SELECT t.id, t.header, t.received, coalesce(n.layer, 0), coalesce(n.block, '')
+SELECT t.id, t.header, t.received, coalesce(n.layer, 0), n.block
 FROM waiting
 JOIN transactions t USING (id)
 LEFT JOIN LATERAL (
@@ -15,7 +15,7 @@ FROM transactions t
 WHERE t.id = ANY ($1::bytea[])
 
 -- name: next_inclusions
-SELECT k.id, coalesce(n.layer, 0), coalesce(n.block, '')
+SELECT k.id, coalesce(n.layer, 0), n.block
 FROM unnest($1::bytea[]) AS k (id)
 LEFT JOIN LATERAL (
 	SELECT layer, block FROM block_transactions b
@@ -24,7 +24,7 @@ LEFT JOIN LATERAL (
 ) AS n ON true
 
 -- name: pending_of
-SELECT t.id, t.header, t.received, coalesce(n.layer, 0), coalesce(n.block, '')
+SELECT t.id, t.header, t.received, coalesce(n.layer, 0), n.block
 FROM unnest($1::bytea[], $2::bigint[]) AS k (principal, nonce)
 JOIN transactions t ON t.principal = k.principal AND t.header IS NOT NULL
 	AND (t.nonce # '-9223372036854775808'::bigint) >= (k.nonce # '-9223372036854775808'::bigint)

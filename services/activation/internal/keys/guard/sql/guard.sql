@@ -60,3 +60,7 @@ SET state = n.state, reason = n.reason, since = n.since, marks = n.marks, digest
 FROM unnest($1::bytea[], $2::text[], $3::text[], $4::bigint[], $5::bytea[], $6::bigint[])
 	AS n (node_id, state, reason, since, marks, digest)
 WHERE r.node_id = n.node_id
+
+-- name: audit_leases
+INSERT INTO audit (event, term, detail)
+SELECT 'lease_' || what, term, name FROM unnest($1::text[], $2::bigint[], $3::text[]) AS c (what, term, name)

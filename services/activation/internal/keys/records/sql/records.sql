@@ -62,3 +62,24 @@ WITH p AS (
 INSERT INTO registrations
 SELECT r.* FROM fresh, jsonb_array_elements(progress -> 'registrations') AS g, jsonb_populate_record(NULL::registrations, g || owner) AS r
 ON CONFLICT DO NOTHING
+
+-- name: count_listening
+SELECT count(*) FROM signing_records WHERE node_id = ANY ($1) AND state = 'listening'
+
+-- name: import_chain
+INSERT INTO preserved (id, received, blob)
+SELECT id, received, blob FROM unnest($1::bytea[], $2::bigint[], $3::bytea[]) WITH ORDINALITY AS c (id,
+received, blob, n)
+WHERE NOT EXISTS (SELECT FROM atxs WHERE id = c.id) AND NOT EXISTS (SELECT FROM preserved WHERE id = c.id)
+ORDER BY n
+
+-- name: await_atx
+INSERT INTO awaited_atxs AS a (node_id, atx, publish_epoch) VALUES ($1, $2, $3)
+ON CONFLICT (node_id) DO UPDATE
+SET atx = excluded.atx, publish_epoch = excluded.publish_epoch
+WHERE excluded.publish_epoch > a.publish_epoch
+
+-- name: waiting
+SELECT node_id FROM awaited_atxs AS w
+WHERE node_id = ANY ($1::bytea[]) AND NOT EXISTS (SELECT FROM atxs WHERE id = w.atx)
+	AND NOT EXISTS (SELECT FROM preserved WHERE id = w.atx) ORDER BY node_id

@@ -12,3 +12,9 @@ ON CONFLICT (node_id) DO UPDATE SET name = excluded.name, step = excluded.step, 
 INSERT INTO steps AS s (node_id, name, step, message) SELECT $1, $2, $3, $4 FROM lease WHERE name = $5 AND term = $6
 ON CONFLICT (node_id) DO UPDATE SET message = excluded.message,
 	step = CASE s.step WHEN 'stopped' THEN excluded.step ELSE s.step END
+
+-- name: mark_stopped
+INSERT INTO steps AS s (node_id, name, step) SELECT *, $3 FROM unnest($1::bytea[], $2::text[])
+ON CONFLICT (node_id) DO UPDATE SET step = excluded.step, publish_epoch = 0, until = 0, message = '',
+since = clock_timestamp()
+WHERE s.step <> excluded.step

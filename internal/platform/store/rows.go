@@ -1,0 +1,144 @@
+package store
+
+import (
+	"context"
+	"iter"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// Rows is a query that has not run yet, and whose rows become values of T. Its errors name the statement.
+type Rows[T any] struct {
+	sql  string
+	run  func() (pgx.Rows, error)
+	scan pgx.RowToFunc[T]
+}
+
+// Query prepares to read the rows of a statement. A single column is read into T. Several columns are read into the
+// exported fields of T, in their order, and there must be a field for each.
+func Query[T any](ctx context.Context, q Querier, sql string, args ...any) Rows[T] {
+	return Rows[T]{sql, func() (pgx.Rows, error) { return q.Query(ctx, sql, args...) }, rowTo[T]}
+}
+
+func rowTo[T any](row pgx.CollectableRow) (T, error) {
+	if len(row.RawValues()) == 1 {
+		return pgx.RowTo[T](row)
+	}
+	return pgx.RowToStructByPos[T](row)
+}
+
+// Into names the target of each column. It is for a T that is more than a row, or that another package defines. It is
+// also for millions of rows, because it finds the fields only once.
+func (r Rows[T]) Into(columns func(*T) []any) Rows[T] {
+	var value, zero T
+	targets := columns(&value)
+	r.scan = func(row pgx.CollectableRow) (T, error) {
+		value = zero
+		err := row.Scan(targets...)
+		return value, err
+	}
+	return r
+}
+
+// All returns all rows; nil if there are none.
+func (r Rows[T]) All() (all []T, _ error) {
+	rows, err := r.run()
+	if err == nil {
+		all, err = pgx.AppendRows(all, rows, r.scan)
+	}
+	return all, named(r.sql, err)
+}
+
+// One returns the first row. If there is none, NotFound recognizes the error.
+func (r Rows[T]) One() (first T, _ error) {
+	rows, err := r.run()
+	if err == nil {
+		first, err = pgx.CollectOneRow(rows, r.scan)
+	}
+	return first, named(r.sql, err)
+}
+
+// Find returns the first row, and reports whether there is one.
+func (r Rows[T]) Find() (T, bool, error) {
+	first, err := r.One()
+	if NotFound(err) {
+		return first, false, nil
+	}
+	return first, err == nil, err
+}
+
+// OrZero returns the first row, or the zero value if there is none.
+func (r Rows[T]) OrZero() (T, error) {
+	first, _, err := r.Find()
+	return first, err
+}
+
+// OrNil returns the first row, or nil if there is none.
+func (r Rows[T]) OrNil() (*T, error) {
+	first, found, err := r.Find()
+	if !found {
+		return nil, err
+	}
+	return &first, nil
+}
+
+// Stream yields the rows as they arrive, and ends after an error. The connection is busy meanwhile.
+func (r Rows[T]) Stream() iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		rows, err := r.run()
+		if err == nil {
+			defer rows.Close()
+			for err == nil && rows.Next() {
+				var row T
+				if row, err = r.scan(rows); err == nil && !yield(row, nil) {
+					return
+				}
+			}
+		}
+		if err == nil {
+			err = rows.Err()
+		}
+		if err != nil {
+			yield(*new(T), named(r.sql, err))
+		}
+	}
+}
+
+// Each visits the rows as they arrive. The connection is busy meanwhile.
+func (r Rows[T]) Each(visit func(T)) error {
+	for row, err := range r.Stream() {
+		if err != nil {
+			return err
+		}
+		visit(row)
+	}
+	return nil
+}
+
+// Map reads a statement with two columns: a key and its value.
+func Map[K comparable, V any](ctx context.Context, q Querier, sql string, args ...any) (map[K]V, error) {
+	type pair struct {
+		Key   K
+		Value V
+	}
+	all := make(map[K]V)
+	if err := Query[pair](ctx, q, sql, args...).Each(func(p pair) { all[p.Key] = p.Value }); err != nil {
+		return nil, err
+	}
+	return all, nil
+}
+
+// Set reads the distinct rows of a statement.
+func Set[K comparable](ctx context.Context, q Querier, sql string, args ...any) (map[K]bool, error) {
+	all := make(map[K]bool)
+	if err := Query[K](ctx, q, sql, args...).Each(func(key K) { all[key] = true }); err != nil {
+		return nil, err
+	}
+	return all, nil
+}
+
+// Exec runs a statement that returns no rows. Its error names the statement.
+func Exec(ctx context.Context, db Execer, sql string, args ...any) error {
+	_, err := db.Exec(ctx, sql, args...)
+	return named(sql, err)
+}

@@ -1,0 +1,10 @@
+-- name: vrf_nonce
+SELECT vrf_nonce FROM atxs WHERE id = $1
+
+-- name: atx_blob
+-- It selects the bytes of a stored ATX, or NULL if it has none.
+SELECT blob FROM atxs LEFT JOIN atx_blobs USING (seq) WHERE id = $1
+
+-- name: epoch_blobs
+SELECT blob FROM unnest($1::bytea[]) AS n (node), atxs_of(n.node) JOIN atx_blobs USING (seq)
+WHERE publish_epoch = $2::bigint

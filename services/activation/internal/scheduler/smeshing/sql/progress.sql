@@ -1,0 +1,69 @@
+-- name: last_atx
+SELECT $1::bytea, id, publish_epoch, base_height, tick_count, sequence, vrf_nonce
+FROM atxs_of($1) ORDER BY publish_epoch DESC, received DESC LIMIT 1
+
+-- name: insert_challenge
+INSERT INTO challenges (node_id, publish_epoch, sequence, previous, positioning, commitment,
+nonce, indices, pow, withheld)
+VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) ON CONFLICT (node_id) DO NOTHING
+
+-- name: complete_setup
+UPDATE initializations SET complete = true WHERE node_id = $1
+
+-- name: resize_setup
+UPDATE initializations SET units = $2, complete = false WHERE node_id = $1
+
+-- name: insert_setup
+INSERT INTO initializations (node_id, commitment, units) VALUES ($1, $2, $3)
+
+-- name: setup
+SELECT commitment, units, complete FROM initializations WHERE node_id = $1
+
+-- name: commitment
+SELECT commitment FROM atxs_of($1) WHERE commitment IS NOT NULL
+ORDER BY publish_epoch DESC, seq DESC LIMIT 1
+
+-- name: insert_initial_post
+INSERT INTO initial_posts (node_id, nonce, indices, pow, challenge, units, commitment, vrf_nonce)
+VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (node_id) DO NOTHING
+
+-- name: had_data
+-- It selects what is wrong with the identity's data, whether it ever had any that was not
+-- requested to be initialized again, and whether it was proved.
+SELECT coalesce(s.trouble, ''),
+	NOT coalesce(s.reinitialize, false) AND (coalesce(s.finished OR s.trouble <> '', false)
+		OR EXISTS (SELECT FROM initializations WHERE node_id = $1 AND complete)
+		OR EXISTS (SELECT FROM initial_posts WHERE node_id = $1)
+		OR EXISTS (SELECT FROM atxs_of($1)) OR EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1)),
+	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR EXISTS (SELECT FROM atxs_of($1))
+FROM (SELECT) AS one LEFT JOIN post_data AS s ON s.node_id = $1
+
+-- name: challenge
+SELECT publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow,
+poet_ref, member_nodes, member_index, withheld FROM challenges WHERE node_id = $1
+
+-- name: initial_post
+SELECT nonce, indices, pow, challenge, units, commitment, vrf_nonce FROM initial_posts WHERE node_id = $1
+
+-- name: registrations
+SELECT poet, poet_key, round, challenge, round_end FROM registrations WHERE node_id = $1 ORDER BY poet
+
+-- name: nipost
+SELECT nonce, indices, pow, labels_per_unit, units, vrf_nonce, coinbase FROM niposts WHERE node_id = $1
+
+-- name: delete_initial_post
+DELETE FROM initial_posts WHERE node_id = $1
+
+-- name: clear
+WITH r AS (DELETE FROM registrations WHERE node_id = $1), n AS (DELETE FROM niposts WHERE node_id = $1)
+DELETE FROM challenges WHERE node_id = $1
+
+-- name: insert_nipost
+INSERT INTO niposts (node_id, nonce, indices, pow, labels_per_unit, units, vrf_nonce, coinbase)
+VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
+
+-- name: clear_withheld
+UPDATE challenges SET withheld = NULL WHERE node_id = $1
+
+-- name: set_last_challenge
+UPDATE identity_schedules SET last_challenge = $2 WHERE node_id = $1
