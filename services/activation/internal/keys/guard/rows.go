@@ -56,7 +56,7 @@ func readRows(ctx context.Context, q store.Querier, query string, ids []wire.Nod
 
 // Stored returns an identity's row. It may be behind the journal, so it only predicts what Sign will decide.
 func Stored(ctx context.Context, q store.Querier, id wire.NodeID) (*signing.Record, error) {
-	c, err := readRows(ctx, q, "read_records", []wire.NodeID{id})
+	c, err := readRows(ctx, q, "read_record", []wire.NodeID{id})
 	if err != nil {
 		return nil, fmt.Errorf("read signing record: %w", err)
 	}

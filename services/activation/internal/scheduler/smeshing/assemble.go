@@ -38,7 +38,7 @@ func (w *worker) pending(ctx context.Context, rows *rows) (*localATX, error) {
 func (w *worker) signATX(ctx context.Context, a *localATX) error {
 	m, err := atx.Decode(a.Blob, w.cfg.Network.ATXVersions)
 	if err == nil {
-		err = w.backUpATX(a)
+		err = w.backup.saveATX(a)
 	}
 	if err != nil {
 		return err
@@ -56,7 +56,7 @@ func (w *worker) signATX(ctx context.Context, a *localATX) error {
 	if err != nil {
 		return err
 	}
-	return w.backUpATX(a) // release 0.1.0 expects the signature there
+	return w.backup.saveATX(a) // release 0.1.0 expects the signature there
 }
 
 // assemble returns the same bytes for the same rows.

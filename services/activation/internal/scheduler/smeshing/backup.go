@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/jackc/pgx/v5"
 
@@ -35,36 +36,42 @@ type backup struct {
 	Schedule schedule.State `json:"schedule,omitzero"`
 }
 
-func (w *worker) backupPath() string { return journal.ProgressFile(w.cfg.Keys, w.id) }
+// backupFile is the file with an identity's backup. It is safe for concurrent use.
+type backupFile struct {
+	*identity
+	updating sync.Mutex
+}
 
-// readBackup returns the empty backup for a file that is missing or damaged: the database has the same.
-func (w *worker) readBackup() (b backup, err error) {
-	raw, err := os.ReadFile(w.backupPath())
+func (f *backupFile) path() string { return journal.ProgressFile(f.cfg.Keys, f.id) }
+
+// read returns the empty backup for a file that is missing or damaged: the database has the same.
+func (f *backupFile) read() (b backup, err error) {
+	raw, err := os.ReadFile(f.path())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return b, fmt.Errorf("read backup of progress: %w", err)
 	}
-	if json.Unmarshal(raw, &b) != nil || b.Restored != w.cfg.Network.Restored {
-		b = backup{Restored: w.cfg.Network.Restored, Rules: b.Rules}
+	if json.Unmarshal(raw, &b) != nil || b.Restored != f.cfg.Network.Restored {
+		b = backup{Restored: f.cfg.Network.Restored, Rules: b.Rules}
 	}
 	if b.Schedule.Check() != nil {
 		b.Schedule = schedule.State{}
 	}
-	if w.isFuture(b.Schedule.Last.Publish) && w.clockConfirmed() {
+	if f.isFuture(b.Schedule.Last.Publish) && f.clockConfirmed() {
 		b.Schedule.Last = schedule.Challenge{}
 	}
-	if b.Challenge != nil && w.isFuture(b.Challenge.Publish) && w.clockConfirmed() {
+	if b.Challenge != nil && f.isFuture(b.Challenge.Publish) && f.clockConfirmed() {
 		b.Challenge, b.Registrations = nil, nil
 	}
 	return b, nil
 }
 
-// backUp changes the backup durably.
-func (w *worker) backUp(change func(*backup)) error {
-	w.backingUp.Lock()
-	defer w.backingUp.Unlock()
-	_ = w.files.Acquire(context.Background(), 1) // it fails only with its context
-	defer w.files.Release(1)
-	b, err := w.readBackup()
+// update changes the backup durably.
+func (f *backupFile) update(change func(*backup)) error {
+	f.updating.Lock()
+	defer f.updating.Unlock()
+	_ = f.files.Acquire(context.Background(), 1) // it fails only with its context
+	defer f.files.Release(1)
+	b, err := f.read()
 	if err != nil {
 		return err
 	}
@@ -75,10 +82,10 @@ func (w *worker) backUp(change func(*backup)) error {
 		return err
 	}
 	if err == nil {
-		err = os.MkdirAll(filepath.Dir(w.backupPath()), 0o700)
+		err = os.MkdirAll(filepath.Dir(f.path()), 0o700)
 	}
 	if err == nil {
-		err = atomicfile.Replace(w.backupPath(), raw, 0o600)
+		err = atomicfile.Replace(f.path(), raw, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("back up progress: %w", err)
@@ -86,26 +93,30 @@ func (w *worker) backUp(change func(*backup)) error {
 	return nil
 }
 
-func (w *worker) backUpATX(a *localATX) error {
-	return w.backUp(func(b *backup) { b.ATX, b.PostRules = a, atx.PostRules(&w.cfg.Network) })
+func (f *backupFile) saveATX(a *localATX) error {
+	return f.update(func(b *backup) { b.ATX, b.PostRules = a, atx.PostRules(&f.cfg.Network) })
 }
 
-// backUpChallenge retains a challenge, or none.
-func (w *worker) backUpChallenge(c *challenge, registered []registration) error {
-	return w.backUp(func(b *backup) {
-		if b.Challenge, b.Registrations = nil, registered; c != nil {
-			b.Challenge = new(*c)
-			b.Challenge.Ref, b.Challenge.Membership = nil, wire.MerkleProofV1{}
-		}
-	})
+func (f *backupFile) saveChallenge(c *challenge, registered []registration) error {
+	return f.update(func(b *backup) { b.setChallenge(c, registered) })
 }
 
-func (w *worker) backUpSchedule(st *schedule.State) error {
-	return w.backUp(func(b *backup) {
-		if !b.Schedule.IsAheadOf(st) {
-			b.Schedule = *st
-		}
-	})
+func (f *backupFile) saveSchedule(st *schedule.State) error {
+	return f.update(func(b *backup) { b.setSchedule(st) })
+}
+
+// setChallenge retains a challenge, or none.
+func (b *backup) setChallenge(c *challenge, registered []registration) {
+	if b.Challenge, b.Registrations = nil, registered; c != nil {
+		b.Challenge = new(*c)
+		b.Challenge.Ref, b.Challenge.Membership = nil, wire.MerkleProofV1{}
+	}
+}
+
+func (b *backup) setSchedule(st *schedule.State) {
+	if !b.Schedule.IsAheadOf(st) {
+		b.Schedule = *st
+	}
 }
 
 // progress returns the identity's rows, after it has given the database what only the backup has.
@@ -114,17 +125,17 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, err := w.readBackup()
+	b, err := w.backup.read()
 	if err := b.Check(&w.cfg.Network); err != nil {
-		return nil, fmt.Errorf("%s: %w", w.backupPath(), err)
+		return nil, fmt.Errorf("%s: %w", w.backup.path(), err)
 	}
 	for err == nil {
 		var rows *rows
 		var last *atx.Row
 		if err := w.inTurn(ctx, "progress", func(ctx context.Context) (err error) {
-			if rows, err = w.load(ctx); err == nil {
+			if rows, err = w.stored.load(ctx); err == nil {
 				rows.schedule = st
-				last, err = w.lastATX(ctx)
+				last, err = w.stored.lastATX(ctx)
 			}
 			return err
 		}); err != nil {
@@ -133,12 +144,12 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 		switch {
 		case b.hasNewerChallenge(rows, last) && b.Challenge.Publish >= w.times().EpochAt(w.now()):
 			w.log.Warn("database lacks progress of identity; restoring it", "publish_epoch", b.Challenge.Publish)
-			err, b.Challenge = w.restoreChallenge(ctx, &b, rows.challenge), nil
+			err, b.Challenge = w.stored.restoreChallenge(ctx, &b, rows.challenge), nil
 		case b.hasUnpublishedATX(rows.challenge, last):
 			rows.backedUp = b.ATX
 			return rows, nil
 		case last != nil && (b.ATX == nil || b.ATX.Publish < last.PublishEpoch):
-			return rows, w.backUpStored(ctx, last)
+			return rows, w.backup.saveStored(ctx, last)
 		default:
 			return rows, nil
 		}
@@ -146,14 +157,14 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 	return nil, err
 }
 
-// backUpStored repairs a backup that lacks the last ATX, as after an import. One of a checkpoint has no bytes.
-func (w *worker) backUpStored(ctx context.Context, last *atx.Row) error {
+// saveStored repairs a backup that lacks the last ATX, as after an import. One of a checkpoint has no bytes.
+func (f *backupFile) saveStored(ctx context.Context, last *atx.Row) error {
 	a := &localATX{Publish: last.PublishEpoch, ID: last.ID}
-	err := w.deps.DB.QueryRow(ctx, statement("atx_blob"), last.ID).Scan(&a.Blob)
+	err := f.deps.DB.QueryRow(ctx, statement("atx_blob"), last.ID).Scan(&a.Blob)
 	if err != nil || a.Blob == nil {
 		return err
 	}
-	return w.backUp(func(b *backup) { b.ATX = a })
+	return f.update(func(b *backup) { b.ATX = a })
 }
 
 // hasUnpublishedATX reports whether the database is from before the end of the ATX's publication.
@@ -192,15 +203,15 @@ func (b *backup) hasNewerChallenge(r *rows, last *atx.Row) bool {
 	}
 }
 
-func (w *worker) restoreChallenge(ctx context.Context, b *backup, stored *challenge) error {
-	return w.tx(ctx, "restore", func(tx pgx.Tx) (err error) {
+func (s *progressStore) restoreChallenge(ctx context.Context, b *backup, stored *challenge) error {
+	return s.tx(ctx, "restore", func(tx pgx.Tx) (err error) {
 		if stored == nil || stored.Publish < b.Challenge.Publish {
-			if err = w.clear(ctx, tx); err == nil {
-				err = w.insertChallenge(ctx, tx, b.Challenge)
+			if err = s.clear(ctx, tx); err == nil {
+				err = s.insertChallenge(ctx, tx, b.Challenge)
 			}
 		}
 		for i := 0; err == nil && i < len(b.Registrations); i++ {
-			err = insertRegistrations(ctx, tx, registrationRow{registration: b.Registrations[i], w: w})
+			err = insertRegistrations(ctx, tx, registrationRow{registration: b.Registrations[i], w: s.identity})
 		}
 		return err
 	})

@@ -15,17 +15,17 @@ var errAwaited = errors.New("the last ATX of the identity has not arrived")
 
 // previous returns the identity's last ATX, or nil. It fails while the signing record ends with one that is not
 // stored, because the guard signs no ATX with another predecessor.
-func (w *worker) previous(ctx context.Context) (*atx.Row, error) {
-	record, err := guard.Stored(ctx, w.deps.DB, w.id)
+func (s *progressStore) previous(ctx context.Context) (*atx.Row, error) {
+	record, err := guard.Stored(ctx, s.deps.DB, s.id)
 	if err != nil {
 		return nil, err
 	}
-	last, err := w.lastATX(ctx)
+	last, err := s.lastATX(ctx)
 	if err != nil {
 		return nil, err
 	}
 	epoch, signed := record.LastATX()
-	if signed && epoch >= epochOf(last) && !record.EndsWith(w.prefix[:], linkOf(last)) {
+	if signed && epoch >= epochOf(last) && !record.EndsWith(s.prefix[:], linkOf(last)) {
 		return nil, fmt.Errorf("%w: it is of epoch %d, and an ATX on an older one would cancel the identity",
 			errAwaited, epoch)
 	}
@@ -42,7 +42,7 @@ func linkOf(a *atx.Row) signing.Link {
 // checkPrevious fails if a challenge does not build on the identity's last ATX. The peers must have listed their ATXs.
 func (w *worker) checkPrevious(ctx context.Context, c *challenge) error {
 	return w.inTurn(ctx, "previous ATX", func(ctx context.Context) error {
-		last, err := w.previous(ctx)
+		last, err := w.stored.previous(ctx)
 		if err == nil && c.previous() != linkOf(last).ID {
 			return fmt.Errorf("%w: the challenge does not build on the identity's last ATX", errPermanent)
 		}

@@ -46,8 +46,8 @@ func (c *challenge) previous() wire.ATXID { return *cmp.Or(c.Previous, new(wire.
 // buildsOn reports whether there is a challenge, and it is for the successor of an ATX.
 func (c *challenge) buildsOn(a *localATX) bool { return c != nil && c.previous() == a.ID }
 
-func (w *worker) lastATX(ctx context.Context) (*atx.Row, error) {
-	return store.Query[atx.Row](ctx, w.deps.DB, statement("last_atx"), w.id).Into(func(r *atx.Row) []any {
+func (s *progressStore) lastATX(ctx context.Context) (*atx.Row, error) {
+	return store.Query[atx.Row](ctx, s.deps.DB, statement("last_atx"), s.id).Into(func(r *atx.Row) []any {
 		return []any{&r.NodeID, &r.ID, &r.PublishEpoch, &r.BaseHeight, &r.Ticks, &r.Sequence, &r.VRFNonce}
 	}).OrNil()
 }
@@ -67,7 +67,7 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 		var plan atx.Plan
 		ready := w.isReady(ctx)
 		err = w.inTurn(ctx, "challenge", func(ctx context.Context) error {
-			prev, err := w.previous(ctx)
+			prev, err := w.stored.previous(ctx)
 			if err != nil {
 				return err
 			}
@@ -86,7 +86,7 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 		case err != nil:
 			return nil, err
 		case c != nil:
-			return c, w.backUpSchedule(&st)
+			return c, w.backup.update(func(b *backup) { b.setSchedule(&st); b.setChallenge(c, nil) })
 		case !plan.Wait:
 			waited = plan.Publish
 			w.waitReady(ctx, plan.Publish)
@@ -147,8 +147,8 @@ func (w *worker) waitWindow(ctx context.Context, plan *atx.Plan) error {
 		}
 	})
 	w.certify(certifying, group)
-	w.setStep(ctx, read.StepWaitWindow, plan.Publish, plan.WaitUntil)
-	w.emit(ctx, fmt.Sprintf("%d/%s", plan.Publish, w.schedule().Name), &events.PoetWaitRound{
+	w.status.setStep(ctx, read.StepWaitWindow, plan.Publish, plan.WaitUntil)
+	w.status.emit(ctx, fmt.Sprintf("%d/%s", plan.Publish, w.schedule().Name), &events.PoetWaitRound{
 		Node: w.id, Current: plan.Registration, Publish: plan.Publish,
 		Wait: plan.WaitUntil.Sub(w.now()), Until: plan.WaitUntil,
 	})
@@ -160,7 +160,7 @@ func (w *worker) waitWindow(ctx context.Context, plan *atx.Plan) error {
 		return err
 	}
 	group.Stop()
-	w.setStep(ctx, read.StepRegister, plan.Publish, w.times().RoundStart(plan.Publish))
+	w.status.setStep(ctx, read.StepRegister, plan.Publish, w.times().RoundStart(plan.Publish))
 	return context.Cause(ctx)
 }
 
@@ -172,7 +172,7 @@ func (w *worker) build(
 	if w.deps.ClockDoubted() && !w.deps.Synced() {
 		return nil, errClock
 	}
-	w.setStep(ctx, read.StepRegister, publish, w.times().RoundStart(publish))
+	w.status.setStep(ctx, read.StepRegister, publish, w.times().RoundStart(publish))
 	c := &challenge{Publish: publish, Sequence: atx.NextSequence(prev), Withheld: withheld}
 	if prev == nil {
 		if err := w.initial(ctx, c); err != nil {
@@ -186,17 +186,16 @@ func (w *worker) build(
 	}
 	// A try that timed out during its commit may have stored a challenge, which then is the one to use.
 	stored, noted := new(challenge), *st
-	err := w.tx(ctx, "challenge", func(tx pgx.Tx) error {
+	err := w.stored.tx(ctx, "challenge", func(tx pgx.Tx) (err error) {
 		if withheld != nil {
-			if err := w.clear(ctx, tx); err != nil {
+			if err := w.stored.clear(ctx, tx); err != nil {
 				return err
 			}
 		}
-		if err := w.insertChallenge(ctx, tx, c); err != nil {
+		if err := w.stored.insertChallenge(ctx, tx, c); err != nil {
 			return err
 		}
-		err := scanChallenge(tx.QueryRow(ctx, statement("challenge"), w.id), stored)
-		if err == nil {
+		if stored, err = w.stored.challenge(ctx, tx); err == nil {
 			w.noteChallenge(&noted, stored)
 			noted, err = db.MergeScheduleTx(ctx, tx, w.id, &noted)
 		}
@@ -229,11 +228,10 @@ func (w *worker) choosePositioning(ctx context.Context, c *challenge, prev *atx.
 
 // initial adds the initial PoST proof, if it is still valid.
 func (w *worker) initial(ctx context.Context, c *challenge) error {
-	rows, err := w.load(ctx)
+	p, err := w.stored.initialPost(ctx)
 	if err != nil {
 		return err
 	}
-	p := rows.initial
 	if p == nil || !wire.IsZero(p.Challenge) {
 		return errInitialPost
 	}
@@ -248,7 +246,7 @@ func (w *worker) initial(ctx context.Context, c *challenge) error {
 	return nil
 }
 
-func (w *worker) insertChallenge(ctx context.Context, tx pgx.Tx, c *challenge) error {
+func (s *progressStore) insertChallenge(ctx context.Context, tx pgx.Tx, c *challenge) error {
 	var nonce, pow *int64
 	var indices []byte
 	if c.Initial != nil {
@@ -258,13 +256,6 @@ func (w *worker) insertChallenge(ctx context.Context, tx pgx.Tx, c *challenge) e
 			indices = []byte{}
 		}
 	}
-	return store.Exec(ctx, tx, statement("insert_challenge"), w.id, c.Publish, c.Sequence, bytesOf(c.Previous),
-		c.Positioning, bytesOf(c.Commitment), nonce, indices, pow, c.Withheld)
-}
-
-func bytesOf(id *wire.ATXID) []byte {
-	if id == nil {
-		return nil
-	}
-	return id[:]
+	return store.Exec(ctx, tx, statement("insert_challenge"), s.id, c.Publish, c.Sequence, c.Previous,
+		c.Positioning, c.Commitment, nonce, indices, pow, c.Withheld)
 }

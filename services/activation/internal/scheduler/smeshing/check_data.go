@@ -18,19 +18,19 @@ func (w *worker) reportCommitment(ctx context.Context) error {
 	if err != nil || !ok {
 		return err
 	}
-	if err = w.checkCommitment(ctx, info.Commitment); !errors.Is(err, errProof) {
+	if err = w.stored.checkCommitment(ctx, info.Commitment); !errors.Is(err, errProof) {
 		return err
 	}
 	w.log.Error("PoST data has the wrong commitment", "err", err)
-	w.emit(ctx, "commitment/"+info.Commitment.String(), &events.InitFailed{
+	w.status.emit(ctx, "commitment/"+info.Commitment.String(), &events.InitFailed{
 		Node: w.id, Commitment: info.Commitment, Error: err.Error(),
 	})
 	return nil
 }
 
 // checkCommitment returns errProof if the identity's ATXs have another commitment. Those of a checkpoint may lack it.
-func (w *worker) checkCommitment(ctx context.Context, data wire.ATXID) error {
-	bound, err := w.commitment(ctx)
+func (s *progressStore) checkCommitment(ctx context.Context, data wire.ATXID) error {
+	bound, err := s.commitment(ctx)
 	switch {
 	case errors.Is(err, pgx.ErrNoRows):
 		return nil

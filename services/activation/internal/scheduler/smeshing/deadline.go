@@ -18,19 +18,19 @@ const (
 )
 
 // untilRound returns the time until the next PoET round begins.
-func (w *worker) untilRound(now time.Time) time.Duration {
-	return w.times().RoundStart(w.times().PlanChallenge(now, nil).Publish).Sub(now)
+func (i *identity) untilRound(now time.Time) time.Duration {
+	return i.times().RoundStart(i.times().PlanChallenge(now, nil).Publish).Sub(now)
 }
 
 // retryAt returns the end of a pause of d after a failure. It is earlier if a round begins soon.
-func (w *worker) retryAt(d time.Duration) time.Time {
-	now := w.now()
-	return now.Add(min(d, max(w.untilRound(now)/pauseParts, minPause)))
+func (i *identity) retryAt(d time.Duration) time.Time {
+	now := i.now()
+	return now.Add(min(d, max(i.untilRound(now)/pauseParts, minPause)))
 }
 
 // poetPause returns the pause after the nth failure of a PoET.
-func (w *worker) poetPause(n int) time.Duration {
-	return actor.Backoff{Initial: min(w.cfg.RetryInterval, poets.MaxTry), Max: poets.MaxTry}.Pause(n)
+func (s *Smesher) poetPause(n int) time.Duration {
+	return actor.Backoff{Initial: min(s.cfg.RetryInterval, poets.MaxTry), Max: poets.MaxTry}.Pause(n)
 }
 
 // tryParts are the parts of the time that is left which the first tries get; the next one gets all of it.
@@ -47,29 +47,29 @@ func tryEnds(now, closes time.Time, timeouts int) time.Time {
 
 // inTurn is inTime for steps with several statements. Only a few identities run them at a time. Otherwise thousands
 // would advance in lockstep through the queue for connections, and all would time out before one has finished.
-func (w *worker) inTurn(ctx context.Context, what string, f func(context.Context) error) error {
-	if w.turns.Acquire(ctx, 1) != nil {
+func (i *identity) inTurn(ctx context.Context, what string, f func(context.Context) error) error {
+	if i.turns.Acquire(ctx, 1) != nil {
 		return context.Cause(ctx)
 	}
-	defer w.turns.Release(1)
-	return w.inTime(ctx, what, f)
+	defer i.turns.Release(1)
+	return i.inTime(ctx, what, f)
 }
 
 // inTime calls f up to three times, if it neither succeeds nor fails in its part of the time until
 // the next round: one, two and four sevenths. The last call is not cancelled, so that a slow server
 // is not mistaken for a dead one. A repeat of f must be harmless.
-func (w *worker) inTime(ctx context.Context, what string, f func(context.Context) error) error {
+func (i *identity) inTime(ctx context.Context, what string, f func(context.Context) error) error {
 	for _, parts := range tryParts {
-		now := w.now()
-		timeout := max(w.untilRound(now)/parts, minTry)
-		try, cancel := w.deps.Clock.WithDeadline(ctx, now.Add(timeout))
+		now := i.now()
+		timeout := max(i.untilRound(now)/parts, minTry)
+		try, cancel := i.deps.Clock.WithDeadline(ctx, now.Add(timeout))
 		err := f(try)
 		timedOut := try.Err() != nil && ctx.Err() == nil
 		cancel()
 		if err == nil || !timedOut {
 			return err
 		}
-		w.log.Warn("step of identity timed out; retrying", "what", what, "timeout", timeout, "err", err)
+		i.log.Warn("step of identity timed out; retrying", "what", what, "timeout", timeout, "err", err)
 	}
 	return f(ctx)
 }

@@ -3,8 +3,10 @@ package smeshing
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -17,14 +19,24 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// reporter shows users what an identity does: its step, and its events. Its failures stop no work.
+type reporter struct {
+	*identity
+	// lastStep is the step that was stored last.
+	lastStep read.Step
+	// written is the identity's row of steps, if it is known.
+	written  stepRow
+	position *atomic.Pointer[position]
+}
+
 // event returns an event of the identity. key gives it the same ID when a step is repeated after a crash.
-func (w *worker) event(key string, body events.Body) (contract.Outgoing, error) {
-	return events.New(contract.ActivationService, w.now(), w.id.String()+"/"+key, body)
+func (i *identity) event(key string, body events.Body) (contract.Outgoing, error) {
+	return events.New(contract.ActivationService, i.now(), i.id.String()+"/"+key, body)
 }
 
 // emitTx adds an event to the outbox.
-func (w *worker) emitTx(ctx context.Context, tx pgx.Tx, key string, body events.Body) error {
-	m, err := w.event(key, body)
+func (i *identity) emitTx(ctx context.Context, tx pgx.Tx, key string, body events.Body) error {
+	m, err := i.event(key, body)
 	if err != nil {
 		return err
 	}
@@ -32,16 +44,16 @@ func (w *worker) emitTx(ctx context.Context, tx pgx.Tx, key string, body events.
 }
 
 // emit publishes an event that is not part of a step, best-effort.
-func (w *worker) emit(ctx context.Context, key string, body events.Body) {
-	m, err := w.event(key, body)
+func (r *reporter) emit(ctx context.Context, key string, body events.Body) {
+	m, err := r.event(key, body)
 	if err == nil {
-		err = w.inTime(ctx, "event", func(ctx context.Context) error {
-			_, err := w.emitting.Do(ctx, m)
+		err = r.inTime(ctx, "event", func(ctx context.Context) error {
+			_, err := r.emitting.Do(ctx, m)
 			return err
 		})
 	}
 	if err != nil && ctx.Err() == nil {
-		w.log.Warn("event not published", "err", err)
+		r.log.Warn("event not published", "err", err)
 	}
 }
 
@@ -77,53 +89,55 @@ func (s *Smesher) MarkStopped(ctx context.Context, ids []wire.NodeID) error {
 }
 
 // setStep stores the identity's step, for operators.
-func (w *worker) setStep(ctx context.Context, step read.Step, publish wire.EpochID, until time.Time) {
-	w.writeStep(ctx, step, publish, until, "")
+func (r *reporter) setStep(ctx context.Context, step read.Step, publish wire.EpochID, until time.Time) {
+	r.writeStep(ctx, step, publish, until, "")
 }
 
 // setMessage stores why the identity does not advance. The reason may quote a server, so it is made a short text.
-func (w *worker) setMessage(ctx context.Context, reason error) {
-	w.written = stepRow{}
+func (r *reporter) setMessage(ctx context.Context, reason error) {
+	r.written = stepRow{}
 	message := strings.NewReplacer("\x00", "?", "\n", "; ").Replace(fmt.Sprintf("%.500s", reason))
-	err := w.inTime(ctx, "message", func(ctx context.Context) error {
-		return store.Exec(ctx, w.deps.DB, statement("save_message"), w.id, w.deps.Name(w.id), string(cmp.Or(w.lastStep,
-			read.StepWaitWindow)), strings.ToValidUTF8(message, "?"), w.lease, w.term)
+	err := r.inTime(ctx, "message", func(ctx context.Context) error {
+		return store.Exec(ctx, r.deps.DB, statement("save_message"), r.id, r.deps.Name(r.id), string(cmp.Or(r.lastStep,
+			read.StepWaitWindow)), strings.ToValidUTF8(message, "?"), r.lease, r.term)
 	})
 	if err != nil && ctx.Err() == nil {
-		w.log.Warn("storing message of identity failed", "err", err)
+		r.log.Warn("storing message of identity failed", "err", err)
 	}
 }
 
 // stepRow is a row of steps; until is in nanoseconds.
 type stepRow struct {
 	position
-	w       *worker
+	w       *identity
 	until   int64
 	message string
 	remote  bool
 }
 
-func (w *worker) writeStep(ctx context.Context, step read.Step, publish wire.EpochID, until time.Time, message string) {
-	row := stepRow{position: position{step, publish}, w: w, message: message, remote: w.remote()}
+func (r *reporter) writeStep(
+	ctx context.Context, step read.Step, publish wire.EpochID, until time.Time, message string,
+) {
+	row := stepRow{position: position{step, publish}, w: r.identity, message: message, remote: r.remote()}
 	if !until.IsZero() {
 		row.until = until.UnixNano()
 	}
-	if row == w.written {
+	if row == r.written {
 		return
 	}
-	w.position.Store(&row.position)
-	err := w.inTime(ctx, "step", func(ctx context.Context) error {
-		_, err := w.stepping.Do(ctx, row)
+	r.position.Store(&row.position)
+	err := r.inTime(ctx, "step", func(ctx context.Context) error {
+		_, err := r.stepping.Do(ctx, row)
 		return err
 	})
-	if w.written = row; err != nil {
-		if w.written = (stepRow{}); ctx.Err() == nil {
-			w.log.Warn("storing step of identity failed", "err", err)
+	if r.written = row; err != nil {
+		if r.written = (stepRow{}); ctx.Err() == nil {
+			r.log.Warn("storing step of identity failed", "err", err)
 		}
 	}
-	if w.lastStep != step {
-		w.lastStep = step
-		w.log.Info("identity step changed", "step", string(step), "publish", publish, "until", until)
+	if r.lastStep != step {
+		r.lastStep = step
+		r.log.Info("identity step changed", "step", string(step), "publish", publish, "until", until)
 	}
 }
 
@@ -139,4 +153,26 @@ func (s *Smesher) saveSteps(ctx context.Context, rows []stepRow) ([]struct{}, er
 		store.Column(rows, func(r *stepRow) string { return r.w.lease }),
 		store.Column(rows, func(r *stepRow) int64 { return int64(r.w.term) }))
 	return make([]struct{}, len(rows)), err
+}
+
+// showFailure stores why the identity does not advance. It is halted if the peers lack its last ATX, too.
+func (r *reporter) showFailure(ctx context.Context, err error) {
+	switch {
+	case !errors.Is(err, errAwaited):
+		r.setMessage(ctx, err)
+	case r.deps.Listed():
+		r.writeStep(ctx, read.StepChainBroken, 0, time.Time{}, err.Error())
+	default:
+		r.setStep(ctx, read.StepWaitSync, 0, time.Time{})
+	}
+}
+
+// waitForRound reports that the identity is registered.
+func (r *reporter) waitForRound(ctx context.Context, c *challenge) {
+	ends, before := r.times().RoundEnds(c.Publish), r.lastStep
+	if r.setStep(ctx, read.StepWaitPoet, c.Publish, ends); before != read.StepWaitPoet {
+		r.emit(ctx, fmt.Sprint(c.Publish), &events.PoetWaitProof{
+			Node: r.id, Publish: c.Publish, Target: c.Publish + 1, Wait: max(0, ends.Sub(r.now())), Until: ends,
+		})
+	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract/events"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -30,20 +29,10 @@ type found struct {
 	round string
 }
 
-// waitForRound reports that the identity is registered.
-func (w *worker) waitForRound(ctx context.Context, c *challenge) {
-	ends, before := w.times().RoundEnds(c.Publish), w.lastStep
-	if w.setStep(ctx, read.StepWaitPoet, c.Publish, ends); before != read.StepWaitPoet {
-		w.emit(ctx, fmt.Sprint(c.Publish), &events.PoetWaitProof{
-			Node: w.id, Publish: c.Publish, Target: c.Publish + 1, Wait: max(0, ends.Sub(w.now())), Until: ends,
-		})
-	}
-}
-
 // fetch waits for the rounds to end, and stores the best proof that arrives in time (spec 04 §5.9).
 func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, registered []registration) error {
 	began := w.now()
-	w.waitForRound(ctx, c)
+	w.status.waitForRound(ctx, c)
 	registered = slices.DeleteFunc(slices.Clone(registered), func(r registration) bool { return r.Challenge != hash })
 	begins := w.times().RoundEnds(c.Publish)
 	for i := range registered {
@@ -74,11 +63,6 @@ func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, regi
 	group.Stop()
 	return w.choose(ctx, c, best.poet, &best.value, all.fetched)
 }
-
-// isMoved reports whether the address of a registration is not in the identity's schedule any more.
-func (w *worker) isMoved(r registration) bool { return w.isRemoved(r.Poet) }
-
-func (w *worker) isRemoved(address string) bool { return !slices.Contains(w.poetNames(nil), address) }
 
 // fetchFrom asks one server until it has a final reply or ctx ends.
 func (w *worker) fetchFrom(
@@ -140,7 +124,7 @@ func (w *worker) find(
 // downloadProof asks the identity's PoETs for the proof that its challenge refers to, and reports whether it is stored.
 // An imported challenge may refer to one that this node lacks, and that no other ATX brings.
 func (w *worker) downloadProof(ctx context.Context) bool {
-	rows, err := w.load(ctx)
+	rows, err := w.stored.load(ctx)
 	if err != nil || rows.challenge == nil || rows.challenge.Ref == nil {
 		return false
 	}
@@ -169,7 +153,7 @@ func (w *worker) choose(ctx context.Context, c *challenge, poet string, f *found
 	for i := range f.Proof.Nodes {
 		nodes = append(nodes, f.Proof.Nodes[i][:]...)
 	}
-	err := w.tx(ctx, "poet proof", func(tx pgx.Tx) error {
+	err := w.stored.tx(ctx, "poet proof", func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, statement("choose_proof"), w.id, f.Ref, poet, nodes, f.Proof.LeafIndex,
 			c.Publish, store.Column(all, func(p *atx.FetchedProof) string { return p.Poet }),
 			store.Column(all, func(p *atx.FetchedProof) int64 { return int64(p.Leaves / w.cfg.Network.TickSize) }))

@@ -37,7 +37,7 @@ func (w *worker) prepare(ctx context.Context) error {
 			return err
 		}
 	}
-	rows, err := w.load(ctx)
+	rows, err := w.stored.load(ctx)
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (w *worker) prepare(ctx context.Context) error {
 	if err := w.waitSynced(ctx); err != nil {
 		return err
 	}
-	known, err := w.previous(ctx)
+	known, err := w.stored.previous(ctx)
 	switch {
 	case errors.Is(err, errAwaited): // it has an ATX, which an attempt restores or waits for
 		return nil
@@ -57,15 +57,12 @@ func (w *worker) prepare(ctx context.Context) error {
 	return w.initialPost(ctx)
 }
 
-// remote reports whether the data is initialized by a post-service instead of the node's workers.
-func (w *worker) remote() bool { return !w.hasUnits && !w.cfg.InitKeys.Match(w.deps.Name(w.id)) }
-
 // data initializes the identity's data unless there is some.
 func (w *worker) data(ctx context.Context) error {
 	_, ok, err := w.deps.PostProvider.Info(ctx, w.id)
 	if err == nil && !ok {
 		// Only the network knows whether a key that is new here had data. What was begun here resumes at once.
-		if _, _, err = w.storedSetup(ctx); errors.Is(err, pgx.ErrNoRows) {
+		if _, _, err = w.stored.storedSetup(ctx); errors.Is(err, pgx.ErrNoRows) {
 			if err = w.waitSynced(ctx); err == nil {
 				_, ok, err = w.deps.PostProvider.Info(ctx, w.id)
 			}
@@ -89,19 +86,19 @@ func (w *worker) initialize(ctx context.Context) error {
 		return err
 	}
 	// The identity's ATXs decide, whatever was stored before they arrived.
-	if bound, err := w.commitment(ctx); err == nil {
+	if bound, err := w.stored.commitment(ctx); err == nil {
 		setup.Commitment = bound
 	} else if !errors.Is(err, pgx.ErrNoRows) {
 		return err
 	}
 	setup.Registration = w.times().RoundStart(w.calendar.EpochAt(w.now()) + 1)
-	w.setStep(ctx, read.StepInit, 0, time.Time{})
+	w.status.setStep(ctx, read.StepInit, 0, time.Time{})
 	if !complete {
-		w.emit(ctx, "init", &events.InitStart{Node: w.id, Commitment: setup.Commitment})
+		w.status.emit(ctx, "init", &events.InitStart{Node: w.id, Commitment: setup.Commitment})
 	}
 	if _, err = w.deps.PostProvider.Initialize(ctx, setup); err != nil {
 		if ctx.Err() == nil {
-			w.emit(ctx, fmt.Sprintf("init/%d", w.now().UnixNano()), &events.InitFailed{
+			w.status.emit(ctx, fmt.Sprintf("init/%d", w.now().UnixNano()), &events.InitFailed{
 				Node: w.id, Commitment: setup.Commitment, Error: err.Error(),
 			})
 		}
@@ -110,7 +107,7 @@ func (w *worker) initialize(ctx context.Context) error {
 	if complete {
 		return nil
 	}
-	return w.tx(ctx, "initialized", func(tx pgx.Tx) error {
+	return w.stored.tx(ctx, "initialized", func(tx pgx.Tx) error {
 		if err := store.Exec(ctx, tx, statement("complete_setup"), w.id); err != nil {
 			return err
 		}
@@ -122,11 +119,11 @@ func (w *worker) initialize(ctx context.Context) error {
 // operator sets replaces the stored one. The queue changes the size of complete data.
 func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 	options := w.dataOptionsFor(w.id)
-	setup, complete, err := w.storedSetup(ctx)
+	setup, complete, err := w.stored.storedSetup(ctx)
 	setup.Dir, setup.MaxFileSize = options.Dir, options.MaxFileSize
 	if err == nil && !w.hasUnits && options.Units > 0 && options.Units != setup.Units {
 		setup.Units = options.Units
-		return setup, false, w.tx(ctx, "units", func(tx pgx.Tx) error {
+		return setup, false, w.stored.tx(ctx, "units", func(tx pgx.Tx) error {
 			return store.Exec(ctx, tx, statement("resize_setup"), w.id, setup.Units)
 		})
 	}
@@ -142,16 +139,16 @@ func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 		return setup, false, err
 	}
 	setup.Units = cmp.Or(own.Units, options.Units, w.cfg.Units)
-	return setup, false, w.tx(ctx, "commitment", func(tx pgx.Tx) error {
+	return setup, false, w.stored.tx(ctx, "commitment", func(tx pgx.Tx) error {
 		return store.Exec(ctx, tx, statement("insert_setup"), w.id, setup.Commitment, setup.Units)
 	})
 }
 
-func (w *worker) storedSetup(ctx context.Context) (setup PostSetup, complete bool, err error) {
-	setup, err = store.Query[PostSetup](ctx, w.deps.DB, statement("setup"), w.id).Into(func(p *PostSetup) []any {
+func (s *progressStore) storedSetup(ctx context.Context) (setup PostSetup, complete bool, err error) {
+	setup, err = store.Query[PostSetup](ctx, s.deps.DB, statement("setup"), s.id).Into(func(p *PostSetup) []any {
 		return []any{&p.Commitment, &p.Units, &complete}
 	}).One()
-	setup.Node = w.id
+	setup.Node = s.id
 	return setup, complete, err
 }
 
@@ -160,12 +157,12 @@ func (w *worker) chooseCommitment(ctx context.Context) (wire.ATXID, error) {
 	if err := w.waitSynced(ctx); err != nil {
 		return wire.ATXID{}, err
 	}
-	known, err := w.previous(ctx)
+	known, err := w.stored.previous(ctx)
 	if err != nil {
 		return wire.ATXID{}, err
 	}
 	if known != nil {
-		return w.commitment(ctx)
+		return w.stored.commitment(ctx)
 	}
 	found, err := w.search.find(ctx, w.Smesher, searchKey{commitment: true, limit: w.times().EpochAt(w.now())},
 		wire.NodeID{}, time.Time{})
@@ -176,27 +173,27 @@ func (w *worker) chooseCommitment(ctx context.Context) (wire.ATXID, error) {
 }
 
 // commitment returns that of the identity's ATXs.
-func (w *worker) commitment(ctx context.Context) (wire.ATXID, error) {
-	return store.Query[wire.ATXID](ctx, w.deps.DB, statement("commitment"), w.id).One()
+func (s *progressStore) commitment(ctx context.Context) (wire.ATXID, error) {
+	return store.Query[wire.ATXID](ctx, s.deps.DB, statement("commitment"), s.id).One()
 }
 
 // initialPost has no deadline: no epoch waits for the proof, which may take days.
 func (w *worker) initialPost(ctx context.Context) error {
-	w.setStep(ctx, read.StepInitialPost, 0, time.Time{})
+	w.status.setStep(ctx, read.StepInitialPost, 0, time.Time{})
 	proof, err := w.provePost(ctx, wire.Hash32{}, time.Time{}, time.Time{})
 	if err != nil {
 		return err
 	}
 	i := proof.Info
-	return w.tx(ctx, "initial post", func(tx pgx.Tx) error {
-		return w.insertInitial(ctx, tx, &initialPost{
+	return w.stored.tx(ctx, "initial post", func(tx pgx.Tx) error {
+		return w.stored.insertInitial(ctx, tx, &initialPost{
 			Post: proof.Post, Units: i.Units, Commitment: i.Commitment, VRFNonce: *i.Nonce,
 		})
 	})
 }
 
-func (w *worker) insertInitial(ctx context.Context, tx pgx.Tx, p *initialPost) error {
-	return store.Exec(ctx, tx, statement("insert_initial_post"), w.id, p.Post.Nonce, p.Post.Indices, p.Post.Pow,
+func (s *progressStore) insertInitial(ctx context.Context, tx pgx.Tx, p *initialPost) error {
+	return store.Exec(ctx, tx, statement("insert_initial_post"), s.id, p.Post.Nonce, p.Post.Indices, p.Post.Pow,
 		p.Challenge, p.Units, p.Commitment, p.VRFNonce)
 }
 
@@ -216,39 +213,35 @@ func (w *worker) valid(ctx context.Context, p *wire.PostV1, about post.Statement
 var errNothingToCertify = errors.New("no PoST proof to certify")
 
 // postToCertify returns the proof for certifiers: the stored one, or that of the identity's last ATX.
-func (w *worker) postToCertify(ctx context.Context) (*initialPost, error) {
-	rows, err := w.load(ctx)
+func (s *progressStore) postToCertify(ctx context.Context) (*initialPost, error) {
+	if p, err := s.initialPost(ctx); p != nil || err != nil {
+		return p, err
+	}
+	p, err := s.lastPost(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if rows.initial != nil {
-		return rows.initial, nil
-	}
-	p, err := w.lastPost(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return p, w.tx(ctx, "certified post", func(tx pgx.Tx) error { return w.insertInitial(ctx, tx, p) })
+	return p, s.tx(ctx, "certified post", func(tx pgx.Tx) error { return s.insertInitial(ctx, tx, p) })
 }
 
-func (w *worker) lastPost(ctx context.Context) (*initialPost, error) {
-	last, err := w.previous(ctx)
+func (s *progressStore) lastPost(ctx context.Context) (*initialPost, error) {
+	last, err := s.previous(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if last == nil {
 		return nil, errNothingToCertify
 	}
-	blob, err := store.Query[[]byte](ctx, w.deps.DB, statement("atx_blob"), last.ID).One()
+	blob, err := store.Query[[]byte](ctx, s.deps.DB, statement("atx_blob"), last.ID).One()
 	if err != nil {
 		return nil, err
 	}
-	commitment, err := w.commitment(ctx)
+	commitment, err := s.commitment(ctx)
 	if err != nil {
 		return nil, err
 	}
 	p := &initialPost{Commitment: commitment, VRFNonce: last.VRFNonce}
-	m, err := atx.Decode(blob, w.cfg.Network.ATXVersions)
+	m, err := atx.Decode(blob, s.cfg.Network.ATXVersions)
 	switch {
 	case err != nil || len(blob) == 0:
 		return nil, errNothingToCertify

@@ -228,6 +228,7 @@ func BenchmarkPoets_OneHonestAmongLiars(b *testing.B) {
 			p.clock.Set(from.Add(time.Since(began)))
 			require.Less(b, time.Since(began), n.Poet.GracePeriod)
 		}
+		b.Logf("%s took %v, with %v of CPU", name, time.Since(began), cpuTime(b)-cpu)
 		b.ReportMetric(time.Since(began).Seconds(), "s/"+name)
 		b.ReportMetric((cpuTime(b) - cpu).Seconds(), "cpu-s/"+name)
 	}

@@ -27,7 +27,7 @@ func (w *worker) neverHadData(ctx context.Context) (never bool, err error) {
 		if !had || trouble != "" && proved {
 			return !had, nil
 		}
-		w.writeStep(ctx, read.StepWaitData, 0, time.Time{}, cmp.Or(trouble, noDataHere))
+		w.status.writeStep(ctx, read.StepWaitData, 0, time.Time{}, cmp.Or(trouble, noDataHere))
 		if err := w.deps.Clock.Sleep(ctx, w.now().Add(pollInterval)); err != nil {
 			return false, err
 		}

@@ -121,7 +121,7 @@ func (p *phases) choose(identity int, option string) {
 func (p *phases) awaitBackup(identity int, option string) {
 	w := p.newWorker(p.keys[identity].NodeID(), 0, nil)
 	await(p.t, "option in backup", func() bool {
-		b, err := w.readBackup()
+		b, err := w.backup.read()
 		return err == nil && b.Schedule.Option == option
 	})
 }

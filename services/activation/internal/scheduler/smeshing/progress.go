@@ -1,8 +1,8 @@
 package smeshing
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -13,6 +13,9 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
+
+// progressStore reads an identity's rows, and writes them while this process holds its lease.
+type progressStore struct{ *identity }
 
 // challenge is a row of challenges.
 type challenge struct {
@@ -68,98 +71,81 @@ type rows struct {
 	backedUp *localATX
 }
 
-func (w *worker) load(ctx context.Context) (*rows, error) {
-	r := new(rows)
-	b := new(pgx.Batch)
-	b.Queue(statement("initial_post"), w.id).QueryRow(optionalRow(&r.initial, scanInitial))
-	b.Queue(statement("challenge"), w.id).QueryRow(optionalRow(&r.challenge, scanChallenge))
-	b.Queue(statement("registrations"), w.id).Query(func(rows pgx.Rows) error {
-		var err error
-		r.registrations, err = pgx.CollectRows(rows, scanRegistration)
-		return err
-	})
-	b.Queue(statement("nipost"), w.id).QueryRow(optionalRow(&r.nipost, scanNipost))
-	if err := w.deps.DB.SendBatch(ctx, b).Close(); err != nil {
-		return nil, fmt.Errorf("load progress of identity: %w", err)
+func (s *progressStore) load(ctx context.Context) (r *rows, err error) {
+	r = new(rows)
+	if r.initial, err = s.initialPost(ctx); err == nil {
+		r.challenge, err = s.challenge(ctx, s.deps.DB)
 	}
-	return r, nil
+	if err == nil {
+		r.registrations, err = s.registrations(ctx)
+	}
+	if err == nil {
+		r.nipost, err = store.Query[nipost](ctx, s.deps.DB, statement("nipost"), s.id).Into(func(n *nipost) []any {
+			return append(postColumns(&n.Post), &n.LabelsPerUnit, &n.Units, &n.VRFNonce, &n.Coinbase)
+		}).OrNil()
+	}
+	return r, err
 }
 
-// optionalRow scans a row if there is one, and otherwise leaves nil.
-func optionalRow[T any](into **T, scan func(pgx.Row, *T) error) func(pgx.Row) error {
-	return func(row pgx.Row) error {
-		v := new(T)
-		err := scan(row, v)
-		if errors.Is(err, pgx.ErrNoRows) {
-			return nil
+func postColumns(p *wire.PostV1) []any { return []any{&p.Nonce, &p.Indices, &p.Pow} }
+
+func (s *progressStore) initialPost(ctx context.Context) (*initialPost, error) {
+	return store.Query[initialPost](ctx, s.deps.DB, statement("initial_post"), s.id).Into(func(p *initialPost) []any {
+		return append(postColumns(&p.Post), &p.Challenge, &p.Units, &p.Commitment, &p.VRFNonce)
+	}).OrNil()
+}
+
+func (s *progressStore) challenge(ctx context.Context, q store.Querier) (*challenge, error) {
+	var initial wire.PostV1
+	var nodes []byte
+	c, err := store.Query[challenge](ctx, q, statement("challenge"), s.id).Into(func(c *challenge) []any {
+		return []any{
+			&c.Publish, &c.Sequence, &c.Previous, &c.Positioning, &c.Commitment,
+			&initial.Nonce, &initial.Indices, &initial.Pow, &c.Ref, &nodes, &c.Membership.LeafIndex, &c.Withheld,
 		}
-		*into = v
-		return err
+	}).OrNil()
+	if c == nil {
+		return nil, err
 	}
-}
-
-func scanInitial(row pgx.Row, p *initialPost) error {
-	return row.Scan(&p.Post.Nonce, &p.Post.Indices, &p.Post.Pow, &p.Challenge, &p.Units, &p.Commitment, &p.VRFNonce)
-}
-
-func scanChallenge(row pgx.Row, c *challenge) error {
-	var indices, nodes []byte
-	var nonce *uint32
-	var pow *uint64
-	err := row.Scan(&c.Publish, &c.Sequence, &c.Previous, &c.Positioning, &c.Commitment, &nonce, &indices, &pow, &c.Ref,
-		&nodes, &c.Membership.LeafIndex, &c.Withheld)
-	if nonce != nil && pow != nil {
-		c.Initial = &wire.PostV1{Nonce: *nonce, Indices: indices, Pow: *pow}
+	if c.Previous == nil {
+		c.Initial = &initial
 	}
 	for ; len(nodes) >= 32; nodes = nodes[32:] {
 		c.Membership.Nodes = append(c.Membership.Nodes, wire.Hash32(nodes))
 	}
-	return err
+	return c, nil
 }
 
-func scanRegistration(row pgx.CollectableRow) (r registration, err error) {
+func (s *progressStore) registrations(ctx context.Context) (all []registration, err error) {
 	var end int64
-	err = row.Scan(&r.Poet, &r.Key, &r.Round, &r.Challenge, &end)
-	r.End = time.Unix(0, end)
-	return r, err
-}
-
-func scanNipost(row pgx.Row, n *nipost) error {
-	return row.Scan(&n.Post.Nonce, &n.Post.Indices, &n.Post.Pow, &n.LabelsPerUnit, &n.Units, &n.VRFNonce, &n.Coinbase)
+	rows := store.Query[registration](ctx, s.deps.DB, statement("registrations"), s.id).
+		Into(func(r *registration) []any { return []any{&r.Poet, &r.Key, &r.Round, &r.Challenge, &end} })
+	err = rows.Each(func(r registration) {
+		r.End = time.Unix(0, end)
+		all = append(all, r)
+	})
+	return all, err
 }
 
 // tx runs f in a transaction, if the identity's lease still has the worker's term and the identity
 // is not retired. The lease's row is locked until the commit, so that the next holder reads what
 // f wrote.
-func (w *worker) tx(ctx context.Context, place string, f func(pgx.Tx) error) error {
-	if err := w.step("before " + place); err != nil {
+func (s *progressStore) tx(ctx context.Context, place string, f func(pgx.Tx) error) error {
+	if err := s.step("before " + place); err != nil {
 		return err
 	}
-	err := store.RetryTx(ctx, w.deps.DB, func(tx pgx.Tx) error {
-		held, err := lockHolders(ctx, tx, w)
-		if err != nil {
-			return err
-		}
-		if !held[0] {
-			return errLost
+	err := store.RetryTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
+		held, err := store.Query[bool](ctx, tx, statement("lock_holder"), s.id, s.lease, s.term).OrZero()
+		if !held {
+			return cmp.Or(err, errLost)
 		}
 		return f(tx)
 	})
 	if err != nil {
 		return fmt.Errorf("%s: %w", place, err)
 	}
-	w.deps.NotifyOutbox()
-	return w.step("after " + place)
-}
-
-// lockHolders reports for each worker whether it may write, and locks the leases of those that may.
-func lockHolders(ctx context.Context, tx pgx.Tx, workers ...*worker) ([]bool, error) {
-	held := make([]bool, len(workers))
-	rows := store.Query[int](ctx, tx, statement("lock_holders"),
-		store.Column(workers, func(w **worker) []byte { return (*w).id[:] }),
-		store.Column(workers, func(w **worker) string { return (*w).lease }),
-		store.Column(workers, func(w **worker) int64 { return int64((*w).term) }))
-	return held, rows.Each(func(at int) { held[at-1] = true })
+	s.deps.NotifyOutbox()
+	return s.step("after " + place)
 }
 
 // storeBackoff is for results that could not be stored.
@@ -167,25 +153,25 @@ func storeBackoff() actor.Backoff { return actor.Backoff{Initial: time.Second, M
 
 // reset deletes the challenge and the progress for it.
 func (w *worker) reset(ctx context.Context) error {
-	if err := w.backUpChallenge(nil, nil); err != nil {
+	if err := w.backup.saveChallenge(nil, nil); err != nil {
 		return err
 	}
-	return w.tx(ctx, "reset", func(tx pgx.Tx) error { return w.clear(ctx, tx) })
+	return w.stored.tx(ctx, "reset", func(tx pgx.Tx) error { return w.stored.clear(ctx, tx) })
 }
 
 // resetAll deletes the initial PoST proof, too.
 func (w *worker) resetAll(ctx context.Context) error {
-	if err := w.backUpChallenge(nil, nil); err != nil {
+	if err := w.backup.saveChallenge(nil, nil); err != nil {
 		return err
 	}
-	return w.tx(ctx, "forget", func(tx pgx.Tx) error {
+	return w.stored.tx(ctx, "forget", func(tx pgx.Tx) error {
 		if err := store.Exec(ctx, tx, statement("delete_initial_post"), w.id); err != nil {
 			return err
 		}
-		return w.clear(ctx, tx)
+		return w.stored.clear(ctx, tx)
 	})
 }
 
-func (w *worker) clear(ctx context.Context, tx pgx.Tx) error {
-	return store.Exec(ctx, tx, statement("clear"), w.id)
+func (s *progressStore) clear(ctx context.Context, tx pgx.Tx) error {
+	return store.Exec(ctx, tx, statement("clear"), s.id)
 }

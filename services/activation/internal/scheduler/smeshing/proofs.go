@@ -45,7 +45,7 @@ func (p *proofs) best(ctx context.Context, c *challenge, began time.Time) (outco
 	usual, longest := w.times().ProofPatience(c.Publish, began)
 	p.collect(ctx, c, last, func() bool { return len(p.fetched) > 0 || len(p.silent) == 0 })
 	if len(p.fetched) == 0 && p.open > 0 && ctx.Err() == nil {
-		w.setMessage(ctx, fmt.Errorf("no PoET has returned a proof: %w", errors.Join(p.errs...)))
+		w.status.setMessage(ctx, fmt.Errorf("no PoET has returned a proof: %w", errors.Join(p.errs...)))
 		p.collect(ctx, c, last, func() bool { return len(p.fetched) > 0 })
 	}
 	p.collect(ctx, c, usual, func() bool { return len(p.awaited) == 0 })

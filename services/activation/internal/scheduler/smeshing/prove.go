@@ -21,7 +21,7 @@ var errProof = errors.New("PoST proof is not usable")
 
 // prove makes the PoST proof on the PoET's proof (spec 04 §5.10).
 func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, abort time.Time) (*nipost, error) {
-	w.setStep(ctx, read.StepProve, c.Publish, abort)
+	w.status.setStep(ctx, read.StepProve, c.Publish, abort)
 	info, ok, err := w.deps.PostProvider.Info(ctx, w.id)
 	if err == nil && ok && !info.Claimed { // without data the proof waits for it
 		err = w.fits(ctx, c, initial, &info)
@@ -49,7 +49,7 @@ func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, 
 		Post: proof.Post, LabelsPerUnit: proof.Info.LabelsPerUnit, Units: proof.Info.Units,
 		VRFNonce: *proof.Info.Nonce, Coinbase: *cmp.Or(options.Coinbase, w.coinbase.Load()),
 	}
-	err = w.tx(ctx, "nipost", func(tx pgx.Tx) error {
+	err = w.stored.tx(ctx, "nipost", func(tx pgx.Tx) error {
 		return store.Exec(ctx, tx, statement("insert_nipost"), w.id, n.Post.Nonce, n.Post.Indices, n.Post.Pow,
 			n.LabelsPerUnit, n.Units, n.VRFNonce, n.Coinbase)
 	})
@@ -63,7 +63,7 @@ func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, 
 // replaced since the initial proof.
 func (w *worker) fits(ctx context.Context, c *challenge, initial *initialPost, info *PostInfo) error {
 	if c.Initial == nil {
-		return w.checkCommitment(ctx, info.Commitment)
+		return w.stored.checkCommitment(ctx, info.Commitment)
 	}
 	if initial != nil && info.Commitment == initial.Commitment && info.Units == initial.Units {
 		return nil // it was verified with these
@@ -77,7 +77,7 @@ func (w *worker) fits(ctx context.Context, c *challenge, initial *initialPost, i
 
 // provePost requests a proof and validates it as the network does.
 func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, due, abort time.Time) (PostProof, error) {
-	w.emit(ctx, challenge.String(), &events.PostStart{Node: w.id, Challenge: challenge})
+	w.status.emit(ctx, challenge.String(), &events.PostStart{Node: w.id, Challenge: challenge})
 	if !abort.IsZero() {
 		var cancel context.CancelFunc
 		ctx, cancel = w.deps.Clock.WithDeadline(ctx, abort)
@@ -96,7 +96,7 @@ func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, due, abor
 	if err != nil {
 		key += fmt.Sprintf("/%d", w.now().UnixNano())
 	}
-	w.emit(ctx, key, &events.PostComplete{Node: w.id, Challenge: challenge, Failed: err != nil})
+	w.status.emit(ctx, key, &events.PostComplete{Node: w.id, Challenge: challenge, Failed: err != nil})
 	if err != nil {
 		return proof, fmt.Errorf("prove PoST data: %w", err)
 	}

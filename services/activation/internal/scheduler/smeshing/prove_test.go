@@ -29,7 +29,7 @@ func (v nonceVerifier) Nonce(*post.NonceClaim) (bool, error) { return v.valid, v
 // An ATX with an invalid nonce would use the only signature of its epoch.
 func TestPostProofs_NeedAValidVRFNonce(t *testing.T) {
 	usable := func(v nonceVerifier) error {
-		w := &worker{Smesher: &Smesher{deps: Deps{PostVerifier: v}}}
+		w := &worker{identity: &identity{Smesher: &Smesher{deps: Deps{PostVerifier: v}}}}
 		return w.usable(t.Context(), wire.Hash32{}, &PostProof{Info: PostInfo{Nonce: new(uint64)}})
 	}
 	require.NoError(t, usable(nonceVerifier{valid: true}))

@@ -25,7 +25,7 @@ import (
 func (w *worker) publish(ctx context.Context, a *localATX, rows *rows) error {
 	start := w.times().EpochStart(a.Publish)
 	if w.now().Before(start) {
-		w.setStep(ctx, read.StepWaitPublish, a.Publish, start)
+		w.status.setStep(ctx, read.StepWaitPublish, a.Publish, start)
 		if err := w.sleepers.Sleep(ctx, w.deps.Clock, start); err != nil {
 			return err
 		}
@@ -44,7 +44,7 @@ func (w *worker) publish(ctx context.Context, a *localATX, rows *rows) error {
 	case errors.Is(err, errInactive):
 		return errors.Join(err, w.registerAhead(ctx, a, rows))
 	case isFinal(err):
-		return errors.Join(err, w.backUp(func(b *backup) { b.forget(a) }))
+		return errors.Join(err, w.backup.update(func(b *backup) { b.forget(a) }))
 	}
 	return err
 }
@@ -71,7 +71,7 @@ func (w *worker) release(ctx context.Context, a *localATX, c *challenge) error {
 	} else if err != nil {
 		return err
 	}
-	w.setStep(ctx, read.StepPublish, a.Publish, time.Time{})
+	w.status.setStep(ctx, read.StepPublish, a.Publish, time.Time{})
 	if record.State() != signing.Active {
 		return fmt.Errorf("%w: %s", errInactive, record.Reason.Message())
 	}
@@ -105,8 +105,8 @@ func (w *worker) check(ctx context.Context, a *localATX) (*atx.Row, error) {
 	return out.Effects.Row, nil
 }
 
-func (w *worker) item(a *localATX) intake.Item {
-	return intake.Item{Blob: a.Blob, Source: atx.Source{Local: true}, Received: w.now()}
+func (s *Smesher) item(a *localATX) intake.Item {
+	return intake.Item{Blob: a.Blob, Source: atx.Source{Local: true}, Received: s.now()}
 }
 
 // storeLocal has a signed ATX validated and stored like any other.
@@ -131,7 +131,7 @@ func (w *worker) submit(ctx context.Context, a *localATX, c *challenge) error {
 		return err
 	}
 	end := w.times().PublishEnds(a.Publish)
-	err = w.tx(ctx, "publish", func(tx pgx.Tx) error {
+	err = w.stored.tx(ctx, "publish", func(tx pgx.Tx) error {
 		if err := outbox.AddTx(ctx, tx, gossip); err != nil {
 			return err
 		}
@@ -141,13 +141,13 @@ func (w *worker) submit(ctx context.Context, a *localATX, c *challenge) error {
 			return err
 		}
 		if !c.buildsOn(a) {
-			return w.clear(ctx, tx)
+			return w.stored.clear(ctx, tx)
 		}
 		return store.Exec(ctx, tx, statement("clear_withheld"), w.id)
 	})
 	if err == nil {
 		w.metrics.published.Inc()
-		w.setStep(ctx, read.StepPublished, a.Publish, end)
+		w.status.setStep(ctx, read.StepPublished, a.Publish, end)
 	}
 	return err
 }
@@ -163,7 +163,7 @@ func (w *worker) registerAhead(ctx context.Context, a *localATX, rows *rows) err
 	if rows.challenge == nil || rows.challenge.Publish < plan.Publish {
 		previous, err := w.check(ctx, a)
 		if err == nil && previous == nil {
-			previous, err = w.lastATX(ctx)
+			previous, err = w.stored.lastATX(ctx)
 		}
 		if isFinal(err) || errors.Is(err, atx.ErrMissing) || err == nil && previous.ID != a.ID {
 			return nil // release decides what becomes of it
@@ -191,12 +191,13 @@ func (w *worker) registerStored(ctx context.Context, rows *rows) (err error) {
 	if len(step.Register) == 0 {
 		return nil
 	}
-	if err := errors.Join(w.backUpSchedule(&rows.schedule), w.backUpChallenge(c, rows.registrations)); err != nil {
+	err = w.backup.update(func(b *backup) { b.setSchedule(&rows.schedule); b.setChallenge(c, rows.registrations) })
+	if err != nil {
 		return err
 	}
 	hash := c.hash(w.cfg.Network.ATXVersionAt(c.Publish))
 	if rows.registrations, err = w.register(ctx, c, hash, &step, rows); err != nil {
 		return err
 	}
-	return w.backUpChallenge(c, rows.registrations)
+	return w.backup.saveChallenge(c, rows.registrations)
 }

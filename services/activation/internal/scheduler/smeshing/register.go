@@ -32,9 +32,9 @@ func (w *worker) register(
 ) ([]registration, error) {
 	registered := rows.registrations
 	if len(registered) > 0 {
-		w.waitForRound(ctx, c)
+		w.status.waitForRound(ctx, c)
 	} else {
-		w.setStep(ctx, read.StepRegister, c.Publish, step.Abort)
+		w.status.setStep(ctx, read.StepRegister, c.Publish, step.Abort)
 	}
 	request := &poets.Registration{
 		Node: w.id, Publish: c.Publish, Challenge: hash, Prefix: w.prefix[:], Deadline: step.Deadline,
@@ -70,7 +70,8 @@ func (w *worker) collectRegistrations(
 		if !o.final {
 			failed = append(failed, fmt.Errorf("%s: %w", o.poet, o.err))
 			if len(failed) == count && len(registered) == 0 {
-				w.setMessage(ctx, fmt.Errorf("no PoET has accepted the registration: %w", errors.Join(failed...)))
+				w.status.setMessage(ctx,
+					fmt.Errorf("no PoET has accepted the registration: %w", errors.Join(failed...)))
 			}
 			continue
 		}
@@ -78,7 +79,7 @@ func (w *worker) collectRegistrations(
 			continue
 		}
 		if registered = append(registered, o.value); len(registered) == 1 {
-			w.waitForRound(ctx, c)
+			w.status.waitForRound(ctx, c)
 		}
 	}
 	return registered, nil
@@ -123,17 +124,11 @@ func (w *worker) registerAt(
 	return nil
 }
 
-// report makes the outcome of a request to a PoET visible to operators.
-func (w *worker) report(server *poets.Server, operation string, publish wire.EpochID, err error) {
-	w.metrics.countRequest(operation, err)
-	server.Report(w.id, publish, err)
-}
-
 // storeRegistration retries until the database is available, because a registration cannot be
 // requested again once its round has begun.
 func (w *worker) storeRegistration(ctx context.Context, publish wire.EpochID, r registration) error {
 	for failures := 1; ; failures++ {
-		err := w.saveRegistration(ctx, publish, r)
+		err := w.stored.saveRegistration(ctx, publish, r)
 		if err == nil || errors.Is(err, errLost) || errors.Is(err, errCrash) || store.Permanent(err) ||
 			ctx.Err() != nil {
 			return err
@@ -166,7 +161,7 @@ func (w *worker) certifyRequest(known *initialPost) poets.CertifyRequest {
 			if known != nil {
 				return known, nil
 			}
-			return w.postToCertify(ctx)
+			return w.stored.postToCertify(ctx)
 		})
 		if err != nil {
 			return nil, err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -16,44 +17,43 @@ import (
 // registrationRow is a registration of a worker's identity, with its event.
 type registrationRow struct {
 	registration
-	w     *worker
+	w     *identity
 	event contract.Outgoing
 }
 
 // saveRegistration does what tx does, together with other identities that the PoET has accepted.
-func (w *worker) saveRegistration(ctx context.Context, publish wire.EpochID, r registration) error {
-	if err := w.step("before registration"); err != nil {
+func (s *progressStore) saveRegistration(ctx context.Context, publish wire.EpochID, r registration) error {
+	if err := s.step("before registration"); err != nil {
 		return err
 	}
-	event, err := w.event(fmt.Sprintf("%d/%s", publish, r.Poet), &events.PoetRegistered{
-		Node: w.id, URL: r.Poet, Round: r.Round,
+	event, err := s.event(fmt.Sprintf("%d/%s", publish, r.Poet), &events.PoetRegistered{
+		Node: s.id, URL: r.Poet, Round: r.Round,
 	})
 	if err != nil {
 		return err
 	}
-	held, err := w.registering[r.Poet].Do(ctx, registrationRow{r, w, event})
+	held, err := s.registering[r.Poet].Do(ctx, registrationRow{r, s.identity, event})
 	if err != nil {
 		return fmt.Errorf("store registration: %w", err)
 	}
 	if !held {
 		return errLost
 	}
-	return w.step("after registration")
+	return s.step("after registration")
 }
 
 // saveRegistrations reports for each row whether its identity is still held; only those rows are stored.
 func (s *Smesher) saveRegistrations(ctx context.Context, rows []registrationRow) (held []bool, err error) {
 	defer s.deps.NotifyOutbox()
 	err = store.RetryTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
-		workers := store.Column(rows, func(r *registrationRow) *worker { return r.w })
-		if held, err = lockHolders(ctx, tx, workers...); err != nil {
-			return err
-		}
 		var accepted []registrationRow
-		for i := range rows {
-			if held[i] {
-				accepted = append(accepted, rows[i])
-			}
+		held = make([]bool, len(rows))
+		holders := store.Query[int](ctx, tx, statement("lock_holders"),
+			store.Column(rows, func(r *registrationRow) wire.NodeID { return r.w.id }),
+			store.Column(rows, func(r *registrationRow) string { return r.w.lease }),
+			store.Column(rows, func(r *registrationRow) lease.Term { return r.w.term }))
+		if err := holders.Each(func(at int) { held[at-1], accepted = true, append(accepted, rows[at-1]) }); err != nil {
+			return err
 		}
 		if err := insertRegistrations(ctx, tx, accepted...); err != nil {
 			return err

@@ -11,37 +11,9 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 )
-
-func (w *worker) follow(s schedule.Schedule) { w.following.Store(&s) }
-
-func (w *worker) schedule() schedule.Schedule { return *w.following.Load() }
-
-// times returns the deadlines of the schedule that the identity follows.
-func (w *worker) times() atx.Calendar { return w.schedule().Calendar(&w.cfg.Network) }
-
-// poets returns the PoETs of the identity's schedule, and those that have accepted its challenge, too: a change of the
-// settings must not cost the pending ATX.
-func (w *worker) poets(registered []registration) []*poets.Server {
-	servers := w.deps.PoETs.Of(w.schedule())
-	for _, r := range registered {
-		if s := w.deps.PoETs.Server(r.Poet); s != nil && !slices.Contains(servers, s) {
-			servers = append(servers, s)
-		}
-	}
-	return servers
-}
-
-func (w *worker) poetNames(registered []registration) (names []string) {
-	for _, s := range w.poets(registered) {
-		names = append(names, s.Name())
-	}
-	return names
-}
 
 // watchSchedules notifies the workers of changes, which any process may have stored, until ctx ends.
 func (s *Smesher) watchSchedules(ctx context.Context) {
@@ -85,7 +57,7 @@ func (w *worker) watchSchedule(ctx context.Context, changed <-chan struct{}) {
 
 // scheduleState returns the identity's state, after the database and the backup have given each other what they lack.
 func (w *worker) scheduleState(ctx context.Context) (st schedule.State, err error) {
-	b, err := w.readBackup()
+	b, err := w.backup.read()
 	if err != nil {
 		return st, err
 	}
@@ -94,17 +66,17 @@ func (w *worker) scheduleState(ctx context.Context) (st schedule.State, err erro
 			return err
 		}
 		w.log.Warn("database lacks schedule of identity; restoring it")
-		return w.mergeSchedule(ctx, &b.Schedule, &st)
+		return w.stored.mergeSchedule(ctx, &b.Schedule, &st)
 	})
 	if err != nil || st == b.Schedule {
 		return st, err
 	}
-	return st, w.backUpSchedule(&st)
+	return st, w.backup.saveSchedule(&st)
 }
 
-func (w *worker) mergeSchedule(ctx context.Context, st, merged *schedule.State) error {
-	return w.tx(ctx, "schedule", func(tx pgx.Tx) (err error) {
-		*merged, err = db.MergeScheduleTx(ctx, tx, w.id, st)
+func (s *progressStore) mergeSchedule(ctx context.Context, st, merged *schedule.State) error {
+	return s.tx(ctx, "schedule", func(tx pgx.Tx) (err error) {
+		*merged, err = db.MergeScheduleTx(ctx, tx, s.id, st)
 		return err
 	})
 }
@@ -168,17 +140,8 @@ func (w *worker) followStored(ctx context.Context, c *challenge, rows *rows) err
 		}
 	}
 	w.noteChallenge(&st, c)
-	if err := w.mergeSchedule(ctx, &st, &rows.schedule); err != nil {
+	if err := w.stored.mergeSchedule(ctx, &st, &rows.schedule); err != nil {
 		return err
 	}
-	return w.backUpSchedule(&rows.schedule)
-}
-
-// noteChallenge makes a challenge the last one of a state, on the schedule that the identity follows.
-func (w *worker) noteChallenge(st *schedule.State, c *challenge) {
-	s := w.schedule()
-	st.Assigned, st.Last = s.Name, schedule.Challenge{
-		Publish: c.Publish, Hash: c.hash(w.cfg.Network.ATXVersionAt(c.Publish)), Positioning: c.Positioning,
-		Schedule: s.Name, PhaseShift: s.PhaseShift, CycleGap: s.CycleGap,
-	}
+	return w.backup.saveSchedule(&rows.schedule)
 }

@@ -127,7 +127,8 @@ func TestSchedules_ChoiceSurvives(t *testing.T) {
 		},
 		"a challenge of go-spacemesh": func(p *phases) {
 			p.stop()
-			require.NoError(p.t, p.newWorker(p.keys[0].NodeID(), 0, nil).backUp(func(b *backup) { *b = backup{} }))
+			require.NoError(p.t, p.newWorker(p.keys[0].NodeID(), 0, nil).backup.update(
+				func(b *backup) { *b = backup{} }))
 			_, err := p.db.Exec(p.t.Context(), "UPDATE identity_schedules SET last_challenge = DEFAULT, assigned = ''")
 			require.NoError(p.t, err)
 			p.restart(p.db)

@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -14,7 +12,6 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/lease"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
@@ -37,34 +34,23 @@ func isFinal(err error) bool {
 	return errors.Is(err, errPermanent) || errors.Is(err, atx.ErrChallengeExpired)
 }
 
-// worker publishes the ATXs of one identity. All its state is in rows, from which it can always be
-// restored.
+// worker publishes the ATXs of one identity. All its state is in rows, from which it can always be restored.
 type worker struct {
-	*Smesher
-	id    wire.NodeID
-	term  lease.Term
-	lease string
-	log   *slog.Logger
-	// hasUnits is set if the identity's options have units.
-	hasUnits bool
-	// lastStep is the step that was stored last.
-	lastStep read.Step
-	// written is the identity's row of steps, if it is known.
-	written  stepRow
-	position *atomic.Pointer[position]
-
-	// following is the schedule of the pending ATX, or else of the next one.
-	following atomic.Pointer[schedule.Schedule]
+	*identity
+	stored *progressStore
+	backup *backupFile
+	status *reporter
 	// replan is notified when the next schedule may have become another one.
 	replan chan struct{}
-	// backingUp is held while the backup is changed.
-	backingUp sync.Mutex
 }
 
 func (s *Smesher) newWorker(id wire.NodeID, term lease.Term, at *atomic.Pointer[position]) *worker {
+	i := &identity{
+		Smesher: s, id: id, term: term, lease: guard.LeaseName(id), log: s.deps.Log.With("smesher", id.String()),
+	}
 	w := &worker{
-		Smesher: s, id: id, term: term, lease: guard.LeaseName(id), position: at,
-		log: s.deps.Log.With("smesher", id.String()), replan: make(chan struct{}, 1),
+		identity: i, stored: &progressStore{i}, backup: &backupFile{identity: i},
+		status: &reporter{identity: i, position: at}, replan: make(chan struct{}, 1),
 	}
 	w.follow(s.cfg.Schedules.Next(new(schedule.State)))
 	return w
@@ -102,7 +88,7 @@ func (w *worker) handleFailure(
 	}
 	retry := w.retryAt(pause)
 	w.log.Warn("ATX attempt failed; retrying", "err", err)
-	w.showFailure(ctx, err)
+	w.status.showFailure(ctx, err)
 	w.metrics.failures.WithLabelValues(reasonOf(err)).Inc()
 	switch {
 	case errors.Is(err, errCrash):
@@ -122,18 +108,6 @@ func (w *worker) handleFailure(
 	return now
 }
 
-// showFailure stores why the identity does not advance. It is halted if the peers lack its last ATX, too.
-func (w *worker) showFailure(ctx context.Context, err error) {
-	switch {
-	case !errors.Is(err, errAwaited):
-		w.setMessage(ctx, err)
-	case w.deps.Listed():
-		w.writeStep(ctx, read.StepChainBroken, 0, time.Time{}, err.Error())
-	default:
-		w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
-	}
-}
-
 // errCrash is returned by hooks of tests.
 var errCrash = errors.New("crash")
 
@@ -147,10 +121,10 @@ func (w *worker) resetDone(ctx context.Context, err error) bool {
 	return err == nil
 }
 
-func (w *worker) now() time.Time { return w.deps.Clock.Now() }
+func (s *Smesher) now() time.Time { return s.deps.Clock.Now() }
 
-func (w *worker) nextLayer() time.Time {
-	clock, now := w.times().Clock, w.now()
+func (s *Smesher) nextLayer() time.Time {
+	clock, now := s.calendar.Clock, s.now()
 	if now.Before(clock.Genesis) {
 		return clock.Genesis
 	}
@@ -171,7 +145,7 @@ func (w *worker) waitSync(ctx context.Context, reached func() bool) (err error) 
 }
 
 func (w *worker) pauseForSync(ctx context.Context) error {
-	w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
+	w.status.setStep(ctx, read.StepWaitSync, 0, time.Time{})
 	return w.deps.Clock.Sleep(ctx, w.now().Add(pollInterval))
 }
 
@@ -255,7 +229,7 @@ func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
 	hash := c.hash(w.cfg.Network.ATXVersionAt(c.Publish))
 	progress := atx.Progress{ProofChosen: c.Ref != nil, PostDone: rows.nipost != nil}
 	for rows.nipost == nil {
-		if err := w.backUpChallenge(c, rows.registrations); err != nil {
+		if err := w.backup.saveChallenge(c, rows.registrations); err != nil {
 			return err
 		}
 		progress.Registered = w.registeredAt(c, rows.registrations)
@@ -279,13 +253,4 @@ func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
 		}
 	}
 	return nil
-}
-
-// registeredAt returns the addresses at which the identity need not register. Once the round has begun, a PoET that
-// accepted the challenge may be at any address.
-func (w *worker) registeredAt(c *challenge, registered []registration) []string {
-	if len(registered) > 0 && !w.now().Before(w.times().RoundStart(c.Publish)) {
-		return w.poetNames(registered)
-	}
-	return store.Column(registered, func(r *registration) string { return r.Poet })
 }

@@ -64,3 +64,7 @@ WHERE r.node_id = n.node_id
 -- name: audit_leases
 INSERT INTO audit (event, term, detail)
 SELECT 'lease_' || what, term, name FROM unnest($1::text[], $2::bigint[], $3::text[]) AS c (what, term, name)
+
+-- name: read_record
+-- With ANY, Postgres would plan it again for each identity.
+SELECT node_id, reason, since, marks FROM signing_records WHERE node_id = ($1::bytea[])[1]

@@ -17,6 +17,12 @@ INSERT INTO certificates AS c (node_id, poets, certifier, data, signature) VALUE
 ON CONFLICT (node_id, certifier) DO UPDATE SET data = excluded.data, signature = excluded.signature,
 	poets = CASE WHEN NOT $2 = ANY (c.poets) THEN c.poets || $2 ELSE c.poets END
 
+-- name: lock_holder
+-- Postgres plans lock_holders for each call, which takes longer than the transaction of one identity.
+SELECT true FROM lease
+WHERE name = $2 AND term = $3 AND NOT EXISTS (SELECT FROM signing_records WHERE state = 'retired' AND node_id = $1)
+FOR SHARE
+
 -- name: lock_holders
 -- The positions of the identities whose leases still have these terms, and that are not retired.
 SELECT n.at FROM unnest($1::bytea[], $2::text[], $3::bigint[]) WITH ORDINALITY AS n (node_id, name, term, at)
