@@ -126,10 +126,8 @@ func (l *Loader) Last(q []NodeEpoch, each func(NodeEpoch, wire.EpochID, wire.ATX
 	var key NodeEpoch
 	var last ATXEpoch
 	nodes, epochs := splitNodeEpochs(q)
-	l.query("load_last", len(q), []any{&key.Node, &key.Epoch, &last.Epoch, &last.ATX}, func() {
-		each(key, last.Epoch,
-			last.ATX)
-	}, nodes, epochs)
+	l.query("load_last", len(q), []any{&key.Node, &key.Epoch, &last.Epoch, &last.ATX},
+		func() { each(key, last.Epoch, last.ATX) }, nodes, epochs)
 }
 
 // Poets reads the columns of PoET proofs that ATX validation needs.
@@ -142,4 +140,9 @@ func (l *Loader) Poets(refs []wire.PoetProofRef, each func(wire.PoetProofRef, at
 // PoetRefs reads which PoET proofs are stored.
 func (l *Loader) PoetRefs(refs []wire.PoetProofRef, each func(wire.PoetProofRef)) {
 	l.Poets(refs, func(ref wire.PoetProofRef, _ atx.PoetProof) { each(ref) })
+}
+
+// Touched reads whether an ATX after some heads has one of the ids, is of one of the identities, or may concern any.
+func (l *Loader) Touched(since Heads, ids []wire.ATXID, nodes []wire.NodeID, found func()) {
+	l.query("touched", len(nodes), nil, found, since.ATXs, ids, nodes)
 }

@@ -20,9 +20,7 @@ func (in *Intake) Check(ctx context.Context, items []Item, current wire.EpochID)
 		e.signed = true
 		e.msg.SetSignature(true)
 	}
-	in.mu.Lock()
 	view, err := in.load(ctx, in.db, pending)
-	in.mu.Unlock()
 	if err != nil {
 		return nil, err
 	}

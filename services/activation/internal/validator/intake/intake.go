@@ -44,14 +44,10 @@ type Intake struct {
 	stored    func(atxs, malicious bool)
 	memo      *memo
 
-	mu    sync.Mutex
-	poets map[wire.PoetProofRef]known[atx.PoetProof] // guarded by mu; rows that never change
+	mu sync.Mutex
 }
 
-const (
-	memoSize  = 1 << 15 // results per generation
-	poetsSize = 1 << 12
-)
+const memoSize = 1 << 15 // results per generation
 
 // New returns an Intake on a database with activation's schema.
 func New(db *store.DB, cfg Config) *Intake {
@@ -59,7 +55,7 @@ func New(db *store.DB, cfg Config) *Intake {
 		db: db, rules: cfg.Rules, verifier: cfg.PostVerifier, skipPosts: cfg.SkipPosts,
 		isLocal: cfg.IsLocal, validity: cfg.Validity,
 		metrics: cfg.Metrics, received: cfg.Received, stored: cfg.Stored,
-		memo: newMemo(memoSize), poets: make(map[wire.PoetProofRef]known[atx.PoetProof]),
+		memo: newMemo(memoSize),
 	}
 	if in.stored == nil {
 		in.stored = func(bool, bool) {}
@@ -94,7 +90,11 @@ func (in *Intake) Handle(ctx context.Context, items []Item, current wire.EpochID
 	if err != nil {
 		return nil, err
 	}
-	return in.finish(ctx, entries, current)
+	err = in.handle(ctx, nil, arrange(entries, in.rules.Params.Golden), current)
+	if err != nil {
+		return nil, err
+	}
+	return outcomesOf(entries), nil
 }
 
 // prepare does the work that needs no state.
@@ -104,14 +104,6 @@ func (in *Intake) prepare(ctx context.Context, items []Item) ([]entry, error) {
 		return nil, err
 	}
 	return entries, in.verifySignatures(ctx, entries)
-}
-
-func (in *Intake) finish(ctx context.Context, entries []entry, current wire.EpochID) ([]atx.Outcome, error) {
-	pending := arrange(entries, in.rules.Params.Golden)
-	if err := in.handle(ctx, pending, current); err != nil {
-		return nil, err
-	}
-	return outcomesOf(entries), nil
 }
 
 func outcomesOf(entries []entry) []atx.Outcome {
@@ -126,11 +118,12 @@ func outcomesOf(entries []entry) []atx.Outcome {
 	return out
 }
 
-func (in *Intake) handle(ctx context.Context, pending []*entry, current wire.EpochID) error {
+// handle validates and stores entries. early is nil, or has their rows as of some earlier time.
+func (in *Intake) handle(ctx context.Context, early *View, pending []*entry, current wire.EpochID) error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	for window := len(pending); len(pending) > 0; {
-		n, err := in.segment(ctx, pending[:min(window, len(pending))], current)
+	for window := len(pending); len(pending) > 0; early = nil {
+		n, err := in.segment(ctx, early, pending[:min(window, len(pending))], current)
 		if err != nil {
 			return err
 		}

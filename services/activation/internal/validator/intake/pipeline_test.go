@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -35,4 +36,28 @@ func TestPipeline_KeepsTheOrder(t *testing.T) {
 	slow.paused <- struct{}{}
 	require.NoError(t, batches.Wait())
 	require.Equal(t, []int64{6}, texts[int64](t, database, "SELECT count(*) FROM atxs"))
+}
+
+func TestPipeline_ReadsAgainWhatWasChanged(t *testing.T) {
+	t.Parallel()
+	database := storetest.DB(t, schema)
+	c := newChain(3)
+	in, first := c.intake(t, database, anything{}), epochs(t, database, c, 1)
+	second, third := epochs(t, database, c, 1), epochs(t, database, c, 1)
+	reused := func(early, meanwhile []Item) bool {
+		entries, err := in.prepare(t.Context(), early)
+		require.NoError(t, err)
+		pending := arrange(entries, in.rules.Params.Golden)
+		view, err := in.load(t.Context(), database, pending)
+		require.NoError(t, err)
+		out, err := in.Handle(t.Context(), meanwhile, 10)
+		require.NoError(t, errors.Join(err, out[0].Err))
+		later, err := in.reload(t.Context(), view, pending)
+		require.NoError(t, err)
+		require.Equal(t, texts[int64](t, database, "SELECT max(seq) FROM atxs")[0], later.heads.ATXs)
+		return later == view
+	}
+	require.True(t, reused(first[1:], first[:1]), "an ATX of another identity")
+	require.False(t, reused(second[1:2], first[1:2]), "its previous ATX")
+	require.False(t, reused(third[2:], first[2:]), "an ATX of its identity that it does not name")
 }

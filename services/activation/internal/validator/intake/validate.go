@@ -23,8 +23,8 @@ const maxPasses = 64
 
 // segment validates and stores the first entries of pending, and returns how many: all, or those up to
 // the first that marries identities. The caller holds in.mu.
-func (in *Intake) segment(ctx context.Context, pending []*entry, current wire.EpochID) (int, error) {
-	view, err := in.load(ctx, in.db, pending)
+func (in *Intake) segment(ctx context.Context, early *View, pending []*entry, current wire.EpochID) (int, error) {
+	view, err := in.reload(ctx, early, pending)
 	if err != nil {
 		return 0, err
 	}
@@ -86,26 +86,7 @@ func (in *Intake) load(ctx context.Context, q db.Batcher, pending []*entry) (*Vi
 	for i, e := range pending {
 		messages[i] = e.msg
 	}
-	for ref, p := range in.poets {
-		view.rows.poets[ref] = p
-	}
-	if err := view.prefetch(messages, in.rules.Params.Golden); err != nil {
-		return nil, err
-	}
-	in.cachePoets(view.rows.poets)
-	return view, nil
-}
-
-// cachePoets caches PoET proofs, which thousands of ATXs share.
-func (in *Intake) cachePoets(read map[wire.PoetProofRef]known[atx.PoetProof]) {
-	for ref, p := range read {
-		if p.found {
-			if len(in.poets) >= poetsSize {
-				clear(in.poets)
-			}
-			in.poets[ref] = p
-		}
-	}
+	return view, view.prefetch(messages, in.rules.Params.Golden)
 }
 
 // validate applies the rules to entries until all are validated, or one marries identities, and
