@@ -7,10 +7,15 @@ import (
 	"sync/atomic"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
+
+// epochsAtOnce is the number of epochs that a start needs. Postgres takes longer for a row than the index does, so
+// each has a connection of its own.
+const epochsAtOnce = 2
 
 // Index is the part of activation's tables that consensus has in memory: all malicious identities,
 // and the ATXs of a range of target epochs (ADR 0044). It only reads the database.
@@ -28,9 +33,9 @@ type Index struct {
 	first, next atomic.Uint32
 	// loading is a lock for loaded and for changes of next.
 	loading chan struct{}
-	// loaded is the last row that was read of epoch next, so that a caller with a short deadline
-	// does not lose its work.
-	loaded int64
+	// loaded has the last row that was read of each epoch from next on, by its remainder, so that a caller with a
+	// short deadline does not lose its work.
+	loaded [epochsAtOnce]int64
 
 	// feeding serialises the reading of the feeds and guards the positions in them.
 	feeding         sync.Mutex
@@ -69,7 +74,6 @@ func (x *Index) Cover(ctx context.Context, first, last wire.EpochID) error {
 		x.Evict(math.MaxUint32)
 		x.first.Store(0)
 		x.next.Store(0)
-		x.loaded = 0
 	}
 	x.drop(first)
 	if err := x.load(ctx, last); err != nil {
@@ -98,30 +102,35 @@ func (x *Index) load(ctx context.Context, last wire.EpochID) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	for target := x.end(); target <= last; target = x.end() {
-		if err := x.loadEpoch(ctx, target); err != nil {
+	for from := x.end(); from <= last; from = x.end() {
+		var group actor.Group
+		to := min(last, from+epochsAtOnce-1)
+		for target := from; target <= to; target++ {
+			group.Go(func() error { return x.loadEpoch(ctx, target, &x.loaded[target%epochsAtOnce]) })
+		}
+		if err := group.Wait(); err != nil {
 			return err
 		}
-		x.next.Store(uint32(target) + 1)
+		x.next.Store(uint32(to) + 1)
 	}
 	return nil
 }
 
 // loadEpoch opens an epoch before it reads it: so each row arrives here, or by the feed, or by both.
-func (x *Index) loadEpoch(ctx context.Context, target wire.EpochID) error {
+func (x *Index) loadEpoch(ctx context.Context, target wire.EpochID, loaded *int64) error {
 	defer x.costs.time(workLoadATXs)()
 	x.guard.Lock()
 	if x.Epoch(target) == nil && uint32(target) >= x.first.Load() {
 		x.Open(target)
-		x.loaded = 0
+		*loaded = 0
 	}
 	x.guard.Unlock()
 	if target == 0 {
 		return nil
 	}
-	return x.db.EpochATXs(ctx, target-1, x.loaded, func(rows []activation.Indexed) {
+	return x.db.EpochATXs(ctx, target-1, *loaded, func(rows []activation.Indexed) {
 		x.add(rows)
-		x.loaded = rows[len(rows)-1].Seq
+		*loaded = rows[len(rows)-1].Seq
 	})
 }
 

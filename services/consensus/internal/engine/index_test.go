@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"runtime"
+	"sync"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -28,7 +29,8 @@ const (
 // generated are tables with the same ATXs in each epoch. The set with the hash {i} lacks ATX i.
 type generated struct {
 	db.Tables
-	atxs int
+	loading sync.Mutex
+	atxs    int
 	// failAt is the row before which the next reading of an epoch fails, unless it is 0.
 	failAt int
 	// These count what was read: ATXs, sets, their IDs, and lists of ballots.
@@ -62,6 +64,8 @@ func (g *generated) MaliciousAfter(context.Context, int64, int) ([]activation.Ma
 func (g *generated) EpochATXs(
 	_ context.Context, publish wire.EpochID, after int64, yield func([]activation.Indexed),
 ) error {
+	g.loading.Lock()
+	defer g.loading.Unlock()
 	var batch []activation.Indexed
 	for i := int(after); i < g.atxs; i++ {
 		if i > 0 && i == g.failAt {

@@ -192,11 +192,11 @@ func (m *proofCache) verify(node wire.NodeID, message []byte, proof wire.VrfSign
 // Anticipate does the slow work of later layers in advance: it loads the next epoch's ATXs shortly
 // before they are needed, and reads the active sets of the committees up to the end of the epoch.
 func (e *Engine) Anticipate(ctx context.Context) error {
+	e.Oracle.anticipate(ctx, e.current()+1) // after a start, the next layer cannot wait for another epoch
 	err := e.reach(ctx, upcomingAt(&e.params, e.deps.Now()))
 	if err != nil && !errors.Is(err, errTooFarAhead) {
 		return err
 	}
-	e.Oracle.anticipate(ctx, e.current()+1)
 	e.Oracle.anticipate(ctx, e.params.FirstLayer(e.params.Epoch(e.current())+1)-1)
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/tortoise"
@@ -177,7 +178,7 @@ func (r *storedHistory) LastLayer() wire.LayerID { return r.lastLayer }
 // LastEpoch implements tortoise.Reader. Epochs without any data may lie in between, if
 // the network paused.
 func (r *storedHistory) LastEpoch() wire.EpochID {
-	last := r.core.index.end() // a standby may have loaded a part of that epoch
+	last := r.core.index.end() + epochsAtOnce - 1 // a standby may have loaded a part of these epochs
 	for epoch := range r.beacons {
 		last = max(last, epoch)
 	}
@@ -236,6 +237,9 @@ func (r *storedHistory) HareOutput(layer wire.LayerID) (wire.BlockID, bool) {
 func (r *storedHistory) Ballots(layer wire.LayerID) []tortoise.Ballot {
 	ballots, err := r.digests.Layer(r.ctx, layer)
 	r.fail(err)
+	// Looked up together, the ATXs reach the processor's cache in a fraction of the time.
+	atxs := store.Column(ballots, func(b *tortoise.Ballot) wire.ATXID { return b.ATX })
+	r.core.index.Epoch(r.core.params.Epoch(layer)).Missing(atxs)
 	return ballots
 }
 
