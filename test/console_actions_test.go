@@ -106,7 +106,7 @@ func (o *operated) addIdentities() {
 	o.prints("100%", "identity", "list", "rack-0001")
 
 	o.prints("done: Add identities rack-0002.key", "identity", "create", "--prefix", "rack")
-	o.prints("waiting_for_data", "identity", "list", "rack-0002")
+	o.prints("waiting for PoST data", "identity", "list", "rack-0002")
 	o.submit("initialize", "identity", "rack-0002", "units", "2")
 	o.b.shows("#done", "Initialize the PoST data of rack-0002.key")
 	o.b.open("/identities/rack-0002")

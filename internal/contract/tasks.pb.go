@@ -580,6 +580,8 @@ type WorkerReport struct {
 	Stopped bool `json:"stopped,omitzero"`
 	// Delegates is set if its proofs submit K2Pow tasks.
 	Delegates bool `json:"delegates,omitzero"`
+	// Idle are the kinds whose tasks do not wait for this worker: it has asked for more in vain, or takes none.
+	Idle []TaskKind `json:"idle,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -590,6 +592,7 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Map(c, protobuf.Field{Number: 4, Name: "temperatures", MaxCount: 1024}, &m.Temperatures, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "stopped"}, &m.Stopped, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "delegates"}, &m.Delegates, protobuf.Bool)
+	protobuf.Packed(c, protobuf.Field{Number: 7, Name: "idle", MaxCount: 64}, &m.Idle)
 }
 
 // ReportRequest shows that a worker is running.

@@ -18,11 +18,14 @@ import (
 )
 
 // report describes the worker to the queue, for operators, until ctx ends.
-func (s *Service) report(ctx context.Context) {
+func (s *Service) report(ctx context.Context, lanes []*lane) {
 	r := contract.WorkerReport{Place: s.cfg.Place, Devices: s.deviceNames()}
 	r.Delegates = s.cfg.DelegatePow && slices.Contains(s.cfg.Kinds, contract.PostProve)
 	for !r.Stopped {
 		r.Stopped, r.Temperatures = ctx.Err() != nil, temperatures(os.DirFS("/sys/class/hwmon"))
+		r.Idle = slices.DeleteFunc(contract.TaskKinds(), func(kind contract.TaskKind) bool {
+			return slices.ContainsFunc(lanes, func(l *lane) bool { return l.kind == kind && !l.idle.Load() })
+		})
 		sending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 		request := contract.ReportRequest{Worker: s.worker, Report: r}
 		if _, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), request); err != nil {

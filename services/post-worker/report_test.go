@@ -1,11 +1,17 @@
 package postworker
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
 func TestTemperatures(t *testing.T) {
@@ -17,4 +23,29 @@ func TestTemperatures(t *testing.T) {
 		hwmon[fmt.Sprintf("hwmon%d/temp1_input", i)] = &fstest.MapFile{Data: []byte(sensor[1] + "\n")}
 	}
 	require.Equal(t, map[string]float64{"CPU 0": 61.25, "GPU 1": 70}, temperatures(hwmon))
+}
+
+func TestReport_OnlyAFullLaneIsNotIdle(t *testing.T) {
+	w := start(t, t.TempDir(), nil)
+	reports := make(chan contract.WorkerReport, 16)
+	_, err := bus.Serve(t.Context(), w.owner, contract.ReportWorker(), bus.Queue{Length: 16},
+		func(_ context.Context, r contract.ReportRequest) (contract.None, error) {
+			reports <- r.Report
+			return contract.None{}, nil
+		})
+	require.NoError(t, err)
+	free, full := &lane{kind: contract.PostCheck, slots: 1}, &lane{kind: contract.PostInit}
+	full.idle.Store(true)
+	group, ctx := actor.NewGroup(t.Context())
+	defer group.Stop()
+	group.Spawn(func() { w.work(ctx, ctx, free) })
+	group.Spawn(func() { w.work(ctx, ctx, full) })
+	require.Eventually(t, func() bool { return free.idle.Load() && !full.idle.Load() }, time.Minute, time.Millisecond)
+	group.Stop()
+	w.report(ctx, []*lane{free, full})
+	last := <-reports
+	for !last.Stopped {
+		last = <-reports
+	}
+	require.ElementsMatch(t, contract.TaskKinds(), append(last.Idle, contract.PostInit))
 }

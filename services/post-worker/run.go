@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -27,10 +28,12 @@ const (
 	rarely = 12
 )
 
-// lane is a limit for tasks of some kinds: initializing data takes days and must not delay proofs.
+// lane is a limit for tasks of a kind: initializing data takes days and must not delay proofs.
 type lane struct {
-	kinds    []contract.TaskKind
-	slots    int
+	kind  contract.TaskKind
+	slots int
+	// idle is set if the lane has room, and its last request got no task.
+	idle     atomic.Bool
 	notified actor.Signal
 }
 
@@ -51,14 +54,14 @@ func (s *Service) Run(ctx context.Context) error {
 	defer heartbeats.Stop()
 	work, ctx := actor.NewGroup(ctx)
 	heartbeats.Spawn(func() { s.heartbeat(background) })
-	work.Spawn(func() { s.report(ctx) })
+	work.Spawn(func() { s.report(ctx, lanes) })
 	for _, d := range s.disks {
 		work.Spawn(func() { d.monitor(ctx, s.cfg.Scan) })
 		work.Spawn(func() { s.watch(ctx, d, lanes) })
 	}
 	for _, l := range lanes {
 		work.Spawn(func() {
-			if l.kinds[0] == contract.PostInit || l.kinds[0] == contract.PostDelete { // the last disk may have the data
+			if l.kind == contract.PostInit || l.kind == contract.PostDelete { // the last disk may have the data
 				s.awaitDisks(ctx)
 			}
 			s.work(ctx, background, l)
@@ -83,10 +86,9 @@ func (s *Service) Run(ctx context.Context) error {
 
 func (s *Service) lanes() []*lane {
 	var lanes []*lane
-	add := func(slots int, kinds ...contract.TaskKind) {
-		kinds = slices.DeleteFunc(kinds, func(k contract.TaskKind) bool { return !slices.Contains(s.cfg.Kinds, k) })
-		if len(kinds) > 0 {
-			lanes = append(lanes, &lane{kinds: kinds, slots: slots})
+	add := func(slots int, kind contract.TaskKind) {
+		if slices.Contains(s.cfg.Kinds, kind) {
+			lanes = append(lanes, &lane{kind: kind, slots: slots})
 		}
 	}
 	add(s.cfg.Inits, contract.PostInit)
@@ -108,11 +110,9 @@ func (s *Service) listen(ctx context.Context, lanes []*lane) error {
 		}
 	}
 	for _, l := range lanes {
-		for _, kind := range l.kinds {
-			_, err := bus.Wake(ctx, s.deps.Bus, contract.Work(kind.String()), l.notified.Notify)
-			if err != nil {
-				return err
-			}
+		_, err := bus.Wake(ctx, s.deps.Bus, contract.Work(l.kind.String()), l.notified.Notify)
+		if err != nil {
+			return err
 		}
 	}
 	return nil
@@ -128,21 +128,26 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 		free <- struct{}{}
 	}
 	interval := s.cfg.Poll
-	if slices.Contains(l.kinds, contract.K2Pow) {
+	if l.kind == contract.K2Pow {
 		interval *= rarely
 	}
 	for range l.notified.Every(ctx, interval) {
 		// A request without room lets the queue stop an initialization for a more urgent one.
-		if room := len(free); (room > 0 || slices.Contains(l.kinds, contract.PostInit)) && !s.yields(l) {
-			for _, j := range s.take(ctx, l, room) {
-				<-free
-				l.notified.Notify() // a reply may have only a part of the open tasks
-				running.Spawn(func() {
-					s.do(background, j)
-					free <- struct{}{}
-					l.notified.Notify()
-				})
-			}
+		room := len(free)
+		if room == 0 && l.kind != contract.PostInit || s.yields(l) {
+			l.idle.Store(false)
+			continue
+		}
+		jobs := s.take(ctx, l, room)
+		l.idle.Store(room > 0 && len(jobs) == 0)
+		for _, j := range jobs {
+			<-free
+			l.notified.Notify() // a reply may have only a part of the open tasks
+			running.Spawn(func() {
+				s.do(background, j)
+				free <- struct{}{}
+				l.notified.Notify()
+			})
 		}
 	}
 }
@@ -150,12 +155,14 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 // yields reports whether a lane takes no tasks now. A worker solves for others only while it has no proof of its own,
 // and rehearses only while it does neither.
 func (s *Service) yields(l *lane) bool {
-	return slices.Contains(l.kinds, contract.K2Pow) && s.deps.Scheduler.Proving() ||
-		slices.Contains(l.kinds, contract.PostRehearse) && s.running.urgent()
+	return l.kind == contract.K2Pow && s.deps.Scheduler.Proving() ||
+		l.kind == contract.PostRehearse && s.running.urgent()
 }
 
 func (s *Service) take(ctx context.Context, l *lane, room int) (jobs []*job) {
-	r := contract.AcquireRequest{Worker: s.worker, Kinds: l.kinds, Max: uint32(room), Place: s.cfg.Place}
+	r := contract.AcquireRequest{
+		Worker: s.worker, Kinds: []contract.TaskKind{l.kind}, Max: uint32(room), Place: s.cfg.Place,
+	}
 	mounts := make(map[[2]string]mount) // by name and place; a task may have no place
 	for _, d := range s.disks {
 		if secret := d.offered(); secret != "" {

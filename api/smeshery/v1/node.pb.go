@@ -1922,7 +1922,7 @@ type Identity struct {
 	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Of its key file.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// The step towards its next ATX, as in "smeshery identity list", "pending" or "no_key".
+	// The step towards its next ATX, such as "waiting_for_poet"; docs/concepts/identities.md lists all.
 	State string                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
 	Since *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=since,proto3" json:"since,omitempty"`
 	// Why it needs attention; empty if it does not.
@@ -3528,9 +3528,11 @@ type Task struct {
 	// the next registration.
 	Deadline *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=deadline,proto3" json:"deadline,omitempty"`
 	// Its ETA is after its deadline. A proof is late if it is expected after its cycle gap, or that has closed.
-	Late          bool                   `protobuf:"varint,9,opt,name=late,proto3" json:"late,omitempty"`
-	Ended         *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=ended,proto3" json:"ended,omitempty"`
-	Error         string                 `protobuf:"bytes,11,opt,name=error,proto3" json:"error,omitempty"`
+	Late  bool                   `protobuf:"varint,9,opt,name=late,proto3" json:"late,omitempty"`
+	Ended *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=ended,proto3" json:"ended,omitempty"`
+	Error string                 `protobuf:"bytes,11,opt,name=error,proto3" json:"error,omitempty"`
+	// What a waiting task waits for, for people.
+	WaitsFor      string `protobuf:"bytes,12,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3638,6 +3640,13 @@ func (x *Task) GetEnded() *timestamppb.Timestamp {
 func (x *Task) GetError() string {
 	if x != nil {
 		return x.Error
+	}
+	return ""
+}
+
+func (x *Task) GetWaitsFor() string {
+	if x != nil {
+		return x.WaitsFor
 	}
 	return ""
 }
@@ -4560,7 +4569,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04note\x18\t \x01(\tR\x04note\"W\n" +
 	"\tK2PowWork\x12\x12\n" +
 	"\x04open\x18\x01 \x01(\rR\x04open\x126\n" +
-	"\bexpected\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bexpected\"\xe0\x02\n" +
+	"\bexpected\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bexpected\"\xfd\x02\n" +
 	"\x04Task\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
@@ -4573,7 +4582,8 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04late\x18\t \x01(\bR\x04late\x120\n" +
 	"\x05ended\x18\n" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\x05ended\x12\x14\n" +
-	"\x05error\x18\v \x01(\tR\x05error\"\x91\x03\n" +
+	"\x05error\x18\v \x01(\tR\x05error\x12\x1b\n" +
+	"\twaits_for\x18\f \x01(\tR\bwaitsFor\"\x91\x03\n" +
 	"\x06Worker\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05place\x18\x02 \x01(\tR\x05place\x12G\n" +

@@ -162,7 +162,7 @@ func TestStandalone_DatabaseOrDataOfOthers(t *testing.T) {
 	}
 	first, second, poet := place(t), place(t), porttest.Reserve(t)
 	out, stop := start(t, append(ports(poet), "--data-dir", first)...)
-	await(t, out, `identity local [0-9a-f]{8}: waiting for the PoET`)
+	await(t, out, `identity local [0-9a-f]{8}: waiting for (PoET|registration window)`)
 	database := "host=" + filepath.Join(first, "postgres", "run") + " dbname=smeshery"
 	stderr := refused(t, "--data-dir", second, "--genesis-extra-data", "second", "--database", database)
 	require.Contains(t, stderr, "--database: the database belongs to another network: expected genesis id")

@@ -58,7 +58,8 @@ func showIdentities(w io.Writer, r *pb.ListIdentitiesResponse) {
 	printRow(w, "name", "id", "state", "signing", "units", "data", "weight", "eligibilities", "rewarded", "lost",
 		"last reward", "lost income", "schedule", "next deadline", "note")
 	for _, i := range r.Identities {
-		printRow(w, i.Name, fmt.Sprintf("%.10s", i.Id), i.State, i.Signing.Text(), i.Units, progressText(i.Data),
+		printRow(w, i.Name, fmt.Sprintf("%.10s", i.Id), pb.StateText(i.State), i.Signing.Text(), i.Units,
+			progressText(i.Data),
 			i.Weight, i.Eligibilities.GetTotal(), i.Eligibilities.GetRewarded(), i.Eligibilities.GetLost(),
 			rewards.Coins(i.LastReward.GetAmount()), rewards.Rounded(pb.TotalLost(i.Income)), i.ScheduleText(),
 			localTime(i.NextDeadline.GetTime()), strings.Trim(i.Note+"; "+i.Storage.GetChange(), "; "))
@@ -129,7 +130,7 @@ func showHistory(w io.Writer, h *pb.IdentityHistory, present uint32) {
 	steps := func(title string, all []*pb.Step) {
 		fmt.Fprintf(w, "\n%s\n", title)
 		for _, s := range all {
-			printRow(w, "", localTime(s.Began), s.Name, s.Failure)
+			printRow(w, "", localTime(s.Began), pb.StateText(s.Name), s.Failure)
 		}
 	}
 	steps("setup", h.Setup)

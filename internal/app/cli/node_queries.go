@@ -91,7 +91,7 @@ func showStatus(w io.Writer, s *pb.Status) {
 	fmt.Fprintf(w, "smeshing\t%t, for %s\nnext\t%s at %s\n", s.Smeshing, s.Coinbase, s.NextDeadline.GetName(),
 		localTime(s.NextDeadline.GetTime()))
 	for _, c := range s.Totals.GetStates() {
-		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, c.State)
+		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, pb.StateText(c.State))
 	}
 	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
 		printRow(w, "eligibilities", e.Text())
@@ -136,7 +136,8 @@ func showTasks(w io.Writer, all []*pb.Task) {
 	fmt.Fprintln(w)
 	printRow(w, "task", "identity", "state", "progress", "ends", "deadline", "late", "error")
 	for _, t := range all {
-		printRow(w, t.Kind, t.IdentityName, t.State, progressText(t.Progress),
+		printRow(w, t.Kind, t.IdentityName, strings.TrimSuffix(t.State+" for "+t.WaitsFor, " for "),
+			progressText(t.Progress),
 			localTime(cmp.Or(t.Ended, t.Progress.GetEta())), localTime(t.Deadline), t.Late, t.Error)
 	}
 }

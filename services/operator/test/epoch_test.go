@@ -40,7 +40,7 @@ func TestEpoch(t *testing.T) {
 	w.create(device)
 	w.awaitReason(pool, api.Ready)
 	w.await(device, func() bool { return device.Labels["pool.farm.opencl.smeshery.io/vendor"] != "" })
-	w.await(i, func() bool { return i.Status.Phase == "Registered" })
+	w.await(i, func() bool { return i.Status.Phase == "Registered" && i.Status.State == "waiting for PoET" })
 	require.Equal(t, api.Complete, i.Status.Initialized)
 	require.Equal(t, "rack:a", i.Status.Disk)
 	w.awaitEvent("pool-gpu-0", "Scheduled")

@@ -17,8 +17,8 @@ spec:
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
-    - jsonPath: .status.phase
-      name: Phase
+    - jsonPath: .status.state
+      name: State
       type: string
     - jsonPath: .status.signing
       name: Signing
@@ -243,8 +243,8 @@ spec:
                 - time
                 type: object
               phase:
-                description: Pending, Queued for initialization, Halted, Retired,
-                  or the step towards the next ATX.
+                description: 'For scripts: Pending, Queued for initialization, Halted,
+                  Retired, or the step towards the next ATX.'
                 type: string
               schedule:
                 description: The PoET schedule of its pending ATX, or else of its
@@ -253,6 +253,10 @@ spec:
               signing:
                 description: 'The signing state: active, or listening, halted or retired
                   with the code of the reason.'
+                type: string
+              state:
+                description: The state in the words of the console and the commands,
+                  such as "waiting for PoET".
                 type: string
               ticket:
                 description: The value for the annotation that confirms a key transfer,

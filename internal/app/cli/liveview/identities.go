@@ -1,7 +1,6 @@
 package liveview
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -9,25 +8,11 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-// stateTexts describe the states of identities whose names do not.
-var stateTexts = map[string]string{
-	"stopped":            "not smeshing",
-	"waiting_for_data":   "waiting for its PoST data",
-	"initial_proof":      "creating the initial PoST",
-	"waiting_for_sync":   "waiting for sync",
-	"waiting_for_window": "waiting for the PoET's registration window",
-	"registering":        "registering with the PoET",
-	"waiting_for_poet":   "waiting for the PoET's proof",
-	"waiting_to_publish": "waiting to publish",
-	"publishing":         "publishing its ATX",
-	"no_key":             "without its key",
-}
-
 func stateText(state string, publish uint32) string {
 	if state == "published" {
-		return fmt.Sprintf("ATX of epoch %d published", publish)
+		return fmt.Sprintf("published in epoch %d", publish)
 	}
-	return cmp.Or(stateTexts[state], state)
+	return pb.StateText(state)
 }
 
 func label(i *pb.IdentityStep) string {

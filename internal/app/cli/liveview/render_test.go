@@ -57,8 +57,8 @@ func TestRender_FewIdentities(t *testing.T) {
 		"epoch 2    [██████··············] next in 41s",
 		"layer 23   [███·················] next in 5s",
 		"",
-		"b 01000000  [██████████··········] waiting for the PoET's proof, 30s left",
-		"c 02000000  registering with the PoET (no PoET available)",
+		"b 01000000  [██████████··········] waiting for PoET, 30s left",
+		"c 02000000  registering (no PoET available)",
 		"",
 		"last layer 22: 3 proposals", "hare       output ab", "cert.      certified", "block      applied ab",
 		"state root cd", "coinbase   standalone1me", "balance    1.5 SMH",
@@ -73,7 +73,7 @@ func TestRender_SummarizesManyIdentities(t *testing.T) {
 		{State: "published", Identities: 60, PublishEpoch: 3},
 	}}
 	lines := []string{
-		"40 [██████████··········] initializing, 1m0s left for the slowest", "60 ATX of epoch 3 published",
+		"40 [██████████··········] initializing, 1m0s left for the slowest", "60 published in epoch 3",
 	}
 	require.Subset(t, Render(s, 100, 24), []string{"100 identities", "      " + lines[0], "      " + lines[1]})
 	require.Equal(t, []string{"epoch 0", "identities: " + lines[0], "identities: " + lines[1]}, Lines(at(-1), s))
@@ -104,7 +104,7 @@ func TestLines_ReportChanges(t *testing.T) {
 	published.PublishEpoch = 1
 	now := at(121, published)
 	now.Layers = []*pb.Layer{{Number: 20, Decided: true, Proposals: 2}}
-	require.Equal(t, []string{"epoch 2", "identity a 00000000: ATX of epoch 1 published"}, Lines(before, now))
+	require.Equal(t, []string{"epoch 2", "identity a 00000000: published in epoch 1"}, Lines(before, now))
 
 	later := at(127, published)
 	later.Layers, later.Balance = []*pb.Layer{

@@ -3,6 +3,7 @@ package activation
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -35,7 +36,20 @@ const (
 	// StepChainBroken is stored for an identity whose last ATX neither the node nor its peers have. Steps returns it as
 	// StepHalted.
 	StepChainBroken Step = "chain_broken"
+	// StepPending is that of an imported identity before its first step, and StepNoKey that of one whose key no running
+	// activation has. They have no worker that could store them.
+	StepPending Step = "pending"
+	StepNoKey   Step = "no_key"
 )
+
+// WorkerSteps are the steps of an identity that smeshes, in their order.
+var WorkerSteps = []Step{
+	StepWaitData, StepInit, StepInitialPost, StepWaitSync, StepWaitWindow, StepRegister, StepWaitPoet, StepProve,
+	StepWaitPublish, StepPublish, StepPublished,
+}
+
+// States are all steps that clients see, in their order.
+var States = slices.Concat([]Step{StepPending}, WorkerSteps, []Step{StepStopped, StepHalted, StepRetired, StepNoKey})
 
 // Silent reports whether the identity is halted or retired.
 func (s Step) Silent() bool { return s == StepHalted || s == StepRetired }

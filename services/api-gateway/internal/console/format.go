@@ -118,14 +118,13 @@ func short(text string) string {
 }
 
 var wording = map[string]string{
-	"waiting_for_poet": "in PoET round", "waiting_for_window": "waiting to register",
-	"no_key": "key not loaded", monitor.Attention: "needs attention",
-	"PostInit": "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work",
+	monitor.Attention: "needs attention",
+	"PostInit":        "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work",
 	"PostDelete": "Delete data", "PostCheck": "Check data", "PostRepair": "Repair data", "PostRehearse": "Rehearsal",
 }
 
 // words returns the name of a state or a kind for people.
-func words(name string) string { return cmp.Or(wording[name], strings.ReplaceAll(name, "_", " ")) }
+func words(name string) string { return cmp.Or(wording[name], pb.StateText(name)) }
 
 // tone returns the class that colours a state of an identity, a task or a transaction.
 func tone(name string) string {

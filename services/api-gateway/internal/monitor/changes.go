@@ -40,7 +40,7 @@ func (v *Inventory) PlanUnits(
 	for _, s := range identities {
 		p, c := plans[s.Node], &pb.SizeChange{Identity: s.Name, To: units, Bytes: uint64(units) * farm.Unit}
 		switch {
-		case s.Step.Silent(), s.Step == noKey:
+		case s.Step.Silent(), s.Step == activation.StepNoKey:
 			return nil, status.Errorf(codes.FailedPrecondition, "%s does not work on this node: %s", s.Name, s.Step)
 		case s.Connected, s.Remote && p.Home == nil:
 			return nil, status.Errorf(codes.FailedPrecondition, "a post-service has the data of %s", s.Name)

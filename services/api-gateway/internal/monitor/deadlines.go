@@ -46,7 +46,7 @@ func atxDue(c atx.Calendar, publish wire.EpochID, now time.Time) time.Time {
 // deadlineOf returns an identity's next deadline; nil if it does not work on an ATX.
 func deadlineOf(c atx.Calendar, s *activation.IdentityStep, now time.Time) *pb.Deadline {
 	switch {
-	case s.Step == activation.StepStopped, s.Step.Silent(), s.Step == noKey:
+	case s.Step == activation.StepStopped, s.Step.Silent(), s.Step == activation.StepNoKey:
 		return nil
 	case s.Publish == 0, s.Step == activation.StepPublished:
 		return nextRegistration(c, now)

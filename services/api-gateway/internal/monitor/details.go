@@ -13,9 +13,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// pending is the state of an imported identity before its first step.
-const pending activation.Step = "pending"
-
 // addStepless adds the identities with options that have no step: those that were just imported, and retired ones
 // whose keys are not loaded. The Kubernetes operator must know of their data and their retirement.
 func (f *facts) addStepless() {
@@ -27,7 +24,8 @@ func (f *facts) addStepless() {
 		switch d := &f.details[i]; {
 		case listed[d.Node], d.KeyFile == "":
 		case d.Signing.State().Works():
-			f.steps = append(f.steps, activation.IdentityStep{Node: d.Node, Name: d.KeyFile, Step: pending})
+			f.steps = append(f.steps, activation.IdentityStep{Node: d.Node, Name: d.KeyFile,
+				Step: activation.StepPending})
 		default:
 			f.steps = append(f.steps, activation.IdentityStep{
 				Node: d.Node, Name: d.KeyFile, Step: activation.Step(d.Signing.State()), Message: d.Signing.Message(),

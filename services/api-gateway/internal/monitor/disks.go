@@ -70,7 +70,7 @@ func (v *Inventory) locate(data *pb.Storage, s *activation.IdentityStep, details
 	if d := v.disks[details.Disk]; d != nil {
 		at := contract.ParsePlace(cmp.Or(details.Place, d.row.Place.String()))
 		data.StorageWorker, data.Disk, data.Directory = workerName(at.Worker), at.Disk, details.Dir
-		if !s.Step.Silent() && s.Step != noKey && !s.Connected {
+		if !s.Step.Silent() && s.Step != activation.StepNoKey && !s.Connected {
 			if d.needed = true; s.Units > 0 && s.Step != activation.StepStopped {
 				d.smeshing = append(d.smeshing, s)
 			}

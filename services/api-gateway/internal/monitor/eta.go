@@ -9,41 +9,28 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 )
 
-// lane has the tasks of a kind that share a disk. Without a disk it has those of all disks.
-type lane struct {
-	kind contract.TaskKind
-	disk string
-}
-
-// extrapolate sets ETA and Late of tasks, which are in the order of f.tasks. A running task continues at its own speed.
-// Others end when their lane has done them and all work before them, at the speed of its running tasks.
+// extrapolate sets ETA and Late of the tasks that continue at their speed, and of the initializations that follow them.
+// Only package outlook forecasts the proofs for ATXs.
 func (f *facts) extrapolate(all []*pb.Task) {
-	speed, ahead := make(map[lane]float64), make(map[lane]float64)
-	left := func(p *pb.Progress) float64 { return float64(p.Total - min(p.Done, p.Total)) }
+	var speed, ahead float64
+	left := func(t *pb.Task) float64 { return max(0, float64(t.Progress.Total)-float64(t.Progress.Done)) }
+	expect := func(t *pb.Task, work, perSecond float64) {
+		eta := f.now.Add(timeFor(work, perSecond))
+		t.Progress.Eta, t.Late = timestamppb.New(eta), t.Deadline != nil && eta.After(t.Deadline.AsTime())
+	}
 	for i, t := range all {
-		if row := &f.tasks[i]; t.Progress.PerSecond > 0 {
-			f.expect(t, left(t.Progress), t.Progress.PerSecond)
-			lanes := []lane{{row.Kind, row.Disk}}
-			if row.Kind == contract.PostInit { // new data goes to any disk
-				lanes = append(lanes, lane{kind: row.Kind})
-			}
-			for _, l := range lanes {
-				speed[l] += t.Progress.PerSecond
-				ahead[l] += left(t.Progress)
+		if t.Progress.PerSecond > 0 {
+			if expect(t, left(t), t.Progress.PerSecond); f.tasks[i].Kind == contract.PostInit {
+				speed, ahead = speed+t.Progress.PerSecond, ahead+left(t)
 			}
 		}
 	}
 	for i, t := range all {
-		if l := (lane{f.tasks[i].Kind, f.tasks[i].Disk}); t.Ended == nil && t.Progress.Eta == nil && speed[l] > 0 {
-			ahead[l] += left(t.Progress)
-			f.expect(t, ahead[l], speed[l])
+		if f.tasks[i].Kind == contract.PostInit && t.Ended == nil && t.Progress.Eta == nil && speed > 0 {
+			ahead += left(t)
+			expect(t, ahead, speed)
 		}
 	}
-}
-
-func (f *facts) expect(t *pb.Task, work, perSecond float64) {
-	eta := f.now.Add(timeFor(work, perSecond))
-	t.Progress.Eta, t.Late = timestamppb.New(eta), t.Deadline != nil && eta.After(t.Deadline.AsTime())
 }
 
 // timeFor returns at most a century, so that the duration does not overflow.

@@ -18,19 +18,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// noKey is the state of an identity whose key no running activation has.
-const noKey activation.Step = "no_key"
-
-// states are the states of identities, in the order of their steps.
-var states = []activation.Step{
-	pending,
-	activation.StepWaitData, activation.StepInit, activation.StepInitialPost,
-	activation.StepWaitSync, activation.StepWaitWindow,
-	activation.StepRegister, activation.StepWaitPoet, activation.StepProve,
-	activation.StepWaitPublish, activation.StepPublish,
-	activation.StepPublished, activation.StepStopped, activation.StepHalted, activation.StepRetired, noKey,
-}
-
 // facts are the rows from which an Inventory follows.
 type facts struct {
 	network   *network.Params
@@ -98,7 +85,8 @@ type Inventory struct {
 	// planned are the disks when all open initializations are done.
 	planned []activation.Disk
 	// devices have the forecasts of the disks.
-	devices []*outlook.Device
+	devices  []*outlook.Device
+	activity activity
 }
 
 // newInventory does no I/O.
@@ -109,8 +97,8 @@ func newInventory(f *facts) *Inventory {
 	for i := range f.steps {
 		s := &f.steps[i]
 		// Without any key, activation is unavailable.
-		if len(f.keys) > 0 && !f.keys[s.Node] && !s.Step.Silent() && s.Step != pending {
-			s.Step, s.Message, s.Unavailable = noKey, "", false
+		if len(f.keys) > 0 && !f.keys[s.Node] && !s.Step.Silent() && s.Step != activation.StepPending {
+			s.Step, s.Message, s.Unavailable = activation.StepNoKey, "", false
 		}
 		labels := f.labels(uint64(s.Units))
 		v.index[s.Node], v.identities[i] = i, &pb.Identity{
@@ -123,6 +111,7 @@ func newInventory(f *facts) *Inventory {
 		}
 	}
 	v.describeDisks()
+	v.activity = v.observe()
 	v.addDetails()
 	v.addSchedules()
 	v.planWork()

@@ -27,8 +27,10 @@ const (
 
 // orders has the keys by which identities are sorted; equal ones stay in the order of names.
 var orders = map[string]func(*pb.Identity) float64{
-	"name":          func(*pb.Identity) float64 { return 0 },
-	"state":         func(i *pb.Identity) float64 { return float64(slices.Index(states, activation.Step(i.State))) },
+	"name": func(*pb.Identity) float64 { return 0 },
+	"state": func(i *pb.Identity) float64 {
+		return float64(slices.Index(activation.States, activation.Step(i.State)))
+	},
 	"units":         func(i *pb.Identity) float64 { return float64(i.Units) },
 	"data":          func(i *pb.Identity) float64 { return float64(i.Data.Done) / float64(max(1, i.Data.Total)) },
 	"weight":        func(i *pb.Identity) float64 { return float64(i.Weight) },
@@ -42,7 +44,8 @@ var orders = map[string]func(*pb.Identity) float64{
 
 // States returns the values by which List filters.
 func States() []string {
-	return append([]string{Attention}, store.Column(states, func(s *activation.Step) string { return string(*s) })...)
+	return append([]string{Attention}, store.Column(activation.States,
+		func(s *activation.Step) string { return string(*s) })...)
 }
 
 // List returns a page of identities. The error is InvalidArgument.

@@ -65,7 +65,8 @@ func farmAt(now time.Time) *farm {
 	for d := range farmDisks {
 		disk := fmt.Sprint("disk", d)
 		f.rehearse(disk, diskRate)
-		f.workers = append(f.workers, activation.Worker{WorkerReport: contract.WorkerReport{Name: disk}, Seen: now})
+		report := contract.WorkerReport{Name: disk, Idle: []contract.TaskKind{contract.PostProve}}
+		f.workers = append(f.workers, activation.Worker{WorkerReport: report, Seen: now})
 		f.disks = append(f.disks, activation.Disk{
 			Name: disk, Place: contract.Place{Worker: fmt.Sprint("rack", d), Disk: "a"}, Mounted: true, Seen: now,
 			Worker: disk, Capacity: 1 << 50, Status: contract.DiskStatus{Device: "sda"},
@@ -187,4 +188,15 @@ func TestMainnet_FaultsAreAlertsInTime(t *testing.T) {
 			require.True(t, p.Check != nil || tested[p], "add a fault for %s to mainnetFaults", p.Name)
 		}
 	}
+}
+
+// An initialization that runs for months must not hide that its worker takes no check.
+func TestMainnet_AWorkerReportsWhyATaskWaits(t *testing.T) {
+	f := farmAt(midRound)
+	check := &f.tasks[len(f.tasks)-2]
+	require.Equal(t, forTurn, newInventory(f.facts).task(check).WaitsFor)
+	f.workers[0].Idle = append(f.workers[0].Idle, check.Kind)
+	v := newInventory(f.facts)
+	require.Equal(t, forWorker, v.task(check).WaitsFor)
+	require.Equal(t, "PostCheck", v.found(problems.TaskWithoutWorker).Subject)
 }

@@ -81,7 +81,7 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 	f := v.facts
 	epoch := f.network.LayerDuration.Seconds() * float64(f.network.LayersPerEpoch)
 	switch {
-	case s.Step == noKey:
+	case s.Step == activation.StepNoKey:
 		cause := problems.KeyMissing
 		if i.Weight == 0 {
 			cause = problems.IdleKeyMissing
@@ -164,7 +164,7 @@ func (v *Inventory) checkIncidents(all findings) {
 
 func (v *Inventory) checkTasks(all findings) {
 	f := v.facts
-	turns, late := v.turns(), make(map[int64]bool)
+	late := make(map[int64]bool)
 	for _, t := range v.queue {
 		if atRisk(t) {
 			late[t.Id] = true
@@ -177,14 +177,15 @@ func (v *Inventory) checkTasks(all findings) {
 		case v.homeless[t.ID]:
 			found.note = fmt.Sprintf("no disk that it may use has room for %d units", t.Units)
 			all.add(problems.NoRoomForData, found)
-		case is == waiting && turns.neglected(t):
+		case is == waiting && v.activity.waitsFor(t) == forWorker && f.now.Sub(t.Created) > problems.WorkerWait &&
+			t.Kind != contract.K2Pow: // a storage worker solves each k2pow itself, too
 			found.note = cmp.Or(t.Error, "no worker or post-service takes its task")
 			found.duration = new(f.now.Sub(t.Created))
 			all.add(problems.TaskWithoutWorker, found)
 		case late[t.ID]:
 			found.note = "its proof ends after its cycle gap"
 			all.add(problems.ProofsLate, found)
-		case is == running && turns.stalled(t):
+		case is == running && v.activity.stalled(t):
 			found.note = "no progress on " + t.Worker
 			all.add(problems.TaskStalled, found)
 		}

@@ -20,7 +20,7 @@ func stepOf(i *pb.Identity, s *activation.IdentityStep, now time.Time) *pb.Ident
 	switch {
 	case s.Step == activation.StepInit && i.Data.Total > 0:
 		out.Until, out.StepDone = i.Data.Eta, new(min(float64(i.Data.Done)/float64(i.Data.Total), 1))
-	case s.Step != noKey && s.Until.After(s.Since):
+	case s.Step != activation.StepNoKey && s.Until.After(s.Since):
 		done := float64(now.Sub(s.Since)) / float64(s.Until.Sub(s.Since))
 		out.Until, out.StepDone = timestamppb.New(s.Until), new(min(max(done, 0), 1))
 	}
@@ -40,7 +40,7 @@ func (v *Inventory) sum() {
 		addEligibilities(t.Eligibilities, i.Eligibilities)
 		t.LastRewardLayer = max(t.LastRewardLayer, i.LastReward.GetLayer())
 	}
-	for _, s := range states {
+	for _, s := range activation.States {
 		if all := byState[string(s)]; len(all) > 0 {
 			t.States = append(t.States, summarize(all))
 		}

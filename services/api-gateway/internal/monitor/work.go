@@ -37,7 +37,7 @@ func (v *Inventory) planWork() {
 	all := store.Column(f.tasks, v.task)
 	f.extrapolate(all)
 	v.forecastProofs(all)
-	late := make(map[lane]uint32)
+	late := make(map[string]uint32)
 	for i, t := range all {
 		if t.Ended != nil {
 			v.work.Ended = append(v.work.Ended, t)
@@ -47,8 +47,9 @@ func (v *Inventory) planWork() {
 			v.work.Running++
 		}
 		if t.Late {
-			v.work.Late++
-			late[lane{f.tasks[i].Kind, f.tasks[i].Disk}]++
+			if v.work.Late++; f.tasks[i].Kind == contract.PostProve {
+				late[f.tasks[i].Disk]++
+			}
 		}
 		if identity := v.Identity(f.tasks[i].Node); identity != nil && f.tasks[i].Kind == contract.PostInit {
 			if !identity.GetStorage().GetComplete() {
@@ -59,7 +60,7 @@ func (v *Inventory) planWork() {
 		}
 	}
 	for i, d := range f.disks {
-		v.work.Disks[i].Late = late[lane{contract.PostProve, d.Name}]
+		v.work.Disks[i].Late = late[d.Name]
 	}
 	v.placeData()
 	v.work.Waiting = uint32(len(v.queue)) - v.work.Running
@@ -108,6 +109,8 @@ func (v *Inventory) task(t *activation.Task) *pb.Task {
 	}
 	if out.State == running {
 		out.Worker, out.Progress.PerSecond = t.Worker, t.PerSecond
+	} else if out.State == waiting {
+		out.WaitsFor = v.activity.waitsFor(t)
 	}
 	switch labels := f.labels(uint64(t.Units)); t.Kind {
 	case contract.PostInit:

@@ -9,7 +9,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:categories=smeshery
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 56",message="the name must have at most 56 characters"
-// +kubebuilder:printcolumn:name=Phase,type=string,JSONPath=.status.phase
+// +kubebuilder:printcolumn:name=State,type=string,JSONPath=.status.state
 // +kubebuilder:printcolumn:name=Signing,type=string,JSONPath=.status.signing
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name=Init,type=string,JSONPath=.status.initialized
@@ -63,7 +63,9 @@ type IdentitySpec struct {
 type IdentityStatus struct {
 	// The public key in hex, once the node has imported the key.
 	ID string `json:"id,omitempty"`
-	// Pending, Queued for initialization, Halted, Retired, or the step towards the next ATX.
+	// The state in the words of the console and the commands, such as "waiting for PoET".
+	State string `json:"state,omitempty"`
+	// For scripts: Pending, Queued for initialization, Halted, Retired, or the step towards the next ATX.
 	Phase string `json:"phase,omitempty"`
 	// The signing state: active, or listening, halted or retired with the code of the reason.
 	Signing string `json:"signing,omitempty"`

@@ -8,12 +8,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
-// phases are by the states of smeshery.v1.
+// phases are by the states of smeshery.v1. Scripts for release 0.1.0 wait for them.
 var phases = map[string]string{
 	node.StateStopped: "Stopped", "waiting_for_sync": "WaitingForSync", "waiting_for_data": "WaitingForData",
 	"initializing": "Queued", "initial_proof": "InitialProof", "waiting_for_window": "WaitingForRound",
@@ -29,6 +30,7 @@ func describe(s *api.IdentityStatus, row *node.Identity) {
 		ID: s.ID, Ticket: s.Ticket, CheckedSecret: s.CheckedSecret, Conditions: s.Conditions,
 		Phase: cmp.Or(phases[row.State], "Pending"), Epoch: row.Epoch, Weight: row.Weight, LabelsPerSecond: p.PerSecond,
 		Signing: row.Signing.Text, Schedule: row.Schedule, Units: int64(row.Units), Change: row.Change,
+		State: pb.StateText(cmp.Or(row.State, "pending")),
 	}
 	if row.Disk != "" {
 		s.Disk = row.StorageWorker + ":" + row.Disk

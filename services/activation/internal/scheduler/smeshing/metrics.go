@@ -183,7 +183,7 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 		}
 		ends = earliest(ends, m.s.calendar.PublishEnds(p.publish))
 	}
-	for _, step := range allSteps {
+	for _, step := range read.WorkerSteps {
 		gauge(m.steps, float64(count[step]), string(step))
 	}
 	now := m.s.deps.Clock.Now()
@@ -200,11 +200,6 @@ func (m *metrics) nextRound(now time.Time) (next time.Time) {
 		next = earliest(next, c.RoundStart(c.PlanChallenge(now, nil).Publish))
 	}
 	return next
-}
-
-var allSteps = [...]read.Step{
-	read.StepWaitData, read.StepInit, read.StepInitialPost, read.StepWaitSync, read.StepWaitWindow, read.StepRegister,
-	read.StepWaitPoet, read.StepProve, read.StepWaitPublish, read.StepPublish, read.StepPublished,
 }
 
 // working reports whether a step is part of an attempt.

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -43,7 +44,7 @@ func TestMetrics_OfAnEpoch(t *testing.T) {
 	require.Positive(t, now[prefix+"registration_closes_seconds"])
 	require.Positive(t, now["spacemesh_activation_publish_window_seconds ontime"])
 	workers := 0.0
-	for _, step := range allSteps {
+	for _, step := range read.WorkerSteps {
 		workers += now[prefix+"identity_steps "+string(step)]
 	}
 	require.InDelta(t, 2, workers, 0)

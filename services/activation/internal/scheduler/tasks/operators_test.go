@@ -40,9 +40,10 @@ func TestReportWorker_RetainsOnlyLostWorkers(t *testing.T) {
 		_, e2 := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(r.Name), Report: r})
 		rows, e3 := read.Workers(t.Context(), q.db)
 		require.NoError(t, errors.Join(e1, e2, e3))
+		require.Equal(t, contract.TaskKinds(), rows[0].Idle)
 		return store.Column(rows, func(w *read.Worker) string { return strings.Split(w.Name, "-")[0] })
 	}
-	report(contract.WorkerReport{Name: "lost", Place: "a"})
+	report(contract.WorkerReport{Name: "lost", Place: "a", Idle: contract.TaskKinds()})
 	report(contract.WorkerReport{Name: "crashed", Place: "b"})
 	require.Equal(t, []string{"lost", "restarted"}, report(contract.WorkerReport{Name: "restarted", Place: "b"}))
 	require.Equal(t, []string{"lost"}, report(contract.WorkerReport{Name: "restarted", Place: "b", Stopped: true}))
