@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
@@ -20,7 +21,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
 )
 
 func TestSign_InternalErrorFailsTheRequest(t *testing.T) {
@@ -71,11 +71,10 @@ func TestKeyImport_StoresNoKeyWithoutItsRecords(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	admin, file := storetest.Open(t, o.url, ""), filepath.Join(o.cfg.Identities, o.name)
 	transfer := func(chain records.Chain) *contract.KeyTransfer {
-		doc := records.Document{
-			Identity: o.key.NodeID(), LastATX: &records.LastATX{ID: wire.ATXID{1}, PublishEpoch: 1}, Chain: &chain,
-			Progress: &records.Progress{Data: &records.Data{Commitment: make([]byte, 32), Units: 2}},
-		}
-		raw, err := doc.Encode(&o.cfg.Network, o.clock.Now())
+		doc := records.New(&o.cfg.Network, o.key.NodeID(), o.clock.Now())
+		doc.LastATX, doc.Chain = &records.LastATX{ID: wire.ATXID{1}, PublishEpoch: 1}, &chain
+		doc.Progress = &records.Progress{Data: &records.Data{Commitment: make([]byte, 32), Units: 2}}
+		raw, err := doc.Encode()
 		require.NoError(t, err)
 		return o.transfer(raw, false)
 	}

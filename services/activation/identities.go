@@ -12,12 +12,12 @@ import (
 	tables "github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/transfer"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 )
 
 // Transfer exports, imports and resumes identities. The running service does that with the same type.
-type Transfer = records.Transfer
+type Transfer = transfer.Transfer
 
 // NewTransfer returns that of a stopped node. It uses Network, Identities and DatabaseDir of cfg. db connects as
 // activation.

@@ -13,13 +13,13 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
 )
 
 // noInitKeys lets identities smesh, but matches none of their keys: all wait for post-services.
@@ -121,14 +121,17 @@ func TestIdentities_AddExportImport(t *testing.T) {
 
 	transfer := NewTransfer(&w.cfg, w.db, w.clock.Now)
 	for _, bad := range []string{"", "{}", `{"version":3,"network":"00"}`} {
-		_, err = transfer.Parse([]byte(bad))
+		_, err = records.Parse([]byte(bad), transfer.Network)
 		require.True(t, errors.Is(err, records.ErrDocument) || errors.Is(err, records.ErrNetwork), "%v", err)
 	}
 	// On the other node it signed in another layer.
-	grown, err := transfer.Parse(doc.Document)
+	grown, err := records.Parse(doc.Document, transfer.Network)
 	require.NoError(t, err)
 	require.Len(t, grown.Signed, 1)
 	grown.Signed = append(grown.Signed, records.Slot{Kind: "ballot", Major: 6, Hash: wire.Hash32{1}})
+	foreign := *grown
+	foreign.Network = "00"
+	require.ErrorIs(t, transfer.Import(t.Context(), &foreign), records.ErrNetwork, "whatever its source")
 	require.NoError(t, transfer.Import(t.Context(), grown))
 	w.listen(t, made.Node)
 	holds(t, w, 1)

@@ -16,8 +16,10 @@ import (
 	"github.com/smeshery/smeshery/internal/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/app/tools/importer"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -123,12 +125,10 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 	if proceed, err := m.mayProceed(e, plans); !proceed {
 		return exitOK, err
 	}
-	if err := confirm(e, *m.yes, soleSigner); err != nil {
-		return exitError, err
-	}
-	description := fmt.Sprintf("Import %d identities of %.200q", len(identitiesOf(plans)), strings.Join(m.rest, ", "))
-	return exitOK, m.transfer(ctx, params, description, func(t activation.Transfer) error {
-		return m.apply(ctx, e, t, cfg, plans, keys)
+	docs := store.Column(identitiesOf(plans), func(i **importer.Identity) *records.Document { return (*i).Records })
+	description := fmt.Sprintf("Import %d identities of %.200q", len(docs), strings.Join(m.rest, ", "))
+	return exitOK, m.importStopped(ctx, e, params, description, docs, plans, func(waiting []wire.NodeID) error {
+		return m.place(e, cfg, identitiesOf(plans), keys, waiting)
 	})
 }
 
@@ -180,20 +180,15 @@ func onDisk(cfg *config.Config, data *importer.Data) bool {
 	})
 }
 
-// apply imports signing records, then PoST data, then keys. Each step can be repeated.
-func (m *moveFlags) apply(
-	ctx context.Context, e *env, t activation.Transfer, cfg *config.Config, plans []*importer.Plan, keys *importer.Keys,
+// place imports PoST data, and then keys. Each step can be repeated.
+func (m *moveFlags) place(
+	e *env, cfg *config.Config, all []*importer.Identity, keys *importer.Keys, waiting []wire.NodeID,
 ) error {
-	waiting, err := importRecords(ctx, e, t, plans)
-	if err != nil {
-		return err
-	}
 	if wholeNode(cfg) {
 		if err := datadir.Pin(cfg); err != nil {
 			return err
 		}
 	}
-	all := identitiesOf(plans)
 	for _, i := range all {
 		if i.Data != nil && i.Data.Stored.Complete && (m.post == "move" || m.post == "link" && !onDisk(cfg, i.Data)) {
 			if err := i.Data.Use(cfg.Smeshing.Opts.DataDir, m.post == "move"); err != nil {
@@ -223,30 +218,48 @@ func (m *moveFlags) apply(
 	return nil
 }
 
-// importRecords imports those of all plans in one transaction, and returns the identities that lack their last ATX.
-func importRecords(ctx context.Context, e *env, t activation.Transfer, plans []*importer.Plan) ([]wire.NodeID, error) {
+// importStopped imports the documents of any source into a stopped node, in one transaction. plans are the old nodes
+// that they were read from, if any. then gets the identities that lack their last ATX.
+func (m *moveFlags) importStopped(
+	ctx context.Context, e *env, params network.Params, description string, docs []*records.Document,
+	plans []*importer.Plan, then func(waiting []wire.NodeID) error,
+) error {
+	if err := confirm(e, *m.yes, soleSigner); err != nil {
+		return err
+	}
+	return m.transfer(ctx, params, description, func(t activation.Transfer) error {
+		if err := cmp.Or(copyMissing(ctx, e, t.DB, plans), m.checkStopped(plans)); err != nil {
+			return err
+		}
+		if err := t.Import(ctx, docs...); err != nil {
+			return err
+		}
+		waiting, err := t.Waiting(ctx, store.Column(docs, func(d **records.Document) wire.NodeID {
+			return (*d).Identity
+		}))
+		if err != nil {
+			return err
+		}
+		return then(waiting)
+	})
+}
+
+// copyMissing adds the ATXs that this node lacks to the documents of plans.
+func copyMissing(ctx context.Context, e *env, db *store.DB, plans []*importer.Plan) error {
 	for _, plan := range plans {
 		atxs, err := plan.CopyMissing(ctx, func(id wire.ATXID) bool {
-			found, err := read.ATXsByID(ctx, t.DB, []wire.ATXID{id})
+			found, err := read.ATXsByID(ctx, db, []wire.ATXID{id})
 			return err == nil && len(found) > 0
 		})
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if atxs > 0 {
 			fmt.Fprintf(e.stdout, "copied %d ATXs that this node does not have; they are validated at its next start\n",
 				atxs)
 		}
 	}
-	var all []*activation.Records
-	var ids []wire.NodeID
-	for _, i := range identitiesOf(plans) {
-		all, ids = append(all, i.Records), append(ids, i.Key.NodeID())
-	}
-	if err := t.Import(ctx, all...); err != nil {
-		return nil, err
-	}
-	return t.Waiting(ctx, ids)
+	return nil
 }
 
 // show prints the plan.
@@ -306,7 +319,7 @@ func (m *moveFlags) showData(line func(name, format string, args ...any), i *imp
 }
 
 // signedSummary counts slots by kind.
-func signedSummary(r *activation.Records) string {
+func signedSummary(r *records.Document) string {
 	count := make(map[string]int)
 	for i := range r.Signed {
 		count[r.Signed[i].Kind]++

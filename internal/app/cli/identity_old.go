@@ -103,6 +103,14 @@ func (o *oldNodeFlags) mayProceed(e *env, plans []*importer.Plan) (bool, error) 
 	return !o.dry, nil
 }
 
+// checkStopped fails if an old node was started again after its records were read.
+func (o *oldNodeFlags) checkStopped(plans []*importer.Plan) (err error) {
+	for n := 0; n < len(plans) && err == nil && !o.ignoreRun; n++ {
+		err = plans[n].CheckStopped()
+	}
+	return err
+}
+
 func layerTime(params *network.Params, l wire.LayerID) string {
 	return params.Genesis.Time.Add(time.Duration(l) * params.LayerDuration).Local().Format(time.DateTime)
 }

@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -152,9 +151,8 @@ func disksOf(cfg *config.Config, dirs []string) []config.Disk {
 }
 
 func (p *packFlags) pack(all []*importer.Identity, old *importer.OldSettings) error {
-	now := time.Now()
 	for _, i := range all {
-		packed, err := i.Pack(old, now)
+		packed, err := i.Pack(old)
 		if errors.Is(err, importer.ErrSchedule) || errors.Is(err, importer.ErrCoinbase) {
 			err = fmt.Errorf("%w; name the old node's settings with --config, and pack nodes with other settings "+
 				"into another file", err)
@@ -221,8 +219,8 @@ func (p *packFlags) write(e *env, plans []*importer.Plan) error {
 	for _, i := range identitiesOf(plans) {
 		err = errors.Join(err, i.RenameKey())
 	}
-	for n := 0; n < len(plans) && err == nil && !p.ignoreRun; n++ {
-		err = plans[n].CheckStopped()
+	if err == nil {
+		err = p.checkStopped(plans)
 	}
 	if err == nil {
 		err = atomicfile.Replace(p.output, raw, 0o600)

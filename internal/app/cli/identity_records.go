@@ -19,10 +19,12 @@ import (
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/app/tools/importer"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 )
 
@@ -160,7 +162,7 @@ func identityImport(e *env) *cobra.Command {
 		}
 		switch packed, err := importer.Unpack(raw); {
 		case errors.Is(err, importer.ErrNoManifest):
-			return exitOK, f.importExported(ctx, e, raw, *m.yes)
+			return exitOK, m.importExported(ctx, e, raw)
 		case err != nil:
 			return exitError, fmt.Errorf("%s: %w", f.rest[0], err)
 		default:
@@ -178,24 +180,19 @@ func readDocument(path string) ([]byte, error) {
 	return os.ReadFile(path)
 }
 
-func (f *identityFlags) importExported(ctx context.Context, e *env, raw []byte, yes bool) error {
-	params, err := f.params()
+func (m *moveFlags) importExported(ctx context.Context, e *env, raw []byte) error {
+	params, err := m.params()
 	if err != nil {
 		return err
 	}
-	description := fmt.Sprintf("Import the records of %.200q", f.rest[0])
-	return f.transfer(ctx, params, description, func(t activation.Transfer) error {
-		doc, err := t.Parse(raw)
-		if err == nil {
-			err = confirm(e, yes, soleSigner)
-		}
-		if err == nil {
-			err = t.Import(ctx, doc)
-		}
-		if err == nil {
-			fmt.Fprintf(e.stdout, "imported the records of %s; %s\n", doc.Identity, listensFirst)
-		}
+	doc, err := records.Parse(raw, &params)
+	if err != nil {
 		return err
+	}
+	description := fmt.Sprintf("Import the records of %.200q", m.rest[0])
+	return m.importStopped(ctx, e, params, description, []*records.Document{doc}, nil, func([]wire.NodeID) error {
+		fmt.Fprintf(e.stdout, "imported the records of %s; %s\n", doc.Identity, listensFirst)
+		return nil
 	})
 }
 

@@ -6,10 +6,10 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation"
 )
 
 // maxChain is the most ATXs that are copied. A node that lacks more must sync first.
@@ -65,9 +65,9 @@ func (p *Plan) CopyMissing(ctx context.Context, known func(wire.ATXID) bool) (in
 		deps := m.Dependencies(golden)
 		return checkpoint.Links{PublishEpoch: m.PublishEpoch(), Previous: deps.ATXs, PoetProofs: deps.Poets}, nil
 	})
-	chain := new(activation.RecordsChain)
+	chain := new(records.Chain)
 	for _, id := range found.ATXs {
-		chain.ATXs = append(chain.ATXs, activation.RecordsChainATX{
+		chain.ATXs = append(chain.ATXs, records.ChainATX{
 			ID: id, Received: rows[id].Received.UnixNano(), Blob: rows[id].Blob,
 		})
 	}
@@ -77,7 +77,7 @@ func (p *Plan) CopyMissing(ctx context.Context, known func(wire.ATXID) bool) (in
 			return 0, err
 		}
 		if proof != nil {
-			chain.PoetProofs = append(chain.PoetProofs, activation.RecordsPoetProof{Ref: ref[:], Proof: proof.Blob})
+			chain.PoetProofs = append(chain.PoetProofs, records.PoetProof{Ref: ref[:], Proof: proof.Blob})
 		}
 	}
 	p.Identities[0].Records.Chain = chain

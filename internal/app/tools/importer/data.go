@@ -47,18 +47,23 @@ func findData(dirs []string) (map[wire.NodeID]*Data, error) {
 	return found, nil
 }
 
+func readData(dir postdata.Dir) (d *Data, err error) {
+	d = &Data{Dir: dir.String()}
+	if d.Metadata, err = postdata.LoadMetadata(dir); err == nil {
+		d.Stored, err = postdata.Measure(dir, d.Metadata)
+	}
+	return d, err
+}
+
 func addData(found map[wire.NodeID]*Data, dir string) error {
-	m, err := postdata.LoadMetadata(postdata.At(dir))
+	d, err := readData(postdata.At(dir))
 	if errors.Is(err, postdata.ErrMetadataMissing) || errors.Is(err, syscall.ENOTDIR) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	stored, err := postdata.Measure(postdata.At(dir), m)
-	if err != nil {
-		return err
-	}
+	m, stored := d.Metadata, d.Stored
 	if other := found[m.NodeID]; other != nil {
 		one, err1 := filepath.EvalSymlinks(other.Dir)
 		two, err2 := filepath.EvalSymlinks(dir)
@@ -72,7 +77,7 @@ func addData(found map[wire.NodeID]*Data, dir string) error {
 			return nil
 		}
 	}
-	found[m.NodeID] = &Data{Dir: dir, Metadata: m, Stored: stored}
+	found[m.NodeID] = d
 	return nil
 }
 

@@ -80,12 +80,7 @@ func (s *Storage) search(ctx context.Context, path string, byID map[wire.NodeID]
 		s.Notes = append(s.Notes, "the search for PoST data is incomplete: "+candidates.Missed.Error())
 	}
 	for _, dir := range candidates.Dirs {
-		d := &Data{Dir: dir.String()}
-		var err error
-		if d.Metadata, err = postdata.LoadMetadata(dir); err == nil {
-			d.Stored, err = postdata.Measure(dir, d.Metadata)
-		}
-		if err != nil {
+		if d, err := readData(dir); err != nil {
 			s.Notes = append(s.Notes, fmt.Sprintf("%s: %v", dir, err))
 		} else if i := byID[d.Metadata.NodeID]; i != nil &&
 			(i.Data == nil || d.Stored.Complete && !i.Data.Stored.Complete) {

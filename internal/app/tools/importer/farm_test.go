@@ -207,7 +207,7 @@ func TestFarm_LosesNoEpoch(t *testing.T) {
 		NodeID: f.id, Challenge: poet.Node(i.Records.Progress.Registrations[0].Challenge),
 	}))
 	f.clock.Set(killed)
-	packed, err := i.Pack(&importer.OldSettings{Network: &f.params, Schedules: cfg.Schedules()}, killed)
+	packed, err := i.Pack(&importer.OldSettings{Network: &f.params, Schedules: cfg.Schedules()})
 	require.NoError(t, err)
 	require.Less(t, len(packed.Records), 8<<10)
 	labels, err := os.Stat(filepath.Join(data, "postdata_0.bin"))

@@ -18,7 +18,7 @@ func (s *signed) finalATX(a *source.ATX, signature wire.EdSignature) error {
 	if !s.verifier.Verify(signing.ATX, s.doc.Identity, a.ID[:], signature) {
 		return fmt.Errorf("atx %v: invalid signature for this network", a.ID)
 	}
-	s.close(signing.SlotATX, uint32(a.PublishEpoch))
+	s.doc.Close(signing.SlotATX, uint32(a.PublishEpoch))
 	return nil
 }
 

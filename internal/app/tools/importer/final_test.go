@@ -10,9 +10,9 @@ import (
 	"github.com/smeshery/smeshery/internal/app/tools/importer"
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation"
 )
 
 func TestRead_DirectoryOfVersion18(t *testing.T) {
@@ -24,8 +24,8 @@ func TestRead_DirectoryOfVersion18(t *testing.T) {
 	p, err := o.read(4*time.Minute, false)
 	require.NoError(t, err)
 	i := p.Identities[0]
-	require.Equal(t, &activation.RecordsLastATX{ID: id, PublishEpoch: 4}, i.Records.LastATX)
-	require.Contains(t, i.Records.Closed, activation.RecordsClosed{Kind: "atx", Through: 4})
+	require.Equal(t, &records.LastATX{ID: id, PublishEpoch: 4}, i.Records.LastATX)
+	require.Contains(t, i.Records.Closed, records.Closed{Kind: "atx", Through: 4})
 	require.Nil(t, i.Records.Progress.Challenge)
 	require.False(t, i.Malicious)
 	require.ErrorIs(t, p.CheckRestart(0), source.ErrFinal)
@@ -33,7 +33,7 @@ func TestRead_DirectoryOfVersion18(t *testing.T) {
 	copied, err := p.CopyMissing(t.Context(), func(other wire.ATXID) bool { return other != id })
 	require.NoError(t, err)
 	require.Zero(t, copied, "the node would compute another id")
-	_, err = i.Pack(&importer.OldSettings{Network: &o.params, Schedule: "a"}, time.Now())
+	_, err = i.Pack(&importer.OldSettings{Network: &o.params, Schedule: "a"})
 	require.NoError(t, err)
 
 	o.state("malfeasance", map[string]any{"pubkey": o.id[:], "received": 1, "domain": 1, "proof": []byte{1}})

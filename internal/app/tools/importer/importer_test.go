@@ -17,11 +17,11 @@ import (
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation"
 )
 
 // old is the data directory of a node with one identity.
@@ -105,33 +105,33 @@ func TestRead_ProgressOfEachPhase(t *testing.T) {
 	const now = 4*time.Minute + 35*time.Second // epoch 4
 	i := o.plan(now, false)
 	require.Nil(t, i.Last)
-	require.Equal(t, &activation.RecordsProgress{}, i.Records.Progress)
+	require.Equal(t, &records.Progress{}, i.Records.Progress)
 
 	o.local("post", map[string]any{
 		"post_nonce": 3, "post_indices": []byte{1, 2}, "post_pow": -4, "num_units": 2,
 		"commit_atx": b32(5), "vrf_nonce": int64(math.MinInt64),
 	})
-	want := &activation.RecordsProgress{InitialPost: &activation.RecordsInitialPost{
+	want := &records.Progress{InitialPost: &records.InitialPost{
 		Nonce: 3, Indices: []byte{1, 2}, Pow: -4, Challenge: make([]byte, 32), Units: 2,
 		Commitment: b32(5), VRFNonce: math.MinInt64,
-	}, Data: &activation.RecordsData{Commitment: b32(5), Units: 2, Complete: true}}
+	}, Data: &records.Data{Commitment: b32(5), Units: 2, Complete: true}}
 	require.Equal(t, want, o.plan(now, false).Records.Progress)
 
 	last := o.publish(4)
 	previous := last.ID()
 	o.local("challenge", map[string]any{"epoch": 5, "sequence": 8, "prev_atx": previous[:], "pos_atx": b32(6)})
-	want.Challenge = &activation.RecordsChallenge{
+	want.Challenge = &records.Challenge{
 		PublishEpoch: 5, Sequence: 8, Previous: previous[:], Positioning: b32(6),
 	}
 	i = o.plan(now, false)
 	require.Equal(t, want, i.Records.Progress)
 	require.Equal(t, "challenge built", i.Step)
-	require.Equal(t, &activation.RecordsLastATX{ID: previous, PublishEpoch: 4}, i.Records.LastATX)
+	require.Equal(t, &records.LastATX{ID: previous, PublishEpoch: 4}, i.Records.LastATX)
 
 	o.local("poet_registration", map[string]any{
 		"hash": b32(7), "address": "poet.example:80", "round_id": "5", "round_end": 1_700_000_300,
 	})
-	want.Registrations = []activation.RecordsRegistration{{
+	want.Registrations = []records.Registration{{
 		Poet: "http://poet.example:80", Challenge: b32(7), Round: "5", RoundEnd: 1_700_000_300e9,
 	}}
 	i = o.plan(now, false)
@@ -160,7 +160,7 @@ func TestRead_ProgressOfEachPhase(t *testing.T) {
 		"vrf_nonce": 6, "labels_per_unit": 128,
 		"poet_proof_membership": membership, "poet_proof_ref": ref,
 	})
-	want.NIPoST = &activation.RecordsNIPoST{
+	want.NIPoST = &records.NIPoST{
 		Nonce: 4, Indices: []byte{3}, Pow: 5, LabelsPerUnit: 128, Units: 2, VRFNonce: 6, Coinbase: last.Coinbase[:],
 	}
 	i = o.plan(now, false)
@@ -215,16 +215,16 @@ func TestRead_Slots(t *testing.T) {
 	p, err := o.read(4*time.Minute+35*time.Second, false) // layer 18, epoch 4
 	require.NoError(t, err)
 	require.EqualValues(t, 17, p.Recorded)
-	records := p.Identities[0].Records
-	require.ElementsMatch(t, []activation.RecordsSlot{
+	doc := p.Identities[0].Records
+	require.ElementsMatch(t, []records.Slot{
 		{Kind: "atx", Major: 3, Hash: o.hash(signing.SignATXv1{ATX: a})}, {
 			Kind: "ballot", Major: 17, Hash: o.hash(meta),
 		},
 		{Kind: "certify", Major: 16, Hash: o.hash(signing.SignCertify{Content: word.CertifyContent})},
 		{Kind: "marriage", Hash: o.hash(signing.SignMarriage{Publisher: husband})},
-	}, records.Signed)
+	}, doc.Signed)
 	through := make(map[string]uint32)
-	for _, q := range records.Closed {
+	for _, q := range doc.Closed {
 		through[q.Kind] = q.Through
 	}
 	require.Equal(t, map[string]uint32{
@@ -233,11 +233,11 @@ func TestRead_Slots(t *testing.T) {
 
 	// An ATX from a checkpoint, without its bytes, closes the epoch.
 	sourcetest.Exec(t, filepath.Join(o.dir, source.StateFile), "UPDATE atx_blobs SET atx = NULL")
-	records = o.plan(0, false).Records
-	require.Contains(t, records.Closed, activation.RecordsClosed{
+	doc = o.plan(0, false).Records
+	require.Contains(t, doc.Closed, records.Closed{
 		Kind: "atx", Through: 3,
 	})
-	require.Equal(t, id, records.LastATX.ID)
+	require.Equal(t, id, doc.LastATX.ID)
 }
 
 // ATXs of an identity's chain that this node lacks are copied, in the order of validation.
@@ -394,7 +394,7 @@ func FuzzRead(f *testing.F) {
 			require.ErrorContains(t, err, "identity local.key: ")
 			return
 		}
-		require.NoError(t, p.Identities[0].Records.Check())
+		require.NoError(t, p.Identities[0].Records.Check(&o.params))
 	})
 }
 

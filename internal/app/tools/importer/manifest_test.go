@@ -26,11 +26,11 @@ func TestPack_RetainsScheduleAndSize(t *testing.T) {
 		"hash": b32(7), "address": "poet", "round_id": "5", "round_end": late.Calendar(&o.params).RoundEnds(5).Unix(),
 	})
 	i := o.plan(4*time.Minute+55*time.Second, false)
-	_, err := i.Pack(old, time.Now())
+	_, err := i.Pack(old)
 	require.ErrorIs(t, err, importer.ErrSchedule, "an earlier phase would cost an epoch")
 
 	old.Schedules.All, old.Coinbase = append(old.Schedules.All, late), wire.Address{9: 1}
-	p, err := i.Pack(old, time.Now())
+	p, err := i.Pack(old)
 	require.NoError(t, err)
 	require.Equal(t, "phase-50s", p.Schedule)
 	require.EqualValues(t, 2, p.Units, "its data has shrunk since the initial proof")

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation"
 )
 
 // Packed is what a running node needs of an identity: its key, its records, and its options.
@@ -46,7 +46,7 @@ var (
 )
 
 // Pack returns the identity for a running node.
-func (i *Identity) Pack(old *OldSettings, now time.Time) (p Packed, err error) {
+func (i *Identity) Pack(old *OldSettings) (p Packed, err error) {
 	p = Packed{Name: i.resourceName(), Key: i.Key, Units: cmp.Or(i.Units(), old.Network.Post.MinNumUnits)}
 	if i.Coinbase != nil && address.IsEmpty(*i.Coinbase) {
 		return p, ErrCoinbase
@@ -66,7 +66,7 @@ func (i *Identity) Pack(old *OldSettings, now time.Time) (p Packed, err error) {
 	// A PoET proof has 140 kB, and would be in each identity's Secret. The node downloads it again.
 	doc, progress := *i.Records, *i.Records.Progress
 	doc.Progress, progress.PoetProof = &progress, nil
-	p.Records, err = doc.Encode(old.Network, now)
+	p.Records, err = doc.Encode()
 	return p, err
 }
 
@@ -92,7 +92,7 @@ func (i *Identity) Schedule(old *OldSettings) (_ schedule.Schedule, found bool) 
 	registered := i.Records.Progress.Registrations
 	for _, s := range old.Schedules.All {
 		ends := s.Calendar(old.Network).RoundEnds(i.Publish)
-		if len(registered) == 0 || slices.ContainsFunc(registered, func(r activation.RecordsRegistration) bool {
+		if len(registered) == 0 || slices.ContainsFunc(registered, func(r records.Registration) bool {
 			return time.Unix(0, r.RoundEnd).Sub(ends).Abs() <= max(s.CycleGap/4, 2*time.Second)
 		}) {
 			return s, true

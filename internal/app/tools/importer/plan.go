@@ -12,10 +12,10 @@ import (
 	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation"
 )
 
 // Options configure Read.
@@ -60,7 +60,7 @@ type Identity struct {
 	// Dir is the old node's data directory, Name the name of the key file there.
 	Dir, Name string
 	Key       signing.Key
-	Records   *activation.Records
+	Records   *records.Document
 	// Last is the latest ATX; nil if there is none.
 	Last *source.ATX
 	// first is the initial ATX, with the commitment.
@@ -120,7 +120,6 @@ type reader struct {
 	node     *source.Node
 	epoch    wire.EpochID
 	verifier signing.Verifier
-	coinbase wire.Address
 	// proofs caches PoET proofs, which identities share.
 	proofs map[wire.PoetProofRef]*source.PoetProof
 }
@@ -162,8 +161,8 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	}
 	r := &reader{
 		Options: o, node: old, epoch: o.Network.Epoch(clock.LayerAt(o.Now)),
-		verifier: signing.NewVerifier(genesis[:]), coinbase: o.Coinbase,
-		proofs: make(map[wire.PoetProofRef]*source.PoetProof),
+		verifier: signing.NewVerifier(genesis[:]),
+		proofs:   make(map[wire.PoetProofRef]*source.PoetProof),
 	}
 	of := make(map[wire.NodeID]*signed)
 	for _, k := range keys {
@@ -186,8 +185,7 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 // without a record.
 func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Identity, *signed, error) {
 	id := k.Key.NodeID()
-	i := &Identity{Dir: r.Dir, Name: k.Name, Key: k.Key, Records: &activation.Records{Identity: id}}
-	i.Records.SetPostRules(&r.Network)
+	i := &Identity{Dir: r.Dir, Name: k.Name, Key: k.Key, Records: records.New(&r.Network, id, r.Now)}
 	s := &signed{verifier: r.verifier, doc: i.Records}
 	atxs, err := r.node.ATXs(ctx, id)
 	if err != nil {
@@ -218,7 +216,7 @@ func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Id
 		}
 	}
 	if i.Last != nil {
-		i.Records.LastATX = &activation.RecordsLastATX{ID: i.Last.ID, PublishEpoch: uint32(i.Last.PublishEpoch)}
+		i.Records.LastATX = &records.LastATX{ID: i.Last.ID, PublishEpoch: uint32(i.Last.PublishEpoch)}
 	}
 	if err := s.marriage(ctx, r.node); err != nil {
 		return nil, nil, err
@@ -240,13 +238,13 @@ func (i *Identity) noteData() {
 	switch {
 	case i.Data != nil:
 		m := i.Data.Metadata
-		p.Data = &activation.RecordsData{Commitment: m.CommitmentATX[:], Units: int64(m.NumUnits), Complete: true}
+		p.Data = &records.Data{Commitment: m.CommitmentATX[:], Units: int64(m.NumUnits), Complete: true}
 	case p.InitialPost != nil:
-		p.Data = &activation.RecordsData{
+		p.Data = &records.Data{
 			Commitment: p.InitialPost.Commitment, Units: p.InitialPost.Units, Complete: true,
 		}
 	case i.first != nil:
-		p.Data = &activation.RecordsData{Commitment: i.first.Commitment[:], Units: int64(i.Last.Units), Complete: true}
+		p.Data = &records.Data{Commitment: i.first.Commitment[:], Units: int64(i.Last.Units), Complete: true}
 	}
 }
 
@@ -255,19 +253,17 @@ func (r *reader) closeUnrecorded(p *Plan, s *signed, i *Identity) {
 	for _, kind := range []signing.SlotKind{
 		signing.SlotProposal, signing.SlotBallot, signing.SlotHare, signing.SlotCertify,
 	} {
-		s.close(kind, uint32(p.Layer))
+		s.doc.Close(kind, uint32(p.Layer))
 	}
 	for _, kind := range []signing.SlotKind{signing.SlotBeaconFirst, signing.SlotBeaconFollowup} {
-		s.close(kind, uint32(p.Epoch))
+		s.doc.Close(kind, uint32(p.Epoch))
 	}
 	if !r.Older {
 		return
 	}
-	s.close(signing.SlotATX, uint32(p.Epoch))
+	s.doc.Close(signing.SlotATX, uint32(p.Epoch))
 	if c := i.Records.Progress.Challenge; c != nil && wire.EpochID(c.PublishEpoch) <= p.Epoch {
-		pr := i.Records.Progress
-		pr.Challenge, pr.Registrations, pr.NIPoST, pr.PoetProof = nil, nil, nil, nil
-		i.Step, i.Coinbase = "not imported: the ATX may have been published after the copy was made", nil
+		i.dropChallenge("not imported: the ATX may have been published after the copy was made")
 	}
 }
 

@@ -1,158 +1,99 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation"
 )
 
 // progress reads the identity's progress towards its next ATX. Progress for an epoch that has
 // passed is not imported.
 func (r *reader) progress(ctx context.Context, i *Identity) error {
-	id, p := i.Records.Identity, new(activation.RecordsProgress)
-	i.Records.Progress = p
-	post, err := r.node.InitialPost(ctx, id)
-	if err != nil {
+	p, err := r.node.Progress(ctx, i.Records.Identity)
+	if i.Records.Progress = p; err != nil || p.Challenge == nil {
 		return err
 	}
-	if post != nil {
-		p.InitialPost = &activation.RecordsInitialPost{
-			Nonce: int64(post.Post.Nonce), Indices: post.Post.Indices,
-			Pow: int64(post.Post.Pow), Challenge: post.Challenge[:],
-			Units: int64(post.Units), Commitment: post.Commitment[:], VRFNonce: int64(post.VRFNonce),
-		}
-	}
-	certificates, err := r.node.PoetCertificates(ctx, id)
-	if err != nil {
-		return err
-	}
-	for _, c := range certificates {
-		p.Certificates = append(p.Certificates, activation.RecordsCertificate{
-			Certifier: c.Certifier, Data: c.Data, Signature: c.Signature,
-		})
-	}
-	c, err := r.node.Challenge(ctx, id)
-	if err != nil || c == nil {
-		return err
-	}
-	i.Publish = c.Publish
-	published := i.Last != nil && i.Last.PublishEpoch >= c.Publish
-	n, err := r.node.NIPoST(ctx, id)
-	switch {
-	case err != nil:
-		return err
-	case c.Publish < r.epoch:
-		i.Step = "expired by this machine's clock"
-		return nil
+	switch i.Publish = wire.EpochID(p.Challenge.PublishEpoch); {
+	case i.Publish < r.epoch:
+		i.dropChallenge("expired by this machine's clock")
 	case i.Last.IsFinal():
-		i.Step = "not imported: it is for an ATX of go-spacemesh v1.8"
-		return nil
-	case published && n == nil:
-		i.Step = "published"
-		return nil
-	}
-	p.Challenge = challenge(c)
-	if err := r.registrations(ctx, i); err != nil {
-		return err
-	}
-	at := c.Poet
-	if n != nil && n.Poet != nil {
-		at = n.Poet // the challenge's may be missing after a failed write
-	}
-	if at != nil {
-		return r.proved(ctx, i, at, n)
-	}
-	for _, g := range p.Registrations {
-		if r.PoETs != nil && !slices.Contains(r.PoETs, g.Poet) {
-			i.Missing = append(i.Missing, fmt.Sprintf("PoET %s in main.poet-servers, at this address or a new one",
-				g.Poet))
-		}
+		i.dropChallenge("not imported: it is for an ATX of go-spacemesh v1.8")
+	case i.Last != nil && i.Last.PublishEpoch >= i.Publish && p.NIPoST == nil:
+		i.dropChallenge("published")
+	case p.Challenge.PoetRef == nil:
+		p.NIPoST = nil
+		return r.registrations(i)
+	default:
+		return cmp.Or(r.registrations(i), r.proved(ctx, i))
 	}
 	return nil
 }
 
-func challenge(c *source.Challenge) *activation.RecordsChallenge {
-	out := &activation.RecordsChallenge{
-		PublishEpoch: uint32(c.Publish), Sequence: int64(c.Sequence), Positioning: c.Positioning[:],
-	}
-	if c.Previous != nil {
-		out.Previous = c.Previous[:]
-		return out
-	}
-	if c.Commitment != nil {
-		out.Commitment = c.Commitment[:]
-	}
-	out.Nonce, out.Indices, out.Pow = new(int64(c.Initial.Nonce)), c.Initial.Indices, new(int64(c.Initial.Pow))
-	return out
+// dropChallenge leaves the ATX that is under way out of the import.
+func (i *Identity) dropChallenge(why string) {
+	p := i.Records.Progress
+	p.Challenge, p.Registrations, p.NIPoST, p.PoetProof = nil, nil, nil, nil
+	i.Step, i.Coinbase = why, nil
 }
 
-func (r *reader) registrations(ctx context.Context, i *Identity) error {
-	found, err := r.node.Registrations(ctx, i.Records.Identity)
-	if err != nil {
-		return err
-	}
+// registrations normalizes the addresses of the PoETs, and notes those that this node would have to know.
+func (r *reader) registrations(i *Identity) error {
+	p := i.Records.Progress
 	i.Step = "challenge built"
 	var names []string
-	for _, g := range found {
-		client, err := poetclient.New(poetclient.Config{Address: g.Address})
+	for n := range p.Registrations {
+		g := &p.Registrations[n]
+		client, err := poetclient.New(poetclient.Config{Address: g.Poet})
 		if err != nil {
 			return fmt.Errorf("registration: %w", err)
 		}
-		i.Records.Progress.Registrations = append(i.Records.Progress.Registrations, activation.RecordsRegistration{
-			Poet: client.Address(), Challenge: g.Challenge[:], Round: g.Round, RoundEnd: time.Unix(g.End, 0).UnixNano(),
-		})
-		names = append(names, client.Address())
+		g.Poet, names = client.Address(), append(names, client.Address())
 		i.Step = "registered with " + strings.Join(names, ", ")
+		if p.Challenge.PoetRef == nil && r.PoETs != nil && !slices.Contains(r.PoETs, g.Poet) {
+			i.Missing = append(i.Missing, "PoET "+g.Poet+" in main.poet-servers, at this address or a new one")
+		}
 	}
 	return nil
 }
 
 // proved adds the selected PoET proof, and the PoST proof for it. If the database lacks the
 // PoET proof, this node selects one again, unless there is a PoST proof.
-func (r *reader) proved(ctx context.Context, i *Identity, at *source.PoetMembership, n *source.NIPoST) error {
+func (r *reader) proved(ctx context.Context, i *Identity) error {
 	p := i.Records.Progress
-	proof, known := r.proofs[at.Ref]
+	n, ref := p.NIPoST, wire.PoetProofRef(p.Challenge.PoetRef)
+	proof, known := r.proofs[ref]
 	if !known {
 		var err error
-		if proof, err = r.node.PoetProof(ctx, at.Ref); err != nil {
+		if proof, err = r.node.PoetProof(ctx, ref); err != nil {
 			return err
 		}
-		r.proofs[at.Ref] = proof
+		r.proofs[ref] = proof
 	}
 	if proof == nil && n == nil {
+		p.Challenge.PoetRef, p.Challenge.MemberIndex, p.Challenge.MemberNodes = nil, nil, nil
 		return nil
-	}
-	p.Challenge.PoetRef, p.Challenge.MemberIndex = at.Ref[:], new(int64(at.Membership.LeafIndex))
-	for k := range at.Membership.Nodes {
-		p.Challenge.MemberNodes = append(p.Challenge.MemberNodes, at.Membership.Nodes[k][:]...)
 	}
 	i.Step = "PoET proof selected"
 	if proof != nil {
 		p.PoetProof = proof.Blob
 	} else {
-		i.Missing = append(i.Missing, fmt.Sprintf("PoET proof %v: its ATX waits until this node has it", at.Ref))
+		i.Missing = append(i.Missing, fmt.Sprintf("PoET proof %v: its ATX waits until this node has it", ref))
 	}
 	if n == nil {
 		return nil
 	}
 	// The ATX may have been signed already, so it must get the same coinbase.
-	coinbase := r.coinbase
+	coinbase := r.Coinbase
 	if i.Last != nil {
 		coinbase = i.Last.Coinbase
 	}
 	i.Step, i.Coinbase = "NIPoST stored", &coinbase
-	p.NIPoST = &activation.RecordsNIPoST{
-		Nonce: int64(n.Post.Nonce), Indices: n.Post.Indices,
-		Pow: int64(n.Post.Pow), LabelsPerUnit: int64(n.LabelsPerUnit),
-		Units: int64(n.Units), VRFNonce: int64(n.VRFNonce), Coinbase: append([]byte{}, coinbase[:]...),
-	}
+	n.Coinbase = slices.Clone(coinbase[:])
 	if i.Last != nil && i.Last.PublishEpoch == wire.EpochID(p.Challenge.PublishEpoch) {
 		i.Step = "published, to be republished unchanged"
 	}

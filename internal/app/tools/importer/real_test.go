@@ -27,7 +27,7 @@ func TestRead_DirectoryOfARealNode(t *testing.T) {
 	require.Empty(t, p.Notes)
 	require.EqualValues(t, 126, p.Recorded, "that ballot is only in the write-ahead log")
 	i := p.Identities[0]
-	require.NoError(t, i.Records.Check())
+	require.NoError(t, i.Records.Check(&params))
 	require.EqualValues(t, 31, i.Last.PublishEpoch)
 	require.Equal(t, "registered with http://127.0.0.1:3001", i.Step)
 

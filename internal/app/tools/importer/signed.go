@@ -7,16 +7,16 @@ import (
 	"math"
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation"
 )
 
 // signed collects the slots that were signed according to the databases.
 type signed struct {
 	verifier signing.Verifier
-	doc      *activation.Records
+	doc      *records.Document
 }
 
 // add records a slot. It returns an error if the signature is invalid on this network.
@@ -29,23 +29,15 @@ func (s *signed) add(r signing.Request, domain signing.Domain, body []byte, sign
 	if err != nil {
 		return err
 	}
-	rule, _ := signing.RuleOf(slot.Kind)
-	s.doc.Signed = append(s.doc.Signed, activation.RecordsSlot{
-		Kind: rule.Name, Major: slot.Major, Minor: slot.Minor, Hash: hash,
-	})
+	s.doc.Add(slot, hash)
 	return nil
-}
-
-func (s *signed) close(kind signing.SlotKind, through uint32) {
-	rule, _ := signing.RuleOf(kind)
-	s.doc.Closed = append(s.doc.Closed, activation.RecordsClosed{Kind: rule.Name, Through: through})
 }
 
 // atx records an ATX. If it is from a checkpoint, without its bytes, its epoch is
 // closed.
 func (s *signed) atx(a *source.ATX) error {
 	if len(a.Blob) == 0 {
-		s.close(signing.SlotATX, uint32(a.PublishEpoch))
+		s.doc.Close(signing.SlotATX, uint32(a.PublishEpoch))
 		return nil
 	}
 	if a.Version == 1 {
@@ -87,12 +79,11 @@ func (s *signed) marriage(ctx context.Context, n *source.Node) error {
 		return cmp.Or(err, ErrMarried)
 	}
 	if w.Target == nil {
-		s.close(signing.SlotMarriage, math.MaxUint32)
+		s.doc.Close(signing.SlotMarriage, math.MaxUint32)
 		return nil
 	}
 	hash, err := signing.SigningHash(s.verifier.Prefix(), signing.SignMarriage{Publisher: *w.Target})
-	rule, _ := signing.RuleOf(signing.SlotMarriage)
-	s.doc.Signed = append(s.doc.Signed, activation.RecordsSlot{Kind: rule.Name, Hash: hash})
+	s.doc.Add(signing.Slot{Kind: signing.SlotMarriage}, hash)
 	return err
 }
 

@@ -6,9 +6,9 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation"
 )
 
 // Unite leaves each key in one of the plans: in that of the directory in which it is furthest. There it gets what it
@@ -58,7 +58,7 @@ func (i *Identity) absorb(other *Identity) {
 	// With a NIPoST, the other node may have signed its ATX. This node would sign a different one.
 	if theirs.NIPoST != nil && !(reflect.DeepEqual(p.NIPoST, theirs.NIPoST) &&
 		reflect.DeepEqual(p.Challenge, theirs.Challenge)) {
-		(&signed{doc: i.Records}).close(signing.SlotATX, theirs.Challenge.PublishEpoch)
+		i.Records.Close(signing.SlotATX, theirs.Challenge.PublishEpoch)
 	}
 	p.InitialPost, i.first = cmp.Or(p.InitialPost, theirs.InitialPost), cmp.Or(i.first, other.first)
 	if i.Data == nil || !i.Data.Stored.Complete {
@@ -68,7 +68,7 @@ func (i *Identity) absorb(other *Identity) {
 }
 
 // addSigned adds the slots that the identity lacks.
-func (i *Identity) addSigned(more []activation.RecordsSlot) {
+func (i *Identity) addSigned(more []records.Slot) {
 	type slot struct {
 		kind         string
 		major, minor uint32

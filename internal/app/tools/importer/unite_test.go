@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/app/tools/importer"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation"
 )
 
 // united checks the identity of two directories in epoch 4, in both orders.
@@ -25,7 +25,7 @@ func united(t *testing.T, a, b *old, check func(*importer.Identity)) {
 		importer.Unite(plans)
 		all := slices.Concat(plans[0].Identities, plans[1].Identities)
 		require.Len(t, all, 1)
-		require.NoError(t, all[0].Records.Check())
+		require.NoError(t, all[0].Records.Check(&a.params))
 		check(all[0])
 	}
 }
@@ -68,7 +68,7 @@ func TestUnite_SignsNoATXThatTheOtherNodeMayHaveSigned(t *testing.T) {
 		o.challenge(4, o.publish(3).ID())
 	}
 	closed := func(i *importer.Identity) bool {
-		return slices.ContainsFunc(i.Records.Closed, func(q activation.RecordsClosed) bool {
+		return slices.ContainsFunc(i.Records.Closed, func(q records.Closed) bool {
 			return q.Kind == "atx" && q.Through == 4
 		})
 	}

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -8,9 +9,11 @@ import (
 	"io"
 	"io/fs"
 	"iter"
+	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 
 	_ "modernc.org/sqlite" // the driver "sqlite"
 
@@ -28,48 +31,60 @@ type database struct {
 	queries map[Kind]query
 }
 
-func openDatabase(ctx context.Context, path string, params network.Params) (_ *database, err error) {
-	d := &database{path: path, params: params, counts: make(map[Kind]int), queries: make(map[Kind]query)}
-	if err := validate(&d.params); err != nil {
-		return nil, &Error{Path: path, Err: err}
-	}
+// openSQLite opens a file read-only, and finds the queries for its tables. It returns the columns of all tables.
+func openSQLite(
+	ctx context.Context, path string, tables map[Kind]table,
+) (d *database, columns map[string][]string, err error) {
+	d = &database{path: path, counts: make(map[Kind]int), queries: make(map[Kind]query)}
 	if d.db, err = sql.Open("sqlite", readOnly(path)); err != nil {
-		return nil, &Error{Path: path, Err: err}
+		return nil, nil, &Error{Path: path, Err: err}
 	}
-	defer func() {
-		if err != nil {
-			_ = d.db.Close()
-		}
-	}()
-	d.db.SetMaxOpenConns(32) // an iterator uses one until it ends
-	columns, err := d.columns(ctx)
-	if err != nil {
-		return nil, &Error{Path: path, Err: err}
+	if columns, err = d.columns(ctx); err != nil {
+		return nil, nil, errors.Join(&Error{Path: path, Err: err}, d.Close())
 	}
 	var problems []error
-	for _, k := range append(Kinds(), malfeasance) {
-		q, err := tables()[k].query(columns)
-		if err != nil {
+	for _, k := range slices.Sorted(maps.Keys(tables)) {
+		if d.queries[k], err = tables[k].query(columns); err != nil {
 			problems = append(problems, &Error{Path: path, Err: err})
-			continue
 		}
-		d.queries[k] = q
+	}
+	if problems == nil {
+		return d, columns, nil
+	}
+	if LacksLog(path) {
+		problems = append(problems, &Error{Path: path, Err: errors.New(LogHint)})
+	}
+	return nil, nil, errors.Join(append(problems, d.Close())...)
+}
+
+func openDatabase(ctx context.Context, path string, params network.Params) (*database, error) {
+	if err := validate(&params); err != nil {
+		return nil, &Error{Path: path, Err: err}
+	}
+	d, columns, err := openSQLite(ctx, path, tables())
+	if err != nil {
+		return nil, err
+	}
+	d.params = params
+	d.db.SetMaxOpenConns(32) // an iterator uses one until it ends
+	if err := cmp.Or(d.countRows(ctx), d.readRestored(ctx, columns)); err != nil {
+		return nil, errors.Join(err, d.Close())
+	}
+	return d, nil
+}
+
+func (d *database) countRows(ctx context.Context) error {
+	for k, q := range d.queries {
 		if q.rows == "" {
 			continue
 		}
 		var n int
 		if err := d.db.QueryRowContext(ctx, q.count).Scan(&n); err != nil {
-			return nil, &Error{Path: path, Err: fmt.Errorf("count %s: %w", k, err)}
+			return &Error{Path: d.path, Err: fmt.Errorf("count %s: %w", k, err)}
 		}
 		d.counts[k] = n
 	}
-	if len(problems) > 0 && LacksLog(path) {
-		problems = append(problems, &Error{Path: path, Err: errors.New(LogHint)})
-	}
-	if err := errors.Join(problems...); err != nil {
-		return nil, err
-	}
-	return d, d.readRestored(ctx, columns)
+	return nil
 }
 
 // LogHint is the advice for a database for which LacksLog is true.

@@ -111,9 +111,9 @@ func (n *Node) open(ctx context.Context, path string, tables map[Kind]table, oth
 		}
 		return nil, &Error{Path: path, Err: withoutPath(err)}
 	}
-	d := &database{path: path, queries: make(map[Kind]query)}
-	if d.db, err = sql.Open("sqlite", readOnly(path)); err != nil {
-		return nil, &Error{Path: path, Err: err}
+	d, columns, err := openSQLite(ctx, path, tables)
+	if err != nil {
+		return nil, err
 	}
 	defer func() {
 		if err != nil {
@@ -123,21 +123,9 @@ func (n *Node) open(ctx context.Context, path string, tables map[Kind]table, oth
 	if err := d.limitRows(ctx); err != nil {
 		return nil, &Error{Path: path, Err: err}
 	}
-	columns, err := d.columns(ctx)
-	if err != nil {
-		return nil, &Error{Path: path, Err: err}
-	}
-	var problems []error
 	known := slices.Clone(others)
-	for k, t := range tables {
-		q, err := t.query(columns)
-		if err != nil {
-			problems = append(problems, &Error{Path: path, Err: err})
-		}
-		d.queries[k], known = q, append(known, t.names...)
-	}
-	if err := errors.Join(problems...); err != nil {
-		return nil, err
+	for _, t := range tables {
+		known = append(known, t.names...)
 	}
 	n.addNotes(path, columns, known, others != nil)
 	if others != nil {
@@ -200,26 +188,15 @@ func where[T any](
 	if q.unordered == "" {
 		return nil, nil
 	}
-	rows, err := d.db.QueryContext(ctx, fmt.Sprintf("%s WHERE %s = ? LIMIT %d",
-		q.unordered, q.exprs[column], maxRows+1), value)
-	if err != nil {
-		return nil, &Error{Path: d.path, Err: fmt.Errorf("%s: %w", k, err)}
-	}
-	defer rows.Close()
-	r := newRowReader(q.names)
 	var out []T
-	for rows.Next() {
-		row, err := readRow(rows, r, Place{string(k), len(out) + 1}, read)
-		if err == nil && len(out) == maxRows {
-			err = fmt.Errorf("more than %d rows of one identity", maxRows)
-		}
+	text := fmt.Sprintf("%s WHERE %s = ? LIMIT %d", q.unordered, q.exprs[column], maxRows+1)
+	for row, err := range scanQuery(ctx, d, k, read, text, value) {
 		if err != nil {
-			return nil, &Error{Path: d.path, Err: fmt.Errorf("%s: %w", k, err)}
+			return nil, err
 		}
-		out = append(out, row)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, &Error{Path: d.path, Err: fmt.Errorf("%s: %w", k, err)}
+		if out = append(out, row); len(out) > maxRows {
+			return nil, &Error{Path: d.path, Err: fmt.Errorf("%s: more than %d rows of one identity", k, maxRows)}
+		}
 	}
 	return out, nil
 }

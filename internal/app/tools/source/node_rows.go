@@ -1,59 +1,14 @@
 package source
 
 import (
+	"cmp"
 	"context"
+	"time"
 
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-// InitialPost is a row of post: the identity's initial PoST, or one for certifiers.
-type InitialPost struct {
-	Post       wire.PostV1
-	Challenge  wire.Hash32
-	Units      uint32
-	Commitment wire.ATXID
-	VRFNonce   uint64
-}
-
-// PoetMembership is the membership proof of a challenge in a PoET round.
-type PoetMembership struct {
-	Ref        wire.PoetProofRef
-	Membership wire.MerkleProofV1
-}
-
-// Challenge is a row of challenge: the NIPoST challenge that an identity registers with PoETs.
-type Challenge struct {
-	Publish     wire.EpochID
-	Sequence    uint64
-	Previous    *wire.ATXID
-	Positioning wire.ATXID
-	// Commitment and Initial are set only for an initial ATX.
-	Commitment *wire.ATXID
-	Initial    *wire.PostV1
-	// Poet is nil until a PoET proof is selected.
-	Poet *PoetMembership
-}
-
-// Registration is a row of poet_registration.
-type Registration struct {
-	Address, Round string
-	Challenge      wire.Hash32
-	// End is the end of the round, in Unix seconds.
-	End int64
-}
-
-// NIPoST is a row of nipost: the PoST proof for a PoET proof.
-type NIPoST struct {
-	Post          wire.PostV1
-	Units         uint32
-	VRFNonce      uint64
-	LabelsPerUnit uint64
-	Poet          *PoetMembership
-}
-
-// PoetCertificate lets an identity register without a proof of work.
-type PoetCertificate struct{ Certifier, Data, Signature []byte }
 
 // Wedding is an identity's marriage. Target is the publisher whose marriage ATX it signed for;
 // nil if the database does not have it.
@@ -62,63 +17,61 @@ type Wedding struct {
 	Target *wire.NodeID
 }
 
-// InitialPost returns an identity's initial PoST. Like the methods below it returns nil if there
-// is no row.
-func (n *Node) InitialPost(ctx context.Context, id wire.NodeID) (*InitialPost, error) {
-	return one(ctx, n.local, initialPosts, "id", id[:], func(f *fields) InitialPost {
-		return InitialPost{
-			Post: f.post(), Challenge: wire.Hash32(f.bytes(32, "challenge")), Units: f.u32("num_units"),
-			Commitment: wire.ATXID(f.bytes(32, "commit_atx")), VRFNonce: f.u64("vrf_nonce"),
+// Progress returns an identity's rows of local.sql. Its NIPoST lacks the coinbase, which go-spacemesh does not store.
+func (n *Node) Progress(ctx context.Context, id wire.NodeID) (*records.Progress, error) {
+	var errs [5]error
+	p := new(records.Progress)
+	p.InitialPost, errs[0] = one(ctx, n.local, initialPosts, "id", id[:], readInitialPost)
+	p.Certificates, errs[1] = where(ctx, n.local, certified, "id", id[:], func(f *fields) records.Certificate {
+		return records.Certificate{
+			Certifier: f.bytes(anyLength, "certifier_id"), Data: f.bytes(anyLength, "certificate"),
+			Signature: f.bytes(anyLength, "signature"),
 		}
 	})
+	if p.Challenge, errs[2] = one(ctx, n.local, challenges, "id", id[:], readChallenge); p.Challenge == nil {
+		return p, cmp.Or(errs[:]...)
+	}
+	p.Registrations, errs[3] = where(ctx, n.local, registrations, "id", id[:], func(f *fields) records.Registration {
+		return records.Registration{
+			Poet: string(f.bytes(anyLength, "address")), Round: string(f.bytes(anyLength, "round_id")),
+			Challenge: f.bytes(32, "hash"), RoundEnd: time.Unix(int64(f.u64("round_end")), 0).UnixNano(),
+		}
+	})
+	p.NIPoST, errs[4] = one(ctx, n.local, niposts, "id", id[:], func(f *fields) records.NIPoST {
+		f.membership(p.Challenge) // that of the challenge may be missing after a failed write
+		return records.NIPoST{
+			Nonce: int64(f.u32("post_nonce")), Indices: f.bytes(anyLength, "post_indices"),
+			Pow: int64(f.u64("post_pow")), Units: int64(f.u32("num_units")), VRFNonce: int64(f.u64("vrf_nonce")),
+			LabelsPerUnit: int64(f.u64("labels_per_unit")),
+		}
+	})
+	return p, cmp.Or(errs[:]...)
 }
 
-// Challenge returns the identity's current challenge.
-func (n *Node) Challenge(ctx context.Context, id wire.NodeID) (*Challenge, error) {
-	return one(ctx, n.local, challenges, "id", id[:], func(f *fields) Challenge {
-		c := Challenge{
-			Publish:  wire.EpochID(f.u32("epoch")),
-			Sequence: f.u64("sequence"), Previous: optionalID[wire.ATXID](f, "prev_atx"),
-			Positioning: wire.ATXID(f.bytes(32, "pos_atx")), Commitment: optionalID[wire.ATXID](f, "commit_atx"),
-			Poet: f.membership(),
-		}
-		if c.Previous != nil && wire.IsZero(*c.Previous) {
-			c.Previous = nil
-		}
-		if c.Previous == nil {
-			c.Initial = new(f.post())
-		}
+func readInitialPost(f *fields) records.InitialPost {
+	return records.InitialPost{
+		Nonce: int64(f.u32("post_nonce")), Indices: f.bytes(anyLength, "post_indices"), Pow: int64(f.u64("post_pow")),
+		Challenge: f.bytes(32, "challenge"), Units: int64(f.u32("num_units")), Commitment: f.bytes(32, "commit_atx"),
+		VRFNonce: int64(f.u64("vrf_nonce")),
+	}
+}
+
+func readChallenge(f *fields) records.Challenge {
+	c := records.Challenge{
+		PublishEpoch: f.u32("epoch"), Sequence: int64(f.u64("sequence")), Positioning: f.bytes(32, "pos_atx"),
+	}
+	f.membership(&c)
+	previous, commitment := optionalID[wire.ATXID](f, "prev_atx"), optionalID[wire.ATXID](f, "commit_atx")
+	if previous != nil && !wire.IsZero(*previous) {
+		c.Previous = previous[:]
 		return c
-	})
-}
-
-// Registrations returns the identity's registrations with PoETs.
-func (n *Node) Registrations(ctx context.Context, id wire.NodeID) ([]Registration, error) {
-	return where(ctx, n.local, registrations, "id", id[:], func(f *fields) Registration {
-		return Registration{
-			Address: string(f.bytes(anyLength, "address")), Round: string(f.bytes(anyLength, "round_id")),
-			Challenge: wire.Hash32(f.bytes(32, "hash")), End: int64(f.u64("round_end")),
-		}
-	})
-}
-
-// NIPoST returns the identity's current NIPoST.
-func (n *Node) NIPoST(ctx context.Context, id wire.NodeID) (*NIPoST, error) {
-	return one(ctx, n.local, niposts, "id", id[:], func(f *fields) NIPoST {
-		return NIPoST{
-			Post: f.post(), Units: f.u32("num_units"), VRFNonce: f.u64("vrf_nonce"),
-			LabelsPerUnit: f.u64("labels_per_unit"), Poet: f.membership(),
-		}
-	})
-}
-
-// PoetCertificates returns the identity's certificates for PoETs.
-func (n *Node) PoetCertificates(ctx context.Context, id wire.NodeID) ([]PoetCertificate, error) {
-	return where(ctx, n.local, certified, "id", id[:], func(f *fields) PoetCertificate {
-		return PoetCertificate{
-			f.bytes(anyLength, "certifier_id"), f.bytes(anyLength, "certificate"), f.bytes(anyLength, "signature"),
-		}
-	})
+	}
+	if commitment != nil {
+		c.Commitment = commitment[:]
+	}
+	c.Nonce, c.Pow = new(int64(f.u32("post_nonce"))), new(int64(f.u64("post_pow")))
+	c.Indices = f.bytes(anyLength, "post_indices")
+	return c
 }
 
 // ATXs returns an identity's ATXs, in no order. Blob is empty for those from a checkpoint.
@@ -126,7 +79,7 @@ func (n *Node) ATXs(ctx context.Context, id wire.NodeID) ([]ATX, error) {
 	return where(ctx, n.state, ATXs, "node_id", id[:], readBareATX)
 }
 
-// ATX returns an ATX of any identity.
+// ATX returns an ATX of any identity. Like the methods below it returns nil if there is no row.
 func (n *Node) ATX(ctx context.Context, id wire.ATXID) (*ATX, error) {
 	return one(ctx, n.state, ATXs, "id", id[:], readBareATX)
 }
@@ -184,19 +137,18 @@ func (n *Node) Wedding(ctx context.Context, id wire.NodeID) (*Wedding, error) {
 	})
 }
 
-func (f *fields) post() wire.PostV1 {
-	return wire.PostV1{Nonce: f.u32("post_nonce"), Indices: f.bytes(anyLength, "post_indices"), Pow: f.u64("post_pow")}
-}
-
-// membership returns nil if no PoET proof is selected yet.
-func (f *fields) membership() *PoetMembership {
+// membership sets the PoET proof of a challenge, if the row has one.
+func (f *fields) membership(c *records.Challenge) {
 	ref, raw := f.optionalBytes("poet_proof_ref"), f.optionalBytes("poet_proof_membership")
 	if len(ref) == 0 || len(raw) == 0 {
-		return nil
+		return
 	}
-	m := &PoetMembership{Ref: wire.PoetProofRef(f.bytes(32, "poet_proof_ref"))}
-	if err := codec.Decode(raw, &m.Membership); err != nil {
+	var m wire.MerkleProofV1
+	if err := codec.Decode(raw, &m); err != nil {
 		f.fail("poet_proof_membership", "cannot be decoded: %v", err)
 	}
-	return m
+	c.PoetRef, c.MemberIndex, c.MemberNodes = f.bytes(32, "poet_proof_ref"), new(int64(m.LeafIndex)), nil
+	for _, node := range m.Nodes {
+		c.MemberNodes = append(c.MemberNodes, node[:]...)
+	}
 }

@@ -6,7 +6,7 @@
 //
 // The Holder changes the Keyring and serves it on the bus. It holds the leases of the identities that package sharding
 // assigns to this process, except retired ones. It adds key files, moves identities with their records
-// (package records, ADR 0025), passes on what the network has of them, and writes the audit.
+// (package transfer, ADR 0025), passes on what the network has of them, and writes the audit.
 //
 // Invariants:
 //   - No lease is acquired before the guard has compared both copies of the identity's signing record.

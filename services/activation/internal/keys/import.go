@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -144,7 +145,7 @@ func (h *Holder) applyStatement(
 	case len(s.Records) == 0:
 		return h.guard.Resume(ctx, id)
 	}
-	doc, err := h.transfer.Parse(s.Records)
+	doc, err := records.Parse(s.Records, &h.cfg.Network)
 	if err != nil {
 		return bus.Errorf(bus.BadRequest, "%v", err)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/transfer"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 )
 
@@ -51,7 +51,7 @@ type Keyring struct {
 	guard    *guard.Guard
 	leases   *lease.Holder
 	changes  leaseChanges
-	transfer records.Transfer
+	transfer transfer.Transfer
 
 	mu    sync.Mutex
 	names map[wire.NodeID]string // of key files
@@ -73,7 +73,7 @@ func NewKeyring(cfg Config, deps Deps) (*Keyring, error) {
 	}
 	k.guard = guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Dir, DatabaseDir: cfg.DatabaseDir},
 		guard.Deps{DB: deps.DB, Terms: k.leases, Log: deps.Log, Metrics: deps.Metrics, Now: deps.Now})
-	k.transfer = records.Transfer{DB: deps.DB, Guard: k.guard, Network: &cfg.Network, Keys: cfg.Dir}
+	k.transfer = transfer.Transfer{DB: deps.DB, Guard: k.guard, Network: &cfg.Network, Keys: cfg.Dir}
 	return k, nil
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -24,7 +25,7 @@ import (
 // was restored may lack it: the PoET would prove a challenge that the node has lost, and the identity could not
 // continue its chain if no peer has its last ATX.
 type backup struct {
-	journal.Rules
+	records.Rules
 	// Restored is that of the network's parameters. A checkpoint replaces all ATXs, so an older backup is void.
 	Restored wire.LayerID `json:"restored,omitempty"`
 	// ATX is the last one that may have been signed.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -15,7 +16,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/transfer"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
@@ -123,16 +124,16 @@ func (p *site) startUntil(t *testing.T, place string, nth int) *store.DB {
 
 // move exports all identities from a database and imports them into another, twice. They are active afterwards.
 func (p *site) move(t *testing.T, from, to *store.DB) {
-	transfer := func(db *store.DB) records.Transfer {
+	transfer := func(db *store.DB) transfer.Transfer {
 		g := p.newGuard(t, db, nil)
-		return records.Transfer{DB: db, Guard: g, Network: &p.network, Keys: p.homes[db]}
+		return transfer.Transfer{DB: db, Guard: g, Network: &p.network, Keys: p.homes[db]}
 	}
 	home, now := transfer(to), p.clock.Now()
 	for range 2 {
 		for _, k := range p.keys {
 			raw, _, err := transfer(from).Export(t.Context(), k.NodeID())
 			require.NoError(t, err)
-			doc, err := home.Parse(raw)
+			doc, err := records.Parse(raw, home.Network)
 			require.NoError(t, err, string(raw))
 			require.NoError(t, home.Import(t.Context(), doc))
 		}

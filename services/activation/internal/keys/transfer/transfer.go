@@ -1,8 +1,8 @@
-package records
+package transfer
 
 import (
+	"cmp"
 	"context"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,9 +12,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
@@ -39,14 +41,15 @@ func (t Transfer) Export(ctx context.Context, id wire.NodeID) ([]byte, time.Time
 	if err != nil {
 		return nil, time.Time{}, err
 	}
-	genesis := t.Network.Genesis.ID()
-	doc := Document{
-		Version: version, Network: hex.EncodeToString(genesis[:]), Identity: id,
-		Exported: time.UnixMicro(r.Since).UTC(),
+	doc := records.New(t.Network, id, time.UnixMicro(r.Since))
+	doc.SetRecord(&r)
+	var last wire.ATXID
+	var epoch *uint32
+	if err := t.DB.QueryRow(ctx, statement("export"), id).Scan(&doc.Progress, &last, &epoch); err != nil {
+		return nil, time.Time{}, fmt.Errorf("export progress: %w", err)
 	}
-	doc.Signed, doc.Closed = slotsOf(&r)
-	if doc.Progress, doc.LastATX, err = exportProgress(ctx, t.DB, id); err != nil {
-		return nil, time.Time{}, err
+	if epoch != nil {
+		doc.LastATX = &records.LastATX{ID: last, PublishEpoch: *epoch}
 	}
 	if doc.Backup, err = os.ReadFile(journal.ProgressFile(t.Keys, id)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, time.Time{}, err
@@ -54,34 +57,19 @@ func (t Transfer) Export(ctx context.Context, id wire.NodeID) ([]byte, time.Time
 	if !json.Valid(doc.Backup) { // the worker ignores a damaged file, too
 		doc.Backup = nil
 	}
-	out, err := json.MarshalIndent(&doc, "", "  ")
+	out, err := json.MarshalIndent(doc, "", "  ")
 	return append(out, '\n'), doc.Exported, err
-}
-
-// Parse decodes a document of the node's network.
-func (t Transfer) Parse(raw []byte) (*Document, error) {
-	genesis := t.Network.Genesis.ID()
-	doc, err := parse(raw, genesis[:])
-	if err != nil {
-		return nil, err
-	}
-	var rules journal.Rules
-	_ = json.Unmarshal(doc.Backup, &rules) // release 0.1.0 wrote none
-	if err := rules.Check(t.Network); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrNetwork, err)
-	}
-	return doc, nil
 }
 
 // Import adds documents, all or none. Their identities then listen, and sign. The operator has confirmed that no
 // other node does. It fails with guard.ErrOutdated if the node knows a signature that the documents lack.
-func (t Transfer) Import(ctx context.Context, docs ...*Document) error {
+func (t Transfer) Import(ctx context.Context, docs ...*records.Document) error {
 	all := make(map[wire.NodeID]*signing.Record, len(docs))
 	for _, doc := range docs {
-		if err := doc.Check(); err != nil {
-			return fmt.Errorf("%w: identity %s: %w", ErrDocument, doc.Identity, err)
+		if err := doc.Check(t.Network); err != nil {
+			return fmt.Errorf("identity %s: %w", doc.Identity, err)
 		}
-		r := doc.record()
+		r := doc.Record()
 		if other := all[doc.Identity]; other != nil {
 			r.Merge(other)
 		}
@@ -109,7 +97,7 @@ func (t Transfer) Import(ctx context.Context, docs ...*Document) error {
 }
 
 // replaceBackup leaves nothing from before the identity moved away.
-func (t Transfer) replaceBackup(doc *Document) error {
+func (t Transfer) replaceBackup(doc *records.Document) error {
 	path := journal.ProgressFile(t.Keys, doc.Identity)
 	if len(doc.Backup) == 0 {
 		return os.RemoveAll(path)
@@ -131,27 +119,66 @@ func (t Transfer) Resume(ctx context.Context, ids ...wire.NodeID) (listening int
 	return store.Query[int](ctx, t.DB, statement("count_listening"), ids).One()
 }
 
-func importTx(ctx context.Context, tx pgx.Tx, doc *Document) error {
-	if err := importProgress(ctx, tx, doc); err != nil {
-		return err
+// importTx writes the progress, unless the identity has a challenge here. Rows from before the identity moved away are
+// replaced. The ATXs of a chain are validated before identity workers start.
+func importTx(ctx context.Context, tx pgx.Tx, doc *records.Document) error {
+	b, p := new(pgx.Batch), *cmp.Or(doc.Progress, new(records.Progress))
+	if doc.Progress != nil {
+		p.PoetProof = nil // stored already
+		b.Queue(statement("forget"), doc.Identity)
+		b.Queue(statement("import"), doc.Identity, &p)
 	}
 	if c := doc.Chain; c != nil {
-		// They are validated before identity workers start.
-		_, err := tx.Exec(ctx, statement("import_chain"),
-			store.Column(c.ATXs, func(a *ChainATX) []byte { return a.ID[:] }),
-			store.Column(c.ATXs, func(a *ChainATX) int64 { return a.Received }),
-			store.Column(c.ATXs, func(a *ChainATX) []byte { return a.Blob }))
-		if err != nil {
-			return err
-		}
+		b.Queue(statement("import_chain"),
+			store.Column(c.ATXs, func(a *records.ChainATX) wire.ATXID { return a.ID }),
+			store.Column(c.ATXs, func(a *records.ChainATX) int64 { return a.Received }),
+			store.Column(c.ATXs, func(a *records.ChainATX) []byte { return a.Blob }))
 	}
 	if a := doc.LastATX; a != nil {
-		_, err := tx.Exec(ctx, statement("await_atx"), doc.Identity, a.ID, a.PublishEpoch)
+		b.Queue(statement("await_atx"), doc.Identity, a.ID, a.PublishEpoch)
+	}
+	err := tx.SendBatch(ctx, b).Close()
+	if err == nil && p.Schedule != nil {
+		_, err = db.MergeScheduleTx(ctx, tx, doc.Identity, p.Schedule)
+	}
+	return err
+}
+
+// poetProofs validates the proofs that challenges and ATXs refer to, each once.
+func poetProofs(docs []*records.Document) ([]db.PoetProof, error) {
+	var out []db.PoetProof
+	seen := make(map[wire.PoetProofRef]bool)
+	add := func(ref wire.PoetProofRef, proof []byte) error {
+		if seen[ref] {
+			return nil
+		}
+		seen[ref] = true
+		msg, _, err := poet.ValidateFetched(ref, proof, false)
 		if err != nil {
-			return err
+			return fmt.Errorf("%w: PoET proof %v: %w", records.ErrDocument, ref, err)
+		}
+		out = append(out, db.PoetProof{
+			Ref: ref, Leaves: msg.LeafCount, Statement: msg.Statement, ServiceID: msg.PoetServiceID,
+			RoundID: []byte(msg.RoundID), Bytes: proof,
+		})
+		return nil
+	}
+	for _, doc := range docs {
+		if p := doc.Progress; p != nil && len(p.PoetProof) > 0 && p.Challenge != nil && len(p.Challenge.PoetRef) == 32 {
+			if err := add(wire.PoetProofRef(p.Challenge.PoetRef), p.PoetProof); err != nil {
+				return nil, err
+			}
+		}
+		if doc.Chain == nil {
+			continue
+		}
+		for _, p := range doc.Chain.PoetProofs {
+			if err := add(wire.PoetProofRef(p.Ref), p.Proof); err != nil {
+				return nil, err
+			}
 		}
 	}
-	return nil
+	return out, nil
 }
 
 // Waiting returns those identities whose last ATX is neither stored here nor part of the import.

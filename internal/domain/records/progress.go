@@ -1,19 +1,11 @@
 package records
 
 import (
-	"context"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/poet"
-	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
 // Progress is what an identity has done for its next ATX. Its parts have the columns of the tables
@@ -158,86 +150,4 @@ func (p *Progress) check() error {
 		problems = append(problems, errors.New("registrations have no challenge"))
 	}
 	return errors.Join(problems...)
-}
-
-// exportProgress returns the identity's progress and the last ATX that it published.
-func exportProgress(ctx context.Context, q store.Querier, id wire.NodeID) (*Progress, *LastATX, error) {
-	var raw []byte
-	var last []byte
-	var epoch *int64
-	if err := q.QueryRow(ctx, statement("export"), id).Scan(&raw, &last, &epoch); err != nil {
-		return nil, nil, fmt.Errorf("export progress: %w", err)
-	}
-	p := new(Progress)
-	if err := json.Unmarshal(raw, p); err != nil {
-		return nil, nil, fmt.Errorf("export progress: %w", err)
-	}
-	if epoch == nil {
-		return p, nil, nil
-	}
-	return p, &LastATX{ID: wire.ATXID(last), PublishEpoch: uint32(*epoch)}, nil
-}
-
-// poetProofs validates the proofs that challenges and ATXs refer to, each once.
-func poetProofs(docs []*Document) ([]db.PoetProof, error) {
-	var out []db.PoetProof
-	seen := make(map[wire.PoetProofRef]bool)
-	add := func(ref wire.PoetProofRef, proof []byte) error {
-		if seen[ref] {
-			return nil
-		}
-		seen[ref] = true
-		msg, _, err := poet.ValidateFetched(ref, proof, false)
-		if err != nil {
-			return fmt.Errorf("%w: PoET proof %v: %w", ErrDocument, ref, err)
-		}
-		out = append(out, db.PoetProof{
-			Ref: ref, Leaves: msg.LeafCount, Statement: msg.Statement, ServiceID: msg.PoetServiceID,
-			RoundID: []byte(msg.RoundID), Bytes: proof,
-		})
-		return nil
-	}
-	for _, doc := range docs {
-		if p := doc.Progress; p != nil && len(p.PoetProof) > 0 && p.Challenge != nil && len(p.Challenge.PoetRef) == 32 {
-			if err := add(wire.PoetProofRef(p.Challenge.PoetRef), p.PoetProof); err != nil {
-				return nil, err
-			}
-		}
-		if doc.Chain == nil {
-			continue
-		}
-		for _, p := range doc.Chain.PoetProofs {
-			if err := add(wire.PoetProofRef(p.Ref), p.Proof); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return out, nil
-}
-
-// importProgress writes the rows, unless the identity has a challenge here. Rows from before the identity moved away
-// are replaced.
-func importProgress(ctx context.Context, tx pgx.Tx, doc *Document) error {
-	if doc.Progress == nil {
-		return nil
-	}
-	p := *doc.Progress
-	p.PoetProof = nil // stored already
-	raw, err := json.Marshal(&p)
-	if err != nil {
-		return err
-	}
-	for _, name := range []string{"forget", "import"} {
-		args := []any{doc.Identity[:]}
-		if name == "import" {
-			args = append(args, string(raw))
-		}
-		if _, err := tx.Exec(ctx, statement(name), args...); err != nil {
-			return fmt.Errorf("%s progress: %w", name, err)
-		}
-	}
-	if p.Schedule != nil {
-		_, err = db.MergeScheduleTx(ctx, tx, doc.Identity, p.Schedule)
-	}
-	return err
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
 )
 
 // Document has the slots that an identity signed in, and its progress to the next ATX.
@@ -85,20 +84,42 @@ var (
 	ErrNetwork  = errors.New("records are of another network")
 )
 
-// slotsOf returns the marks of a record as a document has them.
-func slotsOf(r *signing.Record) (signed []Slot, closed []Closed) {
-	for slot, hash := range r.Marks() {
-		if name := nameOf(int16(slot.Kind)); slot.Minor == signing.AllRounds {
-			closed = append(closed, Closed{name, slot.Major})
-		} else {
-			signed = append(signed, Slot{name, slot.Major, slot.Minor, hash})
-		}
+// New returns a document without slots.
+func New(n *network.Params, id wire.NodeID, exported time.Time) *Document {
+	genesis := n.Genesis.ID()
+	rules, _ := json.Marshal(Rules{PostRules: atx.PostRules(n)}) // it has only text
+	return &Document{
+		Version: version, Network: hex.EncodeToString(genesis[:]), Identity: id, Exported: exported.UTC(),
+		Backup: rules,
 	}
-	return signed, closed
 }
 
-// record returns the marks of a document that has passed Check.
-func (doc *Document) record() *signing.Record {
+// Add records a signature.
+func (doc *Document) Add(slot signing.Slot, hash wire.Hash32) {
+	rule, _ := signing.RuleOf(slot.Kind)
+	doc.Signed = append(doc.Signed, Slot{rule.Name, slot.Major, slot.Minor, hash})
+}
+
+// Close records that the identity may have signed in all slots of a kind, up to a layer or an epoch.
+func (doc *Document) Close(kind signing.SlotKind, through uint32) {
+	rule, _ := signing.RuleOf(kind)
+	doc.Closed = append(doc.Closed, Closed{rule.Name, through})
+}
+
+// SetRecord replaces the slots by the marks of a record.
+func (doc *Document) SetRecord(r *signing.Record) {
+	doc.Signed, doc.Closed = nil, nil
+	for slot, hash := range r.Marks() {
+		if slot.Minor == signing.AllRounds {
+			doc.Close(slot.Kind, slot.Major)
+		} else {
+			doc.Add(slot, hash)
+		}
+	}
+}
+
+// Record returns the marks of a document that has passed Check.
+func (doc *Document) Record() *signing.Record {
 	r := new(signing.Record)
 	for _, c := range doc.Closed {
 		kind, _ := kindOf(c.Kind)
@@ -116,27 +137,14 @@ func (doc *Document) record() *signing.Record {
 	return r
 }
 
-// SetPostRules records the PoST parameters with which another program has run the identity.
-func (doc *Document) SetPostRules(n *network.Params) {
-	doc.Backup, _ = json.Marshal(journal.Rules{PostRules: atx.PostRules(n)}) // it has only text
-}
-
-// Encode returns the file of a document that another program's records were collected in. Like that of an export, it
-// has only the highest slots.
-func (doc *Document) Encode(n *network.Params, exported time.Time) ([]byte, error) {
-	if err := doc.Check(); err != nil {
+// Encode returns the file of a document. It has only the highest slots.
+func (doc *Document) Encode() ([]byte, error) {
+	if err := doc.checkContent(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDocument, err)
 	}
-	out, genesis := *doc, n.Genesis.ID()
-	out.SetPostRules(n)
-	out.Version, out.Network, out.Exported = version, hex.EncodeToString(genesis[:]), exported.UTC()
-	out.Signed, out.Closed = slotsOf(doc.record())
+	out := *doc
+	out.SetRecord(doc.Record())
 	return json.Marshal(&out)
-}
-
-func nameOf(kind int16) string {
-	rule, _ := signing.RuleOf(signing.SlotKind(kind))
-	return rule.Name
 }
 
 func kindOf(name string) (signing.SlotKind, bool) {
@@ -148,29 +156,41 @@ func kindOf(name string) (signing.SlotKind, bool) {
 	return 0, false
 }
 
-// parse decodes a document and requires that all of it is known: a record that was skipped would
+// Parse decodes a document and requires that all of it is known: a record that was skipped would
 // leave a slot unguarded.
-func parse(raw, genesis []byte) (*Document, error) {
+func Parse(raw []byte, n *network.Params) (*Document, error) {
 	var doc Document
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&doc); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDocument, err)
 	}
-	if doc.Version != version {
-		return nil, fmt.Errorf("%w: version %d, expected %d", ErrDocument, doc.Version, version)
-	}
-	if doc.Network != hex.EncodeToString(genesis) {
-		return nil, fmt.Errorf("%w: %q", ErrNetwork, doc.Network)
-	}
-	if err := doc.Check(); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrDocument, err)
+	if err := doc.Check(n); err != nil {
+		return nil, err
 	}
 	return &doc, nil
 }
 
-// Check reports why a document cannot be imported.
-func (doc *Document) Check() error {
+// Check reports why a document cannot be imported into a node of a network.
+func (doc *Document) Check(n *network.Params) error {
+	if doc.Version != version {
+		return fmt.Errorf("%w: version %d, expected %d", ErrDocument, doc.Version, version)
+	}
+	if genesis := n.Genesis.ID(); doc.Network != hex.EncodeToString(genesis[:]) {
+		return fmt.Errorf("%w: %q", ErrNetwork, doc.Network)
+	}
+	if err := doc.checkContent(); err != nil {
+		return fmt.Errorf("%w: %w", ErrDocument, err)
+	}
+	var rules Rules
+	_ = json.Unmarshal(doc.Backup, &rules) // release 0.1.0 wrote none
+	if err := rules.Check(n); err != nil {
+		return fmt.Errorf("%w: %w", ErrNetwork, err)
+	}
+	return nil
+}
+
+func (doc *Document) checkContent() error {
 	if wire.IsZero(doc.Identity) {
 		return errors.New("no identity")
 	}

@@ -11,13 +11,14 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var genesis = []byte{1, 2, 3}
+var fastnet = new(network.Fastnet())
 
 func id(b byte) Bytes { return append(Bytes{b}, make(Bytes, 31)...) }
 
 func document() Document {
 	return Document{
-		Version: version, Network: "010203", Identity: wire.NodeID{7}, Exported: time.Unix(9, 0).UTC(),
+		Version: version, Network: New(fastnet, wire.NodeID{}, time.Time{}).Network,
+		Identity: wire.NodeID{7}, Exported: time.Unix(9, 0).UTC(),
 		Signed:  []Slot{{Kind: "atx", Major: 3, Hash: wire.Hash32{5}}},
 		Closed:  []Closed{{Kind: "ballot", Through: 8}},
 		LastATX: &LastATX{ID: wire.ATXID{4}, PublishEpoch: 3},
@@ -40,7 +41,7 @@ func encode(t testing.TB, d Document) []byte {
 
 func TestParse(t *testing.T) {
 	want := document()
-	got, err := parse(encode(t, want), genesis)
+	got, err := Parse(encode(t, want), fastnet)
 	require.NoError(t, err)
 	require.Equal(t, &want, got)
 	for _, spoil := range []func(*Document){
@@ -59,35 +60,35 @@ func TestParse(t *testing.T) {
 	} {
 		d := document()
 		spoil(&d)
-		_, err := parse(encode(t, d), genesis)
+		_, err := Parse(encode(t, d), fastnet)
 		require.Error(t, err)
 	}
-	_, err = parse([]byte(`{"version":1,"network":"010203","more":1}`), genesis)
+	_, err = Parse([]byte(`{"version":1,"network":"010203","more":1}`), fastnet)
 	require.ErrorIs(t, err, ErrDocument)
 }
 
 func TestParse_RefusesOtherPostParameters(t *testing.T) {
-	n, doc := network.Fastnet(), document()
-	raw, err := doc.Encode(&n, time.Now())
+	n := network.Fastnet()
+	raw, err := New(&n, wire.NodeID{7}, time.Now()).Encode()
 	require.NoError(t, err)
-	_, err = Transfer{Network: &n}.Parse(raw)
+	_, err = Parse(raw, &n)
 	require.NoError(t, err)
 	n.Post.PowDifficulty[0]--
-	_, err = Transfer{Network: &n}.Parse(raw)
+	_, err = Parse(raw, &n)
 	require.ErrorIs(t, err, ErrNetwork)
 }
 
 func FuzzParse(f *testing.F) {
 	f.Add(encode(f, document()))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		doc, err := parse(raw, genesis)
+		doc, err := Parse(raw, fastnet)
 		if err != nil {
 			return
 		}
-		again, err := parse(encode(t, *doc), genesis)
+		again, err := Parse(encode(t, *doc), fastnet)
 		require.NoError(t, err)
-		require.Equal(t, doc.record(), again.record())
-		again.Signed, again.Closed = slotsOf(doc.record())
-		require.Equal(t, doc.record(), again.record())
+		require.Equal(t, doc.Record(), again.Record())
+		again.SetRecord(doc.Record())
+		require.Equal(t, doc.Record(), again.Record())
 	})
 }

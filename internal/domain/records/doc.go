@@ -1,10 +1,5 @@
-// Package records moves an identity from one node to another, as one JSON document: what
-// it signed, and its progress to the next ATX. The other node publishes the same ATX byte
-// by byte.
-//
-// Export retires the identity first: from that commit on nothing is signed for it here, so the document is complete.
-// It is refused while the node cannot know that its history is complete. Import merges the slots into the identity's
-// record, and is refused if the node knows a signature that the document lacks.
+// Package records defines the JSON document with which an identity moves to a node, from every source (ADR 0075): what
+// it signed, and its progress to the next ATX. That node publishes the same ATX byte by byte.
 //
 //	{
 //	  "version": 3,
