@@ -62,3 +62,28 @@ func DataOf(ctx context.Context, q store.Querier, node wire.NodeID) (d Data, ok 
 	}
 	return d, ok, err
 }
+
+// OptionsOf reads the options of an identity; they are zero if none were set.
+func OptionsOf(ctx context.Context, q store.Querier, id wire.NodeID) (contract.IdentityOptions, error) {
+	return store.Query[contract.IdentityOptions](ctx, q, statement("options"), id).
+		Into(func(i *contract.IdentityOptions) []any {
+			return []any{&i.Units, &i.Coinbase, &i.Placement, &i.Schedule, &i.Shrink, &i.Deletable}
+		}).One()
+}
+
+// WithoutKey returns those of nodes whose key no running activation has.
+func WithoutKey(ctx context.Context, q store.Querier, nodes []wire.NodeID) ([]wire.NodeID, error) {
+	return store.Query[wire.NodeID](ctx, q, statement("without_key"), nodes).All()
+}
+
+// UnknownPostService has just connected for an identity whose key no running activation has, so that its
+// data earns no rewards.
+type UnknownPostService struct {
+	Node  wire.NodeID
+	Units uint32
+}
+
+// UnknownPostServices reads at most 10,000 of them, sorted by identity.
+func UnknownPostServices(ctx context.Context, q store.Querier) ([]UnknownPostService, error) {
+	return store.Query[UnknownPostService](ctx, q, statement("unknown")).All()
+}

@@ -3,6 +3,7 @@ package consensus
 import (
 	"context"
 	"math"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -81,9 +82,9 @@ func (l layerList) behind(layer *wire.LayerID) layerList {
 }
 
 func (l layerList) page(ctx context.Context, q store.Querier, limit, offset int64) ([]Layer, error) {
-	sql := statement("layers_asc")
-	if l.descending {
-		sql = statement("layers_desc")
+	sql := statement("layers")
+	if !l.descending {
+		sql = strings.ReplaceAll(sql, " DESC", "")
 	}
 	return store.Query[Layer](ctx, q, sql, pgx.QueryExecModeCacheDescribe, l.from, l.to, limit, min(offset, maxOffset)).
 		Into(func(l *Layer) []any {

@@ -36,7 +36,8 @@ func (f *TransactionFilter) layers() Range {
 // within a layer. It needs several queries: run it in a repeatable-read transaction.
 func ListTransactions(ctx context.Context, q store.Querier, f TransactionFilter, p Page) ([]Transaction, error) {
 	if f.IDs != nil {
-		return chosen(ctx, q, f, p)
+		return transactions(ctx, q, statement("list_chosen"), f.IDs, f.From, f.To, f.Address, p.Limit, p.Offset,
+			p.Descending)
 	}
 	now, err := readMoment(ctx, q)
 	if err != nil {
@@ -65,14 +66,6 @@ func ListTransactions(ctx context.Context, q store.Querier, f TransactionFilter,
 		return joined(p.Limit, p.Offset, executed, waiting)
 	}
 	return joined(p.Limit, p.Offset, waiting, executed)
-}
-
-func chosen(ctx context.Context, q store.Querier, f TransactionFilter, p Page) ([]Transaction, error) {
-	sql := statement("list_chosen_asc")
-	if p.Descending {
-		sql = statement("list_chosen_desc")
-	}
-	return transactions(ctx, q, sql, f.IDs, f.From, f.To, f.Address, p.Limit, p.Offset)
 }
 
 // executedList identifies a list of executed transactions of some layers: all, or those of an account.

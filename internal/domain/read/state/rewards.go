@@ -18,3 +18,27 @@ func rewards(ctx context.Context, q store.Querier, sql string, args ...any) ([]w
 		return []any{&r.Layer, &r.TotalReward, &r.LayerReward, &r.Coinbase, &r.SmesherID}
 	}).All()
 }
+
+// Earning is a sum of rewards in smidge.
+type Earning struct {
+	Node     wire.NodeID
+	Coinbase wire.Address
+	Amount   uint64
+}
+
+// LocalEarnings reads what the local identities earned in some layers, by identity and coinbase.
+func LocalEarnings(ctx context.Context, q store.Querier, layers Range) ([]Earning, error) {
+	return store.Query[Earning](ctx, q, statement("local_earnings"), layers.From, layers.To).All()
+}
+
+// LastRewards reads layer and total of the last reward of each local identity, in any order.
+func LastRewards(ctx context.Context, q store.Querier) ([]wire.Reward, error) {
+	return store.Query[wire.Reward](ctx, q, statement("last_rewards")).Into(func(r *wire.Reward) []any {
+		return []any{&r.SmesherID, &r.Layer, &r.TotalReward}
+	}).All()
+}
+
+// Earned returns the sum of an identity's rewards in some layers, in smidge.
+func Earned(ctx context.Context, q store.Querier, id wire.NodeID, layers Range) (uint64, error) {
+	return store.Query[uint64](ctx, q, statement("earned"), id, layers.From, layers.To).One()
+}

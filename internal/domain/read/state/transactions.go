@@ -40,3 +40,8 @@ func TransactionsByID(ctx context.Context, q store.Querier, ids []wire.Transacti
 func BlockBodies(ctx context.Context, q store.Querier, ids []wire.BlockID) (map[wire.BlockID][]byte, error) {
 	return store.Map[wire.BlockID, []byte](ctx, q, statement("block_bodies"), ids)
 }
+
+// PendingOf reads the ids of an account's transactions from its next nonce on, ascending by nonce.
+func PendingOf(ctx context.Context, q store.Querier, a wire.Address, nextNonce uint64, limit int) ([][]byte, error) {
+	return store.Query[[]byte](ctx, q, statement("pending_of"), a, nextNonce, limit).All()
+}

@@ -20,11 +20,7 @@ type Document struct {
 
 // InsertDocument stores a document; a known one does not change.
 func (q queries) InsertDocument(ctx context.Context, d *Document) error {
-	var set []byte
-	if d.ActiveSet != nil {
-		set = d.ActiveSet[:]
-	}
-	return store.Exec(ctx, q, statement("insert_document"), d.Name, d.Epoch, d.Beacon, set)
+	return store.Exec(ctx, q, statement("insert_document"), d.Name, d.Epoch, d.Beacon, d.ActiveSet)
 }
 
 // DeleteDocuments deletes the documents about epochs before one.

@@ -9,7 +9,7 @@ SELECT count(*) FROM state.touches WHERE address = $3 AND layer BETWEEN $1 AND $
 -- name: count_waiting
 SELECT count(*) FROM state.waiting w WHERE NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id)
 
--- name: list_chosen_asc
+-- name: list_chosen
 SELECT t.id, t.raw, t.received, coalesce(r.header, t.header), r.result
 FROM state.transactions t
 LEFT JOIN state.results r ON r.id = t.id
@@ -17,18 +17,7 @@ WHERE t.id = ANY ($1::bytea[])
 	AND ($2::bigint IS NULL OR r.layer >= $2)
 	AND ($3::bigint IS NULL OR r.layer <= $3)
 	AND ($4::bytea IS NULL OR r.addresses @> ARRAY[$4])
-ORDER BY r.layer NULLS FIRST, t.id
-LIMIT $5 OFFSET $6
-
--- name: list_chosen_desc
-SELECT t.id, t.raw, t.received, coalesce(r.header, t.header), r.result
-FROM state.transactions t
-LEFT JOIN state.results r ON r.id = t.id
-WHERE t.id = ANY ($1::bytea[])
-	AND ($2::bigint IS NULL OR r.layer >= $2)
-	AND ($3::bigint IS NULL OR r.layer <= $3)
-	AND ($4::bytea IS NULL OR r.addresses @> ARRAY[$4])
-ORDER BY r.layer DESC NULLS LAST, t.id
+ORDER BY coalesce(r.layer, -1) * CASE WHEN $7 THEN -1 ELSE 1 END, t.id
 LIMIT $5 OFFSET $6
 
 -- name: list_executed_asc
