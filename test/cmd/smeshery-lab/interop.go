@@ -27,6 +27,7 @@ func interopCommand(program *string) *cobra.Command {
 	binary := c.Flags().String("go-spacemesh", "", "`file` of the go-spacemesh program")
 	dir := c.Flags().String("data-dir", "", "new `directory` of the network")
 	epochs := c.Flags().Int("epochs", 10, "`number` of epochs with ballots")
+	long := c.Flags().Bool("long-layers", false, "only compare the processor time, with layers of five minutes")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		files, _ := os.ReadDir(*dir) // it need not exist
 		switch {
@@ -45,17 +46,27 @@ func interopCommand(program *string) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return runInterop(c.Context(), *dir, smeshery, goSpacemesh, *epochs)
+		return runInterop(c.Context(), *dir, smeshery, goSpacemesh, *epochs, *long)
 	}
 	return c
 }
 
-func runInterop(ctx context.Context, dir, smeshery, goSpacemesh string, epochs int) error {
+func runInterop(ctx context.Context, dir, smeshery, goSpacemesh string, epochs int, long bool) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return err
 	}
 	o := testnet.Options{Preset: "fastnet", Nodes: 4, Identities: 1, GoSpacemesh: goSpacemesh}
+	minutes, run := epochs+9, func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
+		return interop.Run(ctx, n, dir, epochs)
+	}
+	if long {
+		minutes, run, o.Config = 41, interop.Measure, filepath.Join(dir, "long-layers.json")
+		err := errors.Join(os.MkdirAll(dir, 0o711), os.WriteFile(o.Config, []byte(interop.LongLayers), 0o600))
+		if err != nil {
+			return err
+		}
+	}
 	plan, err := testnet.LoadPlan(ctx, dir, o)
 	if err != nil {
 		return err
@@ -66,10 +77,10 @@ func runInterop(ctx context.Context, dir, smeshery, goSpacemesh string, epochs i
 	if err != nil {
 		return err
 	}
-	fmt.Printf("The checks take about %d minutes. This command shows the nodes:\n", epochs+9)
+	fmt.Printf("The checks take about %d minutes. This command shows the nodes:\n", minutes)
 	fmt.Printf("  %s testnet status --data-dir %s\n\n", smeshery, dir)
 	return n.Run(ctx, func(ctx context.Context) error {
-		report := interop.Run(ctx, n, dir, epochs)
+		report := run(ctx, n, dir)
 		if ctx.Err() != nil {
 			return fmt.Errorf("checks aborted: %w", ctx.Err())
 		}
