@@ -10,6 +10,10 @@ import (
 // WorkerReportInterval is how often a post-worker sends its WorkerReport.
 const WorkerReportInterval = 5 * time.Second
 
+// WorkerTimeout is the time without a report or a heartbeat after which a post-worker or a post-service is lost: for
+// its tasks, for decisions about its disks, and in the status. It allows for one lost report.
+const WorkerTimeout = 2*WorkerReportInterval + 2*time.Second
+
 // ReportWorker replaces a worker's report. A repeat is harmless.
 func ReportWorker() Endpoint[ReportRequest, None] { return taskEndpoint[ReportRequest, None]("report") }
 

@@ -69,7 +69,7 @@ type Config struct {
 	// PostServices are the listeners for post-services on other machines.
 	PostServices PostServices
 	// WorkerTimeout is how long a post-worker may send no heartbeat before others may take its
-	// tasks; default 15 s.
+	// tasks; default contract.WorkerTimeout.
 	WorkerTimeout time.Duration
 	// ExclusiveID lets a process that was killed take over its own leases at once. Set it only
 	// where something else prevents a second process with the same ID, such as the lock on a data

@@ -28,12 +28,12 @@ func (s *Service) compose() error {
 	if err := s.viewGossip(); err != nil {
 		return err
 	}
-	if s.outbox, err = outbox.New(deps.DB, deps.Bus, outbox.Config{}, deps.Log, deps.Registry); err != nil {
+	if s.outbox, err = outbox.New(deps.DB, deps.Bus, cfg.othersInterval(), deps.Log, deps.Registry); err != nil {
 		return err
 	}
 	s.keyring, err = keys.NewKeyring(cfg.keys(), keys.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry, Metrics: shared, Now: deps.Now,
-		Listed: s.listed,
+		Listed: s.listed, NotifyOutbox: s.outbox.Notify,
 	})
 	if err != nil {
 		return err
@@ -111,4 +111,12 @@ func (c *Config) scheduler() scheduler.Config {
 		},
 		PostServices: c.PostServices,
 	}
+}
+
+// othersInterval is how often to look for rows in the outbox that another replica has left.
+func (c *Config) othersInterval() time.Duration {
+	if c.ExclusiveID != "" {
+		return contract.RepairInterval(c.Network.LayerDuration)
+	}
+	return c.LeaseTTL / 2
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -34,7 +33,7 @@ type Config struct {
 	// QueueLength limits the ballots that wait for a worker; 0 is 4096.
 	QueueLength int
 	// FollowEvery is how often the feeds are polled in case a notification of new rows
-	// was lost; 0 is 10 s.
+	// was lost; 0 is contract.RepairInterval.
 	FollowEvery time.Duration
 
 	// Live makes the service take part in the network: clock, beacon, hare, proposals.
@@ -57,8 +56,6 @@ type Config struct {
 	// Bootstrap is the source of beacons and active sets that the protocols cannot make.
 	Bootstrap BootstrapConfig
 	Prune     PruneConfig
-	// Outbox configures the relay; zero fields have its defaults.
-	Outbox outbox.Config
 }
 
 // BootstrapConfig names the network's bootstrap server.
@@ -135,7 +132,7 @@ func (c Config) withDefaults() Config {
 		c.Workers = 4 * max(2, workersPerCore())
 	}
 	c.QueueLength = cmp.Or(max(c.QueueLength, 0), 4096)
-	c.FollowEvery = cmp.Or(max(c.FollowEvery, 0), 10*time.Second)
+	c.FollowEvery = cmp.Or(c.FollowEvery, contract.RepairInterval(c.Network.LayerDuration))
 	c.Replica = cmp.Or(c.Replica, contract.ConsensusService)
 	c.LeaseTTL = cmp.Or(max(c.LeaseTTL, 0), 15*time.Second)
 	c.Drain = cmp.Or(max(c.Drain, 0), 10*time.Second)

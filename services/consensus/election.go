@@ -59,7 +59,7 @@ func (l *candidate) nominate() error {
 		return err
 	}
 	l.election = lease.NewElection(holder, leaseName)
-	l.relay, err = outbox.New(s.deps.DB, s.deps.Bus, s.cfg.Outbox, s.deps.Log, s.deps.Registry)
+	l.relay, err = outbox.New(s.deps.DB, s.deps.Bus, s.cfg.FollowEvery, s.deps.Log, s.deps.Registry)
 	return err
 }
 
@@ -88,7 +88,7 @@ func (l *candidate) leadAndRelay(ctx context.Context, term lease.Leadership, ind
 	defer background.Stop()
 	background.Go(func() error { return l.relay.Run(work) })
 	err := l.lead(ctx, Term{
-		Number: term.Term, Tables: db.Postgres(l.deps.DB, term.Fence, l.relay.Notify),
+		Number: term.Term, Tables: db.Postgres(l.deps.DB, term.Fence, l.relay.NotifyOf),
 		Trusted: term.Trusted, Serving: func(*engine.Engine) { term.Serving() }, Index: index,
 	})
 	background.Stop()

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -73,7 +74,11 @@ func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Ser
 }
 
 func (s *Service) refresh(ctx context.Context, r *registry.Registry, proved *actor.Signal) error {
-	for range proved.Every(ctx, refreshEvery) {
+	interval := refreshEvery
+	if s.cfg.ExclusiveID != "" { // there are none
+		interval = contract.RepairInterval(s.cfg.Network.LayerDuration)
+	}
+	for range proved.Every(ctx, interval) {
 		if err := r.Refresh(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("polling for new proofs failed", "err", err)
 		}

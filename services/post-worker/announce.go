@@ -48,7 +48,7 @@ func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 		}
 		if d.offered() != offered {
 			for _, l := range lanes {
-				l.notified.Notify()
+				l.notify()
 			}
 		}
 		if err == nil {

@@ -63,9 +63,9 @@ type Config struct {
 	RemotePow string
 	// Normal runs threads at normal priority, instead of yielding to other programs.
 	Normal bool
-	// Heartbeat is the interval of heartbeats; default 3 s.
+	// Heartbeat is the interval of heartbeats; default 1 s.
 	Heartbeat time.Duration
-	// Poll is how often to request tasks without a notification; default 5 s. For k2pow it is 12 times as long.
+	// Poll is how often to request tasks in the time after a notification; default 5 s.
 	Poll time.Duration
 	// Retry is the delay of a task after a disk error; default 1 min.
 	Retry time.Duration
@@ -188,7 +188,7 @@ func (c *Config) setDefaults() {
 	or(&c.Threads, max(1, runtime.GOMAXPROCS(0)*3/4))
 	or(&c.MaxFileSize, 4<<30)
 	or(&c.Batch, 16384)
-	or(&c.Heartbeat, 3*time.Second)
+	or(&c.Heartbeat, time.Second)
 	or(&c.Poll, 5*time.Second)
 	or(&c.Retry, time.Minute)
 	or(&c.Scan, 10*time.Second)

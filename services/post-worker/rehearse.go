@@ -48,7 +48,9 @@ func (s *Service) measure(ctx context.Context, j *job) (postdata.Rates, error) {
 	// A minute on mainnet, and less where epochs are short.
 	epoch := s.cfg.Network.LayerDuration * time.Duration(s.cfg.Network.LayersPerEpoch)
 	length := min(max(epoch/10_000, 300*time.Millisecond), time.Minute)
-	of := postdata.Rehearsal{Dirs: j.disk.dirs(), Reading: length * 2 / 3, Hashing: length / 3, HashingTTL: epoch / 2}
+	of := postdata.Rehearsal{
+		Dirs: j.disk.dirs(), Reading: length * 2 / 3, Hashing: length / 3, HashingTTL: max(epoch/2, time.Hour),
+	}
 	if len(of.Dirs) == 0 { // the data is linked from elsewhere, or newer than the last scan
 		dir, err := j.disk.of(ctx, j.task.Node, j.task.Dir)
 		if err != nil {

@@ -35,6 +35,28 @@ type lane struct {
 	// idle is set if the lane has room, and its last request got no task.
 	idle     atomic.Bool
 	notified actor.Signal
+	// stirred is when the lane last had a reason to expect a task.
+	stirred atomic.Pointer[time.Time]
+}
+
+func (l *lane) stir() { l.stirred.Store(new(time.Now())) }
+
+func (l *lane) notify() {
+	l.stir()
+	l.notified.Notify()
+}
+
+// pause returns the time until a lane asks for tasks without a notification. An announced task may have to wait for its
+// retry, or for room on a disk, so the lane asks often for a while.
+func (s *Service) pause(l *lane) time.Duration {
+	repair := contract.RepairInterval(s.cfg.Network.LayerDuration)
+	switch {
+	case l.kind == contract.K2Pow:
+		return rarely * s.cfg.Poll
+	case time.Since(*l.stirred.Load()) < repair:
+		return s.cfg.Poll
+	}
+	return repair
 }
 
 // Run works until ctx ends; then tasks are stopped and requeued. It returns when all goroutines
@@ -110,7 +132,7 @@ func (s *Service) listen(ctx context.Context, lanes []*lane) error {
 		}
 	}
 	for _, l := range lanes {
-		_, err := bus.Wake(ctx, s.deps.Bus, contract.Work(l.kind.String()), l.notified.Notify)
+		_, err := bus.Wake(ctx, s.deps.Bus, contract.Work(l.kind.String()), l.notify)
 		if err != nil {
 			return err
 		}
@@ -127,11 +149,7 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 	for range l.slots {
 		free <- struct{}{}
 	}
-	interval := s.cfg.Poll
-	if l.kind == contract.K2Pow {
-		interval *= rarely
-	}
-	for range l.notified.Every(ctx, interval) {
+	for l.stir(); ctx.Err() == nil; _ = l.notified.Sleep(ctx, s.pause(l)) {
 		// A request without room lets the queue stop an initialization for a more urgent one.
 		room := len(free)
 		if room == 0 && l.kind != contract.PostInit || s.yields(l) {
@@ -142,11 +160,11 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 		l.idle.Store(room > 0 && len(jobs) == 0)
 		for _, j := range jobs {
 			<-free
-			l.notified.Notify() // a reply may have only a part of the open tasks
+			l.notify() // a reply may have only a part of the open tasks
 			running.Spawn(func() {
 				s.do(background, j)
 				free <- struct{}{}
-				l.notified.Notify()
+				l.notify()
 			})
 		}
 	}
@@ -172,6 +190,7 @@ func (s *Service) take(ctx context.Context, l *lane, room int) (jobs []*job) {
 	}
 	reply, err := bus.Request(ctx, s.deps.Bus, contract.AcquireTasks(), r)
 	if err != nil && ctx.Err() == nil {
+		l.stir()
 		s.deps.Log.Debug("taking tasks failed", "err", err)
 	}
 	for _, t := range reply.Tasks {

@@ -136,7 +136,7 @@ func (r *running) proving(d *disk) bool {
 
 // heartbeat renews tasks, and stops those that are not needed any more.
 func (s *Service) heartbeat(ctx context.Context) {
-	for range actor.Every(ctx, s.cfg.Heartbeat) {
+	for actor.Sleep(ctx, s.cfg.Heartbeat) == nil { // not on the beat, which all workers would share
 		heartbeats := s.running.heartbeats()
 		if len(heartbeats) == 0 {
 			continue

@@ -11,7 +11,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -39,8 +38,6 @@ type Config struct {
 	Drain time.Duration
 	// Repair is how often a stale mempool is reloaded; default 5 s.
 	Repair time.Duration
-	// Outbox configures the relay; the zero value selects its defaults.
-	Outbox outbox.Config
 }
 
 // Deps are the dependencies of the service. Log and Registry may be nil.

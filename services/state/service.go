@@ -82,7 +82,8 @@ func (s *Service) build() (err error) {
 		return err
 	}
 	s.election = lease.NewElection(holder, writer)
-	if s.relay, err = outbox.New(s.deps.DB, s.deps.Bus, s.cfg.Outbox, s.log, s.deps.Registry); err != nil {
+	repair := contract.RepairInterval(s.cfg.Network.LayerDuration)
+	if s.relay, err = outbox.New(s.deps.DB, s.deps.Bus, repair, s.log, s.deps.Registry); err != nil {
 		return err
 	}
 	s.ledger = ledger.New(ledger.Config{

@@ -79,7 +79,11 @@ func (w *databaseWatch) check(ctx context.Context, db store.Querier) (replaced b
 // failed statement. It notices a fail-over or a restore.
 func (n *Node) monitorDatabase(ctx context.Context) {
 	var since time.Time
-	for range actor.Every(ctx, pingInterval) {
+	interval := pingInterval
+	if n.cfg.DatabaseURL == "" { // no replica waits for this process to step aside
+		interval = pingTimeout
+	}
+	for range actor.Every(ctx, interval) {
 		ping, done := context.WithTimeout(ctx, pingTimeout)
 		replaced, err := n.watch.check(ping, n.reader)
 		if done(); replaced {

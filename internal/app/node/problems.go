@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"os"
 	"slices"
@@ -56,7 +57,7 @@ func (c *Config) needSpace() map[string]string {
 }
 
 func (c *selfCheck) run(ctx context.Context) error {
-	for actor.Sleep(ctx, contract.ProblemsInterval) == nil {
+	for actor.Sleep(ctx, actor.OnBeat(time.Now(), contract.ProblemsInterval)) == nil {
 		c.check(time.Now())
 	}
 	return nil
@@ -64,7 +65,11 @@ func (c *selfCheck) run(ctx context.Context) error {
 
 func (c *selfCheck) check(now time.Time) {
 	c.node.measureHealth(c.unable)
-	families, err := c.node.gatherer(c.process).Gather()
+	families, err := c.process.Gather()
+	for _, r := range c.node.services() { // the checks do not need the costly merge of prometheus.Gatherers
+		own, failed := r.registry.Gather()
+		families, err = append(families, own...), errors.Join(err, failed)
+	}
 	if err != nil { // the other metrics are valid
 		c.node.log.Warn("gathering metrics failed", telemetry.KeyErr, err)
 	}

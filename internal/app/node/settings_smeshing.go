@@ -18,8 +18,8 @@ import (
 	postworker "github.com/smeshery/smeshery/services/post-worker"
 )
 
-// workerTimeout is the time without heartbeats after which a local worker is lost.
-const workerTimeout = 5 * time.Second
+// minDiskTimeout is for networks with very short layers.
+const minDiskTimeout = 5 * time.Second
 
 // diskStateDir has what cannot be written to read-only disks.
 const diskStateDir = "disks"
@@ -31,7 +31,7 @@ func (c *Config) activation() activation.Config {
 		Network: c.Network, Live: true, Identities: filepath.Join(c.DataDir, keyfile.Dir), Seed: c.Seed,
 		Replica: c.replica(contract.ActivationService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.identityLeaseTTL(),
 		Workers: verifying.Workers, MinWorkers: verifying.MinWorkers, SkipPosts: verifying.Disable,
-		Schedules: s.Schedules(), Coinbase: coinbase, Smeshing: c.smeshing(), WorkerTimeout: workerTimeout,
+		Schedules: s.Schedules(), Coinbase: coinbase, Smeshing: c.smeshing(),
 		Retention:      activation.Retention{Epochs: s.Smeshery.RetainEpochs, Interval: s.Main.DBPruneInterval},
 		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
 		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: c.connectionLimits()},
@@ -66,8 +66,8 @@ func (c *Config) worker() postworker.Config {
 		Disks:    store.Column(c.Settings.Disks(), func(d *config.Disk) postworker.Disk { return postworker.Disk(*d) }),
 		StateDir: filepath.Join(c.DataDir, diskStateDir), MaxFileSize: data.MaxFileSize,
 		Nonces: uint32(proving.Nonces), Threads: int(proving.Threads), RemotePow: own.RemoteK2Pow,
-		Heartbeat: workerTimeout / 5, Retry: min(time.Minute, c.Network.LayerDuration),
-		DiskTimeout: min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, workerTimeout)),
+		Retry:       min(time.Minute, c.Network.LayerDuration),
+		DiskTimeout: min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, minDiskTimeout)),
 	}
 	if own.RemoteK2Pow == config.ClusterPow {
 		out.RemotePow, out.DelegatePow = "", true

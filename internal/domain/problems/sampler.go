@@ -65,6 +65,9 @@ func (s *Sampler) Value(q Query) Values {
 // Selects reports whether the query is for the metric with a name, and returns its service. The
 // metrics of the process as a whole have no service.
 func (q Query) Selects(name string) (service string, ok bool) {
+	if !strings.HasSuffix(name, strings.TrimPrefix(q.Metric, "*")) { // nearly always, and the rest is slow
+		return "", false
+	}
 	name = strings.TrimPrefix(name, "smeshery_")
 	for _, service := range contract.Services() {
 		if rest, ok := strings.CutPrefix(name, strings.ReplaceAll(service, "-", "_")); ok {

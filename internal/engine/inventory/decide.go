@@ -11,9 +11,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// silence is the time without a report after which a worker does not count as running.
-const silence = 2*contract.WorkerReportInterval + 2*time.Second
-
 // Farm is the disks of all workers at a time.
 type Farm struct {
 	Disks []read.Disk
@@ -78,7 +75,9 @@ func (f *Farm) Decide(h *read.Holding) *Plan {
 	return p
 }
 
-func (f *Farm) reachable(d *read.Disk) bool { return d.Available() && f.Now.Sub(d.Seen) < silence }
+func (f *Farm) reachable(d *read.Disk) bool {
+	return d.Available() && f.Now.Sub(d.Seen) < contract.WorkerTimeout
+}
 
 func (f *Farm) bytes(units uint32) uint64 { return uint64(units) * f.Unit }
 

@@ -27,7 +27,7 @@ func TestSignal_Every(t *testing.T) {
 			}
 			<-time.After(time.Second) // virtual
 		}
-		require.Equal(t, []float64{0, 1, 11, 15, 25}, runs)
+		require.Equal(t, []float64{0, 1, 10.5, 15, 24.5}, runs)
 		for range s.Every(ctx, actor.Never) {
 			t.Fatal("the body ran after the end")
 		}

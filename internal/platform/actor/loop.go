@@ -43,9 +43,19 @@ func (s *Signal) Sleep(ctx context.Context, d time.Duration) error { return slee
 func (s *Signal) Every(ctx context.Context, interval time.Duration) func(body func() bool) {
 	return func(body func() bool) {
 		for began := time.Now(); ctx.Err() == nil && body(); began = time.Now() {
-			_ = s.Sleep(ctx, interval-time.Since(began))
+			_ = s.Sleep(ctx, OnBeat(began, interval)-time.Since(began))
 		}
 	}
+}
+
+// OnBeat shortens a pause of whole seconds by less than one, so that it ends together with the others of the process.
+// To wake an idle process costs more than most loops do. The beat is between two seconds, where no layer begins.
+func OnBeat(from time.Time, pause time.Duration) time.Duration {
+	const beat, early = time.Second / 2, time.Millisecond // a timer may fire just before the wall clock's beat
+	if pause%time.Second != 0 {
+		return pause
+	}
+	return pause + early - (time.Duration(from.Nanosecond())+beat+early)%time.Second
 }
 
 // Every is Signal.Every without notifications.

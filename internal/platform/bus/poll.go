@@ -91,7 +91,7 @@ func (p *Polled[Rep]) start(
 			case err != nil:
 				wait = min(interval, pollTimeout)
 			}
-			_ = p.stale.Sleep(ctx, wait)
+			_ = p.stale.Sleep(ctx, actor.OnBeat(time.Now(), wait))
 		}
 		return nil
 	}

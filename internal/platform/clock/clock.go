@@ -22,6 +22,9 @@ type Clock struct {
 }
 
 func system(d time.Duration) (fired <-chan time.Time, stop func()) {
+	if d == recheck {
+		d = actor.OnBeat(time.Now(), d)
+	}
 	t := time.NewTimer(d)
 	return t.C, func() { t.Stop() }
 }

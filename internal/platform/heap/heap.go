@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	// defaultPercent is Go's, which a small heap retains.
+	// defaultPercent is Go's.
 	defaultPercent = 100
-	// minGarbage is what may always accumulate in a large heap. It keeps collections rare.
+	// minGarbage is what may always accumulate, up to four times the live heap. It keeps collections rare.
 	minGarbage = 64 << 20
 )
 
@@ -43,7 +43,7 @@ func adjust(current int) {
 func percent(live, scanned uint64) int {
 	garbage := max(scanned/2, minGarbage)
 	if garbage >= live {
-		return defaultPercent
+		return int(garbage * 100 / max(live, minGarbage/4))
 	}
 	return int(garbage*100/live) + 1
 }

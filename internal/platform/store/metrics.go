@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -13,8 +14,8 @@ import (
 )
 
 const (
-	// serverTTL is how long the metrics of the server are cached.
-	serverTTL = 10 * time.Second
+	// serverTTL is how long the metrics of the server are cached while no query fails.
+	serverTTL = 25 * time.Second
 	// sizesTTL is longer, because Postgres looks at every file of the database to compute its size.
 	sizesTTL = 5 * time.Minute
 	// serverTimeout is how long a scrape waits for the server.
@@ -32,6 +33,9 @@ type metrics struct {
 	connections, limit, acquires, waited, waits, canceled *prometheus.Desc
 	up, size, schemaSize, server, serverLimit, oldest     *prometheus.Desc
 	asynchronous                                          *prometheus.Desc
+
+	// suspect is set if a query has lost its connection since the server was read.
+	suspect atomic.Bool
 
 	mu          sync.Mutex
 	read, sized time.Time
@@ -128,7 +132,8 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 func (m *metrics) readServer() server {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if now := time.Now(); m.read.IsZero() || now.Sub(m.read) >= serverTTL {
+	if now := time.Now(); now.Sub(m.read) >= serverTTL ||
+		now.Sub(m.read) >= serverTTL/5 && (m.suspect.Swap(false) || !m.cached.up) {
 		ctx, cancel := context.WithTimeout(context.Background(), serverTimeout)
 		defer cancel()
 		s := m.cached
@@ -182,6 +187,9 @@ func (m *metrics) ended(ctx context.Context, err error) {
 	class := "connection"
 	if code := Code(err); len(code) >= 2 {
 		class = code[:2]
+	}
+	if class == "connection" || class == "57" { // 57: the server shuts down
+		m.suspect.Store(true)
 	}
 	m.failed.WithLabelValues(class).Inc()
 }

@@ -65,8 +65,7 @@ func (h *Host) tooFew() bool { return len(h.Peers()) < h.cfg.MinPeers }
 func retry(ctx context.Context, b actor.Backoff, needed func() bool, attempt func(ctx context.Context, n int)) {
 	for n, pause := 0, time.Duration(0); actor.Sleep(ctx, pause) == nil; {
 		if !needed() {
-			// All tasks check at the same moment, so that an idle process wakes up once for them.
-			n, pause = 0, time.Until(time.Now().Truncate(checkInterval).Add(checkInterval))
+			n, pause = 0, actor.OnBeat(time.Now(), checkInterval)
 			continue
 		}
 		n++

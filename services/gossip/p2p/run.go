@@ -86,7 +86,7 @@ func (h *Host) work(ctx context.Context, task func(context.Context)) error {
 
 // every calls a function after each interval until ctx ends.
 func every(ctx context.Context, interval time.Duration, call func()) {
-	for actor.Sleep(ctx, interval) == nil {
+	for actor.Sleep(ctx, actor.OnBeat(time.Now(), interval)) == nil {
 		call()
 	}
 }

@@ -75,8 +75,8 @@ func (h *Host) checkTime(ctx context.Context) (err error) {
 // checkUntilJump also asks whenever the peers have doubled, so that the first ones do not decide for long.
 func (h *Host) checkUntilJump(ctx context.Context) error {
 	check, mark, began := peer.TimeCheck{Params: h.cfg.Time}, clock.MarkAt(h.now()), time.Now()
-	due, asked := began, 0
-	for id := uint64(0); actor.Sleep(ctx, min(timePoll, h.cfg.Time.RetryInterval)) == nil && !h.jumped(mark); {
+	due, asked, poll := began, 0, timePoll
+	for id := uint64(0); actor.Sleep(ctx, min(poll, h.cfg.Time.RetryInterval)) == nil && !h.jumped(mark); {
 		peers := len(h.Peers())
 		if asked = min(asked, peers); peers > 0 && (peers >= 2*asked || !time.Now().Before(due)) {
 			round, before := h.askTime(ctx, id), check.State()
@@ -89,6 +89,9 @@ func (h *Host) checkUntilJump(ctx context.Context) error {
 		s := &clockState{check.State(), mark}
 		s.Alone = id == 0 && time.Since(began) >= 2*h.cfg.Time.RoundTimeout
 		h.clock.Store(s)
+		if poll = timePoll; !s.Doubted { // Clock notices a jump by itself
+			poll = actor.OnBeat(time.Now(), time.Second)
+		}
 	}
 	return nil
 }

@@ -23,5 +23,5 @@
 // a crash, are found by polling. Several relays of a service cause duplicates at most.
 //
 // The table is a part of the service's schema (Part), so only the service writes it. Sent
-// rows are deleted after Config.Retention.
+// rows are deleted after an hour.
 package outbox

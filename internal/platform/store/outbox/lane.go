@@ -36,10 +36,15 @@ func (r *Relay) newLanes() []*lane {
 	return lanes
 }
 
+func (l *lane) relays(m contract.Outgoing) bool {
+	return slices.Contains(l.subjects, m.Subject) != l.others
+}
+
 // run relays until ctx ends.
 func (l *lane) run(ctx context.Context) {
 	for range l.notify.Every(ctx, actor.Never) {
 		if _, err := l.flush(ctx); err != nil && ctx.Err() == nil {
+			l.left.Notify()
 			l.log.Warn("publishing the outbox failed; retrying", telemetry.KeySchema, l.db.Schema(),
 				telemetry.KeyErr, err)
 		}
@@ -58,7 +63,7 @@ func (l *lane) flush(ctx context.Context) (int, error) {
 		after = rows[len(rows)-1].id
 		n, err := l.publish(ctx, rows)
 		sent += n
-		if err != nil || len(rows) < l.cfg.Batch {
+		if err != nil || len(rows) < l.batch {
 			return sent, err
 		}
 	}
@@ -71,7 +76,7 @@ type row struct {
 }
 
 func (l *lane) read(ctx context.Context, after int64) ([]row, error) {
-	return store.Query[row](ctx, l.db, statement("unsent"), after, l.subjects, l.cfg.Batch, l.others).
+	return store.Query[row](ctx, l.db, statement("unsent"), after, l.subjects, l.batch, l.others).
 		Into(func(r *row) []any { return []any{&r.id, &r.subject, &r.body} }).All()
 }
 
@@ -105,6 +110,7 @@ func (l *lane) publish(ctx context.Context, rows []row) (int, error) {
 		return 0, errs[0] // later rows would fail, too
 	}
 	if err := errors.Join(errs...); err != nil {
+		l.left.Notify()
 		l.log.Warn("outbox messages rejected; they stay", telemetry.KeySchema, l.db.Schema(),
 			"count", len(rows)-len(sent), telemetry.KeyErr, err)
 	}

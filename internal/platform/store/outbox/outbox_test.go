@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
@@ -63,9 +64,9 @@ func add(t *testing.T, db *store.DB, bodies ...string) {
 	}))
 }
 
-func relay(t *testing.T, db *store.DB, to outbox.Publisher, cfg outbox.Config) *outbox.Relay {
+func relay(t *testing.T, db *store.DB, to outbox.Publisher, repair time.Duration) *outbox.Relay {
 	t.Helper()
-	r, err := outbox.New(db, to, cfg, nil, prometheus.NewRegistry())
+	r, err := outbox.New(db, to, repair, nil, prometheus.NewRegistry())
 	require.NoError(t, err)
 	return r
 }
@@ -79,7 +80,7 @@ func TestRelay_PublishesInOrderOnce(t *testing.T) {
 	}
 	add(t, db, want...)
 	s := &stream{}
-	r := relay(t, db, s, outbox.Config{Batch: 10})
+	r := relay(t, db, s, time.Hour).InBatches(10)
 	n, err := r.Flush(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, 25, n)
@@ -95,10 +96,10 @@ func TestRelay_CountsPendingRows(t *testing.T) {
 	db := storetest.DB(t, schema)
 	registry := prometheus.NewPedanticRegistry()
 	s := &stream{reject: func(body string) bool { return body != "sent" }}
-	r, err := outbox.New(db, s, outbox.Config{Batch: 2}, nil, registry)
+	r, err := outbox.New(db, s, time.Hour, nil, registry)
 	require.NoError(t, err)
 	add(t, db, "a", "b", "c", "sent")
-	_, err = r.Flush(t.Context())
+	_, err = r.InBatches(2).Flush(t.Context())
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error)
@@ -120,7 +121,7 @@ func TestAddTx_RolledBack(t *testing.T) {
 	require.Error(t, store.InTx(t.Context(), db, func(tx pgx.Tx) error {
 		return errors.Join(outbox.AddTx(t.Context(), tx, contract.Outgoing{Subject: "a"}), errors.New("no"))
 	}))
-	n, err := relay(t, db, &stream{}, outbox.Config{}).Flush(t.Context())
+	n, err := relay(t, db, &stream{}, time.Hour).Flush(t.Context())
 	require.NoError(t, err)
 	require.Zero(t, n)
 }
@@ -130,7 +131,7 @@ func TestRelay_RejectedMessage(t *testing.T) {
 	db := storetest.DB(t, schema)
 	add(t, db, "a", "bad", "b", "c")
 	s := &stream{reject: func(b string) bool { return b == "bad" }}
-	r := relay(t, db, s, outbox.Config{Batch: 1})
+	r := relay(t, db, s, time.Hour).InBatches(1)
 	n, err := r.Flush(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, 3, n)
@@ -146,7 +147,7 @@ func TestRelay_StreamUnavailable(t *testing.T) {
 	db := storetest.DB(t, schema)
 	add(t, db, "a")
 	s := &stream{reject: func(string) bool { return true }, why: bus.Unavailable}
-	r := relay(t, db, s, outbox.Config{})
+	r := relay(t, db, s, time.Hour)
 	_, err := r.Flush(t.Context())
 	require.ErrorIs(t, err, bus.Unavailable)
 	s.reject = nil
@@ -185,7 +186,7 @@ func TestRelay_EventsDelayNoOtherLane(t *testing.T) {
 	put(proposal)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error)
-	r := relay(t, db, to, outbox.Config{})
+	r := relay(t, db, to, time.Hour)
 	go func() { ended <- r.Run(ctx) }()
 	require.Equal(t, "proposal", <-to.got)
 	put(atx)
@@ -202,7 +203,7 @@ func TestRelay_NotifyAndPoll(t *testing.T) {
 	t.Parallel()
 	db := storetest.DB(t, schema)
 	s := &stream{got: make(chan string, 8)}
-	r := relay(t, db, s, outbox.Config{Poll: 20e6})
+	r := relay(t, db, s, 20*time.Millisecond)
 	add(t, db, "before")
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error)
@@ -238,15 +239,15 @@ func TestRelay_CrashBeforeMark(t *testing.T) {
 	}
 
 	add(t, db, atx("a"), atx("b"))
-	lost := relay(t, db, crashing{conn, db}, outbox.Config{})
+	lost := relay(t, db, crashing{conn, db}, time.Hour)
 	n, err := lost.Flush(t.Context())
 	require.NoError(t, err)
 	require.Zero(t, n)
-	n, err = relay(t, db, conn, outbox.Config{}).Flush(t.Context())
+	n, err = relay(t, db, conn, time.Hour).Flush(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, 2, n)
 	add(t, db, atx("end"))
-	_, err = relay(t, db, conn, outbox.Config{}).Flush(t.Context())
+	_, err = relay(t, db, conn, time.Hour).Flush(t.Context())
 	require.NoError(t, err)
 
 	ctx, cancel := context.WithCancel(t.Context())
@@ -274,4 +275,19 @@ func (c crashing) Publish(ctx context.Context, messages []bus.StreamMessage) []e
 		errs[i] = errors.Join(errs[i], errors.New("crashed"))
 	}
 	return errs
+}
+
+func TestRelay_RetriesWithoutItsPoll(t *testing.T) {
+	t.Parallel()
+	db, tries := storetest.DB(t, schema), 0
+	s := &stream{got: make(chan string, 2), reject: func(string) bool { tries++; return tries == 2 }}
+	r := relay(t, db, s, time.Hour)
+	running, ctx := actor.NewGroup(t.Context())
+	defer running.Stop()
+	running.Go(func() error { return r.Run(ctx) })
+	for _, body := range []string{"first", "rejected once"} {
+		add(t, db, body)
+		r.NotifyOf(contract.Outgoing{Subject: "gossip.out.atx"})
+		require.Equal(t, body, <-s.got)
+	}
 }

@@ -25,19 +25,21 @@ const (
 // poll counts the pending rows until ctx ends, and notifies the lanes if there are any. So an empty
 // outbox costs one statement. If Postgres is unavailable, the last values stay.
 func (r *Relay) poll(ctx context.Context) {
-	for {
+	for range r.left.Every(ctx, r.repair) {
 		began := time.Now()
 		err := r.pending.count(ctx, r.db)
-		if err == nil && r.pending.rows.Load() > 0 {
+		if err == nil && r.pending.rows.Load() == 0 {
+			continue
+		}
+		if err == nil {
 			r.Notify()
 		}
-		pause := r.cfg.Poll
-		if r.pending.rows.Load() > int64(r.cfg.Batch) {
+		pause := min(retryPause, r.repair)
+		if r.pending.rows.Load() > int64(r.batch) {
 			pause = min(max(pause, pollShare*time.Since(began)), maxPause)
 		}
-		if actor.Sleep(ctx, pause) != nil {
-			return
-		}
+		_ = actor.Sleep(ctx, pause) // the loop checks ctx
+		r.left.Notify()
 	}
 }
 

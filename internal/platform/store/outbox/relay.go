@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -22,23 +24,21 @@ type Publisher interface {
 	Publish(ctx context.Context, messages []bus.StreamMessage) []error
 }
 
-// Config of a relay. Zero values are the defaults.
-type Config struct {
-	// Poll is the interval between checks for rows that no Notify announced; default 2 s.
-	Poll time.Duration
-	// Batch is how many rows are published at a time; default 256.
-	Batch int
-	// Retention is how long sent rows are stored; default 1 h.
-	Retention time.Duration
-}
+// Sent rows are stored for retention. Rows that were not sent are tried again after retryPause.
+const retention, retryPause = time.Hour, 2 * time.Second
 
 // Relay publishes the outbox of one service.
 type Relay struct {
 	db    *store.DB
 	to    Publisher
-	cfg   Config
 	log   *slog.Logger
 	lanes []*lane
+	// batch is how many rows are published at a time.
+	batch int
+	// repair is the interval of checks for rows that no Notify announced.
+	repair time.Duration
+	// left is notified when a lane may have left rows.
+	left actor.Signal
 
 	published prometheus.Counter
 	failed    prometheus.Counter
@@ -46,20 +46,13 @@ type Relay struct {
 }
 
 // New returns a relay for the schema that db writes. log and registry may be nil.
-func New(db *store.DB, to Publisher, cfg Config, log *slog.Logger, registry prometheus.Registerer) (*Relay, error) {
-	if cfg.Poll <= 0 {
-		cfg.Poll = 2 * time.Second
-	}
-	if cfg.Batch <= 0 {
-		cfg.Batch = 256
-	}
-	if cfg.Retention <= 0 {
-		cfg.Retention = time.Hour
-	}
+func New(
+	db *store.DB, to Publisher, repair time.Duration, log *slog.Logger, registry prometheus.Registerer,
+) (*Relay, error) {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	r := &Relay{db: db, to: to, cfg: cfg, log: log}
+	r := &Relay{db: db, to: to, batch: 256, repair: repair, log: log}
 	r.lanes = r.newLanes()
 	return r, r.register(registry)
 }
@@ -99,6 +92,15 @@ func (r *Relay) Notify() {
 	}
 }
 
+// NotifyOf is Notify for a caller that knows the messages. It saves the other lanes a statement.
+func (r *Relay) NotifyOf(messages ...contract.Outgoing) {
+	for _, l := range r.lanes {
+		if slices.ContainsFunc(messages, l.relays) {
+			l.notify.Notify()
+		}
+	}
+}
+
 // Run publishes rows until ctx ends. Errors of Postgres and NATS are logged and retried;
 // it does not return them.
 func (r *Relay) Run(ctx context.Context) error {
@@ -108,14 +110,12 @@ func (r *Relay) Run(ctx context.Context) error {
 		running.Spawn(func() { l.run(ctx) })
 	}
 	running.Spawn(func() { r.poll(ctx) })
-	for {
+	for range actor.Every(ctx, retention/10) {
 		if err := r.prune(ctx); err != nil && ctx.Err() == nil {
 			r.log.Warn("deleting sent outbox rows failed", telemetry.KeySchema, r.db.Schema(), telemetry.KeyErr, err)
 		}
-		if actor.Sleep(ctx, r.cfg.Retention/10) != nil {
-			return nil
-		}
 	}
+	return nil
 }
 
 // Flush publishes all pending rows and returns how many were published. A service calls it
@@ -135,6 +135,5 @@ func (r *Relay) Flush(ctx context.Context) (int, error) {
 }
 
 func (r *Relay) prune(ctx context.Context) error {
-	return store.Exec(ctx, r.db, statement("prune"),
-		r.cfg.Retention.Seconds())
+	return store.Exec(ctx, r.db, statement("prune"), retention.Seconds())
 }

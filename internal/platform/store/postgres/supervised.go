@@ -1,10 +1,13 @@
 package postgres
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
@@ -70,15 +73,16 @@ const refusals = 3
 
 // watch returns an error when the server has exited. It stops a server that refuses connections.
 func (s *Server) watch(ctx context.Context, interval time.Duration) (err error) {
-	probes := time.NewTicker(interval)
-	defer probes.Stop()
-	for refused := 0; refused < refusals; {
+	for n, refused := 1, 0; refused < refusals; n++ {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-s.done:
 			return fmt.Errorf("database exited unexpectedly: %w", s.Err())
-		case <-probes.C:
+		case <-time.After(actor.OnBeat(time.Now(), interval)):
+		}
+		if refused == 0 && n%probeShare != 0 && s.looksReady() {
+			continue
 		}
 		refused++
 		if err = s.probe(ctx, s.cfg.Database); !needsRestart(err) {
@@ -147,3 +151,12 @@ func full(err error) bool {
 
 // Stop ends the server; Supervise must have returned.
 func (s *Supervised) Stop(ctx context.Context) { s.current().Stop(ctx) }
+
+// probeShare is the number of checks for each probe of a server that looks ready, since a probe makes it fork.
+const probeShare = 10
+
+// looksReady reports whether the files of the server say that it accepts connections.
+func (s *Server) looksReady() bool {
+	status, _ := os.ReadFile(filepath.Join(s.layout.data, pidName))
+	return bytes.HasSuffix(bytes.TrimSpace(status), []byte("ready")) && !absent(filepath.Join(s.socket, socketName))
+}

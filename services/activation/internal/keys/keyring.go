@@ -40,7 +40,8 @@ type Deps struct {
 	Metrics  *metrics.Metrics
 	Now      func() time.Time
 	// Listed reports whether the node has the network's history with the present epoch, and receives its gossip.
-	Listed func() bool
+	Listed       func() bool
+	NotifyOutbox func()
 }
 
 // Keyring has the keys of the local identities, and signs for those whose leases its Holder has
@@ -72,7 +73,10 @@ func NewKeyring(cfg Config, deps Deps) (*Keyring, error) {
 		return nil, err
 	}
 	k.guard = guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Dir, DatabaseDir: cfg.DatabaseDir},
-		guard.Deps{DB: deps.DB, Terms: k.leases, Log: deps.Log, Metrics: deps.Metrics, Now: deps.Now})
+		guard.Deps{
+			DB: deps.DB, Terms: k.leases, Log: deps.Log, Metrics: deps.Metrics, Now: deps.Now,
+			NotifyOutbox: deps.NotifyOutbox,
+		})
 	k.transfer = transfer.Transfer{DB: deps.DB, Guard: k.guard, Network: &cfg.Network, Keys: cfg.Dir}
 	return k, nil
 }

@@ -106,6 +106,7 @@ type Scheduler struct {
 // New returns a Scheduler; it does no I/O.
 func New(cfg Config, deps Deps) (*Scheduler, error) {
 	cfg.Tasks.Now, cfg.Tasks.Registration = deps.Clock.Now, cfg.registration
+	cfg.Tasks.NotifyOutbox = deps.NotifyOutbox
 	queue, err := tasks.New(deps.DB, deps.Bus, deps.Posts.Verifier, cfg.Tasks, deps.Log, deps.Registry)
 	if err != nil {
 		return nil, err

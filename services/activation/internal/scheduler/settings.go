@@ -53,7 +53,11 @@ func (s *Scheduler) restoreSettings(ctx context.Context) error {
 
 // followSettings applies the stored settings, which another process may have written, until ctx ends.
 func (s *Scheduler) followSettings(ctx context.Context) error {
-	for actor.Sleep(ctx, s.cfg.SettingsInterval) == nil {
+	interval := s.cfg.SettingsInterval
+	if s.cfg.Exclusive {
+		interval = contract.RepairInterval(s.cfg.Network.LayerDuration)
+	}
+	for range actor.Every(ctx, interval) {
 		if err := s.applySettings(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("updating smeshing settings failed; retrying", "err", err)
 		}

@@ -72,11 +72,12 @@ func (c *Console) endedSessions(ctx context.Context) *activation.EndedSessions {
 
 // followEndedSessions renews the copy until ctx ends.
 func (c *Console) followEndedSessions(ctx context.Context) {
-	for {
+	interval := endedInterval
+	if c.Config.Auth != AuthSession { // sessions end at the console that began them, or there are none
+		interval = contract.RepairInterval(c.Node.Network.LayerDuration)
+	}
+	for range actor.Every(ctx, interval) {
 		c.endedSessions(ctx)
-		if actor.Sleep(ctx, endedInterval) != nil {
-			return
-		}
 	}
 }
 
@@ -87,5 +88,6 @@ func (c *Console) endSession(ctx context.Context, s session) error {
 	_, err := bus.Request(ctx, c.Node.Bus, contract.EndSession(), contract.EndSessionRequest{
 		Session: s.id, Operator: s.role == operator, Expires: s.expires,
 	})
+	c.endedSessions(ctx)
 	return err
 }

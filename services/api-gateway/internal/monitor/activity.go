@@ -35,7 +35,7 @@ func (v *Inventory) observe() activity {
 	for i := range f.tasks {
 		t := &f.tasks[i]
 		// A worker between two tasks is busy, too.
-		runs := f.stateOf(t) == running || t.Ended != nil && f.now.Sub(*t.Ended) < workerTimeout
+		runs := f.stateOf(t) == running || t.Ended != nil && f.now.Sub(*t.Ended) < contract.WorkerTimeout
 		advances := t.Done > 0 && t.Advanced != nil && f.now.Sub(*t.Advanced) <= problems.ProgressWait
 		device := a.onDevice(t, t.Kind)
 		for _, s := range []scope{{kind: t.Kind}, {node: t.Node}, {worker: device.worker}, device} {

@@ -23,7 +23,7 @@ type diskState struct {
 func (f *facts) unitBytes() uint64 { return f.labels(1) * post.LabelSize }
 
 // served reports whether the worker of a disk is running.
-func (f *facts) served(d *activation.Disk) bool { return f.now.Sub(d.Seen) <= workerTimeout }
+func (f *facts) served(d *activation.Disk) bool { return f.now.Sub(d.Seen) <= contract.WorkerTimeout }
 
 func (v *Inventory) describeDisks() {
 	f := v.facts

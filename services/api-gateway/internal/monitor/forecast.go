@@ -76,7 +76,7 @@ func (f *facts) nextProof(s *activation.IdentityStep, t *activation.Task) outloo
 	}
 	if t != nil && s.Step == activation.StepProve {
 		id.Task, id.Read = t.ID, min(float64(t.Done), float64(s.Units)*float64(f.unitBytes()))
-		if t.Advanced != nil && f.now.Sub(*t.Advanced) < workerTimeout { // others wait for their turn
+		if t.Advanced != nil && f.now.Sub(*t.Advanced) < contract.WorkerTimeout { // others wait for their turn
 			id.Speed = t.PerSecond
 		}
 	}

@@ -3,6 +3,7 @@ package monitor
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -84,28 +86,39 @@ func (m *Monitor) Run(ctx context.Context) error {
 	if err := m.reports.subscribe(ctx, m.node); err != nil {
 		return err
 	}
-	idleFactor := min(max(int(m.node.Network.LayerDuration/2/interval), 1), maxIdleFactor)
-	for factor := 1; ; {
+	layer := m.node.Network.LayerDuration
+	idleFactor := min(max(int(layer/2/interval), 1), maxIdleFactor)
+	for factor, rest := 1, time.Duration(0); ; {
 		next := time.Now().Add(interval)
-		if m.refresh(ctx, factor).starting > 0 {
+		s := m.refresh(ctx, factor, rest)
+		if s.starting > 0 {
 			m.used.Notify()
+		}
+		// A problem must not become due by old facts, so the monitor rests only while none waits for that.
+		if rest = 0; !slices.ContainsFunc(s.Alerts, func(a Alert) bool { return !a.Due }) {
+			rest = contract.RepairInterval(layer) / 2
 		}
 		_ = actor.Sleep(ctx, time.Until(next)) // select checks ctx
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-m.used.C():
-			factor = 1
-		case <-time.After(time.Duration(idleFactor-1) * interval):
+			factor, rest = 1, 0
+		case <-time.After(max(time.Duration(idleFactor)*interval, min(rest, layer)) - interval):
 			factor = idleFactor
 		}
 	}
 }
 
-// Current returns the last snapshot. It waits only for the first one, and for the first after a service has started.
+// Current returns the last snapshot. It waits only for the first one, and for the first after a service has started or
+// the monitor has rested.
 func (m *Monitor) Current(ctx context.Context) *Snapshot {
 	m.used.Notify()
-	return m.last(ctx)
+	s := m.last(ctx)
+	if m.node.Now().Sub(s.Status.Time.AsTime()) > maxIdleFactor*interval {
+		return m.next(ctx, s)
+	}
+	return s
 }
 
 // Last returns the last snapshot, or nil. It neither waits nor shortens the interval.
@@ -149,7 +162,7 @@ func (m *Monitor) next(ctx context.Context, last *Snapshot) *Snapshot {
 
 // Fresh reads a snapshot. It continues if the caller leaves, which is no failure of a service.
 func (m *Monitor) Fresh(ctx context.Context) *Snapshot {
-	return m.refresh(context.WithoutCancel(ctx), 0)
+	return m.refresh(context.WithoutCancel(ctx), 0, 0)
 }
 
 // Recent is Fresh for calls that only read. With many identities it is Current, since reading them takes many times as
@@ -170,15 +183,15 @@ func (m *Monitor) actedSince(ctx context.Context, s *Snapshot) bool {
 	return err != nil || actions != s.facts.actions
 }
 
-// refresh reads the status, and the parts that are older than their intervals times a factor.
-func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
+// refresh reads the status, and the parts that are older than their intervals times a factor, and than rest.
+func (m *Monitor) refresh(ctx context.Context, factor int, rest time.Duration) *Snapshot {
 	m.reading.Lock()
 	defer m.reading.Unlock()
 	m.vitals.starting = m.starting() // first: a service that is not among them has its rows
 	m.vitals.read(ctx, m.node)
 	if m.vitals.database == nil {
 		m.vitals.database = errors.Join(m.vitals.readBalance(ctx, m.node.DB), m.vitals.readATXs(ctx, m.node),
-			m.readParts(ctx, factor))
+			m.readParts(ctx, factor, rest))
 	}
 	s := &Snapshot{Inventory: m.inventory, replaced: make(chan struct{}), starting: len(m.vitals.starting)}
 	s.Status, s.Alerts = m.status(m.node.Now())
@@ -191,12 +204,12 @@ func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
 	return s
 }
 
-func (m *Monitor) readParts(ctx context.Context, factor int) error {
+func (m *Monitor) readParts(ctx context.Context, factor int, rest time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	identities := len(m.inventory.identities)
 	due := func(last time.Time, least, each time.Duration) bool {
-		return time.Since(last) >= time.Duration(factor)*(least+time.Duration(identities)*each)-interval/2
+		return time.Since(last) >= max(time.Duration(factor)*(least+time.Duration(identities)*each), rest)-interval/2
 	}
 	newEpoch := m.calendar.EpochAt(m.node.Now()) != m.earnings.epoch
 	if !newEpoch && !due(m.inventoryAt, interval, inventoryPause) {

@@ -32,8 +32,6 @@ const (
 	vitalsTimeout = 3 * time.Second
 	// leaseGrace lets a standby take over without a report.
 	leaseGrace = 3 * time.Second
-	// workerTimeout is the age of its report from which on a worker is lost.
-	workerTimeout = 4 * contract.WorkerReportInterval
 )
 
 // vitals are the last values that could be read, and the errors of the last attempt.
@@ -165,7 +163,7 @@ func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 		add(contract.PoetService, within(signs.PoET, leaseGrace), signs.PoET, "The node's PoET works on no round.")
 	}
 	if signs.Worker != nil || v.starting[contract.PostWorkerService] != "" {
-		add(contract.PostWorkerService, within(signs.Worker, workerTimeout), signs.Worker,
+		add(contract.PostWorkerService, within(signs.Worker, contract.WorkerTimeout), signs.Worker,
 			"No PoST data and no proofs are made.")
 	}
 	return out

@@ -74,7 +74,7 @@ func (v *Inventory) planWork() {
 // k2powWork returns nil if k2pow workers would get no task.
 func (f *facts) k2powWork() *pb.K2PowWork {
 	if !slices.ContainsFunc(f.workers, func(w activation.Worker) bool {
-		return w.Delegates && f.now.Sub(w.Seen) <= workerTimeout
+		return w.Delegates && f.now.Sub(w.Seen) <= contract.WorkerTimeout
 	}) {
 		return nil
 	}
@@ -141,7 +141,7 @@ func (f *facts) stateOf(t *activation.Task) string {
 		return "cancelled"
 	case t.State == contract.TaskRefused:
 		return "failed"
-	case t.Heartbeat != nil && f.now.Sub(*t.Heartbeat) < workerTimeout:
+	case t.Heartbeat != nil && f.now.Sub(*t.Heartbeat) < contract.WorkerTimeout:
 		return running
 	}
 	return waiting
@@ -149,7 +149,7 @@ func (f *facts) stateOf(t *activation.Task) string {
 
 func (v *Inventory) worker(w *activation.Worker) *pb.Worker {
 	out := &pb.Worker{Name: w.Name, Place: workerName(w.Place), Devices: w.Devices, Temperatures: w.Temperatures}
-	if v.facts.now.Sub(w.Seen) > workerTimeout {
+	if v.facts.now.Sub(w.Seen) > contract.WorkerTimeout {
 		out.UnavailableSince, out.Temperatures = timestamppb.New(w.Seen), nil
 	}
 	for _, t := range v.queue {

@@ -236,7 +236,7 @@ func (w *world) start() {
 	w.db = storetest.Open(w.t, w.url, "consensus")
 	conn := w.connect(contract.ConsensusService)
 	log, now := slog.New(slog.DiscardHandler), func() time.Time { return time.Unix(0, w.now.Load()) }
-	tables := db.Postgres(w.db, nil, func() {})
+	tables := db.Postgres(w.db, nil, func(...contract.Outgoing) {})
 	var err error
 	w.engine, err = engine.Open(w.t.Context(), w.params, engine.Deps{
 		DB: tables, Bus: conn, Log: log, Now: now, Costs: engine.NewCosts(prometheus.NewRegistry()),

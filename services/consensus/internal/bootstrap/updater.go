@@ -51,7 +51,9 @@ type Updater struct {
 	// patience is how long a poll waits for a job before it begins the next one beside it. Documents are
 	// usually read one after the other, because each needs hundreds of MB.
 	patience time.Duration
-	working  actor.Group
+	// pruned is the epoch before which documents were deleted last.
+	pruned  wire.EpochID
+	working actor.Group
 	// jobs has the results of the jobs that a poll has left running, by name.
 	jobs map[string]chan error
 	// lacking has, by epoch, what the last pass over a set could not fetch. Only the job for ATXs uses it.
@@ -128,11 +130,13 @@ func (u *Updater) Poll(ctx context.Context) error {
 		errs = append(errs, u.job(fmt.Sprint("epoch ", epoch), func() error { return u.update(ctx, epoch) }))
 	}
 	errs = append(errs, u.job("ATXs", func() error { u.fetch(ctx); return nil }))
-	if doubted {
+	if doubted || oldest == u.pruned {
 		return errors.Join(errs...)
 	}
-	errs = append(errs, u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.DeleteDocuments(ctx, oldest) }))
-	return errors.Join(errs...)
+	if err = u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.DeleteDocuments(ctx, oldest) }); err == nil {
+		u.pruned = oldest
+	}
+	return errors.Join(append(errs, err)...)
 }
 
 // job starts work, unless that of an earlier poll has not been reported. A later poll returns the error of work that

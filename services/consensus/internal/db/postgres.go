@@ -16,7 +16,7 @@ type Fence func(ctx context.Context, tx pgx.Tx) error
 
 // Postgres returns the tables in a database. A process without replicas needs no fence. notify is
 // called for new rows in the outbox; without it there is no outbox, and messages are dropped.
-func Postgres(pool *store.DB, fence Fence, notify func()) Tables {
+func Postgres(pool *store.DB, fence Fence, notify func(...contract.Outgoing)) Tables {
 	return &postgres{queries: queries{pool}, pool: pool, fence: fence, notify: notify}
 }
 
@@ -27,7 +27,7 @@ type postgres struct {
 	queries
 	pool   *store.DB
 	fence  Fence
-	notify func()
+	notify func(...contract.Outgoing)
 }
 
 // queries runs statements on a pool or in a transaction.
@@ -54,8 +54,8 @@ func (p *postgres) Write(ctx context.Context, f func(Queries) error) error {
 		}
 		return p.fence(ctx, tx)
 	})
-	if t.emitted { // also after an error: a commit may succeed without a reply
-		p.notify()
+	if len(t.emitted) > 0 { // also after an error: a commit may succeed without a reply
+		p.notify(t.emitted...)
 	}
 	return err
 }
@@ -63,8 +63,9 @@ func (p *postgres) Write(ctx context.Context, f func(Queries) error) error {
 // transaction is one of Write.
 type transaction struct {
 	queries
-	tx              pgx.Tx
-	outbox, emitted bool
+	tx      pgx.Tx
+	outbox  bool
+	emitted []contract.Outgoing
 }
 
 // Emit implements Queries.
@@ -72,6 +73,6 @@ func (t *transaction) Emit(ctx context.Context, messages ...contract.Outgoing) e
 	if !t.outbox || len(messages) == 0 {
 		return nil
 	}
-	t.emitted = true
+	t.emitted = append(t.emitted, messages...)
 	return outbox.AddTx(ctx, t.tx, messages...)
 }

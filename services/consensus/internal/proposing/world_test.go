@@ -87,7 +87,7 @@ func (w *world) activate(id wire.NodeID, target wire.EpochID, received time.Dura
 
 func (w *world) builder(standalone bool) *Builder {
 	return New(w.params, Deps{
-		DB: db.Postgres(w.db, nil, func() {}), Node: w, Signer: w,
+		DB: db.Postgres(w.db, nil, func(...contract.Outgoing) {}), Node: w, Signer: w,
 		Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry()),
 		Now: func() time.Time { return w.now }, Standalone: standalone,
 		Preparing: prometheus.ObserverFunc(func(float64) {}),

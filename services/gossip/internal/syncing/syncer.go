@@ -213,7 +213,9 @@ func (s *Syncer) Run(ctx context.Context) error {
 }
 
 // tick is the interval in which conditions without a notification are checked.
-func (s *Syncer) tick() time.Duration { return min(s.cfg.Network.LayerDuration/16, time.Second) }
+func (s *Syncer) tick() time.Duration {
+	return actor.OnBeat(time.Now(), min(s.cfg.Network.LayerDuration/15, time.Second))
+}
 
 // watch ends the node's participation when it falls behind or has had no peers for a layer, also while a run waits.
 func (s *Syncer) watch(ctx context.Context) {

@@ -94,22 +94,23 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 			w.log.Warn("work on round interrupted", "err", err)
 		}
 	}()
-	for opened := int64(-1); ; {
+	for opened, idle := int64(-1), false; ; {
 		now := w.now()
 		open, paused := w.cfg.Schedule.OpenRound(now), w.cfg.Paused()
 		if !paused && opened != int64(open) {
 			if err := db.Advance(ctx, w.db, term, open); err != nil {
 				return err
 			}
-			opened = int64(open)
+			opened, idle = int64(open), false
 			w.log.Info("round opened", "round", open)
 		}
-		if !paused && busy == nil {
+		if !paused && busy == nil && !idle { // work appears only when a round closes
 			next, err := w.next(ctx, term, now)
 			if err != nil {
 				return err
 			}
-			if w.unproved.Store(next); next != nil {
+			w.unproved.Store(next)
+			if idle = next == nil; !idle {
 				busy = w.start(ctx, rounds, term, *next)
 			}
 		}

@@ -114,6 +114,9 @@ func (g *Guard) report(c *change) {
 			log.Error("identity halted: another node signs with its key", telemetry.KeySmesher, e.id)
 		}
 	}
+	if entered[signing.OtherSigner] > 0 && g.deps.NotifyOutbox != nil {
+		g.deps.NotifyOutbox()
+	}
 	for stale, n := range repaired {
 		m.Repairs.WithLabelValues(stale).Add(float64(n))
 		log.Warn("signing records repaired from their other copy", "repaired", stale, "identities", n)

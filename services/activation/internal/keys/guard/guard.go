@@ -45,6 +45,8 @@ type Deps struct {
 	Log     *slog.Logger
 	Metrics *metrics.Metrics
 	Now     func() time.Time
+	// NotifyOutbox is optional.
+	NotifyOutbox func()
 }
 
 // Guard signs for the identities whose keys it has. It is safe for concurrent use.

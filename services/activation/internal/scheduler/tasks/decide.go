@@ -39,7 +39,9 @@ func (q *Queue) revise(ctx context.Context, change func(*revision) error) ([]*in
 	if err != nil {
 		return nil, err
 	}
-	q.logTroubles(r.troubles)
+	if q.logTroubles(r.troubles); len(r.troubles) > 0 && q.cfg.NotifyOutbox != nil {
+		q.cfg.NotifyOutbox()
+	}
 	for _, p := range r.changed {
 		if was := p.Holding.Location; p.Change != "" || was.Disk != "" && !was.Covers(p.Location) {
 			q.log.Info("plan for PoST data changed", "smesher", p.Holding.Node, "place", p.Place, "dir", p.Dir,
@@ -48,7 +50,9 @@ func (q *Queue) revise(ctx context.Context, change func(*revision) error) ([]*in
 	}
 	if len(r.changed) > 0 {
 		q.notifyWaiters()
-		for _, kind := range []contract.TaskKind{contract.PostInit, contract.PostProve, contract.PostRepair} {
+		for _, kind := range []contract.TaskKind{
+			contract.PostInit, contract.PostProve, contract.PostRepair, contract.PostCheck, contract.PostDelete,
+		} {
 			q.notifyWorkers(kind)
 		}
 	}

@@ -24,7 +24,7 @@ import (
 // Config of a queue. Zero values take the defaults.
 type Config struct {
 	// WorkerTimeout is how long a worker may send no heartbeat before others may take its tasks;
-	// default 15 s.
+	// default contract.WorkerTimeout.
 	WorkerTimeout time.Duration
 	// Retention is how long ended tasks are stored after their deadline; default 24 h.
 	Retention time.Duration
@@ -40,6 +40,8 @@ type Config struct {
 	Registration func(context.Context, store.Querier, wire.NodeID) (time.Time, error)
 	// Paused, if set, reports whether the clock is wrong, so that no task may be ended or deleted for its age.
 	Paused func() bool
+	// NotifyOutbox is optional.
+	NotifyOutbox func()
 }
 
 func (c *Config) setDefaults() {
@@ -48,7 +50,7 @@ func (c *Config) setDefaults() {
 			*v = def
 		}
 	}
-	or(&c.WorkerTimeout, 15*time.Second)
+	or(&c.WorkerTimeout, contract.WorkerTimeout)
 	or(&c.Retention, 24*time.Hour)
 	or(&c.Poll, time.Second)
 	or(&c.Epoch, 14*24*time.Hour)
