@@ -19,6 +19,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
@@ -26,6 +27,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/api-gateway/gatewaytest"
 )
 
 // farm is a gateway on the rows of testdata/farm.sql and the API's seed. Gossip and activation have
@@ -54,11 +56,11 @@ func newFarm(t testing.TB, database string, epochs, rewardsEach int) *farm {
 		"{rewards}", fmt.Sprint(rewardsEach))
 	f.exec("VACUUM ANALYZE")
 
-	cfg := apigateway.DefaultConfig()
+	cfg := gatewaytest.Config()
 	cfg.Network = network.Mainnet()
 	cfg.Network.Genesis.Time = time.Now().Add(-farmLayer * cfg.Network.LayerDuration)
 	cfg.PublicListener, cfg.PrivateListener, cfg.PrivateAuth = "", "127.0.0.1:0", apigateway.AuthNone
-	cfg.Console = apigateway.ConsoleConfig{
+	cfg.Console = settings.Console{
 		Listener: "127.0.0.1:0", Auth: "local", OperatorTokenFile: filepath.Join(t.TempDir(), "private-api.token"),
 	}
 	require.NoError(t, os.WriteFile(cfg.Console.OperatorTokenFile, []byte(farmToken), 0o600))

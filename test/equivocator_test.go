@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/app/tools/testnet"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -39,7 +40,7 @@ func newEquivocator(t *testing.T, p *testnet.Plan) *equivocator {
 	params := network.Fastnet()
 	params.Genesis.Time = p.Genesis
 	params.LayersPerEpoch = harness.QuickPerEpoch
-	cfg := p2p.DefaultConfig(params)
+	cfg := p2p.Config(config.Defaults().Host(params))
 	cfg.Dir, cfg.Listen = t.TempDir(), []string{"/ip4/127.0.0.1/tcp/0"}
 	cfg.PrivateNetwork, cfg.DisableNATPort, cfg.DisableDHT = true, true, true
 	for _, n := range p.Nodes {

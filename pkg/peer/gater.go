@@ -6,12 +6,6 @@ import (
 	"strings"
 )
 
-// Gate limits of spec 08 §2.6.
-const (
-	DefaultInboundFraction  = 0.8
-	DefaultOutboundFraction = 1.1
-)
-
 // ConnectionLimits are the numbers of connected peers up to which connections are accepted or
 // dialled.
 type ConnectionLimits struct{ Accept, Dial int }
@@ -27,17 +21,6 @@ func (l ConnectionLimits) MayAccept(connected int) bool { return connected <= l.
 // MayDial reports whether a peer may be dialled; direct peers always are.
 func (l ConnectionLimits) MayDial(connected int, direct bool) bool {
 	return direct || connected <= l.Dial
-}
-
-// DefaultBlocklist returns the networks that are not public.
-func DefaultBlocklist() (out []netip.Prefix) {
-	for _, network := range []string{
-		"127.0.0.0/8", "10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "169.254.0.0/16",
-		"::1/128", "fc00::/7", "fe80::/10",
-	} {
-		out = append(out, netip.MustParsePrefix(network))
-	}
-	return out
 }
 
 // Dialable reports whether the first ip4 or ip6 component of a multiaddress is outside of the

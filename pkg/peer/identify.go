@@ -9,16 +9,6 @@ const (
 	Hare4Protocol   = "hare4/full_exchange"
 )
 
-// Reachability is the host's reachability, detected or configured.
-type Reachability uint8
-
-// Reachabilities.
-const (
-	ReachabilityUnknown Reachability = iota
-	ReachabilityPublic
-	ReachabilityPrivate
-)
-
 // GossipProtocols returns the versions of gossipsub, in order of preference (spec 08 §4.1).
 func GossipProtocols() []string {
 	return []string{"/meshsub/1.2.0", "/meshsub/1.1.0", "/meshsub/1.0.0", "/floodsub/1.0.0"}

@@ -7,17 +7,12 @@ import (
 
 // TimeParams are the parameters of the time check (spec 08 §11.2).
 type TimeParams struct {
-	Interval        time.Duration // after a round with enough responses
-	RetryInterval   time.Duration // after one without
-	RoundTimeout    time.Duration
-	MaxOffset       time.Duration
-	MaxOffsetErrors int // consecutive errors after which the node stops
-	Required        int // minimum number of responses in a round
-}
-
-// DefaultTimeParams returns the defaults of go-spacemesh.
-func DefaultTimeParams() TimeParams {
-	return TimeParams{30 * time.Minute, 5 * time.Second, 5 * time.Second, 10 * time.Second, 10, 3}
+	Interval        time.Duration `mapstructure:"round-interval"`       // after a round with enough responses
+	RetryInterval   time.Duration `mapstructure:"round-retry-interval"` // after one without
+	RoundTimeout    time.Duration `mapstructure:"round-timeout"`
+	MaxOffset       time.Duration `mapstructure:"max-clock-offset"`
+	MaxOffsetErrors int           `mapstructure:"max-offset-errors"`  // consecutive errors after which the node stops
+	Required        int           `mapstructure:"required-responses"` // minimum number of responses in a round
 }
 
 // TimeRound collects the responses of one round. Times are in nanoseconds since 1970.

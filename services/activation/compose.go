@@ -7,14 +7,11 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/syncview"
-	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/services/activation/internal/keys"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 	"github.com/smeshery/smeshery/services/activation/internal/validator"
 )
 
@@ -28,17 +25,17 @@ func (s *Service) compose() error {
 	if err := s.viewGossip(); err != nil {
 		return err
 	}
-	if s.outbox, err = outbox.New(deps.DB, deps.Bus, cfg.othersInterval(), deps.Log, deps.Registry); err != nil {
+	if s.outbox, err = outbox.New(deps.DB, deps.Bus, othersInterval(cfg), deps.Log, deps.Registry); err != nil {
 		return err
 	}
-	s.keyring, err = keys.NewKeyring(cfg.keys(), keys.Deps{
+	s.keyring, err = keys.NewKeyring(cfg, keys.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry, Metrics: shared, Now: deps.Now,
 		Listed: s.listed, NotifyOutbox: s.outbox.Notify,
 	})
 	if err != nil {
 		return err
 	}
-	s.validator, err = validator.New(cfg.validator(), validator.Deps{
+	s.validator, err = validator.New(cfg, validator.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Metrics: shared, Now: deps.Now,
 		Keys: s.keyring, Listening: s.listening, NotifyOutbox: s.outbox.Notify,
 		Received: deps.Received, Pow: deps.Pow, Proving: deps.Proving,
@@ -46,13 +43,12 @@ func (s *Service) compose() error {
 	if err != nil {
 		return err
 	}
-	scheduling := cfg.scheduler()
-	scheduling.Tasks.Paused = func() bool { return s.gossip.Status().ClockOffset != 0 }
-	s.scheduler, err = scheduler.New(scheduling, scheduler.Deps{
+	s.scheduler, err = scheduler.New(cfg, scheduler.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry,
 		Clock: clock.Clock{Now: deps.Now, Timer: deps.Timer},
 		Keys:  s.keyring, Intake: s.validator.Intake(), Posts: s.validator.Posts(),
 		Synced: s.synced, Listed: s.listed, NotifyOutbox: s.outbox.Notify,
+		ClockWrong:   func() bool { return s.gossip.Status().ClockOffset != 0 },
 		ClockDoubted: func() bool { return s.gossip.Status().ClockDoubted },
 	})
 	if err != nil {
@@ -75,48 +71,10 @@ func (s *Service) viewGossip() error {
 	}, func() float64 { return s.gossip.Offset().Seconds() }))
 }
 
-func (c *Config) keys() keys.Config {
-	return keys.Config{
-		Network: c.Network, Dir: c.Identities, Replica: c.Replica, ExclusiveID: c.ExclusiveID, LeaseTTL: c.LeaseTTL,
-		DatabaseDir: c.DatabaseDir, TransferSecret: c.TransferSecret,
-	}
-}
-
-func (c *Config) validator() validator.Config {
-	return validator.Config{
-		Network: c.Network, Seed: c.Seed, Workers: c.Workers, MinWorkers: c.MinWorkers, SkipPosts: c.SkipPosts,
-		GossipQueue: c.GossipQueue, SyncQueue: c.SyncQueue, Batch: c.Batch,
-	}
-}
-
-func (c *Config) scheduler() scheduler.Config {
-	s := &c.Smeshing
-	return scheduler.Config{
-		Network: c.Network, Replica: c.Replica, Exclusive: c.ExclusiveID != "", SettingsInterval: c.LeaseTTL / 5,
-		Off: s.Off, Coinbase: c.Coinbase, InitKeys: s.InitKeys, Units: s.Units, DataRoots: s.DataRoots,
-		RetryInterval: s.RetryInterval, KeysDir: c.Identities,
-		Schedules: c.Schedules,
-		PoETs: poets.Config{
-			RequestTimeout: c.Network.Poet.RequestTimeout,
-			InfoTTL:        s.InfoTTL, PowParamsTTL: s.PowParamsTTL, MaxRetries: s.MaxRetries, RetryDelay: s.RetryDelay,
-			Certifier: poetclient.CertifierConfig{
-				MaxRetries: s.CertifierRetries, RetryDelay: s.CertifierRetryDelay,
-				MaxRetryDelay: s.CertifierMaxRetryDelay,
-			},
-			Registrations: s.Registrations, PowWorkers: int64(s.PowWorkers),
-		},
-		Tasks: tasks.Config{
-			WorkerTimeout: c.WorkerTimeout, CheckInterval: s.CheckInterval,
-			Epoch: c.Network.LayerDuration * time.Duration(c.Network.LayersPerEpoch),
-		},
-		PostServices: c.PostServices,
-	}
-}
-
 // othersInterval is how often to look for rows in the outbox that another replica has left.
-func (c *Config) othersInterval() time.Duration {
+func othersInterval(c *Config) time.Duration {
 	if c.ExclusiveID != "" {
 		return contract.RepairInterval(c.Network.LayerDuration)
 	}
-	return c.LeaseTTL / 2
+	return c.TTL() / 2
 }

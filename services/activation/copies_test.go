@@ -48,7 +48,7 @@ func TestSmeshingOff_HoldsBackALocalKeyThatArrivesLater(t *testing.T) {
 	replica := func(name, url string) *world {
 		return start(t, network.Fastnet(), func(s *setup) {
 			s.url, s.config.Replica, s.config.Identities = url, name, t.TempDir()
-			s.config.Smeshing.Off, s.config.Smeshing.InitKeys = true, noInitKeys
+			s.config.Off, s.config.InitKeys = true, noInitKeys
 		})
 	}
 	smeshing := func(w *world, set *bool) bool {

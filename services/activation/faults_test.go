@@ -119,7 +119,7 @@ func TestDeleteData_RefusalCreatesNoTask(t *testing.T) {
 	dir, keys := identities(t, 1)
 	w := start(t, network.Fastnet(), func(s *setup) {
 		s.config.Identities, s.config.Coinbase = dir, wire.Address{1}
-		s.config.Smeshing.InitKeys = keyfile.Patterns{keyfile.LocalName}
+		s.config.InitKeys = keyfile.Patterns{keyfile.LocalName}
 	})
 	remove := func(id wire.NodeID, smeshing *bool) error {
 		_, err := bus.Request(t.Context(), w.supervisor, contract.Smeshing(w.cfg.Replica),

@@ -51,7 +51,7 @@ func (w *world) startReplica(t testing.TB, holder string) (stop func()) {
 func TestReplicas_ShareIdentities(t *testing.T) {
 	dir, _ := identities(t, 20)
 	w := start(t, network.Fastnet(), func(s *setup) {
-		s.config.Identities, s.config.LeaseTTL, s.config.Smeshing.InitKeys = dir, time.Second, noInitKeys
+		s.config.Identities, s.config.LeaseTTL, s.config.InitKeys = dir, time.Second, noInitKeys
 	})
 	own := w.cfg.Replica
 	require.Equal(t, map[string]int{own: 20}, w.heldBy(t), "at once, as the only process")
@@ -72,7 +72,7 @@ func TestReplicas_ShareIdentities(t *testing.T) {
 func TestIdentities_AddExportImport(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), keyfile.Dir)
 	params := network.Fastnet()
-	w := start(t, params, func(s *setup) { s.config.Identities, s.config.Smeshing.InitKeys = dir, noInitKeys })
+	w := start(t, params, func(s *setup) { s.config.Identities, s.config.InitKeys = dir, noInitKeys })
 	holder := w.cfg.Replica
 	add := func(name string, create bool) (contract.IdentityReply, error) {
 		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(holder),
@@ -164,7 +164,7 @@ func (w *world) listen(t *testing.T, id wire.NodeID) {
 func TestSmeshing_StopAndCoinbase(t *testing.T) {
 	dir, _ := identities(t, 1)
 	w := start(t, network.Fastnet(), func(s *setup) {
-		s.config.Identities, s.config.Smeshing.InitKeys = dir, noInitKeys
+		s.config.Identities, s.config.InitKeys = dir, noInitKeys
 	})
 	ask := func(r contract.SmeshingRequest) contract.SmeshingReply {
 		reply, err := bus.Request(t.Context(), w.supervisor, contract.Smeshing(w.cfg.Replica), r)
@@ -185,7 +185,7 @@ func TestSettings_OutliveRestarts(t *testing.T) {
 	one, two, other := wire.Address{1}, wire.Address{2}, wire.Address{7}
 	run := func(coinbase wire.Address) *world {
 		return start(t, network.Fastnet(), func(s *setup) {
-			s.url, s.config.Identities, s.config.Coinbase, s.config.LeaseTTL, s.config.Smeshing.InitKeys =
+			s.url, s.config.Identities, s.config.Coinbase, s.config.LeaseTTL, s.config.InitKeys =
 				url, dir, coinbase, time.Second, noInitKeys
 		})
 	}
@@ -231,9 +231,9 @@ func TestSmeshingOff_HoldsBackLocalKeyOnly(t *testing.T) {
 	url := storetest.URL(t, Schema())
 	run := func() *world {
 		return start(t, network.Fastnet(), func(s *setup) {
-			s.url, s.config.Identities, s.config.LeaseTTL, s.config.Smeshing.InitKeys =
+			s.url, s.config.Identities, s.config.LeaseTTL, s.config.InitKeys =
 				url, dir, time.Second, noInitKeys
-			s.config.Smeshing.Off = true
+			s.config.Off = true
 		})
 	}
 	stopped := func(w *world) (names []string) {

@@ -29,7 +29,7 @@ func TestIdentityOptions_UnitsAndPlacement(t *testing.T) {
 	params := network.Fastnet()
 	params.Genesis.Time = time.Unix(1_700_000_000, 0)
 	w := start(t, params, func(s *setup) {
-		s.config.Identities, s.config.Smeshing.InitKeys = dir, keyfile.Patterns{keyfile.LocalName}
+		s.config.Identities, s.config.InitKeys = dir, keyfile.Patterns{keyfile.LocalName}
 	})
 	add := func(o contract.IdentityOptions) (contract.IdentityReply, error) {
 		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(w.cfg.Replica), contract.AddIdentityRequest{

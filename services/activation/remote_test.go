@@ -229,7 +229,7 @@ func TestPostServices_RestartsOfBothSides(t *testing.T) {
 		s.config.Identities, s.config.Coinbase, s.config.ExclusiveID = dir, wire.Address{1}, "one"
 		s.config.Schedules = schedule.Only(&n, poet.URL)
 		s.config.PostServices = PostServices{Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
-		s.config.Smeshing = Smeshing{InitKeys: keyfile.Patterns{keyfile.LocalName}}
+		s.config.InitKeys = keyfile.Patterns{keyfile.LocalName}
 	}}
 	for _, k := range keys {
 		f.services = append(f.services,

@@ -9,14 +9,6 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
-// Retention configures the deletion of the bodies of old ATXs. Validation needs only their derived columns, which stay.
-type Retention struct {
-	// Epochs is the number of target epochs, up to the current one, whose ATXs retain their bodies; 0 is all.
-	Epochs uint32
-	// Interval is the pause between two runs. It must be positive if Epochs is.
-	Interval time.Duration
-}
-
 // prune deletes bodies at once and then in intervals, until ctx ends. Replicas may do so at the same time.
 func (s *Service) prune(ctx context.Context) {
 	r, params := s.cfg.Retention, &s.cfg.Network

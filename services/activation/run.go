@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -75,7 +76,7 @@ func (s *Service) start(ctx context.Context) error {
 
 func (s *Service) drain(stop func(), group *actor.Group) (err error) {
 	s.lifecycle.Advance(telemetry.Draining)
-	ctx, cancel := context.WithTimeout(context.Background(), s.cfg.Drain)
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 	defer cancel()
 	s.deps.Bus.Drain(ctx)
 	stop()
@@ -102,3 +103,6 @@ func (s *Service) listening() bool {
 	status := s.gossip.Status()
 	return status.Synced || status.ATXSynced
 }
+
+// drainTimeout bounds how long a stop waits for accepted requests.
+const drainTimeout = 30 * time.Second

@@ -33,7 +33,7 @@ func TestSetSchedule_AsksThePoets(t *testing.T) {
 	dir, keys := identities(t, 1)
 	w := start(t, n, func(s *setup) {
 		s.clock, s.config.Identities, s.config.Schedules = clock, dir, set
-		s.config.Smeshing.InitKeys = keyfile.Patterns{keyfile.LocalName}
+		s.config.InitKeys = keyfile.Patterns{keyfile.LocalName}
 	})
 	const metric = "smeshery_activation_poet_mismatch"
 	require.Eventually(t, func() bool {

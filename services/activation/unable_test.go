@@ -27,7 +27,7 @@ func TestReplicas_OneThatCannotWorkLeavesItsIdentities(t *testing.T) {
 	replica := func(name, dir string) *world {
 		return start(t, network.Fastnet(), func(s *setup) {
 			s.url, s.config.Replica, s.config.Identities = url, name, dir
-			s.config.LeaseTTL, s.config.Smeshing.InitKeys = time.Second, noInitKeys
+			s.config.LeaseTTL, s.config.InitKeys = time.Second, noInitKeys
 		})
 	}
 	a := replica("a", dir)

@@ -73,7 +73,7 @@ func TestWitness_ATXOfAnotherNodeHalts(t *testing.T) {
 				s.config.Identities, s.config.Coinbase = dir, wire.Address{1}
 				s.config.Schedules = schedule.Only(&n, poet.URL)
 				s.config.PostServices = PostServices{Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
-				s.config.Smeshing = Smeshing{InitKeys: keyfile.Patterns{keyfile.LocalName}}
+				s.config.InitKeys = keyfile.Patterns{keyfile.LocalName}
 			}}
 			f.services = []*postService{
 				newPostService(t, keys[0].NodeID(), n.Genesis.GoldenATX(), atx.PostParams(&n), 3),

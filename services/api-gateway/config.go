@@ -4,14 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -20,10 +19,10 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/console"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/webhook"
 )
 
-// Config configures the gateway. Start from DefaultConfig: an empty address disables its
-// listener.
+// Config configures the gateway.
 type Config struct {
 	// Network has the parameters of the network; required.
 	Network network.Params
@@ -35,119 +34,29 @@ type Config struct {
 	Version string
 	Build   string
 
-	// Addresses, host:port (spec 09 §2.1).
-	PublicListener  string
-	PrivateListener string
-	PostListener    string
-	TLSListener     string
-	JSONListener    string
-
+	settings.API
+	settings.Gateway
+	// ConsoleAnyPort lets the console use a free port if its own is taken.
+	ConsoleAnyPort bool
 	// Socket is the path of a Unix socket with smeshery.v1, for the commands of this process's user; empty is none.
 	// Nothing else may be in its directory.
 	Socket string
-
-	// Names of services (spec 09 §2.1).
-	PublicServices  []string
-	PrivateServices []string
-	PostServices    []string
-	TLSServices     []string
-
-	// PEM files of the tls listener: clients must show a certificate of TLSCA.
-	TLSCA   string
-	TLSCert string
-	TLSKey  string
-
-	// PrivateAuth is how clients of the private listener authenticate: AuthToken,
-	// AuthMTLS or AuthNone.
-	PrivateAuth string
-	// PrivateCA is the authority of operators' certificates, for AuthMTLS; empty is
-	// TLSCA. The listener's own certificate is TLSCert.
-	PrivateCA string
-	// Token is the secret that clients send with AuthToken. They read it from the file
-	// TokenFile.
-	Token     string
-	TokenFile string
-
-	// CORSOrigins may call the JSON gateway from browsers; "*" is all.
-	CORSOrigins []string
-
-	ReceiveSize int
-	SendSize    int
-
+	// Token is the secret that clients send with AuthToken. They read it from the file TokenFile.
+	Token, TokenFile string
 	// ConnLimits limits the connections of each listener.
 	ConnLimits connlimit.Limits
-	// PublicReceiveSize is the limit of the public and JSON listeners, if it is lower
-	// than ReceiveSize.
-	PublicReceiveSize int
-	// Budget limits the calls of the public and JSON listeners together.
-	Budget Budget
-
-	// QueryTimeout is the longest duration of a unary call.
-	QueryTimeout time.Duration
-	// SmesherStreamInterval is how often SmesherService streams its status.
-	SmesherStreamInterval time.Duration
-
 	// Data is how this node creates PoST data, for SmesherService.PostSetupStatus.
 	Data contract.DataOptions
-
 	// CheckpointDir stores the checkpoints that operators request.
 	CheckpointDir string
-
-	// Console configures the operator's web page; it is off by default.
-	Console ConsoleConfig
-	// Webhook configures where problems are sent; it is off by default.
-	Webhook WebhookConfig
 }
 
-// ConsoleConfig configures the console's listener, and how its users authenticate.
-type ConsoleConfig = console.Config
+// queryTimeout is the longest duration of a unary call.
+const queryTimeout = 30 * time.Second
 
-// Budget limits all calls of all clients together. One client, which is an IP address or
-// a /64 of IPv6, gets no more of a resource than it leaves free for others.
-type Budget = budget.Limits
-
-// Default services of the listeners. The v2beta1 services are on the same listeners as
-// v2alpha1 (spec 09 §4).
-var (
-	defaultPublic = []string{
-		"global", "mesh", "transaction", "node", "activation",
-		"activation_v2alpha1", "reward_v2alpha1", "network_v2alpha1", "node_v2alpha1", "layer_v2alpha1",
-		"transaction_v2alpha1", "account_v2alpha1", "malfeasance_v2alpha1",
-		"activation_v2beta1", "reward_v2beta1", "network_v2beta1", "node_v2beta1", "layer_v2beta1",
-		"transaction_v2beta1", "account_v2beta1", "malfeasance_v2beta1",
-	}
-	defaultPrivate = []string{
-		"admin", "smesher", "debug", ownAPI,
-		"activation_stream_v2alpha1", "reward_stream_v2alpha1", "layer_stream_v2alpha1",
-		"transaction_stream_v2alpha1", "malfeasance_stream_v2alpha1",
-		"activation_stream_v2beta1", "reward_stream_v2beta1", "layer_stream_v2beta1",
-		"transaction_stream_v2beta1", "malfeasance_stream_v2beta1",
-	}
-	defaultPost = []string{"post", "postInfo"}
-)
-
-// DefaultConfig returns the defaults of spec 09 §2. The post listener is off, since the
-// activation service opens it.
-func DefaultConfig() Config {
-	limits := serve.DefaultLimits()
-	return Config{
-		PublicListener:        "0.0.0.0:9092",
-		PrivateListener:       "127.0.0.1:9093",
-		PrivateAuth:           AuthToken,
-		PublicServices:        append([]string(nil), defaultPublic...),
-		PrivateServices:       append([]string(nil), defaultPrivate...),
-		PostServices:          append([]string(nil), defaultPost...),
-		TLSServices:           append([]string(nil), defaultPost...),
-		CORSOrigins:           []string{""},
-		ReceiveSize:           limits.Receive,
-		SendSize:              limits.Send,
-		ConnLimits:            connlimit.DefaultLimits(),
-		PublicReceiveSize:     1 << 20,
-		Budget:                budget.DefaultLimits(),
-		QueryTimeout:          30 * time.Second,
-		SmesherStreamInterval: time.Second,
-		CheckpointDir:         filepath.Join(os.TempDir(), "smeshery-checkpoints"),
-	}
+// Pages returns the configuration of the console.
+func (c *Config) Pages() *console.Config {
+	return &console.Config{Console: c.Console, AnyPort: c.ConsoleAnyPort}
 }
 
 // Deps are the dependencies of the gateway.
@@ -192,8 +101,7 @@ func (d *Deps) setDefaults() error {
 }
 
 func (c *Config) limits(listener string) serve.Limits {
-	l := serve.DefaultLimits()
-	l.Receive, l.Send = c.ReceiveSize, c.SendSize
+	l := serve.Limits{Receive: c.ReceiveSize, Send: c.SendSize}
 	if listener == serve.Public {
 		l.Receive = min(l.Receive, c.PublicReceiveSize)
 	}
@@ -202,23 +110,17 @@ func (c *Config) limits(listener string) serve.Limits {
 
 // Validate returns all problems.
 func (c *Config) Validate() error {
-	var errs []error
-	if err := errors.Join(c.limits(serve.Public).Validate(), c.Budget.Validate()); err != nil {
-		errs = append(errs, err)
-	}
-	if err := c.ConnLimits.Validate(); err != nil {
-		errs = append(errs, err)
-	}
-	if c.QueryTimeout <= 0 || c.SmesherStreamInterval <= 0 {
+	errs := []error{c.limits(serve.Public).Validate(), budget.Limits(c.Budget).Validate(), c.ConnLimits.Validate()}
+	if c.SmesherStreamInterval <= 0 {
 		errs = append(errs, errors.New("timeouts and intervals must be positive"))
 	}
-	if c.TLSListener != "" && (c.TLSCA == "" || c.TLSCert == "" || c.TLSKey == "") {
+	if c.TLSListener != "" && (c.TLSCACert == "" || c.TLSCert == "" || c.TLSKey == "") {
 		errs = append(errs, errors.New("the tls listener needs grpc-tls-ca-cert, grpc-tls-cert and grpc-tls-key"))
 	}
 	if c.JSONListener != "" && len(c.PublicServices) == 0 {
 		errs = append(errs, errors.New("start json server without public services"))
 	}
 	errs = append(errs, c.validatePrivate()...)
-	errs = append(errs, c.Console.Validate(), c.Webhook.Validate())
+	errs = append(errs, c.Pages().Validate(), (*webhook.Config)(&c.Webhook).Validate())
 	return errors.Join(errs...)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -21,7 +22,7 @@ import (
 
 // replica starts a console with sessions, whose visitor sends only the cookies that it is given.
 func replica(t *testing.T, g *gateway) *visitor {
-	v := visit(t, g, apigateway.ConsoleConfig{Auth: "session"})
+	v := visit(t, g, settings.Console{Auth: "session"})
 	v.client.Jar, v.client.Timeout = nil, timeout
 	return v
 }

@@ -21,12 +21,14 @@ import (
 	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/api-gateway/gatewaytest"
 )
 
 const (
@@ -42,7 +44,7 @@ type visitor struct {
 	client *http.Client
 }
 
-func visit(t testing.TB, g *gateway, c apigateway.ConsoleConfig) *visitor {
+func visit(t testing.TB, g *gateway, c settings.Console) *visitor {
 	dir := t.TempDir()
 	c.Listener, c.OperatorTokenFile, c.ViewerTokenFile = cmp.Or(c.Listener, "127.0.0.1:0"), filepath.Join(dir, "o"),
 		filepath.Join(dir, "v")
@@ -52,7 +54,9 @@ func visit(t testing.TB, g *gateway, c apigateway.ConsoleConfig) *visitor {
 		g = &gateway{World: seedtest.Start(t)}
 	}
 	jar, _ := cookiejar.New(nil)
-	return &visitor{t, g.another(t, func(cfg *apigateway.Config) { cfg.Console = c }), &http.Client{
+	return &visitor{t, g.another(t, func(cfg *apigateway.Config) {
+		cfg.Console, cfg.ConsoleAnyPort = c, true
+	}), &http.Client{
 		Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
 }
@@ -89,7 +93,7 @@ const unaudited = "nothing was done, because activation did not write the audit"
 
 func TestConsole_Sessions(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "session"})
+	v := visit(t, nil, settings.Console{Auth: "session"})
 	for _, line := range []string{
 		"GET /", "GET /identities.csv", "GET /search?q=1", "GET /unknown", "POST /actions/stop",
 		"POST /login token=wrong", "POST /login",
@@ -121,7 +125,7 @@ func TestConsole_Sessions(t *testing.T) {
 
 func TestConsole_Proxy(t *testing.T) {
 	t.Parallel()
-	c := apigateway.ConsoleConfig{
+	c := settings.Console{
 		Auth: "proxy", Proxies: []string{"127.0.0.0/8"}, UserHeader: "User",
 		GroupsHeader: "Groups", Operators: []string{"ada", "group:ops"},
 	}
@@ -139,17 +143,17 @@ func TestConsole_Proxy(t *testing.T) {
 
 func TestConsole_Local(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "local"})
 	v.expect(200, "Sign in", "GET /", "Host", "localhost:1")
 	v.expect(403, "as localhost", "GET /", "Host", "rebound.example")
 	v.expect(403, "actions need the operator", "POST /actions/stop")
 	taken := v.service.Addr(apigateway.Console).String()
-	visit(t, v.gateway, apigateway.ConsoleConfig{Auth: "local", Listener: taken, AnyPort: true}).expect(200,
+	visit(t, v.gateway, settings.Console{Auth: "local", Listener: taken}).expect(200,
 		"Overview", "GET /")
 }
 
 func TestConsole_RefusesToBeOpen(t *testing.T) {
-	for expected, c := range map[string]apigateway.ConsoleConfig{
+	for expected, c := range map[string]settings.Console{
 		"everyone who reaches :80":        {Listener: ":80", Auth: "local"},
 		"everyone who reaches 0.0.0.0:80": {Listener: "0.0.0.0:80", Auth: "local"},
 		`not "none"`:                      {Listener: ":80", Auth: "none"},
@@ -158,18 +162,18 @@ func TestConsole_RefusesToBeOpen(t *testing.T) {
 			Listener: ":80", Auth: "proxy", UserHeader: "User", Proxies: []string{"proxy"},
 		},
 	} {
-		cfg := apigateway.DefaultConfig()
+		cfg := gatewaytest.Config()
 		cfg.Console = c
 		require.ErrorContains(t, cfg.Validate(), expected)
 	}
-	cfg := apigateway.DefaultConfig()
+	cfg := gatewaytest.Config()
 	cfg.PublicServices = []string{"smeshery"}
 	require.ErrorContains(t, cfg.Validate(), "which is the operator's")
 }
 
 func TestConsole_BadInput(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "local"})
 	v.expect(303, "", "POST /login token="+operatorToken)
 	for line, text := range map[string]string{
 		"GET /layers/-1":  "expected a number",
@@ -210,7 +214,7 @@ func FuzzConsole_Addresses(f *testing.F) {
 		f.Add(uint8(i), "<injected>\x00\xff")
 		f.Add(uint8(i), "200000")
 	}
-	v := visit(f, nil, apigateway.ConsoleConfig{Auth: "local"})
+	v := visit(f, nil, settings.Console{Auth: "local"})
 	f.Fuzz(func(t *testing.T, path uint8, text string) {
 		resp, body := (&visitor{t, v.gateway, v.client}).send("GET " + paths[int(path)%len(paths)] +
 			url.QueryEscape(text[:min(len(text), 1000)]))
@@ -221,7 +225,7 @@ func FuzzConsole_Addresses(f *testing.F) {
 
 func TestConsole_SearchAndExport(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "local"})
 	db := storetest.Open(t, v.URL, "state")
 	var sender, id, block []byte
 	var touched int
@@ -269,7 +273,7 @@ func (v *visitor) addIdentity(name string) {
 
 func TestConsole_DatabaseUnavailable(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "local"})
 	v.addIdentity("known.key")
 	owner, err := store.Connect(t.Context(), v.URL)
 	require.NoError(t, err)
@@ -287,14 +291,14 @@ func TestConsole_DatabaseUnavailable(t *testing.T) {
 
 func TestConsole_FutureIsNotPast(t *testing.T) {
 	t.Parallel()
-	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
+	v := visit(t, nil, settings.Console{Auth: "local"})
 	v.expect(200, `<span class="badge idle">not begun</span></td><td class="number">0 SMH</td><td class="number">–`,
 		"GET /")
 
 	token := filepath.Join(t.TempDir(), "token")
 	require.NoError(t, os.WriteFile(token, []byte(operatorToken), 0o600))
 	v.gateway = v.another(t, func(cfg *apigateway.Config) {
-		cfg.Console = apigateway.ConsoleConfig{Auth: "local", Listener: "127.0.0.1:0", OperatorTokenFile: token}
+		cfg.Console = settings.Console{Auth: "local", Listener: "127.0.0.1:0", OperatorTokenFile: token}
 		cfg.Network.Genesis.Time = v.Seed.Now().Add(time.Hour)
 	})
 	v.expect(200, "The network has not begun", "GET /")

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
@@ -42,11 +43,12 @@ func ServeOne(t *testing.T, service serve.Service) (address string, json http.Ha
 	log, registry := slog.New(slog.DiscardHandler), prometheus.NewRegistry()
 	metrics, err := serve.NewMetrics(registry)
 	require.NoError(t, err)
-	calls := budget.New(budget.DefaultLimits(), metrics.CountRejection)
+	calls := budget.New(budget.Limits(config.Defaults().Smeshery.Budget), metrics.CountRejection)
 	connections, err := connlimit.NewMetrics("test", nil)
 	require.NoError(t, err)
 	server, err := serve.Listen(t.Context(), serve.Options{
-		Name: serve.Public, Address: "127.0.0.1:0", Limits: serve.DefaultLimits(), Log: log, Metrics: metrics,
+		Name: serve.Public, Address: "127.0.0.1:0", Limits: serve.Limits{Receive: 10 << 20, Send: 10 << 20},
+		Log: log, Metrics: metrics,
 		ConnLimits: connlimit.DefaultLimits(), Connections: connections, Budget: calls,
 	}, []serve.Service{service})
 	require.NoError(t, err)

@@ -80,7 +80,7 @@ func build(cfg Config, deps Deps) (*Service, error) {
 		return nil, err
 	}
 	s.node, err = node.New(node.Config{
-		Network: cfg.Network, Schedules: cfg.Schedules, Standalone: cfg.Standalone, Timeout: cfg.QueryTimeout,
+		Network: cfg.Network, Schedules: cfg.Schedules, Standalone: cfg.Standalone, Timeout: queryTimeout,
 	}, node.Deps{DB: deps.DB, Bus: deps.Bus, Now: deps.Now})
 	if err != nil {
 		return nil, err
@@ -131,7 +131,6 @@ func (s *Service) listeners() []listener {
 	return []listener{
 		{serve.Public, s.cfg.PublicListener, s.cfg.PublicServices},
 		{serve.Private, s.cfg.PrivateListener, s.cfg.PrivateServices},
-		{serve.Post, s.cfg.PostListener, s.cfg.PostServices},
 		{serve.TLS, s.cfg.TLSListener, s.cfg.TLSServices},
 	}
 }
@@ -158,7 +157,7 @@ func (s *Service) NextStatus(ctx context.Context, last *pb.Status, live bool) *p
 	return s.monitor.NextStatus(ctx, last, live)
 }
 
-// Addr returns the address of a listener ("public", "private", "post", "tls", JSON, Console); nil
+// Addr returns the address of a listener ("public", "private", "tls", JSON, Console); nil
 // if it is off or not open yet.
 func (s *Service) Addr(listener string) net.Addr {
 	if addresses := s.addresses.Load(); addresses != nil {
@@ -204,7 +203,7 @@ func (s *Service) Run(ctx context.Context) error {
 
 // guard sets how clients of a listener authenticate.
 func (s *Service) guard(o *serve.Options) (err error) {
-	files := mtls.Files{CA: s.cfg.TLSCA, Cert: s.cfg.TLSCert, Key: s.cfg.TLSKey}
+	files := mtls.Files{CA: s.cfg.TLSCACert, Cert: s.cfg.TLSCert, Key: s.cfg.TLSKey}
 	switch {
 	case o.Name == serve.TLS:
 		o.TLS, err = files.Load()
@@ -240,8 +239,8 @@ func (s *Service) openSocket(ctx context.Context, open map[string]runner, calls 
 // open opens all listeners. After an error it returns those that it opened before.
 func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 	open := make(map[string]runner)
-	public := budget.New(s.cfg.Budget, s.metrics.CountRejection)
-	trusted := s.cfg.Budget
+	public := budget.New(budget.Limits(s.cfg.Budget), s.metrics.CountRejection)
+	trusted := budget.Limits(s.cfg.Budget)
 	trusted.Cores = 0 // no limit for operators
 	for _, l := range s.listeners() {
 		if len(s.selected[l.name]) == 0 {
@@ -269,7 +268,7 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 	}
 	if s.cfg.Console.Listener != "" {
 		pages, err := console.Listen(ctx, console.Options{
-			Config: s.cfg.Console, Node: s.node, Monitor: s.monitor, Actions: s.actions,
+			Config: *s.cfg.Pages(), Node: s.node, Monitor: s.monitor, Actions: s.actions,
 			Log: s.deps.Log, Registry: s.deps.Registry,
 			ConnLimits: s.cfg.ConnLimits, Connections: s.connections,
 		})

@@ -27,6 +27,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/api-gateway/gatewaytest"
 )
 
 // gateway is a running gateway with the rows of the seed and every service on the public
@@ -47,7 +48,7 @@ func start(t testing.TB, change ...func(*apigateway.Config)) *gateway {
 func (g *gateway) another(t testing.TB, change ...func(*apigateway.Config)) *gateway {
 	t.Helper()
 	g = &gateway{World: g.World}
-	cfg := apigateway.DefaultConfig()
+	cfg := gatewaytest.Config()
 	cfg.Network, cfg.Version, cfg.Build = g.Seed.Network(), g.Seed.Version, g.Seed.Build
 	cfg.PublicServices = append(append(cfg.PublicServices, cfg.PrivateServices...), "postInfo")
 	cfg.CheckpointDir = t.TempDir()

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net"
 	"slices"
-	"strings"
 )
 
 // How clients of the private listener authenticate.
@@ -41,16 +40,14 @@ func (c *Config) validatePrivate() (errs []error) {
 			c.PrivateListener))
 	}
 	if c.PrivateListener != "" && c.PrivateAuth == AuthMTLS &&
-		(c.TLSCert == "" || c.TLSKey == "" || c.TLSCA == "" && c.PrivateCA == "") {
+		(c.TLSCert == "" || c.TLSKey == "" || c.TLSCACert == "" && c.PrivateCA == "") {
 		errs = append(errs,
 			errors.New("private-api-auth=mtls needs grpc-tls-cert, grpc-tls-key and private-api-ca-cert"))
 	}
-	for list, names := range map[string][]string{"publicservices": c.PublicServices, "postservices": c.PostServices} {
-		for _, name := range names {
-			if ofOperator(name) {
-				errs = append(errs, fmt.Errorf("%s: everyone could use %q, which is the operator's; "+
-					"leave it to the private listener, or open it to all with --private-api-auth=none", list, name))
-			}
+	for _, name := range c.PublicServices {
+		if ofOperator(name) {
+			errs = append(errs, fmt.Errorf("publicservices: everyone could use %q, which is the operator's; "+
+				"leave it to the private listener, or open it to all with --private-api-auth=none", name))
 		}
 	}
 	return errs
@@ -59,7 +56,7 @@ func (c *Config) validatePrivate() (errs []error) {
 // ofOperator reports whether a service changes the node or shows its internals. The
 // private streams do neither; they are private because of their cost.
 func ofOperator(name string) bool {
-	return slices.Contains(defaultPrivate, name) && !strings.Contains(name, "_stream_")
+	return slices.Contains([]string{"admin", "smesher", "debug", ownAPI}, name)
 }
 
 // loopback reports whether an address is reachable only from this machine.

@@ -23,6 +23,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/api-gateway/gatewaytest"
 )
 
 // private starts a gateway with every service on its private listener.
@@ -113,7 +114,7 @@ func TestPrivate_NeedsACertificate(t *testing.T) {
 	ca, operators := certtest.New(t), certtest.New(t)
 	_, g := private(t, func(c *apigateway.Config) {
 		c.PrivateAuth, c.Token = apigateway.AuthMTLS, ""
-		c.TLSCA, c.PrivateCA = ca.File, operators.File
+		c.TLSCACert, c.PrivateCA = ca.File, operators.File
 		c.TLSCert, c.TLSKey = ca.Issue(t)
 	})
 	ask := func(creds credentials.TransportCredentials) error {
@@ -156,7 +157,7 @@ func TestPrivate_RejectsExposedConfigurations(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cfg := apigateway.DefaultConfig()
+			cfg := gatewaytest.Config()
 			require.NoError(t, cfg.Validate())
 			c.change(&cfg)
 			require.ErrorContains(t, cfg.Validate(), c.expected)
@@ -167,7 +168,7 @@ func TestPrivate_RejectsExposedConfigurations(t *testing.T) {
 		})
 	}
 	for _, address := range []string{"localhost:9093", "[::1]:9093", "127.0.0.2:9093"} {
-		cfg := apigateway.DefaultConfig()
+		cfg := gatewaytest.Config()
 		cfg.PrivateListener = address
 		require.NoError(t, cfg.Validate())
 	}

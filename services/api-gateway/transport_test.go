@@ -22,6 +22,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/api-gateway/gatewaytest"
 )
 
 func TestListeners_HaveHealthAndReflection(t *testing.T) {
@@ -68,14 +69,14 @@ func TestNew_RejectsInvalidConfigurations(t *testing.T) {
 		"size": {func(c *apigateway.Config) { c.ReceiveSize = 0 }, "message sizes must be positive"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cfg := apigateway.DefaultConfig()
+			cfg := gatewaytest.Config()
 			cfg.Network, cfg.Token = g.Seed.Network(), "secret"
 			c.change(&cfg)
 			_, err := apigateway.New(cfg, g.deps(t))
 			require.ErrorContains(t, err, c.expected)
 		})
 	}
-	cfg := apigateway.DefaultConfig()
+	cfg := gatewaytest.Config()
 	cfg.Network, cfg.PublicListener, cfg.Token = g.Seed.Network(), g.service.Addr("public").String(), "secret"
 	s, err := apigateway.New(cfg, g.deps(t))
 	require.NoError(t, err)

@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	"github.com/smeshery/smeshery/pkg/wire"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/api-gateway/gatewaytest"
 )
 
 // startWithRequests starts a gateway that uses the other services instead of constants.
@@ -26,7 +27,7 @@ func startWithRequests(t testing.TB, change ...func(*apigateway.Deps)) *gateway 
 	t.Helper()
 	g := &gateway{World: seedtest.Start(t)}
 	g.serveAudit(t)
-	cfg := apigateway.DefaultConfig()
+	cfg := gatewaytest.Config()
 	cfg.Network = g.Seed.Network()
 	cfg.PublicServices = append(append(cfg.PublicServices, cfg.PrivateServices...), "postInfo")
 	cfg.PublicListener, cfg.PrivateListener = "127.0.0.1:0", ""

@@ -9,12 +9,9 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/webhook"
 )
 
-// WebhookConfig configures where problems and heartbeats are sent.
-type WebhookConfig = webhook.Config
-
 // addWebhook adds the sender of problems to the functions that run beside the listeners.
 func (s *Service) addWebhook() (*webhook.Sender, error) {
-	sender, err := webhook.New(s.cfg.Webhook, webhook.Deps{
+	sender, err := webhook.New(webhook.Config(s.cfg.Webhook), webhook.Deps{
 		Snapshot: s.monitor.Last, Now: s.deps.Now, Log: s.deps.Log, Registry: s.deps.Registry,
 		Notify: func(state contract.WebhookState) {
 			_ = bus.Notify(s.deps.Bus, contract.WebhookStates(), state) // without NATS, all gateways send

@@ -12,14 +12,15 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/consensus/internal/bootstrap"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 )
@@ -30,8 +31,6 @@ type Config struct {
 	Network network.Params
 	// Workers is how many fetched ballots are validated in parallel; 0 is 4 per core, and at least 8.
 	Workers int
-	// QueueLength limits the ballots that wait for a worker; 0 is 4096.
-	QueueLength int
 	// FollowEvery is how often the feeds are polled in case a notification of new rows
 	// was lost; 0 is contract.RepairInterval.
 	FollowEvery time.Duration
@@ -43,23 +42,14 @@ type Config struct {
 	// Standalone declares that this node is the whole network: it is synced at once, and
 	// makes the beacon of the first epoch itself (spec 05 §18.6).
 	Standalone bool
-	// Replica is the name of this process among the replicas; default "consensus".
-	Replica string
-	// ExclusiveID is set if a second process is impossible, for example because of the lock
-	// on a data directory. A restarted process with the same one gets the lease at once.
-	ExclusiveID string
-	// LeaseTTL is how long after the death of a leader no other replica leads; 0 is 15
-	// s.
-	LeaseTTL time.Duration
-	// Drain is how long a stopping service processes what is queued; 0 is 10 s.
-	Drain time.Duration
+	lease.Process
 	// Bootstrap is the source of beacons and active sets that the protocols cannot make.
-	Bootstrap BootstrapConfig
+	Bootstrap settings.Bootstrap
 	Prune     PruneConfig
 }
 
-// BootstrapConfig names the network's bootstrap server.
-type BootstrapConfig = bootstrap.Config
+// queueLength limits the messages of a subject that wait for a worker.
+const queueLength = 4096
 
 // Deps are the dependencies of the service; Registry and Timer are optional.
 type Deps struct {
@@ -120,23 +110,13 @@ func newService(cfg Config, deps Deps) *Service {
 	if deps.Registry == nil {
 		deps.Registry = prometheus.NewRegistry()
 	}
+	cfg.Workers = cmp.Or(cfg.Workers, 4*max(2, workersPerCore()))
+	cfg.FollowEvery = cmp.Or(cfg.FollowEvery, contract.RepairInterval(cfg.Network.LayerDuration))
 	s := &Service{
-		cfg: cfg.withDefaults(), deps: deps, costs: engine.NewCosts(deps.Registry),
+		cfg: cfg, deps: deps, costs: engine.NewCosts(deps.Registry),
 	}
 	deps.Registry.MustRegister(newCollector(s))
 	return s
-}
-
-func (c Config) withDefaults() Config {
-	if c.Workers <= 0 {
-		c.Workers = 4 * max(2, workersPerCore())
-	}
-	c.QueueLength = cmp.Or(max(c.QueueLength, 0), 4096)
-	c.FollowEvery = cmp.Or(c.FollowEvery, contract.RepairInterval(c.Network.LayerDuration))
-	c.Replica = cmp.Or(c.Replica, contract.ConsensusService)
-	c.LeaseTTL = cmp.Or(max(c.LeaseTTL, 0), 15*time.Second)
-	c.Drain = cmp.Or(max(c.Drain, 0), 10*time.Second)
-	return c
 }
 
 // Ready returns nil once the state is rebuilt and requests are served, or while the

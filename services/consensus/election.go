@@ -51,7 +51,7 @@ func newCandidate(s *Service) *candidate {
 func (l *candidate) nominate() error {
 	s := l.Service
 	cfg := lease.Config{
-		Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
+		Process: s.cfg.Process, Registry: s.deps.Registry,
 		Able: s.deps.Bus.Ready,
 	}
 	holder, err := lease.New(s.deps.DB, cfg, s.deps.Log)

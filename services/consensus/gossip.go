@@ -28,10 +28,10 @@ func (t *leadership) subscribe(ctx context.Context) (subs []*bus.Subscription, e
 	}
 	subs, err = t.serve(ctx, t.engine)
 	c := t.deps.Bus
-	proposals := bus.Queue{Length: t.cfg.QueueLength, Workers: proposalWorkers}
-	votes := bus.Queue{Length: t.cfg.QueueLength, Workers: 2}
+	proposals := bus.Queue{Length: queueLength, Workers: proposalWorkers}
+	votes := bus.Queue{Length: queueLength, Workers: 2}
 	// These workers wait for hare's one goroutine.
-	sessions := bus.Queue{Length: t.cfg.QueueLength, Workers: 64}
+	sessions := bus.Queue{Length: queueLength, Workers: 64}
 	add(bus.Serve(ctx, c, contract.GossipIn(contract.TopicProposal), proposals, t.proposal))
 	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintProposal), proposals,
 		func(ctx context.Context, o contract.FetchedObject) (validation.Result, error) {

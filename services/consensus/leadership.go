@@ -158,7 +158,7 @@ func (l *candidate) leadOnce(leading context.Context, term Term) error {
 	}
 	l.leadership.Store(nil)
 	l.Service.engine.Store(nil)
-	bus.DrainAll(subs, l.cfg.Drain)
+	bus.DrainAll(subs)
 	background.Stop()
 	if err = errors.Join(err, background.Wait()); errors.Is(err, errRewound) {
 		return cmp.Or(t.engine.Progress.Rewind(leading), err)

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -266,8 +267,8 @@ func (n *liveNet) newProcess(name string) *process {
 	}
 	n.registry = prometheus.NewRegistry()
 	s, err := consensus.New(consensus.Config{
-		Network: n.params, Live: true, Standalone: true, Replica: name, LeaseTTL: n.leaseTTL,
-		FollowEvery: time.Hour, Prune: n.prune,
+		Network: n.params, Live: true, Standalone: true, FollowEvery: time.Hour, Prune: n.prune,
+		Process: lease.Process{Replica: name, LeaseTTL: n.leaseTTL},
 	}, consensus.Deps{
 		DB: db, Bus: conn, Log: log, Registry: n.registry, Now: n.clock.Now, Timer: n.clock.Timer,
 	})

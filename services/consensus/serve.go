@@ -28,7 +28,7 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 			subs = append(subs, sub)
 		}
 	}
-	objects := bus.Queue{Length: s.cfg.QueueLength, Workers: s.cfg.Workers}
+	objects := bus.Queue{Length: queueLength, Workers: s.cfg.Workers}
 	single := bus.Queue{Length: 64, Workers: 1}
 	sets := bus.Queue{Length: 256, Workers: 2}
 	c := s.deps.Bus

@@ -25,7 +25,7 @@ const leaseName = "syncer"
 
 func (s *Service) newElection() (*lease.Election, error) {
 	holder, err := lease.New(s.deps.DB, lease.Config{
-		Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
+		Process: s.cfg.Process, Registry: s.deps.Registry,
 		Able:     s.deps.Bus.Ready,
 		Impaired: func() bool { return len(s.deps.Network.Peers()) == 0 || s.deps.Network.Clock().Doubted },
 	}, s.deps.Log)
@@ -37,7 +37,8 @@ func (s *Service) newElection() (*lease.Election, error) {
 
 // withdrawWhileAlone has a standby without peers leave all requests to the others, until ctx ends.
 func (s *Service) withdrawWhileAlone(ctx context.Context) {
-	for was := false; actor.Sleep(ctx, s.cfg.LeaseTTL/5) == nil; {
+	was := false
+	for range actor.Every(ctx, s.cfg.TTL()/5) {
 		if alone := s.election.Standby() && len(s.deps.Network.Peers()) == 0; alone || was {
 			s.deps.Bus.Withdraw(alone)
 			was = alone

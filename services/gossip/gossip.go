@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/lease"
@@ -28,30 +29,17 @@ import (
 type Config struct {
 	// Network has the names and the times of topics. With hare4, full lists of its messages are served to peers.
 	Network network.Params
-	// Workers is the number of messages of a topic that are published concurrently; 0 is 64.
-	Workers int
 	// VoteTTL is the age after which votes are dropped instead of published; 0 is 10 s.
 	VoteTTL time.Duration
 	// Standalone: this node is the whole network, and always synced.
 	Standalone bool
-	// RedeliveryDelay is the pause before a message is redelivered that the network did not
-	// accept; 0 is 250 ms.
-	RedeliveryDelay time.Duration
 	// Sync configures how data is completed from peers. If it is nil, or there is no DB, the node
 	// has only what it receives and requests. One of several replicas syncs, all serve peers.
 	Sync *SyncConfig
 	// Fetch configures the requests for missing objects.
-	Fetch FetchConfig
-	// Replica, ExclusiveID and LeaseTTL are those of lease.Config; by default "gossip" and 15 s.
-	Replica, ExclusiveID string
-	LeaseTTL             time.Duration
+	Fetch settings.Fetch
+	lease.Process
 }
-
-// FetchConfig has the parameters of fetching.
-type FetchConfig = fetching.Config
-
-// FetchBatching has the size and the timing of requests for objects.
-type FetchBatching = fetching.Batching
 
 // SyncConfig has the parameters of syncing.
 type SyncConfig = syncing.Config
@@ -89,7 +77,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if deps.Bus == nil {
 		return nil, errors.New("gossip: deps: Bus is required")
 	}
-	cfg.setDefaults()
+	cfg.VoteTTL = cmp.Or(cfg.VoteTTL, 10*time.Second)
 	if deps.Log == nil {
 		deps.Log = slog.New(slog.DiscardHandler)
 	}
@@ -113,20 +101,6 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		}
 	}
 	return s, nil
-}
-
-func (c *Config) setDefaults() {
-	if c.Workers <= 0 {
-		c.Workers = 64
-	}
-	if c.VoteTTL <= 0 {
-		c.VoteTTL = 10 * time.Second
-	}
-	c.Replica = cmp.Or(c.Replica, contract.GossipService)
-	c.LeaseTTL = cmp.Or(max(c.LeaseTTL, 0), 15*time.Second)
-	if c.RedeliveryDelay <= 0 {
-		c.RedeliveryDelay = 250 * time.Millisecond
-	}
 }
 
 // Ready returns nil while the service is serving.

@@ -62,9 +62,6 @@ func start(t *testing.T, cfg Config) *world {
 		return c
 	}
 	w := &world{t: t, connect: connect, peers: &peers{sent: make(chan string, 64)}}
-	if cfg.RedeliveryDelay == 0 {
-		cfg.RedeliveryDelay = time.Millisecond
-	}
 	w.s, err = New(cfg, Deps{
 		Bus: connect(contract.GossipService), Registry: prometheus.NewPedanticRegistry(), Network: w.peers,
 	})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -53,6 +54,7 @@ func connections(t testing.TB) func(service string) *bus.Conn {
 
 // run runs a service until the test ends.
 func run(t testing.TB, cfg gossip.Config, deps gossip.Deps) {
+	cfg.Fetch = config.Defaults().Fetch.Fetch
 	s, err := gossip.New(cfg, deps)
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(context.Background())

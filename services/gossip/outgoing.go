@@ -20,11 +20,14 @@ var votes = map[contract.GossipTopic]bool{
 // message that is published twice does no harm.
 const ackWait = 2 * time.Second
 
+// Of each topic, so many messages are published at a time. One that the network refuses returns after a delay.
+const publishers, redeliveryDelay = 64, 250 * time.Millisecond
+
 // relay publishes local messages of a topic until ctx ends.
 func (s *Service) relay(ctx context.Context, topic contract.GossipTopic) error {
 	err := bus.Consume(ctx, s.deps.Bus, contract.GossipOut(topic), bus.ConsumerConfig{
-		Durable: "gossip-" + string(topic), Workers: s.cfg.Workers,
-		MaxAckPending: 16 * s.cfg.Workers, RedeliveryDelay: s.cfg.RedeliveryDelay, AckWait: ackWait,
+		Durable: "gossip-" + string(topic), Workers: publishers,
+		MaxAckPending: 16 * publishers, RedeliveryDelay: redeliveryDelay, AckWait: ackWait,
 	}, func(_ context.Context, d bus.Delivery[[]byte]) error { return s.publish(topic, &d) })
 	if err != nil {
 		return fmt.Errorf("gossip %s: %w", topic, err)

@@ -10,8 +10,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -67,7 +70,12 @@ func TestReplicas(t *testing.T) {
 	defer all.Wait()
 	for _, name := range []string{"one", "two"} {
 		s, err := gossip.New(gossip.Config{
-			Sync: &gossip.SyncConfig{Network: params, Interval: time.Hour}, Replica: name, LeaseTTL: time.Second,
+			Fetch: config.Defaults().Fetch.Fetch,
+			Sync: &gossip.SyncConfig{
+				Network: params,
+				Syncer:  settings.Syncer{Interval: time.Hour},
+			},
+			Process: lease.Process{Replica: name, LeaseTTL: time.Second},
 		}, gossip.Deps{
 			Bus: connect(contract.GossipService), Network: hub.Join(name), DB: storetest.Open(t, url, "gossip"),
 		})

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -254,7 +255,7 @@ func TestServe_Objects(t *testing.T) {
 
 // localHost returns a host that connects to the given ones only.
 func localHost(t testing.TB, bootnodes ...string) *p2p.Host {
-	c := p2p.DefaultConfig(network.Fastnet())
+	c := p2p.Config(config.Defaults().Host(network.Fastnet()))
 	c.Dir, c.Listen, c.Bootnodes = t.TempDir(), []string{"/ip4/127.0.0.1/tcp/0"}, bootnodes
 	c.PrivateNetwork, c.DisableNATPort, c.DisableDHT = true, true, true
 	// With go-spacemesh's rate, BenchmarkFetch would measure that limit. A node has this one from its settings.

@@ -12,7 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -87,9 +89,12 @@ func TestSync_NewNode(t *testing.T) {
 	connect := connections(t)
 	n.serve(t, connect)
 	run(t, gossip.Config{Sync: &gossip.SyncConfig{
-		Network: params, Interval: tick, Threshold: 3, GossipDuration: tick, EpochEndFraction: 0.5,
-		ATXInterval: time.Hour, ATXAttempts: 2, ATXBatch: 10,
-		ATXPeers: 1, MalfeasancePeers: 1, MalfeasanceInterval: time.Hour,
+		Network: params,
+		Syncer: settings.Syncer{
+			DisableMeshAgreement: true, Interval: tick, Threshold: 3, GossipDuration: tick, EpochEndFraction: 0.5,
+		},
+		ATXSync:         settings.ATXSync{ATXInterval: time.Hour, ATXAttempts: 2, ATXBatch: 10, ATXPeers: 1},
+		MalfeasanceSync: settings.MalfeasanceSync{MalfeasancePeers: 1, MalfeasanceInterval: time.Hour},
 	}}, gossip.Deps{
 		Bus: connect(contract.GossipService), Network: connection,
 		DB: storetest.Open(t, storetest.URL(t, append(seedtest.Schemas(), gossip.Schema())...), "gossip"),
@@ -127,7 +132,10 @@ func TestValidate_IgnoresTransactionsUntilTheNodeListens(t *testing.T) {
 	connect, hub := connections(t), new(gossiptest.Hub)
 	node := &spy{Node: hub.Join("node"), results: make(chan validation.Result, 1)}
 	sender := hub.Join("peer")
-	run(t, gossip.Config{Sync: &gossip.SyncConfig{Network: network.Fastnet(), Interval: time.Hour}}, gossip.Deps{
+	run(t, gossip.Config{Sync: &gossip.SyncConfig{
+		Network: network.Fastnet(),
+		Syncer:  settings.Syncer{Interval: time.Hour},
+	}}, gossip.Deps{
 		Bus: connect(contract.GossipService), Network: node, DB: storetest.DB(t, gossip.Schema()),
 	})
 	api := connect(contract.APIService)
@@ -159,8 +167,14 @@ func TestValidate_AStandbyIgnoresTransactionsWhileConsensusIsBehind(t *testing.T
 	(&listener{received: make(map[string]int)}).run(t, sender) // a leader without peers would resign
 	require.Eventually(t, func() bool { return len(leader.Peers()) == 1 }, patience, tick)
 	start := func(name string, node gossip.Network) {
-		cfg := gossip.SyncConfig{Network: network.Fastnet(), Interval: 50 * time.Millisecond, Threshold: 3}
-		run(t, gossip.Config{Sync: &cfg, Replica: name}, gossip.Deps{
+		cfg := gossip.SyncConfig{
+			Network: network.Fastnet(),
+			Syncer:  settings.Syncer{Interval: 50 * time.Millisecond, Threshold: 3},
+		}
+		run(t, gossip.Config{
+			Sync:    &cfg,
+			Process: lease.Process{Replica: name},
+		}, gossip.Deps{
 			Bus: connect(contract.GossipService), Network: node, DB: storetest.Open(t, url, "gossip"),
 		})
 	}

@@ -1,6 +1,7 @@
 package poet
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -62,16 +63,9 @@ type Config struct {
 	// StoredLayer is the lowest layer of the tree that is stored on disk; lower nodes are
 	// recomputed for the proof. 0 selects it by the duration of rounds.
 	StoredLayer uint8
-	// Provers is how many goroutines compute a proof; 0 is 2.
-	Provers int
 	// Nice lowers the priority of the working thread, 0 to 19.
 	Nice int
-	// Replica names this process among the replicas of the service; empty is "poet".
-	// ExclusiveID is that of lease.Config. LeaseTTL is how long after a crash no other
-	// replica can take over; 0 is 15 s.
-	Replica     string
-	ExclusiveID string
-	LeaseTTL    time.Duration
+	lease.Process
 }
 
 // Deps are the dependencies of the service; DB and Log are required.
@@ -113,7 +107,8 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if err := s.validate(); err != nil {
 		return nil, fmt.Errorf("poet: %w", err)
 	}
-	s.cfg.setDefaults()
+	s.cfg.MaxMembers = cmp.Or(cfg.MaxMembers, rest.MaxMembers)
+	s.cfg.ConnLimits = cmp.Or(cfg.ConnLimits, connlimit.DefaultLimits())
 	if s.deps.Now == nil {
 		s.deps.Now = time.Now
 	}
@@ -184,21 +179,6 @@ func (s *Service) validate() error {
 		problems = append(problems, errors.New("deps: DB and Log are required"))
 	}
 	return errors.Join(problems...)
-}
-
-func (c *Config) setDefaults() {
-	if c.MaxMembers == 0 {
-		c.MaxMembers = rest.MaxMembers
-	}
-	if c.ConnLimits == (connlimit.Limits{}) {
-		c.ConnLimits = connlimit.DefaultLimits()
-	}
-	if c.Provers <= 0 {
-		c.Provers = 2
-	}
-	if c.Replica == "" {
-		c.Replica = "poet"
-	}
 }
 
 // trustedKeys reads the keys of accepted certifiers; nil if there are none.
@@ -335,14 +315,14 @@ func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Serv
 		return fmt.Errorf("work directory: %w", err)
 	}
 	holder, err := lease.New(s.deps.DB, lease.Config{
-		Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
+		Process: s.cfg.Process, Registry: s.deps.Registry,
 		Able: s.Writable,
 	}, s.deps.Log)
 	if err != nil {
 		return err
 	}
 	w := worker.New(worker.Config{
-		Schedule: s.schedule, Dir: s.cfg.Dir, StoredLayer: s.cfg.StoredLayer, Provers: s.cfg.Provers, Nice: s.cfg.Nice,
+		Schedule: s.schedule, Dir: s.cfg.Dir, StoredLayer: s.cfg.StoredLayer, Nice: s.cfg.Nice,
 		Paused: s.deps.Paused,
 	}, identity.Key.Public().(ed25519.PublicKey), s.deps.DB, s.deps.Log, s.deps.Now, func() {
 		s.metrics.proved.Inc()

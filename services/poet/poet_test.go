@@ -26,6 +26,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/testutil/poettest"
@@ -58,7 +59,7 @@ func newWorld(t *testing.T) *world {
 	w := &world{t: t, url: storetest.URL(t, Schema()), dir: t.TempDir()}
 	w.cfg = Config{
 		Network: quick(), Listen: "127.0.0.1:0", ListenRPC: "127.0.0.1:0", Dir: w.dir,
-		LeaseTTL: time.Second, ExclusiveID: "test",
+		Process: lease.Process{LeaseTTL: time.Second, ExclusiveID: "test"},
 	}
 	return w
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 )
@@ -21,21 +22,7 @@ type Config struct {
 	Network network.Params
 	// Rules are stored for the processes of the node, which compare their settings with them at a start; optional.
 	Rules string
-	// Replica names this process among the replicas of the service, in the lease; default
-	// "state".
-	Replica string
-	// ExclusiveID is that of lease.Config: set where a lock already excludes other
-	// processes.
-	ExclusiveID string
-	// CacheAccounts is the most accounts in the cache, some 250 bytes each; default
-	// 400,000.
-	CacheAccounts int
-	// Cores is how many signatures are verified in parallel; default is one per core.
-	Cores int
-	// LeaseTTL is how long after a crash no other replica can take over; default 15 s.
-	LeaseTTL time.Duration
-	// Drain is how long a stopping service processes queued requests; default 10 s.
-	Drain time.Duration
+	lease.Process
 	// Repair is how often a stale mempool is reloaded; default 5 s.
 	Repair time.Duration
 }
@@ -53,23 +40,8 @@ type Deps struct {
 	Now func() time.Time
 }
 
-func (c *Config) setDefaults() {
-	if c.Replica == "" {
-		c.Replica = contract.StateService
-	}
-	if c.CacheAccounts <= 0 {
-		c.CacheAccounts = 400_000
-	}
-	if c.LeaseTTL <= 0 {
-		c.LeaseTTL = 15 * time.Second
-	}
-	if c.Drain <= 0 {
-		c.Drain = 10 * time.Second
-	}
-	if c.Repair <= 0 {
-		c.Repair = 5 * time.Second
-	}
-}
+// cachedAccounts is the most accounts in the cache, some 250 bytes each.
+const cachedAccounts = 400_000
 
 // validate returns all problems at once.
 func (c *Config) validate(deps Deps) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -82,7 +83,10 @@ type running struct {
 // start runs a service until stop or the end of the test, and waits until it is ready.
 func (w *world) start(change ...func(*state.Config)) *running {
 	w.tb.Helper()
-	cfg := state.Config{Network: w.net, LeaseTTL: 2 * time.Second}
+	cfg := state.Config{
+		Network: w.net,
+		Process: lease.Process{LeaseTTL: 2 * time.Second},
+	}
 	for _, f := range change {
 		f(&cfg)
 	}

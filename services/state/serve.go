@@ -49,7 +49,7 @@ func (s *Service) serve(ctx context.Context, term lease.Leadership) error {
 	defer abort()
 	subs, err := s.subscribe(work)
 	if err != nil {
-		bus.DrainAll(subs, 0)
+		bus.DrainAll(subs)
 		return err
 	}
 	background, relayCtx, ctx := actor.NewBackground(ctx)
@@ -59,7 +59,7 @@ func (s *Service) serve(ctx context.Context, term lease.Leadership) error {
 	term.Serving()
 	s.log.Info("serving", "layer", s.ledger.Tip().ID, "term", term.Term)
 	<-ctx.Done()
-	bus.DrainAll(subs, s.cfg.Drain)
+	bus.DrainAll(subs)
 	background.Stop()
 	flush, cancel := context.WithTimeout(work, 5*time.Second)
 	defer cancel()
@@ -99,10 +99,7 @@ func (s *Service) subscribe(ctx context.Context) (subs []*bus.Subscription, err 
 			subs = append(subs, sub)
 		}
 	}
-	cores := s.cfg.Cores
-	if cores <= 0 {
-		cores = runtime.GOMAXPROCS(0)
-	}
+	cores := runtime.GOMAXPROCS(0)
 	gossip, fetch, submit := gossipQueue, fetchQueue, submitQueue
 	gossip.Workers, fetch.Workers, submit.Workers = cores, cores, cores
 	add(bus.ServeBatch(ctx, c, contract.GossipIn(contract.TopicTransaction), gossip, s.gossiped))

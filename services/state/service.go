@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -49,7 +50,7 @@ type Service struct {
 
 // New returns a service. It validates the configuration and does no I/O.
 func New(cfg Config, deps Deps) (*Service, error) {
-	cfg.setDefaults()
+	cfg.Repair = cmp.Or(cfg.Repair, 5*time.Second)
 	if err := cfg.validate(deps); err != nil {
 		return nil, fmt.Errorf("state: %w", err)
 	}
@@ -75,7 +76,7 @@ func (s *Service) build() (err error) {
 	params := vm.ParamsOf(&s.cfg.Network)
 	s.pool = pool.New(s.deps.DB, params.BlockGasLimit)
 	holder, err := lease.New(s.deps.DB, lease.Config{
-		ExclusiveID: s.cfg.ExclusiveID, Replica: s.cfg.Replica, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
+		Process: s.cfg.Process, Registry: s.deps.Registry,
 		Able: s.deps.Bus.Ready,
 	}, s.log)
 	if err != nil {
@@ -89,7 +90,7 @@ func (s *Service) build() (err error) {
 	s.ledger = ledger.New(ledger.Config{
 		Machine:        vm.New(params, signing.NewVerifier(id[:])),
 		LayersPerEpoch: s.cfg.Network.LayersPerEpoch,
-		Accounts:       s.cfg.CacheAccounts, Cores: s.cfg.Cores,
+		Accounts:       cachedAccounts,
 	}, ledger.Deps{
 		DB: s.deps.DB, Log: s.log, Hooks: s.pool, Fence: s.fence, Events: s.event,
 		Written: s.applied, Observe: func(phase string, took time.Duration) { s.metrics.observe(phase, took) },

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/address"
@@ -365,7 +366,10 @@ func TestStandby_TakesOver(t *testing.T) {
 	_, err := w.execute(layer, wire.BlockID{})
 	require.NoError(t, err)
 
-	standby, err := state.New(state.Config{Network: net, LeaseTTL: time.Second}, state.Deps{
+	standby, err := state.New(state.Config{
+		Network: net,
+		Process: lease.Process{LeaseTTL: time.Second},
+	}, state.Deps{
 		DB: storetest.Open(t, w.url, "state"), Bus: w.connect(contract.StateService),
 	})
 	require.NoError(t, err)

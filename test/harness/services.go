@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -56,7 +57,7 @@ func NewPoET(t *testing.T, params network.Params) *PoET {
 	t.Helper()
 	return &PoET{t: t, db: storetest.URL(t, poet.Schema()), cfg: poet.Config{
 		Network: params, Listen: porttest.Reserve(t), Dir: t.TempDir(), PowDifficulty: 10, Nice: 19,
-		ExclusiveID: "test",
+		Process: lease.Process{ExclusiveID: "test"},
 	}}
 }
 

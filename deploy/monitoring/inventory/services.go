@@ -10,8 +10,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/gpuworker"
 	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -22,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/activation"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/api-gateway/gatewaytest"
 	"github.com/smeshery/smeshery/services/bootstrap"
 	"github.com/smeshery/smeshery/services/certifier"
 	"github.com/smeshery/smeshery/services/consensus"
@@ -119,13 +122,16 @@ func (w *wiring) add(
 }
 
 func (w *wiring) gossip(db *store.DB, c *bus.Conn) (service, error) {
-	peers := p2p.DefaultConfig(w.network)
+	peers := p2p.Config(config.Defaults().Host(w.network))
 	peers.Dir, peers.Listen, peers.DisableNATPort = filepath.Join(w.dir, "p2p"), []string{"/ip4/127.0.0.1/tcp/0"}, true
 	host, err := p2p.Listen(peers, p2p.Deps{Log: w.log, Registry: w.registry})
 	if err != nil {
 		return nil, err
 	}
-	sync := &gossip.SyncConfig{Network: w.network, Interval: time.Second}
+	sync := &gossip.SyncConfig{
+		Network: w.network,
+		Syncer:  settings.Syncer{Interval: time.Second},
+	}
 	return gossip.New(gossip.Config{Network: w.network, Sync: sync},
 		gossip.Deps{DB: db, Bus: c, Log: w.log, Registry: w.registry, Network: host})
 }
@@ -156,10 +162,10 @@ func (w *wiring) gateway(db *store.DB, c *bus.Conn) (service, error) {
 	if err := os.WriteFile(token, []byte(rand.Text()+rand.Text()), 0o600); err != nil {
 		return nil, err
 	}
-	cfg := apigateway.DefaultConfig()
+	cfg := gatewaytest.Config()
 	cfg.Network, cfg.Token = w.network, "secret"
 	cfg.PublicListener, cfg.PrivateListener, cfg.JSONListener = anyPort, anyPort, anyPort
-	cfg.Console = apigateway.ConsoleConfig{Listener: anyPort, Auth: "local", OperatorTokenFile: token}
+	cfg.Console = settings.Console{Listener: anyPort, Auth: "local", OperatorTokenFile: token}
 	return apigateway.New(cfg, apigateway.Deps{DB: db, Bus: c, Log: w.log, Registry: w.registry, Now: time.Now})
 }
 

@@ -46,7 +46,7 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 		{"smeshery.metrics-listener", cfg.Smeshery.MetricsListener},
 	}
 	if !cfg.DefaultConsole() {
-		listeners = append(listeners, listener{"smeshery.console-listener", cfg.Smeshery.ConsoleListener})
+		listeners = append(listeners, listener{"smeshery.console-listener", cfg.Smeshery.Console.Listener})
 	}
 	var open []net.Listener
 	defer func() {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"net/url"
-	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -375,7 +374,7 @@ func (c *checker) listeners() {
 		"api.grpc-tls-listener": c.API.TLSListener, "api.grpc-json-listener": c.API.JSONListener,
 		"smeshery.poet-listener":     s.PoetListener,
 		"smeshery.poet-rpc-listener": s.PoetRPCListener, "smeshery.metrics-listener": s.MetricsListener,
-		"smeshery.console-listener": s.ConsoleListener, "smeshery.bootstrap-listener": s.BootstrapListener,
+		"smeshery.console-listener": s.Console.Listener, "smeshery.bootstrap-listener": s.BootstrapListener,
 	} {
 		if text != "" && !listenable(text) {
 			c.add(path, "%q, expected an address such as 127.0.0.1:9092", text)
@@ -390,9 +389,9 @@ func (c *checker) listeners() {
 	}
 	for name, n := range map[string]int{
 		"connections": s.Connections, "connections-per-address": s.ConnectionsPerAddress,
-		"api-request-bytes":  s.APIRequestBytes,
-		"api-requests-bytes": s.APIRequestsBytes, "api-answers-bytes": s.APIAnswersBytes,
-		"api-cores": s.APICores, "api-streams": s.APIStreams, "api-stream-ids": s.APIStreamIDs,
+		"api-request-bytes":  s.PublicReceiveSize,
+		"api-requests-bytes": int(s.Budget.Requests), "api-answers-bytes": int(s.Budget.Answers),
+		"api-cores": s.Budget.Cores, "api-streams": int(s.Budget.Streams), "api-stream-ids": int(s.Budget.IDs),
 	} {
 		if n <= 0 {
 			c.add("smeshery."+name, "%d, expected 1 or more", n)
@@ -445,7 +444,7 @@ func logLevel(text string) bool {
 }
 
 func (c *checker) logs() {
-	for _, l := range leaves(logging, reflect.ValueOf(&c.Logging).Elem()) {
+	for _, l := range c.section(logging) {
 		if level := l.value.String(); l.path != "logging.log-encoder" && !logLevel(level) {
 			c.add(l.path, "%q, expected debug, info, warn or error", level)
 		}

@@ -126,7 +126,7 @@ func (c *Config) completeDirectories() (err error) {
 		return fmt.Errorf("--data-dir: %w", err)
 	}
 	if !c.Main.Standalone {
-		c.P2P.DataDir = cmp.Or(c.P2P.DataDir, filepath.Join(c.Main.DataFolder, "p2p"))
+		c.P2P.Dir = cmp.Or(c.P2P.Dir, filepath.Join(c.Main.DataFolder, "p2p"))
 	}
 	post := &c.Smeshing.Opts.DataDir
 	if disks := c.listedDisks(); *post == "" && len(disks) > 0 {
@@ -141,7 +141,7 @@ func (c *Config) completeDirectories() (err error) {
 // DefaultConsole reports whether the console has its default address. Only then may it move to
 // a free port, so that several nodes can share a machine.
 func (c *Config) DefaultConsole() bool {
-	return c.Smeshery.ConsoleListener == c.preset.Smeshery.ConsoleListener
+	return c.Smeshery.Console.Listener == c.preset.Smeshery.Console.Listener
 }
 
 // Runs reports whether this process runs a service.

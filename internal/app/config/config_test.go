@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
 func resolve(t *testing.T, file string, args ...string) *Config {
@@ -211,10 +213,10 @@ func TestResolve_CompletesValues(t *testing.T) {
 	c := resolve(t, `{"p2p":{"gossip-peer-outbound-queue-size":0},"main":{"layer-duration":"1m"}}`,
 		"--bootnodes", "x,y", "--listen", "/ip4/1.2.3.4", "--data-dir", "/d", "--metrics")
 	require.Equal(t, []string{"x", "y"}, c.P2P.Bootnodes)
-	require.Equal(t, Addresses{"/ip4/1.2.3.4"}, c.P2P.Listen)
-	require.Equal(t, 8192, c.P2P.GossipPeerOutboundQueueSize)
+	require.Equal(t, settings.Addresses{"/ip4/1.2.3.4"}, c.P2P.Listen)
+	require.Equal(t, 8192, c.P2P.OutboundQueue)
 	require.Equal(t, 30*time.Second, c.Syncer.Interval)
-	require.Equal(t, "/d/p2p", c.P2P.DataDir)
+	require.Equal(t, "/d/p2p", c.P2P.Dir)
 	require.Equal(t, "/d/post", c.Smeshing.Opts.DataDir)
 	require.Equal(t, "0.0.0.0:1010", c.Smeshery.MetricsListener)
 }

@@ -73,11 +73,11 @@ func (c *checker) gpuWorkers() {
 // its settings.
 func (c *checker) operators() {
 	const ca = "smeshery.private-api-ca-cert"
-	if c.Smeshery.PrivateAPIAuth == "mtls" && c.Smeshery.PrivateAPICACert == "" && c.API.TLSListener != "" {
+	if c.Smeshery.PrivateAuth == "mtls" && c.Smeshery.PrivateCA == "" && c.API.TLSListener != "" {
 		c.add(ca, "missing: clients of --grpc-tls-listener, such as post-services, could use the private API with "+
 			"their certificates")
 	}
-	if path := c.Smeshery.PrivateAPICACert; path != "" {
+	if path := c.Smeshery.PrivateCA; path != "" {
 		if _, err := os.Stat(path); err != nil {
 			c.add(ca, "%v", err)
 		}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
 // shorts are the one-letter names of flags.
@@ -64,6 +66,8 @@ func declare(set *pflag.FlagSet, name, short string, to any) {
 		set.BoolVarP(to, name, short, *to, "")
 	case *int:
 		set.IntVarP(to, name, short, *to, "")
+	case *int64:
+		set.Int64VarP(to, name, short, *to, "")
 	case *uint32:
 		set.Uint32VarP(to, name, short, *to, "")
 	case *uint64:
@@ -72,10 +76,10 @@ func declare(set *pflag.FlagSet, name, short string, to any) {
 		set.DurationVarP(to, name, short, *to, "")
 	case *[]string:
 		set.StringSliceVarP(to, name, short, *to, "")
-	case *Addresses:
+	case *settings.Addresses:
 		set.StringSliceVarP((*[]string)(to), name, short, *to, "")
 		f := set.Lookup(name)
-		f.Value = addresses{f.Value, to}
+		f.Value = addresses{f.Value, (*multiaddresses)(to)}
 	case encoding.TextUnmarshaler:
 		set.VarP(textFlag{to}, name, short, "")
 	default:
@@ -86,7 +90,7 @@ func declare(set *pflag.FlagSet, name, short string, to any) {
 // addresses is the flag of a list of multiaddresses, which are validated.
 type addresses struct {
 	pflag.Value
-	to *Addresses
+	to *multiaddresses
 }
 
 func (a addresses) Set(text string) error {

@@ -51,7 +51,7 @@ func (c *Config) disabled(s Setting) bool {
 	case s.Path == "p2p.autoscale-peers":
 		return c.P2P.DisableResourceManager
 	case s.Path == "p2p.p2p-metrics":
-		return !c.P2P.EnableTCPTransport
+		return !c.P2P.TCP
 	case strings.HasPrefix(s.Path, "p2p.relay-server."):
 		return !c.P2P.RelayServer.Enable
 	case strings.HasPrefix(s.Path, "smeshery.poet-") && !strings.HasPrefix(s.Path, "smeshery.poet-schedule"):

@@ -3,10 +3,15 @@ package config
 import (
 	"encoding"
 	"encoding/json"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/mitchellh/mapstructure"
+
+	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
 // decode decodes the values of a file into settings, as go-spacemesh does, and returns the
@@ -30,6 +35,9 @@ var fromText = mapstructure.ComposeDecodeHookFunc(mapstructure.TextUnmarshallerH
 
 // convert is the decode hook. The library calls hooks slowly, so only the values that need those of fromText pass them.
 func convert(from, to reflect.Type, value any) (any, error) {
+	if to == reflect.TypeFor[settings.Addresses]() {
+		to = reflect.TypeFor[multiaddresses]()
+	}
 	target := reflect.New(to)
 	if r, ok := target.Interface().(reader); ok {
 		return r, r.read(value)
@@ -60,31 +68,34 @@ func (l leaf) String() string {
 
 // leaf returns the setting with a path. It panics if there is none.
 func (s *Settings) leaf(path string) leaf {
-	v := reflect.ValueOf(s).Elem()
-	for name := range strings.SplitSeq(path, ".") {
-		i := 0
-		for v.Type().Field(i).Tag.Get("mapstructure") != name {
-			i++
-		}
-		v = v.Field(i)
-	}
-	return leaf{path, v}
+	return leaf{path, reflect.ValueOf(s).Elem().FieldByIndex(fields()[setting(path).Path])}
 }
 
-// leaves returns the settings of a section, including nested ones.
-func leaves(path string, section reflect.Value) (out []leaf) {
-	for i := range section.NumField() {
-		name, v := section.Type().Field(i).Tag.Get("mapstructure"), section.Field(i)
-		if path != "" {
-			name = path + "." + name
-		}
-		if _, isText := v.Addr().Interface().(encoding.TextUnmarshaler); v.Kind() == reflect.Struct && !isText {
-			out = append(out, leaves(name, v)...)
-			continue
-		}
-		out = append(out, leaf{name, v})
+// fields has the index of each setting in Settings, by path.
+var fields = sync.OnceValue(func() map[string][]int {
+	all := make(map[string][]int)
+	addFields(all, "", nil, reflect.TypeFor[Settings]())
+	return all
+})
+
+func addFields(all map[string][]int, path string, index []int, t reflect.Type) {
+	if _, isText := reflect.New(t).Interface().(encoding.TextUnmarshaler); isText || t.Kind() != reflect.Struct {
+		all[path] = index
+		return
+	}
+	for f := range t.Fields() {
+		name := strings.TrimSuffix(f.Tag.Get("mapstructure"), ",squash")
+		addFields(all, strings.Trim(path+"."+name, "."), slices.Concat(index, f.Index), f.Type)
+	}
+}
+
+func (s *Settings) leaves() (out []leaf) {
+	for _, path := range slices.Sorted(maps.Keys(fields())) {
+		out = append(out, s.leaf(path))
 	}
 	return out
 }
 
-func (s *Settings) leaves() []leaf { return leaves("", reflect.ValueOf(s).Elem()) }
+func (s *Settings) section(name string) []leaf {
+	return slices.DeleteFunc(s.leaves(), func(l leaf) bool { return !strings.HasPrefix(l.path, name+".") })
+}

@@ -3,7 +3,6 @@ package config
 import (
 	"cmp"
 	"log/slog"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -30,7 +29,7 @@ type LogLevel struct{ Module, Level string }
 // LogLevels returns the levels of modules that have their own, the least verbose first. Applied in this
 // order, packages that belong to two modules get the more verbose level.
 func (c *Config) LogLevels() (out []LogLevel) {
-	for _, l := range leaves(logging, reflect.ValueOf(&c.Logging).Elem()) {
+	for _, l := range c.section(logging) {
 		if module := strings.TrimPrefix(l.path, logging+"."); module != "log-encoder" && !l.value.IsZero() {
 			out = append(out, LogLevel{module, l.value.String()})
 		}

@@ -9,6 +9,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/pkg/network"
 )
 
 // Presets are the networks that a file or a flag can select.
@@ -52,4 +55,20 @@ func defaults(rows []Setting, network string, p *Place) (s Settings, err error) 
 	}
 	_, err = decode(nest(flat), &s)
 	return s, err
+}
+
+// Defaults returns the settings on which those of all networks are based.
+func Defaults() *Settings {
+	s, err := defaults(table(), columns[0], machine())
+	if err != nil {
+		panic(err) // the table is embedded
+	}
+	return &s
+}
+
+// Host returns the settings of the host of libp2p in a network.
+func (s *Settings) Host(params network.Params) settings.Host {
+	return settings.Host{
+		Network: params, P2P: s.P2P, Peering: s.Smeshery.Peering, Requests: s.Fetch.Fetch, Time: s.Time.PeerSync,
+	}
 }

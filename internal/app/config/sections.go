@@ -1,6 +1,10 @@
 package config
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/domain/settings"
+)
 
 // Settings has all settings of a node: go-spacemesh's, and Smeshery's in the section
 // "smeshery". Their defaults in each network are in settings.tsv.
@@ -20,7 +24,7 @@ type Settings struct {
 	Hare4                Hare                 `mapstructure:"hare4"`
 	Logging              Logging              `mapstructure:"logging"`
 	Main                 Main                 `mapstructure:"main"`
-	P2P                  P2P                  `mapstructure:"p2p"`
+	P2P                  settings.P2P         `mapstructure:"p2p"`
 	Poet                 Poet                 `mapstructure:"poet"`
 	Post                 Post                 `mapstructure:"post"`
 	PostService          PostService          `mapstructure:"postservice"`
@@ -43,23 +47,10 @@ type ActiveSetPreparation struct {
 
 // API configures listeners and their services (spec 09 §2).
 type API struct {
-	DBConnections         int           `mapstructure:"db-connections"`
-	CORSAllowedOrigins    []string      `mapstructure:"grpc-cors-allowed-origins"`
-	JSONListener          string        `mapstructure:"grpc-json-listener"`
-	PostListener          string        `mapstructure:"grpc-post-listener"`
-	PrivateListener       string        `mapstructure:"grpc-private-listener"`
-	PublicListener        string        `mapstructure:"grpc-public-listener"`
-	RecvMsgSize           int           `mapstructure:"grpc-recv-msg-size"`
-	SendMsgSize           int           `mapstructure:"grpc-send-msg-size"`
-	TLSCACert             string        `mapstructure:"grpc-tls-ca-cert"`
-	TLSCert               string        `mapstructure:"grpc-tls-cert"`
-	TLSKey                string        `mapstructure:"grpc-tls-key"`
-	TLSListener           string        `mapstructure:"grpc-tls-listener"`
-	TLSServices           []string      `mapstructure:"grpc-tls-services"`
-	PostServices          []string      `mapstructure:"postservices"`
-	PrivateServices       []string      `mapstructure:"privateservices"`
-	PublicServices        []string      `mapstructure:"publicservices"`
-	SmesherStreamInterval time.Duration `mapstructure:"smesherstreaminterval"`
+	DBConnections int `mapstructure:"db-connections"`
+	settings.API  `mapstructure:",squash"`
+	PostListener  string   `mapstructure:"grpc-post-listener"`
+	PostServices  []string `mapstructure:"postservices"`
 }
 
 // Beacon has the parameters of the beacon protocol (spec 05 §12).
@@ -80,10 +71,9 @@ type Beacon struct {
 // Bootstrap configures the source of bootstrap documents, with beacons and active sets
 // (spec 08 §12).
 type Bootstrap struct {
-	URL      string        `mapstructure:"bootstrap-url"`
-	Version  string        `mapstructure:"bootstrap-version"`
-	DataDir  string        `mapstructure:"datadir"`
-	Interval time.Duration `mapstructure:"interval"`
+	settings.Bootstrap `mapstructure:",squash"`
+	DataDir            string        `mapstructure:"datadir"`
+	Interval           time.Duration `mapstructure:"interval"`
 }
 
 // Cache is ignored: it configures go-spacemesh's databases.
@@ -102,32 +92,22 @@ type Certificate struct {
 
 // Certifier configures the retries of requests to PoET certifiers.
 type Certifier struct {
-	Client struct {
-		MaxRetries    int           `mapstructure:"max-retries"`
-		MaxRetryDelay time.Duration `mapstructure:"max-retry-delay"`
-		RetryDelay    time.Duration `mapstructure:"retry-delay"`
-	} `mapstructure:"client"`
+	Client settings.CertifierClient `mapstructure:"client"`
 }
 
 // Fetch limits requests to peers (spec 08 §6).
 type Fetch struct {
-	BatchSize    int           `mapstructure:"batchsize"`
-	BatchTimeout time.Duration `mapstructure:"batchtimeout"`
-	DecayingTag  struct {
+	settings.Fetch `mapstructure:",squash"`
+	DecayingTag    struct {
 		Cap      int           `mapstructure:"cap"`
 		Dec      int           `mapstructure:"dec"`
 		Inc      int           `mapstructure:"inc"`
 		Interval time.Duration `mapstructure:"interval"`
 	} `mapstructure:"decaying-tag"`
-	GetATXsConcurrency   int64             `mapstructure:"getatxsconcurrency"`
-	LogPeerStatsInterval time.Duration     `mapstructure:"log-peer-stats-interval"`
-	MaxRetriesForRequest int               `mapstructure:"maxretriesforrequest"`
-	QueueSize            int               `mapstructure:"queuesize"`
-	RequestHardTimeout   time.Duration     `mapstructure:"request-hard-timeout"`
-	RequestTimeout       time.Duration     `mapstructure:"request-timeout"`
-	Servers              map[string]Server `mapstructure:"servers"`
-	ServersMetrics       bool              `mapstructure:"servers-metrics"`
-	Streaming            bool              `mapstructure:"streaming"`
+	GetATXsConcurrency   int64         `mapstructure:"getatxsconcurrency"`
+	LogPeerStatsInterval time.Duration `mapstructure:"log-peer-stats-interval"`
+	ServersMetrics       bool          `mapstructure:"servers-metrics"`
+	Streaming            bool          `mapstructure:"streaming"`
 }
 
 // Genesis identifies a network (spec 01 §20).
@@ -240,94 +220,15 @@ type Main struct {
 	TxsPerProposal               int           `mapstructure:"txs-per-proposal"`
 }
 
-// P2P configures listeners, peers and limits of the peer-to-peer network (spec 08).
-type P2P struct {
-	AdvertiseAddress Addresses `mapstructure:"advertise-address"`
-	AutoNATServer    struct {
-		GlobalMax   int           `mapstructure:"global-max"`
-		PeerMax     int           `mapstructure:"peer-max"`
-		ResetPeriod time.Duration `mapstructure:"reset-period"`
-	} `mapstructure:"auto-nat-server"`
-	AutoScalePeers           bool     `mapstructure:"autoscale-peers"`
-	Bootnodes                []string `mapstructure:"bootnodes"`
-	DataDir                  string   `mapstructure:"datadir"`
-	Direct                   []string `mapstructure:"direct"`
-	DisableConnectionManager bool     `mapstructure:"disable-connection-manager"`
-	DisableDHT               bool     `mapstructure:"disable-dht"`
-	DisableNATPort           bool     `mapstructure:"disable-natport"`
-	DisablePubSub            bool     `mapstructure:"disable-pubsub"`
-	DisableResourceManager   bool     `mapstructure:"disable-resource-manager"`
-	DisableReusePort         bool     `mapstructure:"disable-reuseport"`
-	DiscoveryTimings         struct {
-		FirstAdvertisement    time.Duration `mapstructure:"advertise-delay"`
-		AdvertisementInterval time.Duration `mapstructure:"advertise-interval"`
-		AdvertisementSpread   time.Duration `mapstructure:"advertise-interval-spread"`
-		AdvertisementRetry    time.Duration `mapstructure:"advertise-retry-delay"`
-		DialTimeout           time.Duration `mapstructure:"dial-timeout"`
-		FindPeersRetryDelay   time.Duration `mapstructure:"find-peers-retry-delay"`
-		MaxBackoff            time.Duration `mapstructure:"max-backoff"`
-		MaxConnBackoff        time.Duration `mapstructure:"max-conn-backoff"`
-		MinBackoff            time.Duration `mapstructure:"min-backoff"`
-		MinConnBackoff        time.Duration `mapstructure:"min-conn-backoff"`
-	} `mapstructure:"discovery-timings"`
-	EnableQUICTransport         bool          `mapstructure:"enable-quic-transport"`
-	EnableRoutingDiscovery      bool          `mapstructure:"enable-routing-discovery"`
-	EnableTCPTransport          bool          `mapstructure:"enable-tcp-transport"`
-	Flood                       bool          `mapstructure:"flood"`
-	ForceDHTServer              bool          `mapstructure:"force-dht-server"`
-	GossipATXValidationThrottle int           `mapstructure:"gossip-atx-validation-throttle"`
-	GossipEvictionStrategy      int           `mapstructure:"gossip-eviction-strategy"`
-	GossipPeerOutboundQueueSize int           `mapstructure:"gossip-peer-outbound-queue-size"`
-	GossipQueueSize             int           `mapstructure:"gossip-queue-size"`
-	GossipValidationThrottle    int           `mapstructure:"gossip-validation-throttle"`
-	GracePeersShutdown          time.Duration `mapstructure:"gracepeersshutdown"`
-	HighPeers                   int           `mapstructure:"high-peers"`
-	InboundFraction             float64       `mapstructure:"inbound-fraction"`
-	IP4Blocklist                Networks      `mapstructure:"ip4-blocklist"`
-	IP6Blocklist                Networks      `mapstructure:"ip6-blocklist"`
-	Listen                      Addresses     `mapstructure:"listen"`
-	LogLevel                    string        `mapstructure:"loglevel"`
-	LowPeers                    int           `mapstructure:"low-peers"`
-	MaxMessageSize              int           `mapstructure:"maxmessagesize"`
-	MinPeers                    int           `mapstructure:"min-peers"`
-	OutboundFraction            float64       `mapstructure:"outbound-fraction"`
-	AcceptQueue                 int           `mapstructure:"p2p-accept-queue"`
-	Bootnode                    bool          `mapstructure:"p2p-bootnode"`
-	HolePunching                bool          `mapstructure:"p2p-holepunching"`
-	Metrics                     bool          `mapstructure:"p2p-metrics"`
-	PrivateNetwork              bool          `mapstructure:"p2p-private-network"`
-	Reachability                string        `mapstructure:"p2p-reachability"`
-	PingInterval                time.Duration `mapstructure:"ping-interval"`
-	PingPeers                   []string      `mapstructure:"ping-peers"`
-	Relay                       bool          `mapstructure:"relay"`
-	RelayServer                 struct {
-		BufferSize             int           `mapstructure:"buffer-size"`
-		ConnDataLimit          int64         `mapstructure:"conn-data-limit"`
-		ConnDurationLimit      time.Duration `mapstructure:"conn-duration-limit"`
-		Enable                 bool          `mapstructure:"enable"`
-		MaxCircuits            int           `mapstructure:"max-circuits"`
-		MaxReservationsPerASN  int           `mapstructure:"max-reservations-per-asn"`
-		MaxReservationsPerIP   int           `mapstructure:"max-reservations-per-ip"`
-		MaxReservationsPerPeer int           `mapstructure:"max-reservations-per-peer"`
-		Reservations           int           `mapstructure:"reservations"`
-		TTL                    time.Duration `mapstructure:"ttl"`
-	} `mapstructure:"relay-server"`
-	RoutingDiscoveryAdvertise bool     `mapstructure:"routing-discovery-advertise"`
-	StaticRelays              []string `mapstructure:"static-relays"`
-}
-
 // Poet has the schedule of PoET rounds and configures PoET clients (spec 03).
 type Poet struct {
 	CycleGap                       time.Duration `mapstructure:"cycle-gap"`
 	GracePeriod                    time.Duration `mapstructure:"grace-period"`
-	InfoCacheTTL                   time.Duration `mapstructure:"info-cache-ttl"`
+	settings.PoetClient            `mapstructure:",squash"`
 	PhaseShift                     time.Duration `mapstructure:"phase-shift"`
 	ProofsCache                    int           `mapstructure:"poet-proofs-cache"`
 	RequestTimeout                 time.Duration `mapstructure:"poet-request-timeout"`
 	PositioningATXSelectionTimeout time.Duration `mapstructure:"positioning-atx-selection-timeout"`
-	PowParamsCacheTTL              time.Duration `mapstructure:"pow-params-cache-ttl"`
-	RetryDelay                     time.Duration `mapstructure:"retry-delay"`
-	RetryMax                       int           `mapstructure:"retry-max"`
 }
 
 // Post has the network's parameters of PoST (spec 02).
@@ -390,55 +291,36 @@ type Smeshing struct {
 	} `mapstructure:"smeshing-proving-opts"`
 	Start         bool `mapstructure:"smeshing-start"`
 	VerifyingOpts struct {
-		Disable    bool   `mapstructure:"smeshing-opts-verifying-disable"`
-		MinWorkers int    `mapstructure:"smeshing-opts-verifying-min-workers"`
-		PowFlags   uint32 `mapstructure:"smeshing-opts-verifying-powflags"`
-		Workers    int    `mapstructure:"smeshing-opts-verifying-workers"`
+		settings.Verifying `mapstructure:",squash"`
+		PowFlags           uint32 `mapstructure:"smeshing-opts-verifying-powflags"`
 	} `mapstructure:"smeshing-verifying-opts"`
 }
 
 // Syncer configures syncing from peers (spec 08 §8).
 type Syncer struct {
 	ATXSync struct {
-		ATXsBatch                int           `mapstructure:"atxs-batch"`
-		EpochInfoPeers           int           `mapstructure:"epoch-info-peers"`
-		EpochInfoRequestInterval time.Duration `mapstructure:"epoch-info-request-interval"`
-		ProgressEveryFraction    float64       `mapstructure:"progress-every-fraction"`
-		ProgressOnTime           time.Duration `mapstructure:"progress-on-time"`
-		RequestsLimit            int           `mapstructure:"requests-limit"`
+		settings.ATXSync      `mapstructure:",squash"`
+		ProgressEveryFraction float64       `mapstructure:"progress-every-fraction"`
+		ProgressOnTime        time.Duration `mapstructure:"progress-on-time"`
 	} `mapstructure:"atx-sync"`
-	DisableMeshAgreement bool          `mapstructure:"disable-mesh-agreement"`
-	EpochEndFraction     float64       `mapstructure:"epochendfraction"`
-	GossipDuration       time.Duration `mapstructure:"gossipduration"`
-	HareDelayLayers      uint32        `mapstructure:"haredelaylayers"`
-	Interval             time.Duration `mapstructure:"interval"`
-	MalfeasanceSync      struct {
-		IDRequestInterval  time.Duration `mapstructure:"id-request-interval"`
-		MalfeasanceIDPeers int           `mapstructure:"malfeasance-id-peers"`
-		MaxBatchSize       int           `mapstructure:"max-batch-size"`
-		MaxEpochFraction   float64       `mapstructure:"max-epoch-fraction"`
-		MinSyncPeers       int           `mapstructure:"min-sync-peers"`
-		RequestsLimit      int           `mapstructure:"requests-limit"`
-		RetryInterval      time.Duration `mapstructure:"retry-interval"`
+	settings.Syncer `mapstructure:",squash"`
+	HareDelayLayers uint32 `mapstructure:"haredelaylayers"`
+	MalfeasanceSync struct {
+		settings.MalfeasanceSync `mapstructure:",squash"`
+		MaxBatchSize             int           `mapstructure:"max-batch-size"`
+		MaxEpochFraction         float64       `mapstructure:"max-epoch-fraction"`
+		MinSyncPeers             int           `mapstructure:"min-sync-peers"`
+		RequestsLimit            int           `mapstructure:"requests-limit"`
+		RetryInterval            time.Duration `mapstructure:"retry-interval"`
 	} `mapstructure:"malfeasance-sync"`
-	MaxStaleDuration    time.Duration `mapstructure:"maxstaleduration"`
-	OutOfSyncThreshold  uint32        `mapstructure:"out-of-sync-threshold"`
-	Standalone          bool          `mapstructure:"standalone"`
-	SyncCertDistance    uint32        `mapstructure:"synccertdistance"`
-	TallyVotesFrequency float64       `mapstructure:"tallyvotesfrequency"`
+	Standalone          bool    `mapstructure:"standalone"`
+	SyncCertDistance    uint32  `mapstructure:"synccertdistance"`
+	TallyVotesFrequency float64 `mapstructure:"tallyvotesfrequency"`
 }
 
 // Time configures the comparison of the local clock with those of peers.
 type Time struct {
-	PeerSync struct {
-		Disable            bool          `mapstructure:"disable"`
-		MaxClockOffset     time.Duration `mapstructure:"max-clock-offset"`
-		MaxOffsetErrors    int           `mapstructure:"max-offset-errors"`
-		RequiredResponses  int           `mapstructure:"required-responses"`
-		RoundInterval      time.Duration `mapstructure:"round-interval"`
-		RoundRetryInterval time.Duration `mapstructure:"round-retry-interval"`
-		RoundTimeout       time.Duration `mapstructure:"round-timeout"`
-	} `mapstructure:"peersync"`
+	PeerSync settings.PeerSync `mapstructure:"peersync"`
 }
 
 // Tortoise has the parameters of the tortoise (spec 06 §9).
@@ -490,15 +372,8 @@ type Smeshery struct {
 	PoetCertifierKey      string        `mapstructure:"poet-certifier-key"`
 	BootstrapListener     string        `mapstructure:"bootstrap-listener"`
 	CheckpointFile        string        `mapstructure:"checkpoint-file"`
-	P2PKeyFile            string        `mapstructure:"p2p-key-file"`
-	APICores              int           `mapstructure:"api-cores"`
-	APIRequestBytes       int           `mapstructure:"api-request-bytes"`
-	APIRequestsBytes      int           `mapstructure:"api-requests-bytes"`
-	APIAnswersBytes       int           `mapstructure:"api-answers-bytes"`
-	APIStreams            int           `mapstructure:"api-streams"`
-	APIStreamIDs          int           `mapstructure:"api-stream-ids"`
-	PrivateAPIAuth        string        `mapstructure:"private-api-auth"`
-	PrivateAPICACert      string        `mapstructure:"private-api-ca-cert"`
+	settings.Peering      `mapstructure:",squash"`
+	settings.Gateway      `mapstructure:",squash"`
 	KeyTransferSecretFile string        `mapstructure:"key-transfer-secret-file"`
 	PoetPowDifficulty     uint32        `mapstructure:"poet-pow-difficulty"`
 	PoetRegistrations     int           `mapstructure:"poet-registrations"`
@@ -506,18 +381,6 @@ type Smeshery struct {
 	ConnectionsPerAddress int           `mapstructure:"connections-per-address"`
 	RequestTimeout        time.Duration `mapstructure:"request-timeout"`
 	RetainEpochs          uint32        `mapstructure:"retain-epochs"`
-	ServeBandwidth        int           `mapstructure:"serve-bandwidth"`
-	ConsoleListener       string        `mapstructure:"console-listener"`
-	ConsoleAuth           string        `mapstructure:"console-auth"`
-	ConsoleOperatorToken  string        `mapstructure:"console-operator-token-file"`
-	ConsoleViewerToken    string        `mapstructure:"console-viewer-token-file"`
-	ConsoleProxies        []string      `mapstructure:"console-proxies"`
-	ConsoleUserHeader     string        `mapstructure:"console-user-header"`
-	ConsoleGroupsHeader   string        `mapstructure:"console-groups-header"`
-	ConsoleOperators      []string      `mapstructure:"console-operators"`
-	WebhookURLFile        string        `mapstructure:"webhook-url-file"`
-	WebhookHeartbeat      time.Duration `mapstructure:"webhook-heartbeat"`
-	HeartbeatURLFile      string        `mapstructure:"heartbeat-url-file"`
 	MetricsListener       string        `mapstructure:"metrics-listener"`
 	LogFile               string        `mapstructure:"log-file"`
 	LogLevel              string        `mapstructure:"log-level"`

@@ -9,13 +9,13 @@ import (
 	"maps"
 	"math"
 	"math/big"
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/mitchellh/mapstructure"
+
+	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
 // Layer is the number of a layer. In files of go-spacemesh it is a string.
@@ -37,12 +37,6 @@ type Window struct{ Start, End, Window uint32 }
 type Weight struct {
 	Epoch  uint32
 	Weight uint64
-}
-
-// Server limits the requests of a fetch protocol.
-type Server struct {
-	Interval        time.Duration
-	Queue, Requests int
 }
 
 // PoetServer is a PoET that identities register with.
@@ -215,13 +209,10 @@ func (v *Versions) read(raw any) error {
 	return nil
 }
 
-// Networks are ranges of IP addresses, such as 10.0.0.0/8.
-type Networks []netip.Prefix
+// multiaddresses reads and validates settings.Addresses.
+type multiaddresses settings.Addresses
 
-// Addresses are multiaddresses.
-type Addresses []string
-
-func (a *Addresses) read(raw any) error {
+func (a *multiaddresses) read(raw any) error {
 	if text, ok := raw.(string); ok {
 		raw = strings.Split(text, ",")
 	}
@@ -239,7 +230,7 @@ var protocols = []string{
 }
 
 // check validates only the first component of each address.
-func (a *Addresses) check() error {
+func (a *multiaddresses) check() error {
 	for _, text := range *a {
 		rest, ok := strings.CutPrefix(text, "/")
 		name, _, _ := strings.Cut(rest, "/")

@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/activation"
@@ -67,14 +68,18 @@ func followers() []module {
 		{name: contract.ActivationService, schema: activation.Schema(),
 			build: func(cfg Config, w wiring) (service, error) {
 				return activation.New(activation.Config{
-					Network: cfg.Network, Seed: cfg.Seed, LeaseTTL: followerLeaseTTL,
+					Network: cfg.Network, Seed: cfg.Seed,
+					Process: lease.Process{LeaseTTL: followerLeaseTTL},
 				},
 					activation.Deps{
 						DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Received: cfg.Received,
 					})
 			}},
 		{name: contract.StateService, schema: state.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return state.New(state.Config{Network: cfg.Network, LeaseTTL: followerLeaseTTL}, state.Deps{
+			return state.New(state.Config{
+				Network: cfg.Network,
+				Process: lease.Process{LeaseTTL: followerLeaseTTL},
+			}, state.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
 			})
 		}},

@@ -15,15 +15,18 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/bootstrap"
 	"github.com/smeshery/smeshery/services/consensus"
+	"github.com/smeshery/smeshery/services/gossip"
+	"github.com/smeshery/smeshery/services/gossip/p2p"
 	"github.com/smeshery/smeshery/services/poet"
 	"github.com/smeshery/smeshery/services/state"
 )
 
-// The files settings*.go fill the Config of each service from the settings. They copy values and
-// have no defaults: those are in package config, which prints them.
+// The files settings*.go fill the Config of each service from the settings. They pass whole sections on,
+// and have no defaults: those are in package config, which prints them.
 
 // Check validates settings as every start does.
 func Check(s *config.Config) error {
@@ -98,7 +101,7 @@ func (c *Config) exclusiveID() string {
 // wait for its old leases.
 const (
 	sharedLeaseTTL = 3 * time.Second
-	soleLeaseTTL   = 15 * time.Second
+	soleLeaseTTL   = lease.DefaultTTL
 )
 
 // leaseTTL returns the TTL of all leases, which also paces what a process reads in case another one has changed it.
@@ -121,13 +124,9 @@ func (c *Config) identityLeaseTTL() time.Duration {
 	return c.leaseTTL()
 }
 
-// replica is the name of this process among the replicas of a service. It must be valid as
-// a token of NATS subjects.
-func (c *Config) replica(service string) string {
-	if c.Settings.Smeshery.Name == "" {
-		return service
-	}
-	return c.Settings.Smeshery.Name
+// process describes this one to the leases of its services.
+func (c *Config) process() lease.Process {
+	return lease.Process{Replica: c.Settings.Smeshery.Name, ExclusiveID: c.exclusiveID(), LeaseTTL: c.leaseTTL()}
 }
 
 // connectionLimits returns the limits of each listener for clients.
@@ -144,7 +143,7 @@ func (c *Config) poet() poet.Config {
 		Dir: filepath.Join(c.DataDir, "poet"), Nice: 10, KeyFile: own.PoetKeyFile,
 		CertifierURL: own.PoetCertifierURL, CertifierKey: c.Settings.PoetCertifierKey(),
 		PowDifficulty: own.PoetPowDifficulty, Registrations: own.PoetRegistrations, ConnLimits: c.connectionLimits(),
-		Replica: c.replica(contract.PoetService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.leaseTTL(),
+		Process: c.process(),
 	}
 }
 
@@ -158,8 +157,7 @@ func (c *Config) bootstrap() bootstrap.Config {
 
 func (c *Config) state() state.Config {
 	return state.Config{
-		Network: c.Network, Replica: c.replica(contract.StateService), ExclusiveID: c.exclusiveID(),
-		LeaseTTL: c.leaseTTL(),
+		Network: c.Network, Process: c.process(),
 	}
 }
 
@@ -171,10 +169,30 @@ func (c *Config) consensus() consensus.Config {
 			Interval: s.Main.DBPruneInterval, ActiveSetsFrom: wire.EpochID(s.Main.PruneActiveSetsFrom),
 			RetainEpochs: s.Smeshery.RetainEpochs,
 		},
-		Replica: c.replica(contract.ConsensusService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.leaseTTL(),
+		Process: c.process(),
 	}
 	if !s.Main.Standalone {
-		out.Bootstrap = consensus.BootstrapConfig{URL: s.Bootstrap.URL, Version: s.Bootstrap.Version}
+		out.Bootstrap = s.Bootstrap.Bootstrap
 	}
 	return out
+}
+
+func (c *Config) gossip() gossip.Config {
+	s := c.Settings
+	out := gossip.Config{Standalone: s.Main.Standalone, Network: c.Network, Fetch: s.Fetch.Fetch, Process: c.process()}
+	if !s.Main.Standalone {
+		out.Sync = &gossip.SyncConfig{
+			Network: c.Network, Syncer: s.Syncer.Syncer,
+			ATXSync: s.Syncer.ATXSync.ATXSync, MalfeasanceSync: s.Syncer.MalfeasanceSync.MalfeasanceSync,
+		}
+	}
+	return out
+}
+
+// host returns how the node connects to its peers; nil if it is a network of its own.
+func (c *Config) host() *p2p.Config {
+	if c.Settings.Main.Standalone {
+		return nil
+	}
+	return new(p2p.Config(c.Settings.Host(c.Network)))
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/app/config"
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
@@ -25,17 +24,20 @@ const minDiskTimeout = 5 * time.Second
 const diskStateDir = "disks"
 
 func (c *Config) activation() activation.Config {
-	s, verifying := c.Settings, &c.Settings.Smeshing.VerifyingOpts
+	s := c.Settings
 	coinbase, _ := address.Parse(c.Network.HRP, s.Smeshing.Coinbase) // it is valid or empty: see Check
 	out := activation.Config{
 		Network: c.Network, Live: true, Identities: filepath.Join(c.DataDir, keyfile.Dir), Seed: c.Seed,
-		Replica: c.replica(contract.ActivationService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.identityLeaseTTL(),
-		Workers: verifying.Workers, MinWorkers: verifying.MinWorkers, SkipPosts: verifying.Disable,
-		Schedules: s.Schedules(), Coinbase: coinbase, Smeshing: c.smeshing(),
+		Process: c.process(), Verifying: s.Smeshing.VerifyingOpts.Verifying,
+		Schedules: s.Schedules(), Coinbase: coinbase, Poet: s.Poet.PoetClient, Certifier: s.Certifier.Client,
+		Off: !s.Smeshing.Start, Units: s.Smeshing.Opts.NumUnits, InitKeys: s.Smeshery.PostInitKeys,
+		DataRoots:      store.Column(s.Disks(), func(d *config.Disk) string { return d.Path }),
+		CheckInterval:  s.Smeshery.PostCheckInterval,
 		Retention:      activation.Retention{Epochs: s.Smeshery.RetainEpochs, Interval: s.Main.DBPruneInterval},
 		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
 		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: c.connectionLimits()},
 	}
+	out.LeaseTTL = c.identityLeaseTTL()
 	if c.DatabaseURL == "" {
 		out.DatabaseDir = filepath.Join(c.DataDir, postgres.Dir)
 	}
@@ -43,19 +45,6 @@ func (c *Config) activation() activation.Config {
 		p.TLS, p.CAFile, p.CertFile, p.KeyFile = s.API.TLSListener, s.API.TLSCACert, s.API.TLSCert, s.API.TLSKey
 	}
 	return out
-}
-
-func (c *Config) smeshing() activation.Smeshing {
-	s, certifier := c.Settings, &c.Settings.Certifier.Client
-	return activation.Smeshing{
-		Off: !s.Smeshing.Start, Units: s.Smeshing.Opts.NumUnits, InitKeys: s.Smeshery.PostInitKeys,
-		DataRoots:     store.Column(s.Disks(), func(d *config.Disk) string { return d.Path }),
-		CheckInterval: s.Smeshery.PostCheckInterval,
-		MaxRetries:    s.Poet.RetryMax, RetryDelay: s.Poet.RetryDelay,
-		InfoTTL: s.Poet.InfoCacheTTL, PowParamsTTL: s.Poet.PowParamsCacheTTL,
-		CertifierRetries: certifier.MaxRetries, CertifierRetryDelay: certifier.RetryDelay,
-		CertifierMaxRetryDelay: certifier.MaxRetryDelay,
-	}
 }
 
 func (c *Config) worker() postworker.Config {

@@ -15,11 +15,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/signing"
-	apigateway "github.com/smeshery/smeshery/services/api-gateway"
-	"github.com/smeshery/smeshery/services/gossip"
-	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 
 // file is a configuration file whose keys are whole paths.
@@ -194,17 +192,18 @@ func TestSettings_ReachTheirFields(t *testing.T) {
 	plain := configure(t, config.Input{})
 	require.Equal(t, 8, plain.activation().Workers)
 	require.Equal(t, 50, plain.host().Requests.Servers["ax/1"].Requests)
-	require.True(t, plain.smeshing().Off, "local.key may be copied from another replica later")
+	require.True(t, plain.activation().Off, "local.key may be copied from another replica later")
 
 	cfg := configure(t, file{
 		"fetch.batchsize": 7, "fetch.maxretriesforrequest": 0, "poet.info-cache-ttl": "9s", "poet.retry-max": 0,
 		"fetch.servers": file{"ax/1": file{"interval": "1s", "queue": 10, "requests": 1}},
 		"smeshing.smeshing-opts.smeshing-opts-provider": 1, "smeshery.remote-k2pow": config.ClusterPow,
 	}.input(t))
-	require.Equal(t, gossip.FetchBatching{Size: 7, Collect: 3 * time.Millisecond, Enough: 32},
-		cfg.gossip().Fetch.Batching)
-	require.Equal(t, 9*time.Second, cfg.smeshing().InfoTTL)
-	require.Zero(t, cfg.smeshing().MaxRetries)
+	fetch := cfg.gossip().Fetch
+	require.Equal(t, []any{7, 3 * time.Millisecond, 32, 0},
+		[]any{fetch.BatchSize, fetch.BatchTimeout, fetch.QueueSize, fetch.MaxRetriesForRequest})
+	require.Equal(t, 9*time.Second, cfg.activation().Poet.InfoTTL)
+	require.Zero(t, cfg.activation().Poet.MaxRetries)
 	servers := cfg.host().Requests.Servers
 	require.Equal(t, peer.ServerRate("ax/1"), servers["ax/1"], "go-spacemesh's rate can be chosen")
 	require.Equal(t, 50, servers["as/1"].Requests, "other protocols retain their default")
@@ -212,18 +211,9 @@ func TestSettings_ReachTheirFields(t *testing.T) {
 	require.True(t, cfg.worker().DelegatePow)
 }
 
-// Tests of the services start from these configurations, so they must be what a node runs.
-func TestSettings_AreThoseThatServicesAreTestedWith(t *testing.T) {
-	cfg := configure(t, file{"p2p.relay-server.enable": true}.input(t))
-	got, expected := cfg.host(), p2p.DefaultConfig(cfg.Network)
-	expected.Dir, expected.Bootnodes, expected.Advertise = got.Dir, got.Bootnodes, got.Advertise
-	expected.Requests.Servers, expected.Relay.Server.Enable = got.Requests.Servers, true
-	require.Equal(t, expected, *got)
-
-	api, tested := cfg.api(), apigateway.DefaultConfig()
-	require.Equal(t, tested.PublicServices, api.PublicServices)
-	require.Equal(t, tested.PrivateServices, api.PrivateServices)
-	require.Equal(t, tested.ConnLimits, api.ConnLimits)
+// Programs without settings, such as a GPU worker, have these limits too.
+func TestSettings_HaveTheDefaultLimitsOfConnections(t *testing.T) {
+	require.Equal(t, connlimit.DefaultLimits(), configure(t, config.Input{}).connectionLimits())
 }
 
 // The restored layer is read from the database after the settings. To peers, a network that was

@@ -6,21 +6,11 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
-
-// CertifierConfig configures requests to a certifier (spec 03 §15.1).
-type CertifierConfig struct {
-	MaxRetries    int
-	RetryDelay    time.Duration
-	MaxRetryDelay time.Duration
-	// Now returns the time for validating certificates.
-	Now func() time.Time
-}
 
 // Certify requests a certificate from the PoET's certifier and validates it for the
 // identity of the request. An invalid certificate is a *poet.RuleError.
@@ -36,7 +26,7 @@ func (c *Client) Certify(
 	backoff := actor.Backoff{Initial: cfg.RetryDelay, Max: cfg.MaxRetryDelay}
 	for retry := 0; ; retry++ {
 		signed, err := exchange(ctx, c, r, small(func(body []byte) (poet.SignedCertificate, error) {
-			return rest.ParseCertified(body, ed25519.PublicKey(at.Pubkey), proof.NodeID, cfg.Now())
+			return rest.ParseCertified(body, ed25519.PublicKey(at.Pubkey), proof.NodeID, c.cfg.Now())
 		}))
 		if err == nil || isPermanent(err) || !rest.RetryableCertify(statusOf(err)) || retry >= cfg.MaxRetries {
 			return signed, err

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -25,7 +26,9 @@ type Config struct {
 	RetryDelay time.Duration
 	// Requests bounds the registrations that are sent at a time, and as many requests to the certifier.
 	Requests  int
-	Certifier CertifierConfig
+	Certifier settings.CertifierClient
+	// Now returns the time for validating certificates.
+	Now func() time.Time
 	// Transport replaces the client's own connections; optional.
 	Transport http.RoundTripper
 }

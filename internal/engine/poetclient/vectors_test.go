@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/zeebo/assert"
 
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/poet"
@@ -219,12 +220,12 @@ func TestCertifierClient_Vectors(t *testing.T) {
 	}
 	vectors.Run(t, "poet/certifier_client", func(t *testing.T, c certifyCase) {
 		server, requests := script(t, []serverStep{{c.ResponseStatus, c.ResponseBody}}, 0, nil)
-		cfg := poetclient.CertifierConfig{
+		cfg := settings.CertifierClient{
 			MaxRetries: 2, RetryDelay: time.Microsecond, MaxRetryDelay: time.Millisecond,
-			Now: func() time.Time { return time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC) },
 		}
+		now := func() time.Time { return time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC) }
 		at := rest.CertifierInfo{URL: server.URL, Pubkey: c.Pubkey}
-		client, err := poetclient.New(poetclient.Config{Certifier: cfg})
+		client, err := poetclient.New(poetclient.Config{Certifier: cfg, Now: now})
 		require.NoError(t, err)
 		_, err = client.Certify(context.Background(), at, &rest.CertifyRequest{
 			Post:          wire.PostV1{Nonce: c.Post.Nonce, Indices: c.Post.Indices, Pow: uint64(c.Post.Pow)},

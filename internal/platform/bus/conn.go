@@ -233,9 +233,9 @@ func (c *Conn) Drain(ctx context.Context) {
 	wg.Join()
 }
 
-// DrainAll drains subscriptions: see Subscription.Drain, whose context ends after timeout.
-func DrainAll(subs []*Subscription, timeout time.Duration) {
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+// DrainAll drains subscriptions: see Subscription.Drain, whose context ends after ten seconds.
+func DrainAll(subs []*Subscription) {
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	var wg actor.Group
 	for _, s := range subs {

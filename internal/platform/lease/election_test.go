@@ -26,7 +26,9 @@ type candidate struct {
 
 func run(t *testing.T, db *store.DB, name string) *candidate {
 	t.Helper()
-	h, err := lease.New(db, lease.Config{Replica: name, TTL: time.Second}, nil)
+	h, err := lease.New(db, lease.Config{
+		Process: lease.Process{Replica: name, LeaseTTL: time.Second},
+	}, nil)
 	require.NoError(t, err)
 	c := &candidate{
 		Election: lease.NewElection(h, "leader"), terms: make(chan lease.Leadership, 8), ended: make(chan error, 8),
@@ -91,7 +93,9 @@ func TestElection(t *testing.T) {
 
 func TestElection_FailingLeader(t *testing.T) {
 	db := storetest.DB(t, schema)
-	h, err := lease.New(db, lease.Config{Replica: "a", TTL: time.Second}, nil)
+	h, err := lease.New(db, lease.Config{
+		Process: lease.Process{Replica: "a", LeaseTTL: time.Second},
+	}, nil)
 	require.NoError(t, err)
 	e := lease.NewElection(h, "leader")
 	broken, calls := errors.New("broken"), 0
@@ -109,7 +113,10 @@ func TestElection_FailingLeader(t *testing.T) {
 func TestElection_FailingLeaderYields(t *testing.T) {
 	t.Parallel()
 	db := storetest.DB(t, schema)
-	h, err := lease.New(db, lease.Config{Replica: "a", TTL: time.Hour, RenewInterval: 200 * time.Millisecond}, nil)
+	h, err := lease.New(db, lease.Config{
+		RenewInterval: 200 * time.Millisecond,
+		Process:       lease.Process{Replica: "a", LeaseTTL: time.Hour},
+	}, nil)
 	require.NoError(t, err)
 	running, ctx := actor.NewGroup(t.Context())
 	defer running.Stop()

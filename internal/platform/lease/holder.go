@@ -1,6 +1,7 @@
 package lease
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -18,23 +19,32 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
-// Config of a holder.
-type Config struct {
-	// Replica is the name of this process among those of its service; required.
+// DefaultTTL is the time from the last renewal of a lease to its expiry, unless a process sets another.
+const DefaultTTL = 15 * time.Second
+
+// Process describes a process among the replicas of its service. All fields are optional.
+type Process struct {
+	// Replica is its name, which must be valid as a token of NATS subjects; the default is that of the service.
 	Replica string
 	// ExclusiveID identifies a process that cannot run twice, for example because it locks
 	// its data directory: after a restart it acquires its old leases immediately, under new
 	// terms. The default is random, so that a restarted process waits for their expiry.
 	ExclusiveID string
-	// TTL is the time from the last renewal to the expiry; default 15 s.
-	TTL time.Duration
+	// LeaseTTL is how long after a crash no other replica can take over.
+	LeaseTTL time.Duration
+}
+
+// TTL returns LeaseTTL or its default.
+func (p Process) TTL() time.Duration { return cmp.Or(p.LeaseTTL, DefaultTTL) }
+
+// Config of a holder.
+type Config struct {
+	Process
 	// Margin shortens the trust window, for clock drift and for actions that began within
 	// it; default TTL/5.
 	Margin time.Duration
 	// RenewInterval is the interval of renewals and acquisitions; default TTL/5.
 	RenewInterval time.Duration
-	// Max is the maximum number of held leases; 0 is no limit.
-	Max int
 	// Able returns why this process cannot do the work that its leases are for. Meanwhile they are neither renewed
 	// nor acquired; optional.
 	Able func() error
@@ -96,33 +106,19 @@ type heldLease struct {
 
 // New returns a holder for the lease table of the schema that db writes.
 func New(db *store.DB, cfg Config, log *slog.Logger) (*Holder, error) {
-	if cfg.TTL <= 0 {
-		cfg.TTL = 15 * time.Second
-	}
-	if cfg.Margin <= 0 {
-		cfg.Margin = cfg.TTL / 5
-	}
-	if cfg.RenewInterval <= 0 {
-		cfg.RenewInterval = cfg.TTL / 5
-	}
+	cfg.Margin, cfg.RenewInterval = cmp.Or(cfg.Margin, cfg.TTL()/5), cmp.Or(cfg.RenewInterval, cfg.TTL()/5)
 	if cfg.Clock == nil {
 		cfg.Clock = SystemClock
 	}
-	if cfg.RenewInterval+cfg.Margin >= cfg.TTL {
+	if cfg.RenewInterval+cfg.Margin >= cfg.TTL() {
 		return nil, fmt.Errorf("lease: TTL must exceed Margin + RenewInterval, got %s, %s and %s",
-			cfg.TTL, cfg.Margin, cfg.RenewInterval)
-	}
-	if cfg.Replica == "" {
-		return nil, errors.New("lease: config: Replica is required")
+			cfg.TTL(), cfg.Margin, cfg.RenewInterval)
 	}
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	if cfg.ExclusiveID == "" {
-		cfg.ExclusiveID = rand.Text()
-	}
 	h := &Holder{
-		db: db, cfg: cfg, id: cfg.Replica + "/" + cfg.ExclusiveID, log: log,
+		db: db, cfg: cfg, id: cmp.Or(cfg.Replica, db.Schema()) + "/" + cmp.Or(cfg.ExclusiveID, rand.Text()), log: log,
 		requested: make(map[string]struct{}), held: make(map[string]heldLease),
 		contested: make(map[string]struct{}), change: make(chan struct{}),
 	}
@@ -145,7 +141,7 @@ func (h *Holder) Term(name string) (Term, bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	t, ok := h.held[name]
-	if !ok || now.since(t.start) >= h.cfg.TTL-h.cfg.Margin {
+	if !ok || now.since(t.start) >= h.cfg.TTL()-h.cfg.Margin {
 		return 0, false
 	}
 	return t.term, true
@@ -197,7 +193,7 @@ func (h *Holder) Held() map[string]Term {
 	defer h.mu.Unlock()
 	out := make(map[string]Term, len(h.held))
 	for name, t := range h.held {
-		if now.since(t.start) < h.cfg.TTL-h.cfg.Margin {
+		if now.since(t.start) < h.cfg.TTL()-h.cfg.Margin {
 			out[name] = t.term
 		}
 	}
@@ -227,7 +223,7 @@ func (h *Holder) Renew(ctx context.Context) error {
 			return fmt.Errorf("this process cannot work: %w", err)
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, h.cfg.TTL-h.cfg.Margin)
+	ctx, cancel := context.WithTimeout(ctx, h.cfg.TTL()-h.cfg.Margin)
 	defer cancel()
 	return errors.Join(h.renewHeld(ctx), h.acquireRequested(ctx))
 }
@@ -236,7 +232,7 @@ func (h *Holder) Renew(ctx context.Context) error {
 // of an impaired holder have expired for all others, except for those that lag too.
 func (h *Holder) begin() (start instant, lag time.Duration) {
 	if h.cfg.Impaired != nil && h.cfg.Impaired() {
-		return instant{}, h.cfg.TTL
+		return instant{}, h.cfg.TTL()
 	}
 	return h.cfg.Clock.read(), 0
 }
@@ -247,7 +243,7 @@ func (h *Holder) renewHeld(ctx context.Context) error {
 		return nil
 	}
 	start, lag := h.begin()
-	renewed, err := renew(ctx, h.db, held, h.id, h.cfg.TTL-lag)
+	renewed, err := renew(ctx, h.db, held, h.id, h.cfg.TTL()-lag)
 	if err != nil {
 		return fmt.Errorf("renew leases: %w", err)
 	}
@@ -272,7 +268,7 @@ func (h *Holder) acquireRequested(ctx context.Context) error {
 		return nil
 	}
 	start, lag := h.begin()
-	acquired, err := acquire(ctx, h.db, names, h.id, h.cfg.TTL-lag, lag)
+	acquired, err := acquire(ctx, h.db, names, h.id, h.cfg.TTL()-lag, lag)
 	if err != nil {
 		return fmt.Errorf("acquire leases: %w", err)
 	}
@@ -336,15 +332,12 @@ func (h *Holder) terms() map[string]Term {
 	return out
 }
 
-// missing returns leases to acquire, up to Max.
+// missing returns leases to acquire.
 func (h *Holder) missing() []string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var names []string
 	for name := range h.requested {
-		if h.cfg.Max > 0 && len(h.held)+len(names) >= h.cfg.Max {
-			break
-		}
 		if _, ok := h.held[name]; !ok {
 			names = append(names, name)
 		}

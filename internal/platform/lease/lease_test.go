@@ -51,8 +51,9 @@ func holder(t *testing.T, db *store.DB, name string, c *clocks) (*lease.Holder, 
 	t.Helper()
 	changes := new([]lease.Change)
 	h, err := lease.New(db, lease.Config{
-		Replica: name, TTL: ttl, Margin: 2 * time.Second, Clock: c.read,
+		Margin: 2 * time.Second, Clock: c.read,
 		Changed: func(c lease.Change) { *changes = append(*changes, c) },
+		Process: lease.Process{Replica: name, LeaseTTL: ttl},
 	}, nil)
 	require.NoError(t, err)
 	return h, changes
@@ -168,27 +169,6 @@ func TestHolder_RestartWaitsForExpiry(t *testing.T) {
 	require.NoError(t, before.Renew(t.Context()))
 	require.NoError(t, after.Renew(t.Context()))
 	require.Zero(t, term(t, after, "x"), "the old process may still run")
-}
-
-func TestHolder_Max(t *testing.T) {
-	t.Parallel()
-	db := storetest.DB(t, schema)
-	var names []string
-	for i := range 10 {
-		names = append(names, fmt.Sprint("identity/", i))
-	}
-	total := 0
-	for _, replica := range []string{"a", "b"} {
-		h, err := lease.New(db, lease.Config{Replica: replica, Max: 5}, nil)
-		require.NoError(t, err)
-		h.Request(names...)
-		for range 12 { // b does not know which are free
-			require.NoError(t, h.Renew(t.Context()))
-		}
-		require.LessOrEqual(t, len(h.Held()), 5)
-		total += len(h.Held())
-	}
-	require.Greater(t, total, 5)
 }
 
 func TestHolder_ConcurrentHoldersAreExclusive(t *testing.T) {
@@ -321,7 +301,8 @@ func TestHolder_RunRenews(t *testing.T) {
 	db := storetest.DB(t, schema)
 	acquired := make(chan lease.Change, 1)
 	h, err := lease.New(db, lease.Config{
-		Replica: "a", TTL: time.Second, Changed: func(c lease.Change) { acquired <- c },
+		Changed: func(c lease.Change) { acquired <- c },
+		Process: lease.Process{Replica: "a", LeaseTTL: time.Second},
 	}, nil)
 	require.NoError(t, err)
 	h.Request("x")
@@ -340,10 +321,11 @@ func TestHolder_RunRenews(t *testing.T) {
 }
 
 func TestNew_InvalidConfig(t *testing.T) {
-	_, err := lease.New(nil, lease.Config{Replica: "a", TTL: time.Second, Margin: time.Second}, nil)
+	_, err := lease.New(nil, lease.Config{
+		Margin:  time.Second,
+		Process: lease.Process{Replica: "a", LeaseTTL: time.Second},
+	}, nil)
 	require.ErrorContains(t, err, "TTL must exceed")
-	_, err = lease.New(nil, lease.Config{}, nil)
-	require.ErrorContains(t, err, "Replica")
 }
 
 func TestHolder_RenewsOnlyWhileItCanWork(t *testing.T) {
@@ -351,7 +333,10 @@ func TestHolder_RenewsOnlyWhileItCanWork(t *testing.T) {
 	c := newClocks()
 	var unable error
 	h, err := lease.New(storetest.DB(t, schema),
-		lease.Config{Replica: "a", TTL: ttl, Clock: c.read, Able: func() error { return unable }}, nil)
+		lease.Config{
+			Clock: c.read, Able: func() error { return unable },
+			Process: lease.Process{Replica: "a", LeaseTTL: ttl},
+		}, nil)
 	require.NoError(t, err)
 	h.Request("x")
 	require.NoError(t, h.Renew(t.Context()))
@@ -372,8 +357,9 @@ func TestHolder_ImpairedYieldsOnlyToOneThatIsNot(t *testing.T) {
 	var holders []*lease.Holder
 	for _, name := range []string{"a", "b"} {
 		h, err := lease.New(db, lease.Config{
-			Replica: name, TTL: time.Hour, Impaired: func() bool { return impaired[name] },
-			Changed: func(c lease.Change) { changes = append(changes, name+" "+string(c.Event)) },
+			Impaired: func() bool { return impaired[name] },
+			Changed:  func(c lease.Change) { changes = append(changes, name+" "+string(c.Event)) },
+			Process:  lease.Process{Replica: name, LeaseTTL: time.Hour},
 		}, nil)
 		require.NoError(t, err)
 		h.Request("x")

@@ -11,7 +11,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
@@ -146,13 +148,20 @@ func (p *process) runGossip() error {
 	defer p.requests.Wait()
 	params := p.net.params
 	return gossip.Lead(p.ctx, gossip.Config{
+		Fetch:      config.Defaults().Fetch.Fetch,
 		Standalone: p.net.standalone, Network: params,
 		Sync: &gossip.SyncConfig{
-			Network: params, Interval: params.LayerDuration / 2, EpochEndFraction: 0.5,
-			Threshold: 3, GossipDuration: params.LayerDuration,
-			CompareMesh: true, MaxStale: 8 * params.LayerDuration,
-			ATXInterval: params.LayerDuration, ATXAttempts: 10, ATXBatch: 1000,
-			ATXPeers: 2, MalfeasanceInterval: params.LayerDuration / 2, MalfeasancePeers: 3,
+			Network: params,
+			Syncer: settings.Syncer{
+				Interval: params.LayerDuration / 2, EpochEndFraction: 0.5, Threshold: 3,
+				GossipDuration: params.LayerDuration, MaxStale: 8 * params.LayerDuration,
+			},
+			ATXSync: settings.ATXSync{
+				ATXInterval: params.LayerDuration, ATXAttempts: 10, ATXBatch: 1000, ATXPeers: 2,
+			},
+			MalfeasanceSync: settings.MalfeasanceSync{
+				MalfeasanceInterval: params.LayerDuration / 2, MalfeasancePeers: 3,
+			},
 		},
 	}, gossip.Deps{Bus: p.connect(contract.GossipService), Log: p.log, Network: host{p}, Now: p.now}, gossip.Tables{
 		Store: func(context.Context) fetch.Store { return served{p.node} }, Epochs: &p.sources,

@@ -22,55 +22,24 @@ const (
 	relayPeers    = "spacemesh-disc-relay"
 )
 
-// DiscoveryConfig has the settings of routing discovery (spec 08 §3.2): peers find each
-// other by what they advertise in the DHT.
-type DiscoveryConfig struct {
-	// Enable searches while there are fewer than LowPeers.
-	Enable bool
-	// Advertise lets others find this node. A relay server always does, if it is public.
-	Advertise bool
-
-	AdvertiseDelay    time.Duration // before the first advertisement
-	AdvertiseInterval time.Duration // between others, more or less AdvertiseSpread
-	AdvertiseSpread   time.Duration
-	AdvertiseRetry    time.Duration // after a failure
-	SearchPause       time.Duration // between searches
-	DialTimeout       time.Duration // for the peers of a search
-	// SearchBackoff delays searches in the DHT that found the same peers, and DialBackoff dials of a
-	// peer that was dialled before.
-	SearchBackoff, DialBackoff Backoff
-}
-
-// Backoff has the limits of a delay that grows with each attempt.
-type Backoff struct{ Min, Max time.Duration }
-
 // strategy returns a random delay of up to 5^n seconds after n attempts.
-func (b Backoff) strategy() backoff.BackoffFactory {
-	return backoff.NewExponentialBackoff(b.Min, b.Max, backoff.FullJitter, time.Second, 5, 0,
+func strategy(least, most time.Duration) backoff.BackoffFactory {
+	return backoff.NewExponentialBackoff(least, most, backoff.FullJitter, time.Second, 5, 0,
 		oldrand.NewSource(rand.Int64()))
 }
 
 // dialCache is the number of found peers whose dials are delayed.
 const dialCache = 100
 
-func defaultDiscoveryConfig() DiscoveryConfig {
-	return DiscoveryConfig{
-		AdvertiseDelay: time.Hour, AdvertiseInterval: 2 * time.Hour,
-		AdvertiseSpread: time.Hour, AdvertiseRetry: time.Minute,
-		SearchPause: time.Minute, DialTimeout: 2 * time.Minute,
-		SearchBackoff: Backoff{time.Minute, time.Hour}, DialBackoff: Backoff{10 * time.Second, time.Hour},
-	}
-}
-
 // discover starts what the settings ask for.
 func (h *Host) discover(start func(func(context.Context))) {
-	if h.cfg.Relay.Server.Enable {
+	if h.cfg.RelayServer.Enable {
 		start(func(ctx context.Context) { h.advertise(ctx, relayPeers, h.public) })
 	}
-	if h.cfg.Discovery.Advertise {
+	if h.cfg.RoutingDiscoveryAdvertise {
 		start(func(ctx context.Context) { h.advertise(ctx, ordinaryPeers, always) })
 	}
-	if h.cfg.Discovery.Enable {
+	if h.cfg.EnableRoutingDiscovery {
 		start(h.search)
 	}
 }
@@ -99,8 +68,9 @@ func always() bool { return true }
 // search connects to peers that advertise themselves, while there are too few.
 func (h *Host) search(ctx context.Context) {
 	c := h.cfg.Discovery
-	found, e1 := backoff.NewBackoffDiscovery(routing.NewRoutingDiscovery(h.dht), c.SearchBackoff.strategy())
-	connector, e2 := backoff.NewBackoffConnector(h.libp2p, dialCache, c.DialTimeout, c.DialBackoff.strategy())
+	found, e1 := backoff.NewBackoffDiscovery(routing.NewRoutingDiscovery(h.dht), strategy(c.MinBackoff, c.MaxBackoff))
+	connector, e2 := backoff.NewBackoffConnector(h.libp2p, dialCache, c.DialTimeout,
+		strategy(c.MinConnBackoff, c.MaxConnBackoff))
 	if err := errors.Join(e1, e2); err != nil {
 		h.log.Error("search for peers disabled", "err", err)
 		return
@@ -126,7 +96,7 @@ func (h *Host) relays(ctx context.Context, n int) <-chan libpeer.AddrInfo {
 	case <-h.gate.ready: // there is a DHT now, if it is not disabled
 	case <-ctx.Done():
 	}
-	if h.cfg.Discovery.Enable && ctx.Err() == nil && h.dht != nil {
+	if h.cfg.EnableRoutingDiscovery && ctx.Err() == nil && h.dht != nil {
 		found, err := routing.NewRoutingDiscovery(h.dht).FindPeers(ctx, relayPeers, discovery.Limit(n))
 		if err == nil {
 			return found

@@ -21,7 +21,7 @@ import (
 // join returns a running host whose only peer is h.
 func join(t *testing.T, h *Host) *Host {
 	c := localConfig(t, h.Addrs()...)
-	c.Gossip.Flood = true
+	c.Flood = true
 	other := listen(t, c)
 	run(t, other, gossip.Handlers{})
 	require.Eventually(t, func() bool {
@@ -105,7 +105,7 @@ func TestServer_DropsAbandonedRequests(t *testing.T) {
 func TestGossip_SlowMessagesDelayNoOtherPeer(t *testing.T) {
 	const limit, topic = 64, contract.TopicCertify
 	c := localConfig(t)
-	c.Gossip.Throttle = limit
+	c.Throttle = limit
 	victim := listen(t, c)
 	var slow atomic.Int64
 	validated := make(chan string, 3)

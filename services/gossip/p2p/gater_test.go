@@ -15,7 +15,7 @@ func TestGater_BlockedNetworks(t *testing.T) {
 	for _, private := range []bool{false, true} {
 		c := localConfig(t)
 		c.PrivateNetwork, c.Direct = private, []string{direct}
-		c.Blocklist = []netip.Prefix{netip.MustParsePrefix("198.51.100.0/24")}
+		c.IP4Blocklist = []netip.Prefix{netip.MustParsePrefix("198.51.100.0/24")}
 		h := listen(t, c)
 		for address, allowed := range map[string]bool{
 			"/ip4/198.51.100.9/tcp/1": private, "/ip4/127.0.0.1/tcp/1": true,

@@ -18,9 +18,9 @@ import (
 const inspectScores = 10 * time.Second
 
 func (h *Host) gossipOptions() []pubsub.Option {
-	c, params := h.cfg.Gossip, peer.NewGossipParams(h.cfg.Bootnode)
+	c, params := &h.cfg, peer.NewGossipParams(h.cfg.Bootnode)
 	strategy := timecache.Strategy_FirstSeen
-	if c.EvictLastSeen {
+	if c.GossipEvictionStrategy == 1 { // a message is known from its last repeat on
 		strategy = timecache.Strategy_LastSeen
 	}
 	options := []pubsub.Option{
@@ -31,7 +31,7 @@ func (h *Host) gossipOptions() []pubsub.Option {
 			pubsub.GossipSubDefaultFeatures),
 		pubsub.WithMaxMessageSize(c.MaxMessageSize),
 		pubsub.WithPeerOutboundQueueSize(c.OutboundQueue),
-		pubsub.WithValidateQueueSize(c.Queue),
+		pubsub.WithValidateQueueSize(c.GossipQueue),
 		pubsub.WithValidateThrottle(c.libraryThrottle()),
 		pubsub.WithSeenMessagesTTL(params.SeenTTL),
 		pubsub.WithSeenMessagesStrategy(strategy),
@@ -49,7 +49,7 @@ func (h *Host) gossipOptions() []pubsub.Option {
 
 // libraryThrottle is the limit at which gossip drops messages, whichever peer sent them. The shares of peers
 // are reached before: they are counted with a delay, for which this leaves room.
-func (c GossipConfig) libraryThrottle() int { return c.Throttle + c.Queue }
+func (c *Config) libraryThrottle() int { return c.Throttle + c.GossipQueue }
 
 func messageID(m *pb.Message) string {
 	id := peer.MessageID(m.GetTopic(), m.Data)

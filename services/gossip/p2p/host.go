@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,6 +20,7 @@ import (
 	"github.com/multiformats/go-multiaddr"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/services/gossip"
 )
@@ -59,7 +61,7 @@ func Listen(cfg Config, deps Deps) (*Host, error) {
 	}
 	h := &Host{
 		cfg: cfg, log: deps.Log, now: deps.Now, activity: newActivity(),
-		bandwidth: newBandwidth(cfg.Requests.Bandwidth),
+		bandwidth: newBandwidth(cfg.ServeBandwidth),
 	}
 	if h.log == nil {
 		h.log = slog.New(slog.DiscardHandler)
@@ -67,7 +69,8 @@ func Listen(cfg Config, deps Deps) (*Host, error) {
 	if h.now == nil {
 		h.now = time.Now
 	}
-	logLibraries(h.log, cfg.LibraryLog)
+	level, _ := telemetry.ParseLevel(cfg.LogLevel) // the settings were checked
+	logLibraries(h.log, level)
 	h.metrics = newMetrics(h)
 	var err error
 	if h.bootnodes, err = addrInfos(cfg.Bootnodes); err != nil {
@@ -86,7 +89,7 @@ func Listen(cfg Config, deps Deps) (*Host, error) {
 }
 
 func (h *Host) listen() error {
-	key, err := loadKey(h.cfg.Dir, h.cfg.KeyFile)
+	key, err := loadKey(h.cfg.Dir, h.cfg.P2PKeyFile)
 	if err != nil {
 		return err
 	}
@@ -99,7 +102,7 @@ func (h *Host) listen() error {
 		ready:     make(chan struct{}),
 	}
 	if !h.cfg.PrivateNetwork {
-		h.gate.networks = h.cfg.Blocklist
+		h.gate.networks = slices.Concat(h.cfg.IP4Blocklist, h.cfg.IP6Blocklist)
 	}
 	for _, p := range h.direct {
 		h.gate.direct[p.ID] = true
@@ -116,7 +119,7 @@ func (h *Host) listen() error {
 	if err != nil {
 		return err
 	}
-	if h.cfg.Relay.HolePunching { // also without relays: go-spacemesh offers the protocol then (spec 08 §2.7)
+	if h.cfg.HolePunching { // also without relays: go-spacemesh offers the protocol then (spec 08 §2.7)
 		options = append(options, libp2p.EnableHolePunching(holepunch.WithTracer(h.activity)))
 	}
 	options = append(options, relays, libp2p.Identity(key),
@@ -185,13 +188,13 @@ func (c *Config) options(log *slog.Logger) ([]libp2p.Option, error) {
 		options = append(options, libp2p.NATPortMap())
 	}
 	// A private host does not offer the service, and libp2p would never close the dialer that it creates for it.
-	if c.Reachability != peer.ReachabilityPrivate {
+	if c.Reachability != "private" {
 		options = append(options, libp2p.EnableNATService())
 	}
 	switch c.Reachability {
-	case peer.ReachabilityPublic:
+	case "public":
 		options = append(options, libp2p.ForceReachabilityPublic())
-	case peer.ReachabilityPrivate:
+	case "private":
 		options = append(options, libp2p.ForceReachabilityPrivate())
 	}
 	if len(advertised) > 0 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	appconfig "github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -21,7 +22,7 @@ const patience, tick = 20 * time.Second, time.Millisecond
 
 // localConfig returns the settings of a host that connects to the given ones only.
 func localConfig(t testing.TB, bootnodes ...string) Config {
-	c := DefaultConfig(network.Fastnet())
+	c := Config(appconfig.Defaults().Host(network.Fastnet()))
 	c.Dir = t.TempDir()
 	c.Listen = []string{"/ip4/127.0.0.1/tcp/0"}
 	c.Bootnodes = bootnodes

@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
-	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/services/gossip"
 )
@@ -39,10 +38,10 @@ func TestIdentify_PublicNode(t *testing.T) {
 func TestIdentify_Vectors(t *testing.T) {
 	settings := map[string]func(*Config){
 		"default tcp":   func(*Config) {},
-		"relay enabled": func(c *Config) { c.Relay.Enable = true },
-		"relay server":  func(c *Config) { c.Relay.Enable, c.Relay.Server.Enable = true, true },
+		"relay enabled": func(c *Config) { c.Relay = true },
+		"relay server":  func(c *Config) { c.Relay, c.RelayServer.Enable = true, true },
 		"reachability private, holepunching": func(c *Config) {
-			c.Relay.Enable, c.Reachability = true, peer.ReachabilityPrivate
+			c.Relay, c.Reachability = true, "private"
 		},
 		"force dht server": func(c *Config) { c.ForceDHTServer = true },
 		"bootnode":         func(c *Config) { c.Bootnode = true },
@@ -60,7 +59,7 @@ func TestIdentify_Vectors(t *testing.T) {
 	},
 	) {
 		config := localConfig(t)
-		config.DisableDHT, config.DisableTimeCheck = false, true
+		config.DisableDHT, config.Time.Disable = false, true
 		require.Contains(t, settings, c.Name)
 		settings[c.Name](&config)
 		h := listen(t, config)
@@ -79,7 +78,7 @@ func TestIdentify_Vectors(t *testing.T) {
 		require.Eventually(t, func() bool { return len(identified.Out()) > 0 }, patience, tick)
 		record := (<-identified.Out()).(event.EvtPeerIdentificationCompleted).SignedPeerRecord
 		// Unlike go-spacemesh, a private host has a record too, because libp2p advertises its local addresses.
-		require.Equal(t, c.Record || config.Reachability == peer.ReachabilityPrivate, record != nil)
+		require.Equal(t, c.Record || config.Reachability == "private", record != nil)
 		require.Equal(t, len(h.libp2p.Addrs()) > 0, record != nil, "spec 08 §2.4")
 
 		store, id := viewer.libp2p.Peerstore(), h.libp2p.ID()

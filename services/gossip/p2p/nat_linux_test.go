@@ -16,11 +16,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	appconfig "github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/services/gossip"
 )
 
@@ -74,16 +74,16 @@ func TestNAT_Host(t *testing.T) {
 		t.Skip("started by TestNAT_AsRoot")
 	}
 	require.NoError(t, json.Unmarshal([]byte(os.Getenv(natVariable)), &n))
-	c := DefaultConfig(network.Fastnet())
+	c := Config(appconfig.Defaults().Host(network.Fastnet()))
 	c.Dir, c.Listen, c.TCP, c.QUIC, c.Bootnodes, c.MinPeers = n.Dir, []string{n.Listen}, !n.QUIC, n.QUIC, n.Bootnodes,
 		len(n.Bootnodes)
-	c.DisableNATPort, c.DisableDHT, c.DisableTimeCheck = true, true, true
-	c.Relay.Enable, c.Relay.Server.Enable, c.Reachability = true, n.Server, peer.ReachabilityPublic
+	c.DisableNATPort, c.DisableDHT, c.Time.Disable = true, true, true
+	c.Relay, c.RelayServer.Enable, c.Reachability = true, n.Server, "public"
 	if !n.Server {
-		c.Relay.Static, c.Reachability = []string{n.Relay}, peer.ReachabilityPrivate
+		c.StaticRelays, c.Reachability = []string{n.Relay}, "private"
 	}
-	c.LibraryLog = slog.LevelDebug
-	h, err := Listen(c, Deps{Log: slog.New(slog.NewTextHandler(os.Stdout, &slog.HandlerOptions{Level: c.LibraryLog}))})
+	c.LogLevel = "debug"
+	h, err := Listen(c, Deps{Log: slog.New(slog.NewTextHandler(os.Stdout, &slog.HandlerOptions{Level: slog.LevelDebug}))})
 	require.NoError(t, err)
 	defer h.Close()
 	ctx, cancel := context.WithCancel(t.Context())

@@ -55,7 +55,7 @@ func TestPeers_AreKnownAfterRestart(t *testing.T) {
 func TestAdvertise_RetriesAfterAFailure(t *testing.T) {
 	c := localConfig(t)
 	c.DisableDHT = false
-	c.Discovery.Advertise, c.Discovery.AdvertiseDelay, c.Discovery.AdvertiseRetry = true, 0, tick
+	c.RoutingDiscoveryAdvertise, c.Discovery.AdvertiseDelay, c.Discovery.AdvertiseRetry = true, 0, tick
 	log := make(lines, 64)
 	h, err := Listen(c, Deps{Log: slog.New(slog.NewTextHandler(log, nil))})
 	require.NoError(t, err)

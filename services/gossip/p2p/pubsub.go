@@ -35,10 +35,10 @@ func (h *Host) startPubSub(ctx context.Context, validate validateFunc) (*pubsubs
 	names := topics.Names(&h.cfg.Network)
 	v := h.newValidator(names, validate)
 	p := &pubsubs{ctx: ctx, topics: make(map[contract.GossipTopic]*pubsub.Topic), mesh: newMesh(names, h.metrics, v)}
-	if h.cfg.Gossip.Disable {
+	if h.cfg.DisablePubSub {
 		return p, nil
 	}
-	host := guarded{h.libp2p, ctx, h.cfg.Gossip.MaxMessageSize, h.gate.floods.now, h.exceed}
+	host := guarded{h.libp2p, ctx, h.cfg.MaxMessageSize, h.gate.floods.now, h.exceed}
 	router := newRouter(host)
 	options := append(h.gossipOptions(), router.WithDefaultTagTracer(), pubsub.WithRawTracer(p.mesh), onlyTopics(names),
 		pubsub.WithAppSpecificRpcInspector(v.inspect))
@@ -48,7 +48,7 @@ func (h *Host) startPubSub(ctx context.Context, validate validateFunc) (*pubsubs
 	}
 	for topic, name := range names {
 		if err := gossip.RegisterTopicValidator(name, v.run,
-			pubsub.WithValidatorConcurrency(h.cfg.Gossip.libraryThrottle())); err != nil {
+			pubsub.WithValidatorConcurrency(h.cfg.libraryThrottle())); err != nil {
 			return nil, fmt.Errorf("gossip topic %s: %w", topic, err)
 		}
 		joined, err := gossip.Join(name)
@@ -72,11 +72,11 @@ func (h *Host) Publish(topic contract.GossipTopic, body []byte) error {
 	}
 	joined := p.topics[topic]
 	switch {
-	case h.cfg.Gossip.Disable:
+	case h.cfg.DisablePubSub:
 		return nil
 	case joined == nil:
 		return fmt.Errorf("%w: %s", errNoTopic, topic)
-	case len(body) > h.cfg.Gossip.MaxMessageSize-envelope:
+	case len(body) > h.cfg.MaxMessageSize-envelope:
 		return fmt.Errorf("%w: %d bytes on %s", errTooLong, len(body), topic)
 	case h.cfg.MinPeers > 0 && p.mesh.size(joined.String()) == 0 && !h.reachesWithoutMesh(joined):
 		return fmt.Errorf("%w: %s", errNoMesh, topic)
@@ -87,6 +87,6 @@ func (h *Host) Publish(topic contract.GossipTopic, body []byte) error {
 // reachesWithoutMesh reports whether a peer outside of the mesh would receive a message of a topic.
 func (h *Host) reachesWithoutMesh(topic *pubsub.Topic) bool {
 	return slices.ContainsFunc(topic.ListPeers(), func(p libpeer.ID) bool {
-		return h.gate.direct[p] || h.cfg.Bootnode || h.cfg.Gossip.Flood
+		return h.gate.direct[p] || h.cfg.Bootnode || h.cfg.Flood
 	})
 }

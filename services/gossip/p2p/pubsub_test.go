@@ -100,11 +100,11 @@ func TestPublish_ReportsWhatIsNotSent(t *testing.T) {
 	require.Eventually(t, func() bool { return h.pubsub.Load() != nil }, patience, tick)
 	require.ErrorIs(t, h.Publish(contract.TopicATX, []byte("x")), errNoMesh)
 	require.ErrorIs(t, h.Publish(contract.TopicWeakCoin, []byte("x")), errNoTopic, "mainnet has no beacon topics")
-	require.ErrorIs(t, h.Publish(contract.TopicATX, make([]byte, c.Gossip.MaxMessageSize)), errTooLong)
+	require.ErrorIs(t, h.Publish(contract.TopicATX, make([]byte, c.MaxMessageSize)), errTooLong)
 }
 
 func TestGossip_CanBeDisabled(t *testing.T) {
-	client, server := pair(t, func(c *Config) { c.Gossip.Disable = true }, nil)
+	client, server := pair(t, func(c *Config) { c.DisablePubSub = true }, nil)
 	require.NoError(t, server.Publish(contract.TopicATX, []byte("x")))
 	protocols, err := client.libp2p.Peerstore().SupportsProtocols(server.libp2p.ID(), "/meshsub/1.1.0")
 	require.NoError(t, err)
@@ -114,7 +114,7 @@ func TestGossip_CanBeDisabled(t *testing.T) {
 // The largest message that Publish allows reaches peers.
 func TestGossip_SizeLimit(t *testing.T) {
 	hosts, messages := line(t, network.Fastnet(), accept)
-	body := make([]byte, hosts[0].cfg.Gossip.MaxMessageSize-envelope)
+	body := make([]byte, hosts[0].cfg.MaxMessageSize-envelope)
 	require.NoError(t, hosts[0].Publish(contract.TopicProposal, body))
 	require.Len(t, (<-messages).body, len(body))
 	require.Len(t, (<-messages).body, len(body))
@@ -130,7 +130,7 @@ func TestGossipParams_AreThoseOfTheProtocol(t *testing.T) {
 
 func TestGossip_DropsMessagesAboveAPeersMemory(t *testing.T) {
 	c := localConfig(t)
-	c.Gossip.MaxBytes = 6
+	c.MaxBytes = 6
 	v := listen(t, c).newValidator(topics.Names(&c.Network), nil)
 	m := &pb.Message{Topic: new(peer.TopicATX), Data: []byte("abc")}
 	v.count(v.topics[peer.TopicProposal], "full", &pubsub.Message{Message: m}, 1)
@@ -145,7 +145,7 @@ func TestGossip_DropsMessagesAboveAPeersMemory(t *testing.T) {
 func TestGossip_DropsWhatAPeersQueueDoesNotHold(t *testing.T) {
 	const queue, sent = 2, 9
 	c := localConfig(t)
-	c.Gossip.OutboundQueue, c.Gossip.Flood = queue, true
+	c.OutboundQueue, c.Flood = queue, true
 	h := listen(t, c)
 	run(t, h, gossip.Handlers{})
 	requirePeers(t, h, 0)

@@ -40,7 +40,7 @@ func (h *Host) Run(ctx context.Context, handlers gossip.Handlers) (err error) {
 	if err != nil {
 		return stopped(ctx, err)
 	}
-	if !h.cfg.DisableTimeCheck {
+	if !h.cfg.Time.Disable {
 		h.serveTime()
 	}
 	h.pubsub.Store(pubsub)
@@ -78,7 +78,7 @@ func (h *Host) work(ctx context.Context, task func(context.Context)) error {
 	if h.dht != nil {
 		h.discover(start)
 	}
-	if !h.cfg.DisableTimeCheck {
+	if !h.cfg.Time.Disable {
 		tasks.Go(func() error { return h.checkTime(ctx) })
 	}
 	return tasks.Wait()

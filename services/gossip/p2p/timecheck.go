@@ -54,7 +54,7 @@ func (h *Host) jumped(since clock.Mark) bool { return h.now().Sub(since.Now()).A
 // Clock implements gossip.Network.
 func (h *Host) Clock() peer.ClockState {
 	switch s := h.clock.Load(); {
-	case h.cfg.DisableTimeCheck:
+	case h.cfg.Time.Disable:
 		return peer.ClockState{}
 	case s == nil || h.jumped(s.mark):
 		return peer.ClockState{Doubted: true, Tolerance: h.cfg.Time.MaxOffset}
@@ -74,7 +74,7 @@ func (h *Host) checkTime(ctx context.Context) (err error) {
 
 // checkUntilJump also asks whenever the peers have doubled, so that the first ones do not decide for long.
 func (h *Host) checkUntilJump(ctx context.Context) error {
-	check, mark, began := peer.TimeCheck{Params: h.cfg.Time}, clock.MarkAt(h.now()), time.Now()
+	check, mark, began := peer.TimeCheck{Params: h.cfg.Time.TimeParams}, clock.MarkAt(h.now()), time.Now()
 	due, asked, poll := began, 0, timePoll
 	for id := uint64(0); actor.Sleep(ctx, min(poll, h.cfg.Time.RetryInterval)) == nil && !h.jumped(mark); {
 		peers := len(h.Peers())

@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -39,8 +40,9 @@ type pending struct {
 }
 
 func (h *Host) newValidator(names map[contract.GossipTopic]string, validate validateFunc) *validator {
-	c := h.cfg.Gossip
-	v := &validator{host: h, validate: validate, topics: make(map[string]*pending), bytes: newShares(c.MaxBytes)}
+	c := &h.cfg
+	v := &validator{host: h, validate: validate, topics: make(map[string]*pending)}
+	v.bytes = newShares(cmp.Or(c.MaxBytes, 128<<20))
 	for topic, name := range names {
 		limit := maxPending
 		if topic == contract.TopicATX {

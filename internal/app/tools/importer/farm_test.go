@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/address"
@@ -77,9 +78,9 @@ func (f *farm) start(poet string, disks []postworker.Disk) {
 	t.Cleanup(f.server.Stop)
 	f.api = f.connect(contract.APIService)
 	node, err := activation.New(activation.Config{
-		Network: f.params, Identities: f.keys, Seed: []byte("seed"), Replica: "one", LeaseTTL: time.Minute,
-		Schedules: schedule.Only(&f.params, poet),
-		Smeshing:  activation.Smeshing{InitKeys: keyfile.Patterns{keyfile.LocalName}, Units: 2},
+		Network: f.params, Identities: f.keys, Seed: []byte("seed"), Schedules: schedule.Only(&f.params, poet),
+		InitKeys: keyfile.Patterns{keyfile.LocalName}, Units: 2,
+		Process: lease.Process{Replica: "one", LeaseTTL: time.Minute},
 	}, activation.Deps{
 		DB: f.db, Bus: f.connect(contract.ActivationService), Log: log, Now: f.clock.Now, Timer: f.clock.Timer,
 		Pow: easyPow{},

@@ -106,7 +106,7 @@ func (p *Plan) local(i int) map[string]section {
 			"grpc-public-listener": n.Public, "grpc-private-listener": n.Private, "grpc-post-listener": n.Post,
 			"grpc-json-listener": n.JSON, "grpc-tls-listener": "",
 			// With the node's status, the table needs no credentials.
-			"publicservices": slices.Concat(apigateway.DefaultConfig().PublicServices, []string{apigateway.StatusAPI}),
+			"publicservices": slices.Concat(config.Defaults().API.PublicServices, []string{apigateway.StatusAPI}),
 		},
 		"smeshing": {"smeshing-start": n.Identities > 0, "smeshing-coinbase": p.Coinbase(i)},
 	}

@@ -25,7 +25,7 @@ func (h *Holder) audit(ctx context.Context, r contract.AuditRequest) (contract.A
 // auditLeaseChanges reports changes of leases to the scheduler, and writes them to the audit table.
 func (h *Holder) auditLeaseChanges(ctx context.Context) error {
 	// The interval is for retries, and for leases that are no longer trusted.
-	for range h.changes.added.Every(ctx, h.cfg.LeaseTTL/5) {
+	for range h.changes.added.Every(ctx, h.cfg.TTL()/5) {
 		h.deps.Metrics.Held.Set(float64(len(h.guard.Terms())))
 		changes := h.changes.drain()
 		if len(changes) > 0 {

@@ -18,11 +18,11 @@ import (
 // runCopying exchanges key files with the replicas that have the same transfer secret, until ctx ends. So they need no
 // common volume (ADR 0068).
 func (h *Holder) runCopying(ctx context.Context) error {
-	if h.cfg.TransferSecret == "" || h.cfg.Dir == "" {
+	if h.cfg.TransferSecret == "" || h.cfg.Identities == "" {
 		return nil
 	}
 	recipient, err := keyfile.NewRecipient()
-	for err == nil && actor.Sleep(ctx, h.cfg.LeaseTTL/5) == nil {
+	for err == nil && actor.Sleep(ctx, h.cfg.TTL()/5) == nil {
 		if err := h.copyKeys(ctx, recipient); err != nil && ctx.Err() == nil {
 			h.deps.Log.Warn("copying keys between replicas failed; retrying", telemetry.KeyErr, err)
 		}
@@ -79,7 +79,7 @@ func (h *Holder) filesOf(ids []byte) (files []keyfile.Identity) {
 		if copy(id[:], chunk); !h.HasKey(id) {
 			continue
 		}
-		if file, err := keyfile.Read(h.cfg.Dir, h.Name(id)); err == nil {
+		if file, err := keyfile.Read(h.cfg.Identities, h.Name(id)); err == nil {
 			files = append(files, file)
 		}
 	}
@@ -117,5 +117,5 @@ func (h *Holder) storeCopy(file keyfile.Identity) error {
 	if err != nil || stored != nil {
 		return err
 	}
-	return keyfile.Store(h.cfg.Dir, file)
+	return keyfile.Store(h.cfg.Identities, file)
 }

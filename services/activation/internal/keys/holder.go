@@ -42,7 +42,7 @@ type Holder struct {
 // NewHolder returns the Holder of a Keyring; it does no I/O.
 func NewHolder(k *Keyring, scheduler Scheduler) *Holder {
 	h := &Holder{Keyring: k, scheduler: scheduler}
-	h.member = sharding.New(k.deps.DB, k.cfg.Replica, k.cfg.LeaseTTL, func() time.Duration {
+	h.member = sharding.New(k.deps.DB, k.cfg.Replica, k.cfg.TTL(), func() time.Duration {
 		return k.cfg.Network.UntilGracefulShutdown(k.deps.Now())
 	})
 	return h

@@ -25,7 +25,7 @@ func (h *Holder) serveIdentities(ctx context.Context) error {
 // addIdentity loads a key file, and creates it before if requested.
 func (h *Holder) addIdentity(ctx context.Context, r contract.AddIdentityRequest) (contract.IdentityReply, error) {
 	var reply contract.IdentityReply
-	dir := h.cfg.Dir
+	dir := h.cfg.Identities
 	if err := cmp.Or(h.checkKeyName(r.Name), h.scheduler.CheckOptions(r.Options)); err != nil {
 		return reply, err
 	}
@@ -52,7 +52,7 @@ func (h *Holder) addIdentity(ctx context.Context, r contract.AddIdentityRequest)
 
 func (h *Holder) checkKeyName(name string) error {
 	switch {
-	case h.cfg.Dir == "":
+	case h.cfg.Identities == "":
 		return bus.Errorf(bus.BadRequest, "no directory of identities configured")
 	case name != filepath.Base(name) || filepath.Ext(name) != ".key" || name == ".key":
 		return bus.Errorf(bus.BadRequest, "key file name is %q, expected NAME.key without a directory", name)
@@ -62,7 +62,7 @@ func (h *Holder) checkKeyName(name string) error {
 
 // createKey validates the directory before it adds a key.
 func (h *Holder) createKey(ctx context.Context, name string) error {
-	if _, err := keyfile.Load(h.cfg.Dir); err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
+	if _, err := keyfile.Load(h.cfg.Identities); err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
 		return err
 	}
 	var seed [32]byte
@@ -73,7 +73,7 @@ func (h *Holder) createKey(ctx context.Context, name string) error {
 	if err := h.guard.Generated(ctx, key.NodeID()); err != nil {
 		return err
 	}
-	return keyfile.Store(h.cfg.Dir, keyfile.Identity{Name: name, Key: key})
+	return keyfile.Store(h.cfg.Identities, keyfile.Identity{Name: name, Key: key})
 }
 
 // exportIdentity retires the identity before it reads the records. A repeat returns the same.

@@ -93,7 +93,7 @@ func (h *Holder) keyFile(id contract.NamedIdentity) (*keyfile.Identity, error) {
 	if name := cmp.Or(h.Name(id.Node), id.Name); name != id.Name {
 		return nil, bus.Errorf(bus.Conflict, "the node has this key as %s, not %s; use that name", name, id.Name)
 	}
-	switch file, err := keyfile.Read(h.cfg.Dir, id.Name); {
+	switch file, err := keyfile.Read(h.cfg.Identities, id.Name); {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
 	case err != nil:
@@ -110,7 +110,7 @@ func (h *Holder) keyFile(id contract.NamedIdentity) (*keyfile.Identity, error) {
 func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, record *signing.Record, stored bool) error {
 	t := r.KeyTransfer
 	statement := keyfile.Statement{Ticket: t.Ticket, Records: t.Records, Generated: t.Generated}
-	key, err := cmp.Or(h.cfg.TransferSecret, keyfile.SecretIn(h.cfg.Dir)).Open(t.Key, statement)
+	key, err := cmp.Or(h.cfg.TransferSecret, keyfile.SecretIn(h.cfg.Identities)).Open(t.Key, statement)
 	if err != nil {
 		return bus.Errorf(bus.BadRequest, "%v", err)
 	}
@@ -125,7 +125,7 @@ func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, recor
 	}
 	file := keyfile.Identity{Name: r.Name, Key: key}
 	if !stored {
-		if err := keyfile.Store(h.cfg.Dir, file); err != nil {
+		if err := keyfile.Store(h.cfg.Identities, file); err != nil {
 			return err
 		}
 	}

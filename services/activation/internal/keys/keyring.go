@@ -13,23 +13,13 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/config"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/transfer"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 )
-
-// Config of a Keyring. The fields are described at activation.Config.
-type Config struct {
-	Network network.Params
-	// Dir has the key files; without it nothing is signed.
-	Dir, DatabaseDir     string
-	Replica, ExclusiveID string
-	LeaseTTL             time.Duration
-	TransferSecret       keyfile.TransferSecret
-}
 
 // Deps are the dependencies of a Keyring; all but Registry are required.
 type Deps struct {
@@ -47,7 +37,7 @@ type Deps struct {
 // Keyring has the keys of the local identities, and signs for those whose leases its Holder has
 // acquired. It is safe for concurrent use.
 type Keyring struct {
-	cfg      Config
+	cfg      *config.Config
 	deps     Deps
 	guard    *guard.Guard
 	leases   *lease.Holder
@@ -59,11 +49,11 @@ type Keyring struct {
 }
 
 // NewKeyring returns a Keyring without keys; it does no I/O.
-func NewKeyring(cfg Config, deps Deps) (*Keyring, error) {
+func NewKeyring(cfg *config.Config, deps Deps) (*Keyring, error) {
 	k := &Keyring{cfg: cfg, deps: deps, names: make(map[wire.NodeID]string)}
 	var err error
 	k.leases, err = lease.New(deps.DB, lease.Config{
-		Replica: cfg.Replica, ExclusiveID: cfg.ExclusiveID, TTL: cfg.LeaseTTL, Registry: deps.Registry,
+		Process: cfg.Process, Registry: deps.Registry,
 		Changed: func(c lease.Change) {
 			k.changes.add(c)
 			k.changes.added.Notify()
@@ -72,21 +62,21 @@ func NewKeyring(cfg Config, deps Deps) (*Keyring, error) {
 	if err != nil {
 		return nil, err
 	}
-	k.guard = guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Dir, DatabaseDir: cfg.DatabaseDir},
+	k.guard = guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Identities, DatabaseDir: cfg.DatabaseDir},
 		guard.Deps{
 			DB: deps.DB, Terms: k.leases, Log: deps.Log, Metrics: deps.Metrics, Now: deps.Now,
 			NotifyOutbox: deps.NotifyOutbox,
 		})
-	k.transfer = transfer.Transfer{DB: deps.DB, Guard: k.guard, Network: &cfg.Network, Keys: cfg.Dir}
+	k.transfer = transfer.Transfer{DB: deps.DB, Guard: k.guard, Network: &cfg.Network, Keys: cfg.Identities}
 	return k, nil
 }
 
 // Load reads the key files.
 func (k *Keyring) Load() error {
-	if k.cfg.Dir == "" {
+	if k.cfg.Identities == "" {
 		return nil
 	}
-	files, err := keyfile.Load(k.cfg.Dir)
+	files, err := keyfile.Load(k.cfg.Identities)
 	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
 		return err
 	}

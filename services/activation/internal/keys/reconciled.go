@@ -30,7 +30,7 @@ func (h *Holder) reconcile(ctx context.Context) (err error) {
 	r.turn.Lock()
 	defer r.turn.Unlock()
 	keys := h.All()
-	if h.cfg.Dir != "" {
+	if h.cfg.Identities != "" {
 		err = h.guard.Reconcile(ctx, h.deps.Listed())
 	}
 	// An outage of Postgres must not move identities once it has ended.

@@ -37,9 +37,9 @@ func (s *Scheduler) requests() *tasks.Requests {
 }
 
 // registration returns when one of an identity's registrations closes.
-func (c *Config) registration(ctx context.Context, db store.Querier, id wire.NodeID) (time.Time, error) {
+func (s *Scheduler) registration(ctx context.Context, db store.Querier, id wire.NodeID) (time.Time, error) {
 	st, err := read.ScheduleOf(ctx, db, id)
-	return c.Schedules.Next(&st).Calendar(&c.Network).RoundStart(1), err
+	return s.cfg.Schedules.Next(&st).Calendar(&s.cfg.Network).RoundStart(1), err
 }
 
 func (s *Scheduler) drainDisk(ctx context.Context, r contract.DrainRequest) (contract.None, error) {

@@ -10,11 +10,12 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/services/activation/internal/config"
 )
 
 // Options that no task can carry, or no data can be made with, are rejected at once.
 func TestDataOptions_ImpossibleAreRejected(t *testing.T) {
-	s := &Scheduler{cfg: Config{Network: network.Fastnet()}}
+	s := &Scheduler{cfg: &config.Config{Network: network.Fastnet()}}
 	for _, o := range []contract.DataOptions{
 		{Units: 1 << 31}, {Dir: "relative"}, {Dir: "/" + strings.Repeat("d", 1<<13)}, {MaxFileSize: 1023},
 	} {

@@ -4,22 +4,20 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"runtime"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/config"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
@@ -28,30 +26,6 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
-
-// Config of a Scheduler. The fields are described at activation.Config and activation.Smeshing.
-type Config struct {
-	Network network.Params
-	Replica string
-	// Exclusive is set where no other activation can run.
-	Exclusive bool
-	// SettingsInterval is how often the settings that other processes store are read.
-	SettingsInterval time.Duration
-
-	Off           bool
-	Coinbase      wire.Address
-	InitKeys      keyfile.Patterns
-	Units         uint32
-	DataRoots     postdata.Roots
-	RetryInterval time.Duration
-	// KeysDir is the directory of the keys.
-	KeysDir string
-
-	Schedules    schedule.Set
-	PoETs        poets.Config
-	Tasks        tasks.Config
-	PostServices postservice.Config
-}
 
 // Keys are the local identities. *keys.Keyring implements it.
 type Keys interface {
@@ -80,6 +54,8 @@ type Deps struct {
 	Listed func() bool
 	// ClockDoubted reports whether the peers contradict the clock, or have yet to confirm it.
 	ClockDoubted func() bool
+	// ClockWrong reports only the first.
+	ClockWrong func() bool
 	// NotifyOutbox wakes the outbox relay.
 	NotifyOutbox func()
 }
@@ -87,7 +63,7 @@ type Deps struct {
 // Scheduler leads the identities that this process holds to their ATXs, and assigns the PoST work
 // that they need.
 type Scheduler struct {
-	cfg       Config
+	cfg       *config.Config
 	deps      Deps
 	tasks     *tasks.Queue
 	provider  *tasks.Provider
@@ -104,16 +80,22 @@ type Scheduler struct {
 }
 
 // New returns a Scheduler; it does no I/O.
-func New(cfg Config, deps Deps) (*Scheduler, error) {
-	cfg.Tasks.Now, cfg.Tasks.Registration = deps.Clock.Now, cfg.registration
-	cfg.Tasks.NotifyOutbox = deps.NotifyOutbox
-	queue, err := tasks.New(deps.DB, deps.Bus, deps.Posts.Verifier, cfg.Tasks, deps.Log, deps.Registry)
+func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
+	s := &Scheduler{cfg: cfg, deps: deps}
+	queue, err := tasks.New(deps.DB, deps.Bus, deps.Posts.Verifier, tasks.Config{
+		WorkerTimeout: cfg.WorkerTimeout, CheckInterval: cfg.CheckInterval,
+		Epoch: cfg.Network.LayerDuration * time.Duration(cfg.Network.LayersPerEpoch),
+		Now:   deps.Clock.Now, Registration: s.registration, Paused: deps.ClockWrong, NotifyOutbox: deps.NotifyOutbox,
+	}, deps.Log, deps.Registry)
 	if err != nil {
 		return nil, err
 	}
-	s := &Scheduler{cfg: cfg, deps: deps, tasks: queue, provider: &tasks.Provider{Queue: queue, Now: deps.Clock.Now}}
+	s.tasks, s.provider = queue, &tasks.Provider{Queue: queue, Now: deps.Clock.Now}
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
-	s.poets, err = poets.New(cfg.Schedules.All, cfg.PoETs, poets.Deps{
+	s.poets, err = poets.New(cfg.Schedules.All, poets.Config{
+		PoetClient: cfg.Poet, Certifier: cfg.Certifier, RequestTimeout: cfg.Network.Poet.RequestTimeout,
+		Registrations: 64, PowWorkers: int64(runtime.GOMAXPROCS(0) / 2),
+	}, poets.Deps{
 		Now: deps.Clock.Now, Log: deps.Log, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
 		Downloaded: func(address, round string, leaves uint64) { s.smesher.Downloaded(address, round, leaves) },
 	})
@@ -124,10 +106,13 @@ func New(cfg Config, deps Deps) (*Scheduler, error) {
 }
 
 func (s *Scheduler) newSmesher() (err error) {
-	cfg, deps := &s.cfg, &s.deps
+	cfg, deps, retry := s.cfg, &s.deps, time.Second
+	if cfg.Network.LayerDuration >= time.Minute {
+		retry = cfg.Network.Hare3.PreroundDelay
+	}
 	s.smesher, err = smeshing.New(smeshing.Config{
 		Network: cfg.Network, Coinbase: cfg.Coinbase, InitKeys: cfg.InitKeys, Units: cfg.Units,
-		RetryInterval: cfg.RetryInterval, Keys: cfg.KeysDir, Reconcile: cfg.SettingsInterval, Schedules: cfg.Schedules,
+		RetryInterval: retry, Keys: cfg.Identities, Reconcile: cfg.TTL() / 5, Schedules: cfg.Schedules,
 	}, smeshing.Deps{
 		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: s.poets,
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,
@@ -152,7 +137,7 @@ func (s *Scheduler) storePoet(ctx context.Context, ref wire.PoetProofRef, encode
 // Start resumes from the rows, and opens the listeners for post-services. If it succeeds, Run must be
 // called.
 func (s *Scheduler) Start(ctx context.Context) error {
-	if s.cfg.Exclusive {
+	if s.cfg.ExclusiveID != "" {
 		// Where no other activation can run, none of its workers is left either.
 		if err := s.tasks.RequeueAll(ctx); err != nil {
 			return err

@@ -53,8 +53,8 @@ func (s *Scheduler) restoreSettings(ctx context.Context) error {
 
 // followSettings applies the stored settings, which another process may have written, until ctx ends.
 func (s *Scheduler) followSettings(ctx context.Context) error {
-	interval := s.cfg.SettingsInterval
-	if s.cfg.Exclusive {
+	interval := s.cfg.TTL() / 5
+	if s.cfg.ExclusiveID != "" {
 		interval = contract.RepairInterval(s.cfg.Network.LayerDuration)
 	}
 	for range actor.Every(ctx, interval) {

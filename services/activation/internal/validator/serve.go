@@ -18,6 +18,9 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
+// So many ATXs wait for validation, and are validated together.
+const gossipQueue, syncQueue, maxBatch = 4096, 8192, 1024
+
 // Limits of queues in bytes.
 const (
 	gossipBytes = 64 << 20
@@ -26,9 +29,9 @@ const (
 
 // Serve validates what gossip, sync and consensus send, until the connection drains.
 func (v *Validator) Serve(ctx context.Context) error {
-	gossip := bus.Queue{Length: v.cfg.GossipQueue, DropOldest: true, Bytes: gossipBytes, Batch: v.cfg.Batch}
+	gossip := bus.Queue{Length: gossipQueue, DropOldest: true, Bytes: gossipBytes, Batch: maxBatch}
 	sync := bus.Queue{
-		Length: v.cfg.SyncQueue, Bytes: syncBytes, Batch: v.cfg.Batch,
+		Length: syncQueue, Bytes: syncBytes, Batch: maxBatch,
 		Workers: intake.PipelineDepth,
 	}
 	proofs := bus.Queue{Length: 1024, Bytes: gossipBytes, Batch: 64}

@@ -10,24 +10,15 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
-	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/config"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
 )
-
-// Config of a Validator. The fields are described at activation.Config.
-type Config struct {
-	Network                       network.Params
-	Seed                          []byte
-	Workers, MinWorkers           int
-	SkipPosts                     bool
-	GossipQueue, SyncQueue, Batch int
-}
 
 // Keys is what validation needs to know and report about local identities.
 type Keys interface {
@@ -57,7 +48,7 @@ type Deps struct {
 
 // Validator validates and stores ATXs, PoET proofs and malfeasance proofs. It is safe for concurrent use.
 type Validator struct {
-	cfg      Config
+	cfg      *config.Config
 	deps     Deps
 	calendar atx.Calendar
 	pow      *randomx.Lazy // nil if Deps.Pow is used
@@ -66,7 +57,7 @@ type Validator struct {
 }
 
 // New returns a Validator; it does no I/O.
-func New(cfg Config, deps Deps) (*Validator, error) {
+func New(cfg *config.Config, deps Deps) (*Validator, error) {
 	v := &Validator{cfg: cfg, deps: deps, calendar: atx.CalendarOf(&cfg.Network)}
 	pow := deps.Pow
 	if pow == nil {

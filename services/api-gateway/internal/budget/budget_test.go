@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/smeshery/smeshery/internal/app/config"
 )
 
 func addr(last byte) net.Addr { return &net.TCPAddr{IP: net.IPv4(10, 0, 0, last), Port: 1000} }
@@ -30,7 +32,7 @@ func TestClientAt_IPv6IsANetwork(t *testing.T) {
 // TestTurns_ANewClientIsNext has 50 clients wait with long calls, over and over.
 func TestTurns_ANewClientIsNext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := New(DefaultLimits(), func(string) {})
+		b := New(Limits(config.Defaults().Smeshery.Budget), func(string) {})
 		b.turns = newTurns(1)
 		ctx, cancel := context.WithCancel(t.Context())
 		defer time.Sleep(time.Minute) // they end
@@ -65,7 +67,7 @@ func TestTurns_ANewClientIsNext(t *testing.T) {
 
 // TestPause_ReleasesTheTurn has a call wait for another service.
 func TestPause_ReleasesTheTurn(t *testing.T) {
-	b, rejected := newBudget(DefaultLimits())
+	b, rejected := newBudget(Limits(config.Defaults().Smeshery.Budget))
 	b.turns = newTurns(0) // only the one for small calls
 	ctx, first, err := b.Unary(t.Context(), addr(1), "", 0)
 	require.NoError(t, err)
@@ -93,7 +95,7 @@ func TestPause_ReleasesTheTurn(t *testing.T) {
 	require.Error(t, Watch(stream, 1<<30))
 	watching.End()
 	for reason, q := range b.quotas {
-		require.Equal(t, New(DefaultLimits(), nil).quotas[reason], q, reason)
+		require.Equal(t, New(Limits(config.Defaults().Smeshery.Budget), nil).quotas[reason], q, reason)
 	}
 }
 

@@ -2,27 +2,12 @@ package budget
 
 import (
 	"errors"
-	"runtime"
+
+	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
-// Limits of all calls together.
-type Limits struct {
-	// Cores is how many calls may compute at a time; 0 is no limit.
-	Cores int
-	// Requests is the most bytes of requests in progress, and Answers of responses that
-	// clients have not read.
-	Requests, Answers int64
-	// Streams is the most streams, and IDs the most ids that they watch.
-	Streams, IDs int64
-}
-
-// DefaultLimits leave half of the cores to other services, and limit memory to some 150
-// MB.
-func DefaultLimits() Limits {
-	return Limits{
-		Cores: max(1, runtime.GOMAXPROCS(0)/2), Requests: 16 << 20, Answers: 64 << 20, Streams: 2048, IDs: 500_000,
-	}
-}
+// Limits of all calls together. With 0 cores, any number of calls may compute at a time.
+type Limits settings.Budget
 
 // Validate requires positive limits.
 func (l Limits) Validate() error {

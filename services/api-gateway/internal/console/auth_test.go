@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
 // Only the exact cookie of a session gives a role, and only until it expires.
@@ -36,7 +38,9 @@ func TestGate_RefusesWeakTokens(t *testing.T) {
 		"\n": "at least 32 characters", strings.Repeat("a", minToken): "has the operator's token",
 	} {
 		require.NoError(t, os.WriteFile(file, []byte(token), 0o600))
-		_, err := newGate(&Config{Auth: AuthSession, OperatorTokenFile: file, ViewerTokenFile: file})
+		_, err := newGate(&Config{
+			Console: settings.Console{Auth: AuthSession, OperatorTokenFile: file, ViewerTokenFile: file},
+		})
 		require.ErrorContains(t, err, expected)
 	}
 }

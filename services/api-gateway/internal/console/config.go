@@ -6,6 +6,8 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+
+	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
 // How users authenticate.
@@ -20,21 +22,9 @@ const (
 
 // Config configures the console.
 type Config struct {
-	// Listener is host:port; empty turns the console off. With AnyPort, a free port is used if that
-	// one is taken.
-	Listener string
-	AnyPort  bool
-	// Auth is AuthLocal, which requires a loopback address, AuthSession or AuthProxy.
-	Auth string
-	// The files have the tokens of the two roles; the viewer's is optional.
-	OperatorTokenFile, ViewerTokenFile string
-
-	// Proxies are the networks, as CIDR, whose headers are trusted with AuthProxy.
-	Proxies []string
-	// UserHeader has the user's name, the optional GroupsHeader groups separated by commas.
-	UserHeader, GroupsHeader string
-	// Operators are users, and groups as "group:NAME". All other users may read.
-	Operators []string
+	settings.Console
+	// AnyPort uses a free port if that of the listener is taken.
+	AnyPort bool
 }
 
 // NeedsToken reports whether OperatorTokenFile is required.

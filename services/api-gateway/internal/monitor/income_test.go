@@ -61,7 +61,7 @@ func (s *seeded) monitorAt(now time.Time) *Monitor {
 	require.NoError(s.t, err)
 	m := New(n, nil)
 	m.vitals.peers.Synced = true
-	require.NoError(s.t, m.readParts(s.t.Context(), 0))
+	require.NoError(s.t, m.readParts(s.t.Context(), 0, 0))
 	return m
 }
 

@@ -12,13 +12,14 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 )
 
 // TestEncode_CountsUntilItIsRead fills the quota of a client, who reads one answer and
 // breaks the connection with the others.
 func TestEncode_CountsUntilItIsRead(t *testing.T) {
-	limits := budget.DefaultLimits()
+	limits := budget.Limits(config.Defaults().Smeshery.Budget)
 	limits.Answers = 10 << 20
 	_, call, err := budget.New(limits, func(string) {}).Unary(t.Context(), &net.TCPAddr{}, "", 0)
 	require.NoError(t, err)

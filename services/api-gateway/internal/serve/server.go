@@ -29,7 +29,6 @@ import (
 const (
 	Public  = "public"
 	Private = "private"
-	Post    = "post"
 	TLS     = "tls"
 	Socket  = "socket"
 )
@@ -38,8 +37,6 @@ const (
 type Limits struct {
 	// Receive and Send are the largest messages in bytes.
 	Receive, Send int
-	// Streams is the most calls at a time on one connection.
-	Streams uint32
 }
 
 // Server is a gRPC server on one address.
@@ -111,7 +108,7 @@ func parameters(o Options) []grpc.ServerOption {
 	out := []grpc.ServerOption{
 		grpc.MaxRecvMsgSize(o.Limits.Receive),
 		grpc.MaxSendMsgSize(o.Limits.Send),
-		grpc.MaxConcurrentStreams(o.Limits.Streams),
+		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.MaxHeaderListSize(64 << 10),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Minute}),
 		grpc.KeepaliveParams(alive),
@@ -157,18 +154,13 @@ func warnIfExposed(log *slog.Logger, name string, addr net.Addr) {
 	}
 }
 
-// DefaultLimits returns the limits of spec 09 §2.2, and others that it does not specify.
-func DefaultLimits() Limits {
-	return Limits{Receive: 10 << 20, Send: 10 << 20, Streams: 1024}
-}
+// maxStreams is the most calls at a time on one connection.
+const maxStreams = 1024
 
 // Validate returns an error if a limit is out of range.
 func (l Limits) Validate() error {
 	if l.Receive <= 0 || l.Send <= 0 || l.Receive > math.MaxInt32 || l.Send > math.MaxInt32 {
 		return errors.New("message sizes must be positive and below 2 GiB")
-	}
-	if l.Streams == 0 {
-		return errors.New("the number of streams must be positive")
 	}
 	return nil
 }

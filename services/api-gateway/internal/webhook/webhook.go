@@ -17,6 +17,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
@@ -42,14 +43,7 @@ var retry = actor.Backoff{Initial: 2 * interval, Max: 5 * time.Minute}
 var ErrOff = errors.New("no webhook is configured; set --webhook-url-file or --heartbeat-url-file")
 
 // Config configures the receivers. The zero value has none.
-type Config struct {
-	// URLFile has the URL that receives the problems.
-	URLFile string
-	// Heartbeat is the time without a message after which that URL receives one anyway; 0 is never.
-	Heartbeat time.Duration
-	// HeartbeatURLFile has the URL of a dead man's switch.
-	HeartbeatURLFile string
-}
+type Config settings.Webhook
 
 func (c *Config) webhook() receiver { return receiver{"--webhook-url-file", c.URLFile} }
 

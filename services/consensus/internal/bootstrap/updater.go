@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -17,14 +18,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
-
-// Config has the source of documents.
-type Config struct {
-	// URL is that of the server; empty disables updates.
-	URL string
-	// Version is the schema of documents; empty is bootstrap.Version.
-	Version string
-}
 
 // Deps are the dependencies. All are required.
 type Deps struct {
@@ -45,7 +38,7 @@ type Deps struct {
 
 // Updater polls the server. Run and Poll must be used by one goroutine at a time.
 type Updater struct {
-	cfg    Config
+	cfg    settings.Bootstrap
 	params network.Params
 	deps   Deps
 	// patience is how long a poll waits for a job before it begins the next one beside it. Documents are
@@ -70,7 +63,7 @@ type Updater struct {
 }
 
 // New returns an updater.
-func New(cfg Config, params network.Params, deps Deps) *Updater {
+func New(cfg settings.Bootstrap, params network.Params, deps Deps) *Updater {
 	cfg.Version = cmp.Or(cfg.Version, bootstrap.Version)
 	return &Updater{
 		cfg: cfg, params: params, deps: deps, patience: min(15*time.Second, params.LayerDuration),

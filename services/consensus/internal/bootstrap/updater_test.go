@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -64,7 +65,7 @@ func newWorld(t *testing.T) *world {
 }
 
 func (w *world) updater() *Updater {
-	u := New(Config{URL: w.server.URL}, w.params, Deps{
+	u := New(settings.Bootstrap{URL: w.server.URL}, w.params, Deps{
 		DB: w.db, Doubted: func() bool { return false },
 		SetBeacon: func(_ context.Context, epoch wire.EpochID, b wire.Beacon) error {
 			w.beacons[epoch] = b

@@ -28,14 +28,14 @@ func (f *Fetcher) enqueue(l *link, s *search) {
 		l.queues[s.kind] = q
 		f.working.Spawn(func() { f.dispatch(l, n, s.kind, q) })
 	}
-	if q.waiting = append(q.waiting, s); len(q.waiting) >= f.cfg.Batching.Enough {
+	if q.waiting = append(q.waiting, s); len(q.waiting) >= f.cfg.QueueSize {
 		q.enough.Notify()
 	}
 }
 
 // dispatch sends the requests of a queue as its lane has room for them, and removes it when it is empty.
 func (f *Fetcher) dispatch(l *link, n *lane, kind wire.Hint, q *queue) {
-	_ = q.enough.Sleep(l.ctx, f.cfg.Batching.Collect) // acquire fails if the peer is gone
+	_ = q.enough.Sleep(l.ctx, f.cfg.BatchTimeout) // acquire fails if the peer is gone
 	for more := true; more; {
 		err := n.acquire(l.ctx)
 		var batch []*search
@@ -61,7 +61,7 @@ func (f *Fetcher) dispatch(l *link, n *lane, kind wire.Hint, q *queue) {
 func (f *Fetcher) take(l *link, kind wire.Hint, q *queue) (batch []*search, more bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	size := f.cfg.Batching.Size
+	size := f.cfg.BatchSize
 	if kind == wire.HintActiveSet {
 		size = 1
 	}

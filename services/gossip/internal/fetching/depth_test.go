@@ -12,13 +12,12 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/gossip/internal/fetching"
 )
 
 // The chain is longer than any limit, larger than the peer's memory, and takes longer than its callers wait.
 func TestFetch_ChainOfAnyLength(t *testing.T) {
 	for kind, memory := range map[wire.Hint]int64{wire.HintATX: 4 * 27_000, wire.HintBallot: 4 * 2000} {
-		inWorld(t, fetching.Config{Memory: memory}, func(t *testing.T, w *world) {
+		inWorld(t, memory, func(t *testing.T, w *world) {
 			chain := make([]wire.Hash32, 600)
 			for i := range chain {
 				chain[i] = wire.Hash32{1, byte(i), byte(i >> 8)}
@@ -45,7 +44,7 @@ func TestFetch_ChainOfAnyLength(t *testing.T) {
 }
 
 func TestFetch_TwoEqualSpoiledCopiesDoNotEndTheSearch(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.owner.validate = func(o contract.FetchedObject) validation.Result {
 			if string(o.Body) != "valid" {
 				return validation.Result{Action: validation.Ignore}

@@ -12,7 +12,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/gossip/internal/fetching"
 )
 
 func lacks(kind wire.Hint, hash wire.Hash32) validation.Result {
@@ -43,7 +42,7 @@ func (w *world) evicting(times int, top byte) *node {
 func TestFetch_EvictedSetOnlyDelays(t *testing.T) {
 	for _, top := range []byte{0, 12} { // the longer chain takes a descent
 		t.Run(fmt.Sprint(top), func(t *testing.T) {
-			inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+			inWorld(t, 0, func(t *testing.T, w *world) {
 				w.evicting(4, top)
 				request := contract.FetchRequest{Hashes: []wire.Hash32{{2, top}}}
 				require.Equal(t, failed, w.Fetch(t.Context(), wire.HintBallot, request).Outcomes[0])
@@ -55,7 +54,7 @@ func TestFetch_EvictedSetOnlyDelays(t *testing.T) {
 }
 
 func TestFetch_OtherDependencyThatIsLackedAgainRejects(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a, useless := wire.Hash32{1}, wire.Hash32{2}
 		w.owner.validate = func(o contract.FetchedObject) validation.Result {
 			if o.Hash == a {
@@ -68,7 +67,7 @@ func TestFetch_OtherDependencyThatIsLackedAgainRejects(t *testing.T) {
 }
 
 func TestComplete_FetchesASetOnceForEachEviction(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		p, actions := w.evicting(1, 0), make(chan validation.Action, 2)
 		for _, takes := range []time.Duration{0, 10 * time.Second} { // the slow result is out of date
 			go func() {

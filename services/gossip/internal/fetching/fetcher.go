@@ -1,7 +1,6 @@
 package fetching
 
 import (
-	"cmp"
 	"context"
 	"hash/maphash"
 	"io"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/peer"
@@ -27,37 +27,11 @@ type Network interface {
 	Ban(peer, rule string)
 }
 
-// Config has limits and times.
-type Config struct {
-	// Timeout is how long a peer may take for a request, besides the time in its queue and the time for the bytes
-	// of the response; 0 is 25 s.
-	Timeout time.Duration
-	// RetryDelay is the pause before peers are asked again whose requests failed; 0 is 1 s.
-	RetryDelay time.Duration
-	// Memory limits the bytes of objects that are not validated yet; 0 is 256 MiB. One peer may use a quarter.
-	Memory int64
-	// Batching is that of defaultBatching if it is the zero value.
-	Batching Batching
-}
+// retryDelay is the pause before peers are asked again whose requests failed.
+const retryDelay = time.Second
 
-// Batching has the parameters of spec 08 §6.4.
-type Batching struct {
-	// Size is the number of hashes in a request.
-	Size int
-	// Collect is the time for which hashes are collected into a request, unless Enough of them wait.
-	Collect time.Duration
-	Enough  int
-	// MaxRetries is the number of further peers that are asked for an object which the first did not deliver.
-	// All are asked for a block or a proposal.
-	MaxRetries int
-}
-
-// defaultBatching has larger requests than spec 08 §6.4, since peers limit the rate of requests,
-// not of hashes. It collects for a shorter time: a new node fetches long chains of objects, each of
-// which waits for it.
-func defaultBatching() Batching {
-	return Batching{Size: 32, Collect: 3 * time.Millisecond, Enough: 32, MaxRetries: 15}
-}
+// maxMemory limits the bytes of objects that are not validated yet. One peer may use a quarter.
+const maxMemory = 256 << 20
 
 // Deps has the dependencies of a Fetcher. All are required.
 type Deps struct {
@@ -71,7 +45,7 @@ type Deps struct {
 
 // Fetcher fetches objects while Run runs.
 type Fetcher struct {
-	cfg    Config
+	cfg    settings.Fetch
 	deps   Deps
 	memory *memory
 	disk   *memory
@@ -94,13 +68,9 @@ type Fetcher struct {
 }
 
 // New returns a Fetcher. It does no I/O.
-func New(cfg Config, deps Deps) *Fetcher {
-	cfg.Timeout = cmp.Or(cfg.Timeout, 25*time.Second)
-	cfg.RetryDelay = cmp.Or(cfg.RetryDelay, time.Second)
-	cfg.Memory = cmp.Or(cfg.Memory, 256<<20)
-	cfg.Batching = cmp.Or(cfg.Batching, defaultBatching())
+func New(cfg settings.Fetch, deps Deps) *Fetcher {
 	f := &Fetcher{
-		cfg: cfg, deps: deps, memory: &memory{limit: cfg.Memory}, seed: maphash.MakeSeed(),
+		cfg: cfg, deps: deps, memory: &memory{limit: maxMemory}, seed: maphash.MakeSeed(),
 		disk:  &memory{limit: memoryShares * diskShare},
 		links: make(map[peer.ID]*link), ranking: peer.NewRanking(),
 		objects: make(map[key]*object), blamed: make(map[offence]*link),

@@ -17,7 +17,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/gossip/internal/fetching"
 )
 
 const (
@@ -37,7 +36,7 @@ func having(body string, hashes ...wire.Hash32) *store {
 }
 
 func TestFetch_StoresObjectsAndReportsMissingOnes(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a, b, gone := wire.Hash32{1}, wire.Hash32{2}, wire.Hash32{3}
 		one, two := w.join(1, valid(a), ""), w.join(2, valid(b), "")
 		require.Equal(t, []contract.FetchOutcome{stored, failed, stored, stored}, w.fetchATXs(nil, a, gone, b, a))
@@ -56,7 +55,7 @@ func TestFetch_StoresObjectsAndReportsMissingOnes(t *testing.T) {
 }
 
 func TestFetch_AsksHoldersFirst(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a := wire.Hash32{1}
 		var others []*node
 		for n := range 5 {
@@ -72,13 +71,13 @@ func TestFetch_AsksHoldersFirst(t *testing.T) {
 }
 
 func TestFetch_NoPeers(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		require.Equal(t, []contract.FetchOutcome{failed, failed}, w.fetchATXs(nil, wire.Hash32{1}, wire.Hash32{2}))
 	})
 }
 
 func TestFetch_AsksSecondPeerBesideSlowOne(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a, start := wire.Hash32{1}, time.Now()
 		slow := w.join(1, valid(a), "sluggish")
 		w.join(2, valid(a), "")
@@ -89,7 +88,7 @@ func TestFetch_AsksSecondPeerBesideSlowOne(t *testing.T) {
 }
 
 func TestFetch_WaitsForSlowPeerThatAloneHasTheObject(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a := wire.Hash32{1}
 		slow := w.join(1, valid(a), "sluggish")
 		w.join(2, valid(), "")
@@ -100,7 +99,7 @@ func TestFetch_WaitsForSlowPeerThatAloneHasTheObject(t *testing.T) {
 
 // ATXs wait that long while RandomX builds its dataset. If they failed, the rest of their list would be dropped.
 func TestFetch_OutlastsSlowValidation(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.owner.takes = 70 * time.Second
 		a := wire.Hash32{1}
 		p := w.join(1, valid(a), "")
@@ -110,7 +109,7 @@ func TestFetch_OutlastsSlowValidation(t *testing.T) {
 }
 
 func TestFetch_AsksAgainAfterFailures(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a := wire.Hash32{1}
 		busy := w.join(1, valid(a), "refusing")
 		require.Equal(t, []contract.FetchOutcome{failed}, w.fetchATXs(nil, a))
@@ -133,7 +132,7 @@ func (o *owner) refersTo(kind wire.Hint) {
 }
 
 func TestFetch_DependenciesFirst(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.owner.refersTo(wire.HintPoet)
 		s := &store{blobs: map[wire.Hash32][]byte{
 			{1}: {2}, {2}: {3}, {3}: {0}, // a chain
@@ -151,7 +150,7 @@ func TestFetch_DependenciesFirst(t *testing.T) {
 
 // Objects that refer to each other never become valid; their callers still get an outcome.
 func TestFetch_CycleEndsWithDeadline(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.owner.refersTo(wire.HintATX)
 		w.join(1, &store{blobs: map[wire.Hash32][]byte{{1}: {2}, {2}: {1}}}, "")
 		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
@@ -162,7 +161,7 @@ func TestFetch_CycleEndsWithDeadline(t *testing.T) {
 }
 
 func TestFetch_EndsWithItsLastCaller(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a := wire.Hash32{1}
 		w.join(1, valid(a), "silent")
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
@@ -178,7 +177,7 @@ func TestFetch_EndsWithItsLastCaller(t *testing.T) {
 }
 
 func TestFetch_ManyObjectsWithBoundedMemory(t *testing.T) {
-	inWorld(t, fetching.Config{Memory: 256 << 10}, func(t *testing.T, w *world) {
+	inWorld(t, 256<<10, func(t *testing.T, w *world) {
 		const count, size = 10_000, 100 // 1 MB
 		hashes, s := make([]wire.Hash32, count), &store{blobs: make(map[wire.Hash32][]byte)}
 		for i := range hashes {
@@ -198,7 +197,7 @@ func TestFetch_ManyObjectsWithBoundedMemory(t *testing.T) {
 
 // It is no fault of a peer that the owner is slow.
 func TestFetch_WaitsForMemory(t *testing.T) {
-	inWorld(t, fetching.Config{Memory: 4 * 1500}, func(t *testing.T, w *world) {
+	inWorld(t, 4*1500, func(t *testing.T, w *world) {
 		a, b := wire.Hash32{1}, wire.Hash32{2}
 		w.owner.takes = 30 * time.Second
 		w.owner.refersTo(wire.HintATX)
@@ -214,7 +213,7 @@ func TestFetch_WaitsForMemory(t *testing.T) {
 }
 
 func TestFetch_DoesNotWaitForMemoryInVain(t *testing.T) {
-	inWorld(t, fetching.Config{Memory: 4 * 1500}, func(t *testing.T, w *world) {
+	inWorld(t, 4*1500, func(t *testing.T, w *world) {
 		w.owner.refersTo(wire.HintATX)
 		w.join(1, &store{blobs: map[wire.Hash32][]byte{
 			{1}: bytes.Repeat([]byte{2}, 1000), {2}: make([]byte, 1000), {3}: make([]byte, 2000),
@@ -226,7 +225,7 @@ func TestFetch_DoesNotWaitForMemoryInVain(t *testing.T) {
 }
 
 func TestLists_OfPeers(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		block := wire.BlockID{7}
 		p := w.join(1, &store{
 			atxs: []wire.ATXID{{1}, {2}}, malicious: []wire.NodeID{{3}}, ballots: []wire.BallotID{{4}},
@@ -258,7 +257,7 @@ func TestLists_OfPeers(t *testing.T) {
 }
 
 func TestFetchBallots_ImportsInOrderAndRetriesTheRest(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		var ids []wire.BallotID
 		var hashes []wire.Hash32
 		for i := range byte(100) {

@@ -14,7 +14,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/gossip/internal/fetching"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
 )
 
@@ -64,7 +63,7 @@ func (w *world) fetchSet(patience time.Duration, holder *sender) contract.FetchO
 
 // A server of go-spacemesh reads the whole set before its first byte, so that a second peer is asked.
 func TestFetch_LargeSetIsReceivedOnce(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		first, second := w.sender(1, "valid", time.Second, 5), w.sender(2, "valid", time.Second, 5)
 		require.Equal(t, failed, w.fetchSet(2*time.Second, first))
 		<-time.After(time.Second)
@@ -77,7 +76,7 @@ func TestFetch_LargeSetIsReceivedOnce(t *testing.T) {
 }
 
 func TestFetch_LargeSetBesideSlowPeer(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		slow, start := w.sender(1, "valid", time.Second, 1), time.Now()
 		w.sender(2, "valid", time.Second, 33)
 		require.Equal(t, stored, w.fetchSet(time.Minute, slow))
@@ -89,7 +88,7 @@ func TestFetch_LargeSetBesideSlowPeer(t *testing.T) {
 }
 
 func TestFetch_LargeSetBesideForger(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		forger := w.sender(1, "false", time.Second, 33)
 		w.sender(2, "valid", time.Second, 33)
 		require.Equal(t, stored, w.fetchSet(10*time.Second, forger))
@@ -99,7 +98,7 @@ func TestFetch_LargeSetBesideForger(t *testing.T) {
 
 func TestFetch_LargeSetWithoutDiskCostsNoPeer(t *testing.T) {
 	t.Setenv("TMPDIR", "/dev/null")
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		p := w.sender(1, "valid", 0, 33)
 		for range 3 {
 			require.Equal(t, failed, w.fetchSet(time.Minute, p))
@@ -112,7 +111,7 @@ func TestFetch_BatchOfBlocks_Largest(t *testing.T) {
 	if testing.Short() {
 		t.Skip("large")
 	}
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.owner.validate = func(contract.FetchedObject) validation.Result {
 			return validation.Result{Action: validation.Accept}
 		}
@@ -129,7 +128,7 @@ func TestFetch_BatchOfBlocks_Largest(t *testing.T) {
 
 // A result has only the first of the ATXs that an active set lacks.
 func TestFetch_ValidatesAgainWhileLongListsAreStored(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		const parts, part = 7, 1024
 		ballot, s := wire.Hash32{1}, valid(wire.Hash32{1})
 		var lacking []validation.Missing

@@ -12,12 +12,11 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/gossip/internal/fetching"
 )
 
 // A peer can send anything for a hash: it is banned, and the object comes from another.
 func TestFetch_BansPeerThatSendsAnotherObject(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a, b := wire.Hash32{1}, wire.Hash32{2}
 		liar := w.join(1, having("another", a), "")
 		w.join(2, valid(a), "")
@@ -31,7 +30,7 @@ func TestFetch_BansPeerThatSendsAnotherObject(t *testing.T) {
 
 // All peers may have accepted what this node rejects.
 func TestFetch_SameInvalidCopyCostsOnePeer(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a := wire.Hash32{1}
 		var peers []*node
 		for n := range 5 {
@@ -46,7 +45,7 @@ func TestFetch_SameInvalidCopyCostsOnePeer(t *testing.T) {
 
 // A liar names the hash of an ATX as that of a transaction, which no peer has, while the node needs the ATX.
 func TestFetch_SameHashUnderTwoHints(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a := wire.Hash32{1}
 		honest := w.join(1, valid(a), "")
 		var calls actor.Group
@@ -64,7 +63,7 @@ func TestFetch_SameHashUnderTwoHints(t *testing.T) {
 
 // The sender of an object is not at fault if another peer forges what it depends on.
 func TestFetch_ForgedDependencyDoesNotCountAgainstSender(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.owner.refersTo(wire.HintActiveSet)
 		honest := w.join(1, &store{blobs: map[wire.Hash32][]byte{{1}: {2}}}, "")
 		forger := w.join(2, having("x", wire.Hash32{2}), "")
@@ -75,7 +74,7 @@ func TestFetch_ForgedDependencyDoesNotCountAgainstSender(t *testing.T) {
 
 // The hash of a ballot does not cover what it builds on. The liar's copy names something that only it could deliver.
 func TestFetch_CopyWithFalseDependency(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.owner.refersTo(wire.HintATX)
 		liar := w.join(1, &store{blobs: map[wire.Hash32][]byte{{1}: {2}}, hangs: wire.Hash32{2}}, "")
 		w.join(2, &store{blobs: map[wire.Hash32][]byte{{1}: {0}}}, "")
@@ -87,7 +86,7 @@ func TestFetch_CopyWithFalseDependency(t *testing.T) {
 
 // Nor does the hash cover its votes, which the owner ignores if it cannot decode them.
 func TestFetch_BansPeerThatSpoilsCopies(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.owner.validate = func(o contract.FetchedObject) validation.Result {
 			if string(o.Body) != "valid" {
 				return validation.Result{Action: validation.Ignore}
@@ -105,7 +104,7 @@ func TestFetch_BansPeerThatSpoilsCopies(t *testing.T) {
 // A stranger gossips messages that depend on objects which do not exist, and is slow to say so.
 func TestComplete_StrangerBlocksNoOtherFetching(t *testing.T) {
 	for _, lie := range []string{"trickling", "silent", "sluggish", ""} {
-		inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+		inWorld(t, 0, func(t *testing.T, w *world) {
 			a := wire.Hash32{1}
 			stranger, honest := w.join(1, valid(), lie), w.join(2, valid(a), "")
 			messages, ctx := actor.NewGroup(t.Context())
@@ -134,7 +133,7 @@ func TestComplete_StrangerBlocksNoOtherFetching(t *testing.T) {
 }
 
 func TestComplete_ProposalOfASenderThatIsGone(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		base := wire.Hash32{1}
 		w.join(1, valid(base), "")
 		for _, topic := range []contract.GossipTopic{contract.TopicATX, contract.TopicProposal} {
@@ -148,7 +147,7 @@ func TestComplete_ProposalOfASenderThatIsGone(t *testing.T) {
 }
 
 func TestFetch_ForgersDoNotOutrunASlowHolder(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		a := wire.Hash32{1}
 		for n := range 4 {
 			w.join(n, having(fmt.Sprint("forged ", n), a), "")
@@ -158,7 +157,7 @@ func TestFetch_ForgersDoNotOutrunASlowHolder(t *testing.T) {
 }
 
 func TestFetch_BlockThatOnlyOneOfManyPeersHas(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		for n := range 100 {
 			w.join(n, valid(), "")
 		}

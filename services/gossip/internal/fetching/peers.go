@@ -35,7 +35,7 @@ func (f *Fetcher) refresh() {
 	for name := range connected {
 		if id, err := peer.ParseID(name); err == nil {
 			l := &link{
-				id: id, name: name, memory: &memory{limit: f.cfg.Memory / memoryShares, all: f.memory},
+				id: id, name: name, memory: &memory{limit: f.memory.limit / memoryShares, all: f.memory},
 				disk:  &memory{limit: diskShare, all: f.disk},
 				lanes: make(map[string]*lane), queues: make(map[wire.Hint]*queue),
 				descending: map[bool]chan struct{}{true: make(chan struct{}, 1), false: make(chan struct{}, 1)},
@@ -116,7 +116,7 @@ func (f *Fetcher) usual(protocol string) (took time.Duration) {
 func (f *Fetcher) target(s *search) *link {
 	// The state waits for these, and the best peers may be those that have nothing.
 	everywhere := s.kind == wire.HintBlock || s.kind == wire.HintProposal
-	if len(s.asked) > f.cfg.Batching.MaxRetries && !everywhere {
+	if len(s.asked) > f.cfg.MaxRetriesForRequest && !everywhere {
 		return nil
 	}
 	if len(s.asked) == 0 && !s.settled {

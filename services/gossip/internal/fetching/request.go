@@ -51,7 +51,7 @@ func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
 		// A server whose queue is full closes the stream at once. The short queues are full much of the time.
 		dropped := err != nil && !errors.Is(err, peer.ErrUnsupported) && size == 0 && cap(n.slots) == 1 &&
 			time.Since(start) < f.cfg.Timeout
-		if !dropped || round == maxRounds || actor.Sleep(ctx, f.cfg.RetryDelay) != nil {
+		if !dropped || round == maxRounds || actor.Sleep(ctx, retryDelay) != nil {
 			return err
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/gossip/internal/fetching"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
 )
 
@@ -51,7 +50,7 @@ func trickleAfter(quick int, each time.Duration) func(context.Context, int) erro
 }
 
 func TestFetch_LateSetsGiveUpTheDisk(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.LimitDisk(28 * mebibyte)
 		for n := range 4 {
 			invented := wire.Hash32{2, byte(n)}
@@ -68,7 +67,7 @@ func TestFetch_LateSetsGiveUpTheDisk(t *testing.T) {
 }
 
 func TestFetch_BreakingOffLargeSetsIsBanned(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		liar := w.paced(1, setHash, func(_ context.Context, sent int) error {
 			if sent > mebibyte {
 				return io.ErrClosedPipe
@@ -81,7 +80,7 @@ func TestFetch_BreakingOffLargeSetsIsBanned(t *testing.T) {
 }
 
 func TestFetch_SlowConnectionCarriesOneCopy(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		connection := time.NewTicker(750 * time.Millisecond) // one copy takes 96 s
 		defer connection.Stop()
 		share := func(ctx context.Context, _ int) error {
@@ -99,7 +98,7 @@ func TestFetch_SlowConnectionCarriesOneCopy(t *testing.T) {
 }
 
 func TestFetch_LiarEndsAnotherTransferOnlyOnce(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		liar := w.paced(1, setHash, func(ctx context.Context, sent int) error {
 			if sent < 7*mebibyte {
 				return actor.Sleep(ctx, 250*time.Millisecond)
@@ -112,7 +111,7 @@ func TestFetch_LiarEndsAnotherTransferOnlyOnce(t *testing.T) {
 }
 
 func TestFetch_LargeSetOutlastsSlowValidation(t *testing.T) {
-	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.owner.takes = 70 * time.Second
 		p := w.paced(1, setHash, trickleAfter(0, time.Millisecond))
 		require.Equal(t, stored, w.fetchSet(5*time.Minute, p))

@@ -141,7 +141,7 @@ func (f *Fetcher) next(ctx context.Context, s *search) (d delivery, ok bool) {
 			return delivery{}, false
 		case <-late:
 			if !f.askNext(s) {
-				s.delay = f.cfg.RetryDelay // a peer may connect
+				s.delay = retryDelay // a peer may connect
 			}
 		case d := <-s.deliveries:
 			if s.open--; d.err == nil {
@@ -184,7 +184,7 @@ func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
 		}
 		return false
 	}
-	if len(failed) == 0 || actor.Sleep(ctx, f.cfg.RetryDelay) != nil {
+	if len(failed) == 0 || actor.Sleep(ctx, retryDelay) != nil {
 		return false
 	}
 	s.asked = slices.DeleteFunc(s.asked, func(id peer.ID) bool {

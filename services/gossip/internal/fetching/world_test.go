@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -149,7 +150,7 @@ type world struct {
 }
 
 // inWorld runs a test in virtual time.
-func inWorld(t *testing.T, cfg fetching.Config, test func(t *testing.T, w *world)) {
+func inWorld(t *testing.T, limit int64, test func(t *testing.T, w *world)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{
 			t: t, network: &peertest.Network{Latency: 10 * time.Millisecond},
@@ -172,7 +173,7 @@ func inWorld(t *testing.T, cfg fetching.Config, test func(t *testing.T, w *world
 		_, err := bus.Serve(t.Context(), connect(contract.ConsensusService), contract.ImportBallots(), queue,
 			w.importBallots)
 		require.NoError(t, err)
-		w.Fetcher = fetching.New(cfg, fetching.Deps{
+		w.Fetcher = fetching.NewWithMemory(limit, config.Defaults().Fetch.Fetch, fetching.Deps{
 			Bus: connect(contract.GossipService), Log: slog.New(slog.DiscardHandler), Network: w.network,
 			Finished: w.finished,
 		})

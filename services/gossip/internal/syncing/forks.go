@@ -25,7 +25,7 @@ const (
 // compare starts to compare the mesh of a node that participates with those of its peers (spec 08 §9). From
 // a peer that differs it fetches what it lacks since they agreed; consensus then counts all votes.
 func (s *Syncer) compare(ctx context.Context, p catchup.Progress) {
-	if !s.cfg.CompareMesh || p.Processed <= s.cfg.Network.EffectiveGenesis()+1 {
+	if s.cfg.DisableMeshAgreement || p.Processed <= s.cfg.Network.EffectiveGenesis()+1 {
 		return
 	}
 	layer := p.Processed - 1 // opinions on the layer after it name its hash

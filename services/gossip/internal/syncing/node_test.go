@@ -12,7 +12,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -99,14 +101,22 @@ func (n *node) start() {
 	}
 	n.serve(ctx, connect)
 	log := slog.New(warnings{n, slog.DiscardHandler})
-	fetcher := fetching.New(fetching.Config{Timeout: 2 * time.Second}, fetching.Deps{
+	requests := config.Defaults().Fetch.Fetch
+	requests.Timeout = 2 * time.Second
+	fetcher := fetching.New(requests, fetching.Deps{
 		Bus: connect(contract.GossipService), Log: log, Network: n.network,
 		Finished: func(wire.Hint, contract.FetchOutcome, time.Duration) {},
 	})
 	n.Syncer = New(Config{
-		Network: n.params, Interval: 5 * time.Second, Threshold: 3, GossipDuration: 10 * time.Second,
-		EpochEndFraction: 0.5, ATXInterval: 20 * time.Second, ATXPeers: 10, ATXBatch: 1000, ATXAttempts: 3,
-		MalfeasanceInterval: 20 * time.Second, MalfeasancePeers: 4, CompareMesh: true, MaxStale: time.Hour,
+		Network: n.params,
+		Syncer: settings.Syncer{
+			Interval: 5 * time.Second, Threshold: 3, GossipDuration: 10 * time.Second, EpochEndFraction: 0.5,
+			MaxStale: time.Hour,
+		},
+		ATXSync: settings.ATXSync{
+			ATXInterval: 20 * time.Second, ATXPeers: 10, ATXBatch: 1000, ATXAttempts: 3,
+		},
+		MalfeasanceSync: settings.MalfeasanceSync{MalfeasanceInterval: 20 * time.Second, MalfeasancePeers: 4},
 	}, Deps{
 		Bus: connect(contract.GossipService), Log: log, Peers: fetcher, Epochs: n, Applied: n.applied, Now: time.Now,
 		Store: func(context.Context) fetch.Store { return n.holdings }, Changed: func() {}, Clock: n.clock,

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/quota"
@@ -26,28 +27,9 @@ import (
 // Config has the parameters of spec 08 §15.3.
 type Config struct {
 	Network network.Params
-	// Interval is the pause between two runs. Above half a layer, a node counts as behind before each.
-	Interval time.Duration
-	// Threshold is the number of layers behind from which on the node does not participate.
-	Threshold uint32
-	// GossipDuration is how long the node only listens after it has completed its data.
-	GossipDuration time.Duration
-	// EpochEndFraction is the part of an epoch after which its own ATXs are listed, instead of
-	// those of the epoch before.
-	EpochEndFraction float64
-	// ATXInterval is the pause between two comparisons with the lists of ATXPeers.
-	ATXInterval time.Duration
-	ATXPeers    int
-	// ATXBatch is the number of ATXs that are fetched together, and ATXAttempts how often an epoch is tried before the
-	// node continues without the ATXs that are not available.
-	ATXBatch, ATXAttempts int
-	// MalfeasanceInterval is the pause between two comparisons with the lists of MalfeasancePeers.
-	MalfeasanceInterval time.Duration
-	MalfeasancePeers    int
-	// CompareMesh enables comparing the mesh with those of peers. Their data is not imported twice
-	// within MaxStale.
-	CompareMesh bool
-	MaxStale    time.Duration
+	settings.Syncer
+	settings.ATXSync
+	settings.MalfeasanceSync
 }
 
 // Peers is what the syncer requests from peers; *fetching.Fetcher implements it.

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer"
@@ -323,7 +324,10 @@ func TestInterleave_OrdersATXsByEpoch(t *testing.T) {
 }
 
 func TestPublished_ChangesLateInTheEpoch(t *testing.T) {
-	s := New(Config{Network: network.Params{LayersPerEpoch: 10}, EpochEndFraction: 0.8}, Deps{})
+	s := New(Config{
+		Network: network.Params{LayersPerEpoch: 10},
+		Syncer:  settings.Syncer{EpochEndFraction: 0.8},
+	}, Deps{})
 	for _, c := range []struct{ layer, publish, next wire.LayerID }{
 		{0, 0, 9}, {8, 0, 9}, {9, 0, 19}, {10, 0, 19}, {19, 1, 29}, {28, 1, 29},
 	} {

@@ -14,6 +14,9 @@ import (
 	"github.com/smeshery/smeshery/services/poet/internal/db"
 )
 
+// maxBatch is the most registrations of a transaction.
+const maxBatch = 1000
+
 // Config configures a front end.
 type Config struct {
 	Schedule poet.Schedule
@@ -27,8 +30,6 @@ type Config struct {
 	// MaxMembers is the most members of a round. With several front ends it is
 	// approximate.
 	MaxMembers uint64
-	// MaxBatch is the most registrations of a transaction.
-	MaxBatch int
 }
 
 // Registry is a front end.
@@ -58,11 +59,8 @@ type entry struct {
 
 // New returns a front end. Registrations wait until Run is called.
 func New(cfg Config, database *store.DB, now func() time.Time) *Registry {
-	if cfg.MaxBatch <= 0 {
-		cfg.MaxBatch = 1000
-	}
 	return &Registry{
-		cfg: cfg, db: database, now: now, in: make(chan *entry, 4*cfg.MaxBatch),
+		cfg: cfg, db: database, now: now, in: make(chan *entry, 4*maxBatch),
 		pow:    rest.PowRotation{Current: poet.PowParams{Challenge: cfg.PowChallenge, Difficulty: cfg.PowDifficulty}},
 		pieces: pieces{rounds: make(map[uint32]map[int64][]byte)},
 	}
@@ -83,7 +81,7 @@ func (r *Registry) Run(ctx context.Context) error {
 // more adds queued registrations for the same round.
 func (r *Registry) more(first *entry) []*entry {
 	batch := []*entry{first}
-	for len(batch) < r.cfg.MaxBatch {
+	for len(batch) < maxBatch {
 		select {
 		case next := <-r.in:
 			if next.round != first.round {

@@ -21,6 +21,9 @@ import (
 	"github.com/smeshery/smeshery/services/poet/internal/db"
 )
 
+// provers is how many goroutines compute a proof.
+const provers = 2
+
 // Config configures a worker.
 type Config struct {
 	Schedule poet.Schedule
@@ -28,8 +31,6 @@ type Config struct {
 	Dir string
 	// StoredLayer is the lowest layer of the tree that is stored on disk.
 	StoredLayer uint8
-	// Provers is how many goroutines compute a proof.
-	Provers int
 	// Nice lowers the priority of the working thread, 0 to 19.
 	Nice int
 	// Paused reports whether the clock may be wrong. Then no round is closed, skipped or ended, but work continues.
@@ -227,7 +228,7 @@ func checkpointEvery(round time.Duration) uint64 {
 }
 
 func (w *Worker) publish(ctx context.Context, term lease.Leadership, number uint32, round *roundstore.Round) error {
-	proof, err := round.Prove(ctx, w.cfg.Provers)
+	proof, err := round.Prove(ctx, provers)
 	if err != nil {
 		return fmt.Errorf("prove round %d: %w", number, err)
 	}

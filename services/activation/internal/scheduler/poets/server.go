@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -30,11 +31,8 @@ const errorTTL = time.Second
 type Config struct {
 	// RequestTimeout bounds all requests except registrations. It is required.
 	RequestTimeout time.Duration
-	// InfoTTL and PowParamsTTL are how long replies are cached.
-	InfoTTL, PowParamsTTL time.Duration
-	MaxRetries            int
-	RetryDelay            time.Duration
-	Certifier             poetclient.CertifierConfig
+	settings.PoetClient
+	Certifier settings.CertifierClient
 	// Registrations bounds how many are sent to a PoET at a time.
 	Registrations int
 	// PowWorkers bounds how many proofs of work are solved at a time, for all PoETs together.

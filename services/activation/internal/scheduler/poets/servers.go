@@ -30,7 +30,7 @@ func (all *Servers) LastPow() time.Duration { return time.Duration(all.lastPow.L
 
 // New returns the servers of schedules; it sends no request.
 func New(schedules []schedule.Schedule, cfg Config, deps Deps) (*Servers, error) {
-	cfg.PowWorkers, cfg.Certifier.Now = max(cfg.PowWorkers, 1), deps.Now
+	cfg.PowWorkers = max(cfg.PowWorkers, 1)
 	all := &Servers{cfg: cfg, deps: deps, cores: semaphore.NewWeighted(cfg.PowWorkers)}
 	for _, of := range schedules {
 		for _, address := range of.PoETs {
@@ -51,7 +51,7 @@ func New(schedules []schedule.Schedule, cfg Config, deps Deps) (*Servers, error)
 func (all *Servers) newServer(address string, of schedule.Schedule) (*Server, error) {
 	cfg := all.cfg
 	client, err := poetclient.New(poetclient.Config{
-		Address: address, MaxRetries: cfg.MaxRetries, RetryDelay: cfg.RetryDelay,
+		Address: address, MaxRetries: cfg.MaxRetries, RetryDelay: cfg.RetryDelay, Now: all.deps.Now,
 		Requests: cfg.Registrations, Certifier: cfg.Certifier, Transport: cfg.Transport,
 	})
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/engine/poetclient"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -146,7 +146,9 @@ func (p *site) startWith(
 	t.Helper()
 	metrics, err := guardmetrics.New(nil)
 	require.NoError(t, err)
-	leases, err := lease.New(db, lease.Config{Replica: "test", ExclusiveID: "one", TTL: time.Hour}, nil)
+	leases, err := lease.New(db, lease.Config{
+		Process: lease.Process{Replica: "test", ExclusiveID: "one", LeaseTTL: time.Hour},
+	}, nil)
 	require.NoError(t, err)
 	prefix := p.network.Genesis.ID()
 	g := p.newGuard(t, db, leases)
@@ -183,10 +185,12 @@ func (p *site) startWith(
 		change(&cfg)
 	}
 	servers, err := poets.New(cfg.Schedules.All, poets.Config{
-		RequestTimeout: time.Minute, InfoTTL: time.Minute, PowParamsTTL: time.Minute,
-		MaxRetries: 1, RetryDelay: max(p.retryDelay, time.Millisecond),
-		Registrations: p.slots, PowWorkers: 1, Transport: p,
-		Certifier: poetclient.CertifierConfig{MaxRetries: 5, RetryDelay: time.Hour, MaxRetryDelay: time.Hour},
+		RequestTimeout: time.Minute, Registrations: p.slots, PowWorkers: 1, Transport: p,
+		Certifier: settings.CertifierClient{MaxRetries: 5, RetryDelay: time.Hour, MaxRetryDelay: time.Hour},
+		PoetClient: settings.PoetClient{
+			InfoTTL: time.Minute, PowParamsTTL: time.Minute, MaxRetries: 1,
+			RetryDelay: max(p.retryDelay, time.Millisecond),
+		},
 	}, poets.Deps{
 		Now: p.clock.Now, Log: log, Certificates: Certificates{DB: db},
 		Store: func(ctx context.Context, ref wire.PoetProofRef, encoded []byte) error {

@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -21,13 +22,14 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// retention is how long ended tasks are stored after their deadline.
+const retention = 24 * time.Hour
+
 // Config of a queue. Zero values take the defaults.
 type Config struct {
 	// WorkerTimeout is how long a worker may send no heartbeat before others may take its tasks;
 	// default contract.WorkerTimeout.
 	WorkerTimeout time.Duration
-	// Retention is how long ended tasks are stored after their deadline; default 24 h.
-	Retention time.Duration
 	// Poll is how often waiters check without a notification; default 1 s.
 	Poll time.Duration
 	// CheckInterval is how often a sample of each identity's labels is checked; 0 is never.
@@ -45,15 +47,8 @@ type Config struct {
 }
 
 func (c *Config) setDefaults() {
-	or := func(v *time.Duration, def time.Duration) {
-		if *v <= 0 {
-			*v = def
-		}
-	}
-	or(&c.WorkerTimeout, contract.WorkerTimeout)
-	or(&c.Retention, 24*time.Hour)
-	or(&c.Poll, time.Second)
-	or(&c.Epoch, 14*24*time.Hour)
+	c.WorkerTimeout = cmp.Or(c.WorkerTimeout, contract.WorkerTimeout)
+	c.Poll, c.Epoch = cmp.Or(c.Poll, time.Second), cmp.Or(c.Epoch, 14*24*time.Hour)
 	if c.Now == nil {
 		c.Now = time.Now
 	}

@@ -83,7 +83,7 @@ func (q *Queue) Reap(ctx context.Context) error {
 		Lost bool
 	}
 	all, err := store.Query[reaped](ctx, q.db, statement("reap"), q.cfg.WorkerTimeout.Milliseconds(),
-		q.cfg.Retention.Milliseconds()).All()
+		retention.Milliseconds()).All()
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,69 @@
+package config
+
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
+)
+
+// Config is the service's configuration.
+type Config struct {
+	// Network has the network's parameters.
+	Network network.Params
+	// Live makes the service follow gossip: messages are ignored, and identities wait, until
+	// the node is synced. A replay has nothing to follow.
+	Live bool
+	// Identities is a directory of key files; without it the service validates only and signs
+	// nothing.
+	Identities string
+	// DatabaseDir is the directory of a Postgres that belongs to this node alone; empty for an external one. By it
+	// the node notices that its data directory is a copy.
+	DatabaseDir string
+	// TransferSecret opens the keys that are imported into the running node; default keyfile.SecretIn(Identities).
+	TransferSecret keyfile.TransferSecret
+	// Seed chooses which labels of others' PoST proofs are verified. Peers must not know it, or
+	// they could send proofs that are wrong elsewhere.
+	Seed []byte
+	lease.Process
+	// Verifying has one worker for each core by default.
+	settings.Verifying
+	// Retention deletes the bodies of old ATXs.
+	Retention Retention
+	// PostServices are the listeners for post-services on other machines.
+	PostServices postservice.Config
+	// WorkerTimeout is how long a post-worker may send no heartbeat before others may take its
+	// tasks; default contract.WorkerTimeout.
+	WorkerTimeout time.Duration
+	// Schedules has the PoETs that identities register with; default the network's times without PoETs.
+	Schedules schedule.Set
+	// Coinbase receives the rewards of all identities.
+	Coinbase wire.Address
+	// Off makes the supervised identity wait until an operator starts smeshing.
+	Off bool
+	// InitKeys are the key files of identities whose PoST data post-workers initialize, with Units
+	// units; 0 is the network's minimum. Other identities wait for their post-services.
+	InitKeys keyfile.Patterns
+	Units    uint32
+	// DataRoots are the directories below which operators may place that data, also over the API.
+	// Post-workers check their own settings as well; empty allows all here.
+	DataRoots postdata.Roots
+	// CheckInterval is how often a sample of each identity's labels is checked.
+	CheckInterval time.Duration
+	Poet          settings.PoetClient
+	Certifier     settings.CertifierClient
+}
+
+// Retention configures the deletion of the bodies of old ATXs. Validation needs only their derived columns, which stay.
+type Retention struct {
+	// Epochs is the number of target epochs, up to the current one, whose ATXs retain their bodies; 0 is all.
+	Epochs uint32
+	// Interval is the pause between two runs. It must be positive if Epochs is.
+	Interval time.Duration
+}

@@ -1,0 +1,21 @@
+package gatewaytest
+
+import (
+	"os"
+	"path/filepath"
+
+	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+
+	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+)
+
+// Config returns the defaults of a node, without a console.
+func Config() apigateway.Config {
+	s := config.Defaults()
+	s.Smeshery.Console.Listener = ""
+	return apigateway.Config{
+		API: s.API.API, Gateway: s.Smeshery.Gateway, ConnLimits: connlimit.DefaultLimits(),
+		CheckpointDir: filepath.Join(os.TempDir(), "smeshery-checkpoints"),
+	}
+}

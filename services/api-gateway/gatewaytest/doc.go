@@ -1,0 +1,2 @@
+// Package gatewaytest configures gateways for tests.
+package gatewaytest
