@@ -116,7 +116,7 @@ func (c *conn) release() {
 	held := c.held.Swap(0)
 	c.l.incomplete.Add(-held)
 	if held > 0 {
-		c.l.left.charge(c.remote, float64(held))
+		c.l.left.charge(c.remote, int(held))
 	}
 }
 

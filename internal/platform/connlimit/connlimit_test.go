@@ -483,7 +483,7 @@ func TestRates(t *testing.T) {
 	for i := range maxRates + 10 {
 		r.Allow(&net.TCPAddr{IP: net.IPv4(10, byte(i>>16), byte(i>>8), byte(i))})
 	}
-	require.LessOrEqual(t, len(r.buckets), maxRates)
+	require.LessOrEqual(t, r.buckets.Len(), maxRates)
 	require.True(t, NewRates(0, 0).Allow(one))
 }
 

@@ -3,6 +3,8 @@ package connlimit
 import (
 	"encoding/binary"
 	"time"
+
+	"golang.org/x/time/rate"
 )
 
 // HTTP/2 frames (RFC 9113 §6).
@@ -31,7 +33,7 @@ const (
 	sentPerFrame = 64
 	smallPiece   = 256
 	// Streams that the client resets: on average half of all.
-	resetsPerSecond, resetBurst, resetsPerStream = 200, 2048, 0.5
+	resetsPerSecond, resetBurst, streamsPerReset = 200, 2048, 2
 	// Streams per second. Above that, reads are delayed.
 	streamsPerSecond, streamBurst = 10_000, 10_000
 	// Frames of all connections of an address, above those that their streams and the server's
@@ -57,10 +59,12 @@ type frames struct {
 	c    *conn
 	sent int64 // the counted part of conn.sent
 
-	control, resets, streams bucket
+	control, resets, streams *rate.Limiter
+	// cost is what the present read takes of them. Resets count in streams.
+	cost struct{ control, resets, streams int }
 	// free frames do not count for the address, so that one flooding client does not delay the
 	// others.
-	free bucket
+	free *rate.Limiter
 
 	preface int // missing bytes of it
 	header  [frameHeaderLen]byte
@@ -74,21 +78,18 @@ type frames struct {
 func newFrames(c *conn) *frames {
 	return &frames{
 		c: c, preface: len(preface), open: make(map[uint32]*message),
-		control: newBucket(controlPerSecond, controlBurst), resets: newBucket(resetsPerSecond, resetBurst),
-		streams: newBucket(streamsPerSecond, streamBurst), free: newBucket(freePerSecond, freeBurst),
+		control: rate.NewLimiter(controlPerSecond, controlBurst),
+		resets:  rate.NewLimiter(streamsPerReset*resetsPerSecond, streamsPerReset*resetBurst),
+		streams: rate.NewLimiter(streamsPerSecond, streamBurst), free: rate.NewLimiter(freePerSecond, freeBurst),
 	}
 }
 
 // read parses received bytes. It returns for how long to delay reads, and the change of
 // conn.held; with false the connection must be closed.
 func (f *frames) read(b []byte) (pause time.Duration, held int, ok bool) {
-	now, sent := time.Now(), f.c.sent.Load()
-	f.control.refill(now, 0)
-	f.resets.refill(now, 0)
-	f.streams.refill(now, 0)
-	control, resets := f.control.tokens, f.resets.tokens
-	f.control.tokens += float64(sent-f.sent) / sentPerFrame
-	f.sent = sent
+	now, earned := time.Now(), (f.c.sent.Load()-f.sent)/sentPerFrame
+	f.sent += earned * sentPerFrame
+	f.cost.control, f.cost.resets, f.cost.streams = -int(earned), 0, 0
 	skip := min(f.preface, len(b))
 	f.preface, b = f.preface-skip, b[skip:]
 	open := len(f.open)
@@ -110,18 +111,17 @@ func (f *frames) read(b []byte) (pause time.Duration, held int, ok bool) {
 	}
 	more := max(1, len(f.open)) - max(1, open)
 	held += openCost * more
-	if f.control.tokens < 0 || f.resets.tokens < 0 || len(f.open) > maxOpen {
+	if spend(f.control, now, f.cost.control) > 0 || spend(f.resets, now, f.cost.resets) > 0 || len(f.open) > maxOpen {
 		return 0, 0, false
 	}
-	pause = f.streams.debt(0)
+	pause = spend(f.streams, now, f.cost.streams)
 	if more > 0 {
 		pause = max(pause, f.c.l.left.charge(f.c.remote, 0))
 	}
-	f.free.refill(now, 0)
-	spent := max(0, control-f.control.tokens)
-	paid := min(spent, f.free.tokens)
-	f.free.tokens -= paid
-	if spent += resetCost*max(0, resets-f.resets.tokens) - paid; spent > 0 {
+	spent := max(0, f.cost.control)
+	paid := min(spent, int(f.free.TokensAt(now)))
+	spend(f.free, now, paid)
+	if spent += resetCost*max(0, f.cost.resets)/streamsPerReset - paid; spent > 0 {
 		pause = max(pause, f.c.l.floods.charge(f.c.remote, spent))
 	}
 	return pause, held, true
@@ -150,26 +150,26 @@ func (f *frames) begin() (held int) {
 	switch h.kind {
 	case frameData:
 		if f.left < smallPiece && !ends {
-			f.control.tokens--
+			f.cost.control++
 		}
 		if m := f.open[h.stream]; m != nil && !ends {
 			f.data = m
 			m.padded = m.padded || h.flags&flagPadded != 0
 		}
 	case frameHeaders:
-		f.streams.tokens--
-		f.control.tokens += controlPerStream
-		f.resets.tokens += resetsPerStream
+		f.cost.streams++
+		f.cost.control -= controlPerStream
+		f.cost.resets--
 		if !ends && f.open[h.stream] == nil {
 			f.open[h.stream] = new(message)
 		}
 	case frameReset:
-		f.resets.tokens--
+		f.cost.resets += streamsPerReset
 		ends = true
 	case frameSettings:
-		f.control.tokens -= settingsCost
+		f.cost.control += settingsCost
 	default:
-		f.control.tokens--
+		f.cost.control++
 	}
 	if m := f.open[h.stream]; ends && m != nil {
 		held = -m.held

@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
@@ -32,7 +34,7 @@ type Listener struct {
 	// address.
 	left *Rates
 	// acceptRate limits Accept, which is its only user.
-	acceptRate bucket
+	acceptRate *rate.Limiter
 
 	closed chan struct{}
 	close  func()
@@ -64,7 +66,7 @@ func Listen(ctx context.Context, address, name string, limits Limits, metrics *M
 	waiting := min(2*limits.Connections, files()/4)
 	l := &Listener{
 		Listener: raw, name: name, limits: limits,
-		metrics: metrics, acceptRate: newBucket(acceptedPerSecond, acceptedBurst),
+		metrics: metrics, acceptRate: rate.NewLimiter(acceptedPerSecond, acceptedBurst),
 		floods: NewRates(floodPerSecond, floodBurst), left: NewRates(leftPerSecond, leftBurst),
 		closed:  make(chan struct{}),
 		waiting: newSlots(waiting, waiting), served: newSlots(limits.Connections, limits.PerAddress),
@@ -186,10 +188,9 @@ func (l *Listener) enqueue(c *conn, requested bool) {
 // so that setting them up does not delay other work.
 func (l *Listener) Accept() (net.Conn, error) {
 	for {
-		l.acceptRate.refill(time.Now(), 0)
-		pause(l.acceptRate.debt(1), l.closed)
+		pause(spend(l.acceptRate, time.Now(), 0), l.closed)
 		if c, victim, reason := l.next(); c != nil {
-			l.acceptRate.tokens--
+			l.acceptRate.Reserve()
 			if victim != nil {
 				victim.evict(reason)
 			}

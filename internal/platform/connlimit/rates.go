@@ -5,75 +5,49 @@ import (
 	"net/netip"
 	"sync"
 	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/smeshery/smeshery/internal/platform/cache"
 )
 
-// maxRates is the maximum number of addresses in a Rates. Above that it deletes those with full
-// buckets, or else all.
+// maxRates is the maximum number of addresses in a Rates.
 const maxRates = 1 << 16
 
 // Rates limits the rate of requests for each address, over all its connections. It is safe for
 // concurrent use.
 type Rates struct {
-	perSecond, burst float64
+	perSecond rate.Limit
+	burst     int
 
 	mu      sync.Mutex
-	buckets map[netip.Prefix]*bucket
+	buckets *cache.LRU[netip.Prefix, *rate.Limiter]
 }
 
 // NewRates returns limits of perSecond requests for each address, with bursts of up to burst. With
 // perSecond 0 there is no limit.
 func NewRates(perSecond, burst int) *Rates {
-	return &Rates{perSecond: float64(perSecond), burst: float64(burst), buckets: make(map[netip.Prefix]*bucket)}
+	return &Rates{
+		perSecond: rate.Limit(perSecond), burst: burst, buckets: cache.New[netip.Prefix, *rate.Limiter](maxRates),
+	}
 }
 
 // Allow reports whether a request of an address is within its limit, and counts it. All addresses
 // of a /64 of IPv6 share one limit.
-func (r *Rates) Allow(from net.Addr) bool {
-	if r.perSecond <= 0 {
-		return true
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	b := r.bucket(from)
-	if b.tokens < 1 {
-		return false
-	}
-	b.tokens--
-	return true
-}
+func (r *Rates) Allow(from net.Addr) bool { return r.perSecond <= 0 || r.bucket(from).Allow() }
 
 // charge counts n for an address, also above its limit, and returns how long to delay it.
-func (r *Rates) charge(from net.Addr, n float64) time.Duration {
+func (r *Rates) charge(from net.Addr, n int) time.Duration {
+	return spend(r.bucket(from), time.Now(), n)
+}
+
+func (r *Rates) bucket(from net.Addr) *rate.Limiter {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	b := r.bucket(from)
-	b.tokens -= n
-	return b.debt(0)
-}
-
-func (r *Rates) bucket(from net.Addr) *bucket {
-	address, now := AddressOf(from), time.Now()
-	b := r.buckets[address]
-	if b == nil {
-		r.prune(now)
-		fresh := newBucket(r.perSecond, r.burst)
-		b = &fresh
-		r.buckets[address] = b
+	b, ok := r.buckets.Get(AddressOf(from))
+	if !ok {
+		b = rate.NewLimiter(r.perSecond, r.burst)
+		r.buckets.Add(AddressOf(from), b)
 	}
-	b.refill(now, 0)
 	return b
-}
-
-func (r *Rates) prune(now time.Time) {
-	if len(r.buckets) < maxRates {
-		return
-	}
-	for address, b := range r.buckets {
-		if b.refill(now, 0); b.tokens >= r.burst {
-			delete(r.buckets, address)
-		}
-	}
-	if len(r.buckets) >= maxRates {
-		clear(r.buckets)
-	}
 }

@@ -83,7 +83,8 @@ func TestNAT_Host(t *testing.T) {
 		c.StaticRelays, c.Reachability = []string{n.Relay}, "private"
 	}
 	c.LogLevel = "debug"
-	h, err := Listen(c, Deps{Log: slog.New(slog.NewTextHandler(os.Stdout, &slog.HandlerOptions{Level: slog.LevelDebug}))})
+	h, err := Listen(c, Deps{Log: slog.New(slog.NewTextHandler(os.Stdout,
+		&slog.HandlerOptions{Level: slog.LevelDebug}))})
 	require.NoError(t, err)
 	defer h.Close()
 	ctx, cancel := context.WithCancel(t.Context())

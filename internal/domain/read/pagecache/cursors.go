@@ -1,6 +1,6 @@
 package pagecache
 
-import "sync"
+import "github.com/smeshery/smeshery/internal/platform/cache"
 
 const (
 	maxLists   = 256
@@ -10,27 +10,18 @@ const (
 // Cursors caches the cursors of lists that are ordered by keys K; L identifies a list by
 // its filter and order. It is safe for concurrent use. A nil one caches nothing.
 type Cursors[L comparable, K any] struct {
-	mu    sync.Mutex
-	lists map[L]*entry[K]
-	clock uint64 // counts accesses
+	lists *cache.LRU[L, entry[K]]
 }
 
-// entry has the cursors of one list in one version.
+// entry has the cursors of one list in one version: for some offsets, the key of the last row before.
 type entry[K any] struct {
 	version int64
-	used    uint64
-	all     []cursor[K] // the most recently used last
-}
-
-// cursor is the key of the last row before an offset.
-type cursor[K any] struct {
-	offset int64
-	key    K
+	keys    *cache.LRU[int64, K]
 }
 
 // New returns an empty cache.
 func New[L comparable, K any]() *Cursors[L, K] {
-	return &Cursors[L, K]{lists: make(map[L]*entry[K])}
+	return &Cursors[L, K]{cache.New[L, entry[K]](maxLists)}
 }
 
 // Read returns a page of a version of a list. It calls read with the nearest cached key
@@ -71,76 +62,33 @@ func cached[L comparable, K, T any](
 		return nil, err
 	}
 	if n := end(page); n > 0 {
-		c.put(list, version, cursor[K]{offset + int64(n), key(&page[n-1])})
+		c.put(list, version, offset+int64(n), key(&page[n-1]))
 	}
 	return page, nil
 }
 
 // before returns the last cursor at or before an offset; 0 and nil if there is none.
-func (c *Cursors[L, K]) before(list L, version, offset int64) (int64, *K) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	e := c.lists[list]
-	if e == nil || e.version != version {
+func (c *Cursors[L, K]) before(list L, version, offset int64) (best int64, _ *K) {
+	e, ok := c.lists.Get(list)
+	if !ok || e.version != version {
 		return 0, nil
 	}
-	best := -1
-	for i := range e.all {
-		if at := e.all[i].offset; at <= offset && (best < 0 || at > e.all[best].offset) {
-			best = i
+	for _, at := range e.keys.Keys() {
+		if at <= offset {
+			best = max(best, at)
 		}
 	}
-	if best < 0 {
-		return 0, nil
+	if key, ok := e.keys.Get(best); ok {
+		return best, &key
 	}
-	c.clock++
-	e.used = c.clock
-	found := e.all[best]
-	e.last(best, found)
-	return found.offset, &found.key
+	return 0, nil
 }
 
-func (c *Cursors[L, K]) put(list L, version int64, k cursor[K]) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	e := c.lists[list]
-	if e == nil || e.version != version {
-		c.evict(list)
-		e = &entry[K]{version: version}
-		c.lists[list] = e
+func (c *Cursors[L, K]) put(list L, version, offset int64, key K) {
+	e, ok := c.lists.Get(list)
+	if !ok || e.version != version {
+		e = entry[K]{version, cache.New[int64, K](maxCursors)}
+		c.lists.Add(list, e)
 	}
-	c.clock++
-	e.used = c.clock
-	for i := range e.all {
-		if e.all[i].offset == k.offset {
-			e.last(i, k)
-			return
-		}
-	}
-	if len(e.all) == maxCursors {
-		e.last(0, k)
-		return
-	}
-	e.all = append(e.all, k)
-}
-
-// last moves k to the end, in place of the cursor at i.
-func (e *entry[K]) last(i int, k cursor[K]) {
-	copy(e.all[i:], e.all[i+1:])
-	e.all[len(e.all)-1] = k
-}
-
-// evict removes the least recently used list if the cache is full and list is new.
-func (c *Cursors[L, K]) evict(list L) {
-	if _, known := c.lists[list]; known || len(c.lists) < maxLists {
-		return
-	}
-	var oldest L
-	least := c.clock + 1
-	for l, e := range c.lists {
-		if e.used < least {
-			oldest, least = l, e.used
-		}
-	}
-	delete(c.lists, oldest)
+	e.keys.Add(offset, key)
 }

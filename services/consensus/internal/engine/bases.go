@@ -33,7 +33,7 @@ func (e *Engine) Agreed(proposals []hare.Accepted) {
 	lastResort := slices.Clone(ids[:min(len(ids), 1)])
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	ids = slices.DeleteFunc(ids, func(id wire.BallotID) bool { return e.writer.unservable.values[wire.Pad32(id)] > 0 })
+	ids = slices.DeleteFunc(ids, func(id wire.BallotID) bool { return peek(e.writer.unservable, wire.Pad32(id)) > 0 })
 	ids = append(ids, e.bases...)
 	e.bases = slices.Concat(ids[:min(len(ids), maxBases-1)], lastResort)
 }

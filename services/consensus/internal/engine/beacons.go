@@ -103,7 +103,7 @@ func (s beaconSource) Nonce(id wire.NodeID, epoch wire.EpochID) (uint64, bool) {
 	if entry := s.engine.index.Epoch(epoch).First(id); entry != nil {
 		return entry.Nonce, true
 	}
-	nonce, ok := s.engine.oldNonces.values[nonceKey(id, epoch)]
+	nonce, ok := s.engine.oldNonces.Peek(nonceKey(id, epoch))
 	return nonce, ok
 }
 
@@ -123,7 +123,7 @@ func (s beaconSource) LoadNonce(ctx context.Context, id wire.NodeID, epoch wire.
 	for i := range atxs {
 		if a := &atxs[i]; a.PublishEpoch < epoch && a.PublishEpoch >= newest {
 			newest = a.PublishEpoch
-			s.engine.oldNonces.put(nonceKey(id, epoch), a.VRFNonce)
+			s.engine.oldNonces.Add(nonceKey(id, epoch), a.VRFNonce)
 		}
 	}
 	return err

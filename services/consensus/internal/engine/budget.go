@@ -52,7 +52,7 @@ func (b *budget) spend(now wire.LayerID, ballot *wire.Ballot) bool {
 	if b.charge(ballot.AtxID, set) {
 		return true
 	}
-	return slices.ContainsFunc(b.sponsors.values[id], func(sponsor wire.ATXID) bool { return b.charge(sponsor, set) })
+	return slices.ContainsFunc(peek(b.sponsors, id), func(sponsor wire.ATXID) bool { return b.charge(sponsor, set) })
 }
 
 func (b *budget) charge(atx wire.ATXID, set wire.Hash32) bool {
@@ -84,7 +84,7 @@ func (b *budget) grant(now wire.LayerID, id wire.BallotID) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.advance(now)
-	b.sponsors.put(key, []wire.ATXID{wire.ATXID(key)})
+	b.sponsors.Add(key, []wire.ATXID{wire.ATXID(key)})
 }
 
 // sponsor offers the rest of the budgets of a ballot's ATX, and of its sponsors, for the set of a ballot that it lacks.
@@ -95,12 +95,12 @@ func (b *budget) sponsor(now wire.LayerID, ballot *wire.Ballot, missing wire.Bal
 	defer b.mu.Unlock()
 	b.advance(now)
 	var all []wire.ATXID
-	for _, atx := range slices.Concat(b.sponsors.values[id], []wire.ATXID{ballot.AtxID}, b.sponsors.values[key]) {
+	for _, atx := range slices.Concat(peek(b.sponsors, id), []wire.ATXID{ballot.AtxID}, peek(b.sponsors, key)) {
 		if len(all) < maxSponsors && b.hasRoom(atx) && !slices.Contains(all, atx) {
 			all = append(all, atx)
 		}
 	}
 	if len(all) > 0 {
-		b.sponsors.put(key, all)
+		b.sponsors.Add(key, all)
 	}
 }

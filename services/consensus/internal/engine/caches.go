@@ -4,29 +4,19 @@ import (
 	"context"
 	"sync"
 
+	"github.com/smeshery/smeshery/internal/platform/cache"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// recent is a map of limited size, so that peers cannot fill the memory. The oldest key is evicted first.
-type recent[V any] struct {
-	limit  int
-	values map[wire.Hash32]V
-	order  []wire.Hash32
-}
+// recent is a cache by hashes, whose limit keeps peers from filling the memory.
+type recent[V any] = *cache.LRU[wire.Hash32, V]
 
-func newRecent[V any](limit int) recent[V] {
-	return recent[V]{limit: limit, values: make(map[wire.Hash32]V)}
-}
+func newRecent[V any](limit int) recent[V] { return cache.New[wire.Hash32, V](limit) }
 
-func (r *recent[V]) put(key wire.Hash32, value V) {
-	if _, known := r.values[key]; !known {
-		if len(r.order) == r.limit {
-			delete(r.values, r.order[0])
-			r.order = r.order[1:]
-		}
-		r.order = append(r.order, key)
-	}
-	r.values[key] = value
+// peek returns the value of a key, or the zero one. It does not count as a use.
+func peek[V any](r recent[V], key wire.Hash32) V {
+	value, _ := r.Peek(key)
+	return value
 }
 
 // exclusive is a cache in which one caller at a time works on a key, so that the others use its result.
@@ -49,7 +39,7 @@ func (x *exclusive[V]) acquire(ctx context.Context, key wire.Hash32) (value V, _
 		if !busy {
 			defer x.mu.Unlock()
 			x.busy[key] = make(chan struct{})
-			return x.cached.values[key], nil
+			return peek(x.cached, key), nil
 		}
 		x.mu.Unlock()
 		select {
@@ -65,7 +55,7 @@ func (x *exclusive[V]) release(key wire.Hash32, value V, useful bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if useful {
-		x.cached.put(key, value)
+		x.cached.Add(key, value)
 	}
 	close(x.busy[key])
 	delete(x.busy, key)

@@ -160,32 +160,22 @@ func (o *Oracle) anticipate(ctx context.Context, layer wire.LayerID) {
 // seats are counted, and when the signed message is validated.
 type proofCache struct {
 	verifier eligibility.Prover
-	// young and old are two generations; old is evicted when young is full.
-	young, old map[wire.Hash32]struct{}
+	valid    recent[struct{}]
 }
 
-// maxProofs limits a generation of cached proofs.
-const maxProofs = 1 << 13
+// maxProofs limits the cached proofs.
+const maxProofs = 1 << 14
 
 func newProofCache(verifier eligibility.Prover) *proofCache {
-	return &proofCache{verifier: verifier, young: make(map[wire.Hash32]struct{})}
+	return &proofCache{verifier: verifier, valid: newRecent[struct{}](maxProofs)}
 }
 
 func (m *proofCache) verify(node wire.NodeID, message []byte, proof wire.VrfSignature) bool {
 	key := wire.Sum(node[:], proof[:], message)
-	if _, ok := m.young[key]; ok {
-		return true
-	}
-	if _, ok := m.old[key]; ok {
-		return true
-	}
-	if !m.verifier(node, message, proof) {
+	if !m.valid.Contains(key) && !m.verifier(node, message, proof) {
 		return false
 	}
-	if len(m.young) == maxProofs {
-		m.old, m.young = m.young, make(map[wire.Hash32]struct{}, maxProofs)
-	}
-	m.young[key] = struct{}{}
+	m.valid.Add(key, struct{}{})
 	return true
 }
 

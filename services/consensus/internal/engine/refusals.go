@@ -43,10 +43,10 @@ func (r *refusals) add(b *wire.Ballot, rule proposal.Rule, missing []validation.
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.ballots.values == nil {
+	if r.ballots == nil {
 		r.ballots, r.proofs, r.ofATX = newRecent[refusal](maxRefusals), 0, make(map[wire.ATXID]int)
 	}
-	if _, again := r.ballots.values[id]; !again {
+	if _, again := r.ballots.Peek(id); !again {
 		if r.ofATX[b.AtxID]++; r.ofATX[b.AtxID] > maxRefusalsOfATX {
 			return
 		}
@@ -54,7 +54,7 @@ func (r *refusals) add(b *wire.Ballot, rule proposal.Rule, missing []validation.
 	// A ballot gets no more of the space than it leaves free for a thousand others.
 	added.proofs = slices.Clone(b.EligibilityProofs[:min(len(b.EligibilityProofs), (maxRefusedProofs-r.proofs)/1000+1)])
 	r.proofs = min(r.proofs+len(added.proofs), maxRefusedProofs)
-	r.ballots.put(id, added)
+	r.ballots.Add(id, added)
 }
 
 func (r *refusals) take() (taken recent[refusal]) {
@@ -75,10 +75,13 @@ type Review struct {
 // Review returns that of the time since the last call, with the weight of one layer.
 func (e *Engine) Review(layer wire.LayerID) Review {
 	all, out := e.refusals.take(), Review{Refused: make(map[proposal.Rule]float64)}
+	if all == nil {
+		return out
+	}
 	limited, weighed := false, make(map[slot]bool)
 	known := ballotCase{engine: e, known: e.tortoise}
-	for _, id := range slices.Backward(all.order) { // dependencies have arrived after what depends on them
-		r := all.values[id]
+	for _, id := range slices.Backward(all.Keys()) { // dependencies have arrived after what depends on them
+		r := peek(all, id)
 		if known.BallotKnown(wire.BallotID(id[:])) {
 			continue
 		}
@@ -87,7 +90,7 @@ func (e *Engine) Review(layer wire.LayerID) Review {
 		}
 		if atx, ok := known.ATX(e.params.Epoch(layer), r.atx); ok && r.layer == layer && !weighed[r.slot] {
 			weighed[r.slot] = true
-			out.Refused[cause(all.values, r)] += e.share(&r, atx)
+			out.Refused[cause(all, r)] += e.share(&r, atx)
 		}
 	}
 	if !limited {
@@ -97,9 +100,9 @@ func (e *Engine) Review(layer wire.LayerID) Review {
 }
 
 // cause returns the rule of the first ballot in a chain of refused ones.
-func cause(all map[wire.Hash32]refusal, r refusal) proposal.Rule {
+func cause(all recent[refusal], r refusal) proposal.Rule {
 	for range maxCauses {
-		earlier, ok := all[r.lacks]
+		earlier, ok := all.Peek(r.lacks)
 		if !ok {
 			break
 		}

@@ -68,7 +68,7 @@ func newActiveSets(c *core) *ActiveSets {
 func (s *ActiveSets) weight(hash wire.Hash32) (uint64, bool) {
 	s.weighing.Lock()
 	defer s.weighing.Unlock()
-	weight, ok := s.weights.values[hash]
+	weight, ok := s.weights.Peek(hash)
 	return weight, ok
 }
 
@@ -76,7 +76,7 @@ func (s *ActiveSets) weight(hash wire.Hash32) (uint64, bool) {
 func (s *ActiveSets) retained(hash wire.Hash32, weight uint64) {
 	s.weighing.Lock()
 	defer s.weighing.Unlock()
-	s.weights.put(hash, weight)
+	s.weights.Add(hash, weight)
 }
 
 // resolve looks up the ATXs of a stored set, up to the first piece of missing ones. The members of

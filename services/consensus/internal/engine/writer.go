@@ -291,12 +291,12 @@ func (w *writer) retainTx(ctx context.Context, tx db.Queries, batch []*entry) (m
 // set's weight accept it, until the set is no longer required (spec 06 §7.3). The lock is held.
 func (w *writer) markUnservable(en *entry) {
 	b := en.row.Decoded
-	until := max(w.unservable.values[wire.Pad32(b.Votes.Base)], w.unservable.values[wire.Pad32(b.RefBallot)])
+	until := max(peek(w.unservable, wire.Pad32(b.Votes.Base)), peek(w.unservable, wire.Pad32(b.RefBallot)))
 	if en.setAbsent {
 		until = max(until, w.params.Epoch(b.Layer)+2)
 	}
 	if until > w.params.Epoch(w.current()) {
-		w.unservable.put(wire.Pad32(en.row.ID), until)
+		w.unservable.Add(wire.Pad32(en.row.ID), until)
 	}
 }
 

@@ -87,7 +87,7 @@ type Ledger struct {
 	executor       *executor.Executor
 	layersPerEpoch uint32
 	cores          int
-	cache          *cache
+	cache          *accountCache
 	hooks          Hooks
 	fence          Fence
 	events         func(id string, body events.Body) (contract.Outgoing, error)

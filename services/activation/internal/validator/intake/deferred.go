@@ -2,8 +2,8 @@ package intake
 
 import (
 	"encoding/binary"
-	"sync"
 
+	"github.com/smeshery/smeshery/internal/platform/cache"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -84,7 +84,7 @@ func (q *deferredProofs) known(k key) (checkResult, bool) {
 	if a, ok := q.results[k]; ok {
 		return a, true
 	}
-	return q.memo.get(k)
+	return q.memo.Get(k)
 }
 
 // reset clears the list before the batch is validated again.
@@ -94,38 +94,5 @@ func (q *deferredProofs) reset() {
 }
 
 // memo caches the results of verifications, so that an ATX that is redelivered with its
-// dependencies is not verified again. It has two generations of size entries.
-type memo struct {
-	mu         sync.Mutex
-	size       int
-	young, old map[key]checkResult
-}
-
-func newMemo(size int) *memo {
-	return &memo{size: size, young: make(map[key]checkResult), old: make(map[key]checkResult)}
-}
-
-func (m *memo) get(k key) (checkResult, bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	a, ok := m.young[k]
-	if !ok {
-		if a, ok = m.old[k]; ok {
-			m.put(k, a)
-		}
-	}
-	return a, ok
-}
-
-func (m *memo) set(k key, a checkResult) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.put(k, a)
-}
-
-func (m *memo) put(k key, a checkResult) {
-	if len(m.young) >= m.size {
-		m.old, m.young = m.young, make(map[key]checkResult)
-	}
-	m.young[k] = a
-}
+// dependencies is not verified again.
+type memo = cache.LRU[key, checkResult]

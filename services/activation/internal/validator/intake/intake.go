@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/cache"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -47,7 +48,7 @@ type Intake struct {
 	mu sync.Mutex
 }
 
-const memoSize = 1 << 15 // results per generation
+const memoSize = 1 << 16
 
 // New returns an Intake on a database with activation's schema.
 func New(db *store.DB, cfg Config) *Intake {
@@ -55,7 +56,7 @@ func New(db *store.DB, cfg Config) *Intake {
 		db: db, rules: cfg.Rules, verifier: cfg.PostVerifier, skipPosts: cfg.SkipPosts,
 		isLocal: cfg.IsLocal, validity: cfg.Validity,
 		metrics: cfg.Metrics, received: cfg.Received, stored: cfg.Stored,
-		memo: newMemo(memoSize),
+		memo: cache.New[key, checkResult](memoSize),
 	}
 	if in.stored == nil {
 		in.stored = func(bool, bool) {}

@@ -98,7 +98,7 @@ func (q *deferredProofs) store(keys []key, results []checkResult) bool {
 	for i, a := range results {
 		q.results[keys[i]] = a
 		if a.err == nil { // an internal error is not cached beyond the batch
-			q.memo.set(keys[i], a)
+			q.memo.Add(keys[i], a)
 		}
 		all = all && a.err == nil && a.post.Valid
 	}
