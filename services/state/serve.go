@@ -77,10 +77,13 @@ func (s *Service) reloadMempool(ctx context.Context) {
 	}
 }
 
-// updateLists adds applied layers to the tables for lists, after each change, and Repair
+// listedTogether is the number of applied layers for which the lists wait. Listing one costs as much as applying it.
+const listedTogether = 3
+
+// updateLists adds applied layers to the tables for lists, a few at a time, and Repair
 // after a failure. Readers query the layers that are not in them yet.
 func (s *Service) updateLists(ctx context.Context) {
-	for range s.applications.Every(ctx, actor.Never) {
+	for range s.applications.Every(ctx, contract.RepairInterval(s.cfg.Network.LayerDuration)) {
 		more, err := db.UpdateLists(ctx, s.deps.DB, db.ListedLive)
 		if err != nil && ctx.Err() == nil {
 			s.log.Warn("updating the tables for lists failed", "err", err)
@@ -233,8 +236,10 @@ func (s *Service) link(ctx context.Context, r contract.ProposedTransactions) (co
 // applied counts the transactions of layers that were written, and has them published and listed.
 func (s *Service) applied(e *vm.Effects) {
 	s.metrics.countBlock(e)
-	s.relay.Notify()
-	s.applications.Notify()
+	s.relay.NotifyOf(contract.Outgoing{Subject: contract.AllEvents().Subject()})
+	if s.writes.Add(1)%listedTogether == 0 {
+		s.applications.Notify()
+	}
 }
 
 // revert undoes layers. A repeat changes nothing.

@@ -45,6 +45,7 @@ type Service struct {
 	// term is the current leadership; nil in a standby.
 	term         atomic.Pointer[lease.Leadership]
 	applications actor.Signal // notified of applied layers
+	writes       atomic.Uint64
 	metrics      *metrics
 }
 

@@ -3,6 +3,7 @@ package consensustest
 import (
 	"cmp"
 	"context"
+	"math"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/services/consensus"
@@ -70,4 +71,9 @@ type transaction struct {
 func (tx *transaction) Emit(_ context.Context, messages ...contract.Outgoing) error {
 	tx.outbox = append(tx.outbox, messages...)
 	return nil
+}
+
+// FeedEnds implements db.Tables. Reading a feed in memory costs nothing.
+func (term) FeedEnds(context.Context) (db.FeedEnds, error) {
+	return db.FeedEnds{ATXs: math.MaxInt64, Malicious: math.MaxInt64, Blocks: math.MaxInt64}, nil
 }

@@ -131,11 +131,7 @@ func (q queries) SaveCertificate(ctx context.Context, s *block.Save) error {
 	if err := store.Exec(ctx, q, statement("upsert_certificate"), layer, id, blob); err != nil {
 		return err
 	}
-	if err := store.Exec(ctx, q, statement("set_certificates"), layer, s.Valid,
-		true); err != nil {
-		return err
-	}
-	return store.Exec(ctx, q, statement("set_certificates"), layer, s.Invalid, false)
+	return store.Exec(ctx, q, statement("set_certificates"), layer, s.Valid, s.Invalid)
 }
 
 // InsertOutput stores the output of local hare; an existing row of the block does not

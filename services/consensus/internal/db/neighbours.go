@@ -5,6 +5,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -70,4 +71,11 @@ func (q queries) AppliedFrom(ctx context.Context, from wire.LayerID) ([]state.Ap
 
 func (q queries) TransactionsByID(ctx context.Context, ids []wire.TransactionID) ([]state.Transaction, error) {
 	return state.TransactionsByID(ctx, q, ids)
+}
+
+// FeedEnds has positions after which the feeds have no rows.
+type FeedEnds struct{ ATXs, Malicious, Blocks int64 }
+
+func (q queries) FeedEnds(ctx context.Context) (FeedEnds, error) {
+	return store.Query[FeedEnds](ctx, q, statement("feed_ends")).One()
 }

@@ -20,6 +20,8 @@ type Tables interface {
 	Queries
 	Activation
 	State
+	// FeedEnds saves reading the feeds that have no new rows.
+	FeedEnds(ctx context.Context) (FeedEnds, error)
 	// Write runs f in a transaction that fails if this process has lost its leadership. It may run f
 	// several times.
 	Write(ctx context.Context, f func(tx Queries) error) error

@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
@@ -58,15 +57,7 @@ func (e *Engine) AdoptOptimistic(
 	if err != nil {
 		return reply, fmt.Errorf("execute layer %d: %w", plan.LayerIndex, err)
 	}
-	if err := e.adopt(ctx, plan.LayerIndex, reply.ID, included); err != nil {
-		return reply, err
-	}
-	return reply, e.executed(ctx, plan.LayerIndex)
-}
-
-// executed deletes the records of executions up to a layer.
-func (e *Engine) executed(ctx context.Context, layer wire.LayerID) error {
-	return e.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.DeleteExecuting(ctx, layer) })
+	return reply, e.adopt(ctx, plan.LayerIndex, reply.ID, included)
 }
 
 // adoptInterrupted adopts the block of a layer that the state executed ahead while an
@@ -89,9 +80,6 @@ func (e *Engine) adoptInterrupted(ctx context.Context, r *storedHistory) error {
 			layers = append(layers, layer)
 		}
 	}
-	if len(layers) == 0 {
-		return nil
-	}
 	for _, layer := range layers {
 		if layer <= r.processed {
 			continue
@@ -100,7 +88,7 @@ func (e *Engine) adoptInterrupted(ctx context.Context, r *storedHistory) error {
 			return fmt.Errorf("adopt executed layer %d: %w", layer, err)
 		}
 	}
-	return e.executed(ctx, slices.Max(layers))
+	return nil
 }
 
 // adoptApplied makes the block that the state applied in a layer the output of hare, if

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 // feedBatch is how many rows are read at a time.
@@ -14,10 +15,21 @@ const feedBatch = 5000
 // Follow reads the feeds of the other services to their ends. A repeat is harmless:
 // positions only grow, and the index ignores known entries.
 func (c *core) Follow(ctx context.Context) error {
-	if err := c.index.follow(ctx); err != nil {
+	ends, err := c.deps.DB.FeedEnds(ctx)
+	if err == nil && c.index.lacks(ends) {
+		err = c.index.follow(ctx)
+	}
+	if err != nil {
 		return err
 	}
-	return cmp.Or(c.followSuspects(ctx), c.followBlocks(ctx))
+	return cmp.Or(c.followSuspects(ctx), c.followBlocks(ctx, ends.Blocks))
+}
+
+// lacks reports whether the index has yet to read its feeds to these ends.
+func (x *Index) lacks(ends db.FeedEnds) bool {
+	x.feeding.Lock()
+	defer x.feeding.Unlock()
+	return x.atxs < ends.ATXs || x.malicious < ends.Malicious
 }
 
 // followSuspects reads all of them, in a network that can have any.
@@ -34,10 +46,10 @@ func (c *core) followSuspects(ctx context.Context) error {
 	return err
 }
 
-func (c *core) followBlocks(ctx context.Context) error {
+func (c *core) followBlocks(ctx context.Context, end int64) error {
 	c.feeding.Lock()
 	defer c.feeding.Unlock()
-	for {
+	for c.blocksRead < end {
 		rows, err := c.deps.DB.BlocksAfter(ctx, c.blocksRead, feedBatch)
 		if err != nil {
 			return err
@@ -50,9 +62,10 @@ func (c *core) followBlocks(ctx context.Context) error {
 		}
 		c.mu.Unlock()
 		if len(rows) < feedBatch {
-			return nil
+			break
 		}
 	}
+	return nil
 }
 
 // skipBlocks moves to the end of the feed of blocks, before restore reads them. The tortoise gets

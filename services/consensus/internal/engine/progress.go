@@ -79,6 +79,9 @@ func (p *Progress) process(ctx context.Context, first, last wire.LayerID) (contr
 		if err := tx.MergeDigests(ctx, first, last); err != nil {
 			return err
 		}
+		if err := tx.DeleteExecuting(ctx, last); err != nil {
+			return err
+		}
 		return tx.SetProcessed(ctx, first, last)
 	})
 	if err != nil {

@@ -8,7 +8,7 @@ SELECT coalesce(p.units, CASE WHEN s.complete THEN s.units END, i.units, s.units
 FROM (SELECT $1::bytea AS node_id) AS n
 LEFT JOIN activation.initializations i USING (node_id)
 LEFT JOIN activation.post_data s USING (node_id)
-LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock_timestamp() - interval '15 s'
+LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock_timestamp() - interval '12 s'
 LEFT JOIN activation.tasks t ON t.kind = 1 AND t.node_id = n.node_id
 WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.trouble <> ''
 
@@ -33,7 +33,7 @@ LEFT JOIN (
 LEFT JOIN activation.workers AS w ON w.name = d.worker
 LEFT JOIN activation.drains AS r ON r.disk = d.name
 WHERE CASE WHEN $1 IS NOT NULL THEN d.name = ANY ($1)
-	ELSE s.identities > 0 OR u.units IS NOT NULL OR (d.present OR d.name = '') AND greatest(d.seen, w.seen) > now() - interval '20 s' END
+	ELSE s.identities > 0 OR u.units IS NOT NULL OR (d.present OR d.name = '') AND greatest(d.seen, w.seen) > now() - interval '12 s' END
 ORDER BY s.proved DESC NULLS LAST LIMIT 10000
 
 -- name: tasks_of

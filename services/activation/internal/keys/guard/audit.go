@@ -58,11 +58,8 @@ func (e *entry) appendEvents(events []event) []event {
 	return events
 }
 
-func queueAudit(b *pgx.Batch, events []event) {
-	if len(events) == 0 {
-		return
-	}
-	b.Queue(statement("audit"),
+func auditColumns(events []event) []any {
+	return []any{
 		store.Column(events, func(e *event) []byte { return e.id[:] }),
 		store.Column(events, func(e *event) string { return e.name }),
 		store.Column(events, func(e *event) int16 { return int16(e.slot.Kind) }),
@@ -75,7 +72,8 @@ func queueAudit(b *pgx.Batch, events []event) {
 			return e.hash[:]
 		}),
 		store.Column(events, func(e *event) int64 { return int64(e.term) }),
-		store.Column(events, func(e *event) string { return e.detail }))
+		store.Column(events, func(e *event) string { return e.detail }),
+	}
 }
 
 // announce notifies the users of the APIs of identities for which another node signs.

@@ -80,12 +80,11 @@ func (g *Guard) writeRows(ctx context.Context, tx pgx.Tx, c *change) error {
 			c.events = e.appendEvents(c.events)
 		}
 	}
-	b := new(pgx.Batch)
-	if len(ids) > 0 {
-		b.Queue(statement("update_records"), ids, states, reasons, since, marks, digests)
+	if len(ids)+len(c.events) == 0 {
+		return nil
 	}
-	queueAudit(b, c.events)
-	if err := tx.SendBatch(ctx, b).Close(); err != nil {
+	columns := append([]any{ids, states, reasons, since, marks, digests}, auditColumns(c.events)...)
+	if _, err := tx.Exec(ctx, statement("update_records"), columns...); err != nil {
 		return fmt.Errorf("store signing records: %w", err)
 	}
 	return g.announce(ctx, tx, c)

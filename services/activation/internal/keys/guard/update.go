@@ -63,13 +63,17 @@ func (g *Guard) update(ctx context.Context, ids []wire.NodeID, op operation) err
 	return err
 }
 
+// fewIdentities is the number up to which any plan of a statement costs less than planning it again.
+const fewIdentities = 32
+
 func (g *Guard) transact(ctx context.Context, ids []wire.NodeID, op operation) error {
 	ids = slices.Compact(slices.SortedFunc(slices.Values(ids), func(a, b wire.NodeID) int {
 		return slices.Compare(a[:], b[:])
 	}))
 	var c *change
+	many := max(len(ids), len(*g.keys.Load())) > fewIdentities
 	err := store.RetryTx(ctx, g.deps.DB, func(tx pgx.Tx) (err error) {
-		if err := store.Exec(ctx, tx, statement("begin")); err != nil {
+		if err := store.Exec(ctx, tx, statement("begin"), many); err != nil {
 			return err
 		}
 		server, err := g.server(ctx, tx)

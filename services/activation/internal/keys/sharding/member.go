@@ -40,19 +40,18 @@ func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID, able bool) (
 	b := new(pgx.Batch)
 	b.Queue(statement("heartbeat"),
 		m.instance, flat, m.ttl.Seconds(), m.wait().Seconds(), able).QueryRow(func(row pgx.Row) error {
-		return row.Scan(&rank)
+		var retired [][]byte
+		err := row.Scan(&rank, &retired)
+		for _, id := range retired {
+			stopped[wire.NodeID(id)] = true
+		}
+		return err
 	})
-	b.Queue(statement("prune"))
 	b.Queue(statement("others"), m.instance).
 		Query(func(rows pgx.Rows) (err error) {
 			others, err = pgx.CollectRows(rows, scanOther)
 			return err
 		})
-	b.Queue(statement("retired")).Query(func(rows pgx.Rows) error {
-		var id wire.NodeID
-		_, err := pgx.ForEachRow(rows, []any{&id}, func() error { stopped[id] = true; return nil })
-		return err
-	})
 	if err := m.db.SendBatch(ctx, b).Close(); err != nil {
 		return nil, fmt.Errorf("share identities: %w", err)
 	}

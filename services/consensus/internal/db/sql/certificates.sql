@@ -13,7 +13,8 @@ SELECT layer, block, valid FROM certificates WHERE layer >= $1 ORDER BY layer, b
 UPDATE certificates SET blob = NULL WHERE layer < $1 AND blob IS NOT NULL
 
 -- name: set_certificates
-UPDATE certificates SET valid = $3 WHERE layer = $1 AND block = ANY ($2::bytea[])
+UPDATE certificates SET valid = block <> ALL (coalesce($3::bytea[], '{}'))
+WHERE layer = $1 AND block = ANY ($2::bytea[] || $3::bytea[])
 
 -- name: upsert_certificate
 INSERT INTO certificates (layer, block, blob, valid)

@@ -1,12 +1,9 @@
--- name: audit
-INSERT INTO audit (node_id, event, kind, major, minor, hash, term, detail)
-SELECT * FROM unnest($1::bytea[], $2::text[], $3::smallint[], $4::bigint[], $5::bigint[], $6::bytea[], $7::bigint[], $8::text[])
-
 -- name: begin
 -- The commit waits for the disk, and for the synchronous standby where there is one,
--- whatever the server's default. Plans depend on how many identities are asked for.
+-- whatever the server's default. With many identities ($1), plans depend on how many are asked for.
 -- A process whose journal hangs must not retain the rows that its successor needs.
-SELECT set_config('synchronous_commit', 'on', true), set_config('plan_cache_mode', 'force_custom_plan', true),
+SELECT set_config('synchronous_commit', 'on', true),
+	set_config('plan_cache_mode', CASE WHEN $1 THEN 'force_custom_plan' ELSE 'force_generic_plan' END, true),
 	set_config('idle_in_transaction_session_timeout', '10s', true)
 
 -- name: cancel
@@ -55,6 +52,10 @@ INSERT INTO signing_database (place) VALUES ($1) ON CONFLICT (one) DO UPDATE SET
 SELECT node_id, reason, since, digest FROM signing_records
 
 -- name: update_records
+WITH audited AS (
+	INSERT INTO audit (node_id, event, kind, major, minor, hash, term, detail)
+	SELECT * FROM unnest($7::bytea[], $8::text[], $9::smallint[], $10::bigint[], $11::bigint[], $12::bytea[], $13::bigint[], $14::text[])
+)
 UPDATE signing_records AS r
 SET state = n.state, reason = n.reason, since = n.since, marks = n.marks, digest = n.digest
 FROM unnest($1::bytea[], $2::text[], $3::text[], $4::bigint[], $5::bytea[], $6::bigint[])
