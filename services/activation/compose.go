@@ -3,11 +3,10 @@ package activation
 import (
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/syncview"
 	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/services/activation/internal/keys"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
@@ -16,18 +15,11 @@ import (
 )
 
 // compose creates the parts of the service. Each depends only on those before it.
-func (s *Service) compose() error {
+func (s *Service) compose() (err error) {
 	cfg, deps := &s.cfg, &s.deps
-	shared, err := metrics.New(deps.Registry)
-	if err != nil {
-		return err
-	}
-	if err := s.viewGossip(); err != nil {
-		return err
-	}
-	if s.outbox, err = outbox.New(deps.DB, deps.Bus, othersInterval(cfg), deps.Log, deps.Registry); err != nil {
-		return err
-	}
+	shared := metrics.New(deps.Registry)
+	s.viewGossip()
+	s.outbox = outbox.New(deps.DB, deps.Bus, othersInterval(cfg), deps.Log, deps.Registry)
 	s.keyring, err = keys.NewKeyring(cfg, keys.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry, Metrics: shared, Now: deps.Now,
 		Listed: s.listed, NotifyOutbox: s.outbox.Notify,
@@ -59,16 +51,13 @@ func (s *Service) compose() error {
 }
 
 // viewGossip creates the view of gossip's status. A service that replays history is always synced.
-func (s *Service) viewGossip() error {
+func (s *Service) viewGossip() {
 	if s.gossip = syncview.New(s.deps.Now); !s.cfg.Live {
 		s.gossip.Set(contract.GossipReply{Synced: true})
 	}
-	if s.deps.Registry == nil {
-		return nil
-	}
-	return s.deps.Registry.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "smeshery_activation_clock_offset_seconds", Help: syncview.OffsetHelp,
-	}, func() float64 { return s.gossip.Offset().Seconds() }))
+	metric.GaugeFunc(s.deps.Registry,
+		"smeshery_activation_clock_offset_seconds", syncview.OffsetHelp,
+		func() float64 { return s.gossip.Offset().Seconds() })
 }
 
 // othersInterval is how often to look for rows in the outbox that another replica has left.

@@ -22,7 +22,7 @@ type Transfer = transfer.Transfer
 // NewTransfer returns that of a stopped node. It uses Network, Identities and DatabaseDir of cfg. db connects as
 // activation.
 func NewTransfer(cfg *Config, db *store.DB, now func() time.Time) Transfer {
-	unregistered, _ := metrics.New(nil) // only a registry can fail
+	unregistered := metrics.New(nil)
 	g := guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Identities, DatabaseDir: cfg.DatabaseDir},
 		guard.Deps{DB: db, Log: slog.New(slog.DiscardHandler), Metrics: unregistered, Now: now})
 	return Transfer{DB: db, Guard: g, Network: &cfg.Network, Keys: cfg.Identities}

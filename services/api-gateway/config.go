@@ -91,9 +91,6 @@ func (d *Deps) setDefaults() error {
 	if d.Log == nil {
 		d.Log = slog.New(slog.DiscardHandler)
 	}
-	if d.Registry == nil {
-		d.Registry = prometheus.NewRegistry()
-	}
 	if d.Now == nil {
 		d.Now = time.Now
 	}

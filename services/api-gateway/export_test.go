@@ -41,11 +41,9 @@ func ServiceOf(
 // ServeOne serves a service until the test ends.
 func ServeOne(t *testing.T, service serve.Service) (address string, json http.Handler) {
 	log, registry := slog.New(slog.DiscardHandler), prometheus.NewRegistry()
-	metrics, err := serve.NewMetrics(registry)
-	require.NoError(t, err)
+	metrics := serve.NewMetrics(registry)
 	calls := budget.New(budget.Limits(config.Defaults().Smeshery.Budget), metrics.CountRejection)
-	connections, err := connlimit.NewMetrics("test", nil)
-	require.NoError(t, err)
+	connections := connlimit.NewMetrics("test", nil)
 	server, err := serve.Listen(t.Context(), serve.Options{
 		Name: serve.Public, Address: "127.0.0.1:0", Limits: serve.Limits{Receive: 10 << 20, Send: 10 << 20},
 		Log: log, Metrics: metrics,
@@ -59,8 +57,7 @@ func ServeOne(t *testing.T, service serve.Service) (address string, json http.Ha
 		cancel()
 		require.NoError(t, <-done)
 	})
-	requests, err := jsongw.NewMetrics(registry)
-	require.NoError(t, err)
+	requests := jsongw.NewMetrics(registry)
 	json, err = jsongw.Handler(t.Context(), jsongw.Options{
 		MaxBody: 1 << 20, MaxAnswer: 1 << 20, Budget: calls, Log: log, Metrics: requests, Panics: metrics.CountPanic,
 	}, []serve.Service{service})

@@ -70,15 +70,9 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	}
 	s := &Service{cfg: cfg, deps: deps, selected: make(map[string][]serve.Service)}
 	var err error
-	if s.metrics, err = serve.NewMetrics(deps.Registry); err != nil {
-		return nil, err
-	}
-	if s.json, err = jsongw.NewMetrics(deps.Registry); err != nil {
-		return nil, err
-	}
-	if s.connections, err = connlimit.NewMetrics("smeshery_api_gateway", deps.Registry); err != nil {
-		return nil, err
-	}
+	s.metrics = serve.NewMetrics(deps.Registry)
+	s.json = jsongw.NewMetrics(deps.Registry)
+	s.connections = connlimit.NewMetrics("smeshery_api_gateway", deps.Registry)
 	s.node, err = node.New(node.Config{
 		Network: cfg.Network, Schedules: cfg.Schedules, Standalone: cfg.Standalone, Timeout: queryTimeout,
 	}, node.Deps{DB: deps.DB, Bus: deps.Bus, Now: deps.Now})
@@ -88,20 +82,11 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	s.hub = live.New(live.Deps{DB: deps.DB, Bus: deps.Bus, Users: v1.UserEvents(deps.DB), Log: deps.Log})
 	s.background = append(s.background, s.hub.Run)
 	s.monitor = monitor.New(s.node, deps.Starting)
-	if err := s.monitor.Register(deps.Registry); err != nil {
-		return nil, err
-	}
+	s.monitor.Register(deps.Registry)
 	s.actions = &actions.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
-	if s.actions.Webhook, err = s.addWebhook(); err != nil {
-		return nil, err
-	}
-	// A panic restarts the gateway, instead of ending the process of a whole node.
-	s.background = append(s.background, func(ctx context.Context) error {
-		return actor.Safely(func() error { return s.monitor.Run(ctx) })
-	})
-	if s.catalogue, err = s.services(); err != nil {
-		return nil, err
-	}
+	s.actions.Webhook = s.addWebhook()
+	s.background = append(s.background, s.monitor.Run)
+	s.catalogue = s.services()
 	for _, l := range s.listeners() {
 		if l.address == "" {
 			continue

@@ -22,7 +22,7 @@ const (
 
 // services returns all services that this process can serve, by their names in
 // configurations.
-func (s *Service) services() (serve.Catalogue, error) {
+func (s *Service) services() serve.Catalogue {
 	requests := v1.Requests{Node: s.node, Setup: s.cfg.Data}
 	b := backends{smeshing: requests, network: requests, post: s.cfg.Network.Post, audit: s.actions.Audit}
 	if s.deps.backends != nil {
@@ -43,7 +43,7 @@ func (s *Service) services() (serve.Catalogue, error) {
 		}}, {Name: StatusAPI, PartOf: ownAPI, GRPC: func(r grpc.ServiceRegistrar) {
 			pb.RegisterNodeServiceServer(r, monitor.StatusServer{Monitor: s.monitor})
 		}}},
-	), nil
+	)
 }
 
 // backends are the sources of identities and peers. Tests replace them by constants.

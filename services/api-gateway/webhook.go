@@ -10,8 +10,8 @@ import (
 )
 
 // addWebhook adds the sender of problems to the functions that run beside the listeners.
-func (s *Service) addWebhook() (*webhook.Sender, error) {
-	sender, err := webhook.New(webhook.Config(s.cfg.Webhook), webhook.Deps{
+func (s *Service) addWebhook() *webhook.Sender {
+	sender := webhook.New(webhook.Config(s.cfg.Webhook), webhook.Deps{
 		Snapshot: s.monitor.Last, Now: s.deps.Now, Log: s.deps.Log, Registry: s.deps.Registry,
 		Notify: func(state contract.WebhookState) {
 			_ = bus.Notify(s.deps.Bus, contract.WebhookStates(), state) // without NATS, all gateways send
@@ -26,5 +26,5 @@ func (s *Service) addWebhook() (*webhook.Sender, error) {
 		sender.Run(ctx)
 		return nil
 	})
-	return sender, err
+	return sender
 }

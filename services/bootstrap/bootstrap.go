@@ -68,10 +68,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 			return nil, fmt.Errorf("bootstrap: --checkpoint-file: %w", err)
 		}
 	}
-	m, err := newMetrics(deps.Registry)
-	if err != nil {
-		return nil, fmt.Errorf("bootstrap: %w", err)
-	}
+	m := newMetrics(deps.Registry)
 	return &Service{cfg: cfg, deps: deps, metrics: m, gossip: syncview.New(deps.Now)}, nil
 }
 

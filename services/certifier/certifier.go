@@ -15,6 +15,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -60,13 +61,11 @@ func New(cfg Config, deps Deps) *Certifier {
 		cfg: cfg, deps: deps,
 		open:  make(chan struct{}, cfg.Limits.Concurrent+cfg.Limits.Pending),
 		turns: make(chan struct{}, cfg.Limits.Concurrent),
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "certifier_requests_total", Help: "Requests for certificates, by the status of their responses.",
-		}, []string{"status"}),
+		requests: metric.CounterVec(deps.Registry, "certifier_requests_total",
+			"Requests for certificates, by the status of their responses.", "status"),
 	}
 	// Checks of problems compare the refusals with this series, also while no request has succeeded.
 	c.requests.WithLabelValues(strconv.Itoa(http.StatusOK))
-	deps.Registry.MustRegister(c.requests)
 	return c
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -107,15 +108,12 @@ func New(cfg Config, deps Deps) (*Service, error) {
 }
 
 func newService(cfg Config, deps Deps) *Service {
-	if deps.Registry == nil {
-		deps.Registry = prometheus.NewRegistry()
-	}
 	cfg.Workers = cmp.Or(cfg.Workers, 4*max(2, workersPerCore()))
 	cfg.FollowEvery = cmp.Or(cfg.FollowEvery, contract.RepairInterval(cfg.Network.LayerDuration))
 	s := &Service{
 		cfg: cfg, deps: deps, costs: engine.NewCosts(deps.Registry),
 	}
-	deps.Registry.MustRegister(newCollector(s))
+	metric.Register(deps.Registry, newCollector(s))
 	return s
 }
 

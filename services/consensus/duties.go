@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -26,27 +27,16 @@ type duties struct {
 func newDuties(r prometheus.Registerer) *duties {
 	const prefix = "smeshery_consensus_"
 	d := &duties{
-		layer: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: prefix + "current_layer", Help: "The last layer whose duties were started.",
-		}),
-		missed: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "layers_missed_total",
-			Help: "Layers without duties, because those of an earlier layer still ran or the clock jumped.",
-		}),
-		synced: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: prefix + "synced", Help: "1 while the node is synced and takes part.",
-		}),
-		refused: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: prefix + "refused_weight_ratio",
-			Help: "Share of the network's weight that was refused in the last six layers, with the main rule.",
-		}, []string{"rule"}),
-		failed: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "duties_failed_total", Help: "Duties of a layer that failed.",
-		}, []string{"duty"}),
-		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: prefix + "duty_seconds",
-			Help: "How long duties of a layer took.", Buckets: prometheus.ExponentialBuckets(0.001, 2, 15),
-		}, []string{"duty"}),
+		layer: metric.Gauge(r, prefix+"current_layer", "The last layer whose duties were started."),
+		missed: metric.Counter(r, prefix+"layers_missed_total",
+			"Layers without duties, because those of an earlier layer still ran or the clock jumped."),
+		synced: metric.Gauge(r, prefix+"synced", "1 while the node is synced and takes part."),
+		refused: metric.GaugeVec(r, prefix+"refused_weight_ratio",
+			"Share of the network's weight that was refused in the last six layers, with the main rule.", "rule"),
+		failed: metric.CounterVec(r, prefix+"duties_failed_total", "Duties of a layer that failed.",
+			"duty"),
+		seconds: metric.HistogramVec(r, prefix+"duty_seconds", "How long duties of a layer took.",
+			prometheus.ExponentialBuckets(0.001, 2, 15), "duty"),
 	}
 	for _, duty := range []string{
 		"lease", "identities", "follow", "beacon", "hare", "proposals", "eligibilities", "processing",
@@ -54,7 +44,6 @@ func newDuties(r prometheus.Registerer) *duties {
 	} {
 		d.failed.WithLabelValues(duty)
 	}
-	r.MustRegister(d.layer, d.missed, d.failed, d.seconds, d.synced, d.refused)
 	return d
 }
 

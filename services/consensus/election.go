@@ -59,8 +59,8 @@ func (l *candidate) nominate() error {
 		return err
 	}
 	l.election = lease.NewElection(holder, leaseName)
-	l.relay, err = outbox.New(s.deps.DB, s.deps.Bus, s.cfg.FollowEvery, s.deps.Log, s.deps.Registry)
-	return err
+	l.relay = outbox.New(s.deps.DB, s.deps.Bus, s.cfg.FollowEvery, s.deps.Log, s.deps.Registry)
+	return nil
 }
 
 // runElection leads in each term of this process, until ctx ends.

@@ -89,9 +89,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	s := &Service{cfg: cfg, deps: deps}
 	var err error
-	if s.metrics, err = newMetrics(&s.cfg, deps.Registry, deps.Bus, deps.Network); err != nil {
-		return nil, fmt.Errorf("gossip: %w", err)
-	}
+	s.metrics = newMetrics(&s.cfg, deps.Registry, deps.Bus, deps.Network)
 	s.fetcher = fetching.New(cfg.Fetch, fetching.Deps{
 		Bus: deps.Bus, Log: deps.Log, Network: deps.Network, Finished: s.metrics.fetchFinished,
 	})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -41,25 +42,19 @@ type metrics struct {
 	spacemesh *spacemeshMetrics
 }
 
-func newMetrics(cfg *Config, registry prometheus.Registerer, conn *bus.Conn, network Network) (*metrics, error) {
+func newMetrics(cfg *Config, r prometheus.Registerer, conn *bus.Conn, network Network) *metrics {
 	const prefix = "smeshery_gossip_"
 	m := &metrics{
-		outgoing: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "local_messages_total", Help: "Local messages, by topic and outcome.",
-		}, []string{"topic", "outcome"}),
-		served: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "requests_served_total", Help: "Requests of peers, by protocol and outcome.",
-		}, []string{"protocol", "outcome"}),
-		fetched: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "fetched_objects_total",
-			Help: "Objects that were requested from peers, by kind and outcome.",
-		}, []string{"kind", "outcome"}),
-		sets: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name:    prefix + "active_set_seconds",
-			Help:    "Time from the first request for an active set until it is stored.",
-			Buckets: prometheus.ExponentialBuckets(0.25, 4, 6),
-		}),
-		spacemesh: newSpacemeshMetrics(&cfg.Network, network),
+		outgoing: metric.CounterVec(r, prefix+"local_messages_total",
+			"Local messages, by topic and outcome.", "topic", "outcome"),
+		served: metric.CounterVec(r, prefix+"requests_served_total",
+			"Requests of peers, by protocol and outcome.", "protocol", "outcome"),
+		fetched: metric.CounterVec(r, prefix+"fetched_objects_total",
+			"Objects that were requested from peers, by kind and outcome.", "kind", "outcome"),
+		sets: metric.Histogram(r, prefix+"active_set_seconds",
+			"Time from the first request for an active set until it is stored.",
+			prometheus.ExponentialBuckets(0.25, 4, 6)),
+		spacemesh: newSpacemeshMetrics(r, &cfg.Network, network),
 	}
 	for _, topic := range contract.GossipTopics() {
 		for _, outcome := range []string{published, retried, expired} {
@@ -76,19 +71,10 @@ func newMetrics(cfg *Config, registry prometheus.Registerer, conn *bus.Conn, net
 			m.fetched.WithLabelValues(string(kind), outcome.String())
 		}
 	}
-	if registry == nil {
-		return m, nil
-	}
-	peers := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + "peers", Help: "Connected peers."},
+	metric.GaugeFunc(r, prefix+"peers", "Connected peers.",
 		func() float64 { return float64(len(network.Peers())) })
-	for _, c := range append(m.spacemesh.collectors(),
-		m.outgoing, m.served, m.fetched, m.sets, peers, bus.NewStreamMetrics(conn),
-	) {
-		if err := registry.Register(c); err != nil {
-			return nil, err
-		}
-	}
-	return m, nil
+	metric.Register(r, m.spacemesh, bus.NewStreamMetrics(conn))
+	return m
 }
 
 func (m *metrics) count(topic contract.GossipTopic, outcome string) {

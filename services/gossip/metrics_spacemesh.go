@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
@@ -28,22 +29,19 @@ type spacemeshMetrics struct {
 	received, receivedBytes, delivered, deliveredBytes *prometheus.CounterVec
 }
 
-func newSpacemeshMetrics(params *network.Params, n Network) *spacemeshMetrics {
+func newSpacemeshMetrics(r prometheus.Registerer, params *network.Params, n Network) *spacemeshMetrics {
 	counter := func(name, help string) *prometheus.CounterVec {
-		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: "spacemesh_p2p_" + name, Help: help},
-			[]string{"protocol"})
+		return metric.CounterVec(r, "spacemesh_p2p_"+name, help, "protocol")
 	}
 	m := &spacemeshMetrics{
 		params: params, names: topics.Names(params), network: n,
-		latency: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "spacemesh_message_latency_seconds", Buckets: prometheus.ExponentialBuckets(0.1, 2, 12),
-			Help: "Time from the start of a layer or round until a valid proposal, hare message or beacon message " +
+		latency: metric.HistogramVec(r, "spacemesh_message_latency_seconds",
+			"Time from the start of a layer or round until a valid proposal, hare message or beacon message "+
 				"for it was received or published. The sign is pos, or neg for a message that was early.",
-		}, []string{"protocol", "type", "sign"}),
-		processed: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "spacemesh_p2p_processed_messages_duration", Buckets: prometheus.ExponentialBuckets(1e6, 4, 10),
-			Help: "Nanoseconds for validating a message of a peer, by topic and result: accept, ignore, reject.",
-		}, []string{"protocol", "result"}),
+			prometheus.ExponentialBuckets(0.1, 2, 12), "protocol", "type", "sign"),
+		processed: metric.HistogramVec(r, "spacemesh_p2p_processed_messages_duration",
+			"Nanoseconds for validating a message of a peer, by topic and result: accept, ignore, reject.",
+			prometheus.ExponentialBuckets(1e6, 4, 10), "protocol", "result"),
 		received:       counter("received_messages_count", "Validated messages of peers, by topic."),
 		receivedBytes:  counter("received_messages_bytes", "Bytes of validated messages of peers, by topic."),
 		delivered:      counter("delivered_messages_count", "Accepted messages of peers, by topic."),
@@ -54,10 +52,6 @@ func newSpacemeshMetrics(params *network.Params, n Network) *spacemeshMetrics {
 		m.processed.WithLabelValues(name, validation.Accept.String())
 	}
 	return m
-}
-
-func (m *spacemeshMetrics) collectors() []prometheus.Collector {
-	return []prometheus.Collector{m, m.latency, m.processed, m.received, m.receivedBytes, m.delivered, m.deliveredBytes}
 }
 
 // validated counts a message of a peer.

@@ -20,7 +20,7 @@ import (
 // gathered returns the values of metrics and the sums of histograms that are not 0, by name and labels.
 func gathered(t *testing.T, m *spacemeshMetrics) map[string]float64 {
 	r := prometheus.NewPedanticRegistry()
-	r.MustRegister(m.collectors()...)
+	r.MustRegister(m, m.latency, m.processed, m.received, m.receivedBytes, m.delivered, m.deliveredBytes)
 	families, err := r.Gather()
 	require.NoError(t, err)
 	out := make(map[string]float64)
@@ -43,7 +43,7 @@ func TestSpacemeshMetrics_LatencyOfValidMessages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := network.Fastnet()
 		n.Genesis.Time, n.Hare3.PreroundDelay = time.Now(), 3*time.Second
-		m := newSpacemeshMetrics(&n, NoPeers{})
+		m := newSpacemeshMetrics(nil, &n, NoPeers{})
 		time.Sleep(time.Second)
 		proposal, vote := codec.MustEncode(new(wire.LayerID)), codec.MustEncode(new(wire.HareBody))
 		for _, a := range []validation.Action{validation.Accept, validation.Reject, validation.Unknown} {
@@ -64,7 +64,7 @@ func TestSpacemeshMetrics_LatencyOfValidMessages(t *testing.T) {
 }
 
 func TestSpacemeshMetrics_OnlyTheSyncerHasAState(t *testing.T) {
-	m := newSpacemeshMetrics(new(network.Fastnet()), NoPeers{})
+	m := newSpacemeshMetrics(nil, new(network.Fastnet()), NoPeers{})
 	require.Empty(t, gathered(t, m), "a standby must not report that the node is not synced")
 	m.position.Store(new(func() syncing.Position {
 		return syncing.Position{Sync: catchup.GossipSync, ATXSynced: true, Complete: 9, Processed: 7}

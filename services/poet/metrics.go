@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 )
 
 // metrics of one service instance.
@@ -18,68 +19,52 @@ type metrics struct {
 	connections *connlimit.Metrics
 }
 
-func newMetrics(registry prometheus.Registerer, s *Service) (*metrics, error) {
+func newMetrics(r prometheus.Registerer, s *Service) *metrics {
 	const prefix = "smeshery_poet_"
 	m := &metrics{
-		requests: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: prefix + "request_seconds", Help: "Duration of requests, by operation and HTTP status.",
-			Buckets: prometheus.ExponentialBuckets(0.001, 4, 8),
-		}, []string{"operation", "status"}),
-		proved: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "rounds_proved_total", Help: "Rounds proved by this process.",
-		}),
+		requests: metric.HistogramVec(r, prefix+"request_seconds",
+			"Duration of requests, by operation and HTTP status.", prometheus.ExponentialBuckets(0.001, 4, 8),
+			"operation", "status"),
+		proved: metric.Counter(r, prefix+"rounds_proved_total", "Rounds proved by this process."),
 	}
-	var err error
-	if m.connections, err = connlimit.NewMetrics("smeshery_poet", registry); err != nil {
-		return nil, err
-	}
-	if registry == nil {
-		return m, nil
-	}
-	gauge := func(name, help string, f func() float64) prometheus.Collector {
-		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, f)
-	}
-	for _, c := range []prometheus.Collector{
-		m.requests, m.proved,
-		gauge("members", "Registrations of the open round that this process knows.", func() float64 {
+	m.connections = connlimit.NewMetrics("smeshery_poet", r)
+	metric.GaugeFunc(r, prefix+"members", "Registrations of the open round that this process knows.",
+		func() float64 {
 			if r := s.registry.Load(); r != nil {
 				return float64(r.Members())
 			}
 			return 0
-		}),
-		gauge("leaves", "Leaves of the round in progress.", func() float64 {
-			if w := s.worker.Load(); w != nil {
-				_, leaves := w.Leaves()
-				return float64(leaves)
-			}
-			return 0
-		}),
-		gauge("work_round", "The round in progress; 0 also if there is none.", func() float64 {
-			if w := s.worker.Load(); w != nil {
-				round, _ := w.Leaves()
-				return float64(round)
-			}
-			return 0
-		}),
-		gauge("proof_delay_ratio", "Share of the cycle gap since a round ended that has no proof yet.", func() float64 {
+		})
+	metric.GaugeFunc(r, prefix+"leaves", "Leaves of the round in progress.", func() float64 {
+		if w := s.worker.Load(); w != nil {
+			_, leaves := w.Leaves()
+			return float64(leaves)
+		}
+		return 0
+	})
+	metric.GaugeFunc(r, prefix+"work_round", "The round in progress; 0 also if there is none.", func() float64 {
+		if w := s.worker.Load(); w != nil {
+			round, _ := w.Leaves()
+			return float64(round)
+		}
+		return 0
+	})
+	metric.GaugeFunc(r, prefix+"proof_delay_ratio",
+		"Share of the cycle gap since a round ended that has no proof yet.", func() float64 {
 			if w := s.worker.Load(); w != nil {
 				return w.ProofDelay()
 			}
 			return 0
-		}),
-		gauge("registration_closes_seconds", "Time until the open round begins.", func() float64 {
+		})
+	metric.GaugeFunc(r, prefix+"registration_closes_seconds", "Time until the open round begins.",
+		func() float64 {
 			now := s.deps.Now()
 			return s.schedule.RoundStart(s.schedule.OpenRound(now)).Sub(now).Seconds()
-		}),
-		gauge("open_round", "The round that accepts registrations.", func() float64 {
-			return float64(s.schedule.OpenRound(s.deps.Now()))
-		}),
-	} {
-		if err := registry.Register(c); err != nil {
-			return nil, err
-		}
-	}
-	return m, nil
+		})
+	metric.GaugeFunc(r, prefix+"open_round", "The round that accepts registrations.", func() float64 {
+		return float64(s.schedule.OpenRound(s.deps.Now()))
+	})
+	return m
 }
 
 // observeRequest records a request. Unknown paths share one label.

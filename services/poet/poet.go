@@ -130,9 +130,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		return nil, fmt.Errorf("poet: %w", err)
 	}
 	s.trusted.Store(trusted)
-	if s.metrics, err = newMetrics(deps.Registry, s); err != nil {
-		return nil, fmt.Errorf("poet: %w", err)
-	}
+	s.metrics = newMetrics(deps.Registry, s)
 	return s, nil
 }
 

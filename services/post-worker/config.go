@@ -151,9 +151,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if s.gpus, err = newGPUs(&cfg, &deps); err != nil {
 		return nil, err
 	}
-	if s.metrics, err = newMetrics(deps.Registry); err != nil {
-		return nil, err
-	}
+	s.metrics = newMetrics(deps.Registry)
 	return s, nil
 }
 

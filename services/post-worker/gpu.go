@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/gpuworker"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -20,12 +21,10 @@ func newGPUs(cfg *Config, deps *Deps) (client *gpuworker.Client, err error) {
 			Names: cfg.GPUWorkers, Certs: cfg.GPUCerts, Log: deps.Log,
 		})
 	}
-	if err == nil && deps.Registry != nil {
-		err = deps.Registry.Register(gpuMetrics{client})
-	}
 	if err != nil {
 		return nil, fmt.Errorf("post-worker: GPU workers: %w", err)
 	}
+	metric.Register(deps.Registry, gpuMetrics{client})
 	return client, nil
 }
 

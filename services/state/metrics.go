@@ -1,11 +1,11 @@
 package state
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -23,9 +23,9 @@ type metrics struct {
 // vmMetrics have the names of go-spacemesh (spec 09 §16).
 type vmMetrics struct{ txs, invalid, fees, subsidy, rewards, burnt prometheus.Counter }
 
-func newVMMetrics() vmMetrics {
+func newVMMetrics(r prometheus.Registerer) vmMetrics {
 	counter := func(name, help string) prometheus.Counter {
-		return prometheus.NewCounter(prometheus.CounterOpts{Name: "spacemesh_vm_" + name, Help: help})
+		return metric.Counter(r, "spacemesh_vm_"+name, help)
 	}
 	return vmMetrics{
 		txs:     counter("txs", "Transactions of applied blocks."),
@@ -37,65 +37,42 @@ func newVMMetrics() vmMetrics {
 	}
 }
 
-func newMetrics(s *Service, registry prometheus.Registerer) (*metrics, error) {
+func newMetrics(s *Service, r prometheus.Registerer) *metrics {
 	const prefix = "smeshery_state_"
 	m := &metrics{
-		phases: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: prefix + "layer_seconds", Help: "Duration of the phases of applying a block.",
-			Buckets: prometheus.ExponentialBuckets(0.001, 3, 10),
-		}, []string{"phase"}),
-		validations: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "validations_total", Help: "Validated objects, by kind, result and broken rule.",
-		}, []string{"kind", "result", "reason"}),
-		reverts: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "reverts_total", Help: "Successful requests to revert layers.",
-		}),
-		txs: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "transactions_total", Help: "Transactions of applied blocks, by outcome.",
-		}, []string{"outcome"}),
-		vm: newVMMetrics(),
-	}
-	if registry == nil {
-		return m, nil
-	}
-	gauge := func(name, help string, f func() float64) prometheus.Collector {
-		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, f)
-	}
-	counter := func(name, help string, f func() float64) prometheus.Collector {
-		return prometheus.NewCounterFunc(prometheus.CounterOpts{Name: prefix + name, Help: help}, f)
+		phases: metric.HistogramVec(r, prefix+"layer_seconds",
+			"Duration of the phases of applying a block.", prometheus.ExponentialBuckets(0.001, 3, 10), "phase"),
+		validations: metric.CounterVec(r, prefix+"validations_total",
+			"Validated objects, by kind, result and broken rule.", "kind", "result", "reason"),
+		reverts: metric.Counter(r, prefix+"reverts_total", "Successful requests to revert layers."),
+		txs: metric.CounterVec(r, prefix+"transactions_total",
+			"Transactions of applied blocks, by outcome.", "outcome"),
+		vm: newVMMetrics(r),
 	}
 	applied := func() float64 { return float64(s.ledger.Tip().ID) }
-	for _, c := range []prometheus.Collector{
-		m.phases, m.validations, m.reverts, m.txs,
-		m.vm.txs, m.vm.invalid, m.vm.fees, m.vm.subsidy, m.vm.rewards, m.vm.burnt,
-		prometheus.NewGaugeFunc(
-			prometheus.GaugeOpts{Name: "spacemesh_vm_applied_layer", Help: "The highest applied layer."}, applied),
-		gauge("applied_layer", "The highest applied layer.", applied),
-		gauge("mempool_transactions", "Transactions in the mempool.", func() float64 { return float64(s.pool.Len()) }),
-		gauge("cached_accounts", "Entries of the account cache.", func() float64 {
-			n, _, _ := s.ledger.CacheStats()
-			return float64(n)
-		}),
-		counter("cache_hits_total", "Accounts found in the cache.", func() float64 {
-			_, n, _ := s.ledger.CacheStats()
-			return float64(n)
-		}),
-		counter("cache_misses_total", "Accounts read from the database.", func() float64 {
-			_, _, n := s.ledger.CacheStats()
-			return float64(n)
-		}),
-		gauge("serving", "1 while this replica leads and serves requests.", func() float64 {
-			if s.Serving() {
-				return 1
-			}
-			return 0
-		}),
-	} {
-		if err := registry.Register(c); err != nil {
-			return nil, fmt.Errorf("metrics: %w", err)
+	metric.GaugeFunc(r, "spacemesh_vm_applied_layer", "The highest applied layer.", applied)
+	metric.GaugeFunc(r, prefix+"applied_layer", "The highest applied layer.", applied)
+	metric.GaugeFunc(r, prefix+"mempool_transactions", "Transactions in the mempool.",
+		func() float64 { return float64(s.pool.Len()) })
+	metric.GaugeFunc(r, prefix+"cached_accounts", "Entries of the account cache.", func() float64 {
+		n, _, _ := s.ledger.CacheStats()
+		return float64(n)
+	})
+	metric.CounterFunc(r, prefix+"cache_hits_total", "Accounts found in the cache.", func() float64 {
+		_, n, _ := s.ledger.CacheStats()
+		return float64(n)
+	})
+	metric.CounterFunc(r, prefix+"cache_misses_total", "Accounts read from the database.", func() float64 {
+		_, _, n := s.ledger.CacheStats()
+		return float64(n)
+	})
+	metric.GaugeFunc(r, prefix+"serving", "1 while this replica leads and serves requests.", func() float64 {
+		if s.Serving() {
+			return 1
 		}
-	}
-	return m, nil
+		return 0
+	})
+	return m
 }
 
 func (m *metrics) countBlock(e *vm.Effects) {

@@ -85,9 +85,7 @@ func (s *Service) build() (err error) {
 	}
 	s.election = lease.NewElection(holder, writer)
 	repair := contract.RepairInterval(s.cfg.Network.LayerDuration)
-	if s.relay, err = outbox.New(s.deps.DB, s.deps.Bus, repair, s.log, s.deps.Registry); err != nil {
-		return err
-	}
+	s.relay = outbox.New(s.deps.DB, s.deps.Bus, repair, s.log, s.deps.Registry)
 	s.ledger = ledger.New(ledger.Config{
 		Machine:        vm.New(params, signing.NewVerifier(id[:])),
 		LayersPerEpoch: s.cfg.Network.LayersPerEpoch,
@@ -96,9 +94,7 @@ func (s *Service) build() (err error) {
 		DB: s.deps.DB, Log: s.log, Hooks: s.pool, Fence: s.fence, Events: s.event,
 		Written: s.applied, Observe: func(phase string, took time.Duration) { s.metrics.observe(phase, took) },
 	})
-	if s.metrics, err = newMetrics(s, s.deps.Registry); err != nil {
-		return err
-	}
+	s.metrics = newMetrics(s, s.deps.Registry)
 	s.txs = &intake.Transactions{
 		DB: s.deps.DB, Ledger: s.ledger, Pool: s.pool, Now: s.deps.Now, Events: s.event, Notify: s.relay.Notify,
 	}

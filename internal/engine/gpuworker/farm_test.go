@@ -113,7 +113,7 @@ func devicesOf(engines ...provider.Engine) (devices []provider.Device) {
 
 // serving returns the handler of a real server.
 func serving(ctx context.Context, cards ...provider.Engine) handler {
-	s := &Server{log: discard, turns: newTurns(devicesOf(cards...), discard)}
+	s := &Server{log: discard, turns: newTurns(devicesOf(cards...), discard, nil)}
 	if s.turns.reference != nil {
 		s.turns.reference = func(uint64) (labeler, error) { return cheap{}, nil }
 	}

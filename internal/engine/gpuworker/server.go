@@ -46,20 +46,14 @@ func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	if n := len(cfg.Devices); n == 0 || n > maxDevices {
 		return nil, fmt.Errorf("%d devices, expected 1 to %d", n, maxDevices)
 	}
-	s := &Server{log: cfg.Log, turns: newTurns(cfg.Devices, cfg.Log)}
+	s := &Server{log: cfg.Log, turns: newTurns(cfg.Devices, cfg.Log, cfg.Registry)}
 	var err error
 	s.certs = mtls.In(cfg.Certs)
 	if s.tls, err = s.certs.Load(); err != nil {
 		return nil, err
 	}
 	s.tls.MinVersion, s.tls.NextProtos = tls.VersionTLS13, []string{protocol}
-	if err := s.turns.metrics.register(cfg.Registry); err != nil {
-		return nil, err
-	}
-	connections, err := connlimit.NewMetrics(namespace, cfg.Registry)
-	if err != nil {
-		return nil, err
-	}
+	connections := connlimit.NewMetrics(namespace, cfg.Registry)
 	limits := connlimit.DefaultLimits()
 	limits.PerAddress, limits.FirstRequest = limits.Connections/8, timeout
 	if s.listener, err = connlimit.Listen(ctx, cfg.Address, "labels", limits, connections); err != nil {

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 )
 
 // turns shares the devices among requests, strictly in the order of request.before.
@@ -38,8 +39,8 @@ type turn struct {
 	left    bool // its device
 }
 
-func newTurns(devices []provider.Device, log *slog.Logger) *turns {
-	q := &turns{metrics: newServerMetrics(), granted: make(map[netip.Prefix]int), assigned: make(map[*device]int)}
+func newTurns(devices []provider.Device, log *slog.Logger, r metric.Registry) *turns {
+	q := &turns{metrics: newServerMetrics(r), granted: make(map[netip.Prefix]int), assigned: make(map[*device]int)}
 	for _, d := range devices {
 		q.devices = append(q.devices, newDevice(d, log, q.metrics))
 	}

@@ -33,8 +33,7 @@ func small() Limits {
 
 func listen(t *testing.T, limits Limits) *Listener {
 	t.Helper()
-	m, err := NewMetrics("test", nil)
-	require.NoError(t, err)
+	m := NewMetrics("test", nil)
 	l, err := Listen(t.Context(), "127.0.0.1:0", "public", limits, m)
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = l.Close() })

@@ -1,9 +1,9 @@
 package connlimit
 
 import (
-	"fmt"
-
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/metric"
 )
 
 // Reasons for closing a connection, as labels.
@@ -22,23 +22,11 @@ type Metrics struct {
 }
 
 // NewMetrics registers the metrics. namespace is "smeshery_<service>"; registry is optional.
-func NewMetrics(namespace string, registry prometheus.Registerer) (*Metrics, error) {
+func NewMetrics(namespace string, r prometheus.Registerer) *Metrics {
 	m := &Metrics{
-		open: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Namespace: namespace, Name: "open_connections", Help: "Open connections of clients.",
-		}, []string{"listener"}),
-		closed: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Namespace: namespace, Name: "closed_connections_total",
-			Help: "Connections of clients closed because of a limit, by reason.",
-		}, []string{"listener", "reason"}),
+		open: metric.GaugeVec(r, namespace+"_open_connections", "Open connections of clients.", "listener"),
+		closed: metric.CounterVec(r, namespace+"_closed_connections_total",
+			"Connections of clients closed because of a limit, by reason.", "listener", "reason"),
 	}
-	if registry == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{m.open, m.closed} {
-		if err := registry.Register(c); err != nil {
-			return nil, fmt.Errorf("connection metrics: %w", err)
-		}
-	}
-	return m, nil
+	return m
 }

@@ -122,7 +122,8 @@ func New(db *store.DB, cfg Config, log *slog.Logger) (*Holder, error) {
 		requested: make(map[string]struct{}), held: make(map[string]heldLease),
 		contested: make(map[string]struct{}), change: make(chan struct{}),
 	}
-	return h, h.measure()
+	h.measure(cfg.Registry)
+	return h, nil
 }
 
 // Request adds leases to those that the holder acquires and renews.

@@ -1,10 +1,11 @@
 package lease
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/metric"
 )
 
 // metrics of a holder.
@@ -13,41 +14,25 @@ type metrics struct {
 	failed  prometheus.Counter
 }
 
-func (h *Holder) measure() error {
+func (h *Holder) measure(r prometheus.Registerer) {
 	prefix := "smeshery_" + strings.ReplaceAll(h.db.Schema(), "-", "_") + "_lease_"
 	h.metrics = metrics{
-		changes: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "changes_total", Help: "Times that leases were acquired, lost and resigned.",
-		}, []string{"event"}),
-		failed: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "renewals_failed_total", Help: "Renewals that failed, in whole or in part.",
-		}),
+		changes: metric.CounterVec(r, prefix+"changes_total",
+			"Times that leases were acquired, lost and resigned.", "event"),
+		failed: metric.Counter(r, prefix+"renewals_failed_total",
+			"Renewals that failed, in whole or in part."),
 	}
 	for _, event := range []Event{Acquired, Lost, Resigned} {
 		h.metrics.changes.WithLabelValues(string(event))
 	}
-	if h.cfg.Registry == nil {
-		return nil
-	}
-	gauge := func(name, help string, f func() int) prometheus.Collector {
-		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, func() float64 {
-			return float64(f())
-		})
-	}
-	for _, c := range []prometheus.Collector{
-		h.metrics.changes, h.metrics.failed,
-		gauge("held", "Leases that are held, within their trust windows.", func() int { return len(h.Held()) }),
-		gauge("requested", "Leases that this process requests.", h.countRequested),
-	} {
-		if err := h.cfg.Registry.Register(c); err != nil {
-			return fmt.Errorf("lease metrics: %w", err)
-		}
-	}
-	return nil
+	metric.GaugeFunc(r, prefix+"held", "Leases that are held, within their trust windows.",
+		func() float64 { return float64(len(h.Held())) })
+	metric.GaugeFunc(r, prefix+"requested", "Leases that this process requests.",
+		h.countRequested)
 }
 
-func (h *Holder) countRequested() int {
+func (h *Holder) countRequested() float64 {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return len(h.requested)
+	return float64(len(h.requested))
 }

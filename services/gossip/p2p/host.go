@@ -71,7 +71,7 @@ func Listen(cfg Config, deps Deps) (*Host, error) {
 	}
 	level, _ := telemetry.ParseLevel(cfg.LogLevel) // the settings were checked
 	logLibraries(h.log, level)
-	h.metrics = newMetrics(h)
+	h.metrics = newMetrics(deps.Registry, h)
 	var err error
 	if h.bootnodes, err = addrInfos(cfg.Bootnodes); err != nil {
 		return nil, fmt.Errorf("p2p bootnodes: %w", err)
@@ -82,9 +82,7 @@ func Listen(cfg Config, deps Deps) (*Host, error) {
 	if err := h.listen(); err != nil {
 		return nil, fmt.Errorf("p2p: %w", err)
 	}
-	if err := h.metrics.register(deps.Registry); err != nil {
-		return nil, errors.Join(err, h.Close())
-	}
+	h.metrics.register(deps.Registry)
 	return h, nil
 }
 

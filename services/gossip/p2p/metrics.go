@@ -2,7 +2,6 @@ package p2p
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/services/gossip/internal/topics"
 )
@@ -59,9 +59,9 @@ type hostMetrics struct {
 // totalConnections has the name of go-spacemesh (spec 09 §16).
 var totalConnections = prometheus.NewDesc("spacemesh_p2p_total_connections", "Connections with peers.", nil, nil)
 
-func newMetrics(h *Host) *hostMetrics {
+func newMetrics(r prometheus.Registerer, h *Host) *hostMetrics {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
-		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: metricPrefix + name, Help: help}, labels)
+		return metric.CounterVec(r, metricPrefix+name, help, labels...)
 	}
 	read := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(metricPrefix+name, help, labels, nil)
@@ -69,31 +69,22 @@ func newMetrics(h *Host) *hostMetrics {
 	m := &hostMetrics{
 		host:     h,
 		messages: counter("peer_messages_total", "Messages of peers, by topic and outcome.", "topic", "outcome"),
-		validate: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name:    metricPrefix + "validation_seconds",
-			Help:    "Time until the owner of a topic has validated a peer's message.",
-			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 16),
-		}, []string{"topic"}),
+		validate: metric.HistogramVec(r, metricPrefix+"validation_seconds",
+			"Time until the owner of a topic has validated a peer's message.",
+			prometheus.ExponentialBuckets(0.0005, 2, 16), "topic"),
 		dropped: counter("dropped_requests_total", "Requests of peers above their share, or abandoned.", "protocol"),
-		bans: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: metricPrefix + "banned_peers_total", Help: "Peers that were banned for false or withheld data.",
-		}),
-		unsent: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: metricPrefix + "unsent_messages_total",
-			Help: "Messages that were not sent to a peer, because its queue was full.",
-		}),
+		bans: metric.Counter(r, metricPrefix+"banned_peers_total",
+			"Peers that were banned for false or withheld data."),
+		unsent: metric.Counter(r, metricPrefix+"unsent_messages_total",
+			"Messages that were not sent to a peer, because its queue was full."),
 		dials: counter("dials_total", "Dialled peers, by outcome.", "outcome"),
 		pings: counter("pings_total", "Pings of the peers that the settings name, by outcome.", "outcome"),
-		scores: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: metricPrefix + "penalised_peers", Help: "Peers whose gossip score is below a threshold.",
-		}, []string{"threshold"}),
-		clock: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: metricPrefix + "clock_offset_seconds",
-			Help: "By how much the peers' clocks are ahead of the local one, as their median.",
-		}),
-		peersOffset: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "spacemesh_clock_peers_offset", Help: "Seconds between the peers' clocks and the local one.",
-		}),
+		scores: metric.GaugeVec(r, metricPrefix+"penalised_peers",
+			"Peers whose gossip score is below a threshold.", "threshold"),
+		clock: metric.Gauge(r, metricPrefix+"clock_offset_seconds",
+			"By how much the peers' clocks are ahead of the local one, as their median."),
+		peersOffset: metric.Gauge(r, "spacemesh_clock_peers_offset",
+			"Seconds between the peers' clocks and the local one."),
 		connections: read("connections", "Connections with peers, by direction.", "direction"),
 		streams:     read("streams", "Open streams, by protocol.", "protocol"),
 		traffic: read("traffic_bytes_total", "Transferred bytes, by protocol and direction.",
@@ -186,21 +177,9 @@ func (dials) FailedDialing(multiaddr.Multiaddr, error, error)                   
 func (dials) DialRankingDelay(time.Duration)                                                 {}
 func (dials) UpdatedBlackHoleSuccessCounter(string, swarm.BlackHoleState, int, float64)      {}
 
-// register makes the metrics available; without a registry they are not.
-func (m *hostMetrics) register(registry prometheus.Registerer) error {
-	if registry == nil {
-		return nil
+// register adds the metrics that are read from the open host.
+func (m *hostMetrics) register(r prometheus.Registerer) {
+	if metric.Register(r, m); m.host.cfg.TransportMetrics {
+		metric.Register(r, transportMetrics{prometheus.DefaultGatherer})
 	}
-	collectors := []prometheus.Collector{
-		m, m.messages, m.validate, m.dropped, m.bans, m.unsent, m.dials, m.pings, m.scores, m.clock, m.peersOffset,
-	}
-	if m.host.cfg.TransportMetrics {
-		collectors = append(collectors, transportMetrics{prometheus.DefaultGatherer})
-	}
-	for _, c := range collectors {
-		if err := registry.Register(c); err != nil {
-			return fmt.Errorf("p2p metrics: %w", err)
-		}
-	}
-	return nil
 }

@@ -66,8 +66,7 @@ func add(t *testing.T, db *store.DB, bodies ...string) {
 
 func relay(t *testing.T, db *store.DB, to outbox.Publisher, repair time.Duration) *outbox.Relay {
 	t.Helper()
-	r, err := outbox.New(db, to, repair, nil, prometheus.NewRegistry())
-	require.NoError(t, err)
+	r := outbox.New(db, to, repair, nil, prometheus.NewRegistry())
 	return r
 }
 
@@ -96,10 +95,9 @@ func TestRelay_CountsPendingRows(t *testing.T) {
 	db := storetest.DB(t, schema)
 	registry := prometheus.NewPedanticRegistry()
 	s := &stream{reject: func(body string) bool { return body != "sent" }}
-	r, err := outbox.New(db, s, time.Hour, nil, registry)
-	require.NoError(t, err)
+	r := outbox.New(db, s, time.Hour, nil, registry)
 	add(t, db, "a", "b", "c", "sent")
-	_, err = r.InBatches(2).Flush(t.Context())
+	_, err := r.InBatches(2).Flush(t.Context())
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error)

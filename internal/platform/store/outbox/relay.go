@@ -3,7 +3,6 @@ package outbox
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -48,41 +48,25 @@ type Relay struct {
 // New returns a relay for the schema that db writes. log and registry may be nil.
 func New(
 	db *store.DB, to Publisher, repair time.Duration, log *slog.Logger, registry prometheus.Registerer,
-) (*Relay, error) {
+) *Relay {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
 	r := &Relay{db: db, to: to, batch: 256, repair: repair, log: log}
 	r.lanes = r.newLanes()
-	return r, r.register(registry)
+	r.register(registry)
+	return r
 }
 
-func (r *Relay) register(registry prometheus.Registerer) error {
+func (r *Relay) register(registry prometheus.Registerer) {
 	prefix := "smeshery_" + strings.ReplaceAll(r.db.Schema(), "-", "_") + "_outbox_"
-	gauge := func(name, help string, f func() float64) prometheus.Collector {
-		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, f)
-	}
-	r.published = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: prefix + "published_total", Help: "Messages that a stream has stored.",
+	r.published = metric.Counter(registry, prefix+"published_total", "Messages that a stream has stored.")
+	r.failed = metric.Counter(registry, prefix+"failed_total", "Attempts to publish that failed.")
+	metric.GaugeFunc(registry, prefix+"pending_rows", "Rows that are not published yet.", func() float64 {
+		return float64(r.pending.rows.Load())
 	})
-	r.failed = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: prefix + "failed_total", Help: "Attempts to publish that failed.",
-	})
-	if registry == nil {
-		return nil
-	}
-	for _, c := range []prometheus.Collector{
-		r.published, r.failed,
-		gauge("pending_rows", "Rows that are not published yet.", func() float64 {
-			return float64(r.pending.rows.Load())
-		}),
-		gauge("oldest_seconds", "Age of the oldest row that is not published yet.", r.pending.age),
-	} {
-		if err := registry.Register(c); err != nil {
-			return fmt.Errorf("outbox metrics: %w", err)
-		}
-	}
-	return nil
+	metric.GaugeFunc(registry, prefix+"oldest_seconds", "Age of the oldest row that is not published yet.",
+		r.pending.age)
 }
 
 // Notify notifies the relay of committed rows. It never blocks.

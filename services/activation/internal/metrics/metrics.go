@@ -1,11 +1,11 @@
 package metrics
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
 )
@@ -51,9 +51,9 @@ const (
 )
 
 // New registers the metrics; registry may be nil.
-func New(registry prometheus.Registerer) (*Metrics, error) {
+func New(r prometheus.Registerer) *Metrics {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
-		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: prefix + name, Help: help}, labels)
+		return metric.CounterVec(r, prefix+name, help, labels...)
 	}
 	m := &Metrics{
 		seconds: counter("verify_seconds_total", "CPU time spent on verification, by kind.", "kind"),
@@ -61,36 +61,24 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 		waits:   counter("verify_wait_seconds_total", "Time that batches waited for verification, by kind.", "kind"),
 		objects: counter("objects_total", "Objects validated, by kind, result and reason.",
 			"object", "result", "reason"),
-		batches: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: prefix + "batch_objects", Help: "Objects validated together.",
-			Buckets: prometheus.ExponentialBuckets(1, 4, 7),
-		}, []string{"object"}),
-		conflicts: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "batch_conflicts_total",
-			Help: "Batches validated again because another one was stored first.",
-		}),
+		batches: metric.HistogramVec(r, prefix+"batch_objects", "Objects validated together.",
+			prometheus.ExponentialBuckets(1, 4, 7), "object"),
+		conflicts: metric.Counter(r, prefix+"batch_conflicts_total",
+			"Batches validated again because another one was stored first."),
 		Signing: counter("signatures_total", "Signatures requested, by kind of slot and outcome.", "slot", "outcome"),
-		Audited: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "audit_total", Help: "Audit events written.",
-		}),
-		Held: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: prefix + "identities", Help: "Identities held under a lease.",
-		}),
-		States: counter("signing_state_changes_total", "Identities that entered a signing state, by reason.", "reason"),
+		Audited: metric.Counter(r, prefix+"audit_total", "Audit events written."),
+		Held:    metric.Gauge(r, prefix+"identities", "Identities held under a lease."),
+		States: counter("signing_state_changes_total",
+			"Identities that entered a signing state, by reason.", "reason"),
 		Repairs: counter("signing_records_repaired_total",
 			"Signing records that were behind their other copy, by the copy that was repaired.", "copy"),
-		GuardRun: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: prefix + "guard_seconds", Help: "Time from a request for signatures to the commit of its rows.",
-			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 8),
-		}),
-		PostsWaiting: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "spacemesh_activation_post_verification_waiting_total",
-			Help: "PoST proofs of ATXs whose verification has not finished.",
-		}),
-		postSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "spacemesh_activation_post_verification_seconds", Help: "Time to verify a PoST proof.",
-			Buckets: prometheus.ExponentialBuckets(1, 2, 20),
-		}),
+		GuardRun: metric.Histogram(r, prefix+"guard_seconds",
+			"Time from a request for signatures to the commit of its rows.",
+			prometheus.ExponentialBuckets(0.0005, 4, 8)),
+		PostsWaiting: metric.Gauge(r, "spacemesh_activation_post_verification_waiting_total",
+			"PoST proofs of ATXs whose verification has not finished."),
+		postSeconds: metric.Histogram(r, "spacemesh_activation_post_verification_seconds",
+			"Time to verify a PoST proof.", prometheus.ExponentialBuckets(1, 2, 20)),
 	}
 	for _, object := range []string{"atx", "malfeasance", "poet"} {
 		m.objects.WithLabelValues(object, validation.Accept.String(), "")
@@ -100,18 +88,7 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 	}
 	m.Repairs.WithLabelValues(Database)
 	m.Repairs.WithLabelValues(File)
-	if registry == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{
-		m.seconds, m.checks, m.waits, m.objects, m.batches, m.conflicts, m.Signing, m.Audited, m.Held, m.States,
-		m.Repairs, m.GuardRun, m.PostsWaiting, m.postSeconds,
-	} {
-		if err := registry.Register(c); err != nil {
-			return nil, fmt.Errorf("activation metrics: %w", err)
-		}
-	}
-	return m, nil
+	return m
 }
 
 // Verified counts n verifications and the CPU time that they took.

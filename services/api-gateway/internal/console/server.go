@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -67,7 +68,8 @@ func Listen(ctx context.Context, o Options) (c *Console, err error) {
 	if c.gate, err = newGate(&c.Config); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(c.parseTemplates(), c.registerMetrics()); err != nil {
+	c.registerMetrics()
+	if err := c.parseTemplates(); err != nil {
 		return nil, fmt.Errorf("console: %w", err)
 	}
 	return c, o.Config.Bind(func(address string) (err error) {
@@ -76,19 +78,14 @@ func Listen(ctx context.Context, o Options) (c *Console, err error) {
 	})
 }
 
-func (c *Console) registerMetrics() error {
+func (c *Console) registerMetrics() {
 	const prefix = "smeshery_api_gateway_console_"
-	c.seconds = prometheus.NewHistogramVec(prometheus.HistogramOpts{
-		Name: prefix + "page_seconds", Help: "Time to read, render and send a page.",
-	}, []string{"page"})
-	c.refused = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: prefix + "refused_total", Help: "Refused requests, by reason: host, origin, token, role.",
-	}, []string{"reason"})
-	open := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: prefix + "open_pages", Help: "Pages that receive updates.",
-	},
+	c.seconds = metric.HistogramVec(c.Registry, prefix+"page_seconds",
+		"Time to read, render and send a page.", nil, "page")
+	c.refused = metric.CounterVec(c.Registry, prefix+"refused_total",
+		"Refused requests, by reason: host, origin, token, role.", "reason")
+	metric.GaugeFunc(c.Registry, prefix+"open_pages", "Pages that receive updates.",
 		func() float64 { return float64(c.streams.Load()) })
-	return errors.Join(c.Registry.Register(c.seconds), c.Registry.Register(c.refused), c.Registry.Register(open))
 }
 
 // Addr returns the address of the listener.

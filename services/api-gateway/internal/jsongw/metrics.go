@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/metric"
 )
 
 // Metrics has the metrics of HTTP requests.
@@ -17,28 +19,17 @@ type Metrics struct {
 }
 
 // NewMetrics registers the metrics.
-func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
+func NewMetrics(r prometheus.Registerer) *Metrics {
 	const namespace = "smeshery_api_gateway"
 	labels := []string{"handler", "method", "code"}
 	m := &Metrics{
-		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Namespace: namespace, Name: "http_request_seconds", Help: "Duration of HTTP requests.",
-			Buckets: []float64{.001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10},
-		}, labels),
-		bytes: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Namespace: namespace, Name: "http_response_bytes", Help: "Sizes of HTTP responses.",
-			Buckets: prometheus.ExponentialBuckets(100, 10, 6),
-		}, labels),
-		inflight: prometheus.NewGauge(prometheus.GaugeOpts{
-			Namespace: namespace, Name: "http_requests_inflight", Help: "HTTP requests in progress.",
-		}),
+		seconds: metric.HistogramVec(r, namespace+"_http_request_seconds", "Duration of HTTP requests.",
+			[]float64{.001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10}, labels...),
+		bytes: metric.HistogramVec(r, namespace+"_http_response_bytes", "Sizes of HTTP responses.",
+			prometheus.ExponentialBuckets(100, 10, 6), labels...),
+		inflight: metric.Gauge(r, namespace+"_http_requests_inflight", "HTTP requests in progress."),
 	}
-	for _, c := range []prometheus.Collector{m.seconds, m.bytes, m.inflight} {
-		if err := r.Register(c); err != nil {
-			return nil, err
-		}
-	}
-	return m, nil
+	return m
 }
 
 // recorder records the status and size of a response.

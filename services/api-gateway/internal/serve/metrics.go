@@ -2,6 +2,8 @@ package serve
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/metric"
 )
 
 // Metrics has the metrics of calls. Unknown methods never become labels.
@@ -15,33 +17,20 @@ type Metrics struct {
 }
 
 // NewMetrics registers the metrics.
-func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
+func NewMetrics(r prometheus.Registerer) *Metrics {
 	const namespace = "smeshery_api_gateway"
 	m := &Metrics{
-		calls: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Namespace: namespace, Name: "calls_total", Help: "Finished gRPC calls.",
-		}, []string{"listener", "method", "code"}),
-		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Namespace: namespace, Name: "call_seconds", Help: "Duration of gRPC calls; streams until they end.",
-			Buckets: []float64{.001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10},
-		}, []string{"method"}),
-		streams: prometheus.NewGauge(prometheus.GaugeOpts{
-			Namespace: namespace, Name: "open_streams", Help: "Open streams.",
-		}),
-		panics: prometheus.NewCounter(prometheus.CounterOpts{
-			Namespace: namespace, Name: "panics_total", Help: "Handlers that panicked.",
-		}),
-		rejected: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Namespace: namespace,
-			Name:      "rejected_calls_total", Help: "Calls rejected by the budget, by the exhausted resource.",
-		}, []string{"reason"}),
+		calls: metric.CounterVec(r, namespace+"_calls_total", "Finished gRPC calls.",
+			"listener", "method", "code"),
+		seconds: metric.HistogramVec(r, namespace+"_call_seconds",
+			"Duration of gRPC calls; streams until they end.",
+			[]float64{.001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10}, "method"),
+		streams: metric.Gauge(r, namespace+"_open_streams", "Open streams."),
+		panics:  metric.Counter(r, namespace+"_panics_total", "Handlers that panicked."),
+		rejected: metric.CounterVec(r, namespace+"_rejected_calls_total",
+			"Calls rejected by the budget, by the exhausted resource.", "reason"),
 	}
-	for _, c := range []prometheus.Collector{m.calls, m.seconds, m.streams, m.panics, m.rejected} {
-		if err := r.Register(c); err != nil {
-			return nil, err
-		}
-	}
-	return m, nil
+	return m
 }
 
 // CountRejection counts a call that a budget rejected.

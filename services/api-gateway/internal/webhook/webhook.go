@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
@@ -100,17 +101,14 @@ type Sender struct {
 }
 
 // New returns a sender. It sends nothing.
-func New(cfg Config, deps Deps) (*Sender, error) {
+func New(cfg Config, deps Deps) *Sender {
 	host, _ := os.Hostname() // only for messages
-	s := &Sender{
+	return &Sender{
 		cfg: cfg, deps: deps, node: cmp.Or(host, "node"), rank: rand.Uint64(), ledger: make(ledger),
 		limit: rate.NewLimiter(rate.Every(messageInterval), burst),
-		failing: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "smeshery_api_gateway_webhook_failing",
-			Help: "1 if the last request to the URL of a setting has failed.",
-		}, []string{"setting"}),
+		failing: metric.GaugeVec(deps.Registry, "smeshery_api_gateway_webhook_failing",
+			"1 if the last request to the URL of a setting has failed.", "setting"),
 	}
-	return s, deps.Registry.Register(s.failing)
 }
 
 // Receive notes the state of a gateway. It is safe for concurrent use.

@@ -95,11 +95,10 @@ func (w *world) notify(state contract.WebhookState) {
 
 // start starts a gateway, out of step with the earlier ones.
 func (w *world) start() (s *Sender, stop func()) {
-	s, err := New(w.cfg, Deps{
+	s := New(w.cfg, Deps{
 		Snapshot: w.snapshot, Notify: w.notify, Now: time.Now, Transport: w,
 		Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry(),
 	})
-	require.NoError(w.t, err)
 	w.change(func() { w.gateways = append(w.gateways, s) })
 	ctx, stop := context.WithCancel(w.t.Context())
 	go s.Run(ctx)

@@ -1,6 +1,10 @@
 package blocks
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/metric"
+)
 
 // Metrics of making blocks. Nil disables them.
 type Metrics struct {
@@ -21,23 +25,16 @@ const (
 // NewMetrics registers the metrics.
 func NewMetrics(r prometheus.Registerer) *Metrics {
 	m := &Metrics{
-		layers: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: metricsName + "hare_outputs_total",
-			Help: "Outputs of hare by the kind of block that was made; none if that failed.",
-		}, []string{"made"}),
-		refused: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: metricsName + "proposals_refused_layers",
-			Help: "Consecutive layers with proposals of this node in which hare agreed only on those of others.",
-		}),
-		certified: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: metricsName + "certify_published_total",
-			Help: "Certify messages of this node's identities that were published.",
-		}),
+		layers: metric.CounterVec(r, metricsName+"hare_outputs_total",
+			"Outputs of hare by the kind of block that was made; none if that failed.", "made"),
+		refused: metric.Gauge(r, metricsName+"proposals_refused_layers",
+			"Consecutive layers with proposals of this node in which hare agreed only on those of others."),
+		certified: metric.Counter(r, metricsName+"certify_published_total",
+			"Certify messages of this node's identities that were published."),
 	}
 	for _, how := range []string{asEmpty, asBlock, asExecuted, asNoOutput} {
 		m.layers.WithLabelValues(how)
 	}
-	r.MustRegister(m.layers, m.certified, m.refused)
 	return m
 }
 

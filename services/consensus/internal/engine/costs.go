@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/metric"
 )
 
 // Costs measures expensive checks, so that a replay can report its speed without them.
@@ -53,22 +55,17 @@ func (c *Cost) Start() func() {
 // NewCosts registers the counters.
 func NewCosts(r prometheus.Registerer) *Costs {
 	counter := func(name, help string) prometheus.Counter {
-		c := prometheus.NewCounter(prometheus.CounterOpts{Name: "smeshery_consensus_" + name, Help: help})
-		r.MustRegister(c)
-		return c
+		return metric.Counter(r, "smeshery_consensus_"+name, help)
 	}
-	bootstrap := prometheus.NewHistogram(prometheus.HistogramOpts{
-		Name: "smeshery_consensus_bootstrap_seconds", Buckets: prometheus.ExponentialBuckets(0.25, 4, 6),
-		Help: "Time from the request for a bootstrap document until it is stored.",
-	})
-	work := prometheus.NewHistogramVec(prometheus.HistogramOpts{
-		Name: "smeshery_consensus_work_seconds", Help: "How long work took that grows with the number of ATXs.",
-		Buckets: prometheus.ExponentialBuckets(0.01, 4, 8),
-	}, []string{"work"})
+	bootstrap := metric.Histogram(r, "smeshery_consensus_bootstrap_seconds",
+		"Time from the request for a bootstrap document until it is stored.",
+		prometheus.ExponentialBuckets(0.25, 4, 6))
+	work := metric.HistogramVec(r, "smeshery_consensus_work_seconds",
+		"How long work took that grows with the number of ATXs.", prometheus.ExponentialBuckets(0.01, 4, 8),
+		"work")
 	for _, name := range []string{workRecover, workLoadATXs, workWeighSet, workPrepareSet, workBuildOracle} {
 		work.WithLabelValues(name)
 	}
-	r.MustRegister(bootstrap, work)
 	return &Costs{
 		Bootstrap: bootstrap, work: work,
 		VRF: &Cost{

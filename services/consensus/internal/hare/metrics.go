@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/validation"
 )
 
@@ -24,31 +25,21 @@ const stageStarted, stageCoin, stageResult, stageTerminated = "started", "weakco
 func NewMetrics(r prometheus.Registerer) *Metrics {
 	const prefix = "smeshery_consensus_hare_"
 	m := &Metrics{
-		messages: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "messages_total", Help: "Hare messages from peers by the action of their validation.",
-		}, []string{"result"}),
-		layers: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "layers_total", Help: "Sessions of hare that ended, with an agreement or without.",
-		}, []string{"outcome"}),
-		published: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "published_total", Help: "Hare messages of this node's identities that were published.",
-		}),
-		unsigned: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "unsigned_total", Help: "Hare messages of this node's identities that were not signed.",
-		}),
-		late: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "late_total",
-			Help: "Hare messages of this node's identities that were dropped, since their session was over.",
-		}),
-		publishDelay: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name:    prefix + "publish_delay_seconds",
-			Help:    "From the start of a round until the messages of this node's identities are published.",
-			Buckets: prometheus.ExponentialBuckets(0.002, 2, 14),
-		}),
-		sessions: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "spacemesh_hare_session",
-			Help: "Sessions of hare 3 and hare 4 that reached a stage: started, weakcoin, result, terminated.",
-		}, []string{"stage"}),
+		messages: metric.CounterVec(r, prefix+"messages_total",
+			"Hare messages from peers by the action of their validation.", "result"),
+		layers: metric.CounterVec(r, prefix+"layers_total",
+			"Sessions of hare that ended, with an agreement or without.", "outcome"),
+		published: metric.Counter(r, prefix+"published_total",
+			"Hare messages of this node's identities that were published."),
+		unsigned: metric.Counter(r, prefix+"unsigned_total",
+			"Hare messages of this node's identities that were not signed."),
+		late: metric.Counter(r, prefix+"late_total",
+			"Hare messages of this node's identities that were dropped, since their session was over."),
+		publishDelay: metric.Histogram(r, prefix+"publish_delay_seconds",
+			"From the start of a round until the messages of this node's identities are published.",
+			prometheus.ExponentialBuckets(0.002, 2, 14)),
+		sessions: metric.CounterVec(r, "spacemesh_hare_session",
+			"Sessions of hare 3 and hare 4 that reached a stage: started, weakcoin, result, terminated.", "stage"),
 	}
 	for _, stage := range []string{stageStarted, stageCoin, stageResult, stageTerminated} {
 		m.sessions.WithLabelValues(stage)
@@ -56,7 +47,6 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	for _, outcome := range []string{"agreed", "failed"} {
 		m.layers.WithLabelValues(outcome)
 	}
-	r.MustRegister(m.messages, m.layers, m.published, m.unsigned, m.late, m.publishDelay, m.sessions)
 	return m
 }
 

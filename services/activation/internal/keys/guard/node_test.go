@@ -87,7 +87,7 @@ func (n *node) acquire(ids ...wire.NodeID) {
 
 // process returns one that has done nothing yet.
 func (n *node) process(keys ...signing.Key) *Guard {
-	unregistered, _ := metrics.New(nil)
+	unregistered := metrics.New(nil)
 	g := New(Config{Network: params, Keys: n.dir}, Deps{
 		DB: n.db, Terms: n.terms, Log: slog.New(slog.DiscardHandler), Metrics: unregistered, Now: n.clock.now,
 	})

@@ -120,10 +120,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	// The node sends first, and has its own timeout for the response.
 	cfg.Connections.ServerFirst, cfg.Connections.Request = true, 2*cfg.MetadataTimeout
-	m, err := newMetrics(deps.Registry)
-	if err != nil {
-		return nil, err
-	}
+	m := newMetrics(deps.Registry)
 	var b [8]byte
 	_, _ = rand.Read(b[:]) // never fails
 	s := &Server{

@@ -2,12 +2,12 @@ package smeshing
 
 import (
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
@@ -24,7 +24,6 @@ type metrics struct {
 	// These have the names of go-spacemesh (spec 09 §16).
 	window *prometheus.HistogramVec
 	post   prometheus.Gauge
-	pow    prometheus.GaugeFunc
 
 	steps, closes, ends, failing, mismatch *prometheus.Desc
 }
@@ -35,31 +34,25 @@ const (
 	outcomeOK, outcomeFailed = "ok", "failed"
 )
 
-func newMetrics(s *Smesher) *metrics {
+func newMetrics(r prometheus.Registerer, s *Smesher) *metrics {
 	const prefix = "smeshery_activation_"
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(prefix+name, help, labels, nil)
 	}
 	m := &metrics{
 		s: s,
-		published: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "atxs_published_total", Help: "ATXs of local identities that were submitted to gossip.",
-		}),
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "poet_requests_total",
-			Help: "Tries of identities to register at PoETs and to get their proofs.",
-		}, []string{"operation", "outcome"}),
-		failures: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "rounds_failed_total",
-			Help: "Failed attempts to publish an ATX, by reason: poet, expired, refused, initial_post, awaited, other.",
-		}, []string{"reason"}),
-		restarts: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "worker_restarts_total", Help: "Identity workers that panicked and were restarted.",
-		}),
-		searches: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: prefix + "positioning_seconds", Buckets: prometheus.ExponentialBuckets(0.01, 4, 8),
-			Help: "Time of a search for a positioning or commitment ATX, which all identities share.",
-		}),
+		published: metric.Counter(r, prefix+"atxs_published_total",
+			"ATXs of local identities that were submitted to gossip."),
+		requests: metric.CounterVec(r, prefix+"poet_requests_total",
+			"Tries of identities to register at PoETs and to get their proofs.", "operation", "outcome"),
+		failures: metric.CounterVec(r, prefix+"rounds_failed_total",
+			"Failed attempts to publish an ATX, by reason: poet, expired, refused, initial_post, awaited, other.",
+			"reason"),
+		restarts: metric.Counter(r, prefix+"worker_restarts_total",
+			"Identity workers that panicked and were restarted."),
+		searches: metric.Histogram(r, prefix+"positioning_seconds",
+			"Time of a search for a positioning or commitment ATX, which all identities share.",
+			prometheus.ExponentialBuckets(0.01, 4, 8)),
 		steps: desc("identity_steps", "Identities by step towards their next ATX.", "step"),
 		failing: desc("poet_failing_identities",
 			"Identities whose last registration or request for a proof failed at a PoET.", "poet", "reason"),
@@ -70,7 +63,8 @@ func newMetrics(s *Smesher) *metrics {
 		ends: desc("publish_ends_seconds",
 			"Least time that an identity has left to publish its pending ATX; absent without pending ATXs."),
 	}
-	m.addSpacemesh()
+	m.addSpacemesh(r)
+	metric.Register(r, m)
 	for _, operation := range []string{opRegister, opProof} {
 		for _, outcome := range []string{outcomeOK, outcomeFailed} {
 			m.requests.WithLabelValues(operation, outcome)
@@ -85,22 +79,19 @@ func newMetrics(s *Smesher) *metrics {
 // Conditions of an identity that begins to prepare a registration, as labels.
 const onTime, tooLate = "ontime", "late"
 
-func (m *metrics) addSpacemesh() {
+func (m *metrics) addSpacemesh(r prometheus.Registerer) {
 	const prefix = "spacemesh_activation_"
-	m.window = prometheus.NewHistogramVec(prometheus.HistogramOpts{
-		Name: prefix + "publish_window_seconds", Buckets: prometheus.ExponentialBuckets(1, 2, 10),
-		Help: "When an identity is ready for its next registration: the time until registration closes (ontime), " +
+	m.window = metric.HistogramVec(r, prefix+"publish_window_seconds",
+		"When an identity is ready for its next registration: the time until registration closes (ontime), "+
 			"and the time by which the identity has missed the round of this epoch (late).",
-	}, []string{"condition"})
+		prometheus.ExponentialBuckets(1, 2, 10), "condition")
 	m.window.WithLabelValues(onTime)
 	m.window.WithLabelValues(tooLate)
-	m.post = prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: prefix + "post_duration",
-		Help: "Nanoseconds from the request for the last PoST proof of any identity until its result.",
-	})
-	m.pow = prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: prefix + "poet_pow_duration", Help: "Nanoseconds of the last proof of work for a registration at a PoET.",
-	}, func() float64 { return float64(m.s.deps.PoETs.LastPow()) })
+	m.post = metric.Gauge(r, prefix+"post_duration",
+		"Nanoseconds from the request for the last PoST proof of any identity until its result.")
+	metric.GaugeFunc(r, prefix+"poet_pow_duration",
+		"Nanoseconds of the last proof of work for a registration at a PoET.",
+		func() float64 { return float64(m.s.deps.PoETs.LastPow()) })
 }
 
 // observeWindow records the margin of an identity that has made the plan for its next ATX.
@@ -109,20 +100,6 @@ func (m *metrics) observeWindow(c atx.Calendar, plan atx.Plan, now time.Time) {
 		m.window.WithLabelValues(tooLate).Observe(now.Sub(c.RoundStart(plan.Publish - 1)).Seconds())
 	}
 	m.window.WithLabelValues(onTime).Observe(c.RoundStart(plan.Publish).Sub(now).Seconds())
-}
-
-func (m *metrics) register(r prometheus.Registerer) error {
-	if r == nil {
-		return nil
-	}
-	for _, c := range []prometheus.Collector{
-		m, m.published, m.requests, m.failures, m.restarts, m.searches, m.window, m.post, m.pow,
-	} {
-		if err := r.Register(c); err != nil {
-			return fmt.Errorf("smeshing metrics: %w", err)
-		}
-	}
-	return nil
 }
 
 func (m *metrics) countRequest(operation string, err error) {

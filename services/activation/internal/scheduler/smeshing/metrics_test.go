@@ -33,8 +33,7 @@ func gathered(t *testing.T, r *prometheus.Registry) map[string]float64 {
 func TestMetrics_OfAnEpoch(t *testing.T) {
 	p := newSite(t, testNetwork(), 2, 300)
 	w := p.start(t, newDB(t), nil, nil)
-	registry := prometheus.NewPedanticRegistry()
-	require.NoError(t, w.metrics.register(registry))
+	registry := w.deps.Registry.(*prometheus.Registry)
 	w.drive(t, func() bool { return w.published(t) == 4 })
 	const prefix = "smeshery_activation_"
 	now := gathered(t, registry)
@@ -63,7 +62,7 @@ func TestMetrics_PublishWindow(t *testing.T) {
 		{30, 10*day - time.Hour, time.Hour, 0},
 		{30, 11 * day, 13 * day, day},
 	} {
-		m, registry := newMetrics(nil), prometheus.NewPedanticRegistry()
+		m, registry := newMetrics(nil, nil), prometheus.NewPedanticRegistry()
 		registry.MustRegister(m.window)
 		now := c.EpochStart(30).Add(expected.into)
 		m.observeWindow(c, c.PlanChallenge(now, &expected.previous), now)

@@ -111,8 +111,7 @@ func TestRegister_PermanentErrorOfPostgres(t *testing.T) {
 		"ALTER TABLE activation.registrations ADD CHECK (1 / (poet <> '%s')::int = 1)", other))
 	require.NoError(t, err)
 	w := p.start(t, storetest.Open(t, url, schema.Name), nil, nil)
-	registry := prometheus.NewPedanticRegistry()
-	require.NoError(t, w.metrics.register(registry))
+	registry := w.deps.Registry.(*prometheus.Registry)
 	w.requireRegistered(t, func() bool {
 		return gathered(t, registry)["smeshery_activation_poet_failing_identities "+other+" request failed"] == 2
 	})

@@ -105,9 +105,9 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	s.SetCoinbase(cfg.Coinbase)
 	s.SetDataOptions(contract.DataOptions{})
 	s.running.Store(true)
-	s.metrics = newMetrics(s)
+	s.metrics = newMetrics(deps.Registry, s)
 	s.supervisor = actor.Supervisor{Log: deps.Log, Restarts: s.metrics.restarts}
-	return s, s.metrics.register(deps.Registry)
+	return s, nil
 }
 
 func (s *Smesher) batchATXs(

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
@@ -117,8 +118,7 @@ func (p *site) newGuard(t testing.TB, db *store.DB, terms guard.Terms) *guard.Gu
 	if p.homes[db] == "" {
 		p.homes[db] = t.TempDir()
 	}
-	metrics, err := guardmetrics.New(nil)
-	require.NoError(t, err)
+	metrics := guardmetrics.New(nil)
 	g := guard.New(guard.Config{Network: p.network, Keys: p.homes[db]},
 		guard.Deps{DB: db, Terms: terms, Log: slog.New(slog.DiscardHandler), Metrics: metrics, Now: p.clock.Now})
 	g.Add(p.keys...)
@@ -144,8 +144,7 @@ func (p *site) startWith(
 	t testing.TB, db *store.DB, provider PostProvider, change func(*Config), hook func(string) error,
 ) *process {
 	t.Helper()
-	metrics, err := guardmetrics.New(nil)
-	require.NoError(t, err)
+	metrics := guardmetrics.New(nil)
 	leases, err := lease.New(db, lease.Config{
 		Process: lease.Process{Replica: "test", ExclusiveID: "one", LeaseTTL: time.Hour},
 	}, nil)
@@ -207,6 +206,7 @@ func (p *site) startWith(
 		DB: db, PostProvider: provider, PostVerifier: verify, Intake: in, PoETs: servers, Sign: g.Sign,
 		Held: g.Terms, Clock: p.clock.Clock(), Log: log, NotifyOutbox: func() {},
 		Synced:       func() bool { return !p.behind.Load() },
+		Registry:     prometheus.NewPedanticRegistry(),
 		ClockDoubted: p.doubted.Load,
 		Listed:       func() bool { return !p.behind.Load() && !p.unlisted.Load() },
 	})

@@ -2,11 +2,11 @@ package tasks
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -24,50 +24,30 @@ type metrics struct {
 	larger prometheus.Gauge
 }
 
-func newMetrics(registry prometheus.Registerer) (*metrics, error) {
+func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
-		ended: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "smeshery_activation_tasks_total",
-			Help: "Events of tasks: taken, done, failed, retry, invalid (its result), lost (its worker), late.",
-		}, []string{"kind", "event"}),
-		open: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "smeshery_activation_tasks_open", Help: "Tasks that are waiting or running.",
-		}, []string{"kind", "state"}),
-		age: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "smeshery_activation_tasks_oldest_seconds",
-			Help: "Age of the oldest task that is waiting or running.",
-		}, []string{"kind", "state"}),
-		done: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "smeshery_activation_tasks_done_units",
-			Help: "Progress of open tasks, in labels or in bytes to read for proofs.",
-		}, []string{"kind"}),
-		total: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "smeshery_activation_tasks_total_units",
-			Help: "Size of open tasks that have started, in the same units.",
-		}, []string{"kind"}),
-		lost: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "smeshery_activation_post_data_unavailable",
-			Help: "Identities whose PoST data is missing or damaged.",
-		}),
-		larger: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "smeshery_activation_post_data_other_size",
-			Help: "Identities whose PoST data is larger than requested or smaller than before, and waits for a choice.",
-		}),
+		ended: metric.CounterVec(r, "smeshery_activation_tasks_total",
+			"Events of tasks: taken, done, failed, retry, invalid (its result), lost (its worker), late.",
+			"kind", "event"),
+		open: metric.GaugeVec(r, "smeshery_activation_tasks_open", "Tasks that are waiting or running.",
+			"kind", "state"),
+		age: metric.GaugeVec(r, "smeshery_activation_tasks_oldest_seconds",
+			"Age of the oldest task that is waiting or running.", "kind", "state"),
+		done: metric.GaugeVec(r, "smeshery_activation_tasks_done_units",
+			"Progress of open tasks, in labels or in bytes to read for proofs.", "kind"),
+		total: metric.GaugeVec(r, "smeshery_activation_tasks_total_units",
+			"Size of open tasks that have started, in the same units.", "kind"),
+		lost: metric.Gauge(r, "smeshery_activation_post_data_unavailable",
+			"Identities whose PoST data is missing or damaged."),
+		larger: metric.Gauge(r, "smeshery_activation_post_data_other_size",
+			"Identities whose PoST data is larger than requested or smaller than before, and waits for a choice."),
 	}
 	for _, kind := range contract.TaskKinds() {
 		for _, event := range []string{"taken", "done", "failed", "retry", eventInvalid, "lost", "late"} {
 			m.ended.WithLabelValues(kind.String(), event)
 		}
 	}
-	if registry == nil {
-		return m, nil
-	}
-	for _, c := range []prometheus.Collector{m.ended, m.open, m.age, m.done, m.total, m.lost, m.larger} {
-		if err := registry.Register(c); err != nil {
-			return nil, fmt.Errorf("task metrics: %w", err)
-		}
-	}
-	return m, nil
+	return m
 }
 
 // count updates the gauges of the queue.

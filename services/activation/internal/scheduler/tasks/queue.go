@@ -85,10 +85,7 @@ func New(
 	db *store.DB, conn *bus.Conn, verifier Verifier, cfg Config, log *slog.Logger, registry prometheus.Registerer,
 ) (*Queue, error) {
 	cfg.setDefaults()
-	m, err := newMetrics(registry)
-	if err != nil {
-		return nil, err
-	}
+	m := newMetrics(registry)
 	return &Queue{db: db, bus: conn, log: log, cfg: cfg, metrics: m, waiters: newWaiters(), verifier: verifier}, nil
 }
 

@@ -65,8 +65,7 @@ func newChain(identities int) *chain {
 }
 
 func (c *chain) intake(t testing.TB, database *store.DB, verifier PostVerifier) *Intake {
-	metrics, err := metrics.New(nil)
-	require.NoError(t, err)
+	metrics := metrics.New(nil)
 	return New(database, Config{
 		Rules:        &atx.Rules{Params: c.params, Verifier: signing.NewVerifier(c.prefix)},
 		PostVerifier: verifier, Metrics: metrics, IsLocal: func(wire.NodeID) bool { return false },

@@ -75,8 +75,7 @@ const (
 )
 
 func (c *handlerCase) intake(t testing.TB, database *store.DB, tickSize uint64) *Intake {
-	metrics, err := metrics.New(nil)
-	require.NoError(t, err)
+	metrics := metrics.New(nil)
 	return New(database, Config{
 		Rules: &atx.Rules{
 			Verifier: signing.NewVerifier(c.Prefix),

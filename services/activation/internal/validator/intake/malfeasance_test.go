@@ -41,8 +41,7 @@ func TestMalfeasance_Vectors(t *testing.T) {
 	}
 	url := storetest.URL(t, schema)
 	database, admin := storetest.Open(t, url, "activation"), storetest.Open(t, url, "")
-	metrics, err := metrics.New(nil)
-	require.NoError(t, err)
+	metrics := metrics.New(nil)
 	vectors.Run(t, "activation/malfeasance_v1", func(t *testing.T, c proofCase) {
 		if c.FromSelf {
 			return // proofs of this node are not validated here; pkg/malfeasance runs these cases
