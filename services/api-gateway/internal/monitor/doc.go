@@ -9,7 +9,8 @@
 //	inventory  steps, tasks, disks, forecast          1 s, and 1 s more for 1,000 identities
 //	earnings   eligibilities, rewards, income         2 s, and 6 s more for 1,000 identities
 //
-// Without an open page or a stream the intervals are up to ten times as long. Actions read all parts
+// Without an open page or a stream the intervals are up to ten times as long, and those of a small node
+// grow to 30 s while no problem waits for its delay (ADR 0076). Actions read all parts
 // at once. So do unary calls over gRPC, with up to 32 identities. With more they use the last snapshot, as pages do,
 // unless an action has ended since.
 //

@@ -26,7 +26,7 @@
 //     a large set is arriving.
 //   - A peer that does not have an object is asked for it once.
 //   - A peer has at most one open request of a protocol that go-spacemesh serves once a second.
-//   - Received bytes count against Config.Memory until their owner has validated them. A response above it is dropped
+//   - Received bytes count against maxMemory until their owner has validated them. A response above it is dropped
 //     and requested again later. Its objects fail only if it cannot fit beside those that wait for dependencies.
 //   - No object waits for the place of another, so that objects which depend on each other cannot block.
 //   - A peer is blamed only for what it sent itself, and only one peer is blamed for the same object.
