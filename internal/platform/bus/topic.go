@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -110,8 +111,7 @@ var ErrPoison = errors.New("message can never be handled")
 type ConsumerConfig struct {
 	// Durable is the consumer's name. Replicas with the same name share the messages.
 	Durable string
-	// Subject filters a topic with wildcards; optional.
-	Subject string
+	subject string
 	// AckWait is the time after which a message without an acknowledgement is redelivered; 0
 	// is 30 s.
 	AckWait time.Duration
@@ -138,7 +138,7 @@ func Consume[M any](
 	for ctx.Err() == nil {
 		if err == nil {
 			if err = c.pull(ctx, consumer, o, deliver(c, t, h)); err != nil {
-				c.log.Log(ctx, lossLevel(err), "consumer lost", telemetry.KeySubject, o.Subject, telemetry.KeyErr, err)
+				c.log.Log(ctx, lossLevel(err), "consumer lost", telemetry.KeySubject, o.subject, telemetry.KeyErr, err)
 			}
 		}
 		_ = actor.Sleep(ctx, followRetry)
@@ -189,25 +189,15 @@ func (c *Conn) consumer(ctx context.Context, subject, stream string, o *Consumer
 	if err := c.reads(stream); err != nil {
 		return nil, err
 	}
-	if o.Subject == "" {
-		o.Subject = subject
-	}
-	if o.AckWait <= 0 {
-		o.AckWait = 30 * time.Second
-	}
-	if o.MaxAckPending <= 0 {
-		o.MaxAckPending = 256
-	}
-	if o.RedeliveryDelay <= 0 {
-		o.RedeliveryDelay = time.Second
-	}
+	o.subject, o.MaxAckPending = subject, cmp.Or(o.MaxAckPending, 256)
+	o.AckWait, o.RedeliveryDelay = cmp.Or(o.AckWait, 30*time.Second), cmp.Or(o.RedeliveryDelay, time.Second)
 	o.Workers = max(1, o.Workers)
 	consumer, err := c.js.CreateOrUpdateConsumer(ctx, stream, jetstream.ConsumerConfig{
 		Durable:       o.Durable,
 		AckPolicy:     jetstream.AckExplicitPolicy,
 		AckWait:       o.AckWait,
 		MaxAckPending: o.MaxAckPending,
-		FilterSubject: o.Subject,
+		FilterSubject: o.subject,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("consume %s: %w", subject, leaderless(err))
@@ -222,7 +212,7 @@ func (c *Conn) pull(
 ) error {
 	iter, err := consumer.Messages(jetstream.PullMaxMessages(o.MaxAckPending), c.heartbeat())
 	if err != nil {
-		return fmt.Errorf("consume %s: %w", o.Subject, err)
+		return fmt.Errorf("consume %s: %w", o.subject, err)
 	}
 	workers, ctx := actor.NewGroup(ctx)
 	defer workers.Join()
@@ -236,7 +226,7 @@ func (c *Conn) pull(
 			if ctx.Err() != nil {
 				return nil
 			}
-			return fmt.Errorf("consume %s: %w", o.Subject, err)
+			return fmt.Errorf("consume %s: %w", o.subject, err)
 		}
 		workers.Spawn(func() {
 			if ctx.Err() == nil { // otherwise it is redelivered
@@ -269,5 +259,5 @@ func (c *Conn) settleDelivery(
 		c.log.Warn("acknowledging a message failed; it will be redelivered", telemetry.KeySubject, m.Subject(),
 			telemetry.KeyErr, err)
 	}
-	c.metrics.handled(o.Subject, code, time.Since(started))
+	c.metrics.handled(o.subject, code, time.Since(started))
 }

@@ -33,8 +33,6 @@ type Config struct {
 	Replicated bool
 	// MaxConns is the maximum size of the pool; 0 is 8.
 	MaxConns int
-	// ConnectTimeout is for one attempt to connect; 0 is 5 s.
-	ConnectTimeout time.Duration
 	// Registry is for metrics; optional.
 	Registry prometheus.Registerer
 	// Service is in the names of the metrics; the default is Schema.
@@ -64,14 +62,8 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	if err != nil {
 		return nil, fmt.Errorf("database url: %w", err)
 	}
-	pc.MaxConns = 8
-	if cfg.MaxConns > 0 {
-		pc.MaxConns = int32(cfg.MaxConns)
-	}
+	pc.MaxConns = int32(cmp.Or(cfg.MaxConns, 8))
 	pc.ConnConfig.ConnectTimeout = 5 * time.Second
-	if cfg.ConnectTimeout > 0 {
-		pc.ConnConfig.ConnectTimeout = cfg.ConnectTimeout
-	}
 	sockets := newSockets()
 	pc.BeforeConnect, pc.ShouldPing = sockets.beforeConnect, shouldPing
 	pc.AfterConnect = newSession(cfg.settings(role)).start

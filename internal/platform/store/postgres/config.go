@@ -14,8 +14,6 @@ type Config struct {
 	Dir string
 	// BinDir has postgres and initdb; by default they are searched for.
 	BinDir string
-	// User is the system user of the server if this process runs as root.
-	User string
 	// Database is created if it does not exist; default "smeshery".
 	Database string
 	// Settings override parameters of the server.

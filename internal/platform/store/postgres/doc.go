@@ -11,7 +11,7 @@
 //	log       the output of the server, rotated by size (package logfile)
 //
 // PostgreSQL does not run as root. A root process runs it as another user: the owner of data/
-// if it exists, otherwise Config.User, "postgres" or "nobody". If that user has no access to the
+// if it exists, otherwise "postgres" or "nobody". If that user has no access to the
 // path of Dir, such as below /root, it receives the directory as an open file. If the path of
 // the socket is too long for the system, it is in a private directory below /tmp.
 //

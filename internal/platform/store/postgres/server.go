@@ -80,7 +80,7 @@ func open(cfg Config) (*Server, error) {
 	if err := os.MkdirAll(cfg.Dir, 0o711); err != nil {
 		return nil, fmt.Errorf("postgres directory: %w", err)
 	}
-	if s.runner, err = chooseRunner(s.cfg, s.layout.data); err != nil {
+	if s.runner, err = chooseRunner(s.layout.data); err != nil {
 		return nil, err
 	}
 	s.lock, err = lockDir(s.layout.lock)

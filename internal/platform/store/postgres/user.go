@@ -18,7 +18,7 @@ type runner struct {
 }
 
 // chooseRunner returns an unprivileged user if this process runs as root.
-func chooseRunner(cfg Config, dataDir string) (runner, error) {
+func chooseRunner(dataDir string) (runner, error) {
 	if os.Geteuid() != 0 {
 		return runner{}, nil
 	}
@@ -28,9 +28,6 @@ func chooseRunner(cfg Config, dataDir string) (runner, error) {
 		}
 	}
 	names := []string{"postgres", "nobody"}
-	if cfg.User != "" {
-		names = []string{cfg.User}
-	}
 	for _, name := range names {
 		u, err := user.Lookup(name)
 		if err != nil {

@@ -95,7 +95,7 @@ func (w *world) notify(state contract.WebhookState) {
 
 // start starts a gateway, out of step with the earlier ones.
 func (w *world) start() (s *Sender, stop func()) {
-	s := New(w.cfg, Deps{
+	s = New(w.cfg, Deps{
 		Snapshot: w.snapshot, Notify: w.notify, Now: time.Now, Transport: w,
 		Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry(),
 	})

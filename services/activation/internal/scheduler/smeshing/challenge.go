@@ -140,7 +140,7 @@ func (w *worker) waitWindow(ctx context.Context, plan *atx.Plan) error {
 	defer group.Stop()
 	group.Go(func() error {
 		select {
-		case <-w.replan:
+		case <-w.replan.C():
 			return errReplan
 		case <-certifying.Done():
 			return nil

@@ -33,10 +33,10 @@ type Config struct {
 	// units. Others wait for their post-services.
 	InitKeys keyfile.Patterns
 	Units    uint32
-	// RetryInterval is the pause after all PoETs failed; default 25 s.
+	// RetryInterval is the pause after all PoETs failed.
 	RetryInterval time.Duration
 	// Reconcile is how often workers are compared with leases without a Notify, since the end of a
-	// trust window causes none, and how often changes of schedules are read; default 100 ms.
+	// trust window causes none, and how often changes of schedules are read.
 	Reconcile time.Duration
 	// Keys is the directory of the keys. It retains the progress that a restored database may lack.
 	Keys string
@@ -73,18 +73,6 @@ type Deps struct {
 	// ClockDoubted reports whether the clock may be wrong; nil is never. A PoET accepts one challenge for each round,
 	// so none is built then.
 	ClockDoubted func() bool
-}
-
-func (c *Config) setDefaults() {
-	if c.Reconcile <= 0 {
-		c.Reconcile = 100 * time.Millisecond
-	}
-	if c.RetryInterval <= 0 {
-		c.RetryInterval = 25 * time.Second
-	}
-	if c.Units == 0 {
-		c.Units = c.Network.Post.MinNumUnits
-	}
 }
 
 func (d *Deps) check() error {

@@ -35,20 +35,15 @@ func (s *Smesher) notifyChanged(ids []wire.NodeID) {
 	defer s.mu.Unlock()
 	for _, id := range ids {
 		if r, ok := s.workers[id]; ok {
-			notify(r.changed)
+			r.changed.Notify()
 		}
 	}
 }
 
 // watchSchedule backs up each change at once, because the worker may be busy for days, until ctx ends.
-func (w *worker) watchSchedule(ctx context.Context, changed <-chan struct{}) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-changed:
-		}
-		notify(w.replan)
+func (w *worker) watchSchedule(ctx context.Context, changed *actor.Signal) {
+	for changed.Sleep(ctx, actor.Never) == nil {
+		w.replan.Notify()
 		if _, err := w.scheduleState(ctx); err != nil && ctx.Err() == nil {
 			w.log.Warn("backing up schedule of identity failed", "err", err) // its next attempt does it
 		}

@@ -1,6 +1,7 @@
 package smeshing
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -49,8 +50,8 @@ type Smesher struct {
 	coinbase atomic.Pointer[wire.Address]
 	options  atomic.Pointer[contract.DataOptions]
 	running  atomic.Bool
-	waiting  atomic.Bool   // the supervised identity waits for its operator
-	updates  chan struct{} // wakes Run
+	waiting  atomic.Bool  // the supervised identity waits for its operator
+	updates  actor.Signal // wakes Run
 
 	// supervisor restarts a worker that panics.
 	supervisor actor.Supervisor
@@ -70,7 +71,7 @@ type handle struct {
 	done     chan struct{}
 	position *atomic.Pointer[position]
 	// changed is notified when the row of the identity's schedule has changed.
-	changed chan struct{}
+	changed actor.Signal
 	// cancelled is guarded by Smesher.mu.
 	cancelled bool
 }
@@ -85,11 +86,11 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	if err := deps.check(); err != nil {
 		return nil, err
 	}
-	cfg.setDefaults()
+	cfg.Units = cmp.Or(cfg.Units, cfg.Network.Post.MinNumUnits)
 	s := &Smesher{
 		cfg: cfg, deps: deps, calendar: atx.CalendarOf(&cfg.Network), prefix: cfg.Network.Genesis.ID(),
-		workers: make(map[wire.NodeID]*handle), updates: make(chan struct{}, 1),
-		turns: semaphore.NewWeighted(32), files: semaphore.NewWeighted(64),
+		workers: make(map[wire.NodeID]*handle),
+		turns:   semaphore.NewWeighted(32), files: semaphore.NewWeighted(64),
 		step: func(string) error { return nil },
 	}
 	s.signing = batcher.New(1<<12, deps.Sign)
@@ -161,14 +162,7 @@ func (s *Smesher) SetSmeshing(on bool) {
 }
 
 // Notify makes Run compare workers with leases. It never blocks.
-func (s *Smesher) Notify() { notify(s.updates) }
-
-func notify(updates chan<- struct{}) {
-	select {
-	case updates <- struct{}{}:
-	default:
-	}
-}
+func (s *Smesher) Notify() { s.updates.Notify() }
 
 // Stop stops all workers, waits for them and returns their identities.
 func (s *Smesher) Stop() []wire.NodeID {
@@ -185,27 +179,21 @@ const reconcilePause, reconcilePauseEach = 100 * time.Millisecond, 100 * time.Mi
 
 // Run runs workers until ctx ends, and returns when all have stopped. It is called once.
 func (s *Smesher) Run(ctx context.Context) error {
-	tick := time.NewTicker(s.cfg.Reconcile)
-	defer tick.Stop()
 	defer s.endAll()
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	group.Spawn(func() { s.watchSchedules(ctx) })
-	for last := s.deps.Clock.Now(); ; {
+	last := s.deps.Clock.Now()
+	for range s.updates.Every(ctx, s.cfg.Reconcile) {
 		now := s.deps.Clock.Now()
 		if now.UnixNano() < last.Add(-time.Second).UnixNano() { // by the wall clock
 			s.cancel(slices.Collect(maps.Keys(s.deps.Held()))) // they wait for times that have become distant
 		}
 		last = now
 		held := s.reconcile(ctx)
-		_ = actor.Sleep(ctx, max(reconcilePause, time.Duration(held)*reconcilePauseEach)) // select checks ctx
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		case <-s.updates:
-		}
+		_ = actor.Sleep(ctx, max(reconcilePause, time.Duration(held)*reconcilePauseEach)) // the loop checks ctx
 	}
+	return nil
 }
 
 // reconcile starts and stops workers according to leases, and returns how many are held.
@@ -239,7 +227,6 @@ func (s *Smesher) reconcile(ctx context.Context) int {
 		workerCtx, cancel := context.WithCancel(ctx)
 		r := &handle{
 			term: term, cancel: cancel, done: make(chan struct{}), position: new(atomic.Pointer[position]),
-			changed: make(chan struct{}, 1),
 		}
 		s.workers[id] = r
 		s.goroutines.Spawn(func() {
@@ -247,7 +234,7 @@ func (s *Smesher) reconcile(ctx context.Context) int {
 			defer close(r.done)
 			defer cancel()
 			s.supervisor.Supervise(workerCtx, "identity/"+id.String(), func(ctx context.Context) error {
-				s.newWorker(id, term, r.position).run(ctx, r.changed)
+				s.newWorker(id, term, r.position).run(ctx, &r.changed)
 				return nil
 			})
 		})

@@ -17,7 +17,7 @@ import (
 
 // An operator stops smeshing while leases are being read: no worker may start after that.
 func TestSmesher_StartsNoWorkerAfterStop(t *testing.T) {
-	s := &Smesher{workers: make(map[wire.NodeID]*handle), updates: make(chan struct{}, 1)}
+	s := &Smesher{workers: make(map[wire.NodeID]*handle)}
 	s.deps.Log = slog.New(slog.DiscardHandler)
 	s.deps.Held = func() map[wire.NodeID]lease.Term {
 		require.Empty(t, s.Stop())
@@ -31,7 +31,7 @@ func TestSmesher_StartsNoWorkerAfterStop(t *testing.T) {
 // An operator's setting for the supervised identity does not affect the others.
 func TestSmesher_SupervisesLocalKeyOnly(t *testing.T) {
 	local, other := wire.NodeID{1}, wire.NodeID{2}
-	s := &Smesher{updates: make(chan struct{}, 1)}
+	s := new(Smesher)
 	s.deps.Name = func(id wire.NodeID) string {
 		return map[wire.NodeID]string{local: keyfile.LocalName, other: "a.key"}[id]
 	}

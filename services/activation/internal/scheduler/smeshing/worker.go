@@ -41,7 +41,7 @@ type worker struct {
 	backup *backupFile
 	status *reporter
 	// replan is notified when the next schedule may have become another one.
-	replan chan struct{}
+	replan actor.Signal
 }
 
 func (s *Smesher) newWorker(id wire.NodeID, term lease.Term, at *atomic.Pointer[position]) *worker {
@@ -50,14 +50,14 @@ func (s *Smesher) newWorker(id wire.NodeID, term lease.Term, at *atomic.Pointer[
 	}
 	w := &worker{
 		identity: i, stored: &progressStore{i}, backup: &backupFile{identity: i},
-		status: &reporter{identity: i, position: at}, replan: make(chan struct{}, 1),
+		status: &reporter{identity: i, position: at},
 	}
 	w.follow(s.cfg.Schedules.Next(new(schedule.State)))
 	return w
 }
 
 // run publishes ATXs until ctx ends or the lease is lost.
-func (w *worker) run(ctx context.Context, changed <-chan struct{}) {
+func (w *worker) run(ctx context.Context, changed *actor.Signal) {
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	group.Spawn(func() { w.watchSchedule(ctx, changed) })

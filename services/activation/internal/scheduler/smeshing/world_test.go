@@ -1,6 +1,7 @@
 package smeshing
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -202,6 +203,8 @@ func (p *site) startWith(
 		Downloaded: func(a, r string, l uint64) { w.Downloaded(a, r, l) },
 	})
 	require.NoError(t, err)
+	cfg.Reconcile = cmp.Or(cfg.Reconcile, 100*time.Millisecond)
+	cfg.RetryInterval = cmp.Or(cfg.RetryInterval, 25*time.Second)
 	w.Smesher, err = New(cfg, Deps{
 		DB: db, PostProvider: provider, PostVerifier: verify, Intake: in, PoETs: servers, Sign: g.Sign,
 		Held: g.Terms, Clock: p.clock.Clock(), Log: log, NotifyOutbox: func() {},
