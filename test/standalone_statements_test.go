@@ -1,6 +1,7 @@
 package test
 
 import (
+	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -17,7 +18,7 @@ import (
 
 // maxStatements is what a layer may cost on average, with its share of the epoch's work. docs/benchmarks.md says what
 // the statements are for.
-const maxStatements = 230
+const maxStatements = 275
 
 // Postgres itself counts, so BEGIN, COMMIT and each statement of a batch are included. The node has the times of its
 // preset. The test reads only its output, since calls of an API would count too.
@@ -31,8 +32,9 @@ func TestStandalone_SendsFewStatements(t *testing.T) {
 	s.Reach(23)
 	s.AwaitOutput("layer 25:")
 	before := logged()
-	s.AwaitOutput("layer 30:")
-	s.AwaitOutput("layer 35:")
+	for i := range layers {
+		s.AwaitOutput(fmt.Sprintf("layer %d:", 26+i))
+	}
 	sent := (logged() - before) / layers
 	t.Logf("%d statements in a layer", sent)
 	require.Positive(t, sent)

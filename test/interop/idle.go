@@ -9,7 +9,8 @@ import (
 )
 
 // LongLayers is the configuration of a fastnet with mainnet's times within a layer. Its epochs have only two layers,
-// since no block is made in the first two epochs. Its PoET works for one minute of each.
+// since no block is made in the first two epochs. Its PoET works for one minute of each. As in fastnet, both
+// programs list the ATXs of their peers each second.
 const LongLayers = `{
   "main": {"layer-duration": "5m", "layers-per-epoch": 2, "regossip-atx-interval": "2h"},
   "hare3": {"preround-delay": "25s", "round-duration": "12s"},

@@ -41,6 +41,7 @@ var testedRetention = map[string][]string{
 
 // untimedRetention is by the reason why the duration of layers and epochs does not matter.
 var untimedRetention = map[string][]string{
+	"a lease expires, but its row is never deleted": {"internal/platform/lease:DefaultTTL"},
 	"It counts epochs or layers, by the protocol or by a setting.": {
 		"pkg/atx/atxcache:Evict", "pkg/beacon:evict", "pkg/tortoise:evict", "services/consensus/internal/engine:evict",
 		"services/activation:prune", "services/activation/internal/db:PruneBodies",
@@ -51,7 +52,7 @@ var untimedRetention = map[string][]string{
 	"It is a cache, and the value is read or computed again.": {
 		"internal/engine/postdata:evict",
 		"internal/engine/postdata:choiceTTL", "internal/platform/bus:streamsTTL",
-		"internal/domain/read/pagecache:evict", "internal/platform/store:serverTTL",
+		"internal/platform/store:serverTTL",
 		"internal/platform/store:sizesTTL", "services/activation/internal/scheduler/poets:errorTTL",
 		"services/api-gateway/internal/monitor:settledTTL",
 	},
@@ -73,7 +74,7 @@ var untimedRetention = map[string][]string{
 	},
 	"It is about connections, requests or sessions, which a client repeats.": {
 		"internal/platform/connlimit:evict", "internal/platform/connlimit:evictLargest",
-		"internal/platform/connlimit:prune", "pkg/peer/catchup:Purge", "services/gossip/p2p:Prune",
+		"pkg/peer/catchup:Purge", "services/gossip/p2p:Prune",
 		"services/gossip/p2p:expire", "services/api-gateway/internal/console:sessionTTL",
 	},
 }

@@ -134,8 +134,9 @@ func TestMetrics(t *testing.T) {
 			return slices.Contains(samples(t, registry), metricPrefix+want)
 		}, patience, tick, want)
 	}
-	_, err = Listen(localConfig(t), Deps{Registry: registry})
-	require.ErrorContains(t, err, "duplicate")
+	require.PanicsWithError(t, "duplicate metrics collector registration attempted", func() {
+		_, _ = Listen(localConfig(t), Deps{Registry: registry})
+	})
 }
 
 // The metrics of TCP are those of libp2p, for all hosts of the process.

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/test/interop"
 )
 
@@ -62,7 +63,7 @@ func runInterop(ctx context.Context, dir, smeshery, goSpacemesh string, epochs i
 	}
 	if long {
 		minutes, run, o.Config = 41, interop.Measure, filepath.Join(dir, "long-layers.json")
-		err := errors.Join(os.MkdirAll(dir, 0o711), os.WriteFile(o.Config, []byte(interop.LongLayers), 0o600))
+		err := errors.Join(os.MkdirAll(dir, 0o711), atomicfile.Replace(o.Config, []byte(interop.LongLayers), 0o600))
 		if err != nil {
 			return err
 		}
