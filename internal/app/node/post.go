@@ -41,7 +41,7 @@ func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
 	pow := cfg.pow()
 	pow.Log = cfg.Log
 	// Longer than the epochs of test networks: all their nodes would fill RandomX's cache at once, during hare.
-	idle := max(3*time.Minute, 3*cfg.Network.LayerDuration)
+	const idle = 3 * time.Minute
 	return randomx.NewLazy(pow, idle), postdata.NewScheduler(pow.Solvers)
 }
 

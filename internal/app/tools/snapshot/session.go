@@ -46,7 +46,8 @@ func connect(ctx context.Context, url string, progress Progress) (*session, erro
 	}
 	s := &session{Conn: conn, url: url, progress: progress, batchBytes: batchBytes}
 	err = bulk.Configure(ctx, conn)
-	for locked := false; err == nil; err = actor.Sleep(ctx, 200*time.Millisecond) {
+	for ; err == nil; err = actor.Sleep(ctx, 200*time.Millisecond) {
+		var locked bool
 		if locked, err = store.Query[bool](ctx, conn, statement("lock")).One(); err != nil {
 			break
 		}

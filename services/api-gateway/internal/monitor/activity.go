@@ -63,9 +63,15 @@ func (a activity) waitsFor(t *activation.Task) string {
 			return forTurn
 		}
 	case d != nil && d.Error == "" && a.running[scope{worker: a.onDevice(t, 0).worker}]:
-		if !slices.ContainsFunc(a.v.facts.workers, func(w activation.Worker) bool {
-			return w.Name == d.row.Worker && slices.Contains(w.Idle, t.Kind)
-		}) {
+		var idle []contract.TaskKind
+		for i := range a.v.facts.workers {
+			if w := &a.v.facts.workers[i]; w.Name == d.row.Worker {
+				idle = w.Idle
+			}
+		}
+		// Release 0.1.0 reports none, and takes the proofs of all its disks at once.
+		neglected := len(idle) == 0 && t.Kind == contract.PostProve && !a.running[a.onDevice(t, t.Kind)]
+		if !neglected && !slices.Contains(idle, t.Kind) {
 			return forTurn
 		}
 	}

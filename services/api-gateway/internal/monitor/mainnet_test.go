@@ -200,3 +200,13 @@ func TestMainnet_AWorkerReportsWhyATaskWaits(t *testing.T) {
 	require.Equal(t, forWorker, v.task(check).WaitsFor)
 	require.Equal(t, "PostCheck", v.found(problems.TaskWithoutWorker).Subject)
 }
+
+// A worker of release 0.1.0 reports no idle kinds.
+func TestMainnet_AnOldWorkerThatInitializesMustTakeProofs(t *testing.T) {
+	f := farmAt(midRound)
+	f.workers[0].Idle = nil
+	proof := *f.addTask(contract.PostProve, f.steps[0].Node, f.now.Add(-time.Hour), false)
+	require.Equal(t, forWorker, newInventory(f.facts).task(&proof).WaitsFor)
+	f.addTask(contract.PostProve, f.steps[1].Node, f.now.Add(-time.Hour), true)
+	require.Equal(t, forTurn, newInventory(f.facts).task(&proof).WaitsFor)
+}

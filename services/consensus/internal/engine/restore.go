@@ -26,7 +26,7 @@ func (e *Engine) restore(ctx context.Context) error {
 		return err
 	}
 	for _, w := range weights {
-		e.Sets.retained(w.Set, w.Weight)
+		e.Sets.weights.Add(w.Set, w.Weight)
 	}
 	e.Oracle = e.newOracle()
 	e.Certificates = newCertificates(e.core, e.Oracle, e.Beacons)

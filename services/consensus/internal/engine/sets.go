@@ -45,7 +45,6 @@ type resolvedPiece struct {
 // ActiveSets stores the active sets of peers, and finds their members and weights in the index.
 type ActiveSets struct {
 	*core
-	weighing sync.Mutex
 	// weights are those of the sets that stored ballots name, also after they were pruned.
 	weights recent[uint64]
 	// A set is acquired before its pieces.
@@ -63,20 +62,6 @@ func newActiveSets(c *core) *ActiveSets {
 		weights: newRecent[uint64](db.MaxSetWeights), resolved: newExclusive[resolved](maxResolved),
 		pieces: newExclusive[resolvedPiece](maxPieces),
 	}
-}
-
-func (s *ActiveSets) weight(hash wire.Hash32) (uint64, bool) {
-	s.weighing.Lock()
-	defer s.weighing.Unlock()
-	weight, ok := s.weights.Peek(hash)
-	return weight, ok
-}
-
-// retained caches the weight of a set that stays in the database.
-func (s *ActiveSets) retained(hash wire.Hash32, weight uint64) {
-	s.weighing.Lock()
-	defer s.weighing.Unlock()
-	s.weights.Add(hash, weight)
 }
 
 // resolve looks up the ATXs of a stored set, up to the first piece of missing ones. The members of

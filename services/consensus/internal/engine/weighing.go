@@ -13,7 +13,7 @@ import (
 // ActiveSetWeight implements proposal.World (spec 06 §7.4). A set may have 256 MB. So it comes after all else that
 // the ballot lacks, and each set of a chain leads to a stored ballot.
 func (c *ballotCase) ActiveSetWeight(b *wire.Ballot) (uint64, error) {
-	if weight, ok := c.engine.Sets.weight(b.EpochData.ActiveSetHash); ok {
+	if weight, ok := c.engine.Sets.weights.Peek(b.EpochData.ActiveSetHash); ok {
 		return weight, nil
 	}
 	switch err := c.Obtain(b); {

@@ -160,7 +160,7 @@ func (w *writer) write(ctx context.Context, batch []*entry) error {
 		return err
 	}
 	for hash, weight := range retained {
-		w.sets.retained(hash, weight)
+		w.sets.weights.Add(hash, weight)
 	}
 	reports := make([]beacons.Report, 0, len(batch))
 	for _, en := range batch {

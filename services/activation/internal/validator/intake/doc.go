@@ -19,6 +19,9 @@
 // verified: rows are loaded and everything is
 // validated again, now under the lock; proofs stay verified.
 //
+// A Pipeline loads the next batches while one is written. Before such a batch is validated, it is loaded again if
+// the rows that were stored meanwhile concern it.
+//
 // An internal error is the outcome's Err with an unknown action, or the error of Handle;
 // then nothing of the failed part is stored.
 package intake
