@@ -25,9 +25,6 @@ type ATX struct {
 // TargetEpoch returns the epoch in which the ATX has weight.
 func (a *ATX) TargetEpoch() wire.EpochID { return a.PublishEpoch + 1 }
 
-// Height returns the tick height of the ATX.
-func (a *ATX) Height() uint64 { return a.BaseHeight + a.Ticks }
-
 // ATXsByID reads ATXs by id, in any order. Unknown ones are omitted.
 func ATXsByID(ctx context.Context, q store.Querier, ids []wire.ATXID) ([]ATX, error) {
 	return store.Query[ATX](ctx, q, statement("atxs_by_id"), ids).All()

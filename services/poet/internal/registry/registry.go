@@ -109,6 +109,11 @@ func (r *Registry) write(ctx context.Context, batch []*entry) {
 	if errors.Is(err, db.ErrClosed) {
 		err = r.reopen(ctx, round)
 	}
+	if err == nil { // before the replies, or the next request could find room in a full round
+		r.mu.Lock()
+		r.members += uint64(fresh)
+		r.mu.Unlock()
+	}
 	for i, e := range batch {
 		switch {
 		case err != nil:
@@ -118,11 +123,6 @@ func (r *Registry) write(ctx context.Context, batch []*entry) {
 		default:
 			e.done <- nil
 		}
-	}
-	if err == nil {
-		r.mu.Lock()
-		r.members += uint64(fresh)
-		r.mu.Unlock()
 	}
 }
 
