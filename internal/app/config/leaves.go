@@ -90,7 +90,8 @@ func addFields(all map[string][]int, path string, index []int, t reflect.Type) {
 }
 
 func (s *Settings) leaves() (out []leaf) {
-	for _, path := range slices.Sorted(maps.Keys(fields())) {
+	asDeclared := func(a, b string) int { return slices.Compare(fields()[a], fields()[b]) }
+	for _, path := range slices.SortedFunc(maps.Keys(fields()), asDeclared) {
 		out = append(out, s.leaf(path))
 	}
 	return out
