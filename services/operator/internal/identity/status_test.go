@@ -17,16 +17,16 @@ func TestDescribe(t *testing.T) {
 	now, initializing := time.Unix(1, 0), string(read.StepInit)
 	progress := node.Progress{Done: 3600_000, Total: 14400_000, PerSecond: 1000, At: now, ETA: now.Add(3 * time.Hour)}
 	for row, expected := range map[node.Identity]api.IdentityStatus{
-		{}:                    {Phase: "Pending"},
-		{State: initializing}: {Phase: "Queued"},
+		{}:                    {State: "pending", Phase: "Pending"},
+		{State: initializing}: {State: "initializing", Phase: "Queued"},
 		{State: initializing, Progress: progress}: {
-			Phase: "Initializing", Initialized: "25%", LabelsPerSecond: 1000, ETA: "3h",
+			State: "initializing", Phase: "Initializing", Initialized: "25%", LabelsPerSecond: 1000, ETA: "3h",
 		},
 		{State: string(read.StepProve), Deadline: now, Complete: true, StorageWorker: "rack", Disk: "a"}: {
-			Phase: "Proving", Initialized: "100%", Deadline: seconds(now), Disk: "rack:a",
+			State: "proving", Phase: "Proving", Initialized: "100%", Deadline: seconds(now), Disk: "rack:a",
 		},
 		{State: string(read.StepHalted), Signing: node.Signing{Text: "halted (copied)"}}: {
-			Phase: "Halted", Signing: "halted (copied)",
+			State: "halted", Phase: "Halted", Signing: "halted (copied)",
 		},
 	} {
 		status := api.IdentityStatus{ETA: "outdated"}
