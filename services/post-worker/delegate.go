@@ -17,9 +17,9 @@ import (
 // gather is how long changes are collected for one request: the nonce groups of a pass arrive one by one.
 const gather = 100 * time.Millisecond
 
-// delegated has k2pow workers solve the proofs of work of a proof. postdata.Prove verifies them. It sends a request
+// clusterPow has k2pow workers solve the proofs of work of a proof. postdata.Prove verifies them. It sends a request
 // when the nonce groups that it waits for have changed, and is notified of each solution.
-type delegated struct {
+type clusterPow struct {
 	s         *Service
 	task      uint64
 	node      wire.NodeID
@@ -33,20 +33,20 @@ type delegated struct {
 // delegates are those of the proofs in progress, by identity. An identity may have proofs of several challenges.
 type delegates struct {
 	mu sync.Mutex
-	of map[wire.NodeID][]*delegated
+	of map[wire.NodeID][]*clusterPow
 }
 
-func (all *delegates) add(d *delegated) (remove func()) {
+func (all *delegates) add(d *clusterPow) (remove func()) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if all.of == nil {
-		all.of = make(map[wire.NodeID][]*delegated)
+		all.of = make(map[wire.NodeID][]*clusterPow)
 	}
 	all.of[d.node] = append(all.of[d.node], d)
 	return func() {
 		all.mu.Lock()
 		defer all.mu.Unlock()
-		all.of[d.node] = slices.DeleteFunc(all.of[d.node], func(other *delegated) bool { return other == d })
+		all.of[d.node] = slices.DeleteFunc(all.of[d.node], func(other *clusterPow) bool { return other == d })
 		if len(all.of[d.node]) == 0 {
 			delete(all.of, d.node)
 		}
@@ -62,8 +62,8 @@ func (all *delegates) deliver(_ context.Context, solution contract.K2PowSolution
 }
 
 // delegate returns the remote solver of a proof, which works until stop is called.
-func (s *Service) delegate(ctx context.Context, t *contract.Task, challenge wire.Hash32) (d *delegated, stop func()) {
-	d = &delegated{
+func (s *Service) delegate(ctx context.Context, t *contract.Task, challenge wire.Hash32) (d *clusterPow, stop func()) {
+	d = &clusterPow{
 		s: s, task: t.ID, node: t.Node, challenge: [8]byte(challenge[:8]),
 		waiting: make(map[uint8]chan uint64),
 	}
@@ -74,7 +74,7 @@ func (s *Service) delegate(ctx context.Context, t *contract.Task, challenge wire
 }
 
 // Solve implements postdata.PowSolver.
-func (d *delegated) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
+func (d *clusterPow) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 	solved := make(chan uint64, 1)
 	d.change(func() { d.waiting[task.Group] = solved })
 	select {
@@ -86,14 +86,14 @@ func (d *delegated) Solve(ctx context.Context, task post.PowTask) (uint64, error
 	}
 }
 
-func (d *delegated) change(f func()) {
+func (d *clusterPow) change(f func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f()
 	d.changed.Notify()
 }
 
-func (d *delegated) deliver(solution contract.K2PowSolution) {
+func (d *clusterPow) deliver(solution contract.K2PowSolution) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if solved, ok := d.waiting[solution.Group]; ok && solution.Challenge == d.challenge {
@@ -104,7 +104,7 @@ func (d *delegated) deliver(solution contract.K2PowSolution) {
 
 // run sends the changes until ctx ends. While groups are open it repeats the request rarely, since a notification may
 // be lost.
-func (d *delegated) run(ctx context.Context) {
+func (d *clusterPow) run(ctx context.Context) {
 	repeat := actor.Never // while the queue has no open group
 	for d.changed.Sleep(ctx, repeat) == nil && actor.Sleep(ctx, gather) == nil {
 		groups := d.groups()
@@ -129,7 +129,7 @@ func (d *delegated) run(ctx context.Context) {
 }
 
 // groups returns the nonce groups that are needed, and includes all changes that were notified.
-func (d *delegated) groups() []uint8 {
+func (d *clusterPow) groups() []uint8 {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	select {

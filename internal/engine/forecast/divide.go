@@ -49,8 +49,8 @@ type Division struct {
 	Identities []Identity
 }
 
-// Divided is the result of Divide.
-type Divided struct {
+// Assignment is the result of Divide.
+type Assignment struct {
 	// Schedules has the index of each identity's schedule.
 	Schedules []int
 	// Margins has for each schedule the time from the disk's last proof, by a safe estimate, until the identities must
@@ -64,7 +64,7 @@ type Divided struct {
 // gap that does not fit, as few identities as possible move, and only to a gap that has room for them. Moves that
 // cost no epoch are made first. The others are made only if the gap would otherwise be missed about one time in six,
 // or more often. Dividing the result again changes nothing. Without schedules, all identities are Unassigned.
-func (m *Model) Divide(d Division) Divided {
+func (m *Model) Divide(d Division) Assignment {
 	d.Identities, d.Rate = slices.Clone(d.Identities), cmp.Or(d.Rate, AssumedReadRate)
 	v := &divider{
 		Division: d, model: m, proof: m.Proof(cmp.Or(d.Nonces, AssumedNonces)), loads: make([]load, len(d.Schedules)),
@@ -73,7 +73,7 @@ func (m *Model) Divide(d Division) Divided {
 	for moved := true; moved; {
 		moved = v.relieve(safeDeviations, false) || v.relieve(1, true)
 	}
-	var out Divided
+	var out Assignment
 	for _, id := range v.Identities {
 		out.Schedules = append(out.Schedules, id.Schedule)
 	}

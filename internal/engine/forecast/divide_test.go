@@ -23,7 +23,7 @@ func disk(schedules []Schedule, counts ...int) Division {
 	return d
 }
 
-func moves(d Division, out Divided) (moved int) {
+func moves(d Division, out Assignment) (moved int) {
 	for i, id := range d.Identities {
 		if id.Schedule != Unassigned && id.Schedule != out.Schedules[i] {
 			moved++

@@ -113,14 +113,14 @@ func devicesOf(engines ...provider.Engine) (devices []provider.Device) {
 
 // serving returns the handler of a real server.
 func serving(ctx context.Context, cards ...provider.Engine) handler {
-	s := &Server{log: discard, turns: newTurns(devicesOf(cards...), discard, nil)}
-	if s.turns.reference != nil {
-		s.turns.reference = func(uint64) (labeler, error) { return cheap{}, nil }
+	s := &Server{log: discard, queue: newDeviceQueue(devicesOf(cards...), discard, nil)}
+	if s.queue.reference != nil {
+		s.queue.reference = func(uint64) (labeler, error) { return cheap{}, nil }
 	}
 	return func(conn net.Conn, client netip.Prefix) {
 		if _ = s.serve(ctx, conn, client); ctx.Err() != nil {
 			_ = conn.Close()
-			s.turns.close()
+			s.queue.close()
 		}
 	}
 }

@@ -37,7 +37,7 @@ type Server struct {
 	tls       *tls.Config
 	certs     mtls.Files
 	log       *slog.Logger
-	turns     *turns
+	queue     *deviceQueue
 	lifecycle telemetry.Lifecycle
 }
 
@@ -46,7 +46,7 @@ func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	if n := len(cfg.Devices); n == 0 || n > maxDevices {
 		return nil, fmt.Errorf("%d devices, expected 1 to %d", n, maxDevices)
 	}
-	s := &Server{log: cfg.Log, turns: newTurns(cfg.Devices, cfg.Log, cfg.Registry)}
+	s := &Server{log: cfg.Log, queue: newDeviceQueue(cfg.Devices, cfg.Log, cfg.Registry)}
 	var err error
 	s.certs = mtls.In(cfg.Certs)
 	if s.tls, err = s.certs.Load(); err != nil {
@@ -70,13 +70,13 @@ func (s *Server) Ready() error {
 	if err := errors.Join(s.lifecycle.Ready(), s.certs.Valid(time.Now())); err != nil {
 		return err
 	}
-	return s.turns.ready()
+	return s.queue.ready()
 }
 
 // Run serves until ctx ends. Then it completes the ranges that it has offered, and closes the devices.
 func (s *Server) Run(ctx context.Context) error {
 	defer s.lifecycle.Advance(telemetry.Stopped)
-	defer s.turns.close()
+	defer s.queue.close()
 	clients, ctx := actor.NewGroup(ctx)
 	defer clients.Stop()
 	s.lifecycle.Advance(telemetry.Serving)
@@ -109,7 +109,7 @@ func (s *Server) accept(ctx context.Context, raw net.Conn) error {
 
 // serve returns why the connection has ended.
 func (s *Server) serve(ctx context.Context, conn net.Conn, client netip.Prefix) error {
-	err := send(conn, reply{kindHello, uint32(len(s.turns.devices))})
+	err := send(conn, reply{kindHello, uint32(len(s.queue.devices))})
 	for err == nil && ctx.Err() == nil {
 		err = s.exchange(ctx, conn, client)
 	}
@@ -157,7 +157,7 @@ func (s *Server) await(ctx context.Context, conn net.Conn, client netip.Prefix, 
 			}
 		}
 	})
-	return s.turns.acquire(ctx, client, r)
+	return s.queue.acquire(ctx, client, r)
 }
 
 // deliver offers a turn to the client, and sends the labels that it orders.
@@ -174,7 +174,7 @@ func deliver(conn net.Conn, t *turn) error {
 	if o.Count > offer {
 		return fmt.Errorf("%w: order of %d labels, expected at most %d", errProtocol, o.Count, offer)
 	}
-	labels, err := t.turns.compute(t.device, post.LabelJob{Commitment: o.Commitment, N: t.N, Start: o.Start}, o.Count)
+	labels, err := t.queue.compute(t.device, post.LabelJob{Commitment: o.Commitment, N: t.N, Start: o.Start}, o.Count)
 	t.leaveDevice() // it does not wait for a slow network
 	if err != nil {
 		return errors.Join(err, sendFailure(conn, err))

@@ -299,7 +299,7 @@ func TestServer_HidesBrokenDevice(t *testing.T) {
 		require.InDelta(t, 40+testLabels/speed, initialize(t, c, 40*speed).Seconds(), 1)
 		require.Empty(t, c.Status().Dropped)
 
-		q := newTurns(devicesOf(new(broken)), discard, nil)
+		q := newDeviceQueue(devicesOf(new(broken)), discard, nil)
 		_, err := q.acquire(t.Context(), netip.Prefix{}, request{N: 2})
 		require.ErrorContains(t, err, "fell off the bus")
 		require.Error(t, q.ready())
@@ -388,10 +388,10 @@ func encoded(messages ...any) []byte {
 func FuzzServer_ReleasesEveryTurn(f *testing.F) {
 	f.Add(encoded(request{N: 2}, order{Count: 3}, request{N: 4}, order{}, request{N: 2}, order{Count: 1 << 30}))
 	f.Fuzz(func(t *testing.T, received []byte) {
-		s := &Server{turns: newTurns([]provider.Device{{Engine: new(card)}}, discard, nil)}
+		s := &Server{queue: newDeviceQueue([]provider.Device{{Engine: new(card)}}, discard, nil)}
 		require.Error(t, s.serve(t.Context(), recording{received: bytes.NewReader(received)}, netip.Prefix{}))
-		require.Empty(t, s.turns.granted)
-		require.Zero(t, s.turns.assigned[s.turns.devices[0]])
+		require.Empty(t, s.queue.granted)
+		require.Zero(t, s.queue.assigned[s.queue.devices[0]])
 	})
 }
 
@@ -461,7 +461,7 @@ func TestServer_DropsNoDeviceWhenAllStall(t *testing.T) {
 				return nil
 			}}
 		}
-		q := newTurns(devicesOf(stalling(3*time.Second), stalling(3200*time.Millisecond)), discard, nil)
+		q := newDeviceQueue(devicesOf(stalling(3*time.Second), stalling(3200*time.Millisecond)), discard, nil)
 		for _, d := range q.devices {
 			require.NoError(t, d.prepare(2, nil))
 		}

@@ -17,7 +17,7 @@ var errSlow = errors.New("the device is so slow that the others wait for it")
 
 // compute returns the labels of a range. If its device fails or is slow, another one computes it: the client could
 // only drop the whole server.
-func (q *turns) compute(d *device, job post.LabelJob, count uint32) (labels []byte, err error) {
+func (q *deviceQueue) compute(d *device, job post.LabelJob, count uint32) (labels []byte, err error) {
 	for range q.devices {
 		if labels, err = q.attempt(d, job, count); err == nil {
 			break
@@ -30,7 +30,7 @@ func (q *turns) compute(d *device, job post.LabelJob, count uint32) (labels []by
 }
 
 // substitute returns the fastest other device that is prepared, and its seconds for a range; nil if there is none.
-func (q *turns) substitute(of *device, n uint64) (best *device, seconds float64) {
+func (q *deviceQueue) substitute(of *device, n uint64) (best *device, seconds float64) {
 	var fastest float64
 	for _, d := range q.devices {
 		if prepared, speed := d.state(); d != of && prepared == n && speed > fastest {
@@ -41,7 +41,7 @@ func (q *turns) substitute(of *device, n uint64) (best *device, seconds float64)
 }
 
 // attempt waits for a device, and has it compute a range. It returns as soon as the device is dropped.
-func (q *turns) attempt(d *device, job post.LabelJob, count uint32) ([]byte, error) {
+func (q *deviceQueue) attempt(d *device, job post.LabelJob, count uint32) ([]byte, error) {
 	check := time.NewTicker(rangeTime / 5)
 	defer check.Stop()
 	ranges, done := max(float64(count)/float64(d.offer()), 1), make(chan error, 1)
@@ -77,7 +77,7 @@ func (q *turns) attempt(d *device, job post.LabelJob, count uint32) ([]byte, err
 }
 
 // dropIfSlow drops a device that is late with some ranges, unless the whole server stalls.
-func (q *turns) dropIfSlow(d *device, n uint64, began time.Time, ranges float64) {
+func (q *deviceQueue) dropIfSlow(d *device, n uint64, began time.Time, ranges float64) {
 	q.mu.Lock() // the last two must not drop each other
 	defer q.mu.Unlock()
 	_, seconds := q.substitute(d, n)

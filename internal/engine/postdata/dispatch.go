@@ -119,7 +119,7 @@ func (d *disk) needOf(j *job, now time.Time) need {
 	n := need{job: j, failed: now.Before(d.failedUntil)}
 	for _, p := range d.parts {
 		seconds := float64(p.left) / d.rate.rate()
-		if n.all += seconds; !p.job.solving && !p.job.due(now).After(j.due(now)) {
+		if n.all += seconds; !p.job.needsPow && !p.job.due(now).After(j.due(now)) {
 			n.idle += seconds
 		}
 	}
@@ -135,7 +135,7 @@ func (s *Scheduler) dispatchLocal(now time.Time) {
 	}
 	var needs []need
 	for _, d := range s.disks {
-		if p := d.first(now, func(p *part) bool { return p.job.solving && p.job.local.wanted() }); p != nil {
+		if p := d.first(now, func(p *part) bool { return p.job.needsPow && p.job.local.wanted() }); p != nil {
 			needs = append(needs, d.needOf(p.job, now))
 		}
 	}
@@ -155,7 +155,7 @@ func (s *Scheduler) dispatchLocal(now time.Time) {
 func (s *Scheduler) dispatchRemote(now time.Time) {
 	var next []*job
 	for _, d := range s.disks {
-		p := d.first(now, func(p *part) bool { return p.job.solving && p.job.remote.wanted() })
+		p := d.first(now, func(p *part) bool { return p.job.needsPow && p.job.remote.wanted() })
 		if p != nil && !s.paused {
 			next = append(next, p.job)
 		}

@@ -76,7 +76,7 @@ func (s *Scheduler) Run(ctx context.Context, of Job, w Work) (Cost, error) {
 			return s.cost(j, passes, nonces), err
 		}
 		s.locked(func() {
-			j.solving, j.solved = true, 0
+			j.needsPow, j.solved = true, 0
 			for _, p := range j.parts {
 				p.left = j.Devices[p.disk.name]
 			}

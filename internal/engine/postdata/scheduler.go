@@ -44,10 +44,10 @@ type job struct {
 	Job
 	parts         []*part
 	local, remote claim
-	// solving is true while the pass lacks k2pow; solved counts what it has got.
-	solving bool
-	solved  int
-	cost    Cost
+	// needsPow is true while the pass lacks k2pow; solved counts what it has got.
+	needsPow bool
+	solved   int
+	cost     Cost
 }
 
 // part is the data of a job on one disk.
@@ -95,7 +95,7 @@ func (s *Scheduler) change(f func()) {
 // enter adds a job. It is removed by leave, or when ctx ends: that frees all that it holds, also if it hangs in a
 // system call.
 func (s *Scheduler) enter(ctx context.Context, of Job) (j *job, leave func()) {
-	j = &job{Job: of, solving: true}
+	j = &job{Job: of, needsPow: true}
 	s.locked(func() {
 		j.Deadline = s.commonDeadline(j.Deadline)
 		for _, name := range sortedKeys(j.Devices) {

@@ -12,9 +12,9 @@ import (
 // errSolved ends the other solver of a pass that has all its k2pow.
 var errSolved = errors.New("k2pow solved")
 
-// solving is the k2pow of one pass. The cores and other machines work on it from opposite ends, and the first
+// passPow is the k2pow of one pass. The cores and other machines work on it from opposite ends, and the first
 // solution of a nonce group counts. So machines that are slow, absent or lying delay no proof.
-type solving struct {
+type passPow struct {
 	*Scheduler
 	job  *job
 	work Work
@@ -28,7 +28,7 @@ type solving struct {
 
 // solve solves the k2pow that a job's pass lacks.
 func (s *Scheduler) solve(ctx context.Context, j *job, w Work) error {
-	p := &solving{
+	p := &passPow{
 		Scheduler: s, job: j, work: w, solved: make(map[uint32]bool), stops: make(map[uint32][]context.CancelFunc),
 	}
 	if j.Nonces > 0 && len(p.missing()) == 0 { // a choice of nonces waits for its turn, when more is known
@@ -59,7 +59,7 @@ func (s *Scheduler) solve(ctx context.Context, j *job, w Work) error {
 
 // missing returns the nonce groups to solve. Once there are none, the number of nonces is final, and the job counts as
 // work that its disks have.
-func (p *solving) missing() []uint32 {
+func (p *passPow) missing() []uint32 {
 	p.guard.Lock()
 	defer p.guard.Unlock()
 	if p.final {
@@ -67,13 +67,13 @@ func (p *solving) missing() []uint32 {
 	}
 	groups := p.work.Missing(p.nonces(p.job))
 	if p.final = len(groups) == 0; p.final {
-		p.locked(func() { p.job.solving = false })
+		p.locked(func() { p.job.needsPow = false })
 	}
 	return groups
 }
 
 // locally solves one nonce group.
-func (p *solving) locally(ctx context.Context) error {
+func (p *passPow) locally(ctx context.Context) error {
 	groups := p.missing()
 	if len(groups) == 0 {
 		return nil
@@ -95,7 +95,7 @@ func (p *solving) locally(ctx context.Context) error {
 }
 
 // remotely has other machines solve all nonce groups.
-func (p *solving) remotely(ctx context.Context) error {
+func (p *passPow) remotely(ctx context.Context) error {
 	requests, ctx := actor.NewGroup(ctx)
 	requests.SetLimit(p.job.Remote)
 	for _, group := range p.missing() {
@@ -109,7 +109,7 @@ func (p *solving) remotely(ctx context.Context) error {
 }
 
 // attempt solves a nonce group unless the other solver is first. It returns the hashes that its own solution is worth.
-func (p *solving) attempt(ctx context.Context, group uint32, remote bool) (hashes float64, err error) {
+func (p *passPow) attempt(ctx context.Context, group uint32, remote bool) (hashes float64, err error) {
 	attempt, stop := context.WithCancel(ctx)
 	defer stop()
 	p.guard.Lock()

@@ -41,12 +41,12 @@ func writeList(e Exchange, w io.Writer, ids []byte, n int) error {
 	return err
 }
 
-func falseIDs(n int) Teller {
+func falseIDs(n int) Responder {
 	return func(_ context.Context, e Exchange, w io.Writer) error { return writeList(e, w, trueIDs(e), n) }
 }
 
 // shortened lists one in n of the ATXs, identities and ballots; none if n is 0.
-func shortened(n int) Teller {
+func shortened(n int) Responder {
 	kept := func(length int) int {
 		if n == 0 {
 			return 0

@@ -18,15 +18,15 @@ type Exchange struct {
 	Store          fetch.Store
 }
 
-// Teller writes a false response.
-type Teller func(ctx context.Context, e Exchange, response io.Writer) error
+// Responder writes a false response.
+type Responder func(ctx context.Context, e Exchange, response io.Writer) error
 
 // Lie is a way in which a peer misbehaves.
 type Lie struct {
 	Name string
 	// Provable is false if an honest peer that is busy, or not synced, can do the same.
 	Provable bool
-	Tell     Teller
+	Tell     Responder
 }
 
 // Lies returns all kinds.
@@ -76,12 +76,12 @@ func honest(_ context.Context, e Exchange, w io.Writer) error {
 }
 
 // on lies only in one protocol.
-func on(protocol string, tell Teller) Teller { return both(protocol, tell, honest) }
+func on(protocol string, respond Responder) Responder { return both(protocol, respond, honest) }
 
-func both(protocol string, tell, otherwise Teller) Teller {
+func both(protocol string, respond, otherwise Responder) Responder {
 	return func(ctx context.Context, e Exchange, w io.Writer) error {
 		if e.Protocol == protocol {
-			return tell(ctx, e, w)
+			return respond(ctx, e, w)
 		}
 		return otherwise(ctx, e, w)
 	}
@@ -112,7 +112,7 @@ func trickle(ctx context.Context, e Exchange, w io.Writer) error {
 	}
 }
 
-func delayed(delay time.Duration) Teller {
+func delayed(delay time.Duration) Responder {
 	return func(ctx context.Context, e Exchange, w io.Writer) error {
 		if err := actor.Sleep(ctx, delay); err != nil {
 			return err

@@ -122,7 +122,7 @@ func compress(ctx context.Context, from, to string, progress Progress) error {
 		return err
 	}
 	return atomicfile.ReplaceWith(to, 0o644, func(f *os.File) ([]byte, error) {
-		out, err := zstd.NewWriter(&sparing{file: f, dir: filepath.Dir(to)}, zstd.WithEncoderLevel(zstd.SpeedFastest))
+		out, err := zstd.NewWriter(&spaceGuard{file: f, dir: filepath.Dir(to)}, zstd.WithEncoderLevel(zstd.SpeedFastest))
 		if err != nil {
 			return nil, err
 		}

@@ -203,7 +203,7 @@ func (w *workspace) write(name string, offset int64, fill func(io.Writer) error)
 		return err
 	}
 	if err = f.Truncate(offset); err == nil {
-		err = fill(&sparing{file: f, dir: w.dir})
+		err = fill(&spaceGuard{file: f, dir: w.dir})
 	}
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err
@@ -211,15 +211,15 @@ func (w *workspace) write(name string, offset int64, fill func(io.Writer) error)
 	return os.Rename(w.in(name+partial), w.in(name))
 }
 
-// sparing writes a file, and fails before the disk is full: a server may send without end.
-type sparing struct {
+// spaceGuard writes a file, and fails before the disk is full: a server may send without end.
+type spaceGuard struct {
 	file      *os.File
 	dir       string
 	unchecked int
 }
 
 // Write implements io.Writer.
-func (s *sparing) Write(p []byte) (int, error) {
+func (s *spaceGuard) Write(p []byte) (int, error) {
 	if s.unchecked += len(p); s.unchecked > reserve/4 {
 		if err := requireSpace(s.dir, 0, filepath.Base(s.file.Name())); err != nil {
 			return 0, err

@@ -37,7 +37,7 @@ var texts = map[string]string{
 // Budget is shared by the calls of some listeners.
 type Budget struct {
 	quotas   map[string]*quota.Quota[Client]
-	turns    *turns // nil is no limit
+	turns    *scheduler // nil is no limit
 	rejected func(reason string)
 }
 
@@ -48,7 +48,7 @@ func New(l Limits, rejected func(reason string)) *Budget {
 		reasonStreams: quota.New[Client](l.Streams), reasonIDs: quota.New[Client](l.IDs),
 	}}
 	if l.Cores > 0 {
-		b.turns = newTurns(l.Cores)
+		b.turns = newScheduler(l.Cores)
 	}
 	return b
 }

@@ -29,11 +29,11 @@ func TestClientAt_IPv6IsANetwork(t *testing.T) {
 	require.Equal(t, Client{}, ClientAt(nil))
 }
 
-// TestTurns_ANewClientIsNext has 50 clients wait with long calls, over and over.
-func TestTurns_ANewClientIsNext(t *testing.T) {
+// TestScheduler_ANewClientIsNext has 50 clients wait with long calls, over and over.
+func TestScheduler_ANewClientIsNext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := New(Limits(config.Defaults().Smeshery.Budget), func(string) {})
-		b.turns = newTurns(1)
+		b.turns = newScheduler(1)
 		ctx, cancel := context.WithCancel(t.Context())
 		defer time.Sleep(time.Minute) // they end
 		defer cancel()
@@ -68,7 +68,7 @@ func TestTurns_ANewClientIsNext(t *testing.T) {
 // TestPause_ReleasesTheTurn has a call wait for another service.
 func TestPause_ReleasesTheTurn(t *testing.T) {
 	b, rejected := newBudget(Limits(config.Defaults().Smeshery.Budget))
-	b.turns = newTurns(0) // only the one for small calls
+	b.turns = newScheduler(0) // only the one for small calls
 	ctx, first, err := b.Unary(t.Context(), addr(1), "", 0)
 	require.NoError(t, err)
 	resume := Pause(ctx)
@@ -99,10 +99,10 @@ func TestPause_ReleasesTheTurn(t *testing.T) {
 	}
 }
 
-// TestTurns_IgnoreOccasionalDelays has one small call take long now and then, as on a
+// TestScheduler_IgnoreOccasionalDelays has one small call take long now and then, as on a
 // busy machine.
-func TestTurns_IgnoreOccasionalDelays(t *testing.T) {
-	turns := newTurns(1)
+func TestScheduler_IgnoreOccasionalDelays(t *testing.T) {
+	turns := newScheduler(1)
 	small, large := kind{method: "small"}, kind{method: "large"}
 	for i := range 1000 {
 		took := time.Millisecond

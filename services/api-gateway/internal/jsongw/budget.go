@@ -23,7 +23,7 @@ func withBudget(mux *runtime.ServeMux, o Options) http.Handler {
 		if err == nil {
 			err = io.EOF
 		}
-		r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(body), failing{err}))
+		r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(body), errorReader{err}))
 		ctx, call, err := o.Budget.Unary(r.Context(), client(r), r.URL.Path, len(body))
 		if err != nil {
 			fail(mux, w, r, err)
@@ -40,10 +40,10 @@ func fail(mux *runtime.ServeMux, w http.ResponseWriter, r *http.Request, err err
 	runtime.HTTPError(r.Context(), mux, out, w, r, err)
 }
 
-type failing struct{ err error }
+type errorReader struct{ err error }
 
 // Read implements io.Reader.
-func (f failing) Read([]byte) (int, error) { return 0, f.err }
+func (f errorReader) Read([]byte) (int, error) { return 0, f.err }
 
 func client(r *http.Request) net.Addr {
 	a, err := net.ResolveTCPAddr("tcp", r.RemoteAddr)

@@ -37,7 +37,7 @@ func (a *api) checkpoint(ctx context.Context, layer wire.LayerID, atxs uint32, s
 	if err != nil {
 		return err
 	}
-	g := &growing{file: file, grown: make(chan struct{}, 1)}
+	g := &tailedFile{file: file, grown: make(chan struct{}, 1)}
 	group, writing := actor.NewGroup(ctx)
 	group.Go(func() error {
 		defer close(g.grown)
@@ -54,8 +54,8 @@ func (a *api) checkpoint(ctx context.Context, layer wire.LayerID, atxs uint32, s
 	return errors.Join(err, file.Close(), removeIfExists(file.Name()))
 }
 
-// growing is a file that one goroutine writes and another reads.
-type growing struct {
+// tailedFile is a file that one goroutine writes and another reads.
+type tailedFile struct {
 	file *os.File
 	read int64
 	// grown is notified after each write, and closed after the last. Then err is the writer's error.
@@ -64,7 +64,7 @@ type growing struct {
 }
 
 // Write implements io.Writer.
-func (g *growing) Write(p []byte) (int, error) {
+func (g *tailedFile) Write(p []byte) (int, error) {
 	n, err := g.file.Write(p)
 	select {
 	case g.grown <- struct{}{}:
@@ -74,7 +74,7 @@ func (g *growing) Write(p []byte) (int, error) {
 }
 
 // Read implements io.Reader. At the end of the file it waits for the writer.
-func (g *growing) Read(p []byte) (int, error) {
+func (g *tailedFile) Read(p []byte) (int, error) {
 	for writing := true; ; _, writing = <-g.grown {
 		if !writing && g.err != nil {
 			return 0, g.err

@@ -114,8 +114,8 @@ func (r report) result(stocked bool) catchup.Result {
 	return catchup.Empty
 }
 
-// gathering is a round in progress.
-type gathering struct {
+// openRound is a round in progress.
+type openRound struct {
 	round
 	reports chan report
 	over    chan struct{}
@@ -131,7 +131,7 @@ func (s *Syncer) gather(ctx context.Context, r round) error {
 	if len(r.peers) == 0 {
 		return errNoPeers
 	}
-	g := &gathering{
+	g := &openRound{
 		round: r, reports: make(chan report, len(r.peers)), over: make(chan struct{}), pending: make(map[peer.ID]bool),
 	}
 	defer close(g.over)
@@ -181,7 +181,7 @@ func (s *Syncer) nearClock() bool {
 	return s.state.ATXSynced() && s.complete+wire.LayerID(s.cfg.Threshold) >= current
 }
 
-func (g *gathering) add(r report) {
+func (g *openRound) add(r report) {
 	delete(g.pending, r.from)
 	if !errors.Is(r.err, peer.ErrUnsupported) { // a relay has no say
 		g.quorum.Add(r.result(g.turns.isStocked(r.from)))
@@ -192,7 +192,7 @@ func (g *gathering) add(r report) {
 }
 
 // assign starts the task of the next peer when it is its turn, unless the round is over by then.
-func (s *Syncer) assign(ctx context.Context, g *gathering) {
+func (s *Syncer) assign(ctx context.Context, g *openRound) {
 	if len(g.peers) == 0 {
 		return
 	}
@@ -225,7 +225,7 @@ func (s *Syncer) perform(ctx context.Context, from peer.ID, do task) report {
 }
 
 // awaits reports whether a pending peer is worth waiting for.
-func (g *gathering) awaits() bool {
+func (g *openRound) awaits() bool {
 	for _, awaited := range g.pending {
 		if awaited {
 			return true

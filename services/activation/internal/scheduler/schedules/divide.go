@@ -126,7 +126,7 @@ func (d *divider) division(ids []*identity) forecast.Division {
 
 // hasten moves identities that would skip an epoch to a schedule whose registration they can still reach, as many as
 // its gap has room for. They are new, or they have missed a registration, as when all PoETs of their schedule failed.
-func (d *divider) hasten(ids []*identity, in forecast.Division, divided forecast.Divided) forecast.Divided {
+func (d *divider) hasten(ids []*identity, in forecast.Division, divided forecast.Assignment) forecast.Assignment {
 	type move struct{ identity, to int }
 	var moves []move
 	for n, i := range ids {
@@ -140,7 +140,7 @@ func (d *divider) hasten(ids []*identity, in forecast.Division, divided forecast
 	if len(moves) == 0 {
 		return divided
 	}
-	with := func(moves []move) forecast.Divided {
+	with := func(moves []move) forecast.Assignment {
 		in.Identities = slices.Clone(in.Identities)
 		for n := range in.Identities {
 			in.Identities[n].Schedule, in.Identities[n].Fixed = divided.Schedules[n], true

@@ -12,8 +12,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/metric"
 )
 
-// turns shares the devices among requests, strictly in the order of request.before.
-type turns struct {
+// deviceQueue shares the devices among requests, strictly in the order of request.before.
+type deviceQueue struct {
 	devices []*device
 	metrics *serverMetrics
 	// reference tests devices. It is nil for a single one, whose faults cannot cost the work of others.
@@ -30,7 +30,7 @@ type turns struct {
 // turn is the right to have one range computed.
 type turn struct {
 	request
-	turns  *turns
+	queue  *deviceQueue
 	client netip.Prefix
 	// decided is closed when device or err is set.
 	decided chan struct{}
@@ -39,8 +39,10 @@ type turn struct {
 	left    bool // its device
 }
 
-func newTurns(devices []provider.Device, log *slog.Logger, r metric.Registry) *turns {
-	q := &turns{metrics: newServerMetrics(r), granted: make(map[netip.Prefix]int), assigned: make(map[*device]int)}
+func newDeviceQueue(devices []provider.Device, log *slog.Logger, r metric.Registry) *deviceQueue {
+	q := &deviceQueue{
+		metrics: newServerMetrics(r), granted: make(map[netip.Prefix]int), assigned: make(map[*device]int),
+	}
 	for _, d := range devices {
 		q.devices = append(q.devices, newDevice(d, log, q.metrics))
 	}
@@ -51,9 +53,9 @@ func newTurns(devices []provider.Device, log *slog.Logger, r metric.Registry) *t
 }
 
 // acquire returns a turn on a device that is prepared for the request. The caller must end the turn.
-func (q *turns) acquire(ctx context.Context, client netip.Prefix, r request) (*turn, error) {
+func (q *deviceQueue) acquire(ctx context.Context, client netip.Prefix, r request) (*turn, error) {
 	for {
-		t := &turn{request: r, turns: q, client: client, decided: make(chan struct{})}
+		t := &turn{request: r, queue: q, client: client, decided: make(chan struct{})}
 		q.change(func() {
 			after := slices.IndexFunc(q.waiting, func(other *turn) bool { return r.before(other.request) })
 			if after < 0 {
@@ -79,17 +81,17 @@ func (q *turns) acquire(ctx context.Context, client netip.Prefix, r request) (*t
 
 // leaveDevice lets the next request use the device.
 func (t *turn) leaveDevice() {
-	t.turns.change(func() {
+	t.queue.change(func() {
 		if t.device != nil && !t.left {
 			t.left = true
-			t.turns.assigned[t.device]--
+			t.queue.assigned[t.device]--
 		}
 	})
 }
 
 // end releases a turn, or withdraws its request.
 func (t *turn) end() {
-	q := t.turns
+	q := t.queue
 	q.change(func() {
 		q.waiting = slices.DeleteFunc(q.waiting, func(other *turn) bool { return other == t })
 		if t.device == nil {
@@ -103,7 +105,7 @@ func (t *turn) end() {
 }
 
 // change calls f with the lock, and then grants the turns that have become possible.
-func (q *turns) change(f func()) {
+func (q *deviceQueue) change(f func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	f()
@@ -127,7 +129,7 @@ func (q *turns) change(f func()) {
 }
 
 // free returns the working device with the fewest turns; nil if all are busy.
-func (q *turns) free() (best *device) {
+func (q *deviceQueue) free() (best *device) {
 	least := deviceTurns
 	for _, d := range q.devices {
 		if q.assigned[d] < least && d.failure() == nil {
@@ -138,7 +140,7 @@ func (q *turns) free() (best *device) {
 }
 
 // ready returns an error if all devices have failed.
-func (q *turns) ready() (err error) {
+func (q *deviceQueue) ready() (err error) {
 	for _, d := range q.devices {
 		if err = d.failure(); err == nil {
 			return nil
@@ -147,7 +149,7 @@ func (q *turns) ready() (err error) {
 	return fmt.Errorf("all devices have failed: %w", err)
 }
 
-func (q *turns) close() {
+func (q *deviceQueue) close() {
 	for _, d := range q.devices {
 		d.busy <- struct{}{} // one that was dropped may still compute
 		d.Close()

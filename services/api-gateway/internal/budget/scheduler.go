@@ -21,11 +21,11 @@ const light = 10 * time.Millisecond
 // otherwise wait for a large call, which takes seconds while the processor has other work.
 const small = 5 * light
 
-// turns is a fair scheduler of the calls that compute: the client that waits longest
+// scheduler gives fair turns to the calls that compute: the client that waits longest
 // since its last turn is next. A call is delayed by the recent processor time of its
 // client and by the cost of its method, so that small calls do not wait for large ones. A
 // call that has had a turn does not queue behind new calls again.
-type turns struct {
+type scheduler struct {
 	mu sync.Mutex
 	// free turns, with the last one, which is for small calls.
 	free int
@@ -58,9 +58,9 @@ type waiter struct {
 	since time.Time
 }
 
-// newTurns returns a scheduler that lets n calls compute, and a small one beside them.
-func newTurns(n int) *turns {
-	return &turns{
+// newScheduler returns a scheduler that lets n calls compute, and a small one beside them.
+func newScheduler(n int) *scheduler {
+	return &scheduler{
 		free: n + 1, waiting: make(map[kind][]*waiter), recent: make(map[Client]usage), since: time.Now(),
 		usual: make(map[string]time.Duration),
 	}
@@ -68,8 +68,8 @@ func newTurns(n int) *turns {
 
 // acquire waits for a turn, for a call that arrived at the time in since. It returns
 // false if ctx ended first.
-func (t *turns) acquire(ctx context.Context, k kind, since time.Time) bool {
-	w := t.enter(k, since)
+func (s *scheduler) acquire(ctx context.Context, k kind, since time.Time) bool {
+	w := s.enter(k, since)
 	if w == nil {
 		return true
 	}
@@ -77,87 +77,87 @@ func (t *turns) acquire(ctx context.Context, k kind, since time.Time) bool {
 	case <-w.turn:
 		return true
 	case <-ctx.Done():
-		return !t.leave(k, w)
+		return !s.leave(k, w)
 	}
 }
 
 // enter returns nil if a turn is free.
-func (t *turns) enter(k kind, since time.Time) *waiter {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.may(k) {
-		t.free--
+func (s *scheduler) enter(k kind, since time.Time) *waiter {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.may(k) {
+		s.free--
 		return nil
 	}
 	w := &waiter{make(chan struct{}), since}
-	t.waiting[k] = append(t.waiting[k], w)
+	s.waiting[k] = append(s.waiting[k], w)
 	return w
 }
 
 // may reports whether a turn is free for the call.
-func (t *turns) may(k kind) bool { return t.free > 1 || t.free == 1 && t.usual[k.method] <= small }
+func (s *scheduler) may(k kind) bool { return s.free > 1 || s.free == 1 && s.usual[k.method] <= small }
 
 // leave returns false if the call got its turn at the same moment.
-func (t *turns) leave(k kind, w *waiter) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	i := slices.Index(t.waiting[k], w)
+func (s *scheduler) leave(k kind, w *waiter) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	i := slices.Index(s.waiting[k], w)
 	if i >= 0 {
-		t.remove(k, i)
+		s.remove(k, i)
 	}
 	return i >= 0
 }
 
-func (t *turns) remove(k kind, i int) {
-	if t.waiting[k] = slices.Delete(t.waiting[k], i, i+1); len(t.waiting[k]) == 0 {
-		delete(t.waiting, k)
+func (s *scheduler) remove(k kind, i int) {
+	if s.waiting[k] = slices.Delete(s.waiting[k], i, i+1); len(s.waiting[k]) == 0 {
+		delete(s.waiting, k)
 	}
 }
 
 // release passes a turn to the next call, after it was used for some time.
-func (t *turns) release(k kind, used time.Duration) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.count(k, used)
-	t.free++
-	for next, ok := t.next(); ok; next, ok = t.next() {
-		t.free--
-		close(t.waiting[next][0].turn)
-		t.remove(next, 0)
+func (s *scheduler) release(k kind, used time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.count(k, used)
+	s.free++
+	for next, ok := s.next(); ok; next, ok = s.next() {
+		s.free--
+		close(s.waiting[next][0].turn)
+		s.remove(next, 0)
 	}
 }
 
-func (t *turns) count(k kind, used time.Duration) {
+func (s *scheduler) count(k kind, used time.Duration) {
 	now := time.Now()
-	if now.Sub(t.since) > usageWindow {
-		t.before, t.recent, t.since = t.recent, make(map[Client]usage), now
+	if now.Sub(s.since) > usageWindow {
+		s.before, s.recent, s.since = s.recent, make(map[Client]usage), now
 	}
-	t.recent[k.client] = usage{t.recent[k.client].time + used, now}
+	s.recent[k.client] = usage{s.recent[k.client].time + used, now}
 	// The usual duration is what one turn in nine exceeds. So a few large calls are not
 	// hidden by many small ones, and a small call that the machine delays now and then
 	// does not count as large.
-	switch usual := t.usual[k.method]; {
+	switch usual := s.usual[k.method]; {
 	case used > max(usual, light):
-		t.usual[k.method] = max(usual, light) * 3 / 2
+		s.usual[k.method] = max(usual, light) * 3 / 2
 	case usual > light:
-		t.usual[k.method] = usual * 19 / 20
+		s.usual[k.method] = usual * 19 / 20
 	case usual > 0:
-		delete(t.usual, k.method)
+		delete(s.usual, k.method)
 	}
 }
 
 // next returns the kind whose first call has the next turn. ok is false if none may have one.
-func (t *turns) next() (next kind, ok bool) {
+func (s *scheduler) next() (next kind, ok bool) {
 	var first time.Time
-	for k, calls := range t.waiting {
-		if !t.may(k) {
+	for k, calls := range s.waiting {
+		if !s.may(k) {
 			continue
 		}
-		at, recent, before := calls[0].since, t.recent[k.client], t.before[k.client]
+		at, recent, before := calls[0].since, s.recent[k.client], s.before[k.client]
 		if last := recent.last; !k.begun && last.After(at) {
 			at = last
 		}
-		at = at.Add(recent.time + before.time + methodWeight*t.usual[k.method])
+		at = at.Add(recent.time + before.time + methodWeight*s.usual[k.method])
 		if !ok || at.Before(first) {
 			next, first, ok = k, at, true
 		}
