@@ -81,12 +81,15 @@ run: build ## run a whole network in one process; again to go on
 testnet: build ## run a network of six nodes
 	@$(BIN)/smeshery testnet --data-dir $(BUILD)/testnet $(RUNFLAGS)
 
-.PHONY: lab bench-network
+.PHONY: lab bench-network bench-sync
 lab: build ## build bin/smeshery-lab, which measures and checks bin/smeshery
 	@$(GO) build -C test -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery-lab ./cmd/smeshery-lab
 
 bench-network: lab ## measure a node in a network of mainnet's size; see docs/benchmarks.md
 	@$(BIN)/smeshery-lab bench-network --smeshery $(BIN)/smeshery $(RUNFLAGS)
+
+bench-sync: lab ## measure how fast new nodes sync; GO_SPACEMESH=PATH compares with that program
+	@$(BIN)/smeshery-lab bench-sync --smeshery $(BIN)/smeshery --go-spacemesh "$(GO_SPACEMESH)" $(RUNFLAGS)
 
 interop: lab ## check a network with nodes of go-spacemesh; needs GO_SPACEMESH=PATH
 	@test -n "$(GO_SPACEMESH)" || { echo "usage: make interop GO_SPACEMESH=PATH" >&2; exit 1; }

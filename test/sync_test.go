@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
-	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
@@ -66,9 +65,7 @@ func (h *history) joinWith(flags []string, peers ...string) *newcomer {
 	s := harness.NewNode(t, dir, "run", "--config", harness.ConfigFile(t, section{
 		"preset": "fastnet",
 		"genesis": section{
-			"genesis-time": h.params.Genesis.Time.Format(time.RFC3339), "accounts": section{
-				address.Text(h.params.HRP, h.payer()): historyFunds,
-			},
+			"genesis-time": h.Params.Genesis.Time.Format(time.RFC3339), "accounts": h.Accounts(),
 		},
 		"post": section{"post-min-numunits": 1},
 		"p2p": section{
@@ -95,16 +92,17 @@ func (h *history) joinWith(flags []string, peers ...string) *newcomer {
 // the time for that.
 func (n *newcomer) sync(source string) time.Duration {
 	t, h := n.history.t, n.history
-	genesis, last := uint32(h.params.EffectiveGenesis()), uint32(h.last)-2*h.params.LayersPerEpoch
+	genesis, last := uint32(h.Params.EffectiveGenesis()), uint32(h.Decided())
+	count := *syncIdentities * *syncEpochs
 	started := time.Now()
 	require.Eventually(t, func() bool {
-		return len(n.SmeshersIn(uint32(h.params.Epoch(h.last))-1)) == len(h.smeshers)
+		return len(n.SmeshersIn(uint32(h.Params.Epoch(h.Last))-1)) == *syncIdentities
 	}, 10*time.Minute, 50*time.Millisecond)
 	atxs := time.Since(started)
 	n.Reach(last)
 	layers := time.Since(started) - atxs
 	t.Logf("%s: %d ATXs in %.1f s (%.0f/s), %d layers in %.2f s (%.0f/s), %.1f MB received", source,
-		len(h.owners), atxs.Seconds(), float64(len(h.owners))/atxs.Seconds(), last-genesis, layers.Seconds(),
+		count, atxs.Seconds(), float64(count)/atxs.Seconds(), last-genesis, layers.Seconds(),
 		float64(last-genesis)/layers.Seconds(),
 		n.Metric(`smeshery_gossip_traffic_bytes_total\{.*direction="received".*\}`)/1e6)
 
@@ -112,7 +110,7 @@ func (n *newcomer) sync(source string) time.Duration {
 		page := n.Layers(next, last)
 		require.NotEmpty(t, page)
 		for _, l := range page {
-			require.Equal(t, h.roots[wire.LayerID(next)], wire.Hash32(l.StateHash), "layer %d", next)
+			require.Equal(t, h.Roots[wire.LayerID(next)], wire.Hash32(l.StateHash), "layer %d", next)
 			next++
 		}
 	}

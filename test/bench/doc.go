@@ -9,6 +9,8 @@
 // The genesis time is fixed with the history. Each session stretches the layers so that the clock is at the last layer
 // that was played. So no layer passes between two sessions, and a retained history can be used on any later day.
 //
+// Sync is a benchmark of its own, in which whole nodes of both programs sync a history of package signedhistory.
+//
 // Invariants:
 //   - No layer is played twice, and no ATX is offered twice: the plan file records both before they are sent.
 //   - The node's settings name no address beyond loopback.

@@ -71,12 +71,16 @@ func WriteState(ctx context.Context, o Options, path string) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := requireSpace(filepath.Dir(path), databaseBytes(r.plan.History), "the file"); err != nil {
-		return err
-	}
-	r.Progress("writing %s", path)
-	if err := source.WriteDatabase(ctx, path, r.history, nil); err != nil {
+	if err := r.writeState(ctx, path); err != nil {
 		return err
 	}
 	return writeJSON(path+".json", r.plan.network(r.plan.Size.LayerDuration))
+}
+
+func (r *run) writeState(ctx context.Context, path string) error {
+	if err := requireSpace(filepath.Dir(path), databaseBytes(r.plan.History), "the state.sql"); err != nil {
+		return err
+	}
+	r.Progress("writing %s", path)
+	return source.WriteDatabase(ctx, path, r.history, nil)
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -32,7 +33,12 @@ type program struct {
 
 // spawn starts smeshery with a new log. If it exits before stop is called, fail receives the reason.
 func (r *run) spawn(ctx context.Context, name string, fail func(error), args ...string) *program {
-	p := &program{Process: process.Process{Name: name, Path: r.Program, Args: args, Log: r.in("logs", name+".log")}}
+	return startProgram(ctx, name, r.Program, r.in("logs"), fail, args)
+}
+
+// startProgram is spawn for any program, with a directory for its log.
+func startProgram(ctx context.Context, name, path, logs string, fail func(error), args []string) *program {
+	p := &program{Process: process.Process{Name: name, Path: path, Args: args, Log: filepath.Join(logs, name+".log")}}
 	_ = os.Rename(p.Log, p.Log+time.Now().Format(".until-150405")) // there may be none
 	group, ctx := actor.NewGroup(ctx)
 	group.Spawn(func() {

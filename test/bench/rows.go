@@ -21,6 +21,7 @@ func rows() []row {
 	return []row{
 		{"load", "loading the history, with generating it", "30,000 ATXs and ballots a second", (*run).measureLoad},
 		{"disk", "disk for an identity and epoch", "2.2 kB", (*run).measureDisk},
+		{"recovery", "a start of Smeshery; of go-spacemesh", "less time and memory", (*run).measureRecovery},
 		{"start", "from start to following the clock", "30 s, whatever the history", live((*session).measureStart)},
 		{"proposal", "first proposal after a start in mid-epoch", "15 s", live((*session).measureProposal)},
 		{"prepare", "preparing the active set; hare's oracle", "5 s; 2 s", live((*session).measurePreparing)},

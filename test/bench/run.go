@@ -20,6 +20,8 @@ import (
 type Options struct {
 	// Program is the path of smeshery.
 	Program string
+	// GoSpacemesh is the path of that program, or empty.
+	GoSpacemesh string
 	// Dir has the history of an earlier run, or receives a new one. Empty is a temporary directory.
 	Dir string
 	// Size is that of a new history; the default is small. For an existing one it must be zero, or the same.

@@ -72,16 +72,22 @@ func (s settings) add(more settings) settings {
 	return s
 }
 
-// local returns the settings of a node that stays on loopback, and whose identities have no PoST data.
-func local() settings {
+// loopback returns the settings with which a node of either program stays on loopback.
+func loopback() settings {
 	return settings{
 		"p2p.listen": []string{"/ip4/127.0.0.1/tcp/0"}, "p2p.min-peers": 1, "p2p.p2p-private-network": true,
 		"p2p.disable-natport": true, "p2p.disable-dht": true, "time.peersync.disable": true,
+	}
+}
+
+// local returns the settings of a node that stays on loopback, and whose identities have no PoST data.
+func local() settings {
+	return loopback().add(settings{
 		"api.grpc-public-listener": "", "api.grpc-private-listener": "", "api.grpc-post-listener": "",
 		"smeshery.console-listener": "", "smeshery.metrics-listener": "", "smeshery.private-api-auth": "none",
 		"smeshery.post-init-keys": []string{"none"}, "smeshing.smeshing-start": true,
 		"smeshing.smeshing-coinbase": address.Text(network.Mainnet().HRP, history.Coinbase()),
-	}
+	})
 }
 
 // MarshalJSON implements json.Marshaler with the sections of a configuration file.

@@ -16,15 +16,20 @@ import (
 )
 
 // children returns all processes below this one: those of the node, and of Postgres.
-func children() (found []procfs.ProcStat) {
+func children() []procfs.ProcStat { return family(os.Getpid())[1:] }
+
+// family returns a process, and then all below it.
+func family(pid int) (found []procfs.ProcStat) {
 	all, _ := procfs.AllProcs() // Run has checked that this is Linux
 	byParent := make(map[int][]procfs.ProcStat)
 	for _, p := range all {
 		if s, err := p.Stat(); err == nil {
 			byParent[s.PPID] = append(byParent[s.PPID], s)
+			if s.PID == pid {
+				found = append(found, s)
+			}
 		}
 	}
-	found = byParent[os.Getpid()]
 	for i := 0; i < len(found); i++ {
 		found = append(found, byParent[found[i].PID]...)
 	}
@@ -35,10 +40,12 @@ func children() (found []procfs.ProcStat) {
 type processorTimes map[int]time.Duration
 
 // readProcessorTimes returns those of the children. Sessions of Postgres that have ended count for their parent.
-func readProcessorTimes() processorTimes {
+func readProcessorTimes() processorTimes { return timesOf(children()) }
+
+func timesOf(processes []procfs.ProcStat) processorTimes {
 	const tick = 10 * time.Millisecond
 	times := make(processorTimes)
-	for _, s := range children() {
+	for _, s := range processes {
 		times[s.PID] = time.Duration(int(s.UTime+s.STime)+s.CUTime+s.CSTime) * tick
 	}
 	return times

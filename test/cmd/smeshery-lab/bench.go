@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -22,7 +20,9 @@ The size small has three epochs of 1.1 million ATXs. The size full has 5.4 milli
 and as many older epochs as fit into 35 GB. The other flags for sizes change the named size.
 
 The history is removed afterwards. With --retain it stays, and a later run with the same
---data-dir uses it again.`
+--data-dir uses it again.
+
+With --go-spacemesh, the row recovery also starts that program on the same history.`
 
 func benchCommand(program *string) *cobra.Command {
 	c := &cobra.Command{
@@ -30,8 +30,8 @@ func benchCommand(program *string) *cobra.Command {
 		Args: cobra.NoArgs,
 	}
 	fs := c.Flags()
-	var o bench.Options
-	size := sizeFlags(fs)
+	o := bench.Options{Progress: progress()}
+	size, goSpacemesh := sizeFlags(fs), goSpacemeshFlag(c)
 	fs.StringVar(&o.Dir, "data-dir", "", "`directory` of the history; default is a temporary one")
 	fs.BoolVar(&o.Retain, "retain", false, "leave a new history and the logs in the directory")
 	fs.StringSliceVar(&o.Rows, "rows", nil, "measure only these `names`: "+strings.Join(bench.RowNames(), ", "))
@@ -41,6 +41,9 @@ func benchCommand(program *string) *cobra.Command {
 			return err
 		}
 		if o.Program, err = executable("--smeshery", *program); err != nil {
+			return err
+		}
+		if o.GoSpacemesh, err = goSpacemesh(); err != nil {
 			return err
 		}
 		return runBench(c.Context(), o, *state)
@@ -78,10 +81,6 @@ func sizeFlags(to *pflag.FlagSet) func() (bench.Size, error) {
 }
 
 func runBench(ctx context.Context, o bench.Options, state string) (err error) {
-	began := time.Now()
-	o.Progress = func(format string, args ...any) {
-		fmt.Fprintf(os.Stderr, "%7.1fs  %s\n", time.Since(began).Seconds(), fmt.Sprintf(format, args...))
-	}
 	if o.Dir != "" {
 		o.Dir, err = filepath.Abs(o.Dir)
 	}

@@ -25,14 +25,14 @@ func interopCommand(program *string) *cobra.Command {
 		Use: "interop --go-spacemesh FILE --data-dir DIRECTORY", Short: "check a network with nodes of go-spacemesh",
 		Long: interopText, Args: cobra.NoArgs,
 	}
-	binary := c.Flags().String("go-spacemesh", "", "`file` of the go-spacemesh program")
+	binary := goSpacemeshFlag(c)
 	dir := c.Flags().String("data-dir", "", "new `directory` of the network")
 	epochs := c.Flags().Int("epochs", 10, "`number` of epochs with ballots")
 	long := c.Flags().Bool("long-layers", false, "only compare the processor time, with layers of five minutes")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		files, _ := os.ReadDir(*dir) // it need not exist
 		switch {
-		case *binary == "" || *dir == "":
+		case c.Flag("go-spacemesh").Value.String() == "" || *dir == "":
 			return errors.New("--go-spacemesh and --data-dir are required")
 		case *epochs < interop.MinEpochs:
 			return fmt.Errorf("--epochs: %d, expected at least %d", *epochs, interop.MinEpochs)
@@ -43,7 +43,7 @@ func interopCommand(program *string) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		goSpacemesh, err := executable("--go-spacemesh", *binary)
+		goSpacemesh, err := binary()
 		if err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -32,7 +33,7 @@ func run() int {
 	}
 	root.CompletionOptions.DisableDefaultCmd = true
 	program := root.PersistentFlags().String("smeshery", "bin/smeshery", "`file` of the smeshery program")
-	root.AddCommand(benchCommand(program), interopCommand(program))
+	root.AddCommand(benchCommand(program), syncCommand(program), interopCommand(program))
 	c, err := root.ExecuteContextC(ctx)
 	switch {
 	case ctx.Err() != nil:
@@ -57,4 +58,12 @@ func executable(flag, file string) (string, error) {
 		return "", fmt.Errorf("%s: %w", flag, err)
 	}
 	return path, nil
+}
+
+// progress returns a function that prints a line to stderr, with the time since this call.
+func progress() func(format string, args ...any) {
+	began := time.Now()
+	return func(format string, args ...any) {
+		fmt.Fprintf(os.Stderr, "%7.1fs  %s\n", time.Since(began).Seconds(), fmt.Sprintf(format, args...))
+	}
 }

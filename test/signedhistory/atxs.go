@@ -1,9 +1,7 @@
-package test
+package signedhistory
 
 import (
 	"encoding/binary"
-
-	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -13,11 +11,11 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// historyTicks is the length of each PoET round.
-const historyTicks = 10
+// ticks is the length of each PoET round.
+const ticks = 10
 
-// historyHeight returns the tick height of the ATXs for an epoch.
-func historyHeight(target wire.EpochID) uint64 { return uint64(target-1) * historyTicks }
+// height returns the tick height of the ATXs for an epoch.
+func height(target wire.EpochID) uint64 { return uint64(target-1) * ticks }
 
 // smesher is an identity of a history. It has one unit, for which any proof of work is valid in fastnet.
 type smesher struct {
@@ -33,19 +31,19 @@ type smesher struct {
 	reference wire.BallotID
 }
 
-func (h *history) newSmesher(number int) *smesher {
-	count := h.params.Post.LabelsPerUnit
+func (h *History) newSmesher(number int) *smesher {
+	count := h.Params.Post.LabelsPerUnit
 	s := &smesher{labels: make([]byte, count*post.LabelSize)}
 	binary.LittleEndian.PutUint32(s.seed[:], uint32(number))
 	s.key = signing.NewKey(s.seed)
 	id := s.key.NodeID()
 	copy(s.coinbase[4:], id[:])
 
-	labeler, err := post.NewLabeler(post.Scrypt{N: uint64(h.params.Post.ScryptN), R: 1, P: 1})
-	require.NoError(h.t, err)
+	labeler, err := post.NewLabeler(post.Scrypt{N: uint64(h.Params.Post.ScryptN), R: 1, P: 1})
+	must(err)
 	limit, err := post.VRFDifficulty(count)
-	require.NoError(h.t, err)
-	commitment, search := post.Commitment(id, h.params.Genesis.GoldenATX()), post.NonceSearch{Limit: limit}
+	must(err)
+	commitment, search := post.Commitment(id, h.Params.Genesis.GoldenATX()), post.NonceSearch{Limit: limit}
 	labeler.Range(commitment, 0, s.labels, &search)
 	for start := count; !search.Found; start += count {
 		labeler.Range(commitment, start, make([]byte, len(s.labels)), &search)
@@ -55,7 +53,7 @@ func (h *history) newSmesher(number int) *smesher {
 }
 
 // activate adds the ATXs that all smeshers publish in an epoch.
-func (h *history) activate(publish wire.EpochID) {
+func (h *History) activate(publish wire.EpochID) {
 	atxs := make([]*wire.ActivationTxV1, len(h.smeshers))
 	members := make([]poet.Node, len(atxs))
 	for i, s := range h.smeshers {
@@ -64,7 +62,7 @@ func (h *history) activate(publish wire.EpochID) {
 			h.smeshers[0].atx
 		a.Coinbase, a.NumUnits = s.coinbase, 1
 		if publish == 1 {
-			golden := h.params.Genesis.GoldenATX()
+			golden := h.Params.Genesis.GoldenATX()
 			a.PositioningATXID, a.CommitmentATXID, a.NodeID, a.VRFNonce = golden, &golden, &a.SmesherID, &s.nonce
 			a.InitialPost = h.proveSpace(s, wire.Hash32{})
 		}
@@ -72,8 +70,8 @@ func (h *history) activate(publish wire.EpochID) {
 	}
 	tree := poettest.NewTree(members)
 	statement, _ := tree.Root()
-	proof, err := poettest.Prove(statement, historyTicks*h.params.TickSize)
-	require.NoError(h.t, err)
+	proof, err := poettest.Prove(statement, ticks*h.Params.TickSize)
+	must(err)
 	round := poettest.NewMessage(proof, make([]byte, 32), publish.String(), members)
 	ref := wire.Hash32(round.Ref())
 	h.objects[ref] = codec.MustEncode(round)
@@ -82,7 +80,7 @@ func (h *history) activate(publish wire.EpochID) {
 		a := atxs[i]
 		a.NIPost = &wire.NIPostV1{
 			Membership: membership, Post: h.proveSpace(s, ref),
-			PostMetadata: &wire.PostMetadataV1{Challenge: ref[:], LabelsPerUnit: h.params.Post.LabelsPerUnit},
+			PostMetadata: &wire.PostMetadataV1{Challenge: ref[:], LabelsPerUnit: h.Params.Post.LabelsPerUnit},
 		}
 		a.Signature = h.sign(s, signing.SignATXv1{ATX: a})
 		s.atx = a.ID()
@@ -91,14 +89,16 @@ func (h *history) activate(publish wire.EpochID) {
 	}
 }
 
-func (h *history) proveSpace(s *smesher, challenge wire.Hash32) *wire.PostV1 {
-	p := &h.params.Post
+func (h *History) proveSpace(s *smesher, challenge wire.Hash32) *wire.PostV1 {
+	p := &h.Params.Post
 	limit, err := post.ProvingDifficulty(p.K1, p.LabelsPerUnit)
-	require.NoError(h.t, err)
+	must(err)
 	scanner, err := post.NewScanner(challenge, 0, []uint64{0}, limit)
-	require.NoError(h.t, err)
+	must(err)
 	nonce, indices, found := post.NewTally(scanner, p.K2).Add(scanner.Scan(s.labels, 0, nil))
-	require.True(h.t, found)
+	if !found {
+		panic("no PoST proof found for a generated identity")
+	}
 	proof := post.Finish(nonce, indices, 0, p.LabelsPerUnit)
 	return &wire.PostV1{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}
 }
