@@ -68,6 +68,7 @@ func (f *backupFile) read() (b backup, err error) {
 
 // update changes the backup durably.
 func (f *backupFile) update(change func(*backup)) error {
+	defer f.preparing.Begin()()
 	f.updating.Lock()
 	defer f.updating.Unlock()
 	_ = f.files.Acquire(context.Background(), 1) // it fails only with its context

@@ -159,6 +159,7 @@ func (w *worker) waitWindow(ctx context.Context, plan *atx.Plan) error {
 	if err != nil {
 		return err
 	}
+	defer w.preparing.Begin()()
 	group.Stop()
 	w.status.setStep(ctx, read.StepRegister, plan.Publish, w.times().RoundStart(plan.Publish))
 	return context.Cause(ctx)

@@ -48,6 +48,7 @@ func tryEnds(now, closes time.Time, timeouts int) time.Time {
 // inTurn is inTime for steps with several statements. Only a few identities run them at a time. Otherwise thousands
 // would advance in lockstep through the queue for connections, and all would time out before one has finished.
 func (i *identity) inTurn(ctx context.Context, what string, f func(context.Context) error) error {
+	defer i.preparing.Begin()()
 	if i.turns.Acquire(ctx, 1) != nil {
 		return context.Cause(ctx)
 	}

@@ -18,7 +18,7 @@
 //
 // A worker talks to each PoET in a child of its own, so none waits for another (ADR 0039). It gets
 // certificates while it waits for the window. It concludes that an ATX does not exist only
-// when the node is synced.
+// when the node is synced. Before it registers, it leaves the cores to the challenges of others for a bounded time.
 //
 // Work that identities have in common is done once: the search for an ATX to build on
 // (search), and everything about PoETs (package poets). Steps, events and registrations are

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -30,7 +31,7 @@ type outcome[T any] struct {
 func (w *worker) register(
 	ctx context.Context, c *challenge, hash wire.Hash32, step *atx.Step, rows *rows,
 ) ([]registration, error) {
-	registered := rows.registrations
+	registered, latest := rows.registrations, w.retryAt(time.Minute)
 	if len(registered) > 0 {
 		w.status.waitForRound(ctx, c)
 	} else {
@@ -41,10 +42,16 @@ func (w *worker) register(
 		CertifyRequest: w.certifyRequest(rows.initial),
 	}
 	if err := w.inTime(ctx, "signature", func(ctx context.Context) (err error) {
+		defer w.preparing.Begin()()
 		request.Signature, err = w.sign(ctx, signing.SignPoet{Challenge: hash})
 		return err
 	}); err != nil {
 		return nil, err
+	}
+	// The challenges of other identities come first. The proofs of work and the retries of thousands of registrations,
+	// which a lying PoET never lets end, would leave them little of the cores.
+	if idle, busy := w.preparing.Busy(); busy && w.deps.Clock.Until(ctx, latest, idle) != nil {
+		return nil, context.Cause(ctx)
 	}
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()

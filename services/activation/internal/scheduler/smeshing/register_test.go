@@ -141,3 +141,18 @@ func TestRegister_ContinuesAfterAnotherPoetAccepted(t *testing.T) {
 	p.clock.Set(p.clock.Now().Add(poets.MaxTry))
 	w.awaitRows(t, "registrations WHERE poet = '"+p.poets[1].URL+"'")
 }
+
+// An identity whose step hangs delays the registrations of the others by only a part of the window.
+func TestRegister_BesideIdentityThatHangs(t *testing.T) {
+	p := newSite(t, operatorNetwork(t), 2, 600)
+	w := p.start(t, newDB(t), nil, nil)
+	w.awaitRows(t, "steps WHERE step = 'waiting_for_window'")
+	defer w.preparing.Begin()()
+	opens := w.calendar.WindowOpens(1)
+	p.clock.Set(opens)
+	w.awaitRows(t, "audit WHERE event = 'signed'")
+	require.Zero(t, w.count(t, "registrations"))
+	half := opens.Add(w.calendar.RoundStart(1).Sub(opens) / 2)
+	p.clock.Set(half)
+	w.awaitRows(t, "registrations")
+}

@@ -46,6 +46,8 @@ type Smesher struct {
 	registering map[string]*batcher.Batcher[registrationRow, bool]
 	// turns is for inTurn. files bounds the backups that are written at a time, because each blocks a thread.
 	turns, files *semaphore.Weighted
+	// preparing has the work from the opening of a window to the signature of a challenge.
+	preparing shared.Activity
 
 	coinbase atomic.Pointer[wire.Address]
 	options  atomic.Pointer[contract.DataOptions]
