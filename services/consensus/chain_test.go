@@ -70,6 +70,19 @@ func TestImportBallots_StopsAtAWrongProof(t *testing.T) {
 	require.Equal(t, ids[half:], w.importBallots(t, chain...))
 }
 
+func TestImportBallots_LeavesOutAWrongSignature(t *testing.T) {
+	w, chain, ids := startChain(t)
+	defer w.stopService()
+	altered, last := slices.Clone(chain), len(chain)-1
+	var b wire.Ballot
+	require.NoError(t, codec.Decode(chain[last].Body, &b))
+	b.Signature[40] ^= 1
+	altered[last].Body = codec.MustEncode(&b)
+
+	require.Equal(t, ids[:last], w.importBallots(t, altered...))
+	require.Equal(t, ids[last:], w.importBallots(t, chain...))
+}
+
 func TestImportBallots_ReportsEquivocation(t *testing.T) {
 	v := newVoter(t)
 	defer v.w.stopService()

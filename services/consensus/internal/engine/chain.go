@@ -9,7 +9,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/proposal"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -47,10 +49,12 @@ func (e *Engine) ImportBallots(ctx context.Context, r contract.BallotChain) (rep
 
 // tryChain returns the new ballots that are valid if all their VRF proofs are.
 func (e *Engine) tryChain(ctx context.Context, ballots []contract.FetchedBallot) (links []*link, _ error) {
-	trial := e.tortoise.Trial()
-	for _, b := range ballots {
+	signed, trial := e.verifySignatures(ballots), e.tortoise.Trial()
+	for i, b := range ballots {
+		validator := e.validator
+		validator.Params.Verifier = signed[i]
 		l := &link{ballotCase: ballotCase{engine: e, ctx: ctx, known: trial, blob: b.Body}, trial: trial}
-		_, err := e.validator.SyncedBallot(l, b.Body, b.ID)
+		_, err := validator.SyncedBallot(l, b.Body, b.ID)
 		if _, err := l.result(err); err != nil {
 			return nil, err
 		}
@@ -59,6 +63,36 @@ func (e *Engine) tryChain(ctx context.Context, ballots []contract.FetchedBallot)
 		}
 	}
 	return links, nil
+}
+
+// verdict is the signing.Signatures of one ballot, whose only signature was verified before.
+type verdict bool
+
+// Verify implements signing.Signatures.
+func (v verdict) Verify(signing.Domain, wire.NodeID, []byte, wire.EdSignature) bool { return bool(v) }
+
+// verifySignatures verifies in batches, on all cores.
+func (e *Engine) verifySignatures(ballots []contract.FetchedBallot) []verdict {
+	const size = 128
+	genesis, verdicts := e.params.Genesis.ID(), make([]verdict, len(ballots))
+	var group actor.Group
+	for first := 0; first < len(ballots); first += size {
+		group.Spawn(func() {
+			batch := signing.NewVerifier(genesis[:]).NewBatch(size)
+			for _, fetched := range ballots[first:min(first+size, len(ballots))] {
+				var b wire.Ballot
+				if codec.Decode(fetched.Body, &b) != nil {
+					b = wire.Ballot{} // it keeps its place, and the rules reject it
+				}
+				batch.Add(signing.Ballot, b.SmesherID, b.SignedBytes(), b.Signature)
+			}
+			for i, valid := range batch.Verify() {
+				verdicts[first+i] = verdict(valid)
+			}
+		})
+	}
+	group.Join()
+	return verdicts
 }
 
 // verifyProofs returns the number of ballots before the first with a wrong proof. It uses all cores.

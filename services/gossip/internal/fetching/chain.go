@@ -11,20 +11,24 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// FetchBallots fetches at most contract.MaxChainBallots ballots that are ordered by layer, and returns their outcomes.
-// holders returns the peers that have claimed to have one.
+// FetchBallots downloads at most contract.MaxChainBallots ballots that are ordered by layer. submit has them validated
+// and stored, and returns their outcomes. holders returns the peers that have claimed to have one.
 //
 // Each ballot builds on one of an earlier layer, so that with Fetch every layer waits for the commit of
 // the one before. Here consensus gets many layers at once. Only the ballots that it leaves out go the way of
 // Fetch, which asks other peers, fetches dependencies and bans those who send invalid objects.
 func (f *Fetcher) FetchBallots(
 	ctx context.Context, hashes []wire.Hash32, holders func(wire.Hash32) []peer.ID,
-) []contract.FetchOutcome {
+) (submit func() []contract.FetchOutcome) {
 	all := needs(wire.HintBallot, hashes, need{})
 	for i := range all {
 		all[i].holders = holders(all[i].hash)
 	}
 	f.download(ctx, all)
+	return func() []contract.FetchOutcome { return f.submitChain(ctx, all) }
+}
+
+func (f *Fetcher) submitChain(ctx context.Context, all []need) []contract.FetchOutcome {
 	outcomes := make([]contract.FetchOutcome, len(all))
 	var rest []need
 	var places []int

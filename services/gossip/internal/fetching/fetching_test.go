@@ -269,7 +269,7 @@ func TestFetchBallots_ImportsInOrderAndRetriesTheRest(t *testing.T) {
 				return []peer.ID{forger.id}
 			}
 			return []peer.ID{honest.id}
-		})
+		})()
 		require.Equal(t, append([]contract.FetchOutcome{failed}, slices.Repeat([]contract.FetchOutcome{stored}, 99)...),
 			outcomes, "no peer has the first")
 		require.Equal(t, ids[2:], w.imported)

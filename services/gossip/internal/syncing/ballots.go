@@ -144,34 +144,61 @@ func tally(lists map[peer.ID]*ballotLists, layers int) (agreed []wire.Hash32, ho
 // fetchAgreed fetches the ballots that the node lacks of some that exist. One that consensus refuses is left out.
 // One that is not available is deleted from holders, and so becomes the task of each: they may have invented it.
 func (s *Syncer) fetchAgreed(ctx context.Context, agreed []wire.Hash32, holders map[wire.Hash32][]peer.ID) error {
-	c := claim{kind: wire.HintBallot}
-	for part := range slices.Chunk(agreed, contract.MaxChainBallots) {
-		lacking, err := s.lacking(ctx, wire.HintBallot, part)
-		if err != nil {
-			return err
-		}
-		outcomes := make([]contract.FetchOutcome, len(lacking))
-		if !c.dubious() {
-			outcomes = s.deps.Peers.FetchBallots(ctx, lacking, func(id wire.Hash32) []peer.ID { return holders[id] })
-		}
-		c.count(outcomes)
-		for i, outcome := range outcomes {
-			if outcome == contract.FetchFailed {
-				delete(holders, lacking[i])
-			}
-		}
+	c := &claim{kind: wire.HintBallot}
+	failed, err := s.fetchChain(ctx, c, agreed, func(id wire.Hash32) []peer.ID { return holders[id] })
+	for _, id := range failed {
+		delete(holders, id)
 	}
 	if good, refused := c.good.Load(), c.refused.Load(); good+refused > 0 {
 		s.deps.Log.Info("missed ballots fetched", "count", good, "refused", refused)
 	}
-	return nil
+	return err
+}
+
+// fetchChain fetches ballots in order until the claim is dubious, and returns those that it did not get. It downloads
+// one part while consensus validates the one before.
+func (s *Syncer) fetchChain(
+	ctx context.Context, c *claim, ids []wire.Hash32, holders func(wire.Hash32) []peer.ID,
+) ([]wire.Hash32, error) {
+	var failed, untried []wire.Hash32
+	var submitting actor.Group
+	defer submitting.Join()
+	for part := range slices.Chunk(ids, contract.MaxChainBallots) {
+		if c.dubious() {
+			untried = append(untried, part...)
+			c.failed.Add(int64(len(part)))
+			continue
+		}
+		lacking, err := s.lacking(ctx, wire.HintBallot, part)
+		if err != nil {
+			return nil, err
+		}
+		if c.from != "" { // the stored ones speak for the peer
+			c.good.Add(int64(len(part) - len(lacking)))
+		}
+		submit := s.deps.Peers.FetchBallots(ctx, lacking, holders)
+		submitting.Join()
+		submitting.Spawn(func() {
+			outcomes := submit()
+			c.count(outcomes)
+			for i, outcome := range outcomes {
+				if outcome == contract.FetchFailed {
+					failed = append(failed, lacking[i])
+				}
+			}
+		})
+	}
+	submitting.Join()
+	return append(failed, untried...), context.Cause(ctx)
 }
 
 // takeBallots fetches the ballots that the node lacks of some that one peer lists.
 func (s *Syncer) takeBallots(ctx context.Context, from peer.ID, ids []wire.Hash32) error {
-	c := &claim{from: from, kind: wire.HintBallot}
-	if err := s.obtain(ctx, c, ids); err != nil {
-		return err
+	c, first := &claim{from: from, kind: wire.HintBallot}, min(len(ids), sample)
+	for _, part := range [][]wire.Hash32{ids[:first], ids[first:]} {
+		if _, err := s.fetchChain(ctx, c, part, func(wire.Hash32) []peer.ID { return []peer.ID{from} }); err != nil {
+			return err
+		}
 	}
 	if len(ids) > 0 {
 		s.deps.Log.Debug("ballots of one peer checked", telemetry.KeyPeer, from, "count", len(ids))

@@ -69,13 +69,9 @@ func (s *Syncer) obtain(ctx context.Context, c *claim, hashes []wire.Hash32) err
 	if err := s.obtainPart(ctx, c, hashes[:first]); err != nil {
 		return err
 	}
-	size, atOnce := max(s.cfg.ATXBatch, 1), 2 // one part is requested while the last of the other are validated
-	if c.kind == wire.HintBallot {
-		size, atOnce = contract.MaxChainBallots, 1
-	}
 	parts, running := actor.NewGroup(ctx)
-	parts.SetLimit(atOnce)
-	for part := range slices.Chunk(hashes[first:], size) {
+	parts.SetLimit(2) // one part is requested while the last of the other are validated
+	for part := range slices.Chunk(hashes[first:], max(s.cfg.ATXBatch, 1)) {
 		if running.Err() != nil || c.dubious() {
 			break
 		}
@@ -93,11 +89,7 @@ func (s *Syncer) obtainPart(ctx context.Context, c *claim, hashes []wire.Hash32)
 		return err
 	}
 	c.good.Add(int64(len(hashes) - len(lacking)))
-	switch {
-	case len(lacking) == 0:
-	case c.kind == wire.HintBallot:
-		c.count(s.deps.Peers.FetchBallots(ctx, lacking, func(wire.Hash32) []peer.ID { return []peer.ID{c.from} }))
-	default:
+	if len(lacking) > 0 {
 		request := contract.FetchRequest{Hashes: lacking, Peers: []string{c.from.String()}}
 		c.count(s.deps.Peers.Fetch(ctx, c.kind, request).Outcomes)
 	}

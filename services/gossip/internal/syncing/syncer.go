@@ -47,7 +47,7 @@ type Peers interface {
 	Certificate(ctx context.Context, from peer.ID, layer wire.LayerID, block wire.BlockID) (wire.Certificate, error)
 	MeshHashes(ctx context.Context, from peer.ID, r wire.MeshHashRequest) ([]wire.Hash32, error)
 	Fetch(ctx context.Context, kind wire.Hint, r contract.FetchRequest) contract.FetchReply
-	FetchBallots(ctx context.Context, hashes []wire.Hash32, holders func(wire.Hash32) []peer.ID) []contract.FetchOutcome
+	FetchBallots(context.Context, []wire.Hash32, func(wire.Hash32) []peer.ID) (submit func() []contract.FetchOutcome)
 }
 
 // Epochs records the peers of which the node has all ATXs of an epoch; db.Epochs implements it.
