@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
@@ -22,7 +23,7 @@ type history struct {
 }
 
 func newHistory(t *testing.T, epochs, identities int) *history {
-	return &history{signedhistory.New(epochs, identities), t}
+	return &history{signedhistory.New(epochs, identities, network.Fastnet().LayerDuration), t}
 }
 
 // serve serves the history through a peer until stop is called, and returns the peer's address.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
+	"google.golang.org/grpc/connectivity"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -23,6 +24,9 @@ import (
 
 // MinSyncEpochs has one epoch whose layers the later ones decide.
 const MinSyncEpochs = 3
+
+// syncLayer is so long that the later nodes of a run have no further epochs to sync.
+const syncLayer = 5 * time.Minute
 
 // SyncOptions describe a run of Sync.
 type SyncOptions struct {
@@ -67,14 +71,14 @@ func Sync(ctx context.Context, o SyncOptions) (table string, err error) {
 		return "", err
 	}
 	r.Progress("generating the history; the nodes and their logs are in %s", r.dir)
-	r.history = signedhistory.New(o.Epochs, o.Identities)
+	r.history = signedhistory.New(o.Epochs, o.Identities, syncLayer)
 	ours, theirs := implementation{smeshery, o.Program}, implementation{goSpacemesh, o.GoSpacemesh}
 	if err = r.syncFrom(ctx, ours, ours); err == nil && o.GoSpacemesh != "" {
 		err = r.syncFrom(ctx, theirs, theirs, ours)
 	}
 	return fmt.Sprintf("%s identities, %d epochs and %d decided layers, on %d cores.\n\n"+
-		"| new node | its peer | time | its CPU | the peer's CPU |\n|---|---|---|---|---|\n%s", countText(o.Identities),
-		o.Epochs, r.history.Decided()-r.history.Params.EffectiveGenesis(), runtime.NumCPU(),
+		"| new node | its peer | time | its CPU | the peer's CPU | its start before |\n|---|---|---|---|---|---|\n%s",
+		countText(o.Identities), o.Epochs, r.history.Decided()-r.history.Params.EffectiveGenesis(), runtime.NumCPU(),
 		strings.Join(r.rows, "")), err
 }
 
@@ -110,19 +114,28 @@ func (r *syncRun) seed(ctx context.Context, i implementation) (*follower, error)
 	return r.sync(ctx, i, origin{"the generator", host.Addrs()[0], own})
 }
 
-// sync adds the row of a new node, from the start of its process until it has the history.
+// sync adds the row of a new node, and returns when it has the history.
 func (r *syncRun) sync(ctx context.Context, i implementation, from origin) (*follower, error) {
-	before := from.processor()
 	f, err := i.start(ctx, filepath.Join(r.dir, fmt.Sprint("node-", len(r.rows)+1)), r.settings(from.address))
 	if err != nil {
 		return nil, err
 	}
-	if err := f.await(ctx, "sync from "+from.name, func() bool { return r.hasHistory(ctx, f) }); err != nil {
+	// go-spacemesh may dial late. Smeshery opens its listener before it syncs, and may report its peer late.
+	err = f.await(ctx, "connect", func() bool {
+		f.api.Connect()
+		return f.api.GetState() == connectivity.Ready && (i.name == smeshery || f.status(ctx).GetConnectedPeers() > 0)
+	})
+	began, own, peers := time.Now(), f.processor(), from.processor()
+	if err == nil {
+		err = f.await(ctx, "sync from "+from.name, func() bool { return r.hasHistory(ctx, f) })
+	}
+	if err != nil {
 		f.close()
 		return nil, err
 	}
-	row := fmt.Sprintf("| %s | %s | %s | %s | %s |", i.name, from.name, durationText(time.Since(f.started)),
-		durationText(f.processor()), durationText(from.processor()-before))
+	row := fmt.Sprintf("| %s | %s | %s | %s | %s | %s, with %s of CPU |", i.name, from.name,
+		durationText(time.Since(began)), durationText(f.processor()-own), durationText(from.processor()-peers),
+		durationText(began.Sub(f.started)), durationText(own))
 	r.Progress("%s", row)
 	r.rows = append(r.rows, row+"\n")
 	return f, nil
@@ -132,13 +145,16 @@ func (r *syncRun) sync(ctx context.Context, i implementation, from origin) (*fol
 func (r *syncRun) settings(peer string) settings {
 	return settings{
 		"preset": "fastnet", "genesis.genesis-time": r.history.Params.Genesis.Time.Format(time.RFC3339),
-		"genesis.accounts": r.history.Accounts(), "post.post-min-numunits": 1,
-		"p2p.bootnodes": []string{}, "p2p.direct": []string{peer}, "bootstrap.bootstrap-url": "",
+		"genesis.accounts": r.history.Accounts(), "post.post-min-numunits": 1, "main.layer-duration": syncLayer,
+		"p2p.bootnodes": []string{peer}, "bootstrap.bootstrap-url": "",
 		// Both would spend most of their time in the same library, RandomX.
 		"smeshing.smeshing-verifying-opts.smeshing-opts-verifying-disable": true,
 		// No node should wait for a timer, or give up on a peer that shares its cores.
 		"syncer.interval": time.Second, "fetch.request-timeout": 25 * time.Second,
-		"syncer.tallyvotesfrequency": 0, "syncer.disable-mesh-agreement": true, // as on mainnet
+		// These are mainnet's.
+		"syncer.tallyvotesfrequency": 0, "syncer.disable-mesh-agreement": true,
+		"syncer.atx-sync.epoch-info-request-interval": 4 * time.Hour,
+		"logging.beacon": "warn", // go-spacemesh logs a line for each ballot
 	}
 }
 

@@ -39,7 +39,7 @@ type History struct {
 }
 
 // New returns a history that has ballots in the given number of epochs, and ends now.
-func New(epochs, identities int) *History {
+func New(epochs, identities int, layerDuration time.Duration) *History {
 	h := &History{
 		Params:  network.Fastnet(),
 		objects: make(map[wire.Hash32][]byte), atxs: make(map[wire.EpochID][]wire.ATXID),
@@ -47,6 +47,7 @@ func New(epochs, identities int) *History {
 		ballots: make(map[wire.LayerID][]wire.BallotID), Roots: make(map[wire.LayerID]wire.Hash32),
 		accounts: make(map[wire.Address]wire.Account), wallet: signing.NewWalletKey([32]byte{1}),
 	}
+	h.Params.LayerDuration = layerDuration
 	end := wire.EpochID(2 + epochs)
 	h.Last = h.Params.FirstLayer(end) - 1
 	h.Params.Genesis.Time = time.Now().Add(-time.Duration(h.Last+1) * h.Params.LayerDuration).UTC().
