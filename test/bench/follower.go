@@ -44,6 +44,8 @@ func (i implementation) start(ctx context.Context, dir string, network settings)
 		"main.data-folder": dir, "smeshing.smeshing-start": false, "api.grpc-json-listener": "",
 		"api.grpc-private-listener": "127.0.0.1:0", "api.grpc-post-listener": "127.0.0.1:0",
 		"api.grpc-tls-listener": "",
+		// Otherwise much of the time and of the memory would be that of one library, RandomX.
+		"smeshing.smeshing-verifying-opts.smeshing-opts-verifying-disable": true,
 	})
 	file := filepath.Join(dir, configFile)
 	args := []string{
