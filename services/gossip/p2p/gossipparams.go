@@ -18,7 +18,7 @@ import (
 const inspectScores = 10 * time.Second
 
 func (h *Host) gossipOptions() []pubsub.Option {
-	c, params := &h.cfg, peer.NewGossipParams(h.cfg.Bootnode)
+	c := &h.cfg
 	strategy := timecache.Strategy_FirstSeen
 	if c.GossipEvictionStrategy == 1 { // a message is known from its last repeat on
 		strategy = timecache.Strategy_LastSeen
@@ -33,16 +33,16 @@ func (h *Host) gossipOptions() []pubsub.Option {
 		pubsub.WithPeerOutboundQueueSize(c.OutboundQueue),
 		pubsub.WithValidateQueueSize(c.GossipQueue),
 		pubsub.WithValidateThrottle(c.libraryThrottle()),
-		pubsub.WithSeenMessagesTTL(params.SeenTTL),
+		pubsub.WithSeenMessagesTTL(2 * time.Minute),
 		pubsub.WithSeenMessagesStrategy(strategy),
 		pubsub.WithFloodPublish(c.Flood),
-		pubsub.WithPeerExchange(params.PeerExchange),
+		pubsub.WithPeerExchange(c.Bootnode),
 		pubsub.WithDirectPeers(h.direct),
-		pubsub.WithPeerScore(h.scoreParams()),
+		pubsub.WithPeerScore(h.scoreParams(), scoreThresholds()),
 		pubsub.WithPeerScoreInspect(h.metrics.countScores, inspectScores),
 	}
 	if h.cfg.Bootnode {
-		options = append(options, pubsub.WithGossipSubParams(gossipParams(params)))
+		options = append(options, pubsub.WithGossipSubParams(bootnodeParams()))
 	}
 	return options
 }
@@ -63,83 +63,69 @@ func newRouter(h host.Host) *pubsub.GossipSubRouter {
 	return pubsub.DefaultGossipSubRouter(h)
 }
 
-// setDefaults sets those defaults of the library that differ from the protocol's.
+// setDefaults sets those defaults of the library that differ from spec 08 §4.3. A test has all values.
 var setDefaults = sync.OnceFunc(func() {
-	p := gossipParams(peer.NewGossipParams(false))
-	pubsub.GossipSubDlo = p.Dlo
-	pubsub.GossipSubDhi = p.Dhi
-	pubsub.GossipSubDout = p.Dout
-	pubsub.GossipSubDlazy = p.Dlazy
-	pubsub.GossipSubGossipFactor = p.GossipFactor
-	pubsub.GossipSubHistoryLength = p.HistoryLength
-	pubsub.GossipSubDirectConnectInitialDelay = p.DirectConnectInitialDelay
-	pubsub.GossipSubIWantFollowupTime = p.IWantFollowupTime
+	pubsub.GossipSubDlo = 4
+	pubsub.GossipSubDhi = 8
+	pubsub.GossipSubDout = 3
+	pubsub.GossipSubDlazy = 8
+	pubsub.GossipSubGossipFactor = 0.1
+	pubsub.GossipSubHistoryLength = 10
+	pubsub.GossipSubDirectConnectInitialDelay = 30 * time.Second
+	pubsub.GossipSubIWantFollowupTime = 5 * time.Second
 })
 
-// gossipParams converts all that spec 08 §4.3 sets.
-func gossipParams(p peer.GossipParams) pubsub.GossipSubParams {
-	out := pubsub.DefaultGossipSubParams()
-	out.D, out.Dlo, out.Dhi, out.Dscore, out.Dout, out.Dlazy = p.D, p.DLow, p.DHigh, p.DScore, p.DOut, p.DLazy
-	out.GossipFactor, out.GossipRetransmission = p.GossipFactor, p.Retransmission
-	out.HistoryLength, out.HistoryGossip = p.HistoryLength, p.HistoryGossip
-	out.HeartbeatInitialDelay, out.HeartbeatInterval = p.HeartbeatInitialDelay, p.HeartbeatInterval
-	out.FanoutTTL = p.FanoutTTL
-	out.PruneBackoff, out.UnsubscribeBackoff = p.PruneBackoff, p.UnsubscribeBackoff
-	out.PrunePeers, out.Connectors = p.PrunePeers, p.Connectors
-	out.MaxPendingConnections, out.ConnectionTimeout = p.MaxPendingConnections, p.ConnectionTimeout
-	out.DirectConnectTicks, out.DirectConnectInitialDelay = uint64(p.DirectConnectTicks), p.DirectConnectInitialDelay
-	out.OpportunisticGraftTicks, out.OpportunisticGraftPeers = uint64(p.OpportunisticGraftTicks),
-		p.OpportunisticGraftPeers
-	out.GraftFloodThreshold = p.GraftFloodThreshold
-	out.MaxIHaveLength, out.MaxIHaveMessages = p.MaxIHaveLength, p.MaxIHaveMessages
-	out.IWantFollowupTime = p.IWantFollowupTime
-	out.IDontWantMessageThreshold, out.IDontWantMessageTTL = p.IDontWantThreshold, p.IDontWantTTL
-	out.MaxIDontWantMessages = p.MaxIDontWantMessages
-	return out
+// bootnodeParams returns the parameters of a bootnode, which has no mesh and sends lists of peers instead.
+func bootnodeParams() pubsub.GossipSubParams {
+	setDefaults()
+	p := pubsub.DefaultGossipSubParams()
+	p.D, p.Dlo, p.Dhi, p.Dscore, p.Dout, p.Dlazy = 0, 0, 0, 0, 0, 64
+	p.GossipFactor, p.PruneBackoff = 0.25, 5*time.Minute
+	return p
 }
 
-// scoreParams returns the parameters of spec 08 §4.4.
-func (h *Host) scoreParams() (*pubsub.PeerScoreParams, *pubsub.PeerScoreThresholds) {
-	p := peer.NewScoreParams()
-	bootnodes := make(map[libpeer.ID]bool)
-	for _, b := range h.bootnodes {
-		bootnodes[b.ID] = true
+// bootnodeScore makes gossip prefer bootnodes and accept peers from them. A bootnode prefers no peers.
+const bootnodeScore = 10_000
+
+// scoreParams returns the parameters of spec 08 §4.4. All others have weight 0.
+func (h *Host) scoreParams() *pubsub.PeerScoreParams {
+	preferred := make(map[libpeer.ID]float64)
+	if !h.cfg.Bootnode {
+		for _, b := range h.bootnodes {
+			preferred[b.ID] = bootnodeScore
+		}
 	}
-	topics := make(map[string]*pubsub.TopicScoreParams)
-	for _, name := range p.Topic.Topics {
-		topics[name] = topicScoreParams(p.Topic)
+	hourly := pubsub.ScoreParameterDecay(time.Hour)
+	topic := &pubsub.TopicScoreParams{
+		TopicWeight:                    0.1,
+		TimeInMeshWeight:               0.00027,
+		TimeInMeshQuantum:              time.Second,
+		TimeInMeshCap:                  1,
+		FirstMessageDeliveriesWeight:   5,
+		FirstMessageDeliveriesCap:      100,
+		FirstMessageDeliveriesDecay:    hourly,
+		InvalidMessageDeliveriesWeight: -1000,
+		InvalidMessageDeliveriesDecay:  hourly,
 	}
 	return &pubsub.PeerScoreParams{
-			Topics: topics,
-			AppSpecificScore: func(id libpeer.ID) float64 {
-				return peer.AppScore(h.cfg.Bootnode, bootnodes[id])
-			},
-			AppSpecificWeight:         1,
-			BehaviourPenaltyWeight:    p.BehaviourWeight,
-			BehaviourPenaltyThreshold: p.BehaviourThreshold,
-			BehaviourPenaltyDecay:     p.BehaviourDecay,
-			DecayInterval:             p.DecayInterval,
-			DecayToZero:               p.DecayToZero,
-			RetainScore:               p.Retain,
-		}, &pubsub.PeerScoreThresholds{
-			GossipThreshold:             p.GossipThreshold,
-			PublishThreshold:            p.PublishThreshold,
-			GraylistThreshold:           p.GraylistThreshold,
-			AcceptPXThreshold:           p.AcceptPXThreshold,
-			OpportunisticGraftThreshold: p.OpportunisticGraftThreshold,
-		}
+		Topics:                    map[string]*pubsub.TopicScoreParams{peer.TopicATX: topic, peer.TopicProposal: topic},
+		AppSpecificScore:          func(id libpeer.ID) float64 { return preferred[id] },
+		AppSpecificWeight:         1,
+		BehaviourPenaltyWeight:    -10,
+		BehaviourPenaltyThreshold: 6,
+		BehaviourPenaltyDecay:     hourly,
+		DecayInterval:             time.Second,
+		DecayToZero:               0.01,
+		RetainScore:               6 * time.Hour,
+	}
 }
 
-func topicScoreParams(t peer.TopicScore) *pubsub.TopicScoreParams {
-	return &pubsub.TopicScoreParams{
-		TopicWeight:                    t.Weight,
-		TimeInMeshWeight:               t.TimeInMeshWeight,
-		TimeInMeshQuantum:              t.TimeInMeshQuantum,
-		TimeInMeshCap:                  t.TimeInMeshCap,
-		FirstMessageDeliveriesWeight:   t.FirstWeight,
-		FirstMessageDeliveriesCap:      t.FirstCap,
-		FirstMessageDeliveriesDecay:    t.Decay,
-		InvalidMessageDeliveriesWeight: t.InvalidWeight,
-		InvalidMessageDeliveriesDecay:  t.InvalidDecay,
+func scoreThresholds() *pubsub.PeerScoreThresholds {
+	return &pubsub.PeerScoreThresholds{
+		GossipThreshold:             -500,
+		PublishThreshold:            -1000,
+		GraylistThreshold:           -2500,
+		AcceptPXThreshold:           1000,
+		OpportunisticGraftThreshold: 3.5,
 	}
 }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/metric"
-	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/services/gossip/internal/topics"
 )
 
@@ -146,7 +145,7 @@ func (m *hostMetrics) Collect(to chan<- prometheus.Metric) {
 
 // countScores counts the peers with low scores (spec 08 §4.4).
 func (m *hostMetrics) countScores(scores map[libpeer.ID]float64) {
-	limits := peer.NewScoreParams()
+	limits := scoreThresholds()
 	for name, limit := range map[string]float64{
 		"gossip": limits.GossipThreshold, "publish": limits.PublishThreshold, "graylist": limits.GraylistThreshold,
 	} {

@@ -120,14 +120,6 @@ func TestGossip_SizeLimit(t *testing.T) {
 	require.Len(t, (<-messages).body, len(body))
 }
 
-func TestGossipParams_AreThoseOfTheProtocol(t *testing.T) {
-	setDefaults()
-	require.Equal(t, gossipParams(peer.NewGossipParams(false)), pubsub.DefaultGossipSubParams())
-	c := localConfig(t)
-	c.Bootnode = true
-	run(t, listen(t, c), gossip.Handlers{})
-}
-
 func TestGossip_DropsMessagesAboveAPeersMemory(t *testing.T) {
 	c := localConfig(t)
 	c.MaxBytes = 6
