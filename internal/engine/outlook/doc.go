@@ -4,6 +4,7 @@
 //	Node.Forecast   margins before and during gaps, for the status
 //	Node.Paces      the rates by which auto divides disks among schedules
 //	Plans           the same for hardware that does not exist yet
+//	Ends            when the tasks end that are no proofs for ATXs
 //
 // Disks of one storage worker share its cores, and disks on one physical device share its reader. No storage worker's
 // measurements affect the disks of another one.

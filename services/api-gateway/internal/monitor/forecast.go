@@ -91,23 +91,37 @@ func gapForecast(g *outlook.Gap) *pb.GapForecast {
 	}
 }
 
-// forecastProofs sets ETA and Late of the proofs for ATXs, which are in the order of facts.tasks. One without a
+// forecastTasks sets ETA and Late of the tasks, which are in the order of facts.tasks. A proof for an ATX without a
 // forecast, such as that of a post-service, is late when its gap has closed.
-func (v *Inventory) forecastProofs(all []*pb.Task) {
-	f, ends := v.facts, v.forecastGaps()
-	for i, t := range all {
-		row := &f.tasks[i]
+func (v *Inventory) forecastTasks(all []*pb.Task) {
+	f, proofs := v.facts, v.forecastGaps()
+	for i, end := range outlook.Ends(f.lanes(all), f.now) {
+		t, row := all[i], &f.tasks[i]
+		t.Late = t.Deadline != nil && end.After(t.Deadline.AsTime())
 		at, ok := v.index[row.Node]
-		if !ok || row.Kind != contract.PostProve || row.Ended != nil || f.steps[at].Step != activation.StepProve {
-			continue
+		if ok && row.Kind == contract.PostProve && row.Ended == nil && f.steps[at].Step == activation.StepProve {
+			st := f.scheduled[row.Node].State
+			end = proofs[row.ID]
+			t.Late = cmp.Or(end, f.now).After(f.schedules.Window(f.network, &st, f.steps[at].Publish).Closes)
 		}
-		end, known := ends[row.ID]
-		if t.Progress.Eta = nil; known {
+		if !end.IsZero() {
 			t.Progress.Eta = timestamppb.New(end)
 		}
-		st := f.scheduled[row.Node].State
-		t.Late = cmp.Or(end, f.now).After(f.schedules.Window(f.network, &st, f.steps[at].Publish).Closes)
 	}
+}
+
+// lanes lets the open tasks of a kind and a disk wait for each other. All initializations share the GPU workers.
+func (f *facts) lanes(all []*pb.Task) []outlook.Task {
+	queue := make([]outlook.Task, len(all))
+	for i, t := range all {
+		if p := t.Progress; t.Ended == nil {
+			queue[i] = outlook.Task{Lane: t.Kind, Left: float64(p.Total - min(p.Done, p.Total)), Speed: p.PerSecond}
+			if f.tasks[i].Kind != contract.PostInit {
+				queue[i].Lane += " " + f.tasks[i].Disk
+			}
+		}
+	}
+	return queue
 }
 
 // checkGaps finds negative margins. Those of gaps with late tasks complete the problem of these tasks.

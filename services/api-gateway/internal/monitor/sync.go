@@ -9,6 +9,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/engine/outlook"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -93,7 +94,7 @@ func (p *pace) estimate(s *pb.Sync, now time.Time, layerTime time.Duration) *pb.
 		gain -= 1 / layerTime.Seconds()
 	}
 	if gain > 0 && progress.Total > 0 {
-		progress.Eta = timestamppb.New(now.Add(timeFor(float64(progress.Total-progress.Done), gain)))
+		progress.Eta = timestamppb.New(outlook.End(now, float64(progress.Total-progress.Done), gain))
 	}
 	return s
 }

@@ -35,8 +35,7 @@ func (v *Inventory) Work(offset uint32) *pb.Work {
 func (v *Inventory) planWork() {
 	f := v.facts
 	all := store.Column(f.tasks, v.task)
-	f.extrapolate(all)
-	v.forecastProofs(all)
+	v.forecastTasks(all)
 	late := make(map[string]uint32)
 	for i, t := range all {
 		if t.Ended != nil {
