@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/deploy/monitoring/check"
+	"github.com/smeshery/smeshery/deploy/monitoring/monitoringtest"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/test/harness"
 )
@@ -48,7 +48,8 @@ func TestStandaloneMonitored(t *testing.T) {
 	s.Start()
 
 	prometheus := t.TempDir()
-	server, err := check.Start(t.Context(), prometheus, "../deploy/monitoring/rules/smeshery.rules.yml", s.Metrics)
+	server, err := monitoringtest.Start(t.Context(), prometheus, "../deploy/monitoring/rules/smeshery.rules.yml",
+		s.Metrics)
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	monitored(t, server.URL)
@@ -70,12 +71,12 @@ func monitored(t *testing.T, prometheus string) {
 	} {
 		waitForSeries(t, prometheus, "spacemesh_"+series+" > 0")
 	}
-	problems, err := check.Panels(t.Context(), prometheus, began)
+	problems, err := monitoringtest.Panels(t.Context(), prometheus, began)
 	require.NoError(t, err)
 	for _, p := range problems {
 		t.Error(p)
 	}
-	problems, firing, err := check.Rules(t.Context(), prometheus)
+	problems, firing, err := monitoringtest.Rules(t.Context(), prometheus)
 	require.NoError(t, err)
 	for _, p := range problems {
 		t.Error(p)
@@ -96,7 +97,7 @@ func waitForSeries(t *testing.T, prometheus, expr string) {
 	poll := time.NewTicker(500 * time.Millisecond)
 	defer poll.Stop()
 	for {
-		n, err := check.Series(ctx, prometheus, expr)
+		n, err := monitoringtest.Series(ctx, prometheus, expr)
 		if err == nil && n > 0 {
 			return
 		}

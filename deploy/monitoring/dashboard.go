@@ -2,7 +2,6 @@ package monitoring
 
 import (
 	"fmt"
-	"iter"
 	"regexp"
 	"strings"
 
@@ -32,24 +31,6 @@ func Dashboards() (all []dashboard.Dashboard, _ error) {
 	return all, nil
 }
 
-// Queries yields the expression of each query, after the titles of its dashboard and its panel.
-func Queries(all []dashboard.Dashboard) iter.Seq2[string, string] {
-	return func(yield func(where, expr string) bool) {
-		for i := range all {
-			for _, p := range all[i].Panels {
-				if p.Panel == nil {
-					continue
-				}
-				for _, target := range p.Panel.Targets {
-					if !yield(*all[i].Title+" / "+*p.Panel.Title, target.(prometheus.Dataquery).Expr) {
-						return
-					}
-				}
-			}
-		}
-	}
-}
-
 // onBus are the services with a connection to the bus, by their names in metrics.
 func onBus() []string {
 	return []string{"activation", "api_gateway", "consensus", "gossip", "post_worker", "state"}
@@ -67,10 +48,10 @@ func leased() []string { return []string{"consensus", "poet", "state"} }
 func outboxes() []string { return []string{"activation", "consensus", "state"} }
 
 // each returns a query per service; SERVICE in expr is replaced by its name.
-func each(services []string, expr, legend string) []*prometheus.DataqueryBuilder {
+func each(services []string, expr string) []*prometheus.DataqueryBuilder {
 	out := make([]*prometheus.DataqueryBuilder, len(services))
 	for i, s := range services {
-		out[i] = query(strings.ReplaceAll(expr, "SERVICE", s), strings.ReplaceAll(legend, "SERVICE", s))
+		out[i] = named(strings.TrimSpace(s+" "+legendOf(expr)), strings.ReplaceAll(expr, "SERVICE", s))
 	}
 	return out
 }

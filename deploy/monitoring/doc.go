@@ -8,7 +8,7 @@
 // Several networks can share a Prometheus if their targets have a label "network". A node
 // finds its problems itself: package problems has their thresholds and texts.
 //
-// Package check runs all queries in a live Prometheus, and package inventory lists all metrics.
+// Package monitoringtest runs all queries in a live Prometheus, and package inventory lists all metrics.
 package monitoring
 
 //go:generate go run ./generate .

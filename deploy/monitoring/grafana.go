@@ -64,12 +64,15 @@ func stacked(title, unit string, queries ...*prometheus.DataqueryBuilder) *times
 		Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal).Group("A"))
 }
 
-// query returns a query in PromQL. expr must not use the label network, which Narrow adds. It may use Grafana's
+// named returns a query in PromQL. expr must not use the label network, which Narrow adds. It may use Grafana's
 // variables, such as $__rate_interval.
-func query(expr, legend string) *prometheus.DataqueryBuilder {
+func named(legend, expr string) *prometheus.DataqueryBuilder {
 	return prometheus.NewDataqueryBuilder().Datasource(source()).Expr(Narrow(expr)).LegendFormat(legend).
 		Range().EditorMode(prometheus.QueryEditorModeCode)
 }
+
+// query is named with a legend of the labels by which the expression groups.
+func query(expr string) *prometheus.DataqueryBuilder { return named(legendOf(expr), expr) }
 
 // targets gives each query of a panel its own id.
 func targets(queries []*prometheus.DataqueryBuilder) []cog.Builder[variants.Dataquery] {

@@ -20,8 +20,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/deploy/monitoring"
-	"github.com/smeshery/smeshery/deploy/monitoring/check"
 	"github.com/smeshery/smeshery/deploy/monitoring/inventory"
+	"github.com/smeshery/smeshery/deploy/monitoring/monitoringtest"
 	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -77,7 +77,7 @@ func TestMetrics_Exist(t *testing.T) {
 	require.False(t, exists("smeshery_state_no_such_thing"))
 	all, err := monitoring.Dashboards()
 	require.NoError(t, err)
-	for where, expr := range monitoring.Queries(all) {
+	for where, expr := range monitoringtest.Queries(all) {
 		require.NotEmpty(t, monitoring.Metrics(expr), where)
 		for _, name := range monitoring.Metrics(expr) {
 			require.True(t, exists(name), "%s: no metric %s", where, name)
@@ -222,7 +222,7 @@ func TestNarrow(t *testing.T) {
 }
 
 func TestRules_PassPromtool_WithTools(t *testing.T) {
-	out, err := check.Promtool(t.Context(), "check", "rules", "rules/smeshery.rules.yml")
+	out, err := monitoringtest.Promtool(t.Context(), "check", "rules", "rules/smeshery.rules.yml")
 	require.NoError(t, err, out)
 	require.Contains(t, out, "SUCCESS")
 }
@@ -232,7 +232,7 @@ func TestRules_PassTheirTests_WithTools(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, cases)
 	for _, name := range cases {
-		out, err := check.Promtool(t.Context(), "test", "rules", name)
+		out, err := monitoringtest.Promtool(t.Context(), "test", "rules", name)
 		require.NoError(t, err, out)
 	}
 }

@@ -1,4 +1,4 @@
-package check
+package monitoringtest
 
 import (
 	"cmp"
@@ -7,12 +7,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"math"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 
 	"github.com/smeshery/smeshery/deploy/monitoring"
 )
@@ -101,7 +105,7 @@ func Panels(ctx context.Context, prometheus string, from time.Time) ([]Problem, 
 	}
 	now := time.Now()
 	var problems []Problem
-	for where, expr := range monitoring.Queries(all) {
+	for where, expr := range Queries(all) {
 		expr = expand(expr, now.Sub(from))
 		values := url.Values{
 			"query": {expr}, "step": {"1"},
@@ -172,4 +176,22 @@ func Rules(ctx context.Context, prometheus string) (problems []Problem, firing [
 func Series(ctx context.Context, prometheus, selector string) (int, error) {
 	a, err := query(ctx, prometheus+"/api/v1/query?"+url.Values{"query": {selector}}.Encode())
 	return len(a.Data.Result), err
+}
+
+// Queries yields the expression of each query, after the titles of its dashboard and its panel.
+func Queries(all []dashboard.Dashboard) iter.Seq2[string, string] {
+	return func(yield func(where, expr string) bool) {
+		for i := range all {
+			for _, p := range all[i].Panels {
+				if p.Panel == nil {
+					continue
+				}
+				for _, target := range p.Panel.Targets {
+					if !yield(*all[i].Title+" / "+*p.Panel.Title, target.(prometheus.Dataquery).Expr) {
+						return
+					}
+				}
+			}
+		}
+	}
 }
