@@ -81,7 +81,8 @@ const removedPath = "/v1/globalstate/smesherdataquery"
 
 // Handler returns the handler of all requests.
 func Handler(ctx context.Context, o Options, services []serve.Service) (http.Handler, error) {
-	mux := runtime.NewServeMux(runtime.WithMarshalerOption(runtime.MIMEWildcard, newMarshaler(o.MaxAnswer)))
+	mux := runtime.NewServeMux(runtime.WithMarshalerOption(runtime.MIMEWildcard, newMarshaler(o.MaxAnswer)),
+		runtime.WithMiddlewares(nameRoute))
 	for _, s := range services {
 		if s.JSON == nil {
 			continue
@@ -92,8 +93,7 @@ func Handler(ctx context.Context, o Options, services []serve.Service) (http.Han
 	}
 	err := mux.HandlePath(http.MethodPost, removedPath,
 		func(w http.ResponseWriter, r *http.Request, _ map[string]string) {
-			_, out := runtime.MarshalerForRequest(mux, r)
-			runtime.HTTPError(r.Context(), mux, out, w, r, status.Error(codes.Unimplemented, "DEPRECATED"))
+			fail(mux, w, r, status.Error(codes.Unimplemented, "DEPRECATED"))
 		})
 	if err != nil {
 		return nil, fmt.Errorf("json of %s: %w", removedPath, err)
@@ -115,8 +115,7 @@ func recovering(next http.Handler, mux *runtime.ServeMux, o Options) http.Handle
 				panic(p)
 			}
 			o.Panics()
-			_, out := runtime.MarshalerForRequest(mux, r)
-			runtime.HTTPError(r.Context(), mux, out, w, r, serve.Panicked(r.Context(), o.Log, r.URL.Path, p))
+			fail(mux, w, r, serve.Panicked(r.Context(), o.Log, r.URL.Path, p))
 		}()
 		next.ServeHTTP(w, r)
 	})

@@ -1,11 +1,12 @@
 package jsongw
 
 import (
+	"context"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
+	"github.com/grpc-ecosystem/grpc-gateway/v2/runtime"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/metric"
@@ -60,28 +61,32 @@ func (w *recorder) Write(b []byte) (int, error) {
 // Unwrap supports http.ResponseController.
 func (w *recorder) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// instrument measures requests. Unknown paths share one label.
+type routeKey struct{}
+
+// nameRoute gives a request the label of its route.
+func nameRoute(next runtime.HandlerFunc) runtime.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request, params map[string]string) {
+		if route, ok := r.Context().Value(routeKey{}).(*string); ok {
+			pattern, _ := runtime.HTTPPattern(r.Context())
+			*route = pattern.String()
+		}
+		next(w, r, params)
+	}
+}
+
+// instrument measures requests. Those that reach no route share one label, because clients choose their paths.
 func (m *Metrics) instrument(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		at, out := time.Now(), &recorder{ResponseWriter: w}
+		at, out, route := time.Now(), &recorder{ResponseWriter: w}, "unknown"
 		m.inflight.Inc()
 		defer func() {
 			m.inflight.Dec()
-			labels := []string{handlerOf(r.URL.Path, out.code), methodOf(r.Method), strconv.Itoa(out.code)}
+			labels := []string{route, methodOf(r.Method), strconv.Itoa(out.code)}
 			m.seconds.WithLabelValues(labels...).Observe(time.Since(at).Seconds())
 			m.bytes.WithLabelValues(labels...).Observe(float64(out.bytes))
 		}()
-		next.ServeHTTP(out, r)
+		next.ServeHTTP(out, r.WithContext(context.WithValue(r.Context(), routeKey{}, &route)))
 	})
-}
-
-// handlerOf returns the label of a path. Arbitrary paths of clients must not become
-// labels.
-func handlerOf(path string, code int) string {
-	if code == http.StatusNotFound || len(path) > 128 || strings.Count(path, "/") > 4 {
-		return "unknown"
-	}
-	return path
 }
 
 func methodOf(method string) string {
