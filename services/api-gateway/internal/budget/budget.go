@@ -181,3 +181,6 @@ func Pause(ctx context.Context) (resume func()) {
 	}
 	return func() { c.begin(ctx) }
 }
+
+// QueryTimeout is the longest duration of a query. The listeners apply it to all unary calls of Spacemesh's API.
+const QueryTimeout = 30 * time.Second

@@ -2,6 +2,7 @@ package jsongw
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"net"
 	"net/http"
@@ -30,6 +31,8 @@ func withBudget(mux *runtime.ServeMux, o Options) http.Handler {
 			return
 		}
 		defer call.End()
+		ctx, cancel := context.WithTimeout(ctx, budget.QueryTimeout)
+		defer cancel()
 		mux.ServeHTTP(&writer{ResponseWriter: w, call: call, fail: func(err error) { fail(mux, w, r, err) }},
 			r.WithContext(ctx))
 	})

@@ -33,8 +33,6 @@ type Config struct {
 	Schedules schedule.Set
 	// Standalone: the node is the whole network, and has no peers.
 	Standalone bool
-	// Timeout is the longest duration of a unary call.
-	Timeout time.Duration
 }
 
 // Deps are the dependencies of a Node; all are required.
@@ -65,8 +63,8 @@ type Node struct {
 	clock   layerclock.Clock
 	machine *vm.Machine
 	genesis wire.Hash20
-	timeout time.Duration
-	status  singleflight.Group
+
+	status singleflight.Group
 }
 
 // New returns a Node, or an error if parameters of the network are missing.
@@ -76,8 +74,8 @@ func New(cfg Config, deps Deps) (*Node, error) {
 	}
 	n := &Node{
 		DB: deps.DB, Bus: deps.Bus, Now: deps.Now, Network: cfg.Network, Standalone: cfg.Standalone,
-		Schedules: cfg.Schedules, timeout: cfg.Timeout,
-		Cursors: state.NewCursors(), ATXCursors: activation.NewCursors(),
+		Schedules: cfg.Schedules,
+		Cursors:   state.NewCursors(), ATXCursors: activation.NewCursors(),
 		ProofCursors: activation.NewProofCursors(), LayerCursors: consensus.NewCursors(),
 		genesis: cfg.Network.Genesis.ID(),
 	}
@@ -98,9 +96,9 @@ func (n *Node) EffectiveGenesis() wire.LayerID { return n.Network.EffectiveGenes
 // CurrentLayer returns the layer of the clock.
 func (n *Node) CurrentLayer() wire.LayerID { return n.clock.LayerAt(n.Now()) }
 
-// Bound returns the context of a unary call, with its timeout.
+// Bound returns the context of a query of smeshery.v1 or of the console, with its timeout.
 func (n *Node) Bound(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(ctx, n.timeout)
+	return context.WithTimeout(ctx, budget.QueryTimeout)
 }
 
 // Snapshot runs several queries in one snapshot of the database.

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net"
 	"runtime/debug"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -12,6 +13,8 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 )
 
 // observe returns the interceptors of every call.
@@ -29,6 +32,11 @@ func observe(o Options) []grpc.ServerOption {
 				return nil, err
 			}
 			defer call.End()
+			if strings.HasPrefix(info.FullMethod, "/spacemesh.") { // actions of smeshery.v1 may take minutes
+				var cancel context.CancelFunc
+				ctx, cancel = context.WithTimeout(ctx, budget.QueryTimeout)
+				defer cancel()
+			}
 			if resp, err = handler(ctx, req); err != nil {
 				return nil, err
 			}

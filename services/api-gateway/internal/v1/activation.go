@@ -22,8 +22,6 @@ type activationService struct {
 
 // Get returns an ATX, and the malfeasance proof against its identity.
 func (s *activationService) Get(ctx context.Context, in *pb.GetRequest) (*pb.GetResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	if len(in.GetId()) != len(wire.ATXID{}) {
 		return nil, invalid(fmt.Sprintf("invalid ATX ID length (%d), expected (32)", len(in.GetId())))
 	}
@@ -47,8 +45,6 @@ func (s *activationService) Get(ctx context.Context, in *pb.GetRequest) (*pb.Get
 
 // Highest returns the ATX with the greatest tick height; the golden ATX if there is none.
 func (s *activationService) Highest(ctx context.Context, _ *emptypb.Empty) (*pb.HighestResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	highest, ok, err := activation.HighestATX(ctx, s.Node.DB)
 	if err != nil {
 		return nil, node.Failed(err)

@@ -79,12 +79,7 @@ func (s *adminService) PeerInfoStream(_ *emptypb.Empty, stream grpc.ServerStream
 	if err != nil {
 		return node.Failed(err)
 	}
-	for _, p := range peers {
-		if err := stream.Send(p); err != nil {
-			return err
-		}
-	}
-	return nil
+	return each(peers, stream.Send)
 }
 
 // Metadata of a replayed stream of events (see the package's documentation).
@@ -105,26 +100,9 @@ func (s *adminService) EventsStream(_ *pb.EventStreamRequest, stream grpc.Server
 		return s.replay(from, stream)
 	}
 	ring, sub := s.Live.SubscribeUsers()
-	defer sub.Close()
-	if err := stream.SendHeader(metadata.MD{}); err != nil {
-		return err
-	}
-	for _, e := range ring {
-		if err := stream.Send(e.Event); err != nil {
-			return err
-		}
-	}
-	for {
-		e, err := sub.Next(stream.Context())
-		if err != nil {
-			return ended(err, "buffer is full")
-		}
-		if u, ok := e.(live.User); ok {
-			if err := stream.Send(u.Event); err != nil {
-				return err
-			}
-		}
-	}
+	send := func(u live.User) error { return stream.Send(u.Event) }
+	past := func() error { return each(ring, send) }
+	return feed[live.User]{Subscription: sub, header: true, past: past}.follow(stream, send)
 }
 
 // fromSequence returns the sequence in the request's metadata; false if there is none.
@@ -161,12 +139,7 @@ func (s *adminService) replay(from uint64, stream grpc.ServerStreamingServer[pb.
 			if err != nil {
 				return node.Failed(err)
 			}
-			for _, e := range userEvents {
-				if err := stream.Send(numbered(e, d.Sequence)); err != nil {
-					return err
-				}
-			}
-			return nil
+			return each(userEvents, func(e *pb.Event) error { return stream.Send(numbered(e, d.Sequence)) })
 		})
 }
 

@@ -8,7 +8,6 @@ import (
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/emptypb"
 
@@ -31,8 +30,6 @@ const minAccountSize = 50
 
 // Accounts lists all accounts as of a layer; 0 is the latest.
 func (s *debugService) Accounts(ctx context.Context, in *pb.AccountsRequest) (*pb.AccountsResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	at := state.Latest
 	if in.GetLayer() != 0 {
 		at = wire.LayerID(in.GetLayer())
@@ -57,8 +54,6 @@ func (s *debugService) Accounts(ctx context.Context, in *pb.AccountsRequest) (*p
 
 // NetworkInfo returns the node's addresses and connections.
 func (s *debugService) NetworkInfo(ctx context.Context, _ *emptypb.Empty) (*pb.NetworkInfoResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	info, err := s.Network.Info(ctx)
 	if err != nil {
 		return nil, node.Failed(err)
@@ -73,8 +68,6 @@ const activationIDSize = 36
 
 // ActiveSet returns the active set of an epoch.
 func (s *debugService) ActiveSet(ctx context.Context, in *pb.ActiveSetRequest) (*pb.ActiveSetResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	set, err := s.Network.ActiveSet(ctx, wire.EpochID(in.GetEpoch()), s.SendSize/activationIDSize)
 	if errors.Is(err, consensus.ErrActiveSetTooLarge) {
 		return nil, s.tooLarge()
@@ -92,21 +85,9 @@ func (s *debugService) ActiveSet(ctx context.Context, in *pb.ActiveSetRequest) (
 // ProposalsStream sends the proposals of local identities.
 func (s *debugService) ProposalsStream(_ *emptypb.Empty, stream grpc.ServerStreamingServer[pb.Proposal]) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindProposals)
-	defer sub.Close()
-	if err := stream.SendHeader(metadata.MD{}); err != nil {
-		return err
-	}
-	for {
-		e, err := sub.Next(stream.Context())
-		if err != nil {
-			return ended(err, "buffer is full")
-		}
-		if p, ok := e.(live.Proposal); ok {
-			if err := stream.Send(s.proposal(p)); err != nil {
-				return err
-			}
-		}
-	}
+	return feed[live.Proposal]{Subscription: sub, header: true}.follow(stream, func(e live.Proposal) error {
+		return stream.Send(s.proposal(e))
+	})
 }
 
 // proposal converts a proposal. Ids of ballots and proposals are padded with zeros to 32

@@ -29,8 +29,6 @@ const (
 func (s *globalService) GlobalStateHash(
 	ctx context.Context, _ *pb.GlobalStateHashRequest,
 ) (*pb.GlobalStateHashResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	last, _, err := state.LastApplied(ctx, s.Node.DB)
 	if err != nil {
 		return nil, node.Failed(err)
@@ -58,8 +56,6 @@ func (a *api) stateHash(ctx context.Context, layer wire.LayerID) (*pb.GlobalStat
 
 // Account returns the current and the projected state of an account.
 func (s *globalService) Account(ctx context.Context, in *pb.AccountRequest) (*pb.AccountResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	if in.GetAccountId() == nil {
 		return nil, invalid("`AccountId` must be provided")
 	}
@@ -106,8 +102,6 @@ func (a *api) accountsNow(ctx context.Context, addresses []wire.Address) ([]*pb.
 func (s *globalService) AccountDataQuery(
 	ctx context.Context, in *pb.AccountDataQueryRequest,
 ) (*pb.AccountDataQueryResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	address, flags, err := s.dataFilter(in.GetFilter(),
 		"Filter.AccountId.Address", "`Filter.AccountMeshDataFlags` must set at least one bitfield")
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
@@ -79,8 +80,6 @@ func (s *meshService) MaxTransactionsPerSecond(
 func (s *meshService) AccountMeshDataQuery(
 	ctx context.Context, in *pb.AccountMeshDataQueryRequest,
 ) (*pb.AccountMeshDataQueryResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	now, err := s.Node.Progress(ctx)
 	if err != nil {
 		return nil, node.Failed(err)
@@ -146,13 +145,8 @@ func (s *meshService) meshTransactions(
 ) ([]*pb.AccountMeshData, error) {
 	size := 0
 	data := make([]*pb.AccountMeshData, 0, min(len(some), txChunk))
-	for len(some) > 0 {
-		chunk := some[:min(len(some), txChunk)]
-		some = some[len(chunk):]
-		ids := make([]wire.TransactionID, len(chunk))
-		for i := range chunk {
-			ids[i] = chunk[i].ID
-		}
+	for chunk := range slices.Chunk(some, txChunk) {
+		ids := store.Column(chunk, func(t *state.PrincipalTransaction) wire.TransactionID { return t.ID })
 		txs, err := s.transactions(ctx, ids)
 		if err != nil {
 			return nil, err
@@ -203,8 +197,6 @@ func (a *api) transactions(
 func (s *meshService) MalfeasanceQuery(
 	ctx context.Context, in *pb.MalfeasanceRequest,
 ) (*pb.MalfeasanceResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	id, err := hex.DecodeString(in.GetSmesherHex())
 	if err != nil {
 		return nil, invalid(err.Error())
@@ -224,8 +216,6 @@ func (s *meshService) MalfeasanceQuery(
 
 // LayersQuery lists layers with their applied blocks.
 func (s *meshService) LayersQuery(ctx context.Context, in *pb.LayersQueryRequest) (*pb.LayersQueryResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	from, to := wire.LayerID(in.GetStartLayer().GetNumber()), wire.LayerID(in.GetEndLayer().GetNumber())
 	out := &pb.LayersQueryResponse{}
 	if from > to {

@@ -5,7 +5,6 @@ import (
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/metadata"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -19,25 +18,16 @@ func (s *meshService) LayerStream(
 	_ *pb.LayerStreamRequest, stream grpc.ServerStreamingServer[pb.LayerStreamResponse],
 ) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindLayers)
-	defer sub.Close()
-	for {
-		e, err := sub.Next(stream.Context())
-		if err != nil {
-			return ended(err, "account buffer is full") // as in go-spacemesh
-		}
-		update, ok := e.(live.Layer)
-		if !ok {
-			continue
-		}
-		layers := numberedLayers(update.Layer, update.Layer)
+	// go-spacemesh has this text.
+	events := feed[live.Layer]{Subscription: sub, overflow: overflows[live.KindAccounts]}
+	return events.follow(stream, func(e live.Layer) error {
+		layers := numberedLayers(e.Layer, e.Layer)
 		if err := s.fill(stream.Context(), layers); err != nil {
 			return err
 		}
-		layers[0].Status = pb.Layer_LayerStatus(update.Status)
-		if err := stream.Send(&pb.LayerStreamResponse{Layer: layers[0]}); err != nil {
-			return err
-		}
-	}
+		layers[0].Status = pb.Layer_LayerStatus(e.Status)
+		return stream.Send(&pb.LayerStreamResponse{Layer: layers[0]})
+	})
 }
 
 // EpochStream sends the ids of an epoch's ATXs, without those of malicious identities.
@@ -74,27 +64,14 @@ func (s *meshService) MalfeasanceStream(
 	in *pb.MalfeasanceStreamRequest, stream grpc.ServerStreamingServer[pb.MalfeasanceStreamResponse],
 ) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindMalfeasance)
-	defer sub.Close()
-	if err := stream.SendHeader(metadata.MD{}); err != nil {
-		return err
-	}
 	send := func(id wire.NodeID, proof []byte) error {
 		return stream.Send(&pb.MalfeasanceStreamResponse{Proof: evidence(id, proof, in.GetIncludeProof())})
 	}
-	if err := s.eachProof(stream.Context(), send); err != nil {
-		return err
-	}
-	for {
-		e, err := sub.Next(stream.Context())
-		if err != nil {
-			return ended(err, "buffer is full")
-		}
-		if m, ok := e.(live.Malfeasance); ok {
-			if err := send(m.Node, m.Proof); err != nil {
-				return err
-			}
-		}
-	}
+	past := func() error { return s.eachProof(stream.Context(), send) }
+	events := feed[live.Malfeasance]{Subscription: sub, header: true, past: past}
+	return events.follow(stream, func(e live.Malfeasance) error {
+		return send(e.Node, e.Proof)
+	})
 }
 
 // eachProof calls f with each stored proof, in order of arrival.
@@ -128,27 +105,19 @@ func (s *meshService) AccountMeshDataStream(
 		return err
 	}
 	var of []live.Kind
-	if flags := in.GetFilter().
-		GetAccountMeshDataFlags(); flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_TRANSACTIONS) != 0 {
+	flags := in.GetFilter().GetAccountMeshDataFlags()
+	if flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_TRANSACTIONS) != 0 {
 		of = append(of, live.KindTransactions)
 	}
-	if flags := in.GetFilter().
-		GetAccountMeshDataFlags(); flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_ACTIVATIONS) != 0 {
+	if flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_ACTIVATIONS) != 0 {
 		of = append(of, live.KindActivations)
 	}
 	sub := s.Live.Subscribe(live.BufferV1, meshMatch(account), of...)
-	defer sub.Close()
-	for {
-		e, err := sub.Next(stream.Context())
-		if err != nil {
-			return ended(err, bufferText(err))
-		}
-		for _, d := range s.meshData(account, e) {
-			if err := stream.Send(&pb.AccountMeshDataStreamResponse{Datum: d}); err != nil {
-				return err
-			}
-		}
-	}
+	return feed[live.Event]{Subscription: sub}.follow(stream, func(e live.Event) error {
+		return each(s.meshData(account, e), func(d *pb.AccountMeshData) error {
+			return stream.Send(&pb.AccountMeshDataStreamResponse{Datum: d})
+		})
+	})
 }
 
 // meshMatch selects the events of an account.

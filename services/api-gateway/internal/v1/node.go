@@ -5,7 +5,6 @@ import (
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
@@ -39,8 +38,6 @@ func (s *nodeService) Build(context.Context, *emptypb.Empty) (*pb.BuildResponse,
 
 // Status returns the progress of the node.
 func (s *nodeService) Status(ctx context.Context, _ *pb.StatusRequest) (*pb.StatusResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	now, err := s.status(ctx)
 	if err != nil {
 		return nil, err
@@ -78,19 +75,13 @@ func (s *nodeService) StatusStream(
 	_ *pb.StatusStreamRequest, stream grpc.ServerStreamingServer[pb.StatusStreamResponse],
 ) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindStatus)
-	defer sub.Close()
-	for {
-		if _, err := sub.Next(stream.Context()); err != nil {
-			return ended(err, "status buffer is full")
-		}
+	return feed[live.Event]{Subscription: sub}.follow(stream, func(live.Event) error {
 		now, err := s.status(stream.Context())
 		if err != nil {
 			return err
 		}
-		if err := stream.Send(&pb.StatusStreamResponse{Status: now}); err != nil {
-			return err
-		}
-	}
+		return stream.Send(&pb.StatusStreamResponse{Status: now})
+	})
 }
 
 // ErrorStream sends errors that the node logs.
@@ -98,23 +89,8 @@ func (s *nodeService) ErrorStream(
 	_ *pb.ErrorStreamRequest, stream grpc.ServerStreamingServer[pb.ErrorStreamResponse],
 ) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindErrors)
-	defer sub.Close()
-	if err := stream.SendHeader(metadata.MD{}); err != nil {
-		return err
-	}
-	for {
-		e, err := sub.Next(stream.Context())
-		if err != nil {
-			return ended(err, "errors buffer is full")
-		}
-		logged, ok := e.(live.Error)
-		if !ok {
-			continue
-		}
-		if err := stream.Send(&pb.ErrorStreamResponse{Error: &pb.NodeError{
-			Level: logged.Level, Msg: logged.Text, StackTrace: logged.Stack,
-		}}); err != nil {
-			return err
-		}
-	}
+	return feed[live.Error]{Subscription: sub, header: true}.follow(stream, func(e live.Error) error {
+		logged := &pb.NodeError{Level: e.Level, Msg: e.Text, StackTrace: e.Stack}
+		return stream.Send(&pb.ErrorStreamResponse{Error: logged})
+	})
 }

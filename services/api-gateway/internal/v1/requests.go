@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -157,11 +158,7 @@ func (r Requests) Steps(ctx context.Context) ([]activation.IdentityStep, error) 
 // ConnectedPeers implements Network.
 func (r Requests) ConnectedPeers(ctx context.Context) ([]*pb.PeerInfo, error) {
 	host, err := r.host(ctx)
-	peers := make([]*pb.PeerInfo, len(host.Peers))
-	for i := range host.Peers {
-		peers[i] = peerInfo(&host.Peers[i])
-	}
-	return peers, err
+	return store.Column(host.Peers, peerInfo), err
 }
 
 // Info implements Network.

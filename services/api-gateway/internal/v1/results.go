@@ -8,7 +8,6 @@ import (
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/metadata"
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
@@ -38,28 +37,25 @@ func (s *transactionService) TransactionsStateStream(
 	in.TransactionId = nil // the stream may last for hours
 	sub := s.Live.Subscribe(live.BufferV1, func(e live.Event) bool { return len(w.among(e)) > 0 },
 		live.KindTransactions, live.KindMembers)
-	defer sub.Close()
-	if err := stream.SendHeader(metadata.MD{}); err != nil {
-		return err
-	}
-	for {
-		e, err := sub.Next(stream.Context())
-		if err != nil {
-			return ended(err, bufferText(err))
-		}
-		changed, err := s.changed(stream.Context(), e, w)
+	return feed[live.Event]{Subscription: sub, header: true}.follow(stream, func(e live.Event) error {
+		ids := w.among(e)
+		txs, err := s.transactions(stream.Context(), ids)
 		if err != nil {
 			return err
 		}
-		for _, m := range changed {
-			if !include {
-				m.Transaction = nil
+		return each(ids, func(id wire.TransactionID) error {
+			out := &pb.TransactionsStateStreamResponse{
+				TransactionState: &pb.TransactionState{Id: &pb.TransactionId{Id: id[:]}, State: stateOf(txs[id])},
 			}
-			if err := stream.Send(m); err != nil {
-				return err
+			if m, ok := e.(live.Members); ok {
+				out.TransactionState.State = stateIn(m.Status)
 			}
-		}
-	}
+			if include {
+				out.Transaction = s.included(txs[id])
+			}
+			return stream.Send(out)
+		})
+	})
 }
 
 // watched has the transactions of a stream, with their indices in its request.
@@ -93,16 +89,6 @@ func (w watched) among(e live.Event) (some []wire.TransactionID) {
 	return some
 }
 
-func (s *transactionService) changed(
-	ctx context.Context, e live.Event, w watched,
-) ([]*pb.TransactionsStateStreamResponse, error) {
-	of := stateOf
-	if m, ok := e.(live.Members); ok {
-		of = func(*state.Transaction) pb.TransactionState_TransactionState { return stateIn(m.Status) }
-	}
-	return s.states(ctx, w.among(e), of)
-}
-
 // layerConfirmed is a status that go-spacemesh defines and never sends.
 const layerConfirmed events.LayerStatus = 2
 
@@ -117,26 +103,6 @@ func stateIn(status events.LayerStatus) pb.TransactionState_TransactionState {
 	return pb.TransactionState_TRANSACTION_STATE_UNSPECIFIED
 }
 
-func (s *transactionService) states(
-	ctx context.Context, ids []wire.TransactionID, of func(*state.Transaction) pb.TransactionState_TransactionState,
-) ([]*pb.TransactionsStateStreamResponse, error) {
-	if len(ids) == 0 {
-		return nil, nil
-	}
-	txs, err := s.transactions(ctx, ids)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]*pb.TransactionsStateStreamResponse, len(ids))
-	for i, id := range ids {
-		out[i] = &pb.TransactionsStateStreamResponse{
-			TransactionState: &pb.TransactionState{Id: &pb.TransactionId{Id: id[:]}, State: of(txs[id])},
-			Transaction:      s.included(txs[id]),
-		}
-	}
-	return out, nil
-}
-
 // resultFilter is the filter of StreamResults.
 type resultFilter struct {
 	id         *wire.TransactionID
@@ -148,15 +114,7 @@ func (f *resultFilter) match(id wire.TransactionID, r *wire.TransactionResult) b
 	if f.id != nil && *f.id != id || r.Layer < f.start || r.Layer > f.end {
 		return false
 	}
-	if f.account == nil {
-		return true
-	}
-	for i := range r.Addresses {
-		if r.Addresses[i] == *f.account {
-			return true
-		}
-	}
-	return false
+	return f.account == nil || slices.Contains(r.Addresses, *f.account)
 }
 
 func (s *transactionService) resultFilter(in *pb.TransactionResultsRequest) (*resultFilter, error) {
@@ -189,42 +147,22 @@ func (s *transactionService) StreamResults(
 	if err != nil {
 		return err
 	}
-	var sub *live.Subscription
-	if in.GetWatch() {
-		sub = s.Live.Subscribe(live.BufferV2, resultsMatch(filter), live.KindResults)
-		defer sub.Close()
-		if err := stream.SendHeader(metadata.MD{}); err != nil {
-			return err
-		}
-	}
-	last, err := s.pastResults(stream.Context(), filter, stream.Send)
-	if err != nil || sub == nil {
+	var last wire.LayerID
+	past := func() (err error) {
+		last, err = s.pastResults(stream.Context(), filter, stream.Send)
 		return err
 	}
-	for {
-		e, err := sub.Next(stream.Context())
-		if err != nil {
-			return ended(err, "buffer overflow")
-		}
-		if err := s.newResults(stream.Context(), e, filter, last, stream.Send); err != nil {
-			return err
-		}
+	if !in.GetWatch() {
+		return past()
 	}
+	sub := s.Live.Subscribe(live.BufferV2, filter.matchAny, live.KindResults)
+	return feed[live.Results]{Subscription: sub, header: true, past: past}.follow(stream, func(e live.Results) error {
+		return s.newResults(stream.Context(), e, filter, last, stream.Send)
+	})
 }
 
-func resultsMatch(f *resultFilter) func(live.Event) bool {
-	return func(e live.Event) bool {
-		results, ok := e.(live.Results)
-		if !ok {
-			return false
-		}
-		for i := range results.Results {
-			if f.match(results.Results[i].ID, &results.Results[i].Result) {
-				return true
-			}
-		}
-		return false
-	}
+func (f *resultFilter) matchAny(e live.Event) bool {
+	return slices.ContainsFunc(e.(live.Results).Results, func(r state.Result) bool { return f.match(r.ID, &r.Result) })
 }
 
 // resultPage is how many results are read at a time.
@@ -276,16 +214,12 @@ func (s *transactionService) resultsAfter(
 
 // newResults sends the results of an event that are newer than the past ones.
 func (s *transactionService) newResults(
-	ctx context.Context, e live.Event, f *resultFilter, last wire.LayerID, send func(*pb.TransactionResult) error,
+	ctx context.Context, e live.Results, f *resultFilter, last wire.LayerID, send func(*pb.TransactionResult) error,
 ) error {
-	results, ok := e.(live.Results)
-	if !ok {
-		return nil
-	}
 	var ids []wire.TransactionID
 	byID := make(map[wire.TransactionID]*state.Result)
-	for i := range results.Results {
-		r := &results.Results[i]
+	for i := range e.Results {
+		r := &e.Results[i]
 		if r.Result.Layer > last && f.match(r.ID, &r.Result) {
 			ids = append(ids, r.ID)
 			byID[r.ID] = r

@@ -2,7 +2,6 @@ package v1
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/grpc-ecosystem/grpc-gateway/v2/runtime"
@@ -103,15 +102,3 @@ func (a *api) change(ctx context.Context, description string, do func(context.Co
 func invalid(text string) error { return status.Error(codes.InvalidArgument, text) }
 
 func internal(text string) error { return status.Error(codes.Internal, text) }
-
-// overflow is the error of a slow client's stream.
-func overflow(text string) error { return status.Error(codes.Canceled, text) }
-
-// ended converts the error of a subscription. If the client disconnected there is no
-// error.
-func ended(err error, text string) error {
-	if full := (*live.Overflow)(nil); errors.As(err, &full) {
-		return overflow(text)
-	}
-	return nil
-}

@@ -50,8 +50,6 @@ func (s *smesherService) supervised(ctx context.Context) (SmeshingStatus, error)
 
 // IsSmeshing reports whether the node builds ATXs.
 func (s *smesherService) IsSmeshing(ctx context.Context, _ *emptypb.Empty) (*pb.IsSmeshingResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	now, err := s.supervised(ctx)
 	if err != nil {
 		return nil, err
@@ -64,8 +62,6 @@ func (s *smesherService) IsSmeshing(ctx context.Context, _ *emptypb.Empty) (*pb.
 func (s *smesherService) StartSmeshing(
 	ctx context.Context, in *pb.StartSmeshingRequest,
 ) (*pb.StartSmeshingResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	now, err := s.supervised(ctx)
 	// StopSmeshing works without a supervised identity, and persists
 	if err != nil && !(now.Stopped && errors.Is(err, errNotSupervised)) {
@@ -132,8 +128,6 @@ func (s *smesherService) StopSmeshing(
 
 // SmesherIDs returns all identities whose keys this node has.
 func (s *smesherService) SmesherIDs(ctx context.Context, _ *emptypb.Empty) (*pb.SmesherIDsResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	ids, err := s.Smeshing.Identities(ctx)
 	if err != nil {
 		return nil, node.Failed(err)
@@ -147,8 +141,6 @@ func (s *smesherService) SmesherIDs(ctx context.Context, _ *emptypb.Empty) (*pb.
 
 // Coinbase returns the account that receives rewards.
 func (s *smesherService) Coinbase(ctx context.Context, _ *emptypb.Empty) (*pb.CoinbaseResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	now, err := s.Smeshing.Status(ctx)
 	if err != nil {
 		return nil, node.Failed(err)
@@ -173,8 +165,6 @@ func (s *smesherService) SetCoinbase(ctx context.Context, in *pb.SetCoinbaseRequ
 
 // PostSetupStatus returns the progress of the PoST data.
 func (s *smesherService) PostSetupStatus(ctx context.Context, _ *emptypb.Empty) (*pb.PostSetupStatusResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	now, err := s.setup(ctx)
 	if err != nil {
 		return nil, err
@@ -217,8 +207,6 @@ func (s *smesherService) PostSetupStatusStream(
 func (s *smesherService) PostSetupProviders(
 	ctx context.Context, in *pb.PostSetupProvidersRequest,
 ) (*pb.PostSetupProvidersResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	providers, err := s.Smeshing.Providers(ctx, in.GetBenchmark())
 	if err != nil {
 		return nil, unserved(err)
@@ -246,8 +234,6 @@ type postInfoService struct {
 
 // PostStates returns which identities need their post-service now, for orchestrators.
 func (s *postInfoService) PostStates(ctx context.Context, _ *pb.PostStatesRequest) (*pb.PostStatesResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	steps, err := s.Smeshing.Steps(ctx)
 	if err != nil {
 		return nil, node.Failed(err)

@@ -20,8 +20,6 @@ type transactionService struct {
 func (s *transactionService) SubmitTransaction(
 	ctx context.Context, in *pb.SubmitTransactionRequest,
 ) (*pb.SubmitTransactionResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	if len(in.GetTransaction()) == 0 {
 		return nil, invalid("`Transaction` payload empty")
 	}
@@ -41,8 +39,6 @@ func (s *transactionService) SubmitTransaction(
 func (s *transactionService) ParseTransaction(
 	ctx context.Context, in *pb.ParseTransactionRequest,
 ) (*pb.ParseTransactionResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	if len(in.GetTransaction()) == 0 {
 		return nil, invalid("empty transaction")
 	}
@@ -59,8 +55,6 @@ func (s *transactionService) ParseTransaction(
 func (s *transactionService) TransactionsState(
 	ctx context.Context, in *pb.TransactionsStateRequest,
 ) (*pb.TransactionsStateResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	if len(in.GetTransactionId()) == 0 {
 		return nil, invalid("`TransactionId` must include one or more transaction IDs")
 	}

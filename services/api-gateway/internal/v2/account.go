@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
@@ -15,7 +16,7 @@ import (
 )
 
 // accountService implements spec 09 §3.1.
-type accountService struct{ n *node.Node }
+type accountService struct{ *api }
 
 // List returns a page of accounts, the last changed first.
 func (s *accountService) List(ctx context.Context, r *pb.AccountRequest) (*pb.AccountList, error) {
@@ -30,8 +31,6 @@ func (s *accountService) List(ctx context.Context, r *pb.AccountRequest) (*pb.Ac
 		}
 		addresses[a] = struct{}{}
 	}
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	found, err := s.read(ctx, addresses, int64(r.Limit), offset(r.Offset))
 	if err != nil {
 		return nil, node.Failed(err)
@@ -63,11 +62,7 @@ func (s *accountService) read(
 		})
 		return found, err
 	}
-	keys := make([]wire.Address, 0, len(addresses))
-	for a := range addresses {
-		keys = append(keys, a)
-	}
-	found, err = state.AccountsAt(ctx, s.n.DB, keys, state.Latest)
+	found, err = state.AccountsAt(ctx, s.n.DB, slices.Collect(maps.Keys(addresses)), state.Latest)
 	if err != nil {
 		return nil, err
 	}

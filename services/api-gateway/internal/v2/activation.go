@@ -13,7 +13,7 @@ import (
 )
 
 // activationService implements spec 09 §3.2.
-type activationService struct{ n *node.Node }
+type activationService struct{ *api }
 
 // List returns a page of activations by publish epoch.
 func (s *activationService) List(ctx context.Context, r *pb.ActivationRequest) (*pb.ActivationList, error) {
@@ -24,8 +24,6 @@ func (s *activationService) List(ctx context.Context, r *pb.ActivationRequest) (
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	var found []activation.Listed
 	if err := s.n.Snapshot(ctx, func(q store.Querier) (err error) {
 		found, err = activation.ListATXs(ctx, q, f, s.n.ATXCursors, int64(r.Limit), offset(r.Offset))
@@ -33,11 +31,7 @@ func (s *activationService) List(ctx context.Context, r *pb.ActivationRequest) (
 	}); err != nil {
 		return nil, node.Failed(err)
 	}
-	out := &pb.ActivationList{Activations: make([]*pb.Activation, len(found))}
-	for i := range found {
-		out.Activations[i] = activationOf(s.n, &found[i])
-	}
-	return out, nil
+	return &pb.ActivationList{Activations: store.Column(found, s.activationOf)}, nil
 }
 
 func atxFilter(
@@ -54,9 +48,9 @@ func atxFilter(
 	return f, nil
 }
 
-func activationOf(n *node.Node, a *activation.Listed) *pb.Activation {
+func (s *api) activationOf(a *activation.Listed) *pb.Activation {
 	return &pb.Activation{
-		Id: a.ID[:], SmesherId: a.Node[:], PublishEpoch: uint32(a.PublishEpoch), Coinbase: n.Text(a.Coinbase),
+		Id: a.ID[:], SmesherId: a.Node[:], PublishEpoch: uint32(a.PublishEpoch), Coinbase: s.n.Text(a.Coinbase),
 		Weight: a.Weight, Height: a.BaseHeight + a.Ticks, NumUnits: a.Units,
 	}
 }
@@ -65,14 +59,7 @@ func activationOf(n *node.Node, a *activation.Listed) *pb.Activation {
 func (s *activationService) ActivationsCount(
 	ctx context.Context, r *pb.ActivationsCountRequest,
 ) (*pb.ActivationsCountResponse, error) {
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
-	var epoch *wire.EpochID
-	if r.Epoch != nil {
-		e := wire.EpochID(*r.Epoch)
-		epoch = &e
-	}
-	count, err := activation.CountATXs(ctx, s.n.DB, epoch)
+	count, err := activation.CountATXs(ctx, s.n.DB, (*wire.EpochID)(r.Epoch))
 	if err != nil {
 		return nil, node.Failed(err)
 	}
@@ -82,8 +69,6 @@ func (s *activationService) ActivationsCount(
 // Highest returns the activation with the greatest tick height; if there is none, the
 // network's golden ATX with its id only.
 func (s *activationService) Highest(ctx context.Context, _ *pb.HighestRequest) (*pb.HighestResponse, error) {
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	a, ok, err := activation.HighestATX(ctx, s.n.DB)
 	if err != nil {
 		return nil, node.Failed(err)
@@ -92,5 +77,5 @@ func (s *activationService) Highest(ctx context.Context, _ *pb.HighestRequest) (
 		golden := s.n.Network.Genesis.GoldenATX()
 		return &pb.HighestResponse{Activation: &pb.Activation{Id: golden[:]}}, nil
 	}
-	return &pb.HighestResponse{Activation: activationOf(s.n, &a)}, nil
+	return &pb.HighestResponse{Activation: s.activationOf(&a)}, nil
 }

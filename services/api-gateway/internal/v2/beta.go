@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	alpha "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v2beta1"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
@@ -80,16 +79,16 @@ func (h *handlers) beta() []serve.Service {
 			pb.RegisterAccountServiceHandlerServer),
 		service[pb.ActivationServiceServer]("activation_v2beta1", betaActivation{h.activation},
 			pb.RegisterActivationServiceServer, pb.RegisterActivationServiceHandlerServer),
-		service[pb.ActivationStreamServiceServer]("activation_stream_v2beta1", betaActivationStream{h.activationStream},
+		service[pb.ActivationStreamServiceServer]("activation_stream_v2beta1", betaActivation{h.activation},
 			pb.RegisterActivationStreamServiceServer, pb.RegisterActivationStreamServiceHandlerServer),
 		service[pb.LayerServiceServer]("layer_v2beta1", betaLayer{h.layer}, pb.RegisterLayerServiceServer,
 			pb.RegisterLayerServiceHandlerServer),
-		service[pb.LayerStreamServiceServer]("layer_stream_v2beta1", betaLayerStream{h.layerStream},
+		service[pb.LayerStreamServiceServer]("layer_stream_v2beta1", betaLayer{h.layer},
 			pb.RegisterLayerStreamServiceServer, pb.RegisterLayerStreamServiceHandlerServer),
 		service[pb.MalfeasanceServiceServer]("malfeasance_v2beta1", betaMalfeasance{h.malfeasance},
 			pb.RegisterMalfeasanceServiceServer, pb.RegisterMalfeasanceServiceHandlerServer),
 		service[pb.MalfeasanceStreamServiceServer]("malfeasance_stream_v2beta1",
-			betaMalfeasanceStream{h.malfeasanceStream}, pb.RegisterMalfeasanceStreamServiceServer,
+			betaMalfeasance{h.malfeasance}, pb.RegisterMalfeasanceStreamServiceServer,
 			pb.RegisterMalfeasanceStreamServiceHandlerServer),
 		service[pb.NetworkServiceServer]("network_v2beta1", betaNetwork{h.network}, pb.RegisterNetworkServiceServer,
 			pb.RegisterNetworkServiceHandlerServer),
@@ -97,24 +96,24 @@ func (h *handlers) beta() []serve.Service {
 			pb.RegisterNodeServiceHandlerServer),
 		service[pb.RewardServiceServer]("reward_v2beta1", betaReward{h.reward}, pb.RegisterRewardServiceServer,
 			pb.RegisterRewardServiceHandlerServer),
-		service[pb.RewardStreamServiceServer]("reward_stream_v2beta1", betaRewardStream{h.rewardStream},
+		service[pb.RewardStreamServiceServer]("reward_stream_v2beta1", betaReward{h.reward},
 			pb.RegisterRewardStreamServiceServer, pb.RegisterRewardStreamServiceHandlerServer),
 		service[pb.TransactionServiceServer]("transaction_v2beta1", betaTransaction{&transactions},
 			pb.RegisterTransactionServiceServer, pb.RegisterTransactionServiceHandlerServer),
 		service[pb.TransactionStreamServiceServer]("transaction_stream_v2beta1",
-			betaTransactionStream{h.transactionStream}, pb.RegisterTransactionStreamServiceServer,
+			betaTransaction{h.transaction}, pb.RegisterTransactionStreamServiceServer,
 			pb.RegisterTransactionStreamServiceHandlerServer),
 	}
 }
 
-type betaAccount struct{ a alpha.AccountServiceServer }
+type betaAccount struct{ a *accountService }
 
 // List implements the service as in v2alpha1.
 func (s betaAccount) List(ctx context.Context, r *pb.AccountRequest) (*pb.AccountList, error) {
 	return unary[pb.AccountList](ctx, r, s.a.List)
 }
 
-type betaActivation struct{ a alpha.ActivationServiceServer }
+type betaActivation struct{ a *activationService }
 
 // List implements the service as in v2alpha1.
 func (s betaActivation) List(ctx context.Context, r *pb.ActivationRequest) (*pb.ActivationList, error) {
@@ -133,86 +132,66 @@ func (s betaActivation) Highest(ctx context.Context, r *pb.HighestRequest) (*pb.
 	return unary[pb.HighestResponse](ctx, r, s.a.Highest)
 }
 
-type betaActivationStream struct {
-	a alpha.ActivationStreamServiceServer
-}
-
 // Stream implements the service as in v2alpha1.
-func (s betaActivationStream) Stream(
+func (s betaActivation) Stream(
 	r *pb.ActivationStreamRequest, out grpc.ServerStreamingServer[pb.Activation],
 ) error {
 	return streaming(r, out, s.a.Stream)
 }
 
-type betaLayer struct{ a alpha.LayerServiceServer }
+type betaLayer struct{ a *layerService }
 
 // List implements the service as in v2alpha1.
 func (s betaLayer) List(ctx context.Context, r *pb.LayerRequest) (*pb.LayerList, error) {
 	return unary[pb.LayerList](ctx, r, s.a.List)
 }
 
-type betaLayerStream struct {
-	a alpha.LayerStreamServiceServer
-}
-
 // Stream implements the service as in v2alpha1.
-func (s betaLayerStream) Stream(r *pb.LayerStreamRequest, out grpc.ServerStreamingServer[pb.Layer]) error {
+func (s betaLayer) Stream(r *pb.LayerStreamRequest, out grpc.ServerStreamingServer[pb.Layer]) error {
 	return streaming(r, out, s.a.Stream)
 }
 
-type betaMalfeasance struct {
-	a alpha.MalfeasanceServiceServer
-}
+type betaMalfeasance struct{ a *malfeasanceService }
 
 // List implements the service as in v2alpha1.
 func (s betaMalfeasance) List(ctx context.Context, r *pb.MalfeasanceRequest) (*pb.MalfeasanceList, error) {
 	return unary[pb.MalfeasanceList](ctx, r, s.a.List)
 }
 
-type betaMalfeasanceStream struct {
-	a alpha.MalfeasanceStreamServiceServer
-}
-
 // Stream implements the service as in v2alpha1.
-func (s betaMalfeasanceStream) Stream(
+func (s betaMalfeasance) Stream(
 	r *pb.MalfeasanceStreamRequest, out grpc.ServerStreamingServer[pb.MalfeasanceProof],
 ) error {
 	return streaming(r, out, s.a.Stream)
 }
 
-type betaNetwork struct{ a alpha.NetworkServiceServer }
+type betaNetwork struct{ a *networkService }
 
 // Info implements the service as in v2alpha1.
 func (s betaNetwork) Info(ctx context.Context, r *pb.NetworkInfoRequest) (*pb.NetworkInfoResponse, error) {
 	return unary[pb.NetworkInfoResponse](ctx, r, s.a.Info)
 }
 
-type betaNode struct{ a alpha.NodeServiceServer }
+type betaNode struct{ a *nodeService }
 
 // Status implements the service as in v2alpha1.
 func (s betaNode) Status(ctx context.Context, r *pb.NodeStatusRequest) (*pb.NodeStatusResponse, error) {
 	return unary[pb.NodeStatusResponse](ctx, r, s.a.Status)
 }
 
-type betaReward struct{ a alpha.RewardServiceServer }
+type betaReward struct{ a *rewardService }
 
 // List implements the service as in v2alpha1.
 func (s betaReward) List(ctx context.Context, r *pb.RewardRequest) (*pb.RewardList, error) {
 	return unary[pb.RewardList](ctx, r, s.a.List)
 }
 
-type betaRewardStream struct {
-	a alpha.RewardStreamServiceServer
-}
-
 // Stream implements the service as in v2alpha1.
-func (s betaRewardStream) Stream(r *pb.RewardStreamRequest, out grpc.ServerStreamingServer[pb.Reward]) error {
+func (s betaReward) Stream(r *pb.RewardStreamRequest, out grpc.ServerStreamingServer[pb.Reward]) error {
 	return streaming(r, out, s.a.Stream)
 }
 
-type betaTransaction struct {
-	a alpha.TransactionServiceServer
-}
+type betaTransaction struct{ a *transactionService }
 
 // List implements the service as in v2alpha1, and also marks transactions that can never
 // be executed.
@@ -239,12 +218,8 @@ func (s betaTransaction) EstimateGas(ctx context.Context, r *pb.EstimateGasReque
 	return unary[pb.EstimateGasResponse](ctx, r, s.a.EstimateGas)
 }
 
-type betaTransactionStream struct {
-	a alpha.TransactionStreamServiceServer
-}
-
 // Stream implements the service as in v2alpha1.
-func (s betaTransactionStream) Stream(
+func (s betaTransaction) Stream(
 	r *pb.TransactionStreamRequest, out grpc.ServerStreamingServer[pb.TransactionResponse],
 ) error {
 	return streaming(r, out, s.a.Stream)

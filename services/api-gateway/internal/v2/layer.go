@@ -12,7 +12,7 @@ import (
 )
 
 // layerService implements spec 09 §3.3.
-type layerService struct{ n *node.Node }
+type layerService struct{ *api }
 
 // List returns a page of layers, with one entry for each block that is stored for a
 // layer.
@@ -20,8 +20,6 @@ func (s *layerService) List(ctx context.Context, r *pb.LayerRequest) (*pb.LayerL
 	if err := checkLimit(r.Limit); err != nil {
 		return nil, err
 	}
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	p := consensus.Page{
 		Limit: int64(r.Limit), Offset: offset(r.Offset),
 		Descending: r.SortOrder == pb.SortOrder_DESC, Cursors: s.n.LayerCursors,
@@ -33,11 +31,7 @@ func (s *layerService) List(ctx context.Context, r *pb.LayerRequest) (*pb.LayerL
 	}); err != nil {
 		return nil, node.Failed(err)
 	}
-	out := &pb.LayerList{Layers: make([]*pb.Layer, len(found))}
-	for i := range found {
-		out.Layers[i] = layerOf(&found[i])
-	}
-	return out, nil
+	return &pb.LayerList{Layers: store.Column(found, layerOf)}, nil
 }
 
 func layerOf(l *consensus.Layer) *pb.Layer {

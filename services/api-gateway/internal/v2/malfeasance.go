@@ -15,7 +15,7 @@ import (
 )
 
 // malfeasanceService implements spec 09 §3.4.
-type malfeasanceService struct{ n *node.Node }
+type malfeasanceService struct{ *api }
 
 // List returns a page of malfeasance proofs. Proofs that this release does not know are
 // left out of their page.
@@ -23,8 +23,6 @@ func (s *malfeasanceService) List(ctx context.Context, r *pb.MalfeasanceRequest)
 	if err := checkLimit(r.Limit); err != nil {
 		return nil, err
 	}
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	var found []activation.Evidence
 	if err := s.n.Snapshot(ctx, func(q store.Querier) (err error) {
 		f := activation.ProofFilter{Nodes: orNil(r.SmesherId)}

@@ -11,7 +11,7 @@ import (
 )
 
 // networkService implements spec 09 §3.5.
-type networkService struct{ n *node.Node }
+type networkService struct{ *api }
 
 // Info returns the parameters of the network.
 func (s *networkService) Info(context.Context, *pb.NetworkInfoRequest) (*pb.NetworkInfoResponse, error) {
@@ -25,12 +25,10 @@ func (s *networkService) Info(context.Context, *pb.NetworkInfoRequest) (*pb.Netw
 }
 
 // nodeService implements spec 09 §3.6.
-type nodeService struct{ n *node.Node }
+type nodeService struct{ *api }
 
 // Status returns the progress of the node.
 func (s *nodeService) Status(ctx context.Context, _ *pb.NodeStatusRequest) (*pb.NodeStatusResponse, error) {
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	st, err := s.n.Status(ctx)
 	if err != nil {
 		return nil, node.Failed(err)

@@ -12,7 +12,7 @@ import (
 )
 
 // rewardService implements spec 09 §3.7.
-type rewardService struct{ n *node.Node }
+type rewardService struct{ *api }
 
 // List returns a page of rewards. It validates the coinbase before the limit.
 func (s *rewardService) List(ctx context.Context, r *pb.RewardRequest) (*pb.RewardList, error) {
@@ -23,8 +23,6 @@ func (s *rewardService) List(ctx context.Context, r *pb.RewardRequest) (*pb.Rewa
 	if err := checkLimit(r.Limit); err != nil {
 		return nil, err
 	}
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	page := state.Page{Limit: int64(r.Limit), Offset: offset(r.Offset), Descending: r.SortOrder == pb.SortOrder_DESC}
 	var found []wire.Reward
 	if err := s.n.Snapshot(ctx, func(q store.Querier) (err error) {
@@ -33,11 +31,7 @@ func (s *rewardService) List(ctx context.Context, r *pb.RewardRequest) (*pb.Rewa
 	}); err != nil {
 		return nil, node.Failed(err)
 	}
-	out := &pb.RewardList{Rewards: make([]*pb.Reward, len(found))}
-	for i := range found {
-		out.Rewards[i] = rewardOf(s.n, &found[i])
-	}
-	return out, nil
+	return &pb.RewardList{Rewards: store.Column(found, s.rewardOf)}, nil
 }
 
 // rewardFilter returns a filter by the fields that are not empty.
@@ -56,9 +50,9 @@ func rewardFilter(n *node.Node, start, end uint32, coinbase string, smesher []by
 	return f, nil
 }
 
-func rewardOf(n *node.Node, r *wire.Reward) *pb.Reward {
+func (s *api) rewardOf(r *wire.Reward) *pb.Reward {
 	return &pb.Reward{
 		Layer: uint32(r.Layer), Total: r.TotalReward, LayerReward: r.LayerReward,
-		Coinbase: n.Text(r.Coinbase), Smesher: r.SmesherID[:],
+		Coinbase: s.n.Text(r.Coinbase), Smesher: r.SmesherID[:],
 	}
 }

@@ -23,31 +23,31 @@ func service[S any](
 	}
 }
 
-// handlers are the services of v2alpha1.
+// api is shared by the services of the package.
+type api struct {
+	n   *node.Node
+	hub *live.Hub
+}
+
+// handlers are the services of v2alpha1. Each also implements the stream service of its subject.
 type handlers struct {
-	account           *accountService
-	activation        *activationService
-	activationStream  *activationStream
-	layer             *layerService
-	layerStream       *layerStream
-	malfeasance       *malfeasanceService
-	malfeasanceStream *malfeasanceStream
-	network           *networkService
-	node              *nodeService
-	reward            *rewardService
-	rewardStream      *rewardStream
-	transaction       *transactionService
-	transactionStream transactionStream
+	account     *accountService
+	activation  *activationService
+	layer       *layerService
+	malfeasance *malfeasanceService
+	network     *networkService
+	node        *nodeService
+	reward      *rewardService
+	transaction *transactionService
 }
 
 // Services returns the services of both packages, for all listeners.
 func Services(n *node.Node, hub *live.Hub) []serve.Service {
+	a := &api{n, hub}
 	h := &handlers{
-		account: &accountService{n}, activation: &activationService{n}, activationStream: &activationStream{n, hub},
-		layer: &layerService{n}, layerStream: &layerStream{n, hub},
-		malfeasance: &malfeasanceService{n}, malfeasanceStream: &malfeasanceStream{n, hub},
-		network: &networkService{n}, node: &nodeService{n},
-		reward: &rewardService{n}, rewardStream: &rewardStream{n, hub}, transaction: &transactionService{n: n},
+		account: &accountService{a}, activation: &activationService{a}, layer: &layerService{a},
+		malfeasance: &malfeasanceService{a}, network: &networkService{a}, node: &nodeService{a},
+		reward: &rewardService{a}, transaction: &transactionService{n: n},
 	}
 	return append(h.alpha(), h.beta()...)
 }
@@ -58,15 +58,15 @@ func (h *handlers) alpha() []serve.Service {
 			pb.RegisterAccountServiceHandlerServer),
 		service[pb.ActivationServiceServer]("activation_v2alpha1", h.activation, pb.RegisterActivationServiceServer,
 			pb.RegisterActivationServiceHandlerServer),
-		service[pb.ActivationStreamServiceServer]("activation_stream_v2alpha1", h.activationStream,
+		service[pb.ActivationStreamServiceServer]("activation_stream_v2alpha1", h.activation,
 			pb.RegisterActivationStreamServiceServer, pb.RegisterActivationStreamServiceHandlerServer),
 		service[pb.LayerServiceServer]("layer_v2alpha1", h.layer, pb.RegisterLayerServiceServer,
 			pb.RegisterLayerServiceHandlerServer),
-		service[pb.LayerStreamServiceServer]("layer_stream_v2alpha1", h.layerStream,
+		service[pb.LayerStreamServiceServer]("layer_stream_v2alpha1", h.layer,
 			pb.RegisterLayerStreamServiceServer, pb.RegisterLayerStreamServiceHandlerServer),
 		service[pb.MalfeasanceServiceServer]("malfeasance_v2alpha1", h.malfeasance, pb.RegisterMalfeasanceServiceServer,
 			pb.RegisterMalfeasanceServiceHandlerServer),
-		service[pb.MalfeasanceStreamServiceServer]("malfeasance_stream_v2alpha1", h.malfeasanceStream,
+		service[pb.MalfeasanceStreamServiceServer]("malfeasance_stream_v2alpha1", h.malfeasance,
 			pb.RegisterMalfeasanceStreamServiceServer, pb.RegisterMalfeasanceStreamServiceHandlerServer),
 		service[pb.NetworkServiceServer]("network_v2alpha1", h.network, pb.RegisterNetworkServiceServer,
 			pb.RegisterNetworkServiceHandlerServer),
@@ -74,11 +74,11 @@ func (h *handlers) alpha() []serve.Service {
 			pb.RegisterNodeServiceHandlerServer),
 		service[pb.RewardServiceServer]("reward_v2alpha1", h.reward, pb.RegisterRewardServiceServer,
 			pb.RegisterRewardServiceHandlerServer),
-		service[pb.RewardStreamServiceServer]("reward_stream_v2alpha1", h.rewardStream,
+		service[pb.RewardStreamServiceServer]("reward_stream_v2alpha1", h.reward,
 			pb.RegisterRewardStreamServiceServer, pb.RegisterRewardStreamServiceHandlerServer),
 		service[pb.TransactionServiceServer]("transaction_v2alpha1", h.transaction, pb.RegisterTransactionServiceServer,
 			pb.RegisterTransactionServiceHandlerServer),
-		service[pb.TransactionStreamServiceServer]("transaction_stream_v2alpha1", h.transactionStream,
+		service[pb.TransactionStreamServiceServer]("transaction_stream_v2alpha1", h.transaction,
 			pb.RegisterTransactionStreamServiceServer, pb.RegisterTransactionStreamServiceHandlerServer),
 	}
 }

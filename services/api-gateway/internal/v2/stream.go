@@ -132,11 +132,8 @@ func ended(ctx context.Context, err error) error {
 	return node.Failed(err)
 }
 
-// transactionStream returns Unimplemented, as in go-spacemesh.
-type transactionStream struct{}
-
-// Stream implements pb.TransactionStreamServiceServer.
-func (transactionStream) Stream(
+// Stream returns Unimplemented, as in go-spacemesh.
+func (*transactionService) Stream(
 	*pb.TransactionStreamRequest, grpc.ServerStreamingServer[pb.TransactionResponse],
 ) error {
 	return status.Error(codes.Unimplemented, "this endpoint has not yet been implemented")

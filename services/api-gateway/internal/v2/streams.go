@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/live"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -23,13 +24,8 @@ func among(ids [][]byte, id []byte) bool {
 	return len(ids) == 0 || slices.ContainsFunc(ids, func(expected []byte) bool { return bytes.Equal(expected, id) })
 }
 
-type activationStream struct {
-	n   *node.Node
-	hub *live.Hub
-}
-
 // Stream sends activations.
-func (s *activationStream) Stream(
+func (s *activationService) Stream(
 	r *pb.ActivationStreamRequest, stream grpc.ServerStreamingServer[pb.Activation],
 ) error {
 	var f activation.ATXFilter
@@ -57,25 +53,16 @@ func (s *activationStream) Stream(
 			return nil, err
 		}
 		f.After = &found[len(found)-1]
-		out := make([]*pb.Activation, len(found))
-		for i := range found {
-			out[i] = activationOf(s.n, &found[i])
-		}
-		return out, nil
+		return store.Column(found, s.activationOf), nil
 	}
 	flow.now = func(_ context.Context, e live.Event) ([]*pb.Activation, error) {
-		return []*pb.Activation{activationOf(s.n, list(e.(live.Activation).ATX))}, nil
+		return []*pb.Activation{s.activationOf(list(e.(live.Activation).ATX))}, nil
 	}
 	return flow.run(stream, r.Watch)
 }
 
-type rewardStream struct {
-	n   *node.Node
-	hub *live.Hub
-}
-
 // Stream sends rewards.
-func (s *rewardStream) Stream(r *pb.RewardStreamRequest, stream grpc.ServerStreamingServer[pb.Reward]) error {
+func (s *rewardService) Stream(r *pb.RewardStreamRequest, stream grpc.ServerStreamingServer[pb.Reward]) error {
 	var f state.RewardFilter
 	coinbase, smesher := r.GetCoinbase(), r.GetSmesher()
 	match := func(w *wire.Reward) bool {
@@ -98,16 +85,12 @@ func (s *rewardStream) Stream(r *pb.RewardStreamRequest, stream grpc.ServerStrea
 			return nil, err
 		}
 		f.After = &found[len(found)-1]
-		out := make([]*pb.Reward, len(found))
-		for i := range found {
-			out[i] = rewardOf(s.n, &found[i])
-		}
-		return out, nil
+		return store.Column(found, s.rewardOf), nil
 	}
 	flow.now = func(_ context.Context, e live.Event) (out []*pb.Reward, err error) {
 		for _, w := range e.(live.Rewards).Rewards {
 			if match(&w) {
-				out = append(out, rewardOf(s.n, &w))
+				out = append(out, s.rewardOf(&w))
 			}
 		}
 		return out, nil
@@ -115,13 +98,8 @@ func (s *rewardStream) Stream(r *pb.RewardStreamRequest, stream grpc.ServerStrea
 	return flow.run(stream, r.Watch)
 }
 
-type malfeasanceStream struct {
-	n   *node.Node
-	hub *live.Hub
-}
-
 // Stream sends malfeasance proofs.
-func (s *malfeasanceStream) Stream(
+func (s *malfeasanceService) Stream(
 	r *pb.MalfeasanceStreamRequest, stream grpc.ServerStreamingServer[pb.MalfeasanceProof],
 ) error {
 	f := activation.ProofFilter{Nodes: orNil(r.SmesherId)}
@@ -156,13 +134,8 @@ func (s *malfeasanceStream) Stream(
 	return flow.run(stream, r.Watch)
 }
 
-type layerStream struct {
-	n   *node.Node
-	hub *live.Hub
-}
-
 // Stream sends layers, and each again when its status changes.
-func (s *layerStream) Stream(r *pb.LayerStreamRequest, stream grpc.ServerStreamingServer[pb.Layer]) error {
+func (s *layerService) Stream(r *pb.LayerStreamRequest, stream grpc.ServerStreamingServer[pb.Layer]) error {
 	from, to := wire.LayerID(r.StartLayer), last(r.EndLayer)
 	next, end := uint64(from), false
 	flow := flow[pb.Layer]{hub: s.hub, kind: live.KindLayers}
@@ -181,11 +154,7 @@ func (s *layerStream) Stream(r *pb.LayerStreamRequest, stream grpc.ServerStreami
 		}
 		next = uint64(found[len(found)-1].ID) + 1
 		end = next > uint64(to) || next > math.MaxUint32
-		out := make([]*pb.Layer, len(found))
-		for i := range found {
-			out[i] = layerOf(&found[i])
-		}
-		return out, nil
+		return store.Column(found, layerOf), nil
 	}
 	flow.now = func(ctx context.Context, e live.Event) ([]*pb.Layer, error) {
 		l := e.(live.Layer)
@@ -212,7 +181,7 @@ func wholeLayers(ctx context.Context, n *node.Node, from, to wire.LayerID) ([]co
 }
 
 // update returns a layer with its new status; fields that are not known yet are left out.
-func (s *layerStream) update(ctx context.Context, l live.Layer) ([]*pb.Layer, error) {
+func (s *layerService) update(ctx context.Context, l live.Layer) ([]*pb.Layer, error) {
 	found, err := consensus.Layers(ctx, s.n.DB, l.Layer, l.Layer, consensus.Page{Limit: 1})
 	if err != nil {
 		return nil, err

@@ -28,7 +28,9 @@ func (s *transactionService) List(ctx context.Context, r *pb.TransactionRequest)
 	if err := checkLimit(r.Limit); err != nil {
 		return nil, err
 	}
-	f := state.TransactionFilter{IDs: orNil(r.Txid), From: layer(r.StartLayer), To: layer(r.EndLayer)}
+	f := state.TransactionFilter{
+		IDs: orNil(r.Txid), From: (*wire.LayerID)(r.StartLayer), To: (*wire.LayerID)(r.EndLayer),
+	}
 	if r.GetAddress() != "" {
 		a, err := s.n.Address(r.GetAddress())
 		if err != nil {
@@ -36,8 +38,6 @@ func (s *transactionService) List(ctx context.Context, r *pb.TransactionRequest)
 		}
 		f.Address = &a
 	}
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	found, stale, err := s.read(ctx, r, f)
 	if err != nil {
 		return nil, node.Failed(err)
@@ -50,14 +50,6 @@ func (s *transactionService) List(ctx context.Context, r *pb.TransactionRequest)
 		}
 	}
 	return out, nil
-}
-
-func layer(l *uint32) *wire.LayerID {
-	if l == nil {
-		return nil
-	}
-	id := wire.LayerID(*l)
-	return &id
 }
 
 // read reads a page in one snapshot and, if the state is requested, which of its
@@ -172,8 +164,6 @@ func resultOf(text func(wire.Address) string, r *wire.TransactionResult) *pb.Tra
 func (s *transactionService) ParseTransaction(
 	ctx context.Context, r *pb.ParseTransactionRequest,
 ) (*pb.ParseTransactionResponse, error) {
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	parsed, err := s.n.Parse(ctx, r.Transaction, r.Verify)
 	if err != nil {
 		return nil, err
@@ -189,8 +179,6 @@ func (s *transactionService) ParseTransaction(
 func (s *transactionService) SubmitTransaction(
 	ctx context.Context, r *pb.SubmitTransactionRequest,
 ) (*pb.SubmitTransactionResponse, error) {
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	id, err := s.n.Submit(ctx, r.Transaction)
 	if err != nil {
 		return nil, err
@@ -202,8 +190,6 @@ func (s *transactionService) SubmitTransaction(
 func (s *transactionService) EstimateGas(
 	ctx context.Context, r *pb.EstimateGasRequest,
 ) (*pb.EstimateGasResponse, error) {
-	ctx, cancel := s.n.Bound(ctx)
-	defer cancel()
 	parsed, err := s.n.Parse(ctx, r.Transaction, false)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,69 @@
+package v1
+
+import (
+	"cmp"
+	"errors"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+
+	"github.com/smeshery/smeshery/services/api-gateway/internal/live"
+)
+
+// overflows has the texts with which most streams of slow clients end (spec 09 §7.1).
+var overflows = map[live.Kind]string{
+	live.KindTransactions: "tx buffer is full",
+	live.KindLayers:       "layer buffer is full",
+	live.KindMembers:      "layer buffer is full",
+	live.KindAccounts:     "account buffer is full",
+	live.KindRewards:      "rewards buffer is full",
+	live.KindActivations:  "activations buffer is full",
+	live.KindStatus:       "status buffer is full",
+	live.KindErrors:       "errors buffer is full",
+	live.KindResults:      "buffer overflow",
+}
+
+// feed is a subscription to events of the type E.
+type feed[E live.Event] struct {
+	*live.Subscription
+	// header tells the client that it has subscribed. go-spacemesh does that only for some streams.
+	header bool
+	// past sends what precedes the events; may be nil.
+	past func() error
+	// overflow replaces the usual text.
+	overflow string
+}
+
+// follow calls send with each event until the client leaves or is too slow, and closes the subscription.
+func (f feed[E]) follow(stream grpc.ServerStream, send func(E) error) (err error) {
+	defer f.Close()
+	if f.header {
+		err = stream.SendHeader(metadata.MD{})
+	}
+	if err == nil && f.past != nil {
+		err = f.past()
+	}
+	for err == nil {
+		e, ended := f.Next(stream.Context())
+		if full, ok := errors.AsType[*live.Overflow](ended); ok {
+			return status.Error(codes.Canceled, cmp.Or(f.overflow, overflows[full.Kind], "buffer is full"))
+		}
+		if ended != nil {
+			break
+		}
+		err = send(e.(E))
+	}
+	return err
+}
+
+// each sends the items until one fails.
+func each[T any](items []T, send func(T) error) error {
+	for _, item := range items {
+		if err := send(item); err != nil {
+			return err
+		}
+	}
+	return nil
+}
