@@ -33,6 +33,9 @@ func TestPurePackages_NoIO(t *testing.T) {
 			if path == "sync" && f.dir() == "pkg/codec" {
 				continue // a pool of buffers, which does not affect results
 			}
+			if path == "sync" && ast.IsGenerated(f.ast) {
+				continue // protobuf compresses its descriptors once
+			}
 			if path == "net/netip" {
 				continue // values only
 			}

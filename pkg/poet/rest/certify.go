@@ -3,6 +3,7 @@ package rest
 import (
 	"bytes"
 	"crypto/ed25519"
+	"encoding/json"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/poet"
@@ -48,20 +49,16 @@ func (r *CertifyRequest) Body() []byte {
 func ParseCertified(
 	body []byte, certifier ed25519.PublicKey, node wire.NodeID, now time.Time,
 ) (poet.SignedCertificate, error) {
-	f, err := parseFields(body)
-	if err != nil {
+	var reply struct {
+		Certificate base64Text `json:"certificate"`
+		Signature   base64Text `json:"signature"`
+		Pubkey      base64Text `json:"pub_key"`
+	}
+	if err := json.Unmarshal(body, &reply); err != nil {
 		return poet.SignedCertificate{}, err
 	}
-	var signed poet.SignedCertificate
-	var pubkey []byte
-	err = firstError(
-		f.bytes(&signed.Data, "certificate"),
-		f.bytes(&signed.Signature, "signature"),
-		f.bytes(&pubkey, "pub_key"))
-	if err != nil {
-		return poet.SignedCertificate{}, err
-	}
-	if !bytes.Equal(pubkey, certifier) {
+	signed := poet.SignedCertificate{Data: reply.Certificate, Signature: reply.Signature}
+	if !bytes.Equal(reply.Pubkey, certifier) {
 		return poet.SignedCertificate{}, poet.RuleCertificatePubkey.Broken()
 	}
 	if _, err := poet.VerifyCertificate(signed, certifier, node[:], now); err != nil {

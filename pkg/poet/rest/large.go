@@ -39,12 +39,10 @@ func ReadProof(r io.Reader, member func(poet.Node)) (Proof, error) {
 		member(node)
 		return nil
 	}
-	var raw []byte
-	rest, err := jsonlist.List{Path: []string{"proof", "members"}, Visit: func(text []byte) (err error) {
-		if raw, err = base64.StdEncoding.AppendDecode(raw[:0], text); err != nil {
-			if raw, err = decodeBase64(string(text)); err != nil {
-				return fmt.Errorf("%w: member %.100q", ErrMalformed, text)
-			}
+	var raw base64Text
+	rest, err := jsonlist.List{Path: []string{"proof", "members"}, Visit: func(text []byte) error {
+		if raw.UnmarshalText(text) != nil {
+			return fmt.Errorf("%w: member %.100q", ErrMalformed, text)
 		}
 		return add(raw)
 	}}.Extract(r)

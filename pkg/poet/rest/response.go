@@ -1,9 +1,13 @@
 package rest
 
 import (
+	"strings"
 	"time"
 
+	"google.golang.org/protobuf/types/known/durationpb"
+
 	"github.com/smeshery/smeshery/pkg/poet"
+	pb "github.com/smeshery/smeshery/pkg/poet/rest/restpb"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -24,70 +28,37 @@ type Info struct {
 
 // Body returns the response body of GET /v1/info.
 func (i *Info) Body() []byte {
-	type certifier struct {
-		URL    string     `json:"url"`
-		Pubkey base64Text `json:"pubkey"`
+	m := &pb.InfoResponse{
+		ServicePubkey: i.ServicePubkey, PhaseShift: durationpb.New(i.PhaseShift), CycleGap: durationpb.New(i.CycleGap),
 	}
-	body := struct {
-		ServicePubkey base64Text `json:"servicePubkey"`
-		PhaseShift    string     `json:"phaseShift"`
-		CycleGap      string     `json:"cycleGap"`
-		Certifier     *certifier `json:"certifier"`
-	}{i.ServicePubkey, durationText(i.PhaseShift), durationText(i.CycleGap), nil}
 	if c := i.Certifier; c != nil {
-		body.Certifier = &certifier{c.URL, c.Pubkey}
+		m.Certifier = &pb.Certifier{Url: strings.ToValidUTF8(c.URL, "?"), Pubkey: c.Pubkey}
 	}
-	return compact(body)
+	return encode(asResponse, m)
 }
 
 // ParseInfo reads the response of GET /v1/info.
 func ParseInfo(body []byte) (Info, error) {
-	f, err := parseFields(body)
-	if err != nil {
-		return Info{}, err
+	var m pb.InfoResponse
+	err := decode(body, &m)
+	i := Info{ServicePubkey: m.ServicePubkey, PhaseShift: m.PhaseShift.AsDuration(), CycleGap: m.CycleGap.AsDuration()}
+	if c := m.Certifier; c != nil {
+		i.Certifier = &CertifierInfo{URL: c.Url, Pubkey: c.Pubkey}
 	}
-	var info Info
-	var certifier fields
-	present, err := f.object(&certifier, "certifier")
-	if present {
-		info.Certifier = new(CertifierInfo)
-		err = firstError(err,
-			certifier.text(&info.Certifier.URL, "url"),
-			certifier.bytes(&info.Certifier.Pubkey, "pubkey"))
-	}
-	return info, firstError(err,
-		f.bytes(&info.ServicePubkey, "servicePubkey", "service_pubkey"),
-		f.duration(&info.PhaseShift, "phaseShift", "phase_shift"),
-		f.duration(&info.CycleGap, "cycleGap", "cycle_gap"))
-}
-
-func firstError(errs ...error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return i, err
 }
 
 // PowParamsBody returns the response body of GET /v1/pow_params.
 func PowParamsBody(params poet.PowParams) []byte {
-	type pow struct {
-		Difficulty uint32     `json:"difficulty"`
-		Challenge  base64Text `json:"challenge"`
-	}
-	return compact(struct {
-		Pow pow `json:"powParams"`
-	}{pow{params.Difficulty, params.Challenge}})
+	pow := &pb.PowParams{Difficulty: params.Difficulty, Challenge: params.Challenge}
+	return encode(asResponse, &pb.PowParamsResponse{PowParams: pow})
 }
 
 // ParsePowParams reads the response of GET /v1/pow_params.
 func ParsePowParams(body []byte) (poet.PowParams, error) {
-	f, err := parseFields(body)
-	if err != nil {
-		return poet.PowParams{}, err
-	}
-	return parsePow(f)
+	var m pb.PowParamsResponse
+	err := decode(body, &m)
+	return poet.PowParams{Difficulty: m.PowParams.GetDifficulty(), Challenge: m.PowParams.GetChallenge()}, err
 }
 
 // Registered is the response of POST /v1/submit.
@@ -99,22 +70,14 @@ type Registered struct {
 
 // Body returns the response body.
 func (r *Registered) Body() []byte {
-	return compact(struct {
-		RoundID  string `json:"roundId"`
-		RoundEnd string `json:"roundEnd"`
-	}{r.RoundID, durationText(r.Remaining)})
+	return encode(asResponse, &pb.SubmitResponse{RoundId: r.RoundID, RoundEnd: durationpb.New(r.Remaining)})
 }
 
 // ParseRegistered reads the response of POST /v1/submit.
 func ParseRegistered(body []byte) (Registered, error) {
-	f, err := parseFields(body)
-	if err != nil {
-		return Registered{}, err
-	}
-	var r Registered
-	return r, firstError(
-		f.text(&r.RoundID, "roundId", "round_id"),
-		f.duration(&r.Remaining, "roundEnd", "round_end"))
+	var m pb.SubmitResponse
+	err := decode(body, &m)
+	return Registered{RoundID: m.RoundId, Remaining: m.RoundEnd.AsDuration()}, err
 }
 
 // Proof is a finished round as it is published.
@@ -126,43 +89,17 @@ type Proof struct {
 
 // Body returns the response body of GET /v1/proofs/{round}.
 func (p *Proof) Body() []byte {
-	type merkle struct {
-		Root         base64Text   `json:"root"`
-		ProvenLeaves []base64Text `json:"provenLeaves"`
-		ProofNodes   []base64Text `json:"proofNodes"`
-	}
-	type round struct {
-		Proof   merkle       `json:"proof"`
-		Members []base64Text `json:"members"`
-		Leaves  uint64       `json:"leaves,string"`
-	}
-	return compact(struct {
-		Proof  round      `json:"proof"`
-		Pubkey base64Text `json:"pubkey"`
-	}{
-		round{
-			merkle{p.Proof.Root, base64Texts(p.Proof.ProvenLeaves), base64Texts(p.Proof.ProofNodes)},
-			base64Texts(p.Members), p.Proof.LeafCount,
-		},
-		p.Pubkey,
-	})
+	merkle := &pb.MerkleProof{Root: p.Proof.Root, ProvenLeaves: p.Proof.ProvenLeaves, ProofNodes: p.Proof.ProofNodes}
+	round := &pb.PoetProof{Proof: merkle, Members: p.Members, Leaves: p.Proof.LeafCount}
+	return encode(asResponse, &pb.ProofResponse{Proof: round, Pubkey: p.Pubkey})
 }
 
 // ParseProof reads a small response of GET /v1/proofs/{round}.
 func ParseProof(body []byte) (Proof, error) {
-	f, err := parseFields(body)
-	if err != nil {
-		return Proof{}, err
-	}
-	var p Proof
-	var round, merkle fields
-	_, err = f.object(&round, "proof")
-	_, inner := round.object(&merkle, "proof")
-	return p, firstError(err, inner,
-		f.bytes(&p.Pubkey, "pubkey"),
-		round.list(&p.Members, "members"),
-		round.unsigned(&p.Proof.LeafCount, 64, "leaves"),
-		merkle.bytes(&p.Proof.Root, "root"),
-		merkle.list(&p.Proof.ProvenLeaves, "provenLeaves", "proven_leaves"),
-		merkle.list(&p.Proof.ProofNodes, "proofNodes", "proof_nodes"))
+	var m pb.ProofResponse
+	err := decode(body, &m)
+	p, merkle := Proof{Members: m.Proof.GetMembers(), Pubkey: m.Pubkey}, m.Proof.GetProof()
+	p.Proof.Root, p.Proof.LeafCount = merkle.GetRoot(), m.Proof.GetLeaves()
+	p.Proof.ProvenLeaves, p.Proof.ProofNodes = merkle.GetProvenLeaves(), merkle.GetProofNodes()
+	return p, err
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/quota"
+	pb "github.com/smeshery/smeshery/pkg/poet/rest/restpb"
 )
 
 // conversion is the multiple of a response's JSON that is counted while a call converts it.
@@ -50,7 +51,7 @@ func (m Memory) acquire(ctx context.Context, n int64) (release func(), _ error) 
 // encode counts a proof until the garbage collector frees it: gRPC retains its bytes after the call has ended.
 func (m Memory) encode(ctx context.Context, r any, _ *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
 	response, err := handle(ctx, r)
-	proof, ok := response.(*ProofResponse)
+	proof, ok := response.(*pb.ProofResponse)
 	if err != nil || !ok {
 		return response, err
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
+	pb "github.com/smeshery/smeshery/pkg/poet/rest/restpb"
 )
 
 func TestProof_UnreadResponsesAreLimited(t *testing.T) {
@@ -44,18 +45,18 @@ func TestProof_UnreadResponsesAreLimited(t *testing.T) {
 	for range 14 {
 		stream, err := conn.NewStream(greedy, &grpc.StreamDesc{}, "/"+PoetService_ServiceDesc.ServiceName+"/Proof")
 		require.NoError(t, err)
-		require.NoError(t, stream.SendMsg(&ProofRequest{}))
+		require.NoError(t, stream.SendMsg(&pb.ProofRequest{}))
 		_, _ = stream.Header() // the response is sent, or refused
 	}
 	runtime.GC()
 	client := NewPoetServiceClient(conn)
-	_, err = client.Proof(t.Context(), &ProofRequest{})
+	_, err = client.Proof(t.Context(), &pb.ProofRequest{})
 	require.Equal(t, codes.ResourceExhausted, status.Code(err))
 
 	leave()
 	require.Eventually(t, func() bool {
 		runtime.GC()
-		proof, _ := client.Proof(t.Context(), &ProofRequest{})
+		proof, _ := client.Proof(t.Context(), &pb.ProofRequest{})
 		return len(proof.GetPubkey()) == 300_000
 	}, time.Minute, 10*time.Millisecond)
 }

@@ -11,10 +11,13 @@ package rpc
 
 import (
 	context "context"
+
 	grpc "google.golang.org/grpc"
 	codes "google.golang.org/grpc/codes"
 	status "google.golang.org/grpc/status"
 	emptypb "google.golang.org/protobuf/types/known/emptypb"
+
+	restpb "github.com/smeshery/smeshery/pkg/poet/rest/restpb"
 )
 
 // This is a compile-time assertion to ensure that this generated file
@@ -33,10 +36,10 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 type PoetServiceClient interface {
-	PowParams(ctx context.Context, in *PowParamsRequest, opts ...grpc.CallOption) (*PowParamsResponse, error)
-	Submit(ctx context.Context, in *SubmitRequest, opts ...grpc.CallOption) (*SubmitResponse, error)
-	Info(ctx context.Context, in *InfoRequest, opts ...grpc.CallOption) (*InfoResponse, error)
-	Proof(ctx context.Context, in *ProofRequest, opts ...grpc.CallOption) (*ProofResponse, error)
+	PowParams(ctx context.Context, in *restpb.PowParamsRequest, opts ...grpc.CallOption) (*restpb.PowParamsResponse, error)
+	Submit(ctx context.Context, in *restpb.SubmitRequest, opts ...grpc.CallOption) (*restpb.SubmitResponse, error)
+	Info(ctx context.Context, in *restpb.InfoRequest, opts ...grpc.CallOption) (*restpb.InfoResponse, error)
+	Proof(ctx context.Context, in *restpb.ProofRequest, opts ...grpc.CallOption) (*restpb.ProofResponse, error)
 }
 
 type poetServiceClient struct {
@@ -47,9 +50,9 @@ func NewPoetServiceClient(cc grpc.ClientConnInterface) PoetServiceClient {
 	return &poetServiceClient{cc}
 }
 
-func (c *poetServiceClient) PowParams(ctx context.Context, in *PowParamsRequest, opts ...grpc.CallOption) (*PowParamsResponse, error) {
+func (c *poetServiceClient) PowParams(ctx context.Context, in *restpb.PowParamsRequest, opts ...grpc.CallOption) (*restpb.PowParamsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(PowParamsResponse)
+	out := new(restpb.PowParamsResponse)
 	err := c.cc.Invoke(ctx, PoetService_PowParams_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
@@ -57,9 +60,9 @@ func (c *poetServiceClient) PowParams(ctx context.Context, in *PowParamsRequest,
 	return out, nil
 }
 
-func (c *poetServiceClient) Submit(ctx context.Context, in *SubmitRequest, opts ...grpc.CallOption) (*SubmitResponse, error) {
+func (c *poetServiceClient) Submit(ctx context.Context, in *restpb.SubmitRequest, opts ...grpc.CallOption) (*restpb.SubmitResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(SubmitResponse)
+	out := new(restpb.SubmitResponse)
 	err := c.cc.Invoke(ctx, PoetService_Submit_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
@@ -67,9 +70,9 @@ func (c *poetServiceClient) Submit(ctx context.Context, in *SubmitRequest, opts 
 	return out, nil
 }
 
-func (c *poetServiceClient) Info(ctx context.Context, in *InfoRequest, opts ...grpc.CallOption) (*InfoResponse, error) {
+func (c *poetServiceClient) Info(ctx context.Context, in *restpb.InfoRequest, opts ...grpc.CallOption) (*restpb.InfoResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(InfoResponse)
+	out := new(restpb.InfoResponse)
 	err := c.cc.Invoke(ctx, PoetService_Info_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
@@ -77,9 +80,9 @@ func (c *poetServiceClient) Info(ctx context.Context, in *InfoRequest, opts ...g
 	return out, nil
 }
 
-func (c *poetServiceClient) Proof(ctx context.Context, in *ProofRequest, opts ...grpc.CallOption) (*ProofResponse, error) {
+func (c *poetServiceClient) Proof(ctx context.Context, in *restpb.ProofRequest, opts ...grpc.CallOption) (*restpb.ProofResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(ProofResponse)
+	out := new(restpb.ProofResponse)
 	err := c.cc.Invoke(ctx, PoetService_Proof_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
@@ -91,10 +94,10 @@ func (c *poetServiceClient) Proof(ctx context.Context, in *ProofRequest, opts ..
 // All implementations must embed UnimplementedPoetServiceServer
 // for forward compatibility.
 type PoetServiceServer interface {
-	PowParams(context.Context, *PowParamsRequest) (*PowParamsResponse, error)
-	Submit(context.Context, *SubmitRequest) (*SubmitResponse, error)
-	Info(context.Context, *InfoRequest) (*InfoResponse, error)
-	Proof(context.Context, *ProofRequest) (*ProofResponse, error)
+	PowParams(context.Context, *restpb.PowParamsRequest) (*restpb.PowParamsResponse, error)
+	Submit(context.Context, *restpb.SubmitRequest) (*restpb.SubmitResponse, error)
+	Info(context.Context, *restpb.InfoRequest) (*restpb.InfoResponse, error)
+	Proof(context.Context, *restpb.ProofRequest) (*restpb.ProofResponse, error)
 	mustEmbedUnimplementedPoetServiceServer()
 }
 
@@ -105,16 +108,16 @@ type PoetServiceServer interface {
 // pointer dereference when methods are called.
 type UnimplementedPoetServiceServer struct{}
 
-func (UnimplementedPoetServiceServer) PowParams(context.Context, *PowParamsRequest) (*PowParamsResponse, error) {
+func (UnimplementedPoetServiceServer) PowParams(context.Context, *restpb.PowParamsRequest) (*restpb.PowParamsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method PowParams not implemented")
 }
-func (UnimplementedPoetServiceServer) Submit(context.Context, *SubmitRequest) (*SubmitResponse, error) {
+func (UnimplementedPoetServiceServer) Submit(context.Context, *restpb.SubmitRequest) (*restpb.SubmitResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Submit not implemented")
 }
-func (UnimplementedPoetServiceServer) Info(context.Context, *InfoRequest) (*InfoResponse, error) {
+func (UnimplementedPoetServiceServer) Info(context.Context, *restpb.InfoRequest) (*restpb.InfoResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Info not implemented")
 }
-func (UnimplementedPoetServiceServer) Proof(context.Context, *ProofRequest) (*ProofResponse, error) {
+func (UnimplementedPoetServiceServer) Proof(context.Context, *restpb.ProofRequest) (*restpb.ProofResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Proof not implemented")
 }
 func (UnimplementedPoetServiceServer) mustEmbedUnimplementedPoetServiceServer() {}
@@ -139,7 +142,7 @@ func RegisterPoetServiceServer(s grpc.ServiceRegistrar, srv PoetServiceServer) {
 }
 
 func _PoetService_PowParams_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(PowParamsRequest)
+	in := new(restpb.PowParamsRequest)
 	if err := dec(in); err != nil {
 		return nil, err
 	}
@@ -151,13 +154,13 @@ func _PoetService_PowParams_Handler(srv interface{}, ctx context.Context, dec fu
 		FullMethod: PoetService_PowParams_FullMethodName,
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(PoetServiceServer).PowParams(ctx, req.(*PowParamsRequest))
+		return srv.(PoetServiceServer).PowParams(ctx, req.(*restpb.PowParamsRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
 
 func _PoetService_Submit_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(SubmitRequest)
+	in := new(restpb.SubmitRequest)
 	if err := dec(in); err != nil {
 		return nil, err
 	}
@@ -169,13 +172,13 @@ func _PoetService_Submit_Handler(srv interface{}, ctx context.Context, dec func(
 		FullMethod: PoetService_Submit_FullMethodName,
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(PoetServiceServer).Submit(ctx, req.(*SubmitRequest))
+		return srv.(PoetServiceServer).Submit(ctx, req.(*restpb.SubmitRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
 
 func _PoetService_Info_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(InfoRequest)
+	in := new(restpb.InfoRequest)
 	if err := dec(in); err != nil {
 		return nil, err
 	}
@@ -187,13 +190,13 @@ func _PoetService_Info_Handler(srv interface{}, ctx context.Context, dec func(in
 		FullMethod: PoetService_Info_FullMethodName,
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(PoetServiceServer).Info(ctx, req.(*InfoRequest))
+		return srv.(PoetServiceServer).Info(ctx, req.(*restpb.InfoRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
 
 func _PoetService_Proof_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(ProofRequest)
+	in := new(restpb.ProofRequest)
 	if err := dec(in); err != nil {
 		return nil, err
 	}
@@ -205,7 +208,7 @@ func _PoetService_Proof_Handler(srv interface{}, ctx context.Context, dec func(i
 		FullMethod: PoetService_Proof_FullMethodName,
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(PoetServiceServer).Proof(ctx, req.(*ProofRequest))
+		return srv.(PoetServiceServer).Proof(ctx, req.(*restpb.ProofRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }

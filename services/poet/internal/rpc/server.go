@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/smeshery/smeshery/pkg/poet/rest"
+	pb "github.com/smeshery/smeshery/pkg/poet/rest/restpb"
 )
 
 // maxProof allows a round of 350,000 members. The reference server publishes 240,000 (spec 03 §21 item 14).
@@ -26,32 +27,33 @@ type Server struct {
 }
 
 // PowParams implements PoetServiceServer.
-func (s *Server) PowParams(ctx context.Context, _ *PowParamsRequest) (*PowParamsResponse, error) {
-	return call(ctx, s, rest.Request{Method: http.MethodGet, Path: "/v1/pow_params"}, new(PowParamsResponse))
+func (s *Server) PowParams(ctx context.Context, _ *pb.PowParamsRequest) (*pb.PowParamsResponse, error) {
+	return call(ctx, s, rest.Request{Method: http.MethodGet, Path: "/v1/pow_params"}, new(pb.PowParamsResponse))
 }
 
 // Info implements PoetServiceServer.
-func (s *Server) Info(ctx context.Context, _ *InfoRequest) (*InfoResponse, error) {
-	return call(ctx, s, rest.Request{Method: http.MethodGet, Path: "/v1/info"}, new(InfoResponse))
+func (s *Server) Info(ctx context.Context, _ *pb.InfoRequest) (*pb.InfoResponse, error) {
+	return call(ctx, s, rest.Request{Method: http.MethodGet, Path: "/v1/info"}, new(pb.InfoResponse))
 }
 
 // Proof implements PoetServiceServer.
-func (s *Server) Proof(ctx context.Context, r *ProofRequest) (*ProofResponse, error) {
-	return call(ctx, s, rest.Request{Method: http.MethodGet, Path: "/v1/proofs/" + r.GetRoundId()}, new(ProofResponse))
+func (s *Server) Proof(ctx context.Context, r *pb.ProofRequest) (*pb.ProofResponse, error) {
+	request := rest.Request{Method: http.MethodGet, Path: "/v1/proofs/" + r.GetRoundId()}
+	return call(ctx, s, request, new(pb.ProofResponse))
 }
 
 // Submit implements PoetServiceServer.
-func (s *Server) Submit(ctx context.Context, r *SubmitRequest) (*SubmitResponse, error) {
+func (s *Server) Submit(ctx context.Context, r *pb.SubmitRequest) (*pb.SubmitResponse, error) {
 	body, err := protojson.Marshal(r)
 	if err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
-	return call(ctx, s, rest.Request{Method: http.MethodPost, Path: "/v1/submit", Body: body}, new(SubmitResponse))
+	return call(ctx, s, rest.Request{Method: http.MethodPost, Path: "/v1/submit", Body: body}, new(pb.SubmitResponse))
 }
 
 func call[M proto.Message](ctx context.Context, s *Server, r rest.Request, into M) (M, error) {
 	size, read := s.Handle(ctx, r)
-	if _, proof := any(into).(*ProofResponse); proof { // registrations never fail for the memory of proofs
+	if _, proof := any(into).(*pb.ProofResponse); proof { // registrations never fail for the memory of proofs
 		if size > maxProof {
 			return into, status.Error(codes.ResourceExhausted,
 				"the round has too many members for gRPC; request it over HTTP")
