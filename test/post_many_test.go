@@ -3,6 +3,7 @@ package test
 import (
 	"encoding/binary"
 	"log/slog"
+	"runtime"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -40,8 +42,11 @@ func BenchmarkProofsOfAHundred(b *testing.B) {
 	})
 	require.NoError(b, err)
 	harness.RunService(b, act)
-	disks := []postworker.Disk{{Path: b.TempDir()}}
-	w, err := postworker.New(postworker.Config{Network: params, Disks: disks}, postworker.Deps{
+	disks := []settings.Disk{{Path: b.TempDir()}}
+	w, err := postworker.New(postworker.Config{
+		Network: params, Disks: disks, MaxFileSize: 4 << 30,
+		Proving: settings.Proving{Threads: max(1, runtime.GOMAXPROCS(0)*3/4)},
+	}, postworker.Deps{
 		Bus: connect(contract.PostWorkerService), Log: log,
 	})
 	require.NoError(b, err)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
@@ -57,7 +58,8 @@ func worker(conn *bus.Conn, dir string, pause time.Duration) (*postworker.Servic
 		deps.Engine = func() post.Engine { return &slow{cpu.New(1), time.Tick(pause)} }
 	}
 	return postworker.New(postworker.Config{
-		Network: smallPost(), Disks: []postworker.Disk{{Path: dir, Create: true}}, Batch: 64, MaxFileSize: 4096,
+		Network: smallPost(), Disks: []settings.Disk{{Path: dir, Create: true}}, Batch: 64, MaxFileSize: 4096,
+		Proving:   settings.Proving{Threads: 1},
 		Heartbeat: 50 * time.Millisecond, Poll: 50 * time.Millisecond, Retry: 100 * time.Millisecond,
 	}, deps)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/events"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -48,7 +49,7 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 	params := network.Fastnet()
 	params.Genesis.Time = time.Unix(1_700_000_000, 0)
 	w := start(t, params, func(s *setup) {
-		s.config.Identities, s.config.PostServices.Plain, s.config.Coinbase = dir, "127.0.0.1:0", wire.Address{1}
+		s.config.Identities, s.config.PostServices, s.config.Coinbase = dir, plainListener, wire.Address{1}
 		s.config.WorkerTimeout = time.Second // keeps the metric up to date
 	})
 	published := make(chan events.Body, 9)
@@ -76,4 +77,10 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 			"smeshery_activation_unknown_post_services") == nil
 	}, 10*time.Second, 10*time.Millisecond)
 	require.Empty(t, published)
+}
+
+// plainListener is one for post-services on a free port.
+var plainListener = PostServices{
+	Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond,
+	Connections: connlimit.Limits{Connections: 4096, PerAddress: 2048},
 }

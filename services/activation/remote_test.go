@@ -228,7 +228,7 @@ func TestPostServices_RestartsOfBothSides(t *testing.T) {
 		s.url, s.clock, s.deps.Pow = url, clock, easyPow{}
 		s.config.Identities, s.config.Coinbase, s.config.ExclusiveID = dir, wire.Address{1}, "one"
 		s.config.Schedules = schedule.Only(&n, poet.URL)
-		s.config.PostServices = PostServices{Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
+		s.config.PostServices = plainListener
 		s.config.InitKeys = keyfile.Patterns{keyfile.LocalName}
 	}}
 	for _, k := range keys {

@@ -72,7 +72,7 @@ func TestWitness_ATXOfAnotherNodeHalts(t *testing.T) {
 				s.clock, s.deps.Pow = clock, easyPow{}
 				s.config.Identities, s.config.Coinbase = dir, wire.Address{1}
 				s.config.Schedules = schedule.Only(&n, poet.URL)
-				s.config.PostServices = PostServices{Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
+				s.config.PostServices = plainListener
 				s.config.InitKeys = keyfile.Patterns{keyfile.LocalName}
 			}}
 			f.services = []*postService{

@@ -51,9 +51,6 @@ type Config struct {
 	CheckpointDir string
 }
 
-// queryTimeout is the longest duration of a unary call.
-const queryTimeout = 30 * time.Second
-
 // Pages returns the configuration of the console.
 func (c *Config) Pages() *console.Config {
 	return &console.Config{Console: c.Console, AnyPort: c.ConsoleAnyPort}
@@ -107,7 +104,7 @@ func (c *Config) limits(listener string) serve.Limits {
 
 // Validate returns all problems.
 func (c *Config) Validate() error {
-	errs := []error{c.limits(serve.Public).Validate(), budget.Limits(c.Budget).Validate(), c.ConnLimits.Validate()}
+	errs := []error{c.limits(serve.Public).Validate(), budget.Limits(c.Budget).Validate()}
 	if c.SmesherStreamInterval <= 0 {
 		errs = append(errs, errors.New("timeouts and intervals must be positive"))
 	}

@@ -47,7 +47,7 @@ func ServeOne(t *testing.T, service serve.Service) (address string, json http.Ha
 	server, err := serve.Listen(t.Context(), serve.Options{
 		Name: serve.Public, Address: "127.0.0.1:0", Limits: serve.Limits{Receive: 10 << 20, Send: 10 << 20},
 		Log: log, Metrics: metrics,
-		ConnLimits: connlimit.DefaultLimits(), Connections: connections, Budget: calls,
+		ConnLimits: config.Defaults().Smeshery.Limits, Connections: connections, Budget: calls,
 	}, []serve.Service{service})
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(context.Background())

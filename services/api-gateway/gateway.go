@@ -74,7 +74,7 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	s.json = jsongw.NewMetrics(deps.Registry)
 	s.connections = connlimit.NewMetrics("smeshery_api_gateway", deps.Registry)
 	s.node, err = node.New(node.Config{
-		Network: cfg.Network, Schedules: cfg.Schedules, Standalone: cfg.Standalone, Timeout: queryTimeout,
+		Network: cfg.Network, Schedules: cfg.Schedules, Standalone: cfg.Standalone,
 	}, node.Deps{DB: deps.DB, Bus: deps.Bus, Now: deps.Now})
 	if err != nil {
 		return nil, err

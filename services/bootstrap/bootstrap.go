@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/domain/syncview"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -26,10 +27,7 @@ import (
 // Config configures the service.
 type Config struct {
 	Network network.Params
-	// Listen is the address of the HTTP server.
-	Listen string
-	// Checkpoint is a file to serve as CheckpointName; empty is none.
-	Checkpoint string
+	settings.BootstrapServer
 	ConnLimits connlimit.Limits
 }
 
@@ -60,11 +58,11 @@ func Schema() store.Schema { return db.Schema() }
 
 // New returns a service.
 func New(cfg Config, deps Deps) (*Service, error) {
-	if cfg.Listen == "" {
+	if cfg.BootstrapListener == "" {
 		return nil, errors.New("bootstrap: --bootstrap-listener is missing")
 	}
-	if cfg.Checkpoint != "" {
-		if _, err := os.Stat(cfg.Checkpoint); err != nil {
+	if cfg.CheckpointFile != "" {
+		if _, err := os.Stat(cfg.CheckpointFile); err != nil {
 			return nil, fmt.Errorf("bootstrap: --checkpoint-file: %w", err)
 		}
 	}
@@ -92,7 +90,7 @@ func (s *Service) Run(ctx context.Context) error {
 	if err := s.refresh(ctx); err != nil {
 		return fmt.Errorf("bootstrap: %w", err)
 	}
-	l, err := connlimit.Listen(ctx, s.cfg.Listen, "http", s.cfg.ConnLimits, s.metrics.connections)
+	l, err := connlimit.Listen(ctx, s.cfg.BootstrapListener, "http", s.cfg.ConnLimits, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("bootstrap: listen: %w", err)
 	}

@@ -28,7 +28,7 @@ func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
 	case exists:
 		label = labels[d.Kind]
 		s.serveDocument(w, r, d)
-	case name == CheckpointName && s.cfg.Checkpoint != "":
+	case name == CheckpointName && s.cfg.CheckpointFile != "":
 		label = labelCheckpoint
 		s.serveCheckpoint(w, r)
 	default:
@@ -51,7 +51,7 @@ func (s *Service) serveDocument(w *response, r *http.Request, d db.Document) {
 }
 
 func (s *Service) serveCheckpoint(w *response, r *http.Request) {
-	f, err := os.Open(s.cfg.Checkpoint)
+	f, err := os.Open(s.cfg.CheckpointFile)
 	if err != nil {
 		w.WriteHeader(http.StatusInternalServerError)
 		return

@@ -39,7 +39,7 @@ func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Ser
 	}
 	// without a URL the field is present and empty (spec 03 §12.4)
 	if s.cfg.CertifierURL != "" || s.trusted.Load() != nil {
-		info.Certifier = &rest.CertifierInfo{URL: s.cfg.CertifierURL, Pubkey: s.cfg.CertifierKey}
+		info.Certifier = &rest.CertifierInfo{URL: s.cfg.CertifierURL, Pubkey: s.cfg.CertifierKey.Bytes()}
 	}
 	r := registry.New(registry.Config{
 		Schedule: s.schedule, Info: info, Certifier: s.trusted.Load, PowDifficulty: s.cfg.PowDifficulty,

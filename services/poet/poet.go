@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
@@ -35,31 +36,12 @@ import (
 type Config struct {
 	// Network has the calendar of rounds.
 	Network network.Params
-	// Listen is the HTTP address for registrations and proofs; empty runs no front end.
-	Listen string
-	// ListenRPC is the gRPC address for the same; empty disables it.
-	ListenRPC string
-	// ListenConfig is the gRPC address at which an operator reloads the trusted keys. It
-	// has no authentication, so it must be a loopback address; empty disables it.
-	ListenConfig string
+	settings.PoET
 	// Dir has the files of rounds in progress; empty runs no worker.
-	Dir string
-	// KeyFile has the PoET's key; empty is the one that the first start generated.
-	KeyFile string
-	// ConnLimits limits connections; the zero value selects the defaults.
+	Dir        string
 	ConnLimits connlimit.Limits
-	// PowDifficulty is the number of leading zero bits of a registration's proof of work.
-	PowDifficulty uint32
-	// Registrations is how many registrations an IP address may submit per second, with a
-	// burst of ten times as many; 0 is no limit.
-	Registrations int
 	// MaxMembers is the most members of a round; 0 is the most that nodes accept.
 	MaxMembers uint64
-	// CertifierURL and CertifierKey advertise a certifier whose certificates replace the
-	// proof of work; empty is none. CertifierKeys is a directory of more keys (*.key).
-	CertifierURL  string
-	CertifierKey  []byte
-	CertifierKeys string
 	// StoredLayer is the lowest layer of the tree that is stored on disk; lower nodes are
 	// recomputed for the proof. 0 selects it by the duration of rounds.
 	StoredLayer uint8
@@ -108,7 +90,6 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		return nil, fmt.Errorf("poet: %w", err)
 	}
 	s.cfg.MaxMembers = cmp.Or(cfg.MaxMembers, rest.MaxMembers)
-	s.cfg.ConnLimits = cmp.Or(cfg.ConnLimits, connlimit.DefaultLimits())
 	if s.deps.Now == nil {
 		s.deps.Now = time.Now
 	}
@@ -124,7 +105,6 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if s.cfg.StoredLayer == 0 {
 		s.cfg.StoredLayer = storedLayer(s.schedule.RoundDuration())
 	}
-	var err error
 	trusted, err := s.trustedKeys()
 	if err != nil {
 		return nil, fmt.Errorf("poet: %w", err)
@@ -157,7 +137,7 @@ func (s *Service) validate() error {
 	if s.cfg.Listen == "" && s.cfg.Dir == "" {
 		problems = append(problems, errors.New("nothing to do: set an address to listen on, a work directory or both"))
 	}
-	if k := len(s.cfg.CertifierKey); k != 0 && k != ed25519.PublicKeySize {
+	if k := len(s.cfg.CertifierKey.Bytes()); k != 0 && k != ed25519.PublicKeySize {
 		problems = append(problems, fmt.Errorf("certifier key: got %d bytes, expected %d", k, ed25519.PublicKeySize))
 	}
 	if a, err := net.ResolveTCPAddr("tcp", s.cfg.ListenConfig); s.cfg.ListenConfig != "" &&
@@ -181,10 +161,10 @@ func (s *Service) validate() error {
 
 // trustedKeys reads the keys of accepted certifiers; nil if there are none.
 func (s *Service) trustedKeys() (*rest.TrustedKeys, error) {
-	if len(s.cfg.CertifierKey) == 0 && s.cfg.CertifierKeys == "" {
+	if len(s.cfg.CertifierKey.Bytes()) == 0 && s.cfg.CertifierKeys == "" {
 		return nil, nil
 	}
-	keys := &rest.TrustedKeys{Default: s.cfg.CertifierKey}
+	keys := &rest.TrustedKeys{Default: s.cfg.CertifierKey.Bytes()}
 	if s.cfg.CertifierKeys == "" {
 		return keys, nil
 	}

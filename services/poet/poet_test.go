@@ -25,7 +25,9 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/emptypb"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -33,6 +35,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
+	pb "github.com/smeshery/smeshery/pkg/poet/rest/restpb"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/poet/internal/rpc"
 )
@@ -58,8 +61,9 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	w := &world{t: t, url: storetest.URL(t, Schema()), dir: t.TempDir()}
 	w.cfg = Config{
-		Network: quick(), Listen: "127.0.0.1:0", ListenRPC: "127.0.0.1:0", Dir: w.dir,
-		Process: lease.Process{LeaseTTL: time.Second, ExclusiveID: "test"},
+		Network: quick(), PoET: settings.PoET{Listen: "127.0.0.1:0", ListenRPC: "127.0.0.1:0"}, Dir: w.dir,
+		ConnLimits: config.Defaults().Smeshery.Limits,
+		Process:    lease.Process{LeaseTTL: time.Second, ExclusiveID: "test"},
 	}
 	return w
 }
@@ -186,15 +190,15 @@ func TestRound_FromRegistrationToProof(t *testing.T) {
 	defer func() { _ = conn.Close() }()
 	client := rpc.NewPoetServiceClient(conn)
 	r := request(key(3), 9, pow)
-	reply, err := client.Submit(t.Context(), &rpc.SubmitRequest{
+	reply, err := client.Submit(t.Context(), &pb.SubmitRequest{
 		Prefix: r.Prefix, Challenge: r.Challenge, Pubkey: r.Pubkey, Signature: r.Signature,
-		PowParams: &rpc.PowParams{Difficulty: pow.Difficulty, Challenge: pow.Challenge},
+		PowParams: &pb.PowParams{Difficulty: pow.Difficulty, Challenge: pow.Challenge},
 	})
 	require.NoError(t, err)
 	require.Equal(t, first.RoundID, reply.GetRoundId())
-	_, err = client.Proof(t.Context(), &rpc.ProofRequest{RoundId: first.RoundID})
+	_, err = client.Proof(t.Context(), &pb.ProofRequest{RoundId: first.RoundID})
 	require.Equal(t, codes.NotFound, status.Code(err))
-	info, err := client.Info(t.Context(), &rpc.InfoRequest{})
+	info, err := client.Info(t.Context(), &pb.InfoRequest{})
 	require.NoError(t, err)
 	require.Equal(t, w.cfg.Network.Poet.PhaseShift, info.GetPhaseShift().AsDuration())
 
@@ -202,7 +206,7 @@ func TestRound_FromRegistrationToProof(t *testing.T) {
 	proof := w.proof(s, first.RoundID)
 	require.Equal(t, info.GetServicePubkey(), proof.Pubkey)
 	w.check(first.RoundID, proof, 7, 9)
-	overRPC, err := client.Proof(t.Context(), &rpc.ProofRequest{RoundId: first.RoundID})
+	overRPC, err := client.Proof(t.Context(), &pb.ProofRequest{RoundId: first.RoundID})
 	require.NoError(t, err)
 	require.Equal(t, proof.Proof.LeafCount, overRPC.GetProof().GetLeaves())
 	// The proof's root is the next challenge; the previous challenge stays valid.
@@ -338,7 +342,7 @@ func TestRegistrations_AreLimitedByAddress(t *testing.T) {
 	conn, err := grpc.NewClient(s.RPCAddr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
 	require.NoError(t, err)
 	defer func() { _ = conn.Close() }()
-	_, err = rpc.NewPoetServiceClient(conn).Submit(t.Context(), &rpc.SubmitRequest{})
+	_, err = rpc.NewPoetServiceClient(conn).Submit(t.Context(), &pb.SubmitRequest{})
 	require.Equal(t, codes429, status.Code(err), "the limit applies to gRPC, too")
 
 	r := request(key(200), 200, pow)
@@ -399,8 +403,8 @@ func TestClaim_KeyFileReplacesTheGeneratedKey(t *testing.T) {
 }
 
 func TestNew_ReportsAllProblems(t *testing.T) {
-	_, err := New(Config{CertifierKey: []byte{1}, PowDifficulty: 300, StoredLayer: 40, ListenConfig: "0.0.0.0:50003"},
-		Deps{})
+	wrong := settings.PoET{CertifierKey: "AQ==", PowDifficulty: 300, ListenConfig: "0.0.0.0:50003"}
+	_, err := New(Config{PoET: wrong, StoredLayer: 40}, Deps{})
 	for _, what := range []string{
 		"configuration listener", "network", "nothing to do", "certifier key", "pow difficulty", "stored layer", "deps",
 	} {

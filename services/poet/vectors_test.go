@@ -2,6 +2,7 @@ package poet
 
 import (
 	"crypto/ed25519"
+	"encoding/base64"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
@@ -43,7 +45,8 @@ func (c *session) serve(t *testing.T) (*world, *Service) {
 	w.cfg.Network.Poet.PhaseShift = time.Duration(c.PhaseShift) * time.Second
 	w.cfg.Network.Poet.CycleGap = time.Duration(c.CycleGap) * time.Second
 	w.cfg.PowDifficulty, w.cfg.MaxMembers = c.PowDifficulty, c.MaxMembers
-	w.cfg.CertifierURL, w.cfg.CertifierKey = c.CertifierURL, c.CertifierKey
+	w.cfg.CertifierURL = c.CertifierURL
+	w.cfg.CertifierKey = settings.Base64(base64.StdEncoding.EncodeToString(c.CertifierKey))
 	if c.TrustedKeys != nil {
 		w.cfg.CertifierKeys = t.TempDir()
 	}

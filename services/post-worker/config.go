@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"runtime"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/gpuworker"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
@@ -30,7 +30,7 @@ type Config struct {
 	// Network has the network's parameters.
 	Network network.Params
 	// Disks have the PoST data. Without any the worker only solves proofs of work.
-	Disks []Disk
+	Disks []settings.Disk
 	// StateDir has what cannot be written to read-only disks: their secrets and the work of their proofs. It also
 	// has the mount points of all disks. Without it a restart loses these.
 	StateDir string
@@ -40,50 +40,30 @@ type Config struct {
 	Kinds []contract.TaskKind
 	// Inits is how many identities' data is initialized at a time; default 1.
 	Inits int
-	// Threads is how many cores one task may use; default three quarters of them.
-	Threads int
+	settings.Proving
+	settings.RemoteWork
 	// Providers are the OpenCL devices that initialize data, by their ids (package provider);
 	// default are the cores, which also replace devices that are missing or fail.
 	Providers []uint32
-	// GPUWorkers are hosts of GPU workers (package gpuworker), which then compute all labels in place of Providers and
-	// the cores. GPUCerts is the directory with the certificate for them.
-	GPUWorkers []string
-	GPUCerts   string
-	// Nonces is how many nonces one pass over the data tries, a multiple of 16; by default the scheduler chooses.
-	Nonces uint32
-	// MaxFileSize is the size of label files in bytes; default 4 GiB.
+	// MaxFileSize is the size of label files in bytes.
 	MaxFileSize uint64
 	// Batch is how many labels the cores make between checks of the context; default 16384.
 	Batch uint64
-	// DelegatePow submits the proofs of work of this worker's proofs to the queue, for workers that have no
-	// proof of their own. This worker solves them as well.
-	DelegatePow bool
-	// RemotePow is the URL of a server that solves the proofs of work of this worker's proofs (spec
-	// 02 §15); empty solves them here.
-	RemotePow string
 	// Normal runs threads at normal priority, instead of yielding to other programs.
 	Normal bool
 	// Heartbeat is the interval of heartbeats; default 1 s.
 	Heartbeat time.Duration
 	// Poll is how often to request tasks in the time after a notification; default 5 s.
 	Poll time.Duration
-	// Retry is the delay of a task after a disk error; default 1 min.
+	// Retry is the delay of a task after a disk error; default a layer, and at most 1 min.
 	Retry time.Duration
 	// Scan is how often each disk is probed, and the least time between two scans of it; default 10 s.
 	Scan time.Duration
-	// DiskTimeout is how long a system call may take before its disk counts as hung; default 30 s.
+	// DiskTimeout is how long a system call may take before its disk counts as hung; default a layer, from 5 to 30 s.
 	DiskTimeout time.Duration
 	// Place is the name of the storage worker, which must not change at a restart. With a disk's name it identifies a
 	// mount point in the queue. Default is the host's name.
 	Place string
-}
-
-// Disk is a directory below which PoST data is searched and placed, usually a mount point.
-type Disk struct {
-	// Name is for people, and optional.
-	Name, Path string
-	// Create allows to create the directory. Otherwise a missing one is an unavailable disk.
-	Create bool
 }
 
 // Pow solves and verifies proofs of work. randomx.Lazy and randomx.Hasher implement it.
@@ -164,7 +144,7 @@ func validate(cfg *Config, deps *Deps) error {
 	if cfg.Nonces%post.NoncesPerGroup != 0 || cfg.Nonces > post.NumNonces {
 		problems = append(problems, fmt.Errorf("nonces: %d is not a multiple of 16 up to 4096", cfg.Nonces))
 	}
-	if cfg.MaxFileSize != 0 && cfg.MaxFileSize < 1024 {
+	if cfg.MaxFileSize < 1024 {
 		problems = append(problems, fmt.Errorf("max file size: %d is less than 1024", cfg.MaxFileSize))
 	}
 	for _, k := range cfg.Kinds {
@@ -183,14 +163,12 @@ func validate(cfg *Config, deps *Deps) error {
 
 func (c *Config) setDefaults() {
 	or(&c.Inits, 1)
-	or(&c.Threads, max(1, runtime.GOMAXPROCS(0)*3/4))
-	or(&c.MaxFileSize, 4<<30)
 	or(&c.Batch, 16384)
 	or(&c.Heartbeat, time.Second)
 	or(&c.Poll, 5*time.Second)
-	or(&c.Retry, time.Minute)
+	or(&c.Retry, min(time.Minute, c.Network.LayerDuration))
 	or(&c.Scan, 10*time.Second)
-	or(&c.DiskTimeout, diskwatch.DefaultTimeout)
+	or(&c.DiskTimeout, min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, 5*time.Second)))
 	if c.Place == "" {
 		c.Place, _ = os.Hostname() // without a name, all machines share one
 	}
@@ -225,3 +203,6 @@ func (s *Service) Ready() error {
 	}
 	return s.deps.Bus.Ready()
 }
+
+// delegates reports whether the proofs of work of this worker also go to the queue, for workers that have no proof.
+func (c *Config) delegates() bool { return c.RemoteK2Pow == settings.ClusterPow }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -33,7 +34,7 @@ func delegating(
 	dir, requests := t.TempDir(), make(chan contract.K2PowRequest, 1024)
 	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
 	w := start(t, dir, func(c *Config, d *Deps) {
-		c.DelegatePow, c.Nonces, c.Poll, d.Pow = true, 288, poll, stuckPow{}
+		c.RemoteK2Pow, c.Nonces, c.Poll, d.Pow = settings.ClusterPow, 288, poll, stuckPow{}
 	})
 	_, err := bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64},
 		func(_ context.Context, r contract.K2PowRequest) (contract.K2PowReply, error) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -21,7 +22,7 @@ var ErrOtherIdentity = errors.New("the data belongs to another identity")
 // disk is a mount point of the worker. What is mounted there may change at any time, so its secret is checked before
 // each write.
 type disk struct {
-	Disk
+	settings.Disk
 	at     contract.Place
 	params *post.Params
 	// others are the paths of the worker's other disks.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/asroot"
@@ -57,7 +58,7 @@ func TestDisks_DataIsFoundInAnyLayout(t *testing.T) {
 	require.NoError(t, os.Mkdir(filepath.Join(root, "broken"), 0o700))
 	require.NoError(t, os.WriteFile(filepath.Join(root, "broken", post.MetadataFile), []byte("{"), 0o600))
 
-	w := start(t, "", func(c *Config, _ *Deps) { c.Disks = []Disk{{Name: "first", Path: root}} })
+	w := start(t, "", func(c *Config, _ *Deps) { c.Disks = []settings.Disk{{Name: "first", Path: root}} })
 	r := <-w.queue.announced
 	require.Equal(t, "host:first", r.Place)
 	require.Empty(t, r.Damaged)
@@ -75,7 +76,7 @@ func TestDisks_MissingOneIsNotCreatedAndSparesOthers(t *testing.T) {
 	disks := twoDisks(t)
 	missing := filepath.Join(t.TempDir(), "typo")
 	w := start(t, "", func(c *Config, _ *Deps) {
-		c.Disks, c.Scan = slices.Concat(disks, []Disk{{Path: missing}}), 5*time.Millisecond
+		c.Disks, c.Scan = slices.Concat(disks, []settings.Disk{{Path: missing}}), 5*time.Millisecond
 	})
 	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
 		return r.Status.Error == missing+": there is no such directory"
@@ -134,7 +135,7 @@ func TestDisks_RoomAllowsForUnfinishedData_AsRoot(t *testing.T) {
 
 // BenchmarkScan scans a disk of the farm, with cached inodes: 16 identities with 256 files each.
 func BenchmarkScan(b *testing.B) {
-	cfg := Config{Network: small(), Disks: []Disk{{Path: b.TempDir()}}, DiskTimeout: time.Minute}
+	cfg := Config{Network: small(), Disks: []settings.Disk{{Path: b.TempDir()}}, DiskTimeout: time.Minute}
 	cfg.Network.Post.LabelsPerUnit = 8192
 	params := atx.PostParams(&cfg.Network)
 	for n := range byte(16) {

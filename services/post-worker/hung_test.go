@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -22,9 +23,9 @@ import (
 func secretOf(identity byte) string { return fmt.Sprint(knownDisk, identity) }
 
 // twoDisks returns the disks of identities 1 and 2, which have their data in the directory "data".
-func twoDisks(t *testing.T) (disks []Disk) {
+func twoDisks(t *testing.T) (disks []settings.Disk) {
 	for _, n := range []byte{1, 2} {
-		d := Disk{Path: t.TempDir()}
+		d := settings.Disk{Path: t.TempDir()}
 		require.NoError(t, os.WriteFile(filepath.Join(d.Path, secretFile), []byte(secretOf(n)), 0o600))
 		initializeData(t, filepath.Join(d.Path, "data"), node(n), wire.ATXID{1}, 2)
 		disks = append(disks, d)
@@ -32,7 +33,7 @@ func twoDisks(t *testing.T) (disks []Disk) {
 	return disks
 }
 
-func impatient(c *Config, disks []Disk) {
+func impatient(c *Config, disks []settings.Disk) {
 	c.Disks, c.Scan, c.DiskTimeout = disks, 5*time.Millisecond, 2*time.Second
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
@@ -64,7 +65,7 @@ func TestDisk_MountedOrUnmountedDuringAScan(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(full, secretFile), []byte(knownDisk+"\n"), 0o600))
 	require.NoError(t, os.Symlink(empty, dir))
 	params := atx.PostParams(new(network.Fastnet()))
-	d := newDisk(&Config{Disks: []Disk{{Path: dir}}, DiskTimeout: time.Minute}, 0, &params)
+	d := newDisk(&Config{Disks: []settings.Disk{{Path: dir}}, DiskTimeout: time.Minute}, 0, &params)
 	for i := range 400 {
 		require.NoError(t, os.Symlink([]string{full, empty}[i%2], dir+".new"))
 		mounted := make(chan error)
@@ -129,11 +130,11 @@ func TestInitialize_ReleasesOnlyDataThatIsKnownToBeEmpty(t *testing.T) {
 
 // The queue knows of no data on a drained disk, so only the worker can tell its mount point from a new disk.
 func TestDisk_BareMountPointAfterARestart_AsRoot(t *testing.T) {
-	for _, disk := range []Disk{{}, {Path: "post", Create: true}} {
+	for _, disk := range []settings.Disk{{}, {Path: "post", Create: true}} {
 		point, state := t.TempDir(), t.TempDir()
 		disk.Path = filepath.Join(point, disk.Path)
 		usable := func() bool {
-			w := start(t, "", func(c *Config, _ *Deps) { c.Disks, c.StateDir = []Disk{disk}, state })
+			w := start(t, "", func(c *Config, _ *Deps) { c.Disks, c.StateDir = []settings.Disk{disk}, state })
 			defer w.stop()
 			return w.disks[0].offered() != ""
 		}

@@ -94,12 +94,12 @@ func (s *Service) proof(
 		},
 	}
 	switch {
-	case s.cfg.DelegatePow:
+	case s.cfg.delegates():
 		remote, stop := s.delegate(ctx, j.task, challenge)
 		defer stop()
 		cfg.Remote, cfg.Pow, cfg.RemotePows = remote, s.pow, post.MaxNonceGroup+1
-	case s.cfg.RemotePow != "":
-		client := &powserver.Client{URL: s.cfg.RemotePow, Backoff: s.cfg.Poll, Unavailable: func(err error) {
+	case s.cfg.RemoteK2Pow != "":
+		client := &powserver.Client{URL: s.cfg.RemoteK2Pow, Backoff: s.cfg.Poll, Unavailable: func(err error) {
 			s.deps.Log.Warn("k2pow server not available; retrying", "err", err)
 		}}
 		cfg.Solver, cfg.Remote, cfg.Pow, cfg.RemotePows = nil, client, s.pow, powserver.Parallelism

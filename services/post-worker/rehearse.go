@@ -59,7 +59,7 @@ func (s *Service) measure(ctx context.Context, j *job) (postdata.Rates, error) {
 		of.Dirs = append(of.Dirs, dir)
 	}
 	cfg := postdata.ProveConfig{Params: s.params, Nice: s.nice(cpu.ProvingNice), Scheduler: s.deps.Scheduler}
-	if s.cfg.DelegatePow || s.cfg.RemotePow == "" {
+	if s.cfg.delegates() || s.cfg.RemoteK2Pow == "" {
 		cfg.Solver, cfg.Pow = s.pow, s.pow
 	}
 	return diskwatch.Run(ctx, j.disk.Path, s.cfg.DiskTimeout, func(ctx context.Context) (postdata.Rates, error) {

@@ -34,7 +34,7 @@ func TestRehearsal_MeasuresAndNeverFails(t *testing.T) {
 	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
 	before := snapshot(t, dir)
 	w := start(t, root, func(c *Config, _ *Deps) { // it has time to read all, and does not hash
-		c.Nonces, c.Network.LayersPerEpoch, c.RemotePow = 32, 100_000, "http://127.0.0.1:1"
+		c.Nonces, c.Network.LayersPerEpoch, c.RemoteK2Pow = 32, 100_000, "http://127.0.0.1:1"
 	})
 	cost := costIn(t, w.mustEnd(t, rehearsalTask(1), contract.TaskDone))
 	require.True(t, cost.IsRehearsal())

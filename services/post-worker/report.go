@@ -20,7 +20,7 @@ import (
 // report describes the worker to the queue, for operators, until ctx ends.
 func (s *Service) report(ctx context.Context, lanes []*lane) {
 	r := contract.WorkerReport{Place: s.cfg.Place, Devices: s.deviceNames()}
-	r.Delegates = s.cfg.DelegatePow && slices.Contains(s.cfg.Kinds, contract.PostProve)
+	r.Delegates = s.cfg.delegates() && slices.Contains(s.cfg.Kinds, contract.PostProve)
 	for !r.Stopped {
 		r.Stopped, r.Temperatures = ctx.Err() != nil, temperatures(os.DirFS("/sys/class/hwmon"))
 		r.Idle = slices.DeleteFunc(contract.TaskKinds(), func(kind contract.TaskKind) bool {

@@ -124,7 +124,7 @@ func (s *Service) lanes() []*lane {
 }
 
 func (s *Service) listen(ctx context.Context, lanes []*lane) error {
-	if s.cfg.DelegatePow {
+	if s.cfg.delegates() {
 		_, err := bus.Subscribe(ctx, s.deps.Bus, contract.K2PowSolved(),
 			bus.Queue{Length: 4096}, s.delegates.deliver)
 		if err != nil {

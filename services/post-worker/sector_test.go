@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -85,7 +86,7 @@ func TestDisk_ExFAT_AsRoot(t *testing.T) {
 }
 
 func TestDisk_ThatCannotBeWrittenBlocksNoOther_AsRoot(t *testing.T) {
-	disks := []Disk{twoDisks(t)[0], {Path: smalldisk.ExFAT(t, 1234)}}
+	disks := []settings.Disk{twoDisks(t)[0], {Path: smalldisk.ExFAT(t, 1234)}}
 	w := start(t, "", func(c *Config, _ *Deps) { c.Disks = disks })
 	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
 		return strings.Contains(r.Status.Error, "gives new files to user 1234; mount it with uid=0")
@@ -99,7 +100,7 @@ func TestDisk_GetsItsSecretOnceItCanBeWritten(t *testing.T) {
 	root := t.TempDir()
 	initializeData(t, filepath.Join(root, "a"), node(1), wire.ATXID{1}, 2)
 	require.NoError(t, os.WriteFile(filepath.Join(root, secretFile), nil, 0o600))
-	w := start(t, "", func(c *Config, _ *Deps) { c.Disks, c.Scan = []Disk{{Path: root}}, 5*time.Millisecond })
+	w := start(t, "", func(c *Config, _ *Deps) { c.Disks, c.Scan = []settings.Disk{{Path: root}}, 5*time.Millisecond })
 	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool { return r.Status.ReadOnly })
 	require.NoError(t, os.Remove(filepath.Join(root, secretFile)))
 	require.NoError(t, os.Rename(filepath.Join(root, "a"), filepath.Join(root, "b"))) // causes an announcement

@@ -19,6 +19,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/powserver"
@@ -103,11 +104,11 @@ func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Dep
 	w.owner = connect(contract.ActivationService)
 	w.queue.serve(t, w.owner)
 	cfg := Config{
-		Network: small(), Place: "host", Batch: 16, MaxFileSize: 1024, Threads: 1,
+		Network: small(), Place: "host", Batch: 16, MaxFileSize: 1024, Proving: settings.Proving{Threads: 1},
 		Heartbeat: 10 * time.Millisecond, Poll: 10 * time.Millisecond, Retry: 7 * time.Second,
 	}
 	if dir != "" {
-		cfg.Disks = []Disk{{Path: dir, Create: true}}
+		cfg.Disks = []settings.Disk{{Path: dir, Create: true}}
 	}
 	deps := Deps{
 		Bus: connect(contract.PostWorkerService), Log: slog.New(slog.NewTextHandler(w.logs, nil)),
@@ -555,7 +556,9 @@ func TestTasks_PanicIsRetried(t *testing.T) {
 }
 
 func TestNew_ReportsAllProblems(t *testing.T) {
-	_, err := New(Config{Nonces: 3, MaxFileSize: 5, Kinds: []contract.TaskKind{contract.PostInit, 99}}, Deps{})
+	_, err := New(Config{
+		Proving: settings.Proving{Nonces: 3}, MaxFileSize: 5, Kinds: []contract.TaskKind{contract.PostInit, 99},
+	}, Deps{})
 	for _, what := range []string{
 		"network", "nonces", "max file size", "99 is unknown", "needs a disk", "deps",
 	} {
@@ -580,7 +583,7 @@ func TestWorker_WithoutDisk(t *testing.T) {
 func TestAttack_K2PowIsTakenAndNeverSolved(t *testing.T) {
 	dir := t.TempDir()
 	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
-	w := start(t, dir, func(c *Config, _ *Deps) { c.DelegatePow = true })
+	w := start(t, dir, func(c *Config, _ *Deps) { c.RemoteK2Pow = settings.ClusterPow })
 	_, err := bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64},
 		func(context.Context, contract.K2PowRequest) (contract.K2PowReply, error) {
 			return contract.K2PowReply{}, nil
@@ -600,7 +603,7 @@ func TestRemotePow_AServerSolves(t *testing.T) {
 	ended := make(chan error, 1)
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { ended <- powserver.Serve(ctx, l, solver) }()
-	w := start(t, dir, func(c *Config, _ *Deps) { c.RemotePow, c.Nonces = "http://"+l.Addr().String(), 32 })
+	w := start(t, dir, func(c *Config, _ *Deps) { c.RemoteK2Pow, c.Nonces = "http://"+l.Addr().String(), 32 })
 	w.give(proveTask(1, 1))
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)

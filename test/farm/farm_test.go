@@ -16,6 +16,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/inventory"
 	it "github.com/smeshery/smeshery/internal/engine/inventory/inventorytest"
@@ -138,11 +139,12 @@ func (f *farm) start(worker int) (stop func()) {
 	require.NoError(f.t, err)
 	cfg := postworker.Config{
 		Network: f.network, Place: it.Place(worker).Worker, Kinds: farmKinds, Batch: perFile, MaxFileSize: it.FileSize,
-		Threads: 1, Nonces: 64, Normal: true, Poll: 200 * time.Millisecond, Scan: 3 * time.Millisecond,
+		Proving: settings.Proving{Threads: 1, Nonces: 64}, Normal: true,
+		Poll: 200 * time.Millisecond, Scan: 3 * time.Millisecond,
 		StateDir: filepath.Join(f.root, "state"),
 	}
 	for disk := worker; disk < it.Disks; disk += it.Workers {
-		cfg.Disks = append(cfg.Disks, postworker.Disk{Name: it.Place(disk).Disk, Path: f.mountPoint(disk)})
+		cfg.Disks = append(cfg.Disks, settings.Disk{Name: it.Place(disk).Disk, Path: f.mountPoint(disk)})
 	}
 	service, err := postworker.New(cfg, postworker.Deps{
 		Bus: conn, Log: slog.New(slog.DiscardHandler), Pow: pow,

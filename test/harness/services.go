@@ -10,6 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
@@ -56,7 +58,8 @@ type PoET struct {
 func NewPoET(t *testing.T, params network.Params) *PoET {
 	t.Helper()
 	return &PoET{t: t, db: storetest.URL(t, poet.Schema()), cfg: poet.Config{
-		Network: params, Listen: porttest.Reserve(t), Dir: t.TempDir(), PowDifficulty: 10, Nice: 19,
+		Network: params, PoET: settings.PoET{Listen: porttest.Reserve(t), PowDifficulty: 10},
+		Dir: t.TempDir(), Nice: 19, ConnLimits: config.Defaults().Smeshery.Limits,
 		Process: lease.Process{ExclusiveID: "test"},
 	}}
 }

@@ -372,23 +372,23 @@ func (c *checker) listeners() {
 		"api.grpc-public-listener":  c.API.PublicListener,
 		"api.grpc-private-listener": c.API.PrivateListener, "api.grpc-post-listener": c.API.PostListener,
 		"api.grpc-tls-listener": c.API.TLSListener, "api.grpc-json-listener": c.API.JSONListener,
-		"smeshery.poet-listener":     s.PoetListener,
-		"smeshery.poet-rpc-listener": s.PoetRPCListener, "smeshery.metrics-listener": s.MetricsListener,
+		"smeshery.poet-listener": s.PoET.Listen, "smeshery.poet-config-listener": s.PoET.ListenConfig,
+		"smeshery.poet-rpc-listener": s.PoET.ListenRPC, "smeshery.metrics-listener": s.MetricsListener,
 		"smeshery.console-listener": s.Console.Listener, "smeshery.bootstrap-listener": s.BootstrapListener,
 	} {
 		if text != "" && !listenable(text) {
 			c.add(path, "%q, expected an address such as 127.0.0.1:9092", text)
 		}
 	}
-	if d := c.Smeshery.RequestTimeout; d <= 0 {
+	if d := c.Smeshery.Limits.Request; d <= 0 {
 		c.add("smeshery.request-timeout", "%s, expected more than 0", d)
 	}
-	if bits := c.Smeshery.PoetPowDifficulty; bits > maxPowDifficulty {
+	if bits := c.Smeshery.PoET.PowDifficulty; bits > maxPowDifficulty {
 		c.add("smeshery.poet-pow-difficulty", "%d bits, which cannot be solved in time; expected %d or less",
 			bits, maxPowDifficulty)
 	}
 	for name, n := range map[string]int{
-		"connections": s.Connections, "connections-per-address": s.ConnectionsPerAddress,
+		"connections": s.Limits.Connections, "connections-per-address": s.Limits.PerAddress,
 		"api-request-bytes":  s.PublicReceiveSize,
 		"api-requests-bytes": int(s.Budget.Requests), "api-answers-bytes": int(s.Budget.Answers),
 		"api-cores": s.Budget.Cores, "api-streams": int(s.Budget.Streams), "api-stream-ids": int(s.Budget.IDs),
@@ -404,7 +404,7 @@ func (c *checker) listeners() {
 		c.add("smeshery.serve-bandwidth", "%d bytes per second, expected %d or more, or 0 for no limit", n,
 			minServeBandwidth)
 	}
-	if n := c.Smeshery.PoetRegistrations; n < 0 {
+	if n := c.Smeshery.PoET.Registrations; n < 0 {
 		c.add("smeshery.poet-registrations", "%d, expected 1 or more, or 0 for no limit", n)
 	}
 	for _, l := range []struct {

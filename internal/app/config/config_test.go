@@ -184,7 +184,7 @@ func TestPoetURLs_LocalAndExternal(t *testing.T) {
 		raw, err := first.Export()
 		require.NoError(t, err)
 		for _, cfg := range []*Config{first, resolve(t, string(raw))} {
-			require.Equal(t, c.listen, cfg.Smeshery.PoetListener, c.args)
+			require.Equal(t, c.listen, cfg.Smeshery.PoET.Listen, c.args)
 			require.Equal(t, c.urls, cfg.PoetURLs(), c.args)
 		}
 	}

@@ -6,37 +6,30 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
 // noDisks is the list of disks of a post-worker that has none.
 const noDisks = "none"
 
-// Disk is a directory for PoST data, usually a mount point.
-type Disk struct {
-	// Name is empty if it was given none.
-	Name, Path string
-	// Create is set for --post-dir, which is created if it does not exist.
-	Create bool
-}
-
 // Disks returns the disks of this process's post-worker: those of --disk, and --post-dir.
-func (s *Settings) Disks() []Disk {
+func (s *Settings) Disks() []settings.Disk {
 	disks, dir := s.listedDisks(), s.Smeshing.Opts.DataDir
 	if dir == "" || slices.Contains(s.Smeshery.Disks, noDisks) ||
-		slices.ContainsFunc(disks, func(d Disk) bool { return d.Path == dir }) {
+		slices.ContainsFunc(disks, func(d settings.Disk) bool { return d.Path == dir }) {
 		return disks
 	}
-	return append(disks, Disk{Path: dir, Create: true})
+	return append(disks, settings.Disk{Path: dir, Create: true})
 }
 
-func (s *Settings) listedDisks() (disks []Disk) {
+func (s *Settings) listedDisks() (disks []settings.Disk) {
 	for _, text := range s.Smeshery.Disks {
 		name, path, named := strings.Cut(text, "=")
 		if !named || filepath.IsAbs(text) {
 			name, path = "", text
 		}
 		if text != noDisks {
-			disks = append(disks, Disk{Name: name, Path: filepath.Clean(path)})
+			disks = append(disks, settings.Disk{Name: name, Path: filepath.Clean(path)})
 		}
 	}
 	return disks

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
@@ -97,10 +98,10 @@ func (c *checker) paths() {
 	if mode := c.Smeshing.ProvingOpts.RandomXMode; mode != "fast" && mode != "light" {
 		c.add("smeshing.smeshing-proving-opts.smeshing-opts-proving-randomx-mode", "%q, expected fast or light", mode)
 	}
-	if text := c.Smeshery.RemoteK2Pow; text != "" && text != ClusterPow {
+	if text := c.Smeshery.RemoteK2Pow; text != "" && text != settings.ClusterPow {
 		if at, err := url.Parse(text); err != nil || at.Host == "" {
 			c.add("smeshery.remote-k2pow", "%q, expected an address such as http://10.0.0.5:3000, or %s",
-				text, ClusterPow)
+				text, settings.ClusterPow)
 		}
 	}
 	// Directories of PoST data are left to the post-worker: a disk that fails or hangs must not prevent a start.

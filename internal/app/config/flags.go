@@ -62,6 +62,8 @@ func declare(set *pflag.FlagSet, name, short string, to any) {
 	switch to := to.(type) {
 	case *string:
 		set.StringVarP(to, name, short, *to, "")
+	case *settings.Base64:
+		declare(set, name, short, (*string)(to))
 	case *bool:
 		set.BoolVarP(to, name, short, *to, "")
 	case *int:

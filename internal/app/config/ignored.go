@@ -55,7 +55,7 @@ func (c *Config) disabled(s Setting) bool {
 	case strings.HasPrefix(s.Path, "p2p.relay-server."):
 		return !c.P2P.RelayServer.Enable
 	case strings.HasPrefix(s.Path, "smeshery.poet-") && !strings.HasPrefix(s.Path, "smeshery.poet-schedule"):
-		return c.Smeshery.PoetListener == "" && len(c.Smeshery.Targets) == 0
+		return c.Smeshery.PoET.Listen == "" && len(c.Smeshery.Targets) == 0
 	}
 	return false
 }

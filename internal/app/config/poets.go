@@ -2,7 +2,6 @@ package config
 
 import (
 	"crypto/ed25519"
-	"encoding/base64"
 	"net"
 	"strings"
 )
@@ -20,20 +19,20 @@ func (c *Config) completeLocalPoet() {
 		c.Main.PoetServers = Poets{{Address: localPoet}}
 	}
 	// Identities need to know the port before the listener is open.
-	if listen := c.Smeshery.PoetListener; listen != "" && !strings.HasSuffix(listen, ":0") {
+	if listen := c.Smeshery.PoET.Listen; listen != "" && !strings.HasSuffix(listen, ":0") {
 		return
 	}
-	c.Smeshery.PoetListener = ""
+	c.Smeshery.PoET.Listen = ""
 	for _, p := range c.Main.PoetServers {
 		if strings.TrimSuffix(p.Address, "/") == localPoet {
-			c.Smeshery.PoetListener = localPoetListener
+			c.Smeshery.PoET.Listen = localPoetListener
 		}
 	}
 }
 
 // PoetURLs returns the URLs of the PoETs to register with.
 func (c *Config) PoetURLs() (urls []string) {
-	listen := c.Smeshery.PoetListener
+	listen := c.Smeshery.PoET.Listen
 	local := c.Main.Standalone && listen != ""
 	if local {
 		if host, port, err := net.SplitHostPort(listen); err == nil {
@@ -51,19 +50,13 @@ func (c *Config) PoetURLs() (urls []string) {
 	return urls
 }
 
-// PoetCertifierKey returns the public key of the local PoET's certifier; empty if it has none or it is invalid.
-func (c *Config) PoetCertifierKey() []byte {
-	key, _ := base64.StdEncoding.DecodeString(c.Smeshery.PoetCertifierKey) // see Check
-	return key
-}
-
 // certifier checks the certifier that the local PoET advertises.
 func (c *checker) certifier() {
-	url, key := c.Smeshery.PoetCertifierURL, c.Smeshery.PoetCertifierKey
+	url, key := c.Smeshery.PoET.CertifierURL, c.Smeshery.PoET.CertifierKey
 	if url != "" && !isPoetURL(url) {
 		c.add("smeshery.poet-certifier-url", "%q, expected a URL such as https://certifier.example", url)
 	}
-	if (url != "" || key != "") && len(c.PoetCertifierKey()) != ed25519.PublicKeySize {
+	if (url != "" || key != "") && len(key.Bytes()) != ed25519.PublicKeySize {
 		c.add("smeshery.poet-certifier-key", "%q, expected the certifier's public key: 32 bytes in base64", key)
 	}
 }

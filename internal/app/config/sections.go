@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 )
 
 // Settings has all settings of a node: go-spacemesh's, and Smeshery's in the section
@@ -284,12 +285,8 @@ type Smeshing struct {
 		} `mapstructure:"smeshing-opts-scrypt"`
 		Throttle bool `mapstructure:"smeshing-opts-throttle"`
 	} `mapstructure:"smeshing-opts"`
-	ProvingOpts struct {
-		Nonces      uint64 `mapstructure:"smeshing-opts-proving-nonces"`
-		RandomXMode string `mapstructure:"smeshing-opts-proving-randomx-mode"`
-		Threads     uint64 `mapstructure:"smeshing-opts-proving-threads"`
-	} `mapstructure:"smeshing-proving-opts"`
-	Start         bool `mapstructure:"smeshing-start"`
+	ProvingOpts   settings.Proving `mapstructure:"smeshing-proving-opts"`
+	Start         bool             `mapstructure:"smeshing-start"`
 	VerifyingOpts struct {
 		settings.Verifying `mapstructure:",squash"`
 		PowFlags           uint32 `mapstructure:"smeshing-opts-verifying-powflags"`
@@ -345,46 +342,32 @@ type VM struct {
 
 // Smeshery has the settings that go-spacemesh does not have.
 type Smeshery struct {
-	Identities            int           `mapstructure:"identities"`
-	PostInitKeys          []string      `mapstructure:"post-init-keys"`
-	Disks                 []string      `mapstructure:"disks"`
-	PostCheckInterval     time.Duration `mapstructure:"post-check-interval"`
-	GPUWorkers            []string      `mapstructure:"gpu-workers"`
-	GPUCerts              string        `mapstructure:"gpu-certs"`
-	RemoteK2Pow           string        `mapstructure:"remote-k2pow"`
-	Targets               []string      `mapstructure:"targets"`
-	Name                  string        `mapstructure:"name"`
-	NATS                  string        `mapstructure:"nats"`
-	NATSCredentials       string        `mapstructure:"nats-credentials"`
-	NATSTLSCACert         string        `mapstructure:"nats-tls-ca-cert"`
-	NATSTLSCert           string        `mapstructure:"nats-tls-cert"`
-	NATSTLSKey            string        `mapstructure:"nats-tls-key"`
-	NATSReplicas          int           `mapstructure:"nats-replicas"`
-	LeaseTTL              time.Duration `mapstructure:"lease-ttl"`
-	Database              string        `mapstructure:"database"`
-	DatabaseAdmin         string        `mapstructure:"database-admin"`
-	PoetSchedules         PoetSchedules `mapstructure:"poet-schedules"`
-	PoetSchedule          string        `mapstructure:"poet-schedule"`
-	PoetListener          string        `mapstructure:"poet-listener"`
-	PoetRPCListener       string        `mapstructure:"poet-rpc-listener"`
-	PoetKeyFile           string        `mapstructure:"poet-key-file"`
-	PoetCertifierURL      string        `mapstructure:"poet-certifier-url"`
-	PoetCertifierKey      string        `mapstructure:"poet-certifier-key"`
-	BootstrapListener     string        `mapstructure:"bootstrap-listener"`
-	CheckpointFile        string        `mapstructure:"checkpoint-file"`
-	settings.Peering      `mapstructure:",squash"`
-	settings.Gateway      `mapstructure:",squash"`
-	KeyTransferSecretFile string        `mapstructure:"key-transfer-secret-file"`
-	PoetPowDifficulty     uint32        `mapstructure:"poet-pow-difficulty"`
-	PoetRegistrations     int           `mapstructure:"poet-registrations"`
-	Connections           int           `mapstructure:"connections"`
-	ConnectionsPerAddress int           `mapstructure:"connections-per-address"`
-	RequestTimeout        time.Duration `mapstructure:"request-timeout"`
-	RetainEpochs          uint32        `mapstructure:"retain-epochs"`
-	MetricsListener       string        `mapstructure:"metrics-listener"`
-	LogFile               string        `mapstructure:"log-file"`
-	LogLevel              string        `mapstructure:"log-level"`
+	Identities               int           `mapstructure:"identities"`
+	PostInitKeys             []string      `mapstructure:"post-init-keys"`
+	Disks                    []string      `mapstructure:"disks"`
+	PostCheckInterval        time.Duration `mapstructure:"post-check-interval"`
+	settings.RemoteWork      `mapstructure:",squash"`
+	Targets                  []string      `mapstructure:"targets"`
+	Name                     string        `mapstructure:"name"`
+	NATS                     string        `mapstructure:"nats"`
+	NATSCredentials          string        `mapstructure:"nats-credentials"`
+	NATSTLSCACert            string        `mapstructure:"nats-tls-ca-cert"`
+	NATSTLSCert              string        `mapstructure:"nats-tls-cert"`
+	NATSTLSKey               string        `mapstructure:"nats-tls-key"`
+	NATSReplicas             int           `mapstructure:"nats-replicas"`
+	LeaseTTL                 time.Duration `mapstructure:"lease-ttl"`
+	Database                 string        `mapstructure:"database"`
+	DatabaseAdmin            string        `mapstructure:"database-admin"`
+	PoetSchedules            PoetSchedules `mapstructure:"poet-schedules"`
+	PoetSchedule             string        `mapstructure:"poet-schedule"`
+	PoET                     settings.PoET `mapstructure:",squash"`
+	settings.BootstrapServer `mapstructure:",squash"`
+	settings.Peering         `mapstructure:",squash"`
+	settings.Gateway         `mapstructure:",squash"`
+	KeyTransferSecretFile    string           `mapstructure:"key-transfer-secret-file"`
+	Limits                   connlimit.Limits `mapstructure:",squash"`
+	RetainEpochs             uint32           `mapstructure:"retain-epochs"`
+	MetricsListener          string           `mapstructure:"metrics-listener"`
+	LogFile                  string           `mapstructure:"log-file"`
+	LogLevel                 string           `mapstructure:"log-level"`
 }
-
-// ClusterPow is the value of remote-k2pow with which other post-workers solve proofs of work.
-const ClusterPow = "cluster"

@@ -16,10 +16,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -72,7 +73,8 @@ func newBootstrapWorld(t *testing.T, rounds uint32, restored wire.LayerID, check
 		r := &w.replicas[i]
 		r.registry = prometheus.NewPedanticRegistry()
 		r.Service, err = bootstrap.New(bootstrap.Config{
-			Network: *p, Listen: "127.0.0.1:0", Checkpoint: checkpoint, ConnLimits: connlimit.DefaultLimits(),
+			Network: *p, ConnLimits: config.Defaults().Smeshery.Limits,
+			BootstrapServer: settings.BootstrapServer{BootstrapListener: "127.0.0.1:0", CheckpointFile: checkpoint},
 		}, bootstrap.Deps{
 			DB: storetest.Open(t, w.url, "bootstrap"), Bus: connect(contract.BootstrapService),
 			Log: slog.New(slog.DiscardHandler), Registry: r.registry, Now: func() time.Time {

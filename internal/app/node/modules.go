@@ -39,7 +39,7 @@ type wiring struct {
 	log    *slog.Logger
 	// levels are the log levels of the process; nil if its logger has none.
 	levels   *telemetry.Levels
-	registry *prometheus.Registry
+	registry prometheus.Registerer
 	// starting returns the services of the process that were not ready yet, with the reasons.
 	starting func() map[string]string
 }
@@ -107,7 +107,7 @@ func selectModules(cfg *Config) ([]module, error) {
 		// Most nodes use the PoETs and the bootstrap server of others.
 		all = slices.DeleteFunc(all, func(m module) bool {
 			return m.name == contract.PoetService && cfg.poet().Listen == "" ||
-				m.name == contract.BootstrapService && cfg.bootstrap().Listen == ""
+				m.name == contract.BootstrapService && cfg.bootstrap().BootstrapListener == ""
 		})
 		return all, nil
 	}

@@ -67,6 +67,9 @@ type Config struct {
 	// address of the console if that is open.
 	Waiting func(services []string, console net.Addr)
 
+	// Observe, if set, stands between each service and its registry. The reference of metrics is made with it.
+	Observe func(prometheus.Registerer) prometheus.Registerer
+
 	// token is that of the private API.
 	token string
 }

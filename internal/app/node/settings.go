@@ -14,7 +14,6 @@ import (
 	"github.com/smeshery/smeshery/internal/app/node/recovery"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/bootstrap"
@@ -129,30 +128,17 @@ func (c *Config) process() lease.Process {
 	return lease.Process{Replica: c.Settings.Smeshery.Name, ExclusiveID: c.exclusiveID(), LeaseTTL: c.leaseTTL()}
 }
 
-// connectionLimits returns the limits of each listener for clients.
-func (c *Config) connectionLimits() connlimit.Limits {
-	own, l := &c.Settings.Smeshery, connlimit.DefaultLimits()
-	l.Connections, l.PerAddress, l.Request = own.Connections, own.ConnectionsPerAddress, own.RequestTimeout
-	return l
-}
-
 func (c *Config) poet() poet.Config {
 	own := &c.Settings.Smeshery
 	return poet.Config{
-		Network: c.Network, Listen: own.PoetListener, ListenRPC: own.PoetRPCListener,
-		Dir: filepath.Join(c.DataDir, "poet"), Nice: 10, KeyFile: own.PoetKeyFile,
-		CertifierURL: own.PoetCertifierURL, CertifierKey: c.Settings.PoetCertifierKey(),
-		PowDifficulty: own.PoetPowDifficulty, Registrations: own.PoetRegistrations, ConnLimits: c.connectionLimits(),
-		Process: c.process(),
+		Network: c.Network, PoET: own.PoET, ConnLimits: own.Limits, Process: c.process(),
+		Dir: filepath.Join(c.DataDir, "poet"), Nice: 10,
 	}
 }
 
 func (c *Config) bootstrap() bootstrap.Config {
 	own := &c.Settings.Smeshery
-	return bootstrap.Config{
-		Network: c.Network, Listen: own.BootstrapListener, Checkpoint: own.CheckpointFile,
-		ConnLimits: c.connectionLimits(),
-	}
+	return bootstrap.Config{Network: c.Network, BootstrapServer: own.BootstrapServer, ConnLimits: own.Limits}
 }
 
 func (c *Config) state() state.Config {

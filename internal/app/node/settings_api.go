@@ -16,7 +16,7 @@ func (c *Config) api() apigateway.Config {
 	out := apigateway.Config{
 		Network: c.Network, Standalone: s.Main.Standalone, Version: build.Version, Build: build.Commit,
 		Schedules: s.Schedules(), API: s.API.API, Gateway: own.Gateway, ConsoleAnyPort: s.DefaultConsole(),
-		ConnLimits: c.connectionLimits(), Socket: datadir.Socket(c.DataDir),
+		ConnLimits: own.Limits, Socket: datadir.Socket(c.DataDir),
 		Data:          contract.DataOptions{Dir: s.Smeshing.Opts.DataDir, MaxFileSize: s.Smeshing.Opts.MaxFileSize},
 		CheckpointDir: filepath.Join(c.DataDir, "checkpoint"),
 	}

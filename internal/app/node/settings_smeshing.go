@@ -4,21 +4,16 @@ import (
 	"cmp"
 	"path/filepath"
 	"runtime"
-	"time"
 
-	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/provider"
-	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/services/activation"
 	postworker "github.com/smeshery/smeshery/services/post-worker"
 )
-
-// minDiskTimeout is for networks with very short layers.
-const minDiskTimeout = 5 * time.Second
 
 // diskStateDir has what cannot be written to read-only disks.
 const diskStateDir = "disks"
@@ -31,11 +26,11 @@ func (c *Config) activation() activation.Config {
 		Process: c.process(), Verifying: s.Smeshing.VerifyingOpts.Verifying,
 		Schedules: s.Schedules(), Coinbase: coinbase, Poet: s.Poet.PoetClient, Certifier: s.Certifier.Client,
 		Off: !s.Smeshing.Start, Units: s.Smeshing.Opts.NumUnits, InitKeys: s.Smeshery.PostInitKeys,
-		DataRoots:      store.Column(s.Disks(), func(d *config.Disk) string { return d.Path }),
+		DataRoots:      store.Column(s.Disks(), func(d *settings.Disk) string { return d.Path }),
 		CheckInterval:  s.Smeshery.PostCheckInterval,
 		Retention:      activation.Retention{Epochs: s.Smeshery.RetainEpochs, Interval: s.Main.DBPruneInterval},
 		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
-		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: c.connectionLimits()},
+		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: s.Smeshery.Limits},
 	}
 	out.LeaseTTL = c.identityLeaseTTL()
 	if c.DatabaseURL == "" {
@@ -48,20 +43,12 @@ func (c *Config) activation() activation.Config {
 }
 
 func (c *Config) worker() postworker.Config {
-	own, data, proving := &c.Settings.Smeshery, &c.Settings.Smeshing.Opts, &c.Settings.Smeshing.ProvingOpts
+	own, data := &c.Settings.Smeshery, &c.Settings.Smeshing.Opts
 	out := postworker.Config{
-		Network: c.Network, Name: own.Name,
-		Place:    cmp.Or(own.Name, c.exclusiveID()), // survives a change of the host name
-		Disks:    store.Column(c.Settings.Disks(), func(d *config.Disk) postworker.Disk { return postworker.Disk(*d) }),
-		StateDir: filepath.Join(c.DataDir, diskStateDir), MaxFileSize: data.MaxFileSize,
-		Nonces: uint32(proving.Nonces), Threads: int(proving.Threads), RemotePow: own.RemoteK2Pow,
-		Retry:       min(time.Minute, c.Network.LayerDuration),
-		DiskTimeout: min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, minDiskTimeout)),
+		Network: c.Network, Name: own.Name, Proving: c.Settings.Smeshing.ProvingOpts, RemoteWork: own.RemoteWork,
+		Place: cmp.Or(own.Name, c.exclusiveID()), // survives a change of the host name
+		Disks: c.Settings.Disks(), StateDir: filepath.Join(c.DataDir, diskStateDir), MaxFileSize: data.MaxFileSize,
 	}
-	if own.RemoteK2Pow == config.ClusterPow {
-		out.RemotePow, out.DelegatePow = "", true
-	}
-	out.GPUWorkers, out.GPUCerts = own.GPUWorkers, own.GPUCerts
 	if id, ok := data.Provider.ID(); ok && id != provider.CPU {
 		out.Providers = []uint32{id}
 	}

@@ -15,7 +15,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
@@ -197,7 +197,7 @@ func TestSettings_ReachTheirFields(t *testing.T) {
 	cfg := configure(t, file{
 		"fetch.batchsize": 7, "fetch.maxretriesforrequest": 0, "poet.info-cache-ttl": "9s", "poet.retry-max": 0,
 		"fetch.servers": file{"ax/1": file{"interval": "1s", "queue": 10, "requests": 1}},
-		"smeshing.smeshing-opts.smeshing-opts-provider": 1, "smeshery.remote-k2pow": config.ClusterPow,
+		"smeshing.smeshing-opts.smeshing-opts-provider": 1, "smeshery.remote-k2pow": settings.ClusterPow,
 	}.input(t))
 	fetch := cfg.gossip().Fetch
 	require.Equal(t, []any{7, 3 * time.Millisecond, 32, 0},
@@ -208,12 +208,7 @@ func TestSettings_ReachTheirFields(t *testing.T) {
 	require.Equal(t, peer.ServerRate("ax/1"), servers["ax/1"], "go-spacemesh's rate can be chosen")
 	require.Equal(t, 50, servers["as/1"].Requests, "other protocols retain their default")
 	require.Equal(t, []uint32{1}, cfg.worker().Providers)
-	require.True(t, cfg.worker().DelegatePow)
-}
-
-// Programs without settings, such as a GPU worker, have these limits too.
-func TestSettings_HaveTheDefaultLimitsOfConnections(t *testing.T) {
-	require.Equal(t, connlimit.DefaultLimits(), configure(t, config.Input{}).connectionLimits())
+	require.Equal(t, settings.ClusterPow, cfg.worker().RemoteK2Pow)
 }
 
 // The restored layer is read from the database after the settings. To peers, a network that was

@@ -46,9 +46,13 @@ func (n *Node) supervise(ctx context.Context, m module) {
 
 // run runs a service once.
 func (n *Node) run(ctx context.Context, m module) error {
+	registry := telemetry.NewRegistry()
 	w := wiring{
-		log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: telemetry.NewRegistry(),
+		log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: registry,
 		pow: n.pow, proofs: n.proofs, starting: n.startingReasons,
+	}
+	if n.cfg.Observe != nil {
+		w.registry = n.cfg.Observe(registry)
 	}
 	var replaced <-chan struct{}
 	var err error
@@ -85,7 +89,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 	if err != nil {
 		return err
 	}
-	n.register(m.name, running{s, w.db, w.bus, w.registry})
+	n.register(m.name, running{s, w.db, w.bus, registry})
 	watch, starting := actor.NewGroup(ctx)
 	defer watch.Stop()
 	watch.Spawn(func() {

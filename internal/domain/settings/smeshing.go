@@ -23,3 +23,28 @@ type Verifying struct {
 	MinWorkers int  `mapstructure:"smeshing-opts-verifying-min-workers"`
 	Workers    int  `mapstructure:"smeshing-opts-verifying-workers"`
 }
+
+// Proving configures the work on PoST data. With 0 nonces, the worker chooses them.
+type Proving struct {
+	Nonces      uint32 `mapstructure:"smeshing-opts-proving-nonces"`
+	RandomXMode string `mapstructure:"smeshing-opts-proving-randomx-mode"`
+	Threads     int    `mapstructure:"smeshing-opts-proving-threads"`
+}
+
+// RemoteWork names the machines that compute for a post-worker.
+type RemoteWork struct {
+	GPUWorkers  []string `mapstructure:"gpu-workers"`
+	GPUCerts    string   `mapstructure:"gpu-certs"`
+	RemoteK2Pow string   `mapstructure:"remote-k2pow"`
+}
+
+// ClusterPow is the value of remote-k2pow with which other post-workers solve proofs of work.
+const ClusterPow = "cluster"
+
+// Disk is a directory below which PoST data is searched and placed, usually a mount point.
+type Disk struct {
+	// Name is for people, and optional.
+	Name, Path string
+	// Create allows to create the directory, as for --post-dir. Otherwise a missing one is an unavailable disk.
+	Create bool
+}

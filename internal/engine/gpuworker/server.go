@@ -54,9 +54,10 @@ func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	}
 	s.tls.MinVersion, s.tls.NextProtos = tls.VersionTLS13, []string{protocol}
 	connections := connlimit.NewMetrics(namespace, cfg.Registry)
-	limits := connlimit.DefaultLimits()
-	limits.PerAddress, limits.FirstRequest = limits.Connections/8, timeout
-	if s.listener, err = connlimit.Listen(ctx, cfg.Address, "labels", limits, connections); err != nil {
+	limits := connlimit.Options{
+		Limits: connlimit.Limits{Connections: 4096, PerAddress: 512, Request: timeout}, FirstRequest: timeout,
+	}
+	if s.listener, err = connlimit.ListenWith(ctx, cfg.Address, "labels", limits, connections); err != nil {
 		return nil, err
 	}
 	return s, nil

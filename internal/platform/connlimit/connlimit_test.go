@@ -27,20 +27,21 @@ import (
 // served only if they do not wait for attackers.
 const patience = time.Minute
 
-func small() Limits {
-	return Limits{Connections: 20, PerAddress: 20, FirstRequest: time.Hour, Request: time.Hour, Incomplete: 1 << 20}
+func small() Options {
+	limits := Limits{Connections: 20, PerAddress: 20, Request: time.Hour}
+	return Options{Limits: limits, FirstRequest: time.Hour, Incomplete: 1 << 20}
 }
 
-func listen(t *testing.T, limits Limits) *Listener {
+func listen(t *testing.T, limits Options) *Listener {
 	t.Helper()
 	m := NewMetrics("test", nil)
-	l, err := Listen(t.Context(), "127.0.0.1:0", "public", limits, m)
+	l, err := ListenWith(t.Context(), "127.0.0.1:0", "public", limits, m)
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = l.Close() })
 	return l
 }
 
-func serveGRPC(t *testing.T, limits Limits) *Listener {
+func serveGRPC(t *testing.T, limits Options) *Listener {
 	t.Helper()
 	l := listen(t, limits)
 	s := grpc.NewServer(l.GRPC()...)
@@ -405,7 +406,7 @@ func TestListener_DelaysFloodingAddress(t *testing.T) {
 	}
 }
 
-func serveHTTP(t *testing.T, limits Limits) *Listener {
+func serveHTTP(t *testing.T, limits Options) *Listener {
 	t.Helper()
 	l := listen(t, limits)
 	s := l.HTTP(&http.Server{ReadHeaderTimeout: time.Hour, MaxHeaderBytes: 2 << 20,

@@ -20,7 +20,7 @@ import (
 type Listener struct {
 	net.Listener
 	name    string
-	limits  Limits
+	limits  Options
 	metrics *Metrics
 	// http2 is set for a gRPC server.
 	http2 atomic.Bool
@@ -54,9 +54,15 @@ type Listener struct {
 
 // Listen listens on a TCP address. name is a label of its metrics.
 func Listen(ctx context.Context, address, name string, limits Limits, metrics *Metrics) (*Listener, error) {
-	if err := limits.Validate(); err != nil {
-		return nil, err
+	return ListenWith(ctx, address, name, Options{Limits: limits}, metrics)
+}
+
+// ListenWith is Listen with further options.
+func ListenWith(ctx context.Context, address, name string, limits Options, metrics *Metrics) (*Listener, error) {
+	if limits.Connections <= 0 || limits.PerAddress <= 0 || limits.Request <= 0 {
+		return nil, errors.New("the limits of connections must be positive")
 	}
+	limits.FirstRequest, limits.Incomplete = cmp.Or(limits.FirstRequest, time.Minute), cmp.Or(limits.Incomplete, 64<<20)
 	// Servers have their own keepalives. This saves four system calls for each connection.
 	config := net.ListenConfig{KeepAlive: -1, Control: deferAccept}
 	raw, err := config.Listen(ctx, "tcp", address)

@@ -5,8 +5,6 @@ import (
 	"path/filepath"
 
 	"github.com/smeshery/smeshery/internal/app/config"
-	"github.com/smeshery/smeshery/internal/platform/connlimit"
-
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 
@@ -15,7 +13,7 @@ func Config() apigateway.Config {
 	s := config.Defaults()
 	s.Smeshery.Console.Listener = ""
 	return apigateway.Config{
-		API: s.API.API, Gateway: s.Smeshery.Gateway, ConnLimits: connlimit.DefaultLimits(),
+		API: s.API.API, Gateway: s.Smeshery.Gateway, ConnLimits: s.Smeshery.Limits,
 		CheckpointDir: filepath.Join(os.TempDir(), "smeshery-checkpoints"),
 	}
 }

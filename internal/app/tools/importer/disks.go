@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
@@ -43,7 +43,7 @@ const maxDisks = 128
 
 // FindStorage searches disks as a storage worker does, and sets the Data of the identities. A disk that is marked with
 // Create is only a guess: it is left out unless it has some of their data.
-func FindStorage(ctx context.Context, identities []*Identity, disks []config.Disk) (*Storage, error) {
+func FindStorage(ctx context.Context, identities []*Identity, disks []settings.Disk) (*Storage, error) {
 	byID := make(map[wire.NodeID]*Identity, len(identities))
 	for _, i := range identities {
 		byID[i.Key.NodeID()] = i

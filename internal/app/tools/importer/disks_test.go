@@ -6,12 +6,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
 // Kubernetes would refuse the resource after the keys have been renamed.
 func TestFindStorage_RefusesMoreDisksThanAWorkerHas(t *testing.T) {
-	disks := slices.Repeat([]config.Disk{{Path: t.TempDir()}}, maxDisks+1)
+	disks := slices.Repeat([]settings.Disk{{Path: t.TempDir()}}, maxDisks+1)
 	_, err := FindStorage(t.Context(), nil, disks)
 	require.ErrorContains(t, err, "--disk")
 	_, err = FindStorage(t.Context(), nil, disks[1:])

@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/lease"
@@ -69,7 +70,7 @@ func (f *farm) run(run func(context.Context) error, ready func() error) {
 	require.Eventually(f.t, func() bool { return ready() == nil }, time.Minute, 5*time.Millisecond)
 }
 
-func (f *farm) start(poet string, disks []postworker.Disk) {
+func (f *farm) start(poet string, disks []settings.Disk) {
 	t, log := f.t, slog.New(slog.DiscardHandler)
 	f.db, f.keys = storetest.Open(t, storetest.URL(t, activation.Schema()), "activation"), t.TempDir()
 	var err error
@@ -88,7 +89,8 @@ func (f *farm) start(poet string, disks []postworker.Disk) {
 	require.NoError(t, err)
 	f.run(node.Run, node.Ready)
 	worker, err := postworker.New(postworker.Config{
-		Network: f.params, Place: "rack", Disks: disks, Threads: 1, Nonces: 32, Normal: true,
+		Network: f.params, Place: "rack", Disks: disks, Proving: settings.Proving{Threads: 1, Nonces: 32},
+		MaxFileSize: 4 << 30, Normal: true,
 		Scan: 50 * time.Millisecond, Retry: 50 * time.Millisecond,
 	}, postworker.Deps{Bus: f.connect(contract.PostWorkerService), Log: log, Pow: easyPow{}})
 	require.NoError(t, err)
@@ -215,7 +217,7 @@ func TestFarm_LosesNoEpoch(t *testing.T) {
 	require.NoError(t, err)
 
 	b, c := t.TempDir(), t.TempDir()
-	f.start(server.URL, []postworker.Disk{{Path: data}, {Path: b}, {Path: c}})
+	f.start(server.URL, []settings.Disk{{Path: data}, {Path: b}, {Path: c}})
 	f.sync(plan)
 	options := f.transfer(&packed)
 	a, _ := f.published(32)

@@ -48,7 +48,7 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 	require.Len(t, p.params.Genesis.Accounts, 2)
 	first, second := nodeConfig(t, p, 0), nodeConfig(t, p, 1)
 	require.Equal(t, "http://"+first.Smeshery.BootstrapListener, second.Bootstrap.URL)
-	require.Equal(t, []string{"http://" + first.Smeshery.PoetListener}, second.PoetURLs())
+	require.Equal(t, []string{"http://" + first.Smeshery.PoET.Listen}, second.PoetURLs())
 	require.EqualValues(t, []string{p.Nodes[0].Address()}, second.P2P.Bootnodes)
 	require.FileExists(t, first.Smeshery.P2PKeyFile)
 	require.Equal(t, "debug", second.Smeshery.LogLevel)

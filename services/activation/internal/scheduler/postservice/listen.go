@@ -44,7 +44,8 @@ func (s *Server) listen() error {
 }
 
 func (s *Server) bind(name, addr string, secure credentials.TransportCredentials) error {
-	l, err := connlimit.Listen(context.Background(), addr, name, s.cfg.Connections, s.metrics.connections)
+	limits := connlimit.Options{Limits: s.cfg.Connections, ServerFirst: true}
+	l, err := connlimit.ListenWith(context.Background(), addr, name, limits, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("%s post listener: %w", name, err)
 	}
@@ -133,12 +134,7 @@ func (s *Server) close() {
 	}
 	s.mu.Unlock()
 	for _, l := range s.listeners {
-		force, graceful := actor.NewGroup(context.Background())
-		force.Spawn(func() {
-			if actor.Sleep(graceful, time.Second) == nil {
-				l.server.Stop()
-			}
-		})
+		force := time.AfterFunc(time.Second, l.server.Stop)
 		l.server.GracefulStop()
 		force.Stop()
 		_ = l.Close()

@@ -50,7 +50,7 @@ type Config struct {
 	// UnprovenTimeout is how long a post-service that never proved may take for a proof when
 	// another one connects for its identity; default 30 s.
 	UnprovenTimeout time.Duration
-	// Connections are the limits of each listener; zero values are the defaults.
+	// Connections are the limits of each listener.
 	Connections connlimit.Limits
 }
 
@@ -115,11 +115,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	or(&cfg.PingInterval, 5*time.Second)
 	or(&cfg.HangTimeout, 10*time.Minute)
 	or(&cfg.UnprovenTimeout, 30*time.Second)
-	if cfg.Connections == (connlimit.Limits{}) {
-		cfg.Connections = connlimit.DefaultLimits()
-	}
-	// The node sends first, and has its own timeout for the response.
-	cfg.Connections.ServerFirst, cfg.Connections.Request = true, 2*cfg.MetadataTimeout
+	cfg.Connections.Request = 2 * cfg.MetadataTimeout // the node sends first, and has its own timeout
 	m := newMetrics(deps.Registry)
 	var b [8]byte
 	_, _ = rand.Read(b[:]) // never fails

@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
@@ -76,7 +77,7 @@ func start(t *testing.T, change func(*Config)) *world {
 		tasks.Config{Poll: 20 * time.Millisecond, WorkerTimeout: 2 * time.Second}, log, nil)
 	require.NoError(t, err)
 	w.provider = &tasks.Provider{Queue: w.queue, Now: time.Now}
-	cfg := Config{Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
+	cfg := Config{Connections: roomy, Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
 	if change != nil {
 		change(&cfg)
 	}
@@ -459,10 +460,11 @@ func TestNew_PortInUse(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer l.Close()
-	_, err = New(Config{Plain: l.Addr().String()}, Deps{Log: slog.New(slog.DiscardHandler)})
+	_, err = New(Config{Connections: roomy, Plain: l.Addr().String()}, Deps{Log: slog.New(slog.DiscardHandler)})
 	require.ErrorContains(t, err, l.Addr().String())
 	require.ErrorContains(t, err, "address already in use")
-	_, err = New(Config{TLS: "127.0.0.1:0", CertFile: "nowhere"}, Deps{Log: slog.New(slog.DiscardHandler)})
+	_, err = New(Config{Connections: roomy, TLS: "127.0.0.1:0", CertFile: "nowhere"},
+		Deps{Log: slog.New(slog.DiscardHandler)})
 	require.ErrorContains(t, err, "certificate")
 }
 
@@ -488,3 +490,5 @@ func TestListener_MutualTLS(t *testing.T) {
 	s.reply(t, w.honest(t, s.challenge(t)))
 	require.NoError(t, (<-pending).err)
 }
+
+var roomy = connlimit.Limits{Connections: 4096, PerAddress: 2048}
