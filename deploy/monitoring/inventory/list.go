@@ -32,61 +32,52 @@ type Metric struct {
 func List(ctx context.Context, url, dir string) ([]Metric, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
-	w := &wiring{url: url, dir: dir, registry: &recorder{Registry: prometheus.NewRegistry()}}
-	defer w.close()
-	if err := w.build(ctx); err != nil {
+	all, others := new(collectors), prometheus.NewRegistry()
+	gpu, err := registerOthers(ctx, dir, all.observe(others))
+	if err != nil {
 		return nil, err
 	}
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
-	for _, s := range w.services {
-		group.Go(func() error { return s.Run(ctx) })
-	}
-	for {
-		all, err := w.list()
-		if err == nil {
-			return all, nil
-		}
-		if stopped := actor.Sleep(ctx, 50*time.Millisecond); stopped != nil {
-			return nil, errors.Join(err, stopped)
-		}
-	}
-}
-
-var errNoRequest = errors.New("no service has handled a request yet")
-
-// list fails until all services are ready.
-func (w *wiring) list() ([]Metric, error) {
-	for _, s := range w.services {
-		if err := s.Ready(); err != nil {
-			return nil, err
-		}
-	}
-	families, err := w.registry.Gather()
+	group.Go(func() error { return gpu.Run(ctx) })
+	n, err := startNode(ctx, url, dir, all)
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(families, func(f *dto.MetricFamily) bool {
-		return strings.HasSuffix(f.GetName(), "_bus_request_seconds") // only its series show its type
-	}) {
-		return nil, errNoRequest
+	defer n.Stop(ctx)
+	for range actor.Every(ctx, 50*time.Millisecond) {
+		services, e1 := n.Gather()
+		families, e2 := append(services, others).Gather()
+		if slices.ContainsFunc(families, func(f *dto.MetricFamily) bool {
+			return strings.HasSuffix(f.GetName(), "_bus_request_seconds") // only its series show its type
+		}) {
+			return all.metrics(families), errors.Join(e1, e2)
+		}
 	}
-	return w.registry.metrics(families), nil
+	return nil, fmt.Errorf("no service has handled a request: %w", context.Cause(ctx))
 }
 
-// recorder retains collectors, because a registry gathers only the metrics that have series.
+// collectors are retained, because a registry gathers only the metrics that have series.
+type collectors struct {
+	mu  sync.Mutex
+	all []prometheus.Collector
+}
+
+func (r *collectors) observe(next prometheus.Registerer) prometheus.Registerer {
+	return &recorder{next, r}
+}
+
 type recorder struct {
-	*prometheus.Registry
-	mu         sync.Mutex
-	collectors []prometheus.Collector
+	prometheus.Registerer
+	*collectors
 }
 
 // Register implements prometheus.Registerer.
 func (r *recorder) Register(c prometheus.Collector) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.collectors = append(r.collectors, c)
-	return r.Registry.Register(c)
+	r.all = append(r.all, c)
+	return r.Registerer.Register(c)
 }
 
 // MustRegister implements prometheus.Registerer.
@@ -98,10 +89,10 @@ func (r *recorder) MustRegister(all ...prometheus.Collector) {
 	}
 }
 
-func (r *recorder) metrics(families []*dto.MetricFamily) (all []Metric) {
+func (r *collectors) metrics(families []*dto.MetricFamily) (all []Metric) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, c := range r.collectors {
+	for _, c := range r.all {
 		descriptions := make(chan *prometheus.Desc, 1000)
 		c.Describe(descriptions)
 		close(descriptions)
