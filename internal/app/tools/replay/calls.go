@@ -26,8 +26,9 @@ const (
 // service or its database is busy or unavailable. All subjects that are used here are
 // idempotent.
 func (r *run) retry(ctx context.Context, what string, request func(context.Context) error) error {
-	w := wait{began: time.Now()}
-	for failed := 0; ; {
+	began, backoff := time.Now(), actor.Backoff{Initial: time.Millisecond, Max: 2 * time.Second}
+	var least time.Duration
+	for attempt, failed := 1, 0; ; attempt++ {
 		err := r.once(ctx, request)
 		switch {
 		case err == nil:
@@ -41,61 +42,28 @@ func (r *run) retry(ctx context.Context, what string, request func(context.Conte
 			if r.databaseAvailable(ctx) {
 				failed++
 			}
-			w.atLeast(100 * time.Millisecond)
+			least = max(least, 100*time.Millisecond)
 		case errors.Is(err, bus.DeadlineExceeded), errors.Is(err, bus.Unavailable), errors.Is(err, bus.Draining):
-			w.atLeast(50 * time.Millisecond)
+			least = max(least, 50*time.Millisecond)
 		default:
 			return fmt.Errorf("%s: %w", what, err)
 		}
-		if failed >= maxFailures || time.Since(w.began) > retryTimeout {
+		if failed >= maxFailures || time.Since(began) > retryTimeout {
 			return fmt.Errorf("%s: %w", what, err)
 		}
-		if err := r.pause(ctx, &w, what, err); err != nil {
+		if waited := time.Since(began); waited > noticeAfter && !errors.Is(err, bus.Busy) {
+			r.notices.Do(func() { r.progress.Notice("waiting since %s: %s: %v", waited.Round(time.Second), what, err) })
+		}
+		if err := actor.Sleep(ctx, max(least, backoff.Pause(attempt))); err != nil {
 			return err
 		}
 	}
 }
 
-// wait is the state of a request that is retried.
-type wait struct {
-	began, noticed time.Time
-	failures       int
-	least          time.Duration
-}
-
-func (w *wait) atLeast(d time.Duration) { w.least = max(w.least, d) }
-
 func (r *run) once(ctx context.Context, request func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return request(ctx)
-}
-
-// pause waits for the backoff, or returns if the node fails. It reports long waits to the user.
-func (r *run) pause(ctx context.Context, w *wait, what string, why error) error {
-	if now := time.Now(); !errors.Is(why, bus.Busy) && now.Sub(w.began) > noticeAfter &&
-		now.Sub(w.noticed) > noticeAfter && r.mayNotice(now) {
-		w.noticed = now
-		r.progress.Notice("waiting since %s: %s: %v", time.Since(w.began).Round(time.Second), what, why)
-	}
-	w.failures++
-	timer := time.NewTimer(max(w.least,
-		actor.Backoff{Initial: time.Millisecond, Max: 2 * time.Second}.Pause(w.failures)))
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-r.target.Failed():
-		return r.target.Err()
-	case <-timer.C:
-		return nil
-	}
-}
-
-// mayNotice limits the rate of notices, since many requests may wait for the same service.
-func (r *run) mayNotice(now time.Time) bool {
-	last := r.noticed.Load()
-	return now.UnixNano()-last > int64(noticeAfter) && r.noticed.CompareAndSwap(last, now.UnixNano())
 }
 
 func (r *run) databaseAvailable(ctx context.Context) bool {

@@ -27,30 +27,11 @@ func (c *Clock) Set(t time.Time) {
 
 // Arrivals has the times at which the other node received the ATXs that are being submitted,
 // for activation.
-type Arrivals struct {
-	mu sync.Mutex
-	at map[wire.ATXID]time.Time
-}
+type Arrivals struct{ at sync.Map }
 
 // Received returns when an ATX was received, if the source has that.
 func (a *Arrivals) Received(id wire.ATXID) (time.Time, bool) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	t, ok := a.at[id]
+	v, _ := a.at.Load(id)
+	t, ok := v.(time.Time)
 	return t, ok
-}
-
-func (a *Arrivals) add(id wire.ATXID, at time.Time) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.at == nil {
-		a.at = make(map[wire.ATXID]time.Time)
-	}
-	a.at[id] = at
-}
-
-func (a *Arrivals) remove(id wire.ATXID) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	delete(a.at, id)
 }

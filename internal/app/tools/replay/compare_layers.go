@@ -1,196 +1,86 @@
 package replay
 
 import (
+	"cmp"
 	"context"
-	"fmt"
+	"iter"
+	"slices"
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
-	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-// follower compares rows that belong to layers, one range of layers after the other.
-type follower struct {
-	r            *run
-	done         wire.LayerID
-	layers       *cursor[source.Layer]
-	blocks       *cursor[source.Block]
-	certificates *cursor[source.Certificate]
-	accounts     *cursor[source.Account]
-	rewards      *cursor[source.Reward]
-	transactions *cursor[source.Transaction]
-}
 
 // compareStep is the most layers that are compared at once.
 const compareStep = 64
 
-func newFollower(ctx context.Context, r *run) *follower {
-	f := &follower{
-		r: r, layers: newCursor(r.src.Layers(ctx)), blocks: newCursor(r.src.Blocks(ctx)),
-		certificates: newCursor(r.src.Certificates(ctx)), accounts: newCursor(r.src.Accounts(ctx)),
-		rewards: newCursor(r.src.Rewards(ctx)), transactions: newCursor(r.src.Transactions(ctx)),
+// follower compares the rows of a kind, one range of layers after the other.
+type follower func(ctx context.Context, from, to wire.LayerID) error
+
+func (r *run) openFollowers(ctx context.Context) {
+	r.compared = max(r.from, r.genesis+1) - 1
+	versions := accounts.follow(r, r.src.Accounts(ctx), func(a *source.Account) *wire.LayerID { return &a.Layer })
+	r.followers = []follower{
+		layers.follow(r, r.src.Layers(ctx), func(l *source.Layer) *wire.LayerID { return &l.Layer }),
+		blocks.follow(r, r.src.Blocks(ctx), func(b *source.Block) *wire.LayerID { return &b.Layer }),
+		certificates.follow(r, r.src.Certificates(ctx), func(c *source.Certificate) *wire.LayerID { return &c.Layer }),
+		func(ctx context.Context, from, to wire.LayerID) error {
+			if from == r.genesis+1 {
+				from = 0 // the accounts of genesis
+			}
+			return versions(ctx, from, to)
+		},
+		rewards.follow(r, r.src.Rewards(ctx), func(w *source.Reward) *wire.LayerID { return &w.Layer }),
+		results.follow(r, r.src.Transactions(ctx), func(t *source.Transaction) *wire.LayerID { return t.Layer }),
 	}
-	f.done = r.genesis
-	if r.from > r.genesis {
-		f.done = r.from - 1
-	}
-	return f
 }
 
-func (f *follower) close() {
-	for _, stop := range []func(){
-		f.layers.stop, f.blocks.stop, f.certificates.stop, f.accounts.stop, f.rewards.stop, f.transactions.stop,
-	} {
-		stop()
-	}
-}
-
-// upTo compares the layers up to last that were not compared yet.
-func (f *follower) upTo(ctx context.Context, last wire.LayerID) error {
-	for f.done < last {
-		from, to := f.done+1, min(last, f.done+compareStep)
-		if err := f.between(ctx, from, to); err != nil {
+// follow skips the rows of earlier layers, and those without a layer.
+func (t table[T]) follow(r *run, rows iter.Seq2[T, error], layer func(*T) *wire.LayerID) follower {
+	c := open(r, rows)
+	return func(ctx context.Context, from, to wire.LayerID) error {
+		if err := c.skip(func(row *T) bool { return layer(row) == nil || *layer(row) < from }); err != nil {
 			return err
 		}
-		f.done = to
-		f.r.report.LayersCompared += int(to - from + 1)
-	}
-	return nil
-}
-
-func (f *follower) between(ctx context.Context, from, to wire.LayerID) error {
-	for _, step := range []func(context.Context, wire.LayerID, wire.LayerID) error{
-		f.compareLayers, f.compareBlocks, f.compareCertificates, f.compareAccounts, f.compareRewards, f.compareResults,
-	} {
-		if err := step(ctx, from, to); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// within reads the rows of the layers from … to from a cursor, and skips earlier ones.
-func within[T any](c *cursor[T], from, to wire.LayerID, layer func(*T) int64) ([]T, error) {
-	for {
-		early, err := c.read(batchSize, func(row *T) bool { return layer(row) < int64(from) })
+		there, err := c.all(func(row *T) bool { return *layer(row) <= to })
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if len(early) == 0 {
-			return c.all(func(row *T) bool { return layer(row) <= int64(to) })
-		}
+		return t.compare(ctx, r, there, from, to)
 	}
 }
 
-func (f *follower) compareLayers(ctx context.Context, from, to wire.LayerID) error {
-	type row struct {
-		coin             *bool
-		processed        bool
-		aggregated, root *wire.Hash32
-		block            *wire.BlockID
-	}
-	there, err := within(f.layers, from, to, func(l *source.Layer) int64 { return int64(l.Layer) })
-	if err != nil {
-		return err
-	}
-	here, err := index(ctx, f.r, "layers", statement("compare_layers"),
-		func(layer *int64, v *row) []any {
-			return []any{layer, &v.coin, &v.processed, &v.aggregated, &v.block, &v.root}
-		}, int64(from), int64(to))
-	if err != nil {
-		return err
-	}
-	for _, l := range there {
-		c := f.r.compare(source.Layers, fmt.Sprintf("layer %d", l.Layer), l.Place)
-		v := here[int64(l.Layer)]
-		if l.WeakCoin != nil {
-			sameOptional(c, "weak_coin", v.coin, l.WeakCoin)
-		}
-		if l.Processed {
-			same(c, "processed", v.processed, true)
-		}
-		if l.Applied != nil {
-			sameOptional(c, "applied_block", v.block, l.Applied)
-		}
-		if l.Root != nil {
-			sameOptional(c, "state_hash", v.root, l.Root)
-		}
-		if l.Aggregated != nil {
-			sameOptional(c, "aggregated_hash", v.aggregated, l.Aggregated)
-		}
-		f.r.tally(source.Layers).Compared++
-	}
-	return nil
-}
-
-func (f *follower) compareBlocks(ctx context.Context, from, to wire.LayerID) error {
-	there, err := within(f.blocks, from, to, func(b *source.Block) int64 { return int64(b.Layer) })
-	if err != nil {
-		return err
-	}
-	type row struct {
-		layer int64
-		valid *bool
-	}
-	here, err := byID[wire.BlockID](ctx, f.r, "blocks", statement("compare_blocks"),
-		func(v *row) []any { return []any{&v.layer, &v.valid} }, int64(from), int64(to))
-	if err != nil {
-		return err
-	}
-	for _, b := range there {
-		c := f.r.compare(source.Blocks, "block "+b.ID.String(), b.Place)
-		v, ok := here[b.ID]
-		if f.r.stored(c, wire.HintBlock, wire.Pad32(b.ID), ok) {
-			same(c, "layer", v.layer, int64(b.Layer))
-			if b.Validity != nil {
-				sameOptional(c, "validity", v.valid, b.Validity)
+// compareUpTo compares the layers up to last that were not compared yet.
+func (r *run) compareUpTo(ctx context.Context, last wire.LayerID) error {
+	for r.compared < last {
+		to := min(last, r.compared+compareStep)
+		for _, compare := range r.followers {
+			if err := compare(ctx, r.compared+1, to); err != nil {
+				return err
 			}
 		}
-		f.r.tally(source.Blocks).Compared++
+		r.report.LayersCompared += int(to - r.compared)
+		r.compared = to
 	}
 	return nil
 }
 
-func (f *follower) compareCertificates(ctx context.Context, from, to wire.LayerID) error {
-	type key struct {
-		layer int64
-		block wire.BlockID
-	}
-	type row struct{ certified, valid bool }
-	there, err := within(f.certificates, from, to, func(c *source.Certificate) int64 { return int64(c.Layer) })
+// compareRest compares the remaining rows after all layers are processed.
+func (r *run) compareRest(ctx context.Context) error {
+	all, err := collect(r.src.Beacons(ctx))
 	if err != nil {
 		return err
 	}
-	here, err := index(ctx, f.r, "certificates", statement("compare_certificates"),
-		func(k *key, v *row) []any { return []any{&k.layer, &k.block, &v.certified, &v.valid} }, int64(from), int64(to))
-	if err != nil {
+	// Later beacons come from the beacon protocol, in which a replay does not participate.
+	all = slices.DeleteFunc(all, func(b source.Beacon) bool {
+		return b.Epoch > r.params.Epoch(r.last) || b.Epoch < r.params.Epoch(r.from)
+	})
+	if err := cmp.Or(r.compareUpTo(ctx, r.settled), beacons.compare(ctx, r, all)); err != nil || !r.whole {
 		return err
 	}
-	for _, s := range there {
-		c := f.r.compare(source.Certificates, fmt.Sprintf("certificate of block %s in layer %d", s.Block, s.Layer),
-			s.Place)
-		v, ok := here[key{int64(s.Layer), s.Block}]
-		if same(c, "stored", ok, true); ok {
-			same(c, "valid", v.valid, s.Valid)
-			if s.Blob != nil && !v.certified {
-				j, err := f.r.importLayer(ctx, source.Certificates, c.name, contract.LayerData{
-					Layer: s.Layer, Certificate: s.Blob,
-				})
-				if err != nil {
-					return err
-				}
-				if committeeUnknown(&j) {
-					continue // the target could not validate it
-				}
-			}
-			same(c, "certified", v.certified, s.Blob != nil)
-		}
-		f.r.tally(source.Certificates).Compared++
-	}
-	return nil
-}
-
-// surplus reports an object that the target has and the source does not.
-func (r *run) surplus(k source.Kind, name string) {
-	r.compare(k, name, source.Place{File: string(k)}).differ("stored", true, false)
+	err = open(r, r.src.Transactions(ctx)).batches(batchSize, pending, func(batch []source.Transaction) error {
+		return mempool.compare(ctx, r, batch, keys(store.Column(batch, transaction)))
+	})
+	return cmp.Or(err,
+		identities.compareAll(ctx, r, r.src.Identities(ctx)), marriages.compareAll(ctx, r, r.src.Marriages(ctx)))
 }

@@ -1,6 +1,9 @@
 package replay
 
-import "iter"
+import (
+	"iter"
+	"math"
+)
 
 // cursor reads rows one by one, and can peek at the next one.
 type cursor[T any] struct {
@@ -51,6 +54,30 @@ func (c *cursor[T]) read(limit int, match func(*T) bool) ([]T, error) {
 
 // all is read without a limit.
 func (c *cursor[T]) all(match func(*T) bool) ([]T, error) {
-	const unlimited = int(^uint(0) >> 1)
-	return c.read(unlimited, match)
+	return c.read(math.MaxInt, match)
+}
+
+// batches is all, but passes the rows to a function, up to size at a time.
+func (c *cursor[T]) batches(size int, match func(*T) bool, do func([]T) error) error {
+	for {
+		batch, err := c.read(size, match)
+		if err != nil || len(batch) == 0 {
+			return err
+		}
+		if err := do(batch); err != nil {
+			return err
+		}
+	}
+}
+
+// skip is all, but drops the rows.
+func (c *cursor[T]) skip(match func(*T) bool) error {
+	return c.batches(batchSize, match, func([]T) error { return nil })
+}
+
+// open returns a cursor that is closed at the end of the replay.
+func open[T any](r *run, rows iter.Seq2[T, error]) *cursor[T] {
+	c := newCursor(rows)
+	r.stops = append(r.stops, c.stop)
+	return c
 }

@@ -73,11 +73,11 @@ func TestArrivals_Remove(t *testing.T) {
 	var a Arrivals
 	_, ok := a.Received(wire.ATXID{1})
 	require.False(t, ok)
-	a.add(wire.ATXID{1}, time.Unix(7, 0))
+	a.at.Store(wire.ATXID{1}, time.Unix(7, 0))
 	at, ok := a.Received(wire.ATXID{1})
 	require.True(t, ok)
 	require.Equal(t, time.Unix(7, 0), at)
-	a.remove(wire.ATXID{1})
+	a.at.Clear()
 	_, ok = a.Received(wire.ATXID{1})
 	require.False(t, ok)
 }

@@ -2,7 +2,6 @@ package replay
 
 import (
 	"fmt"
-	"sync"
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 )
@@ -26,76 +25,20 @@ func (d Difference) String() string {
 // maxListed is the most differences that are listed; all are counted.
 const maxListed = 20
 
-// Differences counts differences. It is safe for concurrent use.
-type Differences struct {
-	mu    sync.Mutex
-	count int
-	first []Difference
-	// byField counts by kind of object and field.
-	byField map[string]int
-	notify  func(Difference)
-}
-
-func (d *Differences) add(kind source.Kind, diff Difference) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.count++
-	if d.byField == nil {
-		d.byField = make(map[string]int)
-	}
-	d.byField[string(kind)+"."+diff.Field]++
-	if len(d.first) < maxListed {
-		d.first = append(d.first, diff)
-		d.notify(diff)
+// differ counts a difference, and reports the first ones.
+func (r *run) differ(k source.Kind, d Difference) {
+	r.report.Differences++
+	r.report.ByField[string(k)+"."+d.Field]++
+	if len(r.report.First) < maxListed {
+		d.Here, d.There = short(d.Here), short(d.There)
+		r.report.First = append(r.report.First, d)
+		r.progress.Notice("DIFFERENCE %s", d)
 	}
 }
 
-// comparison compares the fields of one object.
-type comparison struct {
-	found *Differences
-	kind  source.Kind
-	name  string
-	place source.Place
-}
-
-// same compares one field.
-func same[T comparable](c *comparison, field string, here, there T) {
-	if here != there {
-		c.differ(field, here, there)
-	}
-}
-
-// sameOptional compares a field that may be absent on both sides.
-func sameOptional[T comparable](c *comparison, field string, here, there *T) {
-	if here == nil && there == nil {
-		return
-	}
-	if here == nil || there == nil || *here != *there {
-		c.differ(field, orNone(here), orNone(there))
-	}
-}
-
-func orNone[T any](v *T) any {
-	if v == nil {
-		return "none"
-	}
-	return *v
-}
-
-func (c *comparison) differ(field string, here, there any) {
-	c.found.add(c.kind, Difference{
-		Object: c.name, Field: field, Place: c.place.String(), Here: short(here), There: short(there),
-	})
-}
-
-// short formats a value, truncated to 160 characters.
-func short(v any) string {
-	s := fmt.Sprint(v)
-	if b, ok := v.([]byte); ok {
-		s = fmt.Sprintf("%x", b)
-	}
+func short(s string) string {
 	if len(s) > 160 {
-		s = s[:160] + "…"
+		return s[:160] + "…"
 	}
 	return s
 }

@@ -2,12 +2,12 @@ package replay
 
 import (
 	"context"
-	"fmt"
 	"iter"
 	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -26,23 +26,14 @@ type feeds struct {
 
 func (r *run) openFeeds(ctx context.Context) (err error) {
 	r.feeds = feeds{
-		atxs: newCursor(r.src.ATXs(ctx)), activeSets: newCursor(r.src.ActiveSets(ctx)),
-		transactions: newCursor(r.src.Transactions(ctx)), ballots: newCursor(r.src.Ballots(ctx)),
-		blocks: newCursor(r.src.Blocks(ctx)), certificates: newCursor(r.src.Certificates(ctx)),
-		layers: newCursor(r.src.Layers(ctx)),
+		atxs: open(r, r.src.ATXs(ctx)), activeSets: open(r, r.src.ActiveSets(ctx)),
+		transactions: open(r, r.src.Transactions(ctx)), ballots: open(r, r.src.Ballots(ctx)),
+		blocks: open(r, r.src.Blocks(ctx)), certificates: open(r, r.src.Certificates(ctx)),
+		layers: open(r, r.src.Layers(ctx)),
 	}
 	r.feeds.identities, err = collect(r.src.Identities(ctx))
 	slices.SortStableFunc(r.feeds.identities, func(a, b source.Identity) int { return a.Received.Compare(b.Received) })
 	return err
-}
-
-func (f *feeds) close() {
-	for _, stop := range []func(){
-		f.atxs.stop, f.activeSets.stop, f.transactions.stop, f.ballots.stop, f.blocks.stop,
-		f.certificates.stop, f.layers.stop,
-	} {
-		stop()
-	}
 }
 
 func collect[T any](rows iter.Seq2[T, error]) (out []T, err error) {
@@ -56,44 +47,30 @@ func collect[T any](rows iter.Seq2[T, error]) (out []T, err error) {
 }
 
 // feed submits the rows of a cursor, in batches, up to the first one for which match returns
-// false. after is called with each batch; it may be nil.
+// false. Unless compared is nil, each batch is then compared by its keys.
 func feed[T any](
 	ctx context.Context, r *run, k source.Kind, c *cursor[T], match func(*T) bool, as func(*T) object,
-	after func([]T) error,
+	compared *table[T],
 ) error {
 	size := batchSize
 	if k == source.ActiveSets {
 		size = 1 // of up to 256 MB
 	}
-	for {
-		batch, err := c.read(size, match)
-		if err != nil || len(batch) == 0 {
+	return c.batches(size, match, func(batch []T) error {
+		objects := store.Column(batch, as)
+		if err := r.submit(ctx, k, objects); err != nil || compared == nil {
 			return err
 		}
-		objects := make([]object, len(batch))
-		for i := range batch {
-			objects[i] = as(&batch[i])
+		if k == source.ATXs {
+			r.arrivals.at.Clear()
 		}
-		if err := r.submit(ctx, k, objects); err != nil {
-			return err
-		}
-		if after != nil {
-			if err := after(batch); err != nil {
-				return err
-			}
-		}
-	}
+		return compared.compare(ctx, r, batch, keys(objects))
+	})
 }
 
 func (r *run) feedPoets(ctx context.Context) error {
-	c := newCursor(r.src.PoetProofs(ctx))
-	defer c.stop()
-	return feed(ctx, r, source.PoetProofs, c, anyRow[source.PoetProof], func(p *source.PoetProof) object {
-		return object{
-			kind: wire.HintPoet, hash: wire.Hash32(p.Ref), body: p.Blob,
-			name: "poet proof " + p.Ref.String(), place: p.Place,
-		}
-	}, func(batch []source.PoetProof) error { return r.comparePoets(ctx, batch) })
+	c := open(r, r.src.PoetProofs(ctx))
+	return feed(ctx, r, source.PoetProofs, c, anyRow[source.PoetProof], poetProof, &poets)
 }
 
 // feedATXs submits the ATXs for target epochs up to one.
@@ -102,20 +79,10 @@ func (r *run) feedATXs(ctx context.Context, target wire.EpochID) error {
 		if a.PublishEpoch+1 > target {
 			return false
 		}
-		r.arrivals.add(a.ID, a.Received)
+		r.arrivals.at.Store(a.ID, a.Received)
 		return true
 	}
-	return feed(ctx, r, source.ATXs, r.feeds.atxs, match, func(a *source.ATX) object {
-		return object{
-			kind: wire.HintATX, hash: wire.Hash32(a.ID), body: a.Blob, name: "atx " + a.ID.String(), place: a.Place,
-			mayBeInvalid: a.Validity == invalid,
-		}
-	}, func(batch []source.ATX) error {
-		for i := range batch {
-			r.arrivals.remove(batch[i].ID)
-		}
-		return r.compareATXs(ctx, batch)
-	})
+	return feed(ctx, r, source.ATXs, r.feeds.atxs, match, atx, &atxs)
 }
 
 // feedMalfeasance submits the proofs that were received until now.
@@ -139,72 +106,74 @@ func (r *run) feedMalfeasance(ctx context.Context, now time.Time) error {
 }
 
 func (r *run) feedActiveSets(ctx context.Context, epoch wire.EpochID) error {
-	return feed(ctx, r, source.ActiveSets, r.feeds.activeSets, func(s *source.ActiveSet) bool {
-		return s.Epoch <= epoch
-	},
-		func(s *source.ActiveSet) object {
-			return object{
-				kind: wire.HintActiveSet, hash: s.ID, body: s.Blob, name: "active set " + s.ID.String(), place: s.Place,
-			}
-		}, nil)
+	due := func(s *source.ActiveSet) bool { return s.Epoch <= epoch }
+	return feed(ctx, r, source.ActiveSets, r.feeds.activeSets, due, activeSet, nil)
 }
 
 // feedTransactions submits the transactions that were applied up to a layer.
 func (r *run) feedTransactions(ctx context.Context, layer int64) error {
-	return feed(ctx, r, source.Transactions, r.feeds.transactions, func(t *source.Transaction) bool {
-		return int64(*t.Layer) <= layer
-	},
-		transaction, nil)
+	due := func(t *source.Transaction) bool { return int64(*t.Layer) <= layer }
+	return feed(ctx, r, source.Transactions, r.feeds.transactions, due, transaction, nil)
 }
 
 func transaction(t *source.Transaction) object {
 	return object{
-		kind: wire.HintTX, hash: wire.Hash32(t.ID), body: t.Raw, name: "transaction " + t.ID.String(), place: t.Place,
+		kind: wire.HintTX, hash: wire.Hash32(t.ID), body: t.Raw, name: "transaction " + text(t.ID), place: t.Place,
 	}
 }
 
 func pending(t *source.Transaction) bool { return t.Layer == nil }
 
-// skipPending skips transactions that were never applied.
-func (r *run) skipPending() error {
-	for {
-		batch, err := r.feeds.transactions.read(batchSize, pending)
-		if err != nil || len(batch) == 0 {
-			return err
-		}
-	}
-}
-
 // feedPending submits transactions that were never applied. They come last, since most were
 // received late, and are validated against the accounts at that time. Those in blocks were
 // submitted before.
 func (r *run) feedPending(ctx context.Context) error {
-	c := newCursor(r.src.Transactions(ctx))
-	defer c.stop()
+	c := open(r, r.src.Transactions(ctx))
 	return feed(ctx, r, source.Transactions, c, pending, transaction, nil)
 }
 
 func (r *run) feedBallots(ctx context.Context, layer wire.LayerID) error {
-	return feed(ctx, r, source.Ballots, r.feeds.ballots, func(b *source.Ballot) bool { return b.Layer <= layer },
-		func(b *source.Ballot) object {
-			return object{
-				kind: wire.HintBallot, hash: wire.Pad32(b.ID), body: b.Blob,
-				name: fmt.Sprintf("ballot %s of layer %d", b.ID, b.Layer), place: b.Place,
-			}
-		}, func(batch []source.Ballot) error {
-			r.voted = batch[len(batch)-1].Layer
-			return r.compareBallots(ctx, batch)
-		})
+	due := func(b *source.Ballot) bool { return b.Layer <= layer }
+	return feed(ctx, r, source.Ballots, r.feeds.ballots, due, func(b *source.Ballot) object {
+		r.voted = b.Layer
+		return ballot(b)
+	}, &ballots)
 }
 
 func (r *run) feedBlocks(ctx context.Context, layer wire.LayerID) error {
-	return feed(ctx, r, source.Blocks, r.feeds.blocks, func(b *source.Block) bool { return b.Layer <= layer },
-		func(b *source.Block) object {
-			return object{
-				kind: wire.HintBlock, hash: wire.Pad32(b.ID), body: b.Blob,
-				name: fmt.Sprintf("block %s of layer %d", b.ID, b.Layer), place: b.Place,
-			}
-		}, nil)
+	due := func(b *source.Block) bool { return b.Layer <= layer }
+	return feed(ctx, r, source.Blocks, r.feeds.blocks, due, block, nil)
 }
 
 func anyRow[T any](*T) bool { return true }
+
+func poetProof(p *source.PoetProof) object {
+	return object{
+		kind: wire.HintPoet, hash: wire.Hash32(p.Ref), body: p.Blob, name: "poet proof " + text(p.Ref), place: p.Place,
+	}
+}
+
+func atx(a *source.ATX) object {
+	return object{
+		kind: wire.HintATX, hash: wire.Hash32(a.ID), body: a.Blob, name: "atx " + text(a.ID), place: a.Place,
+		mayBeInvalid: a.Validity == invalid,
+	}
+}
+
+func activeSet(s *source.ActiveSet) object {
+	return object{
+		kind: wire.HintActiveSet, hash: s.ID, body: s.Blob, name: "active set " + text(s.ID), place: s.Place,
+	}
+}
+
+func ballot(b *source.Ballot) object {
+	return object{
+		kind: wire.HintBallot, hash: wire.Pad32(b.ID), body: b.Blob, name: "ballot " + text(b.ID), place: b.Place,
+	}
+}
+
+func block(b *source.Block) object {
+	return object{
+		kind: wire.HintBlock, hash: wire.Pad32(b.ID), body: b.Blob, name: "block " + text(b.ID), place: b.Place,
+	}
+}

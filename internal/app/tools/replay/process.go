@@ -87,7 +87,7 @@ func (r *run) importLayer(
 
 func (r *run) accepted(k source.Kind, name string, place source.Place, j *validation.Result) {
 	if j.Action != validation.Accept {
-		r.compare(k, name, place).differ("validation", resultText(j), "accepted")
+		r.differ(k, Difference{name, "validation", place.String(), resultText(j), "accepted"})
 	}
 }
 
@@ -110,7 +110,7 @@ func (r *run) process(ctx context.Context, layer wire.LayerID) (err error) {
 	t.Validated++
 	r.processed = layer
 	r.progress.Layer(layer, r.last)
-	return r.compared.upTo(ctx, min(r.verified, r.settled))
+	return r.compareUpTo(ctx, min(r.verified, r.settled))
 }
 
 // tallyNext tallies the votes of the layer in which the source ended. The other node did so at

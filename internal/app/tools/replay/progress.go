@@ -5,8 +5,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Progress receives reports about a replay. Notice and Differs may be called concurrently, the
-// other methods not.
+// Progress receives reports about a replay. Only Notice may be called concurrently.
 type Progress interface {
 	// Objects reports how many objects of a kind are done, including known ones.
 	Objects(k source.Kind, done, total int)
@@ -14,8 +13,6 @@ type Progress interface {
 	Layer(layer, last wire.LayerID)
 	// Notice reports an event that the user should see immediately.
 	Notice(format string, args ...any)
-	// Differs reports one of the first differences.
-	Differs(d Difference)
 }
 
 // quiet is a Progress that does nothing.
@@ -29,6 +26,3 @@ func (quiet) Layer(_, _ wire.LayerID) {}
 
 // Notice implements Progress.
 func (quiet) Notice(string, ...any) {}
-
-// Differs implements Progress.
-func (quiet) Differs(Difference) {}

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/contract"
@@ -25,9 +25,6 @@ type Target interface {
 	Bus() *bus.Conn
 	// DB is a read-only connection to the tables of all services.
 	DB() *store.DB
-	// Failed is closed when the node failed; Err returns the reason.
-	Failed() <-chan struct{}
-	Err() error
 	// Gather collects the services' metrics.
 	Gather() (prometheus.Gatherers, error)
 }
@@ -56,7 +53,7 @@ type run struct {
 	params   network.Params
 	times    layerclock.Clock
 	feeds    feeds
-	noticed  atomic.Int64
+	notices  rate.Sometimes // many requests may wait for the same service
 
 	from, genesis wire.LayerID
 	// last is the last layer to process, settled the last one with an aggregated hash in the
@@ -74,14 +71,16 @@ type run struct {
 	// them; rejected the objects that their owner did not accept.
 	supplied, rejected map[validation.Missing]bool
 	// whole: the replay includes the end of the source.
-	whole    bool
-	compared *follower
-
-	differences Differences
-	report      Report
+	whole bool
+	// compared is the last layer that the followers have compared.
+	compared  wire.LayerID
+	followers []follower
+	// stops close the cursors.
+	stops  []func()
+	report Report
 }
 
-// Run replays the source. With an error it returns the report up to there.
+// Run replays the source. The caller ends ctx if the target fails. With an error it returns the report up to there.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if cfg.Progress == nil {
 		cfg.Progress = quiet{}
@@ -91,7 +90,12 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 		params: cfg.Source.Params(), from: cfg.FromLayer,
 		supplied: make(map[validation.Missing]bool), rejected: make(map[validation.Missing]bool),
 	}
-	r.differences.notify = r.progress.Differs
+	defer func() {
+		for _, stop := range r.stops {
+			stop()
+		}
+	}()
+	r.report.ByField, r.notices.Interval = make(map[string]int), noticeAfter
 	r.times = r.params.Clock()
 	r.genesis = r.params.FirstEffectiveGenesis()
 	r.report.Source, r.report.Network, r.report.FirstLayer = r.src.Name(), r.params.Name, r.genesis+1
@@ -112,14 +116,12 @@ func (r *run) run(ctx context.Context, stopAt wire.LayerID) error {
 	if err := r.openFeeds(ctx); err != nil {
 		return err
 	}
-	defer r.feeds.close()
-	r.compared = newFollower(ctx, r)
-	defer r.compared.close()
+	r.openFollowers(ctx)
 	r.clock.Set(r.times.Start(r.genesis))
 	if err := r.feedPoets(ctx); err != nil {
 		return err
 	}
-	if err := r.skipPending(); err != nil {
+	if err := r.feeds.transactions.skip(pending); err != nil {
 		return err
 	}
 	for layer := r.genesis + 1; layer <= r.last; layer++ {
@@ -222,8 +224,4 @@ func (r *run) remainder(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-func (r *run) compare(k source.Kind, name string, place source.Place) *comparison {
-	return &comparison{found: &r.differences, kind: k, name: name, place: place}
 }

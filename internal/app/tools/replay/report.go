@@ -69,10 +69,8 @@ func (r *run) tally(k source.Kind) *Tally {
 	return t
 }
 
-// finishReport adds the differences and the final state of the target.
+// finishReport adds the final state of the target.
 func (r *run) finishReport(ctx context.Context) {
-	r.report.Differences, r.report.First, r.report.ByField = r.differences.count, r.differences.first,
-		r.differences.byField
 	if gatherers, err := r.target.Gather(); err == nil {
 		r.report.Checks = checks(gatherers)
 	}

@@ -41,7 +41,7 @@ type object struct {
 }
 
 // id identifies the object in the lists of missing objects.
-func (o *object) id() validation.Missing { return validation.Missing{Hint: o.kind, Hash: o.hash} }
+func (o object) id() validation.Missing { return validation.Missing{Hint: o.kind, Hash: o.hash} }
 
 // submit submits objects of one kind to their owner, except those that it already has, and
 // counts them.
@@ -149,7 +149,7 @@ func (r *run) reject(k source.Kind, o *object, reason string) {
 	r.supplied[o.id()], r.rejected[o.id()] = true, true
 	r.tally(k).Refused++
 	if !o.mayBeInvalid {
-		r.compare(k, o.name, o.place).differ("validation", reason, "accepted")
+		r.differ(k, Difference{o.name, "validation", o.place.String(), reason, "accepted"})
 	}
 }
 
@@ -203,32 +203,11 @@ func (r *run) supply(ctx context.Context, waiting []object, depth int) (supplied
 		if err != nil {
 			return false, err
 		}
-		if err := r.deliver(ctx, kindOf(kind), fresh, depth+1); err != nil {
+		if err := r.deliver(ctx, source.KindOf(kind), fresh, depth+1); err != nil {
 			return false, err
 		}
 	}
 	return supplied, nil
-}
-
-// kindOf returns the kind of rows for a kind of object.
-func kindOf(k wire.Hint) source.Kind {
-	switch k {
-	case wire.HintATX:
-		return source.ATXs
-	case wire.HintPoet:
-		return source.PoetProofs
-	case wire.HintMalfeasance:
-		return source.Identities
-	case wire.HintActiveSet:
-		return source.ActiveSets
-	case wire.HintBallot:
-		return source.Ballots
-	case wire.HintBlock:
-		return source.Blocks
-	case wire.HintTX:
-		return source.Transactions
-	}
-	return source.Kind(k)
 }
 
 // describe names the first missing object, and why it is not available.

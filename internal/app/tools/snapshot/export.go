@@ -122,7 +122,8 @@ func compress(ctx context.Context, from, to string, progress Progress) error {
 		return err
 	}
 	return atomicfile.ReplaceWith(to, 0o644, func(f *os.File) ([]byte, error) {
-		out, err := zstd.NewWriter(&spaceGuard{file: f, dir: filepath.Dir(to)}, zstd.WithEncoderLevel(zstd.SpeedFastest))
+		guarded := &spaceGuard{file: f, dir: filepath.Dir(to)}
+		out, err := zstd.NewWriter(guarded, zstd.WithEncoderLevel(zstd.SpeedFastest))
 		if err != nil {
 			return nil, err
 		}

@@ -17,12 +17,14 @@ import (
 
 	_ "modernc.org/sqlite" // the driver "sqlite"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // database is a go-spacemesh state.sql.
 type database struct {
+	decoder
 	path   string
 	db     *sql.DB
 	params network.Params
@@ -36,6 +38,7 @@ func openSQLite(
 	ctx context.Context, path string, tables map[Kind]table,
 ) (d *database, columns map[string][]string, err error) {
 	d = &database{path: path, counts: make(map[Kind]int), queries: make(map[Kind]query)}
+	d.decoder = func(ctx context.Context, k Kind) rawRows { return d.rows(ctx, k, d.queries[k].rows) }
 	if d.db, err = sql.Open("sqlite", readOnly(path)); err != nil {
 		return nil, nil, &Error{Path: path, Err: err}
 	}
@@ -167,136 +170,53 @@ func scan[T any](ctx context.Context, d *database, k Kind, read func(*fields) T)
 func scanQuery[T any](
 	ctx context.Context, d *database, k Kind, read func(*fields) T, text string, args ...any,
 ) iter.Seq2[T, error] {
-	return func(yield func(T, error) bool) {
-		if text == "" {
-			return
-		}
-		var zero T
-		rows, err := d.db.QueryContext(ctx, text, args...)
-		if err != nil {
-			yield(zero, &Error{Path: d.path, Err: fmt.Errorf("%s: %w", k, err)})
-			return
-		}
-		defer rows.Close()
-		r := newRowReader(d.queries[k].names)
-		for n := 1; rows.Next(); n++ {
-			row, err := readRow(rows, r, Place{string(k), n}, read)
-			if err != nil {
-				yield(zero, &Error{Path: d.path, Err: fmt.Errorf("%s, row %d: %w", k, n, err)})
-				return
-			}
-			if !yield(row, nil) {
-				return
-			}
-		}
-		if err := rows.Err(); err != nil {
-			yield(zero, &Error{Path: d.path, Err: fmt.Errorf("%s: %w", k, err)})
-		}
-	}
+	return decode(d.rows(ctx, k, text, args...), read)
 }
 
-// rowReader has the memory that all rows of a query share.
-type rowReader struct {
-	fields
-	names   []string
-	columns []columnValue
-	targets []any
+// rows reuses the same fields for all rows.
+func (d *database) rows(ctx context.Context, k Kind, text string, args ...any) rawRows {
+	return func(visit func(*fields) bool) error {
+		if text == "" {
+			return nil
+		}
+		names := d.queries[k].names
+		f := &fields{plain: true, place: Place{File: string(k)}, values: make(map[string]any, len(names))}
+		targets := store.Column(names, func(name *string) any { return columnValue{f, *name} })
+		rows, err := d.db.QueryContext(ctx, text, args...)
+		if err != nil {
+			return &Error{Path: d.path, Err: fmt.Errorf("%s: %w", k, err)}
+		}
+		defer rows.Close()
+		for f.err == nil && rows.Next() {
+			f.place.Line++
+			if f.err = rows.Scan(targets...); f.err == nil && !visit(f) && f.err == nil {
+				return nil
+			}
+		}
+		if err := cmp.Or(f.err, rows.Err()); err != nil {
+			return &Error{Path: d.path, Err: fmt.Errorf("%s, row %d: %w", k, f.place.Line, err)}
+		}
+		return nil
+	}
 }
 
 // columnValue is the target of a column. Unlike *any it does not copy bytes, which the driver has already copied.
-type columnValue struct{ v any }
+type columnValue struct {
+	row  *fields
+	name string
+}
 
 // Scan implements sql.Scanner.
-func (c *columnValue) Scan(v any) error { c.v = v; return nil }
-
-func newRowReader(names []string) *rowReader {
-	r := &rowReader{
-		fields: fields{plain: true, values: make(map[string]any, len(names))},
-		names:  names, columns: make([]columnValue, len(names)), targets: make([]any, len(names)),
-	}
-	for i := range names {
-		r.targets[i] = &r.columns[i]
-	}
-	return r
-}
-
-func readRow[T any](rows *sql.Rows, r *rowReader, place Place, read func(*fields) T) (T, error) {
-	if err := rows.Scan(r.targets...); err != nil {
-		return *new(T), err
-	}
-	r.place, r.err = place, nil
-	for i, name := range r.names {
-		r.values[name] = r.columns[i].v
-	}
-	row := read(&r.fields)
-	return row, r.err
-}
+func (c columnValue) Scan(v any) error { c.row.values[c.name] = v; return nil }
 
 func (d *database) Name() string           { return d.path }
 func (d *database) Params() network.Params { return d.params }
 func (d *database) Count(k Kind) int       { return d.counts[k] }
 func (d *database) Close() error           { return d.db.Close() }
 
-func (d *database) PoetProofs(ctx context.Context) iter.Seq2[PoetProof, error] {
-	return scan(ctx, d, PoetProofs, readPoetProof)
-}
-func (d *database) ATXs(ctx context.Context) iter.Seq2[ATX, error] {
-	return scan(ctx, d, ATXs, readATX)
-}
-func (d *database) ActiveSets(ctx context.Context) iter.Seq2[ActiveSet, error] {
-	return scan(ctx, d, ActiveSets, readActiveSet)
-}
-func (d *database) Beacons(ctx context.Context) iter.Seq2[Beacon, error] {
-	return scan(ctx, d, Beacons, readBeacon)
-}
-func (d *database) Transactions(ctx context.Context) iter.Seq2[Transaction, error] {
-	return scan(ctx, d, Transactions, readTransaction)
-}
-func (d *database) Ballots(ctx context.Context) iter.Seq2[Ballot, error] {
-	return scan(ctx, d, Ballots, readBallot)
-}
-func (d *database) Blocks(ctx context.Context) iter.Seq2[Block, error] {
-	return scan(ctx, d, Blocks, readBlock)
-}
-func (d *database) Certificates(ctx context.Context) iter.Seq2[Certificate, error] {
-	return scan(ctx, d, Certificates, readCertificate)
-}
-func (d *database) Layers(ctx context.Context) iter.Seq2[Layer, error] {
-	return scan(ctx, d, Layers, readLayer)
-}
-func (d *database) Accounts(ctx context.Context) iter.Seq2[Account, error] {
-	return scan(ctx, d, Accounts, readAccount)
-}
-func (d *database) Rewards(ctx context.Context) iter.Seq2[Reward, error] {
-	return scan(ctx, d, Rewards, readReward)
-}
-func (d *database) Identities(ctx context.Context) iter.Seq2[Identity, error] {
-	return scan(ctx, d, Identities, readIdentity)
-}
-func (d *database) Marriages(ctx context.Context) iter.Seq2[Marriage, error] {
-	return scan(ctx, d, Marriages, readMarriage)
-}
-
 // Object implements Source.
 func (d *database) Object(ctx context.Context, k wire.Hint, hash wire.Hash32) ([]byte, error) {
-	kind, key := Kind(""), hash[:]
-	switch k {
-	case wire.HintATX:
-		kind = ATXs
-	case wire.HintPoet:
-		kind = PoetProofs
-	case wire.HintMalfeasance:
-		kind = Identities
-	case wire.HintActiveSet:
-		kind = ActiveSets
-	case wire.HintTX:
-		kind = Transactions
-	case wire.HintBallot:
-		kind, key = Ballots, hash[:20]
-	case wire.HintBlock:
-		kind, key = Blocks, hash[:20]
-	}
-	q := d.queries[kind]
+	q, key := d.queries[KindOf(k)], Key(k, hash)
 	if q.body == "" {
 		return nil, nil
 	}

@@ -87,22 +87,11 @@ func optionalID[T ~[24]byte | ~[32]byte](f *fields, name string) *T {
 		f.fail(name, "has %d bytes, expected %d", len(b), len(id))
 		return nil
 	}
-	for i := range b {
-		id[i] = b[i]
-	}
-	return &id
+	return new(T(b))
 }
 
 // id20 returns a 20-byte id, which may be padded to 32 bytes.
-func (f *fields) id20(name string) [20]byte { return f.cut20(name, f.bytesOf20(name)) }
-
-func (f *fields) bytesOf20(name string) []byte {
-	b := f.optionalBytes(name)
-	if b == nil {
-		f.fail(name, "is null")
-	}
-	return b
-}
+func (f *fields) id20(name string) [20]byte { return f.cut20(name, f.optionalBytes(name)) }
 
 func (f *fields) cut20(name string, b []byte) (id [20]byte) {
 	if len(b) != 20 && (len(b) != 32 || [12]byte(b[20:]) != [12]byte{}) {

@@ -121,6 +121,7 @@ func FuzzRows(f *testing.F) {
 		}
 		require.NoError(t, os.WriteFile(path, content, 0o600))
 		r := &recording{dir: dir, unsorted: map[Kind]bool{}}
+		r.decoder = r.rows
 		rows, err := rowsOf(t.Context(), r, k)
 		requireRows(t, k, rows)
 		again, errAgain := rowsOf(t.Context(), r, k)

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,73 +16,40 @@ import (
 // maxLine is the most bytes of a line, enough for an active set of millions of ATXs.
 const maxLine = 512 << 20
 
-// lineReader reads the JSON lines of one file of a recording.
-type lineReader struct {
-	path string
-	file *os.File
-	zip  *gzip.Reader
-	buf  *bufio.Reader
-	line int
-}
-
-func openLines(path string) (*lineReader, error) {
-	f, err := os.Open(path)
+// lines reads a file of a recording in its order. Empty lines are skipped, but counted.
+func lines(ctx context.Context, path string, visit func(*fields) bool) error {
+	file, err := os.Open(path)
 	if err != nil {
-		return nil, &Error{Path: path, Err: withoutPath(err)}
+		return &Error{Path: path, Err: withoutPath(err)}
 	}
-	z, err := gzip.NewReader(f)
+	defer file.Close()
+	zip, err := gzip.NewReader(file)
 	if err != nil {
-		f.Close()
-		return nil, &Error{Path: path, Err: gzipError(err)}
+		return &Error{Path: path, Err: gzipError(err)}
 	}
-	return &lineReader{path: path, file: f, zip: z, buf: bufio.NewReaderSize(z, 1<<16)}, nil
-}
-
-func (r *lineReader) close() {
-	_ = r.zip.Close()
-	_ = r.file.Close()
-}
-
-// next returns the next row, or io.EOF. Empty lines are skipped, but counted.
-func (r *lineReader) next() (*fields, error) {
-	for {
-		raw, err := r.readLine()
-		if err != nil {
-			return nil, err
-		}
-		if len(bytes.TrimSpace(raw)) == 0 {
+	scanner, line := bufio.NewScanner(zip), 1
+	scanner.Buffer(nil, maxLine)
+	for ; scanner.Scan() && scanner.Err() == nil && ctx.Err() == nil; line++ {
+		if len(bytes.TrimSpace(scanner.Bytes())) == 0 {
 			continue
 		}
-		values, err := object(raw)
-		if err != nil {
-			return nil, &Error{r.path, r.line, err}
+		f := &fields{place: Place{filepath.Base(path), line}}
+		if f.values, f.err = object(scanner.Bytes()); f.err != nil || !visit(f) {
+			return f.errorIn(path)
 		}
-		return &fields{place: Place{filepath.Base(r.path), r.line}, values: values}, nil
 	}
+	if err := scanner.Err(); err != nil {
+		return &Error{path, line, gzipError(err)}
+	}
+	return ctx.Err()
 }
 
-func (r *lineReader) readLine() ([]byte, error) {
-	var line []byte
-	for {
-		part, err := r.buf.ReadSlice('\n')
-		line = append(line, part...)
-		switch {
-		case err == nil:
-			r.line++
-			return line, nil
-		case errors.Is(err, bufio.ErrBufferFull):
-			if len(line) > maxLine {
-				return nil, &Error{r.path, r.line + 1, fmt.Errorf("longer than %d bytes", maxLine)}
-			}
-		case errors.Is(err, io.EOF) && len(line) == 0:
-			return nil, io.EOF
-		case errors.Is(err, io.EOF):
-			r.line++
-			return line, nil
-		default:
-			return nil, &Error{r.path, r.line + 1, gzipError(err)}
-		}
+// errorIn returns the error of a line of a file, or nil.
+func (f *fields) errorIn(path string) error {
+	if f.err == nil {
+		return nil
 	}
+	return &Error{path, f.place.Line, f.err}
 }
 
 // gzipError describes an error of gzip.

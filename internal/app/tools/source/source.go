@@ -156,3 +156,19 @@ func withoutPath(err error) error {
 	}
 	return err
 }
+
+// KindOf returns the kind of the rows that have the objects of a hint; empty if there is none.
+func KindOf(hint wire.Hint) Kind {
+	return map[wire.Hint]Kind{
+		wire.HintATX: ATXs, wire.HintPoet: PoetProofs, wire.HintMalfeasance: Identities, wire.HintActiveSet: ActiveSets,
+		wire.HintTX: Transactions, wire.HintBallot: Ballots, wire.HintBlock: Blocks,
+	}[hint]
+}
+
+// Key returns the id of an object without the padding of its hash.
+func Key(hint wire.Hint, hash wire.Hash32) []byte {
+	if hint == wire.HintBallot || hint == wire.HintBlock {
+		return hash[:20]
+	}
+	return hash[:]
+}

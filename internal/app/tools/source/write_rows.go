@@ -2,6 +2,7 @@ package source
 
 import (
 	"encoding/binary"
+	"reflect"
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -54,17 +55,12 @@ func (w *writer) block(b *Block) {
 }
 
 func (w *writer) transaction(t *Transaction) {
-	var layer, block, principal, nonce any
-	if t.Layer != nil {
-		layer = int64(*t.Layer)
-	}
-	if t.Block != nil {
-		block = t.Block[:]
-	}
+	var principal, nonce any
 	if t.Principal != nil && t.Nonce != nil {
 		principal, nonce = t.Principal[:], binary.BigEndian.AppendUint64(nil, *t.Nonce)
 	}
-	w.insert("transactions", t.ID[:], t.Raw, t.Header, t.Result, layer, block, principal, nonce, t.Received)
+	w.insert("transactions", t.ID[:], t.Raw, t.Header, t.Result, t.Layer, orNull(t.Block), principal, nonce,
+		t.Received)
 	if t.Result == nil {
 		return
 	}
@@ -82,19 +78,13 @@ func (w *writer) certificate(c *Certificate) {
 }
 
 func (w *writer) layer(l *Layer) {
-	var applied any
-	if l.Applied != nil {
-		applied = l.Applied[:]
-	}
-	w.insert("layers", int64(l.Layer), l.WeakCoin, l.Processed, applied, orNull(l.Root), orNull(l.Aggregated))
+	w.insert("layers", int64(l.Layer), l.WeakCoin, l.Processed, orNull(l.Applied),
+		orNull(l.Root), orNull(l.Aggregated))
 }
 
 func (w *writer) account(a *Account) {
-	var template any
-	if a.Template != nil {
-		template = a.Template[:]
-	}
-	w.insert("accounts", a.Address[:], int64(a.Balance), int64(a.NextNonce), int64(a.Layer), template, a.State)
+	w.insert("accounts", a.Address[:], int64(a.Balance), int64(a.NextNonce), int64(a.Layer),
+		orNull(a.Template), a.State)
 }
 
 func (w *writer) reward(r *Reward) {
@@ -127,10 +117,9 @@ func padded[T ~[20]byte](id T) []byte {
 	return hash[:]
 }
 
-func orNull[T ~[32]byte](id *T) any {
+func orNull[T ~[20]byte | ~[24]byte | ~[32]byte](id *T) any {
 	if id == nil {
 		return nil
 	}
-	b := [32]byte(*id)
-	return b[:]
+	return reflect.ValueOf(id).Elem().Bytes()
 }

@@ -1,17 +1,8 @@
 package testnet
 
-import (
-	"bytes"
-	"fmt"
-	"os"
-	"strconv"
-	"strings"
-)
+import "github.com/prometheus/procfs"
 
-// ticks is the unit of processor time in /proc: so many per second, on all Linux systems.
-const ticks = 100
-
-// stat has figures of /proc/PID/stat.
+// stat is what a process uses.
 type stat struct {
 	memory int64
 	// cpu is the processor time of the process in seconds.
@@ -20,15 +11,9 @@ type stat struct {
 
 // readStat returns zeros if the process is gone.
 func readStat(pid int) stat {
-	raw, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	_, rest, _ := bytes.Cut(raw, []byte(") "))
-	fields := strings.Fields(string(rest))
-	if len(fields) < 22 {
-		return stat{}
+	var s procfs.ProcStat
+	if p, err := procfs.NewProc(pid); err == nil {
+		s, _ = p.Stat()
 	}
-	number := func(i int) int64 {
-		v, _ := strconv.ParseInt(fields[i], 10, 64)
-		return v
-	}
-	return stat{memory: number(21) * int64(os.Getpagesize()), cpu: float64(number(11)+number(12)) / ticks}
+	return stat{memory: int64(s.ResidentMemory()), cpu: s.CPUTime()}
 }
