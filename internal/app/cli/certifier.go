@@ -34,30 +34,24 @@ func certifierCommand(e *env) *cobra.Command {
 			"/healthz and /readyz.",
 	}
 	path := c.PersistentFlags().StringP("config", "c", "config.yml", "`file` with settings; also CERTIFIER_CONFIG_PATH")
-	keys := e.withRun(&cobra.Command{Use: "generate-keys", Short: "make a key, and print it as JSON"},
-		func(_ context.Context, args []string) (int, error) {
-			if err := noArguments(args); err != nil {
-				return exitError, err
-			}
-			return exitOK, generateKeys(e)
+	keys := withRun(&cobra.Command{Use: "generate-keys", Short: "make a key, and print it as JSON"},
+		func(context.Context) error {
+			return generateKeys(e)
 		})
 	c.AddCommand(keys)
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(ctx context.Context) error {
 		if at := os.Getenv("CERTIFIER_CONFIG_PATH"); at != "" && !c.PersistentFlags().Changed("config") {
 			*path = at
 		}
 		raw, err := os.ReadFile(*path)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		s, err := certifier.Parse(*path, raw)
 		if err != nil {
-			return exitError, err
+			return err
 		}
-		return exitOK, serveCertifier(ctx, e, s)
+		return serveCertifier(ctx, e, s)
 	})
 }
 

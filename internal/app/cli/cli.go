@@ -25,6 +25,19 @@ const (
 	exitInterrupted = 130
 )
 
+// exitCode ends a command that has printed its result.
+type exitCode int
+
+func (c exitCode) Error() string { return fmt.Sprint("exit code ", int(c)) }
+
+// verdict returns the result of a command that has checked something, and has printed that with the error err.
+func verdict(passed bool, err error) error {
+	if err == nil && !passed {
+		return exitCode(exitDifferent)
+	}
+	return err
+}
+
 // env is the environment of a command.
 type env struct {
 	stdout, stderr io.Writer
@@ -32,8 +45,6 @@ type env struct {
 	terminal bool
 	// args are the command's arguments, including flags.
 	args []string
-	// code is the exit code.
-	code int
 }
 
 // Main runs the program and returns its exit code.
@@ -58,9 +69,12 @@ func run(ctx context.Context, e *env, args []string) int {
 	_, e.args, _ = root.Find(args)
 	c, err := root.ExecuteContextC(ctx)
 	var usage errUsage
+	var code exitCode
 	switch name := c.CommandPath(); {
 	case err == nil:
-		return e.code
+		return exitOK
+	case errors.As(err, &code):
+		return int(code)
 	case errors.As(err, &usage):
 		fmt.Fprintf(e.stderr, "%s: %v; see %s --help\n", name, err, name)
 	case ctx.Err() != nil:
@@ -88,12 +102,9 @@ func versionCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "version", Short: "print the version", Long: "Prints the release and the commit that it was built from.",
 	}
-	return e.withRun(c, func(_ context.Context, args []string) (int, error) {
+	return withRun(c, func(context.Context) error {
 		build := version.Get()
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
 		fmt.Fprintf(e.stdout, "smeshery %s\ncommit %s\n", build.Version, build.Commit)
-		return exitOK, nil
+		return nil
 	})
 }

@@ -25,7 +25,7 @@ func configCommand(e *env) *cobra.Command {
 	c := e.parent("config", "check and print the configuration of a node", configText)
 	for _, s := range []struct {
 		name, summary string
-		run           func(*env, *config.Config) (int, error)
+		run           func(*env, *config.Config) error
 	}{
 		{"check", "report all invalid settings; the exit code is 2 then", configCheck},
 		{"print", "print the settings with which a node runs, as a configuration file", configPrint},
@@ -34,10 +34,10 @@ func configCommand(e *env) *cobra.Command {
 		help := func() string {
 			return fmt.Sprintf("Usage: smeshery config %s [flags of smeshery run]\n\n%s\n", s.name, configText)
 		}
-		run := func(_ context.Context, cfg *config.Config) (int, error) {
+		run := func(_ context.Context, cfg *config.Config) error {
 			cfg, err := asStarted(cfg)
 			if err != nil {
-				return exitError, err
+				return err
 			}
 			return s.run(e, cfg)
 		}
@@ -58,34 +58,34 @@ func asStarted(cfg *config.Config) (*config.Config, error) {
 	return resumed, err
 }
 
-func configCheck(e *env, cfg *config.Config) (int, error) {
+func configCheck(e *env, cfg *config.Config) error {
 	for _, n := range cfg.Notes() {
 		fmt.Fprintf(e.stderr, "note: %s\n", n)
 	}
 	if err := node.Check(cfg); err != nil {
-		return exitError, err
+		return err
 	}
 	fmt.Fprintln(e.stdout, "the configuration is valid")
-	return exitOK, nil
+	return nil
 }
 
-func configPrint(e *env, cfg *config.Config) (int, error) {
+func configPrint(e *env, cfg *config.Config) error {
 	file, err := cfg.Export()
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	_, err = e.stdout.Write(file)
-	return exitOK, err
+	return err
 }
 
-func configDiff(e *env, cfg *config.Config) (int, error) {
+func configDiff(e *env, cfg *config.Config) error {
 	changes, err := cfg.Changes()
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	table := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
 	for _, c := range changes {
 		fmt.Fprintf(table, "%s\t%s\t→ %s\n", c.Path, c.Default, c.Value)
 	}
-	return exitOK, table.Flush()
+	return table.Flush()
 }

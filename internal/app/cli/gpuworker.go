@@ -42,18 +42,15 @@ func gpuWorkerCommand(e *env) *cobra.Command {
 	set.TextVar(&f.logs.Level, "log-level", f.logs.Level, "`level`: debug, info, warn or error")
 	set.StringVar(&f.logs.Format, "log-format", f.logs.Format, "`format`: text or json")
 	c.AddCommand(gpuWorkerCerts(e))
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := f.parse(args); err != nil {
-			return exitError, err
+	return withRun(c, func(ctx context.Context) error {
+		if err := f.parse(); err != nil {
+			return err
 		}
-		return exitOK, f.serve(ctx, e)
+		return f.serve(ctx, e)
 	})
 }
 
-func (f *gpuWorkerFlags) parse(args []string) error {
-	if err := noArguments(args); err != nil {
-		return err
-	}
+func (f *gpuWorkerFlags) parse() error {
 	if f.server.Certs == "" {
 		return usagef("--certs is missing; smeshery gpu-worker certs creates certificates")
 	}
@@ -110,14 +107,11 @@ func gpuWorkerCerts(e *env) *cobra.Command {
 		Long: "Creates DIR/worker for all GPU workers, and DIR/client for storage workers and post init --remote.\n" +
 			"They are valid for ten years, at any address. Anyone with DIR/client can use the GPUs.",
 	}
-	return e.withRun(c, func(_ context.Context, args []string) (int, error) {
-		if len(args) != 1 {
-			return exitError, usagef("expected one directory, got %d arguments", len(args))
-		}
+	return withArgs(c, 1, 1, func(_ context.Context, args []string) error {
 		workerDir, clientDir := filepath.Join(args[0], "worker"), filepath.Join(args[0], "client")
 		for _, dir := range []string{workerDir, clientDir} {
 			if _, err := os.Lstat(dir); err == nil {
-				return exitError, fmt.Errorf("%s exists; use another directory for new certificates", dir)
+				return fmt.Errorf("%s exists; use another directory for new certificates", dir)
 			}
 		}
 		worker, client, err := mtls.NewPair(gpuworker.ServerName)
@@ -128,7 +122,7 @@ func gpuWorkerCerts(e *env) *cobra.Command {
 			err = client.Write(clientDir)
 		}
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		fmt.Fprintf(e.stdout, `Copy %[1]s to each machine with GPUs, and run there:
   smeshery gpu-worker --certs %[1]s
@@ -136,6 +130,6 @@ Copy %[2]s to each machine with disks, and run there one of:
   smeshery post init --remote HOST,... --certs %[2]s ...
   smeshery run --gpu-workers HOST,... --gpu-certs %[2]s ...
 `, workerDir, clientDir)
-		return exitOK, nil
+		return nil
 	})
 }

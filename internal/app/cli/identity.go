@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -44,16 +45,13 @@ func (f *identityFlags) withDatabase() *identityFlags {
 	return f
 }
 
-// parse checks the number of arguments and sets the default of --data-dir.
-func (f *identityFlags) parse(args []string, least, most int) error {
-	f.rest = args
-	switch {
-	case len(f.rest) < least:
-		return usagef("missing argument")
-	case most >= 0 && len(f.rest) > most:
-		return usagef("unexpected argument %q", f.rest[most])
+// withArgs also sets rest, and the default of --data-dir.
+func (f *identityFlags) withArgs(least, most int, run func(context.Context, []string) error) *cobra.Command {
+	f.command.PreRunE = func(_ *cobra.Command, args []string) error {
+		f.rest = args
+		return defaultDataDir(f.dir)
 	}
-	return defaultDataDir(f.dir)
+	return withArgs(f.command, least, most, run)
 }
 
 func (f *identityFlags) keys() string { return filepath.Join(*f.dir, keyfile.Dir) }

@@ -47,30 +47,27 @@ written to the data directory for the next start.`)
 	total := f.set.Bool("total", false, "before a start: --count includes existing key files; create the missing ones")
 	database := f.set.String("database", "",
 		"with --total: `URL` of the node's Postgres; create no key in place of one that the node has lost")
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		if err := f.parse(args, 0, -1); err != nil {
-			return exitError, err
-		}
+	return f.withArgs(0, many, func(ctx context.Context, args []string) error {
 		needsNode := n.api != "" || r.Prefix != "" || r.Units != 0 || r.Coinbase != "" || r.Placement != "" ||
 			r.Schedule != ""
 		if *total && needsNode {
-			return exitError, usagef("--total prepares a data directory, and has no flags for a running node")
+			return usagef("--total prepares a data directory, and has no flags for a running node")
 		}
 		if !*total {
 			r.Names, r.Prefix = args, cmp.Or(r.Prefix, "identity")
 			if err := addIdentities(ctx, n, r); needsNode || !errors.Is(err, errNoNode) {
-				return exitOK, err
+				return err
 			}
 		}
 		if *total && *database != "" {
 			if lost, err := f.lostKey(ctx, *database, int(r.Count)); err != nil {
-				return exitError, err
+				return err
 			} else if lost != "" {
 				fmt.Fprintf(e.stdout, "created nothing: %s must be restored from a replica or a backup first\n", lost)
-				return exitOK, nil
+				return nil
 			}
 		}
-		return exitOK, f.createKeyFiles(ctx, e, int(r.Count), *total)
+		return f.createKeyFiles(ctx, e, int(r.Count), *total)
 	})
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/app/tools/importer"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/records"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -89,45 +90,45 @@ func (m *moveFlags) directoryFlag() string {
 }
 
 // run makes a plan, prints it, and applies it.
-func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
+func (m *moveFlags) run(ctx context.Context, e *env) error {
 	if !slices.Contains([]string{"link", "move", "leave"}, m.post) {
-		return exitError, usagef("--post %s, expected link, move or leave", m.post)
+		return usagef("--post %s, expected link, move or leave", m.post)
 	}
 	if err := datadir.Check(*m.dir); err != nil {
-		return exitError, err
+		return err
 	}
 	cfg, err := m.nodeSettings()
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	options, err := m.options(cfg)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	params := options.Network
 	keys, err := importer.OpenKeys(m.keys())
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	options.Renamed = func(id wire.NodeID) bool { return m.rename && keys.Has(id) } // a repeat brings a lost ATX back
 	plans, err := readPlans(ctx, m.rest, func(dir string) (*importer.Plan, error) {
 		return m.read(ctx, dir, cfg, options)
 	})
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	for _, plan := range plans {
 		m.show(e, plan, keys, &params)
 		if err := plan.CheckRestart(wire.LayerID(cfg.Recovery.Layer)); err != nil {
-			return exitError, err
+			return err
 		}
 	}
 	if proceed, err := m.mayProceed(e, plans); !proceed {
-		return exitOK, err
+		return err
 	}
 	docs := store.Column(identitiesOf(plans), func(i **importer.Identity) *records.Document { return (*i).Records })
 	description := fmt.Sprintf("Import %d identities of %.200q", len(docs), strings.Join(m.rest, ", "))
-	return exitOK, m.importStopped(ctx, e, params, description, docs, plans, func(waiting []wire.NodeID) error {
+	return m.importStopped(ctx, e, params, description, docs, plans, func(waiting []wire.NodeID) error {
 		return m.place(e, cfg, identitiesOf(plans), keys, waiting)
 	})
 }
@@ -173,7 +174,7 @@ func (m *moveFlags) read(
 // onDisk reports whether the node finds data by itself. Then nothing is written to that disk, which may be read-only.
 func onDisk(cfg *config.Config, data *importer.Data) bool {
 	target, err := filepath.EvalSymlinks(data.Dir)
-	return err == nil && slices.ContainsFunc(cfg.Disks(), func(d config.Disk) bool {
+	return err == nil && slices.ContainsFunc(cfg.Disks(), func(d settings.Disk) bool {
 		root, _ := filepath.EvalSymlinks(d.Path) // no data is below a disk that is missing
 		_, err := postdata.Roots{root}.Dir(target)
 		return err == nil

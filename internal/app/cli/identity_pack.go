@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/app/tools/importer"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -62,15 +63,15 @@ func identityPack(e *env) *cobra.Command {
 		"`name` of the Kubernetes node with the disks; default is that of this machine")
 	p.add(set)
 	set.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Hidden && f.Name != "disk" })
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := p.check(args); err != nil {
-			return exitError, err
+	return withArgs(c, 1, many, func(ctx context.Context, args []string) error {
+		if err := p.check(); err != nil {
+			return err
 		}
-		return exitOK, p.run(ctx, e, args)
+		return p.run(ctx, e, args)
 	})
 }
 
-func (p *packFlags) check(args []string) error {
+func (p *packFlags) check() error {
 	m := &p.manifest
 	host, err := os.Hostname()
 	if err != nil {
@@ -85,8 +86,6 @@ func (p *packFlags) check(args []string) error {
 		}
 	}
 	switch {
-	case len(args) == 0:
-		return usagef("missing argument")
 	case p.output == "" && !p.dry:
 		return usagef("--output is required")
 	case p.schedule != "" && !schedule.ValidName(p.schedule):
@@ -136,16 +135,16 @@ func (p *packFlags) run(ctx context.Context, e *env, dirs []string) error {
 }
 
 // disksOf returns those of --disk. Without that flag it returns the usual places of data.
-func disksOf(cfg *config.Config, dirs []string) []config.Disk {
+func disksOf(cfg *config.Config, dirs []string) []settings.Disk {
 	disks := cfg.Disks()
 	if len(cfg.Smeshery.Disks) > 0 {
 		return disks
 	}
 	for _, dir := range dirs {
-		disks = append(disks, config.Disk{Path: filepath.Join(dir, "post"), Create: true})
+		disks = append(disks, settings.Disk{Path: filepath.Join(dir, "post"), Create: true})
 	}
 	if home, err := os.UserHomeDir(); err == nil {
-		disks = append(disks, config.Disk{Path: filepath.Join(home, "post", "data"), Create: true})
+		disks = append(disks, settings.Disk{Path: filepath.Join(home, "post", "data"), Create: true})
 	}
 	return disks
 }

@@ -82,12 +82,11 @@ func listKeyFiles(n *nodeClient, query string) error {
 		}
 	}
 	fmt.Fprintf(n.stderr, "%v in %s; these are its key files\n", errNoNode, *n.dir)
-	_, err = n.print(out, func(w io.Writer) {
+	return n.print(out, func(w io.Writer) {
 		for _, i := range out.Identities {
 			printRow(w, i.Name, i.Id)
 		}
 	})
-	return err
 }
 
 func identityInfo(e *env) *cobra.Command {
@@ -110,10 +109,9 @@ func showKeyFile(n *nodeClient, args []string) error {
 		return err
 	}
 	i := &pb.Identity{Name: k.Name, Id: k.Key.NodeID().String()}
-	_, err = n.print(&pb.IdentityHistory{Identity: i}, func(w io.Writer) {
+	return n.print(&pb.IdentityHistory{Identity: i}, func(w io.Writer) {
 		fmt.Fprintf(w, "file\t%s\nid\t%s\n", filepath.Join(*n.dir, keyfile.Dir, k.Name), i.Id)
 	})
-	return err
 }
 
 func showHistory(w io.Writer, h *pb.IdentityHistory, present uint32) {

@@ -54,24 +54,21 @@ that another node can continue with it and never signs twice. FILE does not cont
 key: move the key file to the other node, then import FILE there. Only an active identity is
 exported, because the records of any other may be incomplete.`).withDatabase()
 	n := newNodeClient(e, f.set, f.dir)
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		if err := f.parse(args, 2, 2); err != nil {
-			return exitError, err
-		}
+	return f.withArgs(2, 2, func(ctx context.Context, args []string) error {
 		name, file := args[0], args[1]
 		if err := isNew(file); err != nil { // before the identity is retired
-			return exitError, err
+			return err
 		}
 		raw, err := f.export(ctx, n, name)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		if err := atomicfile.Create(file, raw, 0o600); err != nil {
-			return exitError, fmt.Errorf("%s is retired, but writing its records failed: %w; repeat the command",
+			return fmt.Errorf("%s is retired, but writing its records failed: %w; repeat the command",
 				name, err)
 		}
 		fmt.Fprintf(e.stdout, "%s is retired; move its key file and its records in %s to the other node\n", name, file)
-		return exitOK, nil
+		return nil
 	})
 }
 
@@ -141,32 +138,29 @@ func identityImport(e *env) *cobra.Command {
 	f.set.StringVar((*string)(&u.secret), "key-transfer-secret-file", "",
 		"`file` of that setting, if the running node has it")
 	m := newMoveFlags(f)
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		if err := f.parse(args, 1, -1); err != nil {
-			return exitError, err
-		}
+	return f.withArgs(1, many, func(ctx context.Context, args []string) error {
 		st, err := os.Stat(f.rest[0])
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		if st.IsDir() || len(f.rest) > 1 {
 			return m.run(ctx, e)
 		}
 		if name := m.directoryFlag(); name != "" {
-			return exitError, usagef("--%s is for the data directory of a go-spacemesh node, but %s is a file",
+			return usagef("--%s is for the data directory of a go-spacemesh node, but %s is a file",
 				name, f.rest[0])
 		}
 		raw, err := readDocument(f.rest[0])
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		switch packed, err := importer.Unpack(raw); {
 		case errors.Is(err, importer.ErrNoManifest):
-			return exitOK, m.importExported(ctx, e, raw)
+			return m.importExported(ctx, e, raw)
 		case err != nil:
-			return exitError, fmt.Errorf("%s: %w", f.rest[0], err)
+			return fmt.Errorf("%s: %w", f.rest[0], err)
 		default:
-			return exitOK, u.run(ctx, packed, *m.yes)
+			return u.run(ctx, packed, *m.yes)
 		}
 	})
 }
@@ -185,11 +179,13 @@ func (m *moveFlags) importExported(ctx context.Context, e *env, raw []byte) erro
 	if err != nil {
 		return err
 	}
+	description := fmt.Sprintf("Import the records of %.200q", m.rest[0])
 	doc, err := records.Parse(raw, &params)
 	if err != nil {
+		// The refusal belongs in the audit, but is also the result if the database cannot be opened.
+		_ = m.changeStopped(ctx, description, func(*store.DB) error { return err })
 		return err
 	}
-	description := fmt.Sprintf("Import the records of %.200q", m.rest[0])
 	return m.importStopped(ctx, e, params, description, []*records.Document{doc}, nil, func([]wire.NodeID) error {
 		fmt.Fprintf(e.stdout, "imported the records of %s; %s\n", doc.Identity, listensFirst)
 		return nil

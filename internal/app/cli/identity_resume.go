@@ -31,13 +31,11 @@ It also brings back a retired identity whose last node is lost with its records.
 The identity first listens for two layers, and halts again at a sign of another node. It signs
 for no earlier layer. See docs/concepts/signing.md.`).withDatabase()
 	yes, all := f.yesFlag(), f.set.Bool("all", false, "resume all identities that are halted")
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		names := 1 - bit(*all)
-		err := f.parse(args, names, names)
-		if err == nil {
-			err = f.resume(ctx, e, args, *yes)
+	return f.withArgs(0, 1, func(ctx context.Context, args []string) error {
+		if *all == (len(args) > 0) {
+			return usagef("expected either a name or --all")
 		}
-		return exitOK, err
+		return f.resume(ctx, e, args, *yes)
 	})
 }
 

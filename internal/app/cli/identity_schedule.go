@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -28,36 +27,23 @@ earlier phase does, the command asks before it changes anything.`,
 	c.Flags().BoolVar(&n.asJSON, "json", false, "print the reply as JSON")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
 	yes := c.Flags().Bool("yes", false, "accept the loss of an epoch without a question")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if len(args) < 2 || slices.Contains(args, "") {
-			return exitError, usagef("expected a schedule and at least one identity")
-		}
+	return withArgs(c, 2, many, func(ctx context.Context, args []string) error {
 		r := &pb.SetScheduleRequest{Identities: args[1:], DryRun: true}
 		if args[0] != schedule.Unset {
 			r.Schedule = args[0]
 		}
-		reply, err := setSchedule(ctx, n, r)
+		reply, err := act(ctx, n, pb.ActionServiceClient.SetSchedule, r)
 		if err == nil && !*dryRun {
 			if r.AcceptLostEpoch, err = confirmCost(e, *yes, reply); err == nil {
 				r.DryRun = false
-				reply, err = setSchedule(ctx, n, r)
+				reply, err = act(ctx, n, pb.ActionServiceClient.SetSchedule, r)
 			}
 		}
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		return n.print(reply, func(w io.Writer) { showScheduleChanges(w, reply) })
 	})
-}
-
-func setSchedule(
-	ctx context.Context, n *nodeClient, r *pb.SetScheduleRequest,
-) (reply *pb.SetScheduleResponse, err error) {
-	err = n.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
-		reply, err = pb.NewActionServiceClient(conn).SetSchedule(ctx, r)
-		return err
-	})
-	return reply, err
 }
 
 // confirmCost asks if a dry run has found changes that are not free, and reports whether it has.

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -55,6 +56,8 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	require.Contains(t, command(exitError, "identity", "import", file), "cancels the identities for ever")
 	require.Contains(t, command(exitOK, "identity", "import", file, "--yes"), "imported the records")
 	require.Contains(t, command(exitError, "identity", "export", "new", file+"2"), "it is listening")
+	require.NoError(t, os.WriteFile(file+"4", []byte(`{"version":7}`), 0o600))
+	require.Contains(t, command(exitError, "identity", "import", file+"4", "--yes"), "version 7")
 
 	stop = standalone()
 	flags := &identityFlags{dir: &dir, config: new(string)}
@@ -69,6 +72,7 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	require.Regexp(t, `socket\) +Retire and export new.key \S+ +done`, audit)
 	require.Regexp(t, `socket\) +Import the key of old-\w{10}.key .* +done`, audit)
 	require.Regexp(t, `node stopped\) +Import the records of \S+ +done`, audit)
+	require.Regexp(t, `node stopped\) +Import the records of \S+ .*version 7`, audit)
 }
 
 func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {

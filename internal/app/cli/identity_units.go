@@ -4,13 +4,11 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
-	"google.golang.org/grpc"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
@@ -30,28 +28,21 @@ Fewer units than the disk has labels for delete those, also during a growth. The
 	c.Flags().BoolVar(&n.asJSON, "json", false, "print the reply as JSON")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
 	yes := c.Flags().Bool("yes", false, "delete labels without a question")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if len(args) < 2 || slices.Contains(args, "") {
-			return exitError, usagef("expected a number of units and at least one identity")
-		}
+	return withArgs(c, 2, many, func(ctx context.Context, args []string) error {
 		units, err := strconv.ParseUint(args[0], 10, 32)
 		if err != nil {
-			return exitError, usagef("units %q, expected a number", args[0])
+			return usagef("units %q, expected a number", args[0])
 		}
-		var reply *pb.SetUnitsResponse
 		r := &pb.SetUnitsRequest{Identities: args[1:], Units: uint32(units), DryRun: true}
-		set := func(ctx context.Context, conn *grpc.ClientConn) (err error) {
-			reply, err = pb.NewActionServiceClient(conn).SetUnits(ctx, r)
-			return err
-		}
-		if err = n.call(ctx, set); err == nil && !*dryRun {
+		reply, err := act(ctx, n, pb.ActionServiceClient.SetUnits, r)
+		if err == nil && !*dryRun {
 			if r.Deletable, err = confirmShrink(e, *yes, reply.Changes); err == nil {
 				r.DryRun, r.Shrink = false, r.Deletable > 0
-				err = n.call(ctx, set)
+				reply, err = act(ctx, n, pb.ActionServiceClient.SetUnits, r)
 			}
 		}
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		return n.print(reply, func(w io.Writer) {
 			for _, c := range reply.Changes {

@@ -87,7 +87,7 @@ func (u *unpacker) prepare(ctx context.Context, all []importer.Packed) (arrivals
 			Id: id, Name: cmp.Or(there.GetName(), p.Name+".key"),
 			Units: p.Units, Coinbase: p.Coinbase, Schedule: p.Schedule,
 		}}
-		reply, err := u.send(ctx, a.request)
+		reply, err := act(ctx, u.nodeClient, pb.ActionServiceClient.ImportKey, a.request)
 		switch {
 		case err != nil && there.GetSigning().GetReason() != signing.Malicious.String():
 			return nil, fmt.Errorf("nothing was imported; identity %s: %w", p.Name, err)
@@ -117,14 +117,6 @@ func (u *unpacker) transfer(ctx context.Context, a *arrival) error {
 		return err
 	}
 	a.request.Transfer = &pb.KeyTransfer{Ticket: a.ticket, SealedKey: sealed, Records: a.Records}
-	_, err = u.send(ctx, a.request)
+	_, err = act(ctx, u.nodeClient, pb.ActionServiceClient.ImportKey, a.request)
 	return err
-}
-
-func (u *unpacker) send(ctx context.Context, r *pb.ImportKeyRequest) (reply *pb.ImportKeyResponse, err error) {
-	err = u.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
-		reply, err = pb.NewActionServiceClient(conn).ImportKey(ctx, r)
-		return err
-	})
-	return reply, err
 }

@@ -24,14 +24,11 @@ func k2powCommand(e *env) *cobra.Command {
 	cores := c.Flags().Uint8("cores", 0, "`number` of cores to use; 0 is all")
 	mode := c.Flags().String("randomx-mode", "fast", "`mode`: light needs 256 MiB, fast 2080 MiB")
 	large := c.Flags().Bool("randomx-large-pages", false, "use large pages if the system has some")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(ctx context.Context) error {
 		modes := map[string]randomx.Mode{"fast": randomx.Fast, "light": randomx.Light}
 		selected, ok := modes[*mode]
 		if !ok {
-			return exitError, usagef("--randomx-mode: %q, expected light or fast", *mode)
+			return usagef("--randomx-mode: %q, expected light or fast", *mode)
 		}
 		threads := int(*cores)
 		if threads == 0 {
@@ -39,7 +36,7 @@ func k2powCommand(e *env) *cobra.Command {
 		}
 		l, err := new(net.ListenConfig).Listen(ctx, "tcp", *address)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		solver := randomx.NewLazy(randomx.Config{
 			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads,
@@ -47,6 +44,6 @@ func k2powCommand(e *env) *cobra.Command {
 		}, 0)
 		defer solver.Close()
 		fmt.Fprintf(e.stdout, "proofs of work on http://%s\n", l.Addr())
-		return exitOK, powserver.Serve(ctx, l, solver)
+		return powserver.Serve(ctx, l, solver)
 	})
 }

@@ -40,8 +40,9 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 		{"api.grpc-private-listener", cfg.API.PrivateListener},
 		{"api.grpc-tls-listener", cfg.API.TLSListener},
 		{"api.grpc-json-listener", cfg.API.JSONListener},
-		{"smeshery.poet-listener", cfg.Smeshery.PoetListener},
-		{"smeshery.poet-rpc-listener", cfg.Smeshery.PoetRPCListener},
+		{"smeshery.poet-listener", cfg.Smeshery.PoET.Listen},
+		{"smeshery.poet-rpc-listener", cfg.Smeshery.PoET.ListenRPC},
+		{"smeshery.poet-config-listener", cfg.Smeshery.PoET.ListenConfig},
 		{"smeshery.bootstrap-listener", cfg.Smeshery.BootstrapListener},
 		{"smeshery.metrics-listener", cfg.Smeshery.MetricsListener},
 	}
@@ -74,11 +75,11 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 }
 
 // startFailed returns the result of a command whose node did not start. A stop during the start is no failure.
-func startFailed(ctx context.Context, err error) (int, error) {
+func startFailed(ctx context.Context, err error) error {
 	if ctx.Err() != nil && errors.Is(err, context.Cause(ctx)) {
-		return exitOK, nil
+		return nil
 	}
-	return exitError, err
+	return err
 }
 
 // runNode runs show until it returns, the node fails or ctx ends, then stops the node.

@@ -35,41 +35,38 @@ func migrateCommand(e *env) *cobra.Command {
 	passfile := fs.String("passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
 	file := fs.String("config", "", "configuration `FILE` of the node, for its checkpoint")
 	upgrade := fs.Bool("upgrade-postgres", false, "convert the Postgres of --data-dir to a newer major version")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(ctx context.Context) error {
 		if *database == "" && *dir == "" {
-			return exitError, usagef("--database is missing, or --data-dir for a private Postgres")
+			return usagef("--database is missing, or --data-dir for a private Postgres")
 		}
 		if *upgrade {
 			if err := upgradePostgres(ctx, e, *database, *dir); err != nil {
-				return exitError, err
+				return err
 			}
 		}
 		url, stop, err := reachDatabase(ctx, *database, *dir)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		defer stop()
 		if err := store.Migrate(ctx, url, node.Schemas()...); err != nil {
-			return exitError, err
+			return err
 		}
 		for _, s := range node.Schemas() {
 			fmt.Fprintf(e.stdout, "schema %s is up to date\n", s.Name)
 		}
 		// It comes before the passwords, so that the services of a new node cannot log in earlier.
 		if err := restoreCheckpoint(ctx, e, *file, url); err != nil {
-			return exitError, err
+			return err
 		}
 		if *passfile == "" {
-			return exitOK, nil
+			return nil
 		}
 		if err := store.SetPasswords(ctx, url, *passfile, node.Schemas()...); err != nil {
-			return exitError, err
+			return err
 		}
 		fmt.Fprintf(e.stdout, "services log in with the passwords in %s\n", *passfile)
-		return exitOK, nil
+		return nil
 	})
 }
 

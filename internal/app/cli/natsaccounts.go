@@ -17,22 +17,19 @@ func natsAccountsCommand(e *env) *cobra.Command {
 			"their keys with --nats-credentials DIR; each needs only its own file. Print the block\n" +
 			"again after an upgrade: a release may use more subjects.",
 	}
-	return e.withRun(c, func(_ context.Context, args []string) (int, error) {
-		if len(args) != 1 {
-			return exitError, usagef("missing argument: the directory for the keys")
-		}
+	return withArgs(c, 1, 1, func(_ context.Context, args []string) error {
 		keys, err := bus.ReadKeys(args[0])
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		if err := keys.Write(args[0]); err != nil {
-			return exitError, err
+			return err
 		}
 		block, err := keys.Authorization()
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		fmt.Fprint(e.stdout, block)
-		return exitOK, nil
+		return nil
 	})
 }

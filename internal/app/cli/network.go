@@ -34,15 +34,12 @@ func networkCommand(e *env) *cobra.Command {
 		Long: networkCreateText, DisableFlagsInUseLine: true,
 	}
 	f := newLaunchFlags(c)
-	e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	withRun(c, func(ctx context.Context) error {
 		var ask *interview
 		if !f.yes && e.terminal && term.IsTerminal(int(os.Stdin.Fd())) {
 			ask = newInterview(os.Stdin, e.stderr, f)
 		}
-		return exitOK, createNetwork(ctx, e, f, ask)
+		return createNetwork(ctx, e, f, ask)
 	})
 	return e.parent("network", "launch a network, or restart one that has stopped", "", c)
 }

@@ -98,14 +98,10 @@ func nodeCallOr[T proto.Message](
 	c := &cobra.Command{Use: use, Short: summary}
 	n := newNodeClient(e, c.Flags(), dataDirFlag(c.Flags()))
 	c.Flags().BoolVar(&n.asJSON, "json", false, "print the reply as JSON")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		all := make([]string, strings.Count(use, " "))
-		if copy(all, args) < len(args) || len(args) < len(all)-strings.Count(use, "[") {
-			return exitError, usagef("%d arguments, expected %s", len(args), use)
-		}
-		if slices.Contains(args, "") { // an unset variable must not select the whole node
-			return exitError, usagef("an argument is empty, expected %s", use)
-		}
+	most := strings.Count(use, " ")
+	return withArgs(c, most-strings.Count(use, "["), most, func(ctx context.Context, args []string) error {
+		all := make([]string, most)
+		copy(all, args)
 		var reply T
 		err := n.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
 			reply, err = call(ctx, conn, all)
@@ -113,9 +109,9 @@ func nodeCallOr[T proto.Message](
 		})
 		switch {
 		case errors.Is(err, errNoNode) && stopped != nil:
-			return exitOK, stopped(n, all)
+			return stopped(n, all)
 		case err != nil:
-			return exitError, err
+			return err
 		}
 		return n.print(reply, func(w io.Writer) { show(w, reply) })
 	})
@@ -170,18 +166,17 @@ func (n *nodeClient) dialSocket(ctx context.Context) (context.Context, *grpc.Cli
 	return ctx, conn, err
 }
 
-func (n *nodeClient) print(reply proto.Message, show func(io.Writer)) (code int, err error) {
-	if s, ok := reply.(*pb.Status); ok && len(s.Problems) > 0 {
-		code = exitDifferent
-	}
+func (n *nodeClient) print(reply proto.Message, show func(io.Writer)) error {
+	s, _ := reply.(*pb.Status)
+	well := len(s.GetProblems()) == 0
 	if n.asJSON {
-		_, err = fmt.Fprintln(n.stdout,
+		_, err := fmt.Fprintln(n.stdout,
 			protojson.MarshalOptions{Multiline: true, EmitDefaultValues: true}.Format(reply))
-		return code, err
+		return verdict(well, err)
 	}
 	table := tabwriter.NewWriter(n.stdout, 0, 0, 2, ' ', 0)
 	show(table)
-	return code, table.Flush()
+	return verdict(well, table.Flush())
 }
 
 // dial connects to --api. It returns a context with the token if there is one.

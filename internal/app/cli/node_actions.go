@@ -58,3 +58,15 @@ func nodeActions(e *env) []*cobra.Command {
 		nodeDrain(e),
 	}
 }
+
+// act calls a method of the node's ActionService.
+func act[Request, Reply any](
+	ctx context.Context, n *nodeClient,
+	method func(pb.ActionServiceClient, context.Context, Request, ...grpc.CallOption) (Reply, error), r Request,
+) (reply Reply, err error) {
+	err = n.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
+		reply, err = method(pb.NewActionServiceClient(conn), ctx, r)
+		return err
+	})
+	return reply, err
+}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
-	"google.golang.org/grpc"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
@@ -27,25 +26,17 @@ data is verified. Nothing is deleted there.`,
 	c.Flags().BoolVar(&r.Cancel, "cancel", false, "end the drain, and use the disk again")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the drain would do")
 	yes := c.Flags().Bool("yes", false, "initialize data again without a question")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if len(args) != 1 || args[0] == "" {
-			return exitError, usagef("expected one disk")
-		}
-		var reply *pb.DrainDiskResponse
+	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		r.Disk = args[0]
-		drain := func(ctx context.Context, conn *grpc.ClientConn) (err error) {
-			reply, err = pb.NewActionServiceClient(conn).DrainDisk(ctx, r)
-			return err
-		}
-		err := n.call(ctx, drain)
+		reply, err := act(ctx, n, pb.ActionServiceClient.DrainDisk, r)
 		if err == nil && !*dryRun {
 			if err = confirm(e, *yes || reply.Initialized == 0, drainForecast(reply)); err == nil {
 				r.DryRun = false
-				err = n.call(ctx, drain)
+				reply, err = act(ctx, n, pb.ActionServiceClient.DrainDisk, r)
 			}
 		}
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		return n.print(reply, func(w io.Writer) {
 			if !r.Cancel {

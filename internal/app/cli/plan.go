@@ -117,19 +117,15 @@ func planCommand(e *env) *cobra.Command {
 	f := newPlanFlags(c.Flags())
 	completePresets(c)
 	asJSON := c.Flags().Bool("json", false, "print JSON")
-	return e.withRun(c, func(_ context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(context.Context) error {
 		report, err := f.plan(c.Flags())
 		if err != nil {
-			return exitError, errUsage{err}
+			return errUsage{err}
 		}
-		code := [...]int{exitDifferent, exitOK}[bit(report.Fits)]
 		if *asJSON {
-			return code, printJSON(e, report)
+			return verdict(report.Fits, printJSON(e, report))
 		}
-		return code, report.print(e.stdout)
+		return verdict(report.Fits, report.print(e.stdout))
 	})
 }
 

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -68,11 +70,19 @@ func newPostFlags(use, summary, text string) *postFlags {
 	}
 }
 
+// withParams is withRun for a command that needs the result of parse.
+func (f *postFlags) withParams(run func(context.Context, post.Params) error) *cobra.Command {
+	return withRun(f.command, func(ctx context.Context) error {
+		params, err := f.parse()
+		if err != nil {
+			return err
+		}
+		return run(ctx, params)
+	})
+}
+
 // parse returns the network's parameters, with those that flags override.
-func (f *postFlags) parse(args []string) (post.Params, error) {
-	if err := noArguments(args); err != nil {
-		return post.Params{}, err
-	}
+func (f *postFlags) parse() (post.Params, error) {
 	if *f.dir == "" {
 		return post.Params{}, usagef("--dir is missing")
 	}
@@ -83,11 +93,7 @@ func (f *postFlags) parse(args []string) (post.Params, error) {
 	if err != nil {
 		return post.Params{}, errUsage{err}
 	}
-	p := post.Params{
-		MinNumUnits: n.Post.MinNumUnits, MaxNumUnits: n.Post.MaxNumUnits, LabelsPerUnit: n.Post.LabelsPerUnit,
-		K1: n.Post.K1, K2: n.Post.K2, K3: n.Post.K3, PowDifficulty: n.Post.PowDifficulty,
-		Scrypt: post.Scrypt{N: uint64(n.Post.ScryptN), R: 1, P: 1},
-	}
+	p := atx.PostParams(&n)
 	if *f.labelsPerUnit > 0 {
 		p.LabelsPerUnit = *f.labelsPerUnit
 	}

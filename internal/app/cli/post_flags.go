@@ -28,26 +28,26 @@ The network:
 func postServiceFlags(e *env) *cobra.Command {
 	help := func() string { return postFlagsText }
 	return e.configured("flags", "print the flags that post-services need for a network", help, config.Input{},
-		func(_ context.Context, cfg *config.Config) (int, error) { return printPostFlags(e, cfg) })
+		func(_ context.Context, cfg *config.Config) error { return printPostFlags(e, cfg) })
 }
 
-func printPostFlags(e *env, cfg *config.Config) (int, error) {
+func printPostFlags(e *env, cfg *config.Config) error {
 	if cfg.IsSet("main.data-folder") {
 		var err error
 		if cfg, err = datadir.Resume(cfg, time.Now()); errors.Is(err, fs.ErrNotExist) {
 			err = fmt.Errorf("%w; use the node's configuration, with --config instead", err)
 		}
 		if err != nil {
-			return exitError, err
+			return err
 		}
 	}
 	n, err := cfg.Params()
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	p := &n.Post
 	fmt.Fprintf(e.stdout, "--min-num-units %d --max-num-units %d --k1 %d --k2 %d --pow-difficulty %x -n %d -r 1 -p 1",
 		p.MinNumUnits, p.MaxNumUnits, p.K1, p.K2, p.PowDifficulty, p.ScryptN)
 	fmt.Fprintf(e.stdout, " --randomx-mode %s\n", cfg.Smeshing.ProvingOpts.RandomXMode)
-	return exitOK, nil
+	return nil
 }

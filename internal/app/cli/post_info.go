@@ -33,19 +33,12 @@ func postInfo(e *env) *cobra.Command {
 		"Describes the PoST data in a directory, and verifies its VRF nonce. The exit code is 1 if it is incomplete\n"+
 			"or the nonce is wrong.")
 	f.jsonFlag()
-	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
-		params, err := f.parse(args)
-		if err != nil {
-			return exitError, err
-		}
+	return f.withParams(func(_ context.Context, params post.Params) error {
 		info, err := f.printInfo(e, &params)
 		if err != nil {
-			return exitError, err
+			return err
 		}
-		if !info.Complete {
-			return exitDifferent, nil
-		}
-		return exitOK, nil
+		return verdict(info.Complete, nil)
 	})
 }
 

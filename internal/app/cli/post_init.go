@@ -5,11 +5,8 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -41,7 +38,7 @@ func postInit(e *env) *cobra.Command {
 			"--num-units restore it, after they were verified against the labels.\n\n"+
 			"It also accepts the flags of smeshery postcli.")
 	p := newPostcliFlags(f, true)
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) { return p.run(ctx, e, args) })
+	return withRun(f.command, func(ctx context.Context) error { return p.run(ctx, e) })
 }
 
 func newInitFlags(use, summary, text string) *initFlags {
@@ -78,17 +75,16 @@ func (f *initFlags) initialize(ctx context.Context, e *env, params post.Params) 
 	if err := f.prepare(ctx, e, opts); err != nil {
 		return err
 	}
-	var first uint64
-	bar := newBar(e, "labels on "+where, 0)
-	bar.itemSize, opts.Progress = post.LabelSize, func(position uint64) { bar.to(position - first) }
+	var first, end uint64
+	bar := newBar(e)
+	opts.Progress = func(at uint64) { bar.show("labels on "+where, int64(at-first), int64(end-first), post.LabelSize) }
 	session, err := postdata.Open(*opts)
 	if err != nil {
 		return err
 	}
-	first, end := session.Span()
-	bar.total = end - first
+	first, end = session.Span()
 	err = session.Run(ctx)
-	bar.done()
+	bar.close()
 	if err == nil {
 		err = postdata.CheckNonce(new(session.Metadata()), params.Scrypt)
 	}
@@ -271,65 +267,4 @@ func (f *initFlags) commitmentATX(meta *post.Metadata) (id wire.ATXID, err error
 		err = fmt.Errorf("the data is bound to ATX %s, not to %x", meta.CommitmentATX, set)
 	}
 	return set, err
-}
-
-// bar shows progress: a line that is updated on a terminal, a line every 10 seconds
-// elsewhere.
-type bar struct {
-	mu           sync.Mutex
-	out          io.Writer
-	live         bool
-	what         string
-	itemSize     float64 // in bytes; 0 if what is counted is no data
-	total, from  uint64
-	at           uint64
-	began, shown time.Time
-}
-
-func newBar(e *env, what string, total uint64) *bar {
-	return &bar{out: e.stderr, live: e.terminal, what: what, total: total, began: time.Now(), shown: time.Now()}
-}
-
-func (b *bar) to(at uint64) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.at == 0 {
-		b.from = at
-	}
-	b.at = at
-	every := 10 * time.Second
-	if b.live {
-		every = liveEvery
-	}
-	if time.Since(b.shown) >= every {
-		b.shown = time.Now()
-		b.show()
-	}
-}
-
-// show writes the line. The caller must hold the lock.
-func (b *bar) show() {
-	speed := float64(b.at-min(b.from, b.at)) / time.Since(b.began).Seconds()
-	line := fmt.Sprintf("%5.1f %% of %d %s, %.0f/s", 100*float64(b.at)/float64(max(b.total, 1)), b.total, b.what, speed)
-	if b.itemSize > 0 {
-		line += fmt.Sprintf(", %.2f MiB/s", speed*b.itemSize/(1<<20))
-	}
-	if speed > 0 && b.at < b.total {
-		line += fmt.Sprintf(", %s left",
-			time.Duration(float64(b.total-b.at)/speed*float64(time.Second)).Round(time.Second))
-	}
-	if b.live {
-		fmt.Fprintf(b.out, "\r\x1b[K%s", line)
-		return
-	}
-	fmt.Fprintln(b.out, line)
-}
-
-func (b *bar) done() {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.live && b.at > 0 {
-		b.show()
-		fmt.Fprintln(b.out)
-	}
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -16,17 +15,14 @@ func postMerge(e *env) *cobra.Command {
 			"machines made with post init --from-file and --to-file. Run it again after an interruption.")
 	percent := f.set.Float64("percent", 0.2, "`percentage` of the labels of each file to check")
 	f.jsonFlag()
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		params, err := f.parse(nil)
+	return withArgs(f.command, 1, many, func(ctx context.Context, args []string) error {
+		params, err := f.parse()
 		if err != nil {
-			return exitError, err
-		}
-		if len(args) == 0 {
-			return exitError, usagef("a directory to copy from is missing")
+			return err
 		}
 		for _, dir := range append([]string{*f.dir}, args...) {
 			if err := checkCost(dir, &params); err != nil {
-				return exitError, err
+				return err
 			}
 		}
 		for _, from := range args {
@@ -34,15 +30,12 @@ func postMerge(e *env) *cobra.Command {
 				Scrypt: params.Scrypt, Percent: *percent, Last: true,
 			})
 			fmt.Fprintf(f.messages(e), "%s: %d files\n", from, added)
-			if errors.Is(err, postdata.ErrCanceled) {
-				return exitInterrupted, err
-			}
 			if err != nil {
-				return exitError, err
+				return err
 			}
 		}
 		if _, err = f.printInfo(e, &params); err != nil {
-			return exitError, err
+			return err
 		}
 		return f.checkSurplus()
 	})

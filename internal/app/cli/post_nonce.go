@@ -19,25 +19,21 @@ func postNonce(e *env) *cobra.Command {
 		"Reads all labels to find the VRF nonce, and writes it to the metadata. It replaces a wrong one.\n"+
 			"A search in only some of the files keeps a valid one.")
 	part := newFileFlags(f.set, "read")
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		params, err := f.parse(args)
-		if err != nil {
-			return exitError, err
-		}
+	return f.withParams(func(ctx context.Context, params post.Params) error {
 		files, err := part.bounds()
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		m, err := f.findNonce(ctx, &params, files)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		if m.Nonce == nil {
 			fmt.Fprintln(e.stdout, "none of these labels is a nonce; post init searches beyond the data")
-			return exitDifferent, nil
+			return exitCode(exitDifferent)
 		}
 		fmt.Fprintf(e.stdout, "nonce %d\n", *m.Nonce)
-		return exitOK, nil
+		return nil
 	})
 }
 

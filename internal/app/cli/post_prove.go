@@ -43,26 +43,22 @@ func postProve(e *env) *cobra.Command {
 	f.command.MarkFlagsMutuallyExclusive("threads", "pinned-cores")
 	mode := f.set.String("randomx", "auto", "`mode`: light needs 256 MiB, fast 2080 MiB")
 	remote := f.set.String("k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery k2pow")
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		params, err := f.parse(args)
-		if err != nil {
-			return exitError, err
-		}
+	return f.withParams(func(ctx context.Context, params post.Params) (err error) {
 		var challenge wire.Hash32
 		if *text != "" {
 			if challenge, err = id32("challenge", *text); err != nil {
-				return exitError, err
+				return err
 			}
 		}
 		meta, err := postdata.LoadMetadata(postdata.At(*f.dir))
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		params.LabelsPerUnit = meta.LabelsPerUnit
 		cfg.Params = params
 		pow, err := openPow(e, *mode, &cfg)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		defer pow.Close()
 		defer node.PauseBySignals(cfg.Scheduler, telemetry.NewLogger(e.stderr, telemetry.DefaultLogConfig()))()
@@ -73,50 +69,39 @@ func postProve(e *env) *cobra.Command {
 			}
 		}
 		if err := e.remotePow(&cfg, *remote, powserver.Parallelism, time.Second); err != nil {
-			return exitError, err
+			return err
 		}
-		bar := &provingBar{bar: newBar(e, "", 0), size: labels * post.LabelSize}
-		cfg.Nonces, cfg.Progress = uint32(*nonces), bar.progress
+		bar := newBar(e)
+		cfg.Nonces = uint32(*nonces)
+		cfg.Progress = func(p postdata.Pass, _ uint64) { bar.showPass(p, labels*post.LabelSize) }
 		proof, _, err := postdata.Prove(ctx, postdata.At(*f.dir), challenge, cfg)
-		bar.done()
+		bar.close()
 		switch {
 		case errors.Is(err, postdata.ErrCanceled):
-			return exitInterrupted, fmt.Errorf("%w; the same command resumes the work", err)
+			return fmt.Errorf("%w; the same command resumes the work", err)
 		case errors.Is(err, postdata.ErrInvalidProof):
-			return exitDifferent, err
+			fmt.Fprintf(e.stderr, "%s: %v\n", f.command.CommandPath(), err)
+			return exitCode(exitDifferent)
 		case err != nil:
-			return exitError, err
-		case bar.what == "":
+			return err
+		case bar.step == "":
 			fmt.Fprintln(e.stderr, "this proof was saved by an earlier run; to read the data, use another --challenge")
 		}
 		out := proofFile{*proof, post.Statement{
 			NodeID: meta.NodeID, CommitmentATX: meta.CommitmentATX, Challenge: challenge, NumUnits: meta.NumUnits,
 		}}
-		raw, err := json.Marshal(out)
-		if err != nil {
-			return exitError, err
-		}
-		fmt.Fprintf(e.stdout, "%s\n", raw)
-		return exitOK, nil
+		return json.NewEncoder(e.stdout).Encode(out)
 	})
 }
 
-// provingBar shows, for each pass, first the proofs of work and then the data.
-type provingBar struct {
-	*bar
-	size uint64 // of the data in bytes
-}
-
-func (b *provingBar) progress(p postdata.Pass, _ uint64) {
-	what, total, at, itemSize := "bytes", b.size, p.Scanned, 1.0
-	if groups := uint64(p.End-p.Start) / post.NoncesPerGroup; uint64(p.Solved) < groups {
-		what, total, at, itemSize = "proofs of work", groups, uint64(p.Solved), 0
+// showPass shows first the proofs of work of a pass, and then its way through size bytes.
+func (b *bar) showPass(p postdata.Pass, size uint64) {
+	nonces := fmt.Sprintf(" for nonces %d to %d", p.Start, p.End-1)
+	if groups := int64(p.End-p.Start) / post.NoncesPerGroup; int64(p.Solved) < groups {
+		b.show("proofs of work"+nonces, int64(p.Solved), groups, 0)
+	} else {
+		b.show("reading"+nonces, int64(p.Scanned), int64(size), 1)
 	}
-	if what += fmt.Sprintf(" for nonces %d to %d", p.Start, p.End-1); what != b.what {
-		b.done()
-		b.what, b.total, b.at, b.from, b.began, b.itemSize = what, total, 0, 0, time.Now(), itemSize
-	}
-	b.to(at)
 }
 
 func verifyPost(f *proofFile, params post.Params, pow post.PowHasher) error {
@@ -138,33 +123,31 @@ func postVerify(e *env) *cobra.Command {
 	part := newFileFlags(f.set, "check")
 	f.jsonFlag()
 	// Proofs are verified without --dir, too.
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
+	return withRun(f.command, func(ctx context.Context) error {
 		if !(*percent > 0 && *percent <= 100) {
-			return exitError, usagef("--percent: %g, expected more than 0 and at most 100", *percent)
+			return usagef("--percent: %g, expected more than 0 and at most 100", *percent)
 		}
-		if params, err := f.parse(args); err == nil || *path == "" {
-			if err != nil {
-				return exitError, err
-			}
-			return verifyData(ctx, e, f, params, part, *percent, *path)
+		onlyProof := *f.dir == "" && *path != ""
+		if onlyProof {
+			*f.dir = "."
 		}
-		if err := f.set.Set("dir", "."); err != nil {
-			return exitError, err
+		params, err := f.parse()
+		switch {
+		case err != nil:
+			return err
+		case onlyProof:
+			return verifyProof(e, f, *path, params, nil)
 		}
-		params, err := f.parse(args)
-		if err != nil {
-			return exitError, err
-		}
-		return verifyProof(e, f, *path, params, nil)
+		return verifyData(ctx, e, f, params, part, *percent, *path)
 	})
 }
 
 func verifyData(
 	ctx context.Context, e *env, f *postFlags, params post.Params, part fileFlags, percent float64, path string,
-) (int, error) {
+) error {
 	meta, err := postdata.LoadMetadata(postdata.At(*f.dir))
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	if path != "" {
 		params.LabelsPerUnit = meta.LabelsPerUnit
@@ -172,14 +155,14 @@ func verifyData(
 	}
 	key, ok, err := f.key()
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	if ok && key != meta.NodeID {
 		return f.verified(e, fmt.Errorf("%s is the key of %s, but the data belongs to %s",
 			postKeyFile, key, meta.NodeID), "")
 	}
 	if err := checkCost(*f.dir, &params); err != nil {
-		return exitError, err
+		return err
 	}
 	err = checkFiles(ctx, postdata.At(*f.dir), meta, part, postdata.CheckConfig{
 		Scrypt: params.Scrypt, Percent: percent, Last: true, Threads: postThreads(),
@@ -188,7 +171,7 @@ func verifyData(
 		return f.verified(e, altered, "")
 	}
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	if !part.all() {
 		return f.verified(e, nil, fmt.Sprintf("valid: checked %g %% of the labels of the selected files", percent))
@@ -227,14 +210,14 @@ func checkFiles(
 }
 
 // verifyProof verifies a proof, and that it is of some data unless that is nil.
-func verifyProof(e *env, f *postFlags, path string, params post.Params, data *post.Metadata) (int, error) {
+func verifyProof(e *env, f *postFlags, path string, params post.Params, data *post.Metadata) error {
 	raw, err := readAll(path)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	var in proofFile
 	if err := json.Unmarshal(raw, &in); err != nil {
-		return exitError, fmt.Errorf("proof: %w", err)
+		return fmt.Errorf("proof: %w", err)
 	}
 	if data != nil && data.NodeID != in.Metadata.NodeID {
 		return f.verified(e, fmt.Errorf("the proof is of %s, but the data belongs to %s",
@@ -242,30 +225,30 @@ func verifyProof(e *env, f *postFlags, path string, params post.Params, data *po
 	}
 	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey)})
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	defer pow.Close()
 	err = verifyPost(&in, params, pow)
 	if err != nil && post.RuleOf(err) == "" {
-		return exitError, err
+		return err
 	}
 	return f.verified(e, err, "valid")
 }
 
 // verified prints the result of post verify: what is invalid, or else a text.
-func (f *postFlags) verified(e *env, invalid error, text string) (int, error) {
-	code, result := exitOK, map[string]any{"valid": invalid == nil}
+func (f *postFlags) verified(e *env, invalid error, text string) error {
+	result := map[string]any{"valid": invalid == nil}
 	if invalid != nil {
-		code, text, result["reason"] = exitDifferent, "invalid: "+invalid.Error(), invalid.Error()
+		text, result["reason"] = "invalid: "+invalid.Error(), invalid.Error()
 	}
 	if altered, ok := errors.AsType[*postdata.AlteredError](invalid); ok {
 		result["file"], result["offset"] = altered.File, altered.Offset
 	}
 	if f.json {
-		return code, printJSON(e, result)
+		return verdict(invalid == nil, printJSON(e, result))
 	}
 	fmt.Fprintln(e.stdout, text)
-	return code, nil
+	return verdict(invalid == nil, nil)
 }
 
 // readAll reads at most 1 MiB of a file, or of standard input.

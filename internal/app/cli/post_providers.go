@@ -67,13 +67,10 @@ func postProviders(e *env) *cobra.Command {
 			"platforms and devices out.",
 	}
 	asJSON := c.Flags().Bool("json", false, "print JSON")
-	return e.withRun(c, func(_ context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(context.Context) error {
 		all, missing := provider.List()
 		if *asJSON {
-			return exitOK, printJSON(e, all)
+			return printJSON(e, all)
 		}
 		w := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(w, "id\tname\tcompute units\tmemory\tlargest allocation")
@@ -82,12 +79,12 @@ func postProviders(e *env) *cobra.Command {
 				mebibytes(p.MaxAlloc))
 		}
 		if err := w.Flush(); err != nil {
-			return exitError, err
+			return err
 		}
 		if missing != nil {
 			fmt.Fprintf(e.stdout, "\nno GPUs: %v\n", missing)
 		}
-		return exitOK, nil
+		return nil
 	})
 }
 
@@ -115,10 +112,7 @@ func postBench(e *env) *cobra.Command {
 	threads := c.Flags().Int("threads", postThreads(), "`cores` to use")
 	duration := c.Flags().Duration("duration", 5*time.Second, "`time` for each device")
 	asJSON := c.Flags().Bool("json", false, "print JSON")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(ctx context.Context) error {
 		all, _ := provider.List() // the cores are always in it
 		if c.Flags().Changed("provider") {
 			all = slices.DeleteFunc(all, func(p provider.Provider) bool { return !slices.Contains(*ids, uint(p.ID)) })
@@ -127,17 +121,17 @@ func postBench(e *env) *cobra.Command {
 		for _, p := range all {
 			labels, err := labelRate(ctx, e, p.ID, *threads, *n, *duration)
 			if err != nil {
-				return exitError, err
+				return err
 			}
 			results = append(results, speed{Provider: p.ID, Name: p.Name, Labels: labels})
 		}
 		if *asJSON {
-			return exitOK, printJSON(e, results)
+			return printJSON(e, results)
 		}
 		for _, r := range results {
 			fmt.Fprintf(e.stdout, "%10d  %s: %.0f labels/s\n", r.Provider, r.Name, r.Labels)
 		}
-		return exitOK, nil
+		return nil
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/pkg/post"
 )
 
 func postRepair(e *env) *cobra.Command {
@@ -22,20 +23,16 @@ func postRepair(e *env) *cobra.Command {
 	part := newFileFlags(f.set, "check")
 	threads := f.set.Int("threads", postThreads(), "`cores` to use, one for each file")
 	f.jsonFlag()
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		params, err := f.parse(args)
-		if err != nil {
-			return exitError, err
-		}
+	return f.withParams(func(ctx context.Context, params post.Params) error {
 		files, err := part.bounds()
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		if err := f.checkLabels(&params); err != nil {
-			return exitError, err
+			return err
 		}
-		if code, err := f.checkSurplus(); err != nil {
-			return code, err
+		if err := f.checkSurplus(); err != nil {
+			return err
 		}
 		var lock sync.Mutex
 		repaired := uint64(0)
@@ -55,30 +52,27 @@ func postRepair(e *env) *cobra.Command {
 		err = postdata.Repair(ctx, postdata.At(*f.dir), cfg)
 		switch {
 		case errors.Is(err, postdata.ErrCanceled):
-			return exitInterrupted, fmt.Errorf("%w; %d labels were repaired", err, repaired)
+			return fmt.Errorf("%w; %d labels were repaired", err, repaired)
 		case err != nil:
-			return exitError, err
+			return err
 		case f.json:
-			return exitOK, printJSON(e, map[string]uint64{"repaired_labels": repaired})
+			return printJSON(e, map[string]uint64{"repaired_labels": repaired})
 		case repaired == 0:
 			fmt.Fprintln(e.stdout, "no wrong labels found")
 		default:
 			fmt.Fprintf(e.stdout, "repaired %d labels\n", repaired)
 		}
-		return exitOK, nil
+		return nil
 	})
 }
 
 // checkSurplus fails for data with labels that its metadata does not describe, which no proof can use.
-func (f *postFlags) checkSurplus() (int, error) {
+func (f *postFlags) checkSurplus() error {
 	m, err := postdata.LoadMetadata(postdata.At(*f.dir))
 	if err == nil {
 		err = postdata.Surplus(postdata.At(*f.dir), m)
 	}
-	if err != nil {
-		return exitError, err
-	}
-	return exitOK, nil
+	return err
 }
 
 func damageText(dir string, all []postdata.Damage) string {

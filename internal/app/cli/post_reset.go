@@ -16,13 +16,10 @@ func postReset(e *env) *cobra.Command {
 		"Deletes labels and metadata, but no other files, after a confirmation. It refuses while a proof or an\n"+
 			"initialization is using the directory.")
 	yes := f.yesFlag("deleting")
-	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
-		if _, err := f.parse(args); err != nil {
-			return exitError, err
-		}
+	return f.withParams(func(context.Context, post.Params) error {
 		excess, err := postdata.Beyond(postdata.At(*f.dir), post.Layout{})
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		what := fmt.Sprintf("%s and %s in %s", excessText(excess), post.MetadataFile, *f.dir)
 		switch meta, err := f.metadata(); {
@@ -30,16 +27,16 @@ func postReset(e *env) *cobra.Command {
 			what += fmt.Sprintf(": the %d units of identity %s", meta.NumUnits, meta.NodeID)
 		case err == nil && excess.Bytes == 0:
 			fmt.Fprintf(e.stdout, "%s has no PoST data\n", *f.dir)
-			return exitOK, nil
+			return nil
 		}
 		if err := confirm(e, *yes, "This deletes "+what+"."); err != nil {
-			return exitError, err
+			return err
 		}
 		if err := postdata.Reset(postdata.At(*f.dir), excess.Bytes); err != nil {
-			return exitError, err
+			return err
 		}
 		fmt.Fprintf(e.stdout, "deleted %s\n", what)
-		return exitOK, nil
+		return nil
 	})
 }
 

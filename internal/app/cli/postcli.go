@@ -79,14 +79,14 @@ func postcliCommand(e *env) *cobra.Command {
 			"also postcli's names: -datadir, -numUnits, -commitmentAtxId, -labelsPerUnit, -scryptN, -maxFileSize,\n"+
 			"-fromFile, -toFile, -fraction. The default directory is ~/post/data, and -provider is required.")
 	p := newPostcliFlags(f, false)
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
+	return withRun(f.command, func(ctx context.Context) error {
 		if home, err := os.UserHomeDir(); err == nil && !f.isSet("dir") {
 			*f.dir = filepath.Join(home, "post", "data")
 		}
 		if p.selected() == "" && !f.isSet("provider") && !f.isSet("remote") {
-			return exitError, usagef("-provider is missing; -printProviders lists the ids")
+			return usagef("-provider is missing; -printProviders lists the ids")
 		}
-		return p.run(ctx, e, args)
+		return p.run(ctx, e)
 	})
 }
 
@@ -133,37 +133,37 @@ func (p *postcliFlags) selected() string {
 	return ""
 }
 
-func (p *postcliFlags) run(ctx context.Context, e *env, args []string) (int, error) {
+func (p *postcliFlags) run(ctx context.Context, e *env) error {
 	selected := p.selected()
 	if strings.HasPrefix(selected, "print") {
 		*p.dir = cmp.Or(*p.dir, ".") // they read no data
 	}
-	params, err := p.parse(args)
+	params, err := p.parse()
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	for _, a := range postcliActions {
 		switch {
 		case a.flag != selected:
 		case a.command == "":
-			return exitOK, p.print(e, &params, selected == "printConfig")
+			return p.print(e, &params, selected == "printConfig")
 		default:
-			return p.delegate(ctx, e, a.passed, a.command), nil
+			return p.delegate(ctx, e, a.passed, a.command)
 		}
 	}
 	if err := p.initialize(ctx, e, params); err != nil || !*p.prove {
-		return exitOK, err
+		return err
 	}
-	return p.delegate(ctx, e, "dir preset scrypt-n threads", "prove", "--nonces=16"), nil
+	return p.delegate(ctx, e, "dir preset scrypt-n threads", "prove", "--nonces=16")
 }
 
 // delegate runs a command of post with the values that some flags have here.
-func (p *postcliFlags) delegate(ctx context.Context, e *env, passed string, command ...string) int {
+func (p *postcliFlags) delegate(ctx context.Context, e *env, passed string, command ...string) error {
 	args := append([]string{"post"}, command...)
 	for name := range strings.FieldsSeq(passed) {
 		args = append(args, "--"+name+"="+p.set.Lookup(name).Value.String())
 	}
-	return run(ctx, e, args)
+	return exitCode(run(ctx, e, args))
 }
 
 // print prints the number of files and nothing else, which scripts read; or all parameters.

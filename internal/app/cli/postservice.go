@@ -51,14 +51,11 @@ func postServiceCommand(e *env) *cobra.Command {
 	f.networkFlags(c.Flags())
 	f.provingFlags(c.Flags())
 	c.MarkFlagsMutuallyExclusive("threads", "pinned-cores")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(ctx context.Context) error {
 		if len(f.cfg.Dirs) == 0 || f.cfg.Address == "" {
-			return exitError, usagef("--dir and --address are required")
+			return usagef("--dir and --address are required")
 		}
-		return exitOK, f.run(ctx, e)
+		return f.run(ctx, e)
 	})
 }
 

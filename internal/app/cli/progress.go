@@ -2,108 +2,95 @@ package cli
 
 import (
 	"fmt"
-	"io"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/app/tools/replay"
-	"github.com/smeshery/smeshery/internal/app/tools/source"
-	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/dustin/go-humanize"
 )
 
-// progress shows the progress of a replay: a line that is updated on a terminal, a line
-// every plainEvery elsewhere. It implements replay.Progress.
-type progress struct {
-	mu    sync.Mutex
-	out   io.Writer
-	live  bool
-	began time.Time
-	shown time.Time
-	kinds map[source.Kind]string
-	layer string
-	// width of the current line on the terminal.
-	width int
-}
-
-// How often the line is written, on a terminal and elsewhere.
 const (
+	// How often the line is written, on a terminal and elsewhere.
 	liveEvery  = 100 * time.Millisecond
-	plainEvery = 2 * time.Second
+	plainEvery = 10 * time.Second
+	barWidth   = 20
+	clearLine  = "\r\x1b[K"
 )
 
-func newProgress(e *env) *progress {
-	return &progress{out: e.stderr, live: e.terminal, began: time.Now(), kinds: make(map[source.Kind]string)}
+// bar shows the progress of a command: on a terminal as a line for each step that is updated, elsewhere as a line
+// every plainEvery. It is safe for concurrent use.
+type bar struct {
+	*env
+	mu   sync.Mutex
+	step string
+	// first is the progress with which the step began, which is not 0 if it was resumed.
+	first, done, total, itemSize int64
+	began, shown                 time.Time
+	// open: the last line is unfinished, or is not the latest progress.
+	open bool
 }
 
-// Objects reports how many objects of a kind are done.
-func (p *progress) Objects(k source.Kind, done, total int) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.kinds[k] = fmt.Sprintf("%s %d/%d", k, done, total)
-	p.show(false)
-}
+func newBar(e *env) *bar { return &bar{env: e} }
 
-// Layer reports the processed layer. The last one is always shown.
-func (p *progress) Layer(layer, last wire.LayerID) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.layer = fmt.Sprintf("layer %d/%d", layer, last)
-	p.show(layer == last)
-}
-
-// show writes the line if it is due. The caller must hold the lock.
-func (p *progress) show(always bool) {
-	every := plainEvery
-	if p.live {
-		every = liveEvery
+// show records the progress of a step. total is 0 if it is unknown, and itemSize if what is counted is no data.
+func (b *bar) show(step string, done, total, itemSize int64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if step != b.step {
+		b.finish()
+		b.step, b.first, b.began, b.shown = step, done, time.Now(), time.Time{}
 	}
-	now := time.Now()
-	if !always && now.Sub(p.shown) < every {
+	b.done, b.total, b.itemSize, b.open = done, total, itemSize, true
+	switch since := time.Since(b.shown); {
+	case b.terminal && since >= liveEvery:
+		b.shown = time.Now()
+		fmt.Fprint(b.stderr, clearLine, b.line())
+	case since >= plainEvery:
+		b.finish()
+	}
+}
+
+// close ends the line, for other output.
+func (b *bar) close() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.finish()
+}
+
+func (b *bar) finish() {
+	if !b.open {
 		return
 	}
-	p.shown = now
-	parts := []string{fmt.Sprintf("%6.1fs", now.Sub(p.began).Seconds())}
-	if p.layer != "" {
-		parts = append(parts, p.layer)
+	if b.open, b.shown = false, time.Now(); b.terminal {
+		fmt.Fprint(b.stderr, clearLine)
 	}
-	for _, k := range source.Kinds() {
-		if s := p.kinds[k]; s != "" {
-			parts = append(parts, s)
+	fmt.Fprintln(b.stderr, b.line())
+}
+
+func (b *bar) amount(items int64) string {
+	if b.itemSize == 0 {
+		return fmt.Sprint(items)
+	}
+	return humanize.IBytes(uint64(items * b.itemSize))
+}
+
+func (b *bar) line() string {
+	switch {
+	case b.total <= 0 && b.done == 0:
+		return b.step
+	case b.total <= 0:
+		return fmt.Sprintf("%-21s %s", b.step, b.amount(b.done))
+	}
+	share := min(max(float64(b.done)/float64(b.total), 0), 1)
+	filled := int(share * barWidth)
+	line := fmt.Sprintf("%-21s [%s%s] %3d%% %s/%s", b.step, strings.Repeat("#", filled),
+		strings.Repeat(".", barWidth-filled), int(share*100), b.amount(b.done), b.amount(b.total))
+	if took := time.Since(b.began).Seconds(); took >= 1 && b.done > b.first {
+		speed := float64(b.done-b.first) / took
+		line += fmt.Sprintf(", %s/s", b.amount(int64(speed)))
+		if b.done < b.total {
+			line += fmt.Sprintf(", %v left", time.Duration(float64(b.total-b.done)/speed)*time.Second)
 		}
 	}
-	line := strings.Join(parts, "  ")
-	if !p.live {
-		fmt.Fprintln(p.out, line)
-		return
-	}
-	p.clear()
-	fmt.Fprint(p.out, line)
-	p.width = len(line)
-}
-
-// clear clears the terminal's line.
-func (p *progress) clear() {
-	if p.width > 0 {
-		fmt.Fprint(p.out, "\r\x1b[K")
-		p.width = 0
-	}
-}
-
-// Notice writes a line immediately.
-func (p *progress) Notice(format string, args ...any) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.clear()
-	fmt.Fprintf(p.out, "%6.1fs  %s\n", time.Since(p.began).Seconds(), fmt.Sprintf(format, args...))
-}
-
-// Differs writes a difference immediately.
-func (p *progress) Differs(d replay.Difference) { p.Notice("DIFFERENCE %s", d) }
-
-// close clears the line, for other output.
-func (p *progress) close() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.clear()
+	return line
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -70,8 +69,6 @@ func (f *replayFlags) parse(args []string) error {
 	switch {
 	case len(args) == 0:
 		return usagef("missing argument: the directory of a recording, or a state.sql")
-	case len(args) > 1:
-		return usagef("unexpected argument %q", args[1])
 	case f.dataDir != "" && f.database != "":
 		return usagef("--data-dir and --database cannot be used together")
 	case f.fromLayer > math.MaxUint32 || f.stopAt > math.MaxUint32:
@@ -91,20 +88,20 @@ func replayCommand(e *env) *cobra.Command {
 	}
 	f.declare(c.Flags())
 	completePresets(c, "mainnet")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
+	return withArgs(c, 0, 1, func(ctx context.Context, args []string) error {
 		if err := f.parse(args); err != nil {
-			return exitError, err
+			return err
 		}
 		return runReplay(ctx, e, f)
 	})
 }
 
-func runReplay(ctx context.Context, e *env, f *replayFlags) (int, error) {
+func runReplay(ctx context.Context, e *env, f *replayFlags) error {
 	p := newProgress(e)
 	defer p.close()
 	params, err := f.network(p.Notice)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	if source.LacksLog(f.source) {
 		p.Notice("%s: %s", f.source, source.LogHint)
@@ -112,7 +109,7 @@ func runReplay(ctx context.Context, e *env, f *replayFlags) (int, error) {
 	p.Notice("reading %s", f.source)
 	src, err := source.Open(ctx, f.source, params)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	defer src.Close()
 	report, err := replaySource(ctx, e, f, src, p)
@@ -121,15 +118,12 @@ func runReplay(ctx context.Context, e *env, f *replayFlags) (int, error) {
 		if report != nil && report.Differences > 0 {
 			fmt.Fprintf(e.stderr, "differences before the error: %d\n", report.Differences)
 		}
-		return exitError, err
+		return err
 	}
-	if err := printReport(e, f.asJSON, report); err != nil {
-		return exitError, err
+	if f.asJSON {
+		return verdict(report.Differences == 0, printJSON(e, report))
 	}
-	if report.Differences > 0 {
-		return exitDifferent, nil
-	}
-	return exitOK, nil
+	return verdict(report.Differences == 0, printTable(e.stdout, report))
 }
 
 // replaySource starts a node, replays the source to it, and stops it.
@@ -182,13 +176,4 @@ func replaySource(ctx context.Context, e *env, f *replayFlags, src source.Source
 		err = n.Err()
 	}
 	return report, err
-}
-
-func printReport(e *env, asJSON bool, r *replay.Report) error {
-	if !asJSON {
-		return printTable(e.stdout, r)
-	}
-	enc := json.NewEncoder(e.stdout)
-	enc.SetIndent("", "  ")
-	return enc.Encode(r)
 }

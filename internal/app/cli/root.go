@@ -1,9 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"math"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -99,28 +102,35 @@ func (e *env) parent(name, summary, text string, commands ...*cobra.Command) *co
 			}
 			return errUsage{err}
 		case !c.HasParent() && len(args) == 0: // a usage error
-			e.code = exitError
 			c.SetOut(e.stderr)
+			return cmp.Or[error](c.Help(), exitCode(exitError))
 		}
 		return c.Help()
 	}
 	return c
 }
 
-// withRun sets the function of a command. It is called with the arguments that are not flags,
-// and returns the exit code.
-func (e *env) withRun(c *cobra.Command, run func(ctx context.Context, args []string) (int, error)) *cobra.Command {
-	c.RunE = func(c *cobra.Command, args []string) (err error) {
-		e.code, err = run(c.Context(), args)
-		return err
-	}
-	return c
+// withRun sets the function of a command that has only flags.
+func withRun(c *cobra.Command, run func(context.Context) error) *cobra.Command {
+	return withArgs(c, 0, 0, func(ctx context.Context, _ []string) error { return run(ctx) })
 }
 
-// noArguments returns an error if there are arguments, for commands that only have flags.
-func noArguments(args []string) error {
-	if len(args) > 0 {
-		return usagef("unexpected argument %q", args[0])
+// many is no limit for the number of arguments.
+const many = math.MaxInt
+
+// withArgs is withRun for a command with arguments beside its flags.
+func withArgs(c *cobra.Command, least, most int, run func(context.Context, []string) error) *cobra.Command {
+	c.Args = func(_ *cobra.Command, args []string) error {
+		switch {
+		case len(args) < least:
+			return usagef("missing argument, expected %s", c.Use)
+		case len(args) > most:
+			return usagef("unexpected argument %q", args[most])
+		case slices.Contains(args, ""): // an unset variable must not select the whole node
+			return usagef("an argument is empty, expected %s", c.Use)
+		}
+		return nil
 	}
-	return nil
+	c.RunE = func(c *cobra.Command, args []string) error { return run(c.Context(), args) }
+	return c
 }

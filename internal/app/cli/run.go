@@ -36,7 +36,7 @@ func runCommand(e *env) *cobra.Command {
 		return fmt.Sprintf(runText, strings.Join(node.Services(), ", ")) + settingsHelp(network.MainnetName)
 	}
 	return e.configured("run", "run a node, or some of its services", help, config.Input{},
-		func(ctx context.Context, cfg *config.Config) (int, error) { return runServices(ctx, e, cfg) })
+		func(ctx context.Context, cfg *config.Config) error { return runServices(ctx, e, cfg) })
 }
 
 // wholeNode reports whether smeshery run owns the data directory, and with it the servers.
@@ -52,7 +52,7 @@ func checkServers(cfg *config.Config) error {
 		return usagef("--%s is missing; without both, one process runs the whole node", flag)
 	}
 	switch separatePoet := only(contract.PoetService) && own.NATS == "" && own.Database == ""; {
-	case separatePoet && own.PoetListener == "":
+	case separatePoet && own.PoET.Listen == "":
 		return usagef("--poet-listener is missing: the address at which identities register")
 	case separatePoet && cfg.Genesis.Time.IsZero():
 		return usagef("--genesis-time is missing: the rounds of a PoET follow from it; use the network's --config")
@@ -66,23 +66,23 @@ func checkServers(cfg *config.Config) error {
 	return nil
 }
 
-func runServices(ctx context.Context, e *env, cfg *config.Config) (int, error) {
+func runServices(ctx context.Context, e *env, cfg *config.Config) error {
 	if err := refuseGoSpacemesh(cfg, e.args); err != nil {
-		return exitError, err
+		return err
 	}
 	if wholeNode(cfg) {
 		return prepareNode(ctx, e, cfg)
 	}
 	if err := checkServers(cfg); err != nil {
-		return exitError, err
+		return err
 	}
 	if err := node.Check(cfg); err != nil {
-		return exitError, err
+		return err
 	}
 	log := node.NewLog(e.stderr, cfg)
 	nc, err := node.Configure(cfg, log)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	ctx, nc.Stop = context.WithCancel(ctx)
 	defer nc.Stop()
@@ -91,6 +91,5 @@ func runServices(ctx context.Context, e *env, cfg *config.Config) (int, error) {
 		return startFailed(ctx, err)
 	}
 	log.Info("services started", "services", strings.Join(nc.Targets, ","))
-	err = runNode(ctx, n, func(ctx context.Context) error { <-ctx.Done(); return nil })
-	return exitError * bit(err != nil), err
+	return runNode(ctx, n, func(ctx context.Context) error { <-ctx.Done(); return nil })
 }

@@ -16,7 +16,7 @@ import (
 // configured returns a command that accepts all settings of a node as flags. It adds the
 // environment and the arguments to in.
 func (e *env) configured(
-	use, summary string, help func() string, in config.Input, run func(context.Context, *config.Config) (int, error),
+	use, summary string, help func() string, in config.Input, run func(context.Context, *config.Config) error,
 ) *cobra.Command {
 	c := &cobra.Command{Use: use, Short: summary}
 	c.SetHelpFunc(func(*cobra.Command, []string) { fmt.Fprint(e.stdout, help()) })
@@ -28,14 +28,11 @@ func (e *env) configured(
 	} {
 		complete(c, name, values)
 	}
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(ctx context.Context) error {
 		in.Optional, in.Environ, in.Args = true, os.Environ(), e.args
 		cfg, _, err := config.Resolve(in)
 		if err != nil {
-			return exitError, errUsage{err}
+			return errUsage{err}
 		}
 		return run(ctx, cfg)
 	})

@@ -72,14 +72,6 @@ func ownerURL(cfg *config.Config) string {
 	return cmp.Or(cfg.Smeshery.DatabaseAdmin, cfg.Smeshery.Database)
 }
 
-// oneArgument returns an error unless there is exactly one.
-func oneArgument(args []string, what string) error {
-	if len(args) == 0 {
-		return usagef("missing argument: %s", what)
-	}
-	return noArguments(args[1:])
-}
-
 func snapshotImportCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "import FILE|URL [flags]", Short: "load a snapshot into a new node", Long: snapshotImportText,
@@ -91,23 +83,20 @@ func snapshotImportCommand(e *env) *cobra.Command {
 		"`directory` for the download and the decompressed file (default the data directory)")
 	ifEmpty := c.Flags().Bool("if-empty", false, "do nothing, and succeed, if the node has a history")
 	settings := snapshotNode(c, ownerText)
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := oneArgument(args, "the path or URL of a snapshot"); err != nil {
-			return exitError, err
-		}
+	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if o.Sample < 0 {
-			return exitError, usagef("--sample %d, expected 0 or more", o.Sample)
+			return usagef("--sample %d, expected 0 or more", o.Sample)
 		}
 		cfg, err := settings()
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		err = importSnapshot(ctx, e, cfg, args[0], o)
 		if *ifEmpty && errors.Is(err, snapshot.ErrHistory) {
 			fmt.Fprintln(e.stdout, "this node has a history; nothing was imported")
-			return exitOK, nil
+			return nil
 		}
-		return exitError * bit(err != nil), err
+		return err
 	})
 }
 
@@ -133,8 +122,8 @@ func importSnapshot(ctx context.Context, e *env, cfg *config.Config, from string
 		return err
 	}
 	defer stop()
-	b, began := newSteps(e), time.Now()
-	o.Database, o.Progress = url, b.show
+	b, began := newBar(e), time.Now()
+	o.Database, o.Progress = url, b.showStep
 	report, err := snapshot.Import(ctx, from, o)
 	if b.close(); report != nil {
 		printImport(e.stdout, report, &o, time.Since(began))
@@ -194,13 +183,10 @@ func snapshotExportCommand(e *env) *cobra.Command {
 		Use: "export FILE [flags]", Short: "write the history of a node to a file", Long: snapshotExportText,
 	}
 	settings := snapshotNode(c, "`URL` of an external Postgres")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := oneArgument(args, "the file to write"); err != nil {
-			return exitError, err
-		}
+	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		cfg, err := settings()
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		url, stop, err := reachExisting(ctx, cmp.Or(cfg.Smeshery.Database, ownerURL(cfg)), cfg.Main.DataFolder)
 		if errors.Is(err, postgres.ErrInUse) {
@@ -208,16 +194,16 @@ func snapshotExportCommand(e *env) *cobra.Command {
 			url, err = postgres.Running(postgres.Config{Dir: filepath.Join(cfg.Main.DataFolder, postgres.Dir)})
 		}
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		defer stop()
-		b := newSteps(e)
-		rows, err := snapshot.Export(ctx, url, args[0], b.show)
+		b := newBar(e)
+		rows, err := snapshot.Export(ctx, url, args[0], b.showStep)
 		if b.close(); err != nil {
-			return exitError, err
+			return err
 		}
 		fmt.Fprintf(e.stdout, "wrote %s to %s\n", rowCounts(rows), args[0])
-		return exitOK, nil
+		return nil
 	})
 }
 
@@ -236,25 +222,28 @@ func snapshotDiscardCommand(e *env) *cobra.Command {
 			"deletes the history of a finished import or of a node, nor keys or signing records.",
 	}
 	settings := snapshotNode(c, ownerText)
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(ctx context.Context) error {
 		cfg, err := settings()
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		url, stop, err := reachExisting(ctx, ownerURL(cfg), cfg.Main.DataFolder)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		defer stop()
-		b := newSteps(e)
-		err = snapshot.Discard(ctx, url, b.show)
+		b := newBar(e)
+		err = snapshot.Discard(ctx, url, b.showStep)
 		if b.close(); err != nil {
-			return exitError, err
+			return err
 		}
 		fmt.Fprintln(e.stdout, "the unfinished import was discarded")
-		return exitOK, nil
+		return nil
 	})
+}
+
+// showStep implements snapshot.Progress.
+func (b *bar) showStep(step string, done, total int64) {
+	inBytes := step == snapshot.Downloading || step == snapshot.Decompressing || step == snapshot.Compressing
+	b.show(step, done, total, int64(bit(inBytes)))
 }

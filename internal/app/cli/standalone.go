@@ -37,36 +37,36 @@ func standaloneCommand(e *env) *cobra.Command {
 	}
 	in := config.Input{Preset: network.StandaloneName, Standalone: true}
 	return e.configured("standalone", "run a whole network in one process", help, in,
-		func(ctx context.Context, cfg *config.Config) (int, error) { return prepareStandalone(ctx, e, cfg) })
+		func(ctx context.Context, cfg *config.Config) error { return prepareStandalone(ctx, e, cfg) })
 }
 
-func prepareStandalone(ctx context.Context, e *env, cfg *config.Config) (int, error) {
+func prepareStandalone(ctx context.Context, e *env, cfg *config.Config) error {
 	if err := refuseGoSpacemesh(cfg, e.args); err != nil {
-		return exitError, err
+		return err
 	}
 	if !cfg.Smeshing.Start {
-		return exitError, usagef("--smeshing-start=false: a network without smeshing identities makes no blocks")
+		return usagef("--smeshing-start=false: a network without smeshing identities makes no blocks")
 	}
 	if len(cfg.Smeshery.Targets) > 0 {
-		return exitError, usagef("--target is for smeshery run; standalone runs all services")
+		return usagef("--target is for smeshery run; standalone runs all services")
 	}
 	return prepareNode(ctx, e, cfg)
 }
 
 // prepareNode prepares the data directory of a node and runs all its services.
-func prepareNode(ctx context.Context, e *env, cfg *config.Config) (int, error) {
+func prepareNode(ctx context.Context, e *env, cfg *config.Config) error {
 	dir, err := datadir.Prepare(cfg, time.Now(), rand.Reader, node.Check, func(cfg *config.Config) error {
 		return checkPorts(ctx, cfg)
 	})
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	defer dir.Close()
-	code, err := runWhole(ctx, e, dir)
+	err = runWhole(ctx, e, dir)
 	if err := dir.MarkStopped(time.Now()); err != nil {
 		fmt.Fprintf(e.stderr, "note: %v\n", err) // the next start treats this one as a crash
 	}
-	return code, err
+	return err
 }
 
 func bit(b bool) int {
@@ -77,15 +77,15 @@ func bit(b bool) int {
 }
 
 // runWhole runs the node of a data directory until it is interrupted.
-func runWhole(ctx context.Context, e *env, dir *datadir.Dir) (int, error) {
+func runWhole(ctx context.Context, e *env, dir *datadir.Dir) error {
 	log, logPath, file, err := openLog(dir.Config)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	defer file.Close()
 	nc, err := node.Configure(dir.Config, log)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	printNetwork(e, dir, &nc, logPath)
 	ctx, nc.Stop = context.WithCancel(ctx)
@@ -106,12 +106,12 @@ func runWhole(ctx context.Context, e *env, dir *datadir.Dir) (int, error) {
 }
 
 // finished returns the result of a command that has run until it was interrupted, or until it failed.
-func finished(e *env, err error) (int, error) {
+func finished(e *env, err error) error {
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	fmt.Fprintln(e.stdout, "stopped; run the same command again to resume")
-	return exitOK, nil
+	return nil
 }
 
 // waitingPrinter returns a function that prints the services of a slow start, whenever they change.

@@ -46,14 +46,12 @@ func testnetCommand(e *env) *cobra.Command {
 		testnetControl(e, dir, "add", "add a node, which syncs from genesis"),
 		testnetAttach(e, dir),
 	)
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		switch err := noArguments(args); {
-		case err != nil:
-			return exitError, err
+	return withRun(c, func(ctx context.Context) error {
+		switch {
 		case *nodes < 2 || *nodes > maxNodes:
-			return exitError, usagef("--nodes: %d, expected 2 to %d", *nodes, maxNodes)
+			return usagef("--nodes: %d, expected 2 to %d", *nodes, maxNodes)
 		case *identities < 1 || *identities > config.MaxIdentities:
-			return exitError, usagef("--identities: %d, expected 1 to %d", *identities, config.MaxIdentities)
+			return usagef("--identities: %d, expected 1 to %d", *identities, config.MaxIdentities)
 		}
 		o := testnet.Options{
 			Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *file, Checkpoint: *checkpoint,
@@ -126,19 +124,16 @@ func testnetInterval(s liveview.Screen) time.Duration {
 func testnetStatus(e *env, dir *string) *cobra.Command {
 	c := &cobra.Command{Use: "status", Short: "show the nodes of a running network"}
 	asJSON := c.Flags().Bool("json", false, "print JSON")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(ctx context.Context) error {
 		all, err := testnet.StatusOf(ctx, *dir)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		if *asJSON {
-			return 0, json.NewEncoder(e.stdout).Encode(all)
+			return json.NewEncoder(e.stdout).Encode(all)
 		}
 		fmt.Fprint(e.stdout, testnet.Table(all))
-		return 0, nil
+		return nil
 	})
 }
 
@@ -147,20 +142,17 @@ func testnetCompare(e *env, dir *string) *cobra.Command {
 		Long: `Compares the blocks, mesh hashes and state roots of all layers, and the ATXs of all epochs. Exits
 with 1 if running nodes differ.`}
 	asJSON := c.Flags().Bool("json", false, "print JSON")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	return withRun(c, func(ctx context.Context) error {
 		found, err := testnet.ComparisonOf(ctx, *dir)
 		if err != nil {
-			return exitError, err
+			return err
 		}
-		code := exitError * bit(len(found.Differences) > 0)
+		same := len(found.Differences) == 0
 		if *asJSON {
-			return code, json.NewEncoder(e.stdout).Encode(found)
+			return verdict(same, json.NewEncoder(e.stdout).Encode(found))
 		}
 		fmt.Fprint(e.stdout, found.Text())
-		return code, nil
+		return verdict(same, nil)
 	})
 }
 
@@ -168,7 +160,8 @@ with 1 if running nodes differ.`}
 // separated by commas.
 func testnetControl(e *env, dir *string, usage, summary string) *cobra.Command {
 	command, arguments, named := strings.Cut(usage, " ")
-	return e.withRun(&cobra.Command{Use: usage, Short: summary}, func(ctx context.Context, args []string) (int, error) {
+	cmd := &cobra.Command{Use: usage, Short: summary}
+	return withArgs(cmd, 0, many, func(ctx context.Context, args []string) error {
 		var nodes []string
 		for _, a := range args {
 			nodes = append(nodes, strings.Split(a, ",")...)
@@ -177,17 +170,17 @@ func testnetControl(e *env, dir *string, usage, summary string) *cobra.Command {
 		case command == "stop" && len(nodes) == 0:
 			command = "shutdown"
 		case named && len(nodes) == 0:
-			return exitError, usagef("%s: expected %s, such as node-2", command, arguments)
+			return usagef("%s: expected %s, such as node-2", command, arguments)
 		case !named && len(nodes) > 0:
-			return exitError, usagef("%s: unexpected argument %q", command, nodes[0])
+			return usagef("%s: unexpected argument %q", command, nodes[0])
 		}
 		said, err := testnet.Control(ctx, *dir, command, nodes)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		if said != "" {
 			fmt.Fprintln(e.stdout, said)
 		}
-		return 0, nil
+		return nil
 	})
 }

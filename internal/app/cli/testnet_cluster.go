@@ -15,14 +15,14 @@ in Kubernetes. It starts no nodes. Their public APIs must include the service sm
 	nodes := c.Flags().StringSlice("node", nil, "a node and its public API, as `NAME=HOST:PORT`; repeatable")
 	prometheus := c.Flags().String("prometheus", "",
 		"`URL` of a Prometheus for memory and CPU; its label network must be a node's NAME")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if len(args) != 1 || len(*nodes) == 0 {
-			return exitError, usagef("expected the network's config.json, and --node for each node")
+	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
+		if len(*nodes) == 0 {
+			return usagef("expected --node for each node")
 		}
 		n, err := testnet.Attach(*dir, args[0], *prometheus, *nodes)
 		if err != nil {
-			return exitError, err
+			return err
 		}
-		return exitOK, n.Serve(ctx)
+		return n.Serve(ctx)
 	})
 }

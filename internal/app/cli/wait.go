@@ -39,25 +39,22 @@ var probes = map[string]func(context.Context, *url.URL) error{
 func waitCommand(e *env) *cobra.Command {
 	c := &cobra.Command{Use: "wait URL... [flags]", Short: "wait until servers and services are ready", Long: waitText}
 	timeout := c.Flags().Duration("timeout", 10*time.Minute, "`time` after which the command fails")
-	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
-		if len(args) == 0 {
-			return exitError, usagef("missing argument: a URL")
-		}
+	return withArgs(c, 1, many, func(ctx context.Context, args []string) error {
 		var urls []*url.URL
 		for i, text := range args {
 			u, err := url.Parse(text)
 			if err != nil || probes[u.Scheme] == nil {
-				return exitError, usagef("argument %d: expected a URL with tcp://, http:// or postgres://", i+1)
+				return usagef("argument %d: expected a URL with tcp://, http:// or postgres://", i+1)
 			}
 			urls = append(urls, u)
 		}
 		deadline := time.Now().Add(*timeout)
 		for _, u := range urls {
 			if err := waitFor(ctx, e.stdout, u, deadline); err != nil {
-				return exitError, err
+				return err
 			}
 		}
-		return exitOK, nil
+		return nil
 	})
 }
 

@@ -38,34 +38,25 @@ type walletFlags struct {
 	gasPrice            *uint64
 	wait                *bool
 	timeout             *time.Duration
-	rest                []string
 }
 
 func newWalletFlags(use, summary, text string) *walletFlags {
 	c := &cobra.Command{Use: use, Short: summary, Long: text}
 	fs := c.Flags()
-	return &walletFlags{
+	f := &walletFlags{
 		command: c, set: fs, file: fs.String("file", "", "wallet `file`, in smcli's format"),
 		dir: fs.String("data-dir", "",
 			"data `directory` of a node, to use its wallet; default ~/smeshery/standalone"),
 		password: fs.String("password-file", "",
 			"`file` with the password in its first line; default is to ask on the terminal"),
 	}
-}
-
-func (f *walletFlags) parse(args []string) error {
-	f.rest = args
-	if *f.file != "" && *f.dir != "" {
-		return usagef("--file and --data-dir cannot be used together")
+	f.command.PreRunE = func(*cobra.Command, []string) error {
+		if *f.file != "" && *f.dir != "" {
+			return usagef("--file and --data-dir cannot be used together")
+		}
+		return nil
 	}
-	return nil
-}
-
-func (f *walletFlags) noArguments() error {
-	if len(f.rest) > 0 {
-		return usagef("unexpected argument %q", f.rest[0])
-	}
-	return nil
+	return f
 }
 
 // path returns the path of the wallet that the flags select.
@@ -144,24 +135,18 @@ func walletCreate(e *env) *cobra.Command {
 or that of --words-file. Write the mnemonic down: it restores the accounts.`)
 	words := f.set.String("words-file", "", "`file` with the mnemonic of a wallet to restore")
 	show := f.set.Bool("show-words", false, "print the mnemonic of the new wallet")
-	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
-		if err := f.parse(args); err != nil {
-			return exitError, err
-		}
+	return withArgs(f.command, 0, 1, func(_ context.Context, args []string) error {
 		n := 1
-		if len(f.rest) > 1 {
-			return exitError, usagef("unexpected argument %q", f.rest[1])
-		}
 		var err error
-		if len(f.rest) == 1 {
-			if n, err = strconv.Atoi(f.rest[0]); err != nil || n < 0 || n > wallet.MaxAccounts {
-				return exitError, usagef("%q, expected a number of accounts from 0 to %d",
-					f.rest[0], wallet.MaxAccounts)
+		if len(args) == 1 {
+			if n, err = strconv.Atoi(args[0]); err != nil || n < 0 || n > wallet.MaxAccounts {
+				return usagef("%q, expected a number of accounts from 0 to %d",
+					args[0], wallet.MaxAccounts)
 			}
 		}
 		path, err := newWalletPath(f)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		var s wallet.Secrets
 		if *words != "" {
@@ -173,20 +158,20 @@ or that of --words-file. Write the mnemonic down: it restores the accounts.`)
 			s, err = datadir.NewWallet(n, time.Now(), rand.Reader)
 		}
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		password, err := newPassword(e, f)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		if err := datadir.SaveWallet(path, &s, password, time.Now(), rand.Reader); err != nil {
-			return exitError, err
+			return err
 		}
 		fmt.Fprintln(e.stdout, path)
 		if *show {
 			fmt.Fprintln(e.stdout, s.Mnemonic)
 		}
-		return exitOK, nil
+		return nil
 	})
 }
 
@@ -227,13 +212,10 @@ func walletShow(e *env) *cobra.Command {
 	f.full = f.set.Bool("full", false, "do not shorten keys")
 	f.private = f.set.Bool("private", false, "show private keys and the mnemonic, too")
 	f.parent = f.set.Bool("parent", false, "show the master key, too")
-	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
-		if err := errors.Join(f.parse(args), f.noArguments()); err != nil {
-			return exitError, err
-		}
+	return withRun(f.command, func(context.Context) error {
 		s, err := f.open(e)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		table := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
 		head := "address\tpublic key"
@@ -247,14 +229,14 @@ func walletShow(e *env) *cobra.Command {
 		for i := range s.Accounts {
 			a, err := s.Accounts[i].Address()
 			if err != nil {
-				return exitError, err
+				return err
 			}
 			f.row(table, address.Text(f.prefix(), a), &s.Accounts[i])
 		}
 		if *f.private {
 			fmt.Fprintf(table, "\n%s\n", s.Mnemonic)
 		}
-		return exitOK, table.Flush()
+		return table.Flush()
 	})
 }
 
@@ -291,20 +273,17 @@ func walletAddress(e *env) *cobra.Command {
 	f := newWalletFlags("address [flags]", "print the address of an account", "Prints the address of an account.")
 	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --data-dir's network, or sm")
 	f.account = f.set.Uint("account", 0, "`number` of the account, starting with 0")
-	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
-		if err := errors.Join(f.parse(args), f.noArguments()); err != nil {
-			return exitError, err
-		}
+	return withRun(f.command, func(context.Context) error {
 		k, err := f.pair(e)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		a, err := k.Address()
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		fmt.Fprintln(e.stdout, address.Text(f.prefix(), a))
-		return exitOK, nil
+		return nil
 	})
 }
 

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"math/big"
@@ -39,27 +38,24 @@ func (f *walletFlags) withTransaction() *walletFlags {
 func walletBalance(e *env) *cobra.Command {
 	f := newWalletFlags("balance [flags]", "show balances",
 		"Shows the balances of the wallet's accounts, or of other addresses, as reported by a node.").withAPI()
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		if err := f.parse(args); err != nil {
-			return exitError, err
-		}
+	return withArgs(f.command, 0, many, func(ctx context.Context, args []string) error {
 		calling, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
 		node, err := coins.Dial(calling, *f.api)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		defer node.Close()
-		addresses, err := f.addresses(e, node.HRP)
+		addresses, err := f.addresses(e, node.HRP, args)
 		if err != nil {
-			return exitError, err
+			return err
 		}
 		table := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(table, "address\tbalance\tprojected\tspawned")
 		for _, a := range addresses {
 			account, err := node.Account(calling, a)
 			if err != nil {
-				return exitError, err
+				return err
 			}
 			spawned := "no"
 			if account.Spawned {
@@ -68,13 +64,13 @@ func walletBalance(e *env) *cobra.Command {
 			fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", address.Text(node.HRP, a), rewards.Coins(account.Balance),
 				rewards.Coins(account.Pending), spawned)
 		}
-		return exitOK, table.Flush()
+		return table.Flush()
 	})
 }
 
 // addresses returns the addresses of the arguments, or of the wallet's accounts.
-func (f *walletFlags) addresses(e *env, hrp string) (out []wire.Address, err error) {
-	for _, text := range f.rest {
+func (f *walletFlags) addresses(e *env, hrp string, args []string) (out []wire.Address, err error) {
+	for _, text := range args {
 		a, err := address.Parse(hrp, text)
 		if err != nil {
 			return nil, usagef("%s: %w", text, err)
@@ -102,10 +98,7 @@ func walletSpawn(e *env) *cobra.Command {
 	f := newWalletFlags("spawn [flags]", "spawn an account, so that it can send",
 		`Spawns an account: it publishes the public key, which is required before the account can
 send coins. The account needs coins for the fee. Receiving needs no spawn.`).withTransaction()
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		if err := errors.Join(f.parse(args), f.noArguments()); err != nil {
-			return exitError, err
-		}
+	return withRun(f.command, func(ctx context.Context) error {
 		return f.transact(ctx, e,
 			func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
 				return node.Spawn(ctx, key, *f.gasPrice)
@@ -117,22 +110,16 @@ func walletSend(e *env) *cobra.Command {
 	f := newWalletFlags("send TO AMOUNT [flags]", "send coins",
 		`Sends coins to an address. AMOUNT is in smidge, or in SMH with that suffix: 1500000
 or 1.5SMH; 1 SMH is 1000000000 smidge.`).withTransaction()
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		if err := f.parse(args); err != nil {
-			return exitError, err
-		}
-		if len(f.rest) != 2 {
-			return exitError, usagef("expected two arguments: an address and an amount")
-		}
-		amount, err := parseAmount(f.rest[1])
+	return withArgs(f.command, 2, 2, func(ctx context.Context, args []string) error {
+		amount, err := parseAmount(args[1])
 		if err != nil {
-			return exitError, usagef("%w", err)
+			return usagef("%w", err)
 		}
 		return f.transact(ctx, e,
 			func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
-				to, err := address.Parse(node.HRP, f.rest[0])
+				to, err := address.Parse(node.HRP, args[0])
 				if err != nil {
-					return wire.TransactionID{}, fmt.Errorf("%s: %w", f.rest[0], err)
+					return wire.TransactionID{}, fmt.Errorf("%s: %w", args[0], err)
 				}
 				return node.Send(ctx, key, to, amount, *f.gasPrice)
 			})
@@ -144,42 +131,42 @@ func (f *walletFlags) transact(
 	ctx context.Context, e *env, send func(
 		context.Context, *coins.Client, signing.WalletKey,
 	) (wire.TransactionID, error),
-) (int, error) {
+) error {
 	pair, err := f.pair(e)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	key, err := pair.Key()
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	calling, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	node, err := coins.Dial(calling, *f.api)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	defer node.Close()
 	id, err := send(calling, node, key)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	fmt.Fprintf(e.stdout, "transaction %x\n", id[:])
 	if !*f.wait {
-		return exitOK, nil
+		return nil
 	}
 	waiting, stop := context.WithTimeout(ctx, *f.timeout)
 	defer stop()
 	r, err := node.Wait(waiting, id)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	if !r.Success {
 		fmt.Fprintf(e.stdout, "failed in layer %d: %s; fee %s\n", r.Layer, r.Message, rewards.Coins(r.Fee))
-		return exitDifferent, nil
+		return exitCode(exitDifferent)
 	}
 	fmt.Fprintf(e.stdout, "executed in layer %d, fee %s\n", r.Layer, rewards.Coins(r.Fee))
-	return exitOK, nil
+	return nil
 }
 
 // parseAmount parses an amount in smidge, or in SMH with that suffix.
