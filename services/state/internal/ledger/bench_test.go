@@ -66,7 +66,7 @@ func parallel(n int, f func(int)) {
 
 // BenchmarkExecute100kSpends executes a block of 100,000 spends over 100,000 accounts on
 // Postgres: it reads the block, its transactions and its accounts from the database,
-// verifies signatures, writes and commits. The target is 4 s on two cores. In "verified"
+// verifies signatures, writes and commits. The target is 2.5 s on two cores. In "verified"
 // the signatures were verified at reception.
 func BenchmarkExecute100kSpends(b *testing.B) {
 	const n = 100_000

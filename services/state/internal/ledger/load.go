@@ -3,6 +3,7 @@ package ledger
 import (
 	"context"
 	"fmt"
+	"maps"
 	"sync"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
@@ -14,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/services/state/internal/db"
 )
 
-// chunk is how many transactions are loaded and verified together.
+// chunk is how many transactions are loaded, or verified, together.
 const chunk = 4096
 
 // input is an executor.Reader of everything that some blocks refer to, for one block after another.
@@ -25,6 +26,8 @@ type input struct {
 	hadHeader []bool              // parallel to ids: stored with a header
 	first     int                 // in ids, of the current block
 	atxs      map[wire.ATXID]*activation.ATX
+	forged    forged
+	assumed   []assumption
 }
 
 // advance continues with the block after an executed one.
@@ -51,12 +54,11 @@ func (in *input) Beneficiaries(epoch wire.EpochID, ids []wire.ATXID) ([]executor
 	return out, nil
 }
 
-// load reads everything that blocks refer to, and verifies the signatures that were not
-// verified at reception, on all cores.
-func (l *Ledger) load(ctx context.Context, blocks []*wire.Block) (*input, error) {
+// load reads everything that blocks refer to, on all cores.
+func (l *Ledger) load(ctx context.Context, blocks []*wire.Block, known forged) (*input, error) {
 	atxs, ids := db.References(blocks)
 	in := &input{ids: ids, txs: make([]executor.StoredTx, len(ids)), hadHeader: make([]bool, len(ids))}
-	in.known = make(map[wire.Address]wire.Account, 2*len(ids)+16)
+	in.forged, in.known = known, make(map[wire.Address]wire.Account, 2*len(ids)+16)
 	in.read = func(address wire.Address) (wire.Account, error) {
 		one := make(map[wire.Address]wire.Account, 1)
 		err := l.readAccounts(ctx, []wire.Address{address}, one)
@@ -65,58 +67,54 @@ func (l *Ledger) load(ctx context.Context, blocks []*wire.Block) (*input, error)
 	if err := l.loadBeneficiaries(ctx, in, atxs); err != nil {
 		return nil, err
 	}
-	var mu sync.Mutex                     // of in.known
+	var mu sync.Mutex                     // of in.known and in.assumed
 	group, loading := actor.NewGroup(ctx) // in.read uses ctx after the group has ended
 	group.SetLimit(2 * l.cores)           // half of them wait for the database
 	for start := 0; start < len(in.ids); start += chunk {
 		end := min(start+chunk, len(in.ids))
 		group.Go(func() error {
-			accounts, err := l.loadChunk(loading, in, start, end)
+			a, err := l.loadChunk(loading, in, start, end)
 			if err != nil {
 				return err
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			for address, account := range accounts.known {
-				in.known[address] = account
-			}
+			maps.Copy(in.known, a.accounts.known)
+			in.assumed = append(in.assumed, a)
 			return nil
 		})
 	}
 	return in, group.Wait()
 }
 
-// loadChunk reads some of the transactions and returns the accounts that they use.
-func (l *Ledger) loadChunk(ctx context.Context, in *input, start, end int) (*Accounts, error) {
+// loadChunk reads some of the transactions, and the accounts that they use.
+func (l *Ledger) loadChunk(ctx context.Context, in *input, start, end int) (a assumption, err error) {
 	ids, txs := in.ids[start:end], in.txs[start:end]
 	if err := db.LoadTransactions(ctx, l.db, ids, txs); err != nil {
-		return nil, err
+		return a, err
 	}
 	addresses := make([]wire.Address, 0, 2*len(ids))
-	unverified := make([]vm.Tx, 0, len(ids))
-	indices := make([]int, 0, len(ids))
+	var unverified []int
 	for i := range txs {
 		if txs[i].Raw == nil || txs[i].Applied {
 			continue
 		}
 		addresses = vm.AppendReads(addresses, txs[i].Raw)
-		in.hadHeader[start+i] = txs[i].Verified
-		if !txs[i].Verified {
-			unverified = append(unverified, vm.Tx{ID: ids[i], Raw: txs[i].Raw})
-			indices = append(indices, i)
+		if in.hadHeader[start+i] = txs[i].Verified; !txs[i].Verified && !in.forged[ids[i]] {
+			unverified = append(unverified, i)
 		}
 	}
-	accounts, err := l.Accounts(ctx, addresses)
-	if err != nil {
-		return nil, err
+	if a.accounts, err = l.Accounts(ctx, addresses); err != nil {
+		return a, err
 	}
-	if err := l.machine.Preverify(unverified, accounts); err != nil {
-		return nil, err
+	var parsed vm.Transaction
+	for _, i := range unverified {
+		// The machine verifies the others, such as a spend whose spawn is in the same run.
+		if l.machine.Parse(&parsed, txs[i].Raw, a.accounts) == nil {
+			txs[i].Verified, a.txs = true, append(a.txs, vm.Tx{ID: ids[i], Raw: txs[i].Raw})
+		}
 	}
-	for i, index := range indices {
-		txs[index].Verified = unverified[i].Verified
-	}
-	return accounts, nil
+	return a, nil
 }
 
 // loadBeneficiaries reads the identities and coinbases that blocks reward, and their

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -21,6 +22,8 @@ type run struct {
 	// effects are those of all layers in their order, with the number of the last.
 	effects vm.Effects
 	txs     []BlockTx
+	assumed []assumption
+	forged  forged
 }
 
 func (r *run) add(block wire.BlockID, e *vm.Effects) {
@@ -42,8 +45,8 @@ func (r *run) add(block wire.BlockID, e *vm.Effects) {
 
 // compute executes the first layer, and as many of the following ones as fit a run. An empty layer
 // is a run of its own, because the mempool treats it differently. It writes nothing.
-func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.BlockID) (*run, error) {
-	r := new(run)
+func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.BlockID, known forged) (*run, error) {
+	r := &run{forged: known}
 	if wire.IsZero(ids[0]) {
 		effects, err := l.executor.Execute(first-1, first, nil, nil)
 		r.add(ids[0], &effects)
@@ -58,12 +61,11 @@ func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.Blo
 	case blocks[0].LayerIndex != first:
 		return nil, fmt.Errorf("%w: %v is of layer %v", ErrWrongLayer, ids[0], blocks[0].LayerIndex)
 	}
-	effects, txs, err := l.apply(ctx, blocks[:runLength(blocks)]...)
+	effects, err := l.apply(ctx, r, blocks[:runLength(blocks)]...)
 	for i := range effects {
 		effects[i].SetBlock(ids[i])
 		r.add(ids[i], &effects[i])
 	}
-	r.txs = txs
 	return r, err
 }
 
@@ -84,13 +86,14 @@ func runLength(blocks []*wire.Block) int {
 	return len(blocks)
 }
 
-// apply executes blocks one after another, and returns the effects of each.
-func (l *Ledger) apply(ctx context.Context, blocks ...*wire.Block) ([]vm.Effects, []BlockTx, error) {
+// apply executes blocks one after another, and returns the effects of each. The run gets their transactions.
+func (l *Ledger) apply(ctx context.Context, r *run, blocks ...*wire.Block) ([]vm.Effects, error) {
 	started := time.Now()
-	in, err := l.load(ctx, blocks)
+	in, err := l.load(ctx, blocks, r.forged)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
+	r.assumed = in.assumed
 	loaded := time.Now()
 	effects := make([]vm.Effects, len(blocks))
 	for i, b := range blocks {
@@ -98,14 +101,14 @@ func (l *Ledger) apply(ctx context.Context, blocks ...*wire.Block) ([]vm.Effects
 			in.advance(blocks[i-1], &effects[i-1])
 		}
 		if effects[i], err = l.executor.Execute(b.LayerIndex-1, b.LayerIndex, b, in); err != nil {
-			return nil, nil, err
+			return nil, cmp.Or(l.verify(ctx, r), err) // a forged transaction may have caused it
 		}
 	}
 	l.observe("load", loaded.Sub(started))
 	l.observe("apply", time.Since(loaded))
-	txs := make([]BlockTx, len(in.ids))
-	for i := range txs {
-		txs[i] = BlockTx{in.ids[i], in.hadHeader[i]}
+	r.txs = make([]BlockTx, len(in.ids))
+	for i := range r.txs {
+		r.txs[i] = BlockTx{in.ids[i], in.hadHeader[i]}
 	}
-	return effects, txs, nil
+	return effects, nil
 }
