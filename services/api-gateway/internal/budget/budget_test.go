@@ -3,6 +3,7 @@ package budget
 import (
 	"context"
 	"net"
+	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -114,4 +115,12 @@ func TestScheduler_IgnoreOccasionalDelays(t *testing.T) {
 	}
 	require.Less(t, turns.usual["small"], 2*light)
 	require.Greater(t, turns.usual["large"], 100*time.Millisecond)
+}
+
+func TestScheduler_ForgetsInventedMethods(t *testing.T) {
+	turns := newScheduler(1)
+	for i := range 3 * maxMethods {
+		turns.count(kind{method: strconv.Itoa(i)}, time.Second)
+	}
+	require.LessOrEqual(t, len(turns.usual), maxMethods)
 }

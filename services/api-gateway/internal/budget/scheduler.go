@@ -14,6 +14,9 @@ const usageWindow = time.Minute
 // behind later ones: more than there are clients that wait with large calls.
 const methodWeight = 1000
 
+// maxMethods is far above the number of real ones. Clients can invent others.
+const maxMethods = 1024
+
 // light is the longest turn that counts as small, whatever its method.
 const light = 10 * time.Millisecond
 
@@ -133,6 +136,9 @@ func (s *scheduler) count(k kind, used time.Duration) {
 		s.before, s.recent, s.since = s.recent, make(map[Client]usage), now
 	}
 	s.recent[k.client] = usage{s.recent[k.client].time + used, now}
+	if len(s.usual) >= maxMethods {
+		clear(s.usual)
+	}
 	// The usual duration is what one turn in nine exceeds. So a few large calls are not
 	// hidden by many small ones, and a small call that the machine delays now and then
 	// does not count as large.
