@@ -160,15 +160,11 @@ func (s *Syncer) fetchAgreed(ctx context.Context, agreed []wire.Hash32, holders 
 func (s *Syncer) fetchChain(
 	ctx context.Context, c *claim, ids []wire.Hash32, holders func(wire.Hash32) []peer.ID,
 ) ([]wire.Hash32, error) {
-	var failed, untried []wire.Hash32
+	var failed []wire.Hash32
 	var submitting actor.Group
 	defer submitting.Join()
-	for part := range slices.Chunk(ids, contract.MaxChainBallots) {
-		if c.dubious() {
-			untried = append(untried, part...)
-			c.failed.Add(int64(len(part)))
-			continue
-		}
+	for len(ids) > 0 && !c.dubious() {
+		part := ids[:min(len(ids), contract.MaxChainBallots)]
 		lacking, err := s.lacking(ctx, wire.HintBallot, part)
 		if err != nil {
 			return nil, err
@@ -177,7 +173,10 @@ func (s *Syncer) fetchChain(
 			c.good.Add(int64(len(part) - len(lacking)))
 		}
 		submit := s.deps.Peers.FetchBallots(ctx, lacking, holders)
-		submitting.Join()
+		if submitting.Join(); c.dubious() {
+			break
+		}
+		ids = ids[len(part):]
 		submitting.Spawn(func() {
 			outcomes := submit()
 			c.count(outcomes)
@@ -189,7 +188,8 @@ func (s *Syncer) fetchChain(
 		})
 	}
 	submitting.Join()
-	return append(failed, untried...), context.Cause(ctx)
+	c.failed.Add(int64(len(ids)))
+	return append(failed, ids...), context.Cause(ctx)
 }
 
 // takeBallots fetches the ballots that the node lacks of some that one peer lists.
