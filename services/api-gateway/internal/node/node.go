@@ -96,7 +96,7 @@ func (n *Node) EffectiveGenesis() wire.LayerID { return n.Network.EffectiveGenes
 // CurrentLayer returns the layer of the clock.
 func (n *Node) CurrentLayer() wire.LayerID { return n.clock.LayerAt(n.Now()) }
 
-// Bound returns the context of a query of smeshery.v1 or of the console, with its timeout.
+// Bound returns the context of a query that has no deadline of a listener, with its timeout.
 func (n *Node) Bound(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, budget.QueryTimeout)
 }

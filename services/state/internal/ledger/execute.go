@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -89,7 +90,7 @@ func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pg
 	})
 	if err != nil {
 		settle(false)
-		return db.Layer{}, err
+		return db.Layer{}, cmp.Or(verifying.Wait(), err) // a forged transaction may have caused it
 	}
 	l.cache.commit(effects.Accounts)
 	l.tip.Store(done)
