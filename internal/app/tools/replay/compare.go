@@ -64,7 +64,6 @@ func (t table[T]) compare(ctx context.Context, r *run, there []T, args ...any) e
 		if err := r.compareRow(ctx, t.kind, expected, found); err != nil {
 			return err
 		}
-		r.tally(t.kind).Compared++
 	}
 	for name := range here {
 		if t.complete {
@@ -84,6 +83,7 @@ func (t table[T]) compareAll(ctx context.Context, r *run, rows iter.Seq2[T, erro
 }
 
 func (r *run) compareRow(ctx context.Context, k source.Kind, there row, here fields) (err error) {
+	r.tally(k).Compared++
 	for _, field := range slices.Sorted(maps.Keys(there.fields)) {
 		d := Difference{there.name, field, there.place.String(), text(here[field]), text(there.fields[field])}
 		same := d.Here == d.There

@@ -73,7 +73,7 @@ func atxRow(a *source.ATX) row {
 }
 
 func ballotRow(b *source.Ballot) row {
-	return ballot(b).row(fields{"layer": b.Layer, "atx": b.ATX, "node_id": b.NodeID})
+	return ballot(b).row(fields{"layer": b.Layer, "atx": b.ATX, "node_id": b.NodeID, "blob": b.Blob})
 }
 
 func blockRow(b *source.Block) row {
@@ -98,7 +98,7 @@ func resultRow(t *source.Transaction) row {
 	return transaction(t).row(fields{"layer": t.Layer, "block": t.Block, "header": t.Header, "result": t.Result})
 }
 
-// certificateRow excuses a missing certificate that the target cannot validate.
+// certificateRow excuses a missing certificate that the target cannot validate. It does not count as compared.
 func certificateRow(c *source.Certificate) row {
 	name := fmt.Sprintf("certificate of block %x in layer %d", c.Block[:], c.Layer)
 	excuse := func(ctx context.Context, r *run, field string) (bool, error) {
@@ -106,7 +106,11 @@ func certificateRow(c *source.Certificate) row {
 			return false, nil
 		}
 		j, err := r.importLayer(ctx, source.Certificates, name, contract.LayerData{Layer: c.Layer, Certificate: c.Blob})
-		return committeeUnknown(&j), err
+		if !committeeUnknown(&j) {
+			return false, err
+		}
+		r.tally(source.Certificates).Compared--
+		return true, err
 	}
 	return row{name, c.Place, fields{"valid": c.Valid, "certified": c.Blob != nil}, excuse}
 }

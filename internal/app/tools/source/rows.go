@@ -271,8 +271,8 @@ func readTransaction(f *fields) Transaction {
 	if f.has("received_ns") {
 		t.Received = int64(f.u64("received_ns"))
 	}
-	if l, ok := f.optional64("layer"); ok {
-		t.Layer = new(wire.LayerID(l))
+	if f.has("layer") {
+		t.Layer = new(wire.LayerID(f.u32("layer")))
 	}
 	if b := f.optionalBytes("block"); b != nil {
 		t.Block = new(wire.BlockID(f.cut20("block", b)))

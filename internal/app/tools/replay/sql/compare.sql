@@ -11,7 +11,8 @@ SELECT 'atx ' || encode(id, 'hex') AS object, publish_epoch, node_id, effective_
 FROM activation.atxs WHERE id = ANY($1::bytea[])
 
 -- name: compare_ballots
-SELECT 'ballot ' || encode(id, 'hex') AS object, layer, atx, (SELECT node_id FROM activation.atxs a WHERE a.id = b.atx)
+SELECT 'ballot ' || encode(id, 'hex') AS object, layer, atx, blob,
+	(SELECT node_id FROM activation.atxs a WHERE a.id = b.atx)
 FROM consensus.ballots b WHERE id = ANY($1::bytea[])
 
 -- name: compare_beacons
