@@ -183,7 +183,9 @@ func (m *moveFlags) importExported(ctx context.Context, e *env, raw []byte) erro
 	doc, err := records.Parse(raw, &params)
 	if err != nil {
 		// The refusal belongs in the audit, but is also the result if the database cannot be opened.
-		_ = m.changeStopped(ctx, description, func(*store.DB) error { return err })
+		if hasDatabase(*m.database, *m.dir) {
+			_ = m.changeStopped(ctx, description, func(*store.DB) error { return err })
+		}
 		return err
 	}
 	return m.importStopped(ctx, e, params, description, []*records.Document{doc}, nil, func([]wire.NodeID) error {

@@ -87,7 +87,9 @@ func (b *bar) line() string {
 		strings.Repeat(".", barWidth-filled), int(share*100), b.amount(b.done), b.amount(b.total))
 	if took := time.Since(b.began).Seconds(); took >= 1 && b.done > b.first {
 		speed := float64(b.done-b.first) / took
-		line += fmt.Sprintf(", %s/s", b.amount(int64(speed)))
+		if speed >= 1 {
+			line += fmt.Sprintf(", %s/s", b.amount(int64(speed)))
+		}
 		if b.done < b.total {
 			line += fmt.Sprintf(", %v left", time.Duration(float64(b.total-b.done)/speed)*time.Second)
 		}

@@ -209,10 +209,16 @@ func snapshotExportCommand(e *env) *cobra.Command {
 
 // reachExisting is reachDatabase, but creates no database.
 func reachExisting(ctx context.Context, url, dir string) (_ string, stop func(), err error) {
-	if _, err := os.Stat(filepath.Join(dir, postgres.Dir)); url == "" && errors.Is(err, fs.ErrNotExist) {
+	if !hasDatabase(url, dir) {
 		return "", nil, usagef("%s has no database; name the node with --data-dir or --database", dir)
 	}
 	return reachDatabase(ctx, url, dir)
+}
+
+// hasDatabase reports whether reachDatabase would create none.
+func hasDatabase(url, dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, postgres.Dir))
+	return url != "" || !errors.Is(err, fs.ErrNotExist)
 }
 
 func snapshotDiscardCommand(e *env) *cobra.Command {
