@@ -220,11 +220,14 @@ func TestRound_FromRegistrationToProof(t *testing.T) {
 // another front end accepts registrations.
 func TestWorker_ResumesARound(t *testing.T) {
 	w := newWorld(t)
+	var elapsed atomic.Int64 // with the real clock, a slow processor would miss the round
+	w.now = func() time.Time { return w.cfg.Network.Genesis.Time.Add(time.Duration(elapsed.Load())) }
 	front, _ := w.start(func(c *Config) { c.Dir = "" })
 	first, stop := w.start(func(c *Config) { c.Listen = "" })
 	registered := w.register(front, request(key(1), 7, w.pow(front)))
 	round, err := strconv.ParseUint(registered.RoundID, 10, 32)
 	require.NoError(t, err)
+	elapsed.Store(int64(time.Second)) // in the round
 	var before uint64
 	require.Eventually(t, func() bool {
 		at, leaves := first.worker.Load().Leaves()
@@ -232,6 +235,7 @@ func TestWorker_ResumesARound(t *testing.T) {
 		return uint64(at) == round && leaves > 1000
 	}, 20*time.Second, time.Millisecond)
 	stop()
+	elapsed.Store(int64(2 * time.Second)) // in the cycle gap
 	_, _ = w.start(func(c *Config) { c.Listen = "" })
 	proof := w.proof(front, registered.RoundID)
 	require.Greater(t, proof.Proof.LeafCount, before)
