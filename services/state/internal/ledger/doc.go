@@ -2,10 +2,9 @@
 // (pkg/vm), in order, and reads accounts through a cache. A run of consecutive layers
 // is loaded and written together.
 //
-//	load (all cores): transactions ─► accounts
+//	load (all cores): transactions ─► accounts ─► signatures
 //	apply (pure):     vm.Machine.Apply
 //	write (one database transaction): accounts, results, rewards, marker, event
-//	verify (all cores, during the write): signatures that were not verified at reception
 //
 // Invariants:
 //   - A layer is in the database entirely or not at all. Its marker is a row of
@@ -13,7 +12,6 @@
 //   - The writing transaction holds the lock of layers, and fails unless the tip is the
 //     one that the layer was computed on. So no layer is built on a state that another
 //     process changed, or that a commit of unknown outcome changed.
-//   - Nothing is committed before all signatures are verified. A wrong one has the run executed once more.
 //   - The cache has accounts of the tip only. Commits update it; reverts and unknown
 //     outcomes invalidate it.
 //

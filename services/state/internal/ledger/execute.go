@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/vm/executor"
@@ -26,7 +24,6 @@ import (
 func (l *Ledger) Execute(
 	ctx context.Context, layer wire.LayerID, block wire.BlockID, next ...wire.BlockID,
 ) (db.Layer, error) {
-	known := make(forged)
 	return l.change(ctx, func(tip db.Layer) (db.Layer, error) {
 		order := executor.Order(tip.ID, layer)
 		if errors.Is(order, executor.ErrApplied) {
@@ -35,7 +32,7 @@ func (l *Ledger) Execute(
 		if order != nil {
 			return db.Layer{}, order
 		}
-		r, err := l.compute(ctx, layer, append([]wire.BlockID{block}, next...), known)
+		r, err := l.compute(ctx, layer, append([]wire.BlockID{block}, next...))
 		if err != nil {
 			return db.Layer{}, err
 		}
@@ -60,9 +57,6 @@ func (l *Ledger) repeated(ctx context.Context, layer wire.LayerID, block wire.Bl
 // transaction.
 func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pgx.Tx) error) (db.Layer, error) {
 	started := time.Now()
-	verifying, background := actor.NewGroup(ctx)
-	defer verifying.Stop()
-	verifying.Go(func() error { return l.verify(background, r) })
 	effects, done := &r.effects, &r.layers[len(r.layers)-1]
 	headers, settle, err := l.hooks.Applying(ctx, Application{
 		Last: done.ID - 1, Empty: wire.IsZero(done.Block), Effects: effects, Txs: r.txs, After: l.after(effects),
@@ -83,14 +77,11 @@ func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pg
 		if err := db.SetHeadersTx(ctx, tx, headers); err != nil {
 			return err
 		}
-		if err := verifying.Wait(); err != nil {
-			return err
-		}
 		return l.markTx(ctx, tx, r.layers)
 	})
 	if err != nil {
 		settle(false)
-		return db.Layer{}, cmp.Or(verifying.Wait(), err) // a forged transaction may have caused it
+		return db.Layer{}, err
 	}
 	l.cache.commit(effects.Accounts)
 	l.tip.Store(done)

@@ -213,9 +213,6 @@ func (l *Ledger) change(ctx context.Context, f func(tip db.Layer) (db.Layer, err
 		if done, err = f(tip); err == nil {
 			return done, nil
 		}
-		if errors.Is(err, errForged) {
-			continue
-		}
 		if !errors.Is(err, errTipChanged) && !errors.Is(err, store.ErrCommitUnknown) && !store.Retryable(err) {
 			return db.Layer{}, err
 		}

@@ -3,7 +3,6 @@ package ledger
 import (
 	"context"
 	"fmt"
-	"maps"
 	"sync"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
@@ -15,7 +14,7 @@ import (
 	"github.com/smeshery/smeshery/services/state/internal/db"
 )
 
-// chunk is how many transactions are loaded, or verified, together.
+// chunk is how many transactions are loaded and verified together.
 const chunk = 4096
 
 // input is an executor.Reader of everything that some blocks refer to, for one block after another.
@@ -26,8 +25,6 @@ type input struct {
 	hadHeader []bool              // parallel to ids: stored with a header
 	first     int                 // in ids, of the current block
 	atxs      map[wire.ATXID]*activation.ATX
-	forged    forged
-	assumed   []assumption
 }
 
 // advance continues with the block after an executed one.
@@ -54,11 +51,12 @@ func (in *input) Beneficiaries(epoch wire.EpochID, ids []wire.ATXID) ([]executor
 	return out, nil
 }
 
-// load reads everything that blocks refer to, on all cores.
-func (l *Ledger) load(ctx context.Context, blocks []*wire.Block, known forged) (*input, error) {
+// load reads everything that blocks refer to, and verifies the signatures that were not
+// verified at reception, on all cores.
+func (l *Ledger) load(ctx context.Context, blocks []*wire.Block) (*input, error) {
 	atxs, ids := db.References(blocks)
 	in := &input{ids: ids, txs: make([]executor.StoredTx, len(ids)), hadHeader: make([]bool, len(ids))}
-	in.forged, in.known = known, make(map[wire.Address]wire.Account, 2*len(ids)+16)
+	in.known = make(map[wire.Address]wire.Account, 2*len(ids)+16)
 	in.read = func(address wire.Address) (wire.Account, error) {
 		one := make(map[wire.Address]wire.Account, 1)
 		err := l.readAccounts(ctx, []wire.Address{address}, one)
@@ -67,54 +65,58 @@ func (l *Ledger) load(ctx context.Context, blocks []*wire.Block, known forged) (
 	if err := l.loadBeneficiaries(ctx, in, atxs); err != nil {
 		return nil, err
 	}
-	var mu sync.Mutex                     // of in.known and in.assumed
+	var mu sync.Mutex                     // of in.known
 	group, loading := actor.NewGroup(ctx) // in.read uses ctx after the group has ended
 	group.SetLimit(2 * l.cores)           // half of them wait for the database
 	for start := 0; start < len(in.ids); start += chunk {
 		end := min(start+chunk, len(in.ids))
 		group.Go(func() error {
-			a, err := l.loadChunk(loading, in, start, end)
+			accounts, err := l.loadChunk(loading, in, start, end)
 			if err != nil {
 				return err
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			maps.Copy(in.known, a.accounts.known)
-			in.assumed = append(in.assumed, a)
+			for address, account := range accounts.known {
+				in.known[address] = account
+			}
 			return nil
 		})
 	}
 	return in, group.Wait()
 }
 
-// loadChunk reads some of the transactions, and the accounts that they use.
-func (l *Ledger) loadChunk(ctx context.Context, in *input, start, end int) (a assumption, err error) {
+// loadChunk reads some of the transactions and returns the accounts that they use.
+func (l *Ledger) loadChunk(ctx context.Context, in *input, start, end int) (*Accounts, error) {
 	ids, txs := in.ids[start:end], in.txs[start:end]
 	if err := db.LoadTransactions(ctx, l.db, ids, txs); err != nil {
-		return a, err
+		return nil, err
 	}
 	addresses := make([]wire.Address, 0, 2*len(ids))
-	var unverified []int
+	unverified := make([]vm.Tx, 0, len(ids))
+	indices := make([]int, 0, len(ids))
 	for i := range txs {
 		if txs[i].Raw == nil || txs[i].Applied {
 			continue
 		}
 		addresses = vm.AppendReads(addresses, txs[i].Raw)
-		if in.hadHeader[start+i] = txs[i].Verified; !txs[i].Verified && !in.forged[ids[i]] {
-			unverified = append(unverified, i)
+		in.hadHeader[start+i] = txs[i].Verified
+		if !txs[i].Verified {
+			unverified = append(unverified, vm.Tx{ID: ids[i], Raw: txs[i].Raw})
+			indices = append(indices, i)
 		}
 	}
-	if a.accounts, err = l.Accounts(ctx, addresses); err != nil {
-		return a, err
+	accounts, err := l.Accounts(ctx, addresses)
+	if err != nil {
+		return nil, err
 	}
-	var parsed vm.Transaction
-	for _, i := range unverified {
-		// The machine verifies the others, such as a spend whose spawn is in the same run.
-		if l.machine.Parse(&parsed, txs[i].Raw, a.accounts) == nil {
-			txs[i].Verified, a.txs = true, append(a.txs, vm.Tx{ID: ids[i], Raw: txs[i].Raw})
-		}
+	if err := l.machine.Preverify(unverified, accounts); err != nil {
+		return nil, err
 	}
-	return a, nil
+	for i, index := range indices {
+		txs[index].Verified = unverified[i].Verified
+	}
+	return accounts, nil
 }
 
 // loadBeneficiaries reads the identities and coinbases that blocks reward, and their

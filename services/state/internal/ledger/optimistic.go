@@ -18,7 +18,6 @@ import (
 func (l *Ledger) ExecuteOptimistic(
 	ctx context.Context, proposed wire.InnerBlock,
 ) (done db.Layer, block *wire.Block, err error) {
-	known := make(forged)
 	done, err = l.change(ctx, func(tip db.Layer) (db.Layer, error) {
 		layer := proposed.LayerIndex
 		order := executor.Order(tip.ID, layer)
@@ -36,13 +35,12 @@ func (l *Ledger) ExecuteOptimistic(
 		if order != nil {
 			return db.Layer{}, order
 		}
-		r := &run{forged: known}
-		effects, err := l.apply(ctx, r, &wire.Block{InnerBlock: proposed})
+		effects, txs, err := l.apply(ctx, &wire.Block{InnerBlock: proposed})
 		if err != nil {
 			return db.Layer{}, err
 		}
 		block = new(executor.BlockOf(proposed, &effects[0]))
-		row := db.BlockOf(block)
+		row, r := db.BlockOf(block), &run{txs: txs}
 		r.add(row.ID, &effects[0])
 		return l.persist(ctx, tip, r, func(tx pgx.Tx) error {
 			_, err := db.StoreBlocksTx(ctx, tx, row)

@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -22,8 +21,6 @@ type run struct {
 	// effects are those of all layers in their order, with the number of the last.
 	effects vm.Effects
 	txs     []BlockTx
-	assumed []assumption
-	forged  forged
 }
 
 func (r *run) add(block wire.BlockID, e *vm.Effects) {
@@ -45,8 +42,8 @@ func (r *run) add(block wire.BlockID, e *vm.Effects) {
 
 // compute executes the first layer, and as many of the following ones as fit a run. An empty layer
 // is a run of its own, because the mempool treats it differently. It writes nothing.
-func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.BlockID, known forged) (*run, error) {
-	r := &run{forged: known}
+func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.BlockID) (*run, error) {
+	r := new(run)
 	if wire.IsZero(ids[0]) {
 		effects, err := l.executor.Execute(first-1, first, nil, nil)
 		r.add(ids[0], &effects)
@@ -61,11 +58,12 @@ func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.Blo
 	case blocks[0].LayerIndex != first:
 		return nil, fmt.Errorf("%w: %v is of layer %v", ErrWrongLayer, ids[0], blocks[0].LayerIndex)
 	}
-	effects, err := l.apply(ctx, r, blocks[:runLength(blocks)]...)
+	effects, txs, err := l.apply(ctx, blocks[:runLength(blocks)]...)
 	for i := range effects {
 		effects[i].SetBlock(ids[i])
 		r.add(ids[i], &effects[i])
 	}
+	r.txs = txs
 	return r, err
 }
 
@@ -86,14 +84,13 @@ func runLength(blocks []*wire.Block) int {
 	return len(blocks)
 }
 
-// apply executes blocks one after another, and returns the effects of each. The run gets their transactions.
-func (l *Ledger) apply(ctx context.Context, r *run, blocks ...*wire.Block) ([]vm.Effects, error) {
+// apply executes blocks one after another, and returns the effects of each.
+func (l *Ledger) apply(ctx context.Context, blocks ...*wire.Block) ([]vm.Effects, []BlockTx, error) {
 	started := time.Now()
-	in, err := l.load(ctx, blocks, r.forged)
+	in, err := l.load(ctx, blocks)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	r.assumed = in.assumed
 	loaded := time.Now()
 	effects := make([]vm.Effects, len(blocks))
 	for i, b := range blocks {
@@ -101,14 +98,14 @@ func (l *Ledger) apply(ctx context.Context, r *run, blocks ...*wire.Block) ([]vm
 			in.advance(blocks[i-1], &effects[i-1])
 		}
 		if effects[i], err = l.executor.Execute(b.LayerIndex-1, b.LayerIndex, b, in); err != nil {
-			return nil, cmp.Or(l.verify(ctx, r), err) // a forged transaction may have caused it
+			return nil, nil, err
 		}
 	}
 	l.observe("load", loaded.Sub(started))
 	l.observe("apply", time.Since(loaded))
-	r.txs = make([]BlockTx, len(in.ids))
-	for i := range r.txs {
-		r.txs[i] = BlockTx{in.ids[i], in.hadHeader[i]}
+	txs := make([]BlockTx, len(in.ids))
+	for i := range txs {
+		txs[i] = BlockTx{in.ids[i], in.hadHeader[i]}
 	}
-	return effects, nil
+	return effects, txs, nil
 }
