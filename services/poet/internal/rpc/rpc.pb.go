@@ -10,14 +10,12 @@
 package rpc
 
 import (
-	reflect "reflect"
-	unsafe "unsafe"
-
+	restpb "github.com/smeshery/smeshery/pkg/poet/rest/restpb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	emptypb "google.golang.org/protobuf/types/known/emptypb"
-
-	restpb "github.com/smeshery/smeshery/pkg/poet/rest/restpb"
+	reflect "reflect"
+	unsafe "unsafe"
 )
 
 const (

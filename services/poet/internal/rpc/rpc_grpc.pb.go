@@ -11,13 +11,11 @@ package rpc
 
 import (
 	context "context"
-
+	restpb "github.com/smeshery/smeshery/pkg/poet/rest/restpb"
 	grpc "google.golang.org/grpc"
 	codes "google.golang.org/grpc/codes"
 	status "google.golang.org/grpc/status"
 	emptypb "google.golang.org/protobuf/types/known/emptypb"
-
-	restpb "github.com/smeshery/smeshery/pkg/poet/rest/restpb"
 )
 
 // This is a compile-time assertion to ensure that this generated file
