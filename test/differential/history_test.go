@@ -6,6 +6,7 @@ import (
 	"math"
 	"net/http"
 	"net/http/httptest"
+	"sync"
 	"testing"
 
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -16,13 +17,28 @@ func (w *world) author() *trial { return &trial{world: w, name: "history", store
 
 // enrol returns an identity of the history, with an ATX for each of some epochs.
 func (c *trial) enrol(units uint32, from, to wire.EpochID) *smesher {
-	s := c.smesher()
-	s.units, s.ticks = units, 10
-	for target := from; target <= to; target++ {
-		c.store.atxs[target-1] = append(c.store.atxs[target-1], c.activate(s, target))
+	return c.enrolMany(1, units, from, to)[0]
+}
+
+// enrolMany uses all cores for the PoET rounds. The layers that pass meanwhile have no ballots, and too many of them
+// leave the history undecided.
+func (c *trial) enrolMany(n int, units uint32, from, to wire.EpochID) []*smesher {
+	all, chains := many(n, func(int) *smesher { return c.smesher() }), make([][]wire.ATXID, n)
+	var group sync.WaitGroup
+	for i, s := range all {
+		s.units, s.ticks = units, 10
+		group.Go(func() {
+			chains[i] = many(int(to-from)+1, func(j int) wire.ATXID { return c.activate(s, from+wire.EpochID(j)) })
+		})
 	}
-	c.weight += s.weight()
-	return s
+	group.Wait()
+	for i, s := range all {
+		for target := from; target <= to; target++ {
+			c.store.atxs[target-1] = append(c.store.atxs[target-1], chains[i][target-from])
+		}
+		c.weight += s.weight()
+	}
+	return all
 }
 
 // writeHistory generates all epochs up to the live one. Each has one block, in its third layer.
@@ -30,7 +46,7 @@ func (w *world) writeHistory() {
 	c := w.author()
 	w.honest = []*smesher{c.enrol(1900, 2, live), c.enrol(300, 2, live), c.enrol(300, 2, live)}
 	w.minor = c.enrol(40, 2, live)
-	w.voters = many(80, func(int) *smesher { return c.enrol(4, live-1, live) })
+	w.voters = c.enrolMany(80, 4, live-1, live)
 	for e := wire.EpochID(2); e <= live; e++ {
 		b := c.block(w.params.FirstLayer(e)+2, w.honest[0], w.minor)
 		if e == 2 {

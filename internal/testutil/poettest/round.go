@@ -34,7 +34,7 @@ func CloseRound(registrations []poet.Registration) ClosedRound {
 
 // Prove does the work of a whole round in memory, and returns its proof. It is for short rounds.
 func Prove(statement poet.Node, leaves uint64) (proof wire.PoetProof, _ error) {
-	work, err := poet.ResumeWork(poet.Checkpoint{Statement: statement[:], StoredLayer: poet.DefaultStoredLayer})
+	work, err := poet.ResumeWork(poet.Checkpoint{Statement: statement[:]}) // with all leaves, few are computed twice
 	if err != nil {
 		return proof, err
 	}
