@@ -322,58 +322,6 @@ func (x *SubmitRequest) GetCertificatePubkeyHint() []byte {
 	return nil
 }
 
-type SubmitResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	RoundId       string                 `protobuf:"bytes,1,opt,name=round_id,json=roundId,proto3" json:"round_id,omitempty"`
-	RoundEnd      *durationpb.Duration   `protobuf:"bytes,3,opt,name=round_end,json=roundEnd,proto3" json:"round_end,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *SubmitResponse) Reset() {
-	*x = SubmitResponse{}
-	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[5]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *SubmitResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*SubmitResponse) ProtoMessage() {}
-
-func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[5]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use SubmitResponse.ProtoReflect.Descriptor instead.
-func (*SubmitResponse) Descriptor() ([]byte, []int) {
-	return file_pkg_poet_rest_restpb_messages_proto_rawDescGZIP(), []int{5}
-}
-
-func (x *SubmitResponse) GetRoundId() string {
-	if x != nil {
-		return x.RoundId
-	}
-	return ""
-}
-
-func (x *SubmitResponse) GetRoundEnd() *durationpb.Duration {
-	if x != nil {
-		return x.RoundEnd
-	}
-	return nil
-}
-
 type InfoRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -382,7 +330,7 @@ type InfoRequest struct {
 
 func (x *InfoRequest) Reset() {
 	*x = InfoRequest{}
-	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[6]
+	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -394,7 +342,7 @@ func (x *InfoRequest) String() string {
 func (*InfoRequest) ProtoMessage() {}
 
 func (x *InfoRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[6]
+	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -407,7 +355,7 @@ func (x *InfoRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InfoRequest.ProtoReflect.Descriptor instead.
 func (*InfoRequest) Descriptor() ([]byte, []int) {
-	return file_pkg_poet_rest_restpb_messages_proto_rawDescGZIP(), []int{6}
+	return file_pkg_poet_rest_restpb_messages_proto_rawDescGZIP(), []int{5}
 }
 
 type Certifier struct {
@@ -420,7 +368,7 @@ type Certifier struct {
 
 func (x *Certifier) Reset() {
 	*x = Certifier{}
-	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[7]
+	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -432,7 +380,7 @@ func (x *Certifier) String() string {
 func (*Certifier) ProtoMessage() {}
 
 func (x *Certifier) ProtoReflect() protoreflect.Message {
-	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[7]
+	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -445,7 +393,7 @@ func (x *Certifier) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Certifier.ProtoReflect.Descriptor instead.
 func (*Certifier) Descriptor() ([]byte, []int) {
-	return file_pkg_poet_rest_restpb_messages_proto_rawDescGZIP(), []int{7}
+	return file_pkg_poet_rest_restpb_messages_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Certifier) GetUrl() string {
@@ -474,7 +422,7 @@ type InfoResponse struct {
 
 func (x *InfoResponse) Reset() {
 	*x = InfoResponse{}
-	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[8]
+	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -486,7 +434,7 @@ func (x *InfoResponse) String() string {
 func (*InfoResponse) ProtoMessage() {}
 
 func (x *InfoResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[8]
+	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -499,7 +447,7 @@ func (x *InfoResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InfoResponse.ProtoReflect.Descriptor instead.
 func (*InfoResponse) Descriptor() ([]byte, []int) {
-	return file_pkg_poet_rest_restpb_messages_proto_rawDescGZIP(), []int{8}
+	return file_pkg_poet_rest_restpb_messages_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *InfoResponse) GetServicePubkey() []byte {
@@ -526,6 +474,59 @@ func (x *InfoResponse) GetCycleGap() *durationpb.Duration {
 func (x *InfoResponse) GetCertifier() *Certifier {
 	if x != nil {
 		return x.Certifier
+	}
+	return nil
+}
+
+// SubmitResponse names the round whose proof the client will request.
+type SubmitResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	RoundId       string                 `protobuf:"bytes,1,opt,name=round_id,json=roundId,proto3" json:"round_id,omitempty"`
+	RoundEnd      *durationpb.Duration   `protobuf:"bytes,3,opt,name=round_end,json=roundEnd,proto3" json:"round_end,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SubmitResponse) Reset() {
+	*x = SubmitResponse{}
+	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SubmitResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SubmitResponse) ProtoMessage() {}
+
+func (x *SubmitResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_pkg_poet_rest_restpb_messages_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SubmitResponse.ProtoReflect.Descriptor instead.
+func (*SubmitResponse) Descriptor() ([]byte, []int) {
+	return file_pkg_poet_rest_restpb_messages_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *SubmitResponse) GetRoundId() string {
+	if x != nil {
+		return x.RoundId
+	}
+	return ""
+}
+
+func (x *SubmitResponse) GetRoundEnd() *durationpb.Duration {
+	if x != nil {
+		return x.RoundEnd
 	}
 	return nil
 }
@@ -774,10 +775,7 @@ const file_pkg_poet_rest_restpb_messages_proto_rawDesc = "" +
 	"\tsignature\x18\x06 \x01(\fR\tsignature\x126\n" +
 	"\bdeadline\x18\a \x01(\v2\x1a.google.protobuf.TimestampR\bdeadline\x129\n" +
 	"\vcertificate\x18\b \x01(\v2\x17.rpc.api.v1.CertificateR\vcertificate\x126\n" +
-	"\x17certificate_pubkey_hint\x18\t \x01(\fR\x15certificatePubkeyHint\"c\n" +
-	"\x0eSubmitResponse\x12\x19\n" +
-	"\bround_id\x18\x01 \x01(\tR\aroundId\x126\n" +
-	"\tround_end\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\broundEnd\"\r\n" +
+	"\x17certificate_pubkey_hint\x18\t \x01(\fR\x15certificatePubkeyHint\"\r\n" +
 	"\vInfoRequest\"5\n" +
 	"\tCertifier\x12\x10\n" +
 	"\x03url\x18\x01 \x01(\tR\x03url\x12\x16\n" +
@@ -787,7 +785,10 @@ const file_pkg_poet_rest_restpb_messages_proto_rawDesc = "" +
 	"\vphase_shift\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\n" +
 	"phaseShift\x126\n" +
 	"\tcycle_gap\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\bcycleGap\x123\n" +
-	"\tcertifier\x18\x06 \x01(\v2\x15.rpc.api.v1.CertifierR\tcertifier\")\n" +
+	"\tcertifier\x18\x06 \x01(\v2\x15.rpc.api.v1.CertifierR\tcertifier\"c\n" +
+	"\x0eSubmitResponse\x12\x19\n" +
+	"\bround_id\x18\x01 \x01(\tR\aroundId\x126\n" +
+	"\tround_end\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\broundEnd\")\n" +
 	"\fProofRequest\x12\x19\n" +
 	"\bround_id\x18\x01 \x01(\tR\aroundId\"g\n" +
 	"\vMerkleProof\x12\x12\n" +
@@ -822,10 +823,10 @@ var file_pkg_poet_rest_restpb_messages_proto_goTypes = []any{
 	(*PowParamsResponse)(nil),     // 2: rpc.api.v1.PowParamsResponse
 	(*Certificate)(nil),           // 3: rpc.api.v1.Certificate
 	(*SubmitRequest)(nil),         // 4: rpc.api.v1.SubmitRequest
-	(*SubmitResponse)(nil),        // 5: rpc.api.v1.SubmitResponse
-	(*InfoRequest)(nil),           // 6: rpc.api.v1.InfoRequest
-	(*Certifier)(nil),             // 7: rpc.api.v1.Certifier
-	(*InfoResponse)(nil),          // 8: rpc.api.v1.InfoResponse
+	(*InfoRequest)(nil),           // 5: rpc.api.v1.InfoRequest
+	(*Certifier)(nil),             // 6: rpc.api.v1.Certifier
+	(*InfoResponse)(nil),          // 7: rpc.api.v1.InfoResponse
+	(*SubmitResponse)(nil),        // 8: rpc.api.v1.SubmitResponse
 	(*ProofRequest)(nil),          // 9: rpc.api.v1.ProofRequest
 	(*MerkleProof)(nil),           // 10: rpc.api.v1.MerkleProof
 	(*PoetProof)(nil),             // 11: rpc.api.v1.PoetProof
@@ -838,10 +839,10 @@ var file_pkg_poet_rest_restpb_messages_proto_depIdxs = []int32{
 	1,  // 1: rpc.api.v1.SubmitRequest.pow_params:type_name -> rpc.api.v1.PowParams
 	13, // 2: rpc.api.v1.SubmitRequest.deadline:type_name -> google.protobuf.Timestamp
 	3,  // 3: rpc.api.v1.SubmitRequest.certificate:type_name -> rpc.api.v1.Certificate
-	14, // 4: rpc.api.v1.SubmitResponse.round_end:type_name -> google.protobuf.Duration
-	14, // 5: rpc.api.v1.InfoResponse.phase_shift:type_name -> google.protobuf.Duration
-	14, // 6: rpc.api.v1.InfoResponse.cycle_gap:type_name -> google.protobuf.Duration
-	7,  // 7: rpc.api.v1.InfoResponse.certifier:type_name -> rpc.api.v1.Certifier
+	14, // 4: rpc.api.v1.InfoResponse.phase_shift:type_name -> google.protobuf.Duration
+	14, // 5: rpc.api.v1.InfoResponse.cycle_gap:type_name -> google.protobuf.Duration
+	6,  // 6: rpc.api.v1.InfoResponse.certifier:type_name -> rpc.api.v1.Certifier
+	14, // 7: rpc.api.v1.SubmitResponse.round_end:type_name -> google.protobuf.Duration
 	10, // 8: rpc.api.v1.PoetProof.proof:type_name -> rpc.api.v1.MerkleProof
 	11, // 9: rpc.api.v1.ProofResponse.proof:type_name -> rpc.api.v1.PoetProof
 	10, // [10:10] is the sub-list for method output_type
