@@ -147,7 +147,7 @@ func (r *syncRun) settings(peer string) settings {
 		"preset": "fastnet", "genesis.genesis-time": r.history.Params.Genesis.Time.Format(time.RFC3339),
 		"genesis.accounts": r.history.Accounts(), "post.post-min-numunits": 1, "main.layer-duration": syncLayer,
 		"p2p.bootnodes": []string{peer}, "bootstrap.bootstrap-url": "",
-		// No node should wait for a timer, or give up on a peer that shares its cores.
+		// No node should wait for a timer, or time out on a peer that shares its cores.
 		"syncer.interval": time.Second, "fetch.request-timeout": 25 * time.Second,
 		// These are mainnet's.
 		"syncer.tallyvotesfrequency": 0, "syncer.disable-mesh-agreement": true,

@@ -169,7 +169,7 @@ func (s *Syncer) fetchChain(
 		if err != nil {
 			return nil, err
 		}
-		if c.from != "" { // the stored ones speak for the peer
+		if c.from != "" { // the stored ones count as delivered
 			c.good.Add(int64(len(part) - len(lacking)))
 		}
 		submit := s.deps.Peers.FetchBallots(ctx, lacking, holders)
