@@ -23,7 +23,7 @@
 //
 // Invariants:
 //   - All callers that need an object share the work for it, which ends when the last one leaves, unless
-//     a large set is arriving.
+//     a large set is arriving or the object is a ballot on which another depends.
 //   - A peer that does not have an object is asked for it once.
 //   - A peer has at most one open request of a protocol that go-spacemesh serves once a second.
 //   - Received bytes count against maxMemory until their owner has validated them. A response above it is dropped

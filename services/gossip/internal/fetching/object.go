@@ -87,12 +87,14 @@ func (o *object) await(ctx context.Context) contract.FetchOutcome {
 	}
 }
 
-// leave ends the work with its last caller. A large set is completed: it can take longer than any caller waits.
+// leave ends the work with its last caller, except for what can take longer than any caller waits: a large set, and a
+// ballot that is a dependency, below which there may be a long chain. That still counts against its sender's share.
 func (f *Fetcher) leave(o *object) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	o.callers--
-	if o.unwanted = o.callers == 0; o.unwanted && !o.large {
+	lengthy := o.large || o.kind == wire.HintBallot && o.need.sender != nil
+	if o.unwanted = o.callers == 0; o.unwanted && !lengthy {
 		f.remove(o)
 	}
 }

@@ -85,7 +85,7 @@ type search struct {
 	// large is set when a large active set has begun to arrive. Until due, a transfer of it is on time.
 	large bool
 	due   time.Time
-	// unwanted is set while no caller waits for a large set. Its transfers continue, but no further one begins.
+	// unwanted is set while no caller waits for the object. Its transfers continue, but no further one begins.
 	unwanted bool
 }
 
