@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -202,6 +203,30 @@ func TestConsole_BadInput(t *testing.T) {
 		"/actions/a", "/search?q=" + id,
 	} {
 		v.expect(404, "The search above finds", "GET "+path)
+	}
+}
+
+// The compiler does not check templates. So this follows some links of each kind.
+func TestConsole_LinkedPagesRender(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, settings.Console{Auth: "local"})
+	var smesher []byte
+	require.NoError(t, storetest.Open(t, v.URL, "activation").QueryRow(t.Context(),
+		"SELECT node_id FROM atxs").Scan(&smesher))
+	link := regexp.MustCompile(`href="((/\w+/?)[\w-]*)"`)
+	paths, kinds := []string{"/", "/atxs?identity=" + hex.EncodeToString(smesher)}, make(map[string]int)
+	for i := 0; i < len(paths); i++ {
+		resp, body := v.send("GET " + paths[i])
+		require.NotEqual(t, 500, resp.StatusCode, paths[i]) // 503 is right for the peers, because no gossip runs
+		for _, m := range link.FindAllStringSubmatch(body, -1) {
+			if !slices.Contains(paths, m[1]) && kinds[m[2]] < 20 {
+				paths = append(paths, m[1])
+				kinds[m[2]]++
+			}
+		}
+	}
+	for _, kind := range []string{"/atxs/", "/layers/", "/blocks/", "/transactions/", "/accounts/", "/work"} {
+		require.Contains(t, kinds, kind)
 	}
 }
 

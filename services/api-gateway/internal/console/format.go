@@ -50,6 +50,7 @@ func (c *Console) functions() template.FuncMap {
 		"list":  func(all ...any) []any { return all },
 		"spans": func(text string) []string { return strings.Split(text, "`") },
 		"odd":   func(i int) bool { return i%2 == 1 },
+		"sum":   func(a, b uint64) uint64 { return a + b },
 	}
 }
 
