@@ -75,6 +75,14 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	require.Regexp(t, `node stopped\) +Import the records of \S+ .*version 7`, audit)
 }
 
+func TestIdentity_CreatesNoDatabaseForARefusedFile(t *testing.T) {
+	dir, file := place(t), filepath.Join(t.TempDir(), "records.json")
+	prepared(t, dir)
+	require.NoError(t, os.WriteFile(file, []byte(`{"version":7}`), 0o600))
+	require.Contains(t, commandsOf(t, "--data-dir", dir)(exitError, "identity", "import", file, "--yes"), "version 7")
+	require.False(t, hasDatabase("", dir))
+}
+
 func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {
 	dir, url := place(t), storetest.URL(t, node.Schemas()...)
 	prepared(t, dir)

@@ -173,6 +173,9 @@ func TestOpen_ReportsFileAndLine(t *testing.T) {
 			edit("ballots", 7, func(l []byte) []byte { return append(l, "{}"...) }),
 			`ballots\.jsonl\.gz:7: more than one`,
 		},
+		"layer above 32 bits": {
+			edit("transactions", 1, replace(`"layer":null`, `"layer":4294967296`)), `transactions\.jsonl\.gz:1: layer `,
+		},
 		"field lost": {edit("atxs", 2, replace(`"weight"`, `"wait"`)), `atxs\.jsonl\.gz:2: weight is missing`},
 		"no hex":     {edit("atxs", 2, replace(`"id":"`, `"id":"zz`)), `atxs\.jsonl\.gz:2: id is not hex`},
 		"id too long": {
