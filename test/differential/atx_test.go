@@ -37,7 +37,7 @@ func extended(raw []byte) []byte { return append(raw, 0) }
 
 func truncated(raw []byte) []byte { return raw[:len(raw)-1] }
 
-// round is a PoET round. Neither program checks who has run it, so each ATX has its own.
+// round is a PoET round. Neither program checks who has run it, so the ATX of a case has its own.
 type round struct {
 	*wire.PoetProofMessage
 	tree *poet.MembershipTree
@@ -104,16 +104,21 @@ func (a *atx) commit(to wire.ATXID) {
 }
 
 func (a *atx) prove() *atx {
-	if a.due(1) {
+	if a.done == 0 {
 		members := many(a.others, func(int) poet.Node { return poet.Node(a.c.random()) })
-		a.round = newRound(a.leaves, append(members, poet.Node(a.NIPostChallengeV1.Hash()))...)
-		index := uint64(a.others)
-		a.NIPost = &wire.NIPostV1{
-			Membership: wire.MerkleProofV1{Nodes: must(a.round.tree.Prove(index)), LeafIndex: index}, Post: emptyPost(),
-			PostMetadata: &wire.PostMetadataV1{LabelsPerUnit: a.c.params.Post.LabelsPerUnit},
-		}
+		a.join(newRound(a.leaves, append(members, a.member())...), uint64(a.others))
 	}
 	return a
+}
+
+func (a *atx) member() poet.Node { return poet.Node(a.NIPostChallengeV1.Hash()) }
+
+func (a *atx) join(r round, index uint64) {
+	a.due(1)
+	a.round, a.NIPost = r, &wire.NIPostV1{
+		Membership: wire.MerkleProofV1{Nodes: must(r.tree.Prove(index)), LeafIndex: index}, Post: emptyPost(),
+		PostMetadata: &wire.PostMetadataV1{LabelsPerUnit: a.c.params.Post.LabelsPerUnit},
+	}
 }
 
 // link serves the round, and refers to it.

@@ -86,6 +86,15 @@ func (a *atxV2) prove() *atxV2 {
 	return a
 }
 
+func (a *atxV2) member() poet.Node { return a.challenge(0) }
+
+func (a *atxV2) join(r round, index uint64) {
+	a.due(1)
+	n := &a.NiPosts[0]
+	n.Posts[0].MembershipLeafIndex, n.Membership.Nodes, n.Challenge = index, must(r.tree.Prove(index)), r.Ref()
+	a.store.put(wire.Hash32(n.Challenge), codec.MustEncode(r.PoetProofMessage))
+}
+
 func (a *atxV2) challenge(previous uint32) poet.Node {
 	challenge := wire.NIPostChallengeV2{PublishEpoch: a.PublishEpoch, PositioningATXID: a.PositioningATX}
 	if a.Initial != nil {

@@ -6,9 +6,9 @@ import (
 	"math"
 	"net/http"
 	"net/http/httptest"
-	"sync"
 	"testing"
 
+	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -20,23 +20,22 @@ func (c *trial) enrol(units uint32, from, to wire.EpochID) *smesher {
 	return c.enrolMany(1, units, from, to)[0]
 }
 
-// enrolMany uses all cores for the PoET rounds. The layers that pass meanwhile have no ballots, and too many of them
+// enrolMany runs one PoET round for each epoch. The layers that pass meanwhile have no ballots, and too many of them
 // leave the history undecided.
 func (c *trial) enrolMany(n int, units uint32, from, to wire.EpochID) []*smesher {
-	all, chains := many(n, func(int) *smesher { return c.smesher() }), make([][]wire.ATXID, n)
-	var group sync.WaitGroup
-	for i, s := range all {
-		s.units, s.ticks = units, 10
-		group.Go(func() {
-			chains[i] = many(int(to-from)+1, func(j int) wire.ATXID { return c.activate(s, from+wire.EpochID(j)) })
-		})
-	}
-	group.Wait()
-	for i, s := range all {
-		for target := from; target <= to; target++ {
-			c.store.atxs[target-1] = append(c.store.atxs[target-1], chains[i][target-from])
-		}
+	const ticks = 10
+	all := many(n, func(int) *smesher { return c.smesher() })
+	for _, s := range all {
+		s.units, s.ticks = units, ticks
 		c.weight += s.weight()
+	}
+	for target := from; target <= to; target++ {
+		atxs := many(n, func(i int) candidate { return c.candidate(all[i], target) })
+		r := newRound(leavesFor(ticks), many(n, func(i int) poet.Node { return atxs[i].member() })...)
+		for i, a := range atxs {
+			a.join(r, uint64(i))
+			c.store.atxs[target-1] = append(c.store.atxs[target-1], a.id())
+		}
 	}
 	return all
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -56,14 +57,26 @@ func (c *trial) join(s *smesher, target wire.EpochID) *smesher {
 
 // activate makes an ordinary ATX. All peers serve it, because go-spacemesh asks any peer for the ATX of a ballot.
 func (c *trial) activate(s *smesher, target wire.EpochID) wire.ATXID {
+	return c.candidate(s, target).id()
+}
+
+// candidate is an ordinary ATX of either version, before its PoET round.
+type candidate interface {
+	member() poet.Node
+	// join takes the place of a round of its own.
+	join(r round, index uint64)
+	id() wire.ATXID
+}
+
+func (c *trial) candidate(s *smesher, target wire.EpochID) candidate {
 	if c.drafts && target > firstV2 {
 		a := c.atxV2(s, target-1)
 		a.store = c.shared
-		return a.id()
+		return a
 	}
 	a := c.atx(s, target-1)
 	a.store = c.shared
-	return a.id()
+	return a
 }
 
 // lucky returns a new identity whose first slot is in a layer.
