@@ -52,3 +52,6 @@ func (k slowKey) Sign(nonce []byte) ([]byte, error) {
 	_ = actor.Sleep(context.Background(), k.delay)
 	return k.KeyPair.Sign(nonce)
 }
+
+// Survives is survives.
+var Survives = survives

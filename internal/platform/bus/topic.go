@@ -142,9 +142,30 @@ func Consume[M any](
 			}
 		}
 		_ = actor.Sleep(ctx, followRetry)
-		consumer, err = c.consumer(ctx, t.Subject(), t.Stream(), &o)
+		if consumer == nil || !survives(ctx, consumer) {
+			consumer, err = c.consumer(ctx, t.Subject(), t.Stream(), &o)
+		} else {
+			err = nil
+		}
 	}
 	return nil
+}
+
+// survives waits for the election of a consumer's leader, and reports whether the consumer still exists. To create it
+// again would also wait for the leader of the whole cluster, and each request without a reply would cost five seconds.
+func survives(ctx context.Context, consumer jetstream.Consumer) bool {
+	const attempts = 20 // more than an election takes
+	for range attempts {
+		attempt, cancel := context.WithTimeout(ctx, 2*followRetry)
+		info, err := consumer.Info(attempt)
+		cancel()
+		electing := errors.Is(leaderless(err), errNoLeader) ||
+			err == nil && info.Cluster != nil && info.Cluster.Leader == ""
+		if !electing || actor.Sleep(ctx, followRetry) != nil {
+			return err == nil
+		}
+	}
+	return false
 }
 
 // errNoID is the error for stream messages that Publish did not send.
