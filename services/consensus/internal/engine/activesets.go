@@ -47,7 +47,8 @@ func (s *ActiveSets) checkEpoch(ctx context.Context, set *setstream.Reader) (val
 			return validation.Result{}, err
 		}
 		if len(found) == 0 {
-			return validation.Of(validation.Ignore, nil, missing(wire.HintATX, ids[0])...)
+			reason := &proposal.RuleError{Rule: proposal.RuleDependencyMissing, Detail: "the first ATX of the set"}
+			return validation.Of(validation.Ignore, reason, missing(wire.HintATX, ids[0])...)
 		}
 		if err := proposal.CheckSetEpoch(set.Epoch, found[0].TargetEpoch()); err != nil {
 			return validation.Of(validation.Ignore, err)
