@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -102,7 +103,7 @@ func (r *run) compareRow(ctx context.Context, k source.Kind, there row, here fie
 // read returns the target's rows by the names of their objects, which must be unique.
 func (r *run) read(ctx context.Context, name string, args []any) (map[string]fields, error) {
 	var all []fields
-	err := r.query(ctx, name, func(ctx context.Context) (err error) {
+	err := r.query(ctx, strings.ReplaceAll(name, "_", " "), func(ctx context.Context) (err error) {
 		all, err = store.Query[fields](ctx, r.target.DB(), statement(name), args...).
 			Into(func(f *fields) []any { return []any{f} }).All()
 		return err
