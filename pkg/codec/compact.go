@@ -43,14 +43,9 @@ func (c *Coder) Compact64(v *uint64) { c.compact(v, 64) }
 // OptionalCompact64 codes a bool and, if it is true, a compact integer. The
 // pair does not count as nesting (spec 01 §2.6).
 func (c *Coder) OptionalCompact64(v **uint64) {
-	if !c.present(*v != nil) {
-		*v = nil
-		return
+	if present(c, v) {
+		c.Compact64(*v)
 	}
-	if c.reading {
-		*v = new(uint64)
-	}
-	c.Compact64(*v)
 }
 
 func (c *Coder) compact(v *uint64, width int) {

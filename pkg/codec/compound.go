@@ -123,14 +123,9 @@ func Option[T any, P Pointer[T]](c *Coder, v **T) {
 		return
 	}
 	defer c.leave()
-	if !c.present(*v != nil) {
-		*v = nil
-		return
+	if present(c, v) {
+		P(*v).Serialize(c)
 	}
-	if c.reading {
-		*v = new(T)
-	}
-	P(*v).Serialize(c)
 }
 
 // OptionFixed codes a bool and, if it is true, a byte array.
@@ -139,20 +134,24 @@ func OptionFixed[T ~[32]byte | ~[24]byte | ~[20]byte](c *Coder, v **T) {
 		return
 	}
 	defer c.leave()
-	if !c.present(*v != nil) {
-		*v = nil
-		return
+	if present(c, v) {
+		c.Fixed(arrayBytes(*v))
 	}
-	if c.reading {
-		*v = new(T)
-	}
-	c.Fixed(arrayBytes(*v))
 }
 
-// present codes the flag of an option and reports whether a value follows.
-func (c *Coder) present(have bool) bool {
+// present codes the flag of an option and reports whether a value follows. Only decoding writes to the option: other
+// goroutines may read a value while it is encoded.
+func present[T any](c *Coder, v **T) bool {
+	have := *v != nil
 	c.Bool(&have)
-	return have && c.err == nil
+	have = have && c.err == nil
+	if c.reading {
+		*v = nil
+		if have {
+			*v = new(T)
+		}
+	}
+	return have
 }
 
 // makeBounded allocates a list for n elements, with a capacity of at most a small
