@@ -53,5 +53,5 @@ func (k slowKey) Sign(nonce []byte) ([]byte, error) {
 	return k.KeyPair.Sign(nonce)
 }
 
-// Survives is survives.
+// Survives lets a test script the replies during an election.
 var Survives = survives

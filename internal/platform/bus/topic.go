@@ -154,7 +154,7 @@ func Consume[M any](
 // survives waits for the election of a consumer's leader, and reports whether the consumer still exists. To create it
 // again would also wait for the leader of the whole cluster, and each request without a reply would cost five seconds.
 func survives(ctx context.Context, consumer jetstream.Consumer) bool {
-	const attempts = 20 // more than an election takes
+	const attempts = 20 // 5 to 15 s, after which the caller creates it, with a longer timeout
 	for range attempts {
 		attempt, cancel := context.WithTimeout(ctx, 2*followRetry)
 		info, err := consumer.Info(attempt)
