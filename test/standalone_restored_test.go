@@ -58,6 +58,7 @@ func TestRestored(t *testing.T) {
 	defer server.Close()
 	s.Args = append(s.Args, "--recovery-uri", server.URL+"/snapshot", "--recovery-layer", strconv.Itoa(int(restore)))
 	s.Start()
+	restarted := s.Status().Current
 	checkRestored(t, s, restore, payer, before)
 
 	// All identities continue, including the one whose ATX was not in the checkpoint.
@@ -67,8 +68,10 @@ func TestRestored(t *testing.T) {
 	for _, epoch := range []uint32{2, 3} {
 		s.RequireOneATXEach(epoch, identities)
 	}
-	blocks := 0
-	for _, l := range s.Layers(restore, began+1) {
+	// The layers count from the restart, because none can have a block while the only node is down.
+	blocks, last := 0, restarted+harness.QuickPerEpoch/2
+	s.Reach(last)
+	for _, l := range s.Layers(restore, last) {
 		if l.HasBlock() {
 			blocks++
 		}
