@@ -115,10 +115,11 @@ func New(cfg Config, deps Deps) (*Service, error) {
 }
 
 // storedLayer returns the lowest layer of which all nodes fit in storedBytes, so that
-// short rounds are proved at once: a proof recomputes 150 subtrees of 2^layer leaves.
+// short rounds are proved at once: a proof recomputes 150 subtrees of 2^layer leaves. That
+// takes two cores from the other services of the process, and can make their proposals late.
 func storedLayer(round time.Duration) uint8 {
 	const leavesPerSecond, storedBytes = 100_000, 256 << 20
-	layer := uint8(4)
+	layer := uint8(1)
 	for layer < poet.DefaultStoredLayer && round.Seconds()*leavesPerSecond*32/float64(uint64(1)<<layer) > storedBytes {
 		layer++
 	}

@@ -417,7 +417,7 @@ func TestNew_ReportsAllProblems(t *testing.T) {
 }
 
 func TestStoredLayer_DependsOnRoundDuration(t *testing.T) {
-	require.EqualValues(t, 4, storedLayer(30*time.Second))
+	require.EqualValues(t, 1, storedLayer(30*time.Second))
 	require.EqualValues(t, 8, storedLayer(time.Hour*5))
 	require.EqualValues(t, poet.DefaultStoredLayer, storedLayer(13*24*time.Hour))
 }
