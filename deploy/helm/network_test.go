@@ -92,3 +92,14 @@ func TestChart_MigrationRestoresTheCheckpoint(t *testing.T) {
 		require.Equal(t, !restores, slices.Contains(closed, "migrate"))
 	}
 }
+
+func TestChart_OnlyTheBootstrapServerHasItsKey(t *testing.T) {
+	for mode, server := range map[string]string{"single": "node", "split": "bootstrap"} {
+		m := render(t, "smeshery",
+			installations["network-services"]+" --set networkServices.bootstrap.signed=true,mode="+mode)
+		require.Equal(t, "/secrets/bootstrap.key", m.settings(t, server).at("smeshery", "bootstrap-key-file"))
+		for name, pod := range m.pods() {
+			require.Equal(t, name == server, secretFiles(pod)["bootstrap.key"] != "", name)
+		}
+	}
+}

@@ -119,7 +119,7 @@ api:
 # What a network needs beside its nodes. `smeshery network create` writes these values, and one release of the
 # network runs them. See docs/operations/network-services.md.
 networkServices:
-  # A Secret with the files of the directory keys: bootnode-NAME.key, poet-NAME.key and certifier.key. Each pod gets only its own key.
+  # A Secret with the files of the directory keys: bootnode-NAME.key, poet-NAME.key, certifier.key and bootstrap.key. Each pod gets only its own key.
   keySecret: ""
   # Each bootnode is a whole node in one pod that does not smesh. New members connect to it first.
   bootnodes:
@@ -162,6 +162,8 @@ networkServices:
   bootstrap:
     # Runs it: in mode single in the node's pod, and in mode split as services.bootstrap.
     enabled: false
+    # It signs its documents with bootstrap.key of keySecret. A network whose bootstrap-url has a public key requires that.
+    signed: false
     # RELEASE-bootstrap-api, on 8080.
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
 

@@ -24,6 +24,7 @@
 {{- end }}
 {{- $_ := merge $own (include "smeshery.consoleSettings" . | fromJson) (include "smeshery.webhookSettings" . | fromJson) }}
 {{- if $ports.bootstrap }}{{ $_ := set $own "bootstrap-listener" ":8080" }}{{ end }}
+{{- if and $ports.bootstrap $v.networkServices.bootstrap.signed }}{{ $_ := set $own "bootstrap-key-file" "/secrets/bootstrap.key" }}{{ end }}
 {{- if or $ports.post $ports.private }}
   {{- $_ := merge $api (dict "grpc-tls-cert" "/secrets/tls.crt" "grpc-tls-key" "/secrets/tls.key") }}
 {{- end }}
@@ -83,6 +84,9 @@
 {{- end }}
 {{- include "smeshery.consoleSecrets" . }}
 {{- include "smeshery.webhookSecrets" . }}
+{{- if and .w.ports.bootstrap $v.networkServices.bootstrap.signed }}
+  {{- include "smeshery.secretFile" (list $v.networkServices.keySecret "bootstrap.key" "bootstrap.key") }}
+{{- end }}
 {{- if eq .w.service "activation" }}
   {{- include "smeshery.secretFile" (list $generated "key-transfer" "key-transfer") }}
 {{- end }}

@@ -56,8 +56,8 @@
   {{- fail "privateAPI.caSecret and operator.certificateSecret require each other: the operator is a client of the private API" }}
 {{- end }}
 {{- $n := $v.networkServices }}
-{{- if and (or $n.bootnodes.instances $n.certifier.enabled) (not $n.keySecret) }}
-  {{- fail "networkServices.keySecret is missing: bootnodes and the certifier need the keys that `smeshery network create` has written" }}
+{{- if and (or $n.bootnodes.instances $n.certifier.enabled (and $n.bootstrap.enabled $n.bootstrap.signed)) (not $n.keySecret) }}
+  {{- fail "networkServices.keySecret is missing: bootnodes, the certifier and a bootstrap server that signs need the keys that `smeshery network create` has written" }}
 {{- end }}
 {{- if and $n.bootnodes.instances (eq $v.network "standalone") }}
   {{- fail "networkServices.bootnodes: the network standalone has no peers" }}
