@@ -37,6 +37,8 @@ type Effects struct {
 	Blob    []byte
 	Version uint8
 	Posts   []Post
+	// Weak: a proof of Row has post.WeakIndices, which the network permits in that epoch.
+	Weak bool
 	// Marriage is set only for marriage ATXs.
 	Marriage *MarriageChange
 	// Proof is a malfeasance proof (version 1) against an identity.

@@ -26,6 +26,8 @@ type Message struct {
 	V2   *wire.ActivationTxV2
 
 	stage stage
+	// weak is known from the stage wellFormed on; see Effects.Weak.
+	weak bool
 }
 
 // Decode reads an ATX of the version in force for its publish epoch and computes its ID

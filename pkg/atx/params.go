@@ -18,6 +18,9 @@ type Params struct {
 	MinNumUnits   uint32
 	MaxNumUnits   uint32
 	Versions      Versions
+	// K2 and DistinctFrom are those of network.PostParams.
+	K2           uint32
+	DistinctFrom wire.EpochID
 }
 
 // ParamsOf returns the parameters of a network.
@@ -30,6 +33,8 @@ func ParamsOf(n *network.Params) Params {
 		MinNumUnits:    n.Post.MinNumUnits,
 		MaxNumUnits:    n.Post.MaxNumUnits,
 		Versions:       n.ATXVersions,
+		K2:             n.Post.K2,
+		DistinctFrom:   n.Post.DistinctFrom,
 	}
 }
 

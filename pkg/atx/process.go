@@ -58,6 +58,10 @@ func (r *Rules) wellFormed(m *Message, current wire.EpochID, proofs Proofs) erro
 	if m.stage == wellFormed {
 		return nil
 	}
+	m.weak = r.Params.hasWeakPost(m)
+	if from := r.Params.DistinctFrom; m.weak && from > 0 && m.PublishEpoch() >= from {
+		return broken(RuleWeakPost, "its indices repeat, or are beyond its data")
+	}
 	var err error
 	if m.V1 != nil {
 		err = r.syntaxV1(m.V1, current, proofs)
@@ -83,7 +87,7 @@ func (r *Rules) finishV1(m *Message, src Source, s State, proofs Proofs) Outcome
 		return refused(err)
 	}
 	out := Outcome{Action: validation.Accept, Effects: &Effects{
-		Row: &row, Blob: m.Blob, Version: m.Version(),
+		Row: &row, Blob: m.Blob, Version: m.Version(), Weak: m.weak,
 		Posts: []Post{{NodeID: row.NodeID, Previous: m.V1.PrevATXID, Units: m.V1.NumUnits}},
 	}}
 	if proof != nil {
@@ -122,7 +126,7 @@ func (r *Rules) finishV2(m *Message, s State, proofs Proofs) Outcome {
 	if err != nil {
 		return refused(err)
 	}
-	effects := &Effects{Row: &result.row, Blob: m.Blob, Version: m.Version(), Posts: result.posts}
+	effects := &Effects{Row: &result.row, Blob: m.Blob, Version: m.Version(), Weak: m.weak, Posts: result.posts}
 	if len(result.spouses) > 0 {
 		if effects.Marriage, err = Marry(s, m, result.spouses); err != nil {
 			return refused(err)

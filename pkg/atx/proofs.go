@@ -83,3 +83,20 @@ func (s PostVerifier) Nonce(c post.NonceClaim) (bool, error) {
 	}
 	return err == nil, err
 }
+
+// hasWeakPost reports whether a proof of a message has post.WeakIndices. That is no part of Proofs, whose findings can
+// be evidence of malfeasance, also about old ATXs.
+func (p *Params) hasWeakPost(m *Message) bool {
+	weak := func(proof *wire.PostV1, units uint32) bool {
+		return proof != nil && post.WeakIndices(proof.Indices, p.K2, units, p.LabelsPerUnit)
+	}
+	if a := m.V1; a != nil {
+		return weak(a.InitialPost, a.NumUnits) || a.NIPost != nil && weak(a.NIPost.Post, a.NumUnits)
+	}
+	for _, sub := range subPosts(m.V2) {
+		if weak(&sub.Post, sub.NumUnits) || m.V2.Initial != nil && weak(&m.V2.Initial.Post, sub.NumUnits) {
+			return true
+		}
+	}
+	return false
+}

@@ -27,6 +27,7 @@ const (
 	RuleWeight            Rule = "weight_overflow"
 	RuleNoCommitment      Rule = "no_commitment" // identity has no commitment
 	RulePreviousGolden    Rule = "previous_golden"
+	RuleWeakPost          Rule = "weak_post" // only from Params.DistinctFrom on
 )
 
 // Rules of version 1 (spec 04 §9).

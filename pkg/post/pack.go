@@ -3,6 +3,7 @@ package post
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 )
 
 // IndexBits returns the number of bits of a packed index. For a power of two it is one
@@ -45,4 +46,24 @@ func UnpackIndex(packed []byte, width, ordinal int) (index uint64, ok bool) {
 		index &= 1<<width - 1
 	}
 	return index, true
+}
+
+// WeakIndices reports whether the k2 packed indices of a proof repeat a label, or name one beyond the data. Such a
+// proof is valid (spec 02 §9.4), but needs only a small part of the data, and no honest prover makes it. Indices that
+// cannot be unpacked are left to the verification.
+func WeakIndices(packed []byte, k2, numUnits uint32, labelsPerUnit uint64) bool {
+	numLabels, ok := NumLabels(numUnits, labelsPerUnit)
+	width := IndexBits(numLabels)
+	if !ok || numLabels == 0 || uint64(len(packed)) != PackedLen(uint64(k2), width) {
+		return false
+	}
+	seen := make([]uint64, 0, 64)
+	for ordinal := range int(k2) {
+		index, _ := UnpackIndex(packed, width, ordinal)
+		if index >= numLabels || slices.Contains(seen, index) {
+			return true
+		}
+		seen = append(seen, index)
+	}
+	return false
 }
