@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/app/tools/snapshot"
 	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 )
 
@@ -81,6 +82,10 @@ func snapshotImportCommand(e *env) *cobra.Command {
 		"verify the signatures of `N` random ATXs and N ballots; 0 for a generated history")
 	c.Flags().StringVar(&o.WorkDir, "work-dir", "",
 		"`directory` for the download and the decompressed file (default the data directory)")
+	c.Flags().Func("sha256", "refuse a file that does not have this `HASH`", func(text string) (err error) {
+		o.SHA256, err = download.ParseChecksum(text)
+		return err
+	})
 	ifEmpty := c.Flags().Bool("if-empty", false, "do nothing, and succeed, if the node has a history")
 	settings := snapshotNode(c, ownerText)
 	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
@@ -150,7 +155,8 @@ func printImport(out io.Writer, r *snapshot.Report, o *snapshot.Options, took ti
 	if r.Resumed {
 		fmt.Fprint(out, " (resumed)")
 	}
-	fmt.Fprintf(out, "\nlast layer %v\n  hash       %x\n  state root %x\n", r.Tip, r.Hash[:], r.Root[:])
+	fmt.Fprintf(out, "\nlast layer %v\n  hash       %x\n", r.Tip, r.Hash[:])
+	fmt.Fprintf(out, "whole file, by SHA-256\n  hash       %x\n", r.SHA256)
 	genesis := o.Network.Genesis.ID()
 	fmt.Fprintf(out, "checked    the chain of layer hashes from layer %v; the ids of all objects\n", r.First)
 	if r.ATXs+r.Ballots > 0 {
@@ -161,13 +167,16 @@ func printImport(out io.Writer, r *snapshot.Report, o *snapshot.Options, took ti
 	}
 	fmt.Fprint(out, `trusted    all other signatures and weights; PoST and PoET proofs, eligibilities, certificates and
            malfeasance proofs; beacons and the validity of blocks; accounts, rewards and results
-           of transactions; that nothing is missing
+           of transactions; state roots; that nothing is missing
 `)
 	for _, note := range r.Notes {
 		fmt.Fprintf(out, "note: %s\n", note)
 	}
-	fmt.Fprintln(out, "Compare the hash and the state root with a node that you trust. "+
-		"Then start the node; it syncs the rest.")
+	if o.SHA256 == nil {
+		fmt.Fprintln(out, "The hash of the layer covers no balances. Compare the hash of the whole file\n"+
+			"with the one that its author has given you.")
+	}
+	fmt.Fprintln(out, "Start the node; it syncs the rest.")
 }
 
 func rowCounts(rows map[source.Kind]int) string {
@@ -199,10 +208,14 @@ func snapshotExportCommand(e *env) *cobra.Command {
 		defer stop()
 		b := newBar(e)
 		rows, err := snapshot.Export(ctx, url, args[0], b.showStep)
+		var sum download.Checksum
+		if err == nil {
+			sum, err = snapshot.Checksum(ctx, args[0], b.showStep)
+		}
 		if b.close(); err != nil {
 			return err
 		}
-		fmt.Fprintf(e.stdout, "wrote %s to %s\n", rowCounts(rows), args[0])
+		fmt.Fprintf(e.stdout, "wrote %s to %s\nsha256 %x\n", rowCounts(rows), args[0], sum)
 		return nil
 	})
 }
@@ -250,6 +263,7 @@ func snapshotDiscardCommand(e *env) *cobra.Command {
 
 // showStep implements snapshot.Progress.
 func (b *bar) showStep(step string, done, total int64) {
-	inBytes := step == snapshot.Downloading || step == snapshot.Decompressing || step == snapshot.Compressing
+	inBytes := step == snapshot.Downloading || step == snapshot.Decompressing || step == snapshot.Compressing ||
+		step == snapshot.Hashing
 	b.show(step, done, total, int64(bit(inBytes)))
 }

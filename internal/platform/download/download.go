@@ -23,6 +23,7 @@ var (
 	// ErrChanged: the server has another file than the one whose start was read.
 	ErrChanged = errors.New("the file has changed on the server")
 
+	errRefused = fmt.Errorf("%w at that address", ErrUnavailable)
 	errStalled = fmt.Errorf("the server sent nothing for %v", stallTimeout)
 )
 
@@ -41,6 +42,8 @@ type Version struct {
 	Tag string
 	// Size is -1 if the server does not state it.
 	Size int64
+	// Location is where redirects have led. The URL may lead to a newer file by now, so a download resumes there.
+	Location string
 }
 
 // Reader reads a file. It must be used by one goroutine at a time.
@@ -82,11 +85,22 @@ func (r *Reader) Close() {
 }
 
 func (r *Reader) request() error {
-	if r.offset > 0 && r.Version == (Version{Size: -1}) {
-		return fmt.Errorf("%w, or may have: it states neither size nor version", ErrChanged)
+	if r.offset > 0 && r.Version.Tag == "" { // files of the same size would be spliced
+		return fmt.Errorf("%w, or may have: the server states neither an ETag nor a time", ErrChanged)
 	}
+	if r.offset == 0 || cmp.Or(r.Version.Location, r.url) == r.url {
+		return r.get(r.url)
+	}
+	err := r.get(r.Version.Location)
+	if errors.Is(err, errRefused) { // signed links expire
+		return r.get(r.url)
+	}
+	return err
+}
+
+func (r *Reader) get(address string) error {
 	ctx, cancel := context.WithCancelCause(r.ctx)
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, r.url, http.NoBody)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
 	if err != nil {
 		cancel(nil)
 		return err
@@ -110,7 +124,7 @@ func (r *Reader) request() error {
 // accept checks a response. A server may ignore the range, and send the whole file.
 func (r *Reader) accept(resp *http.Response) error {
 	tag := cmp.Or(strings.TrimPrefix(resp.Header.Get("ETag"), "W/"), resp.Header.Get("Last-Modified"))
-	got := Version{Tag: tag, Size: resp.ContentLength}
+	got := Version{Tag: tag, Size: resp.ContentLength, Location: resp.Request.URL.String()}
 	switch r.at = 0; resp.StatusCode {
 	case http.StatusOK:
 	case http.StatusPartialContent:
@@ -121,10 +135,12 @@ func (r *Reader) accept(resp *http.Response) error {
 		}
 	case http.StatusRequestedRangeNotSatisfiable:
 		return ErrChanged
+	case http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusGone:
+		return fmt.Errorf("%w: %s returned status %s", errRefused, resp.Request.URL.Host, resp.Status)
 	default:
 		return fmt.Errorf("%w: %s returned status %s", ErrUnavailable, resp.Request.URL.Host, resp.Status)
 	}
-	if r.offset > 0 && got != r.Version {
+	if r.offset > 0 && (got.Tag != r.Version.Tag || got.Size != r.Version.Size) {
 		return ErrChanged
 	}
 	r.Version = got

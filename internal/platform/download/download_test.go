@@ -2,9 +2,12 @@ package download_test
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -48,6 +51,10 @@ func TestReader_Resumes(t *testing.T) {
 			r.Header.Del("Range")
 			return 100
 		}, 0, io.ErrUnexpectedEOF},
+		"no version": {func(_ int, h http.Header, _ *http.Request) int {
+			h.Del("ETag")
+			return 100
+		}, 0, download.ErrChanged},
 		"changed": {func(n int, h http.Header, _ *http.Request) int {
 			h.Set("ETag", []string{`"a"`, `"b"`}[n%2])
 			return 100
@@ -56,6 +63,7 @@ func TestReader_Resumes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var requests, sent atomic.Int64
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("ETag", `"a"`)
 				size := c.serve(int(requests.Add(1)), w.Header(), r)
 				http.ServeContent(&breaking{w, size, &sent}, r, "", time.Time{}, bytes.NewReader(file))
 			}))
@@ -81,4 +89,31 @@ func TestOpen_ReturnsErrors(t *testing.T) {
 	require.ErrorIs(t, err, download.ErrUnavailable)
 	_, err = download.Open(t.Context(), "file:///etc/passwd", 0, download.Version{})
 	require.ErrorIs(t, err, download.ErrScheme)
+}
+
+// Each request for the URL leads to another link, whose file is a newer one or the same.
+func TestReader_StaysWithTheFileThatItBegan(t *testing.T) {
+	for _, expires := range []bool{false, true} {
+		var links, sent atomic.Int64
+		var used sync.Map
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			file := map[bool]string{true: "/1", false: r.URL.Path}[expires]
+			switch _, again := used.Swap(r.URL.Path, true); {
+			case r.URL.Path == "/latest":
+				http.Redirect(w, r, fmt.Sprint("/", links.Add(1)), http.StatusFound)
+			case again && expires:
+				w.WriteHeader(http.StatusForbidden)
+			default:
+				content := strings.NewReader(strings.Repeat(file, 100))
+				http.ServeContent(&breaking{w, 80, &sent}, r, "", time.Unix(1e9, 0), content)
+			}
+		}))
+		t.Cleanup(server.Close)
+		r, err := download.Open(t.Context(), server.URL+"/latest", 0, download.Version{})
+		require.NoError(t, err)
+		t.Cleanup(r.Close)
+		got, err := io.ReadAll(r)
+		require.NoError(t, err)
+		require.Equal(t, strings.Repeat("/1", 100), string(got))
+	}
 }

@@ -21,7 +21,7 @@ import (
 
 // Config selects a checkpoint (spec 07 §11.4).
 type Config struct {
-	// URI is the URL of the file; empty is no recovery.
+	// URI is the URL of the file, which may pin its checksum (download.Pinned); empty is no recovery.
 	URI string
 	// File is a local copy of the file, which is read instead; optional.
 	File string

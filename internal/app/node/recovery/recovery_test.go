@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -284,6 +286,7 @@ func TestRecover_ReturnsErrors(t *testing.T) {
 		"cut short": {func() {
 			w.handler = func(out http.ResponseWriter, _ *http.Request) {
 				out.Header().Set("Content-Length", "1000000")
+				out.Header().Set("ETag", `"a"`)
 				_, _ = out.Write(w.file[:100])
 			}
 		}, io.ErrUnexpectedEOF},
@@ -408,4 +411,19 @@ func TestRecover_RequiresMigratedDatabase(t *testing.T) {
 	_, err := Recover(t.Context(), w.cfg, w.deps)
 	require.ErrorIs(t, err, store.ErrSchemaTooOld)
 	require.Zero(t, w.requests.Load())
+}
+
+func TestRecover_OnlyThePinnedFile(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	published, sum := w.file, sha256.Sum256(w.file)
+	w.cfg.URI = download.Checksum(sum[:]).Pin(w.cfg.URI)
+	w.file = regexp.MustCompile(`"balance":\d+`).ReplaceAll(published, []byte(`"balance":7`))
+	_, err := Recover(t.Context(), w.cfg, w.deps)
+	require.ErrorIs(t, err, download.ErrChecksum)
+	w.checkOld()
+	w.file = published
+	_, err = Recover(t.Context(), w.cfg, w.deps)
+	require.NoError(t, err)
+	w.checkNew()
 }

@@ -3,12 +3,14 @@ package recovery
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
@@ -43,7 +45,7 @@ func restoreTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps, file io.
 	}
 	logged := time.Now()
 	err := bulk.Pipe(ctx, func(_ context.Context, send func(*checkpoint.Batch) error) error {
-		return checkpoint.Read(file, cfg.Layer, send)
+		return read(cfg, file, send)
 	}, func(b *checkpoint.Batch) error {
 		if time.Since(logged) >= logEvery {
 			logged = time.Now()
@@ -68,6 +70,19 @@ func restoreTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps, file io.
 	deps.Log.Info("checkpoint restored", "uri", cfg.URI, "layer", cfg.Layer, "accounts", r.accounts, "atxs", r.atxs,
 		"marriages", r.marriages, "preserved", len(preserved.ATXs), "backup", backup+"*")
 	return nil
+}
+
+// read fails after the last batch, and so before the commit, unless the file is the one that its URL pins.
+func read(cfg *Config, file io.Reader, send func(*checkpoint.Batch) error) error {
+	expected, err := download.Pinned(cfg.URI)
+	if err != nil {
+		return err
+	}
+	hash := sha256.New()
+	if err := checkpoint.Read(io.TeeReader(file, hash), cfg.Layer, send); err != nil {
+		return err
+	}
+	return expected.Match(hash.Sum(nil))
 }
 
 // begin archives the old history.

@@ -37,7 +37,7 @@ func checkChain(ctx context.Context, src source.Rows, progress Progress) (*Repor
 		case l.Layer <= genesis:
 			return nil, fmt.Errorf("%w: its history does not begin after layer %v", ErrGenesis, genesis)
 		case l.Layer == r.Tip+1 && follows(&l, r.Hash, blocks[l.Layer]):
-			r.Tip, r.Hash, r.Root = l.Layer, *l.Aggregated, *cmp.Or(l.Root, new(wire.Hash32))
+			r.Tip, r.Hash = l.Layer, *l.Aggregated
 			continue
 		case r.Tip < verified:
 			return nil, damaged("the hash of layer %v does not follow from layer %v and its own blocks", l.Layer, r.Tip)

@@ -1,7 +1,7 @@
 // Package snapshot starts a node from the history of another one, and writes that history. A snapshot is a state.sql
 // in the schema of go-spacemesh, which may be compressed with zstd (ADR 0048).
 //
-//	Import: no history here? ─► mark ─► download ─► decompress ─► genesis, sample ─► disk space ─► Load
+//	Import: no history here? ─► mark ─► download ─► SHA-256 ─► decompress ─► genesis, sample ─► disk space ─► Load
 //	Load:   chain of layers ─► mark ─► drop indexes ─► rows, in batches ─► indexes ─► lists ─► unmark
 //
 // The services' own writers store the rows, with the login of the database's owner.

@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
@@ -23,6 +24,8 @@ type Options struct {
 	// WorkDir is for the download and the decompressed file. They are deleted when the import has finished.
 	WorkDir string
 	Network network.Params
+	// SHA256 is the Checksum that the file must have; optional.
+	SHA256 download.Checksum
 	// Sample is the number of ATXs, and of ballots, whose signatures are verified.
 	Sample int
 	// Pow verifies proofs of work; nil is a new RandomX.
@@ -48,13 +51,14 @@ func Import(ctx context.Context, from string, o Options) (*Report, error) {
 		}
 		return nil, err
 	}
-	path, err := w.obtain(ctx, from)
+	path, err := w.obtain(ctx, from, o.SHA256)
 	if err != nil {
 		return nil, s.fail(ctx, err)
 	}
 	report, err := s.importFile(ctx, path, &o)
 	switch {
 	case err == nil:
+		report.SHA256 = w.sum
 		return report, w.remove()
 	case path != from:
 		err = fmt.Errorf("%w\nthe next attempt uses the copy in %s; delete it to fetch the file again", err, w.dir)

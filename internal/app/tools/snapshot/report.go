@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -33,15 +34,18 @@ func (p Progress) report(step string, done, total int64) {
 const (
 	Downloading   = "downloading"
 	Decompressing = "decompressing"
+	Hashing       = "hashing"
 	Compressing   = "compressing"
 )
 
 // Report describes a finished import.
 type Report struct {
-	// First is the layer after the effective genesis. Tip is the last applied layer; Hash and Root are its
-	// aggregated hash and its state root.
+	// First is the layer after the effective genesis. Tip is the last applied layer, and Hash its aggregated hash,
+	// which covers only blocks.
 	First, Tip wire.LayerID
-	Hash, Root wire.Hash32
+	Hash       wire.Hash32
+	// SHA256 is the Checksum of the file, as it was published. Only Import sets it.
+	SHA256 download.Checksum
 	// Rows has the numbers of rows in the snapshot.
 	Rows map[source.Kind]int
 	// Resumed: an earlier run had loaded a part.

@@ -3,6 +3,7 @@ package snapshot
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"io/fs"
 	"iter"
@@ -23,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/internal/app/tools/oldproofs"
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
+	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -37,7 +39,8 @@ func TestImport_RealNode(t *testing.T) {
 	w.o.Sample, w.o.DatabaseDir = 300, t.TempDir()
 	report := w.mustImport(w.file)
 	require.EqualValues(t, 125, report.Tip)
-	require.Regexp(t, "^68423b7e.*c4ec$", fmt.Sprintf("%x", report.Root[:]))
+	require.Regexp(t, "^68423b7e.*c4ec$",
+		w.texts("SELECT encode(state_root, 'hex') FROM state.layers WHERE layer = 125")[0])
 	require.Equal(t, [2]int{221, 300}, [2]int{report.ATXs, report.Ballots})
 	require.Empty(t, report.Notes)
 	require.Equal(t, before, w.structure())
@@ -305,7 +308,8 @@ func TestImport_ResumesCompressedDownload(t *testing.T) {
 	_, err = Import(t.Context(), server.URL+"/short", o)
 	require.ErrorIs(t, err, ErrDamaged)
 
-	w.o.Sample = 10
+	sum := sha256.Sum256(file)
+	w.o.Sample, w.o.SHA256 = 10, sum[:]
 	require.Equal(t, 826, w.mustImport(server.URL).Rows[source.Ballots])
 	mu.Lock()
 	defer mu.Unlock()
@@ -373,4 +377,22 @@ func TestImport_ChecksDiskSpace(t *testing.T) {
 	defer server.Close()
 	_, err := Import(t.Context(), server.URL, Options{Database: storetest.URL(t), WorkDir: t.TempDir()})
 	require.ErrorIs(t, err, ErrSpace)
+}
+
+func TestImport_ForgedBalancesChangeTheChecksum(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	published := w.changed("SELECT 1")
+	sum := sha256.Sum256(w.read(published))
+	forged := w.changed("UPDATE accounts SET balance = balance + 1 WHERE layer_updated > 20")
+	server := httptest.NewServer(http.FileServer(http.Dir("/")))
+	defer server.Close()
+	require.NoError(t, os.WriteFile(published+"-wal", []byte("it could change any row"), 0o600))
+	w.o.SHA256 = sum[:]
+	for _, from := range []string{forged, server.URL + forged, published} {
+		_, err := Import(t.Context(), from, w.o)
+		require.ErrorIs(t, err, download.ErrChecksum)
+		require.NoError(t, bulk.CheckComplete(t.Context(), w.admin))
+	}
+	require.Equal(t, w.o.SHA256, w.mustImport(server.URL+published).SHA256)
 }

@@ -24,6 +24,7 @@ const (
 	downloadFile = "download"
 	versionFile  = "download.json"
 	databaseFile = "snapshot.sql"
+	checksumFile = "sha256" // of the file from which databaseFile was decompressed
 	lockFile     = "LOCK"
 	partial      = ".part"
 )
@@ -35,6 +36,8 @@ type workspace struct {
 	dir      string
 	progress Progress
 	lock     *os.File
+	// sum is set by obtain.
+	sum download.Checksum
 }
 
 func newWorkspace(parent, from string, progress Progress) *workspace {
@@ -80,36 +83,55 @@ func (w *workspace) remove() error {
 	return os.RemoveAll(w.dir)
 }
 
-// obtain returns the path of the state.sql.
-func (w *workspace) obtain(ctx context.Context, from string) (string, error) {
+// obtain returns the path of the state.sql. Nothing parses a file before it has the expected checksum.
+func (w *workspace) obtain(ctx context.Context, from string, expected download.Checksum) (string, error) {
 	if !isURL(from) {
 		if compressed, err := isCompressed(from); err != nil || !compressed {
-			return from, err
+			return w.unpack(ctx, from, expected)
 		}
 	}
-	if err := w.open(); err != nil || w.has(databaseFile) {
-		return w.in(databaseFile), err
+	if err := w.open(); err != nil {
+		return "", err
+	}
+	w.sum, _ = os.ReadFile(w.in(checksumFile)) // without it, the file is obtained again
+	if w.has(databaseFile) && len(w.sum) > 0 && expected.Match(w.sum) == nil {
+		return w.in(databaseFile), nil
+	}
+	if err := os.RemoveAll(w.in(databaseFile)); err != nil {
+		return "", err
 	}
 	if !isURL(from) {
-		return w.in(databaseFile), w.decompress(ctx, from)
+		return w.unpack(ctx, from, expected)
 	}
 	if !w.has(downloadFile) {
 		if err := w.download(ctx, from); err != nil {
 			return "", fmt.Errorf("%w: %w", errDownload, err)
 		}
 	}
-	compressed, err := isCompressed(w.in(downloadFile))
-	if err == nil && !compressed {
-		return w.in(downloadFile), nil
-	}
-	if err == nil {
-		err = w.decompress(ctx, w.in(downloadFile))
-	}
+	path, err := w.unpack(ctx, w.in(downloadFile), expected)
 	// A server may have sent an error page. The next attempt must ask it again.
-	if err == nil || errors.Is(err, ErrDamaged) {
+	if w.has(databaseFile) || errors.Is(err, ErrDamaged) || errors.Is(err, download.ErrChecksum) {
 		err = errors.Join(err, os.Remove(w.in(downloadFile)))
 	}
-	return w.in(databaseFile), err
+	return path, err
+}
+
+// unpack checks a file, and returns its path, or that of its decompressed copy.
+func (w *workspace) unpack(ctx context.Context, path string, expected download.Checksum) (string, error) {
+	compressed, err := isCompressed(path)
+	if err != nil {
+		return "", err
+	}
+	if w.sum, err = Checksum(ctx, path, w.progress); err != nil {
+		return "", err
+	}
+	if err := expected.Match(w.sum); err != nil || !compressed {
+		return path, err
+	}
+	if err := atomicfile.Replace(w.in(checksumFile), w.sum, 0o600); err != nil {
+		return "", err
+	}
+	return w.in(databaseFile), w.decompress(ctx, path)
 }
 
 func isCompressed(path string) (bool, error) {
