@@ -1,7 +1,6 @@
 package certifier
 
 import (
-	"context"
 	"crypto/ed25519"
 	"encoding/json"
 	"errors"
@@ -10,12 +9,15 @@ import (
 	"log/slog"
 	"mime"
 	"net/http"
+	"net/netip"
 	"strconv"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/metric"
+	"github.com/smeshery/smeshery/internal/platform/quota"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -39,8 +41,9 @@ type Config struct {
 
 // Deps has the dependencies of a Certifier. All are required.
 type Deps struct {
-	// Verify verifies a proof; *post.Verifier has it.
+	// Verify verifies a proof with Params; *post.Verifier has both.
 	Verify   func(*post.Task) error
+	Params   post.Params
 	Log      *slog.Logger
 	Registry prometheus.Registerer
 	Now      func() time.Time
@@ -50,17 +53,18 @@ type Deps struct {
 type Certifier struct {
 	cfg  Config
 	deps Deps
-	// open has the requests, turns those of them that are verified.
-	open, turns chan struct{}
-	requests    *prometheus.CounterVec
+	// turns has the requests that are verified, and pending those that wait for that, by their addresses.
+	turns    chan struct{}
+	pending  *quota.Quota[netip.Prefix]
+	requests *prometheus.CounterVec
 }
 
 // New returns a Certifier. It panics if its metrics are registered already.
 func New(cfg Config, deps Deps) *Certifier {
 	c := &Certifier{
 		cfg: cfg, deps: deps,
-		open:  make(chan struct{}, cfg.Limits.Concurrent+cfg.Limits.Pending),
-		turns: make(chan struct{}, cfg.Limits.Concurrent),
+		pending: quota.New[netip.Prefix](int64(cfg.Limits.Pending) + 1), // a quota always leaves one free
+		turns:   make(chan struct{}, cfg.Limits.Concurrent),
 		requests: metric.CounterVec(deps.Registry, "certifier_requests_total",
 			"Requests for certificates, by the status of their responses.", "status"),
 	}
@@ -110,17 +114,11 @@ func (c *Certifier) serve(w http.ResponseWriter, r *http.Request) {
 }
 
 func (c *Certifier) certify(w http.ResponseWriter, r *http.Request) (poet.SignedCertificate, error) {
-	select {
-	case c.open <- struct{}{}:
-		defer func() { <-c.open }()
-	default:
-		return poet.SignedCertificate{}, refuse(http.StatusTooManyRequests, "too many requests, try again later")
-	}
 	task, err := c.parse(w, r)
 	if err != nil {
 		return poet.SignedCertificate{}, err
 	}
-	if err := c.verify(r.Context(), task); err != nil {
+	if err := c.verify(r, task); err != nil {
 		return poet.SignedCertificate{}, err
 	}
 	certificate := poet.Certificate{Pubkey: task.Statement.NodeID[:]}
@@ -165,14 +163,35 @@ func (c *Certifier) parse(w http.ResponseWriter, r *http.Request) (*post.Task, e
 	return &post.Task{Proof: in.Proof, Statement: in.Metadata, Select: post.All()}, nil
 }
 
-// verify waits for its turn, and verifies all indices of a proof.
-func (c *Certifier) verify(ctx context.Context, task *post.Task) error {
+// awaitTurn is for complete requests only, so that a client holds no place by sending slowly.
+func (c *Certifier) awaitTurn(r *http.Request) error {
 	select {
 	case c.turns <- struct{}{}:
-		defer func() { <-c.turns }()
-	case <-ctx.Done():
+		return nil
+	default:
+	}
+	from := connlimit.AddressOf(connlimit.Client(r))
+	if !c.pending.Acquire(from, 1) {
+		return refuse(http.StatusTooManyRequests, "too many requests, try again later")
+	}
+	defer c.pending.Release(from, 1)
+	select {
+	case c.turns <- struct{}{}:
+		return nil
+	case <-r.Context().Done():
 		return refuse(http.StatusBadRequest, "the client has left")
 	}
+}
+
+// verify verifies all indices of a proof. It refuses weak ones in any network, because no consensus depends on that.
+func (c *Certifier) verify(r *http.Request, task *post.Task) error {
+	if p := &c.deps.Params; post.WeakIndices(task.Proof.Indices, p.K2, task.Statement.NumUnits, p.LabelsPerUnit) {
+		return refuse(http.StatusForbidden, "invalid proof: its indices repeat, or are beyond its data")
+	}
+	if err := c.awaitTurn(r); err != nil {
+		return err
+	}
+	defer func() { <-c.turns }()
 	err := c.deps.Verify(task)
 	if post.RuleOf(err) != "" {
 		return refuse(http.StatusForbidden, "invalid proof: %w", err)

@@ -4,12 +4,14 @@ import (
 	"crypto/ed25519"
 	"encoding/base64"
 	"encoding/hex"
+	"encoding/json"
 	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -81,6 +83,7 @@ func certifier(t *testing.T, p *proof, verify func(*post.Task) error) (ed25519.P
 	}
 	c := New(cfg, Deps{
 		Verify: verify, Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry(), Now: time.Now,
+		Params: post.Params{K2: p.K2, LabelsPerUnit: uint64(p.LabelsPerUnit)},
 	})
 	return cfg.Key.Public().(ed25519.PublicKey), c.Handler()
 }
@@ -151,6 +154,47 @@ func TestCertifier_LimitsRequests(t *testing.T) {
 	<-began
 	end <- struct{}{}
 	require.Equal(t, []int{http.StatusOK, http.StatusOK}, []int{<-statuses, <-statuses})
+}
+
+func TestCertifier_OneAddressBlocksNoOther(t *testing.T) {
+	p := recorded(t)
+	valid := `{"proof":` + p.ProofJSON + `,"metadata":` + p.MetadataJSON + `}`
+	synctest.Test(t, func(t *testing.T) {
+		end := make(chan struct{})
+		h := New(Config{
+			Key: ed25519.NewKeyFromSeed(make([]byte, 32)), Limits: Limits{Concurrent: 1, Pending: 10, Body: 1024},
+		}, Deps{Verify: func(*post.Task) error { <-end; return nil }, Now: time.Now}).Handler()
+		send := func(from string, body io.Reader) *httptest.ResponseRecorder {
+			w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, rest.CertifyPath, body)
+			r.RemoteAddr = from + ":1"
+			r.Header.Set("Content-Type", "application/json")
+			go h.ServeHTTP(w, r)
+			synctest.Wait()
+			return w
+		}
+		silent, never := io.Pipe()
+		defer never.Close()
+		for range 20 {
+			send("192.0.2.1", silent)
+			send("192.0.2.1", strings.NewReader(valid))
+		}
+		other := send("192.0.2.2", strings.NewReader(valid))
+		close(end)
+		synctest.Wait()
+		require.Contains(t, other.Body.String(), "signature")
+	})
+}
+
+func TestCertifier_RefusesRepeatedIndices(t *testing.T) {
+	p := recorded(t)
+	var weak post.Proof
+	require.NoError(t, json.Unmarshal([]byte(p.ProofJSON), &weak))
+	clear(weak.Indices)
+	raw, err := json.Marshal(&weak)
+	require.NoError(t, err)
+	_, h := certifier(t, &p, func(*post.Task) error { return nil })
+	w := post1(h, "application/json", `{"proof":`+string(raw)+`,"metadata":`+p.MetadataJSON+`}`)
+	require.Equal(t, http.StatusForbidden, w.Code, w.Body)
 }
 
 func TestSettings_NameWhatIsWrong(t *testing.T) {

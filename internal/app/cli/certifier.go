@@ -15,10 +15,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
 
+	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -92,14 +94,18 @@ func serveCertifier(ctx context.Context, e *env, s *certifier.Settings) error {
 		return err
 	}
 	registry := telemetry.NewRegistry()
-	server := &http.Server{ReadTimeout: 10 * time.Second, Handler: certifier.New(cfg, certifier.Deps{
-		Verify: verifier.Verify, Log: telemetry.NewLogger(e.stderr, telemetry.DefaultLogConfig()),
-		Registry: registry, Now: time.Now,
-	}).Handler()}
-	l, err := new(net.ListenConfig).Listen(ctx, "tcp", s.Listen)
+	limits := config.Defaults().Smeshery.Limits
+	l, err := connlimit.Listen(ctx, s.Listen, "http", limits, connlimit.NewMetrics("certifier", registry))
 	if err != nil {
 		return err
 	}
+	server := l.HTTP(&http.Server{
+		ReadTimeout: 10 * time.Second, MaxHeaderBytes: 16 << 10,
+		Handler: certifier.New(cfg, certifier.Deps{
+			Verify: verifier.Verify, Params: params, Log: telemetry.NewLogger(e.stderr, telemetry.DefaultLogConfig()),
+			Registry: registry, Now: time.Now,
+		}).Handler(),
+	})
 	group, ctx := actor.NewGroup(ctx)
 	if s.Metrics != "" {
 		metrics, err := new(net.ListenConfig).Listen(ctx, "tcp", s.Metrics)

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/netip"
 )
 
 type connKey struct{}
@@ -37,6 +38,12 @@ func (l *Listener) HTTP(server *http.Server) *http.Server {
 		next.ServeHTTP(w, r)
 	})
 	return server
+}
+
+// Client returns the address from which a request came.
+func Client(r *http.Request) net.Addr {
+	from, _ := netip.ParseAddrPort(r.RemoteAddr) // all clients without an IP address count as one
+	return net.TCPAddrFromAddrPort(from)
 }
 
 // body records when a request is complete.

@@ -1,6 +1,7 @@
 package connlimit
 
 import (
+	"context"
 	"net"
 	"net/netip"
 	"sync"
@@ -35,6 +36,15 @@ func NewRates(perSecond, burst int) *Rates {
 // Allow reports whether a request of an address is within its limit, and counts it. All addresses
 // of a /64 of IPv6 share one limit.
 func (r *Rates) Allow(from net.Addr) bool { return r.perSecond <= 0 || r.bucket(from).Allow() }
+
+// Wait counts n for an address, and returns when that is within its limit, or when ctx ends.
+func (r *Rates) Wait(ctx context.Context, from net.Addr, n int) error {
+	if r.perSecond <= 0 {
+		return nil
+	}
+	pause(r.charge(from, n), ctx.Done())
+	return ctx.Err()
+}
 
 // charge counts n for an address, also above its limit, and returns how long to delay it.
 func (r *Rates) charge(from net.Addr, n int) time.Duration {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"io"
-	"net"
 	"net/http"
 
 	"github.com/grpc-ecosystem/grpc-gateway/v2/runtime"
@@ -13,6 +12,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 )
 
@@ -25,7 +25,7 @@ func withBudget(mux *runtime.ServeMux, o Options) http.Handler {
 			err = io.EOF
 		}
 		r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(body), errorReader{err}))
-		ctx, call, err := o.Budget.Unary(r.Context(), client(r), r.URL.Path, len(body))
+		ctx, call, err := o.Budget.Unary(r.Context(), connlimit.Client(r), r.URL.Path, len(body))
 		if err != nil {
 			fail(mux, w, r, err)
 			return
@@ -47,14 +47,6 @@ type errorReader struct{ err error }
 
 // Read implements io.Reader.
 func (f errorReader) Read([]byte) (int, error) { return 0, f.err }
-
-func client(r *http.Request) net.Addr {
-	a, err := net.ResolveTCPAddr("tcp", r.RemoteAddr)
-	if err != nil {
-		return nil
-	}
-	return a
-}
 
 // writer counts a response until the client has read it. Responses are written in one
 // piece.
