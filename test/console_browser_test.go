@@ -74,7 +74,7 @@ func (b *browser) do(actions ...chromedp.Action[chromedp.Void]) {
 	require.NoError(b.tb, err)
 }
 
-func (b *browser) desktop() { b.do(chromedp.EmulateViewport(1400, 900)) }
+func (b *browser) desktop() { b.do(chromedp.EmulateViewport(1366, 900)) }
 
 func (b *browser) phone() { b.do(chromedp.EmulateViewport(390, 844)) }
 
@@ -134,6 +134,8 @@ func (b *browser) inspect(name string) {
 			.filter(e => !e.labels.length && !e.ariaLabel).map(e => e.outerHTML),
 		...document.querySelectorAll("h1").length === 1 ? [] : ["not one h1"],
 		...document.documentElement.scrollWidth > innerWidth ? ["wider than the screen"] : [],
+		...[...document.querySelectorAll("#income .scroll")]
+			.filter(e => innerWidth > 1000 && e.scrollWidth > e.clientWidth).map(() => "the income is cut off"),
 	]`), name)
 	if *axeScript != "" {
 		script, err := os.ReadFile(*axeScript)

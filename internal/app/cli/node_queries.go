@@ -94,7 +94,7 @@ func showStatus(w io.Writer, s *pb.Status) {
 		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, pb.StateText(c.State))
 	}
 	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
-		printRow(w, "eligibilities", e.Text())
+		printRow(w, "eligibilities", e.Text()+" in this epoch")
 	}
 	showIncome(w, s.Income, s.Epoch)
 	for _, p := range s.Poets {

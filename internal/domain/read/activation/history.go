@@ -87,8 +87,9 @@ type Incident struct {
 }
 
 // Incidents reads the incidents of all identities.
-func Incidents(ctx context.Context, q store.Querier) ([]Incident, error) {
-	return store.Query[Incident](ctx, q, statement("incidents")).All()
+// first is the first epoch with ballots.
+func Incidents(ctx context.Context, q store.Querier, first wire.EpochID) ([]Incident, error) {
+	return store.Query[Incident](ctx, q, statement("incidents"), first).All()
 }
 
 // Action is an operator's action in the audit. Result is nil until it is stored.

@@ -20,8 +20,9 @@ type LocalDetails struct {
 	Placement string
 	Shrink    bool
 	Deletable uint64
-	// Signing is why it signs or not.
-	Signing signing.Reason
+	// Signing is why it signs or not, since SigningSince.
+	Signing      signing.Reason
+	SigningSince time.Time
 	// These are about its data on a post-worker's disk. Disk is the name in the queue; empty until the data is placed.
 	Disk, Place, Dir string
 	DataComplete     bool
@@ -38,7 +39,7 @@ func AllLocalDetails(ctx context.Context, q store.Querier) ([]LocalDetails, erro
 	return store.Query[LocalDetails](ctx, q, statement("local_details")).Into(func(d *LocalDetails) []any {
 		return []any{
 			&d.Node, &d.KeyFile, &d.Units, &d.Coinbase, &d.Placement, &d.Signing, &d.Disk, &d.Dir, &d.DataComplete,
-			&d.DataError, &d.Checked, &d.Published, &d.Weight, &d.Shrink, &d.Deletable, &d.Place,
+			&d.DataError, &d.Checked, &d.Published, &d.Weight, &d.Shrink, &d.Deletable, &d.Place, &d.SigningSince,
 		}
 	}).All()
 }

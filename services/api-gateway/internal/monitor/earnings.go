@@ -30,7 +30,9 @@ const (
 
 // earnings is the part of a snapshot that changes with layers.
 type earnings struct {
-	epoch        wire.EpochID
+	epoch wire.EpochID
+	// paidUntil is a layer up to which no further reward can come.
+	paidUntil    wire.LayerID
 	weights      map[wire.NodeID]uint64
 	slots        map[wire.EpochID]epochSlots
 	recentLosses map[wire.NodeID]loss
@@ -68,7 +70,7 @@ func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities 
 		return nil, err
 	}
 	for _, r := range paid {
-		e.lastRewards[r.SmesherID] = rewardOf(&n.Network, &r)
+		e.lastRewards[r.SmesherID], e.paidUntil = rewardOf(&n.Network, &r), max(e.paidUntil, r.Layer)
 	}
 	e.coinbases = e.perCoinbase(n, configured)
 	return e, nil

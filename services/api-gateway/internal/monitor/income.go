@@ -81,10 +81,10 @@ func (e *earnings) readIncome(ctx context.Context, q store.Querier, f *facts) er
 	return nil
 }
 
-// subsidyOf returns that of all layers of an epoch.
-func subsidyOf(n *network.Params, epoch wire.EpochID) float64 {
+// subsidyOf returns that of the layers of an epoch that come after a layer.
+func subsidyOf(n *network.Params, epoch wire.EpochID, after wire.LayerID) float64 {
 	index := func(layer wire.LayerID) uint32 {
-		return uint32(max(layer, n.EffectiveGenesis()+1) - n.FirstEffectiveGenesis())
+		return uint32(max(layer, after+1, n.EffectiveGenesis()+1) - n.FirstEffectiveGenesis())
 	}
 	return float64(issuance().Between(index(n.FirstLayer(epoch)), index(n.FirstLayer(epoch+1))))
 }
@@ -136,14 +136,19 @@ func (r *incomeRows) value(target wire.EpochID, claims []claim) (total *pb.Incom
 	if target > r.earned.epoch { // most ATXs may be still to come
 		least = max(least, r.weightOf(r.earned.epoch).Weight)
 	}
-	subsidy, past := subsidyOf(r.network, target), r.earned.of(target)
+	subsidy, past := subsidyOf(r.network, target, 0), r.earned.of(target)
 	total, each = &pb.Income{Epoch: uint32(target)}, make([]*pb.Income, len(claims))
+	var coming float64
 	for n, c := range claims {
 		i := &pb.Income{Epoch: uint32(target), Paid: past.byNode[r.steps[n].Node]}
-		i.Expected = i.Paid
 		r.divide(i, &r.steps[n], subsidy*c.weight/max(all, least))
 		lose(i, string(c.cause), uint64(subsidy*c.lost/max(all+lost, least)))
-		each[n] = i
+		each[n], coming = i, coming+float64(i.Expected)
+	}
+	// A layer pays its subsidy once, however many of the pending eligibilities it has.
+	possible := min(subsidyOf(r.network, target, r.earned.paidUntil)/max(coming, 1), 1)
+	for _, i := range each {
+		i.Expected = i.Paid + uint64(float64(i.Expected)*possible)
 		total.Paid, total.Expected = total.Paid+i.Paid, total.Expected+i.Expected
 		for _, l := range i.Losses {
 			lose(total, l.Cause, l.Amount)

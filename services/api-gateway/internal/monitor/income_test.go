@@ -3,6 +3,7 @@ package monitor
 import (
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -173,7 +174,7 @@ func farmAfterGap(t *testing.T) (*seeded, time.Time) {
 func TestIncome_LossesByCause(t *testing.T) {
 	s, now := farmAfterGap(t)
 	m := s.monitorAt(now)
-	worth := func(epoch uint32) float64 { return subsidyOf(&s.network, wire.EpochID(epoch)) / 5_400_000 }
+	worth := func(epoch uint32) float64 { return subsidyOf(&s.network, wire.EpochID(epoch), 0) / 5_400_000 }
 	for _, c := range []struct {
 		name           string
 		epoch          uint32
@@ -240,4 +241,20 @@ func BenchmarkIncome(b *testing.B) {
 	for b.Loop() {
 		require.NoError(b, m.earnings.readIncome(b.Context(), s.reader, m.inventory.facts))
 	}
+}
+
+// The only identity has one eligibility in the first layer, which pays it all, and seven in the last one.
+func TestIncome_ExpectsAtMostTheSubsidy(t *testing.T) {
+	s := seed(t, network.Fastnet())
+	s.network.Genesis.Time = time.Unix(1e9, 0)
+	first := s.network.FirstLayer(3)
+	now, all := s.network.Clock().Start(first+1), subsidyOf(&s.network, 3, 0)
+	s.publish(2, 4, 1000, "only")
+	s.step(now, activation.StepWaitPoet, 3, "", "only")
+	proofs := slices.Concat(new(wire.VrfSignature)[:], slices.Repeat((&wire.VrfSignature{3})[:], 7))
+	s.exec("INSERT INTO consensus.schedules VALUES (3, sha256('only'), sha256(''), 'beac', $1)", proofs)
+	s.exec(`INSERT INTO state.rewards (node_id, layer, coinbase, total_reward, layer_reward)
+		VALUES (sha256('only'), $1, substr(sha256(''), 1, 24), $2, $2)`,
+		int64(first), int64(all-subsidyOf(&s.network, 3, first)))
+	require.InDelta(t, all, incomeOf(t, s.monitorAt(now), "only", 3).Expected, 1)
 }

@@ -48,7 +48,7 @@ func (f *facts) read(ctx context.Context, q store.Querier) error {
 	f.copies, errs[1] = activation.CountKeys(ctx, q)
 	f.tasks, errs[2] = activation.RecentTasks(ctx, q)
 	f.workers, errs[3] = activation.Workers(ctx, q)
-	f.incidents, errs[4] = activation.Incidents(ctx, q)
+	f.incidents, errs[4] = activation.Incidents(ctx, q, f.network.Epoch(f.network.EffectiveGenesis()+1))
 	f.details, errs[5] = activation.AllLocalDetails(ctx, q)
 	f.keys = f.copies.Any()
 	f.addStepless()

@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -88,7 +89,8 @@ func (f *farm) rehearse(disk string, rate uint64) {
 
 func (f *farm) add(disk string, step activation.Step) *activation.IdentityStep {
 	id := wire.NodeID{byte(len(f.steps))}
-	f.keys[id], f.details = true, append(f.details, activation.LocalDetails{Node: id, Disk: disk})
+	f.keys[id] = true
+	f.details = append(f.details, activation.LocalDetails{Node: id, Disk: disk, Signing: signing.Guarded})
 	f.steps = append(f.steps, activation.IdentityStep{Node: id, Name: fmt.Sprint(id[0]), Step: step})
 	return &f.steps[len(f.steps)-1]
 }

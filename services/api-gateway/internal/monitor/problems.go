@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // causes are the problems of identities, the worst first.
@@ -46,9 +47,9 @@ func (all findings) add(cause *problems.Problem, f finding) {
 
 // findProblems makes one problem of each cause, and gives each identity the note of its worst.
 func (v *Inventory) findProblems() {
-	all := make(findings)
+	all, signsFrom := make(findings), v.facts.signsFrom()
 	for i := range v.identities {
-		v.checkStep(all, &v.facts.steps[i], v.identities[i])
+		v.checkStep(all, &v.facts.steps[i], v.identities[i], signsFrom[v.facts.steps[i].Node])
 	}
 	v.checkIncidents(all)
 	v.checkTasks(all)
@@ -77,7 +78,21 @@ func problemOf(cause *problems.Problem, found []finding) problem {
 	return p
 }
 
-func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Identity) {
+// signsFrom returns when each identity can sign at the earliest. It waits for that on purpose, and tries once a layer.
+func (f *facts) signsFrom() map[wire.NodeID]time.Time {
+	from := make(map[wire.NodeID]time.Time, len(f.details))
+	for i := range f.details {
+		d := &f.details[i]
+		since := d.SigningSince
+		if d.Signing.State() == signing.Listening {
+			since = f.now
+		}
+		from[d.Node] = since.Add(f.network.LayerDuration)
+	}
+	return from
+}
+
+func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Identity, signsFrom time.Time) {
 	f := v.facts
 	epoch := f.network.LayerDuration.Seconds() * float64(f.network.LayersPerEpoch)
 	switch {
@@ -103,6 +118,8 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 		all.add(problems.WrongCommitment, finding{identity: i, note: s.Message})
 	case s.Unavailable && !s.Connected:
 		all.add(problems.PostDataUnavailable, finding{identity: i, note: s.Message})
+	case s.Step == activation.StepPublish && f.now.Before(signsFrom):
+		return
 	case s.Message != "":
 		all.add(problems.StepFailing, finding{identity: i, note: s.Message})
 	}
@@ -124,7 +141,7 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 	if f.copies.Loaded[s.Node] < f.copies.Replicas {
 		all.add(problems.KeyNotCopied, finding{identity: i, note: "a replica of activation lacks its key"})
 	}
-	if l, ok := f.earnings.recentLosses[s.Node]; ok {
+	if l, ok := f.earnings.recentLosses[s.Node]; ok && f.network.Clock().Start(l.layer).After(signsFrom) {
 		note := fmt.Sprintf("no reward in layer %d: %s", l.layer, strings.ReplaceAll(string(l.reason), "_", " "))
 		all.add(problems.EligibilitiesLost, finding{identity: i, note: note})
 	}

@@ -39,7 +39,9 @@ func healthy() *facts {
 		f.steps = append(f.steps, activation.IdentityStep{
 			Node: wire.NodeID{i}, Name: fmt.Sprint(i, ".key"), Step: activation.StepProve, Publish: 30, Units: 4,
 		})
-		f.details = append(f.details, activation.LocalDetails{Node: wire.NodeID{i}, Disk: "disk"})
+		f.details = append(f.details, activation.LocalDetails{
+			Node: wire.NodeID{i}, Disk: "disk", Signing: signing.Guarded,
+		})
 		f.tasks = append(f.tasks, activation.Task{
 			ID: int64(i) + 1, Kind: contract.PostProve, State: contract.TaskWaiting, Node: wire.NodeID{i},
 			Disk: "disk", Units: 4,
@@ -184,4 +186,29 @@ func exported(m *Monitor) int {
 	series := make(chan prometheus.Metric, 100)
 	m.tracker.Collect(series)
 	return len(series)
+}
+
+func TestProblems_NoneBecauseAnIdentityListens(t *testing.T) {
+	f := healthy()
+	f.tasks, f.steps, f.now = nil, f.steps[:1], mainnet.RoundStart(31).Add(-time.Hour)
+	f.steps[0].Step, f.steps[0].Message = activation.StepPublish, "the identity does not sign now"
+	f.earnings.recentLosses = map[wire.NodeID]loss{{}: {mainnet.Clock.LayerAt(f.now) - 5, notSigned}}
+	require.Len(t, newInventory(f).problems, 3)
+	d := &f.details[0]
+	d.Signing = signing.Imported
+	require.Empty(t, newInventory(f).problems)
+	d.Signing, d.SigningSince = signing.Guarded, f.now.Add(-time.Minute)
+	require.Empty(t, newInventory(f).problems)
+	d.SigningSince = f.now.Add(-6 * time.Minute)
+	require.Len(t, newInventory(f).problems, 2, "by now its ATX must be signed")
+}
+
+func TestProblems_OnlyATXsThatThisNodeCouldHavePublishedAreMissed(t *testing.T) {
+	s, now := seed(t, network.Mainnet()), mainnet.EpochStart(30)
+	s.publish(20, 16, 1000, "imported", "failed")
+	s.step(now, activation.StepRegister, 30, "", "failed")
+	s.step(now, activation.StepWaitWindow, 31, "", "imported", "failed")
+	require.Len(t, s.monitorAt(now).inventory.facts.incidents, 1)
+	s.network.Restored = s.network.FirstLayer(32)
+	require.Empty(t, s.monitorAt(now).inventory.facts.incidents)
 }

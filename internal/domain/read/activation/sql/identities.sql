@@ -16,7 +16,7 @@ SELECT node_id, coalesce(o.key_file, ''), coalesce(o.units, 0), o.coinbase, coal
 	coalesce(r.reason, 'no_history'),
 	coalesce(d.disk, ''), coalesce(d.dir, ''), coalesce(d.complete, false), coalesce(d.trouble, ''), c.checked,
 	coalesce(a.publish_epoch, 0), coalesce(a.weight, 0),
-	coalesce(o.shrink, false), coalesce(o.deletable, 0), coalesce(d.place, '')
+	coalesce(o.shrink, false), coalesce(o.deletable, 0), coalesce(d.place, ''), to_timestamp(coalesce(r.since, 0) / 1e6)
 FROM (
 	SELECT node_id FROM activation.steps UNION SELECT node_id FROM activation.identity_options
 	UNION SELECT node_id FROM activation.signing_records WHERE stopped

@@ -1,9 +1,12 @@
 package smeshing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -45,7 +48,7 @@ func (p *proofs) best(ctx context.Context, c *challenge, began time.Time) (outco
 	usual, longest := w.times().ProofPatience(c.Publish, began)
 	p.collect(ctx, c, last, func() bool { return len(p.fetched) > 0 || len(p.silent) == 0 })
 	if len(p.fetched) == 0 && p.open > 0 && ctx.Err() == nil {
-		w.status.setMessage(ctx, fmt.Errorf("no PoET has returned a proof: %w", errors.Join(p.errs...)))
+		w.status.setMessage(ctx, fmt.Errorf("no PoET has returned a proof: %w", p.failure()))
 		p.collect(ctx, c, last, func() bool { return len(p.fetched) > 0 })
 	}
 	p.collect(ctx, c, usual, func() bool { return len(p.awaited) == 0 })
@@ -67,9 +70,20 @@ func (p *proofs) best(ctx context.Context, c *challenge, began time.Time) (outco
 	}
 	best, err := atx.BestProof(p.fetched)
 	if err != nil {
-		return outcome[found]{}, fmt.Errorf("%w: %w", err, errors.Join(p.errs...))
+		return outcome[found]{}, fmt.Errorf("%w: %w", err, p.failure())
 	}
 	return p.byPoet[best.Poet], nil
+}
+
+var errNoReply = errors.New("no reply in time")
+
+// failure returns why there is no proof. A request to a stopped PoET is repeated, and so has not failed yet.
+func (p *proofs) failure() error {
+	errs := slices.Clone(p.errs)
+	for _, name := range slices.Sorted(maps.Keys(p.silent)) {
+		errs = append(errs, fmt.Errorf("%s: %w", name, errNoReply))
+	}
+	return cmp.Or(errors.Join(errs...), errNoReply)
 }
 
 // collect receives outcomes until there are enough, or no more can come, or the time has come.

@@ -267,3 +267,10 @@ func (ready) Initialize(context.Context, PostSetup) (PostInfo, error) { return P
 func (ready) Prove(context.Context, wire.NodeID, wire.Hash32, time.Time, time.Time) (PostProof, error) {
 	return PostProof{}, errors.New("no disk")
 }
+
+func TestProofs_NameThePoetThatHasNotReplied(t *testing.T) {
+	p := newProofs(nil, 1)
+	require.ErrorIs(t, p.failure(), errNoReply)
+	p.silent["http://stopped"] = true
+	require.EqualError(t, p.failure(), "http://stopped: no reply in time")
+}

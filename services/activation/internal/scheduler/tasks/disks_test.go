@@ -191,7 +191,7 @@ func TestSamples_WrongLabelsAreAProblemUntilRepaired(t *testing.T) {
 	q := queue(t, Config{CheckInterval: time.Hour})
 	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
 	incidents := func() int {
-		all, err := read.Incidents(t.Context(), q.db)
+		all, err := read.Incidents(t.Context(), q.db, 0)
 		require.NoError(t, err)
 		return len(all)
 	}

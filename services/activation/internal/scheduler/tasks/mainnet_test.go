@@ -57,7 +57,7 @@ func TestReap_RetainsEnoughWithMainnetsTimes(t *testing.T) {
 
 	q.pass(t, epoch)
 	q.pass(t, epoch)
-	incidents, err := read.Incidents(ctx, q.db)
+	incidents, err := read.Incidents(ctx, q.db, 0)
 	require.NoError(t, err)
 	require.Equal(t, []string{"rot"}, store.Column(incidents, func(i *read.Incident) string { return i.Text }))
 	var proofs int
