@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/services/bootstrap/internal/db"
 )
@@ -15,10 +16,18 @@ import (
 // CheckpointName is the last element of the checkpoint's URL.
 const CheckpointName = "checkpoint.json"
 
+// requestBytes is what a request counts for the bandwidth of its address, including a short response.
+const requestBytes = 8 << 10
+
 // serve ignores the directories of a path, so that a proxy need not remove them. A response with an error has no
 // body, because nodes read any body as a document (spec 08 §12.1).
 func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
+	from := connlimit.Client(r)
+	if s.requests.Wait(r.Context(), from, requestBytes) != nil {
+		return
+	}
 	w := &response{ResponseWriter: plain, status: http.StatusOK, sent: s.metrics.sent}
+	w.wait = func(n int) error { return s.downloads.Wait(r.Context(), from, n) }
 	name, label := path.Base(r.URL.Path), labelNone
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store") // a missing document may be published at any time
@@ -39,12 +48,13 @@ func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
 
 func (s *Service) serveDocument(w *response, r *http.Request, d db.Document) {
 	w.Header().Set("Cache-Control", "public, max-age=3600")
-	w.Header().Set("Content-Length", strconv.Itoa(bootstrap.Length(d.Epoch, d.IDs)))
+	document := bootstrap.Writer{Epoch: d.Epoch, Kind: d.Kind, Beacon: d.Beacon, Key: s.key}
+	w.Header().Set("Content-Length", strconv.Itoa(document.Length(d.IDs)))
 	if r.Method == http.MethodHead {
 		return
 	}
 	// After an error the body is shorter than its length, so that the connection is closed and the node retries.
-	err := bootstrap.Write(w, d.Epoch, d.Beacon, db.ActiveSet(r.Context(), s.deps.DB, d))
+	err := document.Write(w, db.ActiveSet(r.Context(), s.deps.DB, d))
 	if err != nil && w.failed == nil && r.Context().Err() == nil {
 		w.status = http.StatusInternalServerError
 	}
@@ -66,11 +76,13 @@ func (s *Service) serveCheckpoint(w *response, r *http.Request) {
 	http.ServeContent(w, r, CheckpointName, info.ModTime(), f)
 }
 
-// response records what is sent.
+// response limits and records what is sent.
 type response struct {
 	http.ResponseWriter
 	status int
 	sent   prometheus.Counter
+	size   int
+	wait   func(bytes int) error
 	// failed is the error of the connection, which is no fault of the server.
 	failed error
 }
@@ -83,6 +95,11 @@ func (w *response) WriteHeader(status int) {
 
 // Write implements http.ResponseWriter.
 func (w *response) Write(b []byte) (n int, _ error) {
+	if w.size += len(b); w.size > requestBytes {
+		if w.failed = w.wait(len(b)); w.failed != nil {
+			return 0, w.failed
+		}
+	}
 	n, w.failed = w.ResponseWriter.Write(b)
 	w.sent.Add(float64(n))
 	return n, w.failed

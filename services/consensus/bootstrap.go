@@ -22,7 +22,8 @@ func (t *leadership) updater() *bootstrap.Updater {
 	return bootstrap.New(t.cfg.Bootstrap, t.cfg.Network, bootstrap.Deps{
 		DB: t.term.Tables, SetBeacon: t.beacons.Fallback, Clock: t.clock, Log: t.deps.Log,
 		Unknown: t.unknownATXs, Fetch: t.fetchATXs, Doubted: func() bool { return t.view.Status().ClockDoubted },
-		Received: func(took time.Duration) { t.costs.Bootstrap.Observe(took.Seconds()) },
+		FailedPolls: t.costs.FailedPolls,
+		Received:    func(took time.Duration) { t.costs.Bootstrap.Observe(took.Seconds()) },
 	})
 }
 

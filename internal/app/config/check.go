@@ -13,11 +13,13 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -256,8 +258,11 @@ func (c *checker) counts() {
 	}
 }
 
-// recovery checks the settings of a checkpoint recovery (spec 07 §11.4).
+// recovery checks the settings of a checkpoint recovery (spec 07 §11.4), and of the bootstrap documents.
 func (c *checker) recovery() {
+	if _, err := bootstrap.KeyOf(c.Bootstrap.URL); err != nil {
+		c.add("bootstrap.bootstrap-url", "%v", err)
+	}
 	text := c.Recovery.URI
 	if text == "" {
 		if c.Smeshery.CheckpointFile != "" {
@@ -267,6 +272,9 @@ func (c *checker) recovery() {
 	}
 	if u, err := url.Parse(text); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		c.add("recovery.recovery-uri", "%q, expected a URL such as https://checkpoints.example/snapshot-1000", text)
+	}
+	if _, err := download.Pinned(text); err != nil {
+		c.add("recovery.recovery-uri", "%v", err)
 	}
 	if c.Recovery.Layer == 0 {
 		c.add("recovery.recovery-layer", "missing: --recovery-uri requires the layer to continue from")

@@ -16,10 +16,11 @@ var sharedPrefixes = []string{
 // MinSyncPeersPath is a setting of a network that only go-spacemesh reads.
 const MinSyncPeersPath = "syncer.malfeasance-sync.min-sync-peers"
 
-// public reports whether a setting may be in the file of a network. go-spacemesh refuses the section smeshery.
+// public reports whether a setting may be in the file of a network. go-spacemesh refuses the section smeshery,
+// which is right for a network with a rule that it cannot enforce.
 func public(s Setting) bool {
 	switch {
-	case s.Path == MinSyncPeersPath:
+	case s.Path == MinSyncPeersPath, s.Path == "smeshery.post-distinct-from":
 		return true
 	case s.Kind == Unused || s.Section() == "smeshery" || s.Path == standalonePath:
 		return false
@@ -29,7 +30,7 @@ func public(s Setting) bool {
 	return true
 }
 
-// Public returns the file that all nodes of a network share, both Smeshery's and go-spacemesh's. It states each rule
+// Public returns the file that all nodes of a network share. It states each rule
 // of the protocol, so that the network does not depend on the presets of a release. It has nothing of a single node,
 // such as a coinbase or a path: omitted lists such settings that were set.
 func (c *Config) Public() (file []byte, omitted []string, err error) {
@@ -40,7 +41,7 @@ func (c *Config) Public() (file []byte, omitted []string, err error) {
 				omitted = append(omitted, l.path)
 			}
 			return false
-		case s.Kind == Local || s.Section() == "smeshing":
+		case s.Kind == Local || s.Section() == "smeshing" || s.Section() == "smeshery":
 			return c.changed(l)
 		}
 		return l.String() != "null" && (l.path != "preset" || c.Preset != "")

@@ -345,6 +345,7 @@ type Smeshery struct {
 	Identities               int           `mapstructure:"identities"`
 	PostInitKeys             []string      `mapstructure:"post-init-keys"`
 	Disks                    []string      `mapstructure:"disks"`
+	PostDistinctFrom         uint32        `mapstructure:"post-distinct-from"`
 	PostCheckInterval        time.Duration `mapstructure:"post-check-interval"`
 	settings.RemoteWork      `mapstructure:",squash"`
 	Targets                  []string      `mapstructure:"targets"`

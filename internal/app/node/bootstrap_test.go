@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"crypto/ed25519"
 	"io"
 	"log/slog"
 	"net/http"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -41,6 +43,8 @@ type bootstrapWorld struct {
 	doubted  atomic.Bool
 	replicas [2]bootstrapReplica
 }
+
+var bootstrapKey = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 
 type bootstrapReplica struct {
 	*bootstrap.Service
@@ -69,12 +73,17 @@ func newBootstrapWorld(t *testing.T, rounds uint32, restored wire.LayerID, check
 			return contract.GossipReply{Synced: w.synced.Load(), ATXSynced: true, ClockDoubted: w.doubted.Load()}, nil
 		})
 	require.NoError(t, err)
+	keyFile := filepath.Join(t.TempDir(), bootstrap.KeyName)
+	require.NoError(t, os.WriteFile(keyFile, keyfile.FormatSeed(bootstrapKey), 0o600))
 	for i := range w.replicas {
 		r := &w.replicas[i]
 		r.registry = prometheus.NewPedanticRegistry()
 		r.Service, err = bootstrap.New(bootstrap.Config{
 			Network: *p, ConnLimits: config.Defaults().Smeshery.Limits,
-			BootstrapServer: settings.BootstrapServer{BootstrapListener: "127.0.0.1:0", CheckpointFile: checkpoint},
+			BootstrapServer: settings.BootstrapServer{
+				BootstrapListener: "127.0.0.1:0", CheckpointFile: checkpoint, BootstrapKeyFile: keyFile,
+			},
+			URL: document.WithKey("http://a.example", bootstrapKey.Public().(ed25519.PublicKey)),
 		}, bootstrap.Deps{
 			DB: storetest.Open(t, w.url, "bootstrap"), Bus: connect(contract.BootstrapService),
 			Log: slog.New(slog.DiscardHandler), Registry: r.registry, Now: func() time.Time {
@@ -145,6 +154,7 @@ func (w *bootstrapWorld) get(name string) *document.Update {
 	}
 	d, err := document.Read(strings.NewReader(raw), document.Version, func(*document.Document) {})
 	require.NoError(w.t, err)
+	require.NoError(w.t, d.Verify(bootstrapKey.Public().(ed25519.PublicKey), name))
 	return &document.Update{Epoch: d.Epoch, Beacon: d.Beacon, ActiveSet: slices.Concat(slices.Collect(d.Set)...)}
 }
 

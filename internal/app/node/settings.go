@@ -138,7 +138,13 @@ func (c *Config) poet() poet.Config {
 
 func (c *Config) bootstrap() bootstrap.Config {
 	own := &c.Settings.Smeshery
-	return bootstrap.Config{Network: c.Network, BootstrapServer: own.BootstrapServer, ConnLimits: own.Limits}
+	out := bootstrap.Config{
+		Network: c.Network, BootstrapServer: own.BootstrapServer, URL: c.Settings.Bootstrap.URL, ConnLimits: own.Limits,
+	}
+	if out.BootstrapKeyFile == "" && own.P2PKeyFile != "" {
+		out.BootstrapKeyFile = filepath.Join(filepath.Dir(own.P2PKeyFile), bootstrap.KeyName)
+	}
+	return out
 }
 
 func (c *Config) state() state.Config {

@@ -83,6 +83,26 @@ var dutiesProblems = []*Problem{
 		Resolution: "Fix the reason that the log of consensus gives. The node receives the block and its " +
 			"certificate from the network.",
 	},
+	{
+		Name: "WeakProofsAccepted", Severity: Warning,
+		Check:   rises(metric("activation_weak_posts_total"), 0, time.Hour),
+		Summary: "{count} ATXs claim space that they have not proved",
+		Meaning: "Their PoST proofs repeat a label, or name one beyond their data. Such a proof needs only a small " +
+			"part of the data, but the rules of this network give it the full weight and the full rewards.",
+		Diagnosis: "Logs of activation for `ATX with a weak PoST proof accepted`, with the identity and its units.",
+		Resolution: "Agree with all members on a future epoch for `post-distinct-from`, as `docs/security.md` " +
+			"describes. Never set it on your node alone, which would leave the network.",
+	},
+	{
+		Name: "BootstrapServerFailing", Severity: Warning,
+		Check:   exceeds(metric("consensus_bootstrap_failed_polls"), 2),
+		Summary: "The last {count} polls of the bootstrap server have failed",
+		Meaning: "The server is unreachable, or its documents are invalid. A network without the beacon protocol " +
+			"needs it for each epoch, and any other network needs it after an outage.",
+		Diagnosis: "Logs of consensus for `bootstrap update failed; retrying`, with the reason.",
+		Resolution: "Check `bootstrap-url` and the connection to it, and notify the server's operator before the " +
+			"epoch ends. If your network has no such server, set `bootstrap-url` to an empty text.",
+	},
 	BeaconMissing,
 	{
 		Name: "NextBeaconMissing", For: 30 * time.Second, Severity: Warning,

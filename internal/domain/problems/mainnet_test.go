@@ -57,6 +57,7 @@ var steady = strings.Join([]string{
 	"activation_database_asynchronous_standbys 0", disk + "5e11" + free + "2e11",
 	`api_gateway_calls_total{method="/a/B",code="OK"} 9`, `api_gateway_call_seconds_count{method="/a/Stream"} 9`,
 	"api_gateway_panics_total 0", `api_gateway_webhook_failing{setting="a"} 0`,
+	"activation_weak_posts_total 0", "consensus_bootstrap_failed_polls 1",
 	"consensus_epoch_layers 4032", "consensus_effective_genesis_layer 8063",
 }, "; ")
 

@@ -113,6 +113,8 @@ var checks = [][4]string{
 		"BootstrapDocumentOverdue: The bootstrap document beacon is overdue by 1m30s"},
 	{`bootstrap_published_total{document="beacon",reason="%s"} 1`, "planned", "fallback", "BootstrapFallbackPublished"},
 	{`bootstrap_requests_total{document="active_set",status="%s"} 1`, "404", "500", "BootstrapRequestsFailing"},
+	{"consensus_bootstrap_failed_polls %s", "2", "3", "BootstrapServerFailing: The last 3 polls"},
+	{"activation_weak_posts_total %s", "0", "2", "WeakProofsAccepted: 2 ATXs"},
 	{"poet_proof_delay_ratio %s", "0.1", "0.2", "PoetProofMissing: The PoET has no proof after 20% of the cycle gap"},
 	{`consensus_bus_queue_dropped_total{subject="gossip.in.hare"} %s`, "0", "50",
 		"QueueDropping: consensus dropped 50 messages of gossip.in.hare"},

@@ -26,6 +26,8 @@ func (b Base64) Bytes() []byte {
 
 // BootstrapServer configures the bootstrap server of a network.
 type BootstrapServer struct {
-	BootstrapListener string `mapstructure:"bootstrap-listener"`
-	CheckpointFile    string `mapstructure:"checkpoint-file"`
+	BootstrapListener  string `mapstructure:"bootstrap-listener"`
+	BootstrapKeyFile   string `mapstructure:"bootstrap-key-file"`
+	BootstrapBandwidth uint32 `mapstructure:"bootstrap-bandwidth"`
+	CheckpointFile     string `mapstructure:"checkpoint-file"`
 }

@@ -1,6 +1,6 @@
 // Package bootstrap reads and writes bootstrap documents, which provide an epoch's beacon and
 // active set over HTTP (spec 08 §12).
 //
-// The documents are not signed: the server of the URL is trusted. Checks run in the
+// A URL may name the key that signs its documents, in a way that go-spacemesh ignores (ADR 0077). Checks run in the
 // same order as in go-spacemesh, so that documents are rejected with the same errors.
 package bootstrap

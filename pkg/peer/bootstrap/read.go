@@ -22,7 +22,8 @@ type Document struct {
 	// Size is the number of ids of the set.
 	Size int
 	// buckets has the ids by their first byte, so that no list of all is copied while it grows.
-	buckets [256]bucket
+	buckets   [256]bucket
+	signature []byte
 }
 
 // Read validates and decodes a document with the expected version, of which it retains 40 bytes for each id. Errors
@@ -55,7 +56,7 @@ func Read(r io.Reader, version string, beacon func(*Document)) (*Document, error
 		return nil, err
 	}
 	report(u)
-	d.Epoch, d.Beacon = u.Epoch, u.Beacon
+	d.Epoch, d.Beacon, d.signature = u.Epoch, u.Beacon, signatureIn(rest)
 	if err := d.finish(last); err != nil {
 		return nil, err
 	}

@@ -31,6 +31,7 @@ type Metrics struct {
 	conflicts prometheus.Counter
 	Signing   *prometheus.CounterVec // by slot kind and outcome
 	Audited   prometheus.Counter
+	WeakPosts prometheus.Counter
 	Held      prometheus.Gauge
 	// States counts the identities that entered a signing state, by the code of its signing.Reason.
 	States *prometheus.CounterVec
@@ -66,6 +67,8 @@ func New(r prometheus.Registerer) *Metrics {
 		conflicts: metric.Counter(r, prefix+"batch_conflicts_total",
 			"Batches validated again because another one was stored first."),
 		Signing: counter("signatures_total", "Signatures requested, by kind of slot and outcome.", "slot", "outcome"),
+		WeakPosts: metric.Counter(r, prefix+"weak_posts_total",
+			"Accepted ATXs whose PoST proof repeats a label, or names one beyond its data."),
 		Audited: metric.Counter(r, prefix+"audit_total", "Audit events written."),
 		Held:    metric.Gauge(r, prefix+"identities", "Identities held under a lease."),
 		States: counter("signing_state_changes_total",

@@ -117,6 +117,11 @@ func (v *Validator) replyATX(reply func(validation.Result), fail func(error), ou
 		fail(err)
 		return
 	}
+	if e := out.Effects; e != nil && e.Weak && !v.cfg.SkipPosts {
+		v.deps.Metrics.WeakPosts.Inc()
+		v.deps.Log.Warn("ATX with a weak PoST proof accepted", telemetry.KeySmesher, e.Row.NodeID,
+			telemetry.KeyEpoch, e.Row.PublishEpoch, "units", e.Row.EffectiveUnits)
+	}
 	reply(j)
 }
 

@@ -44,7 +44,7 @@ func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap
 	if u.deps.Clock.Now().Before(last.retry) {
 		return false, last.err
 	}
-	document, size, err := u.download(ctx, url)
+	document, size, err := u.download(ctx, url, name)
 	if document != nil {
 		if err = u.store(ctx, name, document); err == nil {
 			u.deps.Received(time.Since(began))
@@ -62,8 +62,13 @@ func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap
 	return false, err
 }
 
-// download returns a document, or nil if there is none, and the bytes that arrived. It sets the beacon at once.
-func (u *Updater) download(ctx context.Context, url string) (_ *bootstrap.Document, size int64, _ error) {
+// download returns a document, or nil if there is none, and the bytes that arrived. Without a key, it sets the
+// beacon at once.
+func (u *Updater) download(ctx context.Context, url, name string) (_ *bootstrap.Document, size int64, _ error) {
+	key, err := bootstrap.KeyOf(u.cfg.URL)
+	if err != nil {
+		return nil, 0, err
+	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	body := &progress{timer: time.AfterFunc(stepTime, func() { cancel(errStalled) })}
@@ -86,11 +91,18 @@ func (u *Updater) download(ctx context.Context, url string) (_ *bootstrap.Docume
 	document, err := bootstrap.Read(body, u.cfg.Version, func(d *bootstrap.Document) {
 		u.mu.Lock()
 		defer u.mu.Unlock()
-		early = u.setBeacon(ctx, d.Epoch, d.Beacon)
+		if key == nil {
+			early = u.setBeacon(ctx, d.Epoch, d.Beacon)
+		}
 	})
+	if err == nil && key != nil {
+		err = document.Verify(key, name)
+	}
 	switch {
 	case err == nil:
 		return document, body.size, nil // use repeats what has failed early
+	case reply.StatusCode >= http.StatusBadRequest: // a proxy may report a dead server without a body
+		err = fmt.Errorf("status %d: %w", reply.StatusCode, err)
 	case body.size == 0 && errors.Is(err, bootstrap.ErrNotJSON):
 		return nil, 0, nil
 	}

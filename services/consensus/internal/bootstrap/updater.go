@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/clock"
@@ -30,6 +32,8 @@ type Deps struct {
 	Fetch func(ctx context.Context, ids []wire.ATXID) (bool, error)
 	// Received is called with the time from the request for a document until it was stored.
 	Received func(time.Duration)
+	// FailedPolls is set to the number of polls in a row that have failed.
+	FailedPolls prometheus.Gauge
 	// Doubted reports whether the clock may be wrong. Then no document is deleted.
 	Doubted func() bool
 	Clock   clock.Clock
@@ -47,8 +51,9 @@ type Updater struct {
 	// pruned is the epoch before which documents were deleted last.
 	pruned  wire.EpochID
 	working actor.Group
-	// jobs has the results of the jobs that a poll has left running, by name.
-	jobs map[string]chan error
+	// jobs has the results of the jobs that a poll has left running, by name, and results their last ones.
+	jobs    map[string]chan error
+	results map[string]error
 	// lacking has, by epoch, what the last pass over a set could not fetch. Only the job for ATXs uses it.
 	lacking map[wire.EpochID]lack
 
@@ -67,7 +72,7 @@ func New(cfg settings.Bootstrap, params network.Params, deps Deps) *Updater {
 	cfg.Version = cmp.Or(cfg.Version, bootstrap.Version)
 	return &Updater{
 		cfg: cfg, params: params, deps: deps, patience: min(15*time.Second, params.LayerDuration),
-		jobs: make(map[string]chan error), applied: make(map[string]bool),
+		jobs: make(map[string]chan error), results: make(map[string]error), applied: make(map[string]bool),
 		beacons: make(map[wire.EpochID]wire.Beacon), failures: make(map[string]failure),
 		missing: make(map[wire.EpochID]bool), lacking: make(map[wire.EpochID]lack),
 	}
@@ -83,16 +88,19 @@ func (u *Updater) Run(ctx context.Context) {
 	defer u.working.Join()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	for failing := false; ; {
+	defer u.deps.FailedPolls.Set(0)
+	for failed := 0; ; {
 		err := u.Poll(ctx)
 		if ctx.Err() != nil {
 			return
 		}
-		// The server may be unavailable for long, so that one line is enough.
-		if err != nil && !failing {
+		if failed++; err == nil {
+			failed = 0
+		}
+		if failed == 1 { // the server may be unavailable for long, so that one line is enough
 			u.deps.Log.Warn("bootstrap update failed; retrying", telemetry.KeyErr, err)
 		}
-		failing = err != nil
+		u.deps.FailedPolls.Set(float64(failed))
 		if u.deps.Clock.Sleep(ctx, u.deps.Clock.Now().Add(u.interval())) != nil {
 			return
 		}
@@ -133,7 +141,7 @@ func (u *Updater) Poll(ctx context.Context) error {
 }
 
 // job starts work, unless that of an earlier poll has not been reported. A later poll returns the error of work that
-// takes longer than the patience.
+// takes longer than the patience. Until then the last result stands, or a server that hangs would seem to recover.
 func (u *Updater) job(name string, work func() error) error {
 	done, patience := u.jobs[name], time.Duration(0)
 	if done == nil {
@@ -147,10 +155,10 @@ func (u *Updater) job(name string, work func() error) error {
 	select {
 	case err := <-done:
 		delete(u.jobs, name)
-		return err
+		u.results[name] = err
 	case <-time.After(patience):
-		return nil
 	}
+	return u.results[name]
 }
 
 // update downloads the documents about an epoch: the one with both parts, or else the two others.

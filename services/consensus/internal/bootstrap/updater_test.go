@@ -2,6 +2,7 @@ package bootstrap
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"io"
@@ -9,15 +10,18 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"path"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
+	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
@@ -75,8 +79,8 @@ func (w *world) updater() *Updater {
 			return slices.DeleteFunc(slices.Clone(ids), func(id wire.ATXID) bool { return id[0] != 0 }), nil
 		},
 		Fetch:    func(_ context.Context, ids []wire.ATXID) (bool, error) { w.fetched = ids; return true, w.fetchErr },
-		Received: func(time.Duration) {},
-		Clock:    w.clock.Clock(), Log: slog.New(slog.DiscardHandler),
+		Received: func(time.Duration) {}, FailedPolls: metric.Gauge(nil, "failed_polls", "For the test."),
+		Clock: w.clock.Clock(), Log: slog.New(slog.DiscardHandler),
 	})
 	u.patience = time.Hour
 	return u
@@ -169,4 +173,51 @@ func TestUpdater_RejectsInvalidDocuments(t *testing.T) {
 		require.ErrorContains(t, err, w.server.URL+"/epoch-2-update-bs")
 	}
 	require.Empty(t, w.beacons)
+}
+
+func TestUpdater_UsesNothingThatThePinnedKeyHasNotSigned(t *testing.T) {
+	w, key := newWorld(t), ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	u := w.updater()
+	u.cfg.URL = bootstrap.WithKey(u.cfg.URL, key.Public().(ed25519.PublicKey))
+	publish := func(key ed25519.PrivateKey) {
+		var text strings.Builder
+		d := bootstrap.Writer{Epoch: 2, Kind: bootstrap.BeaconOnly, Beacon: wire.Beacon{1}, Key: key}
+		require.NoError(t, d.Write(&text, func(func(wire.ATXID, error) bool) {}))
+		w.documents[path.Base(u.cfg.URL)+"/epoch-2-update-bc"] = text.String()
+	}
+	for _, other := range []ed25519.PrivateKey{nil, ed25519.NewKeyFromSeed(key[32:])} {
+		publish(other)
+		require.ErrorIs(t, u.Poll(t.Context()), bootstrap.ErrSignature)
+		require.Empty(t, w.beacons)
+	}
+	publish(key)
+	require.NoError(t, u.Poll(t.Context()))
+	require.Equal(t, wire.Beacon{1}, w.beacons[2])
+}
+
+// A proxy reports a dead server, then it hangs, and then the server is back.
+func TestUpdater_CountsFailedPollsUntilOneSucceeds(t *testing.T) {
+	w, statuses := newWorld(t), make(chan int, 1)
+	w.serve["epoch-2-update-bs"] = func(out http.ResponseWriter, _ *http.Request) { out.WriteHeader(<-statuses) }
+	u := w.updater()
+	var counts []float64
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	u.deps.Clock.Timer = func(time.Duration) (<-chan time.Time, func()) { // between two polls
+		switch counts = append(counts, testutil.ToFloat64(u.deps.FailedPolls)); len(counts) {
+		case 1:
+			u.patience = 0
+		case 3:
+			u.patience = time.Hour
+			statuses <- http.StatusNotFound
+			require.Eventually(t, func() bool { return len(u.jobs["epoch 2"]) > 0 }, time.Minute, time.Millisecond)
+		case 4:
+			cancel()
+		}
+		w.clock.Set(w.clock.Now().Add(u.interval()))
+		return nil, func() {}
+	}
+	statuses <- http.StatusBadGateway
+	u.Run(ctx)
+	require.Equal(t, []float64{1, 2, 3, 0}, counts)
 }

@@ -15,9 +15,10 @@ type Costs struct {
 	Layers  prometheus.Counter
 	// LayersLost counts layers that state had lost and applied again.
 	LayersLost prometheus.Counter
-	// Bootstrap times the documents of the bootstrap server.
-	Bootstrap prometheus.Histogram
-	work      *prometheus.HistogramVec
+	// Bootstrap times the documents of the bootstrap server, and FailedPolls counts its polls.
+	Bootstrap   prometheus.Histogram
+	FailedPolls prometheus.Gauge
+	work        *prometheus.HistogramVec
 }
 
 // Work that takes seconds in a large network: the values of the label of work_seconds.
@@ -68,6 +69,8 @@ func NewCosts(r prometheus.Registerer) *Costs {
 	}
 	return &Costs{
 		Bootstrap: bootstrap, work: work,
+		FailedPolls: metric.Gauge(r, "smeshery_consensus_bootstrap_failed_polls",
+			"Polls of the bootstrap server that have failed in a row."),
 		VRF: &Cost{
 			count:   counter("vrf_verifications_total", "VRF proofs of ballots and certificates that were verified."),
 			seconds: counter("vrf_verification_seconds_total", "Time spent on verifying VRF proofs."),
