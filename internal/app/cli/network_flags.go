@@ -51,6 +51,9 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 	fs.Func("vault", "a funded vault, with the `FIELDS`\n"+
 		"keys=HEX+HEX,required=N,amount=AMOUNT,start=LAYER,end=LAYER; repeatable", f.addVault)
 	f.declareServices()
+	fs.BoolVar(&f.GoSpacemesh, "allow-go-spacemesh", false,
+		"let go-spacemesh and Smeshery 0.1.0 join; cheaters can then earn with a small part of their data")
+	fs.BoolVar(&f.Test, "test", false, "accept weak PoST parameters although the network has a public address")
 	fs.StringVar(&f.Checkpoint, "from-checkpoint", "", "restart the network of this checkpoint or state.sql `FILE`")
 	fs.BoolVar(&f.TrustPost, "trust-post-parameters", false, "restart also if the file lacks the proofs to verify them")
 	fs.Func("restart-time", "`TIME` by which the services and the nodes of a restart run (default 1h)", f.setStart)
@@ -71,6 +74,7 @@ func (f *launchFlags) declareSettings() {
 	}
 	replaced := []string{
 		"", "preset", "genesis-time", "genesis-extra-data", "accounts", "poet-servers", "poet-schedules",
+		"post-distinct-from",
 	}
 	for _, s := range config.Table() {
 		if s.Kind == config.Local || s.Kind == config.Unused || slices.Contains(replaced, s.Flag) {

@@ -31,10 +31,10 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 	}
 	account, key := address.Text("demo", wire.Address{9: 1}), strings.Repeat("ab", 32)
 	dir, out, code := create("--name demo --hrp demo --layer-duration 1m --layers-per-epoch 60 --unit-size 1MiB " +
-		"--min-units 1 --genesis-time 2100-01-02T03:04:05Z --host net.example --bootnodes 2 --certifier " +
+		"--test --min-units 1 --genesis-time 2100-01-02T03:04:05Z --host net.example --bootnodes 2 --certifier " +
 		"--poet name=late,phase-shift=10m --account " + account + "=1.5SMH --vault keys=" + key + ",amount=7,end=9")
 	require.Zero(t, code, out)
-	require.Contains(t, out, "1.500000007 SMH in 1 account and 1 vault")
+	require.Contains(t, out, "2.500000007 SMH in 2 accounts and 1 vault")
 	cfg := createdConfig(t, dir)
 	require.EqualValues(t, 1<<16, cfg.Post.LabelsPerUnit)
 	require.Contains(t, cfg.P2P.Bootnodes[1], "/dns4/net.example/tcp/7514/p2p/")

@@ -5,7 +5,8 @@
 // its genesis and its calendar, and continues from a checkpoint in the epoch in which its first new ATXs count.
 //
 // Invariants:
-//   - The public file is checked as a node reads it, and has only settings that go-spacemesh knows.
+//   - The public file is checked as a node reads it, and with Options.GoSpacemesh has only settings that that program
+//     knows. It pins the checkpoint and the key of the bootstrap server (ADR 0077).
 //   - Only the directory keys has secrets.
 //   - No file is ever replaced, and nothing is left behind after an error.
 package launch

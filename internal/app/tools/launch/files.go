@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/services/bootstrap"
 )
 
 const certifierKeyFile = "certifier.key"
@@ -65,6 +66,7 @@ func (n *Network) write() error {
 	for i, key := range s.poetKeys {
 		w.secret(PoETKey(n.dir, s.PoETs[i].Name), keyfile.FormatSeed(key))
 	}
+	w.secret(filepath.Join(n.dir, KeysDir, bootstrap.KeyName), keyfile.FormatSeed(s.bootstrapKey))
 	if s.Certifier {
 		w.secret(filepath.Join(n.dir, KeysDir, certifierKeyFile), keyfile.FormatSeed(s.certifierKey))
 		settings := n.certifierSettings()

@@ -6,6 +6,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/app/config"
@@ -19,6 +20,9 @@ import (
 // maxFunds leaves room for all coins that are ever issued (spec 07 §7.4), so that no balance overflows. go-spacemesh
 // stores balances as signed numbers.
 const maxFunds = math.MaxInt64 - 2_400_000_000*rewards.SMH
+
+// ownerFunds pay the fees of a vault's owner, which cannot drain the vault without them.
+const ownerFunds = rewards.SMH
 
 // Vault holds coins that vest from one layer to another. Its owner is a vesting account (spec 07 §4.4).
 type Vault struct {
@@ -109,6 +113,11 @@ func (n *Network) fund(o *Options) error {
 		n.vaults, accounts = append(n.vaults, v), append(accounts, network.GenesisAccount{
 			Address: v.Address, Balance: v.Total,
 		})
+		isOwner := func(a network.GenesisAccount) bool { return strings.EqualFold(a.Address, v.Owner) }
+		if !slices.ContainsFunc(accounts, isOwner) {
+			accounts = append(accounts, network.GenesisAccount{Address: v.Owner, Balance: ownerFunds})
+			n.notef("%s owns a vault, and gets %s for its fees.", v.Owner, rewards.Coins(ownerFunds))
+		}
 	}
 	funded, left := make(config.Accounts), uint64(maxFunds)
 	for _, a := range accounts {

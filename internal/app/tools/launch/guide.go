@@ -37,7 +37,11 @@ func (n *Network) Summary() string {
 	fmt.Fprintf(w, "PoST data\tunits of %s, at least %d; one hard disk and %d cores prove about %s in the gap\n",
 		humanize.IBytes(unit), p.Post.MinNumUnits, memberCores,
 		humanize.IBytes(uint64(math.Floor(provable(&p.Post, p.Poet.CycleGap)))*unit))
-	fmt.Fprintf(w, "%s\n", n.funds())
+	members := "Smeshery and go-spacemesh"
+	if p.Post.DistinctFrom > 0 {
+		members = "Smeshery 0.2.0 or later, which refuses weak PoST proofs; see --allow-go-spacemesh"
+	}
+	fmt.Fprintf(w, "members\t%s\n%s\n", members, n.funds())
 	fmt.Fprintf(w, "register by\t%s: by then the services, two nodes, and an identity with its data must be ready\n",
 		at(calendar.RoundStart(first-1)))
 	fmt.Fprintf(w, "first rewards\t%s, in layer %d, the first of epoch %d\n", at(calendar.EpochStart(first)),
@@ -115,7 +119,7 @@ func (n *Network) Guide(dir string) string {
 	if n.old == nil || !served {
 		g.chart()
 	}
-	g.step("A member joins with the public file and one command; go-spacemesh accepts the same file:",
+	g.step("A member joins with the public file and one command:",
 		"smeshery run --config "+ConfigFile+" --data-dir "+n.Name+"-node --smeshing-start")
 	if len(n.services.schedules()) > 0 {
 		g.step("To use the PoETs with other phases, a member also needs "+schedulesFile+", and adds:",

@@ -47,7 +47,11 @@ type Options struct {
 	// TrustPost accepts a Checkpoint without the proofs that show the PoST parameters to be right.
 	TrustPost bool
 	// Pow verifies those proofs; nil is RandomX.
-	Pow      post.PowHasher
+	Pow post.PowHasher
+	// GoSpacemesh omits the rule against weak PoST proofs, which that program cannot enforce.
+	GoSpacemesh bool
+	// Test accepts weak PoST parameters for a new network with a public address.
+	Test     bool
 	Services Services
 	Now      func() time.Time
 }
@@ -104,8 +108,12 @@ func Create(ctx context.Context, dir string, o Options) (_ *Network, err error) 
 	if n.services, err = newServices(&o, n.cfg); err != nil {
 		return nil, err
 	}
+	n.harden(&o)
 	// A checkpoint may take hours, so that all else is checked before.
 	if err := n.resolve(); err != nil {
+		return nil, err
+	}
+	if err := n.checkStrength(&o); err != nil {
 		return nil, err
 	}
 	undo, err := claim(dir)

@@ -2,6 +2,7 @@ package launch
 
 import (
 	"encoding/json"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -76,16 +77,19 @@ func TestCreate_InheritsNothingOfMainnetButItsRules(t *testing.T) {
 	expected.Tortoise.HistoricalWindows = []network.WindowInterval{{Window: 4032}}
 	expected.Tortoise.MinimalActiveSetWeight = []network.EpochWeight{{}}
 	expected.ATXVersions = []network.ATXVersion{{Epoch: 45, Version: 1}, {Epoch: 1065220, Version: 2}}
+	expected.Post.K3, expected.Post.DistinctFrom = 37, 1
 	require.Equal(t, expected, n.Params)
 	require.Equal(t, "demo", member.NetworkName())
 	require.Equal(t, []string{"http://127.0.0.1:10010"}, member.PoetURLs())
-	require.Equal(t, "http://127.0.0.1:10020", member.Bootstrap.URL)
+	key, err := keyfile.LoadSeed(filepath.Join(n.dir, KeysDir, "bootstrap.key"))
+	require.NoError(t, err)
+	require.Equal(t, fmt.Sprintf("http://127.0.0.1:10020/ed25519-%x", key.Public()), member.Bootstrap.URL)
 	require.Len(t, member.P2P.Bootnodes, 1)
 	require.True(t, member.P2P.PrivateNetwork)
-	require.NotRegexp(t, `secret|"smeshery"|spacemesh\.network`, string(n.public))
+	require.NotRegexp(t, `secret|"name"|spacemesh\.network`, string(n.public))
 	require.Contains(t, strings.Join(n.Notes, "\n"), "smeshing.smeshing-coinbase, smeshery.name")
 
-	_, err := Create(t.Context(), n.dir, options(t))
+	_, err = Create(t.Context(), n.dir, options(t))
 	require.ErrorContains(t, err, "not empty")
 	require.Equal(t, n.public, n.read(t, ConfigFile))
 }
@@ -159,6 +163,7 @@ func TestCreate_RefusesInvalidFundsAndServices(t *testing.T) {
 		"append a path":   func(o *Options) { o.Services.BootstrapURL = "http://a.example/?b" },
 		"HOST:PORT":       func(o *Options) { o.Services.Bootnodes = []string{"0.0.0.0:7513"} },
 		"--bootstrap-url": func(o *Options) { o.Services.BootstrapURL = "a.example" },
+		"two services":    func(o *Options) { o.Services.BootstrapURL = "http://127.0.0.1:10010" },
 		"up to 15":        func(o *Options) { o.Services.PoETs = []PoET{{Name: "../x"}} },
 		"late: proofs":    func(o *Options) { o.Services.PoETs = []PoET{{Name: "late", CycleGap: time.Minute}} },
 		"is reserved":     func(o *Options) { o.Services.PoETs = []PoET{{Name: "auto", CycleGap: 24 * time.Hour}} },
@@ -179,12 +184,14 @@ func TestCreate_FundsExactly(t *testing.T) {
 	vault := address.Text("sm", vm.Principal(vm.Vault, &vm.VaultArgs{
 		Owner: vm.Principal(vm.Vesting, &owner), Total: 400, Initial: 100, Start: 10, End: 20,
 	}))
-	require.Equal(t, config.Accounts{rich: odd, vault: 400}, member.Genesis.Accounts)
+	payer := address.Text("sm", vm.Principal(vm.Vesting, &owner))
+	require.Equal(t, config.Accounts{rich: odd, vault: 400, payer: ownerFunds}, member.Genesis.Accounts)
 	require.Contains(t, string(n.read(t, vaultsFile)), vault)
 }
 
 func TestCreate_KeysAndValuesMatchThePublicFile(t *testing.T) {
 	o := options(t, "--preset", "fastnet")
+	o.Test = true
 	o.Services = Services{
 		Release: "net", Bootnodes: []string{"", "[2001:db8::1]:9"}, Certifier: true,
 		PoETs: []PoET{{Name: "second"}, {Name: "late", PhaseShift: 50 * time.Second}},

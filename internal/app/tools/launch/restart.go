@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -87,9 +89,9 @@ func (n *Network) prepareRestart(o *Options) error {
 // vote from the first layer of the one after that. An earlier layer would only add layers without blocks.
 func (n *Network) restart(ctx context.Context, o *Options) error {
 	n.old = new(history)
-	path := filepath.Join(n.dir, CheckpointFile)
+	path, hash := filepath.Join(n.dir, CheckpointFile), sha256.New()
 	if err := atomicfile.ReplaceWith(path, 0o644, func(f *os.File) ([]byte, error) {
-		return nil, n.convert(ctx, o.Checkpoint, f)
+		return nil, n.convert(ctx, o.Checkpoint, io.MultiWriter(f, hash))
 	}); err != nil {
 		if inner := errors.Unwrap(err); inner != nil {
 			err = inner // the fault is usually not that of the new file
@@ -123,7 +125,11 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 		n.notef("The network begins later than --restart-time allows, because it must begin after its last "+
 			"restart in layer %d.", last)
 	}
-	n.cfg.Recovery.URI, n.cfg.Recovery.Layer = n.services.CheckpointURL, uint32(n.Params.FirstLayer(publish+1))
+	n.cfg.Recovery.URI = download.Checksum(hash.Sum(nil)).Pin(n.services.CheckpointURL)
+	n.cfg.Recovery.Layer = uint32(n.Params.FirstLayer(publish + 1))
+	if !o.GoSpacemesh { // members validate old ATXs again that the checkpoint lacks, and those must stay valid
+		n.cfg.Smeshery.PostDistinctFrom = uint32(publish)
+	}
 	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must retain " +
 		"its data directory: without that ATX, any further one would allow others to cancel it.")
 	return n.resolve()

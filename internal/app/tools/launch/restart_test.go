@@ -2,6 +2,8 @@ package launch
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -38,7 +40,10 @@ func TestRestart_FromTheDatabaseOfARealNode(t *testing.T) {
 	o, dir := stopped(t, "--config", cases+"/config.json")
 	n, member := create(t, o)
 	require.NoError(t, node.CheckDir(dir, n.Params.Genesis), "members retain their data directories")
-	require.Equal(t, "http://127.0.0.1:10020/checkpoint.json", member.Recovery.URI)
+	sum := sha256.Sum256(n.read(t, CheckpointFile))
+	require.Equal(t, fmt.Sprintf("http://127.0.0.1:10020/checkpoint.json#sha256=%x", sum), member.Recovery.URI)
+	require.Equal(t, n.firstEpoch()-1, n.Params.Post.DistinctFrom)
+	require.Equal(t, member.Post.K2, member.Post.K3)
 	require.Equal(t, []string{"http://127.0.0.1:10010"}, member.PoetURLs())
 	require.Equal(t, 1, member.Syncer.MalfeasanceSync.MinSyncPeers, "go-spacemesh would wait for three peers")
 	require.Contains(t, strings.Join(n.Notes, "\n"), "2 malicious identities")

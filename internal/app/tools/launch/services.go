@@ -17,6 +17,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 )
 
 const (
@@ -67,6 +68,9 @@ type services struct {
 	bootnodeKeys []peer.HostKey
 	poetKeys     []ed25519.PrivateKey
 	certifierKey ed25519.PrivateKey
+	bootstrapKey ed25519.PrivateKey
+	// public: a bootnode has an address that strangers may be able to reach.
+	public bool
 }
 
 var (
@@ -75,7 +79,7 @@ var (
 )
 
 func newServices(o *Options, cfg *config.Config) (*services, error) {
-	s := &services{Services: o.Services, network: cfg.Poet}
+	s := &services{Services: o.Services, network: cfg.Poet, bootstrapKey: ed25519.NewKeyFromSeed(seed()[:])}
 	switch {
 	case s.Host != "" && s.Release != "":
 		return nil, errors.New("--host and --release exclude each other")
@@ -99,7 +103,24 @@ func newServices(o *Options, cfg *config.Config) (*services, error) {
 		s.certifierKey = ed25519.NewKeyFromSeed(seed()[:])
 	}
 	return s, errors.Join(s.completeBootnodes(), s.completePoETs(), checkURL("--bootstrap-url", s.BootstrapURL),
-		checkURL("--certifier-url", s.CertifierURL), checkURL("--checkpoint-url", s.CheckpointURL))
+		checkURL("--certifier-url", s.CertifierURL), checkURL("--checkpoint-url", s.CheckpointURL), s.checkPorts())
+}
+
+// checkPorts fails if two services would listen on one port. A URL with a path or without a port is that of a proxy.
+func (s *services) checkPorts() error {
+	used, urls := slices.Clone(s.Bootnodes), []string{s.BootstrapURL, s.CertifierURL}
+	for _, p := range s.PoETs {
+		urls = append(urls, p.URL)
+	}
+	for _, text := range urls {
+		if u, err := url.Parse(text); err == nil && u.Port() != "" && u.Path == "" {
+			if slices.Contains(used, u.Host) {
+				return fmt.Errorf("two services have the address %s", u.Host)
+			}
+			used = append(used, u.Host)
+		}
+	}
+	return nil
 }
 
 func seed() *[32]byte {
@@ -127,7 +148,7 @@ func checkURL(flag, text string) error {
 	case err != nil, !validHost(u.Hostname()), u.Port() != "" && !validPort(u.Port()),
 		u.Scheme != "http" && u.Scheme != "https":
 		return fmt.Errorf("%s: %q, expected a URL such as https://example.org", flag, text)
-	case flag != "--checkpoint-url" && strings.ContainsAny(text, "?#"):
+	case strings.Contains(text, "#"), flag != "--checkpoint-url" && strings.Contains(text, "?"):
 		return fmt.Errorf("%s: %q, expected a URL without ? and #, because nodes append a path", flag, text)
 	}
 	return nil
@@ -164,7 +185,9 @@ func (s *services) completeBootnodes() error {
 			return fmt.Errorf("two bootnodes have the address %s", text)
 		}
 		ip, _ := netip.ParseAddr(host) // it is invalid for a name
-		s.Private = s.Private || host == "localhost" || ip.IsLoopback() || ip.IsPrivate() || carrier.Contains(ip)
+		private := host == "localhost" || ip.IsLoopback() || ip.IsPrivate() || carrier.Contains(ip) ||
+			s.Release != "" && s.Bootnodes[i] == ""
+		s.Private, s.public = s.Private || private, s.public || !private
 		s.Bootnodes[i], s.bootnodeKeys = text, append(s.bootnodeKeys, peer.NewHostKey(*seed()))
 	}
 	return nil
@@ -251,7 +274,8 @@ func (s *services) schedules() config.PoetSchedules { return s.phases()[1:] }
 
 // configure replaces the services of the preset, or of the old network.
 func (s *services) configure(c *config.Config) {
-	c.Main.PoetServers, c.Bootstrap.URL, c.P2P.Bootnodes = s.phases()[0].PoetServers, s.BootstrapURL, nil
+	c.Main.PoetServers, c.P2P.Bootnodes = s.phases()[0].PoetServers, nil
+	c.Bootstrap.URL = bootstrap.WithKey(s.BootstrapURL, s.bootstrapKey.Public().(ed25519.PublicKey))
 	for i, key := range s.bootnodeKeys {
 		c.P2P.Bootnodes = append(c.P2P.Bootnodes, s.multiaddress(i)+"/p2p/"+key.ID().String())
 	}

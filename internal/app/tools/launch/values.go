@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
+	"maps"
 	"strconv"
 
 	"go.yaml.in/yaml/v3"
@@ -37,7 +38,10 @@ func (n *Network) memberValues() (object, error) {
 		if err != nil {
 			return nil, err
 		}
-		settings["smeshery"] = object{"poet-schedules": list}
+		own := object{"poet-schedules": list}
+		public, _ := settings["smeshery"].(object)
+		maps.Copy(own, public)
+		settings["smeshery"] = own
 	}
 	return object{
 		"network": cmp.Or(n.cfg.Preset, network.MainnetName), "config": settings,
@@ -61,7 +65,7 @@ func (n *Network) serviceValues() object {
 		}
 	}
 	values := object{
-		"keySecret": n.secretName(), "bootstrap": object{"enabled": true},
+		"keySecret": n.secretName(), "bootstrap": object{"enabled": true, "signed": true},
 		"bootnodes": object{"instances": bootnodes}, "poets": object{"instances": poets},
 	}
 	if s.Certifier {

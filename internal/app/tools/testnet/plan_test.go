@@ -44,10 +44,11 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 	expected := network.Fastnet()
 	expected.Genesis.Time, expected.Genesis.Accounts = p.Genesis, p.params.Genesis.Accounts
 	expected.ATXVersions = []network.ATXVersion{{Epoch: 2, Version: 1}, {Epoch: 1<<30 - 1, Version: 2}}
+	expected.Post.K3, expected.Post.DistinctFrom = expected.Post.K2, 1
 	require.Equal(t, expected, p.params)
 	require.Len(t, p.params.Genesis.Accounts, 2)
 	first, second := nodeConfig(t, p, 0), nodeConfig(t, p, 1)
-	require.Equal(t, "http://"+first.Smeshery.BootstrapListener, second.Bootstrap.URL)
+	require.Regexp(t, "^http://"+first.Smeshery.BootstrapListener+"/ed25519-", second.Bootstrap.URL)
 	require.Equal(t, []string{"http://" + first.Smeshery.PoET.Listen}, second.PoetURLs())
 	require.EqualValues(t, []string{p.Nodes[0].Address()}, second.P2P.Bootnodes)
 	require.FileExists(t, first.Smeshery.P2PKeyFile)
@@ -72,8 +73,8 @@ func TestPlan_FromACheckpoint(t *testing.T) {
 	require.NoError(t, err)
 	first, second := nodeConfig(t, p, 0), nodeConfig(t, p, 1)
 	require.FileExists(t, first.Smeshery.CheckpointFile)
-	require.Equal(t, "http://"+p.Bootstrap+"/checkpoint.json", second.Recovery.URI)
-	require.Equal(t, "http://"+p.Bootstrap, second.Bootstrap.URL)
+	require.Regexp(t, "^http://"+p.Bootstrap+"/checkpoint.json#sha256=", second.Recovery.URI)
+	require.Regexp(t, "^http://"+p.Bootstrap+"/ed25519-", second.Bootstrap.URL)
 	require.Equal(t, []string{"http://" + p.PoET}, second.PoetURLs())
 	require.Equal(t, "interop", second.Genesis.ExtraData)
 	require.Empty(t, p.Settings)

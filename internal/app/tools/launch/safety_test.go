@@ -1,0 +1,41 @@
+package launch
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestCreate_RefusesWeakParametersInPublic(t *testing.T) {
+	public := func(args string) Options {
+		o := options(t, strings.Fields(args)...)
+		o.Services.Host = "net.example"
+		return o
+	}
+	for args, expected := range map[string]string{
+		"--post-labels-per-unit 1024":                                     "needs only 64 KiB",
+		"--post-pow-difficulty " + strings.Repeat("f", 64):                "proof of work",
+		`{"smeshing":{"smeshing-opts":{"smeshing-opts-scrypt":{"n":2}}}}`: "cheap to compute",
+		"--post-k1 37": "a part of the data",
+		"--post-k3 1":  "only 1 of 37",
+	} {
+		o := public(args)
+		require.ErrorContains(t, refusal(t, o), expected)
+		o.Test = true
+		n, _ := create(t, o)
+		require.Contains(t, strings.Join(n.Notes, "\n"), expected)
+	}
+	for _, args := range []string{"", "--post-labels-per-unit 67108864 --post-min-numunits 1"} {
+		n, _ := create(t, public(args))
+		require.Empty(t, weaknesses(&n.Params.Post))
+	}
+}
+
+func TestCreate_ForGoSpacemeshStatesTheCost(t *testing.T) {
+	o := options(t)
+	o.GoSpacemesh = true
+	n, _ := create(t, o)
+	require.NotContains(t, string(n.public), `"smeshery"`)
+	require.Contains(t, strings.Join(n.Notes, "\n"), "a thousandth of the data")
+}
