@@ -23,7 +23,7 @@ var helpGroups = []struct {
 		"smeshery.identities", "smeshing.smeshing-start", "smeshing.smeshing-coinbase", "smeshery.post-",
 		"smeshery.remote-k2pow",
 	}},
-	{"PoST", []string{"smeshing.", "smeshery.disks", "smeshery.gpu-", "post.post-k3"}},
+	{"PoST", []string{"smeshing.", "smeshery.disks", "smeshery.storage-", "smeshery.gpu-", "post.post-k3"}},
 	{"PoET", []string{"main.poet-", "poet.", "smeshery.poet-"}},
 	{"Peers", []string{"p2p.", "bootstrap.", "time."}},
 	{"Console", []string{"smeshery.console-"}},

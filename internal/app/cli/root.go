@@ -41,7 +41,7 @@ func rootCommand(e *env) *cobra.Command {
 		{
 			accounts, []*cobra.Command{
 				walletCommand(e), identityCommand(e), postCommand(e), postcliCommand(e), postServiceCommand(e),
-				k2powCommand(e), gpuWorkerCommand(e), certifierCommand(e),
+				k2powCommand(e), storageWorkerCommand(e), gpuWorkerCommand(e), certifierCommand(e),
 			},
 		},
 		{

@@ -144,6 +144,10 @@ func printNetwork(e *env, dir *datadir.Dir, nc *node.Config, log string) {
 	if dir.Wallet != "" {
 		fmt.Fprintf(e.stdout, "wallet     %s (no password)\n", dir.Wallet)
 	}
+	if nc.StorageListener != "" {
+		fmt.Fprintf(e.stdout, "storage    %s; copy %s to each machine with disks\n", nc.StorageListener,
+			dir.In(datadir.StorageLogin))
+	}
 	fmt.Fprintf(e.stdout, "logs       %s\n", log)
 }
 

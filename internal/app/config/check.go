@@ -226,6 +226,9 @@ func (c *checker) servers() {
 	if ttl := c.Smeshery.LeaseTTL; ttl != 0 && ttl < time.Second || ttl > time.Minute {
 		c.add("smeshery.lease-ttl", "%s, expected 1s to 1m, or 0", ttl)
 	}
+	if c.Smeshery.StorageListener != "" && c.Smeshery.NATS != "" {
+		c.add("smeshery.storage-listener", "it is for the embedded NATS server; with --nats, workers connect there")
+	}
 	c.natsFiles()
 }
 
@@ -340,8 +343,8 @@ const MaxIdentities = 100_000
 const minServeBandwidth = 100_000
 
 func (c *checker) smeshing() {
-	if n := c.Smeshery.Identities; n < 1 || n > MaxIdentities {
-		c.add("smeshery.identities", "%d identities, expected 1 to %d", n, MaxIdentities)
+	if n := c.Smeshery.Identities; n < 0 || n == 0 && c.Smeshing.Start || n > MaxIdentities {
+		c.add("smeshery.identities", "%d identities, expected 1 to %d, or 0 without smeshing", n, MaxIdentities)
 	}
 	coinbase := c.Smeshing.Coinbase
 	if coinbase == "" {
@@ -383,6 +386,7 @@ func (c *checker) listeners() {
 		"smeshery.poet-listener": s.PoET.Listen, "smeshery.poet-config-listener": s.PoET.ListenConfig,
 		"smeshery.poet-rpc-listener": s.PoET.ListenRPC, "smeshery.metrics-listener": s.MetricsListener,
 		"smeshery.console-listener": s.Console.Listener, "smeshery.bootstrap-listener": s.BootstrapListener,
+		"smeshery.storage-listener": s.StorageListener,
 	} {
 		if text != "" && !listenable(text) {
 			c.add(path, "%q, expected an address such as 127.0.0.1:9092", text)

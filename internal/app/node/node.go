@@ -18,6 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/internal/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/app/node/recovery"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
@@ -46,6 +47,8 @@ type Config struct {
 	// NATS configures connections to an external NATS server. Without a URL, an embedded one
 	// is started.
 	NATS bus.Config
+	// StorageListener is the address at which the embedded server admits storage workers; optional.
+	StorageListener string
 	// Targets are the services to run, by name; empty is all.
 	Targets []string
 	// Settings make the node participate in its network; see Configure. Without them it only
@@ -321,7 +324,10 @@ func (n *Node) startServer() (err error) {
 			return fmt.Errorf("removing streams of the last run: %w", err)
 		}
 	}
-	n.server, err = bus.StartServer(bus.ServerConfig{Name: "smeshery", StoreDir: streams, Log: n.log})
+	n.server, err = bus.StartServer(bus.ServerConfig{
+		Name: "smeshery", StoreDir: streams, Log: n.log,
+		Listen: n.cfg.StorageListener, Credentials: filepath.Join(n.cfg.DataDir, datadir.StorageServer),
+	})
 	if err != nil && strings.Contains(err.Error(), "insufficient storage") {
 		err = fmt.Errorf("not enough disk space for streams in %s; at least 1.2 GiB must be free: %w",
 			n.cfg.DataDir, err)

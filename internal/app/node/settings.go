@@ -62,6 +62,11 @@ func Configure(s *config.Config, log *slog.Logger) (Config, error) {
 			return cfg, err
 		}
 	}
+	if cfg.StorageListener != "" {
+		if err := datadir.PrepareStorage(s, rand.Reader); err != nil {
+			return cfg, fmt.Errorf("--storage-listener: %w", err)
+		}
+	}
 	if s.Runs(contract.APIService) && cfg.needsToken() {
 		cfg.token, err = datadir.Token(cfg.DataDir, rand.Reader)
 	}
@@ -74,7 +79,7 @@ func configOf(s *config.Config) (Config, error) {
 	params.Name = s.NetworkName()
 	own := &s.Smeshery
 	return Config{
-		Settings: s, Network: params, Targets: own.Targets,
+		Settings: s, Network: params, Targets: own.Targets, StorageListener: own.StorageListener,
 		DataDir: s.Main.DataFolder, DatabaseURL: own.Database, AdminURL: own.DatabaseAdmin,
 		NATS: bus.Config{
 			URL: own.NATS, Credentials: own.NATSCredentials, Replicas: own.NATSReplicas,

@@ -32,7 +32,7 @@ func (c *Config) activation() activation.Config {
 		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
 		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: s.Smeshery.Limits},
 	}
-	out.LeaseTTL = c.identityLeaseTTL()
+	out.LeaseTTL, out.RemoteWorkers = c.identityLeaseTTL(), c.StorageListener != ""
 	if c.DatabaseURL == "" {
 		out.DatabaseDir = filepath.Join(c.DataDir, postgres.Dir)
 	}

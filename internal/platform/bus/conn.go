@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,7 +28,7 @@ type Config struct {
 	Service string
 	// Server is an embedded server of this process; with it, URL is ignored.
 	Server *Server
-	// URL is one or more comma-separated nats:// or tls:// addresses.
+	// URL is one or more comma-separated nats:// or tls:// addresses, or one with NodeScheme.
 	URL string
 	// Credentials is a directory with key files from Keys.Write, or a NATS .creds file;
 	// optional.
@@ -189,6 +190,9 @@ func (c *Conn) options(cfg Config) []nats.Option {
 		}),
 	}
 	mtls.Files{CA: cfg.RootCAs, Cert: cfg.CertFile}.Watch()
+	if strings.HasPrefix(cfg.URL, NodeScheme) {
+		opts = append(opts, dialNode(cfg.Credentials))
+	}
 	if cfg.RootCAs != "" {
 		opts = append(opts, nats.RootCAs(cfg.RootCAs))
 	}

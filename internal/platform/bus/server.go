@@ -23,11 +23,14 @@ type ServerConfig struct {
 	// StoreDir is the directory for the streams. The default is a temporary directory, which
 	// is deleted with the server.
 	StoreDir string
+	// Listen is the address for post-workers of other machines; optional. It requires Credentials, a directory with
+	// the key of their account and the files of mtls.In.
+	Listen, Credentials string
 	// Log is for the server's warnings and errors; optional.
 	Log *slog.Logger
 }
 
-// Server is an embedded NATS server with an account for each service. It has no port: only
+// Server is an embedded NATS server with an account for each service. Without ServerConfig.Listen, only
 // this process can connect.
 type Server struct {
 	ns       *natsd.Server
@@ -36,7 +39,7 @@ type Server struct {
 	temp     string
 	log      *slog.Logger
 	once     sync.Once
-	repairs  *actor.Group
+	tasks    *actor.Group
 	// refused is notified of each message that a stream has not stored.
 	refused actor.Signal
 	// readers has the functions that end the readers of streams.
@@ -47,9 +50,17 @@ type Server struct {
 // fail to start.
 const embeddedLogin = time.Minute
 
+func (cfg ServerConfig) keys() (Keys, error) {
+	keys, err := NewKeys()
+	if err == nil && cfg.Listen != "" {
+		keys[contract.PostWorkerService], err = readKey(keyFile(cfg.Credentials, contract.PostWorkerService))
+	}
+	return keys, err
+}
+
 // StartServer starts an embedded server and creates its streams.
 func StartServer(cfg ServerConfig) (*Server, error) {
-	keys, err := NewKeys()
+	keys, err := cfg.keys()
 	if err != nil {
 		return nil, err
 	}
@@ -61,8 +72,8 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}
-	var repairing context.Context
-	s.repairs, repairing = actor.NewGroup(context.Background())
+	var running context.Context
+	s.tasks, running = actor.NewGroup(context.Background())
 	opts := &natsd.Options{
 		ServerName: cfg.Name,
 		DontListen: true,
@@ -74,6 +85,9 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 		MaxPending: 256 << 20,
 
 		AuthTimeout: embeddedLogin.Seconds(),
+	}
+	if cfg.Listen != "" {
+		opts.MaxSubs = maxSubscriptions
 	}
 	if cfg.StoreDir == "" {
 		dir, err := os.MkdirTemp("", "smeshery-nats-")
@@ -94,22 +108,30 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 		ns.SetLoggerV2(serverLog{cfg.Log}, false, false, false)
 	}
 	s.ns = ns
-	ns.Start()
-	if !ns.ReadyForConnections(20 * time.Second) {
-		s.Stop()
-		return nil, errors.New("start nats: not ready for connections in 20 s")
-	}
-	if !ns.JetStreamEnabled() {
-		s.Stop()
-		return nil, fmt.Errorf("start nats: JetStream cannot use %s; check that it is writable, "+
-			"and not in use by another process", opts.StoreDir)
-	}
-	if err := s.makeStreams(); err != nil {
+	if err := s.start(running, cfg); err != nil {
 		s.Stop()
 		return nil, fmt.Errorf("start nats: %w", err)
 	}
-	s.repairs.Spawn(func() { actor.Supervisor{Log: s.log}.Supervise(repairing, "repair", s.repair) })
 	return s, nil
+}
+
+func (s *Server) start(ctx context.Context, cfg ServerConfig) error {
+	s.ns.Start()
+	if !s.ns.ReadyForConnections(20 * time.Second) {
+		return errors.New("not ready for connections in 20 s")
+	}
+	if !s.ns.JetStreamEnabled() {
+		return fmt.Errorf("JetStream cannot use %s; check that it is writable, and not in use by another process",
+			s.storeDir)
+	}
+	if err := s.makeStreams(); err != nil {
+		return err
+	}
+	s.tasks.Spawn(func() { actor.Supervisor{Log: s.log}.Supervise(ctx, "repair", s.repair) })
+	if cfg.Listen == "" {
+		return nil
+	}
+	return s.listen(ctx, cfg.Listen, cfg.Credentials)
 }
 
 // RunServer runs a server for other processes, with a configuration file of nats-server, until ctx
@@ -150,7 +172,7 @@ func (s *Server) makeStreams() error {
 // Stop stops the server and waits for it. It may be called more than once.
 func (s *Server) Stop() {
 	s.once.Do(func() {
-		s.repairs.Stop()
+		s.tasks.Stop()
 		s.ns.Shutdown()
 		s.ns.WaitForShutdown()
 		s.removeTemp()

@@ -221,7 +221,7 @@ func (p *preparation) identities() error {
 		return exposed(err)
 	}
 	count := p.Config.Smeshery.Identities
-	if count < 1 || count > config.MaxIdentities {
+	if count < 0 || count > config.MaxIdentities {
 		return p.Config.Check() // it returns the limits
 	}
 	for _, name := range NewNames(found, count-len(found)) {

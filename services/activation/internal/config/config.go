@@ -51,6 +51,8 @@ type Config struct {
 	// units; 0 is the network's minimum. Other identities wait for their post-services.
 	InitKeys keyfile.Patterns
 	Units    uint32
+	// RemoteWorkers is set if post-workers may outlive even a process with an ExclusiveID, and retain their tasks.
+	RemoteWorkers bool
 	// DataRoots are the directories below which operators may place that data, also over the API.
 	// Post-workers check their own settings as well; empty allows all here.
 	DataRoots postdata.Roots

@@ -137,7 +137,7 @@ func (s *Scheduler) storePoet(ctx context.Context, ref wire.PoetProofRef, encode
 // Start resumes from the rows, and opens the listeners for post-services. If it succeeds, Run must be
 // called.
 func (s *Scheduler) Start(ctx context.Context) error {
-	if s.cfg.ExclusiveID != "" {
+	if s.cfg.ExclusiveID != "" && !s.cfg.RemoteWorkers {
 		// Where no other activation can run, none of its workers is left either.
 		if err := s.tasks.RequeueAll(ctx); err != nil {
 			return err

@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"context"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/internal/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+)
+
+func storageWorkerCommand(e *env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "storage-worker HOST:PORT [flags]", Short: "give this machine's disks to a node",
+		Long: `Initializes and proves PoST data for the node whose --storage-listener is at
+HOST:PORT. Copy storage-workers/login from that node's data directory first.
+The worker needs no database, and gets no keys of identities. It also accepts
+the other flags of smeshery run. See docs/tutorials/storage.md.`,
+		Example: `  # Give two disks to the node
+  smeshery storage-worker node.example:9097 --login login \
+    --disk d1=/mnt/d1 --disk d2=/mnt/d2`,
+	}
+	var flags []string
+	shown := []string{"disk", "name", "data-dir", "gpu-workers", "gpu-certs", "metrics-listener"}
+	recordSettings(&flags).VisitAll(func(f *pflag.Flag) {
+		f.Hidden = !slices.Contains(shown, f.Name)
+		c.Flags().AddFlag(f)
+	})
+	login := c.Flags().String("login", "", "`directory` that was copied from the node")
+	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
+		if host, port, _ := net.SplitHostPort(args[0]); host == "" || port == "" {
+			return usagef("%q, expected the HOST:PORT of the node's --storage-listener", args[0])
+		}
+		if *login == "" {
+			return usagef("--login is missing: a copy of %s from the node's data directory", datadir.StorageLogin)
+		}
+		cfg, _, err := config.Resolve(config.Input{
+			Path: filepath.Join(*login, datadir.LoginConfig), Environ: os.Environ(),
+			Args: append(flags, "--target="+contract.PostWorkerService, "--smeshing-start=false",
+				"--nats="+bus.NodeScheme+args[0], "--nats-credentials="+*login),
+		})
+		if err != nil {
+			return errUsage{err}
+		}
+		if len(cfg.Smeshery.Disks) == 0 { // the default would fill the system's disk
+			return usagef("--disk is missing: a directory for PoST data, such as d1=/mnt/d1")
+		}
+		return runServices(ctx, e, cfg)
+	})
+}
