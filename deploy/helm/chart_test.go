@@ -344,7 +344,7 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		"coinbase=":                             "smeshery wallet create",
 		"network=testnet":                       "begins with stest1",
 		"identites.count=2":                     "identites",
-		"identities.count=0":                    "count",
+		"identities.count=-1":                   "count",
 		"services.consensus.storage=1Gi":        "storage",
 		"operator.enabled=true":                 "require mode: split",
 		"single.replicas=2":                     "replicas",
@@ -356,6 +356,10 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		"privateAPI.caSecret=a":                 "certificateSecret is missing",
 		"config.main.data-folder=/tmp":          "config.main.data-folder is set by the chart",
 		"config.api.grpc-private-listener=:123": "config.api.grpc-private-listener is set by the chart",
+
+		`pods.labels.app\.kubernetes\.io/name=a`:              "app.kubernetes.io/name",
+		"api.ingress.host=a,api.grpcIngress.host=a":           "two Ingresses",
+		"api.service.loadBalancerSourceRanges={192.0.2.0/24}": "requires the type LoadBalancer",
 
 		"networkServices.certifier.enabled=true":                  "keySecret is missing",
 		"networkServices.certifier.url=https://a":                 "require each other",

@@ -103,3 +103,16 @@ func TestChart_OnlyTheBootstrapServerHasItsKey(t *testing.T) {
 		}
 	}
 }
+
+func TestChart_UpgradeRestartsOneOfEachKind(t *testing.T) {
+	m := render(t, "smeshery", installations["network-services"])
+	for kind, names := range map[string][]any{
+		"poets": {"poet-late", "poet-main"}, "bootnodes": {"bootnode-0", "bootnode-1"},
+	} {
+		require.Nil(t, m[fmt.Sprint("StatefulSet/n-", names[0])].at("spec", "updateStrategy"))
+		require.Equal(t, object{"type": "OnDelete", "rollingUpdate": nil},
+			m[fmt.Sprint("StatefulSet/n-", names[1])].at("spec", "updateStrategy"))
+		require.Equal(t, names,
+			m["PodDisruptionBudget/n-"+kind].list("spec", "selector", "matchExpressions")[0]["values"])
+	}
+}

@@ -27,6 +27,9 @@ func TestChart_Snapshot(t *testing.T) {
 		require.GreaterOrEqual(t, i, 0, mode)
 		container := pod.list("initContainers")[i]
 		require.Subset(t, container["args"], []any{url, "--if-empty"}, "each restart and upgrade runs it again")
+		hash := strings.Repeat("a", 64)
+		pinned := render(t, "smeshery", flags+" --set snapshot.sha256="+hash).pods()[name]
+		require.Contains(t, pinned.list("initContainers")[i]["args"], "--sha256="+hash)
 		volumes := make(map[any]object)
 		for _, v := range pod.list("volumes") {
 			volumes[v["name"]] = v

@@ -6,13 +6,13 @@
 mode: single
 # The preset: mainnet, testnet, fastnet or standalone.
 network: mainnet
-# Required: the address that receives the rewards of identities without their own.
+# The address that receives the rewards of identities without their own. Only a node that does not smesh needs none.
 coinbase: ""
 # More settings, by section, as `smeshery config print` lists them. Other values for those that the chart sets are refused.
 config: {}
 
 identities:
-  # Keys are created until there are this many. A lower number removes none. With the operator it may be 0.
+  # Keys are created until there are this many. A lower number removes none. With 0 and without the operator, the node does not smesh.
   count: 1
   # Size of new PoST data for each; on mainnet a unit has 64 GiB.
   units: 4
@@ -23,15 +23,21 @@ identities:
 snapshot:
   # An http or https URL of a state.sql that you trust; it may be compressed with zstd. Empty syncs from the genesis.
   url: ""
+  # The SHA-256 of that file, as for `smeshery snapshot import --sha256`. Empty accepts any file.
+  sha256: ""
   # In mode split: a temporary volume for the download and the decompressed file. Empty uses the disk of the
   # Kubernetes node. Mode single uses its own volume.
   storage: ""
 
 image:
-  # Where the images of deploy/images are, such as registry.example/spacemesh.
+  # Where `make images-push` has pushed the images, such as registry.example/spacemesh.
   registry: ""
   # Default: the chart's appVersion.
   tag: ""
+  # Pins the image of the node's services, as sha256:HASH. That is smeshery-full in mode single, and smeshery in mode split.
+  digest: ""
+  # Pins the other images by name: smeshery, smeshery-full, smeshery-opencl and smeshery-operator.
+  digests: {}
   # Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
   # Names of Secrets for the registry.
@@ -43,6 +49,9 @@ stopped: false
 # Mode single has it only while it is stopped: its own pod has all of that.
 toolbox: false
 
+# More labels for the pods, and for the other resources in the release's namespace.
+commonLabels: {}
+
 # For all pods. single, operator, each of services and workerPools, postgres.server, nats.server, and the bootnodes, PoETs and certifier of networkServices can override them.
 pods:
   # As in a pod's spec.
@@ -51,6 +60,26 @@ pods:
   tolerations: []
   # Of the pods.
   annotations: {}
+  # More labels of the pods.
+  labels: {}
+  # As in a pod's spec. It is added to the chart's own rules. The operator's workers do not get it.
+  affinity: {}
+  # As in a pod's spec, instead of the chart's own. One without a labelSelector counts the replicas of each service. The operator's workers do not get them.
+  topologySpreadConstraints: []
+  # What differs from the chart's security context of a pod, which has the user and the group 65532. The operator's workers get no fsGroup.
+  securityContext: {}
+  # What differs from the chart's security context of a container, which has no capabilities and a read-only root.
+  containerSecurityContext: {}
+  # More variables of all containers, such as HTTPS_PROXY. The operator's workers do not get those from Secrets.
+  env: []
+  # As in a container's spec. The operator's workers do not get it.
+  envFrom: []
+  # As in a pod's spec.
+  dnsPolicy: ""
+  # As in a pod's spec.
+  dnsConfig: {}
+  # As in a pod's spec.
+  hostAliases: []
   # Of their volumes; empty is the cluster's default. Use block storage with a file system.
   storageClass: ""
 
@@ -101,7 +130,8 @@ operator:
   resources: {requests: {cpu: 20m, memory: 96Mi}}
 
 p2p:
-  # Each peer has its own Service, RELEASE-p2p-N. Its node port is nodePort + N; 0 is any.
+  # Each peer has its own Service, RELEASE-p2p-N. Its node port is nodePort + N; 0 is any. Like every value named service, it also
+  # accepts loadBalancerSourceRanges, loadBalancerClass, loadBalancerIP, externalTrafficPolicy, ipFamilyPolicy and ipFamilies.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
   # Also a port of each peer's Kubernetes node; 0 is none. It needs a Kubernetes node for each peer, and the Pod Security level "privileged".
   hostPort: 0
@@ -115,6 +145,10 @@ p2p:
 api:
   # RELEASE-api: the public API, gRPC on 9092 (nodePort) and JSON on 9070 (jsonNodePort).
   service: {type: ClusterIP, nodePort: 0, jsonNodePort: 0, annotations: {}}
+  # With a host: an Ingress with TLS for the JSON API. An empty class or Secret is the default of the cluster or of its controller.
+  ingress: {host: "", ingressClass: "", tlsSecret: "", annotations: {}}
+  # The same for gRPC, with another host. The controller needs an annotation that selects gRPC for the backend.
+  grpcIngress: {host: "", ingressClass: "", tlsSecret: "", annotations: {}}
 
 # What a network needs beside its nodes. `smeshery network create` writes these values, and one release of the
 # network runs them. See docs/operations/network-services.md.
@@ -138,6 +172,8 @@ networkServices:
     instances: {}
     # RELEASE-poet-NAME, on 10010.
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
+    # As api.ingress. Each instance needs its own host.
+    ingress: {host: "", ingressClass: "", tlsSecret: "", annotations: {}}
     # For its registrations, its proofs and the files of the current round.
     storage: 16Gi
     # A round takes one whole core, and a slower core lowers the weight of all its members.
@@ -156,6 +192,8 @@ networkServices:
     replicas: 2
     # RELEASE-certifier, on 8080.
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
+    # As api.ingress.
+    ingress: {host: "", ingressClass: "", tlsSecret: "", annotations: {}}
     # RandomX needs 256 MiB.
     resources: {requests: {cpu: 50m, memory: 320Mi}}
   # The bootstrap server publishes beacons and active sets. It is a service of the node, whose ATXs it reads.
@@ -164,6 +202,11 @@ networkServices:
     enabled: false
     # It signs its documents with bootstrap.key of keySecret. A network whose bootstrap-url has a public key requires that.
     signed: false
+    # Serves the checkpoint of a restarted network from the volume RELEASE-checkpoint. The node waits until you have uploaded it.
+    # With ReadWriteOnce, all replicas of the server run on one Kubernetes node.
+    checkpoint: {enabled: false, storage: 32Gi, storageClass: "", accessMode: ReadWriteOnce}
+    # As api.ingress.
+    ingress: {host: "", ingressClass: "", tlsSecret: "", annotations: {}}
     # RELEASE-bootstrap-api, on 8080.
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
 

@@ -5,6 +5,11 @@
 {{- if .Values.postgres.caSecret }}&sslmode=verify-full&sslrootcert=/secrets/postgres-ca.crt{{ end }}
 {{- end }}
 
+{{/* Not empty if the node has identities, or can get them from the operator. */}}
+{{- define "smeshery.smeshes" -}}
+{{- if or (int .Values.identities.count) .Values.operator.enabled }}true{{ end }}
+{{- end }}
+
 {{/* The configuration file of the workload w; advertise is the address of one of its pods. */}}
 {{- define "smeshery.config" -}}
 {{- $v := .root.Values }}{{ $release := .root.Release.Name }}{{ $ports := .w.ports }}
@@ -25,6 +30,8 @@
 {{- $_ := merge $own (include "smeshery.consoleSettings" . | fromJson) (include "smeshery.webhookSettings" . | fromJson) }}
 {{- if $ports.bootstrap }}{{ $_ := set $own "bootstrap-listener" ":8080" }}{{ end }}
 {{- if and $ports.bootstrap $v.networkServices.bootstrap.signed }}{{ $_ := set $own "bootstrap-key-file" "/secrets/bootstrap.key" }}{{ end }}
+{{- /* The migration restores the checkpoint with the configuration of state. */}}
+{{- with and (or $ports.bootstrap (eq .w.service "state")) (include "smeshery.checkpointFile" .root) }}{{ $_ := set $own "checkpoint-file" . }}{{ end }}
 {{- if or $ports.post $ports.private }}
   {{- $_ := merge $api (dict "grpc-tls-cert" "/secrets/tls.crt" "grpc-tls-key" "/secrets/tls.key") }}
 {{- end }}
@@ -41,13 +48,17 @@
 {{- with .advertise }}{{ $_ := set $p2p "advertise-address" (list .) }}{{ end }}
 {{- if hasKey .w "openclProvider" }}{{ $_ := set $data "smeshing-opts-provider" .w.openclProvider }}{{ end }}
 
-{{- $smeshing := dict "smeshing-start" true "smeshing-coinbase" $v.coinbase "smeshing-opts" $data }}
+{{- $smeshes := not (empty (include "smeshery.smeshes" .root)) }}
+{{- if not $smeshes }}{{ $_ := set $own "identities" 0 }}{{ end }}
+{{- $smeshing := dict "smeshing-start" $smeshes "smeshing-coinbase" $v.coinbase "smeshing-opts" $data }}
 {{- $chart := dict "main" (dict "data-folder" "/data/node") "smeshery" $own "api" $api "p2p" $p2p "smeshing" $smeshing }}
 {{- if ne $v.network "mainnet" }}{{ $_ := set $chart "preset" $v.network }}{{ end }}
 {{- include "smeshery.disjoint" (list "config" $v.config $chart) }}
 {{- $defaults := dict }}
 {{- with include "smeshery.poetServers" .root | fromJsonArray }}{{ $_ := set $defaults "main" (dict "poet-servers" .) }}{{ end }}
 {{- if eq (.w.role | default "") "storage" }}{{ $_ := set $defaults "smeshery" (dict "remote-k2pow" "cluster") }}{{ end }}
+{{- /* Behind a proxy all clients would share the limit of one address. */}}
+{{- if and $ports.bootstrap ($v.networkServices.bootstrap.ingress).host }}{{ $_ := set $defaults "smeshery" (dict "bootstrap-bandwidth" 0) }}{{ end }}
 {{- mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson }}
 {{- end }}
 

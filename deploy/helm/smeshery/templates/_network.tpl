@@ -1,7 +1,8 @@
 {{/*
 The services of a network that do not depend on the node, as YAML by name. Each has its values, and:
-  kind  bootnode, poet or certifier
-  port  its listener for clients
+  kind      bootnode, poet or certifier
+  port      its listener for clients
+  siblings  the sorted names of all of its kind
 */}}
 {{- define "smeshery.networkServices" -}}
 {{- $n := .Values.networkServices }}{{ $out := dict }}
@@ -14,7 +15,18 @@ The services of a network that do not depend on the node, as YAML by name. Each 
 {{- if $n.certifier.enabled }}
   {{- $_ := set $out "certifier" (merge (dict "kind" "certifier" "port" 8080) (omit $n.certifier "config")) }}
 {{- end }}
+{{- range $w := $out }}
+  {{- $siblings := list }}
+  {{- range $name, $other := $out }}{{ if eq $other.kind $w.kind }}{{ $siblings = append $siblings $name }}{{ end }}{{ end }}
+  {{- $_ := set $w "siblings" $siblings }}
+{{- end }}
 {{- toYaml $out }}
+{{- end }}
+
+{{/* A label selector for all services of the kind of w. */}}
+{{- define "smeshery.siblings" -}}
+matchLabels: {{- include "smeshery.selector" (dict "root" .root) | nindent 2 }}
+matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ toJson .w.siblings }}}]
 {{- end }}
 
 {{/* The release's PoETs with the network's times, as JSON for main.poet-servers. */}}
@@ -55,7 +67,9 @@ The services of a network that do not depend on the node, as YAML by name. Each 
 {{- with .w.cycleGap }}{{ $_ := set $times "cycle-gap" . }}{{ $_ := set $times "grace-period" "0s" }}{{ end }}
 {{- $sections := dict "smeshery" $own }}
 {{- with $times }}{{ $_ := set $sections "poet" . }}{{ end }}
-{{- include "smeshery.networkConfig" (dict "root" .root "own" $sections) }}
+{{- /* Behind a proxy all clients would share the limit of one address. */}}
+{{- $defaults := and (.w.ingress).host (dict "smeshery" (dict "poet-registrations" 0)) }}
+{{- include "smeshery.networkConfig" (dict "root" .root "own" $sections "defaults" $defaults) }}
 {{- end }}
 
 {{- define "smeshery.certifierConfig" -}}

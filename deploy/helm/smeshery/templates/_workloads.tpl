@@ -71,14 +71,31 @@ namespace: {{ .root.Release.Namespace | quote }}
 labels:
   {{- include "smeshery.selector" . | nindent 2 }}
   app.kubernetes.io/managed-by: {{ .root.Release.Service }}
+  {{- with .root.Values.commonLabels }}{{ toYaml . | nindent 2 }}{{ end }}
 {{- end }}
 
-{{/* The metadata of a pod, and the start of its spec. It is replaced when checksum changes. */}}
+{{/* The user's labels of a pod, as JSON. */}}
+{{- define "smeshery.podLabels" -}}
+{{- merge dict ((.w).labels | default dict) (.root.Values.pods.labels | default dict) (.root.Values.commonLabels | default dict) | toJson }}
+{{- end }}
+
+{{/*
+The metadata of a pod, and the start of its spec. The dict may also have:
+  checksum    the pod is replaced when it changes
+  affinity    the chart's rules as YAML, to which the user's are added
+  separate    true for smeshery.separate, unless the user has other constraints
+  checkpoint  not empty if the pod mounts the volume of the checkpoint
+*/}}
 {{- define "smeshery.pod" -}}
 {{- $w := mergeOverwrite (deepCopy .root.Values.pods) (.w | default dict) -}}
+{{- $labels := include "smeshery.podLabels" . | fromJson }}
+{{- if .checkpoint }}{{ $_ := set $labels "smeshery.io/checkpoint" .root.Release.Name }}{{ end }}
+{{- /* The operator replaces a pod for its annotations, but not for its labels. */}}
+{{- if and $w.role $labels }}{{ $_ := set $w.annotations "checksum/labels" (toJson $labels | sha256sum) }}{{ end }}
 {{- with .checksum }}{{ $_ := set $w.annotations "checksum/config" . }}{{ end -}}
 metadata:
   labels: {{- include "smeshery.selector" . | nindent 4 }}
+    {{- with $labels }}{{ toYaml . | nindent 4 }}{{ end }}
   annotations: {{ toJson $w.annotations }}
 spec:
   {{- include "smeshery.podSpec" . | nindent 2 }}
@@ -89,17 +106,22 @@ spec:
 automountServiceAccountToken: {{ eq .name "operator" }}
 {{- /* Variables for a release "smeshery" would be read as settings. */}}
 enableServiceLinks: false
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 65532
-  runAsGroup: 65532
-  {{- /* For the operator's workers, the kubelet would change the group of all files on the disks. */}}
-  {{- if not $w.role }}
-  fsGroup: 65532
-  {{- /* Otherwise each mount opens keys and databases to the group, and both are then refused. */}}
-  fsGroupChangePolicy: OnRootMismatch
-  {{- end }}
-  seccompProfile: {type: RuntimeDefault}
+{{- $security := dict "runAsNonRoot" true "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532 "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- /* Otherwise each mount opens keys and databases to the group, and both are then refused. */}}
+{{- $_ := set $security "fsGroupChangePolicy" "OnRootMismatch" }}
+{{- $security = mergeOverwrite $security ($w.securityContext | default dict) }}
+{{- if $w.role }}
+  {{- /* For the operator's workers, the kubelet would change the group of all files on the disks. The operator places them. */}}
+  {{- $security = omit $security "fsGroup" "fsGroupChangePolicy" }}
+{{- else }}
+  {{- include "smeshery.placement" (set (omit . "copy") "w" $w) }}
+{{- end }}
+securityContext: {{ toJson $security }}
+{{- range $key, $value := pick $w "dnsPolicy" "dnsConfig" "hostAliases" }}
+{{- if $value }}
+{{ $key }}: {{ toJson $value }}
+{{- end }}
+{{- end }}
 {{- if not (or (hasPrefix "post-worker" .name) (has $w.role (list "gpu" "k2pow"))) }}
 priorityClassName: {{ include "smeshery.priorityClass" .root }}
 {{- end }}
@@ -116,17 +138,48 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{/* What all containers have; image is a target of deploy/images. */}}
+{{- define "smeshery.placement" -}}
+{{- $affinity := .w.affinity | default dict | deepCopy }}
+{{- range $kind, $rules := .affinity | default "" | fromYaml }}
+  {{- $merged := get $affinity $kind | default dict }}
+  {{- range $when, $terms := $rules }}{{ $_ := set $merged $when (concat $terms (get $merged $when | default list)) }}{{ end }}
+  {{- $_ := set $affinity $kind $merged }}
+{{- end }}
+{{- with $affinity }}
+affinity: {{ toJson . }}
+{{- end }}
+{{- if .w.topologySpreadConstraints }}
+topologySpreadConstraints:
+  {{- $own := dict "labelSelector" (dict "matchLabels" (include "smeshery.selector" . | fromYaml)) }}
+  {{- range .w.topologySpreadConstraints }}
+  - {{ if .labelSelector }}{{ toJson . }}{{ else }}{{ merge dict . $own | toJson }}{{ end }}
+  {{- end }}
+{{- else if .separate }}
+{{ include "smeshery.separate" . }}
+{{- end }}
+{{- end }}
+
+{{/* What all containers have; image is a target of deploy/images. Ends within env, so that more variables can follow. */}}
 {{- define "smeshery.container" -}}
-{{- $i := .root.Values.image -}}
-image: {{ with $i.registry }}{{ . }}/{{ end }}{{ .image }}:{{ $i.tag | default .root.Chart.AppVersion }}
+{{- $i := .root.Values.image }}{{ $w := mergeOverwrite (deepCopy .root.Values.pods) (.w | default dict) }}
+{{- $node := eq .root.Values.mode "single" | ternary "smeshery-full" "smeshery" }}
+{{- $digest := or (and (eq .image $node) $i.digest) (get ($i.digests | default dict) .image) }}
+{{- $security := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
+image: {{ with $i.registry }}{{ . }}/{{ end }}{{ .image }}:{{ $i.tag | default .root.Chart.AppVersion }}{{ with $digest }}@{{ . }}{{ end }}
 imagePullPolicy: {{ $i.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: {drop: [ALL]}
-resources: {{ (.w).resources | default (dict "requests" (dict "cpu" "10m" "memory" "32Mi")) | toJson }}
+securityContext: {{ mergeOverwrite $security ($w.containerSecurityContext | default dict) | toJson }}
+resources: {{ $w.resources | default (dict "requests" (dict "cpu" "10m" "memory" "32Mi")) | toJson }}
+{{- /* The admission policy of the operator's workers refuses Secrets. */}}
+{{- if and $w.envFrom (not $w.role) }}
+envFrom: {{ toJson $w.envFrom }}
+{{- end }}
+env:
+  {{- range $w.env }}
+  {{- if not (and $w.role (.valueFrom).secretKeyRef) }}
+  - {{ toJson . }}
+  {{- end }}
+  {{- end }}
 {{- end }}
 
 {{/* The spec of a PersistentVolumeClaim. */}}
@@ -143,7 +196,37 @@ storageClassName: {{ . }}
 type: {{ .type }}
 {{- if ne .type "ClusterIP" }}
 {{- /* Limits apply to each client's address. */}}
-externalTrafficPolicy: Local
+externalTrafficPolicy: {{ .externalTrafficPolicy | default "Local" }}
+{{- end }}
+{{- if and .loadBalancerSourceRanges (ne .type "LoadBalancer") }}
+  {{- fail (printf "loadBalancerSourceRanges requires the type LoadBalancer, and would not protect a Service of the type %s" .type) }}
+{{- end }}
+{{- range $key, $value := pick . "loadBalancerSourceRanges" "loadBalancerClass" "loadBalancerIP" "ipFamilyPolicy" "ipFamilies" }}
+{{- if $value }}
+{{ $key }}: {{ toJson $value }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* An Ingress with TLS, if the values w have a host. It leads to the port of that name of the Service RELEASE-name. */}}
+{{- define "smeshery.ingress" -}}
+{{- if (.w).host }}
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  {{- include "smeshery.metadata" . | nindent 2 }}
+  annotations: {{ toJson .w.annotations }}
+spec:
+  {{- with .w.ingressClass }}
+  ingressClassName: {{ . }}
+  {{- end }}
+  tls: [{hosts: [{{ quote .w.host }}]{{ with .w.tlsSecret }}, secretName: {{ . }}{{ end }}}]
+  rules:
+    - host: {{ quote .w.host }}
+      http:
+        paths:
+          - {path: /, pathType: Prefix, backend: {service: {name: {{ .root.Release.Name }}-{{ .name }}, port: {name: {{ .port }}}}}}
 {{- end }}
 {{- end }}
 
@@ -177,7 +260,7 @@ podAffinity:
 {{ .Values.priorityClassName | default (printf "smeshery.%s.%s" .Release.Namespace .Release.Name) }}
 {{- end }}
 
-{{/* Replicas prefer different Kubernetes nodes. */}}
+{{/* Replicas, and the services of a network that have one kind, prefer different Kubernetes nodes. */}}
 {{- define "smeshery.spread" -}}
 podAntiAffinity:
   preferredDuringSchedulingIgnoredDuringExecution:
@@ -185,7 +268,11 @@ podAntiAffinity:
       podAffinityTerm:
         topologyKey: kubernetes.io/hostname
         labelSelector:
+          {{- if .w.siblings }}
+          {{- include "smeshery.siblings" . | nindent 10 }}
+          {{- else }}
           matchLabels: {{- include "smeshery.selector" . | nindent 12 }}
+          {{- end }}
 {{- end }}
 
 {{/*

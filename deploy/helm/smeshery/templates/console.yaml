@@ -22,24 +22,7 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- $pods | nindent 4 }}
   ports: [{name: console, port: 10088{{ with $c.service.nodePort }}, nodePort: {{ . }}{{ end }}}]
-{{- if $c.host }}
----
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata:
-  {{- $metadata | nindent 2 }}
-  annotations: {{ toJson $c.annotations }}
-spec:
-  {{- with $c.ingressClass }}
-  ingressClassName: {{ . }}
-  {{- end }}
-  tls: [{hosts: [{{ quote $c.host }}]{{ with $c.tlsSecret }}, secretName: {{ . }}{{ end }}}]
-  rules:
-    - host: {{ quote $c.host }}
-      http:
-        paths:
-          - {path: /, pathType: Prefix, backend: {service: {name: {{ .Release.Name }}-console, port: {name: console}}}}
-{{- end }}
+{{- include "smeshery.ingress" (dict "root" . "name" "console" "port" "console" "w" $c) }}
 {{- if .Values.networkPolicy.enabled }}
 ---
 apiVersion: networking.k8s.io/v1

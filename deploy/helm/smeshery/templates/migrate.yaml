@@ -5,6 +5,8 @@ wait for the migration. A Job cannot be changed, so its name changes with the va
 */}}
 {{- $suffix := print (toJson .Values) .Chart.Version .Chart.AppVersion .Release.Revision | sha256sum | trunc 8 | print "-" }}
 {{- $c := dict "root" . "name" "migrate" "suffix" $suffix "image" "smeshery" }}
+{{- $_ := set $c "checkpoint" (include "smeshery.checkpointFile" .) }}
+{{- $_ := set $c "affinity" (include "smeshery.checkpointAffinity" $c) }}
 {{- $recovery := dig "recovery" "recovery-uri" "" .Values.config }}
 apiVersion: batch/v1
 kind: Job
@@ -15,6 +17,7 @@ spec:
     {{- include "smeshery.pod" $c | nindent 4 }}
       restartPolicy: OnFailure
       initContainers:
+        {{- include "smeshery.awaitCheckpoint" $c | indent 8 }}
         {{- if not .Values.postgres.url }}
         - name: wait
           {{- include "smeshery.container" $c | nindent 10 }}
@@ -25,17 +28,19 @@ spec:
         {{- $import := merge (dict "w" (dict "resources" (dict "requests" (dict "cpu" "1" "memory" "1Gi")))) $c }}
         - name: snapshot
           {{- include "smeshery.container" $import | nindent 10 }}
+            - {name: PGUSER, value: {{ quote $.Values.postgres.owner }}}
+            - {name: SQLITE_TMPDIR, value: /work}
           args:
             - snapshot
             - import
             - {{ quote . }}
             - --if-empty
+            {{- with $.Values.snapshot.sha256 }}
+            - --sha256={{ . }}
+            {{- end }}
             - --config=/config/config.json
             - {{ print "--database=" (include "smeshery.database" $) | quote }}
             - --work-dir=/work
-          env:
-            - {name: PGUSER, value: {{ quote $.Values.postgres.owner }}}
-            - {name: SQLITE_TMPDIR, value: /work}
           volumeMounts:
             - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
@@ -44,6 +49,7 @@ spec:
       containers:
         - name: migrate
           {{- include "smeshery.container" $c | nindent 10 }}
+            - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}
           args:
             - migrate
             - {{ print "--database=" (include "smeshery.database" .) | quote }}
@@ -52,12 +58,16 @@ spec:
             {{- if $recovery }}
             - --config=/config/config.json
             {{- end }}
-          env:
-            - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}
           volumeMounts:
             - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
+            {{- if $c.checkpoint }}
+            - {name: checkpoint, mountPath: /checkpoint, readOnly: true}
+            {{- end }}
       volumes:
+        {{- if $c.checkpoint }}
+        - {name: checkpoint, persistentVolumeClaim: {claimName: {{ $.Release.Name }}-checkpoint}}
+        {{- end }}
         - {name: config, configMap: {name: {{ .Release.Name }}-state}}
         {{- if .Values.snapshot.url }}
         - name: work

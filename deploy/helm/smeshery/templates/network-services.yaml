@@ -6,8 +6,18 @@
 {{- $config := include (printf "smeshery.%sConfig" $w.kind) $c }}
 {{- $_ := set $c "checksum" (sha256sum $config) }}
 {{- $metrics := merge (dict "suffix" "-metrics") $c }}
-{{- $siblings := list }}
-{{- range $other, $o := $all }}{{ if eq $o.kind $w.kind }}{{ $siblings = append $siblings $other }}{{ end }}{{ end }}
+{{- $_ := set $c "affinity" (include "smeshery.spread" $c) }}
+{{- $first := eq $name (first $w.siblings) }}
+{{- if and $first (or (rest $w.siblings) (gt (int $w.replicas) 1)) }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "smeshery.metadata" (dict "root" $ "name" (print $w.kind "s")) | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector: {{- include "smeshery.siblings" $c | nindent 4 }}
+{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -23,28 +33,24 @@ spec:
     matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
   {{- if $stateful }}
   {{- include "smeshery.stateful" $metrics | nindent 2 }}
+  {{- if not $first }}
+  {{- /* An upgrade restarts one of each kind (ADR 0079). The null removes the default that an existing StatefulSet has. */}}
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  {{- end }}
   {{- else }}
   strategy:
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
   {{- end }}
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
-      affinity:
-        {{- /* The loss of a Kubernetes node should leave one of each kind. */}}
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {{- include "smeshery.selector" (dict "root" $) | nindent 20 }}
-                  matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ toJson $siblings }}}]
       containers:
         - name: smeshery
           {{- include "smeshery.container" $c | nindent 10 }}
+            {{- if not $stateful }}
+            - {name: CERTIFIER_SIGNING_KEY, valueFrom: {secretKeyRef: {name: {{ $keys }}, key: certifier.key}}}
+            {{- end }}
           args: [{{ $stateful | ternary "run" "certifier" }}, --config=/config/config.json]
           {{- if not $stateful }}
-          env: [{name: CERTIFIER_SIGNING_KEY, valueFrom: {secretKeyRef: {name: {{ $keys }}, key: certifier.key}}}]
           {{- /* Until its Service sends no more connections. */}}
           lifecycle: {preStop: {sleep: {seconds: 3}}}
           {{- end }}

@@ -41,9 +41,12 @@ spec:
         {{- range $key, $value := omit $selector "app.kubernetes.io/component" }}
         object.metadata.?labels[?'{{ $key }}'].orValue('') == '{{ $value }}' &&
         {{- end }}
+        {{- range $key, $value := include "smeshery.podLabels" $c | fromJson }}
+        object.metadata.?labels[?'{{ $key }}'].orValue('') == '{{ $value }}' &&
+        {{- end }}
         object.metadata.labels[?'app.kubernetes.io/component'].orValue('') in {{ toJson $components }} &&
         object.metadata.labels.all(key, key.startsWith('smeshery.io/') || key.startsWith('topology.kubernetes.io/') ||
-        key in {{ keys $selector | sortAlpha | toJson }})
+        key in {{ keys $selector (include "smeshery.podLabels" $c | fromJson) | sortAlpha | toJson }})
     - message: the operator's pods may not change the owners of files with an fsGroup
       expression: "!object.spec.?securityContext.?fsGroup.hasValue()"
 ---

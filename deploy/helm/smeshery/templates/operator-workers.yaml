@@ -21,9 +21,9 @@ template:
     containers:
       - name: smeshery
         {{- include "smeshery.container" $c | nindent 8 }}
+          {{- /* For the compilers of OpenCL drivers. */}}
+          - {name: HOME, value: /tmp}
         args: {{ toJson $w.args }}
-        {{- /* For the compilers of OpenCL drivers. */}}
-        env: [{name: HOME, value: /tmp}]
         ports:
           - {name: metrics, containerPort: 9090}
           {{- if $gpu }}

@@ -9,6 +9,7 @@
     {{- $sources = append $sources (dict "secret" (dict "name" (first .) "optional" true "items" (list (dict "key" (last .) "path" (join "/" .))))) }}
   {{- end }}
 {{- end }}
+{{- $_ := merge $c (dict "affinity" (include "smeshery.spread" $c) "separate" true) }}
 apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
@@ -19,8 +20,6 @@ spec:
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
       serviceAccountName: {{ $release }}-operator
-      affinity: {{- include "smeshery.spread" $c | nindent 8 }}
-      {{- include "smeshery.separate" $c | nindent 6 }}
       containers:
         - name: operator
           {{- include "smeshery.container" $c | nindent 10 }}

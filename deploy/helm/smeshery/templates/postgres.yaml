@@ -24,6 +24,10 @@ spec:
       containers:
         - name: postgres
           {{- include "smeshery.container" $c | nindent 10 }}
+            - {name: PGDATA, value: /data/postgres}
+            - {name: PGHOST, value: /tmp}
+            - {name: PGDATABASE, value: postgres}
+            - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}
           command:
             - bash
             - -euc
@@ -39,11 +43,6 @@ spec:
               fi
               exec postgres -h '*' -k /tmp -c max_connections={{ $connections }} -c shared_buffers=256MB -c work_mem=16MB -c jit=off -c random_page_cost=1.1 \
                 -c wal_compression=zstd -c max_wal_size=4GB -c checkpoint_timeout=30min
-          env:
-            - {name: PGDATA, value: /data/postgres}
-            - {name: PGHOST, value: /tmp}
-            - {name: PGDATABASE, value: postgres}
-            - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}
           ports: [{name: postgres, containerPort: 5432}]
           startupProbe: {exec: {command: [pg_isready]}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 3600}
           {{- /* After SIGTERM it would wait for all clients to leave. */}}

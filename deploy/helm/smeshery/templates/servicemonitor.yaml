@@ -3,7 +3,9 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   {{- include "smeshery.metadata" (dict "root" . "name" "metrics") | nindent 2 }}
-    {{- with .Values.serviceMonitor.labels }}{{ toYaml . | nindent 4 }}{{ end }}
+    {{- range $key, $value := .Values.serviceMonitor.labels }}
+    {{- if not (hasKey ($.Values.commonLabels | default dict) $key) }}{{ dict $key $value | toYaml | nindent 4 }}{{ end }}
+    {{- end }}
 spec:
   selector:
     matchLabels: {{- include "smeshery.selector" (dict "root" .) | nindent 6 }}

@@ -1,8 +1,10 @@
 {{- $c := dict "root" . "name" "test" "image" (eq .Values.mode "split" | ternary "smeshery" "smeshery-full") }}
 apiVersion: v1
 kind: Pod
+{{- $metadata := include "smeshery.metadata" $c | fromYaml }}
+{{- $_ := mergeOverwrite $metadata.labels (include "smeshery.podLabels" $c | fromJson) }}
 metadata:
-  {{- include "smeshery.metadata" $c | nindent 2 }}
+  {{- toYaml $metadata | nindent 2 }}
   annotations:
     helm.sh/hook: test
 spec:

@@ -2,6 +2,7 @@
 {{- if and .Values.toolbox (or $split .Values.stopped) }}
 {{- $w := omit (ternary .Values.services.activation .Values.single $split) "resources" }}
 {{- $c := dict "root" . "name" "toolbox" "w" $w "image" "smeshery-full" }}
+{{- $_ := set $c "affinity" (include "smeshery.keysAffinity" $c) }}
 apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
@@ -12,19 +13,19 @@ spec:
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
       terminationGracePeriodSeconds: 1
-      affinity: {{- include "smeshery.keysAffinity" $c | nindent 8 }}
       containers:
         - name: toolbox
           {{- include "smeshery.container" $c | nindent 10 }}
+            {{- if $split }}
+            - {name: DATABASE, value: {{ include "smeshery.database" . | replace "/secrets/pgpass" "/tmp/pgpass" | quote }}}
+            - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}
+            {{- end }}
           {{- /* A restore may begin with a new volume. */}}
           {{- if not $split }}
           command: [sh, -ec, mkdir -p -m 700 /data/node; exec sleep infinity]
           {{- else }}
           {{- /* psql refuses a password file that the group can read. */}}
           command: [sh, -ec, mkdir -p -m 700 /data/node; install -m 600 /secrets/pgpass /tmp; exec sleep infinity]
-          env:
-            - {name: DATABASE, value: {{ include "smeshery.database" . | replace "/secrets/pgpass" "/tmp/pgpass" | quote }}}
-            - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}
           {{- end }}
           volumeMounts:
             - {name: data, mountPath: /data}

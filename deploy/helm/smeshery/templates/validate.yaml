@@ -5,8 +5,8 @@
   {{- fail "the release's name is part of host names: expected a letter, and at most 23 more letters, digits and dashes" }}
 {{- end }}
 {{- $hrp := dig "main" "network-hrp" (get (dict "mainnet" "sm" "standalone" "standalone") $v.network | default "stest") $v.config }}
-{{- if not (hasPrefix (print $hrp "1") $v.coinbase) }}
-  {{- fail (printf "coinbase: %q, expected an address of %s, which begins with %s1; `smeshery wallet create` makes one" $v.coinbase $v.network $hrp) }}
+{{- if and (or $v.coinbase (include "smeshery.smeshes" .)) (not (hasPrefix (print $hrp "1") $v.coinbase)) }}
+  {{- fail (printf "coinbase: %q, expected an address of %s, which begins with %s1; `smeshery wallet create` makes one, and a node with identities.count: 0 needs none" $v.coinbase $v.network $hrp) }}
 {{- end }}
 {{- if and (or (eq $v.network "fastnet") (and (or $split $v.networkServices.poets.instances) (eq $v.network "standalone"))) (not (dig "genesis" "genesis-time" "" $v.config)) }}
   {{- fail (printf "config.genesis.genesis-time is missing: the preset %s has none; for a new network add --set config.genesis.genesis-time=%s, and retain that value" $v.network (dateInZone "2006-01-02T15:04:05Z" now "UTC")) }}
@@ -19,11 +19,11 @@
 {{- end }}
 {{- $units := get (dict "mainnet" (list 4 4294967295) "testnet" (list 2 4294967295) "fastnet" (list 2 4) "standalone" (list 1 2)) $v.network }}
 {{- $low := int (dig "post" "post-min-numunits" (first $units) $v.config) }}{{ $high := int (dig "post" "post-max-numunits" (last $units) $v.config) }}
-{{- if or (lt (int $v.identities.units) $low) (gt (int $v.identities.units) $high) }}
+{{- if and (include "smeshery.smeshes" .) (or (lt (int $v.identities.units) $low) (gt (int $v.identities.units) $high)) }}
   {{- fail (printf "identities.units: %v, expected %d to %d on %s" $v.identities.units $low $high $v.network) }}
 {{- end }}
-{{- if not (or (int $v.identities.count) $v.operator.enabled) }}
-  {{- fail "identities.count: 0 requires operator.enabled" }}
+{{- if and (eq $v.network "standalone") (not (include "smeshery.smeshes" .)) }}
+  {{- fail "identities.count: 0, but a standalone network without identities makes no blocks" }}
 {{- end }}
 {{- if and $v.operator.enabled (not $v.identities.initialize) }}
   {{- fail "operator.enabled requires a pattern in identities.initialize, even one that matches no key file" }}

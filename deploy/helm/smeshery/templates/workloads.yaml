@@ -22,6 +22,11 @@ data: {{- toYaml $files | nindent 2 }}
 {{- $c := dict "root" $ "name" $name "w" $w "image" $image "checksum" $c.checksum "suffix" $suffix "copy" (ne $suffix "") }}
 {{- $first := and (eq $name "activation") (not $c.copy) }}
 {{- $stateful := and $w.storage (not $first) }}
+{{- $_ := set $c "checkpoint" (and $w.ports.bootstrap (include "smeshery.checkpointFile" $)) }}
+{{- $together := and (eq $name "bootstrap") (include "smeshery.checkpointAffinity" $c) | default "" }}
+{{- if and $first (eq $w.accessMode "ReadWriteOnce") }}{{ $together = include "smeshery.keysAffinity" $c }}{{ end }}
+{{- $_ := set $c "affinity" (print $together "\n" (include "smeshery.spread" (omit $c "copy"))) }}
+{{- $_ := set $c "separate" (or $c.copy (not (or $w.storage $together))) }}
 ---
 apiVersion: apps/v1
 kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
@@ -44,15 +49,8 @@ spec:
     {{- include "smeshery.pod" $c | nindent 4 }}
       {{- /* A graceful shutdown is within a layer of mainnet. */}}
       terminationGracePeriodSeconds: {{ ternary 345 45 $graceful }}
-      affinity:
-        {{- if and $first (eq $w.accessMode "ReadWriteOnce") }}
-        {{- include "smeshery.keysAffinity" $c | nindent 8 }}
-        {{- end }}
-        {{- include "smeshery.spread" (omit $c "copy") | nindent 8 }}
-      {{- if or $c.copy (not $w.storage) }}
-      {{- include "smeshery.separate" (omit $c "copy") | nindent 6 }}
-      {{- end }}
       initContainers:
+        {{- include "smeshery.awaitCheckpoint" $c | indent 8 }}
         {{- if and (eq $v.mode "split") (not (and (eq $w.service "post-worker") $v.nats.url)) }}
         {{- include "smeshery.wait" $c | nindent 8 }}
         {{- end }}
@@ -68,7 +66,8 @@ spec:
         {{- if and (eq $w.service "all") $v.snapshot.url }}
         - name: snapshot
           {{- include "smeshery.container" $c | nindent 10 }}
-          args: [snapshot, import, {{ quote $v.snapshot.url }}, --if-empty, --config=/config/config.json]
+          args: [snapshot, import, {{ quote $v.snapshot.url }}, --if-empty, --config=/config/config.json
+            {{- with $v.snapshot.sha256 }}, --sha256={{ . }}{{ end }}]
           volumeMounts:
             - {name: config, mountPath: /config, readOnly: true}
             - {name: data, mountPath: /data}
@@ -78,14 +77,13 @@ spec:
       containers:
         - name: smeshery
           {{- include "smeshery.container" $c | nindent 10 }}
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
           args:
             - run
             - --config=/config/{{ if $advertise }}$(POD){{ else }}config{{ end }}.json
             {{- if eq $v.mode "split" }}
             - --name=$(POD)
             {{- end }}
-          env:
-            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
           ports:
             - {name: metrics, containerPort: 9090}
             {{- range $port, $number := $w.ports }}
@@ -109,7 +107,13 @@ spec:
             {{- if $peerKeys }}
             - {name: peer-keys, mountPath: /tmp/p2p.key, subPathExpr: $(POD).key, readOnly: true}
             {{- end }}
+            {{- if $c.checkpoint }}
+            - {name: checkpoint, mountPath: /checkpoint, readOnly: true}
+            {{- end }}
       volumes:
+        {{- if $c.checkpoint }}
+        - {name: checkpoint, persistentVolumeClaim: {claimName: {{ $.Release.Name }}-checkpoint}}
+        {{- end }}
         - {name: config, configMap: {name: {{ $release }}-{{ $name }}}}
         - {name: tmp, emptyDir: {}}
         - name: secrets

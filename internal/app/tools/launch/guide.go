@@ -109,16 +109,13 @@ func (n *Network) Guide(dir string) string {
 		fmt.Fprintf(g, "Give %s to the owners of the vaults. They cannot spend the coins without it.\n\n",
 			g.in(vaultsFile))
 	}
-	served := n.services.CheckpointURL == n.services.BootstrapURL+"/"+CheckpointFile
-	if n.old != nil && !served {
+	if n.old != nil && !n.services.servesCheckpoint() {
 		fmt.Fprintf(g, "Upload %s to %s before any node starts.\n\n", g.in(CheckpointFile), n.services.CheckpointURL)
 	}
 	if n.services.Release == "" {
 		g.machine()
 	}
-	if n.old == nil || !served {
-		g.chart()
-	}
+	g.chart()
 	g.step("A member joins with the public file and one command:",
 		"smeshery run --config "+ConfigFile+" --data-dir "+n.Name+"-node --smeshing-start")
 	if len(n.services.schedules()) > 0 {
@@ -191,4 +188,9 @@ func (g *guide) chart() {
 	g.step(text, fmt.Sprintf("kubectl create secret generic %s --from-file=%s\n    "+
 		"helm install %s deploy/helm/smeshery --set coinbase=ADDRESS", g.secretName(), g.in(KeysDir), release),
 		fmt.Sprintf("-f %s -f %s", g.in(valuesFile), g.in(servicesFile)))
+	if g.services.servesCheckpoint() {
+		g.step("When its pods have the status Init, upload the checkpoint for which they wait:",
+			"kubectl exec -i $(kubectl get pods -o name -l smeshery.io/checkpoint="+release+" | head -1)",
+			"-c checkpoint -- sh /checkpoint/receive < "+g.in(CheckpointFile))
+	}
 }

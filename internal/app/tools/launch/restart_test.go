@@ -52,6 +52,7 @@ func TestRestart_FromTheDatabaseOfARealNode(t *testing.T) {
 	require.Equal(t, n.Params.FirstLayer(first), wire.LayerID(member.Recovery.Layer))
 	require.WithinRange(t, n.calendar().WindowOpens(first-1), start, start.Add(time.Minute))
 
+	require.Regexp(t, `checkpoint:\s+enabled: true`, string(n.read(t, servicesFile)))
 	restored, err := checkpointtest.Read(n.read(t, CheckpointFile), n.Params.Restored)
 	require.NoError(t, err)
 	db, err := source.OpenSnapshot(t.Context(), o.Checkpoint, n.Params)

@@ -87,9 +87,6 @@ func newServices(o *Options, cfg *config.Config) (*services, error) {
 		return nil, fmt.Errorf("--release: %q, expected the name of a Helm release", s.Release)
 	case s.Host != "" && !validHost(s.Host):
 		return nil, fmt.Errorf("--host: %q, expected a host name or an IP address, without a port", s.Host)
-	case s.Release != "" && o.Checkpoint != "" && s.CheckpointURL == "":
-		return nil, fmt.Errorf("--checkpoint-url is missing: the chart does not serve %s, so upload it to a web server",
-			CheckpointFile)
 	case o.Checkpoint == "" && s.CheckpointURL != "":
 		return nil, errors.New("--checkpoint-url requires --from-checkpoint")
 	}
@@ -164,6 +161,11 @@ func (s *services) address(service string, port, inChart int) string {
 
 func (s *services) url(service string, port, inChart int) string {
 	return "http://" + s.address(service, port, inChart)
+}
+
+// servesCheckpoint reports whether the network has a checkpoint, and nodes get it from the bootstrap server.
+func (s *services) servesCheckpoint() bool {
+	return s.CheckpointURL == s.BootstrapURL+"/"+CheckpointFile
 }
 
 func bootnodeName(i int) string { return "bootnode-" + strconv.Itoa(i) }

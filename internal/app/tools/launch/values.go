@@ -74,6 +74,9 @@ func (n *Network) serviceValues() object {
 			"config": n.certifierSettings(),
 		}
 	}
+	if s.servesCheckpoint() {
+		values["bootstrap"].(object)["checkpoint"] = object{"enabled": true}
+	}
 	return object{"networkServices": values}
 }
 

@@ -1,0 +1,2 @@
+coinbase: ""
+identities: {count: 0}
