@@ -38,7 +38,7 @@ archives:
       - LICENSE
       - README.md
       - CHANGELOG*
-      - {src: deploy/release/debian/smeshery.service, strip_parent: true}
+      - {src: "deploy/release/debian/*.service", strip_parent: true}
 
 nfpms:
   - formats: [deb]
@@ -57,6 +57,10 @@ nfpms:
     contents:
       - {src: deploy/release/debian/smeshery.service, dst: /lib/systemd/system/smeshery.service, file_info: {mode: 0644}}
       - {src: deploy/release/debian/default, dst: /etc/default/smeshery, type: config|noreplace, file_info: {mode: 0644}}
+      - {src: deploy/release/debian/smeshery-storage-worker.service, dst: /lib/systemd/system/smeshery-storage-worker.service, file_info: {mode: 0644}}
+      - {src: deploy/release/debian/default-storage-worker, dst: /etc/default/smeshery-storage-worker, type: config|noreplace, file_info: {mode: 0644}}
+      - {src: deploy/release/debian/smeshery-gpu-worker.service, dst: /lib/systemd/system/smeshery-gpu-worker.service, file_info: {mode: 0644}}
+      - {src: deploy/release/debian/default-gpu-worker, dst: /etc/default/smeshery-gpu-worker, type: config|noreplace, file_info: {mode: 0644}}
       - {dst: /etc/smeshery, type: dir, file_info: {mode: 0755}}
       - {src: LICENSE, dst: /usr/share/doc/smeshery/copyright, file_info: {mode: 0644}}
     scripts:

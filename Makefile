@@ -116,12 +116,15 @@ operator-scale: setup build operator ## measure it with 10,000 identities on 1,0
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST) -run '^$$' -bench Scale -benchtime 1x
 
-.PHONY: image-programs images-test
+.PHONY: image-programs images-push images-test
 image-programs: run-setup
 	@deploy/images/compile "$(LDFLAGS)" static dynamic operator
 
 images: image-programs ## build the container images; see deploy/images
 	@deploy/images/build
+
+images-push: ## build them, push them to REGISTRY, and write the chart's values to .build/images.yaml
+	@deploy/images/push
 
 images-test: build images ## run them, those of another ARCH in an emulator
 	@deploy/images/compile "" tests

@@ -17,7 +17,7 @@ import (
 )
 
 // local are the pages that need only this machine. The scenario tutorial of deploy/kind/test follows farm.md.
-var local = []string{"joining", "laptop", "launching", "moving"}
+var local = []string{"joining", "laptop", "launching", "moving", "storage"}
 
 // untested are the first lines of the blocks that no test runs.
 var untested = []string{
