@@ -6,13 +6,13 @@
 mode: single
 # The preset: mainnet, testnet, fastnet or standalone.
 network: mainnet
-# The address that receives the rewards of identities without their own. Only a node that does not smesh needs none.
+# The address that receives the rewards of identities without their own. It is required, unless identities.count is 0 and the operator is off.
 coinbase: ""
 # More settings, by section, as `smeshery config print` lists them. Other values for those that the chart sets are refused.
 config: {}
 
 identities:
-  # Keys are created until there are this many. A lower number removes none. With 0 and without the operator, the node does not smesh.
+  # Keys are created until there are this many. A lower number removes none. It may be 0, for the operator or for a node that only serves the API.
   count: 1
   # Size of new PoST data for each; on mainnet a unit has 64 GiB.
   units: 4

@@ -112,6 +112,7 @@ func (s *Scheduler) newSmesher() (err error) {
 	}
 	s.smesher, err = smeshing.New(smeshing.Config{
 		Network: cfg.Network, Coinbase: cfg.Coinbase, InitKeys: cfg.InitKeys, Units: cfg.Units,
+		CheckCoinbase: cfg.Off, // otherwise the configuration must have one
 		RetryInterval: retry, Keys: cfg.Identities, Reconcile: cfg.TTL() / 5, Schedules: cfg.Schedules,
 	}, smeshing.Deps{
 		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: s.poets,

@@ -29,6 +29,8 @@ type Config struct {
 	// Coinbase receives the rewards of identities without their own. An ATX has the one that was
 	// set when its PoST proof was stored.
 	Coinbase wire.Address
+	// CheckCoinbase makes an identity without a coinbase wait for one before it proves.
+	CheckCoinbase bool
 	// InitKeys are the key files of identities whose PoST data post-workers initialize, with Units
 	// units. Others wait for their post-services.
 	InitKeys keyfile.Patterns

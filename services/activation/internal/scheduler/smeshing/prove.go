@@ -19,9 +19,24 @@ import (
 // errProof: the PostProvider returned a proof that the network would reject.
 var errProof = errors.New("PoST proof is not usable")
 
+var errNoCoinbase = errors.New("no coinbase is set, so the rewards would be lost; set one for the node")
+
+func (w *worker) currentCoinbase(ctx context.Context) (wire.Address, error) {
+	options, err := read.OptionsOf(ctx, w.deps.DB, w.id)
+	if err != nil {
+		return wire.Address{}, err
+	}
+	return *cmp.Or(options.Coinbase, w.coinbase.Load()), nil
+}
+
 // prove makes the PoST proof on the PoET's proof (spec 04 §5.10).
 func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, abort time.Time) (*nipost, error) {
 	w.status.setStep(ctx, read.StepProve, c.Publish, abort)
+	if w.cfg.CheckCoinbase {
+		if coinbase, err := w.currentCoinbase(ctx); coinbase == (wire.Address{}) {
+			return nil, cmp.Or(err, errNoCoinbase)
+		}
+	}
 	info, ok, err := w.deps.PostProvider.Info(ctx, w.id)
 	if err == nil && ok && !info.Claimed { // without data the proof waits for it
 		err = w.fits(ctx, c, initial, &info)
@@ -41,13 +56,13 @@ func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, 
 	if err != nil {
 		return nil, err
 	}
-	options, err := read.OptionsOf(ctx, w.deps.DB, w.id)
+	coinbase, err := w.currentCoinbase(ctx)
 	if err != nil {
 		return nil, err
 	}
 	n := &nipost{
 		Post: proof.Post, LabelsPerUnit: proof.Info.LabelsPerUnit, Units: proof.Info.Units,
-		VRFNonce: *proof.Info.Nonce, Coinbase: *cmp.Or(options.Coinbase, w.coinbase.Load()),
+		VRFNonce: *proof.Info.Nonce, Coinbase: coinbase,
 	}
 	err = w.stored.tx(ctx, "nipost", func(tx pgx.Tx) error {
 		return store.Exec(ctx, tx, statement("insert_nipost"), w.id, n.Post.Nonce, n.Post.Indices, n.Post.Pow,

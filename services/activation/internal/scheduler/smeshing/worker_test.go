@@ -60,6 +60,17 @@ func TestWorker_OwnCoinbase(t *testing.T) {
 		"the other has that of the node")
 }
 
+func TestWorker_WaitsForACoinbase(t *testing.T) {
+	w := newSite(t, testNetwork(), 1, 300).start(t, newDB(t), func(c *Config) {
+		c.Coinbase, c.CheckCoinbase = wire.Address{}, true
+	}, nil)
+	w.drive(t, func() bool { return w.published(t)+w.count(t, "steps WHERE steps::text LIKE '%no coinbase%'") > 0 })
+	require.Zero(t, w.published(t))
+	w.SetCoinbase(wire.Address{9: 1})
+	w.drive(t, func() bool { return w.published(t) > 0 })
+	require.Equal(t, w.count(t, "atxs"), w.count(t, "atxs WHERE get_byte(coinbase, 9) = 1"))
+}
+
 // After a crash between any two steps, the next process makes the same ATXs, byte by byte.
 func TestWorker_CrashBetweenSteps(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
