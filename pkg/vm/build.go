@@ -28,6 +28,18 @@ func Spend(principal wire.Address, args SpendArgs, p Payload) []byte {
 	return p.call(call(principal, MethodSpend), &args)
 }
 
+// Drain returns the unsigned transaction by which a vesting account sends coins of
+// its vault.
+func Drain(principal wire.Address, args DrainArgs, p Payload) []byte {
+	return p.call(call(principal, MethodDrain), &args)
+}
+
+// AppendKeyedSignature appends one part of a multisig's signature. Parts must be in
+// ascending order of key. A wallet's signature is appended without this function.
+func AppendKeyedSignature(raw []byte, key uint8, signature wire.EdSignature) []byte {
+	return append(codec.AppendCompact(raw, uint64(key)), signature[:]...)
+}
+
 func call(principal wire.Address, method uint8) []byte {
 	raw := codec.AppendCompact(make([]byte, 0, 256), 0)
 	return codec.AppendCompact(append(raw, principal[:]...), uint64(method))

@@ -5,21 +5,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Drain returns the unsigned transaction by which a vesting account sends coins of
-// its vault.
-func Drain(principal wire.Address, args DrainArgs, p Payload) []byte {
-	return p.call(call(principal, MethodDrain), &args)
-}
-
 // SignedBytes returns the bytes that every signer of an unsigned transaction signs.
 func SignedBytes(genesisID wire.Hash20, unsigned []byte) []byte {
 	return append(genesisID[:], unsigned...)
-}
-
-// AppendKeyedSignature appends one part of a multisig's signature. Parts must be in
-// ascending order of key. A wallet's signature is appended without this function.
-func AppendKeyedSignature(raw []byte, key uint8, signature wire.EdSignature) []byte {
-	return append(codec.AppendCompact(raw, uint64(key)), signature[:]...)
 }
 
 // args returns the arguments of the contract's template.

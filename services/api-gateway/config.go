@@ -38,7 +38,7 @@ type Config struct {
 	settings.Gateway
 	// ConsoleAnyPort lets the console use a free port if its own is taken.
 	ConsoleAnyPort bool
-	// Socket is the path of a Unix socket with smeshery.v1, for the commands of this process's user; empty is none.
+	// Socket is the path of a Unix socket for the commands of this process's user; empty is none.
 	// Nothing else may be in its directory.
 	Socket string
 	// Token is the secret that clients send with AuthToken. They read it from the file TokenFile.

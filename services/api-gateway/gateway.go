@@ -95,7 +95,8 @@ func build(cfg Config, deps Deps) (*Service, error) {
 			return nil, err
 		}
 	}
-	if s.selected[serve.Socket], err = s.catalogue.Choose(serve.Socket, []string{ownAPI}); err != nil {
+	forCommands := []string{ownAPI, "network_v2alpha1", "account_v2alpha1", "transaction_v2alpha1"}
+	if s.selected[serve.Socket], err = s.catalogue.Choose(serve.Socket, forCommands); err != nil {
 		return nil, err
 	}
 	if cfg.JSONListener != "" {

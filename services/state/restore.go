@@ -61,7 +61,7 @@ func WriteHistoryTx(ctx context.Context, tx pgx.Tx, h *History) error {
 	if err := db.WriteEffectsTx(ctx, tx, &h.Effects); err != nil {
 		return err
 	}
-	if err := db.StoreTransactionsTx(ctx, tx, h.Transactions); err != nil {
+	if _, err := db.StoreTransactionsTx(ctx, tx, h.Transactions); err != nil {
 		return err
 	}
 	if len(h.Blocks) > 0 {

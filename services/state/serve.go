@@ -127,7 +127,7 @@ func (s *Service) gossiped(ctx context.Context, calls []*bus.Call[contract.PeerM
 }
 
 // submitted validates, stores and publishes transactions of clients. A repeat is accepted
-// again and not published again.
+// with the rule of a duplicate, and not published again.
 func (s *Service) submitted(ctx context.Context, calls []*bus.Call[[]byte, validation.Result]) {
 	validateAll(ctx, s, intake.Submitted, calls, func(raw *[]byte) intake.Incoming {
 		return intake.Incoming{Raw: *raw}

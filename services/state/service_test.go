@@ -3,6 +3,7 @@ package state_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -174,6 +176,24 @@ func TestTransactions_FromGossipToResult(t *testing.T) {
 	again, err := w.execute(first, made.ID())
 	require.NoError(t, err)
 	require.Equal(t, reply, again)
+}
+
+func TestSubmit_OnlyOneOfEqualOnesIsNew(t *testing.T) {
+	t.Parallel()
+	net, wallets := testNet(t, 1)
+	w := newWorld(t, net)
+	w.start()
+	raw, rules := wallets[0].spawn(), make([]string, 16)
+	var clients actor.Group
+	for i := range rules {
+		clients.Go(func() error {
+			j, err := bus.Request(t.Context(), w.api, contract.SubmitTransaction(), raw)
+			rules[i] = j.Rule
+			return err
+		})
+	}
+	require.NoError(t, clients.Wait())
+	require.ElementsMatch(t, append(slices.Repeat([]string{"duplicate"}, len(rules)-1), ""), rules)
 }
 
 // A client's transaction is stored and published once. Gossip may deliver it back without

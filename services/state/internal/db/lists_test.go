@@ -89,7 +89,8 @@ func (h *history) apply() {
 		stored = append(stored, db.Transaction{ID: h.waiting[len(h.waiting)-1], Raw: []byte{2}})
 	}
 	h.tx(func(tx pgx.Tx) error {
-		require.NoError(h.t, db.StoreTransactionsTx(context.Background(), tx, stored))
+		_, failed := db.StoreTransactionsTx(context.Background(), tx, stored)
+		require.NoError(h.t, failed)
 		require.NoError(h.t, db.WriteEffectsTx(context.Background(), tx, &e))
 		return db.WriteLayersTx(context.Background(), tx, []db.Layer{{ID: layer, Root: &wire.Hash32{}}})
 	})

@@ -97,7 +97,9 @@ func TestAllPending_DoesNotReadExecutedTransactions(t *testing.T) {
 		INSERT INTO layers (layer, applied_block) VALUES (1, decode(repeat('00', 20), 'hex'))`)
 	require.NoError(t, err)
 	require.NoError(t, store.InTx(t.Context(), d, func(tx pgx.Tx) error {
-		return db.StoreTransactionsTx(t.Context(), tx, []db.Transaction{{Raw: []byte{1}, Header: new(wire.TxHeader)}})
+		rows := []db.Transaction{{Raw: []byte{1}, Header: new(wire.TxHeader)}}
+		_, err := db.StoreTransactionsTx(t.Context(), tx, rows)
+		return err
 	}))
 	_, err = db.UpdateLists(t.Context(), d, db.ListedLive)
 	require.NoError(t, err)

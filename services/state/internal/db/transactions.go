@@ -28,14 +28,15 @@ type Transaction struct {
 
 // StoreTransactionsTx stores transactions, each once. A transaction that is stored
 // without a header gets it. Ids must be unique.
-func StoreTransactionsTx(ctx context.Context, tx pgx.Tx, txs []Transaction) error {
+// It returns those that it has written; of concurrent callers, only one writes a transaction.
+func StoreTransactionsTx(ctx context.Context, tx pgx.Tx, txs []Transaction) (map[wire.TransactionID]bool, error) {
 	if len(txs) == 0 {
-		return nil
+		return nil, nil
 	}
 	// One order for all writers, so that they cannot deadlock.
 	txs = slices.Clone(txs)
 	slices.SortFunc(txs, func(a, b Transaction) int { return bytes.Compare(a.ID[:], b.ID[:]) })
-	return store.Exec(ctx, tx, statement("store_transactions"),
+	return store.Set[wire.TransactionID](ctx, tx, statement("store_transactions"),
 		store.Column(txs, func(t *Transaction) []byte { return t.ID[:] }),
 		store.Column(txs, func(t *Transaction) []byte { return t.Raw }),
 		store.Column(txs, func(t *Transaction) int64 { return t.Received }),

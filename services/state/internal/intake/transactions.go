@@ -71,6 +71,8 @@ type batch struct {
 	verified []vm.Tx
 	outcomes []mempool.Outcome
 	errs     []error
+	// written has the transactions that no other batch has stored first.
+	written map[wire.TransactionID]bool
 }
 
 // Validate returns a result or an error for each transaction. Accepted transactions are
@@ -91,6 +93,11 @@ func (t *Transactions) Validate(ctx context.Context, origin Origin, in []Incomin
 		default:
 			out[i], errs[i] = validation.Of(b.outcomes[index].Action, b.outcomes[index].Err)
 		}
+		// Equal payments with one nonce are one transaction, so only one client may learn that it has paid.
+		if origin == Submitted && out[i].Action == validation.Accept && !b.written[b.ids[index]] {
+			out[i].Rule = string(mempool.RuleDuplicate)
+		}
+		delete(b.written, b.ids[index])
 	}
 	return out, errs
 }
@@ -208,8 +215,11 @@ func (t *Transactions) store(ctx context.Context, b *batch) error {
 		}
 		messages = append(messages, m)
 	}
-	err := store.RetryTx(ctx, t.DB, func(tx pgx.Tx) error {
-		return errors.Join(db.StoreTransactionsTx(ctx, tx, rows), outbox.AddTx(ctx, tx, messages...))
+	err := store.RetryTx(ctx, t.DB, func(tx pgx.Tx) (err error) {
+		if b.written, err = db.StoreTransactionsTx(ctx, tx, rows); err != nil {
+			return err
+		}
+		return outbox.AddTx(ctx, tx, messages...)
 	})
 	if err != nil {
 		t.Pool.Invalidate()

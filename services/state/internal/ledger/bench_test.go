@@ -141,7 +141,7 @@ func storeBlock(b *testing.B, d *store.DB, layer wire.LayerID, raws [][]byte, ve
 		block.TxIDs = append(block.TxIDs, rows[i].ID)
 	}
 	require.NoError(b, store.InTx(b.Context(), d, func(tx pgx.Tx) error {
-		if err := db.StoreTransactionsTx(b.Context(), tx, rows); err != nil {
+		if _, err := db.StoreTransactionsTx(b.Context(), tx, rows); err != nil {
 			return err
 		}
 		_, err := db.StoreBlocksTx(b.Context(), tx, db.BlockOf(&block))

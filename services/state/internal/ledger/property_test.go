@@ -238,7 +238,7 @@ func (f *fixture) row(t *rapid.T, id wire.TransactionID, raw []byte) db.Transact
 func (f *fixture) store(t require.TestingT, block *wire.Block, rows []db.Transaction) {
 	ctx := context.Background()
 	require.NoError(t, store.InTx(ctx, f.db, func(tx pgx.Tx) error {
-		if err := db.StoreTransactionsTx(ctx, tx, rows); err != nil {
+		if _, err := db.StoreTransactionsTx(ctx, tx, rows); err != nil {
 			return err
 		}
 		_, err := db.StoreBlocksTx(ctx, tx, db.BlockOf(block))

@@ -54,6 +54,7 @@ ON CONFLICT (id) DO UPDATE
 SET header = excluded.header, principal = excluded.principal, nonce = excluded.nonce,
 	submitted = t.submitted OR excluded.submitted
 WHERE t.header IS NULL AND excluded.header IS NOT NULL
+RETURNING t.id
 
 -- name: transaction_states
 SELECT t.id, t.header IS NOT NULL, t.submitted, EXISTS (SELECT FROM results r WHERE r.id = t.id)
