@@ -45,6 +45,8 @@ type env struct {
 	terminal bool
 	// args are the command's arguments, including flags.
 	args []string
+	// wide: tables have all columns, also on a terminal.
+	wide bool
 }
 
 // Main runs the program and returns its exit code.
@@ -102,9 +104,17 @@ func versionCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "version", Short: "print the version", Long: "Prints the release and the commit that it was built from.",
 	}
+	asJSON := jsonFlag(c.Flags())
 	return withRun(c, func(context.Context) error {
-		build := version.Get()
-		fmt.Fprintf(e.stdout, "smeshery %s\ncommit %s\n", build.Version, build.Commit)
+		if build := version.Get(); *asJSON {
+			return printJSON(e, object{"version": build.Version, "commit": build.Commit})
+		}
+		fmt.Fprint(e.stdout, versionText())
 		return nil
 	})
+}
+
+func versionText() string {
+	build := version.Get()
+	return fmt.Sprintf("smeshery %s\ncommit %s\n", build.Version, build.Commit)
 }

@@ -2,11 +2,11 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"syscall"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,17 +23,16 @@ directory applies too.`
 
 func configCommand(e *env) *cobra.Command {
 	c := e.parent("config", "check and print the configuration of a node", configText)
+	var asJSON *bool
+	diff := func(e *env, cfg *config.Config) error { return configDiff(e, cfg, *asJSON) }
 	for _, s := range []struct {
 		name, summary string
 		run           func(*env, *config.Config) error
 	}{
 		{"check", "report all invalid settings; the exit code is 2 then", configCheck},
 		{"print", "print the settings with which a node runs, as a configuration file", configPrint},
-		{"diff", "print the settings that differ from the preset, or from mainnet", configDiff},
+		{"diff", "print the settings that differ from the preset, or from mainnet", diff},
 	} {
-		help := func() string {
-			return fmt.Sprintf("Usage: smeshery config %s [flags of smeshery run]\n\n%s\n", s.name, configText)
-		}
 		run := func(_ context.Context, cfg *config.Config) error {
 			cfg, err := asStarted(cfg)
 			if err != nil {
@@ -41,7 +40,10 @@ func configCommand(e *env) *cobra.Command {
 			}
 			return s.run(e, cfg)
 		}
-		c.AddCommand(e.configured(s.name, s.summary, help, config.Input{}, run))
+		sub := e.configured(s.name, s.summary, sentence(s.summary)+"\n\n"+configText, config.Input{}, run)
+		if c.AddCommand(sub); s.name == "diff" {
+			asJSON = jsonFlag(sub.Flags())
+		}
 	}
 	return c
 }
@@ -78,12 +80,19 @@ func configPrint(e *env, cfg *config.Config) error {
 	return err
 }
 
-func configDiff(e *env, cfg *config.Config) error {
+func configDiff(e *env, cfg *config.Config, asJSON bool) error {
 	changes, err := cfg.Changes()
 	if err != nil {
 		return err
 	}
-	table := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
+	if asJSON {
+		all := make(object)
+		for _, c := range changes {
+			all[c.Path] = object{"default": json.RawMessage(c.Default), "value": json.RawMessage(c.Value)}
+		}
+		return printJSON(e, all)
+	}
+	table := e.table()
 	for _, c := range changes {
 		fmt.Fprintf(table, "%s\t%s\t→ %s\n", c.Path, c.Default, c.Value)
 	}

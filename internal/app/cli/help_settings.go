@@ -33,37 +33,39 @@ var helpGroups = []struct {
 	{"Parameters of the network", []string{""}},
 }
 
-const helpEnd = `
-Each setting also has a key in the file of --config and an environment variable; some have no flag.
+const helpEnd = `Each setting also has a key in the file of --config and an environment variable; some have no flag.
 docs/reference/configuration.md describes all of them, smeshery config print shows their values, and
-smeshery config check validates them. The other flags of go-spacemesh are accepted without effect.
-`
+smeshery config check validates them. The other flags of go-spacemesh are accepted without effect.`
 
-// settingsHelp describes the flags of all settings that have an effect, with the defaults of a
-// network. It leaves out the settings with one of the prefixes.
-func settingsHelp(network string, without ...string) string {
+// settingsHelp describes the flags of all settings that have an effect, with the defaults of a network.
+func settingsHelp(network string) string {
 	flags, rest := config.Flags(), config.Table()
-	rest = slices.DeleteFunc(rest, func(s config.Setting) bool {
-		return s.Flag == "" || s.Kind == config.Unused || hasPrefix(s.Path, without)
-	})
+	rest = slices.DeleteFunc(rest, func(s config.Setting) bool { return s.Flag == "" || s.Kind == config.Unused })
 	var out strings.Builder
-	for i, g := range helpGroups {
+	fmt.Fprintf(&out, "The defaults are those of the preset %s.\n", network)
+	for _, g := range helpGroups {
 		set := pflag.NewFlagSet("", pflag.ContinueOnError)
-		if i == 0 {
-			set.VarP(placeholder("FILE"),
-				"config", "c", "settings in the format of go-spacemesh, as JSON, YAML or TOML")
-		}
 		rest = slices.DeleteFunc(rest, func(s config.Setting) bool {
 			if hasPrefix(s.Path, g.prefixes) {
 				set.AddFlag(helpFlag(s, flags.Lookup(s.Flag), network))
 			}
 			return hasPrefix(s.Path, g.prefixes)
 		})
-		if set.HasFlags() {
-			fmt.Fprintf(&out, "\n%s:\n%s", g.title, set.FlagUsagesWrapped(120))
+		out.WriteString(section(g.title+":", flagsHelp(set)))
+	}
+	return out.String() + "\n" + reflow(helpEnd)
+}
+
+// showSettings adds some flags of recordSettings to the help page of their command.
+func showSettings(set *pflag.FlagSet, network string, names ...string) {
+	for _, s := range config.Table() {
+		if name, _, _ := s.Names(); slices.Contains(names, name) {
+			f := set.Lookup(name)
+			shown, value := helpFlag(s, f, network), f.Value.(recorded)
+			value.Value = shown.Value // Resolve validates it
+			f.Value, f.Usage, f.DefValue, f.Hidden = value, shown.Usage, "", false
 		}
 	}
-	return out.String() + helpEnd
 }
 
 func hasPrefix(path string, prefixes []string) bool {

@@ -27,7 +27,7 @@ type identityFlags struct {
 	set      *pflag.FlagSet
 	dir      *string
 	database *string
-	config   *string
+	config   string
 	rest     []string
 }
 
@@ -40,16 +40,14 @@ func newIdentityFlags(use, summary, text string) *identityFlags {
 func (f *identityFlags) withDatabase() *identityFlags {
 	f.database = f.set.String("database", "",
 		"`URL` of the stopped node's Postgres, if it is not in the data directory")
-	f.config = f.set.String("config", "",
-		"configuration `file` of the node's network; default is that of the data directory")
 	return f
 }
 
-// withArgs also sets rest, and the default of --data-dir.
+// withArgs also sets rest, config, and the default of --data-dir.
 func (f *identityFlags) withArgs(least, most int, run func(context.Context, []string) error) *cobra.Command {
 	f.command.PreRunE = func(_ *cobra.Command, args []string) error {
-		f.rest = args
-		return defaultDataDir(f.dir)
+		f.rest, f.config = args, f.set.Lookup("config").Value.String()
+		return findDataDir(f.set)
 	}
 	return withArgs(f.command, least, most, run)
 }

@@ -136,7 +136,7 @@ func (m *moveFlags) run(ctx context.Context, e *env) error {
 // nodeSettings returns the settings with which this node would start.
 func (m *moveFlags) nodeSettings() (*config.Config, error) {
 	cfg, _, err := config.Resolve(config.Input{
-		Path: *m.config, Optional: true, Environ: os.Environ(), Args: append(m.runFlags, "--data-dir", *m.dir),
+		Path: m.config, Optional: true, Environ: os.Environ(), Args: append(m.runFlags, "--data-dir", *m.dir),
 	})
 	if err != nil {
 		return nil, errUsage{err}

@@ -5,22 +5,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/app/tools/importer"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -53,7 +51,7 @@ func identityPack(e *env) *cobra.Command {
 	p, set := new(packFlags), c.Flags()
 	m := &p.manifest
 	set.StringVarP(&p.output, "output", "o", "", "`file` to write; it has private keys")
-	set.StringVar(&p.config, "config", "", "configuration `file` of the old nodes")
+	set.StringVarP(&p.config, "config", "c", "", "configuration `file` of the old nodes")
 	set.StringVar(&p.schedule, "schedule", "",
 		"`name` of their PoET schedule on the new node, or auto; default is the one with their phase shift")
 	set.StringVar(&m.Namespace, "namespace", "smeshery", "`name` of the node's namespace in Kubernetes")
@@ -62,7 +60,7 @@ func identityPack(e *env) *cobra.Command {
 	set.StringVar(&m.KubernetesNode, "kubernetes-node", "",
 		"`name` of the Kubernetes node with the disks; default is that of this machine")
 	p.add(set)
-	set.VisitAll(func(f *pflag.Flag) { f.Hidden = f.Hidden && f.Name != "disk" })
+	showSettings(set, network.MainnetName, "disk")
 	return withArgs(c, 1, many, func(ctx context.Context, args []string) error {
 		if err := p.check(); err != nil {
 			return err
@@ -127,7 +125,7 @@ func (p *packFlags) run(ctx context.Context, e *env, dirs []string) error {
 	for _, plan := range plans {
 		showOldNode(e, plan, old.Network)
 	}
-	p.show(e.stdout, all, old)
+	p.show(e, all, old)
 	if proceed, err := p.mayProceed(e, plans); !proceed {
 		return err
 	}
@@ -165,8 +163,8 @@ func (p *packFlags) pack(all []*importer.Identity, old *importer.OldSettings) er
 }
 
 // show prints a row for each identity, and what the new node needs for them.
-func (p *packFlags) show(out io.Writer, all []*importer.Identity, old *importer.OldSettings) {
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+func (p *packFlags) show(e *env, all []*importer.Identity, old *importer.OldSettings) {
+	table := e.table()
 	printRow(table, "name", "units", "coinbase", "schedule", "next ATX", "PoST data")
 	notes := slices.Clone(p.manifest.Storage.Notes)
 	for n, i := range all {
@@ -188,7 +186,7 @@ func (p *packFlags) show(out io.Writer, all []*importer.Identity, old *importer.
 	}
 	_ = table.Flush() // the next line fails, too
 	for _, text := range notes {
-		printRow(out, text)
+		printRow(e.stdout, text)
 	}
 }
 

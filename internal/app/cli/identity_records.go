@@ -38,13 +38,12 @@ func (f *identityFlags) params() (network.Params, error) {
 }
 
 func (f *identityFlags) settings() (*config.Config, error) {
-	path := cmp.Or(*f.config, filepath.Join(*f.dir, datadir.NetworkFile))
-	raw, err := os.ReadFile(path)
+	path := cmp.Or(f.config, filepath.Join(*f.dir, datadir.NetworkFile))
+	cfg, _, err := config.Resolve(config.Input{Path: path, Args: []string{"--data-dir", *f.dir}})
 	if err != nil {
 		return nil, fmt.Errorf("%w; name the network with --data-dir or --config", err)
 	}
-	cfg, _, err := config.Resolve(config.Input{File: raw})
-	return cfg, err
+	return cfg, nil
 }
 
 func identityExport(e *env) *cobra.Command {

@@ -60,7 +60,7 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	require.Contains(t, command(exitError, "identity", "import", file+"4", "--yes"), "version 7")
 
 	stop = standalone()
-	flags := &identityFlags{dir: &dir, config: new(string)}
+	flags := &identityFlags{dir: &dir}
 	params, err := flags.params()
 	require.NoError(t, err)
 	old, _, _ := formerNode(t, &params, "old.key")

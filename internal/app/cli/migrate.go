@@ -31,13 +31,17 @@ func migrateCommand(e *env) *cobra.Command {
 	}
 	fs := c.Flags()
 	database := fs.String("database", "", "`URL` of the Postgres database")
-	dir := fs.String("data-dir", "", "`directory` of a stopped node with a private Postgres, instead of --database")
+	dir := dataDirFlag(fs)
 	passfile := fs.String("passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
-	file := fs.String("config", "", "configuration `FILE` of the node, for its checkpoint")
 	upgrade := fs.Bool("upgrade-postgres", false, "convert the Postgres of --data-dir to a newer major version")
 	return withRun(c, func(ctx context.Context) error {
 		if *database == "" && *dir == "" {
-			return usagef("--database is missing, or --data-dir for a private Postgres")
+			if err := findDataDir(fs); err != nil {
+				return err
+			}
+			if !datadir.Exists(*dir) || fs.Changed("database") {
+				return usagef("--database is missing, or --data-dir for a private Postgres")
+			}
 		}
 		if *upgrade {
 			if err := upgradePostgres(ctx, e, *database, *dir); err != nil {
@@ -56,7 +60,7 @@ func migrateCommand(e *env) *cobra.Command {
 			fmt.Fprintf(e.stdout, "schema %s is up to date\n", s.Name)
 		}
 		// It comes before the passwords, so that the services of a new node cannot log in earlier.
-		if err := restoreCheckpoint(ctx, e, *file, url); err != nil {
+		if err := restoreCheckpoint(ctx, e, fs.Lookup("config").Value.String(), *dir, url); err != nil {
 			return err
 		}
 		if *passfile == "" {
@@ -86,11 +90,15 @@ func upgradePostgres(ctx context.Context, e *env, url, dir string) error {
 }
 
 // restoreCheckpoint restores the checkpoint of a configuration file. Without a file it does nothing.
-func restoreCheckpoint(ctx context.Context, e *env, file, ownerURL string) error {
+func restoreCheckpoint(ctx context.Context, e *env, file, dir, ownerURL string) error {
 	if file == "" {
 		return nil
 	}
-	cfg, _, err := config.Resolve(config.Input{Path: file})
+	in := config.Input{Path: file}
+	if dir != "" { // it may have the copy of a URL
+		in.Args = []string{"--data-dir", dir}
+	}
+	cfg, _, err := config.Resolve(in)
 	if err != nil {
 		return fmt.Errorf("--config: %w", err)
 	}

@@ -107,7 +107,7 @@ func (f *launchFlags) create(ctx context.Context, e *env) (*launch.Network, erro
 // resolve returns the settings of the preset, the file and the flags. Those of a node in the environment are ignored.
 func (f *launchFlags) resolve() (*config.Config, error) {
 	in := config.Input{Optional: true, Path: f.config, Args: f.settings}
-	if f.preset != "" && f.preset != network.MainnetName { // the default, which no flag of a node names
+	if f.preset != "" && f.preset != network.MainnetName { // it must not override the preset of the file
 		in.Args = append([]string{"--preset", f.preset}, in.Args...)
 	}
 	if f.hrp != "" {

@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -41,6 +40,7 @@ var errNoNode = errors.New("no node is running")
 // nodeClient has the flags with which a command reaches a node's smeshery.v1.
 type nodeClient struct {
 	*env
+	set    *pflag.FlagSet
 	api    string
 	dir    *string
 	files  mtls.Files
@@ -53,26 +53,9 @@ func nodeCommand(e *env) *cobra.Command {
 		slices.Concat(nodeQueries(e), nodeActions(e))...)
 }
 
-func dataDirFlag(set *pflag.FlagSet) *string {
-	return set.String("data-dir", "", "`directory` of the node; default ~/smeshery/standalone")
-}
-
-// defaultDataDir sets an empty --data-dir to its default.
-func defaultDataDir(dir *string) error {
-	if *dir != "" {
-		return nil
-	}
-	home, err := os.UserHomeDir()
-	if err != nil {
-		return usagef("--data-dir is required without a home directory: %w", err)
-	}
-	*dir = filepath.Join(home, "smeshery", "standalone")
-	return nil
-}
-
 // newNodeClient adds its flags to those of a command, whose --data-dir is dir.
 func newNodeClient(e *env, set *pflag.FlagSet, dir *string) *nodeClient {
-	n := &nodeClient{env: e, dir: dir}
+	n := &nodeClient{env: e, set: set, dir: dir}
 	set.StringVar(&n.api, "api", "", "`address` of the node's private API; default is the socket in --data-dir")
 	set.StringVar(&n.files.CA, "ca-cert", "", "`file` with the authority of the node's certificate, for mTLS at --api")
 	set.StringVar(&n.files.Cert, "cert", "", "`file` with the operator's certificate")
@@ -144,7 +127,7 @@ func (n *nodeClient) dialSocket(ctx context.Context) (context.Context, *grpc.Cli
 	if n.files != (mtls.Files{}) {
 		return nil, nil, usagef("--ca-cert, --cert and --key need --api")
 	}
-	if err := defaultDataDir(n.dir); err != nil {
+	if err := findDataDir(n.set); err != nil {
 		return nil, nil, err
 	}
 	dial := func(ctx context.Context, _ string) (net.Conn, error) {
@@ -174,7 +157,7 @@ func (n *nodeClient) print(reply proto.Message, show func(io.Writer)) error {
 			protojson.MarshalOptions{Multiline: true, EmitDefaultValues: true}.Format(reply))
 		return verdict(well, err)
 	}
-	table := tabwriter.NewWriter(n.stdout, 0, 0, 2, ' ', 0)
+	table := n.table()
 	show(table)
 	return verdict(well, table.Flush())
 }
@@ -191,7 +174,9 @@ func (n *nodeClient) dial(ctx context.Context) (context.Context, *grpc.ClientCon
 		transport = credentials.NewTLS(config)
 	} else if to, err := net.ResolveTCPAddr("tcp", n.api); err == nil &&
 		to.IP.IsLoopback() { // a token never leaves the machine
-		_ = defaultDataDir(n.dir) // without a home directory there is no token
+		if err := findDataDir(n.set); err != nil {
+			return nil, nil, err
+		}
 		token, err := os.ReadFile(filepath.Join(*n.dir, datadir.TokenFile))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // the node may need none
 			return nil, nil, fmt.Errorf("--data-dir: %w", err)

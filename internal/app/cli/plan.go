@@ -24,10 +24,7 @@ node's forecast. The exit code is 1 if a gap does not fit.
 
 All defaults are assumptions, not measurements; the output marks them. They describe one server
 with 12 hard disks and 8 GPUs. The speed of a GPU is that of an RTX 3080 with postcli; measure
-yours with "smeshery post bench", at 16 bytes a label. For example:
-
-  smeshery plan --servers 10 --gpus 16
-  smeshery plan --disks 2 --disk-size 4TB --cores 8 --gpus 1 --schedule 288h/24h`
+yours with "smeshery post bench", at 16 bytes a label.`
 
 const (
 	// assumedCoreLabels is the bytes of labels that a core computes in a second.
@@ -116,7 +113,7 @@ func planCommand(e *env) *cobra.Command {
 	c.Flags().SortFlags = false
 	f := newPlanFlags(c.Flags())
 	completePresets(c)
-	asJSON := c.Flags().Bool("json", false, "print JSON")
+	asJSON := jsonFlag(c.Flags())
 	return withRun(c, func(context.Context) error {
 		report, err := f.plan(c.Flags())
 		if err != nil {
@@ -125,7 +122,7 @@ func planCommand(e *env) *cobra.Command {
 		if *asJSON {
 			return verdict(report.Fits, printJSON(e, report))
 		}
-		return verdict(report.Fits, report.print(e.stdout))
+		return verdict(report.Fits, report.print(e.table()))
 	})
 }
 

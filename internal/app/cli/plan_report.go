@@ -3,10 +3,8 @@ package cli
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -97,8 +95,7 @@ func gapsOf(p *outlook.Plan) (out []plannedGap) {
 	return out
 }
 
-func (r *planReport) print(to io.Writer) error {
-	w := tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
+func (r *planReport) print(w *table) error {
 	for _, in := range r.Inputs {
 		printRow(w, "--"+in.Flag, in.text, [...]string{"given", "assumed"}[bit(in.Assumed)])
 	}

@@ -13,21 +13,11 @@ import (
 	"github.com/smeshery/smeshery/internal/app/node/datadir"
 )
 
-const postFlagsText = `Usage: smeshery post flags [flags]
-
-Prints the flags that post-services need for a network, and the node's RandomX mode, for example:
-
-  post-service --dir DIR --address http://NODE:9094 --threads 4 $(smeshery post flags --preset testnet)
-
-The network:
-  --data-dir DIR            that of a node's data directory,
-  --config FILE, -c FILE    or of a node's configuration,
-  --preset NAME, -p NAME    or a known one (default mainnet)
-`
+const postFlagsText = `Prints the flags that post-services need for a network, and the node's RandomX mode.
+The network is that of --data-dir, --config or --preset; mainnet without them.`
 
 func postServiceFlags(e *env) *cobra.Command {
-	help := func() string { return postFlagsText }
-	return e.configured("flags", "print the flags that post-services need for a network", help, config.Input{},
+	return e.configured("flags", "print the flags that post-services need for a network", postFlagsText, config.Input{},
 		func(_ context.Context, cfg *config.Config) error { return printPostFlags(e, cfg) })
 }
 

@@ -29,7 +29,7 @@ type dataInfo struct {
 }
 
 func postInfo(e *env) *cobra.Command {
-	f := newPostFlags("info --dir DIR [--json]", "describe PoST data",
+	f := newPostFlags("info --dir DIR", "describe PoST data",
 		"Describes the PoST data in a directory, and verifies its VRF nonce. The exit code is 1 if it is incomplete\n"+
 			"or the nonce is wrong.")
 	f.jsonFlag()

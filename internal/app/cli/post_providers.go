@@ -2,11 +2,9 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -61,18 +59,18 @@ func providerNames(ids []uint) string {
 
 func postProviders(e *env) *cobra.Command {
 	c := &cobra.Command{
-		Use: "providers [--json]", Short: "list the devices that can compute labels",
+		Use: "providers", Short: "list the devices that can compute labels",
 		Long: "Lists the CPU and all OpenCL devices. GPUs have the same ids as with postcli; ids change with the\n" +
 			"drivers. POST_OCL_PLATFORMS_BLACKLIST and POST_OCL_DEVICES_BLACKLIST, regular expressions, leave\n" +
 			"platforms and devices out.",
 	}
-	asJSON := c.Flags().Bool("json", false, "print JSON")
+	asJSON := jsonFlag(c.Flags())
 	return withRun(c, func(context.Context) error {
 		all, missing := provider.List()
 		if *asJSON {
 			return printJSON(e, all)
 		}
-		w := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
+		w := e.table()
 		fmt.Fprintln(w, "id\tname\tcompute units\tmemory\tlargest allocation")
 		for _, p := range all {
 			fmt.Fprintf(w, "%d\t%s\t%d\t%s\t%s\n", p.ID, p.Name, p.ComputeUnits, mebibytes(p.Memory),
@@ -111,7 +109,7 @@ func postBench(e *env) *cobra.Command {
 	n := c.Flags().Uint64("scrypt-n", 8192, "scrypt `N` of a label")
 	threads := c.Flags().Int("threads", postThreads(), "`cores` to use")
 	duration := c.Flags().Duration("duration", 5*time.Second, "`time` for each device")
-	asJSON := c.Flags().Bool("json", false, "print JSON")
+	asJSON := jsonFlag(c.Flags())
 	return withRun(c, func(ctx context.Context) error {
 		all, _ := provider.List() // the cores are always in it
 		if c.Flags().Changed("provider") {
@@ -142,13 +140,4 @@ func labelRate(ctx context.Context, e *env, id uint32, threads int, n uint64, du
 	}
 	defer pool.Close()
 	return provider.Speed(ctx, pool, n, duration)
-}
-
-func printJSON(e *env, v any) error {
-	raw, err := json.MarshalIndent(v, "", "  ")
-	if err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(e.stdout, "%s\n", raw)
-	return err
 }

@@ -44,7 +44,7 @@ type replayFlags struct {
 }
 
 func (f *replayFlags) declare(fs *pflag.FlagSet) {
-	fs.StringVar(&f.dataDir, "data-dir", "", "`DIR` for the database, to resume after an interruption")
+	fs.StringVarP(&f.dataDir, "data-dir", "d", "", "`DIR` for the database, to resume after an interruption")
 	fs.StringVar(&f.database, "database", "", "`URL` of a Postgres to use instead of a private one")
 	fs.Uint64Var(&f.fromLayer, "from-layer", 0, "compare from layer `N` on; earlier layers are only processed")
 	fs.Uint64Var(&f.stopAt, "stop-at", 0, "process no layer after `N`")
@@ -52,7 +52,7 @@ func (f *replayFlags) declare(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.verbose, "verbose", false, "print the services' logs")
 	fs.StringVar(&f.preset,
 		"preset", "", "`NAME` of the network of a state.sql: mainnet, testnet, fastnet or standalone")
-	fs.StringVar(&f.config, "config", "",
+	fs.StringVarP(&f.config, "config", "c", "",
 		"configuration `FILE` of the state.sql's node, or a file in the format of a recording's manifest.json")
 	fs.Func("genesis-time", "genesis `TIME` of the network of a state.sql", func(text string) (err error) {
 		if f.genesisTime, err = time.Parse(time.RFC3339, text); err != nil {
@@ -87,7 +87,7 @@ func replayCommand(e *env) *cobra.Command {
 		Long: replayText,
 	}
 	f.declare(c.Flags())
-	completePresets(c, "mainnet")
+	completePresets(c)
 	return withArgs(c, 0, 1, func(ctx context.Context, args []string) error {
 		if err := f.parse(args); err != nil {
 			return err

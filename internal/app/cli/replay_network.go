@@ -92,7 +92,7 @@ func readNetwork(path, preset string) (*network.Params, error) {
 		return &p, err
 	}
 	in := config.Input{File: raw}
-	if preset != "" && preset != network.MainnetName { // the default, which no flag names
+	if preset != "" {
 		in.Args = []string{"--preset", preset}
 	}
 	cfg, _, err := config.Resolve(in)

@@ -26,7 +26,10 @@ func rootCommand(e *env) *cobra.Command {
 	root := e.parent("smeshery", "", "Smeshery runs Spacemesh identities.")
 	root.SetOut(e.stdout)
 	root.SetErr(e.stderr)
-	root.SetUsageTemplate(usageTemplate)
+	root.SetHelpFunc(func(c *cobra.Command, _ []string) { fmt.Fprint(c.OutOrStdout(), helpPage(c)) })
+	root.Version = versionText()
+	root.SetVersionTemplate("{{.Version}}")
+	root.Flags().Bool("version", false, "print the version")
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return errUsage{err} })
 	root.SilenceErrors, root.SilenceUsage = true, true
 	for _, g := range []struct {
@@ -69,20 +72,9 @@ func rootCommand(e *env) *cobra.Command {
 			c.Short = "explain a command"
 		}
 	}
+	e.addOutputFlags(root)
 	return root
 }
-
-const usageTemplate = `Usage: {{.UseLine}}{{if .HasAvailableSubCommands}} COMMAND{{end}}
-{{range $g := .Groups}}
-{{$g.Title}}
-{{range $.Commands}}{{if eq .GroupID $g.ID}}  {{rpad .CommandPath 24}} {{.Short}}
-{{end}}{{end}}{{end}}{{if and .HasAvailableSubCommands (not .Groups)}}
-{{range .Commands}}{{if .IsAvailableCommand}}  {{rpad .CommandPath 32}} {{.Short}}
-{{end}}{{end}}{{end}}{{if .HasAvailableLocalFlags}}
-Flags:
-{{.LocalFlags.FlagUsages}}{{end}}{{if .HasAvailableSubCommands}}
-{{.CommandPath}} COMMAND --help explains a command.
-{{end}}`
 
 // parent returns a command that only has subcommands.
 func (e *env) parent(name, summary, text string, commands ...*cobra.Command) *cobra.Command {
@@ -92,7 +84,6 @@ func (e *env) parent(name, summary, text string, commands ...*cobra.Command) *co
 	}
 	c.AddCommand(commands...)
 	c.InitDefaultHelpFlag()
-	c.Flags().Lookup("help").Hidden = true // the last line mentions it
 	c.RunE = func(c *cobra.Command, args []string) error {
 		switch {
 		case len(args) > 0 && args[0] != "help":

@@ -10,33 +10,33 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/app/node"
+	"github.com/smeshery/smeshery/internal/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-const runText = `Usage: smeshery run --data-dir DIR [flags]
-       smeshery run --target SERVICE --nats URL --database URL --config FILE [flags]
-       smeshery run --target post-worker --nats URL --config FILE [flags]
-       smeshery run --target poet --poet-listener ADDRESS --config FILE --data-dir DIR [flags]
+const runText = `Runs a node of a network with peers. A new data directory needs a network: name it with
+--config or --preset. One process is the whole node, with a private Postgres and an embedded NATS server.
 
-Runs a node of a network with peers. Without --nats and --database, one process is the
-whole node, with a private Postgres and an embedded NATS server.
-
-With them, it runs some services of a node; prepare the database with smeshery migrate.
-Replicas of a service share its work or are standbys. A post-worker uses no database.
-A PoET needs no other service: without the two servers it starts its own in the data
-directory, so that it depends on no node. Logs go to stderr.
-The services are %s.
-
-The defaults below are those of mainnet.
-`
+With --nats and --database it runs some services of a node, and logs to stderr; prepare the database with
+smeshery migrate. A post-worker needs no database, and a PoET needs neither server. The services are %s.`
 
 func runCommand(e *env) *cobra.Command {
-	help := func() string {
-		return fmt.Sprintf(runText, strings.Join(node.Services(), ", ")) + settingsHelp(network.MainnetName)
-	}
-	return e.configured("run", "run a node, or some of its services", help, config.Input{},
+	text := fmt.Sprintf(runText, strings.Join(node.Services(), ", "))
+	c := e.configured("run", "run a node, or some of its services", text, config.Input{},
 		func(ctx context.Context, cfg *config.Config) error { return runServices(ctx, e, cfg) })
+	showSettings(c.Flags(), network.MainnetName, "smeshing-start", "coinbase", "identities", "disk",
+		"smeshing-opts-numunits", "bootnodes", "target", "nats", "database")
+	return c
+}
+
+// saveDownload lets a node whose --config is a URL start again without that server.
+func saveDownload(e *env, cfg *config.Config) error {
+	path, err := cfg.SaveDownload()
+	if err == nil && path != "" {
+		fmt.Fprintf(e.stderr, "note: each start reads --config from %s; delete that file to download it again\n", path)
+	}
+	return err
 }
 
 // wholeNode reports whether smeshery run owns the data directory, and with it the servers.
@@ -71,12 +71,18 @@ func runServices(ctx context.Context, e *env, cfg *config.Config) error {
 		return err
 	}
 	if wholeNode(cfg) {
+		if dir := cfg.Main.DataFolder; !cfg.NamesNetwork() && !datadir.Exists(dir) {
+			return usagef("%s has no network yet; name one with --config FILE, --config URL or --preset NAME", dir)
+		}
 		return prepareNode(ctx, e, cfg)
 	}
 	if err := checkServers(cfg); err != nil {
 		return err
 	}
 	if err := node.Check(cfg); err != nil {
+		return err
+	}
+	if err := saveDownload(e, cfg); err != nil {
 		return err
 	}
 	log := node.NewLog(e.stderr, cfg)

@@ -1,26 +1,30 @@
 package cli
 
 import (
+	"cmp"
 	"context"
-	"fmt"
+	"io"
 	"os"
-	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/app/node"
+	"github.com/smeshery/smeshery/pkg/network"
 )
 
 // configured returns a command that accepts all settings of a node as flags. It adds the
 // environment and the arguments to in.
 func (e *env) configured(
-	use, summary string, help func() string, in config.Input, run func(context.Context, *config.Config) error,
+	use, summary, text string, in config.Input, run func(context.Context, *config.Config) error,
 ) *cobra.Command {
-	c := &cobra.Command{Use: use, Short: summary}
-	c.SetHelpFunc(func(*cobra.Command, []string) { fmt.Fprint(e.stdout, help()) })
-	c.Flags().AddFlagSet(config.Flags())
+	c := &cobra.Command{Use: use, Short: summary, Long: text}
+	preset := cmp.Or(in.Preset, network.MainnetName)
+	c.Flags().AddFlagSet(recordSettings(&in.Args))
+	c.Flag("config").Usage = "`FILE` with settings, as JSON, YAML or TOML; or the https URL of a network's file"
+	showSettings(c.Flags(), preset, "preset", "data-dir")
+	all := c.Flags().Bool("help-all", false, "list the flags of all settings")
 	completePresets(c)
 	for name, values := range map[string][]string{
 		"target": node.Services(), "log-level": {"debug", "info", "warn", "error"},
@@ -29,7 +33,11 @@ func (e *env) configured(
 		complete(c, name, values)
 	}
 	return withRun(c, func(ctx context.Context) error {
-		in.Optional, in.Environ, in.Args = true, os.Environ(), e.args
+		if *all {
+			_, err := io.WriteString(e.stdout, settingsHelp(preset))
+			return err
+		}
+		in.Optional, in.Environ = true, os.Environ()
 		cfg, _, err := config.Resolve(in)
 		if err != nil {
 			return errUsage{err}
@@ -60,12 +68,10 @@ type recorded struct {
 // Set implements pflag.Value.
 func (r recorded) Set(text string) error {
 	*r.args = append(*r.args, "--"+r.name+"="+text)
-	return nil
+	return r.Value.Set(text)
 }
 
-func completePresets(c *cobra.Command, more ...string) {
-	complete(c, "preset", slices.Concat(config.Presets(), more))
-}
+func completePresets(c *cobra.Command) { complete(c, "preset", config.Presets()) }
 
 // complete sets the values that shells complete for a flag.
 func complete(c *cobra.Command, flag string, values []string) {

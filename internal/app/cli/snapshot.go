@@ -49,8 +49,8 @@ func snapshotCommand(e *env) *cobra.Command {
 func snapshotNode(c *cobra.Command, database string) func() (*config.Config, error) {
 	var args []string
 	shown := map[string]string{
-		"data-dir": "`directory` of the node", "config": "configuration `FILE` of the node",
-		"preset": "`NAME` of the network (default mainnet)", "database": database,
+		"data-dir": dataDirText, "config": configFileText,
+		"preset": "`NAME` of the network", "database": database,
 	}
 	recordSettings(&args).VisitAll(func(s *pflag.Flag) {
 		s.Usage, s.Hidden, s.DefValue = shown[s.Name], shown[s.Name] == "", ""
@@ -58,9 +58,9 @@ func snapshotNode(c *cobra.Command, database string) func() (*config.Config, err
 	})
 	completePresets(c)
 	return func() (*config.Config, error) {
-		cfg, _, err := config.Resolve(config.Input{Optional: true, Environ: os.Environ(), Args: args})
+		cfg, err := findNode(args)
 		if err != nil {
-			return nil, errUsage{err}
+			return nil, err
 		}
 		return asStarted(cfg)
 	}

@@ -21,23 +21,17 @@ import (
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 
-const standaloneText = `Usage: smeshery standalone [flags]
-
-Runs a whole Spacemesh network in this process: PoET, identities whose PoST data is
+const standaloneText = `Runs a whole Spacemesh network in this process: PoET, identities whose PoST data is
 initialized on the CPU, consensus, state and APIs, with an embedded NATS server and a
 private Postgres. The first start creates a data directory with the identities' keys and a
-wallet for rewards; later starts resume the same network. Ctrl-C stops it.
-
-The defaults below are those of the preset standalone.
-`
+wallet for rewards; later starts resume the same network. Ctrl-C stops it.`
 
 func standaloneCommand(e *env) *cobra.Command {
-	help := func() string {
-		return standaloneText + settingsHelp(network.StandaloneName, "p2p.", "bootstrap.", "time.", "smeshery.targets")
-	}
 	in := config.Input{Preset: network.StandaloneName, Standalone: true}
-	return e.configured("standalone", "run a whole network in one process", help, in,
+	c := e.configured("standalone", "run a whole network in one process", standaloneText, in,
 		func(ctx context.Context, cfg *config.Config) error { return prepareStandalone(ctx, e, cfg) })
+	showSettings(c.Flags(), in.Preset, "identities", "coinbase", "layer-duration", "layers-per-epoch")
+	return c
 }
 
 func prepareStandalone(ctx context.Context, e *env, cfg *config.Config) error {
@@ -62,6 +56,9 @@ func prepareNode(ctx context.Context, e *env, cfg *config.Config) error {
 		return err
 	}
 	defer dir.Close()
+	if err := saveDownload(e, dir.Config); err != nil {
+		return err
+	}
 	err = runWhole(ctx, e, dir)
 	if err := dir.MarkStopped(time.Now()); err != nil {
 		fmt.Fprintf(e.stderr, "note: %v\n", err) // the next start treats this one as a crash

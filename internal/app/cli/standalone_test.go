@@ -92,7 +92,7 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 
 	reply := new(output)
 	code := run(t.Context(), &env{stdout: reply, stderr: reply}, []string{
-		"wallet", "balance", "--data-dir", dir, "--api", api,
+		"wallet", "balance", "-d", dir,
 	})
 	require.Zero(t, code, reply)
 	require.Regexp(t, `standalone1\w+ +0 SMH +0 SMH +no`, reply.String())

@@ -5,15 +5,14 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/network"
 )
 
 func storageWorkerCommand(e *env) *cobra.Command {
@@ -23,16 +22,11 @@ func storageWorkerCommand(e *env) *cobra.Command {
 HOST:PORT. Copy storage-workers/login from that node's data directory first.
 The worker needs no database, and gets no keys of identities. It also accepts
 the other flags of smeshery run. See docs/tutorials/storage.md.`,
-		Example: `  # Give two disks to the node
-  smeshery storage-worker node.example:9097 --login login \
-    --disk d1=/mnt/d1 --disk d2=/mnt/d2`,
 	}
 	var flags []string
-	shown := []string{"disk", "name", "data-dir", "gpu-workers", "gpu-certs", "metrics-listener"}
-	recordSettings(&flags).VisitAll(func(f *pflag.Flag) {
-		f.Hidden = !slices.Contains(shown, f.Name)
-		c.Flags().AddFlag(f)
-	})
+	c.Flags().AddFlagSet(recordSettings(&flags))
+	showSettings(c.Flags(), network.MainnetName, "disk", "name", "data-dir", "gpu-workers", "gpu-certs",
+		"metrics-listener")
 	login := c.Flags().String("login", "", "`directory` that was copied from the node")
 	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if host, port, _ := net.SplitHostPort(args[0]); host == "" || port == "" {

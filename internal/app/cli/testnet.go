@@ -108,7 +108,7 @@ func runTestnet(ctx context.Context, e *env, dir string, o testnet.Options) erro
 	return n.Run(ctx, func(ctx context.Context) error {
 		screen := e.screen()
 		return liveview.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string {
-			return testnet.Table(n.Status(ctx))
+			return align(testnet.Table(n.Status(ctx)), e.width()-1)
 		})
 	})
 }
@@ -123,7 +123,7 @@ func testnetInterval(s liveview.Screen) time.Duration {
 
 func testnetStatus(e *env, dir *string) *cobra.Command {
 	c := &cobra.Command{Use: "status", Short: "show the nodes of a running network"}
-	asJSON := c.Flags().Bool("json", false, "print JSON")
+	asJSON := jsonFlag(c.Flags())
 	return withRun(c, func(ctx context.Context) error {
 		all, err := testnet.StatusOf(ctx, *dir)
 		if err != nil {
@@ -132,7 +132,7 @@ func testnetStatus(e *env, dir *string) *cobra.Command {
 		if *asJSON {
 			return json.NewEncoder(e.stdout).Encode(all)
 		}
-		fmt.Fprint(e.stdout, testnet.Table(all))
+		fmt.Fprint(e.stdout, align(testnet.Table(all), e.width()))
 		return nil
 	})
 }
@@ -141,7 +141,7 @@ func testnetCompare(e *env, dir *string) *cobra.Command {
 	c := &cobra.Command{Use: "compare", Short: "compare all layers of the running nodes",
 		Long: `Compares the blocks, mesh hashes and state roots of all layers, and the ATXs of all epochs. Exits
 with 1 if running nodes differ.`}
-	asJSON := c.Flags().Bool("json", false, "print JSON")
+	asJSON := jsonFlag(c.Flags())
 	return withRun(c, func(ctx context.Context) error {
 		found, err := testnet.ComparisonOf(ctx, *dir)
 		if err != nil {

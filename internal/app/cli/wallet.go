@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -8,22 +9,24 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/internal/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wallet"
 )
 
 func walletCommand(e *env) *cobra.Command {
 	return e.parent("wallet", "manage accounts and send coins", "",
-		walletCreate(e), walletShow(e), walletAddress(e), walletBalance(e), walletSpawn(e), walletSend(e))
+		walletCreate(e), walletShow(e), walletAddress(e), walletBalance(e), walletSpawn(e), walletSend(e),
+		walletDrain(e))
 }
 
 // walletFlags are the flags that wallet commands share.
@@ -36,39 +39,31 @@ type walletFlags struct {
 	full, private       *bool
 	parent              *bool
 	gasPrice            *uint64
-	wait                *bool
+	wait, json          *bool
 	timeout             *time.Duration
 }
 
 func newWalletFlags(use, summary, text string) *walletFlags {
 	c := &cobra.Command{Use: use, Short: summary, Long: text}
 	fs := c.Flags()
-	f := &walletFlags{
-		command: c, set: fs, file: fs.String("file", "", "wallet `file`, in smcli's format"),
-		dir: fs.String("data-dir", "",
-			"data `directory` of a node, to use its wallet; default ~/smeshery/standalone"),
+	return &walletFlags{
+		command: c, set: fs, dir: dataDirFlag(fs),
+		file: fs.String("file", "", "wallet `file`, in smcli's format; default is that of the node"),
 		password: fs.String("password-file", "",
 			"`file` with the password in its first line; default is to ask on the terminal"),
 	}
-	f.command.PreRunE = func(*cobra.Command, []string) error {
-		if *f.file != "" && *f.dir != "" {
-			return usagef("--file and --data-dir cannot be used together")
-		}
-		return nil
-	}
-	return f
 }
+
+// namesNode reports whether a flag selects a data directory.
+func (f *walletFlags) namesNode() bool { return f.set.Changed("data-dir") || f.set.Changed("config") }
 
 // path returns the path of the wallet that the flags select.
 func (f *walletFlags) path() (string, error) {
-	switch {
-	case *f.file != "":
+	if *f.file != "" {
 		return *f.file, nil
-	case *f.dir != "":
-		return filepath.Join(*f.dir, datadir.WalletFile), nil
 	}
-	home, err := os.UserHomeDir()
-	return filepath.Join(home, "smeshery", "standalone", datadir.WalletFile), err
+	err := findDataDir(f.set)
+	return filepath.Join(*f.dir, datadir.WalletFile), err
 }
 
 // open opens the wallet. It asks for the password unless that is empty or in a file.
@@ -133,6 +128,7 @@ func walletCreate(e *env) *cobra.Command {
 	f := newWalletFlags("create [N] [flags]", "create a wallet with N accounts",
 		`Creates a wallet file with N accounts (default 1), in smcli's format. Its mnemonic is new,
 or that of --words-file. Write the mnemonic down: it restores the accounts.`)
+	f.set.Lookup("file").Usage = "new wallet `file`; default is one in ~/.spacemesh"
 	words := f.set.String("words-file", "", "`file` with the mnemonic of a wallet to restore")
 	show := f.set.Bool("show-words", false, "print the mnemonic of the new wallet")
 	return withArgs(f.command, 0, 1, func(_ context.Context, args []string) error {
@@ -150,9 +146,9 @@ or that of --words-file. Write the mnemonic down: it restores the accounts.`)
 		}
 		var s wallet.Secrets
 		if *words != "" {
-			var line string
-			if line, err = firstLine(*words); err == nil {
-				s, err = wallet.Derive(line, n, time.Now())
+			var raw []byte
+			if raw, err = os.ReadFile(*words); err == nil {
+				s, err = restoreWallet(string(raw), n)
 			}
 		} else {
 			s, err = datadir.NewWallet(n, time.Now(), rand.Reader)
@@ -175,20 +171,28 @@ or that of --words-file. Write the mnemonic down: it restores the accounts.`)
 	})
 }
 
+// restoreWallet derives n accounts from words with any white space. BIP 39 hashes them with single spaces.
+func restoreWallet(words string, n int) (wallet.Secrets, error) {
+	return wallet.Derive(strings.Join(strings.Fields(strings.TrimPrefix(words, "\ufeff")), " "), n, time.Now())
+}
+
 // newWalletPath returns the path of a new wallet, by default in smcli's directory.
 func newWalletPath(f *walletFlags) (string, error) {
-	path, err := f.path()
-	if *f.file == "" && *f.dir == "" {
+	if *f.file == "" && !f.namesNode() {
 		home, err := os.UserHomeDir()
 		if err != nil {
 			return "", usagef("--file is required without a home directory: %w", err)
 		}
-		path = filepath.Join(home, ".spacemesh", "wallet_"+time.Now().UTC().Format(wallet.CreatedLayout)+".json")
+		*f.file = filepath.Join(home, ".spacemesh", "wallet_"+time.Now().UTC().Format(wallet.CreatedLayout)+".json")
+	}
+	path, err := f.path()
+	if err != nil {
+		return "", err
 	}
 	if _, err := os.Lstat(path); err == nil {
 		return "", fmt.Errorf("%s already exists; wallets are never overwritten", path)
 	}
-	return path, err
+	return path, nil
 }
 
 func newPassword(e *env, f *walletFlags) (string, error) {
@@ -212,46 +216,62 @@ func walletShow(e *env) *cobra.Command {
 	f.full = f.set.Bool("full", false, "do not shorten keys")
 	f.private = f.set.Bool("private", false, "show private keys and the mnemonic, too")
 	f.parent = f.set.Bool("parent", false, "show the master key, too")
+	f.json = jsonFlag(f.set)
 	return withRun(f.command, func(context.Context) error {
 		s, err := f.open(e)
 		if err != nil {
 			return err
 		}
-		table := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
-		head := "address\tpublic key"
-		if *f.private {
-			head += "\tprivate key"
-		}
-		fmt.Fprintln(table, head+"\tpath\tname\tcreated")
+		keys := []object{}
 		if *f.parent && s.Master != nil {
-			f.row(table, "N/A", s.Master)
+			keys = append(keys, f.describe(e, "N/A", s.Master))
 		}
+		hrp := f.prefix()
 		for i := range s.Accounts {
 			a, err := s.Accounts[i].Address()
 			if err != nil {
 				return err
 			}
-			f.row(table, address.Text(f.prefix(), a), &s.Accounts[i])
+			keys = append(keys, f.describe(e, address.Text(hrp, a), &s.Accounts[i]))
 		}
-		if *f.private {
-			fmt.Fprintf(table, "\n%s\n", s.Mnemonic)
-		}
-		return table.Flush()
+		return f.printKeys(e, keys, s.Mnemonic)
 	})
 }
 
-func (f *walletFlags) row(table *tabwriter.Writer, name string, k *wallet.KeyPair) {
+func (f *walletFlags) describe(e *env, account string, k *wallet.KeyPair) object {
 	short := func(key string) string {
-		if *f.full || len(key) <= 20 {
+		if *f.full || *f.json || e.wide || len(key) <= 20 {
 			return key
 		}
 		return key[:20] + "…"
 	}
-	keys := short(k.PublicKey)
-	if *f.private {
-		keys += "\t" + short(k.SecretKey)
+	out := object{
+		"address": account, "public_key": short(k.PublicKey), "path": k.Path, "name": k.DisplayName,
+		"created": k.Created,
 	}
-	fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", name, keys, k.Path, k.DisplayName, k.Created)
+	if *f.private {
+		out["private_key"] = short(k.SecretKey)
+	}
+	return out
+}
+
+func (f *walletFlags) printKeys(e *env, keys []object, mnemonic string) error {
+	columns, all := []string{"address", "public_key", "path", "name", "created"}, object{"accounts": keys}
+	if *f.private {
+		columns, all["mnemonic"] = slices.Insert(columns, 2, "private_key"), mnemonic
+	}
+	if *f.json {
+		return printJSON(e, all)
+	}
+	table := e.table()
+	fmt.Fprintln(table, strings.ReplaceAll(strings.Join(columns, "\t"), "_", " "))
+	for _, k := range keys {
+		printRow(table, store.Column(columns, func(name *string) any { return k[*name] })...)
+	}
+	if *f.private {
+		fmt.Fprintf(table, "\n%s\n", mnemonic)
+	}
+	return table.Flush()
 }
 
 // prefix returns the address prefix for commands that do not ask a node.
@@ -259,20 +279,16 @@ func (f *walletFlags) prefix() string {
 	if *f.hrp != "" {
 		return *f.hrp
 	}
-	path, err := f.path()
-	if err != nil || *f.file != "" {
+	if *f.file != "" && !f.namesNode() || findDataDir(f.set) != nil {
 		return "sm"
 	}
-	if hrp := datadir.HRP(filepath.Dir(path)); hrp != "" {
-		return hrp
-	}
-	return "sm"
+	return cmp.Or(datadir.HRP(*f.dir), "sm")
 }
 
 func walletAddress(e *env) *cobra.Command {
 	f := newWalletFlags("address [flags]", "print the address of an account", "Prints the address of an account.")
 	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --data-dir's network, or sm")
-	f.account = f.set.Uint("account", 0, "`number` of the account, starting with 0")
+	f.withAccount()
 	return withRun(f.command, func(context.Context) error {
 		k, err := f.pair(e)
 		if err != nil {

@@ -2,12 +2,13 @@ package cli
 
 import (
 	"context"
+	"encoding/hex"
 	"fmt"
+	"io"
 	"math"
 	"math/big"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,25 +24,42 @@ import (
 const callTimeout = 30 * time.Second
 
 func (f *walletFlags) withAPI() *walletFlags {
-	f.api = f.set.String("api", "127.0.0.1:10092", "`address` of a node's public API; smeshery run uses port 9092")
+	f.api = f.set.String("api", "", "`address` of a node's public API; default is the socket in --data-dir")
+	f.json = jsonFlag(f.set)
+	return f
+}
+
+func (f *walletFlags) withAccount() *walletFlags {
+	f.account = f.set.Uint("account", 0, "`number` of the account, starting with 0")
 	return f
 }
 
 func (f *walletFlags) withTransaction() *walletFlags {
-	f.account = f.set.Uint("account", 0, "`number` of the account, starting with 0")
 	f.gasPrice = f.set.Uint64("gas-price", 1, "`smidge` per unit of gas")
 	f.wait = f.set.Bool("wait", true, "wait until the transaction is executed, and print its result")
 	f.timeout = f.set.Duration("timeout", 5*time.Minute, "maximum `time` to wait")
 	return f.withAPI()
 }
 
+// dial connects to --api, or to the node of the data directory.
+func (f *walletFlags) dial(ctx context.Context) (*coins.Client, error) {
+	if *f.api != "" {
+		return coins.Dial(ctx, *f.api)
+	}
+	_, conn, err := (&nodeClient{set: f.set, dir: f.dir}).dialSocket(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return coins.New(ctx, conn, *f.dir)
+}
+
 func walletBalance(e *env) *cobra.Command {
-	f := newWalletFlags("balance [flags]", "show balances",
+	f := newWalletFlags("balance [ADDRESS...] [flags]", "show balances",
 		"Shows the balances of the wallet's accounts, or of other addresses, as reported by a node.").withAPI()
 	return withArgs(f.command, 0, many, func(ctx context.Context, args []string) error {
 		calling, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
-		node, err := coins.Dial(calling, *f.api)
+		node, err := f.dial(calling)
 		if err != nil {
 			return err
 		}
@@ -50,7 +68,7 @@ func walletBalance(e *env) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		table := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
+		table, all := e.table(), []object{}
 		fmt.Fprintln(table, "address\tbalance\tprojected\tspawned")
 		for _, a := range addresses {
 			account, err := node.Account(calling, a)
@@ -63,6 +81,13 @@ func walletBalance(e *env) *cobra.Command {
 			}
 			fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", address.Text(node.HRP, a), rewards.Coins(account.Balance),
 				rewards.Coins(account.Pending), spawned)
+			all = append(all, object{ // amounts are strings, because many parsers round large numbers
+				"address": address.Text(node.HRP, a), "balance": fmt.Sprint(account.Balance),
+				"projected": fmt.Sprint(account.Pending), "spawned": account.Spawned,
+			})
+		}
+		if *f.json {
+			return printJSON(e, all)
 		}
 		return table.Flush()
 	})
@@ -97,7 +122,7 @@ func (f *walletFlags) addresses(e *env, hrp string, args []string) (out []wire.A
 func walletSpawn(e *env) *cobra.Command {
 	f := newWalletFlags("spawn [flags]", "spawn an account, so that it can send",
 		`Spawns an account: it publishes the public key, which is required before the account can
-send coins. The account needs coins for the fee. Receiving needs no spawn.`).withTransaction()
+send coins. The account needs coins for the fee. Receiving needs no spawn.`).withAccount().withTransaction()
 	return withRun(f.command, func(ctx context.Context) error {
 		return f.transact(ctx, e,
 			func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
@@ -109,7 +134,7 @@ send coins. The account needs coins for the fee. Receiving needs no spawn.`).wit
 func walletSend(e *env) *cobra.Command {
 	f := newWalletFlags("send TO AMOUNT [flags]", "send coins",
 		`Sends coins to an address. AMOUNT is in smidge, or in SMH with that suffix: 1500000
-or 1.5SMH; 1 SMH is 1000000000 smidge.`).withTransaction()
+or 1.5SMH; 1 SMH is 1000000000 smidge.`).withAccount().withTransaction()
 	return withArgs(f.command, 2, 2, func(ctx context.Context, args []string) error {
 		amount, err := parseAmount(args[1])
 		if err != nil {
@@ -142,7 +167,7 @@ func (f *walletFlags) transact(
 	}
 	calling, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	node, err := coins.Dial(calling, *f.api)
+	node, err := f.dial(calling)
 	if err != nil {
 		return err
 	}
@@ -151,22 +176,42 @@ func (f *walletFlags) transact(
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(e.stdout, "transaction %x\n", id[:])
-	if !*f.wait {
-		return nil
+	return f.report(ctx, e, node, id, *f.wait)
+}
+
+// messages returns where text goes, so that it is not mixed with JSON.
+func (f *walletFlags) messages(e *env) io.Writer {
+	if *f.json {
+		return e.stderr
 	}
-	waiting, stop := context.WithTimeout(ctx, *f.timeout)
-	defer stop()
-	r, err := node.Wait(waiting, id)
-	if err != nil {
-		return err
+	return e.stdout
+}
+
+// report prints the id of a submitted transaction and, if it is to wait, its result.
+func (f *walletFlags) report(ctx context.Context, e *env, node *coins.Client, id wire.TransactionID, wait bool) error {
+	text, out, ok := f.messages(e), object{"id": hex.EncodeToString(id[:])}, true
+	fmt.Fprintf(text, "transaction %x\n", id[:])
+	if wait {
+		waiting, stop := context.WithTimeout(ctx, *f.timeout)
+		defer stop()
+		r, err := node.Wait(waiting, id)
+		if err != nil && ctx.Err() != nil { // the usual advice, to repeat the command, would pay twice
+			fmt.Fprintln(e.stderr, "interrupted; the transaction is submitted, and may still be executed")
+			return exitCode(exitInterrupted)
+		} else if err != nil {
+			return err
+		}
+		out["result"] = object{"success": r.Success, "message": r.Message, "layer": r.Layer, "fee": fmt.Sprint(r.Fee)}
+		if ok = r.Success; ok {
+			fmt.Fprintf(text, "executed in layer %d, fee %s\n", r.Layer, rewards.Coins(r.Fee))
+		} else {
+			fmt.Fprintf(text, "failed in layer %d: %s; fee %s\n", r.Layer, r.Message, rewards.Coins(r.Fee))
+		}
 	}
-	if !r.Success {
-		fmt.Fprintf(e.stdout, "failed in layer %d: %s; fee %s\n", r.Layer, r.Message, rewards.Coins(r.Fee))
-		return exitCode(exitDifferent)
+	if *f.json {
+		return verdict(ok, printJSON(e, out))
 	}
-	fmt.Fprintf(e.stdout, "executed in layer %d, fee %s\n", r.Layer, rewards.Coins(r.Fee))
-	return nil
+	return verdict(ok, nil)
 }
 
 // parseAmount parses an amount in smidge, or in SMH with that suffix.

@@ -31,6 +31,11 @@ type Config struct {
 // there is no such setting.
 func (c *Config) IsSet(path string) bool { return c.set[setting(path).Path] }
 
+// NamesNetwork reports whether someone has chosen the network, which is mainnet otherwise.
+func (c *Config) NamesNetwork() bool {
+	return c.named != "" || c.in.File != nil || c.set["genesis.genesis-time"] || c.Main.Standalone
+}
+
 // Notes returns remarks about valid settings, such as those that have no effect.
 func (c *Config) Notes() []string {
 	var out []string

@@ -33,12 +33,13 @@ func (s Setting) Names() (name, short, other string) {
 // arguments to Resolve.
 func Flags() *pflag.FlagSet {
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
-	set.AddFlagSet(new(Config).flags(new(string)))
+	all := new(Config).flags(new(string))
 	for name, other := range aliases {
-		f := *set.Lookup(other)
-		f.Name, f.Shorthand = name, ""
+		f := *all.Lookup(other)
+		f.Name, all.Lookup(other).Shorthand = name, "" // the preferred name has the letter
 		set.AddFlag(&f)
 	}
+	set.AddFlagSet(all)
 	return set
 }
 

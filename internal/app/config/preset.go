@@ -14,8 +14,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-// Presets are the networks that a file or a flag can select.
-func Presets() []string { return []string{"fastnet", "standalone", "testnet"} }
+// Presets are the networks that a file or a flag can select. go-spacemesh has no name for the first.
+func Presets() []string { return []string{network.MainnetName, "fastnet", "standalone", "testnet"} }
 
 // Place describes a machine, for defaults that depend on it.
 type Place struct {
@@ -71,4 +71,15 @@ func (s *Settings) Host(params network.Params) settings.Host {
 	return settings.Host{
 		Network: params, P2P: s.P2P, Peering: s.Smeshery.Peering, Requests: s.Fetch.Fetch, Time: s.Time.PeerSync,
 	}
+}
+
+// DefaultDirs returns the data directories that nodes have without --data-dir.
+func DefaultDirs() []string { return machine().defaultDirs() }
+
+func (p *Place) defaultDirs() (dirs []string) {
+	for _, name := range Presets() {
+		dir := strings.Trim(setting("main.data-folder").Default(name), `"`)
+		dirs = append(dirs, filepath.Join(p.Home, strings.TrimPrefix(dir, "$HOME")))
+	}
+	return unique(dirs)
 }

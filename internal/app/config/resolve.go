@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"os"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -37,7 +37,7 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // Input has the sources of a configuration.
 type Input struct {
-	// Path of the file, unless --config names another. Empty for none, or with File.
+	// Path or https URL of the file, unless --config names another. Empty for none, or with File.
 	Path string
 	// File is the content of the file, instead of a Path.
 	File []byte
@@ -53,12 +53,15 @@ type Input struct {
 	Optional bool
 	// Place describes the machine that the node runs on; nil is this one.
 	Place *Place
+
+	// transport downloads the file; nil is the default.
+	transport http.RoundTripper
 }
 
 // Resolve returns the configuration and the arguments that are not flags. Errors are of type
 // *Error (spec 09 §11.1).
 func Resolve(in Input) (*Config, []string, error) {
-	c, rest, err := read(in, table())
+	c, rest, err := read(in, table(), Presets())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -69,7 +72,7 @@ func Resolve(in Input) (*Config, []string, error) {
 }
 
 // read applies the sources to the defaults of a table, as go-spacemesh does.
-func read(in Input, rows []Setting) (*Config, []string, error) {
+func read(in Input, rows []Setting, presets []string) (*Config, []string, error) {
 	if in.Place == nil {
 		in.Place = machine()
 	}
@@ -84,7 +87,10 @@ func read(in Input, rows []Setting) (*Config, []string, error) {
 	if err := flags.Parse(in.Args); err != nil {
 		return nil, nil, &Error{StageFlags, err}
 	}
-	if err := c.load(rows, flags.Changed("preset")); err != nil {
+	if err := c.readFile(flags.Changed("data-folder")); err != nil {
+		return nil, nil, &Error{StageLoad, err}
+	}
+	if err := c.load(rows, presets, flags.Changed("preset")); err != nil {
 		return nil, nil, &Error{StageLoad, err}
 	}
 	clearOwnLists(flags, rows)
@@ -118,12 +124,7 @@ func clearOwnLists(flags *pflag.FlagSet, rows []Setting) {
 }
 
 // load applies the preset, the file and the environment.
-func (c *Config) load(rows []Setting, chosen bool) (err error) {
-	if c.in.File == nil && (c.in.Path != "" || !c.in.Optional) {
-		if c.in.File, err = os.ReadFile(c.in.Path); err != nil {
-			return fmt.Errorf("opening config file: %w", err)
-		}
-	}
+func (c *Config) load(rows []Setting, presets []string, chosen bool) (err error) {
 	v := viper.New()
 	if c.in.File != nil {
 		if v, err = parse(c.in.File, filepath.Ext(c.in.Path)); err != nil {
@@ -136,8 +137,8 @@ func (c *Config) load(rows []Setting, chosen bool) (err error) {
 		name = c.Preset
 	}
 	if c.named = name; name != "" {
-		if !slices.Contains(Presets(), name) {
-			return fmt.Errorf("preset %s is not registered. select one from the options %v", name, Presets())
+		if !slices.Contains(presets, name) {
+			return fmt.Errorf("preset %s is not registered. select one from the options %v", name, presets)
 		}
 		if c.Settings, err = defaults(rows, name, c.in.Place); err != nil {
 			return err

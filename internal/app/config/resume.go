@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/network"
@@ -33,11 +34,12 @@ func (c *Config) Resume(file []byte, reached time.Time) (*Config, error) {
 		return nil, err
 	}
 	if c.set["preset"] && c.Preset != saved.Preset {
-		return nil, Problems{pinnedProblem(c.leaf("preset"), saved.leaf("preset"), true)}
+		name := func(c *Config) string { return strconv.Quote(cmp.Or(c.Preset, network.MainnetName)) }
+		return nil, Problems{{"preset", fmt.Sprintf(pinnedFormat, name(c), name(saved))}}
 	}
 	in := c.in
 	in.Preset = cmp.Or(saved.Preset, network.MainnetName)
-	out, _, err := read(in, table())
+	out, _, err := read(in, table(), Presets())
 	if err != nil {
 		return nil, err
 	}
@@ -104,10 +106,17 @@ func (r *resumption) pinned() {
 		r.add(standalonePath, "the data directory belongs to a network with peers; "+
 			"use smeshery run, or another --data-dir")
 	}
+	if now, was := r.genesis(), r.saved.genesis(); len(r.found) > 1 && now.ID() != was.ID() {
+		r.found = nil // they all have this one cause
+		r.add("--data-dir", "it belongs to the network %.40q of %s, not to %.40q of %s; use another directory",
+			was.ExtraData, was.Time.Format(time.RFC3339), now.ExtraData, now.Time.Format(time.RFC3339))
+	}
 }
 
+const pinnedFormat = "%s, but the network of the data directory has %s; leave it out, or use another --data-dir"
+
 func pinnedProblem(now, was leaf, set bool) Problem {
-	format := "%s, but the network of the data directory has %s; leave it out, or use another --data-dir"
+	format := pinnedFormat
 	if !set {
 		format = "the preset has %s, but the history in the data directory was validated with %s; " +
 			"set that value, or sync again in another --data-dir"

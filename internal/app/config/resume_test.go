@@ -127,3 +127,18 @@ func TestSchedules_CoverTheScheduledSettings(t *testing.T) {
 	}
 	require.ElementsMatch(t, expected, got)
 }
+
+func TestResume_MainnetWithAndWithoutItsName(t *testing.T) {
+	plain, named := resolve(t, `{}`), resolve(t, `{}`, "--preset", "mainnet")
+	require.Equal(t, save(t, plain), save(t, named))
+	resumed, err := named.Resume(save(t, plain), mainnetEpoch(90))
+	require.NoError(t, err)
+	require.Equal(t, plain.Settings, resumed.Settings)
+}
+
+func TestResume_OtherNetworkIsOneProblem(t *testing.T) {
+	other := resolve(t, `{"main":{"tick-size":5},"post":{"post-k2":5}}`, "--genesis-extra-data=demo")
+	_, err := other.Resume(save(t, resolve(t, `{}`)), mainnetEpoch(90))
+	require.Len(t, err, 1)
+	require.ErrorContains(t, err, `not to "demo"`)
+}

@@ -105,7 +105,7 @@ func TestResolve_MatchesVectors(t *testing.T) {
 		if c.Raw != nil {
 			file = append([]byte{}, *c.Raw...)
 		}
-		cfg, _, err := read(Input{File: file, Args: c.Args, Place: recorded}, referenceTable(t))
+		cfg, _, err := read(Input{File: file, Args: c.Args, Place: recorded}, referenceTable(t), Presets()[1:])
 		if c.Error != nil {
 			var e *Error
 			require.ErrorAs(t, err, &e)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/bits"
+	"strings"
 	"time"
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
@@ -36,16 +37,24 @@ func Dial(ctx context.Context, target string) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--api %s: %w", target, err)
 	}
+	return New(ctx, conn, "--api "+target)
+}
+
+// New is Dial for a connection, which it then owns. Errors call the node by its place.
+func New(ctx context.Context, conn *grpc.ClientConn, place string) (*Client, error) {
 	info, err := pb.NewNetworkServiceClient(conn).Info(ctx, &pb.NetworkInfoRequest{})
 	if err == nil && len(info.GenesisId) != len(wire.Hash20{}) {
 		err = fmt.Errorf("its genesis id has %d bytes", len(info.GenesisId))
 	}
 	if err != nil {
 		_ = conn.Close()
-		if status.Code(err) == codes.Unavailable {
-			return nil, fmt.Errorf("no node is running at --api %s, or it is not ready: %w", target, unwrapStatus(err))
+		switch status.Code(err) {
+		case codes.Unavailable:
+			return nil, fmt.Errorf("no node is running at %s, or it is not ready: %w", place, unwrapStatus(err))
+		case codes.Unimplemented:
+			return nil, fmt.Errorf("the node at %s serves no wallets there; name its public API with --api", place)
 		}
-		return nil, fmt.Errorf("the node at --api %s: %w", target, unwrapStatus(err))
+		return nil, fmt.Errorf("the node at %s: %w", place, unwrapStatus(err))
 	}
 	return &Client{
 		conn: conn, accounts: pb.NewAccountServiceClient(conn), txs: pb.NewTransactionServiceClient(conn),
@@ -102,7 +111,7 @@ func (c *Client) Spawn(ctx context.Context, key signing.WalletKey, gasPrice uint
 		return wire.TransactionID{}, errors.New("the account is already spawned")
 	}
 	raw := vm.SelfSpawn(vm.Wallet, &args, vm.Payload{Nonce: from.Nonce, GasPrice: gasPrice})
-	return c.submit(ctx, key, raw, &from, 0, gasPrice)
+	return c.submit(ctx, c.signed(key, raw), &from, 0, gasPrice)
 }
 
 // Send submits a transaction that sends amount smidge from the account of a key.
@@ -119,15 +128,21 @@ func (c *Client) Send(
 	raw := vm.Spend(from.Address, vm.SpendArgs{To: to, Amount: amount}, vm.Payload{
 		Nonce: from.Nonce, GasPrice: gasPrice,
 	})
-	return c.submit(ctx, key, raw, &from, amount, gasPrice)
+	return c.submit(ctx, c.signed(key, raw), &from, amount, gasPrice)
 }
 
-// submit signs and submits a transaction, if the account has enough coins.
-func (c *Client) submit(
-	ctx context.Context, key signing.WalletKey, raw []byte, from *Account, amount, gasPrice uint64,
-) (id wire.TransactionID, err error) {
+func (c *Client) signed(key signing.WalletKey, raw []byte) []byte {
 	signature := key.SignTransaction(c.Genesis[:], raw)
-	raw = append(raw, signature[:]...)
+	return append(raw, signature[:]...)
+}
+
+// ErrRepeated is returned if the node already has a transaction with the same content and nonce.
+var ErrRepeated = errors.New("this command sent nothing, because an equal one has made the same transaction")
+
+// submit submits a transaction, if the account has enough coins.
+func (c *Client) submit(
+	ctx context.Context, raw []byte, from *Account, amount, gasPrice uint64,
+) (id wire.TransactionID, err error) {
 	gas, err := c.txs.EstimateGas(ctx, &pb.EstimateGasRequest{Transaction: raw})
 	if err != nil {
 		return id, unwrapStatus(err)
@@ -143,6 +158,10 @@ func (c *Client) submit(
 			"required", from.Pending, amount, fee)
 	}
 	reply, err := c.txs.SubmitTransaction(ctx, &pb.SubmitTransactionRequest{Transaction: raw})
+	if strings.HasSuffix(status.Convert(err).Message(), "tx already exists") { // it has no code (spec 09 §3.8)
+		id = wire.NewRawTx(raw).ID
+		return id, fmt.Errorf("%w, %x; repeat the command only to pay once more", ErrRepeated, id[:])
+	}
 	if err != nil {
 		return id, unwrapStatus(err)
 	}

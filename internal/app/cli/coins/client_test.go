@@ -1,6 +1,7 @@
 package coins_test
 
 import (
+	"bytes"
 	"context"
 	"math"
 	"net"
@@ -89,6 +90,9 @@ func (c *chain) SubmitTransaction(
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if bytes.Equal(c.raw, r.Transaction) {
+		return nil, status.Error(codes.InvalidArgument, "Failed to verify transaction: tx already exists")
+	}
 	c.raw, c.polls = r.Transaction, 0
 	id := wire.TransactionID{7}
 	return &pb.SubmitTransactionResponse{TxId: id[:]}, nil
@@ -172,6 +176,8 @@ func TestClient_SpawnThenSend(t *testing.T) {
 	require.NoError(t, c.machine.Parse(&tx, c.raw, c))
 	require.EqualValues(t, 1, tx.Header.Nonce)
 	require.Equal(t, self, tx.Header.Principal)
+	_, err = client.Send(t.Context(), key, wire.Address{23: 9}, 700_000, 1)
+	require.ErrorIs(t, err, coins.ErrRepeated)
 
 	c.dropped = true
 	_, err = client.Wait(t.Context(), id)

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,6 +31,14 @@ func Resume(cfg *config.Config, now time.Time) (*config.Config, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return cfg, err
+}
+
+// Exists reports whether a directory is that of a Smeshery node, and so belongs to a network.
+func Exists(dir string) bool {
+	return !isGoSpacemesh(dir) && slices.ContainsFunc([]string{NetworkFile, genesisFile}, func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
+	})
 }
 
 // Pin binds a directory in which no node has run to the network of the identities that it has received, so that the

@@ -37,8 +37,8 @@ func TestAttach_ShowsTheUsageThatPrometheusHas(t *testing.T) {
 	require.NoError(t, err)
 	n, err := Attach(t.TempDir(), p.PublicFile(), prometheus.URL, []string{"a=127.0.0.1:1", "b=127.0.0.1:2"})
 	require.NoError(t, err)
-	require.Regexp(t, `(?m)^a .* 300 MB +42 s\nb .* - +-$`, Table(n.Status(t.Context())))
+	require.Regexp(t, `(?m)^a\t.*\t300 MB\t42 s\nb\t.*\t-\t-$`, Table(n.Status(t.Context())))
 
 	prometheus.Close()
-	require.Regexp(t, `(?m)^a .* - +-$`, Table(n.Status(t.Context())))
+	require.Regexp(t, `(?m)^a\t.*\t-\t-$`, Table(n.Status(t.Context())))
 }

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"text/tabwriter"
 	"time"
 
 	"google.golang.org/grpc"
@@ -166,10 +165,9 @@ func compare(all []Status) {
 	}
 }
 
-// Table returns one line for each node.
+// Table returns a header and a row for each node, with tabs between the cells.
 func Table(all []Status) string {
-	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	w := new(strings.Builder)
 	fmt.Fprintln(w, "node\tstate\tlayer\tapplied\tstate root\tpeers\tsynced\tidentities\tbalance\tlast "+
 		"reward\tproblems\tmemory\tCPU")
 	for _, s := range all {
@@ -202,6 +200,5 @@ func Table(all []Status) string {
 			s.Name, state, s.Layer, applied, root, s.Peers, s.Synced, s.Identities,
 			float64(s.Balance)/coin, rewarded, s.Problems, used)
 	}
-	_ = w.Flush()
-	return b.String()
+	return w.String()
 }
