@@ -20,7 +20,7 @@ const MinSyncPeersPath = "syncer.malfeasance-sync.min-sync-peers"
 // which is right for a network with a rule that it cannot enforce.
 func public(s Setting) bool {
 	switch {
-	case s.Path == MinSyncPeersPath, s.Path == "smeshery.post-distinct-from":
+	case s.Path == MinSyncPeersPath, s.Path == distinctPath:
 		return true
 	case s.Kind == Unused || s.Section() == "smeshery" || s.Path == standalonePath:
 		return false

@@ -12,6 +12,7 @@ import (
 
 const (
 	coinbasePath   = "smeshing.smeshing-coinbase"
+	distinctPath   = "smeshery.post-distinct-from"
 	standalonePath = "main.standalone"
 )
 
@@ -130,6 +131,7 @@ func (r *resumption) remembered() {
 	if r.Smeshing.Coinbase == "" {
 		r.Smeshing.Coinbase = r.saved.Smeshing.Coinbase
 	}
+	r.restore(distinctPath) // an outdated file must not make the node leave its network
 	if !r.saved.Main.Standalone {
 		return
 	}

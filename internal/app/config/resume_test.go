@@ -142,3 +142,13 @@ func TestResume_OtherNetworkIsOneProblem(t *testing.T) {
 	require.Len(t, err, 1)
 	require.ErrorContains(t, err, `not to "demo"`)
 }
+
+func TestResume_RetainsTheRuleAgainstWeakProofs(t *testing.T) {
+	require.NotContains(t, string(save(t, resolve(t, `{}`))), "distinct", "0.1.0 could not read the file")
+	saved := save(t, resolve(t, `{"smeshery":{"post-distinct-from":7}}`))
+	for file, from := range map[string]uint32{`{}`: 7, `{"smeshery":{"post-distinct-from":0}}`: 0} {
+		resumed, err := resolve(t, file).Resume(saved, mainnetEpoch(90))
+		require.NoError(t, err)
+		require.Equal(t, from, resumed.Smeshery.PostDistinctFrom)
+	}
+}

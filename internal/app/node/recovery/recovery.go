@@ -112,6 +112,9 @@ func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.La
 		if !found && deps.Network.Genesis.Time.Before(deps.Now()) {
 			return 0, fmt.Errorf("%w: %w", err, ErrNoHistory)
 		}
+		if sum, _ := download.Pinned(cfg.URI); sum != nil { // it exists, so the old history has ended
+			return 0, fmt.Errorf("%w; start again when it is available, or name a copy with --checkpoint-file", err)
+		}
 		deps.Log.Warn("checkpoint not available; continuing with the existing history", "uri", cfg.URI, "err", err)
 		return have.Restored, nil
 	}

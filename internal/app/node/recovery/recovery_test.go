@@ -422,7 +422,11 @@ func TestRecover_OnlyThePinnedFile(t *testing.T) {
 	_, err := Recover(t.Context(), w.cfg, w.deps)
 	require.ErrorIs(t, err, download.ErrChecksum)
 	w.checkOld()
-	w.file = published
+	serve := w.handler
+	w.handler = http.NotFound
+	_, err = Recover(t.Context(), w.cfg, w.deps)
+	require.ErrorIs(t, err, download.ErrUnavailable, "withholding it must not keep a node in the old network")
+	w.file, w.handler = published, serve
 	_, err = Recover(t.Context(), w.cfg, w.deps)
 	require.NoError(t, err)
 	w.checkNew()

@@ -3,6 +3,7 @@ package launch
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -47,6 +48,9 @@ const describeNetwork = "name the configuration of its nodes with --config, or t
 func (n *Network) prepareRestart(o *Options) error {
 	if len(o.Accounts)+len(o.Vaults) > 0 {
 		return errors.New("a restarted network has the accounts and vaults of its checkpoint, and no others")
+	}
+	if o.GoSpacemesh && n.cfg.Smeshery.PostDistinctFrom > 0 {
+		return errors.New("--allow-go-spacemesh: the old network rejects weak proofs, and its members retain that rule")
 	}
 	if info, err := os.Stat(o.Checkpoint); err != nil {
 		return fmt.Errorf("--from-checkpoint: %w", err)
@@ -128,7 +132,8 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	n.cfg.Recovery.URI = download.Checksum(hash.Sum(nil)).Pin(n.services.CheckpointURL)
 	n.cfg.Recovery.Layer = uint32(n.Params.FirstLayer(publish + 1))
 	if !o.GoSpacemesh { // members validate old ATXs again that the checkpoint lacks, and those must stay valid
-		n.cfg.Smeshery.PostDistinctFrom = uint32(publish)
+		n.cfg.Smeshery.PostDistinctFrom = min(cmp.Or(o.Config.Smeshery.PostDistinctFrom, math.MaxUint32),
+			uint32(publish))
 	}
 	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must retain " +
 		"its data directory: without that ATX, any further one would allow others to cancel it.")

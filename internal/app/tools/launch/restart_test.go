@@ -83,7 +83,11 @@ func TestRestart_FromTheDatabaseOfARealNode(t *testing.T) {
 	again.Checkpoint, again.Start = filepath.Join(n.dir, CheckpointFile), When{Delay: 2 * DefaultDelay}
 	require.ErrorIs(t, refusal(t, again), errUnverifiable)
 	again.TrustPost = true
+	compatible := again
+	compatible.GoSpacemesh = true
+	require.ErrorContains(t, refusal(t, compatible), "retain that rule")
 	second, _ := create(t, again)
+	require.Equal(t, n.Params.Post, second.Params.Post)
 	require.Equal(t, n.Params.Restored+60*4, second.Params.Restored)
 	require.Equal(t, n.read(t, CheckpointFile), second.read(t, CheckpointFile))
 

@@ -117,7 +117,8 @@ func (v *Validator) replyATX(reply func(validation.Result), fail func(error), ou
 		fail(err)
 		return
 	}
-	if e := out.Effects; e != nil && e.Weak && !v.cfg.SkipPosts {
+	// Once the rule has an epoch, nothing is left to do, although anyone can still publish for the epochs before it.
+	if e := out.Effects; e != nil && e.Weak && v.cfg.Network.Post.DistinctFrom == 0 && !v.cfg.SkipPosts {
 		v.deps.Metrics.WeakPosts.Inc()
 		v.deps.Log.Warn("ATX with a weak PoST proof accepted", telemetry.KeySmesher, e.Row.NodeID,
 			telemetry.KeyEpoch, e.Row.PublishEpoch, "units", e.Row.EffectiveUnits)

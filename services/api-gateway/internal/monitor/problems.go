@@ -95,6 +95,7 @@ func (f *facts) signsFrom() map[wire.NodeID]time.Time {
 func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Identity, signsFrom time.Time) {
 	f := v.facts
 	epoch := f.network.LayerDuration.Seconds() * float64(f.network.LayersPerEpoch)
+	listens := s.Step == activation.StepPublish && f.now.Before(signsFrom)
 	switch {
 	case s.Step == activation.StepNoKey:
 		cause := problems.KeyMissing
@@ -118,9 +119,7 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 		all.add(problems.WrongCommitment, finding{identity: i, note: s.Message})
 	case s.Unavailable && !s.Connected:
 		all.add(problems.PostDataUnavailable, finding{identity: i, note: s.Message})
-	case s.Step == activation.StepPublish && f.now.Before(signsFrom):
-		return
-	case s.Message != "":
+	case s.Message != "" && !listens:
 		all.add(problems.StepFailing, finding{identity: i, note: s.Message})
 	}
 	if s.Publish > 0 && s.Step != activation.StepPublished {
@@ -131,7 +130,8 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 			note := cmp.Or(s.Message, "not registered yet")
 			all.add(problems.RegistrationMissing, finding{identity: i, note: note, duration: new(left)})
 		}
-		if isATXLate(c, s, f.now) {
+		// An identity that listens still registers, so only the end of the epoch matters.
+		if isATXLate(c, s, f.now) && (!listens || c.PublishEnds(s.Publish).Sub(f.now) < c.Poet.CycleGap) {
 			left := atxDue(c, s.Publish, f.now).Sub(f.now)
 			note := cmp.Or(s.Message, "its ATX is not published yet")
 			all.add(problems.ATXNotPublished, finding{identity: i, note: note, duration: new(left)})

@@ -201,6 +201,8 @@ func TestProblems_NoneBecauseAnIdentityListens(t *testing.T) {
 	require.Empty(t, newInventory(f).problems)
 	d.SigningSince = f.now.Add(-6 * time.Minute)
 	require.Len(t, newInventory(f).problems, 2, "by now its ATX must be signed")
+	d.Signing, f.now = signing.Imported, mainnet.PublishEnds(30).Add(-time.Hour)
+	require.Equal(t, "ATXNotPublished", newInventory(f).problems[0].Name)
 }
 
 func TestProblems_OnlyATXsThatThisNodeCouldHavePublishedAreMissed(t *testing.T) {

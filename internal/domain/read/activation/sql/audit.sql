@@ -17,10 +17,10 @@ WHERE at > now() - interval '10 min'
 UNION ALL
 SELECT CASE WHEN noticed > now() - interval '1 hour' THEN 'expired' ELSE 'missed' END, node_id, 0, 'no ATX for epoch ' || epoch
 FROM activation.missed_epochs AS m
--- Nothing is left to fix if the network stood still, or if this node did not run the identity at that time.
+-- Nothing is left to fix if the network stood still, or if the identity is new on this node.
 WHERE epoch >= $1::bigint AND EXISTS (
 	SELECT FROM activation.step_history
-	WHERE node_id = m.node_id AND publish_epoch BETWEEN greatest(m.epoch - 2, 1) AND m.epoch - 1)
+	WHERE node_id = m.node_id AND publish_epoch BETWEEN 1 AND m.epoch - 1)
 UNION ALL
 SELECT 'task', node_id, kind, error FROM activation.tasks AS t
 WHERE state = 4 AND error <> 'cancelled' AND (ended_at > now() - interval '15 min' OR kind = 6)
