@@ -76,7 +76,7 @@ func (n *Network) Request(ctx context.Context, id, protocol string, request []by
 	if p == nil {
 		return errNotConnected
 	}
-	if err := actor.Sleep(ctx, n.Latency); err != nil {
+	if err := actor.Sleep(ctx, n.Latency+p.Latency); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)

@@ -23,6 +23,8 @@ type Peer struct {
 	Lie *Lie
 	// Unlimited disables the rate limits.
 	Unlimited bool
+	// Latency adds to that of a Network.
+	Latency time.Duration
 
 	mu       sync.Mutex
 	limiters map[string]*limiter

@@ -22,8 +22,11 @@ import (
 // syncBeside returns a new node that has synced from four peers, of which the first lies, and the time for that.
 func syncBeside(t *testing.T, lie *peertest.Lie, unlimited bool) (*node, time.Duration) {
 	n := newNode(t, 0)
-	for _, l := range []*peertest.Lie{lie, nil, nil, nil} {
-		n.connect(everything, l).Unlimited = unlimited || l != nil // a liar is as fast as it likes
+	n.connect(everything, lie).Unlimited = unlimited || lie != nil // a liar is as fast as it likes
+	for range 3 {
+		// The liar's lists arrive first. Otherwise the node may never ask it for what it lists, and it tells no lie.
+		honest := n.connect(everything, nil)
+		honest.Unlimited, honest.Latency = unlimited, time.Millisecond
 	}
 	n.start()
 	took := n.await("listening", time.Minute, n.listening)
