@@ -9,10 +9,9 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"golang.org/x/net/netutil"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -40,21 +39,23 @@ func (s *Server) listen(ctx context.Context, address, dir string) error {
 	if err != nil {
 		return err
 	}
-	l, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
+	limits := connlimit.Limits{Connections: portConnections, PerAddress: portConnections / 2, Request: portHandshake}
+	l, err := connlimit.Listen(ctx, address, "storage", limits, connlimit.NewMetrics("smeshery_bus", nil))
 	if err != nil {
 		return err
 	}
-	l = netutil.LimitListener(l, portConnections)
 	s.tasks.Spawn(func() { <-ctx.Done(); _ = l.Close() })
 	s.tasks.Spawn(func() { limitWorkers(ctx, s.ns, login) })
 	s.tasks.Spawn(func() {
 		for {
 			conn, err := l.Accept()
-			if err == nil {
-				s.tasks.Spawn(func() { s.relay(ctx, tls.Server(conn, config)) })
-			} else if errors.Is(err, net.ErrClosed) || actor.Sleep(ctx, time.Second) != nil {
+			if err != nil {
+				if !errors.Is(err, net.ErrClosed) {
+					s.log.Error("listener for storage workers failed", telemetry.KeyErr, err)
+				}
 				return
 			}
+			s.tasks.Spawn(func() { s.relay(ctx, tls.Server(conn, config)) })
 		}
 	})
 	return nil
@@ -69,6 +70,7 @@ func (s *Server) relay(ctx context.Context, outer *tls.Conn) {
 		s.log.Debug("storage worker refused", "address", outer.RemoteAddr().String(), telemetry.KeyErr, err)
 		return
 	}
+	connlimit.Authenticated(outer.NetConn())
 	inner, err := s.ns.InProcessConn()
 	if err != nil {
 		return // the server stops

@@ -2,6 +2,7 @@ package datadir_test
 
 import (
 	"crypto/rand"
+	"net"
 	"os"
 	"path/filepath"
 	"testing"
@@ -57,8 +58,13 @@ func TestStorageLogin_AdmitsOnlyItsWorkers(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, keys, 1, "no account of another service")
 
+	for range 1600 { // more than the port would time out before the worker does
+		stranger, err := new(net.Dialer).DialContext(t.Context(), "tcp", address)
+		require.NoError(t, err)
+		t.Cleanup(func() { _ = stranger.Close() })
+	}
 	worker, err := connect(login)
-	require.NoError(t, err)
+	require.NoError(t, err, "silent strangers lock out no worker")
 	defer worker.Close()
 	server.Stop()
 	require.Eventually(t, func() bool { return worker.Ready() != nil }, time.Minute, time.Millisecond)
