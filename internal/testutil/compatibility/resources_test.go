@@ -5,6 +5,7 @@ package compatibility
 import (
 	"fmt"
 	"io/fs"
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,12 +25,15 @@ type jsonSchema struct {
 	Additional    *jsonSchema   `yaml:"additionalProperties"`
 	PropertyNames *jsonSchema   `yaml:"propertyNames"`
 	AllOf         []*jsonSchema `yaml:"allOf"`
+	AnyOf         []*jsonSchema `yaml:"anyOf"`
+	forbidden     bool
 }
 
-// UnmarshalYAML takes the schemas true and false for empty ones.
+// UnmarshalYAML also accepts the schemas true and false.
 func (j *jsonSchema) UnmarshalYAML(node *yaml.Node) error {
 	type plain jsonSchema
 	if node.Kind == yaml.ScalarNode {
+		j.forbidden = node.Value == "false"
 		return nil
 	}
 	return node.Decode((*plain)(j))
@@ -37,7 +41,7 @@ func (j *jsonSchema) UnmarshalYAML(node *yaml.Node) error {
 
 // addSchema adds the fields of a schema at a path. References are to the definitions of top.
 func (s surface) addSchema(path string, j, top *jsonSchema) {
-	if j == nil {
+	if j == nil || j.forbidden {
 		return
 	}
 	s.offers[path] = true
@@ -57,7 +61,7 @@ func (s surface) addSchema(path string, j, top *jsonSchema) {
 	s.addSchema(path+".*", j.Additional, top)
 	s.addSchema(path+".KEY", j.PropertyNames, top)
 	s.addSchema(path, top.Definitions[strings.TrimPrefix(j.Ref, "#/definitions/")], top)
-	for _, part := range j.AllOf {
+	for _, part := range slices.Concat(j.AllOf, j.AnyOf) {
 		s.addSchema(path, part, top)
 	}
 }
@@ -116,4 +120,10 @@ properties: {mode: {enum: [a, c]}, new: {required: [x]}, size: {type: string}, d
 		"gone: values.disks[].path", "gone: values.mode = b", "gone: values.old", "gone: values.size of type integer",
 		"newly required: values.disks[].name",
 	}, after.breaks(before))
+}
+
+func TestSurface_FollowsAlternativesAndProhibitions(t *testing.T) {
+	before := valuesOf(t, `{additionalProperties: true, propertyNames: {enum: [a, b, c]}}`)
+	after := valuesOf(t, `{additionalProperties: false, propertyNames: {anyOf: [{enum: [a]}, {enum: [b]}]}}`)
+	require.Equal(t, []string{"gone: values.*", "gone: values.KEY = c"}, after.breaks(before))
 }
