@@ -55,7 +55,8 @@ func TestChart_NodeWithoutIdentities(t *testing.T) {
 
 func TestChart_IngressesLeadToServices(t *testing.T) {
 	m := render(t, "smeshery", installations["network-services"]+" "+installations["conventions"]+
-		" --set networkServices.bootstrap.ingress.host=b.example,networkServices.certifier.ingress.host=c.example")
+		" --set networkServices.bootstrap.ingress.host=b.example,networkServices.certifier.ingress.host=c.example"+
+		",networkServices.bootstrap.service.type=ClusterIP")
 	ports := make(map[any]any)
 	for _, ingress := range m.kind("Ingress") {
 		rule := ingress.list("spec", "rules")[0]
@@ -73,4 +74,11 @@ func TestChart_IngressesLeadToServices(t *testing.T) {
 	require.Equal(t, 0, m.settings(t, "bootstrap").at("smeshery", "bootstrap-bandwidth"))
 	require.Equal(t, 0, m.settings(t, "poet-main").at("smeshery", "poet-registrations"))
 	require.Nil(t, m.settings(t, "poet-late").at("smeshery", "poet-registrations"))
+}
+
+func TestChart_PublicServicesKeepTheirLimitsBesideIngresses(t *testing.T) {
+	m := render(t, "smeshery", installations["network-services"]+" "+installations["conventions"]+
+		" --set networkServices.bootstrap.ingress.host=b.example,networkServices.poets.service.type=NodePort")
+	require.Nil(t, m.settings(t, "bootstrap").at("smeshery", "bootstrap-bandwidth"))
+	require.Nil(t, m.settings(t, "poet-main").at("smeshery", "poet-registrations"))
 }

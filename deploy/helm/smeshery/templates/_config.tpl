@@ -57,8 +57,8 @@
 {{- $defaults := dict }}
 {{- with include "smeshery.poetServers" .root | fromJsonArray }}{{ $_ := set $defaults "main" (dict "poet-servers" .) }}{{ end }}
 {{- if eq (.w.role | default "") "storage" }}{{ $_ := set $defaults "smeshery" (dict "remote-k2pow" "cluster") }}{{ end }}
-{{- /* Behind a proxy all clients would share the limit of one address. */}}
-{{- if and $ports.bootstrap ($v.networkServices.bootstrap.ingress).host }}{{ $_ := set $defaults "smeshery" (dict "bootstrap-bandwidth" 0) }}{{ end }}
+{{- /* Behind a proxy all clients would share the limit of one address. Another type of Service bypasses the proxy. */}}
+{{- if and $ports.bootstrap ($v.networkServices.bootstrap.ingress).host (eq $v.networkServices.bootstrap.service.type "ClusterIP") }}{{ $_ := set $defaults "smeshery" (dict "bootstrap-bandwidth" 0) }}{{ end }}
 {{- mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson }}
 {{- end }}
 

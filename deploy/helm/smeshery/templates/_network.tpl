@@ -67,8 +67,8 @@ matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ t
 {{- with .w.cycleGap }}{{ $_ := set $times "cycle-gap" . }}{{ $_ := set $times "grace-period" "0s" }}{{ end }}
 {{- $sections := dict "smeshery" $own }}
 {{- with $times }}{{ $_ := set $sections "poet" . }}{{ end }}
-{{- /* Behind a proxy all clients would share the limit of one address. */}}
-{{- $defaults := and (.w.ingress).host (dict "smeshery" (dict "poet-registrations" 0)) }}
+{{- /* Behind a proxy all clients would share the limit of one address. Another type of Service bypasses the proxy. */}}
+{{- $defaults := and (.w.ingress).host (eq .w.service.type "ClusterIP") (dict "smeshery" (dict "poet-registrations" 0)) }}
 {{- include "smeshery.networkConfig" (dict "root" .root "own" $sections "defaults" $defaults) }}
 {{- end }}
 
