@@ -48,19 +48,15 @@ RUNFLAGS  ?=
 .PHONY: help setup browser screenshots build libpost run testnet interop replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
 .PHONY: images sbom chart-test kind kind-status last-release-programs kind-test kind-soak kind-datacenter kind-down operator operator-generate operator-test operator-scale
 
+##@ Building and running
+
 help: ## show the targets
-	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^##@ /{printf "%s%s\n", groups++ ? "\n" : "", substr($$0, 5)} \
+		/^[a-z-]+:.*## /{printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: run-setup
 run-setup: ## install what building and running need
 	@scripts/setup
-
-setup: ## the same, and what the slow checks need
-	@scripts/setup $(TEST_PACKAGES)
-	@$(GO) mod download
-
-browser: setup ## the same, and Chromium for the console's tests
-	@scripts/setup chromium fonts-inter fonts-dejavu-core
 
 build: run-setup ## build bin/smeshery
 	@mkdir -p $(BIN)
@@ -81,40 +77,13 @@ run: build ## run a whole network in one process; again to go on
 testnet: build ## run a network of six nodes
 	@$(BIN)/smeshery testnet --data-dir $(BUILD)/testnet $(RUNFLAGS)
 
-.PHONY: lab bench-network bench-sync
-lab: build ## build bin/smeshery-lab, which measures and checks bin/smeshery
-	@$(GO) build -C test -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery-lab ./cmd/smeshery-lab
+replay: build ## replay a recorded network through the node, with its own Postgres
+	$(BIN)/smeshery replay --data-dir $(BUILD)/replay $(RECORDING)
 
-bench-network: lab ## measure a node in a network of mainnet's size; see docs/benchmarks.md
-	@$(BIN)/smeshery-lab bench-network --smeshery $(BIN)/smeshery $(RUNFLAGS)
+clean: ## remove what was built and run
+	rm -rf $(BIN) $(BUILD)
 
-bench-sync: lab ## measure how fast new nodes sync; GO_SPACEMESH=PATH compares with that program
-	@$(BIN)/smeshery-lab bench-sync --smeshery $(BIN)/smeshery --go-spacemesh "$(GO_SPACEMESH)" $(RUNFLAGS)
-
-interop: lab ## check a network with nodes of go-spacemesh; needs GO_SPACEMESH=PATH
-	@test -n "$(GO_SPACEMESH)" || { echo "usage: make interop GO_SPACEMESH=PATH" >&2; exit 1; }
-	@rm -rf $(BUILD)/interop
-	$(DIFFERENTIAL) -program $(BIN)/smeshery -go-spacemesh "$$(realpath "$$(command -v "$(GO_SPACEMESH)")")"
-	@$(BIN)/smeshery-lab interop --smeshery $(BIN)/smeshery --go-spacemesh "$(GO_SPACEMESH)" --data-dir $(BUILD)/interop $(RUNFLAGS)
-
-operator: run-setup ## build bin/smeshery-operator
-	$(GO) build -C services/operator -o $(BIN)/smeshery-operator
-
-operator-generate: ## rewrite what is derived from the types of its resources
-	@scripts/kubernetes-tools $(CONTROLLER_GEN)
-	cd services/operator && PATH="$(BUILD)/tools:$$PATH" controller-gen object crd paths=./api/... output:crd:dir=../../deploy/helm/smeshery/crds
-
-OPERATOR_TEST = PATH="$$PATH:$(BUILD)/tools" $(GO) test -C services/operator -count=1 -timeout 60m -vet=off -v -tags kubernetes ./test
-
-operator-test: setup build operator ## test it with a real API server, node and workers
-	@scripts/kubernetes-tools $(HELM) $(ETCD)
-	@scripts/conda-tools $(CONTROL_PLANE)
-	$(OPERATOR_TEST)
-
-operator-scale: setup build operator ## measure it with 10,000 identities on 1,000 simulated Kubernetes nodes
-	@scripts/kubernetes-tools $(HELM) $(ETCD)
-	@scripts/conda-tools $(CONTROL_PLANE)
-	$(OPERATOR_TEST) -run '^$$' -bench Scale -benchtime 1x
+##@ Images and releases
 
 .PHONY: image-programs images-push images-test
 image-programs: run-setup
@@ -159,9 +128,7 @@ release: release-tools ## build them from a tag, push the images, and draft a re
 	@tag=$$($(GIT) describe --tags --exact-match) && deploy/release/notes "$${tag#v}" >$(BUILD)/notes.md
 	goreleaser release --clean --release-notes $(BUILD)/notes.md
 
-chart-test: build ## test the Helm charts without a cluster
-	@scripts/kubernetes-tools $(HELM)
-	PATH="$$PATH:$(BUILD)/tools" $(GO) test -vet=off -count=1 -tags helm ./deploy/helm
+##@ Kubernetes
 
 kind: build image-programs ## run a network of six nodes in Kubernetes; see deploy/kind
 	@scripts/setup jq
@@ -194,8 +161,30 @@ kind-datacenter: build image-programs ## in a new cluster, follow an Identity of
 kind-down: ## delete its cluster
 	@deploy/kind/down
 
-replay: build ## replay a recorded network through the node, with its own Postgres
-	$(BIN)/smeshery replay --data-dir $(BUILD)/replay $(RECORDING)
+chart-test: build ## test the Helm charts without a cluster
+	@scripts/kubernetes-tools $(HELM)
+	PATH="$$PATH:$(BUILD)/tools" $(GO) test -vet=off -count=1 -tags helm ./deploy/helm
+
+operator: run-setup ## build bin/smeshery-operator
+	$(GO) build -C services/operator -o $(BIN)/smeshery-operator
+
+operator-generate: ## rewrite what is derived from the types of the operator's resources
+	@scripts/kubernetes-tools $(CONTROLLER_GEN)
+	cd services/operator && PATH="$(BUILD)/tools:$$PATH" controller-gen object crd paths=./api/... output:crd:dir=../../deploy/helm/smeshery/crds
+
+OPERATOR_TEST = PATH="$$PATH:$(BUILD)/tools" $(GO) test -C services/operator -count=1 -timeout 60m -vet=off -v -tags kubernetes ./test
+
+operator-test: setup build operator ## test the operator with a real API server, node and workers
+	@scripts/kubernetes-tools $(HELM) $(ETCD)
+	@scripts/conda-tools $(CONTROL_PLANE)
+	$(OPERATOR_TEST)
+
+operator-scale: setup build operator ## measure the operator with 10,000 identities on 1,000 simulated Kubernetes nodes
+	@scripts/kubernetes-tools $(HELM) $(ETCD)
+	@scripts/conda-tools $(CONTROL_PLANE)
+	$(OPERATOR_TEST) -run '^$$' -bench Scale -benchtime 1x
+
+##@ Before each commit
 
 # make lint vets all modules.
 TEST := $(GO) test -vet=off -timeout 40m
@@ -225,6 +214,31 @@ test-live:
 test-pure:
 	nice -n 19 $(TEST) $(QUICK) $(NO_DEADLINES)
 	cd services/operator && nice -n 19 $(TEST) ./...
+
+check: fmt lint compatibility test ## what a commit must pass
+
+.PHONY: compatibility
+compatibility: run-setup ## compare messages, schemas, settings and resources with the last release
+	@tree=$$(scripts/last-release tree) && scripts/buf $(BUF_VERSION) breaking api --against "$$tree/api"
+	$(GO) test -vet=off -count=1 -tags history ./internal/testutil/compatibility
+
+lint: run-setup ## the architecture's rules, buf, golangci-lint with vet, dead code
+	$(GO) test -vet=off ./internal/testutil/lint
+	@scripts/buf $(BUF_VERSION) lint api
+	@scripts/golangci $(GOLANGCI_VERSION)
+	@scripts/deadcode
+
+fmt: ## format the sources
+	@gofmt -l -w $$($(GIT) ls-files -co --exclude-standard '*.go')
+
+generate: operator-generate ## rewrite generated files
+	@scripts/setup $(PROTOC_PACKAGES)
+	$(GO) generate ./...
+
+verify: generate ## fail if generated files are stale
+	@$(GIT) diff --exit-code -- . ':!*go.work.sum' # downloads extend those
+
+##@ Slow checks
 
 # The slow checks. Each slice installs what it needs, and should end within 25 minutes on two cores.
 .PHONY: test-all $(shell scripts/checks list) system-test-first system-test-second
@@ -304,16 +318,24 @@ slice-kind-servers: ## in kind: lose a Kubernetes node and the servers, and rest
 slice-kind-datacenter: ## in kind: a node on replicated Postgres and NATS
 	@$(WITH_DOCKER) kind-datacenter
 
+interop: lab ## check a network with nodes of go-spacemesh; needs GO_SPACEMESH=PATH
+	@test -n "$(GO_SPACEMESH)" || { echo "usage: make interop GO_SPACEMESH=PATH" >&2; exit 1; }
+	@rm -rf $(BUILD)/interop
+	$(DIFFERENTIAL) -program $(BIN)/smeshery -go-spacemesh "$$(realpath "$$(command -v "$(GO_SPACEMESH)")")"
+	@$(BIN)/smeshery-lab interop --smeshery $(BIN)/smeshery --go-spacemesh "$(GO_SPACEMESH)" --data-dir $(BUILD)/interop $(RUNFLAGS)
+
+##@ Further checks and tools
+
+setup: ## install what the slow checks need
+	@scripts/setup $(TEST_PACKAGES)
+	@$(GO) mod download
+
+browser: setup ## the same, and Chromium for the console's tests
+	@scripts/setup chromium fonts-inter fonts-dejavu-core
+
 .PHONY: cover
 cover: run-setup ## show the statements that no unit or service test runs; PACKAGES selects the tests
 	@scripts/cover -p $(TEST_JOBS) $(QUICK) $(or $(PACKAGES),$(WITH_IO) ./pkg/...)
-
-check: fmt lint compatibility test ## what a commit must pass
-
-.PHONY: compatibility
-compatibility: run-setup ## compare messages, schemas, settings and resources with the last release
-	@tree=$$(scripts/last-release tree) && scripts/buf $(BUF_VERSION) breaking api --against "$$tree/api"
-	$(GO) test -vet=off -count=1 -tags history ./internal/testutil/compatibility
 
 vectors: setup ## run every vector file, a line each
 	@$(GO) run ./internal/testutil/vectors/report
@@ -324,12 +346,6 @@ conformance: libpost ## run the tests of Spacemesh's Go module post with bin/lib
 fuzz: setup ## run every fuzz target for FUZZTIME
 	@scripts/fuzz $(FUZZTIME)
 
-lint: run-setup ## the architecture's rules, buf, golangci-lint with vet, dead code
-	$(GO) test -vet=off ./internal/testutil/lint
-	@scripts/buf $(BUF_VERSION) lint api
-	@scripts/golangci $(GOLANGCI_VERSION)
-	@scripts/deadcode
-
 lint-workflows: ## check the workflows of GitHub
 	@scripts/conda-tools $(ACTIONLINT)
 	PATH="$$PATH:$(BUILD)/tools" actionlint
@@ -337,21 +353,20 @@ lint-workflows: ## check the workflows of GitHub
 vuln: ## known vulnerabilities in what the program calls; skipped without a database
 	@scripts/vuln $(GOVULNCHECK_VERSION)
 
-fmt: ## format the sources
-	@gofmt -l -w $$($(GIT) ls-files -co --exclude-standard '*.go')
+screenshots: browser ## rewrite the console's pictures in docs/images
+	$(GO) test -count=1 ./test -run TestConsole_ -console-screenshots $(CURDIR)/docs/images
+
+##@ Benchmarks
 
 bench: setup ## run the benchmarks
 	$(GO) test -run '^$$' -bench . -benchmem ./...
 
-screenshots: browser ## rewrite the console's pictures in docs/images
-	$(GO) test -count=1 ./test -run TestConsole_ -console-screenshots $(CURDIR)/docs/images
+.PHONY: lab bench-network bench-sync
+lab: build ## build bin/smeshery-lab, which measures and checks bin/smeshery
+	@$(GO) build -C test -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery-lab ./cmd/smeshery-lab
 
-generate: operator-generate ## rewrite generated files
-	@scripts/setup $(PROTOC_PACKAGES)
-	$(GO) generate ./...
+bench-network: lab ## measure a node in a network of mainnet's size; see docs/benchmarks.md
+	@$(BIN)/smeshery-lab bench-network --smeshery $(BIN)/smeshery $(RUNFLAGS)
 
-verify: generate ## fail if generated files are stale
-	@$(GIT) diff --exit-code -- . ':!*go.work.sum' # downloads extend those
-
-clean: ## remove what was built and run
-	rm -rf $(BIN) $(BUILD)
+bench-sync: lab ## measure how fast new nodes sync; GO_SPACEMESH=PATH compares with that program
+	@$(BIN)/smeshery-lab bench-sync --smeshery $(BIN)/smeshery --go-spacemesh "$(GO_SPACEMESH)" $(RUNFLAGS)
