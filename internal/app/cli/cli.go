@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/smeshery/smeshery/internal/app/cli/coins"
 	"github.com/smeshery/smeshery/internal/platform/heap"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/version"
@@ -79,6 +80,9 @@ func run(ctx context.Context, e *env, args []string) int {
 		return int(code)
 	case errors.As(err, &usage):
 		fmt.Fprintf(e.stderr, "%s: %v; see %s --help\n", name, err, name)
+	case ctx.Err() != nil && errors.Is(err, coins.ErrUncertain): // the usual advice would pay twice
+		fmt.Fprintf(e.stderr, "%s: interrupted: %v\n", name, err)
+		return exitInterrupted
 	case ctx.Err() != nil:
 		fmt.Fprintf(e.stderr, "%s: interrupted; run the same command again to resume\n", name)
 		return exitInterrupted

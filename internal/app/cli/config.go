@@ -14,12 +14,13 @@ import (
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/app/node/datadir"
+	"github.com/smeshery/smeshery/pkg/network"
 )
 
 const configText = `Reads the configuration as a node does: the defaults of --preset (-p; mainnet without
 it), overridden by the file of --config (-c), then by variables such as
 SMESHERY_MAIN_LAYER_DURATION, then by flags. The network of an existing data
-directory applies too.`
+directory applies too. If nothing names a node or a network, that is the only one in the usual places.`
 
 func configCommand(e *env) *cobra.Command {
 	c := e.parent("config", "check and print the configuration of a node", configText)
@@ -40,7 +41,8 @@ func configCommand(e *env) *cobra.Command {
 			}
 			return s.run(e, cfg)
 		}
-		sub := e.configured(s.name, s.summary, sentence(s.summary)+"\n\n"+configText, config.Input{}, run)
+		sub := e.configured(s.name, s.summary, sentence(s.summary)+"\n\n"+configText, network.MainnetName,
+			findNode, run)
 		if c.AddCommand(sub); s.name == "diff" {
 			asJSON = jsonFlag(sub.Flags())
 		}
@@ -64,6 +66,10 @@ func configCheck(e *env, cfg *config.Config) error {
 	for _, n := range cfg.Notes() {
 		fmt.Fprintf(e.stderr, "note: %s\n", n)
 	}
+	if err := cfg.CheckInherited(); err != nil && wholeNode(cfg) {
+		return err
+	}
+	noteBootstrap(e, cfg)
 	if err := node.Check(cfg); err != nil {
 		return err
 	}

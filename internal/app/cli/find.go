@@ -1,7 +1,8 @@
 package cli
 
 import (
-	"os"
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,8 +12,8 @@ import (
 	"github.com/smeshery/smeshery/internal/app/node/datadir"
 )
 
-// packageDir is the data directory of the Debian package's service.
-const packageDir = "/var/lib/smeshery"
+// packageDir is the data directory of the Debian package's service. Tests replace it.
+var packageDir = "/var/lib/smeshery"
 
 const (
 	dataDirText    = "data `directory` of the node; default is the only one in the usual places"
@@ -25,34 +26,45 @@ func dataDirFlag(set *pflag.FlagSet) *string {
 	return set.StringP("data-dir", "d", "", dataDirText)
 }
 
-// findDataDir sets an empty --data-dir to the directory of findNode.
+// findDataDir sets an empty --data-dir to the directory of findNode. It refuses a directory of another network than
+// that of --config or --preset.
 func findDataDir(set *pflag.FlagSet) error {
-	dir := set.Lookup("data-dir").Value
-	if dir.String() != "" {
-		return nil
-	}
-	if set.Changed("data-dir") { // an unset variable must not select another node
-		return usagef("--data-dir is empty")
-	}
 	var args []string
-	for _, name := range []string{"config", "preset"} {
-		if set.Changed(name) {
-			args = append(args, "--"+name, set.Lookup(name).Value.String())
+	set.Visit(func(f *pflag.Flag) {
+		if r, ok := f.Value.(recorded); ok {
+			args = slices.Clone(*r.args)
 		}
+	})
+	if set.Changed("config") {
+		args = append(args, "--config", set.Lookup("config").Value.String())
+	}
+	dir, named := set.Lookup("data-dir").Value, set.Changed("config") || set.Changed("preset")
+	switch {
+	case dir.String() != "" && !named:
+		return nil
+	case dir.String() != "":
+		args = append(args, "--data-dir", dir.String())
+	case set.Changed("data-dir"): // an unset variable must not select another node
+		return usagef("--data-dir is empty")
 	}
 	cfg, err := findNode(args)
 	if err != nil {
 		return err
 	}
-	return dir.Set(cfg.Main.DataFolder)
+	if named {
+		if _, err := asStarted(cfg); err != nil {
+			return fmt.Errorf("%s: %w", cfg.Main.DataFolder, err)
+		}
+	}
+	return dir.Set(cmp.Or(dir.String(), cfg.Main.DataFolder))
 }
 
 // findNode returns the settings that smeshery run has with these flags. If nothing names a node or a network, the data
 // directory is the only one that exists in the usual places. It never chooses among several, not even one that runs.
 func findNode(args []string) (*config.Config, error) {
-	cfg, _, err := config.Resolve(config.Input{Optional: true, Environ: os.Environ(), Args: args})
+	cfg, err := resolveFrom(config.Input{})(args)
 	if err != nil {
-		return nil, errUsage{err}
+		return nil, err
 	}
 	if cfg.IsSet("main.data-folder") || cfg.NamesNetwork() || ownerURL(cfg) != "" {
 		return cfg, nil

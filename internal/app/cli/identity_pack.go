@@ -89,7 +89,7 @@ func (p *packFlags) check() error {
 	case p.schedule != "" && !schedule.ValidName(p.schedule):
 		return usagef("--schedule %q, expected the name of a schedule, or auto", p.schedule)
 	}
-	return nil
+	return checkOutputPath(p.output)
 }
 
 func (p *packFlags) run(ctx context.Context, e *env, dirs []string) error {

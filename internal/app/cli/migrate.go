@@ -35,11 +35,11 @@ func migrateCommand(e *env) *cobra.Command {
 	passfile := fs.String("passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
 	upgrade := fs.Bool("upgrade-postgres", false, "convert the Postgres of --data-dir to a newer major version")
 	return withRun(c, func(ctx context.Context) error {
-		if *database == "" && *dir == "" {
+		if *database == "" {
 			if err := findDataDir(fs); err != nil {
 				return err
 			}
-			if !datadir.Exists(*dir) || fs.Changed("database") {
+			if !fs.Changed("data-dir") && (!datadir.Exists(*dir) || fs.Changed("database")) {
 				return usagef("--database is missing, or --data-dir for a private Postgres")
 			}
 		}

@@ -17,9 +17,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-const networkCreateText = `Writes the files of a new network to a directory: config.json, with which Smeshery and
-go-spacemesh join it, the private keys of its bootnodes, PoETs and certifier, values for the Helm
-chart, and a README.md with the commands that start it. It starts nothing.
+const networkCreateText = `Writes the files of a new network to a directory: config.json, with which nodes
+join it, the private keys of its bootnodes, PoETs and certifier, values for the Helm
+chart, and a README.md with the commands that start it. It starts nothing. go-spacemesh can join
+only with --allow-go-spacemesh.
 
 On a terminal it asks for what no flag states. Times that you do not set are scaled from the
 preset. If parameters do not work together, it explains why and writes nothing.

@@ -116,7 +116,7 @@ func (f *launchFlags) validate() error {
 		return usagef("--%s: a restarted network retains this, because its history and its PoST data depend on it; "+
 			"name its configuration with --config", f.pinned[slices.IndexFunc(f.pinned, f.set.Changed)])
 	}
-	return nil
+	return checkOutputPath(f.out)
 }
 
 // setting returns the function that validates and records a flag of a node.

@@ -88,8 +88,12 @@ func showStatus(w io.Writer, s *pb.Status) {
 	if s.Sync != nil {
 		printRow(w, "", s.Sync.Text(s.Time.AsTime()))
 	}
-	fmt.Fprintf(w, "smeshing\t%t, for %s\nnext\t%s at %s\n", s.Smeshing, s.Coinbase, s.NextDeadline.GetName(),
-		localTime(s.NextDeadline.GetTime()))
+	if s.Totals.GetIdentities() == 0 { // Smeshing only says that no operator has stopped it
+		printRow(w, "smeshing", "false, no identities")
+	} else {
+		fmt.Fprintf(w, "smeshing\t%t, for %s\n", s.Smeshing, s.Coinbase)
+	}
+	fmt.Fprintf(w, "next\t%s at %s\n", s.NextDeadline.GetName(), localTime(s.NextDeadline.GetTime()))
 	for _, c := range s.Totals.GetStates() {
 		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, pb.StateText(c.State))
 	}

@@ -38,6 +38,14 @@ func (e *env) addOutputFlags(c *cobra.Command) {
 	complete(c, "output", []string{"wide", "json"})
 }
 
+// checkOutputPath refuses a format in a command whose -o names where to write private keys.
+func checkOutputPath(path string) error {
+	if path == "json" || path == "wide" {
+		return usagef("-o %s: here -o is the path to write, not a format; use ./%[1]s for that name", path)
+	}
+	return nil
+}
+
 // object is one of JSON.
 type object map[string]any
 

@@ -11,13 +11,16 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/app/node/datadir"
+	"github.com/smeshery/smeshery/pkg/network"
 )
 
 const postFlagsText = `Prints the flags that post-services need for a network, and the node's RandomX mode.
-The network is that of --data-dir, --config or --preset; mainnet without them.`
+The network is that of --data-dir, --config or --preset. Without them it is that of the only node in the usual
+places, or mainnet if there is none.`
 
 func postServiceFlags(e *env) *cobra.Command {
-	return e.configured("flags", "print the flags that post-services need for a network", postFlagsText, config.Input{},
+	return e.configured("flags", "print the flags that post-services need for a network", postFlagsText,
+		network.MainnetName, findNode,
 		func(_ context.Context, cfg *config.Config) error { return printPostFlags(e, cfg) })
 }
 

@@ -123,7 +123,7 @@ func runReplay(ctx context.Context, e *env, f *replayFlags) error {
 	if f.asJSON {
 		return verdict(report.Differences == 0, printJSON(e, report))
 	}
-	return verdict(report.Differences == 0, printTable(e.stdout, report))
+	return verdict(report.Differences == 0, printTable(e.table(), report))
 }
 
 // replaySource starts a node, replays the source to it, and stops it.

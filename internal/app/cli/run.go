@@ -23,7 +23,8 @@ smeshery migrate. A post-worker needs no database, and a PoET needs neither serv
 
 func runCommand(e *env) *cobra.Command {
 	text := fmt.Sprintf(runText, strings.Join(node.Services(), ", "))
-	c := e.configured("run", "run a node, or some of its services", text, config.Input{},
+	c := e.configured("run", "run a node, or some of its services", text, network.MainnetName,
+		resolveFrom(config.Input{}),
 		func(ctx context.Context, cfg *config.Config) error { return runServices(ctx, e, cfg) })
 	showSettings(c.Flags(), network.MainnetName, "smeshing-start", "coinbase", "identities", "disk",
 		"smeshing-opts-numunits", "bootnodes", "target", "nats", "database")
@@ -37,6 +38,13 @@ func saveDownload(e *env, cfg *config.Config) error {
 		fmt.Fprintf(e.stderr, "note: each start reads --config from %s; delete that file to download it again\n", path)
 	}
 	return err
+}
+
+func noteBootstrap(e *env, cfg *config.Config) {
+	if cfg.UsesPublicBootstrap() && cfg.Runs(contract.ConsensusService) {
+		fmt.Fprintf(e.stderr, "note: this node accepts unsigned beacons from whoever now owns %s; "+
+			"give your network's --config, or set --bootstrap-url, which may be empty\n", cfg.Bootstrap.URL)
+	}
 }
 
 // wholeNode reports whether smeshery run owns the data directory, and with it the servers.
@@ -85,6 +93,7 @@ func runServices(ctx context.Context, e *env, cfg *config.Config) error {
 	if err := saveDownload(e, cfg); err != nil {
 		return err
 	}
+	noteBootstrap(e, cfg)
 	log := node.NewLog(e.stderr, cfg)
 	nc, err := node.Configure(cfg, log)
 	if err != nil {

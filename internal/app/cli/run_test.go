@@ -23,3 +23,21 @@ func TestRun_NamesWhatItsServicesLack(t *testing.T) {
 		require.Contains(t, out.String(), expected, flags)
 	}
 }
+
+func TestRun_RefusesThePublicServersForAnotherNetwork(t *testing.T) {
+	for _, preset := range []string{"mainnet", "testnet"} {
+		dir := t.TempDir()
+		file, command := member(t, dir, preset, "demo"), commandsOf(t, "-d", dir)
+		before := logged(t, dir+"/network.json")
+		require.Contains(t, command(exitError, "config", "check"), "give the network's --config")
+		require.Contains(t, command(exitError, "run"), "give the network's --config")
+		require.Equal(t, before, logged(t, dir+"/network.json"))
+		require.Contains(t, command(exitOK, "config", "check", "-c", file), "unsigned beacons")
+		require.NotContains(t, command(exitOK, "config", "check", "--bootstrap-url=", "--bootnodes=",
+			`--poet-servers=[{"address":"https://poet.example"}]`), "unsigned beacons")
+		commandsOf(t, "-d", t.TempDir())(exitOK, "config", "check", "-p", preset)
+	}
+	dir := t.TempDir()
+	member(t, dir, "fastnet", "demo")
+	commandsOf(t)(exitOK, "config", "check", "-d", dir)
+}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"io"
 	"os"
@@ -11,17 +10,30 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/app/node"
-	"github.com/smeshery/smeshery/pkg/network"
 )
 
-// configured returns a command that accepts all settings of a node as flags. It adds the
-// environment and the arguments to in.
+// resolver returns the settings for the flags of a command.
+type resolver func(args []string) (*config.Config, error)
+
+// resolveFrom returns a resolver that adds the environment and the flags to in.
+func resolveFrom(in config.Input) resolver {
+	return func(args []string) (*config.Config, error) {
+		in.Optional, in.Environ, in.Args = true, append(in.Environ, os.Environ()...), args
+		cfg, _, err := config.Resolve(in)
+		if err != nil {
+			return nil, errUsage{err}
+		}
+		return cfg, nil
+	}
+}
+
+// configured returns a command that accepts all settings of a node as flags. Its help has the defaults of preset.
 func (e *env) configured(
-	use, summary, text string, in config.Input, run func(context.Context, *config.Config) error,
+	use, summary, text, preset string, resolve resolver, run func(context.Context, *config.Config) error,
 ) *cobra.Command {
 	c := &cobra.Command{Use: use, Short: summary, Long: text}
-	preset := cmp.Or(in.Preset, network.MainnetName)
-	c.Flags().AddFlagSet(recordSettings(&in.Args))
+	var args []string
+	c.Flags().AddFlagSet(recordSettings(&args))
 	c.Flag("config").Usage = "`FILE` with settings, as JSON, YAML or TOML; or the https URL of a network's file"
 	showSettings(c.Flags(), preset, "preset", "data-dir")
 	all := c.Flags().Bool("help-all", false, "list the flags of all settings")
@@ -37,10 +49,9 @@ func (e *env) configured(
 			_, err := io.WriteString(e.stdout, settingsHelp(preset))
 			return err
 		}
-		in.Optional, in.Environ = true, os.Environ()
-		cfg, _, err := config.Resolve(in)
+		cfg, err := resolve(args)
 		if err != nil {
-			return errUsage{err}
+			return err
 		}
 		return run(ctx, cfg)
 	})

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -87,7 +88,7 @@ func snapshotImportCommand(e *env) *cobra.Command {
 		return err
 	})
 	ifEmpty := c.Flags().Bool("if-empty", false, "do nothing, and succeed, if the node has a history")
-	settings := snapshotNode(c, ownerText)
+	settings, asJSON := snapshotNode(c, ownerText), jsonFlag(c.Flags())
 	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if o.Sample < 0 {
 			return usagef("--sample %d, expected 0 or more", o.Sample)
@@ -96,8 +97,11 @@ func snapshotImportCommand(e *env) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		err = importSnapshot(ctx, e, cfg, args[0], o)
+		err = importSnapshot(ctx, e, cfg, args[0], o, *asJSON)
 		if *ifEmpty && errors.Is(err, snapshot.ErrHistory) {
+			if *asJSON {
+				return printJSON(e, object{"imported": false})
+			}
 			fmt.Fprintln(e.stdout, "this node has a history; nothing was imported")
 			return nil
 		}
@@ -105,7 +109,9 @@ func snapshotImportCommand(e *env) *cobra.Command {
 	})
 }
 
-func importSnapshot(ctx context.Context, e *env, cfg *config.Config, from string, o snapshot.Options) (err error) {
+func importSnapshot(
+	ctx context.Context, e *env, cfg *config.Config, from string, o snapshot.Options, asJSON bool,
+) (err error) {
 	if o.Network, err = cfg.Params(); err != nil {
 		return err
 	}
@@ -130,7 +136,13 @@ func importSnapshot(ctx context.Context, e *env, cfg *config.Config, from string
 	b, began := newBar(e), time.Now()
 	o.Database, o.Progress = url, b.showStep
 	report, err := snapshot.Import(ctx, from, o)
-	if b.close(); report != nil {
+	if b.close(); report != nil && asJSON {
+		return cmp.Or(err, printJSON(e, object{
+			"imported": true, "rows": report.Rows, "last_layer": report.Tip, "notes": report.Notes,
+			"layer_hash": hex.EncodeToString(report.Hash[:]), "sha256": hex.EncodeToString(report.SHA256),
+		}))
+	}
+	if report != nil {
 		printImport(e.stdout, report, &o, time.Since(began))
 	}
 	return err
@@ -191,7 +203,7 @@ func snapshotExportCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "export FILE [flags]", Short: "write the history of a node to a file", Long: snapshotExportText,
 	}
-	settings := snapshotNode(c, "`URL` of an external Postgres")
+	settings, asJSON := snapshotNode(c, "`URL` of an external Postgres"), jsonFlag(c.Flags())
 	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		cfg, err := settings()
 		if err != nil {
@@ -214,6 +226,9 @@ func snapshotExportCommand(e *env) *cobra.Command {
 		}
 		if b.close(); err != nil {
 			return err
+		}
+		if *asJSON {
+			return printJSON(e, object{"rows": rows, "sha256": hex.EncodeToString(sum)})
 		}
 		fmt.Fprintf(e.stdout, "wrote %s to %s\nsha256 %x\n", rowCounts(rows), args[0], sum)
 		return nil

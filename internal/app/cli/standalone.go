@@ -28,7 +28,7 @@ wallet for rewards; later starts resume the same network. Ctrl-C stops it.`
 
 func standaloneCommand(e *env) *cobra.Command {
 	in := config.Input{Preset: network.StandaloneName, Standalone: true}
-	c := e.configured("standalone", "run a whole network in one process", standaloneText, in,
+	c := e.configured("standalone", "run a whole network in one process", standaloneText, in.Preset, resolveFrom(in),
 		func(ctx context.Context, cfg *config.Config) error { return prepareStandalone(ctx, e, cfg) })
 	showSettings(c.Flags(), in.Preset, "identities", "coinbase", "layer-duration", "layers-per-epoch")
 	return c
@@ -49,9 +49,8 @@ func prepareStandalone(ctx context.Context, e *env, cfg *config.Config) error {
 
 // prepareNode prepares the data directory of a node and runs all its services.
 func prepareNode(ctx context.Context, e *env, cfg *config.Config) error {
-	dir, err := datadir.Prepare(cfg, time.Now(), rand.Reader, node.Check, func(cfg *config.Config) error {
-		return checkPorts(ctx, cfg)
-	})
+	dir, err := datadir.Prepare(cfg, time.Now(), rand.Reader, (*config.Config).CheckInherited, node.Check,
+		func(cfg *config.Config) error { return checkPorts(ctx, cfg) })
 	if err != nil {
 		return err
 	}
@@ -59,6 +58,7 @@ func prepareNode(ctx context.Context, e *env, cfg *config.Config) error {
 	if err := saveDownload(e, dir.Config); err != nil {
 		return err
 	}
+	noteBootstrap(e, dir.Config)
 	err = runWhole(ctx, e, dir)
 	if err := dir.MarkStopped(time.Now()); err != nil {
 		fmt.Fprintf(e.stderr, "note: %v\n", err) // the next start treats this one as a crash

@@ -15,6 +15,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
+// workerDir is in the home directory. That of the preset may belong to a node, often to one of go-spacemesh.
+const workerDir = "smeshery/storage-worker"
+
 func storageWorkerCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "storage-worker HOST:PORT [flags]", Short: "give this machine's disks to a node",
@@ -27,6 +30,7 @@ the other flags of smeshery run. See docs/tutorials/storage.md.`,
 	c.Flags().AddFlagSet(recordSettings(&flags))
 	showSettings(c.Flags(), network.MainnetName, "disk", "name", "data-dir", "gpu-workers", "gpu-certs",
 		"metrics-listener")
+	c.Flag("data-dir").Usage = "`DIRECTORY` for what the worker knows of its disks (default ~/" + workerDir + ")"
 	login := c.Flags().String("login", "", "`directory` that was copied from the node")
 	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if host, port, _ := net.SplitHostPort(args[0]); host == "" || port == "" {
@@ -35,13 +39,15 @@ the other flags of smeshery run. See docs/tutorials/storage.md.`,
 		if *login == "" {
 			return usagef("--login is missing: a copy of %s from the node's data directory", datadir.StorageLogin)
 		}
-		cfg, _, err := config.Resolve(config.Input{
-			Path: filepath.Join(*login, datadir.LoginConfig), Environ: os.Environ(),
-			Args: append(flags, "--target="+contract.PostWorkerService, "--smeshing-start=false",
-				"--nats="+bus.NodeScheme+args[0], "--nats-credentials="+*login),
+		home, _ := os.UserHomeDir()
+		resolve := resolveFrom(config.Input{
+			Path:    filepath.Join(*login, datadir.LoginConfig),
+			Environ: []string{"SMESHERY_MAIN_DATA_FOLDER=" + filepath.Join(home, workerDir)},
 		})
+		cfg, err := resolve(append(flags, "--target="+contract.PostWorkerService, "--smeshing-start=false",
+			"--nats="+bus.NodeScheme+args[0], "--nats-credentials="+*login))
 		if err != nil {
-			return errUsage{err}
+			return err
 		}
 		if len(cfg.Smeshery.Disks) == 0 { // the default would fill the system's disk
 			return usagef("--disk is missing: a directory for PoST data, such as d1=/mnt/d1")

@@ -226,7 +226,10 @@ func walletShow(e *env) *cobra.Command {
 		if *f.parent && s.Master != nil {
 			keys = append(keys, f.describe(e, "N/A", s.Master))
 		}
-		hrp := f.prefix()
+		hrp, err := f.prefix()
+		if err != nil {
+			return err
+		}
 		for i := range s.Accounts {
 			a, err := s.Accounts[i].Address()
 			if err != nil {
@@ -275,19 +278,20 @@ func (f *walletFlags) printKeys(e *env, keys []object, mnemonic string) error {
 }
 
 // prefix returns the address prefix for commands that do not ask a node.
-func (f *walletFlags) prefix() string {
-	if *f.hrp != "" {
-		return *f.hrp
+func (f *walletFlags) prefix() (string, error) {
+	if *f.hrp != "" || *f.file != "" && !f.namesNode() {
+		return cmp.Or(*f.hrp, "sm"), nil
 	}
-	if *f.file != "" && !f.namesNode() || findDataDir(f.set) != nil {
-		return "sm"
+	if err := findDataDir(f.set); err != nil {
+		return "", err
 	}
-	return cmp.Or(datadir.HRP(*f.dir), "sm")
+	return cmp.Or(datadir.HRP(*f.dir), "sm"), nil
 }
 
 func walletAddress(e *env) *cobra.Command {
 	f := newWalletFlags("address [flags]", "print the address of an account", "Prints the address of an account.")
 	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --data-dir's network, or sm")
+	f.json = jsonFlag(f.set)
 	f.withAccount()
 	return withRun(f.command, func(context.Context) error {
 		k, err := f.pair(e)
@@ -298,7 +302,14 @@ func walletAddress(e *env) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		fmt.Fprintln(e.stdout, address.Text(f.prefix(), a))
+		hrp, err := f.prefix()
+		if err != nil {
+			return err
+		}
+		if *f.json {
+			return printJSON(e, object{"address": address.Text(hrp, a)})
+		}
+		fmt.Fprintln(e.stdout, address.Text(hrp, a))
 		return nil
 	})
 }

@@ -37,7 +37,7 @@ func (f *walletFlags) withAccount() *walletFlags {
 func (f *walletFlags) withTransaction() *walletFlags {
 	f.gasPrice = f.set.Uint64("gas-price", 1, "`smidge` per unit of gas")
 	f.wait = f.set.Bool("wait", true, "wait until the transaction is executed, and print its result")
-	f.timeout = f.set.Duration("timeout", 5*time.Minute, "maximum `time` to wait")
+	f.timeout = f.set.Duration("timeout", 30*time.Minute, "maximum `time` to wait, which should be several layers")
 	return f.withAPI()
 }
 
@@ -195,10 +195,7 @@ func (f *walletFlags) report(ctx context.Context, e *env, node *coins.Client, id
 		waiting, stop := context.WithTimeout(ctx, *f.timeout)
 		defer stop()
 		r, err := node.Wait(waiting, id)
-		if err != nil && ctx.Err() != nil { // the usual advice, to repeat the command, would pay twice
-			fmt.Fprintln(e.stderr, "interrupted; the transaction is submitted, and may still be executed")
-			return exitCode(exitInterrupted)
-		} else if err != nil {
+		if err != nil {
 			return err
 		}
 		out["result"] = object{"success": r.Success, "message": r.Message, "layer": r.Layer, "fee": fmt.Sprint(r.Fee)}

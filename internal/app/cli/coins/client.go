@@ -139,6 +139,14 @@ func (c *Client) signed(key signing.WalletKey, raw []byte) []byte {
 // ErrRepeated is returned if the node already has a transaction with the same content and nonce.
 var ErrRepeated = errors.New("this command sent nothing, because an equal one has made the same transaction")
 
+// ErrUncertain is returned if the network may have a transaction whose result is not known.
+var ErrUncertain = errors.New("may still be executed; do not repeat the command, which could pay twice, " +
+	"before you have watched smeshery wallet balance for several layers")
+
+func uncertain(id wire.TransactionID, cause error) error {
+	return fmt.Errorf("%w; transaction %x %w", unwrapStatus(cause), id[:], ErrUncertain)
+}
+
 // submit submits a transaction, if the account has enough coins.
 func (c *Client) submit(
 	ctx context.Context, raw []byte, from *Account, amount, gasPrice uint64,
@@ -157,18 +165,17 @@ func (c *Client) submit(
 		return id, fmt.Errorf("insufficient funds: the account has %d smidge, but %d and a fee of up to %d are "+
 			"required", from.Pending, amount, fee)
 	}
-	reply, err := c.txs.SubmitTransaction(ctx, &pb.SubmitTransactionRequest{Transaction: raw})
-	if strings.HasSuffix(status.Convert(err).Message(), "tx already exists") { // it has no code (spec 09 §3.8)
-		id = wire.NewRawTx(raw).ID
+	id = wire.NewRawTx(raw).ID
+	_, err = c.txs.SubmitTransaction(ctx, &pb.SubmitTransactionRequest{Transaction: raw})
+	switch s := status.Convert(err); {
+	case err == nil:
+		return id, nil
+	case strings.HasSuffix(s.Message(), "tx already exists"): // it has no code (spec 09 §3.8)
 		return id, fmt.Errorf("%w, %x; repeat the command only to pay once more", ErrRepeated, id[:])
-	}
-	if err != nil {
+	case s.Code() == codes.InvalidArgument, s.Code() == codes.FailedPrecondition: // the node has refused it
 		return id, unwrapStatus(err)
 	}
-	if len(reply.TxId) != len(id) {
-		return id, fmt.Errorf("expected a transaction id of 32 bytes, got %d", len(reply.TxId))
-	}
-	return wire.TransactionID(reply.TxId), nil
+	return id, uncertain(id, err)
 }
 
 // Result is the result of a transaction.
@@ -198,10 +205,10 @@ func (c *Client) Wait(ctx context.Context, id wire.TransactionID) (Result, error
 		found, err := c.transaction(ctx, id)
 		switch {
 		case ctx.Err() != nil:
-			return Result{}, fmt.Errorf("timeout before the transaction was executed: %w", ctx.Err())
+			return Result{}, uncertain(id, fmt.Errorf("stopped waiting: %w", ctx.Err()))
 		case status.Code(err) == codes.Unavailable: // retry
 		case err != nil:
-			return Result{}, unwrapStatus(err)
+			return Result{}, uncertain(id, err)
 		case found.GetTxResult() != nil:
 			r := found.GetTxResult()
 			return Result{

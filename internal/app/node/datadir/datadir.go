@@ -177,12 +177,13 @@ func (p *preparation) checkGenesisTime(example time.Time, restores bool) error {
 	return config.Problems{{Path: "genesis.genesis-time", Text: text}}
 }
 
-// coinbase creates a wallet for the coinbase, if none is configured or saved.
+// coinbase creates a wallet for the coinbase, if none is configured or saved. A node that is to have no identities
+// gets none: a later identity must wait for a coinbase, and not earn into a wallet that nobody backs up.
 func (p *preparation) coinbase() error {
 	if _, err := os.Stat(p.In(WalletFile)); err == nil {
 		p.Wallet = p.In(WalletFile)
 	}
-	if p.Config.Smeshing.Coinbase != "" {
+	if p.Config.Smeshing.Coinbase != "" || p.Config.Smeshery.Identities == 0 {
 		return nil
 	}
 	secrets, err := p.wallet()
@@ -276,14 +277,13 @@ func (p *preparation) check() error {
 	if err := p.Config.Check(); err != nil {
 		return err
 	}
-	a, err := address.Parse(p.Config.Main.NetworkHRP, p.Config.Smeshing.Coinbase)
-	p.Coinbase = a
+	p.Coinbase, _ = address.Parse(p.Config.Main.NetworkHRP, p.Config.Smeshing.Coinbase) // it is valid or empty
 	for _, check := range p.checks {
-		if err == nil {
-			err = check(p.Config)
+		if err := check(p.Config); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // write writes the new wallet, the new keys and the network's settings.

@@ -307,3 +307,15 @@ func TestPrepare_OnAFullDisk_AsRoot(t *testing.T) {
 	require.Equal(t, first.Identities, again.Identities)
 	require.Len(t, prepare(t, dir, "--identities", "4").Identities, 4)
 }
+
+func TestPrepare_NodeWithoutIdentitiesGetsNoWallet(t *testing.T) {
+	dir := t.TempDir()
+	for range 2 {
+		d := prepare(t, dir, "--preset", "testnet", "--identities", "0")
+		require.Empty(t, d.Config.Smeshing.Coinbase)
+		require.NoFileExists(t, d.In(datadir.WalletFile))
+	}
+	later := prepare(t, dir)
+	require.FileExists(t, later.Wallet)
+	require.Equal(t, later.Coinbase, prepare(t, dir, "--identities", "0").Coinbase)
+}

@@ -33,11 +33,15 @@ func Resume(cfg *config.Config, now time.Time) (*config.Config, error) {
 	return cfg, err
 }
 
-// Exists reports whether a directory is that of a Smeshery node, and so belongs to a network.
+// Exists reports whether a directory is that of a Smeshery node, and so belongs to a network. A directory that this
+// user may not enter counts as one.
 func Exists(dir string) bool {
+	if _, err := os.Stat(dir); err != nil {
+		return false
+	}
 	return !isGoSpacemesh(dir) && slices.ContainsFunc([]string{NetworkFile, genesisFile}, func(name string) bool {
 		_, err := os.Stat(filepath.Join(dir, name))
-		return err == nil
+		return err == nil || errors.Is(err, fs.ErrPermission)
 	})
 }
 
