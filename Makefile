@@ -310,6 +310,7 @@ slice-kind-upgrade: ## in kind: upgrade from the last release, import a director
 	@$(WITH_DOCKER) kind-test SCENARIOS='upgrade addresses import tutorial'
 
 slice-kind-pods: ## in kind: place, isolate, kill, drain and reinstall pods, and connect from outside
+	@scripts/kubernetes-tools $(KUBE_ROUTER) # beside the running network, that takes several times as long
 	@$(WITH_DOCKER) kind-test SCENARIOS='values isolation placement resources drain kill post-service peers keys-volume reinstall'
 
 slice-kind-servers: ## in kind: lose a Kubernetes node and the servers, and restore backups
