@@ -24,7 +24,7 @@ var poetProblems = []*Problem{
 		Summary:    "The PoET returns internal errors for {subject}",
 		Meaning:    "Members cannot register or fetch proofs.",
 		Diagnosis:  "Logs of poet; dashboard Database for its pool.",
-		Resolution: "Restore Postgres or add replicas; clients retry until the round begins.",
+		Resolution: "Restore Postgres, or add cores or replicas; clients retry until the round begins.",
 	},
 	{
 		Name: "PoetProofMissing", For: time.Minute, Severity: Critical,
