@@ -59,7 +59,9 @@ type Service struct {
 	requests, downloads *connlimit.Rates
 	// documents are the published ones by their names. Each node polls all the time, and that must cost no query.
 	documents atomic.Pointer[map[string]db.Document]
-	addr      atomic.Pointer[net.TCPAddr]
+	// computed has the results of the beacon protocol at this node, by the parity of their epoch (ADR 0081).
+	computed [2]atomic.Pointer[db.Document]
+	addr     atomic.Pointer[net.TCPAddr]
 }
 
 // Schema returns the service's schema in Postgres.

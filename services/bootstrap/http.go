@@ -31,7 +31,13 @@ func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
 	name, label := path.Base(r.URL.Path), labelNone
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store") // a missing document may be published at any time
-	switch d, exists := (*s.documents.Load())[name]; {
+	d, exists := (*s.documents.Load())[name]
+	if exists {
+		w.Header().Set("Cache-Control", "public, max-age=3600")
+	} else if r.URL.RawQuery == bootstrap.QueryMissed {
+		d, exists = s.computedBeacon(name) // no cache may give it to the other nodes
+	}
+	switch {
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		w.WriteHeader(http.StatusMethodNotAllowed)
 	case exists:
@@ -46,8 +52,16 @@ func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
 	s.metrics.requests.WithLabelValues(label, strconv.Itoa(w.status)).Inc()
 }
 
+func (s *Service) computedBeacon(name string) (db.Document, bool) {
+	for i := range s.computed {
+		if d := s.computed[i].Load(); d != nil && bootstrap.Name(d.Epoch, d.Kind) == name {
+			return *d, true
+		}
+	}
+	return db.Document{}, false
+}
+
 func (s *Service) serveDocument(w *response, r *http.Request, d db.Document) {
-	w.Header().Set("Cache-Control", "public, max-age=3600")
 	document := bootstrap.Writer{Epoch: d.Epoch, Kind: d.Kind, Beacon: d.Beacon, Key: s.key}
 	w.Header().Set("Content-Length", strconv.Itoa(document.Length(d.IDs)))
 	if r.Method == http.MethodHead {

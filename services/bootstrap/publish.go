@@ -123,8 +123,11 @@ func (s *Service) beacon(ctx context.Context, epoch wire.EpochID, now time.Time)
 	t := timetable{&s.cfg.Network}
 	known, err := consensus.Beacon(ctx, s.deps.DB, epoch)
 	switch {
-	case err != nil, known != none && t.hasProtocol(epoch):
+	case err != nil:
 		return none, err
+	case known != none && t.hasProtocol(epoch):
+		s.computed[epoch%2].Store(&db.Document{Epoch: epoch, Kind: bootstrap.BeaconOnly, Beacon: known})
+		return none, nil
 	case known != none: // it was published before this database was lost
 		return known, nil
 	}

@@ -154,6 +154,7 @@ func (w *bootstrapWorld) get(name string) *document.Update {
 	}
 	d, err := document.Read(strings.NewReader(raw), document.Version, func(*document.Document) {})
 	require.NoError(w.t, err)
+	name, _, _ = strings.Cut(name, "?")
 	require.NoError(w.t, d.Verify(bootstrapKey.Public().(ed25519.PublicKey), name))
 	return &document.Update{Epoch: d.Epoch, Beacon: d.Beacon, ActiveSet: slices.Concat(slices.Collect(d.Set)...)}
 }
@@ -192,6 +193,8 @@ func TestBootstrap_OnlyTheFirstEpochOfAHealthyNetwork(t *testing.T) {
 	w.at(29)
 	require.Equal(t, set, w.get("epoch-2-update-as"), "a document never changes")
 	require.Nil(t, w.get("epoch-3-update-bc"))
+	require.Equal(t, wire.Beacon([]byte("own!")), w.get("epoch-3-update-bc?missed").Beacon)
+	require.Nil(t, w.get("epoch-5-update-bc?missed"))
 	require.Nil(t, w.get("epoch-3-update-as"))
 	require.False(t, w.overdue())
 	require.Empty(t, w.body(bootstrap.CheckpointName))

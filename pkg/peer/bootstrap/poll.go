@@ -42,3 +42,7 @@ func Name(epoch wire.EpochID, suffix Suffix) string {
 func URL(base string, epoch wire.EpochID, suffix Suffix) string {
 	return base + "/" + Name(epoch, suffix)
 }
+
+// QueryMissed is the query with which a node that has no result of the beacon protocol requests a beacon. Smeshery's
+// server then also replies with the result of its own node (ADR 0081). Other servers ignore it.
+const QueryMissed = "missed"

@@ -44,6 +44,9 @@ func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap
 	if u.deps.Clock.Now().Before(last.retry) {
 		return false, last.err
 	}
+	if _, known := u.deps.Beacon(epoch); !known && kind == bootstrap.BeaconOnly && u.params.Beacon.RoundsNumber > 0 {
+		url += "?" + bootstrap.QueryMissed
+	}
 	document, size, err := u.download(ctx, url, name)
 	if document != nil {
 		if err = u.store(ctx, name, document); err == nil {

@@ -24,6 +24,8 @@ import (
 // Deps are the dependencies. All are required.
 type Deps struct {
 	DB db.Tables
+	// Beacon returns the beacon of an epoch, if the node has one.
+	Beacon func(wire.EpochID) (wire.Beacon, bool)
 	// SetBeacon replaces the beacon of an epoch.
 	SetBeacon func(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon) error
 	// Unknown returns those ids that are no stored ATXs for an epoch. It fails if it is too early to fetch them.

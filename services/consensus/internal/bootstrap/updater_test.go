@@ -71,6 +71,7 @@ func newWorld(t *testing.T) *world {
 func (w *world) updater() *Updater {
 	u := New(settings.Bootstrap{URL: w.server.URL}, w.params, Deps{
 		DB: w.db, Doubted: func() bool { return false },
+		Beacon: func(wire.EpochID) (wire.Beacon, bool) { return wire.Beacon{}, false },
 		SetBeacon: func(_ context.Context, epoch wire.EpochID, b wire.Beacon) error {
 			w.beacons[epoch] = b
 			return nil
@@ -220,4 +221,19 @@ func TestUpdater_CountsFailedPollsUntilOneSucceeds(t *testing.T) {
 	statuses <- http.StatusBadGateway
 	u.Run(ctx)
 	require.Equal(t, []float64{1, 2, 3, 0}, counts)
+}
+
+func TestUpdater_TakesTheServersResultOnlyWithoutItsOwn(t *testing.T) {
+	w := newWorld(t)
+	w.serve["epoch-2-update-bc"] = func(out http.ResponseWriter, r *http.Request) {
+		if r.URL.RawQuery == bootstrap.QueryMissed {
+			_, _ = io.WriteString(out, strings.Replace(document(2, "05060708"), `[""]`, "null", 1))
+		}
+	}
+	u := w.updater()
+	u.deps.Beacon = func(wire.EpochID) (wire.Beacon, bool) { return wire.Beacon{1}, true }
+	require.NoError(t, u.Poll(t.Context()))
+	require.Empty(t, w.beacons)
+	require.NoError(t, w.updater().Poll(t.Context()))
+	require.Equal(t, wire.Beacon{5, 6, 7, 8}, w.beacons[2])
 }
