@@ -311,7 +311,7 @@ slice-kind-upgrade: ## in kind: upgrade from the last release, import a director
 
 slice-kind-pods: ## in kind: place, isolate, kill, drain and reinstall pods, and connect from outside
 	@scripts/kubernetes-tools $(KUBE_ROUTER) # beside the running network, that takes several times as long
-	@$(WITH_DOCKER) kind-test SCENARIOS='values isolation placement resources drain kill post-service peers keys-volume reinstall'
+	@$(WITH_DOCKER) kind-test SCENARIOS='values isolation placement resources drain kill post-service peers keys-volume reinstall checkpoint'
 
 slice-kind-servers: ## in kind: lose a Kubernetes node and the servers, and restore backups
 	@$(WITH_DOCKER) kind-test SCENARIOS='kubernetes-node restore-database servers restore'

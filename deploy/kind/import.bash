@@ -1,4 +1,4 @@
-# The scenario import of `make kind-test`, for the script test.
+# The scenarios import and checkpoint of `make kind-test`, for the script test.
 
 # Prints the owner, the mode, the inode and the times of the old data.
 old_files() { docker exec $control_plane find /var/old/post -printf '%p %U:%G %m %i %T@ %C@\n' | sort; }
@@ -35,4 +35,33 @@ scenario_import() (
 	helm uninstall moved >/dev/null
 	kubectl delete --namespace= --ignore-not-found --wait=false -f - <"$state/moved.json" >/dev/null
 	kubectl delete namespace moved moved-moved-keys --wait=false >/dev/null
+)
+
+upload() { kubectl exec -i "$(kubectl get pods -o name -l smeshery.io/checkpoint=again </dev/null | head -1)" -c checkpoint -- sh /checkpoint/receive; }
+awaits_upload() { kubectl get pods -l smeshery.io/checkpoint=again -o json | jq -e '[.items[].status.initContainerStatuses[]? | select(.name == "checkpoint").state.running] | any' >/dev/null; }
+all_ready() { kubectl wait pods -l '!job-name' --for condition=Ready --timeout 0 &>/dev/null; }
+
+# The network of that directory is restarted by a release that serves its checkpoint to itself and to its bootnode.
+scenario_checkpoint() (
+	HELM_NAMESPACE=again
+	local source=${GO_SPACEMESH_CASE:-testdata/go-spacemesh} old=$state/stopped new=$state/stopped/again
+	rm -rf "$old" && mkdir "$old"
+	tar -x --no-same-owner -f "$source"/*.tar.* -C "$old"
+	bin/smeshery network create --yes --name again --out "$new" --release again --restart-time 30m \
+		--from-checkpoint "$old/state.sql" --config "$source/config.json" >/dev/null
+	kubectl create namespace again >/dev/null
+	kubectl label namespace again pod-security.kubernetes.io/enforce=restricted >/dev/null
+	secret again-keys "$new"/keys/*
+	helm install again deploy/helm/smeshery -f "$new/values.yaml" -f "$new/values-services.yaml" -f deploy/kind/values/all.yaml \
+		-f deploy/kind/values/moved.yaml --set operator.enabled=false --set-string "image.tag=$tag" >/dev/null
+
+	pause=2 eventually "a pod waits for the checkpoint" awaits_upload
+	! head -c 1000 "$new/checkpoint.json" | upload &>/dev/null || fail "a part of the checkpoint was accepted"
+	upload <"$new/checkpoint.json"
+	eventually "the node and its bootnode have the checkpoint" all_ready
+	diff <(jq '.data.accounts | length' "$new/checkpoint.json") \
+		<(kubectl exec again-postgres-0 -- psql -Atc 'SELECT count(DISTINCT address) FROM state.accounts') || fail "accounts are missing"
+
+	helm uninstall again >/dev/null
+	kubectl delete namespace again --wait=false >/dev/null
 )
