@@ -53,6 +53,9 @@ func (f *Fetcher) drop(l *link) {
 	if f.links[l.id] == l {
 		delete(f.links, l.id)
 		f.ranking.Disconnect(l.id)
+		if len(f.links) == 0 { // new peers may follow before anyone looks
+			f.missed.Add(1)
+		}
 	}
 }
 

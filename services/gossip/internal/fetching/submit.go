@@ -22,8 +22,8 @@ const (
 	busyDelay = 200 * time.Millisecond
 )
 
-// Backlog returns how many fetched objects have been waiting for activation for more than a second, and how many
-// ATXs Complete has lost so far because no replica of it was running.
+// Backlog returns how many fetched objects have been waiting for activation for more than a second, and how often
+// the node has missed gossip so far: because no replica of activation was running, or because its last peer had left.
 func (f *Fetcher) Backlog() (overdue, missed int64) { return f.overdue.Load(), f.missed.Load() }
 
 // submit has the owner validate and store a copy. It repeats the request while the owner is busy or restarts.

@@ -135,6 +135,11 @@ func TestSurvey_IncludesTheEpochThatBeginsMeanwhile(t *testing.T) {
 func TestSurvey_IsRepeatedAfterAGap(t *testing.T) {
 	for name, gap := range map[string]func(*node){
 		"no peers": func(n *node) { n.network.Disconnect(peertest.ID(0)) },
+		"no peers between two checks": func(n *node) {
+			synctest.Wait()
+			n.network.Disconnect(peertest.ID(0))
+			n.connect(without(lostATXs...), nil)
+		},
 		"no activation": func(n *node) {
 			_, _ = n.deps.Peers.(*fetching.Fetcher).Complete(n.t.Context(), "", contract.TopicATX,
 				func() (validation.Result, error) {
@@ -150,6 +155,7 @@ func TestSurvey_IsRepeatedAfterAGap(t *testing.T) {
 				n.await("listed", layerTime, n.isListed)
 				gap(n)
 				pass(time.Second)
+				synctest.Wait() // the node checks once a second, which may be at this very time
 				require.True(t, n.synced())
 				n.connect(everything, nil)
 				n.requireListed(layerTime)
