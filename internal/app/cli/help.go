@@ -47,7 +47,8 @@ func examplesOf(c *cobra.Command) string {
 	var own, below []string
 	var last *cobra.Command
 	for text := range strings.SplitSeq(strings.TrimSpace(examples), "\n\n") {
-		_, line, _ := strings.Cut(text[strings.Index(text, "\n"):], "smeshery ")
+		_, commands, _ := strings.Cut(text, "\n")
+		_, line, _ := strings.Cut(commands, "smeshery ")
 		owner, _, _ := c.Root().Find(strings.Fields(line))
 		text = "  " + strings.ReplaceAll(text, "\n", "\n  ")
 		if owner == c {
