@@ -58,6 +58,13 @@ func TestWallet_SpawnAndSend(t *testing.T) {
 	harness.RequireRefusal(t, []string{"wallet", "send", payee, "1000000000SMH", "--data-dir", s.Dir, "--api", w.api},
 		"the account has")
 
+	require.Eventually(t, func() bool {
+		earners := make(map[string]bool)
+		for _, r := range s.Rewards(0, s.Status().Current) {
+			earners[string(r.Smesher)] = true
+		}
+		return len(earners) == len(names)
+	}, time.Minute, 200*time.Millisecond, "an identity whose first proof was slow begins an epoch later")
 	checkExport(t, s, names[1])
 }
 
