@@ -9,10 +9,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/test/harness"
 )
 
@@ -31,11 +33,12 @@ func TestStandalone_SendsFewStatements(t *testing.T) {
 	logged := logStatements(t, filepath.Join(s.Dir, "postgres"))
 	s.Reach(23)
 	s.AwaitOutput("layer 25:")
-	before := logged()
+	before, began := logged(), time.Now()
 	for i := range layers {
 		s.AwaitOutput(fmt.Sprintf("layer %d:", 26+i))
 	}
-	sent := (logged() - before) / layers
+	// The output is refreshed once in a layer, so its lines can be one layer more or less apart than their layers.
+	sent := int(float64(logged()-before) * network.Standalone().LayerDuration.Seconds() / time.Since(began).Seconds())
 	t.Logf("%d statements in a layer", sent)
 	require.Positive(t, sent)
 	require.LessOrEqual(t, sent, maxStatements)
