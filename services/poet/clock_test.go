@@ -14,13 +14,12 @@ import (
 func TestRound_SurvivesAClockThatWasAhead(t *testing.T) {
 	for _, contradicted := range []bool{true, false} {
 		w := newWorld(t)
-		w.hold()
 		s, stop := w.start(nil)
 		w.register(s, request(key(1), 7, w.pow(s)))
 		stop()
 
 		var polls atomic.Int64
-		w.now = func() time.Time { return s.schedule.RoundStart(100).Add(-time.Millisecond) }
+		w.clock.Set(s.schedule.RoundStart(100).Add(-time.Millisecond))
 		w.paused = func() bool { polls.Add(1); return contradicted }
 		ahead, stop := w.start(nil)
 		require.Eventually(t, func() bool { return polls.Load() > 1 }, time.Minute, time.Millisecond)
@@ -30,7 +29,7 @@ func TestRound_SurvivesAClockThatWasAhead(t *testing.T) {
 		stop()
 
 		polls.Store(0)
-		w.now = func() time.Time { return s.schedule.RoundStart(0).Add(-time.Millisecond) }
+		w.clock.Set(s.schedule.RoundStart(0).Add(-time.Millisecond))
 		w.paused = func() bool { polls.Add(1); return false }
 		right, stop := w.start(nil)
 		require.Eventually(t, func() bool { return polls.Load() > 1 }, time.Minute, time.Millisecond)

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"net/http"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -22,22 +21,15 @@ import (
 // requireRound has a round with so many members closed and proved, and requires that clients get the valid proof.
 func requireRound(t *testing.T, members, clients int) {
 	w := newWorld(t)
-	w.cfg.LeaseTTL = time.Minute
 	rows := storetest.Open(t, w.url, "poet")
 	_, err := rows.Exec(t.Context(), fmt.Sprintf(`INSERT INTO rounds (round) VALUES (0);
 		INSERT INTO registrations
 		SELECT 0, int8send(n) || substring(sha256('') FOR 24), sha256(int8send(n))
 		FROM generate_series(0::bigint, %d - 1) AS n`, members))
 	require.NoError(t, err)
-	var passed atomic.Int64
-	passed.Store(int64(w.cfg.Network.Poet.PhaseShift))
-	w.now = func() time.Time { return w.cfg.Network.Genesis.Time.Add(time.Duration(passed.Load())) }
 	s, _ := w.start(nil)
-	require.Eventually(t, func() bool {
-		_, leaves := s.worker.Load().Leaves()
-		return leaves > 1000
-	}, 10*time.Minute, time.Millisecond)
-	passed.Store(int64(s.schedule.RoundEnd(0).Sub(w.cfg.Network.Genesis.Time)))
+	w.begin(s, 0)
+	w.clock.Set(s.schedule.RoundEnd(0))
 	require.Eventually(t, func() bool {
 		return rows.QueryRow(t.Context(), "SELECT FROM proofs").Scan() == nil
 	}, 10*time.Minute, 10*time.Millisecond)

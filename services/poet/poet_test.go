@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -28,6 +27,7 @@ import (
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -54,7 +54,7 @@ type world struct {
 	url    string
 	cfg    Config
 	dir    string
-	now    func() time.Time // nil is the machine's clock
+	clock  *clocktest.Manual // with the real clock, a slow processor would miss rounds
 	paused func() bool
 }
 
@@ -63,22 +63,28 @@ func newWorld(t *testing.T) *world {
 	w.cfg = Config{
 		Network: quick(), PoET: settings.PoET{Listen: "127.0.0.1:0", ListenRPC: "127.0.0.1:0"}, Dir: w.dir,
 		ConnLimits: config.Defaults().Smeshery.Limits,
-		Process:    lease.Process{LeaseTTL: time.Second, ExclusiveID: "test"},
+		Process:    lease.Process{LeaseTTL: time.Minute, ExclusiveID: "test"},
 	}
+	w.clock = clocktest.At(w.cfg.Network.Genesis.Time)
 	return w
 }
 
-// hold stops the clock at the genesis until release is called, so that round 0 is open however slow the machine is.
-func (w *world) hold() (release func()) {
-	var released atomic.Pointer[time.Time]
-	genesis := w.cfg.Network.Genesis.Time
-	w.now = func() time.Time {
-		if at := released.Load(); at != nil {
-			return genesis.Add(time.Since(*at))
-		}
-		return genesis
-	}
-	return func() { released.Store(new(time.Now())) }
+// begin sets the clock to the start of a round, and returns the number of its leaves once the worker has some.
+func (w *world) begin(s *Service, round uint32) (leaves uint64) {
+	w.clock.Set(s.schedule.RoundStart(round))
+	require.Eventually(w.t, func() bool {
+		var at uint32
+		at, leaves = s.worker.Load().Leaves()
+		return at == round && leaves > 1000
+	}, 10*time.Minute, time.Millisecond)
+	return leaves
+}
+
+// pass moves the clock through a round, and returns its proof.
+func (w *world) pass(s *Service, round uint32) rest.Proof {
+	w.begin(s, round)
+	w.clock.Set(s.schedule.RoundEnd(round))
+	return w.proof(s, strconv.Itoa(int(round)))
 }
 
 // start runs a service and returns a function that stops it.
@@ -89,8 +95,8 @@ func (w *world) start(change func(*Config)) (*Service, func()) {
 	}
 	log := telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig())
 	s, err := New(cfg, Deps{
-		DB: storetest.Open(w.t, w.url, "poet"), Log: log, Registry: prometheus.NewPedanticRegistry(), Now: w.now,
-		Paused: w.paused,
+		DB: storetest.Open(w.t, w.url, "poet"), Log: log, Registry: prometheus.NewPedanticRegistry(),
+		Now: w.clock.Now, Paused: w.paused,
 	})
 	require.NoError(w.t, err)
 	require.Error(w.t, s.Ready())
@@ -172,7 +178,6 @@ func (w *world) check(round string, proof rest.Proof, challenges ...byte) {
 
 func TestRound_FromRegistrationToProof(t *testing.T) {
 	w := newWorld(t)
-	release := w.hold()
 	s, _ := w.start(nil)
 	pow := w.pow(s)
 	first := w.register(s, request(key(1), 7, pow))
@@ -202,8 +207,7 @@ func TestRound_FromRegistrationToProof(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, w.cfg.Network.Poet.PhaseShift, info.GetPhaseShift().AsDuration())
 
-	release()
-	proof := w.proof(s, first.RoundID)
+	proof := w.pass(s, 0)
 	require.Equal(t, info.GetServicePubkey(), proof.Pubkey)
 	w.check(first.RoundID, proof, 7, 9)
 	overRPC, err := client.Proof(t.Context(), &pb.ProofRequest{RoundId: first.RoundID})
@@ -220,22 +224,12 @@ func TestRound_FromRegistrationToProof(t *testing.T) {
 // another front end accepts registrations.
 func TestWorker_ResumesARound(t *testing.T) {
 	w := newWorld(t)
-	var elapsed atomic.Int64 // with the real clock, a slow processor would miss the round
-	w.now = func() time.Time { return w.cfg.Network.Genesis.Time.Add(time.Duration(elapsed.Load())) }
 	front, _ := w.start(func(c *Config) { c.Dir = "" })
 	first, stop := w.start(func(c *Config) { c.Listen = "" })
 	registered := w.register(front, request(key(1), 7, w.pow(front)))
-	round, err := strconv.ParseUint(registered.RoundID, 10, 32)
-	require.NoError(t, err)
-	elapsed.Store(int64(time.Second)) // in the round
-	var before uint64
-	require.Eventually(t, func() bool {
-		at, leaves := first.worker.Load().Leaves()
-		before = leaves
-		return uint64(at) == round && leaves > 1000
-	}, 20*time.Second, time.Millisecond)
+	before := w.begin(first, 0)
 	stop()
-	elapsed.Store(int64(2 * time.Second)) // in the cycle gap
+	w.clock.Set(first.schedule.RoundEnd(0))
 	_, _ = w.start(func(c *Config) { c.Listen = "" })
 	proof := w.proof(front, registered.RoundID)
 	require.Greater(t, proof.Proof.LeafCount, before)
@@ -246,24 +240,15 @@ func TestWorker_ResumesARound(t *testing.T) {
 // forward, the rounds it passes are lost, and the next one is normal.
 func TestRounds_SurviveClockChanges(t *testing.T) {
 	w := newWorld(t)
-	var offset atomic.Int64
-	release := w.hold()
-	held := w.now
-	w.now = func() time.Time { return held().Add(time.Duration(offset.Load())) }
 	s, _ := w.start(nil)
 	first := w.register(s, request(key(1), 7, w.pow(s)))
-	offset.Store(int64(-2 * time.Second)) // before the round was opened
+	w.clock.Set(w.clock.Now().Add(-2 * time.Second)) // before the round was opened
 	second := w.register(s, request(key(2), 8, w.pow(s)))
 	require.Equal(t, first.RoundID, second.RoundID)
-	release()
-	w.check(first.RoundID, w.proof(s, first.RoundID), 7, 8)
-	offset.Store(int64(time.Minute))
-	var far rest.Registered
-	require.Eventually(t, func() bool {
-		far = w.register(s, request(key(3), 9, w.pow(s)))
-		return far.RoundID != second.RoundID
-	}, 10*time.Second, 50*time.Millisecond)
-	w.check(far.RoundID, w.proof(s, far.RoundID), 9)
+	w.check(first.RoundID, w.pass(s, 0), 7, 8)
+	w.clock.Set(s.schedule.RoundEnd(39))
+	require.Equal(t, "40", w.register(s, request(key(3), 9, w.pow(s))).RoundID)
+	w.check("40", w.pass(s, 40), 9)
 }
 
 func TestRegistrations_Concurrent(t *testing.T) {
@@ -365,13 +350,11 @@ const codes429 = codes.ResourceExhausted
 
 func TestRound_WithoutMembers(t *testing.T) {
 	w := newWorld(t)
-	release := w.hold()
 	s, _ := w.start(nil)
 	require.Eventually(t, func() bool {
 		return s.deps.DB.QueryRow(t.Context(), "SELECT FROM rounds").Scan() == nil
 	}, 30*time.Second, time.Millisecond, "the worker opens round 0")
-	release()
-	proof := w.proof(s, "0")
+	proof := w.pass(s, 0)
 	require.Empty(t, proof.Members)
 	require.NoError(t, poet.VerifyProof(nil, &wire.PoetProof{
 		PoetMerkleProof: proof.Proof.PoetMerkleProof, LeafCount: proof.Proof.LeafCount,
