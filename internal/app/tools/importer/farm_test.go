@@ -231,8 +231,9 @@ func TestFarm_LosesNoEpoch(t *testing.T) {
 		options.Units, options.Shrink = units, shrink
 		ask(f, f.api, contract.ConfigureIdentity("one"),
 			contract.ConfigureIdentityRequest{Node: f.id, Options: options})
+		// If a scan of the disk reports the new size before the task does, the scheduler cancels the task.
 		f.await("post_data JOIN tasks USING (node_id) WHERE node_id = $1 AND post_data.units = $2 AND "+
-			"tasks.units = $2 AND state = 3", units)
+			"complete AND tasks.units = $2 AND (state = 3 OR error = 'cancelled')", units)
 	}
 	resize(4, false)
 	second := f.drain()
