@@ -19,14 +19,16 @@ func TestDeadConnection_IsReplaced(t *testing.T) {
 	dead.sendMetadata(t, w.metadata())
 	w.connected(t)
 	pending := w.prove(t, 1, time.Hour)
-	dead.challenge(t)
+	challenge := dead.challenge(t)
+	proof := w.honest(t, challenge) // its proof of work is no part of the measured time
 	began := time.Now()
 	cable1.Cut()
 
 	// The proof in progress moves to the next connection, without a retry delay.
 	next := register(t, w.plain(t))
 	next.sendMetadata(t, w.metadata())
-	next.reply(t, w.honest(t, next.challenge(t)))
+	require.Equal(t, challenge, next.challenge(t))
+	next.reply(t, proof)
 	require.NoError(t, (<-pending).err)
 	require.Less(t, time.Since(began), 10*time.Second)
 

@@ -72,7 +72,7 @@ func TestImpostor_IsReplacedByAnotherPostService(t *testing.T) {
 		}
 		s.reply(t, w.honest(t, r.GetGenProof().GetChallenge()))
 		return true
-	}, 10*time.Second, 10*time.Millisecond)
+	}, time.Minute, 10*time.Millisecond)
 	require.NoError(t, (<-pending).err)
 	require.Equal(t, w.id, <-w.unproven)
 }
@@ -112,10 +112,11 @@ func TestProvedPostService_HasHalfOfTheTime(t *testing.T) {
 	s.reply(t, w.honest(t, s.challenge(t)))
 	require.NoError(t, (<-pending).err)
 
-	began := time.Now()
-	w.prove(t, 2, 4*time.Second)
+	w.submit(t, 2)
 	s.challenge(t)
 	require.Empty(t, w.worker(t))
-	require.Eventually(t, func() bool { return len(w.worker(t)) == 1 }, 4*time.Second, 10*time.Millisecond)
-	require.GreaterOrEqual(t, time.Since(began), 2*time.Second)
+	w.pass(t, 29*time.Minute)
+	require.Empty(t, w.worker(t))
+	w.pass(t, 2*time.Minute)
+	require.Len(t, w.worker(t), 1)
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
@@ -18,6 +19,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -43,6 +45,7 @@ var pow = powtest.Shared
 // world is a server with its queue, and data of one identity.
 type world struct {
 	*Server
+	db       *store.DB
 	queue    *tasks.Queue
 	provider *tasks.Provider
 	id       wire.NodeID
@@ -63,7 +66,7 @@ func start(t *testing.T, change func(*Config)) *world {
 		id: wire.NodeID{5, 5}, allowed: true, dir: t.TempDir(),
 		reported: make(chan wire.NodeID, 9), unproven: make(chan wire.NodeID, 99),
 	}
-	d := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{db.Part()}})
+	w.db = storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{db.Part()}})
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
@@ -73,8 +76,7 @@ func start(t *testing.T, change func(*Config)) *world {
 	log := slog.New(slog.DiscardHandler)
 	verifier, err := post.NewVerifier(params, pow, 2)
 	require.NoError(t, err)
-	w.queue, err = tasks.New(d, conn, verifier,
-		tasks.Config{Poll: 20 * time.Millisecond, WorkerTimeout: 2 * time.Second}, log, nil)
+	w.queue, err = tasks.New(w.db, conn, verifier, tasks.Config{Poll: 20 * time.Millisecond}, log, nil)
 	require.NoError(t, err)
 	w.provider = &tasks.Provider{Queue: w.queue, Now: time.Now}
 	cfg := Config{Connections: roomy, Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
@@ -207,6 +209,21 @@ func (w *world) prove(t *testing.T, challenge byte, within time.Duration) chan p
 	return c
 }
 
+// submit stores the task of a proof that has an hour, and returns its input.
+func (w *world) submit(t *testing.T, challenge byte) []byte {
+	input := protobuf.MustMarshal(&contract.PostProveInput{Challenge: wire.Hash32{challenge}})
+	_, err := w.queue.Submit(t.Context(), contract.PostProve, w.id, input, time.Hour, false)
+	require.NoError(t, err)
+	return input
+}
+
+// pass lets time pass for the tasks, whose clock is that of Postgres.
+func (w *world) pass(t *testing.T, d time.Duration) {
+	_, err := w.db.Exec(t.Context(),
+		"UPDATE tasks SET created_at = created_at - $1::interval, deadline = deadline - $1::interval", d)
+	require.NoError(t, err)
+}
+
 func TestPostService_Proves(t *testing.T) {
 	w := start(t, nil)
 	waiting := w.prove(t, 1, time.Hour) // before a post-service is connected
@@ -307,9 +324,15 @@ func TestProofs_LateAreDropped(t *testing.T) {
 	s := register(t, w.plain(t))
 	s.sendMetadata(t, w.metadata())
 	w.connected(t)
+	input := w.submit(t, 1) // so the task cannot expire before the post-service is asked
 	pending := w.prove(t, 1, 300*time.Millisecond)
 	late := w.honest(t, s.challenge(t))
 	require.ErrorIs(t, (<-pending).err, context.DeadlineExceeded)
+	w.pass(t, time.Hour)
+	dropped := w.metrics.proofs.WithLabelValues("dropped")
+	require.Eventually(t, func() bool { return testutil.ToFloat64(dropped) == 1 }, time.Minute, time.Millisecond)
+	w.do(t.Context(), &contract.Task{Attempt: 1, Node: w.id, Input: input, Timeout: 1})
+	require.EqualValues(t, 2, testutil.ToFloat64(dropped), "a timeout needs no heartbeat")
 	// The next proof is asked for only when the late one has come and was dropped.
 	pending = w.prove(t, 2, time.Hour)
 	s.reply(t, late)
@@ -399,6 +422,7 @@ func TestUnidentified_AreBounded(t *testing.T) {
 	require.NoError(t, err)
 	_, err = silent.Recv()
 	require.ErrorContains(t, err, "no response in time")
+	w = start(t, nil) // among so many streams, an honest one may need more than a second
 	conns := make([]*grpc.ClientConn, maxUnidentified/maxStreams+2)
 	for i := range conns {
 		conns[i] = w.plain(t)
