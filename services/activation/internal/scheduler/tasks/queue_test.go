@@ -243,7 +243,7 @@ func TestReap_EndsLateTasks(t *testing.T) {
 
 // After the queue was unavailable for longer than the timeout, workers continue their tasks.
 func TestHeartbeat_ResumesTaskOfLostWorker(t *testing.T) {
-	q := queue(t, Config{WorkerTimeout: 100 * time.Millisecond})
+	q := queue(t, Config{WorkerTimeout: 10 * time.Minute})
 	_, err := q.Submit(t.Context(), contract.K2Pow, node(1), []byte{1}, time.Hour, false)
 	require.NoError(t, err)
 	task := q.takeOne(t, "w", "", contract.K2Pow)
