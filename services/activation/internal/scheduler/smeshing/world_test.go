@@ -257,6 +257,8 @@ func (w *process) next(t testing.TB) (time.Time, bool) {
 			return now, false
 		case s.Step == read.StepWaitPoet && len(w.poets) > 1 && w.asksPoets(t, &s, now):
 			return now, false
+		case s.Step != read.StepWaitPoet && now.After(s.Until.Add(time.Second)):
+			return now, false // its timer has fired, and it has not stored its next step yet
 		case s.Until.After(now):
 			at = s.Until
 		}
