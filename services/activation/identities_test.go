@@ -60,12 +60,14 @@ func TestReplicas_ShareIdentities(t *testing.T) {
 		h := w.heldBy(t)
 		return h[own] > 0 && h["other"] > 0 && h[own]+h["other"] == 20
 	}, 20*time.Second, 10*time.Millisecond)
-	// A process that ends without resigning is followed within two TTLs.
+	// A process that ends without resigning is followed when its membership expires.
 	stop()
 	_, err := w.db.Exec(t.Context(), "INSERT INTO members SELECT 'gone', (SELECT identities FROM members LIMIT 1), "+
-		"clock_timestamp() + interval '1 s'")
+		"clock_timestamp() + interval '1 hour'")
 	require.NoError(t, err)
 	require.Eventually(t, func() bool { return w.heldBy(t)[own] < 20 }, 20*time.Second, 10*time.Millisecond)
+	_, err = w.db.Exec(t.Context(), "UPDATE members SET expires_at = clock_timestamp() WHERE instance = 'gone'")
+	require.NoError(t, err)
 	require.Eventually(t, func() bool { return w.heldBy(t)[own] == 20 }, 20*time.Second, 10*time.Millisecond)
 }
 
