@@ -85,7 +85,7 @@ func (w *world) start(change ...func(*state.Config)) *running {
 	w.tb.Helper()
 	cfg := state.Config{
 		Network: w.net,
-		Process: lease.Process{LeaseTTL: 2 * time.Second},
+		Process: lease.Process{LeaseTTL: time.Hour}, // a leader that is late with a renewal refuses to write
 	}
 	for _, f := range change {
 		f(&cfg)

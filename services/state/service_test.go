@@ -388,11 +388,12 @@ func TestStandby_TakesOver(t *testing.T) {
 
 	standby, err := state.New(state.Config{
 		Network: net,
-		Process: lease.Process{LeaseTTL: time.Second},
+		Process: lease.Process{LeaseTTL: time.Hour},
 	}, state.Deps{
 		DB: storetest.Open(t, w.url, "state"), Bus: w.connect(contract.StateService),
 	})
 	require.NoError(t, err)
+	require.NoError(t, standby.RenewEvery(200*time.Millisecond))
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- standby.Run(ctx) }()
