@@ -204,7 +204,7 @@ func (n *liveNet) awaitLeader(p *process) {
 // returns as the standby of the second. Before the preround, that costs no layer.
 func TestLeader_StandbyTakesOver(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)
-	n.leaseTTL = 2 * time.Second
+	n.takeover = true
 	for target := wire.EpochID(2); target < 5; target++ {
 		n.activate(target)
 	}
@@ -224,6 +224,8 @@ func TestLeader_StandbyTakesOver(t *testing.T) {
 	n.await("the last duty", func() bool { return n.dutiesDone("old_proposals") > 0 })
 	n.agree(first+2, b)
 	n.awaitRewards(first+2, 1)
+	// Otherwise the repeat may be taken for the proposal of the next layer.
+	n.await("the proposal again", func() bool { return n.count(contract.TopicProposal) > 3 })
 	for layer := first + 3; layer < first+wire.LayerID(n.params.LayersPerEpoch)+3; layer++ {
 		n.through(layer, b)
 		n.awaitApplied(layer)
@@ -245,7 +247,7 @@ func TestLeader_StandbyTakesOver(t *testing.T) {
 // A standby loads the ATXs before it leads, and does not load them again.
 func TestLeader_StandbyHasTheATXs(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)
-	n.leaseTTL = 2 * time.Second
+	n.takeover = true
 	n.activate(2)
 	a := n.run("a")
 	n.awaitLeader(a)

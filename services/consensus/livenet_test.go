@@ -38,9 +38,9 @@ type liveNet struct {
 	*world
 	clock *clocktest.Manual
 	prune consensus.PruneConfig
-	// leaseTTL is in the machine's time. A leader that is late with a renewal skips its layer, and the test's clock
-	// would never start another. So it is short only in tests of a takeover.
-	leaseTTL time.Duration
+	// takeover makes standbys request the lease often. It never expires by itself: a leader that is late with a
+	// renewal skips its layer, and the test's clock would never start another.
+	takeover bool
 	ctx      context.Context //nolint:containedctx // of the test
 
 	unsynced atomic.Bool
@@ -66,7 +66,7 @@ func newLiveNet(t testing.TB, params network.Params, identities int) *liveNet {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	n := &liveNet{
-		world: newWorld(t, params), ctx: ctx, leaseTTL: time.Hour,
+		world: newWorld(t, params), ctx: ctx,
 		seeds: make(map[wire.NodeID][32]byte), signed: make(map[string][]byte),
 		published: make(map[contract.GossipTopic]int),
 		events:    make(map[string]int), layers: make(map[wire.LayerID]wire.BlockID),
@@ -268,11 +268,14 @@ func (n *liveNet) newProcess(name string) *process {
 	n.registry = prometheus.NewRegistry()
 	s, err := consensus.New(consensus.Config{
 		Network: n.params, Live: true, Standalone: true, FollowEvery: time.Hour, Prune: n.prune,
-		Process: lease.Process{Replica: name, LeaseTTL: n.leaseTTL},
+		Process: lease.Process{Replica: name, LeaseTTL: time.Hour},
 	}, consensus.Deps{
 		DB: db, Bus: conn, Log: log, Registry: n.registry, Now: n.clock.Now, Timer: n.clock.Timer,
 	})
 	require.NoError(n.t, err)
+	if n.takeover {
+		require.NoError(n.t, s.RenewEvery(400*time.Millisecond))
+	}
 	return &process{Service: s, db: db, conn: conn, ended: make(chan error, 1)}
 }
 
@@ -285,12 +288,13 @@ type process struct {
 	ended chan error
 }
 
-// crash closes the connections of a process before it stops.
+// crash closes the connections of the leader before it stops, and lets its lease expire.
 func (n *liveNet) crash(p *process) {
 	p.conn.Close()
 	p.db.Close()
 	p.stop()
 	<-p.ended
+	n.exec("UPDATE consensus.lease SET expires_at = clock_timestamp()")
 }
 
 func (n *liveNet) run(name string) *process {
