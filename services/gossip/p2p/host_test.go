@@ -103,6 +103,10 @@ func requirePeers(t testing.TB, h *Host, n int) {
 	require.Eventually(t, func() bool { return h.pubsub.Load() != nil && len(meshed{h}.Peers()) == n }, patience, tick)
 }
 
+// neverRedial keeps a host from connecting to its bootnode again, which may follow a disconnection too soon for a
+// test to see that. The present connection stays.
+func neverRedial(h, bootnode *Host) { h.gate.bans.add(bootnode.libp2p.ID(), time.Now()) }
+
 func TestHost_IsANetwork(t *testing.T) {
 	gossiptest.TestNetwork(t, 3, func(t *testing.T, n int) (nodes []gossip.Network) {
 		var bootnodes []string

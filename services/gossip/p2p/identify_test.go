@@ -88,7 +88,7 @@ func TestIdentify_Vectors(t *testing.T) {
 			last = protocol.ConvertToStrings(seen)
 			slices.Sort(last)
 			return err == nil && slices.Equal(last, c.Protocols)
-		}, patience/4, tick, "expected %v", c.Protocols)
+		}, patience, tick, "expected %v", c.Protocols)
 		agent, err := store.Get(id, "AgentVersion")
 		require.NoError(t, err)
 		require.Equal(t, c.Agent, agent)

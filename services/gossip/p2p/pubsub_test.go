@@ -82,6 +82,7 @@ func TestGossip_RelaysOnlyAccepted(t *testing.T) {
 		}
 		return accept(m)
 	})
+	neverRedial(hosts[1], hosts[0])
 	for _, body := range []string{"unknown", "ignored", "panic", "rejected"} {
 		require.NoError(t, hosts[0].Publish(contract.TopicATX, []byte(body)))
 		require.Equal(t, received{1, contract.TopicATX, body}, <-messages)

@@ -143,6 +143,7 @@ func TestServer_Vectors(t *testing.T) {
 			return // tested by pkg/peer
 		}
 		client, server := pair(t, unchanged, nil)
+		neverRedial(client, server)
 		lengths := make(chan int, 1)
 		a := server.newServer("a/1", respondWith(func(request []byte) ([]byte, error) {
 			lengths <- len(request)
@@ -157,8 +158,10 @@ func TestServer_Vectors(t *testing.T) {
 			protocol.ID("a/1"))
 		require.NoError(t, err)
 		_, err = s.Write(append(append(c.StreamIn, c.InPrefix...), make([]byte, c.Zeros)...))
-		require.NoError(t, err)
-		require.NoError(t, s.CloseWrite())
+		err = errors.Join(err, s.CloseWrite())
+		if !c.Closed { // otherwise the server may close the connection as soon as it has read the length
+			require.NoError(t, err)
+		}
 		out, err := io.ReadAll(s)
 		require.Equal(t, []byte(c.StreamOut), append([]byte{}, out...))
 		if c.Closed {
