@@ -64,6 +64,7 @@ type Service struct {
 	deps    Deps
 	metrics *metrics
 	fetcher *fetching.Fetcher
+	ackWait time.Duration
 	// election and progress are nil if the node does not sync.
 	election *lease.Election
 	progress *bus.Polled[contract.ConsensusReply]
@@ -87,7 +88,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if deps.Network == nil {
 		deps.Network = NoPeers{}
 	}
-	s := &Service{cfg: cfg, deps: deps}
+	s := &Service{cfg: cfg, deps: deps, ackWait: ackWait}
 	var err error
 	s.metrics = newMetrics(&s.cfg, deps.Registry, deps.Bus, deps.Network)
 	s.fetcher = fetching.New(cfg.Fetch, fetching.Deps{

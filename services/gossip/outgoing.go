@@ -27,7 +27,7 @@ const publishers, redeliveryDelay = 64, 250 * time.Millisecond
 func (s *Service) relay(ctx context.Context, topic contract.GossipTopic) error {
 	err := bus.Consume(ctx, s.deps.Bus, contract.GossipOut(topic), bus.ConsumerConfig{
 		Durable: "gossip-" + string(topic), Workers: publishers,
-		MaxAckPending: 16 * publishers, RedeliveryDelay: redeliveryDelay, AckWait: ackWait,
+		MaxAckPending: 16 * publishers, RedeliveryDelay: redeliveryDelay, AckWait: s.ackWait,
 	}, func(_ context.Context, d bus.Delivery[[]byte]) error { return s.publish(topic, &d) })
 	if err != nil {
 		return fmt.Errorf("gossip %s: %w", topic, err)

@@ -80,6 +80,7 @@ func TestReplicas(t *testing.T) {
 			Bus: connect(contract.GossipService), Network: hub.Join(name), DB: storetest.Open(t, url, "gossip"),
 		})
 		require.NoError(t, err)
+		s.SetAckWait(time.Hour) // a message whose acknowledgement is late is rightly published again
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()
 		stops[name] = cancel

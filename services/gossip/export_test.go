@@ -1,0 +1,6 @@
+package gossip
+
+import "time"
+
+// SetAckWait sets for how long a service that does not run yet may retain a local message.
+func (s *Service) SetAckWait(d time.Duration) { s.ackWait = d }
