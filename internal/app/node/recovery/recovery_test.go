@@ -52,7 +52,7 @@ func newWorld(t *testing.T) *world {
 	url := w.seed.Database(t)
 	w.admin = storetest.Open(t, url, "")
 	w.deps = Deps{
-		Database: url, Network: w.seed.Network(), Log: slog.New(slog.DiscardHandler), SessionTimeout: time.Second,
+		Database: url, Network: w.seed.Network(), Log: slog.New(slog.DiscardHandler), SessionTimeout: time.Minute,
 		Now: func() time.Time { return w.seed.Now().Add(time.Duration(w.requests.Load()) * time.Second) },
 	}
 	layer := wire.LayerID(w.seed.LatestLayer)
@@ -307,6 +307,7 @@ func TestRecover_WaitsForServices(t *testing.T) {
 		URL: storetest.Services(t, w.deps.Database), Schema: "consensus",
 	})
 	require.NoError(t, err)
+	w.deps.SessionTimeout = time.Millisecond
 	_, err = Recover(t.Context(), w.cfg, w.deps)
 	require.ErrorIs(t, err, bulk.ErrInUse)
 	w.checkOld()
