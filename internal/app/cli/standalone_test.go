@@ -70,9 +70,10 @@ func (w withLog) String() string {
 	return text
 }
 
+// await may have to wait for a whole first start and a PoST proof, and then for the next status of an idle node.
 func await(t *testing.T, out *output, pattern string) []string {
 	re := regexp.MustCompile(pattern)
-	require.Eventually(t, func() bool { return re.MatchString(out.String()) }, 60*time.Second,
+	require.Eventually(t, func() bool { return re.MatchString(out.String()) }, 3*time.Minute,
 		20*time.Millisecond, "%s", withLog{out})
 	return re.FindStringSubmatch(out.String())
 }
