@@ -40,19 +40,19 @@ func TestConn_DeadConnections(t *testing.T) {
 	caller, callers := through(contract.GossipService)
 	serve(dead)
 	serve(connectTo(t, p, contract.ActivationService))
-	call := func() error {
-		ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	call := func(timeout time.Duration) error {
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
 		defer cancel()
 		_, err := bus.Request(ctx, caller, contract.GossipIn(contract.TopicATX),
 			contract.PeerMessage{Peer: "p", Body: []byte("x")})
 		return err
 	}
-	require.NoError(t, call())
+	require.NoError(t, call(time.Minute))
 	for _, cable := range []*cabletest.Cable{owners, callers} {
 		cable.Cut()
 		require.Eventually(t, func() bool {
 			for range 20 { // each goes to any member
-				if call() != nil {
+				if call(200*time.Millisecond) != nil {
 					return false
 				}
 			}

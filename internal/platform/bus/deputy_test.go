@@ -164,6 +164,12 @@ func TestDeputies_RepliesInStreamsAreNotConsumed(t *testing.T) {
 		span, err := bus.SpanOf(t.Context(), supervisor, contract.AllEvents())
 		return err == nil && span.Last == 1
 	}, 10*time.Second, time.Millisecond, "the forged event was not received")
+	// The server handles the two requests concurrently.
+	gossip := connect(t, s, contract.GossipService)
+	require.Eventually(t, func() bool {
+		span, err := bus.SpanOf(t.Context(), gossip, topic)
+		return err == nil && span.Last == 1
+	}, 10*time.Second, time.Millisecond, "the forged ATX was not received")
 	atx, err := topic.Outgoing([]byte("atx"))
 	require.NoError(t, err)
 	require.NoError(t, errors.Join(connect(t, s, contract.ActivationService).Publish(t.Context(), []bus.StreamMessage{
@@ -171,7 +177,7 @@ func TestDeputies_RepliesInStreamsAreNotConsumed(t *testing.T) {
 	})...))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	err = bus.Consume(ctx, connect(t, s, contract.GossipService), topic, bus.ConsumerConfig{Durable: "gossip"},
+	err = bus.Consume(ctx, gossip, topic, bus.ConsumerConfig{Durable: "gossip"},
 		func(_ context.Context, d bus.Delivery[[]byte]) error {
 			require.Equal(t, "atx", string(d.Message))
 			require.EqualValues(t, 2, d.Sequence)

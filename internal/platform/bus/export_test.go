@@ -6,6 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -37,6 +38,13 @@ func (c *Conn) Unacknowledged() int { return c.js.PublishAsyncPending() }
 
 // Sent returns the number of messages that the connection has sent.
 func (c *Conn) Sent() uint64 { return c.nc.Stats().OutMsgs }
+
+// PatientStreamMetrics is NewStreamMetrics that omits no stream of a slow server.
+func PatientStreamMetrics(c *Conn) prometheus.Collector {
+	m := NewStreamMetrics(c)
+	m.(*streamMetrics).timeout = time.Minute
+	return m
+}
 
 // SlowLogin has each login of a service take some time.
 func (s *Server) SlowLogin(service string, delay time.Duration) {

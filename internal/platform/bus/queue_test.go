@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -76,10 +77,22 @@ func awaitQueue(t *testing.T, c *bus.Conn, n int) {
 		10*time.Second, time.Millisecond)
 }
 
-func TestServe_HandlerHasDeadlineOfCaller(t *testing.T) {
-	t.Parallel()
-	s := server(t)
-	owner, gossip := connect(t, s, contract.ActivationService), connect(t, s, contract.GossipService)
+// inMemory returns connections for virtual time, in which no deadline passes while a request is on its way.
+func inMemory(t *testing.T) (owner, gossip *bus.Conn) {
+	memory := bus.NewMemory(nil)
+	as := func(service string) *bus.Conn {
+		c, err := memory.Connect(service, bus.Deps{})
+		require.NoError(t, err)
+		t.Cleanup(c.Close)
+		return c
+	}
+	return as(contract.ActivationService), as(contract.GossipService)
+}
+
+func TestServe_HandlerHasDeadlineOfCaller(t *testing.T) { synctest.Test(t, testDeadlineOfCaller) }
+
+func testDeadlineOfCaller(t *testing.T) {
+	owner, gossip := inMemory(t)
 	left := make(chan time.Duration, 1)
 	ended := make(chan error, 1)
 	_, err := bus.Serve(t.Context(), owner, contract.GossipIn(contract.TopicATX), queue,
@@ -95,14 +108,14 @@ func TestServe_HandlerHasDeadlineOfCaller(t *testing.T) {
 	defer cancel()
 	_, err = bus.Request(ctx, gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{})
 	require.ErrorIs(t, err, bus.DeadlineExceeded)
-	require.LessOrEqual(t, <-left, 300*time.Millisecond)
+	require.Equal(t, 300*time.Millisecond, <-left)
 	require.ErrorIs(t, <-ended, context.DeadlineExceeded)
 }
 
-func TestQueue_ExpiredRequestsAreNotHandled(t *testing.T) {
-	t.Parallel()
-	s := server(t)
-	owner, gossip := connect(t, s, contract.ActivationService), connect(t, s, contract.GossipService)
+func TestQueue_ExpiredRequestsAreNotHandled(t *testing.T) { synctest.Test(t, testExpiredRequests) }
+
+func testExpiredRequests(t *testing.T) {
+	owner, gossip := inMemory(t)
 	started, release := blocked(t, owner, queue)
 	first := make(chan error, 1)
 	go func() {
@@ -115,10 +128,7 @@ func TestQueue_ExpiredRequestsAreNotHandled(t *testing.T) {
 	defer cancel()
 	_, err := bus.Request(ctx, gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte("late")})
 	require.ErrorIs(t, err, bus.DeadlineExceeded)
-	require.Eventually(t, func() bool {
-		return owner.Oldest(contract.GossipIn(contract.TopicATX).Subject()) > 20*time.Millisecond
-	},
-		10*time.Second, time.Millisecond)
+	require.Equal(t, 20*time.Millisecond, owner.Oldest(contract.GossipIn(contract.TopicATX).Subject()))
 	close(release)
 	require.NoError(t, <-first)
 	_, err = bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX),

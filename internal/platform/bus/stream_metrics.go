@@ -22,6 +22,7 @@ const (
 // streamMetrics collects the size of the streams.
 type streamMetrics struct {
 	conn                              *Conn
+	timeout                           time.Duration
 	messages, bytes, oldest, watchers *prometheus.Desc
 
 	mu      sync.Mutex
@@ -38,6 +39,7 @@ func NewStreamMetrics(c *Conn) prometheus.Collector {
 	}
 	return &streamMetrics{
 		conn:     c,
+		timeout:  streamsTimeout,
 		messages: desc("messages", "Messages in a stream; in GOSSIP_OUT those that are not published yet."),
 		bytes:    desc("bytes", "Size of a stream."),
 		oldest:   desc("oldest_seconds", "Age of the oldest message in a stream."),
@@ -78,7 +80,7 @@ func (m *streamMetrics) info() []*jetstream.StreamInfo {
 	if !m.read.IsZero() && now.Sub(m.read) < streamsTTL {
 		return m.streams
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), streamsTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), m.timeout)
 	defer cancel()
 	m.read, m.streams = now, nil
 	for _, cfg := range contract.Streams(1) {

@@ -154,7 +154,7 @@ func TestStreamMetrics_GossipReadsAllStreams(t *testing.T) {
 	s := server(t)
 	connect(t, s, contract.SupervisorAccount)
 	r := prometheus.NewRegistry()
-	r.MustRegister(bus.NewStreamMetrics(connect(t, s, contract.GossipService)))
+	r.MustRegister(bus.PatientStreamMetrics(connect(t, s, contract.GossipService)))
 	families, err := r.Gather()
 	require.NoError(t, err)
 	require.Len(t, families, 4)
