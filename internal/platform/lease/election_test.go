@@ -24,10 +24,12 @@ type candidate struct {
 	stop  func() error
 }
 
+// run starts a candidate whose lease does not expire, however late a renewal is.
 func run(t *testing.T, db *store.DB, name string) *candidate {
 	t.Helper()
 	h, err := lease.New(db, lease.Config{
-		Process: lease.Process{Replica: name, LeaseTTL: time.Second},
+		RenewInterval: 200 * time.Millisecond,
+		Process:       lease.Process{Replica: name, LeaseTTL: time.Hour},
 	}, nil)
 	require.NoError(t, err)
 	c := &candidate{
@@ -69,13 +71,14 @@ func TestElection(t *testing.T) {
 
 	// Another process acquired the lease: the leader becomes a standby and cannot write.
 	_, err := db.Exec(t.Context(),
-		"UPDATE lease SET term = term + 1, holder = 'c', expires_at = clock_timestamp() + interval '2 s'")
+		"UPDATE lease SET term = term + 1, holder = 'c', expires_at = clock_timestamp() + interval '1 h'")
 	require.NoError(t, err)
 	require.ErrorIs(t, <-a.ended, lease.ErrLost)
 	require.False(t, first.Trusted())
 	require.ErrorIs(t, fenced(t, db, first), lease.ErrLost)
 
 	// That process crashes. One of the two is the next leader, and the other after it stops.
+	expire(t, db, "leader")
 	next, last := a, b
 	var second lease.Leadership
 	select {

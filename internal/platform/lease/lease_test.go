@@ -301,8 +301,9 @@ func TestHolder_RunRenews(t *testing.T) {
 	db := storetest.DB(t, schema)
 	acquired := make(chan lease.Change, 1)
 	h, err := lease.New(db, lease.Config{
-		Changed: func(c lease.Change) { acquired <- c },
-		Process: lease.Process{Replica: "a", LeaseTTL: time.Second},
+		Changed:       func(c lease.Change) { acquired <- c },
+		RenewInterval: 200 * time.Millisecond,
+		Process:       lease.Process{Replica: "a", LeaseTTL: time.Hour},
 	}, nil)
 	require.NoError(t, err)
 	h.Request("x")
