@@ -2,6 +2,9 @@ package store
 
 import "time"
 
+// ScrapePatiently keeps a slow server from being reported as down. The pool must have a registry.
+func (db *DB) ScrapePatiently() { db.Config().ConnConfig.Tracer.(*metrics).timeout = time.Minute }
+
 // AgeFailure makes the last failed write older.
 func (db *DB) AgeFailure(by time.Duration) {
 	last := *db.failures.last.Load()

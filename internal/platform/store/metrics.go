@@ -24,8 +24,9 @@ const (
 
 // metrics of a pool and of its server.
 type metrics struct {
-	pool   *pgxpool.Pool
-	schema string
+	pool    *pgxpool.Pool
+	schema  string
+	timeout time.Duration
 
 	seconds prometheus.Histogram
 	failed  *prometheus.CounterVec
@@ -57,6 +58,7 @@ func newMetrics(service string) *metrics {
 		return prometheus.NewDesc(prefix+name, help, labels, nil)
 	}
 	return &metrics{
+		timeout: serverTimeout,
 		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: prefix + "query_seconds", Help: "Duration of queries and batches, including reading the rows.",
 			Buckets: prometheus.ExponentialBuckets(0.0002, 4, 9),
@@ -134,7 +136,7 @@ func (m *metrics) readServer() server {
 	defer m.mu.Unlock()
 	if now := time.Now(); now.Sub(m.read) >= serverTTL ||
 		now.Sub(m.read) >= serverTTL/5 && (m.suspect.Swap(false) || !m.cached.up) {
-		ctx, cancel := context.WithTimeout(context.Background(), serverTimeout)
+		ctx, cancel := context.WithTimeout(context.Background(), m.timeout)
 		defer cancel()
 		s := m.cached
 		err := m.pool.QueryRow(ctx, statement("load")).Scan(&s.connections, &s.limit, &s.oldestTransaction)

@@ -41,6 +41,7 @@ func TestOpen_Metrics(t *testing.T) {
 		URL: storetest.Services(t, url), Schema: "measured", Registry: registry,
 	})
 	require.NoError(t, err)
+	db.ScrapePatiently()
 	const prefix = "smeshery_measured_database_"
 	require.InDelta(t, 1, value(t, registry, prefix+"up"), 0)
 	require.Positive(t, value(t, registry, prefix+"server_connections"))

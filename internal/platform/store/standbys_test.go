@@ -50,6 +50,7 @@ func (r replicated) reported(commit string) int {
 	db, err := store.Open(r.Context(), store.Config{URL: url, Service: "activation", Registry: registry})
 	require.NoError(r, err)
 	defer db.Close()
+	db.ScrapePatiently()
 	require.InDelta(r, 1, value(r.T, registry, "smeshery_activation_database_up"), 0)
 	families, err := registry.Gather()
 	require.NoError(r, err)
