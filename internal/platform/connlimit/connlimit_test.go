@@ -44,7 +44,8 @@ func listen(t *testing.T, limits Options) *Listener {
 func serveGRPC(t *testing.T, limits Options) *Listener {
 	t.Helper()
 	l := listen(t, limits)
-	s := grpc.NewServer(l.GRPC()...)
+	// A short timeout for requests must not end the handshake before them.
+	s := grpc.NewServer(append(l.GRPC(), grpc.ConnectionTimeout(time.Hour))...)
 	healthpb.RegisterHealthServer(s, health.NewServer())
 	go func() { _ = s.Serve(l) }()
 	t.Cleanup(s.Stop)
