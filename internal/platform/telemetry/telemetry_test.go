@@ -83,8 +83,7 @@ func TestAdmin(t *testing.T) {
 
 	cancel()
 	require.NoError(t, <-ended)
-	_, err = net.Dial("tcp", l.Addr().String())
-	require.Error(t, err)
+	require.ErrorIs(t, l.Close(), net.ErrClosed)
 }
 
 func TestAdmin_ClosedListener(t *testing.T) {
