@@ -1,6 +1,7 @@
 package postservice
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -108,6 +109,9 @@ func TestProvedPostService_HasHalfOfTheTime(t *testing.T) {
 	w.announce(t)
 	s := register(t, w.plain(t))
 	s.sendMetadata(t, w.metadata())
+	require.Eventually(t, func() bool {
+		return w.db.QueryRow(t.Context(), "SELECT FROM post_services").Scan() == nil
+	}, time.Minute, time.Millisecond)
 	pending := w.prove(t, 1, time.Hour)
 	s.reply(t, w.honest(t, s.challenge(t)))
 	require.NoError(t, (<-pending).err)
@@ -119,4 +123,22 @@ func TestProvedPostService_HasHalfOfTheTime(t *testing.T) {
 	require.Empty(t, w.worker(t))
 	w.pass(t, 2*time.Minute)
 	require.Len(t, w.worker(t), 1)
+}
+
+// A post-service would begin the proof again, and then be reported as one that did not prove.
+func TestProof_EndingDuringAPollIsNotRequestedAgain(t *testing.T) {
+	w := start(t, nil)
+	w.announce(t)
+	w.impostor(t)
+	w.submit(t, 1)
+	running := &provers{stop: map[uint64]context.CancelCauseFunc{}, all: map[uint64]contract.Heartbeat{}}
+	first := w.tasks(t.Context(), running)
+	require.Len(t, first, 1)
+	require.True(t, running.add(&first[0], func(error) {}))
+
+	polled := w.tasks(t.Context(), running)
+	running.remove(&first[0])
+	for _, task := range polled {
+		require.False(t, running.add(&task, func(error) {}))
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -45,6 +46,14 @@ func (p *provers) add(t *contract.Task, cancel context.CancelCauseFunc) bool {
 	}
 	p.stop[t.ID], p.all[t.ID] = cancel, contract.Heartbeat{ID: t.ID, Attempt: t.Attempt}
 	return true
+}
+
+// snapshot returns a function that reports whether a task was in progress at this call.
+func (p *provers) snapshot() func(contract.Task) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	all := maps.Clone(p.all)
+	return func(t contract.Task) bool { return all[t.ID].ID == t.ID }
 }
 
 func (p *provers) remove(t *contract.Task) {
@@ -121,12 +130,13 @@ func (s *Server) tasks(ctx context.Context, running *provers) []contract.Task {
 	if err != nil && ctx.Err() == nil {
 		s.deps.Log.Warn("taking PoST tasks failed", "err", err)
 	}
+	begun := running.snapshot() // such a proof may end after its task was read as open
 	open, err := s.deps.Queue.OpenProofs(ctx, nodes)
 	if err != nil {
 		return taken
 	}
 	running.stopProved(open)
-	return append(taken, open...)
+	return append(taken, slices.DeleteFunc(open, begun)...)
 }
 
 // heartbeat renews registrations and tasks until ctx ends.
@@ -253,11 +263,9 @@ func (s *Server) prove(ctx context.Context, t *contract.Task) (*contract.PostPro
 	}
 }
 
-// markProved records that a post-service has the data that it claims.
+// markProved records that a post-service has the data that it claims. Each proof repeats the write, which can fail.
 func (s *Server) markProved(ctx context.Context, c *client) {
-	if c.proved.Swap(true) {
-		return
-	}
+	c.proved.Store(true)
 	connlimit.Trust(c.stream.Context())
 	if err := s.deps.Queue.MarkProved(ctx, c.link); err != nil {
 		s.deps.Log.Warn("storing that the post-service proved failed", "smesher", c.link.Data.Node, "err", err)
