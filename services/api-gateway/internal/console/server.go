@@ -53,8 +53,7 @@ type Console struct {
 	gate      *gate
 	templates map[string]*template.Template
 	listener  *connlimit.Listener
-	// ended is the last copy of the ended sessions.
-	ended atomic.Pointer[activation.EndedSessions]
+	ended     endedCopy
 
 	streams, exports atomic.Int64
 	seconds          *prometheus.HistogramVec
@@ -64,7 +63,7 @@ type Console struct {
 // Listen reads the tokens and opens the address; Run serves requests.
 func Listen(ctx context.Context, o Options) (c *Console, err error) {
 	c = &Console{Options: o}
-	c.ended.Store(activation.SessionsEndedThrough(time.Now().Add(sessionTTL))) // any earlier one may have ended
+	c.ended.last = activation.SessionsEndedThrough(time.Now().Add(sessionTTL)) // any earlier one may have ended
 	if c.gate, err = newGate(&c.Config); err != nil {
 		return nil, err
 	}

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -58,16 +60,34 @@ func (g *gate) sessionOf(r *http.Request) (session, bool) {
 	return g.decode(cookie.Value, time.Now())
 }
 
+// endedCopy has the ended sessions for an outage of Postgres.
+type endedCopy struct {
+	reads atomic.Uint64
+	mu    sync.Mutex
+	// last is the result of the read with the number lastRead.
+	last     *activation.EndedSessions
+	lastRead uint64
+}
+
+// renew returns the result of the successful read that began last. An earlier read may end later, and lack a session.
+func (e *endedCopy) renew(read func() (*activation.EndedSessions, error)) *activation.EndedSessions {
+	number := e.reads.Add(1)
+	ended, err := read()
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if err == nil && number > e.lastRead {
+		e.last, e.lastRead = ended, number
+	}
+	return e.last
+}
+
 // endedSessions returns the last copy while Postgres is unavailable.
 func (c *Console) endedSessions(ctx context.Context) *activation.EndedSessions {
 	ctx, cancel := context.WithTimeout(ctx, endedTimeout)
 	defer cancel()
-	ended, err := activation.ReadEndedSessions(ctx, c.Node.DB, time.Now())
-	if err != nil {
-		return c.ended.Load()
-	}
-	c.ended.Store(ended)
-	return ended
+	return c.ended.renew(func() (*activation.EndedSessions, error) {
+		return activation.ReadEndedSessions(ctx, c.Node.DB, time.Now())
+	})
 }
 
 // followEndedSessions renews the copy until ctx ends.
