@@ -78,11 +78,15 @@ func (p *provers) heartbeats() []contract.Heartbeat {
 }
 
 // stopProved cancels proofs concurrent to a worker whose tasks are not open any more.
-func (p *provers) stopProved(open []contract.Task) {
+func (p *provers) stopProved(tasks []contract.Task) {
+	open := make(map[uint64]bool, len(tasks))
+	for i := range tasks {
+		open[tasks[i].ID] = true
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for id, b := range p.all {
-		if b.Attempt == 0 && !slices.ContainsFunc(open, func(t contract.Task) bool { return t.ID == id }) {
+		if b.Attempt == 0 && !open[id] {
 			p.stop[id](errProved)
 		}
 	}
