@@ -133,8 +133,9 @@ func (r *incomeRows) value(target wire.EpochID, claims []claim) (total *pb.Incom
 		}
 	}
 	least := 1.0
-	if target > r.earned.epoch { // most ATXs may be still to come
-		least = max(least, r.weightOf(r.earned.epoch).Weight)
+	if present, known := r.weightOf(r.earned.epoch), r.weightOf(target); target > r.earned.epoch && present.Units > 0 {
+		// Most ATXs may be still to come. Only the units tell how many, because ticks differ between epochs.
+		least = max(least, known.Weight+present.Weight*max(0, 1-known.Units/present.Units))
 	}
 	subsidy, past := subsidyOf(r.network, target, 0), r.earned.of(target)
 	total, each = &pb.Income{Epoch: uint32(target)}, make([]*pb.Income, len(claims))

@@ -258,3 +258,16 @@ func TestIncome_ExpectsAtMostTheSubsidy(t *testing.T) {
 		int64(first), int64(all-subsidyOf(&s.network, 3, first)))
 	require.InDelta(t, all, incomeOf(t, s.monitorAt(now), "only", 3).Expected, 1)
 }
+
+// The share of an ATX does not depend on the ticks of the epoch before it.
+func TestIncome_OfAnEpochWithFewerTicks(t *testing.T) {
+	s := seed(t, network.Fastnet())
+	s.network.Genesis.Time = time.Unix(1e9, 0)
+	now, all := s.network.Clock().Start(s.network.FirstLayer(4)-1), subsidyOf(&s.network, 4, 0)
+	s.publish(2, 4, 1000, "ours", "theirs")
+	s.publish(3, 4, 250, "ours")
+	s.step(now, activation.StepWaitPoet, 4, "", "ours")
+	require.InDelta(t, all/5, incomeOf(t, s.monitorAt(now), "ours", 4).Expected, 1, "the other may repeat its weight")
+	s.publish(3, 4, 250, "theirs")
+	require.InDelta(t, all/2, incomeOf(t, s.monitorAt(now), "ours", 4).Expected, 1)
+}
