@@ -30,7 +30,8 @@ var validPrefix = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$`)
 // AddIdentities implements ActionService.
 func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) (*pb.Action, error) {
 	coinbase, err := s.coinbase(r.Coinbase)
-	if err = cmp.Or(err, s.checkUnits(r.Units), s.checkSchedule(r.Schedule)); err != nil {
+	err = cmp.Or(err, s.checkUnits(r.Units), s.checkSchedule(r.Schedule), s.checkPlacement(ctx, r.Placement))
+	if err != nil {
 		return nil, err
 	}
 	names, err := s.namesOf(ctx, r)
@@ -125,6 +126,21 @@ func (s *Server) add(ctx context.Context, name string, options *contract.Identit
 func (s *Server) checkUnits(units uint32) error {
 	if p := &s.Node.Network.Post; units != 0 && (units < p.MinNumUnits || units > p.MaxNumUnits) {
 		return invalid("units is %d, expected %d to %d", units, p.MinNumUnits, p.MaxNumUnits)
+	}
+	return nil
+}
+
+// checkPlacement refuses a mistyped name, for which a new identity would wait for ever.
+func (s *Server) checkPlacement(ctx context.Context, text string) error {
+	if text == "" {
+		return nil
+	}
+	now, err := s.Monitor.Complete(ctx)
+	if err != nil {
+		return err
+	}
+	if err := now.CheckPlacement(text); err != nil {
+		return invalid("%v", err)
 	}
 	return nil
 }

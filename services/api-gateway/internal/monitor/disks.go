@@ -89,6 +89,14 @@ func (f *facts) usableDisks() []activation.Disk {
 	return disks
 }
 
+// CheckPlacement returns an error for a placement that names no disk, not even a missing one.
+func (v *Inventory) CheckPlacement(text string) error {
+	if text == "" || slices.ContainsFunc(v.facts.disks, func(d activation.Disk) bool { return d.Place.Matches(text) }) {
+		return nil
+	}
+	return fmt.Errorf(`the placement %.80q names no storage worker or disk that "smeshery node disks" lists`, text)
+}
+
 // placeData places all waiting data as the queue would. It counts the labels that can be initialized, and finds the
 // data that has no room months before its turn.
 func (v *Inventory) placeData() {

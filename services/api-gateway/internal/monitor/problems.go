@@ -193,6 +193,9 @@ func (v *Inventory) checkTasks(all findings) {
 		switch is := f.stateOf(t); {
 		case v.homeless[t.ID]:
 			found.note = fmt.Sprintf("no disk that it may use has room for %d units", t.Units)
+			if err := v.CheckPlacement(found.identity.GetOptions().GetPlacement()); err != nil {
+				found.note = err.Error()
+			}
 			all.add(problems.NoRoomForData, found)
 		case is == waiting && v.activity.waitsFor(t) == forWorker && f.now.Sub(t.Created) > problems.WorkerWait &&
 			t.Kind != contract.K2Pow: // a storage worker solves each k2pow itself, too
