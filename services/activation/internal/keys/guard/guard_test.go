@@ -135,37 +135,60 @@ func TestSign_ConcurrentProcesses(t *testing.T) {
 	}
 }
 
-// BenchmarkSign signs a round of hare with durable commits, for identities whose records are full.
+// filledThrough is the last layer that filled has signed.
+const filledThrough = 4
+
+// filled returns a guard with durable commits and full records, and a function that signs with all its identities.
+func filled(t *testing.B, size int) (*Guard, func(signing.Request)) {
+	server := storetest.Server(t, t.TempDir(), nil)
+	url := server.URL(server.Database())
+	require.NoError(t, store.Migrate(t.Context(), url, schema))
+	n, all := newNode(t, storetest.Open(t, url, "activation"), new(layerClock)), make([]signing.Key, size)
+	for i := range all {
+		all[i] = signing.NewKey([32]byte{byte(i), byte(i >> 8), 1})
+		n.acquire(all[i].NodeID())
+	}
+	g := n.process(all...)
+	require.NoError(t, g.Generated(t.Context(), g.All()...))
+	sign := func(r signing.Request) {
+		n.reach(g, r)
+		items := store.Column(all, func(k *signing.Key) Item { return Item{k.NodeID(), r} })
+		vs, err := g.Sign(t.Context(), items)
+		require.NoError(t, err)
+		require.Equal(t, Signed, vs[0].Outcome)
+	}
+	sign(atx(1, 1))
+	for layer := wire.LayerID(1); layer <= filledThrough; layer++ {
+		sign(ballot(layer, 1))
+		sign(hare(layer, 0, 1))
+		sign(signing.SignCertify{Content: wire.CertifyContent{LayerID: layer}})
+	}
+	return g, sign
+}
+
+// BenchmarkSign signs a round of hare.
 func BenchmarkSign(bench *testing.B) {
 	for _, size := range []int{1, 64, 1000, 8192} {
 		bench.Run(fmt.Sprintf("identities=%d", size), func(t *testing.B) {
-			server := storetest.Server(t, t.TempDir(), nil)
-			url := server.URL(server.Database())
-			require.NoError(t, store.Migrate(t.Context(), url, schema))
-			n, all := newNode(t, storetest.Open(t, url, "activation"), new(layerClock)), make([]signing.Key, size)
-			for i := range all {
-				all[i] = signing.NewKey([32]byte{byte(i), byte(i >> 8), 1})
-				n.acquire(all[i].NodeID())
-			}
-			g := n.process(all...)
-			require.NoError(t, g.Generated(t.Context(), g.All()...))
-			sign := func(r signing.Request) {
-				n.reach(g, r)
-				items := store.Column(all, func(k *signing.Key) Item { return Item{k.NodeID(), r} })
-				vs, err := g.Sign(t.Context(), items)
-				require.NoError(t, err)
-				require.Equal(t, Signed, vs[0].Outcome)
-			}
-			sign(atx(1, 1))
-			layer := wire.LayerID(1)
-			for ; layer < 5; layer++ {
-				sign(ballot(layer, 1))
-				sign(hare(layer, 0, 1))
-				sign(signing.SignCertify{Content: wire.CertifyContent{LayerID: layer}})
-			}
-			for ; t.Loop(); layer++ {
+			_, sign := filled(t, size)
+			for layer := wire.LayerID(filledThrough + 1); t.Loop(); layer++ {
 				sign(hare(layer, 0, 1))
 			}
 		})
 	}
+}
+
+// BenchmarkRecords compares both copies of 10,000 records, as a replica does at its start and every few seconds.
+func BenchmarkRecords(bench *testing.B) {
+	g, _ := filled(bench, 10_000)
+	bench.Run("start", func(t *testing.B) {
+		for t.Loop() {
+			require.NoError(t, g.verify(t.Context()))
+		}
+	})
+	bench.Run("periodic", func(t *testing.B) {
+		for t.Loop() {
+			require.NoError(t, g.repair(t.Context(), true))
+		}
+	})
 }
