@@ -62,8 +62,12 @@ func (h *Holder) checkKeyName(name string) error {
 
 // createKey validates the directory before it adds a key.
 func (h *Holder) createKey(ctx context.Context, name string) error {
-	if _, err := keyfile.Load(h.cfg.Identities); err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
+	found, err := keyfile.Load(h.cfg.Identities)
+	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
 		return err
+	}
+	if slices.ContainsFunc(found, func(f keyfile.Identity) bool { return f.Name == name }) {
+		return errors.New("that key file exists already") // before the guard records a key that nobody has
 	}
 	var seed [32]byte
 	if _, err := rand.Read(seed[:]); err != nil {
