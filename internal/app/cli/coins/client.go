@@ -16,6 +16,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -110,6 +111,9 @@ func (c *Client) Spawn(ctx context.Context, key signing.WalletKey, gasPrice uint
 	if from.Spawned {
 		return wire.TransactionID{}, errors.New("the account is already spawned")
 	}
+	if from.Nonce != from.Executed { // a second spawn would fail, and cost its fee
+		return wire.TransactionID{}, errors.New("a spawn of the account already waits for a block")
+	}
 	raw := vm.SelfSpawn(vm.Wallet, &args, vm.Payload{Nonce: from.Nonce, GasPrice: gasPrice})
 	return c.submit(ctx, c.signed(key, raw), &from, 0, gasPrice)
 }
@@ -162,8 +166,8 @@ func (c *Client) submit(
 			gasPrice, gas.RecommendedMaxGas)
 	}
 	if from.Pending < fee || from.Pending-fee < amount {
-		return id, fmt.Errorf("insufficient funds: the account has %d smidge, but %d and a fee of up to %d are "+
-			"required", from.Pending, amount, fee)
+		return id, fmt.Errorf("insufficient funds: the account has %s, but %s and a fee of up to %s are required",
+			rewards.Coins(from.Pending), rewards.Coins(amount), rewards.Coins(fee))
 	}
 	id = wire.NewRawTx(raw).ID
 	_, err = c.txs.SubmitTransaction(ctx, &pb.SubmitTransactionRequest{Transaction: raw})

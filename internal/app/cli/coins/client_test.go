@@ -69,6 +69,8 @@ func (c *chain) ListAccounts(_ context.Context, r *pb.AccountRequest) (*pb.Accou
 	out := &pb.Account{Address: r.Addresses[0], Current: s, Projected: s}
 	if found.TemplateAddress != nil {
 		out.Template = address.Text(hrp, *found.TemplateAddress)
+	} else if c.raw != nil { // its spawn is pending
+		out.Projected = &pb.AccountState{Counter: s.Counter + 1, Balance: s.Balance}
 	}
 	return &pb.AccountList{Accounts: []*pb.Account{out}}, nil
 }
@@ -157,6 +159,8 @@ func TestClient_SpawnThenSend(t *testing.T) {
 	require.ErrorContains(t, err, "a fee of up to")
 	id, err := client.Spawn(t.Context(), key, 1)
 	require.NoError(t, err)
+	_, err = client.Spawn(t.Context(), key, 1)
+	require.ErrorContains(t, err, "already waits")
 	r, err := client.Wait(t.Context(), id)
 	require.NoError(t, err)
 	require.Equal(t, coins.Result{Success: true, Layer: 9, Fee: 5}, r)
@@ -169,7 +173,7 @@ func TestClient_SpawnThenSend(t *testing.T) {
 	_, err = client.Spawn(t.Context(), key, 1)
 	require.ErrorContains(t, err, "already spawned")
 	_, err = client.Send(t.Context(), key, wire.Address{23: 9}, 1_000_000, 1)
-	require.ErrorContains(t, err, "but 1000000 and a fee")
+	require.ErrorContains(t, err, "but 0.001 SMH and a fee")
 	_, err = client.Send(t.Context(), key, wire.Address{23: 9}, 700_000, 1)
 	require.NoError(t, err)
 	var tx vm.Transaction
