@@ -78,10 +78,11 @@ var busProblems = []*Problem{
 		Check: rises(
 			metric("gossip_local_messages_total").by("topic").where("outcome", "expired"),
 			0, 15*time.Minute),
-		Summary:    "Votes on {subject} expired before they were published",
-		Meaning:    "Gossip received them after their round: the layer or the beacon was decided without them.",
-		Diagnosis:  "Logs of gossip for `vote expired`, with its age; dashboard Bus, streams.",
-		Resolution: "Nothing, if a NATS server has just failed. If it recurs, restart gossip; see GossipBacklog.",
+		Summary:   "Votes on {subject} expired before they were published",
+		Meaning:   "Gossip received them after their round: the layer or the beacon was decided without them.",
+		Diagnosis: "Logs of gossip for `vote expired`, with its age; dashboard Bus, streams.",
+		Resolution: "Nothing, if the node had no peers or a NATS server has just failed. If it recurs, restart " +
+			"gossip; see GossipBacklog.",
 	},
 	{
 		Name: "OutboxOld", For: 30 * time.Second, Severity: Critical,

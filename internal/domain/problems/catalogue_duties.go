@@ -40,7 +40,7 @@ var dutiesProblems = []*Problem{
 		Meaning: "Proposals that are published after hare's preround are in no block; their identities get no " +
 			"reward for the layer.",
 		Diagnosis:  "Dashboard Consensus, delay of proposals; dashboard Identities for the guard's time.",
-		Resolution: "Find what takes the time among duties, guard and Postgres.",
+		Resolution: "Check the load of the machine, and the speed of the disks with the keys and the database.",
 	},
 	{
 		Name: "ProposalInvalid", Severity: Critical,
@@ -131,10 +131,10 @@ var (
 		Summary: "{count} identities lost eligibilities in the last 16 layers",
 		Meaning: "The identities could propose in a layer, and got no reward for it.",
 		Diagnosis: "The status names the reason of each loss: `smeshery node status`, or the page of the identity. " +
-			"`docs/operations/console.md` explains the reasons.",
-		Resolution: "Node down, not synced, no beacon: restore that. Not signed: see IdentityWithoutLease and " +
-			"GuardRefusal. Proposing failed: see DutyFailed. For the other reasons, check the clock, the peers " +
-			"and the load of the machine.",
+			"`docs/operations/console.md` explains the reasons. For `not signed` see IdentityWithoutLease and " +
+			"GuardRefusal, and for `proposing failed` see DutyFailed.",
+		Resolution: "Solve the node's other problems first. If it was only down or syncing, do nothing: this ends " +
+			"after 16 layers. Otherwise check the clock, the peers and the load of the machine.",
 	}
 	BeaconMissing = &Problem{
 		Name: "BeaconMissing", For: 30 * time.Second, Severity: Critical,

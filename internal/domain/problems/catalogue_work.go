@@ -131,7 +131,7 @@ var (
 			"for the data that is placed on it and for the data that waits before them.",
 		Diagnosis: "`smeshery node disks` has the room of each disk. The placement in an identity's options may name " +
 			"a disk that is full, read-only or unknown.",
-		Resolution: "Add a disk with `--disk`, or free space on one.",
+		Resolution: "Add a disk with `--disk`, or free space on one. It must match the identity's placement.",
 	}
 	ProofsLate = &Problem{
 		Name: "ProofsLate", For: 10 * time.Minute, Severity: Critical,
