@@ -72,6 +72,9 @@ func readPlans(
 			seen = append(seen, info)
 		}
 		plan, err := read(dir)
+		if errors.Is(err, importer.ErrOtherNetwork) {
+			err = fmt.Errorf("%w; name the old node's settings with --config or --preset", err)
+		}
 		if err != nil {
 			return nil, err
 		}

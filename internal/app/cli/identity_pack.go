@@ -106,9 +106,6 @@ func (p *packFlags) run(ctx context.Context, e *env, dirs []string) error {
 		options.Dir = dir
 		return importer.Read(ctx, options)
 	})
-	if errors.Is(err, importer.ErrOtherNetwork) {
-		err = fmt.Errorf("%w; name the old node's settings with --config or --preset", err)
-	}
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -71,6 +72,9 @@ func showIdentities(w io.Writer, r *pb.ListIdentitiesResponse) {
 }
 
 func listKeyFiles(n *nodeClient, query string) error {
+	if _, err := os.Stat(*n.dir); err != nil { // an empty list would look like lost keys
+		return fmt.Errorf("--data-dir: %w", err)
+	}
 	found, err := loadKeys(*n.dir)
 	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
 		return err

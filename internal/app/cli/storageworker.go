@@ -2,6 +2,8 @@ package cli
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
@@ -36,12 +38,14 @@ the other flags of smeshery run. See docs/tutorials/storage.md.`,
 		if host, port, _ := net.SplitHostPort(args[0]); host == "" || port == "" {
 			return usagef("%q, expected the HOST:PORT of the node's --storage-listener", args[0])
 		}
-		if *login == "" {
-			return usagef("--login is missing: a copy of %s from the node's data directory", datadir.StorageLogin)
+		settings := filepath.Join(*login, datadir.LoginConfig)
+		if _, err := os.Stat(settings); *login == "" || errors.Is(err, fs.ErrNotExist) {
+			return usagef("--login is %q, expected a copy of %s from the node's data directory",
+				*login, datadir.StorageLogin)
 		}
 		home, _ := os.UserHomeDir()
 		resolve := resolveFrom(config.Input{
-			Path:    filepath.Join(*login, datadir.LoginConfig),
+			Path:    settings,
 			Environ: []string{"SMESHERY_MAIN_DATA_FOLDER=" + filepath.Join(home, workerDir)},
 		})
 		cfg, err := resolve(append(flags, "--target="+contract.PostWorkerService, "--smeshing-start=false",

@@ -96,6 +96,9 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
 	nc, err := nats.Connect(cfg.URL, append(c.options(cfg), login...)...)
+	if address, ok := strings.CutPrefix(cfg.URL, NodeScheme); ok && err != nil {
+		return nil, fmt.Errorf("connect to the node's --storage-listener at %s: %w", address, err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}

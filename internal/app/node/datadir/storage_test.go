@@ -43,6 +43,7 @@ func TestStorageLogin_AdmitsOnlyItsWorkers(t *testing.T) {
 	}
 	_, err := connect(login)
 	require.True(t, bus.Unreachable(err), "a worker waits for its node: %v", err)
+	require.ErrorContains(t, err, "--storage-listener at "+address)
 
 	server := start()
 	for _, files := range [][]string{{"ca.crt"}, {"tls.crt", "tls.key"}, {"post-worker.nk"}} {
