@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -50,14 +51,7 @@ func TestRestored(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, s.Wait(), "it ends with status 0")
 
-	asked := 0
-	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
-		asked++
-		_, _ = out.Write(file)
-	}))
-	defer server.Close()
-	s.Args = append(s.Args, "--recovery-uri", server.URL+"/snapshot", "--recovery-layer", strconv.Itoa(int(restore)))
-	s.Start()
+	asked := startFrom(t, s, file, restore)
 	restarted := s.Status().Current
 	checkRestored(t, s, restore, payer, before)
 
@@ -83,7 +77,21 @@ func TestRestored(t *testing.T) {
 	require.Less(t, s.Interrupt(), 5*time.Second)
 	s.Start()
 	checkRestored(t, s, restore, payer, before)
-	require.Equal(t, 1, asked)
+	require.EqualValues(t, 1, asked.Load())
+}
+
+// startFrom starts a node from a checkpoint, and counts the requests for that file.
+func startFrom(t *testing.T, s *harness.Node, file []byte, restore uint32) *atomic.Int32 {
+	t.Helper()
+	var asked atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
+		asked.Add(1)
+		_, _ = out.Write(file)
+	}))
+	t.Cleanup(server.Close)
+	s.Args = append(s.Args, "--recovery-uri", server.URL+"/snapshot", "--recovery-layer", strconv.Itoa(int(restore)))
+	s.Start()
+	return &asked
 }
 
 // checkRestored requires the account's balance of the checkpoint plus later rewards.

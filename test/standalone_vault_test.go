@@ -10,12 +10,14 @@ import (
 	"strings"
 	"testing"
 
+	v1 "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/test/harness"
 )
 
-// Two of three holders spend a vault of network create. Then equal payments race.
+// Two of three holders spend a vault of network create. Then equal payments race. At last the network restarts from a
+// checkpoint, and the vault pays exactly the rest.
 func TestWallet_DrainsAVaultAndPaysAsOftenAsItSays(t *testing.T) {
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
@@ -67,4 +69,21 @@ func TestWallet_DrainsAVaultAndPaysAsOftenAsItSays(t *testing.T) {
 	}
 	require.Positive(t, paid)
 	require.EqualValues(t, paid, s.Account(ada).Current.Balance)
+
+	restartFromCheckpoint(t, s)
+	require.NoError(t, os.Remove(in("signatures")))
+	require.EqualError(t, harness.Command(t, drain("bob", "90SMH")...).Run(), "exit status 1")
+	require.Equal(t, 1, strings.Count(harness.Stdout(t, drain("eve", "90SMH")...), "executed in layer"), "no spawn")
+	require.Zero(t, s.Account(v.Address).Current.Balance)
+}
+
+func restartFromCheckpoint(t *testing.T, s *harness.Node) {
+	t.Helper()
+	file, err := snapshot(t, v1.NewAdminServiceClient(s.Operator()), s.Status().Applied)
+	require.NoError(t, err)
+	restore := s.Status().Current + 1
+	s.Interrupt()
+	startFrom(t, s, file, restore)
+	s.Reach(restore + 1)
+	require.Empty(t, s.Rewards(0, restore-1), "the history is gone")
 }
