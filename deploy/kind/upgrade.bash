@@ -81,6 +81,7 @@ scenario_upgrade() {
 
 	missed=$(missed_layers)
 	[[ $missed ]] || return 0
+	kubectl exec deploy/node-0-api-gateway -c smeshery -- smeshery identity info "$id" --data-dir /data/node # for the cause
 	[[ ${BUSY_MACHINE:-} ]] || fail "node-0 has missed the layers $missed; on a machine that is not idle, set BUSY_MACHINE=1"
 	say "node-0 has missed the layers $missed, which BUSY_MACHINE permits"
 }
