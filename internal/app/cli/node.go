@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +17,6 @@ import (
 	"github.com/spf13/pflag"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
@@ -115,7 +113,7 @@ func (n *nodeClient) call(ctx context.Context, do func(context.Context, *grpc.Cl
 	}
 	defer conn.Close()
 	if err := do(ctx, conn); err != nil {
-		return n.explain(err, conn.GetState())
+		return n.explain(err)
 	}
 	return nil
 }
@@ -188,18 +186,18 @@ func (n *nodeClient) dial(ctx context.Context) (context.Context, *grpc.ClientCon
 	return ctx, conn, err
 }
 
-func (n *nodeClient) explain(err error, state connectivity.State) error {
+func (n *nodeClient) explain(err error) error {
 	switch s := status.Convert(err); s.Code() {
 	case codes.Unauthenticated:
 		return usagef("--data-dir does not have the %s of the node at %s", datadir.TokenFile, n.api)
 	case codes.Unimplemented:
 		return usagef("--api %s does not serve smeshery.v1; expected the node's private listener", n.api)
 	case codes.Unavailable:
-		if n.api != "" && state == connectivity.TransientFailure { // a refused certificate may show only as EOF
-			return fmt.Errorf("node at %s: %s; if it runs and requires mTLS, check --ca-cert, --cert and --key",
+		if n.api != "" { // a refused certificate may show only as EOF
+			return fmt.Errorf("node at %s: %s; if it requires mTLS, also check --ca-cert, --cert and --key",
 				n.api, s.Message())
 		}
-		return fmt.Errorf("node at %s: %s", cmp.Or(n.api, *n.dir), s.Message())
+		return fmt.Errorf("node at %s: %s", *n.dir, s.Message())
 	default:
 		return errors.New(s.Message())
 	}
