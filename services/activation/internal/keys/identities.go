@@ -67,7 +67,7 @@ func (h *Holder) createKey(ctx context.Context, name string) error {
 		return err
 	}
 	if slices.ContainsFunc(found, func(f keyfile.Identity) bool { return f.Name == name }) {
-		return errors.New("that key file exists already") // before the guard records a key that nobody has
+		return errors.New("that key file exists already") // the guard must not record a key that is never stored
 	}
 	var seed [32]byte
 	if _, err := rand.Read(seed[:]); err != nil {
