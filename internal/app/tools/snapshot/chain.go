@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -39,12 +40,14 @@ func checkChain(ctx context.Context, src source.Rows, progress Progress) (*Repor
 		case l.Layer == r.Tip+1 && follows(&l, r.Hash, blocks[l.Layer]):
 			r.Tip, r.Hash = l.Layer, *l.Aggregated
 			continue
+		case l.Layer+wire.LayerID(params.Tortoise.Hdist) > verified && followsHare(&l, r.Hash, blocks[l.Layer]):
+			// The hash is honest, but does not cover the block that was applied.
 		case r.Tip < verified:
 			return nil, damaged("the hash of layer %v does not follow from layer %v and its own blocks", l.Layer, r.Tip)
 		}
 		// A node that changes its opinion of a layer rewrites the hashes above only when it can apply those layers.
 		r.Notes = append(r.Notes, fmt.Sprintf(
-			"layers after %v were not verified by the other node and do not continue its chain; they are synced again",
+			"layers after %v were not final on the other node and do not continue its chain; they are synced again",
 			r.Tip))
 		break
 	}
@@ -106,4 +109,15 @@ func follows(l *source.Layer, previous wire.Hash32, blocks []header) bool {
 		}
 	}
 	return alone.Sum() == *l.Aggregated || all.Sum() == *l.Aggregated
+}
+
+// followsHare reports whether the hash of a layer is that of any outcome of hare. Within hdist layers a node's opinion
+// follows hare, also if the tortoise has decided otherwise and its decision is applied (spec 06 §9.3, §9.12).
+func followsHare(l *source.Layer, previous wire.Hash32, blocks []header) bool {
+	matches := func(abstain bool, supported ...wire.Vote) bool {
+		return tortoise.OpinionHash(&previous, abstain, supported) == *l.Aggregated
+	}
+	return matches(true) || matches(false) || slices.ContainsFunc(blocks, func(b header) bool {
+		return matches(false, wire.Vote{ID: b.id, Height: b.height})
+	})
 }

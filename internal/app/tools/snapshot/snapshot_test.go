@@ -28,6 +28,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/pkg/tortoise"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 func TestImport_RealNode(t *testing.T) {
@@ -135,6 +137,37 @@ func TestImport_LeavesOutUnfinishedLayers(t *testing.T) {
 		"(SELECT layer FROM consensus.layers WHERE processed OR aggregated_hash IS NOT NULL) AS l",
 	} {
 		require.Equal(t, []string{"true"}, w.texts("SELECT (max(layer) <= 20)::text FROM "+table), table)
+	}
+}
+
+// A node that has just synced or healed has applied what the ballots decide, while its newest hashes still follow hare.
+func TestImport_LeavesOutLayersInWhichHareWasOutvoted(t *testing.T) {
+	t.Parallel()
+	const layer = 124
+	rehash := func(previous *wire.Hash32, abstain bool) string {
+		hash := tortoise.OpinionHash(previous, abstain, nil)
+		return fmt.Sprintf("aggregated_hash = x'%x'", hash[:])
+	}
+	for name, change := range map[string]func(previous *wire.Hash32) string{
+		"hare has not ended":    func(previous *wire.Hash32) string { return rehash(previous, true) },
+		"hare has no block":     func(previous *wire.Hash32) string { return rehash(previous, false) },
+		"hare's block has lost": func(*wire.Hash32) string { return "applied_block = zeroblob(20)" },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			var previous *wire.Hash32
+			for l, err := range w.open(w.file).Layers(t.Context()) {
+				require.NoError(t, err)
+				if l.Layer == layer-1 {
+					previous = l.Aggregated
+				}
+			}
+			file := w.changed(fmt.Sprintf("UPDATE layers SET %s WHERE id = %d", change(previous), layer))
+			report := w.mustImport(file)
+			require.EqualValues(t, layer-1, report.Tip)
+			require.Len(t, report.Notes, 1)
+			require.Equal(t, []string{"123"}, w.texts("SELECT max(layer)::text FROM consensus.block_validity"))
+		})
 	}
 }
 
