@@ -59,12 +59,10 @@ func (w *world) writeHistory() {
 
 func (c *trial) writeBallots(e wire.EpochID) {
 	references := make(map[*smesher]*ballot)
+	counts := many(len(c.honest), func(i int) uint32 { return c.slotsInHistory(c.honest[i], e) })
 	for l := c.params.FirstLayer(e); epochOf(l) == e && l < firstLive+past; l++ {
-		for _, s := range c.honest {
-			slots := s.slotsAmong(c.weight)
-			if e < live {
-				slots = s.units / 100 // nodes trust the number in past epochs, and few ballots are synced sooner
-			}
+		for i, s := range c.honest {
+			slots := counts[i]
 			proofs := s.slots(l, beaconOf(e), 0, slots, math.MaxInt)
 			if len(proofs) == 0 {
 				continue
@@ -80,6 +78,34 @@ func (c *trial) writeBallots(e wire.EpochID) {
 			c.anchors = append(c.anchors, b)
 		}
 	}
+}
+
+// slotsInHistory returns the number of slots that an identity declares. Nodes trust it in past epochs, and few ballots
+// are synced sooner. But the few live layers alone cannot decide a long gap before them, and no node proposes before
+// the history is decided. So the majority adds slots until it leaves no such gap.
+func (c *trial) slotsInHistory(s *smesher, e wire.EpochID) uint32 {
+	if e == live {
+		return s.slotsAmong(c.weight)
+	}
+	slots := s.units / 100
+	for e == live-1 && s == c.honest[0] && s.leavesGap(slots) {
+		slots++
+	}
+	return slots
+}
+
+// leavesGap reports whether the last layers before the live epoch, however many, have less than 60% of their share of
+// the slots. For the majority that is above the tortoise's threshold, a third of all weight (spec 06 §9.7).
+func (s *smesher) leavesGap(slots uint32) bool {
+	const covered = past / 2 // by the ballots of the live epoch
+	found := 0
+	for layers := 1; layers <= perEpoch; layers++ {
+		found += len(s.slots(wire.LayerID(firstLive-layers), beaconOf(live-1), 0, slots, math.MaxInt))
+		if 100*found*perEpoch < 60*int(slots)*(layers-covered) {
+			return true
+		}
+	}
+	return false
 }
 
 func (c *trial) list(b *ballot) { c.store.ballots[b.Layer] = append(c.store.ballots[b.Layer], b.id()) }
