@@ -306,10 +306,7 @@ func (n *Node) openBus(ctx context.Context) (err error) {
 	if err != nil {
 		return n.cfg.flagError("--nats", n.cfg.NATS.URL, err)
 	}
-	if n.server == nil {
-		return bus.EnsureStreams(ctx, n.client)
-	}
-	return nil
+	return bus.EnsureStreams(ctx, n.client)
 }
 
 // startServer starts an embedded NATS server. A live node retains its streams, so that

@@ -77,7 +77,7 @@ type Conn struct {
 	server *Server
 	// repeats has the functions that make up for lost notifications after a reconnect.
 	repeats sync.Map
-	// ensured is set once this connection created the streams.
+	// ensured is set once EnsureStreams has succeeded on this connection.
 	ensured atomic.Bool
 
 	mu   sync.Mutex

@@ -166,7 +166,7 @@ func (s *Server) makeStreams() error {
 		return err
 	}
 	defer c.Close()
-	return EnsureStreams(context.Background(), c)
+	return c.createStreams(context.Background())
 }
 
 // Stop stops the server and waits for it. It may be called more than once.

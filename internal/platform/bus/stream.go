@@ -23,12 +23,23 @@ func EnsureStreams(ctx context.Context, c *Conn) error {
 	if err := c.account.Publishes(contract.StreamRequests()[0]); err != nil {
 		return err
 	}
+	// An embedded server has done this at its start. In nats-server 2.15.2, an update races with the creation of
+	// consumers, which the other services request at the same time.
+	if c.server == nil {
+		if err := c.createStreams(ctx); err != nil {
+			return err
+		}
+	}
+	c.ensured.Store(true)
+	return nil
+}
+
+func (c *Conn) createStreams(ctx context.Context) error {
 	for _, cfg := range contract.Streams(c.replicas) {
 		if _, err := c.js.CreateOrUpdateStream(ctx, cfg); err != nil {
 			return fmt.Errorf("stream %s: %w", cfg.Name, leaderless(err))
 		}
 	}
-	c.ensured.Store(true)
 	return nil
 }
 
@@ -38,7 +49,7 @@ func (c *Conn) restoreStreams() (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.timeout)
 	defer cancel()
 	for !c.nc.IsClosed() {
-		if err = EnsureStreams(ctx, c); err == nil || actor.Sleep(ctx, followRetry) != nil {
+		if err = c.createStreams(ctx); err == nil || actor.Sleep(ctx, followRetry) != nil {
 			return err
 		}
 	}
@@ -62,7 +73,7 @@ func (c *Conn) Publish(ctx context.Context, messages []StreamMessage) []error {
 	if !c.ensured.Load() || !errors.Is(errors.Join(errs...), Unavailable) {
 		return errs
 	}
-	if err := EnsureStreams(ctx, c); err != nil {
+	if err := c.createStreams(ctx); err != nil {
 		c.log.Warn("creating lost streams failed", telemetry.KeyErr, err)
 		return errs
 	}

@@ -25,6 +25,15 @@ func stored(t *testing.T, id, body string) bus.StreamMessage {
 	return bus.StreamMessage{ID: id, Outgoing: out}
 }
 
+// In nats-server, an update of a stream races with the creation of a consumer, and all services start at once.
+func TestEnsureStreams_DoesNotUpdateThoseOfAnEmbeddedServer(t *testing.T) {
+	t.Parallel()
+	c := connect(t, server(t), contract.ActivationService)
+	before := c.Sent()
+	require.NoError(t, bus.EnsureStreams(t.Context(), c))
+	require.Equal(t, before, c.Sent())
+}
+
 func TestPublish_Deduplicates(t *testing.T) {
 	t.Parallel()
 	owner, gossip := withStreams(t)
