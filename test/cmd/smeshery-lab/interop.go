@@ -18,7 +18,8 @@ const interopText = `Runs a new fastnet of two Smeshery nodes and two of go-spac
 post-service beside it. Checks that they agree, that transactions enter through both kinds, that a
 new node of each kind syncs from the other kind, that go-spacemesh continues an exported snapshot,
 and that no node rejects a message. Then it restarts the network from the state.sql of go-spacemesh,
-and checks it again. Exits with 1 if a check fails.`
+and checks it again. At the end an identity moves from Smeshery to go-spacemesh. Exits with 1 if a
+check fails.`
 
 func interopCommand(program *string) *cobra.Command {
 	c := &cobra.Command{
@@ -58,7 +59,7 @@ func runInterop(ctx context.Context, dir, smeshery, goSpacemesh string, epochs i
 		return err
 	}
 	o := testnet.Options{Preset: "fastnet", Nodes: 4, Identities: 1, GoSpacemesh: goSpacemesh}
-	minutes, run := epochs+9, func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
+	minutes, run := epochs+13, func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
 		return interop.Run(ctx, n, dir, epochs)
 	}
 	if long {
