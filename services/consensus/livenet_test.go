@@ -302,8 +302,9 @@ func (n *liveNet) run(name string) *process {
 	ctx, cancel := context.WithCancel(context.Background())
 	p := n.newProcess(name)
 	p.stop = cancel
-	go func() { p.ended <- p.Run(ctx) }()
-	n.t.Cleanup(func() { cancel() })
+	var group sync.WaitGroup
+	group.Go(func() { p.ended <- p.Run(ctx) })
+	n.t.Cleanup(func() { cancel(); group.Wait() })
 	return p
 }
 

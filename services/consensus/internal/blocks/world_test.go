@@ -117,7 +117,6 @@ func newWorld(t testing.TB) *world {
 	w.fetcher()
 	w.at(w.genesis + 1)
 	w.start()
-	t.Cleanup(func() { w.stop() })
 	w.vote()
 	return w
 }
@@ -262,7 +261,10 @@ func (w *world) start() {
 	w.stop = func() {
 		cancel()
 		group.Wait()
+		// nats.go leaks a goroutine if a connection is closed during its first publication.
+		require.NoError(w.t, conn.Ready(), "the connection must outlive the worker")
 	}
+	w.t.Cleanup(w.stop)
 }
 
 // put enqueues hare's output of a layer, which hare decides from then on.
