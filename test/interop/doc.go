@@ -1,3 +1,4 @@
 // Package interop checks a testnet in which go-spacemesh runs some of the nodes. Tests between Smeshery nodes cannot
-// find a mistake that both sides make. CONTRIBUTING.md describes the checks, and make interop runs them.
+// find a mistake that both sides make. docs/development/slow-checks.md describes the checks, and
+// make interop runs them.
 package interop
