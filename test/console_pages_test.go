@@ -3,6 +3,8 @@ package test
 import (
 	"fmt"
 	"net/url"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -51,6 +53,7 @@ func (b *browser) checkOverview(f *farm) {
 	b.until(`(chart.setAttribute("series", "[[0,1,2],[0,0,5]]"), chart.plot.scales.x.max < 3)`) // no future epochs
 	b.open("/")
 	b.until(`chart.plot.data[0].length > 3`)
+	b.checkIncome()
 	b.inspect("overview")
 
 	b.press("#theme", kb.Enter)
@@ -73,6 +76,30 @@ func (b *browser) checkOverview(f *farm) {
 	b.desktop()
 	b.follow("#problems a")
 	b.shows("h1", "rack1-0007.key")
+}
+
+// checkIncome compares the amounts of the overview with each other, as a reader of its picture does.
+func (b *browser) checkIncome() {
+	const (
+		presentRow, nextRow        = 2, 3
+		expectedColumn, paidColumn = 2, 3
+		passedShare                = float64(farmLayer%4032) / 4032
+	)
+	cell := func(row, column int) string {
+		// The causes of a loss have a row of their own, which has no number.
+		selector := fmt.Sprintf("#income tbody tr:nth-child(%d of :has(td.number)) td:nth-child(%d)", row, column)
+		b.shows(selector, "SMH")
+		return b.eval(fmt.Sprintf(`document.querySelector(%q).innerText`, selector)).(string)
+	}
+	amount := func(text string) float64 {
+		smh, err := strconv.ParseFloat(strings.NewReplacer(",", "", " SMH", "").Replace(text), 64)
+		require.NoError(b.tb, err)
+		return smh
+	}
+	paid := cell(presentRow, paidColumn)
+	wholeEpoch := amount(paid) / passedShare
+	require.InEpsilon(b.tb, wholeEpoch, amount(cell(presentRow, expectedColumn)), 0.05, "the present epoch")
+	require.InEpsilon(b.tb, wholeEpoch, amount(cell(nextRow, expectedColumn)), 0.05, "the next epoch")
 }
 
 // checkList scrolls, filters and sorts 10,000 identities.

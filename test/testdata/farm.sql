@@ -1,6 +1,6 @@
 -- 10,000 identities of mainnet in the cycle gap of epoch 30. {layer} is the present layer, {epochs} the
--- length of their history, {rewards} the number of rewards of each. Heartbeats are in the future,
--- so that the rows stay valid for any length of a test.
+-- length of their history, {rewards} the number of rewards of each before that epoch.
+-- Heartbeats are in the future, so that the rows stay valid for any length of a test.
 CREATE TEMP TABLE farm AS
 SELECT n, sha256(int4send(n)) AS id, format('rack%s-%s.key', n / 1250 + 1, to_char(n % 1250 + 1, 'FM0000')) AS name,
 	'rack' || n / 1250 + 1 AS rack, 4 * (1 + n % 7 % 4) AS units,
@@ -39,9 +39,14 @@ UPDATE activation.tasks SET state = 2, worker = 'worker-' || rack, heartbeat = n
 	total = farm.units::bigint << 28 + 4 * kind, done = (farm.units::bigint << 28 + 4 * kind) / 17 * (3 + n % 13), measured_done = 1
 FROM farm WHERE node_id = farm.id AND n % 1250 < 14;
 UPDATE activation.tasks SET measured_at = heartbeat - done / CASE kind WHEN 1 THEN 2.1e5 + id ELSE 2e10 END * interval '1 s' WHERE state = 2;
+-- The running proofs of a disk share its speed.
+UPDATE activation.tasks
+SET measured_at = heartbeat - (heartbeat - measured_at) * sharing.proofs
+FROM (SELECT worker, count(*) AS proofs FROM activation.tasks WHERE state = 2 AND kind = 2 GROUP BY worker) AS sharing
+WHERE tasks.worker = sharing.worker AND kind = 2;
 INSERT INTO activation.tasks (kind, node_id, key, input, state, result, taken_at, ended_at)
 SELECT 2, id, 'last', '', 3, '', now() - n % 1250 * interval '1 min' - units * (1.5 + n / 1250 % 3 * 0.3) * interval '1 s', now() - n % 1250 * interval '1 min'
-FROM active WHERE n % 1250 > 0;
+FROM active WHERE n % 1250 > 0 AND step <> 'proving';
 INSERT INTO activation.proof_costs (node_id, ended_at, disk, bytes, nonces, passes, solving, reading, read_rate, hash_rate, scan_rate, remote_hash_rate, cores)
 SELECT id, now() - interval '1 day' * 14 * k, rack, units * 57e9, 128, 1, units * 1500, units * 2850, 2e10, 500, 4e9, 0, 48
 FROM active, generate_series(1, {epochs}) AS k
@@ -51,12 +56,23 @@ INSERT INTO activation.atxs (seq, id, publish_epoch, node_id, coinbase, weight, 
 SELECT e * 10000 + n, sha256(id || int4send(e)), e, id, coinbase, units * (9400 + e), 9400 * e, 9400 + e, e, 1, units,
 	extract(epoch FROM now() - (30 - e) * interval '14 days') * 1e9, 1, 1
 FROM active, generate_series(31 - {epochs}, 30) AS e WHERE e < 30 OR step <> 'proving';
+-- The rest of the network has 21.2 million units, at which a unit earns about 0.088 SMH of an epoch's subsidy. That is
+-- what the rewards below pay. Without these units, the farm would be expected to earn the whole subsidy.
+UPDATE activation.atx_epochs
+SET units = units + 21200000,
+	weight = weight + 21200000::numeric * (9400 + publish_epoch)
+WHERE publish_epoch > 30 - {epochs};
+INSERT INTO activation.poet_rounds (publish_epoch, poet, ticks)
+SELECT epoch, 'https://poet.example', 9400 + epoch
+FROM generate_series(29, 30) AS epoch;
 INSERT INTO activation.signing_records (node_id, state, reason, since, marks)
 SELECT id, 'active', 'guarded', 1, string_agg(substr(int2send(kind::smallint), 2) || int4send({layer} - 211 - n::int % 200) || int4send(0) || sha256(id || int4send(kind)), '' ORDER BY kind)
 FROM active, generate_series(2, 5) AS kind GROUP BY id;
 
+-- An identity has one eligibility for every four units, and the first identity has its own in the present layer.
 -- The first eight bytes of a proof, in little endian, select its layer.
-CREATE TEMP TABLE slots AS SELECT id, sha256(id || int4send(29)) AS atx, (n * 37 + k * 1009) % 4032 AS at FROM active, generate_series(1, units / 4) AS k;
+CREATE TEMP TABLE slots AS SELECT id, sha256(id || int4send(29)) AS atx, ({layer} + n * 37 + k * 1009) % 4032 AS at
+FROM active, generate_series(0, units / 4 - 1) AS k;
 INSERT INTO consensus.schedules
 SELECT 30, id, atx, 'beac', string_agg(set_byte(set_byte(decode(repeat('00', 80), 'hex'), 0, at % 256), 1, at / 256), '') FROM slots GROUP BY id, atx;
 INSERT INTO consensus.ballots
@@ -64,12 +80,19 @@ SELECT 30 * 4032 + at, substr(sha256(id || int4send(at)), 1, 20), atx, false, ''
 INSERT INTO consensus.beacons VALUES (30, 'beac');
 INSERT INTO consensus.layers (layer, processed) SELECT l, true FROM generate_series({layer} - 100, {layer}) AS l;
 INSERT INTO state.layers (layer, applied_block, state_root) SELECT l, substr(sha256(int4send(l)), 1, 20), sha256(int8send(l)) FROM generate_series({layer} - 100, {layer}) AS l;
+-- In earlier epochs, each identity had a reward every 960 layers. The amounts vary, so that the chart is not flat.
 INSERT INTO state.rewards (node_id, layer, coinbase, total_reward, layer_reward)
-SELECT id, {layer} - k * 960 - n * 37 % 960, coinbase, units::bigint * (21000000 - k * 90000 + k * k * 7919 % 3000000), units * 12000000
-FROM active, generate_series(0, {rewards} - 1) AS k ORDER BY 2;
+SELECT id, layer, coinbase, amount, amount
+FROM active, generate_series(0, {rewards} - 1) AS k,
+	LATERAL (SELECT 30 * 4032 - 1 - k * 960 - n * 37 % 960 AS layer) AS earlier,
+	LATERAL (SELECT units::bigint * (21000000 - k * 90000 + k * k * 7919 % 3000000) AS amount) AS paid
+ORDER BY layer;
+-- In the present epoch, each past eligibility has earned the worth of its four units.
 INSERT INTO state.rewards (node_id, layer, coinbase, total_reward, layer_reward)
-SELECT id, 30 * 4032 + at, coinbase, 21000000, 12000000 FROM slots JOIN active USING (id) WHERE 30 * 4032 + at <= {layer}
-	AND NOT EXISTS (SELECT FROM state.rewards WHERE node_id = id AND layer = 30 * 4032 + at);
+SELECT id, 30 * 4032 + at, coinbase, 4 * 88000000, 4 * 88000000
+FROM slots JOIN active USING (id)
+WHERE 30 * 4032 + at <= {layer}
+ORDER BY at;
 INSERT INTO state.accounts SELECT coinbase, {layer}, sum(total_reward), 0, NULL, '' FROM state.rewards WHERE layer > 1000 GROUP BY coinbase;
 
 -- The only transaction of an account of the seed is pending again.

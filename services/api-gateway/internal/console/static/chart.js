@@ -2,6 +2,8 @@
 {
   const style = document.currentScript.dataset.href;
   const compact = new Intl.NumberFormat("en", {notation: "compact", maximumSignificantDigits: 3});
+  // The server cuts off an amount after three decimals, so the legend must not round it up.
+  const amount = new Intl.NumberFormat("en", {roundingMode: "trunc"});
 
   customElements.define("reward-chart", class extends HTMLElement {
     static observedAttributes = ["series"];
@@ -40,7 +42,7 @@
         series: [
           {label: "Epoch", value: (plot, v) => v == null || v === plot.data[0].at(-1) ? `${plot.data[0].at(-1) ?? 0}, so far` : v},
           {
-            label: "Rewards", value: (plot, v) => `${(v ?? plot.data[1].at(-1) ?? 0).toLocaleString("en")} SMH`,
+            label: "Rewards", value: (plot, v) => `${amount.format(v ?? plot.data[1].at(-1) ?? 0)} SMH`,
             fill: css("fill"), width: 0, points: {show: false}, paths: uPlot.paths.bars({size: [0.7, 48], radius: 0.15}),
           },
         ],
