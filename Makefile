@@ -24,6 +24,7 @@ CONTROL_PLANE := kube-apiserver:kubernetes-server=1.34 kube-scheduler:kubernetes
 SYFT := syft:syft=1.44
 GORELEASER := goreleaser:goreleaser=2.11
 ACTIONLINT := actionlint:actionlint=1.7.12
+MERMAID_VERSION := 11.12.0
 
 # What the generators and the slices need beyond the packages of scripts/setup.
 PROTOC_PACKAGES := protobuf-compiler libprotobuf-dev
@@ -353,6 +354,13 @@ lint-workflows: ## check the workflows of GitHub
 
 vuln: ## known vulnerabilities in what the program calls; skipped without a database
 	@scripts/vuln $(GOVULNCHECK_VERSION)
+
+.PHONY: docs docs-serve
+docs: ## build the documentation as a site with a search, in .build/site
+	@scripts/docs $(MERMAID_VERSION) build
+
+docs-serve: ## serve that site on this machine
+	@scripts/docs $(MERMAID_VERSION) serve
 
 screenshots: browser ## rewrite the console's pictures in docs/images
 	$(GO) test -count=1 ./test -run TestConsole_ -console-screenshots $(CURDIR)/docs/images
