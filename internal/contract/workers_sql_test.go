@@ -14,7 +14,7 @@ import (
 
 // Files of statements are plain SQL, so they cannot name the constant.
 func TestWorkerTimeout_IsThatOfTheStatements(t *testing.T) {
-	silence := regexp.MustCompile(`seen\)? [<>]=? \w+\(\) - interval '(\d+) s`)
+	silence := regexp.MustCompile(`seen\)? [<>]=? clock\.\w+\(\) - interval '(\d+) s`)
 	for _, dir := range []string{"../domain/read/activation", "../../services/activation/internal/scheduler/tasks"} {
 		files, err := filepath.Glob(dir + "/sql/*.sql")
 		require.NoError(t, err)

@@ -27,6 +27,9 @@
 // Frozen parties. A replica that is frozen inside a transaction loses its sessions to the replica that it blocks
 // (TerminateFrozen). Disconnect leaves a server that is frozen. Neither limits the time of a statement (ADR 0069).
 //
+// Time. SQL reads the time with clock.now(), clock.statement_timestamp() and clock.clock_timestamp(), which Migrate
+// creates. They are the functions of Postgres under other names, and only storetest replaces them (ADR 0085).
+//
 // Rows. Statements are in the files sql/*.sql of the package that runs them, and Query, Map and Set read their rows.
 // A single row for variables that exist already is read with QueryRow.
 //

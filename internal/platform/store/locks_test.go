@@ -37,3 +37,28 @@ func TestMigrate_ReaderBlocksNoWriter(t *testing.T) {
 	require.NoError(t, reader.Close(ctx))
 	require.NoError(t, <-migrated)
 }
+
+// A service may use the tables of a migration in another order. It takes three seconds to find that out and to retry.
+func TestMigrate_RetriesAfterDeadlock_Integration(t *testing.T) {
+	t.Parallel()
+	files := fstest.MapFS{"0001_a.up.sql": file("CREATE TABLE one (); CREATE TABLE two ()")}
+	busy := schema("busy", files)
+	url := storetest.URL(t, busy)
+	// The service never looks for the deadlock, so that the migration is the one that Postgres aborts.
+	service, err := store.Connect(t.Context(), url+"&deadlock_timeout=1h")
+	require.NoError(t, err)
+	defer service.Close(t.Context())
+	_, err = service.Exec(t.Context(), "BEGIN; SELECT FROM busy.two")
+	require.NoError(t, err)
+
+	files["0002_b.up.sql"] = file("ALTER TABLE one ADD n int; ALTER TABLE two ADD n int")
+	migrated := make(chan error, 1)
+	go func() { migrated <- store.Migrate(t.Context(), url, busy) }()
+	require.Eventually(t, func() bool {
+		const waiting = "SELECT FROM pg_locks WHERE relation = 'busy.two'::regclass AND NOT granted"
+		return service.QueryRow(t.Context(), waiting).Scan() == nil
+	}, time.Minute, time.Millisecond)
+	_, err = service.Exec(t.Context(), "SELECT FROM busy.one; COMMIT")
+	require.NoError(t, err)
+	require.NoError(t, <-migrated)
+}

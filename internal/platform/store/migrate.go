@@ -128,6 +128,9 @@ func Migrate(ctx context.Context, url string, schemas ...Schema) error {
 	if err := migrateLocks(ctx, conn); err != nil {
 		return fmt.Errorf("migrate: %w", err)
 	}
+	if err := migrateClock(ctx, conn); err != nil {
+		return fmt.Errorf("migrate schema clock: %w", err)
+	}
 	for _, s := range schemas {
 		if !validName(s.Name) {
 			return fmt.Errorf("schema name %q: expected lower-case letters, digits and _", s.Name)
@@ -145,6 +148,9 @@ func Migrate(ctx context.Context, url string, schemas ...Schema) error {
 // busyPause is the pause of a migration that found a table in use.
 const busyPause = 2 * time.Second
 
+// lockNotAvailable is the SQLSTATE of a statement that has waited for lock_timeout.
+const lockNotAvailable = "55P03"
+
 // migrateInTurn waits only briefly for tables that are in use, and retries until ctx ends. Their writers wait behind
 // a migration, so that otherwise the open transaction of any reader would stop them.
 func (s Schema) migrateInTurn(ctx context.Context, conn *pgx.Conn) error {
@@ -159,7 +165,9 @@ func (s Schema) migrateInTurn(ctx context.Context, conn *pgx.Conn) error {
 			}
 			return s.migrate(ctx, tx)
 		})
-		if Code(err) != "55P03" || actor.Sleep(ctx, busyPause) != nil { // lock not available
+		// A migration of several tables can also deadlock with a service that uses them in another order.
+		inUse := Code(err) == lockNotAvailable || Retryable(err)
+		if !inUse || actor.Sleep(ctx, busyPause) != nil {
 			return err
 		}
 	}

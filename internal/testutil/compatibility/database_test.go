@@ -40,6 +40,35 @@ func TestDatabase_ServesTheLastRelease(t *testing.T) {
 	require.NoError(t, store.Migrate(t.Context(), url, schemas...), "the last release must still start")
 }
 
+// Released migrations read the server's clock directly, so later ones must have replaced all of that. The upgrade
+// must not look like a restored backup either, after which identities stop signing.
+func TestDatabase_UpgradeRetainsItsPlaceAndReadsTheSchemaClock(t *testing.T) {
+	url := storetest.URL(t)
+	require.NoError(t, store.Migrate(t.Context(), url, releasedSchemas(t, released(t))...))
+	conn := connect(t, url)
+	before, err := store.Place(t.Context(), conn)
+	require.NoError(t, err)
+	require.NoError(t, store.Migrate(t.Context(), url, node.Schemas()...))
+	after, err := store.Place(t.Context(), conn)
+	require.NoError(t, err)
+	require.Equal(t, before, after)
+
+	direct, err := store.Query[string](t.Context(), conn, `
+		WITH definitions (schema, name, sql) AS (
+			SELECT table_schema, table_name || '.' || column_name, column_default FROM information_schema.columns
+			UNION ALL
+			SELECT routine_schema, routine_name, routine_definition FROM information_schema.routines
+			UNION ALL
+			SELECT table_schema, table_name, view_definition FROM information_schema.views
+		)
+		SELECT schema || '.' || name FROM definitions
+		WHERE schema !~ '^(pg_|information_schema|clock)'
+			AND name <> 'schema_version.applied_at'
+			AND sql ~* '(?<!clock\.)\m(now\(|(clock|statement)_timestamp|current_(date|time))'`).All()
+	require.NoError(t, err)
+	require.Empty(t, direct)
+}
+
 // A statement whose result has all columns of a table would forbid the next release to add one.
 func TestStatements_AllowNewColumns(t *testing.T) {
 	url := storetest.URL(t, node.Schemas()...)

@@ -1,4 +1,4 @@
--- What the metrics of a pool report about its server.
+-- What the metrics of a pool report about its server. The server's own times are compared with its own clock.
 
 -- name: sizes
 SELECT pg_database_size(current_database()),

@@ -2,7 +2,7 @@
 SELECT pg_backend_pid(), count(set_config(name, value, false)) FROM unnest($1::text[], $2::text[]) AS s (name, value)
 
 -- name: terminate_frozen
--- All sessions of a pool have the same application_name.
+-- All sessions of a pool have the same application_name. The server sets state_change, so this reads its own clock.
 WITH sessions AS (
 	SELECT pid, application_name AS pool, state_change, wait_event_type FROM pg_stat_activity
 	WHERE datname = current_database() AND usename = session_user AND application_name LIKE '% #%'

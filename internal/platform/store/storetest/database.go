@@ -196,7 +196,7 @@ func (s *shared) template(ctx context.Context, schemas []store.Schema) (string, 
 // fingerprint returns a hash of the schemas and their migrations.
 func fingerprint(schemas []store.Schema) (string, error) {
 	h := sha256.New() // writing to a hash never fails
-	_, _ = fmt.Fprintln(h, "v4")
+	_, _ = fmt.Fprintln(h, "v4, with the schema clock")
 	for _, s := range schemas {
 		_, _ = fmt.Fprintf(h, "schema %q %q\n", s.Name, s.AppendOnly)
 		for _, p := range s.Parts {

@@ -13,9 +13,10 @@ SELECT count(*) FROM activation.audit WHERE event = 'action_result'
 -- or the data is repaired.
 SELECT DISTINCT ON (node_id) 'refused', node_id, kind, detail
 FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
-WHERE at > now() - interval '10 min'
+WHERE at > clock.now() - interval '10 min'
 UNION ALL
-SELECT CASE WHEN noticed > now() - interval '1 hour' THEN 'expired' ELSE 'missed' END, node_id, 0, 'no ATX for epoch ' || epoch
+SELECT CASE WHEN noticed > clock.now() - interval '1 hour' THEN 'expired' ELSE 'missed' END, node_id, 0,
+	'no ATX for epoch ' || epoch
 FROM activation.missed_epochs AS m
 -- Nothing is left to fix if the network stood still, or if the identity is new on this node.
 WHERE epoch >= $1::bigint AND EXISTS (
@@ -23,12 +24,12 @@ WHERE epoch >= $1::bigint AND EXISTS (
 	WHERE node_id = m.node_id AND publish_epoch BETWEEN 1 AND m.epoch - 1)
 UNION ALL
 SELECT 'task', node_id, kind, error FROM activation.tasks AS t
-WHERE state = 4 AND error <> 'cancelled' AND (ended_at > now() - interval '15 min' OR kind = 6)
+WHERE state = 4 AND error <> 'cancelled' AND (ended_at > clock.now() - interval '15 min' OR kind = 6)
 	AND NOT (kind = 6 AND EXISTS (
 		SELECT FROM activation.tasks WHERE kind = 7 AND node_id = t.node_id AND state = 3 AND ended_at > t.ended_at))
 UNION ALL
 SELECT 'lease', decode(substr(name, 10), 'hex'), 0, 'no process holds its lease' FROM activation.lease
-WHERE expires_at < now() - interval '10 s' AND name LIKE 'identity/%'
+WHERE expires_at < clock.now() - interval '10 s' AND name LIKE 'identity/%'
 
 -- name: refusals
 SELECT at, kind, major, minor, hash, detail

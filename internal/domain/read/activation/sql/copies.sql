@@ -10,9 +10,11 @@ WHERE t.state IN (1, 2) AND (t.target_disk IS NOT NULL OR t.kind = 1 AND s.compl
 -- name: keyless
 -- Without a running activation, it is not known which keys the node has.
 SELECT DISTINCT node_id FROM activation.copies
-WHERE node_id IN (SELECT node_id FROM activation.signing_records WHERE stopped) OR EXISTS (SELECT FROM activation.members WHERE expires_at > clock_timestamp()) AND node_id NOT IN (
+WHERE node_id IN (SELECT node_id FROM activation.signing_records WHERE stopped)
+	OR EXISTS (SELECT FROM activation.members WHERE expires_at > clock.clock_timestamp()) AND node_id NOT IN (
 	SELECT substring(m.ids FROM i FOR 32)
-	FROM (SELECT identities || ''::bytea AS ids FROM activation.members WHERE expires_at > clock_timestamp() OFFSET 0) AS m,
+	FROM (SELECT identities || ''::bytea AS ids FROM activation.members
+		WHERE expires_at > clock.clock_timestamp() OFFSET 0) AS m,
 		generate_series(1, length(m.ids), 32) AS i)
 
 -- name: on_disk
@@ -29,8 +31,8 @@ SELECT node_id, coalesce(s.disk, ''), CASE WHEN s.disk IS NULL THEN '' ELSE s.pl
 	coalesce(o.units, 0), coalesce(s.default_units, 0), coalesce(o.placement, ''), o.shrink IS TRUE, coalesce(o.deletable, 0),
 	coalesce(p.step, ''), coalesce(r.reason, 'no_history'),
 	EXISTS (SELECT FROM activation.tasks WHERE kind = 2 AND node_id = n.node_id AND state = 2 AND target_disk IS NULL
-		AND (heartbeat > clock_timestamp() - interval '1 min' OR (worker, id) IN (
-			SELECT worker, unnest(tasks) FROM activation.held_proofs WHERE heartbeat > now() - interval '1 min')))
+		AND (heartbeat > clock.clock_timestamp() - interval '1 min' OR (worker, id) IN (
+			SELECT worker, unnest(tasks) FROM activation.held_proofs WHERE heartbeat > clock.now() - interval '1 min')))
 FROM (SELECT DISTINCT unnest($1::bytea[])) AS n (node_id)
 LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.identity_options AS o USING (node_id)
@@ -45,7 +47,7 @@ FROM activation.copies WHERE node_id = ANY ($1::bytea[]) ORDER BY id
 
 -- name: changes
 SELECT node_id, id, kind, units, coalesce(target_disk, ''), coalesce(target_place, ''), coalesce(target_dir, ''),
-	source_disk, source_dir, deletable, done, state = 2 AND heartbeat > clock_timestamp() - interval '1 min',
+	source_disk, source_dir, deletable, done, state = 2 AND heartbeat > clock.clock_timestamp() - interval '1 min',
 	state = 4 AND error <> 'cancelled', ended_at
 FROM activation.tasks
 WHERE kind IN (1, 2, 6, 7) AND node_id = ANY ($1::bytea[]) AND state <> 3 AND (kind IN (1, 7) OR target_disk IS NOT NULL)

@@ -33,14 +33,14 @@ LEFT JOIN LATERAL (
 -- A halted identity has a lease only in order to register with PoETs.
 SELECT name, holder
 FROM activation.lease
-WHERE name LIKE 'identity/%' AND expires_at > clock_timestamp()
+WHERE name LIKE 'identity/%' AND expires_at > clock.clock_timestamp()
 	AND name NOT IN (SELECT 'identity/' || encode(node_id, 'hex') FROM activation.signing_records WHERE stopped)
 ORDER BY name
 
 -- name: members
 SELECT identities
 FROM activation.members
-WHERE expires_at > clock_timestamp()
+WHERE expires_at > clock.clock_timestamp()
 
 -- name: recent_atxs
 SELECT a.id FROM unnest($1::bytea[]) AS n (node), activation.atxs_of(n.node) AS a WHERE a.publish_epoch >= $2::bigint
@@ -52,7 +52,7 @@ SELECT marks FROM activation.signing_records WHERE node_id = $1
 -- Those that cannot work come last.
 SELECT instance
 FROM activation.members
-WHERE expires_at > clock_timestamp()
+WHERE expires_at > clock.clock_timestamp()
 ORDER BY waits_until = 'infinity', instance
 
 -- name: without_key
@@ -61,7 +61,8 @@ SELECT node_id
 FROM unnest($1::bytea[]) AS n (node_id)
 WHERE node_id NOT IN (
 	SELECT substr(m.ids, i, 32)
-	FROM (SELECT identities || '' AS ids FROM activation.members WHERE expires_at > clock_timestamp() OFFSET 0) AS m,
+	FROM (SELECT identities || '' AS ids FROM activation.members
+		WHERE expires_at > clock.clock_timestamp() OFFSET 0) AS m,
 		generate_series(1, length(m.ids), 32) AS i
 )
 
@@ -69,10 +70,11 @@ WHERE node_id NOT IN (
 -- Connected post-services of identities whose key no running activation has.
 SELECT p.node_id, p.units
 FROM activation.post_services AS p
-WHERE p.seen > clock_timestamp() - interval '12 s'
+WHERE p.seen > clock.clock_timestamp() - interval '12 s'
 	AND p.node_id NOT IN (
 		SELECT substr(m.ids, i, 32)
-		FROM (SELECT identities || '' AS ids FROM activation.members WHERE expires_at > clock_timestamp() OFFSET 0) AS m,
+		FROM (SELECT identities || '' AS ids FROM activation.members
+			WHERE expires_at > clock.clock_timestamp() OFFSET 0) AS m,
 			generate_series(1, length(m.ids), 32) AS i
 	)
 ORDER BY p.node_id
@@ -96,7 +98,8 @@ WITH s AS (
 	LEFT JOIN activation.steps AS s USING (node_id)
 	LEFT JOIN activation.identity_options AS o USING (node_id)
 	WHERE r.stopped AND EXISTS (
-		SELECT FROM activation.members AS m WHERE m.expires_at > clock_timestamp() AND position(r.node_id IN m.identities) > 0
+		SELECT FROM activation.members AS m
+		WHERE m.expires_at > clock.clock_timestamp() AND position(r.node_id IN m.identities) > 0
 	)
 )
 SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,
@@ -114,6 +117,6 @@ LEFT JOIN LATERAL (
 	SELECT commitment FROM activation.atxs_of(s.node_id) WHERE commitment IS NOT NULL
 	ORDER BY publish_epoch DESC, seq DESC LIMIT 1
 ) AS a ON true
-LEFT JOIN activation.post_services AS p ON p.node_id = s.node_id AND p.seen > clock_timestamp() - interval '12 s'
+LEFT JOIN activation.post_services AS p ON p.node_id = s.node_id AND p.seen > clock.clock_timestamp() - interval '12 s'
 LEFT JOIN activation.post_data AS d ON d.node_id = s.node_id
 ORDER BY s.name, s.node_id

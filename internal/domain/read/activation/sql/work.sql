@@ -8,7 +8,7 @@ SELECT coalesce(p.units, CASE WHEN s.complete THEN s.units END, i.units, s.units
 FROM (SELECT $1::bytea AS node_id) AS n
 LEFT JOIN activation.initializations i USING (node_id)
 LEFT JOIN activation.post_data s USING (node_id)
-LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock_timestamp() - interval '12 s'
+LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock.clock_timestamp() - interval '12 s'
 LEFT JOIN activation.tasks t ON t.kind = 1 AND t.node_id = n.node_id
 WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.trouble <> ''
 
@@ -33,7 +33,8 @@ LEFT JOIN (
 LEFT JOIN activation.workers AS w ON w.name = d.worker
 LEFT JOIN activation.drains AS r ON r.disk = d.name
 WHERE CASE WHEN $1 IS NOT NULL THEN d.name = ANY ($1)
-	ELSE s.identities > 0 OR u.units IS NOT NULL OR (d.present OR d.name = '') AND greatest(d.seen, w.seen) > now() - interval '12 s' END
+	ELSE s.identities > 0 OR u.units IS NOT NULL
+		OR (d.present OR d.name = '') AND greatest(d.seen, w.seen) > clock.now() - interval '12 s' END
 ORDER BY s.proved DESC NULLS LAST LIMIT 10000
 
 -- name: tasks_of
@@ -64,7 +65,7 @@ SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(CASE W
 	CASE WHEN t.state = 2 AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at) ELSE 0 END,
 	t.created_at, nullif(t.deadline, 'infinity'), greatest(t.heartbeat, h.heartbeat),
-	t.advanced_at, t.ended_at, t.error, t.not_before > now(), t.dir,
+	t.advanced_at, t.ended_at, t.error, t.not_before > clock.now(), t.dir,
 	coalesce(greatest(s.units, s.growing), 0), coalesce(nullif(t.target_disk, s.disk), '')
 FROM chosen AS t
 LEFT JOIN activation.post_data AS s USING (node_id)
@@ -76,4 +77,4 @@ ORDER BY t.ended_at DESC, t.deadline, t.id
 SELECT report, seen FROM activation.workers ORDER BY report->>'place', name LIMIT 1000
 
 -- name: now
-SELECT clock_timestamp()
+SELECT clock.clock_timestamp()

@@ -3,7 +3,7 @@ SELECT id, subject, body FROM outbox
 WHERE sent_at IS NULL AND id > $1 AND (subject = ANY ($2)) <> $4 ORDER BY id LIMIT $3
 
 -- name: mark_sent
-UPDATE outbox SET sent_at = now() WHERE id = ANY($1)
+UPDATE outbox SET sent_at = clock.now() WHERE id = ANY($1)
 
 -- name: add
 INSERT INTO outbox (subject, body)
@@ -14,7 +14,7 @@ SELECT count(*), coalesce(extract(epoch FROM min(created_at)) * 1e6, 0)::bigint
 FROM outbox WHERE sent_at IS NULL
 
 -- name: prune
-DELETE FROM outbox WHERE sent_at < now() - make_interval(secs => $1)
+DELETE FROM outbox WHERE sent_at < clock.now() - make_interval(secs => $1)
 
 -- name: discard
 DELETE FROM outbox WHERE sent_at IS NULL

@@ -10,7 +10,7 @@ SELECT r.round FROM rounds r LEFT JOIN proofs p USING (round)
 WHERE r.closed_at IS NOT NULL AND r.skipped IS NULL AND p.round IS NULL ORDER BY r.round
 
 -- name: reopen_rounds
-UPDATE rounds SET skipped = NULL, closed_at = CASE WHEN round < $1 THEN now() END
+UPDATE rounds SET skipped = NULL, closed_at = CASE WHEN round < $1 THEN clock.now() END
 WHERE round < $1 AND closed_at IS NULL OR round >= $1 - 1 AND skipped = $2
 
 -- name: skip_round

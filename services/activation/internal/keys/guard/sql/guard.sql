@@ -9,7 +9,7 @@ SELECT set_config('synchronous_commit', 'on', true),
 -- name: cancel
 WITH r AS (
 	INSERT INTO signing_records AS r (node_id, state, reason, since)
-	SELECT unnest($1::bytea[]), $2, $3, extract(epoch FROM now()) * 1e6
+	SELECT unnest($1::bytea[]), $2, $3, extract(epoch FROM clock.now()) * 1e6
 	ON CONFLICT (node_id) DO UPDATE SET state = excluded.state, reason = excluded.reason, since = excluded.since
 	WHERE r.reason <> excluded.reason
 	RETURNING node_id

@@ -24,7 +24,8 @@ ORDER BY node_id
 -- name: save
 INSERT INTO identity_schedules AS s (node_id, option, assigned, changed)
 SELECT *, (
-	SELECT greatest((extract(epoch FROM clock_timestamp()) * 1e6)::bigint, max(changed) + 1) FROM identity_schedules
+	SELECT greatest((extract(epoch FROM clock.clock_timestamp()) * 1e6)::bigint, max(changed) + 1)
+	FROM identity_schedules
 )
 FROM unnest($1::bytea[], $2::text[], $3::text[])
 ON CONFLICT (node_id) DO UPDATE SET option = excluded.option, assigned = excluded.assigned, changed = excluded.changed

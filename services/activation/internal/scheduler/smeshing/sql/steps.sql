@@ -6,7 +6,8 @@ FROM unnest($1::bytea[], $2::text[], $3::text[], $4::bigint[], $5::bigint[], $6:
 JOIN lease AS l ON l.name = n.lease AND l.term = n.term
 ON CONFLICT (node_id) DO UPDATE SET name = excluded.name, step = excluded.step, publish_epoch = excluded.publish_epoch,
 	until = excluded.until, message = excluded.message, remote = excluded.remote,
-	since = CASE WHEN s.step = excluded.step AND s.publish_epoch = excluded.publish_epoch THEN s.since ELSE clock_timestamp() END
+	since = CASE WHEN s.step = excluded.step AND s.publish_epoch = excluded.publish_epoch
+		THEN s.since ELSE clock.clock_timestamp() END
 
 -- name: save_message
 INSERT INTO steps AS s (node_id, name, step, message) SELECT $1, $2, $3, $4 FROM lease WHERE name = $5 AND term = $6
@@ -16,5 +17,5 @@ ON CONFLICT (node_id) DO UPDATE SET message = excluded.message,
 -- name: mark_stopped
 INSERT INTO steps AS s (node_id, name, step) SELECT *, $3 FROM unnest($1::bytea[], $2::text[])
 ON CONFLICT (node_id) DO UPDATE SET step = excluded.step, publish_epoch = 0, until = 0, message = '',
-since = clock_timestamp()
+since = clock.clock_timestamp()
 WHERE s.step <> excluded.step

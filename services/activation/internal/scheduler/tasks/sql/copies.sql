@@ -4,7 +4,8 @@
 -- could be searched. If it could not before, its copies are sampled again.
 WITH others AS (
 	SELECT d.name, d.worker <> $3 AND EXISTS (
-		SELECT FROM workers AS w WHERE w.name = d.worker AND w.seen > clock_timestamp() - interval '12 s') AS served
+		SELECT FROM workers AS w
+		WHERE w.name = d.worker AND w.seen > clock.clock_timestamp() - interval '12 s') AS served
 	FROM disks AS d WHERE d.place = $2 AND d.name <> $1 AND d.present
 ), absent AS (
 	UPDATE disks SET present = false WHERE place = $2 AND name IN (SELECT name FROM others WHERE NOT served)
@@ -15,7 +16,7 @@ WITH others AS (
 	-- An activation of 0.1.0 replaces the status without storing the copies, and so removes the mark.
 	INSERT INTO disks AS d (name, place, worker, present, status)
 	VALUES ($1, $2, $3, $1 <> '', $4::jsonb || CASE WHEN $5 THEN '{"listed": true}'::jsonb ELSE '{}' END)
-	ON CONFLICT (name, place) DO UPDATE SET present = $1 <> '', worker = $3, seen = clock_timestamp(),
+	ON CONFLICT (name, place) DO UPDATE SET present = $1 <> '', worker = $3, seen = clock.clock_timestamp(),
 		status = excluded.status || jsonb_strip_nulls(jsonb_build_object('listed', d.status->'listed'))
 )
 SELECT EXISTS (SELECT FROM others WHERE served)
@@ -76,7 +77,7 @@ WHERE name = $1 AND place = $2
 -- It returns how many wait for another disk at that place.
 WITH forgotten AS (
 	DELETE FROM disks AS d
-	WHERE (place = $2 AND name <> $1 AND NOT present OR seen < clock_timestamp() - interval '1 day')
+	WHERE (place = $2 AND name <> $1 AND NOT present OR seen < clock.clock_timestamp() - interval '1 day')
 		AND NOT EXISTS (SELECT FROM post_data WHERE disk = d.name AND place IN (d.place, ''))
 		AND (name IN (SELECT disk FROM drains) OR NOT EXISTS (
 			SELECT FROM copies AS c JOIN copies AS u ON u.node_id = c.node_id AND u.used
@@ -95,7 +96,8 @@ UNION SELECT node_id, commitment, units, nonce FROM post_data WHERE disk = $1 AN
 -- name: copy_sampled
 -- $5 is why the sample has failed, and $6 has wrong labels. It returns whether that may change a decision.
 WITH sampled AS (
-	UPDATE copies SET sampled_at = clock_timestamp(), verified_at = CASE WHEN $5 = '' THEN clock_timestamp() END, failure = $5,
+	UPDATE copies SET sampled_at = clock.clock_timestamp(),
+		verified_at = CASE WHEN $5 = '' THEN clock.clock_timestamp() END, failure = $5,
 		wrong = coalesce($6::bigint[], '{}'), unprovable = unprovable AND $5 <> ''
 	WHERE (node_id, disk, place, dir) = ($1, $2, $3, $4)
 )

@@ -3,7 +3,7 @@
 -- milliseconds. A worker has a new name after each start, when its settings may have changed.
 WITH chosen AS (
 	SELECT d.name, d.place, s.node_id,
-		d.rehearsed_by <> $1 OR d.rehearsed_at < now() - $3::bigint * interval '1 millisecond' AS due
+		d.rehearsed_by <> $1 OR d.rehearsed_at < clock.now() - $3::bigint * interval '1 millisecond' AS due
 	FROM disks AS d, LATERAL (
 		SELECT node_id FROM post_data AS s
 		WHERE disk = d.name AND place IN (d.place, '') AND complete AND EXISTS (SELECT FROM steps WHERE node_id = s.node_id)
@@ -11,7 +11,7 @@ WITH chosen AS (
 	) AS s
 	WHERE d.name = ANY ($2::text[]) AND d.worker = $1 AND d.present
 ), marked AS (
-	UPDATE disks AS d SET rehearsed_at = clock_timestamp(), rehearsed_by = $1
+	UPDATE disks AS d SET rehearsed_at = clock.clock_timestamp(), rehearsed_by = $1
 	FROM chosen AS c WHERE (d.name, d.place) = (c.name, c.place) AND EXISTS (SELECT FROM chosen WHERE due)
 	RETURNING c.node_id
 )

@@ -21,7 +21,7 @@ WHERE node_id = $1
 UPDATE identity_options SET shrink = false, deletable = 0 WHERE node_id = $1 AND units = $2 AND deletable = $3
 
 -- name: cancel_changes
-UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = 'cancelled', ended_at = clock_timestamp()
+UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = 'cancelled', ended_at = clock.clock_timestamp()
 WHERE id = ANY ($1::bigint[]) AND state IN (1, 2)
 
 -- name: set_work

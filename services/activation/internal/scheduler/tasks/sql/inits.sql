@@ -19,20 +19,22 @@ FROM tasks AS t
 LEFT JOIN post_data AS s USING (node_id)
 LEFT JOIN identity_options AS o USING (node_id)
 LEFT JOIN drains AS d ON d.disk = s.disk
-WHERE t.kind = 1 AND (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $3::bigint * interval '1 millisecond')
-	AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
+WHERE t.kind = 1
+	AND (t.state = 1 OR t.state = 2 AND t.heartbeat < clock.clock_timestamp() - $3::bigint * interval '1 millisecond')
+	AND t.not_before <= clock.clock_timestamp() AND t.deadline > clock.clock_timestamp()
 	AND CASE WHEN d.disk IS NOT NULL THEN t.source_disk <> ''
 		ELSE (s.disk IS NULL OR coalesce(t.target_disk, s.disk) = ANY ($2::text[])) AND coalesce(s.trouble, '') = '' END
 	AND CASE WHEN s.complete THEN NOT EXISTS (SELECT FROM tasks WHERE kind = 2 AND node_id = s.node_id AND state IN (1, 2)
-		AND target_disk IS NULL AND (d.disk IS NULL OR heartbeat > clock_timestamp() - interval '1 min'
+		AND target_disk IS NULL AND (d.disk IS NULL OR heartbeat > clock.clock_timestamp() - interval '1 min'
 			OR (worker, id) IN (SELECT * FROM held_within(60000)))) ELSE true END
 	-- After an invalid result, other workers have a minute to take the task.
-	AND (t.suspect IS NULL OR t.suspect <> $1 AND t.suspect <> ALL ($2) OR t.suspected_at < clock_timestamp() - interval '1 min')
+	AND (t.suspect IS NULL OR t.suspect <> $1 AND t.suspect <> ALL ($2)
+		OR t.suspected_at < clock.clock_timestamp() - interval '1 min')
 GROUP BY 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13
 
 -- name: init_running
 SELECT registration, units, done FROM tasks
-WHERE kind = 1 AND state = 2 AND heartbeat >= clock_timestamp() - $1::bigint * interval '1 millisecond'
+WHERE kind = 1 AND state = 2 AND heartbeat >= clock.clock_timestamp() - $1::bigint * interval '1 millisecond'
 
 -- name: init_speed
 -- The labels a second of all workers together: those of the running and the last initializations, by the time in which
@@ -57,11 +59,13 @@ WITH next AS (
 	FROM tasks AS t LEFT JOIN post_data AS s USING (node_id)
 	WHERE t.id = $2 AND coalesce(t.target_disk, $3) = $3 AND coalesce(t.target_place, $6) = $6
 		AND (coalesce(t.target_disk, s.disk, $3) = $3 OR s.disk IN (SELECT disk FROM drains))
-		AND (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $4::bigint * interval '1 millisecond')
+		AND (t.state = 1
+			OR t.state = 2 AND t.heartbeat < clock.clock_timestamp() - $4::bigint * interval '1 millisecond')
 	FOR UPDATE OF t
 ), taken AS (
-	UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = '',
-		taken_at = clock_timestamp(), advanced_at = clock_timestamp(), measured_done = 0, registration = $5,
+	UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock.clock_timestamp(),
+		error = '', taken_at = clock.clock_timestamp(), advanced_at = clock.clock_timestamp(),
+		measured_done = 0, registration = $5,
 		target_disk = $3, target_place = $6, target_dir = next.dir
 	FROM next WHERE t.id = next.id
 	RETURNING t.*, next.lost

@@ -6,12 +6,12 @@ WITH needed AS (
 	FROM unnest($4::bytea[], $5::bytea[]) AS n (key, input)
 	LEFT JOIN tasks AS t ON t.kind = 3 AND t.node_id = $2 AND t.key = n.key AND t.input = n.input
 ), cancelled AS (
-	UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = 'cancelled', ended_at = clock_timestamp()
+	UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = 'cancelled', ended_at = clock.clock_timestamp()
 	WHERE kind = 3 AND node_id = $2 AND state IN (1, 2) AND substring(key FOR 8) = $3
 		AND key NOT IN (SELECT key FROM needed)
 ), added AS (
 	INSERT INTO tasks AS t (kind, node_id, key, input, deadline)
-	SELECT 3, $2, n.key, n.input, coalesce(nullif(p.deadline, 'infinity'), clock_timestamp() + interval '1 day')
+	SELECT 3, $2, n.key, n.input, coalesce(nullif(p.deadline, 'infinity'), clock.clock_timestamp() + interval '1 day')
 	FROM needed AS n, tasks AS p WHERE p.id = $1 AND coalesce(n.state, 4) = 4
 	ORDER BY n.key
 	ON CONFLICT (kind, node_id, key) DO UPDATE SET input = excluded.input, deadline = excluded.deadline, state = 1,

@@ -29,7 +29,7 @@ DELETE FROM initializations WHERE node_id = $1
 SELECT commitment, units, labels_per_unit, nonce, rank <> 2, rank = 3
 FROM (
 	SELECT commitment, units, labels_per_unit, nonce, CASE WHEN proved THEN 1 ELSE 3 END AS rank FROM post_services
-	WHERE node_id = $1 AND seen > clock_timestamp() - $2::bigint * interval '1 millisecond'
+	WHERE node_id = $1 AND seen > clock.clock_timestamp() - $2::bigint * interval '1 millisecond'
 	UNION ALL
 	SELECT commitment, units, labels_per_unit, nonce, 2 FROM post_data WHERE node_id = $1 AND complete
 ) AS known
@@ -62,7 +62,7 @@ WITH requested AS (
 	ON CONFLICT (node_id) DO UPDATE SET reinitialize = true, trouble = '', proved_by = NULL, disk = CASE
 		WHEN EXISTS (SELECT FROM disks AS d JOIN workers AS w ON w.name = d.worker
 			WHERE d.name = s.disk AND s.place IN (d.place, '') AND d.present AND coalesce(d.status->>'error', '') = ''
-				AND w.seen > clock_timestamp() - interval '12 s') THEN s.disk END
+				AND w.seen > clock.clock_timestamp() - interval '12 s') THEN s.disk END
 	WHERE NOT s.complete
 	RETURNING node_id, commitment, units
 ), begun AS (

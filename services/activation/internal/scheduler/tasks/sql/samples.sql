@@ -8,7 +8,8 @@ WITH busy AS MATERIALIZED (
 )
 SELECT node_id, used, disk, place, dir FROM copies AS c
 WHERE disk = ANY ($1::text[]) AND starts_with(place, $3) AND complete
-	AND sampled_at < now() - $2::bigint * interval '1 millisecond' AND (sampled_at = '-infinity' OR $2 > 0 AND wrong = '{}')
+	AND sampled_at < clock.now() - $2::bigint * interval '1 millisecond'
+	AND (sampled_at = '-infinity' OR $2 > 0 AND wrong = '{}')
 	AND ($2 > 0 OR EXISTS (SELECT FROM copies WHERE node_id = c.node_id AND NOT used))
 	AND disk NOT IN (SELECT disk FROM busy WHERE disk IS NOT NULL)
 	AND (disk, place) IN (SELECT name, place FROM disks WHERE present AND coalesce(status->>'error', '') = '')

@@ -1,0 +1,1 @@
+ALTER TABLE outbox ALTER created_at SET DEFAULT clock.now();

@@ -1,0 +1,1 @@
+ALTER TABLE proofs ALTER made_at SET DEFAULT clock.clock_timestamp();
