@@ -5,7 +5,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -38,7 +37,7 @@ func (s *Service) newElection() (*lease.Election, error) {
 // withdrawWhileAlone has a standby without peers leave all requests to the others, until ctx ends.
 func (s *Service) withdrawWhileAlone(ctx context.Context) {
 	was := false
-	for range actor.Every(ctx, s.cfg.TTL()/5) {
+	for range s.cfg.LeaseTimer().Every(ctx, s.cfg.TTL()/5) {
 		if alone := s.election.Standby() && len(s.deps.Network.Peers()) == 0; alone || was {
 			s.deps.Bus.Withdraw(alone)
 			was = alone

@@ -60,6 +60,7 @@ func (c Clock) Until(ctx context.Context, at time.Time, notified <-chan struct{}
 			stop()
 			return nil
 		case <-fired:
+			stop()
 		}
 	}
 	return context.Cause(ctx)

@@ -33,7 +33,8 @@
 //
 // Clocks. The window is measured by the monotonic clock that includes suspended time, and by
 // the wall clock; the longer duration counts. A clock that jumps ahead ends the trust until
-// the next renewal; one that jumps back has no effect.
+// the next renewal; one that jumps back has no effect. A test replaces both clocks and the timers with
+// Process.LeaseClock. The clock of the protocol, which services receive, is never used here.
 //
 // A lease means that its holder can work. A process that is not Config.Able lets its leases expire, and retains their
 // terms if no other process is able either. A leader that fails repeatedly releases its lease for a moment.

@@ -130,7 +130,7 @@ func (e *Election) Run(ctx context.Context, lead func(context.Context, Leadershi
 // terms runs a leader whenever the lease is held.
 func (e *Election) terms(ctx context.Context, lead func(context.Context, Leadership) error) error {
 	var failures int
-	var failed time.Time
+	var failed instant
 	for ctx.Err() == nil {
 		changed := e.holder.changed()
 		term, contested := e.holder.holds(e.name)
@@ -150,13 +150,16 @@ func (e *Election) terms(ctx context.Context, lead func(context.Context, Leaders
 				telemetry.KeyErr, err)
 			e.set("recovering: " + err.Error())
 			// Without Postgres every leader fails, and its lease expires anyway.
-			if _, trusted := e.holder.Term(e.name); !trusted || time.Since(failed) > failureWindow {
+			now := e.holder.cfg.now()
+			if _, trusted := e.holder.Term(e.name); !trusted || now.since(failed) > failureWindow {
 				failures = 0
 			}
-			if failures, failed = failures+1, time.Now(); failures%maxFailures == 0 {
+			failures++
+			failed = now
+			if failures%maxFailures == 0 {
 				e.yield(ctx)
 			}
-			_ = actor.Sleep(ctx, retryAfter)
+			_ = e.holder.cfg.LeaseTimer().Sleep(ctx, retryAfter)
 		}
 	}
 	return nil
@@ -164,10 +167,11 @@ func (e *Election) terms(ctx context.Context, lead func(context.Context, Leaders
 
 // yield releases the lease for as long as a standby needs to acquire it.
 func (e *Election) yield(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, 2*e.holder.cfg.RenewInterval)
+	chance := 2 * e.holder.cfg.RenewInterval
+	resigning, cancel := context.WithTimeout(ctx, chance)
 	defer cancel()
-	_ = e.holder.Resign(ctx) // after an error the lease expires, or is acquired again
-	<-ctx.Done()
+	_ = e.holder.Resign(resigning) // after an error the lease expires, or is acquired again
+	_ = e.holder.cfg.LeaseTimer().Sleep(ctx, chance)
 	e.holder.Request(e.name)
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
 // candidate is a process in an election.
@@ -24,14 +23,13 @@ type candidate struct {
 	stop  func() error
 }
 
-// run starts a candidate whose lease does not expire, however late a renewal is.
-func run(t *testing.T, db *store.DB, name string) *candidate {
+// renewal is the interval of renewals and acquisitions.
+const renewal = ttl / 5
+
+// run starts a candidate.
+func run(t *testing.T, db *store.DB, name string, clock lease.Clock) *candidate {
 	t.Helper()
-	h, err := lease.New(db, lease.Config{
-		RenewInterval: 200 * time.Millisecond,
-		Process:       lease.Process{Replica: name, LeaseTTL: time.Hour},
-	}, nil)
-	require.NoError(t, err)
+	h, _ := holder(t, db, name, clock)
 	c := &candidate{
 		Election: lease.NewElection(h, "leader"), terms: make(chan lease.Leadership, 8), ended: make(chan error, 8),
 	}
@@ -56,29 +54,31 @@ func fenced(t *testing.T, db *store.DB, l lease.Leadership) error {
 }
 
 func TestElection(t *testing.T) {
-	db := storetest.DB(t, schema)
-	a := run(t, db, "a")
+	db, clock := newDatabase(t)
+	a := run(t, db, "a", clock)
 	first := <-a.terms
 	require.ErrorContains(t, a.Ready(), "recovering")
 	first.Serving()
 	require.NoError(t, a.Ready())
-	b := run(t, db, "b")
+	b := run(t, db, "b", clock)
 	require.Eventually(t, func() bool { return b.Ready() == nil }, 10*time.Second, time.Millisecond,
 		"a standby is ready")
+	clock.Elapse(2 * ttl)
 	require.Empty(t, b.terms)
 	require.True(t, first.Trusted())
 	require.NoError(t, fenced(t, db, first))
 
 	// Another process acquired the lease: the leader becomes a standby and cannot write.
 	_, err := db.Exec(t.Context(),
-		"UPDATE lease SET term = term + 1, holder = 'c', expires_at = clock_timestamp() + interval '1 h'")
+		"UPDATE lease SET term = term + 1, holder = 'c', expires_at = clock.now() + $1::interval", ttl)
 	require.NoError(t, err)
+	clock.Elapse(renewal)
 	require.ErrorIs(t, <-a.ended, lease.ErrLost)
 	require.False(t, first.Trusted())
 	require.ErrorIs(t, fenced(t, db, first), lease.ErrLost)
 
 	// That process crashes. One of the two is the next leader, and the other after it stops.
-	expire(t, db, "leader")
+	clock.Elapse(ttl)
 	next, last := a, b
 	var second lease.Leadership
 	select {
@@ -90,37 +90,38 @@ func TestElection(t *testing.T) {
 	require.NoError(t, next.stop())
 	require.ErrorIs(t, <-next.ended, context.Canceled)
 	require.ErrorContains(t, next.Ready(), "stopped")
+	clock.Elapse(renewal)
 	require.Greater(t, (<-last.terms).Term, second.Term)
 	require.NoError(t, last.stop())
 }
 
 func TestElection_FailingLeader(t *testing.T) {
-	db := storetest.DB(t, schema)
-	h, err := lease.New(db, lease.Config{
-		Process: lease.Process{Replica: "a", LeaseTTL: time.Second},
-	}, nil)
-	require.NoError(t, err)
+	db, clock := newDatabase(t)
+	h, _ := holder(t, db, "a", clock)
 	e := lease.NewElection(h, "leader")
 	broken, calls := errors.New("broken"), 0
-	err = e.Run(t.Context(), func(context.Context, lease.Leadership) error {
-		if calls++; calls == 1 {
-			return broken
-		}
-		require.ErrorContains(t, e.Ready(), "recovering")
-		return lease.Permanent(broken)
-	})
-	require.ErrorIs(t, err, broken)
+	var retrying error
+	ended := make(chan error, 1)
+	go func() {
+		ended <- e.Run(t.Context(), func(context.Context, lease.Leadership) error {
+			calls++
+			if calls == 1 {
+				return broken
+			}
+			retrying = e.Ready()
+			return lease.Permanent(broken)
+		})
+	}()
+	clock.ElapseUntil(t, time.Second, func() bool { return len(ended) > 0 })
+	require.ErrorIs(t, <-ended, broken)
+	require.ErrorContains(t, retrying, "recovering")
 	require.Equal(t, 2, calls)
 }
 
 func TestElection_FailingLeaderYields(t *testing.T) {
 	t.Parallel()
-	db := storetest.DB(t, schema)
-	h, err := lease.New(db, lease.Config{
-		RenewInterval: 200 * time.Millisecond,
-		Process:       lease.Process{Replica: "a", LeaseTTL: time.Hour},
-	}, nil)
-	require.NoError(t, err)
+	db, clock := newDatabase(t)
+	h, _ := holder(t, db, "a", clock)
 	running, ctx := actor.NewGroup(t.Context())
 	defer running.Stop()
 	running.Go(func() error {
@@ -129,7 +130,7 @@ func TestElection_FailingLeaderYields(t *testing.T) {
 		})
 	})
 	require.Eventually(t, func() bool { return len(h.Held()) == 1 }, 10*time.Second, time.Millisecond)
-	standby := run(t, db, "b")
-	<-standby.terms
+	standby := run(t, db, "b", clock)
+	clock.ElapseUntil(t, time.Second, func() bool { return len(standby.terms) > 0 })
 	require.NoError(t, standby.stop())
 }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -32,6 +31,9 @@ type Process struct {
 	ExclusiveID string
 	// LeaseTTL is how long after a crash no other replica can take over.
 	LeaseTTL time.Duration
+	// LeaseClock is only for tests, which move it together with the time of their database. The default is SystemClock,
+	// with the machine's timers.
+	LeaseClock Clock
 }
 
 // TTL returns LeaseTTL or its default.
@@ -51,8 +53,6 @@ type Config struct {
 	// Impaired reports that this process should have its leases only if all others are impaired too. Any other one may
 	// take them at once, so they are not trusted meanwhile; optional.
 	Impaired func() bool
-	// Clock is SystemClock by default.
-	Clock Clock
 	// Changed is called for each change, from the goroutine of Run, Renew or Resign. It must
 	// not block; optional.
 	Changed func(Change)
@@ -107,9 +107,6 @@ type heldLease struct {
 // New returns a holder for the lease table of the schema that db writes.
 func New(db *store.DB, cfg Config, log *slog.Logger) (*Holder, error) {
 	cfg.Margin, cfg.RenewInterval = cmp.Or(cfg.Margin, cfg.TTL()/5), cmp.Or(cfg.RenewInterval, cfg.TTL()/5)
-	if cfg.Clock == nil {
-		cfg.Clock = SystemClock
-	}
 	if cfg.RenewInterval+cfg.Margin >= cfg.TTL() {
 		return nil, fmt.Errorf("lease: TTL must exceed Margin + RenewInterval, got %s, %s and %s",
 			cfg.TTL(), cfg.Margin, cfg.RenewInterval)
@@ -138,7 +135,7 @@ func (h *Holder) Request(names ...string) {
 // Term returns the term of a lease within its trust window. Otherwise it returns false, and
 // the caller must not do what the lease protects.
 func (h *Holder) Term(name string) (Term, bool) {
-	now := h.cfg.Clock.read()
+	now := h.cfg.now()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	t, ok := h.held[name]
@@ -189,7 +186,7 @@ func (h *Holder) Missing() int {
 
 // Held returns the leases within their trust windows, with their terms.
 func (h *Holder) Held() map[string]Term {
-	now := h.cfg.Clock.read()
+	now := h.cfg.now()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	out := make(map[string]Term, len(h.held))
@@ -204,7 +201,7 @@ func (h *Holder) Held() map[string]Term {
 // Run calls Renew every RenewInterval until ctx ends. Errors are logged and retried. It does
 // not release leases: the caller calls Resign after it has ended what they protect.
 func (h *Holder) Run(ctx context.Context) error {
-	for range actor.Every(ctx, h.cfg.RenewInterval) {
+	for range h.cfg.LeaseTimer().Every(ctx, h.cfg.RenewInterval) {
 		if err := h.Renew(ctx); err != nil && ctx.Err() == nil {
 			h.metrics.failed.Inc()
 			h.log.Warn("lease renewal failed", telemetry.KeyErr, err)
@@ -235,7 +232,7 @@ func (h *Holder) begin() (start instant, lag time.Duration) {
 	if h.cfg.Impaired != nil && h.cfg.Impaired() {
 		return instant{}, h.cfg.TTL()
 	}
-	return h.cfg.Clock.read(), 0
+	return h.cfg.now(), 0
 }
 
 func (h *Holder) renewHeld(ctx context.Context) error {

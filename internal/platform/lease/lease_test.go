@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -23,8 +24,17 @@ var schema = store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), 
 		"CREATE TABLE guard (slot bigint PRIMARY KEY, term bigint NOT NULL)")}},
 }}}
 
-// clocks are two clocks that tests move independently.
+// newDatabase returns a database and the clock that moves its time.
+func newDatabase(t *testing.T) (*store.DB, *clocktest.Manual) {
+	url := storetest.URL(t, schema)
+	clock := storetest.Clock(t, url)
+	return storetest.Open(t, url, schema.Name), clock
+}
+
+// clocks are the two clocks of a machine, which tests move independently of each other and of the database. They have
+// no timers.
 type clocks struct {
+	lease.Clock
 	mu   sync.Mutex
 	boot time.Duration
 	wall time.Time
@@ -32,7 +42,7 @@ type clocks struct {
 
 func newClocks() *clocks { return &clocks{wall: time.Unix(1_700_000_000, 0)} }
 
-func (c *clocks) read() (time.Duration, time.Time) {
+func (c *clocks) Read() (time.Duration, time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.boot, c.wall
@@ -47,25 +57,16 @@ func (c *clocks) move(boot, wall time.Duration) {
 
 const ttl = 10 * time.Second
 
-func holder(t *testing.T, db *store.DB, name string, c *clocks) (*lease.Holder, *[]lease.Change) {
+func holder(t *testing.T, db *store.DB, name string, c lease.Clock) (*lease.Holder, *[]lease.Change) {
 	t.Helper()
 	changes := new([]lease.Change)
 	h, err := lease.New(db, lease.Config{
-		Margin: 2 * time.Second, Clock: c.read,
+		Margin:  2 * time.Second,
 		Changed: func(c lease.Change) { *changes = append(*changes, c) },
-		Process: lease.Process{Replica: name, LeaseTTL: ttl},
+		Process: lease.Process{Replica: name, LeaseTTL: ttl, LeaseClock: c},
 	}, nil)
 	require.NoError(t, err)
 	return h, changes
-}
-
-// expire sets the expiry of a lease to the past.
-func expire(t *testing.T, db *store.DB, name string) {
-	t.Helper()
-	tag, err := db.Exec(t.Context(), "UPDATE lease SET expires_at = clock_timestamp() - interval '1 s' WHERE name = $1",
-		name)
-	require.NoError(t, err)
-	require.EqualValues(t, 1, tag.RowsAffected())
 }
 
 func term(t *testing.T, h *lease.Holder, name string) lease.Term {
@@ -77,9 +78,9 @@ func term(t *testing.T, h *lease.Holder, name string) lease.Term {
 
 func TestHolder_AcquireAndResign(t *testing.T) {
 	t.Parallel()
-	db := storetest.DB(t, schema)
-	a, _ := holder(t, db, "a", newClocks())
-	b, _ := holder(t, db, "b", newClocks())
+	db, clock := newDatabase(t)
+	a, _ := holder(t, db, "a", clock)
+	b, _ := holder(t, db, "b", clock)
 	a.Request("x")
 	b.Request("x", "y")
 	require.NoError(t, a.Renew(t.Context()))
@@ -143,13 +144,13 @@ func TestHolder_ClockJumps(t *testing.T) {
 
 func TestHolder_ReportsLostLease(t *testing.T) {
 	t.Parallel()
-	db := storetest.DB(t, schema)
-	a, changes := holder(t, db, "a", newClocks())
-	b, _ := holder(t, db, "b", newClocks())
+	db, clock := newDatabase(t)
+	a, changes := holder(t, db, "a", newClocks()) // they stand still, so only the database can end its trust
+	b, _ := holder(t, db, "b", clock)
 	a.Request("x")
 	b.Request("x")
 	require.NoError(t, a.Renew(t.Context()))
-	expire(t, db, "x")
+	clock.Advance(ttl)
 	require.NoError(t, b.Renew(t.Context()))
 	require.EqualValues(t, 2, term(t, b, "x"))
 	require.NoError(t, a.Renew(t.Context()))
@@ -161,19 +162,26 @@ func TestHolder_ReportsLostLease(t *testing.T) {
 
 func TestHolder_RestartWaitsForExpiry(t *testing.T) {
 	t.Parallel()
-	db := storetest.DB(t, schema)
-	before, _ := holder(t, db, "same-name", newClocks())
-	after, _ := holder(t, db, "same-name", newClocks())
+	db, clock := newDatabase(t)
+	before, _ := holder(t, db, "same-name", clock)
+	after, _ := holder(t, db, "same-name", clock)
 	before.Request("x")
 	after.Request("x")
 	require.NoError(t, before.Renew(t.Context()))
 	require.NoError(t, after.Renew(t.Context()))
 	require.Zero(t, term(t, after, "x"), "the old process may still run")
+	clock.Advance(ttl - time.Microsecond)
+	require.NoError(t, after.Renew(t.Context()))
+	require.Zero(t, term(t, after, "x"))
+	require.Zero(t, term(t, before, "x"), "the trust ends before the lease")
+	clock.Advance(time.Microsecond)
+	require.NoError(t, after.Renew(t.Context()))
+	require.EqualValues(t, 2, term(t, after, "x"))
 }
 
 func TestHolder_ConcurrentHoldersAreExclusive(t *testing.T) {
 	t.Parallel()
-	db := storetest.DB(t, schema)
+	db, clock := newDatabase(t)
 	var names []string
 	for i := range 200 {
 		names = append(names, fmt.Sprint("identity/", i))
@@ -182,7 +190,7 @@ func TestHolder_ConcurrentHoldersAreExclusive(t *testing.T) {
 	errs := make([]error, len(holders))
 	var wg sync.WaitGroup
 	for i := range holders {
-		holders[i], _ = holder(t, db, fmt.Sprint(i), newClocks())
+		holders[i], _ = holder(t, db, fmt.Sprint(i), clock)
 		holders[i].Request(names...)
 		wg.Go(func() { errs[i] = errors.Join(holders[i].Renew(t.Context()), holders[i].Renew(t.Context())) })
 	}
@@ -206,9 +214,9 @@ const guarded = `
 
 func TestTerm_FencesWrites(t *testing.T) {
 	t.Parallel()
-	db := storetest.DB(t, schema)
-	a, _ := holder(t, db, "a", newClocks())
-	b, _ := holder(t, db, "b", newClocks())
+	db, clock := newDatabase(t)
+	a, _ := holder(t, db, "a", clock)
+	b, _ := holder(t, db, "b", clock)
 	a.Request("x")
 	b.Request("x")
 	require.NoError(t, a.Renew(t.Context()))
@@ -216,7 +224,7 @@ func TestTerm_FencesWrites(t *testing.T) {
 	tag, err := db.Exec(t.Context(), guarded, "x", old, 1)
 	require.NoError(t, err)
 	require.EqualValues(t, 1, tag.RowsAffected())
-	expire(t, db, "x")
+	clock.Advance(ttl)
 	require.NoError(t, b.Renew(t.Context()))
 	tag, err = db.Exec(t.Context(), guarded, "x", old, 2)
 	require.NoError(t, err)
@@ -226,16 +234,17 @@ func TestTerm_FencesWrites(t *testing.T) {
 // A guarded write commits before the next term begins.
 func TestTerm_AcquisitionWaitsForGuardedWrites(t *testing.T) {
 	t.Parallel()
-	db := storetest.DB(t, schema)
-	a, _ := holder(t, db, "a", newClocks())
-	b, _ := holder(t, db, "b", newClocks())
+	db, clock := newDatabase(t)
+	a, _ := holder(t, db, "a", clock)
+	b, _ := holder(t, db, "b", clock)
 	a.Request("x")
 	b.Request("x")
 	require.NoError(t, a.Renew(t.Context()))
-	expire(t, db, "x")
+	old := term(t, a, "x")
+	clock.Advance(ttl)
 	won := make(chan error, 1)
 	require.NoError(t, store.InTx(t.Context(), db, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(t.Context(), guarded, "x", term(t, a, "x"), 1); err != nil {
+		if _, err := tx.Exec(t.Context(), guarded, "x", old, 1); err != nil {
 			return err
 		}
 		go func() { won <- b.Renew(context.Background()) }()
@@ -298,12 +307,11 @@ func TestHolder_PostgresUnavailable(t *testing.T) {
 
 func TestHolder_RunRenews(t *testing.T) {
 	t.Parallel()
-	db := storetest.DB(t, schema)
+	db, clock := newDatabase(t)
 	acquired := make(chan lease.Change, 1)
 	h, err := lease.New(db, lease.Config{
-		Changed:       func(c lease.Change) { acquired <- c },
-		RenewInterval: 200 * time.Millisecond,
-		Process:       lease.Process{Replica: "a", LeaseTTL: time.Hour},
+		Changed: func(c lease.Change) { acquired <- c },
+		Process: lease.Process{Replica: "a", LeaseClock: clock},
 	}, nil)
 	require.NoError(t, err)
 	h.Request("x")
@@ -313,10 +321,10 @@ func TestHolder_RunRenews(t *testing.T) {
 	require.Equal(t, lease.Change{Name: "x", Term: 1, Event: lease.Acquired}, <-acquired)
 	var first, now time.Time
 	require.NoError(t, db.QueryRow(t.Context(), "SELECT expires_at FROM lease").Scan(&first))
-	require.Eventually(t, func() bool {
-		err := db.QueryRow(t.Context(), "SELECT expires_at FROM lease WHERE term = 1").Scan(&now)
-		return err == nil && now.After(first)
-	}, 10*time.Second, 10*time.Millisecond)
+	clock.Elapse(2 * lease.DefaultTTL)
+	require.NoError(t, db.QueryRow(t.Context(), "SELECT expires_at FROM lease WHERE term = 1").Scan(&now))
+	require.Equal(t, 2*lease.DefaultTTL, now.Sub(first))
+	require.EqualValues(t, 1, term(t, h, "x"))
 	cancel()
 	require.NoError(t, <-ended)
 }
@@ -331,18 +339,18 @@ func TestNew_InvalidConfig(t *testing.T) {
 
 func TestHolder_RenewsOnlyWhileItCanWork(t *testing.T) {
 	t.Parallel()
-	c := newClocks()
+	db, clock := newDatabase(t)
 	var unable error
-	h, err := lease.New(storetest.DB(t, schema),
+	h, err := lease.New(db,
 		lease.Config{
-			Clock: c.read, Able: func() error { return unable },
-			Process: lease.Process{Replica: "a", LeaseTTL: ttl},
+			Able:    func() error { return unable },
+			Process: lease.Process{Replica: "a", LeaseTTL: ttl, LeaseClock: clock},
 		}, nil)
 	require.NoError(t, err)
 	h.Request("x")
 	require.NoError(t, h.Renew(t.Context()))
 	unable = errors.New("no NATS")
-	c.move(ttl, ttl)
+	clock.Advance(ttl)
 	h.Request("y")
 	require.ErrorIs(t, h.Renew(t.Context()), unable)
 	require.Empty(t, h.Held())

@@ -9,7 +9,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -22,7 +21,7 @@ func (h *Holder) runCopying(ctx context.Context) error {
 		return nil
 	}
 	recipient, err := keyfile.NewRecipient()
-	for err == nil && actor.Sleep(ctx, h.cfg.TTL()/5) == nil {
+	for err == nil && h.cfg.LeaseTimer().Sleep(ctx, h.cfg.TTL()/5) == nil {
 		if err := h.copyKeys(ctx, recipient); err != nil && ctx.Err() == nil {
 			h.deps.Log.Warn("copying keys between replicas failed; retrying", telemetry.KeyErr, err)
 		}

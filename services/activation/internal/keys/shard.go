@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
@@ -85,7 +84,7 @@ func leaseNames(ids []wire.NodeID) []string {
 // runRebalancing repeats one step of rebalance until ctx ends. Each step has its own loop, so that a disk that hangs
 // does not stop the leases from moving.
 func (h *Holder) runRebalancing(ctx context.Context, step func(context.Context) error) error {
-	for range actor.Every(ctx, h.cfg.TTL()/5) {
+	for range h.cfg.LeaseTimer().Every(ctx, h.cfg.TTL()/5) {
 		if err := step(ctx); err != nil && ctx.Err() == nil {
 			h.deps.Log.Warn("rebalancing identities failed; retrying", "err", err)
 		}

@@ -83,7 +83,7 @@ type Scheduler struct {
 func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 	s := &Scheduler{cfg: cfg, deps: deps}
 	queue, err := tasks.New(deps.DB, deps.Bus, deps.Posts.Verifier, tasks.Config{
-		WorkerTimeout: cfg.WorkerTimeout, CheckInterval: cfg.CheckInterval,
+		WorkerTimeout: cfg.WorkerTimeout, CheckInterval: cfg.CheckInterval, Timer: cfg.LeaseTimer(),
 		Epoch: cfg.Network.LayerDuration * time.Duration(cfg.Network.LayersPerEpoch),
 		Now:   deps.Clock.Now, Registration: s.registration, Paused: deps.ClockWrong, NotifyOutbox: deps.NotifyOutbox,
 	}, deps.Log, deps.Registry)

@@ -6,7 +6,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
@@ -57,7 +56,7 @@ func (s *Scheduler) followSettings(ctx context.Context) error {
 	if s.cfg.ExclusiveID != "" {
 		interval = contract.RepairInterval(s.cfg.Network.LayerDuration)
 	}
-	for range actor.Every(ctx, interval) {
+	for range s.cfg.LeaseTimer().Every(ctx, interval) {
 		if err := s.applySettings(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("updating smeshing settings failed; retrying", "err", err)
 		}

@@ -145,7 +145,7 @@ func (s *Server) tasks(ctx context.Context, running *provers) []contract.Task {
 
 // heartbeat renews registrations and tasks until ctx ends.
 func (s *Server) heartbeat(ctx context.Context, running *provers) {
-	for range actor.Every(ctx, s.deps.Queue.WorkerTimeout()/12) {
+	for range s.deps.Queue.Timer().Every(ctx, s.deps.Queue.WorkerTimeout()/12) {
 		nodes := s.connected()
 		s.countUnknown(ctx, nodes)
 		if len(nodes) > 0 {

@@ -114,7 +114,7 @@ func (q *Queue) nextInit(ctx context.Context, worker, places string, names []str
 	var next *initialization
 	for i := range open {
 		candidate := &open[i]
-		candidate.disk = candidate.Target(disks, all, q.unitBytes(), time.Now())
+		candidate.disk = candidate.Target(disks, all, q.unitBytes(), p.now)
 		if candidate.disk == nil || foreign(*candidate.disk) {
 			continue
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -38,6 +39,9 @@ type Config struct {
 	// refer to; default time.Now.
 	Epoch time.Duration
 	Now   func() time.Time
+	// Timer paces the heartbeats and the search for expired tasks; nil is the machine's. A test moves it together with
+	// the time of its database.
+	Timer clock.Timer
 	// Registration returns when one of an identity's registrations closes; by default now.
 	Registration func(context.Context, store.Querier, wire.NodeID) (time.Time, error)
 	// Paused, if set, reports whether the clock is wrong, so that no task may be ended or deleted for its age.
@@ -91,6 +95,9 @@ func New(
 
 // WorkerTimeout returns that of the configuration.
 func (q *Queue) WorkerTimeout() time.Duration { return q.cfg.WorkerTimeout }
+
+// Timer returns that of the configuration.
+func (q *Queue) Timer() clock.Timer { return q.cfg.Timer }
 
 // Submit adds a task, or returns the existing one. timeout is how long its result is needed, 0 for
 // ever. With again, a completed task is repeated.

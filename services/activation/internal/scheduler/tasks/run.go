@@ -56,7 +56,7 @@ func (q *Queue) Run(ctx context.Context) error {
 // worker of a new task can be lost sooner.
 func (q *Queue) reap(ctx context.Context) {
 	busy := max(q.cfg.WorkerTimeout/10, 10*time.Millisecond)
-	for pause := busy; actor.Sleep(ctx, pause) == nil; {
+	for pause := busy; q.cfg.Timer.Sleep(ctx, pause) == nil; {
 		if pause = busy; q.cfg.Paused != nil && q.cfg.Paused() {
 			continue
 		}
