@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -82,10 +83,12 @@ func TestPostWorkerKilled(t *testing.T) {
 	params := smallPost()
 	nats := harness.StartNATS(t, nil)
 	conn := nats.As(contract.ActivationService)
-	db := storetest.Open(t, storetest.URL(t, activation.Schema()), "activation")
+	url := storetest.URL(t, activation.Schema())
+	clock := storetest.Clock(t, url)
+	db := storetest.Open(t, url, "activation")
 	act, err := activation.New(activation.Config{
-		Network: params, Seed: []byte("seed"), WorkerTimeout: 500 * time.Millisecond,
-	}, activation.Deps{DB: db, Bus: conn, Log: slog.New(slog.DiscardHandler), Now: time.Now})
+		Network: params, Seed: []byte("seed"), Process: lease.Process{LeaseClock: clock},
+	}, activation.Deps{DB: db, Bus: conn, Log: slog.New(slog.DiscardHandler), Now: clock.Now})
 	require.NoError(t, err)
 	harness.RunService(t, act)
 
@@ -110,6 +113,10 @@ func TestPostWorkerKilled(t *testing.T) {
 	w, err := worker(nats.As(contract.PostWorkerService), dir, 0)
 	require.NoError(t, err)
 	harness.RunService(t, w)
+	clock.ElapseUntil(t, time.Second, func() bool {
+		const takenOver = "SELECT FROM tasks WHERE id = $1 AND attempts > 1"
+		return db.QueryRow(t.Context(), takenOver, initialization).Scan() == nil
+	})
 	var data contract.PostData
 	require.NoError(t, protobuf.Unmarshal(resultOf(t, db, initialization), &data))
 	require.Equal(t, units, data.Units)

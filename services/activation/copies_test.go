@@ -2,7 +2,6 @@ package activation
 
 import (
 	"testing"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
@@ -22,8 +21,10 @@ func TestReplicas_CopyKeys(t *testing.T) {
 	require.NoError(t, err)
 	secret := keyfile.SecretIn(t.TempDir())
 	require.NoError(t, secret.Create())
+	d := newDatabase(t)
 	w := start(t, network.Fastnet(), func(s *setup) {
-		s.config.Identities, s.config.LeaseTTL, s.config.TransferSecret = dir, time.Second, secret
+		s.use(d)
+		s.config.Identities, s.config.TransferSecret = dir, secret
 	})
 	_, _, err = NewTransfer(&w.cfg, w.db, w.clock.Now).Export(t.Context(), files[0].Key.NodeID())
 	require.NoError(t, err)
@@ -34,13 +35,13 @@ func TestReplicas_CopyKeys(t *testing.T) {
 	s, err := New(cfg, deps)
 	require.NoError(t, err)
 	(&world{Service: s}).run(t)
-	require.Eventually(t, func() bool { return len(s.keyring.All()) == 3 }, time.Minute, 10*time.Millisecond)
+	d.clock.ElapseUntil(t, renewal, func() bool { return len(s.keyring.All()) == 3 })
 	copied, err := keyfile.Load(cfg.Identities)
 	require.NoError(t, err)
 	require.Equal(t, files[1:], copied)
 
 	w.stop()
-	require.Eventually(t, func() bool { return w.heldBy(t)["other"] == 3 }, time.Minute, 10*time.Millisecond)
+	d.clock.ElapseUntil(t, renewal, func() bool { return w.heldBy(t)["other"] == 3 })
 }
 
 func TestSmeshingOff_HoldsBackALocalKeyThatArrivesLater(t *testing.T) {

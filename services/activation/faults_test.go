@@ -68,7 +68,7 @@ func TestMalfeasance_StoresNothingWhileATableFails(t *testing.T) {
 }
 
 func TestKeyImport_StoresNoKeyWithoutItsRecords(t *testing.T) {
-	o := newOwner(t, t.TempDir(), "")
+	o := newOwner(t, t.TempDir(), newDatabase(t))
 	admin, file := storetest.Open(t, o.url, ""), filepath.Join(o.cfg.Identities, o.name)
 	transfer := func(chain records.Chain) *contract.KeyTransfer {
 		doc := records.New(&o.cfg.Network, o.key.NodeID(), o.clock.Now())
@@ -99,7 +99,7 @@ func TestKeyImport_StoresNoKeyWithoutItsRecords(t *testing.T) {
 
 // The other node would build its next ATX on an older one.
 func TestRetire_ReturnsNoRecordsWithoutTheProgress(t *testing.T) {
-	o := newOwner(t, t.TempDir(), "")
+	o := newOwner(t, t.TempDir(), newDatabase(t))
 	require.True(t, o.imported(o.transfer(nil, true)))
 	storetest.Missing("activation.challenges").During(t, storetest.Open(t, o.url, ""), func() {
 		_, err := o.retire()

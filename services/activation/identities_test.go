@@ -15,7 +15,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -50,25 +50,29 @@ func (w *world) startReplica(t testing.TB, holder string) (stop func()) {
 
 func TestReplicas_ShareIdentities(t *testing.T) {
 	dir, _ := identities(t, 20)
+	d := newDatabase(t)
 	w := start(t, network.Fastnet(), func(s *setup) {
-		s.config.Identities, s.config.LeaseTTL, s.config.InitKeys = dir, time.Second, noInitKeys
+		s.use(d)
+		s.config.Identities, s.config.InitKeys = dir, noInitKeys
 	})
 	own := w.cfg.Replica
 	require.Equal(t, map[string]int{own: 20}, w.heldBy(t), "at once, as the only process")
 	stop := w.startReplica(t, "other")
-	require.Eventually(t, func() bool {
+	d.clock.ElapseUntil(t, renewal, func() bool {
 		h := w.heldBy(t)
 		return h[own] > 0 && h["other"] > 0 && h[own]+h["other"] == 20
-	}, 20*time.Second, 10*time.Millisecond)
+	})
 	// A process that ends without resigning is followed when its membership expires.
 	stop()
-	_, err := w.db.Exec(t.Context(), "INSERT INTO members SELECT 'gone', (SELECT identities FROM members LIMIT 1), "+
-		"clock_timestamp() + interval '1 hour'")
+	d.clock.ElapseUntil(t, renewal, func() bool { return w.heldBy(t)[own] == 20 })
+	_, err := w.db.Exec(t.Context(),
+		"INSERT INTO members SELECT 'gone', identities, clock.now() + $1::interval FROM members LIMIT 1",
+		lease.DefaultTTL)
 	require.NoError(t, err)
-	require.Eventually(t, func() bool { return w.heldBy(t)[own] < 20 }, 20*time.Second, 10*time.Millisecond)
-	_, err = w.db.Exec(t.Context(), "UPDATE members SET expires_at = clock_timestamp() WHERE instance = 'gone'")
-	require.NoError(t, err)
-	require.Eventually(t, func() bool { return w.heldBy(t)[own] == 20 }, 20*time.Second, 10*time.Millisecond)
+	d.clock.Elapse(lease.DefaultTTL - renewal)
+	require.Less(t, w.heldBy(t)[own], 20)
+	d.clock.Elapse(renewal)
+	require.Equal(t, 20, w.heldBy(t)[own])
 }
 
 func TestIdentities_AddExportImport(t *testing.T) {
@@ -183,12 +187,12 @@ func TestSmeshing_StopAndCoinbase(t *testing.T) {
 // changed since is newer.
 func TestSettings_OutliveRestarts(t *testing.T) {
 	dir, _ := identities(t, 1)
-	url := storetest.URL(t, Schema())
+	d := newDatabase(t)
 	one, two, other := wire.Address{1}, wire.Address{2}, wire.Address{7}
 	run := func(coinbase wire.Address) *world {
 		return start(t, network.Fastnet(), func(s *setup) {
-			s.url, s.config.Identities, s.config.Coinbase, s.config.LeaseTTL, s.config.InitKeys =
-				url, dir, coinbase, time.Second, noInitKeys
+			s.use(d)
+			s.config.Identities, s.config.Coinbase, s.config.InitKeys = dir, coinbase, noInitKeys
 		})
 	}
 	ask := func(w *world, holder string, r contract.SmeshingRequest) contract.SmeshingReply {
@@ -207,8 +211,7 @@ func TestSettings_OutliveRestarts(t *testing.T) {
 	require.Equal(t, set, ask(w, w.cfg.Replica, contract.SmeshingRequest{
 		Smeshing: &off, Coinbase: &other, Data: &contract.DataOptions{Units: 3},
 	}))
-	require.Eventually(t, func() bool { return ask(w, "other", contract.SmeshingRequest{}) == set }, 20*time.Second,
-		10*time.Millisecond)
+	d.clock.ElapseUntil(t, renewal, func() bool { return ask(w, "other", contract.SmeshingRequest{}) == set })
 	leave()
 
 	for _, c := range []struct{ configured, holds wire.Address }{{one, other}, {one, other}, {two, two}, {one, one}} {
@@ -230,11 +233,11 @@ func TestSmeshingOff_HoldsBackLocalKeyOnly(t *testing.T) {
 	dir, _ := identities(t, 1)
 	key := signing.NewKey([32]byte{77})
 	require.NoError(t, keyfile.Store(dir, keyfile.Identity{Name: keyfile.LocalName, Key: key}))
-	url := storetest.URL(t, Schema())
+	d := newDatabase(t)
 	run := func() *world {
 		return start(t, network.Fastnet(), func(s *setup) {
-			s.url, s.config.Identities, s.config.LeaseTTL, s.config.InitKeys =
-				url, dir, time.Second, noInitKeys
+			s.use(d)
+			s.config.Identities, s.config.InitKeys = dir, noInitKeys
 			s.config.Off = true
 		})
 	}

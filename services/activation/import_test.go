@@ -25,19 +25,22 @@ type owner struct {
 	conn *bus.Conn
 	key  signing.Key
 	name string
+	// database is for a later start.
+	database database
 }
 
-// newOwner starts a node in layer 0; an empty url is a new database.
-func newOwner(t *testing.T, dir, url string) *owner {
+// newOwner starts a node in layer 0.
+func newOwner(t *testing.T, dir string, d database) *owner {
 	params := network.Fastnet()
 	params.Genesis.Time = time.Unix(1_700_000_000, 0)
 	secret := filepath.Join(t.TempDir(), "secret")
 	require.NoError(t, os.WriteFile(secret, []byte("the secret of activation and operator"), 0o600))
 	w := start(t, params, func(s *setup) {
 		s.config.TransferSecret = keyfile.TransferSecret(secret)
-		s.url, s.config.Identities, s.config.LeaseTTL = url, filepath.Join(dir, keyfile.Dir), 5*time.Second
+		s.config.Identities = filepath.Join(dir, keyfile.Dir)
+		s.use(d)
 	})
-	return &owner{w, t, connect(t, w.server, contract.APIService), signing.NewKey([32]byte{7}), "a.key"}
+	return &owner{w, t, connect(t, w.server, contract.APIService), signing.NewKey([32]byte{7}), "a.key", d}
 }
 
 func (o *owner) id() contract.NamedIdentity {
@@ -85,26 +88,26 @@ func (o *owner) signs(layer wire.LayerID) (signed bool) {
 		NodeID: o.key.NodeID(),
 		Domain: uint8(signing.Ballot), Body: codec.MustEncode(&wire.BallotMetadata{Layer: layer}),
 	}
-	require.Eventually(o.t, func() bool {
+	o.database.clock.ElapseUntil(o.t, renewal, func() bool {
 		r, err := bus.Request(o.t.Context(), o.consensus, contract.Sign(o.cfg.Replica),
 			contract.SignRequest{Items: []contract.SignItem{item}})
 		signed = err == nil && r.Results[0].Outcome == contract.Signed
 		return signed || err == nil && r.Results[0].Outcome == contract.SignRefused
-	}, 20*time.Second, 10*time.Millisecond)
+	})
 	return signed
 }
 
 func TestKeyImport_TicketIsValidOnce(t *testing.T) {
 	dir := t.TempDir()
-	o := newOwner(t, dir, "")
+	o := newOwner(t, dir, newDatabase(t))
 	first := o.transfer(nil, true)
-	require.False(t, newOwner(t, t.TempDir(), "").accepts(first.Ticket), "another node")
+	require.False(t, newOwner(t, t.TempDir(), newDatabase(t)).accepts(first.Ticket), "another node")
 	o.stop()
-	empty := newOwner(t, t.TempDir(), o.url)
+	empty := newOwner(t, t.TempDir(), o.database)
 	require.False(t, empty.accepts(first.Ticket), "a database from before the key, without its directory")
 	empty.stop()
 
-	o = newOwner(t, dir, o.url)
+	o = newOwner(t, dir, o.database)
 	require.True(t, o.accepts(first.Ticket))
 	require.True(t, o.imported(nil))
 	require.True(t, o.signs(1))
@@ -119,13 +122,13 @@ func TestKeyImport_TicketIsValidOnce(t *testing.T) {
 
 // Either record shows that the identity belongs here, or has left.
 func TestKeyImport_OneLostRecordNeedsNoConfirmation(t *testing.T) {
-	o := newOwner(t, t.TempDir(), "")
+	o := newOwner(t, t.TempDir(), newDatabase(t))
 	require.True(t, o.imported(o.transfer(nil, true)))
 	require.True(t, o.signs(1))
 	o.stop()
 
 	dir := t.TempDir()
-	o = newOwner(t, dir, o.url)
+	o = newOwner(t, dir, o.database)
 	reply, err := o.importKey(nil)
 	require.NoError(t, err)
 	require.Equal(t, contract.ImportKeyReply{KeyMissing: true}, reply)
@@ -133,14 +136,14 @@ func TestKeyImport_OneLostRecordNeedsNoConfirmation(t *testing.T) {
 	require.True(t, o.signs(2))
 	o.stop()
 
-	o = newOwner(t, dir, "")
+	o = newOwner(t, dir, newDatabase(t))
 	require.True(t, o.imported(nil))
 	require.True(t, o.signs(3))
 	_, err = o.retire()
 	require.NoError(t, err)
 	o.stop()
 
-	o = newOwner(t, dir, "")
+	o = newOwner(t, dir, newDatabase(t))
 	require.False(t, o.imported(nil))
 	require.False(t, o.imported(o.seal(keyfile.Statement{})))
 }
@@ -148,15 +151,15 @@ func TestKeyImport_OneLostRecordNeedsNoConfirmation(t *testing.T) {
 // Backups of both volumes are from before the key was generated. Its Secret still has the ticket.
 func TestKeyImport_RestoreInvalidatesTickets(t *testing.T) {
 	dir, restored := t.TempDir(), t.TempDir()
-	o := newOwner(t, dir, "")
+	o := newOwner(t, dir, newDatabase(t))
 	ticket := o.transfer(nil, true).Ticket
 	o.stop()
 	require.NoError(t, os.CopyFS(restored, os.DirFS(dir)))
-	require.False(t, newOwner(t, restored, o.url).accepts(ticket))
+	require.False(t, newOwner(t, restored, o.database).accepts(ticket))
 }
 
 func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
-	from, to := newOwner(t, t.TempDir(), ""), newOwner(t, t.TempDir(), "")
+	from, to := newOwner(t, t.TempDir(), newDatabase(t)), newOwner(t, t.TempDir(), newDatabase(t))
 	id := from.key.NodeID()
 	require.True(t, from.imported(from.transfer(nil, false)))
 	retired, err := from.retire()
@@ -187,7 +190,7 @@ func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
 }
 
 func TestKeyImport_RetainsTheExportedSchedule(t *testing.T) {
-	from, to := newOwner(t, t.TempDir(), ""), newOwner(t, t.TempDir(), "")
+	from, to := newOwner(t, t.TempDir(), newDatabase(t)), newOwner(t, t.TempDir(), newDatabase(t))
 	request := func(o *owner, schedule string, h *contract.KeyTransfer) string {
 		reply, err := bus.Request(t.Context(), o.conn, contract.ImportKey(o.cfg.Replica), contract.ImportKeyRequest{
 			NamedIdentity: o.id(), Options: contract.IdentityOptions{Schedule: schedule}, KeyTransfer: h,
@@ -210,7 +213,7 @@ func TestKeyImport_RetainsTheExportedSchedule(t *testing.T) {
 }
 
 func TestKeyImport_OneNameForOneKey(t *testing.T) {
-	o := newOwner(t, t.TempDir(), "")
+	o := newOwner(t, t.TempDir(), newDatabase(t))
 	h := o.transfer(nil, true)
 	require.True(t, o.imported(h))
 	o.name = "b.key"
@@ -228,7 +231,7 @@ func TestKeyImport_OneNameForOneKey(t *testing.T) {
 
 // The API gateway relays transfers, and may be compromised.
 func TestKeyImport_RefusesChangedTransfer(t *testing.T) {
-	o := newOwner(t, t.TempDir(), "")
+	o := newOwner(t, t.TempDir(), newDatabase(t))
 	h := o.transfer(nil, false)
 	h.Generated = true
 	_, err := o.importKey(h)
@@ -244,7 +247,7 @@ func TestKeyImport_RefusesChangedTransfer(t *testing.T) {
 }
 
 func TestKeyImport_DryRunChangesNothing(t *testing.T) {
-	o := newOwner(t, t.TempDir(), "")
+	o := newOwner(t, t.TempDir(), newDatabase(t))
 	require.True(t, o.imported(o.transfer(nil, true)))
 	reply, err := bus.Request(t.Context(), o.conn, contract.ImportKey(o.cfg.Replica), contract.ImportKeyRequest{
 		NamedIdentity: o.id(), Options: contract.IdentityOptions{Placement: "other"}, DryRun: true,

@@ -48,9 +48,10 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 	dir, keys := identities(t, 1)
 	params := network.Fastnet()
 	params.Genesis.Time = time.Unix(1_700_000_000, 0)
+	d := newDatabase(t)
 	w := start(t, params, func(s *setup) {
+		s.use(d)
 		s.config.Identities, s.config.PostServices, s.config.Coinbase = dir, plainListener, wire.Address{1}
-		s.config.WorkerTimeout = time.Second // keeps the metric up to date
 	})
 	published := make(chan events.Body, 9)
 	go func() {
@@ -72,10 +73,10 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 		unknown, err := read.UnknownPostServices(t.Context(), w.db)
 		return err == nil && len(unknown) == 1 && unknown[0].Node == stranger
 	}, 10*time.Second, 10*time.Millisecond)
-	require.Eventually(t, func() bool {
+	d.clock.ElapseUntil(t, time.Second, func() bool {
 		return testutil.GatherAndCompare(w.registry, strings.NewReader(unknownMetric),
 			"smeshery_activation_unknown_post_services") == nil
-	}, 10*time.Second, 10*time.Millisecond)
+	})
 	require.Empty(t, published)
 }
 

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -23,19 +22,18 @@ func TestReplicas_OneThatCannotWorkLeavesItsIdentities(t *testing.T) {
 	for _, key := range keys {
 		require.NoError(t, keyfile.Store(own, key))
 	}
-	var url string
+	d := newDatabase(t)
 	replica := func(name, dir string) *world {
 		return start(t, network.Fastnet(), func(s *setup) {
-			s.url, s.config.Replica, s.config.Identities = url, name, dir
-			s.config.LeaseTTL, s.config.InitKeys = time.Second, noInitKeys
+			s.use(d)
+			s.config.Replica, s.config.Identities, s.config.InitKeys = name, dir, noInitKeys
 		})
 	}
 	a := replica("a", dir)
-	url = a.url
 	b := replica("b", own)
 	holdsAll := func(name string) {
 		t.Helper()
-		require.Eventually(t, func() bool { return a.heldBy(t)[name] == 20 }, 20*time.Second, 10*time.Millisecond)
+		d.clock.ElapseUntil(t, renewal, func() bool { return a.heldBy(t)[name] == 20 })
 	}
 
 	// Not even root can open a directory for writing.
@@ -48,4 +46,5 @@ func TestReplicas_OneThatCannotWorkLeavesItsIdentities(t *testing.T) {
 	b.server.Stop()
 	holdsAll("a")
 	require.NoError(t, a.Writable())
+	b.deps.Bus.Close() // otherwise its stop would wait for NATS until drainTimeout
 }

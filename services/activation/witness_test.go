@@ -28,7 +28,11 @@ import (
 func TestReportedMalfeasance_OfALocalIdentity(t *testing.T) {
 	dir, keys := identities(t, 2)
 	params := network.Fastnet()
-	w := start(t, params, func(s *setup) { s.config.Identities, s.config.LeaseTTL = dir, time.Second })
+	d := newDatabase(t)
+	w := start(t, params, func(s *setup) {
+		s.use(d)
+		s.config.Identities = dir
+	})
 	holds(t, w, 2)
 	published := make(chan []byte, 9)
 	go func() {
@@ -48,7 +52,7 @@ func TestReportedMalfeasance_OfALocalIdentity(t *testing.T) {
 		require.Equal(t, validation.Accept, r.Action)
 	}
 	require.Equal(t, codec.MustEncode(&wire.MalfeasanceGossip{MalfeasanceProof: *proof}), <-published)
-	require.Eventually(t, func() bool { return len(w.keyring.Terms()) == 1 }, time.Minute, 10*time.Millisecond)
+	d.clock.ElapseUntil(t, renewal, func() bool { return len(w.keyring.Terms()) == 1 })
 	steps, err := read.Steps(t.Context(), w.db)
 	require.NoError(t, err)
 	require.Equal(t, keys[0].NodeID(), steps[0].Node)

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/powtest"
@@ -40,6 +41,23 @@ type setup struct {
 	// clock is that of an earlier start.
 	clock *clocktest.Manual
 }
+
+// database is shared by replicas. Their leases and heartbeats expire only when the test moves its clock, which is not
+// the clock of the protocol.
+type database struct {
+	url   string
+	clock *clocktest.Manual
+}
+
+// renewal is the interval of renewals, heartbeats and rebalancing.
+const renewal = lease.DefaultTTL / 5
+
+func newDatabase(t testing.TB) database {
+	url := storetest.URL(t, Schema())
+	return database{url, storetest.Clock(t, url)}
+}
+
+func (s *setup) use(d database) { s.url, s.config.LeaseClock = d.url, d.clock }
 
 func start(t testing.TB, params network.Params, change func(*setup)) *world {
 	t.Helper()

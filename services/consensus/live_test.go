@@ -204,7 +204,6 @@ func (n *liveNet) awaitLeader(p *process) {
 // returns as the standby of the second. Before the preround, that costs no layer.
 func TestLeader_StandbyTakesOver(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)
-	n.takeover = true
 	for target := wire.EpochID(2); target < 5; target++ {
 		n.activate(target)
 	}
@@ -233,7 +232,7 @@ func TestLeader_StandbyTakesOver(t *testing.T) {
 
 	a = n.run("a")
 	n.await("standby", func() bool { return a.Ready() == nil })
-	n.end(b)
+	n.handOver(b)
 	n.silence(3)
 	n.awaitLeader(a)
 	next := n.params.Epoch(n.genesis) + 2
@@ -247,14 +246,14 @@ func TestLeader_StandbyTakesOver(t *testing.T) {
 // A standby loads the ATXs before it leads, and does not load them again.
 func TestLeader_StandbyHasTheATXs(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)
-	n.takeover = true
 	n.activate(2)
 	a := n.run("a")
 	n.awaitLeader(a)
 	b := n.run("b")
 	defer n.end(b)
 	n.await("ATXs in the standby", func() bool { return n.works("load_atxs") > 0 })
-	n.end(a)
+	n.await("standby", func() bool { return b.Ready() == nil })
+	n.handOver(a)
 	n.awaitLeader(b)
 	require.Equal(t, 1, n.works("load_atxs"))
 	n.through(n.genesis+1, b)

@@ -38,10 +38,10 @@ type liveNet struct {
 	*world
 	clock *clocktest.Manual
 	prune consensus.PruneConfig
-	// takeover makes standbys request the lease often. It never expires by itself: a leader that is late with a
-	// renewal skips its layer, and the test's clock would never start another.
-	takeover bool
-	ctx      context.Context //nolint:containedctx // of the test
+	// leases is the time of the database and of leases. It does not follow clock: a leader that is late with a renewal
+	// skips its layer, and the test would never start another.
+	leases *clocktest.Manual
+	ctx    context.Context //nolint:containedctx // of the test
 
 	unsynced atomic.Bool
 	// linked counts the transactions of proposals that state was asked for.
@@ -73,12 +73,14 @@ func newLiveNet(t testing.TB, params network.Params, identities int) *liveNet {
 		bodies: make(map[contract.GossipTopic][][]byte),
 	}
 	n.clock = clocktest.At(n.start(n.genesis).Add(params.LayerDuration / 2))
+	n.leases = storetest.Clock(t, n.url)
 	for i := range identities {
 		var seed [32]byte
 		binary.BigEndian.PutUint32(seed[:], uint32(i+1))
 		id := wire.NodeID(ed25519.NewKeyFromSeed(seed[:]).Public().(ed25519.PublicKey))
 		n.seeds[id] = seed
-		n.exec("INSERT INTO activation.lease VALUES ($1, 'main/1', now() + interval '1 day')", "identity/"+id.String())
+		n.exec("INSERT INTO activation.lease VALUES ($1, 'main/1', clock.now() + interval '1 day')",
+			"identity/"+id.String())
 	}
 	var loops sync.WaitGroup
 	t.Cleanup(func() { cancel(); loops.Wait() })
@@ -268,14 +270,11 @@ func (n *liveNet) newProcess(name string) *process {
 	n.registry = prometheus.NewRegistry()
 	s, err := consensus.New(consensus.Config{
 		Network: n.params, Live: true, Standalone: true, FollowEvery: time.Hour, Prune: n.prune,
-		Process: lease.Process{Replica: name, LeaseTTL: time.Hour},
+		Process: lease.Process{Replica: name, LeaseClock: n.leases},
 	}, consensus.Deps{
 		DB: db, Bus: conn, Log: log, Registry: n.registry, Now: n.clock.Now, Timer: n.clock.Timer,
 	})
 	require.NoError(n.t, err)
-	if n.takeover {
-		require.NoError(n.t, s.RenewEvery(400*time.Millisecond))
-	}
 	return &process{Service: s, db: db, conn: conn, ended: make(chan error, 1)}
 }
 
@@ -294,7 +293,7 @@ func (n *liveNet) crash(p *process) {
 	p.db.Close()
 	p.stop()
 	<-p.ended
-	n.exec("UPDATE consensus.lease SET expires_at = clock_timestamp()")
+	n.leases.Elapse(lease.DefaultTTL)
 }
 
 func (n *liveNet) run(name string) *process {
@@ -312,6 +311,13 @@ func (n *liveNet) end(p *process) {
 	n.t.Helper()
 	p.stop()
 	require.NoError(n.t, <-p.ended)
+}
+
+// handOver ends the leader, and gives a standby less time than the lease would need to expire.
+func (n *liveNet) handOver(leader *process) {
+	n.t.Helper()
+	n.end(leader)
+	n.leases.Elapse(lease.DefaultTTL / 2)
 }
 
 // await waits for a condition that the running services fulfil.

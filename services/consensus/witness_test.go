@@ -48,7 +48,7 @@ func TestWitness_ShowsMessagesOfLocalIdentities(t *testing.T) {
 	n.addATX(activation.ATX{ID: wire.ATXID{1}, Node: id, PublishEpoch: 1})
 	n.exec("INSERT INTO consensus.ballots VALUES (8, $1, $2, false, $3)", make([]byte, 20), ballot.AtxID[:],
 		codec.MustEncode(&ballot))
-	n.exec("INSERT INTO activation.members VALUES ($1, now() + interval '1 hour')", id[:])
+	n.exec("INSERT INTO activation.members VALUES ($1, clock.now() + interval '1 hour')", id[:])
 	require.Equal(t, ballot.Signature, next())
 
 	gossip := func(topic contract.GossipTopic, body []byte) {

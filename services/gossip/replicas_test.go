@@ -60,6 +60,7 @@ func (l *listener) count() (distinct, all int) {
 func TestReplicas(t *testing.T) {
 	connect, hub := connections(t), new(gossiptest.Hub)
 	url := storetest.URL(t, append(seedtest.Schemas(), gossip.Schema())...)
+	clock := storetest.Clock(t, url)
 	heard := &listener{received: make(map[string]int)}
 	peer := hub.Join("peer")
 	heard.run(t, peer)
@@ -75,7 +76,7 @@ func TestReplicas(t *testing.T) {
 				Network: params,
 				Syncer:  settings.Syncer{Interval: time.Hour},
 			},
-			Process: lease.Process{Replica: name, LeaseTTL: time.Second},
+			Process: lease.Process{Replica: name, LeaseClock: clock},
 		}, gossip.Deps{
 			Bus: connect(contract.GossipService), Network: hub.Join(name), DB: storetest.Open(t, url, "gossip"),
 		})
@@ -105,11 +106,12 @@ func TestReplicas(t *testing.T) {
 		_, err := bus.Request(t.Context(), activation, contract.GossipStatus(), contract.None{})
 		return err == nil
 	}
-	require.Eventually(t, replies, patience, tick)
+	clock.ElapseUntil(t, time.Second, replies)
 
 	// The leader's machine loses its way to all peers.
 	peer.Ban("one", "")
 	hub.Join("two").Ban("one", "")
+	clock.Elapse(lease.DefaultTTL)
 	require.EventuallyWithT(t, func(c *assert.CollectT) {
 		status, err := bus.Request(t.Context(), activation, contract.GossipStatus(), contract.None{})
 		require.NoError(c, err)
@@ -122,5 +124,5 @@ func TestReplicas(t *testing.T) {
 	}, patience, tick)
 
 	stops["two"]()
-	require.Eventually(t, replies, patience, tick)
+	clock.ElapseUntil(t, time.Second, replies)
 }

@@ -381,25 +381,25 @@ func TestStandby_TakesOver(t *testing.T) {
 	t.Parallel()
 	net, _ := testNet(t, 1)
 	w := newWorld(t, net)
-	first := w.start()
+	clock := storetest.Clock(t, w.url)
+	process := lease.Process{LeaseClock: clock}
+	first := w.start(func(cfg *state.Config) { cfg.Process = process })
 	layer := net.FirstEffectiveGenesis() + 1
 	_, err := w.execute(layer, wire.BlockID{})
 	require.NoError(t, err)
 
-	standby, err := state.New(state.Config{
-		Network: net,
-		Process: lease.Process{LeaseTTL: time.Hour},
-	}, state.Deps{
+	standby, err := state.New(state.Config{Network: net, Process: process}, state.Deps{
 		DB: storetest.Open(t, w.url, "state"), Bus: w.connect(contract.StateService),
 	})
 	require.NoError(t, err)
-	require.NoError(t, standby.RenewEvery(200*time.Millisecond))
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- standby.Run(ctx) }()
 	require.Eventually(t, func() bool { return standby.Ready() == nil }, 10*time.Second, time.Millisecond)
+	clock.Elapse(2 * process.TTL())
 	require.False(t, standby.Serving())
 	first.stop(t)
+	clock.Elapse(process.TTL() / 2) // the lease was released, so the standby does not wait for its expiry
 	require.Eventually(t, standby.Serving, 10*time.Second, 5*time.Millisecond)
 	require.NoError(t, standby.Ready())
 	_, err = w.execute(layer+1, wire.BlockID{})

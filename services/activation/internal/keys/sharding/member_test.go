@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -14,8 +15,16 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
+const ttl = lease.DefaultTTL
+
+func newDatabase(t *testing.T) (*store.DB, *clocktest.Manual) {
+	url := storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}})
+	clock := storetest.Clock(t, url)
+	return storetest.Open(t, url, "activation"), clock
+}
+
 func TestMember_EachIdentityHasOneOwner(t *testing.T) {
-	database := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}})
+	database, clock := newDatabase(t)
 	keys := make([]wire.NodeID, 1000)
 	for i := range keys {
 		keys[i] = wire.NodeID(wire.Sum([]byte{byte(i), byte(i >> 8)}))
@@ -23,7 +32,7 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	var members []*Member
 	for i := range 4 {
 		members = append(members,
-			New(database, fmt.Sprint("process ", i), time.Hour, func() time.Duration { return 0 }))
+			New(database, fmt.Sprint("process ", i), ttl, func() time.Duration { return 0 }))
 		_, err := members[i].Heartbeat(t.Context(), keys, true)
 		require.NoError(t, err)
 	}
@@ -49,9 +58,7 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 		}
 	}
 	// A member without heartbeats loses its share.
-	_, err := database.Exec(t.Context(),
-		"UPDATE members SET expires_at = now() - interval '1 s' WHERE instance <> 'process 0'")
-	require.NoError(t, err)
+	clock.Advance(ttl)
 	share, err := members[0].Heartbeat(t.Context(), keys, true)
 	require.NoError(t, err)
 	require.Len(t, share, len(keys))
@@ -69,7 +76,7 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 }
 
 func TestMember_WaitsForGracefulShutdown(t *testing.T) {
-	database := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}})
+	database, clock := newDatabase(t)
 	keys := make([]wire.NodeID, 100)
 	for i := range keys {
 		keys[i][0] = byte(i)
@@ -79,14 +86,13 @@ func TestMember_WaitsForGracefulShutdown(t *testing.T) {
 		require.NoError(t, err)
 		return len(ids)
 	}
-	old := New(database, "old", time.Hour, func() time.Duration { return 0 })
-	next := New(database, "new", time.Hour, func() time.Duration { return time.Hour })
+	old := New(database, "old", ttl, func() time.Duration { return 0 })
+	next := New(database, "new", ttl, func() time.Duration { return ttl / 2 })
 	require.Equal(t, 100, share(next), "alone")
 	require.Equal(t, 100, share(old))
 	require.Zero(t, share(next))
 
-	_, err := database.Exec(t.Context(), "UPDATE members SET waits_until = waits_until - interval '1 hour'")
-	require.NoError(t, err)
+	clock.Advance(ttl / 2)
 	require.InDelta(t, 50, share(next), 20)
 	require.Equal(t, 100, share(old)+share(next))
 

@@ -14,6 +14,7 @@ import (
 func TestDeadConnection_IsReplaced(t *testing.T) {
 	t.Parallel() // it waits
 	w := start(t, func(c *Config) { c.PingInterval = time.Second })
+	w.skipRetryDelays(t)
 	cable1 := cabletest.New(t, w.Addr("post").String())
 	dead := register(t, dial(t, cable1.Addr(), insecure.NewCredentials()))
 	dead.sendMetadata(t, w.metadata())
@@ -49,6 +50,7 @@ func TestDeadConnection_IsReplaced(t *testing.T) {
 func TestBusyConnection_StaysUntilItHangs(t *testing.T) {
 	t.Parallel() // it waits
 	w := start(t, func(c *Config) { c.PingInterval, c.HangTimeout = time.Second, 4*time.Second })
+	w.skipRetryDelays(t)
 	busy := register(t, w.plain(t))
 	busy.sendMetadata(t, w.metadata())
 	w.connected(t)

@@ -61,6 +61,7 @@ func (w *world) worker(t *testing.T) []contract.Task {
 
 func TestImpostor_IsReplacedByAnotherPostService(t *testing.T) {
 	w := start(t, func(c *Config) { c.UnprovenTimeout = 100 * time.Millisecond })
+	w.skipRetryDelays(t)
 	w.impostor(t)
 	pending := w.prove(t, 1, time.Hour)
 	require.Eventually(t, func() bool { // the identity's post-service reconnects
@@ -119,9 +120,9 @@ func TestProvedPostService_HasHalfOfTheTime(t *testing.T) {
 	w.submit(t, 2)
 	s.challenge(t)
 	require.Empty(t, w.worker(t))
-	w.pass(t, 29*time.Minute)
+	w.clock.Advance(29 * time.Minute)
 	require.Empty(t, w.worker(t))
-	w.pass(t, 2*time.Minute)
+	w.clock.Advance(2 * time.Minute)
 	require.Len(t, w.worker(t), 1)
 }
 

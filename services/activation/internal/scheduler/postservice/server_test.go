@@ -22,7 +22,9 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -52,6 +54,7 @@ type world struct {
 	dir      string
 	meta     *post.Metadata
 	stop     func()
+	clock    *clocktest.Manual
 	// reported are identities without a key, which begin with 200 or more.
 	reported chan wire.NodeID
 	// unproven are identities whose post-service did not prove.
@@ -66,7 +69,9 @@ func start(t *testing.T, change func(*Config)) *world {
 		id: wire.NodeID{5, 5}, allowed: true, dir: t.TempDir(),
 		reported: make(chan wire.NodeID, 9), unproven: make(chan wire.NodeID, 99),
 	}
-	w.db = storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{db.Part()}})
+	url := storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{db.Part()}})
+	w.clock = storetest.Clock(t, url)
+	w.db = storetest.Open(t, url, "activation")
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
@@ -76,9 +81,10 @@ func start(t *testing.T, change func(*Config)) *world {
 	log := slog.New(slog.DiscardHandler)
 	verifier, err := post.NewVerifier(params, pow, 2)
 	require.NoError(t, err)
-	w.queue, err = tasks.New(w.db, conn, verifier, tasks.Config{Poll: 20 * time.Millisecond}, log, nil)
+	queueConfig := tasks.Config{Poll: 20 * time.Millisecond, Now: w.clock.Now, Timer: w.clock.Timer}
+	w.queue, err = tasks.New(w.db, conn, verifier, queueConfig, log, nil)
 	require.NoError(t, err)
-	w.provider = &tasks.Provider{Queue: w.queue, Now: time.Now}
+	w.provider = &tasks.Provider{Queue: w.queue, Now: w.clock.Now}
 	cfg := Config{Connections: roomy, Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
 	if change != nil {
 		change(&cfg)
@@ -203,7 +209,7 @@ type proved struct {
 func (w *world) prove(t *testing.T, challenge byte, within time.Duration) chan proved {
 	c := make(chan proved, 1)
 	go func() {
-		p, err := w.provider.Prove(t.Context(), w.id, wire.Hash32{challenge}, time.Time{}, time.Now().Add(within))
+		p, err := w.provider.Prove(t.Context(), w.id, wire.Hash32{challenge}, time.Time{}, w.clock.Now().Add(within))
 		c <- proved{p, err}
 	}()
 	return c
@@ -217,11 +223,19 @@ func (w *world) submit(t *testing.T, challenge byte) []byte {
 	return input
 }
 
-// pass lets time pass for the tasks, whose clock is that of Postgres.
-func (w *world) pass(t *testing.T, d time.Duration) {
-	_, err := w.db.Exec(t.Context(),
-		"UPDATE tasks SET created_at = created_at - $1::interval, deadline = deadline - $1::interval", d)
-	require.NoError(t, err)
+// skipRetryDelays moves the clock whenever a task waits for its retry, as it does after a post-service has left.
+func (w *world) skipRetryDelays(t *testing.T) {
+	skipping, ctx := actor.NewGroup(context.Background())
+	t.Cleanup(func() { skipping.Stop() })
+	skipping.Spawn(func() {
+		const delay = "SELECT not_before - clock.now() FROM tasks WHERE state = 1 AND not_before > clock.now()"
+		for range actor.Every(ctx, 20*time.Millisecond) {
+			var left time.Duration
+			if w.db.QueryRow(ctx, delay).Scan(&left) == nil {
+				w.clock.Advance(left)
+			}
+		}
+	})
 }
 
 func TestPostService_Proves(t *testing.T) {
@@ -328,7 +342,7 @@ func TestProofs_LateAreDropped(t *testing.T) {
 	pending := w.prove(t, 1, 300*time.Millisecond)
 	late := w.honest(t, s.challenge(t))
 	require.ErrorIs(t, (<-pending).err, context.DeadlineExceeded)
-	w.pass(t, time.Hour)
+	w.clock.Advance(time.Hour)
 	dropped := w.metrics.proofs.WithLabelValues("dropped")
 	require.Eventually(t, func() bool { return testutil.ToFloat64(dropped) == 1 }, time.Minute, time.Millisecond)
 	w.do(t.Context(), &contract.Task{Attempt: 1, Node: w.id, Input: input, Timeout: 1})
@@ -340,12 +354,13 @@ func TestProofs_LateAreDropped(t *testing.T) {
 	require.Equal(t, byte(2), challenge[0])
 	s.reply(t, w.honest(t, challenge))
 	require.NoError(t, (<-pending).err)
-	_, err := w.provider.Prove(t.Context(), w.id, wire.Hash32{1}, time.Time{}, time.Now().Add(-time.Second))
+	_, err := w.provider.Prove(t.Context(), w.id, wire.Hash32{1}, time.Time{}, w.clock.Now().Add(-time.Second))
 	require.ErrorIs(t, err, context.DeadlineExceeded)
 }
 
 func TestConnections_OnePerIdentity(t *testing.T) {
 	w := start(t, nil)
+	w.skipRetryDelays(t)
 	s := register(t, w.plain(t))
 	s.sendMetadata(t, w.metadata())
 	w.connected(t)

@@ -36,7 +36,7 @@ func (fakeVerifier) VerifySolution(_ *post.PowTask, pow uint64) error {
 }
 
 // announce has the running worker of that label announce the disk of that label.
-func (q *Queue) announce(t *testing.T, label, place string, all ...contract.PostData) contract.AnnounceReply {
+func (q *testQueue) announce(t *testing.T, label, place string, all ...contract.PostData) contract.AnnounceReply {
 	t.Helper()
 	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(label)})
 	require.NoError(t, err)
@@ -47,14 +47,14 @@ func (q *Queue) announce(t *testing.T, label, place string, all ...contract.Post
 	return reply
 }
 
-func (q *Queue) submit(t *testing.T, kind contract.TaskKind, input []byte) Status {
+func (q *testQueue) submit(t *testing.T, kind contract.TaskKind, input []byte) Status {
 	t.Helper()
 	status, err := q.Submit(t.Context(), kind, node(1), input, time.Hour, false)
 	require.NoError(t, err)
 	return status
 }
 
-func (q *Queue) invalid(kind contract.TaskKind) float64 {
+func (q *testQueue) invalid(kind contract.TaskKind) float64 {
 	return testutil.ToFloat64(q.metrics.ended.WithLabelValues(kind.String(), eventInvalid))
 }
 
@@ -155,8 +155,7 @@ func TestFinish_OnlyDiskRetriesAfterFalseResult(t *testing.T) {
 	q.announce(t, "w", "a", data(1))
 	q.submit(t, contract.PostProve, challenge(1))
 	require.Error(t, q.Finish(t.Context(), done(q.takeOne(t, "w", "w", contract.PostProve), proofOf(data(1), forged))))
-	_, err := q.db.Exec(t.Context(), "UPDATE tasks SET suspected_at = suspected_at - interval '1 min'")
-	require.NoError(t, err)
+	q.advance(t, time.Minute+time.Millisecond, "w")
 	require.NotNil(t, q.takeOne(t, "w", "w", contract.PostProve))
 }
 
@@ -166,8 +165,7 @@ func TestAttack_RetryDelayIsBounded(t *testing.T) {
 	r := q.takeOne(t, "hostile", "", contract.K2Pow).end(contract.TaskRetry, "")
 	r.Delay = math.MaxUint64
 	require.NoError(t, q.Finish(t.Context(), r))
-	_, err := q.db.Exec(t.Context(), "UPDATE tasks SET not_before = not_before - $1::interval", maxDelay)
-	require.NoError(t, err)
+	q.clock.Advance(maxDelay)
 	require.NotNil(t, q.takeOne(t, "honest", "", contract.K2Pow))
 }
 
@@ -236,8 +234,7 @@ func TestAttack_DiskThatProvedGetsItsDataBack(t *testing.T) {
 	q.submit(t, contract.PostProve, challenge(1))
 	first := q.takeOne(t, "honest", "honest", contract.PostProve)
 	require.NoError(t, q.Finish(t.Context(), done(first, proofOf(data(1), 1))))
-	_, err := q.db.Exec(t.Context(), "UPDATE workers SET seen = seen - interval '1 min'")
-	require.NoError(t, err)
+	q.clock.Advance(time.Minute)
 
 	other := data(1)
 	other.Commitment[9]++

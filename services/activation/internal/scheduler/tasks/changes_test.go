@@ -17,14 +17,14 @@ func sized(n byte, units uint32) contract.PostData {
 	return d
 }
 
-func (q *Queue) exec(t *testing.T, sql string, args ...any) {
+func (q *testQueue) exec(t *testing.T, sql string, args ...any) {
 	t.Helper()
 	_, err := q.db.Exec(t.Context(), sql, args...)
 	require.NoError(t, err)
 }
 
 // smeshes gives an identity a step and options.
-func (q *Queue) smeshes(t *testing.T, n byte, units uint32, shrink bool) {
+func (q *testQueue) smeshes(t *testing.T, n byte, units uint32, shrink bool) {
 	t.Helper()
 	id := node(n)
 	q.exec(t, "INSERT INTO steps (node_id, name, step) VALUES ($1, '', 'proving') ON CONFLICT DO NOTHING", id[:])
@@ -32,7 +32,7 @@ func (q *Queue) smeshes(t *testing.T, n byte, units uint32, shrink bool) {
 		ON CONFLICT (node_id) DO UPDATE SET units = $2, shrink = $3`, id[:], units, shrink)
 }
 
-func (q *Queue) publish(t *testing.T, identities ...byte) {
+func (q *testQueue) publish(t *testing.T, identities ...byte) {
 	t.Helper()
 	for _, n := range identities {
 		id := node(n)
@@ -43,7 +43,7 @@ func (q *Queue) publish(t *testing.T, identities ...byte) {
 }
 
 // changes reconciles with a node's default size, and has the worker of some disks take the tasks.
-func (q *Queue) changes(t *testing.T, units uint32, places ...string) []*claim {
+func (q *testQueue) changes(t *testing.T, units uint32, places ...string) []*claim {
 	t.Helper()
 	require.NoError(t, q.Reconcile(t.Context(), &Requests{
 		Held: []wire.NodeID{node(1), node(2), node(3)}, Units: units,
@@ -51,7 +51,7 @@ func (q *Queue) changes(t *testing.T, units uint32, places ...string) []*claim {
 	return q.takeAll(t, contract.PostInit, 9, places...)
 }
 
-func (q *Queue) stored(t *testing.T, n byte) (disk string, units uint32) {
+func (q *testQueue) stored(t *testing.T, n byte) (disk string, units uint32) {
 	t.Helper()
 	id := node(n)
 	require.NoError(t, q.db.QueryRow(t.Context(), `SELECT d.place, s.units FROM post_data AS s
@@ -105,7 +105,7 @@ func TestReconcile_ShrinksOnlyWithAConfirmation(t *testing.T) {
 }
 
 // growing returns a queue in which identity 1 grows from 2 to 9 units, and has the labels of 6.
-func growing(t *testing.T, own, byDefault uint32) *Queue {
+func growing(t *testing.T, own, byDefault uint32) *testQueue {
 	q, d := queue(t, Config{WorkerTimeout: time.Hour}), sized(1, 2)
 	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, d)
 	q.smeshes(t, 1, own, false)
@@ -117,11 +117,11 @@ func growing(t *testing.T, own, byDefault uint32) *Queue {
 }
 
 // rests requires that no change is submitted, also once the worker of a cancelled one has stopped.
-func (q *Queue) rests(t *testing.T, why string) {
+func (q *testQueue) rests(t *testing.T, why string) {
 	t.Helper()
 	for range 2 {
 		require.Empty(t, q.changes(t, 1, "w:a"), why)
-		q.exec(t, "UPDATE tasks SET ended_at = ended_at - interval '1 hour'")
+		q.advance(t, time.Hour, "w", "v")
 	}
 }
 
@@ -157,7 +157,7 @@ func TestReconcile_GrowthThatNobodyWithdrewIsRetained(t *testing.T) {
 }
 
 // sample has the due sample of a disk succeed.
-func (q *Queue) sample(t *testing.T, place string) {
+func (q *testQueue) sample(t *testing.T, place string) {
 	t.Helper()
 	task := q.takeAll(t, contract.PostCheck, 1, place)[0]
 	require.NoError(t, q.Finish(t.Context(), done(task, &contract.PostData{Node: task.Node})))
@@ -165,7 +165,7 @@ func (q *Queue) sample(t *testing.T, place string) {
 
 func TestReconcile_LargerCopyIsUsedAfterATrial(t *testing.T) {
 	q := growing(t, 9, 1)
-	q.exec(t, "UPDATE copies SET preferred = true; UPDATE disks SET seen = now() + interval '1 hour'")
+	q.exec(t, "UPDATE copies SET preferred = true")
 	q.mount(t, "v:b", contract.DiskStatus{}, sized(1, 9))
 	q.sample(t, "v:b")
 	q.rests(t, "its labels are not computed again")
@@ -178,7 +178,7 @@ func TestReconcile_LargerCopyIsUsedAfterATrial(t *testing.T) {
 }
 
 // draining returns a queue in which w:a, the disk that has proved last for identity 1, is drained.
-func draining(t *testing.T, nearRoom uint64) *Queue {
+func draining(t *testing.T, nearRoom uint64) *testQueue {
 	q := queue(t, Config{WorkerTimeout: time.Hour})
 	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, data(1))
 	q.mount(t, "w:b", contract.DiskStatus{Room: nearRoom}, data(2))
@@ -186,7 +186,7 @@ func draining(t *testing.T, nearRoom uint64) *Queue {
 	q.smeshes(t, 1, 0, false)
 	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker("w")})
 	require.NoError(t, err)
-	q.exec(t, "UPDATE workers SET seen = seen + interval '1 hour'; UPDATE copies SET preferred = true")
+	q.exec(t, "UPDATE copies SET preferred = true")
 	require.NoError(t, q.Drain(t.Context(), contract.DrainRequest{Disk: contract.DiskName("w:a")}))
 	return q
 }
@@ -227,9 +227,12 @@ func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {
 	move := q.changes(t, 1, "w:a", "w:b")[0]
 	_, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
-	require.Len(t, q.takeAll(t, contract.PostProve, 1, "w:a", "w:b"), 1)
-	q.exec(t, `UPDATE tasks SET heartbeat = heartbeat - interval '2 min' WHERE kind = 2;
-		INSERT INTO held_proofs SELECT worker, ARRAY[id], now() + interval '1 hour' FROM tasks WHERE kind = 2`)
+	proofs := q.takeAll(t, contract.PostProve, 1, "w:a", "w:b")
+	require.Len(t, proofs, 1)
+	q.advance(t, 2*time.Minute, "w")
+	unchanged := contract.Heartbeat{ID: proofs[0].ID, Attempt: proofs[0].Attempt}
+	_, err = q.Heartbeat(t.Context(), worker("w").Name(), []contract.Heartbeat{unchanged})
+	require.NoError(t, err)
 	require.NoError(t, q.Finish(t.Context(), done(move, new(data(1)))))
 	q.sample(t, "w:b")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
@@ -240,24 +243,22 @@ func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {
 
 	q.exec(t, "UPDATE tasks SET state = 1, result = NULL, ended_at = NULL WHERE kind = 1")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "nor is one taken")
-	q.exec(t, "DELETE FROM held_proofs")
+	q.advance(t, 2*time.Minute, "w")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
 	require.Len(t, q.takeAll(t, contract.PostProve, 1, "w:b"), 1, "the worker of the proof is lost")
 }
 
 func TestDrain_InitializesWhatCannotBeCopied(t *testing.T) {
-	for name, prepare := range map[string]func(*Queue){
-		"its machine is full": func(q *Queue) { q.mount(t, "w:b", contract.DiskStatus{}, data(2)) },
-		"it is dead":          func(q *Queue) { q.mount(t, "w:a", contract.DiskStatus{Error: "dead"}) },
-		"its machine is gone": func(q *Queue) {
-			q.exec(t, "DELETE FROM workers; UPDATE disks SET seen = seen - interval '2 hours' WHERE place LIKE 'w:%'")
-		},
+	for name, prepare := range map[string]func(*testQueue){
+		"its machine is full": func(q *testQueue) { q.mount(t, "w:b", contract.DiskStatus{}, data(2)) },
+		"it is dead":          func(q *testQueue) { q.mount(t, "w:a", contract.DiskStatus{Error: "dead"}) },
+		"its machine is gone": func(q *testQueue) { q.advance(t, 2*time.Hour, "v") },
 	} {
 		q := draining(t, unit)
 		prepare(q)
 		_, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 		require.NoError(t, err)
-		q.submitInit(t, 3, contract.PostInitInput{Units: 1}, time.Now())
+		q.submitInit(t, 3, contract.PostInitInput{Units: 1}, q.clock.Now())
 		tasks := q.changes(t, 1, "v:c")
 		require.Len(t, tasks, 2, name)
 		require.Equal(t, node(1), tasks[0].Node, "it precedes new identities")
@@ -298,7 +299,7 @@ func TestDrain_IsCancelled(t *testing.T) {
 	move := q.changes(t, 1, "w:a", "w:b")[0]
 	require.NoError(t, q.Drain(t.Context(), contract.DrainRequest{Disk: contract.DiskName("w:a"), Cancel: true}))
 	require.Error(t, q.Finish(t.Context(), done(move, new(data(1)))))
-	q.exec(t, "UPDATE tasks SET ended_at = ended_at - interval '1 day'")
+	q.advance(t, 24*time.Hour, "w", "v")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
 	disk, _ := q.stored(t, 1)
 	require.Equal(t, "w:a", disk)

@@ -16,23 +16,23 @@ import (
 )
 
 // withCopies returns a queue in which identity 1 has proved on w:a. Its other data is on v:b. All are verified.
-func withCopies(t *testing.T, first contract.PostData, other ...contract.PostData) *Queue {
+func withCopies(t *testing.T, first contract.PostData, other ...contract.PostData) *testQueue {
 	q := queue(t, Config{WorkerTimeout: time.Hour, CheckInterval: time.Hour})
 	q.smeshes(t, 1, 0, false)
 	q.publish(t, 1)
 	q.mount(t, "w:a", contract.DiskStatus{}, first)
 	require.NoError(t, q.Finish(t.Context(), done(q.proof(t, 0), proofOf(first, 1))))
 	q.mount(t, "v:b", contract.DiskStatus{Room: 99 * unit}, other...)
-	q.exec(t, "UPDATE copies SET sampled_at = now(), verified_at = now(); UPDATE disks SET seen = now() + '1 hour'")
+	q.exec(t, "UPDATE copies SET sampled_at = clock.now(), verified_at = clock.now()")
 	return q
 }
 
-func (q *Queue) proof(t *testing.T, n byte) *claim {
+func (q *testQueue) proof(t *testing.T, n byte) *claim {
 	q.submit(t, contract.PostProve, challenge(n))
 	return q.takeAll(t, contract.PostProve, 1, "w:a")[0]
 }
 
-func (q *Queue) plan(t *testing.T) *inventory.Plan {
+func (q *testQueue) plan(t *testing.T) *inventory.Plan {
 	plans, err := q.reviseData(t.Context(), []wire.NodeID{node(1)}, func(pgx.Tx) error { return nil })
 	require.NoError(t, err)
 	return plans[0]

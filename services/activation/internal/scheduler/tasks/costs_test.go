@@ -13,18 +13,13 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func (q *Queue) mustExec(t *testing.T, sql string, args ...any) {
-	t.Helper()
-	_, err := q.db.Exec(t.Context(), sql, args...)
-	require.NoError(t, err)
-}
-
 // proveWith has the worker of the disk w:a prove for the first identity, and report a cost.
-func (q *Queue) proveWith(t *testing.T, n byte, cost contract.ProofCost) {
+func (q *testQueue) proveWith(t *testing.T, n byte, cost contract.ProofCost) {
 	t.Helper()
 	_, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(n), time.Hour, false)
 	require.NoError(t, err)
 	task := q.takeAll(t, contract.PostProve, 1, "w:a")[0]
+	q.clock.Advance(time.Second)
 	require.NoError(t, q.Finish(t.Context(), done(task, &contract.PostProveResult{Data: data(1), Cost: cost})))
 }
 
@@ -38,8 +33,7 @@ func TestCosts_OutliveTheirTasksForAYearOfMainnet(t *testing.T) {
 	for epoch := range byte(retainedCosts + 2) {
 		cost.Solving = uint64(epoch)
 		q.proveWith(t, epoch, cost)
-		q.mustExec(t, `WITH history AS (UPDATE proof_costs SET ended_at = ended_at - interval '14 days')
-			UPDATE tasks SET ended_at = ended_at - interval '14 days', deadline = deadline - interval '14 days'`)
+		q.advance(t, 14*24*time.Hour, "w")
 		require.NoError(t, q.Reap(t.Context()))
 	}
 	tasks, err := read.TasksOf(t.Context(), q.db, node(1))
@@ -89,7 +83,7 @@ func TestRehearsals_AreTwiceADayAndForNewDisks(t *testing.T) {
 	}
 	for n := range byte(4) {
 		id := node(n)
-		q.mustExec(t, "INSERT INTO steps (node_id, name, step) VALUES ($1, '', 'waiting_for_poet')", id[:])
+		q.exec(t, "INSERT INTO steps (node_id, name, step) VALUES ($1, '', 'waiting_for_poet')", id[:])
 	}
 	q.mount(t, "w:a", contract.DiskStatus{}, data(1), data(2))
 	q.mount(t, "w:b", contract.DiskStatus{})
@@ -99,11 +93,11 @@ func TestRehearsals_AreTwiceADayAndForNewDisks(t *testing.T) {
 
 	q.mount(t, "w:b", contract.DiskStatus{}, data(3))
 	require.Equal(t, map[byte]string{1: "w:a", 3: "w:b"}, rehearse(), "the disks of a worker are measured together")
-	q.mustExec(t, "UPDATE disks SET rehearsed_at = rehearsed_at - interval '11 h'")
+	q.advance(t, 11*time.Hour, "w")
 	require.Empty(t, rehearse())
-	q.mustExec(t, "UPDATE disks SET rehearsed_at = rehearsed_at - interval '1 h'")
+	q.advance(t, time.Hour+time.Second, "w")
 	require.Len(t, rehearse(), 2)
-	q.mustExec(t, "UPDATE disks SET rehearsed_by = 'before its restart'")
+	q.exec(t, "UPDATE disks SET rehearsed_by = 'before its restart'")
 	require.Len(t, rehearse(), 2)
 
 	measured, err := read.Measurements(t.Context(), q.db)

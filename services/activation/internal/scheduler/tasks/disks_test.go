@@ -17,7 +17,7 @@ import (
 const unit = 64 * 16
 
 // mount announces a disk whose secret is its place.
-func (q *Queue) mount(t *testing.T, place string, s contract.DiskStatus, all ...contract.PostData) {
+func (q *testQueue) mount(t *testing.T, place string, s contract.DiskStatus, all ...contract.PostData) {
 	t.Helper()
 	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
 		Worker: worker(contract.ParsePlace(place).Worker), Disk: place, Place: place, Status: s, Data: all,
@@ -25,7 +25,7 @@ func (q *Queue) mount(t *testing.T, place string, s contract.DiskStatus, all ...
 	require.NoError(t, err)
 }
 
-func (q *Queue) submitInit(t *testing.T, n byte, in contract.PostInitInput, registration time.Time) {
+func (q *testQueue) submitInit(t *testing.T, n byte, in contract.PostInitInput, registration time.Time) {
 	t.Helper()
 	_, err := q.enqueue(t.Context(), &submission{
 		kind: contract.PostInit, node: node(n), input: protobuf.MustMarshal(&in), phase: new(q.phaseOf(registration)),
@@ -34,7 +34,7 @@ func (q *Queue) submitInit(t *testing.T, n byte, in contract.PostInitInput, regi
 }
 
 // takeAll has the worker of some disks take tasks.
-func (q *Queue) takeAll(t *testing.T, kind contract.TaskKind, limit uint32, places ...string) (all []*claim) {
+func (q *testQueue) takeAll(t *testing.T, kind contract.TaskKind, limit uint32, places ...string) (all []*claim) {
 	t.Helper()
 	w := worker(contract.ParsePlace(places[0]).Worker)
 	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{
@@ -139,12 +139,12 @@ func TestReinitialize_UsesTheDirectoryThatTheDataHad(t *testing.T) {
 
 // All workers together compute a unit in an hour.
 func TestRank_ReachableRegistrationFirst(t *testing.T) {
-	now := time.Unix(1_800_000_000, 0)
-	q := queue(t, Config{Now: func() time.Time { return now }})
+	q := queue(t, Config{})
+	now := q.clock.Now()
 	q.mount(t, "w:a", contract.DiskStatus{Room: 999 * unit})
 	_, err := q.db.Exec(t.Context(), `INSERT INTO tasks
 		(kind, node_id, key, input, state, result, ended_at, done, measured_done, measured_at, advanced_at)
-		VALUES (1, sha256(''), '', '', 3, '', now(), 65, 1, now() - interval '1 hour', now())`)
+		VALUES (1, sha256(''), '', '', 3, '', clock.now(), 65, 1, clock.now() - interval '1 hour', clock.now())`)
 	require.NoError(t, err)
 	soon, later := now.Add(5*time.Hour-q.cfg.Epoch), now.Add(7*24*time.Hour)
 	q.submitInit(t, 1, contract.PostInitInput{Units: 6}, soon) // it cannot reach that any more
@@ -177,8 +177,7 @@ func TestSamples_AreDailyAndSpareDisksThatProve(t *testing.T) {
 	require.ElementsMatch(t, []wire.NodeID{node(1), node(2)}, sample())
 	q.mount(t, "w:b", contract.DiskStatus{}, data(3))
 	require.Empty(t, sample())
-	_, err := q.db.Exec(t.Context(), "UPDATE copies SET sampled_at = sampled_at - interval '25 hours'")
-	require.NoError(t, err)
+	q.advance(t, 25*time.Hour, "w")
 	require.Len(t, sample(), 3)
 
 	q.mount(t, "w:a", contract.DiskStatus{}, data(2))
@@ -202,6 +201,7 @@ func TestSamples_WrongLabelsAreAProblemUntilRepaired(t *testing.T) {
 	require.Empty(t, q.takeAll(t, contract.PostRepair, 1, "v:a"))
 	repair := q.takeAll(t, contract.PostRepair, 1, "w:a")[0]
 	require.Equal(t, failed.Result, repair.Input)
+	q.clock.Advance(time.Second) // the repair must end after the sample
 	require.NoError(t, q.Finish(t.Context(), done(repair, new(data(1)))))
 	require.Zero(t, incidents())
 }
@@ -238,7 +238,6 @@ func TestDisks_ShowWhatIsMissing(t *testing.T) {
 	q.mount(t, "w:/a", contract.DiskStatus{}, data(1))
 	q.mount(t, "w:b", contract.DiskStatus{})
 	require.Equal(t, []string{"w:/a ", "w:b ", "w:c gone"}, errorsOf())
-	_, err := q.db.Exec(t.Context(), "UPDATE disks SET seen = seen - interval '1 min'")
-	require.NoError(t, err)
+	q.clock.Advance(time.Minute)
 	require.Equal(t, []string{"w:/a "}, errorsOf(), "without a worker, only disks with data matter")
 }

@@ -20,7 +20,7 @@ func TestDelete_RefusesDataOnAnUnmountedDisk(t *testing.T) {
 	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	require.ErrorIs(t, (&Provider{Queue: q, Now: time.Now}).Delete(ctx, node(1)), ErrAbsent)
+	require.ErrorIs(t, (&Provider{Queue: q.Queue, Now: q.clock.Now}).Delete(ctx, node(1)), ErrAbsent)
 	q.announce(t, "w", "a", data(1))
 	require.Nil(t, q.takeOne(t, "w", "w", contract.PostDelete))
 }

@@ -3,7 +3,6 @@ package tasks
 import (
 	"context"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -12,7 +11,7 @@ import (
 )
 
 // countWrites returns a function that returns how many rows of tasks were written since its last call.
-func (q *Queue) countWrites(t *testing.T) func() int {
+func (q *testQueue) countWrites(t *testing.T) func() int {
 	versions := make(map[string]bool)
 	return func() (written int) {
 		rows, err := q.db.Query(t.Context(), "SELECT id || '/' || xmin FROM tasks")
@@ -30,7 +29,7 @@ func (q *Queue) countWrites(t *testing.T) func() int {
 	}
 }
 
-func (q *Queue) openK2Pow(t *testing.T) (open int) {
+func (q *testQueue) openK2Pow(t *testing.T) (open int) {
 	row := q.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 3 AND state < 3")
 	require.NoError(t, row.Scan(&open))
 	return open
@@ -78,7 +77,7 @@ func TestRequestK2Pow_WritesOnlyChanges(t *testing.T) {
 }
 
 func TestHeartbeat_WritesOnlyProofsThatAdvance(t *testing.T) {
-	q := queue(t, Config{WorkerTimeout: 10 * time.Minute})
+	q := queue(t, Config{})
 	q.announce(t, "prover", "a", data(1))
 	var beats []contract.Heartbeat
 	for n := range byte(16) {
@@ -86,11 +85,7 @@ func TestHeartbeat_WritesOnlyProofsThatAdvance(t *testing.T) {
 		task := q.takeOne(t, "prover", "prover", contract.PostProve)
 		beats = append(beats, contract.Heartbeat{ID: task.ID, Attempt: task.Attempt})
 	}
-	age := func(table string) {
-		_, err := q.db.Exec(t.Context(), "UPDATE "+table+" SET heartbeat = heartbeat - interval '1 hour'")
-		require.NoError(t, err)
-	}
-	age("tasks")
+	q.advance(t, 2*contract.WorkerTimeout, "prover")
 	writes := q.countWrites(t)
 	writes()
 	beats[0].Done = 1
@@ -100,6 +95,7 @@ func TestHeartbeat_WritesOnlyProofsThatAdvance(t *testing.T) {
 	require.Equal(t, 1, writes())
 	require.Equal(t, beats[15].ID, q.takeOne(t, "other", "prover", contract.PostProve).ID, "its reply was lost")
 	require.Nil(t, q.takeOne(t, "other", "prover", contract.PostProve))
-	age("held_proofs")
+	q.advance(t, 2*contract.WorkerTimeout, "prover")
+	require.Equal(t, beats[0].ID, q.takeOne(t, "other", "prover", contract.PostProve).ID)
 	require.Equal(t, beats[1].ID, q.takeOne(t, "other", "prover", contract.PostProve).ID)
 }

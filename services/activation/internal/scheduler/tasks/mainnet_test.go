@@ -15,19 +15,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-// pass lets time pass for Postgres, whose clock the queue uses: it moves all stored times back.
-func (q *Queue) pass(t *testing.T, d time.Duration) {
+// pass lets time pass without any worker, and then ends and deletes the tasks that are due.
+func (q *testQueue) pass(t *testing.T, d time.Duration) {
 	t.Helper()
-	updates, err := store.Query[string](t.Context(), q.db, `
-		SELECT format('UPDATE %I SET %s', table_name, string_agg(format('%I = %1$I - $1::interval', column_name), ', '))
-		FROM information_schema.columns
-		WHERE table_schema = 'activation' AND table_name <> 'schema_version' AND data_type LIKE 'timestamp%'
-		GROUP BY table_name`).All()
-	require.NoError(t, err)
-	for _, sql := range updates {
-		_, err := q.db.Exec(t.Context(), sql, d)
-		require.NoError(t, err)
-	}
+	q.clock.Advance(d)
 	require.NoError(t, q.Reap(t.Context()))
 }
 

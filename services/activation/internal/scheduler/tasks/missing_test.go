@@ -12,7 +12,7 @@ import (
 )
 
 // trouble returns the message about an identity's data.
-func (q *Queue) trouble(t *testing.T, n byte) (text string) {
+func (q *testQueue) trouble(t *testing.T, n byte) (text string) {
 	t.Helper()
 	id := node(n)
 	require.NoError(t, q.db.QueryRow(t.Context(),
@@ -20,7 +20,7 @@ func (q *Queue) trouble(t *testing.T, n byte) (text string) {
 	return text
 }
 
-func (q *Queue) events(t *testing.T) (n int) {
+func (q *testQueue) events(t *testing.T) (n int) {
 	t.Helper()
 	require.NoError(t,
 		q.db.QueryRow(t.Context(), "SELECT count(*) FROM outbox WHERE subject LIKE '%init_failed'").Scan(&n))

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -19,12 +20,12 @@ func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {
 	require.NoError(t, err)
 	task := q.takeOne(t, "w", "disk", contract.PostInit)
 	speedAnHourLater := func(labels uint64) float64 {
-		_, e1 := q.db.Exec(t.Context(), "UPDATE tasks SET measured_at = measured_at - interval '1 hour'")
-		_, e2 := q.Heartbeat(t.Context(), task.worker.Name(), []contract.Heartbeat{
+		q.clock.Advance(time.Hour)
+		_, e1 := q.Heartbeat(t.Context(), task.worker.Name(), []contract.Heartbeat{
 			{ID: task.ID, Attempt: task.Attempt, Done: labels, Total: 1e9},
 		})
-		rows, e3 := read.RecentTasks(t.Context(), q.db)
-		require.NoError(t, errors.Join(e1, e2, e3))
+		rows, e2 := read.RecentTasks(t.Context(), q.db)
+		require.NoError(t, errors.Join(e1, e2))
 		return rows[0].PerSecond
 	}
 	require.Zero(t, speedAnHourLater(0))
@@ -36,10 +37,10 @@ func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {
 func TestReportWorker_RetainsOnlyLostWorkers(t *testing.T) {
 	q := queue(t, Config{})
 	report := func(r contract.WorkerReport) []string {
-		_, e1 := q.db.Exec(t.Context(), "UPDATE workers SET seen = seen - interval '1 min'")
-		_, e2 := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(r.Name), Report: r})
-		rows, e3 := read.Workers(t.Context(), q.db)
-		require.NoError(t, errors.Join(e1, e2, e3))
+		q.clock.Advance(time.Minute)
+		_, e1 := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(r.Name), Report: r})
+		rows, e2 := read.Workers(t.Context(), q.db)
+		require.NoError(t, errors.Join(e1, e2))
 		require.Equal(t, contract.TaskKinds(), rows[0].Idle)
 		return store.Column(rows, func(w *read.Worker) string { return strings.Split(w.Name, "-")[0] })
 	}
@@ -54,8 +55,9 @@ func TestStepHistory_RetainsFailureAfterRetry(t *testing.T) {
 	_, err := q.db.Exec(t.Context(),
 		"INSERT INTO steps (node_id, name, step, publish_epoch) VALUES ($1, 'a.key', 'registering', 3)", id[:])
 	require.NoError(t, err)
+	q.clock.Advance(time.Second)
 	_, err = q.db.Exec(t.Context(), "UPDATE steps SET message = 'refused'; UPDATE steps SET message = ''; "+
-		"UPDATE steps SET step = 'proving', since = clock_timestamp()")
+		"UPDATE steps SET step = 'proving', since = clock.now()")
 	require.NoError(t, err)
 	steps, err := read.StepHistory(t.Context(), q.db, id, 3, 3)
 	require.NoError(t, err)
@@ -67,7 +69,7 @@ func TestStepHistory_RetainsFailureAfterRetry(t *testing.T) {
 func TestCheckData_SmallSampleClearsNoFailure(t *testing.T) {
 	q, half := queue(t, Config{}), &contract.PostCheckInput{PerMillion: 500_000}
 	_, e1 := q.Submit(t.Context(), contract.PostCheck, node(1), protobuf.MustMarshal(half), 0, true)
-	_, e2 := q.db.Exec(t.Context(), "UPDATE tasks SET state = 4, error = 'altered', ended_at = now()")
+	_, e2 := q.db.Exec(t.Context(), "UPDATE tasks SET state = 4, error = 'altered', ended_at = clock.now()")
 	require.NoError(t, errors.Join(e1, e2))
 	require.ErrorContains(t, q.CheckData(t.Context(), node(1), &contract.PostCheckInput{PerMillion: 10}),
 		"50% has failed")

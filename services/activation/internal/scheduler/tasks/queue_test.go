@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
@@ -21,9 +22,20 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
 )
 
-func queue(t *testing.T, cfg Config) *Queue {
+var schema = store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()}}
+
+// testQueue is a queue whose time stands still until the test moves it.
+type testQueue struct {
+	*Queue
+	clock *clocktest.Manual
+}
+
+func queue(t *testing.T, cfg Config) *testQueue {
 	t.Helper()
-	d := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()}})
+	url := storetest.URL(t, schema)
+	clock := storetest.Clock(t, url)
+	cfg.Now, cfg.Timer = clock.Now, clock.Timer
+	d := storetest.Open(t, url, schema.Name)
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
@@ -32,10 +44,22 @@ func queue(t *testing.T, cfg Config) *Queue {
 	t.Cleanup(conn.Close)
 	q, err := New(d, conn, fakeVerifier{}, cfg, slog.New(slog.DiscardHandler), nil)
 	require.NoError(t, err)
-	return q
+	return &testQueue{q, clock}
 }
 
-func running(t *testing.T, q *Queue) {
+// advance lets time pass in which only these workers continue to report.
+func (q *testQueue) advance(t *testing.T, d time.Duration, workers ...string) {
+	t.Helper()
+	q.clock.Advance(d)
+	for _, label := range workers {
+		_, err := q.ReportWorker(t.Context(), contract.ReportRequest{
+			Worker: worker(label), Report: contract.WorkerReport{Place: label},
+		})
+		require.NoError(t, err)
+	}
+}
+
+func running(t *testing.T, q *testQueue) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan struct{})
@@ -64,7 +88,7 @@ type claim struct {
 	disk   string
 }
 
-func (q *Queue) takeOne(t *testing.T, label, disk string, kinds ...contract.TaskKind) *claim {
+func (q *testQueue) takeOne(t *testing.T, label, disk string, kinds ...contract.TaskKind) *claim {
 	t.Helper()
 	if disk != "" && slices.Contains(kinds, contract.PostInit) { // the disk has room, whatever was announced
 		_, err := q.db.Exec(t.Context(), `WITH known AS (UPDATE disks SET capacity = 1e9 WHERE name = $1 RETURNING name)
@@ -138,8 +162,7 @@ func TestFinish_AcceptsOneResult(t *testing.T) {
 	require.Nil(t, q.takeOne(t, "b", "disk", contract.PostProve)) // not yet
 	back.Delay = 0
 	require.ErrorIs(t, q.Finish(t.Context(), back), bus.Conflict)
-	_, err = q.db.Exec(t.Context(), "UPDATE tasks SET not_before = '-infinity'")
-	require.NoError(t, err)
+	q.clock.Advance(maxDelay)
 	task := q.takeOne(t, "b", "disk", contract.PostProve)
 	require.Equal(t, old.ID, task.ID)
 
@@ -155,16 +178,18 @@ func TestFinish_AcceptsOneResult(t *testing.T) {
 }
 
 func TestAcquire_TaskOfLostWorker(t *testing.T) {
-	q := queue(t, Config{WorkerTimeout: 200 * time.Millisecond})
+	q := queue(t, Config{})
 	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}),
 		0, false)
 	require.NoError(t, err)
 	lost := q.takeOne(t, "lost", "disk", contract.PostInit)
 	require.NotNil(t, lost)
 	running(t, q)
-	var next *claim
-	require.Eventually(t, func() bool { next = q.takeOne(t, "next", "disk", contract.PostInit); return next != nil },
-		20*time.Second, 5*time.Millisecond)
+	q.clock.Advance(contract.WorkerTimeout)
+	require.Nil(t, q.takeOne(t, "next", "disk", contract.PostInit))
+	q.clock.Advance(time.Millisecond)
+	next := q.takeOne(t, "next", "disk", contract.PostInit)
+	require.NotNil(t, next)
 	require.Equal(t, lost.ID, next.ID)
 	stop, err := q.Heartbeat(t.Context(), next.worker.Name(), []contract.Heartbeat{
 		{ID: next.ID, Attempt: next.Attempt, Done: 4, Total: 5}, {ID: 99},
@@ -218,15 +243,17 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 }
 
 func TestReap_EndsLateTasks(t *testing.T) {
-	q := queue(t, Config{WorkerTimeout: 300 * time.Millisecond, Poll: 10 * time.Millisecond})
+	q := queue(t, Config{Poll: 10 * time.Millisecond})
 	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
 	r, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
 	task := q.takeOne(t, "w", "disk", contract.PostProve)
+	q.clock.Advance(time.Hour)
 	running(t, q)
-	_, err = q.db.Exec(t.Context(), "UPDATE tasks SET deadline = clock_timestamp()")
-	require.NoError(t, err)
+	q.clock.ElapseUntil(t, time.Second, func() bool {
+		return q.db.QueryRow(t.Context(), "SELECT FROM tasks WHERE ended_at IS NOT NULL").Scan() == nil
+	})
 	ended, err := q.Await(t.Context(), r.ID)
 	require.NoError(t, err)
 	require.Equal(t, contract.TaskRefused, ended.State)
@@ -243,12 +270,11 @@ func TestReap_EndsLateTasks(t *testing.T) {
 
 // After the queue was unavailable for longer than the timeout, workers continue their tasks.
 func TestHeartbeat_ResumesTaskOfLostWorker(t *testing.T) {
-	q := queue(t, Config{WorkerTimeout: 10 * time.Minute})
+	q := queue(t, Config{})
 	_, err := q.Submit(t.Context(), contract.K2Pow, node(1), []byte{1}, time.Hour, false)
 	require.NoError(t, err)
 	task := q.takeOne(t, "w", "", contract.K2Pow)
-	_, err = q.db.Exec(t.Context(), "UPDATE tasks SET heartbeat = heartbeat - interval '1 hour'")
-	require.NoError(t, err)
+	q.clock.Advance(2 * contract.WorkerTimeout)
 	require.NoError(t, q.Reap(t.Context()))
 	stop, err := q.Heartbeat(t.Context(), task.worker.Name(),
 		[]contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt}})
@@ -261,7 +287,7 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	q := queue(t, Config{Poll: 10 * time.Millisecond})
 	require.NoError(t, q.Serve(t.Context()))
 	running(t, q)
-	provider := &Provider{Queue: q, Now: time.Now}
+	provider := &Provider{Queue: q.Queue, Now: q.clock.Now}
 	type answer struct {
 		info smeshing.PostInfo
 		err  error
@@ -288,7 +314,7 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	}
 	proved := make(chan error, 1)
 	prove := func() {
-		now := time.Now()
+		now := q.clock.Now()
 		p, err := provider.Prove(t.Context(), node(1), wire.Hash32{5}, now.Add(time.Hour), now.Add(99*time.Hour))
 		if err == nil {
 			require.Equal(t, infoOf(&d), p.Info)
@@ -298,7 +324,7 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	}
 	go prove()
 	task := take(contract.PostProve)
-	require.InDelta(t, time.Hour.Milliseconds(), task.Due, float64(10*time.Minute.Milliseconds()), "the end of its gap")
+	require.EqualValues(t, time.Hour.Milliseconds(), task.Due, "the end of its gap")
 	require.NoError(t, q.Finish(t.Context(), task.end(contract.TaskFailed, "file 3 is altered")))
 	err := <-proved
 	require.ErrorIs(t, err, ErrTask)
@@ -309,7 +335,7 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	require.NoError(t, <-proved)
 	prove() // stored
 	require.NoError(t, <-proved)
-	_, err = provider.Prove(t.Context(), node(1), wire.Hash32{6}, time.Time{}, time.Now())
+	_, err = provider.Prove(t.Context(), node(1), wire.Hash32{6}, time.Time{}, q.clock.Now())
 	require.ErrorIs(t, err, context.DeadlineExceeded)
 
 	// A proof of replaced data is made again.
@@ -330,7 +356,7 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 func TestDelete_RemovesAllData(t *testing.T) {
 	q := queue(t, Config{Poll: 10 * time.Millisecond})
 	running(t, q)
-	provider := &Provider{Queue: q, Now: time.Now}
+	provider := &Provider{Queue: q.Queue, Now: q.clock.Now}
 	require.NoError(t, provider.Delete(t.Context(), node(1)), "there is nothing")
 	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
@@ -369,14 +395,14 @@ func TestDelete_RemovesAllData(t *testing.T) {
 }
 
 func prove2(t *testing.T, provider *Provider, proved chan error) {
-	_, err := provider.Prove(t.Context(), node(1), wire.Hash32{77}, time.Time{}, time.Now().Add(time.Hour))
+	_, err := provider.Prove(t.Context(), node(1), wire.Hash32{77}, time.Time{}, provider.Now().Add(time.Hour))
 	proved <- err
 }
 
 // A post-service that proved is preferred to data on disks; before that, it is only requested as
 // well.
 func TestPostServices_AreUsedFirst(t *testing.T) {
-	q := queue(t, Config{Poll: 10 * time.Millisecond, WorkerTimeout: time.Hour})
+	q := queue(t, Config{Poll: 10 * time.Millisecond})
 	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
 	_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
