@@ -117,6 +117,15 @@ func TestLazy_RetainsDatasetForSolving(t *testing.T) {
 	})
 }
 
+func TestSelfTest_RetainsTheCacheOnlyForLightMode(t *testing.T) {
+	for mode, retained := range map[Mode]bool{Light: true, Fast: false} {
+		onMachine(t, Config{Mode: mode}, func(m *machine) {
+			require.NoError(m.t, m.SelfTest())
+			require.Equal(m.t, retained, m.Open())
+		})
+	}
+}
+
 func TestLazy_SolvesWithoutMemoryForDataset(t *testing.T) {
 	var log bytes.Buffer
 	l := NewLazy(Config{Key: []byte(post.PowKey), Mode: Fast, Log: slog.New(slog.NewTextHandler(&log, nil))}, 0)
@@ -139,6 +148,28 @@ func TestAvailableMemory_IsTheSmallestLimit(t *testing.T) {
 	write("sys/fs/cgroup/pod/memory.max", "5000\n")
 	write("sys/fs/cgroup/pod/memory.stat", "anon 600\nfile 3000\nshmem 400\n")
 	require.EqualValues(t, 4000, availableMemory(root, false))
+}
+
+func TestAllowedMemory_FindsTheGroupOfCgroupV1(t *testing.T) {
+	root := fstest.MapFS{
+		"proc/self/cgroup":                 {Data: []byte("5:cpu:/other\n4:memory:/unit\n0::/\n")},
+		"sys/fs/cgroup/memory/memory.stat": {Data: []byte("hierarchical_memory_limit 9000\ntotal_rss 1000\n")},
+	}
+	require.EqualValues(t, 8000, allowedMemory(root), "in a container")
+	root["sys/fs/cgroup/memory/unit/memory.stat"] = &fstest.MapFile{
+		Data: []byte("hierarchical_memory_limit 500\ntotal_rss 100\n"),
+	}
+	require.EqualValues(t, 400, allowedMemory(root), "in a unit of systemd")
+}
+
+func TestHugePages_AreRationedInAPodThatRequestsNone(t *testing.T) {
+	root := fstest.MapFS{
+		"proc/self/cgroup": {Data: []byte("0::/pod/container\n")},
+		"sys/fs/cgroup/pod/container/hugetlb.2MB.max": {Data: []byte("max\n")},
+	}
+	require.False(t, hugePagesRationed(root))
+	root["sys/fs/cgroup/pod/hugetlb.2MB.max"] = &fstest.MapFile{Data: []byte("0\n")}
+	require.True(t, hugePagesRationed(root))
 }
 
 func BenchmarkDataset(b *testing.B) {

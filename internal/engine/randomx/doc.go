@@ -1,9 +1,10 @@
 // Package randomx computes RandomX v1 hashes with Debian's librandomx (spec 02
 // §12).
 //
-// The library is loaded when the first Hasher is created, so programs that never check
-// a pow do not need it. If it is missing, New returns ErrUnavailable, which names the
-// Debian package. With the build tag static it is linked in instead, and the linker must be
+// The library is loaded at run time, so programs that never check a pow do not need it. The
+// others call Config.Inspect and Lazy.SelfTest at their start (ADR 0084). If the library is missing,
+// the error is ErrUnavailable, which names the Debian package.
+// With the build tag static it is linked in instead, and the linker must be
 // given librandomx.a, as deploy/images/compile does.
 //
 // A Hasher has one cache (light, 256 MiB) or one dataset (fast, 2080 MiB) and a fixed

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"sync"
 	"sync/atomic"
 
@@ -38,7 +39,7 @@ func RecommendedFlags() (Flags, error) {
 // New loads the library and allocates all memory of the Hasher. If the machine does not
 // support some flags (huge pages; executable memory under W^X policies), they are
 // dropped one by one: large pages, then writable code, then the compiler. The errors
-// are ErrUnavailable and ErrMemory.
+// are ErrUnavailable, ErrMemory and ErrOtherHashes.
 func New(cfg Config) (*Hasher, error) { return newHasher(context.Background(), cfg) }
 
 func newHasher(ctx context.Context, cfg Config) (*Hasher, error) {
@@ -54,12 +55,30 @@ func newHasher(ctx context.Context, cfg Config) (*Hasher, error) {
 		flags |= FlagLargePages
 	}
 	var h *Hasher
-	for _, f := range fallbacks(flags) {
+	for _, f := range fallbacks(withoutFatal(flags)) {
 		if h, err = open(ctx, lib, f, cfg); err == nil || ctx.Err() != nil {
-			return h, err
+			break
 		}
 	}
-	return nil, err
+	if err != nil {
+		return nil, err
+	}
+	if err := h.checkKnownHash(cfg.Key); err != nil {
+		h.Close()
+		return nil, err
+	}
+	return h, nil
+}
+
+// withoutFatal drops the flags that cannot be tried, because their failure would end the process.
+func withoutFatal(flags Flags) Flags {
+	if probeExecutable() != nil {
+		flags &^= FlagJIT | FlagSecure
+	}
+	if hugePagesRationed(os.DirFS("/")) {
+		flags &^= FlagLargePages
+	}
+	return flags
 }
 
 // fallbacks returns the flags to try: first the requested ones, then fewer and fewer.

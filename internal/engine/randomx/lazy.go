@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"os"
 	"sync"
 	"time"
 
@@ -43,10 +42,7 @@ func NewLazy(cfg Config, idle time.Duration) *Lazy {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
-	return &Lazy{
-		cfg: cfg, idle: idle, open: newHasher, abort: func() {},
-		available: func() int64 { return availableMemory(os.DirFS("/"), cfg.LargePages) },
-	}
+	return &Lazy{cfg: cfg, idle: idle, open: newHasher, abort: func() {}, available: cfg.availableMemory}
 }
 
 // Hash implements post.PowHasher.

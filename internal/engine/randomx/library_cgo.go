@@ -37,11 +37,11 @@ func names() []string {
 
 type library struct{ c C.rx_library }
 
-var loadOnce = sync.OnceValues(load)
+var loadOnce = sync.OnceValues(func() (*library, error) { return load(names()) })
 
-func load() (*library, error) {
+func load(names []string) (*library, error) {
 	err := ErrUnavailable
-	for _, name := range names() {
+	for _, name := range names {
 		lib := new(library)
 		cname := C.CString(name)
 		why := C.rx_load(&lib.c, cname)
