@@ -15,6 +15,7 @@ import (
 func emptyMachine(t *testing.T) string {
 	home, before := t.TempDir(), packageDir
 	t.Setenv("HOME", home)
+	t.Setenv("XDG_DATA_HOME", "")
 	packageDir = filepath.Join(home, "package")
 	t.Cleanup(func() { packageDir = before })
 	return home
@@ -78,7 +79,9 @@ func TestCommands_FindTheSameNode(t *testing.T) {
 	require.Contains(t, command(exitError, "run"), home+"/spacemesh has no network yet")
 	require.NoDirExists(t, home+"/spacemesh")
 	expect("running in " + home + "/spacemesh;")
-	create("smeshery/standalone", "{}")
+	create(".local/share/smeshery/standalone", "{}")
+	expect("running in " + home + "/.local/share/smeshery/standalone;")
+	create("smeshery/standalone", "{}") // of release 0.2.0
 	expect("running in " + home + "/smeshery/standalone;")
 	expect("--data-dir is empty", "-d", "")
 	create("spacemesh", "{}")

@@ -42,6 +42,7 @@ func eachCommand(t *testing.T, c *cobra.Command, check func(*testing.T, *cobra.C
 
 func TestHelp_EveryPageFitsAndHasValidExamples(t *testing.T) {
 	t.Setenv("HOME", "/home/ada") // defaults have it
+	t.Setenv("XDG_DATA_HOME", "")
 	commandLine := regexp.MustCompile(`(?m)^ *(?:sudo .*?)?smeshery ([^\n>|]*)`)
 	substitution := regexp.MustCompile(`\\\n|\$\(.*\)`)
 	eachCommand(t, Commands(io.Discard), func(t *testing.T, c *cobra.Command) {

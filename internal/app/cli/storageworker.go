@@ -17,9 +17,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-// workerDir is in the home directory. That of the preset may belong to a node, often to one of go-spacemesh.
-const workerDir = "smeshery/storage-worker"
-
 func storageWorkerCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "storage-worker HOST:PORT [flags]", Short: "give this machine's disks to a node",
@@ -28,11 +25,13 @@ HOST:PORT. Copy storage-workers/login from that node's data directory first.
 The worker needs no database, and gets no keys of identities. It also accepts
 the other flags of smeshery run. See docs/tutorials/storage.md.`,
 	}
+	// The directory of the preset may belong to a node, often to one of go-spacemesh.
+	workerDir := config.DataDir("storage-worker")
 	var flags []string
 	c.Flags().AddFlagSet(recordSettings(&flags))
 	showSettings(c.Flags(), network.MainnetName, "disk", "name", "data-dir", "gpu-workers", "gpu-certs",
 		"metrics-listener")
-	c.Flag("data-dir").Usage = "`DIRECTORY` for what the worker knows of its disks (default ~/" + workerDir + ")"
+	c.Flag("data-dir").Usage = "`DIRECTORY` for what the worker knows of its disks (default " + workerDir + ")"
 	login := c.Flags().String("login", "", "`directory` that was copied from the node")
 	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if host, port, _ := net.SplitHostPort(args[0]); host == "" || port == "" {
@@ -43,10 +42,9 @@ the other flags of smeshery run. See docs/tutorials/storage.md.`,
 			return usagef("--login is %q, expected a copy of %s from the node's data directory",
 				*login, datadir.StorageLogin)
 		}
-		home, _ := os.UserHomeDir()
 		resolve := resolveFrom(config.Input{
 			Path:    settings,
-			Environ: []string{"SMESHERY_MAIN_DATA_FOLDER=" + filepath.Join(home, workerDir)},
+			Environ: []string{"SMESHERY_MAIN_DATA_FOLDER=" + workerDir},
 		})
 		cfg, err := resolve(append(flags, "--target="+contract.PostWorkerService, "--smeshing-start=false",
 			"--nats="+bus.NodeScheme+args[0], "--nats-credentials="+*login))

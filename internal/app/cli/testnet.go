@@ -27,7 +27,7 @@ func testnetCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "testnet [flags]", Short: "run a network of several nodes", Long: testnetText, DisableFlagsInUseLine: true,
 	}
-	dir := c.PersistentFlags().StringP("data-dir", "d", defaultTestnet(), "`directory` of the network")
+	dir := c.PersistentFlags().StringP("data-dir", "d", config.DataDir("testnet"), "`directory` of the network")
 	nodes := c.Flags().Int("nodes", 6, "`number` of nodes of a new network")
 	identities := c.Flags().Int("identities", 1, "`number` of identities of each node of a new network")
 	preset := c.Flags().String("preset", "fastnet", "`name` of the parameters of a new network")
@@ -58,14 +58,6 @@ func testnetCommand(e *env) *cobra.Command {
 		}
 		return finished(e, runTestnet(ctx, e, *dir, o))
 	})
-}
-
-func defaultTestnet() string {
-	home, err := os.UserHomeDir()
-	if err != nil {
-		home = "."
-	}
-	return filepath.Join(home, "smeshery", "testnet")
 }
 
 // runTestnet runs a network and shows its nodes, until it is stopped.

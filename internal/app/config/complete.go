@@ -101,7 +101,7 @@ func unique(list []string) (out []string) {
 // completeStandalone gives a standalone network of any preset the defaults that it needs.
 func (c *Config) completeStandalone() {
 	if !c.set["main.data-folder"] {
-		c.Main.DataFolder = filepath.Join(c.in.Place.Home, "smeshery", "standalone")
+		c.Main.DataFolder = c.in.Place.dataDir(network.StandaloneName)
 	}
 	if !c.set["smeshery.post-init-keys"] {
 		c.Smeshery.PostInitKeys = []string{"*"}

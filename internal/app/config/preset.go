@@ -21,6 +21,8 @@ func Presets() []string { return []string{network.MainnetName, "fastnet", "stand
 type Place struct {
 	// Home, Temp and ExeDir are directories.
 	Home, Temp, ExeDir string
+	// Data is the directory for the data of the user's programs; empty is .local/share in Home.
+	Data string
 	// CPUs are the cores that the process may use.
 	CPUs int
 }
@@ -29,7 +31,17 @@ type Place struct {
 func machine() *Place {
 	home, _ := os.UserHomeDir()
 	exe, _ := os.Executable()
-	return &Place{Home: home, Temp: os.TempDir(), ExeDir: filepath.Dir(exe), CPUs: runtime.GOMAXPROCS(0)}
+	return &Place{
+		Home: home, Data: userData(home), Temp: os.TempDir(), ExeDir: filepath.Dir(exe), CPUs: runtime.GOMAXPROCS(0),
+	}
+}
+
+// variables returns what replaces the variables in the defaults of the table.
+func (p *Place) variables() *strings.Replacer {
+	return strings.NewReplacer(standaloneDir, p.dataDir(network.StandaloneName),
+		"$HOME", p.Home, "$TMPDIR", p.Temp, "$EXEDIR", p.ExeDir,
+		"$CPU/2", strconv.Itoa(max(1, p.CPUs/2)), "$CPU3/4", strconv.Itoa(max(1, p.CPUs*3/4)),
+		"$CPU", strconv.Itoa(p.CPUs))
 }
 
 // defaults returns the settings that a table has for a network on a machine.
@@ -37,9 +49,7 @@ func defaults(rows []Setting, network string, p *Place) (s Settings, err error) 
 	if !slices.Contains(columns, network) {
 		return s, fmt.Errorf("unknown network %q; expected one of %s", network, strings.Join(columns[1:], ", "))
 	}
-	variables := strings.NewReplacer("$HOME", p.Home, "$TMPDIR", p.Temp, "$EXEDIR", p.ExeDir,
-		"$CPU/2", strconv.Itoa(max(1, p.CPUs/2)), "$CPU3/4", strconv.Itoa(max(1, p.CPUs*3/4)),
-		"$CPU", strconv.Itoa(p.CPUs))
+	variables := p.variables()
 	flat := make(map[string]any)
 	for _, row := range rows {
 		var v any
@@ -79,7 +89,7 @@ func DefaultDirs() []string { return machine().defaultDirs() }
 func (p *Place) defaultDirs() (dirs []string) {
 	for _, name := range Presets() {
 		dir := strings.Trim(setting("main.data-folder").Default(name), `"`)
-		dirs = append(dirs, filepath.Join(p.Home, strings.TrimPrefix(dir, "$HOME")))
+		dirs = append(dirs, filepath.Clean(p.variables().Replace(dir)))
 	}
 	return unique(dirs)
 }

@@ -13,9 +13,11 @@ import (
 
 func commands(p *page, _ fs.FS) error {
 	// Defaults must be the same on every machine.
-	defer os.Setenv("HOME", os.Getenv("HOME"))
-	if err := os.Setenv("HOME", "$HOME"); err != nil {
-		return err
+	for name, value := range map[string]string{"HOME": "$HOME", "XDG_DATA_HOME": ""} {
+		defer os.Setenv(name, os.Getenv(name))
+		if err := os.Setenv(name, value); err != nil {
+			return err
+		}
 	}
 	var help bytes.Buffer
 	root := cli.Commands(&help)

@@ -1,0 +1,56 @@
+package config
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+)
+
+const (
+	// programDir is the name of the directory that has the default data directories.
+	programDir = "smeshery"
+	// standaloneDir is the default of the preset standalone as settings.tsv has it. Place.dataDir finds the real one.
+	standaloneDir = "$HOME/.local/share/smeshery/standalone"
+)
+
+// DataDir returns the default data directory of the command with that name, such as testnet.
+func DataDir(name string) string { return machine().dataDir(name) }
+
+// dataDir prefers a directory that release 0.2.0 has created, because a node must not start with new keys after an
+// upgrade (ADR 0084).
+func (p *Place) dataDir(name string) string {
+	if old := filepath.Join(p.Home, programDir, name); mayExist(old) {
+		return old
+	}
+	return filepath.Join(cmp.Or(p.Data, filepath.Join(p.Home, ".local", "share")), programDir, name)
+}
+
+// mayExist also reports true if the parent of a path is closed to this user, or is a link to a disk that is absent.
+func mayExist(path string) bool {
+	parent := filepath.Dir(path)
+	if _, err := os.Lstat(parent); err != nil {
+		return false
+	}
+	if _, err := os.Stat(parent); err != nil {
+		return true
+	}
+	_, err := os.Lstat(path)
+	return err == nil || errors.Is(err, fs.ErrPermission)
+}
+
+// userData returns the value of Place.Data on this machine.
+func userData(home string) string {
+	if dir := os.Getenv("XDG_DATA_HOME"); filepath.IsAbs(dir) { // the specification declares other paths invalid
+		return dir
+	}
+	switch runtime.GOOS {
+	case "darwin":
+		return filepath.Join(home, "Library", "Application Support")
+	case "windows":
+		return os.Getenv("LocalAppData")
+	}
+	return ""
+}
