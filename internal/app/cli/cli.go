@@ -66,11 +66,7 @@ func usagef(format string, args ...any) error { return errUsage{fmt.Errorf(forma
 
 // run runs the command that the arguments name.
 func run(ctx context.Context, e *env, args []string) int {
-	root := rootCommand(e)
-	args = withTwoDashes(root, args)
-	root.SetArgs(args)
-	_, e.args, _ = root.Find(args)
-	c, err := root.ExecuteContextC(ctx)
+	c, err := execute(ctx, e, args)
 	var usage errUsage
 	var code exitCode
 	switch name := c.CommandPath(); {
@@ -90,6 +86,18 @@ func run(ctx context.Context, e *env, args []string) int {
 		fmt.Fprintf(e.stderr, "%s: %v\n", name, err)
 	}
 	return exitError
+}
+
+// execute returns the command that has run, and its result.
+func execute(ctx context.Context, e *env, args []string) (*cobra.Command, error) {
+	root := rootCommand(e)
+	args, err := withRunCommand(root, withTwoDashes(root, args))
+	if err != nil {
+		return root, err
+	}
+	root.SetArgs(args)
+	_, e.args, _ = root.Find(args)
+	return root.ExecuteContextC(ctx)
 }
 
 // logger returns a logger to stderr.

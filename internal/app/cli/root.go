@@ -19,11 +19,16 @@ const (
 	operation = "Operation:"
 )
 
+const rootText = `Smeshery runs Spacemesh identities.
+
+It also accepts the command lines of go-spacemesh: flags that include --config or --preset, without a command, are
+those of smeshery run.`
+
 // Commands returns the tree of all commands, for the reference. They print to out.
 func Commands(out io.Writer) *cobra.Command { return rootCommand(&env{stdout: out, stderr: out}) }
 
 func rootCommand(e *env) *cobra.Command {
-	root := e.parent("smeshery", "", "Smeshery runs Spacemesh identities.")
+	root := e.parent("smeshery", "", rootText)
 	root.SetOut(e.stdout)
 	root.SetErr(e.stderr)
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) { fmt.Fprint(c.OutOrStdout(), helpPage(c)) })
@@ -87,11 +92,7 @@ func (e *env) parent(name, summary, text string, commands ...*cobra.Command) *co
 	c.RunE = func(c *cobra.Command, args []string) error {
 		switch {
 		case len(args) > 0 && args[0] != "help":
-			err := fmt.Errorf("unknown command %q", args[0])
-			if near := c.SuggestionsFor(args[0]); len(near) > 0 {
-				err = fmt.Errorf("%w; did you mean %s?", err, strings.Join(near, " or "))
-			}
-			return errUsage{err}
+			return unknownCommand(c, args[0])
 		case !c.HasParent() && len(args) == 0: // a usage error
 			c.SetOut(e.stderr)
 			return cmp.Or[error](c.Help(), exitCode(exitError))
@@ -99,6 +100,14 @@ func (e *env) parent(name, summary, text string, commands ...*cobra.Command) *co
 		return c.Help()
 	}
 	return c
+}
+
+// unknownCommand returns the error for a word that is no subcommand of parent.
+func unknownCommand(parent *cobra.Command, word string) error {
+	if near := parent.SuggestionsFor(word); len(near) > 0 {
+		return usagef("unknown command %q; did you mean %s?", word, strings.Join(near, " or "))
+	}
+	return usagef("unknown command %q", word)
 }
 
 // withRun sets the function of a command that has only flags.

@@ -38,6 +38,9 @@ const (
 	maxGenesisDelay = 24 * time.Hour
 )
 
+// maxGenesisAge is how long ago a new network may have begun. Scripts for go-spacemesh give the time at which they run.
+const maxGenesisAge = 10 * time.Minute
+
 // ErrInUse is returned if another process uses the directory.
 var ErrInUse = errors.New("another smeshery uses the data directory")
 
@@ -157,15 +160,15 @@ func (p *preparation) joined() error {
 	return nil
 }
 
-// checkGenesisTime validates the configured genesis time of a new directory. It must be in
-// the future unless the network is restored from a checkpoint.
+// checkGenesisTime validates the configured genesis time of a new directory. It must not be
+// long past unless the network is restored from a checkpoint.
 func (p *preparation) checkGenesisTime(example time.Time, restores bool) error {
 	var text string
 	switch t := p.Config.Genesis.Time; {
 	case restores && t.Before(p.now):
 		return nil
-	case t.Before(p.now):
-		text = fmt.Sprintf("%s is in the past; for a new network it must be in the future, such as %s; "+
+	case t.Before(p.now.Add(-maxGenesisAge)):
+		text = fmt.Sprintf("%s is in the past; for a new network it must be now or later, such as %s; "+
 			"an existing network is joined from a checkpoint, with --recovery-uri", t.Format(time.RFC3339),
 			example.Format(time.RFC3339))
 	case t.After(p.now.Add(maxGenesisDelay)):

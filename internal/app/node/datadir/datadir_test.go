@@ -77,11 +77,19 @@ func TestPrepare_SecondStartResumes(t *testing.T) {
 	refused("chmod 600")
 }
 
+func TestPrepare_AcceptsTheTimeOfTheCommandAsGenesis(t *testing.T) {
+	settings := resolve(t, t.TempDir(), "--genesis-time", "2030-05-06T07:08:00Z")
+	dir, err := datadir.Prepare(settings, now, rand.Reader)
+	require.NoError(t, err)
+	defer dir.Close()
+	require.True(t, dir.Config.Genesis.Time.Before(now))
+}
+
 func TestPrepare_ChecksNewNetworkBeforeWriting(t *testing.T) {
 	dir := t.TempDir()
 	for text, args := range map[string][]string{
-		"--genesis-time (genesis.genesis-time): 2030-05-06T07:08:09Z is in the past": {
-			"--genesis-time", "2030-05-06T07:08:09Z",
+		"--genesis-time (genesis.genesis-time): 2030-05-06T06:58:09Z is in the past": {
+			"--genesis-time", "2030-05-06T06:58:09Z",
 		},
 		"is more than 24h0m0s away":           {"--genesis-time", "2031-05-06T07:08:09Z"},
 		"--cycle-gap (poet.cycle-gap)":        {"--cycle-gap", "1m"},
