@@ -78,13 +78,7 @@ func serveCertifier(ctx context.Context, e *env, s *certifier.Settings) error {
 	if err != nil {
 		return err
 	}
-	if err := randomx.Check(); err != nil {
-		return err
-	}
-	mode := map[string]randomx.Mode{"Fast": randomx.Fast, "Light": randomx.Light}[s.RandomX]
-	pow, err := randomx.New(randomx.Config{
-		Key: []byte(post.PowKey), Mode: mode, VMs: cfg.Limits.Concurrent, InitCores: postThreads(),
-	})
+	pow, err := openCertifierPow(e, s.RandomX, cfg.Limits.Concurrent)
 	if err != nil {
 		return err
 	}
@@ -117,6 +111,24 @@ func serveCertifier(ctx context.Context, e *env, s *certifier.Settings) error {
 	fmt.Fprintf(e.stdout, "certifier on http://%s\n", l.Addr())
 	group.Go(func() error { return actor.ServeHTTP(ctx, server, l, 10*time.Second) })
 	return group.Wait()
+}
+
+// openCertifierPow returns the RandomX that verifies proofs, which the caller must close.
+func openCertifierPow(e *env, mode string, concurrent int) (*randomx.Hasher, error) {
+	cfg := randomx.Config{Key: []byte(post.PowKey), VMs: concurrent, InitCores: postThreads()}
+	if mode == "Fast" {
+		cfg.Mode = randomx.Fast
+	}
+	if err := e.inspectPow(cfg); err != nil {
+		return nil, err
+	}
+	if err := randomx.Check(); err != nil {
+		return nil, err
+	}
+	if !cfg.DatasetFits() {
+		cfg.Mode = randomx.Light
+	}
+	return randomx.New(cfg)
 }
 
 // serveCertifierAdmin serves the probes and the metrics, and finds the problems in those, until ctx ends.

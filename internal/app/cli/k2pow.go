@@ -34,15 +34,18 @@ func k2powCommand(e *env) *cobra.Command {
 		if threads == 0 {
 			threads = runtime.GOMAXPROCS(0)
 		}
+		solver, err := e.testedPow(randomx.Config{
+			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads,
+			LargePages: *large, Log: logger(e, slog.LevelWarn),
+		}, 0)
+		if err != nil {
+			return err
+		}
+		defer solver.Close()
 		l, err := new(net.ListenConfig).Listen(ctx, "tcp", *address)
 		if err != nil {
 			return err
 		}
-		solver := randomx.NewLazy(randomx.Config{
-			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads,
-			LargePages: *large, Log: logger(e, slog.LevelWarn),
-		}, 0)
-		defer solver.Close()
 		fmt.Fprintf(e.stdout, "proofs of work on http://%s\n", l.Addr())
 		return powserver.Serve(ctx, l, solver)
 	})

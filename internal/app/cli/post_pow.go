@@ -24,8 +24,9 @@ func pinnedFlag(set *pflag.FlagSet, cores *cpu.Cores) {
 		"`cores` that get one thread each, such as 0,1,2, in place of --threads")
 }
 
-// openPow sets the threads of cfg, their scheduler, and a RandomX for them, which the caller must close.
-func openPow(e *env, mode string, cfg *postdata.ProveConfig) (*randomx.Lazy, error) {
+// openPow sets the threads of cfg, their scheduler, and a RandomX for them, which the caller must close. With the
+// address of a k2pow server, that RandomX only verifies.
+func openPow(e *env, mode, server string, cfg *postdata.ProveConfig) (*randomx.Lazy, error) {
 	modes := map[string]randomx.Mode{
 		"fast": randomx.Fast, "light": randomx.Light, "auto": randomx.ModeFor(cfg.Params.PowDifficulty),
 	}
@@ -33,14 +34,20 @@ func openPow(e *env, mode string, cfg *postdata.ProveConfig) (*randomx.Lazy, err
 	if !ok {
 		return nil, usagef("RandomX mode is %q, expected auto, light or fast", mode)
 	}
+	if server != "" {
+		selected = randomx.Light
+	}
 	if err := cfg.Cores.Validate(); err != nil {
 		return nil, usagef("--pinned-cores: %w", err)
 	}
 	cfg.Threads = cmp.Or(len(cfg.Cores), max(cfg.Threads, 0), runtime.GOMAXPROCS(0))
-	pow := randomx.NewLazy(randomx.Config{
+	pow, err := e.testedPow(randomx.Config{
 		Key: []byte(post.PowKey), Mode: selected, VMs: cfg.Threads, InitCores: runtime.GOMAXPROCS(0), LargePages: true,
 		Pin: cfg.Cores.Pin, Nice: cfg.Nice, Log: logger(e, slog.LevelWarn),
 	}, time.Minute)
+	if err != nil {
+		return nil, err
+	}
 	cfg.Solver, cfg.Pow, cfg.Scheduler = pow, pow, postdata.NewScheduler(cfg.Threads)
 	return pow, nil
 }

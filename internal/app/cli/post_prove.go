@@ -56,7 +56,7 @@ func postProve(e *env) *cobra.Command {
 		}
 		params.LabelsPerUnit = meta.LabelsPerUnit
 		cfg.Params = params
-		pow, err := openPow(e, *mode, &cfg)
+		pow, err := openPow(e, *mode, *remote, &cfg)
 		if err != nil {
 			return err
 		}

@@ -102,14 +102,11 @@ func (f *serviceFlags) run(ctx context.Context, e *env) (err error) {
 	if p.Params.PowDifficulty, err = id32("pow-difficulty", f.difficulty); err != nil {
 		return err
 	}
-	pow, err := openPow(e, f.mode, p)
+	pow, err := openPow(e, f.mode, f.remote, p)
 	if err != nil {
 		return err
 	}
 	defer pow.Close()
-	if _, err := pow.Hash(nil); err != nil { // a missing library must not be noticed only in the cycle gap
-		return err
-	}
 	if err := e.remotePow(p, f.remote, int(f.parallelism), time.Duration(f.backoff)*time.Second); err != nil {
 		return err
 	}

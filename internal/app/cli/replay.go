@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/app/tools/replay"
 	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -128,6 +129,9 @@ func runReplay(ctx context.Context, e *env, f *replayFlags) error {
 
 // replaySource starts a node, replays the source to it, and stops it.
 func replaySource(ctx context.Context, e *env, f *replayFlags, src source.Source, p *progress) (*replay.Report, error) {
+	if err := e.inspectPow(randomx.Config{}); err != nil {
+		return nil, err
+	}
 	dir := f.dataDir
 	if dir == "" && f.database == "" {
 		temp, err := os.MkdirTemp("", "smeshery-replay-")

@@ -90,11 +90,16 @@ func runServices(ctx context.Context, e *env, cfg *config.Config) error {
 	if err := node.Check(cfg); err != nil {
 		return err
 	}
+	warnings, err := node.CheckMachine(ctx, cfg)
+	if err != nil {
+		return err
+	}
 	if err := saveDownload(e, cfg); err != nil {
 		return err
 	}
 	noteBootstrap(e, cfg)
 	log := node.NewLog(e.stderr, cfg)
+	logWarnings(log, warnings)
 	nc, err := node.Configure(cfg, log)
 	if err != nil {
 		return err

@@ -24,7 +24,10 @@ import (
 const standaloneText = `Runs a whole Spacemesh network in this process: PoET, identities whose PoST data is
 initialized on the CPU, consensus, state and APIs, with an embedded NATS server and a
 private Postgres. The first start creates a data directory with the identities' keys and a
-wallet for rewards; later starts resume the same network. Ctrl-C stops it.`
+wallet for rewards; later starts resume the same network. Ctrl-C stops it.
+
+The default data directory follows XDG_DATA_HOME. If an earlier release has created
+~/smeshery/standalone, that directory remains the default.`
 
 func standaloneCommand(e *env) *cobra.Command {
 	in := config.Input{Preset: network.StandaloneName, Standalone: true}
@@ -49,7 +52,12 @@ func prepareStandalone(ctx context.Context, e *env, cfg *config.Config) error {
 
 // prepareNode prepares the data directory of a node and runs all its services.
 func prepareNode(ctx context.Context, e *env, cfg *config.Config) error {
-	dir, err := datadir.Prepare(cfg, time.Now(), rand.Reader, (*config.Config).CheckInherited, node.Check,
+	var warnings []string
+	checkMachine := func(cfg *config.Config) (err error) {
+		warnings, err = node.CheckMachine(ctx, cfg)
+		return err
+	}
+	dir, err := datadir.Prepare(cfg, time.Now(), rand.Reader, (*config.Config).CheckInherited, node.Check, checkMachine,
 		func(cfg *config.Config) error { return checkPorts(ctx, cfg) })
 	if err != nil {
 		return err
@@ -59,7 +67,8 @@ func prepareNode(ctx context.Context, e *env, cfg *config.Config) error {
 		return err
 	}
 	noteBootstrap(e, dir.Config)
-	err = runWhole(ctx, e, dir)
+	e.warn(warnings)
+	err = runWhole(ctx, e, dir, warnings)
 	if err := dir.MarkStopped(time.Now()); err != nil {
 		fmt.Fprintf(e.stderr, "note: %v\n", err) // the next start treats this one as a crash
 	}
@@ -73,13 +82,14 @@ func bit(b bool) int {
 	return 0
 }
 
-// runWhole runs the node of a data directory until it is interrupted.
-func runWhole(ctx context.Context, e *env, dir *datadir.Dir) error {
+// runWhole runs the node of a data directory until it is interrupted. The warnings are for its log.
+func runWhole(ctx context.Context, e *env, dir *datadir.Dir, warnings []string) error {
 	log, logPath, file, err := openLog(dir.Config)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
+	logWarnings(log, warnings)
 	nc, err := node.Configure(dir.Config, log)
 	if err != nil {
 		return err

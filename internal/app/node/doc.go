@@ -8,7 +8,7 @@
 // With the URL of a database or of a NATS server, that server is used instead.
 //
 // Configure turns settings into a Config; each service then gets its own Config straight from
-// them.
+// them. CheckMachine finds what the services would miss only later, such as librandomx.
 //
 // Start migrates the database, restores a checkpoint if one is configured (package
 // recovery), then starts the services side by side and waits until each is ready. Meanwhile

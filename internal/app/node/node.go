@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -151,10 +152,8 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 			n.Stop(context.WithoutCancel(ctx))
 		}
 	}()
-	if slices.ContainsFunc(modules, func(m module) bool { return !m.noDatabase }) {
-		if err := n.prepareDatabase(ctx); err != nil {
-			return nil, err
-		}
+	if err := n.prepare(ctx); err != nil {
+		return nil, err
 	}
 	serving, served := context.WithTimeout(ctx, startLimit)
 	defer served()
@@ -165,6 +164,20 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 		return nil, err
 	}
 	return n, nil
+}
+
+// prepare tests RandomX while the database starts, because each of them takes a core for about a second.
+func (n *Node) prepare(ctx context.Context) error {
+	var powErr, databaseErr error
+	var selfTest actor.Group
+	if n.cfg.Settings != nil && n.cfg.needsPow() {
+		selfTest.Spawn(func() { powErr = n.pow.SelfTest() })
+	}
+	if slices.ContainsFunc(n.modules, func(m module) bool { return !m.noDatabase }) {
+		databaseErr = n.prepareDatabase(ctx)
+	}
+	selfTest.Join()
+	return cmp.Or(powErr, databaseErr)
 }
 
 // prepareDatabase opens the database, and migrates it or checks that it is migrated.

@@ -45,6 +45,12 @@ func List() ([]Provider, error) {
 	return append(out, Provider{ID: CPU, Name: "[CPU] smeshery", ComputeUnits: runtime.GOMAXPROCS(0)}), err
 }
 
+// Check returns ErrUnknown, with the reason, unless an OpenCL device has the id.
+func Check(id uint32) error {
+	_, err := find(id)
+	return err
+}
+
 func find(id uint32) (*opencl.Device, error) {
 	all, err := List()
 	for _, p := range all {

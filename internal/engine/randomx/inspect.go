@@ -15,9 +15,9 @@ const (
 )
 
 const (
-	interpreterWarning = "RandomX uses its interpreter, so making and verifying proofs takes about ten times as " +
-		"long: the process may not execute memory that it has written (%v); remove MemoryDenyWriteExecute from its " +
-		"systemd unit, or allow execmem in SELinux"
+	interpreterWarning = "RandomX uses its interpreter, so making and verifying proofs takes more than ten times " +
+		"as long: the process may not execute memory that it has written (%v); remove MemoryDenyWriteExecute from " +
+		"its systemd unit, or allow execmem in SELinux"
 	lightModeWarning = "RandomX uses its light mode, so proofs of work take about five times as long: %d MiB " +
 		"are available, and its fast mode needs %d; raise the memory limit, or select the light mode"
 )

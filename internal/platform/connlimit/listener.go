@@ -69,7 +69,7 @@ func ListenWith(ctx context.Context, address, name string, limits Options, metri
 	if err != nil {
 		return nil, err
 	}
-	waiting := min(2*limits.Connections, files()/4)
+	waiting := min(2*limits.Connections, MaxFiles()/4)
 	l := &Listener{
 		Listener: raw, name: name, limits: limits,
 		metrics: metrics, acceptRate: rate.NewLimiter(acceptedPerSecond, acceptedBurst),

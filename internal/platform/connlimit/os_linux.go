@@ -15,8 +15,8 @@ func deferAccept(_, _ string, c syscall.RawConn) error {
 	})
 }
 
-// files returns the maximum number of file descriptors of the process.
-func files() int {
+// MaxFiles returns the maximum number of file descriptors of the process.
+func MaxFiles() int {
 	var r syscall.Rlimit
 	if syscall.Getrlimit(syscall.RLIMIT_NOFILE, &r) != nil {
 		return 1 << 10

@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"bytes"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/testutil/confinetest"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
+)
+
+// withRandomX returns the variables of a process whose librandomx has this content.
+func withRandomX(t *testing.T, library []byte) []string {
+	return confinetest.ReplaceLibrary(t, library, "librandomx.so.0", "librandomx.so")
+}
+
+func TestCommands_RefuseToStartWithoutRandomX(t *testing.T) {
+	confinetest.Run(t, withRandomX(t, nil), func() {
+		dir := t.TempDir()
+		login := filepath.Dir(member(t, t.TempDir(), "mainnet", "a"))
+		for _, args := range [][]string{
+			{"standalone", "-d", dir},
+			{"run", "-d", dir, "-p", "fastnet", "--genesis-time=2026-01-01T00:00:00Z"},
+			{"storage-worker", "127.0.0.1:1", "--login", login, "--disk", t.TempDir(), "-d", t.TempDir()},
+			{"post-service", "--dir", t.TempDir(), "--address", "http://127.0.0.1:1"},
+			{"k2pow", "--bind-address", "127.0.0.1:0"},
+		} {
+			require.Contains(t, commandsOf(t)(exitError, args...), "install the package librandomx", args)
+		}
+		require.Empty(t, filesIn(t, dir), "a refused start creates no keys and no genesis")
+	})
+}
+
+func TestWorker_RefusesTheRandomXOfAnotherCoin(t *testing.T) {
+	_, err := randomx.RecommendedFlags() // it loads the library
+	require.NoError(t, err)
+	library := confinetest.ReadLibrary(t, "librandomx")
+	otherSalt := bytes.ReplaceAll(library, []byte("RandomX\x03"), []byte("RandomY\x03"))
+	confinetest.Run(t, withRandomX(t, otherSalt), func() {
+		text := commandsOf(t)(exitError, "run", "--target=post-worker", "--nats=nats://127.0.0.1:1",
+			"-d", t.TempDir(), "--metrics-listener=")
+		require.Contains(t, text, randomx.ErrOtherHashes.Error())
+	})
+}
+
+func TestStandalone_ProvesWithoutExecutableMemory_Integration(t *testing.T) {
+	confinetest.Run(t, nil, func() {
+		confinetest.DenyWriteExecute(t)
+		out, stop := start(t, "standalone", "-d", place(t), "--layer-duration=5m", "--phase-shift=40m",
+			"--grpc-public-listener=127.0.0.1:0", "--grpc-private-listener=", "--metrics-listener=",
+			"--poet-listener", porttest.Reserve(t))
+		await(t, out, "warning: RandomX uses its interpreter")
+		awaitInitialProof(t, out)
+		require.Zero(t, stop(), out)
+	})
+}
