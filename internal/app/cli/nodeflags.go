@@ -29,7 +29,8 @@ func withRunCommand(root *cobra.Command, args []string) ([]string, error) {
 	case line.namesNetwork, line.cannotStart:
 		return append([]string{"run"}, args...), nil
 	}
-	return nil, usagef("the command is missing; to start a node, add --config FILE or --preset NAME, or use smeshery run")
+	return nil, usagef("the command is missing; to start a node, use smeshery run, " +
+		"or add --config FILE or --preset NAME")
 }
 
 // nodeFlags describes a command line that was read with the flags of a node.

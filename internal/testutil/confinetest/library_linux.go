@@ -8,6 +8,8 @@ import (
 
 	"github.com/prometheus/procfs"
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 )
 
 // ReplaceLibrary returns the variables for Run with which the loader finds this content for each of the names.
@@ -15,7 +17,7 @@ func ReplaceLibrary(t *testing.T, content []byte, names ...string) []string {
 	t.Helper()
 	dir := t.TempDir()
 	for _, name := range names {
-		require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
+		require.NoError(t, atomicfile.Create(filepath.Join(dir, name), content, 0o600))
 	}
 	return []string{"LD_LIBRARY_PATH=" + dir}
 }
