@@ -53,7 +53,7 @@ type Config struct {
 
 // Pages returns the configuration of the console.
 func (c *Config) Pages() *console.Config {
-	return &console.Config{Console: c.Console, AnyPort: c.ConsoleAnyPort}
+	return &console.Config{Console: c.Console, AnyPort: c.ConsoleAnyPort, Standalone: c.Standalone}
 }
 
 // Deps are the dependencies of the gateway.

@@ -57,6 +57,7 @@ func visit(t testing.TB, g *gateway, c settings.Console) *visitor {
 	jar, _ := cookiejar.New(nil)
 	return &visitor{t, g.another(t, func(cfg *apigateway.Config) {
 		cfg.Console, cfg.ConsoleAnyPort = c, true
+		cfg.Standalone = cfg.Standalone || c.Auth == "forwarded"
 	}), &http.Client{
 		Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
@@ -153,8 +154,24 @@ func TestConsole_Local(t *testing.T) {
 		"Overview", "GET /")
 }
 
+func TestConsole_Forwarded(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, settings.Console{Auth: "forwarded"})
+	v.expect(200, "Overview", "GET /", "Host", "127.0.0.1:10088")
+	v.expect(403, "as localhost", "GET /", "Host", "rebound.example")
+	v.expect(403, "actions need the operator", "POST /actions/stop")
+
+	cfg := gatewaytest.Config()
+	cfg.Standalone = true
+	cfg.Console = settings.Console{Auth: "forwarded", Listener: ":80"}
+	require.NoError(t, cfg.Pages().Validate())
+	cfg.Console.Auth = "local"
+	require.ErrorContains(t, cfg.Pages().Validate(), "everyone who reaches :80")
+}
+
 func TestConsole_RefusesToBeOpen(t *testing.T) {
 	for expected, c := range map[string]settings.Console{
+		"only for a standalone network":   {Listener: ":80", Auth: "forwarded"},
 		"everyone who reaches :80":        {Listener: ":80", Auth: "local"},
 		"everyone who reaches 0.0.0.0:80": {Listener: "0.0.0.0:80", Auth: "local"},
 		`not "none"`:                      {Listener: ":80", Auth: "none"},

@@ -92,7 +92,7 @@ func (c *Console) userOf(r *http.Request) user {
 	if s, ok := c.gate.sessionOf(r); ok && !c.endedSessions(r.Context()).Contains(s.id, s.role == operator, s.expires) {
 		return user{Name: s.role, Role: s.role, Session: true}
 	}
-	if c.Config.Auth == AuthLocal {
+	if c.Config.readsWithoutSession() {
 		return user{Role: viewer}
 	}
 	return user{}

@@ -14,6 +14,9 @@ import (
 const (
 	// AuthLocal lets the users of this machine read; actions need a session with the operator's token.
 	AuthLocal = "local"
+	// AuthForwarded is AuthLocal for a container, whose host forwards a loopback port to a listener that has another
+	// address. The node cannot check who else reaches that listener, so only a standalone network may use it.
+	AuthForwarded = "forwarded"
 	// AuthSession requires a session, for which users enter a token.
 	AuthSession = "session"
 	// AuthProxy trusts the headers of a proxy that authenticates users, for example with OIDC.
@@ -25,7 +28,12 @@ type Config struct {
 	settings.Console
 	// AnyPort uses a free port if that of the listener is taken.
 	AnyPort bool
+	// Standalone is set if the node is the whole network.
+	Standalone bool
 }
+
+// readsWithoutSession reports whether every request for localhost has the role of a viewer.
+func (c *Config) readsWithoutSession() bool { return c.Auth == AuthLocal || c.Auth == AuthForwarded }
 
 // NeedsToken reports whether OperatorTokenFile is required.
 func (c *Config) NeedsToken() bool { return c.Listener != "" && c.Auth != AuthProxy }
@@ -42,8 +50,13 @@ func (c *Config) Validate() error {
 		}
 		_, err := c.proxies()
 		return err
+	case c.Auth == AuthForwarded && c.Standalone:
+		return nil
+	case c.Auth == AuthForwarded:
+		return errors.New("console-auth=forwarded is only for a standalone network, because everyone who reaches " +
+			"the listener could read the console; use --console-auth=session")
 	case c.Auth != AuthLocal:
-		return fmt.Errorf("console-auth is local, session or proxy, not %q", c.Auth)
+		return fmt.Errorf("console-auth is local, forwarded, session or proxy, not %q", c.Auth)
 	case !isLoopback(c.Listener):
 		return fmt.Errorf("console-listener: everyone who reaches %s could read the console; use a loopback address, "+
 			"--console-auth=session or --console-auth=proxy", c.Listener)

@@ -122,7 +122,7 @@ func (c *Console) protect(next http.Handler) http.Handler {
 		h.Set("Cross-Origin-Resource-Policy", "same-origin")
 		h.Set("Cache-Control", "no-store")
 		switch {
-		case c.Config.Auth == AuthLocal && !isLoopback(r.Host): // DNS rebinding
+		case c.Config.readsWithoutSession() && !isLoopback(r.Host): // DNS rebinding
 			c.refused.WithLabelValues("host").Inc()
 			http.Error(w, "Open the console as localhost. Other names need --console-auth=session or proxy.",
 				http.StatusForbidden)
