@@ -127,13 +127,23 @@ func waitingPrinter(e *env) func([]string, net.Addr) {
 	return func(services []string, console net.Addr) {
 		line := "starting   " + strings.Join(services, ", ")
 		if console != nil {
-			line += fmt.Sprintf("; see http://%s", console)
+			line += "; see " + browserURL(console)
 		}
 		if line != last {
 			last = line
 			fmt.Fprintln(e.stdout, line)
 		}
 	}
+}
+
+// browserURL returns the address at which a browser on this machine reaches a listener. A browser cannot open the
+// address of a listener on all interfaces, such as [::]:10088.
+func browserURL(listener net.Addr) string {
+	host, port, err := net.SplitHostPort(listener.String())
+	if err == nil && net.ParseIP(host).IsUnspecified() {
+		return "http://" + net.JoinHostPort("127.0.0.1", port)
+	}
+	return "http://" + listener.String()
 }
 
 // printNetwork describes the network and its files.
@@ -161,7 +171,7 @@ func printNetwork(e *env, dir *datadir.Dir, nc *node.Config, log string) {
 // printAddresses lists the addresses of the node's listeners.
 func printAddresses(ctx context.Context, e *env, n *node.Node, nc *node.Config) {
 	if a := n.APIAddr(apigateway.Console); a != nil {
-		fmt.Fprintf(e.stdout, "console    http://%s\n", a)
+		fmt.Fprintf(e.stdout, "console    %s\n", browserURL(a))
 	}
 	var apis []string
 	for _, name := range []string{"public", "private", "tls", "json"} {
