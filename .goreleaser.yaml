@@ -9,7 +9,6 @@ snapshot:
 before:
   hooks:
     - deploy/release/charts {{ .Version }}
-    # The images are put together from files, without a Dockerfile (ADR 0028).
     - deploy/release/images build {{ .Version }}
 
 # The program loads RandomX and OpenCL while it runs. It needs cgo for that, but neither library when it is built.

@@ -87,17 +87,21 @@ clean: ## remove what was built and run
 ##@ Images and releases
 
 .PHONY: image-programs images-push images-test
-image-programs: run-setup
-	@deploy/images/compile "$(LDFLAGS)" static dynamic operator
+image-programs images images-test: export GO_LDFLAGS = $(LDFLAGS)
 
-images: image-programs ## build the container images; see deploy/images
+# For make kind, the programs are compiled outside of Docker, where Go's cache makes that faster.
+image-programs: run-setup
+	@scripts/setup cmake g++ patch
+	@deploy/images/randomx
+	@for program in static dynamic operator; do deploy/images/compile $$program $(BUILD)/images/programs/$$program || exit; done
+
+images: $(if $(PREBUILT),image-programs) ## build the container images; needs only Docker; see deploy/images
 	@deploy/images/build
 
 images-push: ## build them, push them to REGISTRY, and write the chart's values to .build/images.yaml
 	@deploy/images/push
 
 images-test: build images ## run them, those of another ARCH in an emulator
-	@deploy/images/compile "" tests
 	@deploy/images/test
 
 sbom: images ## list what they contain
@@ -304,8 +308,13 @@ slice-operator: operator-test ## the operator with a real API server
 
 # .ci/with-docker deletes the cluster of make kind before and after its command.
 WITH_DOCKER := .ci/with-docker $(MAKE) --no-print-directory
+WITH_GO_IMAGE := .ci/with-docker .ci/with-go-image
 slice-packages: setup lint-workflows vuln ## the archives, the Debian package, the images, and known vulnerabilities
-	@$(WITH_DOCKER) snapshot-test images-test sbom
+	@ALL_PROGRAMS=true $(WITH_GO_IMAGE) $(MAKE) --no-print-directory snapshot-test images-test sbom
+
+slice-docker: ## build the Dockerfile, run a network with docker run and compose.yaml, and the development container
+	@scripts/setup curl jq
+	@$(WITH_GO_IMAGE) deploy/compose/test
 
 slice-kind-upgrade: ## in kind: upgrade from the last release, import a directory, and follow the farm's tutorial
 	@$(WITH_DOCKER) kind-test SCENARIOS='upgrade addresses import tutorial'

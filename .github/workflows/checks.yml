@@ -21,7 +21,7 @@ jobs:
         targets: ${{ fromJSON(inputs.targets) }}
     # The slices that need Docker run on the machine itself, and all others in Debian.
     container:
-      image: ${{ !contains(matrix.targets, 'kind') && !contains(matrix.targets, 'packages') && 'golang:1.26-bookworm' || '' }}
+      image: ${{ !contains(matrix.targets, 'kind') && !contains(matrix.targets, 'packages') && !contains(matrix.targets, 'docker') && 'golang:1.26-bookworm' || '' }}
       options: --privileged # some tests mount disks and create network namespaces
     env:
       BUSY_MACHINE: "1"

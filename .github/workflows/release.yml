@@ -30,8 +30,6 @@ jobs:
       packages: write
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    env:
-      RANDOMX_URL: https://deb.debian.org/debian/pool/main/libr/librandomx/librandomx_1.1.10.orig.tar.gz
     steps:
       - uses: actions/checkout@v5
         with:

@@ -39,11 +39,12 @@ retag() { docker exec "$1" ctr --namespace k8s.io images tag --force "docker.io/
 
 # load_images TREE builds and loads the images of the programs in a source tree, and prints their tag.
 load_images() {
-	local tag
-	tag=$(cat "$1"/.build/images/*/*/usr/local/bin/* "$1"/deploy/images/{build,rootfs} | sha256sum | cut -c-12)
+	local tag inputs=("$1"/.build/images/*/*/usr/local/bin/* "$1"/deploy/images/{build,rootfs})
+	[[ ! -e $1/Dockerfile ]] || inputs+=("$1/Dockerfile") # release 0.2.0 has none
+	tag=$(cat "${inputs[@]}" | sha256sum | cut -c-12)
 	{
-		REGISTRY='' TAG=$tag OPENCL_DRIVERS='' "$1/deploy/images/build" "${images[@]}"
-		REGISTRY='' TAG=$tag-pocl OPENCL_DRIVERS=pocl-opencl-icd "$1/deploy/images/build" smeshery-opencl
+		PREBUILT=true REGISTRY='' TAG=$tag OPENCL_DRIVERS='' "$1/deploy/images/build" "${images[@]}"
+		PREBUILT=true REGISTRY='' TAG=$tag-pocl OPENCL_DRIVERS=pocl-opencl-icd "$1/deploy/images/build" smeshery-opencl
 		say "loading images"
 		load $control_plane "${images[@]/%/:$tag}"
 		# A real Kubernetes node's runtime adds its driver to the workers' image. Here one Kubernetes node has another image by that name.

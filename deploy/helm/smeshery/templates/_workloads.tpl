@@ -159,7 +159,7 @@ topologySpreadConstraints:
 {{- end }}
 {{- end }}
 
-{{/* What all containers have; image is a target of deploy/images. Ends within env, so that more variables can follow. */}}
+{{/* What all containers have; image is a target of the Dockerfile. Ends within env, so that more variables can follow. */}}
 {{- define "smeshery.container" -}}
 {{- $i := .root.Values.image }}{{ $w := mergeOverwrite (deepCopy .root.Values.pods) (.w | default dict) }}
 {{- $node := eq .root.Values.mode "single" | ternary "smeshery-full" "smeshery" }}
