@@ -16,8 +16,11 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/asroot"
 )
 
-// local are the pages that need only this machine. The scenario tutorial of deploy/kind/test follows farm.md.
+// local are the pages that need only this machine.
 var local = []string{"joining", "laptop", "launching", "moving", "storage"}
+
+// withDocker are the pages that deploy/compose/test and the scenario tutorial of deploy/kind/test follow.
+var withDocker = []string{"docker", "farm"}
 
 // untested are the first lines of the blocks that no test runs.
 var untested = []string{
@@ -72,7 +75,8 @@ func TestPages_AreFollowedExceptForTheListedBlocks(t *testing.T) {
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".md")
 		steps := stepsOf(t, name)
-		require.True(t, len(steps) == 0 || name == "farm" || slices.Contains(local, name), "no test follows %s", file)
+		followed := slices.Contains(local, name) || slices.Contains(withDocker, name)
+		require.True(t, len(steps) == 0 || followed, "no test follows %s", file)
 		for _, s := range steps {
 			first, _, _ := strings.Cut(s.commands, "\n")
 			switch s.kind {
