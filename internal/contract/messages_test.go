@@ -1,20 +1,20 @@
 package contract_test
 
 import (
+	"io/fs"
 	"math"
-	"os/exec"
-	"path/filepath"
+	"os"
 	"reflect"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/bufbuild/protocompile"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protodesc"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/types/descriptorpb"
+	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
@@ -22,16 +22,19 @@ import (
 
 // schema returns the types of api/bus/v1 for Google's implementation of protobuf.
 func schema(t *testing.T) *dynamicpb.Types {
-	sources, err := filepath.Glob("../../api/bus/v1/*.proto")
+	const root = "../../api"
+	sources, err := fs.Glob(os.DirFS(root), "bus/v1/*.proto")
 	require.NoError(t, err)
-	args := append([]string{"-I", "../../api", "--include_imports", "-o", "/dev/stdout"}, sources...)
-	out, err := exec.Command("protoc", args...).Output()
-	require.NoError(t, err, "`make setup` installs protoc")
-	var set descriptorpb.FileDescriptorSet
-	require.NoError(t, proto.Unmarshal(out, &set))
-	files, err := protodesc.NewFiles(&set)
+	compiler := protocompile.Compiler{
+		Resolver: protocompile.WithStandardImports(&protocompile.SourceResolver{ImportPaths: []string{root}}),
+	}
+	compiled, err := compiler.Compile(t.Context(), sources...)
 	require.NoError(t, err)
-	return dynamicpb.NewTypes(files)
+	var files protoregistry.Files
+	for _, file := range compiled {
+		require.NoError(t, files.RegisterFile(file))
+	}
+	return dynamicpb.NewTypes(&files)
 }
 
 func empty(name string) protobuf.Message {
@@ -126,7 +129,7 @@ func eachMessage(t *testing.T, test func(t *testing.T, name string, ours protobu
 	}
 }
 
-func TestMessages_MatchTheSchema_WithTools(t *testing.T) {
+func TestMessages_MatchTheSchema(t *testing.T) {
 	eachMessage(t, func(t *testing.T, name string, ours protobuf.Message, theirs proto.Message) {
 		walk(theirs.ProtoReflect(), func(m protoreflect.Message) {
 			require.Empty(t, m.GetUnknown())
