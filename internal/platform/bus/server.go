@@ -33,7 +33,7 @@ type ServerConfig struct {
 // Server is an embedded NATS server with an account for each service. Without ServerConfig.Listen, only
 // this process can connect.
 type Server struct {
-	ns       *natsd.Server
+	ns       natsServer
 	keys     Keys
 	storeDir string
 	temp     string

@@ -28,7 +28,7 @@ func isWorker(p *natsd.Permissions) bool {
 
 // limitWorkers disconnects the workers that exceed their share, until ctx ends. Those with the most subscriptions go
 // first, and among equals the newest.
-func limitWorkers(ctx context.Context, ns *natsd.Server, login string) {
+func limitWorkers(ctx context.Context, ns natsServer, login string) {
 	for actor.Sleep(ctx, workersInterval) == nil {
 		clients := ns.NumClients()
 		if clients+int(ns.NumSubscriptions()) <= workersShare {

@@ -22,7 +22,7 @@ type Rates struct {
 	burst     int
 
 	mu      sync.Mutex
-	buckets *cache.LRU[netip.Prefix, *rate.Limiter]
+	buckets cache.LRU[netip.Prefix, *rate.Limiter]
 }
 
 // NewRates returns limits of perSecond requests for each address, with bursts of up to burst. With

@@ -10,13 +10,13 @@ const (
 // Cursors caches the cursors of lists that are ordered by keys K; L identifies a list by
 // its filter and order. It is safe for concurrent use. A nil one caches nothing.
 type Cursors[L comparable, K any] struct {
-	lists *cache.LRU[L, entry[K]]
+	lists cache.LRU[L, entry[K]]
 }
 
 // entry has the cursors of one list in one version: for some offsets, the key of the last row before.
 type entry[K any] struct {
 	version int64
-	keys    *cache.LRU[int64, K]
+	keys    cache.LRU[int64, K]
 }
 
 // New returns an empty cache.

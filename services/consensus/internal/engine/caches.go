@@ -9,7 +9,7 @@ import (
 )
 
 // recent is a cache by hashes, whose limit keeps peers from filling the memory.
-type recent[V any] = *cache.LRU[wire.Hash32, V]
+type recent[V any] = cache.LRU[wire.Hash32, V]
 
 func newRecent[V any](limit int) recent[V] { return cache.New[wire.Hash32, V](limit) }
 

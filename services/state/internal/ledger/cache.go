@@ -10,7 +10,7 @@ import (
 // accountCache has accounts at the tip.
 type accountCache struct {
 	mu       sync.Mutex
-	accounts *cache.LRU[wire.Address, wire.Account]
+	accounts cache.LRU[wire.Address, wire.Account]
 	// version increases with each change of accounts, so that fill drops what was read
 	// before it.
 	version      uint64

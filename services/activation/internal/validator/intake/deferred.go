@@ -49,7 +49,7 @@ var good = checkResult{post: atx.PostFinding{Valid: true}}
 // deferredProofs implements atx.Proofs for a batch: it returns cached results, and otherwise
 // assumes that a proof is valid and lists it for resolve.
 type deferredProofs struct {
-	memo    *memo
+	memo    memo
 	results map[key]checkResult // of this batch, with internal errors
 	// unsigned is set for local ATXs before their signatures, whose proofs are never skipped.
 	unsigned bool

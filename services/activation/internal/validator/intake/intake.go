@@ -43,7 +43,7 @@ type Intake struct {
 	metrics   *metrics.Metrics
 	received  func(wire.ATXID) (time.Time, bool)
 	stored    func(atxs, malicious bool)
-	memo      *memo
+	memo      memo
 
 	mu sync.Mutex
 }

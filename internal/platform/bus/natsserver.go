@@ -1,0 +1,33 @@
+package bus
+
+import (
+	"net"
+	"time"
+
+	natsd "github.com/nats-io/nats-server/v2/server"
+)
+
+// natsServer is the part of the library's Server that this package uses.
+//
+// It is an interface to keep builds short. The library's struct has many fields of generic types, whose methods Go
+// would compile again in each package that imports this one.
+type natsServer interface {
+	Start()
+	ReadyForConnections(timeout time.Duration) bool
+	InProcessConn() (net.Conn, error)
+	Healthz(*natsd.HealthzOptions) *natsd.HealthStatus
+	Shutdown()
+	WaitForShutdown()
+
+	EnableJetStream(*natsd.JetStreamConfig) error
+	JetStreamEnabled() bool
+	ShutdownJetStream() error
+
+	NumClients() int
+	NumSubscriptions() uint32
+	Connz(*natsd.ConnzOptions) (*natsd.Connz, error)
+	DisconnectClientByID(id uint64) error
+
+	Errorf(format string, args ...any)
+	RateLimitWarnf(format string, args ...any)
+}
