@@ -5,10 +5,13 @@ SHELL := /bin/bash
 BUILD   := $(CURDIR)/.build
 BIN     := $(CURDIR)/bin
 GO      ?= go
-# With the same flags everywhere, builds, tests and linters share their compiled packages.
-GOFLAGS ?= -buildvcs=false -trimpath
+# With the same flags everywhere, builds, tests and linters share their compiled packages. Leaving out the data for
+# debuggers shortens compiling and linking; stack traces and profiles do not need it. For Delve, pass GOFLAGS=-trimpath.
+GOFLAGS ?= -buildvcs=false -trimpath -gcflags=all=-dwarf=false
 export GOFLAGS
 export GOTOOLCHAIN := local
+# With less garbage collection, the compiler and the linker need less processor time. The limit is for small machines.
+THRIFTY := GOGC=400 GOMEMLIMIT=1500MiB
 
 # Versions of tools, pinned in this one place.
 GOLANGCI_VERSION := v2.15.0
@@ -61,8 +64,8 @@ run-setup: ## install what building and running need
 
 build: run-setup ## build bin/smeshery
 	@mkdir -p $(BIN)
-	@{ sleep 3 >/dev/null 2>&1; echo "build: compiling; the first time takes some minutes"; } & \
-	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery ./cmd/smeshery; code=$$?; kill $$! 2>/dev/null; exit $$code
+	@$(THRIFTY) scripts/compile ./cmd/smeshery
+	@$(THRIFTY) $(GO) build -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery ./cmd/smeshery
 
 .PHONY: cross
 cross: ## build for GOOS and GOARCH with the C compiler CC; see docs/operations/platforms.md
@@ -193,34 +196,55 @@ operator-scale: setup build operator ## measure the operator with 10,000 identit
 
 # make lint vets all modules.
 TEST := $(GO) test -vet=off -timeout 40m
-# Tests whose names end in _AsRoot mount disks or create network namespaces, and those with _WithTools need one of
-# TEST_PACKAGES. With -short, the simulation runs 5 networks instead of all, and tests with _Largest are skipped.
-QUICK := -short -skip '_AsRoot|_WithTools'
+# The end of a test's name says what runs it; see docs/development/testing.md. With -short, the simulation runs 5
+# networks instead of all, and tests with _Largest are skipped.
+NOT_ON_BARE_MACHINES := _AsRoot|_WithTools
+QUICK := -short -skip '$(NOT_ON_BARE_MACHINES)|_Integration'
 # The longest ones start first.
 WITH_IO := ./internal/app/cli ./internal/app/node ./services/... ./internal/... ./deploy/...
 # The packages with I/O, except for some.
 except = $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(1))")
+# The packages that have a test with this in its name, except for those that have a target of their own.
+with-tests = $$(grep -rlE --include='*_test.go' --exclude-dir={operator,tutorials,replicas,farm} '^func Test.*($(1))' \
+	deploy internal pkg services test | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 NO_DEADLINES := ./internal/testutil/... ./services/gossip/internal/syncing ./services/activation/internal/scheduler/schedules \
 	./internal/app/config ./internal/app/reference ./internal/engine/roundstore ./internal/app/tools/launch ./internal/app/tools/source ./pkg/...
 LIVE := ^TestStandalone_FourEpochs$$
 
-# OpenCL's drivers are hidden, so that the result is the same on a machine that has them.
-test: export OCL_ICD_VENDORS := /nonexistent
-# With less garbage collection, the compiler, the linker and the tests need less processor time.
-test: export GOGC ?= 400
-test: run-setup ## run the unit and service tests, and one live network; needs only what make run needs
-	$(TEST) -p $(TEST_JOBS) $(QUICK) $(call except,$(NO_DEADLINES))
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going test-live test-pure
+# These tests see only the programs of a bare machine, and no driver of OpenCL. So their result is the same on a
+# machine that has more.
+CONFINED_TEST := $(THRIFTY) $(TEST) -exec "env 'PATH=$(BUILD)/path' OCL_ICD_VENDORS=/nonexistent"
+
+.PHONY: test-path test-compile test-services test-live test-pure test-integration
+test-path:
+	@scripts/confine $(BUILD)/path
 
 # The live network mostly waits for layers. Tests without short deadlines use the time that it leaves.
-.PHONY: test-live test-pure
-test-live:
-	$(TEST) -run '$(LIVE)' ./test
-test-pure:
-	nice -n 19 $(TEST) $(QUICK) $(NO_DEADLINES)
-	cd services/operator && nice -n 19 $(TEST) ./...
+test: run-setup ## run the unit and service tests, and one live network; needs only what make run needs
+	@scripts/checks run test test-compile test-services test-live+test-pure
+
+test-compile:
+	@$(THRIFTY) scripts/compile -test $(WITH_IO) ./pkg/... ./test ./cmd/smeshery
+	@cd services/operator && $(THRIFTY) ../../scripts/compile -test ./...
+test-services: test-path
+	@$(CONFINED_TEST) -p $(TEST_JOBS) $(QUICK) $(call except,$(NO_DEADLINES))
+test-live: test-path
+	@$(CONFINED_TEST) -run '$(LIVE)' ./test
+test-pure: test-path
+	@failed=0; \
+	nice -n 19 env $(CONFINED_TEST) $(QUICK) $(NO_DEADLINES) || failed=1; \
+	cd services/operator && nice -n 19 env $(CONFINED_TEST) ./... && exit $$failed
+
+test-integration: run-setup test-path ## run the tests of whole nodes and the long models; needs only what make run needs
+	@$(CONFINED_TEST) -p $(TEST_JOBS) -short -run _Integration -skip '$(NOT_ON_BARE_MACHINES)' $(call with-tests,_Integration)
 
 check: fmt lint compatibility test ## what a commit must pass
+
+.PHONY: test-changed
+test-changed: BASE ?= origin/main
+test-changed: ## run the tests and slices that belong to the paths changed since the commit BASE; slices need root
+	@targets=$$(scripts/checks changed "$(BASE)") && echo "test-changed: the changes select:" $${targets:-nothing} && \
+	scripts/checks run test-changed $$targets
 
 .PHONY: compatibility
 compatibility: run-setup ## compare messages, schemas, settings and resources with the last release
@@ -250,8 +274,6 @@ verify: generate ## fail if generated files are stale
 test-all: ## run all slices, or those in SLICES, and print a table; again to resume; needs root and Docker
 	@scripts/checks all $(SLICES)
 
-# The packages that have a test with this in its name.
-with-tests = $$($(GIT) grep -lE '^func Test.*($(1))' -- '*_test.go' ':!services/operator' ':!test/tutorials' ':!test/replicas' ':!test/farm' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 slice-extended: setup vectors ## tests of whole programs, all simulations, and tests with root, tools or the largest objects
 	@command -v micromamba >/dev/null || { echo "setup: install micromamba, which provides a newer Postgres" >&2; exit 1; }
 	$(TEST) -count=1 ./cmd/... ./internal/testutil/simulation ./test/bench/... ./test/harness ./test/interop
@@ -283,6 +305,14 @@ slice-farm: setup ## draw accidents for disks, follow all advice, and look for l
 
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
+
+slice-bare: ## on a minimal Debian 12, run make run and make test as a new user; COLD=1 compiles everything
+	@scripts/setup mmdebstrap
+	@scripts/bare bookworm
+
+slice-bare-13: ## the same on Debian 13
+	@scripts/setup mmdebstrap
+	@scripts/bare trixie
 
 slice-kernels: ## compile the OpenCL kernel for NVIDIA and AMD, and run it with a GPU's layout of memory under Oclgrind
 	@scripts/setup ocl-icd-libopencl1 oclgrind clang-15
@@ -316,8 +346,11 @@ slice-docker: ## build the Dockerfile, run a network with docker run and compose
 	@scripts/setup curl jq
 	@$(WITH_GO_IMAGE) deploy/compose/test
 
-slice-kind-upgrade: ## in kind: upgrade from the last release, import a directory, and follow the farm's tutorial
-	@$(WITH_DOCKER) kind-test SCENARIOS='upgrade addresses import tutorial'
+slice-kind-upgrade: ## in kind: upgrade from the last release
+	@$(WITH_DOCKER) kind-test SCENARIOS='upgrade'
+
+slice-kind-tutorial: ## in kind: import a directory, and follow the farm's tutorial
+	@$(WITH_DOCKER) kind-test SCENARIOS='addresses import tutorial'
 
 slice-kind-pods: ## in kind: place, isolate, kill, drain and reinstall pods, and connect from outside
 	@scripts/kubernetes-tools $(KUBE_ROUTER) # beside the running network, that takes several times as long
@@ -346,7 +379,7 @@ browser: setup ## the same, and Chromium for the console's tests
 
 .PHONY: cover
 cover: run-setup ## show the statements that no unit or service test runs; PACKAGES selects the tests
-	@scripts/cover -p $(TEST_JOBS) $(QUICK) $(or $(PACKAGES),$(WITH_IO) ./pkg/...)
+	@scripts/cover -p $(TEST_JOBS) -short -skip '$(NOT_ON_BARE_MACHINES)' $(or $(PACKAGES),$(WITH_IO) ./pkg/...)
 
 vectors: setup ## run every vector file, a line each
 	@$(GO) run ./internal/testutil/vectors/report

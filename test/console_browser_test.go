@@ -37,7 +37,7 @@ type browser struct {
 
 func newBrowser(t testing.TB, base string) *browser {
 	path, err := exec.LookPath("chromium")
-	require.NoError(t, err, "make test installs it")
+	require.NoError(t, err, "make browser installs it")
 	// Root and containers have no sandbox; it shows only the console.
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox,
 		chromedp.DisableGPU, chromedp.StartTimeout(patience),

@@ -19,9 +19,9 @@ jobs:
       fail-fast: false
       matrix:
         targets: ${{ fromJSON(inputs.targets) }}
-    # The slices that need Docker run on the machine itself, and all others in Debian.
+    # The slices that need Docker or create a system run on the machine itself, and all others in Debian.
     container:
-      image: ${{ !contains(matrix.targets, 'kind') && !contains(matrix.targets, 'packages') && !contains(matrix.targets, 'docker') && 'golang:1.26-bookworm' || '' }}
+      image: ${{ !contains(matrix.targets, 'kind') && !contains(matrix.targets, 'packages') && !contains(matrix.targets, 'docker') && !contains(matrix.targets, 'bare') && 'golang:1.26-bookworm' || '' }}
       options: --privileged # some tests mount disks and create network namespaces
     env:
       BUSY_MACHINE: "1"
@@ -41,7 +41,7 @@ jobs:
         run: |
           root=()
           [[ $(id -u) == 0 ]] || root=(sudo --preserve-env env "PATH=$PATH")
-          "${root[@]}" scripts/checks run ${{ matrix.targets }}
+          "${root[@]}" scripts/checks run checks ${{ matrix.targets }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

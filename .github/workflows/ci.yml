@@ -1,4 +1,5 @@
-# The same targets as .ci/run, in jobs that run side by side. A test compares the two files.
+# The same targets as .ci/run, in jobs that run side by side. A test compares the two files. A push runs the slice that
+# its commit selects. A pull request runs the slices of make test-changed instead.
 name: CI
 on:
   push:
@@ -15,16 +16,28 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     outputs:
-      slice: ${{ steps.select.outputs.slice }}
+      targets: ${{ steps.select.outputs.targets }}
     steps:
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0 # the base of a pull request is in the history
           persist-credentials: false
       - id: select
-        run: echo "slice=$(scripts/checks select)" >>"$GITHUB_OUTPUT"
+        shell: bash
+        env:
+          ALWAYS: '["build test test-integration", "lint verify compatibility chart-test"]'
+          BASE: ${{ github.event.pull_request.base.sha }}
+        run: |
+          if [[ $BASE ]]; then
+            slices=$(scripts/checks changed "$BASE" | sed -n '/^slice-/p')
+          else
+            slices=$(scripts/checks select)
+          fi
+          targets=$(xargs jq -nc "$ALWAYS + \$ARGS.positional" --args <<<"$slices")
+          echo "targets=$targets" >>"$GITHUB_OUTPUT"
 
   checks:
     needs: select
     uses: ./.github/workflows/checks.yml
     with:
-      targets: '["build test", "lint verify compatibility chart-test", "${{ needs.select.outputs.slice }}"]'
+      targets: ${{ needs.select.outputs.targets }}

@@ -31,7 +31,7 @@ func twoIdentities(weight, total uint64) (*eligibility.Oracle, wire.NodeID) {
 	return eligibility.NewOracle(p, records, anyProof), node
 }
 
-func TestCounts_Vectors(t *testing.T) {
+func TestCounts_Vectors_Integration(t *testing.T) {
 	type countCase struct {
 		Weight      vectors.Uint64
 		TotalWeight vectors.Uint64 `json:"total_weight"`

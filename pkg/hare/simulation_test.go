@@ -269,7 +269,7 @@ func seeds(n uint64) []uint64 {
 	return out
 }
 
-func TestSimulation_Agreement(t *testing.T) {
+func TestSimulation_Agreement_Integration(t *testing.T) {
 	for name, s := range map[string]simulation{
 		"hare3 quiet":        {nodes: 5},
 		"hare4 quiet":        {nodes: 5, hare4: true},

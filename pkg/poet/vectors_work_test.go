@@ -46,7 +46,7 @@ func finish(t testing.TB, work *poet.Work, stored []byte, count int) wire.PoetPr
 	return opening.Proof()
 }
 
-func TestProofs_Vectors(t *testing.T) {
+func TestProofs_Vectors_Integration(t *testing.T) {
 	vectors.Run(t, "poet/posw_proofs", func(t *testing.T, c workCase) {
 		layers := []uint8{0, 1, 3, 6, 12}
 		if c.LeafCount > 3000 {

@@ -39,7 +39,7 @@ type constant struct {
 	Ranges          [][4]uint32
 }
 
-func TestUpstreamConstants_Vectors(t *testing.T) {
+func TestUpstreamConstants_Vectors_Integration(t *testing.T) {
 	checks := map[string]func(*testing.T, *constant){
 		"scrypt": requireScrypt, "scrypt-negative": requireScrypt, "randomx": requireRandomX, "vrf": requireVRF,
 		"prover": requireProver, "ed25519_keypair": requireKeypair, "identity": requireIdentity,

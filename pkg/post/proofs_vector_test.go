@@ -170,7 +170,7 @@ func (c *proofCheck) requireOutcome(t *testing.T, err error) {
 	}
 }
 
-func TestProofs_Vectors(t *testing.T) {
+func TestProofs_Vectors_Integration(t *testing.T) {
 	h := &memo{hasher: pow(t), hashes: make(map[string][32]byte)}
 	vectors.Run(t, "post/proofs", func(t *testing.T, c proofCase) {
 		requireDerived(t, &c)

@@ -87,7 +87,7 @@ func TestVRFDifficulty_Vectors(t *testing.T) {
 	})
 }
 
-func TestVRFSearch_Vectors(t *testing.T) {
+func TestVRFSearch_Vectors_Integration(t *testing.T) {
 	type search struct {
 		Commitment vectors.Hex
 		N          uint64 `json:"scrypt_n"`

@@ -24,7 +24,7 @@ import (
 // All but the last two epochs of recorded networks are restored from a checkpoint. A local identity
 // has the rest of its chain when the service is ready, validated again, and only those ATXs of
 // others that it builds on.
-func TestRestore_PreservesLocalATXs(t *testing.T) {
+func TestRestore_PreservesLocalATXs_Integration(t *testing.T) {
 	for _, name := range vectors.Recordings(t) {
 		t.Run(name, func(t *testing.T) { restoreRecording(t, name) })
 	}

@@ -172,7 +172,7 @@ func withBrokenPow(t *testing.T) (*world, recordedATX) {
 	return w, a
 }
 
-func TestGossip_FailedVerificationIsNoResult(t *testing.T) {
+func TestGossip_FailedVerificationIsNoResult_Integration(t *testing.T) {
 	w, a := withBrokenPow(t)
 	_, err := bus.Request(t.Context(), w.gossip, contract.GossipIn(contract.TopicATX),
 		contract.PeerMessage{Body: a.Blob})

@@ -97,7 +97,7 @@ func (o *owner) signs(layer wire.LayerID) (signed bool) {
 	return signed
 }
 
-func TestKeyImport_TicketIsValidOnce(t *testing.T) {
+func TestKeyImport_TicketIsValidOnce_Integration(t *testing.T) {
 	dir := t.TempDir()
 	o := newOwner(t, dir, newDatabase(t))
 	first := o.transfer(nil, true)
@@ -121,7 +121,7 @@ func TestKeyImport_TicketIsValidOnce(t *testing.T) {
 }
 
 // Either record shows that the identity belongs here, or has left.
-func TestKeyImport_OneLostRecordNeedsNoConfirmation(t *testing.T) {
+func TestKeyImport_OneLostRecordNeedsNoConfirmation_Integration(t *testing.T) {
 	o := newOwner(t, t.TempDir(), newDatabase(t))
 	require.True(t, o.imported(o.transfer(nil, true)))
 	require.True(t, o.signs(1))
@@ -189,7 +189,7 @@ func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
 	require.ErrorContains(t, err, "the records are of")
 }
 
-func TestKeyImport_RetainsTheExportedSchedule(t *testing.T) {
+func TestKeyImport_RetainsTheExportedSchedule_Integration(t *testing.T) {
 	from, to := newOwner(t, t.TempDir(), newDatabase(t)), newOwner(t, t.TempDir(), newDatabase(t))
 	request := func(o *owner, schedule string, h *contract.KeyTransfer) string {
 		reply, err := bus.Request(t.Context(), o.conn, contract.ImportKey(o.cfg.Replica), contract.ImportKeyRequest{

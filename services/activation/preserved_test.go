@@ -9,7 +9,7 @@ import (
 )
 
 // After a checkpoint, no peer has the ATXs that local identities build on.
-func TestPreserved_InternalErrorDeletesNoATX(t *testing.T) {
+func TestPreserved_InternalErrorDeletesNoATX_Integration(t *testing.T) {
 	w, a := withBrokenPow(t)
 	w.stop()
 	_, err := w.db.Exec(t.Context(), "INSERT INTO preserved (id, received, blob) VALUES ($1, $2, $3)",

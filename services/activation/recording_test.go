@@ -78,7 +78,7 @@ func paramsOf(t testing.TB, recording string) network.Params {
 }
 
 // ATXs of recorded networks result in the same rows here, with all proofs verified.
-func TestATXs_MatchRecordings(t *testing.T) {
+func TestATXs_MatchRecordings_Integration(t *testing.T) {
 	for _, name := range vectors.Recordings(t) {
 		t.Run(name, func(t *testing.T) { replay(t, name) })
 	}

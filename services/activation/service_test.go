@@ -98,7 +98,7 @@ func TestATX_Gossiped(t *testing.T) {
 	require.Positive(t, w.metric(t, "smeshery_activation_verify_seconds_total", "kind", "post"))
 }
 
-func TestSkipPosts_LeavesValidityUnknown(t *testing.T) {
+func TestSkipPosts_LeavesValidityUnknown_Integration(t *testing.T) {
 	name := vectors.Recordings(t)[0]
 	a, poets := first(t, name)
 	params := paramsOf(t, name)

@@ -13,7 +13,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
 )
 
-func TestReplicas_OneThatCannotWorkLeavesItsIdentities(t *testing.T) {
+func TestReplicas_OneThatCannotWorkLeavesItsIdentities_Integration(t *testing.T) {
 	t.Parallel()
 	dir, _ := identities(t, 20)
 	keys, err := keyfile.Load(dir)

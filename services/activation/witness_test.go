@@ -63,7 +63,7 @@ func TestReportedMalfeasance_OfALocalIdentity(t *testing.T) {
 
 // Another node signs an ATX with the key of an identity that has published here. The identity signs
 // nothing any more, so that it is not proven malicious by its next ballot.
-func TestWitness_ATXOfAnotherNodeHalts(t *testing.T) {
+func TestWitness_ATXOfAnotherNodeHalts_Integration(t *testing.T) {
 	for _, version := range []uint8{atx.Version1, atx.Version2} {
 		t.Run(fmt.Sprintf("v%d", version), func(t *testing.T) {
 			n := network.Fastnet()

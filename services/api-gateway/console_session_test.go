@@ -33,7 +33,7 @@ func (v *visitor) signIn(token string) string {
 	return cookie
 }
 
-func TestConsole_SignOutEndsTheSessionEverywhere(t *testing.T) {
+func TestConsole_SignOutEndsTheSessionEverywhere_Integration(t *testing.T) {
 	t.Parallel()
 	first := replica(t, nil)
 	second := replica(t, first.gateway)
@@ -70,7 +70,7 @@ func TestConsole_SignOutEndsTheSessionEverywhere(t *testing.T) {
 	late.expect(200, "Sign out", "GET /", "Cookie", late.signIn(viewerToken))
 }
 
-func TestConsole_EndedSessionsAreBounded(t *testing.T) {
+func TestConsole_EndedSessionsAreBounded_Integration(t *testing.T) {
 	t.Parallel()
 	v := replica(t, nil)
 	v.RunActivation()

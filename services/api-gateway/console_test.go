@@ -224,7 +224,7 @@ func TestConsole_BadInput(t *testing.T) {
 }
 
 // The compiler does not check templates. So this follows some links of each kind.
-func TestConsole_LinkedPagesRender(t *testing.T) {
+func TestConsole_LinkedPagesRender_Integration(t *testing.T) {
 	t.Parallel()
 	v := visit(t, nil, settings.Console{Auth: "local"})
 	var smesher []byte
@@ -265,7 +265,7 @@ func FuzzConsole_Addresses(f *testing.F) {
 	})
 }
 
-func TestConsole_SearchAndExport(t *testing.T) {
+func TestConsole_SearchAndExport_Integration(t *testing.T) {
 	t.Parallel()
 	v := visit(t, nil, settings.Console{Auth: "local"})
 	db := storetest.Open(t, v.URL, "state")

@@ -47,7 +47,7 @@ func (g *gateway) serveAudit(t testing.TB) {
 	require.NoError(t, err)
 }
 
-func TestAudit_OfChangesOverSpacemeshV1(t *testing.T) {
+func TestAudit_OfChangesOverSpacemeshV1_Integration(t *testing.T) {
 	g := startWithRequests(t, func(d *apigateway.Deps) {
 		d.Levels, d.Stop = telemetry.LevelsOf(telemetry.NewLogger(io.Discard, telemetry.LogConfig{})), func() {}
 	})

@@ -19,7 +19,7 @@ import (
 )
 
 // The gateway has no console and no client. No process of consensus runs.
-func TestProblems_AreExportedWithoutClients(t *testing.T) {
+func TestProblems_AreExportedWithoutClients_Integration(t *testing.T) {
 	t.Parallel()
 	registry := prometheus.NewPedanticRegistry()
 	var passed atomic.Int64

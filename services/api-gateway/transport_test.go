@@ -113,7 +113,7 @@ func TestJSON_V2betaOverGET(t *testing.T) {
 	require.Equal(t, http.StatusNotImplemented, code, body)
 }
 
-func TestJSON_CORS(t *testing.T) {
+func TestJSON_CORS_Integration(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		allowed  []string

@@ -137,8 +137,8 @@ func TestStreams_SendExecutedLayers(t *testing.T) {
 	require.Equal(t, uint64(7), receive(t, status).GetStatus().GetConnectedPeers())
 }
 
-// TestStreams_SlowClientsOverflow expects that the hub never waits for a slow client.
-func TestStreams_SlowClientsOverflow(t *testing.T) {
+// TestStreams_SlowClientsOverflow_Integration expects that the hub never waits for a slow client.
+func TestStreams_SlowClientsOverflow_Integration(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		open     func(g *gateway, ctx context.Context) (func() error, error)

@@ -173,9 +173,9 @@ func TestStartSmeshing_WithoutLocalKey(t *testing.T) {
 	require.Equal(t, codes.FailedPrecondition, status.Code(err))
 }
 
-// TestSmesherService_RequestsActivation simulates an activation service with one
+// TestSmesherService_RequestsActivation_Integration simulates an activation service with one
 // identity.
-func TestSmesherService_RequestsActivation(t *testing.T) {
+func TestSmesherService_RequestsActivation_Integration(t *testing.T) {
 	g := startWithRequests(t)
 	node := wire.NodeID{1, 2, 3}
 	requested := g.activation(t, node)

@@ -208,7 +208,7 @@ func (s *script) steps(t testing.TB) (out []step) {
 	return out
 }
 
-func TestEventsStream_Vectors(top *testing.T) {
+func TestEventsStream_Vectors_Integration(top *testing.T) {
 	vectors.Run(top, "api/events", func(t *testing.T, s script) {
 		g := start(t)
 		activation := g.Connect(contract.ActivationService)

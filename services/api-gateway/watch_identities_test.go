@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
-func TestWatchIdentities_FollowsRows(t *testing.T) {
+func TestWatchIdentities_FollowsRows_Integration(t *testing.T) {
 	t.Parallel()
 	g := start(t)
 	db := storetest.Open(t, g.URL, "activation")

@@ -16,7 +16,7 @@ import (
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 
-func TestWebhook_TestMessage(t *testing.T) {
+func TestWebhook_TestMessage_Integration(t *testing.T) {
 	t.Parallel()
 	bodies := make(chan string, 16)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -53,7 +53,7 @@ func TestCopyBallotsTx_SizeOnDisk(t *testing.T) {
 }
 
 // After a bulk load, the first start counts the ballots as if they had been validated here.
-func TestCopyBallotsTx_CountsAtTheStart(t *testing.T) {
+func TestCopyBallotsTx_CountsAtTheStart_Integration(t *testing.T) {
 	const reached = 40
 	w, r := follow(t, reached)
 	w.stopService()

@@ -33,7 +33,7 @@ func (r *recorded) feedBetween(w *world, after, to wire.LayerID) {
 
 // An older backup of state lacks blocks, too, and the positions of its feed of blocks
 // start at the lower number.
-func TestState_OlderBackupFetchesLostBlocks(t *testing.T) {
+func TestState_OlderBackupFetchesLostBlocks_Integration(t *testing.T) {
 	const backup, reached = 20, 40
 	w, r := follow(t, reached)
 	defer w.stopService()
@@ -60,7 +60,7 @@ func TestState_OlderBackupFetchesLostBlocks(t *testing.T) {
 
 // After a restore of an older backup of consensus, the blocks that the state applied
 // since stay until votes decide otherwise.
-func TestConsensus_OlderBackupRevertsNothing(t *testing.T) {
+func TestConsensus_OlderBackupRevertsNothing_Integration(t *testing.T) {
 	const backup, reached = 20, 40
 	w, r := follow(t, reached)
 	w.stopService()

@@ -178,7 +178,7 @@ func (r *recorded) compare(w *world) {
 	}
 }
 
-func TestRecording_SameResults(t *testing.T) {
+func TestRecording_SameResults_Integration(t *testing.T) {
 	for _, name := range vectors.Recordings(t) {
 		t.Run(name, func(t *testing.T) {
 			r := readRecording(t, name)
@@ -200,7 +200,7 @@ func TestRecording_SameResults(t *testing.T) {
 
 // A service that is restarted after every layer has the same results: its state is in
 // rows.
-func TestRecording_RestartAfterEveryLayer(t *testing.T) {
+func TestRecording_RestartAfterEveryLayer_Integration(t *testing.T) {
 	for _, name := range vectors.Recordings(t) {
 		t.Run(name, func(t *testing.T) {
 			r := readRecording(t, name)

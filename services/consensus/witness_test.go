@@ -16,7 +16,7 @@ import (
 )
 
 // The guard is shown a ballot that was stored before its key arrived, and what gossip brings, but no forgery.
-func TestWitness_ShowsMessagesOfLocalIdentities(t *testing.T) {
+func TestWitness_ShowsMessagesOfLocalIdentities_Integration(t *testing.T) {
 	params := network.Fastnet()
 	n := newLiveNet(t, params, 0)
 	key, genesis := signing.NewKey([32]byte{1}), params.Genesis.ID()

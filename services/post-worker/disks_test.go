@@ -45,7 +45,7 @@ func tree(t *testing.T, root string) map[string]map[string]string {
 	return all
 }
 
-func TestDisks_DataIsFoundInAnyLayout(t *testing.T) {
+func TestDisks_DataIsFoundInAnyLayout_Integration(t *testing.T) {
 	root, imported := t.TempDir(), t.TempDir()
 	dirs := []string{root, filepath.Join(root, "farm", "node 2", "post"), imported}
 	for i, dir := range dirs {
@@ -186,7 +186,7 @@ func TestYield_WaitsOnlyForProofsOfItsDisk(t *testing.T) {
 	})
 }
 
-func TestInitialize_PausesWhileItsDiskProves(t *testing.T) {
+func TestInitialize_PausesWhileItsDiskProves_Integration(t *testing.T) {
 	for _, units := range []uint32{2, 3} { // the second one grows
 		dir := t.TempDir()
 		if units > 2 {
@@ -208,7 +208,7 @@ func TestInitialize_PausesWhileItsDiskProves(t *testing.T) {
 }
 
 // The damage includes labels that a start compares with the metadata.
-func TestRot_IsFoundAndRepaired(t *testing.T) {
+func TestRot_IsFoundAndRepaired_Integration(t *testing.T) {
 	root := t.TempDir()
 	dir := filepath.Join(root, "post")
 	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
@@ -231,7 +231,7 @@ func TestRot_IsFoundAndRepaired(t *testing.T) {
 }
 
 // A sample of one label in each file would hardly find the damage by itself.
-func TestRot_ThatAProofHasMetIsRepaired(t *testing.T) {
+func TestRot_ThatAProofHasMetIsRepaired_Integration(t *testing.T) {
 	dir := t.TempDir()
 	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
 	w, whole := start(t, dir, nil), snapshot(t, dir)

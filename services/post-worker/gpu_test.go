@@ -91,7 +91,7 @@ func TestPostData_OnGPUWorkers(t *testing.T) {
 	require.NotContains(t, string(text), honest+`"`)
 }
 
-func TestRepair_UsesGPUWorkersForMuchDamage(t *testing.T) {
+func TestRepair_UsesGPUWorkersForMuchDamage_Integration(t *testing.T) {
 	server, client, err := mtls.NewPair(gpuworker.ServerName)
 	require.NoError(t, err)
 	serverDir, clientDir := t.TempDir(), t.TempDir()

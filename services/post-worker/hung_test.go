@@ -119,7 +119,7 @@ func (h hangingPow) Solve(ctx context.Context, task post.PowTask) (uint64, error
 	return h.Pow.Solve(ctx, task)
 }
 
-func TestDisk_HungProofFreesTheCores(t *testing.T) {
+func TestDisk_HungProofFreesTheCores_Integration(t *testing.T) {
 	disks := twoDisks(t)
 	h := hangingPow{pow, disks[0].Path, make(chan struct{}), make(chan struct{})}
 	w := start(t, "", func(c *Config, d *Deps) { impatient(c, disks); d.Pow = h })

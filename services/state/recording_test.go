@@ -149,7 +149,7 @@ func (r *recording) applied() (out []recordedLayer) {
 
 // The service executes the layers of a real network and gets the same accounts, results,
 // rewards and roots; also after it reverted half of them.
-func TestExecute_ReproducesRecordedNetworks(t *testing.T) {
+func TestExecute_ReproducesRecordedNetworks_Integration(t *testing.T) {
 	for _, name := range []string{"fastnet-hare3-atx1", "fastnet-hare4-atx2"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

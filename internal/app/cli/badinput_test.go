@@ -44,7 +44,7 @@ func filesIn(t *testing.T, dir string) (names []string) {
 	return names
 }
 
-func TestStandalone_RefusesInvalidSettings(t *testing.T) {
+func TestStandalone_RefusesInvalidSettings_Integration(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "net")
 	for args, want := range map[string]string{
 		"--layer-duration 0s":                       "--layer-duration (main.layer-duration): 0s, expected more than 0",
@@ -153,7 +153,7 @@ func TestStandalone_FullOrReadOnlyDisk_AsRoot(t *testing.T) {
 
 // A start refuses the database of another network, and does not change PoST data of another
 // identity, which the live view reports.
-func TestStandalone_DatabaseOrDataOfOthers(t *testing.T) {
+func TestStandalone_DatabaseOrDataOfOthers_Integration(t *testing.T) {
 	ports := func(poet string) []string {
 		return []string{
 			"standalone", "--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",

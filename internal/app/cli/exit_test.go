@@ -25,7 +25,7 @@ func TestTestnetCompare_ExitsWith1IfNodesDiffer(t *testing.T) {
 	commandsOf(t, "--data-dir", dir)(exitDifferent, "testnet", "compare", "--json")
 }
 
-func TestPostProve_ExitsWith1IfTheLabelsAreWrong(t *testing.T) {
+func TestPostProve_ExitsWith1IfTheLabelsAreWrong_Integration(t *testing.T) {
 	dir := t.TempDir()
 	command := commandsOf(t, "--dir", dir, "--preset", "fastnet")
 	command(exitOK, "post", "init", "--num-units", "2", "--commitment", strings.Repeat("ab", 32))

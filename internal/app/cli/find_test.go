@@ -34,7 +34,7 @@ func member(t *testing.T, dir, preset, name string) string {
 	return file
 }
 
-func TestCommands_RefuseTheNodeOfAnotherNetwork(t *testing.T) {
+func TestCommands_RefuseTheNodeOfAnotherNetwork_Integration(t *testing.T) {
 	dir := emptyMachine(t) + "/spacemesh"
 	own, other := member(t, dir, "mainnet", "a"), member(t, t.TempDir(), "mainnet", "b")
 	for _, command := range []func(int, ...string) string{commandsOf(t), commandsOf(t, "-d", dir)} {
@@ -62,7 +62,7 @@ func TestStorageWorker_LeavesTheDirectoryOfGoSpacemesh(t *testing.T) {
 	require.Equal(t, []string{"local.sql"}, filesIn(t, old))
 }
 
-func TestCommands_FindTheSameNode(t *testing.T) {
+func TestCommands_FindTheSameNode_Integration(t *testing.T) {
 	home, command := emptyMachine(t), commandsOf(t)
 	create := func(name, content string) string {
 		path := filepath.Join(home, name, datadir.NetworkFile)

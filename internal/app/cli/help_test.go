@@ -40,7 +40,7 @@ func eachCommand(t *testing.T, c *cobra.Command, check func(*testing.T, *cobra.C
 	}
 }
 
-func TestHelp_EveryPageFitsAndHasValidExamples(t *testing.T) {
+func TestHelp_EveryPageFitsAndHasValidExamples_Integration(t *testing.T) {
 	t.Setenv("HOME", "/home/ada") // defaults have it
 	t.Setenv("XDG_DATA_HOME", "")
 	commandLine := regexp.MustCompile(`(?m)^ *(?:sudo .*?)?smeshery ([^\n>|]*)`)

@@ -66,7 +66,7 @@ func formerNode(t *testing.T, params *network.Params, name string) (dir string, 
 	return dir, key, postDir
 }
 
-func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
+func TestIdentityImport_FromGoSpacemesh_Integration(t *testing.T) {
 	dir := place(t)
 	params := prepared(t, dir)
 	existing, err := keyfile.Load(filepath.Join(dir, keyfile.Dir))
@@ -151,7 +151,7 @@ func TestIdentityImport_SeveralDirectories(t *testing.T) {
 	require.Equal(t, []string{"local.key.moved"}, filesIn(t, filepath.Join(first, keyfile.Dir)))
 }
 
-func TestIdentityImport_WritesNothingToADiskWithTheData(t *testing.T) {
+func TestIdentityImport_WritesNothingToADiskWithTheData_Integration(t *testing.T) {
 	dir := place(t)
 	params := prepared(t, dir)
 	command := commandsOf(t, "--data-dir", dir)
@@ -163,7 +163,7 @@ func TestIdentityImport_WritesNothingToADiskWithTheData(t *testing.T) {
 }
 
 // --post=move moves PoST data; --post=leave leaves it to a post-service.
-func TestIdentityImport_PostData(t *testing.T) {
+func TestIdentityImport_PostData_Integration(t *testing.T) {
 	for _, where := range []string{"move", "leave"} {
 		dir := place(t)
 		params := prepared(t, dir)
@@ -186,7 +186,7 @@ func TestIdentityImport_PostData(t *testing.T) {
 }
 
 // The first start would validate the copied ATXs with other parameters, and so prove the identity malicious itself.
-func TestIdentityImport_PinsANewDirectory(t *testing.T) {
+func TestIdentityImport_PinsANewDirectory_Integration(t *testing.T) {
 	dir, params := place(t), network.Testnet()
 	old, _, _ := formerNode(t, &params, "local.key")
 	command := commandsOf(t, "--data-dir", dir)

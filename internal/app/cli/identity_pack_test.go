@@ -72,7 +72,7 @@ func (n *changingNode) SetUnits(_ context.Context, r *pb.SetUnitsRequest) (*pb.S
 	return reply, nil
 }
 
-func TestIdentityPack_RealDirectory(t *testing.T) {
+func TestIdentityPack_RealDirectory_Integration(t *testing.T) {
 	t.Parallel()
 	old, file := t.TempDir(), filepath.Join(t.TempDir(), "farm.json")
 	keys := filepath.Join(old, keyfile.Dir)

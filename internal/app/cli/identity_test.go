@@ -28,7 +28,7 @@ func commandsOf(t *testing.T, flags ...string) func(code int, args ...string) st
 }
 
 // The commands work without a private listener, and every change is in the audit.
-func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
+func TestIdentity_OfARunningAndAStoppedNode_Integration(t *testing.T) {
 	dir, file := place(t), filepath.Join(t.TempDir(), "records.json")
 	command := commandsOf(t, "--data-dir", dir)
 	poet := porttest.Reserve(t)
@@ -86,7 +86,7 @@ func TestIdentity_CreatesNoDatabaseForARefusedFile(t *testing.T) {
 	require.False(t, hasDatabase("", dir))
 }
 
-func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {
+func TestIdentity_NeitherMigratesNorJoinsARunningNode_Integration(t *testing.T) {
 	dir, url := place(t), storetest.URL(t, node.Schemas()...)
 	prepared(t, dir)
 	owner, err := store.Connect(t.Context(), url)

@@ -58,7 +58,7 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 	}
 }
 
-func TestNetworkCreate_AsksUntilTheRepliesWork(t *testing.T) {
+func TestNetworkCreate_AsksUntilTheRepliesWork_Integration(t *testing.T) {
 	var out bytes.Buffer
 	c, dir := new(cobra.Command), filepath.Join(t.TempDir(), "net")
 	f := newLaunchFlags(c)

@@ -99,7 +99,7 @@ func TestPostVerify_FindsAWrongNonce(t *testing.T) {
 	require.Equal(t, exitOK, code, stderr)
 }
 
-func TestPost_ForeignFilesChangeNoLabels(t *testing.T) {
+func TestPost_ForeignFilesChangeNoLabels_Integration(t *testing.T) {
 	other := fourFiles(t)
 	for _, c := range []struct{ file, command, expected string }{
 		{post.MetadataFile, "repair", "no label in"},

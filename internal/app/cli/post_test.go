@@ -23,7 +23,7 @@ func postRun(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	return code, out.String(), err.String()
 }
 
-func TestPost_WholeCycle(t *testing.T) {
+func TestPost_WholeCycle_Integration(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	small := []string{"--dir", dir, "--preset", "fastnet"}
 	with := func(command string, more ...string) []string {

@@ -47,7 +47,7 @@ func TestPostcli_PrintsTheNumberOfFiles(t *testing.T) {
 	require.Contains(t, stderr, "--dir and --address are required")
 }
 
-func TestPostcli_RunsShareADirectory(t *testing.T) {
+func TestPostcli_RunsShareADirectory_Integration(t *testing.T) {
 	whole, parts := t.TempDir(), filepath.Join(t.TempDir(), "new")
 	code, _, stderr := runLine(t, "postcli -datadir %s %s -toFile -1", whole, eightFiles)
 	require.Equal(t, exitOK, code, stderr)
@@ -64,7 +64,7 @@ func TestPostcli_RunsShareADirectory(t *testing.T) {
 	require.Equal(t, exitOK, code, stdout, stderr)
 }
 
-func TestPost_AsksBeforeLabelsAreLost(t *testing.T) {
+func TestPost_AsksBeforeLabelsAreLost_Integration(t *testing.T) {
 	for command, statement := range map[string]string{
 		"smeshery post init --preset fastnet --num-units 2": "4.0 KiB of labels (in 4 files, postdata_4.bin to",
 		"smeshery post repair --preset fastnet":             "postdata_1.bin: 1 of 1 checked labels are wrong",
@@ -85,7 +85,7 @@ func TestPost_AsksBeforeLabelsAreLost(t *testing.T) {
 	}
 }
 
-func TestPostInit_AsksBeforeDataThatTheNetworkRejects(t *testing.T) {
+func TestPostInit_AsksBeforeDataThatTheNetworkRejects_Integration(t *testing.T) {
 	for _, flag := range []string{"-numUnits 5", "-labelsPerUnit 64", "-scryptN 4"} {
 		dir := filepath.Join(t.TempDir(), "new")
 		_, _, stderr := runLine(t, "postcli -datadir %s %s %s", dir, eightFiles, flag)

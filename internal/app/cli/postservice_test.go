@@ -33,7 +33,7 @@ func TestPost_PrintsJSON(t *testing.T) {
 }
 
 // The flags are those with which go-spacemesh starts it (spec 02 §14.1).
-func TestPostService_EndsWithWatchedProcess(t *testing.T) {
+func TestPostService_EndsWithWatchedProcess_Integration(t *testing.T) {
 	zombie := exec.CommandContext(t.Context(), "true")
 	require.NoError(t, zombie.Start())
 	defer func() { require.NoError(t, zombie.Wait()) }()

@@ -53,7 +53,7 @@ func printed(t *testing.T, text string) (commands [][]string) {
 	return commands
 }
 
-func TestRun_PrintsTheCommandsThatImportARealNode(t *testing.T) {
+func TestRun_PrintsTheCommandsThatImportARealNode_Integration(t *testing.T) {
 	t.Parallel()
 	old, command := place(t)+"'s old", commandsOf(t)
 	sourcetest.RealNode(t, realCases, old)
@@ -86,7 +86,7 @@ func TestRun_PrintsTheCommandsThatImportARealNode(t *testing.T) {
 	require.Regexp(t, `preserved ATXs validated.* accepted=31 total=31`, logged(t, old+"-smeshery/smeshery.log"))
 }
 
-func TestRun_RefusesKeysOfGoSpacemesh(t *testing.T) {
+func TestRun_RefusesKeysOfGoSpacemesh_Integration(t *testing.T) {
 	t.Parallel()
 	params := network.Testnet()
 	old, _, _ := formerNode(t, &params, keyfile.LocalName)

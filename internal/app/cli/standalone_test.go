@@ -78,7 +78,7 @@ func await(t *testing.T, out *output, pattern string) []string {
 	return re.FindStringSubmatch(out.String())
 }
 
-func TestStandalone_StartsAndResumes(t *testing.T) {
+func TestStandalone_StartsAndResumes_Integration(t *testing.T) {
 	dir := place(t)
 	ports := []string{
 		"--layer-duration", "5m", "--phase-shift", "40m", // no deadline that a busy machine would miss

@@ -42,7 +42,7 @@ func fakeAPI(t *testing.T, submit func(wire.TransactionID) error) string {
 	return l.Addr().String()
 }
 
-func TestWallet_NamesATransactionThatMayStillBeExecuted(t *testing.T) {
+func TestWallet_NamesATransactionThatMayStillBeExecuted_Integration(t *testing.T) {
 	file := t.TempDir() + "/wallet.json"
 	command := commandsOf(t, "--file", file)
 	command(exitOK, "wallet", "create", "--password-file", os.DevNull)

@@ -319,7 +319,7 @@ func TestChanges_ListsWhatDiffersFromThePreset(t *testing.T) {
 }
 
 // No value of any type makes a setting panic.
-func TestResolve_ValuesOfWrongTypes(t *testing.T) {
+func TestResolve_ValuesOfWrongTypes_Integration(t *testing.T) {
 	seen := make(map[reflect.Type]bool)
 	for _, s := range new(Settings).leaves() {
 		values := []string{`-7.5`, `""`}

@@ -88,7 +88,7 @@ var options = regexp.MustCompile(`options \[[a-z ]*\]`)
 
 func message(text string) string { return options.ReplaceAllString(text, "options") }
 
-func TestResolve_MatchesVectors(t *testing.T) {
+func TestResolve_MatchesVectors_Integration(t *testing.T) {
 	type vector struct {
 		File    json.RawMessage
 		Raw     *string `json:"file_raw"`

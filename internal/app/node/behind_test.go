@@ -94,7 +94,7 @@ func (h *history) roots() []state.Applied {
 }
 
 // If state lost layers, consensus has them executed again, with the same state roots.
-func TestState_CatchesUpWithConsensus(t *testing.T) {
+func TestState_CatchesUpWithConsensus_Integration(t *testing.T) {
 	const reached = 40
 	params := network.Fastnet()
 	for _, left := range []wire.LayerID{reached - 1, reached - 20, params.EffectiveGenesis()} {
@@ -124,7 +124,7 @@ func TestState_CatchesUpWithConsensus(t *testing.T) {
 }
 
 // Layers before the tortoise's window are executed again as their rows say.
-func TestState_CatchesUpFromBeforeTortoiseWindow(t *testing.T) {
+func TestState_CatchesUpFromBeforeTortoiseWindow_Integration(t *testing.T) {
 	t.Parallel()
 	h := newHistory(t)
 	h.window = 12

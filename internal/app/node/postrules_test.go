@@ -15,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/services/state"
 )
 
-func TestRecover_RefusesOtherPostParameters(t *testing.T) {
+func TestRecover_RefusesOtherPostParameters_Integration(t *testing.T) {
 	c := Config{Network: network.Fastnet()}
 	db, log := storetest.Open(t, storetest.URL(t, Schemas()...), "state"), slog.New(slog.DiscardHandler)
 	require.NoError(t, store.RetryTx(t.Context(), db, func(tx pgx.Tx) error {

@@ -52,7 +52,7 @@ func effect(c *Config) []any {
 	}
 }
 
-func TestSettings_PrintedAndFedBackChangeNothing(t *testing.T) {
+func TestSettings_PrintedAndFedBackChangeNothing_Integration(t *testing.T) {
 	inputs := map[string]config.Input{
 		"standalone command": {Preset: "standalone", Standalone: true},
 		"standalone fastnet": {Preset: "standalone", Standalone: true, Args: []string{"--preset", "fastnet"}},
@@ -132,7 +132,7 @@ func otherValue(t *testing.T, s config.Setting, network string) any {
 	return "other"
 }
 
-func TestSettings_ReachAServiceOrAreReported(t *testing.T) {
+func TestSettings_ReachAServiceOrAreReported_Integration(t *testing.T) {
 	dir := t.TempDir()
 	local := keyfile.Identity{Name: keyfile.LocalName, Key: signing.NewKey([32]byte{1})}
 	require.NoError(t, keyfile.Store(filepath.Join(dir, keyfile.Dir), local))

@@ -33,7 +33,7 @@ func (w watchedLog) Write(line []byte) (int, error) {
 }
 
 // A server in a smart shutdown replies to new clients with 57P03, like one that starts, until its last client leaves.
-func TestStart_WaitsWhilePostgresCannotConnectNow(t *testing.T) {
+func TestStart_WaitsWhilePostgresCannotConnectNow_Integration(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	server := storetest.Server(t, dir, map[string]string{"fsync": "off"})

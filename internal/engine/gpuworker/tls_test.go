@@ -115,7 +115,7 @@ func files(t *testing.T, engine post.Engine) map[string]string {
 	return contents
 }
 
-func TestStream_WritesTheFilesOfALocalRun(t *testing.T) {
+func TestStream_WritesTheFilesOfALocalRun_Integration(t *testing.T) {
 	server, client := certs(t)
 	// No worker returns its first range before each has one.
 	var began sync.WaitGroup

@@ -18,7 +18,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func TestSequences_LoseNoLabel(t *testing.T) {
+func TestSequences_LoseNoLabel_Integration(t *testing.T) {
 	sequences, events := uint64(10_000), make(it.Events)
 	if testing.Short() {
 		sequences = 1000

@@ -116,7 +116,7 @@ func TestAttack_ReplacedLinks(t *testing.T) {
 
 // Root follows links within a directory, so that a file may be replaced by one between
 // the check and the use.
-func TestAttack_LinkToAFileBeside(t *testing.T) {
+func TestAttack_LinkToAFileBeside_Integration(t *testing.T) {
 	dir := t.TempDir()
 	at := func(name string) string { return filepath.Join(dir, name) }
 	require.NoError(t, os.WriteFile(at(FileName(0)), []byte("labels"), 0o600))

@@ -39,7 +39,7 @@ func get(t *testing.T, url string) (int, string) {
 	return r.StatusCode, string(raw)
 }
 
-func TestClient_GetsASolution(t *testing.T) {
+func TestClient_GetsASolution_Integration(t *testing.T) {
 	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey), VMs: 1, InitCores: 1})
 	require.NoError(t, err)
 	t.Cleanup(pow.Close)

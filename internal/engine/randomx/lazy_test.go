@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-func TestLazy_UsesMemoryOnlyWhenNeeded(t *testing.T) {
+func TestLazy_UsesMemoryOnlyWhenNeeded_Integration(t *testing.T) {
 	cfg := randomx.Config{Key: []byte(post.PowKey), VMs: 1}
 	h, err := randomx.New(cfg)
 	require.NoError(t, err)

@@ -71,7 +71,7 @@ func onDisk(t testing.TB, path string) (size int64) {
 	return size
 }
 
-func TestRound_DiskUsageMatchesFormula(t *testing.T) {
+func TestRound_DiskUsageMatchesFormula_Integration(t *testing.T) {
 	for _, c := range []struct {
 		stored        uint8
 		leaves, every uint64

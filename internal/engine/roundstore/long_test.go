@@ -89,7 +89,7 @@ func finishLong(t testing.TB, path string, leaves uint64) (allocated uint64) {
 // mostMemory limits the memory for opening and proving a round of any length.
 const mostMemory = 8 << 20
 
-func TestRound_ProvesWithLittleMemory(t *testing.T) {
+func TestRound_ProvesWithLittleMemory_Integration(t *testing.T) {
 	const leaves = 1<<30 + 1 // four hours of work
 	path := t.TempDir()
 	dir, err := Dir(path)

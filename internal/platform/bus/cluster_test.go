@@ -55,7 +55,7 @@ func TestConnect_RequiresTLS(t *testing.T) {
 	require.ErrorContains(t, err, "secure connection not available")
 }
 
-func TestReplicated_ServerLost(t *testing.T) {
+func TestReplicated_ServerLost_Integration(t *testing.T) {
 	t.Parallel()
 	keys, err := bus.NewKeys()
 	require.NoError(t, err)

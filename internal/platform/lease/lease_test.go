@@ -115,7 +115,7 @@ func TestHolder_TrustWindow(t *testing.T) {
 	require.EqualValues(t, 1, term(t, a, "x"), "no other process acquired it")
 }
 
-func TestHolder_ClockJumps(t *testing.T) {
+func TestHolder_ClockJumps_Integration(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		boot, wall time.Duration

@@ -10,7 +10,7 @@ import (
 )
 
 // Managed servers have no superuser, and `smeshery identity resume` must work there.
-func TestMigrate_OwnerCanActAsServices(t *testing.T) {
+func TestMigrate_OwnerCanActAsServices_Integration(t *testing.T) {
 	server := storetest.Server(t, t.TempDir(), map[string]string{"fsync": "off"}) // roles belong to a whole server
 	url := server.URL(server.Database())
 	admin, err := store.Connect(t.Context(), url)

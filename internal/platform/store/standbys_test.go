@@ -61,7 +61,7 @@ func (r replicated) reported(commit string) int {
 	return 0
 }
 
-func TestMetrics_ReportAsynchronousStandbys(t *testing.T) {
+func TestMetrics_ReportAsynchronousStandbys_Integration(t *testing.T) {
 	t.Parallel()
 	// The checkpoint of each base backup would remove the WAL that an earlier follower has not received yet.
 	server := storetest.Server(t, t.TempDir(), map[string]string{"wal_keep_size": "1GB", "fsync": "off"})

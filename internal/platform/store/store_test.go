@@ -338,7 +338,7 @@ func TestSchema_AppendOnly(t *testing.T) {
 }
 
 // Services log in with the passwords of the file, if the server requires them.
-func TestSetPasswords(t *testing.T) {
+func TestSetPasswords_Integration(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	server := storetest.Server(t, dir, map[string]string{"fsync": "off"})

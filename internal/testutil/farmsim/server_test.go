@@ -119,7 +119,7 @@ func TestServer_WithADiskAtHalfSpeed(t *testing.T) {
 	})
 }
 
-func TestServer_WithADyingDisk(t *testing.T) {
+func TestServer_WithADyingDisk_Integration(t *testing.T) {
 	for _, after := range []time.Duration{0, 2 * time.Hour} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newGap(cores32, 12)

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -26,15 +27,33 @@ func (r *repository) ran() string {
 	return strings.ReplaceAll(string(text), "\n", "")
 }
 
-func TestChecks_RunStopsAtAFailure(t *testing.T) {
+func TestChecks_RunContinuesAfterAFailure(t *testing.T) {
 	r := threeSlices(t)
 	for range 2 {
-		out, _, err := r.run("scripts/checks", "run", "slice-a", "slice-b", "slice-c")
+		out, _, err := r.run("scripts/checks", "run", "logs", "slice-a", "slice-b", "slice-c")
 		require.Error(t, err)
-		require.Equal(t, "ab", r.ran())
-		require.Regexp(t, `(?s)slice-a +passed +\d+:\d\d.*slice-b +FAILED.*slice-c +not run.*run: make slice-b\n`+
-			`checks: 1 passed, 1 failed, 1 skipped$`, out)
+		require.Equal(t, "abc", r.ran())
+		require.Regexp(t, `(?s)slice-a +passed +\d+:\d\d.*slice-b +FAILED.*slice-c +passed.*run: make slice-b\n`+
+			`checks: 2 passed, 1 failed, 0 skipped$`, out)
 	}
+}
+
+func TestChecks_SummaryNamesTheFailedTests(t *testing.T) {
+	r := newRepository(t, "checks")
+	r.write("output", "ok  \tgood\t1s\n--- FAIL: TestOne (0.1s)\n    one_test.go:1: why\nFAIL\nFAIL\tbad\t1s\n")
+	r.write("Makefile", "tests:\n\t@cat output; false\n")
+	out, _, err := r.run("scripts/checks", "run", "logs", "tests")
+	require.Error(t, err)
+	_, summary, _ := strings.Cut(out, "TARGET")
+	require.Contains(t, summary, "\n  --- FAIL: TestOne (0.1s)\n  FAIL\tbad\t1s\nTo repeat")
+}
+
+// Each of the two targets blocks on a named pipe until the other one has opened it.
+func TestChecks_RunsTargetsSideBySide(t *testing.T) {
+	r := newRepository(t, "checks")
+	require.NoError(t, syscall.Mkfifo(filepath.Join(r.dir, "fifo"), 0o600))
+	r.write("Makefile", "writer:\n\techo x >fifo\nreader:\n\tcat fifo\n")
+	require.Contains(t, r.succeeds("scripts/checks", "run", "logs", "writer+reader"), "2 passed, 0 failed")
 }
 
 func TestChecks_AllResumesUntilAllHavePassed(t *testing.T) {

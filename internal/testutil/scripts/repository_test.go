@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+const projectRoot = "../../.."
+
 // repository is a temporary directory with one of the scripts. Its tests are not parallel: a program cannot be
 // executed while the fork of another test has it open for writing.
 type repository struct {
@@ -20,7 +22,7 @@ type repository struct {
 
 func newRepository(t *testing.T, script string) *repository {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "..", "scripts", script))
+	text, err := os.ReadFile(filepath.Join(projectRoot, "scripts", script))
 	require.NoError(t, err)
 	r := &repository{T: t, dir: t.TempDir(), env: []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1"}}
 	r.write("scripts/"+script, string(text))

@@ -57,17 +57,18 @@ func (r *repository) installed() string {
 func TestSetup_InstallsOnlyWhatIsMissing(t *testing.T) {
 	r := machine(t)
 	r.succeeds("scripts/setup")
-	require.Equal(t, "gcc libc6-dev postgresql librandomx-dev", r.installed())
+	require.Equal(t, "gcc libc6-dev postgresql librandomx-dev ca-certificates", r.installed())
 
 	r = machine(t, complete, programs{
-		"dpkg-query": `[ "$4" = jq ] && echo install ok installed`, "id": "echo 1000", "sudo": `"$@"`,
+		"dpkg-query": `[ "$4" != prometheus ] && echo install ok installed`, "id": "echo 1000", "sudo": `"$@"`,
 	})
 	r.succeeds("scripts/setup", "jq", "prometheus")
 	require.Equal(t, "prometheus", r.installed())
 }
 
 func TestSetup_ListsWhatItCannotInstall(t *testing.T) {
-	const command = "apt-get install --no-install-recommends gcc libc6-dev postgresql librandomx-dev"
+	const command = "apt-get install --no-install-recommends gcc libc6-dev postgresql librandomx-dev " +
+		"ca-certificates"
 	for reason, changes := range map[string][]programs{
 		"there is no apt-get": {{"apt-get": "", "dpkg-query": ""}},
 		"cannot become root":  {{"id": "echo 1000"}, {"id": "echo 1000", "sudo": "exit 1"}},
@@ -101,11 +102,13 @@ func TestSetup_AcceptsAnotherDistribution(t *testing.T) {
 }
 
 func TestMake_RunAndTestInstallNoTools(t *testing.T) {
-	r := &repository{T: t, dir: filepath.Join("..", "..", ".."), env: []string{"PATH=" + os.Getenv("PATH")}}
+	r := &repository{T: t, dir: projectRoot, env: []string{"PATH=" + os.Getenv("PATH")}}
 	_, err := os.ReadFile(filepath.Join(r.dir, "Makefile")) // so that a change of it repeats the test
 	require.NoError(t, err)
-	for _, target := range []string{"run", "test"} {
-		calls := regexp.MustCompile(`scripts/setup.*`).FindAllString(r.succeeds("make", "--dry-run", target), -1)
-		require.Equal(t, []string{"scripts/setup"}, calls, target)
+	stepsOfTest := wordsOf(t, "Makefile", `scripts/checks run (test .*)`)
+	for _, targets := range [][]string{{"run"}, stepsOfTest, {"test-integration"}} {
+		commands := r.succeeds(append([]string{"make", "--dry-run"}, targets...)...)
+		calls := regexp.MustCompile(`scripts/setup.*`).FindAllString(commands, -1)
+		require.Equal(t, []string{"scripts/setup"}, calls, targets)
 	}
 }

@@ -12,7 +12,7 @@ import (
 // wordsOf returns the words of the first group of each match in the files of the project that match a pattern.
 func wordsOf(t *testing.T, pattern, expression string) (words []string) {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join("..", "..", "..", pattern))
+	files, err := filepath.Glob(filepath.Join(projectRoot, pattern))
 	require.NoError(t, err)
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -26,8 +26,8 @@ func wordsOf(t *testing.T, pattern, expression string) (words []string) {
 }
 
 func TestWorkflow_RunsTheTargetsOfCI(t *testing.T) {
-	require.Equal(t, wordsOf(t, ".ci/run", `scripts/checks run (.*) "\$slice"`),
-		wordsOf(t, ".github/workflows/ci.yml", `targets: '\[(.*)"\$\{\{ needs.select.outputs.slice`))
+	require.Equal(t, wordsOf(t, ".ci/run", `scripts/checks run checks (.*) "\$slice"`),
+		wordsOf(t, ".github/workflows/ci.yml", `ALWAYS: '(.*)'`))
 }
 
 func TestSlices_RunEachScenarioOfKindOnce(t *testing.T) {

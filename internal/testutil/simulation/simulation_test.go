@@ -21,7 +21,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func TestSimulation(t *testing.T) {
+func TestSimulation_Integration(t *testing.T) {
 	if testing.Short() {
 		*seeds = min(*seeds, 5)
 	}
@@ -52,7 +52,7 @@ func TestNetwork_SeedDeterminesFaults(t *testing.T) {
 }
 
 // The memory of consensus does not grow with the number of layers.
-func TestNetwork_MemoryIsBounded(t *testing.T) {
+func TestNetwork_MemoryIsBounded_Integration(t *testing.T) {
 	inNetwork(t, 2, networkParams(), func(w *network) {
 		w.populate()
 		w.found(w.nodes)

@@ -11,7 +11,7 @@ import (
 
 // A standalone network retains what it has applied (ADR 0015), also if its votes stop for 20 layers, and
 // the weight that the tortoise expects then grows so much that no margin counts any more.
-func TestStandalone_RetainsBlocksWhenManyIdentitiesJoinAfterAPause(t *testing.T) {
+func TestStandalone_RetainsBlocksWhenManyIdentitiesJoinAfterAPause_Integration(t *testing.T) {
 	for name, c := range map[string]struct {
 		last wire.LayerID // with ballots
 		idle int          // layers of the pause in which the node runs

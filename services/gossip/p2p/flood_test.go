@@ -285,7 +285,7 @@ func (f *flooded) during(t testing.TB, a *attack) (p99 time.Duration, memory uin
 }
 
 // Whatever one peer sends, no message of others is lost, and the memory that it takes is limited.
-func TestFlood(t *testing.T) {
+func TestFlood_Integration(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(100)) // garbage counts too, so GOGC must not matter
 	f := newFlooded(t)
 	_, before := f.measure(t)

@@ -135,7 +135,7 @@ func (s stream) prove(t *testing.T, challenge wire.Hash32, status pb.GenProofSta
 
 const statusOK, statusError = pb.GenProofStatus_GEN_PROOF_STATUS_OK, pb.GenProofStatus_GEN_PROOF_STATUS_ERROR
 
-func TestService_ProofSurvivesConnection(t *testing.T) {
+func TestService_ProofSurvivesConnection_Integration(t *testing.T) {
 	w, challenge := start(t, 1), wire.Hash32{1}
 	s := <-w.streams
 	require.Equal(t, statusError, s.ask(t, &pb.NodeRequest{}).GetGenProof().GetStatus())

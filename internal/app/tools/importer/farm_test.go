@@ -187,7 +187,7 @@ func (f *farm) drain() (place string) {
 
 // The real node was killed in layer 126, registered with its PoET. Its identity publishes in each following epoch,
 // while it moves in, grows, leaves a disk, loses the next one, and shrinks.
-func TestFarm_LosesNoEpoch(t *testing.T) {
+func TestFarm_LosesNoEpoch_Integration(t *testing.T) {
 	t.Parallel()
 	const cases = "../../../../testdata/go-spacemesh"
 	cfg, _, err := config.Resolve(config.Input{Path: cases + "/config.json"})

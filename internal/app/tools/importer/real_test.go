@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func TestRead_DirectoryOfARealNode(t *testing.T) {
+func TestRead_DirectoryOfARealNode_Integration(t *testing.T) {
 	t.Parallel()
 	const cases = "../../../../testdata/go-spacemesh"
 	cfg, _, err := config.Resolve(config.Input{Path: cases + "/config.json"})

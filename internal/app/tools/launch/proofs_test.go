@@ -28,7 +28,7 @@ func (r *remembered) Hash(input []byte) ([32]byte, error) {
 	return hash, err
 }
 
-func TestRestart_RefusesEachChangedPostParameter(t *testing.T) {
+func TestRestart_RefusesEachChangedPostParameter_Integration(t *testing.T) {
 	o, _ := stopped(t, "--config", cases+"/config.json")
 	n, _ := create(t, o)
 	o.TrustPost = true
@@ -52,7 +52,7 @@ func TestRestart_RefusesEachChangedPostParameter(t *testing.T) {
 	}
 }
 
-func TestRestart_PrunedDatabaseNeedsTrust(t *testing.T) {
+func TestRestart_PrunedDatabaseNeedsTrust_Integration(t *testing.T) {
 	o, _ := stopped(t, "--config", cases+"/config.json")
 	db, err := sql.Open("sqlite", o.Checkpoint)
 	require.NoError(t, err)

@@ -36,7 +36,7 @@ func stopped(t *testing.T, args ...string) (o Options, dir string) {
 	return o, dir
 }
 
-func TestRestart_FromTheDatabaseOfARealNode(t *testing.T) {
+func TestRestart_FromTheDatabaseOfARealNode_Integration(t *testing.T) {
 	o, dir := stopped(t, "--config", cases+"/config.json")
 	n, member := create(t, o)
 	require.NoError(t, node.CheckDir(dir, n.Params.Genesis), "members retain their data directories")

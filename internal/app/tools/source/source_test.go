@@ -129,7 +129,7 @@ func TestRecording_SortsRows(t *testing.T) {
 	}
 }
 
-func TestOpen_ReportsFileAndLine(t *testing.T) {
+func TestOpen_ReportsFileAndLine_Integration(t *testing.T) {
 	edit := func(kind string, line int, change func([]byte) []byte) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			path := sourcetest.File(dir, kind)

@@ -62,7 +62,7 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 }
 
 // The old network's configuration names services that are gone, and has settings of a single node.
-func TestPlan_FromACheckpoint(t *testing.T) {
+func TestPlan_FromACheckpoint_Integration(t *testing.T) {
 	const cases = "../../../../testdata/go-spacemesh"
 	old := t.TempDir()
 	sourcetest.RealNode(t, cases, old)

@@ -55,7 +55,7 @@ func TestStart_LeavesWhatItCannotRead(t *testing.T) {
 	}
 }
 
-func TestStart_RebuildsWhatIsDisposable(t *testing.T) {
+func TestStart_RebuildsWhatIsDisposable_Integration(t *testing.T) {
 	dir := openDir(t)
 	require.NoError(t, os.MkdirAll(dir+"/data.new/base", 0o700)) // of an interrupted first start
 	require.NoError(t, os.Mkdir(dir+"/data", 0o700))
@@ -103,7 +103,7 @@ func TestStart_RebuildsWhatIsDisposable(t *testing.T) {
 	}
 }
 
-func TestSupervised_RestartsAServerThatRefuses(t *testing.T) {
+func TestSupervised_RestartsAServerThatRefuses_Integration(t *testing.T) {
 	dir := openDir(t)
 	server, err := postgres.StartSupervised(t.Context(), postgres.Config{Dir: dir, Settings: fast})
 	require.NoError(t, err)
@@ -148,7 +148,7 @@ func TestCheckLocks_RefusesOnlyWhatMayBeTheServer(t *testing.T) {
 }
 
 // The newer programs only print their version, so the upgrade fails.
-func TestUpgrade_MarksTheOldDatabase(t *testing.T) {
+func TestUpgrade_MarksTheOldDatabase_Integration(t *testing.T) {
 	dir, bin := openDir(t), openDir(t)
 	for _, name := range []string{"/postgres", "/initdb"} {
 		require.NoError(t, os.WriteFile(bin+name, []byte("#!/bin/sh\necho 'postgres (PostgreSQL) 99.1'\n"), 0o755))

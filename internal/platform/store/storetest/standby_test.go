@@ -8,7 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
-func TestBaseBackup_LacksLaterCommitsWhenPromoted(t *testing.T) {
+func TestBaseBackup_LacksLaterCommitsWhenPromoted_Integration(t *testing.T) {
 	t.Parallel()
 	primary := storetest.Server(t, t.TempDir(), map[string]string{"fsync": "off"})
 	db := storetest.Open(t, primary.URL(primary.Database()), "")

@@ -165,7 +165,7 @@ func mainnetMonitor() *Monitor {
 	return New(&node.Node{Network: farmNetwork, Schedules: farmSchedules()}, nil)
 }
 
-func TestMainnet_HealthyEpochHasNoProblem(t *testing.T) {
+func TestMainnet_HealthyEpochHasNoProblem_Integration(t *testing.T) {
 	m, start := mainnetMonitor(), mainnet.EpochStart(30)
 	for now := start; now.Before(mainnet.EpochStart(31).Add(time.Hour)); now = now.Add(13 * time.Minute) {
 		found, _ := alertsOf(m, farmAt(now))
@@ -173,7 +173,7 @@ func TestMainnet_HealthyEpochHasNoProblem(t *testing.T) {
 	}
 }
 
-func TestMainnet_FaultsAreAlertsInTime(t *testing.T) {
+func TestMainnet_FaultsAreAlertsInTime_Integration(t *testing.T) {
 	tested := make(map[*problems.Problem]bool)
 	for _, c := range mainnetFaults {
 		m := mainnetMonitor()

@@ -269,9 +269,9 @@ func (f *fixture) check(t require.TestingT) {
 // errCrash simulates the end of a process.
 var errCrash = errors.New("crash")
 
-// TestLedger_MatchesModel applies and reverts random layers, with restarts and crashes
+// TestLedger_MatchesModel_Integration applies and reverts random layers, with restarts and crashes
 // between, and compares all rows with the model.
-func TestLedger_MatchesModel(t *testing.T) {
+func TestLedger_MatchesModel_Integration(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		f := newFixture(t)
 		defer f.db.Close()

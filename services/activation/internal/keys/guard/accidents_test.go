@@ -15,7 +15,7 @@ import (
 )
 
 // A base backup is taken, a ballot is signed, and the backup is promoted under the running process.
-func TestFailover_WithLostCommits(t *testing.T) {
+func TestFailover_WithLostCommits_Integration(t *testing.T) {
 	t.Parallel()
 	primary := storetest.Server(t, t.TempDir(), map[string]string{"fsync": "off"})
 	require.NoError(t, store.Migrate(t.Context(), primary.URL(primary.Database()), schema))

@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	schedules = flag.Uint64("schedules", 200, "how many schedules TestModel_NeverTwoSignaturesForOneSlot draws")
+	schedules = flag.Uint64("schedules", 200, "how many schedules the test of the model draws")
 	firstSeed = flag.Uint64("first-schedule", 0, "the seed of the first one")
 )
 
@@ -341,7 +341,7 @@ func (w *world) restore(m *machine, rows, journal bool) {
 		m.load(d.data, newRows.snapshot)
 		for _, g := range m.processes {
 			if g != nil && w.apart {
-				g.verified.Store(new("an earlier server")) // TestFailover_WithLostCommits has real ones
+				g.verified.Store(new("an earlier server")) // TestFailover_WithLostCommits_Integration has real ones
 			}
 		}
 	}
@@ -474,7 +474,7 @@ func modelNodes(t *testing.T) (nodes [2]*node) {
 	return nodes
 }
 
-func TestModel_NeverTwoSignaturesForOneSlot(t *testing.T) {
+func TestModel_NeverTwoSignaturesForOneSlot_Integration(t *testing.T) {
 	t.Parallel()
 	nodes, signatures := modelNodes(t), 0
 	for seed := *firstSeed; seed < *firstSeed+*schedules; seed++ {

@@ -59,7 +59,7 @@ func (w *world) worker(t *testing.T) []contract.Task {
 	return work
 }
 
-func TestImpostor_IsReplacedByAnotherPostService(t *testing.T) {
+func TestImpostor_IsReplacedByAnotherPostService_Integration(t *testing.T) {
 	w := start(t, func(c *Config) { c.UnprovenTimeout = 100 * time.Millisecond })
 	w.skipRetryDelays(t)
 	w.impostor(t)

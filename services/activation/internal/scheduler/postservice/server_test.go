@@ -280,7 +280,7 @@ func TestPostService_Proves(t *testing.T) {
 	require.Equal(t, got, again)
 }
 
-func TestProofs_InvalidAreRejected(t *testing.T) {
+func TestProofs_InvalidAreRejected_Integration(t *testing.T) {
 	w := start(t, nil)
 	s := register(t, w.plain(t))
 	s.sendMetadata(t, w.metadata())

@@ -245,7 +245,7 @@ func (s *simulation) requirePublished(t *testing.T, from int, last wire.EpochID)
 	}
 }
 
-func TestEpochs_AllIdentitiesPublishInEach(t *testing.T) {
+func TestEpochs_AllIdentitiesPublishInEach_Integration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(*secondGap)
 		s.run(t, 26)
@@ -256,7 +256,7 @@ func TestEpochs_AllIdentitiesPublishInEach(t *testing.T) {
 	})
 }
 
-func TestEpochs_SlowDiskIsReportedThreeDaysAhead(t *testing.T) {
+func TestEpochs_SlowDiskIsReportedThreeDaysAhead_Integration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(12 * time.Hour)
 		s.setRate(s.RoundEnds(2).Add(-4*day), hardDisk/2)
@@ -272,7 +272,7 @@ func TestEpochs_SlowDiskIsReportedThreeDaysAhead(t *testing.T) {
 	})
 }
 
-func TestEpochs_DeadDiskHarmsOnlyItsIdentities(t *testing.T) {
+func TestEpochs_DeadDiskHarmsOnlyItsIdentities_Integration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(12 * time.Hour)
 		s.setRate(s.RoundEnds(1).Add(3*time.Hour), 0)

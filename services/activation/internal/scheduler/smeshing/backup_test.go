@@ -11,7 +11,7 @@ import (
 
 // The database is lost at any step of the second ATX, and the keys' volume is not. The identity publishes the same
 // ATXs as without the accident, byte by byte, although the network never got the second one.
-func TestBackup_RestoredDatabaseCostsNoATX(t *testing.T) {
+func TestBackup_RestoredDatabaseCostsNoATX_Integration(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	w := p.start(t, newDB(t), nil, nil)
 	w.drive(t, func() bool { return w.published(t) >= 3 })
@@ -46,7 +46,7 @@ func TestBackup_RestoredDatabaseCostsNoATX(t *testing.T) {
 }
 
 // Another node has published the identity's first ATX. This node has a challenge for an initial ATX of the next epoch.
-func TestChallenge_OnAnOlderATXIsDropped(t *testing.T) {
+func TestChallenge_OnAnOlderATXIsDropped_Integration(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	twin := p.startUntil(t, "after publish", 1)
 	db := p.startUntil(t, "after registration", 1)

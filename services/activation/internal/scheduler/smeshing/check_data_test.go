@@ -24,7 +24,7 @@ func (p *site) newHome(t *testing.T) (w *process, sync func()) {
 }
 
 // Before the sync a node cannot know that a key has no ATX, and so no data and no commitment.
-func TestCommitment_IsChosenAfterTheSync(t *testing.T) {
+func TestCommitment_IsChosenAfterTheSync_Integration(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	w, sync := p.newHome(t)
 	sync()
@@ -45,7 +45,7 @@ func TestCommitment_IsChosenAfterTheSync(t *testing.T) {
 }
 
 // Data that contradicts the identity's ATXs is reported when they are known, and no initial proof is made before.
-func TestCommitment_WrongOneIsReportedAtOnce(t *testing.T) {
+func TestCommitment_WrongOneIsReportedAtOnce_Integration(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	w, sync := p.newHome(t)
 	w.stop()

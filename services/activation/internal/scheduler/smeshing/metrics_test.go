@@ -30,7 +30,7 @@ func gathered(t *testing.T, r *prometheus.Registry) map[string]float64 {
 	return out
 }
 
-func TestMetrics_OfAnEpoch(t *testing.T) {
+func TestMetrics_OfAnEpoch_Integration(t *testing.T) {
 	p := newSite(t, testNetwork(), 2, 300)
 	w := p.start(t, newDB(t), nil, nil)
 	registry := w.deps.Registry.(*prometheus.Registry)

@@ -13,7 +13,7 @@ import (
 )
 
 // A worker that panics is restarted from its rows; the others continue.
-func TestPanic_InOneOfManyWorkers(t *testing.T) {
+func TestPanic_InOneOfManyWorkers_Integration(t *testing.T) {
 	const identities = 50
 	p := newSite(t, testNetwork(), identities, 100)
 	var panicked atomic.Bool
@@ -29,7 +29,7 @@ func TestPanic_InOneOfManyWorkers(t *testing.T) {
 }
 
 // Requests to PoETs and certifiers run in children of a worker, some on behalf of all identities.
-func TestPanic_InAChildOfAWorker(t *testing.T) {
+func TestPanic_InAChildOfAWorker_Integration(t *testing.T) {
 	const identities = 5
 	for _, path := range []string{"/v1/info", rest.CertifyPath, "/v1/pow_params", "/v1/submit", "/v1/proofs"} {
 		t.Run(path, func(t *testing.T) {

@@ -23,7 +23,7 @@ import (
 )
 
 // Without any PoET an epoch is missed, and the next one is not.
-func TestPoets_AllUnavailableForAnEpoch(t *testing.T) {
+func TestPoets_AllUnavailableForAnEpoch_Integration(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	w := p.start(t, newDB(t), nil, nil)
 	from, until := w.calendar.WindowOpens(2), w.calendar.RoundStart(3)
@@ -74,7 +74,7 @@ func TestPostProofs_InvalidAreNotPublished(t *testing.T) {
 }
 
 // An identity whose node was down over its deadlines resumes with the next epoch.
-func TestWorker_MissedDeadline(t *testing.T) {
+func TestWorker_MissedDeadline_Integration(t *testing.T) {
 	for _, step := range []string{"after challenge", "after registration", "after poet proof", "after nipost"} {
 		t.Run(step, func(t *testing.T) {
 			t.Parallel()
@@ -108,7 +108,7 @@ func TestWorker_MissedDeadline(t *testing.T) {
 }
 
 // A closed slot costs one epoch.
-func TestWorker_SlotClosed(t *testing.T) {
+func TestWorker_SlotClosed_Integration(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	db := newDB(t)
 	id := p.keys[0].NodeID()
@@ -159,7 +159,7 @@ func (p *site) addCertifier(t *testing.T) *atomic.Int32 {
 }
 
 // A certificate replaces proofs of work.
-func TestCertificates_ReplaceProofsOfWork(t *testing.T) {
+func TestCertificates_ReplaceProofsOfWork_Integration(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	asked := p.addCertifier(t)
 	p.poets[0].Rest.Gate.Pow.Current.Difficulty = 255 // not solvable
@@ -195,7 +195,7 @@ func TestCertificates_OneForEachPoet(t *testing.T) {
 }
 
 // Many identities share the download of a round's proof, and the search.
-func TestWorkers_ShareRequests(t *testing.T) {
+func TestWorkers_ShareRequests_Integration(t *testing.T) {
 	const many = 100
 	p := newSite(t, testNetwork(), many, 300)
 	w := p.start(t, newDB(t), nil, nil)

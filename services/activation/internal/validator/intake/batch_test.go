@@ -183,7 +183,7 @@ const contents = `SELECT (SELECT coalesce(string_agg(a::text, ',' ORDER BY seq),
 	FROM posts p) || (SELECT coalesce(string_agg(m::text, ',' ORDER BY seq), '') FROM malicious m)`
 
 // However ATXs are split into batches, results and rows are those of single ATXs.
-func TestHandle_BatchesMatchSingles(t *testing.T) {
+func TestHandle_BatchesMatchSingles_Integration(t *testing.T) {
 	url := storetest.URL(t, schema)
 	database, admin := storetest.Open(t, url, "activation"), storetest.Open(t, url, "")
 	rapid.Check(t, func(rt *rapid.T) {

@@ -249,7 +249,7 @@ func errorClass(out atx.Outcome) string {
 }
 
 // The vectors of the handlers, with all rows in Postgres.
-func TestHandle_Vectors(t *testing.T) {
+func TestHandle_Vectors_Integration(t *testing.T) {
 	url := storetest.URL(t, schema)
 	database, admin := storetest.Open(t, url, "activation"), storetest.Open(t, url, "")
 	for _, file := range []string{"activation/atx_handler_v1", "activation/atx_handler_v2"} {
