@@ -144,11 +144,13 @@ func (g *gateway) publish(t testing.TB, c *bus.Conn, id string, body events.Body
 		errors.Join(c.Publish(t.Context(), []bus.StreamMessage{{ID: id + body.Kind(), Outgoing: out}})...))
 }
 
-// comparableEvent removes what the test cannot compare: time and wait.
+// comparableEvent removes what the test cannot compare: time, wait and the wording of the help text.
 func comparableEvent(t testing.TB, e *v1.Event) *v1.Event {
 	t.Helper()
 	require.True(t, e.Timestamp.IsValid())
 	e.Timestamp = nil
+	require.NotEmpty(t, e.Help, "%v", e)
+	e.Help = ""
 	switch d := e.Details.(type) {
 	case *v1.Event_PoetWaitRound:
 		d.PoetWaitRound.Wait = nil
@@ -248,7 +250,9 @@ func TestEventsStream_Vectors_Integration(top *testing.T) {
 		check := func(expected []json.RawMessage, got []*v1.Event) {
 			require.Len(t, got, len(expected))
 			for i := range expected {
-				same(t, inOrder(decode(t, expected[i], &v1.Event{}).(*v1.Event)), inOrder(got[i]))
+				recorded := decode(t, expected[i], &v1.Event{}).(*v1.Event)
+				recorded.Help = "" // it is a sentence for people, and each program has its own
+				same(t, inOrder(recorded), inOrder(got[i]))
 			}
 		}
 		if s.All != nil {

@@ -17,46 +17,53 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/live"
 )
 
-// Texts for people, the same for every event of a kind (spec 09 §8).
+// The help texts tell an operator what an event means for an identity, and what to do after a failure. Clients show
+// them to people, and must not parse them (spec 09 §8).
 const (
-	helpBeacon    = "Node computed randomness beacon, which will be used to determine consensus eligibility."
-	helpInitStart = "Node started PoST data initialization. Initialization will not be performed again if " +
-		"already completed."
-	helpInitComplete   = "Node successfully completed PoST data initialization."
-	helpInitFailed     = "Node failed PoST data initialization."
-	helpServiceStarted = "Node started local PoST service."
-	helpServiceStopped = "Node stopped local PoST service."
-	helpPostStart      = "Node started PoST execution using the challenge from PoET."
-	helpPostComplete   = "Node finished PoST execution using PoET challenge."
-	helpPostFailed     = "Node failed PoST execution."
-	helpPostInvalid    = "Node generated invalid POST proof. Please verify your POST data."
-	helpWaitRound      = "Node is waiting for PoET registration window in current epoch to open. " +
-		"After this it will submit challenge and wait until PoET round ends in publish epoch."
-	helpRegistered = "Registered in PoET."
-	helpWaitProof  = "Node is waiting for PoET to complete. After it's complete, the node will fetch the PoET proof, " +
-		"generate a PoST proof, and finally publish an ATX to establish eligibility for rewards in the target epoch."
-	helpDownloaded = "Downloaded proof from PoET."
-	helpBestProof  = "Best PoET proof selected."
-	helpPublished  = "Node published activation for the current epoch. It now needs to wait until the target epoch " +
-		"when it will be eligible for rewards."
-	helpEligibilites = "Node computed eligibilities for the epoch. Rewards will be received after successfully " +
-		"publishing proposals at specified layers. " +
-		"The rewards actually received will be based on the number of other participants in each layer."
-	helpProposal    = "Node published proposal. Rewards will be received once proposal is included in the block."
-	helpMalfeasance = "Node committed malicious behavior. Identity will be canceled."
+	helpInitStart    = "Labels are being computed for all PoST data that this identity still lacks."
+	helpInitComplete = "This identity has all its PoST data, and can prove its space from now on."
+	helpInitFailed   = "This identity has no usable PoST data, because of the error in this event. " +
+		"Run `smeshery node status` for the cause and the remedy."
+
+	helpServiceStarted = "Proofs can now be requested from this node's own post-service."
+	helpServiceStopped = "This node's own post-service no longer takes requests for proofs."
+
+	helpPostStart    = "The disk is busy now: this identity's labels are being searched for a proof of space."
+	helpPostComplete = "The search has found this identity's proof of space, which goes into its next ATX."
+	helpPostFailed   = "This attempt has produced no proof of space, and an ATX needs one. " +
+		"Run `smeshery node status` for the cause and the remedy."
+	helpPostInvalid = "Other nodes would reject the proof of space that was found, so it is not used. " +
+		"The likely cause is damaged labels, which `smeshery identity check-data` looks for."
+
+	helpWaitRound  = "It is too early to join the next PoET round. There is nothing to do until the time in this event."
+	helpRegistered = "This PoET has accepted the identity as a member of the round."
+	helpWaitProof  = "The PoET round is running. This identity's disk is not needed for a proof before the round ends."
+	helpDownloaded = "The result of this PoET's round has arrived. Its ticks measure the work that the PoET has done."
+	helpBestProof  = "This identity's next ATX will name this PoET, because its round gives the most weight."
+
+	helpPublished = "This identity's ATX was sent to the network. " +
+		"Its weight counts in the target epoch, so it earns nothing before that epoch begins."
+	helpBeacon        = "This epoch has its beacon now. Each identity's layers are drawn from this shared value."
+	helpEligibilities = "These are the layers in which this identity can earn in this epoch. " +
+		"Keep the node running and synced, because a layer that it misses pays nothing."
+	helpProposal = "This identity has used its turn in this layer. " +
+		"Whether that pays depends on the set of proposals on which hare agrees."
+
+	helpMalfeasance = "The network has proof that this identity broke the protocol's rules, " +
+		"so it will never earn again. Find out whether a second node has its key before you create a new identity."
 )
 
-// helpServiceUnknown is not in the specification: other nodes report nothing.
+// helpServiceUnknown is for an event that is not in the specification: other nodes report nothing.
 const helpServiceUnknown = "A PoST service connected for identity %s, but this node does not have its key: " +
 	"nothing is earned with its data. " +
 	"Add the identity's key file to the node, or connect the PoST service to the node that has it."
 
-// helpServiceUnproven is not in the specification either.
+// helpServiceUnproven is for another event that only Smeshery has.
 const helpServiceUnproven = "The PoST service of identity %s did not prove when it was asked. " +
 	"The node falls back to other PoST data of the identity: " +
 	"on its own disks, or of another PoST service that connects. Make sure that the connected one is yours."
 
-// helpCopied is not in the specification either.
+// helpCopied is for a third event that only Smeshery has.
 const helpCopied = "Another node signs with the key of identity %s. This node signs nothing for it any more: " +
 	"two nodes with one key cancel the identity. " +
 	"Stop the other node, then stop this one and run `smeshery identity resume`."
@@ -214,7 +221,7 @@ func consensusEvents(body events.Body) []*pb.Event {
 				Layer: uint32(slot.Layer), Count: slot.Count,
 			})
 		}
-		return one(helpEligibilites, &pb.Event_Eligibilities{Eligibilities: details})
+		return one(helpEligibilities, &pb.Event_Eligibilities{Eligibilities: details})
 	case *events.Proposal:
 		if b.Status == events.ProposalCreated {
 			return one(helpProposal, &pb.Event_Proposal{Proposal: &pb.EventProposal{
