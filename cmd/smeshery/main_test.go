@@ -154,6 +154,17 @@ func TestReplay_StateSQL(t *testing.T) {
 	requireSame(t, dir, report, code)
 }
 
+func TestReplay_Snapshot_Integration(t *testing.T) {
+	dir := recordings(t)[len(recordings(t))-1]
+	src, err := source.Open(t.Context(), dir, nil)
+	require.NoError(t, err)
+	defer src.Close()
+	path := filepath.Join(t.TempDir(), "history.db")
+	require.NoError(t, source.WriteSnapshot(t.Context(), path, src, nil))
+	report, code := run(t, "--config", filepath.Join(dir, "manifest.json"), path)
+	requireSame(t, dir, report, code)
+}
+
 // Every field of the source is compared: each change is found, by name.
 func TestReplay_ComparesEveryField(t *testing.T) {
 	dir := sourcetest.Copy(t, recordings(t)[len(recordings(t))-1])

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
 )
 
@@ -40,7 +41,20 @@ func TestSnapshot_NodeContinues(t *testing.T) {
 	require.Contains(t, out, "has a history already")
 	out, err = smeshery(append(load, "--if-empty")...)
 	require.NoError(t, err, out)
-	out, err = smeshery("export", filepath.Join(earlier, "out.sql.zst"), "--data-dir", dir)
+	exported := filepath.Join(t.TempDir(), "history.db.zst")
+	out, err = smeshery("export", exported, "--data-dir", dir)
 	require.NoError(t, err, out)
 	require.Contains(t, out, "wrote 221 ATXs, 826 ballots")
+
+	state := filepath.Join(t.TempDir(), "state.sql")
+	sourcetest.WriteEmpty(t, source.StateFile, state)
+	out, err = smeshery("export", state, "--data-dir", dir)
+	require.Error(t, err)
+	require.Contains(t, out, "add --for-go-spacemesh")
+	out, err = smeshery("export", state, "--for-go-spacemesh", "--data-dir", dir)
+	require.NoError(t, err, out)
+	require.Contains(t, out, "wrote 221 ATXs, 826 ballots")
+	out, err = smeshery("export", state, "--for-go-spacemesh", "--data-dir", dir)
+	require.Error(t, err)
+	require.Contains(t, out, "it is not empty")
 }

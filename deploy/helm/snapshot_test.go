@@ -14,7 +14,7 @@ import (
 )
 
 func TestChart_Snapshot(t *testing.T) {
-	const url = "https://snapshots.example/state.sql.zst?a=1,2"
+	const url = "https://snapshots.example/history.db.zst?a=1,2"
 	isImport := func(c object) bool { return c["name"] == "snapshot" }
 	for mode, name := range map[string]string{"single": "node", "split": "migrate"} {
 		flags := installations["snapshot"] + " --set mode=" + mode

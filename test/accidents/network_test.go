@@ -141,7 +141,7 @@ func (w *world) pass(moment time.Duration) {
 
 // snapshot exports the founder's history.
 func (w *world) snapshot(t *testing.T) string {
-	path := filepath.Join(t.TempDir(), "state.sql")
+	path := filepath.Join(t.TempDir(), "history.db")
 	harness.Stdout(t, "snapshot", "export", path, "--data-dir", w.founder.Dir, "--config", w.config)
 	return path
 }

@@ -62,25 +62,29 @@ func (r *run) storeKeys(ctx context.Context) error {
 
 func identityName(i int) string { return fmt.Sprintf("bench-%d.key", i) }
 
-// WriteState writes the past of a history as a state.sql of go-spacemesh, and the settings of its network to the same
-// path with the suffix .json.
-func WriteState(ctx context.Context, o Options, path string) (err error) {
+// WriteSnapshot writes the past of a history as a snapshot, and the settings of its network to the same path with the
+// suffix .json.
+func WriteSnapshot(ctx context.Context, o Options, path string) (err error) {
 	r := &run{Options: o}
 	defer func() { err = errors.Join(err, r.close(ctx)) }()
 	err = r.open(ctx, func() error { return requireSpace(r.Dir, countATXs(r.plan.History)*tableBytes, "this size") })
 	if err != nil {
 		return err
 	}
-	if err := r.writeState(ctx, path); err != nil {
+	if err := r.prepareFile(path); err != nil {
+		return err
+	}
+	if err := source.WriteSnapshot(ctx, path, r.history, nil); err != nil {
 		return err
 	}
 	return writeJSON(path+".json", r.plan.network(r.plan.Size.LayerDuration))
 }
 
-func (r *run) writeState(ctx context.Context, path string) error {
-	if err := requireSpace(filepath.Dir(path), databaseBytes(r.plan.History), "the state.sql"); err != nil {
+// prepareFile checks that there is room for a file with the history, and announces that it is written.
+func (r *run) prepareFile(path string) error {
+	if err := requireSpace(filepath.Dir(path), databaseBytes(r.plan.History), filepath.Base(path)); err != nil {
 		return err
 	}
 	r.Progress("writing %s", path)
-	return source.WriteDatabase(ctx, path, r.history, nil)
+	return nil
 }

@@ -7,7 +7,9 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/test/gospacemesh"
 )
 
 // measureRecovery starts both programs on the history, one after the other. The memory includes a layer after the
@@ -61,12 +63,17 @@ func (r *run) recoverGoSpacemesh(ctx context.Context) (string, error) {
 
 // provideState writes the state.sql of a directory, unless an earlier run has.
 func (r *run) provideState(ctx context.Context, dir string) error {
-	file := filepath.Join(dir, "state.sql")
+	file := filepath.Join(dir, source.StateFile)
 	if _, err := os.Stat(file); err == nil {
 		return nil
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	return r.writeState(ctx, file)
+	if err := r.prepareFile(file); err != nil {
+		return err
+	}
+	return gospacemesh.ExportTo(ctx, r.GoSpacemesh, dir, func(empty string) error {
+		return source.FillState(ctx, empty, r.history, nil)
+	})
 }

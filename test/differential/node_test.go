@@ -100,7 +100,7 @@ func (n *node) command(t *testing.T, args ...string) {
 
 // copyFrom gives a new node a snapshot of another one.
 func (n *node) copyFrom(t *testing.T, source *node) {
-	file := filepath.Join(t.TempDir(), "state.sql")
+	file := filepath.Join(t.TempDir(), "history.db")
 	source.command(t, "snapshot", "export", file)
 	n.command(t, "snapshot", "import", file, "--sample", "0") // the ATXs have no real PoST
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/test/gospacemesh"
 )
 
 // continueExport starts a new go-spacemesh node on the snapshot of a Smeshery node, and waits until it has applied a
@@ -23,22 +24,25 @@ func (n *checker) continueExport(ctx context.Context, from member) (string, erro
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("go-spacemesh continues the state.sql that Smeshery has exported in layer %d", layer),
+	return fmt.Sprintf("go-spacemesh continues the state.sql that Smeshery has filled in layer %d", layer),
 		testnet.Await(ctx, func() error { return m.reached(ctx, layer+1) })
 }
 
-// export writes the snapshot of a Smeshery node to the directory of the next node, and returns that directory.
+// export writes the history of a Smeshery node to a state.sql in the directory of the next node, and returns that
+// directory.
 func (n *checker) export(ctx context.Context, from member) (string, error) {
 	home := filepath.Join(n.dir, fmt.Sprintf("node-%d", len(n.Plan.Nodes)+1))
 	if err := os.Mkdir(home, 0o711); err != nil {
 		return "", err
 	}
-	export := exec.CommandContext(ctx, from.Process.Path, "snapshot", "export", filepath.Join(home, "state.sql"),
-		"--data-dir", filepath.Join(n.dir, from.Name))
-	if out, err := export.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("snapshot export: %w: %s", err, out)
-	}
-	return home, nil
+	return home, gospacemesh.ExportTo(ctx, n.Plan.GoSpacemesh, home, func(empty string) error {
+		export := exec.CommandContext(ctx, from.Process.Path, "snapshot", "export", empty, "--for-go-spacemesh",
+			"--data-dir", filepath.Join(n.dir, from.Name))
+		if out, err := export.CombinedOutput(); err != nil {
+			return fmt.Errorf("snapshot export: %w: %s", err, out)
+		}
+		return nil
+	})
 }
 
 // joinIn starts the next node, for which export has prepared home.

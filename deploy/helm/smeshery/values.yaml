@@ -21,7 +21,7 @@ identities:
 
 # The history with which a node without one starts: see docs/operations/snapshots.md.
 snapshot:
-  # An http or https URL of a state.sql that you trust; it may be compressed with zstd. Empty syncs from the genesis.
+  # An http or https URL of a snapshot that you trust; it may be compressed with zstd. Empty syncs from the genesis.
   url: ""
   # The SHA-256 of that file, as for `smeshery snapshot import --sha256`. Empty accepts any file.
   sha256: ""

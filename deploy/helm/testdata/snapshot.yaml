@@ -1,2 +1,2 @@
 mode: split
-snapshot: {url: "https://snapshots.example/state.sql.zst?a=1,2", storage: 256Gi}
+snapshot: {url: "https://snapshots.example/history.db.zst?a=1,2", storage: 256Gi}

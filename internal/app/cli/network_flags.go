@@ -54,7 +54,8 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 	fs.BoolVar(&f.GoSpacemesh, "allow-go-spacemesh", false,
 		"let go-spacemesh and Smeshery 0.1.0 join; cheaters can then earn with a small part of their data")
 	fs.BoolVar(&f.Test, "test", false, "accept weak PoST parameters although the network has a public address")
-	fs.StringVar(&f.Checkpoint, "from-checkpoint", "", "restart the network of this checkpoint or state.sql `FILE`")
+	fs.StringVar(&f.Checkpoint, "from-checkpoint", "",
+		"restart the network of this checkpoint, snapshot or state.sql `FILE`")
 	fs.BoolVar(&f.TrustPost, "trust-post-parameters", false, "restart also if the file lacks the proofs to verify them")
 	fs.Func("restart-time", "`TIME` by which the services and the nodes of a restart run (default 1h)", f.setStart)
 	fs.StringVar(&f.Services.CheckpointURL, "checkpoint-url", "",

@@ -22,7 +22,8 @@ import (
 
 const replayText = `Replays the objects of another node through this node's services, and compares the
 results of the two. The source is a recording (a directory with a manifest.json) or the
-state.sql of a go-spacemesh node, which is opened read-only.
+state.sql of a go-spacemesh node, which is opened read-only. An uncompressed file of snapshot
+export is treated like a state.sql.
 
 A state.sql does not name its network. The network is read from other files in the node's
 data directory: genesis.json, and the node's configuration, config.json or another name with

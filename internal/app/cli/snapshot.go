@@ -25,8 +25,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 )
 
-const snapshotImportText = `Starts a node from the history of another one, instead of syncing it. The snapshot is the
-state.sql of a go-spacemesh node, or a file of snapshot export. It may be compressed with zstd,
+const snapshotImportText = `Starts a node from the history of another one, instead of syncing it. The snapshot is a
+file of snapshot export, or the state.sql of a go-spacemesh node. It may be compressed with zstd,
 and may be an http or https URL. You trust its author: only the genesis, the chain of layer
 hashes, the ids of all objects and a random sample of signatures are checked.
 
@@ -38,8 +38,12 @@ node does not start until the import has finished.
 See "Starting from a snapshot" in docs/operations.`
 
 const snapshotExportText = `Writes the history of a node to a new FILE, for snapshot import. The node may run meanwhile.
-FILE is a state.sql in the schema of go-spacemesh, and is compressed if its name ends with .zst.
-It has only what the whole network knows: no keys and no signing records.`
+FILE is compressed if its name ends with .zst. It has only what the whole network knows: no keys
+and no signing records.
+
+go-spacemesh cannot read that file. To go back to go-spacemesh, let it create an empty state.sql,
+stop it, and name that file with --for-go-spacemesh. If the export fails, the file stays empty.
+See "Going back to go-spacemesh" in docs/operations/snapshots.md.`
 
 func snapshotCommand(e *env) *cobra.Command {
 	return e.parent("snapshot", "start a node from the history of another", "",
@@ -203,6 +207,8 @@ func snapshotExportCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "export FILE [flags]", Short: "write the history of a node to a file", Long: snapshotExportText,
 	}
+	forGoSpacemesh := c.Flags().Bool("for-go-spacemesh", false,
+		"FILE is an empty state.sql that go-spacemesh has created; fill it")
 	settings, asJSON := snapshotNode(c, "`URL` of an external Postgres"), jsonFlag(c.Flags())
 	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		cfg, err := settings()
@@ -218,8 +224,12 @@ func snapshotExportCommand(e *env) *cobra.Command {
 			return err
 		}
 		defer stop()
+		export := snapshot.Export
+		if *forGoSpacemesh {
+			export = snapshot.ExportForGoSpacemesh
+		}
 		b := newBar(e)
-		rows, err := snapshot.Export(ctx, url, args[0], b.showStep)
+		rows, err := export(ctx, url, args[0], b.showStep)
 		var sum download.Checksum
 		if err == nil {
 			sum, err = snapshot.Checksum(ctx, args[0], b.showStep)

@@ -33,6 +33,9 @@ func Dir() string { return dirOr(DirEnv, "vectors") }
 // RecordingsDir returns the directory of the recorded networks.
 func RecordingsDir() string { return dirOr(RecordingsDirEnv, "recordings") }
 
+// GoSpacemeshDir returns the directory with the files that go-spacemesh has written.
+func GoSpacemeshDir() string { return ownDir("go-spacemesh") }
+
 // dirOr returns the directory in an environment variable, or by default the one in testdata. Relative
 // paths start at the root of the repository, because tests run in the directories of their packages.
 func dirOr(env, name string) string {

@@ -35,7 +35,7 @@ func benchCommand(program *string) *cobra.Command {
 	fs.StringVar(&o.Dir, "data-dir", "", "`directory` of the history; default is a temporary one")
 	fs.BoolVar(&o.Retain, "retain", false, "leave a new history and the logs in the directory")
 	fs.StringSliceVar(&o.Rows, "rows", nil, "measure only these `names`: "+strings.Join(bench.RowNames(), ", "))
-	state := fs.String("state-sql", "", "measure nothing; write the history to this `file` in go-spacemesh's format")
+	snapshot := fs.String("snapshot", "", "measure nothing; write the history to this `file` as a snapshot")
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		if o.Size, err = size(); err != nil {
 			return err
@@ -46,7 +46,7 @@ func benchCommand(program *string) *cobra.Command {
 		if o.GoSpacemesh, err = goSpacemesh(); err != nil {
 			return err
 		}
-		return runBench(c.Context(), o, *state)
+		return runBench(c.Context(), o, *snapshot)
 	}
 	return c
 }
@@ -80,15 +80,15 @@ func sizeFlags(to *pflag.FlagSet) func() (bench.Size, error) {
 	}
 }
 
-func runBench(ctx context.Context, o bench.Options, state string) (err error) {
+func runBench(ctx context.Context, o bench.Options, snapshot string) (err error) {
 	if o.Dir != "" {
 		o.Dir, err = filepath.Abs(o.Dir)
 	}
 	if err != nil {
 		return err
 	}
-	if state != "" {
-		return bench.WriteState(ctx, o, state)
+	if snapshot != "" {
+		return bench.WriteSnapshot(ctx, o, snapshot)
 	}
 	report, err := bench.Run(ctx, o)
 	if report == nil {

@@ -140,7 +140,7 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	return n.resolve()
 }
 
-// convert copies a checkpoint, or writes that of a state.sql.
+// convert copies a checkpoint, or writes that of a snapshot or a state.sql.
 func (n *Network) convert(ctx context.Context, path string, to io.Writer) error {
 	f, err := os.Open(path)
 	if err != nil {

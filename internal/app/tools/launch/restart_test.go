@@ -102,6 +102,21 @@ func TestRestart_FromTheDatabaseOfARealNode_Integration(t *testing.T) {
 	require.ErrorContains(t, refusal(t, again), "not a readable checkpoint")
 }
 
+func TestRestart_FromASnapshotHasTheSameCheckpoint(t *testing.T) {
+	o, _ := stopped(t, "--config", cases+"/config.json")
+	fromState, _ := create(t, o)
+	state, err := source.OpenSnapshot(t.Context(), o.Checkpoint, fromState.Params)
+	require.NoError(t, err)
+	defer state.Close()
+
+	o = options(t, "--config", cases+"/config.json")
+	o.Checkpoint, o.Pow = filepath.Join(t.TempDir(), "history.db"), pow
+	require.NoError(t, source.WriteSnapshot(t.Context(), o.Checkpoint, state, nil))
+	fromSnapshot, _ := create(t, o)
+	require.Equal(t, fromState.old, fromSnapshot.old)
+	require.Equal(t, fromState.read(t, CheckpointFile), fromSnapshot.read(t, CheckpointFile))
+}
+
 func TestRestart_RefusesDuplicatesLikeANode(t *testing.T) {
 	o, _ := stopped(t, "--config", cases+"/config.json")
 	n, _ := create(t, o)

@@ -27,16 +27,17 @@ import (
 // ErrPruned is returned for the export of a node that lacks a part of its history.
 var ErrPruned = errors.New("this node has deleted old ballots or ATXs (--retain-epochs); export one that retains all")
 
-// Export writes the history of a node to a new file, from one moment of its database, so the node may run. The file
-// is compressed if its name ends with .zst. Export returns the numbers of rows. progress may be nil.
+// Export writes the history of a node to a new file in Smeshery's format, from one moment of its database, so the node
+// may run. The file is compressed if its name ends with .zst. Export returns the numbers of rows. progress may be nil.
 func Export(ctx context.Context, url, path string, progress Progress) (map[source.Kind]int, error) {
 	if _, err := os.Lstat(path); err == nil {
-		return nil, fmt.Errorf("%s: %w", path, fs.ErrExist)
+		return nil, fmt.Errorf("%s: %w; name a new file, or add --for-go-spacemesh to fill an empty state.sql",
+			path, fs.ErrExist)
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	if !strings.HasSuffix(path, ".zst") {
-		return export(ctx, url, path, progress)
+		return export(ctx, url, path, source.WriteSnapshot, progress)
 	}
 	// SQLite needs a file in which it can seek.
 	dir, err := os.MkdirTemp(filepath.Dir(path), filepath.Base(path)+".tmp")
@@ -44,15 +45,28 @@ func Export(ctx context.Context, url, path string, progress Progress) (map[sourc
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	plain := filepath.Join(dir, source.StateFile)
-	counts, err := export(ctx, url, plain, progress)
+	plain := filepath.Join(dir, databaseFile)
+	counts, err := export(ctx, url, plain, source.WriteSnapshot, progress)
 	if err != nil {
 		return nil, err
 	}
 	return counts, compress(ctx, plain, path, progress)
 }
 
-func export(ctx context.Context, url, path string, progress Progress) (map[source.Kind]int, error) {
+// ExportForGoSpacemesh is Export into an empty state.sql that go-spacemesh has created. If it fails, that file stays
+// empty.
+func ExportForGoSpacemesh(ctx context.Context, url, path string, progress Progress) (map[source.Kind]int, error) {
+	// Counting the rows of a large history takes minutes, so a wrong file is refused first.
+	if err := source.CheckEmptyState(ctx, path); err != nil {
+		return nil, err
+	}
+	return export(ctx, url, path, source.FillState, progress)
+}
+
+// writeFunc writes a history to a file of one format.
+type writeFunc func(ctx context.Context, path string, src source.Rows, progress source.Progress) error
+
+func export(ctx context.Context, url, path string, write writeFunc, progress Progress) (map[source.Kind]int, error) {
 	conn, err := store.Connect(ctx, store.WithUser(url, store.ReaderRole))
 	if err != nil {
 		return nil, err
@@ -74,8 +88,9 @@ func export(ctx context.Context, url, path string, progress Progress) (map[sourc
 	if err := requireSpace(filepath.Dir(path), size, "the snapshot"); err != nil {
 		return nil, err
 	}
-	return h.counts, source.WriteDatabase(ctx, path, h, func(k source.Kind, done int) {
-		if progress.report("writing "+string(k), int64(done), int64(h.counts[k])); k == source.Marriages {
+	return h.counts, write(ctx, path, h, func(k source.Kind, done int) {
+		progress.report("writing "+string(k), int64(done), int64(h.counts[k]))
+		if k == source.Marriages {
 			progress.report("building indexes", 0, 0) // they follow the last kind
 		}
 	})

@@ -97,7 +97,7 @@ func (s *session) importFile(ctx context.Context, path string, o *Options) (*Rep
 	if err := checkProofs(ctx, src, o.Pow, o.Sample/proofCost); err != nil {
 		return nil, err
 	}
-	if err := s.checkSpace(ctx, path, o.DatabaseDir); err != nil {
+	if err := s.checkSpace(ctx, src, o.DatabaseDir); err != nil {
 		return nil, err
 	}
 	report, err := s.load(ctx, src)
@@ -111,9 +111,18 @@ func (s *session) importFile(ctx context.Context, path string, o *Options) (*Rep
 // maxWAL is the most that a private Postgres retains of its write-ahead log.
 const maxWAL = 4 << 30
 
-// checkSpace estimates from the size of a state.sql whether its rows, their indexes and the log fit into dir.
-func (s *session) checkSpace(ctx context.Context, path, dir string) error {
-	file, err := os.Stat(path)
+// spacePercent returns the room that the database needs for its rows, its indexes and their sorting, in percent of the
+// file's size. Smeshery's format is the smaller file for the same history.
+func spacePercent(format source.Format) int64 {
+	if format == source.Smeshery {
+		return 175
+	}
+	return 125
+}
+
+// checkSpace estimates from the size of a snapshot whether its rows, their indexes and the log fit into dir.
+func (s *session) checkSpace(ctx context.Context, src *source.Snapshot, dir string) error {
+	file, err := os.Stat(src.Name())
 	if err != nil || dir == "" {
 		return err
 	}
@@ -121,7 +130,7 @@ func (s *session) checkSpace(ctx context.Context, path, dir string) error {
 	if err != nil {
 		return err
 	}
-	rows := max(0, file.Size()+file.Size()/4-loaded)
+	rows := max(0, file.Size()*spacePercent(src.Format())/100-loaded)
 	return requireSpace(dir, rows+min(file.Size(), max(0, maxWAL-loaded)), "the database")
 }
 

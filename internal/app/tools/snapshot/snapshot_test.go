@@ -48,6 +48,7 @@ func TestImport_RealNode_Integration(t *testing.T) {
 	require.Equal(t, before, w.structure())
 	require.Equal(t, []string{"125"}, w.texts("SELECT layer::text FROM state.listed"))
 	w.requireSame(w.file)
+	w.requireSameFiles(w.file, w.exportForGoSpacemesh())
 
 	const url = "http://127.0.0.1:1/is-not-requested"
 	left := newWorkspace(w.o.WorkDir, url, nil) // of an import that was killed at its end
@@ -61,6 +62,8 @@ func TestImport_RealNode_Integration(t *testing.T) {
 	require.ErrorIs(t, Discard(t.Context(), w.o.Database, nil), ErrNoImport)
 	_, err = Export(t.Context(), w.o.Database, w.file, nil)
 	require.ErrorIs(t, err, fs.ErrExist)
+	_, err = ExportForGoSpacemesh(t.Context(), w.o.Database, w.file, nil)
+	require.ErrorIs(t, err, source.ErrNotEmpty)
 	w.texts("UPDATE consensus.network SET retained = 9 RETURNING ''")
 	_, err = Export(t.Context(), w.o.Database, w.file+".pruned", nil)
 	require.ErrorIs(t, err, ErrPruned)
@@ -79,6 +82,45 @@ func TestImport_RestoredNode(t *testing.T) {
 		INSERT INTO malfeasance SELECT pubkey, id, 0, NULL, NULL FROM marriages`)
 	require.EqualValues(t, 199, w.mustImport(path).Tip)
 	w.requireSame(path)
+	w.requireSameFiles(path, w.exportForGoSpacemesh())
+
+	next := newWorld(t)
+	require.EqualValues(t, 199, next.mustImport(w.export("history.db")).Tip)
+	next.requireSame(path)
+}
+
+// The file has the first epochs of the recorded node, and the program of release 0.2.0 has exported it.
+func TestImport_ExportOfRelease020(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.o.Sample = 10
+	report := w.mustImport("testdata/export-0.2.0.sql.zst")
+	require.EqualValues(t, 11, report.Tip)
+	require.Equal(t, [2]int{10, 10}, [2]int{report.ATXs, report.Ballots})
+	const root = "55325f3f2e63ba442f6a1270ad1fc215ef8c0c984bb280d615ff0419ea0269cf" // that of the recorded node
+	require.Equal(t, []string{root}, w.texts("SELECT encode(state_root, 'hex') FROM state.layers WHERE layer = 11"))
+}
+
+// The checks of an import are the same for both formats, so this repeats only one case of each check.
+func TestImport_RejectsDamagedExport(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	before, export := w.structure(), w.converted(w.file)
+	w.o.Sample = 221
+	for change, expected := range map[string]string{
+		"PRAGMA user_version = 2":                                       "version 2 of Smeshery's format",
+		"UPDATE account_versions SET balance = 1 WHERE layer = 0":       "other genesis accounts",
+		"UPDATE layers SET mesh_hash = randomblob(32) WHERE layer = 60": "the hash of layer 60",
+		"UPDATE layers SET rowid = 1000 WHERE layer = 60":               "the hash of layer 61",
+		"UPDATE blocks SET rowid = 1000 WHERE layer = 60":               "expected rows in ascending order",
+		"UPDATE atxs SET weight = weight + 1 WHERE rowid = 50":          "the weight of ATX",
+		"UPDATE atxs SET bytes = NULL WHERE rowid = 50":                 "are missing",
+		"DELETE FROM poet_proofs":                                       "the PoET proof of ATX",
+	} {
+		_, err := Import(t.Context(), w.changedCopy(export, change), w.o)
+		require.ErrorContains(t, err, expected, change)
+	}
+	require.Equal(t, before, w.structure())
 }
 
 func TestImport_RejectsBeforeAnyChange_Integration(t *testing.T) {
@@ -255,7 +297,7 @@ func TestLoad_Unfinished_Integration(t *testing.T) {
 		DatabaseURL: storetest.Services(t, w.o.Database), Network: w.o.Network, Now: time.Now,
 	})
 	require.ErrorIs(t, err, bulk.ErrIncomplete)
-	_, err = Export(t.Context(), w.o.Database, filepath.Join(t.TempDir(), "state.sql"), nil)
+	_, err = Export(t.Context(), w.o.Database, filepath.Join(t.TempDir(), "history.db"), nil)
 	require.ErrorIs(t, err, bulk.ErrIncomplete)
 
 	require.NoError(t, Discard(t.Context(), w.o.Database, nil))
@@ -286,9 +328,9 @@ func TestExport_HasNothingLocal_Integration(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.mustImport(w.file)
-	without := w.read(w.export("state.sql"))
+	without := w.read(w.export("history.db"))
 	w.addLocalRows()
-	with := w.read(w.export("state.sql"))
+	with := w.read(w.export("history.db"))
 	require.False(t, bytes.Contains(with, []byte(secret)))
 	require.True(t, bytes.Equal(without, with), "local rows change no byte")
 
@@ -308,7 +350,7 @@ func TestImport_ResumesCompressedDownload_Integration(t *testing.T) {
 	t.Parallel()
 	other := newWorld(t)
 	other.mustImport(other.file)
-	file := other.read(other.export("state.sql.zst"))
+	file := other.read(other.export("history.db.zst"))
 	var mu sync.Mutex
 	var ranges []string
 	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {

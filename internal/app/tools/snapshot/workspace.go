@@ -83,7 +83,7 @@ func (w *workspace) remove() error {
 	return os.RemoveAll(w.dir)
 }
 
-// obtain returns the path of the state.sql. Nothing parses a file before it has the expected checksum.
+// obtain returns the path of the SQLite file. Nothing parses a file before it has the expected checksum.
 func (w *workspace) obtain(ctx context.Context, from string, expected download.Checksum) (string, error) {
 	if !isURL(from) {
 		if compressed, err := isCompressed(from); err != nil || !compressed {
@@ -151,7 +151,8 @@ func isCompressed(path string) (bool, error) {
 	if n > 0 && new(zstd.Header).Decode(start[:n]) == nil {
 		return true, nil
 	}
-	return false, errors.Join(damaged("%s: expected a state.sql, or one that is compressed with zstd", path), err)
+	const expected = "a file of snapshot export or a state.sql, which may be compressed with zstd"
+	return false, errors.Join(damaged("%s: expected %s", path, expected), err)
 }
 
 // download continues a partial download if the server still has the same file.

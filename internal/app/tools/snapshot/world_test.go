@@ -49,8 +49,13 @@ func newWorld(t *testing.T) *world {
 // changed returns a copy of the state.sql after some statements.
 func (w *world) changed(statements string) string {
 	w.Helper()
-	path := filepath.Join(w.TempDir(), source.StateFile)
-	require.NoError(w, os.WriteFile(path, w.read(w.file), 0o600))
+	return w.changedCopy(w.file, statements)
+}
+
+func (w *world) changedCopy(original, statements string) string {
+	w.Helper()
+	path := filepath.Join(w.TempDir(), filepath.Base(original))
+	require.NoError(w, os.WriteFile(path, w.read(original), 0o600))
 	sourcetest.Exec(w, path, statements)
 	return path
 }
@@ -74,6 +79,24 @@ func (w *world) export(name string) string {
 	path := filepath.Join(w.TempDir(), name)
 	_, err := Export(w.Context(), w.o.Database, path, nil)
 	require.NoError(w, err)
+	return path
+}
+
+// exportForGoSpacemesh returns the path of a state.sql that was empty.
+func (w *world) exportForGoSpacemesh() string {
+	w.Helper()
+	path := filepath.Join(w.TempDir(), source.StateFile)
+	sourcetest.WriteEmpty(w, source.StateFile, path)
+	_, err := ExportForGoSpacemesh(w.Context(), w.o.Database, path, nil)
+	require.NoError(w, err)
+	return path
+}
+
+// converted returns a snapshot in Smeshery's format with the rows of a state.sql.
+func (w *world) converted(state string) string {
+	w.Helper()
+	path := filepath.Join(w.TempDir(), "history.db")
+	require.NoError(w, source.WriteSnapshot(w.Context(), path, w.open(state), nil))
 	return path
 }
 
@@ -101,10 +124,15 @@ func (w *world) structure() []string {
 		UNION ALL SELECT nspname::text FROM pg_namespace WHERE nspname NOT LIKE 'pg%' ORDER BY 1`)
 }
 
-// requireSame requires that the database has the rows of a state.sql.
+// requireSame requires that the database has the rows of a file.
 func (w *world) requireSame(path string) {
 	w.Helper()
-	expected, got := w.open(path), w.open(w.export("again.sql"))
+	w.requireSameFiles(path, w.export("again.db"))
+}
+
+func (w *world) requireSameFiles(expectedPath, gotPath string) {
+	w.Helper()
+	expected, got := w.open(expectedPath), w.open(gotPath)
 	require.Equal(w, expected.Params().Restored, got.Params().Restored)
 	same(w, expected.PoetProofs(w.Context()), got.PoetProofs(w.Context()))
 	same(w, expected.ATXs(w.Context()), got.ATXs(w.Context()))

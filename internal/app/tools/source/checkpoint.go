@@ -2,10 +2,12 @@ package source
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"iter"
 
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -25,10 +27,10 @@ type Written struct {
 
 // WriteCheckpoint streams the checkpoint of the last applied layer. After an error the output must be discarded.
 func (s *Snapshot) WriteCheckpoint(ctx context.Context, w io.Writer) (out Written, err error) {
-	if err := s.db.QueryRowContext(ctx, statement("last_applied")).Scan(&out.Layer); err != nil {
+	if err := s.db.QueryRowContext(ctx, s.layout.lastApplied).Scan(&out.Layer); err != nil {
 		return out, &Error{Path: s.path, Err: fmt.Errorf("%s: %w", Layers, err)}
 	}
-	malicious, err := s.malicious(ctx)
+	malicious, err := s.identitiesIn(ctx, Identities, malfeasance)
 	if err != nil {
 		return out, err
 	}
@@ -58,14 +60,12 @@ func (s *Snapshot) checkpointATXs(
 	return func(yield func(checkpoint.ATX, error) bool) {
 		var identity wire.NodeID
 		newer, goldenATX := 0, s.params.Genesis.GoldenATX()
-		for a, err := range scanQuery(ctx, s.database, ATXs, readDerived, statement("atxs_by_identity")) {
+		for a, err := range scanQuery(ctx, s.database, ATXs, readDerived, s.layout.atxsByIdentity) {
 			if newer++; a.NodeID != identity {
 				identity, newer = a.NodeID, 0
 			}
 			if err == nil && (newer < checkpointATXs || weddings[a.ID]) {
-				if a.Posts, err = s.posts(ctx, a.ID); err == nil && len(a.Posts) == 0 {
-					err = &Error{Path: s.path, Err: fmt.Errorf("ATX %s has no row in the table posts", a.ID)}
-				}
+				a.Posts, err = s.requirePosts(ctx, a.ID)
 			}
 			row := a.checkpointed()
 			*golden = *golden || row.Commitment == goldenATX
@@ -74,6 +74,33 @@ func (s *Snapshot) checkpointATXs(
 			}
 		}
 	}
+}
+
+// requirePosts returns the posts of an ATX, which has at least one.
+func (s *Snapshot) requirePosts(ctx context.Context, id wire.ATXID) ([]atx.Post, error) {
+	read := s.posts
+	if s.layout.omitsPosts {
+		read = s.decodePosts
+	}
+	posts, err := read(ctx, id)
+	if err == nil && len(posts) == 0 {
+		err = errors.New("the file has none")
+	}
+	if err != nil {
+		return nil, &Error{Path: s.path, Err: fmt.Errorf("posts of ATX %s: %w", id, err)}
+	}
+	return posts, nil
+}
+
+// decodePosts returns the posts of an ATX, whether they are stored or follow from its blob.
+func (s *Snapshot) decodePosts(ctx context.Context, id wire.ATXID) ([]atx.Post, error) {
+	// With a context that can end, the driver starts a goroutine for each query.
+	a, err := s.ATX(context.WithoutCancel(ctx), id)
+	if a == nil || err != nil {
+		return nil, err
+	}
+	_, posts, err := a.Decode()
+	return posts, err
 }
 
 func (a *ATX) checkpointed() checkpoint.ATX {
@@ -103,5 +130,5 @@ func (s *Snapshot) newestAccounts(ctx context.Context, layer wire.LayerID) iter.
 			Layer: layer, Address: a.Address, Balance: a.Balance, NextNonce: a.NextNonce,
 			TemplateAddress: a.Template, State: a.State,
 		}
-	}, statement("newest_accounts"))
+	}, s.layout.newestAccounts)
 }

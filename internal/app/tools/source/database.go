@@ -22,7 +22,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// database is a go-spacemesh state.sql.
+// database is a SQLite file of either format, or a local.sql of go-spacemesh.
 type database struct {
 	decoder
 	path   string
@@ -31,49 +31,74 @@ type database struct {
 	counts map[Kind]int
 	// queries select all rows of a kind, in order, with the column names of recordings.
 	queries map[Kind]query
+	// layout is only set by openDatabase.
+	layout layout
 }
 
-// openSQLite opens a file read-only, and finds the queries for its tables. It returns the columns of all tables.
-func openSQLite(
-	ctx context.Context, path string, tables map[Kind]table,
-) (d *database, columns map[string][]string, err error) {
-	d = &database{path: path, counts: make(map[Kind]int), queries: make(map[Kind]query)}
-	d.decoder = func(ctx context.Context, k Kind) rawRows { return d.rows(ctx, k, d.queries[k].rows) }
-	if d.db, err = sql.Open("sqlite", readOnly(path)); err != nil {
-		return nil, nil, &Error{Path: path, Err: err}
+// querier is a pool of connections, or one connection.
+type querier interface {
+	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
+	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
+}
+
+// openSQLite opens a file read-only. Before any row is read, findTables must be called.
+func openSQLite(path string) (*database, error) {
+	db, err := sql.Open("sqlite", readOnly(path))
+	if err != nil {
+		return nil, &Error{Path: path, Err: err}
 	}
-	if columns, err = d.columns(ctx); err != nil {
-		return nil, nil, errors.Join(&Error{Path: path, Err: err}, d.Close())
+	d := &database{path: path, db: db, counts: make(map[Kind]int), queries: make(map[Kind]query)}
+	d.decoder = d.all
+	return d, nil
+}
+
+// findTables finds the queries for some tables. It returns the columns of all tables in the file.
+func (d *database) findTables(ctx context.Context, tables map[Kind]table) (map[string][]string, error) {
+	columns, err := d.columns(ctx)
+	if err != nil {
+		return nil, &Error{Path: d.path, Err: err}
 	}
 	var problems []error
 	for _, k := range slices.Sorted(maps.Keys(tables)) {
 		if d.queries[k], err = tables[k].query(columns); err != nil {
-			problems = append(problems, &Error{Path: path, Err: err})
+			problems = append(problems, &Error{Path: d.path, Err: err})
 		}
 	}
-	if problems == nil {
-		return d, columns, nil
+	if problems != nil && LacksLog(d.path) {
+		problems = append(problems, &Error{Path: d.path, Err: errors.New(LogHint)})
 	}
-	if LacksLog(path) {
-		problems = append(problems, &Error{Path: path, Err: errors.New(LogHint)})
-	}
-	return nil, nil, errors.Join(append(problems, d.Close())...)
+	return columns, errors.Join(problems...)
 }
 
+// openDatabase opens a history of either format.
 func openDatabase(ctx context.Context, path string, params network.Params) (*database, error) {
 	if err := validate(&params); err != nil {
 		return nil, &Error{Path: path, Err: err}
 	}
-	d, columns, err := openSQLite(ctx, path, tables())
+	d, err := openSQLite(path)
 	if err != nil {
 		return nil, err
 	}
 	d.params = params
 	d.db.SetMaxOpenConns(32) // an iterator uses one until it ends
-	if err := cmp.Or(d.countRows(ctx), d.readRestored(ctx, columns)); err != nil {
-		return nil, errors.Join(err, d.Close())
+	for _, step := range []func(context.Context) error{d.findLayout, d.countRows, d.readRestored} {
+		if err := step(ctx); err != nil {
+			return nil, errors.Join(err, d.Close())
+		}
 	}
 	return d, nil
+}
+
+func (d *database) findLayout(ctx context.Context) error {
+	h, err := readHeader(ctx, d.db)
+	if err != nil {
+		return &Error{Path: d.path, Err: err}
+	}
+	if d.layout, err = h.layout(); err != nil {
+		return &Error{Path: d.path, Err: err}
+	}
+	_, err = d.findTables(ctx, d.layout.tables)
+	return err
 }
 
 func (d *database) countRows(ctx context.Context) error {
@@ -115,15 +140,20 @@ func LacksLog(path string) bool {
 // readOnly returns the URL that opens a file read-only. Without a write-ahead log it is opened
 // as immutable, without locks.
 func readOnly(path string) string {
+	options := url.Values{"mode": {"ro"}, "_pragma": {"query_only(1)", "cache_size(-65536)"}}
+	if st, err := os.Stat(path + "-wal"); err != nil || st.Size() == 0 {
+		options.Set("immutable", "1")
+	}
+	return fileURL(path, options)
+}
+
+// fileURL returns the URL with which the driver opens a file.
+func fileURL(path string, options url.Values) string {
 	abs, err := filepath.Abs(path)
 	if err != nil {
 		abs = path
 	}
-	q := url.Values{"mode": {"ro"}, "_pragma": {"query_only(1)", "cache_size(-65536)"}}
-	if st, err := os.Stat(path + "-wal"); err != nil || st.Size() == 0 {
-		q.Set("immutable", "1")
-	}
-	return (&url.URL{Scheme: "file", Path: abs, RawQuery: q.Encode()}).String()
+	return (&url.URL{Scheme: "file", Path: abs, RawQuery: options.Encode()}).String()
 }
 
 // columns reads the names of all tables' columns.
@@ -149,21 +179,46 @@ func (d *database) columns(ctx context.Context) (map[string][]string, error) {
 }
 
 // readRestored reads the layer at which the node was recovered from a checkpoint, if it was.
-func (d *database) readRestored(ctx context.Context, columns map[string][]string) error {
+func (d *database) readRestored(ctx context.Context) error {
 	d.params.Restored = 0
-	if _, ok := columns["recovery"]; !ok {
-		return nil
-	}
-	err := d.db.QueryRowContext(ctx, "SELECT coalesce(max(restore), 0) FROM recovery").Scan(&d.params.Restored)
-	if err != nil {
-		return &Error{Path: d.path, Err: fmt.Errorf("recovery: %w", err)}
+	readLayer := func(f *fields) wire.LayerID { return wire.LayerID(f.u32("layer")) }
+	for layer, err := range scan(ctx, d, recovery, readLayer) {
+		if err != nil {
+			return err
+		}
+		d.params.Restored = max(d.params.Restored, layer)
 	}
 	return nil
 }
 
+// all returns all rows of a kind, in order.
+func (d *database) all(ctx context.Context, k Kind) rawRows {
+	q := d.queries[k]
+	rows := d.rows(ctx, k, q.rows)
+	if q.storedBy == "" {
+		return rows
+	}
+	return ascending(rows, q.storedBy)
+}
+
+// ascending fails at the first row in which a column is smaller than in the row before. Null counts as 0.
+func ascending(rows rawRows, column string) rawRows {
+	return func(visit func(*fields) bool) error {
+		var previous uint64
+		return rows(func(f *fields) bool {
+			value, _ := f.optional64(column)
+			if value < previous {
+				f.fail(column, "is %d after %d, expected rows in ascending order", value, previous)
+			}
+			previous = value
+			return f.err == nil && visit(f)
+		})
+	}
+}
+
 // scan yields the rows of a kind.
 func scan[T any](ctx context.Context, d *database, k Kind, read func(*fields) T) iter.Seq2[T, error] {
-	return scanQuery(ctx, d, k, read, d.queries[k].rows)
+	return decode(d.all(ctx, k), read)
 }
 
 // scanQuery yields the rows of a query that selects the columns of a kind.
@@ -179,7 +234,7 @@ func (d *database) rows(ctx context.Context, k Kind, text string, args ...any) r
 		if text == "" {
 			return nil
 		}
-		names := d.queries[k].names
+		names, derive := d.queries[k].names, d.queries[k].derive
 		f := &fields{plain: true, place: Place{File: string(k)}, values: make(map[string]any, len(names))}
 		targets := store.Column(names, func(name *string) any { return columnValue{f, *name} })
 		rows, err := d.db.QueryContext(ctx, text, args...)
@@ -189,7 +244,11 @@ func (d *database) rows(ctx context.Context, k Kind, text string, args ...any) r
 		defer rows.Close()
 		for f.err == nil && rows.Next() {
 			f.place.Line++
-			if f.err = rows.Scan(targets...); f.err == nil && !visit(f) && f.err == nil {
+			f.err = rows.Scan(targets...)
+			if f.err == nil && derive != nil {
+				derive(f)
+			}
+			if f.err == nil && !visit(f) && f.err == nil {
 				return nil
 			}
 		}

@@ -221,7 +221,7 @@ type place struct{ table, column string }
 
 // serves reports whether rows of a kind are read from the column's table.
 func (p place) serves(k Kind) bool {
-	of := tables()[k]
+	of := goSpacemeshTables()[k]
 	return p.table == of.joined || slices.Contains(of.names, p.table)
 }
 
@@ -241,7 +241,7 @@ func smallDatabase(f *testing.F) (path string, columns []place) {
 		values, err := object(line)
 		require.NoError(f, err)
 		row := &fields{values: values}
-		of := tables()[k]
+		of := goSpacemeshTables()[k]
 		split := map[string][]column{of.names[0]: nil}
 		for _, c := range of.columns {
 			name := of.names[0]

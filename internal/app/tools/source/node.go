@@ -76,7 +76,7 @@ func localTables() map[Kind]table {
 
 // stateTables are the tables of state.sql with objects that identities signed.
 func stateTables() map[Kind]table {
-	all := tables()
+	all := goSpacemeshTables()
 	out := make(map[Kind]table)
 	for _, k := range []Kind{ATXs, Ballots, Certificates, PoetProofs, Identities, malfeasance, Layers} {
 		out[k] = all[k]
@@ -111,7 +111,7 @@ func (n *Node) open(ctx context.Context, path string, tables map[Kind]table, oth
 		}
 		return nil, &Error{Path: path, Err: withoutPath(err)}
 	}
-	d, columns, err := openSQLite(ctx, path, tables)
+	d, err := openSQLite(path)
 	if err != nil {
 		return nil, err
 	}
@@ -120,6 +120,10 @@ func (n *Node) open(ctx context.Context, path string, tables map[Kind]table, oth
 			_ = d.db.Close()
 		}
 	}()
+	columns, err := d.findTables(ctx, tables)
+	if err != nil {
+		return nil, err
+	}
 	if err := d.limitRows(ctx); err != nil {
 		return nil, &Error{Path: path, Err: err}
 	}

@@ -63,7 +63,7 @@ func check[T any](ctx context.Context, r *recording, k Kind, read func(*fields) 
 		return &Error{Path: filepath.Join(r.dir, manifestFile), Err: fmt.Errorf("files.%s is missing", k)}
 	}
 	var last *fields
-	n, of := 0, tables()[k]
+	n, of := 0, goSpacemeshTables()[k]
 	err := lines(ctx, r.path(k), func(f *fields) bool {
 		if read(f); n > 0 && of.compare(last, f) > 0 {
 			r.unsorted[k] = true
@@ -87,7 +87,7 @@ func (r *recording) rows(ctx context.Context, k Kind) rawRows {
 		if err := lines(ctx, r.path(k), func(f *fields) bool { all = append(all, f); return true }); err != nil {
 			return err
 		}
-		slices.SortStableFunc(all, tables()[k].compare)
+		slices.SortStableFunc(all, goSpacemeshTables()[k].compare)
 		for _, f := range all {
 			if !visit(f) {
 				return f.errorIn(r.path(k))
@@ -117,7 +117,7 @@ func (r *recording) Close() error           { return nil }
 
 // Object implements Source. It reads the whole file of the kind, since there is no index.
 func (r *recording) Object(ctx context.Context, k wire.Hint, hash wire.Hash32) (body []byte, err error) {
-	of, ok := tables()[KindOf(k)]
+	of, ok := goSpacemeshTables()[KindOf(k)]
 	if !ok {
 		return nil, nil
 	}

@@ -55,6 +55,9 @@ func (a *ATX) Row() atx.Row {
 	}
 }
 
+// blobHasPosts reports whether the posts of the ATX follow from its blob. That of a merged ATX names no identities.
+func (a *ATX) blobHasPosts() bool { return len(a.Blob) > 0 && a.Marriage == nil }
+
 // Decode decodes Blob, and returns the posts of the ATX. The message is nil without a blob.
 func (a *ATX) Decode() (*atx.Message, []atx.Post, error) {
 	if a.Blob == nil {

@@ -11,11 +11,12 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Snapshot is a state.sql that is read in bulk. It implements Source, but the ATXs of an epoch are in the order in
-// which the node stored them, and may lack their blobs. Params().Restored is the layer of its checkpoint, if any.
+// Snapshot is a file of either Format that is read in bulk. It implements Source, but the ATXs of an epoch are in the
+// order in which the node stored them, and may lack their blobs. Params().Restored is the layer of its checkpoint, if
+// any.
 type Snapshot struct{ *database }
 
-// OpenSnapshot opens a state.sql of the network params, read-only.
+// OpenSnapshot opens a snapshot or a state.sql of the network params, read-only.
 func OpenSnapshot(ctx context.Context, path string, params network.Params) (*Snapshot, error) {
 	if _, err := os.Stat(path); err != nil {
 		return nil, &Error{Path: path, Err: withoutPath(err)}
@@ -27,28 +28,18 @@ func OpenSnapshot(ctx context.Context, path string, params network.Params) (*Sna
 	return &Snapshot{d}, nil
 }
 
+// Format returns the format of the file.
+func (s *Snapshot) Format() Format { return s.layout.format }
+
 // ATXs implements Rows.
 func (s *Snapshot) ATXs(ctx context.Context) iter.Seq2[ATX, error] {
-	return func(yield func(ATX, error) bool) {
-		ranges, err := s.atxRanges(ctx)
-		if err != nil {
-			yield(ATX{}, &Error{Path: s.path, Err: fmt.Errorf("%s: %w", ATXs, err)})
-			return
-		}
-		for _, r := range ranges {
-			for a, err := range s.atxsWhere(ctx, statement("in_range"), r[0], r[1]) {
-				if !yield(a, err) || err != nil {
-					return
-				}
-			}
-		}
-	}
+	return s.withPosts(ctx, s.layout.allATXs(ctx, s.database))
 }
 
 // HonestATXs is ATXs without those of the identities that have a proof of malfeasance.
 func (s *Snapshot) HonestATXs(ctx context.Context) iter.Seq2[ATX, error] {
 	return func(yield func(ATX, error) bool) {
-		malicious, err := s.malicious(ctx)
+		malicious, err := s.identitiesIn(ctx, Identities, malfeasance)
 		if err != nil {
 			yield(ATX{}, err)
 			return
@@ -61,10 +52,10 @@ func (s *Snapshot) HonestATXs(ctx context.Context) iter.Seq2[ATX, error] {
 	}
 }
 
-// malicious returns the identities with a proof of malfeasance of either version.
-func (s *Snapshot) malicious(ctx context.Context) (map[wire.NodeID]bool, error) {
+// identitiesIn returns the identities that have a row of some kinds of malfeasance.
+func (s *Snapshot) identitiesIn(ctx context.Context, kinds ...Kind) (map[wire.NodeID]bool, error) {
 	all := make(map[wire.NodeID]bool)
-	for _, k := range []Kind{Identities, malfeasance} {
+	for _, k := range kinds {
 		for identity, err := range scan(ctx, s.database, k, readIdentity) {
 			if err != nil {
 				return nil, err
@@ -75,24 +66,17 @@ func (s *Snapshot) malicious(ctx context.Context) (map[wire.NodeID]bool, error) 
 	return all, nil
 }
 
-// atxRanges returns pairs of an epoch and the first rowid of a range.
-func (s *Snapshot) atxRanges(ctx context.Context) (ranges [][2]int64, err error) {
-	rows, err := s.db.QueryContext(ctx, statement("atx_ranges"))
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	for rows.Next() {
-		var r [2]int64
-		if err := rows.Scan(&r[0], &r[1]); err != nil {
-			return nil, err
-		}
-		ranges = append(ranges, r)
-	}
-	return ranges, rows.Err()
+// atxRows returns the ATXs t for which a condition holds.
+func (d *database) atxRows(ctx context.Context, condition string, args ...any) rawRows {
+	return d.rows(ctx, ATXs, d.layout.atxsWhere+"\n"+condition, args...)
 }
 
 func (s *Snapshot) atxsWhere(ctx context.Context, condition string, args ...any) iter.Seq2[ATX, error] {
+	return s.withPosts(ctx, s.atxRows(ctx, condition, args...))
+}
+
+// withPosts decodes ATXs, and adds the posts that do not follow from their blobs.
+func (s *Snapshot) withPosts(ctx context.Context, rows rawRows) iter.Seq2[ATX, error] {
 	read := func(f *fields) ATX {
 		a := readDerived(f)
 		a.Version = int(s.params.ATXVersionAt(a.PublishEpoch))
@@ -102,8 +86,8 @@ func (s *Snapshot) atxsWhere(ctx context.Context, condition string, args ...any)
 		return a
 	}
 	return func(yield func(ATX, error) bool) {
-		for a, err := range scanQuery(ctx, s.database, ATXs, read, statement("atxs_where")+"\n"+condition, args...) {
-			if err == nil && (a.Blob == nil || a.Marriage != nil) {
+		for a, err := range decode(rows, read) {
+			if err == nil && !a.blobHasPosts() {
 				if a.Posts, err = s.posts(ctx, a.ID); err != nil {
 					err = &Error{Path: s.path, Err: fmt.Errorf("posts of ATX %s: %w", a.ID, err)}
 				}
@@ -116,7 +100,7 @@ func (s *Snapshot) atxsWhere(ctx context.Context, condition string, args ...any)
 }
 
 func (s *Snapshot) posts(ctx context.Context, id wire.ATXID) (posts []atx.Post, err error) {
-	rows, err := s.db.QueryContext(context.WithoutCancel(ctx), statement("posts_of"), id[:])
+	rows, err := s.db.QueryContext(context.WithoutCancel(ctx), s.layout.postsOf, id[:])
 	if err != nil {
 		return nil, err
 	}
@@ -145,11 +129,14 @@ func (s *Snapshot) Marriages(ctx context.Context) iter.Seq2[Marriage, error] {
 		if s.Count(Marriages) == 0 {
 			return
 		}
-		for m, err := range scanQuery(ctx, s.database, Marriages, readMarriage,
-			s.queries[Marriages].rows+" ORDER BY t.rowid") {
-			if err == nil {
-				err = s.db.QueryRowContext(ctx, statement("malicious_marriage"), m.NodeID[:]).Scan(&m.Malicious)
-			}
+		malicious, err := s.identitiesIn(ctx, malfeasance)
+		if err != nil {
+			yield(Marriage{}, err)
+			return
+		}
+		asStored := s.queries[Marriages].unordered + " ORDER BY t.rowid"
+		for m, err := range scanQuery(ctx, s.database, Marriages, readMarriage, asStored) {
+			m.Malicious = malicious[m.NodeID]
 			if !yield(m, err) || err != nil {
 				return
 			}
@@ -167,7 +154,7 @@ func (s *Snapshot) ATX(ctx context.Context, id wire.ATXID) (*ATX, error) {
 
 // NewestATX returns an ATX of the last epoch; nil if there is none.
 func (s *Snapshot) NewestATX(ctx context.Context) (*ATX, error) {
-	for a, err := range s.atxsWhere(ctx, "t.epoch = (SELECT max(epoch) FROM atxs)") {
+	for a, err := range s.atxsWhere(ctx, s.layout.isNewest) {
 		return &a, err
 	}
 	return nil, nil

@@ -33,7 +33,7 @@ type Rows interface {
 	Count(k Kind) int
 
 	PoetProofs(ctx context.Context) iter.Seq2[PoetProof, error]
-	// ATXs are sorted by publish epoch, then by time of receipt.
+	// ATXs are sorted by publish epoch, then in the order in which the node has received or stored them.
 	ATXs(ctx context.Context) iter.Seq2[ATX, error]
 	// ActiveSets and Beacons are sorted by epoch.
 	ActiveSets(ctx context.Context) iter.Seq2[ActiveSet, error]

@@ -78,6 +78,19 @@ func TestDatabase_HasRowsOfRecording(t *testing.T) {
 	want := open(t, recording(atx2), nil)
 	path := filepath.Join(t.TempDir(), "state.sql")
 	sourcetest.WriteDatabase(t, path, want)
+	requireRowsOfRecording(t, want, path)
+}
+
+func TestWriteSnapshot_HasRowsOfRecording(t *testing.T) {
+	want := open(t, recording(atx2), nil)
+	path := filepath.Join(t.TempDir(), "history.db")
+	require.NoError(t, source.WriteSnapshot(t.Context(), path, want, nil))
+	requireRowsOfRecording(t, want, path)
+	require.ErrorIs(t, source.WriteSnapshot(t.Context(), path, want, nil), os.ErrExist)
+}
+
+func requireRowsOfRecording(t *testing.T, want source.Source, path string) {
+	t.Helper()
 	m, err := source.ReadManifest(filepath.Join(recording(atx2), "manifest.json"))
 	require.NoError(t, err)
 	got := open(t, path, m)
@@ -99,6 +112,8 @@ func TestDatabase_HasRowsOfRecording(t *testing.T) {
 	})
 	sameRows(t, want.Rewards(ctx), got.Rewards(ctx), func(r *source.Reward) *source.Place { return &r.Place })
 	sameRows(t, want.Accounts(ctx), got.Accounts(ctx), func(a *source.Account) *source.Place { return &a.Place })
+	sameRows(t, want.Beacons(ctx), got.Beacons(ctx), func(b *source.Beacon) *source.Place { return &b.Place })
+	sameRows(t, want.ActiveSets(ctx), got.ActiveSets(ctx), func(s *source.ActiveSet) *source.Place { return &s.Place })
 	for _, s := range []source.Source{want, got} {
 		ballot := rows(t, s.Ballots(ctx))[3]
 		blob, err := s.Object(ctx, wire.HintBallot, wire.Pad32(ballot.ID))

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// table describes the table of a kind of row in state.sql. The names of columns changed over
-// time, so several are accepted.
+// table describes the table of a kind of row in a SQLite file. go-spacemesh has renamed columns over time, so several
+// names are accepted.
 type table struct {
 	// names of the table; the first that exists is used.
 	names []string
@@ -19,6 +19,10 @@ type table struct {
 	key, body string
 	// order has the columns to sort by.
 	order []string
+	// storedBy is a column by which the rows are sorted in the file already, instead of order. The reader checks that.
+	storedBy string
+	// derive adds the values that the table does not store, because they follow from the others. It may be nil.
+	derive func(*fields)
 	// optional: the table may be missing; then there are no rows.
 	optional bool
 }
@@ -37,69 +41,12 @@ func col(name string, accepted ...string) column {
 	return column{name: name, accepted: append([]string{name}, accepted...)}
 }
 
+// stored returns a column that has another name in the file.
+func stored(name, inFile string) column { return column{name: name, accepted: []string{inFile}} }
+
 func maybe(missing string, c column) column { c.missing = missing; return c }
 
 func inJoined(c column) column { c.joined = true; return c }
-
-// malfeasance has the identities with a proof of version 2, which go-spacemesh v1.8 also makes for unmarried ones.
-const malfeasance Kind = "malfeasance"
-
-// tables returns the tables of all kinds (spec 04 §13, spec 06 §15, spec 07 §3.2).
-func tables() map[Kind]table {
-	return map[Kind]table{
-		PoetProofs: {names: []string{"poets"}, key: "ref", body: "blob", columns: []column{
-			col("ref"), col("blob", "poet"), col("service_id"), col("round_id"),
-		}},
-		ATXs: {names: []string{"atxs"}, joined: "atx_blobs", key: "id", body: "blob",
-			order: []string{"publish_epoch", "received_ns"}, columns: []column{
-				col("id"), col("publish_epoch", "epoch"), col("node_id", "pubkey"), col("received_ns", "received"),
-				col("effective_num_units"), col("weight"), col("base_tick_height"), col("tick_count"), col("sequence"),
-				col("vrf_nonce", "nonce"), col("coinbase"), col("commitment_atx"), col("validity"),
-				maybe("NULL", col("marriage_atx")), inJoined(maybe("1", col("version"))), inJoined(col("blob", "atx")),
-			}},
-		ActiveSets: {names: []string{"activesets"}, key: "id", body: "blob", order: []string{"epoch"},
-			columns: []column{
-				col("id", "hash"), col("epoch"), col("blob", "active_set"),
-			}},
-		Beacons: {names: []string{"beacons"}, order: []string{"epoch"}, columns: []column{col("epoch"), col("beacon")}},
-		Transactions: {names: []string{"transactions"}, key: "id", body: "raw", order: []string{"layer"},
-			columns: []column{
-				col("id"), col("raw", "tx"), col("header"), col("result"), col("layer"), col("block"),
-				col("principal"), col("nonce"), maybe("NULL", col("received_ns", "timestamp")),
-			}},
-		Ballots: {names: []string{"ballots"}, key: "id", body: "blob", order: []string{"layer", "id"},
-			columns: []column{
-				col("id"), col("layer"), col("atx"), col("node_id", "pubkey"), col("blob", "ballot"),
-			}},
-		Blocks: {names: []string{"blocks"}, key: "id", body: "blob", order: []string{"layer", "id"}, columns: []column{
-			col("id"), col("layer"), col("validity"), col("blob", "block"),
-		}},
-		Certificates: {names: []string{"certificates"}, order: []string{"layer"}, columns: []column{
-			col("layer"), col("block"), col("blob", "cert"), col("valid"),
-		}},
-		Layers: {names: []string{"layers"}, order: []string{"layer"}, columns: []column{
-			col("layer", "id"), col("weak_coin"), col("processed"), col("applied_block"),
-			col("state_hash"), col("aggregated_hash"),
-		}},
-		Accounts: {names: []string{"accounts"}, order: []string{"layer_updated", "address"}, columns: []column{
-			col("address"), col("balance"), col("next_nonce"), col("layer_updated"), col("template"), col("state"),
-		}},
-		Rewards: {names: []string{"rewards"}, order: []string{"layer"}, columns: []column{
-			col("node_id", "pubkey"), col("coinbase"), col("layer"), col("total_reward"), col("layer_reward"),
-		}},
-		Identities: {names: []string{"identities"}, key: "node_id", body: "proof", columns: []column{
-			col("node_id", "pubkey"), col("proof"), maybe("NULL", col("received_ns", "received")),
-		}},
-		malfeasance: {names: []string{"malfeasance"}, optional: true, columns: []column{
-			col("node_id", "pubkey"), col("proof"),
-		}},
-		Marriages: {names: []string{"marriages"}, optional: true, columns: []column{
-			col("node_id", "pubkey"), col("atx", "marriage_atx"), maybe("NULL", col("id")),
-			maybe("NULL", col("marriage_idx")), maybe("NULL", col("marriage_target")),
-			maybe("NULL", col("marriage_sig")),
-		}},
-	}
-}
 
 // query has the SQL for a kind in one database.
 type query struct {
@@ -109,6 +56,9 @@ type query struct {
 	// table. exprs are the SQL expressions of columns.
 	unordered string
 	exprs     map[string]string
+	// storedBy and derive are those of the table.
+	storedBy string
+	derive   func(*fields)
 }
 
 // query returns the SQL for a database with the given tables and columns.
@@ -125,7 +75,7 @@ func (t table) query(found map[string][]string) (query, error) {
 		return query{}, fmt.Errorf("table %s is missing", t.joined)
 	}
 	exprs := make(map[string]string, len(t.columns))
-	q := query{exprs: exprs}
+	q := query{exprs: exprs, storedBy: t.storedBy, derive: t.derive}
 	var selected []string
 	for _, c := range t.columns {
 		expr, err := c.expression(name, t.joined, found)
@@ -145,6 +95,9 @@ func (t table) query(found map[string][]string) (query, error) {
 	q.unordered = strings.Replace(q.rows, " JOIN ", " LEFT JOIN ", 1)
 	for i, o := range t.order {
 		q.rows += map[bool]string{true: " ORDER BY ", false: ", "}[i == 0] + exprs[o]
+	}
+	if t.storedBy != "" {
+		q.rows += " ORDER BY t.rowid"
 	}
 	if t.body != "" {
 		q.body = "SELECT " + exprs[t.body] + from + " WHERE " + exprs[t.key] + " = ?"

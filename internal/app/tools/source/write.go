@@ -9,82 +9,126 @@ import (
 	"iter"
 	"net/url"
 	"os"
-	"path/filepath"
+	"reflect"
 	"strings"
 
+	"modernc.org/sqlite"
+	sqlite3 "modernc.org/sqlite/lib"
+
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// WriteDatabase creates a state.sql with the rows of src, in the schema of go-spacemesh. It replaces no file, and the
-// file only gets its name when it is complete. progress, which may be nil, is called with the number of rows of a
-// kind that are written.
-func WriteDatabase(ctx context.Context, path string, src Rows, progress func(k Kind, done int)) error {
-	if _, err := os.Lstat(path); err == nil {
-		return fmt.Errorf("%s: %w", path, fs.ErrExist)
-	}
-	return atomicfile.ReplaceWith(path, 0o644, func(f *os.File) ([]byte, error) {
-		return nil, writeFile(ctx, f.Name(), src, progress)
+// Progress is called with the number of rows of a kind that are written. Marriages are the last kind.
+type Progress func(k Kind, done int)
+
+// encoder inserts the rows of a history into the tables of one format.
+type encoder interface {
+	restored(wire.LayerID)
+	poetProof(*PoetProof)
+	atx(*ATX)
+	activeSet(*ActiveSet)
+	ballot(*Ballot)
+	block(*Block)
+	transaction(*Transaction)
+	certificate(*Certificate)
+	layer(*Layer)
+	account(*Account)
+	reward(*Reward)
+	beacon(*Beacon)
+	identity(*Identity)
+	marriage(*Marriage)
+}
+
+// newFile describes a SQLite file that is to be written.
+type newFile struct {
+	header header
+	mode   fs.FileMode
+	// tables are the statements that run before the rows are inserted. indexes run afterwards, because building an
+	// index at once is much faster than adding random keys to it.
+	tables, indexes []string
+	encoder         func(*writer) encoder
+}
+
+// write writes the rows of src to a temporary file, and renames that to path when it is complete.
+func (n *newFile) write(ctx context.Context, path string, src Rows, progress Progress) error {
+	return atomicfile.ReplaceWith(path, n.mode, func(f *os.File) (_ []byte, err error) {
+		// A file that is incomplete is discarded, so it needs no journal.
+		options := url.Values{"_pragma": {"journal_mode(OFF)", "synchronous(OFF)", "cache_size(-262144)"}}
+		db, err := sql.Open("sqlite", fileURL(f.Name(), options))
+		if err != nil {
+			return nil, err
+		}
+		defer func() { err = errors.Join(err, db.Close()) }()
+		return nil, n.fill(ctx, db, src, progress)
 	})
 }
 
-// Schema has the statements that create an empty state.sql.
-var Schema = statement("tables") + statement("indexes")
-
-func writeFile(ctx context.Context, path string, src Rows, progress func(Kind, int)) (err error) {
-	if path, err = filepath.Abs(path); err != nil {
-		return err
-	}
-	// A file that is incomplete is discarded, so it needs no journal.
-	options := url.Values{"_pragma": {"journal_mode(OFF)", "synchronous(OFF)", "cache_size(-262144)"}}
-	db, err := sql.Open("sqlite", (&url.URL{Scheme: "file", Path: path, RawQuery: options.Encode()}).String())
+func (n *newFile) fill(ctx context.Context, db *sql.DB, src Rows, progress Progress) error {
+	conn, err := db.Conn(ctx)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, db.Close()) }()
-	db.SetMaxOpenConns(1)
-	tx, err := db.BeginTx(ctx, nil)
+	defer conn.Close()
+	// The statements may come from another file, so they must not reach any file but this one.
+	if _, err := sqlite.Limit(conn, sqlite3.SQLITE_LIMIT_ATTACHED, 0); err != nil {
+		return err
+	}
+	tx, err := conn.BeginTx(ctx, nil)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = tx.Rollback() }() // does nothing after a commit
-	if _, err := tx.ExecContext(ctx, statement("tables")); err != nil {
-		return err
-	}
 	w := &writer{tx: tx, progress: progress, inserts: make(map[string]*sql.Stmt)}
-	if w.all(ctx, src); w.err != nil {
+	w.exec(ctx, "create tables", n.tables...)
+	w.exec(ctx, "write the header",
+		fmt.Sprintf("PRAGMA application_id = %d", n.header.application),
+		fmt.Sprintf("PRAGMA user_version = %d", n.header.version))
+	w.all(ctx, src, n.encoder(w))
+	w.exec(ctx, "create indexes", n.indexes...)
+	if w.err != nil {
 		return w.err
-	}
-	if _, err := tx.ExecContext(ctx, statement("indexes")); err != nil {
-		return fmt.Errorf("create indexes: %w", err)
 	}
 	return tx.Commit()
 }
 
-// writer inserts rows, and retains the first error.
+// writer changes a file, and retains the first error. After an error its methods do nothing.
 type writer struct {
 	tx       *sql.Tx
 	inserts  map[string]*sql.Stmt
-	progress func(Kind, int)
+	progress Progress
 	err      error
 }
 
-func (w *writer) all(ctx context.Context, src Rows) {
-	writeRows(ctx, w, PoetProofs, src.PoetProofs(ctx), w.poetProof)
-	writeRows(ctx, w, ATXs, src.ATXs(ctx), w.atx)
-	writeRows(ctx, w, ActiveSets, src.ActiveSets(ctx), w.activeSet)
-	writeRows(ctx, w, Ballots, src.Ballots(ctx), w.ballot)
-	writeRows(ctx, w, Blocks, src.Blocks(ctx), w.block)
-	writeRows(ctx, w, Transactions, src.Transactions(ctx), w.transaction)
-	writeRows(ctx, w, Certificates, src.Certificates(ctx), w.certificate)
-	writeRows(ctx, w, Layers, src.Layers(ctx), w.layer)
-	writeRows(ctx, w, Accounts, src.Accounts(ctx), w.account)
-	writeRows(ctx, w, Rewards, src.Rewards(ctx), w.reward)
-	writeRows(ctx, w, Beacons, src.Beacons(ctx), w.beacon)
-	writeRows(ctx, w, Identities, src.Identities(ctx), w.identity)
-	writeRows(ctx, w, Marriages, src.Marriages(ctx), w.marriage)
-	if restored := src.Params().Restored; restored > 0 {
-		w.insert("recovery", 1, int64(restored))
+func (w *writer) exec(ctx context.Context, step string, statements ...string) {
+	for _, text := range statements {
+		if w.err != nil {
+			return
+		}
+		if _, err := w.tx.ExecContext(ctx, text); err != nil {
+			w.err = fmt.Errorf("%s: %w", step, err)
+		}
 	}
+}
+
+func (w *writer) all(ctx context.Context, src Rows, to encoder) {
+	if restored := src.Params().Restored; restored > 0 {
+		to.restored(restored)
+	}
+	writeRows(ctx, w, PoetProofs, src.PoetProofs(ctx), to.poetProof)
+	writeRows(ctx, w, ATXs, src.ATXs(ctx), to.atx)
+	writeRows(ctx, w, ActiveSets, src.ActiveSets(ctx), to.activeSet)
+	writeRows(ctx, w, Ballots, src.Ballots(ctx), to.ballot)
+	writeRows(ctx, w, Blocks, src.Blocks(ctx), to.block)
+	writeRows(ctx, w, Transactions, src.Transactions(ctx), to.transaction)
+	writeRows(ctx, w, Certificates, src.Certificates(ctx), to.certificate)
+	writeRows(ctx, w, Layers, src.Layers(ctx), to.layer)
+	writeRows(ctx, w, Accounts, src.Accounts(ctx), to.account)
+	writeRows(ctx, w, Rewards, src.Rewards(ctx), to.reward)
+	writeRows(ctx, w, Beacons, src.Beacons(ctx), to.beacon)
+	writeRows(ctx, w, Identities, src.Identities(ctx), to.identity)
+	writeRows(ctx, w, Marriages, src.Marriages(ctx), to.marriage)
 }
 
 // reportEvery is the number of rows between two calls of progress.
@@ -138,4 +182,40 @@ func (w *writer) insert(table string, values ...any) {
 		}
 	}
 	_, w.err = w.inserts[table].ExecContext(ctx, values...)
+}
+
+// postsOf returns the posts of an ATX, which it decodes if necessary.
+func (w *writer) postsOf(a *ATX) []atx.Post {
+	if a.Posts != nil {
+		return a.Posts
+	}
+	_, posts, err := a.Decode()
+	w.fail(err)
+	return posts
+}
+
+// verdict returns the validity of a block as both formats store it.
+func verdict(valid *bool) any {
+	switch {
+	case valid == nil:
+		return nil
+	case *valid:
+		return int64(1)
+	}
+	return int64(-1)
+}
+
+// unlessZero returns null for an id of zeros.
+func unlessZero[T ~[32]byte](id T) any {
+	if id == (T{}) {
+		return nil
+	}
+	return id[:]
+}
+
+func orNull[T ~[20]byte | ~[24]byte | ~[32]byte](id *T) any {
+	if id == nil {
+		return nil
+	}
+	return reflect.ValueOf(id).Elem().Bytes()
 }

@@ -13,7 +13,8 @@ import (
 // WriteDatabase creates a state.sql with the content of a source.
 func WriteDatabase(t testing.TB, path string, src source.Rows) {
 	t.Helper()
-	require.NoError(t, source.WriteDatabase(t.Context(), path, src, nil))
+	WriteEmpty(t, source.StateFile, path)
+	require.NoError(t, source.FillState(t.Context(), path, src, nil))
 }
 
 // Exec executes SQL statements in a SQLite database.

@@ -1,4 +1,4 @@
--- Queries of a state.sql that is read in bulk.
+-- Queries of go-spacemesh's state.sql, when it is read in bulk.
 
 -- name: atx_ranges
 -- The ranges of 4,096 rowids in which each epoch has ATXs. An index has both columns.
@@ -18,11 +18,11 @@ WHERE
 -- The rows are read in the order of the file, and no blob is sorted.
 +t.epoch = ?1 AND t.rowid BETWEEN ?2 AND ?2 + 4095 ORDER BY t.rowid
 
+-- name: is_newest
+t.epoch = (SELECT max(epoch) FROM atxs)
+
 -- name: posts_of
 SELECT pubkey, prev_atxid, coalesce(prev_atx_index, 0), units FROM posts WHERE atxid = ? ORDER BY rowid
-
--- name: malicious_marriage
-SELECT EXISTS (SELECT 1 FROM malfeasance WHERE pubkey = ?)
 
 -- name: atxs_by_identity
 -- The columns are those of atxs_where, without the blob.
