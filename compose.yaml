@@ -16,6 +16,8 @@ services:
       - 127.0.0.1:${API_PORT:-10092}:10092
     volumes:
       - network:/data
+    # A stop takes a few seconds, but on a busy machine it can exceed Docker's default of ten.
+    stop_grace_period: 30s
     # The node also exits without an error, to be started again for a recovery.
     restart: unless-stopped
 

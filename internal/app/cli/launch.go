@@ -18,8 +18,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/logfile"
 )
 
-// stopTimeout is how long a graceful stop may take.
-const stopTimeout = 4 * time.Second
+// databaseStopTimeout is how long the clean shutdown of a private Postgres may take.
+const databaseStopTimeout = 4 * time.Second
 
 // openLog opens the log file of a node and returns its logger.
 func openLog(cfg *config.Config) (log *slog.Logger, path string, file io.Closer, err error) {
@@ -87,11 +87,7 @@ func startFailed(ctx context.Context, err error) error {
 func runNode(ctx context.Context, n *node.Node, show func(ctx context.Context) error) error {
 	running, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	defer func() {
-		stopping, done := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
-		defer done()
-		n.Stop(stopping)
-	}()
+	defer n.Stop(context.WithoutCancel(ctx))
 	var view actor.Group
 	view.Go(func() error {
 		defer cancel(nil)

@@ -106,6 +106,7 @@ func runServices(ctx context.Context, e *env, cfg *config.Config) error {
 	}
 	ctx, nc.Stop = context.WithCancel(ctx)
 	defer nc.Stop()
+	nc.DatabaseStopTimeout = databaseStopTimeout
 	n, err := node.Start(ctx, nc)
 	if err != nil {
 		return startFailed(ctx, err)

@@ -97,6 +97,7 @@ func runWhole(ctx context.Context, e *env, dir *datadir.Dir, warnings []string) 
 	printNetwork(e, dir, &nc, logPath)
 	ctx, nc.Stop = context.WithCancel(ctx)
 	defer nc.Stop()
+	nc.DatabaseStopTimeout = databaseStopTimeout
 	nc.Waiting = waitingPrinter(e)
 	n, err := node.Start(ctx, nc)
 	if err != nil {

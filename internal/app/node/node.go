@@ -70,6 +70,9 @@ type Config struct {
 	// Waiting, if set, is called now and then during a slow start with the services that are not ready yet, and the
 	// address of the console if that is open.
 	Waiting func(services []string, console net.Addr)
+	// DatabaseStopTimeout, if set, is the time for the clean shutdown of a private Postgres. It begins when the
+	// services have stopped, so that they cannot use it up.
+	DatabaseStopTimeout time.Duration
 
 	// Observe, if set, stands between each service and its registry. The reference of metrics is made with it.
 	Observe func(prometheus.Registerer) prometheus.Registerer
@@ -440,6 +443,15 @@ func (n *Node) Stop(ctx context.Context) {
 		n.reader.Close()
 	}
 	if n.database != nil {
-		n.database.Stop(ctx)
+		n.stopDatabase(ctx)
 	}
+}
+
+func (n *Node) stopDatabase(ctx context.Context) {
+	if timeout := n.cfg.DatabaseStopTimeout; timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, timeout)
+		defer cancel()
+	}
+	n.database.Stop(ctx)
 }
