@@ -8,7 +8,7 @@ snapshot:
 
 before:
   hooks:
-    - deploy/release/charts {{ .Version }}
+    - deploy/release/charts build {{ .Version }}
     - deploy/release/images build {{ .Version }}
 
 # The program loads RandomX and OpenCL while it runs. It needs cgo for that, but neither library when it is built.
@@ -79,6 +79,11 @@ publishers:
     checksum: true
     cmd: deploy/release/images push {{ .Version }}
     env: ["REGISTRY={{ .Env.REGISTRY }}", "ARCHES={{ .Env.ARCHES }}"]
+  - name: charts
+    ids: [none]
+    checksum: true
+    cmd: deploy/release/charts push {{ .Version }}
+    env: ["REGISTRY={{ .Env.REGISTRY }}"]
 
 release:
   github: {owner: smeshery, name: smeshery}
