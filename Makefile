@@ -352,6 +352,10 @@ slice-kind-upgrade: ## in kind: upgrade from the last release
 slice-kind-tutorial: ## in kind: import a directory, and follow the farm's tutorial
 	@$(WITH_DOCKER) kind-test SCENARIOS='addresses import tutorial'
 
+slice-docker-systemd: ## let systemd start, restart and stop the units of the Debian package, in a container
+	@$(MAKE) --no-print-directory snapshot IMAGES=false
+	@.ci/with-docker deploy/release/systemd/test
+
 slice-kind-pods: ## in kind: place, isolate, kill, drain and reinstall pods, and connect from outside
 	@scripts/kubernetes-tools $(KUBE_ROUTER) # beside the running network, that takes several times as long
 	@$(WITH_DOCKER) kind-test SCENARIOS='values isolation placement resources drain kill post-service peers keys-volume reinstall checkpoint'
