@@ -19,13 +19,19 @@ const (
 // DataDir returns the default data directory of the command with that name, such as testnet.
 func DataDir(name string) string { return machine().dataDir(name) }
 
-// dataDir prefers a directory that release 0.2.0 has created, because a node must not start with new keys after an
-// upgrade (ADR 0084).
+// dataDir prefers a directory that exists, because a node must not start with new keys after an upgrade from release
+// 0.2.0 (ADR 0084), or in a session that sets XDG_DATA_HOME while that of its first start did not.
 func (p *Place) dataDir(name string) string {
-	if old := filepath.Join(p.Home, programDir, name); mayExist(old) {
-		return old
+	usualData := filepath.Join(p.Home, ".local", "share")
+	old := filepath.Join(p.Home, programDir, name)
+	chosen := filepath.Join(cmp.Or(p.Data, usualData), programDir, name)
+	usual := filepath.Join(usualData, programDir, name)
+	for _, dir := range []string{old, chosen, usual} {
+		if mayExist(dir) {
+			return dir
+		}
 	}
-	return filepath.Join(cmp.Or(p.Data, filepath.Join(p.Home, ".local", "share")), programDir, name)
+	return chosen
 }
 
 // mayExist also reports true if the parent of a path is closed to this user, or is a link to a disk that is absent.

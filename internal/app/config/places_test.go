@@ -41,6 +41,14 @@ func TestDataDir_FollowsXDG(t *testing.T) {
 	requireStandaloneIn(t, "/data/smeshery/standalone")
 }
 
+func TestDataDir_StaysWhenXDGIsSetLater(t *testing.T) {
+	home := emptyHome(t)
+	require.NoError(t, os.MkdirAll(home+"/.local/share/smeshery/standalone", 0o700))
+	t.Setenv("XDG_DATA_HOME", filepath.Join(home, "data"))
+	requireStandaloneIn(t, home+"/.local/share/smeshery/standalone")
+	require.Equal(t, home+"/data/smeshery/testnet", DataDir("testnet"))
+}
+
 func TestDataDir_AvoidsACloneAndAProgramInTheHome(t *testing.T) {
 	home := emptyHome(t)
 	require.NoError(t, os.MkdirAll(home+"/smeshery/.git", 0o700))
