@@ -31,7 +31,7 @@ MERMAID_VERSION := 11.12.0
 
 # What the generators and the slices need beyond the packages of scripts/setup.
 PROTOC_PACKAGES := protobuf-compiler libprotobuf-dev
-TEST_PACKAGES := $(PROTOC_PACKAGES) ocl-icd-libopencl1 pocl-opencl-icd prometheus pgbouncer iproute2 nftables jq zstd exfatprogs exfat-fuse
+TEST_PACKAGES := $(PROTOC_PACKAGES) ocl-icd-libopencl1 pocl-opencl-icd prometheus pgbouncer iproute2 nftables jq openssl zstd exfatprogs exfat-fuse
 
 # It also reads a clone that belongs to another user.
 GIT     := GIT_CEILING_DIRECTORIES=$(abspath $(CURDIR)/..) git -c safe.directory=$(CURDIR)
@@ -243,8 +243,9 @@ check: fmt lint compatibility test ## what a commit must pass
 .PHONY: test-changed
 test-changed: BASE ?= origin/main
 test-changed: ## run the tests and slices that belong to the paths changed since the commit BASE; slices need root
-	@targets=$$(scripts/checks changed "$(BASE)") && echo "test-changed: the changes select:" $${targets:-nothing} && \
-	scripts/checks run test-changed $$targets
+	@targets=$$(scripts/checks changed "$(BASE)") || exit; \
+	echo "test-changed: the changes since $(BASE) select:" $${targets:-nothing}; \
+	[[ -z $$targets ]] || scripts/checks run changed $$targets
 
 .PHONY: compatibility
 compatibility: run-setup ## compare messages, schemas, settings and resources with the last release
@@ -307,11 +308,11 @@ slice-replicas: setup ## kill, freeze and disconnect each component of a node wi
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
 
 slice-bare: ## on a minimal Debian 12, run make run and make test as a new user; COLD=1 compiles everything
-	@scripts/setup mmdebstrap
+	@scripts/setup mmdebstrap debian-archive-keyring
 	@scripts/bare bookworm
 
 slice-bare-13: ## the same on Debian 13
-	@scripts/setup mmdebstrap
+	@scripts/setup mmdebstrap debian-archive-keyring
 	@scripts/bare trixie
 
 slice-kernels: ## compile the OpenCL kernel for NVIDIA and AMD, and run it with a GPU's layout of memory under Oclgrind

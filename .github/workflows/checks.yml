@@ -41,7 +41,7 @@ jobs:
         run: |
           root=()
           [[ $(id -u) == 0 ]] || root=(sudo --preserve-env env "PATH=$PATH")
-          "${root[@]}" scripts/checks run checks ${{ matrix.targets }}
+          "${root[@]}" scripts/checks run ci ${{ matrix.targets }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

@@ -154,7 +154,7 @@ func TestReplay_StateSQL(t *testing.T) {
 	requireSame(t, dir, report, code)
 }
 
-func TestReplay_Snapshot_Integration(t *testing.T) {
+func TestReplay_Snapshot(t *testing.T) {
 	dir := recordings(t)[len(recordings(t))-1]
 	src, err := source.Open(t.Context(), dir, nil)
 	require.NoError(t, err)

@@ -38,6 +38,10 @@ func TestChecks_RunContinuesAfterAFailure(t *testing.T) {
 	}
 }
 
+func TestChecks_RunRefusesToRunNothing(t *testing.T) {
+	require.Contains(t, threeSlices(t).fails("scripts/checks", "run", "slice-a"), "usage")
+}
+
 func TestChecks_SummaryNamesTheFailedTests(t *testing.T) {
 	r := newRepository(t, "checks")
 	r.write("output", "ok  \tgood\t1s\n--- FAIL: TestOne (0.1s)\n    one_test.go:1: why\nFAIL\nFAIL\tbad\t1s\n")

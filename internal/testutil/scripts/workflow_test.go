@@ -26,7 +26,7 @@ func wordsOf(t *testing.T, pattern, expression string) (words []string) {
 }
 
 func TestWorkflow_RunsTheTargetsOfCI(t *testing.T) {
-	require.Equal(t, wordsOf(t, ".ci/run", `scripts/checks run checks (.*) "\$slice"`),
+	require.Equal(t, wordsOf(t, ".ci/run", `scripts/checks run ci (.*) "\$slice"`),
 		wordsOf(t, ".github/workflows/ci.yml", `ALWAYS: '(.*)'`))
 }
 

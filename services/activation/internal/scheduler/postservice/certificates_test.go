@@ -14,7 +14,7 @@ import (
 )
 
 // Certificates of the script for operators are accepted.
-func TestCertificates_OfTheScriptConnect_Integration(t *testing.T) {
+func TestCertificates_OfTheScriptConnect_WithTools(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "certificates of a node")
 	script := func(args ...string) {
 		out, err := exec.Command("../../../../../deploy/post-services/certificates", append([]string{dir}, args...)...).
