@@ -166,6 +166,12 @@ kind-datacenter: build image-programs ## in a new cluster, follow an Identity of
 	@scripts/kubernetes-tools $(HELM) $(KIND) cloudnative-pg=$(subst @,/cmd/manager@,$(CLOUDNATIVE_PG))
 	@deploy/kind/datacenter $(CLOUDNATIVE_PG)
 
+.PHONY: kind-registry
+kind-registry: image-programs ## in a new cluster, install a node from a registry that has the images and the chart
+	@scripts/setup curl jq
+	@scripts/kubernetes-tools $(HELM) $(KIND)
+	@deploy/kind/registry/test
+
 kind-down: ## delete its cluster
 	@deploy/kind/down
 
@@ -353,9 +359,16 @@ slice-kind-upgrade: ## in kind: upgrade from the last release
 slice-kind-tutorial: ## in kind: import a directory, and follow the farm's tutorial
 	@$(WITH_DOCKER) kind-test SCENARIOS='addresses import tutorial'
 
+slice-docker-arm: ## build the node's image for arm64, and run that node in an emulator
+	@scripts/setup iproute2 qemu-user-static
+	@ARCH=arm64 $(WITH_GO_IMAGE) deploy/images/test-emulated
+
 slice-docker-systemd: ## let systemd start, restart and stop the units of the Debian package, in a container
 	@$(MAKE) --no-print-directory snapshot IMAGES=false
 	@.ci/with-docker deploy/release/systemd/test
+
+slice-kind-registry: ## in kind: push the images and the charts to a registry, and install from it
+	@$(WITH_DOCKER) kind-registry
 
 slice-kind-pods: ## in kind: place, isolate, kill, drain and reinstall pods, and connect from outside
 	@scripts/kubernetes-tools $(KUBE_ROUTER) # beside the running network, that takes several times as long
