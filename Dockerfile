@@ -18,7 +18,9 @@ ARG PROGRAMS=compiled
 FROM --platform=${BUILDPLATFORM:-linux} $GO_IMAGE AS toolchain
 SHELL ["/bin/bash", "-c"]
 ARG TARGETARCH
-ENV ARCH=$TARGETARCH GOFLAGS="-buildvcs=false -trimpath"
+ENV ARCH=$TARGETARCH
+# These shorten the build, as in the Makefile.
+ENV GOFLAGS="-buildvcs=false -trimpath -gcflags=all=-dwarf=false" GOGC=400 GOMEMLIMIT=1500MiB
 WORKDIR /src
 COPY deploy/images/compiler.bash deploy/images/randomx deploy/images/randomx.patch deploy/images/
 RUN source deploy/images/compiler.bash \
