@@ -214,7 +214,7 @@ except = $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(1))")
 with-tests = $$(grep -rlE --include='*_test.go' --exclude-dir={operator,tutorials,replicas,farm} '^func Test.*($(1))' \
 	deploy internal pkg services test | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 NO_DEADLINES := ./internal/testutil/... ./services/gossip/internal/syncing ./services/activation/internal/scheduler/schedules \
-	./internal/app/config ./internal/app/reference ./internal/engine/roundstore ./internal/app/tools/launch ./internal/app/tools/source ./pkg/...
+	./internal/app/config ./internal/app/reference ./internal/poet/roundstore ./internal/app/tools/launch ./internal/app/tools/source ./pkg/...
 LIVE := ^TestStandalone_FourEpochs$$
 
 # These tests see only the programs of a bare machine, and no driver of OpenCL. So their result is the same on a
@@ -308,7 +308,7 @@ slice-differential: run-setup ## send unusual objects to whole nodes, and compar
 	$(DIFFERENTIAL)
 
 slice-farm: setup ## draw accidents for disks, follow all advice, and look for lost labels
-	$(TEST) -count=1 -v ./internal/engine/inventory ./test/farm
+	$(TEST) -count=1 -v ./internal/farm/inventory ./test/farm
 
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/smeshery/smeshery/internal/engine/cpu"
-	"github.com/smeshery/smeshery/internal/engine/opencl"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/opencl"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

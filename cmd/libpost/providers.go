@@ -7,7 +7,7 @@ import "C"
 import (
 	"unsafe"
 
-	"github.com/smeshery/smeshery/internal/engine/opencl"
+	"github.com/smeshery/smeshery/internal/post/opencl"
 )
 
 // gpus lists the GPUs. Other OpenCL devices are not part of this interface.

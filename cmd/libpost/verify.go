@@ -10,7 +10,7 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

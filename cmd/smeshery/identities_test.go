@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/app/tools/replay"
 	"github.com/smeshery/smeshery/internal/app/tools/source"
 	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
-	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

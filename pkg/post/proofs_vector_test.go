@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/zeebo/blake3"
 
-	"github.com/smeshery/smeshery/internal/engine/postdata"
-	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/post"

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"

@@ -7,8 +7,8 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

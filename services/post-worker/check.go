@@ -8,9 +8,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	"github.com/smeshery/smeshery/internal/engine/cpu"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

@@ -5,9 +5,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/engine/cpu"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
-	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

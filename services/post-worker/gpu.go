@@ -8,8 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/gpuworker"
 	"github.com/smeshery/smeshery/internal/platform/metric"
+	"github.com/smeshery/smeshery/internal/post/gpuworker"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

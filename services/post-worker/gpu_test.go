@@ -20,11 +20,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/cpu"
-	"github.com/smeshery/smeshery/internal/engine/gpuworker"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
-	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/gpuworker"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/engine/cpu"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"

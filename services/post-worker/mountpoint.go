@@ -7,9 +7,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 )
 
 // mountFile, in the state directory of a disk, has the mount point of the file system on which it was seen last.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 )
 
 // probeTries is how many sectors must fail before a disk counts as dead. Single ones are repaired.

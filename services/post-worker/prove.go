@@ -9,11 +9,11 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	"github.com/smeshery/smeshery/internal/engine/cpu"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
-	"github.com/smeshery/smeshery/internal/engine/powserver"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/version"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/post/powserver"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/cpu"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 )
 
 // errUrgentWork ends a rehearsal, which would delay that work and measure it.

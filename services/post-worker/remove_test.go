@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/post/provider"
 )
 
 // report describes the worker to the queue, for operators, until ctx ends.

@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

@@ -11,9 +11,9 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

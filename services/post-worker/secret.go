@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 )
 
 // secretFile has the secret that identifies the disk to the queue. Workers that share a directory share it.

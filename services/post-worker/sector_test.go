@@ -12,7 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

@@ -13,10 +13,10 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 )
 
 // errSuperseded stops a task whose result is not needed any more.

@@ -13,11 +13,11 @@ import (
 	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
-	"github.com/smeshery/smeshery/internal/engine/gpuworker"
-	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/post/gpuworker"
+	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/services/certifier"
 )
 

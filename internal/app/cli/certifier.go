@@ -18,11 +18,11 @@ import (
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
-	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/version"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/certifier"
 )

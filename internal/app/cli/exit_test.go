@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 )
 
 func TestTestnetCompare_ExitsWith1IfNodesDiffer(t *testing.T) {

@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/smeshery/smeshery/internal/engine/gpuworker"
-	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/version"
+	"github.com/smeshery/smeshery/internal/post/gpuworker"
+	"github.com/smeshery/smeshery/internal/post/provider"
 )
 
 type gpuWorkerFlags struct {

@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 )
 
 // warn prints what a check of the machine has found.

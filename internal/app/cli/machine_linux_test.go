@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/internal/testutil/confinetest"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/engine/outlook"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 )
 
 func nodeForecast(e *env) *cobra.Command {

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/engine/outlook"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 )
 
 // planReport is the output of smeshery plan.

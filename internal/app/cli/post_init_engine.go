@@ -6,9 +6,9 @@ import (
 	"log/slog"
 	"strings"
 
-	"github.com/smeshery/smeshery/internal/engine/cpu"
-	"github.com/smeshery/smeshery/internal/engine/gpuworker"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/gpuworker"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 )
 
 // openEngine sets the engine and the batch size, and returns where the labels are computed.

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/post/provider"
 )
 
 // providerFlag selects what computes labels.

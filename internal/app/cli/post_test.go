@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/engine/postdata"
-	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
 )

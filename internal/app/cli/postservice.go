@@ -17,11 +17,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/internal/app/node"
-	"github.com/smeshery/smeshery/internal/engine/powserver"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/version"
+	"github.com/smeshery/smeshery/internal/post/powserver"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/post-worker/postservice"
 )

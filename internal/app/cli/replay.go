@@ -15,8 +15,8 @@ import (
 	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/app/tools/replay"
 	"github.com/smeshery/smeshery/internal/app/tools/source"
-	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

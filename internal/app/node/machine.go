@@ -11,11 +11,11 @@ import (
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/engine/provider"
-	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/spool"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/post/provider"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 )
 
 // ErrOpenFiles is returned if the limit of open files is too low for the services themselves.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/services/activation"
 	postworker "github.com/smeshery/smeshery/services/post-worker"

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/engine/forecast"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/engine/forecast"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 

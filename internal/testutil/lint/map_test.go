@@ -11,14 +11,14 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
 
-// docs/map.md has every package below pkg/ and internal/engine, and every vector file.
+// docs/map.md has every package of the protocol, of PoST, of PoET and of the farm, and every vector file.
 func TestMap_Complete(t *testing.T) {
 	raw, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "map.md"))
 	require.NoError(t, err)
 	text := string(raw)
 	for _, f := range sources(t) {
 		dir := f.dir()
-		if !under(dir, []string{"pkg", "internal/engine"}) || f.isTest() {
+		if !under(dir, []string{"pkg", "internal/post", "internal/poet", "internal/farm"}) || f.isTest() {
 			continue
 		}
 		if strings.Contains(dir, "/internal") {

@@ -28,7 +28,7 @@ var testedRetention = map[string][]string{
 		"services/activation/internal/scheduler/tasks:disks", "services/activation/internal/scheduler/tasks:workers",
 	},
 	"TestCosts_OutliveTheirTasksForAYearOfMainnet": {"services/activation/internal/scheduler/tasks:proof_costs"},
-	"TestSlowRange_IsNotReadAgainInAGapOfMainnet":  {"internal/engine/postdata:slowTTL"},
+	"TestSlowRange_IsNotReadAgainInAGapOfMainnet":  {"internal/post/postdata:slowTTL"},
 	"TestPruning_WithMainnetsTimes": {
 		"services/consensus:prune", "services/consensus:pruneBallots", "services/consensus/internal/db:PruneAttempts",
 		"services/consensus/internal/db:PruneBallots", "services/consensus/internal/db:PruneCertificates",
@@ -50,8 +50,8 @@ var untimedRetention = map[string][]string{
 	},
 	"It counts entries, as go-spacemesh does.": {"services/consensus/internal/db:set_weights"},
 	"It is a cache, and the value is read or computed again.": {
-		"internal/engine/postdata:evict",
-		"internal/engine/postdata:choiceTTL", "internal/platform/bus:streamsTTL",
+		"internal/post/postdata:evict",
+		"internal/post/postdata:choiceTTL", "internal/platform/bus:streamsTTL",
 		"internal/platform/store:serverTTL",
 		"internal/platform/store:sizesTTL", "services/activation/internal/scheduler/poets:errorTTL",
 		"services/api-gateway/internal/monitor:settledTTL",

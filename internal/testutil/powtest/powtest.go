@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

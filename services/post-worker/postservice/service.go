@@ -10,11 +10,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

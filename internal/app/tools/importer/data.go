@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

@@ -12,9 +12,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

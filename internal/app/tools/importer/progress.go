@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/smeshery/smeshery/internal/engine/poetclient"
+	"github.com/smeshery/smeshery/internal/poet/poetclient"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

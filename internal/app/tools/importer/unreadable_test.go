@@ -9,7 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/tools/importer"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

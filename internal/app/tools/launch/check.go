@@ -10,7 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/app/config"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/engine/forecast"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"

@@ -4,7 +4,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/smeshery/smeshery/internal/app/config"
-	"github.com/smeshery/smeshery/internal/engine/forecast"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 )

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/app/tools/source"
-	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"

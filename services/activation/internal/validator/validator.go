@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"

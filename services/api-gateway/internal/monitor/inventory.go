@@ -12,7 +12,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/engine/outlook"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"

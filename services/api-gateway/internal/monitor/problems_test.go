@@ -15,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/health"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/engine/forecast"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"

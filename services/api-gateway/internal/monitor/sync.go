@@ -9,7 +9,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/engine/outlook"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )

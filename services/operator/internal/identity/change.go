@@ -7,7 +7,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/engine/forecast"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"

@@ -5,7 +5,7 @@
 //	open ─► closed (has a statement) ─► in progress ─► proved
 //	                                      └─► skipped: ended before its work began
 //
-// Failure: a crash costs the work since the last checkpoint (internal/engine/roundstore).
+// Failure: a crash costs the work since the last checkpoint (internal/poet/roundstore).
 // Another replica that takes over has no files and restarts the round with the remaining
 // time: fewer leaves, the same deadline. Without Postgres the work continues, and the
 // proof is saved once Postgres is available.

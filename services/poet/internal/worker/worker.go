@@ -12,10 +12,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/engine/roundstore"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/poet/roundstore"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/services/poet/internal/db"

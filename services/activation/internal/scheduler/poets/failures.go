@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/smeshery/smeshery/internal/engine/poetclient"
+	"github.com/smeshery/smeshery/internal/poet/poetclient"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

@@ -13,7 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/domain/settings"
-	"github.com/smeshery/smeshery/internal/engine/poetclient"
+	"github.com/smeshery/smeshery/internal/poet/poetclient"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"

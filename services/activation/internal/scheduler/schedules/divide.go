@@ -12,8 +12,8 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
-	"github.com/smeshery/smeshery/internal/engine/forecast"
-	"github.com/smeshery/smeshery/internal/engine/outlook"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/engine/inventory"
+	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	"github.com/smeshery/smeshery/internal/engine/outlook"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/post"
 )

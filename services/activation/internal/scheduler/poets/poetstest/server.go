@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/engine/roundstore"
+	"github.com/smeshery/smeshery/internal/poet/roundstore"
 	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"

@@ -1,0 +1,200 @@
+package inventorytest
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/farm/inventory"
+	"github.com/smeshery/smeshery/pkg/signing"
+)
+
+// writable returns a disk on which an operator can make copies; -1 if the drawn one is none.
+func (s *sequence) writable() int {
+	if disk := s.IntN(Disks); !s.hardware.Unplugged[disk] && !s.hardware.Full[disk] {
+		return disk
+	}
+	return -1
+}
+
+func (s *sequence) folder() Folder {
+	all := s.Folders()
+	return all[s.IntN(len(all))]
+}
+
+// copyTo copies a directory: whole, up to some file, or with zeros from there on.
+func (s *sequence) copyTo(f Folder, disk int) {
+	f.Disk, f.Name = disk, s.name()
+	rest := []File{Good, Good, Absent, Wrong}[s.IntN(4)]
+	for k := s.IntN(int(f.Units * FilesPerUnit)); k < len(f.Files) && rest != Good; k++ {
+		if f.Files[k] != Absent {
+			f.Files[k] = rest
+		}
+	}
+	s.note([]string{Absent: "partial copy", Good: "copy", Wrong: "holed copy"}[rest], f)
+	s.Write(f, false)
+}
+
+func (s *sequence) copy() {
+	if disk := s.writable(); disk >= 0 {
+		s.copyTo(s.folder(), disk)
+	}
+}
+
+// clone copies a disk with its secret.
+func (s *sequence) clone() {
+	from, to := s.folder().Disk, s.writable()
+	if to < 0 || to == from {
+		return
+	}
+	s.note("clone", from, to)
+	s.hardware.Secret[to] = s.hardware.Secret[from]
+	s.Set(s.hardware)
+	for _, f := range s.Folders() {
+		if f.Disk == from {
+			s.copyTo(f, to)
+		}
+	}
+}
+
+func (s *sequence) corrupt() {
+	f := s.folder()
+	k := s.IntN(int(f.Units * FilesPerUnit))
+	if f.Files[k] == Absent {
+		return
+	}
+	f.Files[k] = []File{Wrong, Wrong, Absent}[s.IntN(3)]
+	rot := f.Files[k] == Wrong && s.hardware.Reachable(f.Disk) && s.IntN(2) == 0
+	s.note("corrupt", f, rot)
+	if s.Write(f, rot); rot { // no node can know of it before its next sample
+		s.run(plenty, 0)
+	}
+}
+
+func (s *sequence) toggle(event string, states []bool) {
+	at := s.IntN(len(states))
+	states[at] = !states[at]
+	s.note(event, at, states[at])
+	s.Set(s.hardware)
+}
+
+func (s *sequence) unplug() { s.toggle("unplug", s.hardware.Unplugged[:]) }
+func (s *sequence) fill()   { s.toggle("fill", s.hardware.Full[:]) }
+func (s *sequence) kill()   { s.toggle("kill", s.hardware.Killed[:]) }
+
+// mend returns all disks and workers, and resumes halted identities.
+func (s *sequence) mend() {
+	s.note("return")
+	s.hardware = Hardware{Secret: s.hardware.Secret}
+	s.Set(s.hardware)
+	s.SetSigning(Node(0), signing.NoHistory)
+	s.SetSigning(Node(1), signing.NoHistory)
+}
+
+func (s *sequence) setDefault() {
+	units := 1 + s.Uint32N(MaxUnits)
+	s.note("setting", units)
+	s.SetDefault(units)
+}
+
+func (s *sequence) restore() {
+	s.note("restore")
+	s.Restore()
+	s.SetSigning(Node(s.IntN(2)), signing.OtherSigner)
+}
+
+func (s *sequence) export() {
+	s.note("export")
+	s.SetSigning(Node(2), signing.Exported)
+}
+
+func (s *sequence) resize() {
+	if _, plans := s.plans(); len(plans) > 0 {
+		s.setUnits(plans[s.IntN(len(plans))], 1+s.Uint32N(MaxUnits), s.IntN(3) > 0)
+	}
+}
+
+// setUnits also checks that the question names the bytes on the disk.
+func (s *sequence) setUnits(p *inventory.Plan, units uint32, confirm bool) {
+	o := contract.IdentityOptions{Units: units}
+	if confirm && p.Complete && p.Used.Reachable {
+		f := find(s.Folders(), p.Location)
+		bytes, deletable := p.Resizing(units)
+		if o.Shrink, o.Deletable = deletable > 0, deletable; min(bytes, deletable) != f.Beyond(units) {
+			s.fail("%d units of %v are said to delete %d bytes", units, f, min(bytes, deletable))
+		}
+		s.confirmed[f.key()] = o
+	}
+	s.note("units", p.Holding.Node, o)
+	s.Configure(p.Holding.Node, o)
+}
+
+func (s *sequence) drain() {
+	if farm, _ := s.Status(); len(farm.Disks) > 0 {
+		d := farm.Disks[s.IntN(len(farm.Disks))]
+		if s.note("drain", d.Place, !d.Draining); d.Name != "" {
+			s.Drain(contract.DrainRequest{Disk: d.Name, Cancel: d.Draining})
+		}
+	}
+}
+
+// followAdvice does everything at once that one status suggests or allows.
+func (s *sequence) followAdvice() {
+	farm, plans := s.plans()
+	before := s.Folders()
+	for _, p := range plans {
+		if strings.Contains(p.Trouble, "identity initialize") {
+			s.note("initialize", p.Holding.Node)
+			s.Initialize(p.Holding.Node)
+		}
+		if strings.Contains(p.Change, "identity units") {
+			s.setUnits(p, 1+s.Uint32N(MaxUnits), true)
+		}
+		for _, c := range p.Copies {
+			if c.Needed == "" && c.Reachable {
+				s.note("delete spare copy", c.Location)
+				s.Delete(find(before, c.Location))
+			}
+			if strings.Contains(p.Change, c.Place) && strings.Contains(p.Change, "drain that disk") && !c.Reachable {
+				s.note("drain lost disk", c.Place)
+				s.Drain(contract.DrainRequest{Disk: c.Disk})
+			}
+		}
+	}
+	for i := range farm.Disks {
+		if d := &farm.Disks[i]; d.Draining && d.Mounted && farm.Removal(d, plans).Left == 0 {
+			s.wipe(DiskOf(d.Place.String()))
+		}
+	}
+	for disk, secret := range s.hardware.Secret {
+		if slices.Index(s.hardware.Secret[:], secret) != disk && s.IntN(2) == 0 {
+			s.note("rename clone", disk)
+			s.hardware.Secret[disk] = s.name()
+		}
+	}
+	s.Set(s.hardware)
+	s.checkRetained(before)
+	s.run(0, 0)
+}
+
+func (s *sequence) wipe(disk int) {
+	s.note("wipe", disk)
+	for _, f := range s.Folders() {
+		if f.Disk == disk {
+			s.Delete(f)
+		}
+	}
+	s.hardware.Secret[disk] = s.name()
+}
+
+func (s *sequence) checkRetained(before []Folder) {
+	after := s.Folders()
+	for _, was := range before {
+		for k, file := range was.Files {
+			has := func(f Folder) bool { return f.Node == was.Node && f.Files[k] == Good }
+			if file == Good && !slices.ContainsFunc(after, has) {
+				s.fail("following the advice has lost file %d of %v", k, was)
+			}
+		}
+	}
+}

@@ -1,0 +1,193 @@
+package inventorytest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/inventory"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// plenty is more tasks and files than a farm can need.
+const plenty = 200
+
+// Events counts what has happened in sequences, so that a test can show that it has checked something.
+type Events map[string]int
+
+type sequence struct {
+	World
+	*rand.Rand
+	tb       testing.TB
+	events   Events
+	log      []string
+	hardware Hardware
+	// confirmed has the last answer to a question about deleting, by directory.
+	confirmed map[string]contract.IdentityOptions
+	names     int
+}
+
+// Run runs the sequence of a seed on a world without data.
+func Run(tb testing.TB, w World, seed uint64, events Events) {
+	s := &sequence{
+		World: w, Rand: rand.New(rand.NewPCG(seed, 19)), tb: tb, events: events,
+		log:       []string{fmt.Sprint("seed ", seed)},
+		confirmed: make(map[string]contract.IdentityOptions),
+	}
+	for disk := range Disks {
+		s.hardware.Secret[disk] = s.name()
+	}
+	s.Set(s.hardware)
+	for n := range Identities {
+		f := Folder{Disk: s.IntN(Disks), Name: Node(n).String(), Node: Node(n), Units: 1 + s.Uint32N(MaxUnits-1)}
+		for k := range f.Units * FilesPerUnit {
+			f.Files[k] = Good
+		}
+		s.Write(f, false)
+	}
+	s.settle()
+	actions := []func(){
+		s.copy, s.copy, s.clone, s.corrupt, s.corrupt, s.unplug, s.unplug, s.fill, s.kill, s.mend,
+		s.resize, s.resize, s.resize, s.setDefault, s.drain, s.drain, s.drain, s.restore, s.export,
+	}
+	for range 20 {
+		actions[s.IntN(len(actions))]()
+		if s.IntN(3) == 0 {
+			s.settle()
+		} else {
+			s.run(s.IntN(4), s.IntN(4))
+		}
+		if s.IntN(2) == 0 {
+			s.followAdvice()
+		}
+	}
+	s.mend()
+	s.settle()
+	s.followAdvice()
+	s.settle()
+	s.checkIdle()
+}
+
+func (s *sequence) name() string {
+	s.names++
+	return fmt.Sprintf("name-%012d", s.names)
+}
+
+func (s *sequence) note(event string, details ...any) {
+	s.events[event]++
+	s.log = append(s.log, fmt.Sprint(event, " ", details))
+}
+
+func (s *sequence) fail(format string, args ...any) {
+	_, plans := s.plans()
+	for _, p := range plans {
+		s.log = append(s.log, fmt.Sprintf("%+v %+v %q\n\t%+v", p.Choice, p.Work, p.Change, p.Holding.Changes))
+		for _, c := range p.Copies {
+			s.log = append(s.log, fmt.Sprintf("\t%+v drained:%v", *c.Copy, c.On.Draining))
+		}
+	}
+	s.tb.Fatalf("%s\n%v\n%+v\n%s", strings.Join(s.log, "\n"), s.Folders(), s.hardware, fmt.Sprintf(format, args...))
+}
+
+func (s *sequence) plans() (*inventory.Farm, []*inventory.Plan) {
+	farm, holdings := s.Status()
+	return farm, store.Column(holdings, farm.Decide)
+}
+
+// find returns the directory at a location, or the zero value.
+func find(all []Folder, at activation.Location) Folder {
+	for _, f := range all {
+		if f.Disk == DiskOf(at.Place) && f.Name == path.Base(at.Dir) {
+			return f
+		}
+	}
+	return Folder{}
+}
+
+func (f *Folder) good() bool { return f.Units > 0 && f.Count(Good) == int(f.Units*FilesPerUnit) }
+
+func (f *Folder) key() string { return fmt.Sprint(f.Disk, f.Name) }
+
+// run lets the node work, and checks what it has deleted and computed.
+func (s *sequence) run(tasks, files int) {
+	before := s.Folders()
+	s.log = append(s.log, fmt.Sprint("run ", tasks, files))
+	s.Run(0, 0)
+	_, plans := s.plans()
+	computed := s.Run(tasks, files)
+	after := s.Folders()
+	for _, was := range before {
+		is := find(after, activation.Location{Place: Place(was.Disk).String(), Dir: was.Name})
+		allowed := s.confirmed[was.key()]
+		for k, file := range was.Files {
+			if file != Good || is.Files[k] == Good {
+				continue
+			}
+			if allowed.Deletable < FileSize || k < int(allowed.Units*FilesPerUnit) {
+				s.fail("file %d of %v is lost without a confirmation", k, was)
+			}
+			allowed.Deletable -= FileSize
+			s.confirmed[was.key()] = allowed
+			s.events["deleted file"]++
+		}
+	}
+	for _, c := range computed {
+		s.events["computed file"]++
+		s.checkComputed(c, plans, before, after)
+	}
+}
+
+// checkComputed looks for a verified copy with all labels that the worker was after. Labels do not travel between
+// machines, so a drained disk of another worker does not count.
+func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before, after []Folder) {
+	var size uint32
+	for _, f := range slices.Concat(before, after) {
+		if f.Node == made.Node && WorkerOf(f.Disk) == made.Worker {
+			size = max(size, f.Units, f.Growing)
+		}
+	}
+	for _, p := range plans {
+		for _, c := range p.Copies {
+			f := find(before, c.Location)
+			if f.Node == made.Node && f.good() && f.Units >= size && c.Verified != nil && c.Reachable &&
+				(!c.On.Draining || WorkerOf(f.Disk) == made.Worker) {
+				s.fail("%+v was computed, although %v is verified", made, f)
+			}
+		}
+	}
+}
+
+// settle lets the node finish its work. Then each identity with a good copy must prove.
+func (s *sequence) settle() {
+	s.run(plenty, plenty)
+	all := s.Folders()
+	for n := range Identities {
+		id := Node(n)
+		usable := func(f Folder) bool { return f.Node == id && f.good() && s.hardware.Reachable(f.Disk) }
+		if !slices.ContainsFunc(all, usable) {
+			continue
+		}
+		// An identity repeats a proof that has failed, and each damaged copy may fail once.
+		proved := slices.ContainsFunc(all, func(f Folder) bool { return f.Node == id && s.Prove(id) })
+		if s.events["proof"]++; !proved {
+			s.fail("%s has a good copy, and does not prove", id)
+		}
+	}
+}
+
+// checkIdle requires that all work ends on a sound farm.
+func (s *sequence) checkIdle() {
+	s.run(plenty, plenty)
+	farm, plans := s.plans()
+	room := slices.ContainsFunc(farm.Disks, func(d activation.Disk) bool { return d.Writable() })
+	for _, p := range plans {
+		if p.Complete && p.Work.Kind != 0 && room {
+			s.fail("the work of %s does not end", p.Holding.Node)
+		}
+	}
+}

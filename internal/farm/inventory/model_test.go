@@ -1,0 +1,335 @@
+package inventory_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/inventory"
+	it "github.com/smeshery/smeshery/internal/farm/inventory/inventorytest"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+func TestSequences_LoseNoLabel_Integration(t *testing.T) {
+	sequences, events := uint64(10_000), make(it.Events)
+	if testing.Short() {
+		sequences = 1000
+	}
+	for seed := range sequences {
+		m := &model{stamps: make(map[int64]int), written: make(map[string]int)}
+		m.Restore()
+		it.Run(t, m, seed, events)
+	}
+	t.Log(events)
+	for _, event := range []string{
+		"wipe", "delete spare copy", "initialize", "deleted file", "computed file", "proof",
+	} {
+		require.Greater(t, events[event], int(sequences/4), event)
+	}
+}
+
+var commitment = wire.ATXID{2}
+
+// model has the rows of the queue in memory, and workers that do whatever a task says: they would also delete too much.
+type model struct {
+	it.Hardware
+	folders  []it.Folder
+	farm     inventory.Farm
+	holdings [it.Identities]read.Holding
+	drains   map[string]bool
+	// written counts the changes of each directory, and stamps has that count for each copy.
+	written  map[string]int
+	stamps   map[int64]int
+	ids      int64
+	files    int
+	computed []it.Computed
+}
+
+func (m *model) of(id wire.NodeID) *read.Holding { return &m.holdings[id[0]-1] }
+func (m *model) Folders() []it.Folder            { return slices.Clone(m.folders) }
+func (m *model) Set(h it.Hardware)               { m.Hardware = h }
+
+func (m *model) Status() (*inventory.Farm, []read.Holding) {
+	farm, all := m.farm, m.holdings
+	farm.Disks = slices.Clone(farm.Disks)
+	for i := range all {
+		all[i].Copies, all[i].Changes = slices.Clone(all[i].Copies), slices.Clone(all[i].Changes)
+	}
+	return &farm, all[:]
+}
+
+func (m *model) Configure(id wire.NodeID, o contract.IdentityOptions) { m.of(id).Options = o }
+func (m *model) SetSigning(id wire.NodeID, r signing.Reason)          { m.of(id).Signing = r }
+
+func (m *model) SetDefault(units uint32) {
+	for i := range m.holdings {
+		m.holdings[i].DefaultUnits = units
+	}
+}
+
+func (m *model) Restore() {
+	m.farm, m.drains = inventory.Farm{Now: time.Unix(1e9, 0), Unit: it.Unit}, make(map[string]bool)
+	for n := range m.holdings {
+		m.holdings[n] = read.Holding{Node: it.Node(n), Bound: commitment, ATXUnits: 1, Step: read.StepWaitPoet}
+	}
+}
+
+func (m *model) Drain(r contract.DrainRequest) { m.drains[r.Disk] = !r.Cancel }
+
+func (m *model) Initialize(id wire.NodeID) {
+	h := m.of(id)
+	if d := read.DiskAt(m.farm.Disks, h.Location); !d.Available() || d.Seen != m.farm.Now {
+		h.Location = read.Location{}
+	}
+	m.ids++
+	h.Reinitialize = true
+	h.Changes = []read.Change{{ID: m.ids, Work: read.Work{Kind: contract.PostInit, Units: h.Units}}}
+}
+
+func dirOf(f *it.Folder) string { return strconv.Itoa(f.Disk) + "/" + f.Name }
+
+func (m *model) at(dir string) *it.Folder {
+	for i := range m.folders {
+		if f := &m.folders[i]; dir != "" && f.Disk == int(dir[0]-'0') && f.Name == dir[2:] {
+			return f
+		}
+	}
+	return nil
+}
+
+func (m *model) Delete(f it.Folder) {
+	m.folders = slices.DeleteFunc(m.folders, func(o it.Folder) bool { return o.Disk == f.Disk && o.Name == f.Name })
+}
+
+func (m *model) Write(f it.Folder, rot bool) {
+	m.Delete(f)
+	if m.folders = append(m.folders, f); !rot {
+		m.written[dirOf(&f)]++
+	}
+	for i := 0; rot && i < len(m.of(f.Node).Copies); i++ {
+		m.of(f.Node).Copies[i].Due = true
+	}
+}
+
+// announce stores what a running worker sees at a place.
+func (m *model) announce(disk int) {
+	row := read.Disk{Name: m.Secret[disk], Place: it.Place(disk), Mounted: true, Listed: true, Seen: m.farm.Now}
+	if !m.Full[disk] {
+		row.Capacity, row.Status.Free = 1<<30, 1<<30
+	}
+	known := false
+	for i := range m.farm.Disks {
+		if d := &m.farm.Disks[i]; d.Place == row.Place {
+			if d.Mounted = false; d.Name == row.Name && !m.Unplugged[disk] {
+				*d, known = row, true
+			}
+		}
+	}
+	if m.Unplugged[disk] {
+		return
+	}
+	if !known {
+		m.farm.Disks = append(m.farm.Disks, row)
+	}
+	here := row.Location()
+	for i := range m.holdings {
+		h := &m.holdings[i]
+		h.Copies = slices.DeleteFunc(h.Copies, func(c read.Copy) bool {
+			return here.Covers(c.Location) && m.at(c.Dir) == nil
+		})
+	}
+	for i := range m.folders {
+		if m.folders[i].Disk == disk {
+			m.put(here, &m.folders[i])
+		}
+	}
+}
+
+func (m *model) put(at read.Location, f *it.Folder) *read.Copy {
+	h := m.of(f.Node)
+	at.Dir = dirOf(f)
+	i := slices.IndexFunc(h.Copies, func(c read.Copy) bool { return c.Location == at })
+	if i < 0 {
+		m.ids++
+		i, h.Copies = len(h.Copies), append(h.Copies, read.Copy{ID: m.ids})
+	}
+	c := &h.Copies[i]
+	if m.stamps[c.ID] != m.written[at.Dir] {
+		m.stamps[c.ID], c.Verified, c.Due, c.Preferred = m.written[at.Dir], nil, true, false
+	}
+	c.Labels, c.Bytes, c.Extent = read.Labels{Location: at}, f.Beyond(0), 0
+	if c.Invalid = f.Count(it.Wrong) > 0 && f.Count(it.Good) == 0; !c.Invalid {
+		c.Commitment, c.Units, c.Growing, c.Complete = commitment, f.Units, f.Growing, f.Count(it.Absent) == 0
+	}
+	for k, file := range f.Files {
+		if file != it.Absent {
+			c.Extent = uint64(k+1) * it.FileSize
+		}
+	}
+	return c
+}
+
+func (m *model) decide(h *read.Holding) {
+	p := m.farm.Decide(h)
+	tasks := p.Tasks(0)
+	if h.Choice = p.Choice; p.Spent {
+		h.Options.Shrink = false
+	}
+	h.Changes = slices.DeleteFunc(h.Changes, func(t read.Change) bool { return slices.Contains(tasks.Cancel, t.ID) })
+	for i := range h.Changes {
+		if t := &h.Changes[i]; t.ID == tasks.Update {
+			t.Work, t.Running = p.Work, t.Running && !tasks.Restart
+		}
+	}
+	if tasks.Submit {
+		m.ids++
+		h.Changes = append(h.Changes, read.Change{ID: m.ids, Work: p.Work})
+	} else if len(tasks.Cancel) > 0 {
+		m.decide(h)
+	}
+}
+
+func (m *model) Run(tasks, files int) []it.Computed {
+	m.farm.Now, m.files, m.computed = m.farm.Now.Add(10*time.Minute), files, nil
+	for disk := range it.Disks {
+		if !m.Killed[it.WorkerOf(disk)] {
+			m.announce(disk)
+		}
+	}
+	for i := range m.farm.Disks {
+		m.farm.Disks[i].Draining = m.drains[m.farm.Disks[i].Name]
+	}
+	for i := range m.holdings {
+		h := &m.holdings[i]
+		for k := range h.Changes {
+			h.Changes[k].Running = h.Changes[k].Running && m.reaches(h.Changes[k].Target)
+		}
+		m.decide(h)
+		for left := tasks; left > 0 && (m.work(h) || m.sample(h)); left-- {
+			m.decide(h)
+		}
+	}
+	return m.computed
+}
+
+func (m *model) reaches(at read.Location) bool {
+	return at.Disk != "" && m.Reachable(it.DiskOf(at.Place)) && m.Secret[it.DiskOf(at.Place)] == at.Disk
+}
+
+func (m *model) sample(h *read.Holding) bool {
+	i := slices.IndexFunc(h.Copies, func(c read.Copy) bool { return c.Due && c.Complete && m.reaches(c.Location) })
+	if i < 0 {
+		return false
+	}
+	c := &h.Copies[i]
+	c.Due, c.Verified, c.Failure, c.Wrong = false, new(m.farm.Now), "", nil
+	for k, file := range m.at(c.Dir).Files[:c.Units*it.FilesPerUnit] {
+		if file == it.Wrong {
+			c.Verified, c.Failure, c.Wrong = nil, "wrong", append(c.Wrong, uint64(k))
+		}
+	}
+	return true
+}
+
+func (m *model) Prove(id wire.NodeID) bool {
+	h := m.of(id)
+	defer m.decide(h)
+	return h.Complete && m.reaches(h.Location) && m.prove(h, h.Location)
+}
+
+func (m *model) prove(h *read.Holding, at read.Location) bool {
+	f := m.at(at.Dir)
+	if c := m.put(at, f); f.Count(it.Wrong) > f.Count(it.Good) {
+		c.Verified, c.Preferred, c.Unprovable, c.Failure = nil, false, true, "no proof"
+		return false
+	}
+	for i := range h.Copies {
+		h.Copies[i].Preferred = h.Copies[i].Location == at
+	}
+	h.FullUnits = max(h.FullUnits, f.Units)
+	return true
+}
+
+// work continues the identity's task, and reports whether that has ended.
+func (m *model) work(h *read.Holding) bool {
+	if len(h.Changes) == 0 || !m.take(h, &h.Changes[0]) {
+		return false
+	}
+	t := &h.Changes[0]
+	if t.Kind == contract.PostProve {
+		m.prove(h, t.Target)
+		h.Changes = nil
+		return true
+	}
+	if m.at(t.Target.Dir) == nil {
+		m.ids++
+		f := it.Folder{Disk: it.DiskOf(t.Target.Place), Name: fmt.Sprint("new", m.ids), Node: h.Node, Units: t.Units}
+		m.folders, t.Target.Dir = append(m.folders, f), dirOf(&f)
+	}
+	f := m.at(t.Target.Dir)
+	if t.Running = !m.fill(t, f); t.Running {
+		m.put(t.Target, f)
+		return false
+	}
+	m.written[t.Target.Dir]++
+	c := m.put(t.Target, f)
+	if c.Failure, c.Wrong, c.Unprovable = "", nil, false; t.Kind == contract.PostInit {
+		h.FullUnits, c.Preferred = max(h.FullUnits, t.Units), h.Complete && h.Location == t.Target
+	}
+	h.Changes = nil
+	return true
+}
+
+func (m *model) take(h *read.Holding, t *read.Change) bool {
+	if t.Kind == contract.PostInit && (t.Units == 0 || h.Trouble != "" && !m.drains[h.Disk]) {
+		return false
+	}
+	if t.Target.Disk == "" {
+		own := slices.DeleteFunc(slices.Clone(m.farm.Disks), func(d read.Disk) bool { return !m.reaches(d.Location()) })
+		to := (&read.Demand{Units: t.Units, At: h.Location}).Target(own, m.farm.Disks, it.Unit, m.farm.Now)
+		if to == nil || !m.reaches(to.Location()) {
+			return false
+		}
+		if t.Target = to.Location(); h.Disk == "" {
+			h.Location = t.Target
+		}
+	}
+	return m.reaches(t.Target)
+}
+
+// fill writes the files of an initialization or a repair, and reports whether all are there.
+func (m *model) fill(t *read.Change, f *it.Folder) bool {
+	units, from := cmp.Or(t.Units, f.Units), m.at(t.Source.Dir)
+	if t.Kind == contract.PostInit && (units != f.Units || t.Deletable > 0 || f.Beyond(units) == 0) {
+		clear(f.Files[units*it.FilesPerUnit:])
+		f.Growing = units
+	}
+	for k, file := range f.Files[:units*it.FilesPerUnit] {
+		switch {
+		case file == it.Good, file == it.Wrong && t.Kind == contract.PostInit:
+			continue
+		case file == it.Absent && m.Full[f.Disk]:
+			return false
+		case from != nil && from.Files[k] == it.Good && m.Reachable(from.Disk) &&
+			it.WorkerOf(from.Disk) == it.WorkerOf(f.Disk):
+		case m.files == 0:
+			return false
+		default:
+			m.files--
+			m.computed = append(m.computed, it.Computed{Worker: it.WorkerOf(f.Disk), File: k, Node: f.Node})
+		}
+		f.Files[k] = it.Good
+	}
+	if f.Units = units; f.Growing == units {
+		f.Growing = 0
+	}
+	return true
+}

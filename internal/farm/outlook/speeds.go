@@ -1,0 +1,241 @@
+package outlook
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// trustedRehearsals is the number of rehearsals whose best one counts. A single slow one may have met a backup or a
+// scrub.
+const trustedRehearsals = 2
+
+const (
+	// recentProofs is the number of proofs that show the present speed of a disk.
+	recentProofs = 8
+	// minSlowness is that of the outermost track. One very slow proof must not make all others seem faster than that.
+	minSlowness = 0.7
+	// innerSlowness is that of the innermost track.
+	innerSlowness = 2 * minSlowness
+)
+
+// RehearsalInterval returns the time between two rehearsals of a disk: 12 hours on mainnet.
+func RehearsalInterval(epoch time.Duration) time.Duration { return max(epoch/28, 30*time.Second) }
+
+// server is a storage worker.
+type server struct {
+	*Node
+	model *forecast.Model
+	now   time.Time
+	// cpu has no cores and no limits until it is measured. nonces is the number that its settings fix, or 0.
+	cpu     forecast.CPU
+	nonces  uint32
+	devices []*device
+}
+
+type device struct {
+	Device
+	// disks are indices of the input.
+	disks      []int
+	identities []Identity
+	// costs are by disk.
+	costs []measurements
+	// steady is the rate without what a running gap shows. Both rates are assumed unless measured is set.
+	steady   float64
+	measured bool
+}
+
+// servers groups disks, and derives their speeds.
+func (n *Node) servers(disks []Disk) (all []*server) {
+	type key struct {
+		worker, device string
+		disk           int
+	}
+	model, servers, devices := forecast.New(n.Network.Post), make(map[string]*server), make(map[key]*device)
+	for i := range disks {
+		disk := &disks[i]
+		s, k := servers[disk.Worker], key{worker: disk.Worker, device: disk.Device}
+		if s == nil {
+			s = &server{Node: n, model: model}
+			servers[disk.Worker], all = s, append(all, s)
+		}
+		if disk.Device == "" {
+			k.disk = i
+		}
+		d := devices[k]
+		if d == nil {
+			d = &device{Device: Device{Name: disk.Name}}
+			devices[k], s.devices = d, append(s.devices, d)
+		}
+		d.add(i, disk)
+	}
+	for _, s := range all {
+		s.measure()
+	}
+	return all
+}
+
+// add adds the disk with an index.
+func (d *device) add(index int, disk *Disk) {
+	slowness, costs := disk.Slowness(), slices.Clone(disk.Costs)
+	for _, id := range disk.Identities {
+		id.slowness = cmp.Or(slowness[id.Node], 1)
+		d.identities = append(d.identities, id)
+	}
+	for i, node := range disk.Provers {
+		if c := &costs[i]; !c.IsRehearsal() { // a proof at the slow end does not show that the disk has become slow
+			c.ReadRate = uint64(float64(c.ReadRate) * cmp.Or(slowness[node], 1))
+		}
+	}
+	d.disks, d.costs = append(d.disks, index), append(d.costs, measurementsOf(costs))
+}
+
+// Slowness returns that of each identity whose proofs show it, as in forecast.Identity. The fastest of its recent
+// proofs counts. It is relative, so a disk that becomes slow as a whole changes the rates of all its identities.
+func (d *Disk) Slowness() map[wire.NodeID]float64 {
+	rates, proofs, out := make(map[wire.NodeID]float64), make(map[wire.NodeID]int), make(map[wire.NodeID]float64)
+	for i, node := range d.Provers {
+		if c := &d.Costs[i]; !c.IsRehearsal() && float64(c.Bytes) >= float64(c.ReadRate)*forecast.MinReading.Seconds() {
+			rates[node] = max(rates[node], float64(c.ReadRate))
+			proofs[node]++
+		}
+	}
+	mean := d.meanRate(rates, proofs)
+	for _, id := range d.Identities {
+		if rate, least := rates[id.Node], minSlowness; rate > 0 && mean > 0 {
+			if proofs[id.Node] == 1 { // the others may have met a scrub
+				least = 1
+			}
+			// In percent, because a division tries equal identities only once.
+			out[id.Node] = max(math.Round(100*mean/rate)/100, least)
+		}
+	}
+	return out
+}
+
+// meanRate returns that of all identities; 0 without proofs. The rehearsals correct it as far as the tracks of those
+// without a proof can explain. Any further difference is a change of the whole disk.
+func (d *Disk) meanRate(rates map[wire.NodeID]float64, proofs map[wire.NodeID]int) float64 {
+	var all, units, seconds, fastest float64
+	for _, id := range d.Identities {
+		all, fastest = all+float64(id.Units), max(fastest, rates[id.Node])
+	}
+	for _, id := range d.Identities {
+		if rate := rates[id.Node]; rate > 0 {
+			if proofs[id.Node] == 1 { // no track explains a lower rate
+				rate = max(rate, fastest*minSlowness/innerSlowness)
+			}
+			units, seconds = units+float64(id.Units), seconds+float64(id.Units)/rate
+		}
+	}
+	if units == 0 {
+		return 0
+	}
+	mean, unknown := units/seconds, 1-units/all
+	rehearsed := cmp.Or(measurementsOf(d.Costs).rehearsed(), mean)
+	return min(max(rehearsed, mean*(1+unknown*(minSlowness-1))), mean*(1+unknown*(innerSlowness-1)))
+}
+
+// measurements are the costs of a disk that count.
+type measurements struct {
+	rehearsals []contract.ProofCost
+	// proofs are those since the last rehearsal.
+	proofs []contract.ProofCost
+	// remote is the rate of k2pow workers. They run only in gaps, so an older proof counts, too.
+	remote uint64
+}
+
+func measurementsOf(costs []contract.ProofCost) (m measurements) {
+	for _, c := range costs {
+		switch {
+		case c.IsRehearsal() && len(m.rehearsals) < trustedRehearsals:
+			m.rehearsals = append(m.rehearsals, c)
+		case len(m.rehearsals) == 0 && len(m.proofs) < recentProofs:
+			m.proofs = append(m.proofs, c)
+		}
+	}
+	if i := slices.IndexFunc(costs, func(c contract.ProofCost) bool { return !c.IsRehearsal() }); i >= 0 {
+		m.remote = costs[i].RemoteHashRate
+	}
+	return m
+}
+
+// rehearsed returns the rate of the best rehearsal; 0 if there is none.
+func (m measurements) rehearsed() (best float64) {
+	for _, c := range m.rehearsals {
+		best = max(best, float64(c.ReadRate))
+	}
+	return best
+}
+
+// measure sets the speeds of the cores and of the devices.
+func (s *server) measure() {
+	var all []measurements
+	for _, d := range s.devices {
+		d.measure(s.epoch())
+		if len(d.identities) > 0 { // otherwise it is not rehearsed any more, so its figures of the cores are old
+			all = append(all, d.costs...)
+		}
+	}
+	rehearsed := slices.ContainsFunc(all, func(m measurements) bool { return len(m.rehearsals) > 0 })
+	for _, m := range all {
+		costs := m.rehearsals
+		if !rehearsed {
+			costs = m.proofs
+		} else if len(costs) > 0 {
+			s.nonces = costs[0].Nonces
+		}
+		for _, c := range costs {
+			s.cpu.Cores = max(s.cpu.Cores, int(costs[0].Cores))
+			s.cpu.HashRate = max(s.cpu.HashRate, float64(c.HashRate))
+			s.cpu.ScanRate = max(s.cpu.ScanRate, float64(c.ScanRate))
+		}
+		s.cpu.RemoteHashRate = max(s.cpu.RemoteHashRate, float64(m.remote))
+	}
+	for _, d := range s.devices {
+		d.CPU = s.cpu
+	}
+	if s.cpu.HashRate+s.cpu.RemoteHashRate == 0 { // also before the first proof with a k2pow server
+		s.cpu = forecast.CPU{HashRate: math.MaxInt64, ScanRate: math.MaxInt64}
+		s.nonces = cmp.Or(s.nonces, forecast.AssumedNonces)
+	}
+}
+
+// measure sets the rates of a device. The rehearsals count as much as an hour of proofs does on mainnet, so a gap shows
+// soon that a disk has become slow, but the slow end of a hard disk does not decide at once.
+func (d *device) measure(epoch time.Duration) {
+	var bytes, seconds float64
+	for _, m := range d.costs {
+		if best := m.rehearsed(); best > 0 {
+			d.steady = min(cmp.Or(d.steady, best), best)
+		}
+		for _, c := range m.proofs {
+			bytes, seconds = bytes+float64(c.Bytes), seconds+float64(c.Bytes)/float64(max(c.ReadRate, 1))
+		}
+	}
+	for _, id := range d.identities {
+		if id.Speed > 0 {
+			bytes, seconds = bytes+id.Read, seconds+id.Read/id.Speed/id.slowness
+		}
+	}
+	if weight := epoch.Seconds() / (14 * 24); d.steady > 0 {
+		bytes, seconds = bytes+d.steady*weight, seconds+weight
+	}
+	if d.Rate, d.measured = forecast.AssumedReadRate, seconds > 0; d.measured {
+		d.Rate = bytes / seconds
+	}
+	d.steady = cmp.Or(d.steady, d.Rate)
+}
+
+// choose returns a fixed number of nonces, or for 0 the one that the storage worker would choose.
+func (s *server) choose(load forecast.Server, fixed uint32) uint32 {
+	if fixed > 0 {
+		return fixed
+	}
+	return s.model.Best(load).Proof.Nonces
+}

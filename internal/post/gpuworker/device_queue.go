@@ -1,0 +1,158 @@
+package gpuworker
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/netip"
+	"slices"
+	"sync"
+
+	"github.com/smeshery/smeshery/internal/platform/metric"
+	"github.com/smeshery/smeshery/internal/post/provider"
+)
+
+// deviceQueue shares the devices among requests, strictly in the order of request.before.
+type deviceQueue struct {
+	devices []*device
+	metrics *serverMetrics
+	// reference tests devices. It is nil for a single one, whose faults cannot cost the work of others.
+	reference func(n uint64) (labeler, error)
+
+	mu      sync.Mutex
+	waiting []*turn // by rank
+	// granted counts the turns of each client until their labels are sent, which bounds its memory.
+	granted map[netip.Prefix]int
+	// assigned counts the turns of each device.
+	assigned map[*device]int
+}
+
+// turn is the right to have one range computed.
+type turn struct {
+	request
+	queue  *deviceQueue
+	client netip.Prefix
+	// decided is closed when device or err is set.
+	decided chan struct{}
+	device  *device
+	err     error
+	left    bool // its device
+}
+
+func newDeviceQueue(devices []provider.Device, log *slog.Logger, r metric.Registry) *deviceQueue {
+	q := &deviceQueue{
+		metrics: newServerMetrics(r), granted: make(map[netip.Prefix]int), assigned: make(map[*device]int),
+	}
+	for _, d := range devices {
+		q.devices = append(q.devices, newDevice(d, log, q.metrics))
+	}
+	if len(devices) > 1 {
+		q.reference = newLabeler
+	}
+	return q
+}
+
+// acquire returns a turn on a device that is prepared for the request. The caller must end the turn.
+func (q *deviceQueue) acquire(ctx context.Context, client netip.Prefix, r request) (*turn, error) {
+	for {
+		t := &turn{request: r, queue: q, client: client, decided: make(chan struct{})}
+		q.change(func() {
+			after := slices.IndexFunc(q.waiting, func(other *turn) bool { return r.before(other.request) })
+			if after < 0 {
+				after = len(q.waiting)
+			}
+			q.waiting = slices.Insert(q.waiting, after, t)
+		})
+		select {
+		case <-ctx.Done():
+			t.end()
+			return nil, context.Cause(ctx)
+		case <-t.decided:
+		}
+		if t.err != nil {
+			return nil, t.err
+		}
+		if t.device.prepare(r.N, q.reference) == nil {
+			return t, nil
+		}
+		t.end() // another device may work
+	}
+}
+
+// leaveDevice lets the next request use the device.
+func (t *turn) leaveDevice() {
+	t.queue.change(func() {
+		if t.device != nil && !t.left {
+			t.left = true
+			t.queue.assigned[t.device]--
+		}
+	})
+}
+
+// end releases a turn, or withdraws its request.
+func (t *turn) end() {
+	q := t.queue
+	q.change(func() {
+		q.waiting = slices.DeleteFunc(q.waiting, func(other *turn) bool { return other == t })
+		if t.device == nil {
+			return
+		}
+		if q.granted[t.client]--; q.granted[t.client] == 0 {
+			delete(q.granted, t.client)
+		}
+	})
+	t.leaveDevice()
+}
+
+// change calls f with the lock, and then grants the turns that have become possible.
+func (q *deviceQueue) change(f func()) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	f()
+	broken, free := q.ready(), q.free()
+	q.waiting = slices.DeleteFunc(q.waiting, func(t *turn) bool {
+		switch {
+		case broken != nil:
+			t.err = broken
+		case free == nil || q.granted[t.client] >= deviceConnections*len(q.devices):
+			return false
+		default:
+			t.device = free
+			q.granted[t.client]++
+			q.assigned[free]++
+			free = q.free()
+		}
+		close(t.decided)
+		return true
+	})
+	q.metrics.waiting.Set(float64(len(q.waiting)))
+}
+
+// free returns the working device with the fewest turns; nil if all are busy.
+func (q *deviceQueue) free() (best *device) {
+	least := deviceTurns
+	for _, d := range q.devices {
+		if q.assigned[d] < least && d.failure() == nil {
+			best, least = d, q.assigned[d]
+		}
+	}
+	return best
+}
+
+// ready returns an error if all devices have failed.
+func (q *deviceQueue) ready() (err error) {
+	for _, d := range q.devices {
+		if err = d.failure(); err == nil {
+			return nil
+		}
+	}
+	return fmt.Errorf("all devices have failed: %w", err)
+}
+
+func (q *deviceQueue) close() {
+	for _, d := range q.devices {
+		d.busy <- struct{}{} // one that was dropped may still compute
+		d.Close()
+		<-d.busy
+	}
+}

@@ -1,0 +1,189 @@
+package gpuworker
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/netip"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/post/provider"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// ServerConfig configures a Server. Only Registry is optional.
+type ServerConfig struct {
+	// Address is the TCP address to listen on.
+	Address string
+	// Certs is the directory with the server's certificate (see mtls.In).
+	Certs    string
+	Devices  []provider.Device
+	Log      *slog.Logger
+	Registry prometheus.Registerer
+}
+
+// Server computes labels for its clients.
+type Server struct {
+	listener  net.Listener
+	tls       *tls.Config
+	certs     mtls.Files
+	log       *slog.Logger
+	queue     *deviceQueue
+	lifecycle telemetry.Lifecycle
+}
+
+// Listen opens the port of a server. Run closes it.
+func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
+	if n := len(cfg.Devices); n == 0 || n > maxDevices {
+		return nil, fmt.Errorf("%d devices, expected 1 to %d", n, maxDevices)
+	}
+	s := &Server{log: cfg.Log, queue: newDeviceQueue(cfg.Devices, cfg.Log, cfg.Registry)}
+	var err error
+	s.certs = mtls.In(cfg.Certs)
+	if s.tls, err = s.certs.Load(); err != nil {
+		return nil, err
+	}
+	s.tls.MinVersion, s.tls.NextProtos = tls.VersionTLS13, []string{protocol}
+	connections := connlimit.NewMetrics(namespace, cfg.Registry)
+	limits := connlimit.Options{
+		Limits: connlimit.Limits{Connections: 4096, PerAddress: 512, Request: timeout}, FirstRequest: timeout,
+	}
+	if s.listener, err = connlimit.ListenWith(ctx, cfg.Address, "labels", limits, connections); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// Addr returns the address of the listener.
+func (s *Server) Addr() net.Addr { return s.listener.Addr() }
+
+// Ready returns nil while the server accepts requests, and has valid certificates and a device that works.
+func (s *Server) Ready() error {
+	if err := errors.Join(s.lifecycle.Ready(), s.certs.Valid(time.Now())); err != nil {
+		return err
+	}
+	return s.queue.ready()
+}
+
+// Run serves until ctx ends. Then it completes the ranges that it has offered, and closes the devices.
+func (s *Server) Run(ctx context.Context) error {
+	defer s.lifecycle.Advance(telemetry.Stopped)
+	defer s.queue.close()
+	clients, ctx := actor.NewGroup(ctx)
+	defer clients.Stop()
+	s.lifecycle.Advance(telemetry.Serving)
+	return actor.Serve(ctx, func() error {
+		for {
+			raw, err := s.listener.Accept()
+			if err != nil {
+				return fmt.Errorf("accept clients: %w", err)
+			}
+			clients.Spawn(func() {
+				s.log.Debug("client disconnected", "client", raw.RemoteAddr(), telemetry.KeyErr, s.accept(ctx, raw))
+			})
+		}
+	}, func() {
+		s.lifecycle.Advance(telemetry.Draining)
+		_ = s.listener.Close()
+	})
+}
+
+func (s *Server) accept(ctx context.Context, raw net.Conn) error {
+	conn := tls.Server(raw, s.tls)
+	defer conn.Close()
+	allow(conn, timeout)
+	if err := conn.HandshakeContext(ctx); err != nil {
+		return err
+	}
+	connlimit.Authenticated(raw)
+	return s.serve(ctx, conn, connlimit.AddressOf(raw.RemoteAddr()))
+}
+
+// serve returns why the connection has ended.
+func (s *Server) serve(ctx context.Context, conn net.Conn, client netip.Prefix) error {
+	err := send(conn, reply{kindHello, uint32(len(s.queue.devices))})
+	for err == nil && ctx.Err() == nil {
+		err = s.exchange(ctx, conn, client)
+	}
+	return err
+}
+
+// exchange serves one request. Once a range is offered, the end of ctx does not interrupt it.
+func (s *Server) exchange(ctx context.Context, conn net.Conn, client netip.Prefix) error {
+	uninterrupted := context.AfterFunc(ctx, func() { _ = conn.Close() })
+	defer uninterrupted()
+	allow(conn, idleTimeout)
+	r, err := receive[request](conn)
+	if err != nil {
+		return err
+	}
+	t, err := s.await(ctx, conn, client, r)
+	if err != nil {
+		if ctx.Err() == nil {
+			err = errors.Join(err, sendFailure(conn, err))
+		}
+		return err
+	}
+	defer t.end()
+	if !uninterrupted() {
+		return context.Cause(ctx)
+	}
+	return deliver(conn, t)
+}
+
+// await returns a turn, and sends heartbeats until then.
+func (s *Server) await(ctx context.Context, conn net.Conn, client netip.Prefix, r request) (*turn, error) {
+	if r.N > maxCost || !(post.Scrypt{N: r.N, R: 1, P: 1}).Valid() {
+		return nil, fmt.Errorf("scrypt N is %d, expected a power of two from 2 to %d", r.N, maxCost)
+	}
+	heartbeats, ctx := actor.NewGroup(ctx)
+	defer heartbeats.Stop()
+	heartbeats.Go(func() error {
+		for {
+			if err := actor.Sleep(ctx, heartbeat); err != nil {
+				return err
+			}
+			allow(conn, timeout)
+			if err := send(conn, reply{Kind: kindWaiting}); err != nil {
+				return err
+			}
+		}
+	})
+	return s.queue.acquire(ctx, client, r)
+}
+
+// deliver offers a turn to the client, and sends the labels that it orders.
+func deliver(conn net.Conn, t *turn) error {
+	allow(conn, orderTimeout)
+	offer := t.device.offer()
+	if err := send(conn, reply{kindOffer, offer}); err != nil {
+		return err
+	}
+	o, err := receive[order](conn)
+	if err != nil || o.Count == 0 {
+		return err
+	}
+	if o.Count > offer {
+		return fmt.Errorf("%w: order of %d labels, expected at most %d", errProtocol, o.Count, offer)
+	}
+	labels, err := t.queue.compute(t.device, post.LabelJob{Commitment: o.Commitment, N: t.N, Start: o.Start}, o.Count)
+	t.leaveDevice() // it does not wait for a slow network
+	if err != nil {
+		return errors.Join(err, sendFailure(conn, err))
+	}
+	allow(conn, timeout)
+	if err := send(conn, reply{kindLabels, o.Count}); err != nil {
+		return err
+	}
+	_, err = conn.Write(labels)
+	return err
+}

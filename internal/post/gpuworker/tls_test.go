@@ -1,0 +1,182 @@
+package gpuworker
+
+import (
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/post/provider"
+	"github.com/smeshery/smeshery/internal/testutil/certtest"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// certs returns the directories of a new pair of certificates.
+func certs(t testing.TB) (server, client string) {
+	server, client = t.TempDir(), t.TempDir()
+	serving, dialing, err := mtls.NewPair(ServerName)
+	require.NoError(t, err)
+	require.NoError(t, serving.Write(server))
+	require.NoError(t, dialing.Write(client))
+	return server, client
+}
+
+// listen runs a server on loopback until the test ends.
+func listen(t testing.TB, certs string, engine provider.Engine) string {
+	s, err := Listen(t.Context(), ServerConfig{
+		Address: "127.0.0.1:0", Certs: certs, Devices: devicesOf(engine), Log: discard,
+	})
+	require.NoError(t, err)
+	var running sync.WaitGroup
+	running.Go(func() { assert.NoError(t, s.Run(t.Context())) })
+	t.Cleanup(running.Wait)
+	return s.Addr().String()
+}
+
+func newClient(t testing.TB, certs string, names ...string) *Client {
+	log := slog.New(slog.NewTextHandler(t.Output(), nil))
+	c, err := NewClient(ClientConfig{Names: names, Certs: certs, Log: log})
+	require.NoError(t, err)
+	return c
+}
+
+func TestServer_RequiresClientCertificate(t *testing.T) {
+	server, client := certs(t)
+	address := listen(t, server, new(card))
+	require.NoError(t, newClient(t, client, address).Probe(t.Context()))
+	require.ErrorContains(t, newClient(t, server, address).Probe(t.Context()), address,
+		"a GPU worker cannot use the others")
+
+	_, stranger := certs(t)
+	require.ErrorContains(t, newClient(t, stranger, address).Probe(t.Context()), "unknown authority")
+	require.NoError(t, os.Rename(mtls.In(client).CA, mtls.In(stranger).CA))
+	require.ErrorContains(t, newClient(t, stranger, address).Probe(t.Context()), address)
+}
+
+func TestServer_IsNotReadyWithAnExpiredCertificate(t *testing.T) {
+	dir, _ := certs(t)
+	s, err := Listen(t.Context(), ServerConfig{
+		Address: "127.0.0.1:0", Certs: dir, Devices: devicesOf(new(card)), Log: discard,
+	})
+	require.NoError(t, err)
+	var running sync.WaitGroup
+	running.Go(func() { assert.NoError(t, s.Run(t.Context())) })
+	t.Cleanup(running.Wait)
+	install := func(cert, key string) {
+		require.NoError(t, os.Rename(cert, mtls.In(dir).Cert))
+		require.NoError(t, os.Rename(key, mtls.In(dir).Key))
+	}
+	install(certtest.New(t).IssueUntil(t, time.Now().Add(-time.Minute)))
+	require.ErrorIs(t, s.Ready(), mtls.ErrExpired)
+	install(certtest.New(t).Issue(t))
+	require.Eventually(t, func() bool { return s.Ready() == nil }, time.Minute, time.Millisecond)
+}
+
+// cores computes true labels. Its hook may change those of a range.
+type cores struct {
+	card
+	hook func(out []byte)
+}
+
+func (c *cores) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
+	found, err := cpu.New(1).Labels(job, out)
+	if len(out) > post.LabelSize {
+		c.hook(out)
+	}
+	return found, err
+}
+
+// files initializes data, and returns the contents of its files.
+func files(t *testing.T, engine post.Engine) map[string]string {
+	dir := t.TempDir()
+	session, err := postdata.Open(postdata.Options{
+		Dir: postdata.At(dir), NumUnits: 1, MaxFileSize: 100_000 - 100_000%128, BatchSize: 1500, Engine: engine,
+		Params: post.Params{MaxNumUnits: 1, LabelsPerUnit: 1 << 15, K1: 12, Scrypt: post.Scrypt{N: 2, R: 1, P: 1}},
+	})
+	require.NoError(t, err)
+	require.NoError(t, session.Run(t.Context()))
+	names, err := filepath.Glob(filepath.Join(dir, "*"))
+	require.NoError(t, err)
+	contents := make(map[string]string)
+	for _, name := range names {
+		raw, err := os.ReadFile(name)
+		require.NoError(t, err)
+		contents[filepath.Base(name)] = string(raw)
+	}
+	return contents
+}
+
+func TestStream_WritesTheFilesOfALocalRun_Integration(t *testing.T) {
+	server, client := certs(t)
+	// No worker returns its first range before each has one.
+	var began sync.WaitGroup
+	var names []string
+	for _, lies := range []bool{false, false, true} {
+		began.Add(1)
+		begin := sync.OnceFunc(began.Done)
+		names = append(names, listen(t, server, &cores{hook: func(out []byte) {
+			begin()
+			began.Wait()
+			for i := 15; lies && i < len(out); i += post.LabelSize {
+				out[i] ^= 1
+			}
+		}}))
+	}
+	c := newClient(t, client, names...)
+	require.Equal(t, files(t, cpu.New(1)), files(t, open(t, c, Data{End: 1 << 15})))
+	require.Equal(t, Wrong, c.Status().Dropped[names[2]])
+}
+
+// costly takes the time of mainnet's labels, and returns cheap ones.
+type costly struct{ *post.Labeler }
+
+func (c costly) Fill(places []post.Place, out []post.FullLabel) {
+	c.Labeler.Fill(places, out)
+	cheap{}.Fill(places, out)
+}
+
+// processorTime returns the seconds that this process has used.
+func processorTime(b *testing.B) float64 {
+	var u syscall.Rusage
+	require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
+	return float64(u.Utime.Nano()+u.Stime.Nano()) / 1e9
+}
+
+// BenchmarkStream measures one stream from one faked device, over TLS on loopback. Both sides run in this process.
+func BenchmarkStream(b *testing.B) {
+	for name, create := range map[string]func(uint64) (labeler, error){
+		"free samples": func(uint64) (labeler, error) { return cheap{}, nil },
+		"mainnet's samples": func(uint64) (labeler, error) {
+			l, err := post.NewLabeler(post.Scrypt{N: 8192, R: 1, P: 1})
+			return costly{l}, err
+		},
+	} {
+		b.Run(name, func(b *testing.B) {
+			server, client := certs(b)
+			c := newClient(b, client, listen(b, server, new(card)))
+			c.labeler = create
+			s := open(b, c, Data{End: 1 << 36})
+			difficulty, err := post.VRFDifficulty(1 << 36)
+			require.NoError(b, err)
+			job, out := post.LabelJob{N: 2, Difficulty: &difficulty}, make([]byte, s.BatchSize()*post.LabelSize)
+			b.SetBytes(int64(len(out)))
+			before := processorTime(b)
+			for b.Loop() {
+				_, err := s.Labels(job, out)
+				require.NoError(b, err)
+				job.Start += s.BatchSize()
+			}
+			b.ReportMetric(float64(b.N*len(out))/1e6/(processorTime(b)-before), "MB/cpu-s")
+			require.Empty(b, c.Status().Dropped)
+		})
+	}
+}

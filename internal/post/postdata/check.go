@@ -1,0 +1,228 @@
+package postdata
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"syscall"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// CheckConfig selects the labels of a directory to recompute (spec 02 §6).
+type CheckConfig struct {
+	Scrypt   post.Scrypt
+	From, To *uint64 // files, inclusive; nil is the first and the last
+	Percent  float64 // of the labels of each file; 100 is all of them
+	Last     bool    // also the last label of each file, which a truncated file lacks
+	Threads  int     // at least 1
+	Rand     *rand.Rand
+	// Nice is the level by which the threads' priority is lowered (see cpu.Nice).
+	Nice int
+	// Yield, if set, is called before each batch of labels. It may wait for more urgent work, until ctx ends.
+	Yield func(ctx context.Context)
+}
+
+// Check recomputes a random part of the labels on disk. It fails with an *AlteredError
+// at a wrong, missing or unreadable label of the first file that has one. It does not check sizes of
+// files, surplus files and the VRF nonce.
+func Check(ctx context.Context, dir Dir, cfg CheckConfig) error {
+	f, err := dir.open()
+	if err != nil {
+		return fmt.Errorf("check labels: %w", err)
+	}
+	defer f.close()
+	meta, layout, err := f.described()
+	if err != nil {
+		return err
+	}
+	labelers := make([]*post.Labeler, max(cfg.Threads, 1))
+	for i := range labelers {
+		if labelers[i], err = post.NewLabeler(cfg.Scrypt); err != nil {
+			return err
+		}
+	}
+	from, to := uint64(0), layout.Files-1
+	if cfg.From != nil {
+		from = *cfg.From
+	}
+	if cfg.To != nil {
+		to = *cfg.To
+	}
+	if cfg.Rand == nil {
+		cfg.Rand = rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
+	}
+	commitment := post.Commitment(meta.NodeID, meta.CommitmentATX)
+	for k := from; k <= to && k < layout.Files; k++ {
+		c := fileCheck{
+			name: FileName(k), first: layout.FirstOf(k), commitment: commitment, nice: cfg.Nice, yield: cfg.Yield,
+		}
+		for positions := range sample(cfg.Rand, layout.InFile(k), cfg.Percent) {
+			if err := c.share(ctx, f, positions, labelers); err != nil {
+				return err
+			}
+		}
+		if cfg.Last {
+			if err := c.share(ctx, f, []uint64{layout.InFile(k) - 1}, labelers[:1]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// sampleBatch is the largest number of positions in memory.
+const sampleBatch = 1 << 20
+
+// sample draws distinct positions and yields them sorted, in one or more batches. Of many positions, it
+// decides for each label.
+func sample(r *rand.Rand, labels uint64, percent float64) iter.Seq[[]uint64] {
+	return func(yield func([]uint64) bool) {
+		left := uint64(float64(labels) * min(max(percent, 0), 100) / 100)
+		if left <= min(labels/8, sampleBatch) {
+			yield(draw(r, labels, left))
+			return
+		}
+		batch := make([]uint64, 0, min(left, sampleBatch))
+		for pos := uint64(0); left > 0; pos++ {
+			if r.Uint64N(labels-pos) >= left {
+				continue
+			}
+			batch = append(batch, pos)
+			if left--; left == 0 || len(batch) == sampleBatch {
+				if !yield(batch) {
+					return
+				}
+				batch = batch[:0]
+			}
+		}
+	}
+}
+
+// draw returns count distinct positions, sorted. It repeats duplicates, so there must be few.
+func draw(r *rand.Rand, labels, count uint64) []uint64 {
+	seen := make(map[uint64]struct{}, count)
+	for uint64(len(seen)) < count {
+		seen[r.Uint64N(labels)] = struct{}{}
+	}
+	return slices.Sorted(maps.Keys(seen))
+}
+
+type fileCheck struct {
+	name       string
+	first      uint64
+	commitment [32]byte
+	labeler    *post.Labeler
+	nice       int
+	yield      func(context.Context)
+}
+
+// proceed returns an error if ctx has ended, after it has waited for more urgent work.
+func (c *fileCheck) proceed(ctx context.Context) error {
+	if c.yield != nil {
+		c.yield(ctx)
+	}
+	if ctx.Err() != nil {
+		return fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
+	}
+	return nil
+}
+
+// CheckLabel compares one label with the computed one. It fails with an *AlteredError if it is wrong or unreadable.
+func CheckLabel(ctx context.Context, dir Dir, scrypt post.Scrypt, index uint64) error {
+	f, err := dir.open()
+	if err != nil {
+		return fmt.Errorf("check labels: %w", err)
+	}
+	defer f.close()
+	meta, layout, err := f.described()
+	if err != nil || index >= layout.Labels {
+		return err
+	}
+	k := index / layout.LabelsPerFile
+	c := fileCheck{
+		name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(meta.NodeID, meta.CommitmentATX),
+	}
+	if c.labeler, err = post.NewLabeler(scrypt); err != nil {
+		return err
+	}
+	return c.run(ctx, f, []uint64{index - c.first})
+}
+
+// share compares positions of one file, with a thread for each labeler.
+func (c *fileCheck) share(ctx context.Context, dir *folder, positions []uint64, labelers []*post.Labeler) error {
+	threads, ctx := actor.NewGroup(ctx)
+	for i, labeler := range labelers {
+		part := *c
+		part.labeler = labeler
+		from, to := len(positions)*i/len(labelers), len(positions)*(i+1)/len(labelers)
+		threads.Go(func() error {
+			cpu.Nice(c.nice)
+			return part.run(ctx, dir, positions[from:to])
+		})
+	}
+	return threads.Wait()
+}
+
+// run compares positions of one file.
+func (c *fileCheck) run(ctx context.Context, dir *folder, positions []uint64) error {
+	f, err := dir.open(c.name)
+	if err != nil {
+		return fmt.Errorf("check labels: %w", err)
+	}
+	defer dir.closeFile(f)
+	return c.compute(ctx, positions, func(pos uint64, want [post.LabelSize]byte) error {
+		err := c.compare(dir, f, pos, want)
+		if errors.Is(err, syscall.EIO) {
+			return &AlteredError{File: c.name, Offset: pos * post.LabelSize, Reason: "label cannot be read"}
+		}
+		return err
+	})
+}
+
+// compute calls visit with the labels at positions of the file, until it fails. It computes them in
+// batches of the labeler's preferred size.
+func (c *fileCheck) compute(
+	ctx context.Context, positions []uint64, visit func(pos uint64, want [post.LabelSize]byte) error,
+) error {
+	for group := range slices.Chunk(positions, c.labeler.Lanes()) {
+		if err := c.proceed(ctx); err != nil {
+			return err
+		}
+		places := make([]post.Place, len(group))
+		want := make([]post.FullLabel, len(group))
+		for i, pos := range group {
+			places[i] = post.Place{Commitment: c.commitment, Index: c.first + pos}
+		}
+		c.labeler.Fill(places, want)
+		for i, pos := range group {
+			if err := visit(pos, want[i].Short()); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (c *fileCheck) compare(dir *folder, f *os.File, pos uint64, want [post.LabelSize]byte) error {
+	var got [post.LabelSize]byte
+	offset := pos * post.LabelSize
+	if _, err := dir.readLabels(c.name, f, got[:], offset); err != nil {
+		if errors.Is(err, io.EOF) {
+			return &AlteredError{File: c.name, Offset: offset, Reason: "label is missing", Missing: true}
+		}
+		return fmt.Errorf("check labels: %w", err)
+	}
+	if got != want {
+		return &AlteredError{File: c.name, Offset: offset, Reason: fmt.Sprintf("label is %x, should be %x", got, want)}
+	}
+	return nil
+}

@@ -1,0 +1,179 @@
+package postdata
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// The number of places that are read: a hard disk is about twice as fast at its start as at its end.
+	minPlaces, maxPlaces = 8, 64
+	// rehearsalNonces are few enough that the cores do not limit a disk.
+	rehearsalNonces = 64
+)
+
+// errNoRehearsal is returned if there is nothing to measure.
+var errNoRehearsal = fmt.Errorf("%w: a rehearsal needs a directory, and a Pow with its Solver", ErrConfig)
+
+// errNothingRead is returned if no read has ended in the time of a rehearsal.
+var errNothingRead = errors.New("the rehearsal was too short to read anything")
+
+// Rehearsal describes a measurement of a disk and of the cores.
+type Rehearsal struct {
+	// Dirs are complete data on the disk.
+	Dirs []Dir
+	// Reading is the time in which it reads and scans, at places that are spread over the data, as a proof does.
+	Reading time.Duration
+	// Hashing is the time in which it hashes, after the solver has built its dataset. That takes gigabytes, so the
+	// result is used for all rehearsals of the scheduler within HashingTTL.
+	Hashing, HashingTTL time.Duration
+}
+
+// Rehearse measures what a proof would get of a disk and of the cores, and writes nothing. Without cfg.Solver the hash
+// rate is zero. Its turns come after those of all proofs with a deadline. The scheduler continues with the measured
+// rates.
+func Rehearse(ctx context.Context, of Rehearsal, cfg ProveConfig) (Rates, error) {
+	dirs := of.Dirs
+	if len(dirs) == 0 || cfg.Solver != nil && cfg.Pow == nil {
+		return Rates{}, errNoRehearsal
+	}
+	cfg.setDefaults()
+	cfg.Deadline, cfg.Progress, cfg.Params.K2 = time.Time{}, nil, math.MaxUint32 // no nonce wins
+	r := &rehearsal{Scheduler: cfg.Scheduler, cfg: cfg, devices: make(map[string]uint64)}
+	places := min((minPlaces+len(dirs)-1)/len(dirs)*len(dirs), maxPlaces) // equally many in each directory
+	for i := range places {
+		at, fraction := math.Modf((float64(i) + 0.5) / float64(places) * float64(len(dirs)))
+		if err := r.readAt(ctx, dirs[int(at)], fraction, of.Reading/time.Duration(places)); err != nil {
+			return Rates{}, fmt.Errorf("rehearse %s: %w", dirs[int(at)], err)
+		}
+	}
+	j, leave := r.enter(ctx, Job{Devices: r.devices})
+	defer leave()
+	if cfg.Solver != nil {
+		err := r.hold(ctx, &j.local, func(ctx context.Context) (bool, error) {
+			err := r.hashUnlessKnown(ctx, &of)
+			return err == nil, err
+		})
+		if err != nil {
+			return Rates{}, fmt.Errorf("rehearse k2pow: %w", err)
+		}
+	}
+	rates := Rates{Read: r.reading.rate()}
+	rates.CPU.Cores, rates.CPU.HashRate, rates.CPU.ScanRate = r.threads, r.hashing.rate(), r.scanning.rate()
+	if rates.Read == 0 {
+		return Rates{}, errNothingRead
+	}
+	r.locked(func() {
+		r.speeds.scan = r.scanning
+		for _, p := range j.parts {
+			p.disk.rate = assumed(rates.Read, of.Reading)
+		}
+	})
+	return rates, nil
+}
+
+type rehearsal struct {
+	*Scheduler
+	cfg                        ProveConfig
+	devices                    map[string]uint64
+	reading, scanning, hashing meter
+}
+
+// readAt reads a directory from a fraction of its labels on, for a duration or until they end.
+func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, duration time.Duration) error {
+	p, err := newProver(dir, wire.Hash32{}, r.cfg)
+	if err != nil {
+		return err
+	}
+	label := uint64(fraction*float64(p.layout.Labels)) / SectorLabels * SectorLabels
+	first := label / p.layout.LabelsPerFile
+	p.work = provingWork{End: rehearsalNonces, Scanned: make([]uint64, p.layout.Files)}
+	for k := range first + 1 {
+		p.work.Scanned[k] = min(p.layout.InFile(k), label-p.layout.FirstOf(k)) * post.LabelSize
+	}
+	var device string
+	for name, files := range p.disks {
+		if slices.Contains(files, first) {
+			device = name
+		}
+	}
+	r.devices[device] = 0
+	j, leave := r.enter(ctx, Job{Devices: map[string]uint64{device: 0}})
+	defer leave()
+	var here meter
+	// Times are added, and not rates: proofs spend longer at the slow places.
+	defer func() {
+		if size := float64(p.layout.Labels * post.LabelSize); here.amount > 0 {
+			r.reading = meter{r.reading.amount + size, r.reading.seconds + size/here.rate()}
+		}
+	}()
+	return r.hold(ctx, &j.parts[0].claim, func(ctx context.Context) (bool, error) {
+		reading, stop := context.WithTimeout(ctx, duration)
+		defer stop()
+		turn := r.turn(j.parts[0])
+		turn.reading, turn.scanning = &here, &r.scanning
+		_, err := p.Read(reading, turn)
+		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+			err = nil
+		}
+		return err == nil, err
+	})
+}
+
+// hashUnlessKnown sets the rate of hashing. The caller has the turn for k2pow, so one of many rehearsals hashes.
+func (r *rehearsal) hashUnlessKnown(ctx context.Context, of *Rehearsal) error {
+	var at time.Time
+	r.locked(func() { r.hashing, at = r.speeds.rehearsed, r.speeds.rehearsedAt })
+	if time.Since(at) < of.HashingTTL {
+		return nil
+	}
+	if err := r.hash(ctx, of.Hashing); err != nil {
+		return err
+	}
+	r.locked(func() {
+		r.speeds.hash, r.speeds.shared = r.hashing, meter{0, r.hashing.seconds}
+		r.speeds.rehearsed, r.speeds.rehearsedAt = r.hashing, time.Now()
+	})
+	return nil
+}
+
+// hash counts the hashes of all threads in a duration.
+func (r *rehearsal) hash(ctx context.Context, duration time.Duration) error {
+	var easy post.PowTask
+	for i := range easy.Difficulty {
+		easy.Difficulty[i] = 0xff
+	}
+	if _, err := r.cfg.Solver.Solve(ctx, easy); err != nil {
+		return err
+	}
+	threads, hashing := actor.NewGroup(ctx)
+	var hashes atomic.Uint64
+	began := time.Now()
+	for thread := range r.threads {
+		threads.Go(func() error {
+			cpu.Nice(r.cfg.Nice)
+			r.cfg.Cores.Pin(thread)
+			for {
+				if _, err := easy.Check(r.cfg.Pow, hashes.Add(1)); err != nil || time.Since(began) >= duration {
+					return err
+				}
+				if hashing.Err() != nil {
+					return canceled(hashing)
+				}
+			}
+		})
+	}
+	err := threads.Wait()
+	r.hashing = meter{float64(hashes.Load()) / float64(r.threads), time.Since(began).Seconds()}
+	return err
+}

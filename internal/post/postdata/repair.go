@@ -1,0 +1,278 @@
+package postdata
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/post/cpu"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// SectorLabels is the number of labels in what disks lose at once: 4 KiB.
+const SectorLabels = 256
+
+// RepairConfig selects what Repair checks.
+type RepairConfig struct {
+	Scrypt post.Scrypt
+	// Block is the number of labels of which one is checked: SectorLabels, or 1 for all labels.
+	Block uint64
+	// Files are the first and the last file, inclusive.
+	Files [2]uint64
+	// Threads is how many files are checked at a time.
+	Threads int
+	// Nice and Yield are as in CheckConfig.
+	Nice  int
+	Yield func(ctx context.Context)
+	// Wrong are the indices of labels that are known to be wrong. Their blocks are always checked at these labels.
+	Wrong []uint64
+	// Engine, if set, returns what computes the labels of a file with much damage, up to the index end. The cores
+	// compute the others.
+	Engine func(end uint64) (engine post.Engine, batch uint64, release func(), err error)
+	// Confirm, if set, is called before anything is written, if there is damage. Its error ends the repair.
+	Confirm func([]Damage) error
+	// Repaired, if set, is called for each sector with wrong labels, with the position in bytes of the
+	// sector in its file. It must be safe for concurrent use.
+	Repaired func(file string, offset, labels uint64)
+}
+
+// Damage describes the wrong labels that were found in a file.
+type Damage struct {
+	File           string
+	Wrong, Checked uint64
+	// Foreign is set if no label is right, and some could be labels of other data.
+	Foreign bool
+}
+
+// Repair finds blocks with wrong labels, and rewrites these labels. Where it finds one, it also checks
+// the blocks beside it. Missing labels at the end of a file are an *AlteredError: initializing adds
+// them.
+func Repair(ctx context.Context, dir Dir, cfg RepairConfig) error {
+	f, err := dir.open()
+	if err != nil {
+		return fmt.Errorf("repair labels: %w", err)
+	}
+	defer f.close()
+	meta, layout, err := f.described()
+	if err != nil {
+		return err
+	}
+	if cfg.Files[0] > min(cfg.Files[1], layout.Files-1) {
+		return fmt.Errorf("repair labels: no file is selected; the data has files 0 to %d", layout.Files-1)
+	}
+	unlock, err := f.lock()
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	var files []*repair
+	for k := cfg.Files[0]; k <= cfg.Files[1] && k < layout.Files; k++ {
+		files = append(files, &repair{cfg: &cfg, dir: f, labels: layout.InFile(k), fileCheck: fileCheck{
+			name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(meta.NodeID, meta.CommitmentATX),
+			yield: cfg.Yield,
+		}})
+	}
+	return cfg.repair(ctx, files)
+}
+
+func (c *RepairConfig) repair(ctx context.Context, files []*repair) error {
+	if err := c.each(ctx, files, (*repair).find); err != nil {
+		return err
+	}
+	files = slices.DeleteFunc(files, func(r *repair) bool { return len(r.starts) == 0 })
+	if len(files) > 0 && c.Confirm != nil {
+		var all []Damage
+		for _, r := range files {
+			all = append(all, Damage{r.name, r.found.bad(), r.found.bad() + r.found.right, r.found.foreign()})
+		}
+		if err := c.Confirm(all); err != nil {
+			return err
+		}
+	}
+	return c.each(ctx, files, (*repair).rewrite)
+}
+
+// each does a step for all files, with a labeler only for those in progress.
+func (c *RepairConfig) each(
+	ctx context.Context, files []*repair, step func(*repair, context.Context, *os.File) error,
+) error {
+	var group actor.Group
+	group.SetLimit(max(c.Threads, 1))
+	for _, r := range files {
+		group.Go(func() (err error) {
+			cpu.Nice(c.Nice)
+			if r.labeler, err = post.NewLabeler(c.Scrypt); err != nil {
+				return err
+			}
+			defer func() { r.labeler = nil }()
+			f, err := r.dir.openFile(r.name, os.O_RDWR)
+			if err != nil {
+				return fmt.Errorf("repair labels: %w", err)
+			}
+			defer r.dir.closeFile(f)
+			return step(r, ctx, f)
+		})
+	}
+	return group.Wait()
+}
+
+// repair is the repair of one file.
+type repair struct {
+	fileCheck
+	cfg    *RepairConfig
+	dir    *folder
+	labels uint64
+	found  survey
+	// engine, if set, computes batch labels at a time.
+	engine post.Engine
+	batch  uint64
+	// starts has the first position of each sequence of blocks in which a wrong label was found.
+	starts []uint64
+}
+
+// repairRun is the number of blocks that are checked at a time.
+const repairRun = 1 << 12
+
+// find checks a label of each block. One that cannot be read is wrong.
+func (r *repair) find(ctx context.Context, f *os.File) error {
+	if info, err := f.Stat(); err != nil || uint64(info.Size()) < r.labels*post.LabelSize {
+		return errors.Join(err, &AlteredError{
+			File: r.name, Reason: "it is not complete; initialize the data again, which adds what is missing",
+		})
+	}
+	wasWrong := false
+	for next := uint64(0); next < r.labels; next += repairRun * r.cfg.Block {
+		end := min(next+repairRun*r.cfg.Block, r.labels)
+		positions := onePerBlock(next, end, r.cfg.Block)
+		for _, index := range r.cfg.Wrong {
+			if index >= r.first+next && index < r.first+end {
+				positions[(index-r.first-next)/r.cfg.Block] = index - r.first
+			}
+		}
+		right, err := r.found.count(ctx, r.dir, &r.fileCheck, f, positions)
+		if err != nil {
+			return err
+		}
+		for _, pos := range positions {
+			if !right[pos] && !wasWrong {
+				r.starts = append(r.starts, pos)
+			}
+			wasWrong = !right[pos]
+		}
+	}
+	return nil
+}
+
+// rewrite uses the engine if the damage would take a core longer than finding it did.
+func (r *repair) rewrite(ctx context.Context, f *os.File) (err error) {
+	if err := writable(f); err != nil {
+		return err
+	}
+	if r.cfg.Engine != nil && r.found.bad()*r.cfg.Block > max(r.labels/SectorLabels, SectorLabels) {
+		var release func()
+		if r.engine, r.batch, release, err = r.cfg.Engine(r.first + r.labels); err != nil {
+			return err
+		}
+		defer release()
+	}
+	next := uint64(0)
+	for _, start := range r.starts {
+		if start >= next && err == nil {
+			next, err = r.around(ctx, f, next, start)
+		}
+	}
+	if err = errors.Join(err, diskError(f.Sync())); err == nil {
+		r.dir.rewritten(r.name)
+	}
+	return err
+}
+
+// onePerBlock returns a random position in each block from first to end.
+func onePerBlock(first, end, block uint64) (out []uint64) {
+	for ; first < end; first += block {
+		out = append(out, first+rand.Uint64N(min(block, end-first)))
+	}
+	return out
+}
+
+// around repairs the batch of a wrong label, and those before and after it as long as they have wrong labels. Those
+// before done are right. It returns the position after them.
+func (r *repair) around(ctx context.Context, f *os.File, done, position uint64) (next uint64, err error) {
+	size := max(r.batch/SectorLabels, 1) * SectorLabels
+	next = position - position%size
+	for at, wrong := next, true; wrong && at > done; at -= size {
+		if wrong, err = r.replace(ctx, f, at-size, size); err != nil {
+			return 0, err
+		}
+	}
+	for wrong := true; wrong && next < r.labels; next += size {
+		if wrong, err = r.replace(ctx, f, next, min(size, r.labels-next)); err != nil {
+			return 0, err
+		}
+	}
+	return next, nil
+}
+
+// replace computes labels, and writes the sectors that differ. It writes them whole, because the kernel would have to
+// read the rest of a bad one.
+func (r *repair) replace(ctx context.Context, f *os.File, start, count uint64) (wrong bool, err error) {
+	if err := r.proceed(ctx); err != nil {
+		return false, err
+	}
+	labels, offset := make([]byte, count*post.LabelSize), start*post.LabelSize
+	job := post.LabelJob{Commitment: r.commitment, N: r.cfg.Scrypt.N, Start: r.first + start}
+	if r.engine == nil {
+		r.labeler.Range(job.Commitment, job.Start, labels, nil)
+	} else if _, err := r.engine.Labels(job, labels); err != nil {
+		return false, err
+	}
+	for want := range slices.Chunk(labels, sectorSize) {
+		have := make([]byte, len(want))
+		_, err := r.dir.readLabels(r.name, f, have, offset)
+		if err == nil && r.engine != nil {
+			r.arbitrate(r.first+offset/post.LabelSize, have, want)
+		}
+		if err != nil || !bytes.Equal(have, want) {
+			done := r.dir.call()
+			_, err = f.WriteAt(want, int64(offset))
+			if done(); err != nil {
+				return false, diskError(err)
+			}
+			if wrong = true; r.cfg.Repaired != nil {
+				r.cfg.Repaired(r.name, offset, different(have, want))
+			}
+		}
+		offset += sectorSize
+	}
+	return wrong, nil
+}
+
+// arbitrate checks the first label of a sector in which the engine contradicts the disk. If the engine is wrong, this
+// core computes want again.
+func (r *repair) arbitrate(first uint64, have, want []byte) {
+	for i := 0; i < len(have); i += post.LabelSize {
+		if stored := have[i:][:post.LabelSize]; blank(stored) || bytes.HasPrefix(want[i:], stored) {
+			continue
+		}
+		right := r.labeler.Label(post.Place{Commitment: r.commitment, Index: first + uint64(i/post.LabelSize)})
+		if !bytes.HasPrefix(want[i:], right[:post.LabelSize]) {
+			r.labeler.Range(r.commitment, first, want, nil)
+		}
+		return
+	}
+}
+
+// different counts the labels that differ.
+func different(a, b []byte) (n uint64) {
+	for i := 0; i < len(a); i += post.LabelSize {
+		if !bytes.Equal(a[i:i+post.LabelSize], b[i:i+post.LabelSize]) {
+			n++
+		}
+	}
+	return n
+}
