@@ -207,14 +207,14 @@ TEST := $(GO) test -vet=off -timeout 40m
 NOT_ON_BARE_MACHINES := _AsRoot|_WithTools
 QUICK := -short -skip '$(NOT_ON_BARE_MACHINES)|_Integration'
 # The longest ones start first.
-WITH_IO := ./internal/app/cli ./internal/app/node ./services/... ./internal/... ./deploy/...
+WITH_IO := ./internal/app/cli ./internal/app/node ./services/... ./internal/... ./deploy/... ./tools/...
 # The packages with I/O, except for some.
 except = $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(1))")
 # The packages that have a test with this in its name, except for those that have a target of their own.
 with-tests = $$(grep -rlE --include='*_test.go' --exclude-dir={operator,tutorials,replicas,farm} '^func Test.*($(1))' \
-	deploy internal pkg services test | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+	deploy internal pkg services test tools | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 NO_DEADLINES := ./internal/testutil/... ./services/gossip/internal/syncing ./services/activation/internal/scheduler/schedules \
-	./internal/app/config ./internal/app/reference ./internal/poet/roundstore ./internal/app/tools/launch ./internal/app/tools/source ./pkg/...
+	./internal/app/config ./tools/... ./internal/poet/roundstore ./internal/app/tools/launch ./internal/app/tools/source ./pkg/...
 LIVE := ^TestStandalone_FourEpochs$$
 
 # These tests see only the programs of a bare machine, and no driver of OpenCL. So their result is the same on a
@@ -400,7 +400,7 @@ cover: run-setup ## show the statements that no unit or service test runs; PACKA
 	@scripts/cover -p $(TEST_JOBS) -short -skip '$(NOT_ON_BARE_MACHINES)' $(or $(PACKAGES),$(WITH_IO) ./pkg/...)
 
 vectors: setup ## run every vector file, a line each
-	@$(GO) run ./internal/testutil/vectors/report
+	@$(GO) run ./tools/vectorreport
 
 conformance: libpost ## run the tests of Spacemesh's Go module post with bin/libpost.so
 	@scripts/conformance $(BIN)

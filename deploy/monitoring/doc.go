@@ -11,4 +11,4 @@
 // Package monitoringtest runs all queries in a live Prometheus, and package inventory lists all metrics.
 package monitoring
 
-//go:generate go run ./generate .
+//go:generate go run ../../tools/monitoringgen .

@@ -14,4 +14,4 @@
 //     run beside the previous one. Decoders skip the fields that they do not know.
 package contract
 
-//go:generate go run ../app/tools/busgen
+//go:generate go run ../../tools/busgen

@@ -1,5 +1,5 @@
 // Package protobuf encodes and decodes the messages of api/bus/v1. Their Fields methods, which
-// internal/app/tools/busgen generates, have one call for each field: its shape (Single, Optional,
+// tools/busgen generates, have one call for each field: its shape (Single, Optional,
 // Repeated, Packed, Map) with the type of its values (Uint, ID, Nested, …). ADR 0033 has the reasons.
 //
 // Invariants:

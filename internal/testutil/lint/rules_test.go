@@ -148,7 +148,7 @@ func TestTables_OneWriter(t *testing.T) {
 // Small files are written with internal/platform/atomicfile: on a full disk, other functions leave an empty file.
 func TestFiles_WrittenAtomically(t *testing.T) {
 	tools := []string{
-		"internal/platform/atomicfile", "deploy/monitoring",
+		"internal/platform/atomicfile", "deploy/monitoring", "tools",
 		"internal/app/tools/source/sourcetest", "internal/platform/store/storetest",
 	}
 	for _, f := range sources(t) {

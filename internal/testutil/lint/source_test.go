@@ -29,7 +29,7 @@ func (f goFile) isTest() bool { return strings.HasSuffix(f.path, "_test.go") }
 
 // isProgram reports whether the file is part of a program, and not of a test or of what only tests and generators use.
 func (f goFile) isProgram() bool {
-	outside := []string{"internal/testutil", "internal/app/reference", "test", "deploy"}
+	outside := []string{"internal/testutil", "tools", "test", "deploy"}
 	return !f.isTest() && !under(f.dir(), outside) && !strings.HasSuffix(f.dir(), "test")
 }
 

@@ -1,4 +1,4 @@
-// Command generate writes the dashboards and rules to the directory in its argument.
+// Command monitoringgen writes the dashboards and rules to the directory in its argument.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Command report runs the vector tests of all packages, and prints one line for each vector file and a
+// Command vectorreport runs the vector tests of all packages, and prints one line for each vector file and a
 // summary. Files that no test uses count as failed.
 package main
 

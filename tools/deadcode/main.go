@@ -19,7 +19,7 @@ import (
 const module = "github.com/smeshery/smeshery/"
 
 // unshipped matches the packages of tests and generators.
-var unshipped = regexp.MustCompile(`test$|^(test|deploy|internal/(testutil|app/reference|app/tools/busgen))(/|$)`)
+var unshipped = regexp.MustCompile(`test$|^(test|deploy|tools|internal/testutil)(/|$)`)
 
 // exemptions match the functions that count as called, with all that they call. None of them decides a rule.
 var exemptions = []string{
