@@ -207,14 +207,14 @@ TEST := $(GO) test -vet=off -timeout 40m
 NOT_ON_BARE_MACHINES := _AsRoot|_WithTools
 QUICK := -short -skip '$(NOT_ON_BARE_MACHINES)|_Integration'
 # The longest ones start first.
-WITH_IO := ./internal/app/cli ./internal/app/node ./services/... ./internal/... ./deploy/... ./tools/...
+WITH_IO := ./app/cli/... ./app/node ./services/... ./app/... ./internal/... ./deploy/... ./tools/...
 # The packages with I/O, except for some.
 except = $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(1))")
 # The packages that have a test with this in its name, except for those that have a target of their own.
 with-tests = $$(grep -rlE --include='*_test.go' --exclude-dir={operator,tutorials,replicas,farm} '^func Test.*($(1))' \
-	deploy internal pkg services test tools | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+	app deploy internal pkg services test tools | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 NO_DEADLINES := ./internal/testutil/... ./services/gossip/internal/syncing ./services/activation/internal/scheduler/schedules \
-	./internal/app/config ./tools/... ./internal/poet/roundstore ./internal/app/tools/launch ./internal/app/tools/source ./pkg/...
+	./app/config ./tools/... ./internal/poet/roundstore ./app/launch ./app/source ./pkg/...
 LIVE := ^TestStandalone_FourEpochs$$
 
 # These tests see only the programs of a bare machine, and no driver of OpenCL. So their result is the same on a
@@ -335,7 +335,7 @@ slice-race-services: setup ## the services under the race detector
 	cd services/operator && $(RACE) ./...
 
 slice-race-node: setup ## all other packages with I/O, and a live network, under the race detector
-	$(RACE) $(call except,./services/... ./internal/app/config ./internal/testutil/lint) ./test/harness
+	$(RACE) $(call except,./services/... ./app/config ./internal/testutil/lint) ./test/harness
 	$(RACE) -run '$(LIVE)' ./test
 
 slice-fuzz: FUZZTIME = 5s

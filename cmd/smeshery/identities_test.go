@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/tools/replay"
-	"github.com/smeshery/smeshery/internal/app/tools/source"
-	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
+	"github.com/smeshery/smeshery/app/replay"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"

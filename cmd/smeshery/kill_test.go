@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/app/source"
 )
 
 // follow starts a replay in a new process group, and returns at the first line of its

@@ -4,7 +4,7 @@ package main
 import (
 	"os"
 
-	"github.com/smeshery/smeshery/internal/app/cli"
+	"github.com/smeshery/smeshery/app/cli"
 )
 
 func main() {

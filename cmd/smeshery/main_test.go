@@ -12,10 +12,10 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/cli"
-	"github.com/smeshery/smeshery/internal/app/tools/replay"
-	"github.com/smeshery/smeshery/internal/app/tools/source"
-	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
+	"github.com/smeshery/smeshery/app/cli"
+	"github.com/smeshery/smeshery/app/replay"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
 

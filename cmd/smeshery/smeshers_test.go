@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/tools/source"
-	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/poet/roundstore"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/tools/source"
-	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/source/sourcetest"
 )
 
 // A node starts from the snapshot of a real one, receives the layers after it, and has the results of the real node

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/tools/source"
-	"github.com/smeshery/smeshery/internal/app/tools/source/sourcetest"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/source/sourcetest"
 )
 
 // nodeDirectory creates the data directory of the node that made a recording: its state.sql,

@@ -19,10 +19,10 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/deploy/monitoring/inventory"
 	"github.com/smeshery/smeshery/deploy/monitoring/monitoringtest"
-	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"

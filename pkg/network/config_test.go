@@ -166,7 +166,7 @@ func canonical(t *testing.T, raw []byte) string {
 }
 
 // TestPreset_MatchesUpstreamConfig compares the presets with those of go-spacemesh. The
-// settings of nodes in the file are compared by internal/app/config.
+// settings of nodes in the file are compared by app/config.
 func TestPreset_MatchesUpstreamConfig(t *testing.T) {
 	var file struct {
 		Cases []struct {

@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/node"
-	"github.com/smeshery/smeshery/internal/app/tools/snapshot"
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/app/snapshot"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/app/tools/snapshot"
-	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/app/snapshot"
+	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/services/activation"
 )

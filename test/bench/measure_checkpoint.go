@@ -11,7 +11,7 @@ import (
 
 	v1 "github.com/spacemeshos/api/release/go/spacemesh/v1"
 
-	"github.com/smeshery/smeshery/internal/app/node"
+	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

@@ -15,9 +15,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/app/tools/process"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/process"
 	"github.com/smeshery/smeshery/internal/testutil/ports"
 )
 

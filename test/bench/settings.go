@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/test/bench/history"

@@ -9,10 +9,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/app/tools/process"
-	"github.com/smeshery/smeshery/internal/app/tools/source"
-	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/testnet"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/process"
 	"github.com/smeshery/smeshery/internal/testutil/ports"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/app/testnet"
 )
 
 // AwaitSameRoot waits until the named nodes have the same state root after a layer from first on in

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/app/testnet"
 )
 
 // Testnet is a process of smeshery testnet: whole nodes, which are connected by libp2p. Their names are node-1, node-2

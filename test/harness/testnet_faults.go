@@ -3,7 +3,7 @@ package harness
 import (
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/app/testnet"
 )
 
 // StopNode stops a node in order.

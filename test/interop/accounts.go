@@ -8,8 +8,8 @@ import (
 
 	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 
-	"github.com/smeshery/smeshery/internal/app/node/datadir"
-	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/app/testnet"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"

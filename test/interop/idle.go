@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/app/testnet"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 

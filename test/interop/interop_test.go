@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/app/testnet"
 )
 
 func TestValidations_AreReadFromMetrics(t *testing.T) {

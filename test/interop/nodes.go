@@ -1,6 +1,6 @@
 package interop
 
-import "github.com/smeshery/smeshery/internal/app/tools/testnet"
+import "github.com/smeshery/smeshery/app/testnet"
 
 // checker has the checks of a network.
 type checker struct {

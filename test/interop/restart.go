@@ -10,8 +10,8 @@ import (
 
 	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 
-	"github.com/smeshery/smeshery/internal/app/tools/launch"
-	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/app/launch"
+	"github.com/smeshery/smeshery/app/testnet"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/checkpoint"

@@ -13,7 +13,7 @@ import (
 	v1 "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 
-	"github.com/smeshery/smeshery/internal/app/tools/testnet"
+	"github.com/smeshery/smeshery/app/testnet"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"

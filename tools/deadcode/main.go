@@ -28,16 +28,16 @@ var exemptions = []string{
 	// The console's templates call these.
 	`services/api-gateway/internal/console\.(frame\.(With|Verdict)|identitiesView\.(Position|RowCount))`,
 	// The generator of the reference lists the commands.
-	`internal/app/cli\.Commands`,
+	`app/cli\.Commands`,
 	// The simulation runs the real services with these (ADR 0042).
 	`internal/platform/bus\.(NewMemory|Memory\.Connect)`,
 	`services/(consensus|gossip)\.Lead`,
 	`services/consensus\.Service\.Notify`,
 	// The benchmark generates and loads a history with these, which need the internals of their packages.
 	`pkg/vrf\.(NewDrawer|Drawer\.(Variants|Prove))`,
-	`internal/app/tools/snapshot\.Load`,
+	`app/snapshot\.Load`,
 	// The interop checks restart a testnet, and dial its nodes.
-	`internal/app/tools/testnet\.(Network\.Restart|Node\.Address)`,
+	`app/testnet\.(Network\.Restart|Node\.Address)`,
 	// The node streams these messages, and tests compare the streams with the layout of the whole message.
 	`pkg/wire\.(ResponseBatch|MeshHashes|MaliciousIDs|EpochATXs|EpochActiveSet)\.(Serialize|Hash)`,
 	// These messages have vectors, but no network sends them yet.

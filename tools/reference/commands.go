@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/smeshery/smeshery/internal/app/cli"
+	"github.com/smeshery/smeshery/app/cli"
 )
 
 func commands(p *page, _ fs.FS) error {

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/deploy/monitoring/inventory"
-	"github.com/smeshery/smeshery/internal/app/node"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 

@@ -3,6 +3,7 @@
 package compatibility
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -42,11 +43,14 @@ func read(t *testing.T, tree fs.FS, path string) string {
 	return string(text)
 }
 
-// find returns the paths below internal and services that match a pattern, except those of test data.
+// find returns the paths below app, internal and services that match a pattern, except those of test data.
 func find(t *testing.T, tree fs.FS, pattern string) (paths []string) {
 	t.Helper()
 	match := regexp.MustCompile(pattern).MatchString
-	for _, top := range []string{"internal", "services"} {
+	for _, top := range []string{"app", "internal", "services"} {
+		if _, err := fs.Stat(tree, top); errors.Is(err, fs.ErrNotExist) {
+			continue // release 0.2.0 has no directory app
+		}
 		require.NoError(t, fs.WalkDir(tree, top, func(path string, _ fs.DirEntry, err error) error {
 			if match(path) && !strings.Contains(path, "/testdata/") {
 				paths = append(paths, path)

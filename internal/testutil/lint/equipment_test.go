@@ -46,5 +46,5 @@ func TestIsEquipment(t *testing.T) {
 	} {
 		require.True(t, isEquipment(path), path)
 	}
-	require.False(t, isEquipment(module+"/internal/app/tools/testnet"))
+	require.False(t, isEquipment(module+"/app/testnet"))
 }

@@ -85,7 +85,7 @@ func TestGoroutines_TestsLookForLeaks(t *testing.T) {
 	checked := make(map[string]bool)
 	for _, f := range sources(t) {
 		if f.isTest() &&
-			under(f.dir(), []string{"services", "internal/platform", "internal/domain", "internal/app/node"}) &&
+			under(f.dir(), []string{"services", "internal/platform", "internal/domain", "app/node"}) &&
 			!under(f.dir(), []string{"services/operator"}) {
 			checked[f.dir()] = checked[f.dir()] || strings.Contains(f.text, "leaktest.Main(m)")
 		}

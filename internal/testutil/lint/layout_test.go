@@ -21,10 +21,10 @@ var layers = [][]string{
 	{"internal/farm"},
 	{"internal/post", "internal/poet"},
 	{"services"},
-	{"internal/app/config"},
-	{"internal/app/node"},
-	{"internal/app/tools"},
-	{"internal/app/cli"},
+	{"app/config"},
+	{"app/node"},
+	{"app/importer", "app/launch", "app/oldproofs", "app/replay", "app/snapshot", "app/source", "app/testnet"},
+	{"app/cli"},
 	{"cmd"},
 }
 

@@ -100,12 +100,12 @@ var parse = sync.OnceValues(func() ([]goFile, error) {
 	return files, err
 })
 
-// sqlFiles reads all .sql files below services, internal, pkg and test/bench.
+// sqlFiles reads all .sql files below app, services, internal, pkg and test/bench.
 func sqlFiles(t *testing.T) map[string]string {
 	t.Helper()
 	root := filepath.Join("..", "..", "..")
 	out := make(map[string]string)
-	for _, top := range []string{"services", "internal", "pkg", "test/bench"} {
+	for _, top := range []string{"app", "services", "internal", "pkg", "test/bench"} {
 		err := filepath.WalkDir(filepath.Join(root, top), func(path string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() || filepath.Ext(path) != ".sql" {
 				return err

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	appconfig "github.com/smeshery/smeshery/internal/app/config"
+	appconfig "github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/validation"

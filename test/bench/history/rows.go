@@ -5,7 +5,7 @@ import (
 	"context"
 	"iter"
 
-	"github.com/smeshery/smeshery/internal/app/tools/source"
+	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"

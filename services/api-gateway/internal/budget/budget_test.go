@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/smeshery/smeshery/internal/app/config"
+	"github.com/smeshery/smeshery/app/config"
 )
 
 func addr(last byte) net.Addr { return &net.TCPAddr{IP: net.IPv4(10, 0, 0, last), Port: 1000} }

@@ -1,0 +1,93 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/app/node/datadir"
+)
+
+// emptyMachine leaves no node in the usual places, and returns the home directory.
+func emptyMachine(t *testing.T) string {
+	home, before := t.TempDir(), packageDir
+	t.Setenv("HOME", home)
+	t.Setenv("XDG_DATA_HOME", "")
+	packageDir = filepath.Join(home, "package")
+	t.Cleanup(func() { packageDir = before })
+	return home
+}
+
+// member binds a directory to a private network, and returns the file of that network.
+func member(t *testing.T, dir, preset, name string) string {
+	file := filepath.Join(t.TempDir(), "config.json")
+	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil,
+		`{"preset":%q,"genesis":{"genesis-extra-data":%q,"genesis-time":"2026-01-01T00:00:00Z"}}`,
+		preset, name), 0o600))
+	cfg, err := findNode([]string{"-c", file, "-d", dir})
+	require.NoError(t, err)
+	require.NoError(t, os.MkdirAll(dir, 0o700))
+	require.NoError(t, datadir.Pin(cfg))
+	return file
+}
+
+func TestCommands_RefuseTheNodeOfAnotherNetwork_Integration(t *testing.T) {
+	dir := emptyMachine(t) + "/spacemesh"
+	own, other := member(t, dir, "mainnet", "a"), member(t, t.TempDir(), "mainnet", "b")
+	for _, command := range []func(int, ...string) string{commandsOf(t), commandsOf(t, "-d", dir)} {
+		for _, args := range [][]string{{"wallet", "send", "a", "1"}, {"node", "status"}, {"migrate"}} {
+			require.Contains(t, command(exitError, append(args, "-c", other)...), `"b", but the network of`)
+		}
+		require.Contains(t, command(exitError, "node", "status", "-c", own), "no node is running in "+dir)
+	}
+}
+
+func TestSettings_AreThoseOfTheOnlyNode(t *testing.T) {
+	member(t, emptyMachine(t)+"/smeshery/standalone", "standalone", "mine")
+	command := commandsOf(t)
+	require.Equal(t, command(exitOK, "post", "flags", "-p", "standalone"), command(exitOK, "post", "flags"))
+	require.Contains(t, command(exitOK, "config", "print"), `"mine"`)
+}
+
+func TestStorageWorker_LeavesTheDirectoryOfGoSpacemesh(t *testing.T) {
+	old, login := emptyMachine(t)+"/spacemesh", filepath.Dir(member(t, t.TempDir(), "mainnet", "a"))
+	require.NoError(t, os.Mkdir(old, 0o700))
+	require.NoError(t, os.WriteFile(old+"/local.sql", nil, 0o600))
+	text := commandsOf(t)(exitError, "storage-worker", "127.0.0.1:1", "--login", login, "--disk", t.TempDir(),
+		"--metrics-listener=")
+	require.Contains(t, text, login, "only its credentials are missing")
+	require.Equal(t, []string{"local.sql"}, filesIn(t, old))
+}
+
+func TestCommands_FindTheSameNode_Integration(t *testing.T) {
+	home, command := emptyMachine(t), commandsOf(t)
+	create := func(name, content string) string {
+		path := filepath.Join(home, name, datadir.NetworkFile)
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
+		return path
+	}
+	expect := func(text string, flags ...string) {
+		t.Helper()
+		for _, args := range [][]string{{"node", "status"}, {"wallet", "balance"}, {"identity", "initialize", "a"}} {
+			require.Contains(t, command(exitError, append(args, flags...)...), text)
+		}
+	}
+	require.Contains(t, command(exitError, "run"), home+"/spacemesh has no network yet")
+	require.NoDirExists(t, home+"/spacemesh")
+	expect("running in " + home + "/spacemesh;")
+	create(".local/share/smeshery/standalone", "{}")
+	expect("running in " + home + "/.local/share/smeshery/standalone;")
+	create("smeshery/standalone", "{}") // of release 0.2.0
+	expect("running in " + home + "/smeshery/standalone;")
+	expect("--data-dir is empty", "-d", "")
+	create("spacemesh", "{}")
+	expect("there are nodes in")
+	expect("running in /a;", "-d", "/a")
+	expect("running in /b;", "-c", create("file", `{"main":{"data-folder":"/b"}}`))
+	t.Setenv("SMESHERY_MAIN_DATA_FOLDER", "/c")
+	expect("running in /c;")
+}

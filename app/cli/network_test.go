@@ -1,0 +1,80 @@
+package cli
+
+import (
+	"bytes"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+func createdConfig(t *testing.T, dir string) *config.Config {
+	cfg, _, err := config.Resolve(config.Input{Path: filepath.Join(dir, "config.json")})
+	require.NoError(t, err)
+	return cfg
+}
+
+func TestNetworkCreate_TakesFlags(t *testing.T) {
+	create := func(flags string) (dir, output string, code int) {
+		var out bytes.Buffer
+		dir = filepath.Join(t.TempDir(), "net")
+		args := append([]string{"network", "create", "--out", dir}, strings.Fields(flags)...)
+		code = run(t.Context(), &env{stdout: &out, stderr: &out}, args)
+		return dir, out.String(), code
+	}
+	account, key := address.Text("demo", wire.Address{9: 1}), strings.Repeat("ab", 32)
+	dir, out, code := create("--name demo --hrp demo --layer-duration 1m --layers-per-epoch 60 --unit-size 1MiB " +
+		"--test --min-units 1 --genesis-time 2100-01-02T03:04:05Z --host net.example --bootnodes 2 --certifier " +
+		"--poet name=late,phase-shift=10m --account " + account + "=1.5SMH --vault keys=" + key + ",amount=7,end=9")
+	require.Zero(t, code, out)
+	require.Contains(t, out, "2.500000007 SMH in 2 accounts and 1 vault")
+	cfg := createdConfig(t, dir)
+	require.EqualValues(t, 1<<16, cfg.Post.LabelsPerUnit)
+	require.Contains(t, cfg.P2P.Bootnodes[1], "/dns4/net.example/tcp/7514/p2p/")
+	require.False(t, cfg.P2P.PrivateNetwork)
+
+	for flags, expected := range map[string]string{
+		"":                                                 "--name is required",
+		"--name a --from-checkpoint=":                      "--from-checkpoint is empty",
+		"--name a --unit-size 100":                         "multiple of 16",
+		"--name a --genesis-time tomorrow":                 "expected a time",
+		"--name a --vault amount=1,end=2":                  "keys= is missing",
+		"--name a --poet name=b,phase=1h":                  `"phase" is unknown`,
+		"--name a --layers-per-epoch 12":                   "proofs do not fit the gap",
+		"--name a --preset standalone":                     "no other members",
+		"--name a --from-checkpoint x --layer-duration 1m": "--layer-duration: a restarted network retains this",
+	} {
+		dir, out, code := create(flags)
+		require.Equal(t, exitError, code, flags)
+		require.Contains(t, out, expected)
+		require.NoDirExists(t, dir)
+	}
+}
+
+func TestNetworkCreate_AsksUntilTheRepliesWork_Integration(t *testing.T) {
+	var out bytes.Buffer
+	c, dir := new(cobra.Command), filepath.Join(t.TempDir(), "net")
+	f := newLaunchFlags(c)
+	require.NoError(t, c.ParseFlags([]string{"--out", dir, "--host", "10.0.0.1"}))
+	account := address.Text("sm", wire.Address{9: 1})
+	replies := []string{
+		"", "Demo", "demo", "", // the name three times, the preset
+		"2h", "soon", "1m", "60", "", "", // the genesis, the layer twice, the epoch, the gap, the unit
+		account + "=2SMH", "", "", // accounts, vaults
+		"", "", "", "", "1MiB", // a unit of 64 GiB does not fit
+	}
+	in := strings.NewReader(strings.Join(replies, "\n") + "\n")
+	require.NoError(t, createNetwork(t.Context(), &env{stdout: &out, stderr: &out}, f, newInterview(in, &out, f)), &out)
+	require.Contains(t, out.String(), "proofs do not fit the gap")
+	require.Contains(t, out.String(), "Layers in an epoch [60]: ")
+	cfg := createdConfig(t, dir)
+	require.Equal(t, time.Minute, cfg.Main.LayerDuration)
+	require.Equal(t, config.Accounts{account: 2e9}, cfg.Genesis.Accounts)
+}

@@ -1,0 +1,130 @@
+package cli
+
+import (
+	"crypto/sha256"
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/app/source/sourcetest"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+const realCases = "../../testdata/go-spacemesh"
+
+// realConfig returns the configuration file of the real node, with a free port on loopback. A flag would add a port.
+func realConfig(t *testing.T) string {
+	raw, err := os.ReadFile(realCases + "/config.json")
+	require.NoError(t, err)
+	text := strings.Replace(string(raw), `"p2p": {`, `"p2p": {"listen": ["/ip4/127.0.0.1/tcp/0"],`, 1)
+	path := filepath.Join(t.TempDir(), "config.json")
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+	return path
+}
+
+// hashes returns those of all files below a directory.
+func hashes(t *testing.T, dir string) map[string][32]byte {
+	all := make(map[string][32]byte)
+	require.NoError(t, filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		content, _ := os.ReadFile(path) // none for a directory
+		all[path] = sha256.Sum256(content)
+		return err
+	}))
+	return all
+}
+
+// printed returns the arguments of the commands in a text, as a shell reads them.
+func printed(t *testing.T, text string) (commands [][]string) {
+	for _, line := range regexp.MustCompile(`(?m)^  smeshery (.*)$`).FindAllStringSubmatch(text, -1) {
+		out, err := exec.Command("sh", "-c", `printf '%s\n' `+line[1]).Output()
+		require.NoError(t, err)
+		commands = append(commands, strings.Split(strings.TrimSpace(string(out)), "\n"))
+	}
+	return commands
+}
+
+func TestRun_PrintsTheCommandsThatImportARealNode_Integration(t *testing.T) {
+	t.Parallel()
+	old, command := place(t)+"'s old", commandsOf(t)
+	sourcetest.RealNode(t, realCases, old)
+	before := hashes(t, old)
+	commands := printed(t, command(exitError, "run", "-d", old, "-c", realConfig(t)))
+	require.Equal(t, before, hashes(t, old))
+	require.Len(t, commands, 3)
+
+	command(exitOK, commands[0]...)
+	require.Contains(t, command(exitError, commands[1]...), "not confirmed; nothing was changed")
+	text := command(exitOK, append(commands[1], "--yes")...)
+	require.Regexp(t, `signed +31 atx, 119 ballot, 5 certify\n`, text)
+	require.Contains(t, text, "used in place")
+	require.Contains(t, text, "imported 1 identities")
+	require.NotContains(t, text, "missing")
+	backups, _ := filepath.Glob(filepath.Join(old+"-smeshery", keyfile.Dir, "signing", "c8f47600*.json"))
+	require.Len(t, backups, 1)
+	require.Regexp(t, `"post_rules":".*7fffffff`, logged(t, backups[0]), "they must move on with the key")
+	key := filepath.Join(old, keyfile.Dir, keyfile.LocalName)
+	before[key+".moved"] = before[key]
+	delete(before, key)
+	after := hashes(t, old)
+	maps.DeleteFunc(after, func(path string, _ [32]byte) bool { return strings.HasSuffix(path, "-shm") }) // SQLite's
+	require.Equal(t, before, after)
+
+	out, stop := start(t, append(commands[2], "--grpc-public-listener=", "--grpc-private-listener=",
+		"--grpc-post-listener=", "--console-listener=", "--metrics-listener=", "--bootstrap-url=")...)
+	await(t, out, `identities 1\n(?s:.*)identity local c8f47600`)
+	require.Zero(t, stop(), out)
+	require.Regexp(t, `preserved ATXs validated.* accepted=31 total=31`, logged(t, old+"-smeshery/smeshery.log"))
+}
+
+func TestRun_RefusesKeysOfGoSpacemesh_Integration(t *testing.T) {
+	t.Parallel()
+	params := network.Testnet()
+	old, _, _ := formerNode(t, &params, keyfile.LocalName)
+	linkedDir, linkedKey := t.TempDir(), t.TempDir()
+	keys := filepath.Join(old, keyfile.Dir)
+	require.NoError(t, os.Symlink(keys, filepath.Join(linkedDir, keyfile.Dir)))
+	require.NoError(t, os.Mkdir(filepath.Join(linkedKey, keyfile.Dir), 0o700))
+	require.NoError(t,
+		os.Symlink(filepath.Join(keys, keyfile.LocalName), filepath.Join(linkedKey, keyfile.Dir, "a.key")))
+	before := hashes(t, filepath.Dir(old))
+	target := []string{"run", "--target", "activation", "--nats", "nats://127.0.0.1:1", "--database", "postgres:///a"}
+	for _, dir := range []string{old, filepath.Join(old, "new", "node"), linkedDir, linkedKey} {
+		command := commandsOf(t, "--data-dir", dir)
+		for _, args := range [][]string{{"run"}, {"standalone"}, target} {
+			require.Contains(t, command(exitError, args...),
+				"smeshery identity import "+old+" --data-dir "+old+"-smeshery --preset=testnet ")
+		}
+		for _, args := range [][]string{{"migrate"}, {"identity", "create"}, {"identity", "import", old}} {
+			require.Contains(t, command(exitError, args...), old+" is the data directory of a go-spacemesh node")
+		}
+	}
+	require.Equal(t, before, hashes(t, filepath.Dir(old)))
+
+	params.Genesis.ExtraData = "private"
+	old, _, _ = formerNode(t, &params, keyfile.LocalName)
+	require.Contains(t, commandsOf(t)(exitError, "run", "--data-dir", old), "FILE is the configuration file")
+}
+
+func TestRun_PrintsTheImportForAnExternalDatabase(t *testing.T) {
+	t.Parallel()
+	params, command := network.Testnet(), commandsOf(t)
+	old, _, postDir := formerNode(t, &params, keyfile.LocalName)
+	url := storetest.Services(t, storetest.URL(t, node.Schemas()...))
+	commands := printed(t, command(exitError, "run", "-p", "testnet", "--data-dir", old, "--post-dir", postDir,
+		"--target", "activation", "--nats", "nats://127.0.0.1:1", "--database", url))
+	require.Len(t, commands, 2)
+	text := command(exitOK, append(commands[0], "--yes")...)
+	require.Contains(t, text, "imported 1 identities")
+	require.Contains(t, text, postDir+": 1 units")
+	require.Contains(t, commands[1], "--database="+url)
+}

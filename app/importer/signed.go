@@ -1,0 +1,113 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/internal/domain/records"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// signed collects the slots that were signed according to the databases.
+type signed struct {
+	verifier signing.Verifier
+	doc      *records.Document
+}
+
+// add records a slot. It returns an error if the signature is invalid on this network.
+func (s *signed) add(r signing.Request, domain signing.Domain, body []byte, signature wire.EdSignature) error {
+	slot := r.Slot()
+	if !s.verifier.Verify(domain, s.doc.Identity, body, signature) {
+		return fmt.Errorf("%v: invalid signature for this network", slot)
+	}
+	hash, err := signing.SigningHash(s.verifier.Prefix(), r)
+	if err != nil {
+		return err
+	}
+	s.doc.Add(slot, hash)
+	return nil
+}
+
+// atx records an ATX. If it is from a checkpoint, without its bytes, its epoch is
+// closed.
+func (s *signed) atx(a *source.ATX) error {
+	if len(a.Blob) == 0 {
+		s.doc.Close(signing.SlotATX, uint32(a.PublishEpoch))
+		return nil
+	}
+	if a.Version == 1 {
+		m := new(wire.ActivationTxV1)
+		if err := codec.Decode(a.Blob, m); err != nil {
+			return fmt.Errorf("atx %v: %w", a.ID, err)
+		}
+		return s.add(signing.SignATXv1{ATX: m}, signing.ATX, m.SignedBytes(), m.Signature)
+	}
+	m := new(wire.ActivationTxV2)
+	if err := codec.Decode(a.Blob, m); err != nil {
+		return fmt.Errorf("atx %v: %w", a.ID, err)
+	}
+	if a.IsFinal() {
+		return s.finalATX(a, m.Signature)
+	}
+	return s.add(signing.SignATXv2{ATX: m}, signing.ATX, m.SignedBytes(), m.Signature)
+}
+
+func (s *signed) ballot(b *source.Ballot) error {
+	m := new(wire.Ballot)
+	if err := codec.Decode(b.Blob, m); err != nil {
+		return fmt.Errorf("ballot %v: %w", b.ID, err)
+	}
+	if m.SmesherID != s.doc.Identity {
+		return nil
+	}
+	return s.add(signing.SignBallot{Meta: wire.BallotMetadata{Layer: m.Layer, MsgHash: m.Hash()}}, signing.Ballot,
+		m.SignedBytes(), m.Signature)
+}
+
+// marriage records the identity's marriage, of which there can only be one.
+func (s *signed) marriage(ctx context.Context, n *source.Node) error {
+	w, err := n.Wedding(ctx, s.doc.Identity)
+	if err != nil || w == nil {
+		return err
+	}
+	if a, err := n.ATX(ctx, w.ATX); err != nil || a.IsFinal() {
+		return cmp.Or(err, ErrMarried)
+	}
+	if w.Target == nil {
+		s.doc.Close(signing.SlotMarriage, math.MaxUint32)
+		return nil
+	}
+	hash, err := signing.SigningHash(s.verifier.Prefix(), signing.SignMarriage{Publisher: *w.Target})
+	s.doc.Add(signing.Slot{Kind: signing.SlotMarriage}, hash)
+	return err
+}
+
+// certifications reads the certify messages of all identities from certificates.
+func certifications(ctx context.Context, n *source.Node, of map[wire.NodeID]*signed) error {
+	var problem error
+	err := n.Certificates(ctx, func(c *source.Certificate) {
+		m := new(wire.Certificate)
+		if err := codec.Decode(c.Blob, m); err != nil {
+			problem = fmt.Errorf("certificate of layer %d: %w", c.Layer, err)
+			return
+		}
+		for i := range m.Signatures {
+			w := &m.Signatures[i]
+			if s := of[w.SmesherID]; s != nil {
+				if err := s.add(signing.SignCertify{Content: w.CertifyContent}, signing.Hare, w.SignedBytes(),
+					w.Signature); err != nil {
+					problem = err
+				}
+			}
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return problem
+}

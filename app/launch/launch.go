@@ -1,0 +1,196 @@
+package launch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Files in the directory of a network.
+const (
+	ConfigFile     = "config.json"
+	CheckpointFile = "checkpoint.json"
+	KeysDir        = "keys"
+	schedulesFile  = "schedules.json"
+	vaultsFile     = "vaults.json"
+	certifierFile  = "certifier.yml"
+	valuesFile     = "values.yaml"
+	servicesFile   = "values-services.yaml"
+	readmeFile     = "README.md"
+)
+
+// Options describe a network.
+type Options struct {
+	// Name is the genesis extra data of a new network, and names its Secret.
+	Name string
+	// Config has the preset, and the settings that differ from it. For a restart they are those of the old network.
+	Config *config.Config
+	// Start is the genesis time of a new network; zero is that of Config, or else in DefaultDelay. For a restart, it
+	// is the time by which services and nodes run.
+	Start When
+	// Accounts and Vaults are funded at the genesis.
+	Accounts []network.GenesisAccount
+	Vaults   []Vault
+	// Checkpoint is the path of a checkpoint or a state.sql of the network to restart; empty creates a new one.
+	Checkpoint string
+	// TrustPost accepts a Checkpoint without the proofs that show the PoST parameters to be right.
+	TrustPost bool
+	// Pow verifies those proofs; nil is RandomX.
+	Pow post.PowHasher
+	// GoSpacemesh omits the rule against weak PoST proofs, which that program cannot enforce.
+	GoSpacemesh bool
+	// Test accepts weak PoST parameters for a new network with a public address.
+	Test     bool
+	Services Services
+	Now      func() time.Time
+}
+
+// DefaultDelay is the time to start the services and the first nodes.
+const DefaultDelay = time.Hour
+
+// When is a time, or a delay. A delay begins when the files are written, which may be long after it was chosen.
+type When struct {
+	At    time.Time
+	Delay time.Duration
+}
+
+func (w When) from(now time.Time) time.Time {
+	switch {
+	case !w.At.IsZero():
+		return w.At.UTC()
+	case w.Delay == 0:
+		w.Delay = DefaultDelay
+	}
+	return now.Add(w.Delay).UTC().Truncate(time.Second)
+}
+
+// Network is a network whose files were written.
+type Network struct {
+	Name string
+	// Params.Restored is the first layer of a restarted network.
+	Params network.Params
+	// Notes are about what is valid, but may be unexpected.
+	Notes []string
+
+	dir      string
+	cfg      *config.Config
+	public   []byte
+	services *services
+	vaults   []spawnedVault
+	old      *history
+}
+
+// Create checks the options, and writes the files of the network to a directory that is new or empty. Parameters that
+// do not work together are returned as config.Problems.
+func Create(ctx context.Context, dir string, o Options) (_ *Network, err error) {
+	if !config.ValidNetworkName(o.Name) {
+		return nil, fmt.Errorf("--name: %q, expected up to 40 lower-case letters, digits and -", o.Name)
+	}
+	n := &Network{Name: o.Name, dir: dir, cfg: new(*o.Config)}
+	prepare := n.prepareNew
+	if o.Checkpoint != "" {
+		prepare = n.prepareRestart
+	}
+	if err := prepare(&o); err != nil {
+		return nil, err
+	}
+	if n.services, err = newServices(&o, n.cfg); err != nil {
+		return nil, err
+	}
+	n.harden(&o)
+	// A checkpoint may take hours, so that all else is checked before.
+	if err := n.resolve(); err != nil {
+		return nil, err
+	}
+	if err := n.checkStrength(&o); err != nil {
+		return nil, err
+	}
+	undo, err := claim(dir)
+	if err != nil {
+		return nil, err
+	}
+	if o.Checkpoint != "" {
+		err = n.restart(ctx, &o)
+	}
+	if err == nil {
+		err = n.write()
+	}
+	if err != nil {
+		return nil, errors.Join(err, undo())
+	}
+	if _, omitted, _ := n.cfg.Public(); len(omitted) > 0 {
+		n.notef("These settings concern a single node, and are not in the file: %s.", strings.Join(omitted, ", "))
+	}
+	n.advise()
+	return n, nil
+}
+
+func (n *Network) notef(format string, args ...any) {
+	n.Notes = append(n.Notes, fmt.Sprintf(format, args...))
+}
+
+// resolve encodes the public file, and checks what a member with all schedules reads from it.
+func (n *Network) resolve() (err error) {
+	if err := n.cfg.Inexact(); err != nil {
+		return err
+	}
+	n.services.configure(n.cfg)
+	if n.public, _, err = n.cfg.Public(); err != nil {
+		return err
+	}
+	member, _, err := config.Resolve(config.Input{File: n.public})
+	if err != nil {
+		return fmt.Errorf("%s: %w", ConfigFile, err)
+	}
+	member.Smeshery.PoetSchedules = n.services.schedules()
+	if n.Params, err = member.Params(); err != nil {
+		return err
+	}
+	n.Params.Restored = wire.LayerID(member.Recovery.Layer)
+	return check(member, &n.Params)
+}
+
+// claim creates a directory, or accepts an empty one. undo removes what was written to it.
+func claim(dir string) (undo func() error, _ error) {
+	found, err := os.ReadDir(dir)
+	created := errors.Is(err, fs.ErrNotExist)
+	if created {
+		err = os.MkdirAll(dir, 0o755)
+	}
+	if err == nil && len(found) == 0 {
+		err = os.Mkdir(filepath.Join(dir, KeysDir), 0o700) // it fails for the second of two commands
+	} else if err == nil {
+		err = fmt.Errorf("%s is not empty, and the keys of a network are never replaced; name another directory", dir)
+	}
+	return func() (err error) {
+		for _, name := range []string{
+			KeysDir, ConfigFile, CheckpointFile, schedulesFile, vaultsFile, certifierFile, valuesFile, servicesFile,
+			readmeFile,
+		} {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, name)))
+		}
+		if created {
+			err = errors.Join(err, os.Remove(dir))
+		}
+		return err
+	}, err
+}
+
+// BootnodeID returns the peer id of a bootnode.
+func (n *Network) BootnodeID(i int) string { return n.services.bootnodeKeys[i].ID().String() }
+
+// firstEpoch returns the epoch of the first ballots.
+func (n *Network) firstEpoch() wire.EpochID { return n.Params.Epoch(n.Params.EffectiveGenesis() + 1) }
+
+func (n *Network) calendar() atx.Calendar { return atx.CalendarOf(&n.Params) }

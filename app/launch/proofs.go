@@ -1,0 +1,46 @@
+package launch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/smeshery/smeshery/app/oldproofs"
+	"github.com/smeshery/smeshery/app/source"
+)
+
+// errUnverifiable is returned if the history cannot show that the PoST parameters are the old ones.
+var errUnverifiable = errors.New("the PoST parameters cannot be verified, and with other ones than those of the old " +
+	"network anyone could have its identities cancelled; use a state.sql with all proofs, or make sure that the " +
+	"configuration has the settings of the old nodes, and add --trust-post-parameters")
+
+// verifyProofs fails unless the PoST parameters are known to be those of the old network.
+func (n *Network) verifyProofs(ctx context.Context, o *Options) error {
+	if published, err := oldproofs.Published(&n.Params); published {
+		return err
+	}
+	var found oldproofs.Result
+	if n.old.layer > 0 {
+		db, err := source.OpenSnapshot(ctx, o.Checkpoint, n.Params)
+		if err != nil {
+			return err
+		}
+		defer db.Close()
+		if o.Pow == nil {
+			pow := oldproofs.NewPow()
+			defer pow.Close()
+			o.Pow = pow
+		}
+		if found, err = oldproofs.Check(ctx, &n.Params, o.Pow, db.HonestATXs(ctx)); err != nil {
+			return err
+		}
+	}
+	if found.Invalid > 0 {
+		n.notef("%d ATXs have an invalid label. Their identities can be cancelled, as in the old network.",
+			found.Invalid)
+	}
+	if (found.Verified == 0 || found.Unverified > 0) && !o.TrustPost {
+		return fmt.Errorf("it lacks the proofs of ATXs, so %w", errUnverifiable)
+	}
+	return nil
+}

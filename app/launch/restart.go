@@ -1,0 +1,236 @@
+package launch
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/download"
+	"github.com/smeshery/smeshery/pkg/checkpoint"
+	"github.com/smeshery/smeshery/pkg/vm"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// history describes what remains of the old network.
+type history struct {
+	// layer is the last one of a state.sql; 0 for a checkpoint.
+	layer wire.LayerID
+	// epoch is the last one in which an ATX was published.
+	epoch                        wire.EpochID
+	identities, accounts, vaults int
+	coins                        uint64
+	// golden: an ATX commits to the golden ATX, which shows that the genesis is the right one.
+	golden bool
+	// final: its last ATXs are those of go-spacemesh v1.8. A checkpoint does not show that.
+	final bool
+}
+
+// maxAge keeps the times of a restarted network far from the overflow of a duration.
+const maxAge = 100 * 365 * 24 * time.Hour
+
+const describeNetwork = "name the configuration of its nodes with --config, or their --preset"
+
+// prepareRestart completes the genesis of the old network. It stays as it is: it is in all signatures and data
+// directories, and it defines the layers in which vaults vest.
+func (n *Network) prepareRestart(o *Options) error {
+	if len(o.Accounts)+len(o.Vaults) > 0 {
+		return errors.New("a restarted network has the accounts and vaults of its checkpoint, and no others")
+	}
+	if o.GoSpacemesh && n.cfg.Smeshery.PostDistinctFrom > 0 {
+		return errors.New("--allow-go-spacemesh: the old network rejects weak proofs, and its members retain that rule")
+	}
+	if info, err := os.Stat(o.Checkpoint); err != nil {
+		return fmt.Errorf("--from-checkpoint: %w", err)
+	} else if info.IsDir() {
+		return fmt.Errorf("--from-checkpoint: %s is a directory, expected a checkpoint or a state.sql", o.Checkpoint)
+	}
+	g, beside := &n.cfg.Genesis, filepath.Dir(o.Checkpoint)
+	if g.Time.IsZero() {
+		saved, err := node.ReadGenesis(beside)
+		if errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("the genesis time of the network is unknown; %s", describeNetwork)
+		} else if err != nil {
+			return err
+		}
+		g.Time, g.ExtraData, g.Accounts = saved.Time, saved.ExtraData, make(map[string]uint64)
+		for _, a := range saved.Accounts {
+			g.Accounts[a.Address] = a.Balance
+		}
+	}
+	now := o.Now()
+	start := o.Start.from(now)
+	if start.Before(now.Truncate(time.Second)) {
+		return fmt.Errorf("--restart-time: %s is in the past", start.Format(time.RFC3339))
+	}
+	age, layer := start.Sub(g.Time), n.cfg.Main.LayerDuration
+	if age > maxAge || layer > 0 && age/layer > math.MaxInt32 {
+		return fmt.Errorf("--restart-time: %s is too long after the genesis in %d to number its layers",
+			start.Format(time.RFC3339), g.Time.Year())
+	}
+	n.cfg.Recovery.URI, n.cfg.Recovery.Layer = "", 0
+	n.cfg.Smeshing.Opts.NumUnits = n.cfg.Post.MinNumUnits
+	deriveGrace(n.cfg)
+	return nil
+}
+
+// restart writes the checkpoint, and chooses the first layer.
+//
+// The layers and epochs in which the network stood still have passed without blocks, and so have all old ATXs. The
+// network therefore begins like a new one: identities register with a PoET, publish their ATXs in the next epoch, and
+// vote from the first layer of the one after that. An earlier layer would only add layers without blocks.
+func (n *Network) restart(ctx context.Context, o *Options) error {
+	n.old = new(history)
+	path, hash := filepath.Join(n.dir, CheckpointFile), sha256.New()
+	if err := atomicfile.ReplaceWith(path, 0o644, func(f *os.File) ([]byte, error) {
+		return nil, n.convert(ctx, o.Checkpoint, io.MultiWriter(f, hash))
+	}); err != nil {
+		if inner := errors.Unwrap(err); inner != nil {
+			err = inner // the fault is usually not that of the new file
+		}
+		return err
+	}
+	if err := n.old.read(ctx, path, n.Params.Genesis.GoldenATX()); err != nil {
+		return fmt.Errorf("%s: %w", o.Checkpoint, err)
+	}
+	if err := n.verify(o, o.Now()); err != nil {
+		return fmt.Errorf("%s: %w; %s", o.Checkpoint, err, describeNetwork)
+	}
+	if err := n.continueVersions(); err != nil {
+		return err
+	}
+	if err := n.verifyProofs(ctx, o); err != nil {
+		return fmt.Errorf("%s: %w", o.Checkpoint, err)
+	}
+	now, calendar := o.Now(), n.calendar()
+	start := o.Start.from(now)
+	if start.Before(now) {
+		start = now
+	}
+	publish := calendar.EpochAt(start) + 1
+	for calendar.WindowOpens(publish).Before(start) {
+		publish++
+	}
+	// A node ignores a checkpoint unless its layer is after the one that it has restored (spec 07 §11.5).
+	if last := wire.LayerID(o.Config.Recovery.Layer); n.Params.FirstLayer(publish+1) <= last {
+		publish = n.Params.Epoch(last)
+		n.notef("The network begins later than --restart-time allows, because it must begin after its last "+
+			"restart in layer %d.", last)
+	}
+	n.cfg.Recovery.URI = download.Checksum(hash.Sum(nil)).Pin(n.services.CheckpointURL)
+	n.cfg.Recovery.Layer = uint32(n.Params.FirstLayer(publish + 1))
+	if !o.GoSpacemesh { // members validate old ATXs again that the checkpoint lacks, and those must stay valid
+		n.cfg.Smeshery.PostDistinctFrom = min(cmp.Or(o.Config.Smeshery.PostDistinctFrom, math.MaxUint32),
+			uint32(publish))
+	}
+	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must retain " +
+		"its data directory: without that ATX, any further one would allow others to cancel it.")
+	return n.resolve()
+}
+
+// convert copies a checkpoint, or writes that of a snapshot or a state.sql.
+func (n *Network) convert(ctx context.Context, path string, to io.Writer) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	in := bufio.NewReader(f)
+	switch head, _ := in.Peek(16); { // a short file fails as JSON
+	case bytes.HasPrefix(head, []byte{0x28, 0xb5, 0x2f, 0xfd}):
+		return fmt.Errorf("%s is compressed; decompress it with zstd -d", path)
+	case string(head) != "SQLite format 3\x00":
+		if rest := bytes.TrimSpace(head); len(rest) > 0 && rest[0] != '{' {
+			return fmt.Errorf("%s is neither a checkpoint nor a state.sql", path)
+		}
+		_, err := io.Copy(to, in)
+		return err
+	}
+	if source.LacksLog(path) {
+		n.notef("Check that %s is complete: %s.", path, source.LogHint)
+	}
+	db, err := source.OpenSnapshot(ctx, path, n.Params)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	if err := n.old.readVersion(ctx, db); err != nil {
+		return err
+	}
+	written, err := db.WriteCheckpoint(ctx, to)
+	if n.old.layer, n.old.golden = written.Layer, written.Golden; written.Malicious > 0 {
+		n.notef("%d malicious identities are left out. Checkpoints have no malfeasance proofs, so these identities "+
+			"may join again as new ones.", written.Malicious)
+	}
+	return err
+}
+
+// read validates a checkpoint as nodes do, and counts its content. The ATXs of an identity follow each other.
+func (h *history) read(ctx context.Context, path string, golden wire.ATXID) error {
+	read := func(visit func(*checkpoint.Batch) error) error {
+		f, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		return checkpoint.Read(f, 1, func(b *checkpoint.Batch) error { return errors.Join(visit(b), ctx.Err()) })
+	}
+	var identity wire.NodeID
+	repeated := newDuplicates()
+	err := read(func(b *checkpoint.Batch) error {
+		for i := range b.ATXs {
+			a := &b.ATXs[i]
+			h.epoch, h.golden = max(h.epoch, a.PublishEpoch), h.golden || a.Commitment == golden
+			if a.Smesher != identity {
+				identity, h.identities = a.Smesher, h.identities+1
+			}
+		}
+		for _, a := range b.Accounts {
+			h.accounts, h.coins = h.accounts+1, h.coins+a.Balance
+			if a.TemplateAddress != nil && *a.TemplateAddress == vm.Vault.Address() {
+				h.vaults++
+			}
+		}
+		return repeated.add(b)
+	})
+	if err != nil {
+		return err
+	}
+	if h.accounts == 0 {
+		return checkpoint.ErrNoAccounts // nodes would fund the genesis accounts again
+	}
+	return repeated.checkATXs(read)
+}
+
+// verify returns an error if the history does not belong to the configured network.
+func (n *Network) verify(o *Options, now time.Time) error {
+	h, p := n.old, &n.Params
+	current, id := p.Clock().LayerAt(now), p.Genesis.ID()
+	foreign := fmt.Sprintf("no ATX refers to the genesis of %s (%x)", n.cfg.NetworkName(), id[:])
+	complete := h.layer > 0 && o.Config.Recovery.Layer == 0 // a database that began with the genesis
+	switch {
+	case !h.golden && (complete || !o.Config.IsSet("genesis.genesis-time")):
+		return errors.New(foreign)
+	case h.layer > current+1 || h.epoch > p.Epoch(current)+1:
+		return fmt.Errorf("its history reaches into the future: the configured network is now in layer %d of epoch %d",
+			current, p.Epoch(current))
+	case h.layer > 0 && h.epoch > p.Epoch(h.layer)+2:
+		return fmt.Errorf("its ATXs reach to epoch %d, but its balances only to layer %d, which is in epoch %d: "+
+			"its node was not synced, or epochs have another length", h.epoch, h.layer, p.Epoch(h.layer))
+	case !h.golden: // a checkpoint lacks the first identities if they are malicious
+		n.notef("Check the configuration: %s.", foreign)
+	}
+	return nil
+}

@@ -1,0 +1,55 @@
+package launch
+
+import (
+	"context"
+	"fmt"
+	"math"
+
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+// distantEpoch and later ones are how a configuration says "never".
+const distantEpoch = 1_000_000
+
+// useVersion1 schedules ATXs of version 1 for ever, and reports whether the settings had scheduled version 2.
+// go-spacemesh v1.8 would otherwise switch in the epoch of its preset. It waits for peers with malfeasance of version 2
+// from the first epoch of that version, so that epoch is named too: the last one whose first layer has a number.
+func (n *Network) useVersion1() (replaced bool) {
+	never, switches := math.MaxUint32/max(n.cfg.Main.LayersPerEpoch, 1), uint32(2)
+	if n.cfg.Preset == "" || n.cfg.Preset == network.MainnetName {
+		switches = 45
+	}
+	for epoch, version := range n.cfg.Main.ATXVersions {
+		replaced = replaced || version != atx.Version1 && epoch < min(never, distantEpoch)
+	}
+	n.cfg.Main.ATXVersions = config.Versions{switches: atx.Version1, max(never, switches+1): atx.Version2}
+	return replaced
+}
+
+// continueVersions chooses the version of ATXs after a restart. A network that has used the draft of version 2 retains
+// it, because the data directories of its members have such ATXs.
+func (n *Network) continueVersions() error {
+	if !n.old.final && n.Params.ATXVersionAt(n.old.epoch) != atx.Version1 {
+		n.notef("The network retains the draft of ATX version 2, so go-spacemesh v1.8 cannot join it. If the old " +
+			"nodes ran v1.8, remove main.atx-versions from their configuration, and repeat the command.")
+	} else if n.useVersion1() || n.old.final {
+		n.notef("The network continues with ATXs of version 1, because Smeshery has only a draft of version 2.")
+	}
+	return n.resolve()
+}
+
+// readVersion finds out in which form the old network has published its last ATXs.
+func (h *history) readVersion(ctx context.Context, db *source.Snapshot) error {
+	a, err := db.NewestATX(ctx)
+	if h.final = a.IsFinal(); err != nil || a == nil || a.Blob == nil || h.final {
+		return err
+	}
+	if m, _, err := a.Decode(); err != nil || m.ID != a.ID {
+		return fmt.Errorf("ATX %v of epoch %d has neither the version of main.atx-versions nor that of go-spacemesh "+
+			"v1.8; %s", a.ID, a.PublishEpoch, describeNetwork)
+	}
+	return nil
+}

@@ -1,0 +1,170 @@
+package node
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/spool"
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/post/provider"
+	"github.com/smeshery/smeshery/internal/post/randomx"
+)
+
+// ErrOpenFiles is returned if the limit of open files is too low for the services themselves.
+var ErrOpenFiles = errors.New("the limit of open files is too low")
+
+const (
+	// ownFiles are the open files that a process reserves for its servers, its disks and its logs.
+	ownFiles = 256
+	// filesPerPeer allows for a second connection to each peer, or for an attempt to replace the peer.
+	filesPerPeer = 2
+
+	filesRemedy = "raise the limit with ulimit -n, LimitNOFILE in a systemd unit, or --ulimit nofile of Docker"
+)
+
+// CheckMachine looks for what the services of this process will need only some time after their start (ADR 0084). It
+// returns an error if they cannot work on this machine, and a warning for each thing that they will do without. The
+// settings must have passed Check.
+func CheckMachine(ctx context.Context, s *config.Config) (warnings []string, err error) {
+	cfg, err := configOf(s)
+	if err != nil {
+		return nil, err
+	}
+	m := &machineCheck{cfg: &cfg}
+	err = errors.Join(m.checkRandomX(), m.checkPostgres(ctx), m.checkTemporaryFiles(), m.checkOpenFiles())
+	if err != nil {
+		return nil, err
+	}
+	m.checkProvider()
+	m.checkAuthorities()
+	return m.warnings, nil
+}
+
+// machineCheck is the state of CheckMachine.
+type machineCheck struct {
+	cfg      *Config
+	warnings []string
+}
+
+func (m *machineCheck) warnf(format string, args ...any) {
+	m.warnings = append(m.warnings, fmt.Sprintf(format, args...))
+}
+
+// runsAny reports whether a live process runs one of the services.
+func (c *Config) runsAny(services ...string) bool {
+	return slices.ContainsFunc(services, c.Settings.Runs)
+}
+
+// needsPow reports whether a live process verifies or makes PoST proofs.
+func (c *Config) needsPow() bool {
+	return c.runsAny(contract.ActivationService, contract.PostWorkerService)
+}
+
+// solvesPow reports whether a live process is meant to solve proofs of work itself.
+func (c *Config) solvesPow() bool {
+	own := &c.Settings.Smeshery
+	hasServer := own.RemoteK2Pow != "" && own.RemoteK2Pow != settings.ClusterPow
+	idle := len(own.Targets) == 0 && !c.Settings.Smeshing.Start
+	return c.runsAny(contract.PostWorkerService) && !hasServer && !idle
+}
+
+func (m *machineCheck) checkRandomX() error {
+	if !m.cfg.needsPow() {
+		return nil
+	}
+	pow := m.cfg.pow()
+	if !m.cfg.solvesPow() {
+		pow.Mode = randomx.Light
+	}
+	warnings, err := pow.Inspect()
+	m.warnings = append(m.warnings, warnings...)
+	return err
+}
+
+// checkPostgres lets a first start refuse before it has created keys and a genesis.
+func (m *machineCheck) checkPostgres(ctx context.Context) error {
+	onlyWorker := slices.Equal(m.cfg.Targets, []string{contract.PostWorkerService})
+	if m.cfg.DatabaseURL != "" || onlyWorker {
+		return nil
+	}
+	const newest = 0
+	_, err := postgres.FindBinDir(ctx, newest)
+	return err
+}
+
+// checkTemporaryFiles is for gossip, which needs them at the first large active set.
+func (m *machineCheck) checkTemporaryFiles() error {
+	if !m.hasPeers() {
+		return nil
+	}
+	var file spool.File
+	defer file.Close()
+	if _, err := file.Write([]byte{0}); err != nil {
+		return fmt.Errorf("%w; set TMPDIR to a directory that this user can write to", err)
+	}
+	return nil
+}
+
+func (m *machineCheck) hasPeers() bool {
+	return m.cfg.runsAny(contract.GossipService) && !m.cfg.Settings.Main.Standalone
+}
+
+func (m *machineCheck) checkOpenFiles() error {
+	limit := connlimit.MaxFiles()
+	if limit < ownFiles {
+		return fmt.Errorf("%w: it is %d, expected at least %d; %s", ErrOpenFiles, limit, ownFiles, filesRemedy)
+	}
+	needed := ownFiles
+	if m.hasPeers() {
+		needed += filesPerPeer * m.cfg.Settings.P2P.HighPeers
+	}
+	hasListener := m.cfg.runsAny(contract.APIService, contract.PoetService, contract.BootstrapService)
+	if hasListener && !m.cfg.Settings.Main.Standalone { // a network of one node has few clients
+		needed += m.cfg.Settings.Smeshery.Limits.Connections
+	}
+	if limit < needed {
+		m.warnf("the process may open %d files, but with all its peers and clients it needs %d, so many connections "+
+			"can make its own work fail; %s, or lower --connections and --high-peers", limit, needed, filesRemedy)
+	}
+	return nil
+}
+
+// checkProvider is for the GPU, which is first used when an identity needs data.
+func (m *machineCheck) checkProvider() {
+	if !m.cfg.runsAny(contract.PostWorkerService) {
+		return
+	}
+	for _, id := range m.cfg.worker().Providers {
+		if err := provider.Check(id); err != nil {
+			m.warnf("--smeshing-opts-provider: PoST data is initialized on the CPU, which is far slower than a GPU: "+
+				"%v; smeshery post providers lists the devices", err)
+		}
+	}
+}
+
+// checkAuthorities is for minimal systems. An identity first contacts its PoET in the cycle gap.
+func (m *machineCheck) checkAuthorities() {
+	var urls []string
+	if m.cfg.runsAny(contract.ActivationService) {
+		urls = m.cfg.Settings.PoetURLs()
+	}
+	if m.cfg.runsAny(contract.ConsensusService) {
+		urls = append(urls, m.cfg.consensus().Bootstrap.URL)
+	}
+	first := slices.IndexFunc(urls, func(url string) bool { return strings.HasPrefix(url, "https://") })
+	if first < 0 {
+		return
+	}
+	if roots, err := x509.SystemCertPool(); err != nil || roots.Equal(x509.NewCertPool()) {
+		m.warnf("the system has no certificate authorities, so the node cannot reach %s or any other https server; "+
+			"install the package ca-certificates, or set SSL_CERT_FILE", urls[first])
+	}
+}

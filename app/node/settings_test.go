@@ -1,0 +1,233 @@
+package node
+
+import (
+	"encoding/json"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/signing"
+)
+
+// file is a configuration file whose keys are whole paths.
+type file map[string]any
+
+var eightCores = &config.Place{Home: "/home/operator", Temp: "/tmp", CPUs: 8}
+
+func configure(t *testing.T, in config.Input) *Config {
+	t.Helper()
+	in.Optional, in.Place = true, eightCores
+	settings, _, err := config.Resolve(in)
+	require.NoError(t, err)
+	cfg, err := configOf(settings)
+	require.NoError(t, err)
+	return &cfg
+}
+
+func (f file) input(t *testing.T) config.Input {
+	raw, err := json.Marshal(f)
+	require.NoError(t, err)
+	return config.Input{File: raw}
+}
+
+// effect returns all that a process and its services receive from the settings.
+func effect(c *Config) []any {
+	process, s := *c, c.Settings
+	process.Settings = nil
+	return []any{
+		process, c.gossip(), c.host(), c.poet(), c.activation(), c.worker(), c.state(), c.consensus(), c.api(),
+		c.bootstrap(), c.pow(), c.admin(), logConfig(s), s.LogLevels(),
+		s.Smeshery.Identities, s.Smeshery.LogFile, // read when the data directory is opened
+	}
+}
+
+func TestSettings_PrintedAndFedBackChangeNothing_Integration(t *testing.T) {
+	inputs := map[string]config.Input{
+		"standalone command": {Preset: "standalone", Standalone: true},
+		"standalone fastnet": {Preset: "standalone", Standalone: true, Args: []string{"--preset", "fastnet"}},
+		"flags": {Args: []string{
+			"--listen", "/ip4/0.0.0.0/tcp/1", "--bootnodes", "x,y", "--metrics", "--data-dir", "here",
+			"--beacon-q", "1", "--grpc-tls-services", "node", "--smeshing-opts-verifying-workers", "0",
+		}},
+		"one server": file{"fetch.servers": file{"ax/1": file{"interval": "2s", "queue": 3, "requests": 1}}}.input(t),
+		"mainnet":    {},
+	}
+	for _, name := range config.Presets() {
+		inputs[name] = config.Input{Args: []string{"--preset", name}}
+	}
+	cases, err := filepath.Glob("../../testdata/operators/*.json")
+	require.NoError(t, err)
+	require.NotEmpty(t, cases)
+	for _, path := range cases {
+		inputs[filepath.Base(path)] = config.Input{Path: path}
+	}
+	for name, in := range inputs {
+		t.Run(name, func(t *testing.T) {
+			first := configure(t, in)
+			printed, err := first.Settings.Export()
+			require.NoError(t, err)
+			second := configure(t, config.Input{File: printed})
+			require.Equal(t, effect(first), effect(second))
+			again, err := second.Settings.Export()
+			require.NoError(t, err)
+			require.Equal(t, string(printed), string(again))
+			require.Subset(t, first.Settings.Ignored(), second.Settings.Ignored())
+		})
+	}
+}
+
+// otherValue returns a value that is no network's default.
+func otherValue(t *testing.T, s config.Setting, network string) any {
+	const upgrade = "committeeupgrade"
+	for suffix, v := range (file{
+		upgrade: file{"layer": 7, "size": 7}, "accounts": file{"a": 7}, "atx-versions": file{"7": 2},
+		"fetch.servers": file{"ax/1": file{"interval": "7s", "queue": 7, "requests": 7}},
+		"poet-servers":  []file{{"address": "http://poet.example"}}, "push-header": file{"a": "b"},
+		"poet-schedules":       []file{{"name": "late"}},
+		"historicalwindowsize": []file{{"window": 7}}, "minimalactivesetweight": []file{{"weight": 7}},
+		"beacon-q": "1/7", "beacon-theta": "1/7", "genesis-time": "2030-01-02T03:04:05Z", "preset": "fastnet",
+		"post-pow-difficulty": strings.Repeat("7", 64), "blocklist": "7.0.0.0/8", "p2p-reachability": "public",
+		"p2p.listen": "/ip4/7.7.7.7", "advertise-address": "/ip4/7.7.7.7", "log-encoder": "json",
+		"poet-certifier-key": "Nzc3", "provider": 7,
+		"powflags": 7, "db-skip-migrations": 7, "eviction-strategy": 1, "post-init-keys": "7.key",
+		"smeshing-coinbase": map[string]string{
+			"mainnet":    "sm1qqqqqqz9rf583slhn38g6q6a562ctltv9fv5w8q2gdz9k",
+			"standalone": "standalone1qqqqqqp3qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqvqtwcg",
+		}[network],
+		"randomx-mode": map[string]string{"mainnet": "light", "standalone": "fast"}[network],
+	}) {
+		if strings.HasSuffix(s.Path, suffix) {
+			return v
+		}
+	}
+	if s.Section() == "logging" || strings.HasSuffix(s.Path, "level") {
+		return "debug"
+	}
+	var v any
+	require.NoError(t, json.Unmarshal([]byte(s.Default(network)), &v))
+	switch v := v.(type) {
+	case bool:
+		return !v
+	case float64:
+		return 77
+	case string:
+		if _, err := strconv.ParseUint(v, 10, 64); err == nil || strings.HasPrefix(v, "$CPU") {
+			return "77"
+		}
+		if _, err := time.ParseDuration(v); err == nil {
+			return "777ms"
+		}
+	}
+	return "other"
+}
+
+func TestSettings_ReachAServiceOrAreReported_Integration(t *testing.T) {
+	dir := t.TempDir()
+	local := keyfile.Identity{Name: keyfile.LocalName, Key: signing.NewKey([32]byte{1})}
+	require.NoError(t, keyfile.Store(filepath.Join(dir, keyfile.Dir), local))
+	bases := []struct {
+		network string
+		file    file
+	}{
+		{"mainnet", file{"main.data-folder": dir}},
+		{"standalone", file{"main.data-folder": dir, "preset": "standalone"}},
+		{"mainnet", file{ // with the features that are off by default
+			"main.data-folder": dir, "main.metrics": true, "recovery.recovery-uri": "http://there.example",
+			"p2p.disable-resource-manager": false, "p2p.relay-server.enable": true, "smeshery.poet-listener": ":7",
+		}},
+	}
+	before := make([][]any, len(bases))
+	for i, base := range bases {
+		before[i] = effect(configure(t, base.file.input(t)))
+	}
+	refused := []string{
+		"main.poet-server",
+		"smeshing.smeshing-opts.smeshing-opts-scrypt.p", "smeshing.smeshing-opts.smeshing-opts-scrypt.r",
+	}
+	for _, s := range config.Table() {
+		if slices.Contains(refused, s.Path) {
+			settings, _, err := config.Resolve(file{s.Path: 7}.input(t))
+			if err == nil {
+				err = Check(settings)
+			}
+			require.Error(t, err, s.Path)
+			continue
+		}
+		applied := false
+		for i, base := range bases {
+			changed := maps.Clone(base.file)
+			changed[s.Path] = otherValue(t, s, base.network)
+			if changed[s.Path] == base.file[s.Path] {
+				continue
+			}
+			cfg := configure(t, changed.input(t))
+			reaches := !reflect.DeepEqual(before[i], effect(cfg))
+			reported := slices.Contains(cfg.Settings.Ignored(), s.Path)
+			if !reaches && !reported {
+				t.Errorf("%s is silently ignored in %v", s.Path, base.file)
+			}
+			if reaches && s.Kind == config.Unused {
+				t.Errorf("%s is said to have no effect, but has one", s.Path)
+			}
+			applied = applied || reaches && !reported
+		}
+		if !applied && s.Kind != config.Unused {
+			t.Errorf("%s never reaches a service", s.Path)
+		}
+	}
+}
+
+func TestSettings_ReachTheirFields(t *testing.T) {
+	plain := configure(t, config.Input{})
+	require.Equal(t, 8, plain.activation().Workers)
+	require.Equal(t, 50, plain.host().Requests.Servers["ax/1"].Requests)
+	require.True(t, plain.activation().Off, "local.key may be copied from another replica later")
+
+	cfg := configure(t, file{
+		"fetch.batchsize": 7, "fetch.maxretriesforrequest": 0, "poet.info-cache-ttl": "9s", "poet.retry-max": 0,
+		"fetch.servers": file{"ax/1": file{"interval": "1s", "queue": 10, "requests": 1}},
+		"smeshing.smeshing-opts.smeshing-opts-provider": 1, "smeshery.remote-k2pow": settings.ClusterPow,
+	}.input(t))
+	fetch := cfg.gossip().Fetch
+	require.Equal(t, []any{7, 3 * time.Millisecond, 32, 0},
+		[]any{fetch.BatchSize, fetch.BatchTimeout, fetch.QueueSize, fetch.MaxRetriesForRequest})
+	require.Equal(t, 9*time.Second, cfg.activation().Poet.InfoTTL)
+	require.Zero(t, cfg.activation().Poet.MaxRetries)
+	servers := cfg.host().Requests.Servers
+	require.Equal(t, peer.ServerRate("ax/1"), servers["ax/1"], "go-spacemesh's rate can be chosen")
+	require.Equal(t, 50, servers["as/1"].Requests, "other protocols retain their default")
+	require.Equal(t, []uint32{1}, cfg.worker().Providers)
+	require.Equal(t, settings.ClusterPow, cfg.worker().RemoteK2Pow)
+}
+
+// The restored layer is read from the database after the settings. To peers, a network that was
+// restored from a checkpoint is another one.
+func TestSettings_OfARestoredNetwork(t *testing.T) {
+	cfg := configure(t, config.Input{})
+	cfg.Network.Restored = 100
+	require.Equal(t, cfg.Network, cfg.host().Network)
+	require.Equal(t, cfg.Network, cfg.gossip().Sync.Network)
+}
+
+func TestSettings_LeasesAreShortWhereStandbysCanExist(t *testing.T) {
+	cfg := configure(t, config.Input{})
+	require.Equal(t, soleLeaseTTL, cfg.consensus().LeaseTTL)
+	cfg.DatabaseURL = "postgres://db.example/smeshery"
+	require.Equal(t, sharedLeaseTTL, cfg.consensus().LeaseTTL)
+	cfg.Network.LayerDuration = 5 * time.Minute
+	require.Equal(t, soleLeaseTTL, cfg.activation().LeaseTTL)
+	cfg.Network.LayerDuration = 15 * time.Second
+	require.Equal(t, sharedLeaseTTL, cfg.activation().LeaseTTL)
+	require.Equal(t, 2*time.Second, configure(t, file{"smeshery.lease-ttl": "2s"}.input(t)).activation().LeaseTTL)
+}

@@ -1,0 +1,174 @@
+package snapshot
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/app/source"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation"
+	"github.com/smeshery/smeshery/services/consensus"
+)
+
+// Schemas of the services.
+const (
+	activationSchema = "activation"
+	consensusSchema  = "consensus"
+	stateSchema      = "state"
+)
+
+func (l *loader) atxs(ctx context.Context) error {
+	return copyRows(ctx, l, table[source.ATX, []activation.ATX]{
+		kind: source.ATXs, schema: activationSchema, rows: l.src.ATXs(ctx), write: activation.CopyATXsTx,
+		add: func(batch *[]activation.ATX, a source.ATX, n int64) (int, error) {
+			m, posts, err := decodeATX(&a)
+			if err == nil && m == nil && l.src.Params().Restored == 0 {
+				err = damaged("the bytes of ATX %v are missing, and there was no checkpoint", a.ID)
+			}
+			*batch = append(*batch, activation.ATX{
+				Seq: n, Row: new(a.Row()), Version: uint8(a.Version), Blob: a.Blob, Posts: posts,
+			})
+			return len(a.Blob) + 80*len(posts), err
+		},
+	})
+}
+
+// checkUnique takes the place of a unique index, which the ids of ATXs do not have (ADR 0046).
+func (l *loader) checkUnique(ctx context.Context) (err error) {
+	l.progress.report("checking ids of ATXs", 0, 0)
+	for a, failed := range read.RepeatedATXs(ctx, l) {
+		if err = failed; err == nil {
+			err = damaged("it has ATX %v more than once", a.ID)
+		}
+		break
+	}
+	return err
+}
+
+// decodeATX returns no message for an ATX of a checkpoint.
+func decodeATX(a *source.ATX) (*atx.Message, []atx.Post, error) {
+	m, posts, err := a.Decode()
+	switch {
+	case (m == nil || m.ID != a.ID) && a.IsFinal():
+		return nil, nil, fmt.Errorf("ATX %v: %w", a.ID, source.ErrFinal)
+	case err != nil:
+		return nil, nil, damaged("ATX %v: %v", a.ID, err)
+	case len(posts) == 0 || m == nil && a.Received.UnixNano() != 0: // those of a checkpoint have no time
+		return nil, nil, damaged("the bytes of ATX %v are missing", a.ID)
+	case m == nil:
+	case m.ID != a.ID || m.PublishEpoch() != a.PublishEpoch || m.NodeID() != a.NodeID || m.Coinbase() != a.Coinbase:
+		return nil, nil, damaged("ATX %v has the bytes of another one", a.ID)
+	}
+	return m, posts, nil
+}
+
+func decodePoetProof(ref wire.PoetProofRef, blob []byte) (*wire.PoetProofMessage, error) {
+	proof := new(wire.PoetProofMessage)
+	if err := codec.Decode(blob, proof); err != nil || proof.Ref() != ref {
+		return nil, damaged("PoET proof %v has the bytes of another one", ref)
+	}
+	return proof, nil
+}
+
+func (l *loader) malicious(ctx context.Context) error {
+	return copyRows(ctx, l, table[source.Identity, activation.Changes]{
+		kind: source.Identities, schema: activationSchema, rows: l.src.Identities(ctx), write: activation.WriteTx,
+		add: func(batch *activation.Changes, i source.Identity, _ int64) (int, error) {
+			batch.Malicious = append(batch.Malicious, activation.Malicious{
+				Node: i.NodeID, Received: i.Received.UnixNano(), Proof: append([]byte{}, i.Proof...),
+			})
+			return len(i.Proof), nil
+		},
+	})
+}
+
+func (l *loader) marriages(ctx context.Context) error {
+	return copyRows(ctx, l, table[source.Marriage, activation.Changes]{
+		kind: source.Marriages, schema: activationSchema, rows: l.src.Marriages(ctx), write: activation.WriteTx,
+		add: func(batch *activation.Changes, m source.Marriage, _ int64) (int, error) {
+			if m.ID == 0 {
+				return 0, damaged("the marriage of %v has no certificate", m.NodeID)
+			}
+			if batch.Marriage == nil {
+				batch.Marriage = new(atx.MarriageChange)
+			}
+			batch.Marriage.Insert = append(batch.Marriage.Insert, atx.Marriage{
+				ID: m.ID, ATX: m.ATX, NodeID: m.NodeID, Index: m.Index, Target: m.Target, Signature: m.Signature,
+			})
+			if m.Malicious {
+				batch.Suspects = append(batch.Suspects,
+					activation.Suspect{Nodes: []wire.NodeID{m.NodeID}, Set: m.ID, ATX: m.ATX})
+			}
+			return 0, nil
+		},
+	})
+}
+
+func (l *loader) activeSets(ctx context.Context) error {
+	return copyRows(ctx, l, table[source.ActiveSet, []source.ActiveSet]{
+		kind: source.ActiveSets, schema: consensusSchema, rows: l.src.ActiveSets(ctx),
+		add: func(batch *[]source.ActiveSet, set source.ActiveSet, _ int64) (int, error) {
+			*batch = append(*batch, set)
+			return len(set.Blob), nil
+		},
+		write: func(ctx context.Context, tx pgx.Tx, batch []source.ActiveSet) error {
+			for i := range batch {
+				if err := consensus.StoreActiveSetTx(ctx, tx, batch[i].ID, batch[i].Blob); err != nil {
+					return err
+				}
+			}
+			return nil
+		},
+	})
+}
+
+func (l *loader) ballots(ctx context.Context) error {
+	return copyRows(ctx, l, table[source.Ballot, []consensus.Ballot]{
+		kind: source.Ballots, schema: consensusSchema, rows: l.src.Ballots(ctx), write: consensus.CopyBallotsTx,
+		add: func(batch *[]consensus.Ballot, b source.Ballot, _ int64) (int, error) {
+			ballot, err := decodeBallot(&b)
+			*batch = append(*batch, ballot)
+			return len(b.Blob), err
+		},
+	})
+}
+
+func decodeBallot(b *source.Ballot) (consensus.Ballot, error) {
+	ballot, err := consensus.DecodeBallot(b.Blob)
+	if err != nil || ballot.ID != b.ID || ballot.Decoded.Layer != b.Layer || ballot.Decoded.SmesherID != b.NodeID {
+		return ballot, damaged("ballot %v of layer %v has the bytes of another one", b.ID, b.Layer)
+	}
+	return ballot, nil
+}
+
+func (l *loader) certificates(ctx context.Context) error {
+	return copyRows(ctx, l, table[source.Certificate, consensus.Results]{
+		kind: source.Certificates, schema: consensusSchema, rows: l.src.Certificates(ctx),
+		write: consensus.CopyResultsTx,
+		add: func(batch *consensus.Results, c source.Certificate, _ int64) (int, error) {
+			if len(c.Blob) == 0 {
+				c.Blob = nil
+			} else if err := codec.Decode(c.Blob, new(wire.Certificate)); err != nil {
+				return 0, damaged("certificate of layer %v: %v", c.Layer, err)
+			}
+			batch.Outputs = append(batch.Outputs,
+				consensus.Output{Layer: c.Layer, Block: c.Block, Certificate: c.Blob, Valid: c.Valid})
+			return len(c.Blob), nil
+		},
+	})
+}
+
+func (l *loader) beacons(ctx context.Context) error {
+	return copyRows(ctx, l, table[source.Beacon, consensus.Results]{
+		kind: source.Beacons, schema: consensusSchema, rows: l.src.Beacons(ctx), write: consensus.CopyResultsTx,
+		add: func(batch *consensus.Results, b source.Beacon, _ int64) (int, error) {
+			batch.Beacons = append(batch.Beacons, consensus.EpochBeacon{Epoch: b.Epoch, Beacon: b.Beacon})
+			return 0, nil
+		},
+	})
+}

@@ -1,0 +1,117 @@
+package testnet
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/launch"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+)
+
+type section = map[string]any
+
+// readSections reads a configuration file, without its preset.
+func readSections(path string) (map[string]section, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	var file section
+	if err := decodeExactly(raw, &file); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	out := make(map[string]section)
+	for name, value := range file {
+		if s, ok := value.(section); ok {
+			out[name] = s
+		}
+	}
+	return out, nil
+}
+
+// decodeExactly decodes JSON, and retains the digits of numbers.
+func decodeExactly(raw []byte, to any) error {
+	d := json.NewDecoder(bytes.NewReader(raw))
+	d.UseNumber()
+	return d.Decode(to)
+}
+
+// paramsOf returns the parameters of a network, as its nodes read them.
+func paramsOf(in config.Input) (network.Params, error) {
+	cfg, _, err := config.Resolve(in)
+	if err != nil {
+		return network.Params{}, err
+	}
+	params, err := cfg.Params()
+	params.Restored = wire.LayerID(cfg.Recovery.Layer)
+	return params, err
+}
+
+// settings returns the configuration file of a node: the network's public file, with the settings for all nodes and
+// those of this node.
+func (p *Plan) settings(i int) ([]byte, error) {
+	public, err := readSections(p.PublicFile())
+	if err != nil {
+		return nil, err
+	}
+	// The settings may be those of a network that was restarted, whose services are gone.
+	services := map[string]section{
+		"genesis": public["genesis"], "recovery": public["recovery"], "bootstrap": public["bootstrap"],
+		"main": {"poet-servers": public["main"]["poet-servers"]}, "p2p": {"bootnodes": public["p2p"]["bootnodes"]},
+	}
+	out := section{}
+	if p.Preset != "" {
+		out["preset"] = p.Preset
+	}
+	for _, sections := range []map[string]section{public, p.Settings, services, p.local(i)} {
+		for name, s := range sections {
+			if out[name] == nil {
+				out[name] = make(section)
+			}
+			maps.Copy(out[name].(section), s)
+		}
+	}
+	return json.MarshalIndent(out, "", "  ")
+}
+
+// local returns the settings in which a node differs from others.
+func (p *Plan) local(i int) map[string]section {
+	n := &p.Nodes[i]
+	peers := section{"listen": []string{n.Listen}, "min-peers": min(len(p.Nodes)-1, 10)}
+	if len(n.OnlyPeers) > 0 {
+		peers["bootnodes"], peers["min-peers"], peers["disable-dht"] = n.OnlyPeers, len(n.OnlyPeers), true
+	}
+	smeshery := section{
+		"identities": max(1, n.Identities), "post-init-keys": []string{"*"}, "metrics-listener": n.Metric,
+	}
+	if i == 0 {
+		dir := p.launched()
+		smeshery["p2p-key-file"], smeshery["bootstrap-listener"] = launch.BootnodeKey(dir, 0), p.Bootstrap
+		smeshery["poet-key-file"], smeshery["poet-listener"] = launch.PoETKey(dir, launch.MainPoET), p.PoET
+		if p.Restarted {
+			smeshery["checkpoint-file"] = filepath.Join(dir, launch.CheckpointFile)
+		}
+	}
+	all := map[string]section{
+		"p2p": peers, "smeshery": smeshery,
+		"api": {
+			"grpc-public-listener": n.Public, "grpc-private-listener": n.Private, "grpc-post-listener": n.Post,
+			"grpc-json-listener": n.JSON, "grpc-tls-listener": "",
+			// With the node's status, the table needs no credentials.
+			"publicservices": slices.Concat(config.Defaults().API.PublicServices, []string{apigateway.StatusAPI}),
+		},
+		"smeshing": {"smeshing-start": n.Identities > 0, "smeshing-coinbase": p.Coinbase(i)},
+	}
+	if n.GoSpacemesh {
+		n.forGoSpacemesh(all)
+	}
+	return all
+}
