@@ -43,7 +43,8 @@ func configCommand(e *env) *cobra.Command {
 		}
 		sub := e.configured(s.name, s.summary, sentence(s.summary)+"\n\n"+configText, network.MainnetName,
 			findNode, run)
-		if c.AddCommand(sub); s.name == "diff" {
+		c.AddCommand(sub)
+		if s.name == "diff" {
 			asJSON = jsonFlag(sub.Flags())
 		}
 	}

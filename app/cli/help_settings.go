@@ -95,7 +95,8 @@ func helpDefault(cell string) string {
 	if json.Unmarshal([]byte(cell), &list) == nil {
 		cell = strings.Join(list, ",")
 	}
-	switch cell = strings.Trim(cell, `"`); {
+	cell = strings.Trim(cell, `"`)
+	switch {
 	case cell == "false", cell == "{}", strings.HasPrefix(cell, "0001-01-01"):
 		return ""
 	case len(cell) > 50:

@@ -147,7 +147,8 @@ func (m *moveFlags) nodeSettings() (*config.Config, error) {
 func (m *moveFlags) read(
 	ctx context.Context, old string, cfg *config.Config, o importer.Options,
 ) (*importer.Plan, error) {
-	if o.Dir, o.PostDirs = old, m.postDirs; o.PostDirs == nil {
+	o.Dir, o.PostDirs = old, m.postDirs
+	if o.PostDirs == nil {
 		home, _ := os.UserHomeDir()
 		for _, dir := range []string{
 			filepath.Join(old, "post"), cfg.Smeshing.Opts.DataDir, filepath.Join(home, "post", "data"),

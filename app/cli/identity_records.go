@@ -75,7 +75,8 @@ exported, because the records of any other may be incomplete.`).withDatabase()
 func (f *identityFlags) export(ctx context.Context, n *nodeClient, name string) (raw []byte, err error) {
 	err = n.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
 		reply, err := pb.NewActionServiceClient(conn).ExportIdentity(ctx, &pb.ExportIdentityRequest{Identity: name})
-		if raw = reply.GetRecords(); status.Code(err) == codes.ResourceExhausted {
+		raw = reply.GetRecords()
+		if status.Code(err) == codes.ResourceExhausted {
 			return fmt.Errorf("%s may be retired, but its records were not returned; stop the node and repeat the "+
 				"command: %v", name, status.Convert(err).Message())
 		}

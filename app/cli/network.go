@@ -88,7 +88,8 @@ func (f *launchFlags) create(ctx context.Context, e *env) (*launch.Network, erro
 			if err != nil {
 				return nil, err
 			}
-			if f.config = beside; beside != "" {
+			f.config = beside
+			if beside != "" {
 				fmt.Fprintf(e.stderr, "reading the network from %s\n", beside)
 			}
 		}

@@ -162,7 +162,8 @@ func showDisks(w io.Writer, r *pb.Work) {
 		if d.Warning != "" {
 			state += "; " + d.Warning
 		}
-		if state = cmp.Or(d.Error, state); d.UnusedBytes > 0 {
+		state = cmp.Or(d.Error, state)
+		if d.UnusedBytes > 0 {
 			state += fmt.Sprintf(`; %s not in use, see "node data"`, humanize.IBytes(d.UnusedBytes))
 		}
 		if d.Drain != nil {

@@ -227,7 +227,8 @@ func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
 func (f *initFlags) identity(meta *post.Metadata) (id wire.NodeID, ok bool, err error) {
 	known := make(map[string]wire.NodeID)
 	if *f.id != "" {
-		if known["--id"], err = id32("id", *f.id); err != nil {
+		known["--id"], err = id32("id", *f.id)
+		if err != nil {
 			return id, false, err
 		}
 	}

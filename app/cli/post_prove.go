@@ -64,7 +64,8 @@ func postProve(e *env) *cobra.Command {
 		defer node.PauseBySignals(cfg.Scheduler, telemetry.NewLogger(e.stderr, telemetry.DefaultLogConfig()))()
 		labels, _ := post.NumLabels(meta.NumUnits, meta.LabelsPerUnit)
 		if *nonces == 0 {
-			if *nonces = 288; labels < 1<<20 {
+			*nonces = 288
+			if labels < 1<<20 {
 				*nonces = post.NoncesPerGroup
 			}
 		}

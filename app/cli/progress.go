@@ -61,7 +61,8 @@ func (b *bar) finish() {
 	if !b.open {
 		return
 	}
-	if b.open, b.shown = false, time.Now(); b.terminal {
+	b.open, b.shown = false, time.Now()
+	if b.terminal {
 		fmt.Fprint(b.stderr, clearLine)
 	}
 	fmt.Fprintln(b.stderr, b.line())

@@ -123,7 +123,8 @@ func importSnapshot(
 		return usagef("the genesis time is missing; name the network with --config, as for smeshery run")
 	}
 	dir := cfg.Main.DataFolder
-	if o.WorkDir = cmp.Or(o.WorkDir, dir); ownerURL(cfg) == "" {
+	o.WorkDir = cmp.Or(o.WorkDir, dir)
+	if ownerURL(cfg) == "" {
 		o.DatabaseDir = dir
 		if err := node.CheckDir(dir, o.Network.Genesis); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -140,7 +141,8 @@ func importSnapshot(
 	b, began := newBar(e), time.Now()
 	o.Database, o.Progress = url, b.showStep
 	report, err := snapshot.Import(ctx, from, o)
-	if b.close(); report != nil && asJSON {
+	b.close()
+	if report != nil && asJSON {
 		return cmp.Or(err, printJSON(e, object{
 			"imported": true, "rows": report.Rows, "last_layer": report.Tip, "notes": report.Notes,
 			"layer_hash": hex.EncodeToString(report.Hash[:]), "sha256": hex.EncodeToString(report.SHA256),
@@ -234,7 +236,8 @@ func snapshotExportCommand(e *env) *cobra.Command {
 		if err == nil {
 			sum, err = snapshot.Checksum(ctx, args[0], b.showStep)
 		}
-		if b.close(); err != nil {
+		b.close()
+		if err != nil {
 			return err
 		}
 		if *asJSON {
@@ -278,7 +281,8 @@ func snapshotDiscardCommand(e *env) *cobra.Command {
 		defer stop()
 		b := newBar(e)
 		err = snapshot.Discard(ctx, url, b.showStep)
-		if b.close(); err != nil {
+		b.close()
+		if err != nil {
 			return err
 		}
 		fmt.Fprintln(e.stdout, "the unfinished import was discarded")

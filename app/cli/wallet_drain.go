@@ -122,7 +122,8 @@ func (f *drainFlags) submit(ctx context.Context, e *env, node *coins.Client, dra
 		fmt.Fprintln(f.messages(e), step.Name)
 		calling, cancel := context.WithTimeout(ctx, callTimeout)
 		id, err := drain.Submit(calling, step)
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			return err
 		}
 		if err := f.report(ctx, e, node, id, *f.wait || i < len(drain.Steps)-1); err != nil {

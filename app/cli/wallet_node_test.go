@@ -53,7 +53,8 @@ func TestWallet_NamesATransactionThatMayStillBeExecuted_Integration(t *testing.T
 		ctx, interrupt := context.WithCancel(t.Context())
 		out, ids := new(output), make(chan []byte, 1)
 		api := fakeAPI(t, func(id wire.TransactionID) error {
-			if ids <- id[:]; code == codes.Canceled {
+			ids <- id[:]
+			if code == codes.Canceled {
 				interrupt()
 			}
 			return status.Error(code, "lost")

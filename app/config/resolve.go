@@ -136,7 +136,8 @@ func (c *Config) load(rows []Setting, presets []string, chosen bool) (err error)
 	if chosen {
 		name = c.Preset
 	}
-	if c.named = name; name != "" {
+	c.named = name
+	if name != "" {
 		if !slices.Contains(presets, name) {
 			return fmt.Errorf("preset %s is not registered. select one from the options %v", name, presets)
 		}

@@ -48,11 +48,13 @@ func (c *Config) Resume(file []byte, reached time.Time) (*Config, error) {
 	out.Main.DataFolder, out.set["main.data-folder"] = c.Main.DataFolder, true
 	out.Preset = saved.Preset
 	r := resumption{checker: checker{Config: out}, saved: saved, public: out.isPreset(&saved.Settings)}
-	if r.pinned(); len(r.found) > 0 {
+	r.pinned()
+	if len(r.found) > 0 {
 		return nil, r.found
 	}
 	r.remembered()
-	if r.scheduled(reached); len(r.found) > 0 {
+	r.scheduled(reached)
+	if len(r.found) > 0 {
 		return nil, r.found
 	}
 	return out, out.complete()

@@ -155,7 +155,8 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	if p.Layer, err = o.lastVote(p.Recorded); err != nil {
 		return nil, err
 	}
-	if p.Epoch = o.Network.Epoch(p.Layer); o.Older {
+	p.Epoch = o.Network.Epoch(p.Layer)
+	if o.Older {
 		p.Notes = append(p.Notes, "check this machine's clock: an older copy closes all layers and epochs up to "+
 			o.Now.UTC().Format(time.DateTime)+" UTC for good")
 	}

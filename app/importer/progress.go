@@ -15,10 +15,12 @@ import (
 // passed is not imported.
 func (r *reader) progress(ctx context.Context, i *Identity) error {
 	p, err := r.node.Progress(ctx, i.Records.Identity)
-	if i.Records.Progress = p; err != nil || p.Challenge == nil {
+	i.Records.Progress = p
+	if err != nil || p.Challenge == nil {
 		return err
 	}
-	switch i.Publish = wire.EpochID(p.Challenge.PublishEpoch); {
+	i.Publish = wire.EpochID(p.Challenge.PublishEpoch)
+	switch {
 	case i.Publish < r.epoch:
 		i.dropChallenge("expired by this machine's clock")
 	case i.Last.IsFinal():

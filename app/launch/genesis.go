@@ -78,7 +78,8 @@ func (n *Network) prepareNew(o *Options) error {
 	if o.Start != (When{}) || !n.cfg.IsSet("genesis.genesis-time") {
 		g.Time = o.Start.from(now)
 	}
-	if g.ExtraData = o.Name; !g.Time.After(now) {
+	g.ExtraData = o.Name
+	if !g.Time.After(now) {
 		return config.Problems{{Path: "genesis.genesis-time", Text: fmt.Sprintf(
 			"%s is in the past; to restart a network that has stopped, use --from-checkpoint FILE",
 			g.Time.Format(time.RFC3339))}}

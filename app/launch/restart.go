@@ -170,7 +170,8 @@ func (n *Network) convert(ctx context.Context, path string, to io.Writer) error 
 		return err
 	}
 	written, err := db.WriteCheckpoint(ctx, to)
-	if n.old.layer, n.old.golden = written.Layer, written.Golden; written.Malicious > 0 {
+	n.old.layer, n.old.golden = written.Layer, written.Golden
+	if written.Malicious > 0 {
 		n.notef("%d malicious identities are left out. Checkpoints have no malfeasance proofs, so these identities "+
 			"may join again as new ones.", written.Malicious)
 	}

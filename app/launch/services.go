@@ -227,7 +227,8 @@ func (s *services) completePoETs() error {
 			all[0] = p
 		}
 	}
-	if s.PoETs = all; len(all) > maxServices {
+	s.PoETs = all
+	if len(all) > maxServices {
 		return fmt.Errorf("%d PoETs, expected at most %d", len(all), maxServices)
 	}
 	for i := range all {

@@ -25,7 +25,8 @@ func (n *Network) memberValues() (object, error) {
 	delete(settings, "preset")
 	if smeshing, ok := settings["smeshing"].(object); ok { // the chart has its own value for the units
 		options := smeshing["smeshing-opts"].(object)
-		if delete(options, "smeshing-opts-numunits"); len(options) == 0 {
+		delete(options, "smeshing-opts-numunits")
+		if len(options) == 0 {
 			delete(settings, "smeshing")
 		}
 	}

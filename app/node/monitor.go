@@ -86,7 +86,8 @@ func (n *Node) monitorDatabase(ctx context.Context) {
 	for range actor.Every(ctx, interval) {
 		ping, done := context.WithTimeout(ctx, pingTimeout)
 		replaced, err := n.watch.check(ping, n.reader)
-		if done(); replaced {
+		done()
+		if replaced {
 			n.log.Warn("postgres was restored or failed over; restarting services")
 		}
 		// One late ping is no outage, and neither is an error that the server has sent.

@@ -53,7 +53,8 @@ func PauseBySignals(scheduler *postdata.Scheduler, log *slog.Logger) (stop func(
 	listener.Spawn(func() {
 		for s := range signals {
 			paused := s == hostos.Pause
-			if scheduler.SetPaused(paused); paused {
+			scheduler.SetPaused(paused)
+			if paused {
 				log.Warn("proving paused, also past deadlines; SIGUSR2 resumes it")
 			} else {
 				log.Info("proving resumed")

@@ -122,7 +122,8 @@ func (c *checker) add(a *source.ATX) (post.Task, bool) {
 		},
 	}
 	c.labels = min(cmp.Or(c.labels, math.MaxUint64), metadata.LabelsPerUnit)
-	if c.Verified++; c.Verified <= evidence {
+	c.Verified++
+	if c.Verified <= evidence {
 		c.first = append(c.first, task)
 	}
 	return task, true

@@ -59,7 +59,8 @@ func (t table[T]) compare(ctx context.Context, r *run, there []T, args ...any) e
 	presence := cmp.Or(t.presence, stored)
 	for _, expected := range store.Column(there, t.describe) {
 		found, ok := here[expected.name]
-		if delete(here, expected.name); !ok {
+		delete(here, expected.name)
+		if !ok {
 			found, expected.fields = fields{presence: false}, fields{presence: true}
 		}
 		if err := r.compareRow(ctx, t.kind, expected, found); err != nil {

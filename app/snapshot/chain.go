@@ -69,7 +69,8 @@ func readHeaders(
 			return nil, 0, err
 		}
 		h := header{id: b.ID, height: body.TickHeight, valid: b.Validity != nil && *b.Validity}
-		if blocks[b.Layer] = append(blocks[b.Layer], h); h.valid {
+		blocks[b.Layer] = append(blocks[b.Layer], h)
+		if h.valid {
 			verified = max(verified, b.Layer)
 		}
 		n++

@@ -67,7 +67,8 @@ func copyRows[T, B any](ctx context.Context, l *loader, t table[T, B]) error {
 			return err
 		}
 		l.progress.report(step, p.through, total)
-		if batches++; batches%vacuumEvery != 0 {
+		batches++
+		if batches%vacuumEvery != 0 {
 			return nil
 		}
 		return l.vacuum(ctx, "INDEX_CLEANUP OFF, TRUNCATE OFF", nil)
@@ -87,7 +88,8 @@ func (t *table[T, B]) read(ctx context.Context, skip, total int64, limit int, se
 		if err != nil {
 			return err
 		}
-		if n++; n <= skip {
+		n++
+		if n <= skip {
 			if err := context.Cause(ctx); err != nil {
 				return err
 			}
@@ -97,7 +99,8 @@ func (t *table[T, B]) read(ctx context.Context, skip, total int64, limit int, se
 		if err != nil {
 			return err
 		}
-		if size += blobs + rowBytes; size >= limit && n < total {
+		size += blobs + rowBytes
+		if size >= limit && n < total {
 			if err := send(piece[B]{batch, n}); err != nil {
 				return err
 			}

@@ -121,7 +121,8 @@ func (l *loader) buildIndexes(ctx context.Context) error {
 		return err
 	}
 	for n, i := range indexes {
-		if l.progress.report("building indexes", int64(n), int64(len(indexes))); i.built {
+		l.progress.report("building indexes", int64(n), int64(len(indexes)))
+		if i.built {
 			continue
 		}
 		err := store.InTx(ctx, l, func(tx pgx.Tx) error {

@@ -90,7 +90,8 @@ func checkSample(ctx context.Context, src *source.Snapshot, size int, progress P
 	var failed error
 	done, total := int64(0), int64(min(size, src.Count(source.ATXs))+min(size, src.Count(source.Ballots)))
 	note := func(err error) {
-		if done++; failed == nil {
+		done++
+		if failed == nil {
 			failed = err
 		}
 		progress.report("verifying a sample", done, total)
@@ -126,7 +127,8 @@ func sample[T any](
 		_, _ = rand.Read(random[:]) // it never fails
 		for _, start := range []wire.Hash32{random, {}} {
 			for row, err := range from(ctx, start) {
-				if n--; n < 0 || !yield(row, err) {
+				n--
+				if n < 0 || !yield(row, err) {
 					return
 				}
 			}
@@ -140,7 +142,8 @@ func (s *sampler) atx(ctx context.Context, a *source.ATX) error {
 		return err
 	}
 	batch := s.verifier.NewBatch(1)
-	if m.AddTo(batch); !batch.Verify()[0] {
+	m.AddTo(batch)
+	if !batch.Verify()[0] {
 		s.forged = append(s.forged, fmt.Sprintf("ATX %v", a.ID))
 		return nil
 	}

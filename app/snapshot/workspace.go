@@ -243,7 +243,8 @@ type spaceGuard struct {
 
 // Write implements io.Writer.
 func (s *spaceGuard) Write(p []byte) (int, error) {
-	if s.unchecked += len(p); s.unchecked > reserve/4 {
+	s.unchecked += len(p)
+	if s.unchecked > reserve/4 {
 		if err := requireSpace(s.dir, 0, filepath.Base(s.file.Name())); err != nil {
 			return 0, err
 		}

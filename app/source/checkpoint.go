@@ -61,7 +61,8 @@ func (s *Snapshot) checkpointATXs(
 		var identity wire.NodeID
 		newer, goldenATX := 0, s.params.Genesis.GoldenATX()
 		for a, err := range scanQuery(ctx, s.database, ATXs, readDerived, s.layout.atxsByIdentity) {
-			if newer++; a.NodeID != identity {
+			newer++
+			if a.NodeID != identity {
 				identity, newer = a.NodeID, 0
 			}
 			if err == nil && (newer < checkpointATXs || weddings[a.ID]) {

@@ -45,7 +45,8 @@ func FinalID(a *wire.ActivationTxV2) wire.ATXID {
 func listRoot[T any](list []T, limit int, root func(*T) []byte) []byte {
 	leaves, zero := make([][]byte, limit), make([]byte, 32)
 	for i := range leaves {
-		if leaves[i] = zero; i < len(list) {
+		leaves[i] = zero
+		if i < len(list) {
 			leaves[i] = root(&list[i])
 		}
 	}

@@ -175,7 +175,8 @@ func (n *Node) addNotes(path string, columns map[string][]string, known []string
 			unknown = append(unknown, t)
 		}
 	}
-	if slices.Sort(unknown); len(unknown) > 0 {
+	slices.Sort(unknown)
+	if len(unknown) > 0 {
 		n.Notes = append(n.Notes, fmt.Sprintf("%s has unknown tables, which are not imported: %s",
 			name, strings.Join(unknown, ", ")))
 	}

@@ -65,7 +65,8 @@ func check[T any](ctx context.Context, r *recording, k Kind, read func(*fields) 
 	var last *fields
 	n, of := 0, goSpacemeshTables()[k]
 	err := lines(ctx, r.path(k), func(f *fields) bool {
-		if read(f); n > 0 && of.compare(last, f) > 0 {
+		read(f)
+		if n > 0 && of.compare(last, f) > 0 {
 			r.unsorted[k] = true
 		}
 		last, n = f, n+1

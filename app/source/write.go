@@ -140,10 +140,12 @@ func writeRows[T any](ctx context.Context, w *writer, k Kind, rows iter.Seq2[T, 
 	}
 	n := 0
 	for row, err := range rows {
-		if w.fail(err); w.err == nil {
+		w.fail(err)
+		if w.err == nil {
 			write(&row)
 		}
-		if n++; n%reportEvery == 0 {
+		n++
+		if n%reportEvery == 0 {
 			w.fail(context.Cause(ctx))
 			w.report(k, n)
 		}

@@ -97,7 +97,8 @@ func (n *Network) startNodes(ctx context.Context, count int) error {
 	if err := n.Heal(); err != nil {
 		return err
 	}
-	if nodes[0].start(ctx); n.Plan.Restarted { // without the checkpoint, others would continue the old network
+	nodes[0].start(ctx)
+	if n.Plan.Restarted { // without the checkpoint, others would continue the old network
 		ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
 		defer cancel()
 		if err := Await(ctx, func() error { return listens(ctx, n.Plan.Bootstrap) }); err != nil {

@@ -135,7 +135,8 @@ func TestLibpost_ProofVectors(t *testing.T) {
 			require.NoError(t, json.Unmarshal(changes, &check))
 			require.Contains(t, tags, check.Result.ABI)
 			kind := check.Verify.Mode + check.Result.ABI
-			if seen[kind]++; seen[kind] > 2 {
+			seen[kind]++
+			if seen[kind] > 2 {
 				continue // pkg/post runs all checks; each takes a RandomX hash
 			}
 			call(t, calls, &f, &check)

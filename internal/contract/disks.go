@@ -45,7 +45,8 @@ func (r *AnnounceRequest) Add(c Copy) {
 	if c.Data.Node == (wire.NodeID{}) || n > 0 && r.Copies[n-1].Data.Node == c.Data.Node {
 		return
 	}
-	if c.Data.Files = nil; !c.Invalid {
+	c.Data.Files = nil
+	if !c.Invalid {
 		r.Data = append(r.Data, c.Data)
 	}
 	if c.Flaw != "" {

@@ -284,7 +284,8 @@ type brokenState struct {
 }
 
 func (s *brokenState) fail() error {
-	if s.left--; s.left < 0 {
+	s.left--
+	if s.left < 0 {
 		return errUnavailable
 	}
 	return nil

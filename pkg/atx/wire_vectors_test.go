@@ -325,7 +325,8 @@ func checkCertificateList(t *testing.T, encoded, roots []vectors.Hex, count int,
 	require.Len(t, roots, count)
 	leaves := make([][]byte, wire.MaxMarriages)
 	for i := range leaves {
-		if leaves[i] = make([]byte, 32); i < len(roots) {
+		leaves[i] = make([]byte, 32)
+		if i < len(roots) {
 			leaves[i] = roots[i]
 		}
 	}

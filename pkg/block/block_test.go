@@ -219,7 +219,8 @@ func FuzzRead(f *testing.F) {
 	f.Add(codec.MustEncode(b), []byte{})
 	f.Fuzz(func(t *testing.T, raw, want []byte) {
 		var id wire.BlockID
-		if copy(id[:], want); len(want) == 0 {
+		copy(id[:], want)
+		if len(want) == 0 {
 			sum := wire.Sum(raw)
 			id = wire.BlockID(sum.Truncate())
 		}

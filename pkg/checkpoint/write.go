@@ -116,7 +116,8 @@ func (w *writer) element() {
 }
 
 func (w *writer) atx(a *ATX) {
-	if w.element(); w.err == nil {
+	w.element()
+	if w.err == nil {
 		_, w.err = w.out.Write(appendATX(w.out.AvailableBuffer(), a))
 	}
 }

@@ -96,7 +96,8 @@ func (c *Coder) Bool(v *bool) {
 	if *v {
 		b = 1
 	}
-	if c.U8(&b); c.reading && c.err == nil {
+	c.U8(&b)
+	if c.reading && c.err == nil {
 		*v = b == 1
 	}
 }

@@ -16,7 +16,8 @@ const (
 // Compact8 codes a compact integer limited to 8 bits.
 func (c *Coder) Compact8(v *uint8) {
 	w := uint64(*v)
-	if c.compact(&w, 8); c.reading && c.err == nil {
+	c.compact(&w, 8)
+	if c.reading && c.err == nil {
 		*v = uint8(w)
 	}
 }
@@ -24,7 +25,8 @@ func (c *Coder) Compact8(v *uint8) {
 // Compact16 codes a compact integer limited to 16 bits.
 func (c *Coder) Compact16(v *uint16) {
 	w := uint64(*v)
-	if c.compact(&w, 16); c.reading && c.err == nil {
+	c.compact(&w, 16)
+	if c.reading && c.err == nil {
 		*v = uint16(w)
 	}
 }
@@ -32,7 +34,8 @@ func (c *Coder) Compact16(v *uint16) {
 // Compact32 codes a compact integer limited to 32 bits.
 func (c *Coder) Compact32(v *uint32) {
 	w := uint64(*v)
-	if c.compact(&w, 32); c.reading && c.err == nil {
+	c.compact(&w, 32)
+	if c.reading && c.err == nil {
 		*v = uint32(w)
 	}
 }

@@ -12,7 +12,8 @@ type Pointer[T any] interface {
 // List codes a length prefix and that many structs.
 func List[T any, P Pointer[T]](c *Coder, v *[]T, limit uint32) {
 	n := c.length(len(*v), limit)
-	if c.enter(); c.err != nil {
+	c.enter()
+	if c.err != nil {
 		return
 	}
 	defer c.leave()
@@ -35,7 +36,8 @@ func List[T any, P Pointer[T]](c *Coder, v *[]T, limit uint32) {
 // FixedList codes a length prefix and that many byte arrays.
 func FixedList[T ~[32]byte | ~[24]byte | ~[20]byte | ~[4]byte](c *Coder, v *[]T, limit uint32) {
 	n := c.length(len(*v), limit)
-	if c.enter(); c.err != nil {
+	c.enter()
+	if c.err != nil {
 		return
 	}
 	defer c.leave()
@@ -63,7 +65,8 @@ func FixedList[T ~[32]byte | ~[24]byte | ~[20]byte | ~[4]byte](c *Coder, v *[]T,
 // CompactList codes a length prefix and that many compact 32-bit integers.
 func CompactList[T ~uint32](c *Coder, v *[]T, limit uint32) {
 	n := c.length(len(*v), limit)
-	if c.enter(); c.err != nil {
+	c.enter()
+	if c.err != nil {
 		return
 	}
 	defer c.leave()
@@ -71,7 +74,8 @@ func CompactList[T ~uint32](c *Coder, v *[]T, limit uint32) {
 		*v = makeBounded[T](n, c.Remaining())
 		for range n {
 			var w uint32
-			if c.Compact32(&w); c.err != nil {
+			c.Compact32(&w)
+			if c.err != nil {
 				return
 			}
 			*v = append(*v, T(w))
@@ -108,7 +112,8 @@ func BytesList(c *Coder, v *[][]byte, limit, each uint32) {
 
 // Array codes exactly len(v) structs without a length prefix.
 func Array[T any, P Pointer[T]](c *Coder, v []T) {
-	if c.enter(); c.err != nil {
+	c.enter()
+	if c.err != nil {
 		return
 	}
 	defer c.leave()
@@ -119,7 +124,8 @@ func Array[T any, P Pointer[T]](c *Coder, v []T) {
 
 // Option codes a bool and, if it is true, the struct.
 func Option[T any, P Pointer[T]](c *Coder, v **T) {
-	if c.enter(); c.err != nil {
+	c.enter()
+	if c.err != nil {
 		return
 	}
 	defer c.leave()
@@ -130,7 +136,8 @@ func Option[T any, P Pointer[T]](c *Coder, v **T) {
 
 // OptionFixed codes a bool and, if it is true, a byte array.
 func OptionFixed[T ~[32]byte | ~[24]byte | ~[20]byte](c *Coder, v **T) {
-	if c.enter(); c.err != nil {
+	c.enter()
+	if c.err != nil {
 		return
 	}
 	defer c.leave()

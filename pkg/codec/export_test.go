@@ -6,7 +6,8 @@ import "encoding/binary"
 func (c *Coder) U16(v *uint16) {
 	var b [2]byte
 	binary.LittleEndian.PutUint16(b[:], *v)
-	if c.Fixed(b[:]); c.reading && c.err == nil {
+	c.Fixed(b[:])
+	if c.reading && c.err == nil {
 		*v = binary.LittleEndian.Uint16(b[:])
 	}
 }
@@ -15,7 +16,8 @@ func (c *Coder) U16(v *uint16) {
 func (c *Coder) U32(v *uint32) {
 	var b [4]byte
 	binary.LittleEndian.PutUint32(b[:], *v)
-	if c.Fixed(b[:]); c.reading && c.err == nil {
+	c.Fixed(b[:])
+	if c.reading && c.err == nil {
 		*v = binary.LittleEndian.Uint32(b[:])
 	}
 }
@@ -24,7 +26,8 @@ func (c *Coder) U32(v *uint32) {
 func (c *Coder) U64(v *uint64) {
 	var b [8]byte
 	binary.LittleEndian.PutUint64(b[:], *v)
-	if c.Fixed(b[:]); c.reading && c.err == nil {
+	c.Fixed(b[:])
+	if c.reading && c.err == nil {
 		*v = binary.LittleEndian.Uint64(b[:])
 	}
 }

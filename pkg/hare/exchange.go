@@ -46,7 +46,8 @@ func (w *waiting) remove(t Ticket) (incoming, bool) {
 		return in, false
 	}
 	delete(w.pending, t)
-	if w.perPeer[in.peer]--; w.perPeer[in.peer] == 0 {
+	w.perPeer[in.peer]--
+	if w.perPeer[in.peer] == 0 {
 		delete(w.perPeer, in.peer)
 	}
 	return in, true

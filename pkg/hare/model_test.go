@@ -65,7 +65,8 @@ func count[T comparable](m *model, target wire.IterRound, grade uint8, items fun
 	low := uint8(5)
 	for key, e := range m.msgs {
 		if key.IterRound == target && hare.Grade(e.received, target) >= grade {
-			if candidates = append(candidates, e); !e.Malicious {
+			candidates = append(candidates, e)
+			if !e.Malicious {
 				low = min(low, e.Grade)
 			}
 		}
@@ -77,7 +78,8 @@ func count[T comparable](m *model, target wire.IterRound, grade uint8, items fun
 		}
 		for _, item := range items(&e.Message.Body.Value) {
 			n := e.Message.Body.Eligibility.Count
-			if total[item] += n; !e.Malicious {
+			total[item] += n
+			if !e.Malicious {
 				ok[item] += n
 			}
 		}

@@ -246,7 +246,8 @@ func (w *world) agreement() (decided int) {
 		if n.equivocates || len(n.results) == 0 {
 			continue
 		}
-		if decided++; decided == 1 {
+		decided++
+		if decided == 1 {
 			first = n.results[0]
 		}
 		require.Equal(w.t, first, n.results[0], "node %d decided otherwise", n.index)

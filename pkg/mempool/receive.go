@@ -110,7 +110,8 @@ func checkForBlock(m *vm.Machine, msg Message, j Outcome, accounts vm.AccountRea
 	if vm.IsInternal(err) {
 		return Outcome{}, err
 	}
-	if j.Store = Raw; err == nil && (msg.Verified || m.Verify(&tx)) {
+	j.Store = Raw
+	if err == nil && (msg.Verified || m.Verify(&tx)) {
 		j.Store, j.Tx.Header = WithHeader, tx.Header
 	}
 	return j, nil

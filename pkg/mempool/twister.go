@@ -44,7 +44,8 @@ func newTwister(seed [32]byte) *twister {
 
 // advance increments an initialization index, and copies the last word when it wraps.
 func advance(s *[twisterSize]uint64, i int) int {
-	if i++; i >= twisterSize {
+	i++
+	if i >= twisterSize {
 		s[0] = s[twisterSize-1]
 		return 1
 	}

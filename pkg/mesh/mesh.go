@@ -131,7 +131,8 @@ func (m *Mesh) applicable(updates []Update, p *Plan) []Update {
 	for i := range updates {
 		ids := updates[i].Missing()
 		if len(ids) > 0 && len(p.Missing) == 0 {
-			if cut = i; updates[i].Layer <= m.inState+1 {
+			cut = i
+			if updates[i].Layer <= m.inState+1 {
 				cut = 0
 			}
 		}

@@ -79,7 +79,8 @@ func (b *batch) add(task int, c *check, index int) {
 	}
 	b.places[b.n] = c.places[index]
 	b.from[b.n].task, b.from[b.n].index, b.from[b.n].check = task, index, c
-	if b.n++; b.n == maxLanes {
+	b.n++
+	if b.n == maxLanes {
 		b.flush()
 	}
 }

@@ -146,7 +146,8 @@ func TestActiveSetGeneration_Vectors(t *testing.T) {
 		in.Candidates = table.View()
 		var l atxcache.List
 		if c.Fallback != nil {
-			if table.Resolve(ids(c.Fallback), &l, nil); len(l.Missing) > 0 {
+			table.Resolve(ids(c.Fallback), &l, nil)
+			if len(l.Missing) > 0 {
 				require.True(t, c.Error)
 				return
 			}

@@ -29,7 +29,8 @@ func (v *layerVote) hash(prev wire.Hash32, hasPrev bool, buf []byte) (wire.Hash3
 }
 
 func startOpinion(buf []byte, prev wire.Hash32, hasPrev bool) []byte {
-	if buf = buf[:0]; hasPrev {
+	buf = buf[:0]
+	if hasPrev {
 		buf = append(buf, prev[:]...)
 	}
 	return buf

@@ -75,7 +75,8 @@ func (c *chaos) open(epoch wire.EpochID) {
 		if c.one(12, "malicious before its atx") {
 			c.markMalicious(v)
 		}
-		if v.atx, v.ref = c.fresh(), (wire.BallotID{}); c.one(10, "without atx") {
+		v.atx, v.ref = c.fresh(), (wire.BallotID{})
+		if c.one(10, "without atx") {
 			v.atx = wire.ATXID{}
 			continue
 		}
@@ -214,7 +215,8 @@ func (c *chaos) play(layer wire.LayerID) {
 	}
 	for range rapid.IntRange(0, 2).Draw(c.t, "blocks") {
 		b := wire.Vote{ID: c.id(), LayerID: layer, Height: uint64(rapid.IntRange(0, 5).Draw(c.t, "height") * 5)}
-		if c.blocks = append(c.blocks, b); !c.one(8, "no body") {
+		c.blocks = append(c.blocks, b)
+		if !c.one(8, "no body") {
 			c.both(Input{Block: &b})
 		}
 	}

@@ -41,7 +41,8 @@ func (e *digestEntry) Serialize(c *codec.Coder) {
 	c.Fixed(e.atx[:])
 	c.Compact32(&e.proofs)
 	c.Compact32(&e.opinion)
-	if c.Compact32(&e.declared); e.declared == 0 {
+	c.Compact32(&e.declared)
+	if e.declared == 0 {
 		c.Fixed(e.ref[:])
 	}
 }

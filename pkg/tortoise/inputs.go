@@ -56,7 +56,8 @@ func (t *Tortoise) OnWeakCoin(id wire.LayerID, coin bool) {
 	if l == nil {
 		return
 	}
-	if l.coin = against; coin {
+	l.coin = against
+	if coin {
 		l.coin = support
 	}
 }
@@ -114,7 +115,8 @@ func (l *layer) setHareOutput(output wire.BlockID) bool {
 		}
 	}
 	for _, b := range l.blocks {
-		if b.hare = against; b.id == output {
+		b.hare = against
+		if b.id == output {
 			b.hare = support
 		}
 	}

@@ -122,7 +122,8 @@ func (m *model) updateLast(id wire.LayerID) {
 		return
 	}
 	before := m.epochOf(m.last)
-	if m.last = id; m.epochOf(id) != before {
+	m.last = id
+	if m.epochOf(id) != before {
 		m.updateLocal()
 	}
 }

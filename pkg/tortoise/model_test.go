@@ -159,7 +159,8 @@ func (m *model) onHareOutput(id wire.LayerID, output wire.BlockID) {
 		if b.hare == support {
 			previous = &b.ID
 		}
-		if b.hare = against; b.ID == output {
+		b.hare = against
+		if b.ID == output {
 			b.hare = support
 		}
 	}
@@ -175,7 +176,8 @@ func (m *model) onCoin(id wire.LayerID, coin bool) {
 	if id <= m.evicted {
 		return
 	}
-	if m.layer(id).coin = against; coin {
+	m.layer(id).coin = against
+	if coin {
 		m.layer(id).coin = support
 	}
 }

@@ -35,7 +35,8 @@ func (m *model) decodeVotes(
 		}
 	}
 	for _, l := range votes.Abstain {
-		if from = min(from, l); diff[l] != nil {
+		from = min(from, l)
+		if diff[l] != nil {
 			return nil, 0, RuleAbstainConflict
 		}
 		diff[l] = map[wire.BlockID]change{}

@@ -237,7 +237,8 @@ func (w *wild) vote(t *rapid.T, layer wire.LayerID) {
 		require.NoError(t, err)
 	}
 	if err != nil {
-		if w.refs[m.node] = hadRef; hadRef == (wire.BallotID{}) {
+		w.refs[m.node] = hadRef
+		if hadRef == (wire.BallotID{}) {
 			delete(w.refs, m.node)
 		}
 		return

@@ -6,7 +6,8 @@ import "github.com/smeshery/smeshery/pkg/wire"
 func (t *Tortoise) localOpinion(l *layer) wire.Hash32 {
 	var prev wire.Hash32
 	if l.linked {
-		if prev = t.before; l.id > t.layers.first {
+		prev = t.before
+		if l.id > t.layers.first {
 			prev = t.layers.get(l.id - 1).opinion
 		}
 	}

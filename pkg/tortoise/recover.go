@@ -151,7 +151,8 @@ func (x references) read(r Reader, id wire.BallotID) {
 		if !ok {
 			return
 		}
-		if x[id] = b.EpochData; b.EpochData == nil {
+		x[id] = b.EpochData
+		if b.EpochData == nil {
 			path, id = append(path, id), b.Ref
 		}
 	}
@@ -254,7 +255,8 @@ func (t *Tortoise) decodeStored(b *Ballot, base *opinion) (*decoded, error) {
 		base: emptyOpinion(first), start: first, from: votes.from, votes: votes.votes[first-votes.start:],
 	}
 	window.base.hash, window.base.hasHash = t.before, true
-	if t.hashVotes(window); window.hash == b.Opinion {
+	t.hashVotes(window)
+	if window.hash == b.Opinion {
 		return window, nil
 	}
 	return votes, nil

@@ -81,7 +81,8 @@ func (n *node) Last() wire.LayerID { return highest(n.applied, any1) }
 
 // wrote is called after every write.
 func (n *node) wrote() {
-	if n.writes++; n.writes == n.crashAt {
+	n.writes++
+	if n.writes == n.crashAt {
 		panic(crash{})
 	}
 }

@@ -45,7 +45,8 @@ func (b *ballot) checkedWeight() (weight fixed.Num, fits bool) {
 	if b.weightless {
 		return weight, true
 	}
-	if weight = fixed.FromUint64(b.atxWeight); b.slots > 1 {
+	weight = fixed.FromUint64(b.atxWeight)
+	if b.slots > 1 {
 		divisor := gcd(b.atxWeight, uint64(b.slots))
 		weight = fixed.FromUint64(b.atxWeight / divisor).Div(fixed.FromUint64(uint64(b.slots) / divisor))
 	}

@@ -82,7 +82,8 @@ func gasOf(i *intent, size int) (intrinsic, most uint64) {
 	base, load, exec := prices(i.from, i.method)
 	intrinsic = base + 128*uint64((size+7)/8)
 	if i.method == vm.MethodSpawn {
-		if _, _, exec = prices(i.other, vm.MethodSpawn); i.other.address == i.from.address {
+		_, _, exec = prices(i.other, vm.MethodSpawn)
+		if i.other.address == i.from.address {
 			load = 0
 		}
 	}

@@ -86,7 +86,8 @@ func (m *WeakCoinMessage) Serialize(c *codec.Coder) {
 // so decoding another type is an internal error.
 func codeType(c *codec.Coder, want Eligibility) {
 	have := uint16(want)
-	if c.Compact16(&have); have != uint16(want) && c.Err() == nil {
+	c.Compact16(&have)
+	if have != uint16(want) && c.Err() == nil {
 		c.Fail(codec.ErrUnknownProofType)
 	}
 }

@@ -52,7 +52,8 @@ func (s *Service) compose() (err error) {
 
 // viewGossip creates the view of gossip's status. A service that replays history is always synced.
 func (s *Service) viewGossip() {
-	if s.gossip = syncview.New(s.deps.Now); !s.cfg.Live {
+	s.gossip = syncview.New(s.deps.Now)
+	if !s.cfg.Live {
 		s.gossip.Set(contract.GossipReply{Synced: true})
 	}
 	metric.GaugeFunc(s.deps.Registry,

@@ -109,7 +109,8 @@ func (w *response) WriteHeader(status int) {
 
 // Write implements http.ResponseWriter.
 func (w *response) Write(b []byte) (n int, _ error) {
-	if w.size += len(b); w.size > requestBytes {
+	w.size += len(b)
+	if w.size > requestBytes {
 		if w.failed = w.wait(len(b)); w.failed != nil {
 			return 0, w.failed
 		}

@@ -41,7 +41,8 @@ func (s *Service) runPublisher(ctx context.Context) {
 	for last := ""; ; {
 		err := s.poll(ctx)
 		if text := fmt.Sprint(err); text != last && ctx.Err() == nil {
-			if last = text; err != nil {
+			last = text
+			if err != nil {
 				s.deps.Log.Warn("bootstrap document not published; retrying", telemetry.KeyErr, err)
 			}
 		}
@@ -172,7 +173,8 @@ func (s *Service) synced(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if s.gossip.Set(status); !s.gossip.Status().Synced || !status.ATXSynced {
+	s.gossip.Set(status)
+	if !s.gossip.Status().Synced || !status.ATXSynced {
 		return errNotSynced
 	}
 	return nil

@@ -22,7 +22,8 @@ const proposalWorkers = 128
 // replies busy and never blocks.
 func (t *leadership) subscribe(ctx context.Context) (subs []*bus.Subscription, err error) {
 	add := func(sub *bus.Subscription, e error) {
-		if err = errors.Join(err, e); e == nil {
+		err = errors.Join(err, e)
+		if e == nil {
 			subs = append(subs, sub)
 		}
 	}

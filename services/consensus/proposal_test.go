@@ -113,7 +113,8 @@ func TestProposal_IsCompletedForOldGossip(t *testing.T) {
 	for _, kind := range []wire.Hint{wire.HintATX, wire.HintActiveSet} {
 		_, err := bus.Serve(n.ctx, n.gossip, contract.Fetch(kind), bus.Queue{Length: 4},
 			func(context.Context, contract.FetchRequest) (contract.FetchReply, error) {
-				if kinds <- kind; kind == wire.HintActiveSet {
+				kinds <- kind
+				if kind == wire.HintActiveSet {
 					n.storeSet(set.Set)
 				} else if len(kinds) > 1 {
 					n.addATX(activation.ATX{

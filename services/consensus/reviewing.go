@@ -35,7 +35,8 @@ func meanRefused(layers []map[proposal.Rule]float64) (main proposal.Rule, mean f
 		sum := 0.0
 		for rule, share := range layer {
 			sum += share
-			if byRule[rule] += share; byRule[rule] > byRule[main] {
+			byRule[rule] += share
+			if byRule[rule] > byRule[main] {
 				main = rule
 			}
 		}

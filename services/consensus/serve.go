@@ -24,7 +24,8 @@ func hashSeed() uint64 { return maphash.Bytes(maphash.MakeSeed(), []byte("atx in
 // are active even if it returns an error.
 func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subscription, err error) {
 	add := func(sub *bus.Subscription, e error) {
-		if err = errors.Join(err, e); e == nil {
+		err = errors.Join(err, e)
+		if e == nil {
 			subs = append(subs, sub)
 		}
 	}

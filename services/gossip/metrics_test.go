@@ -31,7 +31,8 @@ func gathered(t *testing.T, m *spacemeshMetrics) map[string]float64 {
 				key += " " + l.GetValue()
 			}
 			value := series.GetCounter().GetValue() + series.GetGauge().GetValue()
-			if value += series.GetHistogram().GetSampleSum(); value != 0 {
+			value += series.GetHistogram().GetSampleSum()
+			if value != 0 {
 				out[key] = value
 			}
 		}

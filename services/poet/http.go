@@ -132,14 +132,16 @@ func (s *Service) writeBody(ctx context.Context, w http.ResponseWriter, response
 		if _, err := w.Write(piece); err != nil {
 			return // the client has disconnected
 		}
-		if sent += int64(len(piece)); sent >= response.Size {
+		sent += int64(len(piece))
+		if sent >= response.Size {
 			return
 		}
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(2 * requestTimeout))
 		reading, cancel := context.WithTimeout(ctx, requestTimeout)
 		var err error
 		piece, err = response.Piece(reading, sent)
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			if ctx.Err() == nil {
 				s.deps.Log.Warn("sending a proof failed", "err", err)
 			}

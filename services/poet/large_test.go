@@ -50,7 +50,8 @@ func download(s *Service, members int, verify bool) error {
 	var statement poet.Statement
 	var last poet.Node
 	proof, err := rest.ReadProof(response.Body, func(member poet.Node) {
-		if last = member; verify {
+		last = member
+		if verify {
 			statement.Add(member)
 		}
 	})

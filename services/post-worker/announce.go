@@ -189,7 +189,8 @@ func (w *watcher) accept(ctx context.Context, reply *contract.AnnounceReply) {
 		}
 	}
 	d.mu.Lock()
-	if d.secret = r.Disk; r.Status.Error != "" {
+	d.secret = r.Disk
+	if r.Status.Error != "" {
 		d.secret = ""
 	}
 	d.mu.Unlock()

@@ -60,7 +60,8 @@ func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 			err = postdata.Check(ctx, dir, sample)
 		}
 		if altered, ok := errors.AsType[*postdata.AlteredError](err); ok {
-			if rot.wrong = append(rot.wrong, layout.FirstOf(file)+altered.Offset/post.LabelSize); rot.error == nil {
+			rot.wrong = append(rot.wrong, layout.FirstOf(file)+altered.Offset/post.LabelSize)
+			if rot.error == nil {
 				rot.error = err
 			}
 		} else if err != nil {

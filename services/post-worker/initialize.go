@@ -44,7 +44,8 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 			data = *made
 		}
 		files, err := postdata.ListFiles(dir)
-		if data.Files = (*contract.LabelFiles)(&files); err != nil {
+		data.Files = (*contract.LabelFiles)(&files)
+		if err != nil {
 			return nil, &retryError{error: err, after: s.cfg.Retry}
 		}
 		return &data, nil

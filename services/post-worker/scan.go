@@ -103,7 +103,8 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 		}
 		foreign = foreign || s.own == "" && f.node != wire.NodeID{} && d.foreign(ctx, f)
 	}
-	switch s.secret = s.own; {
+	s.secret = s.own
+	switch {
 	case s.own != "":
 	case len(s.found) > 0 && (foreign || s.status.ReadOnly || d.unwritable != nil):
 		s.blank = !foreign && !s.status.ReadOnly && !d.unmounted(ctx) // each announcement tries again

@@ -36,7 +36,8 @@ type finding struct {
 // copy returns the finding for the inventory.
 func (f *finding) copy() contract.Copy {
 	c := contract.Copy{Data: *cmp.Or(f.data, &contract.PostData{Node: f.node}), Invalid: f.data == nil}
-	if c.Data.Dir, c.Data.Files = nameOf(f.dir), &f.labels; f.flaw != nil {
+	c.Data.Dir, c.Data.Files = nameOf(f.dir), &f.labels
+	if f.flaw != nil {
 		c.Flaw = reason(f.flaw)
 	}
 	return c
@@ -137,7 +138,8 @@ func (d *disk) inspect(ctx context.Context, dir postdata.Dir, expected wire.Node
 			// First, so that files which change meanwhile get another stamp in the next scan.
 			files, listErr := postdata.ListFiles(dir)
 			f, err := d.describe(dir)
-			if f.labels = contract.LabelFiles(files); f.data != nil {
+			f.labels = contract.LabelFiles(files)
+			if f.data != nil {
 				err = cmp.Or(err, listErr)
 			}
 			return f, err
@@ -164,7 +166,8 @@ func (d *disk) describe(dir postdata.Dir) (finding, error) {
 		return f, err
 	}
 	layout, err := m.Layout()
-	if f.files = layout.Files; err == nil && (flaw != nil || data.Growing > 0) {
+	f.files = layout.Files
+	if err == nil && (flaw != nil || data.Growing > 0) {
 		var stored postdata.Stored
 		final := *m
 		final.NumUnits = max(m.NumUnits, data.Growing)

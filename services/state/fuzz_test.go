@@ -63,7 +63,8 @@ func FuzzRequests(f *testing.F) {
 	add(askRevert, protobuf.MustMarshal(&contract.RevertRequest{To: 1}))
 	add(askSelect, protobuf.MustMarshal(&contract.SelectRequest{Layer: first, Count: 1 << 31}))
 	f.Fuzz(func(t *testing.T, kind uint8, named bool, name, body []byte) {
-		switch kind %= askKinds; kind {
+		kind %= askKinds
+		switch kind {
 		case askGossip, askSubmit:
 			j := w.send(t, kind, contract.PeerMessage{Peer: "12D3", Body: body})
 			if j.Action == validation.Accept {

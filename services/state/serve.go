@@ -98,7 +98,8 @@ func (s *Service) updateLists(ctx context.Context) {
 func (s *Service) subscribe(ctx context.Context) (subs []*bus.Subscription, err error) {
 	c := s.deps.Bus
 	add := func(sub *bus.Subscription, e error) {
-		if err = errors.Join(err, e); e == nil {
+		err = errors.Join(err, e)
+		if e == nil {
 			subs = append(subs, sub)
 		}
 	}

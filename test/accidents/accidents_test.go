@@ -35,7 +35,8 @@ func together(t *testing.T, name string, all []*farm, do func(*farm)) {
 			})
 		})
 	}
-	if running.Wait(); t.Failed() {
+	running.Wait()
+	if t.Failed() {
 		t.FailNow()
 	}
 }
@@ -44,7 +45,8 @@ func together(t *testing.T, name string, all []*farm, do func(*farm)) {
 func (f *farm) sequence() {
 	// A backup from before a restart, or a key without a recent ATX, could be one of the cases that no node notices.
 	for f.backup == "" || f.dir == "" {
-		if f.settle(); f.dir != "" {
+		f.settle()
+		if f.dir != "" {
 			f.w.pass(f.anyMoment())
 			f.backUp()
 		}
@@ -61,7 +63,8 @@ func (f *farm) sequence() {
 
 // beforeRestart draws what an operator does with a stopped node of a network that has stopped.
 func (f *farm) beforeRestart() {
-	switch f.backup = ""; f.rand.IntN(3) {
+	f.backup = ""
+	switch f.rand.IntN(3) {
 	case 0:
 		f.note("move")
 		f.move()

@@ -50,7 +50,8 @@ func (d *documents) request(epoch wire.EpochID) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	first, ok := d.published[epoch]
-	if d.missed[epoch] = !ok; ok && first.IsZero() {
+	d.missed[epoch] = !ok
+	if ok && first.IsZero() {
 		d.published[epoch] = time.Now()
 	}
 	return ok

@@ -169,7 +169,8 @@ func (p *peer) Parts(hint wire.Hint, keys []wire.Hash32, offset, length int) (ma
 		if raw, ok := p.objects[key]; ok {
 			parts[key] = fetch.Part{Size: len(raw), Data: raw[min(offset, len(raw)):min(offset+length, len(raw))]}
 		} else if set := p.sets[key]; set != nil {
-			if parts[key] = (fetch.Part{Size: set.Size(), Data: set.Part(offset, length)}); offset == 0 {
+			parts[key] = (fetch.Part{Size: set.Size(), Data: set.Part(offset, length)})
+			if offset == 0 {
 				p.downloads[key]++
 			}
 		}

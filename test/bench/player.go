@@ -129,7 +129,8 @@ func (p *player) play(ctx context.Context, id wire.LayerID, committees *history.
 		ids = append(ids, a.id)
 	}
 	p.peer.publish(contract.TopicHare3, committees.Hare(ids))
-	if l.block, err = p.awaitBlock(ctx, id); l.hasBlock() {
+	l.block, err = p.awaitBlock(ctx, id)
+	if l.hasBlock() {
 		p.peer.publish(contract.TopicCertify, committees.Certify(l.block))
 	}
 	l.proposals, l.done = len(ids), true

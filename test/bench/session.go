@@ -83,7 +83,8 @@ var errEnded = errors.New("session ended")
 // endSession lets the node finish its layer, and stops it.
 func (r *run) endSession() {
 	s := r.current
-	if r.current = nil; s == nil {
+	r.current = nil
+	if s == nil {
 		return
 	}
 	if s.player != nil {
@@ -201,7 +202,8 @@ func (s *session) configure(ctx context.Context, all settings) (err error) {
 		}
 		all[path] = *address
 	}
-	if all["smeshery.database"], err = store.WithoutUser(s.run.adminURL()); err != nil {
+	all["smeshery.database"], err = store.WithoutUser(s.run.adminURL())
+	if err != nil {
 		return err
 	}
 	all["main.data-folder"], all["main.pprof-server"] = s.run.in(nodeDir), true

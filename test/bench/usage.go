@@ -99,7 +99,8 @@ func (m *meter) add() sample {
 	s := sample{at: time.Now()}
 	for _, p := range children() {
 		size := pss(p.PID)
-		if s.all += size; p.Comm == "postgres" {
+		s.all += size
+		if p.Comm == "postgres" {
 			s.postgres += size
 		}
 	}

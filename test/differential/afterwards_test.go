@@ -42,7 +42,8 @@ func (w *world) watch(t *testing.T) {
 	for _, n := range w.nodes {
 		w.checkRewards(t, n, from, to)
 		w.checkDependencies(t, n, to)
-		if w.checkPeers(t, n); !n.upstream {
+		w.checkPeers(t, n)
+		if !n.upstream {
 			n.checkProblems(t)
 		}
 	}

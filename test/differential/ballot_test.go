@@ -189,7 +189,8 @@ func (b *ballot) hash() wire.Hash32 { return wire.Pad32(b.id()) }
 
 // propose completes and encodes the proposal.
 func (b *ballot) propose() []byte {
-	if b.id(); b.due(4) {
+	b.id()
+	if b.due(4) {
 		b.Signature = b.s.sign(signing.Proposal, b.SignedBytes())
 	}
 	return b.encode(&b.Proposal)

@@ -16,7 +16,8 @@ func blockCases() (cases []testCase) {
 			cases = append(cases, testCase{prefix + "/" + r.name, func(c *trial) {
 				b := c.block(l, c.member(2))
 				r.run(b)
-				if b.offer(); executed {
+				b.offer()
+				if executed {
 					c.root(l)
 				}
 			}})

@@ -37,7 +37,8 @@ func TestBlocks(t *testing.T) {
 	w := newWorld(t, plan{start: genesis + wire.LayerID(len(cases)) + 5, hdist: 2 * perEpoch})
 	ours := w.startFollowers(t)
 	for i, c := range cases {
-		if w.begin(t, c); i%4 == 3 { // with the observer, these are the five peers whose opinions a node polls
+		w.begin(t, c)
+		if i%4 == 3 { // with the observer, these are the five peers whose opinions a node polls
 			w.running.Wait()
 		}
 		if i == 7 {

@@ -83,7 +83,8 @@ func (c *trial) candidate(s *smesher, target wire.EpochID) candidate {
 func (c *trial) lucky(l wire.LayerID) *smesher {
 	for {
 		s := c.smesher()
-		if s.findNonce(); len(s.slots(l, beaconOf(epochOf(l)), 0, 1, 1)) > 0 {
+		s.findNonce()
+		if len(s.slots(l, beaconOf(epochOf(l)), 0, 1, 1)) > 0 {
 			return s
 		}
 	}
@@ -121,7 +122,8 @@ func (s *smesher) nonceFrom(nonce uint64, units uint32, valid bool) uint64 {
 	commitment, label := post.Commitment(s.id, s.commitment), make([]byte, post.LabelSize)
 	for ; ; nonce++ {
 		search := post.NonceSearch{Limit: limit}
-		if labeler.Range(commitment, nonce, label, &search); search.Found == valid {
+		labeler.Range(commitment, nonce, label, &search)
+		if search.Found == valid {
 			return nonce
 		}
 	}

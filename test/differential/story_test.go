@@ -37,7 +37,8 @@ func (c *trial) chain(n int) (last *ballot) {
 	s := c.member(live - 1)
 	for i := range n {
 		b := c.ballot(s, firstLive-wire.LayerID(n-i)).repeat(i + 1).unmarked()
-		if b.EpochData.EligibilityCount = math.MaxUint32; i > 0 {
+		b.EpochData.EligibilityCount = math.MaxUint32
+		if i > 0 {
 			b.on(last)
 		}
 		last = b
@@ -145,7 +146,8 @@ func votesAfterEquivocation(c *trial) {
 	var last *ballot
 	for l, end := wire.LayerID(genesis+2), c.next()+2; l < end; l++ {
 		b := c.ballot(s, l)
-		if b.EligibilityProofs = s.slots(l, b.beacon, 0, b.EpochData.EligibilityCount, math.MaxInt); last != nil {
+		b.EligibilityProofs = s.slots(l, b.beacon, 0, b.EpochData.EligibilityCount, math.MaxInt)
+		if last != nil {
 			b.on(last)
 		}
 		last = b

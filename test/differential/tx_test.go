@@ -109,7 +109,8 @@ func (x *tx) sign() []byte {
 	}
 	prefix := x.c.params.Genesis.ID()
 	message := slices.Concat(prefix[:], x.body())
-	if x.raw = x.body(); x.from.template == vm.Wallet {
+	x.raw = x.body()
+	if x.from.template == vm.Wallet {
 		x.raw = slices.Concat(x.raw, ed25519.Sign(x.from.keys[0], message))
 		return x.raw
 	}

@@ -77,7 +77,8 @@ func (d *farmDisks) mountPoint(disk int) string { return filepath.Join(d.root, s
 
 func (d *farmDisks) plug(h it.Hardware) {
 	for i, disk := range d.disks {
-		if disk.Free(); h.Secret[i] != d.hardware.Secret[i] {
+		disk.Free()
+		if h.Secret[i] != d.hardware.Secret[i] {
 			require.NoError(d.t, atomicfile.Replace(filepath.Join(disk.Dir, "disk"), []byte(h.Secret[i]), 0o600))
 		}
 		if h.Full[i] {
@@ -167,7 +168,8 @@ func (d *farmDisks) write(f it.Folder, rot bool) {
 		m, err := postdata.LoadMetadata(postdata.At(d.whole[f.Node]))
 		require.NoError(d.t, err)
 		for name, units := range map[string]uint32{post.MetadataFile: f.Units, resizeFile: f.Growing} {
-			if m.NumUnits = units; units > 0 {
+			m.NumUnits = units
+			if units > 0 {
 				require.NoError(d.t, os.WriteFile(filepath.Join(dir, name), m.Encode(), 0o600))
 			}
 		}

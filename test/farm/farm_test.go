@@ -118,7 +118,8 @@ type rationed struct {
 func (e rationed) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.files--; e.files < 0 {
+	e.files--
+	if e.files < 0 {
 		return post.NonceSearch{}, fmt.Errorf("switched off: %w", post.ErrScryptParams) // that is not retried at once
 	}
 	for n := range it.Identities {
@@ -173,7 +174,8 @@ func (f *farm) Set(h it.Hardware) {
 }
 
 func (f *farm) Write(folder it.Folder, rot bool) {
-	if f.write(folder, rot); rot {
+	f.write(folder, rot)
+	if rot {
 		f.exec("UPDATE copies SET sampled_at = sampled_at - interval '25 hours'")
 	}
 }
@@ -248,7 +250,8 @@ func (f *farm) round() (worked bool) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		running := slices.DeleteFunc(slices.Clone(f.stop[:]), func(stop func()) bool { return stop == nil })
-		if f.settled = f.assigned; len(f.idle) < len(running)*len(farmKinds) {
+		f.settled = f.assigned
+		if len(f.idle) < len(running)*len(farmKinds) {
 			return false
 		}
 		if worked = f.assigned > before; !worked {

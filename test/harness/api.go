@@ -140,7 +140,8 @@ func (s *API) SmeshersIn(epoch uint32) map[string]int {
 		for _, a := range page.Activations {
 			out[string(a.SmesherID)]++
 		}
-		if seen += len(page.Activations); len(page.Activations) < 100 {
+		seen += len(page.Activations)
+		if len(page.Activations) < 100 {
 			return out
 		}
 	}

@@ -29,7 +29,8 @@ func Start(t testing.TB, cmd *exec.Cmd) *Process {
 		runtime.LockOSThread() // the kernel sends Pdeathsig when the thread ends that started the process
 		defer runtime.UnlockOSThread()
 		err := cmd.Start()
-		if started <- err; err == nil {
+		started <- err
+		if err == nil {
 			p.err = cmd.Wait()
 		}
 	}()

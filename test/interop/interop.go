@@ -77,7 +77,8 @@ func Run(ctx context.Context, network *testnet.Network, dir string, epochs int) 
 	})
 	_ = actor.Sleep(ctx, time.Until(n.start(end-2)))
 	r = append(r, Check{Name: "processor", Found: sampleTimes(founders).since(before)})
-	if n.checkEnd(ctx, &r, founders, end); r.Passed() {
+	n.checkEnd(ctx, &r, founders, end)
+	if r.Passed() {
 		n.checkRestart(ctx, &r, founders)
 	}
 	return r
@@ -115,7 +116,8 @@ func (n *checker) syncNewNodes(ctx context.Context, founders []member) (string, 
 			}
 		}
 		m, err := n.Join(ctx, node)
-		if failures[i] = err; err != nil {
+		failures[i] = err
+		if err != nil {
 			continue
 		}
 		since, layer := time.Now(), n.Params().Clock().LayerAt(time.Now())

@@ -40,7 +40,8 @@ func (n *checker) checkRestart(ctx context.Context, r *Report, founders []member
 	params, founders := n.Params(), n.members()
 	end := params.Epoch(params.Restored) + restartEpochs
 	_ = actor.Sleep(ctx, time.Until(n.start(end-2))) // if ctx ends, the checks fail
-	if n.checkEnd(ctx, r, founders, end); r.Passed() {
+	n.checkEnd(ctx, r, founders, end)
+	if r.Passed() {
 		r.check(ctx, "take back", time.Now().Add(8*time.Minute), func(ctx context.Context) (string, error) {
 			return n.takeBack(ctx, founders[2], founders[0]) // the first node has the PoET
 		})

@@ -48,7 +48,8 @@ func run() error {
 		if name == "events" {
 			f.pkg, path = "events", "events/"+path
 		}
-		if f.declarations(d); f.body.Len() == 0 {
+		f.declarations(d)
+		if f.body.Len() == 0 {
 			continue
 		}
 		if err := f.write(path, "api/"+d.Path()); err != nil {

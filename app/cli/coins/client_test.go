@@ -113,7 +113,8 @@ func (l list) List(context.Context, *pb.TransactionRequest) (*pb.TransactionList
 		return &pb.TransactionList{Transactions: []*pb.TransactionResponse{{Tx: l.tx, TxState: &l.state}}}, nil
 	}
 	r := &pb.TransactionResponse{Tx: &pb.Transaction{}}
-	if l.polls++; l.polls > 2 {
+	l.polls++
+	if l.polls > 2 {
 		r.TxResult = &pb.TransactionResult{Status: pb.TransactionResult_TRANSACTION_STATUS_SUCCESS, Layer: 9, Fee: 5}
 	}
 	return &pb.TransactionList{Transactions: []*pb.TransactionResponse{r}}, nil

@@ -34,7 +34,8 @@ type Pointer[T any] interface {
 // Marshal returns the bytes of m, which are not nil even if they are empty.
 func Marshal(m Message) ([]byte, error) {
 	c := Coder{out: make([]byte, 0, 64)}
-	if m.Fields(&c); c.err != nil {
+	m.Fields(&c)
+	if c.err != nil {
 		return nil, fmt.Errorf("encode %T: %w", m, c.err)
 	}
 	return c.out, nil
@@ -53,7 +54,8 @@ func MustMarshal(m Message) []byte {
 func Unmarshal(b []byte, m Message) error {
 	reflect.ValueOf(m).Elem().SetZero()
 	c := Coder{decoding: true}
-	if c.decode(b, m); c.err != nil {
+	c.decode(b, m)
+	if c.err != nil {
 		return fmt.Errorf("decode %T: %w", m, c.err)
 	}
 	return nil

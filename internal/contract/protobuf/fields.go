@@ -41,7 +41,8 @@ func Single[T any](c *Coder, f Field, v *T, value Value[T]) {
 		return
 	}
 	start := len(c.out)
-	if value(c, v); c.zero {
+	value(c, v)
+	if c.zero {
 		c.out = c.out[:start]
 	}
 	c.leave(&f)
@@ -91,7 +92,8 @@ func count(b []byte, field protowire.Number) (found int) {
 		if n < 0 {
 			return found
 		}
-		if b = b[n:]; number == field {
+		b = b[n:]
+		if number == field {
 			found++
 		}
 	}

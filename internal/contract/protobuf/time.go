@@ -18,7 +18,8 @@ func Time(c *Coder, v *time.Time) {
 	if !c.decoding {
 		s = seconds{v.Unix(), int64(v.Nanosecond())}
 	}
-	if c.nested(&s); s.whole < first || s.whole > last || s.nanos < 0 || s.nanos >= int64(time.Second) {
+	c.nested(&s)
+	if s.whole < first || s.whole > last || s.nanos < 0 || s.nanos >= int64(time.Second) {
 		c.malformed("time of %d s and %d ns is out of range", s.whole, s.nanos)
 	} else if c.decoding {
 		*v = time.Unix(s.whole, s.nanos).UTC()

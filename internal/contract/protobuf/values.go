@@ -71,7 +71,8 @@ func String[T ~string](c *Coder, v *T) {
 			c.out = append(c.out, s...)
 		}
 	} else if c.is(protowire.BytesType) && c.within(len(c.bytes), c.maxLen) {
-		if *v = T(c.bytes); !utf8.Valid(c.bytes) {
+		*v = T(c.bytes)
+		if !utf8.Valid(c.bytes) {
 			c.malformed("invalid UTF-8")
 		}
 	}
@@ -85,7 +86,8 @@ func Bytes(c *Coder, v *[]byte) {
 			c.out = append(c.out, *v...)
 		}
 	} else if c.is(protowire.BytesType) && c.within(len(c.bytes), c.maxLen) {
-		if *v = nil; len(c.bytes) > 0 {
+		*v = nil
+		if len(c.bytes) > 0 {
 			*v = slices.Clip(c.bytes)
 		}
 	}

@@ -51,7 +51,8 @@ func (t *Tracker) Update(now time.Time, found []Finding) []Finding {
 		if !ok {
 			since = now
 		}
-		if t.since[o] = since; now.Sub(since) >= f.For {
+		t.since[o] = since
+		if now.Sub(since) >= f.For {
 			t.due = append(t.due, f)
 		}
 	}

@@ -98,7 +98,8 @@ func (v *divider) assign(i, to int) {
 	if from := id.Schedule; from != Unassigned {
 		v.loads[from] = load{v.loads[from].mean - mean, max(v.loads[from].variance-deviation*deviation, 0)}
 	}
-	if id.Schedule = to; to != Unassigned {
+	id.Schedule = to
+	if to != Unassigned {
 		v.loads[to].add(mean, deviation)
 	}
 }

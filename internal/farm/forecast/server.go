@@ -159,7 +159,8 @@ func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 		expected := max(waits+d.alone(0, disk.Rate, scanRate), busy+last)
 		safe := max(waits+d.alone(safeDeviations, disk.Rate, scanRate), busy/safeLoad+last)
 		f.Disks[i] = DiskTimes{Times{duration(expected), duration(safe)}, duration(d.reading)}
-		if f.Safe = max(f.Safe, f.Disks[i].Safe); f.Disks[i].Expected > f.Expected {
+		f.Safe = max(f.Safe, f.Disks[i].Safe)
+		if f.Disks[i].Expected > f.Expected {
 			f.Expected, f.CPUBound = f.Disks[i].Expected, busy > d.reading
 		}
 	}
@@ -187,7 +188,8 @@ func (m *Model) Best(s Server) Forecast {
 	shortest := math.Inf(1)
 	for nonces := uint32(post.NoncesPerGroup); nonces <= post.NumNonces && shortest > 1; nonces += post.NoncesPerGroup {
 		mean := m.Forecast(s, nonces).mean(s)
-		if means, shortest = append(means, mean), min(shortest, mean); mean > 2*shortest {
+		means, shortest = append(means, mean), min(shortest, mean)
+		if mean > 2*shortest {
 			break // the cores have long been the limit
 		}
 	}

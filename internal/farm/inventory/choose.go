@@ -92,7 +92,8 @@ func (p *Plan) partial(current *Copy) *Copy {
 }
 
 func (p *Plan) use(c *Copy) {
-	if p.Home, p.Location = c.On, c.Location; !c.Invalid { // otherwise what it should have is retained
+	p.Home, p.Location = c.On, c.Location
+	if !c.Invalid { // otherwise what it should have is retained
 		p.Labels = c.Labels
 	}
 	t := p.Init() // once it is taken, it has reserved the room

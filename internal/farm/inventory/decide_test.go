@@ -53,7 +53,8 @@ func anyRows(r *rand.Rand) (*Farm, *read.Holding) {
 			Draining: !often(), Capacity: r.Uint64N(99), Seen: f.Now.Add(-time.Duration(r.IntN(16)) * time.Second),
 		})
 		c := read.Copy{Labels: labels(), Bytes: r.Uint64N(48), Extent: r.Uint64N(48), Preferred: !often()}
-		if c.Invalid = !c.Complete && often(); often() {
+		c.Invalid = !c.Complete && often()
+		if often() {
 			c.Verified = &f.Now
 		} else {
 			c.Failure, c.Wrong = "wrong", make([]uint64, r.IntN(2))

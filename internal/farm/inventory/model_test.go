@@ -111,7 +111,8 @@ func (m *model) Delete(f it.Folder) {
 
 func (m *model) Write(f it.Folder, rot bool) {
 	m.Delete(f)
-	if m.folders = append(m.folders, f); !rot {
+	m.folders = append(m.folders, f)
+	if !rot {
 		m.written[dirOf(&f)]++
 	}
 	for i := 0; rot && i < len(m.of(f.Node).Copies); i++ {
@@ -128,7 +129,8 @@ func (m *model) announce(disk int) {
 	known := false
 	for i := range m.farm.Disks {
 		if d := &m.farm.Disks[i]; d.Place == row.Place {
-			if d.Mounted = false; d.Name == row.Name && !m.Unplugged[disk] {
+			d.Mounted = false
+			if d.Name == row.Name && !m.Unplugged[disk] {
 				*d, known = row, true
 			}
 		}
@@ -180,7 +182,8 @@ func (m *model) put(at read.Location, f *it.Folder) *read.Copy {
 func (m *model) decide(h *read.Holding) {
 	p := m.farm.Decide(h)
 	tasks := p.Tasks(0)
-	if h.Choice = p.Choice; p.Spent {
+	h.Choice = p.Choice
+	if p.Spent {
 		h.Options.Shrink = false
 	}
 	h.Changes = slices.DeleteFunc(h.Changes, func(t read.Change) bool { return slices.Contains(tasks.Cancel, t.ID) })
@@ -281,7 +284,8 @@ func (m *model) work(h *read.Holding) bool {
 	}
 	m.written[t.Target.Dir]++
 	c := m.put(t.Target, f)
-	if c.Failure, c.Wrong, c.Unprovable = "", nil, false; t.Kind == contract.PostInit {
+	c.Failure, c.Wrong, c.Unprovable = "", nil, false
+	if t.Kind == contract.PostInit {
 		h.FullUnits, c.Preferred = max(h.FullUnits, t.Units), h.Complete && h.Location == t.Target
 	}
 	h.Changes = nil
@@ -298,7 +302,8 @@ func (m *model) take(h *read.Holding, t *read.Change) bool {
 		if to == nil || !m.reaches(to.Location()) {
 			return false
 		}
-		if t.Target = to.Location(); h.Disk == "" {
+		t.Target = to.Location()
+		if h.Disk == "" {
 			h.Location = t.Target
 		}
 	}
@@ -328,7 +333,8 @@ func (m *model) fill(t *read.Change, f *it.Folder) bool {
 		}
 		f.Files[k] = it.Good
 	}
-	if f.Units = units; f.Growing == units {
+	f.Units = units
+	if f.Growing == units {
 		f.Growing = 0
 	}
 	return true

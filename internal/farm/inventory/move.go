@@ -17,14 +17,16 @@ func (p *Plan) move() {
 		p.Change = "it does not work on this node, so its labels are not computed on another disk"
 		return
 	}
-	if w.Source = (read.Location{Disk: p.Disk, Dir: p.Dir}); from != nil {
+	w.Source = (read.Location{Disk: p.Disk, Dir: p.Dir})
+	if from != nil {
 		w.Source, p.Copied = read.Location{Disk: from.Disk, Dir: from.Dir}, true
 	}
 	if w.Kind == contract.PostRepair && (from == nil || from.Verified == nil) { // it may have the same damage
 		w.Source = read.Location{}
 	}
 	p.Work, p.requested = w, p.Commitment == wire.ATXID{}
-	if p.Change = "moving to " + w.Target.Place; w.Target.Disk == "" {
+	p.Change = "moving to " + w.Target.Place
+	if w.Target.Disk == "" {
 		p.Change = "its disk is drained; it waits for its turn to move"
 	}
 }
@@ -66,7 +68,8 @@ func (p *Plan) destination() (w read.Work, from *Copy) {
 			continue
 		}
 		// Beside the used copy, the disk is chosen when its turn comes.
-		if w = (read.Work{Kind: contract.PostInit, Units: p.Units}); c != p.Used {
+		w = (read.Work{Kind: contract.PostInit, Units: p.Units})
+		if c != p.Used {
 			w.Target = to.Location()
 		}
 	}

@@ -55,7 +55,8 @@ func (f *Farm) Removal(d *read.Disk, plans []*Plan) (r Removal) {
 			if c.On != d || c.Needed == "" {
 				continue
 			}
-			if left += max(1, c.Bytes); !moves && c == p.Used {
+			left += max(1, c.Bytes)
+			if !moves && c == p.Used {
 				r.Obstacle = fmt.Sprintf("%s is the only good copy of its identity: %s", c.Dir, p.Change)
 			} else if !moves {
 				r.Obstacle = cmp.Or(r.Obstacle, fmt.Sprintf("%s is still needed: %s", c.Dir, c.Needed))

@@ -100,7 +100,8 @@ func (p *Plan) resize() {
 	case to == has && p.Growing == 0:
 	default:
 		p.Work = read.Work{Kind: contract.PostInit, Units: to, Target: p.Location, Deletable: p.deletable()}
-		if p.Change = fmt.Sprintf("shrinking from %d to %d units", max(has, p.Growing), to); to > has {
+		p.Change = fmt.Sprintf("shrinking from %d to %d units", max(has, p.Growing), to)
+		if to > has {
 			p.Change = fmt.Sprintf("growing from %d to %d units", has, to)
 			p.copyFrom(func(c *Copy) bool { return c.Extent > p.farm.bytes(has) })
 		}
@@ -136,7 +137,8 @@ func (p *Plan) restoresLarger(to uint32) bool {
 	if c == nil {
 		return false
 	}
-	if p.Work = (read.Work{Kind: contract.PostRepair, Target: c.Location}); !c.Complete {
+	p.Work = (read.Work{Kind: contract.PostRepair, Target: c.Location})
+	if !c.Complete {
 		p.Work.Kind, p.Work.Units = contract.PostInit, c.Units
 	}
 	p.Change = fmt.Sprintf("its damaged copy with %d units on %s is restored", c.Units, c.Place)

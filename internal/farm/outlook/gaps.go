@@ -92,7 +92,8 @@ func (s *server) newGap(proofs []proof, w schedule.Window) *gap {
 		}
 		overlaps := p.Closes.Equal(w.Closes) || p.Closes.Before(w.Closes) && p.Closes.After(from)
 		if overdue && p.start.Equal(s.now) || !overdue && overlaps {
-			if g.rivals = append(g.rivals, p); p.start.Before(from) {
+			g.rivals = append(g.rivals, p)
+			if p.start.Before(from) {
 				from = p.start
 			}
 		}
@@ -161,7 +162,8 @@ func (g *gap) describe(device int, e estimate, a *adviser) Gap {
 	left := func(p *proof) float64 { return max(g.model.Bytes(p.Units)-p.Read, 1) * p.slowness }
 	var all, done float64
 	for i := range own {
-		if all += left(&own[i]); own[i].Opens.Before(out.Opens) {
+		all += left(&own[i])
+		if own[i].Opens.Before(out.Opens) {
 			out.Opens = own[i].Opens
 		}
 	}

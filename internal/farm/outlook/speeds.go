@@ -226,7 +226,8 @@ func (d *device) measure(epoch time.Duration) {
 	if weight := epoch.Seconds() / (14 * 24); d.steady > 0 {
 		bytes, seconds = bytes+d.steady*weight, seconds+weight
 	}
-	if d.Rate, d.measured = forecast.AssumedReadRate, seconds > 0; d.measured {
+	d.Rate, d.measured = forecast.AssumedReadRate, seconds > 0
+	if d.measured {
 		d.Rate = bytes / seconds
 	}
 	d.steady = cmp.Or(d.steady, d.Rate)

@@ -42,7 +42,8 @@ func TestSupervisor_RestartsAfterErrorsAndPanics(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var starts, restarts counter
 		actor.Supervisor{Restarts: &restarts}.Supervise(t.Context(), "x", func(context.Context) error {
-			switch starts++; starts {
+			starts++
+			switch starts {
 			case 1:
 				return errors.New("database")
 			case 2:

@@ -75,7 +75,8 @@ func (b *Batcher[I, O]) runNext(ctx context.Context) {
 	err := ErrPanicked // unless run returns
 	defer func() {
 		for i, c := range calls {
-			if c.err = err; err == nil {
+			c.err = err
+			if err == nil {
 				c.out = out[i]
 			}
 			close(c.done)

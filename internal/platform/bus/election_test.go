@@ -21,7 +21,8 @@ type electing struct {
 }
 
 func (e *electing) Info(ctx context.Context) (*jetstream.ConsumerInfo, error) {
-	switch e.requests++; e.requests {
+	e.requests++
+	switch e.requests {
 	case 1:
 		deadline, _ := ctx.Deadline()
 		e.patience = time.Until(deadline).Abs()

@@ -125,7 +125,8 @@ func follow[M any](
 		if err = read(ctx, c, t, m, &d.Message); err != nil && !errors.Is(err, ErrPoison) {
 			return err
 		}
-		if *from = d.Sequence + 1; err != nil {
+		*from = d.Sequence + 1
+		if err != nil {
 			c.log.Error("stream message skipped", telemetry.KeySubject, m.Subject(), "sequence", d.Sequence,
 				telemetry.KeyErr, err)
 			c.metrics.handled(t.Subject(), BadRequest, 0)

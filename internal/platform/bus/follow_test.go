@@ -45,7 +45,8 @@ func TestFollow_FromSequence(t *testing.T) {
 			func(_ context.Context, d bus.Delivery[contract.Event]) error {
 				require.Equal(t, next, d.Sequence)
 				require.Equal(t, fmt.Sprint(next), d.Message.ID)
-				if next++; next > max(600, from) {
+				next++
+				if next > max(600, from) {
 					cancel()
 				}
 				return nil

@@ -100,7 +100,8 @@ func (s *Subscription) receiveLarge(in *inbound) {
 		s.enqueue(in)
 		return nil
 	}, func(err error) {
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			s.fail(in, asError(err))
 		}
 	})

@@ -34,7 +34,8 @@ func TestMailbox_MatchesModel(t *testing.T) {
 				in := &inbound{msg: &nats.Msg{Data: make([]byte, rapid.IntRange(0, 10).Draw(t, "size"))}}
 				var out []*inbound
 				for want = append(want, in); len(want) > q.Length || len(want) > 1 && sizeOf(want) > q.Bytes; {
-					if lost[q.DropOldest]++; q.DropOldest {
+					lost[q.DropOldest]++
+					if q.DropOldest {
 						out, want = append(out, want[0]), want[1:]
 					} else {
 						out, want = append(out, in), want[:len(want)-1]

@@ -48,7 +48,8 @@ func TestPublish_Deduplicates(t *testing.T) {
 	var got []string
 	err := bus.Consume(ctx, gossip, contract.GossipOut(contract.TopicATX), bus.ConsumerConfig{Durable: "gossip"},
 		func(_ context.Context, d bus.Delivery[[]byte]) error {
-			if got = append(got, string(d.Message)); string(d.Message) == "end" {
+			got = append(got, string(d.Message))
+			if string(d.Message) == "end" {
 				cancel()
 			}
 			return nil

@@ -121,7 +121,8 @@ func (f *frames) read(b []byte) (pause time.Duration, held int, ok bool) {
 	spent := max(0, f.cost.control)
 	paid := min(spent, int(f.free.TokensAt(now)))
 	spend(f.free, now, paid)
-	if spent += resetCost*max(0, f.cost.resets)/streamsPerReset - paid; spent > 0 {
+	spent += resetCost*max(0, f.cost.resets)/streamsPerReset - paid
+	if spent > 0 {
 		pause = max(pause, f.c.l.floods.charge(f.c.remote, spent))
 	}
 	return pause, held, true

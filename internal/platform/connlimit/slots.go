@@ -68,7 +68,8 @@ func (p *slots) remove(c *conn) {
 	p.all[c.slot].slot = c.slot
 	p.all[last] = nil
 	p.all, c.slots = p.all[:last], nil
-	if c.from.connections--; c.from.connections == 0 {
+	c.from.connections--
+	if c.from.connections == 0 {
 		delete(p.from, c.from.address)
 	}
 }

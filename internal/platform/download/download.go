@@ -125,7 +125,8 @@ func (r *Reader) get(address string) error {
 func (r *Reader) accept(resp *http.Response) error {
 	tag := cmp.Or(strings.TrimPrefix(resp.Header.Get("ETag"), "W/"), resp.Header.Get("Last-Modified"))
 	got := Version{Tag: tag, Size: resp.ContentLength, Location: resp.Request.URL.String()}
-	switch r.at = 0; resp.StatusCode {
+	r.at = 0
+	switch resp.StatusCode {
 	case http.StatusOK:
 	case http.StatusPartialContent:
 		var last int64
@@ -159,7 +160,8 @@ func (r *Reader) Read(p []byte) (int, error) {
 		if n > 0 || errors.Is(err, io.EOF) {
 			return n, err
 		}
-		if r.Close(); broken == maxBroken || r.ctx.Err() != nil {
+		r.Close()
+		if broken == maxBroken || r.ctx.Err() != nil {
 			return 0, cmp.Or(context.Cause(r.ctx), fmt.Errorf("download ended at byte %d: %w", r.offset, err))
 		}
 	}
@@ -173,7 +175,8 @@ func (r *Reader) readBody(p []byte) (int, error) {
 	defer stalled.Stop()
 	for ; ; stalled.Reset(stallTimeout) {
 		n, err := r.body.Read(p)
-		if r.at += int64(n); r.at > r.offset {
+		r.at += int64(n)
+		if r.at > r.offset {
 			fresh := int(r.at - r.offset)
 			r.offset = r.at
 			return copy(p, p[n-fresh:n]), nil

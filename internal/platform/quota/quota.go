@@ -31,7 +31,8 @@ func (q *Quota[Holder]) Release(h Holder, n int64) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.free += n
-	if q.held[h] -= n; q.held[h] == 0 {
+	q.held[h] -= n
+	if q.held[h] == 0 {
 		delete(q.held, h)
 	}
 }

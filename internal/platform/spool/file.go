@@ -28,7 +28,8 @@ func (f *File) Write(p []byte) (n int, err error) {
 	if err == nil {
 		n, err = f.file.Write(p)
 	}
-	if f.size += int64(n); err != nil {
+	f.size += int64(n)
+	if err != nil {
 		return n, fmt.Errorf("%w: %w", ErrDisk, err)
 	}
 	return n, nil

@@ -17,7 +17,8 @@ import (
 func TestClient_ReconnectsAfterItsRetries(t *testing.T) {
 	var first atomic.Pointer[string]
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if first.CompareAndSwap(nil, &r.RemoteAddr); *first.Load() == r.RemoteAddr {
+		first.CompareAndSwap(nil, &r.RemoteAddr)
+		if *first.Load() == r.RemoteAddr {
 			http.NotFound(w, r)
 			return
 		}

@@ -127,7 +127,8 @@ type limited struct {
 // Read implements io.Reader.
 func (l *limited) Read(p []byte) (int, error) {
 	n, err := l.body.Read(p)
-	if l.left -= n; l.left < 0 {
+	l.left -= n
+	if l.left < 0 {
 		return 0, fmt.Errorf("%w: it is too long", rest.ErrMalformed)
 	}
 	return n, err

@@ -14,7 +14,8 @@ func TestLaneTrial_FollowsTheFaster(t *testing.T) {
 			speed := 100.0
 			if trial.lanes() == faster {
 				chosen++
-				if speed = 110; job < 4 {
+				speed = 110
+				if job < 4 {
 					speed = 1 // disturbed
 				}
 			}

@@ -97,7 +97,8 @@ func (t *turn) end() {
 		if t.device == nil {
 			return
 		}
-		if q.granted[t.client]--; q.granted[t.client] == 0 {
+		q.granted[t.client]--
+		if q.granted[t.client] == 0 {
 			delete(q.granted, t.client)
 		}
 	})

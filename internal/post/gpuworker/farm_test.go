@@ -66,7 +66,8 @@ func (c *card) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
 	if count == 1 {
 		return post.NonceSearch{}, nil
 	}
-	if c.labels.Add(uint64(count)); c.after != nil {
+	c.labels.Add(uint64(count))
+	if c.after != nil {
 		return post.NonceSearch{}, c.after(job, out)
 	}
 	return post.NonceSearch{}, nil
@@ -118,7 +119,8 @@ func serving(ctx context.Context, cards ...provider.Engine) handler {
 		s.queue.reference = func(uint64) (labeler, error) { return cheap{}, nil }
 	}
 	return func(conn net.Conn, client netip.Prefix) {
-		if _ = s.serve(ctx, conn, client); ctx.Err() != nil {
+		_ = s.serve(ctx, conn, client)
+		if ctx.Err() != nil {
 			_ = conn.Close()
 			s.queue.close()
 		}

@@ -125,7 +125,8 @@ func (w *window) assign(worker string, offer uint32) *piece {
 // settle stores the labels of a piece. Without labels, the piece is missing again.
 func (w *window) settle(p *piece, labels []byte) {
 	w.change(func() {
-		if p.labels = labels; labels == nil {
+		p.labels = labels
+		if labels == nil {
 			p.worker = ""
 		}
 	})

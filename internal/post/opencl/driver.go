@@ -90,7 +90,8 @@ func (d *driver) open() (err error) {
 			nil)); err != nil {
 		return err
 	}
-	if d.local = max(uint64(multiple), 1); d.variant.Teams {
+	d.local = max(uint64(multiple), 1)
+	if d.variant.Teams {
 		return d.formTeams()
 	}
 	return nil
@@ -180,7 +181,8 @@ func (d *driver) reserve(c *call) (err error) {
 	}
 	var states [maxBuffers]handle
 	for i := range states {
-		if states[i] = states[0]; uint64(i) < d.size.buffers {
+		states[i] = states[0]
+		if uint64(i) < d.size.buffers {
 			if states[i], err = d.buffer(d.size.share * d.scratch); err != nil {
 				return err
 			}

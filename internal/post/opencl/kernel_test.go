@@ -75,7 +75,8 @@ func TestKernel_RunsLikeOnAGPU(t *testing.T) {
 		require.Contains(t, e.device.Name, *device)
 		require.NoError(t, e.driver.open())
 		const group = 16
-		if e.driver.local = group; v.Teams {
+		e.driver.local = group
+		if v.Teams {
 			require.NoError(t, e.driver.formTeams())
 		}
 		job := post.LabelJob{Commitment: [32]byte{1, 2, 31: 3}, N: 2 * maxGap, Start: 1<<32 - 20}

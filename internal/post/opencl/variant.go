@@ -125,7 +125,8 @@ func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
 				return best, false, ErrHung
 			}
 			final = final && (speed > 0 || errors.Is(err, errCompile))
-			if failure = cmp.Or(failure, err); speed > fastest {
+			failure = cmp.Or(failure, err)
+			if speed > fastest {
 				best, fastest = v, speed
 			}
 			if peak = max(peak, speed); speed > 0 && speed < peak/2 {
@@ -133,7 +134,8 @@ func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
 			}
 		}
 	}
-	if d.speeds.Clear(); fastest == 0 {
+	d.speeds.Clear()
+	if fastest == 0 {
 		return best, false, cmp.Or(failure, ErrHung)
 	}
 	return best, final, nil

@@ -97,7 +97,8 @@ func sample(r *rand.Rand, labels uint64, percent float64) iter.Seq[[]uint64] {
 				continue
 			}
 			batch = append(batch, pos)
-			if left--; left == 0 || len(batch) == sampleBatch {
+			left--
+			if left == 0 || len(batch) == sampleBatch {
 				if !yield(batch) {
 					return
 				}

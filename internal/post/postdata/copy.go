@@ -170,7 +170,8 @@ func (c *copier) read(
 	defer in.closeFile(file)
 	direct, hash := uncached(file), sha256.New()
 	for at, more := uint64(0), true; at < size && more; {
-		if c.Yield(ctx); ctx.Err() != nil {
+		c.Yield(ctx)
+		if ctx.Err() != nil {
 			return nil, canceled(ctx)
 		}
 		part := c.buffer[:min(size-at, uint64(len(c.buffer)))]

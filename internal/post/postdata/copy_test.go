@@ -47,7 +47,8 @@ func TestCopy_ReadsTheTargetBack(t *testing.T) {
 	to, cfg := t.TempDir(), quietCopy(t)
 	reads := 0
 	cfg.Yield = func(context.Context) {
-		if reads++; reads == 2 { // the first file is written
+		reads++
+		if reads == 2 { // the first file is written
 			f, err := os.OpenFile(filepath.Join(to, copyFile), os.O_WRONLY, 0)
 			require.NoError(t, err)
 			_, err = f.WriteAt(make([]byte, 16), 32)

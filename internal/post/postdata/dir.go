@@ -47,7 +47,8 @@ func (r Roots) Dir(path string) (Dir, error) {
 	for _, root := range r {
 		below, err := filepath.Rel(root, path)
 		if err == nil && filepath.IsAbs(path) && filepath.IsLocal(below) && len(root) > len(found.root) {
-			if found.root, found.below = root, below; below == "." {
+			found.root, found.below = root, below
+			if below == "." {
 				found.below = ""
 			}
 		}
@@ -77,7 +78,8 @@ func (d Dir) openOrCreate() (*folder, error) {
 	if !d.owned {
 		done := diskwatch.Call(d.root)
 		err := os.MkdirAll(d.root, dirMode)
-		if done(); err != nil {
+		done()
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -87,7 +89,8 @@ func (d Dir) openOrCreate() (*folder, error) {
 func (d Dir) walk(create bool) (*folder, error) {
 	done := diskwatch.Call(d.root)
 	root, err := os.OpenRoot(d.root)
-	if done(); err != nil {
+	done()
+	if err != nil {
 		return nil, err
 	}
 	path := d.root

@@ -119,7 +119,8 @@ func (d *disk) needOf(j *job, now time.Time) need {
 	n := need{job: j, failed: now.Before(d.failedUntil)}
 	for _, p := range d.parts {
 		seconds := float64(p.left) / d.rate.rate()
-		if n.all += seconds; !p.job.needsPow && !p.job.due(now).After(j.due(now)) {
+		n.all += seconds
+		if !p.job.needsPow && !p.job.due(now).After(j.due(now)) {
 			n.idle += seconds
 		}
 	}

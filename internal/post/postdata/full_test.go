@@ -19,7 +19,8 @@ type filling struct {
 }
 
 func (f *filling) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
-	if f.calls++; f.calls == 3 {
+	f.calls++
+	if f.calls == 3 {
 		f.disk.Fill()
 	}
 	return f.Engine.Labels(job, out)

@@ -206,7 +206,8 @@ func Incomplete(dir Dir, layout post.Layout) (missing uint64, first string) {
 	for k := range layout.Files {
 		info, err := f.stat(FileName(k))
 		if err != nil || uint64(info.Size()) < layout.InFile(k)*post.LabelSize {
-			if missing++; missing == 1 {
+			missing++
+			if missing == 1 {
 				first = FileName(k)
 			}
 		}

@@ -129,7 +129,8 @@ func (s *Scheduler) cost(j *job, passes, nonces uint32) Cost {
 		if p.read.seconds >= forecast.MinReading.Seconds() {
 			rate = p.read.rate()
 		}
-		if c.Reading = max(c.Reading, p.held); i == 0 || rate < c.Rates.Read {
+		c.Reading = max(c.Reading, p.held)
+		if i == 0 || rate < c.Rates.Read {
 			c.Rates.Read = rate
 		}
 	}

@@ -185,7 +185,8 @@ type flaky struct {
 }
 
 func (f *flaky) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
-	if f.failures--; f.failures >= 0 {
+	f.failures--
+	if f.failures >= 0 {
 		return post.NonceSearch{}, errors.New("device is gone")
 	}
 	found, err := f.Engine.Labels(job, out)

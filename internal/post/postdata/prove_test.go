@@ -53,7 +53,8 @@ func (r *restarts) prove(t *testing.T, challenge byte, steps int) (*post.Proof, 
 	cfg := r.cfg
 	cfg.Progress = func(_ Pass, read uint64) {
 		r.read += read
-		if steps--; steps == 0 {
+		steps--
+		if steps == 0 {
 			cancel()
 		}
 	}

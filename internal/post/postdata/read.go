@@ -51,7 +51,8 @@ func (f *folder) filesByDisk(layout post.Layout) (map[string][]uint64, error) {
 		if !ok {
 			done := f.call()
 			device, err = hostos.Device(filepath.Join(f.path, FileName(k)))
-			if done(); err != nil {
+			done()
+			if err != nil {
 				return nil, err
 			}
 			devices[inode.Device] = device

@@ -240,10 +240,12 @@ func (r *repair) replace(ctx context.Context, f *os.File, start, count uint64) (
 		if err != nil || !bytes.Equal(have, want) {
 			done := r.dir.call()
 			_, err = f.WriteAt(want, int64(offset))
-			if done(); err != nil {
+			done()
+			if err != nil {
 				return false, diskError(err)
 			}
-			if wrong = true; r.cfg.Repaired != nil {
+			wrong = true
+			if r.cfg.Repaired != nil {
 				r.cfg.Repaired(r.name, offset, different(have, want))
 			}
 		}

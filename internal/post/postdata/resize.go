@@ -178,7 +178,8 @@ func (f *folder) prepareUnits(units uint32) (next, larger *post.Metadata, _ erro
 	if err != nil {
 		return nil, nil, err
 	}
-	if larger = cmp.Or(f.larger(m), new(*m)); units <= m.NumUnits {
+	larger = cmp.Or(f.larger(m), new(*m))
+	if units <= m.NumUnits {
 		m.NumUnits = units
 		return m, larger, nil
 	}

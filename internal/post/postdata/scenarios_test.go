@@ -64,7 +64,8 @@ type cancelling struct {
 }
 
 func (c *cancelling) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
-	if c.left--; c.left == 0 {
+	c.left--
+	if c.left == 0 {
 		c.cancel()
 	}
 	return c.Engine.Labels(job, out)

@@ -46,7 +46,8 @@ func TestSlowRange_IsNotReadAgainInAGapOfMainnet(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			f, sound := &folder{path: t.TempDir()}, func() error { return nil }
 			require.ErrorIs(t, readFrom(t, f, func() error {
-				if c.reads--; c.reads >= 0 {
+				c.reads--
+				if c.reads >= 0 {
 					time.Sleep(c.takes)
 				}
 				return c.reply

@@ -113,7 +113,8 @@ func (p *passPow) attempt(ctx context.Context, group uint32, remote bool) (hashe
 	attempt, stop := context.WithCancel(ctx)
 	defer stop()
 	p.guard.Lock()
-	if p.stops[group] = append(p.stops[group], stop); p.solved[group] {
+	p.stops[group] = append(p.stops[group], stop)
+	if p.solved[group] {
 		stop()
 	}
 	p.guard.Unlock()

@@ -57,7 +57,8 @@ func (s *speeds) askRemote(now time.Time, asking bool) {
 	if !s.asked.IsZero() {
 		s.remote.add(0, now.Sub(s.asked))
 	}
-	if s.asked = (time.Time{}); asking {
+	s.asked = (time.Time{})
+	if asking {
 		s.asked = now
 	}
 }

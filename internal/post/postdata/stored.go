@@ -63,11 +63,13 @@ func ListFiles(dir Dir) (all Files, _ error) {
 	files, err := f.list()
 	stamp := fnv.New64()
 	for _, file := range files {
-		if all.Bytes += file.size; undescribed != nil || file.size == 0 {
+		all.Bytes += file.size
+		if undescribed != nil || file.size == 0 {
 			continue
 		}
 		all.Extent = file.number*layout.LabelsPerFile*post.LabelSize + file.size
-		if all.Origin = cmp.Or(all.Origin, hostos.Origin(file.info)); file.number < layout.Files {
+		all.Origin = cmp.Or(all.Origin, hostos.Origin(file.info))
+		if file.number < layout.Files {
 			fmt.Fprintln(stamp, file.number, file.size, file.info.ModTime().UnixNano())
 			all.Stamp = stamp.Sum64()
 		}

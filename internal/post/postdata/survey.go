@@ -62,7 +62,8 @@ func (s *survey) read(dir *folder, name string, f *os.File, pos uint64) ([]byte,
 		s.unreadable++
 	case err != nil:
 		s.unreadable++
-		if s.failed++; bits.OnesCount64(s.failed) == 1 { // ever more rarely, since a file has a million sectors
+		s.failed++
+		if bits.OnesCount64(s.failed) == 1 { // ever more rarely, since a file has a million sectors
 			return nil, dir.outage()
 		}
 	case blank(got):

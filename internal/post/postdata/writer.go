@@ -70,7 +70,8 @@ func (w *writer) run() error {
 
 func (w *writer) write(labels []byte) error {
 	defer diskwatch.Call(w.dir)()
-	if w.unsynced += len(labels); w.unsynced > maxUnsynced {
+	w.unsynced += len(labels)
+	if w.unsynced > maxUnsynced {
 		if err := w.file.Sync(); err != nil {
 			return err
 		}

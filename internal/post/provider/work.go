@@ -53,7 +53,8 @@ func (w *work) cut(count uint64) part {
 	}
 	first := &w.missing[0]
 	out := part{from: first.from, count: min(count, first.count)}
-	if first.from, first.count = first.from+out.count, first.count-out.count; first.count == 0 {
+	first.from, first.count = first.from+out.count, first.count-out.count
+	if first.count == 0 {
 		w.missing = w.missing[1:]
 	}
 	return out
@@ -71,7 +72,8 @@ func (w *work) share(d *device, all []*device) part {
 	fraction := 1 / float64(len(all))
 	var sum float64
 	for _, other := range all {
-		if sum += other.speed; other.speed == 0 { // not known yet
+		sum += other.speed
+		if other.speed == 0 { // not known yet
 			sum = 0
 			break
 		}

@@ -105,7 +105,8 @@ func (l *Lazy) endSolve() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.solvers--
-	if l.used = time.Now(); l.cfg.Mode == Fast {
+	l.used = time.Now()
+	if l.cfg.Mode == Fast {
 		l.solved = l.used
 	}
 	l.free()

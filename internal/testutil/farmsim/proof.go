@@ -179,7 +179,8 @@ func (w *work) readStep(ctx context.Context, turn *postdata.Turn, end float64) e
 // EndPass implements postdata.Work.
 func (w *work) EndPass() (nonces uint32, err error) {
 	nonces = (w.end - w.first) * post.NoncesPerGroup
-	if w.first = w.end; w.read == w.size && w.end > post.MaxNonceGroup {
+	w.first = w.end
+	if w.read == w.size && w.end > post.MaxNonceGroup {
 		err = postdata.ErrNoProof
 	}
 	w.read = 0

@@ -136,7 +136,8 @@ func anchors(text string) []string {
 	for _, match := range heading.FindAllStringSubmatch(fenced.ReplaceAllString(text, ""), -1) {
 		title := strings.ToLower(link.ReplaceAllString(match[1], ""))
 		slug := strings.ReplaceAll(notInSlug.ReplaceAllString(title, ""), " ", "-")
-		if seen[slug]++; seen[slug] > 1 {
+		seen[slug]++
+		if seen[slug] > 1 {
 			slug += "-" + strconv.Itoa(seen[slug]-1)
 		}
 		all = append(all, slug)

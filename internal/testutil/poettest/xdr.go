@@ -93,7 +93,8 @@ func (x *xdrCoder) opaques(v *[][]byte) {
 	// Every element has at least its length prefix, so the input limits the loop.
 	for range n {
 		var element []byte
-		if x.opaque(&element); x.err != nil {
+		x.opaque(&element)
+		if x.err != nil {
 			return
 		}
 		*v = append(*v, element)
@@ -110,7 +111,8 @@ func encodeXDR(r xdrRecord) []byte {
 
 func decodeXDR(raw []byte, r xdrRecord) error {
 	x := xdrCoder{buf: raw, reading: true}
-	if r.code(&x); x.err == nil && len(x.buf) > 0 {
+	r.code(&x)
+	if x.err == nil && len(x.buf) > 0 {
 		x.err = ErrRecord
 	}
 	return x.err

@@ -47,7 +47,8 @@ func (l *ledger) revert(to wire.LayerID) {
 		for kept > 0 && versions[kept-1].Layer > to {
 			kept--
 		}
-		if l.accounts[address] = versions[:kept]; kept == 0 {
+		l.accounts[address] = versions[:kept]
+		if kept == 0 {
 			delete(l.accounts, address)
 		}
 	}

@@ -197,7 +197,8 @@ func (p *process) crash() {
 
 // write is called before each transaction of consensus and state. The network's lock is held.
 func (p *process) write() error {
-	if p.fuse--; p.fuse == 0 {
+	p.fuse--
+	if p.fuse == 0 {
 		p.crash()
 	}
 	return p.ctx.Err()

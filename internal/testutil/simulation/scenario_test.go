@@ -141,7 +141,8 @@ func (w *network) heal(length int) {
 	limit, agreed := 4*length+6*int(w.params.LayersPerEpoch), 0
 	for n := range limit {
 		w.next()
-		if w.faulty = max(w.faulty, w.disputedBeacon()); w.diverges() {
+		w.faulty = max(w.faulty, w.disputedBeacon())
+		if w.diverges() {
 			w.faulty = w.layer // blocks depend on the state
 		}
 		if w.verified() < w.faulty || w.dispute() != nil {
@@ -245,7 +246,8 @@ func (w *network) interrupt(n *node, length int) {
 	p, writes := n.running, max(w.draw(-12, 12), 0)
 	w.tell("%v crashes for %d layers, before write %d", n, length, writes)
 	w.soon(func() {
-		if p.fuse = writes; writes == 0 {
+		p.fuse = writes
+		if writes == 0 {
 			p.crash()
 		}
 	})

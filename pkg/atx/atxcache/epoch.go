@@ -100,7 +100,8 @@ func (e *Epoch) grow() {
 			e.prefetched += e.byID.home(ids[i]) + e.byNode.home(nodes[i])
 		}
 		for i := range n {
-			if e.byID.insert(ids[i], first+i); !e.isLater.Has(first + i) {
+			e.byID.insert(ids[i], first+i)
+			if !e.isLater.Has(first + i) {
 				e.byNode.insert(nodes[i], first+i)
 			}
 		}

@@ -56,7 +56,8 @@ func (v View) Len() int { return int(v.n) }
 func (v View) All(yield func(uint32, *Entry) bool) {
 	var entry Entry
 	for number := range v.n {
-		if v.read(number, &entry); !yield(number, &entry) {
+		v.read(number, &entry)
+		if !yield(number, &entry) {
 			return
 		}
 	}

@@ -70,7 +70,8 @@ func (s *scanner) step() error {
 	switch top := len(s.names) - 1; {
 	case c == '{' || c == '[':
 		isList := c == '[' && slices.Equal(s.names, s.Path)
-		if s.names = append(s.names, ""); isList {
+		s.names = append(s.names, "")
+		if isList {
 			return s.takeStrings()
 		}
 	case (c == '}' || c == ']') && top >= 0:
@@ -86,7 +87,8 @@ func (s *scanner) step() error {
 func (s *scanner) readString() error {
 	for s.last = append(s.last[:0], '"'); len(s.last) <= maxRest; {
 		part, err := s.in.ReadSlice('"')
-		if s.last = append(s.last, part...); errors.Is(err, bufio.ErrBufferFull) {
+		s.last = append(s.last, part...)
+		if errors.Is(err, bufio.ErrBufferFull) {
 			continue
 		}
 		text := s.last[:len(s.last)-1]
@@ -102,7 +104,8 @@ func (s *scanner) takeStrings() error {
 	if s.found {
 		return fmt.Errorf("%w: %s occurs twice", ErrInvalid, strings.Join(s.Path, "."))
 	}
-	if s.found = true; s.Begin != nil {
+	s.found = true
+	if s.Begin != nil {
 		s.Begin(slices.Concat(s.rest, []byte("]"+strings.Repeat("}", len(s.Path)))))
 	}
 	for first := true; ; first = false {

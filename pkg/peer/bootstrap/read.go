@@ -65,7 +65,8 @@ func Read(r io.Reader, version string, beacon func(*Document)) (*Document, error
 
 // add only counts the ids above the limit, because the beacon may follow them.
 func (d *Document) add(text []byte) error {
-	if d.Size++; d.Size > wire.MaxActiveSet {
+	d.Size++
+	if d.Size > wire.MaxActiveSet {
 		return nil
 	}
 	var id wire.ATXID

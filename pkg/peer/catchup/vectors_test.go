@@ -198,7 +198,8 @@ func TestSearch_FindsEveryFork(t *testing.T) {
 			if !ok {
 				break
 			}
-			if requests++; requests > 4 {
+			requests++
+			if requests > 4 {
 				rt.Fatal("no end")
 			}
 			search.Receive(time.Time{}, reply(rt, request))

@@ -41,10 +41,12 @@ func (r *response) ids(list IDs) error {
 		if err != nil {
 			return storeFailed(err)
 		}
-		if left -= len(piece); left < 0 {
+		left -= len(piece)
+		if left < 0 {
 			break
 		}
-		if r.bytes(unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(piece))), 32*len(piece))); r.err != nil {
+		r.bytes(unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(piece))), 32*len(piece)))
+		if r.err != nil {
 			return r.err
 		}
 	}

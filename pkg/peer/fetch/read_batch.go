@@ -81,7 +81,8 @@ func (r *reader) objects(batch *wire.RequestBatch, end int, visit func(Object) e
 			return err
 		}
 		next := r.read + o.Size
-		if o.Data = io.LimitReader(r, int64(o.Size)); requested[o.Hash] {
+		o.Data = io.LimitReader(r, int64(o.Size))
+		if requested[o.Hash] {
 			delete(requested, o.Hash)
 			if err := visit(o); err != nil {
 				return err

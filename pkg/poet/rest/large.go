@@ -31,7 +31,8 @@ var ErrTooManyMembers = errors.New("round has too many members")
 func ReadProof(r io.Reader, member func(poet.Node)) (Proof, error) {
 	count := 0
 	add := func(raw []byte) error {
-		if count++; count > maxReadMembers {
+		count++
+		if count > maxReadMembers {
 			return fmt.Errorf("%w: %w", ErrMalformed, ErrTooManyMembers)
 		}
 		var node poet.Node
@@ -78,7 +79,8 @@ func (p *Proof) Write(out io.Writer, members iter.Seq2[poet.Node, error]) error 
 			text := append(append(w.AvailableBuffer(), separator...), '"')
 			_, err = w.Write(append(base64.StdEncoding.AppendEncode(text, member[:]), '"'))
 		}
-		if separator = ","; err != nil {
+		separator = ","
+		if err != nil {
 			return err
 		}
 	}

@@ -44,7 +44,8 @@ func FuzzReadProof(f *testing.F) {
 		if strings.Count(body, `"members"`) != 1 || strings.Count(body, `"proof"`) != 1 {
 			return // ReadProof does not choose between two lists
 		}
-		if require.Equal(t, wholeErr == nil, err == nil); err != nil {
+		require.Equal(t, wholeErr == nil, err == nil)
+		if err != nil {
 			return
 		}
 		require.Len(t, members, len(whole.Members))

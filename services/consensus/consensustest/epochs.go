@@ -49,7 +49,8 @@ func (t *Tables) InsertActiveSet(
 	}
 	unlock := t.lock()
 	t.sets[set.ID] = stored
-	if unlock(); peer != "" {
+	unlock()
+	if peer != "" {
 		return nil
 	}
 	_, err := t.RetainActiveSets(ctx, []wire.Hash32{set.ID}, set.Epoch)
@@ -85,7 +86,8 @@ func (t *Tables) activeSet(hash wire.Hash32) *db.ActiveSet {
 func (t *Tables) ActiveSetIDs(_ context.Context, hash wire.Hash32, yield func([]wire.ATXID) error) error {
 	unlock := t.lock()
 	set, ok := t.sets[hash]
-	if unlock(); !ok {
+	unlock()
+	if !ok {
 		return consensus.ErrNoActiveSet
 	}
 	for ids := range setstream.Cut(settest.Stream(set.Set)) {

@@ -34,7 +34,8 @@ func join(t *testing.T, h *Host) *Host {
 // hanging returns a handler that replies at once, except to the request 1, which never ends.
 func hanging(started *atomic.Int64) map[string]gossip.ServeFunc {
 	return map[string]gossip.ServeFunc{"a/1": func(ctx context.Context, _ string, request []byte, w io.Writer) error {
-		if started.Add(1); len(request) == 1 {
+		started.Add(1)
+		if len(request) == 1 {
 			<-ctx.Done()
 		}
 		return fetch.WriteResponse(w, []byte("done"), nil)
@@ -131,7 +132,8 @@ func TestGossip_SlowMessagesDelayNoOtherPeer(t *testing.T) {
 		}, patience, tick)
 	}
 	for i := range limit + 1 {
-		if send(fmt.Sprint("slow ", i)); i == limit/4 {
+		send(fmt.Sprint("slow ", i))
+		if i == limit/4 {
 			send("waiting")
 		}
 	}

@@ -47,7 +47,8 @@ func (f *floods) exceed(p libpeer.ID, n int, now time.Time) bool {
 		f.since = now
 		clear(f.counts)
 	}
-	if f.counts[p] += n; f.counts[p] <= maxExcess {
+	f.counts[p] += n
+	if f.counts[p] <= maxExcess {
 		return false
 	}
 	delete(f.counts, p)

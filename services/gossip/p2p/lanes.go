@@ -138,7 +138,8 @@ func (l *lanes) release(p libpeer.ID, places int) {
 		case connected:
 			own.admit(p, w)
 		default:
-			if w.lanes--; w.lanes == 0 {
+			w.lanes--
+			if w.lanes == 0 {
 				close(w.turn)
 			}
 		}

@@ -178,7 +178,8 @@ func (dials) UpdatedBlackHoleSuccessCounter(string, swarm.BlackHoleState, int, f
 
 // register adds the metrics that are read from the open host.
 func (m *hostMetrics) register(r prometheus.Registerer) {
-	if metric.Register(r, m); m.host.cfg.TransportMetrics {
+	metric.Register(r, m)
+	if m.host.cfg.TransportMetrics {
 		metric.Register(r, transportMetrics{prometheus.DefaultGatherer})
 	}
 }

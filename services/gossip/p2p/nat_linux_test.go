@@ -115,7 +115,8 @@ func (n natHost) start(t *testing.T, namespace string) func() contract.HostReply
 	require.NoError(t, host.Start())
 	t.Cleanup(func() {
 		_ = input.Close()
-		if _ = host.Wait(); t.Failed() {
+		_ = host.Wait()
+		if t.Failed() {
 			t.Logf("the log in %s:\n%s", namespace, &log)
 		}
 	})

@@ -24,7 +24,8 @@ func (s *shares) exhausted(p libpeer.ID) bool { return s.held[p] > 0 && s.held[p
 // add counts what a peer acquires, or releases if n is negative.
 func (s *shares) add(p libpeer.ID, n int64) {
 	s.free -= n
-	if s.held[p] += n; s.held[p] == 0 {
+	s.held[p] += n
+	if s.held[p] == 0 {
 		delete(s.held, p)
 	}
 }
@@ -64,7 +65,8 @@ func (s *slots) count(p libpeer.ID, n int) chan struct{} {
 		own = &peerSlots{used: make(chan struct{}, s.each)}
 		s.peers[p] = own
 	}
-	if own.callers += n; own.callers == 0 {
+	own.callers += n
+	if own.callers == 0 {
 		delete(s.peers, p)
 	}
 	return own.used

@@ -66,7 +66,8 @@ func (r *reader) SetWriteDeadline(t time.Time) error { r.deadline = t; return ni
 func (r *reader) Write(p []byte) (int, error) {
 	takes := time.Duration(float64(len(p)) / float64(r.rate) * float64(time.Second))
 	left := time.Until(r.deadline)
-	if time.Sleep(min(takes, left)); takes > left {
+	time.Sleep(min(takes, left))
+	if takes > left {
 		return 0, os.ErrDeadlineExceeded
 	}
 	return len(p), nil

@@ -81,7 +81,8 @@ func (h *Host) checkUntilJump(ctx context.Context) error {
 		if asked = min(asked, peers); peers > 0 && (peers >= 2*asked || !time.Now().Before(due)) {
 			round, before := h.askTime(ctx, id), check.State()
 			pause, stop := check.Check(round)
-			if h.reportTime(round, before, check.State()); stop {
+			h.reportTime(round, before, check.State())
+			if stop {
 				return fmt.Errorf("%w (offset %s)", ErrClock, check.State().Offset)
 			}
 			id, due, asked = id+1, time.Now().Add(pause), peers
@@ -89,7 +90,8 @@ func (h *Host) checkUntilJump(ctx context.Context) error {
 		s := &clockState{check.State(), mark}
 		s.Alone = id == 0 && time.Since(began) >= 2*h.cfg.Time.RoundTimeout
 		h.clock.Store(s)
-		if poll = timePoll; !s.Doubted { // Clock notices a jump by itself
+		poll = timePoll
+		if !s.Doubted { // Clock notices a jump by itself
 			poll = actor.OnBeat(time.Now(), time.Second)
 		}
 	}

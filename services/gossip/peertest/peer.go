@@ -52,7 +52,8 @@ func (p *Peer) Serve(ctx context.Context, protocol string, request []byte, respo
 	}
 	defer p.finish(protocol)
 	_ = actor.Sleep(context.WithoutCancel(ctx), wait)
-	if p.count(protocol, ctx.Err() != nil); ctx.Err() != nil {
+	p.count(protocol, ctx.Err() != nil)
+	if ctx.Err() != nil {
 		return ctx.Err()
 	}
 	server := fetch.Server{Store: p.Store, Streaming: true}

@@ -37,7 +37,8 @@ func testDeletions(w *world) {
 		w.awaitReason(i, api.Ready)
 		require.NoError(t, w.Delete(t.Context(), set, client.PropagationPolicy(policy)))
 		w.awaitGone(set)
-		if all = append(all, i); policy != metav1.DeletePropagationOrphan {
+		all = append(all, i)
+		if policy != metav1.DeletePropagationOrphan {
 			w.awaitGone(i)
 		}
 	}

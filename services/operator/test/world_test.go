@@ -247,7 +247,8 @@ func (w *world) start(program string, args ...string) *process {
 	p := &process{cmd, sync.OnceFunc(func() { cancel(); cmd.Wait(); log.Close() })}
 	w.t.Cleanup(func() {
 		out, _ := os.ReadFile(log.Name())
-		if p.stop(); w.t.Failed() {
+		p.stop()
+		if w.t.Failed() {
 			w.t.Logf("%s:\n%s", program, out[max(0, len(out)-1500):])
 		}
 	})

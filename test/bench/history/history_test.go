@@ -152,7 +152,8 @@ func TestHistory_VerifiedByTortoise(t *testing.T) {
 			requireEligible(t, &p, &proposed.Ballot, c.atxs[proposed.AtxID].VRFNonce)
 			ballots = append(ballots, &proposed.Ballot)
 		}
-		if blocks[layer] = (wire.BlockID{byte(layer)}); layer == h.Last()+2 {
+		blocks[layer] = (wire.BlockID{byte(layer)})
+		if layer == h.Last()+2 {
 			blocks[layer] = wire.BlockID{}
 		}
 		height := c.atxs[ballots[0].AtxID].BaseHeight

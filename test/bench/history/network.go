@@ -42,7 +42,8 @@ func (n *Network) opinion(layer wire.LayerID, blocks map[wire.LayerID]wire.Block
 		if n.base != nil && n.base.Layer == l && n.base.OpinionHash == o.Hash {
 			o.Votes = wire.Votes{Base: n.base.ID()}
 		}
-		if o.Hash = h.follow(o.Hash, l, blocks[l]); !wire.IsZero(blocks[l]) {
+		o.Hash = h.follow(o.Hash, l, blocks[l])
+		if !wire.IsZero(blocks[l]) {
 			o.Votes.Support = append(o.Votes.Support, h.support(l, blocks[l]))
 		}
 	}

@@ -64,7 +64,8 @@ func sizeFlags(to *pflag.FlagSet) func() (bench.Size, error) {
 	to.AddFlagSet(fs)
 	return func() (s bench.Size, _ error) {
 		given := false
-		if fs.VisitAll(func(f *pflag.Flag) { given = given || f.Changed }); !given {
+		fs.VisitAll(func(f *pflag.Flag) { given = given || f.Changed })
+		if !given {
 			return s, nil
 		}
 		s, ok := bench.Sizes()[*name]

@@ -48,7 +48,8 @@ func checkpointATXs(ctx context.Context, q store.Querier, sql string, args ...an
 			}
 		})
 		for a, err := range rows.Stream() {
-			if a.Units = make(map[wire.NodeID]uint32, 1); units.Valid {
+			a.Units = make(map[wire.NodeID]uint32, 1)
+			if units.Valid {
 				a.Units[a.Smesher] = uint32(units.Int64)
 			}
 			for post := range slices.Chunk(merged, 32+8) {

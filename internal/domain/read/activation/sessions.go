@@ -39,7 +39,8 @@ func ReadEndedSessions(ctx context.Context, q store.Querier, now time.Time) (*En
 	e.ids = make(map[string]bool)
 	err := store.Query[session](ctx, q, statement("ended_sessions"), now).Each(func(s session) {
 		e.ids[s.ID] = true
-		if count[s.Operator]++; count[s.Operator] == MaxEndedSessions {
+		count[s.Operator]++
+		if count[s.Operator] == MaxEndedSessions {
 			e.through[s.Operator] = s.Expires
 		}
 	})

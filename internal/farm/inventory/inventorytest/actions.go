@@ -66,7 +66,8 @@ func (s *sequence) corrupt() {
 	f.Files[k] = []File{Wrong, Wrong, Absent}[s.IntN(3)]
 	rot := f.Files[k] == Wrong && s.hardware.Reachable(f.Disk) && s.IntN(2) == 0
 	s.note("corrupt", f, rot)
-	if s.Write(f, rot); rot { // no node can know of it before its next sample
+	s.Write(f, rot)
+	if rot { // no node can know of it before its next sample
 		s.run(plenty, 0)
 	}
 }
@@ -120,7 +121,8 @@ func (s *sequence) setUnits(p *inventory.Plan, units uint32, confirm bool) {
 	if confirm && p.Complete && p.Used.Reachable {
 		f := find(s.Folders(), p.Location)
 		bytes, deletable := p.Resizing(units)
-		if o.Shrink, o.Deletable = deletable > 0, deletable; min(bytes, deletable) != f.Beyond(units) {
+		o.Shrink, o.Deletable = deletable > 0, deletable
+		if min(bytes, deletable) != f.Beyond(units) {
 			s.fail("%d units of %v are said to delete %d bytes", units, f, min(bytes, deletable))
 		}
 		s.confirmed[f.key()] = o
@@ -132,7 +134,8 @@ func (s *sequence) setUnits(p *inventory.Plan, units uint32, confirm bool) {
 func (s *sequence) drain() {
 	if farm, _ := s.Status(); len(farm.Disks) > 0 {
 		d := farm.Disks[s.IntN(len(farm.Disks))]
-		if s.note("drain", d.Place, !d.Draining); d.Name != "" {
+		s.note("drain", d.Place, !d.Draining)
+		if d.Name != "" {
 			s.Drain(contract.DrainRequest{Disk: d.Name, Cancel: d.Draining})
 		}
 	}

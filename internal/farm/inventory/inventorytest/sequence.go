@@ -174,7 +174,8 @@ func (s *sequence) settle() {
 		}
 		// An identity repeats a proof that has failed, and each damaged copy may fail once.
 		proved := slices.ContainsFunc(all, func(f Folder) bool { return f.Node == id && s.Prove(id) })
-		if s.events["proof"]++; !proved {
+		s.events["proof"]++
+		if !proved {
 			s.fail("%s has a good copy, and does not prove", id)
 		}
 	}

@@ -137,7 +137,8 @@ func (s *Supervised) restart(ctx context.Context) error {
 	case full(err):
 		return fmt.Errorf("no space left for the database in %s: %w", s.cfg.Dir, err)
 	}
-	if s.failures++; s.failures >= restarts {
+	s.failures++
+	if s.failures >= restarts {
 		return fmt.Errorf("%w: %w", errGivenUp, err)
 	}
 	return err

@@ -75,7 +75,8 @@ func (h *Holder) sendKeys(ctx context.Context, self keyfile.Recipient) error {
 func (h *Holder) filesOf(ids []byte) (files []keyfile.Identity) {
 	for chunk := range slices.Chunk(ids, len(wire.NodeID{})) {
 		var id wire.NodeID
-		if copy(id[:], chunk); !h.HasKey(id) {
+		copy(id[:], chunk)
+		if !h.HasKey(id) {
 			continue
 		}
 		if file, err := keyfile.Read(h.cfg.Identities, h.Name(id)); err == nil {
@@ -101,7 +102,8 @@ func (h *Holder) receiveKeys(ctx context.Context, recipient keyfile.Recipient, m
 		err = cmp.Or(err, failed)
 		return failed != nil
 	})
-	if h.add(files...); len(files) > 0 {
+	h.add(files...)
+	if len(files) > 0 {
 		h.deps.Log.Info("keys copied from another replica", "identities", len(files))
 	}
 	return err

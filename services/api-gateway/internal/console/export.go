@@ -30,7 +30,8 @@ type sheet struct {
 }
 
 func (s *sheet) write(rows [][]string) error {
-	if extendDeadline(s.w); !s.begun {
+	extendDeadline(s.w)
+	if !s.begun {
 		s.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 		s.w.Header().Set("Content-Disposition", "attachment")
 		s.begun, rows = true, append([][]string{s.header}, rows...)

@@ -82,7 +82,8 @@ func TestChanges_GrowthWaitsForProofs(t *testing.T) {
 		f := withData()
 		f.holdings[0].Options.Units = 8
 		task := f.change(8)
-		if task.Created, task.State = f.now.Add(-time.Hour), state; state == contract.TaskRunning {
+		task.Created, task.State = f.now.Add(-time.Hour), state
+		if state == contract.TaskRunning {
 			task.Heartbeat = &f.now
 		}
 		task.Done, task.Total, task.Advanced = 1, 2, new(task.Created)

@@ -37,7 +37,8 @@ func (v *Inventory) describeCopies() {
 	plans := store.Column(f.holdings, farm.Decide)
 	for _, p := range plans {
 		if data := v.Identity(p.Holding.Node).GetStorage(); data != nil {
-			if data.Change, data.Unconfirmed = p.Change, p.Unconfirmed; v.homeless[p.Init().ID] {
+			data.Change, data.Unconfirmed = p.Change, p.Unconfirmed
+			if v.homeless[p.Init().ID] {
 				data.Change += "; no disk that it may use has the room"
 			}
 		}

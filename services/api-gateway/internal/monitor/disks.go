@@ -71,7 +71,8 @@ func (v *Inventory) locate(data *pb.Storage, s *activation.IdentityStep, details
 		at := contract.ParsePlace(cmp.Or(details.Place, d.row.Place.String()))
 		data.StorageWorker, data.Disk, data.Directory = workerName(at.Worker), at.Disk, details.Dir
 		if !s.Step.Silent() && s.Step != activation.StepNoKey && !s.Connected {
-			if d.needed = true; s.Units > 0 && s.Step != activation.StepStopped {
+			d.needed = true
+			if s.Units > 0 && s.Step != activation.StepStopped {
 				d.smeshing = append(d.smeshing, s)
 			}
 		}
@@ -142,7 +143,8 @@ func (v *Inventory) placeTask(t *activation.Task, moves bool) bool {
 	case t.Disk == "":
 		to.Units, done = to.Units+uint64(t.Units), 0
 	case !moves:
-		if to.Units += uint64(t.Units - min(t.Units, t.Reserved)); complete {
+		to.Units += uint64(t.Units - min(t.Units, t.Reserved))
+		if complete {
 			done = max(done, f.labels(uint64(identity.Units)))
 		}
 	case complete && at.row.CopiesTo(to, f.now):

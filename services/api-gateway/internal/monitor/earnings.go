@@ -99,7 +99,8 @@ func (e *earnings) readEpochs(ctx context.Context, n *node.Node, cached []epochE
 		}
 		for _, c := range earned {
 			next.total += c.Amount
-			if next.byCoinbase[c.Coinbase] += c.Amount; epoch+1 >= e.epoch {
+			next.byCoinbase[c.Coinbase] += c.Amount
+			if epoch+1 >= e.epoch {
 				next.byNode[c.Node] += c.Amount
 			}
 		}
@@ -147,7 +148,8 @@ func (e *earnings) perCoinbase(n *node.Node, configured []wire.Address) []*pb.Co
 	for _, epoch := range e.epochs {
 		for coinbase, amount := range epoch.byCoinbase {
 			c := of(coinbase)
-			if c.RecentRewards += amount; epoch.epoch == e.epoch {
+			c.RecentRewards += amount
+			if epoch.epoch == e.epoch {
 				c.EpochRewards = amount
 			}
 		}

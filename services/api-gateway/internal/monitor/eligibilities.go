@@ -188,7 +188,8 @@ func (e *earnings) readEligibilities(ctx context.Context, n *node.Node, now wire
 		for i := range f.schedules {
 			id := f.schedules[i].Node
 			counts, lost := f.count(&f.schedules[i])
-			if slots.of[id] = counts; counts.Lost > 0 && lost.layer >= oldest {
+			slots.of[id] = counts
+			if counts.Lost > 0 && lost.layer >= oldest {
 				e.recentLosses[id] = lost
 			}
 		}

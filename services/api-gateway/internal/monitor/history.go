@@ -63,7 +63,8 @@ func (m *Monitor) readEpochs(ctx context.Context, h *pb.IdentityHistory, id wire
 			return err
 		}
 		e := &pb.IdentityEpoch{Epoch: uint32(epoch), Rewards: earned}
-		if h.Epochs = append(h.Epochs, e); len(fates.schedules) > 0 {
+		h.Epochs = append(h.Epochs, e)
+		if len(fates.schedules) > 0 {
 			e.Eligibilities, _ = fates.count(&fates.schedules[0])
 		}
 	}

@@ -57,7 +57,8 @@ func (e *earnings) readIncome(ctx context.Context, q store.Querier, f *facts) er
 		return err
 	}
 	for _, a := range atxs {
-		if r.atxs[a.Node] = append(r.atxs[a.Node], a); a.Target == e.epoch {
+		r.atxs[a.Node] = append(r.atxs[a.Node], a)
+		if a.Target == e.epoch {
 			e.weights[a.Node] = a.Weight
 		}
 	}
@@ -128,7 +129,8 @@ func (r *incomeRows) poets() (out []*pb.PoetRound) {
 func (r *incomeRows) value(target wire.EpochID, claims []claim) (total *pb.Income, each []*pb.Income) {
 	all, lost := r.weightOf(target).Weight, 0.0
 	for _, c := range claims {
-		if lost += c.lost; !c.published {
+		lost += c.lost
+		if !c.published {
 			all += c.weight
 		}
 	}
@@ -179,7 +181,8 @@ func (r *incomeRows) divide(i *pb.Income, s *activation.IdentityStep, worth floa
 	// Without VRF proofs the layers of its eligibilities are unknown, so each layer counts for its part.
 	now := min(max(r.network.Clock().LayerAt(r.now), layers.From), layers.To+1)
 	passed := float64(now-layers.From) / float64(r.network.LayersPerEpoch)
-	if i.Expected += uint64(worth * (1 - passed)); i.Paid == 0 { // otherwise it has proposed on another node
+	i.Expected += uint64(worth * (1 - passed))
+	if i.Paid == 0 { // otherwise it has proposed on another node
 		lose(i, cause(slots.unscheduled), uint64(worth*passed))
 	}
 }

@@ -84,7 +84,8 @@ func TestIncome_ExpectsWhatRecordedNetworksPaid(t *testing.T) {
 			Subsidy uint64 `json:"layer_reward"`
 		}](t, recording, "rewards") {
 			epoch := s.network.Epoch(r.Layer)
-			if blocks[r.Layer] = true; paid[epoch] == nil {
+			blocks[r.Layer] = true
+			if paid[epoch] == nil {
 				paid[epoch] = make(map[string]float64)
 			}
 			paid[epoch][hex.EncodeToString(r.Node[:4])] += float64(r.Subsidy)

@@ -61,7 +61,8 @@ func (v *vitals) readBalance(ctx context.Context, q store.Querier) error {
 	if err != nil {
 		return err
 	}
-	if v.balance = 0; len(accounts) == 1 {
+	v.balance = 0
+	if len(accounts) == 1 {
 		v.balance = accounts[0].Balance
 	}
 	return nil

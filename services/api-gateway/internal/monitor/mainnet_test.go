@@ -140,7 +140,8 @@ func (f *farm) addWaiting() {
 	began := mainnet.EpochStart(20)
 	for i, disk := range []string{"disk0", "disk1", "disk1", ""} {
 		t := f.addTask(contract.PostInit, f.add(disk, activation.StepInit).Node, began, i < 2)
-		if t.Done, t.Advanced = 1, &began; i == 0 {
+		t.Done, t.Advanced = 1, &began
+		if i == 0 {
 			t.Advanced, t.PerSecond = &f.now, 6e6
 		}
 	}
@@ -154,7 +155,8 @@ func alertsOf(m *Monitor, f *farm) (found, due []string) {
 	m.vitals, m.inventory = f.vitals, newInventory(f.facts)
 	_, alerts := m.status(f.now)
 	for _, a := range alerts {
-		if found = append(found, a.Alert); a.Due {
+		found = append(found, a.Alert)
+		if a.Due {
 			due = append(due, a.Alert)
 		}
 	}

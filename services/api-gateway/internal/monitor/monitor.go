@@ -95,7 +95,8 @@ func (m *Monitor) Run(ctx context.Context) error {
 			m.used.Notify()
 		}
 		// A problem must not become due by old facts, so the monitor rests only while none waits for that.
-		if rest = 0; !slices.ContainsFunc(s.Alerts, func(a Alert) bool { return !a.Due }) {
+		rest = 0
+		if !slices.ContainsFunc(s.Alerts, func(a Alert) bool { return !a.Due }) {
 			rest = contract.RepairInterval(layer) / 2
 		}
 		_ = actor.Sleep(ctx, time.Until(next)) // select checks ctx

@@ -90,7 +90,8 @@ func (r *reports) problems(now time.Time) (out []problem) {
 			return cmp.Or(
 				cmp.Compare(a.Service, b.Service), cmp.Compare(a.detail, b.detail), cmp.Compare(a.Subject, b.Subject))
 		})
-		if first.size = len(all); len(all) > 1 {
+		first.size = len(all)
+		if len(all) > 1 {
 			first.detail += fmt.Sprintf(" (and %d more)", len(all)-1)
 		}
 		out = append(out, first)

@@ -32,7 +32,8 @@ func (v *Inventory) addSchedules() {
 	for n, i := range v.identities {
 		id := f.steps[n].Node
 		st, present := f.scheduled[id], f.scheduleOf(id)
-		if i.Schedule = present.Name; i.Options != nil {
+		i.Schedule = present.Name
+		if i.Options != nil {
 			i.Options.Schedule = st.Option
 		}
 		if next := f.schedules.Next(&st.State); next.Name != present.Name {
@@ -41,7 +42,8 @@ func (v *Inventory) addSchedules() {
 		if i.NextDeadline == nil {
 			continue
 		}
-		if v.followers[present.Name]++; !seen[present.PhaseShift] {
+		v.followers[present.Name]++
+		if !seen[present.PhaseShift] {
 			seen[present.PhaseShift], v.inUse = true, append(v.inUse, present)
 		}
 	}

@@ -55,7 +55,8 @@ type vitals struct {
 
 func (v *vitals) read(ctx context.Context, n *node.Node) {
 	v.database, v.replication = v.readRows(ctx, n), nil
-	if v.bus, v.gossip = n.Bus.Ready(), nil; v.bus != nil {
+	v.bus, v.gossip = n.Bus.Ready(), nil
+	if v.bus != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, vitalsTimeout)
@@ -131,7 +132,8 @@ func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 		if reason, ok := m.vitals.starting[name]; ok {
 			available, last, s.Impact, s.Error = false, nil, "It is starting. "+impact, strings.ToValidUTF8(reason, "?")
 		}
-		if out = append(out, s); available {
+		out = append(out, s)
+		if available {
 			delete(m.unavailable, name)
 			return
 		}

@@ -32,7 +32,8 @@ func (v *Inventory) sum() {
 	byState := make(map[string][]*pb.IdentityStep)
 	for n, i := range v.identities {
 		step := stepOf(i, &v.facts.steps[n], v.facts.now)
-		if byState[i.State] = append(byState[i.State], step); len(v.identities) <= fewIdentities {
+		byState[i.State] = append(byState[i.State], step)
+		if len(v.identities) <= fewIdentities {
 			v.steps = append(v.steps, step)
 		}
 		t.Units += uint64(i.Units)

@@ -58,7 +58,8 @@ type sentIdentities map[string]*pb.Identity
 func (sent sentIdentities) update(v *Inventory) (changed []*pb.Identity, removed []string) {
 	present := make(map[string]bool, len(v.identities))
 	for _, i := range v.identities {
-		if present[i.Id] = true; differs(sent[i.Id], i, v.facts.now) {
+		present[i.Id] = true
+		if differs(sent[i.Id], i, v.facts.now) {
 			sent[i.Id], changed = i, append(changed, i)
 		}
 	}

@@ -42,11 +42,13 @@ func (v *Inventory) planWork() {
 			v.work.Ended = append(v.work.Ended, t)
 			continue
 		}
-		if v.queue = append(v.queue, t); t.State == running {
+		v.queue = append(v.queue, t)
+		if t.State == running {
 			v.work.Running++
 		}
 		if t.Late {
-			if v.work.Late++; f.tasks[i].Kind == contract.PostProve {
+			v.work.Late++
+			if f.tasks[i].Kind == contract.PostProve {
 				late[f.tasks[i].Disk]++
 			}
 		}
@@ -155,7 +157,8 @@ func (v *Inventory) worker(w *activation.Worker) *pb.Worker {
 		if t.Worker != w.Name {
 			continue
 		}
-		switch out.Running++; t.Kind {
+		out.Running++
+		switch t.Kind {
 		case contract.PostInit.String():
 			out.LabelsPerSecond += t.Progress.PerSecond
 		case contract.PostProve.String():

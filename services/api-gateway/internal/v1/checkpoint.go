@@ -80,7 +80,8 @@ func (g *tailedFile) Read(p []byte) (int, error) {
 			return 0, g.err
 		}
 		n, err := g.file.ReadAt(p, g.read)
-		if g.read += int64(n); n > 0 {
+		g.read += int64(n)
+		if n > 0 {
 			return n, nil
 		}
 		if !writing || !errors.Is(err, io.EOF) {

@@ -159,7 +159,8 @@ func (s *meshService) meshTransactions(
 			d := &pb.AccountMeshData{Datum: &pb.AccountMeshData_MeshTransaction{MeshTransaction: &pb.MeshTransaction{
 				Transaction: s.transaction(tx), LayerId: number(chunk[i].Layer),
 			}}}
-			if size += proto.Size(d); size > s.SendSize {
+			size += proto.Size(d)
+			if size > s.SendSize {
 				return nil, s.tooLarge()
 			}
 			data = append(data, d)

@@ -141,7 +141,8 @@ func (s *Sender) Run(ctx context.Context) {
 		if snapshot == nil || s.deps.Now().Sub(snapshot.Status.Time.AsTime()) > staleAfter {
 			continue
 		}
-		if s.ledger.observe(time.Now(), snapshot); !time.Now().Before(s.sendAt) {
+		s.ledger.observe(time.Now(), snapshot)
+		if !time.Now().Before(s.sendAt) {
 			s.notify() // first, so that no other gateway begins during the request
 			s.send(ctx, snapshot)
 			s.notify()
@@ -171,7 +172,8 @@ func (s *Sender) send(ctx context.Context, snapshot *monitor.Snapshot) {
 	if len(c.raised)+len(c.resolved) == 0 {
 		// A problem that waits for its delay would make "all is well" wrong.
 		settled := len(c.open) > 0 || len(snapshot.Alerts) == 0
-		if event = eventHeartbeat; s.cfg.Heartbeat == 0 || now.Sub(s.lastMessage) < s.cfg.Heartbeat || !settled {
+		event = eventHeartbeat
+		if s.cfg.Heartbeat == 0 || now.Sub(s.lastMessage) < s.cfg.Heartbeat || !settled {
 			return
 		}
 	}

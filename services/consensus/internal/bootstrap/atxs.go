@@ -64,7 +64,8 @@ func (u *Updater) fetchEpoch(ctx context.Context, epoch wire.EpochID) error {
 	if err != nil {
 		return err
 	}
-	if delete(u.lacking, epoch); len(lacking) == 0 {
+	delete(u.lacking, epoch)
+	if len(lacking) == 0 {
 		return nil
 	}
 	if len(lacking) <= maxLacking {

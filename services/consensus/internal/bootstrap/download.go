@@ -56,7 +56,8 @@ func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap
 	if err == nil {
 		return document != nil, nil
 	}
-	if err = fmt.Errorf("%s: %w", url, err); size > stepBytes {
+	err = fmt.Errorf("%s: %w", url, err)
+	if size > stepBytes {
 		u.mu.Lock()
 		defer u.mu.Unlock()
 		pause := u.interval() << min(last.count, maxDoublings)
@@ -125,7 +126,8 @@ func (p *progress) Read(b []byte) (int, error) {
 	if (p.size+int64(n))/stepBytes > p.size/stepBytes {
 		p.timer.Reset(stepTime)
 	}
-	if p.size += int64(n); p.size > bootstrap.MaxDocument {
+	p.size += int64(n)
+	if p.size > bootstrap.MaxDocument {
 		return 0, errTooLarge
 	}
 	return n, err

@@ -96,7 +96,8 @@ func (u *Updater) Run(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		if failed++; err == nil {
+		failed++
+		if err == nil {
 			failed = 0
 		}
 		if failed == 1 { // the server may be unavailable for long, so that one line is enough

@@ -205,7 +205,8 @@ func TestUpdater_CountsFailedPollsUntilOneSucceeds(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	u.deps.Clock.Timer = func(time.Duration) (<-chan time.Time, func()) { // between two polls
-		switch counts = append(counts, testutil.ToFloat64(u.deps.FailedPolls)); len(counts) {
+		counts = append(counts, testutil.ToFloat64(u.deps.FailedPolls))
+		switch len(counts) {
 		case 1:
 			u.patience = 0
 		case 3:

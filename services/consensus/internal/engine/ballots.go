@@ -160,7 +160,8 @@ func (c *ballotCase) loadATX(b *wire.Ballot, epoch wire.EpochID) error {
 			return err
 		}
 	}
-	if c.failure = err; err == nil {
+	c.failure = err
+	if err == nil {
 		c.failure = c.engine.index.follow(c.ctx)
 	}
 	return c.failure

@@ -161,7 +161,8 @@ func (x *Index) follow(ctx context.Context) error {
 			return err
 		}
 		x.add(rows)
-		if x.atxs = rows[len(rows)-1].Seq; len(rows) < feedBatch {
+		x.atxs = rows[len(rows)-1].Seq
+		if len(rows) < feedBatch {
 			return nil
 		}
 	}

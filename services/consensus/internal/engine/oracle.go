@@ -101,7 +101,8 @@ func (o *Oracle) SetSynced(synced bool) {
 func (o *Oracle) lock(layer wire.LayerID) error {
 	epoch, err := o.params.TargetEpoch(layer)
 	for err == nil {
-		if o.mu.Lock(); o.oracle.Has(epoch) {
+		o.mu.Lock()
+		if o.oracle.Has(epoch) {
 			return nil
 		}
 		o.mu.Unlock()

@@ -135,7 +135,8 @@ func (r *storedHistory) readBlocks(start wire.LayerID) error {
 	}
 	validity := make(map[wire.BlockID]bool, len(decisions))
 	for _, v := range decisions {
-		if validity[v.Block] = v.Valid; v.Valid {
+		validity[v.Block] = v.Valid
+		if v.Valid {
 			r.lastValid = max(r.lastValid, v.Layer)
 		}
 	}
@@ -246,7 +247,8 @@ func (r *storedHistory) Ballots(layer wire.LayerID) []tortoise.Ballot {
 // Ballot implements tortoise.Reader.
 func (r *storedHistory) Ballot(id wire.BallotID) (tortoise.Ballot, bool) {
 	b, err := r.core.deps.DB.Ballot(r.ctx, id)
-	if r.fail(err); b == nil {
+	r.fail(err)
+	if b == nil {
 		return tortoise.Ballot{}, false
 	}
 	return tortoise.BallotWithID(b, id), true

@@ -47,7 +47,8 @@ func (r *refusals) add(b *wire.Ballot, rule proposal.Rule, missing []validation.
 		r.ballots, r.proofs, r.ofATX = newRecent[refusal](maxRefusals), 0, make(map[wire.ATXID]int)
 	}
 	if _, again := r.ballots.Peek(id); !again {
-		if r.ofATX[b.AtxID]++; r.ofATX[b.AtxID] > maxRefusalsOfATX {
+		r.ofATX[b.AtxID]++
+		if r.ofATX[b.AtxID] > maxRefusalsOfATX {
 			return
 		}
 	}
@@ -85,7 +86,8 @@ func (e *Engine) Review(layer wire.LayerID) Review {
 		if known.BallotKnown(wire.BallotID(id[:])) {
 			continue
 		}
-		if limited = limited || r.rule == ruleDelayed; r.rule == ruleDelayed || !wire.IsZero(r.lacks) {
+		limited = limited || r.rule == ruleDelayed
+		if r.rule == ruleDelayed || !wire.IsZero(r.lacks) {
 			out.Delayed = append(out.Delayed, id)
 		}
 		if atx, ok := known.ATX(e.params.Epoch(layer), r.atx); ok && r.layer == layer && !weighed[r.slot] {

@@ -135,7 +135,8 @@ func (s *ActiveSets) readPiece(ctx context.Context, set wire.Hash32, piece db.Pi
 	}
 	numbers, weight := make([]uint32, 0, len(ids)), r.Weight
 	for part := range slices.Chunk(ids[skip:], setPiece) {
-		if numbers = s.lookUp(part, r, numbers); len(r.Missing) >= setPiece {
+		numbers = s.lookUp(part, r, numbers)
+		if len(r.Missing) >= setPiece {
 			break
 		}
 	}

@@ -36,7 +36,8 @@ func (c *ballotCase) weigh(b *wire.Ballot, hash wire.Hash32) (uint64, error) {
 		c.missing = missing(wire.HintActiveSet, hash)
 		return 0, fmt.Errorf("active set %s: %w", hash, err)
 	}
-	if c.failure = err; err != nil {
+	c.failure = err
+	if err != nil {
 		return 0, err
 	}
 	c.engine.budget.refund(hash, set.Size)

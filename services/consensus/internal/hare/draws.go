@@ -33,7 +33,8 @@ func Candidates(
 		items[i] = contract.VRFItem{NodeID: id, Message: message, Draw: true}
 	}
 	for i, r := range keys.Prove(ctx, items) {
-		if seat.Node, seat.Proof = ids[i], r.Proof; r.Outcome != contract.Signed || !oracle.Loses(seat) {
+		seat.Node, seat.Proof = ids[i], r.Proof
+		if r.Outcome != contract.Signed || !oracle.Loses(seat) {
 			candidates = append(candidates, ids[i])
 		}
 	}

@@ -24,7 +24,8 @@ func TestCandidates_AreTheIdentitiesWithSeats(t *testing.T) {
 			s.Node, s.Proof = id.node, vrf.Prove(id.seed, eligibility.Message(beacon, s.Round, s.Layer))
 			count, err := oracle.Count(s)
 			require.NoError(t, err)
-			if all = append(all, id.node); count > 0 {
+			all = append(all, id.node)
+			if count > 0 {
 				winners = append(winners, id.node)
 			}
 		}

@@ -99,7 +99,8 @@ func (d *Driver) signed(v *version, of *roundResult, messages []localMessage, un
 	if unsigned > 0 {
 		of.refusal = refusal
 	}
-	if of.chunks--; of.chunks == 0 {
+	of.chunks--
+	if of.chunks == 0 {
 		d.summarise(v, of)
 	}
 }

@@ -73,7 +73,8 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 			return err
 		})
 	}
-	if err = holders.Wait(); published.Load() > 0 {
+	err = holders.Wait()
+	if published.Load() > 0 {
 		b.deps.Metrics.build.Observe(b.deps.Now().Sub(began).Seconds())
 	}
 	return int(published.Load()), err
@@ -163,7 +164,8 @@ func (b *Builder) accept(ctx context.Context, works []*work) []*work {
 	for i, w := range works {
 		group.Spawn(func() {
 			err := b.acceptOne(ctx, w)
-			if accepted[i] = err == nil; err != nil {
+			accepted[i] = err == nil
+			if err != nil {
 				b.deps.Log.Error("local proposal invalid", telemetry.KeySmesher, w.member.node, telemetry.KeyErr, err)
 				b.deps.Metrics.invalid.Inc()
 			}

@@ -168,7 +168,8 @@ func (w *Witness) show(ctx context.Context) error {
 	for messages := range slices.Chunk(all, batch) {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		_, err := bus.Request(ctx, w.deps.Bus, contract.Witness(), contract.WitnessRequest{Messages: messages})
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			return err
 		}
 		w.forget(messages)

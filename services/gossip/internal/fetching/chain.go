@@ -60,7 +60,8 @@ func (f *Fetcher) download(ctx context.Context, all []need) {
 			s.holders = all[i].holders
 			defer f.end(s)
 			if d, ok := f.next(ctx, s); ok {
-				if d.release(); room.grow(0, int64(len(d.data))) != nil {
+				d.release()
+				if room.grow(0, int64(len(d.data))) != nil {
 					d.data = nil
 				}
 				all[i].copy = &d

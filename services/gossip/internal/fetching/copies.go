@@ -49,7 +49,8 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 			seen = append(seen, checksum)
 		}
 		var final bool
-		switch outcome, final = f.tryCopy(ctx, o, d, checksum); {
+		outcome, final = f.tryCopy(ctx, o, d, checksum)
+		switch {
 		case outcome == contract.FetchStored:
 			for _, l := range spoilers { // they have changed a part that the hash does not cover
 				f.fault(l, ruleSpoiled)

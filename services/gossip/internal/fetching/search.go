@@ -144,7 +144,8 @@ func (f *Fetcher) next(ctx context.Context, s *search) (d delivery, ok bool) {
 				s.delay = retryDelay // a peer may connect
 			}
 		case d := <-s.deliveries:
-			if s.open--; d.err == nil {
+			s.open--
+			if d.err == nil {
 				return d, true
 			}
 			s.record(d)
@@ -178,7 +179,8 @@ func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
 	if s.rounds == maxRounds {
 		for _, l := range failed {
 			holds := f.holds(l, s)
-			if s.unheard = s.unheard || holds; holds && s.answered {
+			s.unheard = s.unheard || holds
+			if holds && s.answered {
 				f.withheld(l, s.key)
 			}
 		}

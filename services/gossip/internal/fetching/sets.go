@@ -89,7 +89,8 @@ func (f *Fetcher) requestSet(l *link, s *search) {
 
 // receive reads a small set into memory, and a large one into a file.
 func (t *transfer) receive(o fetch.Object) error {
-	if t.began = time.Now(); o.Size > bus.MaxInline {
+	t.began = time.Now()
+	if o.Size > bus.MaxInline {
 		return t.receiveLarge(o)
 	}
 	data, err := o.Bytes()

@@ -89,7 +89,8 @@ func (f *Fetcher) Complete(
 			connected = ctx
 		}
 		stored := connected.Err() == nil && f.dependencies(connected, l, kind, 1, r.Missing) == contract.FetchStored
-		if cancel(); !stored {
+		cancel()
+		if !stored {
 			return r, nil
 		}
 	}

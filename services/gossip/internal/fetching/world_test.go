@@ -98,7 +98,8 @@ type owner struct {
 func (o *owner) submit(ctx context.Context, f contract.FetchedObject) (validation.Result, error) {
 	if f.Reference != "" { // only its first bytes count
 		set, err := bus.SubmittedActiveSet(ctx, o.bus, &f)
-		if f.Body = make([]byte, len("valid")); err == nil {
+		f.Body = make([]byte, len("valid"))
+		if err == nil {
 			_, err = set.ReadAt(f.Body, 0)
 		}
 		if err != nil {

@@ -95,7 +95,8 @@ func (s *Syncer) fill(ctx context.Context, w *window) error {
 	}
 	rest := func(ctx context.Context, from peer.ID) (bool, error) {
 		l := lists[from]
-		if <-l.done; l.err != nil {
+		<-l.done
+		if l.err != nil {
 			return false, l.err
 		}
 		s.ballotTurns.stock(from, hasBallots(l.layers))
@@ -173,7 +174,8 @@ func (s *Syncer) fetchChain(
 			c.good.Add(int64(len(part) - len(lacking)))
 		}
 		submit := s.deps.Peers.FetchBallots(ctx, lacking, holders)
-		if submitting.Join(); c.dubious() {
+		submitting.Join()
+		if c.dubious() {
 			break
 		}
 		ids = ids[len(part):]

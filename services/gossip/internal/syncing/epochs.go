@@ -97,7 +97,8 @@ func (s *Syncer) completeEpochs(ctx context.Context, end wire.EpochID) error {
 // persevere returns the error of a step of a run, unless that has lacked objects too often.
 func (s *Syncer) persevere(err error) error {
 	if errors.Is(err, errUnavailable) {
-		if s.attempts++; s.attempts >= s.cfg.ATXAttempts {
+		s.attempts++
+		if s.attempts >= s.cfg.ATXAttempts {
 			s.deps.Log.Warn("some objects of past epochs are not available; continuing without them",
 				telemetry.KeyErr, err)
 			err = nil

@@ -183,7 +183,8 @@ func (s *holdings) AggregatedHashes(layers []wire.LayerID) (map[wire.LayerID]wir
 	defer s.mu.Unlock()
 	hashes := make(map[wire.LayerID]wire.Hash32)
 	for _, layer := range layers {
-		if hashes[layer] = hashOf("mesh", uint32(layer), 0); s.fork > 0 && layer >= s.fork {
+		hashes[layer] = hashOf("mesh", uint32(layer), 0)
+		if s.fork > 0 && layer >= s.fork {
 			hashes[layer] = hashOf("mesh", uint32(layer), 1)
 		}
 	}

@@ -45,7 +45,8 @@ func (s *Syncer) completeLayers(ctx context.Context, p *catchup.Progress) error 
 		if err := errors.Join(errList, errFill, errProcess); err != nil {
 			return err
 		}
-		if listed = next; next != nil {
+		listed = next
+		if next != nil {
 			after = next.last
 		}
 	}

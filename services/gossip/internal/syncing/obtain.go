@@ -40,7 +40,8 @@ func (c *claim) count(outcomes []contract.FetchOutcome) {
 	for _, outcome := range outcomes {
 		switch outcome {
 		case contract.FetchStored:
-			if c.good.Add(1); c.fetched != nil {
+			c.good.Add(1)
+			if c.fetched != nil {
 				c.fetched.Store(true)
 			}
 		case contract.FetchRejected:

@@ -152,7 +152,8 @@ func (s *Syncer) gather(ctx context.Context, r round) error {
 		case <-limit:
 			late = true
 		case r := <-g.reports:
-			if g.add(r); r.err != nil {
+			g.add(r)
+			if r.err != nil {
 				s.assign(ctx, g)
 			}
 		}

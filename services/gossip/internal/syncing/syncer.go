@@ -258,7 +258,8 @@ func (s *Syncer) progress(ctx context.Context) (p catchup.Progress, _ error) {
 	current := min(reply.Current, s.current()) // consensus may have another clock, which no peer has confirmed
 	p = catchup.Progress{Current: current, Processed: reply.Processed, Verified: max(reply.Verified, genesis)}
 	s.update(func() {
-		if s.rewind(p); s.future > 0 {
+		s.rewind(p)
+		if s.future > 0 {
 			err = errClock
 			return
 		}

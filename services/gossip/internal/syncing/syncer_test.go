@@ -74,7 +74,8 @@ func TestSync_RepeatsListsThatPeerDrops(t *testing.T) {
 		n, requests := newNode(t, 0), 0
 		n.connect(everything, &peertest.Lie{Tell: func(_ context.Context, e peertest.Exchange, w io.Writer) error {
 			if e.Protocol == fetch.EpochInfo {
-				if requests++; requests%3 > 0 {
+				requests++
+				if requests%3 > 0 {
 					return peertest.ErrDropped
 				}
 			}

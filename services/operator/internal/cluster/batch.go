@@ -16,7 +16,8 @@ func (b *Batch) Go(write func() error) {
 	if b.writes == 0 {
 		b.group.SetLimit(8)
 	}
-	if b.writes++; b.writes <= 500 {
+	b.writes++
+	if b.writes <= 500 {
 		b.group.Go(write)
 	}
 }

@@ -30,7 +30,8 @@ func (p *storagePass) drain(ctx context.Context) (problem error) {
 		// The node would write each refusal to its audit, except that of a dry run.
 		r := &pb.DrainDiskRequest{Disk: p.name + ":" + d.Name, Cancel: !d.Drain, DryRun: true}
 		_, err := p.snapshot.Actions.DrainDisk(ctx, r)
-		if r.DryRun = false; err == nil {
+		r.DryRun = false
+		if err == nil {
 			_, err = p.snapshot.Actions.DrainDisk(ctx, r)
 		}
 		if err != nil {

@@ -129,10 +129,12 @@ func (p *poolPass) scale(ctx context.Context, base *corev1.Pod, d demand, readyW
 		}
 		delete(p.unneeded, pod.Name)
 		failure := p.failure(pod)
-		if total++; total == 1 {
+		total++
+		if total == 1 {
 			problem = p.unschedulable(pod)
 		}
-		if problem = cmp.Or(problem, failure); failure == nil {
+		problem = cmp.Or(problem, failure)
+		if failure == nil {
 			working++
 		}
 		if ready(pod) {

@@ -261,7 +261,8 @@ func (r *Registry) Handle(ctx context.Context, request rest.Request) Response {
 			Gate: rest.Gate{Certifier: r.cfg.Certifier(), Pow: r.pow},
 		}
 		r.mu.Unlock()
-		if response = server.Handle(request, round, now); !rounds.closed {
+		response = server.Handle(request, round, now)
+		if !rounds.closed {
 			break
 		}
 	}

@@ -88,7 +88,8 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 	rounds, ctx := actor.NewGroup(ctx)
 	var busy chan error
 	defer func() {
-		if rounds.Stop(); busy == nil {
+		rounds.Stop()
+		if busy == nil {
 			return
 		}
 		if err := <-busy; err != nil && !errors.Is(err, context.Canceled) {
@@ -120,7 +121,8 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 			return nil
 		case <-time.After(min(w.cfg.Schedule.RoundStart(open).Sub(w.now()), time.Second)):
 		case err := <-busy:
-			if busy = nil; err != nil {
+			busy = nil
+			if err != nil {
 				return err
 			}
 		}

@@ -75,7 +75,8 @@ func TestRestore_OfOneCopyHealsWithoutOperator(t *testing.T) {
 			n, g := generated(t)
 			d, k := n.dump(), n.archive()
 			require.Equal(t, []Outcome{Signed, Signed}, n.sign(g, ballot(1, 1), atx(1, 1)))
-			if restore(n, d, k); restarts {
+			restore(n, d, k)
+			if restarts {
 				g = n.start()
 			}
 			require.Equal(t, []Outcome{Refused, Refused, Signed, Signed, Signed},

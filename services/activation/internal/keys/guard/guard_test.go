@@ -109,7 +109,8 @@ func TestSign_ConcurrentProcesses(t *testing.T) {
 	for _, shared := range []string{"database", "keys"} {
 		n, first := generated(t)
 		other := newNode(t, n.db, n.clock)
-		if n.acquire(a); shared == "keys" {
+		n.acquire(a)
+		if shared == "keys" {
 			other = newNode(t, storetest.DB(t, schema), n.clock)
 			other.dir = n.dir
 		} else {

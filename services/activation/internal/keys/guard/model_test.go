@@ -149,7 +149,8 @@ func (w *world) do(m *machine, what string, f func(*Guard) error) bool {
 		g = m.process(keys[0])
 	}
 	g.step = func(step) error {
-		if crashAt--; crashAt == -1 {
+		crashAt--
+		if crashAt == -1 {
 			return errCrash
 		}
 		return nil
@@ -177,7 +178,8 @@ func (w *world) heal(m *machine, g *Guard, synced bool) error {
 		return err
 	}
 	replica := slices.Index(m.processes[:], g)
-	if m.followed[replica] = w.moves; replica == 0 || !w.apart {
+	m.followed[replica] = w.moves
+	if replica == 0 || !w.apart {
 		m.rows, m.journal = nil, nil
 	}
 	return nil
@@ -337,7 +339,8 @@ func (w *world) restore(m *machine, rows, journal bool) {
 		m.synced, m.received, m.twin = false, 0, w.other(m).used
 		m.left = false // its operator cannot state any more that it will never sign
 	}
-	if m.rows, m.journal = newRows, newJournal; rows {
+	m.rows, m.journal = newRows, newJournal
+	if rows {
 		m.load(d.data, newRows.snapshot)
 		for _, g := range m.processes {
 			if g != nil && w.apart {
@@ -360,7 +363,8 @@ func (w *world) copyTo(m *machine, rows, journal bool) {
 	if to.used {
 		return
 	}
-	if to.used, to.twin = true, true; rows {
+	to.used, to.twin = true, true
+	if rows {
 		to.load(m.dump(), false)
 	}
 	if journal {
@@ -480,7 +484,8 @@ func TestModel_NeverTwoSignaturesForOneSlot_Integration(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*schedules; seed++ {
 		w := newWorld(t, nodes, seed)
 		require.NoError(t, w.run(), "schedule %d", seed)
-		if signatures += len(w.signed); seed%100 == 99 {
+		signatures += len(w.signed)
+		if seed%100 == 99 {
 			nodes = modelNodes(t) // no vacuum runs
 		}
 	}

@@ -122,7 +122,8 @@ func (g *Guard) record(ctx context.Context, claims []claim) error {
 	var ids, publishing []wire.NodeID
 	for i := range claims {
 		if c := &claims[i]; c.term != 0 {
-			if ids = append(ids, c.id); c.slot.Kind == signing.SlotATX {
+			ids = append(ids, c.id)
+			if c.slot.Kind == signing.SlotATX {
 				publishing = append(publishing, c.id)
 			}
 		}

@@ -107,11 +107,13 @@ func (g *Guard) transact(ctx context.Context, ids []wire.NodeID, op operation) e
 // decide merges the journal into the rows, has the operation decide, and stores the result in the journal. Postgres
 // is not used meanwhile, so that a database that hangs blocks no process with another database.
 func (g *Guard) decide(ctx context.Context, c *change, op operation) error {
-	if c.now = g.deps.Now().UnixMicro(); len(c.entries) == 0 && !op.verifies {
+	c.now = g.deps.Now().UnixMicro()
+	if len(c.entries) == 0 && !op.verifies {
 		return op.decide(c)
 	}
 	err := g.journal.Update(ctx, func(tx *journal.Tx) error {
-		if c.journal = tx; !op.verifies && (!tx.InPlace() || !g.knows(c.server)) {
+		c.journal = tx
+		if !op.verifies && (!tx.InPlace() || !g.knows(c.server)) {
 			return errUnverified
 		}
 		c.follows = g.cfg.replicated() && (tx.InPlace() || tx.Stamp() == "")

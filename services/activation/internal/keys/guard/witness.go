@@ -149,7 +149,8 @@ func (g *Guard) listen(ctx context.Context, records []summary, synced bool) erro
 	if err := g.witnessListeners(ctx, slices.Concat(fresh, done), synced); err != nil {
 		return err
 	}
-	if g.listening = next; len(done) == 0 {
+	g.listening = next
+	if len(done) == 0 {
 		return nil
 	}
 	return g.update(ctx, done, operation{decide: func(c *change) error {

@@ -72,7 +72,8 @@ func readFrom(f *os.File, offset int64) ([]byte, error) {
 
 func (j *Journal) readFrames(into records, b []byte) error {
 	rest, err := into.readFrames(b)
-	if j.read.advance(b); err != nil || len(rest) > 0 {
+	j.read.advance(b)
+	if err != nil || len(rest) > 0 {
 		j.read = position{} // a frame behind an incomplete one would never be read
 	}
 	return err

@@ -102,7 +102,8 @@ func (m *members) prove(challenge poet.Node) (wire.MerkleProofV1, error) {
 			continue
 		}
 		block, err := m.block(at)
-		if read = at; err != nil {
+		read = at
+		if err != nil {
 			return wire.MerkleProofV1{}, err
 		}
 		if i := slices.Index(block, challenge); i >= 0 {

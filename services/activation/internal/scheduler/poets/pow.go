@@ -85,7 +85,8 @@ func (s solver) step(search *powSearch, r *Registration) {
 	began := time.Now()
 	nonce, found := poet.SolvePow(search.params, r.Node[:], r.Challenge[:], search.nonce, powStep)
 	search.took += time.Since(began)
-	if search.nonce += powStep; found {
+	search.nonce += powStep
+	if found {
 		search.nonce, search.solved = nonce, true
 		s.last.Store(int64(search.took))
 	}

@@ -29,7 +29,8 @@ func (s *Store) Change(
 		if err != nil {
 			return err
 		}
-		if reply = s.newDivider(all, measured).change(all, r); r.DryRun {
+		reply = s.newDivider(all, measured).change(all, r)
+		if r.DryRun {
 			return nil
 		}
 		if err := checkCost(reply.Changes); err != nil && !r.AcceptLostEpoch {

@@ -182,7 +182,8 @@ func (s *simulation) record(d *simulatedDisk, c *postdata.Cost) {
 	room := map[bool]int{true: 2, false: 8}
 	room[costs[0].IsRehearsal()]--
 	for _, c := range s.measured[d.Name].Costs {
-		if room[c.IsRehearsal()]--; room[c.IsRehearsal()] >= 0 {
+		room[c.IsRehearsal()]--
+		if room[c.IsRehearsal()] >= 0 {
 			costs = append(costs, c)
 		}
 	}

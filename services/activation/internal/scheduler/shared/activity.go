@@ -13,13 +13,15 @@ type Activity struct {
 func (a *Activity) Begin() (end func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.count++; a.count == 1 {
+	a.count++
+	if a.count == 1 {
 		a.idle = make(chan struct{})
 	}
 	return func() {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		if a.count--; a.count == 0 {
+		a.count--
+		if a.count == 0 {
 			close(a.idle)
 		}
 	}

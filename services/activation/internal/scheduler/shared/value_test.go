@@ -53,7 +53,8 @@ func TestValue_AnotherCallerTakesOver(t *testing.T) {
 			group.Go(func() {
 				assert.Error(t, actor.Safely(func() error {
 					_, err := v.Get(first, time.Now, Forever, func(ctx context.Context) (int, error) {
-						if <-ctx.Done(); panics {
+						<-ctx.Done()
+						if panics {
 							panic("injected")
 						}
 						return 0, ctx.Err()

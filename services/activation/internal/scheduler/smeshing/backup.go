@@ -109,7 +109,8 @@ func (f *backupFile) saveSchedule(st *schedule.State) error {
 
 // setChallenge retains a challenge, or none.
 func (b *backup) setChallenge(c *challenge, registered []registration) {
-	if b.Challenge, b.Registrations = nil, registered; c != nil {
+	b.Challenge, b.Registrations = nil, registered
+	if c != nil {
 		b.Challenge = new(*c)
 		b.Challenge.Ref, b.Challenge.Membership = nil, wire.MerkleProofV1{}
 	}

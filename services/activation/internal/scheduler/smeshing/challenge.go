@@ -72,7 +72,8 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 				return err
 			}
 			now := w.now()
-			if plan = st.Plan(w.times(), now, max(epochOf(prev), spent)); first {
+			plan = st.Plan(w.times(), now, max(epochOf(prev), spent))
+			if first {
 				w.metrics.observeWindow(w.times(), plan, now)
 			}
 			if !plan.Wait && (ready || waited == plan.Publish) {
@@ -212,7 +213,8 @@ func (w *worker) build(
 // unchanged.
 func (w *worker) choosePositioning(ctx context.Context, c *challenge, prev *atx.Row, last *schedule.Challenge) error {
 	if c.Publish == last.Publish {
-		if c.Positioning = last.Positioning; c.hash(w.cfg.Network.ATXVersionAt(c.Publish)) != last.Hash {
+		c.Positioning = last.Positioning
+		if c.hash(w.cfg.Network.ATXVersionAt(c.Publish)) != last.Hash {
 			return errSpent
 		}
 		return nil

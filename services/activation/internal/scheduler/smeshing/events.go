@@ -130,8 +130,10 @@ func (r *reporter) writeStep(
 		_, err := r.stepping.Do(ctx, row)
 		return err
 	})
-	if r.written = row; err != nil {
-		if r.written = (stepRow{}); ctx.Err() == nil {
+	r.written = row
+	if err != nil {
+		r.written = (stepRow{})
+		if ctx.Err() == nil {
 			r.log.Warn("storing step of identity failed", "err", err)
 		}
 	}
@@ -170,7 +172,8 @@ func (r *reporter) showFailure(ctx context.Context, err error) {
 // waitForRound reports that the identity is registered.
 func (r *reporter) waitForRound(ctx context.Context, c *challenge) {
 	ends, before := r.times().RoundEnds(c.Publish), r.lastStep
-	if r.setStep(ctx, read.StepWaitPoet, c.Publish, ends); before != read.StepWaitPoet {
+	r.setStep(ctx, read.StepWaitPoet, c.Publish, ends)
+	if before != read.StepWaitPoet {
 		r.emit(ctx, fmt.Sprint(c.Publish), &events.PoetWaitProof{
 			Node: r.id, Publish: c.Publish, Target: c.Publish + 1, Wait: max(0, ends.Sub(r.now())), Until: ends,
 		})

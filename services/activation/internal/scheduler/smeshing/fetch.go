@@ -72,7 +72,8 @@ func (w *worker) fetchFrom(
 	due = due.Add(poets.Jitter(w.times().ProofJitter()))
 	for tries := 1; w.deps.Clock.Sleep(ctx, due) == nil; tries++ {
 		o := outcome[found]{poet: server.Name()}
-		if o.value, o.err = w.find(ctx, server, publish, registered); ctx.Err() != nil {
+		o.value, o.err = w.find(ctx, server, publish, registered)
+		if ctx.Err() != nil {
 			return
 		}
 		o.final = o.err == nil || errors.Is(o.err, poets.ErrNotMember) || errors.Is(o.err, errOtherPoet)

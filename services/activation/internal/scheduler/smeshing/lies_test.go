@@ -98,7 +98,8 @@ func lies() []lie {
 	}
 	for _, at := range []string{atInfo, atPow, atCertify, atSubmit, atProof} {
 		for _, l := range faults {
-			if l.at = at; at == atCertify {
+			l.at = at
+			if at == atCertify {
 				l.reason = harmless // a proof of work replaces the certificate
 			} else if at == atSubmit && (l.name == "503" || l.name == "429" || l.name == "reset") {
 				l.reason = slow
@@ -214,7 +215,8 @@ func (p *site) addLiars(t testing.TB, lies []lie) (liars []*liar) {
 			l.reply(&exchange{l, w, r})
 		}))
 		t.Cleanup(server.Close)
-		switch l.url = server.URL; l.at {
+		l.url = server.URL
+		switch l.at {
 		case atCertify:
 			key := certifierKey.Public().(ed25519.PublicKey)
 			l.poet.Rest.Info.Certifier = &rest.CertifierInfo{URL: l.url, Pubkey: key}

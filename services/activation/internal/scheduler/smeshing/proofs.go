@@ -36,7 +36,8 @@ func newProofs(w *worker, servers int) *proofs {
 }
 
 func (p *proofs) expect(server *poets.Server, awaited bool) {
-	if p.open++; awaited {
+	p.open++
+	if awaited {
 		p.awaited[server.Name()], p.silent[server.Name()] = true, true
 	}
 }

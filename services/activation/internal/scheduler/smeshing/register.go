@@ -82,7 +82,8 @@ func (w *worker) collectRegistrations(
 			}
 			continue
 		}
-		if open--; o.err != nil {
+		open--
+		if o.err != nil {
 			continue
 		}
 		if registered = append(registered, o.value); len(registered) == 1 {
@@ -104,7 +105,8 @@ func (w *worker) registerAt(
 		got, err := attempt.Try(try)
 		timedOut := err != nil && try.Err() != nil
 		cancel()
-		if o.err = err; err == nil {
+		o.err = err
+		if err == nil {
 			o.value = registration{
 				Poet: o.poet, Key: got.Key, Round: got.Round, Challenge: request.Challenge, End: got.End,
 			}

@@ -21,7 +21,8 @@ func (s *Smesher) watchSchedules(ctx context.Context) {
 	for len(s.cfg.Schedules.All) > 1 && ctx.Err() == nil {
 		reading, cancel := context.WithTimeout(ctx, time.Minute)
 		ids, next, err := s.schedules.ChangedAfter(reading, last)
-		if cancel(); err != nil && ctx.Err() == nil {
+		cancel()
+		if err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("reading changes of schedules failed; retrying", "err", err)
 		}
 		last = next
@@ -123,7 +124,8 @@ func (w *worker) divide(ctx context.Context, recentIsEnough bool) {
 // followStored follows the schedule of a stored challenge.
 func (w *worker) followStored(ctx context.Context, c *challenge, rows *rows) error {
 	set, st := w.cfg.Schedules, rows.schedule
-	if w.follow(set.Present(&st, c.Publish)); st.Last.Publish == c.Publish {
+	w.follow(set.Present(&st, c.Publish))
+	if st.Last.Publish == c.Publish {
 		return nil
 	}
 	// It comes from go-spacemesh, so only its PoETs show its phase.

@@ -61,7 +61,8 @@ func TestPostProofs_InvalidAreNotPublished(t *testing.T) {
 	}
 	asked := 0
 	p.disk.tamper(func(s *PostProof) error {
-		if asked++; asked <= 2*len(lies) {
+		asked++
+		if asked <= 2*len(lies) {
 			return lies[(asked-1)%len(lies)](s)
 		}
 		return nil

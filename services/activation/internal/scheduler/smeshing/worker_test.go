@@ -93,7 +93,8 @@ func TestWorker_CrashBetweenSteps_Integration(t *testing.T) {
 			p.clock.Set(p.network.Genesis.Time)
 			db, n, died := newDB(t), 0, make(chan struct{})
 			w := p.start(t, db, nil, func(string) error {
-				if n++; n == at+1 {
+				n++
+				if n == at+1 {
 					close(died)
 				}
 				if n > at {

@@ -27,7 +27,8 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 	for _, text := range []*string{&s.Path, &s.Device, &s.Error, &s.Warning, &s.KeyFile} {
 		*text = message(*text)
 	}
-	if r.Copies = slices.Clone(r.Inventory()); !searched(&r) {
+	r.Copies = slices.Clone(r.Inventory())
+	if !searched(&r) {
 		r.Copies = nil
 	}
 	if err := q.verifyAnnounced(ctx, &r); err != nil {

@@ -39,7 +39,8 @@ func (q *Queue) revise(ctx context.Context, change func(*revision) error) ([]*in
 	if err != nil {
 		return nil, err
 	}
-	if q.logTroubles(r.troubles); len(r.troubles) > 0 && q.cfg.NotifyOutbox != nil {
+	q.logTroubles(r.troubles)
+	if len(r.troubles) > 0 && q.cfg.NotifyOutbox != nil {
 		q.cfg.NotifyOutbox()
 	}
 	for _, p := range r.changed {

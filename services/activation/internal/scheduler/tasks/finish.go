@@ -233,7 +233,8 @@ func (e *ending) complete(ctx context.Context, tx *revision, t *task) (err error
 	if err := store.Exec(ctx, tx, statement("done"), e.ID, e.Result); err != nil {
 		return err
 	}
-	switch e.decisive = t.targeted || t.kind == contract.PostInit; t.kind {
+	e.decisive = t.targeted || t.kind == contract.PostInit
+	switch t.kind {
 	case contract.PostDelete:
 		_, err = tx.Exec(ctx, statement("deleted"), t.copy()...)
 	case contract.PostCheck:
@@ -247,7 +248,8 @@ func (e *ending) complete(ctx context.Context, tx *revision, t *task) (err error
 		if err = protobuf.Unmarshal(e.Result, &made[0].Data); err == nil {
 			err = tx.putCopies(ctx, read.Location{Disk: t.disk, Place: t.place}, made, nil)
 		}
-		if t.dir = message(made[0].Data.Dir); err == nil {
+		t.dir = message(made[0].Data.Dir)
+		if err == nil {
 			_, err = tx.Exec(ctx, statement("copy_initialized"), t.copy(made[0].Data.Units)...)
 		}
 	}

@@ -118,7 +118,8 @@ func (q *Queue) nextInit(ctx context.Context, worker, places string, names []str
 		if candidate.disk == nil || foreign(*candidate.disk) {
 			continue
 		}
-		if candidate.registration = p.reachable(candidate); next == nil || p.compare(candidate, next) < 0 {
+		candidate.registration = p.reachable(candidate)
+		if next == nil || p.compare(candidate, next) < 0 {
 			next = candidate
 		}
 	}
@@ -148,7 +149,8 @@ func (q *Queue) takeInit(ctx context.Context, worker string, i *initialization) 
 		return t, err
 	}
 	// A worker does not know whose labels a directory has if their metadata is lost.
-	if in.Shrink, in.Source = t.Deletable > 0, t.SourceDisk; i.drained {
+	in.Shrink, in.Source = t.Deletable > 0, t.SourceDisk
+	if i.drained {
 		in.Dir = ""
 	} else if i.disk.Has(t.Dir) {
 		in.Dir = cmp.Or(in.Dir, t.Dir)

@@ -258,7 +258,8 @@ func (q *Queue) read(ctx context.Context, sql string, args ...any) ([]contract.T
 			&t.SourceDisk, &t.SourceDir,
 		}
 	}).Each(func(t contract.Task) {
-		if tasks = append(tasks, t); lost {
+		tasks = append(tasks, t)
+		if lost {
 			q.metrics.ended.WithLabelValues(t.Kind.String(), "lost").Inc()
 		}
 	})

@@ -57,7 +57,8 @@ func (q *Queue) Run(ctx context.Context) error {
 func (q *Queue) reap(ctx context.Context) {
 	busy := max(q.cfg.WorkerTimeout/10, 10*time.Millisecond)
 	for pause := busy; q.cfg.Timer.Sleep(ctx, pause) == nil; {
-		if pause = busy; q.cfg.Paused != nil && q.cfg.Paused() {
+		pause = busy
+		if q.cfg.Paused != nil && q.cfg.Paused() {
 			continue
 		}
 		switch err := q.Reap(ctx); {

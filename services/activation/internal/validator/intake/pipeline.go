@@ -46,7 +46,8 @@ func (p *Pipeline) Handle(ctx context.Context, items []Item, current wire.EpochI
 	if err == nil && !slices.ContainsFunc(pending, func(e *entry) bool { return e.msg.V1 == nil }) {
 		view, err = p.intake.load(ctx, p.intake.db, pending)
 	}
-	if <-before; err == nil {
+	<-before
+	if err == nil {
 		err = p.intake.handle(ctx, view, pending, current)
 	}
 	if err != nil {

@@ -33,7 +33,8 @@ func (in *Intake) Poets(ctx context.Context, items []PoetItem) ([]error, error) 
 		began := time.Now()
 		_, known := stored[items[i].Ref]
 		msg, isNew, err := poet.ValidateFetched(items[i].Ref, items[i].Blob, known)
-		if results[i] = err; isNew {
+		results[i] = err
+		if isNew {
 			found[i] = msg
 		}
 		if !known {
