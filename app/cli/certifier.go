@@ -135,7 +135,8 @@ func openCertifierPow(e *env, mode string, concurrent int) (*randomx.Hasher, err
 func serveCertifierAdmin(ctx context.Context, l net.Listener, registry *prometheus.Registry) error {
 	build := version.Get()
 	process := telemetry.NewProcessRegistry(build.Version, build.Commit)
-	sampler, tracker := problems.NewSampler(), problems.NewTracker(problems.ProcessMetric)
+	sampler := problems.NewSampler()
+	tracker := problems.NewTracker(problems.ProcessMetric)
 	process.MustRegister(tracker)
 	group, ctx := actor.NewGroup(ctx)
 	group.Spawn(func() {

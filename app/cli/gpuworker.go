@@ -32,7 +32,8 @@ func gpuWorkerCommand(e *env) *cobra.Command {
 		Long: "Computes labels on this machine's GPUs, for run --gpu-workers and for post init --remote.\n" +
 			"It needs no disk, no key and no node. Both sides need certificates, which gpu-worker certs creates.",
 	}
-	f, set := &gpuWorkerFlags{logs: telemetry.DefaultLogConfig()}, c.Flags()
+	f := &gpuWorkerFlags{logs: telemetry.DefaultLogConfig()}
+	set := c.Flags()
 	set.StringVar(&f.server.Certs, "certs", "", "`directory` with ca.crt, tls.crt and tls.key")
 	set.StringVar(&f.server.Address, "listen", ":"+gpuworker.Port, "`address` for clients")
 	set.StringVar(&f.admin, "admin", "", "`address` that serves /metrics, /healthz and /readyz, without authentication")
@@ -69,7 +70,8 @@ func (f *gpuWorkerFlags) serve(ctx context.Context, e *env) error {
 	log := telemetry.NewLogger(e.stderr, f.logs)
 	registry := telemetry.NewProcessRegistry(version.Get().Version, version.Get().Commit)
 	registry.MustRegister(mtls.Metrics())
-	f.server.Log, f.server.Registry = log, registry
+	f.server.Log = log
+	f.server.Registry = registry
 	var probes net.Listener
 	if f.admin != "" {
 		var err error
@@ -108,7 +110,8 @@ func gpuWorkerCerts(e *env) *cobra.Command {
 			"They are valid for ten years, at any address. Anyone with DIR/client can use the GPUs.",
 	}
 	return withArgs(c, 1, 1, func(_ context.Context, args []string) error {
-		workerDir, clientDir := filepath.Join(args[0], "worker"), filepath.Join(args[0], "client")
+		workerDir := filepath.Join(args[0], "worker")
+		clientDir := filepath.Join(args[0], "client")
 		for _, dir := range []string{workerDir, clientDir} {
 			if _, err := os.Lstat(dir); err == nil {
 				return fmt.Errorf("%s exists; use another directory for new certificates", dir)

@@ -24,7 +24,8 @@ const (
 var examples string
 
 func helpPage(c *cobra.Command) string {
-	usage, end := c.UseLine(), ""
+	usage := c.UseLine()
+	end := ""
 	if c.HasAvailableSubCommands() {
 		usage, end = usage+" COMMAND", "\n"+c.CommandPath()+" COMMAND --help explains a command.\n"
 	}
@@ -54,7 +55,8 @@ func examplesOf(c *cobra.Command) string {
 		if owner == c {
 			own = append(own, text)
 		} else if owner != last && len(below) < 3 && strings.HasPrefix(owner.CommandPath(), c.CommandPath()+" ") {
-			below, last = append(below, text), owner
+			below = append(below, text)
+			last = owner
 		}
 	}
 	return cmp.Or(strings.Join(own, "\n\n"), strings.Join(below, "\n\n"))

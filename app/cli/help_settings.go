@@ -39,7 +39,8 @@ smeshery config check validates them. The other flags of go-spacemesh are accept
 
 // settingsHelp describes the flags of all settings that have an effect, with the defaults of a network.
 func settingsHelp(network string) string {
-	flags, rest := config.Flags(), config.Table()
+	flags := config.Flags()
+	rest := config.Table()
 	rest = slices.DeleteFunc(rest, func(s config.Setting) bool { return s.Flag == "" || s.Kind == config.Unused })
 	var out strings.Builder
 	fmt.Fprintf(&out, "The defaults are those of the preset %s.\n", network)
@@ -61,9 +62,13 @@ func showSettings(set *pflag.FlagSet, network string, names ...string) {
 	for _, s := range config.Table() {
 		if name, _, _ := s.Names(); slices.Contains(names, name) {
 			f := set.Lookup(name)
-			shown, value := helpFlag(s, f, network), f.Value.(recorded)
+			shown := helpFlag(s, f, network)
+			value := f.Value.(recorded)
 			value.Value = shown.Value // Resolve validates it
-			f.Value, f.Usage, f.DefValue, f.Hidden = value, shown.Usage, "", false
+			f.Value = value
+			f.Usage = shown.Usage
+			f.DefValue = ""
+			f.Hidden = false
 		}
 	}
 }

@@ -35,7 +35,8 @@ func identityCreate(e *env) *cobra.Command {
 		`Creates key files in go-spacemesh's format, with the given names or the next unused ones.
 A running node creates up to 100 at a time, and uses them at once. Otherwise the files are
 written to the data directory for the next start.`)
-	n, r := newNodeClient(e, f.set, f.dir), new(pb.AddIdentitiesRequest)
+	n := newNodeClient(e, f.set, f.dir)
+	r := new(pb.AddIdentitiesRequest)
 	f.set.Uint32Var(&r.Count, "count", 1, "`number` of identities to create if no name is given")
 	f.set.StringVar(&r.Prefix, "prefix", "", "running node: name them `PREFIX`-0001.key and so on; default identity")
 	f.set.Uint32Var(&r.Units, "units", 0,
@@ -54,7 +55,8 @@ written to the data directory for the next start.`)
 			return usagef("--total prepares a data directory, and has no flags for a running node")
 		}
 		if !*total {
-			r.Names, r.Prefix = args, cmp.Or(r.Prefix, "identity")
+			r.Names = args
+			r.Prefix = cmp.Or(r.Prefix, "identity")
 			if err := addIdentities(ctx, n, r); needsNode || !errors.Is(err, errNoNode) {
 				return err
 			}

@@ -147,7 +147,8 @@ func (m *moveFlags) nodeSettings() (*config.Config, error) {
 func (m *moveFlags) read(
 	ctx context.Context, old string, cfg *config.Config, o importer.Options,
 ) (*importer.Plan, error) {
-	o.Dir, o.PostDirs = old, m.postDirs
+	o.Dir = old
+	o.PostDirs = m.postDirs
 	if o.PostDirs == nil {
 		home, _ := os.UserHomeDir()
 		for _, dir := range []string{

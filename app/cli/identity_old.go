@@ -43,7 +43,8 @@ func (o *oldNodeFlags) add(set *pflag.FlagSet) {
 
 // options returns those that all directories have.
 func (o *oldNodeFlags) options(cfg *config.Config) (out importer.Options, err error) {
-	out.Now, out.Older = time.Now(), o.isOlder
+	out.Now = time.Now()
+	out.Older = o.isOlder
 	if out.Network, err = cfg.Params(); err != nil || cfg.Smeshing.Coinbase == "" {
 		return out, err
 	}

@@ -48,7 +48,8 @@ func identityPack(e *env) *cobra.Command {
 		Use: "pack DIR... -o FILE [flags]", Short: "write the identities of go-spacemesh nodes to one file",
 		Long: packText,
 	}
-	p, set := new(packFlags), c.Flags()
+	p := new(packFlags)
+	set := c.Flags()
 	m := &p.manifest
 	set.StringVarP(&p.output, "output", "o", "", "`file` to write; it has private keys")
 	set.StringVarP(&p.config, "config", "c", "", "configuration `file` of the old nodes")
@@ -165,7 +166,8 @@ func (p *packFlags) show(e *env, all []*importer.Identity, old *importer.OldSett
 	printRow(table, "name", "units", "coinbase", "schedule", "next ATX", "PoST data")
 	notes := slices.Clone(p.manifest.Storage.Notes)
 	for n, i := range all {
-		packed, data := &p.manifest.Identities[n], "not found here"
+		packed := &p.manifest.Identities[n]
+		data := "not found here"
 		if i.Data != nil {
 			data = i.Data.Dir + [...]string{" (incomplete)", ""}[bit(i.Data.Stored.Complete)]
 		}

@@ -82,7 +82,8 @@ func listKeyFiles(n *nodeClient, query string) error {
 	out := new(pb.ListIdentitiesResponse)
 	for _, k := range found {
 		if id := k.Key.NodeID().String(); strings.Contains(k.Name, query) || strings.HasPrefix(id, query) {
-			out.Identities, out.Total = append(out.Identities, &pb.Identity{Name: k.Name, Id: id}), out.Total+1
+			out.Identities = append(out.Identities, &pb.Identity{Name: k.Name, Id: id})
+			out.Total = out.Total + 1
 		}
 	}
 	fmt.Fprintf(n.stderr, "%v in %s; these are its key files\n", errNoNode, *n.dir)

@@ -54,7 +54,8 @@ key: move the key file to the other node, then import FILE there. Only an active
 exported, because the records of any other may be incomplete.`).withDatabase()
 	n := newNodeClient(e, f.set, f.dir)
 	return f.withArgs(2, 2, func(ctx context.Context, args []string) error {
-		name, file := args[0], args[1]
+		name := args[0]
+		file := args[1]
 		if err := isNew(file); err != nil { // before the identity is retired
 			return err
 		}

@@ -30,7 +30,8 @@ It also brings back a retired identity whose last node is lost with its records.
 
 The identity first listens for two layers, and halts again at a sign of another node. It signs
 for no earlier layer. See docs/concepts/signing.md.`).withDatabase()
-	yes, all := f.yesFlag(), f.set.Bool("all", false, "resume all identities that are halted")
+	yes := f.yesFlag()
+	all := f.set.Bool("all", false, "resume all identities that are halted")
 	return f.withArgs(0, 1, func(ctx context.Context, args []string) error {
 		if *all == (len(args) > 0) {
 			return usagef("expected either a name or --all")

@@ -37,7 +37,8 @@ Fewer units than the disk has labels for delete those, also during a growth. The
 		reply, err := act(ctx, n, pb.ActionServiceClient.SetUnits, r)
 		if err == nil && !*dryRun {
 			if r.Deletable, err = confirmShrink(e, *yes, reply.Changes); err == nil {
-				r.DryRun, r.Shrink = false, r.Deletable > 0
+				r.DryRun = false
+				r.Shrink = r.Deletable > 0
 				reply, err = act(ctx, n, pb.ActionServiceClient.SetUnits, r)
 			}
 		}

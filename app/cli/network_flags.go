@@ -90,7 +90,8 @@ func (f *launchFlags) declareSettings() {
 }
 
 func (f *launchFlags) declareServices() {
-	fs, s := f.set, &f.Services
+	fs := f.set
+	s := &f.Services
 	fs.StringVar(&s.Host, "host", "", "`HOST` at which members reach the services (default "+launch.DefaultHost+")")
 	fs.StringVar(&s.Release, "release", "", "use the addresses of the Services of this Helm release `NAME` instead")
 	fs.StringArrayVar(&s.Bootnodes, "bootnode", nil, "a bootnode at `HOST:PORT`; repeatable")

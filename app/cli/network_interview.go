@@ -98,7 +98,8 @@ func (i *interview) all(ctx context.Context) error {
 
 // again asks for the parameters once more. It fails if none is changed.
 func (i *interview) again(ctx context.Context) error {
-	settings, when := len(i.flags.settings), i.flags.Start
+	settings := len(i.flags.settings)
+	when := i.flags.Start
 	for _, q := range parameterQuestions {
 		if err := i.ask(ctx, q); err != nil {
 			return err

@@ -21,7 +21,8 @@ Data is copied and verified if the disk can be read and its machine has room. Ot
 initialized again, and the command asks first. An identity proves from the old disk until its new
 data is verified. Nothing is deleted there.`,
 	}
-	n, r := newNodeClient(e, c.Flags(), dataDirFlag(c.Flags())), &pb.DrainDiskRequest{DryRun: true}
+	n := newNodeClient(e, c.Flags(), dataDirFlag(c.Flags()))
+	r := &pb.DrainDiskRequest{DryRun: true}
 	c.Flags().BoolVar(&n.asJSON, "json", false, "print the reply as JSON")
 	c.Flags().BoolVar(&r.Cancel, "cancel", false, "end the drain, and use the disk again")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the drain would do")

@@ -22,7 +22,9 @@ import (
 )
 
 func nodeQueries(e *env) []*cobra.Command {
-	queue, wallet, older := new(pb.GetWorkRequest), new(pb.ListCoinbasesRequest), new(pb.ListActionsRequest)
+	queue := new(pb.GetWorkRequest)
+	wallet := new(pb.ListCoinbasesRequest)
+	older := new(pb.ListActionsRequest)
 	overview := nodeCall(e, "status", "show what needs attention; the exit code is 1 if anything does",
 		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Status, error) {
 			return pb.NewNodeServiceClient(c).GetStatus(ctx, new(pb.GetStatusRequest))

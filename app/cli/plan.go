@@ -190,7 +190,8 @@ func parseSchedules(n *network.Params, texts []string) (all []schedule.Schedule,
 	for i, text := range texts {
 		name, times, named := strings.Cut(text, "=")
 		if !named {
-			name, times = fmt.Sprint("phase-", i+1), text
+			name = fmt.Sprint("phase-", i+1)
+			times = text
 		}
 		phase, gap, _ := strings.Cut(times, "/")
 		s := schedule.Schedule{Name: name, PoetParams: n.Poet}

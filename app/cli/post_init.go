@@ -101,7 +101,8 @@ func (f *initFlags) initialize(ctx context.Context, e *env, params post.Params) 
 // report prints the state of the data, which is incomplete if only some files were
 // initialized.
 func (f *initFlags) report(e *env, session *postdata.Session) {
-	meta, layout := session.Metadata(), session.Layout()
+	meta := session.Metadata()
+	layout := session.Layout()
 	if missing, first := postdata.Incomplete(postdata.At(*f.dir), layout); missing > 0 {
 		fmt.Fprintf(e.stdout, "%s is incomplete: %d of %d label files of %s are missing, from %s on\n",
 			*f.dir, missing, layout.Files, meta.NodeID, first)
@@ -250,7 +251,8 @@ func (f *initFlags) identity(meta *post.Metadata) (id wire.NodeID, ok bool, err 
 		case from != "" && other != id:
 			return id, false, fmt.Errorf("identity is %[2]s in %[1]s, but %[4]s in %[3]s", from, id, name, other)
 		default:
-			id, from = other, name
+			id = other
+			from = name
 		}
 	}
 	return id, from != "", nil

@@ -41,7 +41,9 @@ func (f *initFlags) openEngine(
 // openRemote fails if no worker can be reached, which is most likely a mistake in the flags. Later the stream waits.
 func (f *initFlags) openRemote(ctx context.Context, e *env, opts postdata.Options) (*gpuworker.Stream, error) {
 	// Unusual units are confirmed later, and the batch size depends on the result.
-	opts.Params.MinNumUnits, opts.Params.MaxNumUnits, opts.BatchSize = opts.NumUnits, opts.NumUnits, 1
+	opts.Params.MinNumUnits = opts.NumUnits
+	opts.Params.MaxNumUnits = opts.NumUnits
+	opts.BatchSize = 1
 	end, err := opts.End()
 	if err != nil {
 		return nil, err

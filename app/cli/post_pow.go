@@ -61,8 +61,10 @@ func (e *env) remotePow(cfg *postdata.ProveConfig, address string, jobs int, bac
 		return usagef("k2pow server is %q, expected an address such as http://10.0.0.5:3000", address)
 	}
 	unavailable := func(err error) { fmt.Fprintf(e.stderr, "k2pow server not available; retrying: %v\n", err) }
-	cfg.Solver, cfg.Remote, cfg.RemotePows = nil, &powserver.Client{
+	cfg.Solver = nil
+	cfg.Remote = &powserver.Client{
 		URL: address, Backoff: max(backoff, time.Second/10), Unavailable: unavailable,
-	}, max(jobs, 1)
+	}
+	cfg.RemotePows = max(jobs, 1)
 	return nil
 }

@@ -106,8 +106,8 @@ func (b *bar) showPass(p postdata.Pass, size uint64) {
 }
 
 func verifyPost(f *proofFile, params post.Params, pow post.PowHasher) error {
-	params.MinNumUnits, params.MaxNumUnits = min(params.MinNumUnits, f.Metadata.NumUnits),
-		max(params.MaxNumUnits, f.Metadata.NumUnits)
+	params.MinNumUnits = min(params.MinNumUnits, f.Metadata.NumUnits)
+	params.MaxNumUnits = max(params.MaxNumUnits, f.Metadata.NumUnits)
 	v, err := post.NewVerifier(params, pow, 1)
 	if err != nil {
 		return err
@@ -206,7 +206,8 @@ func checkFiles(
 	if err := sizes(dir, meta); err != nil && !errors.Is(err, postdata.ErrNonceMissing) {
 		return err
 	}
-	cfg.From, cfg.To = &files[0], &files[1]
+	cfg.From = &files[0]
+	cfg.To = &files[1]
 	return postdata.Check(ctx, dir, cfg)
 }
 

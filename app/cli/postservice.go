@@ -73,7 +73,8 @@ func (f *serviceFlags) connectionFlags(set *pflag.FlagSet) {
 }
 
 func (f *serviceFlags) networkFlags(set *pflag.FlagSet) {
-	p, mainnet := &f.cfg.Prove.Params, network.Mainnet().Post
+	p := &f.cfg.Prove.Params
+	mainnet := network.Mainnet().Post
 	set.Uint32Var(&p.MinNumUnits, "min-num-units", mainnet.MinNumUnits, "smallest `number` of units")
 	set.Uint32Var(&p.MaxNumUnits, "max-num-units", math.MaxUint32, "largest `number` of units")
 	set.Uint32Var(&p.K1, "k1", mainnet.K1, "expected `number` of good labels of a nonce")

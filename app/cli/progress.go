@@ -38,9 +38,15 @@ func (b *bar) show(step string, done, total, itemSize int64) {
 	defer b.mu.Unlock()
 	if step != b.step {
 		b.finish()
-		b.step, b.first, b.began, b.shown = step, done, time.Now(), time.Time{}
+		b.step = step
+		b.first = done
+		b.began = time.Now()
+		b.shown = time.Time{}
 	}
-	b.done, b.total, b.itemSize, b.open = done, total, itemSize, true
+	b.done = done
+	b.total = total
+	b.itemSize = itemSize
+	b.open = true
 	switch since := time.Since(b.shown); {
 	case b.terminal && since >= liveEvery:
 		b.shown = time.Now()
@@ -61,7 +67,8 @@ func (b *bar) finish() {
 	if !b.open {
 		return
 	}
-	b.open, b.shown = false, time.Now()
+	b.open = false
+	b.shown = time.Now()
 	if b.terminal {
 		fmt.Fprint(b.stderr, clearLine)
 	}

@@ -148,7 +148,8 @@ func replaySource(ctx context.Context, e *env, f *replayFlags, src source.Source
 	}
 	params := src.Params()
 	seed := params.Genesis.ID()
-	clock, arrivals := new(replay.Clock), new(replay.Arrivals)
+	clock := new(replay.Clock)
+	arrivals := new(replay.Arrivals)
 	p.Notice("starting the node")
 	n, err := node.Start(ctx, node.Config{
 		DataDir: dir, DatabaseURL: f.database, Network: params, Seed: seed[:],

@@ -30,7 +30,8 @@ func refuseGoSpacemesh(cfg *config.Config, args []string) error {
 		return nil
 	}
 	dir, flags := []string{"--data-dir", old + "-smeshery"}, networkFlags(old, cfg, args)
-	commands, imported := []string{commandLine([]string{"migrate"}, dir)}, withoutFlag(flags, "database")
+	commands := []string{commandLine([]string{"migrate"}, dir)}
+	imported := withoutFlag(flags, "database")
 	if url := cfg.Smeshery.Database; url != "" { // its owner has migrated it
 		commands = nil
 		imported = append(imported, "--database="+store.WithUser(url, store.WriterRole(contract.ActivationService)))

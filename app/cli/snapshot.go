@@ -58,7 +58,9 @@ func snapshotNode(c *cobra.Command, database string) func() (*config.Config, err
 		"preset": "`NAME` of the network", "database": database,
 	}
 	recordSettings(&args).VisitAll(func(s *pflag.Flag) {
-		s.Usage, s.Hidden, s.DefValue = shown[s.Name], shown[s.Name] == "", ""
+		s.Usage = shown[s.Name]
+		s.Hidden = shown[s.Name] == ""
+		s.DefValue = ""
 		c.Flags().AddFlag(s)
 	})
 	completePresets(c)
@@ -92,7 +94,8 @@ func snapshotImportCommand(e *env) *cobra.Command {
 		return err
 	})
 	ifEmpty := c.Flags().Bool("if-empty", false, "do nothing, and succeed, if the node has a history")
-	settings, asJSON := snapshotNode(c, ownerText), jsonFlag(c.Flags())
+	settings := snapshotNode(c, ownerText)
+	asJSON := jsonFlag(c.Flags())
 	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		if o.Sample < 0 {
 			return usagef("--sample %d, expected 0 or more", o.Sample)
@@ -138,8 +141,10 @@ func importSnapshot(
 		return err
 	}
 	defer stop()
-	b, began := newBar(e), time.Now()
-	o.Database, o.Progress = url, b.showStep
+	b := newBar(e)
+	began := time.Now()
+	o.Database = url
+	o.Progress = b.showStep
 	report, err := snapshot.Import(ctx, from, o)
 	b.close()
 	if report != nil && asJSON {
@@ -211,7 +216,8 @@ func snapshotExportCommand(e *env) *cobra.Command {
 	}
 	forGoSpacemesh := c.Flags().Bool("for-go-spacemesh", false,
 		"FILE is an empty state.sql that go-spacemesh has created; fill it")
-	settings, asJSON := snapshotNode(c, "`URL` of an external Postgres"), jsonFlag(c.Flags())
+	settings := snapshotNode(c, "`URL` of an external Postgres")
+	asJSON := jsonFlag(c.Flags())
 	return withArgs(c, 1, 1, func(ctx context.Context, args []string) error {
 		cfg, err := settings()
 		if err != nil {

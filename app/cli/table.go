@@ -82,7 +82,8 @@ func (g grid) fit(width int) string {
 // widths narrows the widest columns until the rows fit, but breaks no word.
 func (g grid) widths(width int) (widths []int, fits bool) {
 	n := len(g[0])
-	full, least := make([]int, n), make([]int, n)
+	full := make([]int, n)
+	least := make([]int, n)
 	for _, row := range g {
 		for i, cell := range row {
 			full[i] = max(full[i], utf8.RuneCountInString(cell))
@@ -126,7 +127,8 @@ func wrap(text string, width int) (lines []string) {
 	var line string
 	for word := range strings.FieldsSeq(text) {
 		if line != "" && utf8.RuneCountInString(line+word) >= width {
-			lines, line = append(lines, line), ""
+			lines = append(lines, line)
+			line = ""
 		}
 		line = strings.TrimPrefix(line+" "+word, " ")
 	}

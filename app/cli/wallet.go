@@ -259,9 +259,11 @@ func (f *walletFlags) describe(e *env, account string, k *wallet.KeyPair) object
 }
 
 func (f *walletFlags) printKeys(e *env, keys []object, mnemonic string) error {
-	columns, all := []string{"address", "public_key", "path", "name", "created"}, object{"accounts": keys}
+	columns := []string{"address", "public_key", "path", "name", "created"}
+	all := object{"accounts": keys}
 	if *f.private {
-		columns, all["mnemonic"] = slices.Insert(columns, 2, "private_key"), mnemonic
+		columns = slices.Insert(columns, 2, "private_key")
+		all["mnemonic"] = mnemonic
 	}
 	if *f.json {
 		return printJSON(e, all)

@@ -68,7 +68,8 @@ func walletBalance(e *env) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		table, all := e.table(), []object{}
+		table := e.table()
+		all := []object{}
 		fmt.Fprintln(table, "address\tbalance\tprojected\tspawned")
 		for _, a := range addresses {
 			account, err := node.Account(calling, a)
@@ -189,7 +190,9 @@ func (f *walletFlags) messages(e *env) io.Writer {
 
 // report prints the id of a submitted transaction and, if it is to wait, its result.
 func (f *walletFlags) report(ctx context.Context, e *env, node *coins.Client, id wire.TransactionID, wait bool) error {
-	text, out, ok := f.messages(e), object{"id": hex.EncodeToString(id[:])}, true
+	text := f.messages(e)
+	out := object{"id": hex.EncodeToString(id[:])}
+	ok := true
 	fmt.Fprintf(text, "transaction %x\n", id[:])
 	if wait {
 		waiting, stop := context.WithTimeout(ctx, *f.timeout)

@@ -122,7 +122,8 @@ func (c *Config) Check() error {
 }
 
 func (c *checker) epochs() {
-	layer, layers := c.Main.LayerDuration, c.Main.LayersPerEpoch
+	layer := c.Main.LayerDuration
+	layers := c.Main.LayersPerEpoch
 	if layer <= 0 {
 		c.add("main.layer-duration", "%v, expected more than 0", layer)
 	}
@@ -179,7 +180,8 @@ func (c *checker) hare() {
 // beacon checks that the beacon protocol fits into an epoch. Without a beacon the next
 // epoch has no ballots.
 func (c *checker) beacon() {
-	layer, layers := c.Main.LayerDuration, c.Main.LayersPerEpoch
+	layer := c.Main.LayerDuration
+	layers := c.Main.LayersPerEpoch
 	if layer <= 0 || layers == 0 || layers >= 1<<24 {
 		return // reported by epochs
 	}
@@ -285,7 +287,8 @@ func (c *checker) recovery() {
 }
 
 func (c *checker) post() {
-	low, high := c.Post.MinNumUnits, c.Post.MaxNumUnits
+	low := c.Post.MinNumUnits
+	high := c.Post.MaxNumUnits
 	if low == 0 || low > high {
 		c.add("post.post-min-numunits", "%d, expected 1 to post-max-numunits, %d", low, high)
 	}
@@ -313,7 +316,9 @@ func (c *checker) epoch() time.Duration {
 }
 
 func (c *checker) poet() {
-	epoch, gap, shift := c.epoch(), c.Poet.CycleGap, c.Poet.PhaseShift
+	epoch := c.epoch()
+	gap := c.Poet.CycleGap
+	shift := c.Poet.PhaseShift
 	if gap >= epoch {
 		c.add("poet.cycle-gap", "%v, but an epoch is only %v: no time is left for PoET rounds", gap, epoch)
 	}

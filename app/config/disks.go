@@ -14,7 +14,8 @@ const noDisks = "none"
 
 // Disks returns the disks of this process's post-worker: those of --disk, and --post-dir.
 func (s *Settings) Disks() []settings.Disk {
-	disks, dir := s.listedDisks(), s.Smeshing.Opts.DataDir
+	disks := s.listedDisks()
+	dir := s.Smeshing.Opts.DataDir
 	if dir == "" || slices.Contains(s.Smeshery.Disks, noDisks) ||
 		slices.ContainsFunc(disks, func(d settings.Disk) bool { return d.Path == dir }) {
 		return disks
@@ -26,7 +27,8 @@ func (s *Settings) listedDisks() (disks []settings.Disk) {
 	for _, text := range s.Smeshery.Disks {
 		name, path, named := strings.Cut(text, "=")
 		if !named || filepath.IsAbs(text) {
-			name, path = "", text
+			name = ""
+			path = text
 		}
 		if text != noDisks {
 			disks = append(disks, settings.Disk{Name: name, Path: filepath.Clean(path)})

@@ -49,7 +49,8 @@ func (c *checker) natsFiles() {
 			c.add("smeshery.nats-tls-ca-cert", "%v", err)
 		}
 	}
-	cert, key := c.Smeshery.NATSTLSCert, c.Smeshery.NATSTLSKey
+	cert := c.Smeshery.NATSTLSCert
+	key := c.Smeshery.NATSTLSKey
 	switch {
 	case cert == "" && key == "":
 	case cert == "":

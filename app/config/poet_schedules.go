@@ -63,7 +63,9 @@ func (c *Config) Schedules() schedule.Set {
 	}
 	for _, s := range c.Smeshery.PoetSchedules {
 		named := schedule.Schedule{Name: s.Name, PoetParams: c.poetParams()}
-		named.PhaseShift, named.CycleGap, named.GracePeriod = s.PhaseShift, s.CycleGap, s.GracePeriod
+		named.PhaseShift = s.PhaseShift
+		named.CycleGap = s.CycleGap
+		named.GracePeriod = s.GracePeriod
 		// The search must leave time to register, also in a shorter grace period. Mainnet leaves a sixth.
 		named.PositioningATXSelectionTimeout = min(named.PositioningATXSelectionTimeout, s.GracePeriod*5/6)
 		for _, p := range s.PoetServers {
@@ -82,7 +84,8 @@ func (c *checker) schedules() {
 	if err := set.Check(cmp.Or(set.Option, schedule.Default)); err != nil {
 		c.add("smeshery.poet-schedule", "%v", err)
 	}
-	names, owners := make(map[string]bool), make(map[string]string)
+	names := make(map[string]bool)
+	owners := make(map[string]string)
 	for _, address := range set.All[0].PoETs {
 		owners[strings.TrimSuffix(address, "/")] = schedule.Default
 	}

@@ -52,7 +52,8 @@ func (c *Config) PoetURLs() (urls []string) {
 
 // certifier checks the certifier that the local PoET advertises.
 func (c *checker) certifier() {
-	url, key := c.Smeshery.PoET.CertifierURL, c.Smeshery.PoET.CertifierKey
+	url := c.Smeshery.PoET.CertifierURL
+	key := c.Smeshery.PoET.CertifierKey
 	if url != "" && !isPoetURL(url) {
 		c.add("smeshery.poet-certifier-url", "%q, expected a URL such as https://certifier.example", url)
 	}

@@ -242,7 +242,8 @@ func (c *Config) findInexact(path string, written, stored any) {
 		}
 	case string, bool, nil:
 	default:
-		before, after := number(written), number(stored)
+		before := number(written)
+		after := number(stored)
 		if before != nil && after != nil && before.Cmp(after) != 0 {
 			text := fmt.Sprintf("%v is read as %v; write it as a string to have it exact", written, stored)
 			c.inexact = append(c.inexact, Problem{path, text})

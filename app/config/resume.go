@@ -45,7 +45,8 @@ func (c *Config) Resume(file []byte, reached time.Time) (*Config, error) {
 		return nil, err
 	}
 	// The default directory depends on the preset.
-	out.Main.DataFolder, out.set["main.data-folder"] = c.Main.DataFolder, true
+	out.Main.DataFolder = c.Main.DataFolder
+	out.set["main.data-folder"] = true
 	out.Preset = saved.Preset
 	r := resumption{checker: checker{Config: out}, saved: saved, public: out.isPreset(&saved.Settings)}
 	r.pinned()

@@ -66,7 +66,8 @@ func hareSchedule(name string, section func(*Settings) *Hare) upgradeSchedule {
 			return layers
 		},
 		rule: func(s *Settings, layer uint32) string {
-			p, l := section(s).params(), wire.LayerID(layer)
+			p := section(s).params()
+			l := wire.LayerID(layer)
 			if !p.Enable || l < p.EnableLayer || l >= p.DisableLayer {
 				return "no " + name
 			}
@@ -107,7 +108,8 @@ func (r *resumption) scheduled(reached time.Time) {
 		if i < 0 {
 			continue
 		}
-		is, was := now.leaf(s.paths[i]), saved.leaf(s.paths[i])
+		is := now.leaf(s.paths[i])
+		was := saved.leaf(s.paths[i])
 		if !diverges {
 			r.notes = append(r.notes, Problem{is.path, fmt.Sprintf("the schedule changes from %s to %s", was, is)})
 			continue

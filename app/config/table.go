@@ -68,7 +68,8 @@ var tsv string
 var table = sync.OnceValue(func() (rows []Setting) {
 	for line := range strings.Lines(tsv) {
 		cells := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
-		defaults, help := cells[3:][:len(columns)], cells[3:][len(columns):]
+		defaults := cells[3:][:len(columns)]
+		help := cells[3:][len(columns):]
 		rows = append(rows, Setting{cells[0], cells[1], Kind(cells[2]), strings.Join(help, ""), defaults})
 	}
 	return rows[1:]

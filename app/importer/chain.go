@@ -44,7 +44,8 @@ func (p *Plan) CopyMissing(ctx context.Context, known func(wire.ATXID) bool) (in
 		}
 		local = append(local, o)
 	}
-	golden, rows := p.network.Genesis.GoldenATX(), make(map[wire.ATXID]*source.ATX)
+	golden := p.network.Genesis.GoldenATX()
+	rows := make(map[wire.ATXID]*source.ATX)
 	found := checkpoint.Preserve(local, golden, known, func(id wire.ATXID) (checkpoint.Links, error) {
 		a, err := node.ATX(ctx, id)
 		switch {

@@ -63,7 +63,8 @@ func addData(found map[wire.NodeID]*Data, dir string) error {
 	if err != nil {
 		return err
 	}
-	m, stored := d.Metadata, d.Stored
+	m := d.Metadata
+	stored := d.Stored
 	if other := found[m.NodeID]; other != nil {
 		one, err1 := filepath.EvalSymlinks(other.Dir)
 		two, err2 := filepath.EvalSymlinks(dir)

@@ -84,7 +84,8 @@ func (s *Storage) search(ctx context.Context, path string, byID map[wire.NodeID]
 			s.Notes = append(s.Notes, fmt.Sprintf("%s: %v", dir, err))
 		} else if i := byID[d.Metadata.NodeID]; i != nil &&
 			(i.Data == nil || d.Stored.Complete && !i.Data.Stored.Complete) {
-			i.Data, found = d, true
+			i.Data = d
+			found = true
 			i.noteData()
 		}
 	}
@@ -118,9 +119,11 @@ func (s *Storage) setOwner(identities []*Identity) {
 			owner, _ = hostos.InodeOf(info)
 		}
 		if n > 0 && owner.UID != s.User {
-			s.User, s.Group = 0, 0
+			s.User = 0
+			s.Group = 0
 			return
 		}
-		s.User, s.Group = owner.UID, owner.GID
+		s.User = owner.UID
+		s.Group = owner.GID
 	}
 }

@@ -94,7 +94,8 @@ func (m *Manifest) object(version, kind, namespace, name string, spec any) objec
 
 func (m *Manifest) secret(identity, suffix, entry string, content []byte) object {
 	o := m.object("v1", "Secret", m.KeyNamespace(), identity+suffix, nil)
-	o.Metadata.Labels[labelIdentity], o.Data = identity, map[string][]byte{entry: content}
+	o.Metadata.Labels[labelIdentity] = identity
+	o.Data = map[string][]byte{entry: content}
 	return o
 }
 
@@ -104,7 +105,8 @@ func (m *Manifest) storage() (objects []object) {
 	access := []string{"ReadWriteOnce"}
 	for _, d := range m.Storage.Disks {
 		claim := m.Name + "-" + d.Name + "-data"
-		volume, size := m.Namespace+"-"+claim, fields{"storage": strconv.FormatUint(max(d.Size>>30, 1), 10) + "Gi"}
+		volume := m.Namespace + "-" + claim
+		size := fields{"storage": strconv.FormatUint(max(d.Size>>30, 1), 10) + "Gi"}
 		objects = append(objects, m.object("v1", "PersistentVolume", "", volume, fields{
 			"capacity": size, "accessModes": access, "storageClassName": "", "persistentVolumeReclaimPolicy": "Retain",
 			"local": fields{"path": d.Path},

@@ -65,7 +65,8 @@ func (i *Identity) Pack(old *OldSettings) (p Packed, err error) {
 	}
 	// A PoET proof has 140 kB, and would be in each identity's Secret. The node downloads it again.
 	doc, progress := *i.Records, *i.Records.Progress
-	doc.Progress, progress.PoetProof = &progress, nil
+	doc.Progress = &progress
+	progress.PoetProof = nil
 	p.Records, err = doc.Encode()
 	return p, err
 }

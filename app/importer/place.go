@@ -25,7 +25,8 @@ func OpenKeys(dir string) (*Keys, error) {
 	}
 	k := &Keys{dir: dir, names: make(map[wire.NodeID]string), used: make(map[string]bool)}
 	for i := range existing {
-		k.names[existing[i].Key.NodeID()], k.used[existing[i].Name] = existing[i].Name, true
+		k.names[existing[i].Key.NodeID()] = existing[i].Name
+		k.used[existing[i].Name] = true
 	}
 	return k, nil
 }
@@ -42,7 +43,8 @@ func (k *Keys) NameFor(i *Identity) string {
 		for n := 2; k.used[name]; n++ {
 			name = fmt.Sprintf("%s-%d.key", strings.TrimSuffix(i.Name, ".key"), n)
 		}
-		k.names[id], k.used[name] = name, true
+		k.names[id] = name
+		k.used[name] = true
 	}
 	return k.names[id]
 }

@@ -39,8 +39,12 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 // dropChallenge leaves the ATX that is under way out of the import.
 func (i *Identity) dropChallenge(why string) {
 	p := i.Records.Progress
-	p.Challenge, p.Registrations, p.NIPoST, p.PoetProof = nil, nil, nil, nil
-	i.Step, i.Coinbase = why, nil
+	p.Challenge = nil
+	p.Registrations = nil
+	p.NIPoST = nil
+	p.PoetProof = nil
+	i.Step = why
+	i.Coinbase = nil
 }
 
 // registrations normalizes the addresses of the PoETs, and notes those that this node would have to know.
@@ -77,7 +81,9 @@ func (r *reader) proved(ctx context.Context, i *Identity) error {
 		r.proofs[ref] = proof
 	}
 	if proof == nil && n == nil {
-		p.Challenge.PoetRef, p.Challenge.MemberIndex, p.Challenge.MemberNodes = nil, nil, nil
+		p.Challenge.PoetRef = nil
+		p.Challenge.MemberIndex = nil
+		p.Challenge.MemberNodes = nil
 		return nil
 	}
 	i.Step = "PoET proof selected"
@@ -94,7 +100,8 @@ func (r *reader) proved(ctx context.Context, i *Identity) error {
 	if i.Last != nil {
 		coinbase = i.Last.Coinbase
 	}
-	i.Step, i.Coinbase = "NIPoST stored", &coinbase
+	i.Step = "NIPoST stored"
+	i.Coinbase = &coinbase
 	n.Coinbase = slices.Clone(coinbase[:])
 	if i.Last != nil && i.Last.PublishEpoch == wire.EpochID(p.Challenge.PublishEpoch) {
 		i.Step = "published, to be republished unchanged"

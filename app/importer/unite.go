@@ -34,7 +34,8 @@ func Unite(plans []*Plan) {
 // reached orders the copies of an identity. The last ATX comes first: progress that builds on an older one would
 // give that ATX a second successor.
 func (i *Identity) reached() []int {
-	r, p := make([]int, 4), i.Records.Progress
+	r := make([]int, 4)
+	p := i.Records.Progress
 	if i.Last != nil {
 		r[0] = int(i.Last.PublishEpoch) + 1
 	}
@@ -54,13 +55,15 @@ func (i *Identity) absorb(other *Identity) {
 	i.addSigned(other.Records.Signed)
 	i.Records.Closed = append(i.Records.Closed, other.Records.Closed...)
 
-	p, theirs := i.Records.Progress, other.Records.Progress
+	p := i.Records.Progress
+	theirs := other.Records.Progress
 	// With a NIPoST, the other node may have signed its ATX. This node would sign a different one.
 	if theirs.NIPoST != nil && !(reflect.DeepEqual(p.NIPoST, theirs.NIPoST) &&
 		reflect.DeepEqual(p.Challenge, theirs.Challenge)) {
 		i.Records.Close(signing.SlotATX, theirs.Challenge.PublishEpoch)
 	}
-	p.InitialPost, i.first = cmp.Or(p.InitialPost, theirs.InitialPost), cmp.Or(i.first, other.first)
+	p.InitialPost = cmp.Or(p.InitialPost, theirs.InitialPost)
+	i.first = cmp.Or(i.first, other.first)
 	if i.Data == nil || !i.Data.Stored.Complete {
 		i.Data = cmp.Or(other.Data, i.Data)
 	}

@@ -143,9 +143,13 @@ func provable(p *network.PostParams, gap time.Duration) float64 {
 }
 
 func (c *checker) schedule(s schedule.Schedule) {
-	gapPath, shiftPath, which := "poet.cycle-gap", "poet.phase-shift", ""
+	gapPath := "poet.cycle-gap"
+	shiftPath := "poet.phase-shift"
+	which := ""
 	if s.Name != schedule.Default {
-		gapPath, shiftPath, which = "--poet", "--poet", s.Name+": "
+		gapPath = "--poet"
+		shiftPath = "--poet"
+		which = s.Name + ": "
 	}
 	units := c.Post.MinNumUnits
 	proof := time.Duration(min(proofSeconds(&c.Post)*float64(units), 1e9) * float64(time.Second))
@@ -158,7 +162,8 @@ func (c *checker) schedule(s schedule.Schedule) {
 		return
 	}
 	// Nodes grade an ATX by its age (spec 06 §5.1), and the bootstrap server needs it a layer before its epoch.
-	published, due := max(s.PhaseShift-s.CycleGap+proof, 0), c.epoch()-max(4*c.ATXGradeDelay, c.LayerDuration)
+	published := max(s.PhaseShift-s.CycleGap+proof, 0)
+	due := c.epoch() - max(4*c.ATXGradeDelay, c.LayerDuration)
 	if published >= due {
 		c.add(shiftPath, "%sATXs are published %v after the start of an epoch, but count for the next one only until "+
 			"%v; lower the phase shift or main.atx-grade-delay, or add layers to the epoch",

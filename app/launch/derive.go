@@ -151,7 +151,8 @@ func deriveUnits(c, preset *config.Config) {
 // forgetHistory applies from the genesis on what the network of the preset has changed over time. A file cannot
 // remove a value of the preset, so each is replaced by one without effect.
 func forgetHistory(c *config.Config) {
-	hare, tortoise := &c.Hare3, &c.Tortoise
+	hare := &c.Hare3
+	tortoise := &c.Tortoise
 	if !c.IsSet("hare3.enable-layer") {
 		hare.EnableLayer = 0
 	}

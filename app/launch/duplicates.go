@@ -49,7 +49,8 @@ func (d *duplicates) add(b *checkpoint.Batch) error {
 
 // checkATXs reads the checkpoint again if two ids have the same hash.
 func (d *duplicates) checkATXs(read func(func(*checkpoint.Batch) error) error) error {
-	suspects, first := make(map[uint64]bool), make(map[wire.ATXID]*checkpoint.ATX)
+	suspects := make(map[uint64]bool)
+	first := make(map[wire.ATXID]*checkpoint.ATX)
 	slices.Sort(d.atxs)
 	for i := 1; i < len(d.atxs); i++ {
 		if d.atxs[i] == d.atxs[i-1] {

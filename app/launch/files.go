@@ -59,7 +59,8 @@ func (w *writer) yaml(name, comment string, value any) {
 
 // write writes the public file last, so that a directory with that file is complete.
 func (n *Network) write() error {
-	w, s := &writer{dir: n.dir}, n.services
+	w := &writer{dir: n.dir}
+	s := n.services
 	for i, key := range s.bootnodeKeys {
 		w.secret(BootnodeKey(n.dir, i), key.File())
 	}

@@ -74,7 +74,8 @@ func (n *Network) prepareNew(o *Options) error {
 	if n.cfg.Recovery.URI != "" {
 		return errors.New("the settings name a checkpoint; to restart a network, use --from-checkpoint FILE")
 	}
-	g, now := &n.cfg.Genesis, o.Now()
+	g := &n.cfg.Genesis
+	now := o.Now()
 	if o.Start != (When{}) || !n.cfg.IsSet("genesis.genesis-time") {
 		g.Time = o.Start.from(now)
 	}
@@ -99,7 +100,8 @@ var prefix = regexp.MustCompile(`^[a-z]{1,20}$`)
 
 // fund replaces the accounts of the preset.
 func (n *Network) fund(o *Options) error {
-	hrp, accounts := n.cfg.Main.NetworkHRP, slices.Clone(o.Accounts)
+	hrp := n.cfg.Main.NetworkHRP
+	accounts := slices.Clone(o.Accounts)
 	if !prefix.MatchString(hrp) {
 		return fmt.Errorf("--hrp: %q, expected up to 20 lower-case letters, such as sm", hrp)
 	}
@@ -111,7 +113,8 @@ func (n *Network) fund(o *Options) error {
 		if err != nil {
 			return fmt.Errorf("--vault number %d: %w", i+1, err)
 		}
-		n.vaults, accounts = append(n.vaults, v), append(accounts, network.GenesisAccount{
+		n.vaults = append(n.vaults, v)
+		accounts = append(accounts, network.GenesisAccount{
 			Address: v.Address, Balance: v.Total,
 		})
 		isOwner := func(a network.GenesisAccount) bool { return strings.EqualFold(a.Address, v.Owner) }
@@ -120,7 +123,8 @@ func (n *Network) fund(o *Options) error {
 			n.notef("%s owns a vault, and gets %s for its fees.", v.Owner, rewards.Coins(ownerFunds))
 		}
 	}
-	funded, left := make(config.Accounts), uint64(maxFunds)
+	funded := make(config.Accounts)
+	left := uint64(maxFunds)
 	for _, a := range accounts {
 		parsed, err := address.Parse(hrp, a.Address)
 		if err != nil {
@@ -134,7 +138,8 @@ func (n *Network) fund(o *Options) error {
 			return fmt.Errorf("accounts and vaults have more than %s, so that rewards could overflow a balance",
 				rewards.Coins(maxFunds))
 		}
-		funded[text], left = a.Balance, left-a.Balance
+		funded[text] = a.Balance
+		left = left - a.Balance
 	}
 	if len(funded) == 0 { // nodes read an empty list as that of the preset
 		funded[address.Text(hrp, wire.Address{})] = 0

@@ -24,7 +24,8 @@ func (n *Network) Summary() string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	p, calendar, first := &n.Params, n.calendar(), n.firstEpoch()
-	id, unit := p.Genesis.ID(), p.Post.LabelsPerUnit*post.LabelSize
+	id := p.Genesis.ID()
+	unit := p.Post.LabelsPerUnit * post.LabelSize
 	at := func(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 	fmt.Fprintf(w, "network\t%s, genesis id %x, addresses %s1…\n", n.Name, id[:], p.HRP)
 	fmt.Fprintf(w, "genesis\t%s\n", at(p.Genesis.Time))
@@ -59,7 +60,8 @@ func (n *Network) funds() string {
 	var coins uint64
 	for _, a := range n.Params.Genesis.Accounts {
 		if a.Balance > 0 {
-			accounts, coins = accounts+1, coins+a.Balance
+			accounts = accounts + 1
+			coins = coins + a.Balance
 		}
 	}
 	return fmt.Sprintf("funds\t%s in %s and %s", rewards.Coins(coins),
@@ -183,7 +185,8 @@ func (g *guide) chart() {
 	text := "In Kubernetes, one release runs all services. Store the keys, and then install it:"
 	release := g.services.Release
 	if release == "" {
-		text, release = "Or run all services in Kubernetes, and route their addresses to its Services:", g.Name
+		text = "Or run all services in Kubernetes, and route their addresses to its Services:"
+		release = g.Name
 	}
 	g.step(text, fmt.Sprintf("kubectl create secret generic %s --from-file=%s\n    "+
 		"helm install %s deploy/helm/smeshery --set coinbase=ADDRESS", g.secretName(), g.in(KeysDir), release),

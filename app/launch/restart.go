@@ -57,7 +57,8 @@ func (n *Network) prepareRestart(o *Options) error {
 	} else if info.IsDir() {
 		return fmt.Errorf("--from-checkpoint: %s is a directory, expected a checkpoint or a state.sql", o.Checkpoint)
 	}
-	g, beside := &n.cfg.Genesis, filepath.Dir(o.Checkpoint)
+	g := &n.cfg.Genesis
+	beside := filepath.Dir(o.Checkpoint)
 	if g.Time.IsZero() {
 		saved, err := node.ReadGenesis(beside)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -65,7 +66,9 @@ func (n *Network) prepareRestart(o *Options) error {
 		} else if err != nil {
 			return err
 		}
-		g.Time, g.ExtraData, g.Accounts = saved.Time, saved.ExtraData, make(map[string]uint64)
+		g.Time = saved.Time
+		g.ExtraData = saved.ExtraData
+		g.Accounts = make(map[string]uint64)
 		for _, a := range saved.Accounts {
 			g.Accounts[a.Address] = a.Balance
 		}
@@ -75,12 +78,14 @@ func (n *Network) prepareRestart(o *Options) error {
 	if start.Before(now.Truncate(time.Second)) {
 		return fmt.Errorf("--restart-time: %s is in the past", start.Format(time.RFC3339))
 	}
-	age, layer := start.Sub(g.Time), n.cfg.Main.LayerDuration
+	age := start.Sub(g.Time)
+	layer := n.cfg.Main.LayerDuration
 	if age > maxAge || layer > 0 && age/layer > math.MaxInt32 {
 		return fmt.Errorf("--restart-time: %s is too long after the genesis in %d to number its layers",
 			start.Format(time.RFC3339), g.Time.Year())
 	}
-	n.cfg.Recovery.URI, n.cfg.Recovery.Layer = "", 0
+	n.cfg.Recovery.URI = ""
+	n.cfg.Recovery.Layer = 0
 	n.cfg.Smeshing.Opts.NumUnits = n.cfg.Post.MinNumUnits
 	deriveGrace(n.cfg)
 	return nil
@@ -93,7 +98,8 @@ func (n *Network) prepareRestart(o *Options) error {
 // vote from the first layer of the one after that. An earlier layer would only add layers without blocks.
 func (n *Network) restart(ctx context.Context, o *Options) error {
 	n.old = new(history)
-	path, hash := filepath.Join(n.dir, CheckpointFile), sha256.New()
+	path := filepath.Join(n.dir, CheckpointFile)
+	hash := sha256.New()
 	if err := atomicfile.ReplaceWith(path, 0o644, func(f *os.File) ([]byte, error) {
 		return nil, n.convert(ctx, o.Checkpoint, io.MultiWriter(f, hash))
 	}); err != nil {
@@ -114,7 +120,8 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	if err := n.verifyProofs(ctx, o); err != nil {
 		return fmt.Errorf("%s: %w", o.Checkpoint, err)
 	}
-	now, calendar := o.Now(), n.calendar()
+	now := o.Now()
+	calendar := n.calendar()
 	start := o.Start.from(now)
 	if start.Before(now) {
 		start = now
@@ -170,7 +177,8 @@ func (n *Network) convert(ctx context.Context, path string, to io.Writer) error 
 		return err
 	}
 	written, err := db.WriteCheckpoint(ctx, to)
-	n.old.layer, n.old.golden = written.Layer, written.Golden
+	n.old.layer = written.Layer
+	n.old.golden = written.Golden
 	if written.Malicious > 0 {
 		n.notef("%d malicious identities are left out. Checkpoints have no malfeasance proofs, so these identities "+
 			"may join again as new ones.", written.Malicious)
@@ -193,13 +201,16 @@ func (h *history) read(ctx context.Context, path string, golden wire.ATXID) erro
 	err := read(func(b *checkpoint.Batch) error {
 		for i := range b.ATXs {
 			a := &b.ATXs[i]
-			h.epoch, h.golden = max(h.epoch, a.PublishEpoch), h.golden || a.Commitment == golden
+			h.epoch = max(h.epoch, a.PublishEpoch)
+			h.golden = h.golden || a.Commitment == golden
 			if a.Smesher != identity {
-				identity, h.identities = a.Smesher, h.identities+1
+				identity = a.Smesher
+				h.identities = h.identities + 1
 			}
 		}
 		for _, a := range b.Accounts {
-			h.accounts, h.coins = h.accounts+1, h.coins+a.Balance
+			h.accounts = h.accounts + 1
+			h.coins = h.coins + a.Balance
 			if a.TemplateAddress != nil && *a.TemplateAddress == vm.Vault.Address() {
 				h.vaults++
 			}
@@ -217,8 +228,10 @@ func (h *history) read(ctx context.Context, path string, golden wire.ATXID) erro
 
 // verify returns an error if the history does not belong to the configured network.
 func (n *Network) verify(o *Options, now time.Time) error {
-	h, p := n.old, &n.Params
-	current, id := p.Clock().LayerAt(now), p.Genesis.ID()
+	h := n.old
+	p := &n.Params
+	current := p.Clock().LayerAt(now)
+	id := p.Genesis.ID()
 	foreign := fmt.Sprintf("no ATX refers to the genesis of %s (%x)", n.cfg.NetworkName(), id[:])
 	complete := h.layer > 0 && o.Config.Recovery.Layer == 0 // a database that began with the genesis
 	switch {

@@ -45,7 +45,8 @@ func (n *Network) checkStrength(o *Options) error {
 
 // weaknesses compares parameters with those of mainnet, the only ones that were exposed to attackers.
 func weaknesses(p *network.PostParams) config.Problems {
-	c, mainnet := new(checker), network.Mainnet().Post
+	c := new(checker)
+	mainnet := network.Mainnet().Post
 	if size := p.LabelsPerUnit * uint64(p.MinNumUnits) * post.LabelSize; size < minPublicBytes {
 		c.add("post.post-labels-per-unit", "an identity needs only %s, so one disk can flood all nodes with ATXs; "+
 			"expected at least %s (--unit-size, --min-units)", humanize.IBytes(size), humanize.IBytes(minPublicBytes))
@@ -55,7 +56,8 @@ func weaknesses(p *network.PostParams) config.Problems {
 			"instead of storing them; expected at least %d", p.ScryptN, mainnet.ScryptN)
 	}
 	share := min(float64(p.LabelsPerUnit)/float64(mainnet.LabelsPerUnit), 1)
-	hashes, least := forecast.Hashes(p.PowDifficulty), max(share*forecast.Hashes(mainnet.PowDifficulty), 2)
+	hashes := forecast.Hashes(p.PowDifficulty)
+	least := max(share*forecast.Hashes(mainnet.PowDifficulty), 2)
 	if hashes < 0.99*least { // deriveUnits rounds
 		c.add("post.post-pow-difficulty", "the proof of work is so easy that trying more nonces replaces data; "+
 			"expected %.0f hashes for a unit, got %.0f (use larger units, or a lower target)", least, hashes)

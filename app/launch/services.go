@@ -90,7 +90,8 @@ func newServices(o *Options, cfg *config.Config) (*services, error) {
 	case o.Checkpoint == "" && s.CheckpointURL != "":
 		return nil, errors.New("--checkpoint-url requires --from-checkpoint")
 	}
-	s.Host, s.Private = cmp.Or(s.Host, DefaultHost), s.Private || s.Release != ""
+	s.Host = cmp.Or(s.Host, DefaultHost)
+	s.Private = s.Private || s.Release != ""
 	s.BootstrapURL = cmp.Or(strings.TrimSuffix(s.BootstrapURL, "/"), s.url("bootstrap-api", bootstrapPort, chartPort))
 	if o.Checkpoint != "" {
 		s.CheckpointURL = cmp.Or(s.CheckpointURL, s.BootstrapURL+"/"+CheckpointFile)
@@ -105,7 +106,8 @@ func newServices(o *Options, cfg *config.Config) (*services, error) {
 
 // checkPorts fails if two services would listen on one port. A URL with a path or without a port is that of a proxy.
 func (s *services) checkPorts() error {
-	used, urls := slices.Clone(s.Bootnodes), []string{s.BootstrapURL, s.CertifierURL}
+	used := slices.Clone(s.Bootnodes)
+	urls := []string{s.BootstrapURL, s.CertifierURL}
 	for _, p := range s.PoETs {
 		urls = append(urls, p.URL)
 	}
@@ -189,7 +191,8 @@ func (s *services) completeBootnodes() error {
 		ip, _ := netip.ParseAddr(host) // it is invalid for a name
 		private := host == "localhost" || ip.IsLoopback() || ip.IsPrivate() || carrier.Contains(ip) ||
 			s.Release != "" && s.Bootnodes[i] == ""
-		s.Private, s.public = s.Private || private, s.public || !private
+		s.Private = s.Private || private
+		s.public = s.public || !private
 		s.Bootnodes[i], s.bootnodeKeys = text, append(s.bootnodeKeys, peer.NewHostKey(*seed()))
 	}
 	return nil
@@ -234,7 +237,8 @@ func (s *services) completePoETs() error {
 	for i := range all {
 		p := &all[i]
 		p.URL = cmp.Or(strings.TrimSuffix(p.URL, "/"), s.url("poet-"+p.Name, poetPort+i, poetPort))
-		p.PhaseShift, p.CycleGap = cmp.Or(p.PhaseShift, s.network.PhaseShift), cmp.Or(p.CycleGap, s.network.CycleGap)
+		p.PhaseShift = cmp.Or(p.PhaseShift, s.network.PhaseShift)
+		p.CycleGap = cmp.Or(p.CycleGap, s.network.CycleGap)
 		if slices.ContainsFunc(all[:i], func(other PoET) bool { return other.URL == p.URL }) {
 			return fmt.Errorf("--poet: two PoETs have the address %s", p.URL)
 		}
@@ -277,7 +281,8 @@ func (s *services) schedules() config.PoetSchedules { return s.phases()[1:] }
 
 // configure replaces the services of the preset, or of the old network.
 func (s *services) configure(c *config.Config) {
-	c.Main.PoetServers, c.P2P.Bootnodes = s.phases()[0].PoetServers, nil
+	c.Main.PoetServers = s.phases()[0].PoetServers
+	c.P2P.Bootnodes = nil
 	c.Bootstrap.URL = bootstrap.WithKey(s.BootstrapURL, s.bootstrapKey.Public().(ed25519.PublicKey))
 	for i, key := range s.bootnodeKeys {
 		c.P2P.Bootnodes = append(c.P2P.Bootnodes, s.multiaddress(i)+"/p2p/"+key.ID().String())
@@ -288,6 +293,7 @@ func (s *services) configure(c *config.Config) {
 		c.Syncer.MalfeasanceSync.MinSyncPeers = 1
 	}
 	if s.Private = s.Private || c.P2P.PrivateNetwork; s.Private {
-		c.P2P.PrivateNetwork, c.P2P.DisableNATPort = true, true
+		c.P2P.PrivateNetwork = true
+		c.P2P.DisableNATPort = true
 	}
 }

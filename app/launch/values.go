@@ -55,7 +55,8 @@ func (n *Network) secretName() string { return n.Name + "-keys" }
 // serviceValues returns the chart's values for the services.
 func (n *Network) serviceValues() object {
 	s := n.services
-	bootnodes, poets := make(object), make(object)
+	bootnodes := make(object)
+	poets := make(object)
 	for i := range s.Bootnodes {
 		bootnodes[strconv.Itoa(i)] = object{"advertise": s.multiaddress(i)}
 	}

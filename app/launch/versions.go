@@ -18,7 +18,8 @@ const distantEpoch = 1_000_000
 // go-spacemesh v1.8 would otherwise switch in the epoch of its preset. It waits for peers with malfeasance of version 2
 // from the first epoch of that version, so that epoch is named too: the last one whose first layer has a number.
 func (n *Network) useVersion1() (replaced bool) {
-	never, switches := math.MaxUint32/max(n.cfg.Main.LayersPerEpoch, 1), uint32(2)
+	never := math.MaxUint32 / max(n.cfg.Main.LayersPerEpoch, 1)
+	switches := uint32(2)
 	if n.cfg.Preset == "" || n.cfg.Preset == network.MainnetName {
 		switches = 45
 	}

@@ -289,7 +289,9 @@ func Recover(ctx context.Context, settings *config.Config, ownerURL string, log 
 	if err != nil {
 		return err
 	}
-	cfg.Targets, cfg.AdminURL, cfg.Now = nil, ownerURL, time.Now
+	cfg.Targets = nil
+	cfg.AdminURL = ownerURL
+	cfg.Now = time.Now
 	conn, err := store.Connect(ctx, ownerURL)
 	if err != nil {
 		return err
@@ -301,7 +303,8 @@ func Recover(ctx context.Context, settings *config.Config, ownerURL string, log 
 // bus returns the NATS configuration of a service or the supervisor.
 func (c *Config) bus(service string, embedded *bus.Server) bus.Config {
 	cfg := c.NATS
-	cfg.Service, cfg.Server = service, embedded
+	cfg.Service = service
+	cfg.Server = embedded
 	// The gateway replies at once, and reports what is starting.
 	if c.Settings != nil && service != contract.APIService && service != contract.SupervisorAccount {
 		cfg.Startup = startup

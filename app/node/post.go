@@ -27,7 +27,8 @@ func (c *Config) pow() randomx.Config {
 	}
 	if c.Settings != nil {
 		proving := &c.Settings.Smeshing.ProvingOpts
-		pow.Solvers, pow.Mode = proving.Threads, randomx.Fast
+		pow.Solvers = proving.Threads
+		pow.Mode = randomx.Fast
 		if proving.RandomXMode == "light" {
 			pow.Mode = randomx.Light
 		}

@@ -56,7 +56,8 @@ func Configure(s *config.Config, log *slog.Logger) (Config, error) {
 	if err != nil {
 		return cfg, err
 	}
-	cfg.Now, cfg.Log = time.Now, log
+	cfg.Now = time.Now
+	cfg.Log = log
 	if s.Runs(contract.ActivationService) {
 		if cfg.Seed, err = datadir.Seed(cfg.DataDir, rand.Reader); err != nil {
 			return cfg, err

@@ -12,7 +12,9 @@ import (
 )
 
 func (c *Config) api() apigateway.Config {
-	s, own, build := c.Settings, &c.Settings.Smeshery, version.Get()
+	s := c.Settings
+	own := &c.Settings.Smeshery
+	build := version.Get()
 	out := apigateway.Config{
 		Network: c.Network, Standalone: s.Main.Standalone, Version: build.Version, Build: build.Commit,
 		Schedules: s.Schedules(), API: s.API.API, Gateway: own.Gateway, ConsoleAnyPort: s.DefaultConsole(),
@@ -22,7 +24,8 @@ func (c *Config) api() apigateway.Config {
 	}
 	out.Console.OperatorTokenFile = cmp.Or(out.Console.OperatorTokenFile, c.tokenFile())
 	if c.tlsForPost() {
-		out.TLSListener, out.TLSServices = "", nil
+		out.TLSListener = ""
+		out.TLSServices = nil
 	}
 	if out.NeedsToken() {
 		out.Token, out.TokenFile = c.token, c.tokenFile()

@@ -32,18 +32,23 @@ func (c *Config) activation() activation.Config {
 		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
 		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: s.Smeshery.Limits},
 	}
-	out.LeaseTTL, out.RemoteWorkers = c.identityLeaseTTL(), c.StorageListener != ""
+	out.LeaseTTL = c.identityLeaseTTL()
+	out.RemoteWorkers = c.StorageListener != ""
 	if c.DatabaseURL == "" {
 		out.DatabaseDir = filepath.Join(c.DataDir, postgres.Dir)
 	}
 	if p := &out.PostServices; c.tlsForPost() {
-		p.TLS, p.CAFile, p.CertFile, p.KeyFile = s.API.TLSListener, s.API.TLSCACert, s.API.TLSCert, s.API.TLSKey
+		p.TLS = s.API.TLSListener
+		p.CAFile = s.API.TLSCACert
+		p.CertFile = s.API.TLSCert
+		p.KeyFile = s.API.TLSKey
 	}
 	return out
 }
 
 func (c *Config) worker() postworker.Config {
-	own, data := &c.Settings.Smeshery, &c.Settings.Smeshing.Opts
+	own := &c.Settings.Smeshery
+	data := &c.Settings.Smeshing.Opts
 	out := postworker.Config{
 		Network: c.Network, Name: own.Name, Proving: c.Settings.Smeshing.ProvingOpts, RemoteWork: own.RemoteWork,
 		Place: cmp.Or(own.Name, c.exclusiveID()), // survives a change of the host name

@@ -41,7 +41,8 @@ func (n *Node) startModules(ctx, running context.Context) error {
 	for _, m := range n.modules {
 		for len(n.stages) <= m.stage {
 			ctx, cancel := context.WithCancel(running)
-			contexts, n.stages = append(contexts, ctx), append(n.stages, stage{cancel, new(actor.Group)})
+			contexts = append(contexts, ctx)
+			n.stages = append(n.stages, stage{cancel, new(actor.Group)})
 		}
 		stageCtx := contexts[m.stage]
 		n.spawnIn(n.stages[m.stage].services, func() { n.supervise(stageCtx, m) })

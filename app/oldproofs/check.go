@@ -113,7 +113,8 @@ func (c *checker) add(a *source.ATX) (post.Task, bool) {
 		c.Unverified++
 		return post.Task{}, false
 	}
-	proof, metadata := m.V1.NIPost.Post, m.V1.NIPost.PostMetadata
+	proof := m.V1.NIPost.Post
+	metadata := m.V1.NIPost.PostMetadata
 	task := post.Task{
 		Proof: post.Proof{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}, Select: post.All(),
 		Statement: post.Statement{

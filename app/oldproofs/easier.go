@@ -17,7 +17,8 @@ const certainty = 30
 // spread evenly below the true target, so that n of them are all below a share f of it with the chance f to the n.
 func (c *checker) checkNotEasier() error {
 	share := func(hashes int) float64 { return math.Exp2(-certainty / float64(hashes)) }
-	work, labels := atx.PostParams(c.network), atx.PostParams(c.network)
+	work := atx.PostParams(c.network)
+	labels := atx.PostParams(c.network)
 	target := new(big.Float).SetInt(new(big.Int).SetBytes(work.PowDifficulty[:]))
 	harder, _ := target.Mul(target, big.NewFloat(share(len(c.first)))).Int(nil)
 	harder.FillBytes(work.PowDifficulty[:])

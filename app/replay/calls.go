@@ -26,7 +26,8 @@ const (
 // service or its database is busy or unavailable. All subjects that are used here are
 // idempotent.
 func (r *run) retry(ctx context.Context, what string, request func(context.Context) error) error {
-	began, backoff := time.Now(), actor.Backoff{Initial: time.Millisecond, Max: 2 * time.Second}
+	began := time.Now()
+	backoff := actor.Backoff{Initial: time.Millisecond, Max: 2 * time.Second}
 	var least time.Duration
 	for attempt, failed := 1, 0; ; attempt++ {
 		err := r.once(ctx, request)

@@ -61,7 +61,8 @@ func (t table[T]) compare(ctx context.Context, r *run, there []T, args ...any) e
 		found, ok := here[expected.name]
 		delete(here, expected.name)
 		if !ok {
-			found, expected.fields = fields{presence: false}, fields{presence: true}
+			found = fields{presence: false}
+			expected.fields = fields{presence: true}
 		}
 		if err := r.compareRow(ctx, t.kind, expected, found); err != nil {
 			return err

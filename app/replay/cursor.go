@@ -30,7 +30,8 @@ func (c *cursor[T]) peek() (*T, error) {
 			c.done = true
 			return nil, err
 		}
-		c.head, c.full = row, true
+		c.head = row
+		c.full = true
 	}
 	return &c.head, nil
 }

@@ -23,7 +23,8 @@ func keys(objects []object) [][]byte {
 
 // unknown returns the objects that their owner does not have. All must be of one kind.
 func (r *run) unknown(ctx context.Context, objects []object) ([]object, error) {
-	kind, found := objects[0].kind, make(map[wire.Hash32]bool)
+	kind := objects[0].kind
+	found := make(map[wire.Hash32]bool)
 	err := r.query(ctx, fmt.Sprintf("look up %s", kind), func(ctx context.Context) error {
 		return store.Query[[]byte](ctx, r.target.DB(), statement(known[kind]), keys(objects)).
 			Each(func(id []byte) { found[wire.LeftAligned32(id)] = true })

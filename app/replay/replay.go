@@ -95,10 +95,13 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 			stop()
 		}
 	}()
-	r.report.ByField, r.notices.Interval = make(map[string]int), noticeAfter
+	r.report.ByField = make(map[string]int)
+	r.notices.Interval = noticeAfter
 	r.times = r.params.Clock()
 	r.genesis = r.params.FirstEffectiveGenesis()
-	r.report.Source, r.report.Network, r.report.FirstLayer = r.src.Name(), r.params.Name, r.genesis+1
+	r.report.Source = r.src.Name()
+	r.report.Network = r.params.Name
+	r.report.FirstLayer = r.genesis + 1
 	began := time.Now()
 	err := r.run(ctx, cfg.StopAt)
 	r.report.Seconds = time.Since(began).Seconds()
@@ -145,7 +148,8 @@ func (r *run) run(ctx context.Context, stopAt wire.LayerID) error {
 
 // bounds sets the range of layers.
 func (r *run) bounds(ctx context.Context, stopAt wire.LayerID) error {
-	r.last, r.settled = r.genesis, r.genesis
+	r.last = r.genesis
+	r.settled = r.genesis
 	for l, err := range r.src.Layers(ctx) {
 		if err != nil {
 			return err
@@ -177,7 +181,8 @@ func (r *run) bounds(ctx context.Context, stopAt wire.LayerID) error {
 func (r *run) readProgress(ctx context.Context) error {
 	return r.retry(ctx, "read the status of consensus", func(ctx context.Context) error {
 		s, err := bus.Request(ctx, r.target.Bus(), contract.ConsensusStatus(), contract.None{})
-		r.processed, r.verified = max(s.Processed, r.genesis), s.Verified
+		r.processed = max(s.Processed, r.genesis)
+		r.verified = s.Verified
 		if r.processed > r.genesis {
 			r.progress.Notice("resuming after layer %d, which an earlier run processed", r.processed)
 		}

@@ -110,7 +110,8 @@ func (r *run) round(ctx context.Context, k source.Kind, objects []object) (waiti
 		return nil, err
 	}
 	for i := range results {
-		o, j := objects[i], &results[i]
+		o := objects[i]
+		j := &results[i]
 		switch {
 		case j.Action == validation.Accept:
 		case len(j.Missing) > 0:
@@ -162,7 +163,8 @@ func (r *run) becomeHistory(waiting []object) (changed bool) {
 		o := &waiting[i]
 		set := func(m validation.Missing) bool { return m.Hint == wire.HintActiveSet }
 		if o.kind == wire.HintBallot && o.current == 0 && slices.ContainsFunc(o.missing, set) {
-			o.current, changed = r.present, true
+			o.current = r.present
+			changed = true
 		}
 	}
 	return changed

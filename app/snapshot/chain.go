@@ -95,7 +95,8 @@ func decodeBlock(b *source.Block) (*wire.Block, error) {
 // follows reports whether the hash of a layer is that of an opinion which supports the applied block: alone, as
 // hare's output, or with all valid blocks. Without a block it may abstain.
 func follows(l *source.Layer, previous wire.Hash32, blocks []header) bool {
-	alone, all := wire.NewOpinionHasher(&previous), wire.NewOpinionHasher(&previous)
+	alone := wire.NewOpinionHasher(&previous)
+	all := wire.NewOpinionHasher(&previous)
 	if wire.IsZero(*l.Applied) {
 		all.Abstain()
 	} else if !slices.ContainsFunc(blocks, func(b header) bool { return b.id == *l.Applied }) {

@@ -83,7 +83,8 @@ func copyRows[T, B any](ctx context.Context, l *loader, t table[T, B]) error {
 // has as many rows as it had stated.
 func (t *table[T, B]) read(ctx context.Context, skip, total int64, limit int, send func(piece[B]) error) error {
 	var batch, empty B
-	n, size := int64(0), 0
+	n := int64(0)
+	size := 0
 	for row, err := range t.rows {
 		if err != nil {
 			return err
@@ -104,7 +105,8 @@ func (t *table[T, B]) read(ctx context.Context, skip, total int64, limit int, se
 			if err := send(piece[B]{batch, n}); err != nil {
 				return err
 			}
-			batch, size = empty, 0
+			batch = empty
+			size = 0
 		}
 	}
 	if n != total {

@@ -177,7 +177,8 @@ func (h *history) Transactions(ctx context.Context) iter.Seq2[source.Transaction
 			return nil
 		}
 		var header wire.TxHeader
-		t.Principal, t.Nonce = &header.Principal, &header.Nonce
+		t.Principal = &header.Principal
+		t.Nonce = &header.Nonce
 		return codec.Decode(t.Header, &header)
 	})
 }

@@ -104,7 +104,8 @@ func (s *session) importFile(ctx context.Context, path string, o *Options) (*Rep
 	if err != nil {
 		return nil, err
 	}
-	report.ATXs, report.Ballots = sampled.atxs, sampled.ballots
+	report.ATXs = sampled.atxs
+	report.Ballots = sampled.ballots
 	return report, nil
 }
 

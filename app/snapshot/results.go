@@ -59,7 +59,8 @@ func (l *loader) layers(ctx context.Context) error {
 				if layer.Applied == nil {
 					return 0, damaged("layer %v has changed during the import", layer.Layer)
 				}
-				row.Processed, row.Hash = true, layer.Aggregated
+				row.Processed = true
+				row.Hash = layer.Aggregated
 				batch.state.Layers = append(batch.state.Layers,
 					state.Layer{ID: layer.Layer, Block: *layer.Applied, Root: layer.Root})
 			}

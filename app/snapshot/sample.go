@@ -24,7 +24,8 @@ func checkAccounts(ctx context.Context, src source.Rows) error {
 	if err != nil || params.Restored > 0 {
 		return err
 	}
-	expected, got := make(map[wire.Address]uint64), make(map[wire.Address]uint64)
+	expected := make(map[wire.Address]uint64)
+	got := make(map[wire.Address]uint64)
 	for i := range accounts {
 		expected[accounts[i].Address] = accounts[i].Balance
 	}
@@ -88,7 +89,8 @@ func checkSample(ctx context.Context, src *source.Snapshot, size int, progress P
 	s.verifier = signing.NewVerifier(genesis[:])
 	// The signatures come first: in another network everything else seems damaged, too.
 	var failed error
-	done, total := int64(0), int64(min(size, src.Count(source.ATXs))+min(size, src.Count(source.Ballots)))
+	done := int64(0)
+	total := int64(min(size, src.Count(source.ATXs)) + min(size, src.Count(source.Ballots)))
 	note := func(err error) {
 		done++
 		if failed == nil {

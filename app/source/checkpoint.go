@@ -59,11 +59,13 @@ func (s *Snapshot) checkpointATXs(
 ) iter.Seq2[checkpoint.ATX, error] {
 	return func(yield func(checkpoint.ATX, error) bool) {
 		var identity wire.NodeID
-		newer, goldenATX := 0, s.params.Genesis.GoldenATX()
+		newer := 0
+		goldenATX := s.params.Genesis.GoldenATX()
 		for a, err := range scanQuery(ctx, s.database, ATXs, readDerived, s.layout.atxsByIdentity) {
 			newer++
 			if a.NodeID != identity {
-				identity, newer = a.NodeID, 0
+				identity = a.NodeID
+				newer = 0
 			}
 			if err == nil && (newer < checkpointATXs || weddings[a.ID]) {
 				a.Posts, err = s.requirePosts(ctx, a.ID)

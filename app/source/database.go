@@ -234,7 +234,8 @@ func (d *database) rows(ctx context.Context, k Kind, text string, args ...any) r
 		if text == "" {
 			return nil
 		}
-		names, derive := d.queries[k].names, d.queries[k].derive
+		names := d.queries[k].names
+		derive := d.queries[k].derive
 		f := &fields{plain: true, place: Place{File: string(k)}, values: make(map[string]any, len(names))}
 		targets := store.Column(names, func(name *string) any { return columnValue{f, *name} })
 		rows, err := d.db.QueryContext(ctx, text, args...)

@@ -43,7 +43,8 @@ func FinalID(a *wire.ActivationTxV2) wire.ATXID {
 
 // listRoot returns the root over a list that zero leaves fill up to its limit.
 func listRoot[T any](list []T, limit int, root func(*T) []byte) []byte {
-	leaves, zero := make([][]byte, limit), make([]byte, 32)
+	leaves := make([][]byte, limit)
+	zero := make([]byte, 32)
 	for i := range leaves {
 		leaves[i] = zero
 		if i < len(list) {

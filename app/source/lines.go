@@ -27,7 +27,8 @@ func lines(ctx context.Context, path string, visit func(*fields) bool) error {
 	if err != nil {
 		return &Error{Path: path, Err: gzipError(err)}
 	}
-	scanner, line := bufio.NewScanner(zip), 1
+	scanner := bufio.NewScanner(zip)
+	line := 1
 	scanner.Buffer(nil, maxLine)
 	for ; scanner.Scan() && scanner.Err() == nil && ctx.Err() == nil; line++ {
 		if len(bytes.TrimSpace(scanner.Bytes())) == 0 {

@@ -61,7 +61,8 @@ func readChallenge(f *fields) records.Challenge {
 		PublishEpoch: f.u32("epoch"), Sequence: int64(f.u64("sequence")), Positioning: f.bytes(32, "pos_atx"),
 	}
 	f.membership(&c)
-	previous, commitment := optionalID[wire.ATXID](f, "prev_atx"), optionalID[wire.ATXID](f, "commit_atx")
+	previous := optionalID[wire.ATXID](f, "prev_atx")
+	commitment := optionalID[wire.ATXID](f, "commit_atx")
 	if previous != nil && !wire.IsZero(*previous) {
 		c.Previous = previous[:]
 		return c
@@ -139,7 +140,8 @@ func (n *Node) Wedding(ctx context.Context, id wire.NodeID) (*Wedding, error) {
 
 // membership sets the PoET proof of a challenge, if the row has one.
 func (f *fields) membership(c *records.Challenge) {
-	ref, raw := f.optionalBytes("poet_proof_ref"), f.optionalBytes("poet_proof_membership")
+	ref := f.optionalBytes("poet_proof_ref")
+	raw := f.optionalBytes("poet_proof_membership")
 	if len(ref) == 0 || len(raw) == 0 {
 		return
 	}
@@ -147,7 +149,9 @@ func (f *fields) membership(c *records.Challenge) {
 	if err := codec.Decode(raw, &m); err != nil {
 		f.fail("poet_proof_membership", "cannot be decoded: %v", err)
 	}
-	c.PoetRef, c.MemberIndex, c.MemberNodes = f.bytes(32, "poet_proof_ref"), new(int64(m.LeafIndex)), nil
+	c.PoetRef = f.bytes(32, "poet_proof_ref")
+	c.MemberIndex = new(int64(m.LeafIndex))
+	c.MemberNodes = nil
 	for _, node := range m.Nodes {
 		c.MemberNodes = append(c.MemberNodes, node[:]...)
 	}

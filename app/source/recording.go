@@ -63,13 +63,15 @@ func check[T any](ctx context.Context, r *recording, k Kind, read func(*fields) 
 		return &Error{Path: filepath.Join(r.dir, manifestFile), Err: fmt.Errorf("files.%s is missing", k)}
 	}
 	var last *fields
-	n, of := 0, goSpacemeshTables()[k]
+	n := 0
+	of := goSpacemeshTables()[k]
 	err := lines(ctx, r.path(k), func(f *fields) bool {
 		read(f)
 		if n > 0 && of.compare(last, f) > 0 {
 			r.unsorted[k] = true
 		}
-		last, n = f, n+1
+		last = f
+		n = n + 1
 		return f.err == nil
 	})
 	if err == nil && n != expected {

@@ -30,7 +30,8 @@ func smesheryLayout() layout {
 }
 
 func smesheryTables() map[Kind]table {
-	blob, smesher := stored("blob", "bytes"), stored("node_id", "smesher")
+	blob := stored("blob", "bytes")
+	smesher := stored("node_id", "smesher")
 	received := stored("received_ns", "received")
 	return map[Kind]table{
 		recovery: {names: []string{"checkpoint"}, columns: []column{col("layer")}},

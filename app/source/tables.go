@@ -106,9 +106,11 @@ func (t table) query(found map[string][]string) (query, error) {
 }
 
 func (c column) expression(name, joined string, found map[string][]string) (string, error) {
-	alias, of := "t.", name
+	alias := "t."
+	of := name
 	if c.joined {
-		alias, of = "j.", joined
+		alias = "j."
+		of = joined
 	}
 	for _, a := range c.accepted {
 		if slices.Contains(found[of], a) {

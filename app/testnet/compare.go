@@ -52,7 +52,8 @@ type history struct {
 // Compare compares the whole history of all running nodes: the blocks, aggregated hashes and
 // state roots of all layers, and the ATXs of all epochs.
 func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
-	found, params := make(map[string]*history), n.Params()
+	found := make(map[string]*history)
+	params := n.Params()
 	firstEpoch := uint32(max(params.Epoch(params.Restored), 1) - 1)
 	var all actor.Group
 	var lock sync.Mutex

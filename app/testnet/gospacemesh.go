@@ -31,7 +31,9 @@ func (s *Status) readGoSpacemesh(ctx context.Context, conn *grpc.ClientConn) err
 	if err != nil {
 		return err
 	}
-	s.Peers, s.Synced = now.ConnectedPeers, now.Status == v2.NodeStatusResponse_SYNC_STATUS_SYNCED
-	s.Layer, s.Applied = now.CurrentLayer, now.AppliedLayer
+	s.Peers = now.ConnectedPeers
+	s.Synced = now.Status == v2.NodeStatusResponse_SYNC_STATUS_SYNCED
+	s.Layer = now.CurrentLayer
+	s.Applied = now.AppliedLayer
 	return nil
 }

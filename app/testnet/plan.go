@@ -134,7 +134,8 @@ func (p *Plan) configure(o *Options) (err error) {
 }
 
 func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
-	now, p := time.Now(), &Plan{dir: dir, GoSpacemesh: o.GoSpacemesh}
+	now := time.Now()
+	p := &Plan{dir: dir, GoSpacemesh: o.GoSpacemesh}
 	cfg, err := o.resolve()
 	if err != nil {
 		return nil, err
@@ -153,7 +154,8 @@ func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.PoET, p.Bootstrap = ports[0], ports[1]
+	p.PoET = ports[0]
+	p.Bootstrap = ports[1]
 	for i := range o.Nodes {
 		n := Node{Identities: o.Identities, GoSpacemesh: o.GoSpacemesh != "" && i%2 == 1}
 		if err := p.add(ctx, n); err != nil {
@@ -224,7 +226,11 @@ func (p *Plan) add(ctx context.Context, n Node) error {
 		return err
 	}
 	n.Name = fmt.Sprintf("node-%d", len(p.Nodes)+1)
-	n.Public, n.Private, n.Post, n.JSON, n.Metric = ports[1], ports[2], ports[3], ports[4], ports[5]
+	n.Public = ports[1]
+	n.Private = ports[2]
+	n.Post = ports[3]
+	n.JSON = ports[4]
+	n.Metric = ports[5]
 	host, port, _ := net.SplitHostPort(ports[0])
 	n.Listen = fmt.Sprintf("/ip4/%s/tcp/%s", host, port)
 	if n.PeerID, err = p2p.PeerID(n.p2p(p.dir)); err != nil {

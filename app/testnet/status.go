@@ -98,7 +98,8 @@ func (n *Network) Status(ctx context.Context) []Status {
 	all.Join()
 	for i := range out {
 		if used, ok := usage[out[i].Name]; ok {
-			out[i].Memory, out[i].CPU = used.memory, used.cpu
+			out[i].Memory = used.memory
+			out[i].CPU = used.cpu
 		}
 	}
 	compare(out)
@@ -113,7 +114,8 @@ func (m *Member) Status(ctx context.Context) Status {
 	}
 	s.State = "starting"
 	used := readStat(m.Process.PID())
-	s.Memory, s.CPU = used.memory, used.cpu
+	s.Memory = used.memory
+	s.CPU = used.cpu
 	conn, err := m.Dial()
 	if err != nil {
 		return s
@@ -144,8 +146,11 @@ func (s *Status) read(ctx context.Context, conn *grpc.ClientConn) error {
 	if err != nil {
 		return err
 	}
-	s.Peers, s.Synced = uint64(now.Peers), now.Synced
-	s.Layer, s.Applied, s.Root = now.Layer, now.AppliedLayer, now.StateRoot
+	s.Peers = uint64(now.Peers)
+	s.Synced = now.Synced
+	s.Layer = now.Layer
+	s.Applied = now.AppliedLayer
+	s.Root = now.StateRoot
 	s.Balance, s.Rewarded, s.Problems = now.Balance, now.Totals.GetLastRewardLayer(), len(now.Problems)
 	s.Identities = int(now.Totals.GetIdentities())
 	if slices.ContainsFunc(now.Problems, func(p *pb.Problem) bool { return p.Alert == problems.ServiceStarting.Name }) {
@@ -171,12 +176,14 @@ func Table(all []Status) string {
 	fmt.Fprintln(w, "node\tstate\tlayer\tapplied\tstate root\tpeers\tsynced\tidentities\tbalance\tlast "+
 		"reward\tproblems\tmemory\tCPU")
 	for _, s := range all {
-		applied, root := strconv.FormatUint(uint64(s.Applied), 10), s.Root
+		applied := strconv.FormatUint(uint64(s.Applied), 10)
+		root := s.Root
 		switch {
 		case root == "" && s.Applied > 0: // go-spacemesh's status has none
 			root = "-"
 		case strings.Trim(root, "0") == "": // before the first layer with a state
-			applied, root = "-", "-"
+			applied = "-"
+			root = "-"
 		}
 		if len(root) > 10 {
 			root = root[:10]

@@ -32,7 +32,8 @@ func Alerts() []Alert {
 		{Name: "ProcessProblem", Expr: "max by (network, instance, " + by + ") (" + problems.ProcessMetric + ")"},
 	}
 	for i := range all {
-		all[i].Summary, all[i].Entry = summary, entry
+		all[i].Summary = summary
+		all[i].Entry = entry
 	}
 	for _, e := range external {
 		all = append(all, Alert{e.Name, e.expr, e.For, e.Severity, e.Summary, strings.ToLower(e.Name)})

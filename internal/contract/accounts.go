@@ -145,7 +145,8 @@ func matches(pattern, subject string) bool {
 		case !more:
 			return true
 		}
-		pattern, subject = restPattern, restSubject
+		pattern = restPattern
+		subject = restSubject
 	}
 }
 
@@ -165,7 +166,8 @@ func each[T any, S subject](all []T, of func(T) S) []subject {
 // Accounts returns the accounts of all services, sorted by name.
 func Accounts() []Account {
 	all := contracts()
-	served, callers := make(map[string][]string), make(map[string][]string)
+	served := make(map[string][]string)
+	callers := make(map[string][]string)
 	for caller, c := range all {
 		for _, s := range c.calls {
 			served[s.Owner()] = append(served[s.Owner()], s.Subject())

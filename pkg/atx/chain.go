@@ -111,7 +111,8 @@ func (m *Message) ancestors() []wire.ATXID {
 		if !wire.IsZero(m.V1.PrevATXID) {
 			ids = append(ids, m.V1.PrevATXID)
 		}
-		positioning, commitment = m.V1.PositioningATXID, m.V1.CommitmentATXID
+		positioning = m.V1.PositioningATXID
+		commitment = m.V1.CommitmentATXID
 	} else {
 		ids = append(ids, m.V2.PreviousATXs...)
 		positioning = m.V2.PositioningATX

@@ -131,6 +131,8 @@ func (r *Rules) weigh(row *Row, posts []poet.PostUnits) error {
 	if err != nil {
 		return broken(RuleWeight, "%v", err)
 	}
-	row.EffectiveUnits, row.Ticks, row.Weight = total.Units, total.Ticks, total.Weight
+	row.EffectiveUnits = total.Units
+	row.Ticks = total.Ticks
+	row.Weight = total.Weight
 	return nil
 }

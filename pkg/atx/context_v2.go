@@ -120,9 +120,11 @@ func checkMembershipV2(a *wire.ActivationTxV2, n *wire.NiPostsV2, statement wire
 		leaves = append(leaves, leaf{p.MembershipLeafIndex, challengeV2(a, p, hashes)})
 	}
 	slices.SortFunc(leaves, func(x, y leaf) int { return cmp.Compare(x.index, y.index) })
-	indices, challenges := make([]uint64, len(leaves)), make([]poet.Node, len(leaves))
+	indices := make([]uint64, len(leaves))
+	challenges := make([]poet.Node, len(leaves))
 	for i, l := range leaves {
-		indices[i], challenges[i] = l.index, l.challenge
+		indices[i] = l.index
+		challenges[i] = l.challenge
 	}
 	if err := poet.VerifyMembership(poet.Node(statement), challenges, indices, n.Membership.Nodes); err != nil {
 		return broken(RuleMembership, "%v", err)

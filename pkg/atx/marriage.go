@@ -132,7 +132,8 @@ func (c *MarriageChange) join(known []MarriageID) {
 	slices.Sort(known)
 	known = slices.Compact(known)
 	if len(known) > 0 {
-		c.ID, c.Join = known[0], known[1:]
+		c.ID = known[0]
+		c.Join = known[1:]
 	}
 	for i := range c.Insert {
 		c.Insert[i].ID = c.ID

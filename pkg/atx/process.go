@@ -117,7 +117,8 @@ func (r *Rules) reportMalfeasance(m *Message, index uint32, src Source, s State)
 // instead; a fetched one is accepted.
 func (o *Outcome) settleMalicious(src Source) {
 	if !src.Sync {
-		o.Action, o.Err = validation.Ignore, ErrMalicious
+		o.Action = validation.Ignore
+		o.Err = ErrMalicious
 	}
 }
 

@@ -55,7 +55,8 @@ func (s PostVerifier) Posts(checks []PostCheck, verify func([]post.Task) []error
 			tasks[i].Select = post.Subset(s.Verifier.Params().K3, s.Seed)
 		}
 	}
-	found, errs := make([]PostFinding, len(checks)), make([]error, len(checks))
+	found := make([]PostFinding, len(checks))
+	errs := make([]error, len(checks))
 	for i, err := range verify(tasks) {
 		found[i], errs[i] = postFinding(err)
 	}

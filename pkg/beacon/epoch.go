@@ -31,7 +31,8 @@ type voter struct {
 
 // vote marks a round and reports whether it is the first vote in it.
 func (v *voter) vote(round uint32) bool {
-	word, bit := int(round/64), uint64(1)<<(round%64)
+	word := int(round / 64)
+	bit := uint64(1) << (round % 64)
 	for len(v.rounds) <= word {
 		v.rounds = append(v.rounds, 0)
 	}
@@ -183,7 +184,8 @@ func (s *epochState) firstVote(m *wire.FirstVotingMessage, weight uint64, limit 
 	list := slices.Concat(m.ValidProposals, m.PotentiallyValidProposals)
 	list = slices.Clip(list[:min(limit, len(list))])
 	v := s.voters[m.SmesherID]
-	v.first, v.listed = list, true
+	v.first = list
+	v.listed = true
 	v.repeats = len(newSet(list)) != len(list)
 }
 

@@ -50,8 +50,11 @@ func (p *Protocol) startEpoch(now time.Time, epoch wire.EpochID) error {
 }
 
 func (p *Protocol) becomeProposing(now time.Time, s *epochState) {
-	p.running, p.phase, p.round = s, Proposing, 0
-	p.nextVote, p.opinion = time.Time{}, Opinion{}
+	p.running = s
+	p.phase = Proposing
+	p.round = 0
+	p.nextVote = time.Time{}
+	p.opinion = Opinion{}
 	p.deadline = now.Add(p.params.ProposalDuration)
 	p.coin.StartEpoch(s.epoch)
 	for _, local := range s.locals {
@@ -159,7 +162,8 @@ func (p *Protocol) becomeTossing(now time.Time) {
 
 func (p *Protocol) becomeIdle() {
 	epoch := p.running.epoch
-	p.phase, p.running = Idle, nil
+	p.phase = Idle
+	p.running = nil
 	p.coin.FinishEpoch()
 	p.evict(epoch)
 }

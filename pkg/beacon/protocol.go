@@ -100,7 +100,10 @@ func (p *Protocol) Join(id wire.NodeID) { p.locals[id] = struct{}{} }
 func (p *Protocol) Leave(id wire.NodeID) { delete(p.locals, id) }
 
 // SetSync sets whether the node is synced, and whether it processes gossip (spec 08 §8.1).
-func (p *Protocol) SetSync(synced, listening bool) { p.synced, p.listening = synced, listening }
+func (p *Protocol) SetSync(synced, listening bool) {
+	p.synced = synced
+	p.listening = listening
+}
 
 // state returns the epoch's state, which is created on first use; nil without weight.
 func (p *Protocol) state(epoch wire.EpochID) (*epochState, error) {

@@ -125,7 +125,8 @@ func (t *ballotTally) choose(enough int) (beacon wire.Beacon, ok bool) {
 			return s.beacon, s.beacon != wire.Beacon{}
 		}
 		if s.weight.Greater(best) {
-			beacon, best = s.beacon, s.weight
+			beacon = s.beacon
+			best = s.weight
 		}
 	}
 	return beacon, beacon != wire.Beacon{}

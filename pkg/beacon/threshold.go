@@ -66,7 +66,8 @@ func exp2(w *big.Float) *big.Float {
 	whole, _ := w.Int64()
 	part := exact().Sub(exact().Set(w), exact().SetInt64(whole))
 	part.Mul(part, ln2())
-	sum, term := exact().SetInt64(1), exact().SetInt64(1)
+	sum := exact().SetInt64(1)
+	term := exact().SetInt64(1)
 	for n := int64(1); n < 80 && term.Sign() != 0; n++ {
 		term.Quo(term.Mul(term, part), exact().SetInt64(n))
 		sum.Add(sum, term)

@@ -174,7 +174,8 @@ func (c *Certifier) complete(layer wire.LayerID, block wire.BlockID, rows Rows) 
 	save, err := c.save(layer, certificate, rows)
 	if save != nil {
 		// Later messages are accepted without validation.
-		b.done, b.messages = true, nil
+		b.done = true
+		b.messages = nil
 	}
 	return save, err
 }
@@ -183,7 +184,8 @@ func (c *Certifier) complete(layer wire.LayerID, block wire.BlockID, rows Rows) 
 // completes the certificate again.
 func (c *Certifier) Unsaved(save *Save) {
 	if b := c.layer(save.Layer).block(save.Certificate.BlockID); b.done && b.registered {
-		b.done, b.messages = false, save.Certificate.Signatures
+		b.done = false
+		b.messages = save.Certificate.Signatures
 	}
 }
 
@@ -261,7 +263,8 @@ func Pertinent(c *wire.Certificate, layer wire.LayerID) (out []wire.CertifyMessa
 	for _, m := range c.Signatures {
 		own := seen[m.SmesherID]
 		if m.LayerID == layer && m.BlockID == c.BlockID && len(own) < maxPerSmesher && !slices.Contains(own, m) {
-			seen[m.SmesherID], out = append(own, m), append(out, m)
+			seen[m.SmesherID] = append(own, m)
+			out = append(out, m)
 		}
 	}
 	return out

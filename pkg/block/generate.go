@@ -114,11 +114,15 @@ func (p *Plan) rewards(candidates []Candidate) error {
 // share returns weight/slots·proofs in lowest terms; numerator and denominator are truncated to 64
 // bits.
 func share(weight uint64, slots uint32, proofs int) wire.RatNum {
-	num, den, n := weight, uint64(slots), uint64(proofs)
+	num := weight
+	den := uint64(slots)
+	n := uint64(proofs)
 	common := gcd(num, den)
-	num, den = num/common, den/common
+	num = num / common
+	den = den / common
 	common = gcd(n, den)
-	n, den = n/common, den/common
+	n = n / common
+	den = den / common
 	if num == 0 || n == 0 {
 		return wire.RatNum{Denom: 1}
 	}
@@ -151,7 +155,8 @@ func majority(candidates []Candidate, threshold int) (wire.Hash32, bool) {
 		}
 		// With a threshold above 50 percent, only one can win; otherwise the highest count wins.
 		if !found || count[hash] > count[best] {
-			best, found = hash, true
+			best = hash
+			found = true
 		}
 	}
 	return best, found

@@ -28,7 +28,8 @@ func Output(rows []Row) (block wire.BlockID, ok bool) {
 		case ok:
 			return wire.BlockID{}, true
 		default:
-			block, ok = row.Block, true
+			block = row.Block
+			ok = true
 		}
 	}
 	return block, ok

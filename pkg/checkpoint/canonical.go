@@ -96,7 +96,8 @@ func (c *cursor) bytes(before string, out []byte) {
 	}
 	var decoded [33]byte
 	n, err := base64.StdEncoding.Decode(decoded[:], c.rest[:size])
-	c.rest, c.ok = c.rest[size:], err == nil && n == len(out)
+	c.rest = c.rest[size:]
+	c.ok = err == nil && n == len(out)
 	copy(out, decoded[:])
 }
 

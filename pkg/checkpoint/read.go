@@ -101,7 +101,8 @@ func (r *reader) item(add func(raw []byte) error) func() error {
 			return nil
 		}
 		full := r.batch
-		r.batch, r.stored = new(Batch), r.offset
+		r.batch = new(Batch)
+		r.stored = r.offset
 		return r.store(full)
 	}
 }

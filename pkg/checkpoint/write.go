@@ -215,7 +215,8 @@ func (w *writer) accounts(layer wire.LayerID, versions iter.Seq2[wire.Account, e
 		case have && version.Address != last.Address:
 			flush()
 		}
-		last, have = version, true
+		last = version
+		have = true
 	}
 	flush()
 	if w.n == 0 {

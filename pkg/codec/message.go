@@ -11,7 +11,8 @@ func Append(dst []byte, v Serializer) ([]byte, error) {
 	c := coders.Get().(*Coder)
 	*c = Coder{buf: dst, depth: MaxNested}
 	v.Serialize(c)
-	out, err := c.buf, c.err
+	out := c.buf
+	err := c.err
 	*c = Coder{}
 	coders.Put(c)
 	if err != nil {
@@ -67,7 +68,8 @@ func decodeNested(b []byte, depth int, read func(*Coder)) (int, error) {
 	c := coders.Get().(*Coder)
 	*c = Coder{buf: b, depth: depth, reading: true}
 	read(c)
-	off, err := c.off, c.err
+	off := c.off
+	err := c.err
 	*c = Coder{}
 	coders.Put(c)
 	return off, err

@@ -34,7 +34,8 @@ func (h *Hare) wireForm(m *wire.HareMessage) (*wire.HareMessage, *RuleError) {
 // layer, or else fetches it from the peer (spec 05 §10.2).
 func (h *Hare) expand(in incoming) Step {
 	body := &in.message.Body
-	in.id, in.compact = body.Hash(), len(body.Value.CompactProposals)
+	in.id = body.Hash()
+	in.compact = len(body.Value.CompactProposals)
 	local := h.node.LocalProposals(body.Layer)
 	if len(local) == 0 {
 		return refuse(broken(NoProposals, "layer %d", body.Layer))
@@ -49,8 +50,10 @@ func (h *Hare) expand(in incoming) Step {
 // with returns the message with the full list.
 func (in incoming) with(full []wire.ProposalID) incoming {
 	m := *in.message
-	m.Body.Value.Proposals, m.Body.Value.CompactProposals = full, nil
-	in.message, in.recovered = &m, true
+	m.Body.Value.Proposals = full
+	m.Body.Value.CompactProposals = nil
+	in.message = &m
+	in.recovered = true
 	return in
 }
 
@@ -75,7 +78,8 @@ func match(compact []wire.CompactProposalID, local []LocalProposal) ([]wire.Prop
 		if len(ids) == 0 {
 			return nil, false
 		}
-		full, unused[c] = append(full, ids[0]), ids[1:]
+		full = append(full, ids[0])
+		unused[c] = ids[1:]
 	}
 	slices.SortFunc(full, wire.Compare20[wire.ProposalID])
 	return full, true

@@ -32,7 +32,8 @@ func (w *waiting) add(in incoming) (Ticket, bool) {
 		return 0, false
 	}
 	if w.pending == nil {
-		w.pending, w.perPeer = make(map[Ticket]incoming), make(map[Peer]int)
+		w.pending = make(map[Ticket]incoming)
+		w.perPeer = make(map[Peer]int)
 	}
 	w.last++
 	w.pending[w.last] = in

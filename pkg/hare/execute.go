@@ -89,7 +89,8 @@ func (p *Protocol) commit(iter uint8) *wire.Hash32 {
 	if p.hardLocked {
 		return p.locked
 	}
-	s3, s5 := p.proposals(3), p.proposals(5)
+	s3 := p.proposals(3)
+	s5 := p.proposals(5)
 	// In the first iteration this wraps to 255, as in the whole network.
 	before := p.references(wire.IterRound{Iter: iter - 1, Round: wire.Commit}, 1)
 	for _, c := range casts {

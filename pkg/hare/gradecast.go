@@ -16,7 +16,8 @@ type cast struct {
 // reference returns the reference of the list, which is computed once.
 func (c cast) reference() wire.Hash32 {
 	if !c.entry.hasReference {
-		c.entry.reference, c.entry.hasReference = ListReference(c.entry.list), true
+		c.entry.reference = ListReference(c.entry.list)
+		c.entry.hasReference = true
 	}
 	return c.entry.reference
 }
@@ -45,7 +46,8 @@ func castGrade(e *entry, target wire.IterRound) uint8 {
 	if e.malicious && !e.hasOther {
 		return 0
 	}
-	delay, other := Delay(e.received, target), ^uint32(0)
+	delay := Delay(e.received, target)
+	other := ^uint32(0)
 	if e.hasOther {
 		other = Delay(e.otherReceived, target)
 	}

@@ -122,7 +122,8 @@ func (h *Hare) Tick(now time.Time) []Effect {
 func (h *Hare) NextTick() (at time.Time, ok bool) {
 	for _, s := range h.sessions {
 		if due := h.due(s); !ok || due.Before(at) {
-			at, ok = due, true
+			at = due
+			ok = true
 		}
 	}
 	return at, ok

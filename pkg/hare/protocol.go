@@ -162,7 +162,8 @@ func (p *Protocol) newEntry(in Input) entry {
 		e.list = value.Proposals
 	default:
 		if value.Reference != nil {
-			e.reference, e.hasReference = *value.Reference, true
+			e.reference = *value.Reference
+			e.hasReference = true
 		}
 	}
 	return e
@@ -170,7 +171,8 @@ func (p *Protocol) newEntry(in Input) entry {
 
 // equivocation retains the better of two different messages and marks the sender.
 func (p *Protocol) equivocation(held *entry, in Input) *wire.HareProof {
-	key, layer := in.Message.Body.IterRound, in.Message.Body.Layer
+	key := in.Message.Body.IterRound
+	layer := in.Message.Body.Layer
 	newcomer := entry{sender: in.Message.Sender, hash: in.Hash, signature: in.Message.Signature}
 	proof := &wire.HareProof{Messages: [2]wire.HareProofMsg{
 		held.summary(layer, key), newcomer.summary(layer, key),
@@ -181,7 +183,8 @@ func (p *Protocol) equivocation(held *entry, in Input) *wire.HareProof {
 		*held = p.newEntry(in)
 	}
 	held.malicious = true
-	held.otherReceived, held.hasOther = other, true
+	held.otherReceived = other
+	held.hasOther = true
 	return proof
 }
 

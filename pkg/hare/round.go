@@ -7,7 +7,8 @@ const topGrade = 6
 // Delay returns the number of network delays between a message's round since and the
 // round now in which it arrived (spec 05 §5.2).
 func Delay(now, since wire.IterRound) uint32 {
-	a, b := now.Absolute(), since.Absolute()
+	a := now.Absolute()
+	b := since.Absolute()
 	if a <= b {
 		return 0
 	}

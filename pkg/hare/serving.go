@@ -47,7 +47,8 @@ func (s *serving) add(id wire.Hash32, m *wire.HareMessage, proven bool) {
 	}
 	s.remove(id)
 	if s.proven == nil {
-		s.proven, s.senders = make(map[wire.Hash32]served), make(map[layerSender]int)
+		s.proven = make(map[wire.Hash32]served)
+		s.senders = make(map[layerSender]int)
 	}
 	sender := layerSender{m.Body.Layer, m.Body.Iter, m.Sender}
 	if s.senders[sender] >= maxServedPerSender {

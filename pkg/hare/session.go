@@ -50,7 +50,8 @@ type Proof struct {
 // prepare requests the proofs for the next round, if there are identities.
 func (h *Hare) prepare(s *session) []Effect {
 	at := s.protocol.At()
-	s.seats, s.proving = nil, nil
+	s.seats = nil
+	s.proving = nil
 	if !canSend(at.Round) {
 		return nil
 	}
@@ -116,7 +117,8 @@ func (h *Hare) afterProofs(s *session) []Effect {
 
 // execute executes the session's next round and prepares the one after it.
 func (h *Hare) execute(s *session) []Effect {
-	at, unproven := s.protocol.At(), s.proving != nil
+	at := s.protocol.At()
+	unproven := s.proving != nil
 	if at == (wire.IterRound{}) && (unproven || len(s.seats) > 0) {
 		s.protocol.SetInitial(SelectProposals(s.beacon, h.node.Selection(s.layer, s.identities)))
 	}

@@ -25,7 +25,8 @@ func (c Clock) LayerAt(t time.Time) wire.LayerID {
 
 // Start returns the time at which a layer begins.
 func (c Clock) Start(layer wire.LayerID) time.Time {
-	whole, rest := c.LayerDuration/time.Second, c.LayerDuration%time.Second
+	whole := c.LayerDuration / time.Second
+	rest := c.LayerDuration % time.Second
 	// Seconds and nanoseconds are added separately, because a Duration would overflow at late
 	// layers.
 	seconds := int64(whole) * int64(layer)

@@ -181,7 +181,8 @@ func (v *Validator) commitmentOf(a *wire.ActivationTxV1) (wire.ATXID, error) {
 }
 
 func (v *Validator) invalidPrevious(p *wire.InvalidPrevAtxProof) error {
-	a, b := &p.Atx1, &p.Atx2
+	a := &p.Atx1
+	b := &p.Atx2
 	if err := v.known(a.SmesherID); err != nil {
 		return err
 	}

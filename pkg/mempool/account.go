@@ -78,8 +78,10 @@ func (a *account) settle(i int) (dropped []*Tx) {
 // fill replaces the list by the best transactions of txs, which must be sorted by
 // nonce. With a seed, the selection is that for a block.
 func (a *account) fill(txs []Tx, seed []byte) {
-	a.list, a.more = nil, false
-	groups, balance := 0, a.balance
+	a.list = nil
+	a.more = false
+	groups := 0
+	balance := a.balance
 	for start := 0; start < len(txs); groups++ {
 		end := start + 1
 		for end < len(txs) && txs[end].Header.Nonce == txs[start].Header.Nonce {

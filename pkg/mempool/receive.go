@@ -86,7 +86,10 @@ func Check(m *vm.Machine, msg Message, accounts vm.AccountReader) (Outcome, erro
 	case !msg.Verified && !m.Verify(&tx):
 		return j.decide(validation.Ignore, RuleSignature, nil), nil
 	}
-	j.Tx.Header, j.Action, j.Store, j.pooled = tx.Header, validation.Accept, WithHeader, true
+	j.Tx.Header = tx.Header
+	j.Action = validation.Accept
+	j.Store = WithHeader
+	j.pooled = true
 	return j, nil
 }
 
@@ -112,13 +115,15 @@ func checkForBlock(m *vm.Machine, msg Message, j Outcome, accounts vm.AccountRea
 	}
 	j.Store = Raw
 	if err == nil && (msg.Verified || m.Verify(&tx)) {
-		j.Store, j.Tx.Header = WithHeader, tx.Header
+		j.Store = WithHeader
+		j.Tx.Header = tx.Header
 	}
 	return j, nil
 }
 
 func (j Outcome) decide(v validation.Action, rule Rule, cause error) Outcome {
-	j.Action, j.Err = v, &RuleError{Rule: rule, Cause: cause}
+	j.Action = v
+	j.Err = &RuleError{Rule: rule, Cause: cause}
 	return j
 }
 

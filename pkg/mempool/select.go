@@ -92,7 +92,8 @@ func newHeads(candidates [][]*Tx) heads {
 
 // before compares by higher fee, then earlier reception, then smaller id.
 func (h heads) before(i, j int) bool {
-	a, b := &h[i], &h[j]
+	a := &h[i]
+	b := &h[j]
 	switch {
 	case a.fee != b.fee:
 		return a.fee > b.fee

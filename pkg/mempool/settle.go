@@ -126,7 +126,8 @@ func (p *Pool) load(s *Snapshot) {
 	for _, c := range a.list {
 		delete(p.index, c.tx.ID)
 	}
-	a.nonce, a.balance = s.Nonce, s.Balance
+	a.nonce = s.Nonce
+	a.balance = s.Balance
 	a.fill(s.Pending, nil)
 	for _, c := range a.list {
 		p.index[c.tx.ID] = c.tx
@@ -160,7 +161,8 @@ func (p *Pool) PackedIn(layer wire.LayerID) []wire.TransactionID {
 func (p *Pool) Unpack(next []Inclusion) {
 	for _, n := range next {
 		if tx := p.index[n.ID]; tx != nil {
-			tx.Layer, tx.Block = n.Layer, n.Block
+			tx.Layer = n.Layer
+			tx.Block = n.Block
 		}
 	}
 }

@@ -29,10 +29,12 @@ func newTwister(seed [32]byte) *twister {
 	for i := 1; i < twisterSize; i++ {
 		s[i] = 6364136223846793005*(s[i-1]^s[i-1]>>62) + uint64(i)
 	}
-	i, j := 1, 0
+	i := 1
+	j := 0
 	for range twisterSize {
 		s[i] = (s[i] ^ (s[i-1]^s[i-1]>>62)*3935559000370003845) + key[j] + uint64(j)
-		i, j = advance(s, i), (j+1)%len(key)
+		i = advance(s, i)
+		j = (j + 1) % len(key)
 	}
 	for range twisterSize - 1 {
 		s[i] = (s[i] ^ (s[i-1]^s[i-1]>>62)*2862933555777941757) - uint64(i)

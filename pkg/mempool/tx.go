@@ -41,7 +41,8 @@ func Better(a, b *Tx, seed []byte) bool {
 	if len(seed) == 0 {
 		return a.Received < b.Received
 	}
-	x, y := SeededHash(seed, a.ID), SeededHash(seed, b.ID)
+	x := SeededHash(seed, a.ID)
+	y := SeededHash(seed, b.ID)
 	return bytes.Compare(x[:], y[:]) < 0
 }
 

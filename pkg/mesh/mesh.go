@@ -146,7 +146,8 @@ func (m *Mesh) consistency(updates []Update, applied Applied, p *Plan) {
 	for i := range updates {
 		u := &updates[i]
 		if have, done := applied.Block(u.Layer); done && have != u.FirstValid() {
-			p.Revert, p.RevertTo = true, u.Layer-1
+			p.Revert = true
+			p.RevertTo = u.Layer - 1
 			return
 		}
 	}

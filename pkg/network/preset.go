@@ -130,31 +130,47 @@ func Testnet() Params {
 // Fastnet returns a network of one-minute epochs for tests (spec 01 §24).
 func Fastnet() Params {
 	p := quickNet()
-	p.Name, p.HRP = FastnetName, "stest"
+	p.Name = FastnetName
+	p.HRP = "stest"
 	p.Genesis.ExtraData = "fastnet"
-	p.LayerDuration, p.LayersPerEpoch = 15*time.Second, 4
-	p.ATXGradeDelay, p.RegossipATXInterval = time.Second, 30*time.Second
+	p.LayerDuration = 15 * time.Second
+	p.LayersPerEpoch = 4
+	p.ATXGradeDelay = time.Second
+	p.RegossipATXInterval = 30 * time.Second
 	p.MinerGoodATXsPercent = 50
-	p.Post.LabelsPerUnit, p.Post.MinNumUnits, p.Post.MaxNumUnits, p.Post.ScryptN = 128, 2, 4, 2
+	p.Post.LabelsPerUnit = 128
+	p.Post.MinNumUnits = 2
+	p.Post.MaxNumUnits = 4
+	p.Post.ScryptN = 2
 	p.Poet.GracePeriod = 10 * time.Second
-	p.Tortoise.Hdist, p.Tortoise.BadBeaconDelayLayers = 4, 2
-	p.Hare3.Leaders, p.Hare3.IterationsLimit = 10, 2
-	p.Hare3.PreroundDelay, p.Hare3.RoundDuration = 3*time.Second, 700*time.Millisecond
+	p.Tortoise.Hdist = 4
+	p.Tortoise.BadBeaconDelayLayers = 2
+	p.Hare3.Leaders = 10
+	p.Hare3.IterationsLimit = 2
+	p.Hare3.PreroundDelay = 3 * time.Second
+	p.Hare3.RoundDuration = 700 * time.Millisecond
 	return p
 }
 
 // Standalone returns a network in one process (spec 01 §24).
 func Standalone() Params {
 	p := quickNet()
-	p.Name, p.HRP = StandaloneName, "standalone"
+	p.Name = StandaloneName
+	p.HRP = "standalone"
 	p.Genesis.ExtraData = "standalone"
-	p.LayerDuration, p.LayersPerEpoch = 6*time.Second, 10
+	p.LayerDuration = 6 * time.Second
+	p.LayersPerEpoch = 10
 	p.ATXGradeDelay = 10 * time.Second
-	p.Post.LabelsPerUnit, p.Post.MinNumUnits, p.Post.MaxNumUnits, p.Post.ScryptN = 64, 1, 2, 8192
+	p.Post.LabelsPerUnit = 64
+	p.Post.MinNumUnits = 1
+	p.Post.MaxNumUnits = 2
+	p.Post.ScryptN = 8192
 	p.Poet.GracePeriod = 12 * time.Second
 	p.Tortoise.Hdist = 2
-	p.Hare3.Leaders, p.Hare3.IterationsLimit = 5, 4
-	p.Hare3.PreroundDelay, p.Hare3.RoundDuration = time.Second, 100*time.Millisecond
+	p.Hare3.Leaders = 5
+	p.Hare3.IterationsLimit = 4
+	p.Hare3.PreroundDelay = time.Second
+	p.Hare3.RoundDuration = 100 * time.Millisecond
 	return p
 }
 

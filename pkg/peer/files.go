@@ -89,7 +89,8 @@ func ParsePeersFile(raw []byte) ([]KnownPeer, error) {
 	if len(raw) < checksumSize {
 		return nil, fmt.Errorf("%w: %d bytes", ErrPeersFile, len(raw))
 	}
-	sum, lines := binary.BigEndian.Uint64(raw), raw[checksumSize:]
+	sum := binary.BigEndian.Uint64(raw)
+	lines := raw[checksumSize:]
 	if checksum(lines) != sum {
 		return nil, fmt.Errorf("%w: checksum", ErrPeersFile)
 	}

@@ -77,7 +77,8 @@ func (d *Deadline) Next(now time.Time, bytes int) (deadline time.Time, renew boo
 	if d.started && d.moved <= renewAfter {
 		return time.Time{}, false
 	}
-	d.started, d.moved = true, 0
+	d.started = true
+	d.moved = 0
 	deadline = now.Add(d.Idle)
 	if d.Hard.Before(deadline) {
 		deadline = d.Hard

@@ -88,7 +88,8 @@ func (r *Ranking) BestOf(ids []ID) (best ID, ok bool) {
 			continue
 		}
 		if !ok || cmp.Or(cmp.Compare(r.cost(p), r.cost(r.peers[best])), cmp.Compare(id, best)) < 0 {
-			best, ok = id, true
+			best = id
+			ok = true
 		}
 	}
 	return best, ok

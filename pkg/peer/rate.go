@@ -18,13 +18,16 @@ func ServerRate(protocol string) Rate {
 	rate := Rate{Queue: 10_000, Requests: 100, Interval: time.Second}
 	switch protocol {
 	case "ax/1", "as/1":
-		rate.Queue, rate.Requests = 10, 1
+		rate.Queue = 10
+		rate.Requests = 1
 	case "ml/1":
-		rate.Queue, rate.Requests = 100, 10
+		rate.Queue = 100
+		rate.Requests = 10
 	case "ld/1", "mh/1", "hare4/full_exchange":
 		rate.Queue = 1000
 	case "hs/1":
-		rate.Queue, rate.Requests = 2000, 200
+		rate.Queue = 2000
+		rate.Requests = 200
 	case "lp/2":
 		rate.Requests = 1000
 	}

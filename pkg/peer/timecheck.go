@@ -93,7 +93,8 @@ func (c *TimeCheck) Check(r *TimeRound) (next time.Duration, stop bool) {
 	case 2*against > responses+r.Silent:
 		c.confirmed, c.offset = false, time.Duration(wrong[against/2]) // a mean could be zero
 		if r.Ready(c.Params.Required) && r.started >= c.countAt {
-			c.failures, c.countAt = c.failures+1, r.started+int64(c.Params.Interval)
+			c.failures = c.failures + 1
+			c.countAt = r.started + int64(c.Params.Interval)
 			stop = c.failures >= c.Params.MaxOffsetErrors
 		}
 	case responses == 0:

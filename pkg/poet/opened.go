@@ -47,12 +47,14 @@ func (r *rebuild[V]) root() V { return r.subtree(-1) }
 
 func (r *rebuild[V]) subtree(stop int) V {
 	first := r.next
-	index, value := r.indices[first], r.leaves[first]
+	index := r.indices[first]
+	value := r.leaves[first]
 	r.next++
 	// Above bit 63 every index is 0, so the depth of recursion is below 64 for any
 	// number of nodes.
 	for layer := 0; layer != stop; layer++ {
-		sibling, middle := index^1, r.next
+		sibling := index ^ 1
+		middle := r.next
 		var other V
 		switch {
 		case middle < len(r.indices) && r.indices[middle]>>layer == sibling:
@@ -60,7 +62,8 @@ func (r *rebuild[V]) subtree(stop int) V {
 		case len(r.nodes) == 0:
 			return value
 		default:
-			other, r.nodes = r.nodes[0], r.nodes[1:]
+			other = r.nodes[0]
+			r.nodes = r.nodes[1:]
 		}
 		if index&1 == 1 {
 			r.notify(first, middle, other)

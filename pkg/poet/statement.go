@@ -9,7 +9,8 @@ type Statement struct {
 
 // Add appends a challenge, in the order of the registrants' ids.
 func (s *Statement) Add(member Node) {
-	s.parked.join, s.next = joinMembers, member
+	s.parked.join = joinMembers
+	s.next = member
 	s.parked.add(&s.next)
 }
 

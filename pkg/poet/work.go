@@ -114,7 +114,8 @@ func (f *forest) restore(leaves uint64, waiting []Node) error {
 		if len(waiting) == 0 {
 			return fmt.Errorf("%w: parked node of layer %d is missing", ErrCheckpoint, layer)
 		}
-		f.parked[layer], waiting = waiting[0], waiting[1:]
+		f.parked[layer] = waiting[0]
+		waiting = waiting[1:]
 	}
 	if len(waiting) > 0 {
 		return fmt.Errorf("%w: %d parked nodes too many", ErrCheckpoint, len(waiting))

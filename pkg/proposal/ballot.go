@@ -146,7 +146,8 @@ func (j *Validator) CheckFirstProof(w World, b *wire.Ballot) error {
 	if len(b.EligibilityProofs) == 0 {
 		return broke(RuleNoProofs, validation.Reject, "")
 	}
-	epoch, first := b.Layer.Epoch(j.Params.LayersPerEpoch), *b
+	epoch := b.Layer.Epoch(j.Params.LayersPerEpoch)
+	first := *b
 	first.EligibilityProofs = b.EligibilityProofs[:1]
 	v := &Valid{Ballot: &first, Beacon: b.EpochData.Beacon, Slots: b.EpochData.EligibilityCount}
 	v.ATX, _ = w.ATX(epoch, b.AtxID) // without it the proof fails
@@ -155,11 +156,13 @@ func (j *Validator) CheckFirstProof(w World, b *wire.Ballot) error {
 
 // slots sets beacon and slot count (rows 4a to 4c of spec 06 §7.6).
 func (j *Validator) slots(w World, v *Valid, epoch wire.EpochID, setWeight uint64) error {
-	b, lpe := v.Ballot, j.Params.LayersPerEpoch
+	b := v.Ballot
+	lpe := j.Params.LayersPerEpoch
 	if b.EpochData == nil {
 		return j.referenced(w, v, epoch)
 	}
-	v.Beacon, v.Slots = b.EpochData.Beacon, b.EpochData.EligibilityCount
+	v.Beacon = b.EpochData.Beacon
+	v.Slots = b.EpochData.EligibilityCount
 	if _, current := w.Layers(); epoch != current.Epoch(lpe) {
 		return nil
 	}
@@ -185,7 +188,8 @@ func (j *Validator) referenced(w World, v *Valid, epoch wire.EpochID) error {
 	case ref.Atx != b.AtxID || ref.Smesher != b.SmesherID || ref.Epoch != epoch:
 		return broke(RuleReferenceMismatch, validation.Reject, "ballot %s", b.RefBallot)
 	}
-	v.Beacon, v.Slots = ref.Beacon, ref.Slots
+	v.Beacon = ref.Beacon
+	v.Slots = ref.Slots
 	return nil
 }
 

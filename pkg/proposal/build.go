@@ -25,11 +25,16 @@ type Build struct{ proposal wire.Proposal }
 func NewBuild(d Draft) *Build {
 	b := &Build{}
 	p := &b.proposal
-	p.Layer, p.AtxID, p.OpinionHash = d.Layer, d.Atx, d.Opinion.Hash
-	p.RefBallot, p.EpochData = d.Reference, d.Epoch
+	p.Layer = d.Layer
+	p.AtxID = d.Atx
+	p.OpinionHash = d.Opinion.Hash
+	p.RefBallot = d.Reference
+	p.EpochData = d.Epoch
 	p.SmesherID = d.Smesher
-	p.Votes, p.EligibilityProofs = d.Opinion.Votes, d.Slots
-	p.TxIDs, p.MeshHash = d.Txs, d.MeshHash
+	p.Votes = d.Opinion.Votes
+	p.EligibilityProofs = d.Slots
+	p.TxIDs = d.Txs
+	p.MeshHash = d.MeshHash
 	return b
 }
 

@@ -118,7 +118,8 @@ func (j *Validator) contents(s ProposalStore, a *Arrival) error {
 // declare implements row 14. A ballot may inherit through several references, but that of a proposal may not.
 func (a *Arrival) declare(w World) error {
 	if data := a.Proposal.EpochData; data != nil {
-		a.Beacon, a.Slots = data.Beacon, data.EligibilityCount
+		a.Beacon = data.Beacon
+		a.Slots = data.EligibilityCount
 		return nil
 	}
 	ref, ok := w.Reference(a.Proposal.RefBallot)
@@ -128,7 +129,8 @@ func (a *Arrival) declare(w World) error {
 	case ref.Inherited:
 		return broke(RuleReferenceNotFirst, validation.Ignore, "ballot %s", a.Proposal.RefBallot)
 	}
-	a.Beacon, a.Slots = ref.Beacon, ref.Slots
+	a.Beacon = ref.Beacon
+	a.Slots = ref.Slots
 	return nil
 }
 

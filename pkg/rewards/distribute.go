@@ -35,7 +35,9 @@ func Distribute(subsidy, fees uint64, shares []Share) ([]Amount, error) {
 	if len(shares) == 0 {
 		return nil, nil
 	}
-	common, same, positive := shares[0].Denom, true, false
+	common := shares[0].Denom
+	same := true
+	positive := false
 	for i := range shares {
 		if shares[i].Denom == 0 {
 			return nil, fmt.Errorf("%w: %d/0 of %v", ErrWeight, shares[i].Num, shares[i].Smesher)

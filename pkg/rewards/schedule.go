@@ -69,7 +69,8 @@ func (s *Schedule) Between(from, to uint32) uint64 {
 func layerFactor() *big.Int {
 	rate := logFiveQuarters()
 	rate.Div(rate, big.NewInt(horizon))
-	sum, term := one(), one()
+	sum := one()
+	term := one()
 	for n := int64(1); term.Sign() != 0; n++ {
 		term = mulFixed(term, rate)
 		term.Div(term, big.NewInt(n))

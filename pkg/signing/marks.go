@@ -79,11 +79,13 @@ func (m *marks) add(s Mark, depth int) {
 	at := slices.IndexFunc(m.all(), func(k Mark) bool { return k.Major <= s.Major })
 	switch {
 	case m.n == 0:
-		m.n, m.list[0] = 1, s
+		m.n = 1
+		m.list[0] = s
 	case at < 0: // below the lowest
 	case m.list[at].Major < s.Major:
 		copy(m.list[at+1:depth], m.list[at:])
-		m.n, m.list[at] = min(m.n+1, uint8(depth)), s
+		m.n = min(m.n+1, uint8(depth))
+		m.list[at] = s
 	case m.list[at].Minor < s.Minor:
 		m.list[at] = s
 	case m.list[at].Minor == s.Minor && m.list[at].Hash != s.Hash:

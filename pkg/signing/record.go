@@ -30,7 +30,8 @@ func (r *Record) State() State { return r.Reason.State() }
 // Enter changes the reason at a time in microseconds since 1970. Malicious is final.
 func (r *Record) Enter(reason Reason, now int64) {
 	if r.Reason != Malicious && r.Reason != reason {
-		r.Reason, r.Since = reason, max(now, r.Since+1)
+		r.Reason = reason
+		r.Since = max(now, r.Since+1)
 	}
 }
 
@@ -97,7 +98,8 @@ func (r *Record) CloseVotes(layer wire.LayerID, epoch wire.EpochID) {
 // Merge adds what another record of the identity knows.
 func (r *Record) Merge(other *Record) {
 	if slices.Compare(other.rank(), r.rank()) > 0 {
-		r.Reason, r.Since = other.Reason, other.Since
+		r.Reason = other.Reason
+		r.Since = other.Since
 	}
 	for i := range r.kinds {
 		r.kinds[i].merge(&other.kinds[i], depth(SlotKind(i+1)))

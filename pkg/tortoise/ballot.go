@@ -122,8 +122,11 @@ func (r *Trial) decode(b *Ballot, d *Decoded) (err error) {
 		return err
 	}
 	malicious := b.Malicious || t.IsMalicious(b.Smesher)
-	fresh.id, fresh.layer, fresh.proofs = b.ID, b.Layer, uint32(b.Proofs)
-	fresh.weightless, fresh.malicious = malicious, malicious
+	fresh.id = b.ID
+	fresh.layer = b.Layer
+	fresh.proofs = uint32(b.Proofs)
+	fresh.weightless = malicious
+	fresh.malicious = malicious
 	if _, fits := fresh.checkedWeight(); !fits {
 		return refuse(RuleWeightOverflow, "%d proofs of %d/%d", b.Proofs, fresh.atxWeight, fresh.slots)
 	}
@@ -191,8 +194,12 @@ func (r *Trial) reference(b *Ballot, fresh *ballot) error {
 		if !ok {
 			return refuse(RuleCannotDecode, "reference ballot %s is unknown", b.Ref)
 		}
-		fresh.atx, fresh.atxWeight, fresh.height = ref.atx, ref.atxWeight, ref.height
-		fresh.beacon, fresh.slots, fresh.inherited = ref.beacon, ref.slots, true
+		fresh.atx = ref.atx
+		fresh.atxWeight = ref.atxWeight
+		fresh.height = ref.height
+		fresh.beacon = ref.beacon
+		fresh.slots = ref.slots
+		fresh.inherited = true
 		return nil
 	}
 	if b.EpochData.Slots == 0 {
@@ -204,6 +211,8 @@ func (r *Trial) reference(b *Ballot, fresh *ballot) error {
 		return refuse(RuleATXMissing, "%s in epoch %d", b.ATX, target)
 	}
 	fresh.atx, fresh.atxWeight, fresh.height = b.ATX, atx.Weight, atx.Height
-	fresh.beacon, fresh.slots, fresh.inherited = b.EpochData.Beacon, b.EpochData.Slots, b.inherited
+	fresh.beacon = b.EpochData.Beacon
+	fresh.slots = b.EpochData.Slots
+	fresh.inherited = b.inherited
 	return nil
 }

@@ -155,7 +155,8 @@ func (o *opinion) hashBefore(layer wire.LayerID, buf []byte) (hash wire.Hash32, 
 	if s == nil {
 		return hash, false, buf
 	}
-	hash, ok = s.hash, s.hasHash
+	hash = s.hash
+	ok = s.hasHash
 	for at := s.first; at < layer; at++ {
 		hash, buf = s.at(at).hash(hash, ok, buf)
 		ok = true
@@ -206,7 +207,8 @@ func (b *builder) finish(votes []*layerVote, marks []wire.Hash32) chain {
 // open starts a segment. It shares the base's slots if they have the same votes.
 func (b *builder) open(hash wire.Hash32, hasHash bool, votes []*layerVote) {
 	s := &segment{prev: b.tail, first: b.next, hash: hash, hasHash: hasHash}
-	b.tail, b.owned = s, true
+	b.tail = s
+	b.owned = true
 	if same, end := b.base.find(b.next); same != nil {
 		n := min(int(aligned(b.next)+segmentSize-b.next), len(votes))
 		if int(end-b.next) >= n && agree(same, b.next, votes[:n]) {

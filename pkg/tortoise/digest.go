@@ -59,7 +59,8 @@ func (d *EpochData) Serialize(c *codec.Coder) {
 // its votes decoded (spec 06 §9.5 step 6), and the others get those.
 func EncodeDigest(ballots []Ballot) ([]byte, error) {
 	d := digest{ballots: make([]digestEntry, len(ballots))}
-	opinions, declared := make(map[wire.Hash32]int), make(map[EpochData]int)
+	opinions := make(map[wire.Hash32]int)
+	declared := make(map[EpochData]int)
 	for i := range ballots {
 		b := &ballots[i]
 		if opinions[b.Opinion] == 0 {

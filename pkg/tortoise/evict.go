@@ -39,14 +39,17 @@ func (t *Tortoise) evict() {
 // dropPlaces removes the IDs of the ballots before a layer. A map does not shrink, so the others get
 // a new one if many are removed, as after a start.
 func (t *Tortoise) dropPlaces(start wire.LayerID) {
-	n, dropped := start-t.layers.first, 0
+	n := start - t.layers.first
+	dropped := 0
 	for _, l := range t.layers.row[:n] {
 		dropped += len(l.ballots)
 	}
-	layers, change := t.layers.row[:n], t.places.remove
+	layers := t.layers.row[:n]
+	change := t.places.remove
 	if dropped > t.places.len()/4 {
 		t.places = newPlaces(t.places.len() - dropped)
-		layers, change = slices.AppendSeq(slices.Clone(t.layers.row[n:]), maps.Values(t.layers.ahead)), t.places.add
+		layers = slices.AppendSeq(slices.Clone(t.layers.row[n:]), maps.Values(t.layers.ahead))
+		change = t.places.add
 	}
 	for _, l := range layers {
 		for i := range l.ballots {

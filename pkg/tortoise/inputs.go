@@ -27,7 +27,8 @@ func (t *Tortoise) addWeight(e *epoch, atx *ATX) error {
 	if !ok || atx.Weight > math.MaxInt64 {
 		return refuse(RuleWeightOverflow, "ATX of %s weighs %d", atx.Node, atx.Weight)
 	}
-	e.weight, t.expected.stale = sum, true
+	e.weight = sum
+	t.expected.stale = true
 	return nil
 }
 
@@ -47,7 +48,8 @@ func (t *Tortoise) OnBeacon(id wire.EpochID, beacon wire.Beacon) {
 		return
 	}
 	e := t.epochAt(id)
-	e.beacon, e.hasBeacon = beacon, true
+	e.beacon = beacon
+	e.hasBeacon = true
 }
 
 // OnWeakCoin sets hare's weak coin of a layer.

@@ -138,7 +138,8 @@ func readReferences(r Reader, first, end wire.LayerID) references {
 // resolve gives a ballot the epoch data of its reference, and reports whether it has any then.
 func (x references) resolve(b *Ballot) bool {
 	if b.EpochData == nil {
-		b.EpochData, b.inherited = x[b.Ref], true
+		b.EpochData = x[b.Ref]
+		b.inherited = true
 	}
 	return b.EpochData != nil
 }
@@ -153,7 +154,8 @@ func (x references) read(r Reader, id wire.BallotID) {
 		}
 		x[id] = b.EpochData
 		if b.EpochData == nil {
-			path, id = append(path, id), b.Ref
+			path = append(path, id)
+			id = b.Ref
 		}
 	}
 	for _, heir := range path {
@@ -254,7 +256,8 @@ func (t *Tortoise) decodeStored(b *Ballot, base *opinion) (*decoded, error) {
 	window := &decoded{
 		base: emptyOpinion(first), start: first, from: votes.from, votes: votes.votes[first-votes.start:],
 	}
-	window.base.hash, window.base.hasHash = t.before, true
+	window.base.hash = t.before
+	window.base.hasHash = true
 	t.hashVotes(window)
 	if window.hash == b.Opinion {
 		return window, nil
@@ -266,13 +269,18 @@ func (t *Tortoise) decodeStored(b *Ballot, base *opinion) (*decoded, error) {
 // (spec 06 §9.14 step 2).
 func (t *Tortoise) recoverFrom(id wire.LayerID, opinion, prev wire.Hash32) {
 	t.evicted = id - 1
-	t.pending, t.verified, t.last = id, id, id
+	t.pending = id
+	t.verified = id
+	t.last = id
 	t.processed = id - 1
 	t.before = prev
 	t.layers = newLayers(id)
 	t.layers.extend(id)
 	l := t.layers.get(id)
-	l.opinion, l.linked, l.pinned, l.terminated = opinion, true, true, true
+	l.opinion = opinion
+	l.linked = true
+	l.pinned = true
+	l.terminated = true
 	t.expected.stale = true
 }
 

@@ -105,7 +105,8 @@ func (l *layer) intern(k kind) uint32 {
 			l.kindAt = make(map[kind]uint32)
 		}
 		at = uint32(len(l.kinds))
-		l.kinds, l.kindAt[k] = append(l.kinds, k), at
+		l.kinds = append(l.kinds, k)
+		l.kindAt[k] = at
 	}
 	return at
 }

@@ -55,7 +55,8 @@ func (t *Tortoise) newOpinion(owner *ballot, d *decoded) *opinion {
 		abstainLow: d.base.abstainLow, abstainHigh: d.base.abstainHigh,
 	}
 	for i := len(d.votes) - 1; i >= 0; i-- {
-		layer, vote := d.start+wire.LayerID(i), d.votes[i]
+		layer := d.start + wire.LayerID(i)
+		vote := d.votes[i]
 		if layer >= d.from && layer > t.evicted {
 			t.adoptBlocks(owner, vote)
 		}
@@ -70,9 +71,11 @@ func (t *Tortoise) newOpinion(owner *ballot, d *decoded) *opinion {
 
 func (o *opinion) abstain(layer wire.LayerID) {
 	if o.abstainLow > o.abstainHigh {
-		o.abstainLow, o.abstainHigh = layer, layer
+		o.abstainLow = layer
+		o.abstainHigh = layer
 	}
-	o.abstainLow, o.abstainHigh = min(o.abstainLow, layer), max(o.abstainHigh, layer)
+	o.abstainLow = min(o.abstainLow, layer)
+	o.abstainHigh = max(o.abstainHigh, layer)
 }
 
 // adoptBlocks replaces the blocks of a new vote by registered ones, and registers
@@ -89,7 +92,8 @@ func (t *Tortoise) adoptBlocks(owner *ballot, vote *layerVote) {
 			continue
 		}
 		if !within(t.params.Hdist, b.layer, t.last) {
-			b.hare, b.validity = against, against
+			b.hare = against
+			b.validity = against
 		}
 		t.register(l, b)
 		if owner.layer <= t.counted && !vote.abstain && b.height <= owner.height {

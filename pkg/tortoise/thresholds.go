@@ -28,8 +28,10 @@ type expectation struct {
 }
 
 func (x *expectation) fill(first, last wire.EpochID, epochs map[wire.EpochID]*epoch) {
-	x.first, x.stale = first, false
-	x.weight, x.sum = x.weight[:0], append(x.sum[:0], fixed.Num{})
+	x.first = first
+	x.stale = false
+	x.weight = x.weight[:0]
+	x.sum = append(x.sum[:0], fixed.Num{})
 	for id := first; id <= last; id++ {
 		var weight fixed.Num
 		if e := epochs[id]; e != nil {
@@ -52,7 +54,8 @@ func (x *expectation) expect(target, last wire.LayerID, layersPerEpoch uint32) f
 		return x.weight[id-x.first].Mul(fixed.FromUint64(uint64(n))).Div(fixed.FromUint64(uint64(layersPerEpoch)))
 	}
 	from := target + 1
-	a, b := from.Epoch(layersPerEpoch), last.Epoch(layersPerEpoch)
+	a := from.Epoch(layersPerEpoch)
+	b := last.Epoch(layersPerEpoch)
 	if a == b {
 		return part(a, uint32(last-from)+1)
 	}

@@ -54,7 +54,8 @@ func (t *Tortoise) runModes() (reached, changed wire.LayerID) {
 }
 
 func (t *Tortoise) run(verify func(*layer) (ok, changed bool)) (reached, changed wire.LayerID) {
-	reached, changed = t.evicted, unchanged
+	reached = t.evicted
+	changed = unchanged
 	for id := t.evicted + 1; id < t.processed; id++ {
 		ok, differs := verify(t.layers.get(id))
 		if !ok {

@@ -110,7 +110,8 @@ func decide(blocks []*block, decisions []int8) (ok, changed bool) {
 		case decisions[i] == neutral:
 			return false, false
 		case decisions[i] == support && !supported:
-			lowest, supported = b.height, true
+			lowest = b.height
+			supported = true
 		}
 	}
 	for i, b := range blocks {

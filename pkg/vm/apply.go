@@ -116,9 +116,11 @@ func (a *application) execute(id wire.TransactionID, at int) error {
 	header := &a.tx.Header
 	run := &a.run
 	run.begin(&a.tx, at)
-	fee, why := header.Fee(), done
+	fee := header.Fee()
+	why := done
 	if balance := run.principal.account.Balance; fee > balance {
-		fee, why = balance, failOutOfGas
+		fee = balance
+		why = failOutOfGas
 	}
 	run.principal.account.Balance -= fee
 	if why == done {

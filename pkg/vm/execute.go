@@ -49,7 +49,9 @@ type execution struct {
 
 // begin prepares the execution for a transaction of the principal.
 func (e *execution) begin(tx *Transaction, at int) {
-	e.tx, e.loaded, e.moved = tx, 0, 0
+	e.tx = tx
+	e.loaded = 0
+	e.moved = 0
 	e.touched = e.touched[:0]
 	e.principal = staged{account: e.accounts.accounts[at], at: at}
 }

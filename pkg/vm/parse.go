@@ -40,7 +40,9 @@ func (tx *Transaction) readHead(raw []byte) error {
 	if h.version != 0 {
 		return broken(RuleMalformed, "unknown version")
 	}
-	tx.raw, tx.bodyEnd, tx.SelfSpawn = raw, n, false
+	tx.raw = raw
+	tx.bodyEnd = n
+	tx.SelfSpawn = false
 	tx.Header = wire.TxHeader{Principal: h.principal, Method: h.method}
 	return nil
 }

@@ -63,14 +63,17 @@ func (s *keyedSignature) Serialize(c *codec.Coder) {
 
 func (tx *Transaction) multisigSignatures(dst []Signature, part []byte) ([]Signature, bool) {
 	args := &tx.signer.multisig
-	start, size, last := len(dst), 0, -1
+	start := len(dst)
+	size := 0
+	last := -1
 	for range args.Required {
 		var s keyedSignature
 		n, err := codec.DecodePrefix(part[size:], &s)
 		if err != nil || int(s.key) <= last || int(s.key) >= len(args.Keys) {
 			return dst[:start], false
 		}
-		size, last = size+n, int(s.key)
+		size = size + n
+		last = int(s.key)
 		dst = append(dst, Signature{Key: args.Keys[s.key], Signature: s.signature})
 	}
 	for i := range dst[start:] {

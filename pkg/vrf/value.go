@@ -23,7 +23,8 @@ func EligibleLayer(p wire.VrfSignature, epoch wire.EpochID, layersPerEpoch uint3
 // Compare orders proofs as 640-bit little-endian integers.
 func Compare(a, b wire.VrfSignature) int {
 	for i := len(a) - 8; i >= 0; i -= 8 {
-		x, y := binary.LittleEndian.Uint64(a[i:]), binary.LittleEndian.Uint64(b[i:])
+		x := binary.LittleEndian.Uint64(a[i:])
+		y := binary.LittleEndian.Uint64(b[i:])
 		if x != y {
 			if x < y {
 				return -1

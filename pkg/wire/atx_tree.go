@@ -150,7 +150,8 @@ func (a *ActivationTxV2) MarriagesRoot() Hash32 {
 // §6.3.
 func (a *ActivationTxV2) FieldLeaves() [9][]byte {
 	zero := make([]byte, 32)
-	initial, marriage := zero, zero
+	initial := zero
+	marriage := zero
 	if a.Initial != nil {
 		root := a.Initial.MerkleRoot()
 		initial = root[:]
@@ -167,7 +168,9 @@ func (a *ActivationTxV2) FieldLeaves() [9][]byte {
 		root := a.NiPosts[i].MerkleRoot(a.PreviousATXs)
 		niposts[i] = root[:]
 	}
-	prev, nips, marriages := paddedRoot(previous, 8), paddedRoot(niposts, 2), a.MarriagesRoot()
+	prev := paddedRoot(previous, 8)
+	nips := paddedRoot(niposts, 2)
+	marriages := a.MarriagesRoot()
 	return [9][]byte{
 		wideLeaf(uint64(a.PublishEpoch)), a.PositioningATX[:], a.Coinbase[:], initial, prev[:],
 		nips[:], wideLeaf(a.VRFNonce), marriages[:], marriage,

@@ -95,13 +95,15 @@ func LeftAligned32(b []byte) (out [32]byte) {
 
 // Compare orders identifiers bytewise.
 func Compare[T ~[32]byte](a, b T) int {
-	x, y := [32]byte(a), [32]byte(b)
+	x := [32]byte(a)
+	y := [32]byte(b)
 	return bytes.Compare(x[:], y[:])
 }
 
 // Compare20 orders 20-byte identifiers bytewise.
 func Compare20[T ~[20]byte](a, b T) int {
-	x, y := [20]byte(a), [20]byte(b)
+	x := [20]byte(a)
+	y := [20]byte(b)
 	return bytes.Compare(x[:], y[:])
 }
 

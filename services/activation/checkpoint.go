@@ -88,7 +88,8 @@ func (r *Restore) repeated(ctx context.Context) (ids []wire.ATXID, err error) {
 			return nil, err
 		}
 		if first == nil || first.ID != a.ID {
-			first, ids = &a, append(ids, a.ID)
+			first = &a
+			ids = append(ids, a.ID)
 		} else if err := checkpoint.Repeated(first, &a); err != nil {
 			return nil, err
 		}

@@ -16,7 +16,8 @@ import (
 
 // compose creates the parts of the service. Each depends only on those before it.
 func (s *Service) compose() (err error) {
-	cfg, deps := &s.cfg, &s.deps
+	cfg := &s.cfg
+	deps := &s.deps
 	shared := metrics.New(deps.Registry)
 	s.viewGossip()
 	s.outbox = outbox.New(deps.DB, deps.Bus, othersInterval(cfg), deps.Log, deps.Registry)

@@ -11,7 +11,8 @@ import (
 
 // prune deletes bodies at once and then in intervals, until ctx ends. Replicas may do so at the same time.
 func (s *Service) prune(ctx context.Context) {
-	r, params := s.cfg.Retention, &s.cfg.Network
+	r := s.cfg.Retention
+	params := &s.cfg.Network
 	for pause := time.Duration(0); r.Epochs > 0 && actor.Sleep(ctx, pause) == nil; pause = r.Interval {
 		now, err := s.gossip.AwaitClock(ctx)
 		if err != nil {

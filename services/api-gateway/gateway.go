@@ -239,7 +239,8 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 		if l.name != serve.Public {
 			o.Budget = budget.New(trusted, s.metrics.CountRejection)
 		}
-		o.ConnLimits, o.Connections = s.cfg.ConnLimits, s.connections
+		o.ConnLimits = s.cfg.ConnLimits
+		o.Connections = s.connections
 		if err := s.guard(&o); err != nil {
 			return open, err
 		}

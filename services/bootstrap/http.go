@@ -28,7 +28,8 @@ func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
 	}
 	w := &response{ResponseWriter: plain, status: http.StatusOK, sent: s.metrics.sent}
 	w.wait = func(n int) error { return s.downloads.Wait(r.Context(), from, n) }
-	name, label := path.Base(r.URL.Path), labelNone
+	name := path.Base(r.URL.Path)
+	label := labelNone
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store") // a missing document may be published at any time
 	d, exists := (*s.documents.Load())[name]

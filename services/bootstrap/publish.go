@@ -76,7 +76,8 @@ func (s *Service) poll(ctx context.Context) error {
 				continue
 			}
 			if err := s.publish(ctx, db.Document{Epoch: epoch, Kind: kind}, now); err != nil {
-				errs, overdue = append(errs, fmt.Errorf("%s: %w", bootstrap.Name(epoch, kind), err)), max(overdue, late)
+				errs = append(errs, fmt.Errorf("%s: %w", bootstrap.Name(epoch, kind), err))
+				overdue = max(overdue, late)
 			}
 		}
 		s.metrics.overdue.WithLabelValues(labels[kind]).Set(overdue.Seconds())

@@ -141,7 +141,8 @@ func (s *Service) Degraded() error {
 		return nil
 	}
 	// Hare may decide a layer for zdist layers, and the last one is being processed.
-	st, slack := e.Progress.Status(), wire.LayerID(s.cfg.Network.Tortoise.Zdist)+2
+	st := e.Progress.Status()
+	slack := wire.LayerID(s.cfg.Network.Tortoise.Zdist) + 2
 	switch {
 	case st.Processed+slack < st.Current:
 		return fmt.Errorf("behind the clock: layer %d of %d is processed", st.Processed, st.Current)
@@ -188,8 +189,11 @@ func (s *Service) runFollower(ctx context.Context) error {
 // open rebuilds the state from the database.
 func (s *Service) open(ctx context.Context, deps engine.Deps) (*engine.Engine, error) {
 	began := time.Now()
-	deps.Bus, deps.Log = s.deps.Bus, s.deps.Log
-	deps.Seed, deps.Costs, deps.Timer = hashSeed(), s.costs, s.deps.Timer
+	deps.Bus = s.deps.Bus
+	deps.Log = s.deps.Log
+	deps.Seed = hashSeed()
+	deps.Costs = s.costs
+	deps.Timer = s.deps.Timer
 	e, err := engine.Open(ctx, s.cfg.Network, deps)
 	if err != nil {
 		return nil, err

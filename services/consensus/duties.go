@@ -98,7 +98,8 @@ func (t *leadership) next() wire.LayerID {
 // preparation returns when to prepare the epoch that begins with layer next; the start of
 // the layer if none does.
 func (t *leadership) preparation(next wire.LayerID) (time.Time, wire.EpochID) {
-	epoch, start := t.cfg.Network.Epoch(next), t.calendar.Start(next)
+	epoch := t.cfg.Network.Epoch(next)
+	start := t.calendar.Start(next)
 	if next != t.cfg.Network.FirstLayer(epoch) || t.cfg.Network.ActiveSet.Tries == 0 {
 		return start, epoch
 	}

@@ -12,7 +12,8 @@ func (t *leadership) setSync(status contract.GossipReply) {
 	t.view.Set(status)
 	t.polled.Notify()
 	status = t.view.Status()
-	synced, listening := status.Synced, status.Synced || status.Listening
+	synced := status.Synced
+	listening := status.Synced || status.Listening
 	t.listening.Store(listening)
 	t.beacons.SetSync(synced, listening)
 	t.metrics.duties.synced.Set(number(synced))

@@ -75,6 +75,7 @@ func (t *leadership) pruneBallots(ctx context.Context) error {
 // oldestBallots returns the first epoch whose ballots are retained.
 func oldestBallots(params *network.Params, settled wire.LayerID, retain wire.EpochID) wire.EpochID {
 	votes := tortoise.ParamsOf(params, params.EffectiveGenesis())
-	current, needed := params.Epoch(settled), params.Epoch(votes.RecoveryStart(settled))
+	current := params.Epoch(settled)
+	needed := params.Epoch(votes.RecoveryStart(settled))
 	return min(current+1-min(current+1, retain), needed-min(needed, 1))
 }

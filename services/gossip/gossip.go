@@ -194,7 +194,8 @@ func (s *Service) followConsensus(ctx context.Context) func() contract.GossipRep
 		p := syncing.Position{Complete: progress.Processed, Processed: progress.Processed}
 		future := progress.Processed > max(progress.Current, s.cfg.Network.EffectiveGenesis())
 		if !future && (s.cfg.Standalone || ok && progress.Processed+2 > progress.Current) {
-			p.Sync, p.ATXSynced = catchup.Synced, true
+			p.Sync = catchup.Synced
+			p.ATXSynced = true
 		}
 		return p
 	}

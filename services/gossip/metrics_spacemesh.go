@@ -73,7 +73,8 @@ func (m *spacemeshMetrics) observeLatency(topic contract.GossipTopic, body []byt
 	if due.IsZero() {
 		return
 	}
-	protocol, sign := m.names[topic], "pos"
+	protocol := m.names[topic]
+	sign := "pos"
 	if round == "" && topic != contract.TopicProposal {
 		protocol = "b1" // for all topics of the beacon
 	}

@@ -74,12 +74,14 @@ func (s *Service) requestFullList(ctx context.Context, m contract.PeerMessage) (
 // countServed counts a request, and logs the error of one that was not answered. Only internal
 // errors are warnings, so that peers cannot fill the log.
 func (s *Service) countServed(ctx context.Context, from, protocol string, outcome fetch.Outcome, err error) {
-	label, log := dropped, s.deps.Log.Debug
+	label := dropped
+	log := s.deps.Log.Debug
 	switch {
 	case outcome == fetch.Answered:
 		label = answered
 	case errors.Is(err, fetch.ErrStore) && ctx.Err() == nil:
-		label, log = failed, s.deps.Log.Warn
+		label = failed
+		log = s.deps.Log.Warn
 	case outcome == fetch.Refused && ctx.Err() == nil:
 		label = refused
 	}

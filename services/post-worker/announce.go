@@ -52,7 +52,8 @@ func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 			}
 		}
 		if err == nil {
-			failures, pause = 0, s.cfg.Scan
+			failures = 0
+			pause = s.cfg.Scan
 			continue
 		}
 		failures++
@@ -165,7 +166,9 @@ func (w *watcher) announce(ctx context.Context, fresh bool) (*contract.AnnounceR
 func similar(a, b contract.AnnounceRequest) bool {
 	near := func(x, y uint64) bool { return max(x, y)-min(x, y) <= a.Status.Size/1000 }
 	if near(a.Status.Free, b.Status.Free) && near(a.Status.Room, b.Status.Room) {
-		a.Status.Size, a.Status.Free, a.Status.Room = b.Status.Size, b.Status.Free, b.Status.Room
+		a.Status.Size = b.Status.Size
+		a.Status.Free = b.Status.Free
+		a.Status.Room = b.Status.Room
 	}
 	return reflect.DeepEqual(a, b)
 }
@@ -182,7 +185,8 @@ func (w *watcher) count(r *contract.AnnounceRequest, sign float64) {
 
 // accept offers the announced disk for tasks, and logs what is new about it.
 func (w *watcher) accept(ctx context.Context, reply *contract.AnnounceReply) {
-	r, d := &w.announced, w.disk
+	r := &w.announced
+	d := w.disk
 	if r.Disk != "" && r.Status.Error == "" && r.Disk != d.offered() {
 		if err := d.rememberMount(ctx); err != nil {
 			w.log.Warn("storing the mount point of the disk failed", "err", err)
@@ -208,7 +212,8 @@ func (d *disk) markKnown() {
 
 // logChanges logs each finding once, as long as it lasts.
 func (w *watcher) logChanges(reply *contract.AnnounceReply) {
-	r, before := &w.announced, w.logged
+	r := &w.announced
+	before := w.logged
 	w.logged = make(map[string]bool)
 	once := func(key string) bool {
 		w.logged[key] = true

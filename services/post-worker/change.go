@@ -101,7 +101,8 @@ func (s *Service) copyLabels(ctx context.Context, j *job, o *postdata.Options, s
 			skipped(flawAt(from.String(), cmp.Or(err, errOtherData)))
 			return contract.None{}, nil // the labels are computed
 		}
-		yieldSource, yieldTarget := s.yield(&job{mount: mount{disk: old}}), s.yield(j)
+		yieldSource := s.yield(&job{mount: mount{disk: old}})
+		yieldTarget := s.yield(j)
 		err = postdata.Copy(ctx, from, o.Dir, postdata.CopyConfig{
 			Yield:    func(ctx context.Context) { yieldSource(ctx); yieldTarget(ctx) },
 			Progress: j.done.Store, Skipped: skipped, Scrypt: s.params.Scrypt,

@@ -54,7 +54,8 @@ func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	}
 	rot := new(rotError)
 	for file := uint64(0); file < layout.Files && len(rot.wrong) < contract.MaxRepairs; file++ {
-		sample.From, sample.To = &file, &file
+		sample.From = &file
+		sample.To = &file
 		err := s.checkSuspects(ctx, j, dir, layout, file)
 		if err == nil {
 			err = postdata.Check(ctx, dir, sample)

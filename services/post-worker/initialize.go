@@ -139,7 +139,8 @@ func (s *Service) adopt(ctx context.Context, d *disk, o *postdata.Options) error
 	if m.MaxFileSize != o.MaxFileSize {
 		s.deps.Log.Info("PoST data retains its file size", "smesher", o.NodeID, "bytes", m.MaxFileSize)
 	}
-	o.CommitmentATX, o.MaxFileSize = m.CommitmentATX, m.MaxFileSize
+	o.CommitmentATX = m.CommitmentATX
+	o.MaxFileSize = m.MaxFileSize
 	return nil
 }
 

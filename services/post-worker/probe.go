@@ -22,7 +22,8 @@ const probeTries = 3
 func (d *disk) monitor(ctx context.Context, interval time.Duration) {
 	for outage := false; actor.Sleep(ctx, interval) == nil; {
 		d.mu.Lock()
-		last, failed := d.scanned, d.failure != nil
+		last := d.scanned
+		failed := d.failure != nil
 		d.mu.Unlock()
 		changed, err := d.probe(ctx, last)
 		if outage {
@@ -48,7 +49,8 @@ func (d *disk) probe(ctx context.Context, last *scan) (changed bool, err error) 
 		return true, nil
 	}
 	for range probeTries {
-		dir, name := postdata.At(d.Path), secretFile
+		dir := postdata.At(d.Path)
+		name := secretFile
 		if len(last.readable) > 0 {
 			f := last.readable[rand.IntN(len(last.readable))]
 			dir, name = f.dir, postdata.FileName(rand.Uint64N(f.files))

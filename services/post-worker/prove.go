@@ -97,12 +97,17 @@ func (s *Service) proof(
 	case s.cfg.delegates():
 		remote, stop := s.delegate(ctx, j.task, challenge)
 		defer stop()
-		cfg.Remote, cfg.Pow, cfg.RemotePows = remote, s.pow, post.MaxNonceGroup+1
+		cfg.Remote = remote
+		cfg.Pow = s.pow
+		cfg.RemotePows = post.MaxNonceGroup + 1
 	case s.cfg.RemoteK2Pow != "":
 		client := &powserver.Client{URL: s.cfg.RemoteK2Pow, Backoff: s.cfg.Poll, Unavailable: func(err error) {
 			s.deps.Log.Warn("k2pow server not available; retrying", "err", err)
 		}}
-		cfg.Solver, cfg.Remote, cfg.Pow, cfg.RemotePows = nil, client, s.pow, powserver.Parallelism
+		cfg.Solver = nil
+		cfg.Remote = client
+		cfg.Pow = s.pow
+		cfg.RemotePows = powserver.Parallelism
 	}
 	proof, _, err = postdata.Prove(ctx, dir, challenge, cfg)
 	return proof, cost, err

@@ -60,7 +60,8 @@ func (s *Service) measure(ctx context.Context, j *job) (postdata.Rates, error) {
 	}
 	cfg := postdata.ProveConfig{Params: s.params, Nice: s.nice(cpu.ProvingNice), Scheduler: s.deps.Scheduler}
 	if s.cfg.delegates() || s.cfg.RemoteK2Pow == "" {
-		cfg.Solver, cfg.Pow = s.pow, s.pow
+		cfg.Solver = s.pow
+		cfg.Pow = s.pow
 	}
 	return diskwatch.Run(ctx, j.disk.Path, s.cfg.DiskTimeout, func(ctx context.Context) (postdata.Rates, error) {
 		return postdata.Rehearse(ctx, of, cfg)

@@ -61,7 +61,8 @@ var sensors = map[string]string{
 
 // temperatures reads the first sensor of each known device in Linux's hwmon, in degrees Celsius.
 func temperatures(hwmon fs.FS) map[string]float64 {
-	out, count := make(map[string]float64), make(map[string]int)
+	out := make(map[string]float64)
+	count := make(map[string]int)
 	line := func(path string) string {
 		raw, _ := fs.ReadFile(hwmon, path) // a missing sensor is unknown
 		return strings.TrimSpace(string(raw))

@@ -184,7 +184,8 @@ func (s *Service) take(ctx context.Context, l *lane, room int) (jobs []*job) {
 	mounts := make(map[[2]string]mount) // by name and place; a task may have no place
 	for _, d := range s.disks {
 		if secret := d.offered(); secret != "" {
-			name, m := contract.DiskName(secret), mount{d, secret}
+			name := contract.DiskName(secret)
+			m := mount{d, secret}
 			r.Disks, mounts[[2]string{name}], mounts[[2]string{name, d.at.String()}] = append(r.Disks, secret), m, m
 		}
 	}

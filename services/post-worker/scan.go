@@ -39,7 +39,8 @@ type scan struct {
 func (d *disk) scan(ctx context.Context) *scan {
 	d.mu.Lock()
 	clear(d.outdated)
-	last, err := d.scanned, d.failure
+	last := d.scanned
+	err := d.failure
 	d.mu.Unlock()
 	s := new(scan)
 	if err == nil {
@@ -108,7 +109,8 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	case s.own != "":
 	case len(s.found) > 0 && (foreign || s.status.ReadOnly || d.unwritable != nil):
 		s.blank = !foreign && !s.status.ReadOnly && !d.unmounted(ctx) // each announcement tries again
-		s.secret, s.status.ReadOnly = d.surrogateSecret(ctx), true
+		s.secret = d.surrogateSecret(ctx)
+		s.status.ReadOnly = true
 	case foreign || s.status.ReadOnly:
 		s.status.Error = reason(fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
 			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid()))
@@ -140,7 +142,8 @@ func (d *disk) measure(ctx context.Context) (fileSystem, error) {
 			s.Device, err = hostos.Device(d.Path)
 		}
 		s.Path, s.ReadOnly = limited(d.Path, contract.MaxDataDir), hostos.Writable(d.Path) != nil
-		s.Device, s.Room = limited(s.Device, contract.MaxReason), s.Free-min(s.Free, s.Size/1000, maxReserve)
+		s.Device = limited(s.Device, contract.MaxReason)
+		s.Room = s.Free - min(s.Free, s.Size/1000, maxReserve)
 		return root, err
 	})
 }

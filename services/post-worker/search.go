@@ -36,7 +36,8 @@ type finding struct {
 // copy returns the finding for the inventory.
 func (f *finding) copy() contract.Copy {
 	c := contract.Copy{Data: *cmp.Or(f.data, &contract.PostData{Node: f.node}), Invalid: f.data == nil}
-	c.Data.Dir, c.Data.Files = nameOf(f.dir), &f.labels
+	c.Data.Dir = nameOf(f.dir)
+	c.Data.Files = &f.labels
 	if f.flaw != nil {
 		c.Flaw = reason(f.flaw)
 	}
@@ -68,12 +69,14 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 		return err
 	}
 	s.status.KeyFile = limited(candidates.KeyFile, contract.MaxReason)
-	s.all, s.found = make(map[string]*finding), make(map[wire.NodeID]*finding)
+	s.all = make(map[string]*finding)
+	s.found = make(map[wire.NodeID]*finding)
 	expected := d.expected(ctx, s, candidates.Named)
 	known := slices.SortedFunc(maps.Keys(expected), func(a, b postdata.Dir) int {
 		return cmp.Compare(a.String(), b.String())
 	})
-	missed, seen := candidates.Missed, make(map[string]bool)
+	missed := candidates.Missed
+	seen := make(map[string]bool)
 	for _, dir := range append(known, candidates.Dirs...) {
 		if seen[dir.String()] || ctx.Err() != nil {
 			continue

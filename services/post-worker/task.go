@@ -52,7 +52,8 @@ func (j *job) stop(cause error) {
 
 // continuesAs reports whether the work is that of a later attempt.
 func (j *job) continuesAs(next *job) bool {
-	a, b := j.task, next.task
+	a := j.task
+	b := next.task
 	return !j.stopped.Load() && !j.ended.Load() && j.mount == next.mount && cmp.Or(a.Dir, b.Dir) == b.Dir &&
 		a.SourceDir == b.SourceDir && a.Deletable == b.Deletable
 }
@@ -234,9 +235,11 @@ func ending(t *contract.Task, result protobuf.Message, err, cause error) *contra
 	case errors.Is(cause, errSuperseded):
 		return nil
 	case errors.Is(cause, errStopping):
-		end.Outcome, err = contract.TaskRetry, errStopping
+		end.Outcome = contract.TaskRetry
+		err = errStopping
 	case errors.Is(cause, errResized):
-		end.Outcome, err = contract.TaskRetry, errResized
+		end.Outcome = contract.TaskRetry
+		err = errResized
 	case isRetry:
 		end.Outcome, end.Delay, end.Release = contract.TaskRetry, uint64(retry.after.Milliseconds()), retry.release
 	}
@@ -299,7 +302,8 @@ func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishReques
 		ctx, cancel = context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
 	}
-	end.Worker, end.Disk = s.worker, j.secret
+	end.Worker = s.worker
+	end.Disk = j.secret
 	if j.task.Kind == contract.PostProve && end.Outcome == contract.TaskDone &&
 		len(j.disk.suspects.of(j.task.Node)) > 0 {
 		end.Text = "the data is damaged" // the queue submits a sample

@@ -104,7 +104,9 @@ func (s *Service) subscribe(ctx context.Context) (subs []*bus.Subscription, err 
 		}
 	}
 	cores := runtime.GOMAXPROCS(0)
-	gossip, fetch, submit := gossipQueue, fetchQueue, submitQueue
+	gossip := gossipQueue
+	fetch := fetchQueue
+	submit := submitQueue
 	gossip.Workers, fetch.Workers, submit.Workers = cores, cores, cores
 	add(bus.ServeBatch(ctx, c, contract.GossipIn(contract.TopicTransaction), gossip, s.gossiped))
 	add(bus.ServeBatch(ctx, c, contract.SyncIn(wire.HintTX), fetch, s.fetched))

@@ -72,7 +72,8 @@ func (d *documents) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 const documentBytes = 67
 
 func (d *documents) write(to io.Writer, epoch wire.EpochID) {
-	w, beacon := bufio.NewWriterSize(to, 1<<20), history.Beacon(epoch)
+	w := bufio.NewWriterSize(to, 1<<20)
+	beacon := history.Beacon(epoch)
 	fmt.Fprintf(w, `{"version":%q,"data":{"epoch":{"number":%d,"beacon":"%x","activeSet":[`,
 		bootstrap.Version, epoch, beacon[:])
 	_, pieces := d.history.ATXIDs(epoch)

@@ -37,7 +37,8 @@ func (r *run) everyMinute() snapshot.Progress {
 	var shown time.Time
 	return func(step string, done, total int64) {
 		if step != last || time.Since(shown) >= time.Minute {
-			last, shown = step, time.Now()
+			last = step
+			shown = time.Now()
 			r.Progress("%s: %s of %s", step, countText(int(done)), countText(int(total)))
 		}
 	}

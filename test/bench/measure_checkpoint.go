@@ -52,7 +52,8 @@ func (s *session) writeCheckpoint(ctx context.Context) (string, error) {
 	defer conn.Close()
 	ctx, cancel := context.WithTimeoutCause(ctx, patience, errPatience)
 	defer cancel()
-	before, size := s.memory.add(), 0
+	before := s.memory.add()
+	size := 0
 	stream, err := v1.NewAdminServiceClient(conn).CheckpointStream(ctx,
 		&v1.CheckpointStreamRequest{SnapshotLayer: uint32(s.run.history.Last())})
 	for err == nil {
@@ -95,7 +96,8 @@ func (r *run) restoreCheckpoint(ctx context.Context, dir string) (_ string, err 
 	var memory meter
 	tasks.Spawn(func() { memory.run(ctx) })
 	tasks.Go(func() error { return serveHTTP(ctx, l, serveOnce(dir)) })
-	before, last := memory.add(), r.history.Last()
+	before := memory.add()
+	last := r.history.Last()
 	err = r.recover(ctx, "--database", url, "--database-admin", admin, "--recovery-layer", (last + 1).String(),
 		"--recovery-uri", "http://"+l.Addr().String()+"/"+checkpoint.Name(last))
 	took := time.Since(before.at)

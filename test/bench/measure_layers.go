@@ -80,7 +80,8 @@ func (s *session) splitText(times processorTimes) (text string) {
 	rest := times.sum()
 	for _, p := range s.programs {
 		if used, ok := times[p.PID()]; ok {
-			text, rest = text+p.Name+" "+durationText(used)+", ", rest-used
+			text = text + p.Name + " " + durationText(used) + ", "
+			rest = rest - used
 		}
 	}
 	return text + "Postgres " + durationText(rest)
@@ -138,7 +139,8 @@ func (s *session) measureTakeover(ctx context.Context) (string, error) {
 	if err := s.awaitApplied(ctx, layers[1].id); err != nil {
 		return "", err
 	}
-	memory, killed := pss(standby.PID()), time.Now()
+	memory := pss(standby.PID())
+	killed := time.Now()
 	if err := s.consensus.kill(); err != nil {
 		return "", err
 	}
@@ -146,7 +148,8 @@ func (s *session) measureTakeover(ctx context.Context) (string, error) {
 	if err := s.awaitFollowing(ctx); err != nil {
 		return "", err
 	}
-	took, next := time.Since(killed), layers[1].id+1
+	took := time.Since(killed)
+	next := layers[1].id + 1
 	layers, err = s.awaitLayers(ctx, next, max(int(s.currentLayer()+2-next), 2))
 	return fmt.Sprintf("%d of %d layers missed; it leads after %s; it had %s of memory", missed(layers), len(layers),
 		durationText(took), bytesText(memory)), err
@@ -163,7 +166,8 @@ func (s *session) awaitApplied(ctx context.Context, id wire.LayerID) error {
 func (r *run) measureRound(ctx context.Context) (string, error) {
 	var closes time.Time
 	s, err := r.session(ctx, func(p *network.Params) settings {
-		window, epoch := max(4*p.LayerDuration, 30*time.Second), p.LayerDuration*time.Duration(p.LayersPerEpoch)
+		window := max(4*p.LayerDuration, 30*time.Second)
+		epoch := p.LayerDuration * time.Duration(p.LayersPerEpoch)
 		closes = time.Now().Add(window)
 		return settings{
 			"poet.phase-shift": closes.Sub(p.Genesis.Time) % epoch, "poet.grace-period": window,

@@ -39,7 +39,8 @@ type call struct {
 
 func (s *subjects) publicCalls() []call {
 	const alpha, limit = "spacemesh.v2alpha1.", 100
-	layer, pool := &v1.LayerNumber{Number: uint32(s.layer)}, &v1.AccountId{Address: s.pool}
+	layer := &v1.LayerNumber{Number: uint32(s.layer)}
+	pool := &v1.AccountId{Address: s.pool}
 	return []call{
 		{"spacemesh.v1.NodeService/Status", nil},
 		{"spacemesh.v1.ActivationService/Get", &v1.GetRequest{Id: s.ATX[:]}},

@@ -33,7 +33,8 @@ func (r *run) measureDisk(ctx context.Context) (_ string, err error) {
 		}
 	}
 	ballots := float64(r.history.Count(source.Ballots))
-	atx, ballot := sizes[0]/float64(r.history.Count(source.ATXs)+r.plan.Offered), sizes[1]/ballots
+	atx := sizes[0] / float64(r.history.Count(source.ATXs)+r.plan.Offered)
+	ballot := sizes[1] / ballots
 	return fmt.Sprintf("%s (ATX %s, ballot %s), and %s for its reward, block and account; %s in all",
 		bytesText(atx+ballot), bytesText(atx), bytesText(ballot), bytesText(sizes[2]/ballots),
 		bytesText(sizes[0]+sizes[1]+sizes[2])), nil
@@ -91,7 +92,8 @@ func (r *run) intake(ctx context.Context, count int, withPost bool) (string, err
 // awaitIntake describes the rate from the node's first request on, and the rate and the CPU time in the last third.
 func (s *session) awaitIntake(ctx context.Context, count int) (string, error) {
 	var early int
-	earlyAt, earlyUsed := time.Now(), readProcessorTimes()
+	earlyAt := time.Now()
+	earlyUsed := readProcessorTimes()
 	err := s.await(ctx, "the ATXs", func() (bool, error) {
 		m := s.services.metrics(ctx)
 		if m.sum("activation_objects_total", `object="atx"`, `result="reject"`) > 0 {
@@ -107,7 +109,8 @@ func (s *session) awaitIntake(ctx context.Context, count int) (string, error) {
 		return "", err
 	}
 	began, _ := s.peer.requests(wire.Hash32{})
-	all, last := rateText(count, time.Since(began)), rateText(count-early, min(time.Since(earlyAt), time.Since(began)))
+	all := rateText(count, time.Since(began))
+	last := rateText(count-early, min(time.Since(earlyAt), time.Since(began)))
 	each := readProcessorTimes().since(earlyUsed)
 	for pid := range each {
 		each[pid] /= time.Duration(count - early)

@@ -133,7 +133,8 @@ func (p *player) play(ctx context.Context, id wire.LayerID, committees *history.
 	if l.hasBlock() {
 		p.peer.publish(contract.TopicCertify, committees.Certify(l.block))
 	}
-	l.proposals, l.done = len(ids), true
+	l.proposals = len(ids)
+	l.done = true
 	p.record(l)
 	p.run.Progress("layer %d: %d proposals, block: %t", id, l.proposals, l.hasBlock())
 	return err
@@ -178,7 +179,8 @@ func (p *player) readMesh(ctx context.Context, last wire.LayerID) (history.Mesh,
 	}
 	applied, err := state.AppliedBetween(ctx, p.run.db, mesh.Applied+1, last)
 	for _, a := range applied {
-		mesh.Blocks[a.Layer], mesh.Applied = a.Block, max(mesh.Applied, a.Layer)
+		mesh.Blocks[a.Layer] = a.Block
+		mesh.Applied = max(mesh.Applied, a.Layer)
 	}
 	return mesh, err
 }

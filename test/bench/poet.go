@@ -57,7 +57,8 @@ func (p *poetServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	out := p.rest.Handle(rest.Request{Method: r.Method, Path: r.URL.Path, Body: body},
 		p.rest.Schedule.OpenRound(now), now)
 	if p.proof != nil && p.sent.IsZero() {
-		p.sent, p.size = time.Now(), len(out.Body)
+		p.sent = time.Now()
+		p.size = len(out.Body)
 	}
 	p.mu.Unlock()
 	w.WriteHeader(out.Status)

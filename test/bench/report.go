@@ -41,7 +41,8 @@ func (r *Report) Failed() bool {
 // Markdown returns the size, the table, and the deviations from mainnet.
 func (r *Report) Markdown() string {
 	var b strings.Builder
-	h, size := &r.plan.History, &r.plan.Size
+	h := &r.plan.History
+	size := &r.plan.Size
 	var epochs []string
 	for _, atxs := range append(slices.Clone(h.Older), h.ATXs, h.ATXs) {
 		epochs = append(epochs, countText(atxs))

@@ -178,7 +178,8 @@ func (s *session) startNATS(ctx context.Context, all settings) error {
 	if err != nil {
 		return err
 	}
-	file, dir := s.run.in("nats.conf"), s.run.in("nats")
+	file := s.run.in("nats.conf")
+	dir := s.run.in("nats")
 	text := fmt.Sprintf("listen: %q\njetstream { store_dir: %q }\n", address, dir)
 	if err := errors.Join(os.RemoveAll(dir), atomicfile.Replace(file, []byte(text), 0o600)); err != nil {
 		return err

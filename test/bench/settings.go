@@ -94,7 +94,8 @@ func local() settings {
 func (s settings) MarshalJSON() ([]byte, error) {
 	file := make(map[string]any)
 	for path, value := range s {
-		section, names := file, strings.Split(path, ".")
+		section := file
+		names := strings.Split(path, ".")
 		for _, name := range names[:len(names)-1] {
 			if section[name] == nil {
 				section[name] = make(map[string]any)

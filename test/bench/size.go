@@ -31,7 +31,9 @@ func Sizes() map[string]Size {
 		LayersPerEpoch: network.Mainnet().LayersPerEpoch, LayerDuration: 30 * time.Second,
 	}
 	full := small
-	full.ATXs, full.Epochs, full.Disk = 5_400_000, 0, 35e9
+	full.ATXs = 5_400_000
+	full.Epochs = 0
+	full.Disk = 35e9
 	return map[string]Size{"small": small, "full": full}
 }
 

@@ -72,7 +72,8 @@ func Sync(ctx context.Context, o SyncOptions) (table string, err error) {
 	}
 	r.Progress("generating the history; the nodes and their logs are in %s", r.dir)
 	r.history = signedhistory.New(o.Epochs, o.Identities, syncLayer)
-	ours, theirs := implementation{smeshery, o.Program}, implementation{goSpacemesh, o.GoSpacemesh}
+	ours := implementation{smeshery, o.Program}
+	theirs := implementation{goSpacemesh, o.GoSpacemesh}
 	if err = r.syncFrom(ctx, ours, ours); err == nil && o.GoSpacemesh != "" {
 		err = r.syncFrom(ctx, theirs, theirs, ours)
 	}
@@ -125,7 +126,9 @@ func (r *syncRun) sync(ctx context.Context, i implementation, from origin) (*fol
 		f.api.Connect()
 		return f.api.GetState() == connectivity.Ready && (i.name == smeshery || f.status(ctx).GetConnectedPeers() > 0)
 	})
-	began, own, peers := time.Now(), f.processor(), from.processor()
+	began := time.Now()
+	own := f.processor()
+	peers := from.processor()
 	if err == nil {
 		err = f.await(ctx, "sync from "+from.name, func() bool { return r.hasHistory(ctx, f) })
 	}

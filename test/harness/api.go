@@ -127,7 +127,8 @@ func (s *API) Rewards(from, to uint32) (all []Reward) {
 // SmeshersIn returns the identities with an ATX that was published in an epoch.
 func (s *API) SmeshersIn(epoch uint32) map[string]int {
 	s.t.Helper()
-	out, seen := make(map[string]int), 0
+	out := make(map[string]int)
+	seen := 0
 	for {
 		var page struct {
 			Activations []struct {

@@ -42,7 +42,8 @@ func Stdout(t *testing.T, args ...string) string {
 	t.Helper()
 	cmd := Command(t, args...)
 	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
+	cmd.Stdout = &out
+	cmd.Stderr = &errs
 	require.NoError(t, cmd.Run(), "%v:\n%s%s", args, out.String(), errs.String())
 	return out.String()
 }

@@ -64,7 +64,8 @@ func (s *Node) Start() {
 func (s *Node) Launch() {
 	s.t.Helper()
 	cmd := Command(s.t, s.Args...)
-	cmd.Stdout, cmd.Stderr = &s.out, &s.out
+	cmd.Stdout = &s.out
+	cmd.Stderr = &s.out
 	s.launched = len(s.out.String())
 	s.process = Start(s.t, cmd)
 }

@@ -51,7 +51,8 @@ func (o *Observer) receive(_ context.Context, _ string, topic contract.GossipTop
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.first == nil {
-		o.first, o.atxs = make(map[once]wire.Hash32), make(map[wire.ATXID]*wire.ActivationTxV1)
+		o.first = make(map[once]wire.Hash32)
+		o.atxs = make(map[wire.ATXID]*wire.ActivationTxV1)
 		o.counts = make(map[contract.GossipTopic]int)
 	}
 	o.counts[topic]++
@@ -91,7 +92,8 @@ func (o *Observer) examine(topic contract.GossipTopic, body []byte) error {
 }
 
 func (o *Observer) note(id wire.NodeID, signed []byte, format string, args ...any) {
-	key, hash := once{id, fmt.Sprintf(format, args...)}, wire.Sum(signed)
+	key := once{id, fmt.Sprintf(format, args...)}
+	hash := wire.Sum(signed)
 	if first, found := o.first[key]; !found {
 		o.first[key] = hash
 	} else if first != hash {

@@ -52,7 +52,9 @@ func (s *API) RequireOneATXEach(epoch uint32, identities int) {
 // for rounding by less than a smidge per smesher.
 func (s *API) RequireRewards(last uint32, identities int) {
 	s.t.Helper()
-	paid, sums, count := uint64(0), make(map[uint32]uint64), make(map[uint32]int)
+	paid := uint64(0)
+	sums := make(map[uint32]uint64)
+	count := make(map[uint32]int)
 	all := s.Rewards(QuickFirst, last)
 	for _, r := range all {
 		require.Equal(s.t, r.LayerReward, r.Total, "there were no fees")

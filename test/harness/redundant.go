@@ -123,11 +123,13 @@ func (r *Redundant) startReplicas() {
 	}
 	shift := time.Duration(r.number) * RedundantLayer / 3
 	r.Genesis = time.Now().Add(RedundantLayer/3 - shift).Truncate(RedundantLayer).Add(shift)
-	poets, config := r.balancePoETs(), ConfigFile(r.t, patient)
+	poets := r.balancePoETs()
+	config := ConfigFile(r.t, patient)
 	for _, suffix := range []string{"-1", "-2"} {
 		for _, service := range Services {
 			name := service + suffix
-			p, poet := r.replicas[name], poets
+			p := r.replicas[name]
+			poet := poets
 			if service == "poet" {
 				poet = p.poet
 			}
@@ -151,7 +153,8 @@ func (r *Redundant) balancePoETs() string {
 		if r.Probe(to, "readyz") != nil {
 			to = "poet-2"
 		}
-		request.Out.URL.Scheme, request.Out.URL.Host = "http", r.replicas[to].poet
+		request.Out.URL.Scheme = "http"
+		request.Out.URL.Host = r.replicas[to].poet
 	}})
 	r.t.Cleanup(func() { server.CloseClientConnections(); server.Close() })
 	return server.Listener.Addr().String()

@@ -48,7 +48,8 @@ func (r *Redundant) leasesBeside(service, name string) int {
 // Busiest returns the process of a component whose failure costs most: the replica with the most leases, or the NATS
 // server that the leader of consensus uses.
 func (r *Redundant) Busiest(component string) string {
-	first, second := component+"-1", component+"-2"
+	first := component + "-1"
+	second := component + "-2"
 	switch {
 	case component == "primary" || component == "standby":
 		return component

@@ -53,7 +53,8 @@ func StartSplit(t *testing.T, identities []string, args ...string) *Split {
 	t.Helper()
 	s := newSplit(t)
 	s.createKeys(s.Dir, identities)
-	database, nats := s.startPostgres(), natstest.New(t, t.TempDir())
+	database := s.startPostgres()
+	nats := natstest.New(t, t.TempDir())
 	s.run("nats-server", "nats-server", nats.File)
 	args = append([]string{
 		"--nats", nats.URL, "--nats-credentials", nats.Credentials,

@@ -49,7 +49,8 @@ func (n *checker) transact(ctx context.Context, nodes []member) (string, error) 
 
 // transaction returns the signed transaction of an account with a nonce.
 func (n *checker) transaction(key signing.WalletKey, nonce uint64) []byte {
-	args, payload := vm.WalletArgs{PublicKey: key.PublicKey()}, vm.Payload{Nonce: nonce, GasPrice: 1}
+	args := vm.WalletArgs{PublicKey: key.PublicKey()}
+	payload := vm.Payload{Nonce: nonce, GasPrice: 1}
 	raw := vm.SelfSpawn(vm.Wallet, &args, payload)
 	if nonce > 0 {
 		raw = vm.Spend(vm.Principal(vm.Wallet, &args), vm.SpendArgs{To: wire.Address{23: 1}, Amount: coin}, payload)

@@ -40,7 +40,8 @@ func (r Report) Passed() bool {
 func (r Report) Text() string {
 	var b strings.Builder
 	for _, c := range r {
-		result, text := "ok", c.Found
+		result := "ok"
+		text := c.Found
 		if c.Err != nil {
 			result, text = "FAILED", strings.ReplaceAll(strings.TrimSpace(c.Err.Error()), "\n", "\n\t")
 		}
@@ -68,7 +69,8 @@ func (n *checker) start(e wire.EpochID) time.Time {
 func Run(ctx context.Context, network *testnet.Network, dir string, epochs int) (r Report) {
 	n := &checker{network, dir}
 	first := n.Params().Epoch(n.Params().EffectiveGenesis() + 1)
-	end, founders := first+wire.EpochID(epochs), n.members()
+	end := first + wire.EpochID(epochs)
+	founders := n.members()
 
 	_ = actor.Sleep(ctx, time.Until(n.start(first))) // if ctx ends, the checks fail
 	before := sampleTimes(founders)
@@ -107,9 +109,11 @@ func (n *checker) checkEnd(ctx context.Context, r *Report, founders []member, en
 // syncNewNodes adds a node of each kind whose only peers are of the other kind, and waits until both are synced.
 func (n *checker) syncNewNodes(ctx context.Context, founders []member) (string, error) {
 	var syncs actor.Group
-	found, failures := make([]string, 2), make([]error, 2)
+	found := make([]string, 2)
+	failures := make([]error, 2)
 	for i, goSpacemesh := range []bool{false, true} {
-		node, other := testnet.Node{GoSpacemesh: goSpacemesh}, testnet.Node{GoSpacemesh: !goSpacemesh}
+		node := testnet.Node{GoSpacemesh: goSpacemesh}
+		other := testnet.Node{GoSpacemesh: !goSpacemesh}
 		for _, m := range founders {
 			if m.GoSpacemesh == other.GoSpacemesh {
 				node.OnlyPeers = append(node.OnlyPeers, m.Address())
@@ -120,7 +124,8 @@ func (n *checker) syncNewNodes(ctx context.Context, founders []member) (string, 
 		if err != nil {
 			continue
 		}
-		since, layer := time.Now(), n.Params().Clock().LayerAt(time.Now())
+		since := time.Now()
+		layer := n.Params().Clock().LayerAt(time.Now())
 		syncs.Spawn(func() {
 			failures[i] = testnet.Await(ctx, func() error { return member{m}.reached(ctx, layer) })
 			found[i] = fmt.Sprintf("%s from %s in %s", kind(node), kind(other), time.Since(since).Round(time.Second))

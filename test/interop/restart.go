@@ -37,7 +37,8 @@ func (n *checker) checkRestart(ctx context.Context, r *Report, founders []member
 	if !r.Passed() {
 		return
 	}
-	params, founders := n.Params(), n.members()
+	params := n.Params()
+	founders = n.members()
 	end := params.Epoch(params.Restored) + restartEpochs
 	_ = actor.Sleep(ctx, time.Until(n.start(end-2))) // if ctx ends, the checks fail
 	n.checkEnd(ctx, r, founders, end)

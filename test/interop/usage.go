@@ -51,9 +51,12 @@ type cost struct{ own, children float64 }
 
 // sampleTimes leaves out the first node, which runs the PoET.
 func sampleTimes(nodes []member) times {
-	all, sums, counts := readProcesses(), make(map[bool]cost), make(map[bool]float64)
+	all := readProcesses()
+	sums := make(map[bool]cost)
+	counts := make(map[bool]float64)
 	for _, m := range nodes[1:] {
-		pid, sum := m.Process.PID(), sums[m.GoSpacemesh]
+		pid := m.Process.PID()
+		sum := sums[m.GoSpacemesh]
 		sums[m.GoSpacemesh] = cost{sum.own + all[pid].cpu, sum.children + all.children(pid)}
 		counts[m.GoSpacemesh]++
 	}

@@ -19,8 +19,12 @@ import (
 // Listen returns a host that dials no peer, and sends its messages to all that are connected. dir has its key.
 func Listen(params network.Params, dir string) (*p2p.Host, error) {
 	cfg := p2p.Config(config.Defaults().Host(params))
-	cfg.Dir, cfg.Listen = dir, []string{"/ip4/127.0.0.1/tcp/0"}
-	cfg.PrivateNetwork, cfg.DisableNATPort, cfg.DisableDHT, cfg.Flood = true, true, true, true
+	cfg.Dir = dir
+	cfg.Listen = []string{"/ip4/127.0.0.1/tcp/0"}
+	cfg.PrivateNetwork = true
+	cfg.DisableNATPort = true
+	cfg.DisableDHT = true
+	cfg.Flood = true
 	cfg.Requests.Servers = make(map[string]peer.Rate)
 	for _, protocol := range fetch.Protocols() { // the limits are those of the peer
 		cfg.Requests.Servers[protocol] = peer.Rate{Queue: 10_000, Requests: 10_000, Interval: time.Second}

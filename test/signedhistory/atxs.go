@@ -43,7 +43,8 @@ func (h *History) newSmesher(number int) *smesher {
 	must(err)
 	limit, err := post.VRFDifficulty(count)
 	must(err)
-	commitment, search := post.Commitment(id, h.Params.Genesis.GoldenATX()), post.NonceSearch{Limit: limit}
+	commitment := post.Commitment(id, h.Params.Genesis.GoldenATX())
+	search := post.NonceSearch{Limit: limit}
 	labeler.Range(commitment, 0, s.labels, &search)
 	for start := count; !search.Found; start += count {
 		labeler.Range(commitment, start, make([]byte, len(s.labels)), &search)
@@ -58,12 +59,18 @@ func (h *History) activate(publish wire.EpochID) {
 	members := make([]poet.Node, len(atxs))
 	for i, s := range h.smeshers {
 		a := &wire.ActivationTxV1{SmesherID: s.key.NodeID()}
-		a.PublishEpoch, a.Sequence, a.PrevATXID, a.PositioningATXID = publish, uint64(publish-1), s.atx,
-			h.smeshers[0].atx
-		a.Coinbase, a.NumUnits = s.coinbase, 1
+		a.PublishEpoch = publish
+		a.Sequence = uint64(publish - 1)
+		a.PrevATXID = s.atx
+		a.PositioningATXID = h.smeshers[0].atx
+		a.Coinbase = s.coinbase
+		a.NumUnits = 1
 		if publish == 1 {
 			golden := h.Params.Genesis.GoldenATX()
-			a.PositioningATXID, a.CommitmentATXID, a.NodeID, a.VRFNonce = golden, &golden, &a.SmesherID, &s.nonce
+			a.PositioningATXID = golden
+			a.CommitmentATXID = &golden
+			a.NodeID = &a.SmesherID
+			a.VRFNonce = &s.nonce
 			a.InitialPost = h.proveSpace(s, wire.Hash32{})
 		}
 		atxs[i], members[i] = a, poet.Node(a.NIPostChallengeV1.Hash())
@@ -84,7 +91,8 @@ func (h *History) activate(publish wire.EpochID) {
 		}
 		a.Signature = h.sign(s, signing.SignATXv1{ATX: a})
 		s.atx = a.ID()
-		h.objects[wire.Hash32(s.atx)], h.owners[s.atx] = codec.MustEncode(a), s
+		h.objects[wire.Hash32(s.atx)] = codec.MustEncode(a)
+		h.owners[s.atx] = s
 		h.atxs[publish] = append(h.atxs[publish], s.atx)
 	}
 }

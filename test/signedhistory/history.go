@@ -107,7 +107,8 @@ func (h *History) beginEpoch(epoch wire.EpochID) *wire.EpochData {
 		for j := range proofs {
 			proofs[j] = vrf.Prove(s.seed, proposal.SlotMessage(data.Beacon, epoch, s.nonce, uint32(j)))
 		}
-		s.slots, s.reference = proposal.Schedule(proofs, epoch, h.Params.LayersPerEpoch), wire.BallotID{}
+		s.slots = proposal.Schedule(proofs, epoch, h.Params.LayersPerEpoch)
+		s.reference = wire.BallotID{}
 	}
 	return data
 }
@@ -122,7 +123,10 @@ func (h *History) vote(layer wire.LayerID, data *wire.EpochData) (rewards []wire
 			continue
 		}
 		b := &wire.Ballot{SmesherID: s.key.NodeID(), Votes: opinion.Votes, EligibilityProofs: s.slots[layer]}
-		b.Layer, b.AtxID, b.OpinionHash, b.RefBallot = layer, s.atx, opinion.Hash, s.reference
+		b.Layer = layer
+		b.AtxID = s.atx
+		b.OpinionHash = opinion.Hash
+		b.RefBallot = s.reference
 		if wire.IsZero(s.reference) {
 			b.EpochData = data
 			s.reference = b.ID()

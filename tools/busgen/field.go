@@ -38,16 +38,21 @@ func (f *file) field(d protoreflect.FieldDescriptor) field {
 	} else if d.Cardinality() == protoreflect.Repeated || option(d, "go_ids") != "" {
 		f.fail(d, "a list needs the option max_count")
 	}
-	shape, prefix, of := "Single", "", d
+	shape := "Single"
+	prefix := ""
+	of := d
 	switch {
 	case d.IsMap():
 		shape, prefix, of = "Map", "map["+d.MapKey().Kind().String()+"]", d.MapValue()
 	case d.IsPacked():
-		shape, prefix = "Packed", "[]"
+		shape = "Packed"
+		prefix = "[]"
 	case d.IsList():
-		shape, prefix = "Repeated", "[]"
+		shape = "Repeated"
+		prefix = "[]"
 	case d.HasOptionalKeyword():
-		shape, prefix = "Optional", "*"
+		shape = "Optional"
+		prefix = "*"
 	case d.ContainingOneof() != nil:
 		f.fail(d, "oneof is not supported; use optional fields")
 	}

@@ -44,9 +44,11 @@ func run() error {
 			return err
 		}
 		name := strings.TrimSuffix(filepath.Base(source), ".proto")
-		f, path := &file{pkg: "contract"}, name+".pb.go"
+		f := &file{pkg: "contract"}
+		path := name + ".pb.go"
 		if name == "events" {
-			f.pkg, path = "events", "events/"+path
+			f.pkg = "events"
+			path = "events/" + path
 		}
 		f.declarations(d)
 		if f.body.Len() == 0 {

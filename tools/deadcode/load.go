@@ -37,12 +37,15 @@ func (p *listed) Import(path string) (*types.Package, error) {
 // load reads the module in a directory from its sources, and the declarations of the libraries that it imports.
 func load(ctx context.Context, dir string) (*graph, error) {
 	list := exec.CommandContext(ctx, "go", "list", "-deps", "-json=ImportPath,Dir,GoFiles,CgoFiles,ImportMap", "./...")
-	list.Dir, list.Stderr = dir, os.Stderr
+	list.Dir = dir
+	list.Stderr = os.Stderr
 	out, err := list.Output()
 	if err != nil {
 		return nil, err
 	}
-	g, positions, checked := newGraph(), token.NewFileSet(), map[string]*types.Package{"unsafe": types.Unsafe}
+	g := newGraph()
+	positions := token.NewFileSet()
+	checked := map[string]*types.Package{"unsafe": types.Unsafe}
 	for packages := json.NewDecoder(bytes.NewReader(out)); packages.More(); {
 		p := listed{checked: checked}
 		if err := packages.Decode(&p); err != nil {
@@ -60,9 +63,11 @@ func (p *listed) addTo(g *graph, positions *token.FileSet) error {
 	if path == "unsafe" || local && unshipped.MatchString(path) {
 		return nil
 	}
-	mode, info := parser.SkipObjectResolution, &types.Info{Defs: make(map[*ast.Ident]types.Object)}
+	mode := parser.SkipObjectResolution
+	info := &types.Info{Defs: make(map[*ast.Ident]types.Object)}
 	if local {
-		mode, info.Uses = mode|parser.ParseComments, make(map[*ast.Ident]types.Object)
+		mode = mode | parser.ParseComments
+		info.Uses = make(map[*ast.Ident]types.Object)
 	}
 	var files []*ast.File
 	for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {

@@ -61,7 +61,8 @@ func main() {
 
 // check returns a line for each function that no program calls, and for each exemption that is not needed.
 func check(ctx context.Context, workspaces, exemptions []string) (problems []string, _ error) {
-	called, needed := make(map[string]bool), make(map[string]bool)
+	called := make(map[string]bool)
+	needed := make(map[string]bool)
 	for _, dir := range workspaces {
 		g, err := load(ctx, dir)
 		if err != nil {
@@ -72,7 +73,8 @@ func check(ctx context.Context, workspaces, exemptions []string) (problems []str
 			pattern := regexp.MustCompile("^(" + exemption + ")$")
 			for f, name := range g.functions {
 				if !g.live[f] && pattern.MatchString(name) {
-					g.roots, needed[exemption] = append(g.roots, f), true
+					g.roots = append(g.roots, f)
+					needed[exemption] = true
 				}
 			}
 		}

@@ -20,7 +20,8 @@ func metrics(p *page, _ fs.FS) error {
 	if err != nil {
 		return err
 	}
-	sections, shared := make(map[string][]inventory.Metric), sharedMetrics(all)
+	sections := make(map[string][]inventory.Metric)
+	shared := sharedMetrics(all)
 	for _, m := range all {
 		if service, generic := serviceOf(m); len(shared[generic]) < 2 {
 			sections[service] = append(sections[service], m)

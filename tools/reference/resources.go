@@ -71,7 +71,8 @@ func (s *schema) describe(p *page, path string, required bool) {
 		return // Kubernetes describes its own types
 	}
 	if s.Items != nil {
-		s, path = s.Items, path+"[]"
+		s = s.Items
+		path = path + "[]"
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 		s.Properties[name].describe(p, path+"."+name, slices.Contains(s.Required, name))

@@ -43,7 +43,8 @@ func stepLine(now time.Time, c *pb.StateCount) string {
 
 // identityLines has a line for each identity if the status lists them and they fit, otherwise one for each state.
 func identityLines(s *pb.Status, room int) (out []string) {
-	total, now := int(s.Totals.GetIdentities()), s.Time.AsTime()
+	total := int(s.Totals.GetIdentities())
+	now := s.Time.AsTime()
 	if total == 0 {
 		return []string{"identities starting"}
 	}

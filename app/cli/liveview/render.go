@@ -55,7 +55,8 @@ func cut(line string, width int) string {
 func started(s *pb.Status) bool { return s != nil && !s.Time.AsTime().Before(s.Clock.Genesis.AsTime()) }
 
 func head(s *pb.Status) []string {
-	age, layer := s.Time.AsTime().Sub(s.Clock.Genesis.AsTime()), s.Clock.LayerDuration.AsDuration()
+	age := s.Time.AsTime().Sub(s.Clock.Genesis.AsTime())
+	layer := s.Clock.LayerDuration.AsDuration()
 	if !started(s) {
 		return []string{"genesis in " + remaining(-age) + ", at " + timeOfDay(s.Clock.Genesis)}
 	}
@@ -83,12 +84,15 @@ func layerLines(layers []*pb.Layer) []string {
 		return []string{"last layer none yet"}
 	}
 	l := layers[len(layers)-1]
-	certificate, block, root := "none yet", "not applied yet", "-"
+	certificate := "none yet"
+	block := "not applied yet"
+	root := "-"
 	if l.Certified {
 		certificate = "certified"
 	}
 	if l.StateRoot != "" {
-		block, root = appliedText(l), l.StateRoot
+		block = appliedText(l)
+		root = l.StateRoot
 	}
 	return []string{
 		fmt.Sprintf("last layer %d: %s", l.Number, proposalsText(l)),

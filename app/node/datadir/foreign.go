@@ -39,7 +39,8 @@ func goSpacemeshAround(path string) string {
 	for {
 		if !resolved {
 			if target, err := filepath.EvalSymlinks(path); err == nil {
-				path, resolved = target, true
+				path = target
+				resolved = true
 			}
 		}
 		if isGoSpacemesh(path) {

@@ -20,7 +20,8 @@ func PublishFinal(t testing.TB, path string, genesis network.Genesis, seed [32]b
 		Initial: &wire.InitialAtxPartsV2{CommitmentATX: genesis.GoldenATX()},
 		NiPosts: []wire.NiPostsV2{{Posts: []wire.SubPostV2{{NumUnits: 2}}}},
 	}
-	id, prefix := source.FinalID(a), genesis.ID()
+	id := source.FinalID(a)
+	prefix := genesis.ID()
 	signed := slices.Concat(prefix[:], []byte{byte(signing.ATX)}, id[:])
 	a.Signature = wire.EdSignature(ed25519.Sign(ed25519.NewKeyFromSeed(seed[:]), signed))
 	Exec(t, path, "PRAGMA user_version = 26; CREATE TABLE IF NOT EXISTS evicted_mempool (id BLOB)")

@@ -32,7 +32,8 @@ type Metric struct {
 func List(ctx context.Context, url, dir string) ([]Metric, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
-	all, others := new(collectors), prometheus.NewRegistry()
+	all := new(collectors)
+	others := prometheus.NewRegistry()
 	gpu, err := registerOthers(ctx, dir, all.observe(others))
 	if err != nil {
 		return nil, err

@@ -24,7 +24,9 @@ func (c *Coder) enter(f *Field) bool {
 	if c.decoding && c.number != f.Number || c.err != nil {
 		return false
 	}
-	c.number, c.maxLen, c.maxCount = f.Number, f.MaxLen, f.MaxCount
+	c.number = f.Number
+	c.maxLen = f.MaxLen
+	c.maxCount = f.MaxCount
 	return true
 }
 

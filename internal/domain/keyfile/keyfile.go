@@ -41,6 +41,7 @@ func Parse(content []byte) (signing.Key, error) {
 
 // Format returns the content of a key file.
 func Format(key signing.Key) []byte {
-	seed, id := key.Seed(), key.NodeID()
+	seed := key.Seed()
+	id := key.NodeID()
 	return hex.AppendEncode(hex.AppendEncode(nil, seed[:]), id[:])
 }

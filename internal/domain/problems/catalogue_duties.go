@@ -107,7 +107,8 @@ var dutiesProblems = []*Problem{
 	{
 		Name: "NextBeaconMissing", For: 30 * time.Second, Severity: Warning,
 		Check: func(m Metrics) Values {
-			clock, length := m.Value(metric("consensus_clock_layer")), m.Value(metric("consensus_epoch_layers"))
+			clock := m.Value(metric("consensus_clock_layer"))
+			length := m.Value(metric("consensus_epoch_layers"))
 			left := length.minus(clock.with(length, math.Mod))
 			ending := left.with(length, func(left, all float64) float64 { return min(all/10, beaconLayers) - left })
 			hasProtocol := clock.minus(m.Value(metric("consensus_effective_genesis_layer"))).per(length).above(1)

@@ -31,7 +31,8 @@ func NewSampler() *Sampler {
 
 // Find returns the problems in the next sample of the metrics.
 func (s *Sampler) Find(now time.Time, families []*dto.MetricFamily) (found []Finding) {
-	s.now, s.families = now, families
+	s.now = now
+	s.families = families
 	for _, g := range Catalogue() {
 		for _, p := range g.Problems {
 			if p.Check == nil {
@@ -47,7 +48,8 @@ func (s *Sampler) Find(now time.Time, families []*dto.MetricFamily) (found []Fin
 
 // Value implements Metrics.
 func (s *Sampler) Value(q Query) Values {
-	out, match := make(Values), regexp.MustCompile("^(?:"+q.Match+")$")
+	out := make(Values)
+	match := regexp.MustCompile("^(?:" + q.Match + ")$")
 	for _, family := range s.families {
 		service, ok := q.Selects(family.GetName())
 		if !ok {

@@ -41,7 +41,8 @@ func (t *Tracker) Update(now time.Time, found []Finding) []Finding {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	before := t.since
-	t.since, t.due = make(map[occurrence]time.Time, len(found)), nil
+	t.since = make(map[occurrence]time.Time, len(found))
+	t.due = nil
 	for _, f := range found {
 		o := occurrence{f.Problem, f.Place}
 		if _, repeated := t.since[o]; repeated {

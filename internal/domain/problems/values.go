@@ -38,12 +38,15 @@ func (q Query) by(labels ...string) Query {
 }
 
 func (q Query) where(label, match string) Query {
-	q.Label, q.Match = label, match
+	q.Label = label
+	q.Match = match
 	return q
 }
 
 func (q Query) except(label, match string) Query {
-	q.Label, q.Match, q.Except = label, match, true
+	q.Label = label
+	q.Match = match
+	q.Except = true
 	return q
 }
 

@@ -108,7 +108,8 @@ func (doc *Document) Close(kind signing.SlotKind, through uint32) {
 
 // SetRecord replaces the slots by the marks of a record.
 func (doc *Document) SetRecord(r *signing.Record) {
-	doc.Signed, doc.Closed = nil, nil
+	doc.Signed = nil
+	doc.Closed = nil
 	for slot, hash := range r.Marks() {
 		if slot.Minor == signing.AllRounds {
 			doc.Close(slot.Kind, slot.Major)

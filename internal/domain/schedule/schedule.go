@@ -168,6 +168,7 @@ func (s Set) Present(st *State, pending wire.EpochID) Schedule {
 	if !ok {
 		found = Schedule{Name: last.Schedule, PoetParams: s.All[0].PoetParams}
 	}
-	found.PhaseShift, found.CycleGap = last.PhaseShift, last.CycleGap
+	found.PhaseShift = last.PhaseShift
+	found.CycleGap = last.CycleGap
 	return found
 }

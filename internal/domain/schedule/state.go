@@ -103,7 +103,8 @@ type Outlook struct {
 // Outlook returns what follows if an identity's next schedule becomes another one. pending is the publish epoch of its
 // stored challenge, or 0.
 func (s Set) Outlook(n *network.Params, st *State, pending wire.EpochID, to Schedule, now time.Time) Outlook {
-	ready, latest := now, now
+	ready := now
+	latest := now
 	if pending > 0 {
 		c := s.Present(st, pending).Calendar(n)
 		ready, latest = later(now, later(c.RoundEnds(pending), c.EpochStart(pending))), c.RoundStart(pending+1)
@@ -113,7 +114,8 @@ func (s Set) Outlook(n *network.Params, st *State, pending wire.EpochID, to Sche
 		publish := st.Plan(c, ready, pending).Publish
 		return Outlook{Publish: publish, Closes: c.RoundStart(publish)}
 	}
-	before, after := next(s.Next(st)), next(to)
+	before := next(s.Next(st))
+	after := next(to)
 	switch {
 	case after.Publish > before.Publish:
 		after.Cost = LosesEpoch

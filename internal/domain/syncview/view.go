@@ -62,14 +62,18 @@ func (v *View) Status() contract.GossipReply {
 	r := v.latest.Load()
 	status := r.GossipReply
 	if offset := v.offset(r); offset != 0 {
-		status.Synced, status.Listening, status.ClockDoubted, status.ClockOffset = false, false, true, offset
+		status.Synced = false
+		status.Listening = false
+		status.ClockDoubted = true
+		status.ClockOffset = offset
 	}
 	return status
 }
 
 // Now returns the time of the clock, but without a jump ahead that peers have not confirmed.
 func (v *View) Now() time.Time {
-	now, r := v.now(), v.latest.Load()
+	now := v.now()
+	r := v.latest.Load()
 	if r.ClockTolerance > 0 {
 		if trusted := r.trusted.Now(); now.Sub(trusted) > max(r.ClockTolerance, transit) {
 			return trusted

@@ -65,7 +65,8 @@ type Assignment struct {
 // cost no epoch are made first. The others are made only if the gap would otherwise be missed about one time in six,
 // or more often. Dividing the result again changes nothing. Without schedules, all identities are Unassigned.
 func (m *Model) Divide(d Division) Assignment {
-	d.Identities, d.Rate = slices.Clone(d.Identities), cmp.Or(d.Rate, AssumedReadRate)
+	d.Identities = slices.Clone(d.Identities)
+	d.Rate = cmp.Or(d.Rate, AssumedReadRate)
 	v := &divider{
 		Division: d, model: m, proof: m.Proof(cmp.Or(d.Nonces, AssumedNonces)), loads: make([]load, len(d.Schedules)),
 	}
@@ -94,7 +95,8 @@ type divider struct {
 func (v *divider) assign(i, to int) {
 	id := &v.Identities[i]
 	seconds := secondsFor(v.model.Bytes(1)*id.weight(), v.Rate)
-	mean, deviation := seconds*v.proof.Share, seconds*v.proof.Deviation
+	mean := seconds * v.proof.Share
+	deviation := seconds * v.proof.Deviation
 	if from := id.Schedule; from != Unassigned {
 		v.loads[from] = load{v.loads[from].mean - mean, max(v.loads[from].variance-deviation*deviation, 0)}
 	}
@@ -106,10 +108,12 @@ func (v *divider) assign(i, to int) {
 
 // try calls f while an identity has another schedule.
 func (v *divider) try(i, to int, f func()) {
-	from, loads := v.Identities[i].Schedule, slices.Clone(v.loads)
+	from := v.Identities[i].Schedule
+	loads := slices.Clone(v.loads)
 	v.assign(i, to)
 	f()
-	v.Identities[i].Schedule, v.loads = from, loads
+	v.Identities[i].Schedule = from
+	v.loads = loads
 }
 
 // place counts the identities that have a schedule, and assigns the others, the largest first.
@@ -127,11 +131,13 @@ func (v *divider) place() {
 		return cmp.Compare(v.Identities[b].weight(), v.Identities[a].weight())
 	})
 	for _, i := range unassigned {
-		best, most := Unassigned, 0.0
+		best := Unassigned
+		most := 0.0
 		for s := range v.Schedules {
 			v.try(i, s, func() {
 				if margin := v.room(s); best == Unassigned || margin > most+tolerance {
-					best, most = s, margin
+					best = s
+					most = margin
 				}
 			})
 		}
@@ -206,7 +212,8 @@ func (v *divider) least(s, last int, deviations float64) float64 {
 		var sum load
 		for k, l := range v.loads {
 			if v.end(first, k) <= length {
-				sum.mean, sum.variance = sum.mean+l.mean, sum.variance+l.variance
+				sum.mean = sum.mean + l.mean
+				sum.variance = sum.variance + l.variance
 			}
 		}
 		least = min(least, (length-v.Schedules[last].reserve()).Seconds()-sum.at(deviations))
@@ -216,6 +223,8 @@ func (v *divider) least(s, last int, deviations float64) float64 {
 
 // end returns the time from the start of the gap of first to the end of the next gap of s.
 func (v *divider) end(first, s int) time.Duration {
-	a, b, epoch := v.Schedules[first], v.Schedules[s], max(v.Epoch, 1)
+	a := v.Schedules[first]
+	b := v.Schedules[s]
+	epoch := max(v.Epoch, 1)
 	return ((b.Phase-b.Gap-a.Phase+a.Gap)%epoch+epoch)%epoch + b.Gap
 }

@@ -22,7 +22,8 @@ type Model struct {
 func New(p network.PostParams) *Model {
 	m := &Model{unitBytes: float64(p.LabelsPerUnit) * post.LabelSize, unitHashes: Hashes(p.PowDifficulty)}
 	for i := 1; i <= steps; i++ {
-		mean, chance := float64(p.K1)*float64(i)/steps, 0.0
+		mean := float64(p.K1) * float64(i) / steps
+		chance := 0.0
 		for k, term := uint32(0), -mean; k < p.K2; k++ { // term is a logarithm
 			chance += math.Exp(term)
 			term += math.Log(mean / float64(k+1))
@@ -67,15 +68,18 @@ func (m *Model) Proof(nonces uint32) Proof {
 		if i == 0 || i == steps {
 			part /= 2
 		}
-		read, moment = read+part, moment+part*float64(i)/steps
+		read = read + part
+		moment = moment + part*float64(i)/steps
 	}
-	square, reached := 0.0, 1.0
+	square := 0.0
+	reached := 1.0
 	for pass := range post.NumNonces / p.Nonces {
 		p.Passes += reached
 		square += 2 * reached * (float64(pass)*read + moment)
 		reached *= p.FurtherPass
 	}
-	p.Share, p.Hashes = p.Passes*read, p.Passes*float64(groups)*m.unitHashes
+	p.Share = p.Passes * read
+	p.Hashes = p.Passes * float64(groups) * m.unitHashes
 	p.Deviation = math.Sqrt(max(square-p.Share*p.Share, 0))
 	return p
 }

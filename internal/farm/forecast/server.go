@@ -91,7 +91,8 @@ type Forecast struct {
 type load struct{ mean, variance float64 }
 
 func (l *load) add(mean, deviation float64) {
-	l.mean, l.variance = l.mean+mean, l.variance+deviation*deviation
+	l.mean = l.mean + mean
+	l.variance = l.variance + deviation*deviation
 }
 
 func (l load) at(deviations float64) float64 { return l.mean + deviations*math.Sqrt(l.variance) }
@@ -119,7 +120,8 @@ func (m *Model) work(d *Disk, p *Proof) (bytes, weighted load, hashes, first flo
 		}
 		bytes.add(mean, deviation)
 		if k < len(d.Slowness) && d.Slowness[k] > 0 {
-			mean, deviation = mean*d.Slowness[k], deviation*d.Slowness[k]
+			mean = mean * d.Slowness[k]
+			deviation = deviation * d.Slowness[k]
 		}
 		weighted.add(mean, deviation)
 	}
@@ -141,7 +143,8 @@ func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 		d.reading, d.scanning = secondsFor(weighted.mean, disk.Rate), secondsFor(d.bytes.mean, scanRate)
 		// While the cores scan, k2pow workers hash.
 		d.hashing = secondsFor(max(hashes-d.scanning*s.CPU.RemoteHashRate, 0), hashRate)
-		f.Hashes, scanning = f.Hashes+hashes, scanning+d.scanning
+		f.Hashes = f.Hashes + hashes
+		scanning = scanning + d.scanning
 	}
 	f.Hashing, f.Scanning = duration(secondsFor(f.Hashes, hashRate)), duration(scanning)
 	for i, disk := range s.Disks {
@@ -151,7 +154,8 @@ func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 		d := &demands[i]
 		hashing, scanning := until(demands, d.reading)
 		// The last identity is read after the last k2pow.
-		busy, last := hashing+scanning, max(d.reading-scanning, 0)/float64(len(disk.Units))
+		busy := hashing + scanning
+		last := max(d.reading-scanning, 0) / float64(len(disk.Units))
 		waits := lead
 		if len(disk.Read) > 0 {
 			waits = 0
@@ -161,7 +165,8 @@ func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 		f.Disks[i] = DiskTimes{Times{duration(expected), duration(safe)}, duration(d.reading)}
 		f.Safe = max(f.Safe, f.Disks[i].Safe)
 		if f.Disks[i].Expected > f.Expected {
-			f.Expected, f.CPUBound = f.Disks[i].Expected, busy > d.reading
+			f.Expected = f.Disks[i].Expected
+			f.CPUBound = busy > d.reading
 		}
 	}
 	return f
@@ -175,7 +180,8 @@ func until(demands []demand, reading float64) (hashing, scanning float64) {
 		if d.reading > reading {
 			part = reading / d.reading
 		}
-		hashing, scanning = hashing+part*d.hashing, scanning+part*d.scanning
+		hashing = hashing + part*d.hashing
+		scanning = scanning + part*d.scanning
 	}
 	return hashing, scanning
 }
@@ -188,7 +194,8 @@ func (m *Model) Best(s Server) Forecast {
 	shortest := math.Inf(1)
 	for nonces := uint32(post.NoncesPerGroup); nonces <= post.NumNonces && shortest > 1; nonces += post.NoncesPerGroup {
 		mean := m.Forecast(s, nonces).mean(s)
-		means, shortest = append(means, mean), min(shortest, mean)
+		means = append(means, mean)
+		shortest = min(shortest, mean)
 		if mean > 2*shortest {
 			break // the cores have long been the limit
 		}

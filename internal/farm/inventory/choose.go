@@ -23,7 +23,8 @@ func (p *Plan) choose() {
 	}
 	p.Used = p.complete(current)
 	if current == nil && p.Home.Available() && !p.Home.Listed && (p.Used == nil || p.farm.reachable(p.Home)) {
-		p.Used, p.unknown = nil, true
+		p.Used = nil
+		p.unknown = true
 		return
 	}
 	if p.Used = cmp.Or(p.Used, p.partial(current)); p.Used != nil {
@@ -32,10 +33,12 @@ func (p *Plan) choose() {
 	o := &p.Holding.Options
 	p.Spent = o.Shrink && (p.Used != current || p.Disk == "" || max(p.Units, p.Growing) <= o.Units)
 	if p.Complete = p.Used != nil && p.Used.Complete && p.Home.Available(); p.Complete {
-		p.Finished, p.Reinitialize = true, false
+		p.Finished = true
+		p.Reinitialize = false
 	}
 	if p.Used == nil && !p.Finished && !p.begun() && !p.Init().Running { // any disk may be used
-		p.Location, p.Home = read.Location{}, nil
+		p.Location = read.Location{}
+		p.Home = nil
 	}
 	p.Trouble = p.trouble()
 }
@@ -92,7 +95,8 @@ func (p *Plan) partial(current *Copy) *Copy {
 }
 
 func (p *Plan) use(c *Copy) {
-	p.Home, p.Location = c.On, c.Location
+	p.Home = c.On
+	p.Location = c.Location
 	if !c.Invalid { // otherwise what it should have is retained
 		p.Labels = c.Labels
 	}

@@ -9,7 +9,8 @@ import (
 // move gives the data of a drained disk a copy that stays.
 func (p *Plan) move() {
 	if c := p.largest(func(c *Copy) bool { return p.stays(c) && p.whole(c) }); c != nil {
-		p.Change, p.Copied = "moving to "+c.Place+", once its copy there is verified and no proof is running", true
+		p.Change = "moving to " + c.Place + ", once its copy there is verified and no proof is running"
+		p.Copied = true
 		return
 	}
 	w, from := p.destination()
@@ -19,12 +20,14 @@ func (p *Plan) move() {
 	}
 	w.Source = (read.Location{Disk: p.Disk, Dir: p.Dir})
 	if from != nil {
-		w.Source, p.Copied = read.Location{Disk: from.Disk, Dir: from.Dir}, true
+		w.Source = read.Location{Disk: from.Disk, Dir: from.Dir}
+		p.Copied = true
 	}
 	if w.Kind == contract.PostRepair && (from == nil || from.Verified == nil) { // it may have the same damage
 		w.Source = read.Location{}
 	}
-	p.Work, p.requested = w, p.Commitment == wire.ATXID{}
+	p.Work = w
+	p.requested = p.Commitment == wire.ATXID{}
 	p.Change = "moving to " + w.Target.Place
 	if w.Target.Disk == "" {
 		p.Change = "its disk is drained; it waits for its turn to move"

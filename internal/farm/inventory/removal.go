@@ -47,7 +47,8 @@ type Removal struct {
 // Removal returns that of one of the farm's disks. plans must have all identities with data on it.
 func (f *Farm) Removal(d *read.Disk, plans []*Plan) (r Removal) {
 	for _, p := range plans {
-		left, moves := uint64(0), p.Home != nil && p.Home.Draining && (p.Copied || p.Work.Kind != 0)
+		left := uint64(0)
+		moves := p.Home != nil && p.Home.Draining && (p.Copied || p.Work.Kind != 0)
 		if p.Home == d && p.Used == nil && (moves || p.unknown) {
 			left = max(1, f.bytes(p.Units))
 		}

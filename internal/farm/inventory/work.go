@@ -15,14 +15,16 @@ import (
 func (p *Plan) plan() {
 	switch {
 	case p.unknown && (p.farm.reachable(p.Home) || !p.Home.Draining):
-		p.Work, p.requested = p.Init().Work, true
+		p.Work = p.Init().Work
+		p.requested = true
 	case p.Home != nil && p.Home.Draining:
 		p.move()
 	case p.Reinitialize && p.Used != nil && p.Commitment != wire.ATXID{}: // that copy may be larger than the lost one
 		p.Work = read.Work{Kind: contract.PostInit, Units: max(p.Init().Units, p.Units), Target: p.Location}
 		p.requested = !p.active() || !p.acceptable(p.Used)
 	case !p.Complete && (p.Trouble == "" || !p.Finished):
-		p.Work, p.requested = read.Work{Kind: contract.PostInit, Units: p.Init().Units, Target: p.Location}, true
+		p.Work = read.Work{Kind: contract.PostInit, Units: p.Init().Units, Target: p.Location}
+		p.requested = true
 	case !p.Complete:
 	case len(p.Used.Wrong) > 0:
 		p.Work = read.Work{Kind: contract.PostRepair, Target: p.Location}
@@ -47,7 +49,8 @@ func (p *Plan) active() bool {
 func (p *Plan) copyFrom(useful func(*Copy) bool) {
 	from := p.largest(func(c *Copy) bool { return p.sibling(c) && c.On.CopiesTo(p.Home, p.farm.Now) && useful(c) })
 	if from != nil {
-		p.Work.Source, p.Copied = read.Location{Disk: from.Disk, Dir: from.Dir}, true
+		p.Work.Source = read.Location{Disk: from.Disk, Dir: from.Dir}
+		p.Copied = true
 	}
 }
 
@@ -83,11 +86,13 @@ func (p *Plan) deletable() uint64 {
 
 // resize gives complete data the requested size. The node's settings only ever ask for more.
 func (p *Plan) resize() {
-	h, has := p.Holding, p.Units
+	h := p.Holding
+	has := p.Units
 	to := cmp.Or(h.Options.Units, max(h.DefaultUnits, has))
 	switch excess := p.excess(to); {
 	case excess > p.deletable():
-		p.Unconfirmed, p.Undecided = excess, true
+		p.Unconfirmed = excess
+		p.Undecided = true
 		p.Change = fmt.Sprintf(`it has %s of labels beyond %d units, which are not deleted without a confirmation; `+
 			`choose its size with "smeshery identity units"`, humanize.IBytes(excess), to)
 	case h.ATXUnits == 0 && to != has: // it needs the size of the initial proof, which PoETs have accepted
@@ -139,7 +144,8 @@ func (p *Plan) restoresLarger(to uint32) bool {
 	}
 	p.Work = (read.Work{Kind: contract.PostRepair, Target: c.Location})
 	if !c.Complete {
-		p.Work.Kind, p.Work.Units = contract.PostInit, c.Units
+		p.Work.Kind = contract.PostInit
+		p.Work.Units = c.Units
 	}
 	p.Change = fmt.Sprintf("its damaged copy with %d units on %s is restored", c.Units, c.Place)
 	return true

@@ -67,7 +67,8 @@ func (a *adviser) advise(device int) (out Advice) {
 		costs := timing(a.Schedule).CostsEpoch(timing(to))
 		better := out.To == "" || out.CostsEpoch && !costs
 		if better && to.Name != a.Schedule.Name && fits(change{move: out.Move, to: to.Name}) {
-			out.To, out.CostsEpoch = to.Name, costs
+			out.To = to.Name
+			out.CostsEpoch = costs
 		}
 	}
 	return out
@@ -78,7 +79,9 @@ func (a *adviser) try(c change) estimate {
 	if ok {
 		return e
 	}
-	g, cpu, nonces := a.gap, a.cpu, a.nonces
+	g := a.gap
+	cpu := a.cpu
+	nonces := a.nonces
 	cpu.Cores += c.cores
 	cpu.RemoteHashRate += float64(c.remoteCores) * cmp.Or(cpu.HashRate, forecast.AssumedHashRate)
 	switch {
@@ -105,12 +108,14 @@ func (a *adviser) moved(count int, name string) *gap {
 					cmp.Compare(a.slowness, b.slowness))
 			})
 		}
-		moved, rest = append(moved, own[:leave]...), append(rest, own[leave:]...)
+		moved = append(moved, own[:leave]...)
+		rest = append(rest, own[leave:]...)
 	}
 	if name == "" {
 		return a.newGap(rest, a.Window)
 	}
-	st, publish := &schedule.State{Option: name}, moved[0].publish
+	st := &schedule.State{Option: name}
+	publish := moved[0].publish
 	w := a.Schedules.Window(a.Network, st, publish)
 	if !w.Opens.After(a.now) { // a gap that has begun does not show its room
 		w = a.Schedules.Window(a.Network, st, publish+1)

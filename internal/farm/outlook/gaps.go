@@ -117,9 +117,11 @@ func (g *gap) load(cpu forecast.CPU, from time.Time, begun bool) forecast.Server
 		case p.start.Before(from):
 		case begun && p.Read > 0:
 			d.Slowness = slices.Insert(d.Slowness, len(d.Read), p.slowness)
-			d.Units, d.Read = slices.Insert(d.Units, len(d.Read), p.Units), append(d.Read, p.Read)
+			d.Units = slices.Insert(d.Units, len(d.Read), p.Units)
+			d.Read = append(d.Read, p.Read)
 		default:
-			d.Units, d.Slowness = append(d.Units, p.Units), append(d.Slowness, p.slowness)
+			d.Units = append(d.Units, p.Units)
+			d.Slowness = append(d.Slowness, p.slowness)
 		}
 	}
 	return load

@@ -52,7 +52,8 @@ func PlanWith(n *network.Params, h *Hardware, schedules []schedule.Schedule) Pla
 		ScanRate: uint64(h.CPU.ScanRate),
 	}, {Passes: 1, RemoteHashRate: uint64(h.CPU.RemoteHashRate)}}
 	disks := slices.Repeat([]Disk{{Identities: identities, Costs: costs}}, h.Disks)
-	model, division := forecast.New(n.Post), node.Division(node.Paces(disks)[0])
+	model := forecast.New(n.Post)
+	division := node.Division(node.Paces(disks)[0])
 	unassigned := forecast.Identity{Units: h.Units, Schedule: forecast.Unassigned}
 	division.Identities = slices.Repeat([]forecast.Identity{unassigned}, h.Identities)
 	for i, s := range model.Divide(division).Schedules {

@@ -13,7 +13,8 @@ type Task struct {
 // Ends returns when tasks end, for work that has no model; zero where that is unknown. A running task continues at its
 // speed. Another one ends when the running tasks of its lane would have done it, and all work before it.
 func Ends(queue []Task, now time.Time) []time.Time {
-	speed, ahead := make(map[string]float64), make(map[string]float64)
+	speed := make(map[string]float64)
+	ahead := make(map[string]float64)
 	for _, t := range queue {
 		if t.Speed > 0 {
 			speed[t.Lane] += t.Speed

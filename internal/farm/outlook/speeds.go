@@ -56,13 +56,17 @@ func (n *Node) servers(disks []Disk) (all []*server) {
 		worker, device string
 		disk           int
 	}
-	model, servers, devices := forecast.New(n.Network.Post), make(map[string]*server), make(map[key]*device)
+	model := forecast.New(n.Network.Post)
+	servers := make(map[string]*server)
+	devices := make(map[key]*device)
 	for i := range disks {
 		disk := &disks[i]
-		s, k := servers[disk.Worker], key{worker: disk.Worker, device: disk.Device}
+		s := servers[disk.Worker]
+		k := key{worker: disk.Worker, device: disk.Device}
 		if s == nil {
 			s = &server{Node: n, model: model}
-			servers[disk.Worker], all = s, append(all, s)
+			servers[disk.Worker] = s
+			all = append(all, s)
 		}
 		if disk.Device == "" {
 			k.disk = i
@@ -82,7 +86,8 @@ func (n *Node) servers(disks []Disk) (all []*server) {
 
 // add adds the disk with an index.
 func (d *device) add(index int, disk *Disk) {
-	slowness, costs := disk.Slowness(), slices.Clone(disk.Costs)
+	slowness := disk.Slowness()
+	costs := slices.Clone(disk.Costs)
 	for _, id := range disk.Identities {
 		id.slowness = cmp.Or(slowness[id.Node], 1)
 		d.identities = append(d.identities, id)
@@ -98,7 +103,9 @@ func (d *device) add(index int, disk *Disk) {
 // Slowness returns that of each identity whose proofs show it, as in forecast.Identity. The fastest of its recent
 // proofs counts. It is relative, so a disk that becomes slow as a whole changes the rates of all its identities.
 func (d *Disk) Slowness() map[wire.NodeID]float64 {
-	rates, proofs, out := make(map[wire.NodeID]float64), make(map[wire.NodeID]int), make(map[wire.NodeID]float64)
+	rates := make(map[wire.NodeID]float64)
+	proofs := make(map[wire.NodeID]int)
+	out := make(map[wire.NodeID]float64)
 	for i, node := range d.Provers {
 		if c := &d.Costs[i]; !c.IsRehearsal() && float64(c.Bytes) >= float64(c.ReadRate)*forecast.MinReading.Seconds() {
 			rates[node] = max(rates[node], float64(c.ReadRate))
@@ -123,20 +130,23 @@ func (d *Disk) Slowness() map[wire.NodeID]float64 {
 func (d *Disk) meanRate(rates map[wire.NodeID]float64, proofs map[wire.NodeID]int) float64 {
 	var all, units, seconds, fastest float64
 	for _, id := range d.Identities {
-		all, fastest = all+float64(id.Units), max(fastest, rates[id.Node])
+		all = all + float64(id.Units)
+		fastest = max(fastest, rates[id.Node])
 	}
 	for _, id := range d.Identities {
 		if rate := rates[id.Node]; rate > 0 {
 			if proofs[id.Node] == 1 { // no track explains a lower rate
 				rate = max(rate, fastest*minSlowness/innerSlowness)
 			}
-			units, seconds = units+float64(id.Units), seconds+float64(id.Units)/rate
+			units = units + float64(id.Units)
+			seconds = seconds + float64(id.Units)/rate
 		}
 	}
 	if units == 0 {
 		return 0
 	}
-	mean, unknown := units/seconds, 1-units/all
+	mean := units / seconds
+	unknown := 1 - units/all
 	rehearsed := cmp.Or(measurementsOf(d.Costs).rehearsed(), mean)
 	return min(max(rehearsed, mean*(1+unknown*(minSlowness-1))), mean*(1+unknown*(innerSlowness-1)))
 }
@@ -215,18 +225,22 @@ func (d *device) measure(epoch time.Duration) {
 			d.steady = min(cmp.Or(d.steady, best), best)
 		}
 		for _, c := range m.proofs {
-			bytes, seconds = bytes+float64(c.Bytes), seconds+float64(c.Bytes)/float64(max(c.ReadRate, 1))
+			bytes = bytes + float64(c.Bytes)
+			seconds = seconds + float64(c.Bytes)/float64(max(c.ReadRate, 1))
 		}
 	}
 	for _, id := range d.identities {
 		if id.Speed > 0 {
-			bytes, seconds = bytes+id.Read, seconds+id.Read/id.Speed/id.slowness
+			bytes = bytes + id.Read
+			seconds = seconds + id.Read/id.Speed/id.slowness
 		}
 	}
 	if weight := epoch.Seconds() / (14 * 24); d.steady > 0 {
-		bytes, seconds = bytes+d.steady*weight, seconds+weight
+		bytes = bytes + d.steady*weight
+		seconds = seconds + weight
 	}
-	d.Rate, d.measured = forecast.AssumedReadRate, seconds > 0
+	d.Rate = forecast.AssumedReadRate
+	d.measured = seconds > 0
 	if d.measured {
 		d.Rate = bytes / seconds
 	}

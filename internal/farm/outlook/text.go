@@ -29,7 +29,8 @@ func Short(devices []*Device, match func(*Gap) bool) (out Shortage) {
 			}
 			short[d] = true
 			if worst == nil || cmp.Or(g.Closes.Compare(worst.Closes), cmp.Compare(g.Margin, worst.Margin)) < 0 {
-				device, worst = d, g
+				device = d
+				worst = g
 			}
 		}
 	}

@@ -33,7 +33,8 @@ func (c *Conn) offerBody(reader string, m *nats.Msg, sent func()) (withdraw func
 	if err != nil {
 		return nil, err
 	}
-	m.Header, m.Data = nats.Header{referenceHeader: {text}}, nil
+	m.Header = nats.Header{referenceHeader: {text}}
+	m.Data = nil
 	return withdraw, nil
 }
 

@@ -43,7 +43,8 @@ func (m *mailbox) add(in *inbound) (refused []*inbound, why *Error) {
 			return []*inbound{in}, &Error{Busy, "queue is full"}
 		}
 		m.counted.dropped++
-		refused, why = append(refused, m.pop()), &Error{Busy, "queue is full; dropped for a newer request"}
+		refused = append(refused, m.pop())
+		why = &Error{Busy, "queue is full; dropped for a newer request"}
 	}
 	m.waiting = append(m.waiting, in)
 	m.counted.bytes += size

@@ -79,7 +79,9 @@ func (t memoryTransport) request(ctx context.Context, m *nats.Msg) (*nats.Msg, e
 
 func (t memoryTransport) send(m *nats.Msg) error {
 	t.mu.Lock()
-	reply, subs, listener := t.replies[m.Subject], t.subs[m.Subject], t.listeners[m.Subject]
+	reply := t.replies[m.Subject]
+	subs := t.subs[m.Subject]
+	listener := t.listeners[m.Subject]
 	delete(t.replies, m.Subject)
 	t.mu.Unlock()
 	if reply != nil {

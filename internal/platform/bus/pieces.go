@@ -113,7 +113,8 @@ func (r remote) ReadAt(p []byte, offset int64) (n int, err error) {
 }
 
 func (r remote) piece(offset int64, length int) ([]byte, error) {
-	span, arrived := fmt.Sprint(offset, length), make(chan []byte, 1)
+	span := fmt.Sprint(offset, length)
+	arrived := make(chan []byte, 1)
 	stop, err := r.conn.link.listen(r.pieces(), func(m *nats.Msg) {
 		if first(m.Header, rangeHeader) == span && len(arrived) == 0 {
 			arrived <- m.Data

@@ -94,7 +94,8 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 		if err != nil {
 			return nil, fmt.Errorf("directory for streams: %w", err)
 		}
-		s.temp, opts.StoreDir = dir, dir
+		s.temp = dir
+		opts.StoreDir = dir
 	} else if err := dropConsumers(cfg.StoreDir); err != nil {
 		return nil, fmt.Errorf("start nats: %w", err)
 	}
@@ -141,7 +142,8 @@ func RunServer(ctx context.Context, file string) error {
 	if err != nil {
 		return fmt.Errorf("configure nats: %w", err)
 	}
-	opts.NoSigs, opts.MaxSubs = true, cmp.Or(opts.MaxSubs, maxSubscriptions)
+	opts.NoSigs = true
+	opts.MaxSubs = cmp.Or(opts.MaxSubs, maxSubscriptions)
 	ns, err := natsd.NewServer(opts)
 	if err != nil {
 		return fmt.Errorf("start nats: %w", err)

@@ -18,7 +18,8 @@ func SubmitActiveSet(ctx context.Context, c *Conn, o contract.FetchedObject, set
 		return validation.Result{}, err
 	}
 	defer withdraw()
-	o.Body, o.Reference = nil, reference
+	o.Body = nil
+	o.Reference = reference
 	return Request(ctx, c, endpoint, o)
 }
 

@@ -103,7 +103,8 @@ func (c *Conn) storeAgain(
 	var at []int
 	for i, err := range errs {
 		if errors.Is(err, code) {
-			again, at = append(again, messages[i]), append(at, i)
+			again = append(again, messages[i])
+			at = append(at, i)
 		}
 	}
 	if len(again) > 0 && ctx.Err() == nil {

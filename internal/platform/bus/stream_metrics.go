@@ -82,7 +82,8 @@ func (m *streamMetrics) info() []*jetstream.StreamInfo {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), m.timeout)
 	defer cancel()
-	m.read, m.streams = now, nil
+	m.read = now
+	m.streams = nil
 	for _, cfg := range contract.Streams(1) {
 		stream, err := m.conn.js.Stream(ctx, cfg.Name)
 		if err != nil {

@@ -53,7 +53,9 @@ type Subscription struct {
 }
 
 func newSubscription(ctx context.Context, c *Conn, subject string, q Queue) *Subscription {
-	q.Bytes, q.Batch, q.Workers = cmp.Or(q.Bytes, 64<<20), cmp.Or(q.Batch, 256), max(1, q.Workers)
+	q.Bytes = cmp.Or(q.Bytes, 64<<20)
+	q.Batch = cmp.Or(q.Batch, 256)
+	q.Workers = max(1, q.Workers)
 	s := &Subscription{conn: c, subject: subject, queue: q, senders: contract.Senders(subject), box: newMailbox(q)}
 	s.ctx, s.abort = context.WithCancel(ctx)
 	return s
@@ -153,7 +155,8 @@ func (s *Subscription) handle(batch []*inbound) {
 		return
 	}
 	now := time.Now()
-	pending, last := batch[:0:0], now
+	pending := batch[:0:0]
+	last := now
 	for _, in := range batch {
 		if !in.deadline.After(now) {
 			s.fail(in, &Error{DeadlineExceeded, "expired in the queue"})

@@ -194,7 +194,9 @@ func deliver[M any](
 	return func(ctx context.Context, m jetstream.Msg) error {
 		d := Delivery[M]{Subject: m.Subject(), InProgress: m.InProgress}
 		if meta, err := m.Metadata(); err == nil {
-			d.Sequence, d.Attempt, d.Stored = meta.Sequence.Stream, meta.NumDelivered, meta.Timestamp
+			d.Sequence = meta.Sequence.Stream
+			d.Attempt = meta.NumDelivered
+			d.Stored = meta.Timestamp
 		}
 		if err := read(ctx, c, t, m, &d.Message); err != nil {
 			return err
@@ -210,8 +212,10 @@ func (c *Conn) consumer(ctx context.Context, subject, stream string, o *Consumer
 	if err := c.reads(stream); err != nil {
 		return nil, err
 	}
-	o.subject, o.MaxAckPending = subject, cmp.Or(o.MaxAckPending, 256)
-	o.AckWait, o.RedeliveryDelay = cmp.Or(o.AckWait, 30*time.Second), cmp.Or(o.RedeliveryDelay, time.Second)
+	o.subject = subject
+	o.MaxAckPending = cmp.Or(o.MaxAckPending, 256)
+	o.AckWait = cmp.Or(o.AckWait, 30*time.Second)
+	o.RedeliveryDelay = cmp.Or(o.RedeliveryDelay, time.Second)
 	o.Workers = max(1, o.Workers)
 	consumer, err := c.js.CreateOrUpdateConsumer(ctx, stream, jetstream.ConsumerConfig{
 		Durable:       o.Durable,

@@ -32,7 +32,10 @@ func (c *Conn) insist(ctx context.Context, m *nats.Msg) (reply *nats.Msg, err er
 	for range maxCopies {
 		copies.Spawn(func() {
 			r, e := c.request(ctx, &nats.Msg{Subject: m.Subject, Header: maps.Clone(m.Header), Data: m.Data})
-			once.Do(func() { reply, err = r, e })
+			once.Do(func() {
+				reply = r
+				err = e
+			})
 			answered()
 		})
 		if actor.Sleep(ctx, copyInterval) != nil {

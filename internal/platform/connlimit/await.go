@@ -27,7 +27,8 @@ const tlsHandshake = 0x16
 // incomplete requests, use no resources of the server.
 func (c *conn) await() {
 	b := make([]byte, 0, early/8)
-	greeted, requested := false, false
+	greeted := false
+	requested := false
 	for len(b) < early {
 		if len(b) == cap(b) {
 			b = append(b, 0)[:len(b)]
@@ -83,7 +84,8 @@ func completeHTTP1(b []byte) bool {
 func completeHTTP2(b []byte, headersOnly bool) bool {
 	var first message
 	for len(b) >= frameHeaderLen {
-		h, rest := parseHeader([frameHeaderLen]byte(b)), b[frameHeaderLen:]
+		h := parseHeader([frameHeaderLen]byte(b))
+		rest := b[frameHeaderLen:]
 		n := min(h.length, len(rest))
 		switch {
 		case h.kind == frameSettings, h.kind == frameWindowUpdate:

@@ -87,11 +87,15 @@ func newFrames(c *conn) *frames {
 // read parses received bytes. It returns for how long to delay reads, and the change of
 // conn.held; with false the connection must be closed.
 func (f *frames) read(b []byte) (pause time.Duration, held int, ok bool) {
-	now, earned := time.Now(), (f.c.sent.Load()-f.sent)/sentPerFrame
+	now := time.Now()
+	earned := (f.c.sent.Load() - f.sent) / sentPerFrame
 	f.sent += earned * sentPerFrame
-	f.cost.control, f.cost.resets, f.cost.streams = -int(earned), 0, 0
+	f.cost.control = -int(earned)
+	f.cost.resets = 0
+	f.cost.streams = 0
 	skip := min(f.preface, len(b))
-	f.preface, b = f.preface-skip, b[skip:]
+	f.preface = f.preface - skip
+	b = b[skip:]
 	open := len(f.open)
 	for len(b) > 0 {
 		if f.left > 0 {
@@ -99,11 +103,13 @@ func (f *frames) read(b []byte) (pause time.Duration, held int, ok bool) {
 			if f.data != nil {
 				held += f.data.read(b[:n])
 			}
-			f.left, b = f.left-n, b[n:]
+			f.left = f.left - n
+			b = b[n:]
 			continue
 		}
 		n := copy(f.header[f.have:], b)
-		f.have, b = f.have+n, b[n:]
+		f.have = f.have + n
+		b = b[n:]
 		if f.have == frameHeaderLen {
 			f.have = 0
 			held += f.begin()
@@ -201,7 +207,8 @@ func (m *message) read(b []byte) (change int) {
 		}
 		if m.left == 0 {
 			n := copy(m.prefix[m.have:], b)
-			m.have, b = m.have+n, b[n:]
+			m.have = m.have + n
+			b = b[n:]
 			if m.have < len(m.prefix) {
 				break
 			}
@@ -209,7 +216,9 @@ func (m *message) read(b []byte) (change int) {
 			continue
 		}
 		n := min(m.left, len(b))
-		m.left, m.held, b = m.left-n, m.held+n, b[n:]
+		m.left = m.left - n
+		m.held = m.held + n
+		b = b[n:]
 		if m.left == 0 {
 			m.held = 0
 		}

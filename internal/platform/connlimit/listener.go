@@ -62,7 +62,8 @@ func ListenWith(ctx context.Context, address, name string, limits Options, metri
 	if limits.Connections <= 0 || limits.PerAddress <= 0 || limits.Request <= 0 {
 		return nil, errors.New("the limits of connections must be positive")
 	}
-	limits.FirstRequest, limits.Incomplete = cmp.Or(limits.FirstRequest, time.Minute), cmp.Or(limits.Incomplete, 64<<20)
+	limits.FirstRequest = cmp.Or(limits.FirstRequest, time.Minute)
+	limits.Incomplete = cmp.Or(limits.Incomplete, 64<<20)
 	// Servers have their own keepalives. This saves four system calls for each connection.
 	config := net.ListenConfig{KeepAlive: -1, Control: deferAccept}
 	raw, err := config.Listen(ctx, "tcp", address)
@@ -157,7 +158,8 @@ func (r *ready) add(c *conn, most int) {
 // connections; nil if there is none.
 func (r *ready) take() *conn {
 	for len(*r) > 0 {
-		at, latest := -1, max(0, len(*r)-sample)
+		at := -1
+		latest := max(0, len(*r)-sample)
 		for i := len(*r) - 1; i >= latest; i-- {
 			if c := (*r)[i]; c.slots != nil && (at < 0 || c.from.connections < (*r)[at].from.connections) {
 				at = i

@@ -52,12 +52,16 @@ func (p *slots) add(c *conn) (victim *conn, reason string) {
 	}
 	switch {
 	case from.connections >= p.perAddress:
-		victim, reason = cmp.Or(p.worst(from), c), reasonAddress
+		victim = cmp.Or(p.worst(from), c)
+		reason = reasonAddress
 	case len(p.all) >= p.most:
-		victim, reason = cmp.Or(p.worst(nil), c), reasonFull
+		victim = cmp.Or(p.worst(nil), c)
+		reason = reasonFull
 	}
 	from.connections++
-	c.slots, c.from, c.slot = p, from, len(p.all)
+	c.slots = p
+	c.from = from
+	c.slot = len(p.all)
 	p.all = append(p.all, c)
 	return victim, reason
 }
@@ -67,7 +71,8 @@ func (p *slots) remove(c *conn) {
 	p.all[c.slot] = p.all[last]
 	p.all[c.slot].slot = c.slot
 	p.all[last] = nil
-	p.all, c.slots = p.all[:last], nil
+	p.all = p.all[:last]
+	c.slots = nil
 	c.from.connections--
 	if c.from.connections == 0 {
 		delete(p.from, c.from.address)
@@ -86,7 +91,8 @@ func (p *slots) worst(from *source) *conn {
 	}
 	var worst *conn
 	var least priority
-	now, start := time.Now(), rand.IntN(len(p.all))
+	now := time.Now()
+	start := rand.IntN(len(p.all))
 	for i, seen := 0, 0; i < len(p.all) && seen < sample; i++ {
 		c := p.all[(start+i)%len(p.all)]
 		if from != nil && c.from != from || c.trusted.Load() {
@@ -94,7 +100,8 @@ func (p *slots) worst(from *source) *conn {
 		}
 		seen++
 		if m := c.priority(now); worst == nil || m.compare(&least) < 0 {
-			worst, least = c, m
+			worst = c
+			least = m
 		}
 	}
 	return worst

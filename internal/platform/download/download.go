@@ -113,7 +113,8 @@ func (r *Reader) get(address string) error {
 		cancel(nil)
 		return cmp.Or(context.Cause(r.ctx), fmt.Errorf("%w: %w", ErrUnavailable, err))
 	}
-	r.body, r.cancel = resp.Body, cancel
+	r.body = resp.Body
+	r.cancel = cancel
 	if err := r.accept(resp); err != nil {
 		r.Close()
 		return err

@@ -94,7 +94,9 @@ func (k kernel) mountOf(path string) (kind, source string) {
 	longest := -1
 	for _, m := range k.mountsOf(path) {
 		if len(m.Point) >= longest {
-			longest, kind, source = len(m.Point), m.Type, m.Source
+			longest = len(m.Point)
+			kind = m.Type
+			source = m.Source
 		}
 	}
 	return kind, source
@@ -114,7 +116,8 @@ func (k kernel) mountsOf(path string) (mounts []Mount) {
 	table, _ := os.ReadFile(k.path("proc/self/mountinfo")) // only Linux has it
 	for line := range strings.Lines(string(table)) {
 		before, after, _ := strings.Cut(line, " - ")
-		mount, system := strings.Fields(before), strings.Fields(after)
+		mount := strings.Fields(before)
+		system := strings.Fields(after)
 		if len(mount) < 5 || len(system) < 2 {
 			continue
 		}

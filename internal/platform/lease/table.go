@@ -48,7 +48,8 @@ func resign(ctx context.Context, db store.Execer, held map[string]Term, holder s
 
 func columns(held map[string]Term) (names []string, numbers []int64) {
 	for name, term := range held {
-		names, numbers = append(names, name), append(numbers, int64(term))
+		names = append(names, name)
+		numbers = append(numbers, int64(term))
 	}
 	return names, numbers
 }

@@ -42,7 +42,9 @@ func (p PEM) Write(dir string) error {
 // other side. The key of their authority is discarded, so that there is never a third certificate.
 func NewPair(serverName string) (server, client PEM, err error) {
 	ca := template(serverName + " CA")
-	ca.IsCA, ca.BasicConstraintsValid, ca.KeyUsage = true, true, x509.KeyUsageCertSign
+	ca.IsCA = true
+	ca.BasicConstraintsValid = true
+	ca.KeyUsage = x509.KeyUsageCertSign
 	caKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return server, client, fmt.Errorf("generate key: %w", err)
@@ -51,8 +53,10 @@ func NewPair(serverName string) (server, client PEM, err error) {
 	if err != nil {
 		return server, client, fmt.Errorf("create certificate: %w", err)
 	}
-	serving, dialing := template(serverName), template(serverName+" client")
-	serving.DNSNames, serving.ExtKeyUsage = []string{serverName}, []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
+	serving := template(serverName)
+	dialing := template(serverName + " client")
+	serving.DNSNames = []string{serverName}
+	serving.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	dialing.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
 	if server, err = issue(serving, ca, caKey); err == nil {
 		client, err = issue(dialing, ca, caKey)

@@ -147,7 +147,8 @@ func (m *metrics) readServer() server {
 			m.pool.QueryRow(ctx, statement("sizes"), m.schema).Scan(&s.size, &s.schema) == nil {
 			m.sized = now
 		}
-		m.read, m.cached = now, s
+		m.read = now
+		m.cached = s
 	}
 	return m.cached
 }

@@ -65,7 +65,8 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	pc.MaxConns = int32(cmp.Or(cfg.MaxConns, 8))
 	pc.ConnConfig.ConnectTimeout = 5 * time.Second
 	sockets := newSockets()
-	pc.BeforeConnect, pc.ShouldPing = sockets.beforeConnect, shouldPing
+	pc.BeforeConnect = sockets.beforeConnect
+	pc.ShouldPing = shouldPing
 	pc.AfterConnect = newSession(cfg.settings(role)).start
 	params := pc.ConnConfig.RuntimeParams
 	params["application_name"] = cfg.applicationName(params["application_name"])
@@ -85,7 +86,8 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		return nil, fmt.Errorf("open database: %w", err)
 	}
 	if measured != nil {
-		measured.pool, measured.schema = pool, cfg.Schema
+		measured.pool = pool
+		measured.schema = cfg.Schema
 		if err := cfg.Registry.Register(measured); err != nil {
 			pool.Close()
 			return nil, fmt.Errorf("database metrics: %w", err)

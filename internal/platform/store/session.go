@@ -29,10 +29,11 @@ func newSession(settings map[string]string) *session { return &session{settings:
 // With the defaults, their locks would last for hours.
 func (s *session) start(ctx context.Context, conn *pgx.Conn) error {
 	registerTypes(conn.TypeMap())
-	settings, cfg := map[string]string{
+	settings := map[string]string{
 		"tcp_keepalives_idle": "10", "tcp_keepalives_interval": "5",
 		"tcp_keepalives_count": "3", "tcp_user_timeout": "25000",
-	}, conn.Config()
+	}
+	cfg := conn.Config()
 	maps.DeleteFunc(settings, func(name, _ string) bool { return cfg.RuntimeParams[name] != "" })
 	maps.Copy(settings, s.settings)
 	names := slices.Collect(maps.Keys(settings))

@@ -87,10 +87,13 @@ func preferLastHost(cfg *pgconn.Config) {
 		cfg.Fallbacks...)
 	i := slices.IndexFunc(hosts, func(h *pgconn.FallbackConfig) bool { return last == host{h.Host, h.Port} })
 	if i > 0 {
-		cfg.Host, cfg.Port, cfg.TLSConfig = hosts[i].Host, hosts[i].Port, hosts[i].TLSConfig
+		cfg.Host = hosts[i].Host
+		cfg.Port = hosts[i].Port
+		cfg.TLSConfig = hosts[i].TLSConfig
 		cfg.Fallbacks = slices.Concat(hosts[i+1:], hosts[:i])
 	}
-	lookup, names := cfg.LookupFunc, make(map[string]string)
+	lookup := cfg.LookupFunc
+	names := make(map[string]string)
 	cfg.LookupFunc = func(ctx context.Context, name string) ([]string, error) {
 		addresses, err := lookup(ctx, name)
 		for _, address := range addresses {

@@ -106,7 +106,8 @@ func (c bigintCodec) PlanScan(m *pgtype.Map, oid uint32, format int16, target an
 func scanUnsigned(src []byte, target any) error {
 	var raw [8]byte
 	copy(raw[:], src)
-	n, to := binary.BigEndian.Uint64(raw[:]), reflect.ValueOf(target).Elem()
+	n := binary.BigEndian.Uint64(raw[:])
+	to := reflect.ValueOf(target).Elem()
 	if to.OverflowUint(n) {
 		return fmt.Errorf("%d does not fit into %s", int64(n), to.Type())
 	}

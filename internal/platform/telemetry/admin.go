@@ -96,7 +96,8 @@ func (a Admin) ready(w http.ResponseWriter, _ *http.Request) {
 	for _, name := range slices.Sorted(maps.Keys(a.Ready)) {
 		state := "ready"
 		if err := a.Ready[name](); err != nil {
-			state, status = err.Error(), http.StatusServiceUnavailable
+			state = err.Error()
+			status = http.StatusServiceUnavailable
 		}
 		lines = append(lines, name+": "+state)
 	}

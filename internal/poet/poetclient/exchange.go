@@ -43,7 +43,9 @@ func statusOf(err error) int {
 // newTransport returns the connections of one PoET and its certifier.
 func newTransport(requests int) *http.Transport {
 	t := http.DefaultTransport.(*http.Transport).Clone()
-	t.MaxIdleConnsPerHost, t.MaxIdleConns, t.MaxResponseHeaderBytes = requests, 2*requests, maxHeader
+	t.MaxIdleConnsPerHost = requests
+	t.MaxIdleConns = 2 * requests
+	t.MaxResponseHeaderBytes = maxHeader
 	// A download may take minutes, so a dead connection must end by itself.
 	t.DialContext = dialer.New().DialContext
 	t.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second, PingTimeout: 10 * time.Second}
@@ -56,7 +58,8 @@ var ErrRedirect = errors.New("redirect refused; configure the final address")
 // checkRedirect allows other paths and an upgrade to TLS. With redirects to another PoET, a server
 // could use up this node's rate limit there.
 func checkRedirect(next *http.Request, via []*http.Request) error {
-	from, to := via[len(via)-1].URL, next.URL
+	from := via[len(via)-1].URL
+	to := next.URL
 	upgrade := from.Scheme == "http" && to.Scheme == "https" && to.Hostname() == from.Hostname()
 	if len(via) > maxRedirects || to.Host != from.Host && !upgrade {
 		return ErrRedirect

@@ -130,7 +130,8 @@ func (r *Round) openLayer(nodes uint64) error {
 	if err != nil {
 		return errors.Join(err, f.Close())
 	}
-	r.layer, r.written = f, nodes
+	r.layer = f
+	r.written = nodes
 	return nil
 }
 

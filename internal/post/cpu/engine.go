@@ -43,7 +43,8 @@ func (e *Engine) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error)
 	searches := make([]post.NonceSearch, e.workers)
 	var next atomic.Uint64
 	var wg actor.Group
-	lanes, started := e.trial.lanes(), time.Now()
+	lanes := e.trial.lanes()
+	started := time.Now()
 	for w := range e.workers {
 		e.labelers[w].SetLanes(lanes)
 		wg.Spawn(func() { e.work(w, job, out, &next, &searches[w]) })

@@ -47,11 +47,13 @@ func newChecker(n uint64, create func(n uint64) (labeler, error)) (*checker, err
 func (c *checker) sample(o *order, labels []byte) error {
 	var seed [32]byte
 	_, _ = crypto.Read(seed[:]) // never fails
-	random, count := rand.New(rand.NewChaCha8(seed)), uint64(o.Count)
+	random := rand.New(rand.NewChaCha8(seed))
+	count := uint64(o.Count)
 	parts := min(max((count+sampleEvery-1)/sampleEvery, minSamples), count)
 	offsets := make([]uint64, parts)
 	for i := range parts {
-		low, high := count*i/parts, count*(i+1)/parts
+		low := count * i / parts
+		high := count * (i + 1) / parts
 		offsets[i] = low + random.Uint64N(high-low)
 	}
 	_, err := c.compare(o, labels, offsets)
@@ -60,7 +62,8 @@ func (c *checker) sample(o *order, labels []byte) error {
 
 // compare returns the true labels at some offsets of a range, or errWrong.
 func (c *checker) compare(o *order, labels []byte, offsets []uint64) ([]post.FullLabel, error) {
-	places, expected := make([]post.Place, len(offsets)), make([]post.FullLabel, len(offsets))
+	places := make([]post.Place, len(offsets))
+	expected := make([]post.FullLabel, len(offsets))
 	for i, offset := range offsets {
 		places[i] = post.Place{Commitment: o.Commitment, Index: o.Start + offset}
 	}

@@ -69,7 +69,8 @@ func NewClient(cfg ClientConfig) (*Client, error) {
 func WithPort(name string) (string, error) {
 	host, port, err := net.SplitHostPort(name)
 	if err != nil {
-		host, port = strings.Trim(name, "[]"), Port
+		host = strings.Trim(name, "[]")
+		port = Port
 	}
 	_, notIP := netip.ParseAddr(host)
 	number, err := strconv.ParseUint(port, 10, 16)
@@ -84,7 +85,8 @@ func dialTLS(ctx context.Context, files mtls.Files, address string) (net.Conn, e
 	if err != nil {
 		return nil, err
 	}
-	config.MinVersion, config.NextProtos = tls.VersionTLS13, []string{protocol}
+	config.MinVersion = tls.VersionTLS13
+	config.NextProtos = []string{protocol}
 	return (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", address)
 }
 

@@ -134,14 +134,16 @@ func (d *device) offer() uint32 {
 
 // compute returns the labels of a range. The caller has made the device busy.
 func (d *device) compute(job post.LabelJob, count uint32) ([]byte, error) {
-	labels, began := make([]byte, uint64(count)*post.LabelSize), time.Now()
+	labels := make([]byte, uint64(count)*post.LabelSize)
+	began := time.Now()
 	if _, err := d.Labels(job, labels); err != nil {
 		return nil, err
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.launch, d.speed = max(d.Launch(), 1), float64(count)/max(time.Since(began).Seconds(), 1e-3)
-	d.began, d.ended = began, time.Now()
+	d.began = began
+	d.ended = time.Now()
 	d.labels.Add(float64(count))
 	return labels, nil
 }
@@ -154,7 +156,8 @@ func (d *device) drop(err error) error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.n, d.err = 0, err
+	d.n = 0
+	d.err = err
 	d.failures.Inc()
 	d.log.Error("device failed", "device", d.ID, telemetry.KeyErr, err, "retry", d.penalty.add(backoff))
 	return err

@@ -110,7 +110,8 @@ func (q *deviceQueue) change(f func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	f()
-	broken, free := q.ready(), q.free()
+	broken := q.ready()
+	free := q.free()
 	q.waiting = slices.DeleteFunc(q.waiting, func(t *turn) bool {
 		switch {
 		case broken != nil:
@@ -134,7 +135,8 @@ func (q *deviceQueue) free() (best *device) {
 	least := deviceTurns
 	for _, d := range q.devices {
 		if q.assigned[d] < least && d.failure() == nil {
-			best, least = d, q.assigned[d]
+			best = d
+			least = q.assigned[d]
 		}
 	}
 	return best

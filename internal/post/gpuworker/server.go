@@ -52,7 +52,8 @@ func Listen(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	if s.tls, err = s.certs.Load(); err != nil {
 		return nil, err
 	}
-	s.tls.MinVersion, s.tls.NextProtos = tls.VersionTLS13, []string{protocol}
+	s.tls.MinVersion = tls.VersionTLS13
+	s.tls.NextProtos = []string{protocol}
 	connections := connlimit.NewMetrics(namespace, cfg.Registry)
 	limits := connlimit.Options{
 		Limits: connlimit.Limits{Connections: 4096, PerAddress: 512, Request: timeout}, FirstRequest: timeout,

@@ -44,7 +44,8 @@ func (q *deviceQueue) substitute(of *device, n uint64) (best *device, seconds fl
 func (q *deviceQueue) attempt(d *device, job post.LabelJob, count uint32) ([]byte, error) {
 	check := time.NewTicker(rangeTime / 5)
 	defer check.Stop()
-	ranges, done := max(float64(count)/float64(d.offer()), 1), make(chan error, 1)
+	ranges := max(float64(count)/float64(d.offer()), 1)
+	done := make(chan error, 1)
 	var labels []byte
 	var began atomic.Pointer[time.Time]
 	actor.Detach(func() (err error) {

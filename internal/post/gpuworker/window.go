@@ -48,7 +48,10 @@ func (w *window) change(f func()) {
 func (w *window) seek(job *post.LabelJob, count uint64) {
 	w.change(func() {
 		if job.Commitment != w.commitment || job.Start != w.position {
-			w.commitment, w.position, w.next, w.pieces = job.Commitment, job.Start, job.Start, nil
+			w.commitment = job.Commitment
+			w.position = job.Start
+			w.next = job.Start
+			w.pieces = nil
 		}
 		w.limit = max(w.end, job.Start+count)
 		if job.Start >= w.end { // a search for the nonce, of which an eighth of the data has one on average
@@ -87,7 +90,8 @@ func (w *window) vacancy(worker string) int {
 func (w *window) awaitWork(ctx context.Context, worker string) bool {
 	for ctx.Err() == nil {
 		w.mu.Lock()
-		vacant, changed := w.vacancy(worker) >= 0, w.changed
+		vacant := w.vacancy(worker) >= 0
+		changed := w.changed
 		w.mu.Unlock()
 		if vacant {
 			return true
@@ -118,7 +122,8 @@ func (w *window) assign(worker string, offer uint32) *piece {
 		rest := &piece{order: order{p.Commitment, p.Start + uint64(offer), p.Count - offer}}
 		p.Count, w.pieces = offer, slices.Insert(w.pieces, i+1, rest)
 	}
-	p.worker, p.assigned = worker, time.Now()
+	p.worker = worker
+	p.assigned = time.Now()
 	return p
 }
 
@@ -159,7 +164,9 @@ func (w *window) consume(count uint32) {
 	w.change(func() {
 		p := w.pieces[0]
 		w.position += uint64(count)
-		p.Start, p.Count, p.labels = w.position, p.Count-count, p.labels[count*post.LabelSize:]
+		p.Start = w.position
+		p.Count = p.Count - count
+		p.labels = p.labels[count*post.LabelSize:]
 		if p.Count == 0 {
 			w.pieces = slices.Delete(w.pieces, 0, 1)
 		}

@@ -123,7 +123,8 @@ func (ws *workers) drop(address string, reason Reason, err error) {
 			backoff = wrongBackoff
 		}
 		close(w.dropped)
-		w.reason, w.dropped = reason, make(chan struct{})
+		w.reason = reason
+		w.dropped = make(chan struct{})
 		ws.log.Warn("GPU worker dropped", "worker", address, telemetry.KeyReason, reason, telemetry.KeyErr, err,
 			"retry", w.penalty.add(backoff))
 	})
@@ -138,11 +139,15 @@ func (ws *workers) distrusted(address string) (is bool) {
 func (ws *workers) countStream(change int) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	ws.streams, ws.changed = ws.streams+change, time.Now()
+	ws.streams = ws.streams + change
+	ws.changed = time.Now()
 }
 
 func (ws *workers) countSession(address string, change int) {
-	ws.with(address, func(w *worker) { w.sessions, ws.changed = w.sessions+change, time.Now() })
+	ws.with(address, func(w *worker) {
+		w.sessions = w.sessions + change
+		ws.changed = time.Now()
+	})
 }
 
 func (ws *workers) status() Status {

@@ -106,7 +106,8 @@ func (c *call) sample(from uint64, labels []byte) error {
 	samples := min(spotChecks, count)
 	places := make([]post.Place, samples)
 	for i := range places {
-		low, high := count*uint64(i)/samples, count*uint64(i+1)/samples
+		low := count * uint64(i) / samples
+		high := count * uint64(i+1) / samples
 		places[i] = post.Place{Commitment: c.job.Commitment, Index: c.job.Start + from + low + rand.Uint64N(high-low)}
 	}
 	expected := make([]post.FullLabel, samples)

@@ -65,7 +65,8 @@ func (d *driver) open() (err error) {
 			d.program.close()
 		}
 	}()
-	l, code := d.lib, new(int32)
+	l := d.lib
+	code := new(int32)
 	if d.context, err = d.program.own("clCreateContext",
 		l.createContext(nil, 1, &d.device.handle, 0, 0, code), code, l.releaseContext); err != nil {
 		return err
@@ -111,8 +112,10 @@ func (d *driver) formTeams() error {
 }
 
 func (d *driver) compile() (handle, error) {
-	l, code := d.lib, new(int32)
-	text, length := []byte(source), uintptr(len(source))
+	l := d.lib
+	code := new(int32)
+	text := []byte(source)
+	length := uintptr(len(source))
 	start := unsafe.Pointer(&text[0])
 	program, err := d.program.own("clCreateProgramWithSource",
 		l.createProgram(d.context, 1, &start, &length, code), code, l.releaseProgram)

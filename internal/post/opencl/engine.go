@@ -87,7 +87,8 @@ func (e *Engine) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error)
 		return post.NonceSearch{}, err
 	}
 	c := newCall(job, out, e.labeler)
-	done, driver := make(chan error, 1), e.driver
+	done := make(chan error, 1)
+	driver := e.driver
 	actor.Detach(func() error { return driver.compute(c) }, func(err error) {
 		if !c.end() {
 			driver.close() // no other engine uses it

@@ -40,7 +40,8 @@ func (d *driver) compute(c *call) (err error) {
 				return err
 			}
 			queue = append(queue, next)
-			from, turn = from+next.count, turn+1
+			from = from + next.count
+			turn = turn + 1
 			continue
 		}
 		first := queue[0]
@@ -83,9 +84,11 @@ func (d *driver) describe(job *post.LabelJob) error {
 	}
 	// On GPUs the same state of neighbours is side by side, so that they write it at once. A core
 	// computes one label after another, each in memory of its own.
-	place, step := uint64(8), d.size.share*8
+	place := uint64(8)
+	step := d.size.share * 8
 	if d.device.Kind == CPU {
-		place, step = d.scratch/16, 8
+		place = d.scratch / 16
+		step = 8
 	}
 	if err := argument(d, 4, place); err != nil {
 		return err
@@ -100,7 +103,8 @@ func (d *driver) start(l *launch, first uint64) error {
 	if err := argument(d, 6, l.result); err != nil {
 		return err
 	}
-	global, local := uintptr(roundUp(l.count, d.local)), uintptr(d.local)
+	global := uintptr(roundUp(l.count, d.local))
+	local := uintptr(d.local)
 	if err := status("clEnqueueNDRangeKernel",
 		d.lib.launch(d.launches, d.kernel, 1, nil, &global, &local, 0, nil, &l.event)); err != nil {
 		return err
@@ -121,7 +125,8 @@ func (d *driver) complete(l launch, out []byte, c *call) error {
 func (d *driver) time(c *call, out []byte) (time.Duration, error) {
 	var took [2]time.Duration
 	for i := range took {
-		began, count := time.Now(), uint64(len(out))/post.LabelSize
+		began := time.Now()
+		count := uint64(len(out)) / post.LabelSize
 		if err := d.complete(launch{count: count, result: d.results[0]}, out, c); err != nil {
 			return 0, err
 		}

@@ -20,7 +20,8 @@ type size struct{ width, share, buffers uint64 }
 func (d *Device) fit(scratch, local uint64) (size, error) {
 	// More work items than a GPU can have in flight do not make it faster. Other programs need
 	// memory, too.
-	units, memory := uint64(max(d.ComputeUnits, 1)), d.Memory-d.Memory/16
+	units := uint64(max(d.ComputeUnits, 1))
+	memory := d.Memory - d.Memory/16
 	if d.Kind == CPU {
 		memory = min(memory, units*coreMemory)
 	}
@@ -32,7 +33,8 @@ func (d *Device) fit(scratch, local uint64) (size, error) {
 	buffers := min((width+most-1)/most, maxBuffers)
 	share := min(width/buffers/local*local, most)
 	if share == 0 { // several buffers, but too few labels for them
-		buffers, share = 1, min(width/local*local, most)
+		buffers = 1
+		share = min(width/local*local, most)
 	}
 	return d.sized(share, buffers, local), nil
 }

@@ -92,7 +92,8 @@ func (d *driver) choose(c *call) error {
 	if d.fixed || d.chosen == c.job.N {
 		return nil
 	}
-	v, key := Variant{Gap: 1}, variantKey(d.device, c.job.N)
+	v := Variant{Gap: 1}
+	key := variantKey(d.device, c.job.N)
 	if c.job.N >= minCost {
 		var ok bool
 		if v, ok = d.variants.get(key); !ok {
@@ -117,7 +118,8 @@ func (d *driver) choose(c *call) error {
 // but more computation. The result is not final if a trial failed at run time, as when another program had the memory.
 func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
 	d.close() // the trials need its memory
-	fastest, final := 0.0, true
+	fastest := 0.0
+	final = true
 	for _, teams := range []bool{false, true} {
 		for v, peak := (Variant{1, teams}), 0.0; v.Gap <= maxGap; v.Gap *= 2 {
 			speed, err := d.try(c, v)
@@ -127,7 +129,8 @@ func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
 			final = final && (speed > 0 || errors.Is(err, errCompile))
 			failure = cmp.Or(failure, err)
 			if speed > fastest {
-				best, fastest = v, speed
+				best = v
+				fastest = speed
 			}
 			if peak = max(peak, speed); speed > 0 && speed < peak/2 {
 				break

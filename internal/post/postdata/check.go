@@ -50,7 +50,8 @@ func Check(ctx context.Context, dir Dir, cfg CheckConfig) error {
 			return err
 		}
 	}
-	from, to := uint64(0), layout.Files-1
+	from := uint64(0)
+	to := layout.Files - 1
 	if cfg.From != nil {
 		from = *cfg.From
 	}
@@ -164,7 +165,8 @@ func (c *fileCheck) share(ctx context.Context, dir *folder, positions []uint64, 
 	for i, labeler := range labelers {
 		part := *c
 		part.labeler = labeler
-		from, to := len(positions)*i/len(labelers), len(positions)*(i+1)/len(labelers)
+		from := len(positions) * i / len(labelers)
+		to := len(positions) * (i + 1) / len(labelers)
 		threads.Go(func() error {
 			cpu.Nice(c.nice)
 			return part.run(ctx, dir, positions[from:to])

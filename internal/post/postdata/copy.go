@@ -60,7 +60,8 @@ func Copy(ctx context.Context, from, to Dir, cfg CopyConfig) (err error) {
 	}
 	c.commitment = post.Commitment(m.NodeID, m.CommitmentATX)
 	for k := range layout.Files {
-		c.first, c.computed = layout.FirstOf(k), 0
+		c.first = layout.FirstOf(k)
+		c.computed = 0
 		if err := c.file(ctx, FileName(k), layout.InFile(k)*post.LabelSize); err != nil {
 			return fmt.Errorf("copy %s to %s: %w", FileName(k), to, errors.Join(err, c.discard()))
 		}
@@ -168,7 +169,8 @@ func (c *copier) read(
 		return nil, err
 	}
 	defer in.closeFile(file)
-	direct, hash := uncached(file), sha256.New()
+	direct := uncached(file)
+	hash := sha256.New()
 	for at, more := uint64(0), true; at < size && more; {
 		c.Yield(ctx)
 		if ctx.Err() != nil {

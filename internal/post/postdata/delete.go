@@ -35,7 +35,8 @@ func Beyond(dir Dir, layout post.Layout) (Excess, error) {
 func excess(files []labelFile, layout post.Layout) (e Excess) {
 	for _, file := range files {
 		if size := retained(file, layout); file.size > size {
-			e.Files, e.Bytes = append(e.Files, file.name), e.Bytes+file.size-size
+			e.Files = append(e.Files, file.name)
+			e.Bytes = e.Bytes + file.size - size
 		}
 	}
 	return e

@@ -47,7 +47,8 @@ func (r Roots) Dir(path string) (Dir, error) {
 	for _, root := range r {
 		below, err := filepath.Rel(root, path)
 		if err == nil && filepath.IsAbs(path) && filepath.IsLocal(below) && len(root) > len(found.root) {
-			found.root, found.below = root, below
+			found.root = root
+			found.below = below
 			if below == "." {
 				found.below = ""
 			}

@@ -151,7 +151,8 @@ func (s *Session) resume(ctx context.Context, f *os.File, k uint64, last bool) (
 	if err != nil {
 		return 0, err
 	}
-	size, total := uint64(info.Size()), s.layout.InFile(k)
+	size := uint64(info.Size())
+	total := s.layout.InFile(k)
 	labels := min(size/post.LabelSize, total)
 	if have, err = s.intact(ctx, f, k, labels, last); err != nil {
 		return 0, err
@@ -217,7 +218,8 @@ func (s *Session) batch(ctx context.Context, start uint64, out []byte, difficult
 		return nil
 	}
 	nonce := found.Nonce
-	s.meta.Nonce, s.meta.NonceValue = &nonce, found.Limit[:post.LabelSize]
+	s.meta.Nonce = &nonce
+	s.meta.NonceValue = found.Limit[:post.LabelSize]
 	return s.save()
 }
 

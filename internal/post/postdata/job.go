@@ -76,7 +76,8 @@ func (s *Scheduler) Run(ctx context.Context, of Job, w Work) (Cost, error) {
 			return s.cost(j, passes, nonces), err
 		}
 		s.locked(func() {
-			j.needsPow, j.solved = true, 0
+			j.needsPow = true
+			j.solved = 0
 			for _, p := range j.parts {
 				p.left = j.Devices[p.disk.name]
 			}
@@ -122,7 +123,9 @@ func (s *Scheduler) cost(j *job, passes, nonces uint32) Cost {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	c := j.cost
-	c.Device, c.Passes, c.Nonces = strings.Join(sortedKeys(j.Devices), ","), passes, nonces
+	c.Device = strings.Join(sortedKeys(j.Devices), ",")
+	c.Passes = passes
+	c.Nonces = nonces
 	c.K2Pow, c.Rates.CPU = max(j.local.held, j.remote.held), s.cpu(j)
 	for i, p := range j.parts {
 		rate := p.disk.rate.rate()

@@ -25,7 +25,8 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 		return 0, err
 	}
 	if CheckNonce(theirs, cfg.Scrypt) != nil {
-		theirs.Nonce, theirs.NonceValue = nil, nil
+		theirs.Nonce = nil
+		theirs.NonceValue = nil
 	}
 	target, err := into.open()
 	if err != nil {
@@ -49,7 +50,8 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 		if have, err := target.stat(file.name); file.size != want || err == nil && uint64(have.Size()) == want {
 			continue // not complete there, or complete here
 		}
-		cfg.From, cfg.To = &file.number, &file.number
+		cfg.From = &file.number
+		cfg.To = &file.number
 		if err := Check(ctx, from, cfg); err != nil {
 			return added, err
 		}
@@ -70,7 +72,8 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 func (f *folder) adopt(theirs *post.Metadata, belong func() error) error {
 	ours, err := f.metadata()
 	if errors.Is(err, ErrMetadataMissing) {
-		ours, err = theirs, nil
+		ours = theirs
+		err = nil
 	}
 	if err != nil {
 		return err
@@ -82,7 +85,8 @@ func (f *folder) adopt(theirs *post.Metadata, belong func() error) error {
 		return fmt.Errorf("%s: %w; move that file away, or run post repair", f.path, err)
 	}
 	if theirs.Nonce != nil && better(theirs.NonceValue, ours.NonceValue) {
-		ours.Nonce, ours.NonceValue = theirs.Nonce, theirs.NonceValue
+		ours.Nonce = theirs.Nonce
+		ours.NonceValue = theirs.NonceValue
 	}
 	return f.saveMetadata(ours)
 }

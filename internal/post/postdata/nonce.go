@@ -97,7 +97,9 @@ func (f *folder) searchNonce(ctx context.Context, meta *post.Metadata, from, to 
 			continue
 		}
 		nonce += layout.FirstOf(file.number)
-		best, meta.Nonce, meta.NonceValue = value, &nonce, value
+		best = value
+		meta.Nonce = &nonce
+		meta.NonceValue = value
 		if err := save(); err != nil {
 			return err
 		}
@@ -140,7 +142,8 @@ func DropWrongNonce(dir Dir, cost post.Scrypt) error {
 	if err != nil || post.RuleOf(CheckNonce(m, cost)) != post.RuleVRFNonce {
 		return err
 	}
-	m.Nonce, m.NonceValue = nil, nil
+	m.Nonce = nil
+	m.NonceValue = nil
 	return f.saveMetadata(m)
 }
 

@@ -199,7 +199,8 @@ func (p *prover) inFolder(f func(*folder) error) error {
 // verify verifies all indices, and the proof of work unless it was solved in this process.
 func (p *prover) verify(proof *post.Proof) error {
 	params := p.cfg.Params
-	params.MinNumUnits, params.MaxNumUnits = p.meta.NumUnits, p.meta.NumUnits
+	params.MinNumUnits = p.meta.NumUnits
+	params.MaxNumUnits = p.meta.NumUnits
 	v, err := post.NewVerifier(params, p.cfg.Pow, 1)
 	if err != nil {
 		return err

@@ -41,7 +41,8 @@ var _ Work = (*prover)(nil)
 func (p *prover) Missing(nonces uint32) (groups []uint32) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	w, before := &p.work, p.work.End
+	w := &p.work
+	before := p.work.End
 	if w.Scanned == nil {
 		w.End = min(w.Start+nonces, post.NumNonces)
 	}
@@ -139,7 +140,11 @@ func (p *prover) EndPass() (nonces uint32, err error) {
 	defer p.mu.Unlock()
 	w := &p.work
 	nonces = w.End - w.Start
-	w.Start, w.Scanned, w.Good, p.scanner, p.tally = w.End, nil, nil, nil, nil
+	w.Start = w.End
+	w.Scanned = nil
+	w.Good = nil
+	p.scanner = nil
+	p.tally = nil
 	p.unreadable.Store(0)
 	if w.Proof == nil && w.Start >= post.NumNonces {
 		return nonces, ErrNoProof

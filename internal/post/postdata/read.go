@@ -40,7 +40,8 @@ type batch struct {
 
 // filesByDisk returns the numbers of the label files by the physical device that has them.
 func (f *folder) filesByDisk(layout post.Layout) (map[string][]uint64, error) {
-	disks, devices := make(map[string][]uint64), make(map[uint64]string)
+	disks := make(map[string][]uint64)
+	devices := make(map[uint64]string)
 	for k := range layout.Files {
 		info, err := f.stat(FileName(k))
 		if err != nil {
@@ -78,7 +79,8 @@ func (c *busyClock) add(requests int) (busy time.Duration) {
 	if c.requests > 0 {
 		busy = now.Sub(c.since)
 	}
-	c.requests, c.since = c.requests+requests, now
+	c.requests = c.requests + requests
+	c.since = now
 	return busy
 }
 

@@ -121,7 +121,8 @@ func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, durat
 		reading, stop := context.WithTimeout(ctx, duration)
 		defer stop()
 		turn := r.turn(j.parts[0])
-		turn.reading, turn.scanning = &here, &r.scanning
+		turn.reading = &here
+		turn.scanning = &r.scanning
 		_, err := p.Read(reading, turn)
 		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 			err = nil
@@ -133,7 +134,10 @@ func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, durat
 // hashUnlessKnown sets the rate of hashing. The caller has the turn for k2pow, so one of many rehearsals hashes.
 func (r *rehearsal) hashUnlessKnown(ctx context.Context, of *Rehearsal) error {
 	var at time.Time
-	r.locked(func() { r.hashing, at = r.speeds.rehearsed, r.speeds.rehearsedAt })
+	r.locked(func() {
+		r.hashing = r.speeds.rehearsed
+		at = r.speeds.rehearsedAt
+	})
 	if time.Since(at) < of.HashingTTL {
 		return nil
 	}
@@ -141,8 +145,10 @@ func (r *rehearsal) hashUnlessKnown(ctx context.Context, of *Rehearsal) error {
 		return err
 	}
 	r.locked(func() {
-		r.speeds.hash, r.speeds.shared = r.hashing, meter{0, r.hashing.seconds}
-		r.speeds.rehearsed, r.speeds.rehearsedAt = r.hashing, time.Now()
+		r.speeds.hash = r.hashing
+		r.speeds.shared = meter{0, r.hashing.seconds}
+		r.speeds.rehearsed = r.hashing
+		r.speeds.rehearsedAt = time.Now()
 	})
 	return nil
 }

@@ -224,7 +224,8 @@ func (r *repair) replace(ctx context.Context, f *os.File, start, count uint64) (
 	if err := r.proceed(ctx); err != nil {
 		return false, err
 	}
-	labels, offset := make([]byte, count*post.LabelSize), start*post.LabelSize
+	labels := make([]byte, count*post.LabelSize)
+	offset := start * post.LabelSize
 	job := post.LabelJob{Commitment: r.commitment, N: r.cfg.Scrypt.N, Start: r.first + start}
 	if r.engine == nil {
 		r.labeler.Range(job.Commitment, job.Start, labels, nil)

@@ -125,7 +125,8 @@ func (s *Session) beginGrowth() error {
 			return err
 		}
 		if CheckNonce(&with, s.opts.Params.Scrypt) == nil && better(label[:post.LabelSize], s.meta.NonceValue) {
-			s.meta.Nonce, s.meta.NonceValue = known.Nonce, label[:post.LabelSize]
+			s.meta.Nonce = known.Nonce
+			s.meta.NonceValue = label[:post.LabelSize]
 		}
 	}
 	if err := s.folder.deleteLabels(s.layout, s.opts.Deletable, nil); err != nil { // of a larger growth

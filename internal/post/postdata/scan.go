@@ -17,7 +17,8 @@ const maxBuffers = 32 << 20
 // buffers returns how many buffers a scan needs, and their size in bytes: one for each thread,
 // and at least as many again that are being read or are ready.
 func buffers(threads int) (count, size int) {
-	count, size = threads+max(threads, 2*readers), post.ScanBatch
+	count = threads + max(threads, 2*readers)
+	size = post.ScanBatch
 	for count*size > maxBuffers && size > post.ScanChunk {
 		size /= 2
 	}

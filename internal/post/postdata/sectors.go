@@ -56,7 +56,8 @@ func (s *slowRanges) add(path string, off, size int64) {
 func (f *folder) avoids(name string, offset uint64, length int) bool {
 	slow.mu.Lock()
 	defer slow.mu.Unlock()
-	off, size := int64(offset), int64(length)
+	off := int64(offset)
+	size := int64(length)
 	return slices.ContainsFunc(slow.files[filepath.Join(f.path, name)], func(r slowRange) bool {
 		return off < r.to && off+size > r.from && time.Since(r.found) < slowTTL
 	})
@@ -81,9 +82,13 @@ func ForgetSlow(dir string) {
 // readLabels fills data from the open file with a name. A range that fails slowly, or is late twice in a row, fails at
 // once from then on. A single late read may only have waited for the disk.
 func (f *folder) readLabels(name string, file io.ReaderAt, data []byte, offset uint64) (int, error) {
-	path, off, size := filepath.Join(f.path, name), int64(offset), int64(len(data))
+	path := filepath.Join(f.path, name)
+	off := int64(offset)
+	size := int64(len(data))
 	for again := false; !f.avoids(name, offset, len(data)); again = true {
-		began, added, done := time.Now(), slow.added.Load(), diskwatch.Read(f.path)
+		began := time.Now()
+		added := slow.added.Load()
+		done := diskwatch.Read(f.path)
 		n, err := file.ReadAt(data, off)
 		late := done() && err == nil && added == slow.added.Load()             // or it has waited behind a slow range
 		if errors.Is(err, syscall.ENODATA) || errors.Is(err, syscall.EILSEQ) { // direct reads name a medium error

@@ -82,7 +82,9 @@ func (s *Session) adopt() error {
 	if err := mismatch(old, &s.meta); err != nil {
 		return err
 	}
-	s.meta.Nonce, s.meta.NonceValue, s.meta.LastPosition = old.Nonce, old.NonceValue, old.LastPosition
+	s.meta.Nonce = old.Nonce
+	s.meta.NonceValue = old.NonceValue
+	s.meta.LastPosition = old.LastPosition
 	if old.Nonce == nil || old.NonceValue != nil {
 		return nil
 	}

@@ -45,7 +45,8 @@ func (s *Session) save() error {
 	}
 	if stored.Nonce != nil && (s.meta.Nonce == nil ||
 		stored.NonceValue != nil && better(stored.NonceValue, s.meta.NonceValue)) {
-		s.meta.Nonce, s.meta.NonceValue = stored.Nonce, stored.NonceValue
+		s.meta.Nonce = stored.Nonce
+		s.meta.NonceValue = stored.NonceValue
 	}
 	return s.folder.saveMetadata(&s.meta)
 }

@@ -87,7 +87,8 @@ func (p *passPow) locally(ctx context.Context) error {
 	began := time.Now()
 	hashes, err := p.attempt(ctx, group, false)
 	p.locked(func() {
-		took, threads := time.Since(began), float64(p.threads)
+		took := time.Since(began)
+		threads := float64(p.threads)
 		p.speeds.hash.add(hashes/threads, took)
 		p.speeds.shared.add((p.speeds.scanning-scanning).Seconds()/threads, took)
 	})

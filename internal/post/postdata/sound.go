@@ -15,7 +15,8 @@ func (s *scan) sound(indices []uint64) []uint64 {
 		return indices
 	}
 	commitment := post.Commitment(s.meta.NodeID, s.meta.CommitmentATX)
-	places, labels := make([]post.Place, len(indices)), make([]post.FullLabel, len(indices))
+	places := make([]post.Place, len(indices))
+	labels := make([]post.FullLabel, len(indices))
 	for i, index := range indices {
 		places[i] = post.Place{Commitment: commitment, Index: index}
 	}

@@ -35,7 +35,8 @@ func (s *Source) read(job post.LabelJob, count uint64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	name, labels := FileName(job.Start/layout.LabelsPerFile), make([]byte, count*post.LabelSize)
+	name := FileName(job.Start / layout.LabelsPerFile)
+	labels := make([]byte, count*post.LabelSize)
 	file, err := f.open(name)
 	if err != nil {
 		return nil, err

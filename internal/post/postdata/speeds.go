@@ -78,7 +78,8 @@ func (s *Scheduler) cpu(j *job) forecast.CPU {
 		c.RemoteHashRate = s.speeds.remote.rate()
 	}
 	if !j.Local {
-		c.HashRate, c.RemoteHashRate = 0, max(c.RemoteHashRate, forecast.AssumedHashRate)
+		c.HashRate = 0
+		c.RemoteHashRate = max(c.RemoteHashRate, forecast.AssumedHashRate)
 	}
 	return c
 }

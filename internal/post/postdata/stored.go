@@ -43,7 +43,8 @@ func Measure(dir Dir, m *post.Metadata) (Stored, error) {
 			continue
 		}
 		s.Labels += min(uint64(st.Size())/post.LabelSize, layout.InFile(k))
-		size, want := uint64(st.Size()), layout.InFile(k)*post.LabelSize
+		size := uint64(st.Size())
+		want := layout.InFile(k) * post.LabelSize
 		s.Complete = s.Complete && (size == want || size > want && size <= f.limit(layout).InFile(k)*post.LabelSize)
 	}
 	return s, nil

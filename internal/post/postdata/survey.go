@@ -33,7 +33,8 @@ func (s *survey) foreign() bool { return s.right == 0 && s.wrong > 0 }
 func (s *survey) count(
 	ctx context.Context, dir *folder, c *fileCheck, f *os.File, positions []uint64,
 ) (map[uint64]bool, error) {
-	right, labels := make(map[uint64]bool), make(map[uint64][]byte)
+	right := make(map[uint64]bool)
+	labels := make(map[uint64][]byte)
 	for _, pos := range positions {
 		err := c.proceed(ctx)
 		if err == nil {
@@ -56,7 +57,8 @@ func (s *survey) count(
 
 // read returns a label, or counts it as blank or unreadable. It fails if the whole disk is lost.
 func (s *survey) read(dir *folder, name string, f *os.File, pos uint64) ([]byte, error) {
-	got, known := make([]byte, post.LabelSize), dir.avoids(name, pos*post.LabelSize, post.LabelSize)
+	got := make([]byte, post.LabelSize)
+	known := dir.avoids(name, pos*post.LabelSize, post.LabelSize)
 	switch _, err := dir.readLabels(name, f, got, pos*post.LabelSize); {
 	case known:
 		s.unreadable++

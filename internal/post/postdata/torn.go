@@ -22,7 +22,8 @@ func (c *fileCheck) claim(dir *folder, layout post.Layout, k, labels uint64) err
 		return err
 	}
 	if k > 0 && labels < layout.InFile(k) && labels <= maxUnsynced/post.LabelSize {
-		before, s := *c, survey{}
+		before := *c
+		s := survey{}
 		before.name, before.first = FileName(k-1), layout.FirstOf(k-1)
 		if dir.complete(layout, k-1) && s.add(dir, &before, layout.InFile(k-1)) == nil && s.right > 0 {
 			return nil

@@ -80,7 +80,8 @@ func (s *server) job(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusTooManyRequests)
 	default:
 		if !s.busy {
-			s.busy, s.task = true, task
+			s.busy = true
+			s.task = task
 			s.solving.Spawn(s.solve)
 		}
 		w.WriteHeader(http.StatusCreated)

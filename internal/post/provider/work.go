@@ -53,7 +53,8 @@ func (w *work) cut(count uint64) part {
 	}
 	first := &w.missing[0]
 	out := part{from: first.from, count: min(count, first.count)}
-	first.from, first.count = first.from+out.count, first.count-out.count
+	first.from = first.from + out.count
+	first.count = first.count - out.count
 	if first.count == 0 {
 		w.missing = w.missing[1:]
 	}
@@ -90,7 +91,8 @@ func (w *work) share(d *device, all []*device) part {
 func (w *work) worked(d *device, speed float64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	d.speed, d.failures = speed, 0
+	d.speed = speed
+	d.failures = 0
 }
 
 // do computes a part. After an error it is missing again.

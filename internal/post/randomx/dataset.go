@@ -32,7 +32,8 @@ func (d *demand) level(now time.Time) float64 {
 
 // add counts a hash, and reports whether the bucket is full.
 func (d *demand) add(now time.Time) bool {
-	d.hashes, d.at = min(d.level(now)+1, datasetHashes), now
+	d.hashes = min(d.level(now)+1, datasetHashes)
+	d.at = now
 	return d.hashes == datasetHashes
 }
 
@@ -45,8 +46,10 @@ func (l *Lazy) build() {
 		return
 	}
 	ctx, abort := context.WithCancel(context.Background())
-	l.built, l.abort = make(chan struct{}), abort
-	cfg, began := l.cfg, time.Now()
+	l.built = make(chan struct{})
+	l.abort = abort
+	cfg := l.cfg
+	began := time.Now()
 	cfg.Mode = Fast
 	var h *Hasher
 	actor.Detach(func() (err error) {
@@ -67,7 +70,8 @@ func (l *Lazy) finish(h *Hasher, err error, took time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	defer close(l.built)
-	l.fast, l.built = h, nil
+	l.fast = h
+	l.built = nil
 	switch {
 	case l.closed:
 		l.free()

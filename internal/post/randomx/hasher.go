@@ -100,7 +100,9 @@ func fallbacks(requested Flags) []Flags {
 
 func open(ctx context.Context, lib *library, flags Flags, cfg Config) (*Hasher, error) {
 	h := &Hasher{lib: lib, flags: flags, count: max(cfg.VMs, 1), closed: make(chan struct{})}
-	h.solvers, h.pin, h.nice = min(cmp.Or(cfg.Solvers, h.count), h.count), cfg.Pin, cfg.Nice
+	h.solvers = min(cmp.Or(cfg.Solvers, h.count), h.count)
+	h.pin = cfg.Pin
+	h.nice = cfg.Nice
 	h.vms = make(chan vmPtr, h.count)
 	if h.cache = lib.newCache(flags, cfg.Key); h.cache == nil {
 		return nil, fmt.Errorf("%w a cache of 256 MiB (flags %d)", ErrMemory, flags)
@@ -230,5 +232,6 @@ func (h *Hasher) release() {
 	if h.cache != nil {
 		h.lib.freeCache(h.cache)
 	}
-	h.dataset, h.cache = nil, nil
+	h.dataset = nil
+	h.cache = nil
 }

@@ -27,7 +27,8 @@ func (h *Hasher) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 	workers := uint64(h.solvers)
 	results := make(chan result, workers)
 	for w := range workers {
-		from, to := post.MaxPow/workers*w, post.MaxPow/workers*(w+1)
+		from := post.MaxPow / workers * w
+		to := post.MaxPow / workers * (w + 1)
 		searches.Spawn(func() {
 			var r result
 			defer func() { results <- r }()

@@ -10,7 +10,8 @@ import (
 // Read returns the whole content of a file. It handles duplicates as the caller of checkpoint.Read must.
 func Read(file []byte, restore wire.LayerID) (*checkpoint.Batch, error) {
 	all := new(checkpoint.Batch)
-	first, seen := make(map[wire.ATXID]*checkpoint.ATX), make(map[any]bool)
+	first := make(map[wire.ATXID]*checkpoint.ATX)
+	seen := make(map[any]bool)
 	err := checkpoint.Read(bytes.NewReader(file), restore, func(b *checkpoint.Batch) error {
 		for i := range b.ATXs {
 			if a := &b.ATXs[i]; first[a.ID] == nil {
@@ -25,7 +26,8 @@ func Read(file []byte, restore wire.LayerID) (*checkpoint.Batch, error) {
 		for i := range b.Marriages {
 			seen[b.Marriages[i].Smesher] = true
 		}
-		all.Accounts, all.Marriages = append(all.Accounts, b.Accounts...), append(all.Marriages, b.Marriages...)
+		all.Accounts = append(all.Accounts, b.Accounts...)
+		all.Marriages = append(all.Marriages, b.Marriages...)
 		if len(seen) != len(all.Accounts)+len(all.Marriages) {
 			return checkpoint.ErrStore
 		}

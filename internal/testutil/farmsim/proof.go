@@ -79,9 +79,11 @@ func (w *work) Missing(nonces uint32) (groups []uint32) {
 
 // Solve implements postdata.Work.
 func (w *work) Solve(ctx context.Context, group uint32, remote bool) error {
-	solve, purpose := w.server.solve, uint32(0)
+	solve := w.server.solve
+	purpose := uint32(0)
 	if remote {
-		solve, purpose = w.server.solveRemotely, 1
+		solve = w.server.solveRemotely
+		purpose = 1
 	}
 	if err := solve(ctx, w.random(group, purpose).ExpFloat64()*w.hashes); err != nil {
 		return err
@@ -136,10 +138,14 @@ func (w *work) proofAt() float64 {
 func (w *work) Read(ctx context.Context, turn *postdata.Turn) (found bool, err error) {
 	s, end := w.server, min(w.proofAt(), w.size)
 	s.locked(func() {
-		w.readers, s.threads = w.readers+1, s.threads+turn.Threads
+		w.readers = w.readers + 1
+		s.threads = s.threads + turn.Threads
 		w.stats.Readers = max(w.stats.Readers, w.readers)
 	})
-	defer s.locked(func() { w.readers, s.threads = w.readers-1, s.threads-turn.Threads })
+	defer s.locked(func() {
+		w.readers = w.readers - 1
+		s.threads = s.threads - turn.Threads
+	})
 	for w.read < end {
 		if err := w.readStep(ctx, turn, end); err != nil {
 			return false, err
@@ -150,12 +156,14 @@ func (w *work) Read(ctx context.Context, turn *postdata.Turn) (found bool, err e
 
 // readStep reads as fast as the disk and the cores allow.
 func (w *work) readStep(ctx context.Context, turn *postdata.Turn, end float64) error {
-	s, groups := w.server, w.end-w.first
+	s := w.server
+	groups := w.end - w.first
 	perCore := s.cpu.ScanRate / float64(groups)
 	var alone, disk, demand, rate float64
 	s.locked(func() {
 		readers := float64(w.readers)
-		alone, disk = w.rate, w.rate*(1-seekLoss*(1-1/readers))/readers
+		alone = w.rate
+		disk = w.rate * (1 - seekLoss*(1-1/readers)) / readers
 		demand = min(disk/perCore, float64(turn.Threads))
 		s.demand += demand
 		rate = demand * perCore * s.scanningCores() / s.demand

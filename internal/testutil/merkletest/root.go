@@ -43,7 +43,8 @@ func NewTree(join Join, proven ...uint64) *Tree {
 func (t *Tree) Add(leaf []byte) {
 	n := node{value: leaf}
 	if len(t.proven) > 0 && t.proven[0] == t.leaves {
-		n.path, t.proven = true, t.proven[1:]
+		n.path = true
+		t.proven = t.proven[1:]
 	}
 	t.leaves++
 	for level := 0; ; level++ {

@@ -51,8 +51,10 @@ type climber[N ~[32]byte] struct {
 // if stop is negative. It calls itself for a sibling that is also proven, always with a
 // lower height.
 func (c *climber[N]) climb(stop int) []byte {
-	value, position := c.leaves[0], c.positions[0]
-	c.leaves, c.positions = c.leaves[1:], c.positions[1:]
+	value := c.leaves[0]
+	position := c.positions[0]
+	c.leaves = c.leaves[1:]
+	c.positions = c.positions[1:]
 	for height := 0; height != stop; height++ {
 		var sibling []byte
 		switch {
@@ -60,7 +62,8 @@ func (c *climber[N]) climb(stop int) []byte {
 			sibling = c.climb(height)
 		case len(c.nodes) > 0:
 			n := [32]byte(c.nodes[0])
-			sibling, c.nodes = n[:], c.nodes[1:]
+			sibling = n[:]
+			c.nodes = c.nodes[1:]
 		default:
 			return value
 		}
@@ -70,7 +73,8 @@ func (c *climber[N]) climb(stop int) []byte {
 		} else {
 			joined = c.join(value, sibling)
 		}
-		value, position = joined[:], position>>1
+		value = joined[:]
+		position = position >> 1
 	}
 	return value
 }

@@ -160,7 +160,8 @@ func (l *loader) latest() latest {
 func (l *loader) transactions() {
 	net := l.seed.Network()
 	id := net.Genesis.ID()
-	machine, accounts := vm.New(vm.ParamsOf(&net), signing.NewVerifier(id[:])), l.latest()
+	machine := vm.New(vm.ParamsOf(&net), signing.NewVerifier(id[:]))
+	accounts := l.latest()
 	for i, tx := range l.seed.Transactions {
 		if !tx.HasHeader {
 			l.exec("INSERT INTO transactions (id, raw, received) VALUES ($1, $2, $3)", []byte(tx.ID), []byte(tx.Raw),

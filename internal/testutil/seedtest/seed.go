@@ -141,9 +141,12 @@ func Read(t testing.TB) *Seed {
 // Network returns the parameters of the network. Those that the vector does not have are mainnet's.
 func (s *Seed) Network() network.Params {
 	p := network.Mainnet()
-	p.HRP, p.LayersPerEpoch, p.LayerAverageSize = s.HRP, s.LayersPerEpoch, s.LayerAverageSize
+	p.HRP = s.HRP
+	p.LayersPerEpoch = s.LayersPerEpoch
+	p.LayerAverageSize = s.LayerAverageSize
 	p.LayerDuration = time.Duration(s.LayerDuration) * time.Second
-	p.TxsPerProposal, p.Post.LabelsPerUnit = s.TxsPerProposal, uint64(s.LabelsPerUnit)
+	p.TxsPerProposal = s.TxsPerProposal
+	p.Post.LabelsPerUnit = uint64(s.LabelsPerUnit)
 	p.Genesis = network.Genesis{Time: time.Unix(s.GenesisTime, 0).UTC(), ExtraData: s.ExtraData}
 	for _, a := range s.Accounts {
 		if a.Layer == 0 {

@@ -17,7 +17,8 @@ import (
 func ExFAT(tb testing.TB, user int) string {
 	tb.Helper()
 	asroot.Require(tb)
-	image, dir := filepath.Join(tb.TempDir(), "image"), tb.TempDir()
+	image := filepath.Join(tb.TempDir(), "image")
+	dir := tb.TempDir()
 	// A loop device that is detached while it is open disappears with its mount.
 	const script = `truncate -s 16M "$0" && mkfs.exfat "$0" && loop=$(losetup -f --show "$0") &&
 		trap 'losetup -d $loop' EXIT && mount.exfat-fuse -o "uid=$2" $loop "$1"`

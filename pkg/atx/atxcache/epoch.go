@@ -74,7 +74,8 @@ func (e *Epoch) intern(entry *Entry) uint32 {
 	at, known := e.kindAt[k]
 	if !known {
 		at = uint32(len(e.view.kinds))
-		e.view.kinds, e.kindAt[k] = append(e.view.kinds, k), at
+		e.view.kinds = append(e.view.kinds, k)
+		e.kindAt[k] = at
 	}
 	return at
 }

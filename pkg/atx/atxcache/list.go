@@ -22,9 +22,11 @@ const lanes = 64
 
 // Resolve adds a piece of a list of IDs to l, and appends the numbers of those that the epoch has.
 func (e *Epoch) Resolve(ids []wire.ATXID, l *List, numbers []uint32) []uint32 {
-	before, weight := len(numbers), uint64(0)
+	before := len(numbers)
+	weight := uint64(0)
 	l.Missing = e.lookUp(ids, l.Missing, func(number, kind uint32) {
-		numbers, weight = append(numbers, number), weight+e.view.kinds[kind].weight
+		numbers = append(numbers, number)
+		weight = weight + e.view.kinds[kind].weight
 	})
 	l.Add(numbers[before:], weight)
 	return numbers
@@ -77,7 +79,8 @@ func (e *Epoch) guess(ids []wire.ATXID, out *[lanes]guess) {
 	}
 	for i := range ids {
 		r := e.view.row(out[i].number)
-		out[i].id, out[i].kind = r.id, r.kind
+		out[i].id = r.id
+		out[i].kind = r.kind
 	}
 }
 

@@ -25,7 +25,9 @@ func (v *View) add(entry *Entry, kind uint32) (number uint32) {
 		v.chunks = append(v.chunks, new([chunkEntries]row))
 	}
 	r := v.row(v.n)
-	r.id, r.kind, r.node = entry.ID, kind, entry.NodeID
+	r.id = entry.ID
+	r.kind = kind
+	r.node = entry.NodeID
 	binary.LittleEndian.PutUint64(r.nonce[:], entry.Nonce)
 	binary.LittleEndian.PutUint64(r.received[:], uint64(entry.Received))
 	v.n++
@@ -37,8 +39,12 @@ func (v *View) row(number uint32) *row { return &v.chunks[number/chunkEntries][n
 func (v *View) read(number uint32, to *Entry) {
 	r := v.row(number)
 	k := &v.kinds[r.kind]
-	to.ID, to.NodeID = r.id, r.node
-	to.Weight, to.BaseHeight, to.Ticks, to.Units = k.weight, k.baseHeight, k.ticks, uint32(k.units)
+	to.ID = r.id
+	to.NodeID = r.node
+	to.Weight = k.weight
+	to.BaseHeight = k.baseHeight
+	to.Ticks = k.ticks
+	to.Units = uint32(k.units)
 	to.Nonce, to.Received = binary.LittleEndian.Uint64(r.nonce[:]), int64(binary.LittleEndian.Uint64(r.received[:]))
 }
 

@@ -58,16 +58,21 @@ func New(params Params, source Source) *Coin {
 }
 
 // StartEpoch opens the epoch. The round number does not change.
-func (c *Coin) StartEpoch(epoch wire.EpochID) { c.epoch, c.epochOpen = epoch, true }
+func (c *Coin) StartEpoch(epoch wire.EpochID) {
+	c.epoch = epoch
+	c.epochOpen = true
+}
 
 // FinishEpoch closes the epoch.
 func (c *Coin) FinishEpoch() {
-	c.epochOpen, c.round = false, 0
+	c.epochOpen = false
+	c.round = 0
 }
 
 // StartRound opens a round and processes the buffered messages.
 func (c *Coin) StartRound(round uint32) {
-	c.roundOpen, c.round = true, round
+	c.roundOpen = true
+	c.round = round
 	for i := range c.buffer {
 		if m := &c.buffer[i]; m.Epoch == c.epoch && m.Round == round {
 			c.update(m)

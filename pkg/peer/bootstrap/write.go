@@ -43,10 +43,12 @@ func (d *Writer) Length(ids int) int {
 
 // Write streams a document of any size. Its signature is valid only if set is sorted. The error is that of w or of set.
 func (d *Writer) Write(w io.Writer, set iter.Seq2[wire.ATXID, error]) error {
-	out, hasher := bufio.NewWriterSize(w, 16<<10), setstream.NewHasher()
+	out := bufio.NewWriterSize(w, 16<<10)
+	hasher := setstream.NewHasher()
 	_, _ = out.WriteString(d.head()) // the writer retains its first error
 	before := `"`
-	text, one := make([]byte, 0, 80), make([]wire.ATXID, 1)
+	text := make([]byte, 0, 80)
+	one := make([]wire.ATXID, 1)
 	for id, err := range set {
 		if err != nil {
 			return err

@@ -132,7 +132,11 @@ func (s *Search) Fork() (wire.LayerID, error) { return s.fork, s.err }
 // Fail ends the search after a failed request.
 func (s *Search) Fail(err error) { s.end(0, err) }
 
-func (s *Search) end(fork wire.LayerID, err error) { s.done, s.fork, s.err = true, fork, err }
+func (s *Search) end(fork wire.LayerID, err error) {
+	s.done = true
+	s.fork = fork
+	s.err = err
+}
 
 // narrow continues the search before a point where the peer differs.
 func (s *Search) narrow(to point) {
@@ -145,7 +149,8 @@ func (s *Search) narrow(to point) {
 	case from.layer+1 == to.layer:
 		s.end(from.layer, nil)
 	default:
-		s.from, s.to = from, to
+		s.from = from
+		s.to = to
 		s.request = fetch.NewMeshHashRequest(from.layer, to.layer)
 	}
 }

@@ -45,7 +45,8 @@ func (q *Quorum) Reached(pending int) bool {
 // Holds reports whether the task is done by the results so far, if no further ones are to be had. One peer can make it
 // neither hold against two others, nor fail against one.
 func (q *Quorum) Holds() bool {
-	done, failed := q[Complete]+q[Ended]+q[Empty], q[Unavailable]+q[Unanswered]
+	done := q[Complete] + q[Ended] + q[Empty]
+	failed := q[Unavailable] + q[Unanswered]
 	if q[Complete] == 0 { // otherwise those that prune would outvote the only peer with the history
 		failed += q[Declined]
 	}

@@ -28,7 +28,8 @@ func (r *Review) Next(p Progress) (after, last wire.LayerID) {
 	}
 	after = max(r.last, p.Verified)
 	last = min(after+wire.LayerID(r.Layers), p.Processed)
-	r.due, r.last = p.Current+wire.LayerID(max(r.Zdist, 1)), last
+	r.due = p.Current + wire.LayerID(max(r.Zdist, 1))
+	r.last = last
 	if last == p.Processed {
 		r.last = 0
 	}

@@ -49,7 +49,10 @@ type State struct {
 func NewState(params Params) *State { return &State{params: params} }
 
 // Resume makes a new state synced, for a node that was synced a moment ago.
-func (s *State) Resume() { s.sync, s.atxSynced = Synced, true }
+func (s *State) Resume() {
+	s.sync = Synced
+	s.atxSynced = true
+}
 
 // Isolate updates the state of a node that has had no peers for so long that it has missed messages. Before the first
 // ballots there are none to miss.

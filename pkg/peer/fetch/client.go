@@ -153,7 +153,8 @@ func (r *reader) ids(size, limit int, visit func([]wire.Hash32)) error {
 		return fmt.Errorf("%d bytes for %d ids", size, n)
 	}
 	const atOnce = 2048
-	raw, piece := make([]byte, 32*min(n, atOnce)), make([]wire.Hash32, min(n, atOnce))
+	raw := make([]byte, 32*min(n, atOnce))
+	piece := make([]wire.Hash32, min(n, atOnce))
 	for ; n > 0; n -= len(piece) {
 		piece = piece[:min(n, atOnce)]
 		if err := r.full(raw[:32*len(piece)]); err != nil {

@@ -60,7 +60,8 @@ func MeshHashCount(r wire.MeshHashRequest) (int, error) {
 	case r.To < r.From:
 		return 0, fmt.Errorf("%w: to %s is before from %s", ErrMeshHashRequest, r.To, r.From)
 	}
-	distance, step := uint64(r.To-r.From), uint64(r.Step)
+	distance := uint64(r.To - r.From)
+	step := uint64(r.Step)
 	count := distance/step + 1
 	if distance%step != 0 {
 		count++

@@ -33,7 +33,9 @@ func (t *Tables) InsertBallots(_ context.Context, rows []db.Ballot) error {
 			return err
 		}
 		layer := b.Decoded.Layer
-		t.ballots[b.ID], t.voted[layer], fresh = &b, append(t.voted[layer], &b), append(fresh, b)
+		t.ballots[b.ID] = &b
+		t.voted[layer] = append(t.voted[layer], &b)
+		fresh = append(fresh, b)
 		slices.SortFunc(t.voted[layer], func(x, y *ballot) int { return wire.Compare20(x.ID, y.ID) })
 	}
 	digests, err := db.DigestsOf(fresh)
@@ -193,7 +195,8 @@ func (t *Tables) MarkBuilt(_ context.Context, layer wire.LayerID, nodes []wire.N
 	fresh := make(map[wire.NodeID]bool)
 	for _, id := range nodes {
 		if last, ok := t.built[id]; !ok || last < layer {
-			t.built[id], fresh[id] = layer, true
+			t.built[id] = layer
+			fresh[id] = true
 		}
 	}
 	return fresh, nil

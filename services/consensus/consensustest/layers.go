@@ -175,7 +175,8 @@ func (t *Tables) output(layer wire.LayerID, id wire.BlockID) (row *block.Row, kn
 func (t *Tables) SaveCertificate(_ context.Context, s *block.Save) error {
 	defer t.lock()()
 	saved, _ := t.output(s.Layer, s.Certificate.BlockID)
-	saved.Valid, saved.Certificate = true, new(s.Certificate)
+	saved.Valid = true
+	saved.Certificate = new(s.Certificate)
 	saved.Certificate.Signatures = slices.Clone(s.Certificate.Signatures)
 	for i := range t.outputs[s.Layer] {
 		row := &t.outputs[s.Layer][i]

@@ -37,7 +37,8 @@ func (h *Hub) Join(id string) *Node { return &Node{hub: h, id: id} }
 
 // Run implements gossip.Network.
 func (n *Node) Run(ctx context.Context, handlers gossip.Handlers) error {
-	n.ctx, n.handlers = ctx, handlers
+	n.ctx = ctx
+	n.handlers = handlers
 	n.hub.mu.Lock()
 	if n.hub.nodes == nil {
 		n.hub.nodes = make(map[string]*Node)

@@ -59,7 +59,8 @@ func (b *blocklist) reload() (blocked, allowed []libpeer.ID) {
 	if modified.Equal(b.modified) && size == b.size {
 		return nil, nil
 	}
-	b.modified, b.size = modified, size
+	b.modified = modified
+	b.size = size
 	raw, err := os.ReadFile(b.path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		b.log.Warn("blocked peers not available", "err", err)

@@ -46,7 +46,8 @@ func (h *Host) discover(start func(func(context.Context))) {
 
 // advertise tells the DHT every now and then that this node is in a namespace.
 func (h *Host) advertise(ctx context.Context, namespace string, when func() bool) {
-	c, wait := h.cfg.Discovery, h.cfg.Discovery.AdvertiseDelay
+	c := h.cfg.Discovery
+	wait := h.cfg.Discovery.AdvertiseDelay
 	for {
 		if actor.Sleep(ctx, wait) != nil {
 			return

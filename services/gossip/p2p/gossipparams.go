@@ -79,8 +79,14 @@ var setDefaults = sync.OnceFunc(func() {
 func bootnodeParams() pubsub.GossipSubParams {
 	setDefaults()
 	p := pubsub.DefaultGossipSubParams()
-	p.D, p.Dlo, p.Dhi, p.Dscore, p.Dout, p.Dlazy = 0, 0, 0, 0, 0, 64
-	p.GossipFactor, p.PruneBackoff = 0.25, 5*time.Minute
+	p.D = 0
+	p.Dlo = 0
+	p.Dhi = 0
+	p.Dscore = 0
+	p.Dout = 0
+	p.Dlazy = 64
+	p.GossipFactor = 0.25
+	p.PruneBackoff = 5 * time.Minute
 	return p
 }
 

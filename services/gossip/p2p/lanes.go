@@ -108,12 +108,14 @@ func (l *lanes) enqueue(p libpeer.ID, w *waiter) {
 		own.admit(p, w)
 		return
 	}
-	w.senders, w.lanes = append(w.senders, p), w.lanes+1
+	w.senders = append(w.senders, p)
+	w.lanes = w.lanes + 1
 	own.queue = append(own.queue, w)
 }
 
 func (own *lane) admit(p libpeer.ID, w *waiter) {
-	own.used, w.lanes = own.used+w.places, 0
+	own.used = own.used + w.places
+	w.lanes = 0
 	w.turn <- p
 }
 

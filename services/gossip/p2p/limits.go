@@ -21,14 +21,20 @@ const (
 // totalLimits limits all connections and streams in proportion to HighPeers, and memory by the
 // machine's (spec 08 §2.6).
 func (c *Config) totalLimits() rcmgr.ConcreteLimitConfig {
-	l, high := rcmgr.DefaultLimits, c.HighPeers
+	l := rcmgr.DefaultLimits
+	high := c.HighPeers
 	for _, base := range []*rcmgr.BaseLimit{
 		&l.SystemBaseLimit, &l.ServiceBaseLimit, &l.ProtocolBaseLimit, &l.StreamBaseLimit,
 	} {
-		base.StreamsInbound, base.StreamsOutbound, base.Streams = 8*high, 8*high, 16*high
+		base.StreamsInbound = 8 * high
+		base.StreamsOutbound = 8 * high
+		base.Streams = 16 * high
 	}
 	all := &l.SystemBaseLimit
-	all.ConnsInbound, all.ConnsOutbound, all.Conns, all.FD = high, high, 2*high, 2*high
+	all.ConnsInbound = high
+	all.ConnsOutbound = high
+	all.Conns = 2 * high
+	all.FD = 2 * high
 	if !c.AutoScale {
 		for _, more := range []*rcmgr.BaseLimitIncrease{
 			&l.SystemLimitIncrease, &l.ServiceLimitIncrease, &l.ProtocolLimitIncrease,

@@ -115,7 +115,8 @@ func (m *hostMetrics) Collect(to chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, value int, labels ...string) {
 		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(value), labels...)
 	}
-	directions, streams := map[string]int{"inbound": 0, "outbound": 0}, make(map[string]int)
+	directions := map[string]int{"inbound": 0, "outbound": 0}
+	streams := make(map[string]int)
 	for _, c := range m.host.libp2p.Network().Conns() {
 		directions[strings.ToLower(c.Stat().Direction.String())]++
 		for _, s := range c.GetStreams() {

@@ -134,7 +134,9 @@ func (s *server) dequeue(from libpeer.ID) {
 
 // reply runs the handler, and resets the stream if the peer does not receive the response in time.
 func (s *server) reply(ctx, wanted context.Context, stream network.Stream, request []byte) {
-	h, from, start := s.host, stream.Conn().RemotePeer(), time.Now()
+	h := s.host
+	from := stream.Conn().RemotePeer()
+	start := time.Now()
 	s.tag(from)
 	w := &responseWriter{
 		stream: stream, maxLag: h.cfg.Requests.Timeout,

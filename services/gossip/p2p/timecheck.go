@@ -75,11 +75,14 @@ func (h *Host) checkTime(ctx context.Context) (err error) {
 // checkUntilJump also asks whenever the peers have doubled, so that the first ones do not decide for long.
 func (h *Host) checkUntilJump(ctx context.Context) error {
 	check, mark, began := peer.TimeCheck{Params: h.cfg.Time.TimeParams}, clock.MarkAt(h.now()), time.Now()
-	due, asked, poll := began, 0, timePoll
+	due := began
+	asked := 0
+	poll := timePoll
 	for id := uint64(0); actor.Sleep(ctx, min(poll, h.cfg.Time.RetryInterval)) == nil && !h.jumped(mark); {
 		peers := len(h.Peers())
 		if asked = min(asked, peers); peers > 0 && (peers >= 2*asked || !time.Now().Before(due)) {
-			round, before := h.askTime(ctx, id), check.State()
+			round := h.askTime(ctx, id)
+			before := check.State()
 			pause, stop := check.Check(round)
 			h.reportTime(round, before, check.State())
 			if stop {

@@ -34,7 +34,8 @@ func (n *Network) Connect(id peer.ID, p *Peer) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.peers == nil {
-		n.peers, n.banned = make(map[string]*Peer), make(map[string]string)
+		n.peers = make(map[string]*Peer)
+		n.banned = make(map[string]string)
 	}
 	n.peers[id.String()] = p
 }

@@ -70,12 +70,14 @@ func (p *Peer) admit(protocol string) (wait time.Duration, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.counts == nil {
-		p.counts, p.limiters = make(map[string]Count), make(map[string]*limiter)
+		p.counts = make(map[string]Count)
+		p.limiters = make(map[string]*limiter)
 	}
 	if p.limiters[protocol] == nil {
 		rate := peer.ServerRate(protocol)
 		if p.Unlimited {
-			rate.Queue, rate.Requests = 1<<20, 1<<20
+			rate.Queue = 1 << 20
+			rate.Requests = 1 << 20
 		}
 		p.limiters[protocol] = newLimiter(rate)
 	}

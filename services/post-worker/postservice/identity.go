@@ -101,7 +101,8 @@ func (id *identity) poll(ctx context.Context, challenge []byte) (*pb.GenProofRes
 
 func (id *identity) run(ctx context.Context, a *attempt) {
 	id.log.Info("PoST proof started", "challenge", a.challenge)
-	began, result := time.Now(), failed()
+	began := time.Now()
+	result := failed()
 	err := actor.Safely(func() error {
 		proved, err := diskwatch.Run(ctx, id.dir.String(), id.timeout,
 			func(ctx context.Context) (*pb.GenProofResponse, error) { return id.prove(ctx, a) })

@@ -79,7 +79,8 @@ func (s *Service) Run(ctx context.Context) error {
 			if id == nil {
 				return err
 			}
-			id.proving, id.timeout = group, s.cfg.DiskTimeout
+			id.proving = group
+			id.timeout = s.cfg.DiskTimeout
 			return s.node.serve(ctx, id)
 		})
 	}
@@ -89,7 +90,8 @@ func (s *Service) Run(ctx context.Context) error {
 // await returns the identity of a directory as soon as that can be used; nil if ctx ends before. If it is the only
 // directory, its errors end the service, as they end the existing one (spec 02 §14.1).
 func (s *Service) await(ctx context.Context, i int) (*identity, error) {
-	dir, logged := s.cfg.Dirs[i], ""
+	dir := s.cfg.Dirs[i]
+	logged := ""
 	for {
 		id, err := s.open(ctx, i)
 		switch {

@@ -60,7 +60,8 @@ func (h *History) sequence(target wire.EpochID, identity int) (n uint64) {
 
 // chained returns the ATXs of some identities without their proofs, as successors of those for the epoch before.
 func (h *History) chained(e *epoch, from, to int) []wire.ActivationTxV1 {
-	atxs, positioning := make([]wire.ActivationTxV1, to-from), h.params.Genesis.GoldenATX()
+	atxs := make([]wire.ActivationTxV1, to-from)
+	positioning := h.params.Genesis.GoldenATX()
 	if before := h.epochs[e.id-1]; before != nil {
 		positioning = before.anchor
 		for i, id := range before.atxs.read(from, min(to, before.size)) {
@@ -78,13 +79,17 @@ func (h *History) chained(e *epoch, from, to int) []wire.ActivationTxV1 {
 
 // pastATXs returns the ATXs at some positions of an epoch.
 func (h *History) pastATXs(e *epoch, from, to int) []wire.ActivationTxV1 {
-	atxs, golden := h.chained(e, from, to), h.params.Genesis.GoldenATX()
+	atxs := h.chained(e, from, to)
+	golden := h.params.Genesis.GoldenATX()
 	metadata := &wire.PostMetadataV1{LabelsPerUnit: h.params.Post.LabelsPerUnit}
 	metadata.Challenge = new(pastRound(e.id).Ref())[:]
 	for i := range atxs {
-		a, identity := &atxs[i], from+i
+		a := &atxs[i]
+		identity := from + i
 		if e.id > h.Current() && identity >= h.firstReturning() {
-			a.SmesherID, a.PrevATXID, a.Sequence = noise32("newcomer", identity), wire.ATXID{}, 0
+			a.SmesherID = noise32("newcomer", identity)
+			a.PrevATXID = wire.ATXID{}
+			a.Sequence = 0
 		}
 		random := noise("atx", uint32(e.id), identity)
 		post := func() *wire.PostV1 {
@@ -108,18 +113,22 @@ func (h *History) pastATXs(e *epoch, from, to int) []wire.ActivationTxV1 {
 // pastRound returns the PoET proof of the ATXs for an epoch.
 func pastRound(target wire.EpochID) *wire.PoetProofMessage {
 	m := &wire.PoetProofMessage{PoetServiceID: make([]byte, 32), RoundID: (target - firstEpoch).String()}
-	m.Root, m.LeafCount = make([]byte, 32), Ticks
+	m.Root = make([]byte, 32)
+	m.LeafCount = Ticks
 	fill(noise("round", uint32(target), 0), m.Root, m.Statement[:])
 	return m
 }
 
 // atxRows returns the rows of the ATXs at some positions of an epoch.
 func (h *History) atxRows(e *epoch, from, to int) []source.ATX {
-	rows, ids, atxs := make([]source.ATX, to-from), e.atxs.read(from, to), h.pastATXs(e, from, to)
+	rows := make([]source.ATX, to-from)
+	ids := e.atxs.read(from, to)
+	atxs := h.pastATXs(e, from, to)
 	// They arrive early enough to be graded as good.
 	received := h.params.Clock().Start(h.params.FirstLayer(e.id - 1))
 	for i := range rows {
-		a, identity := &atxs[i], from+i
+		a := &atxs[i]
+		identity := from + i
 		blob, _ := codec.Append(make([]byte, 0, longestATX), a) // it is within all limits
 		rows[i] = source.ATX{
 			ID: wire.ATXID(ids[i]), PublishEpoch: a.PublishEpoch, NodeID: a.SmesherID,

@@ -27,7 +27,8 @@ func (h *History) committee(layer wire.LayerID, absolute uint32, size int) (memb
 	if err != nil {
 		return nil, err
 	}
-	e, tables := h.epochs[target], eligibility.NewTables(1<<10)
+	e := h.epochs[target]
+	tables := eligibility.NewTables(1 << 10)
 	message := eligibility.Message(Beacon(p.Epoch(layer)), absolute, layer)
 	for identity := range heavy {
 		lottery, err := eligibility.NewLottery(size, e.weight(identity), e.totalWeight())

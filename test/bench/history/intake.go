@@ -111,7 +111,8 @@ func (h *History) proveSpace(atxs []wire.ActivationTxV1, challenge wire.Hash32) 
 	if err != nil {
 		return err
 	}
-	places, labels := make([]post.Place, len(atxs)), make([]post.FullLabel, len(atxs))
+	places := make([]post.Place, len(atxs))
+	labels := make([]post.FullLabel, len(atxs))
 	for i := range atxs {
 		places[i].Commitment = post.Commitment(atxs[i].SmesherID, h.params.Genesis.GoldenATX())
 	}

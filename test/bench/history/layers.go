@@ -60,7 +60,8 @@ type voter struct {
 }
 
 func (h *History) voters(e *epoch, from, to int) []voter {
-	voters, atxs := make([]voter, to-from), e.atxs.read(from, to)
+	voters := make([]voter, to-from)
+	atxs := e.atxs.read(from, to)
 	for i, key := range h.keys.read(from, to) {
 		voters[i] = voter{from + i, wire.NodeID(key), wire.ATXID(atxs[i])}
 	}
@@ -69,7 +70,8 @@ func (h *History) voters(e *epoch, from, to int) []voter {
 
 // lightVoters returns the range of the light identities that vote in a layer of the past.
 func (h *History) lightVoters(layer wire.LayerID) (from, to int) {
-	e, perEpoch := h.epochs[h.params.Epoch(layer)], h.params.LayersPerEpoch
+	e := h.epochs[h.params.Epoch(layer)]
+	perEpoch := h.params.LayersPerEpoch
 	_, live := h.size.live(e.id, perEpoch)
 	first, layers, at := heavy+len(e.voters), int(perEpoch)-live, int(layer.Ordinal(perEpoch))
 	return first + at*(e.size-first)/layers, first + (at+1)*(e.size-first)/layers
@@ -95,7 +97,10 @@ func (h *History) epochData(e *epoch, identity int) *wire.EpochData {
 func (h *History) pastBallot(layer wire.LayerID, v *voter) *wire.Ballot {
 	e, before := h.epochs[h.params.Epoch(layer)], h.linkOf(layer-1)
 	b := &wire.Ballot{SmesherID: v.key, EligibilityProofs: make([]wire.VotingEligibility, 1)}
-	b.Layer, b.AtxID, b.OpinionHash, b.Votes.Base = layer, v.atx, before.opinion, before.base
+	b.Layer = layer
+	b.AtxID = v.atx
+	b.OpinionHash = before.opinion
+	b.Votes.Base = before.base
 	if !wire.IsZero(before.block) {
 		b.Votes.Support = []wire.Vote{h.support(layer-1, before.block)}
 	}
@@ -111,7 +116,8 @@ func (h *History) pastBallot(layer wire.LayerID, v *voter) *wire.Ballot {
 
 // block returns the block that rewards the voters of a layer.
 func (h *History) block(layer wire.LayerID, voters []voter) *wire.Block {
-	e, rewards := h.epochs[h.params.Epoch(layer)], make([]wire.AnyReward, len(voters))
+	e := h.epochs[h.params.Epoch(layer)]
+	rewards := make([]wire.AnyReward, len(voters))
 	for i, v := range voters {
 		rewards[i].AtxID = v.atx
 		rewards[i].Weight = wire.RatNum{Num: e.weight(v.identity), Denom: uint64(h.slots(e, v.identity))}

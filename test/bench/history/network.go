@@ -86,9 +86,12 @@ func (n *Network) Proposals(layer wire.LayerID, mesh Mesh, set *Set) (proposals 
 
 // propose completes and signs a draft for the slots of one identity.
 func (n *Network) propose(e *epoch, draft proposal.Draft, draws []draw, set *Set) *wire.Proposal {
-	h, identity := n.history, draws[0].identity
+	h := n.history
+	identity := draws[0].identity
 	v, key := h.voters(e, identity, identity+1)[0], signing.NewKey(seedOf(identity))
-	draft.Atx, draft.Smesher, draft.Reference = v.atx, v.key, n.references[v]
+	draft.Atx = v.atx
+	draft.Smesher = v.key
+	draft.Reference = n.references[v]
 	drawer := vrf.NewDrawer(key.Seed())
 	for _, d := range draws {
 		proof := drawer.Prove(d.message(e.id), d.variant)

@@ -99,7 +99,8 @@ func (h *History) PoetProofs(ctx context.Context) iter.Seq2[source.PoetProof, er
 func (h *History) ATXs(ctx context.Context) iter.Seq2[source.ATX, error] {
 	chunks := (h.size.ATXs + chunk - 1) / chunk // of the largest epoch
 	return rows(ctx, h, 0, len(h.epochs)*chunks-1, func(n int) ([]source.ATX, error) {
-		e, from := h.epochs[firstEpoch+wire.EpochID(n/chunks)], n%chunks*chunk
+		e := h.epochs[firstEpoch+wire.EpochID(n/chunks)]
+		from := n % chunks * chunk
 		return h.atxRows(e, min(from, e.size), min(from+chunk, e.size)), nil
 	})
 }
@@ -160,7 +161,8 @@ func (h *History) Layers(ctx context.Context) iter.Seq2[source.Layer, error] {
 		l := *h.linkOf(layer)
 		row := source.Layer{Layer: layer, Processed: true, Applied: &l.block, Aggregated: &l.opinion}
 		if layer > genesis {
-			row.Root, row.WeakCoin = new(h.summary().roots[layer-genesis]), new(l.opinion[0]%2 == 1)
+			row.Root = new(h.summary().roots[layer-genesis])
+			row.WeakCoin = new(l.opinion[0]%2 == 1)
 		}
 		return []source.Layer{row}, h.summary().err
 	})

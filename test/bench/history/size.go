@@ -75,7 +75,8 @@ func (s *Size) voters(epoch wire.EpochID, layersPerEpoch uint32) int {
 
 // Check returns an error if there is no history of this size.
 func (s *Size) Check(layersPerEpoch uint32) error {
-	all, least := append(slices.Clone(s.Older), s.ATXs), MinATXs(layersPerEpoch)
+	all := append(slices.Clone(s.Older), s.ATXs)
+	least := MinATXs(layersPerEpoch)
 	switch {
 	case layersPerEpoch < MinLayers:
 		return fmt.Errorf("epochs of %d layers, expected at least %d", layersPerEpoch, MinLayers)

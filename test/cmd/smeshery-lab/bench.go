@@ -31,7 +31,8 @@ func benchCommand(program *string) *cobra.Command {
 	}
 	fs := c.Flags()
 	o := bench.Options{Progress: progress()}
-	size, goSpacemesh := sizeFlags(fs), goSpacemeshFlag(c)
+	size := sizeFlags(fs)
+	goSpacemesh := goSpacemeshFlag(c)
 	fs.StringVar(&o.Dir, "data-dir", "", "`directory` of the history; default is a temporary one")
 	fs.BoolVar(&o.Retain, "retain", false, "leave a new history and the logs in the directory")
 	fs.StringSliceVar(&o.Rows, "rows", nil, "measure only these `names`: "+strings.Join(bench.RowNames(), ", "))

@@ -132,7 +132,8 @@ func Holdings(ctx context.Context, q store.Querier, ids []wire.NodeID) ([]Holdin
 		}
 	})
 	for i := range all {
-		all[i].Copies, all[i].Changes = copies[all[i].Node], changes[all[i].Node]
+		all[i].Copies = copies[all[i].Node]
+		all[i].Changes = changes[all[i].Node]
 	}
 	return all, cmp.Or(e1, e2, e3)
 }

@@ -48,7 +48,8 @@ func Measurements(ctx context.Context, q store.Querier) (map[string]Measured, er
 		if !ok {
 			m.At = c.Ended
 		}
-		m.Costs, m.Provers = append(m.Costs, c.ProofCost), append(m.Provers, c.Node)
+		m.Costs = append(m.Costs, c.ProofCost)
+		m.Provers = append(m.Provers, c.Node)
 		all[c.Disk] = m
 	}
 	return all, err

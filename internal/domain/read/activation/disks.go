@@ -54,7 +54,8 @@ func Disks(ctx context.Context, q store.Querier, names []string) (disks []Disk, 
 		if n := len(disks); d.Name != "" || n == 0 || disks[n-1].Place != d.Place {
 			disks = append(disks, d)
 		} else if missing := &disks[n-1]; !missing.Mounted {
-			missing.Status.Error, missing.Seen = d.Status.Error, d.Seen
+			missing.Status.Error = d.Status.Error
+			missing.Seen = d.Seen
 		}
 	}
 	return disks, err

@@ -86,7 +86,11 @@ func (a *Indexed) decode(columns [][]byte) error {
 	}
 	a.ID, a.NodeID = wire.ATXID(columns[0]), wire.NodeID(columns[1])
 	a.Seq, a.Target = int64(numbers[0]), wire.EpochID(numbers[1])+1
-	a.Weight, a.BaseHeight, a.Ticks, a.Nonce = numbers[2], numbers[3], numbers[4], numbers[5]
-	a.Received, a.Units = int64(numbers[6]), uint32(numbers[7])
+	a.Weight = numbers[2]
+	a.BaseHeight = numbers[3]
+	a.Ticks = numbers[4]
+	a.Nonce = numbers[5]
+	a.Received = int64(numbers[6])
+	a.Units = uint32(numbers[7])
 	return nil
 }

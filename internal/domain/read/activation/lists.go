@@ -63,7 +63,8 @@ func ListATXs(
 	}
 	list := atxList{from: f.From, to: f.To}
 	if f.Coinbase != nil {
-		list.coinbase, list.hasCoinbase = *f.Coinbase, true
+		list.coinbase = *f.Coinbase
+		list.hasCoinbase = true
 	}
 	key := func(a *Listed) Listed { return *a }
 	return pagecache.Read(cursors, list, last, offset, key, func(after *Listed, skip int64) ([]Listed, error) {
@@ -104,14 +105,18 @@ func (p place) seek(ctx context.Context, q store.Querier, lastEpoch int64) (near
 func (f *ATXFilter) page(ctx context.Context, q store.Querier, limit, offset int64) (_ []Listed, err error) {
 	from := place{epoch: int64(f.From), id: []byte{}, offset: offset}
 	if f.After != nil && f.After.PublishEpoch >= f.From {
-		from.epoch, from.id = int64(f.After.PublishEpoch), f.After.ID[:]
+		from.epoch = int64(f.After.PublishEpoch)
+		from.id = f.After.ID[:]
 	}
-	sql, more := statement("list_atxs"), []any{}
+	sql := statement("list_atxs")
+	more := []any{}
 	switch {
 	case f.IDs != nil || f.Nodes != nil:
-		sql, more = statement("list_named_atxs"), []any{f.Coinbase, f.IDs, f.Nodes}
+		sql = statement("list_named_atxs")
+		more = []any{f.Coinbase, f.IDs, f.Nodes}
 	case f.Coinbase != nil:
-		sql, more = statement("list_coinbase_atxs"), []any{f.Coinbase}
+		sql = statement("list_coinbase_atxs")
+		more = []any{f.Coinbase}
 	case offset > 0:
 		if from, err = from.seek(ctx, q, f.last()); store.NotFound(err) {
 			return nil, nil

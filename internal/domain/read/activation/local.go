@@ -51,14 +51,17 @@ func DataOf(ctx context.Context, q store.Querier, node wire.NodeID) (d Data, ok 
 		d.Trouble = ""
 	}
 	if missing != "" {
-		d.Complete, d.Stopped, d.Trouble = false, false, missing
+		d.Complete = false
+		d.Stopped = false
+		d.Trouble = missing
 	}
 	if len(input) > 0 {
 		var made contract.PostInitInput
 		if err := protobuf.Unmarshal(input, &made); err != nil {
 			return d, false, fmt.Errorf("decode options of an identity's data: %w", err)
 		}
-		d.Dir, d.MaxFileSize = made.Dir, made.MaxFileSize
+		d.Dir = made.Dir
+		d.MaxFileSize = made.MaxFileSize
 	}
 	return d, ok, err
 }

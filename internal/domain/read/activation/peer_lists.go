@@ -43,7 +43,8 @@ func newList(ctx context.Context, q store.Querier, sizeSQL, pageSQL string, args
 // read.
 func (l List) Pages(ctx context.Context, q store.Querier, size int) iter.Seq2[[]wire.Hash32, error] {
 	return func(yield func([]wire.Hash32, error) bool) {
-		page, after := make([]wire.Hash32, 0, min(size, l.Count)), int64(math.MinInt64)
+		page := make([]wire.Hash32, 0, min(size, l.Count))
+		after := int64(math.MinInt64)
 		for left := l.Count; left > 0; left -= len(page) {
 			var err error
 			if page, after, err = l.read(ctx, q, after, min(size, left), page[:0]); err != nil {

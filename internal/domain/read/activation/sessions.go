@@ -35,7 +35,8 @@ func ReadEndedSessions(ctx context.Context, q store.Querier, now time.Time) (*En
 		Operator bool
 		Expires  time.Time
 	}
-	e, count := SessionsEndedThrough(now), make(map[bool]int)
+	e := SessionsEndedThrough(now)
+	count := make(map[bool]int)
 	e.ids = make(map[string]bool)
 	err := store.Query[session](ctx, q, statement("ended_sessions"), now).Each(func(s session) {
 		e.ids[s.ID] = true

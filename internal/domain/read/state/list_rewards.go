@@ -27,9 +27,11 @@ func CountRewards(ctx context.Context, q store.Querier, coinbase []byte, to wire
 // ListRewards lists rewards by layer, coinbase and identity. An offset needs several queries: run
 // it in a repeatable-read transaction.
 func ListRewards(ctx context.Context, q store.Querier, f RewardFilter, p Page) (_ []wire.Reward, err error) {
-	sql, seek := statement("list_rewards_asc"), f.seekForward
+	sql := statement("list_rewards_asc")
+	seek := f.seekForward
 	if p.Descending {
-		sql, seek = statement("list_rewards_desc"), f.seekBackward
+		sql = statement("list_rewards_desc")
+		seek = f.seekBackward
 	}
 	// An identity has at most one reward in a layer, so its list is short.
 	if p.Offset > 0 && f.Node == nil && f.After == nil {
@@ -40,7 +42,9 @@ func ListRewards(ctx context.Context, q store.Querier, f RewardFilter, p Page) (
 	var layer *int64
 	var coinbase, node []byte
 	if f.After != nil {
-		layer, coinbase, node = new(int64(f.After.Layer)), f.After.Coinbase[:], f.After.SmesherID[:]
+		layer = new(int64(f.After.Layer))
+		coinbase = f.After.Coinbase[:]
+		node = f.After.SmesherID[:]
 	}
 	return rewards(ctx, q, sql, pgx.QueryExecModeCacheDescribe, f.Layers.From, f.Layers.To, f.Coinbase, f.Node, layer,
 		coinbase, node, p.Limit, p.Offset)

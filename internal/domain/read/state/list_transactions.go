@@ -94,7 +94,8 @@ func (l executedList) cached(
 func (l executedList) after(
 	ctx context.Context, q store.Querier, now moment, after *place, limit, offset int64,
 ) ([]Transaction, error) {
-	executed, touched := statement("list_executed_asc"), statement("list_touched_asc")
+	executed := statement("list_executed_asc")
+	touched := statement("list_touched_asc")
 	if l.descending {
 		executed, touched = statement("list_executed_desc"), statement("list_touched_desc")
 	}

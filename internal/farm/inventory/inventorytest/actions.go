@@ -121,7 +121,8 @@ func (s *sequence) setUnits(p *inventory.Plan, units uint32, confirm bool) {
 	if confirm && p.Complete && p.Used.Reachable {
 		f := find(s.Folders(), p.Location)
 		bytes, deletable := p.Resizing(units)
-		o.Shrink, o.Deletable = deletable > 0, deletable
+		o.Shrink = deletable > 0
+		o.Deletable = deletable
 		if min(bytes, deletable) != f.Beyond(units) {
 			s.fail("%d units of %v are said to delete %d bytes", units, f, min(bytes, deletable))
 		}

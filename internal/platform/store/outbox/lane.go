@@ -54,7 +54,8 @@ func (l *lane) run(ctx context.Context) {
 // flush tries each pending row once, so that a rejected message neither blocks the others
 // nor causes an endless loop.
 func (l *lane) flush(ctx context.Context) (int, error) {
-	sent, after := 0, int64(0)
+	sent := 0
+	after := int64(0)
 	for {
 		rows, err := l.read(ctx, after)
 		if err != nil || len(rows) == 0 {

@@ -106,7 +106,8 @@ func (r *Relay) Run(ctx context.Context) error {
 // before it stops.
 func (r *Relay) Flush(ctx context.Context) (int, error) {
 	var flushing actor.Group
-	sent, errs := make([]int, len(r.lanes)), make([]error, len(r.lanes))
+	sent := make([]int, len(r.lanes))
+	errs := make([]error, len(r.lanes))
 	for i, l := range r.lanes {
 		flushing.Spawn(func() { sent[i], errs[i] = l.flush(ctx) })
 	}

@@ -52,5 +52,6 @@ func inside(dataDir string) []int {
 
 // ownGroup leaves a prepared command in this session, with a process group of its own.
 func ownGroup(cmd *exec.Cmd) {
-	cmd.SysProcAttr.Setsid, cmd.SysProcAttr.Setpgid = false, true
+	cmd.SysProcAttr.Setsid = false
+	cmd.SysProcAttr.Setpgid = true
 }

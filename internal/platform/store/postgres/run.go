@@ -15,7 +15,8 @@ import (
 // locked for the reason in launch.
 func runCommand(ctx context.Context, cmd *exec.Cmd) (string, error) {
 	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &out
+	cmd.Stdout = &out
+	cmd.Stderr = &out
 	var thread actor.Group
 	thread.Go(func() error {
 		runtime.LockOSThread()

@@ -159,7 +159,9 @@ func (s *Server) launch(bin string) error {
 		return errors.Join(err, closer.Close())
 	}
 	// Backends that outlive a killed server still have the pipe to the log.
-	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = out, out, time.Second
+	cmd.Stdout = out
+	cmd.Stderr = out
+	cmd.WaitDelay = time.Second
 	started := make(chan error)
 	s.done = make(chan struct{})
 	actor.Detach(func() error {
@@ -205,7 +207,9 @@ func (s *Server) command(dir string, argv func(dir string) []string) (*exec.Cmd,
 		if err != nil {
 			return nil, nil, err
 		}
-		extra, closer, dir = []*os.File{f}, f, "/proc/self/fd/3"
+		extra = []*os.File{f}
+		closer = f
+		dir = "/proc/self/fd/3"
 	}
 	args := argv(dir)
 	//nolint:noctx // the server runs longer than the context of Start; runCommand handles that of initdb

@@ -131,7 +131,8 @@ func (s *Supervised) restart(ctx context.Context) error {
 	case err == nil:
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.server, s.failures = server, 0
+		s.server = server
+		s.failures = 0
 		s.cfg.Log.Info("database restarted")
 		return nil
 	case full(err):

@@ -113,9 +113,11 @@ func (l *Loader) byNodeEpoch(name string, q []NodeEpoch, each func(NodeEpoch, wi
 }
 
 func splitNodeEpochs(q []NodeEpoch) (nodes [][]byte, epochs []int64) {
-	nodes, epochs = make([][]byte, len(q)), make([]int64, len(q))
+	nodes = make([][]byte, len(q))
+	epochs = make([]int64, len(q))
 	for i := range q {
-		nodes[i], epochs[i] = q[i].Node[:], int64(q[i].Epoch)
+		nodes[i] = q[i].Node[:]
+		epochs[i] = int64(q[i].Epoch)
 	}
 	return nodes, epochs
 }

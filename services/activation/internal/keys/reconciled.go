@@ -38,7 +38,8 @@ func (h *Holder) reconcile(ctx context.Context) (err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err == nil {
-		r.keys, r.err = keys, nil
+		r.keys = keys
+		r.err = nil
 	} else if local {
 		r.err = err
 	}

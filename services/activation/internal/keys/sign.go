@@ -32,14 +32,16 @@ func (h *Holder) sign(ctx context.Context, calls []*bus.Call[contract.SignReques
 	for i, call := range calls {
 		replies[i].Results = make([]contract.SignResult, len(call.Request.Items))
 		for j := range call.Request.Items {
-			it, result := &call.Request.Items[j], &replies[i].Results[j]
+			it := &call.Request.Items[j]
+			result := &replies[i].Results[j]
 			request := signing.RequestOf(signing.Domain(it.Domain), it.Body)
 			if request == nil {
 				*result = contract.SignResult{Outcome: contract.SignRefused, Reason: guard.ReasonNoRule}
 				h.deps.Metrics.Signing.WithLabelValues("", guard.Refused.String()).Inc()
 				continue
 			}
-			items, results = append(items, guard.Item{NodeID: it.NodeID, Request: request}), append(results, result)
+			items = append(items, guard.Item{NodeID: it.NodeID, Request: request})
+			results = append(results, result)
 		}
 	}
 	signed, err := h.guard.Sign(ctx, items)

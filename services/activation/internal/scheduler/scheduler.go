@@ -106,7 +106,9 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 }
 
 func (s *Scheduler) newSmesher() (err error) {
-	cfg, deps, retry := s.cfg, &s.deps, time.Second
+	cfg := s.cfg
+	deps := &s.deps
+	retry := time.Second
 	if cfg.Network.LayerDuration >= time.Minute {
 		retry = cfg.Network.Hare3.PreroundDelay
 	}

@@ -79,7 +79,8 @@ func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
 	s.smesher.SetCoinbase(*cmp.Or(set.Coinbase, byDefault.Coinbase))
 	s.smesher.SetDataOptions(*cmp.Or(set.Data, new(contract.DataOptions)))
 	// The configuration concerns the supervised identity only, an operator's setting all.
-	on, waiting := *cmp.Or(set.Smeshing, byDefault.Smeshing), s.smesher.Waiting()
+	on := *cmp.Or(set.Smeshing, byDefault.Smeshing)
+	waiting := s.smesher.Waiting()
 	if set.Smeshing == nil && (waiting || !on) {
 		return nil
 	}

@@ -25,7 +25,8 @@ func (v *Validator) Recover(ctx context.Context) error {
 		if err != nil || len(rows) == 0 {
 			return err
 		}
-		items, epoch := make([]intake.Item, len(rows)), v.calendar.EpochAt(v.deps.Now())
+		items := make([]intake.Item, len(rows))
+		epoch := v.calendar.EpochAt(v.deps.Now())
 		for i := range rows {
 			// No peer has confirmed the clock yet. One that is behind would have the only copy of an ATX deleted.
 			if m, err := atx.Decode(rows[i].Blob, v.cfg.Network.ATXVersions); err == nil {

@@ -141,7 +141,8 @@ func (s *Server) ListActions(ctx context.Context, r *pb.ListActionsRequest) (*pb
 			Id: a.ID, Time: timestamppb.New(a.At), Actor: a.Request.Actor, Description: a.Request.Description,
 		}
 		if a.Result != nil {
-			out.Ended, out.Error = true, a.Result.Error
+			out.Ended = true
+			out.Error = a.Result.Error
 		}
 		return out
 	})}, node.Failed(err)

@@ -52,7 +52,9 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 	out.Action, err = s.audited(ctx, description, func(ctx context.Context) error {
 		for i, identity := range identities {
 			err := s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) {
-				o.Units, o.Shrink, o.Deletable = r.Units, out.Changes[i].Deletable > 0, out.Changes[i].Deletable
+				o.Units = r.Units
+				o.Shrink = out.Changes[i].Deletable > 0
+				o.Deletable = out.Changes[i].Deletable
 			})
 			if failure := statusOf(err); failure != nil {
 				return status.Errorf(failure.Code(), "%d of %d identities were changed; %s: %s",
@@ -68,7 +70,8 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 func (s *Server) confirmed(r *pb.SetUnitsRequest, changes []*pb.SizeChange) (deleted uint64, _ error) {
 	var lostUnits uint64
 	for _, c := range changes {
-		deleted, lostUnits = deleted+c.Deletable, lostUnits+uint64(c.From-min(c.From, c.To))
+		deleted = deleted + c.Deletable
+		lostUnits = lostUnits + uint64(c.From-min(c.From, c.To))
 	}
 	limit := cmp.Or(r.Deletable, lostUnits*s.Node.Network.Post.LabelsPerUnit*post.LabelSize)
 	if deleted > 0 && (!r.Shrink || deleted > limit) {
@@ -88,7 +91,8 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 	if err != nil {
 		return nil, err
 	}
-	out, description := new(pb.DrainDiskResponse), fmt.Sprintf("Cancel the drain of disk %.512q", disk.Place)
+	out := new(pb.DrainDiskResponse)
+	description := fmt.Sprintf("Cancel the drain of disk %.512q", disk.Place)
 	if !r.Cancel {
 		var holdings []activation.Holding
 		if holdings, err = s.Monitor.Holdings(ctx, disk.Name); err == nil {

@@ -93,7 +93,8 @@ func (k keyImport) run(ctx context.Context) error {
 		case err != nil:
 			return err
 		case reply.Imported:
-			k.request.KeyTransfer, imported = nil, true
+			k.request.KeyTransfer = nil
+			imported = true
 		case k.request.KeyTransfer != nil:
 			return status.Error(codes.FailedPrecondition, "the ticket is not valid any more; request the present one")
 		}

@@ -37,7 +37,8 @@ func (s *Server) SetSchedule(ctx context.Context, r *pb.SetScheduleRequest) (*pb
 			Nodes:    store.Column(identities, func(i **activation.IdentityStep) wire.NodeID { return (*i).Node }),
 			Schedule: r.Schedule, DryRun: r.DryRun, AcceptLostEpoch: r.AcceptLostEpoch,
 		})
-		out.Changes, out.Warnings = changesOf(now.Inventory, reply.Changes), reply.Warnings
+		out.Changes = changesOf(now.Inventory, reply.Changes)
+		out.Warnings = reply.Warnings
 		return err
 	}
 	if r.DryRun {

@@ -135,7 +135,9 @@ func (c *Call) begin(ctx context.Context) bool {
 	if !c.budget.turns.acquire(ctx, c.kind, c.arrived) {
 		return false
 	}
-	c.turn, c.since, c.begun = true, time.Now(), true
+	c.turn = true
+	c.since = time.Now()
+	c.begun = true
 	return true
 }
 
@@ -165,7 +167,8 @@ func Turn(ctx context.Context) (end func()) {
 	if !ok || c.turn {
 		return func() {}
 	}
-	c.arrived, c.begun = time.Now(), false
+	c.arrived = time.Now()
+	c.begun = false
 	if !c.begin(ctx) {
 		return func() {}
 	}

@@ -133,7 +133,9 @@ func (s *scheduler) release(k kind, used time.Duration) {
 func (s *scheduler) count(k kind, used time.Duration) {
 	now := time.Now()
 	if now.Sub(s.since) > usageWindow {
-		s.before, s.recent, s.since = s.recent, make(map[Client]usage), now
+		s.before = s.recent
+		s.recent = make(map[Client]usage)
+		s.since = now
 	}
 	s.recent[k.client] = usage{s.recent[k.client].time + used, now}
 	if len(s.usual) >= maxMethods {
@@ -159,13 +161,17 @@ func (s *scheduler) next() (next kind, ok bool) {
 		if !s.may(k) {
 			continue
 		}
-		at, recent, before := calls[0].since, s.recent[k.client], s.before[k.client]
+		at := calls[0].since
+		recent := s.recent[k.client]
+		before := s.before[k.client]
 		if last := recent.last; !k.begun && last.After(at) {
 			at = last
 		}
 		at = at.Add(recent.time + before.time + methodWeight*s.usual[k.method])
 		if !ok || at.Before(first) {
-			next, first, ok = k, at, true
+			next = k
+			first = at
+			ok = true
 		}
 	}
 	return next, ok

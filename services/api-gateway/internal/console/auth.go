@@ -99,7 +99,8 @@ func (c *Console) userOf(r *http.Request) user {
 }
 
 func (g *gate) proxied(r *http.Request) user {
-	from, names := remote(r), r.Header.Values(g.cfg.UserHeader)
+	from := remote(r)
+	names := r.Header.Values(g.cfg.UserHeader)
 	// Of two headers, one is the client's.
 	if len(names) != 1 || names[0] == "" || !slices.ContainsFunc(g.proxies, func(p netip.Prefix) bool {
 		return p.Contains(from)

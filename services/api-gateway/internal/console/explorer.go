@@ -93,7 +93,8 @@ func (c *Console) block(ctx context.Context, r *request) (any, error) {
 	if err != nil || len(bodies) == 0 {
 		return nil, cmp.Or(err, unknown("block"))
 	}
-	b, offset := &v.Block, r.offset()
+	b := &v.Block
+	offset := r.offset()
 	if err := codec.Decode(bodies[v.ID], b); err != nil {
 		return nil, fmt.Errorf("decode block: %w", err)
 	}

@@ -34,7 +34,8 @@ func (s *sheet) write(rows [][]string) error {
 	if !s.begun {
 		s.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 		s.w.Header().Set("Content-Disposition", "attachment")
-		s.begun, rows = true, append([][]string{s.header}, rows...)
+		s.begun = true
+		rows = append([][]string{s.header}, rows...)
 	}
 	return csv.NewWriter(s.w).WriteAll(rows)
 }
@@ -52,7 +53,8 @@ func cells(values ...any) []string {
 
 func (c *Console) export(fill func(*request, *sheet) error) func(http.ResponseWriter, *request) {
 	return func(w http.ResponseWriter, r *request) {
-		s, err := &sheet{w: w}, errors.New("other exports are running; try again when they have ended")
+		s := &sheet{w: w}
+		err := errors.New("other exports are running; try again when they have ended")
 		defer c.exports.Add(-1)
 		if c.exports.Add(1) <= maxExports {
 			err = fill(r, s)
@@ -124,7 +126,8 @@ func (c *Console) exportRewards(r *request, s *sheet) error {
 
 // exportTransactions has all executed transactions of an account.
 func (c *Console) exportTransactions(r *request, s *sheet) error {
-	ctx, account := r.Context(), r.address("account", c.Node)
+	ctx := r.Context()
+	account := r.address("account", c.Node)
 	s.header = []string{"time", "layer", "id", "kind", "state", "from", "to", "amount_smh", "fee_smh", "message"}
 	for last := (state.Transaction{Result: new(wire.TransactionResult)}); r.invalid == nil; {
 		var rows []state.Transaction

@@ -41,7 +41,8 @@ func (c *Console) loginForm(w http.ResponseWriter, r *http.Request) {
 }
 
 func (c *Console) login(w http.ResponseWriter, r *http.Request) {
-	role, next := c.gate.roleOfToken(strings.TrimSpace(r.PostFormValue("token"))), r.PostFormValue("next")
+	role := c.gate.roleOfToken(strings.TrimSpace(r.PostFormValue("token")))
+	next := r.PostFormValue("next")
 	if role == "" {
 		c.refused.WithLabelValues("token").Inc()
 		c.showLogin(w, r, http.StatusUnauthorized, loginView{Next: next, Failed: true})

@@ -55,7 +55,8 @@ type frame struct {
 func (f *frame) With(pairs ...any) string {
 	query := f.URL.Query()
 	for pair := range slices.Chunk(pairs, 2) {
-		name, value := fmt.Sprint(pair[0]), fmt.Sprint(pair[1])
+		name := fmt.Sprint(pair[0])
+		value := fmt.Sprint(pair[1])
 		query.Set(name, value)
 		if value == "" || value == "0" {
 			query.Del(name)
@@ -84,7 +85,8 @@ func (c *Console) load(r *request, p page) *frame {
 		User: r.user, Snapshot: r.now,
 	}
 	data, err := p.load(ctx, r)
-	f.Data, err = data, cmp.Or(r.invalid, err)
+	f.Data = data
+	err = cmp.Or(r.invalid, err)
 	if err != nil {
 		f.template, f.Data = "error", status.Convert(err).Message()
 		f.code, f.Title = describe(err)

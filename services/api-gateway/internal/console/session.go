@@ -76,7 +76,8 @@ func (e *endedCopy) renew(read func() (*activation.EndedSessions, error)) *activ
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if err == nil && number > e.lastRead {
-		e.last, e.lastRead = ended, number
+		e.last = ended
+		e.lastRead = number
 	}
 	return e.last
 }

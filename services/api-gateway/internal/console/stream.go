@@ -40,7 +40,8 @@ func (c *Console) stream(w http.ResponseWriter, r *request, p page) {
 				return
 			}
 			if !bytes.Equal(html, sent[i]) {
-				events, sent[i] = appendEvent(events, part, html), html
+				events = appendEvent(events, part, html)
+				sent[i] = html
 			}
 		}
 		extendDeadline(w)

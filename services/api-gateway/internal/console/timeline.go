@@ -38,15 +38,20 @@ const timelineEvents = 4
 
 func newTimeline(n *network.Params, schedules []schedule.Schedule, now time.Time) *timeline {
 	c := atx.CalendarOf(n)
-	epoch, length := c.EpochAt(now), c.EpochStart(1).Sub(c.EpochStart(0))
+	epoch := c.EpochAt(now)
+	length := c.EpochStart(1).Sub(c.EpochStart(0))
 	b := timelineBuilder{now: now, left: c.EpochStart(epoch).Add(-length / 20), length: length}
-	first, last := epoch-min(epoch, 2), epoch+2
-	b.Now, b.Lanes = b.x(now), []lane{{Name: "Epoch", Class: "epoch"}}
+	first := epoch - min(epoch, 2)
+	last := epoch + 2
+	b.Now = b.x(now)
+	b.Lanes = []lane{{Name: "Epoch", Class: "epoch"}}
 	for e := first; e <= last; e++ {
 		b.add(0, fmt.Sprintf("Epoch %d", e), fmt.Sprintf("Epoch %d begins", e), c.EpochStart(e), c.EpochStart(e+1))
 	}
 	for _, s := range schedules {
-		c, at, of := s.Calendar(n), len(b.Lanes), ""
+		c := s.Calendar(n)
+		at := len(b.Lanes)
+		of := ""
 		if len(schedules) > 1 {
 			of = " (" + s.Name + ")"
 		}

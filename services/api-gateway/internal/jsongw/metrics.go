@@ -77,7 +77,9 @@ func nameRoute(next runtime.HandlerFunc) runtime.HandlerFunc {
 // instrument measures requests. Those that reach no route share one label, because clients choose their paths.
 func (m *Metrics) instrument(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		at, out, route := time.Now(), &recorder{ResponseWriter: w}, "unknown"
+		at := time.Now()
+		out := &recorder{ResponseWriter: w}
+		route := "unknown"
 		m.inflight.Inc()
 		defer func() {
 			m.inflight.Dec()

@@ -48,10 +48,12 @@ func (s *Subscription) push(e Event) {
 	if s.full != nil {
 		return
 	}
-	k, n := e.Kind(), e.Items()
+	k := e.Kind()
+	n := e.Items()
 	if s.held[k] > 0 && s.held[k]+n > s.limit[k] {
 		s.full = &Overflow{k}
-		s.queue, s.head = nil, 0
+		s.queue = nil
+		s.head = 0
 	} else {
 		s.held[k] += n
 		s.queue = append(s.queue, e)
@@ -75,11 +77,13 @@ func (s *Subscription) Poll() (Event, bool, error) {
 	s.head++
 	switch {
 	case s.head == len(s.queue):
-		s.queue, s.head = s.queue[:0], 0
+		s.queue = s.queue[:0]
+		s.head = 0
 	case s.head >= 1024 && s.head*2 >= len(s.queue):
 		n := copy(s.queue, s.queue[s.head:])
 		clear(s.queue[n:])
-		s.queue, s.head = s.queue[:n], 0
+		s.queue = s.queue[:n]
+		s.head = 0
 	}
 	return e, true, nil
 }

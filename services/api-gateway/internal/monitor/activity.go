@@ -31,7 +31,8 @@ type scope struct {
 }
 
 func (v *Inventory) observe() activity {
-	f, a := v.facts, activity{v, make(map[scope]bool), make(map[scope]bool)}
+	f := v.facts
+	a := activity{v, make(map[scope]bool), make(map[scope]bool)}
 	for i := range f.tasks {
 		t := &f.tasks[i]
 		// A worker between two tasks is busy, too.
@@ -39,7 +40,8 @@ func (v *Inventory) observe() activity {
 		advances := t.Done > 0 && t.Advanced != nil && f.now.Sub(*t.Advanced) <= problems.ProgressWait
 		device := a.onDevice(t, t.Kind)
 		for _, s := range []scope{{kind: t.Kind}, {node: t.Node}, {worker: device.worker}, device} {
-			a.running[s], a.advancing[s] = a.running[s] || runs, a.advancing[s] || advances
+			a.running[s] = a.running[s] || runs
+			a.advancing[s] = a.advancing[s] || advances
 		}
 	}
 	return a

@@ -33,12 +33,14 @@ func (m *Monitor) Holdings(ctx context.Context, disk string, ids ...wire.NodeID)
 func (v *Inventory) PlanUnits(
 	identities []*activation.IdentityStep, holdings []activation.Holding, units uint32,
 ) (out []*pb.SizeChange, _ error) {
-	farm, plans := v.facts.farm(slices.Clone(v.planned)), make(map[wire.NodeID]*inventory.Plan)
+	farm := v.facts.farm(slices.Clone(v.planned))
+	plans := make(map[wire.NodeID]*inventory.Plan)
 	for i := range holdings {
 		plans[holdings[i].Node] = farm.Decide(&holdings[i])
 	}
 	for _, s := range identities {
-		p, c := plans[s.Node], &pb.SizeChange{Identity: s.Name, To: units, Bytes: uint64(units) * farm.Unit}
+		p := plans[s.Node]
+		c := &pb.SizeChange{Identity: s.Name, To: units, Bytes: uint64(units) * farm.Unit}
 		switch {
 		case s.Step.Silent(), s.Step == activation.StepNoKey:
 			return nil, status.Errorf(codes.FailedPrecondition, "%s does not work on this node: %s", s.Name, s.Step)
@@ -60,7 +62,8 @@ func (v *Inventory) PlanUnits(
 
 // reserve counts a new size on the identity's disk, and returns why that is not possible.
 func (v *Inventory) reserve(p *inventory.Plan, units uint32) (why string) {
-	d, unit := p.Home, v.facts.unitBytes()
+	d := p.Home
+	unit := v.facts.unitBytes()
 	more := uint64(units - min(units, max(p.Units, p.Growing, p.Holding.Options.Units)))
 	switch {
 	case units == p.Units && p.Growing == 0:
@@ -101,7 +104,8 @@ func (v *Inventory) PlanDrain(disk *activation.Disk, holdings []activation.Holdi
 	if twin := v.facts.twinOf(disk); twin != "" {
 		return nil, status.Errorf(codes.FailedPrecondition, "both disks would be drained: %s", twin)
 	}
-	farm, out := v.facts.farm(v.facts.usableDisks()), new(pb.DrainDiskResponse)
+	farm := v.facts.farm(v.facts.usableDisks())
+	out := new(pb.DrainDiskResponse)
 	from := activation.DiskAt(farm.Disks, disk.Location())
 	from.Draining = true
 	plans := store.Column(holdings, func(h *activation.Holding) *inventory.Plan {

@@ -39,7 +39,8 @@ func isMissed(c claim) bool { return c.lost > 0 && !c.published }
 
 // claims returns one for each identity. Missed ATXs have no cause yet.
 func (r *incomeRows) claims(target wire.EpochID) []claim {
-	out, usual := make([]claim, len(r.steps)), 1.0
+	out := make([]claim, len(r.steps))
+	usual := 1.0
 	for _, w := range r.weights {
 		if w.Units > 0 && w.Target <= target {
 			usual = w.Weight / w.Units
@@ -82,7 +83,8 @@ func (r *incomeRows) nextCalendar(id wire.NodeID) atx.Calendar {
 
 // canReach reports whether an identity can still publish an ATX for a target epoch.
 func (r *incomeRows) canReach(s *activation.IdentityStep, target wire.EpochID) bool {
-	publish, next := target-1, cmp.Or(s.Publish, r.scheduled[s.Node].Pending)
+	publish := target - 1
+	next := cmp.Or(s.Publish, r.scheduled[s.Node].Pending)
 	return target > r.earned.epoch &&
 		(next == publish || next < publish && r.now.Before(r.nextCalendar(s.Node).RoundStart(publish)))
 }
@@ -121,7 +123,8 @@ func (r *incomeRows) explain(ctx context.Context, q store.Querier, target wire.E
 // causeOf returns what interrupted an identity before the deadline that it missed, or else the step that it was in.
 func (r *incomeRows) causeOf(m *activation.MissedATX, steps *activation.LastSteps) fate {
 	c := r.nextCalendar(m.Node)
-	deadline, cause := c.PublishEnds(m.Publish), unfinished(steps.Own)
+	deadline := c.PublishEnds(m.Publish)
+	cause := unfinished(steps.Own)
 	if cause == "" {
 		deadline, cause = m.Closes, cmp.Or(unfinished(steps.Earlier), registrationMissed)
 	}

@@ -37,7 +37,8 @@ func (v *Inventory) describeCopies() {
 	plans := store.Column(f.holdings, farm.Decide)
 	for _, p := range plans {
 		if data := v.Identity(p.Holding.Node).GetStorage(); data != nil {
-			data.Change, data.Unconfirmed = p.Change, p.Unconfirmed
+			data.Change = p.Change
+			data.Unconfirmed = p.Unconfirmed
 			if v.homeless[p.Init().ID] {
 				data.Change += "; no disk that it may use has the room"
 			}
@@ -58,7 +59,8 @@ func (v *Inventory) describeCopies() {
 		if row, d := &f.disks[i], v.work.Disks[i]; row.Draining {
 			r := farm.Removal(row, plans)
 			total := max(row.DrainUnits*farm.Unit, r.Left)
-			d.Drain, d.DrainObstacle = &pb.Progress{Done: total - r.Left, Total: total}, r.Obstacle
+			d.Drain = &pb.Progress{Done: total - r.Left, Total: total}
+			d.DrainObstacle = r.Obstacle
 		}
 	}
 }

@@ -87,7 +87,8 @@ func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activati
 	}
 	if s.Step == activation.StepWaitPoet || s.Step == activation.StepProve {
 		c := f.calendarOf(s.Node)
-		opens, closes := c.RoundEnds(s.Publish), c.RoundStart(s.Publish+1)
+		opens := c.RoundEnds(s.Publish)
+		closes := c.RoundStart(s.Publish + 1)
 		i.CycleGap = &pb.CycleGap{Opens: timestamppb.New(opens), Closes: timestamppb.New(closes)}
 	}
 }

@@ -27,7 +27,8 @@ func (f *facts) served(d *activation.Disk) bool { return f.now.Sub(d.Seen) <= co
 
 func (v *Inventory) describeDisks() {
 	f := v.facts
-	v.work, v.disks = new(pb.Work), make(map[string]*diskState, len(f.disks))
+	v.work = new(pb.Work)
+	v.disks = make(map[string]*diskState, len(f.disks))
 	for i := range f.disks {
 		d := f.disk(&f.disks[i])
 		v.work.Disks = append(v.work.Disks, d)
@@ -49,7 +50,8 @@ func (f *facts) disk(d *activation.Disk) *pb.Disk {
 	case !d.Mounted && s.Error == "":
 		out.Error = "another disk is mounted in its place"
 	case !f.served(d):
-		out.Error, out.Room = "its storage worker is not running, or was started without it", 0
+		out.Error = "its storage worker is not running, or was started without it"
+		out.Room = 0
 	}
 	return out
 }
@@ -69,7 +71,9 @@ func (f *facts) twinOf(d *activation.Disk) string {
 func (v *Inventory) locate(data *pb.Storage, s *activation.IdentityStep, details *activation.LocalDetails) {
 	if d := v.disks[details.Disk]; d != nil {
 		at := contract.ParsePlace(cmp.Or(details.Place, d.row.Place.String()))
-		data.StorageWorker, data.Disk, data.Directory = workerName(at.Worker), at.Disk, details.Dir
+		data.StorageWorker = workerName(at.Worker)
+		data.Disk = at.Disk
+		data.Directory = details.Dir
 		if !s.Step.Silent() && s.Step != activation.StepNoKey && !s.Connected {
 			d.needed = true
 			if s.Units > 0 && s.Step != activation.StepStopped {
@@ -102,7 +106,8 @@ func (v *Inventory) CheckPlacement(text string) error {
 // data that has no room months before its turn.
 func (v *Inventory) placeData() {
 	f := v.facts
-	v.planned, v.homeless = f.usableDisks(), make(map[int64]bool)
+	v.planned = f.usableDisks()
+	v.homeless = make(map[int64]bool)
 	// Otherwise workers are missing, not disks.
 	served := slices.ContainsFunc(f.disks, func(d activation.Disk) bool { return f.served(&d) })
 	for _, moves := range []bool{true, false} {
@@ -138,10 +143,12 @@ func (v *Inventory) placeTask(t *activation.Task, moves bool) bool {
 	if to == nil {
 		return false
 	}
-	labels, done := f.labels(uint64(t.Units)), t.Done
+	labels := f.labels(uint64(t.Units))
+	done := t.Done
 	switch complete := identity.GetStorage().GetComplete(); {
 	case t.Disk == "":
-		to.Units, done = to.Units+uint64(t.Units), 0
+		to.Units = to.Units + uint64(t.Units)
+		done = 0
 	case !moves:
 		to.Units += uint64(t.Units - min(t.Units, t.Reserved))
 		if complete {

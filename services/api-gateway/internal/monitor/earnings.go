@@ -70,7 +70,8 @@ func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities 
 		return nil, err
 	}
 	for _, r := range paid {
-		e.lastRewards[r.SmesherID], e.paidUntil = rewardOf(&n.Network, &r), max(e.paidUntil, r.Layer)
+		e.lastRewards[r.SmesherID] = rewardOf(&n.Network, &r)
+		e.paidUntil = max(e.paidUntil, r.Layer)
 	}
 	e.coinbases = e.perCoinbase(n, configured)
 	return e, nil

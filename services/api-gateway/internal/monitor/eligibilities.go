@@ -140,7 +140,8 @@ func unrewarded(l *consensus.LayerOutcome) fate {
 func addLoss(e *pb.Eligibilities, reason string, count uint32) {
 	at := slices.IndexFunc(e.Losses, func(l *pb.Loss) bool { return l.Reason == reason })
 	if at < 0 {
-		at, e.Losses = len(e.Losses), append(e.Losses, &pb.Loss{Reason: reason})
+		at = len(e.Losses)
+		e.Losses = append(e.Losses, &pb.Loss{Reason: reason})
 	}
 	e.Lost += count
 	e.Losses[at].Count += count

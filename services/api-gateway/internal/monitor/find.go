@@ -38,7 +38,8 @@ func (v *Inventory) FindAll(texts []string) (out []*activation.IdentityStep, err
 		known[i.Id], known[i.Name] = n, n
 	}
 	delete(known, "")
-	selected, patterns := make([]bool, len(v.identities)), 0
+	selected := make([]bool, len(v.identities))
+	patterns := 0
 	for _, text := range texts {
 		switch n, ok := firstOf(known, text, text+".key", idOf(text)); {
 		case ok:
@@ -79,7 +80,8 @@ func (v *Inventory) selectMatching(selected []bool, pattern string) (found bool)
 	pattern = strings.TrimSuffix(pattern, ".key") + ".key"
 	for n, i := range v.identities {
 		if ok, _ := path.Match(pattern, i.Name); ok { // a malformed pattern matches nothing
-			selected[n], found = true, true
+			selected[n] = true
+			found = true
 		}
 	}
 	return found

@@ -30,7 +30,8 @@ func (v *Inventory) forecastGaps() (ends map[int64]time.Time) {
 	var shown []*pb.Disk
 	for i := range f.disks {
 		row := &f.disks[i]
-		d, measured := v.disks[row.Name], f.measured[row.Name]
+		d := v.disks[row.Name]
+		measured := f.measured[row.Name]
 		if d == nil || d.row != row || d.Error != "" {
 			continue
 		}
@@ -44,17 +45,20 @@ func (v *Inventory) forecastGaps() (ends map[int64]time.Time) {
 		for _, s := range d.smeshing {
 			disk.Identities = append(disk.Identities, f.nextProof(s, open[s.Node]))
 		}
-		disks, shown = append(disks, disk), append(shown, d.Disk)
+		disks = append(disks, disk)
+		shown = append(shown, d.Disk)
 	}
 	node := &outlook.Node{Network: f.network, Schedules: f.schedules}
-	v.devices, ends = node.Forecast(disks, f.now), make(map[int64]time.Time)
+	v.devices = node.Forecast(disks, f.now)
+	ends = make(map[int64]time.Time)
 	for i, d := range v.devices {
 		if d == nil {
 			continue
 		}
 		out := shown[i]
 		out.BytesPerSecond, out.Gaps = d.Rate, store.Column(d.Gaps, gapForecast)
-		out.Cores, out.HashesPerSecond = uint32(d.CPU.Cores), d.CPU.HashRate
+		out.Cores = uint32(d.CPU.Cores)
+		out.HashesPerSecond = d.CPU.HashRate
 		out.RemoteHashesPerSecond = d.CPU.RemoteHashRate
 		for _, g := range d.Gaps {
 			maps.Copy(ends, g.Ends)
@@ -96,7 +100,8 @@ func gapForecast(g *outlook.Gap) *pb.GapForecast {
 func (v *Inventory) forecastTasks(all []*pb.Task) {
 	f, proofs := v.facts, v.forecastGaps()
 	for i, end := range outlook.Ends(f.lanes(all), f.now) {
-		t, row := all[i], &f.tasks[i]
+		t := all[i]
+		row := &f.tasks[i]
 		t.Late = t.Deadline != nil && end.After(t.Deadline.AsTime())
 		at, ok := v.index[row.Node]
 		if ok && row.Kind == contract.PostProve && row.Ended == nil && f.steps[at].Step == activation.StepProve {
@@ -141,7 +146,9 @@ func (v *Inventory) checkGaps() {
 	})
 	if short.Devices > 0 {
 		p := problemAt(problems.DiskTooSlow, "", short.Detail)
-		p.Value, p.advice, p.page = float64(short.Devices), short.Advice, "/work"
+		p.Value = float64(short.Devices)
+		p.advice = short.Advice
+		p.page = "/work"
 		p.size = short.Devices
 		v.problems = append(v.problems, p)
 	}

@@ -55,7 +55,8 @@ func (m *Monitor) readSetup(ctx context.Context, h *pb.IdentityHistory, step *ac
 
 // readEpochs reads the target epochs up to last. The first one with ATXs is 2.
 func (m *Monitor) readEpochs(ctx context.Context, h *pb.IdentityHistory, id wire.NodeID, last wire.EpochID) error {
-	n, first := m.node, max(last, HistoryEpochs+1)-HistoryEpochs+1
+	n := m.node
+	first := max(last, HistoryEpochs+1) - HistoryEpochs + 1
 	for epoch := first; epoch <= last; epoch++ {
 		earned, e1 := state.Earned(ctx, n.DB, id, layersOf(&n.Network, epoch))
 		fates, e2 := readFates(ctx, n, epoch, id[:])
@@ -73,7 +74,8 @@ func (m *Monitor) readEpochs(ctx context.Context, h *pb.IdentityHistory, id wire
 	}, nil, 2*HistoryEpochs, 0)
 	for _, a := range atxs {
 		e := h.Epochs[a.PublishEpoch+1-first]
-		e.Atx, e.Weight = hex.EncodeToString(a.ID[:]), a.Weight
+		e.Atx = hex.EncodeToString(a.ID[:])
+		e.Weight = a.Weight
 	}
 	steps, e2 := activation.StepHistory(ctx, n.DB, id, first-1, last-1)
 	for _, s := range steps {
@@ -102,7 +104,8 @@ func (m *Monitor) readRecords(ctx context.Context, h *pb.IdentityHistory, id wir
 			Kind: rule.Name, Slot: s.Slot.Major, Round: s.Slot.Minor, Hash: hex.EncodeToString(s.Hash),
 		}
 		if s.Refusal != "" {
-			out.Time, out.Refusal = timestamppb.New(s.At), s.Refusal
+			out.Time = timestamppb.New(s.At)
+			out.Refusal = s.Refusal
 		}
 		return out
 	})

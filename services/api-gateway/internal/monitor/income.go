@@ -127,7 +127,8 @@ func (r *incomeRows) poets() (out []*pb.PoetRound) {
 // value returns the income of an epoch in total, and for each claim. Lost weight is worth what it would have earned
 // beside all other weight.
 func (r *incomeRows) value(target wire.EpochID, claims []claim) (total *pb.Income, each []*pb.Income) {
-	all, lost := r.weightOf(target).Weight, 0.0
+	all := r.weightOf(target).Weight
+	lost := 0.0
 	for _, c := range claims {
 		lost += c.lost
 		if !c.published {
@@ -139,20 +140,24 @@ func (r *incomeRows) value(target wire.EpochID, claims []claim) (total *pb.Incom
 		// Most ATXs may be still to come. Only the units tell how many, because ticks differ between epochs.
 		least = max(least, known.Weight+present.Weight*max(0, 1-known.Units/present.Units))
 	}
-	subsidy, past := subsidyOf(r.network, target, 0), r.earned.of(target)
-	total, each = &pb.Income{Epoch: uint32(target)}, make([]*pb.Income, len(claims))
+	subsidy := subsidyOf(r.network, target, 0)
+	past := r.earned.of(target)
+	total = &pb.Income{Epoch: uint32(target)}
+	each = make([]*pb.Income, len(claims))
 	var coming float64
 	for n, c := range claims {
 		i := &pb.Income{Epoch: uint32(target), Paid: past.byNode[r.steps[n].Node]}
 		r.divide(i, &r.steps[n], subsidy*c.weight/max(all, least))
 		lose(i, string(c.cause), uint64(subsidy*c.lost/max(all+lost, least)))
-		each[n], coming = i, coming+float64(i.Expected)
+		each[n] = i
+		coming = coming + float64(i.Expected)
 	}
 	// A layer pays its subsidy once, however many of the pending eligibilities it has.
 	possible := min(subsidyOf(r.network, target, r.earned.paidUntil)/max(coming, 1), 1)
 	for _, i := range each {
 		i.Expected = i.Paid + uint64(float64(i.Expected)*possible)
-		total.Paid, total.Expected = total.Paid+i.Paid, total.Expected+i.Expected
+		total.Paid = total.Paid + i.Paid
+		total.Expected = total.Expected + i.Expected
 		for _, l := range i.Losses {
 			lose(total, l.Cause, l.Amount)
 		}
@@ -163,9 +168,11 @@ func (r *incomeRows) value(target wire.EpochID, claims []claim) (total *pb.Incom
 // divide adds the parts of an ATX's worth that are still to come, and those that were lost.
 func (r *incomeRows) divide(i *pb.Income, s *activation.IdentityStep, worth float64) {
 	target := wire.EpochID(i.Epoch)
-	layers, slots := layersOf(r.network, target), r.earned.slots[target]
+	layers := layersOf(r.network, target)
+	slots := r.earned.slots[target]
 	cause := func(reason fate) string {
-		from, to := r.network.Clock().Start(layers.From), r.network.Clock().Start(layers.To+1)
+		from := r.network.Clock().Start(layers.From)
+		to := r.network.Clock().Start(layers.To + 1)
 		if reason == notSigned && r.wasInterrupted(s.Node, halted, from, to) {
 			return string(halted)
 		}
@@ -193,7 +200,8 @@ func lose(i *pb.Income, cause string, amount uint64) {
 	}
 	at := slices.IndexFunc(i.Losses, func(l *pb.LostIncome) bool { return l.Cause == cause })
 	if at < 0 {
-		at, i.Losses = len(i.Losses), append(i.Losses, &pb.LostIncome{Cause: cause})
+		at = len(i.Losses)
+		i.Losses = append(i.Losses, &pb.LostIncome{Cause: cause})
 	}
 	i.Lost += amount
 	i.Losses[at].Amount += amount

@@ -98,7 +98,9 @@ func newInventory(f *facts) *Inventory {
 		s := &f.steps[i]
 		// Without any key, activation is unavailable.
 		if len(f.keys) > 0 && !f.keys[s.Node] && !s.Step.Silent() && s.Step != activation.StepPending {
-			s.Step, s.Message, s.Unavailable = activation.StepNoKey, "", false
+			s.Step = activation.StepNoKey
+			s.Message = ""
+			s.Unavailable = false
 		}
 		labels := f.labels(uint64(s.Units))
 		v.index[s.Node], v.identities[i] = i, &pb.Identity{

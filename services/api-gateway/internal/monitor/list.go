@@ -95,9 +95,11 @@ func (v *Inventory) sortedBy(order string) ([]*pb.Identity, error) {
 		return nil, status.Errorf(codes.InvalidArgument, "sort is %.40q, expected one of %s",
 			order, strings.Join(slices.Sorted(maps.Keys(orders)), ", "))
 	}
-	keys, positions := make([]float64, len(v.identities)), make([]int, len(v.identities))
+	keys := make([]float64, len(v.identities))
+	positions := make([]int, len(v.identities))
 	for i, identity := range v.identities {
-		keys[i], positions[i] = keyOf(identity), i
+		keys[i] = keyOf(identity)
+		positions[i] = i
 	}
 	slices.SortFunc(positions, func(a, b int) int { return cmp.Or(cmp.Compare(keys[a], keys[b]), a-b) })
 	if reverse {

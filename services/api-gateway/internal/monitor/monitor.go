@@ -104,7 +104,8 @@ func (m *Monitor) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-m.used.C():
-			factor, rest = 1, 0
+			factor = 1
+			rest = 0
 		case <-time.After(max(time.Duration(idleFactor)*interval, min(rest, layer)) - interval):
 			factor = idleFactor
 		}
@@ -231,10 +232,12 @@ func (m *Monitor) readParts(ctx context.Context, factor int, rest time.Duration)
 		if m.vitals.syncStep(next.epoch).GetStep() == stepATXs { // ATXs that are not fetched yet are not lost
 			next.income = income{}
 		}
-		m.earnings, m.earningsAt = next, time.Now()
+		m.earnings = next
+		m.earningsAt = time.Now()
 	}
 	f.earnings = m.earnings
-	m.inventory, m.inventoryAt = newInventory(f), time.Now()
+	m.inventory = newInventory(f)
+	m.inventoryAt = time.Now()
 	return nil
 }
 

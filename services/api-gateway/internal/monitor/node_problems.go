@@ -121,7 +121,8 @@ func (v *vitals) layerProblems(n *network.Params, standalone bool) []problem {
 	case !v.peers.Synced && v.layers.Processed > max(v.layers.Current, n.EffectiveGenesis()):
 		p.Problem, p.Value = problems.ClockBehindHistory, -behind(v.layers.Processed)
 	case v.bus == nil && v.gossip == nil && v.peers.Peers == 0 && !standalone:
-		p.Problem, p.page = problems.NoPeers, "/peers"
+		p.Problem = problems.NoPeers
+		p.page = "/peers"
 	case v.bus == nil && v.gossip == nil && !v.peers.Synced:
 		p.Problem = problems.NotSynced
 		p.detail = fmt.Sprintf("layer %d of %d, %d peers", v.layers.Processed, v.layers.Current, v.peers.Peers)
@@ -139,7 +140,8 @@ func (v *vitals) layerProblems(n *network.Params, standalone bool) []problem {
 	case behind(v.layers.Applied) > problems.AppliedLag:
 		p.Problem, p.Value = problems.LayerNotApplied, behind(v.layers.Applied)
 	case v.tip.empty > 1:
-		p.Problem, p.Value = problems.LayersEmpty, float64(v.tip.empty)
+		p.Problem = problems.LayersEmpty
+		p.Value = float64(v.tip.empty)
 	default:
 		return nil
 	}

@@ -47,7 +47,8 @@ func (all findings) add(cause *problems.Problem, f finding) {
 
 // findProblems makes one problem of each cause, and gives each identity the note of its worst.
 func (v *Inventory) findProblems() {
-	all, signsFrom := make(findings), v.facts.signsFrom()
+	all := make(findings)
+	signsFrom := v.facts.signsFrom()
 	for i := range v.identities {
 		v.checkStep(all, &v.facts.steps[i], v.identities[i], signsFrom[v.facts.steps[i].Node])
 	}
@@ -68,12 +69,15 @@ func (v *Inventory) findProblems() {
 func problemOf(cause *problems.Problem, found []finding) problem {
 	first := found[0]
 	p := problemAt(cause, "", first.identity.Name+": "+first.note)
-	p.Subject, p.Value, p.page = first.subject, float64(len(found)), "/identities/"+first.identity.Id
+	p.Subject = first.subject
+	p.Value = float64(len(found))
+	p.page = "/identities/" + first.identity.Id
 	if first.duration != nil {
 		p.Value = max(0, first.duration.Seconds())
 	}
 	if p.size = len(found); p.size > 1 {
-		p.detail, p.page = fmt.Sprintf("%s (and %d more)", p.detail, len(found)-1), "/identities?state="+Attention
+		p.detail = fmt.Sprintf("%s (and %d more)", p.detail, len(found)-1)
+		p.page = "/identities?state=" + Attention
 	}
 	return p
 }
@@ -216,7 +220,8 @@ func (v *Inventory) checkMachines() {
 	add := func(cause *problems.Problem, places []string) {
 		if len(places) > 0 {
 			p := problemAt(cause, "", strings.Join(Window(places, 0, 5), ", "))
-			p.page, p.size = "/work", len(places)
+			p.page = "/work"
+			p.size = len(places)
 			v.problems = append(v.problems, p)
 		}
 	}

@@ -53,7 +53,8 @@ func (r *reports) add(now time.Time, service string, in contract.ProblemReport) 
 	for _, f := range in.Findings {
 		if p := problems.Named(f.Problem); p != nil && p.Check != nil { // a newer release may know more
 			found := problemAt(p, service, "on "+in.Replica)
-			found.Subject, found.Value = f.Subject, f.Value
+			found.Subject = f.Subject
+			found.Value = f.Value
 			next.findings = append(next.findings, found)
 		}
 	}

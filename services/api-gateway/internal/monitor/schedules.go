@@ -44,7 +44,8 @@ func (v *Inventory) addSchedules() {
 		}
 		v.followers[present.Name]++
 		if !seen[present.PhaseShift] {
-			seen[present.PhaseShift], v.inUse = true, append(v.inUse, present)
+			seen[present.PhaseShift] = true
+			v.inUse = append(v.inUse, present)
 		}
 	}
 	if len(v.inUse) == 0 {

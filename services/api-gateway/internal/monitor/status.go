@@ -54,8 +54,10 @@ type vitals struct {
 }
 
 func (v *vitals) read(ctx context.Context, n *node.Node) {
-	v.database, v.replication = v.readRows(ctx, n), nil
-	v.bus, v.gossip = n.Bus.Ready(), nil
+	v.database = v.readRows(ctx, n)
+	v.replication = nil
+	v.bus = n.Bus.Ready()
+	v.gossip = nil
 	if v.bus != nil {
 		return
 	}
@@ -96,7 +98,10 @@ func (v *vitals) readRows(ctx context.Context, n *node.Node) error {
 	if err := cmp.Or(e1, e2, e3, e4); err != nil {
 		return err
 	}
-	v.signs, v.layers, v.lastBlock, v.replicas = signs, layers, lastBlock, replicas
+	v.signs = signs
+	v.layers = layers
+	v.lastBlock = lastBlock
+	v.replicas = replicas
 	v.tip = tip
 	return nil
 }
@@ -142,7 +147,8 @@ func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 		}
 		s.UnavailableSince = timestamppb.New(m.unavailable[name])
 	}
-	v, signs := &m.vitals, &m.vitals.signs
+	v := &m.vitals
+	signs := &m.vitals.signs
 	within := func(t *time.Time, d time.Duration) bool { return t != nil && signs.Now.Sub(*t) < d }
 	add(Postgres, v.database == nil, nil, "Figures are the last known ones; history and explorer are missing.")
 	add(nats, v.bus == nil, nil, "Sync, peers and settings are the last known ones; actions fail.")

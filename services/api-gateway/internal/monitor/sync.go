@@ -64,12 +64,14 @@ func (v *vitals) syncStep(epoch wire.EpochID) *pb.Sync {
 	case g.Listening:
 		return &pb.Sync{Step: stepListening, Progress: &pb.Progress{}}
 	case g.ATXSynced:
-		done, total := uint64(v.layers.Processed), uint64(v.layers.Current)
+		done := uint64(v.layers.Processed)
+		total := uint64(v.layers.Current)
 		return &pb.Sync{Step: stepLayers, Progress: &pb.Progress{Done: min(done, total), Total: total}}
 	case g.ListedATXs == 0:
 		return &pb.Sync{Step: stepATXs, Progress: &pb.Progress{Done: uint64(v.atxs.all)}}
 	default:
-		size, later := int64(g.ListedATXs), max(int64(epoch)-int64(g.ListedEpoch)-1, 0)
+		size := int64(g.ListedATXs)
+		later := max(int64(epoch)-int64(g.ListedEpoch)-1, 0)
 		total := v.atxs.all + max(size-v.atxs.listed, 0) + size*later
 		return &pb.Sync{Step: stepATXs, Progress: &pb.Progress{Done: uint64(v.atxs.all), Total: uint64(total)}}
 	}
@@ -82,7 +84,8 @@ func (p *pace) estimate(s *pb.Sync, now time.Time, layerTime time.Duration) *pb.
 		*p = pace{step: s.GetStep(), older: last, newer: last}
 	}
 	if now.Sub(p.newer.at) >= paceWindow {
-		p.older, p.newer = p.newer, last
+		p.older = p.newer
+		p.newer = last
 	}
 	if last.done == p.older.done || !now.After(p.older.at) {
 		return s

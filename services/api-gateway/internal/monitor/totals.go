@@ -19,10 +19,12 @@ func stepOf(i *pb.Identity, s *activation.IdentityStep, now time.Time) *pb.Ident
 	out := &pb.IdentityStep{Id: i.Id, Name: i.Name, State: i.State, Note: i.Note, PublishEpoch: uint32(s.Publish)}
 	switch {
 	case s.Step == activation.StepInit && i.Data.Total > 0:
-		out.Until, out.StepDone = i.Data.Eta, new(min(float64(i.Data.Done)/float64(i.Data.Total), 1))
+		out.Until = i.Data.Eta
+		out.StepDone = new(min(float64(i.Data.Done)/float64(i.Data.Total), 1))
 	case s.Step != activation.StepNoKey && s.Until.After(s.Since):
 		done := float64(now.Sub(s.Since)) / float64(s.Until.Sub(s.Since))
-		out.Until, out.StepDone = timestamppb.New(s.Until), new(min(max(done, 0), 1))
+		out.Until = timestamppb.New(s.Until)
+		out.StepDone = new(min(max(done, 0), 1))
 	}
 	return out
 }
@@ -54,7 +56,8 @@ func summarize(all []*pb.IdentityStep) *pb.StateCount {
 	c := &pb.StateCount{State: all[0].State, Identities: uint32(len(all))}
 	var estimates, done float64
 	for _, i := range all {
-		c.PublishEpoch, c.Note = max(c.PublishEpoch, i.PublishEpoch), cmp.Or(c.Note, i.Note)
+		c.PublishEpoch = max(c.PublishEpoch, i.PublishEpoch)
+		c.Note = cmp.Or(c.Note, i.Note)
 		if i.Until.GetSeconds() > c.Until.GetSeconds() {
 			c.Until = i.Until
 		}

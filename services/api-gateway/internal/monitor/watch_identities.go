@@ -60,7 +60,8 @@ func (sent sentIdentities) update(v *Inventory) (changed []*pb.Identity, removed
 	for _, i := range v.identities {
 		present[i.Id] = true
 		if differs(sent[i.Id], i, v.facts.now) {
-			sent[i.Id], changed = i, append(changed, i)
+			sent[i.Id] = i
+			changed = append(changed, i)
 		}
 	}
 	for id := range sent {

@@ -54,7 +54,8 @@ func (v *Inventory) planWork() {
 		}
 		if identity := v.Identity(f.tasks[i].Node); identity != nil && f.tasks[i].Kind == contract.PostInit {
 			if !identity.GetStorage().GetComplete() {
-				identity.Units, identity.Data = f.tasks[i].Units, t.Progress
+				identity.Units = f.tasks[i].Units
+				identity.Data = t.Progress
 			} else if t.State == running {
 				identity.Data = t.Progress
 			}
@@ -109,7 +110,8 @@ func (v *Inventory) task(t *activation.Task) *pb.Task {
 		out.Error = t.Error
 	}
 	if out.State == running {
-		out.Worker, out.Progress.PerSecond = t.Worker, t.PerSecond
+		out.Worker = t.Worker
+		out.Progress.PerSecond = t.PerSecond
 	} else if out.State == waiting {
 		out.WaitsFor = v.activity.waitsFor(t)
 	}
@@ -151,7 +153,8 @@ func (f *facts) stateOf(t *activation.Task) string {
 func (v *Inventory) worker(w *activation.Worker) *pb.Worker {
 	out := &pb.Worker{Name: w.Name, Place: workerName(w.Place), Devices: w.Devices, Temperatures: w.Temperatures}
 	if v.facts.now.Sub(w.Seen) > contract.WorkerTimeout {
-		out.UnavailableSince, out.Temperatures = timestamppb.New(w.Seen), nil
+		out.UnavailableSince = timestamppb.New(w.Seen)
+		out.Temperatures = nil
 	}
 	for _, t := range v.queue {
 		if t.Worker != w.Name {

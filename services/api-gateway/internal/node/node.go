@@ -120,7 +120,8 @@ type Status struct {
 func (n *Node) Status(ctx context.Context) (Status, error) {
 	s, err := n.Progress(ctx)
 	gossip := n.gossip(ctx)
-	s.Synced, s.Peers = gossip.Synced, uint64(gossip.Peers)
+	s.Synced = gossip.Synced
+	s.Peers = uint64(gossip.Peers)
 	return s, err
 }
 
@@ -136,7 +137,8 @@ func (n *Node) Progress(ctx context.Context) (Status, error) {
 		return s, err
 	}
 	genesis := n.EffectiveGenesis() // where every marker starts (spec 06 §12.1)
-	s.Applied, s.Processed = max(applied, genesis), max(progress.Processed, genesis)
+	s.Applied = max(applied, genesis)
+	s.Processed = max(progress.Processed, genesis)
 	s.Latest = max(progress.Latest, s.Applied)
 	return s, nil
 }

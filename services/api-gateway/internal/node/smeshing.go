@@ -23,7 +23,8 @@ func (n *Node) Smeshing(
 	if err != nil {
 		return err
 	}
-	replied, failed := false, ErrNoActivation
+	replied := false
+	failed := ErrNoActivation
 	for _, replica := range replicas {
 		resume := budget.Pause(ctx)
 		reply, err := bus.Request(ctx, n.Bus, contract.Smeshing(replica), request)

@@ -77,7 +77,8 @@ func begin(ctx context.Context, o Options, method string) func(panicked any, err
 			err = Panicked(ctx, o.Log, method, panicked)
 			o.Metrics.panics.Inc()
 		}
-		took, code := time.Since(at), status.Code(err)
+		took := time.Since(at)
+		code := status.Code(err)
 		o.Metrics.calls.WithLabelValues(o.Name, method, code.String()).Inc()
 		o.Metrics.seconds.WithLabelValues(method).Observe(took.Seconds())
 		level := slog.LevelDebug

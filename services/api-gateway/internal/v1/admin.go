@@ -39,7 +39,8 @@ const minATXs = 4
 func (s *adminService) CheckpointStream(
 	in *pb.CheckpointStreamRequest, stream grpc.ServerStreamingServer[pb.CheckpointStreamResponse],
 ) error {
-	layer, atxs := wire.LayerID(in.GetSnapshotLayer()), max(minATXs, in.GetNumAtxs())
+	layer := wire.LayerID(in.GetSnapshotLayer())
+	atxs := max(minATXs, in.GetNumAtxs())
 	var unsent error
 	err := s.checkpoint(stream.Context(), layer, atxs, func(file io.Reader) error {
 		for buffer := bytes.NewBuffer(make([]byte, 0, 2*chunkSize)); unsent == nil; buffer.Reset() {

@@ -37,9 +37,12 @@ func (a *api) transaction(tx *state.Transaction) *pb.Transaction {
 	out := &pb.Transaction{Id: tx.ID[:], Raw: tx.Raw}
 	if h := tx.Header; h != nil {
 		out.Principal, out.Template = a.account(h.Principal), a.account(h.TemplateAddress)
-		out.Method, out.Nonce = uint32(h.Method), &pb.Nonce{Counter: h.Nonce}
+		out.Method = uint32(h.Method)
+		out.Nonce = &pb.Nonce{Counter: h.Nonce}
 		out.Limits = &pb.LayerLimits{Min: h.LayerLimits.Min, Max: h.LayerLimits.Max}
-		out.MaxGas, out.GasPrice, out.MaxSpend = h.MaxGas, h.GasPrice, h.MaxSpend
+		out.MaxGas = h.MaxGas
+		out.GasPrice = h.GasPrice
+		out.MaxSpend = h.MaxSpend
 	}
 	return out
 }

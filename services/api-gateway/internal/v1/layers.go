@@ -27,7 +27,8 @@ func numberedLayers(from, to wire.LayerID) []*pb.Layer {
 // §5.2).
 func (a *api) fill(ctx context.Context, out []*pb.Layer) error {
 	defer budget.Turn(ctx)()
-	from, to := wire.LayerID(out[0].Number.Number), wire.LayerID(out[len(out)-1].Number.Number)
+	from := wire.LayerID(out[0].Number.Number)
+	to := wire.LayerID(out[len(out)-1].Number.Number)
 	applied, err := state.AppliedBetween(ctx, a.Node.DB, from, to)
 	if err != nil {
 		return node.Failed(err)
@@ -54,7 +55,8 @@ func (a *api) fill(ctx context.Context, out []*pb.Layer) error {
 	for _, l := range full {
 		filled := out[l.Layer-from]
 		hash := hashes[l.Layer]
-		filled.Hash, filled.RootStateHash = hash[:], l.Root[:]
+		filled.Hash = hash[:]
+		filled.RootStateHash = l.Root[:]
 		block, err := a.block(ctx, l.Block, bodies[l.Block])
 		if err != nil {
 			return err

@@ -133,7 +133,8 @@ func page(n int, offset, limit uint32) (from, to int, ok bool) {
 	if uint64(offset) > uint64(n) {
 		return 0, 0, false
 	}
-	from, to = int(offset), n
+	from = int(offset)
+	to = n
 	if limit > 0 {
 		to = int(min(uint64(n), uint64(offset)+uint64(limit)))
 	}
@@ -217,7 +218,8 @@ func (s *meshService) MalfeasanceQuery(
 
 // LayersQuery lists layers with their applied blocks.
 func (s *meshService) LayersQuery(ctx context.Context, in *pb.LayersQueryRequest) (*pb.LayersQueryResponse, error) {
-	from, to := wire.LayerID(in.GetStartLayer().GetNumber()), wire.LayerID(in.GetEndLayer().GetNumber())
+	from := wire.LayerID(in.GetStartLayer().GetNumber())
+	to := wire.LayerID(in.GetEndLayer().GetNumber())
 	out := &pb.LayersQueryResponse{}
 	if from > to {
 		return out, nil

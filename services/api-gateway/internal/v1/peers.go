@@ -56,12 +56,15 @@ func peerInfo(p *contract.HostPeer) *pb.PeerInfo {
 }
 
 func connectionKind(c contract.HostConnection) pb.ConnectionInfo_Kind {
-	inbound, outbound := pb.ConnectionInfo_Inbound, pb.ConnectionInfo_Outbound
+	inbound := pb.ConnectionInfo_Inbound
+	outbound := pb.ConnectionInfo_Outbound
 	switch {
 	case c.Relayed:
-		inbound, outbound = pb.ConnectionInfo_RelayInbound, pb.ConnectionInfo_RelayOutbound
+		inbound = pb.ConnectionInfo_RelayInbound
+		outbound = pb.ConnectionInfo_RelayOutbound
 	case c.Punched:
-		inbound, outbound = pb.ConnectionInfo_HPInbound, pb.ConnectionInfo_HPOutbound
+		inbound = pb.ConnectionInfo_HPInbound
+		outbound = pb.ConnectionInfo_HPOutbound
 	}
 	if c.Outbound {
 		return outbound

@@ -32,7 +32,8 @@ var (
 
 // withRemoved adds removed methods to the description of a service.
 func withRemoved(desc *grpc.ServiceDesc, old []removed) {
-	desc.Methods, desc.Streams = slices.Clone(desc.Methods), slices.Clone(desc.Streams)
+	desc.Methods = slices.Clone(desc.Methods)
+	desc.Streams = slices.Clone(desc.Streams)
 	for _, m := range old {
 		refusal := status.Error(codes.Unimplemented, m.text)
 		if m.stream {

@@ -43,7 +43,8 @@ func (r Requests) Status(ctx context.Context) (SmeshingStatus, error) {
 		s.Stopped = s.Stopped || !reply.Smeshing
 		s.Coinbase = reply.Coinbase
 		if reply.Supervised != nil {
-			s.Supervised, chosen = reply.Supervised, reply.Data
+			s.Supervised = reply.Supervised
+			chosen = reply.Data
 		}
 	})
 	if errors.Is(err, node.ErrNoActivation) {
@@ -68,12 +69,14 @@ func (r Requests) setup(ctx context.Context, s *SmeshingStatus, id wire.NodeID, 
 	if err != nil || !ok {
 		return err
 	}
-	s.State, s.Labels = setupState(&data), data.Labels
+	s.State = setupState(&data)
+	s.Labels = data.Labels
 	if s.State == pb.PostSetupStatus_STATE_COMPLETE {
 		s.Labels = uint64(data.Units) * r.Network.Post.LabelsPerUnit
 	}
 	o := r.Setup
-	o.Units, o.MaxFileSize = data.Units, cmp.Or(data.MaxFileSize, o.MaxFileSize)
+	o.Units = data.Units
+	o.MaxFileSize = cmp.Or(data.MaxFileSize, o.MaxFileSize)
 	if o.Dir != "" {
 		o.Dir = filepath.Join(o.Dir, id.String())
 	}
@@ -81,7 +84,8 @@ func (r Requests) setup(ctx context.Context, s *SmeshingStatus, id wire.NodeID, 
 	if chosen != nil {
 		o.Throttle = chosen.Throttle
 	}
-	s.Options, s.Provider = &o, new(provider.CPU)
+	s.Options = &o
+	s.Provider = new(provider.CPU)
 	return nil
 }
 

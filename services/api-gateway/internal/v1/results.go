@@ -192,7 +192,8 @@ func (s *transactionService) pastResults(
 			return last, nil
 		}
 		end := page[len(page)-1]
-		from, after = end.Result.Layer, end.ID
+		from = end.Result.Layer
+		after = end.ID
 	}
 }
 
@@ -237,7 +238,8 @@ func (s *transactionService) newResults(
 			continue // deleted meanwhile
 		}
 		tx := *txs[id]
-		tx.Header, tx.Result = &byID[id].Header, &byID[id].Result
+		tx.Header = &byID[id].Header
+		tx.Result = &byID[id].Result
 		if err := send(s.result(&tx)); err != nil {
 			return err
 		}

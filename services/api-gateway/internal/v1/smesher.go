@@ -80,7 +80,8 @@ func (s *smesherService) StartSmeshing(
 	if now.Smeshing {
 		return nil, internal("failed to start smeshing: already started")
 	}
-	o, description := options(in.GetOpts()), "Start smeshing, coinbase: "+s.Node.Text(coinbase)
+	o := options(in.GetOpts())
+	description := "Start smeshing, coinbase: " + s.Node.Text(coinbase)
 	if o.Units > 0 {
 		description += fmt.Sprintf(", units: %d, directory: %.200q", o.Units, o.Dir)
 	} else if given := in.GetOpts(); given.GetDataDir() != "" || given.GetNumUnits() > 0 || given.GetMaxFileSize() > 0 {

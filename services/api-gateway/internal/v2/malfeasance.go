@@ -71,15 +71,18 @@ func proofOf(id wire.NodeID, blob []byte) *pb.MalfeasanceProof {
 func properties(data wire.MalfeasanceData) map[string]string {
 	switch p := data.(type) {
 	case *wire.AtxProof:
-		a, b := &p.Messages[0].InnerMsg, &p.Messages[1].InnerMsg
+		a := &p.Messages[0].InnerMsg
+		b := &p.Messages[1].InnerMsg
 		return map[string]string{
 			"atx1": full(a.MsgHash), "atx2": full(b.MsgHash), "publish_epoch": decimal(uint32(a.PublishEpoch)),
 		}
 	case *wire.BallotProof:
-		a, b := &p.Messages[0].InnerMsg, &p.Messages[1].InnerMsg
+		a := &p.Messages[0].InnerMsg
+		b := &p.Messages[1].InnerMsg
 		return map[string]string{"msg1": full(a.MsgHash), "msg2": full(b.MsgHash), "layer": decimal(uint32(a.Layer))}
 	case *wire.HareProof:
-		a, b := &p.Messages[0].InnerMsg, &p.Messages[1].InnerMsg
+		a := &p.Messages[0].InnerMsg
+		b := &p.Messages[1].InnerMsg
 		return map[string]string{
 			"msg1": full(a.MsgHash), "msg2": full(b.MsgHash),
 			"layer": decimal(uint32(a.Layer)), "round": decimal(a.Round),

@@ -64,7 +64,8 @@ func (s *activationService) Stream(
 // Stream sends rewards.
 func (s *rewardService) Stream(r *pb.RewardStreamRequest, stream grpc.ServerStreamingServer[pb.Reward]) error {
 	var f state.RewardFilter
-	coinbase, smesher := r.GetCoinbase(), r.GetSmesher()
+	coinbase := r.GetCoinbase()
+	smesher := r.GetSmesher()
 	match := func(w *wire.Reward) bool {
 		return uint32(w.Layer) >= r.StartLayer && w.Layer <= last(r.EndLayer) &&
 			(coinbase == "" || coinbase == s.n.Text(w.Coinbase)) &&
@@ -136,8 +137,10 @@ func (s *malfeasanceService) Stream(
 
 // Stream sends layers, and each again when its status changes.
 func (s *layerService) Stream(r *pb.LayerStreamRequest, stream grpc.ServerStreamingServer[pb.Layer]) error {
-	from, to := wire.LayerID(r.StartLayer), last(r.EndLayer)
-	next, end := uint64(from), false
+	from := wire.LayerID(r.StartLayer)
+	to := last(r.EndLayer)
+	next := uint64(from)
+	end := false
 	flow := flow[pb.Layer]{hub: s.hub, kind: live.KindLayers}
 	flow.check = func() error { return nil }
 	flow.match = func(e live.Event) bool {

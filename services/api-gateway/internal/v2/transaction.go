@@ -128,8 +128,11 @@ func fill(text func(wire.Address) string, tx *pb.Transaction, h *wire.TxHeader) 
 		return err
 	}
 	tx.Principal, tx.Template = text(h.Principal), text(h.TemplateAddress)
-	tx.Method, tx.Nonce = uint32(h.Method), &pb.Nonce{Counter: h.Nonce}
-	tx.MaxGas, tx.GasPrice, tx.MaxSpend = h.MaxGas, h.GasPrice, h.MaxSpend
+	tx.Method = uint32(h.Method)
+	tx.Nonce = &pb.Nonce{Counter: h.Nonce}
+	tx.MaxGas = h.MaxGas
+	tx.GasPrice = h.GasPrice
+	tx.MaxSpend = h.MaxSpend
 	return nil
 }
 

@@ -34,7 +34,8 @@ func (l ledger) observe(now time.Time, s *monitor.Snapshot) {
 			l[a.Key] = new(entry)
 		}
 		if e := l[a.Key]; e != nil {
-			e.Alert, e.seen = a, now
+			e.Alert = a
+			e.seen = now
 			if !s.Partial() { // so that the next failed disk is reported after a whole machine has recovered
 				e.sent = min(e.sent, max(a.Size, 1))
 			}

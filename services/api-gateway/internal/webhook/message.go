@@ -70,7 +70,8 @@ func encode(event, node string, s *pb.Status, c changes) []byte {
 	}
 	m.Title = fmt.Sprintf("Smeshery %s (%s): %s", node, s.Network, m.verdict())
 	m.Text = fit(slices.Concat([]string{m.Title}, m.lines(s)))
-	m.Content, m.Message = m.Text, m.Text
+	m.Content = m.Text
+	m.Message = m.Text
 	body, _ := json.Marshal(m) // it has only texts and a time of the protocol
 	return body
 }

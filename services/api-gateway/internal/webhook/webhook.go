@@ -167,7 +167,8 @@ func (s *Sender) follow(state *contract.WebhookState) {
 
 // send sends the changes, or a heartbeat that is due.
 func (s *Sender) send(ctx context.Context, snapshot *monitor.Snapshot) {
-	now, event := time.Now(), eventChange
+	now := time.Now()
+	event := eventChange
 	c := s.ledger.changes(now)
 	if len(c.raised)+len(c.resolved) == 0 {
 		// A problem that waits for its delay would make "all is well" wrong.
@@ -189,7 +190,8 @@ func (s *Sender) send(ctx context.Context, snapshot *monitor.Snapshot) {
 		s.limit.AllowN(now, 1)
 	}
 	s.ledger.commit(c)
-	s.failures, s.lastMessage = 0, now
+	s.failures = 0
+	s.lastMessage = now
 }
 
 // ping calls the dead man's switch, unless there is a critical problem that the operator does not know of.

@@ -60,7 +60,8 @@ func Insert(ctx context.Context, db *store.DB, d Document, set iter.Seq2[[]wire.
 }
 
 func insertSetTx(ctx context.Context, tx pgx.Tx, epoch wire.EpochID, set iter.Seq2[[]wire.ATXID, error]) error {
-	size, raw := 0, make([]byte, 0, pieceIDs*idSize)
+	size := 0
+	raw := make([]byte, 0, pieceIDs*idSize)
 	for page, err := range set {
 		if err != nil {
 			return err

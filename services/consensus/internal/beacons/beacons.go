@@ -100,7 +100,8 @@ func (s *Service) Report(ctx context.Context, reports ...Report) error {
 		all.WakeAt = s.wakeAt
 		for _, r := range reports {
 			effects, err := p.ReportBallot(r.Epoch, r.BallotReport)
-			all.Persist, all.WakeAt = append(all.Persist, effects.Persist...), effects.WakeAt
+			all.Persist = append(all.Persist, effects.Persist...)
+			all.WakeAt = effects.WakeAt
 			failures = errors.Join(failures, err)
 		}
 		return all, failures

@@ -154,7 +154,8 @@ func (w *Worker) handle(ctx context.Context, out output) error {
 	var made *wire.Block
 	how := asEmpty
 	if plan != nil {
-		made, how = plan.Block(), asBlock
+		made = plan.Block()
+		how = asBlock
 	}
 	id, err := w.deps.Engine.AdoptOutput(ctx, out.layer, made, w.included(parts))
 	if err != nil {
@@ -246,7 +247,8 @@ func (w *Worker) gather(ctx context.Context, out output) ([]hare.Accepted, error
 
 // candidates joins the proposals with their ATXs from the index.
 func (w *Worker) candidates(ctx context.Context, layer wire.LayerID, parts []hare.Accepted) ([]block.Candidate, error) {
-	epoch, followed := w.params.Epoch(layer), false
+	epoch := w.params.Epoch(layer)
+	followed := false
 	out := make([]block.Candidate, 0, len(parts))
 	for _, part := range parts {
 		p := part.Proposal

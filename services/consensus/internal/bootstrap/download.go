@@ -34,9 +34,12 @@ type failure struct {
 
 // obtain applies a document, if the server has it.
 func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap.Suffix) (found bool, err error) {
-	name, url, began := bootstrap.Name(epoch, kind), bootstrap.URL(u.cfg.URL, epoch, kind), time.Now()
+	name := bootstrap.Name(epoch, kind)
+	url := bootstrap.URL(u.cfg.URL, epoch, kind)
+	began := time.Now()
 	u.mu.Lock()
-	applied, last := u.applied[name], u.failures[name]
+	applied := u.applied[name]
+	last := u.failures[name]
 	u.mu.Unlock()
 	if applied {
 		return true, nil

@@ -118,7 +118,8 @@ func (u *Updater) Poll(ctx context.Context) error {
 	if len(epochs) == 0 {
 		return nil
 	}
-	oldest, doubted := epochs[0], u.deps.Doubted()
+	oldest := epochs[0]
+	doubted := u.deps.Doubted()
 	stored, err := u.deps.DB.Documents(ctx, oldest)
 	if err != nil {
 		return err
@@ -146,9 +147,11 @@ func (u *Updater) Poll(ctx context.Context) error {
 // job starts work, unless that of an earlier poll has not been reported. A later poll returns the error of work that
 // takes longer than the patience. Until then the last result stands, or a server that hangs would seem to recover.
 func (u *Updater) job(name string, work func() error) error {
-	done, patience := u.jobs[name], time.Duration(0)
+	done := u.jobs[name]
+	patience := time.Duration(0)
 	if done == nil {
-		done, patience = make(chan error, 1), u.patience
+		done = make(chan error, 1)
+		patience = u.patience
 		u.jobs[name] = done
 		u.working.Spawn(func() { done <- actor.Safely(work) })
 	}

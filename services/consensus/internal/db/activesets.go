@@ -57,7 +57,8 @@ func (q queries) InsertActiveSet(ctx context.Context, set ActiveSet, peer string
 
 // insertPieces sends only those pieces to the database that no other set has.
 func insertPieces(ctx context.Context, tx pgx.Tx, set ActiveSet, ids iter.Seq[[]wire.ATXID]) error {
-	whole, start := setstream.NewHasher(), 0
+	whole := setstream.NewHasher()
+	start := 0
 	for piece := range setstream.Cut(ids) {
 		hash := setstream.Hash(piece)
 		tag, err := tx.Exec(ctx, statement("link_piece"), set.ID, start, hash)

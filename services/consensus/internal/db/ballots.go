@@ -41,7 +41,8 @@ func (q queries) InsertBallots(ctx context.Context, rows []Ballot) error {
 	fresh := make([]Ballot, 0, len(inserted))
 	for _, r := range rows {
 		if inserted[r.ID] {
-			fresh, inserted[r.ID] = append(fresh, r), false
+			fresh = append(fresh, r)
+			inserted[r.ID] = false
 		}
 	}
 	return q.insertDigests(ctx, fresh)

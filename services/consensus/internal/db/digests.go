@@ -129,7 +129,8 @@ func (r *DigestReader) Layer(ctx context.Context, layer wire.LayerID) (_ []torto
 // Declarations reads the distinct active sets and beacons that ATXs declare in their earliest
 // ballot of a range of layers.
 func (q queries) Declarations(ctx context.Context, from, to wire.LayerID) (out []eligibility.Declaration, _ error) {
-	digests, found := NewDigestReader(q), make(map[eligibility.Declaration]bool)
+	digests := NewDigestReader(q)
+	found := make(map[eligibility.Declaration]bool)
 	for layer := from; layer <= to; layer++ {
 		ballots, err := digests.Layer(ctx, layer)
 		if err != nil {
@@ -155,7 +156,8 @@ func (q queries) Declarations(ctx context.Context, from, to wire.LayerID) (out [
 			}
 			d := eligibility.Declaration{ActiveSet: b.EpochData.ActiveSetHash, Beacon: b.EpochData.Beacon}
 			if !found[d] {
-				found[d], out = true, append(out, d)
+				found[d] = true
+				out = append(out, d)
 			}
 		}
 	}

@@ -127,7 +127,8 @@ func (q queries) SaveCertificate(ctx context.Context, s *block.Save) error {
 	if err != nil {
 		return fmt.Errorf("encode certificate: %w", err)
 	}
-	layer, id := int64(s.Layer), s.Certificate.BlockID
+	layer := int64(s.Layer)
+	id := s.Certificate.BlockID
 	if err := store.Exec(ctx, q, statement("upsert_certificate"), layer, id, blob); err != nil {
 		return err
 	}

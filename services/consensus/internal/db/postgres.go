@@ -48,7 +48,8 @@ func (queries) Emit(context.Context, ...contract.Outgoing) error { return errNoT
 func (p *postgres) Write(ctx context.Context, f func(Queries) error) error {
 	t := &transaction{outbox: p.notify != nil}
 	err := store.RetryTx(ctx, p.pool, func(tx pgx.Tx) error {
-		t.queries, t.tx = queries{tx}, tx
+		t.queries = queries{tx}
+		t.tx = tx
 		if err := f(t); err != nil || p.fence == nil {
 			return err
 		}

@@ -38,14 +38,17 @@ type budget struct {
 // advance renews the budget in a new layer. The lock is held.
 func (b *budget) advance(now wire.LayerID) {
 	if b.spent == nil || now > b.layer {
-		b.layer, b.spent, b.sizes = now, make(map[wire.ATXID][]wire.Hash32), make(map[wire.Hash32]int)
+		b.layer = now
+		b.spent = make(map[wire.ATXID][]wire.Hash32)
+		b.sizes = make(map[wire.Hash32]int)
 		b.sponsors = newRecent[[]wire.ATXID](maxSponsored)
 	}
 }
 
 // spend reports whether the set of a first ballot fits into the budget of its ATX, or of a sponsor.
 func (b *budget) spend(now wire.LayerID, ballot *wire.Ballot) bool {
-	id, set := wire.Pad32(ballot.ID()), ballot.EpochData.ActiveSetHash
+	id := wire.Pad32(ballot.ID())
+	set := ballot.EpochData.ActiveSetHash
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.advance(now)
@@ -90,7 +93,8 @@ func (b *budget) grant(now wire.LayerID, id wire.BallotID) {
 // sponsor offers the rest of the budgets of a ballot's ATX, and of its sponsors, for the set of a ballot that it lacks.
 // The latest sponsors that have some budget left are retained.
 func (b *budget) sponsor(now wire.LayerID, ballot *wire.Ballot, missing wire.BallotID) {
-	id, key := wire.Pad32(ballot.ID()), wire.Pad32(missing)
+	id := wire.Pad32(ballot.ID())
+	key := wire.Pad32(missing)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.advance(now)

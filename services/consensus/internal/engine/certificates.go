@@ -33,7 +33,8 @@ type Certificates struct {
 }
 
 func newCertificates(shared *core, oracle *Oracle, beacons *beacons.Service) *Certificates {
-	c, p := &Certificates{core: shared, oracle: oracle, beacons: beacons}, &shared.params
+	c := &Certificates{core: shared, oracle: oracle, beacons: beacons}
+	p := &shared.params
 	c.committee = cmp.Or(int(p.Certificate.CommitteeSize), int(p.Hare3.Committee))
 	c.certifier = block.NewCertifier(block.CertifierParams{ // spec 06 §2
 		EffectiveGenesis: c.genesis, Threshold: c.committee/2 + 1,

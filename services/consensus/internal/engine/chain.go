@@ -49,7 +49,8 @@ func (e *Engine) ImportBallots(ctx context.Context, r contract.BallotChain) (rep
 
 // tryChain returns the new ballots that are valid if all their VRF proofs are.
 func (e *Engine) tryChain(ctx context.Context, ballots []contract.FetchedBallot) (links []*link, _ error) {
-	signed, trial := e.verifySignatures(ballots), e.tortoise.Trial()
+	signed := e.verifySignatures(ballots)
+	trial := e.tortoise.Trial()
 	for i, b := range ballots {
 		validator := e.validator
 		validator.Params.Verifier = signed[i]
@@ -74,7 +75,8 @@ func (v verdict) Verify(signing.Domain, wire.NodeID, []byte, wire.EdSignature) b
 // verifySignatures verifies in batches, on all cores.
 func (e *Engine) verifySignatures(ballots []contract.FetchedBallot) []verdict {
 	const size = 128
-	genesis, verdicts := e.params.Genesis.ID(), make([]verdict, len(ballots))
+	genesis := e.params.Genesis.ID()
+	verdicts := make([]verdict, len(ballots))
 	var group actor.Group
 	for first := 0; first < len(ballots); first += size {
 		group.Spawn(func() {
@@ -97,7 +99,8 @@ func (e *Engine) verifySignatures(ballots []contract.FetchedBallot) []verdict {
 
 // verifyProofs returns the number of ballots before the first with a wrong proof. It uses all cores.
 func (e *Engine) verifyProofs(links []*link) int {
-	keys, valid := keysOf(links), make([]bool, len(links)+1)
+	keys := keysOf(links)
+	valid := make([]bool, len(links)+1)
 	var group actor.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, l := range links {

@@ -115,7 +115,8 @@ func (c *core) unknown(missing []wire.BlockID) []wire.BlockID {
 	}
 	seen := make(map[wire.BlockID]bool)
 	return slices.DeleteFunc(missing, func(id wire.BlockID) (again bool) {
-		again, seen[id] = seen[id], true
+		again = seen[id]
+		seen[id] = true
 		return again
 	})
 }

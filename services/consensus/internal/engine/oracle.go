@@ -121,7 +121,8 @@ func (o *Oracle) has(epoch wire.EpochID) bool {
 func (o *Oracle) build(epoch wire.EpochID) error {
 	o.building.Lock()
 	defer o.building.Unlock()
-	began, h := time.Now(), history{o.engine, context.Background()}
+	began := time.Now()
+	h := history{o.engine, context.Background()}
 	switch {
 	case o.has(epoch):
 		return nil

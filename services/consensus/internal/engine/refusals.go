@@ -37,14 +37,17 @@ type refusals struct {
 }
 
 func (r *refusals) add(b *wire.Ballot, rule proposal.Rule, missing []validation.Missing) {
-	id, added := wire.Pad32(b.ID()), refusal{slot: slotOf(b), rule: rule}
+	id := wire.Pad32(b.ID())
+	added := refusal{slot: slotOf(b), rule: rule}
 	if len(missing) > 0 && missing[0].Hint == wire.HintBallot {
 		added.lacks = missing[0].Hash
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.ballots == nil {
-		r.ballots, r.proofs, r.ofATX = newRecent[refusal](maxRefusals), 0, make(map[wire.ATXID]int)
+		r.ballots = newRecent[refusal](maxRefusals)
+		r.proofs = 0
+		r.ofATX = make(map[wire.ATXID]int)
 	}
 	if _, again := r.ballots.Peek(id); !again {
 		r.ofATX[b.AtxID]++
@@ -75,11 +78,13 @@ type Review struct {
 
 // Review returns that of the time since the last call, with the weight of one layer.
 func (e *Engine) Review(layer wire.LayerID) Review {
-	all, out := e.refusals.take(), Review{Refused: make(map[proposal.Rule]float64)}
+	all := e.refusals.take()
+	out := Review{Refused: make(map[proposal.Rule]float64)}
 	if all == nil {
 		return out
 	}
-	limited, weighed := false, make(map[slot]bool)
+	limited := false
+	weighed := make(map[slot]bool)
 	known := ballotCase{engine: e, known: e.tortoise}
 	for _, id := range slices.Backward(all.Keys()) { // dependencies have arrived after what depends on them
 		r := peek(all, id)
@@ -119,7 +124,8 @@ func (e *Engine) share(r *refusal, atx proposal.ATX) (share float64) {
 	p, epoch := &e.params, e.params.Epoch(r.layer)
 	beacon, _ := e.BeaconOf(epoch)
 	e.mu.RLock()
-	total, slots := e.index.Epoch(epoch).Weight(), e.honestSlots(epoch, atx.Weight)
+	total := e.index.Epoch(epoch).Weight()
+	slots := e.honestSlots(epoch, atx.Weight)
 	e.mu.RUnlock()
 	for i, s := range r.proofs {
 		if s.J >= slots || i > 0 && s.J <= r.proofs[i-1].J ||

@@ -47,7 +47,8 @@ func (e *Engine) restore(ctx context.Context) error {
 // reportBallots gives the stored ballots of an epoch to the beacon protocol, until its
 // beacon is known: the tally is in memory only.
 func (e *Engine) reportBallots(ctx context.Context, epoch wire.EpochID, last wire.LayerID) error {
-	digests, counted := db.NewDigestReader(e.deps.DB), make(map[wire.ATXID]uint32)
+	digests := db.NewDigestReader(e.deps.DB)
+	counted := make(map[wire.ATXID]uint32)
 	for layer := e.params.FirstLayer(epoch); layer <= last; layer++ {
 		if _, known := e.Beacons.Beacon(epoch); known {
 			break

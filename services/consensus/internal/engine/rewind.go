@@ -28,7 +28,8 @@ func (p *Progress) Rewind(ctx context.Context) error {
 	if err := p.revert(ctx, max(block, p.genesis)); err != nil {
 		return err
 	}
-	to, present := max(min(block, s.Verified), p.genesis), max(s.Current, p.genesis)
+	to := max(min(block, s.Verified), p.genesis)
+	present := max(s.Current, p.genesis)
 	p.deps.Log.Warn("layers of the future rewound", "from", s.Processed, "to", to)
 	// The marks go last: after a crash, they have this repeated.
 	return p.deps.DB.Write(ctx, func(tx db.Queries) error {

@@ -133,7 +133,8 @@ func (s *ActiveSets) readPiece(ctx context.Context, set wire.Hash32, piece db.Pi
 	if err != nil {
 		return err
 	}
-	numbers, weight := make([]uint32, 0, len(ids)), r.Weight
+	numbers := make([]uint32, 0, len(ids))
+	weight := r.Weight
 	for part := range slices.Chunk(ids[skip:], setPiece) {
 		numbers = s.lookUp(part, r, numbers)
 		if len(r.Missing) >= setPiece {

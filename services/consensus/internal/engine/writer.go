@@ -126,7 +126,8 @@ func (w *writer) gather(first submission) []submission {
 	all := []submission{first}
 	for size := len(first.entries); size < writeBatch && len(w.queue) > 0; {
 		s := <-w.queue
-		all, size = append(all, s), size+len(s.entries)
+		all = append(all, s)
+		size = size + len(s.entries)
 	}
 	return all
 }
@@ -184,7 +185,8 @@ func (w *writer) write(ctx context.Context, batch []*entry) error {
 func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) (map[wire.Hash32]uint64, error) {
 	rows := make([]db.Ballot, len(batch))
 	for i, en := range batch {
-		en.proof, en.known = nil, false
+		en.proof = nil
+		en.known = false
 		rows[i] = en.row
 	}
 	stored, err := tx.BallotsOfSlots(ctx, rows)
@@ -205,7 +207,8 @@ func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) (ma
 		case other.ID() == en.row.ID:
 			en.known = true
 		case !malicious[b.SmesherID]:
-			en.proof, malicious[b.SmesherID] = equivocation(other, b), true
+			en.proof = equivocation(other, b)
+			malicious[b.SmesherID] = true
 			if err := tx.InsertEquivocation(ctx, en.proof); err != nil {
 				return nil, err
 			}
@@ -265,7 +268,8 @@ func (w *writer) retainTx(ctx context.Context, tx db.Queries, batch []*entry) (m
 	weights := make(map[wire.Hash32]uint64)
 	for _, en := range batch {
 		if b := en.row.Decoded; b.EpochData != nil {
-			hashes, last = append(hashes, b.EpochData.ActiveSetHash), max(last, b.Layer)
+			hashes = append(hashes, b.EpochData.ActiveSetHash)
+			last = max(last, b.Layer)
 			if en.setWeight != nil {
 				weights[b.EpochData.ActiveSetHash] = *en.setWeight
 			}

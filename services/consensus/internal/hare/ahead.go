@@ -238,7 +238,8 @@ func (d *Driver) proofs(
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	items, message := make([]contract.VRFItem, len(ids)), eligibility.Message(a.beacon, at.Absolute(), a.layer)
+	items := make([]contract.VRFItem, len(ids))
+	message := eligibility.Message(a.beacon, at.Absolute(), a.layer)
 	for i, id := range ids {
 		items[i] = contract.VRFItem{NodeID: id, Message: message}
 	}
@@ -263,7 +264,8 @@ func (d *Driver) countAhead(ctx context.Context, a *ahead, in <-chan chunk) {
 			return
 		}
 		if p == nil || of != c.at {
-			p, of = new(prepared), c.at
+			p = new(prepared)
+			of = c.at
 		}
 		if len(c.proofs) > 0 {
 			d.awaitActiveSet(ctx, a, c.proofs[0])

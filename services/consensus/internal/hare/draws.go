@@ -28,12 +28,14 @@ func Candidates(
 	if len(ids) < minDraws {
 		return ids
 	}
-	items, message := make([]contract.VRFItem, len(ids)), eligibility.Message(beacon, seat.Round, seat.Layer)
+	items := make([]contract.VRFItem, len(ids))
+	message := eligibility.Message(beacon, seat.Round, seat.Layer)
 	for i, id := range ids {
 		items[i] = contract.VRFItem{NodeID: id, Message: message, Draw: true}
 	}
 	for i, r := range keys.Prove(ctx, items) {
-		seat.Node, seat.Proof = ids[i], r.Proof
+		seat.Node = ids[i]
+		seat.Proof = r.Proof
 		if r.Outcome != contract.Signed || !oracle.Loses(seat) {
 			candidates = append(candidates, ids[i])
 		}

@@ -248,7 +248,9 @@ func (t *roundTimer) disarm() {
 	if t.stop != nil {
 		t.stop()
 	}
-	t.at, t.fired, t.stop = time.Time{}, nil, nil
+	t.at = time.Time{}
+	t.fired = nil
+	t.stop = nil
 }
 
 // Notify makes the driver check the clock.

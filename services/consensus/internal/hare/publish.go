@@ -41,7 +41,8 @@ type roundResult struct {
 
 // sign requests a round's signatures. Messages without one are not published.
 func (d *Driver) sign(v *version, e protocol.Sign) {
-	of, byHolder := &roundResult{Sign: e}, make(map[string][]*wire.HareMessage)
+	of := &roundResult{Sign: e}
+	byHolder := make(map[string][]*wire.HareMessage)
 	for _, m := range e.Messages {
 		holder := d.deps.Keys.Holder(m.Sender)
 		byHolder[holder] = append(byHolder[holder], m)
@@ -83,7 +84,8 @@ func (d *Driver) signed(v *version, of *roundResult, messages []localMessage, un
 		step := v.core.Signed(messages[i].HareMessage)
 		d.validating = nil
 		if step.Action != validation.Accept {
-			of.late, of.err = of.late+1, step.Err
+			of.late = of.late + 1
+			of.err = step.Err
 		}
 		for _, effect := range step.Effects {
 			if e, ok := effect.(protocol.Publish); ok {

@@ -209,7 +209,8 @@ func (b *Builder) publish(ctx context.Context, layer wire.LayerID, works []*work
 	for i, w := range works {
 		var e1, e2 error
 		out[i], e1 = contract.GossipOut(contract.TopicProposal).Outgoing(w.raw)
-		id, node := w.proposal.ID(), w.proposal.SmesherID
+		id := w.proposal.ID()
+		node := w.proposal.SmesherID
 		out[len(works)+i], e2 = events.New(contract.ConsensusService, b.deps.Now(), id.String()+"-created",
 			&events.Proposal{Status: events.ProposalCreated, ID: id, Node: node, Layer: layer, Body: w.raw})
 		if err := errors.Join(e1, e2); err != nil {

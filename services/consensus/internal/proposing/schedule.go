@@ -49,7 +49,8 @@ func (b *Builder) setSlots(e *epoch, m *member, reference *wire.Ballot) error {
 	if reference == nil {
 		slots, err := proposal.Slots(m.weight, b.params.MinimalActiveSetWeight(e.id), e.set.Weight,
 			b.params.LayerAverageSize, b.params.LayersPerEpoch)
-		m.beacon, m.slots = e.beacon, slots
+		m.beacon = e.beacon
+		m.slots = slots
 		return err
 	}
 	id := reference.ID()
@@ -103,7 +104,8 @@ func (b *Builder) findReferences(ctx context.Context, e *epoch) error {
 		if ballot == nil {
 			continue
 		}
-		beacon, slots := m.beacon, m.slots
+		beacon := m.beacon
+		slots := m.slots
 		if err := b.setSlots(e, m, ballot); err != nil {
 			b.deps.Log.Error("smesher cannot propose in this epoch", telemetry.KeySmesher, m.node,
 				telemetry.KeyEpoch, e.id, telemetry.KeyErr, err)
@@ -142,7 +144,8 @@ func (b *Builder) schedule(ctx context.Context, e *epoch, members []*member) err
 		}
 	}
 	for len(missing) > 0 {
-		n, count := 0, 0
+		n := 0
+		count := 0
 		for n < len(missing) && (n == 0 || count+int(missing[n].slots) <= proveBatch) {
 			count += int(missing[n].slots)
 			n++

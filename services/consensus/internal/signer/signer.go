@@ -110,7 +110,8 @@ const refreshTimeout = 250 * time.Millisecond
 func (s *Signer) follow(
 	ctx context.Context, nodes []wire.NodeID, request request, outcome func(i int) *contract.SignOutcome,
 ) {
-	before, by := s.snapshot(), make(map[string][]int)
+	before := s.snapshot()
+	by := make(map[string][]int)
 	for i, id := range nodes {
 		if holder, ok := before[id]; ok {
 			by[holder] = append(by[holder], i)

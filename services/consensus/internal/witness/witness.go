@@ -106,7 +106,8 @@ func (w *Witness) add(from source, slot signing.Slot, body []byte, signature wir
 		return
 	}
 	if seen.slot != slot.Number() {
-		seen, w.waiting[from] = sighting{slot: slot.Number()}, nil
+		seen = sighting{slot: slot.Number()}
+		w.waiting[from] = nil
 	}
 	seen.signatures = append(seen.signatures, signature)
 	w.highest[from] = seen

@@ -96,7 +96,9 @@ func requestOf(batch []*search) *wire.RequestBatch {
 // of the same peer: a liar only adds to its own work.
 func (f *Fetcher) request(l *link, batch []*search) {
 	var items []wire.ResponseMessage
-	r, protocol, start := requestOf(batch), batch[0].protocol, time.Now()
+	r := requestOf(batch)
+	protocol := batch[0].protocol
+	start := time.Now()
 	size, err := f.send(l.ctx, l, call{
 		protocol: protocol, request: codec.MustEncode(r), limit: 2 * maxBatchBytes, memory: l.memory,
 		read: func(response io.Reader) (err error) {

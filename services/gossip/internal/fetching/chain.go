@@ -38,7 +38,8 @@ func (f *Fetcher) submitChain(ctx context.Context, all []need) []contract.FetchO
 		case stored[n.hash]:
 			outcomes[i] = contract.FetchStored
 		case n.copy != nil:
-			rest, places = append(rest, n), append(places, i)
+			rest = append(rest, n)
+			places = append(places, i)
 			continue
 		}
 		f.deps.Finished(wire.HintBallot, outcomes[i], 0)

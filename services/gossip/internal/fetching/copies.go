@@ -92,7 +92,9 @@ func lacksSet(missing []validation.Missing) bool {
 // offer makes the copy that came with a need the first delivery, if it fits into its sender's memory.
 func (f *Fetcher) offer(o *object) {
 	if d := o.need.copy; d != nil && len(d.data) > 0 && d.from.memory.grow(0, int64(len(d.data))) == nil {
-		o.open, o.asked, o.delay = 1, append(o.asked, d.from.id), overdue*firstGuess
+		o.open = 1
+		o.asked = append(o.asked, d.from.id)
+		o.delay = overdue * firstGuess
 		o.deliveries <- *d
 	}
 }

@@ -77,7 +77,8 @@ func (f *Fetcher) walk(sender *link, top key) (outcome contract.FetchOutcome) {
 			chain[0].lacked = nil
 			chain = append(slices.Delete(chain, 1, maxChain/2), step{key: next})
 		default:
-			waiting[next], chain = true, append(chain, step{key: next})
+			waiting[next] = true
+			chain = append(chain, step{key: next})
 		}
 	}
 	return outcome
@@ -88,7 +89,8 @@ func (f *Fetcher) try(sender *link, k key) (contract.FetchOutcome, []validation.
 	ctx, cancel := context.WithTimeout(sender.ctx, maxDuration)
 	defer cancel()
 	s := newSearch(k)
-	s.holders, s.settled = []peer.ID{sender.id}, true
+	s.holders = []peer.ID{sender.id}
+	s.settled = true
 	defer f.end(s)
 	d, ok := f.next(ctx, s)
 	if !ok {

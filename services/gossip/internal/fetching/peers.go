@@ -123,7 +123,8 @@ func (f *Fetcher) target(s *search) *link {
 		return nil
 	}
 	if len(s.asked) == 0 && !s.settled {
-		limit, now := 2*f.usual(s.protocol), time.Now()
+		limit := 2 * f.usual(s.protocol)
+		now := time.Now()
 		id, ok := f.ranking.Target(s.holders, func(id peer.ID) bool {
 			return !f.links[id].holdsUp(s.protocol, limit, now)
 		}, rand.Uint64())

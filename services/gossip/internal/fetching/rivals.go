@@ -66,9 +66,11 @@ func (t *transfer) compete(now time.Time) {
 	if shared < overlap {
 		return
 	}
-	winner, loser := t, rival
+	winner := t
+	loser := rival
 	if rival.left(shared) < t.left(shared) {
-		winner, loser = rival, t
+		winner = rival
+		loser = t
 	}
 	winner.won, t.search.due = true, now.Add(winner.left(shared))
 	loser.cancel(errSuperseded)

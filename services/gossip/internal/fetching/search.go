@@ -163,7 +163,8 @@ func (s *search) record(d delivery) {
 	case errors.Is(d.err, errSuperseded): // it is asked again if the other transfer falls behind
 		s.asked = slices.DeleteFunc(s.asked, func(id peer.ID) bool { return id == d.from.id })
 	case errors.Is(d.err, errCrowded):
-		s.failed, s.crowded = append(s.failed, d.from), true
+		s.failed = append(s.failed, d.from)
+		s.crowded = true
 	case !neverFits(d.err):
 		s.failed = append(s.failed, d.from)
 	}
@@ -175,7 +176,8 @@ func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
 	if !s.crowded { // a slow owner is no reason to abort
 		s.rounds++
 	}
-	s.failed, s.crowded = nil, false
+	s.failed = nil
+	s.crowded = false
 	if s.rounds == maxRounds {
 		for _, l := range failed {
 			holds := f.holds(l, s)

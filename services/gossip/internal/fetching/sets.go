@@ -55,7 +55,8 @@ type transfer struct {
 
 // requestSet requests one active set, and passes on what the peer sent.
 func (f *Fetcher) requestSet(l *link, s *search) {
-	r, start := requestOf([]*search{s}), time.Now()
+	r := requestOf([]*search{s})
+	start := time.Now()
 	t := &transfer{fetcher: f, search: s, delivery: delivery{from: l}, done: make(chan struct{})}
 	t.ctx, t.cancel = context.WithCancelCause(l.ctx)
 	defer close(t.done)
@@ -137,7 +138,8 @@ func (t *transfer) begin(size int64) error {
 		return errSuperseded
 	}
 	t.size, t.due = size, t.began.Add(paceTime)
-	t.search.due, t.search.large = t.due, true
+	t.search.due = t.due
+	t.search.large = true
 	if rival := t.rival(); rival != nil {
 		rival.alone = rival.received
 	}

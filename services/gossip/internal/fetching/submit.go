@@ -51,7 +51,8 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.R
 		cancel()
 		busy := errors.Is(err, bus.Busy) || errors.Is(err, bus.Unavailable) || errors.Is(err, bus.Draining)
 		if errors.Is(err, bus.DeadlineExceeded) {
-			busy, timeout = true, min(2*timeout, maxDuration)
+			busy = true
+			timeout = min(2*timeout, maxDuration)
 		}
 		if !busy || actor.Sleep(ctx, busyDelay) != nil {
 			break

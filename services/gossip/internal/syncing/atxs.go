@@ -35,7 +35,8 @@ func (s *Syncer) atxRound(epochs []epoch) round {
 
 // takeATXs is the task that fetches the ATXs which a peer lists for some epochs (spec 08 §8.4).
 func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (listed bool, _ error) {
-	c, current := &claim{from: from, kind: wire.HintATX}, s.presentEpoch()
+	c := &claim{from: from, kind: wire.HintATX}
+	current := s.presentEpoch()
 	if s.deps.Clock().Doubted { // the present epoch would be recorded as a past one
 		return false, errClock
 	}
@@ -81,7 +82,8 @@ func (s *Syncer) listATXs(ctx context.Context, c *claim, epochs []epoch) (lists 
 		}
 		s.recordLength(e.publish, c.from, l.length)
 		c.good.Add(int64(min(l.matched, len(l.known))))
-		lists, room = append(lists, l), room-len(l.unknown)
+		lists = append(lists, l)
+		room = room - len(l.unknown)
 	}
 	return lists, nil
 }

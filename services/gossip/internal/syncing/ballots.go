@@ -112,7 +112,8 @@ func (s *Syncer) fill(ctx context.Context, w *window) error {
 
 // tally returns the ballots that are in enough of the lists that have arrived, by layer, and the peers of each.
 func tally(lists map[peer.ID]*ballotLists, layers int) (agreed []wire.Hash32, holders map[wire.Hash32][]peer.ID) {
-	arrived, pending := make(map[peer.ID]*ballotLists), 0
+	arrived := make(map[peer.ID]*ballotLists)
+	pending := 0
 	for from, l := range lists {
 		select {
 		case <-l.done:
@@ -196,7 +197,8 @@ func (s *Syncer) fetchChain(
 
 // takeBallots fetches the ballots that the node lacks of some that one peer lists.
 func (s *Syncer) takeBallots(ctx context.Context, from peer.ID, ids []wire.Hash32) error {
-	c, first := &claim{from: from, kind: wire.HintBallot}, min(len(ids), sample)
+	c := &claim{from: from, kind: wire.HintBallot}
+	first := min(len(ids), sample)
 	for _, part := range [][]wire.Hash32{ids[:first], ids[first:]} {
 		if _, err := s.fetchChain(ctx, c, part, func(wire.Hash32) []peer.ID { return []peer.ID{from} }); err != nil {
 			return err

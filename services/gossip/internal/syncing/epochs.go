@@ -156,7 +156,8 @@ func (s *Syncer) readEpochs(
 		if err != nil {
 			return nil, err
 		}
-		epochs, size = append(epochs, e), size+len(e.known)
+		epochs = append(epochs, e)
+		size = size + len(e.known)
 	}
 	return epochs, nil
 }

@@ -54,7 +54,8 @@ func (s *Syncer) compareWith(ctx context.Context, from peer.ID, layer wire.Layer
 	if err != nil {
 		return err
 	}
-	o, worth := catchup.Opinion{Peer: from, Hash: opinion.PrevAggHash}, false
+	o := catchup.Opinion{Peer: from, Hash: opinion.PrevAggHash}
+	worth := false
 	s.update(func() { worth = s.forks.Worth(s.deps.Now(), layer, own, o, nil) })
 	if !worth {
 		return nil

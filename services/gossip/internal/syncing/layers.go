@@ -18,7 +18,8 @@ const ahead = 64
 // fetched, those after them are listed and those before them are processed, so that consensus does not
 // have the ballots of years in memory.
 func (s *Syncer) completeLayers(ctx context.Context, p *catchup.Progress) error {
-	after, end := p.LastSynced, max(p.Current, 1)-1
+	after := p.LastSynced
+	end := max(p.Current, 1) - 1
 	var listed *window
 	for due := after >= end; due || listed != nil || after < end; {
 		var next *window

@@ -59,7 +59,8 @@ func (s *Syncer) Report() contract.GossipReply {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if all := slices.Sorted(maps.Values(s.listed.ofPeer)); len(all) > 0 && !reply.ATXSynced {
-		reply.ListedEpoch, reply.ListedATXs = s.listed.publish, uint32(all[(len(all)-1)/2])
+		reply.ListedEpoch = s.listed.publish
+		reply.ListedATXs = uint32(all[(len(all)-1)/2])
 	}
 	return reply
 }

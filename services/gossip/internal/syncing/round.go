@@ -138,7 +138,8 @@ func (s *Syncer) gather(ctx context.Context, r round) error {
 	for range r.width {
 		s.assign(ctx, g)
 	}
-	start, spare := time.Now(), time.After(spareDelay)
+	start := time.Now()
+	spare := time.After(spareDelay)
 	var limit <-chan time.Time
 	if s.nearClock() { // it must keep up with the layers, whatever its peers do
 		limit = time.After(s.cfg.Network.LayerDuration / 4)
@@ -199,7 +200,8 @@ func (s *Syncer) assign(ctx context.Context, g *openRound) {
 	}
 	id := g.peers[0]
 	busy := g.turns.try(id)
-	g.peers, g.pending[id] = g.peers[1:], busy == nil
+	g.peers = g.peers[1:]
+	g.pending[id] = busy == nil
 	s.tasks.Spawn(func() {
 		for ; busy != nil; busy = g.turns.try(id) {
 			select {

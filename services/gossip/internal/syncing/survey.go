@@ -40,7 +40,10 @@ type answer struct {
 }
 
 // interrupt records that the node may have missed ATXs. The caller holds the lock.
-func (s *Syncer) interrupt() { s.surveyed, s.gaps = false, s.gaps+1 }
+func (s *Syncer) interrupt() {
+	s.surveyed = false
+	s.gaps = s.gaps + 1
+}
 
 // followGaps runs a survey after the start and after each interruption, until ctx ends. It begins when the node
 // validates gossip, which brings the ATXs that are published after the lists.
@@ -87,8 +90,11 @@ func (s *Syncer) presentEpoch() wire.EpochID { return s.cfg.Network.Epoch(s.curr
 
 // run lists the epochs from first to last.
 func (v *survey) run(ctx context.Context, first, last wire.EpochID, intact func() bool) error {
-	v.epochs, v.heard = nil, false
-	v.open, v.done, v.relays = make(map[peer.ID]bool), make(sources), make(map[peer.ID]bool)
+	v.epochs = nil
+	v.heard = false
+	v.open = make(map[peer.ID]bool)
+	v.done = make(sources)
+	v.relays = make(map[peer.ID]bool)
 	for publish := first; publish <= last; publish++ {
 		e, err := v.readEpoch(ctx, publish)
 		if err != nil {
@@ -141,7 +147,8 @@ func (v *survey) over() bool {
 	if overdue, _ := v.deps.Peers.Backlog(); v.fetched.Swap(false) || overdue > 0 || !v.heard {
 		v.advanced = time.Now()
 	}
-	layer, idle := v.cfg.Network.LayerDuration, time.Since(v.advanced)
+	layer := v.cfg.Network.LayerDuration
+	idle := time.Since(v.advanced)
 	switch {
 	case !v.heard:
 		return false
@@ -158,7 +165,8 @@ func (v *survey) add(a answer) {
 	v.heard = v.heard || a.nearly
 	switch {
 	case a.err == nil:
-		v.done[a.from], v.advanced = a.whole, time.Now()
+		v.done[a.from] = a.whole
+		v.advanced = time.Now()
 	case errors.Is(a.err, peer.ErrUnsupported):
 		v.relays[a.from] = true
 	case !a.gone:
@@ -187,7 +195,8 @@ func (v *survey) ask(ctx context.Context, from peer.ID, answers chan<- answer) {
 
 func (v *survey) attempt(ctx context.Context, from peer.ID) answer {
 	c := &claim{from: from, kind: wire.HintATX, fetched: &v.fetched}
-	some, short := false, false
+	some := false
+	short := false
 	for epochs := v.epochs; len(epochs) > 0 && !c.dubious(); {
 		lists, err := v.obtainATXs(ctx, c, epochs)
 		if err != nil {

@@ -204,7 +204,8 @@ func (s *Syncer) watch(ctx context.Context) {
 	layer, accompanied := s.cfg.Network.LayerDuration, s.deps.Now()
 	_, noticed := s.deps.Peers.Backlog()
 	for actor.Sleep(ctx, s.tick()) == nil {
-		now, current := s.deps.Now(), s.current()
+		now := s.deps.Now()
+		current := s.current()
 		_, missed := s.deps.Peers.Backlog()
 		alone, doubted := len(s.deps.Peers.Connected()) == 0, s.deps.Clock().Doubted
 		if !alone {
@@ -269,7 +270,8 @@ func (s *Syncer) progress(ctx context.Context) (p catchup.Progress, _ error) {
 				s.state.Resume()
 			}
 		}
-		p.LastSynced, s.processed = s.complete, p.Processed
+		p.LastSynced = s.complete
+		s.processed = p.Processed
 	})
 	return p, err
 }
@@ -279,7 +281,8 @@ func (s *Syncer) rewind(p catchup.Progress) {
 	last := max(p.Current, s.cfg.Network.EffectiveGenesis())
 	s.future = time.Duration(max(p.Processed, last)-last) * s.cfg.Network.LayerDuration
 	if max(p.Processed, s.complete) > last {
-		s.complete, s.epoch = 0, 0
+		s.complete = 0
+		s.epoch = 0
 		s.state.Isolate(p.Current)
 	}
 }
@@ -303,7 +306,8 @@ func (s *Syncer) update(change func()) {
 		s.deps.Log.Info("sync state changed", "from", before.String(), "to", now.String())
 	}
 	status := s.status()
-	changed, s.notified = status != s.notified, status
+	changed = status != s.notified
+	s.notified = status
 }
 
 // run completes the data: ATXs, layers, state (spec 08 §8.2).

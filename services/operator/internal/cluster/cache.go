@@ -12,7 +12,9 @@ func Trim(o any) (any, error) {
 	case *metav1.PartialObjectMetadata:
 		o.Annotations = nil // kubectl apply copies the key of a Secret there
 	case *corev1.Node:
-		o.Status.Images, o.Status.VolumesAttached, o.Status.VolumesInUse = nil, nil, nil
+		o.Status.Images = nil
+		o.Status.VolumesAttached = nil
+		o.Status.VolumesInUse = nil
 	}
 	if o, ok := o.(metav1.Object); ok {
 		o.SetManagedFields(nil)

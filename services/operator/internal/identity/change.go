@@ -32,12 +32,14 @@ func changeOf(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) cha
 	// The node gets the units first. That stops a growth, and it reports what is on the disk beyond them.
 	requested := row.Options.Units == spec.Units
 	if requested {
-		spec.Shrink, spec.Deletable = row.Options.Shrink, row.Options.Deletable
+		spec.Shrink = row.Options.Shrink
+		spec.Deletable = row.Options.Deletable
 	}
 	c := change{options: spec}
 	var values []string
 	if requested && row.Unconfirmed > 0 {
-		spec.Shrink, spec.Deletable = true, row.Unconfirmed
+		spec.Shrink = true
+		spec.Deletable = row.Unconfirmed
 		values = append(values, fmt.Sprintf("units=%d,bytes=%d", spec.Units, spec.Deletable))
 		c.costs = append(c.costs, fmt.Sprintf("%d units delete the %.1f GiB of labels beyond them",
 			spec.Units, float64(spec.Deletable)/(1<<30)))
@@ -47,7 +49,8 @@ func changeOf(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) cha
 		c.costs = append(c.costs, "a schedule with an earlier phase than "+row.Schedule+" may cost an epoch")
 	}
 	if c.value = strings.Join(values, ","); c.value != "" && c.value == i.Annotations[api.Confirm] {
-		c.options, c.confirmed = spec, true
+		c.options = spec
+		c.confirmed = true
 	}
 	return c
 }

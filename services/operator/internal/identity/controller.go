@@ -68,7 +68,8 @@ func (r *reconciler) watch(ctx context.Context, changes chan<- event.GenericEven
 
 // Reconcile implements reconcile.Reconciler.
 func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-	i, s := new(api.Identity), r.node.Latest()
+	i := new(api.Identity)
+	s := r.node.Latest()
 	switch err := r.Get(ctx, request.NamespacedName, i); {
 	case client.IgnoreNotFound(err) != nil:
 		return reconcile.Result{}, err

@@ -32,7 +32,8 @@ func imported(i *api.Identity) bool {
 
 // importKey makes every activation have the key and the options, and sets the status' ID and Ticket.
 func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Snapshot, c *change) error {
-	row, o := s.Identities[i.Status.ID], c.options
+	row := s.Identities[i.Status.ID]
+	o := c.options
 	if imported(i) && row.Loaded && !row.Signing.Stopped() && row.Options == o {
 		return nil
 	}
@@ -104,7 +105,8 @@ func (k *keyImport) generate(ctx context.Context) error {
 
 // bring transfers the key of an existing Secret, if the node has only lost its file, or if the Secret has the ticket.
 func (k *keyImport) bring(ctx context.Context, reply *pb.ImportKeyResponse) error {
-	i, ticket := k.identity, reply.Ticket
+	i := k.identity
+	ticket := reply.Ticket
 	key, annotations, err := k.readKey(ctx, i)
 	if err != nil {
 		return k.keyProblem(i, err)

@@ -120,7 +120,8 @@ func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
 		case c.Status == metav1.ConditionTrue:
 			s.Ready++
 		case why == nil || name < first:
-			first, why = name, c
+			first = name
+			why = c
 		}
 	}
 	switch {

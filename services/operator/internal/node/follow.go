@@ -125,7 +125,8 @@ func (s *session) add(c *pb.IdentityChanges) {
 	if c.More {
 		return
 	}
-	old, next := s.node.Latest().Identities, make(map[string]Identity)
+	old := s.node.Latest().Identities
+	next := make(map[string]Identity)
 	if s.complete { // the first update replaces what an earlier connection has received
 		maps.Copy(next, old)
 	}
@@ -161,6 +162,9 @@ func (s *session) refresh() {
 }
 
 func (s *session) publish(next Snapshot) {
-	next.Err, next.Status, next.Work, next.Actions = nil, s.status, s.work, s.actions
+	next.Err = nil
+	next.Status = s.status
+	next.Work = s.work
+	next.Actions = s.actions
 	s.node.latest.Store(&next)
 }

@@ -53,7 +53,8 @@ func (p *pass) template(ctx context.Context, role string, s *api.Scheduling) (*c
 	}}
 	pod.Spec.NodeSelector = labels.Merge(pod.Spec.NodeSelector, s.NodeSelector)
 	pod.Spec.Tolerations = append(pod.Spec.Tolerations, s.Tolerations...)
-	pod.Spec.RuntimeClassName, pod.Spec.Affinity = s.RuntimeClassName, new(corev1.Affinity)
+	pod.Spec.RuntimeClassName = s.RuntimeClassName
+	pod.Spec.Affinity = new(corev1.Affinity)
 	if s.Resources != nil {
 		pod.Spec.Containers[0].Resources = *s.Resources
 	}
@@ -68,13 +69,18 @@ func withRevision(pod *corev1.Pod) *corev1.Pod {
 // once returns a pod that runs one command where a worker would run, and has none of its logins.
 func once(worker *corev1.Pod, name, role string, command ...string) *corev1.Pod {
 	pod := worker.DeepCopy()
-	pod.Name, pod.Labels[api.LabelRole], pod.Spec.RestartPolicy = name, role, corev1.RestartPolicyNever
+	pod.Name = name
+	pod.Labels[api.LabelRole] = role
+	pod.Spec.RestartPolicy = corev1.RestartPolicyNever
 	for n := range pod.Spec.Volumes {
 		pod.Spec.Volumes[n].VolumeSource = corev1.VolumeSource{EmptyDir: new(corev1.EmptyDirVolumeSource)}
 	}
 	c := &pod.Spec.Containers[0]
 	c.Command, c.Args, c.Resources = command, nil, corev1.ResourceRequirements{Limits: extended(pod)}
-	c.Ports, c.StartupProbe, c.LivenessProbe, c.ReadinessProbe = nil, nil, nil, nil
+	c.Ports = nil
+	c.StartupProbe = nil
+	c.LivenessProbe = nil
+	c.ReadinessProbe = nil
 	return pod
 }
 

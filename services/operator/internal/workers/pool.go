@@ -39,7 +39,8 @@ func (p *poolPass) run(ctx context.Context) error {
 		Conditions:   p.pool.Status.Conditions,
 		ToInitialize: rounded(p.snapshot.Work.GetLabelsToInitialize() * post.LabelSize),
 	}
-	gpu, k2pow := p.runGPUWorkers(ctx), p.runK2PowWorkers(ctx)
+	gpu := p.runGPUWorkers(ctx)
+	k2pow := p.runK2PowWorkers(ctx)
 	return cmp.Or(p.apply(ctx), p.nodeProblem(), k2pow, gpu)
 }
 
@@ -62,7 +63,8 @@ func (p *poolPass) runGPUWorkers(ctx context.Context) error {
 }
 
 func (p *poolPass) runK2PowWorkers(ctx context.Context) error {
-	opens, spec := p.nextGap(), p.pool.Spec.K2Pow
+	opens := p.nextGap()
+	spec := p.pool.Spec.K2Pow
 	if !opens.IsZero() {
 		p.pool.Status.NextGap = new(metav1.Unix(opens.Unix(), 0))
 	}
@@ -145,7 +147,9 @@ func (p *poolPass) scale(ctx context.Context, base *corev1.Pod, d demand, readyW
 	for n := 0; lacking(); n++ {
 		if name := fmt.Sprintf("%s-%s-%d", p.name, base.Labels[api.LabelRole], n); taken[name] == nil {
 			pod := base.DeepCopy()
-			pod.Name, total, working = name, total+1, working+1
+			pod.Name = name
+			total = total + 1
+			working = working + 1
 			p.create(ctx, pod)
 		}
 	}

@@ -36,7 +36,8 @@ func (p *storagePass) fields() (client.Object, *api.Release, *[]metav1.Condition
 func (*storagePass) cleanUp(context.Context) (bool, error) { return false, nil }
 
 func (p *storagePass) run(ctx context.Context) error {
-	p.pod, p.reported = p.unneeded[p.worker.Pod()], make(map[string][]*pb.Disk)
+	p.pod = p.unneeded[p.worker.Pod()]
+	p.reported = make(map[string][]*pb.Disk)
 	for _, d := range p.snapshot.Work.GetDisks() {
 		if d.StorageWorker == p.name {
 			p.reported[d.Name] = append(p.reported[d.Name], d)
@@ -66,17 +67,20 @@ func (p *storagePass) base(ctx context.Context) (*corev1.Pod, error) {
 		return nil, err
 	}
 	pod.Name = p.worker.Pod()
-	c, security := &pod.Spec.Containers[0], pod.Spec.SecurityContext
+	c := &pod.Spec.Containers[0]
+	security := pod.Spec.SecurityContext
 	c.Args = append(c.Args, "--name="+p.name)
 	if slices.ContainsFunc(all.Items, func(w api.WorkerPool) bool {
 		return w.Spec.Release == p.Release && w.Spec.GPU != nil
 	}) {
 		c.Args = append(c.Args, fmt.Sprintf("--gpu-workers=%s-gpu-workers", p.Release))
 	}
-	security.RunAsUser, security.RunAsGroup = spec.User, spec.Group
+	security.RunAsUser = spec.User
+	security.RunAsGroup = spec.Group
 	if spec.User != nil && *spec.User == 0 {
 		// Without it, root could read only its own files. It is the narrowest one that Pod Security "baseline" permits.
-		security.RunAsNonRoot, c.SecurityContext.Capabilities.Add = new(false), []corev1.Capability{"DAC_OVERRIDE"}
+		security.RunAsNonRoot = new(false)
+		c.SecurityContext.Capabilities.Add = []corev1.Capability{"DAC_OVERRIDE"}
 	}
 	return pod, nil
 }

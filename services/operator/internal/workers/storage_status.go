@@ -61,7 +61,9 @@ func (p *storagePass) describeDisks() (problem error) {
 		default:
 			available++
 		}
-		size, room, s.Identities = size+row.Size, room+row.Room, s.Identities+int32(row.Identities)
+		size = size + row.Size
+		room = room + row.Room
+		s.Identities = s.Identities + int32(row.Identities)
 		s.Disks = append(s.Disks, api.DiskStatus{
 			Name: d.Name, Device: row.Device, ReadOnly: row.ReadOnly, Problem: row.Error,
 			Warning: cmp.Or(row.DrainObstacle, row.Warning), Drained: drained(row.Drain),
@@ -77,11 +79,17 @@ func merged(rows []*pb.Disk) *pb.Disk {
 	out := new(pb.Disk)
 	for _, d := range rows {
 		if out.Size == 0 || d.Error == "" {
-			out.Size, out.Room, out.Device, out.ReadOnly, out.Warning = d.Size, d.Room, d.Device, d.ReadOnly, d.Warning
+			out.Size = d.Size
+			out.Room = d.Room
+			out.Device = d.Device
+			out.ReadOnly = d.ReadOnly
+			out.Warning = d.Warning
 		}
-		out.Error, out.Identities = cmp.Or(out.Error, d.Error), out.Identities+d.Identities
+		out.Error = cmp.Or(out.Error, d.Error)
+		out.Identities = out.Identities + d.Identities
 		if out.Drain == nil || d.Drain.GetDone() < d.Drain.GetTotal() {
-			out.Drain, out.DrainObstacle = d.Drain, d.DrainObstacle
+			out.Drain = d.Drain
+			out.DrainObstacle = d.DrainObstacle
 		}
 	}
 	return out

@@ -214,7 +214,8 @@ func (r *Registry) count(ctx context.Context, round uint32) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.members, r.counted = n, round+1
+	r.members = n
+	r.counted = round + 1
 	return nil
 }
 

@@ -98,12 +98,14 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 	}()
 	for opened, idle := int64(-1), false; ; {
 		now := w.now()
-		open, paused := w.cfg.Schedule.OpenRound(now), w.cfg.Paused()
+		open := w.cfg.Schedule.OpenRound(now)
+		paused := w.cfg.Paused()
 		if !paused && opened != int64(open) {
 			if err := db.Advance(ctx, w.db, term, open); err != nil {
 				return err
 			}
-			opened, idle = int64(open), false
+			opened = int64(open)
+			idle = false
 			w.log.Info("round opened", "round", open)
 		}
 		if !paused && busy == nil && !idle { // work appears only when a round closes

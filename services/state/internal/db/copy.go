@@ -86,7 +86,8 @@ const copyChunk = 256 << 10
 
 func (s *copySource[T]) Read(p []byte) (int, error) {
 	if s.read == len(s.b) && !s.done {
-		s.read, s.b = 0, s.b[:0]
+		s.read = 0
+		s.b = s.b[:0]
 		if err := s.fill(); err != nil {
 			return 0, err
 		}

@@ -78,7 +78,8 @@ type batch struct {
 // Validate returns a result or an error for each transaction. Accepted transactions are
 // stored when it returns.
 func (t *Transactions) Validate(ctx context.Context, origin Origin, in []Incoming) ([]validation.Result, []error) {
-	out, errs := make([]validation.Result, len(in)), make([]error, len(in))
+	out := make([]validation.Result, len(in))
+	errs := make([]error, len(in))
 	b, indices := newBatch(origin, in)
 	err := t.validate(ctx, b)
 	if err == nil {
@@ -140,7 +141,8 @@ func (t *Transactions) validate(ctx context.Context, b *batch) error {
 		return err
 	}
 	now := t.Now().UnixNano()
-	b.outcomes, b.errs = make([]mempool.Outcome, len(b.ids)), make([]error, len(b.ids))
+	b.outcomes = make([]mempool.Outcome, len(b.ids))
+	b.errs = make([]error, len(b.ids))
 	for i, id := range b.ids {
 		known := b.known[id]
 		if b.origin != Fetched && known.Submitted && known.Stored >= mempool.WithHeader {

@@ -57,7 +57,8 @@ func (l *Ledger) repeated(ctx context.Context, layer wire.LayerID, block wire.Bl
 // transaction.
 func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pgx.Tx) error) (db.Layer, error) {
 	started := time.Now()
-	effects, done := &r.effects, &r.layers[len(r.layers)-1]
+	effects := &r.effects
+	done := &r.layers[len(r.layers)-1]
 	headers, settle, err := l.hooks.Applying(ctx, Application{
 		Last: done.ID - 1, Empty: wire.IsZero(done.Block), Effects: effects, Txs: r.txs, After: l.after(effects),
 	})

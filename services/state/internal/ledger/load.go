@@ -88,7 +88,8 @@ func (l *Ledger) load(ctx context.Context, blocks []*wire.Block) (*input, error)
 
 // loadChunk reads some of the transactions and returns the accounts that they use.
 func (l *Ledger) loadChunk(ctx context.Context, in *input, start, end int) (*Accounts, error) {
-	ids, txs := in.ids[start:end], in.txs[start:end]
+	ids := in.ids[start:end]
+	txs := in.txs[start:end]
 	if err := db.LoadTransactions(ctx, l.db, ids, txs); err != nil {
 		return nil, err
 	}

@@ -40,7 +40,8 @@ func (l *Ledger) ExecuteOptimistic(
 			return db.Layer{}, err
 		}
 		block = new(executor.BlockOf(proposed, &effects[0]))
-		row, r := db.BlockOf(block), &run{txs: txs}
+		row := db.BlockOf(block)
+		r := &run{txs: txs}
 		r.add(row.ID, &effects[0])
 		return l.persist(ctx, tip, r, func(tx pgx.Tx) error {
 			_, err := db.StoreBlocksTx(ctx, tx, row)

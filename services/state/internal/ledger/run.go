@@ -72,7 +72,8 @@ func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.Blo
 func runLength(blocks []*wire.Block) int {
 	seen := make(map[wire.TransactionID]bool)
 	for i := 1; i < len(blocks); i++ {
-		before, b := blocks[i-1], blocks[i]
+		before := blocks[i-1]
+		b := blocks[i]
 		for _, id := range before.TxIDs {
 			seen[id] = true
 		}

@@ -47,7 +47,8 @@ func (p *Pool) Applying(ctx context.Context, a ledger.Application) ([]db.Header,
 		}
 		readErr := read.Wait()
 		p.endReload(func() {
-			p.applied, p.selected = a.Effects.Layer, sequence{}
+			p.applied = a.Effects.Layer
+			p.selected = sequence{}
 			p.proposed.apply(p.applied)
 			p.changed = make(map[wire.Address]*wire.Account, len(a.Effects.Accounts))
 			for i := range a.Effects.Accounts {
@@ -147,7 +148,8 @@ func (p *Pool) unpack(ctx context.Context, a ledger.Application) (func(committed
 		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.applied, p.selected = a.Effects.Layer, sequence{}
+		p.applied = a.Effects.Layer
+		p.selected = sequence{}
 		p.proposed.apply(p.applied)
 		for i := range next {
 			if next[i].Layer == 0 {

@@ -141,7 +141,8 @@ func (p *Pool) Invalidate() {
 // Repair reloads the pool if it is stale.
 func (p *Pool) Repair(ctx context.Context) error {
 	p.mu.Lock()
-	stale, applied := p.stale, p.applied
+	stale := p.stale
+	applied := p.applied
 	p.mu.Unlock()
 	if !stale {
 		return nil
@@ -178,7 +179,9 @@ func (p *Pool) Changed(ctx context.Context, applied wire.LayerID) error {
 	}
 	snapshots := db.Snapshots(found, executable(found, pending, nil))
 	p.endReload(func() {
-		p.applied, p.stale, p.selected = applied, false, sequence{}
+		p.applied = applied
+		p.stale = false
+		p.selected = sequence{}
 		p.proposed.apply(applied)
 		p.proposed.pack(snapshots)
 		p.pool.Rebuild(snapshots)

@@ -97,9 +97,11 @@ func (g *Guard) announce(ctx context.Context, tx pgx.Tx, c *change) error {
 
 // report logs and counts a committed change. Only the rare change that needs a person is logged for each identity.
 func (g *Guard) report(c *change) {
-	m, log := g.deps.Metrics, g.deps.Log
+	m := g.deps.Metrics
+	log := g.deps.Log
 	m.Audited.Add(float64(len(c.events)))
-	repaired, entered := make(map[string]int), make(map[signing.Reason]int)
+	repaired := make(map[string]int)
+	entered := make(map[signing.Reason]int)
 	for i := range c.entries {
 		e := &c.entries[i]
 		if stale := e.behind(); stale != "" && (stale != metrics.File || !c.follows) {

@@ -49,7 +49,8 @@ func readRows(ctx context.Context, q store.Querier, query string, ids []wire.Nod
 		if err != nil {
 			return nil, fmt.Errorf("identity %s: %w", s.id, err)
 		}
-		c.index[s.id], c.entries = len(c.entries), append(c.entries, entry{id: s.id, row: row})
+		c.index[s.id] = len(c.entries)
+		c.entries = append(c.entries, entry{id: s.id, row: row})
 	}
 	return c, nil
 }

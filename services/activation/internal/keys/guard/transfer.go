@@ -101,7 +101,8 @@ func (g *Guard) Import(ctx context.Context, records map[wire.NodeID]*signing.Rec
 					id, ErrOutdated, slot)
 			}
 			marks := *imported
-			marks.Reason, marks.Since = signing.NoHistory, 0
+			marks.Reason = signing.NoHistory
+			marks.Since = 0
 			r.Merge(&marks)
 			r.Enter(signing.Imported, c.now)
 		}

@@ -119,7 +119,8 @@ func (g *Guard) decide(ctx context.Context, c *change, op operation) error {
 		c.follows = g.cfg.replicated() && (tx.InPlace() || tx.Stamp() == "")
 		for i := range c.entries {
 			e := &c.entries[i]
-			e.file, e.record = tx.Get(e.id), e.row
+			e.file = tx.Get(e.id)
+			e.record = e.row
 			e.record.Merge(&e.file)
 			e.was = e.record.Reason
 		}

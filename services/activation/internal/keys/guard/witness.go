@@ -134,7 +134,8 @@ func (g *Guard) listen(ctx context.Context, records []summary, synced bool) erro
 	for _, r := range records {
 		l, known := g.listening[r.id]
 		if !known || l.since != r.since {
-			l, fresh = listener{since: r.since}, append(fresh, r.id)
+			l = listener{since: r.since}
+			fresh = append(fresh, r.id)
 		}
 		switch {
 		case !synced:

@@ -41,7 +41,9 @@ func (j *Journal) path() string { return filepath.Join(j.dir, File) }
 func (j *Journal) catchUp() error {
 	f, err := os.Open(j.path())
 	if errors.Is(err, fs.ErrNotExist) {
-		j.header, j.inPlace, j.read = header{}, false, position{}
+		j.header = header{}
+		j.inPlace = false
+		j.read = position{}
 		return nil
 	} else if err != nil {
 		return err
@@ -80,7 +82,8 @@ func (j *Journal) readFrames(into records, b []byte) error {
 }
 
 func (j *Journal) reload(f *os.File, place string) error {
-	j.inPlace, j.read = false, position{}
+	j.inPlace = false
+	j.read = position{}
 	b, err := readFrom(f, 0)
 	if err != nil {
 		return err
@@ -102,7 +105,8 @@ func (j *Journal) reload(f *os.File, place string) error {
 			r.Merge(onDisk)
 		}
 		if onDisk == nil || *r != *onDisk {
-			j.inPlace, j.read = false, position{}
+			j.inPlace = false
+			j.read = position{}
 		}
 		found[id] = r
 	}
@@ -126,7 +130,8 @@ func (j *Journal) append(changed records) error {
 // replace writes all records to a new file.
 func (j *Journal) replace(h header, inPlace bool) error {
 	var at position
-	h.Version, h.Place = version, ""
+	h.Version = version
+	h.Place = ""
 	err := atomicfile.ReplaceWith(j.path(), 0o600, func(f *os.File) (content []byte, err error) {
 		if at.place, err = placeOf(f); err != nil {
 			return nil, err
@@ -140,7 +145,9 @@ func (j *Journal) replace(h header, inPlace bool) error {
 		return content, err
 	})
 	if err == nil {
-		j.header, j.inPlace, j.read = h, inPlace, at
+		j.header = h
+		j.inPlace = inPlace
+		j.read = at
 	}
 	return err
 }

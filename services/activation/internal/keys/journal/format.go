@@ -48,7 +48,8 @@ func cutFrame(b []byte) (payload, rest []byte) {
 	if len(b) < frameStart {
 		return nil, b
 	}
-	size, body := int64(binary.BigEndian.Uint32(b)), b[frameStart:]
+	size := int64(binary.BigEndian.Uint32(b))
+	body := b[frameStart:]
 	if size == 0 || size > int64(len(body)) || checksum(body[:size]) != binary.BigEndian.Uint32(b[4:]) {
 		return nil, b
 	}
@@ -65,7 +66,8 @@ func hasGap(frames []byte) bool {
 		payload, frames = cutFrame(frames)
 	}
 	for left := int64(searchLimit); len(frames) > frameStart; frames = frames[1:] {
-		size, body := int64(binary.BigEndian.Uint32(frames)), frames[frameStart:]
+		size := int64(binary.BigEndian.Uint32(frames))
+		body := frames[frameStart:]
 		if size > min(left, int64(len(body))) || !startsWithEntries(body[:size]) {
 			continue
 		}

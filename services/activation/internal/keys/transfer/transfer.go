@@ -122,7 +122,8 @@ func (t Transfer) Resume(ctx context.Context, ids ...wire.NodeID) (listening int
 // importTx writes the progress, unless the identity has a challenge here. Rows from before the identity moved away are
 // replaced. The ATXs of a chain are validated before identity workers start.
 func importTx(ctx context.Context, tx pgx.Tx, doc *records.Document) error {
-	b, p := new(pgx.Batch), *cmp.Or(doc.Progress, new(records.Progress))
+	b := new(pgx.Batch)
+	p := *cmp.Or(doc.Progress, new(records.Progress))
 	if doc.Progress != nil {
 		p.PoetProof = nil // stored already
 		b.Queue(statement("forget"), doc.Identity)

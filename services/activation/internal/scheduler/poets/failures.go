@@ -34,7 +34,8 @@ func (s *Server) Report(id wire.NodeID, publish wire.EpochID, err error) {
 	if len(f.identities) == 0 {
 		s.deps.Log.Warn("PoET request failed", "poet", s.name, "smesher", id, "err", fmt.Sprintf("%.500s", err))
 	}
-	f.identities[id], f.last = struct{}{}, err
+	f.identities[id] = struct{}{}
+	f.last = err
 }
 
 // Failing returns for how many identities the PoET fails, and the last reason.

@@ -84,14 +84,16 @@ func (m *members) proveInBlock(block []poet.Node, index uint64) (poet.Node, []wi
 	root, _ := tree.Root()
 	nodes, _ := tree.Prove(index) // the index is in the block
 	for len(m.blocks) > 1 && len(nodes) < blockHeight {
-		root, nodes = poet.MembershipNode(root, poet.Node{}), append(nodes, wire.Hash32{})
+		root = poet.MembershipNode(root, poet.Node{})
+		nodes = append(nodes, wire.Hash32{})
 	}
 	return root, nodes
 }
 
 // prove returns the proof of the first member with a challenge, or ErrNotMember.
 func (m *members) prove(challenge poet.Node) (wire.MerkleProofV1, error) {
-	key, read := keyOf(challenge), -1
+	key := keyOf(challenge)
+	read := -1
 	first, _ := slices.BinarySearch(m.keys, key)
 	for _, k := range m.keys[first:] {
 		if k>>indexBits != key>>indexBits {
@@ -126,7 +128,8 @@ func (m *members) block(at int) ([]poet.Node, error) {
 	if m.blocks[at] != nil {
 		return m.blocks[at], nil
 	}
-	raw, block := make([]byte, blockSize*nodeSize), make([]poet.Node, blockSize)
+	raw := make([]byte, blockSize*nodeSize)
+	block := make([]poet.Node, blockSize)
 	if _, err := m.file.ReadAt(raw, int64(at*len(raw))); err != nil {
 		return nil, fmt.Errorf("read members: %w", err)
 	}

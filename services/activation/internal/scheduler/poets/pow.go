@@ -87,7 +87,8 @@ func (s solver) step(search *powSearch, r *Registration) {
 	search.took += time.Since(began)
 	search.nonce += powStep
 	if found {
-		search.nonce, search.solved = nonce, true
+		search.nonce = nonce
+		search.solved = true
 		s.last.Store(int64(search.took))
 	}
 }

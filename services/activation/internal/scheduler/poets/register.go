@@ -86,7 +86,8 @@ func (a *Attempt) authorize(ctx context.Context, at *rest.CertifierInfo) (rest.R
 			return got, err
 		}
 		// The row stays until there is a new certificate: other PoETs may accept the old one.
-		a.certificate, a.refused = nil, true
+		a.certificate = nil
+		a.refused = true
 	}
 	return shared.First(ctx, a.withPow, func(ctx context.Context) (rest.Registered, error) {
 		return a.withCertificate(ctx, at)
@@ -126,8 +127,11 @@ func (a *Attempt) withPow(ctx context.Context) (rest.Registered, error) {
 // submit completes a request that has its authorization.
 func (a *Attempt) submit(ctx context.Context, request rest.SubmitRequest) (rest.Registered, error) {
 	r := a.r
-	request.Prefix, request.Challenge, request.Pubkey = rest.SigningPrefix(r.Prefix), r.Challenge[:], r.Node[:]
-	request.Signature, request.Deadline = r.Signature[:], &r.Deadline
+	request.Prefix = rest.SigningPrefix(r.Prefix)
+	request.Challenge = r.Challenge[:]
+	request.Pubkey = r.Node[:]
+	request.Signature = r.Signature[:]
+	request.Deadline = &r.Deadline
 	got, err := a.server.client.Submit(ctx, &request)
 	if err != nil {
 		return got, fmt.Errorf("submit: %w", err)

@@ -117,6 +117,7 @@ func (r *Round) validate(got *rest.Proof, round string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.Ref, r.Leaves = msg.Ref(), msg.LeafCount
+	r.Ref = msg.Ref()
+	r.Leaves = msg.LeafCount
 	return encoded, poet.VerifyMessage(msg)
 }

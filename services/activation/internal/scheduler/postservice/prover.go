@@ -44,7 +44,8 @@ func (p *provers) add(t *contract.Task, cancel context.CancelCauseFunc) bool {
 	if _, ok := p.all[t.ID]; ok && t.Attempt == 0 {
 		return false
 	}
-	p.stop[t.ID], p.all[t.ID] = cancel, contract.Heartbeat{ID: t.ID, Attempt: t.Attempt}
+	p.stop[t.ID] = cancel
+	p.all[t.ID] = contract.Heartbeat{ID: t.ID, Attempt: t.Attempt}
 	return true
 }
 

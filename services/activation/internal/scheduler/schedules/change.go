@@ -42,13 +42,15 @@ func (s *Store) Change(
 }
 
 func (d *divider) change(all []identity, r *contract.SetScheduleRequest) (reply contract.SetScheduleReply) {
-	requested, devices := make(map[wire.NodeID]bool, len(r.Nodes)), make(map[string]bool)
+	requested := make(map[wire.NodeID]bool, len(r.Nodes))
+	devices := make(map[string]bool)
 	for _, id := range r.Nodes {
 		requested[id] = true
 	}
 	for n := range all {
 		if i := &all[n]; requested[i.node] {
-			i.state.Option, devices[i.device] = r.Schedule, true
+			i.state.Option = r.Schedule
+			devices[i.device] = true
 		}
 	}
 	tooSlow := make([]int, len(d.usable))
@@ -82,7 +84,8 @@ func (d *divider) changes(all []identity) (out []contract.ScheduleChange) {
 	index := make(map[key]int)
 	for n := range all {
 		i := &all[n]
-		from, to := d.Set.Next(&i.stored.State), d.Set.Next(&i.state)
+		from := d.Set.Next(&i.stored.State)
+		to := d.Set.Next(&i.state)
 		if from.Name == to.Name {
 			continue
 		}
@@ -92,7 +95,8 @@ func (d *divider) changes(all []identity) (out []contract.ScheduleChange) {
 		}
 		k := key{from.Name, to.Name, o.Publish, o.Cost}
 		if _, ok := index[k]; !ok {
-			index[k], out = len(out), append(out, contract.ScheduleChange{
+			index[k] = len(out)
+			out = append(out, contract.ScheduleChange{
 				From: k.from, To: k.to, Cost: uint32(o.Cost), Publish: o.Publish, Closes: o.Closes,
 			})
 		}
@@ -109,7 +113,8 @@ func checkCost(changes []contract.ScheduleChange) error {
 	if len(changes) == 0 || schedule.Cost(changes[0].Cost) == schedule.Free {
 		return nil
 	}
-	c, lose := &changes[0], "lose"
+	c := &changes[0]
+	lose := "lose"
 	if schedule.Cost(c.Cost) == schedule.Tight {
 		lose = "may lose"
 	}

@@ -77,7 +77,8 @@ func (s *Store) newDivider(all []identity, measured map[string]read.Measured) *d
 			continue
 		}
 		if _, ok := index[i.disk]; !ok {
-			index[i.disk], disks = len(disks), append(disks, outlook.Disk{
+			index[i.disk] = len(disks)
+			disks = append(disks, outlook.Disk{
 				Worker: i.worker, Device: i.device, Costs: measured[i.disk].Costs, Provers: measured[i.disk].Provers,
 			})
 		}
@@ -143,7 +144,8 @@ func (d *divider) hasten(ids []*identity, in forecast.Division, divided forecast
 	with := func(moves []move) forecast.Assignment {
 		in.Identities = slices.Clone(in.Identities)
 		for n := range in.Identities {
-			in.Identities[n].Schedule, in.Identities[n].Fixed = divided.Schedules[n], true
+			in.Identities[n].Schedule = divided.Schedules[n]
+			in.Identities[n].Fixed = true
 		}
 		for _, m := range moves {
 			in.Identities[m.identity].Schedule = m.to

@@ -72,8 +72,9 @@ func save(ctx context.Context, tx pgx.Tx, all []identity) error {
 	var options, assigned []string
 	for n := range all {
 		if i := &all[n]; i.state != i.stored.State {
-			ids, options, assigned = append(ids, i.node[:]), append(options, i.state.Option),
-				append(assigned, i.state.Assigned)
+			ids = append(ids, i.node[:])
+			options = append(options, i.state.Option)
+			assigned = append(assigned, i.state.Assigned)
 		}
 	}
 	if len(ids) == 0 {
@@ -102,7 +103,8 @@ func (s *Store) SaveOption(ctx context.Context, id wire.NodeID, option string) e
 func (s *Store) ChangedAfter(ctx context.Context, after int64) (ids []wire.NodeID, last int64, err error) {
 	changed, err := store.Map[wire.NodeID, int64](ctx, s.DB, statement("changed_after"), after)
 	for id, at := range changed {
-		ids, after = append(ids, id), max(after, at)
+		ids = append(ids, id)
+		after = max(after, at)
 	}
 	return ids, after, err
 }

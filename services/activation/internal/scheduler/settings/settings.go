@@ -20,7 +20,8 @@ func byName(r contract.SmeshingRequest) (names, values []string, err error) {
 		return nil, nil, err
 	}
 	for name, value := range all {
-		names, values = append(names, name), append(values, string(value))
+		names = append(names, name)
+		values = append(values, string(value))
 	}
 	return names, values, nil
 }

@@ -11,7 +11,8 @@ import (
 // First returns the first success of concurrent calls, or all their errors.
 func First[T any](ctx context.Context, calls ...func(context.Context) (T, error)) (T, error) {
 	group, ctx := actor.NewGroup(ctx)
-	values, errs := make([]T, len(calls)), make([]error, len(calls))
+	values := make([]T, len(calls))
+	errs := make([]error, len(calls))
 	for i, call := range calls {
 		group.Go(func() error {
 			if values[i], errs[i] = call(ctx); errs[i] == nil {

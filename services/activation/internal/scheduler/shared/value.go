@@ -82,7 +82,8 @@ func (v *Value[T]) run(
 		v.mu.Lock()
 		defer v.mu.Unlock()
 		f.value, f.err, f.at = value, err, now()
-		v.last, v.running = f, nil
+		v.last = f
+		v.running = nil
 		close(f.done)
 	}
 	return value, err

@@ -71,13 +71,15 @@ func (w *worker) assemble(ctx context.Context, c *challenge, n *nipost) (*localA
 func (w *worker) assembleV1(ctx context.Context, c *challenge, n *nipost) (*localATX, error) {
 	a := &wire.ActivationTxV1{SmesherID: w.id}
 	a.NIPostChallengeV1 = c.v1()
-	a.Coinbase, a.NumUnits = n.Coinbase, n.Units
+	a.Coinbase = n.Coinbase
+	a.NumUnits = n.Units
 	a.NIPost = &wire.NIPostV1{
 		Membership: c.Membership, Post: &n.Post,
 		PostMetadata: &wire.PostMetadataV1{Challenge: c.Ref[:], LabelsPerUnit: n.LabelsPerUnit},
 	}
 	if c.Previous == nil {
-		a.NodeID, a.VRFNonce = &w.id, &n.VRFNonce
+		a.NodeID = &w.id
+		a.VRFNonce = &n.VRFNonce
 	} else {
 		nonce, err := store.Query[uint64](ctx, w.deps.DB, statement("vrf_nonce"), c.Previous).One()
 		if store.NotFound(err) {

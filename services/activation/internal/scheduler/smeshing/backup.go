@@ -61,7 +61,8 @@ func (f *backupFile) read() (b backup, err error) {
 		b.Schedule.Last = schedule.Challenge{}
 	}
 	if b.Challenge != nil && f.isFuture(b.Challenge.Publish) && f.clockConfirmed() {
-		b.Challenge, b.Registrations = nil, nil
+		b.Challenge = nil
+		b.Registrations = nil
 	}
 	return b, nil
 }
@@ -109,10 +110,12 @@ func (f *backupFile) saveSchedule(st *schedule.State) error {
 
 // setChallenge retains a challenge, or none.
 func (b *backup) setChallenge(c *challenge, registered []registration) {
-	b.Challenge, b.Registrations = nil, registered
+	b.Challenge = nil
+	b.Registrations = registered
 	if c != nil {
 		b.Challenge = new(*c)
-		b.Challenge.Ref, b.Challenge.Membership = nil, wire.MerkleProofV1{}
+		b.Challenge.Ref = nil
+		b.Challenge.Membership = wire.MerkleProofV1{}
 	}
 }
 
@@ -147,7 +150,8 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 		switch {
 		case b.hasNewerChallenge(rows, last) && b.Challenge.Publish >= w.times().EpochAt(w.now()):
 			w.log.Warn("database lacks progress of identity; restoring it", "publish_epoch", b.Challenge.Publish)
-			err, b.Challenge = w.stored.restoreChallenge(ctx, &b, rows.challenge), nil
+			err = w.stored.restoreChallenge(ctx, &b, rows.challenge)
+			b.Challenge = nil
 		case b.hasUnpublishedATX(rows.challenge, last):
 			rows.backedUp = b.ATX
 			return rows, nil

@@ -187,7 +187,8 @@ func (w *worker) build(
 		return nil, err
 	}
 	// A try that timed out during its commit may have stored a challenge, which then is the one to use.
-	stored, noted := new(challenge), *st
+	stored := new(challenge)
+	noted := *st
 	err := w.stored.tx(ctx, "challenge", func(tx pgx.Tx) (err error) {
 		if withheld != nil {
 			if err := w.stored.clear(ctx, tx); err != nil {
@@ -245,7 +246,8 @@ func (w *worker) initial(ctx context.Context, c *challenge) error {
 	if !valid {
 		return errInitialPost
 	}
-	c.Initial, c.Commitment = &p.Post, &p.Commitment
+	c.Initial = &p.Post
+	c.Commitment = &p.Commitment
 	return nil
 }
 
@@ -253,8 +255,11 @@ func (s *progressStore) insertChallenge(ctx context.Context, tx pgx.Tx, c *chall
 	var nonce, pow *int64
 	var indices []byte
 	if c.Initial != nil {
-		n, p := int64(c.Initial.Nonce), int64(c.Initial.Pow)
-		nonce, pow, indices = &n, &p, c.Initial.Indices
+		n := int64(c.Initial.Nonce)
+		p := int64(c.Initial.Pow)
+		nonce = &n
+		pow = &p
+		indices = c.Initial.Indices
 		if indices == nil {
 			indices = []byte{}
 		}

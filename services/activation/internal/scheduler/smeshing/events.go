@@ -171,7 +171,8 @@ func (r *reporter) showFailure(ctx context.Context, err error) {
 
 // waitForRound reports that the identity is registered.
 func (r *reporter) waitForRound(ctx context.Context, c *challenge) {
-	ends, before := r.times().RoundEnds(c.Publish), r.lastStep
+	ends := r.times().RoundEnds(c.Publish)
+	before := r.lastStep
 	r.setStep(ctx, read.StepWaitPoet, c.Publish, ends)
 	if before != read.StepWaitPoet {
 		r.emit(ctx, fmt.Sprint(c.Publish), &events.PoetWaitProof{

@@ -166,7 +166,8 @@ func (w *worker) choose(ctx context.Context, c *challenge, poet string, f *found
 		})
 	})
 	if err == nil {
-		c.Ref, c.Membership = new(f.Ref), f.Proof
+		c.Ref = new(f.Ref)
+		c.Membership = f.Proof
 	}
 	return err
 }

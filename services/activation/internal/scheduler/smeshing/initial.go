@@ -120,7 +120,8 @@ func (w *worker) initialize(ctx context.Context) error {
 func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 	options := w.dataOptionsFor(w.id)
 	setup, complete, err := w.stored.storedSetup(ctx)
-	setup.Dir, setup.MaxFileSize = options.Dir, options.MaxFileSize
+	setup.Dir = options.Dir
+	setup.MaxFileSize = options.MaxFileSize
 	if err == nil && !w.hasUnits && options.Units > 0 && options.Units != setup.Units {
 		setup.Units = options.Units
 		return setup, false, w.stored.tx(ctx, "units", func(tx pgx.Tx) error {
@@ -246,7 +247,8 @@ func (s *progressStore) lastPost(ctx context.Context) (*initialPost, error) {
 	case err != nil || len(blob) == 0:
 		return nil, errNothingToCertify
 	case m.V1 != nil && m.V1.NIPost != nil && m.V1.NIPost.Post != nil && m.V1.NIPost.PostMetadata != nil:
-		p.Post, p.Units = *m.V1.NIPost.Post, m.V1.NumUnits
+		p.Post = *m.V1.NIPost.Post
+		p.Units = m.V1.NumUnits
 		p.Challenge = wire.Hash32(m.V1.NIPost.PostMetadata.PoetRef())
 	case m.V2 != nil && len(m.V2.NiPosts) > 0 && len(m.V2.NiPosts[0].Posts) > 0:
 		first := &m.V2.NiPosts[0]

@@ -119,5 +119,6 @@ func (p *proofs) add(c *challenge, o outcome[found]) {
 		p.errs = append(p.errs, fmt.Errorf("%s: %w", o.poet, o.err))
 		return
 	}
-	p.fetched, p.byPoet[o.poet] = append(p.fetched, atx.FetchedProof{Poet: o.poet, Leaves: o.value.Leaves}), o
+	p.fetched = append(p.fetched, atx.FetchedProof{Poet: o.poet, Leaves: o.value.Leaves})
+	p.byPoet[o.poet] = o
 }

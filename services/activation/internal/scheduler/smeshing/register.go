@@ -31,7 +31,8 @@ type outcome[T any] struct {
 func (w *worker) register(
 	ctx context.Context, c *challenge, hash wire.Hash32, step *atx.Step, rows *rows,
 ) ([]registration, error) {
-	registered, latest := rows.registrations, w.retryAt(time.Minute)
+	registered := rows.registrations
+	latest := w.retryAt(time.Minute)
 	if len(registered) > 0 {
 		w.status.waitForRound(ctx, c)
 	} else {
@@ -97,7 +98,8 @@ func (w *worker) collectRegistrations(
 func (w *worker) registerAt(
 	ctx context.Context, server *poets.Server, request *poets.Registration, outcomes chan<- outcome[registration],
 ) error {
-	attempt, closes := server.Attempt(request), w.times().RoundStart(request.Publish)
+	attempt := server.Attempt(request)
+	closes := w.times().RoundStart(request.Publish)
 	o := outcome[registration]{poet: server.Name(), err: atx.ErrChallengeExpired}
 	for tries, timeouts := 1, 0; w.now().Before(closes); tries++ {
 		now := w.now()

@@ -52,7 +52,10 @@ func (s *Smesher) saveRegistrations(ctx context.Context, rows []registrationRow)
 			store.Column(rows, func(r *registrationRow) wire.NodeID { return r.w.id }),
 			store.Column(rows, func(r *registrationRow) string { return r.w.lease }),
 			store.Column(rows, func(r *registrationRow) lease.Term { return r.w.term }))
-		if err := holders.Each(func(at int) { held[at-1], accepted = true, append(accepted, rows[at-1]) }); err != nil {
+		if err := holders.Each(func(at int) {
+			held[at-1] = true
+			accepted = append(accepted, rows[at-1])
+		}); err != nil {
 			return err
 		}
 		if err := insertRegistrations(ctx, tx, accepted...); err != nil {

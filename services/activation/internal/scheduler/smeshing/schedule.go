@@ -123,7 +123,8 @@ func (w *worker) divide(ctx context.Context, recentIsEnough bool) {
 
 // followStored follows the schedule of a stored challenge.
 func (w *worker) followStored(ctx context.Context, c *challenge, rows *rows) error {
-	set, st := w.cfg.Schedules, rows.schedule
+	set := w.cfg.Schedules
+	st := rows.schedule
 	w.follow(set.Present(&st, c.Publish))
 	if st.Last.Publish == c.Publish {
 		return nil

@@ -123,7 +123,8 @@ func (s *Smesher) candidates(
 	for _, epoch := range []wire.EpochID{limit, max(limit, 1) - 1} {
 		l.Candidates(epoch, candidatesAtOnce, onlyValid, func(c atx.Candidate, known bool) {
 			if _, listed := valid[c.ID]; !listed {
-				list, valid[c.ID] = append(list, c), known
+				list = append(list, c)
+				valid[c.ID] = known
 			}
 		})
 	}

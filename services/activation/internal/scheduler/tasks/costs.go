@@ -41,7 +41,9 @@ func (q *Queue) submitRehearsals(ctx context.Context, worker string, disks []str
 		Into(func(s *submission) []any { return []any{&s.node} }).All()
 	for i := 0; err == nil && i < len(all); i++ {
 		s := &all[i]
-		s.kind, s.timeout, s.again = contract.PostRehearse, rehearsalTimeout, true
+		s.kind = contract.PostRehearse
+		s.timeout = rehearsalTimeout
+		s.again = true
 		_, err = s.store(ctx, q.db)
 	}
 	return err == nil && len(all) > 0, err
@@ -76,7 +78,8 @@ func (q *Queue) bounded(c contract.ProofCost, t *task) contract.ProofCost {
 		epoch := uint64(q.cfg.Epoch.Milliseconds())
 		out.Passes = min(max(c.Passes, 1), post.MaxNonceGroup+1)
 		out.Bytes = min(c.Bytes, uint64(min(float64(out.Passes)*float64(t.units)*float64(q.unitBytes()), maxProgress)))
-		out.Solving, out.Reading = min(c.Solving, epoch), min(c.Reading, epoch)
+		out.Solving = min(c.Solving, epoch)
+		out.Reading = min(c.Reading, epoch)
 		out.RemoteHashRate = min(c.RemoteHashRate, maxHashRate*maxCores)
 	}
 	return out

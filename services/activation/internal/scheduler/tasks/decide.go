@@ -99,7 +99,8 @@ func (r *revision) decide(ctx context.Context, ids ...wire.NodeID) error {
 
 // choose adds the statements for a plan's choice, and reports whether there may be new tasks for a worker.
 func (r *revision) choose(b *pgx.Batch, p *inventory.Plan) bool {
-	h, used := p.Holding, int64(0)
+	h := p.Holding
+	used := int64(0)
 	if p.Used != nil {
 		used = p.Used.ID
 	}

@@ -149,7 +149,8 @@ func (q *Queue) takeInit(ctx context.Context, worker string, i *initialization) 
 		return t, err
 	}
 	// A worker does not know whose labels a directory has if their metadata is lost.
-	in.Shrink, in.Source = t.Deletable > 0, t.SourceDisk
+	in.Shrink = t.Deletable > 0
+	in.Source = t.SourceDisk
 	if i.drained {
 		in.Dir = ""
 	} else if i.disk.Has(t.Dir) {
@@ -190,7 +191,8 @@ func (p *progress) reachable(i *initialization) int64 {
 
 // registrationAfter returns the Unix time of the first registration of a phase once some labels are computed.
 func (p *progress) registrationAfter(phase int64, labels float64) int64 {
-	end, epoch := p.now.UnixMilli(), p.epoch.Milliseconds()
+	end := p.now.UnixMilli()
+	epoch := p.epoch.Milliseconds()
 	if p.perSecond > 0 {
 		end += int64(1000 * min(labels/p.perSecond, maxWait))
 	}

@@ -52,7 +52,8 @@ type Config struct {
 
 func (c *Config) setDefaults() {
 	c.WorkerTimeout = cmp.Or(c.WorkerTimeout, contract.WorkerTimeout)
-	c.Poll, c.Epoch = cmp.Or(c.Poll, time.Second), cmp.Or(c.Epoch, 14*24*time.Hour)
+	c.Poll = cmp.Or(c.Poll, time.Second)
+	c.Epoch = cmp.Or(c.Epoch, 14*24*time.Hour)
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -193,7 +194,8 @@ func (q *Queue) notifyWorkers(kind contract.TaskKind) {
 // Acquire assigns tasks to a worker. A request for PostInit with Max 0 may displace one that it has.
 func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
 	kinds := store.Column(r.Kinds, func(k *contract.TaskKind) int16 { return int16(*k) })
-	worker, limit := r.Worker.Name(), int(min(r.Max, 256))
+	worker := r.Worker.Name()
+	limit := int(min(r.Max, 256))
 	disks := store.Column(r.Disks, func(secret *string) string { return contract.DiskName(*secret) })
 	disks = append([]string{}, slices.DeleteFunc(disks, func(name string) bool { return name == "" })...) // not NULL
 

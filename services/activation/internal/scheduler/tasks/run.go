@@ -88,7 +88,8 @@ func (q *Queue) Reap(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	woken, late := make(map[contract.TaskKind]bool), false
+	woken := make(map[contract.TaskKind]bool)
+	late := false
 	for _, t := range all {
 		if t.Lost {
 			woken[t.Kind] = true

@@ -49,7 +49,8 @@ func (q *Queue) verify(t *task, result []byte) error {
 func verifyAs[In, Out any, PIn protobuf.Pointer[In], POut protobuf.Pointer[Out]](
 	t *task, result []byte, verify func(*task, PIn, POut) error,
 ) error {
-	in, out := PIn(new(In)), POut(new(Out))
+	in := PIn(new(In))
+	out := POut(new(Out))
 	if err := protobuf.Unmarshal(t.input, in); err != nil {
 		return fmt.Errorf("input: %w", err)
 	}
@@ -112,7 +113,9 @@ func (q *Queue) verifyAnnounced(ctx context.Context, r *contract.AnnounceRequest
 	}
 	var refused []error
 	for i := range r.Copies {
-		c, d, err := &r.Copies[i], &r.Copies[i].Data, ctx.Err()
+		c := &r.Copies[i]
+		d := &r.Copies[i].Data
+		err := ctx.Err()
 		d.Complete = d.Complete && d.Nonce != nil && !c.Invalid
 		if err == nil && d.Complete && !verified[post.NonceClaim{
 			NodeID: d.Node, CommitmentATX: d.Commitment, NumUnits: d.Units, Nonce: *d.Nonce,

@@ -66,7 +66,8 @@ func (q *deferredProofs) Post(c atx.PostCheck) (atx.PostFinding, error) {
 	if a, ok := q.known(k); ok {
 		return a.post, a.err
 	}
-	q.posts, q.postKeys = append(q.posts, c), append(q.postKeys, k)
+	q.posts = append(q.posts, c)
+	q.postKeys = append(q.postKeys, k)
 	return good.post, nil
 }
 
@@ -76,7 +77,8 @@ func (q *deferredProofs) Nonce(c post.NonceClaim) (bool, error) {
 	if a, ok := q.known(k); ok {
 		return a.post.Valid, a.err
 	}
-	q.nonces, q.nonceKeys = append(q.nonces, c), append(q.nonceKeys, k)
+	q.nonces = append(q.nonces, c)
+	q.nonceKeys = append(q.nonceKeys, k)
 	return true, nil
 }
 
@@ -89,8 +91,10 @@ func (q *deferredProofs) known(k key) (checkResult, bool) {
 
 // reset clears the list before the batch is validated again.
 func (q *deferredProofs) reset() {
-	q.posts, q.postKeys = q.posts[:0], q.postKeys[:0]
-	q.nonces, q.nonceKeys = q.nonces[:0], q.nonceKeys[:0]
+	q.posts = q.posts[:0]
+	q.postKeys = q.postKeys[:0]
+	q.nonces = q.nonces[:0]
+	q.nonceKeys = q.nonceKeys[:0]
 }
 
 // memo caches the results of verifications, so that an ATX that is redelivered with its

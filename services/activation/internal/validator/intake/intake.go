@@ -130,7 +130,8 @@ func (in *Intake) handle(ctx context.Context, early *View, pending []*entry, cur
 		}
 		// A segment loads the rows for all its entries, but ends at a marriage. Many marriages must not make
 		// that quadratic.
-		pending, window = pending[n:], 2*n
+		pending = pending[n:]
+		window = 2 * n
 	}
 	return nil
 }

@@ -65,7 +65,8 @@ func (in *Intake) Malfeasance(
 
 // proofQuery returns what validation reads about the identities in proofs.
 func proofQuery(items []ProofItem) *query {
-	w, seen := new(query), make(map[wire.NodeID]struct{})
+	w := new(query)
+	seen := make(map[wire.NodeID]struct{})
 	for i := range items {
 		var p wire.MalfeasanceGossip
 		if _, err := codec.DecodePrefix(items[i].Body, &p.MalfeasanceProof); err != nil {
@@ -74,8 +75,9 @@ func proofQuery(items []ProofItem) *query {
 		id := p.Data.MaliciousID()
 		if _, twice := seen[id]; !twice {
 			seen[id] = struct{}{}
-			w.nodes, w.commitments, w.malicious = append(w.nodes, id), append(w.commitments, id),
-				append(w.malicious, id)
+			w.nodes = append(w.nodes, id)
+			w.commitments = append(w.commitments, id)
+			w.malicious = append(w.malicious, id)
 		}
 	}
 	return w
@@ -83,7 +85,8 @@ func proofQuery(items []ProofItem) *query {
 
 // storeProofs stores new proofs and notifies followers.
 func (in *Intake) storeProofs(ctx context.Context, items []ProofItem, out []malfeasance.Outcome) error {
-	changes, accepted := new(db.Changes), false
+	changes := new(db.Changes)
+	accepted := false
 	for i := range out {
 		e := out[i].Effects
 		if e == nil {

@@ -61,7 +61,8 @@ func (p *Pipeline) Handle(ctx context.Context, items []Item, current wire.EpochI
 func (in *Intake) reload(ctx context.Context, early *View, pending []*entry) (*View, error) {
 	if early != nil {
 		nodes := store.Column(pending, func(e **entry) wire.NodeID { return (*e).msg.NodeID() })
-		touched, l := false, db.NewLoader()
+		touched := false
+		l := db.NewLoader()
 		l.Touched(early.heads, slices.Collect(maps.Keys(early.rows.atxs)), nodes, func() { touched = true })
 		heads, err := l.Run(ctx, in.db)
 		if err != nil || !touched && heads.Malicious == early.heads.Malicious {

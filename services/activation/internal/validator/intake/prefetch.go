@@ -60,7 +60,8 @@ func (g *prefetcher) message(m *atx.Message) {
 	for _, id := range m.Dependencies(g.golden).ATXs {
 		g.atx(id)
 	}
-	node, publish := m.NodeID(), m.PublishEpoch()
+	node := m.NodeID()
+	publish := m.PublishEpoch()
 	once(g.rows.last, &g.last, db.NodeEpoch{Node: node, Epoch: publish})
 	if m.V1 != nil {
 		g.v1(m.V1, node, publish)

@@ -23,7 +23,8 @@ type query struct {
 // fetch reads the rows of a query into the view. Keys without rows are absent from then on. The
 // first fetch sets the view's heads.
 func (v *View) fetch(w *query) error {
-	r, l := v.rows, db.NewLoader()
+	r := v.rows
+	l := db.NewLoader()
 	absent(r.atxs, w.atxs)
 	l.ATXs(w.atxs, func(row *atx.Row) { r.atxs[row.ID] = row })
 	for _, id := range w.units {
@@ -60,7 +61,8 @@ func (v *View) fetch(w *query) error {
 		return err
 	}
 	if !v.loaded {
-		v.heads, v.loaded = heads, true
+		v.heads = heads
+		v.loaded = true
 	}
 	return nil
 }

@@ -162,7 +162,8 @@ func (in *Intake) collect(validated []*entry) (*db.Changes, []contract.Outgoing,
 }
 
 func (in *Intake) collectRow(changes *db.Changes, e *atx.Effects, received int64) {
-	e.Row.Received, e.Row.Validity = received, in.validity
+	e.Row.Received = received
+	e.Row.Validity = in.validity
 	changes.ATXs = append(changes.ATXs, db.ATX{Row: e.Row, Version: e.Version, Blob: e.Blob, Posts: e.Posts})
 	if e.Marriage != nil {
 		changes.Marriage = e.Marriage
