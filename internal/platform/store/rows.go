@@ -2,7 +2,10 @@ package store
 
 import (
 	"context"
+	"fmt"
 	"iter"
+	"maps"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -14,21 +17,31 @@ type Rows[T any] struct {
 	scan pgx.RowToFunc[T]
 }
 
+// maxPositional is the number of columns that a reader can match with their fields by counting.
+const maxPositional = 4
+
 // Query prepares to read the rows of a statement. A single column is read into T. Several columns are read into the
-// exported fields of T, in their order, and there must be a field for each.
+// exported fields of T, and there must be a field for each. Up to four columns fill the fields in their order. More
+// columns are matched by name: node_id fills the field NodeID, or the field with the tag `db:"node_id"`.
 func Query[T any](ctx context.Context, q Querier, sql string, args ...any) Rows[T] {
 	return Rows[T]{sql, func() (pgx.Rows, error) { return q.Query(ctx, sql, args...) }, rowTo[T]}
 }
 
 func rowTo[T any](row pgx.CollectableRow) (T, error) {
-	if len(row.RawValues()) == 1 {
+	switch columns := len(row.RawValues()); {
+	case columns == 1:
 		return pgx.RowTo[T](row)
+	case columns <= maxPositional:
+		return pgx.RowToStructByPos[T](row)
 	}
-	return pgx.RowToStructByPos[T](row)
+	if value, err := pgx.RowToStructByName[T](row); err == nil {
+		return value, nil
+	}
+	return pgx.RowToStructByPos[T](row) // for the statements whose columns have no names yet
 }
 
-// Into names the target of each column. It is for a T that is more than a row, or that another package defines. It is
-// also for millions of rows, because it finds the fields only once.
+// Into lists the targets of up to four columns, in their order. It is for a T that is more than a row, or that another
+// package defines. It is also for millions of rows, because it finds the fields only once.
 func (r Rows[T]) Into(columns func(*T) []any) Rows[T] {
 	var value, zero T
 	targets := columns(&value)
@@ -38,6 +51,44 @@ func (r Rows[T]) Into(columns func(*T) []any) Rows[T] {
 		return value, err
 	}
 	return r
+}
+
+// Columns maps the name of each column of a result to a pointer, which receives its value.
+type Columns map[string]any
+
+// IntoNamed is like Into for more than four columns. A column without a target is an error, and so is the reverse.
+func (r Rows[T]) IntoNamed(columns func(*T) Columns) Rows[T] {
+	var value, zero T
+	var targets []any
+	r.scan = func(row pgx.CollectableRow) (_ T, err error) {
+		if targets == nil {
+			if targets, err = columns(&value).inOrderOf(row); err != nil {
+				return zero, err
+			}
+		}
+		value = zero
+		err = row.Scan(targets...)
+		return value, err
+	}
+	return r
+}
+
+// inOrderOf returns the targets in the order of a row's columns.
+func (c Columns) inOrderOf(row pgx.CollectableRow) ([]any, error) {
+	unused := maps.Clone(c)
+	var targets []any
+	for _, column := range row.FieldDescriptions() {
+		target, found := unused[column.Name]
+		if !found {
+			return nil, fmt.Errorf("column %s has no target", column.Name)
+		}
+		delete(unused, column.Name)
+		targets = append(targets, target)
+	}
+	if len(unused) > 0 {
+		return nil, fmt.Errorf("the result lacks the columns %v", slices.Sorted(maps.Keys(unused)))
+	}
+	return targets, nil
 }
 
 // All returns all rows; nil if there are none.
