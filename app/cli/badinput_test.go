@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
@@ -21,27 +22,12 @@ import (
 func refused(t *testing.T, args ...string) string {
 	t.Helper()
 	stderr := new(output)
-	code := run(t.Context(), &env{stdout: io.Discard, stderr: stderr}, append([]string{
+	code := run(t.Context(), &terminal.UI{Stdout: io.Discard, Stderr: stderr}, append([]string{
 		"standalone", "--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
 		"--metrics-listener", "127.0.0.1:0", "--poet-listener", porttest.Reserve(t),
 	}, args...))
 	require.Equal(t, exitError, code, "%v: %s", args, stderr)
 	return stderr.String()
-}
-
-// filesIn returns the names in a directory, except for the lock.
-func filesIn(t *testing.T, dir string) (names []string) {
-	t.Helper()
-	entries, err := os.ReadDir(dir)
-	if !os.IsNotExist(err) {
-		require.NoError(t, err)
-	}
-	for _, e := range entries {
-		if e.Name() != "LOCK" {
-			names = append(names, e.Name())
-		}
-	}
-	return names
 }
 
 func TestStandalone_RefusesInvalidSettings_Integration(t *testing.T) {

@@ -1,9 +1,18 @@
-// Package cli is the command line of smeshery.
+// Package cli is the command line of smeshery. It joins the commands to one tree, prints their help pages with the
+// examples of examples.txt, and accepts the command lines of go-spacemesh, postcli and post-service.
 //
-// Each command is a function that returns a cobra.Command with its flags. Commands that
-// accept all settings of a node are made by configured. The help takes its examples from
-// examples.txt, and a command with the flag --json also gets --output.
+// Each group of commands has a package whose name ends with cmd. No group imports another. They share these packages:
 //
-// Exit codes: 0 success, 1 a check failed (such as differences in a replay), 2 an error
-// (usage, input, environment), 130 interrupted.
+//	command      arguments, exit codes and the layout of help texts
+//	terminal     output, tables and questions
+//	progress     the progress bar
+//	nodeconfig   the settings of a node as flags, and which node a command means
+//	nodeapi      calls to a running node
+//	render       the replies of a node as text
+//	database     the Postgres of a stopped node
+//	hardware     the cores, GPUs and RandomX of this machine
+//	liveview     the live view of a node
+//	coins        the transactions of wallets
+//
+// Tests that run a whole command line are in this package, because each test program that links a node takes seconds.
 package cli

@@ -8,16 +8,17 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/node/datadir"
 )
 
 // emptyMachine leaves no node in the usual places, and returns the home directory.
 func emptyMachine(t *testing.T) string {
-	home, before := t.TempDir(), packageDir
+	home, before := t.TempDir(), nodeconfig.PackageDir
 	t.Setenv("HOME", home)
 	t.Setenv("XDG_DATA_HOME", "")
-	packageDir = filepath.Join(home, "package")
-	t.Cleanup(func() { packageDir = before })
+	nodeconfig.PackageDir = filepath.Join(home, "package")
+	t.Cleanup(func() { nodeconfig.PackageDir = before })
 	return home
 }
 
@@ -27,7 +28,7 @@ func member(t *testing.T, dir, preset, name string) string {
 	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil,
 		`{"preset":%q,"genesis":{"genesis-extra-data":%q,"genesis-time":"2026-01-01T00:00:00Z"}}`,
 		preset, name), 0o600))
-	cfg, err := findNode([]string{"-c", file, "-d", dir})
+	cfg, err := nodeconfig.Find([]string{"-c", file, "-d", dir})
 	require.NoError(t, err)
 	require.NoError(t, os.MkdirAll(dir, 0o700))
 	require.NoError(t, datadir.Pin(cfg))

@@ -10,12 +10,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
 )
 
 func TestHelp_HasEveryFlagWithAnEffect(t *testing.T) {
 	var out strings.Builder
-	require.Zero(t, run(t.Context(), &env{stdout: &out, stderr: &out}, []string{"run", "--help-all"}))
+	require.Zero(t, run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &out}, []string{"run", "--help-all"}))
 	for _, s := range config.Table() {
 		if name, _, _ := s.Names(); name != "" {
 			listed := regexp.MustCompile(`(?m)^ +(-\w, )?--` + name + `\s`).MatchString(out.String())

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/node/datadir"
@@ -75,7 +76,7 @@ func TestIdentityImport_FromGoSpacemesh_Integration(t *testing.T) {
 	identity := func(want int, args ...string) string {
 		t.Helper()
 		out := new(output)
-		code := run(t.Context(), &env{stdout: out, stderr: out},
+		code := run(t.Context(), &terminal.UI{Stdout: out, Stderr: out},
 			append([]string{"identity"}, append(args, "--data-dir", dir)...))
 		require.Equal(t, want, code, out)
 		return out.String()
@@ -170,7 +171,7 @@ func TestIdentityImport_PostData_Integration(t *testing.T) {
 		commandsOf(t, "--data-dir", dir)(exitOK, "migrate")
 		old, key, postDir := formerNode(t, &params, keyfile.LocalName)
 		out := new(output)
-		code := run(t.Context(), &env{stdout: out, stderr: out}, []string{
+		code := run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, []string{
 			"identity", "import", "--yes", old, "--post-dir", postDir, "--post", where, "--data-dir", dir,
 		})
 		require.Equal(t, exitOK, code, out)

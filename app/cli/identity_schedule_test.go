@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
 // costlySchedules is a node on which a change to the schedule "early" costs an epoch.
@@ -44,7 +45,7 @@ func TestIdentitySchedule_AsksBeforeItCostsAnEpoch(t *testing.T) {
 	schedule := func(code int, args ...string) string {
 		out := new(output)
 		args = append([]string{"identity", "schedule", "--api", listener.Addr().String()}, args...)
-		require.Equal(t, code, run(t.Context(), &env{stdout: out, stderr: out}, args), out)
+		require.Equal(t, code, run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, args), out)
 		return out.String()
 	}
 	const cost = "a, b, c and 1 more: from default to early costs an epoch: no rewards in epoch 9"

@@ -9,23 +9,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/database"
+	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
-
-// commandsOf returns a function that runs a command with some flags, and requires its exit code.
-func commandsOf(t *testing.T, flags ...string) func(code int, args ...string) string {
-	return func(code int, args ...string) string {
-		t.Helper()
-		out := new(output)
-		got := run(t.Context(), &env{stdout: out, stderr: out}, append(args, flags...))
-		require.Equal(t, code, got, "%v: %s", args, out)
-		return out.String()
-	}
-}
 
 // The commands work without a private listener, and every change is in the audit.
 func TestIdentity_OfARunningAndAStoppedNode_Integration(t *testing.T) {
@@ -63,8 +54,9 @@ func TestIdentity_OfARunningAndAStoppedNode_Integration(t *testing.T) {
 	require.Contains(t, command(exitError, "identity", "import", file+"4", "--yes"), "version 7")
 
 	stop = standalone()
-	flags := &identityFlags{dir: &dir}
-	params, err := flags.params()
+	cfg, _, err := config.Resolve(config.Input{Path: filepath.Join(dir, datadir.NetworkFile)})
+	require.NoError(t, err)
+	params, err := cfg.Params()
 	require.NoError(t, err)
 	old, _, _ := formerNode(t, &params, "old.key")
 	commandsOf(t, "--config", filepath.Join(dir, datadir.NetworkFile))(exitOK, "identity", "pack", old, "-o", file+"3")
@@ -83,7 +75,7 @@ func TestIdentity_CreatesNoDatabaseForARefusedFile(t *testing.T) {
 	prepared(t, dir)
 	require.NoError(t, os.WriteFile(file, []byte(`{"version":7}`), 0o600))
 	require.Contains(t, commandsOf(t, "--data-dir", dir)(exitError, "identity", "import", file, "--yes"), "version 7")
-	require.False(t, hasDatabase("", dir))
+	require.False(t, database.Exists("", dir))
 }
 
 func TestIdentity_NeitherMigratesNorJoinsARunningNode_Integration(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -43,7 +44,7 @@ func TestMigrate_RestoresACheckpointOnce(t *testing.T) {
 	for range 2 {
 		out := new(output)
 		args := []string{"migrate", "--database", url, "--config", file}
-		require.Equal(t, exitOK, run(t.Context(), &env{stdout: out, stderr: out}, args), out)
+		require.Equal(t, exitOK, run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, args), out)
 	}
 	genesis, _, err := state.ReadGenesis(t.Context(), storetest.Open(t, url, ""))
 	require.NoError(t, err)

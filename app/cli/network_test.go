@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -26,7 +26,7 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 		var out bytes.Buffer
 		dir = filepath.Join(t.TempDir(), "net")
 		args := append([]string{"network", "create", "--out", dir}, strings.Fields(flags)...)
-		code = run(t.Context(), &env{stdout: &out, stderr: &out}, args)
+		code = run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &out}, args)
 		return dir, out.String(), code
 	}
 	account, key := address.Text("demo", wire.Address{9: 1}), strings.Repeat("ab", 32)
@@ -60,9 +60,8 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 
 func TestNetworkCreate_AsksUntilTheRepliesWork_Integration(t *testing.T) {
 	var out bytes.Buffer
-	c, dir := new(cobra.Command), filepath.Join(t.TempDir(), "net")
-	f := newLaunchFlags(c)
-	require.NoError(t, c.ParseFlags([]string{"--out", dir, "--host", "10.0.0.1"}))
+	dir := filepath.Join(t.TempDir(), "net")
+	args := []string{"network", "create", "--out", dir, "--host", "10.0.0.1"}
 	account := address.Text("sm", wire.Address{9: 1})
 	replies := []string{
 		"", "Demo", "demo", "", // the name three times, the preset
@@ -71,7 +70,7 @@ func TestNetworkCreate_AsksUntilTheRepliesWork_Integration(t *testing.T) {
 		"", "", "", "", "1MiB", // a unit of 64 GiB does not fit
 	}
 	in := strings.NewReader(strings.Join(replies, "\n") + "\n")
-	require.NoError(t, createNetwork(t.Context(), &env{stdout: &out, stderr: &out}, f, newInterview(in, &out, f)), &out)
+	require.Equal(t, exitOK, run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &out, Keyboard: in}, args), &out)
 	require.Contains(t, out.String(), "proofs do not fit the gap")
 	require.Contains(t, out.String(), "Layers in an epoch [60]: ")
 	cfg := createdConfig(t, dir)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/config"
 )
 
@@ -25,11 +26,11 @@ func withRunCommand(root *cobra.Command, args []string) ([]string, error) {
 	case len(line.words) > 0 && isCommand(root, line.words[0]):
 		return args, nil
 	case len(line.words) > 0:
-		return nil, unknownCommand(root, line.words[0])
+		return nil, command.Unknown(root, line.words[0])
 	case line.namesNetwork, line.cannotStart:
 		return append([]string{"run"}, args...), nil
 	}
-	return nil, usagef("the command is missing; to start a node, use smeshery run, " +
+	return nil, command.Usagef("the command is missing; to start a node, use smeshery run, " +
 		"or add --config FILE or --preset NAME")
 }
 

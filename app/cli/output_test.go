@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/render"
 )
 
 func TestOutput_AFormatIsNoPathForKeys(t *testing.T) {
@@ -22,7 +23,7 @@ func TestOutput_AFormatIsNoPathForKeys(t *testing.T) {
 func TestStatus_NodeWithoutIdentitiesDoesNotSmesh(t *testing.T) {
 	for n, expected := range []string{"smeshing\tfalse, no identities", "smeshing\ttrue"} {
 		var out strings.Builder
-		showStatus(&out, &pb.Status{Smeshing: true, Totals: &pb.Totals{Identities: uint32(n)}})
+		render.Status(&out, &pb.Status{Smeshing: true, Totals: &pb.Totals{Identities: uint32(n)}})
 		require.Contains(t, out.String(), expected)
 	}
 }

@@ -6,15 +6,18 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/app/cli/plancmd"
+	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
 func runPlan(t *testing.T, args string) (output string, code int) {
 	var out strings.Builder
-	code = run(t.Context(), &env{stdout: &out, stderr: &out}, strings.Fields("plan "+args))
+	code = run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &out}, strings.Fields("plan "+args))
 	return out.String(), code
 }
 
-func planOf(t *testing.T, args string) (r planReport) {
+func planOf(t *testing.T, args string) (r plancmd.Report) {
 	out, code := runPlan(t, args+" --json")
 	require.NoError(t, json.Unmarshal([]byte(out), &r), out)
 	require.Equal(t, r.Fits, code == exitOK)
@@ -27,12 +30,13 @@ func TestPlan_OfTheFarm(t *testing.T) {
 	require.Equal(t, 1920, r.Identities)
 	require.InEpsilon(t, 1920*float64(1<<40)/96e6, float64(r.Initializing), 1e-6)
 	require.Len(t, r.Schedules, 2)
-	require.Equal(t, []any{"288h", 8}, []any{r.Schedules[1].PhaseShift.exact(), r.Schedules[1].Identities})
-	require.Contains(t, r.Inputs, planInput{Flag: "servers", Value: 10})
-	require.Contains(t, r.Inputs, planInput{Flag: "disk-speed", Value: 2e8, Assumed: true})
+	require.EqualValues(t, 288*3600, r.Schedules[1].PhaseShift)
+	require.Equal(t, 8, r.Schedules[1].Identities)
+	require.Contains(t, r.Inputs, plancmd.Input{Flag: "servers", Value: 10})
+	require.Contains(t, r.Inputs, plancmd.Input{Flag: "disk-speed", Value: 2e8, Assumed: true})
 
 	out, _ := runPlan(t, "")
-	t.Log(out)
+	require.Contains(t, out, " 288h ")
 	require.Regexp(t, `--disk-speed +200 MB/s +assumed`, out)
 	require.Contains(t, out, "Every gap fits")
 }
@@ -41,7 +45,7 @@ func TestPlan_WithGivenSchedules(t *testing.T) {
 	require.True(t, planOf(t, "--schedule 288h/24h").Fits)
 	r := planOf(t, "--schedule only=240h/12h --nonces 288")
 	require.False(t, r.Fits)
-	require.InDelta(t, 20.6, r.Schedules[0].Expected.duration().Hours(), 0.5)
+	require.InDelta(t, 20.6, float64(r.Schedules[0].Expected)/3600, 0.5)
 	require.Contains(t, r.Schedules[0].Advice, "identities of the disk to another disk, or to a new PoET schedule")
 }
 
@@ -73,5 +77,5 @@ func TestPlan_RefusesMistakes(t *testing.T) {
 
 func TestPlan_CoresAreThoseOfTheMachine(t *testing.T) {
 	r := planOf(t, "--gpus 0 --cores 32 --disks 1 --identities 1")
-	require.InEpsilon(t, float64(1<<40)/(24*assumedCoreLabels), float64(r.Initializing), 1e-6)
+	require.InEpsilon(t, float64(1<<40)/(24*0.04e6), float64(r.Initializing), 1e-6)
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/postcmd"
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/provider"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
@@ -19,7 +21,7 @@ import (
 func postRun(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	var out, err bytes.Buffer
-	code = run(t.Context(), &env{stdout: &out, stderr: &err}, append([]string{"post"}, args...))
+	code = run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &err}, append([]string{"post"}, args...))
 	return code, out.String(), err.String()
 }
 
@@ -48,7 +50,7 @@ func TestPost_WholeCycle_Integration(t *testing.T) {
 
 	code, stdout, _ = postRun(t, "info", "--dir", dir, "--json")
 	require.Equal(t, exitOK, code)
-	var info dataInfo
+	var info postcmd.DataInfo
 	require.NoError(t, json.Unmarshal([]byte(stdout), &info))
 	require.Equal(t, commitment, info.Commitment)
 	require.True(t, info.Complete && info.Key)
@@ -64,7 +66,7 @@ func TestPost_WholeCycle_Integration(t *testing.T) {
 	code, stdout, stderr = postRun(t, "verify", "--preset", "fastnet", "--proof", file)
 	require.Equal(t, exitOK, code, stderr)
 	require.Equal(t, "valid\n", stdout)
-	var p proofFile
+	var p postcmd.ProofFile
 	require.NoError(t, json.Unmarshal([]byte(proof), &p))
 	p.Metadata.Challenge[3]++
 	raw, err := json.Marshal(p)
@@ -110,7 +112,7 @@ func TestPost_WholeCycle_Integration(t *testing.T) {
 	code, _, stderr = postRun(t, with("reset", "--yes")...)
 	require.Equal(t, exitOK, code, stderr)
 	require.NoFileExists(t, filepath.Join(dir, post.MetadataFile))
-	require.FileExists(t, filepath.Join(dir, postKeyFile))
+	require.FileExists(t, filepath.Join(dir, "identity.key"))
 }
 
 func TestPost_ReportsUsageErrors(t *testing.T) {
@@ -171,7 +173,7 @@ func TestPostProviders_ListAndBench_WithTools(t *testing.T) {
 
 	code, stdout, stderr = postRun(t, "bench", "--scrypt-n", "2", "--duration", "1ms", "--json")
 	require.Equal(t, exitOK, code, stderr)
-	var speeds []speed
+	var speeds []postcmd.Speed
 	require.NoError(t, json.Unmarshal([]byte(stdout), &speeds))
 	require.Len(t, speeds, len(all))
 	for _, s := range speeds {

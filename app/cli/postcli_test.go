@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -21,7 +22,7 @@ import (
 func runLine(t *testing.T, format string, values ...any) (code int, stdout, stderr string) {
 	var out, err bytes.Buffer
 	words := strings.Fields(fmt.Sprintf(format, values...))
-	code = run(t.Context(), &env{stdout: &out, stderr: &err}, Arguments(words[0], words[1:]))
+	code = run(t.Context(), &terminal.UI{Stdout: &out, Stderr: &err}, Arguments(words[0], words[1:]))
 	return code, out.String(), err.String()
 }
 

@@ -9,6 +9,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/app/cli/postcmd"
+	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
 // smallData initializes data with the names of postcli's flags.
@@ -17,7 +20,7 @@ func smallData(t *testing.T) (dir string) {
 	code, stdout, stderr := postRun(t, "init", "--preset", "fastnet", "--datadir", dir,
 		"--numUnits", "2", "--commitmentAtxId", strings.Repeat("ab", 32), "--json")
 	require.Equal(t, exitOK, code, stderr)
-	var info dataInfo
+	var info postcmd.DataInfo
 	require.NoError(t, json.Unmarshal([]byte(stdout), &info))
 	require.True(t, info.Complete)
 	return dir
@@ -41,7 +44,7 @@ func TestPostService_EndsWithWatchedProcess_Integration(t *testing.T) {
 	args := strings.Fields("post-service --address http://127.0.0.1:1 --threads 1 --nonces 16 --randomx-mode fast " +
 		"--max-retries 10 " + network)
 	var stderr strings.Builder
-	code := run(t.Context(), &env{stdout: io.Discard, stderr: &stderr},
+	code := run(t.Context(), &terminal.UI{Stdout: io.Discard, Stderr: &stderr},
 		append(args, "--dir", smallData(t), "--watch-pid", strconv.Itoa(zombie.Process.Pid)))
 	require.Equal(t, exitOK, code, stderr.String())
 }

@@ -1,15 +1,27 @@
 package cli
 
 import (
-	"cmp"
-	"context"
 	"fmt"
 	"io"
-	"math"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/configcmd"
+	"github.com/smeshery/smeshery/app/cli/identitycmd"
+	"github.com/smeshery/smeshery/app/cli/migratecmd"
+	"github.com/smeshery/smeshery/app/cli/networkcmd"
+	"github.com/smeshery/smeshery/app/cli/nodecmd"
+	"github.com/smeshery/smeshery/app/cli/plancmd"
+	"github.com/smeshery/smeshery/app/cli/postcmd"
+	"github.com/smeshery/smeshery/app/cli/replaycmd"
+	"github.com/smeshery/smeshery/app/cli/runcmd"
+	"github.com/smeshery/smeshery/app/cli/servercmd"
+	"github.com/smeshery/smeshery/app/cli/snapshotcmd"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/cli/testnetcmd"
+	"github.com/smeshery/smeshery/app/cli/waitcmd"
+	"github.com/smeshery/smeshery/app/cli/walletcmd"
 )
 
 // Groups of commands in the help.
@@ -25,17 +37,19 @@ It also accepts the command lines of go-spacemesh: flags that include --config o
 those of smeshery run.`
 
 // Commands returns the tree of all commands, for the reference. They print to out.
-func Commands(out io.Writer) *cobra.Command { return rootCommand(&env{stdout: out, stderr: out}) }
+func Commands(out io.Writer) *cobra.Command {
+	return rootCommand(&terminal.UI{Stdout: out, Stderr: out})
+}
 
-func rootCommand(e *env) *cobra.Command {
-	root := e.parent("smeshery", "", rootText)
-	root.SetOut(e.stdout)
-	root.SetErr(e.stderr)
+func rootCommand(ui *terminal.UI) *cobra.Command {
+	root := command.Parent(ui, "smeshery", "", rootText)
+	root.SetOut(ui.Stdout)
+	root.SetErr(ui.Stderr)
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) { fmt.Fprint(c.OutOrStdout(), helpPage(c)) })
 	root.Version = versionText()
 	root.SetVersionTemplate("{{.Version}}")
 	root.Flags().Bool("version", false, "print the version")
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return errUsage{err} })
+	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return command.Usage(err) })
 	root.SilenceErrors = true
 	root.SilenceUsage = true
 	for _, g := range []struct {
@@ -44,19 +58,20 @@ func rootCommand(e *env) *cobra.Command {
 	}{
 		{
 			networks, []*cobra.Command{
-				standaloneCommand(e), runCommand(e), networkCommand(e), testnetCommand(e), replayCommand(e),
+				runcmd.Standalone(ui), runcmd.New(ui), networkcmd.New(ui), testnetcmd.New(ui), replaycmd.New(ui),
 			},
 		},
 		{
 			accounts, []*cobra.Command{
-				walletCommand(e), identityCommand(e), postCommand(e), postcliCommand(e), postServiceCommand(e),
-				k2powCommand(e), storageWorkerCommand(e), gpuWorkerCommand(e), certifierCommand(e),
+				walletcmd.New(ui), identitycmd.New(ui), postcmd.New(ui, run), postcmd.Postcli(ui, run),
+				postcmd.Service(ui),
+				servercmd.K2pow(ui), runcmd.StorageWorker(ui), servercmd.GPUWorker(ui), servercmd.Certifier(ui),
 			},
 		},
 		{
 			operation, []*cobra.Command{
-				nodeCommand(e), planCommand(e), configCommand(e), snapshotCommand(e), migrateCommand(e),
-				natsAccountsCommand(e), natsServerCommand(e), waitCommand(e), versionCommand(e),
+				nodecmd.New(ui), plancmd.New(ui), configcmd.New(ui), snapshotcmd.New(ui), migratecmd.New(ui),
+				servercmd.NATSAccounts(ui), servercmd.NATSServer(ui), waitcmd.New(ui), versionCommand(ui),
 			},
 		},
 	} {
@@ -78,60 +93,6 @@ func rootCommand(e *env) *cobra.Command {
 			c.Short = "explain a command"
 		}
 	}
-	e.addOutputFlags(root)
+	command.AddOutputFlags(ui, root)
 	return root
-}
-
-// parent returns a command that only has subcommands.
-func (e *env) parent(name, summary, text string, commands ...*cobra.Command) *cobra.Command {
-	c := &cobra.Command{
-		Use: name, Short: summary, Long: text, DisableFlagsInUseLine: true,
-		Args: cobra.ArbitraryArgs, SuggestionsMinimumDistance: 2,
-	}
-	c.AddCommand(commands...)
-	c.InitDefaultHelpFlag()
-	c.RunE = func(c *cobra.Command, args []string) error {
-		switch {
-		case len(args) > 0 && args[0] != "help":
-			return unknownCommand(c, args[0])
-		case !c.HasParent() && len(args) == 0: // a usage error
-			c.SetOut(e.stderr)
-			return cmp.Or[error](c.Help(), exitCode(exitError))
-		}
-		return c.Help()
-	}
-	return c
-}
-
-// unknownCommand returns the error for a word that is no subcommand of parent.
-func unknownCommand(parent *cobra.Command, word string) error {
-	if near := parent.SuggestionsFor(word); len(near) > 0 {
-		return usagef("unknown command %q; did you mean %s?", word, strings.Join(near, " or "))
-	}
-	return usagef("unknown command %q", word)
-}
-
-// withRun sets the function of a command that has only flags.
-func withRun(c *cobra.Command, run func(context.Context) error) *cobra.Command {
-	return withArgs(c, 0, 0, func(ctx context.Context, _ []string) error { return run(ctx) })
-}
-
-// many is no limit for the number of arguments.
-const many = math.MaxInt
-
-// withArgs is withRun for a command with arguments beside its flags.
-func withArgs(c *cobra.Command, least, most int, run func(context.Context, []string) error) *cobra.Command {
-	c.Args = func(_ *cobra.Command, args []string) error {
-		switch {
-		case len(args) < least:
-			return usagef("missing argument, expected %s", c.Use)
-		case len(args) > most:
-			return usagef("unexpected argument %q", args[most])
-		case slices.Contains(args, ""): // an unset variable must not select the whole node
-			return usagef("an argument is empty, expected %s", c.Use)
-		}
-		return nil
-	}
-	c.RunE = func(c *cobra.Command, args []string) error { return run(c.Context(), args) }
-	return c
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/app/cli/terminal"
 )
 
 // deploy/helm starts a PoET with its own servers.
@@ -19,7 +21,7 @@ func TestRun_NamesWhatItsServicesLack(t *testing.T) {
 	} {
 		out := new(output)
 		args := append([]string{"run", "--preset=fastnet", "--data-dir", t.TempDir()}, strings.Fields(flags)...)
-		require.NotEqual(t, exitOK, run(t.Context(), &env{stdout: out, stderr: out}, args), flags)
+		require.NotEqual(t, exitOK, run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, args), flags)
 		require.Contains(t, out.String(), expected, flags)
 	}
 }

@@ -1,82 +1,18 @@
 package cli
 
 import (
-	"bytes"
-	"context"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
-
-// output is a buffer that is safe for concurrent use.
-type output struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (o *output) Write(p []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.text.Write(p)
-}
-
-func (o *output) String() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.text.String()
-}
-
-// place returns the path of a new data directory. It is short enough for Postgres's socket,
-// and accessible for Postgres's user.
-func place(t *testing.T) string {
-	dir, err := os.MkdirTemp("", "smeshery-cli-")
-	require.NoError(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	require.NoError(t, os.Chmod(dir, 0o711))
-	return filepath.Join(dir, "net")
-}
-
-// start runs a command until stop is called, which returns the exit code.
-func start(t *testing.T, args ...string) (out *output, stop func() int) {
-	ctx, cancel := context.WithCancel(t.Context())
-	out = new(output)
-	ended := make(chan int, 1)
-	go func() { ended <- run(ctx, &env{stdout: out, stderr: out}, args) }()
-	return out, func() int {
-		cancel()
-		return <-ended
-	}
-}
-
-// withLog prints the output of a node and its log, which shows how far a slow start has come.
-type withLog struct{ *output }
-
-func (w withLog) String() string {
-	text := w.output.String()
-	if path := regexp.MustCompile(`(?m)^logs +(.*)$`).FindStringSubmatch(text); path != nil {
-		log, _ := os.ReadFile(path[1])
-		text += string(log)
-	}
-	return text
-}
-
-// await may have to wait for a whole first start and a PoST proof, and then for the next status of an idle node.
-func await(t *testing.T, out *output, pattern string) []string {
-	re := regexp.MustCompile(pattern)
-	require.Eventually(t, func() bool { return re.MatchString(out.String()) }, 3*time.Minute,
-		20*time.Millisecond, "%s", withLog{out})
-	return re.FindStringSubmatch(out.String())
-}
 
 func TestStandalone_StartsAndResumes_Integration(t *testing.T) {
 	dir := place(t)
@@ -92,13 +28,13 @@ func TestStandalone_StartsAndResumes_Integration(t *testing.T) {
 	require.Contains(t, out.String(), "first start, genesis")
 
 	reply := new(output)
-	code := run(t.Context(), &env{stdout: reply, stderr: reply}, []string{
+	code := run(t.Context(), &terminal.UI{Stdout: reply, Stderr: reply}, []string{
 		"wallet", "balance", "-d", dir,
 	})
 	require.Zero(t, code, reply)
 	require.Regexp(t, `standalone1\w+ +0 SMH +0 SMH +no`, reply.String())
 	reply = new(output)
-	code = run(t.Context(), &env{stdout: reply, stderr: reply}, []string{
+	code = run(t.Context(), &terminal.UI{Stdout: reply, Stderr: reply}, []string{
 		"wallet", "spawn", "--data-dir", dir, "--api", api,
 	})
 	require.Equal(t, exitError, code)
@@ -106,7 +42,7 @@ func TestStandalone_StartsAndResumes_Integration(t *testing.T) {
 
 	other := new(output)
 	require.Equal(t, exitError,
-		run(t.Context(), &env{stdout: io.Discard, stderr: other}, append([]string{"standalone"}, ports...)))
+		run(t.Context(), &terminal.UI{Stdout: io.Discard, Stderr: other}, append([]string{"standalone"}, ports...)))
 	require.Contains(t, other.String(), "another smeshery uses the data directory")
 
 	began := time.Now()
@@ -136,33 +72,4 @@ func TestStandalone_StartsAndResumes_Integration(t *testing.T) {
 		require.Zero(t, stop(), out)
 		command(exitOK, "identity", "resume", "--all", "--yes")
 	}
-}
-
-func logged(t *testing.T, path string) string {
-	raw, err := os.ReadFile(path)
-	require.NoError(t, err)
-	return string(raw)
-}
-
-func TestParseAmount(t *testing.T) {
-	for text, want := range map[string]uint64{
-		"0": 0, "7": 7, "18446744073709551615": 1<<64 - 1, "1.5SMH": 1_500_000_000, "0.000000001smh": 1,
-		"2 SMH": 2_000_000_000, "18446744073.709551615SMH": 1<<64 - 1,
-	} {
-		got, err := parseAmount(text)
-		require.NoError(t, err, text)
-		require.Equal(t, want, got, text)
-	}
-	for _, text := range []string{
-		"", "-1", "1.5", "x", "1.5.5SMH", "0.0000000001SMH", "18446744073709551616", "1e5SMH", "1/2SMH",
-		"18446744073.709551616SMH", "SMH",
-	} {
-		_, err := parseAmount(text)
-		require.Error(t, err, text)
-	}
-}
-
-func FuzzParseAmount(f *testing.F) {
-	f.Add("1.5SMH")
-	f.Fuzz(func(_ *testing.T, text string) { _, _ = parseAmount(text) })
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
@@ -15,7 +16,8 @@ import (
 func runWait(t *testing.T, code int, args ...string) string {
 	t.Helper()
 	out := new(output)
-	require.Equal(t, code, run(t.Context(), &env{stdout: out, stderr: out}, append([]string{"wait"}, args...)), out)
+	require.Equal(t, code, run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, append([]string{"wait"}, args...)),
+		out)
 	return out.String()
 }
 

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -60,7 +61,7 @@ func TestWallet_NamesATransactionThatMayStillBeExecuted_Integration(t *testing.T
 			return status.Error(code, "lost")
 		})
 		args := []string{"wallet", "spawn", "--file", file, "--api", api, "--timeout", "1ms"}
-		require.Equal(t, exit, run(ctx, &env{stdout: out, stderr: out}, args), out)
+		require.Equal(t, exit, run(ctx, &terminal.UI{Stdout: out, Stderr: out}, args), out)
 		require.Len(t, ids, 1, out)
 		require.Contains(t, out.String(), fmt.Sprintf("transaction %x may still be executed; do not repeat", <-ids))
 	}

@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"time"
 
 	"golang.org/x/term"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
@@ -113,4 +115,13 @@ func (v *View) Close() {
 	if v.screen.Terminal >= 0 {
 		_, _ = io.WriteString(v.screen.Out, "\x1b[?25h")
 	}
+}
+
+// ScreenOf returns the output of the live view.
+func ScreenOf(ui *terminal.UI) Screen {
+	s := Screen{Out: ui.Stdout, Terminal: -1}
+	if f, ok := ui.Stdout.(*os.File); ok && terminal.IsTerminal(f) {
+		s.Terminal = int(f.Fd())
+	}
+	return s
 }

@@ -1,0 +1,44 @@
+package command
+
+import (
+	"errors"
+	"strconv"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/app/cli/terminal"
+)
+
+var errOutput = errors.New("expected wide or json")
+
+// JSONFlag adds --json to a command, and returns its value.
+func JSONFlag(set *pflag.FlagSet) *bool { return set.Bool("json", false, "") }
+
+// AddOutputFlags gives --output to all commands that have --json.
+func AddOutputFlags(ui *terminal.UI, c *cobra.Command) {
+	for _, sub := range c.Commands() {
+		AddOutputFlags(ui, sub)
+	}
+	asJSON := c.Flags().Lookup("json")
+	if asJSON == nil {
+		return
+	}
+	asJSON.Hidden = true
+	c.Flags().FuncP("output", "o", "`format`: wide for all columns of tables, or json, which --json selects too",
+		func(format string) error {
+			if ui.Wide = format == "wide"; !ui.Wide && format != "json" {
+				return errOutput
+			}
+			return asJSON.Value.Set(strconv.FormatBool(!ui.Wide))
+		})
+	Complete(c, "output", []string{"wide", "json"})
+}
+
+// CheckOutputPath refuses a format in a command whose -o names where to write private keys.
+func CheckOutputPath(path string) error {
+	if path == "json" || path == "wide" {
+		return Usagef("-o %s: here -o is the path to write, not a format; use ./%[1]s for that name", path)
+	}
+	return nil
+}

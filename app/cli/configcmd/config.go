@@ -1,0 +1,95 @@
+package configcmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+const configText = `Reads the configuration as a node does: the defaults of --preset (-p; mainnet without
+it), overridden by the file of --config (-c), then by variables such as
+SMESHERY_MAIN_LAYER_DURATION, then by flags. The network of an existing data
+directory applies too. If nothing names a node or a network, that is the only one in the usual places.`
+
+// New returns the command config.
+func New(ui *terminal.UI) *cobra.Command {
+	c := command.Parent(ui, "config", "check and print the configuration of a node", configText)
+	var asJSON *bool
+	diff := func(ui *terminal.UI, cfg *config.Config) error { return configDiff(ui, cfg, *asJSON) }
+	for _, s := range []struct {
+		name, summary string
+		run           func(*terminal.UI, *config.Config) error
+	}{
+		{"check", "report all invalid settings; the exit code is 2 then", configCheck},
+		{"print", "print the settings with which a node runs, as a configuration file", configPrint},
+		{"diff", "print the settings that differ from the preset, or from mainnet", diff},
+	} {
+		run := func(_ context.Context, cfg *config.Config) error {
+			cfg, err := nodeconfig.AsStarted(cfg)
+			if err != nil {
+				return err
+			}
+			return s.run(ui, cfg)
+		}
+		sub := nodeconfig.Command(ui, s.name, s.summary, command.Sentence(s.summary)+"\n\n"+configText,
+			network.MainnetName,
+			nodeconfig.Find, run)
+		c.AddCommand(sub)
+		if s.name == "diff" {
+			asJSON = command.JSONFlag(sub.Flags())
+		}
+	}
+	return c
+}
+
+func configCheck(ui *terminal.UI, cfg *config.Config) error {
+	for _, n := range cfg.Notes() {
+		fmt.Fprintf(ui.Stderr, "note: %s\n", n)
+	}
+	if err := cfg.CheckInherited(); err != nil && nodeconfig.IsWholeNode(cfg) {
+		return err
+	}
+	nodeconfig.NoteBootstrap(ui, cfg)
+	if err := node.Check(cfg); err != nil {
+		return err
+	}
+	fmt.Fprintln(ui.Stdout, "the configuration is valid")
+	return nil
+}
+
+func configPrint(ui *terminal.UI, cfg *config.Config) error {
+	file, err := cfg.Export()
+	if err != nil {
+		return err
+	}
+	_, err = ui.Stdout.Write(file)
+	return err
+}
+
+func configDiff(ui *terminal.UI, cfg *config.Config, asJSON bool) error {
+	changes, err := cfg.Changes()
+	if err != nil {
+		return err
+	}
+	if asJSON {
+		all := make(terminal.Object)
+		for _, c := range changes {
+			all[c.Path] = terminal.Object{"default": json.RawMessage(c.Default), "value": json.RawMessage(c.Value)}
+		}
+		return ui.PrintJSON(all)
+	}
+	table := ui.Table()
+	for _, c := range changes {
+		fmt.Fprintf(table, "%s\t%s\t→ %s\n", c.Path, c.Default, c.Value)
+	}
+	return table.Flush()
+}

@@ -1,0 +1,191 @@
+package identitycmd
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeapi"
+	"github.com/smeshery/smeshery/app/cli/render"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/services/activation"
+)
+
+// maxCreated is the most key files that one command writes.
+const maxCreated = 100_000
+
+func identityCreate(ui *terminal.UI) *cobra.Command {
+	f := newIdentityFlags("create [NAME.key …] [flags]", "create identities",
+		`Creates key files in go-spacemesh's format, with the given names or the next unused ones.
+A running node creates up to 100 at a time, and uses them at once. Otherwise the files are
+written to the data directory for the next start.`)
+	n := nodeapi.NewClient(ui, f.set, f.dir)
+	r := new(pb.AddIdentitiesRequest)
+	f.set.Uint32Var(&r.Count, "count", 1, "`number` of identities to create if no name is given")
+	f.set.StringVar(&r.Prefix, "prefix", "", "running node: name them `PREFIX`-0001.key and so on; default identity")
+	f.set.Uint32Var(&r.Units, "units", 0,
+		"running node: `number` of units for each; default as the node's settings say")
+	f.set.StringVar(&r.Coinbase, "coinbase", "", "running node: `address` for their rewards; default the node's")
+	f.set.StringVar(&r.Placement, "placement", "",
+		"running node: `name` of a storage worker or a disk for their PoST data, or WORKER:DISK; default any disk")
+	f.set.StringVar(&r.Schedule, "schedule", "", "running node: `name` of their PoET schedule, or auto")
+	total := f.set.Bool("total", false, "before a start: --count includes existing key files; create the missing ones")
+	database := f.set.String("database", "",
+		"with --total: `URL` of the node's Postgres; create no key in place of one that the node has lost")
+	return f.withArgs(0, command.Many, func(ctx context.Context, args []string) error {
+		needsNode := n.API != "" || r.Prefix != "" || r.Units != 0 || r.Coinbase != "" || r.Placement != "" ||
+			r.Schedule != ""
+		if *total && needsNode {
+			return command.Usagef("--total prepares a data directory, and has no flags for a running node")
+		}
+		if !*total {
+			r.Names = args
+			r.Prefix = cmp.Or(r.Prefix, "identity")
+			if err := addIdentities(ctx, n, r); needsNode || !errors.Is(err, nodeapi.ErrNoNode) {
+				return err
+			}
+		}
+		if *total && *database != "" {
+			if lost, err := f.lostKey(ctx, *database, int(r.Count)); err != nil {
+				return err
+			} else if lost != "" {
+				fmt.Fprintf(ui.Stdout, "created nothing: %s must be restored from a replica or a backup first\n", lost)
+				return nil
+			}
+		}
+		return f.createKeyFiles(ctx, ui, int(r.Count), *total)
+	})
+}
+
+// addIdentities has a running node create identities. It prints the ids of named ones, which post-services need.
+func addIdentities(ctx context.Context, n *nodeapi.Client, r *pb.AddIdentitiesRequest) error {
+	return n.Call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
+		done, err := pb.NewActionServiceClient(conn).AddIdentities(ctx, r)
+		if err != nil {
+			return err
+		}
+		render.Done(n.Stdout, done)
+		for _, name := range r.Names {
+			id, err := awaitListed(ctx, pb.NewNodeServiceClient(conn), name)
+			if err != nil {
+				return fmt.Errorf("%s was added, but is not listed yet: %s", name, status.Convert(err).Message())
+			}
+			fmt.Fprintf(n.Stdout, "%s %s\n", name, id)
+		}
+		return nil
+	})
+}
+
+// awaitListed returns the id of a new identity. A node lists an identity once its worker has stored a step.
+func awaitListed(ctx context.Context, client pb.NodeServiceClient, name string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	for {
+		h, err := client.GetIdentity(ctx, &pb.GetIdentityRequest{Identity: name})
+		if status.Code(err) != codes.NotFound || actor.Sleep(ctx, 500*time.Millisecond) != nil {
+			return h.GetIdentity().GetId(), err
+		}
+	}
+}
+
+// lostKey returns a name that --total would give to a new key although an identity of the node has it, as after the
+// loss of a volume. The real key could then not be copied back, and a backup would replace it.
+func (f *identityFlags) lostKey(ctx context.Context, url string, count int) (string, error) {
+	names, err := f.newNames(count, true)
+	if err != nil || len(names) == 0 {
+		return "", err
+	}
+	db, err := store.Open(ctx, store.Config{URL: url, ReadOnly: true, MaxConns: 1})
+	if err != nil {
+		return "", err
+	}
+	defer db.Close()
+	steps, err := read.Steps(ctx, db)
+	for _, s := range steps {
+		if s.Step != read.StepRetired && slices.Contains(names, s.Name) {
+			return s.Name, nil
+		}
+	}
+	return "", err
+}
+
+// newNames returns the names of the key files to create.
+func (f *identityFlags) newNames(count int, total bool) ([]string, error) {
+	found, err := loadKeys(*f.dir)
+	switch {
+	case err != nil && !errors.Is(err, keyfile.ErrNoKeys):
+		return nil, err
+	case len(f.rest) == 0 && count > maxCreated:
+		return nil, command.Usagef("--count %d, expected at most %d", count, maxCreated)
+	case len(f.rest) == 0:
+		if total {
+			count -= len(found)
+		}
+		return datadir.NewNames(found, count), nil
+	}
+	exists := make(map[string]bool)
+	for _, k := range found {
+		exists[k.Name] = true
+	}
+	for _, name := range f.rest {
+		switch {
+		case filepath.Base(name) != name || !strings.HasSuffix(name, ".key") || name == ".key":
+			return nil, command.Usagef("%q, expected a name such as a.key", name)
+		case exists[name]:
+			return nil, fmt.Errorf("%s already exists; keys are never overwritten", name)
+		}
+	}
+	return f.rest, nil
+}
+
+func (f *identityFlags) createKeyFiles(ctx context.Context, ui *terminal.UI, count int, total bool) error {
+	if err := datadir.Check(*f.dir); err != nil {
+		return err
+	}
+	names, err := f.newNames(count, total)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(f.keys(), 0o700); err != nil {
+		return err
+	}
+	files := make([]keyfile.Identity, len(names))
+	for i, name := range names {
+		var seed [32]byte
+		_, _ = rand.Read(seed[:]) // never fails
+		files[i] = keyfile.Identity{Name: name, Key: signing.NewKey(seed)}
+	}
+	if err := activation.RecordGenerated(ctx, f.keys(), files...); err != nil {
+		return err
+	}
+	for _, k := range files {
+		switch err := keyfile.Store(f.keys(), k); {
+		case total && errors.Is(err, os.ErrExist):
+			continue // created by another replica at the same time
+		case err != nil:
+			return err
+		}
+		fmt.Fprintf(ui.Stdout, "%s %s\n", k.Name, k.Key.NodeID())
+	}
+	return nil
+}

@@ -1,0 +1,338 @@
+package identitycmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/importer"
+	"github.com/smeshery/smeshery/app/node/datadir"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/records"
+	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/poet/poetclient"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation"
+)
+
+const importText = `Imports identities from another node.
+
+A FILE of identity pack is imported into a running node, with the size, the coinbase and the PoET
+schedule of each identity. For the other two sources this node must be stopped.
+
+A FILE of identity export has the records of one identity. Copy the key file to the identities
+directory of this node before the node starts. A FILE that lacks a signature which this node
+knows is refused.
+
+DIR is the data directory of a go-spacemesh node of the same network. All its identities are
+imported, with their keys, the records of everything that they signed, and their progress
+towards the next ATX. Stop that node first, and never start it with these keys again. Its
+directory is not changed, and PoST data is not moved, unless flags request it. If this node
+has never run, name its network with the settings of smeshery run, such as --preset.
+
+Several directories become one node, which is what go-spacemesh's merge-nodes does. All are
+checked before any is imported. A key that is in several of them gets the records of all.
+See "Importing from go-spacemesh" in docs/operations.`
+
+// moveFlags are the flags for an import from a data directory.
+type moveFlags struct {
+	*identityFlags
+	oldNodeFlags
+	yes      *bool
+	postDirs []string
+	post     string
+	rename   bool
+}
+
+func newMoveFlags(f *identityFlags) *moveFlags {
+	m := &moveFlags{identityFlags: f, yes: f.yesFlag()}
+	f.set.Func("post-dir", "`directory` with PoST data, or with directories of it; may be repeated (default post in "+
+		"DIR, smeshing-opts-datadir, and ~/post/data)", func(dir string) error {
+		m.postDirs = append(m.postDirs, dir)
+		return nil
+	})
+	f.set.StringVar(&m.post, "post", "link", "complete PoST data: `link` uses it in place, "+
+		"move moves it to this node's directory on the same file system, leave leaves it to a post-service")
+	f.set.BoolVar(&m.rename, "rename-keys", false,
+		"rename the keys in DIR to *.key.moved, so that the old node cannot use them")
+	m.add(f.set)
+	return m
+}
+
+// directoryFlag returns a flag that is set but only valid for a data directory; empty if
+// there is none.
+func (m *moveFlags) directoryFlag() string {
+	for name, set := range map[string]bool{
+		"dry-run": m.dry, "post-dir": m.postDirs != nil, "rename-keys": m.rename,
+		"ignore-running": m.ignoreRun, "older-copy": m.isOlder,
+	} {
+		if set {
+			return name
+		}
+	}
+	if len(m.runFlags) > 0 {
+		name, _, _ := strings.Cut(m.runFlags[0][len("--"):], "=")
+		return name
+	}
+	return ""
+}
+
+// run makes a plan, prints it, and applies it.
+func (m *moveFlags) run(ctx context.Context, ui *terminal.UI) error {
+	if !slices.Contains([]string{"link", "move", "leave"}, m.post) {
+		return command.Usagef("--post %s, expected link, move or leave", m.post)
+	}
+	if err := datadir.Check(*m.dir); err != nil {
+		return err
+	}
+	cfg, err := m.nodeSettings()
+	if err != nil {
+		return err
+	}
+	options, err := m.options(cfg)
+	if err != nil {
+		return err
+	}
+	params := options.Network
+	keys, err := importer.OpenKeys(m.keys())
+	if err != nil {
+		return err
+	}
+	options.Renamed = func(id wire.NodeID) bool { return m.rename && keys.Has(id) } // a repeat brings a lost ATX back
+	plans, err := readPlans(ctx, m.rest, func(dir string) (*importer.Plan, error) {
+		return m.read(ctx, dir, cfg, options)
+	})
+	if err != nil {
+		return err
+	}
+	for _, plan := range plans {
+		m.show(ui, plan, keys, &params)
+		if err := plan.CheckRestart(wire.LayerID(cfg.Recovery.Layer)); err != nil {
+			return err
+		}
+	}
+	if proceed, err := m.mayProceed(ui, plans); !proceed {
+		return err
+	}
+	docs := store.Column(identitiesOf(plans), func(i **importer.Identity) *records.Document { return (*i).Records })
+	description := fmt.Sprintf("Import %d identities of %.200q", len(docs), strings.Join(m.rest, ", "))
+	return m.importStopped(ctx, ui, params, description, docs, plans, func(waiting []wire.NodeID) error {
+		return m.place(ui, cfg, identitiesOf(plans), keys, waiting)
+	})
+}
+
+// nodeSettings returns the settings with which this node would start.
+func (m *moveFlags) nodeSettings() (*config.Config, error) {
+	cfg, _, err := config.Resolve(config.Input{
+		Path: m.config, Optional: true, Environ: os.Environ(), Args: append(m.runFlags, "--data-dir", *m.dir),
+	})
+	if err != nil {
+		return nil, command.Usage(err)
+	}
+	return nodeconfig.AsStarted(cfg)
+}
+
+func (m *moveFlags) read(
+	ctx context.Context, old string, cfg *config.Config, o importer.Options,
+) (*importer.Plan, error) {
+	o.Dir = old
+	o.PostDirs = m.postDirs
+	if o.PostDirs == nil {
+		home, _ := os.UserHomeDir()
+		for _, dir := range []string{
+			filepath.Join(old, "post"), cfg.Smeshing.Opts.DataDir, filepath.Join(home, "post", "data"),
+		} {
+			if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
+				o.PostDirs = append(o.PostDirs, dir)
+			}
+		}
+	}
+	if !cfg.Main.Standalone {
+		for _, s := range cfg.Schedules().All {
+			for _, address := range s.PoETs {
+				client, err := poetclient.New(poetclient.Config{Address: address})
+				if err != nil {
+					return nil, err
+				}
+				o.PoETs = append(o.PoETs, client.Address())
+			}
+		}
+	}
+	return importer.Read(ctx, o)
+}
+
+// onDisk reports whether the node finds data by itself. Then nothing is written to that disk, which may be read-only.
+func onDisk(cfg *config.Config, data *importer.Data) bool {
+	target, err := filepath.EvalSymlinks(data.Dir)
+	return err == nil && slices.ContainsFunc(cfg.Disks(), func(d settings.Disk) bool {
+		root, _ := filepath.EvalSymlinks(d.Path) // no data is below a disk that is missing
+		_, err := postdata.Roots{root}.Dir(target)
+		return err == nil
+	})
+}
+
+// place imports PoST data, and then keys. Each step can be repeated.
+func (m *moveFlags) place(
+	ui *terminal.UI, cfg *config.Config, all []*importer.Identity, keys *importer.Keys, waiting []wire.NodeID,
+) error {
+	if nodeconfig.IsWholeNode(cfg) {
+		if err := datadir.Pin(cfg); err != nil {
+			return err
+		}
+	}
+	for _, i := range all {
+		if i.Data != nil && i.Data.Stored.Complete && (m.post == "move" || m.post == "link" && !onDisk(cfg, i.Data)) {
+			if err := i.Data.Use(cfg.Smeshing.Opts.DataDir, m.post == "move"); err != nil {
+				return fmt.Errorf("identity %s: %w; repeat the same command to resume", i.Name, err)
+			}
+		}
+		if err := keys.Place(i); err != nil {
+			return fmt.Errorf("%w; repeat the same command to resume", err)
+		}
+		if slices.Contains(waiting, i.Key.NodeID()) {
+			fmt.Fprintf(ui.Stdout, "%s builds no ATX until this node has synced its last one\n", keys.NameFor(i))
+		}
+	}
+	fmt.Fprintf(ui.Stdout, "imported %d identities; this node uses them after its next start\n", len(all))
+	old := strings.Join(m.rest, ", ")
+	if !m.rename {
+		fmt.Fprintf(ui.Stdout, "never start an old node with them again: "+
+			"run the same command with --rename-keys, or delete the directory identities in %s\n", old)
+		return nil
+	}
+	for _, i := range all {
+		if err := i.RenameKey(); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(ui.Stdout, "renamed the keys in %s to *.key.moved\n", old)
+	return nil
+}
+
+// importStopped imports the documents of any source into a stopped node, in one transaction. plans are the old nodes
+// that they were read from, if any. then gets the identities that lack their last ATX.
+func (m *moveFlags) importStopped(
+	ctx context.Context, ui *terminal.UI, params network.Params, description string, docs []*records.Document,
+	plans []*importer.Plan, then func(waiting []wire.NodeID) error,
+) error {
+	if err := ui.Confirm(*m.yes, soleSigner); err != nil {
+		return err
+	}
+	return m.transfer(ctx, params, description, func(t activation.Transfer) error {
+		if err := cmp.Or(copyMissing(ctx, ui, t.DB, plans), m.checkStopped(plans)); err != nil {
+			return err
+		}
+		if err := t.Import(ctx, docs...); err != nil {
+			return err
+		}
+		waiting, err := t.Waiting(ctx, store.Column(docs, func(d **records.Document) wire.NodeID {
+			return (*d).Identity
+		}))
+		if err != nil {
+			return err
+		}
+		return then(waiting)
+	})
+}
+
+// copyMissing adds the ATXs that this node lacks to the documents of plans.
+func copyMissing(ctx context.Context, ui *terminal.UI, db *store.DB, plans []*importer.Plan) error {
+	for _, plan := range plans {
+		atxs, err := plan.CopyMissing(ctx, func(id wire.ATXID) bool {
+			found, err := read.ATXsByID(ctx, db, []wire.ATXID{id})
+			return err == nil && len(found) > 0
+		})
+		if err != nil {
+			return err
+		}
+		if atxs > 0 {
+			fmt.Fprintf(ui.Stdout,
+				"copied %d ATXs that this node does not have; they are validated at its next start\n", atxs)
+		}
+	}
+	return nil
+}
+
+// show prints the plan.
+func (m *moveFlags) show(ui *terminal.UI, plan *importer.Plan, keys *importer.Keys, params *network.Params) {
+	showOldNode(ui, plan, params)
+	for _, i := range plan.Identities {
+		fmt.Fprintf(ui.Stdout, "identity %s %s\n", i.Name, i.Key.NodeID())
+		line := func(name, format string, args ...any) {
+			fmt.Fprintf(ui.Stdout, "  %-11s %s\n", name, fmt.Sprintf(format, args...))
+		}
+		if i.Malicious {
+			line("cancelled", "the network has a malfeasance proof; this identity can never earn rewards again")
+		}
+		line("key", "%s", filepath.Join(m.keys(), keys.NameFor(i)))
+		for _, other := range i.Copies {
+			line("also in", "%s, whose records are added", other.Dir)
+		}
+		if i.Conflict != "" {
+			line("conflict", "its nodes signed different messages for %s, so the network may cancel it", i.Conflict)
+		}
+		if i.Last == nil {
+			line("last ATX", "none")
+		} else {
+			line("last ATX", "%s, published in epoch %d for epoch %d",
+				i.Last.ID, i.Last.PublishEpoch, i.Last.PublishEpoch+1)
+		}
+		if i.Step != "" {
+			line("next ATX", "for publish epoch %d: %s", i.Publish, i.Step)
+		}
+		if i.Coinbase != nil {
+			line("coinbase", "%s, from that ATX", address.Text(params.HRP, *i.Coinbase))
+		}
+		line("signed", "%s", signedSummary(i.Records))
+		line("signs again", "two layers after the sync, not before layer %d of %s; votes for beacons from epoch %d on",
+			plan.Layer+1, layerTime(params, plan.Layer+1), plan.Epoch+1)
+		m.showData(line, i)
+		for _, missing := range i.Missing {
+			line("missing", "%s", missing)
+		}
+	}
+}
+
+func (m *moveFlags) showData(line func(name, format string, args ...any), i *importer.Identity) {
+	if i.Data == nil {
+		line("PoST data", "not found: set --post-dir, or connect its post-service to this node")
+		return
+	}
+	d := i.Data
+	use := map[string]string{
+		"link": "used in place", "move": "moved to this node's directory", "leave": "left to its post-service",
+	}[m.post]
+	if !d.Stored.Complete {
+		use = fmt.Sprintf("only %d of %d labels, so it cannot be proved: not imported",
+			d.Stored.Labels, d.Stored.Layout.Labels)
+	}
+	line("PoST data", "%s: %d units, commitment %s; %s", d.Dir, d.Metadata.NumUnits, d.Metadata.CommitmentATX, use)
+}
+
+// signedSummary counts slots by kind.
+func signedSummary(r *records.Document) string {
+	count := make(map[string]int)
+	for i := range r.Signed {
+		count[r.Signed[i].Kind]++
+	}
+	var out []string
+	for _, kind := range slices.Sorted(maps.Keys(count)) {
+		out = append(out, fmt.Sprintf("%d %s", count[kind], kind))
+	}
+	return cmp.Or(strings.Join(out, ", "), "nothing")
+}

@@ -1,0 +1,266 @@
+package identitycmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/importer"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const packText = `Writes all identities of stopped go-spacemesh nodes to one file: their keys, the records of what
+they signed, their progress towards the next ATX, their size, coinbase and PoET schedule, and
+the disks with their data. Run it on the old machine. It needs no database and no network.
+
+The file is for "kubectl apply", or for "smeshery identity import FILE" on a running node.
+PoST data is only read. The keys in DIR are renamed to *.key.moved, so that the old node
+cannot sign again. The command can be repeated.
+
+Name the settings of the old nodes with --config, or with the flags of smeshery run, such as
+--preset and --smeshing-coinbase. See "Moving a farm" in docs/operations/importing.md.`
+
+// maxWorkerName is the longest name of a StorageWorker.
+const maxWorkerName = 40
+
+// packFlags are those of identity pack.
+type packFlags struct {
+	oldNodeFlags
+	manifest                 importer.Manifest
+	output, config, schedule string
+}
+
+func identityPack(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "pack DIR... -o FILE [flags]", Short: "write the identities of go-spacemesh nodes to one file",
+		Long: packText,
+	}
+	p := new(packFlags)
+	set := c.Flags()
+	m := &p.manifest
+	set.StringVarP(&p.output, "output", "o", "", "`file` to write; it has private keys")
+	set.StringVarP(&p.config, "config", "c", "", "configuration `file` of the old nodes")
+	set.StringVar(&p.schedule, "schedule", "",
+		"`name` of their PoET schedule on the new node, or auto; default is the one with their phase shift")
+	set.StringVar(&m.Namespace, "namespace", "smeshery", "`name` of the node's namespace in Kubernetes")
+	set.StringVar(&m.Release, "release", "smeshery", "`name` of the node's Helm release")
+	set.StringVar(&m.Name, "name", "", "`name` of the StorageWorker; default is that of this machine")
+	set.StringVar(&m.KubernetesNode, "kubernetes-node", "",
+		"`name` of the Kubernetes node with the disks; default is that of this machine")
+	p.add(set)
+	nodeconfig.Show(set, network.MainnetName, "disk")
+	return command.WithArgs(c, 1, command.Many, func(ctx context.Context, args []string) error {
+		if err := p.check(); err != nil {
+			return err
+		}
+		return p.run(ctx, ui, args)
+	})
+}
+
+func (p *packFlags) check() error {
+	m := &p.manifest
+	host, err := os.Hostname()
+	if err != nil {
+		return err
+	}
+	short, _, _ := strings.Cut(host, ".")
+	m.Name = cmp.Or(m.Name, importer.Label(short, maxWorkerName))
+	m.KubernetesNode = cmp.Or(m.KubernetesNode, strings.ToLower(host))
+	for flag, name := range map[string]string{"name": m.Name, "namespace": m.Namespace, "release": m.Release} {
+		if name == "" || name != importer.Label(name, maxWorkerName) {
+			return command.Usagef("--%s %q, expected up to %d lower-case letters, digits and -", flag, name,
+				maxWorkerName)
+		}
+	}
+	switch {
+	case p.output == "" && !p.dry:
+		return command.Usagef("--output is required")
+	case p.schedule != "" && !schedule.ValidName(p.schedule):
+		return command.Usagef("--schedule %q, expected the name of a schedule, or auto", p.schedule)
+	}
+	return command.CheckOutputPath(p.output)
+}
+
+func (p *packFlags) run(ctx context.Context, ui *terminal.UI, dirs []string) error {
+	cfg, _, err := config.Resolve(config.Input{Path: p.config, Optional: true, Environ: os.Environ(), Args: p.runFlags})
+	if err != nil {
+		return command.Usage(err)
+	}
+	options, err := p.options(cfg)
+	if err != nil {
+		return err
+	}
+	options.Renamed = func(wire.NodeID) bool { return true }
+	plans, err := readPlans(ctx, dirs, func(dir string) (*importer.Plan, error) {
+		options.Dir = dir
+		return importer.Read(ctx, options)
+	})
+	if err != nil {
+		return err
+	}
+	all := identitiesOf(plans)
+	if p.manifest.Storage, err = importer.FindStorage(ctx, all, disksOf(cfg, dirs)); err != nil {
+		return err
+	}
+	old := &importer.OldSettings{
+		Network: &options.Network, Schedules: cfg.Schedules(), Coinbase: options.Coinbase, Schedule: p.schedule,
+	}
+	if err := p.pack(all, old); err != nil {
+		return err
+	}
+	for _, plan := range plans {
+		showOldNode(ui, plan, old.Network)
+	}
+	p.show(ui, all, old)
+	if proceed, err := p.mayProceed(ui, plans); !proceed {
+		return err
+	}
+	return p.write(ui, plans)
+}
+
+// disksOf returns those of --disk. Without that flag it returns the usual places of data.
+func disksOf(cfg *config.Config, dirs []string) []settings.Disk {
+	disks := cfg.Disks()
+	if len(cfg.Smeshery.Disks) > 0 {
+		return disks
+	}
+	for _, dir := range dirs {
+		disks = append(disks, settings.Disk{Path: filepath.Join(dir, "post"), Create: true})
+	}
+	if home, err := os.UserHomeDir(); err == nil {
+		disks = append(disks, settings.Disk{Path: filepath.Join(home, "post", "data"), Create: true})
+	}
+	return disks
+}
+
+func (p *packFlags) pack(all []*importer.Identity, old *importer.OldSettings) error {
+	for _, i := range all {
+		packed, err := i.Pack(old)
+		if errors.Is(err, importer.ErrSchedule) || errors.Is(err, importer.ErrCoinbase) {
+			err = fmt.Errorf("%w; name the old node's settings with --config, and pack nodes with other settings "+
+				"into another file", err)
+		}
+		if err != nil {
+			return fmt.Errorf("identity %s of %s: %w", i.Name, i.Dir, err)
+		}
+		p.manifest.Identities = append(p.manifest.Identities, packed)
+	}
+	return nil
+}
+
+// show prints a row for each identity, and what the new node needs for them.
+func (p *packFlags) show(ui *terminal.UI, all []*importer.Identity, old *importer.OldSettings) {
+	table := ui.Table()
+	terminal.Row(table, "name", "units", "coinbase", "schedule", "next ATX", "PoST data")
+	notes := slices.Clone(p.manifest.Storage.Notes)
+	for n, i := range all {
+		packed := &p.manifest.Identities[n]
+		data := "not found here"
+		if i.Data != nil {
+			data = i.Data.Dir
+			if !i.Data.Stored.Complete {
+				data += " (incomplete)"
+			}
+		}
+		terminal.Row(table, packed.Name, packed.Units, cmp.Or(packed.Coinbase, "the node's"), packed.Schedule,
+			cmp.Or(i.Step, "not begun"), data)
+		for _, text := range concernsOf(i) {
+			notes = append(notes, packed.Name+": "+text)
+		}
+		if s, found := i.Schedule(old); found && p.schedule == "" {
+			if text := fmt.Sprintf("the new node needs a PoET schedule with phase-shift %v, cycle-gap %v and %s",
+				s.PhaseShift, s.CycleGap, cmp.Or(strings.Join(s.PoETs, ", "), "PoETs")); !slices.Contains(notes, text) {
+				notes = append(notes, text)
+			}
+		}
+	}
+	_ = table.Flush() // the next line fails, too
+	for _, text := range notes {
+		terminal.Row(ui.Stdout, text)
+	}
+}
+
+func concernsOf(i *importer.Identity) (texts []string) {
+	if i.Malicious {
+		texts = append(texts, "the network has a malfeasance proof; it can never earn rewards again")
+	}
+	if i.Conflict != "" {
+		texts = append(texts, "its nodes signed different messages for "+i.Conflict+", so the network may cancel it")
+	}
+	if i.Units() == 0 {
+		texts = append(texts, "it has no ATX, and no data was found, so it gets new data; name its disk with --disk")
+	}
+	return texts
+}
+
+// write renames the keys first: the file must not exist while the old node can use them.
+func (p *packFlags) write(ui *terminal.UI, plans []*importer.Plan) error {
+	m := &p.manifest
+	raw, err := m.Encode()
+	if err == nil {
+		err = p.mayReplace()
+	}
+	if err != nil {
+		return err
+	}
+	for _, i := range identitiesOf(plans) {
+		err = errors.Join(err, i.RenameKey())
+	}
+	if err == nil {
+		err = p.checkStopped(plans)
+	}
+	if err == nil {
+		err = atomicfile.Replace(p.output, raw, 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("%w; repeat the same command to resume", err)
+	}
+	fmt.Fprintf(ui.Stdout, packDone, len(m.Identities), p.output, m.Namespace, m.KeyNamespace(),
+		importer.LabelImport+"="+m.Name)
+	return nil
+}
+
+const packDone = `wrote %[1]d identities to %[2]s, and renamed their old keys to *.key.moved
+In Kubernetes, apply the file, read the ticket, and confirm with it that no other node signs:
+  kubectl apply --server-side -f %[2]s
+  kubectl -n %[3]s get identities -l %[5]s -o jsonpath='{.items[0].status.ticket}'
+  kubectl -n %[4]s annotate --overwrite secrets -l %[5]s smeshery.io/moved-to=TICKET
+Otherwise, on the machine of a running node:
+  smeshery identity import %[2]s --data-dir DATA_DIR
+`
+
+// mayReplace allows only a file whose identities are all in the new one. It may have the last copy of other keys.
+func (p *packFlags) mayReplace() error {
+	raw, err := command.ReadDocument(p.output)
+	if errors.Is(err, fs.ErrNotExist) {
+		return isNew(p.output)
+	}
+	if err != nil {
+		return err
+	}
+	packed := make(map[wire.NodeID]bool)
+	for _, i := range p.manifest.Identities {
+		packed[i.Key.NodeID()] = true
+	}
+	before, err := importer.Unpack(raw)
+	if err != nil || slices.ContainsFunc(before, func(i importer.Packed) bool { return !packed[i.Key.NodeID()] }) {
+		return fmt.Errorf("%s exists, and has other content than these identities; use another name", p.output)
+	}
+	return nil
+}

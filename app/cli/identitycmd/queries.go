@@ -1,0 +1,107 @@
+package identitycmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/nodeapi"
+	"github.com/smeshery/smeshery/app/cli/render"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+)
+
+func identityList(ui *terminal.UI) *cobra.Command {
+	filter := new(pb.ListIdentitiesRequest)
+	c := nodeapi.CommandOrStopped(ui, "list [NAME]", "list identities; of a stopped node, its key files",
+		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.ListIdentitiesResponse, error) {
+			filter.Query = args[0]
+			return allIdentities(ctx, pb.NewNodeServiceClient(conn), filter)
+		}, render.Identities, func(n *nodeapi.Client, args []string) error {
+			if filter.State != "" || filter.Placement != "" {
+				return fmt.Errorf("%w in %s, so identities have no --state or --placement", nodeapi.ErrNoNode, *n.Dir)
+			}
+			return listKeyFiles(n, args[0])
+		})
+	c.Flags().StringVar(&filter.State, "state", "", "only those in a `state`, or that need \"attention\"")
+	c.Flags().StringVar(&filter.Placement, "placement", "",
+		"only those with data on a storage worker or a disk of this `name`, or on WORKER:DISK")
+	c.Flags().StringVar(&filter.Sort, "sort", "name",
+		"`order`: name, state, units, data, weight, eligibilities, reward, lost or deadline; - before it reverses it")
+	return c
+}
+
+// allIdentities joins the pages of a list.
+func allIdentities(
+	ctx context.Context, client pb.NodeServiceClient, r *pb.ListIdentitiesRequest,
+) (*pb.ListIdentitiesResponse, error) {
+	var all []*pb.Identity
+	for {
+		page, err := client.ListIdentities(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, page.Identities...)
+		if r.Offset = uint32(len(all)); r.Offset >= page.Total || len(page.Identities) == 0 {
+			page.Identities = all
+			return page, nil
+		}
+	}
+}
+
+func listKeyFiles(n *nodeapi.Client, query string) error {
+	if _, err := os.Stat(*n.Dir); err != nil { // an empty list would look like lost keys
+		return fmt.Errorf("--data-dir: %w", err)
+	}
+	found, err := loadKeys(*n.Dir)
+	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
+		return err
+	}
+	out := new(pb.ListIdentitiesResponse)
+	for _, k := range found {
+		if id := k.Key.NodeID().String(); strings.Contains(k.Name, query) || strings.HasPrefix(id, query) {
+			out.Identities = append(out.Identities, &pb.Identity{Name: k.Name, Id: id})
+			out.Total = out.Total + 1
+		}
+	}
+	fmt.Fprintf(n.Stderr, "%v in %s; these are its key files\n", nodeapi.ErrNoNode, *n.Dir)
+	return n.Print(out, func(w io.Writer) {
+		for _, i := range out.Identities {
+			terminal.Row(w, i.Name, i.Id)
+		}
+	})
+}
+
+func identityInfo(ui *terminal.UI) *cobra.Command {
+	var present uint32
+	return nodeapi.CommandOrStopped(ui, "info IDENTITY",
+		"show an identity with its history; of a stopped node, its key file",
+		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.IdentityHistory, error) {
+			client := pb.NewNodeServiceClient(conn)
+			s, err := client.GetStatus(ctx, new(pb.GetStatusRequest))
+			if err != nil {
+				return nil, err
+			}
+			present = s.Epoch
+			return client.GetIdentity(ctx, &pb.GetIdentityRequest{Identity: args[0]})
+		}, func(w io.Writer, h *pb.IdentityHistory) { render.History(w, h, present) }, showKeyFile)
+}
+
+func showKeyFile(n *nodeapi.Client, args []string) error {
+	k, err := findKey(*n.Dir, args[0])
+	if err != nil {
+		return err
+	}
+	i := &pb.Identity{Name: k.Name, Id: k.Key.NodeID().String()}
+	return n.Print(&pb.IdentityHistory{Identity: i}, func(w io.Writer) {
+		fmt.Fprintf(w, "file\t%s\nid\t%s\n", filepath.Join(*n.Dir, keyfile.Dir, k.Name), i.Id)
+	})
+}

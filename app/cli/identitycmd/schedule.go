@@ -1,0 +1,97 @@
+package identitycmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeapi"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/render"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
+)
+
+func identitySchedule(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "schedule SCHEDULE IDENTITY … [flags]", Short: "change the PoET schedule of identities",
+		Long: `Has a running node register identities with the PoETs of another schedule. SCHEDULE is a name
+from "smeshery node schedules", auto, which divides each disk among the schedules, or - for the
+node's setting. IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'.
+
+Each identity finishes its pending ATX first. If the change may cost an epoch, as one to an
+earlier phase does, the command asks before it changes anything.`,
+	}
+	n := nodeapi.NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
+	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the reply as JSON")
+	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
+	yes := c.Flags().Bool("yes", false, "accept the loss of an epoch without a question")
+	return command.WithArgs(c, 2, command.Many, func(ctx context.Context, args []string) error {
+		r := &pb.SetScheduleRequest{Identities: args[1:], DryRun: true}
+		if args[0] != schedule.Unset {
+			r.Schedule = args[0]
+		}
+		reply, err := nodeapi.Act(ctx, n, pb.ActionServiceClient.SetSchedule, r)
+		if err == nil && !*dryRun {
+			if r.AcceptLostEpoch, err = confirmCost(ui, *yes, reply); err == nil {
+				r.DryRun = false
+				reply, err = nodeapi.Act(ctx, n, pb.ActionServiceClient.SetSchedule, r)
+			}
+		}
+		if err != nil {
+			return err
+		}
+		return n.Print(reply, func(w io.Writer) { showScheduleChanges(w, reply) })
+	})
+}
+
+// confirmCost asks if a dry run has found changes that are not free, and reports whether it has.
+func confirmCost(ui *terminal.UI, yes bool, dryRun *pb.SetScheduleResponse) (costly bool, err error) {
+	var lines []string
+	for _, c := range dryRun.Changes {
+		if c.Cost != pb.ScheduleCost_SCHEDULE_COST_FREE {
+			lines = append(lines, changeText(c))
+		}
+	}
+	if len(lines) == 0 {
+		return false, nil
+	}
+	return true, ui.Confirm(yes, strings.Join(lines, "\n"))
+}
+
+// namedIdentities is how many identities of a change are named.
+const namedIdentities = 3
+
+func changeText(c *pb.ScheduleChange) string {
+	who := strings.Join(c.Identities[:min(len(c.Identities), namedIdentities)], ", ")
+	if more := len(c.Identities) - namedIdentities; more > 0 {
+		who += fmt.Sprintf(" and %d more", more)
+	}
+	cost := "costs no epoch"
+	switch c.Cost {
+	case pb.ScheduleCost_SCHEDULE_COST_TIGHT:
+		cost = "costs an epoch unless the pending ATX is published before the registration closes"
+	case pb.ScheduleCost_SCHEDULE_COST_LOSES_EPOCH:
+		cost = fmt.Sprintf("costs an epoch: no rewards in epoch %d", c.PublishEpoch)
+	}
+	return fmt.Sprintf("%s: from %s to %s %s. The registration for the ATX of epoch %d closes at %s.",
+		who, c.From, c.To, cost, c.PublishEpoch, render.Time(c.RegistrationCloses))
+}
+
+func showScheduleChanges(w io.Writer, r *pb.SetScheduleResponse) {
+	for _, c := range r.Changes {
+		terminal.Row(w, changeText(c))
+	}
+	if len(r.Changes) == 0 {
+		fmt.Fprintln(w, "No identity gets another schedule now.")
+	}
+	for _, text := range r.Warnings {
+		terminal.Row(w, "warning: "+text)
+	}
+	render.Outcome(w, r.Action)
+}

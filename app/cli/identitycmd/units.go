@@ -1,0 +1,98 @@
+package identitycmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeapi"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/render"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+)
+
+func identityUnits(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "units UNITS IDENTITY … [flags]", Short: "grow or shrink the PoST data of identities",
+		Long: `Has a running node change the size of identities. IDENTITY is a name, an id, or a quoted pattern
+such as 'rack7-*'.
+
+Data grows on its disk, which needs the room. The identity proves with its old size meanwhile, and
+loses no epoch. The network counts the new size from the second ATX that has it.
+
+Fewer units than the disk has labels for delete those, also during a growth. The command asks first.`,
+	}
+	n := nodeapi.NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
+	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the reply as JSON")
+	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
+	yes := c.Flags().Bool("yes", false, "delete labels without a question")
+	return command.WithArgs(c, 2, command.Many, func(ctx context.Context, args []string) error {
+		units, err := strconv.ParseUint(args[0], 10, 32)
+		if err != nil {
+			return command.Usagef("units %q, expected a number", args[0])
+		}
+		r := &pb.SetUnitsRequest{Identities: args[1:], Units: uint32(units), DryRun: true}
+		reply, err := nodeapi.Act(ctx, n, pb.ActionServiceClient.SetUnits, r)
+		if err == nil && !*dryRun {
+			if r.Deletable, err = confirmShrink(ui, *yes, reply.Changes); err == nil {
+				r.DryRun = false
+				r.Shrink = r.Deletable > 0
+				reply, err = nodeapi.Act(ctx, n, pb.ActionServiceClient.SetUnits, r)
+			}
+		}
+		if err != nil {
+			return err
+		}
+		return n.Print(reply, func(w io.Writer) {
+			for _, c := range reply.Changes {
+				terminal.Row(w, sizeText(c))
+			}
+			render.Outcome(w, reply.Action)
+		})
+	})
+}
+
+// confirmShrink asks if changes delete labels, and returns the most bytes that were confirmed.
+func confirmShrink(ui *terminal.UI, yes bool, changes []*pb.SizeChange) (deletable uint64, _ error) {
+	var lines strings.Builder
+	for _, c := range changes {
+		if c.Deletable > 0 || c.To < c.From { // a node of 0.1.0 has only the latter
+			deletable += max(c.Deletable, c.Bytes)
+			terminal.Row(&lines, sizeText(c))
+		}
+	}
+	if lines.Len() == 0 {
+		return 0, nil
+	}
+	return deletable, ui.Confirm(yes, lines.String()+
+		"To get these labels back, they must be computed again. An identity's weight follows its units.")
+}
+
+func sizeText(c *pb.SizeChange) string {
+	text := fmt.Sprintf("%s: from %d to %d units", c.Identity, c.From, c.To)
+	if c.Deletable > 0 && c.To >= c.From {
+		text = fmt.Sprintf("%s: its growth ends at %d units", c.Identity, c.To)
+	}
+	if c.AfterFirstAtx {
+		text += " after its first ATX"
+	}
+	switch {
+	case c.From == 0:
+		return fmt.Sprintf("%s: has no data yet, and gets %d units", c.Identity, c.To)
+	case c.Deletable > c.Bytes:
+		return fmt.Sprintf("%s; deletes the last %s of labels in %s, and what its growth adds until it stops: "+
+			"at most %s in all", text, humanize.IBytes(c.Bytes), c.Location, humanize.IBytes(c.Deletable))
+	case c.Deletable > 0, c.To < c.From:
+		return fmt.Sprintf("%s; deletes the last %s of labels in %s", text, humanize.IBytes(c.Bytes), c.Location)
+	case c.From == c.To:
+		return fmt.Sprintf("%s: retains its %d units", c.Identity, c.To)
+	}
+	return fmt.Sprintf("%s; adds %s of labels in %s", text, humanize.IBytes(c.Bytes), c.Location)
+}

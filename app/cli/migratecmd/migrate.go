@@ -1,0 +1,113 @@
+package migratecmd
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/database"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/services/activation"
+)
+
+// New returns the command migrate.
+func New(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "migrate --database URL [--passfile FILE] | --data-dir DIR", Short: "migrate the schemas of a database",
+		Long: "Migrates the schemas of all services to this release. No other command does, except the\n" +
+			"start of a whole node. With --data-dir the node must be stopped. The role of the URL must be\n" +
+			"allowed to create schemas and roles. Put passwords into PGPASSFILE.\n\n" +
+			"Each service has its own role. --passfile sets the passwords of these roles to those in\n" +
+			"FILE, and adds missing ones to FILE. Start services with a URL without a user, such as\n" +
+			"postgres://db/smeshery?passfile=FILE.\n\n" +
+			"With --config it also restores the checkpoint that the section recovery of that file names,\n" +
+			"unless the database has it already. All services must be stopped for that.\n\n" +
+			"--upgrade-postgres first converts a private Postgres to a newer major version. It needs the\n" +
+			"programs of both versions, and room for a copy. The old database remains in postgres/data.old.",
+	}
+	fs := c.Flags()
+	externalURL := fs.String("database", "", "`URL` of the Postgres database")
+	dir := nodeconfig.DataDirFlag(fs)
+	passfile := fs.String("passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
+	upgrade := fs.Bool("upgrade-postgres", false, "convert the Postgres of --data-dir to a newer major version")
+	return command.WithRun(c, func(ctx context.Context) error {
+		if *externalURL == "" {
+			if err := nodeconfig.FindDataDir(fs); err != nil {
+				return err
+			}
+			if !fs.Changed("data-dir") && (!datadir.Exists(*dir) || fs.Changed("database")) {
+				return command.Usagef("--database is missing, or --data-dir for a private Postgres")
+			}
+		}
+		if *upgrade {
+			if err := upgradePostgres(ctx, ui, *externalURL, *dir); err != nil {
+				return err
+			}
+		}
+		url, stop, err := database.Reach(ctx, *externalURL, *dir)
+		if err != nil {
+			return err
+		}
+		defer stop()
+		if err := store.Migrate(ctx, url, node.Schemas()...); err != nil {
+			return err
+		}
+		for _, s := range node.Schemas() {
+			fmt.Fprintf(ui.Stdout, "schema %s is up to date\n", s.Name)
+		}
+		// It comes before the passwords, so that the services of a new node cannot log in earlier.
+		if err := restoreCheckpoint(ctx, ui, fs.Lookup("config").Value.String(), *dir, url); err != nil {
+			return err
+		}
+		if *passfile == "" {
+			return nil
+		}
+		if err := store.SetPasswords(ctx, url, *passfile, node.Schemas()...); err != nil {
+			return err
+		}
+		fmt.Fprintf(ui.Stdout, "services log in with the passwords in %s\n", *passfile)
+		return nil
+	})
+}
+
+func upgradePostgres(ctx context.Context, ui *terminal.UI, url, dir string) error {
+	if url != "" {
+		return command.Usagef(
+			"--upgrade-postgres is only for --data-dir; upgrade an external Postgres with its own tools")
+	}
+	if err := datadir.Check(dir); err != nil {
+		return err
+	}
+	major, old, err := postgres.Upgrade(ctx, filepath.Join(dir, postgres.Dir), activation.ForgetPlace)
+	if err != nil {
+		return fmt.Errorf("--upgrade-postgres: %w", err)
+	}
+	fmt.Fprintf(ui.Stdout, "database converted to PostgreSQL %d; delete %s when the node has synced again\n", major,
+		old)
+	return nil
+}
+
+// restoreCheckpoint restores the checkpoint of a configuration file. Without a file it does nothing.
+func restoreCheckpoint(ctx context.Context, ui *terminal.UI, file, dir, ownerURL string) error {
+	if file == "" {
+		return nil
+	}
+	in := config.Input{Path: file}
+	if dir != "" { // it may have the copy of a URL
+		in.Args = []string{"--data-dir", dir}
+	}
+	cfg, _, err := config.Resolve(in)
+	if err != nil {
+		return fmt.Errorf("--config: %w", err)
+	}
+	return node.Recover(ctx, cfg, ownerURL, node.NewLog(ui.Stderr, cfg))
+}

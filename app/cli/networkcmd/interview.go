@@ -1,0 +1,151 @@
+package networkcmd
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/dustin/go-humanize"
+
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/launch"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// interview asks for the values of flags. A reply is parsed like the flag, and an empty one changes nothing.
+type interview struct {
+	in    *bufio.Reader
+	out   io.Writer
+	flags *launchFlags
+}
+
+func newInterview(in io.Reader, out io.Writer, flags *launchFlags) *interview {
+	return &interview{bufio.NewReader(in), out, flags}
+}
+
+type question struct {
+	flag, text string
+	// current returns the value that an empty reply retains. It is nil for a list, which an empty reply ends.
+	current func(*launchFlags, *config.Config) any
+}
+
+func currentStart(f *launchFlags, c *config.Config) any {
+	switch {
+	case !f.Start.At.IsZero():
+		return f.Start.At
+	case f.Checkpoint == "" && f.Start.Delay == 0 && c.IsSet("genesis.genesis-time"):
+		return c.Genesis.Time
+	}
+	return cmp.Or(f.Start.Delay, launch.DefaultDelay)
+}
+
+var (
+	nameQuestion = question{"name", "Name of the network", func(f *launchFlags, _ *config.Config) any { return f.Name }}
+	hostQuestion = question{"host", "Host name or IP address at which members reach the services",
+		func(*launchFlags, *config.Config) any { return launch.DefaultHost }}
+	restartQuestion = question{"restart-time", "Time by which the services and the nodes run, or a delay", currentStart}
+	presetQuestion  = question{"preset", "Base parameters: mainnet, testnet, or fastnet for epochs of a minute",
+		func(_ *launchFlags, c *config.Config) any { return cmp.Or(c.Preset, network.MainnetName) }}
+
+	// parameterQuestions are repeated if the replies do not work together.
+	parameterQuestions = []question{
+		{"genesis-time", "Genesis time, such as 2030-01-02T15:00:00Z, or a delay", currentStart},
+		{"layer-duration", "Duration of a layer",
+			func(_ *launchFlags, c *config.Config) any { return c.Main.LayerDuration }},
+		{"layers-per-epoch", "Layers in an epoch",
+			func(_ *launchFlags, c *config.Config) any { return c.Main.LayersPerEpoch }},
+		{"cycle-gap", "Cycle gap, in which identities prove their data", func(_ *launchFlags, c *config.Config) any {
+			if c.IsSet("poet.cycle-gap") {
+				return c.Poet.CycleGap
+			}
+			return "the preset's share of an epoch"
+		}},
+		{"unit-size", "Size of a unit of PoST data",
+			func(_ *launchFlags, c *config.Config) any {
+				return humanize.IBytes(c.Post.LabelsPerUnit * post.LabelSize)
+			}},
+	}
+	fundQuestions = []question{
+		{"account", "A funded account as ADDRESS=AMOUNT, such as …=100SMH", nil},
+		{"vault", "A vault as keys=HEX+HEX,required=N,amount=AMOUNT,start=LAYER,end=LAYER", nil},
+	}
+)
+
+// all asks the questions that no flag has answered.
+func (i *interview) all(ctx context.Context) error {
+	questions := []question{nameQuestion, restartQuestion}
+	if i.flags.Checkpoint == "" {
+		questions = append(append([]question{nameQuestion, presetQuestion}, parameterQuestions...), fundQuestions...)
+	}
+	if s := &i.flags.Services; s.Release == "" && (s.BootstrapURL == "" || len(s.Bootnodes) == 0) {
+		questions = append(questions, hostQuestion)
+	}
+	for _, q := range questions {
+		if !i.flags.set.Changed(q.flag) {
+			if err := i.ask(ctx, q); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// again asks for the parameters once more. It fails if none is changed.
+func (i *interview) again(ctx context.Context) error {
+	settings := len(i.flags.settings)
+	when := i.flags.Start
+	for _, q := range parameterQuestions {
+		if err := i.ask(ctx, q); err != nil {
+			return err
+		}
+	}
+	if len(i.flags.settings) == settings && i.flags.Start == when {
+		return errors.New("no parameter was changed, and nothing was written")
+	}
+	return nil
+}
+
+func (i *interview) ask(ctx context.Context, q question) error {
+	for {
+		cfg, err := i.flags.resolve()
+		if err != nil {
+			return err
+		}
+		current := "no more"
+		if q.current != nil {
+			current = fmt.Sprint(q.current(i.flags, cfg))
+		}
+		fmt.Fprintf(i.out, "%s [%s]: ", q.text, cmp.Or(current, "required"))
+		reply, err := i.line(ctx)
+		if err != nil || reply == "" && current != "" {
+			return err
+		}
+		if err := i.flags.set.Set(q.flag, reply); err != nil {
+			fmt.Fprintln(i.out, err)
+		} else if q.current != nil {
+			return nil
+		}
+	}
+}
+
+// line reads a line. A terminal's read cannot be cancelled, so it is abandoned when ctx ends.
+func (i *interview) line(ctx context.Context) (string, error) {
+	var line string
+	done := make(chan error, 1)
+	actor.Detach(func() (err error) { line, err = i.in.ReadString('\n'); return err }, func(err error) { done <- err })
+	select {
+	case <-ctx.Done():
+		return "", ctx.Err()
+	case err := <-done:
+		if err != nil {
+			return "", fmt.Errorf("no reply, and nothing was written: %w", err)
+		}
+		return strings.TrimSpace(line), nil
+	}
+}

@@ -1,0 +1,131 @@
+package networkcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/launch"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+const networkCreateText = `Writes the files of a new network to a directory: config.json, with which nodes
+join it, the private keys of its bootnodes, PoETs and certifier, values for the Helm
+chart, and a README.md with the commands that start it. It starts nothing. go-spacemesh can join
+only with --allow-go-spacemesh.
+
+On a terminal it asks for what no flag states. Times that you do not set are scaled from the
+preset. If parameters do not work together, it explains why and writes nothing.
+
+With --from-checkpoint it restarts a network that has stopped. Balances, vaults and identities
+remain, and so do the genesis and the numbers of layers. Existing PoST data earns again.
+See docs/operations/networks.md.`
+
+// New returns the command network.
+func New(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "create --name NAME [flags]", Short: "write the files of a new or a restarted network",
+		Long: networkCreateText, DisableFlagsInUseLine: true,
+	}
+	f := newLaunchFlags(c)
+	command.WithRun(c, func(ctx context.Context) error {
+		var ask *interview
+		if !f.yes && ui.Keyboard != nil {
+			ask = newInterview(ui.Keyboard, ui.Stderr, f)
+		}
+		return createNetwork(ctx, ui, f, ask)
+	})
+	return command.Parent(ui, "network", "launch a network, or restart one that has stopped", "", c)
+}
+
+// createNetwork asks questions unless ask is nil.
+func createNetwork(ctx context.Context, ui *terminal.UI, f *launchFlags, ask *interview) error {
+	if ask != nil {
+		if err := ask.all(ctx); err != nil {
+			return err
+		}
+	}
+	for {
+		n, err := f.create(ctx, ui)
+		if errors.As(err, new(config.Problems)) {
+			err = fmt.Errorf("these parameters do not work together, and nothing was written:\n%w", err)
+			if ask != nil && f.Checkpoint == "" {
+				fmt.Fprintf(ui.Stderr, "\n%v\n\n", err)
+				if err = ask.again(ctx); err == nil {
+					continue
+				}
+			}
+		}
+		if err != nil {
+			return err
+		}
+		fmt.Fprintln(ui.Stdout, n.Summary())
+		for _, note := range n.Notes {
+			fmt.Fprintf(ui.Stdout, "Note: %s\n\n", note)
+		}
+		fmt.Fprint(ui.Stdout, n.Guide(f.dir()))
+		return nil
+	}
+}
+
+func (f *launchFlags) dir() string { return cmp.Or(f.out, f.Name) }
+
+func (f *launchFlags) create(ctx context.Context, ui *terminal.UI) (*launch.Network, error) {
+	if err := f.validate(); err != nil {
+		return nil, err
+	}
+	o := f.Options
+	if o.Checkpoint != "" {
+		if !f.set.Changed("config") && !f.set.Changed("preset") {
+			beside, err := nodeconfig.FileIn(filepath.Dir(o.Checkpoint))
+			if err != nil {
+				return nil, err
+			}
+			f.config = beside
+			if beside != "" {
+				fmt.Fprintf(ui.Stderr, "reading the network from %s\n", beside)
+			}
+		}
+		fmt.Fprintf(ui.Stderr, "reading %s; that may take hours for a large network\n", o.Checkpoint)
+	}
+	var err error
+	if o.Config, err = f.resolve(); err != nil {
+		return nil, err
+	}
+	if len(o.Services.Bootnodes) < f.bootnodes {
+		o.Services.Bootnodes = append(o.Services.Bootnodes, make([]string, f.bootnodes-len(o.Services.Bootnodes))...)
+	}
+	o.Now = time.Now
+	return launch.Create(ctx, f.dir(), o)
+}
+
+// resolve returns the settings of the preset, the file and the flags. Those of a node in the environment are ignored.
+func (f *launchFlags) resolve() (*config.Config, error) {
+	in := config.Input{Optional: true, Path: f.config, Args: f.settings}
+	if f.preset != "" && f.preset != network.MainnetName { // it must not override the preset of the file
+		in.Args = append([]string{"--preset", f.preset}, in.Args...)
+	}
+	if f.hrp != "" {
+		in.Environ = []string{"SMESHERY_MAIN_NETWORK_HRP=" + f.hrp}
+	}
+	cfg, _, err := config.Resolve(in)
+	if err != nil {
+		return nil, command.Usage(err)
+	}
+	if cfg.Main.Standalone || cfg.Preset == network.StandaloneName {
+		return nil, command.Usagef("a standalone network has no other members; use --preset fastnet")
+	}
+	if f.preset == network.MainnetName && cfg.Preset != "" {
+		return nil, command.Usagef("--preset is %s, but %s names the preset %s", f.preset, f.config, cfg.Preset)
+	}
+	return cfg, nil
+}

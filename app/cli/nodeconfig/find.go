@@ -1,0 +1,96 @@
+package nodeconfig
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/node/datadir"
+)
+
+// PackageDir is the data directory of the Debian package's service. Tests replace it.
+var PackageDir = "/var/lib/smeshery"
+
+// The help texts of the flags that name a node.
+const (
+	DataDirText    = "data `directory` of the node; default is the only one in the usual places"
+	ConfigFileText = "configuration `file` of the node, or its https URL"
+)
+
+// DataDirFlag adds the flags that FindDataDir reads, and returns the value of --data-dir.
+func DataDirFlag(set *pflag.FlagSet) *string {
+	set.StringP("config", "c", "", ConfigFileText)
+	return set.StringP("data-dir", "d", "", DataDirText)
+}
+
+// FindDataDir sets an empty --data-dir to the directory of Find. It refuses a directory of another network than
+// that of --config or --preset.
+func FindDataDir(set *pflag.FlagSet) error {
+	args := Recorded(set)
+	if set.Changed("config") {
+		args = append(args, "--config", set.Lookup("config").Value.String())
+	}
+	dir, named := set.Lookup("data-dir").Value, set.Changed("config") || set.Changed("preset")
+	switch {
+	case dir.String() != "" && !named:
+		return nil
+	case dir.String() != "":
+		args = append(args, "--data-dir", dir.String())
+	case set.Changed("data-dir"): // an unset variable must not select another node
+		return command.Usagef("--data-dir is empty")
+	}
+	cfg, err := Find(args)
+	if err != nil {
+		return err
+	}
+	if named {
+		if _, err := AsStarted(cfg); err != nil {
+			return fmt.Errorf("%s: %w", cfg.Main.DataFolder, err)
+		}
+	}
+	return dir.Set(cmp.Or(dir.String(), cfg.Main.DataFolder))
+}
+
+// Find returns the settings that smeshery run has with these flags. If nothing names a node or a network, the data
+// directory is the only one that exists in the usual places. It never chooses among several, not even one that runs.
+func Find(args []string) (*config.Config, error) {
+	cfg, err := ResolveFrom(config.Input{})(args)
+	if err != nil {
+		return nil, err
+	}
+	if cfg.IsSet("main.data-folder") || cfg.NamesNetwork() || OwnerURL(cfg) != "" {
+		return cfg, nil
+	}
+	usual := append(config.DefaultDirs(), PackageDir)
+	switch found := slices.DeleteFunc(usual, func(dir string) bool { return !datadir.Exists(dir) }); len(found) {
+	case 0:
+		return cfg, nil
+	case 1:
+		return Find(append(slices.Clone(args), "--data-dir", found[0]))
+	default:
+		return nil, command.Usagef("there are nodes in %s; name one with --data-dir", strings.Join(found, " and "))
+	}
+}
+
+// FileIn finds the configuration in a node's data directory; empty if it has none.
+func FileIn(dir string) (string, error) {
+	found, err := filepath.Glob(filepath.Join(dir, "*config*.json"))
+	if err != nil || len(found) == 0 {
+		return "", err
+	}
+	if usual := filepath.Join(dir, "config.json"); len(found) > 1 {
+		if !slices.Contains(found, usual) {
+			return "", command.Usagef(
+				"there is more than one configuration beside the database; name one with --config: %s",
+				strings.Join(found, ", "))
+		}
+		return usual, nil
+	}
+	return found[0], nil
+}

@@ -1,0 +1,45 @@
+package nodeconfig
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"syscall"
+	"time"
+
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/contract"
+)
+
+// IsWholeNode reports whether smeshery run owns the data directory, and with it the servers.
+func IsWholeNode(cfg *config.Config) bool {
+	return cfg.Smeshery.NATS == "" && cfg.Smeshery.Database == "" && len(cfg.Smeshery.Targets) == 0
+}
+
+// AsStarted applies the data directory to a configuration, if a start would.
+func AsStarted(cfg *config.Config) (*config.Config, error) {
+	if standalone := cfg.Main.Standalone && len(cfg.Smeshery.Targets) == 0; !standalone && !IsWholeNode(cfg) {
+		return cfg, nil
+	}
+	resumed, err := datadir.Resume(cfg, time.Now())
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) { // Check reports the latter
+		return cfg, nil
+	}
+	return resumed, err
+}
+
+// OwnerURL returns the URL with which the schemas of an external Postgres are changed. It is empty for a private one.
+func OwnerURL(cfg *config.Config) string {
+	return cmp.Or(cfg.Smeshery.DatabaseAdmin, cfg.Smeshery.Database)
+}
+
+// NoteBootstrap warns if the node would trust the bootstrap server of a public network.
+func NoteBootstrap(ui *terminal.UI, cfg *config.Config) {
+	if cfg.UsesPublicBootstrap() && cfg.Runs(contract.ConsensusService) {
+		fmt.Fprintf(ui.Stderr, "note: this node accepts unsigned beacons from whoever now owns %s; "+
+			"give your network's --config, or set --bootstrap-url, which may be empty\n", cfg.Bootstrap.URL)
+	}
+}

@@ -1,0 +1,215 @@
+package plancmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm/forecast"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+const planText = `Calculates how long a farm needs to initialize its disks, how many nonces and PoET schedules it
+needs, and the margin to the end of each cycle gap. It needs no node, and uses the arithmetic of a
+node's forecast. The exit code is 1 if a gap does not fit.
+
+All defaults are assumptions, not measurements; the output marks them. They describe one server
+with 12 hard disks and 8 GPUs. The speed of a GPU is that of an RTX 3080 with postcli; measure
+yours with "smeshery post bench", at 16 bytes a label.`
+
+const (
+	// assumedCoreLabels is the bytes of labels that a core computes in a second.
+	assumedCoreLabels = 0.04e6
+	// maxPlannedProofs is what a storage worker can hold.
+	maxPlannedProofs = 8000
+)
+
+// quantity is a flag for a number within limits. It may have a unit of bytes, such as 18TB or 16TiB.
+type quantity struct {
+	name               string
+	value, least, most uint64
+	// unit is empty for a plain number.
+	unit string
+}
+
+// Set implements pflag.Value.
+func (q *quantity) Set(text string) error {
+	value, err := humanize.ParseBytes(strings.TrimSuffix(text, "/s"))
+	if q.unit == "" && strings.Trim(text, "0123456789") != "" || err != nil || value < q.least || value > q.most {
+		return fmt.Errorf("expected %s to %s", q.format(q.least), q.format(q.most))
+	}
+	q.value = value
+	return nil
+}
+
+// String implements pflag.Value.
+func (q *quantity) String() string { return q.format(q.value) }
+
+// Type implements pflag.Value.
+func (q *quantity) Type() string {
+	if q.unit == "" {
+		return "N"
+	}
+	return "BYTES"
+}
+
+func (q *quantity) format(value uint64) string {
+	if q.unit == "" {
+		return fmt.Sprint(value)
+	}
+	return humanize.SIWithDigits(float64(value), 3, q.unit)
+}
+
+// planFlags describe a farm.
+type planFlags struct {
+	servers, disks, diskSize, diskSpeed, units, identities, nonces *quantity
+	cores, k2powCores, hashRate, scanSpeed, gpus, gpuSpeed         *quantity
+	// all has those above, in the order of the output.
+	all       []*quantity
+	preset    string
+	schedules []string
+}
+
+func newPlanFlags(set *pflag.FlagSet) *planFlags {
+	f := new(planFlags)
+	add := func(name, unit string, value, least, most uint64, usage string) *quantity {
+		q := &quantity{name: name, unit: unit, value: value, least: least, most: most}
+		f.all = append(f.all, q)
+		set.Var(q, name, usage)
+		return q
+	}
+	f.servers = add("servers", "", 1, 1, 10_000, "storage servers")
+	f.disks = add("disks", "", 12, 1, 256, "disks of a server")
+	f.diskSize = add("disk-size", "B", 18e12, 1, 1e16, "size of a disk")
+	f.diskSpeed = add("disk-speed", "B/s", forecast.AssumedReadRate, 1e3, 1e12, "mean sequential speed of a disk")
+	f.units = add("units", "", 16, 1, 1<<20, "units of an identity")
+	f.identities = add("identities", "", 0, 0, maxPlannedProofs, "identities on a disk; 0 fills it")
+	f.cores = add("cores", "", 32, 1, 4096, "cores of a server; its storage worker uses three quarters")
+	f.k2powCores = add("k2pow-cores", "", 0, 0, 1e6, "cores of all k2pow workers")
+	f.hashRate = add("hash-rate", "", forecast.AssumedHashRate, 1, 1e5, "RandomX hashes of a core in a second")
+	f.scanSpeed = add("scan-speed", "B/s", forecast.AssumedScanRate, 1e3, 1e12, "what a core scans for 16 nonces")
+	f.nonces = add("nonces", "", 0, 0, post.NumNonces, "nonces of a pass; 0 chooses them")
+	f.gpus = add("gpus", "", 8, 0, 1e5, "GPUs of the farm; with 0 the cores of the servers initialize")
+	f.gpuSpeed = add("gpu-speed", "B/s", 3.2e6, 1e3, 1e12, "labels that a GPU computes")
+	set.StringVarP(&f.preset, "preset", "p", network.MainnetName, "`name` of the network")
+	set.StringSliceVar(&f.schedules, "schedule", nil,
+		"`[NAME=]PHASE/GAP` of each PoET schedule; default is as many as are needed, with the network's gap")
+	return f
+}
+
+// New returns the command plan.
+func New(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "plan [flags]", Short: "calculate whether the proofs of planned hardware fit", Long: planText,
+	}
+	c.Flags().SortFlags = false
+	f := newPlanFlags(c.Flags())
+	nodeconfig.CompletePresets(c)
+	asJSON := command.JSONFlag(c.Flags())
+	return command.WithRun(c, func(context.Context) error {
+		report, err := f.plan(c.Flags())
+		if err != nil {
+			return command.Usage(err)
+		}
+		if *asJSON {
+			return command.Verdict(report.Fits, ui.PrintJSON(report))
+		}
+		return command.Verdict(report.Fits, report.print(ui.Table()))
+	})
+}
+
+func (f *planFlags) plan(set *pflag.FlagSet) (*Report, error) {
+	n, err := network.Preset(f.preset)
+	if err != nil {
+		return nil, fmt.Errorf("--preset: %w", err)
+	}
+	if !set.Changed("units") {
+		f.units.value = min(f.units.value, uint64(n.Post.MaxNumUnits))
+	}
+	h, err := f.hardware(&n.Post)
+	if err != nil {
+		return nil, err
+	}
+	schedules, err := parseSchedules(&n, f.schedules)
+	if err != nil {
+		return nil, err
+	}
+	if len(schedules) == 0 {
+		return f.report(set, h, outlook.Plans(&n, h)), nil
+	}
+	return f.report(set, h, []outlook.Plan{outlook.PlanWith(&n, h, schedules)}), nil
+}
+
+func (f *planFlags) hardware(p *network.PostParams) (*outlook.Hardware, error) {
+	h := &outlook.Hardware{
+		Servers: int(f.servers.value), Disks: int(f.disks.value), Identities: int(f.identities.value),
+		Units: uint32(f.units.value), Nonces: uint32(f.nonces.value), DiskRate: float64(f.diskSpeed.value),
+		LabelRate: float64(f.gpus.value * f.gpuSpeed.value),
+		CPU: forecast.CPU{
+			Cores:    max(1, int(f.cores.value)*3/4),
+			HashRate: float64(f.hashRate.value), ScanRate: float64(f.scanSpeed.value),
+			RemoteHashRate: float64(f.k2powCores.value*f.hashRate.value) / float64(f.servers.value),
+		},
+	}
+	if f.gpus.value == 0 {
+		h.LabelRate = assumedCoreLabels * float64(h.Servers*h.CPU.Cores)
+	}
+	size := uint64(forecast.New(*p).Bytes(h.Units))
+	room := f.diskSize.value / size
+	if h.Identities == 0 {
+		h.Identities = int(min(room, maxPlannedProofs+1))
+	}
+	switch {
+	case h.Units < p.MinNumUnits || h.Units > p.MaxNumUnits:
+		return nil, fmt.Errorf("--units is %d, but the network allows %d to %d", h.Units, p.MinNumUnits, p.MaxNumUnits)
+	case h.Nonces%post.NoncesPerGroup != 0:
+		return nil, fmt.Errorf("--nonces is %d, expected a multiple of 16", h.Nonces)
+	case room < uint64(max(h.Identities, 1)):
+		return nil, fmt.Errorf("a disk of %s has room for %d identities of %s; lower --units or --identities",
+			f.diskSize, room, humanize.IBytes(size))
+	case h.Identities*h.Disks > maxPlannedProofs:
+		return nil, fmt.Errorf("a server would have more than %d identities; raise --units, or set --identities",
+			maxPlannedProofs)
+	}
+	return h, nil
+}
+
+func parseSchedules(n *network.Params, texts []string) (all []schedule.Schedule, _ error) {
+	if len(texts) > outlook.MaxPlannedSchedules {
+		return nil, fmt.Errorf("--schedule: expected at most %d", outlook.MaxPlannedSchedules)
+	}
+	epoch := n.LayerDuration * time.Duration(n.LayersPerEpoch)
+	for i, text := range texts {
+		name, times, named := strings.Cut(text, "=")
+		if !named {
+			name = fmt.Sprint("phase-", i+1)
+			times = text
+		}
+		phase, gap, _ := strings.Cut(times, "/")
+		s := schedule.Schedule{Name: name, PoetParams: n.Poet}
+		var e1, e2 error
+		s.PhaseShift, e1 = time.ParseDuration(phase)
+		s.CycleGap, e2 = time.ParseDuration(gap)
+		if e1 != nil || e2 != nil || min(s.PhaseShift, s.CycleGap) <= 0 || max(s.PhaseShift, s.CycleGap) >= epoch {
+			return nil, fmt.Errorf("--schedule is %q, expected PHASE/GAP such as 288h/24h, each below %v", text, epoch)
+		}
+		taken := slices.ContainsFunc(all, func(other schedule.Schedule) bool { return other.Name == name })
+		if taken || !schedule.ValidName(name) {
+			return nil, fmt.Errorf("--schedule: the name %q is used twice, or is not of letters, digits and -", name)
+		}
+		all = append(all, s)
+	}
+	return all, nil
+}

@@ -1,0 +1,277 @@
+package postcmd
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/hardware"
+	"github.com/smeshery/smeshery/app/cli/progress"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+type initFlags struct {
+	*postFlags
+	id, commitment *string
+	units          *uint32
+	maxFileSize    *uint64
+	files          fileFlags
+	threads        *int
+	providers      *[]uint
+	remote         *[]string
+	certs          *string
+	yes            *bool
+}
+
+func postInit(ui *terminal.UI, runLine Runner) *cobra.Command {
+	f := newInitFlags("init --dir DIR [flags]", "initialize PoST data, or resume",
+		"Initializes PoST data on the CPU, on the devices of --provider, or on the GPU workers of --remote.\n"+
+			"Existing data is resumed, so it can be interrupted at any time. Without an identity a new one is\n"+
+			"created, in identity.key. Several runs can share a directory, each with its own --from-file and\n"+
+			"--to-file. It asks before it deletes labels, or begins data that the network rejects.\n\n"+
+			"If labels exist but postdata_metadata.json is missing or damaged, --id, --commitment and\n"+
+			"--num-units restore it, after they were verified against the labels.\n\n"+
+			"It also accepts the flags of smeshery postcli.")
+	p := newPostcliFlags(f, runLine, true)
+	return command.WithRun(f.command, func(ctx context.Context) error { return p.run(ctx, ui) })
+}
+
+func newInitFlags(use, summary, text string) *initFlags {
+	f := &initFlags{postFlags: newPostFlags(use, summary, text)}
+	f.id = f.set.String("id", "", "`identity`, in hex or base64")
+	f.commitment = f.set.String("commitment", "", "`ATX` that the data is bound to, in hex or base64")
+	f.units = f.set.Uint32("num-units", 0, "`number` of units")
+	f.maxFileSize = f.set.Uint64("max-file-size", 4<<30, "`bytes` of a label file")
+	f.files = newFileFlags(f.set, "initialize")
+	f.threads = f.set.Int("threads", hardware.DefaultThreads(), "`cores` to use")
+	f.providers = providerFlag(f.set)
+	f.remote = f.set.StringSlice("remote", nil,
+		"`hosts` that run smeshery gpu-worker, as HOST or HOST:PORT; all their addresses are used")
+	f.certs = f.set.String("certs", "", "`directory` with the client certificate for --remote")
+	f.yes = f.yesFlag("deleting labels, or using other parameters than the network's")
+	f.jsonFlag()
+	return f
+}
+
+// initialize is post init.
+func (f *initFlags) initialize(ctx context.Context, ui *terminal.UI, params post.Params) error {
+	if err := f.checkLabels(&params); err != nil {
+		return err
+	}
+	opts, err := f.options(params)
+	if err != nil {
+		return err
+	}
+	where, release, err := f.openEngine(ctx, ui, opts)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if err := f.prepare(ctx, ui, opts); err != nil {
+		return err
+	}
+	var first, end uint64
+	bar := progress.NewBar(ui)
+	opts.Progress = func(at uint64) { bar.Show("labels on "+where, int64(at-first), int64(end-first), post.LabelSize) }
+	session, err := postdata.Open(*opts)
+	if err != nil {
+		return err
+	}
+	first, end = session.Span()
+	err = session.Run(ctx)
+	bar.Close()
+	if err == nil {
+		err = postdata.CheckNonce(new(session.Metadata()), params.Scrypt)
+	}
+	switch {
+	case err != nil:
+	case f.json:
+		_, err = f.printInfo(ui, &params)
+	default:
+		f.report(ui, session)
+	}
+	return err
+}
+
+// report prints the state of the data, which is incomplete if only some files were
+// initialized.
+func (f *initFlags) report(ui *terminal.UI, session *postdata.Session) {
+	meta := session.Metadata()
+	layout := session.Layout()
+	if missing, first := postdata.Incomplete(postdata.At(*f.dir), layout); missing > 0 {
+		fmt.Fprintf(ui.Stdout, "%s is incomplete: %d of %d label files of %s are missing, from %s on\n",
+			*f.dir, missing, layout.Files, meta.NodeID, first)
+		fmt.Fprintln(ui.Stdout,
+			"wait for the other runs, copy their files here, or run post init without --from-file and --to-file")
+		return
+	}
+	fmt.Fprintf(ui.Stdout, "%s holds %d units of %d labels for %s\n",
+		*f.dir, meta.NumUnits, meta.LabelsPerUnit, meta.NodeID)
+	if meta.Nonce != nil {
+		fmt.Fprintf(ui.Stdout, "VRF nonce %d\n", *meta.Nonce)
+		return
+	}
+	fmt.Fprintln(ui.Stdout,
+		"VRF nonce not found yet: run post init without --from-file and --to-file")
+}
+
+// prepare sets the identity, and is the first to write to the directory.
+func (f *initFlags) prepare(ctx context.Context, ui *terminal.UI, opts *postdata.Options) error {
+	meta, _ := f.metadata() // options has handled its errors
+	id, known, err := f.identity(meta)
+	if err != nil {
+		return err
+	}
+	if err := f.guard(ui, opts); err != nil {
+		return err
+	}
+	if !known {
+		if !f.files.all() {
+			return command.Usagef("--from-file and --to-file need --id: all parts must be of the same identity")
+		}
+		var seed [32]byte
+		_, _ = rand.Read(seed[:]) // never fails
+		if id, err = f.createKey(seed); err != nil {
+			return err
+		}
+	}
+	opts.NodeID = id
+	return f.restore(ctx, ui, opts)
+}
+
+// restore restores a lost metadata file from the flags, if they match the labels.
+func (f *initFlags) restore(ctx context.Context, ui *terminal.UI, opts *postdata.Options) error {
+	labels, err := postdata.HasLabels(opts.Dir)
+	if err != nil || !labels || !postdata.Unreadable(opts.Dir) {
+		return err
+	}
+	meta, err := postdata.Restore(ctx, *opts)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(f.messages(ui), "restored %s: the labels belong to %s\n", post.MetadataFile, meta.NodeID)
+	return nil
+}
+
+// lostMetadata returns an error if labels exist without metadata and the flags do not say
+// how to restore it.
+func (f *initFlags) lostMetadata() error {
+	labels, err := postdata.HasLabels(postdata.At(*f.dir))
+	if err != nil || !labels || !postdata.Unreadable(postdata.At(*f.dir)) { // another run may just have begun
+		return err
+	}
+	_, key, err := f.key()
+	if err != nil {
+		return err
+	}
+	if (*f.id == "" && !key) || *f.commitment == "" || *f.units == 0 {
+		return fmt.Errorf("%s has labels, but %s is missing or damaged: restore it, or set --id, "+
+			"--commitment and --num-units to the values that the labels were initialized with",
+			*f.dir, post.MetadataFile)
+	}
+	if first, err := os.Stat(filepath.Join(*f.dir, postdata.FileName(0))); err == nil && !f.isSet("max-file-size") {
+		if _, err := os.Stat(filepath.Join(*f.dir, postdata.FileName(1))); err == nil {
+			*f.maxFileSize = uint64(first.Size())
+		}
+	}
+	return nil
+}
+
+// options combines the flags with existing metadata, except for the identity.
+func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
+	files, err := f.files.bounds()
+	if err != nil {
+		return nil, err
+	}
+	meta, err := f.metadata()
+	if meta == nil && (err == nil || errors.Is(err, post.ErrMetadata)) {
+		err = f.lostMetadata()
+	}
+	if meta != nil && !f.isSet("num-units") {
+		err = postdata.Surplus(postdata.At(*f.dir), meta) // only an explicit --num-units may delete labels
+	}
+	if err != nil {
+		return nil, err
+	}
+	o := &postdata.Options{
+		Dir: postdata.At(*f.dir), Params: params, NumUnits: *f.units, MaxFileSize: *f.maxFileSize,
+		FromFile: files[0], ReadForNonce: true,
+	}
+	if *f.files.to >= 0 {
+		o.ToFile = &files[1]
+	}
+	if meta != nil {
+		if !f.isSet("num-units") {
+			o.NumUnits = meta.NumUnits
+		}
+		if !f.isSet("max-file-size") {
+			o.MaxFileSize = meta.MaxFileSize
+		}
+		if !f.isSet("labels-per-unit") {
+			o.Params.LabelsPerUnit = meta.LabelsPerUnit
+		}
+	}
+	if o.NumUnits == 0 {
+		return nil, command.Usagef("--num-units is missing")
+	}
+	o.CommitmentATX, err = f.commitmentATX(meta)
+	return o, err
+}
+
+// identity returns the owner of the data. Flag, metadata and key file must agree; ok is false without any
+// of them.
+func (f *initFlags) identity(meta *post.Metadata) (id wire.NodeID, ok bool, err error) {
+	known := make(map[string]wire.NodeID)
+	if *f.id != "" {
+		known["--id"], err = id32("id", *f.id)
+		if err != nil {
+			return id, false, err
+		}
+	}
+	if meta != nil {
+		known[post.MetadataFile] = meta.NodeID
+	}
+	key, ok, err := f.key()
+	if err != nil {
+		return id, false, err
+	}
+	if ok {
+		known[postKeyFile] = key
+	}
+	var from string
+	for _, name := range []string{"--id", post.MetadataFile, postKeyFile} {
+		other, ok := known[name]
+		switch {
+		case !ok:
+		case from != "" && other != id:
+			return id, false, fmt.Errorf("identity is %[2]s in %[1]s, but %[4]s in %[3]s", from, id, name, other)
+		default:
+			id = other
+			from = name
+		}
+	}
+	return id, from != "", nil
+}
+
+func (f *initFlags) commitmentATX(meta *post.Metadata) (id wire.ATXID, err error) {
+	if *f.commitment == "" {
+		if meta == nil {
+			return id, command.Usagef("--commitment is missing")
+		}
+		return meta.CommitmentATX, nil
+	}
+	set, err := id32("commitment", *f.commitment)
+	if err == nil && meta != nil && meta.CommitmentATX != wire.ATXID(set) {
+		err = fmt.Errorf("the data is bound to ATX %s, not to %x", meta.CommitmentATX, set)
+	}
+	return set, err
+}

@@ -1,0 +1,89 @@
+package postcmd
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// guard asks before a run deletes labels, or begins data that the network rejects (spec 02 §17.1). It
+// writes nothing. A confirmed number of units widens the limits of o.
+func (f *initFlags) guard(ui *terminal.UI, o *postdata.Options) error {
+	unusual := f.unusual(o)
+	o.Params.MinNumUnits = min(o.Params.MinNumUnits, o.NumUnits)
+	o.Params.MaxNumUnits = max(o.Params.MaxNumUnits, o.NumUnits)
+	if err := o.Validate(); err != nil {
+		return err
+	}
+	labels, err := postdata.HasLabels(o.Dir)
+	if err != nil {
+		return err
+	}
+	var concerns []string
+	if !labels {
+		if o.MaxFileSize%post.LabelSize != 0 {
+			return command.Usagef("--max-file-size: %d, expected a multiple of %d; other tools cannot prove such data",
+				o.MaxFileSize, post.LabelSize)
+		}
+		concerns = unusual
+	} else if loss, err := f.shrinking(o); err != nil {
+		return err
+	} else if loss != "" {
+		concerns = slices.Concat(unusual, []string{loss})
+	}
+	if len(concerns) == 0 {
+		return nil
+	}
+	statement := strings.Join(concerns, "\n")
+	if *f.yes {
+		fmt.Fprintln(ui.Stderr, statement)
+	}
+	return ui.Confirm(*f.yes, statement)
+}
+
+// unusual describes the parameters that are not those of the network.
+func (f *initFlags) unusual(o *postdata.Options) (out []string) {
+	n, _ := network.Preset(*f.preset) // parse has checked it
+	add := func(format string, args ...any) {
+		out = append(out, fmt.Sprintf("The network %s rejects this data: it requires %s.", *f.preset,
+			fmt.Sprintf(format, args...)))
+	}
+	if o.NumUnits < n.Post.MinNumUnits || o.NumUnits > n.Post.MaxNumUnits {
+		add("%d to %d units, not %d", n.Post.MinNumUnits, n.Post.MaxNumUnits, o.NumUnits)
+	}
+	if o.Params.LabelsPerUnit != n.Post.LabelsPerUnit {
+		add("%d labels per unit, not %d", n.Post.LabelsPerUnit, o.Params.LabelsPerUnit)
+	}
+	if o.Params.Scrypt.N != uint64(n.Post.ScryptN) {
+		add("scrypt N %d, not %d", n.Post.ScryptN, o.Params.Scrypt.N)
+	}
+	return out
+}
+
+// shrinking describes what a run would take from existing data, and allows the run no more; empty if nothing.
+func (f *initFlags) shrinking(o *postdata.Options) (string, error) {
+	meta, _ := f.metadata() // restoring a lost one deletes nothing
+	if meta == nil || meta.LabelsPerUnit != o.Params.LabelsPerUnit || meta.MaxFileSize != o.MaxFileSize {
+		return "", nil // the session refuses other sizes
+	}
+	if o.NumUnits > meta.NumUnits {
+		return "", fmt.Errorf("%s has %d units, and this command cannot grow data to %d; a node does that with "+
+			`"smeshery identity units"`,
+			*f.dir, meta.NumUnits, o.NumUnits)
+	}
+	if o.NumUnits == meta.NumUnits && postdata.Surplus(o.Dir, meta) == nil {
+		return "", nil
+	}
+	layout, _ := post.NewLayout(o.Params.LabelsPerUnit, o.NumUnits, o.MaxFileSize) // o is valid
+	excess, err := postdata.Beyond(o.Dir, layout)
+	o.Deletable = excess.Bytes
+	return fmt.Sprintf("This deletes %s in %s, and reduces the data of identity %s\n"+
+		"to %d units (%s has %d).",
+		excessText(excess), *f.dir, meta.NodeID, o.NumUnits, post.MetadataFile, meta.NumUnits), err
+}

@@ -1,0 +1,64 @@
+package postcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+var errNoNonce = errors.New(post.MetadataFile + " has no VRF nonce; run post nonce, which reads it from the labels")
+
+func postNonce(ui *terminal.UI) *cobra.Command {
+	f := newPostFlags("nonce --dir DIR", "find a lost VRF nonce",
+		"Reads all labels to find the VRF nonce, and writes it to the metadata. It replaces a wrong one.\n"+
+			"A search in only some of the files keeps a valid one.")
+	part := newFileFlags(f.set, "read")
+	return f.withParams(func(ctx context.Context, params post.Params) error {
+		files, err := part.bounds()
+		if err != nil {
+			return err
+		}
+		m, err := f.findNonce(ctx, &params, files)
+		if err != nil {
+			return err
+		}
+		if m.Nonce == nil {
+			fmt.Fprintln(ui.Stdout, "none of these labels is a nonce; post init searches beyond the data")
+			return command.ErrCheckFailed
+		}
+		fmt.Fprintf(ui.Stdout, "nonce %d\n", *m.Nonce)
+		return nil
+	})
+}
+
+// findNonce returns the metadata after the search. It has a valid nonce, or none.
+func (f *postFlags) findNonce(ctx context.Context, params *post.Params, files [2]uint64) (*post.Metadata, error) {
+	dir := postdata.At(*f.dir)
+	m, err := postdata.LoadMetadata(dir)
+	if err != nil {
+		return nil, err
+	}
+	cost, err := f.cost(m, params)
+	if err != nil {
+		return nil, fmt.Errorf("%w; run post verify", err)
+	}
+	if files != [2]uint64{0, math.MaxUint64} && m.Nonce != nil && postdata.CheckNonce(m, cost) == nil {
+		return m, nil // it may be from another file, and better than all of these
+	}
+	_, err = postdata.SearchNonce(ctx, dir, &files[0], &files[1])
+	if err != nil && !errors.Is(err, postdata.ErrNonceNotFound) {
+		return nil, err
+	}
+	if err := postdata.DropWrongNonce(dir, cost); err != nil {
+		return nil, err
+	}
+	return postdata.LoadMetadata(dir)
+}

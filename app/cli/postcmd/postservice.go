@@ -1,0 +1,165 @@
+package postcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"net"
+	"net/http"
+	"os"
+	"syscall"
+	"time"
+
+	"github.com/prometheus/procfs"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/version"
+	"github.com/smeshery/smeshery/internal/post/powserver"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/services/post-worker/postservice"
+)
+
+// ServiceName is the command that a link of this name to the program runs.
+const ServiceName = "post-service"
+
+// serviceFlags are those of spec 02 §14.1.
+type serviceFlags struct {
+	cfg                                postservice.Config
+	reconnect, backoff, parallelism    uint32
+	watch                              int
+	operator, difficulty, mode, remote string
+}
+
+// Service returns the command post-service.
+func Service(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use:   ServiceName + " --dir DIR --address URL [flags]",
+		Short: "prove PoST data for a node on another machine",
+		Long: "Proves PoST data for a node, Smeshery or go-spacemesh, with the flags of the existing " +
+			"post-service.\nRepeat --dir for more identities. Defaults are mainnet's; " +
+			"post flags prints those of other networks." + pauseText,
+		Version: version.Get().Version,
+	}
+	f := new(serviceFlags)
+	f.connectionFlags(c.Flags())
+	f.networkFlags(c.Flags())
+	f.provingFlags(c.Flags())
+	c.MarkFlagsMutuallyExclusive("threads", "pinned-cores")
+	return command.WithRun(c, func(ctx context.Context) error {
+		if len(f.cfg.Dirs) == 0 || f.cfg.Address == "" {
+			return command.Usagef("--dir and --address are required")
+		}
+		return f.run(ctx, ui)
+	})
+}
+
+func (f *serviceFlags) connectionFlags(set *pflag.FlagSet) {
+	set.StringArrayVarP(&f.cfg.Dirs, "dir", "d", nil, "`directory` of an identity's PoST data")
+	set.StringVarP(&f.cfg.Address, "address", "a", "", "`URL` of the node's listener for post-services, http or https")
+	set.Uint32Var(&f.reconnect, "reconnect-interval-s", 5, "`seconds` before each further connection")
+	set.IntVar(&f.cfg.MaxRetries, "max-retries", -1, "`number` of retries of a failed connection; -1 is unlimited")
+	set.IntVar(&f.watch, "watch-pid", 0, "exit when the process with this `id` has ended")
+	set.StringVar(&f.operator, "operator-address", "", "`address` that serves /status, without authentication")
+	set.StringVar(&f.cfg.TLS.CA, "ca-cert", "", "`file` with the authority of the node's certificate")
+	set.StringVar(&f.cfg.TLS.Cert, "cert", "", "`file` with the client certificate")
+	set.StringVar(&f.cfg.TLS.Key, "key", "", "`file` with its key")
+	set.StringVar(&f.cfg.Domain, "domain", "", "`name` in the node's certificate; default is the host of --address")
+}
+
+func (f *serviceFlags) networkFlags(set *pflag.FlagSet) {
+	p := &f.cfg.Prove.Params
+	mainnet := network.Mainnet().Post
+	set.Uint32Var(&p.MinNumUnits, "min-num-units", mainnet.MinNumUnits, "smallest `number` of units")
+	set.Uint32Var(&p.MaxNumUnits, "max-num-units", math.MaxUint32, "largest `number` of units")
+	set.Uint32Var(&p.K1, "k1", mainnet.K1, "expected `number` of good labels of a nonce")
+	set.Uint32Var(&p.K2, "k2", mainnet.K2, "`number` of labels in a proof")
+	set.StringVar(&f.difficulty, "pow-difficulty", fmt.Sprintf("%x", mainnet.PowDifficulty),
+		"`difficulty` of proofs of work")
+	set.Uint64VarP(&p.Scrypt.N, "scrypt-n", "n", uint64(mainnet.ScryptN), "scrypt `N` of a label")
+	set.Uint64VarP(&p.Scrypt.R, "scrypt-r", "r", 1, "scrypt `r`")
+	set.Uint64VarP(&p.Scrypt.P, "scrypt-p", "p", 1, "scrypt `p`")
+}
+
+func (f *serviceFlags) provingFlags(set *pflag.FlagSet) {
+	set.IntVar(&f.cfg.Prove.Threads, "threads", 1, "`cores` for all proofs together; 0 is all")
+	pinnedFlag(set, &f.cfg.Prove.Cores)
+	set.Uint32Var(&f.cfg.Prove.Nonces, "nonces", 128, "`number` of nonces per pass over the data, a multiple of 16")
+	set.StringVar(&f.mode,
+		"randomx-mode", "fast", "`mode`: light needs 256 MiB, fast 2080 MiB more, auto depends on the difficulty")
+	set.StringVar(&f.remote,
+		"remote-k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery k2pow")
+	set.Uint32Var(&f.parallelism, "remote-k2pow-parallelism", powserver.Parallelism, "`number` of its jobs at a time")
+	set.Uint32Var(&f.backoff, "remote-k2pow-backoff", 5, "`seconds` between requests for a job")
+}
+
+func (f *serviceFlags) run(ctx context.Context, ui *terminal.UI) (err error) {
+	p := &f.cfg.Prove
+	if p.Params.PowDifficulty, err = id32("pow-difficulty", f.difficulty); err != nil {
+		return err
+	}
+	pow, err := openPow(ui, f.mode, f.remote, p)
+	if err != nil {
+		return err
+	}
+	defer pow.Close()
+	if err := remotePow(ui, p, f.remote, int(f.parallelism), time.Duration(f.backoff)*time.Second); err != nil {
+		return err
+	}
+	f.cfg.Reconnect = max(time.Duration(f.reconnect)*time.Second, time.Second/10)
+	logs := telemetry.DefaultLogConfig()
+	_ = logs.Level.UnmarshalText([]byte(os.Getenv("RUST_LOG"))) // filters other than a level leave the default
+	return f.serve(ctx, telemetry.NewLogger(ui.Stderr, logs))
+}
+
+func (f *serviceFlags) serve(ctx context.Context, log *slog.Logger) error {
+	service, err := postservice.New(f.cfg, log)
+	if err != nil {
+		return err
+	}
+	defer node.PauseBySignals(f.cfg.Prove.Scheduler, log)()
+	background, ctx := actor.NewGroup(ctx)
+	defer background.Stop()
+	if f.operator != "" {
+		l, err := new(net.ListenConfig).Listen(ctx, "tcp", f.operator)
+		if err != nil {
+			return fmt.Errorf("--operator-address: %w", err)
+		}
+		server := &http.Server{
+			Handler: service.Operator(), ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second,
+		}
+		background.Spawn(func() { _ = actor.ServeHTTP(ctx, server, l, 0) }) // proofs do not depend on it
+		log.Info("operator API opened", "address", l.Addr().String())
+	}
+	serving, stop := context.WithCancel(ctx)
+	defer stop()
+	if f.watch > 0 {
+		background.Spawn(func() {
+			awaitExit(ctx, f.watch)
+			stop()
+		})
+	}
+	return service.Run(serving)
+}
+
+// awaitExit returns when a process is gone or a zombie, or ctx ends.
+func awaitExit(ctx context.Context, pid int) {
+	for !errors.Is(hostos.Kill(pid, 0), syscall.ESRCH) {
+		if process, err := procfs.NewProc(pid); err == nil {
+			if stat, err := process.Stat(); err == nil && stat.State == "Z" {
+				return
+			}
+		}
+		if actor.Sleep(ctx, time.Second) != nil {
+			return
+		}
+	}
+}

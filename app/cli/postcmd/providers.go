@@ -1,0 +1,137 @@
+package postcmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/hardware"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/post/provider"
+)
+
+// providerFlag selects what computes labels.
+func providerFlag(set *pflag.FlagSet) *[]uint {
+	return set.UintSlice("provider", []uint{uint(provider.CPU)},
+		"`ids` of the devices that compute labels, as in post providers")
+}
+
+// openProviders opens what --provider selects, and reports devices that fail.
+func openProviders(ui *terminal.UI, ids []uint, threads, nice int) (*provider.Pool, error) {
+	opts := provider.Options{Threads: threads, Nice: nice, Failed: func(err error, retry time.Duration) {
+		fmt.Fprintf(ui.Stderr, "\n%v; others continue, it is tried again in %s\n", err, retry)
+	}}
+	var err error
+	if opts.IDs, err = hardware.ProviderIDs(ids); err != nil {
+		return nil, err
+	}
+	return provider.Open(opts)
+}
+
+// providerNames returns the names of what --provider selects.
+func providerNames(ids []uint) string {
+	if slices.Equal(ids, []uint{uint(provider.CPU)}) {
+		return "the CPU" // without loading OpenCL
+	}
+	var names []string
+	all, _ := provider.List() // opening them reports what is missing
+	for _, p := range all {
+		if slices.Contains(ids, uint(p.ID)) {
+			names = append(names, p.Name)
+		}
+	}
+	return strings.Join(names, " and ")
+}
+
+func postProviders(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "providers", Short: "list the devices that can compute labels",
+		Long: "Lists the CPU and all OpenCL devices. GPUs have the same ids as with postcli; ids change with the\n" +
+			"drivers. POST_OCL_PLATFORMS_BLACKLIST and POST_OCL_DEVICES_BLACKLIST, regular expressions, leave\n" +
+			"platforms and devices out.",
+	}
+	asJSON := command.JSONFlag(c.Flags())
+	return command.WithRun(c, func(context.Context) error {
+		all, missing := provider.List()
+		if *asJSON {
+			return ui.PrintJSON(all)
+		}
+		w := ui.Table()
+		fmt.Fprintln(w, "id\tname\tcompute units\tmemory\tlargest allocation")
+		for _, p := range all {
+			fmt.Fprintf(w, "%d\t%s\t%d\t%s\t%s\n", p.ID, p.Name, p.ComputeUnits, mebibytes(p.Memory),
+				mebibytes(p.MaxAlloc))
+		}
+		if err := w.Flush(); err != nil {
+			return err
+		}
+		if missing != nil {
+			fmt.Fprintf(ui.Stdout, "\nno GPUs: %v\n", missing)
+		}
+		return nil
+	})
+}
+
+func mebibytes(n uint64) string {
+	if n == 0 {
+		return "-"
+	}
+	return fmt.Sprintf("%d MiB", n>>20)
+}
+
+// Speed is the result of post bench.
+type Speed struct {
+	Provider uint32  `json:"provider"`
+	Name     string  `json:"name"`
+	Labels   float64 `json:"labels_per_second"`
+}
+
+func postBench(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "bench [flags]", Short: "measure how fast devices compute labels",
+		Long: "Measures the labels per second of each device, or of those that --provider selects.",
+	}
+	ids := providerFlag(c.Flags())
+	n := c.Flags().Uint64("scrypt-n", 8192, "scrypt `N` of a label")
+	threads := c.Flags().Int("threads", hardware.DefaultThreads(), "`cores` to use")
+	duration := c.Flags().Duration("duration", 5*time.Second, "`time` for each device")
+	asJSON := command.JSONFlag(c.Flags())
+	return command.WithRun(c, func(ctx context.Context) error {
+		all, _ := provider.List() // the cores are always in it
+		if c.Flags().Changed("provider") {
+			all = slices.DeleteFunc(all, func(p provider.Provider) bool { return !slices.Contains(*ids, uint(p.ID)) })
+		}
+		results := make([]Speed, 0, len(all))
+		for _, p := range all {
+			labels, err := labelRate(ctx, ui, p.ID, *threads, *n, *duration)
+			if err != nil {
+				return err
+			}
+			results = append(results, Speed{Provider: p.ID, Name: p.Name, Labels: labels})
+		}
+		if *asJSON {
+			return ui.PrintJSON(results)
+		}
+		for _, r := range results {
+			fmt.Fprintf(ui.Stdout, "%10d  %s: %.0f labels/s\n", r.Provider, r.Name, r.Labels)
+		}
+		return nil
+	})
+}
+
+func labelRate(
+	ctx context.Context, ui *terminal.UI, id uint32, threads int, n uint64, duration time.Duration,
+) (float64, error) {
+	pool, err := openProviders(ui, []uint{uint(id)}, threads, 0)
+	if err != nil {
+		return 0, err
+	}
+	defer pool.Close()
+	return provider.Speed(ctx, pool, n, duration)
+}

@@ -1,0 +1,90 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/pkg/rewards"
+)
+
+// Status writes the overview of a node, and then its problems.
+func Status(w io.Writer, s *pb.Status) {
+	position := fmt.Sprintf("epoch %d, layer %d", s.Epoch, s.Layer)
+	if s.AppliedLayer <= s.Layer { // the state begins at the last layer before the first ballots
+		position += fmt.Sprint(", applied ", s.AppliedLayer)
+	}
+	if genesis := s.Clock.GetGenesis(); s.Time.AsTime().Before(genesis.AsTime()) {
+		position = "begins at " + Time(genesis)
+	}
+	fmt.Fprintf(w, "network\t%s, %s\nsynced\t%t, %d peers\n", s.Network, position, s.Synced, s.Peers)
+	if s.Sync != nil {
+		terminal.Row(w, "", s.Sync.Text(s.Time.AsTime()))
+	}
+	if s.Totals.GetIdentities() == 0 { // Smeshing only says that no operator has stopped it
+		terminal.Row(w, "smeshing", "false, no identities")
+	} else {
+		fmt.Fprintf(w, "smeshing\t%t, for %s\n", s.Smeshing, s.Coinbase)
+	}
+	fmt.Fprintf(w, "next\t%s at %s\n", s.NextDeadline.GetName(), Time(s.NextDeadline.GetTime()))
+	for _, c := range s.Totals.GetStates() {
+		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, pb.StateText(c.State))
+	}
+	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
+		terminal.Row(w, "eligibilities", e.Text()+" in this epoch")
+	}
+	showIncome(w, s.Income, s.Epoch)
+	for _, p := range s.Poets {
+		terminal.Row(w, "PoET", p.Poet+": "+p.Text())
+	}
+	for _, service := range s.Services {
+		if service.UnavailableSince != nil {
+			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, Time(service.UnavailableSince))
+		}
+	}
+	if len(s.Problems) == 0 {
+		fmt.Fprintln(w, "\nall is well")
+	}
+	for _, p := range s.Problems {
+		fmt.Fprintln(w)
+		severity := "warning"
+		if p.Critical {
+			severity = "critical"
+		}
+		terminal.Row(w, severity, p.Summary)
+		terminal.Row(w, "", cmp.Or(p.Detail, p.Meaning))
+		terminal.Row(w, "to do", p.Resolution)
+	}
+}
+
+func showIncome(w io.Writer, all []*pb.Income, present uint32) {
+	for _, i := range all {
+		if i.Expected+i.Lost > 0 {
+			terminal.Row(w, epochTitle(i.Epoch, present), i.Text())
+		}
+	}
+}
+
+// Schedules writes a row for each PoET schedule.
+func Schedules(w io.Writer, s *pb.Status) {
+	terminal.Row(w, "name", "identities", "phase shift", "cycle gap", "grace period", "gap opens", "gap closes",
+		"PoETs")
+	for _, c := range s.Schedules {
+		terminal.Row(w, c.Name, c.Identities, c.PhaseShift.AsDuration(), c.CycleGap.AsDuration(),
+			c.GracePeriod.AsDuration(), Time(c.NextGap.GetOpens()), Time(c.NextGap.GetCloses()),
+			strings.Join(c.Poets, ", "))
+	}
+}
+
+// Coinbases writes a row for each coinbase.
+func Coinbases(w io.Writer, r *pb.ListCoinbasesResponse) {
+	terminal.Row(w, "address", "balance", "this epoch", "last 24 epochs")
+	for _, c := range r.Coinbases {
+		terminal.Row(w, c.Address, rewards.Coins(c.Balance), rewards.Coins(c.EpochRewards),
+			rewards.Coins(c.RecentRewards))
+	}
+	fmt.Fprintf(w, "coinbases: %d of %d\n", len(r.Coinbases), r.Total)
+}

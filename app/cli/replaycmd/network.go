@@ -1,0 +1,107 @@
+package replaycmd
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+// network returns the parameters of a state.sql's network, from flags and from the files in
+// the node's data directory. They are nil for a recording, or if nothing describes the
+// network.
+func (f *replayFlags) network(notice func(string, ...any)) (*network.Params, error) {
+	described := f.preset != "" || f.config != "" || !f.genesisTime.IsZero() || f.genesisExtra != ""
+	if st, _ := os.Stat(f.source); !described && (st == nil || st.IsDir()) {
+		return nil, nil
+	}
+	dir := filepath.Dir(f.source)
+	genesis, err := node.ReadGenesis(dir)
+	known := err == nil
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	if known {
+		notice("reading the genesis from %s", filepath.Join(dir, "genesis.json"))
+	}
+	if f.config == "" && f.preset == "" {
+		if f.config, err = nodeconfig.FileIn(dir); err != nil {
+			return nil, err
+		}
+		if f.config != "" {
+			notice("reading the network from %s", f.config)
+		}
+	}
+	p, err := f.configured(genesis)
+	if p == nil || err != nil {
+		return nil, err
+	}
+	if known {
+		p.Genesis = genesis
+	}
+	if !f.genesisTime.IsZero() {
+		p.Genesis.Time = f.genesisTime
+	}
+	if f.genesisExtra != "" {
+		p.Genesis.ExtraData = f.genesisExtra
+	}
+	return p, nil
+}
+
+// configured returns the parameters of the configuration file or preset. Without either it
+// returns those of the public network with this genesis, or nil.
+func (f *replayFlags) configured(genesis network.Genesis) (*network.Params, error) {
+	if f.config != "" {
+		return readNetwork(f.config, f.preset)
+	}
+	if f.preset != "" {
+		p, err := network.Preset(f.preset)
+		return &p, err
+	}
+	for _, name := range []string{"mainnet", "testnet"} {
+		if p, err := network.Preset(name); err == nil && p.Genesis.ID() == genesis.ID() {
+			return &p, nil
+		}
+	}
+	return nil, nil
+}
+
+// readNetwork reads a manifest or a node's configuration.
+func readNetwork(path, preset string) (*network.Params, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("--config: %w", err)
+	}
+	if source.IsManifest(raw) {
+		m, err := source.ReadManifest(path)
+		if err != nil {
+			return nil, err
+		}
+		if preset != "" {
+			m.Preset = preset
+		}
+		p, err := m.Params()
+		return &p, err
+	}
+	in := config.Input{File: raw}
+	if preset != "" {
+		in.Args = []string{"--preset", preset}
+	}
+	cfg, _, err := config.Resolve(in)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	// Params does not include values of this machine, such as its time as genesis time.
+	p, err := cfg.Params()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return &p, nil
+}

@@ -1,0 +1,192 @@
+package replaycmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/hardware"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/app/replay"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const replayText = `Replays the objects of another node through this node's services, and compares the
+results of the two. The source is a recording (a directory with a manifest.json) or the
+state.sql of a go-spacemesh node, which is opened read-only. An uncompressed file of snapshot
+export is treated like a state.sql.
+
+A state.sql does not name its network. The network is read from other files in the node's
+data directory: genesis.json, and the node's configuration, config.json or another name with
+"config" in it. Flags override both.
+
+A replay that was interrupted or killed resumes with the same --data-dir. Without it, a
+temporary directory is used.
+
+The exit code is 0 without differences, 1 with differences, 2 after an error.`
+
+// replayFlags are the values of the flags.
+type replayFlags struct {
+	dataDir, database string
+	fromLayer, stopAt uint64
+	asJSON, verbose   bool
+	preset, config    string
+	genesisTime       time.Time
+	genesisExtra      string
+	source            string
+}
+
+func (f *replayFlags) declare(fs *pflag.FlagSet) {
+	fs.StringVarP(&f.dataDir, "data-dir", "d", "", "`DIR` for the database, to resume after an interruption")
+	fs.StringVar(&f.database, "database", "", "`URL` of a Postgres to use instead of a private one")
+	fs.Uint64Var(&f.fromLayer, "from-layer", 0, "compare from layer `N` on; earlier layers are only processed")
+	fs.Uint64Var(&f.stopAt, "stop-at", 0, "process no layer after `N`")
+	fs.BoolVar(&f.asJSON, "json", false, "print the report as JSON")
+	fs.BoolVar(&f.verbose, "verbose", false, "print the services' logs")
+	fs.StringVar(&f.preset,
+		"preset", "", "`NAME` of the network of a state.sql: mainnet, testnet, fastnet or standalone")
+	fs.StringVarP(&f.config, "config", "c", "",
+		"configuration `FILE` of the state.sql's node, or a file in the format of a recording's manifest.json")
+	fs.Func("genesis-time", "genesis `TIME` of the network of a state.sql", func(text string) (err error) {
+		if f.genesisTime, err = time.Parse(time.RFC3339, text); err != nil {
+			return errors.New("expected a time such as 2023-07-14T08:00:00Z")
+		}
+		f.genesisTime = f.genesisTime.UTC()
+		return nil
+	})
+	fs.StringVar(&f.genesisExtra, "genesis-extra-data", "", "genesis `TEXT` of the network of a state.sql")
+}
+
+// parse checks the flags and sets the source.
+func (f *replayFlags) parse(args []string) error {
+	switch {
+	case len(args) == 0:
+		return command.Usagef("missing argument: the directory of a recording, or a state.sql")
+	case f.dataDir != "" && f.database != "":
+		return command.Usagef("--data-dir and --database cannot be used together")
+	case f.fromLayer > math.MaxUint32 || f.stopAt > math.MaxUint32:
+		return command.Usagef("--from-layer and --stop-at must fit into 32 bits")
+	case f.stopAt > 0 && f.fromLayer > f.stopAt:
+		return command.Usagef("--from-layer %d is after --stop-at %d", f.fromLayer, f.stopAt)
+	}
+	f.source = args[0]
+	return nil
+}
+
+// New returns the command replay.
+func New(ui *terminal.UI) *cobra.Command {
+	f := new(replayFlags)
+	c := &cobra.Command{
+		Use: "replay [flags] DIR|state.sql", Short: "replay a recorded network and compare the results",
+		Long: replayText,
+	}
+	f.declare(c.Flags())
+	nodeconfig.CompletePresets(c)
+	return command.WithArgs(c, 0, 1, func(ctx context.Context, args []string) error {
+		if err := f.parse(args); err != nil {
+			return err
+		}
+		return runReplay(ctx, ui, f)
+	})
+}
+
+func runReplay(ctx context.Context, ui *terminal.UI, f *replayFlags) error {
+	p := newProgress(ui)
+	defer p.close()
+	params, err := f.network(p.Notice)
+	if err != nil {
+		return err
+	}
+	if source.LacksLog(f.source) {
+		p.Notice("%s: %s", f.source, source.LogHint)
+	}
+	p.Notice("reading %s", f.source)
+	src, err := source.Open(ctx, f.source, params)
+	if err != nil {
+		return err
+	}
+	defer src.Close()
+	report, err := replaySource(ctx, ui, f, src, p)
+	p.close()
+	if err != nil {
+		if report != nil && report.Differences > 0 {
+			fmt.Fprintf(ui.Stderr, "differences before the error: %d\n", report.Differences)
+		}
+		return err
+	}
+	if f.asJSON {
+		return command.Verdict(report.Differences == 0, ui.PrintJSON(report))
+	}
+	return command.Verdict(report.Differences == 0, printTable(ui.Table(), report))
+}
+
+// replaySource starts a node, replays the source to it, and stops it.
+func replaySource(
+	ctx context.Context, ui *terminal.UI, f *replayFlags, src source.Source, p *progressLine,
+) (*replay.Report, error) {
+	if err := hardware.InspectPow(ui, randomx.Config{}); err != nil {
+		return nil, err
+	}
+	dir := f.dataDir
+	if dir == "" && f.database == "" {
+		temp, err := os.MkdirTemp("", "smeshery-replay-")
+		if err != nil {
+			return nil, err
+		}
+		defer os.RemoveAll(temp)
+		dir = temp
+	}
+	level := slog.LevelError + 4 // the replay reports problems itself
+	if f.verbose {
+		level = slog.LevelInfo
+	}
+	params := src.Params()
+	seed := params.Genesis.ID()
+	clock := new(replay.Clock)
+	arrivals := new(replay.Arrivals)
+	p.Notice("starting the node")
+	n, err := node.Start(ctx, node.Config{
+		DataDir: dir, DatabaseURL: f.database, Network: params, Seed: seed[:],
+		Now: clock.Now, Received: arrivals.Received, Log: ui.Logger(level),
+	})
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
+		defer cancel()
+		p.Notice("stopping the node")
+		n.Stop(stopping)
+	}()
+	watch, running := actor.NewGroup(ctx)
+	defer watch.Stop()
+	watch.Go(func() error {
+		select {
+		case <-n.Failed():
+			return n.Err()
+		case <-running.Done():
+			return nil
+		}
+	})
+	report, err := replay.Run(running, replay.Config{
+		Source: src, Target: n, Clock: clock, Arrivals: arrivals,
+		FromLayer: wire.LayerID(f.fromLayer), StopAt: wire.LayerID(f.stopAt), Progress: p,
+	})
+	if err != nil && n.Err() != nil && !errors.Is(err, n.Err()) {
+		err = n.Err()
+	}
+	return report, err
+}

@@ -1,0 +1,85 @@
+package runcmd
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+const foreignText = `%s is the data directory of a go-spacemesh node. Nothing was changed.
+
+Its keys must not sign without the records of what they have signed: the network permanently
+cancels an identity that signs twice. Stop that node for good, and import its identities into
+a new data directory, which may have any other path:
+
+  %s
+`
+
+// refuseGoSpacemesh returns an error with the commands that import the directory, if a node would take its keys.
+func refuseGoSpacemesh(cfg *config.Config, given []string) error {
+	old := datadir.GoSpacemesh(cfg.Main.DataFolder)
+	if old == "" {
+		return nil
+	}
+	dir, flags := []string{"--data-dir", old + "-smeshery"}, networkFlags(old, cfg, given)
+	commands := []string{commandLine([]string{"migrate"}, dir)}
+	imported := withoutFlag(flags, "database")
+	if url := cfg.Smeshery.Database; url != "" { // its owner has migrated it
+		commands = nil
+		imported = append(imported, "--database="+store.WithUser(url, store.WriterRole(contract.ActivationService)))
+	}
+	commands = append(commands,
+		commandLine([]string{"identity", "import", old}, dir, imported, []string{"--rename-keys"}),
+		commandLine([]string{"run"}, dir, flags))
+	text := fmt.Sprintf(foreignText, old, strings.Join(commands, "\n  "))
+	if slices.Contains(flags, unknownConfig) {
+		text += "\nFILE is the configuration file of that node, whose network is not a public one.\n"
+	}
+	return errors.New(text + "\nSee docs/operations/importing.md.")
+}
+
+const unknownConfig = "--config=FILE"
+
+// networkFlags returns the flags of the refused command if they describe the network of the old directory, and
+// otherwise those that do.
+func networkFlags(old string, cfg *config.Config, given []string) []string {
+	genesis, err := node.ReadGenesis(old)
+	fits := func(cfg *config.Config) bool {
+		params, invalid := cfg.Params()
+		return invalid == nil && params.Genesis.ID() == genesis.ID()
+	}
+	if err != nil || fits(cfg) { // the import reports err
+		return withoutFlag(withoutFlag(given, "data-dir"), "data-folder")
+	}
+	for _, name := range config.Presets() {
+		if preset, _, err := config.Resolve(config.Input{Preset: name, Optional: true}); err == nil && fits(preset) {
+			return []string{"--preset=" + name}
+		}
+	}
+	return []string{unknownConfig}
+}
+
+func withoutFlag(flags []string, name string) []string {
+	return slices.DeleteFunc(slices.Clone(flags), func(f string) bool { return strings.HasPrefix(f, "--"+name+"=") })
+}
+
+var shellWord = regexp.MustCompile(`^[\w./:=,@%+-]+$`)
+
+// commandLine returns a command of smeshery for a shell.
+func commandLine(parts ...[]string) string {
+	words := slices.Concat(parts...)
+	for i, w := range words {
+		if !shellWord.MatchString(w) {
+			words[i] = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
+		}
+	}
+	return "smeshery " + strings.Join(words, " ")
+}

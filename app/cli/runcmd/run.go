@@ -1,0 +1,113 @@
+package runcmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+const runText = `Runs a node of a network with peers. A new data directory needs a network: name it with
+--config or --preset. One process is the whole node, with a private Postgres and an embedded NATS server.
+
+With --nats and --database it runs some services of a node, and logs to stderr; prepare the database with
+smeshery migrate. A post-worker needs no database, and a PoET needs neither server. The services are %s.`
+
+// New returns the command run.
+func New(ui *terminal.UI) *cobra.Command {
+	text := fmt.Sprintf(runText, strings.Join(node.Services(), ", "))
+	var c *cobra.Command
+	c = nodeconfig.Command(ui, "run", "run a node, or some of its services", text, network.MainnetName,
+		nodeconfig.ResolveFrom(config.Input{}),
+		func(ctx context.Context, cfg *config.Config) error {
+			return runServices(ctx, ui, cfg, nodeconfig.Recorded(c.Flags()))
+		})
+	nodeconfig.Show(c.Flags(), network.MainnetName, "smeshing-start", "coinbase", "identities", "disk",
+		"smeshing-opts-numunits", "bootnodes", "target", "nats", "database")
+	return c
+}
+
+// saveDownload lets a node whose --config is a URL start again without that server.
+func saveDownload(ui *terminal.UI, cfg *config.Config) error {
+	path, err := cfg.SaveDownload()
+	if err == nil && path != "" {
+		fmt.Fprintf(ui.Stderr, "note: each start reads --config from %s; delete that file to download it again\n", path)
+	}
+	return err
+}
+
+// checkServers returns an error unless a process with some services has the servers that those need.
+func checkServers(cfg *config.Config) error {
+	own := &cfg.Smeshery
+	only := func(service string) bool { return slices.Equal(own.Targets, []string{service}) }
+	missing := func(flag string) error {
+		return command.Usagef("--%s is missing; without both, one process runs the whole node", flag)
+	}
+	switch separatePoet := only(contract.PoetService) && own.NATS == "" && own.Database == ""; {
+	case separatePoet && own.PoET.Listen == "":
+		return command.Usagef("--poet-listener is missing: the address at which identities register")
+	case separatePoet && cfg.Genesis.Time.IsZero():
+		return command.Usagef(
+			"--genesis-time is missing: the rounds of a PoET follow from it; use the network's --config")
+	case separatePoet:
+		return nil
+	case own.NATS == "":
+		return missing("nats")
+	case own.Database == "" && !only(contract.PostWorkerService):
+		return missing("database")
+	}
+	return nil
+}
+
+func runServices(ctx context.Context, ui *terminal.UI, cfg *config.Config, given []string) error {
+	if err := refuseGoSpacemesh(cfg, given); err != nil {
+		return err
+	}
+	if nodeconfig.IsWholeNode(cfg) {
+		if dir := cfg.Main.DataFolder; !cfg.NamesNetwork() && !datadir.Exists(dir) {
+			return command.Usagef("%s has no network yet; name one with --config FILE, --config URL or --preset NAME",
+				dir)
+		}
+		return prepareNode(ctx, ui, cfg)
+	}
+	if err := checkServers(cfg); err != nil {
+		return err
+	}
+	if err := node.Check(cfg); err != nil {
+		return err
+	}
+	warnings, err := node.CheckMachine(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	if err := saveDownload(ui, cfg); err != nil {
+		return err
+	}
+	nodeconfig.NoteBootstrap(ui, cfg)
+	log := node.NewLog(ui.Stderr, cfg)
+	logWarnings(log, warnings)
+	nc, err := node.Configure(cfg, log)
+	if err != nil {
+		return err
+	}
+	ctx, nc.Stop = context.WithCancel(ctx)
+	defer nc.Stop()
+	nc.DatabaseStopTimeout = databaseStopTimeout
+	n, err := node.Start(ctx, nc)
+	if err != nil {
+		return startFailed(ctx, err)
+	}
+	log.Info("services started", "services", strings.Join(nc.Targets, ","))
+	return runNode(ctx, n, func(ctx context.Context) error { <-ctx.Done(); return nil })
+}

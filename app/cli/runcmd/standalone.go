@@ -1,0 +1,195 @@
+package runcmd
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/liveview"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/network"
+	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+)
+
+const standaloneText = `Runs a whole Spacemesh network in this process: PoET, identities whose PoST data is
+initialized on the CPU, consensus, state and APIs, with an embedded NATS server and a
+private Postgres. The first start creates a data directory with the identities' keys and a
+wallet for rewards; later starts resume the same network. Ctrl-C stops it.
+
+The default data directory follows XDG_DATA_HOME. If an earlier release has created
+~/smeshery/standalone, that directory remains the default.`
+
+// Standalone returns the command standalone.
+func Standalone(ui *terminal.UI) *cobra.Command {
+	in := config.Input{Preset: network.StandaloneName, Standalone: true}
+	var c *cobra.Command
+	c = nodeconfig.Command(ui, "standalone", "run a whole network in one process", standaloneText, in.Preset,
+		nodeconfig.ResolveFrom(in),
+		func(ctx context.Context, cfg *config.Config) error {
+			return prepareStandalone(ctx, ui, cfg, nodeconfig.Recorded(c.Flags()))
+		})
+	nodeconfig.Show(c.Flags(), in.Preset, "identities", "coinbase", "layer-duration", "layers-per-epoch")
+	return c
+}
+
+func prepareStandalone(ctx context.Context, ui *terminal.UI, cfg *config.Config, given []string) error {
+	if err := refuseGoSpacemesh(cfg, given); err != nil {
+		return err
+	}
+	if !cfg.Smeshing.Start {
+		return command.Usagef("--smeshing-start=false: a network without smeshing identities makes no blocks")
+	}
+	if len(cfg.Smeshery.Targets) > 0 {
+		return command.Usagef("--target is for smeshery run; standalone runs all services")
+	}
+	return prepareNode(ctx, ui, cfg)
+}
+
+// prepareNode prepares the data directory of a node and runs all its services.
+func prepareNode(ctx context.Context, ui *terminal.UI, cfg *config.Config) error {
+	var warnings []string
+	checkMachine := func(cfg *config.Config) (err error) {
+		warnings, err = node.CheckMachine(ctx, cfg)
+		return err
+	}
+	dir, err := datadir.Prepare(cfg, time.Now(), rand.Reader, (*config.Config).CheckInherited, node.Check, checkMachine,
+		func(cfg *config.Config) error { return checkPorts(ctx, cfg) })
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	if err := saveDownload(ui, dir.Config); err != nil {
+		return err
+	}
+	nodeconfig.NoteBootstrap(ui, dir.Config)
+	ui.Warn(warnings)
+	err = runWhole(ctx, ui, dir, warnings)
+	if err := dir.MarkStopped(time.Now()); err != nil {
+		fmt.Fprintf(ui.Stderr, "note: %v\n", err) // the next start treats this one as a crash
+	}
+	return err
+}
+
+// runWhole runs the node of a data directory until it is interrupted. The warnings are for its log.
+func runWhole(ctx context.Context, ui *terminal.UI, dir *datadir.Dir, warnings []string) error {
+	log, logPath, file, err := openLog(dir.Config)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	logWarnings(log, warnings)
+	nc, err := node.Configure(dir.Config, log)
+	if err != nil {
+		return err
+	}
+	printNetwork(ui, dir, &nc, logPath)
+	ctx, nc.Stop = context.WithCancel(ctx)
+	defer nc.Stop()
+	nc.DatabaseStopTimeout = databaseStopTimeout
+	nc.Waiting = waitingPrinter(ui)
+	n, err := node.Start(ctx, nc)
+	if err != nil {
+		return startFailed(ctx, err)
+	}
+	printAddresses(ctx, ui, n, &nc)
+	screen := liveview.ScreenOf(ui)
+	view := liveview.New(screen)
+	err = runNode(ctx, n, func(ctx context.Context) error {
+		defer view.Close()
+		return n.WatchStatus(ctx, screen.Terminal >= 0, view.Show)
+	})
+	return command.Finished(ui, err)
+}
+
+// waitingPrinter returns a function that prints the services of a slow start, whenever they change.
+func waitingPrinter(ui *terminal.UI) func([]string, net.Addr) {
+	var last string
+	return func(services []string, console net.Addr) {
+		line := "starting   " + strings.Join(services, ", ")
+		if console != nil {
+			line += "; see " + browserURL(console)
+		}
+		if line != last {
+			last = line
+			fmt.Fprintln(ui.Stdout, line)
+		}
+	}
+}
+
+// browserURL returns the address at which a browser on this machine reaches a listener. A browser cannot open the
+// address of a listener on all interfaces, such as [::]:10088.
+func browserURL(listener net.Addr) string {
+	host, port, err := net.SplitHostPort(listener.String())
+	if err == nil && net.ParseIP(host).IsUnspecified() {
+		return "http://" + net.JoinHostPort("127.0.0.1", port)
+	}
+	return "http://" + listener.String()
+}
+
+// printNetwork describes the network and its files.
+func printNetwork(ui *terminal.UI, dir *datadir.Dir, nc *node.Config, log string) {
+	p := &nc.Network
+	id := p.Genesis.ID()
+	status := "resumed"
+	if dir.New {
+		status = "first start"
+	}
+	fmt.Fprintf(ui.Stdout, "network    %s %x, layers of %v, %d per epoch; %s, genesis %s\n",
+		p.Name, id[:], p.LayerDuration, p.LayersPerEpoch, status, p.Genesis.Time.Local().Format(time.DateTime))
+	fmt.Fprintf(ui.Stdout, "directory  %s\n", dir.Path)
+	fmt.Fprintf(ui.Stdout, "identities %d\n", len(dir.Identities))
+	if dir.Wallet != "" {
+		fmt.Fprintf(ui.Stdout, "wallet     %s (no password)\n", dir.Wallet)
+	}
+	if nc.StorageListener != "" {
+		fmt.Fprintf(ui.Stdout, "storage    %s; copy %s to each machine with disks\n", nc.StorageListener,
+			dir.In(datadir.StorageLogin))
+	}
+	fmt.Fprintf(ui.Stdout, "logs       %s\n", log)
+}
+
+// printAddresses lists the addresses of the node's listeners.
+func printAddresses(ctx context.Context, ui *terminal.UI, n *node.Node, nc *node.Config) {
+	if a := n.APIAddr(apigateway.Console); a != nil {
+		fmt.Fprintf(ui.Stdout, "console    %s\n", browserURL(a))
+	}
+	var apis []string
+	for _, name := range []string{"public", "private", "tls", "json"} {
+		if a := n.APIAddr(name); a != nil {
+			apis = append(apis, name+" "+a.String())
+		}
+	}
+	if len(apis) > 0 {
+		fmt.Fprintf(ui.Stdout, "API        %s\n", strings.Join(apis, ", "))
+	}
+	showToken(ui, nc)
+	fmt.Fprintf(ui.Stdout, "PoET       %s\n", strings.Join(nc.Settings.PoetURLs(), ", "))
+	if host, err := bus.Request(ctx, n.Bus(), contract.Host(), contract.None{}); err == nil && host.ID != "" {
+		for _, a := range host.Known {
+			fmt.Fprintf(ui.Stdout, "peers      %s/p2p/%s\n", a, host.ID)
+		}
+	}
+	if a := n.AdminAddr(); a != nil {
+		fmt.Fprintf(ui.Stdout, "metrics    http://%s/metrics\n", a)
+	}
+	fmt.Fprintln(ui.Stdout)
+}
+
+// showToken prints the path of the private API's token, if it has one.
+func showToken(ui *terminal.UI, nc *node.Config) {
+	if path := nc.PrivateTokenFile(); path != "" {
+		fmt.Fprintf(ui.Stdout, "token      %s, for the private API\n", path)
+	}
+}

@@ -1,0 +1,155 @@
+package servercmd
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/hardware"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/version"
+	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/services/certifier"
+)
+
+// Certifier returns the command certifier.
+func Certifier(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "certifier [--config FILE]", Short: "sign certificates for identities with valid PoST proofs",
+		Long: "Serves POST /certify: it verifies a PoST proof, and signs a certificate with which the identity may\n" +
+			"register at PoETs that trust this certifier. Settings are in the file, and in variables such as\n" +
+			"CERTIFIER_LISTEN. The address of the setting metrics serves /metrics with the certifier's problems,\n" +
+			"/healthz and /readyz.",
+	}
+	path := c.PersistentFlags().StringP("config", "c", "config.yml", "`file` with settings; also CERTIFIER_CONFIG_PATH")
+	keys := command.WithRun(&cobra.Command{Use: "generate-keys", Short: "make a key, and print it as JSON"},
+		func(context.Context) error {
+			return generateKeys(ui)
+		})
+	c.AddCommand(keys)
+	return command.WithRun(c, func(ctx context.Context) error {
+		if at := os.Getenv("CERTIFIER_CONFIG_PATH"); at != "" && !c.PersistentFlags().Changed("config") {
+			*path = at
+		}
+		raw, err := os.ReadFile(*path)
+		if err != nil {
+			return err
+		}
+		s, err := certifier.Parse(*path, raw)
+		if err != nil {
+			return err
+		}
+		return serveCertifier(ctx, ui, s)
+	})
+}
+
+func generateKeys(ui *terminal.UI) error {
+	public, private, err := ed25519.GenerateKey(rand.Reader)
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(ui.Stdout).Encode(struct {
+		Public []byte `json:"public_key"`
+		Secret []byte `json:"secret_key"`
+	}{public, private.Seed()})
+}
+
+// serveCertifier serves until ctx ends.
+func serveCertifier(ctx context.Context, ui *terminal.UI, s *certifier.Settings) error {
+	cfg, err := s.Config()
+	if err != nil {
+		return err
+	}
+	params, err := s.Params()
+	if err != nil {
+		return err
+	}
+	pow, err := openCertifierPow(ui, s.RandomX, cfg.Limits.Concurrent)
+	if err != nil {
+		return err
+	}
+	defer pow.Close()
+	verifier, err := post.NewVerifier(params, pow, cfg.Limits.Concurrent)
+	if err != nil {
+		return err
+	}
+	registry := telemetry.NewRegistry()
+	limits := config.Defaults().Smeshery.Limits
+	l, err := connlimit.Listen(ctx, s.Listen, "http", limits, connlimit.NewMetrics("certifier", registry))
+	if err != nil {
+		return err
+	}
+	server := l.HTTP(&http.Server{
+		ReadTimeout: 10 * time.Second, MaxHeaderBytes: 16 << 10,
+		Handler: certifier.New(cfg, certifier.Deps{
+			Verify: verifier.Verify, Params: params, Log: telemetry.NewLogger(ui.Stderr, telemetry.DefaultLogConfig()),
+			Registry: registry, Now: time.Now,
+		}).Handler(),
+	})
+	group, ctx := actor.NewGroup(ctx)
+	if s.Metrics != "" {
+		metrics, err := new(net.ListenConfig).Listen(ctx, "tcp", s.Metrics)
+		if err != nil {
+			return errors.Join(err, l.Close())
+		}
+		group.Go(func() error { return serveCertifierAdmin(ctx, metrics, registry) })
+	}
+	fmt.Fprintf(ui.Stdout, "certifier on http://%s\n", l.Addr())
+	group.Go(func() error { return actor.ServeHTTP(ctx, server, l, 10*time.Second) })
+	return group.Wait()
+}
+
+// openCertifierPow returns the RandomX that verifies proofs, which the caller must close.
+func openCertifierPow(ui *terminal.UI, mode string, concurrent int) (*randomx.Hasher, error) {
+	cfg := randomx.Config{Key: []byte(post.PowKey), VMs: concurrent, InitCores: hardware.DefaultThreads()}
+	if mode == "Fast" {
+		cfg.Mode = randomx.Fast
+	}
+	if err := hardware.InspectPow(ui, cfg); err != nil {
+		return nil, err
+	}
+	if err := randomx.Check(); err != nil {
+		return nil, err
+	}
+	if !cfg.DatasetFits() {
+		cfg.Mode = randomx.Light
+	}
+	return randomx.New(cfg)
+}
+
+// serveCertifierAdmin serves the probes and the metrics, and finds the problems in those, until ctx ends.
+func serveCertifierAdmin(ctx context.Context, l net.Listener, registry *prometheus.Registry) error {
+	build := version.Get()
+	process := telemetry.NewProcessRegistry(build.Version, build.Commit)
+	sampler := problems.NewSampler()
+	tracker := problems.NewTracker(problems.ProcessMetric)
+	process.MustRegister(tracker)
+	group, ctx := actor.NewGroup(ctx)
+	group.Spawn(func() {
+		for actor.Sleep(ctx, contract.ProblemsInterval) == nil {
+			families, _ := registry.Gather() // counters cannot fail
+			now := time.Now()
+			tracker.Update(now, sampler.Find(now, families))
+		}
+	})
+	group.Go(func() error { return telemetry.Admin{Metrics: prometheus.Gatherers{process, registry}}.Serve(ctx, l) })
+	return group.Wait()
+}

@@ -1,0 +1,142 @@
+package servercmd
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/hardware"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/version"
+	"github.com/smeshery/smeshery/internal/post/gpuworker"
+	"github.com/smeshery/smeshery/internal/post/provider"
+)
+
+type gpuWorkerFlags struct {
+	server    gpuworker.ServerConfig
+	admin     string
+	providers []uint
+	threads   int
+	logs      telemetry.LogConfig
+}
+
+// GPUWorker returns the command gpu-worker.
+func GPUWorker(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "gpu-worker --certs DIR [flags]", Short: "compute labels for disks on other machines",
+		Long: "Computes labels on this machine's GPUs, for run --gpu-workers and for post init --remote.\n" +
+			"It needs no disk, no key and no node. Both sides need certificates, which gpu-worker certs creates.",
+	}
+	f := &gpuWorkerFlags{logs: telemetry.DefaultLogConfig()}
+	set := c.Flags()
+	set.StringVar(&f.server.Certs, "certs", "", "`directory` with ca.crt, tls.crt and tls.key")
+	set.StringVar(&f.server.Address, "listen", ":"+gpuworker.Port, "`address` for clients")
+	set.StringVar(&f.admin, "admin", "", "`address` that serves /metrics, /healthz and /readyz, without authentication")
+	set.UintSliceVar(&f.providers, "provider", nil,
+		"`ids` of the devices, as in post providers; default is the discrete GPUs, or else all GPUs or devices")
+	set.IntVar(&f.threads, "threads", hardware.DefaultThreads(), "`cores` to use if --provider selects the CPU")
+	set.TextVar(&f.logs.Level, "log-level", f.logs.Level, "`level`: debug, info, warn or error")
+	set.StringVar(&f.logs.Format, "log-format", f.logs.Format, "`format`: text or json")
+	c.AddCommand(gpuWorkerCerts(ui))
+	return command.WithRun(c, func(ctx context.Context) error {
+		if err := f.parse(); err != nil {
+			return err
+		}
+		return f.serve(ctx, ui)
+	})
+}
+
+func (f *gpuWorkerFlags) parse() error {
+	if f.server.Certs == "" {
+		return command.Usagef("--certs is missing; smeshery gpu-worker certs creates certificates")
+	}
+	if f.logs.Format != "text" && f.logs.Format != "json" {
+		return command.Usagef("--log-format: %q, expected text or json", f.logs.Format)
+	}
+	ids, err := hardware.ProviderIDs(f.providers)
+	if err == nil {
+		f.server.Devices, err = provider.Devices(ids, f.threads)
+	}
+	return err
+}
+
+// serve serves until ctx ends and the ranges in progress are sent.
+func (f *gpuWorkerFlags) serve(ctx context.Context, ui *terminal.UI) error {
+	log := telemetry.NewLogger(ui.Stderr, f.logs)
+	registry := telemetry.NewProcessRegistry(version.Get().Version, version.Get().Commit)
+	registry.MustRegister(mtls.Metrics())
+	f.server.Log = log
+	f.server.Registry = registry
+	var probes net.Listener
+	if f.admin != "" {
+		var err error
+		if probes, err = new(net.ListenConfig).Listen(ctx, "tcp", f.admin); err != nil {
+			return fmt.Errorf("--admin: %w", err)
+		}
+		defer probes.Close()
+	}
+	server, err := gpuworker.Listen(ctx, f.server)
+	if err != nil {
+		return err
+	}
+	group, background, ctx := actor.NewBackground(ctx)
+	defer group.Stop()
+	if probes != nil {
+		checks := map[string]func() error{"gpu-worker": server.Ready}
+		admin := telemetry.Admin{Metrics: registry, Ready: checks, Log: log}
+		group.Spawn(func() { _ = admin.Serve(background, probes) }) // labels do not depend on it
+		log.Info("admin port opened", "address", probes.Addr().String())
+	}
+	for _, d := range f.server.Devices {
+		log.Info("device selected", "device", d.ID, "name", d.Name)
+	}
+	if err := mtls.In(f.server.Certs).Valid(time.Now()); err != nil {
+		log.Error("gpu-worker not ready", telemetry.KeyErr, err)
+	} else {
+		log.Info("gpu-worker ready", "address", server.Addr().String())
+	}
+	return server.Run(ctx)
+}
+
+func gpuWorkerCerts(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "certs DIR", Short: "create the certificates for GPU workers and their clients",
+		Long: "Creates DIR/worker for all GPU workers, and DIR/client for storage workers and post init --remote.\n" +
+			"They are valid for ten years, at any address. Anyone with DIR/client can use the GPUs.",
+	}
+	return command.WithArgs(c, 1, 1, func(_ context.Context, args []string) error {
+		workerDir := filepath.Join(args[0], "worker")
+		clientDir := filepath.Join(args[0], "client")
+		for _, dir := range []string{workerDir, clientDir} {
+			if _, err := os.Lstat(dir); err == nil {
+				return fmt.Errorf("%s exists; use another directory for new certificates", dir)
+			}
+		}
+		worker, client, err := mtls.NewPair(gpuworker.ServerName)
+		if err == nil {
+			err = worker.Write(workerDir)
+		}
+		if err == nil {
+			err = client.Write(clientDir)
+		}
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(ui.Stdout, `Copy %[1]s to each machine with GPUs, and run there:
+  smeshery gpu-worker --certs %[1]s
+Copy %[2]s to each machine with disks, and run there one of:
+  smeshery post init --remote HOST,... --certs %[2]s ...
+  smeshery run --gpu-workers HOST,... --gpu-certs %[2]s ...
+`, workerDir, clientDir)
+		return nil
+	})
+}

@@ -1,0 +1,56 @@
+package servercmd
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"runtime"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/hardware"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/post/powserver"
+	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// K2pow returns the command k2pow.
+func K2pow(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "k2pow [flags]", Short: "solve proofs of work for provers on other machines",
+		Long: "Solves the proofs of work that proofs of space need, for post-services and for post prove --k2pow.\n" +
+			"The RandomX dataset stays in memory between them.",
+	}
+	address := c.Flags().StringP("bind-address", "b", "0.0.0.0:3000", "`address` of the server")
+	cores := c.Flags().Uint8("cores", 0, "`number` of cores to use; 0 is all")
+	mode := c.Flags().String("randomx-mode", "fast", "`mode`: light needs 256 MiB, fast 2080 MiB")
+	large := c.Flags().Bool("randomx-large-pages", false, "use large pages if the system has some")
+	return command.WithRun(c, func(ctx context.Context) error {
+		modes := map[string]randomx.Mode{"fast": randomx.Fast, "light": randomx.Light}
+		selected, ok := modes[*mode]
+		if !ok {
+			return command.Usagef("--randomx-mode: %q, expected light or fast", *mode)
+		}
+		threads := int(*cores)
+		if threads == 0 {
+			threads = runtime.GOMAXPROCS(0)
+		}
+		solver, err := hardware.TestedPow(ui, randomx.Config{
+			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads,
+			LargePages: *large, Log: ui.Logger(slog.LevelWarn),
+		}, 0)
+		if err != nil {
+			return err
+		}
+		defer solver.Close()
+		l, err := new(net.ListenConfig).Listen(ctx, "tcp", *address)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(ui.Stdout, "proofs of work on http://%s\n", l.Addr())
+		return powserver.Serve(ctx, l, solver)
+	})
+}

@@ -1,0 +1,145 @@
+package snapshotcmd
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/database"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/progress"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/node"
+	"github.com/smeshery/smeshery/app/snapshot"
+	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/internal/platform/download"
+)
+
+const snapshotImportText = `Starts a node from the history of another one, instead of syncing it. The snapshot is a
+file of snapshot export, or the state.sql of a go-spacemesh node. It may be compressed with zstd,
+and may be an http or https URL. You trust its author: only the genesis, the chain of layer
+hashes, the ids of all objects and a random sample of signatures are checked.
+
+The node must be stopped, and must have no history yet. Its keys and signing records are not
+changed. Name its network with the settings of smeshery run, such as --config or --preset.
+
+If the import is interrupted or killed, the same command resumes it, and also the download. The
+node does not start until the import has finished.
+See "Starting from a snapshot" in docs/operations.`
+
+func snapshotImportCommand(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "import FILE|URL [flags]", Short: "load a snapshot into a new node", Long: snapshotImportText,
+	}
+	var o snapshot.Options
+	c.Flags().IntVar(&o.Sample, "sample", 2000,
+		"verify the signatures of `N` random ATXs and N ballots; 0 for a generated history")
+	c.Flags().StringVar(&o.WorkDir, "work-dir", "",
+		"`directory` for the download and the decompressed file (default the data directory)")
+	c.Flags().Func("sha256", "refuse a file that does not have this `HASH`", func(text string) (err error) {
+		o.SHA256, err = download.ParseChecksum(text)
+		return err
+	})
+	ifEmpty := c.Flags().Bool("if-empty", false, "do nothing, and succeed, if the node has a history")
+	settings := snapshotNode(c, ownerText)
+	asJSON := command.JSONFlag(c.Flags())
+	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
+		if o.Sample < 0 {
+			return command.Usagef("--sample %d, expected 0 or more", o.Sample)
+		}
+		cfg, err := settings()
+		if err != nil {
+			return err
+		}
+		err = importSnapshot(ctx, ui, cfg, args[0], o, *asJSON)
+		if *ifEmpty && errors.Is(err, snapshot.ErrHistory) {
+			if *asJSON {
+				return ui.PrintJSON(terminal.Object{"imported": false})
+			}
+			fmt.Fprintln(ui.Stdout, "this node has a history; nothing was imported")
+			return nil
+		}
+		return err
+	})
+}
+
+func importSnapshot(
+	ctx context.Context, ui *terminal.UI, cfg *config.Config, from string, o snapshot.Options, asJSON bool,
+) (err error) {
+	if o.Network, err = cfg.Params(); err != nil {
+		return err
+	}
+	if o.Network.Genesis.Time.IsZero() {
+		return command.Usagef("the genesis time is missing; name the network with --config, as for smeshery run")
+	}
+	dir := cfg.Main.DataFolder
+	o.WorkDir = cmp.Or(o.WorkDir, dir)
+	if nodeconfig.OwnerURL(cfg) == "" {
+		o.DatabaseDir = dir
+		if err := node.CheckDir(dir, o.Network.Genesis); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	if source.LacksLog(from) {
+		fmt.Fprintf(ui.Stderr, "note: %s: %s\n", from, source.LogHint)
+	}
+	url, stop, err := database.ReachNew(ctx, nodeconfig.OwnerURL(cfg), dir)
+	if err != nil {
+		return err
+	}
+	defer stop()
+	b := progress.NewBar(ui)
+	began := time.Now()
+	o.Database = url
+	o.Progress = showSteps(b)
+	report, err := snapshot.Import(ctx, from, o)
+	b.Close()
+	if report != nil && asJSON {
+		return cmp.Or(err, ui.PrintJSON(terminal.Object{
+			"imported": true, "rows": report.Rows, "last_layer": report.Tip, "notes": report.Notes,
+			"layer_hash": hex.EncodeToString(report.Hash[:]), "sha256": hex.EncodeToString(report.SHA256),
+		}))
+	}
+	if report != nil {
+		printImport(ui.Stdout, report, &o, time.Since(began))
+	}
+	return err
+}
+
+func printImport(out io.Writer, r *snapshot.Report, o *snapshot.Options, took time.Duration) {
+	fmt.Fprintf(out, "imported   %s, in %v", rowCounts(r.Rows), took.Round(100*time.Millisecond))
+	if r.Resumed {
+		fmt.Fprint(out, " (resumed)")
+	}
+	fmt.Fprintf(out, "\nlast layer %v\n  hash       %x\n", r.Tip, r.Hash[:])
+	fmt.Fprintf(out, "whole file, by SHA-256\n  hash       %x\n", r.SHA256)
+	genesis := o.Network.Genesis.ID()
+	fmt.Fprintf(out, "checked    the chain of layer hashes from layer %v; the ids of all objects\n", r.First)
+	if r.ATXs+r.Ballots > 0 {
+		fmt.Fprintf(out, "           genesis id %x; a random sample of %d ATXs and %d ballots, with signatures\n",
+			genesis[:], r.ATXs, r.Ballots)
+	} else {
+		fmt.Fprintln(out, "           no sample, and therefore not the genesis id")
+	}
+	fmt.Fprint(out, `trusted    all other signatures and weights; PoST and PoET proofs, eligibilities, certificates and
+           malfeasance proofs; beacons and the validity of blocks; accounts, rewards and results
+           of transactions; state roots; that nothing is missing
+`)
+	for _, note := range r.Notes {
+		fmt.Fprintf(out, "note: %s\n", note)
+	}
+	if o.SHA256 == nil {
+		fmt.Fprintln(out, "The hash of the layer covers no balances. Compare the hash of the whole file\n"+
+			"with the one that its author has given you.")
+	}
+	fmt.Fprintln(out, "Start the node; it syncs the rest.")
+}

@@ -1,0 +1,52 @@
+package terminal
+
+import (
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+
+	"golang.org/x/term"
+
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// UI is where a command prints, and where it asks.
+type UI struct {
+	Stdout, Stderr io.Writer
+	// Keyboard has the replies to questions. It is nil if the command cannot ask, as in a script.
+	Keyboard io.Reader
+	// Live is set if Stderr is a terminal, on which a line can be written again.
+	Live bool
+	// Wide is set if tables have all columns, also on a terminal.
+	Wide bool
+}
+
+// New returns the UI of this process.
+func New(stdout, stderr *os.File) *UI {
+	ui := &UI{Stdout: stdout, Stderr: stderr, Live: IsTerminal(stderr)}
+	if ui.Live && term.IsTerminal(int(os.Stdin.Fd())) {
+		ui.Keyboard = os.Stdin
+	}
+	return ui
+}
+
+// IsTerminal reports whether a file is a terminal that can move its cursor.
+func IsTerminal(f *os.File) bool {
+	st, err := f.Stat()
+	return err == nil && st.Mode()&os.ModeCharDevice != 0 && os.Getenv("TERM") != "dumb" && os.Getenv("TERM") != ""
+}
+
+// Logger returns a logger to stderr.
+func (ui *UI) Logger(level slog.Level) *slog.Logger {
+	cfg := telemetry.DefaultLogConfig()
+	cfg.Level = level
+	return telemetry.NewLogger(ui.Stderr, cfg)
+}
+
+// Warn prints what a check of the machine has found.
+func (ui *UI) Warn(warnings []string) {
+	for _, text := range warnings {
+		fmt.Fprintf(ui.Stderr, "warning: %s\n", text)
+	}
+}

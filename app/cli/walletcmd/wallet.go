@@ -1,0 +1,245 @@
+package walletcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeconfig"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/wallet"
+)
+
+// New returns the command wallet.
+func New(ui *terminal.UI) *cobra.Command {
+	return command.Parent(ui, "wallet", "manage accounts and send coins", "",
+		walletCreate(ui), walletShow(ui), walletAddress(ui), walletBalance(ui), walletSpawn(ui), walletSend(ui),
+		walletDrain(ui))
+}
+
+// walletFlags are the flags that wallet commands share.
+type walletFlags struct {
+	command             *cobra.Command
+	set                 *pflag.FlagSet
+	file, dir, password *string
+	hrp, api            *string
+	account             *uint
+	full, private       *bool
+	parent              *bool
+	gasPrice            *uint64
+	wait, json          *bool
+	timeout             *time.Duration
+}
+
+func newWalletFlags(use, summary, text string) *walletFlags {
+	c := &cobra.Command{Use: use, Short: summary, Long: text}
+	fs := c.Flags()
+	return &walletFlags{
+		command: c, set: fs, dir: nodeconfig.DataDirFlag(fs),
+		file: fs.String("file", "", "wallet `file`, in smcli's format; default is that of the node"),
+		password: fs.String("password-file", "",
+			"`file` with the password in its first line; default is to ask on the terminal"),
+	}
+}
+
+// namesNode reports whether a flag selects a data directory.
+func (f *walletFlags) namesNode() bool { return f.set.Changed("data-dir") || f.set.Changed("config") }
+
+// path returns the path of the wallet that the flags select.
+func (f *walletFlags) path() (string, error) {
+	if *f.file != "" {
+		return *f.file, nil
+	}
+	err := nodeconfig.FindDataDir(f.set)
+	return filepath.Join(*f.dir, datadir.WalletFile), err
+}
+
+// open opens the wallet. It asks for the password unless that is empty or in a file.
+func (f *walletFlags) open(ui *terminal.UI) (wallet.Secrets, error) {
+	path, err := f.path()
+	if err != nil {
+		return wallet.Secrets{}, err
+	}
+	raw, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return wallet.Secrets{}, fmt.Errorf("wallet %s not found; select one with --file or --data-dir, "+
+			"or create one with smeshery wallet create", path)
+	}
+	if err != nil {
+		return wallet.Secrets{}, err
+	}
+	file, err := wallet.Parse(raw)
+	if err != nil {
+		return wallet.Secrets{}, fmt.Errorf("%s is not a wallet: %w", path, err)
+	}
+	if file.Weak() {
+		fmt.Fprintf(ui.Stderr, "warning: the key derivation of %s is weak, so its password is easy to guess\n", path)
+	}
+	if *f.password != "" {
+		password, err := firstLine(*f.password)
+		if err != nil {
+			return wallet.Secrets{}, err
+		}
+		return decrypt(path, &file, password)
+	}
+	if s, err := wallet.Open(&file, ""); err == nil {
+		return s, nil
+	}
+	password, err := ui.AskHidden("password of " + path + ": ")
+	if err != nil {
+		return wallet.Secrets{}, err
+	}
+	return decrypt(path, &file, password)
+}
+
+func decrypt(path string, file *wallet.File, password string) (wallet.Secrets, error) {
+	s, err := wallet.Open(file, password)
+	if errors.Is(err, wallet.ErrPassword) {
+		return s, fmt.Errorf("wrong password for %s, or the file is damaged", path)
+	}
+	if err != nil {
+		return s, fmt.Errorf("%s: %w", path, err)
+	}
+	return s, nil
+}
+
+func firstLine(path string) (string, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return "", err
+	}
+	line, _, _ := strings.Cut(string(raw), "\n")
+	return strings.TrimSuffix(line, "\r"), nil
+}
+
+func walletShow(ui *terminal.UI) *cobra.Command {
+	f := newWalletFlags("show [flags]", "list the accounts of a wallet", "Lists the accounts of a wallet.")
+	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --data-dir's network, or sm")
+	f.full = f.set.Bool("full", false, "do not shorten keys")
+	f.private = f.set.Bool("private", false, "show private keys and the mnemonic, too")
+	f.parent = f.set.Bool("parent", false, "show the master key, too")
+	f.json = command.JSONFlag(f.set)
+	return command.WithRun(f.command, func(context.Context) error {
+		s, err := f.open(ui)
+		if err != nil {
+			return err
+		}
+		keys := []terminal.Object{}
+		if *f.parent && s.Master != nil {
+			keys = append(keys, f.describe(ui, "N/A", s.Master))
+		}
+		hrp, err := f.prefix()
+		if err != nil {
+			return err
+		}
+		for i := range s.Accounts {
+			a, err := s.Accounts[i].Address()
+			if err != nil {
+				return err
+			}
+			keys = append(keys, f.describe(ui, address.Text(hrp, a), &s.Accounts[i]))
+		}
+		return f.printKeys(ui, keys, s.Mnemonic)
+	})
+}
+
+func (f *walletFlags) describe(ui *terminal.UI, account string, k *wallet.KeyPair) terminal.Object {
+	short := func(key string) string {
+		if *f.full || *f.json || ui.Wide || len(key) <= 20 {
+			return key
+		}
+		return key[:20] + "…"
+	}
+	out := terminal.Object{
+		"address": account, "public_key": short(k.PublicKey), "path": k.Path, "name": k.DisplayName,
+		"created": k.Created,
+	}
+	if *f.private {
+		out["private_key"] = short(k.SecretKey)
+	}
+	return out
+}
+
+func (f *walletFlags) printKeys(ui *terminal.UI, keys []terminal.Object, mnemonic string) error {
+	columns := []string{"address", "public_key", "path", "name", "created"}
+	all := terminal.Object{"accounts": keys}
+	if *f.private {
+		columns = slices.Insert(columns, 2, "private_key")
+		all["mnemonic"] = mnemonic
+	}
+	if *f.json {
+		return ui.PrintJSON(all)
+	}
+	table := ui.Table()
+	fmt.Fprintln(table, strings.ReplaceAll(strings.Join(columns, "\t"), "_", " "))
+	for _, k := range keys {
+		terminal.Row(table, store.Column(columns, func(name *string) any { return k[*name] })...)
+	}
+	if *f.private {
+		fmt.Fprintf(table, "\n%s\n", mnemonic)
+	}
+	return table.Flush()
+}
+
+// prefix returns the address prefix for commands that do not ask a node.
+func (f *walletFlags) prefix() (string, error) {
+	if *f.hrp != "" || *f.file != "" && !f.namesNode() {
+		return cmp.Or(*f.hrp, "sm"), nil
+	}
+	if err := nodeconfig.FindDataDir(f.set); err != nil {
+		return "", err
+	}
+	return cmp.Or(datadir.HRP(*f.dir), "sm"), nil
+}
+
+func walletAddress(ui *terminal.UI) *cobra.Command {
+	f := newWalletFlags("address [flags]", "print the address of an account", "Prints the address of an account.")
+	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --data-dir's network, or sm")
+	f.json = command.JSONFlag(f.set)
+	f.withAccount()
+	return command.WithRun(f.command, func(context.Context) error {
+		k, err := f.pair(ui)
+		if err != nil {
+			return err
+		}
+		a, err := k.Address()
+		if err != nil {
+			return err
+		}
+		hrp, err := f.prefix()
+		if err != nil {
+			return err
+		}
+		if *f.json {
+			return ui.PrintJSON(terminal.Object{"address": address.Text(hrp, a)})
+		}
+		fmt.Fprintln(ui.Stdout, address.Text(hrp, a))
+		return nil
+	})
+}
+
+// pair returns the account of --account.
+func (f *walletFlags) pair(ui *terminal.UI) (*wallet.KeyPair, error) {
+	s, err := f.open(ui)
+	if err != nil {
+		return nil, err
+	}
+	if *f.account >= uint(len(s.Accounts)) {
+		return nil, fmt.Errorf("--account %d: the wallet has %d accounts, starting with 0", *f.account, len(s.Accounts))
+	}
+	return &s.Accounts[*f.account], nil
+}
