@@ -214,7 +214,7 @@ except = $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(1))")
 with-tests = $$(grep -rlE --include='*_test.go' --exclude-dir={operator,tutorials,replicas,farm} '^func Test.*($(1))' \
 	app deploy internal pkg services test tools | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 NO_DEADLINES := ./internal/testutil/... ./services/gossip/internal/syncing ./services/activation/internal/scheduler/schedules \
-	./app/config ./tools/... ./internal/poet/roundstore ./app/launch ./app/source ./pkg/...
+	./app/config ./tools/... ./internal/poet/roundstore ./app/launch ./app/history/... ./app/gospacemesh ./pkg/...
 LIVE := ^TestStandalone_FourEpochs$$
 
 # These tests see only the programs of a bare machine, and no driver of OpenCL. So their result is the same on a

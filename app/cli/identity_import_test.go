@@ -12,10 +12,10 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/node/datadir"
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/post/postdata"
@@ -43,15 +43,15 @@ func prepared(t *testing.T, dir string) network.Params {
 // published an ATX, and its PoST data.
 func formerNode(t *testing.T, params *network.Params, name string) (dir string, key signing.Key, postDir string) {
 	dir, key, postDir = t.TempDir(), signing.NewKey([32]byte{7}), t.TempDir()
-	sourcetest.WriteNode(t, dir, params.Genesis, keyfile.Identity{Name: name, Key: key})
+	historytest.WriteNode(t, dir, params.Genesis, keyfile.Identity{Name: name, Key: key})
 	a, genesis := &wire.ActivationTxV1{SmesherID: key.NodeID()}, params.Genesis.ID()
 	a.PublishEpoch = 3
 	var err error
 	a.Signature, err = key.Sign(genesis[:], signing.SignATXv1{ATX: a})
 	require.NoError(t, err)
-	id, state := a.ID(), filepath.Join(dir, source.StateFile)
-	sourcetest.Insert(t, state, "atx_blobs", map[string]any{"id": id[:], "atx": codec.MustEncode(a), "version": 1})
-	sourcetest.Insert(t, state, "atxs", map[string]any{
+	id, state := a.ID(), filepath.Join(dir, gospacemesh.StateFile)
+	historytest.Insert(t, state, "atx_blobs", map[string]any{"id": id[:], "atx": codec.MustEncode(a), "version": 1})
+	historytest.Insert(t, state, "atxs", map[string]any{
 		"id": id[:], "epoch": 3, "effective_num_units": 1, "nonce": 1, "pubkey": a.SmesherID[:],
 		"received": 1, "base_tick_height": 0,
 		"tick_count": 1, "sequence": 0, "coinbase": a.Coinbase[:], "validity": 0,
@@ -91,7 +91,7 @@ func TestIdentityImport_FromGoSpacemesh_Integration(t *testing.T) {
 	require.Equal(t, before, filesIn(t, dir))
 
 	// While a process has the databases open, an import needs --ignore-running.
-	f, err := os.Open(filepath.Join(old, source.LocalFile))
+	f, err := os.Open(filepath.Join(old, gospacemesh.LocalFile))
 	require.NoError(t, err)
 	holder := exec.CommandContext(t.Context(), "cat")
 	holder.ExtraFiles = []*os.File{f}
@@ -136,7 +136,7 @@ func TestIdentityImport_SeveralDirectories(t *testing.T) {
 	}
 	first, key, _ := formerNode(t, &params, keyfile.LocalName)
 	second := t.TempDir()
-	sourcetest.WriteNode(t, second, params.Genesis, keyfile.Identity{Name: "copy.key", Key: key},
+	historytest.WriteNode(t, second, params.Genesis, keyfile.Identity{Name: "copy.key", Key: key},
 		keyfile.Identity{Name: keyfile.LocalName, Key: signing.NewKey([32]byte{8})})
 	foreign, _, _ := formerNode(t, new(network.Mainnet()), keyfile.LocalName)
 

@@ -13,8 +13,8 @@ import (
 	"google.golang.org/grpc"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/importer"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
@@ -76,7 +76,7 @@ func TestIdentityPack_RealDirectory_Integration(t *testing.T) {
 	t.Parallel()
 	old, file := t.TempDir(), filepath.Join(t.TempDir(), "farm.json")
 	keys := filepath.Join(old, keyfile.Dir)
-	sourcetest.RealNode(t, realCases, old)
+	historytest.RealNode(t, realCases, old)
 	require.Contains(t, commandsOf(t)(exitError, "identity", "pack", old, "-o", file), "with --config or --preset")
 	pack := func(code int, flag string) string {
 		return commandsOf(t, "--config", realCases+"/config.json", "--name", "rack1", flag)(code,

@@ -13,8 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/node"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -56,7 +56,7 @@ func printed(t *testing.T, text string) (commands [][]string) {
 func TestRun_PrintsTheCommandsThatImportARealNode_Integration(t *testing.T) {
 	t.Parallel()
 	old, command := place(t)+"'s old", commandsOf(t)
-	sourcetest.RealNode(t, realCases, old)
+	historytest.RealNode(t, realCases, old)
 	before := hashes(t, old)
 	commands := printed(t, command(exitError, "run", "-d", old, "-c", realConfig(t)))
 	require.Equal(t, before, hashes(t, old))

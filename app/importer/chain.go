@@ -5,7 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
@@ -27,7 +28,7 @@ func (p *Plan) CopyMissing(ctx context.Context, known func(wire.ATXID) bool) (in
 	if len(p.Identities) == 0 {
 		return 0, nil
 	}
-	node, err := source.OpenNode(ctx, p.Dir)
+	node, err := gospacemesh.OpenNode(ctx, p.Dir)
 	if err != nil {
 		return 0, err
 	}
@@ -45,7 +46,7 @@ func (p *Plan) CopyMissing(ctx context.Context, known func(wire.ATXID) bool) (in
 		local = append(local, o)
 	}
 	golden := p.network.Genesis.GoldenATX()
-	rows := make(map[wire.ATXID]*source.ATX)
+	rows := make(map[wire.ATXID]*history.ATX)
 	found := checkpoint.Preserve(local, golden, known, func(id wire.ATXID) (checkpoint.Links, error) {
 		a, err := node.ATX(ctx, id)
 		switch {
@@ -55,7 +56,7 @@ func (p *Plan) CopyMissing(ctx context.Context, known func(wire.ATXID) bool) (in
 			return checkpoint.Links{}, errNotFound
 		case len(rows) >= maxChain:
 			return checkpoint.Links{}, errTooMany
-		case len(a.Blob) == 0, a.IsFinal():
+		case len(a.Blob) == 0, gospacemesh.IsFinal(a):
 			return checkpoint.Links{FromCheckpoint: true}, nil
 		}
 		m, err := atx.Decode(a.Blob, p.network.ATXVersions)

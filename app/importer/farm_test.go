@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/importer"
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
@@ -198,8 +198,9 @@ func TestFarm_LosesNoEpoch_Integration(t *testing.T) {
 	f.times = atx.CalendarOf(&f.params)
 	f.clock = clocktest.At(f.times.WindowOpens(32))
 	server := activationtest.StartPoET(t, f.clock, &f.params)
-	sourcetest.RealNode(t, cases, old)
-	sourcetest.Exec(t, filepath.Join(old, source.LocalFile), "UPDATE poet_registration SET address = '"+server.URL+"'")
+	historytest.RealNode(t, cases, old)
+	historytest.Exec(t, filepath.Join(old, gospacemesh.LocalFile),
+		"UPDATE poet_registration SET address = '"+server.URL+"'")
 
 	killed, data := f.times.RoundStart(32).Add(time.Second), filepath.Join(old, "post")
 	plan, err := importer.Read(t.Context(), importer.Options{Dir: old, Network: f.params, Now: killed})

@@ -4,7 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -14,7 +15,7 @@ var ErrMarried = errors.New("it has married under go-spacemesh v1.8, so its last
 	"identity, and a further one could cancel both; move its key out of the directory to import the others")
 
 // finalATX records an ATX of go-spacemesh v1.8. A node only ever has it from a checkpoint, so its epoch is closed.
-func (s *signed) finalATX(a *source.ATX, signature wire.EdSignature) error {
+func (s *signed) finalATX(a *history.ATX, signature wire.EdSignature) error {
 	if !s.verifier.Verify(signing.ATX, s.doc.Identity, a.ID[:], signature) {
 		return fmt.Errorf("atx %v: invalid signature for this network", a.ID)
 	}
@@ -26,9 +27,9 @@ func (s *signed) finalATX(a *source.ATX, signature wire.EdSignature) error {
 // layer, which is 0 for none.
 func (p *Plan) CheckRestart(restored wire.LayerID) error {
 	for _, i := range p.Identities {
-		if i.Last.IsFinal() && p.network.Epoch(restored) <= i.Last.PublishEpoch {
+		if gospacemesh.IsFinal(i.Last) && p.network.Epoch(restored) <= i.Last.PublishEpoch {
 			return fmt.Errorf("%s: the last ATX of %s: %w; name the file of the restarted network with --config",
-				p.Dir, i.Name, source.ErrFinal)
+				p.Dir, i.Name, gospacemesh.ErrFinal)
 		}
 	}
 	return nil

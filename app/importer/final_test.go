@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/importer"
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -18,8 +18,8 @@ import (
 func TestRead_DirectoryOfVersion18(t *testing.T) {
 	o := newOld(t)
 	o.params.ATXVersions = []network.ATXVersion{{Epoch: 4, Version: 2}}
-	path := filepath.Join(o.dir, source.StateFile)
-	id := sourcetest.PublishFinal(t, path, o.params.Genesis, [32]byte{7}, 4)
+	path := filepath.Join(o.dir, gospacemesh.StateFile)
+	id := historytest.PublishFinal(t, path, o.params.Genesis, [32]byte{7}, 4)
 	o.local("challenge", map[string]any{"epoch": 5, "sequence": 0, "prev_atx": id[:], "pos_atx": id[:]})
 	p, err := o.read(4*time.Minute, false)
 	require.NoError(t, err)
@@ -28,7 +28,7 @@ func TestRead_DirectoryOfVersion18(t *testing.T) {
 	require.Contains(t, i.Records.Closed, records.Closed{Kind: "atx", Through: 4})
 	require.Nil(t, i.Records.Progress.Challenge)
 	require.False(t, i.Malicious)
-	require.ErrorIs(t, p.CheckRestart(0), source.ErrFinal)
+	require.ErrorIs(t, p.CheckRestart(0), gospacemesh.ErrFinal)
 	require.NoError(t, p.CheckRestart(o.params.FirstLayer(6)))
 	copied, err := p.CopyMissing(t.Context(), func(other wire.ATXID) bool { return other != id })
 	require.NoError(t, err)
@@ -46,7 +46,7 @@ func TestRead_DirectoryOfVersion18(t *testing.T) {
 	_, err = o.read(0, false)
 	require.ErrorIs(t, err, importer.ErrMarried)
 
-	sourcetest.PublishFinal(t, path, network.Mainnet().Genesis, [32]byte{7}, 5)
+	historytest.PublishFinal(t, path, network.Mainnet().Genesis, [32]byte{7}, 5)
 	_, err = o.read(0, false)
 	require.ErrorContains(t, err, "invalid signature")
 }

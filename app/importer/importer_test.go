@@ -13,9 +13,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history/historytest"
+	"github.com/smeshery/smeshery/app/history/rowfile"
 	"github.com/smeshery/smeshery/app/importer"
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -37,17 +38,17 @@ func newOld(t testing.TB) *old {
 	o := &old{t: t, dir: t.TempDir(), params: network.Fastnet(), key: signing.NewKey([32]byte{7})}
 	o.params.Genesis.Time = time.Unix(1_700_000_000, 0).UTC()
 	o.id = o.key.NodeID()
-	sourcetest.WriteNode(t, o.dir, o.params.Genesis, keyfile.Identity{Name: keyfile.LocalName, Key: o.key})
+	historytest.WriteNode(t, o.dir, o.params.Genesis, keyfile.Identity{Name: keyfile.LocalName, Key: o.key})
 	return o
 }
 
 func (o *old) local(table string, row map[string]any) {
 	row["id"] = o.id[:]
-	sourcetest.Insert(o.t, filepath.Join(o.dir, source.LocalFile), table, row)
+	historytest.Insert(o.t, filepath.Join(o.dir, gospacemesh.LocalFile), table, row)
 }
 
 func (o *old) state(table string, row map[string]any) {
-	sourcetest.Insert(o.t, filepath.Join(o.dir, source.StateFile), table, row)
+	historytest.Insert(o.t, filepath.Join(o.dir, gospacemesh.StateFile), table, row)
 }
 
 func (o *old) sign(r signing.Request) wire.EdSignature {
@@ -142,11 +143,11 @@ func TestRead_ProgressOfEachPhase(t *testing.T) {
 		i.Missing)
 
 	membership := codec.MustEncode(&wire.MerkleProofV1{Nodes: []wire.Hash32{{1}, {2}}, LeafIndex: 9})
-	sourcetest.Exec(t, filepath.Join(o.dir, source.LocalFile),
+	historytest.Exec(t, filepath.Join(o.dir, gospacemesh.LocalFile),
 		"UPDATE challenge SET poet_proof_ref = zeroblob(31) || x'08'")
 	ref := append(make([]byte, 31), 8)
 	put := "UPDATE challenge SET poet_proof_membership = x'" + hex.EncodeToString(membership) + "'"
-	sourcetest.Exec(t, filepath.Join(o.dir, source.LocalFile), put)
+	historytest.Exec(t, filepath.Join(o.dir, gospacemesh.LocalFile), put)
 	require.Equal(t, want, o.plan(now, false).Records.Progress, "a proof that is not in the database is selected again")
 	o.state("poets", map[string]any{"ref": ref, "poet": []byte("proof"), "service_id": "s", "round_id": "5"})
 	want.Challenge.PoetRef, want.Challenge.MemberIndex, want.PoetProof = ref, new(int64(9)), []byte("proof")
@@ -178,7 +179,7 @@ func TestRead_ProgressOfEachPhase(t *testing.T) {
 	require.Nil(t, o.plan(now+2*time.Minute, false).Records.Progress.Challenge, "its epoch has passed")
 	require.Nil(t, o.plan(now+time.Minute, true).Records.Progress.Challenge,
 		"another ATX may have been published since")
-	sourcetest.Exec(t, filepath.Join(o.dir, source.LocalFile), "DELETE FROM nipost")
+	historytest.Exec(t, filepath.Join(o.dir, gospacemesh.LocalFile), "DELETE FROM nipost")
 	require.Nil(t, o.plan(now, false).Records.Progress.Challenge, "the node was clearing its rows")
 }
 
@@ -232,7 +233,7 @@ func TestRead_Slots(t *testing.T) {
 	}, through, "its clock may have been ten seconds ahead")
 
 	// An ATX from a checkpoint, without its bytes, closes the epoch.
-	sourcetest.Exec(t, filepath.Join(o.dir, source.StateFile), "UPDATE atx_blobs SET atx = NULL")
+	historytest.Exec(t, filepath.Join(o.dir, gospacemesh.StateFile), "UPDATE atx_blobs SET atx = NULL")
 	doc = o.plan(0, false).Records
 	require.Contains(t, doc.Closed, records.Closed{
 		Kind: "atx", Through: 3,
@@ -273,13 +274,13 @@ func TestRead_ReturnsErrors(t *testing.T) {
 			require.NoError(o.t, os.Remove(filepath.Join(o.dir, "genesis.json")))
 		},
 		"local.sql: no such file": func(o *old) {
-			require.NoError(o.t, os.Remove(filepath.Join(o.dir, source.LocalFile)))
+			require.NoError(o.t, os.Remove(filepath.Join(o.dir, gospacemesh.LocalFile)))
 		},
 		"state.sql: not a readable SQLite": func(o *old) {
-			require.NoError(o.t, os.WriteFile(filepath.Join(o.dir, source.StateFile), make([]byte, 5000), 0o600))
+			require.NoError(o.t, os.WriteFile(filepath.Join(o.dir, gospacemesh.StateFile), make([]byte, 5000), 0o600))
 		},
 		"table challenge has no column pos_atx": func(o *old) {
-			sourcetest.Exec(o.t, filepath.Join(o.dir, source.LocalFile),
+			historytest.Exec(o.t, filepath.Join(o.dir, gospacemesh.LocalFile),
 				"ALTER TABLE challenge RENAME COLUMN pos_atx TO positioning")
 		},
 		"invalid signature": func(o *old) {
@@ -314,17 +315,17 @@ func TestRead_ReturnsErrors(t *testing.T) {
 // Tables and columns that are unknown here are ignored, with a note.
 func TestRead_OtherSchemas(t *testing.T) {
 	o := newOld(t)
-	local := filepath.Join(o.dir, source.LocalFile)
-	sourcetest.Exec(t, local, "CREATE TABLE of_the_next_release (a); ALTER TABLE post DROP COLUMN challenge; "+
+	local := filepath.Join(o.dir, gospacemesh.LocalFile)
+	historytest.Exec(t, local, "CREATE TABLE of_the_next_release (a); ALTER TABLE post DROP COLUMN challenge; "+
 		"ALTER TABLE post ADD COLUMN more; DROP TABLE poet_certificates; PRAGMA user_version = 12")
 	o.local("post", map[string]any{
 		"post_nonce": 3, "post_indices": []byte{1}, "post_pow": 4, "num_units": 2, "commit_atx": b32(5), "vrf_nonce": 1,
 	})
-	sourcetest.Exec(t, local, "PRAGMA journal_mode = WAL")
+	historytest.Exec(t, local, "PRAGMA journal_mode = WAL")
 	p, err := o.read(0, false)
 	require.NoError(t, err)
 	require.Equal(t, []string{
-		"local.sql: " + source.LogHint,
+		"local.sql: " + rowfile.LogHint,
 		"local.sql has unknown tables, which are not imported: of_the_next_release",
 		"local.sql has schema version 12, but the last known version is 9: check that nothing is missing below",
 	}, p.Notes)
@@ -336,7 +337,7 @@ func TestRead_FindsProcessWithOpenDatabase(t *testing.T) {
 	p, err := o.read(0, false)
 	require.NoError(t, err)
 	require.Empty(t, p.Running)
-	f, err := os.Open(filepath.Join(o.dir, source.StateFile))
+	f, err := os.Open(filepath.Join(o.dir, gospacemesh.StateFile))
 	require.NoError(t, err)
 	defer f.Close()
 	holder := exec.CommandContext(t.Context(), "cat")
@@ -375,7 +376,7 @@ func FuzzRead(f *testing.F) {
 		"challenge.poet_proof_ref", "challenge.poet_proof_membership",
 		"poet_registration.hash", "poet_registration.address", "poet_registration.round_end",
 	}
-	path := filepath.Join(o.dir, source.LocalFile)
+	path := filepath.Join(o.dir, gospacemesh.LocalFile)
 	whole, err := os.ReadFile(path)
 	require.NoError(f, err)
 	for i := range columns {
@@ -386,7 +387,7 @@ func FuzzRead(f *testing.F) {
 	f.Fuzz(func(t *testing.T, column, kind uint8, number int64, content []byte) {
 		require.NoError(t, os.WriteFile(path, whole, 0o600))
 		table, name, _ := strings.Cut(columns[int(column)%len(columns)], ".")
-		sourcetest.Put(t, path, table, name, [...]any{number, content, string(content)}[int(kind)%3])
+		historytest.Put(t, path, table, name, [...]any{number, content, string(content)}[int(kind)%3])
 		at := *o
 		at.t = t
 		p, err := at.read(4*time.Minute, false)

@@ -9,8 +9,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/app/node"
-	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -62,11 +63,11 @@ type Identity struct {
 	Key       signing.Key
 	Records   *records.Document
 	// Last is the latest ATX; nil if there is none.
-	Last *source.ATX
+	Last *history.ATX
 	// first is the initial ATX, with the commitment.
-	first *source.ATX
+	first *history.ATX
 	// atxs are all, by epoch.
-	atxs []source.ATX
+	atxs []history.ATX
 	// Publish is the publish epoch of the ATX under way, Step describes its progress; empty if
 	// there is none.
 	Publish wire.EpochID
@@ -117,11 +118,11 @@ func (o *Options) lastVote(recorded wire.LayerID) (wire.LayerID, error) {
 // reader reads one directory.
 type reader struct {
 	Options
-	node     *source.Node
+	node     *gospacemesh.Node
 	epoch    wire.EpochID
 	verifier signing.Verifier
 	// proofs caches PoET proofs, which identities share.
-	proofs map[wire.PoetProofRef]*source.PoetProof
+	proofs map[wire.PoetProofRef]*history.PoetProof
 }
 
 // Read plans an import. It changes nothing.
@@ -137,7 +138,7 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	old, err := source.OpenNode(ctx, o.Dir)
+	old, err := gospacemesh.OpenNode(ctx, o.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -163,7 +164,7 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	r := &reader{
 		Options: o, node: old, epoch: o.Network.Epoch(clock.LayerAt(o.Now)),
 		verifier: signing.NewVerifier(genesis[:]),
-		proofs:   make(map[wire.PoetProofRef]*source.PoetProof),
+		proofs:   make(map[wire.PoetProofRef]*history.PoetProof),
 	}
 	of := make(map[wire.NodeID]*signed)
 	for _, k := range keys {
@@ -192,7 +193,7 @@ func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Id
 	if err != nil {
 		return nil, nil, err
 	}
-	slices.SortStableFunc(atxs, func(a, b source.ATX) int { return cmp.Compare(a.PublishEpoch, b.PublishEpoch) })
+	slices.SortStableFunc(atxs, func(a, b history.ATX) int { return cmp.Compare(a.PublishEpoch, b.PublishEpoch) })
 	i.atxs = atxs
 	for k := range atxs {
 		a := &atxs[k]

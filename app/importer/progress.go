@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/smeshery/smeshery/app/gospacemesh"
 	"github.com/smeshery/smeshery/internal/poet/poetclient"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -23,7 +24,7 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 	switch {
 	case i.Publish < r.epoch:
 		i.dropChallenge("expired by this machine's clock")
-	case i.Last.IsFinal():
+	case gospacemesh.IsFinal(i.Last):
 		i.dropChallenge("not imported: it is for an ATX of go-spacemesh v1.8")
 	case i.Last != nil && i.Last.PublishEpoch >= i.Publish && p.NIPoST == nil:
 		i.dropChallenge("published")

@@ -3,8 +3,8 @@ package importer
 import (
 	"context"
 
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/app/oldproofs"
-	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -13,7 +13,7 @@ func (p *Plan) VerifyProofs(ctx context.Context, pow post.PowHasher) error {
 	if published, err := oldproofs.Published(&p.network); published {
 		return err
 	}
-	_, err := oldproofs.Check(ctx, &p.network, pow, func(yield func(source.ATX, error) bool) {
+	_, err := oldproofs.Check(ctx, &p.network, pow, func(yield func(history.ATX, error) bool) {
 		for _, i := range p.Identities {
 			for _, a := range i.atxs {
 				if !i.Malicious && !yield(a, nil) {

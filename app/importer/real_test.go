@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/oldproofs"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -20,7 +20,7 @@ func TestRead_DirectoryOfARealNode_Integration(t *testing.T) {
 	params, err := cfg.Params()
 	require.NoError(t, err)
 	o := &old{t: t, dir: t.TempDir(), params: params}
-	sourcetest.RealNode(t, cases, o.dir)
+	historytest.RealNode(t, cases, o.dir)
 
 	p, err := o.read(126*params.LayerDuration+time.Second, false)
 	require.NoError(t, err)

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/gospacemesh"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
@@ -20,7 +20,7 @@ import (
 func findRunning(dir string) ([]string, error) {
 	var files []fs.FileInfo
 	var found []string
-	for _, name := range []string{source.LocalFile, source.StateFile} {
+	for _, name := range []string{gospacemesh.LocalFile, gospacemesh.StateFile} {
 		for _, suffix := range []string{"", "-wal", "-shm"} {
 			path := filepath.Join(dir, name+suffix)
 			info, err := os.Stat(path)

@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/domain/records"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -35,7 +36,7 @@ func (s *signed) add(r signing.Request, domain signing.Domain, body []byte, sign
 
 // atx records an ATX. If it is from a checkpoint, without its bytes, its epoch is
 // closed.
-func (s *signed) atx(a *source.ATX) error {
+func (s *signed) atx(a *history.ATX) error {
 	if len(a.Blob) == 0 {
 		s.doc.Close(signing.SlotATX, uint32(a.PublishEpoch))
 		return nil
@@ -51,13 +52,13 @@ func (s *signed) atx(a *source.ATX) error {
 	if err := codec.Decode(a.Blob, m); err != nil {
 		return fmt.Errorf("atx %v: %w", a.ID, err)
 	}
-	if a.IsFinal() {
+	if gospacemesh.IsFinal(a) {
 		return s.finalATX(a, m.Signature)
 	}
 	return s.add(signing.SignATXv2{ATX: m}, signing.ATX, m.SignedBytes(), m.Signature)
 }
 
-func (s *signed) ballot(b *source.Ballot) error {
+func (s *signed) ballot(b *history.Ballot) error {
 	m := new(wire.Ballot)
 	if err := codec.Decode(b.Blob, m); err != nil {
 		return fmt.Errorf("ballot %v: %w", b.ID, err)
@@ -70,12 +71,12 @@ func (s *signed) ballot(b *source.Ballot) error {
 }
 
 // marriage records the identity's marriage, of which there can only be one.
-func (s *signed) marriage(ctx context.Context, n *source.Node) error {
+func (s *signed) marriage(ctx context.Context, n *gospacemesh.Node) error {
 	w, err := n.Wedding(ctx, s.doc.Identity)
 	if err != nil || w == nil {
 		return err
 	}
-	if a, err := n.ATX(ctx, w.ATX); err != nil || a.IsFinal() {
+	if a, err := n.ATX(ctx, w.ATX); err != nil || gospacemesh.IsFinal(a) {
 		return cmp.Or(err, ErrMarried)
 	}
 	if w.Target == nil {
@@ -88,9 +89,9 @@ func (s *signed) marriage(ctx context.Context, n *source.Node) error {
 }
 
 // certifications reads the certify messages of all identities from certificates.
-func certifications(ctx context.Context, n *source.Node, of map[wire.NodeID]*signed) error {
+func certifications(ctx context.Context, n *gospacemesh.Node, of map[wire.NodeID]*signed) error {
 	var problem error
-	err := n.Certificates(ctx, func(c *source.Certificate) {
+	err := n.Certificates(ctx, func(c *history.Certificate) {
 		m := new(wire.Certificate)
 		if err := codec.Decode(c.Blob, m); err != nil {
 			problem = fmt.Errorf("certificate of layer %d: %w", c.Layer, err)

@@ -88,7 +88,7 @@ type Network struct {
 	public   []byte
 	services *services
 	vaults   []spawnedVault
-	old      *history
+	old      *oldNetwork
 }
 
 // Create checks the options, and writes the files of the network to a directory that is new or empty. Parameters that

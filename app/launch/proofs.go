@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/oldproofs"
-	"github.com/smeshery/smeshery/app/source"
 )
 
 // errUnverifiable is returned if the history cannot show that the PoST parameters are the old ones.
@@ -21,7 +21,7 @@ func (n *Network) verifyProofs(ctx context.Context, o *Options) error {
 	}
 	var found oldproofs.Result
 	if n.old.layer > 0 {
-		db, err := source.OpenSnapshot(ctx, o.Checkpoint, n.Params)
+		db, err := historyfile.OpenSnapshot(ctx, o.Checkpoint, n.Params)
 		if err != nil {
 			return err
 		}

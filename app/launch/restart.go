@@ -15,8 +15,9 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/smeshery/smeshery/app/history/historyfile"
+	"github.com/smeshery/smeshery/app/history/rowfile"
 	"github.com/smeshery/smeshery/app/node"
-	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
@@ -24,8 +25,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// history describes what remains of the old network.
-type history struct {
+// oldNetwork describes what remains of the old network.
+type oldNetwork struct {
 	// layer is the last one of a state.sql; 0 for a checkpoint.
 	layer wire.LayerID
 	// epoch is the last one in which an ATX was published.
@@ -97,7 +98,7 @@ func (n *Network) prepareRestart(o *Options) error {
 // network therefore begins like a new one: identities register with a PoET, publish their ATXs in the next epoch, and
 // vote from the first layer of the one after that. An earlier layer would only add layers without blocks.
 func (n *Network) restart(ctx context.Context, o *Options) error {
-	n.old = new(history)
+	n.old = new(oldNetwork)
 	path := filepath.Join(n.dir, CheckpointFile)
 	hash := sha256.New()
 	if err := atomicfile.ReplaceWith(path, 0o644, func(f *os.File) ([]byte, error) {
@@ -165,10 +166,10 @@ func (n *Network) convert(ctx context.Context, path string, to io.Writer) error 
 		_, err := io.Copy(to, in)
 		return err
 	}
-	if source.LacksLog(path) {
-		n.notef("Check that %s is complete: %s.", path, source.LogHint)
+	if rowfile.LacksLog(path) {
+		n.notef("Check that %s is complete: %s.", path, rowfile.LogHint)
 	}
-	db, err := source.OpenSnapshot(ctx, path, n.Params)
+	db, err := historyfile.OpenSnapshot(ctx, path, n.Params)
 	if err != nil {
 		return err
 	}
@@ -187,7 +188,7 @@ func (n *Network) convert(ctx context.Context, path string, to io.Writer) error 
 }
 
 // read validates a checkpoint as nodes do, and counts its content. The ATXs of an identity follow each other.
-func (h *history) read(ctx context.Context, path string, golden wire.ATXID) error {
+func (h *oldNetwork) read(ctx context.Context, path string, golden wire.ATXID) error {
 	read := func(visit func(*checkpoint.Batch) error) error {
 		f, err := os.Open(path)
 		if err != nil {

@@ -13,10 +13,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/history/historyfile"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/oldproofs"
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -30,7 +30,7 @@ var pow = &remembered{PowHasher: oldproofs.NewPow()}
 // stopped returns the options that restart the network of a real node's directory, more than a year after its end.
 func stopped(t *testing.T, args ...string) (o Options, dir string) {
 	dir = t.TempDir()
-	sourcetest.RealNode(t, cases, dir)
+	historytest.RealNode(t, cases, dir)
 	o = options(t, args...)
 	o.Checkpoint, o.Pow = filepath.Join(dir, "state.sql"), pow
 	return o, dir
@@ -55,7 +55,7 @@ func TestRestart_FromTheDatabaseOfARealNode_Integration(t *testing.T) {
 	require.Regexp(t, `checkpoint:\s+enabled: true`, string(n.read(t, servicesFile)))
 	restored, err := checkpointtest.Read(n.read(t, CheckpointFile), n.Params.Restored)
 	require.NoError(t, err)
-	db, err := source.OpenSnapshot(t.Context(), o.Checkpoint, n.Params)
+	db, err := historyfile.OpenSnapshot(t.Context(), o.Checkpoint, n.Params)
 	require.NoError(t, err)
 	defer db.Close()
 	newest := make(map[wire.Address]wire.Account)
@@ -75,7 +75,7 @@ func TestRestart_FromTheDatabaseOfARealNode_Integration(t *testing.T) {
 		require.NotZero(t, a.Commitment, "PoST data is bound to it")
 		require.Equal(t, map[wire.NodeID]uint32{a.Smesher: a.NumUnits}, a.Units)
 	}
-	require.Equal(t, &history{layer: 125, epoch: 31, identities: 6, accounts: 4, coins: n.old.coins, golden: true},
+	require.Equal(t, &oldNetwork{layer: 125, epoch: 31, identities: 6, accounts: 4, coins: n.old.coins, golden: true},
 		n.old)
 
 	// The restarted network can be restarted again, from its own files.
@@ -105,13 +105,13 @@ func TestRestart_FromTheDatabaseOfARealNode_Integration(t *testing.T) {
 func TestRestart_FromASnapshotHasTheSameCheckpoint(t *testing.T) {
 	o, _ := stopped(t, "--config", cases+"/config.json")
 	fromState, _ := create(t, o)
-	state, err := source.OpenSnapshot(t.Context(), o.Checkpoint, fromState.Params)
+	state, err := historyfile.OpenSnapshot(t.Context(), o.Checkpoint, fromState.Params)
 	require.NoError(t, err)
 	defer state.Close()
 
 	o = options(t, "--config", cases+"/config.json")
 	o.Checkpoint, o.Pow = filepath.Join(t.TempDir(), "history.db"), pow
-	require.NoError(t, source.WriteSnapshot(t.Context(), o.Checkpoint, state, nil))
+	require.NoError(t, historyfile.WriteSnapshot(t.Context(), o.Checkpoint, state, nil))
 	fromSnapshot, _ := create(t, o)
 	require.Equal(t, fromState.old, fromSnapshot.old)
 	require.Equal(t, fromState.read(t, CheckpointFile), fromSnapshot.read(t, CheckpointFile))

@@ -6,7 +6,8 @@ import (
 	"math"
 
 	"github.com/smeshery/smeshery/app/config"
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 )
@@ -43,9 +44,9 @@ func (n *Network) continueVersions() error {
 }
 
 // readVersion finds out in which form the old network has published its last ATXs.
-func (h *history) readVersion(ctx context.Context, db *source.Snapshot) error {
+func (h *oldNetwork) readVersion(ctx context.Context, db *historyfile.Snapshot) error {
 	a, err := db.NewestATX(ctx)
-	if h.final = a.IsFinal(); err != nil || a == nil || a.Blob == nil || h.final {
+	if h.final = gospacemesh.IsFinal(a); err != nil || a == nil || a.Blob == nil || h.final {
 		return err
 	}
 	if m, _, err := a.Decode(); err != nil || m.ID != a.ID {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/config"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
@@ -23,9 +23,9 @@ func TestRestart_FromADatabaseOfVersion18(t *testing.T) {
 	o, _ := stopped(t, "--config", cases+"/config.json")
 	params, err := o.Config.Params()
 	require.NoError(t, err)
-	sourcetest.PublishFinal(t, o.Checkpoint, params.Genesis, [32]byte{1}, 32)
-	sourcetest.PublishFinal(t, o.Checkpoint, params.Genesis, [32]byte{2}, 33)
-	sourcetest.Insert(t, o.Checkpoint, "malfeasance", map[string]any{
+	historytest.PublishFinal(t, o.Checkpoint, params.Genesis, [32]byte{1}, 32)
+	historytest.PublishFinal(t, o.Checkpoint, params.Genesis, [32]byte{2}, 33)
+	historytest.Insert(t, o.Checkpoint, "malfeasance", map[string]any{
 		"pubkey": new(signing.NewKey([32]byte{2}).NodeID())[:], "received": 1, "domain": 1, "proof": []byte{1},
 	})
 	o.Config.Main.ATXVersions = config.Versions{32: 2}
@@ -33,7 +33,7 @@ func TestRestart_FromADatabaseOfVersion18(t *testing.T) {
 	require.Equal(t, config.Versions{2: 1, 1<<30 - 1: 2}, member.Main.ATXVersions)
 	require.Equal(t, 6+1, n.old.identities, "the malicious one is left out")
 
-	sourcetest.Exec(t, o.Checkpoint, "UPDATE atx_blobs SET atx = x'00' WHERE version = 2")
+	historytest.Exec(t, o.Checkpoint, "UPDATE atx_blobs SET atx = x'00' WHERE version = 2")
 	require.ErrorContains(t, refusal(t, o), "neither the version")
 
 	o.Checkpoint, o.TrustPost = filepath.Join(n.dir, CheckpointFile), true

@@ -7,9 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/replay"
-	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -18,10 +19,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// history replays a recorded network to a node with real services.
-type history struct {
+// replayedNode replays a recorded network to a node with real services.
+type replayedNode struct {
 	*testing.T
-	source   source.Source
+	source   history.Source
 	clock    *replay.Clock
 	arrivals *replay.Arrivals
 	url      string
@@ -30,19 +31,19 @@ type history struct {
 	node   *node.Node
 }
 
-func newHistory(t *testing.T) *history {
+func newReplayedNode(t *testing.T) *replayedNode {
 	t.Helper()
-	src, err := source.Open(t.Context(), "../../testdata/recordings/fastnet-hare3-atx1", nil)
+	src, err := historyfile.Open(t.Context(), "../../testdata/recordings/fastnet-hare3-atx1", nil)
 	require.NoError(t, err)
 	t.Cleanup(func() { src.Close() })
-	return &history{
+	return &replayedNode{
 		T: t, source: src, clock: new(replay.Clock),
 		arrivals: new(replay.Arrivals), url: storetest.URL(t, node.Schemas()...),
 	}
 }
 
 // start runs the named services; without names, all of them.
-func (h *history) start(services ...string) {
+func (h *replayedNode) start(services ...string) {
 	h.Helper()
 	params := h.source.Params()
 	if h.window > 0 {
@@ -56,14 +57,14 @@ func (h *history) start(services ...string) {
 	require.NoError(h, err)
 }
 
-func (h *history) stop() {
+func (h *replayedNode) stop() {
 	h.Helper()
 	h.node.Stop(context.WithoutCancel(h.Context()))
 }
 
 // follow replays the recording up to a layer, and compares the node's results with it,
 // state roots included.
-func (h *history) follow(to wire.LayerID) {
+func (h *replayedNode) follow(to wire.LayerID) {
 	h.Helper()
 	report, err := replay.Run(h.Context(), replay.Config{
 		Source: h.source, Target: h.node, Clock: h.clock, Arrivals: h.arrivals, StopAt: to,
@@ -74,7 +75,7 @@ func (h *history) follow(to wire.LayerID) {
 }
 
 // revert reverts layers in state, as a stray request or a restored backup does.
-func (h *history) revert(to wire.LayerID) {
+func (h *replayedNode) revert(to wire.LayerID) {
 	h.Helper()
 	caller, err := h.node.Connect(contract.ConsensusService)
 	require.NoError(h, err)
@@ -86,7 +87,7 @@ func (h *history) revert(to wire.LayerID) {
 	require.Equal(h, to, last)
 }
 
-func (h *history) roots() []state.Applied {
+func (h *replayedNode) roots() []state.Applied {
 	h.Helper()
 	applied, err := state.AppliedBetween(h.Context(), h.node.DB(), 0, state.Latest)
 	require.NoError(h, err)
@@ -101,7 +102,7 @@ func TestState_CatchesUpWithConsensus_Integration(t *testing.T) {
 		for _, running := range []bool{true, false} {
 			t.Run(fmt.Sprintf("left=%d,running=%t", left, running), func(t *testing.T) {
 				t.Parallel()
-				h := newHistory(t)
+				h := newReplayedNode(t)
 				h.start()
 				defer func() { h.stop() }()
 				h.follow(reached)
@@ -126,7 +127,7 @@ func TestState_CatchesUpWithConsensus_Integration(t *testing.T) {
 // Layers before the tortoise's window are executed again as their rows say.
 func TestState_CatchesUpFromBeforeTortoiseWindow_Integration(t *testing.T) {
 	t.Parallel()
-	h := newHistory(t)
+	h := newReplayedNode(t)
 	h.window = 12
 	h.start()
 	defer func() { h.stop() }()

@@ -31,7 +31,7 @@ func TestNode_StopsIfItsClockIsWrong(t *testing.T) {
 
 // fragile returns a node each of whose services ends with fail when crash is closed.
 func fragile(t *testing.T, fail func() error) (n *node.Node, crash chan struct{}) {
-	h := newHistory(t)
+	h := newReplayedNode(t)
 	crash = make(chan struct{})
 	n, err := node.StartFragile(t.Context(), node.Config{
 		DatabaseURL: storetest.Services(t, h.url), Network: h.source.Params(), Seed: make([]byte, 32),

@@ -11,7 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -55,7 +56,7 @@ type Result struct {
 
 // Check verifies the proofs of all ATXs, on all cores. The first ATX of an identity must precede its others.
 func Check(
-	ctx context.Context, n *network.Params, pow post.PowHasher, all iter.Seq2[source.ATX, error],
+	ctx context.Context, n *network.Params, pow post.PowHasher, all iter.Seq2[history.ATX, error],
 ) (Result, error) {
 	c := &checker{network: n, pow: pow, commitments: make(map[wire.NodeID]wire.ATXID)}
 	verifier, err := post.NewVerifier(atx.PostParams(n), pow, runtime.GOMAXPROCS(0))
@@ -99,13 +100,13 @@ type checker struct {
 }
 
 // add returns what a proof of malfeasance would verify of an ATX.
-func (c *checker) add(a *source.ATX) (post.Task, bool) {
+func (c *checker) add(a *history.ATX) (post.Task, bool) {
 	if a.Commitment != nil {
 		c.commitments[a.NodeID] = *a.Commitment
 	}
 	commitment, known := c.commitments[a.NodeID]
 	m, err := atx.Decode(a.Blob, c.network.ATXVersions)
-	if m == nil && a.IsFinal() { // no node can decode it, so it is no evidence against its identity
+	if m == nil && gospacemesh.IsFinal(a) { // no node can decode it, so it is no evidence against its identity
 		return post.Task{}, false
 	}
 	if !known || err != nil || m.V1 == nil || m.V1.NIPost == nil || m.V1.NIPost.Post == nil ||

@@ -14,7 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -30,7 +30,7 @@ func (f *fields) ScanRow(rows pgx.Rows) (err error) {
 // row is what the source has of an object. Only its fields are compared.
 type row struct {
 	name   string
-	place  source.Place
+	place  history.Place
 	fields fields
 	// excuse reports whether a difference in a field does not count; may be nil.
 	excuse func(ctx context.Context, r *run, field string) (bool, error)
@@ -38,7 +38,7 @@ type row struct {
 
 // table describes how the rows of a kind are compared.
 type table[T any] struct {
-	kind source.Kind
+	kind history.Kind
 	// statement selects the target's rows. Their column "object" is the name of the source's row.
 	statement string
 	describe  func(*T) row
@@ -85,7 +85,7 @@ func (t table[T]) compareAll(ctx context.Context, r *run, rows iter.Seq2[T, erro
 	return t.compare(ctx, r, there)
 }
 
-func (r *run) compareRow(ctx context.Context, k source.Kind, there row, here fields) (err error) {
+func (r *run) compareRow(ctx context.Context, k history.Kind, there row, here fields) (err error) {
 	r.tally(k).Compared++
 	for _, field := range slices.Sorted(maps.Keys(there.fields)) {
 		d := Difference{there.name, field, there.place.String(), text(here[field]), text(there.fields[field])}

@@ -6,7 +6,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -19,19 +19,19 @@ type follower func(ctx context.Context, from, to wire.LayerID) error
 
 func (r *run) openFollowers(ctx context.Context) {
 	r.compared = max(r.from, r.genesis+1) - 1
-	versions := accounts.follow(r, r.src.Accounts(ctx), func(a *source.Account) *wire.LayerID { return &a.Layer })
+	versions := accounts.follow(r, r.src.Accounts(ctx), func(a *history.Account) *wire.LayerID { return &a.Layer })
 	r.followers = []follower{
-		layers.follow(r, r.src.Layers(ctx), func(l *source.Layer) *wire.LayerID { return &l.Layer }),
-		blocks.follow(r, r.src.Blocks(ctx), func(b *source.Block) *wire.LayerID { return &b.Layer }),
-		certificates.follow(r, r.src.Certificates(ctx), func(c *source.Certificate) *wire.LayerID { return &c.Layer }),
+		layers.follow(r, r.src.Layers(ctx), func(l *history.Layer) *wire.LayerID { return &l.Layer }),
+		blocks.follow(r, r.src.Blocks(ctx), func(b *history.Block) *wire.LayerID { return &b.Layer }),
+		certificates.follow(r, r.src.Certificates(ctx), func(c *history.Certificate) *wire.LayerID { return &c.Layer }),
 		func(ctx context.Context, from, to wire.LayerID) error {
 			if from == r.genesis+1 {
 				from = 0 // the accounts of genesis
 			}
 			return versions(ctx, from, to)
 		},
-		rewards.follow(r, r.src.Rewards(ctx), func(w *source.Reward) *wire.LayerID { return &w.Layer }),
-		results.follow(r, r.src.Transactions(ctx), func(t *source.Transaction) *wire.LayerID { return t.Layer }),
+		rewards.follow(r, r.src.Rewards(ctx), func(w *history.Reward) *wire.LayerID { return &w.Layer }),
+		results.follow(r, r.src.Transactions(ctx), func(t *history.Transaction) *wire.LayerID { return t.Layer }),
 	}
 }
 
@@ -72,13 +72,13 @@ func (r *run) compareRest(ctx context.Context) error {
 		return err
 	}
 	// Later beacons come from the beacon protocol, in which a replay does not participate.
-	all = slices.DeleteFunc(all, func(b source.Beacon) bool {
+	all = slices.DeleteFunc(all, func(b history.Beacon) bool {
 		return b.Epoch > r.params.Epoch(r.last) || b.Epoch < r.params.Epoch(r.from)
 	})
 	if err := cmp.Or(r.compareUpTo(ctx, r.settled), beacons.compare(ctx, r, all)); err != nil || !r.whole {
 		return err
 	}
-	err = open(r, r.src.Transactions(ctx)).batches(batchSize, pending, func(batch []source.Transaction) error {
+	err = open(r, r.src.Transactions(ctx)).batches(batchSize, pending, func(batch []history.Transaction) error {
 		return mempool.compare(ctx, r, batch, keys(store.Column(batch, transaction)))
 	})
 	return cmp.Or(err,

@@ -3,7 +3,7 @@ package replay
 import (
 	"fmt"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 )
 
 // Difference is a value that differs between the source and the target.
@@ -26,7 +26,7 @@ func (d Difference) String() string {
 const maxListed = 20
 
 // differ counts a difference, and reports the first ones.
-func (r *run) differ(k source.Kind, d Difference) {
+func (r *run) differ(k history.Kind, d Difference) {
 	r.report.Differences++
 	r.report.ByField[string(k)+"."+d.Field]++
 	if len(r.report.First) < maxListed {

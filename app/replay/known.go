@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -18,7 +18,7 @@ var known = map[wire.Hint]string{
 }
 
 func keys(objects []object) [][]byte {
-	return store.Column(objects, func(o *object) []byte { return source.Key(o.kind, o.hash) })
+	return store.Column(objects, func(o *object) []byte { return history.Key(o.kind, o.hash) })
 }
 
 // unknown returns the objects that their owner does not have. All must be of one kind.

@@ -6,22 +6,22 @@ import (
 	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // feeds are the cursors of the source's rows.
 type feeds struct {
-	atxs         *cursor[source.ATX]
-	activeSets   *cursor[source.ActiveSet]
-	transactions *cursor[source.Transaction]
-	ballots      *cursor[source.Ballot]
-	blocks       *cursor[source.Block]
-	certificates *cursor[source.Certificate]
-	layers       *cursor[source.Layer]
+	atxs         *cursor[history.ATX]
+	activeSets   *cursor[history.ActiveSet]
+	transactions *cursor[history.Transaction]
+	ballots      *cursor[history.Ballot]
+	blocks       *cursor[history.Block]
+	certificates *cursor[history.Certificate]
+	layers       *cursor[history.Layer]
 	// identities are few, so they are all in memory.
-	identities []source.Identity
+	identities []history.Identity
 }
 
 func (r *run) openFeeds(ctx context.Context) (err error) {
@@ -32,7 +32,7 @@ func (r *run) openFeeds(ctx context.Context) (err error) {
 		layers: open(r, r.src.Layers(ctx)),
 	}
 	r.feeds.identities, err = collect(r.src.Identities(ctx))
-	slices.SortStableFunc(r.feeds.identities, func(a, b source.Identity) int { return a.Received.Compare(b.Received) })
+	slices.SortStableFunc(r.feeds.identities, func(a, b history.Identity) int { return a.Received.Compare(b.Received) })
 	return err
 }
 
@@ -49,11 +49,11 @@ func collect[T any](rows iter.Seq2[T, error]) (out []T, err error) {
 // feed submits the rows of a cursor, in batches, up to the first one for which match returns
 // false. Unless compared is nil, each batch is then compared by its keys.
 func feed[T any](
-	ctx context.Context, r *run, k source.Kind, c *cursor[T], match func(*T) bool, as func(*T) object,
+	ctx context.Context, r *run, k history.Kind, c *cursor[T], match func(*T) bool, as func(*T) object,
 	compared *table[T],
 ) error {
 	size := batchSize
-	if k == source.ActiveSets {
+	if k == history.ActiveSets {
 		size = 1 // of up to 256 MB
 	}
 	return c.batches(size, match, func(batch []T) error {
@@ -61,7 +61,7 @@ func feed[T any](
 		if err := r.submit(ctx, k, objects); err != nil || compared == nil {
 			return err
 		}
-		if k == source.ATXs {
+		if k == history.ATXs {
 			r.arrivals.at.Clear()
 		}
 		return compared.compare(ctx, r, batch, keys(objects))
@@ -70,19 +70,19 @@ func feed[T any](
 
 func (r *run) feedPoets(ctx context.Context) error {
 	c := open(r, r.src.PoetProofs(ctx))
-	return feed(ctx, r, source.PoetProofs, c, anyRow[source.PoetProof], poetProof, &poets)
+	return feed(ctx, r, history.PoetProofs, c, anyRow[history.PoetProof], poetProof, &poets)
 }
 
 // feedATXs submits the ATXs for target epochs up to one.
 func (r *run) feedATXs(ctx context.Context, target wire.EpochID) error {
-	match := func(a *source.ATX) bool {
+	match := func(a *history.ATX) bool {
 		if a.PublishEpoch+1 > target {
 			return false
 		}
 		r.arrivals.at.Store(a.ID, a.Received)
 		return true
 	}
-	return feed(ctx, r, source.ATXs, r.feeds.atxs, match, atx, &atxs)
+	return feed(ctx, r, history.ATXs, r.feeds.atxs, match, atx, &atxs)
 }
 
 // feedMalfeasance submits the proofs that were received until now.
@@ -102,77 +102,77 @@ func (r *run) feedMalfeasance(ctx context.Context, now time.Time) error {
 			})
 		}
 	}
-	return r.submit(ctx, source.Identities, objects)
+	return r.submit(ctx, history.Identities, objects)
 }
 
 func (r *run) feedActiveSets(ctx context.Context, epoch wire.EpochID) error {
-	due := func(s *source.ActiveSet) bool { return s.Epoch <= epoch }
-	return feed(ctx, r, source.ActiveSets, r.feeds.activeSets, due, activeSet, nil)
+	due := func(s *history.ActiveSet) bool { return s.Epoch <= epoch }
+	return feed(ctx, r, history.ActiveSets, r.feeds.activeSets, due, activeSet, nil)
 }
 
 // feedTransactions submits the transactions that were applied up to a layer.
 func (r *run) feedTransactions(ctx context.Context, layer int64) error {
-	due := func(t *source.Transaction) bool { return int64(*t.Layer) <= layer }
-	return feed(ctx, r, source.Transactions, r.feeds.transactions, due, transaction, nil)
+	due := func(t *history.Transaction) bool { return int64(*t.Layer) <= layer }
+	return feed(ctx, r, history.Transactions, r.feeds.transactions, due, transaction, nil)
 }
 
-func transaction(t *source.Transaction) object {
+func transaction(t *history.Transaction) object {
 	return object{
 		kind: wire.HintTX, hash: wire.Hash32(t.ID), body: t.Raw, name: "transaction " + text(t.ID), place: t.Place,
 	}
 }
 
-func pending(t *source.Transaction) bool { return t.Layer == nil }
+func pending(t *history.Transaction) bool { return t.Layer == nil }
 
 // feedPending submits transactions that were never applied. They come last, since most were
 // received late, and are validated against the accounts at that time. Those in blocks were
 // submitted before.
 func (r *run) feedPending(ctx context.Context) error {
 	c := open(r, r.src.Transactions(ctx))
-	return feed(ctx, r, source.Transactions, c, pending, transaction, nil)
+	return feed(ctx, r, history.Transactions, c, pending, transaction, nil)
 }
 
 func (r *run) feedBallots(ctx context.Context, layer wire.LayerID) error {
-	due := func(b *source.Ballot) bool { return b.Layer <= layer }
-	return feed(ctx, r, source.Ballots, r.feeds.ballots, due, func(b *source.Ballot) object {
+	due := func(b *history.Ballot) bool { return b.Layer <= layer }
+	return feed(ctx, r, history.Ballots, r.feeds.ballots, due, func(b *history.Ballot) object {
 		r.voted = b.Layer
 		return ballot(b)
 	}, &ballots)
 }
 
 func (r *run) feedBlocks(ctx context.Context, layer wire.LayerID) error {
-	due := func(b *source.Block) bool { return b.Layer <= layer }
-	return feed(ctx, r, source.Blocks, r.feeds.blocks, due, block, nil)
+	due := func(b *history.Block) bool { return b.Layer <= layer }
+	return feed(ctx, r, history.Blocks, r.feeds.blocks, due, block, nil)
 }
 
 func anyRow[T any](*T) bool { return true }
 
-func poetProof(p *source.PoetProof) object {
+func poetProof(p *history.PoetProof) object {
 	return object{
 		kind: wire.HintPoet, hash: wire.Hash32(p.Ref), body: p.Blob, name: "poet proof " + text(p.Ref), place: p.Place,
 	}
 }
 
-func atx(a *source.ATX) object {
+func atx(a *history.ATX) object {
 	return object{
 		kind: wire.HintATX, hash: wire.Hash32(a.ID), body: a.Blob, name: "atx " + text(a.ID), place: a.Place,
 		mayBeInvalid: a.Validity == invalid,
 	}
 }
 
-func activeSet(s *source.ActiveSet) object {
+func activeSet(s *history.ActiveSet) object {
 	return object{
 		kind: wire.HintActiveSet, hash: s.ID, body: s.Blob, name: "active set " + text(s.ID), place: s.Place,
 	}
 }
 
-func ballot(b *source.Ballot) object {
+func ballot(b *history.Ballot) object {
 	return object{
 		kind: wire.HintBallot, hash: wire.Pad32(b.ID), body: b.Blob, name: "ballot " + text(b.ID), place: b.Place,
 	}
 }
 
-func block(b *source.Block) object {
+func block(b *history.Block) object {
 	return object{
 		kind: wire.HintBlock, hash: wire.Pad32(b.ID), body: b.Blob, name: "block " + text(b.ID), place: b.Place,
 	}

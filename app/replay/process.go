@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -15,11 +15,11 @@ import (
 
 // feedLayer submits hare's output and the weak coin.
 func (r *run) feedLayer(ctx context.Context, layer wire.LayerID) error {
-	certificates, err := r.feeds.certificates.all(func(c *source.Certificate) bool { return c.Layer <= layer })
+	certificates, err := r.feeds.certificates.all(func(c *history.Certificate) bool { return c.Layer <= layer })
 	if err != nil {
 		return err
 	}
-	layers, err := r.feeds.layers.all(func(l *source.Layer) bool { return l.Layer <= layer })
+	layers, err := r.feeds.layers.all(func(l *history.Layer) bool { return l.Layer <= layer })
 	if err != nil || layer <= r.processed {
 		return err
 	}
@@ -27,13 +27,13 @@ func (r *run) feedLayer(ctx context.Context, layer wire.LayerID) error {
 		if err := r.feedOutput(ctx, &c); err != nil {
 			return err
 		}
-		r.tally(source.Certificates).Validated++
-		r.tally(source.Certificates).Objects++
+		r.tally(history.Certificates).Validated++
+		r.tally(history.Certificates).Objects++
 	}
 	for _, l := range layers {
 		if l.WeakCoin != nil && l.Layer > r.genesis {
 			name := fmt.Sprintf("weak coin of layer %d", l.Layer)
-			if err := r.submitLayer(ctx, source.Layers, name, l.Place,
+			if err := r.submitLayer(ctx, history.Layers, name, l.Place,
 				contract.LayerData{Layer: l.Layer, Coin: l.WeakCoin}); err != nil {
 				return err
 			}
@@ -44,19 +44,20 @@ func (r *run) feedLayer(ctx context.Context, layer wire.LayerID) error {
 
 // feedOutput submits hare's output of a layer: the certificate, or only the block if there is
 // no certificate or it cannot be validated.
-func (r *run) feedOutput(ctx context.Context, c *source.Certificate) error {
+func (r *run) feedOutput(ctx context.Context, c *history.Certificate) error {
 	name := fmt.Sprintf("certificate of layer %d", c.Layer)
 	if c.Blob != nil {
-		j, err := r.importLayer(ctx, source.Certificates, name, contract.LayerData{Layer: c.Layer, Certificate: c.Blob})
+		j, err := r.importLayer(ctx, history.Certificates, name,
+			contract.LayerData{Layer: c.Layer, Certificate: c.Blob})
 		if err != nil {
 			return err
 		}
 		if !committeeUnknown(&j) {
-			r.accepted(source.Certificates, name, c.Place, &j)
+			r.accepted(history.Certificates, name, c.Place, &j)
 			return nil
 		}
 	}
-	return r.submitLayer(ctx, source.Certificates, name, c.Place, contract.LayerData{Layer: c.Layer, Output: &c.Block})
+	return r.submitLayer(ctx, history.Certificates, name, c.Place, contract.LayerData{Layer: c.Layer, Output: &c.Block})
 }
 
 // committeeUnknown reports whether a certificate could not be validated, because the source
@@ -64,7 +65,7 @@ func (r *run) feedOutput(ctx context.Context, c *source.Certificate) error {
 func committeeUnknown(j *validation.Result) bool { return j.Action == validation.Ignore }
 
 func (r *run) submitLayer(
-	ctx context.Context, k source.Kind, name string, place source.Place, data contract.LayerData,
+	ctx context.Context, k history.Kind, name string, place history.Place, data contract.LayerData,
 ) error {
 	j, err := r.importLayer(ctx, k, name, data)
 	if err == nil {
@@ -74,7 +75,7 @@ func (r *run) submitLayer(
 }
 
 func (r *run) importLayer(
-	ctx context.Context, k source.Kind, name string, data contract.LayerData,
+	ctx context.Context, k history.Kind, name string, data contract.LayerData,
 ) (j validation.Result, err error) {
 	began := time.Now()
 	defer func() { r.tally(k).Seconds += time.Since(began).Seconds() }()
@@ -85,7 +86,7 @@ func (r *run) importLayer(
 	return j, err
 }
 
-func (r *run) accepted(k source.Kind, name string, place source.Place, j *validation.Result) {
+func (r *run) accepted(k history.Kind, name string, place history.Place, j *validation.Result) {
 	if j.Action != validation.Accept {
 		r.differ(k, Difference{name, "validation", place.String(), resultText(j), "accepted"})
 	}
@@ -104,7 +105,7 @@ func (r *run) process(ctx context.Context, layer wire.LayerID) (err error) {
 	if r.verified, err = r.processWith(ctx, layer); err != nil {
 		return err
 	}
-	t := r.tally(source.Layers)
+	t := r.tally(history.Layers)
 	t.Seconds += time.Since(began).Seconds()
 	t.Objects++
 	t.Validated++

@@ -1,14 +1,14 @@
 package replay
 
 import (
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // Progress receives reports about a replay. Only Notice may be called concurrently.
 type Progress interface {
 	// Objects reports how many objects of a kind are done, including known ones.
-	Objects(k source.Kind, done, total int)
+	Objects(k history.Kind, done, total int)
 	// Layer reports a processed layer; last is the last one to process.
 	Layer(layer, last wire.LayerID)
 	// Notice reports an event that the user should see immediately.
@@ -19,7 +19,7 @@ type Progress interface {
 type quiet struct{}
 
 // Objects implements Progress.
-func (quiet) Objects(source.Kind, int, int) {}
+func (quiet) Objects(history.Kind, int, int) {}
 
 // Layer implements Progress.
 func (quiet) Layer(_, _ wire.LayerID) {}

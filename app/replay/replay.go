@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -31,7 +31,7 @@ type Target interface {
 
 // Config configures a replay.
 type Config struct {
-	Source source.Source
+	Source history.Source
 	Target Target
 	// Clock and Arrivals must be used by the target's services.
 	Clock    *Clock
@@ -45,7 +45,7 @@ type Config struct {
 }
 
 type run struct {
-	src      source.Source
+	src      history.Source
 	target   Target
 	clock    *Clock
 	arrivals *Arrivals

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -37,7 +37,7 @@ type Report struct {
 
 // Tally counts the rows of a kind.
 type Tally struct {
-	Kind source.Kind `json:"kind"`
+	Kind history.Kind `json:"kind"`
 	// Objects is the sum of Validated, in this run, and Known, from an earlier one.
 	Objects   int `json:"objects"`
 	Validated int `json:"validated"`
@@ -58,7 +58,7 @@ func (t *Tally) PerSecond() float64 {
 }
 
 // tally returns the tally of a kind.
-func (r *run) tally(k source.Kind) *Tally {
+func (r *run) tally(k history.Kind) *Tally {
 	for _, t := range r.report.Kinds {
 		if t.Kind == k {
 			return t

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -30,7 +30,7 @@ type object struct {
 	hash  wire.Hash32
 	body  []byte
 	name  string
-	place source.Place
+	place history.Place
 	// mayBeInvalid: a rejection is no difference, since the source has it as invalid.
 	mayBeInvalid bool
 	// current is the current layer for the object's validation, if it is later than the
@@ -45,7 +45,7 @@ func (o object) id() validation.Missing { return validation.Missing{Hint: o.kind
 
 // submit submits objects of one kind to their owner, except those that it already has, and
 // counts them.
-func (r *run) submit(ctx context.Context, k source.Kind, objects []object) error {
+func (r *run) submit(ctx context.Context, k history.Kind, objects []object) error {
 	if len(objects) == 0 {
 		return nil
 	}
@@ -72,7 +72,7 @@ func (r *run) submit(ctx context.Context, k source.Kind, objects []object) error
 //
 // It terminates: each round accepts or rejects an object, or is followed by the first submission
 // of a dependency, or by a ballot that becomes history.
-func (r *run) deliver(ctx context.Context, k source.Kind, objects []object, depth int) error {
+func (r *run) deliver(ctx context.Context, k history.Kind, objects []object, depth int) error {
 	for len(objects) > 0 {
 		waiting, err := r.round(ctx, k, objects)
 		if err != nil {
@@ -96,7 +96,7 @@ func (r *run) deliver(ctx context.Context, k source.Kind, objects []object, dept
 }
 
 // round submits each object once, and returns those with missing dependencies.
-func (r *run) round(ctx context.Context, k source.Kind, objects []object) (waiting []object, err error) {
+func (r *run) round(ctx context.Context, k history.Kind, objects []object) (waiting []object, err error) {
 	results := make([]validation.Result, len(objects))
 	group, validating := actor.NewGroup(ctx)
 	group.SetLimit(inFlight)
@@ -143,7 +143,7 @@ func resultText(j *validation.Result) string {
 
 // reject counts an object that its owner did not accept, and reports it with the reason. It
 // is not submitted again as a dependency.
-func (r *run) reject(k source.Kind, o *object, reason string) {
+func (r *run) reject(k history.Kind, o *object, reason string) {
 	if r.rejected[o.id()] {
 		return
 	}
@@ -192,7 +192,7 @@ func (r *run) supply(ctx context.Context, waiting []object, depth int) (supplied
 			}
 			byKind[m.Hint] = append(byKind[m.Hint], object{
 				kind: m.Hint, hash: m.Hash, body: body,
-				name: fmt.Sprintf("%s %s", m.Hint, m.Hash), place: source.Place{File: "dependency"},
+				name: fmt.Sprintf("%s %s", m.Hint, m.Hash), place: history.Place{File: "dependency"},
 			})
 		}
 	}
@@ -205,7 +205,7 @@ func (r *run) supply(ctx context.Context, waiting []object, depth int) (supplied
 		if err != nil {
 			return false, err
 		}
-		if err := r.deliver(ctx, source.KindOf(kind), fresh, depth+1); err != nil {
+		if err := r.deliver(ctx, history.KindOf(kind), fresh, depth+1); err != nil {
 			return false, err
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"maps"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/contract"
 )
 
@@ -13,35 +13,35 @@ import (
 const invalid = 2
 
 var (
-	poets   = table[source.PoetProof]{kind: source.PoetProofs, statement: "compare_poets", describe: poetRow}
-	atxs    = table[source.ATX]{kind: source.ATXs, statement: "compare_atxs", describe: atxRow}
-	ballots = table[source.Ballot]{kind: source.Ballots, statement: "compare_ballots", describe: ballotRow}
-	blocks  = table[source.Block]{kind: source.Blocks, statement: "compare_blocks", describe: blockRow}
-	layers  = table[source.Layer]{kind: source.Layers, statement: "compare_layers", describe: layerRow}
-	mempool = table[source.Transaction]{kind: source.Transactions, statement: "compare_pending", describe: pendingRow}
+	poets   = table[history.PoetProof]{kind: history.PoetProofs, statement: "compare_poets", describe: poetRow}
+	atxs    = table[history.ATX]{kind: history.ATXs, statement: "compare_atxs", describe: atxRow}
+	ballots = table[history.Ballot]{kind: history.Ballots, statement: "compare_ballots", describe: ballotRow}
+	blocks  = table[history.Block]{kind: history.Blocks, statement: "compare_blocks", describe: blockRow}
+	layers  = table[history.Layer]{kind: history.Layers, statement: "compare_layers", describe: layerRow}
+	mempool = table[history.Transaction]{kind: history.Transactions, statement: "compare_pending", describe: pendingRow}
 
-	certificates = table[source.Certificate]{
-		kind: source.Certificates, statement: "compare_certificates", describe: certificateRow,
+	certificates = table[history.Certificate]{
+		kind: history.Certificates, statement: "compare_certificates", describe: certificateRow,
 	}
-	beacons = table[source.Beacon]{
-		kind: source.Beacons, statement: "compare_beacons", describe: beaconRow, presence: "known",
+	beacons = table[history.Beacon]{
+		kind: history.Beacons, statement: "compare_beacons", describe: beaconRow, presence: "known",
 	}
-	accounts = table[source.Account]{
-		kind: source.Accounts, statement: "compare_accounts", describe: accountRow, complete: true,
+	accounts = table[history.Account]{
+		kind: history.Accounts, statement: "compare_accounts", describe: accountRow, complete: true,
 	}
-	rewards = table[source.Reward]{
-		kind: source.Rewards, statement: "compare_rewards", describe: rewardRow, complete: true,
+	rewards = table[history.Reward]{
+		kind: history.Rewards, statement: "compare_rewards", describe: rewardRow, complete: true,
 	}
-	results = table[source.Transaction]{
-		kind: source.Transactions, statement: "compare_results", describe: resultRow,
+	results = table[history.Transaction]{
+		kind: history.Transactions, statement: "compare_results", describe: resultRow,
 		presence: "applied", complete: true,
 	}
-	identities = table[source.Identity]{
-		kind: source.Identities, statement: "compare_malicious", describe: identityRow,
+	identities = table[history.Identity]{
+		kind: history.Identities, statement: "compare_malicious", describe: identityRow,
 		presence: "malicious", complete: true,
 	}
-	marriages = table[source.Marriage]{
-		kind: source.Marriages, statement: "compare_marriages", describe: marriageRow, complete: true,
+	marriages = table[history.Marriage]{
+		kind: history.Marriages, statement: "compare_marriages", describe: marriageRow, complete: true,
 	}
 )
 
@@ -58,11 +58,11 @@ func decided(f fields) fields {
 	return f
 }
 
-func poetRow(p *source.PoetProof) row {
+func poetRow(p *history.PoetProof) row {
 	return poetProof(p).row(fields{"service_id": p.ServiceID, "round_id": []byte(p.RoundID)})
 }
 
-func atxRow(a *source.ATX) row {
+func atxRow(a *history.ATX) row {
 	return atx(a).row(fields{
 		"publish_epoch": a.PublishEpoch, "node_id": a.NodeID, "effective_num_units": a.Units, "weight": a.Weight,
 		"base_tick_height": a.BaseHeight, "tick_count": a.Ticks, "sequence": a.Sequence, "vrf_nonce": a.VRFNonce,
@@ -72,15 +72,15 @@ func atxRow(a *source.ATX) row {
 	})
 }
 
-func ballotRow(b *source.Ballot) row {
+func ballotRow(b *history.Ballot) row {
 	return ballot(b).row(fields{"layer": b.Layer, "atx": b.ATX, "node_id": b.NodeID, "blob": b.Blob})
 }
 
-func blockRow(b *source.Block) row {
+func blockRow(b *history.Block) row {
 	return block(b).row(decided(fields{"layer": b.Layer, "validity": b.Validity}))
 }
 
-func layerRow(l *source.Layer) row {
+func layerRow(l *history.Layer) row {
 	f := fields{
 		"weak_coin": l.WeakCoin, "applied_block": l.Applied, "state_hash": l.Root, "aggregated_hash": l.Aggregated,
 	}
@@ -90,49 +90,50 @@ func layerRow(l *source.Layer) row {
 	return row{name: "layer " + text(l.Layer), place: l.Place, fields: decided(f)}
 }
 
-func pendingRow(t *source.Transaction) row {
+func pendingRow(t *history.Transaction) row {
 	return transaction(t).row(fields{"applied": false, "header": t.Header})
 }
 
-func resultRow(t *source.Transaction) row {
+func resultRow(t *history.Transaction) row {
 	return transaction(t).row(fields{"layer": t.Layer, "block": t.Block, "header": t.Header, "result": t.Result})
 }
 
 // certificateRow excuses a missing certificate that the target cannot validate. It does not count as compared.
-func certificateRow(c *source.Certificate) row {
+func certificateRow(c *history.Certificate) row {
 	name := fmt.Sprintf("certificate of block %x in layer %d", c.Block[:], c.Layer)
 	excuse := func(ctx context.Context, r *run, field string) (bool, error) {
 		if field != "certified" || c.Blob == nil {
 			return false, nil
 		}
-		j, err := r.importLayer(ctx, source.Certificates, name, contract.LayerData{Layer: c.Layer, Certificate: c.Blob})
+		j, err := r.importLayer(ctx, history.Certificates, name,
+			contract.LayerData{Layer: c.Layer, Certificate: c.Blob})
 		if !committeeUnknown(&j) {
 			return false, err
 		}
-		r.tally(source.Certificates).Compared--
+		r.tally(history.Certificates).Compared--
 		return true, err
 	}
 	return row{name, c.Place, fields{"valid": c.Valid, "certified": c.Blob != nil}, excuse}
 }
 
-func beaconRow(b *source.Beacon) row {
+func beaconRow(b *history.Beacon) row {
 	return row{name: "beacon of epoch " + text(b.Epoch), place: b.Place, fields: fields{"beacon": b.Beacon}}
 }
 
-func accountRow(a *source.Account) row {
+func accountRow(a *history.Account) row {
 	f := fields{"balance": a.Balance, "next_nonce": a.NextNonce, "template": a.Template, "state": a.State}
 	return row{name: fmt.Sprintf("account %x of layer %d", a.Address[:], a.Layer), place: a.Place, fields: f}
 }
 
-func rewardRow(r *source.Reward) row {
+func rewardRow(r *history.Reward) row {
 	f := fields{"coinbase": r.Coinbase, "total_reward": r.Total, "layer_reward": r.LayerReward}
 	return row{name: fmt.Sprintf("reward of %x for layer %d", r.NodeID[:], r.Layer), place: r.Place, fields: f}
 }
 
-func identityRow(i *source.Identity) row {
+func identityRow(i *history.Identity) row {
 	return row{name: "identity " + text(i.NodeID), place: i.Place}
 }
 
-func marriageRow(m *source.Marriage) row {
+func marriageRow(m *history.Marriage) row {
 	return row{name: "marriage of " + text(m.NodeID), place: m.Place, fields: fields{"marriage_atx": m.ATX}}
 }

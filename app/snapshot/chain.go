@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -21,7 +21,7 @@ type header struct {
 
 // checkChain computes the hash of each applied layer from the one before and the layer's blocks (spec 06 §9.3), and
 // returns a report with the last of them.
-func checkChain(ctx context.Context, src source.Rows, progress Progress) (*Report, error) {
+func checkChain(ctx context.Context, src history.Rows, progress Progress) (*Report, error) {
 	blocks, verified, err := readHeaders(ctx, src, progress)
 	if err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func checkChain(ctx context.Context, src source.Rows, progress Progress) (*Repor
 
 // readHeaders returns the blocks of each layer in the order of hashes, and the last layer with a valid block.
 func readHeaders(
-	ctx context.Context, src source.Rows, progress Progress,
+	ctx context.Context, src history.Rows, progress Progress,
 ) (blocks map[wire.LayerID][]header, verified wire.LayerID, err error) {
 	blocks = make(map[wire.LayerID][]header)
 	n := int64(0)
@@ -74,7 +74,7 @@ func readHeaders(
 			verified = max(verified, b.Layer)
 		}
 		n++
-		progress.report("checking layer hashes", n, int64(src.Count(source.Blocks)))
+		progress.report("checking layer hashes", n, int64(src.Count(history.Blocks)))
 	}
 	for _, headers := range blocks {
 		slices.SortFunc(headers, func(a, b header) int {
@@ -84,7 +84,7 @@ func readHeaders(
 	return blocks, verified, nil
 }
 
-func decodeBlock(b *source.Block) (*wire.Block, error) {
+func decodeBlock(b *history.Block) (*wire.Block, error) {
 	body := new(wire.Block)
 	if err := codec.Decode(b.Blob, body); err != nil || body.ID() != b.ID || body.LayerIndex != b.Layer {
 		return nil, damaged("block %v of layer %v has the bytes of another one", b.ID, b.Layer)
@@ -94,7 +94,7 @@ func decodeBlock(b *source.Block) (*wire.Block, error) {
 
 // follows reports whether the hash of a layer is that of an opinion which supports the applied block: alone, as
 // hare's output, or with all valid blocks. Without a block it may abstain.
-func follows(l *source.Layer, previous wire.Hash32, blocks []header) bool {
+func follows(l *history.Layer, previous wire.Hash32, blocks []header) bool {
 	alone := wire.NewOpinionHasher(&previous)
 	all := wire.NewOpinionHasher(&previous)
 	if wire.IsZero(*l.Applied) {
@@ -115,7 +115,7 @@ func follows(l *source.Layer, previous wire.Hash32, blocks []header) bool {
 
 // followsHare reports whether the hash of a layer is that of any outcome of hare. Within hdist layers a node's opinion
 // follows hare, also if the tortoise has decided otherwise and its decision is applied (spec 06 §9.3, §9.12).
-func followsHare(l *source.Layer, previous wire.Hash32, blocks []header) bool {
+func followsHare(l *history.Layer, previous wire.Hash32, blocks []header) bool {
 	matches := func(abstain bool, supported ...wire.Vote) bool {
 		return tortoise.OpinionHash(&previous, abstain, supported) == *l.Aggregated
 	}

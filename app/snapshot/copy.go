@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 )
@@ -24,7 +24,7 @@ const vacuumEvery = 32
 
 // table describes how rows of the type T are loaded. B is a batch of them, decoded.
 type table[T, B any] struct {
-	kind   source.Kind
+	kind   history.Kind
 	schema string
 	rows   iter.Seq2[T, error]
 	// add decodes a row into a batch, and returns the size of its blobs. n is the number of the row, from 1.

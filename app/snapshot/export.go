@@ -14,8 +14,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/node"
-	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/read/consensus"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
@@ -29,7 +31,7 @@ var ErrPruned = errors.New("this node has deleted old ballots or ATXs (--retain-
 
 // Export writes the history of a node to a new file in Smeshery's format, from one moment of its database, so the node
 // may run. The file is compressed if its name ends with .zst. Export returns the numbers of rows. progress may be nil.
-func Export(ctx context.Context, url, path string, progress Progress) (map[source.Kind]int, error) {
+func Export(ctx context.Context, url, path string, progress Progress) (map[history.Kind]int, error) {
 	if _, err := os.Lstat(path); err == nil {
 		return nil, fmt.Errorf("%s: %w; name a new file, or add --for-go-spacemesh to fill an empty state.sql",
 			path, fs.ErrExist)
@@ -37,7 +39,7 @@ func Export(ctx context.Context, url, path string, progress Progress) (map[sourc
 		return nil, err
 	}
 	if !strings.HasSuffix(path, ".zst") {
-		return export(ctx, url, path, source.WriteSnapshot, progress)
+		return export(ctx, url, path, historyfile.WriteSnapshot, progress)
 	}
 	// SQLite needs a file in which it can seek.
 	dir, err := os.MkdirTemp(filepath.Dir(path), filepath.Base(path)+".tmp")
@@ -46,7 +48,7 @@ func Export(ctx context.Context, url, path string, progress Progress) (map[sourc
 	}
 	defer os.RemoveAll(dir)
 	plain := filepath.Join(dir, databaseFile)
-	counts, err := export(ctx, url, plain, source.WriteSnapshot, progress)
+	counts, err := export(ctx, url, plain, historyfile.WriteSnapshot, progress)
 	if err != nil {
 		return nil, err
 	}
@@ -55,18 +57,18 @@ func Export(ctx context.Context, url, path string, progress Progress) (map[sourc
 
 // ExportForGoSpacemesh is Export into an empty state.sql that go-spacemesh has created. If it fails, that file stays
 // empty.
-func ExportForGoSpacemesh(ctx context.Context, url, path string, progress Progress) (map[source.Kind]int, error) {
+func ExportForGoSpacemesh(ctx context.Context, url, path string, progress Progress) (map[history.Kind]int, error) {
 	// Counting the rows of a large history takes minutes, so a wrong file is refused first.
-	if err := source.CheckEmptyState(ctx, path); err != nil {
+	if err := gospacemesh.CheckEmptyState(ctx, path); err != nil {
 		return nil, err
 	}
-	return export(ctx, url, path, source.FillState, progress)
+	return export(ctx, url, path, gospacemesh.FillState, progress)
 }
 
 // writeFunc writes a history to a file of one format.
-type writeFunc func(ctx context.Context, path string, src source.Rows, progress source.Progress) error
+type writeFunc func(ctx context.Context, path string, src history.Rows, progress history.Progress) error
 
-func export(ctx context.Context, url, path string, write writeFunc, progress Progress) (map[source.Kind]int, error) {
+func export(ctx context.Context, url, path string, write writeFunc, progress Progress) (map[history.Kind]int, error) {
 	conn, err := store.Connect(ctx, store.WithUser(url, store.ReaderRole))
 	if err != nil {
 		return nil, err
@@ -88,15 +90,15 @@ func export(ctx context.Context, url, path string, write writeFunc, progress Pro
 	if err := requireSpace(filepath.Dir(path), size, "the snapshot"); err != nil {
 		return nil, err
 	}
-	return h.counts, write(ctx, path, h, func(k source.Kind, done int) {
+	return h.counts, write(ctx, path, h, func(k history.Kind, done int) {
 		progress.report("writing "+string(k), int64(done), int64(h.counts[k]))
-		if k == source.Marriages {
+		if k == history.Marriages {
 			progress.report("building indexes", 0, 0) // they follow the last kind
 		}
 	})
 }
 
-func openHistory(ctx context.Context, tx pgx.Tx) (*history, error) {
+func openHistory(ctx context.Context, tx pgx.Tx) (*storedHistory, error) {
 	if _, err := store.Newer(ctx, tx, node.Schemas()...); err != nil {
 		return nil, err
 	}
@@ -117,11 +119,11 @@ func openHistory(ctx context.Context, tx pgx.Tx) (*history, error) {
 	if err != nil {
 		return nil, err
 	}
-	counts, err := store.Map[source.Kind, int](ctx, tx, statement("counts"))
+	counts, err := store.Map[history.Kind, int](ctx, tx, statement("counts"))
 	if err != nil {
 		return nil, err
 	}
-	h := &history{tx: tx, restored: genesis.Restored, counts: counts}
+	h := &storedHistory{tx: tx, restored: genesis.Restored, counts: counts}
 	_, err = tx.Exec(ctx, statement("prepare_export"))
 	return h, err
 }

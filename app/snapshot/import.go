@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -82,7 +83,7 @@ func (s *session) fail(ctx context.Context, cause error) error {
 
 func (s *session) importFile(ctx context.Context, path string, o *Options) (*Report, error) {
 	o.Progress.report("counting rows", 0, 0)
-	src, err := source.OpenSnapshot(ctx, path, o.Network)
+	src, err := historyfile.OpenSnapshot(ctx, path, o.Network)
 	if err != nil {
 		return nil, err
 	}
@@ -114,15 +115,15 @@ const maxWAL = 4 << 30
 
 // spacePercent returns the room that the database needs for its rows, its indexes and their sorting, in percent of the
 // file's size. Smeshery's format is the smaller file for the same history.
-func spacePercent(format source.Format) int64 {
-	if format == source.Smeshery {
+func spacePercent(format history.Format) int64 {
+	if format == history.Smeshery {
 		return 175
 	}
 	return 125
 }
 
 // checkSpace estimates from the size of a snapshot whether its rows, their indexes and the log fit into dir.
-func (s *session) checkSpace(ctx context.Context, src *source.Snapshot, dir string) error {
+func (s *session) checkSpace(ctx context.Context, src *historyfile.Snapshot, dir string) error {
 	file, err := os.Stat(src.Name())
 	if err != nil || dir == "" {
 		return err

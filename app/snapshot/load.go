@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -19,7 +19,7 @@ import (
 // Load migrates a database without a history and fills it with that of src, or resumes doing so. It checks the chain
 // of layer hashes and the ids of all objects, but no signature. url has the login of the database's owner. progress
 // may be nil.
-func Load(ctx context.Context, url string, src source.Rows, progress Progress) (*Report, error) {
+func Load(ctx context.Context, url string, src history.Rows, progress Progress) (*Report, error) {
 	s, err := connect(ctx, url, progress)
 	if err != nil {
 		return nil, err
@@ -31,17 +31,17 @@ func Load(ctx context.Context, url string, src source.Rows, progress Progress) (
 // loader is the state of Load.
 type loader struct {
 	*session
-	src    source.Rows
+	src    history.Rows
 	report *Report
 }
 
-func (s *session) load(ctx context.Context, src source.Rows) (*Report, error) {
+func (s *session) load(ctx context.Context, src history.Rows) (*Report, error) {
 	report, err := checkChain(ctx, src, s.progress)
 	if err != nil {
 		return nil, err
 	}
-	report.Rows = make(map[source.Kind]int)
-	for _, k := range source.Kinds() {
+	report.Rows = make(map[history.Kind]int)
+	for _, k := range history.Kinds() {
 		report.Rows[k] = src.Count(k)
 	}
 	if err := s.claim(ctx, src.Params().Genesis); err != nil {

@@ -6,7 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -23,9 +24,9 @@ const (
 )
 
 func (l *loader) atxs(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.ATX, []activation.ATX]{
-		kind: source.ATXs, schema: activationSchema, rows: l.src.ATXs(ctx), write: activation.CopyATXsTx,
-		add: func(batch *[]activation.ATX, a source.ATX, n int64) (int, error) {
+	return copyRows(ctx, l, table[history.ATX, []activation.ATX]{
+		kind: history.ATXs, schema: activationSchema, rows: l.src.ATXs(ctx), write: activation.CopyATXsTx,
+		add: func(batch *[]activation.ATX, a history.ATX, n int64) (int, error) {
 			m, posts, err := decodeATX(&a)
 			if err == nil && m == nil && l.src.Params().Restored == 0 {
 				err = damaged("the bytes of ATX %v are missing, and there was no checkpoint", a.ID)
@@ -51,11 +52,11 @@ func (l *loader) checkUnique(ctx context.Context) (err error) {
 }
 
 // decodeATX returns no message for an ATX of a checkpoint.
-func decodeATX(a *source.ATX) (*atx.Message, []atx.Post, error) {
+func decodeATX(a *history.ATX) (*atx.Message, []atx.Post, error) {
 	m, posts, err := a.Decode()
 	switch {
-	case (m == nil || m.ID != a.ID) && a.IsFinal():
-		return nil, nil, fmt.Errorf("ATX %v: %w", a.ID, source.ErrFinal)
+	case (m == nil || m.ID != a.ID) && gospacemesh.IsFinal(a):
+		return nil, nil, fmt.Errorf("ATX %v: %w", a.ID, gospacemesh.ErrFinal)
 	case err != nil:
 		return nil, nil, damaged("ATX %v: %v", a.ID, err)
 	case len(posts) == 0 || m == nil && a.Received.UnixNano() != 0: // those of a checkpoint have no time
@@ -76,9 +77,9 @@ func decodePoetProof(ref wire.PoetProofRef, blob []byte) (*wire.PoetProofMessage
 }
 
 func (l *loader) malicious(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.Identity, activation.Changes]{
-		kind: source.Identities, schema: activationSchema, rows: l.src.Identities(ctx), write: activation.WriteTx,
-		add: func(batch *activation.Changes, i source.Identity, _ int64) (int, error) {
+	return copyRows(ctx, l, table[history.Identity, activation.Changes]{
+		kind: history.Identities, schema: activationSchema, rows: l.src.Identities(ctx), write: activation.WriteTx,
+		add: func(batch *activation.Changes, i history.Identity, _ int64) (int, error) {
 			batch.Malicious = append(batch.Malicious, activation.Malicious{
 				Node: i.NodeID, Received: i.Received.UnixNano(), Proof: append([]byte{}, i.Proof...),
 			})
@@ -88,9 +89,9 @@ func (l *loader) malicious(ctx context.Context) error {
 }
 
 func (l *loader) marriages(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.Marriage, activation.Changes]{
-		kind: source.Marriages, schema: activationSchema, rows: l.src.Marriages(ctx), write: activation.WriteTx,
-		add: func(batch *activation.Changes, m source.Marriage, _ int64) (int, error) {
+	return copyRows(ctx, l, table[history.Marriage, activation.Changes]{
+		kind: history.Marriages, schema: activationSchema, rows: l.src.Marriages(ctx), write: activation.WriteTx,
+		add: func(batch *activation.Changes, m history.Marriage, _ int64) (int, error) {
 			if m.ID == 0 {
 				return 0, damaged("the marriage of %v has no certificate", m.NodeID)
 			}
@@ -110,13 +111,13 @@ func (l *loader) marriages(ctx context.Context) error {
 }
 
 func (l *loader) activeSets(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.ActiveSet, []source.ActiveSet]{
-		kind: source.ActiveSets, schema: consensusSchema, rows: l.src.ActiveSets(ctx),
-		add: func(batch *[]source.ActiveSet, set source.ActiveSet, _ int64) (int, error) {
+	return copyRows(ctx, l, table[history.ActiveSet, []history.ActiveSet]{
+		kind: history.ActiveSets, schema: consensusSchema, rows: l.src.ActiveSets(ctx),
+		add: func(batch *[]history.ActiveSet, set history.ActiveSet, _ int64) (int, error) {
 			*batch = append(*batch, set)
 			return len(set.Blob), nil
 		},
-		write: func(ctx context.Context, tx pgx.Tx, batch []source.ActiveSet) error {
+		write: func(ctx context.Context, tx pgx.Tx, batch []history.ActiveSet) error {
 			for i := range batch {
 				if err := consensus.StoreActiveSetTx(ctx, tx, batch[i].ID, batch[i].Blob); err != nil {
 					return err
@@ -128,9 +129,9 @@ func (l *loader) activeSets(ctx context.Context) error {
 }
 
 func (l *loader) ballots(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.Ballot, []consensus.Ballot]{
-		kind: source.Ballots, schema: consensusSchema, rows: l.src.Ballots(ctx), write: consensus.CopyBallotsTx,
-		add: func(batch *[]consensus.Ballot, b source.Ballot, _ int64) (int, error) {
+	return copyRows(ctx, l, table[history.Ballot, []consensus.Ballot]{
+		kind: history.Ballots, schema: consensusSchema, rows: l.src.Ballots(ctx), write: consensus.CopyBallotsTx,
+		add: func(batch *[]consensus.Ballot, b history.Ballot, _ int64) (int, error) {
 			ballot, err := decodeBallot(&b)
 			*batch = append(*batch, ballot)
 			return len(b.Blob), err
@@ -138,7 +139,7 @@ func (l *loader) ballots(ctx context.Context) error {
 	})
 }
 
-func decodeBallot(b *source.Ballot) (consensus.Ballot, error) {
+func decodeBallot(b *history.Ballot) (consensus.Ballot, error) {
 	ballot, err := consensus.DecodeBallot(b.Blob)
 	if err != nil || ballot.ID != b.ID || ballot.Decoded.Layer != b.Layer || ballot.Decoded.SmesherID != b.NodeID {
 		return ballot, damaged("ballot %v of layer %v has the bytes of another one", b.ID, b.Layer)
@@ -147,10 +148,10 @@ func decodeBallot(b *source.Ballot) (consensus.Ballot, error) {
 }
 
 func (l *loader) certificates(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.Certificate, consensus.Results]{
-		kind: source.Certificates, schema: consensusSchema, rows: l.src.Certificates(ctx),
+	return copyRows(ctx, l, table[history.Certificate, consensus.Results]{
+		kind: history.Certificates, schema: consensusSchema, rows: l.src.Certificates(ctx),
 		write: consensus.CopyResultsTx,
-		add: func(batch *consensus.Results, c source.Certificate, _ int64) (int, error) {
+		add: func(batch *consensus.Results, c history.Certificate, _ int64) (int, error) {
 			if len(c.Blob) == 0 {
 				c.Blob = nil
 			} else if err := codec.Decode(c.Blob, new(wire.Certificate)); err != nil {
@@ -164,9 +165,9 @@ func (l *loader) certificates(ctx context.Context) error {
 }
 
 func (l *loader) beacons(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.Beacon, consensus.Results]{
-		kind: source.Beacons, schema: consensusSchema, rows: l.src.Beacons(ctx), write: consensus.CopyResultsTx,
-		add: func(batch *consensus.Results, b source.Beacon, _ int64) (int, error) {
+	return copyRows(ctx, l, table[history.Beacon, consensus.Results]{
+		kind: history.Beacons, schema: consensusSchema, rows: l.src.Beacons(ctx), write: consensus.CopyResultsTx,
+		add: func(batch *consensus.Results, b history.Beacon, _ int64) (int, error) {
 			batch.Beacons = append(batch.Beacons, consensus.EpochBeacon{Epoch: b.Epoch, Beacon: b.Beacon})
 			return 0, nil
 		},

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -47,7 +47,7 @@ type Report struct {
 	// SHA256 is the Checksum of the file, as it was published. Only Import sets it.
 	SHA256 download.Checksum
 	// Rows has the numbers of rows in the snapshot.
-	Rows map[source.Kind]int
+	Rows map[history.Kind]int
 	// Resumed: an earlier run had loaded a part.
 	Resumed bool
 	// ATXs and Ballots are the sizes of the verified samples.

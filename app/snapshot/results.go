@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/vm"
@@ -33,9 +33,9 @@ func writeMesh(ctx context.Context, tx pgx.Tx, batch mesh) error {
 }
 
 func (l *loader) blocks(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.Block, mesh]{
-		kind: source.Blocks, schema: stateSchema, rows: l.src.Blocks(ctx), write: writeMesh,
-		add: func(batch *mesh, b source.Block, _ int64) (int, error) {
+	return copyRows(ctx, l, table[history.Block, mesh]{
+		kind: history.Blocks, schema: stateSchema, rows: l.src.Blocks(ctx), write: writeMesh,
+		add: func(batch *mesh, b history.Block, _ int64) (int, error) {
 			body, err := decodeBlock(&b)
 			batch.state.Blocks = append(batch.state.Blocks, state.Block{ID: b.ID, Body: body, Blob: b.Blob})
 			if b.Validity != nil && b.Layer <= l.report.Tip {
@@ -48,9 +48,9 @@ func (l *loader) blocks(ctx context.Context) error {
 }
 
 func (l *loader) layers(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.Layer, mesh]{
-		kind: source.Layers, schema: stateSchema, rows: l.src.Layers(ctx), write: writeMesh,
-		add: func(batch *mesh, layer source.Layer, _ int64) (int, error) {
+	return copyRows(ctx, l, table[history.Layer, mesh]{
+		kind: history.Layers, schema: stateSchema, rows: l.src.Layers(ctx), write: writeMesh,
+		add: func(batch *mesh, layer history.Layer, _ int64) (int, error) {
 			row := consensus.Layer{Layer: layer.Layer, Coin: layer.WeakCoin}
 			if layer.Layer < l.report.First {
 				return 0, nil
@@ -71,15 +71,15 @@ func (l *loader) layers(ctx context.Context) error {
 }
 
 func (l *loader) transactions(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.Transaction, mesh]{
-		kind: source.Transactions, schema: stateSchema, rows: l.src.Transactions(ctx), write: writeMesh,
-		add: func(batch *mesh, t source.Transaction, _ int64) (int, error) {
+	return copyRows(ctx, l, table[history.Transaction, mesh]{
+		kind: history.Transactions, schema: stateSchema, rows: l.src.Transactions(ctx), write: writeMesh,
+		add: func(batch *mesh, t history.Transaction, _ int64) (int, error) {
 			return len(t.Raw) + len(t.Result), l.addTransaction(&batch.state, &t)
 		},
 	})
 }
 
-func (l *loader) addTransaction(batch *state.History, t *source.Transaction) error {
+func (l *loader) addTransaction(batch *state.History, t *history.Transaction) error {
 	if wire.NewRawTx(t.Raw).ID != t.ID {
 		return damaged("transaction %v has the bytes of another one", t.ID)
 	}
@@ -103,9 +103,9 @@ func (l *loader) addTransaction(batch *state.History, t *source.Transaction) err
 }
 
 func (l *loader) accounts(ctx context.Context) error {
-	return copyRows(ctx, l, table[source.Account, mesh]{
-		kind: source.Accounts, schema: stateSchema, rows: l.src.Accounts(ctx), write: writeMesh,
-		add: func(batch *mesh, a source.Account, _ int64) (int, error) {
+	return copyRows(ctx, l, table[history.Account, mesh]{
+		kind: history.Accounts, schema: stateSchema, rows: l.src.Accounts(ctx), write: writeMesh,
+		add: func(batch *mesh, a history.Account, _ int64) (int, error) {
 			if a.Layer <= l.report.Tip {
 				batch.state.Effects.Accounts = append(batch.state.Effects.Accounts, wire.Account{
 					Layer: a.Layer, Address: a.Address, NextNonce: a.NextNonce, Balance: a.Balance,
@@ -119,9 +119,9 @@ func (l *loader) accounts(ctx context.Context) error {
 
 func (l *loader) rewards(ctx context.Context) error {
 	anonymous := 0
-	err := copyRows(ctx, l, table[source.Reward, mesh]{
-		kind: source.Rewards, schema: stateSchema, rows: l.src.Rewards(ctx), write: writeMesh,
-		add: func(batch *mesh, r source.Reward, _ int64) (int, error) {
+	err := copyRows(ctx, l, table[history.Reward, mesh]{
+		kind: history.Rewards, schema: stateSchema, rows: l.src.Rewards(ctx), write: writeMesh,
+		add: func(batch *mesh, r history.Reward, _ int64) (int, error) {
 			if wire.IsZero(r.NodeID) {
 				anonymous++
 			}

@@ -7,8 +7,9 @@ import (
 	"iter"
 	"maps"
 
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/oldproofs"
-	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -18,7 +19,7 @@ import (
 )
 
 // checkAccounts compares the first accounts with those of the genesis. A checkpoint has replaced them.
-func checkAccounts(ctx context.Context, src source.Rows) error {
+func checkAccounts(ctx context.Context, src history.Rows) error {
 	params := src.Params()
 	accounts, err := vm.GenesisAccounts(&params)
 	if err != nil || params.Restored > 0 {
@@ -48,7 +49,7 @@ func checkAccounts(ctx context.Context, src source.Rows) error {
 const proofCost = 10
 
 // checkProofs fails if the first n ATXs were made with other PoST parameters. The node would take them for malfeasance.
-func checkProofs(ctx context.Context, src *source.Snapshot, pow post.PowHasher, n int) error {
+func checkProofs(ctx context.Context, src *historyfile.Snapshot, pow post.PowHasher, n int) error {
 	params := src.Params()
 	if published, err := oldproofs.Published(&params); published || n == 0 {
 		return err
@@ -58,7 +59,7 @@ func checkProofs(ctx context.Context, src *source.Snapshot, pow post.PowHasher, 
 		defer own.Close()
 		pow = own
 	}
-	_, err := oldproofs.Check(ctx, &params, pow, func(yield func(source.ATX, error) bool) {
+	_, err := oldproofs.Check(ctx, &params, pow, func(yield func(history.ATX, error) bool) {
 		for a, err := range src.HonestATXs(ctx) {
 			if len(a.Blob) > 0 {
 				n--
@@ -73,7 +74,7 @@ func checkProofs(ctx context.Context, src *source.Snapshot, pow post.PowHasher, 
 
 // sampler verifies random objects. A signature covers the genesis id, so a valid one proves the network.
 type sampler struct {
-	src      *source.Snapshot
+	src      *historyfile.Snapshot
 	params   network.Params
 	verifier signing.Verifier
 	leaves   map[wire.PoetProofRef]uint64
@@ -83,14 +84,14 @@ type sampler struct {
 }
 
 // checkSample verifies size ATXs and as many ballots, or all if there are fewer.
-func checkSample(ctx context.Context, src *source.Snapshot, size int, progress Progress) (*sampler, error) {
+func checkSample(ctx context.Context, src *historyfile.Snapshot, size int, progress Progress) (*sampler, error) {
 	s := &sampler{src: src, params: src.Params(), leaves: make(map[wire.PoetProofRef]uint64)}
 	genesis := s.params.Genesis.ID()
 	s.verifier = signing.NewVerifier(genesis[:])
 	// The signatures come first: in another network everything else seems damaged, too.
 	var failed error
 	done := int64(0)
-	total := int64(min(size, src.Count(source.ATXs)) + min(size, src.Count(source.Ballots)))
+	total := int64(min(size, src.Count(history.ATXs)) + min(size, src.Count(history.Ballots)))
 	note := func(err error) {
 		done++
 		if failed == nil {
@@ -98,13 +99,13 @@ func checkSample(ctx context.Context, src *source.Snapshot, size int, progress P
 		}
 		progress.report("verifying a sample", done, total)
 	}
-	for a, err := range sample(ctx, src.ATXsFrom, min(size, src.Count(source.ATXs))) {
+	for a, err := range sample(ctx, src.ATXsFrom, min(size, src.Count(history.ATXs))) {
 		if err != nil {
 			return nil, err
 		}
 		note(s.atx(ctx, &a))
 	}
-	for b, err := range sample(ctx, src.BallotsFrom, min(size, src.Count(source.Ballots))) {
+	for b, err := range sample(ctx, src.BallotsFrom, min(size, src.Count(history.Ballots))) {
 		if err != nil {
 			return nil, err
 		}
@@ -138,7 +139,7 @@ func sample[T any](
 	}
 }
 
-func (s *sampler) atx(ctx context.Context, a *source.ATX) error {
+func (s *sampler) atx(ctx context.Context, a *history.ATX) error {
 	m, posts, err := decodeATX(a)
 	if err != nil || m == nil {
 		return err
@@ -158,7 +159,7 @@ func (s *sampler) atx(ctx context.Context, a *source.ATX) error {
 
 // weight checks the values that the other node derived for an ATX of version 1.
 func (s *sampler) weight(
-	ctx context.Context, a *source.ATX, post atx.Post, positioning wire.ATXID, nipost *wire.NIPostV1,
+	ctx context.Context, a *history.ATX, post atx.Post, positioning wire.ATXID, nipost *wire.NIPostV1,
 ) error {
 	if nipost == nil || nipost.PostMetadata == nil {
 		return damaged("ATX %v has no proof", a.ID)
@@ -184,8 +185,8 @@ func (s *sampler) weight(
 	return s.height(ctx, a, positioning)
 }
 
-func (s *sampler) height(ctx context.Context, a *source.ATX, positioning wire.ATXID) (err error) {
-	base := new(source.ATX)
+func (s *sampler) height(ctx context.Context, a *history.ATX, positioning wire.ATXID) (err error) {
+	base := new(history.ATX)
 	if positioning != s.params.Genesis.GoldenATX() {
 		if base, err = s.src.ATX(ctx, positioning); err != nil {
 			return err
@@ -197,7 +198,7 @@ func (s *sampler) height(ctx context.Context, a *source.ATX, positioning wire.AT
 	return nil
 }
 
-func (s *sampler) ballot(ctx context.Context, row *source.Ballot) error {
+func (s *sampler) ballot(ctx context.Context, row *history.Ballot) error {
 	decoded, err := decodeBallot(row)
 	if err != nil {
 		return err

@@ -20,10 +20,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/oldproofs"
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
@@ -37,7 +38,7 @@ func TestImport_RealNode_Integration(t *testing.T) {
 	w := newWorld(t)
 	before := w.structure()
 	// The ATXs are spread over a large table, and most blobs have other rowids.
-	sourcetest.Exec(t, w.file, "UPDATE atxs SET rowid = rowid * 1024 - rowid % 2 WHERE rowid > 9")
+	historytest.Exec(t, w.file, "UPDATE atxs SET rowid = rowid * 1024 - rowid % 2 WHERE rowid > 9")
 	w.o.Sample, w.o.DatabaseDir = 300, t.TempDir()
 	report := w.mustImport(w.file)
 	require.EqualValues(t, 125, report.Tip)
@@ -63,7 +64,7 @@ func TestImport_RealNode_Integration(t *testing.T) {
 	_, err = Export(t.Context(), w.o.Database, w.file, nil)
 	require.ErrorIs(t, err, fs.ErrExist)
 	_, err = ExportForGoSpacemesh(t.Context(), w.o.Database, w.file, nil)
-	require.ErrorIs(t, err, source.ErrNotEmpty)
+	require.ErrorIs(t, err, gospacemesh.ErrNotEmpty)
 	w.texts("UPDATE consensus.network SET retained = 9 RETURNING ''")
 	_, err = Export(t.Context(), w.o.Database, w.file+".pruned", nil)
 	require.ErrorIs(t, err, ErrPruned)
@@ -385,7 +386,7 @@ func TestImport_ResumesCompressedDownload_Integration(t *testing.T) {
 
 	sum := sha256.Sum256(file)
 	w.o.Sample, w.o.SHA256 = 10, sum[:]
-	require.Equal(t, 826, w.mustImport(server.URL).Rows[source.Ballots])
+	require.Equal(t, 826, w.mustImport(server.URL).Rows[history.Ballots])
 	mu.Lock()
 	defer mu.Unlock()
 	require.Equal(t, []string{"", "", fmt.Sprintf("bytes=%d-", loaded-1)}, ranges)
@@ -412,17 +413,17 @@ func TestImport_RequestsAgainAfterErrorPage_Integration(t *testing.T) {
 }
 
 // twice has its first ATX twice.
-type twice struct{ source.Rows }
+type twice struct{ history.Rows }
 
-func (s twice) Count(k source.Kind) int {
-	if k == source.ATXs {
+func (s twice) Count(k history.Kind) int {
+	if k == history.ATXs {
 		return s.Rows.Count(k) + 1
 	}
 	return s.Rows.Count(k)
 }
 
-func (s twice) ATXs(ctx context.Context) iter.Seq2[source.ATX, error] {
-	return func(yield func(source.ATX, error) bool) {
+func (s twice) ATXs(ctx context.Context) iter.Seq2[history.ATX, error] {
+	return func(yield func(history.ATX, error) bool) {
 		first := true
 		for a, err := range s.Rows.ATXs(ctx) {
 			if first && !yield(a, err) || !yield(a, err) {

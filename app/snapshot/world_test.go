@@ -12,9 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history/historyfile"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/node"
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/powtest"
@@ -33,16 +34,16 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	dir := t.TempDir()
-	sourcetest.RealNode(t, cases, dir)
+	historytest.RealNode(t, cases, dir)
 	cfg, _, err := config.Resolve(config.Input{Path: filepath.Join(cases, "config.json")})
 	require.NoError(t, err)
 	params, err := cfg.Params()
 	require.NoError(t, err)
-	w := &world{T: t, file: filepath.Join(dir, source.StateFile)}
+	w := &world{T: t, file: filepath.Join(dir, gospacemesh.StateFile)}
 	w.o = Options{Database: storetest.URL(t, node.Schemas()...), WorkDir: t.TempDir(), Network: params}
 	w.o.Pow = powtest.Shared
 	w.admin = storetest.Open(t, w.o.Database, "")
-	sourcetest.Exec(t, w.file, "PRAGMA journal_mode = DELETE") // one file has all rows
+	historytest.Exec(t, w.file, "PRAGMA journal_mode = DELETE") // one file has all rows
 	return w
 }
 
@@ -56,7 +57,7 @@ func (w *world) changedCopy(original, statements string) string {
 	w.Helper()
 	path := filepath.Join(w.TempDir(), filepath.Base(original))
 	require.NoError(w, os.WriteFile(path, w.read(original), 0o600))
-	sourcetest.Exec(w, path, statements)
+	historytest.Exec(w, path, statements)
 	return path
 }
 
@@ -85,8 +86,8 @@ func (w *world) export(name string) string {
 // exportForGoSpacemesh returns the path of a state.sql that was empty.
 func (w *world) exportForGoSpacemesh() string {
 	w.Helper()
-	path := filepath.Join(w.TempDir(), source.StateFile)
-	sourcetest.WriteEmpty(w, source.StateFile, path)
+	path := filepath.Join(w.TempDir(), gospacemesh.StateFile)
+	historytest.WriteEmpty(w, gospacemesh.StateFile, path)
 	_, err := ExportForGoSpacemesh(w.Context(), w.o.Database, path, nil)
 	require.NoError(w, err)
 	return path
@@ -96,13 +97,13 @@ func (w *world) exportForGoSpacemesh() string {
 func (w *world) converted(state string) string {
 	w.Helper()
 	path := filepath.Join(w.TempDir(), "history.db")
-	require.NoError(w, source.WriteSnapshot(w.Context(), path, w.open(state), nil))
+	require.NoError(w, historyfile.WriteSnapshot(w.Context(), path, w.open(state), nil))
 	return path
 }
 
-func (w *world) open(path string) *source.Snapshot {
+func (w *world) open(path string) *historyfile.Snapshot {
 	w.Helper()
-	src, err := source.OpenSnapshot(w.Context(), path, w.o.Network)
+	src, err := historyfile.OpenSnapshot(w.Context(), path, w.o.Network)
 	require.NoError(w, err)
 	w.Cleanup(func() { _ = src.Close() })
 	return src

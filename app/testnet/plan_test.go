@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/config"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -65,7 +65,7 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 func TestPlan_FromACheckpoint_Integration(t *testing.T) {
 	const cases = "../../testdata/go-spacemesh"
 	old := t.TempDir()
-	sourcetest.RealNode(t, cases, old)
+	historytest.RealNode(t, cases, old)
 	p, err := loadPlan(t, t.TempDir(), Options{
 		Config: filepath.Join(cases, "config.json"), Checkpoint: filepath.Join(old, "state.sql"),
 		now: func() time.Time { return time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC) },

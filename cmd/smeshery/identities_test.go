@@ -9,9 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historyfile"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/replay"
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -31,8 +32,8 @@ type family struct {
 func newFamily(t *testing.T) *family {
 	t.Helper()
 	all := recordings(t)
-	f := &family{dir: sourcetest.Copy(t, all[len(all)-1])}
-	src, err := source.Open(t.Context(), f.dir, nil)
+	f := &family{dir: historytest.Copy(t, all[len(all)-1])}
+	src, err := historyfile.Open(t.Context(), f.dir, nil)
 	require.NoError(t, err)
 	defer src.Close()
 	params := src.Params()
@@ -53,12 +54,12 @@ func newFamily(t *testing.T) *family {
 	groom, culprit := f.groom.atx(r, nil), f.culprit.atx(r, nil)
 	bride := f.bride.atx(r, map[*smesher]wire.ATXID{f.groom: groom.ID()})
 	f.wedding, f.proof = bride.ID(), f.culprit.twoBallots(f.last)
-	appendRow(t, f.dir, source.PoetProofs, r.row())
+	appendRow(t, f.dir, history.PoetProofs, r.row())
 	// The wedding comes before the ATX by which it names the groom.
-	appendRow(t, f.dir, source.ATXs, f.bride.row(bride, f.at.Add(time.Second)),
+	appendRow(t, f.dir, history.ATXs, f.bride.row(bride, f.at.Add(time.Second)),
 		f.groom.row(groom, f.at.Add(2*time.Second)), f.culprit.row(culprit, f.at.Add(3*time.Second)))
-	replaceRows(t, f.dir, source.Identities, f.identity(f.culprit, f.proof))
-	replaceRows(t, f.dir, source.Marriages, f.marriage(f.bride, f.wedding), f.marriage(f.groom, f.wedding))
+	replaceRows(t, f.dir, history.Identities, f.identity(f.culprit, f.proof))
+	replaceRows(t, f.dir, history.Marriages, f.marriage(f.bride, f.wedding), f.marriage(f.groom, f.wedding))
 	return f
 }
 
@@ -89,26 +90,26 @@ func TestReplay_ComparesMarriagesAndMaliciousIdentities(t *testing.T) {
 	report, code := run(t, "--data-dir", data, f.dir)
 	require.Empty(t, named(report))
 	requireSame(t, f.dir, report, code)
-	require.Equal(t, 1, tally(t, report, source.Identities).Validated)
-	require.Equal(t, 1, tally(t, report, source.Identities).Compared)
-	require.Equal(t, 2, tally(t, report, source.Marriages).Compared)
+	require.Equal(t, 1, tally(t, report, history.Identities).Validated)
+	require.Equal(t, 1, tally(t, report, history.Identities).Compared)
+	require.Equal(t, 2, tally(t, report, history.Marriages).Compared)
 
 	// The same from a state.sql, into the same database.
-	src, err := source.Open(t.Context(), f.dir, nil)
+	src, err := historyfile.Open(t.Context(), f.dir, nil)
 	require.NoError(t, err)
 	path := filepath.Join(t.TempDir(), "state.sql")
-	sourcetest.WriteDatabase(t, path, src)
+	historytest.WriteDatabase(t, path, src)
 	require.NoError(t, src.Close())
 	report, code = run(t, "--data-dir", data, "--config", filepath.Join(f.dir, "manifest.json"), path)
 	require.Empty(t, named(report))
 	require.Zero(t, code)
-	require.Equal(t, 1, tally(t, report, source.Identities).Compared)
-	require.Equal(t, 2, tally(t, report, source.Marriages).Compared)
+	require.Equal(t, 1, tally(t, report, history.Identities).Compared)
+	require.Equal(t, 2, tally(t, report, history.Marriages).Compared)
 
 	// A source in which another identity is malicious, and marriages differ.
 	other := wire.ATXID{7}
-	replaceRows(t, f.dir, source.Identities, f.identity(f.bride, nil))
-	replaceRows(t, f.dir, source.Marriages, f.marriage(f.bride, other), f.marriage(f.culprit, f.wedding))
+	replaceRows(t, f.dir, history.Identities, f.identity(f.bride, nil))
+	replaceRows(t, f.dir, history.Marriages, f.marriage(f.bride, other), f.marriage(f.culprit, f.wedding))
 	report, code = run(t, "--data-dir", data, f.dir)
 	require.Equal(t, 1, code)
 	require.ElementsMatch(t, []string{
@@ -122,8 +123,8 @@ func TestReplay_ComparesMarriagesAndMaliciousIdentities(t *testing.T) {
 	// An invalid proof: the second signature is altered.
 	forged := f.groom.twoBallots(f.last)
 	forged[len(forged)-40] ^= 1
-	replaceRows(t, f.dir, source.Identities, f.identity(f.culprit, f.proof), f.identity(f.groom, forged))
-	replaceRows(t, f.dir, source.Marriages, f.marriage(f.bride, f.wedding), f.marriage(f.groom, f.wedding))
+	replaceRows(t, f.dir, history.Identities, f.identity(f.culprit, f.proof), f.identity(f.groom, forged))
+	replaceRows(t, f.dir, history.Marriages, f.marriage(f.bride, f.wedding), f.marriage(f.groom, f.wedding))
 	report, code = run(t, "--data-dir", data, f.dir)
 	require.Equal(t, 1, code)
 	require.Equal(t, 2, report.Differences, named(report))

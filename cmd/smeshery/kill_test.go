@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 )
 
 // follow starts a replay in a new process group, and returns at the first line of its
@@ -61,8 +61,8 @@ func TestReplay_ResumesAfterKill(t *testing.T) {
 	report, code := run(t, "--data-dir", data, dir)
 	requireSame(t, dir, report, code)
 	require.Greater(t, report.ResumedAfter, report.FirstLayer)
-	require.Equal(t, 12, tally(t, report, source.PoetProofs).Known)
-	require.Positive(t, tally(t, report, source.ATXs).Known)
+	require.Equal(t, 12, tally(t, report, history.PoetProofs).Known)
+	require.Positive(t, tally(t, report, history.ATXs).Known)
 }
 
 // A private database that is killed is restarted, without loss.

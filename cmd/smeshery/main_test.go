@@ -13,9 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/cli"
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historyfile"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/app/replay"
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
 
@@ -94,10 +95,10 @@ func requireSame(t *testing.T, dir string, report *replay.Report, code int) {
 	require.Empty(t, report.First)
 	require.Zero(t, report.Differences)
 	require.Zero(t, code)
-	src, err := source.Open(t.Context(), dir, nil)
+	src, err := historyfile.Open(t.Context(), dir, nil)
 	require.NoError(t, err)
 	defer src.Close()
-	var last source.Layer
+	var last history.Layer
 	for l, err := range src.Layers(t.Context()) {
 		require.NoError(t, err)
 		if l.Aggregated != nil {
@@ -108,14 +109,14 @@ func requireSame(t *testing.T, dir string, report *replay.Report, code int) {
 	require.Equal(t, int(last.Layer-report.FirstLayer)+1, report.LayersCompared)
 	require.Equal(t, report.LayersCompared, report.LayersApplied)
 	require.Equal(t, last.Root.String(), report.StateRoot)
-	for _, k := range []source.Kind{
-		source.PoetProofs, source.ATXs, source.Ballots, source.Transactions, source.Accounts, source.Rewards,
+	for _, k := range []history.Kind{
+		history.PoetProofs, history.ATXs, history.Ballots, history.Transactions, history.Accounts, history.Rewards,
 	} {
 		require.Equal(t, src.Count(k), tally(t, report, k).Compared, k)
 	}
 }
 
-func tally(t *testing.T, report *replay.Report, k source.Kind) *replay.Tally {
+func tally(t *testing.T, report *replay.Report, k history.Kind) *replay.Tally {
 	t.Helper()
 	for _, tally := range report.Kinds {
 		if tally.Kind == k {
@@ -145,29 +146,29 @@ func TestReplay_Recordings(t *testing.T) {
 
 func TestReplay_StateSQL(t *testing.T) {
 	dir := recordings(t)[len(recordings(t))-1]
-	src, err := source.Open(t.Context(), dir, nil)
+	src, err := historyfile.Open(t.Context(), dir, nil)
 	require.NoError(t, err)
 	defer src.Close()
 	path := filepath.Join(t.TempDir(), "state.sql")
-	sourcetest.WriteDatabase(t, path, src)
+	historytest.WriteDatabase(t, path, src)
 	report, code := run(t, "--config", filepath.Join(dir, "manifest.json"), path)
 	requireSame(t, dir, report, code)
 }
 
 func TestReplay_Snapshot(t *testing.T) {
 	dir := recordings(t)[len(recordings(t))-1]
-	src, err := source.Open(t.Context(), dir, nil)
+	src, err := historyfile.Open(t.Context(), dir, nil)
 	require.NoError(t, err)
 	defer src.Close()
 	path := filepath.Join(t.TempDir(), "history.db")
-	require.NoError(t, source.WriteSnapshot(t.Context(), path, src, nil))
+	require.NoError(t, historyfile.WriteSnapshot(t.Context(), path, src, nil))
 	report, code := run(t, "--config", filepath.Join(dir, "manifest.json"), path)
 	requireSame(t, dir, report, code)
 }
 
 // Every field of the source is compared: each change is found, by name.
 func TestReplay_ComparesEveryField(t *testing.T) {
-	dir := sourcetest.Copy(t, recordings(t)[len(recordings(t))-1])
+	dir := historytest.Copy(t, recordings(t)[len(recordings(t))-1])
 	changes := []struct{ kind, field, old, new string }{
 		{"atxs", "weight", `"weight":`, `"weight":1`},
 		{"atxs", "base_tick_height", `"base_tick_height":`, `"base_tick_height":1`},
@@ -193,8 +194,8 @@ func TestReplay_ComparesEveryField(t *testing.T) {
 	}
 	used := make(map[string]int)
 	for _, c := range changes {
-		path := sourcetest.File(dir, c.kind)
-		lines := sourcetest.Lines(t, path)
+		path := historytest.File(dir, c.kind)
+		lines := historytest.Lines(t, path)
 		// Each change is in another line, starting in the middle.
 		i := len(lines)/2 + used[c.kind]
 		for ; i < len(lines); i++ {
@@ -205,7 +206,7 @@ func TestReplay_ComparesEveryField(t *testing.T) {
 		}
 		require.Less(t, i, len(lines), "no line of %s for %s", c.kind, c.field)
 		used[c.kind] = i + 1 - len(lines)/2
-		sourcetest.Rewrite(t, path, lines)
+		historytest.Rewrite(t, path, lines)
 	}
 	report, code := run(t, dir)
 	require.Equal(t, 1, code)

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historytest"
 	"github.com/smeshery/smeshery/internal/poet/roundstore"
 	"github.com/smeshery/smeshery/internal/post/cpu"
 	"github.com/smeshery/smeshery/internal/post/postdata"
@@ -30,29 +30,29 @@ import (
 type row map[string]any
 
 // appendRow adds lines to a file of a recording, and to its manifest's count.
-func appendRow(t *testing.T, dir string, k source.Kind, rows ...row) {
+func appendRow(t *testing.T, dir string, k history.Kind, rows ...row) {
 	t.Helper()
-	path := sourcetest.File(dir, string(k))
-	lines := sourcetest.Lines(t, path)
+	path := historytest.File(dir, string(k))
+	lines := historytest.Lines(t, path)
 	for _, r := range rows {
 		line, err := json.Marshal(r)
 		require.NoError(t, err)
 		lines = append(lines, line)
 	}
-	sourcetest.Rewrite(t, path, lines)
+	historytest.Rewrite(t, path, lines)
 	countRows(t, dir, k, len(rows))
 }
 
 // replaceRows replaces all rows of a kind.
-func replaceRows(t *testing.T, dir string, k source.Kind, rows ...row) {
+func replaceRows(t *testing.T, dir string, k history.Kind, rows ...row) {
 	t.Helper()
-	sourcetest.Rewrite(t, sourcetest.File(dir, string(k)), nil)
+	historytest.Rewrite(t, historytest.File(dir, string(k)), nil)
 	countRows(t, dir, k, -1<<30)
 	appendRow(t, dir, k, rows...)
 }
 
 // countRows adds to a count of the manifest, but not below 0.
-func countRows(t *testing.T, dir string, k source.Kind, more int) {
+func countRows(t *testing.T, dir string, k history.Kind, more int) {
 	t.Helper()
 	path := filepath.Join(dir, "manifest.json")
 	raw, err := os.ReadFile(path)

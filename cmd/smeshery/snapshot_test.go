@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
+	"github.com/smeshery/smeshery/app/gospacemesh"
+	"github.com/smeshery/smeshery/app/history/historytest"
 )
 
 // A node starts from the snapshot of a real one, receives the layers after it, and has the results of the real node
@@ -16,9 +16,9 @@ import (
 func TestSnapshot_NodeContinues(t *testing.T) {
 	const cases = "../../testdata/go-spacemesh"
 	config, whole, earlier := filepath.Join(cases, "config.json"), t.TempDir(), t.TempDir()
-	sourcetest.RealNode(t, cases, whole)
-	sourcetest.RealNode(t, cases, earlier)
-	sourcetest.Exec(t, filepath.Join(earlier, "state.sql"), `
+	historytest.RealNode(t, cases, whole)
+	historytest.RealNode(t, cases, earlier)
+	historytest.Exec(t, filepath.Join(earlier, "state.sql"), `
 		DELETE FROM layers WHERE id > 113; DELETE FROM ballots WHERE layer > 113; DELETE FROM blocks WHERE layer > 113;
 		DELETE FROM certificates WHERE layer > 113; DELETE FROM atxs WHERE epoch > 28`)
 	smeshery := func(args ...string) (string, error) {
@@ -47,7 +47,7 @@ func TestSnapshot_NodeContinues(t *testing.T) {
 	require.Contains(t, out, "wrote 221 ATXs, 826 ballots")
 
 	state := filepath.Join(t.TempDir(), "state.sql")
-	sourcetest.WriteEmpty(t, source.StateFile, state)
+	historytest.WriteEmpty(t, gospacemesh.StateFile, state)
 	out, err = smeshery("export", state, "--data-dir", dir)
 	require.Error(t, err)
 	require.Contains(t, out, "add --for-go-spacemesh")

@@ -9,22 +9,23 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/app/source"
-	"github.com/smeshery/smeshery/app/source/sourcetest"
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historyfile"
+	"github.com/smeshery/smeshery/app/history/historytest"
 )
 
 // nodeDirectory creates the data directory of the node that made a recording: its state.sql,
 // genesis.json and configuration.
 func nodeDirectory(t *testing.T, recording string) (database string) {
 	t.Helper()
-	src, err := source.Open(t.Context(), recording, nil)
+	src, err := historyfile.Open(t.Context(), recording, nil)
 	require.NoError(t, err)
 	defer src.Close()
 	dir := t.TempDir()
 	database = filepath.Join(dir, "state.sql")
-	sourcetest.WriteDatabase(t, database, src)
+	historytest.WriteDatabase(t, database, src)
 
-	m, err := source.ReadManifest(filepath.Join(recording, "manifest.json"))
+	m, err := historyfile.ReadManifest(filepath.Join(recording, "manifest.json"))
 	require.NoError(t, err)
 	genesis := map[string]any{
 		"GenesisTime": m.GenesisTime, "ExtraData": m.GenesisExtraData, "Accounts": m.GenesisAccounts,
@@ -48,7 +49,7 @@ func TestReplay_DirectoryOfRestartedNode(t *testing.T) {
 	dir := recordings(t)[0]
 	path := nodeDirectory(t, dir)
 	const last = 49 // the layer before the last
-	sourcetest.Exec(t, path, fmt.Sprintf(`
+	historytest.Exec(t, path, fmt.Sprintf(`
 		DELETE FROM activesets WHERE epoch < %[1]d / 4 - 1;
 		UPDATE certificates SET cert = NULL WHERE layer < %[1]d - 4;
 		UPDATE layers SET processed = 0, applied_block = NULL, state_hash = NULL, aggregated_hash = NULL
@@ -74,11 +75,11 @@ func TestReplay_DirectoryOfRestartedNode(t *testing.T) {
 func TestReplay_ReportsRejectedObjectsOnce(t *testing.T) {
 	path := nodeDirectory(t, recordings(t)[len(recordings(t))-1])
 	// The first ballots of an epoch carry what later ones refer to.
-	sourcetest.Exec(t, path, `UPDATE ballots SET ballot = substr(ballot, 1, length(ballot) - 1) || x'ff'
+	historytest.Exec(t, path, `UPDATE ballots SET ballot = substr(ballot, 1, length(ballot) - 1) || x'ff'
 		WHERE id = (SELECT id FROM ballots WHERE layer = 16 ORDER BY id LIMIT 1)`)
 	report, code := run(t, path)
 	require.Equal(t, 1, code)
-	ballots := tally(t, report, source.Ballots)
+	ballots := tally(t, report, history.Ballots)
 	require.Greater(t, ballots.Refused, 1, "others refer to it")
 	require.Equal(t, ballots.Refused, report.ByField["ballots.validation"])
 	require.Zero(t, report.ByField["ballots.stored"])

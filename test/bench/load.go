@@ -8,8 +8,9 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/snapshot"
-	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/services/activation"
 )
@@ -17,8 +18,8 @@ import (
 // load writes the past into the database, and the keys of the local identities into the node's directory. It resumes
 // after an interruption.
 func (r *run) load(ctx context.Context) error {
-	r.Progress("loading %s ATXs and %s ballots", countText(r.history.Count(source.ATXs)),
-		countText(r.history.Count(source.Ballots)))
+	r.Progress("loading %s ATXs and %s ballots", countText(r.history.Count(history.ATXs)),
+		countText(r.history.Count(history.Ballots)))
 	began := time.Now()
 	if _, err := snapshot.Load(ctx, r.adminURL(), r.history, r.everyMinute()); err != nil {
 		return fmt.Errorf("load the history: %w", err)
@@ -75,7 +76,7 @@ func WriteSnapshot(ctx context.Context, o Options, path string) (err error) {
 	if err := r.prepareFile(path); err != nil {
 		return err
 	}
-	if err := source.WriteSnapshot(ctx, path, r.history, nil); err != nil {
+	if err := historyfile.WriteSnapshot(ctx, path, r.history, nil); err != nil {
 		return err
 	}
 	return writeJSON(path+".json", r.plan.network(r.plan.Size.LayerDuration))

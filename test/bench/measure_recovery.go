@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/gospacemesh"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/test/gospacemesh"
+	"github.com/smeshery/smeshery/test/statesql"
 )
 
 // measureRecovery starts both programs on the history, one after the other. The memory includes a layer after the
@@ -63,7 +63,7 @@ func (r *run) recoverGoSpacemesh(ctx context.Context) (string, error) {
 
 // provideState writes the state.sql of a directory, unless an earlier run has.
 func (r *run) provideState(ctx context.Context, dir string) error {
-	file := filepath.Join(dir, source.StateFile)
+	file := filepath.Join(dir, gospacemesh.StateFile)
 	if _, err := os.Stat(file); err == nil {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (r *run) provideState(ctx context.Context, dir string) error {
 	if err := r.prepareFile(file); err != nil {
 		return err
 	}
-	return gospacemesh.ExportTo(ctx, r.GoSpacemesh, dir, func(empty string) error {
-		return source.FillState(ctx, empty, r.history, nil)
+	return statesql.ExportTo(ctx, r.GoSpacemesh, dir, func(empty string) error {
+		return gospacemesh.FillState(ctx, empty, r.history, nil)
 	})
 }

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 func (r *run) measureLoad(context.Context) (string, error) {
-	objects := r.history.Count(source.ATXs) + r.history.Count(source.Ballots)
+	objects := r.history.Count(history.ATXs) + r.history.Count(history.Ballots)
 	return fmt.Sprintf("%s: %s in %s", rateText(objects, r.plan.Loaded), countText(objects),
 		durationText(r.plan.Loaded)), nil
 }
@@ -32,8 +32,8 @@ func (r *run) measureDisk(ctx context.Context) (_ string, err error) {
 			return "", err
 		}
 	}
-	ballots := float64(r.history.Count(source.Ballots))
-	atx := sizes[0] / float64(r.history.Count(source.ATXs)+r.plan.Offered)
+	ballots := float64(r.history.Count(history.Ballots))
+	atx := sizes[0] / float64(r.history.Count(history.ATXs)+r.plan.Offered)
 	ballot := sizes[1] / ballots
 	return fmt.Sprintf("%s (ATX %s, ballot %s), and %s for its reward, block and account; %s in all",
 		bytesText(atx+ballot), bytesText(atx), bytesText(ballot), bytesText(sizes[2]/ballots),

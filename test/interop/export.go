@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/app/testnet"
-	"github.com/smeshery/smeshery/test/gospacemesh"
+	"github.com/smeshery/smeshery/test/statesql"
 )
 
 // continueExport starts a new go-spacemesh node on the snapshot of a Smeshery node, and waits until it has applied a
@@ -35,7 +35,7 @@ func (n *checker) export(ctx context.Context, from member) (string, error) {
 	if err := os.Mkdir(home, 0o711); err != nil {
 		return "", err
 	}
-	return home, gospacemesh.ExportTo(ctx, n.Plan.GoSpacemesh, home, func(empty string) error {
+	return home, statesql.ExportTo(ctx, n.Plan.GoSpacemesh, home, func(empty string) error {
 		export := exec.CommandContext(ctx, from.Process.Path, "snapshot", "export", empty, "--for-go-spacemesh",
 			"--data-dir", filepath.Join(n.dir, from.Name))
 		if out, err := export.CombinedOutput(); err != nil {

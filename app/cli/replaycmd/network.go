@@ -9,8 +9,8 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/history/historyfile"
 	"github.com/smeshery/smeshery/app/node"
-	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -79,8 +79,8 @@ func readNetwork(path, preset string) (*network.Params, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--config: %w", err)
 	}
-	if source.IsManifest(raw) {
-		m, err := source.ReadManifest(path)
+	if historyfile.IsManifest(raw) {
+		m, err := historyfile.ReadManifest(path)
 		if err != nil {
 			return nil, err
 		}

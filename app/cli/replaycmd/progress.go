@@ -9,7 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/progress"
 	"github.com/smeshery/smeshery/app/cli/terminal"
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -21,7 +21,7 @@ type progressLine struct {
 	live  bool
 	began time.Time
 	shown time.Time
-	kinds map[source.Kind]string
+	kinds map[history.Kind]string
 	layer string
 	// width of the current line on the terminal.
 	width int
@@ -30,11 +30,11 @@ type progressLine struct {
 const replayEvery = 2 * time.Second
 
 func newProgress(ui *terminal.UI) *progressLine {
-	return &progressLine{out: ui.Stderr, live: ui.Live, began: time.Now(), kinds: make(map[source.Kind]string)}
+	return &progressLine{out: ui.Stderr, live: ui.Live, began: time.Now(), kinds: make(map[history.Kind]string)}
 }
 
 // Objects reports how many objects of a kind are done.
-func (p *progressLine) Objects(k source.Kind, done, total int) {
+func (p *progressLine) Objects(k history.Kind, done, total int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.kinds[k] = fmt.Sprintf("%s %d/%d", k, done, total)
@@ -64,7 +64,7 @@ func (p *progressLine) show(always bool) {
 	if p.layer != "" {
 		parts = append(parts, p.layer)
 	}
-	for _, k := range source.Kinds() {
+	for _, k := range history.Kinds() {
 		if s := p.kinds[k]; s != "" {
 			parts = append(parts, s)
 		}

@@ -16,9 +16,11 @@ import (
 	"github.com/smeshery/smeshery/app/cli/hardware"
 	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/history"
+	"github.com/smeshery/smeshery/app/history/historyfile"
+	"github.com/smeshery/smeshery/app/history/rowfile"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/replay"
-	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -110,11 +112,11 @@ func runReplay(ctx context.Context, ui *terminal.UI, f *replayFlags) error {
 	if err != nil {
 		return err
 	}
-	if source.LacksLog(f.source) {
-		p.Notice("%s: %s", f.source, source.LogHint)
+	if rowfile.LacksLog(f.source) {
+		p.Notice("%s: %s", f.source, rowfile.LogHint)
 	}
 	p.Notice("reading %s", f.source)
-	src, err := source.Open(ctx, f.source, params)
+	src, err := historyfile.Open(ctx, f.source, params)
 	if err != nil {
 		return err
 	}
@@ -135,7 +137,7 @@ func runReplay(ctx context.Context, ui *terminal.UI, f *replayFlags) error {
 
 // replaySource starts a node, replays the source to it, and stops it.
 func replaySource(
-	ctx context.Context, ui *terminal.UI, f *replayFlags, src source.Source, p *progressLine,
+	ctx context.Context, ui *terminal.UI, f *replayFlags, src history.Source, p *progressLine,
 ) (*replay.Report, error) {
 	if err := hardware.InspectPow(ui, randomx.Config{}); err != nil {
 		return nil, err

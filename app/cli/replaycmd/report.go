@@ -6,15 +6,15 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/app/replay"
-	"github.com/smeshery/smeshery/app/source"
 )
 
 // printTable prints a report as text.
 func printTable(w *terminal.Table, r *replay.Report) error {
 	fmt.Fprintf(w, "\n%s, network %s, layers %d to %d\n\n", r.Source, r.Network, r.FirstLayer, r.LastLayer)
 	fmt.Fprintln(w, "kind\tvalidated\tknown\trefused\tcompared\tseconds\tobjects/s")
-	for _, k := range source.Kinds() {
+	for _, k := range history.Kinds() {
 		for _, t := range r.Kinds {
 			if t.Kind == k {
 				fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%d\t%.2f\t%s\n", k, t.Validated, t.Known, t.Refused, t.Compared,

@@ -18,9 +18,9 @@ import (
 	"github.com/smeshery/smeshery/app/cli/progress"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/history/rowfile"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/snapshot"
-	"github.com/smeshery/smeshery/app/source"
 	"github.com/smeshery/smeshery/internal/platform/download"
 )
 
@@ -89,8 +89,8 @@ func importSnapshot(
 			return err
 		}
 	}
-	if source.LacksLog(from) {
-		fmt.Fprintf(ui.Stderr, "note: %s: %s\n", from, source.LogHint)
+	if rowfile.LacksLog(from) {
+		fmt.Fprintf(ui.Stderr, "note: %s: %s\n", from, rowfile.LogHint)
 	}
 	url, stop, err := database.ReachNew(ctx, nodeconfig.OwnerURL(cfg), dir)
 	if err != nil {

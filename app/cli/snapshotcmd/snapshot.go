@@ -14,8 +14,8 @@ import (
 	"github.com/smeshery/smeshery/app/cli/progress"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 	"github.com/smeshery/smeshery/app/config"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/app/snapshot"
-	"github.com/smeshery/smeshery/app/source"
 )
 
 // New returns the command snapshot.
@@ -49,12 +49,12 @@ func snapshotNode(c *cobra.Command, database string) func() (*config.Config, err
 
 const ownerText = "`URL` of an external Postgres, with the login of smeshery migrate"
 
-func rowCounts(rows map[source.Kind]int) string {
+func rowCounts(rows map[history.Kind]int) string {
 	var parts []string
-	for _, k := range []source.Kind{source.ATXs, source.Ballots, source.Blocks, source.Transactions} {
+	for _, k := range []history.Kind{history.ATXs, history.Ballots, history.Blocks, history.Transactions} {
 		parts = append(parts, fmt.Sprintf("%d %s", rows[k], k))
 	}
-	return strings.Replace(strings.Join(parts, ", "), string(source.ATXs), "ATXs", 1)
+	return strings.Replace(strings.Join(parts, ", "), string(history.ATXs), "ATXs", 1)
 }
 
 func snapshotDiscardCommand(ui *terminal.UI) *cobra.Command {

@@ -23,7 +23,8 @@ var layers = [][]string{
 	{"services"},
 	{"app/config"},
 	{"app/node"},
-	{"app/importer", "app/launch", "app/oldproofs", "app/replay", "app/snapshot", "app/source", "app/testnet"},
+	{"app/history", "app/gospacemesh"},
+	{"app/importer", "app/launch", "app/oldproofs", "app/replay", "app/snapshot", "app/testnet"},
 	{"app/cli"},
 	{"cmd"},
 }

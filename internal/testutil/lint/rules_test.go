@@ -149,7 +149,7 @@ func TestTables_OneWriter(t *testing.T) {
 func TestFiles_WrittenAtomically(t *testing.T) {
 	tools := []string{
 		"internal/platform/atomicfile", "deploy/monitoring", "tools",
-		"app/source/sourcetest", "internal/platform/store/storetest",
+		"app/history/historytest", "internal/platform/store/storetest",
 	}
 	for _, f := range sources(t) {
 		if f.isTest() || under(f.dir(), tools) {

@@ -12,7 +12,8 @@ func TestSQL_NoStatementInGo(t *testing.T) {
 	computed := []string{"internal/platform/store/migrate.go", "services/activation/internal/db/restore.go"}
 	inline := regexp.MustCompile(`^\s*(SELECT|INSERT|UPDATE|DELETE|WITH)\s+[^/\s]`)
 	for _, f := range sources(t) {
-		if !f.isProgram() || slices.Contains(computed, f.path) || f.dir() == "app/source" { // SQLite
+		usesSQLite := under(f.dir(), []string{"app/history", "app/gospacemesh"})
+		if !f.isProgram() || slices.Contains(computed, f.path) || usesSQLite {
 			continue
 		}
 		f.eachString(func(text string) {

@@ -3,7 +3,7 @@ package history
 import (
 	"time"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -120,8 +120,8 @@ func pastRound(target wire.EpochID) *wire.PoetProofMessage {
 }
 
 // atxRows returns the rows of the ATXs at some positions of an epoch.
-func (h *History) atxRows(e *epoch, from, to int) []source.ATX {
-	rows := make([]source.ATX, to-from)
+func (h *History) atxRows(e *epoch, from, to int) []history.ATX {
+	rows := make([]history.ATX, to-from)
 	ids := e.atxs.read(from, to)
 	atxs := h.pastATXs(e, from, to)
 	// They arrive early enough to be graded as good.
@@ -130,7 +130,7 @@ func (h *History) atxRows(e *epoch, from, to int) []source.ATX {
 		a := &atxs[i]
 		identity := from + i
 		blob, _ := codec.Append(make([]byte, 0, longestATX), a) // it is within all limits
-		rows[i] = source.ATX{
+		rows[i] = history.ATX{
 			ID: wire.ATXID(ids[i]), PublishEpoch: a.PublishEpoch, NodeID: a.SmesherID,
 			Received: received.Add(time.Duration(identity) * time.Microsecond),
 			Units:    a.NumUnits, Weight: e.weight(identity), BaseHeight: baseHeight(e.id), Ticks: ticksOf(identity),

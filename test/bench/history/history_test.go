@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/app/source"
+	stored "github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
@@ -35,7 +35,7 @@ func open(t *testing.T, dir string) *history.History {
 }
 
 // collect returns all rows, which must be as many as the history counts.
-func collect[T any](t *testing.T, h *history.History, k source.Kind, rows iter.Seq2[T, error]) (all []T) {
+func collect[T any](t *testing.T, h *history.History, k stored.Kind, rows iter.Seq2[T, error]) (all []T) {
 	t.Helper()
 	for row, err := range rows {
 		require.NoError(t, err)
@@ -58,13 +58,13 @@ func decode[T any, P interface {
 func TestHistory_SameRowsFromItsTables(t *testing.T) {
 	dir, ctx := t.TempDir(), t.Context()
 	h, again := open(t, dir), open(t, dir)
-	require.Equal(t, collect(t, h, source.ATXs, h.ATXs(ctx)), collect(t, again, source.ATXs, again.ATXs(ctx)))
-	require.Equal(t, collect(t, h, source.Layers, h.Layers(ctx)), collect(t, again, source.Layers, again.Layers(ctx)))
-	collect(t, h, source.Accounts, h.Accounts(ctx))
-	collect(t, h, source.Rewards, h.Rewards(ctx))
-	collect(t, h, source.Certificates, h.Certificates(ctx))
-	collect(t, h, source.PoetProofs, h.PoetProofs(ctx))
-	for _, row := range collect(t, h, source.ActiveSets, h.ActiveSets(ctx)) {
+	require.Equal(t, collect(t, h, stored.ATXs, h.ATXs(ctx)), collect(t, again, stored.ATXs, again.ATXs(ctx)))
+	require.Equal(t, collect(t, h, stored.Layers, h.Layers(ctx)), collect(t, again, stored.Layers, again.Layers(ctx)))
+	collect(t, h, stored.Accounts, h.Accounts(ctx))
+	collect(t, h, stored.Rewards, h.Rewards(ctx))
+	collect(t, h, stored.Certificates, h.Certificates(ctx))
+	collect(t, h, stored.PoetProofs, h.PoetProofs(ctx))
+	for _, row := range collect(t, h, stored.ActiveSets, h.ActiveSets(ctx)) {
 		set := decode[wire.EpochActiveSet](t, row.Blob)
 		require.Equal(t, row.ID, set.Hash())
 		require.True(t, slices.IsSortedFunc(set.Set, wire.Compare[wire.ATXID]))
@@ -76,7 +76,7 @@ func TestHistory_SameRowsFromItsTables(t *testing.T) {
 // counter is a tortoise with the past of a history.
 type counter struct {
 	*tortoise.Tortoise
-	atxs map[wire.ATXID]source.ATX
+	atxs map[wire.ATXID]stored.ATX
 }
 
 // ATX implements tortoise.ATXIndex.
@@ -111,22 +111,22 @@ func (c *counter) addLayer(t *testing.T, layer wire.LayerID, ballots []*wire.Bal
 func count(t *testing.T, h *history.History) *counter {
 	t.Helper()
 	p, ctx := h.Params(), t.Context()
-	c := &counter{atxs: make(map[wire.ATXID]source.ATX)}
+	c := &counter{atxs: make(map[wire.ATXID]stored.ATX)}
 	c.Tortoise = tortoise.New(tortoise.ParamsOf(&p, p.EffectiveGenesis()), c)
-	for _, row := range collect(t, h, source.ATXs, h.ATXs(ctx)) {
+	for _, row := range collect(t, h, stored.ATXs, h.ATXs(ctx)) {
 		require.Equal(t, row.ID, decode[wire.ActivationTxV1](t, row.Blob).ID())
 		c.atxs[row.ID] = row
 		a, _ := c.ATX(row.PublishEpoch+1, row.ID)
 		require.NoError(t, c.OnATX(row.PublishEpoch+1, a))
 	}
-	for _, b := range collect(t, h, source.Beacons, h.Beacons(ctx)) {
+	for _, b := range collect(t, h, stored.Beacons, h.Beacons(ctx)) {
 		c.OnBeacon(b.Epoch, b.Beacon)
 	}
 	ballots := make(map[wire.LayerID][]*wire.Ballot)
-	for _, row := range collect(t, h, source.Ballots, h.Ballots(ctx)) {
+	for _, row := range collect(t, h, stored.Ballots, h.Ballots(ctx)) {
 		ballots[row.Layer] = append(ballots[row.Layer], decode[wire.Ballot](t, row.Blob))
 	}
-	for _, row := range collect(t, h, source.Blocks, h.Blocks(ctx)) {
+	for _, row := range collect(t, h, stored.Blocks, h.Blocks(ctx)) {
 		b := decode[wire.Block](t, row.Blob)
 		require.Equal(t, row.ID, b.ID())
 		c.addLayer(t, row.Layer, ballots[row.Layer], wire.Vote{ID: row.ID, LayerID: row.Layer, Height: b.TickHeight})

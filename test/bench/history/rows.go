@@ -5,7 +5,7 @@ import (
 	"context"
 	"iter"
 
-	"github.com/smeshery/smeshery/app/source"
+	"github.com/smeshery/smeshery/app/history"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -13,35 +13,35 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Name implements source.Rows.
+// Name implements history.Rows.
 func (h *History) Name() string { return "generated history" }
 
-// Params implements source.Rows.
+// Params implements history.Rows.
 func (h *History) Params() network.Params { return h.params }
 
-// Count implements source.Rows.
-func (h *History) Count(k source.Kind) (n int) {
+// Count implements history.Rows.
+func (h *History) Count(k history.Kind) (n int) {
 	switch k {
-	case source.PoetProofs:
+	case history.PoetProofs:
 		return len(h.epochs)
-	case source.Beacons:
+	case history.Beacons:
 		return len(h.epochs) - 1
-	case source.ActiveSets:
+	case history.ActiveSets:
 		return len(h.storedSets())
-	case source.Layers:
+	case history.Layers:
 		return len(h.chain)
-	case source.Blocks, source.Certificates:
+	case history.Blocks, history.Certificates:
 		return len(h.chain) - 1
-	case source.ATXs:
+	case history.ATXs:
 		for _, e := range h.epochs {
 			n += e.size
 		}
-	case source.Ballots, source.Rewards:
+	case history.Ballots, history.Rewards:
 		for layer := h.params.EffectiveGenesis() + 1; layer <= h.Last(); layer++ {
 			from, to := h.lightVoters(layer)
 			n += heavy/turns + to - from
 		}
-	case source.Accounts:
+	case history.Accounts:
 		return h.summary().versions
 	}
 	return n
@@ -85,20 +85,20 @@ func byEffects[T any](ctx context.Context, h *History, of func(*vm.Effects) []T)
 	}
 }
 
-// PoetProofs implements source.Rows.
-func (h *History) PoetProofs(ctx context.Context) iter.Seq2[source.PoetProof, error] {
-	return rows(ctx, h, firstEpoch, h.Current()+1, func(target wire.EpochID) ([]source.PoetProof, error) {
+// PoetProofs implements history.Rows.
+func (h *History) PoetProofs(ctx context.Context) iter.Seq2[history.PoetProof, error] {
+	return rows(ctx, h, firstEpoch, h.Current()+1, func(target wire.EpochID) ([]history.PoetProof, error) {
 		m := pastRound(target)
-		return []source.PoetProof{
+		return []history.PoetProof{
 			{Ref: m.Ref(), ServiceID: m.PoetServiceID, RoundID: m.RoundID, Blob: codec.MustEncode(m)},
 		}, nil
 	})
 }
 
-// ATXs implements source.Rows.
-func (h *History) ATXs(ctx context.Context) iter.Seq2[source.ATX, error] {
+// ATXs implements history.Rows.
+func (h *History) ATXs(ctx context.Context) iter.Seq2[history.ATX, error] {
 	chunks := (h.size.ATXs + chunk - 1) / chunk // of the largest epoch
-	return rows(ctx, h, 0, len(h.epochs)*chunks-1, func(n int) ([]source.ATX, error) {
+	return rows(ctx, h, 0, len(h.epochs)*chunks-1, func(n int) ([]history.ATX, error) {
 		e := h.epochs[firstEpoch+wire.EpochID(n/chunks)]
 		from := n % chunks * chunk
 		return h.atxRows(e, min(from, e.size), min(from+chunk, e.size)), nil
@@ -113,75 +113,75 @@ func (h *History) storedSets() (sets []*Set) {
 	return sets
 }
 
-// ActiveSets implements source.Rows.
-func (h *History) ActiveSets(ctx context.Context) iter.Seq2[source.ActiveSet, error] {
+// ActiveSets implements history.Rows.
+func (h *History) ActiveSets(ctx context.Context) iter.Seq2[history.ActiveSet, error] {
 	sets := h.storedSets()
-	return rows(ctx, h, 0, len(sets)-1, func(n int) ([]source.ActiveSet, error) {
+	return rows(ctx, h, 0, len(sets)-1, func(n int) ([]history.ActiveSet, error) {
 		s := sets[n]
-		return []source.ActiveSet{{ID: s.Hash, Epoch: s.epoch.id, Blob: s.Part(0, s.Size())}}, nil
+		return []history.ActiveSet{{ID: s.Hash, Epoch: s.epoch.id, Blob: s.Part(0, s.Size())}}, nil
 	})
 }
 
-// Beacons implements source.Rows. That of the next epoch is left to a bootstrap document.
-func (h *History) Beacons(ctx context.Context) iter.Seq2[source.Beacon, error] {
-	return rows(ctx, h, firstEpoch, h.Current(), func(epoch wire.EpochID) ([]source.Beacon, error) {
-		return []source.Beacon{{Epoch: epoch, Beacon: Beacon(epoch)}}, nil
+// Beacons implements history.Rows. That of the next epoch is left to a bootstrap document.
+func (h *History) Beacons(ctx context.Context) iter.Seq2[history.Beacon, error] {
+	return rows(ctx, h, firstEpoch, h.Current(), func(epoch wire.EpochID) ([]history.Beacon, error) {
+		return []history.Beacon{{Epoch: epoch, Beacon: Beacon(epoch)}}, nil
 	})
 }
 
-// Ballots implements source.Rows.
-func (h *History) Ballots(ctx context.Context) iter.Seq2[source.Ballot, error] {
-	return byLayer(ctx, h, func(layer wire.LayerID) []source.Ballot {
-		return store.Column(h.pastVoters(layer), func(v *voter) source.Ballot {
+// Ballots implements history.Rows.
+func (h *History) Ballots(ctx context.Context) iter.Seq2[history.Ballot, error] {
+	return byLayer(ctx, h, func(layer wire.LayerID) []history.Ballot {
+		return store.Column(h.pastVoters(layer), func(v *voter) history.Ballot {
 			b := h.pastBallot(layer, v)
-			return source.Ballot{ID: b.ID(), Layer: layer, ATX: v.atx, NodeID: v.key, Blob: codec.MustEncode(b)}
+			return history.Ballot{ID: b.ID(), Layer: layer, ATX: v.atx, NodeID: v.key, Blob: codec.MustEncode(b)}
 		})
 	})
 }
 
-// Blocks implements source.Rows.
-func (h *History) Blocks(ctx context.Context) iter.Seq2[source.Block, error] {
-	return byLayer(ctx, h, func(layer wire.LayerID) []source.Block {
+// Blocks implements history.Rows.
+func (h *History) Blocks(ctx context.Context) iter.Seq2[history.Block, error] {
+	return byLayer(ctx, h, func(layer wire.LayerID) []history.Block {
 		blob := codec.MustEncode(h.block(layer, h.pastVoters(layer)))
-		return []source.Block{{ID: h.linkOf(layer).block, Layer: layer, Validity: new(true), Blob: blob}}
+		return []history.Block{{ID: h.linkOf(layer).block, Layer: layer, Validity: new(true), Blob: blob}}
 	})
 }
 
-// Certificates implements source.Rows. They are hare's outputs, whose signatures were pruned.
-func (h *History) Certificates(ctx context.Context) iter.Seq2[source.Certificate, error] {
-	return byLayer(ctx, h, func(layer wire.LayerID) []source.Certificate {
-		return []source.Certificate{{Layer: layer, Block: h.linkOf(layer).block, Valid: true}}
+// Certificates implements history.Rows. They are hare's outputs, whose signatures were pruned.
+func (h *History) Certificates(ctx context.Context) iter.Seq2[history.Certificate, error] {
+	return byLayer(ctx, h, func(layer wire.LayerID) []history.Certificate {
+		return []history.Certificate{{Layer: layer, Block: h.linkOf(layer).block, Valid: true}}
 	})
 }
 
-// Layers implements source.Rows.
-func (h *History) Layers(ctx context.Context) iter.Seq2[source.Layer, error] {
+// Layers implements history.Rows.
+func (h *History) Layers(ctx context.Context) iter.Seq2[history.Layer, error] {
 	genesis := h.params.EffectiveGenesis()
-	return rows(ctx, h, genesis, h.Last(), func(layer wire.LayerID) ([]source.Layer, error) {
+	return rows(ctx, h, genesis, h.Last(), func(layer wire.LayerID) ([]history.Layer, error) {
 		l := *h.linkOf(layer)
-		row := source.Layer{Layer: layer, Processed: true, Applied: &l.block, Aggregated: &l.opinion}
+		row := history.Layer{Layer: layer, Processed: true, Applied: &l.block, Aggregated: &l.opinion}
 		if layer > genesis {
 			row.Root = new(h.summary().roots[layer-genesis])
 			row.WeakCoin = new(l.opinion[0]%2 == 1)
 		}
-		return []source.Layer{row}, h.summary().err
+		return []history.Layer{row}, h.summary().err
 	})
 }
 
-// Accounts implements source.Rows.
-func (h *History) Accounts(ctx context.Context) iter.Seq2[source.Account, error] {
-	return byEffects(ctx, h, func(effects *vm.Effects) []source.Account {
-		return store.Column(effects.Accounts, func(a *wire.Account) source.Account {
-			return source.Account{Address: a.Address, Balance: a.Balance, Layer: a.Layer}
+// Accounts implements history.Rows.
+func (h *History) Accounts(ctx context.Context) iter.Seq2[history.Account, error] {
+	return byEffects(ctx, h, func(effects *vm.Effects) []history.Account {
+		return store.Column(effects.Accounts, func(a *wire.Account) history.Account {
+			return history.Account{Address: a.Address, Balance: a.Balance, Layer: a.Layer}
 		})
 	})
 }
 
-// Rewards implements source.Rows.
-func (h *History) Rewards(ctx context.Context) iter.Seq2[source.Reward, error] {
-	return byEffects(ctx, h, func(effects *vm.Effects) []source.Reward {
-		return store.Column(effects.Rewards, func(r *wire.Reward) source.Reward {
-			return source.Reward{
+// Rewards implements history.Rows.
+func (h *History) Rewards(ctx context.Context) iter.Seq2[history.Reward, error] {
+	return byEffects(ctx, h, func(effects *vm.Effects) []history.Reward {
+		return store.Column(effects.Rewards, func(r *wire.Reward) history.Reward {
+			return history.Reward{
 				NodeID: r.SmesherID, Coinbase: r.Coinbase, Layer: r.Layer, Total: r.TotalReward,
 				LayerReward: r.LayerReward,
 			}
@@ -191,17 +191,17 @@ func (h *History) Rewards(ctx context.Context) iter.Seq2[source.Reward, error] {
 
 func none[T any](func(T, error) bool) {}
 
-// Transactions implements source.Rows.
-func (h *History) Transactions(context.Context) iter.Seq2[source.Transaction, error] {
-	return none[source.Transaction]
+// Transactions implements history.Rows.
+func (h *History) Transactions(context.Context) iter.Seq2[history.Transaction, error] {
+	return none[history.Transaction]
 }
 
-// Identities implements source.Rows.
-func (h *History) Identities(context.Context) iter.Seq2[source.Identity, error] {
-	return none[source.Identity]
+// Identities implements history.Rows.
+func (h *History) Identities(context.Context) iter.Seq2[history.Identity, error] {
+	return none[history.Identity]
 }
 
-// Marriages implements source.Rows.
-func (h *History) Marriages(context.Context) iter.Seq2[source.Marriage, error] {
-	return none[source.Marriage]
+// Marriages implements history.Rows.
+func (h *History) Marriages(context.Context) iter.Seq2[history.Marriage, error] {
+	return none[history.Marriage]
 }

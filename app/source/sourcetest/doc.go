@@ -1,3 +1,0 @@
-// Package sourcetest creates sources for tests: databases with the content of recordings, and
-// altered recordings.
-package sourcetest
