@@ -6,7 +6,7 @@
 # Every command runs on the architecture of the building machine, so no emulator is needed. The file uses no syntax
 # that needs BuildKit, because the Docker of Debian and Ubuntu comes without it.
 
-# Both must be Debian 12, because the programs are linked with the libraries of one, and run with those of the other.
+# Both must be Debian 12, because the programs are linked with the libraries of one, and run with the other's.
 ARG BASE_IMAGE=docker.io/library/debian:12-slim
 ARG GO_IMAGE=docker.io/library/golang:1.26-bookworm
 # The prefix of the three stages that have the programs in /out. make kind names images with prebuilt programs instead.

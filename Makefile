@@ -104,7 +104,7 @@ images: $(if $(PREBUILT),image-programs) ## build the container images; needs on
 images-push: ## build them, push them to REGISTRY, and write the chart's values to .build/images.yaml
 	@deploy/images/push
 
-images-test: build images ## run them, those of another ARCH in an emulator
+images-test: build images ## run the images, in an emulator if ARCH is not this machine's
 	@deploy/images/test
 
 sbom: images ## list what they contain

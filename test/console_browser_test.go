@@ -119,7 +119,7 @@ func (b *browser) follow(selector string) {
 	b.until(`!window.left`)
 }
 
-// markGenerated labels a screenshot, so that no reader takes its peers and rewards for those of a real network.
+// markGenerated labels a screenshot, so that no reader takes its peers and rewards for a real network.
 const markGenerated = `document.body.prepend(Object.assign(document.createElement("div"), {
 	id: "generated", textContent: "Generated test data, not a real network",
 	style: "background: #ffe9a8; color: #151a26; font-size: 15px; line-height: 30px; text-align: center",

@@ -35,7 +35,7 @@ var never = map[string]bool{
 }
 
 // With a Prometheus that scrapes a whole network, every panel of every dashboard has data, every
-// rule evaluates, and no alerts fire except for those of a slow machine.
+// rule evaluates, and no alerts fire except for the alerts of a slow machine.
 func TestStandaloneMonitored(t *testing.T) {
 	dir := harness.DataDir(t)
 	require.NoError(t, os.Chmod(dir, 0o711)) //nolint:gosec // Postgres runs as another user where the test is root

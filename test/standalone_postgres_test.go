@@ -51,7 +51,7 @@ func postgresMajor(t *testing.T, data string) int {
 
 // installNewerPostgres returns a directory with programs that the server's user can run.
 func installNewerPostgres(t *testing.T) string {
-	dir, err := os.MkdirTemp("/tmp", "postgres") //nolint:usetesting // that of the test is private
+	dir, err := os.MkdirTemp("/tmp", "postgres") //nolint:usetesting // t.TempDir is private
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	require.NoError(t, os.Chmod(dir, 0o755))

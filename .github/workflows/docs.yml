@@ -1,4 +1,4 @@
-# Builds the site of the documentation, and publishes that of main. See docs/development/documentation.md.
+# Builds the site of the documentation, and publishes it for the branch main. See docs/development/documentation.md.
 name: Documentation
 on:
   push:

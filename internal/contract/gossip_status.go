@@ -15,7 +15,7 @@ func GossipChanged() Topic[None] {
 	return Topic[None]{subject: "gossip.changed", owner: GossipService, Form: message[None]()}
 }
 
-// Names in HostReply.Traffic beside those of protocols.
+// Names in HostReply.Traffic beside the names of protocols.
 const (
 	TotalTraffic = "__total__"
 	OtherTraffic = "__other__"

@@ -17,7 +17,7 @@ func Execute() Endpoint[ExecuteRequest, ExecuteReply] {
 
 // ExecuteOptimistic applies a layer before its block exists: it executes the transactions
 // in the given order, and makes a block of those that are effective (spec 07 §9.3). Block
-// and layer are stored in one transaction. Errors are those of Execute; a repeat returns
+// and layer are stored in one transaction. It fails like Execute; a repeat returns
 // the stored block.
 func ExecuteOptimistic() Endpoint[OptimisticRequest, OptimisticReply] {
 	return Endpoint[OptimisticRequest, OptimisticReply]{

@@ -121,7 +121,7 @@ func (c Calendar) ProofDue(publish wire.EpochID, claimed time.Time) time.Time {
 	return claimed
 }
 
-// ProofPatience returns until when an identity that has a proof waits for those of other PoETs: usually,
+// ProofPatience returns until when an identity that has a proof waits for the proofs of other PoETs: usually,
 // and if it has a ShortProof. The rest of the cycle gap is for its PoST proof. now is when it began to ask.
 func (c Calendar) ProofPatience(publish wire.EpochID, now time.Time) (usual, longest time.Time) {
 	patience, ends := c.Poet.CycleGap/6, c.RoundEnds(publish)
@@ -131,7 +131,7 @@ func (c Calendar) ProofPatience(publish wire.EpochID, now time.Time) (usual, lon
 	return ends.Add(max(now.Sub(ends), 0) + patience), ends.Add(c.Poet.CycleGap / 2)
 }
 
-// ShortProof reports whether a proof has no ticks, or less than half of those of the positioning ATX.
+// ShortProof reports whether a proof has no ticks, or less than half of the ticks of the positioning ATX.
 func ShortProof(ticks, positioning uint64) bool { return ticks == 0 || ticks < positioning/2 }
 
 // ProofJitter returns the limits of the random delay between the end of a round and the

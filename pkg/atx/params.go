@@ -18,7 +18,7 @@ type Params struct {
 	MinNumUnits   uint32
 	MaxNumUnits   uint32
 	Versions      Versions
-	// K2 and DistinctFrom are those of network.PostParams.
+	// K2 and DistinctFrom come from network.PostParams.
 	K2           uint32
 	DistinctFrom wire.EpochID
 }

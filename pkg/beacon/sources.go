@@ -7,7 +7,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Beacon returns the epoch's beacon (spec 05 §18.3); false if it is not known. Errors are those of
+// Beacon returns the epoch's beacon (spec 05 §18.3); false if it is not known. It returns the errors of
 // Reader.
 func (p *Protocol) Beacon(epoch wire.EpochID) (wire.Beacon, bool, error) {
 	if b, ok := p.beacons[epoch]; ok {

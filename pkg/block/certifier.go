@@ -157,7 +157,7 @@ func (c *Certifier) inTime(layer, current wire.LayerID) bool {
 }
 
 // Register sets the local hare output of a layer. With the collected messages, this may
-// complete a certificate; the results are those of OnMessage.
+// complete a certificate; the results are the same as for OnMessage.
 func (c *Certifier) Register(layer wire.LayerID, block wire.BlockID, rows Rows) (*Save, error) {
 	c.layer(layer).block(block).registered = true
 	return c.complete(layer, block, rows)
@@ -190,7 +190,7 @@ func (c *Certifier) Unsaved(save *Save) {
 }
 
 // OnCertificate validates a certificate that was fetched from a peer (spec 06 §11.4,
-// §11.5). With RuleInvalidCertificate there is no Save; the other results are those of
+// §11.5). With RuleInvalidCertificate there is no Save; the other results are the same as for
 // OnMessage.
 func (c *Certifier) OnCertificate(layer wire.LayerID, certificate *wire.Certificate, rows Rows) (*Save, error) {
 	ok, err := c.valid(certificate)

@@ -13,7 +13,7 @@ import (
 type Candidate struct {
 	ID  wire.ProposalID
 	ATX wire.ATXID
-	// Weight and BaseHeight are those of the ATX; BaseHeight is the tick height without
+	// Weight and BaseHeight come from the ATX; BaseHeight is the tick height without
 	// the ATX's ticks.
 	Weight, BaseHeight uint64
 	// Slots is the eligibility count of the reference ballot.

@@ -8,5 +8,5 @@
 //
 // Invariants:
 //   - Read accepts every file of Write; an ATX is never written twice.
-//   - The memory of Read does not grow with the file, and that of Write only with the marriages.
+//   - The memory of Read does not grow with the file, and the memory of Write only with the marriages.
 package checkpoint

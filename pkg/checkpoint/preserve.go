@@ -30,7 +30,7 @@ type Local struct {
 	Smesher wire.NodeID
 	// Latest is its newest ATX, zero if it has none.
 	Latest wire.ATXID
-	// Commitment and Positioning are those of an ATX that is not published yet.
+	// Commitment and Positioning belong to an ATX that is not published yet.
 	Commitment, Positioning wire.ATXID
 }
 

@@ -27,7 +27,7 @@ var (
 const batchBytes = 4 << 20
 
 // Read decodes a file for a restore at the given layer, which must not be 0, and passes its content to store in
-// batches. The error is ErrJSON, ErrSchema or ErrVersion for the first fault in the file, or that of in or store.
+// batches. The error is ErrJSON, ErrSchema or ErrVersion for the first fault in the file, or comes from in or store.
 // The caller must then discard all batches.
 //
 // The caller must also find duplicates, which would take memory in proportion to the file here: it rejects an account

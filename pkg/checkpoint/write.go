@@ -87,7 +87,7 @@ type writer struct {
 	n   int // elements of the current array
 	// marriageATXs has the ATXs to which marriages refer, once they were read.
 	marriageATXs map[wire.ATXID]*ATX
-	// written has those of them that are in the file.
+	// written has the marriage ATXs that are in the file.
 	written map[wire.ATXID]bool
 }
 

@@ -50,7 +50,7 @@ func DecodePrefix(b []byte, v Serializer) (int, error) {
 }
 
 // DecodeSlice reads a bare list with the nesting limit of slices, and returns the
-// number of bytes read; the rest is not checked (spec 01 §2.7). Errors are those of
+// number of bytes read; the rest is not checked (spec 01 §2.7). It returns the errors of
 // errors.go.
 func DecodeSlice(b []byte, read func(*Coder)) (int, error) {
 	return decodeNested(b, MaxNestedSlice, read)

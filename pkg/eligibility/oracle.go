@@ -125,7 +125,7 @@ func (o *Oracle) prepare(s Seat) (Lottery, bool, error) {
 }
 
 // IsActive reports whether the identity is in the active set that applies in the layer. The errors
-// are ErrEvicted and those of BuildActiveSet.
+// are ErrEvicted and the errors of BuildActiveSet.
 func (o *Oracle) IsActive(node wire.NodeID, layer wire.LayerID) (bool, error) {
 	set, err := o.at(layer)
 	if err != nil {

@@ -105,7 +105,7 @@ var (
 )
 
 // DecodeResponse reads the response of a full exchange: its length, then the list (spec
-// 05 §10.5). Errors are ErrResponseTooLong, ErrResponseLength, or those of package
+// 05 §10.5). Errors are ErrResponseTooLong, ErrResponseLength, or the errors of package
 // codec.
 func DecodeResponse(raw []byte) ([]wire.ProposalID, error) {
 	var declared uint32

@@ -22,7 +22,7 @@ func (c cast) reference() wire.Hash32 {
 	return c.entry.reference
 }
 
-// gradecast returns CAST((iter, propose)): the valid proposed lists, that of the leader
+// gradecast returns CAST((iter, propose)): the valid proposed lists, the list of the leader
 // first (spec 05 §5.5).
 func (p *Protocol) gradecast(iter uint8) []cast {
 	target := wire.IterRound{Iter: iter, Round: wire.Propose}

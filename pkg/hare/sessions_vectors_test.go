@@ -111,7 +111,7 @@ func (c sessionCase) participants(t *testing.T, hare4 bool) (out []*participant)
 	return out
 }
 
-// published compares the participant's messages with those of the vector, and returns
+// published compares the participant's messages with the messages of the vector, and returns
 // them in wire form with whether they were withheld.
 func (p *participant) published(t *testing.T, sent []sentMessage) (out []sentMessage, local []*wire.HareMessage) {
 	t.Helper()

@@ -22,7 +22,7 @@ func (v *votes) add(e *entry) {
 func (p *Protocol) carries(v votes) bool { return v.total >= p.threshold && v.honest > 0 }
 
 // count calls add with the round's entries whose grade is high enough and not below
-// that of the worst honest one (spec 05 §5.4).
+// the grade of the worst honest entry (spec 05 §5.4).
 func (p *Protocol) count(target wire.IterRound, grade uint8, add func(*entry)) {
 	log := p.rounds[target]
 	if log == nil {

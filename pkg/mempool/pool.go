@@ -36,7 +36,7 @@ func (p *Pool) Tracked(a wire.Address) (tracked, more bool) {
 }
 
 // Projection returns the next nonce and the balance, in smidge, of an account after all
-// its pending transactions (spec 07 §13.1). The error is that of state.
+// its pending transactions (spec 07 §13.1). The error comes from state.
 func (p *Pool) Projection(a wire.Address, state vm.AccountReader) (nonce, balance uint64, err error) {
 	if account := p.accounts[a]; account != nil {
 		return account.nextNonce(), account.available(), nil
@@ -47,7 +47,7 @@ func (p *Pool) Projection(a wire.Address, state vm.AccountReader) (nonce, balanc
 
 // Add adds a verified transaction (spec 07 §13.2). Without an error the caller must
 // store it, even if the pool does not retain it. Errors are a RuleError with RuleNonce
-// or RuleBalance, or those of state.
+// or RuleBalance, or the errors of state.
 func (p *Pool) Add(tx Tx, state vm.AccountReader) error {
 	principal := tx.Header.Principal
 	a := p.accounts[principal]

@@ -148,7 +148,7 @@ func TestSelect_MatchesSimpleSelect(t *testing.T) {
 	})
 }
 
-// A proposal has distinct transactions, those of each account from its first nonce on.
+// A proposal has distinct transactions, and includes each account's transactions from its first nonce on.
 func TestPropose_KeepsNonceOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		sequence := Select(drawCandidates(t), 1<<63)

@@ -37,7 +37,7 @@ type Snapshot struct {
 	// Nonce and Balance are of the latest account version.
 	Nonce, Balance uint64
 	// Pending has the transactions without result whose nonce is at least Nonce, in
-	// order of nonce and then of reception. Their Layer and Block are those of the next
+	// order of nonce and then of reception. Their Layer and Block come from the next
 	// inclusion after the last applied layer.
 	Pending []Tx
 }

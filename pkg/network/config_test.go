@@ -165,7 +165,7 @@ func canonical(t *testing.T, raw []byte) string {
 	return string(out)
 }
 
-// TestPreset_MatchesUpstreamConfig compares the presets with those of go-spacemesh. The
+// TestPreset_MatchesUpstreamConfig compares the presets with the presets of go-spacemesh. The
 // settings of nodes in the file are compared by app/config.
 func TestPreset_MatchesUpstreamConfig(t *testing.T) {
 	var file struct {

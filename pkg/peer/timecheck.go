@@ -55,7 +55,7 @@ func (r *TimeRound) Offset() time.Duration {
 	return time.Duration((sorted[n/2-1] + sorted[n/2]) / 2)
 }
 
-// ClockState is what peers say about the local clock. The zero value is that of a node which compares no clocks.
+// ClockState is what peers say about the local clock. The zero value describes a node which compares no clocks.
 type ClockState struct {
 	// Doubted: peers contradict the clock, or have not confirmed it since the start or since it jumped.
 	Doubted bool

@@ -2,7 +2,7 @@ package poet
 
 // walkSiblings calls visit for the position of every proof node of the proof of some
 // leaves, in the order in which a verifier consumes them (spec 03 §3.7). Leaves must be
-// ascending; height is that of the padded tree.
+// ascending; height is the height of the padded tree.
 func walkSiblings(leaves []uint64, height int, visit func(layer int, index uint64)) {
 	if len(leaves) > 0 {
 		w := siblingWalk{rest: leaves, visit: visit}

@@ -109,7 +109,7 @@ GLOBL rotations<>(SB), RODATA|NOPTR, $32
 #define COLUMNS(bytes, left, t) HALF8(bytes, left, t, Y0, Y1, Y2, Y3, Y4, Y5, Y6, Y7, Y12, Y13, Y14, Y15)
 #define DIAGONALS(bytes, left, t) HALF8(bytes, left, t, Y2, Y3, Y0, Y1, Y7, Y4, Y5, Y6, Y13, Y14, Y15, Y12)
 
-// Word n of the block at x becomes its xor with the register, which has that of the other block.
+// Word n of the block at x becomes its xor with the register, which has word n of the other block.
 #define ENTER8(x, r) VPXOR x(BX), r, r; VMOVDQA r, x(BX)
 #define FETCH8(x, r) VMOVDQA x(BX), r
 

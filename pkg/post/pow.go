@@ -42,7 +42,7 @@ type PowTask struct {
 	Difficulty [32]byte
 }
 
-// Check reports whether pow solves the task. The error is that of h.
+// Check reports whether pow solves the task. The error comes from h.
 func (t *PowTask) Check(h PowHasher, pow uint64) (bool, error) {
 	in := PowInput(pow, uint32(t.Group), t.Challenge, t.NodeID)
 	hash, err := h.Hash(in[:])

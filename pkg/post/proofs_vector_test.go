@@ -175,7 +175,7 @@ func TestProofs_Vectors_Integration(t *testing.T) {
 	vectors.Run(t, "post/proofs", func(t *testing.T, c proofCase) {
 		requireDerived(t, &c)
 		for _, raw := range c.Checks {
-			// The fields that a check sets replace those of the case.
+			// The fields that a check sets replace the fields of the case.
 			changed, fields, check := c, c.Proof, proofCheck{}
 			require.NoError(t, json.Unmarshal(raw, &changed))
 			require.NoError(t, json.Unmarshal(raw, &fields))
@@ -257,7 +257,7 @@ func requireProves(t *testing.T, c *proofCase) {
 		Params: params, Nonces: c.NoncesPerPass, Threads: 2, Solver: recorded(task.Proof.Pow),
 	})
 	require.NoError(t, err)
-	// The pow is that of the recorded proof, for any group.
+	// The pow comes from the recorded proof, for any group.
 	task.Proof, task.PowVerified = *proof, true
 	v, err := post.NewVerifier(params, nil, 1)
 	require.NoError(t, err)

@@ -96,14 +96,14 @@ func (b *batch) flush() {
 	b.n = 0
 }
 
-// VerifyNonce verifies a VRF nonce (spec 02 §9.5). The errors are like those of Verify.
+// VerifyNonce verifies a VRF nonce (spec 02 §9.5). It fails like Verify.
 func (v *Verifier) VerifyNonce(c *NonceClaim) error {
 	labeler := <-v.labelers
 	defer func() { v.labelers <- labeler }()
 	return labeler.CheckNonce(c)
 }
 
-// VerifySolution verifies a proof of work without a proof. The errors are like those of Verify.
+// VerifySolution verifies a proof of work without a proof. It fails like Verify.
 func (v *Verifier) VerifySolution(task *PowTask, pow uint64) error {
 	if v.pow == nil {
 		return ErrNoPow

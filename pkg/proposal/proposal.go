@@ -12,7 +12,7 @@ type Arrival struct {
 	ID       wire.ProposalID
 	Proposal *wire.Proposal
 	Ballot   Stored
-	// Beacon and Slots are those of the ballot or of its reference ballot.
+	// Beacon and Slots come from the ballot or from its reference ballot.
 	Beacon wire.Beacon
 	Slots  uint32
 }
@@ -115,7 +115,7 @@ func (j *Validator) contents(s ProposalStore, a *Arrival) error {
 	return nil
 }
 
-// declare implements row 14. A ballot may inherit through several references, but that of a proposal may not.
+// declare implements row 14. A ballot may inherit through several references, but the ballot of a proposal may not.
 func (a *Arrival) declare(w World) error {
 	if data := a.Proposal.EpochData; data != nil {
 		a.Beacon = data.Beacon

@@ -74,7 +74,7 @@ type Valid struct {
 	Hash   wire.Hash32
 	Ballot *wire.Ballot
 	ATX    ATX
-	// Beacon and Slots are those of the ballot or of its reference ballot.
+	// Beacon and Slots come from the ballot or from its reference ballot.
 	Beacon wire.Beacon
 	Slots  uint32
 }

@@ -59,7 +59,7 @@ func (b *Batch) AddRaw(key [32]byte, message []byte, sig wire.EdSignature) {
 }
 
 // Verify reports for each signature whether it is valid, in the order in which they
-// were added. The results equal those of Verifier.Verify.
+// were added. The results are the same as with Verifier.Verify.
 func (b *Batch) Verify() []bool {
 	if b.n == 0 {
 		return nil

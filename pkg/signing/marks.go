@@ -43,7 +43,7 @@ func depth(k SlotKind) int {
 	return 1
 }
 
-// marks are those of one kind of slot, the highest first, one for each Major. A slot is open if it is above the
+// marks belong to one kind of slot, the highest first, one for each Major. A slot is open if it is above the
 // lowest mark, and above the mark of its own Major.
 type marks struct {
 	n    uint8

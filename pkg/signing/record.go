@@ -8,7 +8,7 @@ import (
 )
 
 // Record is all that a node must retain of an identity so that it is never cancelled: its highest slots, its
-// last ATX, and why it signs or not. Its size does not grow with time. The zero Record is that of an unknown key.
+// last ATX, and why it signs or not. Its size does not grow with time. The zero Record stands for an unknown key.
 //
 // A node stores each Record in two places. Merge of the two is as good as the newer one, in any order and however
 // often it is repeated, so either may be lost or set back. Records are comparable.
@@ -17,7 +17,8 @@ type Record struct {
 	// Since orders the changes of Reason. It is their time in microseconds since 1970, but only grows.
 	Since int64
 	kinds [SlotMarriage]marks // of the guarded kinds, from SlotATX on
-	// closedATXs closes epochs after that of the last ATX. It is apart from the mark of that ATX, which must remain.
+	// closedATXs closes epochs after the epoch of the last ATX. It is apart from the mark of that ATX, which must
+	// remain.
 	closedATXs marks
 }
 
@@ -85,7 +86,7 @@ func (r *Record) Close(kind SlotKind, through uint32) {
 	r.normalize()
 }
 
-// CloseVotes closes the slots of all messages up to the end of a layer of an epoch, except those of ATXs: an ATX
+// CloseVotes closes the slots of all messages up to the end of a layer of an epoch, except the slots of ATXs: an ATX
 // is worth an epoch, and the peers know whether there is one.
 func (r *Record) CloseVotes(layer wire.LayerID, epoch wire.EpochID) {
 	for _, kind := range [...]SlotKind{SlotProposal, SlotBallot, SlotHare, SlotCertify} {
@@ -123,8 +124,8 @@ func (r *Record) Explains(s Slot, hash wire.Hash32) bool {
 	return verdict != Open && (verdict != Conflict || wire.IsZero(hash))
 }
 
-// Marks returns the recorded slots with their hashes, those of a kind in ascending order. Add of all of them, in that
-// order, gives a record with the same marks.
+// Marks returns the recorded slots with their hashes, the slots of a kind in ascending order. Add of all of them, in
+// that order, gives a record with the same marks.
 func (r *Record) Marks() iter.Seq2[Slot, wire.Hash32] {
 	return func(yield func(Slot, wire.Hash32) bool) {
 		for i := range r.kinds {

@@ -11,7 +11,7 @@ import (
 // ErrRecord means that stored bytes are no Record.
 var ErrRecord = errors.New("invalid signing record")
 
-// markSize is that of kind, major, minor and hash.
+// markSize is the encoded size of kind, major, minor and hash.
 const markSize = 1 + 4 + 4 + 32
 
 // AppendMarks appends the encoded marks of a record: 41 bytes for each, in the order of Marks.

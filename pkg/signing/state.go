@@ -23,7 +23,7 @@ const (
 // Reason is why an identity is in its State. The numbers are stored, and never reused.
 type Reason uint8
 
-// Reasons. The zero Reason is that of a key of which nothing is known.
+// Reasons. The zero Reason belongs to a key of which nothing is known.
 const (
 	NoHistory Reason = iota
 	Guarded

@@ -26,7 +26,7 @@ type Ballot struct {
 	Votes     wire.Votes
 	// Malicious: the identity is known to be malicious when the ballot arrives.
 	Malicious bool
-	// inherited: Restore has set EpochData to that of the reference.
+	// inherited: Restore has set EpochData to the data of the reference.
 	inherited bool
 }
 

@@ -40,7 +40,7 @@ func appendSupport(buf []byte, id wire.BlockID, height uint64) []byte {
 	return binary.LittleEndian.AppendUint64(append(buf, id[:]...), height)
 }
 
-// OpinionHash returns the opinion hash of a layer (spec 06 §9.3). prev is that of the
+// OpinionHash returns the opinion hash of a layer (spec 06 §9.3). prev is the opinion hash of the
 // previous layer, nil for the first; supported blocks must be in ascending (height, id)
 // order.
 func OpinionHash(prev *wire.Hash32, abstain bool, supported []wire.Vote) wire.Hash32 {
@@ -95,7 +95,7 @@ type opinion struct {
 	chain
 	hash    wire.Hash32
 	hasHash bool
-	// trusted: hash was read from storage and may differ from that of the chain.
+	// trusted: hash was read from storage and may differ from the hash of the chain.
 	trusted bool
 	// abstainLow to abstainHigh is a range with all layers on which the chain abstains;
 	// empty if low > high.

@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// A ballot with a known opinion is accepted with any votes. They must not become those of the opinion
+// A ballot with a known opinion is accepted with any votes. They must not become the votes of the opinion
 // at a start, even if the ballot is a first one and has a digest of its own.
 func TestRestore_IgnoresVotesThatWereNeverDecoded(t *testing.T) {
 	s := newSim(small8(), 8, 4, 1)
@@ -87,7 +87,7 @@ func FuzzDecodeDigest(f *testing.F) {
 		require.NoError(t, err)
 		require.Len(t, again, len(ballots))
 		for i := range again {
-			again[i].Votes = ballots[i].Votes // those of the first ballot with the opinion
+			again[i].Votes = ballots[i].Votes // the votes of the first ballot with the opinion
 			require.Equal(t, ballots[i], again[i])
 		}
 	})

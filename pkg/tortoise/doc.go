@@ -12,7 +12,7 @@
 // ballot counts for or against every block. becomeFull and becomeVerifying are
 // the only transitions.
 //
-// A ballot encodes its votes as differences to those of a base ballot. Decoded votes
+// A ballot encodes its votes as differences to the votes of a base ballot. Decoded votes
 // are a chain with one entry per layer; ballots share equal parts (see chain). Full
 // counting reads the shared parts once for all ballots of a layer, not once per ballot.
 //

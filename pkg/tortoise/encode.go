@@ -14,7 +14,7 @@ type localVote struct {
 	votes []int8
 }
 
-// encoder computes the difference between the local votes and those of a base.
+// encoder computes the difference between the local votes and the votes of a base.
 type encoder struct {
 	t       *Tortoise
 	current wire.LayerID

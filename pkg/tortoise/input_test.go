@@ -46,7 +46,7 @@ type AppliedInput struct {
 	Opinion wire.Hash32
 }
 
-// Apply executes the call. The error is that of OnATX or OnBallot.
+// Apply executes the call. The error comes from OnATX or OnBallot.
 func (t *Tortoise) Apply(in Input) (Effects, error) {
 	switch {
 	case in.ATX != nil:

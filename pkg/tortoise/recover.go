@@ -34,7 +34,7 @@ type Reader interface {
 	Blocks(layer wire.LayerID) []RecoveredBlock
 	// HareOutput returns the output of spec 06 §11.6.
 	HareOutput(layer wire.LayerID) (wire.BlockID, bool)
-	// Ballots returns those of the layer's digests, the oldest first. Restore asks for one layer after
+	// Ballots returns the ballots in the layer's digests, the oldest first. Restore asks for one layer after
 	// the other, changes the result, and does not retain it.
 	Ballots(layer wire.LayerID) []Ballot
 	// Ballot returns one ballot with the votes that it arrived with. Honest histories need few calls.
@@ -45,7 +45,7 @@ type Reader interface {
 }
 
 // Restore rebuilds the state from the stored objects (spec 06 §9.14). Updates may then return
-// results that were already applied. The error is that of r.
+// results that were already applied. The error comes from r.
 func Restore(params Params, index ATXIndex, r Reader) (*Tortoise, error) {
 	t := New(params, index)
 	t.rebuild(r)

@@ -13,7 +13,7 @@ type row struct {
 	atx wire.ATXID
 	// kind is an index in the layer's kinds.
 	kind uint32
-	// atxWeight and height are those of the ATX.
+	// atxWeight and height come from the ATX.
 	atxWeight, height uint64
 }
 
@@ -85,7 +85,7 @@ func (l *layer) add(b *ballot) place {
 
 func (l *layer) place(at int) place { return place{l.id, uint32(at)} }
 
-// places returns those of all ballots of the layer.
+// places returns the positions of all ballots of the layer.
 func (l *layer) places() []place {
 	all := make([]place, len(l.ballots))
 	for i := range all {

@@ -46,7 +46,7 @@ func compareBlocks(a, b *block) int {
 type layer struct {
 	id         wire.LayerID
 	terminated bool
-	// linked: the opinion is based on that of the previous layer.
+	// linked: the opinion is based on the opinion of the previous layer.
 	linked bool
 	// pinned: the opinion uses validities at any distance, in the first layer after a
 	// recovery.

@@ -41,7 +41,7 @@ type Tortoise struct {
 	epochs map[wire.EpochID]*epoch
 	layers layers
 	places places
-	// before is the opinion of layer evicted, on which that of the first retained layer is based.
+	// before is the opinion of layer evicted, on which the opinion of the first retained layer is based.
 	before    wire.Hash32
 	malicious map[wire.NodeID]struct{}
 	// retry has ballots that arrived before their epoch's beacon.

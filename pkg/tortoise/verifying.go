@@ -45,7 +45,7 @@ func (t *Tortoise) countVerifying(l *layer, first, end int) bool {
 	return true
 }
 
-// goodWeight returns the weight of those of a layer's ballots from first to before end that count in
+// goodWeight returns the weight of a layer's ballots from first to before end that count in
 // verifying mode (spec 06 §9.8.1).
 func (t *Tortoise) goodWeight(l *layer, first, end int) (good fixed.Num) {
 	voted := t.layers.get(l.id - 1)

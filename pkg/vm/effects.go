@@ -41,7 +41,7 @@ type Ineffective struct {
 
 // Effects has the changes of a layer, which must be written in one database
 // transaction: account versions and rewards as new rows, results in the rows of their
-// transactions, and the state root in that of the layer.
+// transactions, and the state root in the row of the layer.
 type Effects struct {
 	Layer wire.LayerID
 	// Accounts are the new versions, in the order in which they are hashed into the state root.

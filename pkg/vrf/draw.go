@@ -42,7 +42,7 @@ func (d *Drawer) Draw(message []byte) wire.VrfSignature {
 }
 
 // Variants yields the first 32 bytes of the eight kinds of proofs that are valid for a message, with their numbers.
-// The first is that of Draw, and takes most of the time. The others differ from it by a point of small order, which
+// The first comes from Draw, and takes most of the time. The others differ from it by a point of small order, which
 // verification does not reject (spec 01 §18.4).
 func (d *Drawer) Variants(message []byte) iter.Seq2[int, wire.VrfSignature] {
 	return func(yield func(int, wire.VrfSignature) bool) {

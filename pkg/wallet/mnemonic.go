@@ -81,7 +81,7 @@ func CheckMnemonic(mnemonic string) error {
 	return nil
 }
 
-// Seed returns the seed from which keys are derived. The errors are those of CheckMnemonic.
+// Seed returns the seed from which keys are derived. It fails like CheckMnemonic.
 func Seed(mnemonic string) (seed [seedSize]byte, err error) {
 	if err := CheckMnemonic(mnemonic); err != nil {
 		return seed, err

@@ -96,7 +96,7 @@ func (n *NIPostChallengeV1) Serialize(c *codec.Coder) {
 // Hash returns the registered challenge (spec 01 §7.1).
 func (n *NIPostChallengeV1) Hash() Hash32 { return leafHash(n) }
 
-// leafHash hashes a challenge with a prefix that differs from that of the tree's nodes.
+// leafHash hashes a challenge with a prefix that differs from the prefix of the tree's nodes.
 func leafHash(v codec.Serializer) Hash32 {
 	b, err := codec.Append([]byte{0}, v)
 	if err != nil {
@@ -160,7 +160,7 @@ func (m *ATXMetadata) Serialize(c *codec.Coder) {
 }
 
 // PublishEpochOf reads the first field of an ATX blob of any version; the rest is not
-// checked (spec 01 §5.6). Errors are those of package codec.
+// checked (spec 01 §5.6). Errors come from package codec.
 func PublishEpochOf(blob []byte) (EpochID, error) {
 	var e EpochID
 	_, err := codec.DecodePrefix(blob, &e)

@@ -131,7 +131,7 @@ func (m *HareMessage) SignedBytes() []byte {
 	return codec.MustEncode(&meta)
 }
 
-// DecodeHare decodes a message of hare3, or of hare4. Errors are those of package codec.
+// DecodeHare decodes a message of hare3, or of hare4. Errors come from package codec.
 func DecodeHare(b []byte, hare4 bool) (*HareMessage, error) {
 	m := &HareMessage{}
 	m.Body.Value.Hare4 = hare4

@@ -13,7 +13,7 @@ import (
 )
 
 // What decoding may allocate: a fixed part for the message itself and a
-// multiple of the input. The worst byte is that of a list of empty byte
+// multiple of the input. The worst byte belongs to a list of empty byte
 // strings: a slice header of 24 bytes, which the growth of the list copies twice.
 const (
 	allocBase     = 8 << 10

@@ -44,7 +44,7 @@ func (i implementation) start(ctx context.Context, dir string, network settings)
 		"main.data-folder": dir, "smeshing.smeshing-start": false, "api.grpc-json-listener": "",
 		"api.grpc-private-listener": "127.0.0.1:0", "api.grpc-post-listener": "127.0.0.1:0",
 		"api.grpc-tls-listener": "",
-		// Otherwise much of the time and of the memory would be that of one library, RandomX.
+		// Otherwise much of the time and of the memory would go to one library, RandomX.
 		"smeshing.smeshing-verifying-opts.smeshing-opts-verifying-disable": true,
 	})
 	file := filepath.Join(dir, configFile)
@@ -106,5 +106,5 @@ func (f *follower) status(ctx context.Context) *v2.NodeStatusResponse {
 	return reply
 }
 
-// processor returns the CPU time of the node so far, with that of its Postgres.
+// processor returns the CPU time of the node so far, including its Postgres.
 func (f *follower) processor() time.Duration { return timesOf(family(f.PID())).sum() }

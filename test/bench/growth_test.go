@@ -23,7 +23,7 @@ func smallest(epochs int) Size {
 	return Size{ATXs: 2000, Epochs: epochs, Identities: 2, LayersPerEpoch: history.MinLayers, LayerDuration: time.Hour}
 }
 
-// cost is that of a start.
+// cost is what a start has used.
 type cost struct{ rows, bytes, heap int64 }
 
 // A node that read all epochs would have four times the counts, and twice the memory.

@@ -53,7 +53,7 @@ func meanText(now, before metrics, histogram string, labels ...string) string {
 	return "not needed"
 }
 
-// measureLayers returns the median of three layers, each from its start to that of the next one.
+// measureLayers returns the median of three layers, each from its start to the start of the next one.
 func (s *session) measureLayers(ctx context.Context) (string, error) {
 	const count = 3
 	first := max(s.currentLayer(), s.params.Clock().LayerAt(s.following)+1) + 1

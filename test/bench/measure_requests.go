@@ -27,7 +27,7 @@ type subjects struct {
 	history.Sample
 	layer wire.LayerID
 	epoch uint32
-	// pool is the coinbase of many ATXs, and local that of the local identities.
+	// pool is the coinbase of many ATXs, and local the coinbase of the local identities.
 	pool, local string
 }
 

@@ -85,7 +85,7 @@ func (p *peer) publish(topic contract.GossipTopic, messages [][]byte) {
 	}
 }
 
-// propose serves and publishes proposals, which may name another active set than those of the history.
+// propose serves and publishes proposals, which may name another active set than the sets of the history.
 func (p *peer) propose(proposals []*wire.Proposal, set *history.Set) {
 	messages := make([][]byte, len(proposals))
 	p.mu.Lock()

@@ -24,7 +24,7 @@ type Options struct {
 	GoSpacemesh string
 	// Dir has the history of an earlier run, or receives a new one. Empty is a temporary directory.
 	Dir string
-	// Size is that of a new history; the default is small. For an existing one it must be zero, or the same.
+	// Size applies to a new history; the default is small. For an existing one it must be zero, or the same.
 	Size Size
 	// Retain leaves a new history in its directory. An existing one is never removed.
 	Retain bool

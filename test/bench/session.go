@@ -56,7 +56,7 @@ type session struct {
 // variant returns the settings of a special session, for a network.
 type variant func(*network.Params) settings
 
-// session returns one whose node follows the clock. Without a variant it may be that of earlier rows.
+// session returns a session whose node follows the clock. Without a variant it may be the session of earlier rows.
 func (r *run) session(ctx context.Context, v variant) (*session, error) {
 	if s := r.current; s != nil && !s.special && v == nil && s.err() == nil {
 		return s, nil

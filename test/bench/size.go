@@ -37,14 +37,14 @@ func Sizes() map[string]Size {
 	return map[string]Size{"small": small, "full": full}
 }
 
-// Estimated bytes on the disk. Those of a ballot include its reward, and its part of the block and of the accounts.
+// Estimated bytes on the disk. The bytes of a ballot include its reward, and its part of the block and of the accounts.
 const (
 	atxBytes, ballotBytes = 1650, 950
-	// tableBytes are those of the generator for each ATX.
+	// tableBytes are what the generator stores for each ATX.
 	tableBytes = 80
 	// walBytes is max_wal_size, and streamBytes what NATS reserves.
 	walBytes, streamBytes = 4 << 30, 1200 << 20
-	// checkpointBytes are those of the file and of the restored rows for each ATX. The indexes replace the file.
+	// checkpointBytes are the size of the file and of the restored rows for each ATX. The indexes replace the file.
 	checkpointBytes = 700
 )
 

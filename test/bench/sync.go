@@ -45,7 +45,7 @@ type syncRun struct {
 	SyncOptions
 	dir     string
 	history *signedhistory.History
-	// rows are those of the table so far.
+	// rows have been measured so far.
 	rows []string
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
-// children returns all processes below this one: those of the node, and of Postgres.
+// children returns all processes below this one: the processes of the node, and of Postgres.
 func children() []procfs.ProcStat { return family(os.Getpid())[1:] }
 
 // family returns a process, and then all below it.
@@ -39,7 +39,8 @@ func family(pid int) (found []procfs.ProcStat) {
 // processorTimes has CPU times by process id.
 type processorTimes map[int]time.Duration
 
-// readProcessorTimes returns those of the children. Sessions of Postgres that have ended count for their parent.
+// readProcessorTimes returns the processor times of the children. Sessions of Postgres that have ended count for their
+// parent.
 func readProcessorTimes() processorTimes { return timesOf(children()) }
 
 func timesOf(processes []procfs.ProcStat) processorTimes {

@@ -147,7 +147,7 @@ func (b *ballot) vote() *ballot {
 	return b
 }
 
-// decode applies the votes to those of the base (spec 06 §9.4), but refuses nothing.
+// decode applies the votes to the votes of the base (spec 06 §9.4), but refuses nothing.
 func (b *ballot) decode() {
 	b.opinion = make(map[wire.LayerID]layerVote)
 	if b.base != nil {

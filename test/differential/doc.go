@@ -5,7 +5,7 @@
 // same bytes to all nodes, by gossip or as a dependency. The cases are the rows of the files *_cases_test.go.
 //
 // A verdict is what can be seen from outside. Each of its words begins with + if it holds, and otherwise with -:
-//   - relayed: the node has accepted the message. "dependent" says that of a message that refers to the object.
+//   - relayed: the node has accepted the message. "dependent" says the same about a message that refers to the object.
 //   - disconnected: the node has dropped the sender, because it has rejected the message or a dependency.
 //   - atx, ballot, block, certificate, proposal, set, tx: the node has the object.
 //   - malicious: the node serves a proof of malfeasance for the identity.

@@ -14,7 +14,7 @@ func malfeasanceCases() []testCase {
 	return slices.Concat(scripts("malfeasance/detected", offences), table("malfeasance/gossip", accusations, accuse))
 }
 
-// fork sends the ATXs of an identity one after another. Those of some epochs all follow the present last one.
+// fork sends the ATXs of an identity one after another. The ATXs of some epochs all follow the present last one.
 func (c *trial) fork(s *smesher, epochs ...wire.EpochID) *smesher {
 	chain := slices.Clip(s.chain)
 	for _, e := range epochs {

@@ -145,7 +145,7 @@ func (p *scripted) ask(n *node, name string, request, into codec.Serializer) err
 	})
 }
 
-// fetch returns those of some objects that a node serves.
+// fetch returns which of some objects a node serves.
 func (p *scripted) fetch(n *node, hint wire.Hint, hashes ...wire.Hash32) (map[wire.Hash32][]byte, error) {
 	found := make(map[wire.Hash32][]byte)
 	for part := range slices.Chunk(hashes, wire.MaxBatchRequests) {

@@ -19,7 +19,7 @@ type smesher struct {
 	w   *world
 	key ed25519.PrivateKey
 	id  wire.NodeID
-	// units and ticks are those of its next ATX.
+	// units and ticks go into its next ATX.
 	units      uint32
 	ticks      uint64
 	commitment wire.ATXID

@@ -7,8 +7,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// store is the fetch.Store of a scripted peer. That of a case also serves the shared one. Only the peer of a case has
-// its unusual objects, so that no other peer is blamed for them.
+// store is the fetch.Store of a scripted peer. The store of a case also serves the shared one. Only the peer of a case
+// has its unusual objects, so that no other peer is blamed for them.
 type store struct {
 	*lists
 	shared       *store
@@ -16,7 +16,7 @@ type store struct {
 	certificates sync.Map
 }
 
-// lists are those of the history. They do not change once a peer exists.
+// lists come from the history. They do not change once a peer exists.
 type lists struct {
 	atxs    map[wire.EpochID][]wire.ATXID
 	ballots map[wire.LayerID][]wire.BallotID

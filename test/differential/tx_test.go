@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// balance is that of each account at genesis.
+// balance is what each account holds at genesis.
 const balance = 1_000_000_000_000
 
 type account struct {
@@ -36,7 +36,7 @@ func ownerOf(name string) owner {
 	}
 }
 
-// owners returns those of all cases that need accounts.
+// owners returns the account owners of all cases that need accounts.
 func owners() []owner {
 	cases := slices.Concat(txCases(), txStories())
 	return many(len(cases), func(i int) owner { return ownerOf(cases[i].name) })

@@ -62,7 +62,8 @@ type world struct {
 	// anchors are the ballots of the history, and blocks are its blocks. Both ascend by layer.
 	anchors []*ballot
 	blocks  []wire.Vote
-	// weight is that of the history's active set, and joined what cases have added for the live epoch's committee.
+	// weight is the weight of the history's active set, and joined what cases have added for the live epoch's
+	// committee.
 	weight uint64
 	joined atomic.Uint64
 

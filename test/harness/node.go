@@ -70,7 +70,7 @@ func (s *Node) Launch() {
 	s.process = Start(s.t, cmd)
 }
 
-// Await waits until the node has printed its addresses, of which that of the metrics is the last.
+// Await waits until the node has printed its addresses, of which the address of the metrics is the last.
 func (s *Node) Await() {
 	s.t.Helper()
 	const metrics = "metrics +http://"

@@ -21,7 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
-// Services are those of a Redundant node. Each has the replicas NAME-1 and NAME-2.
+// Services run in a Redundant node. Each has the replicas NAME-1 and NAME-2.
 var Services = []string{"activation", "consensus", "state", "gossip", "poet", "post-worker", "api-gateway"}
 
 // Redundant is a Split with two replicas of each service, the servers nats-1 to nats-3, and Postgres with a
@@ -45,7 +45,7 @@ type replica struct {
 	metrics, json, private, poet string
 }
 
-// The numbers of clients that are no replicas, and of the servers after those of NATS.
+// The numbers of clients that are no replicas, and of the servers after the NATS servers.
 const (
 	routeClients, standbyClient, clients = 15, 18, 19
 	firstDatabase, secondDatabase        = 4, 5
@@ -85,7 +85,7 @@ func (r *Redundant) address(client, server int) string {
 	return fmt.Sprintf("127.%d.%d.%d", r.number, client, server)
 }
 
-// port returns that of a NATS server for clients; the next one is for routes.
+// port returns the port of a NATS server for clients; the next one is for routes.
 func (r *Redundant) port(server int) int { return 4000 + 100*r.number + 10*server }
 
 func (r *Redundant) natsURLs(client, portOffset int) (urls []string) {

@@ -63,7 +63,7 @@ func (r *Redundant) Inject(name string, fault Fault) (repair func()) {
 	return r.cut(append(r.addressesOf(server), r.address(routeClients+server-1, 0)+"/30")...)
 }
 
-// addressesOf returns those of a server for all clients.
+// addressesOf returns the addresses of a server for all clients.
 func (r *Redundant) addressesOf(server int) (all []string) {
 	for client := range clients {
 		all = append(all, r.address(client, server))

@@ -26,7 +26,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation"
 )
 
-// Replicas are the replicas of a split network. A name is that of the service, and a number if
+// Replicas are the replicas of a split network. A name consists of the service, and a number if
 // the service has two.
 var Replicas = []string{
 	"consensus-1", "activation-1", "state-1", "gossip", "consensus-2", "post-worker", "state-2", "activation-2",

@@ -13,7 +13,7 @@ import (
 )
 
 // continueExport starts a new go-spacemesh node on the snapshot of a Smeshery node, and waits until it has applied a
-// later layer. The following checks compare its history with those of all others.
+// later layer. The following checks compare its history with the histories of all others.
 func (n *checker) continueExport(ctx context.Context, from member) (string, error) {
 	home, err := n.export(ctx, from)
 	if err != nil {

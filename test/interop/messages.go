@@ -35,7 +35,7 @@ func (n *checker) validated(ctx context.Context) (string, error) {
 		errors.Join(failures...)
 }
 
-// validationsOf reads them from a node's metrics; those of go-spacemesh are in spec 08 §13.
+// validationsOf reads them from a node's metrics; the metrics of go-spacemesh are in spec 08 §13.
 func validationsOf(n testnet.Node, page string) validations {
 	if n.GoSpacemesh {
 		const gossip = "spacemesh_p2p_processed_messages_duration_count"

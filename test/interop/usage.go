@@ -10,7 +10,7 @@ import (
 // stat has figures of a process.
 type stat struct {
 	parent int
-	// cpu is the processor time of the process in seconds, and ended that of its children that have ended.
+	// cpu is the processor time of the process in seconds, and ended the time of its children that have ended.
 	cpu, ended float64
 }
 

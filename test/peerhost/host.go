@@ -26,7 +26,7 @@ func Listen(params network.Params, dir string) (*p2p.Host, error) {
 	cfg.DisableDHT = true
 	cfg.Flood = true
 	cfg.Requests.Servers = make(map[string]peer.Rate)
-	for _, protocol := range fetch.Protocols() { // the limits are those of the peer
+	for _, protocol := range fetch.Protocols() { // the peer sets the limits
 		cfg.Requests.Servers[protocol] = peer.Rate{Queue: 10_000, Requests: 10_000, Interval: time.Second}
 	}
 	return p2p.Listen(cfg, p2p.Deps{})

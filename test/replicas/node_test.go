@@ -91,8 +91,8 @@ func (n *node) watch(t *testing.T, failed string) (healed func() time.Time) {
 	}
 }
 
-// requireIncome checks that no ATX was lost, and no other layer than those of the cells: also none by the return of
-// a process.
+// requireIncome checks that no ATX was lost, and no other layer than the layers of the cells: also none by the return
+// of a process.
 func (n *node) requireIncome(t *testing.T) {
 	n.awaitWhole(t)
 	epoch := n.layerAt(time.Now())/harness.RedundantPerEpoch + 1 // the last fault may have hit its registrations

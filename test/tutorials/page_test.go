@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// root is that of the repository.
+// root is the top directory of the repository.
 const root = "../.."
 
 // step is a block of commands or a Ctrl-C, with the output that the page prints for it.

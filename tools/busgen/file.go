@@ -19,7 +19,7 @@ import (
 
 const module = "github.com/smeshery/smeshery/"
 
-// packages has the import paths that are not those of a package of that name in pkg/.
+// packages has the import paths that do not lead to a package of that name in pkg/.
 var packages = map[string]string{
 	"time":     "time",
 	"contract": module + "internal/contract",

@@ -63,7 +63,7 @@ func sharedTable(p *page, shared map[string][]inventory.Metric) {
 	}
 }
 
-// sharedMetrics groups metrics that differ only in their service, such as those of the bus.
+// sharedMetrics groups metrics that differ only in their service, such as the metrics of the bus.
 func sharedMetrics(all []inventory.Metric) map[string][]inventory.Metric {
 	out := make(map[string][]inventory.Metric)
 	for _, m := range all {

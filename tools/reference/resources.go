@@ -64,7 +64,7 @@ func resources(p *page, tree fs.FS) error {
 	return nil
 }
 
-// describe writes the row of a field, and those of the fields in it.
+// describe writes the row of a field, and the rows of the fields in it.
 func (s *schema) describe(p *page, path string, required bool) {
 	p.row(code(path), s.typeName(), strings.Join(s.rules(required), "; "), prose(s.Description))
 	if slices.Contains([]string{"resources", "tolerations", "conditions"}, path[strings.LastIndex(path, ".")+1:]) {

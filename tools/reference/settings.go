@@ -39,7 +39,7 @@ func flags(s config.Setting) string {
 	return strings.Join(slices.DeleteFunc(all, func(f string) bool { return strings.Trim(f, "`-") == "" }), ", ")
 }
 
-// defaults returns the default of mainnet, and those of the presets that have another.
+// defaults returns the default of mainnet, and the defaults of the presets that have another.
 func defaults(s config.Setting) string {
 	mainnet := s.Default(network.MainnetName)
 	out := value(mainnet)

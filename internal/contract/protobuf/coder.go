@@ -65,7 +65,7 @@ func Unmarshal(b []byte, m Message) error {
 type Coder struct {
 	decoding bool
 	err      error
-	// number and the limits are those of the current field.
+	// number and the limits belong to the current field.
 	number           protowire.Number
 	maxLen, maxCount int
 

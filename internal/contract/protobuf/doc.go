@@ -3,7 +3,7 @@
 // Repeated, Packed, Map) with the type of its values (Uint, ID, Nested, …). ADR 0033 has the reasons.
 //
 // Invariants:
-//   - The bytes are those of proto3, so any implementation reads them with the .proto files.
+//   - The bytes follow the encoding of proto3, so any implementation reads them with the .proto files.
 //   - Unknown fields are skipped, and missing fields are zero.
 //   - Equal messages have equal bytes, and a field that is zero has none. So a new field does not
 //     change the bytes by which the task queue recognizes a task.

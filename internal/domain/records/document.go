@@ -75,7 +75,7 @@ type Closed struct {
 	Through uint32 `json:"through"`
 }
 
-// version of the documents. Those of earlier versions may look complete without being so.
+// version of the documents. Documents of earlier versions may look complete without being so.
 const version = 3
 
 // Reasons to reject a document.

@@ -18,7 +18,7 @@ const (
 	Default = "default"
 	// Auto is the option with which the node chooses an identity's schedule.
 	Auto = "auto"
-	// Unset requests the empty option, which is that of the node.
+	// Unset requests the empty option, which selects the node's schedule.
 	Unset = "-"
 )
 
@@ -103,7 +103,7 @@ func first(list []Schedule, match func(Schedule) bool) (Schedule, bool) {
 	return Schedule{}, false
 }
 
-// Check returns why an identity cannot have an option. The empty option is that of the node.
+// Check returns why an identity cannot have an option. The empty option selects the node's schedule.
 func (s Set) Check(option string) error {
 	switch found, ok := s.Named(option); {
 	case option == "", option == Auto:
@@ -156,8 +156,8 @@ func (s Set) Next(st *State) Schedule {
 	return s.All[0]
 }
 
-// Present returns the schedule that an identity follows now: that of its stored challenge, whose publish epoch is
-// pending, or else Next. A challenge retains its times. If no configured schedule has its phase shift any more, the
+// Present returns the schedule that an identity follows now: the schedule of its stored challenge, whose publish epoch
+// is pending, or else Next. A challenge retains its times. If no configured schedule has its phase shift any more, the
 // result has no PoETs.
 func (s Set) Present(st *State, pending wire.EpochID) Schedule {
 	last := &st.Last

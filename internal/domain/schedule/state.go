@@ -55,8 +55,8 @@ func (st *State) IsAheadOf(other *State) bool {
 	return st.Changed > other.Changed || st.Last.Publish > other.Last.Publish
 }
 
-// Plan is atx.Calendar.PlanChallenge, but never for an epoch before that of the last challenge. Only a change of the
-// phase shift, or of the clock, leads there.
+// Plan is atx.Calendar.PlanChallenge, but never for an epoch before the epoch of the last challenge. Only a change of
+// the phase shift, or of the clock, leads there.
 func (st *State) Plan(c atx.Calendar, now time.Time, previous wire.EpochID) atx.Plan {
 	return c.PlanChallenge(now, new(max(previous, max(st.Last.Publish, 1)-1)))
 }

@@ -43,7 +43,7 @@ func (v *View) Set(status contract.GossipReply) {
 }
 
 // OffsetHelp describes the metric of Offset.
-const OffsetHelp = "By how much the clock of gossip is ahead of that of this process; 0 within the tolerance."
+const OffsetHelp = "By how much the clock of gossip is ahead of the clock of this process; 0 within the tolerance."
 
 // Offset returns by how much the clock of gossip is ahead of the service's; 0 within the tolerance.
 func (v *View) Offset() time.Duration { return v.offset(v.latest.Load()) }

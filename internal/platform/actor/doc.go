@@ -15,7 +15,7 @@
 // starts from stored data. The step that was in progress is lost, as in a crash, so steps must be idempotent.
 //
 // There is one policy for panics. Every goroutine starts through a Group, which continues a panic
-// in the goroutine that waits for it. So a panic rises to the nearest supervisor: that of an
+// in the goroutine that waits for it. So a panic rises to the nearest supervisor: the supervisor of an
 // identity's worker, a server that fails the request, or the node, which restarts the service.
 // Backoff and Sleep are the only ways to pause before a retry.
 //

@@ -8,7 +8,7 @@ import (
 // PanicError is a panic that was recovered.
 type PanicError struct {
 	Value any
-	// Stack is that of the goroutine in which the panic began.
+	// Stack is the stack trace of the goroutine in which the panic began.
 	Stack []byte
 }
 

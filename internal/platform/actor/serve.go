@@ -34,7 +34,7 @@ func ServeHTTP(ctx context.Context, server *http.Server, l net.Listener, grace t
 }
 
 // Detach runs f in a goroutine that no group waits for, and passes its error or PanicError to done. It is for calls
-// that may never return or have no caller that could wait, such as those of a device's driver. Services use a Group.
+// that may never return or have no caller that could wait, such as calls into a device's driver. Services use a Group.
 func Detach(f func() error, done func(error)) {
 	go func() { done(Safely(f)) }()
 }

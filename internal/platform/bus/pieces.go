@@ -20,7 +20,7 @@ const (
 	maxPayload = 1 << 20
 	// MaxInline is the size of the largest body that travels in one NATS message, beside its headers.
 	MaxInline = maxPayload - 4<<10
-	// pieceSize is that of the pieces of a larger one.
+	// pieceSize is the size of the pieces of a larger message.
 	pieceSize = 512 << 10
 	// rangeHeader has the offset and the length of a piece.
 	rangeHeader = "Smeshery-Range"
@@ -32,7 +32,7 @@ type Content interface {
 	Size() int64
 }
 
-// reference names offered content. Its secret is in the subject of the pieces, and only its hash in that of the
+// reference names offered content. Its secret is in the subject of the pieces, and only its hash in the subject of the
 // requests for them. So post-workers, which can read each other's messages, cannot send pieces for each other.
 type reference struct {
 	holder, reader, secret string

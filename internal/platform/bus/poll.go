@@ -37,7 +37,7 @@ const (
 	firstPolls = 100 * time.Millisecond
 	// pollTimeout bounds a request, and the pause after one that failed.
 	pollTimeout = time.Second
-	// watchInterval is that of the polls that repair lost notifications.
+	// watchInterval is the time between the polls that repair lost notifications.
 	watchInterval = 5 * time.Second
 )
 

@@ -36,11 +36,11 @@ type Subscription struct {
 	box     *mailbox
 	process func(context.Context, []*inbound)
 
-	ctx      context.Context //nolint:containedctx // of handlers; ends with that of Serve, or with that of Drain
+	ctx      context.Context //nolint:containedctx // of handlers; ends with the context of Serve or Drain
 	abort    context.CancelFunc
 	interest interest
 	workers  actor.Group
-	// started counts the workers, and idle those of them that wait for a message.
+	// started counts the workers, and idle counts the workers that wait for a message.
 	started, idle atomic.Int64
 	// arriving is the size of the large requests that are not in the queue yet.
 	arriving atomic.Int64

@@ -92,7 +92,7 @@ func (s *Subscription) notify(ctx context.Context, in *inbound, h func(context.C
 // Delivery is one message of a stream.
 type Delivery[M any] struct {
 	Message M
-	// Subject is the subject of the message: that of the topic may have wildcards.
+	// Subject is the subject of the message: the subject of the topic may have wildcards.
 	Subject string
 	// Sequence is the message's sequence number in the stream.
 	Sequence uint64

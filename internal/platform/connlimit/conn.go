@@ -16,7 +16,7 @@ type conn struct {
 	first  *time.Timer // closes the connection if there is no complete request
 	closed chan struct{}
 
-	// slots has the connection at index slot, and from counts those of its address. slots is nil
+	// slots has the connection at index slot, and from counts the connections of its address. slots is nil
 	// after Close. Listener.mu protects them.
 	slots *slots
 	slot  int

@@ -79,7 +79,7 @@ func dial(t *testing.T, l *Listener, from string) net.Conn {
 	return c
 }
 
-// attacker sends arbitrary HTTP/2 frames. It discards those of the server.
+// attacker sends arbitrary HTTP/2 frames. It discards the frames of the server.
 type attacker struct {
 	*http2.Framer
 	t      *testing.T
@@ -151,7 +151,7 @@ func TestListener_EvictsSilentConnections(t *testing.T) {
 }
 
 // The server does not accept clients with an incomplete first request.
-// While the server was busy, many connections of one address arrived after that of a new client.
+// While the server was busy, many connections of one address arrived after the connection of a new client.
 func TestListener_ANewClientIsNext(t *testing.T) {
 	limits := small()
 	limits.Connections, limits.PerAddress = 4*sample, 4*sample

@@ -18,7 +18,7 @@ var errIncomplete = errors.New("request not complete in time")
 const readBuffer, writeBuffer = 4 << 10, 4 << 10
 
 // GRPC returns options for the gRPC server of the listener. Call it once, before Serve. gRPC
-// allows only one tap handle, which the listener needs: pass those of the service as accept.
+// allows only one tap handle, which the listener needs: pass the handles of the service as accept.
 func (l *Listener) GRPC(accept ...tap.ServerInHandle) []grpc.ServerOption {
 	l.http2.Store(true)
 	return []grpc.ServerOption{

@@ -44,9 +44,9 @@ type Listener struct {
 	mu sync.Mutex
 	// waiting has the connections before Accept, served those after it.
 	waiting, served *slots
-	// complete has those of waiting with a complete request, partial those with a part of a long
+	// complete has the waiting connections with a complete request, partial those with a part of a long
 	// one. single has complete ones whose addresses had no other connection in waiting: they do not
-	// wait for those of a flood.
+	// wait for the connections of a flood.
 	single, complete, partial ready
 	// broken is the error with which the listener ended.
 	broken error
@@ -154,7 +154,7 @@ func (r *ready) add(c *conn, most int) {
 	}
 }
 
-// take removes and returns one of the latest connections: that of the address with the fewest
+// take removes and returns one of the latest connections: it takes it from the address with the fewest
 // connections; nil if there is none.
 func (r *ready) take() *conn {
 	for len(*r) > 0 {

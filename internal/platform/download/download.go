@@ -53,7 +53,7 @@ type Reader struct {
 	ctx    context.Context //nolint:containedctx // io.Reader has no context
 	url    string
 	client *http.Client
-	// offset is that of the next byte for the caller, and at that of the next byte of body.
+	// offset is the position of the next byte for the caller, and at the position of the next byte of body.
 	offset, at int64
 	body       io.ReadCloser
 	cancel     context.CancelCauseFunc
@@ -66,7 +66,7 @@ func Open(ctx context.Context, address string, offset int64, known Version) (*Re
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.ResponseHeaderTimeout = stallTimeout
-	transport.DisableCompression = true // offsets are those of the file
+	transport.DisableCompression = true // offsets must refer to the file
 	transport.DisableKeepAlives = true
 	r := &Reader{Version: known, ctx: ctx, url: address, client: &http.Client{Transport: transport}, offset: offset}
 	if err := r.request(); err != nil {

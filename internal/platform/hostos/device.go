@@ -41,7 +41,7 @@ func (k kernel) path(names ...string) string {
 func (k kernel) device(number uint64, path string) string {
 	id := fmt.Sprintf("%d:%d", number>>8&0xfff|number>>32&0xfffff000, number&0xff|number>>12&0xffffff00)
 	disks := disksOf(k.path("sys/dev/block", id))
-	if len(disks) == 0 { // btrfs, ZFS and NFS have numbers that are not those of a block device
+	if len(disks) == 0 { // btrfs, ZFS and NFS have numbers that belong to no block device
 		switch kind, source := k.mountOf(path); {
 		case kind == "zfs":
 			pool, _, _ := strings.Cut(source, "/")

@@ -29,7 +29,7 @@ func flock(f *os.File, how int) error {
 	return err
 }
 
-// OpenLock opens the file whose Lock is that of a directory.
+// OpenLock opens the file whose Lock stands for a directory.
 func OpenLock(dir *os.Root) (*os.File, error) { return dir.Open(".") }
 
 // SyncDir makes the names in a directory durable.

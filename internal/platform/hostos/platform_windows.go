@@ -31,7 +31,7 @@ func lock(f *os.File, flags uint32) error {
 	return err
 }
 
-// OpenLock opens the file whose Lock is that of a directory, which cannot be locked itself.
+// OpenLock opens the file whose Lock stands for a directory, which cannot be locked itself.
 func OpenLock(dir *os.Root) (*os.File, error) {
 	return dir.OpenFile(".lock", os.O_RDWR|os.O_CREATE, 0o600)
 }

@@ -23,7 +23,7 @@ const DefaultTTL = 15 * time.Second
 
 // Process describes a process among the replicas of its service. All fields are optional.
 type Process struct {
-	// Replica is its name, which must be valid as a token of NATS subjects; the default is that of the service.
+	// Replica is its name, which must be valid as a token of NATS subjects; the default is the name of the service.
 	Replica string
 	// ExclusiveID identifies a process that cannot run twice, for example because it locks
 	// its data directory: after a restart it acquires its old leases immediately, under new

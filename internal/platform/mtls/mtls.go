@@ -19,7 +19,7 @@ var (
 type Files struct {
 	// CA is the certificate of the authority for the other side's certificates.
 	CA string
-	// Cert and Key are those of this side.
+	// Cert and Key identify this side.
 	Cert, Key string
 }
 

@@ -27,7 +27,7 @@ type Schema struct {
 	AppendOnly []string
 }
 
-// Part is a set of tables with its own migrations: those of the service, or of a library such
+// Part is a set of tables with its own migrations: the tables of the service, or of a library such
 // as the outbox. Its SQL does not name the schema.
 type Part struct {
 	// Name is unique within the schema.

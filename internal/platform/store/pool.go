@@ -117,7 +117,7 @@ func connect(ctx context.Context, cfg *pgx.ConnConfig) (*pgx.Conn, error) {
 	return conn, nil
 }
 
-// role returns the role of the pool; empty for that of the login.
+// role returns the role of the pool; empty for the role of the login.
 func (cfg Config) role() (string, error) {
 	switch {
 	case cfg.Schema != "" && !validName(cfg.Schema):
@@ -130,7 +130,7 @@ func (cfg Config) role() (string, error) {
 	return "", nil
 }
 
-// settings returns those of the pool's sessions.
+// settings returns the Postgres settings of the pool's sessions.
 func (cfg Config) settings(role string) map[string]string {
 	settings := map[string]string{"timezone": "UTC"}
 	if cfg.ReadOnly {

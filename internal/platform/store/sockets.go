@@ -13,8 +13,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/dialer"
 )
 
-// sockets has those of a pool, so that it can leave a frozen server. The kernel of such a server still acknowledges
-// all bytes, so no timeout of TCP ends its connections.
+// sockets has the network connections of a pool, so that it can leave a frozen server. The kernel of such a server
+// still acknowledges all bytes, so no timeout of TCP ends its connections.
 type sockets struct{ current atomic.Pointer[generation] }
 
 // generation has the sockets that were opened between two calls of Disconnect.

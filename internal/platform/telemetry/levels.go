@@ -24,7 +24,7 @@ const allModules = "*"
 // safe for concurrent use.
 type Levels struct {
 	modules Modules
-	// packages has the levels by import path, and under "" that of all other packages.
+	// packages has the levels by import path, and under "" the level of all other packages.
 	packages map[string]*slog.LevelVar
 	setting  sync.Mutex
 	least    atomic.Int64

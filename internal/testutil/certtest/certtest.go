@@ -26,7 +26,7 @@ type Authority struct {
 	key  *ecdsa.PrivateKey
 	// File is the path of its certificate.
 	File string
-	// CommonName is that of the certificates that it issues.
+	// CommonName is the subject's name in the certificates that it issues.
 	CommonName string
 }
 

@@ -17,7 +17,7 @@ type Records struct {
 	Ballots        []BallotRecord
 	ActiveSets     map[wire.Hash32][]wire.ATXID
 	Beacons        map[wire.EpochID]wire.Beacon
-	// ATXs are those of every epoch. They must not change after the first call.
+	// ATXs are the same in every epoch. They must not change after the first call.
 	ATXs map[wire.ATXID]IndexedATX
 
 	table *atxcache.Epoch

@@ -21,7 +21,7 @@ type Proof struct {
 	// Seed stands for identity and challenge: it decides the luck.
 	Seed  uint64
 	Units uint32
-	// Deadline and Nonces are those of postdata.Job.
+	// Deadline and Nonces have the same meaning as in postdata.Job.
 	Deadline time.Time
 	Nonces   uint32
 }

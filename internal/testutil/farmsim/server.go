@@ -68,7 +68,7 @@ func (s *Server) locked(f func()) {
 
 // Disk is a hard disk of a server.
 type Disk struct {
-	// Name is that of the physical device.
+	// Name identifies the physical device.
 	Name string
 
 	server  *Server

@@ -8,14 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// isEquipment reports whether an import path is that of a package for tests or for developers.
+// isEquipment reports whether an import path names a package for tests or for developers.
 func isEquipment(path string) bool {
 	return strings.HasSuffix(path, "test") || strings.Contains(path+"/", "/testutil/") ||
 		under(path, []string{"testing", "github.com/stretchr/testify", "go.uber.org/goleak", module + "/test"})
 }
 
-// The test follows the imports of this repository's files, for all platforms. It does not follow those of libraries:
-// libp2p's DHT imports package testing.
+// The test follows the imports of this repository's files, for all platforms. It does not follow the imports of
+// libraries: libp2p's DHT imports package testing.
 func TestPrograms_LinkNoTestEquipment(t *testing.T) {
 	packages := make(map[string][]goFile)
 	for _, f := range sources(t) {

@@ -12,7 +12,7 @@ import (
 )
 
 // Epochs of a minute hide a deletion that comes days too early. So each deletion of what is old is in one of these two
-// lists, as DIRECTORY:NAME. The name is that of a table, a function or a constant.
+// lists, as DIRECTORY:NAME. The name belongs to a table, a function or a constant.
 
 // testedRetention is by the test that shows with mainnet's times that enough is retained.
 var testedRetention = map[string][]string{

@@ -10,7 +10,7 @@ import (
 // listener that asks for it by number.
 //
 // A port that was merely free may go to any process before the server listens. This one stays in use by an idle
-// connection, which does not hinder listeners with SO_REUSEADDR, as those of Go are.
+// connection, which does not hinder listeners with SO_REUSEADDR, which Go always sets.
 func Reserve(ctx context.Context) (address string, release func(), _ error) {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {

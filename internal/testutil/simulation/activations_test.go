@@ -123,7 +123,7 @@ func (t *activations) add(a *activation, at time.Time) bool {
 	return true
 }
 
-// report stores a proof of this node and publishes it, except that of hare's messages, which peers
+// report stores a proof of this node and publishes it, except a proof about hare's messages, which peers
 // have seen.
 func (p *process) report(proof wire.MalfeasanceProof) (validation.Result, error) {
 	raw := codec.MustEncode(&wire.MalfeasanceGossip{MalfeasanceProof: proof})

@@ -59,7 +59,7 @@ func (i *identity) forge(r signing.Request) wire.EdSignature {
 	return signature
 }
 
-// prove returns a VRF proof. Those of ballots are real, because consensus verifies long chains of them
+// prove returns a VRF proof. The proofs of ballots are real, because consensus verifies long chains of them
 // with keys of its own. All others would take most of the time, and are hashes, which are as random.
 func (i *identity) prove(message []byte) wire.VrfSignature {
 	if codec.Decode(message, new(vrf.VotingMessage)) != nil {

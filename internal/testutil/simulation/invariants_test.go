@@ -66,16 +66,16 @@ func (w *network) compare(a, b *node) *dispute {
 	for layer := max(w.genesis, end-min(end, maxLag)); layer <= end; layer++ {
 		one, other := a.state.ledger.applied[layer], b.state.ledger.applied[layer]
 		if one != other {
-			return disputed(b, "layer %v has block %v and root %v, that of %v %v and %v",
+			return disputed(b, "layer %v has block %v and root %v, but %v has %v and %v",
 				layer, other.block, other.root, a, one.block, one.root)
 		}
 		if mine, theirs := b.aggregated(layer), a.aggregated(layer); mine != theirs {
-			return disputed(b, "layer %v has hash %v, that of %v %v", layer, mine, a, theirs)
+			return disputed(b, "layer %v has hash %v, but %v has %v", layer, mine, a, theirs)
 		}
 		// Both parts of a split network may certify a block.
 		if x, y := a.certified(layer), b.certified(layer); layer > w.faulty && x != nil && y != nil &&
 			x.Block != y.Block {
-			return disputed(b, "layer %v has a certificate for block %v, that of %v for %v", layer, y.Block, a, x.Block)
+			return disputed(b, "layer %v has a certificate for block %v, but %v has one for %v", layer, y.Block, a, x.Block)
 		}
 	}
 	return nil

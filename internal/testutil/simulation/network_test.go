@@ -62,7 +62,7 @@ func (w *network) lock() func() {
 	return w.mu.Unlock
 }
 
-// networkParams are those of a small network: an epoch has 8 layers of a minute, and a session of hare
+// networkParams describe a small network: an epoch has 8 layers of a minute, and a session of hare
 // ends in its layer or the next.
 func networkParams() params.Params {
 	p := params.Fastnet()

@@ -19,7 +19,7 @@ type exchange struct {
 }
 
 // requireSame requires the bytes of the recorded response. Only the text of an error may differ, and the order
-// of objects, because that of their kinds is undefined (spec 08 §6.3).
+// of objects, because the order of their kinds is undefined (spec 08 §6.3).
 func (s *store) requireSame(t *testing.T, protocol string, request, expected []byte) {
 	var out bytes.Buffer
 	outcome, _ := (&fetch.Server{Store: s, Streaming: true}).Serve(&out, protocol, request)

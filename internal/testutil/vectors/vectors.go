@@ -95,7 +95,7 @@ func readFrom(dir, name string) ([]byte, error) {
 	return io.ReadAll(zip)
 }
 
-// Load decodes a vector file into out, for files with other fields than those of File.
+// Load decodes a vector file into out, for files with other fields than File has.
 func Load(t testing.TB, name string, out any) {
 	t.Helper()
 	raw, err := Read(name)

@@ -24,7 +24,7 @@ type Epoch struct {
 	prefetched uint32
 }
 
-// NewEpoch returns an empty table. The seed is that of New.
+// NewEpoch returns an empty table. The seed has the same purpose as in New.
 func NewEpoch(target wire.EpochID, seed uint64) *Epoch {
 	return &Epoch{
 		target: target, hash: newHasher(seed), byID: make(index, minSlots), byNode: make(index, minSlots),
@@ -32,7 +32,7 @@ func NewEpoch(target wire.EpochID, seed uint64) *Epoch {
 	}
 }
 
-// Weight returns that of all entries.
+// Weight returns the total weight of all entries.
 func (e *Epoch) Weight() uint64 {
 	if e == nil {
 		return 0

@@ -29,7 +29,7 @@ type List struct {
 
 // Extract returns the document without the first strings of the list. It is valid JSON only if the whole is. At least
 // the last element stays in the list, as do all from the first that is no string. Errors that do not wrap ErrInvalid
-// are those of r and of Visit.
+// come from r and from Visit.
 func (l List) Extract(r io.Reader) ([]byte, error) {
 	s := &scanner{List: l, in: bufio.NewReaderSize(r, 64<<10)}
 	for len(s.rest) <= maxRest {

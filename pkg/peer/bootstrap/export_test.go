@@ -7,7 +7,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Parse validates and decodes a small document with the expected version. The errors are those of Read.
+// Parse validates and decodes a small document with the expected version. It fails like Read.
 func Parse(raw []byte, version string) (*Update, error) {
 	u, texts, err := parse(raw, version)
 	for _, text := range texts {

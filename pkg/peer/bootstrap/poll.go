@@ -18,7 +18,7 @@ const (
 )
 
 // RequiredEpochs returns the epochs whose documents to poll, given the current epoch
-// and that of the effective genesis (spec 08 §12.1).
+// and the epoch of the effective genesis (spec 08 §12.1).
 func RequiredEpochs(current, effectiveGenesis wire.EpochID) []wire.EpochID {
 	switch current {
 	case 0:

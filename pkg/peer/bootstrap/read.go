@@ -27,7 +27,7 @@ type Document struct {
 }
 
 // Read validates and decodes a document with the expected version, of which it retains 40 bytes for each id. Errors
-// are those of this package and of r.
+// come from this package and from r.
 //
 // A node that lacks the beacon loses the epoch. So Read calls beacon as soon as it has a valid one, with a document
 // that has no set, and whatever becomes of the set. It may do so twice.

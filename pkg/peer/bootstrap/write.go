@@ -41,7 +41,8 @@ func (d *Writer) Length(ids int) int {
 	return len(d.head()) + max(ids*each-len(","), 0) + len(d.tail(wire.Hash32{}))
 }
 
-// Write streams a document of any size. Its signature is valid only if set is sorted. The error is that of w or of set.
+// Write streams a document of any size. Its signature is valid only if set is sorted. The error comes from w or from
+// set.
 func (d *Writer) Write(w io.Writer, set iter.Seq2[wire.ATXID, error]) error {
 	out := bufio.NewWriterSize(w, 16<<10)
 	hasher := setstream.NewHasher()

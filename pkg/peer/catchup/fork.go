@@ -125,7 +125,7 @@ func (f *ForkFinder) Search(id peer.ID, layer wire.LayerID, hash wire.Hash32, lo
 // Next returns the next request; ok is false when the search has ended.
 func (s *Search) Next() (request wire.MeshHashRequest, ok bool) { return s.request, !s.done }
 
-// Fork returns the last common layer. The error is one of this package, or that of
+// Fork returns the last common layer. The error is one of this package, or the error of
 // Fail.
 func (s *Search) Fork() (wire.LayerID, error) { return s.fork, s.err }
 

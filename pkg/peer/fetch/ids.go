@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// IDs is a list that is read in pieces: that of an epoch's ATXs has up to 256 MB.
+// IDs is a list that is read in pieces: the list of an epoch's ATXs has up to 256 MB.
 type IDs struct {
 	Count int
 	// Pieces yields Count ids in all, or ends with an error. A piece is valid until the next one is read.

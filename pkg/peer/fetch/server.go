@@ -20,7 +20,7 @@ type CertificateRow struct {
 
 // Part is a part of an object's bytes.
 type Part struct {
-	// Size is that of the whole object.
+	// Size is the length of the whole object.
 	Size int
 	Data []byte
 }

@@ -27,7 +27,7 @@ const MaxProofBytes = 60 * maxReadMembers
 var ErrTooManyMembers = errors.New("round has too many members")
 
 // ReadProof is ParseProof for a stream of any size. It passes the members to a function in their order, cut or padded
-// to 32 bytes, and returns the proof without them. Errors wrap ErrMalformed, except those of r.
+// to 32 bytes, and returns the proof without them. Errors wrap ErrMalformed, except the errors of r.
 func ReadProof(r io.Reader, member func(poet.Node)) (Proof, error) {
 	count := 0
 	add := func(raw []byte) error {
@@ -66,7 +66,7 @@ func ReadProof(r io.Reader, member func(poet.Node)) (Proof, error) {
 	return p, nil
 }
 
-// Write writes the Body of a proof that has no Members, with those of a stream.
+// Write writes the Body of a proof that has no Members, and takes the members from a stream.
 func (p *Proof) Write(out io.Writer, members iter.Seq2[poet.Node, error]) error {
 	const list = `"members":[`
 	head, tail, _ := bytes.Cut(p.Body(), []byte(list))

@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet"
 )
 
-// methodGet is that of net/http, which a package without I/O does not import.
+// methodGet repeats a constant of net/http, which a package without I/O does not import.
 const methodGet = "GET"
 
 // Request has the parts of an HTTP request that a Server needs.

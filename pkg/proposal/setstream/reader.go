@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ErrInvalid is that bytes are not the expected set. All other errors are those of reading.
+// ErrInvalid means that the bytes are not the expected set. All other errors come from reading.
 var ErrInvalid = errors.New("invalid active set")
 
 // Header is what precedes the ids in an encoded wire.EpochActiveSet.

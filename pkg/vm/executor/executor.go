@@ -148,7 +148,7 @@ func (x *Executor) prepareRewards(in *vm.Input, missing *Missing, shares []wire.
 }
 
 // Execute applies a block, or an empty layer if block is nil (spec 07 §9.2). The caller has the block's id, and sets
-// it with Effects.SetBlock. The errors are those of Order, Prepare and Machine.Apply.
+// it with Effects.SetBlock. The errors come from Order, Prepare and Machine.Apply.
 func (x *Executor) Execute(last, layer wire.LayerID, block *wire.Block, reader Reader) (vm.Effects, error) {
 	if err := Order(last, layer); err != nil {
 		return vm.Effects{}, err

@@ -18,7 +18,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// layersPerEpoch is that of the vectors' network.
+// layersPerEpoch is the length of an epoch in the vectors' network.
 const layersPerEpoch = 4
 
 type accountJSON struct {

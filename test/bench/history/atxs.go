@@ -39,7 +39,7 @@ func (e *epoch) totalWeight() uint64 {
 	return e.weight(0) + (heavy-1)*e.weight(1) + uint64(e.size-heavy)*e.weight(heavy)
 }
 
-// baseHeight returns that of all ATXs for an epoch, which is also the height of its blocks.
+// baseHeight returns the base height of all ATXs for an epoch, which is also the height of its blocks.
 func baseHeight(target wire.EpochID) uint64 { return uint64(target-firstEpoch) * ticksOf(0) }
 
 // slots returns the number of an identity's slots.

@@ -48,7 +48,7 @@ func (h *History) committee(layer wire.LayerID, absolute uint32, size int) (memb
 	return members, nil
 }
 
-// Committees has those of a live layer: that of its certificate, and those of two iterations of hare, as in a network
+// Committees are elected for a live layer: for its certificate, and for two iterations of hare, as in a network
 // without faults.
 type Committees struct {
 	history    *History
@@ -62,7 +62,7 @@ type round struct {
 	members []member
 }
 
-// Committees elects those of a live layer, which takes much longer than signing their messages.
+// Committees elects the committees of a live layer, which takes much longer than signing their messages.
 func (h *History) Committees(layer wire.LayerID) (c *Committees, err error) {
 	c = &Committees{history: h, layer: layer}
 	params := hare.Params{HareParams: h.params.Hare3}

@@ -25,7 +25,7 @@ type History struct {
 	err   atomic.Pointer[error]
 
 	keys table
-	// drawers are those of the heavy identities.
+	// drawers draw the VRFs of the heavy identities.
 	drawers [heavy]*vrf.Drawer
 	epochs  map[wire.EpochID]*epoch
 	// chain has the layers from the effective genesis to Last.
@@ -151,7 +151,7 @@ func Beacon(epoch wire.EpochID) wire.Beacon {
 // Sample has objects of the last layer of the past.
 type Sample struct {
 	Block wire.BlockID
-	// ATX and Node are those of a light identity.
+	// ATX and Node belong to a light identity.
 	ATX  wire.ATXID
 	Node wire.NodeID
 	// Pool is the coinbase of about 5 % of all identities.

@@ -46,7 +46,7 @@ func (h *History) summarize(ctx context.Context) *summary {
 	return s
 }
 
-// execute returns the effects of a layer. Those of the effective genesis are the first accounts.
+// execute returns the effects of a layer. The effects of the effective genesis are the first accounts.
 func (l *ledger) execute(layer wire.LayerID) (effects vm.Effects, err error) {
 	h := l.history
 	if layer == h.params.EffectiveGenesis() {

@@ -19,7 +19,7 @@ type Network struct {
 	base *wire.Ballot
 }
 
-// NewNetwork returns a network that refers to no ballots but those of the past, and its own.
+// NewNetwork returns a network that refers to no ballots but the ballots of the past, and its own.
 func (h *History) NewNetwork() *Network {
 	return &Network{history: h, references: make(map[voter]wire.BallotID)}
 }
@@ -58,8 +58,8 @@ type Mesh struct {
 	Applied wire.LayerID
 }
 
-// Proposals returns those of a live layer, with heavy identities last. If set is not nil, all light identities name
-// it. A second call for a layer is an equivocation.
+// Proposals returns the proposals of a live layer, with heavy identities last. If set is not nil, all light identities
+// name it. A second call for a layer is an equivocation.
 func (n *Network) Proposals(layer wire.LayerID, mesh Mesh, set *Set) (proposals []*wire.Proposal, _ error) {
 	h := n.history
 	e := h.epochs[h.params.Epoch(layer)]

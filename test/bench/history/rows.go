@@ -122,7 +122,7 @@ func (h *History) ActiveSets(ctx context.Context) iter.Seq2[history.ActiveSet, e
 	})
 }
 
-// Beacons implements history.Rows. That of the next epoch is left to a bootstrap document.
+// Beacons implements history.Rows. The beacon of the next epoch is left to a bootstrap document.
 func (h *History) Beacons(ctx context.Context) iter.Seq2[history.Beacon, error] {
 	return rows(ctx, h, firstEpoch, h.Current(), func(epoch wire.EpochID) ([]history.Beacon, error) {
 		return []history.Beacon{{Epoch: epoch, Beacon: Beacon(epoch)}}, nil

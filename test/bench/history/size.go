@@ -20,7 +20,7 @@ type Size struct {
 }
 
 const (
-	// heavy is the number of heavy identities, and heavyShare their weight in multiples of that of all others.
+	// heavy is the number of heavy identities, and heavyShare their weight in multiples of the weight of all others.
 	heavy, heavyShare = 200, 19
 	// firstEpoch is the first with ballots.
 	firstEpoch wire.EpochID = 2

@@ -22,7 +22,7 @@ var errFailed = errors.New("the report has a failure")
 
 func main() { os.Exit(run()) }
 
-// run returns the exit code, which has the same meanings as that of smeshery.
+// run returns the exit code, which has the same meanings as in smeshery.
 func run() int {
 	heap.Tune()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)

@@ -19,7 +19,7 @@ import (
 
 // openDir returns a short path that the server's user can enter.
 func openDir(t *testing.T) string {
-	dir, err := os.MkdirTemp("/tmp", "pg") //nolint:usetesting // that of the test is private
+	dir, err := os.MkdirTemp("/tmp", "pg") //nolint:usetesting // t.TempDir is private
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	require.NoError(t, os.Chmod(dir, 0o711))

@@ -5,7 +5,7 @@ import "time"
 // SetProbeInterval must be called before Supervise.
 func (s *Supervised) SetProbeInterval(d time.Duration) { s.probeInterval = d }
 
-// PID returns that of the last server that has started.
+// PID returns the process ID of the last server that has started.
 func (s *Supervised) PID() int { return s.current().pid }
 
 // CheckLocks takes the directory of the processes.

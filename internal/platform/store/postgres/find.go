@@ -39,7 +39,7 @@ func installed() []string {
 }
 
 // FindBinDir returns the directory of the server programs with a major version, which must be
-// that of existing data; 0 is the newest.
+// the version of existing data; 0 is the newest.
 func FindBinDir(ctx context.Context, major int) (string, error) {
 	dirs := installed()
 	if len(dirs) == 0 {

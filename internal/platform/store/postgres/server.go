@@ -212,7 +212,7 @@ func (s *Server) command(dir string, argv func(dir string) []string) (*exec.Cmd,
 		dir = "/proc/self/fd/3"
 	}
 	args := argv(dir)
-	//nolint:noctx // the server runs longer than the context of Start; runCommand handles that of initdb
+	//nolint:noctx // the server runs longer than the context of Start; runCommand handles the context of initdb
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = "/"
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "LC_ALL=C", "TZ=UTC"}

@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
-// runner is the user of the server programs. The zero value is that of this process.
+// runner is the user of the server programs. The zero value is the user of this process.
 type runner struct {
 	drop     bool // this process runs as root, and the programs as uid:gid
 	uid, gid uint32

@@ -29,7 +29,7 @@ CREATE OR REPLACE FUNCTION clock.clock_timestamp() RETURNS timestamptz LANGUAGE 
 RETURN (SELECT shows FROM clock.moves ORDER BY made_at DESC LIMIT 1);`
 
 // Clock stops the time of a migrated database, and returns the clock that moves it. Call it once for a database,
-// before anything is written to it. url is that of the superuser.
+// before anything is written to it. url logs in as the superuser.
 func Clock(t TB, url string) *clocktest.Manual {
 	t.Helper()
 	admin := Open(t, url, "")

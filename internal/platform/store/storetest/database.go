@@ -31,7 +31,7 @@ const (
 type TB = testing.TB
 
 // DB creates a database with the schemas and returns a pool with the writer role of the first
-// one; without schemas, that of the superuser.
+// one; without schemas, the pool logs in as the superuser.
 func DB(t TB, schemas ...store.Schema) *store.DB {
 	t.Helper()
 	first := ""
@@ -41,7 +41,7 @@ func DB(t TB, schemas ...store.Schema) *store.DB {
 	return Open(t, URL(t, schemas...), first)
 }
 
-// Open returns a pool for a database of URL, with the writer role of a schema, or that of the
+// Open returns a pool for a database of URL, with the writer role of a schema, or the role of the
 // superuser if schema is empty. It is closed after the test.
 func Open(t TB, url, schema string) *store.DB {
 	t.Helper()
