@@ -178,42 +178,49 @@ func Accounts() []Account {
 	}
 	accounts := make([]Account, 0, len(all))
 	for _, service := range slices.Sorted(maps.Keys(all)) {
-		c := all[service]
-		inbox := InboxOf(service) + ".>"
-		a := Account{
-			Service: service, Publish: callers[service], Subscribe: append(served[service], inbox),
-			Untrusted: service == PostWorkerService,
-		}
-		if !a.Untrusted {
-			a.Publish = append(a.Publish, inbox) // an empty list would allow all subjects
-		}
-		for _, s := range slices.Concat(c.calls, c.publishes) {
-			a.Publish = append(a.Publish, s.Subject())
-		}
-		if slices.Contains(Services(), service) {
-			a.Publish = append(a.Publish, Problems(service).Subject())
-		}
-		for _, s := range append(c.subscribes, LogLevels()) { // every process has log levels
-			a.Subscribe = append(a.Subscribe, s.Subject())
-		}
-		for _, s := range c.consumes {
-			a.Publish = append(a.Publish, ConsumerRequests(s.Stream())...)
-		}
-		for _, s := range c.measures {
-			a.Publish = append(a.Publish, streamInfo+s.Stream())
-		}
-		a.Publish = append(a.Publish, c.pieceSubjects(service)...)
-		a.Subscribe = append(a.Subscribe, PieceSubject(service, "*", "*"))
-		if service == SupervisorAccount || service == ActivationService {
-			a.Publish = append(a.Publish, StreamRequests()...)
-		}
-		if service == GossipService { // it measures all streams
-			a.Publish = append(a.Publish, streamInfo+PiecesStream)
-		}
-		a.Publish, a.Subscribe = distinct(a.Publish), distinct(a.Subscribe)
-		accounts = append(accounts, a)
+		account := all[service].clientAccount(service)
+		account.Publish = distinct(append(account.Publish, callers[service]...))
+		account.Subscribe = distinct(append(account.Subscribe, served[service]...))
+		accounts = append(accounts, account)
 	}
 	return accounts
+}
+
+// clientAccount returns the permissions that a service needs, apart from serving the requests of other services.
+func (c contract) clientAccount(service string) Account {
+	inbox := InboxOf(service) + ".>"
+	a := Account{
+		Service:   service,
+		Subscribe: []string{inbox},
+		Untrusted: service == PostWorkerService,
+	}
+	if !a.Untrusted {
+		a.Publish = append(a.Publish, inbox) // an empty list would allow all subjects
+	}
+	for _, s := range slices.Concat(c.calls, c.publishes) {
+		a.Publish = append(a.Publish, s.Subject())
+	}
+	if slices.Contains(Services(), service) {
+		a.Publish = append(a.Publish, Problems(service).Subject())
+	}
+	for _, s := range append(c.subscribes, LogLevels()) { // every process has log levels
+		a.Subscribe = append(a.Subscribe, s.Subject())
+	}
+	for _, s := range c.consumes {
+		a.Publish = append(a.Publish, ConsumerRequests(s.Stream())...)
+	}
+	for _, s := range c.measures {
+		a.Publish = append(a.Publish, streamInfo+s.Stream())
+	}
+	a.Publish = append(a.Publish, c.pieceSubjects(service)...)
+	a.Subscribe = append(a.Subscribe, PieceSubject(service, "*", "*"))
+	if service == SupervisorAccount || service == ActivationService {
+		a.Publish = append(a.Publish, StreamRequests()...)
+	}
+	if service == GossipService { // it measures all streams
+		a.Publish = append(a.Publish, streamInfo+PiecesStream)
+	}
+	return a
 }
 
 func distinct(subjects []string) []string {

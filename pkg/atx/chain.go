@@ -155,12 +155,14 @@ func (c *Chain) verifyPosts(m *Message, row *Row) (bool, error) {
 // the identity increased its units, the proof may be valid only with the declared
 // units, so it tries these, too (spec 04 §22.13).
 func (c *Chain) verifyPostV1(a *wire.ActivationTxV1, row *Row) (bool, error) {
-	if a.NIPost == nil || a.NIPost.Post == nil || a.NIPost.PostMetadata == nil {
+	lacksPost := a.NIPost == nil || a.NIPost.Post == nil || a.NIPost.PostMetadata == nil
+	if lacksPost {
 		return false, nil
 	}
 	challenge := wire.Hash32(a.NIPost.PostMetadata.PoetRef())
 	valid, err := c.verifyPost(a.SmesherID, challenge, a.NIPost.Post, row.EffectiveUnits)
-	if valid || err != nil || row.EffectiveUnits == a.NumUnits {
+	decided := valid || err != nil
+	if decided || row.EffectiveUnits == a.NumUnits {
 		return valid, err
 	}
 	return c.verifyPost(a.SmesherID, challenge, a.NIPost.Post, a.NumUnits)

@@ -43,7 +43,8 @@ func (r *Rules) contextV1(m *Message, s Reader, proofs Proofs) (Row, error) {
 // (spec 04 §9.7–8). It returns the identity's commitment.
 func (r *Rules) ancestryV1(a *wire.ActivationTxV1, s Reader, proofs Proofs, row *Row) (wire.ATXID, error) {
 	if a.CommitmentATXID != nil { // an initial ATX, as syntaxV1 has checked
-		row.EffectiveUnits, row.VRFNonce = a.NumUnits, *a.VRFNonce
+		row.EffectiveUnits = a.NumUnits
+		row.VRFNonce = *a.VRFNonce
 		return *a.CommitmentATXID, r.checkCommitment(s, *a.CommitmentATXID, a.PublishEpoch)
 	}
 	commitment, err := commitmentOf(s, a.SmesherID)

@@ -95,7 +95,8 @@ func (r *Rules) evidence(id wire.ATXID, s State) (*wire.ActivationTxV1, error) {
 		if err != nil {
 			return nil, failed("read atx", err)
 		}
-		if found && row.Received != 0 && r.Params.Versions.At(row.PublishEpoch) == Version1 {
+		wasReceived := found && row.Received != 0
+		if wasReceived && r.Params.Versions.At(row.PublishEpoch) == Version1 {
 			return nil, nil
 		}
 		return nil, fmt.Errorf("%w: %v is from a checkpoint, or not of version 1", ErrNoEvidence, id)
@@ -122,7 +123,8 @@ func detectV2(m *Message, posts []Post, marriage *MarriageChange, s State) (bool
 	if err != nil {
 		return false, failed("read malicious", err)
 	}
-	if known || marriage != nil && contains(marriage.Malicious, m.NodeID()) {
+	marriedAsMalicious := marriage != nil && contains(marriage.Malicious, m.NodeID())
+	if known || marriedAsMalicious {
 		return true, nil
 	}
 	for _, detect := range []func(*Message, []Post, *MarriageChange, State) (bool, error){

@@ -124,7 +124,8 @@ func (c Calendar) ProofDue(publish wire.EpochID, claimed time.Time) time.Time {
 // ProofPatience returns until when an identity that has a proof waits for the proofs of other PoETs: usually,
 // and if it has a ShortProof. The rest of the cycle gap is for its PoST proof. now is when it began to ask.
 func (c Calendar) ProofPatience(publish wire.EpochID, now time.Time) (usual, longest time.Time) {
-	patience, ends := c.Poet.CycleGap/6, c.RoundEnds(publish)
+	patience := c.Poet.CycleGap / 6
+	ends := c.RoundEnds(publish)
 	if timeout := c.Poet.RequestTimeout; timeout > 0 {
 		patience = min(patience, timeout)
 	}

@@ -59,7 +59,9 @@ func (r *Rules) wellFormed(m *Message, current wire.EpochID, proofs Proofs) erro
 		return nil
 	}
 	m.weak = r.Params.hasWeakPost(m)
-	if from := r.Params.DistinctFrom; m.weak && from > 0 && m.PublishEpoch() >= from {
+	from := r.Params.DistinctFrom
+	ruleApplies := from > 0 && m.PublishEpoch() >= from
+	if m.weak && ruleApplies {
 		return broken(RuleWeakPost, "its indices repeat, or are beyond its data")
 	}
 	var err error

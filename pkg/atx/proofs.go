@@ -95,7 +95,8 @@ func (p *Params) hasWeakPost(m *Message) bool {
 		return weak(a.InitialPost, a.NumUnits) || a.NIPost != nil && weak(a.NIPost.Post, a.NumUnits)
 	}
 	for _, sub := range subPosts(m.V2) {
-		if weak(&sub.Post, sub.NumUnits) || m.V2.Initial != nil && weak(&m.V2.Initial.Post, sub.NumUnits) {
+		hasWeakProof := weak(&sub.Post, sub.NumUnits) || m.V2.Initial != nil && weak(&m.V2.Initial.Post, sub.NumUnits)
+		if hasWeakProof {
 			return true
 		}
 	}

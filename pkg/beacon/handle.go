@@ -117,7 +117,8 @@ func (p *Protocol) handleVote(now time.Time, raw []byte) Outcome {
 		return malformed(err)
 	}
 	early := m.RoundID == p.round+1 && now.After(p.nextVote)
-	if m.EpochID != p.params.epochAt(now) || m.RoundID != p.round && !early {
+	wrongRound := m.RoundID != p.round && !early
+	if m.EpochID != p.params.epochAt(now) || wrongRound {
 		return ignored(RuleUntimely)
 	}
 	if !p.verifier.VerifyVote(m.SmesherID, m.SignedBytes(), m.Signature) {

@@ -36,7 +36,9 @@ func (p *Protocol) startEpoch(now time.Time, epoch wire.EpochID) error {
 	if p.phase != Idle {
 		return nil
 	}
-	if p.params.Clock.LayerAt(now) != first || first <= p.params.EffectiveGenesis || !p.synced {
+	isEpochStart := p.params.Clock.LayerAt(now) == first
+	canParticipate := first > p.params.EffectiveGenesis && p.synced
+	if !isEpochStart || !canParticipate {
 		p.evict(epoch)
 		return nil
 	}
@@ -187,7 +189,8 @@ func (p *Protocol) evict(epoch wire.EpochID) {
 // Signed processes the signatures for a Request, in the order of its messages. Late
 // ones are dropped. Errors are internal.
 func (p *Protocol) Signed(now time.Time, r Request, signatures [][]byte) (Effects, error) {
-	if p.phase == Idle || r.Epoch != p.running.epoch || r.Round != p.round || len(signatures) != len(r.Messages) {
+	outdated := p.phase == Idle || r.Epoch != p.running.epoch || r.Round != p.round
+	if outdated || len(signatures) != len(r.Messages) {
 		return p.flush(), nil
 	}
 	message, err := p.assemble(now, r, signatures)

@@ -123,7 +123,9 @@ func (c *Certifier) OnMessage(raw []byte, current wire.LayerID, rows Rows) (vali
 	if !c.inTime(m.LayerID, current) {
 		return validation.Ignore, nil, refuse(RuleUnexpectedLayer, "layer %d in layer %d", m.LayerID, current)
 	}
-	if l := c.layers[m.LayerID]; l != nil && l.blocks[m.BlockID] != nil && l.blocks[m.BlockID].done {
+	l := c.layers[m.LayerID]
+	alreadyCertified := l != nil && l.blocks[m.BlockID] != nil && l.blocks[m.BlockID].done
+	if alreadyCertified {
 		return validation.Accept, nil, nil
 	}
 	if !c.validator.Signed(&m) {
@@ -132,7 +134,7 @@ func (c *Certifier) OnMessage(raw []byte, current wire.LayerID, rows Rows) (vali
 	if ok, err := c.validator.Eligible(&m); !ok || err != nil {
 		return validation.Ignore, nil, err
 	}
-	l := c.layer(m.LayerID)
+	l = c.layer(m.LayerID)
 	if m.EligibilityCnt > 0 && l.messages[m.SmesherID] < maxPerSmesher { // others would only fill the certificate
 		l.messages[m.SmesherID]++
 		b := l.block(m.BlockID)
@@ -165,7 +167,8 @@ func (c *Certifier) Register(layer wire.LayerID, block wire.BlockID, rows Rows) 
 
 func (c *Certifier) complete(layer wire.LayerID, block wire.BlockID, rows Rows) (*Save, error) {
 	b := c.layer(layer).blocks[block]
-	if b == nil || !b.registered || b.done || b.total < c.params.Threshold {
+	collecting := b != nil && b.registered && !b.done
+	if !collecting || b.total < c.params.Threshold {
 		return nil, nil
 	}
 	certificate := wire.Certificate{
@@ -262,7 +265,9 @@ func Pertinent(c *wire.Certificate, layer wire.LayerID) (out []wire.CertifyMessa
 	seen := make(map[wire.NodeID][]wire.CertifyMessage)
 	for _, m := range c.Signatures {
 		own := seen[m.SmesherID]
-		if m.LayerID == layer && m.BlockID == c.BlockID && len(own) < maxPerSmesher && !slices.Contains(own, m) {
+		isForBlock := m.LayerID == layer && m.BlockID == c.BlockID
+		isNewAndFits := len(own) < maxPerSmesher && !slices.Contains(own, m)
+		if isForBlock && isNewAndFits {
 			seen[m.SmesherID] = append(own, m)
 			out = append(out, m)
 		}

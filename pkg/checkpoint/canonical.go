@@ -109,6 +109,7 @@ func (c *cursor) number(before string, limit uint64) uint64 {
 		size++
 	}
 	n, err := strconv.ParseUint(string(c.rest[:size]), 10, 64)
-	c.rest, c.ok = c.rest[size:], c.ok && err == nil && n <= limit && (size == 1 || c.rest[0] != '0')
+	c.ok = c.ok && err == nil && n <= limit && (size == 1 || c.rest[0] != '0')
+	c.rest = c.rest[size:]
 	return n
 }

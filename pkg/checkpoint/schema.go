@@ -71,7 +71,9 @@ func (m member) is(want kind) bool {
 
 // isInteger reports whether a JSON number in any notation is an integer.
 func isInteger(number string) bool {
-	if c := number[0]; c != '-' && (c < '0' || c > '9') {
+	c := number[0]
+	isDigit := c >= '0' && c <= '9'
+	if c != '-' && !isDigit {
 		return false
 	}
 	if _, err := strconv.ParseInt(number, 10, 64); err == nil {

@@ -51,7 +51,9 @@ func (s *stream) peek() (byte, error) {
 		if err != nil {
 			return 0, err
 		}
-		if c := b[0]; c != ' ' && c != '\n' && c != '\t' && c != '\r' {
+		c := b[0]
+		isSpace := c == ' ' || c == '\n' || c == '\t' || c == '\r'
+		if !isSpace {
 			return c, nil
 		}
 	}
@@ -74,29 +76,50 @@ func (s *stream) next() ([]byte, error) {
 	if _, err := s.peek(); err != nil {
 		return nil, err
 	}
-	for i, depth, quoted := 0, 0, false; ; {
-		b, err := s.buffered(i + 1)
+	var scanner valueScanner
+	for {
+		text, err := s.buffered(scanner.position + 1)
 		if err != nil {
 			return nil, err
 		}
-		for ; i < len(b); i++ {
-			switch c := b[i]; {
-			case c == '"':
-				quoted = !quoted
-			case quoted:
-				if c == '\\' {
-					i++
-				}
-			case c == '{' || c == '[':
-				depth++
-			case depth == 0 && (c == ',' || c == ':' || c == '}' || c == ']'):
-				s.skip(i)
-				return b[:i], nil
-			case c == '}' || c == ']':
-				depth--
-			}
+		if scanner.findEnd(text) {
+			s.skip(scanner.position)
+			return text[:scanner.position], nil
 		}
 	}
+}
+
+// valueScanner finds the end of a JSON value in a text that grows.
+type valueScanner struct {
+	position int
+	// depth counts the open brackets.
+	depth  int
+	quoted bool
+}
+
+// findEnd advances to the separator after the value, and reports whether the text has that separator yet.
+func (v *valueScanner) findEnd(text []byte) bool {
+	for ; v.position < len(text); v.position++ {
+		switch c := text[v.position]; {
+		case c == '"':
+			v.quoted = !v.quoted
+		case v.quoted:
+			if c == '\\' {
+				v.position++
+			}
+		case c == '{' || c == '[':
+			v.depth++
+		case v.depth == 0 && endsValue(c):
+			return true
+		case c == '}' || c == ']':
+			v.depth--
+		}
+	}
+	return false
+}
+
+func endsValue(c byte) bool {
+	return c == ',' || c == ':' || c == '}' || c == ']'
 }
 
 // value is next for a text that is validated here.
@@ -111,7 +134,10 @@ func (s *stream) value() ([]byte, error) {
 // text reads a string. class is the error for a value of another type.
 func (s *stream) text(name string, class error) (text string, err error) {
 	raw, err := s.value()
-	if err == nil && (raw[0] != '"' || json.Unmarshal(raw, &text) != nil) {
+	if err != nil {
+		return "", err
+	}
+	if raw[0] != '"' || json.Unmarshal(raw, &text) != nil {
 		err = fmt.Errorf("%w: type of %s", class, name)
 	}
 	return text, err
@@ -120,32 +146,45 @@ func (s *stream) text(name string, class error) (text string, err error) {
 // elements calls next until an array or object ends. class is the error for a value of another type. Where the
 // schema does not apply, null is like an empty value.
 func (s *stream) elements(open, closing byte, name string, class error, next func() error) error {
-	if c, err := s.peek(); err != nil {
+	c, err := s.peek()
+	if err != nil {
 		return err
-	} else if c != open {
-		raw, err := s.value()
-		if err != nil || raw[0] == 'n' && !errors.Is(class, ErrSchema) {
-			return err
-		}
-		return fmt.Errorf("%w: type of %s", class, name)
+	}
+	if c != open {
+		return s.otherType(name, class)
 	}
 	s.skip(1)
 	for first := true; ; first = false {
 		c, err := s.peek()
-		if err == nil && c == closing {
-			s.skip(1)
-			return nil
-		}
-		if err == nil && !first {
-			err = s.expect(',')
-		}
-		if err == nil {
-			err = next()
-		}
 		if err != nil {
 			return err
 		}
+		if c == closing {
+			s.skip(1)
+			return nil
+		}
+		if !first {
+			if err := s.expect(','); err != nil {
+				return err
+			}
+		}
+		if err := next(); err != nil {
+			return err
+		}
 	}
+}
+
+// otherType reads a value that stands in place of an array or object. It accepts only null, outside of the schema.
+func (s *stream) otherType(name string, class error) error {
+	raw, err := s.value()
+	if err != nil {
+		return err
+	}
+	isNull := raw[0] == 'n'
+	if isNull && !errors.Is(class, ErrSchema) {
+		return nil
+	}
+	return fmt.Errorf("%w: type of %s", class, name)
 }
 
 func (s *stream) array(name string, class error, item func() error) error {

@@ -122,7 +122,8 @@ func widthMax(width int, mode uint64) uint64 {
 }
 
 func (c *Coder) inRange(v, low, high uint64) uint64 {
-	if c.err == nil && (v < low || v > high) {
+	outOfRange := v < low || v > high
+	if c.err == nil && outOfRange {
 		c.Fail(ErrCompactRange)
 	}
 	if c.err != nil {

@@ -40,7 +40,10 @@ func BuildActiveSet(h History, epoch wire.EpochID) (*ActiveSet, error) {
 	}
 	var atxs atxcache.View
 	var surplus uint64
-	h.ReadATXs(epoch, func(e *atxcache.Epoch) { atxs, surplus = e.View(), e.Surplus(members) })
+	h.ReadATXs(epoch, func(e *atxcache.Epoch) {
+		atxs = e.View()
+		surplus = e.Surplus(members)
+	})
 	if atxs.Len() == 0 {
 		return nil, ErrEvicted
 	}

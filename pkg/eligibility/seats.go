@@ -94,7 +94,8 @@ func (t *Table) Valid(fraction fixed.Num, claimed uint16) (bool, error) {
 }
 
 func (t *Table) word(x int64) (uint64, error) {
-	if x < 0 || x >= t.lottery.Trials || x >= int64(len(t.words))+lookAhead {
+	outsideTable := x < 0 || x >= t.lottery.Trials || x >= int64(len(t.words))+lookAhead
+	if outsideTable {
 		v, err := t.dist.CDF(x)
 		return v.Word(), err
 	}
@@ -117,7 +118,8 @@ func (t *Table) store(x int64, word uint64) bool {
 		return false
 	}
 	if x == 0 {
-		t.words, t.highest = slices.Grow(t.words, 8), slices.Grow(t.highest, 8)
+		t.words = slices.Grow(t.words, 8)
+		t.highest = slices.Grow(t.highest, 8)
 	}
 	t.words = append(t.words, word)
 	if x > 0 {

@@ -73,7 +73,8 @@ func (x Num) MulChecked(y Num) (product Num, ok bool) {
 	w3 := h3 + c3 + c4
 	lo := w0>>FractionBits | w1<<(64-FractionBits)
 	hi := w1>>FractionBits | w2<<(64-FractionBits)
-	if w3 != 0 || w2>>FractionBits != 0 || hi&signBit != 0 {
+	overflows := w3 != 0 || w2>>FractionBits != 0 || hi&signBit != 0
+	if overflows {
 		return Num{lo: math.MaxUint64, hi: (signBit - 1) | sign}, false
 	}
 	return Num{lo: lo, hi: hi | sign}, true

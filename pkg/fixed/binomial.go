@@ -28,14 +28,16 @@ func NewBinomial(n int64, p Num) (Binomial, error) {
 	if p.hi != 0 || p.lo >= 1<<63 {
 		return d, ErrOverflow
 	}
-	d.p, d.q = int64(p.lo), unit-int64(p.lo)
+	d.p = int64(p.lo)
+	d.q = unit - int64(p.lo)
 	if d.q < 0 {
 		d.domain = ErrOverflow
 		return d, nil
 	}
 	if d.p != 0 && d.q != 0 {
 		var c Calc
-		d.lnP, d.lnQ = Raw(ln(uint64(d.p))), Raw(ln(uint64(d.q)))
+		d.lnP = Raw(ln(uint64(d.p)))
+		d.lnQ = Raw(ln(uint64(d.q)))
 		d.lgAll = c.logGamma(n + 1)
 		d.domain = c.Err()
 	}

@@ -115,7 +115,8 @@ func (c *Calc) exp(x Num) Num {
 	}
 	k := mulFloor(m.lo, log2e) >> FractionBits
 	y := m.lo - mulFloor(k<<FractionBits, ln2)
-	e, q := unit+y, y
+	e := unit + y
+	q := y
 	for j := 2; j <= lastTerm; j++ {
 		q = mulFloor(q, y)
 		e += mulFloor(q, inverseFactorial(j))

@@ -41,7 +41,8 @@ func (p *Protocol) Execute() Output {
 		}
 		out.Value = referring(ref)
 	}
-	if p.at.Round >= wire.Softlock && p.coin != nil && !p.coinOut {
+	coinIsPending := p.coin != nil && !p.coinOut
+	if p.at.Round >= wire.Softlock && coinIsPending {
 		p.coinOut = true
 		out.Coin = new(vrf.LSB(*p.coin) == 1)
 	}
@@ -94,11 +95,13 @@ func (p *Protocol) commit(iter uint8) *wire.Hash32 {
 	// In the first iteration this wraps to 255, as in the whole network.
 	before := p.references(wire.IterRound{Iter: iter - 1, Round: wire.Commit}, 1)
 	for _, c := range casts {
-		list, ref := c.entry.list, c.reference()
+		list := c.entry.list
+		ref := c.reference()
 		_, valid := p.valid[ref]
-		if valid && c.grade == 2 && s3.covers(list) &&
-			(s5.within(list) || slices.Contains(before, ref)) &&
-			(p.locked == nil || *p.locked == ref) {
+		acceptable := valid && c.grade == 2 && s3.covers(list) &&
+			(s5.within(list) || slices.Contains(before, ref))
+		lockAllows := p.locked == nil || *p.locked == ref
+		if acceptable && lockAllows {
 			return &ref
 		}
 	}

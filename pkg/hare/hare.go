@@ -73,7 +73,9 @@ type LayerStart struct {
 // the node is not synced, or the epoch has no beacon (spec 05 §6.1).
 func (h *Hare) StartLayer(in LayerStart) []Effect {
 	h.serving.drop(in.Layer)
-	if !h.params.Runs(in.Layer) || !in.Synced || in.Beacon == nil || wire.IsZero(*in.Beacon) {
+	hasBeacon := in.Beacon != nil && !wire.IsZero(*in.Beacon)
+	canRun := h.params.Runs(in.Layer) && in.Synced
+	if !canRun || !hasBeacon {
 		return nil
 	}
 	at, exists := h.find(in.Layer)

@@ -119,7 +119,8 @@ func (h *Hare) afterProofs(s *session) []Effect {
 func (h *Hare) execute(s *session) []Effect {
 	at := s.protocol.At()
 	unproven := s.proving != nil
-	if at == (wire.IterRound{}) && (unproven || len(s.seats) > 0) {
+	mayBeEligible := unproven || len(s.seats) > 0
+	if at == (wire.IterRound{}) && mayBeEligible {
 		s.protocol.SetInitial(SelectProposals(s.beacon, h.node.Selection(s.layer, s.identities)))
 	}
 	out := s.protocol.Execute()
@@ -161,7 +162,8 @@ func (h *Hare) end(s *session, err error) []Effect {
 // sign requests signatures of a round's value for every identity with seats (spec 05 §6.4).
 func (h *Hare) sign(s *session, seats []Seated, out Output) []Effect {
 	// A longer list exceeds a message; go-spacemesh would crash on it.
-	if out.Value == nil || len(seats) == 0 || len(out.Value.Proposals) > wire.MaxHareProposals {
+	nothingToSend := out.Value == nil || len(seats) == 0
+	if nothingToSend || len(out.Value.Proposals) > wire.MaxHareProposals {
 		return nil
 	}
 	value := *out.Value

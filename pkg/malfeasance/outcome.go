@@ -57,7 +57,8 @@ func (v *Validator) ValidateSync(response []byte, expected wire.NodeID) Outcome 
 	}
 	out := v.newProof(id, &p)
 	if out.Action == validation.Accept && id != expected {
-		out.Action, out.Err = validation.Reject, broken(RuleWrongIdentity, "got %v, expected %v", id, expected)
+		out.Action = validation.Reject
+		out.Err = broken(RuleWrongIdentity, "got %v, expected %v", id, expected)
 	}
 	return out
 }

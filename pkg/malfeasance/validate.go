@@ -76,7 +76,8 @@ func (v *Validator) equivocation(domain signing.Domain, a, b half) error {
 	if err := v.known(a.id); err != nil {
 		return err
 	}
-	if a.id != b.id || a.slot != b.slot || a.hash == b.hash {
+	sameSignerAndSlot := a.id == b.id && a.slot == b.slot
+	if !sameSignerAndSlot || a.hash == b.hash {
 		return broken(RuleNotEquivocation, "%v and %v", a.id, b.id)
 	}
 	return nil
@@ -143,7 +144,8 @@ func (v *Validator) invalidPost(p *wire.InvalidPostIndexProof) error {
 	if err := v.signedATX(a); err != nil {
 		return err
 	}
-	if a.NIPost == nil || a.NIPost.Post == nil || a.NIPost.PostMetadata == nil {
+	lacksPost := a.NIPost == nil || a.NIPost.Post == nil || a.NIPost.PostMetadata == nil
+	if lacksPost {
 		return broken(RuleNoPost, "atx %v", a.ID())
 	}
 	commitment, err := v.commitmentOf(a)

@@ -104,7 +104,8 @@ func (a *account) fill(txs []Tx, seed []byte) {
 func bestOf(group []Tx, balance uint64, seed []byte) (best *Tx) {
 	for i := range group {
 		tx := &group[i]
-		if tx.Spending() <= balance && (best == nil || Better(tx, best, seed)) {
+		isBestAffordable := tx.Spending() <= balance && (best == nil || Better(tx, best, seed))
+		if isBestAffordable {
 			best = tx
 		}
 	}

@@ -97,7 +97,9 @@ func (p *Pool) insert(a *account, tx *Tx) error {
 
 // drop drops the estimate of an account without pending transactions.
 func (p *Pool) drop(principal wire.Address) {
-	if a := p.accounts[principal]; a != nil && len(a.list) == 0 && !a.more {
+	a := p.accounts[principal]
+	isEmpty := a != nil && len(a.list) == 0 && !a.more
+	if isEmpty {
 		delete(p.accounts, principal)
 	}
 }

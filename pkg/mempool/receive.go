@@ -114,7 +114,8 @@ func checkForBlock(m *vm.Machine, msg Message, j Outcome, accounts vm.AccountRea
 		return Outcome{}, err
 	}
 	j.Store = Raw
-	if err == nil && (msg.Verified || m.Verify(&tx)) {
+	authentic := err == nil && (msg.Verified || m.Verify(&tx))
+	if authentic {
 		j.Store = WithHeader
 		j.Tx.Header = tx.Header
 	}

@@ -38,7 +38,9 @@ func (p *Params) UntilGracefulShutdown(now time.Time) time.Duration {
 
 // Preround returns for how long after the layer's start hare accepts proposals.
 func (p *Params) Preround(layer wire.LayerID) time.Duration {
-	if h := p.Hare4; h.Enable && layer >= h.EnableLayer && layer < h.DisableLayer {
+	h := p.Hare4
+	inHare4Layers := layer >= h.EnableLayer && layer < h.DisableLayer
+	if h.Enable && inHare4Layers {
 		return h.PreroundDelay
 	}
 	return p.Hare3.PreroundDelay

@@ -51,7 +51,8 @@ func ParseKeyFile(raw []byte) (HostKey, error) {
 		return HostKey{}, fmt.Errorf("%w: %w", ErrKeyFile, err)
 	}
 	rest, ok := bytes.CutPrefix(file.Key, privateKeyHead())
-	if !ok || len(rest) != ed25519.PrivateKeySize || file.ID == "" {
+	malformedKey := !ok || len(rest) != ed25519.PrivateKeySize
+	if malformedKey || file.ID == "" {
 		return HostKey{}, fmt.Errorf("%w: not an ed25519 key", ErrKeyFile)
 	}
 	key := NewHostKey([32]byte(rest[:32]))

@@ -91,7 +91,8 @@ func (c *TimeCheck) Check(r *TimeRound) (next time.Duration, stop bool) {
 	})
 	switch responses, against := len(r.offsets), len(wrong); {
 	case 2*against > responses+r.Silent:
-		c.confirmed, c.offset = false, time.Duration(wrong[against/2]) // a mean could be zero
+		c.confirmed = false
+		c.offset = time.Duration(wrong[against/2]) // a mean could be zero
 		if r.Ready(c.Params.Required) && r.started >= c.countAt {
 			c.failures = c.failures + 1
 			c.countAt = r.started + int64(c.Params.Interval)

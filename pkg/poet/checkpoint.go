@@ -45,7 +45,8 @@ func (c *Checkpoint) Seal() ([]byte, error) {
 func OpenCheckpoint(sealed []byte) (Checkpoint, error) {
 	var c Checkpoint
 	cut := len(sealed) - len(wire.Hash32{})
-	if cut < 0 || wire.Sum(sealed[:cut]) != [32]byte(sealed[cut:]) || codec.Decode(sealed[:cut], &c) != nil {
+	badChecksum := cut < 0 || wire.Sum(sealed[:cut]) != [32]byte(sealed[cut:])
+	if badChecksum || codec.Decode(sealed[:cut], &c) != nil {
 		return Checkpoint{}, ErrCheckpoint
 	}
 	return c, nil

@@ -42,7 +42,8 @@ func (t *MembershipTree) Members() uint64 { return t.parked.leaves }
 // It fails if an index is out of range.
 func (t *MembershipTree) Prove(indices ...uint64) ([]wire.Hash32, error) {
 	for i, index := range indices {
-		if index >= t.Members() || i > 0 && indices[i-1] >= index {
+		outOfOrder := i > 0 && indices[i-1] >= index
+		if index >= t.Members() || outOfOrder {
 			return nil, fmt.Errorf("membership proof of index %d of %d members", index, t.Members())
 		}
 	}

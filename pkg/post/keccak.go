@@ -19,7 +19,8 @@ type sponge struct {
 func (s *sponge) write(p []byte) {
 	for len(p) > 0 {
 		k := copy(s.buf[s.n:], p)
-		s.n, p = s.n+k, p[k:]
+		s.n = s.n + k
+		p = p[k:]
 		if s.n == keccakRate {
 			s.absorb()
 		}
@@ -61,7 +62,8 @@ func (h *keyedHash) setKey(key []byte) {
 	} else {
 		copy(block[:], key)
 	}
-	h.inner, h.outer = sponge{}, sponge{}
+	h.inner = sponge{}
+	h.outer = sponge{}
 	for i, b := range block {
 		pad[i] = b ^ 0x36
 	}
@@ -77,7 +79,8 @@ func (h *keyedHash) derive(salt, out []byte) {
 	var counter [4]byte
 	var digest [keccakDigest]byte
 	for block := uint32(1); len(out) > 0; block++ {
-		inner, outer := h.inner, h.outer
+		inner := h.inner
+		outer := h.outer
 		binary.BigEndian.PutUint32(counter[:], block)
 		inner.write(salt)
 		inner.write(counter[:])

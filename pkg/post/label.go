@@ -45,7 +45,7 @@ type Labeler struct {
 // NewLabeler fails with ErrScryptParams for parameters for which no labels are defined.
 // Scratch memory is allocated on first use.
 func NewLabeler(cost Scrypt) (*Labeler, error) {
-	if !cost.Valid() || cost.N > maxScryptMemory/128/cost.R || cost.P > maxScryptMemory/128/cost.R {
+	if !cost.computable() {
 		return nil, ErrScryptParams
 	}
 	return &Labeler{cost: cost, kernel: labelKernels()[0], lanes: maxLanes}, nil
@@ -71,7 +71,8 @@ func (l *Labeler) Fill(places []Place, out []FullLabel) {
 	for len(places) > 0 {
 		n := min(len(places), l.lanes)
 		l.fillLanes(places[:n], out[:n])
-		places, out = places[n:], out[n:]
+		places = places[n:]
+		out = out[n:]
 	}
 }
 
@@ -124,6 +125,7 @@ func (l *Labeler) Range(commitment [32]byte, start uint64, out []byte, search *N
 			copy(out[LabelSize*i:], l.labels[i][:LabelSize])
 			search.Offer(start+uint64(i), &l.labels[i])
 		}
-		start, out = start+uint64(n), out[LabelSize*n:]
+		start = start + uint64(n)
+		out = out[LabelSize*n:]
 	}
 }

@@ -12,7 +12,9 @@ type Layout struct {
 func NewLayout(labelsPerUnit uint64, numUnits uint32, maxFileSize uint64) (l Layout, ok bool) {
 	labels, fits := NumLabels(numUnits, labelsPerUnit)
 	perFile := maxFileSize / LabelSize
-	if !fits || labels == 0 || perFile == 0 || labels > (1<<64-1)/LabelSize {
+	empty := labels == 0 || perFile == 0
+	overflows := !fits || labels > (1<<64-1)/LabelSize
+	if empty || overflows {
 		return Layout{}, false
 	}
 	files := (labels-1)/perFile + 1

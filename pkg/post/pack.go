@@ -31,7 +31,9 @@ func PackIndices(indices []uint64, width int) []byte {
 // UnpackIndex returns the index at an ordinal; ok is false if packed is too short or
 // width is not 1…64.
 func UnpackIndex(packed []byte, width, ordinal int) (index uint64, ok bool) {
-	if width <= 0 || width > 64 || ordinal < 0 || ordinal >= len(packed)*8/width {
+	validWidth := width > 0 && width <= 64
+	exists := validWidth && ordinal >= 0 && ordinal < len(packed)*8/width
+	if !exists {
 		return 0, false
 	}
 	pos := ordinal * width
@@ -54,7 +56,8 @@ func UnpackIndex(packed []byte, width, ordinal int) (index uint64, ok bool) {
 func WeakIndices(packed []byte, k2, numUnits uint32, labelsPerUnit uint64) bool {
 	numLabels, ok := NumLabels(numUnits, labelsPerUnit)
 	width := IndexBits(numLabels)
-	if !ok || numLabels == 0 || uint64(len(packed)) != PackedLen(uint64(k2), width) {
+	malformed := !ok || numLabels == 0 || uint64(len(packed)) != PackedLen(uint64(k2), width)
+	if malformed {
 		return false
 	}
 	seen := make([]uint64, 0, 64)

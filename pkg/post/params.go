@@ -21,6 +21,15 @@ func (s Scrypt) Valid() bool {
 	return powerOfTwo(s.N) && s.N >= 2 && powerOfTwo(s.R) && powerOfTwo(s.P)
 }
 
+// computable reports whether the parameters are valid, and need no more than maxScryptMemory.
+func (s Scrypt) computable() bool {
+	if !s.Valid() {
+		return false
+	}
+	maxBlocks := maxScryptMemory / 128 / s.R // a block has 128 × R bytes
+	return s.N <= maxBlocks && s.P <= maxBlocks
+}
+
 func powerOfTwo(v uint64) bool { return bits.OnesCount64(v) == 1 }
 
 // maxScryptMemory limits the scratch memory of one label, to protect the machine from a

@@ -44,7 +44,9 @@ func newScanner(
 	kernels []scanKernel, challenge wire.Hash32, first uint32, pows []uint64, limit Difficulty,
 ) (*Scanner, error) {
 	group := NonceGroup(first)
-	if first%NoncesPerGroup != 0 || len(pows) == 0 || uint64(group)+uint64(len(pows)) > MaxNonceGroup+1 {
+	wholeGroups := first%NoncesPerGroup == 0 && len(pows) > 0
+	beyondLastGroup := uint64(group)+uint64(len(pows)) > MaxNonceGroup+1
+	if !wholeGroups || beyondLastGroup {
 		return nil, ErrNonceRange
 	}
 	s := &Scanner{start: first, end: first + uint32(len(pows))*NoncesPerGroup}

@@ -25,7 +25,8 @@ func scanKernels() []scanKernel {
 	if !x.HasAES || !x.HasSSE41 {
 		return nil
 	}
-	if x.HasAVX512F && x.HasAVX512BW && x.HasAVX512VAES {
+	hasVAES512 := x.HasAVX512F && x.HasAVX512BW && x.HasAVX512VAES
+	if hasVAES512 {
 		out = append(out, scanKernel{"VAES-512", zerosVAES512, lazyAESNI})
 	}
 	if x.HasAVX2 && hasVAES() {

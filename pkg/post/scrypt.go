@@ -13,7 +13,7 @@ import (
 // Labels have R = P = 1; a Labeler computes them much faster. The error is
 // ErrScryptParams.
 func DeriveKey(password, salt []byte, cost Scrypt, out []byte) error {
-	if !cost.Valid() || cost.N > maxScryptMemory/128/cost.R || cost.P > maxScryptMemory/128/cost.R {
+	if !cost.computable() {
 		return ErrScryptParams
 	}
 	var prf keyedHash

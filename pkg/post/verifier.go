@@ -78,7 +78,9 @@ func (b *batch) add(task int, c *check, index int) {
 		return // done: only its first bad index is reported
 	}
 	b.places[b.n] = c.places[index]
-	b.from[b.n].task, b.from[b.n].index, b.from[b.n].check = task, index, c
+	b.from[b.n].task = task
+	b.from[b.n].index = index
+	b.from[b.n].check = c
 	b.n++
 	if b.n == maxLanes {
 		b.flush()
@@ -109,7 +111,8 @@ func (v *Verifier) VerifySolution(task *PowTask, pow uint64) error {
 		return ErrNoPow
 	}
 	valid, err := task.Check(v.pow, pow)
-	if err == nil && (!valid || pow > MaxPow) {
+	badPow := !valid || pow > MaxPow
+	if err == nil && badPow {
 		return broken(RulePow, "%d in group %d", pow, task.Group)
 	}
 	return err

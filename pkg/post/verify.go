@@ -81,7 +81,8 @@ func (p *Params) selected(t *Task, limit Difficulty, width int) (*check, error) 
 		}
 		c.places[i] = Place{Commitment: commitment, Index: index}
 	}
-	challenge, nonce := t.Statement.Challenge, t.Proof.Nonce
+	challenge := t.Statement.Challenge
+	nonce := t.Proof.Nonce
 	c.group = newAES(GroupKey(challenge, NonceGroup(nonce), t.Proof.Pow))
 	c.lane = int(nonce % NoncesPerGroup)
 	c.lazyKey = LazyKey(challenge, nonce, t.Proof.Pow)
@@ -94,7 +95,8 @@ func (c *check) verifyLabel(i int, full *FullLabel) error {
 	var out [16]byte
 	label := full.Short()
 	c.group.Encrypt(out[:], label[:])
-	got, limit := out[c.lane], c.limit.Msb()
+	got := out[c.lane]
+	limit := c.limit.Msb()
 	switch {
 	case got < limit:
 		return nil

@@ -48,7 +48,9 @@ func (s *NonceSearch) Offer(index uint64, label *FullLabel) {
 	if s == nil || bytes.Compare(label[:], s.Limit[:]) >= 0 {
 		return
 	}
-	s.Limit, s.Nonce, s.Found = *label, index, true
+	s.Limit = *label
+	s.Nonce = index
+	s.Found = true
 }
 
 // Merge adds the result of a search in other labels with the same difficulty.
@@ -57,7 +59,8 @@ func (s *NonceSearch) Merge(other *NonceSearch) {
 		return
 	}
 	order := bytes.Compare(other.Limit[:], s.Limit[:])
-	if order < 0 || order == 0 && s.Found && other.Nonce < s.Nonce {
+	winsTie := order == 0 && s.Found && other.Nonce < s.Nonce
+	if order < 0 || winsTie {
 		*s = *other
 	}
 }

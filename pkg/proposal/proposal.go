@@ -61,7 +61,8 @@ func (j *Validator) proposal(s ProposalStore, blob []byte, expected *wire.Hash32
 		return nil, broke(RuleBallotSignature, validation.Ignore, "smesher %s", p.SmesherID)
 	}
 	known := s.ProposalKnown(a.ID)
-	if expected != nil && !wire.IsZero(*expected) && *expected != wire.Pad32(a.ID) {
+	wasRequested := expected != nil && !wire.IsZero(*expected)
+	if wasRequested && *expected != wire.Pad32(a.ID) {
 		return nil, broke(RuleWrongID, validation.Reject, "expected %s, got %s", expected, a.ID)
 	}
 	if err := j.checkATXField(&p.Ballot); err != nil {
@@ -90,7 +91,9 @@ func (j *Validator) timely(w World, layer wire.LayerID) error {
 // contents implements rows 11 to 18 of spec 06 §7.1.
 func (j *Validator) contents(s ProposalStore, a *Arrival) error {
 	stored, err := j.Ballot(s, &a.Proposal.Ballot)
-	if rule, ok := RuleOf(err); err != nil && (!ok || rule.Rule != RuleKnown) {
+	rule, ok := RuleOf(err)
+	alreadyKnown := ok && rule.Rule == RuleKnown
+	if err != nil && !alreadyKnown {
 		return err
 	}
 	a.Ballot = stored

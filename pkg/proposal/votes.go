@@ -12,8 +12,10 @@ func CheckVotes(layer wire.LayerID, votes *wire.Votes, hdist, maxExceptions uint
 	byLayer := make(map[wire.LayerID]wire.BlockID, len(votes.Support))
 	for i := range votes.Support {
 		v := &votes.Support[i]
-		if other, twice := byLayer[v.LayerID]; twice && other != v.ID &&
-			uint64(v.LayerID)+uint64(hdist) > uint64(layer) {
+		other, twice := byLayer[v.LayerID]
+		conflicts := twice && other != v.ID
+		withinHdist := uint64(v.LayerID)+uint64(hdist) > uint64(layer)
+		if conflicts && withinHdist {
 			return broke(RuleDoubleVote, validation.Reject, "supports %s and %s in layer %d", other, v.ID, v.LayerID)
 		}
 		byLayer[v.LayerID] = v.ID

@@ -89,7 +89,8 @@ func (s Slot) Guarded() bool {
 
 // After reports whether the slot begins after a layer, which is in the given epoch.
 func (s Slot) After(layer wire.LayerID, epoch wire.EpochID) bool {
-	if s.Kind == SlotATX || s.Kind == SlotBeaconFirst || s.Kind == SlotBeaconFollowup {
+	countsEpochs := s.Kind == SlotATX || s.Kind == SlotBeaconFirst || s.Kind == SlotBeaconFollowup
+	if countsEpochs {
 		return s.Major > uint32(epoch)
 	}
 	return s.Major > uint32(layer)

@@ -174,7 +174,8 @@ func (r *Trial) base(b *Ballot) (*opinion, error) {
 	case ok:
 		base = known.opinion
 	default:
-		base, missing = emptyOpinion(t.evicted), refuse(RuleBaseMissing, "%s", b.Votes.Base)
+		base = emptyOpinion(t.evicted)
+		missing = refuse(RuleBaseMissing, "%s", b.Votes.Base)
 	}
 	if base.end >= b.Layer {
 		return nil, refuse(RuleBaseNotEarlier, "base in layer %d, ballot in %d", base.end, b.Layer)
@@ -210,7 +211,9 @@ func (r *Trial) reference(b *Ballot, fresh *ballot) error {
 	if !ok {
 		return refuse(RuleATXMissing, "%s in epoch %d", b.ATX, target)
 	}
-	fresh.atx, fresh.atxWeight, fresh.height = b.ATX, atx.Weight, atx.Height
+	fresh.atx = b.ATX
+	fresh.atxWeight = atx.Weight
+	fresh.height = atx.Height
 	fresh.beacon = b.EpochData.Beacon
 	fresh.slots = b.EpochData.Slots
 	fresh.inherited = b.inherited

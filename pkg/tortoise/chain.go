@@ -186,7 +186,8 @@ func build(
 		trusted = b.tail.first == start
 		b.tail = b.tail.prev
 	}
-	if b.tail == nil || aligned(b.tail.first) != aligned(start) || trusted {
+	needsNewSegment := b.tail == nil || aligned(b.tail.first) != aligned(start) || trusted
+	if needsNewSegment {
 		b.open(before, hasBefore, votes)
 	}
 	return b.finish(votes, marks)
@@ -229,10 +230,12 @@ func agree(s *segment, first wire.LayerID, votes []*layerVote) bool {
 func (b *builder) add(vote *layerVote) {
 	slot := int(b.next % segmentSize)
 	b.next++
-	if s := b.tail.slots; s != nil && s.used > slot && s.votes[slot] == vote {
+	s := b.tail.slots
+	alreadyStored := s != nil && s.used > slot && s.votes[slot] == vote
+	if alreadyStored {
 		return
 	}
-	if s := b.tail.slots; s == nil || s.used != slot {
+	if s == nil || s.used != slot {
 		fresh := &slots{used: slot}
 		if s != nil {
 			copy(fresh.votes[:slot], s.votes[:slot])

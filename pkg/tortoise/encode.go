@@ -36,7 +36,8 @@ func (t *Tortoise) EncodeVotes(current wire.LayerID, preferred ...wire.BallotID)
 	for _, id := range preferred {
 		// An old base makes a ballot large, and peers may have evicted it.
 		b, ok := (&Trial{t: t}).ballot(&id)
-		if ok && !b.malicious && b.layer < current && within(t.params.Hdist, b.layer, current) {
+		canBeBase := ok && !b.malicious && b.layer < current && within(t.params.Hdist, b.layer, current)
+		if canBeBase {
 			if opinion, err := e.encode(b.opinion, id); err == nil {
 				return opinion, nil
 			}

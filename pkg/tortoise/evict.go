@@ -19,7 +19,8 @@ func (t *Tortoise) evict() {
 		return
 	}
 	start := t.verified - window
-	if start <= t.evicted || t.pending != 0 && t.pending < start {
+	evictsPendingLayer := t.pending != 0 && t.pending < start
+	if start <= t.evicted || evictsPendingLayer {
 		return
 	}
 	t.dropPlaces(start)

@@ -96,7 +96,8 @@ func (t *Tortoise) startWalkers(ballots []place) []*walker {
 			continue
 		}
 		weight := b.weight()
-		if b.malicious || weight.IsZero() || b.opinion.tail == nil {
+		hasNoEffect := b.malicious || weight.IsZero() || b.opinion.tail == nil
+		if hasNoEffect {
 			continue
 		}
 		w := byOpinion[b.opinion]

@@ -102,7 +102,8 @@ func (t *Tortoise) OnHareOutput(id wire.LayerID, output wire.BlockID) {
 		return
 	}
 	same := l.setHareOutput(output)
-	if !same && id <= t.processed && within(t.params.Hdist, id, t.last) {
+	affectsOpinions := id <= t.processed && within(t.params.Hdist, id, t.last)
+	if !same && affectsOpinions {
 		t.recomputeOpinions(id, true)
 	}
 }

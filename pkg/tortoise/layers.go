@@ -68,7 +68,9 @@ func (s *layers) drop(first wire.LayerID) {
 func (s *layers) below(id wire.LayerID) *layer {
 	var nearest *layer
 	for at, l := range s.ahead {
-		if at < id && len(l.blocks) > 0 && (nearest == nil || nearest.id < at) {
+		isEarlierWithBlocks := at < id && len(l.blocks) > 0
+		isNearer := nearest == nil || nearest.id < at
+		if isEarlierWithBlocks && isNearer {
 			nearest = l
 		}
 	}

@@ -107,12 +107,15 @@ type references map[wire.BallotID]*EpochData
 // of the verified layer: up to an epoch, which doubles time and memory. Their votes are only on
 // layers that are evicted, too. So they are read just for the ballots that later ones can refer to.
 func (t *Tortoise) startOfRecovery(r Reader) (wire.LayerID, references) {
-	genesis, first := t.params.EffectiveGenesis, t.params.RecoveryStart(r.LastApplied())
+	genesis := t.params.EffectiveGenesis
+	first := t.params.RecoveryStart(r.LastApplied())
 	verified := min(r.LastValid(), r.LastApplied())
 	start := verified - min(verified, wire.LayerID(max(t.params.WindowAt(verified), t.params.Hdist)))
 	for _, x := range []wire.LayerID{max(start, first), first} {
-		prev, ok := r.Opinion(x - 1)
-		if opinion, also := r.Opinion(x); x > genesis+1 && ok && also {
+		prev, hasPrev := r.Opinion(x - 1)
+		opinion, hasOpinion := r.Opinion(x)
+		hasBothOpinions := hasPrev && hasOpinion
+		if x > genesis+1 && hasBothOpinions {
 			t.recoverFrom(x, opinion, prev)
 			return x, readReferences(r, first, x)
 		}
@@ -214,7 +217,8 @@ func (t *Tortoise) recoverBallots(r Reader, id wire.LayerID, absent references) 
 			absent.read(r, b.Ref)
 			absent.resolve(b)
 		}
-		if id > t.evicted+1 && l.knownOpinion(b.Opinion) == nil && !t.reproduces(b) {
+		opinionIsUnknown := id > t.evicted+1 && l.knownOpinion(b.Opinion) == nil
+		if opinionIsUnknown && !t.reproduces(b) {
 			t.findVotes(r, b, ballots[i+1:])
 		}
 		t.recoverBallot(b)
@@ -250,8 +254,12 @@ func (t *Tortoise) reproduces(b *Ballot) bool {
 func (t *Tortoise) decodeStored(b *Ballot, base *opinion) (*decoded, error) {
 	votes, err := t.decodeVotes(base, &b.Votes, b.Layer, 0)
 	first := t.evicted + 1
-	if err != nil || votes.hash == b.Opinion || votes.start > first || b.Layer == first {
+	if err != nil {
 		return votes, err
+	}
+	needsNoRepair := votes.hash == b.Opinion || votes.start > first || b.Layer == first
+	if needsNoRepair {
+		return votes, nil
 	}
 	window := &decoded{
 		base: emptyOpinion(first), start: first, from: votes.from, votes: votes.votes[first-votes.start:],

@@ -77,7 +77,8 @@ func (t *Tortoise) result(l *layer) LayerResult {
 // changes nothing, if opinion is not the current one.
 func (t *Tortoise) OnApplied(id wire.LayerID, opinion wire.Hash32) (bool, Effects) {
 	l := t.layers.get(id)
-	if l == nil || id > t.processed || l.opinion != opinion {
+	unprocessed := l == nil || id > t.processed
+	if unprocessed || l.opinion != opinion {
 		return false, Effects{}
 	}
 	before := t.pending

@@ -96,7 +96,8 @@ func (t *Tortoise) adoptBlocks(owner *ballot, vote *layerVote) {
 			b.validity = against
 		}
 		t.register(l, b)
-		if owner.layer <= t.counted && !vote.abstain && b.height <= owner.height {
+		countsAgainst := owner.layer <= t.counted && !vote.abstain && b.height <= owner.height
+		if countsAgainst {
 			b.margin = b.margin.Sub(owner.weight())
 		}
 	}

@@ -50,7 +50,9 @@ func (t *Tortoise) countVerifying(l *layer, first, end int) bool {
 func (t *Tortoise) goodWeight(l *layer, first, end int) (good fixed.Num) {
 	voted := t.layers.get(l.id - 1)
 	for i := first; i < end; i++ {
-		if b := l.ballot(i); !b.badBeacon && b.opinion.hash == voted.opinion && voted.refHeight <= b.height {
+		b := l.ballot(i)
+		isGood := !b.badBeacon && b.opinion.hash == voted.opinion && voted.refHeight <= b.height
+		if isGood {
 			good = good.Add(b.weight())
 		}
 	}

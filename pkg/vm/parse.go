@@ -104,7 +104,8 @@ func (tx *Transaction) readTemplate() error {
 	if !ok {
 		return broken(RuleMalformed, "unknown template")
 	}
-	tx.template, tx.spawned.template = t, t
+	tx.template = t
+	tx.spawned.template = t
 	tx.bodyEnd += len(wire.Address{})
 	return nil
 }

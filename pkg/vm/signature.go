@@ -69,7 +69,8 @@ func (tx *Transaction) multisigSignatures(dst []Signature, part []byte) ([]Signa
 	for range args.Required {
 		var s keyedSignature
 		n, err := codec.DecodePrefix(part[size:], &s)
-		if err != nil || int(s.key) <= last || int(s.key) >= len(args.Keys) {
+		badKeyIndex := int(s.key) <= last || int(s.key) >= len(args.Keys)
+		if err != nil || badKeyIndex {
 			return dst[:start], false
 		}
 		size = size + n

@@ -30,7 +30,8 @@ func words() []string { return strings.Fields(english) }
 // Mnemonic returns the 12 to 24 words for 16, 20, 24, 28 or 32 bytes of entropy. It fails for any
 // other length.
 func Mnemonic(entropy []byte) (string, error) {
-	if len(entropy) < 16 || len(entropy) > 32 || len(entropy)%4 != 0 {
+	outOfRange := len(entropy) < 16 || len(entropy) > 32
+	if outOfRange || len(entropy)%4 != 0 {
 		return "", fmt.Errorf("%d bytes of entropy are not 16, 20, 24, 28 or 32", len(entropy))
 	}
 	list := words()
@@ -58,7 +59,8 @@ func CheckMnemonic(mnemonic string) error {
 		return ErrWhitespace
 	}
 	n := len(parts)
-	if n < 12 || n > 24 || n%3 != 0 {
+	outOfRange := n < 12 || n > 24
+	if outOfRange || n%3 != 0 {
 		return ErrMnemonic
 	}
 	list := words()

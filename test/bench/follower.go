@@ -62,7 +62,8 @@ func (i implementation) start(ctx context.Context, dir string, network settings)
 		f.end(err)
 		return nil, err
 	}
-	f.started, f.program = time.Now(), startProgram(ctx, i.name, i.path, filepath.Join(dir, "logs"), f.end, args)
+	f.started = time.Now()
+	f.program = startProgram(ctx, i.name, i.path, filepath.Join(dir, "logs"), f.end, args)
 	return f, nil
 }
 
@@ -75,7 +76,9 @@ func (f *follower) addAddresses(ctx context.Context, dir string, all settings) e
 		return err
 	}
 	peers = "/ip4/" + strings.Replace(peers, ":", "/tcp/", 1)
-	f.address, all["p2p.listen"], all["api.grpc-public-listener"] = peers+"/p2p/"+id, []string{peers}, public
+	f.address = peers + "/p2p/" + id
+	all["p2p.listen"] = []string{peers}
+	all["api.grpc-public-listener"] = public
 	// The usual backoff would add up to two minutes to the time of a slow start.
 	f.api, err = grpc.NewClient(public, grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithConnectParams(grpc.ConnectParams{

@@ -163,7 +163,8 @@ func (s *session) measureRequests(ctx context.Context) (string, error) {
 	defer cancel()
 	h := s.run.history
 	about := &subjects{Sample: h.Sample(), layer: h.Last(), epoch: uint32(h.Current())}
-	about.pool, about.local = address.Text(s.params.HRP, about.Pool), address.Text(s.params.HRP, history.Coinbase())
+	about.pool = address.Text(s.params.HRP, about.Pool)
+	about.local = address.Text(s.params.HRP, history.Coinbase())
 	var api, console stopwatch
 	api.calls(ctx, s.public, about.publicCalls())
 	api.calls(ctx, s.private, privateCalls())

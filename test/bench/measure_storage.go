@@ -101,7 +101,9 @@ func (s *session) awaitIntake(ctx context.Context, count int) (string, error) {
 		}
 		accepted := int(m.sum("activation_objects_total", `object="atx"`, `result="accept"`))
 		if accepted > early && accepted <= count*2/3 {
-			early, earlyAt, earlyUsed = accepted, time.Now(), readProcessorTimes()
+			early = accepted
+			earlyAt = time.Now()
+			earlyUsed = readProcessorTimes()
 		}
 		return accepted >= count, nil
 	})

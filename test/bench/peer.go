@@ -107,7 +107,8 @@ func (p *peer) propose(proposals []*wire.Proposal, set *history.Set) {
 func (p *peer) offer(in *history.Intake) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.intake, p.objects[wire.Hash32(in.Round.Ref())] = in.IDs, codec.MustEncode(in.Round)
+	p.intake = in.IDs
+	p.objects[wire.Hash32(in.Round.Ref())] = codec.MustEncode(in.Round)
 	for i, id := range in.IDs {
 		p.objects[id] = in.ATXs[i]
 	}

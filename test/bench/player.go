@@ -188,7 +188,8 @@ func (p *player) readMesh(ctx context.Context, last wire.LayerID) (history.Mesh,
 // awaitBlock returns the block that the node makes before the layer ends; zero if there is none.
 func (p *player) awaitBlock(ctx context.Context, id wire.LayerID) (block wire.BlockID, _ error) {
 	const rounds = 6 // until the earliest result
-	hare, clock := &p.params.Hare3, p.params.Clock()
+	hare := &p.params.Hare3
+	clock := p.params.Clock()
 	due := clock.Start(id).Add(hare.PreroundDelay + rounds*hare.RoundDuration)
 	if err := actor.Sleep(ctx, time.Until(due)); err != nil {
 		return block, err

@@ -145,7 +145,8 @@ func (s *session) startNetwork(ctx context.Context, all settings) (err error) {
 		return err
 	}
 	s.background(func() error { return s.peer.run(ctx) })
-	s.documents, s.poet = newDocuments(s.run.history), newPoet(&s.params, s.run.plan.Size.members())
+	s.documents = newDocuments(s.run.history)
+	s.poet = newPoet(&s.params, s.run.plan.Size.members())
 	documents, err := s.serve(ctx, s.documents)
 	if err != nil {
 		return err
@@ -207,7 +208,8 @@ func (s *session) configure(ctx context.Context, all settings) (err error) {
 	if err != nil {
 		return err
 	}
-	all["main.data-folder"], all["main.pprof-server"] = s.run.in(nodeDir), true
+	all["main.data-folder"] = s.run.in(nodeDir)
+	all["main.pprof-server"] = true
 	return writeJSON(s.run.in(configFile), all)
 }
 
@@ -218,7 +220,8 @@ func (s *session) startServices(ctx context.Context, name string, services ...st
 	}
 	p := s.run.spawn(ctx, name, s.fail, "run", "--config", s.run.in(configFile), "--name", name,
 		"--target", strings.Join(services, ","), "--metrics-listener", admin)
-	p.admin, s.programs = admin, append(s.programs, p)
+	p.admin = admin
+	s.programs = append(s.programs, p)
 	s.run.Progress("%s started; its metrics and profiles are at http://%s", name, admin)
 	return p, nil
 }

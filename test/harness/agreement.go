@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"slices"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -27,19 +28,22 @@ func (c *Testnet) AwaitSameRoot(first uint32, nodes ...string) uint32 {
 				roots[s.Applied][s.Name] = s.Root
 			}
 		}
-		for layer, by := range roots {
-			same := len(by) > 0
-			for _, node := range nodes {
-				same = same && by[node] != "" && by[node] == by[nodes[0]]
-			}
-			if same {
-				agreed = layer
-				return true
-			}
-		}
-		return false
+		var found bool
+		agreed, found = layerWithSameRoot(roots, nodes)
+		return found
 	}, 4*time.Minute, 200*time.Millisecond)
 	return agreed
+}
+
+// layerWithSameRoot finds a layer for which all nodes have reported the same root.
+func layerWithSameRoot(roots map[uint32]map[string]string, nodes []string) (uint32, bool) {
+	for layer, byNode := range roots {
+		disagrees := func(node string) bool { return byNode[node] == "" || byNode[node] != byNode[nodes[0]] }
+		if len(byNode) > 0 && !slices.ContainsFunc(nodes, disagrees) {
+			return layer, true
+		}
+	}
+	return 0, false
 }
 
 // AwaitSameHistory waits until all nodes have the same history up to a layer from first on.

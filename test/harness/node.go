@@ -77,8 +77,10 @@ func (s *Node) Await() {
 	require.Eventually(s.t, func() bool { return s.address(metrics) != "" || s.process.exited() },
 		time.Minute, 10*time.Millisecond, "the node does not start")
 	s.requireRunning()
-	s.Public, s.private = s.address("public "), s.address("private ")
-	s.JSON, s.Metrics = s.address("json "), s.address(metrics)
+	s.Public = s.address("public ")
+	s.private = s.address("private ")
+	s.JSON = s.address("json ")
+	s.Metrics = s.address(metrics)
 }
 
 // address returns the one that the last run has printed after a pattern; empty if there is none.

@@ -72,7 +72,8 @@ func (r *Redundant) synchronize(standbys string) {
 // failDatabase injects a fault, and at once does what a manager of Postgres does: it promotes the standby, or lets
 // commits proceed without it. A former primary is not fenced, so that clients have to leave it by themselves.
 func (r *Redundant) failDatabase(server int, fault Fault) (repair func()) {
-	db, reconnect := r.databases[server], func() {}
+	db := r.databases[server]
+	reconnect := func() {}
 	first := postmaster(filepath.Join(db.dir, "data", postmasterFile))
 	signal := func(s syscall.Signal) {
 		for _, pid := range family(first) {

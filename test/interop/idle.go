@@ -22,7 +22,8 @@ const LongLayers = `{
 // Measure compares the processor time of both programs in the first two epochs with ballots. The figures count only if
 // the nodes have done the same work, so it checks that too.
 func Measure(ctx context.Context, network *testnet.Network, dir string) (r Report) {
-	n, params := &checker{network, dir}, network.Params()
+	n := &checker{network, dir}
+	params := network.Params()
 	first := params.Epoch(params.EffectiveGenesis() + 1)
 	_ = actor.Sleep(ctx, time.Until(n.start(first))) // if ctx ends, the checks fail
 	before := sampleTimes(n.members())

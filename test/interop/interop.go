@@ -43,7 +43,8 @@ func (r Report) Text() string {
 		result := "ok"
 		text := c.Found
 		if c.Err != nil {
-			result, text = "FAILED", strings.ReplaceAll(strings.TrimSpace(c.Err.Error()), "\n", "\n\t")
+			result = "FAILED"
+			text = strings.ReplaceAll(strings.TrimSpace(c.Err.Error()), "\n", "\n\t")
 		}
 		fmt.Fprintf(&b, "%-6s  %-12s  %s\n", result, c.Name, text)
 	}

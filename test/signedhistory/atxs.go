@@ -73,7 +73,8 @@ func (h *History) activate(publish wire.EpochID) {
 			a.VRFNonce = &s.nonce
 			a.InitialPost = h.proveSpace(s, wire.Hash32{})
 		}
-		atxs[i], members[i] = a, poet.Node(a.NIPostChallengeV1.Hash())
+		atxs[i] = a
+		members[i] = poet.Node(a.NIPostChallengeV1.Hash())
 	}
 	tree := poettest.NewTree(members)
 	statement, _ := tree.Root()

@@ -43,7 +43,9 @@ func (f *file) field(d protoreflect.FieldDescriptor) field {
 	of := d
 	switch {
 	case d.IsMap():
-		shape, prefix, of = "Map", "map["+d.MapKey().Kind().String()+"]", d.MapValue()
+		shape = "Map"
+		prefix = "map[" + d.MapKey().Kind().String() + "]"
+		of = d.MapValue()
 	case d.IsPacked():
 		shape = "Packed"
 		prefix = "[]"

@@ -70,12 +70,8 @@ func check(ctx context.Context, workspaces, exemptions []string) (problems []str
 		}
 		g.spread()
 		for _, exemption := range exemptions {
-			pattern := regexp.MustCompile("^(" + exemption + ")$")
-			for f, name := range g.functions {
-				if !g.live[f] && pattern.MatchString(name) {
-					g.roots = append(g.roots, f)
-					needed[exemption] = true
-				}
+			if g.exempt(exemption) {
+				needed[exemption] = true
 			}
 		}
 		g.spread()
@@ -94,4 +90,16 @@ func check(ctx context.Context, workspaces, exemptions []string) (problems []str
 		}
 	}
 	return problems, nil
+}
+
+// exempt treats the uncalled functions that match an exemption as called, and reports whether there were any.
+func (g *graph) exempt(exemption string) (matched bool) {
+	pattern := regexp.MustCompile("^(" + exemption + ")$")
+	for f, name := range g.functions {
+		if !g.live[f] && pattern.MatchString(name) {
+			g.roots = append(g.roots, f)
+			matched = true
+		}
+	}
+	return matched
 }

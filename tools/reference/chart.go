@@ -34,7 +34,9 @@ var errNoComment = errors.New("expected a comment in the line above it")
 // describeValues writes a row for each key, with the comment above it. A value in one line is one row.
 func describeValues(p *page, prefix string, mapping *yaml.Node) error {
 	for pair := range slices.Chunk(mapping.Content, 2) {
-		name, value, meaning := prefix+pair[0].Value, pair[1], commentOf(pair[0])
+		name := prefix + pair[0].Value
+		value := pair[1]
+		meaning := commentOf(pair[0])
 		if value.Kind == yaml.MappingNode && value.Style != yaml.FlowStyle {
 			if meaning != "" {
 				p.row(code(name), "", meaning)

@@ -36,7 +36,8 @@ func findSuite() (suite, error) {
 	})
 	slices.Sort(s.packages)
 	slices.Sort(s.tests)
-	s.packages, s.tests = slices.Compact(s.packages), slices.Compact(s.tests)
+	s.packages = slices.Compact(s.packages)
+	s.tests = slices.Compact(s.tests)
 	return s, err
 }
 

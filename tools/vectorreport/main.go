@@ -110,14 +110,19 @@ func count(out io.Reader, files []string) map[string]*tally {
 			t = new(tally)
 			tallies[name] = t
 		}
-		if e.Action == "pass" {
-			t.passed++
-		} else {
-			t.failed++
-			fmt.Println("     failed", e.Test)
-		}
+		t.add(e)
 	}
 	return tallies
+}
+
+// add counts a subtest that has ended, and prints its name if it has failed.
+func (t *tally) add(e event) {
+	if e.Action == "pass" {
+		t.passed++
+		return
+	}
+	t.failed++
+	fmt.Println("     failed", e.Test)
 }
 
 // fileOf returns area/file.json in the name of a test. The subtest of the file also counts as a case, for

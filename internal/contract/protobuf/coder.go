@@ -119,7 +119,8 @@ func (c *Coder) is(t protowire.Type) bool {
 
 // within reports whether n does not exceed a limit, and fails otherwise. A limit of 0 is none.
 func (c *Coder) within(n, limit int) bool {
-	if n > limit && limit > 0 && c.err == nil {
+	exceeded := n > limit && limit > 0
+	if exceeded && c.err == nil {
 		c.err = fmt.Errorf("%w: length %d, expected at most %d", ErrLimit, n, limit)
 	}
 	return c.err == nil

@@ -21,7 +21,8 @@ type Value[T any] func(c *Coder, v *T)
 
 // enter reports whether f is to be coded now: the encoder codes all fields, the decoder the one it has read.
 func (c *Coder) enter(f *Field) bool {
-	if c.decoding && c.number != f.Number || c.err != nil {
+	isOtherField := c.decoding && c.number != f.Number
+	if isOtherField || c.err != nil {
 		return false
 	}
 	c.number = f.Number
@@ -124,15 +125,20 @@ func Packed[T unsigned](c *Coder, f Field, v *[]T) {
 	case c.wireType == protowire.VarintType:
 		add(c.scalar)
 	case c.is(protowire.BytesType):
-		for b := c.bytes; len(b) > 0 && c.err == nil; {
-			n, size := protowire.ConsumeVarint(b)
-			if size < 0 {
-				c.malformed("%v", protowire.ParseError(size))
-				return
-			}
-			add(n)
-			b = b[size:]
+		c.eachVarint(add)
+	}
+}
+
+// eachVarint visits the numbers that are packed into the current field, until the first error.
+func (c *Coder) eachVarint(visit func(uint64)) {
+	for b := c.bytes; len(b) > 0 && c.err == nil; {
+		n, size := protowire.ConsumeVarint(b)
+		if size < 0 {
+			c.malformed("%v", protowire.ParseError(size))
+			return
 		}
+		visit(n)
+		b = b[size:]
 	}
 }
 

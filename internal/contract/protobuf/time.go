@@ -19,7 +19,9 @@ func Time(c *Coder, v *time.Time) {
 		s = seconds{v.Unix(), int64(v.Nanosecond())}
 	}
 	c.nested(&s)
-	if s.whole < first || s.whole > last || s.nanos < 0 || s.nanos >= int64(time.Second) {
+	badSeconds := s.whole < first || s.whole > last
+	badNanos := s.nanos < 0 || s.nanos >= int64(time.Second)
+	if badSeconds || badNanos {
 		c.malformed("time of %d s and %d ns is out of range", s.whole, s.nanos)
 	} else if c.decoding {
 		*v = time.Unix(s.whole, s.nanos).UTC()

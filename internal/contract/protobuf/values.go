@@ -98,7 +98,8 @@ func ID[T array](c *Coder, v *T) {
 	var zero T
 	if id := flat(unsafe.Slice(v, 1)); !c.decoding {
 		c.putLength(len(id))
-		c.out, c.zero = append(c.out, id...), *v == zero
+		c.out = append(c.out, id...)
+		c.zero = *v == zero
 	} else if c.is(protowire.BytesType) && len(c.bytes) == len(id) {
 		copy(id, c.bytes)
 	} else {

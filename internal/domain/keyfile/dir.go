@@ -44,7 +44,8 @@ func Load(dir string) ([]Identity, error) {
 	for _, entry := range entries {
 		// Emacs and macOS put such files beside a key.
 		sidecar := strings.HasPrefix(entry.Name(), ".#") || strings.HasPrefix(entry.Name(), "._")
-		if sidecar || entry.IsDir() || filepath.Ext(entry.Name()) != extension {
+		isKeyFile := !entry.IsDir() && filepath.Ext(entry.Name()) == extension
+		if sidecar || !isKeyFile {
 			continue
 		}
 		file, err := Read(dir, entry.Name())

@@ -29,7 +29,8 @@ func Parse(content []byte) (signing.Key, error) {
 	}
 	raw := make([]byte, Size)
 	n, err := hex.Decode(raw, content)
-	if err != nil || n != Size/2 || len(content) != Size {
+	wrongLength := n != Size/2 || len(content) != Size
+	if err != nil || wrongLength {
 		return signing.Key{}, ErrHex
 	}
 	key := signing.NewKey([32]byte(raw))

@@ -1,11 +1,13 @@
 package records
 
 import (
+	"crypto/ed25519"
 	"encoding/hex"
 	"errors"
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // Progress is what an identity has done for its next ATX. Its parts have the columns of the tables
@@ -104,41 +106,34 @@ func (b *Bytes) UnmarshalText(text []byte) error {
 	return err
 }
 
+// The lengths of fields, in bytes.
+const (
+	hashSize    = len(wire.Hash32{})
+	addressSize = len(wire.Address{})
+	poetKeySize = ed25519.PublicKeySize
+)
+
 // check reports what the tables would reject.
 func (p *Progress) check() error {
 	var problems []error
-	length := func(name string, b Bytes, want int, optional bool) {
-		if len(b) != want && (!optional || len(b) > 0) {
-			problems = append(problems, fmt.Errorf("%s has %d bytes, expected %d", name, len(b), want))
-		}
+	if post := p.InitialPost; post != nil {
+		problems = append(problems,
+			checkLength("challenge of the initial PoST", post.Challenge, hashSize),
+			checkLength("commitment of the initial PoST", post.Commitment, hashSize))
 	}
-	if i := p.InitialPost; i != nil {
-		length("challenge of the initial PoST", i.Challenge, 32, false)
-		length("commitment of the initial PoST", i.Commitment, 32, false)
-	}
-	if c := p.Challenge; c != nil {
-		length("previous ATX", c.Previous, 32, true)
-		length("positioning ATX", c.Positioning, 32, false)
-		length("commitment ATX", c.Commitment, 32, true)
-		length("PoET reference", c.PoetRef, 32, true)
-		if initial := len(c.Commitment) > 0 && c.Nonce != nil && len(c.Indices) > 0 &&
-			c.Pow != nil; initial == (len(c.Previous) > 0) {
-			problems = append(problems,
-				errors.New("the challenge must have either a previous ATX or a complete initial PoST"))
-		}
-		if len(c.MemberNodes)%32 != 0 || (c.MemberIndex != nil) != (len(c.PoetRef) > 0) {
-			problems = append(problems, errors.New("the membership in the PoET round is incomplete"))
-		}
+	if p.Challenge != nil {
+		problems = append(problems, p.Challenge.check())
 	}
 	if p.Data != nil {
-		length("commitment of the PoST data", p.Data.Commitment, 32, false)
+		problems = append(problems, checkLength("commitment of the PoST data", p.Data.Commitment, hashSize))
 	}
-	for i := range p.Registrations {
-		length("challenge of a registration", p.Registrations[i].Challenge, 32, false)
-		length("key of a PoET", p.Registrations[i].PoetKey, 32, true)
+	for _, registration := range p.Registrations {
+		problems = append(problems,
+			checkLength("challenge of a registration", registration.Challenge, hashSize),
+			checkLengthIfSet("key of a PoET", registration.PoetKey, poetKeySize))
 	}
-	if n := p.NIPoST; n != nil {
-		length("coinbase", n.Coinbase, 24, false)
+	if p.NIPoST != nil {
+		problems = append(problems, checkLength("coinbase", p.NIPoST.Coinbase, addressSize))
 		if p.Challenge == nil || len(p.Challenge.PoetRef) == 0 {
 			problems = append(problems, errors.New("the NIPoST has no challenge with a PoET proof"))
 		}
@@ -150,4 +145,40 @@ func (p *Progress) check() error {
 		problems = append(problems, errors.New("registrations have no challenge"))
 	}
 	return errors.Join(problems...)
+}
+
+func (c *Challenge) check() error {
+	problems := []error{
+		checkLengthIfSet("previous ATX", c.Previous, hashSize),
+		checkLength("positioning ATX", c.Positioning, hashSize),
+		checkLengthIfSet("commitment ATX", c.Commitment, hashSize),
+		checkLengthIfSet("PoET reference", c.PoetRef, hashSize),
+	}
+	hasInitialPost := len(c.Commitment) > 0 && c.Nonce != nil && len(c.Indices) > 0 && c.Pow != nil
+	hasPreviousATX := len(c.Previous) > 0
+	if hasInitialPost == hasPreviousATX {
+		problems = append(problems,
+			errors.New("the challenge must have either a previous ATX or a complete initial PoST"))
+	}
+	hasPartialNode := len(c.MemberNodes)%hashSize != 0
+	hasMemberIndex := c.MemberIndex != nil
+	hasPoetProof := len(c.PoetRef) > 0
+	if hasPartialNode || hasMemberIndex != hasPoetProof {
+		problems = append(problems, errors.New("the membership in the PoET round is incomplete"))
+	}
+	return errors.Join(problems...)
+}
+
+func checkLength(name string, value Bytes, expected int) error {
+	if len(value) != expected {
+		return fmt.Errorf("%s has %d bytes, expected %d", name, len(value), expected)
+	}
+	return nil
+}
+
+func checkLengthIfSet(name string, value Bytes, expected int) error {
+	if len(value) == 0 {
+		return nil
+	}
+	return checkLength(name, value, expected)
 }

@@ -41,7 +41,9 @@ func (st *State) Check() error {
 			return fmt.Errorf("%.50q is not the name of a schedule", name)
 		}
 	}
-	if st.Changed < 0 || st.Changed > maxChanged || st.Last.PhaseShift < 0 || st.Last.CycleGap < 0 {
+	changeOutOfRange := st.Changed < 0 || st.Changed > maxChanged
+	hasNegativeTime := st.Last.PhaseShift < 0 || st.Last.CycleGap < 0
+	if changeOutOfRange || hasNegativeTime {
 		return errors.New("a time of the schedule is out of range")
 	}
 	return nil
@@ -107,7 +109,8 @@ func (s Set) Outlook(n *network.Params, st *State, pending wire.EpochID, to Sche
 	latest := now
 	if pending > 0 {
 		c := s.Present(st, pending).Calendar(n)
-		ready, latest = later(now, later(c.RoundEnds(pending), c.EpochStart(pending))), c.RoundStart(pending+1)
+		ready = later(now, later(c.RoundEnds(pending), c.EpochStart(pending)))
+		latest = c.RoundStart(pending + 1)
 	}
 	next := func(of Schedule) Outlook {
 		c := of.Calendar(n)

@@ -91,7 +91,8 @@ func (b *Batcher[I, O]) runNext(ctx context.Context) {
 	if out, err = b.run(bounded, items); err != nil && ctx.Err() != nil {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		b.waiting, calls = append(calls, b.waiting...), nil // for the next caller
+		b.waiting = append(calls, b.waiting...) // for the next caller
+		calls = nil
 	}
 }
 

@@ -24,8 +24,8 @@ const (
 // for that. Often it does not reply at all.
 func leaderless(err error) error {
 	e, ok := errors.AsType[*jetstream.APIError](err)
-	if errors.Is(err, context.DeadlineExceeded) ||
-		ok && (e.ErrorCode == codeNoPeers || e.ErrorCode == codeNoLeader || e.ErrorCode == codeStreamOffline) {
+	leaderless := ok && (e.ErrorCode == codeNoPeers || e.ErrorCode == codeNoLeader || e.ErrorCode == codeStreamOffline)
+	if errors.Is(err, context.DeadlineExceeded) || leaderless {
 		return fmt.Errorf("%w: %w", errNoLeader, err)
 	}
 	return err
@@ -56,7 +56,9 @@ func (c *Conn) Replicated(ctx context.Context) error {
 	var lost []string
 	for _, server := range info.Cluster.Replicas {
 		// One that freezes is offline only minutes later, and a new leader has never heard of it.
-		if server.Offline || server.Active > silence || server.Active == 0 && !server.Current {
+		neverSeen := server.Active == 0 && !server.Current
+		silent := server.Active > silence || neverSeen
+		if server.Offline || silent {
 			lost = append(lost, server.Name)
 		}
 	}

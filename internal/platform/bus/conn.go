@@ -178,19 +178,7 @@ func (c *Conn) options(cfg Config) []nats.Option {
 				c.log.Warn("nats disconnected; reconnecting", telemetry.KeyErr, err)
 			}
 		}),
-		nats.ReconnectHandler(func(nc *nats.Conn) {
-			c.log.Info("nats reconnected", "server", nc.ConnectedUrlRedacted())
-			for _, repeat := range c.repeats.Range {
-				repeat.(func())()
-			}
-			if c.ensured.Load() {
-				actor.Detach(c.restoreStreams, func(err error) {
-					if err != nil {
-						c.log.Warn("restoring streams failed", telemetry.KeyErr, err)
-					}
-				})
-			}
-		}),
+		nats.ReconnectHandler(c.onReconnect),
 	}
 	mtls.Files{CA: cfg.RootCAs, Cert: cfg.CertFile}.Watch()
 	if strings.HasPrefix(cfg.URL, NodeScheme) {
@@ -203,6 +191,21 @@ func (c *Conn) options(cfg Config) []nats.Option {
 		opts = append(opts, nats.ClientCert(cfg.CertFile, cfg.KeyFile))
 	}
 	return opts
+}
+
+// onReconnect restores what the server may have lost while the connection was down.
+func (c *Conn) onReconnect(nc *nats.Conn) {
+	c.log.Info("nats reconnected", "server", nc.ConnectedUrlRedacted())
+	for _, repeat := range c.repeats.Range {
+		repeat.(func())()
+	}
+	if c.ensured.Load() {
+		actor.Detach(c.restoreStreams, func(err error) {
+			if err != nil {
+				c.log.Warn("restoring streams failed", telemetry.KeyErr, err)
+			}
+		})
+	}
 }
 
 // Service returns the name of the connection's service.

@@ -68,7 +68,8 @@ func (m *mailbox) take() []*inbound {
 
 func (m *mailbox) pop() *inbound {
 	in := m.waiting[0]
-	m.waiting[0], m.waiting = nil, m.waiting[1:]
+	m.waiting[0] = nil
+	m.waiting = m.waiting[1:]
 	m.counted.bytes -= len(in.msg.Data)
 	return in
 }

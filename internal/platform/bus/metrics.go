@@ -91,7 +91,8 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 func (m *metrics) queues() map[string]queueStats {
 	sum := make(map[string]queueStats)
 	for _, s := range m.conn.subscriptions() {
-		a, b := sum[s.subject], s.box.stats()
+		a := sum[s.subject]
+		b := s.box.stats()
 		sum[s.subject] = queueStats{
 			length:   a.length + b.length,
 			bytes:    a.bytes + b.bytes,

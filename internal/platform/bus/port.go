@@ -75,7 +75,10 @@ func (s *Server) relay(ctx context.Context, outer *tls.Conn) {
 	if err != nil {
 		return // the server stops
 	}
-	end := func() { _, _ = inner.Close(), outer.NetConn().Close() }
+	end := func() {
+		_ = inner.Close()
+		_ = outer.NetConn().Close()
+	}
 	defer context.AfterFunc(ctx, end)()
 	s.tasks.Spawn(func() { _, _ = io.Copy(outer, inner); end() })
 	_, _ = io.Copy(inner, outer) // the client reconnects after any error

@@ -111,7 +111,10 @@ func decodeCalls[Req, Rep any](s *Subscription, e contract.Endpoint[Req, Rep], b
 	calls := make([]*Call[Req, Rep], 0, len(batch))
 	for i, in := range batch {
 		call := &storage[i]
-		call.in, call.rep, call.sub, call.Deadline = in, e.Reply, s, in.deadline
+		call.in = in
+		call.rep = e.Reply
+		call.sub = s
+		call.Deadline = in.deadline
 		if err := e.Request.Decode(in.msg.Data, &call.Request); err != nil {
 			call.Fail(&Error{BadRequest, err.Error()})
 			continue

@@ -132,7 +132,9 @@ func Consume[M any](
 	ctx context.Context, c *Conn, t contract.Topic[M], o ConsumerConfig, h func(context.Context, Delivery[M]) error,
 ) error {
 	consumer, err := c.consumer(ctx, t.Subject(), t.Stream(), &o)
-	if err != nil && ctx.Err() == nil && !errors.Is(err, jetstream.ErrStreamNotFound) && !errors.Is(err, errNoLeader) {
+	failed := err != nil && ctx.Err() == nil
+	transient := errors.Is(err, jetstream.ErrStreamNotFound) || errors.Is(err, errNoLeader)
+	if failed && !transient {
 		return err
 	}
 	for ctx.Err() == nil {

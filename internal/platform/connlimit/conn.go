@@ -53,7 +53,8 @@ func (c *conn) Read(b []byte) (int, error) {
 	var n int
 	var err error
 	if len(c.early) > 0 {
-		if c.frames == nil && c.l.http2.Load() && c.early[0] != tlsHandshake {
+		beginsPlainHTTP2 := c.frames == nil && c.l.http2.Load() && c.early[0] != tlsHandshake
+		if beginsPlainHTTP2 {
 			c.frames = newFrames(c)
 		}
 		n = copy(b, c.early)

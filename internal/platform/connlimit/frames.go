@@ -117,7 +117,8 @@ func (f *frames) read(b []byte) (pause time.Duration, held int, ok bool) {
 	}
 	more := max(1, len(f.open)) - max(1, open)
 	held += openCost * more
-	if spend(f.control, now, f.cost.control) > 0 || spend(f.resets, now, f.cost.resets) > 0 || len(f.open) > maxOpen {
+	overRate := spend(f.control, now, f.cost.control) > 0 || spend(f.resets, now, f.cost.resets) > 0
+	if overRate || len(f.open) > maxOpen {
 		return 0, 0, false
 	}
 	pause = spend(f.streams, now, f.cost.streams)
@@ -212,7 +213,8 @@ func (m *message) read(b []byte) (change int) {
 			if m.have < len(m.prefix) {
 				break
 			}
-			m.have, m.left = 0, int(binary.BigEndian.Uint32(m.prefix[1:]))
+			m.have = 0
+			m.left = int(binary.BigEndian.Uint32(m.prefix[1:]))
 			continue
 		}
 		n := min(m.left, len(b))

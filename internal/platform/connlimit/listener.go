@@ -59,7 +59,8 @@ func Listen(ctx context.Context, address, name string, limits Limits, metrics *M
 
 // ListenWith is Listen with further options.
 func ListenWith(ctx context.Context, address, name string, limits Options, metrics *Metrics) (*Listener, error) {
-	if limits.Connections <= 0 || limits.PerAddress <= 0 || limits.Request <= 0 {
+	lacksLimit := limits.Connections <= 0 || limits.PerAddress <= 0 || limits.Request <= 0
+	if lacksLimit {
 		return nil, errors.New("the limits of connections must be positive")
 	}
 	limits.FirstRequest = cmp.Or(limits.FirstRequest, time.Minute)
@@ -92,7 +93,8 @@ func (l *Listener) run() error {
 			continue
 		}
 		var transient interface{ Temporary() bool }
-		if errors.Is(err, net.ErrClosed) || !errors.As(err, &transient) || !transient.Temporary() {
+		temporary := errors.As(err, &transient) && transient.Temporary()
+		if errors.Is(err, net.ErrClosed) || !temporary {
 			return err
 		}
 		l.freeDescriptor()
@@ -161,7 +163,9 @@ func (r *ready) take() *conn {
 		at := -1
 		latest := max(0, len(*r)-sample)
 		for i := len(*r) - 1; i >= latest; i-- {
-			if c := (*r)[i]; c.slots != nil && (at < 0 || c.from.connections < (*r)[at].from.connections) {
+			c := (*r)[i]
+			isBestSoFar := c.slots != nil && (at < 0 || c.from.connections < (*r)[at].from.connections)
+			if isBestSoFar {
 				at = i
 			}
 		}
@@ -259,7 +263,8 @@ func (l *Listener) evictLargest(latest *conn) {
 		if c.trusted.Load() {
 			continue
 		}
-		if most == nil || c.held.Load() > most.held.Load() || c == latest && c.held.Load() == most.held.Load() {
+		holdsMost := most == nil || c.held.Load() > most.held.Load() || c == latest && c.held.Load() == most.held.Load()
+		if holdsMost {
 			most = c
 		}
 	}

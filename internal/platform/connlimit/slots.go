@@ -95,7 +95,8 @@ func (p *slots) worst(from *source) *conn {
 	start := rand.IntN(len(p.all))
 	for i, seen := 0, 0; i < len(p.all) && seen < sample; i++ {
 		c := p.all[(start+i)%len(p.all)]
-		if from != nil && c.from != from || c.trusted.Load() {
+		ofOtherAddress := from != nil && c.from != from
+		if ofOtherAddress || c.trusted.Load() {
 			continue
 		}
 		seen++

@@ -96,7 +96,9 @@ func (w *watch) check(ctx context.Context) error {
 		if took >= w.timeout {
 			c.late.Store(true)
 		}
-		if took >= time.Duration(c.timeouts())*w.timeout || ctx.Err() != nil && took >= stopTimeout {
+		timedOut := took >= time.Duration(c.timeouts())*w.timeout
+		delaysStop := ctx.Err() != nil && took >= stopTimeout
+		if timedOut || delaysStop {
 			return hung(c.dir)
 		}
 	}

@@ -61,7 +61,9 @@ type Reader struct {
 
 // Open starts to read a file at an offset. Unless that is 0, the file must have the version known.
 func Open(ctx context.Context, address string, offset int64, known Version) (*Reader, error) {
-	if u, err := url.Parse(address); err != nil || u.Scheme != "http" && u.Scheme != "https" {
+	u, err := url.Parse(address)
+	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+	if !isHTTP {
 		return nil, ErrScheme
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
@@ -132,7 +134,8 @@ func (r *Reader) accept(resp *http.Response) error {
 	case http.StatusPartialContent:
 		var last int64
 		_, err := fmt.Sscanf(resp.Header.Get("Content-Range"), "bytes %d-%d/%d", &r.at, &last, &got.Size)
-		if err != nil || r.at < 0 || r.at > r.offset {
+		wrongStart := r.at < 0 || r.at > r.offset
+		if err != nil || wrongStart {
 			return fmt.Errorf("%w: %s sent another range than requested", ErrUnavailable, resp.Request.URL.Host)
 		}
 	case http.StatusRequestedRangeNotSatisfiable:
@@ -142,7 +145,8 @@ func (r *Reader) accept(resp *http.Response) error {
 	default:
 		return fmt.Errorf("%w: %s returned status %s", ErrUnavailable, resp.Request.URL.Host, resp.Status)
 	}
-	if r.offset > 0 && (got.Tag != r.Version.Tag || got.Size != r.Version.Size) {
+	isOtherVersion := got.Tag != r.Version.Tag || got.Size != r.Version.Size
+	if r.offset > 0 && isOtherVersion {
 		return ErrChanged
 	}
 	r.Version = got

@@ -129,8 +129,7 @@ func (e *Election) Run(ctx context.Context, lead func(context.Context, Leadershi
 
 // terms runs a leader whenever the lease is held.
 func (e *Election) terms(ctx context.Context, lead func(context.Context, Leadership) error) error {
-	var failures int
-	var failed instant
+	var streak failureStreak
 	for ctx.Err() == nil {
 		changed := e.holder.changed()
 		term, contested := e.holder.holds(e.name)
@@ -146,23 +145,35 @@ func (e *Election) terms(ctx context.Context, lead func(context.Context, Leaders
 			return p.error
 		}
 		if err != nil && ctx.Err() == nil {
-			e.log.Warn("leader failed; retrying", telemetry.KeyLease, e.name, telemetry.KeyTerm, term,
-				telemetry.KeyErr, err)
-			e.set("recovering: " + err.Error())
-			// Without Postgres every leader fails, and its lease expires anyway.
-			now := e.holder.cfg.now()
-			if _, trusted := e.holder.Term(e.name); !trusted || now.since(failed) > failureWindow {
-				failures = 0
-			}
-			failures++
-			failed = now
-			if failures%maxFailures == 0 {
-				e.yield(ctx)
-			}
-			_ = e.holder.cfg.LeaseTimer().Sleep(ctx, retryAfter)
+			e.backOff(ctx, term, err, &streak)
 		}
 	}
 	return nil
+}
+
+// failureStreak counts the failures of a leader that have followed each other within failureWindow.
+type failureStreak struct {
+	count int
+	last  instant
+}
+
+// backOff reports that the leader has failed, and pauses before its next attempt. A leader that keeps failing yields,
+// because another replica may be able to work.
+func (e *Election) backOff(ctx context.Context, term Term, err error, streak *failureStreak) {
+	e.log.Warn("leader failed; retrying", telemetry.KeyLease, e.name, telemetry.KeyTerm, term, telemetry.KeyErr, err)
+	e.set("recovering: " + err.Error())
+	// Without Postgres every leader fails, and its lease expires anyway.
+	now := e.holder.cfg.now()
+	_, trusted := e.holder.Term(e.name)
+	if !trusted || now.since(streak.last) > failureWindow {
+		streak.count = 0
+	}
+	streak.count++
+	streak.last = now
+	if streak.count%maxFailures == 0 {
+		e.yield(ctx)
+	}
+	_ = e.holder.cfg.LeaseTimer().Sleep(ctx, retryAfter)
 }
 
 // yield releases the lease for as long as a standby needs to acquire it.

@@ -106,7 +106,8 @@ type heldLease struct {
 
 // New returns a holder for the lease table of the schema that db writes.
 func New(db *store.DB, cfg Config, log *slog.Logger) (*Holder, error) {
-	cfg.Margin, cfg.RenewInterval = cmp.Or(cfg.Margin, cfg.TTL()/5), cmp.Or(cfg.RenewInterval, cfg.TTL()/5)
+	cfg.Margin = cmp.Or(cfg.Margin, cfg.TTL()/5)
+	cfg.RenewInterval = cmp.Or(cfg.RenewInterval, cfg.TTL()/5)
 	if cfg.RenewInterval+cfg.Margin >= cfg.TTL() {
 		return nil, fmt.Errorf("lease: TTL must exceed Margin + RenewInterval, got %s, %s and %s",
 			cfg.TTL(), cfg.Margin, cfg.RenewInterval)

@@ -33,7 +33,8 @@ func (f Files) Load() (*tls.Config, error) {
 	f.watch(false)
 	var last atomic.Pointer[tls.Certificate]
 	last.Store(&c.Certificates[0])
-	c.Certificates, c.GetCertificate = nil, func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+	c.Certificates = nil
+	c.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 		// It fails while only one of the files is replaced.
 		if pair, err := tls.LoadX509KeyPair(f.Cert, f.Key); err == nil {
 			last.Store(&pair)

@@ -61,7 +61,8 @@ func NewPair(serverName string) (server, client PEM, err error) {
 	if server, err = issue(serving, ca, caKey); err == nil {
 		client, err = issue(dialing, ca, caKey)
 	}
-	server.CA, client.CA = encode("CERTIFICATE", caCert), encode("CERTIFICATE", caCert)
+	server.CA = encode("CERTIFICATE", caCert)
+	client.CA = encode("CERTIFICATE", caCert)
 	return server, client, err
 }
 

@@ -40,7 +40,9 @@ func byExpiry(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter
 // Valid returns ErrExpired unless the certificates that this process has loaded from the files are valid.
 func (f Files) Valid(now time.Time) error {
 	for _, path := range []string{f.Cert, f.CA} {
-		if c := inUse.current(path); c != nil && (now.After(c.NotAfter) || now.Before(c.NotBefore)) {
+		c := inUse.current(path)
+		outsideValidity := c != nil && (now.After(c.NotAfter) || now.Before(c.NotBefore))
+		if outsideValidity {
 			return fmt.Errorf("%w: %s is valid from %s to %s; renew it, or check the clock",
 				ErrExpired, path, c.NotBefore.Format(time.RFC3339), c.NotAfter.Format(time.RFC3339))
 		}

@@ -75,11 +75,14 @@ func (l *watchlist) put(name string, w watched) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	w.shown = time.Now()
-	if old := l.all[name]; old.peer && time.Since(old.shown) < peerMemory && byExpiry(old.cert, w.cert) < 0 {
+	old := l.all[name]
+	recentlyShown := old.peer && time.Since(old.shown) < peerMemory
+	if recentlyShown && byExpiry(old.cert, w.cert) < 0 {
 		old.renewed = w.cert
 		w = old
 	}
-	if !w.peer || len(l.all) < maxWatched || l.all[name].peer {
+	hasRoom := len(l.all) < maxWatched || l.all[name].peer
+	if !w.peer || hasRoom {
 		l.all[name] = w
 	}
 }

@@ -70,7 +70,8 @@ func WithoutUser(conn string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("database url: %w", err)
 	}
-	u.User, u.RawQuery = nil, strings.Join(parametersWithout(u, "user", "password"), "&")
+	u.User = nil
+	u.RawQuery = strings.Join(parametersWithout(u, "user", "password"), "&")
 	return u.String(), nil
 }
 

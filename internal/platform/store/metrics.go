@@ -134,22 +134,29 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 func (m *metrics) readServer() server {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if now := time.Now(); now.Sub(m.read) >= serverTTL ||
-		now.Sub(m.read) >= serverTTL/5 && (m.suspect.Swap(false) || !m.cached.up) {
-		ctx, cancel := context.WithTimeout(context.Background(), m.timeout)
-		defer cancel()
-		s := m.cached
-		err := m.pool.QueryRow(ctx, statement("load")).Scan(&s.connections, &s.limit, &s.oldestTransaction)
-		if err == nil {
-			err = m.pool.QueryRow(ctx, statement("asynchronous_standbys")).Scan(&s.asynchronous)
-		}
-		if s.up = err == nil; s.up && (m.sized.IsZero() || now.Sub(m.sized) >= sizesTTL) &&
-			m.pool.QueryRow(ctx, statement("sizes"), m.schema).Scan(&s.size, &s.schema) == nil {
-			m.sized = now
-		}
-		m.read = now
-		m.cached = s
+	now := time.Now()
+	age := now.Sub(m.read)
+	stale := age >= serverTTL
+	if !stale && age >= serverTTL/5 {
+		stale = m.suspect.Swap(false) || !m.cached.up
 	}
+	if !stale {
+		return m.cached
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), m.timeout)
+	defer cancel()
+	s := m.cached
+	err := m.pool.QueryRow(ctx, statement("load")).Scan(&s.connections, &s.limit, &s.oldestTransaction)
+	if err == nil {
+		err = m.pool.QueryRow(ctx, statement("asynchronous_standbys")).Scan(&s.asynchronous)
+	}
+	s.up = err == nil
+	sizesAreDue := s.up && (m.sized.IsZero() || now.Sub(m.sized) >= sizesTTL)
+	if sizesAreDue && m.pool.QueryRow(ctx, statement("sizes"), m.schema).Scan(&s.size, &s.schema) == nil {
+		m.sized = now
+	}
+	m.read = now
+	m.cached = s
 	return m.cached
 }
 
@@ -184,7 +191,9 @@ func (m *metrics) ended(ctx context.Context, err error) {
 		m.seconds.Observe(time.Since(at).Seconds())
 	}
 	// A query that its caller cancels while it is sent fails with a timeout of the socket.
-	if err == nil || errors.Is(err, context.Canceled) || errors.Is(ctx.Err(), context.Canceled) || NotFound(err) {
+	answered := err == nil || NotFound(err)
+	cancelled := errors.Is(err, context.Canceled) || errors.Is(ctx.Err(), context.Canceled)
+	if answered || cancelled {
 		return
 	}
 	class := "connection"

@@ -188,7 +188,9 @@ func commit(ctx context.Context, tx pgx.Tx) error {
 	if err == nil {
 		return nil
 	}
-	if code := Code(err); code != "" || errors.Is(err, pgx.ErrTxCommitRollback) || errors.Is(err, pgx.ErrTxClosed) {
+	code := Code(err)
+	rolledBack := errors.Is(err, pgx.ErrTxCommitRollback) || errors.Is(err, pgx.ErrTxClosed)
+	if code != "" || rolledBack {
 		return fmt.Errorf("commit: %w", err) // certainly not committed
 	}
 	return fmt.Errorf("commit: %w: %w", ErrCommitUnknown, err)

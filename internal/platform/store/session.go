@@ -42,8 +42,12 @@ func (s *session) start(ctx context.Context, conn *pgx.Conn) error {
 	var backend uint32
 	err := conn.QueryRow(ctx, statement("configure"), pgx.QueryExecModeExec, names,
 		Column(names, func(name *string) string { return settings[*name] })).Scan(&backend, nil)
-	if err != nil || backend == conn.PgConn().PID() || s.checked.Load() { // a pooler makes up a process id
+	if err != nil {
 		return err
+	}
+	isDirect := backend == conn.PgConn().PID() // a pooler makes up a process id
+	if isDirect || s.checked.Load() {
+		return nil
 	}
 	err = requireSessionMode(ctx, conn, backend)
 	s.checked.Store(err == nil)

@@ -26,7 +26,8 @@ func LoadStatements(files fs.FS) (Statements, error) {
 		}
 		for _, section := range strings.Split("\n"+string(text), "\n"+namePrefix)[1:] {
 			name, body, _ := strings.Cut(section, "\n")
-			name, body = strings.TrimSpace(name), strings.TrimSpace(body)
+			name = strings.TrimSpace(name)
+			body = strings.TrimSpace(body)
 			if body == "" {
 				return nil, fmt.Errorf("%s: statement %q is empty", path, name)
 			}

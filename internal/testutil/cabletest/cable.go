@@ -52,7 +52,10 @@ func (c *Cable) accept(ctx context.Context, group *sync.WaitGroup) {
 			_ = near.Close()
 			continue
 		}
-		context.AfterFunc(ctx, func() { _, _ = near.Close(), far.Close() })
+		context.AfterFunc(ctx, func() {
+			_ = near.Close()
+			_ = far.Close()
+		})
 		c.mu.Lock()
 		cut := c.cut
 		c.mu.Unlock()

@@ -70,7 +70,8 @@ func (a *Authority) IssueUntil(t *testing.T, end time.Time) (certFile, keyFile s
 	raw, err := x509.MarshalECPrivateKey(key)
 	require.NoError(t, err)
 	dir := t.TempDir()
-	certFile, keyFile = filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
+	certFile = filepath.Join(dir, "cert.pem")
+	keyFile = filepath.Join(dir, "key.pem")
 	writePEM(t, certFile, "CERTIFICATE", der)
 	writePEM(t, keyFile, "EC PRIVATE KEY", raw)
 	return certFile, keyFile

@@ -15,7 +15,8 @@ func Read(file []byte, restore wire.LayerID) (*checkpoint.Batch, error) {
 	err := checkpoint.Read(bytes.NewReader(file), restore, func(b *checkpoint.Batch) error {
 		for i := range b.ATXs {
 			if a := &b.ATXs[i]; first[a.ID] == nil {
-				first[a.ID], all.ATXs = a, append(all.ATXs, *a)
+				first[a.ID] = a
+				all.ATXs = append(all.ATXs, *a)
 			} else if err := checkpoint.Repeated(first[a.ID], a); err != nil {
 				return err
 			}

@@ -60,7 +60,8 @@ type work struct {
 func (w *work) random(group, purpose uint32) *rand.Rand {
 	var seed [32]byte
 	binary.LittleEndian.PutUint64(seed[:], w.seed)
-	seed[8], seed[9] = byte(group), byte(purpose)
+	seed[8] = byte(group)
+	seed[9] = byte(purpose)
 	return rand.New(rand.NewChaCha8(seed))
 }
 
@@ -136,7 +137,8 @@ func (w *work) proofAt() float64 {
 
 // Read implements postdata.Work.
 func (w *work) Read(ctx context.Context, turn *postdata.Turn) (found bool, err error) {
-	s, end := w.server, min(w.proofAt(), w.size)
+	s := w.server
+	end := min(w.proofAt(), w.size)
 	s.locked(func() {
 		w.readers = w.readers + 1
 		s.threads = s.threads + turn.Threads

@@ -25,5 +25,8 @@ func Reserve(ctx context.Context) (address string, release func(), _ error) {
 	if err != nil {
 		return "", nil, errors.Join(err, dialled.Close())
 	}
-	return l.Addr().String(), func() { _, _ = accepted.Close(), dialled.Close() }, nil
+	return l.Addr().String(), func() {
+		_ = accepted.Close()
+		_ = dialled.Close()
+	}, nil
 }

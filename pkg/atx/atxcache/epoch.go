@@ -89,13 +89,15 @@ func (e *Epoch) Prefetch(entry *Entry) {
 }
 
 func (e *Epoch) grow() {
-	e.byID, e.byNode = make(index, 2*len(e.byID)), make(index, 2*len(e.byID))
+	e.byID = make(index, 2*len(e.byID))
+	e.byNode = make(index, 2*len(e.byID))
 	var ids, nodes [chunkEntries]uint64
 	for first := uint32(0); first < e.view.n; first += chunkEntries {
 		n := min(chunkEntries, e.view.n-first)
 		for i := range n {
 			r := e.view.row(first + i)
-			ids[i], nodes[i] = e.hashID(&r.id), e.hashNode(&r.node)
+			ids[i] = e.hashID(&r.id)
+			nodes[i] = e.hashNode(&r.node)
 		}
 		for i := range n { // as in Prefetch
 			e.prefetched += e.byID.home(ids[i]) + e.byNode.home(nodes[i])

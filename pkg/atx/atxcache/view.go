@@ -45,7 +45,8 @@ func (v *View) read(number uint32, to *Entry) {
 	to.BaseHeight = k.baseHeight
 	to.Ticks = k.ticks
 	to.Units = uint32(k.units)
-	to.Nonce, to.Received = binary.LittleEndian.Uint64(r.nonce[:]), int64(binary.LittleEndian.Uint64(r.received[:]))
+	to.Nonce = binary.LittleEndian.Uint64(r.nonce[:])
+	to.Received = int64(binary.LittleEndian.Uint64(r.received[:]))
 }
 
 // At returns the entry with a number below Len.

@@ -110,7 +110,8 @@ func (c *Coin) Select(id wire.NodeID, proofs []wire.VrfSignature) *wire.WeakCoin
 			best = i
 		}
 	}
-	if best < 0 || c.smallest != nil && vrf.Compare(proofs[best], *c.smallest) >= 0 {
+	nothingSmaller := best < 0 || c.smallest != nil && vrf.Compare(proofs[best], *c.smallest) >= 0
+	if nothingSmaller {
 		return nil
 	}
 	return &wire.WeakCoinMessage{
@@ -127,7 +128,9 @@ func (c *Coin) Handle(raw []byte) Class {
 	if vrf.Compare(m.VRFSignature, c.params.Threshold) > 0 {
 		return AboveThreshold
 	}
-	if m.Epoch == c.epoch && m.Round == c.round && c.epochOpen && c.roundOpen {
+	isCurrentRound := m.Epoch == c.epoch && m.Round == c.round
+	isOpen := c.epochOpen && c.roundOpen
+	if isCurrentRound && isOpen {
 		return c.update(&m)
 	}
 	if !c.next(&m) || len(c.buffer) >= c.params.Buffer {

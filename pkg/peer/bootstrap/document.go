@@ -149,7 +149,8 @@ func isWhole(number string) bool {
 	mantissa, exponent, scientific := strings.Cut(strings.ToLower(number), "e")
 	if scientific {
 		e, err := strconv.Atoi(exponent)
-		if err != nil || e < -maxExponent || e > maxExponent {
+		outOfRange := e < -maxExponent || e > maxExponent
+		if err != nil || outOfRange {
 			zero := strings.Trim(mantissa, "-0.") == ""
 			return zero || !strings.HasPrefix(mantissa, "-") && !strings.HasPrefix(exponent, "-")
 		}

@@ -34,7 +34,8 @@ type Document struct {
 func Read(r io.Reader, version string, beacon func(*Document)) (*Document, error) {
 	d := new(Document)
 	report := func(u *Update) {
-		if u != nil && u.Epoch != 0 && u.Beacon != (wire.Beacon{}) {
+		hasBeacon := u != nil && u.Epoch != 0 && u.Beacon != (wire.Beacon{})
+		if hasBeacon {
 			beacon(&Document{Epoch: u.Epoch, Beacon: u.Beacon})
 		}
 	}
@@ -56,7 +57,9 @@ func Read(r io.Reader, version string, beacon func(*Document)) (*Document, error
 		return nil, err
 	}
 	report(u)
-	d.Epoch, d.Beacon, d.signature = u.Epoch, u.Beacon, signatureIn(rest)
+	d.Epoch = u.Epoch
+	d.Beacon = u.Beacon
+	d.signature = signatureIn(rest)
 	if err := d.finish(last); err != nil {
 		return nil, err
 	}

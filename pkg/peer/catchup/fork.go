@@ -159,7 +159,9 @@ func (s *Search) narrow(to point) {
 // the node still has that hash, else genesis.
 func (s *Search) start(below wire.LayerID) (point, bool) {
 	if a, ok := s.finder.agreements[s.peer]; ok {
-		if local, known := s.local.Hash(a.layer); a.layer < below && known && local == a.hash {
+		local, known := s.local.Hash(a.layer)
+		stillAgreed := known && local == a.hash
+		if a.layer < below && stillAgreed {
 			return point{a.layer, a.hash}, true
 		}
 		delete(s.finder.agreements, s.peer)

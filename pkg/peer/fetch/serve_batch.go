@@ -29,7 +29,8 @@ func (s *Server) batch(r *response, request []byte, activeSet bool) error {
 	if err := decode(request, &b); err != nil {
 		return err
 	}
-	if activeSet && (len(b.Requests) > 1 || len(b.Requests) == 1 && b.Requests[0].Hint != wire.HintActiveSet) {
+	asksForMore := len(b.Requests) > 1 || len(b.Requests) == 1 && b.Requests[0].Hint != wire.HintActiveSet
+	if activeSet && asksForMore {
 		return errActiveSetRequest
 	}
 	items, err := s.items(b.Requests)

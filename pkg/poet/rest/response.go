@@ -98,8 +98,11 @@ func (p *Proof) Body() []byte {
 func ParseProof(body []byte) (Proof, error) {
 	var m pb.ProofResponse
 	err := decode(body, &m)
-	p, merkle := Proof{Members: m.Proof.GetMembers(), Pubkey: m.Pubkey}, m.Proof.GetProof()
-	p.Proof.Root, p.Proof.LeafCount = merkle.GetRoot(), m.Proof.GetLeaves()
-	p.Proof.ProvenLeaves, p.Proof.ProofNodes = merkle.GetProvenLeaves(), merkle.GetProofNodes()
+	p := Proof{Members: m.Proof.GetMembers(), Pubkey: m.Pubkey}
+	merkle := m.Proof.GetProof()
+	p.Proof.Root = merkle.GetRoot()
+	p.Proof.LeafCount = m.Proof.GetLeaves()
+	p.Proof.ProvenLeaves = merkle.GetProvenLeaves()
+	p.Proof.ProofNodes = merkle.GetProofNodes()
 	return p, err
 }

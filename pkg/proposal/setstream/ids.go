@@ -61,23 +61,34 @@ const (
 // Cut divides a stream into pieces whose ends depend on their last id, not on their position. So sets that differ in
 // a few ids have most pieces in common.
 func Cut(stream iter.Seq[[]wire.ATXID]) iter.Seq[[]wire.ATXID] {
-	return func(yield func([]wire.ATXID) bool) {
-		var piece []wire.ATXID
-		for ids := range stream {
-			for i := range ids {
-				piece = append(piece, ids[i])
-				last := ids[i][31] == 0 && ids[i][30]%32 == 0 // one of 8,192
-				if len(piece) < maxPiece && (!last || len(piece) < minPiece) {
-					continue
-				}
-				if !yield(piece) {
-					return
-				}
-				piece = piece[:0]
+	return func(yield func([]wire.ATXID) bool) { cut(stream, yield) }
+}
+
+func cut(stream iter.Seq[[]wire.ATXID], yield func([]wire.ATXID) bool) {
+	var piece []wire.ATXID
+	for ids := range stream {
+		for i := range ids {
+			piece = append(piece, ids[i])
+			if !isComplete(piece) {
+				continue
 			}
-		}
-		if len(piece) > 0 {
-			yield(piece)
+			if !yield(piece) {
+				return
+			}
+			piece = piece[:0]
 		}
 	}
+	if len(piece) > 0 {
+		yield(piece)
+	}
+}
+
+// isComplete reports whether a piece ends with its last id.
+func isComplete(piece []wire.ATXID) bool {
+	last := &piece[len(piece)-1]
+	isBoundary := last[31] == 0 && last[30]%32 == 0 // true for one of 8,192 ids
+	if isBoundary {
+		return len(piece) >= minPiece
+	}
+	return len(piece) >= maxPiece
 }

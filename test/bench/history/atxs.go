@@ -70,8 +70,11 @@ func (h *History) chained(e *epoch, from, to int) []wire.ActivationTxV1 {
 	}
 	for i, key := range h.keys.read(from, to) {
 		a := &atxs[i]
-		a.PublishEpoch, a.Sequence, a.PositioningATXID = e.id-1, h.sequence(e.id, from+i), positioning
-		a.SmesherID, a.NumUnits = wire.NodeID(key), e.units(from+i)
+		a.PublishEpoch = e.id - 1
+		a.Sequence = h.sequence(e.id, from+i)
+		a.PositioningATXID = positioning
+		a.SmesherID = wire.NodeID(key)
+		a.NumUnits = e.units(from + i)
 		a.Coinbase = h.coinbase(from+i, a.SmesherID)
 	}
 	return atxs
@@ -101,7 +104,9 @@ func (h *History) pastATXs(e *epoch, from, to int) []wire.ActivationTxV1 {
 		a.NIPost.Membership = wire.MerkleProofV1{Nodes: make([]wire.Hash32, memberNodes), LeafIndex: uint64(identity)}
 		fill(random, bytesOf(a.NIPost.Membership.Nodes), a.Signature[:])
 		if wire.IsZero(a.PrevATXID) {
-			a.CommitmentATXID, a.NodeID, a.InitialPost = &golden, &a.SmesherID, post()
+			a.CommitmentATXID = &golden
+			a.NodeID = &a.SmesherID
+			a.InitialPost = post()
 		}
 		if nonce := e.nonce(identity); a.NodeID != nil || nonce != h.epochs[e.id-1].nonce(identity) {
 			a.VRFNonce = &nonce

@@ -140,7 +140,8 @@ func (h *History) openDraws(ctx context.Context, e *epoch) error {
 func (h *History) search(d draw, epoch wire.EpochID, isLive func(wire.LayerID) bool) draw {
 	for drawer := vrf.NewDrawer(seedOf(d.identity)); ; d.nonce++ {
 		for variant, head := range drawer.Variants(d.message(epoch)) {
-			d.variant, d.layer = variant, vrf.EligibleLayer(head, epoch, h.params.LayersPerEpoch)
+			d.variant = variant
+			d.layer = vrf.EligibleLayer(head, epoch, h.params.LayersPerEpoch)
 			if d.identity < heavy || isLive(d.layer) {
 				return d
 			}

@@ -48,7 +48,8 @@ func (h *History) Intake(ctx context.Context, first, count int, withPost bool) (
 		for i := from; i < to; i++ {
 			a := &atxs[i]
 			a.Signature = h.sign(signing.NewKey(seedOf(first+i)), signing.SignATXv1{ATX: a})
-			in.IDs[i], in.ATXs[i] = wire.Hash32(a.ID()), codec.MustEncode(a)
+			in.IDs[i] = wire.Hash32(a.ID())
+			in.ATXs[i] = codec.MustEncode(a)
 		}
 		return nil
 	})

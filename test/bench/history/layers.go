@@ -73,13 +73,16 @@ func (h *History) lightVoters(layer wire.LayerID) (from, to int) {
 	e := h.epochs[h.params.Epoch(layer)]
 	perEpoch := h.params.LayersPerEpoch
 	_, live := h.size.live(e.id, perEpoch)
-	first, layers, at := heavy+len(e.voters), int(perEpoch)-live, int(layer.Ordinal(perEpoch))
+	first := heavy + len(e.voters)
+	layers := int(perEpoch) - live
+	at := int(layer.Ordinal(perEpoch))
 	return first + at*(e.size-first)/layers, first + (at+1)*(e.size-first)/layers
 }
 
 // pastVoters returns the identities that vote in a layer of the past, heavy ones first.
 func (h *History) pastVoters(layer wire.LayerID) []voter {
-	e, turn := h.epochs[h.params.Epoch(layer)], int(layer.Ordinal(h.params.LayersPerEpoch))%turns
+	e := h.epochs[h.params.Epoch(layer)]
+	turn := int(layer.Ordinal(h.params.LayersPerEpoch)) % turns
 	from, to := h.lightVoters(layer)
 	return append(h.voters(e, turn*heavy/turns, (turn+1)*heavy/turns), h.voters(e, from, to)...)
 }
@@ -95,7 +98,8 @@ func (h *History) epochData(e *epoch, identity int) *wire.EpochData {
 
 // pastBallot returns a ballot that supports all blocks before its layer.
 func (h *History) pastBallot(layer wire.LayerID, v *voter) *wire.Ballot {
-	e, before := h.epochs[h.params.Epoch(layer)], h.linkOf(layer-1)
+	e := h.epochs[h.params.Epoch(layer)]
+	before := h.linkOf(layer - 1)
 	b := &wire.Ballot{SmesherID: v.key, EligibilityProofs: make([]wire.VotingEligibility, 1)}
 	b.Layer = layer
 	b.AtxID = v.atx

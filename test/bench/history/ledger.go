@@ -38,10 +38,13 @@ type summary struct {
 }
 
 func (h *History) summarize(ctx context.Context) *summary {
-	s, l := &summary{roots: make([]wire.Hash32, len(h.chain))}, h.newLedger()
+	s := &summary{roots: make([]wire.Hash32, len(h.chain))}
+	l := h.newLedger()
 	for i := 0; i < len(s.roots) && s.err == nil; i++ {
 		effects, err := l.execute(h.params.EffectiveGenesis() + wire.LayerID(i))
-		s.roots[i], s.versions, s.err = effects.StateRoot, s.versions+len(effects.Accounts), cmp.Or(err, ctx.Err())
+		s.roots[i] = effects.StateRoot
+		s.versions = s.versions + len(effects.Accounts)
+		s.err = cmp.Or(err, ctx.Err())
 	}
 	return s
 }

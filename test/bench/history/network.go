@@ -88,7 +88,8 @@ func (n *Network) Proposals(layer wire.LayerID, mesh Mesh, set *Set) (proposals 
 func (n *Network) propose(e *epoch, draft proposal.Draft, draws []draw, set *Set) *wire.Proposal {
 	h := n.history
 	identity := draws[0].identity
-	v, key := h.voters(e, identity, identity+1)[0], signing.NewKey(seedOf(identity))
+	v := h.voters(e, identity, identity+1)[0]
+	key := signing.NewKey(seedOf(identity))
 	draft.Atx = v.atx
 	draft.Smesher = v.key
 	draft.Reference = n.references[v]

@@ -74,10 +74,13 @@ func sizeFlags(to *pflag.FlagSet) func() (bench.Size, error) {
 			return s, fmt.Errorf("--size: %q, expected small or full", *name)
 		}
 		if *disk != 0 || *epochs != 0 {
-			s.Disk, s.Epochs = int64(*disk*1e9), *epochs
+			s.Disk = int64(*disk * 1e9)
+			s.Epochs = *epochs
 		}
-		s.ATXs, s.Identities = cmp.Or(*atxs, s.ATXs), cmp.Or(*identities, s.Identities)
-		s.LayersPerEpoch, s.LayerDuration = cmp.Or(*layers, s.LayersPerEpoch), cmp.Or(*duration, s.LayerDuration)
+		s.ATXs = cmp.Or(*atxs, s.ATXs)
+		s.Identities = cmp.Or(*identities, s.Identities)
+		s.LayersPerEpoch = cmp.Or(*layers, s.LayersPerEpoch)
+		s.LayerDuration = cmp.Or(*duration, s.LayerDuration)
 		return s, nil
 	}
 }

@@ -59,11 +59,14 @@ func runInterop(ctx context.Context, dir, smeshery, goSpacemesh string, epochs i
 		return err
 	}
 	o := testnet.Options{Preset: "fastnet", Nodes: 4, Identities: 1, GoSpacemesh: goSpacemesh}
-	minutes, run := epochs+13, func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
+	minutes := epochs + 13
+	run := func(ctx context.Context, n *testnet.Network, dir string) interop.Report {
 		return interop.Run(ctx, n, dir, epochs)
 	}
 	if long {
-		minutes, run, o.Config = 41, interop.Measure, filepath.Join(dir, "long-layers.json")
+		minutes = 41
+		run = interop.Measure
+		o.Config = filepath.Join(dir, "long-layers.json")
 		err := errors.Join(os.MkdirAll(dir, 0o711), atomicfile.Replace(o.Config, []byte(interop.LongLayers), 0o600))
 		if err != nil {
 			return err

@@ -84,8 +84,10 @@ func (a *Indexed) decode(columns [][]byte) error {
 	if len(columns[0]) != len(a.ID) || len(columns[1]) != len(a.NodeID) {
 		return fmt.Errorf("expected IDs of %d bytes, got %d and %d", len(a.ID), len(columns[0]), len(columns[1]))
 	}
-	a.ID, a.NodeID = wire.ATXID(columns[0]), wire.NodeID(columns[1])
-	a.Seq, a.Target = int64(numbers[0]), wire.EpochID(numbers[1])+1
+	a.ID = wire.ATXID(columns[0])
+	a.NodeID = wire.NodeID(columns[1])
+	a.Seq = int64(numbers[0])
+	a.Target = wire.EpochID(numbers[1]) + 1
 	a.Weight = numbers[2]
 	a.BaseHeight = numbers[3]
 	a.Ticks = numbers[4]

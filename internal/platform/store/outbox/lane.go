@@ -106,8 +106,9 @@ func (l *lane) publish(ctx context.Context, rows []row) (int, error) {
 		}
 		l.published.Add(float64(len(sent)))
 	}
-	if len(sent) == 0 &&
-		(ctx.Err() != nil || errors.Is(errs[0], bus.Unavailable) || errors.Is(errs[0], bus.DeadlineExceeded)) {
+	busIsUnusable := len(sent) == 0 &&
+		(ctx.Err() != nil || errors.Is(errs[0], bus.Unavailable) || errors.Is(errs[0], bus.DeadlineExceeded))
+	if busIsUnusable {
 		return 0, errs[0] // later rows would fail, too
 	}
 	if err := errors.Join(errs...); err != nil {

@@ -104,7 +104,8 @@ const socketName = ".s.PGSQL.5432"
 // file and reused, so that connection strings stay valid after a restart.
 func (s *Server) makeSocketDir() (string, error) {
 	socket := filepath.Join(s.layout.run, socketName)
-	if s.runner.hasAccess(s.layout.dir) && len(socket) <= hostos.MaxSocketPath && !strings.Contains(socket, ",") {
+	pathIsUsable := len(socket) <= hostos.MaxSocketPath && !strings.Contains(socket, ",")
+	if s.runner.hasAccess(s.layout.dir) && pathIsUsable {
 		return s.layout.run, s.runner.mkdir(s.layout.run)
 	}
 	dir, ok := s.storedSocketDir()
@@ -188,7 +189,8 @@ func stopOld(ctx context.Context, dataDir string, log *slog.Logger) error {
 			return nil
 		}
 		main, ok := pidFile(filepath.Join(dataDir, pidName))
-		if ok && step.signal != syscall.SIGKILL && slices.Contains(pids, main) {
+		mainIsRunning := ok && slices.Contains(pids, main)
+		if mainIsRunning && step.signal != syscall.SIGKILL {
 			pids = []int{main} // it stops the others
 		}
 		log.Warn("stopping orphaned postgres", "pids", pids, "signal", step.signal.String())

@@ -81,7 +81,8 @@ func versionOf(dir string) int {
 // programMajor returns the major version of the server program; 0 if that does not run.
 func programMajor(ctx context.Context, dir string) (major int) {
 	cmd := exec.CommandContext(ctx, filepath.Join(dir, "postgres"), "--version")
-	cmd.Dir, cmd.Env = "/", []string{} // the server gets no LD_LIBRARY_PATH either
+	cmd.Dir = "/"
+	cmd.Env = []string{} // the server gets no LD_LIBRARY_PATH either
 	out, _ := cmd.Output()
 	_, _ = fmt.Sscanf(string(out), "postgres (PostgreSQL) %d", &major)
 	return major

@@ -111,7 +111,8 @@ func checkLocks(proc string, locks ...string) error {
 		status, _ := os.ReadFile(filepath.Join(process, "status"))
 		has := func(text string) bool { return bytes.Contains(status, []byte(text)) }
 		_, err = os.Readlink(filepath.Join(process, "cwd"))
-		if err != nil && has("Name:\tpostgres") && has(fmt.Sprintf("Uid:\t%d\t", owner.UID)) && !has("State:\tZ") {
+		isRunning := has("Name:\tpostgres") && has(fmt.Sprintf("Uid:\t%d\t", owner.UID)) && !has("State:\tZ")
+		if err != nil && isRunning {
 			return fmt.Errorf("%s names a running postgres (process %d); stop it first: %w", lock, pid, err)
 		}
 	}

@@ -115,7 +115,8 @@ func (s *Server) start(ctx context.Context) (err error) {
 // prepareData creates or repairs data/, and returns the directory of its programs.
 func (s *Server) prepareData(ctx context.Context) (bin string, err error) {
 	// Where a server has run, an empty data/ may be the mount point of its volume.
-	if absent(s.layout.log) && absent(s.layout.run) && absent(s.layout.socket) {
+	neverStarted := absent(s.layout.log) && absent(s.layout.run) && absent(s.layout.socket)
+	if neverStarted {
 		_ = syscall.Rmdir(s.layout.data) // fails unless it is empty
 	}
 	major, err := s.layout.dataMajor()

@@ -81,7 +81,8 @@ func (s *Server) watch(ctx context.Context, interval time.Duration) (err error) 
 			return fmt.Errorf("database exited unexpectedly: %w", s.Err())
 		case <-time.After(actor.OnBeat(time.Now(), interval)):
 		}
-		if refused == 0 && n%probeShare != 0 && s.looksReady() {
+		maySkipProbe := refused == 0 && n%probeShare != 0
+		if maySkipProbe && s.looksReady() {
 			continue
 		}
 		refused++

@@ -132,7 +132,8 @@ func (s *Server) runUpgrade(ctx context.Context, from, to string) error {
 	// Its output refers to these files, which are removed with the copy.
 	_ = filepath.WalkDir(filepath.Join(s.layout.fresh, "pg_upgrade_output.d"),
 		func(path string, e os.DirEntry, err error) error {
-			if err == nil && e.Type().IsRegular() && strings.Contains(out, e.Name()) {
+			isMentionedFile := err == nil && e.Type().IsRegular() && strings.Contains(out, e.Name())
+			if isMentionedFile {
 				out += e.Name() + ": " + tail(path) + "\n"
 			}
 			return nil

@@ -65,7 +65,9 @@ func (r runner) hasAccess(dir string) bool {
 	if !r.drop {
 		return true
 	}
-	if target, err := filepath.EvalSymlinks(dir); err != nil || target != dir && !r.hasAccess(target) {
+	target, err := filepath.EvalSymlinks(dir)
+	targetIsInaccessible := err != nil || target != dir && !r.hasAccess(target)
+	if targetIsInaccessible {
 		return false
 	}
 	for ; ; dir = filepath.Dir(dir) {

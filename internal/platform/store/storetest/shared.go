@@ -70,7 +70,8 @@ func join() (*shared, error) {
 		_ = hold.Close()
 		return nil, fmt.Errorf("tests need PostgreSQL: %w", err)
 	}
-	s.url, s.admin = server.URL, server.URL(adminDatabase)
+	s.url = server.URL
+	s.admin = server.URL(adminDatabase)
 	if err := dropOld(ctx, s.admin); err != nil {
 		return nil, err
 	}
@@ -81,7 +82,8 @@ func join() (*shared, error) {
 func startShared(ctx context.Context, dir, users string) (*postgres.Server, error) {
 	cfg := postgres.Config{Dir: dir, Database: adminDatabase, Settings: disposable, WhileLocked: users}
 	server, err := postgres.Start(ctx, cfg)
-	if err == nil || errors.Is(err, postgres.ErrNotInstalled) || errors.Is(err, postgres.ErrInUse) {
+	retryIsUseless := errors.Is(err, postgres.ErrNotInstalled) || errors.Is(err, postgres.ErrInUse)
+	if err == nil || retryIsUseless {
 		return server, err
 	}
 	if rmErr := os.RemoveAll(dir); rmErr != nil {
@@ -101,7 +103,8 @@ func ownDir(dir string) error {
 		return err
 	}
 	sys, ok := st.Sys().(*syscall.Stat_t)
-	if !ok || !st.IsDir() || int(sys.Uid) != os.Getuid() {
+	isOurDirectory := ok && st.IsDir() && int(sys.Uid) == os.Getuid()
+	if !isOurDirectory {
 		return fmt.Errorf("%s belongs to another user", dir)
 	}
 	return os.Chmod(dir, 0o711)
