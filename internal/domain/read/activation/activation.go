@@ -12,11 +12,11 @@ type ATX struct {
 	Seq          int64
 	ID           wire.ATXID
 	PublishEpoch wire.EpochID
-	Node         wire.NodeID
+	Node         wire.NodeID `db:"node_id"`
 	Coinbase     wire.Address
 	Weight       uint64
 	BaseHeight   uint64
-	Ticks        uint64
+	Ticks        uint64 `db:"tick_count"`
 	VRFNonce     uint64
 	// Received is in nanoseconds since 1970.
 	Received int64
@@ -53,7 +53,7 @@ type ATXDetails struct {
 	ATX
 	Sequence uint64
 	// Units is the number of effective units.
-	Units uint32
+	Units uint32 `db:"effective_units"`
 	// Previous are its previous ATXs, in its order; none if it is the first ATX of all its
 	// identities.
 	Previous []wire.ATXID

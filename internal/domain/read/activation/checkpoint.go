@@ -41,10 +41,21 @@ func checkpointATXs(ctx context.Context, q store.Querier, sql string, args ...an
 	return func(yield func(checkpoint.ATX, error) bool) {
 		var units pgtype.Int8
 		var merged []byte
-		rows := store.Query[checkpoint.ATX](ctx, q, sql, args...).Into(func(a *checkpoint.ATX) []any {
-			return []any{
-				&a.ID, &a.PublishEpoch, &a.Commitment, &a.Marriage, &a.VRFNonce, &a.BaseTickHeight, &a.TickCount,
-				&a.Smesher, &a.Sequence, &a.Coinbase, &a.NumUnits, &units, &merged,
+		rows := store.Query[checkpoint.ATX](ctx, q, sql, args...).IntoNamed(func(a *checkpoint.ATX) store.Columns {
+			return store.Columns{
+				"id":              &a.ID,
+				"publish_epoch":   &a.PublishEpoch,
+				"commitment":      &a.Commitment,
+				"marriage_atx":    &a.Marriage,
+				"vrf_nonce":       &a.VRFNonce,
+				"base_height":     &a.BaseTickHeight,
+				"tick_count":      &a.TickCount,
+				"node_id":         &a.Smesher,
+				"sequence":        &a.Sequence,
+				"coinbase":        &a.Coinbase,
+				"effective_units": &a.NumUnits,
+				"units":           &units,
+				"posts":           &merged,
 			}
 		})
 		for a, err := range rows.Stream() {
@@ -65,8 +76,15 @@ func checkpointATXs(ctx context.Context, q store.Querier, sql string, args ...an
 // CheckpointMarriages reads all married identities.
 func CheckpointMarriages(ctx context.Context, q store.Querier) ([]checkpoint.Marriage, error) {
 	return store.Query[checkpoint.Marriage](ctx, q, statement("checkpoint_marriages")).
-		Into(func(m *checkpoint.Marriage) []any {
-			return []any{&m.ID, &m.ATX, &m.Index, &m.Smesher, &m.MarriedTo, &m.Signature}
+		IntoNamed(func(m *checkpoint.Marriage) store.Columns {
+			return store.Columns{
+				"marriage_id": &m.ID,
+				"atx":         &m.ATX,
+				"place":       &m.Index,
+				"node_id":     &m.Smesher,
+				"target":      &m.MarriedTo,
+				"signature":   &m.Signature,
+			}
 		}).All()
 }
 

@@ -14,21 +14,21 @@ import (
 // Listed is an ATX in a list.
 type Listed struct {
 	ID           wire.ATXID
-	Node         wire.NodeID
+	Node         wire.NodeID `db:"node_id"`
 	PublishEpoch wire.EpochID
 	Coinbase     wire.Address
 	Weight       uint64
 	BaseHeight   uint64
-	Ticks        uint64
+	Ticks        uint64 `db:"tick_count"`
 	// Units is the number of effective units.
-	Units uint32
+	Units uint32 `db:"effective_units"`
 }
 
 // ATXFilter filters ATXs. Nil fields match all.
 type ATXFilter struct {
 	// From and To are the first and last publish epoch; To 0 is no limit.
 	From, To wire.EpochID
-	// IDs and Nodes may have any length; those of a wrong length match nothing.
+	// IDs and Nodes may have any length; an ID of a wrong length matches nothing.
 	IDs, Nodes [][]byte
 	Coinbase   *wire.Address
 	// After is the last ATX of the previous page; nil for the first page.
@@ -53,7 +53,8 @@ type atxList struct {
 func ListATXs(
 	ctx context.Context, q store.Querier, f ATXFilter, cursors Cursors, limit, offset int64,
 ) ([]Listed, error) {
-	if cursors == nil || f.After != nil || f.IDs != nil || f.Nodes != nil {
+	cacheable := f.After == nil && !f.namesATXs()
+	if cursors == nil || !cacheable {
 		return f.page(ctx, q, limit, offset)
 	}
 	// Rows are never changed, and only deleted all together, so the last one of the epochs is the version.
@@ -92,48 +93,73 @@ type place struct {
 // pgx.ErrNoRows if the list ends before it.
 func (p place) seek(ctx context.Context, q store.Querier, lastEpoch int64) (near place, err error) {
 	const mode = pgx.QueryExecModeCacheDescribe
-	var passed int64
-	if passed, err = store.Query[int64](ctx, q, statement("count_passed_atxs"), mode, p.epoch, p.id).One(); err == nil {
-		offset := min(p.offset, math.MaxInt64-passed-1) + passed
-		err = q.QueryRow(ctx, statement("seek_atxs"), mode, p.epoch, p.id, lastEpoch, offset).
-			Scan(&near.epoch, &near.id, &near.offset)
+	passed, err := store.Query[int64](ctx, q, statement("count_passed_atxs"), mode, p.epoch, p.id).One()
+	if err != nil {
+		return place{}, err
 	}
+	offset := min(p.offset, math.MaxInt64-passed-1) + passed
+	err = q.QueryRow(ctx, statement("seek_atxs"), mode, p.epoch, p.id, lastEpoch, offset).
+		Scan(&near.epoch, &near.id, &near.offset)
 	return near, err
 }
 
 // page runs the statement for the index that fits the filter.
-func (f *ATXFilter) page(ctx context.Context, q store.Querier, limit, offset int64) (_ []Listed, err error) {
+func (f *ATXFilter) page(ctx context.Context, q store.Querier, limit, offset int64) ([]Listed, error) {
+	from, err := f.start(ctx, q, offset)
+	if store.NotFound(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	args := pgx.StrictNamedArgs{
+		"first_epoch": from.epoch,
+		"after_id":    from.id,
+		"last_epoch":  f.last(),
+		"page_size":   limit,
+		"skipped":     from.offset,
+	}
+	var sql string
+	switch {
+	case f.namesATXs():
+		sql = statement("list_named_atxs")
+		args["coinbase"] = f.Coinbase
+		args["ids"] = f.IDs
+		args["node_ids"] = f.Nodes
+	case f.Coinbase != nil:
+		sql = statement("list_coinbase_atxs")
+		args["coinbase"] = f.Coinbase
+		args["max_bigint"] = int64(math.MaxInt64)
+	default:
+		sql = statement("list_atxs")
+		args["max_bigint"] = int64(math.MaxInt64)
+	}
+	return store.Query[Listed](ctx, q, sql, pgx.QueryExecModeCacheDescribe, args).All()
+}
+
+// start returns where a page begins. In the list of all ATXs it skips most of the offset, by reading only an index.
+func (f *ATXFilter) start(ctx context.Context, q store.Querier, offset int64) (place, error) {
 	from := place{epoch: int64(f.From), id: []byte{}, offset: offset}
 	if f.After != nil && f.After.PublishEpoch >= f.From {
 		from.epoch = int64(f.After.PublishEpoch)
 		from.id = f.After.ID[:]
 	}
-	sql := statement("list_atxs")
-	more := []any{}
-	switch {
-	case f.IDs != nil || f.Nodes != nil:
-		sql = statement("list_named_atxs")
-		more = []any{f.Coinbase, f.IDs, f.Nodes}
-	case f.Coinbase != nil:
-		sql = statement("list_coinbase_atxs")
-		more = []any{f.Coinbase}
-	case offset > 0:
-		if from, err = from.seek(ctx, q, f.last()); store.NotFound(err) {
-			return nil, nil
-		} else if err != nil {
-			return nil, err
-		}
+	listsAll := !f.namesATXs() && f.Coinbase == nil
+	if listsAll && offset > 0 {
+		return from.seek(ctx, q, f.last())
 	}
-	args := []any{pgx.QueryExecModeCacheDescribe, from.epoch, from.id, f.last(), limit, from.offset}
-	return store.Query[Listed](ctx, q, sql, append(args, more...)...).All()
+	return from, nil
 }
+
+// namesATXs reports whether the filter lists the ATXs, or their identities.
+func (f *ATXFilter) namesATXs() bool { return f.IDs != nil || f.Nodes != nil }
 
 // CountATXs returns the number of ATXs published in an epoch, or of all if it is nil.
 func CountATXs(ctx context.Context, q store.Querier, publish *wire.EpochID) (int64, error) {
 	return store.Query[int64](ctx, q, statement("count_atxs"), publish).One()
 }
 
-// HighestATX returns the ATX with the greatest tick height, except those of malicious identities;
+// HighestATX returns the ATX with the greatest tick height, leaving out malicious identities;
 // false if there is none.
 func HighestATX(ctx context.Context, q store.Querier) (Listed, bool, error) {
 	return store.Query[Listed](ctx, q, statement("highest_atx")).Find()
@@ -147,7 +173,7 @@ func NewProofCursors() ProofCursors { return pagecache.New[struct{}, wire.NodeID
 
 // ProofFilter filters malfeasance proofs. Nil fields match all.
 type ProofFilter struct {
-	// Nodes may have any length; those of a wrong length match nothing.
+	// Nodes may have any length; an ID of a wrong length matches nothing.
 	Nodes [][]byte
 	// After is the last identity of the previous page; nil for the first page.
 	After *wire.NodeID
@@ -158,7 +184,8 @@ type ProofFilter struct {
 func ListProofs(
 	ctx context.Context, q store.Querier, f ProofFilter, cursors ProofCursors, limit, offset int64,
 ) ([]Evidence, error) {
-	if cursors == nil || f.After != nil || f.Nodes != nil {
+	cacheable := f.After == nil && f.Nodes == nil
+	if cursors == nil || !cacheable {
 		return proofsFrom(ctx, q, f, limit, offset)
 	}
 	// As for ATXs, the last row is the version.

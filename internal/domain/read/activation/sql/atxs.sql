@@ -103,13 +103,14 @@ SELECT *
 FROM (
 	SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
 	FROM activation.atxs
-	WHERE (publish_epoch, id_prefix) >= ((SELECT $1::bigint), substr($2::bytea, 1, 2))
-		AND publish_epoch <= (SELECT $3::bigint) AND (publish_epoch + 0, id) > ((SELECT $1), $2)
+	WHERE (publish_epoch, id_prefix) >= ((SELECT @first_epoch::bigint), substr(@after_id::bytea, 1, 2))
+		AND publish_epoch <= (SELECT @last_epoch::bigint)
+		AND (publish_epoch + 0, id) > ((SELECT @first_epoch), @after_id)
 	ORDER BY publish_epoch, id_prefix
-	FETCH FIRST (least($4::bigint::numeric + $5::bigint, 9223372036854775807)::bigint) ROWS WITH TIES
+	FETCH FIRST (least(@page_size::bigint::numeric + @skipped::bigint, @max_bigint::bigint)::bigint) ROWS WITH TIES
 ) AS a
 ORDER BY publish_epoch, id
-LIMIT $4 OFFSET $5
+LIMIT @page_size OFFSET @skipped
 
 -- name: list_coinbase_atxs
 -- The inner query has the order of the index, so that the ATXs of a large pool are never all sorted.
@@ -117,32 +118,44 @@ SELECT *
 FROM (
 	SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
 	FROM activation.atxs
-	WHERE activation.coinbase_key(coinbase) = activation.coinbase_key($6) AND coinbase = $6
-		AND (publish_epoch + 0, id_prefix) >= ($1::bigint, substr($2::bytea, 1, 2))
-		AND publish_epoch + 0 <= $3::bigint AND (publish_epoch + 0, id) > ($1, $2)
+	WHERE activation.coinbase_key(coinbase) = activation.coinbase_key(@coinbase)
+		AND coinbase = @coinbase
+		AND (publish_epoch + 0, id_prefix) >= (@first_epoch::bigint, substr(@after_id::bytea, 1, 2))
+		AND publish_epoch + 0 <= @last_epoch::bigint
+		AND (publish_epoch + 0, id) > (@first_epoch, @after_id)
 	ORDER BY publish_epoch + 0, id_prefix
-	FETCH FIRST (least($4::bigint::numeric + $5::bigint, 9223372036854775807)::bigint) ROWS WITH TIES
+	FETCH FIRST (least(@page_size::bigint::numeric + @skipped::bigint, @max_bigint::bigint)::bigint) ROWS WITH TIES
 ) AS a
 ORDER BY publish_epoch, id
-LIMIT $4 OFFSET $5
+LIMIT @page_size OFFSET @skipped
 
 -- name: list_named_atxs
 WITH named AS MATERIALIZED (
-	SELECT * FROM activation.atxs WHERE id = ANY ($7::bytea[]) AND ($8::bytea[] IS NULL OR node_id = ANY ($8))
+	SELECT *
+	FROM activation.atxs
+	WHERE id = ANY (@ids::bytea[]) AND (@node_ids::bytea[] IS NULL OR node_id = ANY (@node_ids))
 	UNION ALL
-	SELECT a.* FROM (SELECT DISTINCT unnest($8) AS node) AS n, activation.atxs_of(n.node) AS a
-	WHERE $7 IS NULL AND a.publish_epoch BETWEEN $1::bigint AND $3::bigint
+	SELECT a.* FROM (SELECT DISTINCT unnest(@node_ids) AS node) AS n, activation.atxs_of(n.node) AS a
+	WHERE @ids IS NULL AND a.publish_epoch BETWEEN @first_epoch::bigint AND @last_epoch::bigint
 )
 SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
 FROM named
-WHERE publish_epoch <= $3 AND (publish_epoch, id) > ($1, $2::bytea) AND ($6::bytea IS NULL OR coinbase = $6)
+WHERE publish_epoch <= @last_epoch
+	AND (publish_epoch, id) > (@first_epoch, @after_id::bytea)
+	AND (@coinbase::bytea IS NULL OR coinbase = @coinbase)
 ORDER BY publish_epoch, id
-LIMIT $4 OFFSET $5
+LIMIT @page_size OFFSET @skipped
 
 -- name: details_by_id
 SELECT a.seq, a.id, a.publish_epoch, a.node_id, a.coinbase, a.weight, a.base_height, a.tick_count, a.vrf_nonce, a.received,
 	a.sequence, a.effective_units,
-	ARRAY(SELECT p.previous FROM activation.posts p WHERE p.atx = a.id AND p.previous IS NOT NULL GROUP BY p.previous ORDER BY min(p.prev_index), min(p.place))
+	ARRAY(
+		SELECT p.previous
+		FROM activation.posts p
+		WHERE p.atx = a.id AND p.previous IS NOT NULL
+		GROUP BY p.previous
+		ORDER BY min(p.prev_index), min(p.place)
+	) AS previous
 FROM activation.atxs a
 WHERE a.id = ANY ($1::bytea[])
 

@@ -1,10 +1,10 @@
 -- name: checkpoint_atxs
--- Those of the identities in a range of keys.
+-- The ATXs of the identities in a range of keys.
 SELECT id, publish_epoch, commitment, marriage_atx, vrf_nonce, base_height, tick_count, node_id, sequence,
 	coinbase, effective_units, units,
 	CASE WHEN units IS NULL THEN (
 		SELECT string_agg(p.node_id || int8send(p.units), '') FROM activation.merged_posts p WHERE p.atx = a.id
-	) END
+	) END AS posts
 FROM activation.atxs a
 WHERE activation.node_key(node_id) BETWEEN $1 AND $2
 ORDER BY node_id, publish_epoch DESC, seq
