@@ -12,7 +12,7 @@ import (
 type AuditRequest struct {
 	Actor       string `json:"actor,omitzero"`
 	Description string `json:"description,omitzero"`
-	// ID is that of the first reply; Error is empty if the action succeeded.
+	// ID repeats the ID from the first reply; Error is empty if the action succeeded.
 	ID    int64  `json:"id,omitzero"`
 	Error string `json:"error,omitzero"`
 }
@@ -38,7 +38,7 @@ func (m *AuditReply) Fields(c *protobuf.Coder) {
 // EndSessionRequest names a session of the console whose user signs out.
 type EndSessionRequest struct {
 	Session string `json:"session,omitzero"`
-	// Operator is the role of the session; otherwise it is that of a viewer.
+	// Operator is set if the session belongs to an operator, and not to a viewer.
 	Operator bool      `json:"operator,omitzero"`
 	Expires  time.Time `json:"expires,omitzero"`
 }

@@ -89,7 +89,7 @@ func (m *LayerData) Fields(c *protobuf.Coder) {
 	protobuf.Optional(c, protobuf.Field{Number: 4, Name: "coin"}, &m.Coin, protobuf.Bool)
 }
 
-// ProcessRequest names a layer whose objects were all submitted. If From is not 0, those of all
+// ProcessRequest names a layer whose objects were all submitted. If From is not 0, the objects of all
 // layers from it on were, and they are processed together.
 type ProcessRequest struct {
 	Layer wire.LayerID `json:"layer,omitzero"`

@@ -44,12 +44,12 @@ type FetchedObject struct {
 	Peer string      `json:"peer,omitzero"`
 	Hash wire.Hash32 `json:"hash,omitzero"`
 	Body []byte      `json:"body,omitzero"`
-	// Current is the current layer for the validation; 0 is that of the clock. Only replays
-	// set it, if it is later than that of their clock.
+	// Current is the current layer for the validation; 0 means the layer that the clock shows. Only replays
+	// set it, if it is later than the layer that their clock shows.
 	Current wire.LayerID `json:"current,omitzero"`
-	// Reference is that of a bus.Offer of the bytes. A large active set has it instead of Body.
+	// Reference names a bus.Offer of the bytes. A large active set has it instead of Body.
 	Reference string `json:"reference,omitzero"`
-	// ForProposal is set for a transaction that a proposal lists. That of a block need not be valid.
+	// ForProposal is set for a transaction that a proposal lists. A transaction in a block need not be valid.
 	ForProposal bool `json:"for_proposal,omitzero"`
 }
 
@@ -112,8 +112,8 @@ type GossipReply struct {
 	ClockDoubted bool `json:"clock_doubted,omitzero"`
 	// ClockOffset is by how much the peers, or the stored layers, are ahead of the clock, if that stops the node.
 	ClockOffset time.Duration `json:"clock_offset,omitzero"`
-	// Time is that of gossip's clock, from which that of the receiver may differ by ClockTolerance. Both are zero if the
-	// node compares no clocks.
+	// Time is what gossip's clock shows, from which the clock of the receiver may differ by ClockTolerance. Both are zero
+	// if the node compares no clocks.
 	Time           time.Time     `json:"time,omitzero"`
 	ClockTolerance time.Duration `json:"clock_tolerance,omitzero"`
 }
@@ -138,7 +138,7 @@ func (m *GossipReply) Fields(c *protobuf.Coder) {
 type HostReply struct {
 	// ID is the host's peer id.
 	ID string `json:"id,omitzero"`
-	// Listen and Known are multiaddresses without the peer id: those of listeners, and those that
+	// Listen and Known are multiaddresses without the peer id: the addresses of listeners, and those that
 	// peers are told.
 	Listen []string `json:"listen,omitzero"`
 	Known  []string `json:"known,omitzero"`
@@ -149,7 +149,7 @@ type HostReply struct {
 	Reachability Reachability `json:"reachability,omitzero"`
 	// DHTServer: the host answers queries of the DHT.
 	DHTServer bool `json:"dht_server,omitzero"`
-	// Traffic is that of each protocol, of TotalTraffic and of OtherTraffic.
+	// Traffic counts the bytes of each protocol, of TotalTraffic and of OtherTraffic.
 	Traffic map[string]Traffic `json:"traffic,omitzero"`
 	// Peers are the connected peers.
 	Peers []HostPeer `json:"peers,omitzero"`
@@ -203,7 +203,7 @@ type HostPeer struct {
 	Connections []HostConnection `json:"connections,omitzero"`
 	// Tags are PeerDirect and PeerBootnode.
 	Tags []string `json:"tags,omitzero"`
-	// Client are the host's requests to the peer, Server those of the peer.
+	// Client are the host's requests to the peer, Server the peer's requests to the host.
 	Client  RequestStats `json:"client,omitzero"`
 	Server  RequestStats `json:"server,omitzero"`
 	Traffic Traffic      `json:"traffic,omitzero"`

@@ -114,7 +114,7 @@ func (m *SmeshingReply) Fields(c *protobuf.Coder) {
 	protobuf.Optional(c, protobuf.Field{Number: 4, Name: "data"}, &m.Data, protobuf.Nested)
 }
 
-// IdentityOptions are the settings of one identity. Zero values are those of the node.
+// IdentityOptions are the settings of one identity. Zero values select the node's settings.
 type IdentityOptions struct {
 	// Units is the size of PoST data. Post-workers initialize the data of an identity with
 	// units, whatever the name of its key file is.
@@ -127,7 +127,7 @@ type IdentityOptions struct {
 	Schedule string `json:"schedule,omitzero"`
 	// Shrink confirms that labels are deleted if the data has more units.
 	Shrink bool `json:"shrink,omitzero"`
-	// Deletable is the most bytes that Shrink confirms; 0 is those of the units that complete data loses.
+	// Deletable is the most bytes that Shrink confirms; 0 means the size of the units that complete data loses.
 	Deletable uint64 `json:"deletable,omitzero"`
 }
 
@@ -185,7 +185,7 @@ func (m *ImportKeyRequest) Fields(c *protobuf.Coder) {
 
 // KeyTransfer is a key, with its owner's statement that no other node signs with it (ADR 0025).
 type KeyTransfer struct {
-	// Ticket is that of ImportKeyReply; empty after KeyMissing.
+	// Ticket comes from ImportKeyReply; empty after KeyMissing.
 	Ticket string `json:"ticket,omitzero"`
 	// Key is sealed with the keyfile.TransferSecret, for the other fields.
 	Key []byte `json:"key,omitzero"`

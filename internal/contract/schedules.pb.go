@@ -28,7 +28,7 @@ func (m *SetScheduleRequest) Fields(c *protobuf.Coder) {
 
 // SetScheduleReply has the consequences of a change.
 type SetScheduleReply struct {
-	// Changes include those of other identities that the node moves to make room.
+	// Changes include changes to other identities that the node moves to make room.
 	Changes []ScheduleChange `json:"changes,omitzero"`
 	// Warnings are about PoETs that do not reply, or that state other times, and about gaps that do not fit.
 	Warnings []string `json:"warnings,omitzero"`

@@ -46,7 +46,7 @@ func readPlan(dir string) (*plan, error) {
 	raw, err := os.ReadFile(filepath.Join(dir, planFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		if files, _ := os.ReadDir(dir); len(files) > 0 {
-			return nil, fmt.Errorf("%s has files, but no %s; expected a new directory, or the directory of an earlier run",
+			return nil, fmt.Errorf("%s has files, but no %s; expected a new directory, or one from an earlier run",
 				dir, planFile)
 		}
 		return nil, nil

@@ -75,7 +75,8 @@ func (w *network) compare(a, b *node) *dispute {
 		// Both parts of a split network may certify a block.
 		if x, y := a.certified(layer), b.certified(layer); layer > w.faulty && x != nil && y != nil &&
 			x.Block != y.Block {
-			return disputed(b, "layer %v has a certificate for block %v, but %v has one for %v", layer, y.Block, a, x.Block)
+			return disputed(b, "layer %v has a certificate for block %v, but %v has one for %v",
+				layer, y.Block, a, x.Block)
 		}
 	}
 	return nil
