@@ -12,7 +12,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/address"
@@ -90,10 +89,10 @@ func (c *Config) Check() error {
 	if err := c.CheckGenesis(); err != nil {
 		k.add("genesis.genesis-extra-data", "%s", err)
 	}
-	if c.Main.DBPruneInterval == 0 && c.Smeshery.RetainEpochs > 0 {
+	if c.Main.PruneInterval == 0 && c.Smeshery.RetainEpochs > 0 {
 		k.add("smeshery.retain-epochs", "nothing is deleted while main.db-prune-interval is 0")
 	}
-	if d := c.Main.DBPruneInterval; d != 0 && d < time.Second {
+	if d := c.Main.PruneInterval; d != 0 && d < time.Second {
 		k.add("main.db-prune-interval", "%s, expected at least 1s, or 0 to retain everything", d)
 	}
 	k.epochs()
@@ -205,7 +204,7 @@ func (c *checker) beacon() {
 
 // servers checks the addresses of external servers.
 func (c *checker) servers() {
-	if err := keyfile.Patterns(c.Smeshery.PostInitKeys).Check(); err != nil {
+	if err := c.Smeshery.InitKeys.Check(); err != nil {
 		c.add("smeshery.post-init-keys", "%v; expected names of key files such as local.key or rack7-*.key", err)
 	}
 	for path, text := range map[string]string{

@@ -104,7 +104,7 @@ func (c *Config) completeStandalone() {
 		c.Main.DataFolder = c.in.Place.dataDir(network.StandaloneName)
 	}
 	if !c.set["smeshery.post-init-keys"] {
-		c.Smeshery.PostInitKeys = []string{"*"}
+		c.Smeshery.InitKeys = []string{"*"}
 	}
 	if !c.set["smeshing.smeshing-start"] {
 		c.Smeshing.Start = true

@@ -18,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
@@ -249,7 +250,7 @@ func TestResolve_OwnFlagReplacesAList(t *testing.T) {
 		args := []string{"--post-init-keys", "a.key,b.key", "--post-init-keys", "c.key"}
 		c, _, err := Resolve(Input{File: []byte(file), Args: args})
 		require.NoError(t, err)
-		require.Equal(t, []string{"a.key", "b.key", "c.key"}, c.Smeshery.PostInitKeys, file)
+		require.Equal(t, keyfile.Patterns{"a.key", "b.key", "c.key"}, c.Smeshery.InitKeys, file)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 )
 
@@ -65,6 +66,10 @@ func declare(set *pflag.FlagSet, name, short string, to any) {
 		set.StringVarP(to, name, short, *to, "")
 	case *settings.Base64:
 		declare(set, name, short, (*string)(to))
+	case *keyfile.TransferSecret:
+		declare(set, name, short, (*string)(to))
+	case *keyfile.Patterns:
+		declare(set, name, short, (*[]string)(to))
 	case *bool:
 		set.BoolVarP(to, name, short, *to, "")
 	case *int:

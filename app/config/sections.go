@@ -185,8 +185,8 @@ type Main struct {
 	DBAllowSchemaDrift bool          `mapstructure:"db-allow-schema-drift"`
 	DBConnections      int           `mapstructure:"db-connections"`
 	DBLatencyMetering  bool          `mapstructure:"db-latency-metering"`
-	DBPruneInterval    time.Duration `mapstructure:"db-prune-interval"`
-	DBQueryCache       bool          `mapstructure:"db-query-cache"`
+	settings.Pruning   `mapstructure:",squash"`
+	DBQueryCache       bool `mapstructure:"db-query-cache"`
 	DBQueryCacheSizes  struct {
 		ActiveSetBlob int `mapstructure:"active-set-blob"`
 		ATXBlob       int `mapstructure:"atx-blob"`
@@ -214,7 +214,6 @@ type Main struct {
 	PprofServer                  bool          `mapstructure:"pprof-server"`
 	ProfilerName                 string        `mapstructure:"profiler-name"`
 	ProfilerURL                  string        `mapstructure:"profiler-url"`
-	PruneActiveSetsFrom          Layer         `mapstructure:"prune-activesets-from"`
 	RegossipATXInterval          time.Duration `mapstructure:"regossip-atx-interval"`
 	Standalone                   bool          `mapstructure:"standalone"`
 	TickSize                     uint64        `mapstructure:"tick-size"`
@@ -342,11 +341,10 @@ type VM struct {
 
 // Smeshery has the settings that go-spacemesh does not have.
 type Smeshery struct {
-	Identities               int           `mapstructure:"identities"`
-	PostInitKeys             []string      `mapstructure:"post-init-keys"`
-	Disks                    []string      `mapstructure:"disks"`
-	PostDistinctFrom         uint32        `mapstructure:"post-distinct-from"`
-	PostCheckInterval        time.Duration `mapstructure:"post-check-interval"`
+	Identities               int `mapstructure:"identities"`
+	settings.Activation      `mapstructure:",squash"`
+	Disks                    []string `mapstructure:"disks"`
+	PostDistinctFrom         uint32   `mapstructure:"post-distinct-from"`
 	settings.RemoteWork      `mapstructure:",squash"`
 	Targets                  []string      `mapstructure:"targets"`
 	Name                     string        `mapstructure:"name"`
@@ -366,10 +364,9 @@ type Smeshery struct {
 	settings.BootstrapServer `mapstructure:",squash"`
 	settings.Peering         `mapstructure:",squash"`
 	settings.Gateway         `mapstructure:",squash"`
-	KeyTransferSecretFile    string           `mapstructure:"key-transfer-secret-file"`
 	Limits                   connlimit.Limits `mapstructure:",squash"`
-	RetainEpochs             uint32           `mapstructure:"retain-epochs"`
-	MetricsListener          string           `mapstructure:"metrics-listener"`
-	LogFile                  string           `mapstructure:"log-file"`
-	LogLevel                 string           `mapstructure:"log-level"`
+	settings.Retention       `mapstructure:",squash"`
+	MetricsListener          string `mapstructure:"metrics-listener"`
+	LogFile                  string `mapstructure:"log-file"`
+	LogLevel                 string `mapstructure:"log-level"`
 }

@@ -80,7 +80,7 @@ func (f *farm) start(poet string, disks []settings.Disk) {
 	f.api = f.connect(contract.APIService)
 	node, err := activation.New(activation.Config{
 		Network: f.params, Identities: f.keys, Seed: []byte("seed"), Schedules: schedule.Only(&f.params, poet),
-		InitKeys: keyfile.Patterns{keyfile.LocalName}, Units: 2,
+		Activation: settings.Activation{InitKeys: keyfile.Patterns{keyfile.LocalName}}, Units: 2,
 		Process: lease.Process{Replica: "one", LeaseTTL: time.Minute},
 	}, activation.Deps{
 		DB: f.db, Bus: f.connect(contract.ActivationService), Log: log, Now: f.clock.Now, Timer: f.clock.Timer,

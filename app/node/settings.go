@@ -163,10 +163,7 @@ func (c *Config) consensus() consensus.Config {
 	s := c.Settings
 	out := consensus.Config{
 		Network: c.Network, Live: true, Standalone: s.Main.Standalone,
-		Prune: consensus.PruneConfig{
-			Interval: s.Main.DBPruneInterval, ActiveSetsFrom: wire.EpochID(s.Main.PruneActiveSetsFrom),
-			RetainEpochs: s.Smeshery.RetainEpochs,
-		},
+		Pruning: s.Main.Pruning, Retention: s.Smeshery.Retention,
 		Process: c.process(),
 	}
 	if !s.Main.Standalone {

@@ -25,12 +25,10 @@ func (c *Config) activation() activation.Config {
 		Network: c.Network, Live: true, Identities: filepath.Join(c.DataDir, keyfile.Dir), Seed: c.Seed,
 		Process: c.process(), Verifying: s.Smeshing.VerifyingOpts.Verifying,
 		Schedules: s.Schedules(), Coinbase: coinbase, Poet: s.Poet.PoetClient, Certifier: s.Certifier.Client,
-		Off: !s.Smeshing.Start, Units: s.Smeshing.Opts.NumUnits, InitKeys: s.Smeshery.PostInitKeys,
-		DataRoots:      store.Column(s.Disks(), func(d *settings.Disk) string { return d.Path }),
-		CheckInterval:  s.Smeshery.PostCheckInterval,
-		Retention:      activation.Retention{Epochs: s.Smeshery.RetainEpochs, Interval: s.Main.DBPruneInterval},
-		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
-		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: s.Smeshery.Limits},
+		Off: !s.Smeshing.Start, Units: s.Smeshing.Opts.NumUnits,
+		Activation: s.Smeshery.Activation, Retention: s.Smeshery.Retention, Pruning: s.Main.Pruning,
+		DataRoots:    store.Column(s.Disks(), func(d *settings.Disk) string { return d.Path }),
+		PostServices: activation.PostServices{Plain: s.API.PostListener, Connections: s.Smeshery.Limits},
 	}
 	out.LeaseTTL = c.identityLeaseTTL()
 	out.RemoteWorkers = c.StorageListener != ""

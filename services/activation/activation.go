@@ -33,9 +33,6 @@ import (
 // Config is the service's configuration.
 type Config = config.Config
 
-// Retention configures the deletion of the bodies of old ATXs.
-type Retention = config.Retention
-
 // Deps are the service's dependencies. DB, Bus, Log and Now are required.
 type Deps struct {
 	// DB acts as the writer of the schema "activation".

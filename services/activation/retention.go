@@ -11,18 +11,18 @@ import (
 
 // prune deletes bodies at once and then in intervals, until ctx ends. Replicas may do so at the same time.
 func (s *Service) prune(ctx context.Context) {
-	r := s.cfg.Retention
+	epochs := s.cfg.RetainEpochs
 	params := &s.cfg.Network
-	for pause := time.Duration(0); r.Epochs > 0 && actor.Sleep(ctx, pause) == nil; pause = r.Interval {
+	for pause := time.Duration(0); epochs > 0 && actor.Sleep(ctx, pause) == nil; pause = s.cfg.PruneInterval {
 		now, err := s.gossip.AwaitClock(ctx)
 		if err != nil {
 			return
 		}
 		current := params.Epoch(params.Clock().LayerAt(now))
-		if pruned, err := db.PruneBodies(ctx, s.deps.DB, current, r.Epochs); err != nil && ctx.Err() == nil {
+		if pruned, err := db.PruneBodies(ctx, s.deps.DB, current, epochs); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("pruning ATX bodies failed; retrying", telemetry.KeyErr, err)
 		} else if pruned {
-			s.deps.Log.Info("ATX bodies pruned", "retained_epochs", r.Epochs)
+			s.deps.Log.Info("ATX bodies pruned", "retained_epochs", epochs)
 		}
 	}
 }

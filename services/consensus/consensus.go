@@ -46,7 +46,8 @@ type Config struct {
 	lease.Process
 	// Bootstrap is the source of beacons and active sets that the protocols cannot make.
 	Bootstrap settings.Bootstrap
-	Prune     PruneConfig
+	settings.Pruning
+	settings.Retention
 }
 
 // queueLength limits the messages of a subject that wait for a worker.

@@ -18,6 +18,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/lease"
@@ -37,7 +38,7 @@ import (
 type liveNet struct {
 	*world
 	clock *clocktest.Manual
-	prune consensus.PruneConfig
+	prune settings.Pruning
 	// leases is the time of the database and of leases. It does not follow clock: a leader that is late with a renewal
 	// skips its layer, and the test would never start another.
 	leases *clocktest.Manual
@@ -269,7 +270,7 @@ func (n *liveNet) newProcess(name string) *process {
 	}
 	n.registry = prometheus.NewRegistry()
 	s, err := consensus.New(consensus.Config{
-		Network: n.params, Live: true, Standalone: true, FollowEvery: time.Hour, Prune: n.prune,
+		Network: n.params, Live: true, Standalone: true, FollowEvery: time.Hour, Pruning: n.prune,
 		Process: lease.Process{Replica: name, LeaseClock: n.leases},
 	}, consensus.Deps{
 		DB: db, Bus: conn, Log: log, Registry: n.registry, Now: n.clock.Now, Timer: n.clock.Timer,

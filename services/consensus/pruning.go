@@ -3,34 +3,22 @@ package consensus
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// PruneConfig configures the deletion of certificates and active sets that no node needs any more
-// (spec 08 §14), and of old ballots.
-type PruneConfig struct {
-	// Interval is the pause between two runs; 0 retains everything.
-	Interval time.Duration
-	// ActiveSetsFrom is the last epoch in which all active sets are retained.
-	ActiveSetsFrom wire.EpochID
-	// RetainEpochs is the number of epochs, up to the current one, whose ballots are retained; 0 is all.
-	RetainEpochs uint32
-}
-
 // pruning prunes at once and then in intervals, until ctx ends.
 func (t *leadership) pruning(ctx context.Context) {
-	for t.cfg.Prune.Interval > 0 {
+	for t.cfg.PruneInterval > 0 {
 		now, err := t.view.AwaitClock(ctx)
 		if err != nil {
 			return
 		}
 		current := t.calendar.LayerAt(now)
 		t.duty(ctx, current, "pruning", func(ctx context.Context) error { return t.prune(ctx, current) })
-		if t.clock.Sleep(ctx, now.Add(t.cfg.Prune.Interval)) != nil {
+		if t.clock.Sleep(ctx, now.Add(t.cfg.PruneInterval)) != nil {
 			return
 		}
 	}
@@ -45,7 +33,7 @@ func (t *leadership) prune(ctx context.Context, current wire.LayerID) error {
 	if err := t.pruneBallots(ctx); err != nil {
 		return err
 	}
-	if epoch := t.cfg.Network.Epoch(current); epoch > t.cfg.Prune.ActiveSetsFrom {
+	if epoch := t.cfg.Network.Epoch(current); epoch > wire.EpochID(t.cfg.PruneActiveSetsFrom) {
 		return errors.Join(t.term.Tables.PruneEpochs(ctx, epoch-1),
 			t.term.Tables.PruneAttempts(ctx, t.cfg.Network.FirstLayer(epoch-1)))
 	}
@@ -56,7 +44,7 @@ func (t *leadership) prune(ctx context.Context, current wire.LayerID) error {
 // retains what it has yet to count. Whatever the setting, it retains what a start reads, and one more epoch, because
 // the state can be reverted.
 func (t *leadership) pruneBallots(ctx context.Context) error {
-	params, retain := &t.cfg.Network, wire.EpochID(t.cfg.Prune.RetainEpochs)
+	params, retain := &t.cfg.Network, wire.EpochID(t.cfg.RetainEpochs)
 	if retain == 0 {
 		return nil
 	}

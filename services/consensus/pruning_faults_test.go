@@ -20,7 +20,7 @@ func (*unknownProgress) LastFollowed(context.Context) (wire.LayerID, error) { re
 
 func TestPruning_DeletesNoBallotsWithoutTheProgress(t *testing.T) {
 	leader, rows := &leadership{candidate: &candidate{Service: new(Service)}}, new(unknownProgress)
-	leader.cfg.Network, leader.cfg.Prune.RetainEpochs, leader.term.Tables = network.Mainnet(), 2, rows
+	leader.cfg.Network, leader.cfg.RetainEpochs, leader.term.Tables = network.Mainnet(), 2, rows
 	require.ErrorIs(t, leader.prune(t.Context(), leader.cfg.Network.FirstLayer(30)), errUnavailable)
 	require.Zero(t, rows.epoch, "nor their active sets")
 }

@@ -6,14 +6,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/consensus"
 )
 
 // Spec 08 §14.
 func TestPruning_RetainsWhatNodesNeed(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 0)
-	n.prune = consensus.PruneConfig{Interval: time.Second, ActiveSetsFrom: 5}
+	n.prune = settings.Pruning{PruneInterval: time.Second, PruneActiveSetsFrom: 5}
 	n.exec(`INSERT INTO consensus.activesets SELECT sha256(int8send(e)), e, 0 FROM generate_series(2, 6) AS e`)
 	n.exec(`INSERT INTO consensus.schedules SELECT e, sha256(''), sha256(''), 'abcd', ''
 		FROM generate_series(2, 6) AS e`)

@@ -1,6 +1,21 @@
 package settings
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+)
+
+// Activation has the settings of the activation service that go-spacemesh does not have.
+type Activation struct {
+	// InitKeys are the key files of the identities whose PoST data post-workers initialize. Other identities wait for
+	// their post-services.
+	InitKeys keyfile.Patterns `mapstructure:"post-init-keys"`
+	// CheckInterval is how often a sample of each identity's labels is checked; 0 is never.
+	CheckInterval time.Duration `mapstructure:"post-check-interval"`
+	// TransferSecret opens the keys that are imported into the running node. By default it is beside the key files.
+	TransferSecret keyfile.TransferSecret `mapstructure:"key-transfer-secret-file"`
+}
 
 // PoetClient configures requests to PoETs. Retries and TTLs are used as they are: 0 is none.
 type PoetClient struct {

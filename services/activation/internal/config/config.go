@@ -3,7 +3,6 @@ package config
 import (
 	"time"
 
-	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/lease"
@@ -26,16 +25,16 @@ type Config struct {
 	// DatabaseDir is the directory of a Postgres that belongs to this node alone; empty for an external one. By it
 	// the node notices that its data directory is a copy.
 	DatabaseDir string
-	// TransferSecret opens the keys that are imported into the running node; default keyfile.SecretIn(Identities).
-	TransferSecret keyfile.TransferSecret
 	// Seed chooses which labels of others' PoST proofs are verified. Peers must not know it, or
 	// they could send proofs that are wrong elsewhere.
 	Seed []byte
 	lease.Process
 	// Verifying has one worker for each core by default.
 	settings.Verifying
-	// Retention deletes the bodies of old ATXs.
-	Retention Retention
+	settings.Activation
+	// Retention deletes the bodies of old ATXs. Validation needs only their derived columns, which stay.
+	settings.Retention
+	settings.Pruning
 	// PostServices are the listeners for post-services on other machines.
 	PostServices postservice.Config
 	// WorkerTimeout is how long a post-worker may send no heartbeat before others may take its
@@ -47,25 +46,13 @@ type Config struct {
 	Coinbase wire.Address
 	// Off makes the supervised identity wait until an operator starts smeshing.
 	Off bool
-	// InitKeys are the key files of identities whose PoST data post-workers initialize, with Units
-	// units; 0 is the network's minimum. Other identities wait for their post-services.
-	InitKeys keyfile.Patterns
-	Units    uint32
+	// Units is the size of the identities of InitKeys; 0 is the network's minimum.
+	Units uint32
 	// RemoteWorkers is set if post-workers may outlive even a process with an ExclusiveID, and retain their tasks.
 	RemoteWorkers bool
 	// DataRoots are the directories below which operators may place that data, also over the API.
 	// Post-workers check their own settings as well; empty allows all here.
 	DataRoots postdata.Roots
-	// CheckInterval is how often a sample of each identity's labels is checked.
-	CheckInterval time.Duration
-	Poet          settings.PoetClient
-	Certifier     settings.CertifierClient
-}
-
-// Retention configures the deletion of the bodies of old ATXs. Validation needs only their derived columns, which stay.
-type Retention struct {
-	// Epochs is the number of target epochs, up to the current one, whose ATXs retain their bodies; 0 is all.
-	Epochs uint32
-	// Interval is the pause between two runs. It must be positive if Epochs is.
-	Interval time.Duration
+	Poet      settings.PoetClient
+	Certifier settings.CertifierClient
 }
