@@ -20,7 +20,8 @@ func helpPage(c *cobra.Command) string {
 	usage := c.UseLine()
 	end := ""
 	if c.HasAvailableSubCommands() {
-		usage, end = usage+" COMMAND", "\n"+c.CommandPath()+" COMMAND --help explains a command.\n"
+		usage = usage + " COMMAND"
+		end = "\n" + c.CommandPath() + " COMMAND --help explains a command.\n"
 	}
 	page := command.Reflow(cmp.Or(c.Long, command.Sentence(c.Short))) + "\n" + command.Hanging("Usage: ", usage)
 	for _, g := range slices.Concat(c.Groups(), []*cobra.Group{{Title: "Commands:"}}) {
@@ -36,7 +37,7 @@ func helpPage(c *cobra.Command) string {
 		command.Section("Flags:", command.FlagsHelp(c.LocalFlags())+command.FlagsHelp(c.InheritedFlags())) + end
 }
 
-// examplesOf returns the examples of a command. One that has none shows those of its first three subcommands.
+// examplesOf returns the examples of a command. One that has none shows the examples of its first three subcommands.
 func examplesOf(c *cobra.Command) string {
 	var own, below []string
 	var last *cobra.Command

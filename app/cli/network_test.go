@@ -49,7 +49,7 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 		"--name a --poet name=b,phase=1h":                  `"phase" is unknown`,
 		"--name a --layers-per-epoch 12":                   "proofs do not fit the gap",
 		"--name a --preset standalone":                     "no other members",
-		"--name a --from-checkpoint x --layer-duration 1m": "--layer-duration: a restarted network retains this",
+		"--name a --from-checkpoint x --layer-duration 1m": "--layer-duration: a restarted network keeps this",
 	} {
 		dir, out, code := create(flags)
 		require.Equal(t, exitError, code, flags)

@@ -34,7 +34,7 @@ const (
 const rootText = `Smeshery runs Spacemesh identities.
 
 It also accepts the command lines of go-spacemesh: flags that include --config or --preset, without a command, are
-those of smeshery run.`
+passed to smeshery run.`
 
 // Commands returns the tree of all commands, for the reference. They print to out.
 func Commands(out io.Writer) *cobra.Command {

@@ -32,7 +32,7 @@ func realConfig(t *testing.T) string {
 	return path
 }
 
-// hashes returns those of all files below a directory.
+// hashes returns the hashes of all files below a directory.
 func hashes(t *testing.T, dir string) map[string][32]byte {
 	all := make(map[string][32]byte)
 	require.NoError(t, filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {

@@ -93,7 +93,7 @@ func (c *Config) Check() error {
 		k.add("smeshery.retain-epochs", "nothing is deleted while main.db-prune-interval is 0")
 	}
 	if d := c.Main.PruneInterval; d != 0 && d < time.Second {
-		k.add("main.db-prune-interval", "%s, expected at least 1s, or 0 to retain everything", d)
+		k.add("main.db-prune-interval", "%s, expected at least 1s, or 0 to keep everything", d)
 	}
 	k.epochs()
 	k.hare()

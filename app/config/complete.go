@@ -17,13 +17,15 @@ const PostDir = "post"
 // complete fills in all values that follow from others. It is the only place that does, so the
 // settings that are printed are those that services receive. A second call changes nothing.
 func (c *Config) complete() error {
-	if c.Preset = cmp.Or(c.Preset, c.named, c.in.Preset); c.Preset == network.MainnetName {
+	c.Preset = cmp.Or(c.Preset, c.named, c.in.Preset)
+	if c.Preset == network.MainnetName {
 		c.Preset = "" // as go-spacemesh and existing data directories have it
 	}
 	c.completeZeros()
 	c.removeRepetitions()
 	c.completeSchedules()
-	if c.Main.Standalone = c.Main.Standalone || c.in.Standalone; c.Main.Standalone {
+	c.Main.Standalone = c.Main.Standalone || c.in.Standalone
+	if c.Main.Standalone {
 		c.completeStandalone()
 	} else {
 		c.completePeers()

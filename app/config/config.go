@@ -19,7 +19,7 @@ type Config struct {
 	preset Settings
 	// set has the paths that the file, the environment or a flag set.
 	set map[string]bool
-	// unknown are variables that name no setting: those of another program, or with a typo. The settings of a
+	// unknown are variables that name no setting: they belong to another program, or have a typo. The settings of a
 	// later go-spacemesh are among them.
 	unknown []string
 	// inexact are numbers that go-spacemesh accepts, but reads as other ones.
@@ -87,7 +87,8 @@ func (s *Settings) flat(include func(leaf) bool) map[string]any {
 			continue
 		}
 		if v, ok := l.value.Interface().(*Upgrade); ok && v != nil {
-			out[l.path+".layer"], out[l.path+".size"] = v.Layer, v.Size
+			out[l.path+".layer"] = v.Layer
+			out[l.path+".size"] = v.Size
 			continue
 		}
 		out[l.path] = jsonValue(l.value.Interface())

@@ -12,7 +12,7 @@ import (
 // noDisks is the list of disks of a post-worker that has none.
 const noDisks = "none"
 
-// Disks returns the disks of this process's post-worker: those of --disk, and --post-dir.
+// Disks returns the disks of this process's post-worker: the disks of --disk, and --post-dir.
 func (s *Settings) Disks() []settings.Disk {
 	disks := s.listedDisks()
 	dir := s.Smeshing.Opts.DataDir
@@ -58,6 +58,7 @@ func (c *checker) disks() {
 		case d.Name != "" && seen[d.Name]:
 			c.add(setting, "two disks have the name %s", d.Name)
 		}
-		seen[d.Path], seen[d.Name] = true, true
+		seen[d.Path] = true
+		seen[d.Name] = true
 	}
 }

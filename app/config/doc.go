@@ -1,4 +1,4 @@
-// Package config reads the settings of a node: those of go-spacemesh, from its unmodified files
+// Package config reads the settings of a node: the settings of go-spacemesh, from its unmodified files
 // and flags, and Smeshery's in the section "smeshery" (spec 09 §11).
 //
 //	cfg, rest, err := config.Resolve(config.Input{Environ: os.Environ(), Args: args})

@@ -37,7 +37,8 @@ func Flags() *pflag.FlagSet {
 	all := new(Config).flags(new(string))
 	for name, other := range aliases {
 		f := *all.Lookup(other)
-		f.Name, all.Lookup(other).Shorthand = name, "" // the preferred name has the letter
+		f.Name = name
+		all.Lookup(other).Shorthand = "" // the preferred name has the letter
 		set.AddFlag(&f)
 	}
 	set.AddFlagSet(all)

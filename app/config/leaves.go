@@ -33,7 +33,8 @@ func decode(raw, to any) (paths []string, err error) {
 var fromText = mapstructure.ComposeDecodeHookFunc(mapstructure.TextUnmarshallerHookFunc(),
 	mapstructure.StringToTimeDurationHookFunc(), mapstructure.StringToSliceHookFunc(","))
 
-// convert is the decode hook. The library calls hooks slowly, so only the values that need those of fromText pass them.
+// convert is the decode hook. The library calls hooks slowly, so only the values that need the hooks of fromText pass
+// them.
 func convert(from, to reflect.Type, value any) (any, error) {
 	if to == reflect.TypeFor[settings.Addresses]() {
 		to = reflect.TypeFor[multiaddresses]()

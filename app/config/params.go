@@ -41,7 +41,7 @@ func (c *Config) NetworkName() string {
 	return "custom"
 }
 
-// protocol returns the parameters except those of the beacon, which may be invalid.
+// protocol returns the parameters except the parameters of the beacon, which may be invalid.
 func (s *Settings) protocol() network.Params {
 	p := network.Params{
 		Name: cmp.Or(s.Preset, "mainnet"),

@@ -20,7 +20,7 @@ const (
 func DataDir(name string) string { return machine().dataDir(name) }
 
 // dataDir prefers a directory that exists, because a node must not start with new keys after an upgrade from release
-// 0.2.0 (ADR 0084), or in a session that sets XDG_DATA_HOME while that of its first start did not.
+// 0.2.0 (ADR 0084), or in a session that sets XDG_DATA_HOME while the session of its first start did not.
 func (p *Place) dataDir(name string) string {
 	usualData := filepath.Join(p.Home, ".local", "share")
 	old := filepath.Join(p.Home, programDir, name)

@@ -17,7 +17,8 @@ const (
 	maxSchedules = 32
 )
 
-// PoetSchedule is a named group of PoETs with the times of their rounds. Its keys are those of the default schedule.
+// PoetSchedule is a named group of PoETs with the times of their rounds. Its keys are the same as in the default
+// schedule.
 type PoetSchedule struct {
 	Name        string        `mapstructure:"name"`
 	PhaseShift  time.Duration `mapstructure:"phase-shift"`
@@ -47,7 +48,7 @@ func (p *PoetSchedules) UnmarshalText(text []byte) error {
 	return err
 }
 
-// completeSchedules gives a schedule without a grace period that of the default one, if it fits.
+// completeSchedules gives a schedule without a grace period the grace period of the default one, if it fits.
 func (c *Config) completeSchedules() {
 	for i := range c.Smeshery.PoetSchedules {
 		s := &c.Smeshery.PoetSchedules[i]

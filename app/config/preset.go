@@ -67,7 +67,7 @@ func defaults(rows []Setting, network string, p *Place) (s Settings, err error) 
 	return s, err
 }
 
-// Defaults returns the settings on which those of all networks are based.
+// Defaults returns the settings on which the settings of all networks are based.
 func Defaults() *Settings {
 	s, err := defaults(table(), columns[0], machine())
 	if err != nil {

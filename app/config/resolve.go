@@ -155,7 +155,7 @@ func (c *Config) load(rows []Setting, presets []string, chosen bool) (err error)
 // maxFile is the most bytes of a configuration file.
 const maxFile = 4 << 20
 
-// parse parses a file: JSON, unless its extension is that of YAML or TOML.
+// parse parses a file: JSON, unless its extension is for YAML or TOML.
 func parse(raw []byte, extension string) (*viper.Viper, error) {
 	if len(raw) > maxFile {
 		return nil, fmt.Errorf("can't load config: more than %d bytes", maxFile)

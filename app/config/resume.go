@@ -128,7 +128,7 @@ func pinnedProblem(now, was leaf, set bool) Problem {
 	return Problem{now.path, fmt.Sprintf(format, now, was)}
 }
 
-// remembered restores the coinbase, which may be that of a generated wallet, and the parameters
+// remembered restores the coinbase, which may be the account of a generated wallet, and the parameters
 // of a standalone network, which has no other definition than its data directory.
 func (r *resumption) remembered() {
 	if r.Smeshing.Coinbase == "" {

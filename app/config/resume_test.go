@@ -69,7 +69,7 @@ func TestResume_RefusesWhatReinterpretsHistory(t *testing.T) {
 	require.ErrorContains(t, err, "missing")
 }
 
-// The saved file is that of an earlier release, whose preset differs from this one's.
+// The saved file is from an earlier release, whose preset differs from this one's.
 func TestResume_AfterThePresetChanged(t *testing.T) {
 	earlier := resolve(t, `{}`)
 	earlier.Hare3.CommitteeUpgrade = nil // it is at layer 105720, in epoch 26
@@ -143,8 +143,8 @@ func TestResume_OtherNetworkIsOneProblem(t *testing.T) {
 	require.ErrorContains(t, err, `not to "demo"`)
 }
 
-func TestResume_RetainsTheRuleAgainstWeakProofs(t *testing.T) {
-	require.NotContains(t, string(save(t, resolve(t, `{}`))), "distinct", "0.1.0 could not read the file")
+func TestResume_KeepsTheRuleAgainstWeakProofs(t *testing.T) {
+	require.NotContains(t, string(save(t, resolve(t, `{}`))), "distinct", "an unchanged default is not saved")
 	saved := save(t, resolve(t, `{"smeshery":{"post-distinct-from":7}}`))
 	for file, from := range map[string]uint32{`{}`: 7, `{"smeshery":{"post-distinct-from":0}}`: 0} {
 		resumed, err := resolve(t, file).Resume(saved, mainnetEpoch(90))

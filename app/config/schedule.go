@@ -96,7 +96,9 @@ func (s *Settings) unitsAt(t time.Time) map[string]uint32 {
 // scheduled accepts upgrades after the time that the history has reached, and refuses changes
 // before it.
 func (r *resumption) scheduled(reached time.Time) {
-	now, saved, last := &r.Settings, &r.saved.Settings, r.unitsAt(reached)
+	now := &r.Settings
+	saved := &r.saved.Settings
+	last := r.unitsAt(reached)
 	for _, s := range schedules() {
 		at, diverges := s.divergence(now, saved, last[s.unit])
 		// No preset knows the past of a private network. Restore only as much as that needs.

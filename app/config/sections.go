@@ -314,7 +314,7 @@ type Syncer struct {
 	TallyVotesFrequency float64 `mapstructure:"tallyvotesfrequency"`
 }
 
-// Time configures the comparison of the local clock with those of peers.
+// Time configures the comparison of the local clock with the clocks of peers.
 type Time struct {
 	PeerSync settings.PeerSync `mapstructure:"peersync"`
 }

@@ -33,7 +33,7 @@ type Setting struct {
 	Kind Kind
 	// Help is empty for an Unused setting.
 	Help string
-	// defaults has a JSON value for each of the columns; "=" is that of the first one.
+	// defaults has a JSON value for each of the columns; "=" is the value of the first one.
 	defaults []string
 }
 

@@ -203,7 +203,8 @@ func (v *Versions) read(raw any) error {
 		case version < last:
 			return fmt.Errorf("cannot decrease ATX version from V%d to V%d", last, version)
 		default:
-			last, (*v)[epoch] = version, uint8(version)
+			last = version
+			(*v)[epoch] = uint8(version)
 		}
 	}
 	return nil

@@ -208,7 +208,8 @@ func where[T any](
 		if err != nil {
 			return nil, err
 		}
-		if out = append(out, row); len(out) > maxRows {
+		out = append(out, row)
+		if len(out) > maxRows {
 			return nil, &history.Error{Path: d.Path,
 				Err: fmt.Errorf("%s: more than %d rows of one identity", k, maxRows)}
 		}

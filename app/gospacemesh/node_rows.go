@@ -42,7 +42,7 @@ func (n *Node) Progress(ctx context.Context, id wire.NodeID) (*records.Progress,
 			}
 		})
 	p.NIPoST, errs[4] = one(ctx, n.local, niposts, "id", id[:], func(f *rowfile.Fields) records.NIPoST {
-		readMembership(f, p.Challenge) // that of the challenge may be missing after a failed write
+		readMembership(f, p.Challenge) // the membership of the challenge may be missing after a failed write
 		return records.NIPoST{
 			Nonce: int64(f.U32("post_nonce")), Indices: f.Bytes(rowfile.AnyLength, "post_indices"),
 			Pow: int64(f.U64("post_pow")), Units: int64(f.U32("num_units")), VRFNonce: int64(f.U64("vrf_nonce")),
@@ -75,7 +75,8 @@ func readChallenge(f *rowfile.Fields) records.Challenge {
 	if commitment != nil {
 		c.Commitment = commitment[:]
 	}
-	c.Nonce, c.Pow = new(int64(f.U32("post_nonce"))), new(int64(f.U64("post_pow")))
+	c.Nonce = new(int64(f.U32("post_nonce")))
+	c.Pow = new(int64(f.U64("post_pow")))
 	c.Indices = f.Bytes(rowfile.AnyLength, "post_indices")
 	return c
 }
@@ -94,7 +95,9 @@ func readBareATX(f *rowfile.Fields) history.ATX {
 	if len(f.OptionalBytes("blob")) > 0 {
 		return rowfile.ReadATX(f)
 	}
-	f.Values["blob"], f.Values["version"], f.Values["weight"] = []byte{0}, int64(1), int64(0)
+	f.Values["blob"] = []byte{0}
+	f.Values["version"] = int64(1)
+	f.Values["weight"] = int64(0)
 	a := rowfile.ReadATX(f)
 	a.Blob = nil
 	return a
@@ -105,7 +108,7 @@ func (n *Node) Ballots(ctx context.Context, atx wire.ATXID) ([]history.Ballot, e
 	return where(ctx, n.state, history.Ballots, "atx", atx[:], rowfile.ReadBallot)
 }
 
-// Certificates calls f with all certificates. Nodes prune those of old layers.
+// Certificates calls f with all certificates. Nodes prune the certificates of old layers.
 func (n *Node) Certificates(ctx context.Context, f func(*history.Certificate)) error {
 	for c, err := range rowfile.Scan(ctx, n.state, history.Certificates, rowfile.ReadCertificate) {
 		if err != nil {

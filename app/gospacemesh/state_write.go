@@ -51,7 +51,8 @@ func (w stateEncoder) Block(b *history.Block) {
 func (w stateEncoder) Transaction(t *history.Transaction) {
 	var principal, nonce any
 	if t.Principal != nil && t.Nonce != nil {
-		principal, nonce = t.Principal[:], binary.BigEndian.AppendUint64(nil, *t.Nonce)
+		principal = t.Principal[:]
+		nonce = binary.BigEndian.AppendUint64(nil, *t.Nonce)
 	}
 	w.Insert("transactions", t.ID[:], t.Raw, t.Header, t.Result, t.Layer, rowfile.OrNull(t.Block), principal, nonce,
 		t.Received)
@@ -93,7 +94,7 @@ func (w stateEncoder) Identity(i *history.Identity) {
 }
 
 func (w stateEncoder) Marriage(m *history.Marriage) {
-	if m.Signature == (wire.EdSignature{}) { // a recording has no index either, and those of an ATX must differ
+	if m.Signature == (wire.EdSignature{}) { // a recording has no index either, and the indexes of an ATX must differ
 		m.Index += m.Place.Line
 	}
 	w.Insert("marriages", m.NodeID[:], int64(m.ID), m.ATX[:], int64(m.Index), m.Target[:], m.Signature[:])

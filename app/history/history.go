@@ -19,7 +19,7 @@ type Source interface {
 	Close() error
 }
 
-// Rows has the history of a node. Iterators may be used repeatedly; they end after an error. The caller may retain
+// Rows has the history of a node. Iterators may be used repeatedly; they end after an error. The caller may keep
 // the rows.
 type Rows interface {
 	// Name is the path of the source.

@@ -54,7 +54,7 @@ func (a *ATX) Row() atx.Row {
 	}
 }
 
-// BlobHasPosts reports whether the posts of the ATX follow from its blob. That of a merged ATX names no identities.
+// BlobHasPosts reports whether the posts of the ATX follow from its blob. The blob of a merged ATX names no identities.
 func (a *ATX) BlobHasPosts() bool { return len(a.Blob) > 0 && a.Marriage == nil }
 
 // Decode decodes Blob, and returns the posts of the ATX. The message is nil without a blob.
@@ -189,7 +189,7 @@ type Marriage struct {
 	NodeID wire.NodeID
 	// ATX is the marriage ATX.
 	ATX wire.ATXID
-	// ID is that of the set of married identities. It and the following values are zero in recordings.
+	// ID is the number of the set of married identities. It and the following values are zero in recordings.
 	ID        atx.MarriageID
 	Index     int
 	Target    wire.NodeID

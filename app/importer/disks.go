@@ -34,7 +34,7 @@ type Storage struct {
 // Disk is a directory of the old machine.
 type Disk struct {
 	Name, Path string
-	// Size is that of its file system in bytes; 0 if it is not on this machine.
+	// Size is the size of its file system in bytes; 0 if it is not on this machine.
 	Size uint64
 }
 
@@ -102,7 +102,7 @@ func (s *Storage) add(name, path string) {
 	s.Disks = append(s.Disks, d)
 }
 
-// setOwner uses that of the keys if no data was found: the same node has written both.
+// setOwner uses the owner of the keys if no data was found: the same node has written both.
 func (s *Storage) setOwner(identities []*Identity) {
 	var paths []string
 	for _, i := range identities {

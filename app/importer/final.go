@@ -11,7 +11,7 @@ import (
 )
 
 // ErrMarried is returned for an identity whose chain of ATXs an ATX of version 1 cannot continue.
-var ErrMarried = errors.New("it has married under go-spacemesh v1.8, so its last ATX may be that of another " +
+var ErrMarried = errors.New("it has married under go-spacemesh v1.8, so its last ATX may be published by another " +
 	"identity, and a further one could cancel both; move its key out of the directory to import the others")
 
 // finalATX records an ATX of go-spacemesh v1.8. A node only ever has it from a checkpoint, so its epoch is closed.

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
 )
 
-// These are those of services/operator/api, which is in another module.
+// These are copied from services/operator/api, which is in another module.
 const (
 	operatorAPI   = "smeshery.io/v1alpha1"
 	labelIdentity = "smeshery.io/identity"
@@ -29,7 +29,7 @@ var ErrNoManifest = errors.New(`not a file of "identity pack"`)
 // Manifest is a list of Kubernetes objects with which a node continues the work of old ones.
 type Manifest struct {
 	Namespace, Release string
-	// Name is that of the StorageWorker, and KubernetesNode the machine with its disks.
+	// Name is the name of the StorageWorker, and KubernetesNode the machine with its disks.
 	Name, KubernetesNode string
 	Storage              *Storage
 	Identities           []Packed

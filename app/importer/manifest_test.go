@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func TestPack_RetainsScheduleAndSize(t *testing.T) {
+func TestPack_KeepsScheduleAndSize(t *testing.T) {
 	o := newOld(t)
 	o.local("post", map[string]any{
 		"post_nonce": 3, "post_indices": []byte{1}, "post_pow": 4, "num_units": 4, "commit_atx": b32(5), "vrf_nonce": 1,

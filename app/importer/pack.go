@@ -19,7 +19,7 @@ import (
 
 // Packed is what a running node needs of an identity: its key, its records, and its options.
 type Packed struct {
-	// Name is that of its resource, and of its key file without the extension.
+	// Name is the name of its resource, and of its key file without the extension.
 	Name    string
 	Key     signing.Key
 	Records []byte
@@ -33,7 +33,7 @@ type Packed struct {
 type OldSettings struct {
 	Network   *network.Params
 	Schedules schedule.Set
-	// Coinbase is zero if they have none. Then each identity retains that of its last ATX.
+	// Coinbase is zero if they have none. Then each identity keeps the coinbase of its last ATX.
 	Coinbase wire.Address
 	// Schedule is the name that their schedule has on the new node. Empty is any schedule with the same phase.
 	Schedule string
@@ -56,7 +56,8 @@ func (i *Identity) Pack(old *OldSettings) (p Packed, err error) {
 	} else if i.Last != nil && !address.IsEmpty(i.Last.Coinbase) {
 		p.Coinbase = address.Text(old.Network.HRP, i.Last.Coinbase)
 	}
-	if p.Schedule = old.Schedule; p.Schedule == "" {
+	p.Schedule = old.Schedule
+	if p.Schedule == "" {
 		s, found := i.Schedule(old)
 		if !found {
 			return p, ErrSchedule
@@ -64,7 +65,8 @@ func (i *Identity) Pack(old *OldSettings) (p Packed, err error) {
 		p.Schedule = schedule.PhaseName(s.PhaseShift)
 	}
 	// A PoET proof has 140 kB, and would be in each identity's Secret. The node downloads it again.
-	doc, progress := *i.Records, *i.Records.Progress
+	doc := *i.Records
+	progress := *i.Records.Progress
 	doc.Progress = &progress
 	progress.PoetProof = nil
 	p.Records, err = doc.Encode()

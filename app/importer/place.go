@@ -34,7 +34,7 @@ func OpenKeys(dir string) (*Keys, error) {
 // Has reports whether the node had an identity's key before, or has chosen a name for it.
 func (k *Keys) Has(id wire.NodeID) bool { return k.names[id] != "" }
 
-// NameFor returns the name of the identity's key file on this node: that of an existing
+// NameFor returns the name of the identity's key file on this node: the name of an existing
 // file, or else the name on the old node, with a number if it is used.
 func (k *Keys) NameFor(i *Identity) string {
 	id := i.Key.NodeID()

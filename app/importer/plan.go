@@ -72,7 +72,7 @@ type Identity struct {
 	// there is none.
 	Publish wire.EpochID
 	Step    string
-	// Coinbase is that of a complete ATX under way; else nil.
+	// Coinbase is the coinbase of a complete ATX under way; else nil.
 	Coinbase *wire.Address
 	// Malicious: the network has a malfeasance proof.
 	Malicious bool
@@ -96,8 +96,8 @@ const clockOffset = 10 * time.Second
 const maxUnrecorded = 36
 
 // ErrFuture is returned for a directory whose layers are far ahead of the clock.
-var ErrFuture = errors.New("its identities could not vote until then; correct this machine's clock, or, if that of " +
-	"the old node was ahead, back up its state.sql, and delete the future rows of the table layers there")
+var ErrFuture = errors.New("its identities could not vote until then; correct this machine's clock, or, if the " +
+	"clock of the old node was ahead, back up its state.sql, and delete the future rows of the table layers there")
 
 // lastVote returns the last layer in which the old node may have voted. Nothing opens a closed layer again, and no
 // peer has confirmed either clock, so neither of them closes the distant future alone. The exception is an older copy,
@@ -174,7 +174,8 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 		}
 		i.Data = data[k.Key.NodeID()]
 		i.noteData()
-		p.Identities, of[k.Key.NodeID()] = append(p.Identities, i), s
+		p.Identities = append(p.Identities, i)
+		of[k.Key.NodeID()] = s
 	}
 	if p.CheckRestart(0) != nil {
 		p.Notes = append(p.Notes, "identities have ATXs of go-spacemesh v1.8, so they continue only in a network "+

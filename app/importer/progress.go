@@ -59,7 +59,8 @@ func (r *reader) registrations(i *Identity) error {
 		if err != nil {
 			return fmt.Errorf("registration: %w", err)
 		}
-		g.Poet, names = client.Address(), append(names, client.Address())
+		g.Poet = client.Address()
+		names = append(names, client.Address())
 		i.Step = "registered with " + strings.Join(names, ", ")
 		if p.Challenge.PoetRef == nil && r.PoETs != nil && !slices.Contains(r.PoETs, g.Poet) {
 			i.Missing = append(i.Missing, "PoET "+g.Poet+" in main.poet-servers, at this address or a new one")
@@ -72,7 +73,8 @@ func (r *reader) registrations(i *Identity) error {
 // PoET proof, this node selects one again, unless there is a PoST proof.
 func (r *reader) proved(ctx context.Context, i *Identity) error {
 	p := i.Records.Progress
-	n, ref := p.NIPoST, wire.PoetProofRef(p.Challenge.PoetRef)
+	n := p.NIPoST
+	ref := wire.PoetProofRef(p.Challenge.PoetRef)
 	proof, known := r.proofs[ref]
 	if !known {
 		var err error

@@ -17,7 +17,7 @@ import (
 // does not load them.
 const movedSuffix = ".moved"
 
-// keys reads those of the old directory, with the names that they had there.
+// keys reads the keys of the old directory, with the names that they had there.
 func (o *Options) keys() (keys []keyfile.Identity, notes []string, _ error) {
 	dir := filepath.Join(o.Dir, keyfile.Dir)
 	keys, none := keyfile.Load(dir)

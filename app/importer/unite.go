@@ -11,8 +11,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Unite leaves each key in one of the plans: in that of the directory in which it is furthest. There it gets what it
-// has signed according to all of them.
+// Unite leaves each key in one of the plans: in the plan of the directory in which it is furthest. There it gets what
+// it has signed according to all of them.
 func Unite(plans []*Plan) {
 	copies := make(map[wire.NodeID][]*Identity)
 	for _, p := range plans {
@@ -43,7 +43,8 @@ func (i *Identity) reached() []int {
 		r[1] = 1
 	}
 	if p.Challenge != nil {
-		r[2], r[3] = int(p.Challenge.PublishEpoch), len(p.Registrations)
+		r[2] = int(p.Challenge.PublishEpoch)
+		r[3] = len(p.Registrations)
 	}
 	return r
 }

@@ -22,7 +22,7 @@ func TestRenameKey_UnreadableFileReplacesNoKey(t *testing.T) {
 	require.FileExists(t, other)
 }
 
-func TestUse_RetainsThePathOfUnreadableData(t *testing.T) {
+func TestUse_KeepsThePathOfUnreadableData(t *testing.T) {
 	home, d := t.TempDir(), importer.Data{Dir: t.TempDir(), Metadata: new(post.Metadata)}
 	loop := filepath.Join(t.TempDir(), "loop")
 	require.NoError(t, os.Symlink(loop, loop))

@@ -79,7 +79,8 @@ func (s *scaled) apply(c, preset, fastnet *config.Config) {
 		if c.IsSet(path) || s.of(c) == s.of(preset) {
 			continue
 		}
-		was, least := *preset.Duration(path), *fastnet.Duration(path)
+		was := *preset.Duration(path)
+		least := *fastnet.Duration(path)
 		if !s.patient {
 			least = times(least, min(ratio(fastnet), 1))
 		}

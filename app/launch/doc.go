@@ -1,7 +1,7 @@
 // Package launch creates the files of a network: the configuration that all nodes share, the keys of its services,
 // and values for the Helm chart (ADR 0063).
 //
-// A new network starts from a preset, whose times are scaled to its layers and epochs. A restarted network retains
+// A new network starts from a preset, whose times are scaled to its layers and epochs. A restarted network keeps
 // its genesis and its calendar, and continues from a checkpoint in the epoch in which its first new ATXs count.
 //
 // Invariants:

@@ -22,7 +22,7 @@ func BootnodeKey(dir string, i int) string {
 // PoETKey returns the path of a PoET's key in the directory of a network.
 func PoETKey(dir, name string) string { return filepath.Join(dir, KeysDir, "poet-"+name+".key") }
 
-// writer writes files, and retains the first error.
+// writer writes files, and keeps the first error.
 type writer struct {
 	dir string
 	err error

@@ -26,7 +26,7 @@ const ownerFunds = rewards.SMH
 
 // Vault holds coins that vest from one layer to another. Its owner is a vesting account (spec 07 §4.4).
 type Vault struct {
-	// Keys are those of the owner, of which Required must sign.
+	// Keys are the keys of the owner, of which Required must sign.
 	Keys       []wire.NodeID
 	Required   uint8
 	Amount     uint64
@@ -139,9 +139,9 @@ func (n *Network) fund(o *Options) error {
 				rewards.Coins(maxFunds))
 		}
 		funded[text] = a.Balance
-		left = left - a.Balance
+		left -= a.Balance
 	}
-	if len(funded) == 0 { // nodes read an empty list as that of the preset
+	if len(funded) == 0 { // nodes read an empty list as the list of the preset
 		funded[address.Text(hrp, wire.Address{})] = 0
 	}
 	n.cfg.Genesis.Accounts = funded

@@ -23,7 +23,9 @@ import (
 func (n *Network) Summary() string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	p, calendar, first := &n.Params, n.calendar(), n.firstEpoch()
+	p := &n.Params
+	calendar := n.calendar()
+	first := n.firstEpoch()
 	id := p.Genesis.ID()
 	unit := p.Post.LabelsPerUnit * post.LabelSize
 	at := func(t time.Time) string { return t.UTC().Format(time.RFC3339) }
@@ -60,8 +62,8 @@ func (n *Network) funds() string {
 	var coins uint64
 	for _, a := range n.Params.Genesis.Accounts {
 		if a.Balance > 0 {
-			accounts = accounts + 1
-			coins = coins + a.Balance
+			accounts++
+			coins += a.Balance
 		}
 	}
 	return fmt.Sprintf("funds\t%s in %s and %s", rewards.Coins(coins),

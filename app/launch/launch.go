@@ -34,10 +34,11 @@ const (
 type Options struct {
 	// Name is the genesis extra data of a new network, and names its Secret.
 	Name string
-	// Config has the preset, and the settings that differ from it. For a restart they are those of the old network.
+	// Config has the preset, and the settings that differ from it. For a restart they are the settings of the old
+	// network.
 	Config *config.Config
-	// Start is the genesis time of a new network; zero is that of Config, or else in DefaultDelay. For a restart, it
-	// is the time by which services and nodes run.
+	// Start is the genesis time of a new network; zero is the genesis time of Config, or else in DefaultDelay. For a
+	// restart, it is the time by which services and nodes run.
 	Start When
 	// Accounts and Vaults are funded at the genesis.
 	Accounts []network.GenesisAccount

@@ -25,7 +25,7 @@ import (
 
 var now = time.Date(2028, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// options returns those of a network with the flags of a node, and a file if the first one is JSON.
+// options returns the options of a network with the flags of a node, and a file if the first one is JSON.
 func options(t *testing.T, args ...string) Options {
 	t.Helper()
 	in := config.Input{Optional: true, Args: args}

@@ -10,11 +10,11 @@ import (
 )
 
 // errUnverifiable is returned if the history cannot show that the PoST parameters are the old ones.
-var errUnverifiable = errors.New("the PoST parameters cannot be verified, and with other ones than those of the old " +
+var errUnverifiable = errors.New("the PoST parameters cannot be verified, and with other ones than in the old " +
 	"network anyone could have its identities cancelled; use a state.sql with all proofs, or make sure that the " +
 	"configuration has the settings of the old nodes, and add --trust-post-parameters")
 
-// verifyProofs fails unless the PoST parameters are known to be those of the old network.
+// verifyProofs fails unless the PoST parameters are known to be the same as in the old network.
 func (n *Network) verifyProofs(ctx context.Context, o *Options) error {
 	if published, err := oldproofs.Published(&n.Params); published {
 		return err

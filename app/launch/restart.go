@@ -35,7 +35,7 @@ type oldNetwork struct {
 	coins                        uint64
 	// golden: an ATX commits to the golden ATX, which shows that the genesis is the right one.
 	golden bool
-	// final: its last ATXs are those of go-spacemesh v1.8. A checkpoint does not show that.
+	// final: its last ATXs are from go-spacemesh v1.8. A checkpoint does not show that.
 	final bool
 }
 
@@ -51,7 +51,7 @@ func (n *Network) prepareRestart(o *Options) error {
 		return errors.New("a restarted network has the accounts and vaults of its checkpoint, and no others")
 	}
 	if o.GoSpacemesh && n.cfg.Smeshery.PostDistinctFrom > 0 {
-		return errors.New("--allow-go-spacemesh: the old network rejects weak proofs, and its members retain that rule")
+		return errors.New("--allow-go-spacemesh: the old network rejects weak proofs, and its members keep that rule")
 	}
 	if info, err := os.Stat(o.Checkpoint); err != nil {
 		return fmt.Errorf("--from-checkpoint: %w", err)
@@ -105,7 +105,7 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 		return nil, n.convert(ctx, o.Checkpoint, io.MultiWriter(f, hash))
 	}); err != nil {
 		if inner := errors.Unwrap(err); inner != nil {
-			err = inner // the fault is usually not that of the new file
+			err = inner // the fault is usually not in the new file
 		}
 		return err
 	}
@@ -143,12 +143,12 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 		n.cfg.Smeshery.PostDistinctFrom = min(cmp.Or(o.Config.Smeshery.PostDistinctFrom, math.MaxUint32),
 			uint32(publish))
 	}
-	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must retain " +
+	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must keep " +
 		"its data directory: without that ATX, any further one would allow others to cancel it.")
 	return n.resolve()
 }
 
-// convert copies a checkpoint, or writes that of a snapshot or a state.sql.
+// convert copies a checkpoint, or writes the checkpoint of a snapshot or a state.sql.
 func (n *Network) convert(ctx context.Context, path string, to io.Writer) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -206,12 +206,12 @@ func (h *oldNetwork) read(ctx context.Context, path string, golden wire.ATXID) e
 			h.golden = h.golden || a.Commitment == golden
 			if a.Smesher != identity {
 				identity = a.Smesher
-				h.identities = h.identities + 1
+				h.identities++
 			}
 		}
 		for _, a := range b.Accounts {
-			h.accounts = h.accounts + 1
-			h.coins = h.coins + a.Balance
+			h.accounts++
+			h.coins += a.Balance
 			if a.TemplateAddress != nil && *a.TemplateAddress == vm.Vault.Address() {
 				h.vaults++
 			}

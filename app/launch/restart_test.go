@@ -39,7 +39,7 @@ func stopped(t *testing.T, args ...string) (o Options, dir string) {
 func TestRestart_FromTheDatabaseOfARealNode_Integration(t *testing.T) {
 	o, dir := stopped(t, "--config", cases+"/config.json")
 	n, member := create(t, o)
-	require.NoError(t, node.CheckDir(dir, n.Params.Genesis), "members retain their data directories")
+	require.NoError(t, node.CheckDir(dir, n.Params.Genesis), "members keep their data directories")
 	sum := sha256.Sum256(n.read(t, CheckpointFile))
 	require.Equal(t, fmt.Sprintf("http://127.0.0.1:10020/checkpoint.json#sha256=%x", sum), member.Recovery.URI)
 	require.Equal(t, n.firstEpoch()-1, n.Params.Post.DistinctFrom)
@@ -85,7 +85,7 @@ func TestRestart_FromTheDatabaseOfARealNode_Integration(t *testing.T) {
 	again.TrustPost = true
 	compatible := again
 	compatible.GoSpacemesh = true
-	require.ErrorContains(t, refusal(t, compatible), "retain that rule")
+	require.ErrorContains(t, refusal(t, compatible), "keep that rule")
 	second, _ := create(t, again)
 	require.Equal(t, n.Params.Post, second.Params.Post)
 	require.Equal(t, n.Params.Restored+60*4, second.Params.Restored)

@@ -43,7 +43,7 @@ func (n *Network) checkStrength(o *Options) error {
 	return nil
 }
 
-// weaknesses compares parameters with those of mainnet, the only ones that were exposed to attackers.
+// weaknesses compares parameters with the parameters of mainnet, the only ones that were exposed to attackers.
 func weaknesses(p *network.PostParams) config.Problems {
 	c := new(checker)
 	mainnet := network.Mainnet().Post

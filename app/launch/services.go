@@ -21,15 +21,15 @@ import (
 )
 
 const (
-	// DefaultHost is that of a network on one machine.
+	// DefaultHost is the host of a network on one machine.
 	DefaultHost = "127.0.0.1"
 	// MainPoET is the name of the PoET that each network has.
 	MainPoET = "main"
-	// maxServices bounds the bootnodes, and the PoETs, whose ports end before that of the bootstrap server.
+	// maxServices bounds the bootnodes, and the PoETs, whose ports end before the port of the bootstrap server.
 	maxServices = 10
 )
 
-// Ports on one machine. In Kubernetes each server has its own address, and those of HTTP have chartPort.
+// Ports on one machine. In Kubernetes each server has its own address, and the servers of HTTP have chartPort.
 const (
 	bootnodePort  = 7513
 	poetPort      = 10010
@@ -54,7 +54,7 @@ type Services struct {
 	Private bool
 }
 
-// PoET is a PoET of the network. Times that are zero are those of the network.
+// PoET is a PoET of the network. Times that are zero are taken from the network.
 type PoET struct {
 	Name, URL            string
 	PhaseShift, CycleGap time.Duration
@@ -96,7 +96,8 @@ func newServices(o *Options, cfg *config.Config) (*services, error) {
 	if o.Checkpoint != "" {
 		s.CheckpointURL = cmp.Or(s.CheckpointURL, s.BootstrapURL+"/"+CheckpointFile)
 	}
-	if s.Certifier = s.Certifier || s.CertifierURL != ""; s.Certifier {
+	s.Certifier = s.Certifier || s.CertifierURL != ""
+	if s.Certifier {
 		s.CertifierURL = cmp.Or(s.CertifierURL, s.url("certifier", certifierPort, chartPort))
 		s.certifierKey = ed25519.NewKeyFromSeed(seed()[:])
 	}
@@ -104,7 +105,8 @@ func newServices(o *Options, cfg *config.Config) (*services, error) {
 		checkURL("--certifier-url", s.CertifierURL), checkURL("--checkpoint-url", s.CheckpointURL), s.checkPorts())
 }
 
-// checkPorts fails if two services would listen on one port. A URL with a path or without a port is that of a proxy.
+// checkPorts fails if two services would listen on one port. A URL with a path or without a port is the address of a
+// proxy.
 func (s *services) checkPorts() error {
 	used := slices.Clone(s.Bootnodes)
 	urls := []string{s.BootstrapURL, s.CertifierURL}
@@ -173,7 +175,8 @@ func (s *services) servesCheckpoint() bool {
 func bootnodeName(i int) string { return "bootnode-" + strconv.Itoa(i) }
 
 func (s *services) completeBootnodes() error {
-	if s.Bootnodes = slices.Clone(s.Bootnodes); len(s.Bootnodes) == 0 {
+	s.Bootnodes = slices.Clone(s.Bootnodes)
+	if len(s.Bootnodes) == 0 {
 		s.Bootnodes = []string{""}
 	}
 	if len(s.Bootnodes) > maxServices {
@@ -193,7 +196,8 @@ func (s *services) completeBootnodes() error {
 			s.Release != "" && s.Bootnodes[i] == ""
 		s.Private = s.Private || private
 		s.public = s.public || !private
-		s.Bootnodes[i], s.bootnodeKeys = text, append(s.bootnodeKeys, peer.NewHostKey(*seed()))
+		s.Bootnodes[i] = text
+		s.bootnodeKeys = append(s.bootnodeKeys, peer.NewHostKey(*seed()))
 	}
 	return nil
 }
@@ -203,7 +207,7 @@ var carrier = netip.MustParsePrefix("100.64.0.0/10")
 
 func (s *services) loopback() bool { return strings.HasPrefix(s.Bootnodes[0], DefaultHost+":") }
 
-// multiaddress returns that of a bootnode, without its peer id.
+// multiaddress returns the multiaddress of a bootnode, without its peer id.
 func (s *services) multiaddress(i int) string {
 	host, port, _ := net.SplitHostPort(s.Bootnodes[i])
 	protocol := "dns4"
@@ -265,7 +269,8 @@ func (s *services) phases() (all config.PoetSchedules) {
 			return other.PhaseShift == p.PhaseShift && other.CycleGap == p.CycleGap
 		})
 		if at < 0 {
-			at, all = len(all), append(all, config.PoetSchedule{
+			at = len(all)
+			all = append(all, config.PoetSchedule{
 				Name: p.Name, PhaseShift: p.PhaseShift, CycleGap: p.CycleGap, GracePeriod: s.grace(&p),
 			})
 		}
@@ -292,7 +297,8 @@ func (s *services) configure(c *config.Config) {
 	if !c.IsSet(config.MinSyncPeersPath) {
 		c.Syncer.MalfeasanceSync.MinSyncPeers = 1
 	}
-	if s.Private = s.Private || c.P2P.PrivateNetwork; s.Private {
+	s.Private = s.Private || c.P2P.PrivateNetwork
+	if s.Private {
 		c.P2P.PrivateNetwork = true
 		c.P2P.DisableNATPort = true
 	}

@@ -16,7 +16,7 @@ import (
 
 type object = map[string]any
 
-// memberValues returns the chart's values for a node. They are decoded as YAML, which retains whole numbers.
+// memberValues returns the chart's values for a node. They are decoded as YAML, which keeps whole numbers.
 func (n *Network) memberValues() (object, error) {
 	var settings object
 	if err := yaml.Unmarshal(n.public, &settings); err != nil {

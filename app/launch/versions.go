@@ -31,11 +31,11 @@ func (n *Network) useVersion1() (replaced bool) {
 	return replaced
 }
 
-// continueVersions chooses the version of ATXs after a restart. A network that has used the draft of version 2 retains
+// continueVersions chooses the version of ATXs after a restart. A network that has used the draft of version 2 keeps
 // it, because the data directories of its members have such ATXs.
 func (n *Network) continueVersions() error {
 	if !n.old.final && n.Params.ATXVersionAt(n.old.epoch) != atx.Version1 {
-		n.notef("The network retains the draft of ATX version 2, so go-spacemesh v1.8 cannot join it. If the old " +
+		n.notef("The network keeps the draft of ATX version 2, so go-spacemesh v1.8 cannot join it. If the old " +
 			"nodes ran v1.8, remove main.atx-versions from their configuration, and repeat the command.")
 	} else if n.useVersion1() || n.old.final {
 		n.notef("The network continues with ATXs of version 1, because Smeshery has only a draft of version 2.")
@@ -46,11 +46,12 @@ func (n *Network) continueVersions() error {
 // readVersion finds out in which form the old network has published its last ATXs.
 func (h *oldNetwork) readVersion(ctx context.Context, db *historyfile.Snapshot) error {
 	a, err := db.NewestATX(ctx)
-	if h.final = gospacemesh.IsFinal(a); err != nil || a == nil || a.Blob == nil || h.final {
+	h.final = gospacemesh.IsFinal(a)
+	if err != nil || a == nil || a.Blob == nil || h.final {
 		return err
 	}
 	if m, _, err := a.Decode(); err != nil || m.ID != a.ID {
-		return fmt.Errorf("ATX %v of epoch %d has neither the version of main.atx-versions nor that of go-spacemesh "+
+		return fmt.Errorf("ATX %v of epoch %d has neither the version of main.atx-versions nor the version of go-spacemesh "+
 			"v1.8; %s", a.ID, a.PublishEpoch, describeNetwork)
 	}
 	return nil

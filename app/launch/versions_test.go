@@ -38,5 +38,5 @@ func TestRestart_FromADatabaseOfVersion18(t *testing.T) {
 
 	o.Checkpoint, o.TrustPost = filepath.Join(n.dir, CheckpointFile), true
 	_, member = create(t, o)
-	require.Equal(t, config.Versions{32: 2}, member.Main.ATXVersions, "a checkpoint may be that of the draft")
+	require.Equal(t, config.Versions{32: 2}, member.Main.ATXVersions, "a checkpoint may be from the draft")
 }

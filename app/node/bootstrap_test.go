@@ -263,7 +263,7 @@ func TestBootstrap_ClockAhead(t *testing.T) {
 	require.NotNil(t, w.get("epoch-2-update-bc"))
 	require.Nil(t, w.get("epoch-10-update-bc"))
 
-	w.doubted.Store(false) // as in release 0.1.0
+	w.doubted.Store(false) // as if the node had not noticed the wrong clock
 	w.at(99)
 	require.NotNil(t, w.get("epoch-10-update-bc"))
 	w.at(19)

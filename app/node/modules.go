@@ -53,7 +53,7 @@ type module struct {
 	noDatabase bool
 	// optional: the other services do their duties without it, so its failure at the start does not stop them.
 	optional bool
-	// stage orders the stop: a service stops after those of lower stages, which send requests to it.
+	// stage orders the stop: a service stops after the services of lower stages, which send requests to it.
 	stage int
 	build func(cfg Config, w wiring) (service, error)
 }

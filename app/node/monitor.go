@@ -67,7 +67,8 @@ func (w *databaseWatch) check(ctx context.Context, db store.Querier) (replaced b
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if replaced = !now.Continues(w.last); replaced && w.replaced != nil {
+	replaced = !now.Continues(w.last)
+	if replaced && w.replaced != nil {
 		close(w.replaced)
 		w.replaced = nil
 	}

@@ -77,7 +77,7 @@ type Config struct {
 	// Observe, if set, stands between each service and its registry. The reference of metrics is made with it.
 	Observe func(prometheus.Registerer) prometheus.Registerer
 
-	// token is that of the private API.
+	// token is the token of the private API.
 	token string
 }
 
@@ -328,7 +328,7 @@ func (n *Node) openBus(ctx context.Context) (err error) {
 	return bus.EnsureStreams(ctx, n.client)
 }
 
-// startServer starts an embedded NATS server. A live node retains its streams, so that
+// startServer starts an embedded NATS server. A live node keeps its streams, so that
 // clients can resume reading events. Otherwise they are removed: the database has all of it.
 func (n *Node) startServer() (err error) {
 	streams := ""

@@ -68,7 +68,8 @@ func (c *selfCheck) check(now time.Time) {
 	families, err := c.process.Gather()
 	for _, r := range c.node.services() { // the checks do not need the costly merge of prometheus.Gatherers
 		own, failed := r.registry.Gather()
-		families, err = append(families, own...), errors.Join(err, failed)
+		families = append(families, own...)
+		err = errors.Join(err, failed)
 	}
 	if err != nil { // the other metrics are valid
 		c.node.log.Warn("gathering metrics failed", telemetry.KeyErr, err)

@@ -28,7 +28,8 @@ func (c *Config) api() apigateway.Config {
 		out.TLSServices = nil
 	}
 	if out.NeedsToken() {
-		out.Token, out.TokenFile = c.token, c.tokenFile()
+		out.Token = c.token
+		out.TokenFile = c.tokenFile()
 	}
 	return out
 }

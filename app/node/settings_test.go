@@ -206,7 +206,7 @@ func TestSettings_ReachTheirFields(t *testing.T) {
 	require.Zero(t, cfg.activation().Poet.MaxRetries)
 	servers := cfg.host().Requests.Servers
 	require.Equal(t, peer.ServerRate("ax/1"), servers["ax/1"], "go-spacemesh's rate can be chosen")
-	require.Equal(t, 50, servers["as/1"].Requests, "other protocols retain their default")
+	require.Equal(t, 50, servers["as/1"].Requests, "other protocols keep their default")
 	require.Equal(t, []uint32{1}, cfg.worker().Providers)
 	require.Equal(t, settings.ClusterPow, cfg.worker().RemoteK2Pow)
 }

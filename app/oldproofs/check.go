@@ -21,11 +21,11 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ErrChanged is returned for parameters that differ from those of the old network.
-var ErrChanged = errors.New("the PoST parameters differ from those of the old network, " +
+// ErrChanged is returned for parameters that differ from the parameters of the old network.
+var ErrChanged = errors.New("the PoST parameters differ from the parameters of the old network, " +
 	"so that anyone could have identities cancelled")
 
-// Published reports whether the network is that of a preset, whose parameters need no evidence. It fails if they
+// Published reports whether the network is the network of a preset, whose parameters need no evidence. It fails if they
 // differ from the preset's.
 func Published(n *network.Params) (bool, error) {
 	for _, preset := range []network.Params{network.Mainnet(), network.Testnet()} {

@@ -23,7 +23,8 @@ func (c *checker) checkNotEasier() error {
 	harder, _ := target.Mul(target, big.NewFloat(share(len(c.first)))).Int(nil)
 	harder.FillBytes(work.PowDifficulty[:])
 	err := c.requireFailure("post-pow-difficulty", work, func(t *post.Task) { t.Select = post.One(math.MaxInt32) })
-	if labels.K1 = uint32(float64(labels.K1) * share(len(c.first)*int(labels.K2))); err != nil || labels.K1 == 0 {
+	labels.K1 = uint32(float64(labels.K1) * share(len(c.first)*int(labels.K2)))
+	if err != nil || labels.K1 == 0 {
 		return err
 	}
 	return c.requireFailure("post-k1", labels, func(t *post.Task) { t.PowVerified = true })

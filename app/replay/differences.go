@@ -30,7 +30,8 @@ func (r *run) differ(k history.Kind, d Difference) {
 	r.report.Differences++
 	r.report.ByField[string(k)+"."+d.Field]++
 	if len(r.report.First) < maxListed {
-		d.Here, d.There = short(d.Here), short(d.There)
+		d.Here = short(d.Here)
+		d.There = short(d.There)
 		r.report.First = append(r.report.First, d)
 		r.progress.Notice("DIFFERENCE %s", d)
 	}

@@ -1,5 +1,5 @@
 // Package replay submits the objects of another node to this node's services, by the subjects
-// that gossip and sync use, and compares the results with those of the other node.
+// that gossip and sync use, and compares the results with the results of the other node.
 //
 // Order. PoET proofs come first. Then, for each layer after genesis: ATXs whose target epoch
 // has begun (in the order in which they were received), malfeasance proofs that were received

@@ -81,5 +81,7 @@ func (r *run) finishReport(ctx context.Context) {
 		return
 	}
 	last := applied[len(applied)-1]
-	r.report.Applied, r.report.LayersApplied, r.report.StateRoot = last.Layer, len(applied), last.Root.String()
+	r.report.Applied = last.Layer
+	r.report.LayersApplied = len(applied)
+	r.report.StateRoot = last.Root.String()
 }

@@ -147,7 +147,8 @@ func (r *run) reject(k history.Kind, o *object, reason string) {
 	if r.rejected[o.id()] {
 		return
 	}
-	r.supplied[o.id()], r.rejected[o.id()] = true, true
+	r.supplied[o.id()] = true
+	r.rejected[o.id()] = true
 	r.tally(k).Refused++
 	if !o.mayBeInvalid {
 		r.differ(k, Difference{o.name, "validation", o.place.String(), reason, "accepted"})
@@ -156,7 +157,7 @@ func (r *run) reject(k history.Kind, o *object, reason string) {
 
 // becomeHistory has ballots validated with the network's real current layer if they depend on
 // an active set that the source does not have. Nodes prune the sets of old epochs, and a node
-// that syncs does not need them (spec 06 §7.3), except those of the last two epochs. It
+// that syncs does not need them (spec 06 §7.3), except the sets of the last two epochs. It
 // reports whether that changed any ballot.
 func (r *run) becomeHistory(waiting []object) (changed bool) {
 	for i := range waiting {

@@ -45,7 +45,7 @@ var (
 	}
 )
 
-// row returns that of a submitted object. If it is missing because it was rejected, that is reported already.
+// row returns the row of a submitted object. If it is missing because it was rejected, that is reported already.
 func (o object) row(f fields) row {
 	return row{o.name, o.place, f, func(_ context.Context, r *run, field string) (bool, error) {
 		return field == stored && (o.mayBeInvalid || r.rejected[o.id()]), nil

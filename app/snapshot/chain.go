@@ -38,7 +38,8 @@ func checkChain(ctx context.Context, src history.Rows, progress Progress) (*Repo
 		case l.Layer <= genesis:
 			return nil, fmt.Errorf("%w: its history does not begin after layer %v", ErrGenesis, genesis)
 		case l.Layer == r.Tip+1 && follows(&l, r.Hash, blocks[l.Layer]):
-			r.Tip, r.Hash = l.Layer, *l.Aggregated
+			r.Tip = l.Layer
+			r.Hash = *l.Aggregated
 			continue
 		case l.Layer+wire.LayerID(params.Tortoise.Hdist) > verified && followsHare(&l, r.Hash, blocks[l.Layer]):
 			// The hash is honest, but does not cover the block that was applied.
@@ -92,7 +93,7 @@ func decodeBlock(b *history.Block) (*wire.Block, error) {
 	return body, nil
 }
 
-// follows reports whether the hash of a layer is that of an opinion which supports the applied block: alone, as
+// follows reports whether the hash of a layer is the hash of an opinion which supports the applied block: alone, as
 // hare's output, or with all valid blocks. Without a block it may abstain.
 func follows(l *history.Layer, previous wire.Hash32, blocks []header) bool {
 	alone := wire.NewOpinionHasher(&previous)
@@ -113,8 +114,8 @@ func follows(l *history.Layer, previous wire.Hash32, blocks []header) bool {
 	return alone.Sum() == *l.Aggregated || all.Sum() == *l.Aggregated
 }
 
-// followsHare reports whether the hash of a layer is that of any outcome of hare. Within hdist layers a node's opinion
-// follows hare, also if the tortoise has decided otherwise and its decision is applied (spec 06 §9.3, §9.12).
+// followsHare reports whether the hash of a layer is the hash of any outcome of hare. Within hdist layers a node's
+// opinion follows hare, also if the tortoise has decided otherwise and its decision is applied (spec 06 §9.3, §9.12).
 func followsHare(l *history.Layer, previous wire.Hash32, blocks []header) bool {
 	matches := func(abstain bool, supported ...wire.Vote) bool {
 		return tortoise.OpinionHash(&previous, abstain, supported) == *l.Aggregated

@@ -9,9 +9,9 @@
 //
 // Invariants:
 //   - The schema snapshot_import exists from before the download until after the last index. No node starts
-//     meanwhile (bulk.CheckComplete). Only while it exists is any history deleted, so only that of an import.
+//     meanwhile (bulk.CheckComplete). Only while it exists is any history deleted, so only the history of an import.
 //   - Each batch and each index commits with the record of its progress. After a kill the same import resumes, and
-//     that of another snapshot starts again.
+//     the import of another snapshot starts again.
 //   - Tables about local identities are neither read by Export nor changed by Load.
 //   - The id of each loaded object is the hash of its bytes.
 package snapshot

@@ -156,7 +156,8 @@ func (h *storedHistory) Layers(ctx context.Context) iter.Seq2[history.Layer, err
 	return completed(rows, func(l *history.Layer) error {
 		if l.Applied != nil && l.Root == nil && l.Aggregated == nil {
 			// This is the effective genesis, which consensus does not store.
-			l.Processed, l.Aggregated = true, new(wire.HashATXList(nil))
+			l.Processed = true
+			l.Aggregated = new(wire.HashATXList(nil))
 		}
 		return nil
 	})

@@ -110,7 +110,7 @@ func (s *session) importFile(ctx context.Context, path string, o *Options) (*Rep
 	return report, nil
 }
 
-// maxWAL is the most that a private Postgres retains of its write-ahead log.
+// maxWAL is the most that a private Postgres keeps of its write-ahead log.
 const maxWAL = 4 << 30
 
 // spacePercent returns the room that the database needs for its rows, its indexes and their sorting, in percent of the

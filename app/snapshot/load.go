@@ -16,9 +16,9 @@ import (
 	"github.com/smeshery/smeshery/services/state"
 )
 
-// Load migrates a database without a history and fills it with that of src, or resumes doing so. It checks the chain
-// of layer hashes and the ids of all objects, but no signature. url has the login of the database's owner. progress
-// may be nil.
+// Load migrates a database without a history and fills it with the history of src, or resumes doing so. It checks the
+// chain of layer hashes and the ids of all objects, but no signature. url has the login of the database's owner.
+// progress may be nil.
 func Load(ctx context.Context, url string, src history.Rows, progress Progress) (*Report, error) {
 	s, err := connect(ctx, url, progress)
 	if err != nil {

@@ -59,7 +59,7 @@ func decodeATX(a *history.ATX) (*atx.Message, []atx.Post, error) {
 		return nil, nil, fmt.Errorf("ATX %v: %w", a.ID, gospacemesh.ErrFinal)
 	case err != nil:
 		return nil, nil, damaged("ATX %v: %v", a.ID, err)
-	case len(posts) == 0 || m == nil && a.Received.UnixNano() != 0: // those of a checkpoint have no time
+	case len(posts) == 0 || m == nil && a.Received.UnixNano() != 0: // the ATXs of a checkpoint have no time
 		return nil, nil, damaged("the bytes of ATX %v are missing", a.ID)
 	case m == nil:
 	case m.ID != a.ID || m.PublishEpoch() != a.PublishEpoch || m.NodeID() != a.NodeID || m.Coinbase() != a.Coinbase:

@@ -18,7 +18,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// checkAccounts compares the first accounts with those of the genesis. A checkpoint has replaced them.
+// checkAccounts compares the first accounts with the accounts of the genesis. A checkpoint has replaced them.
 func checkAccounts(ctx context.Context, src history.Rows) error {
 	params := src.Params()
 	accounts, err := vm.GenesisAccounts(&params)
@@ -118,7 +118,8 @@ func checkSample(ctx context.Context, src *historyfile.Snapshot, size int, progr
 		return nil, fmt.Errorf("%w: no signature is valid for genesis id %x; use the configuration of its network, "+
 			"or --sample 0 for a generated history", ErrGenesis, genesis[:])
 	}
-	return nil, damaged("%d of %d signatures are invalid, such as that of %s", len(s.forged), done, s.forged[0])
+	return nil, damaged("%d of %d signatures are invalid, such as the signature of %s", len(s.forged), done,
+		s.forged[0])
 }
 
 // sample yields n rows, from a random id on, and then from the first.

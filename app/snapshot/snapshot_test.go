@@ -98,7 +98,7 @@ func TestImport_ExportOfRelease020(t *testing.T) {
 	report := w.mustImport("testdata/export-0.2.0.sql.zst")
 	require.EqualValues(t, 11, report.Tip)
 	require.Equal(t, [2]int{10, 10}, [2]int{report.ATXs, report.Ballots})
-	const root = "55325f3f2e63ba442f6a1270ad1fc215ef8c0c984bb280d615ff0419ea0269cf" // that of the recorded node
+	const root = "55325f3f2e63ba442f6a1270ad1fc215ef8c0c984bb280d615ff0419ea0269cf" // the root of the recorded node
 	require.Equal(t, []string{root}, w.texts("SELECT encode(state_root, 'hex') FROM state.layers WHERE layer = 11"))
 }
 

@@ -116,7 +116,7 @@ func (w *workspace) obtain(ctx context.Context, from string, expected download.C
 	return path, err
 }
 
-// unpack checks a file, and returns its path, or that of its decompressed copy.
+// unpack checks a file, and returns its path, or the path of its decompressed copy.
 func (w *workspace) unpack(ctx context.Context, path string, expected download.Checksum) (string, error) {
 	compressed, err := isCompressed(path)
 	if err != nil {

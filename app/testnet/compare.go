@@ -23,7 +23,7 @@ type Comparison struct {
 	Layers uint32 `json:"layers"`
 	Blocks int    `json:"blocks"`
 	// ATXs is the number for each epoch from FirstEpoch on, without the last one: its ATXs are
-	// still being published. Those before a checkpoint are left out, because nodes retain their own.
+	// still being published. Those before a checkpoint are left out, because nodes keep their own.
 	ATXs       []uint32 `json:"atxs"`
 	FirstEpoch uint32   `json:"first_epoch"`
 	// Differences has the layers and epochs in which they differ.
@@ -162,7 +162,7 @@ func (h *history) readLayers(ctx context.Context, from pb.LayerServiceClient) er
 	}
 }
 
-// countATXs counts those of the epochs from first to before, and then up to the first epoch without any.
+// countATXs counts the ATXs of the epochs from first to before, and then up to the first epoch without any.
 func (h *history) countATXs(ctx context.Context, from pb.ActivationServiceClient, first, before uint32) error {
 	for epoch := first; ; epoch++ {
 		reply, err := from.ActivationsCount(ctx, &pb.ActivationsCountRequest{Epoch: &epoch})

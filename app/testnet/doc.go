@@ -2,7 +2,7 @@
 // process, database, keys and ports. Package launch creates the network, and node 1 is its
 // bootnode, its PoET and its bootstrap server.
 //
-// The files of a network are in its directory: network has those of package launch, plan.json
+// The files of a network are in its directory: network has the files of package launch, plan.json
 // the ports, node-N the data and the log of a node, and control.sock accepts commands while the
 // network runs.
 //

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc"
 )
 
-// forGoSpacemesh changes the settings of a node to those of go-spacemesh, which refuses unknown keys.
+// forGoSpacemesh changes the settings of a node to the settings of go-spacemesh, which refuses unknown keys.
 func (n *Node) forGoSpacemesh(all map[string]section) {
 	delete(all, "smeshery")
 	delete(all["api"], "publicservices")

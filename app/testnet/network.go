@@ -157,7 +157,8 @@ func (n *Network) prepare(i int) (*Member, error) {
 		Log: filepath.Join(home, "output.log"),
 	}
 	if node.GoSpacemesh {
-		p.Path, p.Args = n.Plan.GoSpacemesh, node.goSpacemeshArgs(file, home)
+		p.Path = n.Plan.GoSpacemesh
+		p.Args = node.goSpacemeshArgs(file, home)
 	}
 	return &Member{Node: node, notify: n.notify, Process: p}, nil
 }

@@ -38,7 +38,7 @@ const (
 type Plan struct {
 	Preset  string    `json:"preset"`
 	Genesis time.Time `json:"genesis"`
-	// Launch is the directory with the files of package launch, in that of the testnet.
+	// Launch is the directory with the files of package launch, in the directory of the testnet.
 	Launch string `json:"launch"`
 	// Restarted: they have a checkpoint.
 	Restarted bool `json:"restarted,omitempty"`
@@ -79,7 +79,7 @@ func (n *Node) Address() string { return n.Listen + "/p2p/" + n.PeerID }
 type Options struct {
 	// Preset names its parameters, unless Config does.
 	Preset string
-	// Nodes is their number, Identities that of each.
+	// Nodes is their number, Identities the number of identities of each.
 	Nodes, Identities int
 	// Config is a configuration file for all nodes. It also replaces the settings of an existing
 	// network; empty changes nothing. With Checkpoint, it only describes the network to restart.
@@ -124,7 +124,7 @@ func LoadPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 	return p, p.save()
 }
 
-// configure replaces the settings for all nodes. The configuration of a network to restart is that of a real node, with
+// configure replaces the settings for all nodes. The configuration of a network to restart is from a real node, with
 // its PoST data, ports and peers, so nodes get only what the public file has of it.
 func (p *Plan) configure(o *Options) (err error) {
 	if o.Config != "" && o.Checkpoint == "" {
@@ -192,7 +192,8 @@ func (p *Plan) launch(ctx context.Context, name string, o Options) error {
 	if o.now != nil {
 		options.Now = o.now
 	}
-	if p.Restarted = o.Checkpoint != ""; !p.Restarted {
+	p.Restarted = o.Checkpoint != ""
+	if !p.Restarted {
 		for _, a := range p.Accounts {
 			options.Accounts = append(options.Accounts, network.GenesisAccount{Address: a, Balance: funds})
 		}
@@ -201,7 +202,10 @@ func (p *Plan) launch(ctx context.Context, name string, o Options) error {
 	if err != nil {
 		return err
 	}
-	p.Launch, p.Preset, p.Genesis, first.PeerID = name, cfg.Preset, n.Params.Genesis.Time, n.BootnodeID(0)
+	p.Launch = name
+	p.Preset = cfg.Preset
+	p.Genesis = n.Params.Genesis.Time
+	first.PeerID = n.BootnodeID(0)
 	return p.readParams()
 }
 
@@ -251,7 +255,7 @@ func (p *Plan) save() error {
 	return atomicfile.Replace(filepath.Join(p.dir, planFile), append(raw, '\n'), 0o600)
 }
 
-// fund returns a new wallet, whose accounts become those of the network.
+// fund returns a new wallet, whose accounts become the funded accounts of the network.
 func (p *Plan) fund(hrp string, accounts int, now time.Time) (*wallet.Secrets, error) {
 	secrets, err := datadir.NewWallet(accounts, now, rand.Reader)
 	if err != nil {

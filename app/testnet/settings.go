@@ -37,7 +37,7 @@ func readSections(path string) (map[string]section, error) {
 	return out, nil
 }
 
-// decodeExactly decodes JSON, and retains the digits of numbers.
+// decodeExactly decodes JSON, and keeps the digits of numbers.
 func decodeExactly(raw []byte, to any) error {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.UseNumber()
@@ -56,13 +56,13 @@ func paramsOf(in config.Input) (network.Params, error) {
 }
 
 // settings returns the configuration file of a node: the network's public file, with the settings for all nodes and
-// those of this node.
+// the settings of this node.
 func (p *Plan) settings(i int) ([]byte, error) {
 	public, err := readSections(p.PublicFile())
 	if err != nil {
 		return nil, err
 	}
-	// The settings may be those of a network that was restarted, whose services are gone.
+	// The settings may be from a network that was restarted, whose services are gone.
 	services := map[string]section{
 		"genesis": public["genesis"], "recovery": public["recovery"], "bootstrap": public["bootstrap"],
 		"main": {"poet-servers": public["main"]["poet-servers"]}, "p2p": {"bootnodes": public["p2p"]["bootnodes"]},
@@ -87,15 +87,19 @@ func (p *Plan) local(i int) map[string]section {
 	n := &p.Nodes[i]
 	peers := section{"listen": []string{n.Listen}, "min-peers": min(len(p.Nodes)-1, 10)}
 	if len(n.OnlyPeers) > 0 {
-		peers["bootnodes"], peers["min-peers"], peers["disable-dht"] = n.OnlyPeers, len(n.OnlyPeers), true
+		peers["bootnodes"] = n.OnlyPeers
+		peers["min-peers"] = len(n.OnlyPeers)
+		peers["disable-dht"] = true
 	}
 	smeshery := section{
 		"identities": max(1, n.Identities), "post-init-keys": []string{"*"}, "metrics-listener": n.Metric,
 	}
 	if i == 0 {
 		dir := p.launched()
-		smeshery["p2p-key-file"], smeshery["bootstrap-listener"] = launch.BootnodeKey(dir, 0), p.Bootstrap
-		smeshery["poet-key-file"], smeshery["poet-listener"] = launch.PoETKey(dir, launch.MainPoET), p.PoET
+		smeshery["p2p-key-file"] = launch.BootnodeKey(dir, 0)
+		smeshery["bootstrap-listener"] = p.Bootstrap
+		smeshery["poet-key-file"] = launch.PoETKey(dir, launch.MainPoET)
+		smeshery["poet-listener"] = p.PoET
 		if p.Restarted {
 			smeshery["checkpoint-file"] = filepath.Join(dir, launch.CheckpointFile)
 		}

@@ -151,7 +151,9 @@ func (s *Status) read(ctx context.Context, conn *grpc.ClientConn) error {
 	s.Layer = now.Layer
 	s.Applied = now.AppliedLayer
 	s.Root = now.StateRoot
-	s.Balance, s.Rewarded, s.Problems = now.Balance, now.Totals.GetLastRewardLayer(), len(now.Problems)
+	s.Balance = now.Balance
+	s.Rewarded = now.Totals.GetLastRewardLayer()
+	s.Problems = len(now.Problems)
 	s.Identities = int(now.Totals.GetIdentities())
 	if slices.ContainsFunc(now.Problems, func(p *pb.Problem) bool { return p.Alert == problems.ServiceStarting.Name }) {
 		return errStarting

@@ -80,7 +80,7 @@ func TestLibpost_Functions(t *testing.T) {
 	}
 }
 
-// proofFields are those of a case, which a check may replace.
+// proofFields are the fields of a case, which a check may replace.
 type proofFields struct {
 	NodeID        vectors.Hex    `json:"node_id"`
 	CommitmentATX vectors.Hex    `json:"commitment_atx_id"`

@@ -1,5 +1,5 @@
 /* Smeshery's libpost: labels, proofs and verification of Spacemesh's Proof of Space-Time for programs
- * in C, and in languages that call it. The binary interface is that of Spacemesh's libpost 0.7.
+ * in C, and in languages that call it. The binary interface is the same as in Spacemesh's libpost 0.7.
  *
  * All functions may be called by several threads at the same time, with one exception: an Initializer
  * serves one caller at a time, others wait. Arguments are only read during the call. NULL, freed objects

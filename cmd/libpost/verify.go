@@ -156,7 +156,7 @@ func cost(s C.ScryptParams) post.Scrypt {
 	return post.Scrypt{N: uint64(s.n), R: uint64(s.r), P: uint64(s.p)}
 }
 
-// of returns a verifier for the parameters. It retains the last one with its memory.
+// of returns a verifier for the parameters. It keeps the last one with its memory.
 func (v *verifier) of(p post.Params) (*post.Verifier, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()

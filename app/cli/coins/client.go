@@ -79,7 +79,7 @@ func unwrapStatus(err error) error {
 type Account struct {
 	Address          wire.Address
 	Balance, Pending uint64
-	// Nonce is that of the next transaction; Executed does not count the mempool.
+	// Nonce is the nonce of the next transaction; Executed does not count the mempool.
 	Nonce, Executed uint64
 	Spawned         bool
 }
@@ -95,9 +95,11 @@ func (c *Client) Account(ctx context.Context, a wire.Address) (Account, error) {
 		return out, nil
 	}
 	found := reply.Accounts[0]
-	out.Balance, out.Pending = found.GetCurrent().GetBalance(), found.GetProjected().GetBalance()
+	out.Balance = found.GetCurrent().GetBalance()
+	out.Pending = found.GetProjected().GetBalance()
 	out.Executed = found.GetCurrent().GetCounter()
-	out.Nonce, out.Spawned = found.GetProjected().GetCounter(), found.GetTemplate() != ""
+	out.Nonce = found.GetProjected().GetCounter()
+	out.Spawned = found.GetTemplate() != ""
 	return out, nil
 }
 
@@ -227,7 +229,8 @@ func (c *Client) Wait(ctx context.Context, id wire.TransactionID) (Result, error
 			if err := refused(found.GetTxState()); err != nil {
 				return Result{}, err
 			}
-			if superseded = c.superseded(ctx, found.Tx); superseded {
+			superseded = c.superseded(ctx, found.Tx)
+			if superseded {
 				continue
 			}
 		}

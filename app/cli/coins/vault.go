@@ -129,7 +129,8 @@ func (d *Drain) Signatures() (text []byte) {
 	return text
 }
 
-// Add adds the signatures of others, before any call of Sign. Those of spawns that are executed by now are ignored.
+// Add adds the signatures of others, before any call of Sign. The signatures of spawns that are executed by now are
+// ignored.
 func (d *Drain) Add(text []byte) error {
 	lines := strings.Fields(string(text))
 	for _, line := range lines[:min(len(lines), 3*vm.MaxKeys)] {

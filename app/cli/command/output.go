@@ -27,7 +27,8 @@ func AddOutputFlags(ui *terminal.UI, c *cobra.Command) {
 	asJSON.Hidden = true
 	c.Flags().FuncP("output", "o", "`format`: wide for all columns of tables, or json, which --json selects too",
 		func(format string) error {
-			if ui.Wide = format == "wide"; !ui.Wide && format != "json" {
+			ui.Wide = format == "wide"
+			if !ui.Wide && format != "json" {
 				return errOutput
 			}
 			return asJSON.Value.Set(strconv.FormatBool(!ui.Wide))

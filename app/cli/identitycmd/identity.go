@@ -50,7 +50,8 @@ func (f *identityFlags) withDatabase() *identityFlags {
 // withArgs also sets rest, config, and the default of --data-dir.
 func (f *identityFlags) withArgs(least, most int, run func(context.Context, []string) error) *cobra.Command {
 	f.command.PreRunE = func(_ *cobra.Command, args []string) error {
-		f.rest, f.config = args, f.set.Lookup("config").Value.String()
+		f.rest = args
+		f.config = f.set.Lookup("config").Value.String()
 		return nodeconfig.FindDataDir(f.set)
 	}
 	return command.WithArgs(f.command, least, most, run)

@@ -22,14 +22,14 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// oldNodeFlags are those of the commands that read data directories of go-spacemesh.
+// oldNodeFlags are the flags of the commands that read data directories of go-spacemesh.
 type oldNodeFlags struct {
 	// runFlags are the flags of smeshery run.
 	runFlags                []string
 	dry, ignoreRun, isOlder bool
 }
 
-// add adds the flags after those of a command, which replace settings of the same name.
+// add adds the flags after the flags of a command, which replace settings of the same name.
 func (o *oldNodeFlags) add(set *pflag.FlagSet) {
 	set.BoolVar(&o.dry, "dry-run", false, "show the plan without changing anything")
 	set.BoolVar(&o.ignoreRun, "ignore-running", false,

@@ -39,7 +39,7 @@ Name the settings of the old nodes with --config, or with the flags of smeshery 
 // maxWorkerName is the longest name of a StorageWorker.
 const maxWorkerName = 40
 
-// packFlags are those of identity pack.
+// packFlags are the flags of identity pack.
 type packFlags struct {
 	oldNodeFlags
 	manifest                 importer.Manifest
@@ -60,9 +60,9 @@ func identityPack(ui *terminal.UI) *cobra.Command {
 		"`name` of their PoET schedule on the new node, or auto; default is the one with their phase shift")
 	set.StringVar(&m.Namespace, "namespace", "smeshery", "`name` of the node's namespace in Kubernetes")
 	set.StringVar(&m.Release, "release", "smeshery", "`name` of the node's Helm release")
-	set.StringVar(&m.Name, "name", "", "`name` of the StorageWorker; default is that of this machine")
+	set.StringVar(&m.Name, "name", "", "`name` of the StorageWorker; default is the name of this machine")
 	set.StringVar(&m.KubernetesNode, "kubernetes-node", "",
-		"`name` of the Kubernetes node with the disks; default is that of this machine")
+		"`name` of the Kubernetes node with the disks; default is the name of this machine")
 	p.add(set)
 	nodeconfig.Show(set, network.MainnetName, "disk")
 	return command.WithArgs(c, 1, command.Many, func(ctx context.Context, args []string) error {
@@ -134,7 +134,7 @@ func (p *packFlags) run(ctx context.Context, ui *terminal.UI, dirs []string) err
 	return p.write(ui, plans)
 }
 
-// disksOf returns those of --disk. Without that flag it returns the usual places of data.
+// disksOf returns the disks of --disk. Without that flag it returns the usual places of data.
 func disksOf(cfg *config.Config, dirs []string) []settings.Disk {
 	disks := cfg.Disks()
 	if len(cfg.Smeshery.Disks) > 0 {

@@ -50,7 +50,8 @@ func allIdentities(
 			return nil, err
 		}
 		all = append(all, page.Identities...)
-		if r.Offset = uint32(len(all)); r.Offset >= page.Total || len(page.Identities) == 0 {
+		r.Offset = uint32(len(all))
+		if r.Offset >= page.Total || len(page.Identities) == 0 {
 			page.Identities = all
 			return page, nil
 		}
@@ -69,7 +70,7 @@ func listKeyFiles(n *nodeapi.Client, query string) error {
 	for _, k := range found {
 		if id := k.Key.NodeID().String(); strings.Contains(k.Name, query) || strings.HasPrefix(id, query) {
 			out.Identities = append(out.Identities, &pb.Identity{Name: k.Name, Id: id})
-			out.Total = out.Total + 1
+			out.Total++
 		}
 	}
 	fmt.Fprintf(n.Stderr, "%v in %s; these are its key files\n", nodeapi.ErrNoNode, *n.Dir)

@@ -52,7 +52,8 @@ func (f *identityFlags) resume(ctx context.Context, ui *terminal.UI, names []str
 			return err
 		}
 		id := k.Key.NodeID()
-		ids, whom = []wire.NodeID{id}, fmt.Sprintf("%s (%x)", k.Name, id[:5])
+		ids = []wire.NodeID{id}
+		whom = fmt.Sprintf("%s (%x)", k.Name, id[:5])
 	}
 	params, err := f.params()
 	if err != nil {

@@ -40,7 +40,7 @@ func (f *identityFlags) changeStopped(ctx context.Context, description string, d
 	return cmp.Or(err, unaudited)
 }
 
-// openStopped connects as activation, if the schemas are those of this release and no activation runs.
+// openStopped connects as activation, if the schemas are the schemas of this release and no activation runs.
 func openStopped(ctx context.Context, url string, private bool) (*store.DB, error) {
 	if err := checkStopped(ctx, url, private); err != nil {
 		return nil, err

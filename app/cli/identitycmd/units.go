@@ -92,7 +92,7 @@ func sizeText(c *pb.SizeChange) string {
 	case c.Deletable > 0, c.To < c.From:
 		return fmt.Sprintf("%s; deletes the last %s of labels in %s", text, humanize.IBytes(c.Bytes), c.Location)
 	case c.From == c.To:
-		return fmt.Sprintf("%s: retains its %d units", c.Identity, c.To)
+		return fmt.Sprintf("%s: keeps its %d units", c.Identity, c.To)
 	}
 	return fmt.Sprintf("%s; adds %s of labels in %s", text, humanize.IBytes(c.Bytes), c.Location)
 }

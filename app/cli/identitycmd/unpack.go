@@ -100,7 +100,7 @@ func (u *unpacker) prepare(ctx context.Context, all []importer.Packed) (arrivals
 	return arrivals, nil
 }
 
-// createSecret creates that of a node which is configured with none.
+// createSecret creates the transfer secret of a node which is configured with none.
 func (u *unpacker) createSecret() error {
 	if u.secret != "" {
 		return nil

@@ -25,7 +25,7 @@ import (
 // maxBootnodes only catches a mistyped number.
 const maxBootnodes = 50
 
-// launchFlags are those of network create.
+// launchFlags are the flags of network create.
 type launchFlags struct {
 	launch.Options
 	set                      *pflag.FlagSet
@@ -47,24 +47,24 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 	fs.Func("genesis-time", "`TIME` of the first layer: such as 2030-01-02T15:00:00Z, or 10m from now (default 1h)",
 		f.setStart)
 	fs.StringVar(&f.preset, "preset", "", "`NAME` of the base parameters: mainnet (default), testnet or fastnet")
-	fs.StringVarP(&f.config, "config", "c", "", "`FILE` with more settings; for a restart, that of the old network")
+	fs.StringVarP(&f.config, "config", "c", "", "`FILE` with more settings; for a restart, the file of the old network")
 	f.declareSettings()
 	fs.Func("unit-size", "`SIZE` of a unit of PoST data, such as 64GiB", f.setUnitSize)
 	fs.Func("min-units", "`NUMBER` of units of the smallest identity", f.setting("post-min-numunits"))
-	fs.StringVar(&f.hrp, "hrp", "", "`PREFIX` of addresses (default that of the preset: sm or stest)")
+	fs.StringVar(&f.hrp, "hrp", "", "`PREFIX` of addresses (default the prefix of the preset: sm or stest)")
 	fs.Func("account", "a funded account as `ADDRESS=AMOUNT`, in smidge or such as 100SMH; repeatable", f.addAccount)
 	fs.Func("vault", "a funded vault, with the `FIELDS`\n"+
 		"keys=HEX+HEX,required=N,amount=AMOUNT,start=LAYER,end=LAYER; repeatable", f.addVault)
 	f.declareServices()
 	fs.BoolVar(&f.GoSpacemesh, "allow-go-spacemesh", false,
-		"let go-spacemesh and Smeshery 0.1.0 join; cheaters can then earn with a small part of their data")
+		"let go-spacemesh join; cheaters can then earn with a small part of their data")
 	fs.BoolVar(&f.Test, "test", false, "accept weak PoST parameters although the network has a public address")
 	fs.StringVar(&f.Checkpoint, "from-checkpoint", "",
 		"restart the network of this checkpoint, snapshot or state.sql `FILE`")
 	fs.BoolVar(&f.TrustPost, "trust-post-parameters", false, "restart also if the file lacks the proofs to verify them")
 	fs.Func("restart-time", "`TIME` by which the services and the nodes of a restart run (default 1h)", f.setStart)
 	fs.StringVar(&f.Services.CheckpointURL, "checkpoint-url", "",
-		"`URL` to which you upload the checkpoint (default that of the bootstrap server)")
+		"`URL` to which you upload the checkpoint (default the URL of the bootstrap server)")
 	fs.BoolVarP(&f.yes, "yes", "y", false, "ask no questions, and use the defaults")
 	command.Complete(c, "preset", []string{network.MainnetName, network.TestnetName, network.FastnetName})
 	return f
@@ -74,7 +74,7 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 func (f *launchFlags) declareSettings() {
 	shown := map[string]string{
 		"layer-duration": "`DURATION` of a layer", "layers-per-epoch": "`NUMBER` of layers in an epoch",
-		"phase-shift":  "`DURATION` from the start of an epoch to that of a PoET round",
+		"phase-shift":  "`DURATION` from the start of an epoch to the start of a PoET round",
 		"cycle-gap":    "`DURATION` between two PoET rounds, in which identities prove their data",
 		"grace-period": "`DURATION` before a PoET round in which identities register",
 	}
@@ -121,7 +121,7 @@ func (f *launchFlags) validate() error {
 		return command.Usagef("--restart-time requires --from-checkpoint")
 	case restart && slices.ContainsFunc(f.pinned, f.set.Changed):
 		return command.Usagef(
-			"--%s: a restarted network retains this, because its history and its PoST data depend on it; "+
+			"--%s: a restarted network keeps this, because its history and its PoST data depend on it; "+
 				"name its configuration with --config", f.pinned[slices.IndexFunc(f.pinned, f.set.Changed)])
 	}
 	return command.CheckOutputPath(f.out)

@@ -31,7 +31,7 @@ func newInterview(in io.Reader, out io.Writer, flags *launchFlags) *interview {
 
 type question struct {
 	flag, text string
-	// current returns the value that an empty reply retains. It is nil for a list, which an empty reply ends.
+	// current returns the value that an empty reply keeps. It is nil for a list, which an empty reply ends.
 	current func(*launchFlags, *config.Config) any
 }
 

@@ -108,7 +108,8 @@ func (f *launchFlags) create(ctx context.Context, ui *terminal.UI) (*launch.Netw
 	return launch.Create(ctx, f.dir(), o)
 }
 
-// resolve returns the settings of the preset, the file and the flags. Those of a node in the environment are ignored.
+// resolve returns the settings of the preset, the file and the flags. The settings of a node in the environment are
+// ignored.
 func (f *launchFlags) resolve() (*config.Config, error) {
 	in := config.Input{Optional: true, Path: f.config, Args: f.settings}
 	if f.preset != "" && f.preset != network.MainnetName { // it must not override the preset of the file

@@ -49,7 +49,7 @@ type Client struct {
 	AsJSON bool
 }
 
-// NewClient adds its flags to those of a command, whose --data-dir is dir.
+// NewClient adds its flags to the flags of a command, whose --data-dir is dir.
 func NewClient(ui *terminal.UI, set *pflag.FlagSet, dir *string) *Client {
 	n := &Client{UI: ui, set: set, Dir: dir}
 	set.StringVar(&n.API, "api", "", "`address` of the node's private API; default is the socket in --data-dir")

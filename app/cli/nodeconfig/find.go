@@ -30,13 +30,14 @@ func DataDirFlag(set *pflag.FlagSet) *string {
 }
 
 // FindDataDir sets an empty --data-dir to the directory of Find. It refuses a directory of another network than
-// that of --config or --preset.
+// the network of --config or --preset.
 func FindDataDir(set *pflag.FlagSet) error {
 	args := Recorded(set)
 	if set.Changed("config") {
 		args = append(args, "--config", set.Lookup("config").Value.String())
 	}
-	dir, named := set.Lookup("data-dir").Value, set.Changed("config") || set.Changed("preset")
+	dir := set.Lookup("data-dir").Value
+	named := set.Changed("config") || set.Changed("preset")
 	switch {
 	case dir.String() != "" && !named:
 		return nil

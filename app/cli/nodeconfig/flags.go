@@ -21,7 +21,9 @@ type Resolver func(args []string) (*config.Config, error)
 // ResolveFrom returns a resolver that adds the environment and the flags to in.
 func ResolveFrom(in config.Input) Resolver {
 	return func(args []string) (*config.Config, error) {
-		in.Optional, in.Environ, in.Args = true, append(in.Environ, os.Environ()...), args
+		in.Optional = true
+		in.Environ = append(in.Environ, os.Environ()...)
+		in.Args = args
 		cfg, _, err := config.Resolve(in)
 		if err != nil {
 			return nil, command.Usage(err)

@@ -44,7 +44,7 @@ func settingsHelp(network string) string {
 	rest := config.Table()
 	rest = slices.DeleteFunc(rest, func(s config.Setting) bool { return s.Flag == "" || s.Kind == config.Unused })
 	var out strings.Builder
-	fmt.Fprintf(&out, "The defaults are those of the preset %s.\n", network)
+	fmt.Fprintf(&out, "The defaults are from the preset %s.\n", network)
 	for _, g := range helpGroups {
 		set := pflag.NewFlagSet("", pflag.ContinueOnError)
 		rest = slices.DeleteFunc(rest, func(s config.Setting) bool {

@@ -26,7 +26,7 @@ needs, and the margin to the end of each cycle gap. It needs no node, and uses t
 node's forecast. The exit code is 1 if a gap does not fit.
 
 All defaults are assumptions, not measurements; the output marks them. They describe one server
-with 12 hard disks and 8 GPUs. The speed of a GPU is that of an RTX 3080 with postcli; measure
+with 12 hard disks and 8 GPUs. The speed of a GPU is taken from an RTX 3080 with postcli; measure
 yours with "smeshery post bench", at 16 bytes a label.`
 
 const (

@@ -82,7 +82,8 @@ func describe(f *postFlags, params *post.Params) (*DataInfo, error) {
 	}
 	info.Key = ok
 	if err := f.flaw(m, &stored, params); err != nil {
-		info.Complete, info.Problem = false, err.Error()
+		info.Complete = false
+		info.Problem = err.Error()
 	}
 	return info, nil
 }
@@ -90,7 +91,7 @@ func describe(f *postFlags, params *post.Params) (*DataInfo, error) {
 // flaw returns what is wrong with data, apart from missing labels.
 func (f *postFlags) flaw(m *post.Metadata, stored *postdata.Stored, params *post.Params) error {
 	if err := postdata.Surplus(postdata.At(*f.dir), m); err != nil {
-		return fmt.Errorf("%w; the metadata may be that of other data", err)
+		return fmt.Errorf("%w; the metadata may be from other data", err)
 	}
 	all := stored.Labels == stored.Layout.Labels
 	if stored.Labels == 0 || m.Nonce == nil && !all {

@@ -27,7 +27,8 @@ func (f *initFlags) openEngine(
 		if err != nil {
 			return "", nil, err
 		}
-		opts.Engine, opts.BatchSize = stream, stream.BatchSize()
+		opts.Engine = stream
+		opts.BatchSize = stream.BatchSize()
 		return strings.Join(*f.remote, " and "), stream.Close, nil
 	case f.isSet("certs") || f.isSet("remote"):
 		return "", nil, command.Usagef("--remote needs the hosts of GPU workers")
@@ -36,7 +37,8 @@ func (f *initFlags) openEngine(
 	if err != nil {
 		return "", nil, err
 	}
-	opts.Engine, opts.BatchSize = pool.Until(ctx.Done()), pool.BatchSize(opts.Params.Scrypt.N)
+	opts.Engine = pool.Until(ctx.Done())
+	opts.BatchSize = pool.BatchSize(opts.Params.Scrypt.N)
 	return providerNames(*f.providers), pool.Close, nil
 }
 

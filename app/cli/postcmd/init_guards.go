@@ -47,7 +47,7 @@ func (f *initFlags) guard(ui *terminal.UI, o *postdata.Options) error {
 	return ui.Confirm(*f.yes, statement)
 }
 
-// unusual describes the parameters that are not those of the network.
+// unusual describes the parameters that are not the parameters of the network.
 func (f *initFlags) unusual(o *postdata.Options) (out []string) {
 	n, _ := network.Preset(*f.preset) // parse has checked it
 	add := func(format string, args ...any) {

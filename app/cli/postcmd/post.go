@@ -109,7 +109,7 @@ func (f *postFlags) parse() (post.Params, error) {
 	return p, nil
 }
 
-// cost returns the scrypt cost of the labels in the directory; that of the flags if there are none.
+// cost returns the scrypt cost of the labels in the directory; the cost of the flags if there are none.
 func (f *postFlags) cost(meta *post.Metadata, params *post.Params) (post.Scrypt, error) {
 	if labels, err := postdata.HasLabels(postdata.At(*f.dir)); err != nil || !labels {
 		return params.Scrypt, err

@@ -31,7 +31,7 @@ import (
 // ServiceName is the command that a link of this name to the program runs.
 const ServiceName = "post-service"
 
-// serviceFlags are those of spec 02 §14.1.
+// serviceFlags are the flags of spec 02 §14.1.
 type serviceFlags struct {
 	cfg                                postservice.Config
 	reconnect, backoff, parallelism    uint32
@@ -46,7 +46,7 @@ func Service(ui *terminal.UI) *cobra.Command {
 		Short: "prove PoST data for a node on another machine",
 		Long: "Proves PoST data for a node, Smeshery or go-spacemesh, with the flags of the existing " +
 			"post-service.\nRepeat --dir for more identities. Defaults are mainnet's; " +
-			"post flags prints those of other networks." + pauseText,
+			"post flags prints the flags of other networks." + pauseText,
 		Version: version.Get().Version,
 	}
 	f := new(serviceFlags)

@@ -51,7 +51,9 @@ func openPow(ui *terminal.UI, mode, server string, cfg *postdata.ProveConfig) (*
 	if err != nil {
 		return nil, err
 	}
-	cfg.Solver, cfg.Pow, cfg.Scheduler = pow, pow, postdata.NewScheduler(cfg.Threads)
+	cfg.Solver = pow
+	cfg.Pow = pow
+	cfg.Scheduler = postdata.NewScheduler(cfg.Threads)
 	return pow, nil
 }
 

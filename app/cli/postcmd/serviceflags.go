@@ -17,7 +17,7 @@ import (
 )
 
 const postFlagsText = `Prints the flags that post-services need for a network, and the node's RandomX mode.
-The network is that of --data-dir, --config or --preset. Without them it is that of the only node in the usual
+The network is taken from --data-dir, --config or --preset. Without them it is taken from the only node in the usual
 places, or mainnet if there is none.`
 
 func postServiceFlags(ui *terminal.UI) *cobra.Command {

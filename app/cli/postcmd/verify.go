@@ -155,10 +155,12 @@ func verifyPost(f *ProofFile, params post.Params, pow post.PowHasher) error {
 func (f *postFlags) verified(ui *terminal.UI, invalid error, text string) error {
 	result := map[string]any{"valid": invalid == nil}
 	if invalid != nil {
-		text, result["reason"] = "invalid: "+invalid.Error(), invalid.Error()
+		text = "invalid: " + invalid.Error()
+		result["reason"] = invalid.Error()
 	}
 	if altered, ok := errors.AsType[*postdata.AlteredError](invalid); ok {
-		result["file"], result["offset"] = altered.File, altered.Offset
+		result["file"] = altered.File
+		result["offset"] = altered.Offset
 	}
 	if f.json {
 		return command.Verdict(invalid == nil, ui.PrintJSON(result))

@@ -56,7 +56,7 @@ func (f *replayFlags) network(notice func(string, ...any)) (*network.Params, err
 }
 
 // configured returns the parameters of the configuration file or preset. Without either it
-// returns those of the public network with this genesis, or nil.
+// returns the parameters of the public network with this genesis, or nil.
 func (f *replayFlags) configured(genesis network.Genesis) (*network.Params, error) {
 	if f.config != "" {
 		return readNetwork(f.config, f.preset)

@@ -29,7 +29,8 @@ func refuseGoSpacemesh(cfg *config.Config, given []string) error {
 	if old == "" {
 		return nil
 	}
-	dir, flags := []string{"--data-dir", old + "-smeshery"}, networkFlags(old, cfg, given)
+	dir := []string{"--data-dir", old + "-smeshery"}
+	flags := networkFlags(old, cfg, given)
 	commands := []string{commandLine([]string{"migrate"}, dir)}
 	imported := withoutFlag(flags, "database")
 	if url := cfg.Smeshery.Database; url != "" { // its owner has migrated it

@@ -36,7 +36,7 @@ func New(ui *terminal.UI) *cobra.Command {
 	identities := c.Flags().Int("identities", 1, "`number` of identities of each node of a new network")
 	preset := c.Flags().String("preset", "fastnet", "`name` of the parameters of a new network")
 	file := c.Flags().StringP("config", "c", "",
-		"`file` with settings for all nodes, instead of those of the last start")
+		"`file` with settings for all nodes, instead of the settings of the last start")
 	checkpoint := c.Flags().String("from-checkpoint", "",
 		"restart the network of --config from this checkpoint or state.sql `file`, with new identities")
 	nodeconfig.CompletePresets(c)
@@ -95,7 +95,7 @@ func runTestnet(ctx context.Context, ui *terminal.UI, dir string, o testnet.Opti
 		plan.Preset, len(plan.Nodes), plan.Genesis.Local().Format(time.DateTime))
 	funds := "are funded"
 	if plan.Restarted {
-		funds = "receive the rewards; balances are those of the checkpoint"
+		funds = "receive the rewards; balances are from the checkpoint"
 	}
 	fmt.Fprintf(ui.Stdout, "directory  %s, with a wallet (no password) whose %d accounts %s\n",
 		dir, len(plan.Accounts), funds)

@@ -25,7 +25,7 @@ const waitText = `Waits until all URLs are ready, and prints why they are not. I
   tcp://HOST:PORT          accepts connections
   http://HOST:PORT/PATH    replies with 200, such as /readyz of a service
   postgres://HOST/NAME     is migrated for this release, and no snapshot is
-                           being imported; the URL is that of smeshery run`
+                           being imported; the URL is as for smeshery run`
 
 // The pause between two attempts, and the timeout of one.
 const (

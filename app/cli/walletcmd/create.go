@@ -22,7 +22,7 @@ import (
 func walletCreate(ui *terminal.UI) *cobra.Command {
 	f := newWalletFlags("create [N] [flags]", "create a wallet with N accounts",
 		`Creates a wallet file with N accounts (default 1), in smcli's format. Its mnemonic is new,
-or that of --words-file. Write the mnemonic down: it restores the accounts.`)
+or comes from --words-file. Write the mnemonic down: it restores the accounts.`)
 	f.set.Lookup("file").Usage = "new wallet `file`; default is one in ~/.spacemesh"
 	words := f.set.String("words-file", "", "`file` with the mnemonic of a wallet to restore")
 	show := f.set.Bool("show-words", false, "print the mnemonic of the new wallet")

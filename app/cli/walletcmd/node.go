@@ -204,7 +204,8 @@ func (f *walletFlags) report(
 		}
 		out["result"] = terminal.Object{"success": r.Success, "message": r.Message, "layer": r.Layer,
 			"fee": fmt.Sprint(r.Fee)}
-		if ok = r.Success; ok {
+		ok = r.Success
+		if ok {
 			fmt.Fprintf(text, "executed in layer %d, fee %s\n", r.Layer, rewards.Coins(r.Fee))
 		} else {
 			fmt.Fprintf(text, "failed in layer %d: %s; fee %s\n", r.Layer, r.Message, rewards.Coins(r.Fee))

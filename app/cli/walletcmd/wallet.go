@@ -50,7 +50,7 @@ func newWalletFlags(use, summary, text string) *walletFlags {
 	fs := c.Flags()
 	return &walletFlags{
 		command: c, set: fs, dir: nodeconfig.DataDirFlag(fs),
-		file: fs.String("file", "", "wallet `file`, in smcli's format; default is that of the node"),
+		file: fs.String("file", "", "wallet `file`, in smcli's format; default is the wallet of the node"),
 		password: fs.String("password-file", "",
 			"`file` with the password in its first line; default is to ask on the terminal"),
 	}
@@ -128,7 +128,7 @@ func firstLine(path string) (string, error) {
 
 func walletShow(ui *terminal.UI) *cobra.Command {
 	f := newWalletFlags("show [flags]", "list the accounts of a wallet", "Lists the accounts of a wallet.")
-	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --data-dir's network, or sm")
+	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is the prefix of --data-dir's network, or sm")
 	f.full = f.set.Bool("full", false, "do not shorten keys")
 	f.private = f.set.Bool("private", false, "show private keys and the mnemonic, too")
 	f.parent = f.set.Bool("parent", false, "show the master key, too")
@@ -208,7 +208,7 @@ func (f *walletFlags) prefix() (string, error) {
 
 func walletAddress(ui *terminal.UI) *cobra.Command {
 	f := newWalletFlags("address [flags]", "print the address of an account", "Prints the address of an account.")
-	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is that of --data-dir's network, or sm")
+	f.hrp = f.set.String("hrp", "", "`prefix` of addresses; default is the prefix of --data-dir's network, or sm")
 	f.json = command.JSONFlag(f.set)
 	f.withAccount()
 	return command.WithRun(f.command, func(context.Context) error {

@@ -25,7 +25,7 @@ t.epoch = (SELECT max(epoch) FROM atxs)
 SELECT pubkey, prev_atxid, coalesce(prev_atx_index, 0), units FROM posts WHERE atxid = ? ORDER BY rowid
 
 -- name: atxs_by_identity
--- The columns are those of atxs_where, without the blob.
+-- The columns are the same as in atxs_where, without the blob.
 SELECT id, epoch, pubkey, received, effective_num_units, 0, base_tick_height, tick_count, sequence, nonce, coinbase,
 	commitment_atx, 0, marriage_atx, 0, NULL
 FROM atxs

@@ -14,7 +14,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// checkpointATXs is the number of ATXs of each identity in a checkpoint, as in those of nodes (spec 07 §11.3).
+// checkpointATXs is the number of ATXs of each identity in a checkpoint, as in the checkpoints of nodes (spec 07
+// §11.3).
 const checkpointATXs = 4
 
 // Written describes the database from which a checkpoint was written.

@@ -278,7 +278,7 @@ func insert(f *testing.F, path, table string, in []rowfile.Column, row *rowfile.
 	return columns
 }
 
-// cell converts a recording's value to that of a database.
+// cell converts a recording's value to the value of a database.
 func cell(f *testing.F, row *rowfile.Fields, c rowfile.Column) any {
 	f.Helper()
 	for _, name := range append([]string{c.Name}, c.Accepted...) {

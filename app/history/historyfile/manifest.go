@@ -102,7 +102,7 @@ func jsonError(err error) error {
 	return errors.New(strings.TrimPrefix(err.Error(), "json: "))
 }
 
-// Params returns the network's parameters: those of the preset, with overrides and genesis.
+// Params returns the network's parameters: the parameters of the preset, with overrides and genesis.
 func (m *Manifest) Params() (network.Params, error) {
 	if m.Preset == "" {
 		return network.Params{}, errors.New("preset is missing")

@@ -74,7 +74,7 @@ func check[T any](ctx context.Context, r *recording, k history.Kind, read func(*
 			r.unsorted[k] = true
 		}
 		last = f
-		n = n + 1
+		n++
 		return f.Err == nil
 	})
 	if err == nil && n != expected {
@@ -84,7 +84,7 @@ func check[T any](ctx context.Context, r *recording, k history.Kind, read func(*
 	return err
 }
 
-// rows returns those of a file in sorted order.
+// rows returns the rows of a file in sorted order.
 func (r *recording) rows(ctx context.Context, k history.Kind) rowfile.RawRows {
 	return func(visit func(*rowfile.Fields) bool) error {
 		if !r.unsorted[k] {
@@ -120,7 +120,7 @@ func (r *recording) Object(ctx context.Context, k wire.Hint, hash wire.Hash32) (
 		return nil, nil
 	}
 	err = lines(ctx, r.path(history.KindOf(k)), func(f *rowfile.Fields) bool {
-		// The further names are those of ReadIdentity.
+		// The further names are the same as in ReadIdentity.
 		if wire.LeftAligned32(f.OptionalBytes(of.Key, "pubkey", "id")) == hash {
 			body = f.OptionalBytes(of.Body, "blob")
 		}

@@ -38,7 +38,7 @@ func (s *Snapshot) ATXs(ctx context.Context) iter.Seq2[history.ATX, error] {
 	return s.withPosts(ctx, s.Layout.AllATXs(ctx, s.Database))
 }
 
-// HonestATXs is ATXs without those of the identities that have a proof of malfeasance.
+// HonestATXs is ATXs without the ATXs of the identities that have a proof of malfeasance.
 func (s *Snapshot) HonestATXs(ctx context.Context) iter.Seq2[history.ATX, error] {
 	return func(yield func(history.ATX, error) bool) {
 		malicious, err := s.identitiesIn(ctx, history.Identities, rowfile.Malfeasance)
@@ -111,7 +111,8 @@ func (s *Snapshot) posts(ctx context.Context, id wire.ATXID) (posts []atx.Post, 
 		if len(node) != len(p.NodeID) || len(posts) == maxPosts {
 			return nil, fmt.Errorf("expected at most %d, with identities of %d bytes", maxPosts, len(p.NodeID))
 		}
-		p.NodeID, p.Previous = wire.NodeID(node), wire.LeftAligned32(previous)
+		p.NodeID = wire.NodeID(node)
+		p.Previous = wire.LeftAligned32(previous)
 		posts = append(posts, p)
 	}
 	return posts, rows.Err()

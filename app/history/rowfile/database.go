@@ -284,7 +284,8 @@ func (d *Database) Close() error { return d.DB.Close() }
 
 // Object implements Source.
 func (d *Database) Object(ctx context.Context, k wire.Hint, hash wire.Hash32) ([]byte, error) {
-	q, key := d.Queries[history.KindOf(k)], history.Key(k, hash)
+	q := d.Queries[history.KindOf(k)]
+	key := history.Key(k, hash)
 	if q.body == "" {
 		return nil, nil
 	}

@@ -169,7 +169,8 @@ func ReadMarriage(f *Fields) history.Marriage {
 		ATX: wire.ATXID(f.Bytes(32, "marriage_atx", "atx")),
 	}
 	if f.has("marriage_sig") {
-		m.ID, m.Index = atx.MarriageID(f.U64("id")), int(f.U32("marriage_idx"))
+		m.ID = atx.MarriageID(f.U64("id"))
+		m.Index = int(f.U32("marriage_idx"))
 		m.Target = wire.NodeID(f.Bytes(32, "marriage_target"))
 		m.Signature = wire.EdSignature(f.Bytes(64, "marriage_sig"))
 	}

@@ -62,7 +62,7 @@ type Query struct {
 	// table. exprs are the SQL expressions of columns.
 	Unordered string
 	Exprs     map[string]string
-	// storedBy and derive are those of the table.
+	// storedBy and derive are copied from the table.
 	storedBy string
 	derive   func(*Fields)
 }

@@ -91,7 +91,7 @@ func (n *NewFile) fill(ctx context.Context, db *sql.DB, src history.Rows, progre
 	return tx.Commit()
 }
 
-// Writer changes a file, and retains the first error. After an error its methods do nothing.
+// Writer changes a file, and keeps the first error. After an error its methods do nothing.
 type Writer struct {
 	tx       *sql.Tx
 	inserts  map[string]*sql.Stmt

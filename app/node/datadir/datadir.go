@@ -74,7 +74,7 @@ type preparation struct {
 	*Dir
 	now    time.Time
 	random io.Reader
-	// secrets are those of a new wallet; nil if none is to be written.
+	// secrets are the secrets of a new wallet; nil if none is to be written.
 	secrets *wallet.Secrets
 	checks  []func(*config.Config) error
 	// created are new identities, to be written.
@@ -214,7 +214,8 @@ func (p *preparation) wallet() (*wallet.Secrets, error) {
 		return &s, nil
 	}
 	s, err := NewWallet(1, p.now, p.random)
-	p.secrets, p.Wallet = &s, p.In(WalletFile)
+	p.secrets = &s
+	p.Wallet = p.In(WalletFile)
 	return &s, err
 }
 

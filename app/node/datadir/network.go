@@ -33,8 +33,8 @@ func Resume(cfg *config.Config, now time.Time) (*config.Config, error) {
 	return cfg, err
 }
 
-// Exists reports whether a directory is that of a Smeshery node, and so belongs to a network. A directory that this
-// user may not enter counts as one.
+// Exists reports whether a directory is the data directory of a Smeshery node, and so belongs to a network. A directory
+// that this user may not enter counts as one.
 func Exists(dir string) bool {
 	if _, err := os.Stat(dir); err != nil {
 		return false

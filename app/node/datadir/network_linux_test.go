@@ -22,5 +22,5 @@ func TestExists_CountsTheDirectoryOfAnotherUser(t *testing.T) {
 		defer func() { require.NoError(t, unix.Setfsuid(0)) }()
 	}
 	require.True(t, datadir.Exists("closed"))
-	require.False(t, datadir.Exists("closed/spacemesh"), "sudo may retain the HOME of another user")
+	require.False(t, datadir.Exists("closed/spacemesh"), "sudo may keep the HOME of another user")
 }

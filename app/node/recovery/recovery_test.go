@@ -102,7 +102,7 @@ func (w *world) count(sql string) (n int) {
 	return n
 }
 
-// definitions returns those of all indexes of the services.
+// definitions returns the definitions of all indexes of the services.
 func (w *world) definitions() (all []string) {
 	require.NoError(w, w.admin.QueryRow(w.Context(), `SELECT array_agg(indexdef ORDER BY indexdef) FROM pg_indexes
 		WHERE schemaname IN ('activation', 'consensus', 'state')`).Scan(&all))
@@ -386,7 +386,7 @@ func TestRecover_Duplicates_Integration(t *testing.T) {
 	require.NoError(t, err)
 	w.checkNew()
 	_, after, _ := strings.Cut(string(w.snapshot(w.cfg.Layer-1)), `"atxs"`)
-	require.True(t, strings.HasSuffix(good, after), "the first one is retained")
+	require.True(t, strings.HasSuffix(good, after), "the first one is kept")
 	counted, err := activation.CountATXs(t.Context(), w.admin, nil)
 	require.NoError(t, err)
 	require.EqualValues(t, w.count("activation.atxs"), counted)

@@ -112,9 +112,9 @@ func (r *restore) begin(ctx context.Context, cfg *Config, deps *Deps, backup str
 }
 
 func (r *restore) write(ctx context.Context, b *checkpoint.Batch) error {
-	r.atxs = r.atxs + len(b.ATXs)
-	r.accounts = r.accounts + len(b.Accounts)
-	r.marriages = r.marriages + len(b.Marriages)
+	r.atxs += len(b.ATXs)
+	r.accounts += len(b.Accounts)
+	r.marriages += len(b.Marriages)
 	if err := r.activation.Write(ctx, b); err != nil {
 		return err
 	}

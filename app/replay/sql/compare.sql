@@ -1,4 +1,4 @@
--- The names of objects and columns are those of tables.go.
+-- The names of objects and columns are the same as in tables.go.
 
 -- name: compare_accounts
 SELECT format('account %s of layer %s', encode(address, 'hex'), layer) AS object, balance, next_nonce, template, state

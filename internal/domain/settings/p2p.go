@@ -96,7 +96,7 @@ type P2P struct {
 	StaticRelays              []string `mapstructure:"static-relays"`
 }
 
-// PeerSync configures the comparison of the local clock with those of peers.
+// PeerSync configures the comparison of the local clock with the clocks of peers.
 type PeerSync struct {
 	Disable         bool `mapstructure:"disable"`
 	peer.TimeParams `mapstructure:",squash"`

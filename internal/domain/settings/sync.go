@@ -6,7 +6,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/peer"
 )
 
-// Fetch limits the requests to peers and those of peers (spec 08 §5 and §6).
+// Fetch limits the requests to peers and from peers (spec 08 §5 and §6).
 type Fetch struct {
 	BatchSize            int                  `mapstructure:"batchsize"`
 	BatchTimeout         time.Duration        `mapstructure:"batchtimeout"`
