@@ -17,7 +17,7 @@ func addTask(t testing.TB, db *store.DB, kind contract.TaskKind, node wire.NodeI
 	t.Helper()
 	require.NoError(t, db.QueryRow(t.Context(),
 		"INSERT INTO tasks (kind, node_id, key, input) VALUES ($1, $2, $3, $3) RETURNING id",
-		int16(kind), node[:], protobuf.MustMarshal(input)).Scan(&id))
+		kind, node[:], protobuf.MustMarshal(input)).Scan(&id))
 	return id
 }
 

@@ -106,9 +106,9 @@ func TestPostWorkerKilled(t *testing.T) {
 	done := func(kind contract.TaskKind, input protobuf.Message) []byte {
 		return resultOf(t, db, addTask(t, db, kind, id, input))
 	}
-	var state int16
+	var state contract.TaskState
 	require.NoError(t, db.QueryRow(t.Context(), "SELECT state FROM tasks WHERE id = $1", initialization).Scan(&state))
-	require.EqualValues(t, contract.TaskRunning, state)
+	require.EqualValues(t, contract.TaskStateRunning, state)
 
 	w, err := worker(nats.As(contract.PostWorkerService), dir, 0)
 	require.NoError(t, err)

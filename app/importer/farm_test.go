@@ -234,7 +234,7 @@ func TestFarm_LosesNoEpoch_Integration(t *testing.T) {
 			contract.ConfigureIdentityRequest{Node: f.id, Options: options})
 		// If a scan of the disk reports the new size before the task does, the scheduler cancels the task.
 		f.await("post_data JOIN tasks USING (node_id) WHERE node_id = $1 AND post_data.units = $2 AND "+
-			"complete AND tasks.units = $2 AND (state = 3 OR error = 'cancelled')", units)
+			"complete AND tasks.units = $2 AND state IN ('completed', 'cancelled')", units)
 	}
 	resize(4, false)
 	second := f.drain()
@@ -244,7 +244,7 @@ func TestFarm_LosesNoEpoch_Integration(t *testing.T) {
 	require.NoError(t, os.RemoveAll(data))
 	f.await("post_data, disks WHERE node_id = $1 AND disks.place = $2 AND status->>'error' <> ''", "rack:"+data)
 	require.NoError(t, os.Rename(second, second+".dead"))
-	f.await("post_data WHERE node_id = $1 AND trouble <> ''")
+	f.await("post_data WHERE node_id = $1 AND unavailable_reason <> ''")
 	require.NotEqual(t, second, f.drain())
 	a, effective = f.published(34)
 	require.Equal(t, []uint32{4, 4}, []uint32{a.NumUnits, effective})

@@ -21,7 +21,7 @@ scenario_resources() {
 
 # Sets task once the storage worker has a proof of farm-0.
 proving() {
-	task=$(sql "SELECT id FROM activation.tasks JOIN $farm USING (node_id) WHERE kind = 2 AND ended_at IS NULL AND taken_at < now() - interval '3 s'")
+	task=$(sql "SELECT id FROM activation.tasks JOIN $farm USING (node_id) WHERE kind = 'PostProve' AND ended_at IS NULL AND taken_at < now() - interval '3 s'")
 	[[ -n $task ]]
 }
 

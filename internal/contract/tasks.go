@@ -1,40 +1,16 @@
 package contract
 
 import (
-	"slices"
-
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 )
 
-// TaskKinds returns all kinds.
-func TaskKinds() []TaskKind {
-	return []TaskKind{PostInit, PostProve, K2Pow, PostDelete, PostCheck, PostRepair, PostRehearse}
-}
-
-// Known reports whether this release has the kind.
-func (k TaskKind) Known() bool { return slices.Contains(TaskKinds(), k) }
-
-// OnDisk reports whether the task needs the identity's PoST data.
-func (k TaskKind) OnDisk() bool { return k.Known() && k != K2Pow }
-
-// String returns the kind's name, which is also in the subject of Work.
-func (k TaskKind) String() string {
-	if !k.Known() {
-		return "unknown"
-	}
-	return [...]string{
-		PostInit: "PostInit", PostProve: "PostProve", K2Pow: "K2Pow",
-		PostDelete: "PostDelete", PostCheck: "PostCheck", PostRepair: "PostRepair", PostRehearse: "PostRehearse",
-	}[k]
-}
-
-// IsRehearsal reports whether the cost is not that of a proof.
+// IsRehearsal reports whether the cost was measured by a rehearsal, and not by a proof.
 func (c *ProofCost) IsRehearsal() bool { return c.Passes == 0 }
 
 // FeedTasks is the feed of completed tasks.
 const FeedTasks = "tasks"
 
-// AcquireTasks assigns tasks to a worker. Tasks whose reply was lost are assigned again like those of
+// AcquireTasks assigns tasks to a worker. Tasks whose reply was lost are assigned again like the tasks of
 // a lost worker.
 func AcquireTasks() Endpoint[AcquireRequest, AcquireReply] {
 	return taskEndpoint[AcquireRequest, AcquireReply]("take")
@@ -61,7 +37,7 @@ func AnnouncePostData() Endpoint[AnnounceRequest, AnnounceReply] {
 	return taskEndpoint[AnnounceRequest, AnnounceReply]("announce")
 }
 
-// K2PowSolved notifies provers of each completed K2Pow task, best-effort. Its subject is among those of Work.
+// K2PowSolved notifies provers of each completed K2Pow task, best-effort. It shares the prefix of Work.
 func K2PowSolved() Topic[K2PowSolution] {
 	return Topic[K2PowSolution]{subject: "work.solved", owner: ActivationService, Form: message[K2PowSolution]()}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// TaskKind is a kind of work for post-workers. The numbers are stored.
+// TaskKind is a kind of work for post-workers.
 type TaskKind uint8
 
 // Values of TaskKind.
@@ -42,17 +42,6 @@ const (
 	TaskFailed TaskOutcome = 2
 	// TaskRetry: the task is assigned again after Delay, if needed to another worker.
 	TaskRetry TaskOutcome = 3
-)
-
-// TaskState is the state of a task. The numbers are stored.
-type TaskState uint8
-
-// Values of TaskState.
-const (
-	TaskWaiting   TaskState = 1
-	TaskRunning   TaskState = 2
-	TaskCompleted TaskState = 3
-	TaskRefused   TaskState = 4
 )
 
 // Worker identifies the sender of a request among the workers, which share one login. Only

@@ -134,7 +134,7 @@ func TestDeleteData_RefusalCreatesNoTask(t *testing.T) {
 	})
 	var deletions int
 	require.NoError(t, w.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = $1",
-		int16(contract.PostDelete)).Scan(&deletions))
+		contract.PostDelete).Scan(&deletions))
 	require.Zero(t, deletions)
 	require.NoError(t, remove(id, nil))
 }

@@ -18,7 +18,7 @@ import (
 
 func (w *world) awaitTask(t *testing.T, kind contract.TaskKind, id wire.NodeID) (input []byte) {
 	require.Eventually(t, func() bool {
-		return w.db.QueryRow(t.Context(), "SELECT input FROM tasks WHERE kind = $1 AND node_id = $2", int16(kind),
+		return w.db.QueryRow(t.Context(), "SELECT input FROM tasks WHERE kind = $1 AND node_id = $2", kind,
 			id[:]).Scan(&input) == nil
 	}, 20*time.Second, 10*time.Millisecond)
 	return input
@@ -65,7 +65,7 @@ func TestIdentityOptions_UnitsAndPlacement(t *testing.T) {
 	require.NoError(t, configure(added.Node, options))
 	require.Eventually(t, func() bool { // no disk has begun the data
 		var n uint32
-		err := w.db.QueryRow(t.Context(), "SELECT units FROM tasks WHERE kind = 1 AND node_id = $1",
+		err := w.db.QueryRow(t.Context(), "SELECT units FROM tasks WHERE kind = 'PostInit' AND node_id = $1",
 			added.Node[:]).Scan(&n)
 		return err == nil && n == 4
 	}, 20*time.Second, 10*time.Millisecond)

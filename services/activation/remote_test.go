@@ -301,6 +301,6 @@ func TestPostServices_RestartsOfBothSides_Integration(t *testing.T) {
 	require.NoError(t, rows.Err())
 	require.Equal(t, 3, found)
 	var inits int
-	require.NoError(t, f.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 1").Scan(&inits))
+	require.NoError(t, f.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 'PostInit'").Scan(&inits))
 	require.Zero(t, inits, "no other data is initialized")
 }

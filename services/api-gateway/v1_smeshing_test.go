@@ -150,7 +150,7 @@ func TestPostSetupStatus_OfDataInitializedElsewhere(t *testing.T) {
 	g.write(t, "activation", "INSERT INTO post_data (node_id, disk, commitment, units, nonce, complete) VALUES ($1, "+
 		"'disk', $2, 5, 1, true)", local[:], make([]byte, 32))
 	same(t, expected(5), status())
-	g.write(t, "activation", "UPDATE post_data SET complete = false, trouble = 'disk is not mounted'")
+	g.write(t, "activation", "UPDATE post_data SET complete = false, unavailable_reason = 'disk is not mounted'")
 	require.Equal(t, v1.PostSetupStatus_STATE_ERROR, status().State)
 	g.write(t, "activation", "INSERT INTO post_services (node_id, holder, connection, seen, commitment, units, "+
 		"labels_per_unit) VALUES ($1, 'one', 1, now(), $2, 7, 1)", local[:], make([]byte, 32))
@@ -223,15 +223,16 @@ func TestSmesherService_RequestsActivation_Integration(t *testing.T) {
 		labels uint64
 	}{
 		{
-			"INSERT INTO tasks (kind, node_id, key, input, worker, heartbeat, state, attempts, done) SELECT 1, " +
-				"node_id, '', '\\x0a20' || commitment || '\\x1004', 'w', now(), 2, 1, 77 FROM initializations",
+			"INSERT INTO tasks (kind, node_id, key, input, worker, heartbeat, state, attempts, done) " +
+				"SELECT 'PostInit', node_id, '', '\\x0a20' || commitment || '\\x1004', 'w', now(), 'running', 1, 77 " +
+				"FROM initializations",
 			v1.PostSetupStatus_STATE_IN_PROGRESS, 77,
 		},
 		{
-			"UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, ended_at = now(), error = 'cancelled'",
+			"UPDATE tasks SET state = 'cancelled', worker = NULL, heartbeat = NULL, ended_at = now(), error = ''",
 			v1.PostSetupStatus_STATE_PAUSED, 77,
 		},
-		{"UPDATE tasks SET error = 'no room'", v1.PostSetupStatus_STATE_ERROR, 77},
+		{"UPDATE tasks SET state = 'failed', error = 'no room'", v1.PostSetupStatus_STATE_ERROR, 77},
 		{"DELETE FROM tasks", v1.PostSetupStatus_STATE_PREPARED, 0},
 		{"DELETE FROM initializations", v1.PostSetupStatus_STATE_NOT_STARTED, 0},
 	} {

@@ -44,7 +44,7 @@ func TestWatchIdentities_FollowsRows_Integration(t *testing.T) {
 	require.Equal(t, g.Seed.Network().Poet.CycleGap, b.CycleGap.Closes.AsTime().Sub(b.CycleGap.Opens.AsTime()))
 
 	b = one(`INSERT INTO tasks (kind, node_id, key, input, error, not_before)
-		VALUES (2, sha256('b'), '', '', 'disk is full', now() + interval '1 h')`)
+		VALUES ('PostProve', sha256('b'), '', '', 'disk is full', now() + interval '1 h')`)
 	require.Equal(t, []string{"PostProve", "disk is full"}, []string{b.Storage.Task.Kind, b.Storage.Task.Error})
 
 	a = one(`INSERT INTO signing_records VALUES (sha256('a'), 'retired', 'exported')`)

@@ -180,11 +180,11 @@ func (f *farm) Write(folder it.Folder, rot bool) {
 	}
 }
 
-func (f *farm) Status() (*inventory.Farm, []read.Holding) {
+func (f *farm) Status() (*inventory.Farm, []read.Dataset) {
 	disks, now, e1 := read.DisksNow(f.t.Context(), f.DB)
-	holdings, e2 := read.Holdings(f.t.Context(), f.DB, identities)
+	datasets, e2 := read.Datasets(f.t.Context(), f.DB, identities)
 	require.NoError(f.t, errors.Join(e1, e2))
-	return &inventory.Farm{Disks: disks, Now: now, Unit: it.Unit}, holdings
+	return &inventory.Farm{Disks: disks, Now: now, Unit: it.Unit}, datasets
 }
 
 func (f *farm) await(what string, done func() bool) {
@@ -200,7 +200,7 @@ func (f *farm) informed() bool {
 		SELECT concat_ws(' ', place, name, nullif(status->>'error', ''), (coalesce(status->>'free', '0') = '0')::text)
 			FROM d
 		UNION ALL SELECT concat_ws(' ', dir, bytes, stamp) FROM d JOIN copies AS c ON (disk, c.place) = (name, d.place)
-		UNION ALL SELECT 'running' FROM tasks WHERE state = 2
+		UNION ALL SELECT 'running' FROM tasks WHERE state = 'running'
 		UNION ALL SELECT 'not announced' FROM workers AS w
 			WHERE (SELECT count(DISTINCT place) FROM disks WHERE worker = w.name) < 2
 		UNION ALL SELECT report->>'place' FROM workers`).All()
@@ -231,7 +231,7 @@ func (f *farm) reconcile() {
 	for again := true; again; {
 		require.NoError(f.t, f.Reconcile(f.t.Context(), r))
 		tag, err := f.DB.Exec(f.t.Context(), `UPDATE tasks SET ended_at = ended_at - interval '1 hour'
-			WHERE error = 'cancelled' AND ended_at > now() - interval '1 hour'`)
+			WHERE state = 'cancelled' AND ended_at > now() - interval '1 hour'`)
 		require.NoError(f.t, err)
 		again = tag.RowsAffected() > 0
 	}
@@ -271,7 +271,8 @@ func (f *farm) Prove(id wire.NodeID) bool {
 	require.NoError(f.t, err)
 	f.Run(100, 0)
 	var done bool
-	require.NoError(f.t, f.DB.QueryRow(f.t.Context(), "DELETE FROM tasks WHERE id = $1 RETURNING state = 3", task.ID).
+	require.NoError(f.t, f.DB.QueryRow(f.t.Context(),
+		"DELETE FROM tasks WHERE id = $1 RETURNING state = 'completed'", task.ID).
 		Scan(&done))
 	return done
 }

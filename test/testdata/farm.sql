@@ -33,19 +33,19 @@ SELECT 'worker-' || rack, jsonb_build_object('name', 'worker-' || rack, 'place',
 	'devices', ARRAY['[GPU] AMD/gfx1100', '[CPU] 48 of 64 cores'], 'temperatures', jsonb_build_object('CPU 0', 55 + n % 11, 'GPU 0', 66 + n % 13)), now() + '1 day'
 FROM farm WHERE n % 1250 = 0;
 INSERT INTO activation.tasks (kind, node_id, key, input, deadline)
-SELECT CASE step WHEN 'proving' THEN 2 ELSE 1 END, id, '', '', CASE step WHEN 'proving' THEN now() + '4 days' ELSE 'infinity' END
+SELECT CASE step WHEN 'proving' THEN 'PostProve' ELSE 'PostInit' END::activation.task_kind, id, '', '', CASE step WHEN 'proving' THEN now() + '4 days' ELSE 'infinity' END
 FROM farm WHERE step <> 'waiting_for_window' ORDER BY n;
-UPDATE activation.tasks SET state = 2, worker = 'worker-' || rack, heartbeat = now() + '1 day', advanced_at = now() + '1 day',
+UPDATE activation.tasks SET state = 'running', worker = 'worker-' || rack, heartbeat = now() + '1 day', advanced_at = now() + '1 day',
 	total = farm.units::bigint << 28 + 4 * kind, done = (farm.units::bigint << 28 + 4 * kind) / 17 * (3 + n % 13), measured_done = 1
 FROM farm WHERE node_id = farm.id AND n % 1250 < 14;
-UPDATE activation.tasks SET measured_at = heartbeat - done / CASE kind WHEN 1 THEN 2.1e5 + id ELSE 2e10 END * interval '1 s' WHERE state = 2;
+UPDATE activation.tasks SET measured_at = heartbeat - done / CASE kind WHEN 'PostInit' THEN 2.1e5 + id ELSE 2e10 END * interval '1 s' WHERE state = 'running';
 -- The running proofs of a disk share its speed.
 UPDATE activation.tasks
 SET measured_at = heartbeat - (heartbeat - measured_at) * sharing.proofs
-FROM (SELECT worker, count(*) AS proofs FROM activation.tasks WHERE state = 2 AND kind = 2 GROUP BY worker) AS sharing
-WHERE tasks.worker = sharing.worker AND kind = 2;
+FROM (SELECT worker, count(*) AS proofs FROM activation.tasks WHERE state = 'running' AND kind = 'PostProve' GROUP BY worker) AS sharing
+WHERE tasks.worker = sharing.worker AND kind = 'PostProve';
 INSERT INTO activation.tasks (kind, node_id, key, input, state, result, taken_at, ended_at)
-SELECT 2, id, 'last', '', 3, '', now() - n % 1250 * interval '1 min' - units * (1.5 + n / 1250 % 3 * 0.3) * interval '1 s', now() - n % 1250 * interval '1 min'
+SELECT 'PostProve', id, 'last', '', 'completed', '', now() - n % 1250 * interval '1 min' - units * (1.5 + n / 1250 % 3 * 0.3) * interval '1 s', now() - n % 1250 * interval '1 min'
 FROM active WHERE n % 1250 > 0 AND step <> 'proving';
 INSERT INTO activation.proof_costs (node_id, ended_at, disk, bytes, nonces, passes, solving, reading, read_rate, hash_rate, scan_rate, remote_hash_rate, cores)
 SELECT id, now() - interval '1 day' * 14 * k, rack, units * 57e9, 128, 1, units * 1500, units * 2850, 2e10, 500, 4e9, 0, 48

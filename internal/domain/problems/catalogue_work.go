@@ -100,7 +100,7 @@ var (
 		Meaning: "Existing data is not available: a disk is not mounted, a directory was moved, a file is " +
 			"truncated or belongs to other data. It is not initialized again automatically. The identities cannot " +
 			"prove, and will lose their next ATX.",
-		Diagnosis: "`smeshery identity list` or `activation.steps`, `activation.post_data.trouble` " +
+		Diagnosis: "`smeshery identity list` or `activation.steps`, `activation.post_data.unavailable_reason` " +
 			"for the directory, the file and the reason; logs `PoST data is not available` and, of post-workers, " +
 			"`disk is not available`.",
 		Resolution: "Mount the disk, or restore the file: the data is used again within seconds, without a restart. " +

@@ -30,24 +30,24 @@ func (p *Plan) choose() {
 	if p.Used = cmp.Or(p.Used, p.partial(current)); p.Used != nil {
 		p.use(p.Used)
 	}
-	o := &p.Holding.Options
-	p.Spent = o.Shrink && (p.Used != current || p.Disk == "" || max(p.Units, p.Growing) <= o.Units)
+	o := &p.Observed.Options
+	p.ConfirmationSpent = o.Shrink && (p.Used != current || p.Disk == "" || max(p.Units, p.Growing) <= o.Units)
 	if p.Complete = p.Used != nil && p.Used.Complete && p.Home.Available(); p.Complete {
 		p.Finished = true
 		p.Reinitialize = false
 	}
-	if p.Used == nil && !p.Finished && !p.begun() && !p.Init().Running { // any disk may be used
+	if p.Used == nil && !p.Finished && !p.begun() && !p.OpenInit().Running { // any disk may be used
 		p.Location = read.Location{}
 		p.Home = nil
 	}
-	p.Trouble = p.trouble()
+	p.UnavailableReason = p.trouble()
 }
 
-func (p *Plan) begun() bool { return p.Commitment != wire.ATXID{} || p.Init().Done > 0 }
+func (p *Plan) begun() bool { return p.Commitment != wire.ATXID{} || p.OpenInit().Done > 0 }
 
 // acceptable reports whether the identity can use labels with the commitment of a copy.
 func (p *Plan) acceptable(c *Copy) bool {
-	if h := p.Holding; h.Bound != (wire.ATXID{}) {
+	if h := p.Observed; h.Bound != (wire.ATXID{}) {
 		return c.Commitment == h.Bound
 	}
 	return p.FullUnits == 0 || c.Commitment == p.Commitment
@@ -61,7 +61,7 @@ func (p *Plan) eligible(c, current *Copy) bool {
 // complete returns the best of the copies that can prove.
 func (p *Plan) complete(current *Copy) *Copy {
 	// More units than the identity is known to have count only after a trial.
-	full := cmp.Or(p.FullUnits, p.Holding.ATXUnits, math.MaxUint32)
+	full := cmp.Or(p.FullUnits, p.Observed.ATXUnits, math.MaxUint32)
 	best := p.best(func(c *Copy) bool { return c.Complete && c.On.Available() && p.eligible(c, current) },
 		func(c *Copy) []int64 {
 			verified := c.Verified != nil
@@ -74,7 +74,7 @@ func (p *Plan) complete(current *Copy) *Copy {
 			}
 		})
 	// A proof takes hours, so it is not interrupted for a copy that is merely as good.
-	if best != nil && current != nil && p.Holding.Proving && current.On.Available() && current.sound() &&
+	if best != nil && current != nil && p.Observed.Proving && current.On.Available() && current.sound() &&
 		(current.Preferred || current.On.Draining && current.Verified != nil) && current.Units >= best.Units {
 		return current
 	}
@@ -86,7 +86,7 @@ func (p *Plan) partial(current *Copy) *Copy {
 	return p.best(func(c *Copy) bool {
 		alike := p.Commitment == wire.ATXID{} || c.Units == p.Units && c.Commitment == p.Commitment
 		// Two workers that share a disk report the same files at different times.
-		shared := c.Disk == p.Disk && c.On != p.Home && p.farm.reachable(p.Home) && p.Init().Running
+		shared := c.Disk == p.Disk && c.On != p.Home && p.farm.reachable(p.Home) && p.OpenInit().Running
 		target := p.Home != nil && p.Home.Draining && c.Disk != p.Disk
 		useful := c.Reachable && !c.Invalid && c.Bytes > 0 && !c.On.Status.ReadOnly
 		return c == current || alike && useful && !shared && !target &&
@@ -100,8 +100,8 @@ func (p *Plan) use(c *Copy) {
 	if !c.Invalid { // otherwise what it should have is retained
 		p.Labels = c.Labels
 	}
-	t := p.Init() // once it is taken, it has reserved the room
-	if t.Units > p.Units && t.Target.Covers(c.Location) && (t.Running || t.Units == p.Holding.Growing) {
+	t := p.OpenInit() // once it is taken, it has reserved the room
+	if t.Units > p.Units && t.Target.Covers(c.Location) && (t.Running || t.Units == p.Observed.Growing) {
 		p.Growing = max(p.Growing, t.Units)
 	}
 }
@@ -109,7 +109,7 @@ func (p *Plan) use(c *Copy) {
 // trouble returns why data that was begun cannot be used; empty if it can, or is being initialized.
 func (p *Plan) trouble() string {
 	switch c := p.Used; {
-	case p.Complete, p.Reinitialize, p.Disk == "", !p.Finished && (p.Init().Running || !p.begun()):
+	case p.Complete, p.Reinitialize, p.Disk == "", !p.Finished && (p.OpenInit().Running || !p.begun()):
 		return ""
 	case p.Home == nil || !p.Home.Mounted:
 		return "its PoST data is on a disk that is not mounted where it was" + remedy

@@ -26,21 +26,21 @@ type Copy struct {
 	// Reachable is set if a running worker can read it.
 	Reachable bool
 	// Needed is why it must not be deleted; empty if it is spare.
-	Needed string
+	NeededBecause string
 }
 
 // Plan is the decision for one identity.
 type Plan struct {
-	// Holding is what it follows from.
-	Holding *read.Holding
+	// Dataset is what it follows from.
+	Observed *read.Dataset
 	// Choice replaces that of the holding. Home is its disk, and Used its copy; each may be nil.
 	read.Choice
 	Home   *read.Disk
 	Used   *Copy
 	Copies []*Copy
 	// Work is the task that is to be open. Copied is set if its worker has the source, or a move has its copy.
-	Work   read.Work
-	Copied bool
+	Work      read.Work
+	ByCopying bool
 	// Change describes how the data changes, or what that waits for.
 	Change string
 	// Unconfirmed are the bytes beyond the requested size, if no confirmation covers them.
@@ -48,7 +48,7 @@ type Plan struct {
 	// Undecided is set while an operator has to choose the size.
 	Undecided bool
 	// Spent is set if a confirmation is to be discarded: it was for labels that are gone, or for another copy.
-	Spent bool
+	ConfirmationSpent bool
 
 	farm *Farm
 	// requested is set if Work only continues the initialization that the identity submits itself.
@@ -58,8 +58,8 @@ type Plan struct {
 }
 
 // Decide returns the plan for an identity. It changes none of its inputs.
-func (f *Farm) Decide(h *read.Holding) *Plan {
-	p := &Plan{Holding: h, Choice: h.Choice, Home: read.DiskAt(f.Disks, h.Location), farm: f}
+func (f *Farm) Decide(h *read.Dataset) *Plan {
+	p := &Plan{Observed: h, Choice: h.Choice, Home: read.DiskAt(f.Disks, h.Location), farm: f}
 	for i := range h.Copies {
 		// A disk may be newer than the list.
 		on := cmp.Or(read.DiskAt(f.Disks, h.Copies[i].Location), new(read.Disk))
@@ -70,7 +70,7 @@ func (f *Farm) Decide(h *read.Holding) *Plan {
 		p.plan()
 	}
 	for _, c := range p.Copies {
-		c.Needed = p.need(c)
+		c.NeededBecause = p.need(c)
 	}
 	return p
 }
@@ -104,18 +104,18 @@ func flag(set bool) int64 {
 }
 
 // Init returns the identity's open initialization, or the zero value.
-func (p *Plan) Init() read.Change {
-	for _, t := range p.Holding.Changes {
+func (p *Plan) OpenInit() read.CopyTask {
+	for _, t := range p.Observed.Tasks {
 		if t.Kind == contract.PostInit && t.Ended == nil {
 			return t
 		}
 	}
-	return read.Change{}
+	return read.CopyTask{}
 }
 
 // Stored returns the bytes of a copy's labels. The heartbeat of a task that writes them is newer than a scan.
 func (p *Plan) Stored(c *Copy) uint64 {
-	if t := p.Init(); t.Running && t.Target.Covers(c.Location) {
+	if t := p.OpenInit(); t.Running && t.Target.Covers(c.Location) {
 		return max(c.Bytes, min(t.Done*post.LabelSize, p.farm.bytes(t.Units)))
 	}
 	return c.Bytes

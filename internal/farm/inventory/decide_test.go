@@ -22,14 +22,14 @@ func TestDecide_AnyRows(t *testing.T) {
 		f.Removal(&f.Disks[0], []*Plan{p})
 		require.True(t, p.Work.Deletable == 0 || h.Options.Shrink, seed)
 		for _, c := range p.Copies {
-			if c.Needed == "" && c.Bytes > 0 {
+			if c.NeededBecause == "" && c.Bytes > 0 {
 				require.True(t, c != p.Used && p.Used.Complete && p.Used.Verified != nil && !p.Home.Draining, seed)
 			}
 		}
 	}
 }
 
-func anyRows(r *rand.Rand) (*Farm, *read.Holding) {
+func anyRows(r *rand.Rand) (*Farm, *read.Dataset) {
 	f := &Farm{Now: time.Unix(1e9, 0), Unit: 16}
 	often := func() bool { return r.IntN(4) > 0 }
 	name := func() string { return []string{"", "a", "a", "b", "c"}[r.IntN(5)] }
@@ -39,11 +39,11 @@ func anyRows(r *rand.Rand) (*Farm, *read.Holding) {
 			Commitment: wire.ATXID{byte(r.IntN(2))}, Units: r.Uint32N(3), Growing: r.Uint32N(3),
 		}
 	}
-	h := &read.Holding{
+	h := &read.Dataset{
 		Node: wire.NodeID{1}, ATXUnits: r.Uint32N(3), Step: read.Step(name()), Proving: !often(),
 		Choice:  read.Choice{Labels: labels(), Finished: often(), Reinitialize: !often(), FullUnits: r.Uint32N(3)},
 		Options: contract.IdentityOptions{Units: r.Uint32N(3), Shrink: often(), Deletable: r.Uint64N(40)},
-		Changes: []read.Change{{
+		Tasks: []read.CopyTask{{
 			Work: read.Work{Kind: contract.PostInit, Units: r.Uint32N(3), Target: labels().Location}, Running: often(),
 		}},
 	}

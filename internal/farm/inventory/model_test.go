@@ -43,7 +43,7 @@ type model struct {
 	it.Hardware
 	folders  []it.Folder
 	farm     inventory.Farm
-	holdings [it.Identities]read.Holding
+	datasets [it.Identities]read.Dataset
 	drains   map[string]bool
 	// written counts the changes of each directory, and stamps has that count for each copy.
 	written  map[string]int
@@ -53,15 +53,15 @@ type model struct {
 	computed []it.Computed
 }
 
-func (m *model) of(id wire.NodeID) *read.Holding { return &m.holdings[id[0]-1] }
+func (m *model) of(id wire.NodeID) *read.Dataset { return &m.datasets[id[0]-1] }
 func (m *model) Folders() []it.Folder            { return slices.Clone(m.folders) }
 func (m *model) Set(h it.Hardware)               { m.Hardware = h }
 
-func (m *model) Status() (*inventory.Farm, []read.Holding) {
-	farm, all := m.farm, m.holdings
+func (m *model) Status() (*inventory.Farm, []read.Dataset) {
+	farm, all := m.farm, m.datasets
 	farm.Disks = slices.Clone(farm.Disks)
 	for i := range all {
-		all[i].Copies, all[i].Changes = slices.Clone(all[i].Copies), slices.Clone(all[i].Changes)
+		all[i].Copies, all[i].Tasks = slices.Clone(all[i].Copies), slices.Clone(all[i].Tasks)
 	}
 	return &farm, all[:]
 }
@@ -70,15 +70,15 @@ func (m *model) Configure(id wire.NodeID, o contract.IdentityOptions) { m.of(id)
 func (m *model) SetSigning(id wire.NodeID, r signing.Reason)          { m.of(id).Signing = r }
 
 func (m *model) SetDefault(units uint32) {
-	for i := range m.holdings {
-		m.holdings[i].DefaultUnits = units
+	for i := range m.datasets {
+		m.datasets[i].DefaultUnits = units
 	}
 }
 
 func (m *model) Restore() {
 	m.farm, m.drains = inventory.Farm{Now: time.Unix(1e9, 0), Unit: it.Unit}, make(map[string]bool)
-	for n := range m.holdings {
-		m.holdings[n] = read.Holding{Node: it.Node(n), Bound: commitment, ATXUnits: 1, Step: read.StepWaitPoet}
+	for n := range m.datasets {
+		m.datasets[n] = read.Dataset{Node: it.Node(n), Bound: commitment, ATXUnits: 1, Step: read.StepWaitPoet}
 	}
 }
 
@@ -91,7 +91,7 @@ func (m *model) Initialize(id wire.NodeID) {
 	}
 	m.ids++
 	h.Reinitialize = true
-	h.Changes = []read.Change{{ID: m.ids, Work: read.Work{Kind: contract.PostInit, Units: h.Units}}}
+	h.Tasks = []read.CopyTask{{ID: m.ids, Work: read.Work{Kind: contract.PostInit, Units: h.Units}}}
 }
 
 func dirOf(f *it.Folder) string { return strconv.Itoa(f.Disk) + "/" + f.Name }
@@ -142,8 +142,8 @@ func (m *model) announce(disk int) {
 		m.farm.Disks = append(m.farm.Disks, row)
 	}
 	here := row.Location()
-	for i := range m.holdings {
-		h := &m.holdings[i]
+	for i := range m.datasets {
+		h := &m.datasets[i]
 		h.Copies = slices.DeleteFunc(h.Copies, func(c read.Copy) bool {
 			return here.Covers(c.Location) && m.at(c.Dir) == nil
 		})
@@ -179,22 +179,22 @@ func (m *model) put(at read.Location, f *it.Folder) *read.Copy {
 	return c
 }
 
-func (m *model) decide(h *read.Holding) {
+func (m *model) decide(h *read.Dataset) {
 	p := m.farm.Decide(h)
 	tasks := p.Tasks(0)
 	h.Choice = p.Choice
-	if p.Spent {
+	if p.ConfirmationSpent {
 		h.Options.Shrink = false
 	}
-	h.Changes = slices.DeleteFunc(h.Changes, func(t read.Change) bool { return slices.Contains(tasks.Cancel, t.ID) })
-	for i := range h.Changes {
-		if t := &h.Changes[i]; t.ID == tasks.Update {
+	h.Tasks = slices.DeleteFunc(h.Tasks, func(t read.CopyTask) bool { return slices.Contains(tasks.Cancel, t.ID) })
+	for i := range h.Tasks {
+		if t := &h.Tasks[i]; t.ID == tasks.Update {
 			t.Work, t.Running = p.Work, t.Running && !tasks.Restart
 		}
 	}
 	if tasks.Submit {
 		m.ids++
-		h.Changes = append(h.Changes, read.Change{ID: m.ids, Work: p.Work})
+		h.Tasks = append(h.Tasks, read.CopyTask{ID: m.ids, Work: p.Work})
 	} else if len(tasks.Cancel) > 0 {
 		m.decide(h)
 	}
@@ -210,10 +210,10 @@ func (m *model) Run(tasks, files int) []it.Computed {
 	for i := range m.farm.Disks {
 		m.farm.Disks[i].Draining = m.drains[m.farm.Disks[i].Name]
 	}
-	for i := range m.holdings {
-		h := &m.holdings[i]
-		for k := range h.Changes {
-			h.Changes[k].Running = h.Changes[k].Running && m.reaches(h.Changes[k].Target)
+	for i := range m.datasets {
+		h := &m.datasets[i]
+		for k := range h.Tasks {
+			h.Tasks[k].Running = h.Tasks[k].Running && m.reaches(h.Tasks[k].Target)
 		}
 		m.decide(h)
 		for left := tasks; left > 0 && (m.work(h) || m.sample(h)); left-- {
@@ -227,7 +227,7 @@ func (m *model) reaches(at read.Location) bool {
 	return at.Disk != "" && m.Reachable(it.DiskOf(at.Place)) && m.Secret[it.DiskOf(at.Place)] == at.Disk
 }
 
-func (m *model) sample(h *read.Holding) bool {
+func (m *model) sample(h *read.Dataset) bool {
 	i := slices.IndexFunc(h.Copies, func(c read.Copy) bool { return c.Due && c.Complete && m.reaches(c.Location) })
 	if i < 0 {
 		return false
@@ -248,7 +248,7 @@ func (m *model) Prove(id wire.NodeID) bool {
 	return h.Complete && m.reaches(h.Location) && m.prove(h, h.Location)
 }
 
-func (m *model) prove(h *read.Holding, at read.Location) bool {
+func (m *model) prove(h *read.Dataset, at read.Location) bool {
 	f := m.at(at.Dir)
 	if c := m.put(at, f); f.Count(it.Wrong) > f.Count(it.Good) {
 		c.Verified, c.Preferred, c.Unprovable, c.Failure = nil, false, true, "no proof"
@@ -262,14 +262,14 @@ func (m *model) prove(h *read.Holding, at read.Location) bool {
 }
 
 // work continues the identity's task, and reports whether that has ended.
-func (m *model) work(h *read.Holding) bool {
-	if len(h.Changes) == 0 || !m.take(h, &h.Changes[0]) {
+func (m *model) work(h *read.Dataset) bool {
+	if len(h.Tasks) == 0 || !m.take(h, &h.Tasks[0]) {
 		return false
 	}
-	t := &h.Changes[0]
+	t := &h.Tasks[0]
 	if t.Kind == contract.PostProve {
 		m.prove(h, t.Target)
-		h.Changes = nil
+		h.Tasks = nil
 		return true
 	}
 	if m.at(t.Target.Dir) == nil {
@@ -288,12 +288,12 @@ func (m *model) work(h *read.Holding) bool {
 	if t.Kind == contract.PostInit {
 		h.FullUnits, c.Preferred = max(h.FullUnits, t.Units), h.Complete && h.Location == t.Target
 	}
-	h.Changes = nil
+	h.Tasks = nil
 	return true
 }
 
-func (m *model) take(h *read.Holding, t *read.Change) bool {
-	if t.Kind == contract.PostInit && (t.Units == 0 || h.Trouble != "" && !m.drains[h.Disk]) {
+func (m *model) take(h *read.Dataset, t *read.CopyTask) bool {
+	if t.Kind == contract.PostInit && (t.Units == 0 || h.UnavailableReason != "" && !m.drains[h.Disk]) {
 		return false
 	}
 	if t.Target.Disk == "" {
@@ -311,7 +311,7 @@ func (m *model) take(h *read.Holding, t *read.Change) bool {
 }
 
 // fill writes the files of an initialization or a repair, and reports whether all are there.
-func (m *model) fill(t *read.Change, f *it.Folder) bool {
+func (m *model) fill(t *read.CopyTask, f *it.Folder) bool {
 	units, from := cmp.Or(t.Units, f.Units), m.at(t.Source.Dir)
 	if t.Kind == contract.PostInit && (units != f.Units || t.Deletable > 0 || f.Beyond(units) == 0) {
 		clear(f.Files[units*it.FilesPerUnit:])

@@ -10,7 +10,7 @@ import (
 func (p *Plan) move() {
 	if c := p.largest(func(c *Copy) bool { return p.stays(c) && p.whole(c) }); c != nil {
 		p.Change = "moving to " + c.Place + ", once its copy there is verified and no proof is running"
-		p.Copied = true
+		p.ByCopying = true
 		return
 	}
 	w, from := p.destination()
@@ -21,7 +21,7 @@ func (p *Plan) move() {
 	w.Source = (read.Location{Disk: p.Disk, Dir: p.Dir})
 	if from != nil {
 		w.Source = read.Location{Disk: from.Disk, Dir: from.Dir}
-		p.Copied = true
+		p.ByCopying = true
 	}
 	if w.Kind == contract.PostRepair && (from == nil || from.Verified == nil) { // it may have the same damage
 		w.Source = read.Location{}
@@ -48,7 +48,7 @@ func (p *Plan) sourceFor(d *read.Disk) *Copy {
 
 // destination returns the work of a move, and its source. It prefers copying to computing, and then what was begun.
 func (p *Plan) destination() (w read.Work, from *Copy) {
-	f, t := p.farm, p.Init()
+	f, t := p.farm, p.OpenInit()
 	w = read.Work{Kind: contract.PostInit, Units: p.Units}
 	goal := p.best(func(c *Copy) bool { return p.stays(c) && p.completable(c, p.Units) },
 		func(c *Copy) []int64 { return []int64{flag(p.sourceFor(c.On) != nil), int64(p.Stored(c))} })
@@ -81,7 +81,7 @@ func (p *Plan) destination() (w read.Work, from *Copy) {
 
 // Demand returns what a new copy of the data requires of a disk.
 func (p *Plan) Demand() *read.Demand {
-	return &read.Demand{Units: p.Units, Placement: p.Holding.Options.Placement, At: p.Location}
+	return &read.Demand{Units: p.Units, Placement: p.Observed.Options.Placement, At: p.Location}
 }
 
 // completable reports whether a copy can get all labels of a size, and loses none by that.

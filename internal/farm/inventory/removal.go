@@ -48,23 +48,23 @@ type Removal struct {
 func (f *Farm) Removal(d *read.Disk, plans []*Plan) (r Removal) {
 	for _, p := range plans {
 		left := uint64(0)
-		moves := p.Home != nil && p.Home.Draining && (p.Copied || p.Work.Kind != 0)
+		moves := p.Home != nil && p.Home.Draining && (p.ByCopying || p.Work.Kind != 0)
 		if p.Home == d && p.Used == nil && (moves || p.unknown) {
 			left = max(1, f.bytes(p.Units))
 		}
 		for _, c := range p.Copies {
-			if c.On != d || c.Needed == "" {
+			if c.On != d || c.NeededBecause == "" {
 				continue
 			}
 			left += max(1, c.Bytes)
 			if !moves && c == p.Used {
 				r.Obstacle = fmt.Sprintf("%s is the only good copy of its identity: %s", c.Dir, p.Change)
 			} else if !moves {
-				r.Obstacle = cmp.Or(r.Obstacle, fmt.Sprintf("%s is still needed: %s", c.Dir, c.Needed))
+				r.Obstacle = cmp.Or(r.Obstacle, fmt.Sprintf("%s is still needed: %s", c.Dir, c.NeededBecause))
 			}
 		}
 		if p.Home == d && left > 0 {
-			left -= min(left-1, p.Init().Done*post.LabelSize)
+			left -= min(left-1, p.OpenInit().Done*post.LabelSize)
 		}
 		r.Left += left
 	}

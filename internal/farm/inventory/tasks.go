@@ -25,7 +25,7 @@ type Tasks struct {
 func (p *Plan) Tasks(stopping time.Duration) Tasks {
 	w := p.Work
 	out := Tasks{Submit: w.Kind != 0 && !p.requested}
-	for _, t := range p.Holding.Changes {
+	for _, t := range p.Observed.Tasks {
 		switch {
 		case t.Ended != nil:
 			pause := stopping
@@ -40,7 +40,7 @@ func (p *Plan) Tasks(stopping time.Duration) Tasks {
 			out.Cancel = append(out.Cancel, t.ID)
 		case t.Work != w:
 			out.Update, out.Restart = t.ID, !t.Target.Covers(w.Target) || t.Deletable != w.Deletable ||
-				p.Copied && t.Source != w.Source
+				p.ByCopying && t.Source != w.Source
 		}
 		out.Submit = out.Submit && t.Kind != w.Kind
 	}
@@ -49,7 +49,7 @@ func (p *Plan) Tasks(stopping time.Duration) Tasks {
 
 // continues reports whether a task is left alone whatever the plan is: the sample of a reachable copy, and an
 // initialization whose result a scan has found first.
-func (p *Plan) continues(t *read.Change) bool {
+func (p *Plan) continues(t *read.CopyTask) bool {
 	return slices.ContainsFunc(p.Copies, func(c *Copy) bool {
 		return t.Target.Covers(c.Location) && c.Reachable && c.Complete && (t.Kind == contract.PostCheck ||
 			t.Kind == contract.PostInit && t.Running && c.Units == t.Units && c.Growing == 0 && c.sound())

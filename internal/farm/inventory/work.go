@@ -15,15 +15,15 @@ import (
 func (p *Plan) plan() {
 	switch {
 	case p.unknown && (p.farm.reachable(p.Home) || !p.Home.Draining):
-		p.Work = p.Init().Work
+		p.Work = p.OpenInit().Work
 		p.requested = true
 	case p.Home != nil && p.Home.Draining:
 		p.move()
 	case p.Reinitialize && p.Used != nil && p.Commitment != wire.ATXID{}: // that copy may be larger than the lost one
-		p.Work = read.Work{Kind: contract.PostInit, Units: max(p.Init().Units, p.Units), Target: p.Location}
+		p.Work = read.Work{Kind: contract.PostInit, Units: max(p.OpenInit().Units, p.Units), Target: p.Location}
 		p.requested = !p.active() || !p.acceptable(p.Used)
-	case !p.Complete && (p.Trouble == "" || !p.Finished):
-		p.Work = read.Work{Kind: contract.PostInit, Units: p.Init().Units, Target: p.Location}
+	case !p.Complete && (p.UnavailableReason == "" || !p.Finished):
+		p.Work = read.Work{Kind: contract.PostInit, Units: p.OpenInit().Units, Target: p.Location}
 		p.requested = true
 	case !p.Complete:
 	case len(p.Used.Wrong) > 0:
@@ -36,13 +36,13 @@ func (p *Plan) plan() {
 
 // local reports whether the identity works on this node, or may do so again.
 func (p *Plan) local() bool {
-	h := p.Holding
+	h := p.Observed
 	return h.Step != "" && read.Step(h.Signing.State()) != read.StepRetired
 }
 
 // active reports whether the identity works on this node now.
 func (p *Plan) active() bool {
-	return p.local() && p.Holding.Signing.State().Works() && p.Holding.Step != read.StepStopped
+	return p.local() && p.Observed.Signing.State().Works() && p.Observed.Step != read.StepStopped
 }
 
 // copyFrom gives work on the used copy the largest source that its worker has.
@@ -50,7 +50,7 @@ func (p *Plan) copyFrom(useful func(*Copy) bool) {
 	from := p.largest(func(c *Copy) bool { return p.sibling(c) && c.On.CopiesTo(p.Home, p.farm.Now) && useful(c) })
 	if from != nil {
 		p.Work.Source = read.Location{Disk: from.Disk, Dir: from.Dir}
-		p.Copied = true
+		p.ByCopying = true
 	}
 }
 
@@ -61,7 +61,7 @@ func (p *Plan) Resizing(units uint32) (bytes, deletable uint64) {
 	if bytes = p.excess(units); bytes == 0 {
 		return size - p.excess(0), 0
 	}
-	if t := p.Init(); t.Units > max(units, p.Units) {
+	if t := p.OpenInit(); t.Units > max(units, p.Units) {
 		return bytes, max(bytes, p.farm.bytes(t.Units)-size)
 	}
 	return bytes, bytes
@@ -78,7 +78,7 @@ func (p *Plan) excess(units uint32) uint64 {
 
 // deletable returns the bytes that an operator has confirmed.
 func (p *Plan) deletable() uint64 {
-	if o := &p.Holding.Options; o.Shrink && o.Units > 0 && !p.Spent {
+	if o := &p.Observed.Options; o.Shrink && o.Units > 0 && !p.ConfirmationSpent {
 		return cmp.Or(o.Deletable, p.farm.bytes(p.Units-min(p.Units, o.Units)))
 	}
 	return 0
@@ -86,7 +86,7 @@ func (p *Plan) deletable() uint64 {
 
 // resize gives complete data the requested size. The node's settings only ever ask for more.
 func (p *Plan) resize() {
-	h := p.Holding
+	h := p.Observed
 	has := p.Units
 	to := cmp.Or(h.Options.Units, max(h.DefaultUnits, has))
 	switch excess := p.excess(to); {

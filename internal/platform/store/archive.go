@@ -54,7 +54,27 @@ func (s Schema) archiveTx(ctx context.Context, tx pgx.Tx, archive string, keep f
 			return fmt.Errorf("move table %s: %w", table, err)
 		}
 	}
+	if err := s.moveEnumsTx(ctx, tx, archive); err != nil {
+		return err
+	}
 	return s.moveTriggersTx(ctx, tx, archive)
+}
+
+// moveEnumsTx moves the enums that the kept tables use: otherwise dropping the archive would drop their columns. It
+// fails if a table that is not kept uses the same enum.
+func (s Schema) moveEnumsTx(ctx context.Context, tx pgx.Tx, archive string) error {
+	enums, err := Query[string](ctx, tx, statement("column_enums"), s.Name, archive).All()
+	if err != nil {
+		return err
+	}
+	for _, enum := range enums {
+		name := pgx.Identifier{enum}.Sanitize()
+		sql := fmt.Sprintf("DROP TYPE %[1]s.%[2]s; ALTER TYPE %[3]s.%[2]s SET SCHEMA %[1]s", s.Name, name, archive)
+		if _, err := tx.Exec(ctx, sql); err != nil {
+			return fmt.Errorf("move enum %s: %w", enum, err)
+		}
+	}
+	return nil
 }
 
 // moveTriggersTx moves the functions of the retained tables' triggers: otherwise dropping the

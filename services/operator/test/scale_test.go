@@ -171,8 +171,9 @@ func (f *farm) complete(perSecond int, role string) float64 {
 
 func (f *farm) endTasks(n int) {
 	f.exec(`WITH t AS (
-			UPDATE activation.tasks SET state = 3, result = '', ended_at = now()
-			WHERE id IN (SELECT id FROM activation.tasks WHERE state = 1 ORDER BY id LIMIT $1) RETURNING node_id)
+			UPDATE activation.tasks SET state = 'completed', result = '', ended_at = now()
+			WHERE id IN (SELECT id FROM activation.tasks WHERE state = 'waiting' ORDER BY id LIMIT $1)
+			RETURNING node_id)
 		UPDATE activation.steps SET step = 'waiting_for_window' WHERE node_id IN (TABLE t)`, n)
 }
 
@@ -190,7 +191,7 @@ func (f *farm) converge() {
 func (f *farm) initialize() {
 	// A unit of this network has 64 labels. With this many, each identity is enough work for a GPU worker.
 	f.exec(`INSERT INTO activation.tasks (kind, node_id, key, input, units)
-			SELECT 1, node_id, '', '', 1 << 18 FROM activation.steps;
+			SELECT 'PostInit', node_id, '', '', 1 << 18 FROM activation.steps;
 		UPDATE activation.steps SET step = 'initializing'; ANALYZE`)
 	started := f.awaitPods("gpu", *gpus)
 	busy := f.complete(1, "gpu")
@@ -217,7 +218,8 @@ func (f *farm) prepareGap() time.Time {
 func (f *farm) prove(opens time.Time) {
 	<-time.After(time.Until(opens))
 	assert.Equal(f.t, *gpus, f.pods("k2pow"), "warm k2pow workers")
-	f.exec(`INSERT INTO activation.tasks (kind, node_id, key, input) SELECT 2, node_id, 'gap', '' FROM activation.steps;
+	f.exec(`INSERT INTO activation.tasks (kind, node_id, key, input)
+			SELECT 'PostProve', node_id, 'gap', '' FROM activation.steps;
 		UPDATE activation.steps SET step = 'proving'; ANALYZE`)
 	running := f.complete(*identities/int(phaseTakes.Seconds()), "k2pow")
 	f.endTasks(*identities)

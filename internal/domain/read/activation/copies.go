@@ -61,8 +61,8 @@ type Choice struct {
 	Labels
 	// Finished: it was complete once. Reinitialize: an operator has requested that what is missing is computed.
 	Finished, Reinitialize bool
-	// Trouble is why data that was begun cannot be used.
-	Trouble string
+	// UnavailableReason is why data that was begun cannot be used.
+	UnavailableReason string
 	// FullUnits is the largest size that was proved or initialized since the last shrink.
 	FullUnits uint32
 }
@@ -79,8 +79,8 @@ type Work struct {
 	Deletable uint64
 }
 
-// Change is a task for one copy that is open, or has ended without a result.
-type Change struct {
+// CopyTask is a task for one copy that is open, or has ended without a result.
+type CopyTask struct {
 	ID int64
 	Work
 	// Done is in labels.
@@ -90,13 +90,13 @@ type Change struct {
 	Ended *time.Time
 }
 
-// Holding is all that is known of an identity's PoST data. The zero Node has the directories whose owner is unknown.
-type Holding struct {
+// Dataset is all that is known of an identity's PoST data. The zero Node has the directories whose owner is unknown.
+type Dataset struct {
 	Node wire.NodeID
 	Choice
 	// Copies are in the order in which they were found.
-	Copies  []Copy
-	Changes []Change
+	Copies []Copy
+	Tasks  []CopyTask
 	// Bound is the commitment of its ATXs or of its initial proof, and ATXUnits the effective size of its last ATX.
 	Bound    wire.ATXID
 	ATXUnits uint32
@@ -110,14 +110,14 @@ type Holding struct {
 	Proving bool
 }
 
-// Holdings reads those of some identities, sorted by id. It needs a transaction with one snapshot, or with locks.
-func Holdings(ctx context.Context, q store.Querier, ids []wire.NodeID) ([]Holding, error) {
+// Datasets reads those of some identities, sorted by id. It needs a transaction with one snapshot, or with locks.
+func Datasets(ctx context.Context, q store.Querier, ids []wire.NodeID) ([]Dataset, error) {
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	all, e1 := store.Query[Holding](ctx, q, statement("holdings"), ids).Into(func(h *Holding) []any {
+	all, e1 := store.Query[Dataset](ctx, q, statement("datasets"), ids).Into(func(h *Dataset) []any {
 		o := &h.Options
-		return append([]any{&h.Node}, h.columns(&h.Finished, &h.Reinitialize, &h.Trouble, &h.FullUnits,
+		return append([]any{&h.Node}, h.columns(&h.Finished, &h.Reinitialize, &h.UnavailableReason, &h.FullUnits,
 			&h.Bound, &h.ATXUnits, &o.Units, &h.DefaultUnits, &o.Placement, &o.Shrink, &o.Deletable,
 			&h.Step, &h.Signing, &h.Proving)...)
 	}).All()
@@ -125,7 +125,7 @@ func Holdings(ctx context.Context, q store.Querier, ids []wire.NodeID) ([]Holdin
 		return append([]any{&c.ID}, c.columns(&c.Invalid, &c.Flaw, &c.Bytes, &c.Extent, &c.Origin,
 			&c.Verified, &c.Due, &c.Failure, &c.Wrong, &c.Unprovable, &c.Preferred, &c.Used)...)
 	})
-	changes, e3 := byNode(ctx, q, "changes", ids, func(c *Change) []any {
+	changes, e3 := byNode(ctx, q, "changes", ids, func(c *CopyTask) []any {
 		return []any{
 			&c.ID, &c.Kind, &c.Units, &c.Target.Disk, &c.Target.Place, &c.Target.Dir, &c.Source.Disk,
 			&c.Source.Dir, &c.Deletable, &c.Done, &c.Running, &c.Failed, &c.Ended,
@@ -133,7 +133,7 @@ func Holdings(ctx context.Context, q store.Querier, ids []wire.NodeID) ([]Holdin
 	})
 	for i := range all {
 		all[i].Copies = copies[all[i].Node]
-		all[i].Changes = changes[all[i].Node]
+		all[i].Tasks = changes[all[i].Node]
 	}
 	return all, cmp.Or(e1, e2, e3)
 }

@@ -72,7 +72,7 @@ const (
 	IncidentExpired = "expired"
 	// IncidentMissed: it was missed earlier, and no ATX was published since.
 	IncidentMissed = "missed"
-	// IncidentTask: a task failed; Kind is a contract.TaskKind.
+	// IncidentTask: a task of TaskKind failed.
 	IncidentTask = "task"
 	// IncidentLease: the identity's lease has expired.
 	IncidentLease = "lease"
@@ -80,10 +80,11 @@ const (
 
 // Incident is something that recently went wrong for a local identity.
 type Incident struct {
-	Event string
-	Node  wire.NodeID
-	Kind  uint8
-	Text  string
+	Event    string
+	Node     wire.NodeID
+	Kind     uint8
+	TaskKind contract.TaskKind
+	Text     string
 }
 
 // Incidents reads the incidents of all identities.

@@ -27,33 +27,29 @@ type Data struct {
 	// Begun is set if a worker has started the initialization; Labels is its progress.
 	Begun  bool
 	Labels uint64
-	// Stopped: the initialization resumes when smeshing is started again. Trouble is why it
+	// Stopped: the initialization resumes when smeshing is started again. Error is why it
 	// failed, or why the data is missing.
 	Stopped bool
-	Trouble string
+	Error   string
 	// Dir and MaxFileSize are the options of an operator; zero values are defaults.
 	Dir         string
 	MaxFileSize uint64
 }
 
-// cancelled is the error of cancelled tasks.
-const cancelled = "cancelled"
-
 // DataOf reads the state of an identity's PoST data; false if there is none.
 func DataOf(ctx context.Context, q store.Querier, node wire.NodeID) (d Data, ok bool, err error) {
-	var failed bool
 	var input []byte
 	var missing string
-	d, ok, err = store.Query[Data](ctx, q, statement("data_of"), node).Into(func(d *Data) []any {
-		return []any{&d.Units, &d.Complete, &d.Begun, &d.Labels, &failed, &d.Trouble, &input, &missing}
+	d, ok, err = store.Query[Data](ctx, q, statement("data_of"), node).IntoNamed(func(d *Data) store.Columns {
+		return store.Columns{
+			"units": &d.Units, "complete": &d.Complete, "begun": &d.Begun, "labels": &d.Labels,
+			"stopped": &d.Stopped, "error": &d.Error, "input": &input, "unavailable_reason": &missing,
+		}
 	}).Find()
-	if d.Stopped = failed && d.Trouble == cancelled; !failed || d.Stopped {
-		d.Trouble = ""
-	}
 	if missing != "" {
 		d.Complete = false
 		d.Stopped = false
-		d.Trouble = missing
+		d.Error = missing
 	}
 	if len(input) > 0 {
 		var made contract.PostInitInput

@@ -35,7 +35,7 @@ type Task struct {
 }
 
 // Cancelled reports whether the task ended because it was not needed any more.
-func (t *Task) Cancelled() bool { return t.State == contract.TaskRefused && t.Error == cancelled }
+func (t *Task) Cancelled() bool { return t.State == contract.TaskStateCancelled }
 
 func (t *Task) columns() []any {
 	return []any{
@@ -53,8 +53,7 @@ func RecentTasks(ctx context.Context, q store.Querier) ([]Task, error) {
 
 // TasksOf reads an identity's newest tasks of each kind, the open ones first.
 func TasksOf(ctx context.Context, q store.Querier, id wire.NodeID) ([]Task, error) {
-	kinds := store.Column(contract.TaskKinds(), func(k *contract.TaskKind) int16 { return int16(*k) })
-	return store.Query[Task](ctx, q, statement("tasks_of")+statement("tasks"), id, kinds).Into((*Task).columns).All()
+	return store.Query[Task](ctx, q, statement("tasks_of")+statement("tasks"), id).Into((*Task).columns).All()
 }
 
 // Worker is a post-worker's last report.

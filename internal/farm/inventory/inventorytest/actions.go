@@ -128,8 +128,8 @@ func (s *sequence) setUnits(p *inventory.Plan, units uint32, confirm bool) {
 		}
 		s.confirmed[f.key()] = o
 	}
-	s.note("units", p.Holding.Node, o)
-	s.Configure(p.Holding.Node, o)
+	s.note("units", p.Observed.Node, o)
+	s.Configure(p.Observed.Node, o)
 }
 
 func (s *sequence) drain() {
@@ -147,15 +147,15 @@ func (s *sequence) followAdvice() {
 	farm, plans := s.plans()
 	before := s.Folders()
 	for _, p := range plans {
-		if strings.Contains(p.Trouble, "identity initialize") {
-			s.note("initialize", p.Holding.Node)
-			s.Initialize(p.Holding.Node)
+		if strings.Contains(p.UnavailableReason, "identity initialize") {
+			s.note("initialize", p.Observed.Node)
+			s.Initialize(p.Observed.Node)
 		}
 		if strings.Contains(p.Change, "identity units") {
 			s.setUnits(p, 1+s.Uint32N(MaxUnits), true)
 		}
 		for _, c := range p.Copies {
-			if c.Needed == "" && c.Reachable {
+			if c.NeededBecause == "" && c.Reachable {
 				s.note("delete spare copy", c.Location)
 				s.Delete(find(before, c.Location))
 			}

@@ -86,7 +86,7 @@ func (s *sequence) note(event string, details ...any) {
 func (s *sequence) fail(format string, args ...any) {
 	_, plans := s.plans()
 	for _, p := range plans {
-		s.log = append(s.log, fmt.Sprintf("%+v %+v %q\n\t%+v", p.Choice, p.Work, p.Change, p.Holding.Changes))
+		s.log = append(s.log, fmt.Sprintf("%+v %+v %q\n\t%+v", p.Choice, p.Work, p.Change, p.Observed.Tasks))
 		for _, c := range p.Copies {
 			s.log = append(s.log, fmt.Sprintf("\t%+v drained:%v", *c.Copy, c.On.Draining))
 		}
@@ -95,8 +95,8 @@ func (s *sequence) fail(format string, args ...any) {
 }
 
 func (s *sequence) plans() (*inventory.Farm, []*inventory.Plan) {
-	farm, holdings := s.Status()
-	return farm, store.Column(holdings, farm.Decide)
+	farm, datasets := s.Status()
+	return farm, store.Column(datasets, farm.Decide)
 }
 
 // find returns the directory at a location, or the zero value.
@@ -188,7 +188,7 @@ func (s *sequence) checkIdle() {
 	room := slices.ContainsFunc(farm.Disks, func(d activation.Disk) bool { return d.Writable() })
 	for _, p := range plans {
 		if p.Complete && p.Work.Kind != 0 && room {
-			s.fail("the work of %s does not end", p.Holding.Node)
+			s.fail("the work of %s does not end", p.Observed.Node)
 		}
 	}
 }

@@ -103,7 +103,7 @@ type World interface {
 	// and some computed files.
 	Run(tasks, files int) []Computed
 	// Status returns the rows from which the gateway gives advice.
-	Status() (*inventory.Farm, []activation.Holding)
+	Status() (*inventory.Farm, []activation.Dataset)
 	Prove(id wire.NodeID) bool
 
 	Configure(id wire.NodeID, o contract.IdentityOptions)

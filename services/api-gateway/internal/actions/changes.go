@@ -35,12 +35,12 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 		return nil, err
 	}
 	ids := store.Column(identities, func(s **activation.IdentityStep) wire.NodeID { return (*s).Node })
-	holdings, err := s.Monitor.Holdings(ctx, "", ids...)
+	datasets, err := s.Monitor.Datasets(ctx, "", ids...)
 	if err != nil {
 		return nil, err
 	}
 	out := new(pb.SetUnitsResponse)
-	if out.Changes, err = now.PlanUnits(identities, holdings, r.Units); err != nil || r.DryRun {
+	if out.Changes, err = now.PlanUnits(identities, datasets, r.Units); err != nil || r.DryRun {
 		return out, err
 	}
 	description := fmt.Sprintf("Set the units of %s to %d", whose(identities, r.Identities), r.Units)
@@ -94,9 +94,9 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 	out := new(pb.DrainDiskResponse)
 	description := fmt.Sprintf("Cancel the drain of disk %.512q", disk.Place)
 	if !r.Cancel {
-		var holdings []activation.Holding
-		if holdings, err = s.Monitor.Holdings(ctx, disk.Name); err == nil {
-			out, err = now.PlanDrain(disk, holdings)
+		var datasets []activation.Dataset
+		if datasets, err = s.Monitor.Datasets(ctx, disk.Name); err == nil {
+			out, err = now.PlanDrain(disk, datasets)
 		}
 		description = fmt.Sprintf("Drain disk %.512q", disk.Place)
 	}

@@ -17,12 +17,12 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// Holdings reads the PoST data of some identities, and of those on the disk with a name.
-func (m *Monitor) Holdings(ctx context.Context, disk string, ids ...wire.NodeID) (all []activation.Holding, err error) {
+// Datasets reads the PoST data of some identities, and of those on the disk with a name.
+func (m *Monitor) Datasets(ctx context.Context, disk string, ids ...wire.NodeID) (all []activation.Dataset, err error) {
 	err = m.node.Snapshot(ctx, func(q store.Querier) error {
 		more, err := activation.OnDisk(ctx, q, disk)
 		if err == nil {
-			all, err = activation.Holdings(ctx, q, append(more, ids...))
+			all, err = activation.Datasets(ctx, q, append(more, ids...))
 		}
 		return err
 	})
@@ -31,12 +31,12 @@ func (m *Monitor) Holdings(ctx context.Context, disk string, ids ...wire.NodeID)
 
 // PlanUnits returns what another size does to each identity, or FailedPrecondition if one cannot get it.
 func (v *Inventory) PlanUnits(
-	identities []*activation.IdentityStep, holdings []activation.Holding, units uint32,
+	identities []*activation.IdentityStep, datasets []activation.Dataset, units uint32,
 ) (out []*pb.SizeChange, _ error) {
 	farm := v.facts.farm(slices.Clone(v.planned))
 	plans := make(map[wire.NodeID]*inventory.Plan)
-	for i := range holdings {
-		plans[holdings[i].Node] = farm.Decide(&holdings[i])
+	for i := range datasets {
+		plans[datasets[i].Node] = farm.Decide(&datasets[i])
 	}
 	for _, s := range identities {
 		p := plans[s.Node]
@@ -48,7 +48,7 @@ func (v *Inventory) PlanUnits(
 			return nil, status.Errorf(codes.FailedPrecondition, "a post-service has the data of %s", s.Name)
 		case p.Home != nil:
 			c.From, c.Location = p.Units, place(workerName(p.Home.Place.Worker), p.Dir)
-			c.AfterFirstAtx = p.Holding.ATXUnits == 0 && c.From != c.To
+			c.AfterFirstAtx = p.Observed.ATXUnits == 0 && c.From != c.To
 			c.Bytes, c.Deletable = p.Resizing(units)
 			if why := v.reserve(p, units); why != "" {
 				return nil, status.Errorf(codes.FailedPrecondition, "the disk %s of %s: %s",
@@ -64,7 +64,7 @@ func (v *Inventory) PlanUnits(
 func (v *Inventory) reserve(p *inventory.Plan, units uint32) (why string) {
 	d := p.Home
 	unit := v.facts.unitBytes()
-	more := uint64(units - min(units, max(p.Units, p.Growing, p.Holding.Options.Units)))
+	more := uint64(units - min(units, max(p.Units, p.Growing, p.Observed.Options.Units)))
 	switch {
 	case units == p.Units && p.Growing == 0:
 	case d.Draining:
@@ -100,7 +100,7 @@ func (v *Inventory) FindDisk(text string, drained bool) (found *activation.Disk,
 }
 
 // PlanDrain returns what would happen to the data on a disk. Its moves precede all waiting data.
-func (v *Inventory) PlanDrain(disk *activation.Disk, holdings []activation.Holding) (*pb.DrainDiskResponse, error) {
+func (v *Inventory) PlanDrain(disk *activation.Disk, datasets []activation.Dataset) (*pb.DrainDiskResponse, error) {
 	if twin := v.facts.twinOf(disk); twin != "" {
 		return nil, status.Errorf(codes.FailedPrecondition, "both disks would be drained: %s", twin)
 	}
@@ -108,9 +108,9 @@ func (v *Inventory) PlanDrain(disk *activation.Disk, holdings []activation.Holdi
 	out := new(pb.DrainDiskResponse)
 	from := activation.DiskAt(farm.Disks, disk.Location())
 	from.Draining = true
-	plans := store.Column(holdings, func(h *activation.Holding) *inventory.Plan {
+	plans := store.Column(datasets, func(h *activation.Dataset) *inventory.Plan {
 		p := farm.Decide(h)
-		if p.Home != from || p.Work.Kind == 0 && !p.Copied {
+		if p.Home != from || p.Work.Kind == 0 && !p.ByCopying {
 			return p
 		}
 		if p.Work.Kind != 0 && p.Work.Target.Disk == "" {
@@ -121,7 +121,7 @@ func (v *Inventory) PlanDrain(disk *activation.Disk, holdings []activation.Holdi
 			}
 			to.Units += uint64(p.Units)
 		}
-		if p.Copied && p.Complete {
+		if p.ByCopying && p.Complete {
 			out.Copied++
 		} else {
 			out.Initialized++

@@ -20,7 +20,7 @@ func withData() *facts {
 	for i := range f.details {
 		f.details[i].DataComplete, f.details[i].Weight, f.disks[i].Listed = true, 1, true
 		c := f.copyOn(i)
-		f.holdings = append(f.holdings, activation.Holding{
+		f.datasets = append(f.datasets, activation.Dataset{
 			Node: f.details[i].Node, Choice: activation.Choice{Labels: c.Labels, Finished: true},
 			Copies: []activation.Copy{c}, ATXUnits: 4, Step: f.steps[i].Step,
 		})
@@ -41,7 +41,7 @@ func (f *facts) copyOn(disk int) activation.Copy {
 // change adds an initialization of the first identity.
 func (f *facts) change(units uint32) *activation.Task {
 	f.tasks = append(f.tasks, activation.Task{
-		ID: 1, Kind: contract.PostInit, State: contract.TaskWaiting, Disk: "a", Units: units, Reserved: 4,
+		ID: 1, Kind: contract.PostInit, State: contract.TaskStateWaiting, Disk: "a", Units: units, Reserved: 4,
 		Created: f.now, Node: f.steps[0].Node,
 	})
 	return &f.tasks[len(f.tasks)-1]
@@ -50,46 +50,47 @@ func (f *facts) change(units uint32) *activation.Task {
 func TestChanges_Growth(t *testing.T) {
 	f := withData()
 	first := []*activation.IdentityStep{&f.steps[0]}
-	changes, err := newInventory(f).PlanUnits(first, f.holdings, 8)
+	changes, err := newInventory(f).PlanUnits(first, f.datasets, 8)
 	require.NoError(t, err)
 	require.Equal(t, 4*f.unitBytes(), changes[0].Bytes)
-	_, err = newInventory(f).PlanUnits(first, f.holdings, 9)
+	_, err = newInventory(f).PlanUnits(first, f.datasets, 9)
 	require.ErrorContains(t, err, "has room for 4 more units, not 5")
 
-	f.holdings[0].Options.Units = 8
+	f.datasets[0].Options.Units = 8
 	task := f.change(8)
 	v := newInventory(f)
 	require.Empty(t, v.problems)
 	require.Equal(t, "growing from 4 to 8 units", v.identities[0].Storage.Change)
 	require.EqualValues(t, 4, v.identities[0].Units)
 	require.Equal(t, f.labels(4), v.Work(0).LabelsToInitialize)
-	_, err = v.PlanUnits(first, f.holdings, 8)
+	_, err = v.PlanUnits(first, f.datasets, 8)
 	require.NoError(t, err, "a repeat needs no more room")
 
-	f.holdings[0].Options.Units, task.Units = 9, 9
+	f.datasets[0].Options.Units, task.Units = 9, 9
 	v = newInventory(f)
 	require.Equal(t, "NoRoomForData", v.problems[0].Name)
 	require.Zero(t, v.Work(0).LabelsToInitialize)
 
-	f.holdings[0].Options.Units, f.tasks = 2, nil
+	f.datasets[0].Options.Units, f.tasks = 2, nil
 	require.Contains(t, newInventory(f).identities[0].Storage.Change, "without a confirmation")
 }
 
 func TestChanges_GrowthWaitsForProofs(t *testing.T) {
 	for state, problem := range map[contract.TaskState]string{
-		contract.TaskWaiting: "TaskWithoutWorker", contract.TaskRunning: "TaskStalled",
+		contract.TaskStateWaiting: "TaskWithoutWorker", contract.TaskStateRunning: "TaskStalled",
 	} {
 		f := withData()
-		f.holdings[0].Options.Units = 8
+		f.datasets[0].Options.Units = 8
 		task := f.change(8)
 		task.Created, task.State = f.now.Add(-time.Hour), state
-		if state == contract.TaskRunning {
+		if state == contract.TaskStateRunning {
 			task.Heartbeat = &f.now
 		}
 		task.Done, task.Total, task.Advanced = 1, 2, new(task.Created)
 		require.Equal(t, problem, newInventory(f).problems[0].Name)
 		f.tasks = append(f.tasks, activation.Task{
-			ID: 2, Kind: contract.PostProve, State: contract.TaskRunning, Disk: "a", Created: f.now, Heartbeat: &f.now,
+			ID: 2, Kind: contract.PostProve, State: contract.TaskStateRunning, Disk: "a",
+			Created: f.now, Heartbeat: &f.now,
 			Node: task.Node,
 		})
 		require.Empty(t, newInventory(f).problems)
@@ -98,16 +99,16 @@ func TestChanges_GrowthWaitsForProofs(t *testing.T) {
 
 func TestChanges_LabelsOfAGrowthAreNamed(t *testing.T) {
 	f := withData()
-	h := &f.holdings[0]
+	h := &f.datasets[0]
 	h.Copies[0].Growing, h.Copies[0].Bytes = 40, 20*f.unitBytes()
 	planned := func() []uint64 {
-		changes, err := newInventory(f).PlanUnits([]*activation.IdentityStep{&f.steps[0]}, f.holdings, 6)
+		changes, err := newInventory(f).PlanUnits([]*activation.IdentityStep{&f.steps[0]}, f.datasets, 6)
 		require.NoError(t, err)
 		return []uint64{changes[0].Bytes / f.unitBytes(), changes[0].Deletable / f.unitBytes()}
 	}
 	require.Equal(t, []uint64{14, 14}, planned())
 	require.Equal(t, 16*f.unitBytes(), newInventory(f).identities[0].Storage.Unconfirmed)
-	h.Changes = []activation.Change{{
+	h.Tasks = []activation.CopyTask{{
 		Work:    activation.Work{Kind: contract.PostInit, Units: 40, Target: h.Location},
 		Running: true, Done: f.labels(21),
 	}}
@@ -117,7 +118,7 @@ func TestChanges_LabelsOfAGrowthAreNamed(t *testing.T) {
 func TestChanges_Drain(t *testing.T) {
 	f := withData()
 	planned := func() *pb.DrainDiskResponse {
-		plan, err := newInventory(f).PlanDrain(&f.disks[0], f.holdings)
+		plan, err := newInventory(f).PlanDrain(&f.disks[0], f.datasets)
 		require.NoError(t, err)
 		return plan
 	}
@@ -125,7 +126,7 @@ func TestChanges_Drain(t *testing.T) {
 	f.disks[0].Draining, f.disks[0].DrainUnits = true, 12
 	task := f.change(4)
 	task.MovingTo, task.Done = "b", f.labels(1)
-	f.holdings[0].Changes = []activation.Change{{
+	f.datasets[0].Tasks = []activation.CopyTask{{
 		Work:    activation.Work{Kind: contract.PostInit, Units: 4, Target: f.disks[1].Location()},
 		Running: true, Done: task.Done,
 	}}
@@ -137,18 +138,18 @@ func TestChanges_Drain(t *testing.T) {
 	f.disks[0].Status.Error, f.details[0].DataComplete = "dead", false
 	require.Equal(t, f.labels(3), newInventory(f).Work(0).LabelsToInitialize)
 	require.EqualValues(t, 1, planned().Initialized)
-	f.holdings[0].Signing = signing.Exported
+	f.datasets[0].Signing = signing.Exported
 	require.Contains(t, planned().Obstacle, "/data is the only good copy")
 }
 
 func TestDrain_EndsOnlyWithAVerifiedCopy(t *testing.T) {
-	for state, change := range map[string]func(*activation.Holding){
-		"duplicate": func(h *activation.Holding) { h.Signing = signing.OtherSigner },
-		"retired":   func(h *activation.Holding) { h.Signing = signing.Exported },
-		"keyless":   func(h *activation.Holding) { h.Node, h.Step = wire.NodeID{7}, "" },
+	for state, change := range map[string]func(*activation.Dataset){
+		"duplicate": func(h *activation.Dataset) { h.Signing = signing.OtherSigner },
+		"retired":   func(h *activation.Dataset) { h.Signing = signing.Exported },
+		"keyless":   func(h *activation.Dataset) { h.Node, h.Step = wire.NodeID{7}, "" },
 	} {
 		f := withData()
-		h := &f.holdings[0]
+		h := &f.datasets[0]
 		change(h)
 		f.disks[0].Draining = true
 		removable := func() bool {

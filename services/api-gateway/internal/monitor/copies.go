@@ -21,7 +21,7 @@ func (f *facts) readCopies(ctx context.Context, q store.Querier) (err error) {
 	if err := cmp.Or(e1, e2); err != nil {
 		return err
 	}
-	f.holdings, e1 = activation.Holdings(ctx, q, append(unsettled, keyless...))
+	f.datasets, e1 = activation.Datasets(ctx, q, append(unsettled, keyless...))
 	f.disks, e2 = activation.Disks(ctx, q, nil)
 	return cmp.Or(e1, e2)
 }
@@ -34,12 +34,12 @@ func (f *facts) farm(disks []activation.Disk) *inventory.Farm {
 // and the progress of drains.
 func (v *Inventory) describeCopies() {
 	f, farm := v.facts, v.facts.farm(v.facts.disks)
-	plans := store.Column(f.holdings, farm.Decide)
+	plans := store.Column(f.datasets, farm.Decide)
 	for _, p := range plans {
-		if data := v.Identity(p.Holding.Node).GetStorage(); data != nil {
+		if data := v.Identity(p.Observed.Node).GetStorage(); data != nil {
 			data.Change = p.Change
 			data.Unconfirmed = p.Unconfirmed
-			if v.homeless[p.Init().ID] {
+			if v.homeless[p.OpenInit().ID] {
 				data.Change += "; no disk that it may use has the room"
 			}
 		}
@@ -70,14 +70,14 @@ const keyless = "keyless"
 
 // stateOf returns Copy.State; empty for one that is in use and sound.
 func (v *Inventory) stateOf(p *inventory.Plan, c *inventory.Copy) string {
-	switch h := p.Holding; {
+	switch h := p.Observed; {
 	case c.Invalid, h.Bound != wire.ATXID{} && c.Commitment != h.Bound:
 		return "invalid"
 	case activation.Step(h.Signing.State()) == activation.StepRetired:
 		return "retired"
 	case len(v.facts.keys) > 0 && !v.facts.keys[h.Node]:
 		return keyless
-	case c.Failure != "", c == p.Used && p.Trouble != "":
+	case c.Failure != "", c == p.Used && p.UnavailableReason != "":
 		return "damaged"
 	case c == p.Used:
 		return ""
@@ -90,9 +90,9 @@ func (v *Inventory) stateOf(p *inventory.Plan, c *inventory.Copy) string {
 func (v *Inventory) copy(p *inventory.Plan, c *inventory.Copy, state string) *pb.Copy {
 	out := &pb.Copy{
 		Place: placeOf(c.On), Directory: c.Dir, State: state, Bytes: c.Bytes, Verified: stamp(c.Verified),
-		Spare: c.Needed == "", Note: "retain it: " + c.Needed,
+		Spare: c.NeededBecause == "", Note: "retain it: " + c.NeededBecause,
 	}
-	if id := p.Holding.Node; id != (wire.NodeID{}) {
+	if id := p.Observed.Node; id != (wire.NodeID{}) {
 		out.Identity, out.IdentityName = hex.EncodeToString(id[:]), v.Identity(id).GetName()
 	}
 	if out.Spare {

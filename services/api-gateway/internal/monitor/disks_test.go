@@ -61,13 +61,13 @@ func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
 		id := wire.NodeID{byte(len(f.steps))}
 		f.keys[id], f.steps = true, append(f.steps, activation.IdentityStep{Node: id, Step: activation.StepInit})
 		f.tasks = append(f.tasks, activation.Task{
-			ID: int64(id[0]), Kind: contract.PostInit, State: contract.TaskWaiting, Node: id, Units: 4, Disk: disk,
+			ID: int64(id[0]), Kind: contract.PostInit, State: contract.TaskStateWaiting, Node: id, Units: 4, Disk: disk,
 			Reserved: 4, Created: f.now.Add(-time.Hour),
 		})
 		return &f.tasks[len(f.tasks)-1]
 	}
 	first := add("a")
-	first.State, first.Heartbeat, first.Done = contract.TaskRunning, &f.now, 5
+	first.State, first.Heartbeat, first.Done = contract.TaskStateRunning, &f.now, 5
 	add("b") // it waits for its turn on the same worker
 	add("")
 	add("")
@@ -87,7 +87,7 @@ func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
 func TestDisks_ARunningInitializationRetainsGPUWorkers(t *testing.T) {
 	f := onDisks()
 	f.tasks = []activation.Task{{
-		Kind: contract.PostInit, State: contract.TaskRunning, Heartbeat: &f.now, Node: f.steps[0].Node, Units: 4,
+		Kind: contract.PostInit, State: contract.TaskStateRunning, Heartbeat: &f.now, Node: f.steps[0].Node, Units: 4,
 		Disk: "a", Done: f.labels(4),
 	}}
 	require.EqualValues(t, 1, newInventory(f).Work(0).LabelsToInitialize, "it searches for its VRF nonce")

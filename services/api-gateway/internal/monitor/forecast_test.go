@@ -27,7 +27,7 @@ func fullDisk(at time.Duration) *facts {
 		id, step := wire.NodeID{i}, activation.StepWaitPoet
 		if at >= 0 {
 			step, f.tasks = activation.StepProve, append(f.tasks, activation.Task{
-				ID: int64(i) + 1, Kind: contract.PostProve, State: contract.TaskRunning, Node: id, Disk: "disk",
+				ID: int64(i) + 1, Kind: contract.PostProve, State: contract.TaskStateRunning, Node: id, Disk: "disk",
 				Created: f.now, Heartbeat: &f.now, Deadline: new(mainnet.PublishEnds(30)),
 			})
 		}

@@ -152,9 +152,9 @@ func farmAfterGap(t *testing.T) (*seeded, time.Time) {
 	s.step(closes, activation.StepWaitWindow, 32, "", "unregistered")
 	s.exec(`INSERT INTO activation.members SELECT 'a', string_agg(node_id, ''), 'infinity' FROM activation.steps;
 		INSERT INTO activation.signing_records (node_id, state, reason) VALUES (sha256('halted'), 'halted', 'copied');
-		INSERT INTO activation.post_data (node_id, trouble) VALUES (sha256('no data'), 'gone');
-		INSERT INTO activation.post_data (node_id, trouble) VALUES (sha256('late'), 'gone');
-		UPDATE activation.post_data SET trouble = '' WHERE node_id = sha256('late');
+		INSERT INTO activation.post_data (node_id, unavailable_reason) VALUES (sha256('no data'), 'gone');
+		INSERT INTO activation.post_data (node_id, unavailable_reason) VALUES (sha256('late'), 'gone');
+		UPDATE activation.post_data SET unavailable_reason = '' WHERE node_id = sha256('late');
 		INSERT INTO activation.poet_rounds VALUES (29, 'http://a', 5), (30, 'http://a', 900), (30, 'http://b', 1000)`)
 	s.exec(`UPDATE activation.interruptions
 		SET began = $1, ended = CASE WHEN isfinite(ended) THEN $1::timestamptz + '1 hour' ELSE ended END`,

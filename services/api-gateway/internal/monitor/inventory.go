@@ -35,7 +35,7 @@ type facts struct {
 	tasks     []activation.Task
 	workers   []activation.Worker
 	disks     []activation.Disk
-	holdings  []activation.Holding
+	datasets  []activation.Dataset
 	measured  map[string]activation.Measured
 	incidents []activation.Incident
 	refused   []activation.UnknownPostService

@@ -120,12 +120,12 @@ var mainnetFaults = []struct {
 	{problems.WorkerLost, midRound, time.Minute, func(f *farm) { f.workers[0].Seen = midRound }},
 	{problems.PostDataUnavailable, midRound, oneLayer, func(f *farm) { f.steps[0].Unavailable = true }},
 	{problems.PostDataWithoutKey, midRound, soon, func(f *farm) {
-		f.holdings = []activation.Holding{{Node: wire.NodeID{31: 1}, Copies: []activation.Copy{f.copyOn(0)}}}
+		f.datasets = []activation.Dataset{{Node: wire.NodeID{31: 1}, Copies: []activation.Copy{f.copyOn(0)}}}
 	}},
 	{problems.NoRoomForData, midRound, soon, func(f *farm) { f.disks[0].Capacity, f.disks[1].Capacity = 0, 0 }},
 	{problems.TaskFailed, midRound, soon, incident(activation.IncidentTask)},
 	{problems.TaskWithoutWorker, gapOpens, 15 * time.Minute, eachTask(contract.PostProve, func(t *activation.Task) {
-		t.State, t.Heartbeat = contract.TaskWaiting, nil
+		t.State, t.Heartbeat = contract.TaskStateWaiting, nil
 	})},
 	{problems.TaskWithoutWorker, midRound, oneLayer, func(f *farm) {
 		f.tasks = slices.DeleteFunc(f.tasks, func(t activation.Task) bool { return t.Disk != "" })

@@ -97,11 +97,12 @@ func (f *farm) add(disk string, step activation.Step) *activation.IdentityStep {
 
 func (f *farm) addTask(kind contract.TaskKind, id wire.NodeID, created time.Time, taken bool) *activation.Task {
 	t := activation.Task{
-		ID: int64(len(f.tasks) + 1), Kind: kind, State: contract.TaskWaiting, Node: id, Disk: f.details[id[0]].Disk,
+		ID: int64(len(f.tasks) + 1), Kind: kind, State: contract.TaskStateWaiting, Node: id,
+		Disk:  f.details[id[0]].Disk,
 		Units: farmUnits, Created: created,
 	}
 	if taken {
-		t.State, t.Heartbeat, t.Total = contract.TaskRunning, &f.now, f.labels(farmUnits)
+		t.State, t.Heartbeat, t.Total = contract.TaskStateRunning, &f.now, f.labels(farmUnits)
 	}
 	f.tasks = append(f.tasks, t)
 	return &f.tasks[len(f.tasks)-1]

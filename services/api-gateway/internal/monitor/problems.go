@@ -173,7 +173,7 @@ func (v *Inventory) checkIncidents(all findings) {
 				all.add(problems.ATXMissedEarlier, f)
 			}
 		case activation.IncidentTask:
-			f.subject = contract.TaskKind(in.Kind).String()
+			f.subject = in.TaskKind.String()
 			all.add(problems.TaskFailed, f)
 		case activation.IncidentLease:
 			if v.facts.keys[in.Node] && !activation.Step(f.identity.GetState()).Silent() {

@@ -43,13 +43,13 @@ func healthy() *facts {
 			Node: wire.NodeID{i}, Disk: "disk", Signing: signing.Guarded,
 		})
 		f.tasks = append(f.tasks, activation.Task{
-			ID: int64(i) + 1, Kind: contract.PostProve, State: contract.TaskWaiting, Node: wire.NodeID{i},
+			ID: int64(i) + 1, Kind: contract.PostProve, State: contract.TaskStateWaiting, Node: wire.NodeID{i},
 			Disk: "disk", Units: 4,
 			Created: f.now.Add(-time.Hour), Deadline: new(mainnet.PublishEnds(30)),
 		})
 	}
 	first := &f.tasks[0]
-	first.State, first.Heartbeat, first.PerSecond = contract.TaskRunning, &f.now, (256<<30)/(4*time.Hour).Seconds()
+	first.State, first.Heartbeat, first.PerSecond = contract.TaskStateRunning, &f.now, (256<<30)/(4*time.Hour).Seconds()
 	first.Done, first.Advanced = 1<<30, &f.now
 	f.disks = []activation.Disk{{Name: "disk", Mounted: true, Seen: f.now.Add(forecast.Never)}}
 	return f
@@ -60,7 +60,7 @@ func TestProblems_NoneWhileGPUsServeAnotherIdentity(t *testing.T) {
 	f.disks = nil
 	for i := range f.tasks {
 		task := &f.tasks[i]
-		task.Kind, task.State, task.Heartbeat = contract.PostInit, contract.TaskRunning, &f.now
+		task.Kind, task.State, task.Heartbeat = contract.PostInit, contract.TaskStateRunning, &f.now
 		task.Done, task.Total, task.Advanced = 0, 2, &task.Created
 	}
 	require.Equal(t, "TaskStalled", newInventory(f).problems[0].Name)

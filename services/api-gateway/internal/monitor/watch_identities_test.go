@@ -31,11 +31,11 @@ func initializing(count int) *facts {
 		f.steps = append(f.steps, activation.IdentityStep{Node: id, Name: name, Step: activation.StepInit})
 		f.details = append(f.details, activation.LocalDetails{Node: id, KeyFile: name, Units: 4, Placement: "data"})
 		f.tasks = append(f.tasks, activation.Task{
-			ID: int64(i), Kind: contract.PostInit, State: contract.TaskWaiting, Node: id, Units: 4, Created: f.now,
+			ID: int64(i), Kind: contract.PostInit, State: contract.TaskStateWaiting, Node: id, Units: 4, Created: f.now,
 		})
 	}
 	first := &f.tasks[0]
-	first.State, first.Heartbeat, first.PerSecond = contract.TaskRunning, &f.now, 2e7
+	first.State, first.Heartbeat, first.PerSecond = contract.TaskStateRunning, &f.now, 2e7
 	return f
 }
 

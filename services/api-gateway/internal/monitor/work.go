@@ -129,7 +129,7 @@ func (v *Inventory) task(t *activation.Task) *pb.Task {
 			out.Deadline = timestamppb.New(atxDue(f.calendarOf(t.Node), f.steps[i].Publish, f.now))
 		}
 	}
-	if t.State == contract.TaskCompleted { // it may have ended before its first heartbeat
+	if t.State == contract.TaskStateCompleted { // it may have ended before its first heartbeat
 		out.Progress.Done = out.Progress.Total
 	}
 	return out
@@ -138,11 +138,11 @@ func (v *Inventory) task(t *activation.Task) *pb.Task {
 // stateOf returns the state of a task. That of a lost worker stays assigned, but waits.
 func (f *facts) stateOf(t *activation.Task) string {
 	switch {
-	case t.State == contract.TaskCompleted:
+	case t.State == contract.TaskStateCompleted:
 		return "done"
 	case t.Cancelled():
 		return "cancelled"
-	case t.State == contract.TaskRefused:
+	case t.State == contract.TaskStateFailed:
 		return "failed"
 	case t.Heartbeat != nil && f.now.Sub(*t.Heartbeat) < contract.WorkerTimeout:
 		return running

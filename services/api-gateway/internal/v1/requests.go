@@ -96,7 +96,7 @@ func setupState(d *activation.Data) pb.PostSetupStatus_State {
 		return pb.PostSetupStatus_STATE_COMPLETE
 	case d.Stopped:
 		return pb.PostSetupStatus_STATE_PAUSED
-	case d.Trouble != "":
+	case d.Error != "":
 		return pb.PostSetupStatus_STATE_ERROR
 	case d.Begun:
 		return pb.PostSetupStatus_STATE_IN_PROGRESS

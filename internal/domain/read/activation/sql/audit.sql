@@ -11,11 +11,12 @@ SELECT count(*) FROM activation.audit WHERE event = 'action_result'
 -- name: incidents
 -- The windows are for how long an incident is a problem. A failed check stays until another one replaces it,
 -- or the data is repaired.
-SELECT DISTINCT ON (node_id) 'refused', node_id, kind, detail
+SELECT DISTINCT ON (node_id) 'refused' AS event, node_id AS node, kind, NULL::activation.task_kind AS task_kind,
+	detail AS text
 FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
 WHERE at > clock.now() - interval '10 min'
 UNION ALL
-SELECT CASE WHEN noticed > clock.now() - interval '1 hour' THEN 'expired' ELSE 'missed' END, node_id, 0,
+SELECT CASE WHEN noticed > clock.now() - interval '1 hour' THEN 'expired' ELSE 'missed' END, node_id, 0, NULL,
 	'no ATX for epoch ' || epoch
 FROM activation.missed_epochs AS m
 -- Nothing is left to fix if the network stood still, or if the identity is new on this node.
@@ -23,12 +24,12 @@ WHERE epoch >= $1::bigint AND EXISTS (
 	SELECT FROM activation.step_history
 	WHERE node_id = m.node_id AND publish_epoch BETWEEN 1 AND m.epoch - 1)
 UNION ALL
-SELECT 'task', node_id, kind, error FROM activation.tasks AS t
-WHERE state = 4 AND error <> 'cancelled' AND (ended_at > clock.now() - interval '15 min' OR kind = 6)
-	AND NOT (kind = 6 AND EXISTS (
-		SELECT FROM activation.tasks WHERE kind = 7 AND node_id = t.node_id AND state = 3 AND ended_at > t.ended_at))
+SELECT 'task', node_id, 0, kind, error FROM activation.tasks AS t
+WHERE state = 'failed' AND (ended_at > clock.now() - interval '15 min' OR kind = 'PostCheck')
+	AND NOT (kind = 'PostCheck' AND EXISTS (
+		SELECT FROM activation.tasks WHERE kind = 'PostRepair' AND node_id = t.node_id AND state = 'completed' AND ended_at > t.ended_at))
 UNION ALL
-SELECT 'lease', decode(substr(name, 10), 'hex'), 0, 'no process holds its lease' FROM activation.lease
+SELECT 'lease', decode(substr(name, 10), 'hex'), 0, NULL, 'no process holds its lease' FROM activation.lease
 WHERE expires_at < clock.now() - interval '10 s' AND name LIKE 'identity/%'
 
 -- name: refusals

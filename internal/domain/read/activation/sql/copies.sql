@@ -5,7 +5,7 @@ UNION SELECT node_id FROM activation.post_data AS s LEFT JOIN activation.identit
 WHERE s.disk IN (SELECT disk FROM activation.drains) OR o.shrink
 	OR s.complete AND (s.growing > 0 OR s.units <> coalesce(nullif(o.units, 0), greatest(s.default_units, s.full_units, s.units)))
 UNION SELECT node_id FROM activation.tasks AS t JOIN activation.post_data AS s USING (node_id)
-WHERE t.state IN (1, 2) AND (t.target_disk IS NOT NULL OR t.kind = 1 AND s.complete)
+WHERE t.state IN ('waiting', 'running') AND (t.target_disk IS NOT NULL OR t.kind = 'PostInit' AND s.complete)
 
 -- name: keyless
 -- Without a running activation, it is not known which keys the node has.
@@ -20,17 +20,17 @@ WHERE node_id IN (SELECT node_id FROM activation.signing_records WHERE stopped)
 -- name: on_disk
 SELECT node_id FROM activation.copies WHERE disk = $1 UNION SELECT node_id FROM activation.post_data WHERE disk = $1
 
--- name: holdings
+-- name: datasets
 SELECT node_id, coalesce(s.disk, ''), CASE WHEN s.disk IS NULL THEN '' ELSE s.place END,
 	CASE WHEN s.disk IS NULL THEN '' ELSE s.dir END, s.commitment, coalesce(s.units, 0),
 	coalesce(s.growing, 0), coalesce(s.nonce, 0), s.complete IS TRUE, s.finished IS TRUE, s.reinitialize IS TRUE,
-	coalesce(s.trouble, ''), coalesce(s.full_units, 0),
+	coalesce(s.unavailable_reason, ''), coalesce(s.full_units, 0),
 	coalesce((SELECT commitment FROM activation.atxs_of(n.node_id) WHERE commitment IS NOT NULL ORDER BY publish_epoch DESC, seq DESC LIMIT 1),
 		(SELECT commitment FROM activation.initial_posts WHERE node_id = n.node_id)),
 	coalesce((SELECT effective_units FROM activation.atxs_of(n.node_id) ORDER BY publish_epoch DESC LIMIT 1), 0),
 	coalesce(o.units, 0), coalesce(s.default_units, 0), coalesce(o.placement, ''), o.shrink IS TRUE, coalesce(o.deletable, 0),
 	coalesce(p.step, ''), coalesce(r.reason, 'no_history'),
-	EXISTS (SELECT FROM activation.tasks WHERE kind = 2 AND node_id = n.node_id AND state = 2 AND target_disk IS NULL
+	EXISTS (SELECT FROM activation.tasks WHERE kind = 'PostProve' AND node_id = n.node_id AND state = 'running' AND target_disk IS NULL
 		AND (heartbeat > clock.clock_timestamp() - interval '1 min' OR (worker, id) IN (
 			SELECT worker, unnest(tasks) FROM activation.held_proofs WHERE heartbeat > clock.now() - interval '1 min')))
 FROM (SELECT DISTINCT unnest($1::bytea[])) AS n (node_id)
@@ -47,7 +47,7 @@ FROM activation.copies WHERE node_id = ANY ($1::bytea[]) ORDER BY id
 
 -- name: changes
 SELECT node_id, id, kind, units, coalesce(target_disk, ''), coalesce(target_place, ''), coalesce(target_dir, ''),
-	source_disk, source_dir, deletable, done, state = 2 AND heartbeat > clock.clock_timestamp() - interval '1 min',
-	state = 4 AND error <> 'cancelled', ended_at
+	source_disk, source_dir, deletable, done, state = 'running' AND heartbeat > clock.clock_timestamp() - interval '1 min',
+	state = 'failed', ended_at
 FROM activation.tasks
-WHERE kind IN (1, 2, 6, 7) AND node_id = ANY ($1::bytea[]) AND state <> 3 AND (kind IN (1, 7) OR target_disk IS NOT NULL)
+WHERE kind IN ('PostInit', 'PostProve', 'PostCheck', 'PostRepair') AND node_id = ANY ($1::bytea[]) AND state <> 'completed' AND (kind IN ('PostInit', 'PostRepair') OR target_disk IS NOT NULL)

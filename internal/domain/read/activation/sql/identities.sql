@@ -10,11 +10,11 @@ LEFT JOIN activation.identity_schedules AS s USING (node_id)
 
 -- name: local_details
 WITH checks AS (
-	SELECT node_id, max(ended_at) AS checked FROM activation.tasks WHERE state = 3 AND kind = 6 GROUP BY node_id
+	SELECT node_id, max(ended_at) AS checked FROM activation.tasks WHERE state = 'completed' AND kind = 'PostCheck' GROUP BY node_id
 )
 SELECT node_id, coalesce(o.key_file, ''), coalesce(o.units, 0), o.coinbase, coalesce(o.placement, ''),
 	coalesce(r.reason, 'no_history'),
-	coalesce(d.disk, ''), coalesce(d.dir, ''), coalesce(d.complete, false), coalesce(d.trouble, ''), c.checked,
+	coalesce(d.disk, ''), coalesce(d.dir, ''), coalesce(d.complete, false), coalesce(d.unavailable_reason, ''), c.checked,
 	coalesce(a.publish_epoch, 0), coalesce(a.weight, 0),
 	coalesce(o.shrink, false), coalesce(o.deletable, 0), coalesce(d.place, ''), to_timestamp(coalesce(r.since, 0) / 1e6)
 FROM (
@@ -104,14 +104,14 @@ WITH s AS (
 )
 SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,
 	CASE WHEN s.stopped OR s.step = 'chain_broken' THEN s.message
-		WHEN p.node_id IS NULL AND d.trouble <> '' THEN d.trouble
+		WHEN p.node_id IS NULL AND d.unavailable_reason <> '' THEN d.unavailable_reason
 		WHEN coalesce(p.commitment, d.commitment) <> a.commitment THEN format(
 			'its PoST data has the commitment %s, but its ATXs have %s: bring the right data, or delete this data and initialize it again',
 			encode(coalesce(p.commitment, d.commitment), 'hex'), encode(a.commitment, 'hex'))
 		ELSE s.message END,
 	s.since, s.remote,
-	p.node_id IS NOT NULL, coalesce(p.units, CASE WHEN d.complete THEN d.units END, 0), coalesce(d.trouble, '') <> '',
-	coalesce((p.node_id IS NOT NULL OR d.trouble = '') AND coalesce(p.commitment, d.commitment) <> a.commitment, false)
+	p.node_id IS NOT NULL, coalesce(p.units, CASE WHEN d.complete THEN d.units END, 0), coalesce(d.unavailable_reason, '') <> '',
+	coalesce((p.node_id IS NOT NULL OR d.unavailable_reason = '') AND coalesce(p.commitment, d.commitment) <> a.commitment, false)
 FROM s
 LEFT JOIN LATERAL (
 	SELECT commitment FROM activation.atxs_of(s.node_id) WHERE commitment IS NOT NULL

@@ -1,16 +1,20 @@
 -- name: data_of
--- The data that is used for proofs comes first: that of a connected post-service, otherwise that
--- on a disk. Post-services without a recent heartbeat are not connected.
-SELECT coalesce(p.units, CASE WHEN s.complete THEN s.units END, i.units, s.units, 0),
-	p.units IS NOT NULL OR coalesce(i.complete, false) OR coalesce(s.complete, false), coalesce(t.attempts, 0) > 0,
-	coalesce(t.done, 0), coalesce(t.state = 4, false), coalesce(t.error, ''), coalesce(t.input, ''),
-	CASE WHEN p.node_id IS NULL THEN coalesce(s.trouble, '') ELSE '' END
+-- A connected post-service takes precedence over the data on a disk. Post-services without a recent heartbeat are not
+-- connected.
+SELECT coalesce(p.units, CASE WHEN s.complete THEN s.units END, i.units, s.units, 0) AS units,
+	p.units IS NOT NULL OR i.complete IS TRUE OR s.complete IS TRUE AS complete,
+	coalesce(t.attempts, 0) > 0 AS begun,
+	coalesce(t.done, 0) AS labels,
+	coalesce(t.state = 'cancelled', false) AS stopped,
+	CASE WHEN t.state = 'failed' THEN t.error ELSE '' END AS error,
+	coalesce(t.input, '') AS input,
+	CASE WHEN p.node_id IS NULL THEN coalesce(s.unavailable_reason, '') ELSE '' END AS unavailable_reason
 FROM (SELECT $1::bytea AS node_id) AS n
 LEFT JOIN activation.initializations i USING (node_id)
 LEFT JOIN activation.post_data s USING (node_id)
 LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock.clock_timestamp() - interval '12 s'
-LEFT JOIN activation.tasks t ON t.kind = 1 AND t.node_id = n.node_id
-WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.trouble <> ''
+LEFT JOIN activation.tasks t ON t.kind = 'PostInit' AND t.node_id = n.node_id
+WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.unavailable_reason <> ''
 
 -- name: disks
 -- Disks that a worker invents do not displace those that have proved.
@@ -40,16 +44,16 @@ ORDER BY s.proved DESC NULLS LAST LIMIT 10000
 -- name: tasks_of
 -- Continued by tasks.sql.
 WITH chosen AS (
-	SELECT t.* FROM unnest($2::smallint[]) AS k (kind),
+	SELECT t.* FROM unnest(enum_range(NULL::activation.task_kind)) AS k (kind),
 	LATERAL (SELECT * FROM activation.tasks WHERE kind = k.kind AND node_id = $1 ORDER BY created_at DESC LIMIT 4) AS t
 )
 
 -- name: tasks_recent
 -- Continued by tasks.sql.
 WITH chosen AS (
-	SELECT * FROM activation.tasks WHERE state IN (1, 2)
+	SELECT * FROM activation.tasks WHERE state IN ('waiting', 'running')
 	UNION ALL
-	(SELECT * FROM activation.tasks WHERE state IN (3, 4) ORDER BY ended_at DESC LIMIT 10)
+	(SELECT * FROM activation.tasks WHERE state IN ('completed', 'failed', 'cancelled') ORDER BY ended_at DESC LIMIT 10)
 )
 
 -- name: commitment
@@ -60,9 +64,9 @@ LEFT JOIN activation.post_services AS p USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)
 
 -- name: tasks
-SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(CASE WHEN t.kind <> 1 THEN t.target_disk END, s.disk, ''),
+SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(CASE WHEN t.kind <> 'PostInit' THEN t.target_disk END, s.disk, ''),
 	coalesce(nullif(t.units, 0), nullif(s.units, 0), i.units, 0), t.done, t.total,
-	CASE WHEN t.state = 2 AND t.advanced_at > t.measured_at AND t.measured_done > 0
+	CASE WHEN t.state = 'running' AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at) ELSE 0 END,
 	t.created_at, nullif(t.deadline, 'infinity'), greatest(t.heartbeat, h.heartbeat),
 	t.advanced_at, t.ended_at, t.error, t.not_before > clock.now(), t.dir,

@@ -228,7 +228,7 @@ func (w *world) skipRetryDelays(t *testing.T) {
 	skipping, ctx := actor.NewGroup(context.Background())
 	t.Cleanup(func() { skipping.Stop() })
 	skipping.Spawn(func() {
-		const delay = "SELECT not_before - clock.now() FROM tasks WHERE state = 1 AND not_before > clock.now()"
+		const delay = "SELECT not_before - clock.now() FROM tasks WHERE state = 'waiting' AND not_before > clock.now()"
 		for range actor.Every(ctx, 20*time.Millisecond) {
 			var left time.Duration
 			if w.db.QueryRow(ctx, delay).Scan(&left) == nil {

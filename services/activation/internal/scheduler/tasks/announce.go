@@ -42,7 +42,7 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 	for _, p := range plans {
 		if p.Disk != "" && !here.Covers(p.Location) &&
 			slices.ContainsFunc(p.Copies, func(c *inventory.Copy) bool { return here.Covers(c.Location) }) {
-			reply.Elsewhere = append(reply.Elsewhere, p.Holding.Node)
+			reply.Elsewhere = append(reply.Elsewhere, p.Observed.Node)
 		}
 	}
 	return reply, nil

@@ -131,7 +131,7 @@ func TestAttack_FalseResultReopensTheTask(t *testing.T) {
 			label := fmt.Sprint("hostile", i)
 			require.ErrorIs(t, q.Finish(t.Context(), done(take(label), result)), bus.BadRequest, c.kind)
 			status := q.submit(t, c.kind, c.input)
-			require.Equal(t, contract.TaskWaiting, status.State)
+			require.Equal(t, contract.TaskStateWaiting, status.State)
 			require.Contains(t, status.Text, worker(label).Name())
 			require.Nil(t, take(label), "others are preferred")
 			require.EqualValues(t, i+1, q.invalid(c.kind))
@@ -147,7 +147,7 @@ func TestAttack_FalseResultOfADeletion(t *testing.T) {
 	q.submit(t, contract.PostDelete, nil)
 	result := done(q.takeOne(t, "w", "w", contract.PostDelete), new(data(2)))
 	require.ErrorIs(t, q.Finish(t.Context(), result), bus.BadRequest)
-	require.Equal(t, contract.TaskWaiting, q.submit(t, contract.PostDelete, nil).State)
+	require.Equal(t, contract.TaskStateWaiting, q.submit(t, contract.PostDelete, nil).State)
 }
 
 func TestFinish_OnlyDiskRetriesAfterFalseResult(t *testing.T) {
@@ -208,7 +208,7 @@ func TestAttack_DiskOfAnotherWorker(t *testing.T) {
 			require.NoError(t, err)
 			require.True(t, reply.Repeat)
 			require.EqualValues(t, 1, reply.Lost, "a worker that restarts without its disk must not create one")
-			require.Empty(t, q.trouble(t, 1))
+			require.Empty(t, q.unavailableReason(t, 1))
 			if own := q.takeOne(t, "hostile", disk, contract.PostCheck); own != nil {
 				require.Equal(t, contract.DiskName(disk), own.Disk)
 				require.NoError(t, q.Finish(t.Context(), done(own, new(data(1)))))
@@ -279,6 +279,6 @@ func TestAttack_AnnouncedNonceIsVerified(t *testing.T) {
 	q.announce(t, "w", "a", data(1))
 	q.announce(t, "w", "a", bad)
 	require.False(t, known(1))
-	require.Contains(t, q.trouble(t, 1), string(post.RulePow))
+	require.Contains(t, q.unavailableReason(t, 1), string(post.RulePow))
 	require.EqualValues(t, 2, q.invalid(contract.PostInit))
 }

@@ -40,7 +40,7 @@ func (q *Queue) Reconcile(ctx context.Context, r *Requests) error {
 		return err
 	}
 	for _, p := range plans {
-		if p.Undecided && slices.Contains(r.Held, p.Holding.Node) {
+		if p.Undecided && slices.Contains(r.Held, p.Observed.Node) {
 			larger++
 		}
 	}

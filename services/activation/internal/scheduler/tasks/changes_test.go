@@ -237,11 +237,12 @@ func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {
 	q.sample(t, "w:b")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
 	var open int
-	err = q.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 1 AND state = 1").Scan(&open)
+	err = q.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 'PostInit' AND state = 'waiting'").
+		Scan(&open)
 	require.NoError(t, err)
 	require.Zero(t, open, "the move is not submitted again")
 
-	q.exec(t, "UPDATE tasks SET state = 1, result = NULL, ended_at = NULL WHERE kind = 1")
+	q.exec(t, "UPDATE tasks SET state = 'waiting', result = NULL, ended_at = NULL WHERE kind = 'PostInit'")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "nor is one taken")
 	q.advance(t, 2*time.Minute, "w")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))

@@ -40,11 +40,11 @@ func (q *testQueue) plan(t *testing.T) *inventory.Plan {
 
 func TestCopies_NoneIsSpareAfterAProofHasMetDamage(t *testing.T) {
 	q := withCopies(t, data(1), data(1))
-	require.Empty(t, q.plan(t).Copies[1].Needed)
+	require.Empty(t, q.plan(t).Copies[1].NeededBecause)
 	end := done(q.proof(t, 1), proofOf(data(1), 1))
 	end.Text = "damaged"
 	require.NoError(t, q.Finish(t.Context(), end))
-	require.NotEmpty(t, q.plan(t).Copies[1].Needed)
+	require.NotEmpty(t, q.plan(t).Copies[1].NeededBecause)
 }
 
 func TestCopies_FailingProofsLeadToARepair(t *testing.T) {

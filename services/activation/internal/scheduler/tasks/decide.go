@@ -44,8 +44,8 @@ func (q *Queue) revise(ctx context.Context, change func(*revision) error) ([]*in
 		q.cfg.NotifyOutbox()
 	}
 	for _, p := range r.changed {
-		if was := p.Holding.Location; p.Change != "" || was.Disk != "" && !was.Covers(p.Location) {
-			q.log.Info("plan for PoST data changed", "smesher", p.Holding.Node, "place", p.Place, "dir", p.Dir,
+		if was := p.Observed.Location; p.Change != "" || was.Disk != "" && !was.Covers(p.Location) {
+			q.log.Info("plan for PoST data changed", "smesher", p.Observed.Node, "place", p.Place, "dir", p.Dir,
 				"change", p.Change)
 		}
 	}
@@ -67,7 +67,7 @@ func (r *revision) lock(ctx context.Context, ids ...wire.NodeID) error {
 
 // decide makes the rows of locked identities follow inventory's decision.
 func (r *revision) decide(ctx context.Context, ids ...wire.NodeID) error {
-	holdings, err := read.Holdings(ctx, r, ids)
+	datasets, err := read.Datasets(ctx, r, ids)
 	if err != nil || len(ids) == 0 {
 		return err
 	}
@@ -76,15 +76,15 @@ func (r *revision) decide(ctx context.Context, ids ...wire.NodeID) error {
 		return err
 	}
 	var choices pgx.Batch
-	for i := range holdings {
-		p := farm.Decide(&holdings[i])
+	for i := range datasets {
+		p := farm.Decide(&datasets[i])
 		r.plans = append(r.plans, p)
 		tasks := p.Tasks(r.q.cfg.WorkerTimeout)
 		if r.choose(&choices, p) || tasks.Submit || tasks.Restart || len(tasks.Cancel) > 0 {
 			r.changed = append(r.changed, p)
 		}
 		if err := r.assign(ctx, p, tasks); err != nil {
-			return fmt.Errorf("change PoST data of %s: %w", p.Holding.Node, err)
+			return fmt.Errorf("change PoST data of %s: %w", p.Observed.Node, err)
 		}
 	}
 	if choices.Len() == 0 {
@@ -99,7 +99,7 @@ func (r *revision) decide(ctx context.Context, ids ...wire.NodeID) error {
 
 // choose adds the statements for a plan's choice, and reports whether there may be new tasks for a worker.
 func (r *revision) choose(b *pgx.Batch, p *inventory.Plan) bool {
-	h := p.Holding
+	h := p.Observed
 	used := int64(0)
 	if p.Used != nil {
 		used = p.Used.ID
@@ -108,13 +108,14 @@ func (r *revision) choose(b *pgx.Batch, p *inventory.Plan) bool {
 	mismarked := func(c read.Copy) bool { return c.Used != (c.ID == used) }
 	if p.Choice != h.Choice || slices.ContainsFunc(h.Copies, mismarked) {
 		b.Queue(statement("choose"), h.Node, p.Disk, p.Place, p.Dir, p.Commitment, p.Units, p.Growing, p.Nonce,
-			p.Complete, p.Finished, p.Reinitialize, p.Trouble, p.FullUnits, r.q.verifier.Params().LabelsPerUnit, used,
+			p.Complete, p.Finished, p.Reinitialize, p.UnavailableReason, p.FullUnits,
+			r.q.verifier.Params().LabelsPerUnit, used,
 			moved && h.Disk != "")
 	}
-	if p.Spent {
+	if p.ConfirmationSpent {
 		b.Queue(statement("spend_confirmation"), h.Node, h.Options.Units, h.Options.Deletable)
 	}
-	return moved || p.Trouble != h.Trouble
+	return moved || p.UnavailableReason != h.UnavailableReason
 }
 
 func (r *revision) assign(ctx context.Context, p *inventory.Plan, tasks inventory.Tasks) (err error) {
@@ -132,7 +133,7 @@ func (r *revision) assign(ctx context.Context, p *inventory.Plan, tasks inventor
 }
 
 func (r *revision) submit(ctx context.Context, p *inventory.Plan) error {
-	s := &submission{kind: p.Work.Kind, node: p.Holding.Node, input: trialInput, again: true, work: &p.Work}
+	s := &submission{kind: p.Work.Kind, node: p.Observed.Node, input: trialInput, again: true, work: &p.Work}
 	switch s.kind {
 	case contract.PostInit:
 		registration, err := r.q.cfg.Registration(ctx, r, s.node)

@@ -144,7 +144,8 @@ func TestRank_ReachableRegistrationFirst(t *testing.T) {
 	q.mount(t, "w:a", contract.DiskStatus{Room: 999 * unit})
 	_, err := q.db.Exec(t.Context(), `INSERT INTO tasks
 		(kind, node_id, key, input, state, result, ended_at, done, measured_done, measured_at, advanced_at)
-		VALUES (1, sha256(''), '', '', 3, '', clock.now(), 65, 1, clock.now() - interval '1 hour', clock.now())`)
+		VALUES ('PostInit', sha256(''), '', '', 'completed', '',
+			clock.now(), 65, 1, clock.now() - interval '1 hour', clock.now())`)
 	require.NoError(t, err)
 	soon, later := now.Add(5*time.Hour-q.cfg.Epoch), now.Add(7*24*time.Hour)
 	q.submitInit(t, 1, contract.PostInitInput{Units: 6}, soon) // it cannot reach that any more

@@ -61,7 +61,7 @@ func lockTask(ctx context.Context, db store.Querier, id uint64) (*task, error) {
 
 // assignedTo reports whether a worker has the task now.
 func (t *task) assignedTo(worker string) bool {
-	return t.state == contract.TaskRunning && t.worker == worker && (t.left == nil || *t.left > 0)
+	return t.state == contract.TaskStateRunning && t.worker == worker && (t.left == nil || *t.left > 0)
 }
 
 // ending is a FinishRequest with the public names of its sender.
@@ -89,7 +89,7 @@ func (e *ending) allowed(t *task) bool {
 	}
 	hasData := e.remote || e.disk != "" && e.disk == t.disk
 	if t.kind == contract.PostProve && !t.targeted {
-		return hasData && t.state != contract.TaskCompleted
+		return hasData && t.state != contract.TaskStateCompleted
 	}
 	return e.current(t) && hasData
 }
@@ -259,7 +259,7 @@ func (e *ending) complete(ctx context.Context, tx *revision, t *task) (err error
 // proved stores which copy has made a proof. One with a text has met damage.
 func (e *ending) proved(ctx context.Context, tx pgx.Tx, t *task) (err error) {
 	if !t.targeted {
-		_, err = tx.Exec(ctx, statement("cancel"), [][]byte{t.node[:]}, []int16{int16(contract.K2Pow)})
+		_, err = tx.Exec(ctx, statement("cancel"), [][]byte{t.node[:]}, kindNames(contract.K2Pow))
 	}
 	if err != nil || e.remote || t.units != e.units { // its worker may have announced more during the verification
 		return err

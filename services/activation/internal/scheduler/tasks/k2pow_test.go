@@ -30,7 +30,8 @@ func (q *testQueue) countWrites(t *testing.T) func() int {
 }
 
 func (q *testQueue) openK2Pow(t *testing.T) (open int) {
-	row := q.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 3 AND state < 3")
+	row := q.db.QueryRow(t.Context(),
+		"SELECT count(*) FROM tasks WHERE kind = 'K2Pow' AND state IN ('waiting', 'running')")
 	require.NoError(t, row.Scan(&open))
 	return open
 }

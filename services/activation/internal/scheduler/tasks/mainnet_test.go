@@ -52,7 +52,7 @@ func TestReap_RetainsEnoughWithMainnetsTimes(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{"rot"}, store.Column(incidents, func(i *read.Incident) string { return i.Text }))
 	var proofs int
-	require.NoError(t, q.db.QueryRow(ctx, "SELECT count(*) FROM tasks WHERE kind = 2").Scan(&proofs))
+	require.NoError(t, q.db.QueryRow(ctx, "SELECT count(*) FROM tasks WHERE kind = 'PostProve'").Scan(&proofs))
 	require.Zero(t, proofs)
 }
 

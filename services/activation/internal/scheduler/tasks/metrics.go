@@ -66,8 +66,8 @@ func (q *Queue) count(ctx context.Context) error {
 		return err
 	}
 	for _, kind := range contract.TaskKinds() {
-		waiting := open[key{kind, contract.TaskWaiting}]
-		running := open[key{kind, contract.TaskRunning}]
+		waiting := open[key{kind, contract.TaskStateWaiting}]
+		running := open[key{kind, contract.TaskStateRunning}]
 		q.metrics.done.WithLabelValues(kind.String()).Set(waiting.Done + running.Done)
 		q.metrics.total.WithLabelValues(kind.String()).Set(waiting.Total + running.Total)
 		for state, c := range map[string]counts{"waiting": waiting, "running": running} {

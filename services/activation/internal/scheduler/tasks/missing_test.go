@@ -11,12 +11,12 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// trouble returns the message about an identity's data.
-func (q *testQueue) trouble(t *testing.T, n byte) (text string) {
+// unavailableReason returns the message about an identity's data.
+func (q *testQueue) unavailableReason(t *testing.T, n byte) (text string) {
 	t.Helper()
 	id := node(n)
 	require.NoError(t, q.db.QueryRow(t.Context(),
-		"SELECT coalesce((SELECT trouble FROM post_data WHERE node_id = $1), '')", id[:]).Scan(&text))
+		"SELECT coalesce((SELECT unavailable_reason FROM post_data WHERE node_id = $1), '')", id[:]).Scan(&text))
 	return text
 }
 
@@ -61,8 +61,8 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			}
 			require.Empty(t, announce(here).Elsewhere)
 			require.Equal(t, c.lost, announce(c.then).Lost)
-			require.Contains(t, q.trouble(t, 1), c.says)
-			require.Contains(t, q.trouble(t, 1), "smeshery identity initialize")
+			require.Contains(t, q.unavailableReason(t, 1), c.says)
+			require.Contains(t, q.unavailableReason(t, 1), "smeshery identity initialize")
 			require.NoError(t, q.count(t.Context()))
 			reported := q.events(t)
 			require.NotZero(t, reported)
@@ -80,7 +80,7 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			}
 
 			announce(here) // available again
-			require.Empty(t, q.trouble(t, 1))
+			require.Empty(t, q.unavailableReason(t, 1))
 			_, known, err = q.Info(t.Context(), node(1))
 			require.NoError(t, err)
 			require.True(t, known)
@@ -89,7 +89,7 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			announce(c.then)
 			require.NoError(t, q.Reinitialize(t.Context(), node(1)))
 			announce(c.then)
-			require.Empty(t, q.trouble(t, 1))
+			require.Empty(t, q.unavailableReason(t, 1))
 			_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 			require.NoError(t, err)
 			disk := "disk"
@@ -133,7 +133,7 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, q.Finish(t.Context(), task.end(contract.TaskRetry, "input/output error")))
 	require.EqualValues(t, 1, announce(contract.AnnounceRequest{Place: "a:/post"}).Lost)
-	require.Contains(t, q.trouble(t, 1), "not mounted")
+	require.Contains(t, q.unavailableReason(t, 1), "not mounted")
 	require.Nil(t, q.takeOne(t, "w", "new", contract.PostInit))
 	begun := data(1)
 	begun.Complete, begun.Nonce = false, nil
@@ -142,7 +142,7 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 		Damaged: []contract.DamagedData{{Node: node(1), Reason: "postdata_0.bin is too short"}},
 	}
 	announce(unfinished)
-	require.Empty(t, q.trouble(t, 1), "an interrupted initialization resumes")
+	require.Empty(t, q.unavailableReason(t, 1), "an interrupted initialization resumes")
 	task = q.takeOne(t, "w", "disk", contract.PostInit)
 	require.NotNil(t, task)
 	d := data(1)
@@ -151,11 +151,11 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	// Two workers share the disk; one of them loses it.
 	announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Data: []contract.PostData{d}})
 	announce(contract.AnnounceRequest{Place: "a:/post"})
-	require.Empty(t, q.trouble(t, 1))
+	require.Empty(t, q.unavailableReason(t, 1))
 	announce(contract.AnnounceRequest{Place: "b:/post"})
-	require.NotEmpty(t, q.trouble(t, 1))
+	require.NotEmpty(t, q.unavailableReason(t, 1))
 	require.Empty(t, q.announce(t, "copy", "c:/post", d).Elsewhere)
-	require.Empty(t, q.trouble(t, 1))
+	require.Empty(t, q.unavailableReason(t, 1))
 	reply := announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Data: []contract.PostData{d}})
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
 }
@@ -169,8 +169,8 @@ func TestAnnounce_PendingDataIsNotMissing(t *testing.T) {
 		_, err := q.Announce(t.Context(), r)
 		require.NoError(t, err)
 	}
-	require.Empty(t, q.trouble(t, 1))
-	require.Contains(t, q.trouble(t, 2), "missing on its disk (a:/post)")
+	require.Empty(t, q.unavailableReason(t, 1))
+	require.Contains(t, q.unavailableReason(t, 2), "missing on its disk (a:/post)")
 }
 
 // Data with another commitment than the identity's ATXs is neither completed nor made again.
@@ -193,7 +193,7 @@ func TestReinitialize_UsesCommitmentOfATXs(t *testing.T) {
 	require.NotNil(t, q.takeOne(t, "w", "disk", contract.PostInit))
 	require.NoError(t, q.Reap(t.Context()))
 	var reason string
-	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT error FROM tasks WHERE id = $1 AND state = 4",
+	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT error FROM tasks WHERE id = $1 AND state = 'failed'",
 		running.ID).Scan(&reason))
 	require.Contains(t, reason, "contradicts")
 

@@ -69,7 +69,7 @@ func TestStepHistory_RetainsFailureAfterRetry(t *testing.T) {
 func TestCheckData_SmallSampleClearsNoFailure(t *testing.T) {
 	q, half := queue(t, Config{}), &contract.PostCheckInput{PerMillion: 500_000}
 	_, e1 := q.Submit(t.Context(), contract.PostCheck, node(1), protobuf.MustMarshal(half), 0, true)
-	_, e2 := q.db.Exec(t.Context(), "UPDATE tasks SET state = 4, error = 'altered', ended_at = clock.now()")
+	_, e2 := q.db.Exec(t.Context(), "UPDATE tasks SET state = 'failed', error = 'altered', ended_at = clock.now()")
 	require.NoError(t, errors.Join(e1, e2))
 	require.ErrorContains(t, q.CheckData(t.Context(), node(1), &contract.PostCheckInput{PerMillion: 10}),
 		"50% has failed")

@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -166,14 +167,14 @@ func (s *Provider) do(ctx context.Context, task *submission) (result []byte, sto
 	if err != nil {
 		return nil, false, err
 	}
-	if r.State == contract.TaskCompleted {
+	if r.State == contract.TaskStateCompleted {
 		return r.Result, true, nil
 	}
 	if r, err = s.Queue.Await(ctx, r.ID); err != nil {
 		return nil, false, fmt.Errorf("wait for %s: %w", task.kind, err)
 	}
-	if r.State != contract.TaskCompleted {
-		return nil, false, fmt.Errorf("%s: %w: %s", task.kind, ErrTask, r.Text)
+	if r.State != contract.TaskStateCompleted {
+		return nil, false, fmt.Errorf("%s: %w: %s", task.kind, ErrTask, cmp.Or(r.Text, string(r.State)))
 	}
 	return r.Result, false, nil
 }

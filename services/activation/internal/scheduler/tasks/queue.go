@@ -129,7 +129,7 @@ func (q *Queue) enqueue(ctx context.Context, s *submission) (r Status, err error
 	} else {
 		err = store.RetryTx(ctx, q.db, func(tx pgx.Tx) (err error) { r, err = s.storeTargeted(ctx, tx); return err })
 	}
-	if err == nil && r.State == contract.TaskWaiting {
+	if err == nil && r.State == contract.TaskStateWaiting {
 		q.notifyWorkers(s.kind)
 	}
 	return r, err
@@ -163,7 +163,7 @@ func (s *submission) store(ctx context.Context, db store.Querier) (r Status, err
 		}
 	}
 	var same bool
-	err = db.QueryRow(ctx, statement("submit"), int16(s.kind), s.node, s.key(), s.input, ms, s.again, in.Units,
+	err = db.QueryRow(ctx, statement("submit"), s.kind, s.node, s.key(), s.input, ms, s.again, in.Units,
 		message(in.Dir), s.phase, s.due.Milliseconds()).
 		Scan(&r.ID, &r.State, &same, &r.Result, &r.Text)
 	if err != nil {
@@ -178,7 +178,7 @@ func (s *submission) store(ctx context.Context, db store.Querier) (r Status, err
 // storeTargeted is store for a submission with work, which no worker may take without its target.
 func (s *submission) storeTargeted(ctx context.Context, tx pgx.Tx) (Status, error) {
 	r, err := s.store(ctx, tx)
-	if err == nil && r.State == contract.TaskWaiting {
+	if err == nil && r.State == contract.TaskStateWaiting {
 		err = setWork(ctx, tx, int64(r.ID), s.work, true)
 	}
 	return r, err
@@ -193,7 +193,7 @@ func (q *Queue) notifyWorkers(kind contract.TaskKind) {
 
 // Acquire assigns tasks to a worker. A request for PostInit with Max 0 may displace one that it has.
 func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
-	kinds := store.Column(r.Kinds, func(k *contract.TaskKind) int16 { return int16(*k) })
+	kinds := kindNames(r.Kinds...)
 	worker := r.Worker.Name()
 	limit := int(min(r.Max, 256))
 	disks := store.Column(r.Disks, func(secret *string) string { return contract.DiskName(*secret) })
@@ -299,7 +299,7 @@ func (q *Queue) CancelInit(ctx context.Context, nodes ...wire.NodeID) error {
 }
 
 func (q *Queue) cancel(ctx context.Context, nodes []wire.NodeID, kinds ...contract.TaskKind) error {
-	of := store.Column(kinds, func(k *contract.TaskKind) int16 { return int16(*k) })
+	of := kindNames(kinds...)
 	if err := store.Exec(ctx, q.db, statement("cancel"), nodes, of); err != nil {
 		return err
 	}
@@ -310,6 +310,16 @@ func (q *Queue) cancel(ctx context.Context, nodes []wire.NodeID, kinds ...contra
 // Proving returns the identities with an open proof.
 func (q *Queue) Proving(ctx context.Context) (map[wire.NodeID]bool, error) {
 	return store.Set[wire.NodeID](ctx, q.db, statement("proving"))
+}
+
+// kindNames returns the argument of a statement for some kinds. It leaves out kinds that only a newer worker knows.
+func kindNames(kinds ...contract.TaskKind) (names []string) {
+	for _, kind := range kinds {
+		if kind.Known() {
+			names = append(names, kind.String())
+		}
+	}
+	return names
 }
 
 // message limits a text to what rows and replies allow.

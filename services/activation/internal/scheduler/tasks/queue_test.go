@@ -153,9 +153,9 @@ func TestFinish_AcceptsOneResult(t *testing.T) {
 		return r
 	}
 	first := submit()
-	require.Equal(t, contract.TaskWaiting, first.State)
+	require.Equal(t, contract.TaskStateWaiting, first.State)
 	old := q.takeOne(t, "a", "disk", contract.PostProve)
-	require.Equal(t, contract.TaskRunning, submit().State)
+	require.Equal(t, contract.TaskStateRunning, submit().State)
 	back := old.end(contract.TaskRetry, "disk is full")
 	back.Delay = 3600_000
 	require.NoError(t, q.Finish(t.Context(), back))
@@ -173,7 +173,7 @@ func TestFinish_AcceptsOneResult(t *testing.T) {
 	other := &contract.PostProveResult{Post: wire.PostV1{Indices: []byte{2}}, Data: data(1)}
 	require.ErrorIs(t, q.Finish(t.Context(), done(task, other)), bus.Conflict)
 	again := submit()
-	require.Equal(t, contract.TaskCompleted, again.State)
+	require.Equal(t, contract.TaskStateCompleted, again.State)
 	require.Equal(t, protobuf.MustMarshal(result), again.Result)
 }
 
@@ -234,7 +234,7 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
 	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "b"}) // it was deleted
 	require.NoError(t, err)
-	require.Empty(t, q.trouble(t, 1), "the other copy is used")
+	require.Empty(t, q.unavailableReason(t, 1), "the other copy is used")
 	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "a"})
 	require.NoError(t, err)
 	_, ok, err := q.Info(t.Context(), node(1))
@@ -256,7 +256,7 @@ func TestReap_EndsLateTasks(t *testing.T) {
 	})
 	ended, err := q.Await(t.Context(), r.ID)
 	require.NoError(t, err)
-	require.Equal(t, contract.TaskRefused, ended.State)
+	require.Equal(t, contract.TaskStateFailed, ended.State)
 	require.Equal(t, "not done in time", ended.Text)
 
 	// A late proof is stored, and a repeated request returns it.
@@ -264,7 +264,7 @@ func TestReap_EndsLateTasks(t *testing.T) {
 	require.NoError(t, q.Finish(t.Context(), done(task, result)))
 	r, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
-	require.Equal(t, contract.TaskCompleted, r.State)
+	require.Equal(t, contract.TaskStateCompleted, r.State)
 	require.Equal(t, protobuf.MustMarshal(result), r.Result)
 }
 
@@ -472,5 +472,5 @@ func TestQueue_EmptyInputAndResult(t *testing.T) {
 	require.NoError(t, q.Finish(t.Context(), q.takeOne(t, "w", "", contract.K2Pow).end(contract.TaskDone, "")))
 	r, err := q.Submit(t.Context(), contract.K2Pow, node(1), nil, 0, false)
 	require.NoError(t, err)
-	require.Equal(t, contract.TaskCompleted, r.State)
+	require.Equal(t, contract.TaskStateCompleted, r.State)
 }

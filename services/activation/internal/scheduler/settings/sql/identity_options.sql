@@ -12,7 +12,7 @@ WITH saved AS (
 	RETURNING node_id
 )
 SELECT $3 > 0 AND EXISTS (SELECT FROM steps WHERE node_id = $1 AND remote)
-	OR EXISTS (SELECT FROM unbegun JOIN tasks AS t USING (node_id) WHERE t.kind = 1 AND t.state = 1 AND t.units <> $3)
+	OR EXISTS (SELECT FROM unbegun JOIN tasks AS t USING (node_id) WHERE t.kind = 'PostInit' AND t.state = 'waiting' AND t.units <> $3)
 
 -- name: with_units
 SELECT node_id FROM identity_options WHERE units > 0

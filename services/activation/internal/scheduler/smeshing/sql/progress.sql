@@ -30,8 +30,8 @@ VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (node_id) DO NOTHING
 -- name: had_data
 -- It selects what is wrong with the identity's data, whether it ever had any that was not
 -- requested to be initialized again, and whether it was proved.
-SELECT coalesce(s.trouble, ''),
-	NOT coalesce(s.reinitialize, false) AND (coalesce(s.finished OR s.trouble <> '', false)
+SELECT coalesce(s.unavailable_reason, ''),
+	NOT coalesce(s.reinitialize, false) AND (coalesce(s.finished OR s.unavailable_reason <> '', false)
 		OR EXISTS (SELECT FROM initializations WHERE node_id = $1 AND complete)
 		OR EXISTS (SELECT FROM initial_posts WHERE node_id = $1)
 		OR EXISTS (SELECT FROM atxs_of($1)) OR EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1)),

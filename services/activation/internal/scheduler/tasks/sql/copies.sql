@@ -51,7 +51,7 @@ WITH announced AS (
 		SELECT id FROM known WHERE node_id <> ALL ($15) AND (node_id, dir) NOT IN (SELECT node_id, dir FROM announced))
 ), outdated AS (
 	DELETE FROM tasks AS t USING changed AS c, post_data AS s
-	WHERE NOT c.same AND t.kind = 6 AND t.node_id = c.node_id AND t.key <> '' AND t.state IN (1, 2) AND s.node_id = c.node_id
+	WHERE NOT c.same AND t.kind = 'PostCheck' AND t.node_id = c.node_id AND t.key <> '' AND t.state IN ('waiting', 'running') AND s.node_id = c.node_id
 		AND (coalesce(t.target_place, s.place), coalesce(t.target_dir, s.dir)) = ($2, c.dir)
 )
 INSERT INTO copies (disk, place, node_id, dir, commitment, units, growing, nonce, complete, invalid, flaw, bytes, extent, stamp,
@@ -133,7 +133,7 @@ WHERE (node_id, disk, place, dir) = ($1, $2, $3, $4)
 WITH gone AS (
 	DELETE FROM copies WHERE (node_id, disk, place) = ($1, $2, $3) AND $4 IN (dir, '') AND NOT complete
 ), free AS (
-	UPDATE tasks SET target_disk = NULL, target_place = NULL, target_dir = NULL WHERE kind = 1 AND node_id = $1
+	UPDATE tasks SET target_disk = NULL, target_place = NULL, target_dir = NULL WHERE kind = 'PostInit' AND node_id = $1
 )
 UPDATE post_data SET disk = NULL, place = '', dir = '', complete = false WHERE node_id = $1 AND disk = $2 AND NOT finished
 

@@ -6,14 +6,14 @@ SELECT FROM post_data WHERE node_id = ANY ($1::bytea[]) ORDER BY node_id FOR UPD
 WITH marked AS (
 	UPDATE copies SET used = id = $15 WHERE node_id = $1 AND used <> (id = $15)
 ), requeued AS (
-	UPDATE tasks SET state = 1, worker = NULL, heartbeat = NULL, not_before = '-infinity'
-	WHERE $16 AND kind IN (2, 6, 8) AND node_id = $1 AND state IN (1, 2) AND target_disk IS NULL
+	UPDATE tasks SET state = 'waiting', worker = NULL, heartbeat = NULL, not_before = '-infinity'
+	WHERE $16 AND kind IN ('PostProve', 'PostCheck', 'PostRehearse') AND node_id = $1 AND state IN ('waiting', 'running') AND target_disk IS NULL
 ), outdated AS (
-	DELETE FROM tasks WHERE $16 AND kind = 6 AND node_id = $1 AND state IN (3, 4)
+	DELETE FROM tasks WHERE $16 AND kind = 'PostCheck' AND node_id = $1 AND state IN ('completed', 'failed', 'cancelled')
 )
 UPDATE post_data SET disk = nullif($2, ''), place = $3, dir = $4, commitment = nullif($5::bytea, decode(repeat('00', 32), 'hex')),
-	units = $6, growing = $7, nonce = $8, complete = $9, finished = $10, reinitialize = $11, trouble = $12, full_units = $13,
-	labels_per_unit = $14, moving_to = NULL, proved_by = CASE WHEN NOT $16 THEN proved_by END
+	units = $6, growing = $7, nonce = $8, complete = $9, finished = $10, reinitialize = $11, unavailable_reason = $12, full_units = $13,
+	labels_per_unit = $14, proved_by = CASE WHEN NOT $16 THEN proved_by END
 WHERE node_id = $1
 
 -- name: spend_confirmation
@@ -21,16 +21,16 @@ WHERE node_id = $1
 UPDATE identity_options SET shrink = false, deletable = 0 WHERE node_id = $1 AND units = $2 AND deletable = $3
 
 -- name: cancel_changes
-UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = 'cancelled', ended_at = clock.clock_timestamp()
-WHERE id = ANY ($1::bigint[]) AND state IN (1, 2)
+UPDATE tasks SET state = 'cancelled', worker = NULL, heartbeat = NULL, error = '', ended_at = clock.clock_timestamp()
+WHERE id = ANY ($1::bigint[]) AND state IN ('waiting', 'running')
 
 -- name: set_work
 -- With $8, the worker of the task must stop.
 UPDATE tasks SET target_disk = nullif($2, ''), target_place = nullif($3, ''), target_dir = CASE WHEN $2 <> '' THEN $4 END,
-	source_disk = $5, source_dir = $6, deletable = $7, state = CASE WHEN $8 THEN 1 ELSE state END,
+	source_disk = $5, source_dir = $6, deletable = $7, state = CASE WHEN $8 THEN 'waiting' ELSE state END,
 	worker = CASE WHEN NOT $8 THEN worker END, heartbeat = CASE WHEN NOT $8 THEN heartbeat END,
 	done = CASE WHEN $8 THEN 0 ELSE done END
-WHERE id = $1 AND state IN (1, 2)
+WHERE id = $1 AND state IN ('waiting', 'running')
 
 -- name: default_units
 -- Stores the size that the settings request of the identities $1: $4 for the supervised one $3, and otherwise $2. That
@@ -59,4 +59,4 @@ UPDATE copies SET preferred = used WHERE EXISTS (SELECT FROM ended) AND node_id 
 	SELECT node_id FROM copies WHERE node_id = ANY ($2::bytea[]) AND used AND disk <> $1 AND verified_at IS NOT NULL)
 
 -- name: lock_data_of
-SELECT FROM post_data WHERE node_id = (SELECT node_id FROM tasks WHERE id = $1 AND kind <> 3) FOR UPDATE
+SELECT FROM post_data WHERE node_id = (SELECT node_id FROM tasks WHERE id = $1 AND kind <> 'K2Pow') FOR UPDATE

@@ -1,9 +1,9 @@
 -- name: displace_init
 -- Requeues the least urgent initialization of worker $1 that has class 2 in init_candidates.
-UPDATE tasks SET state = 1, worker = NULL, heartbeat = NULL
-WHERE state = 2 AND worker = $1 AND id = (
+UPDATE tasks SET state = 'waiting', worker = NULL, heartbeat = NULL
+WHERE state = 'running' AND worker = $1 AND id = (
 	SELECT t.id FROM tasks AS t JOIN post_data AS s USING (node_id)
-	WHERE t.kind = 1 AND t.state = 2 AND t.worker = $1 AND CASE WHEN s.complete THEN t.units > s.units ELSE NOT s.finished END
+	WHERE t.kind = 'PostInit' AND t.state = 'running' AND t.worker = $1 AND CASE WHEN s.complete THEN t.units > s.units ELSE NOT s.finished END
 	ORDER BY t.registration DESC, t.id DESC LIMIT 1)
 
 -- name: init_candidates
@@ -19,12 +19,12 @@ FROM tasks AS t
 LEFT JOIN post_data AS s USING (node_id)
 LEFT JOIN identity_options AS o USING (node_id)
 LEFT JOIN drains AS d ON d.disk = s.disk
-WHERE t.kind = 1
-	AND (t.state = 1 OR t.state = 2 AND t.heartbeat < clock.clock_timestamp() - $3::bigint * interval '1 millisecond')
+WHERE t.kind = 'PostInit'
+	AND (t.state = 'waiting' OR t.state = 'running' AND t.heartbeat < clock.clock_timestamp() - $3::bigint * interval '1 millisecond')
 	AND t.not_before <= clock.clock_timestamp() AND t.deadline > clock.clock_timestamp()
 	AND CASE WHEN d.disk IS NOT NULL THEN t.source_disk <> ''
-		ELSE (s.disk IS NULL OR coalesce(t.target_disk, s.disk) = ANY ($2::text[])) AND coalesce(s.trouble, '') = '' END
-	AND CASE WHEN s.complete THEN NOT EXISTS (SELECT FROM tasks WHERE kind = 2 AND node_id = s.node_id AND state IN (1, 2)
+		ELSE (s.disk IS NULL OR coalesce(t.target_disk, s.disk) = ANY ($2::text[])) AND coalesce(s.unavailable_reason, '') = '' END
+	AND CASE WHEN s.complete THEN NOT EXISTS (SELECT FROM tasks WHERE kind = 'PostProve' AND node_id = s.node_id AND state IN ('waiting', 'running')
 		AND target_disk IS NULL AND (d.disk IS NULL OR heartbeat > clock.clock_timestamp() - interval '1 min'
 			OR (worker, id) IN (SELECT * FROM held_within(60000)))) ELSE true END
 	-- After an invalid result, other workers have a minute to take the task.
@@ -34,7 +34,7 @@ GROUP BY 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13
 
 -- name: init_running
 SELECT registration, units, done FROM tasks
-WHERE kind = 1 AND state = 2 AND heartbeat >= clock.clock_timestamp() - $1::bigint * interval '1 millisecond'
+WHERE kind = 'PostInit' AND state = 'running' AND heartbeat >= clock.clock_timestamp() - $1::bigint * interval '1 millisecond'
 
 -- name: init_speed
 -- The labels a second of all workers together: those of the running and the last initializations, by the time in which
@@ -42,9 +42,9 @@ WHERE kind = 1 AND state = 2 AND heartbeat >= clock.clock_timestamp() - $1::bigi
 WITH recent AS (
 	SELECT sum(done - measured_done)::float8 AS labels, range_agg(tstzrange(measured_at, advanced_at)) AS busy
 	FROM (
-		SELECT done, measured_done, measured_at, advanced_at FROM tasks WHERE kind = 1 AND state = 2
+		SELECT done, measured_done, measured_at, advanced_at FROM tasks WHERE kind = 'PostInit' AND state = 'running'
 		UNION ALL
-		(SELECT done, measured_done, measured_at, advanced_at FROM tasks WHERE kind = 1 AND state = 3 ORDER BY ended_at DESC LIMIT 100)
+		(SELECT done, measured_done, measured_at, advanced_at FROM tasks WHERE kind = 'PostInit' AND state = 'completed' ORDER BY ended_at DESC LIMIT 100)
 	) AS t
 	WHERE measured_done > 0 AND done > measured_done AND measured_at < advanced_at
 )
@@ -54,16 +54,16 @@ SELECT coalesce(labels / (SELECT sum(date_part('epoch', upper(r) - lower(r))) FR
 -- Assigns task $2 unless another worker was faster or the decision has changed. Its labels go to disk $3 at place $6.
 -- New data is placed there. Data of a drained disk stays until its new copy is verified.
 WITH next AS (
-	SELECT t.id, t.state = 2 AS lost,
+	SELECT t.id, t.state = 'running' AS lost,
 		CASE WHEN (t.target_disk, t.target_place) = ($3, $6) THEN t.target_dir WHEN s.disk = $3 THEN s.dir ELSE '' END AS dir
 	FROM tasks AS t LEFT JOIN post_data AS s USING (node_id)
 	WHERE t.id = $2 AND coalesce(t.target_disk, $3) = $3 AND coalesce(t.target_place, $6) = $6
 		AND (coalesce(t.target_disk, s.disk, $3) = $3 OR s.disk IN (SELECT disk FROM drains))
-		AND (t.state = 1
-			OR t.state = 2 AND t.heartbeat < clock.clock_timestamp() - $4::bigint * interval '1 millisecond')
+		AND (t.state = 'waiting'
+			OR t.state = 'running' AND t.heartbeat < clock.clock_timestamp() - $4::bigint * interval '1 millisecond')
 	FOR UPDATE OF t
 ), taken AS (
-	UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock.clock_timestamp(),
+	UPDATE tasks AS t SET state = 'running', worker = $1, attempts = t.attempts + 1, heartbeat = clock.clock_timestamp(),
 		error = '', taken_at = clock.clock_timestamp(), advanced_at = clock.clock_timestamp(),
 		measured_done = 0, registration = $5,
 		target_disk = $3, target_place = $6, target_dir = next.dir

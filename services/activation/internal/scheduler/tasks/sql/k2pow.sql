@@ -4,20 +4,20 @@
 WITH needed AS (
 	SELECT n.key, n.input, t.state, t.result
 	FROM unnest($4::bytea[], $5::bytea[]) AS n (key, input)
-	LEFT JOIN tasks AS t ON t.kind = 3 AND t.node_id = $2 AND t.key = n.key AND t.input = n.input
+	LEFT JOIN tasks AS t ON t.kind = 'K2Pow' AND t.node_id = $2 AND t.key = n.key AND t.input = n.input
 ), cancelled AS (
-	UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = 'cancelled', ended_at = clock.clock_timestamp()
-	WHERE kind = 3 AND node_id = $2 AND state IN (1, 2) AND substring(key FOR 8) = $3
+	UPDATE tasks SET state = 'cancelled', worker = NULL, heartbeat = NULL, error = '', ended_at = clock.clock_timestamp()
+	WHERE kind = 'K2Pow' AND node_id = $2 AND state IN ('waiting', 'running') AND substring(key FOR 8) = $3
 		AND key NOT IN (SELECT key FROM needed)
 ), added AS (
 	INSERT INTO tasks AS t (kind, node_id, key, input, deadline)
-	SELECT 3, $2, n.key, n.input, coalesce(nullif(p.deadline, 'infinity'), clock.clock_timestamp() + interval '1 day')
-	FROM needed AS n, tasks AS p WHERE p.id = $1 AND coalesce(n.state, 4) = 4
+	SELECT 'K2Pow', $2, n.key, n.input, coalesce(nullif(p.deadline, 'infinity'), clock.clock_timestamp() + interval '1 day')
+	FROM needed AS n, tasks AS p WHERE p.id = $1 AND (n.state IS NULL OR n.state IN ('failed', 'cancelled'))
 	ORDER BY n.key
-	ON CONFLICT (kind, node_id, key) DO UPDATE SET input = excluded.input, deadline = excluded.deadline, state = 1,
+	ON CONFLICT (kind, node_id, key) DO UPDATE SET input = excluded.input, deadline = excluded.deadline, state = 'waiting',
 		worker = NULL, heartbeat = NULL, result = NULL, ended_at = NULL, error = '', not_before = '-infinity'
-	WHERE t.state = 4 OR t.input <> excluded.input
+	WHERE t.state IN ('failed', 'cancelled') OR t.input <> excluded.input
 	RETURNING t.id
 )
-SELECT input, result FROM needed WHERE state = 3
+SELECT input, result FROM needed WHERE state = 'completed'
 UNION ALL (SELECT NULL, NULL FROM added LIMIT 1)

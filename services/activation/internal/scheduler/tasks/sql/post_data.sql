@@ -8,7 +8,7 @@ FROM post_data AS s WHERE node_id = $1 AND disk IS NOT NULL
 WITH copy AS (
 	DELETE FROM copies WHERE (node_id, disk, place) = ($1, $2, $3) AND $4 IN (dir, '')
 ), gone AS (
-	UPDATE post_data SET disk = NULL, commitment = NULL, units = 0, complete = false, nonce = NULL, finished = false, trouble = '', reinitialize = true,
+	UPDATE post_data SET disk = NULL, commitment = NULL, units = 0, complete = false, nonce = NULL, finished = false, unavailable_reason = '', reinitialize = true,
 		proved_by = NULL, place = '', dir = '', growing = 0, full_units = 0
 	WHERE node_id = $1
 ), first AS (
@@ -20,7 +20,7 @@ WITH copy AS (
 ), initial AS (
 	DELETE FROM initial_posts WHERE node_id = $1
 ), rehearsal AS (
-	DELETE FROM tasks WHERE kind = 8 AND node_id = $1
+	DELETE FROM tasks WHERE kind = 'PostRehearse' AND node_id = $1
 )
 DELETE FROM initializations WHERE node_id = $1
 
@@ -59,7 +59,7 @@ WITH requested AS (
 	INSERT INTO post_data AS s (node_id, reinitialize)
 	SELECT $1, true WHERE NOT EXISTS (SELECT FROM steps WHERE node_id = $1 AND remote)
 		OR EXISTS (SELECT FROM post_data WHERE node_id = $1 AND commitment IS NOT NULL)
-	ON CONFLICT (node_id) DO UPDATE SET reinitialize = true, trouble = '', proved_by = NULL, disk = CASE
+	ON CONFLICT (node_id) DO UPDATE SET reinitialize = true, unavailable_reason = '', proved_by = NULL, disk = CASE
 		WHEN EXISTS (SELECT FROM disks AS d JOIN workers AS w ON w.name = d.worker
 			WHERE d.name = s.disk AND s.place IN (d.place, '') AND d.present AND coalesce(d.status->>'error', '') = ''
 				AND w.seen > clock.clock_timestamp() - interval '12 s') THEN s.disk END
@@ -73,12 +73,12 @@ WITH requested AS (
 SELECT coalesce(commitment, ''), units FROM requested
 
 -- name: report_data
-UPDATE post_data AS s SET reported = trouble WHERE reported <> trouble
+UPDATE post_data AS s SET reported_reason = unavailable_reason WHERE reported_reason <> unavailable_reason
 	AND NOT EXISTS (SELECT FROM signing_records AS r WHERE r.stopped AND r.node_id = s.node_id)
-RETURNING node_id, trouble, coalesce(commitment, '\x0000000000000000000000000000000000000000000000000000000000000000')
+RETURNING node_id, unavailable_reason, coalesce(commitment, '\x0000000000000000000000000000000000000000000000000000000000000000')
 
 -- name: unavailable
 -- Exported identities, and those without a key on this node, need no data.
-SELECT count(*)::float8 FROM post_data AS s WHERE trouble <> ''
+SELECT count(*)::float8 FROM post_data AS s WHERE unavailable_reason <> ''
 	AND EXISTS (SELECT FROM members AS m WHERE position(s.node_id IN m.identities) > 0)
 	AND NOT EXISTS (SELECT FROM signing_records AS r WHERE r.stopped AND r.node_id = s.node_id)

@@ -4,7 +4,7 @@
 -- wrong labels that are known, so they stay until the files change.
 WITH busy AS MATERIALIZED (
 	SELECT DISTINCT coalesce(t.target_disk, s.disk) AS disk FROM tasks AS t JOIN post_data AS s USING (node_id)
-	WHERE t.kind = 2 AND t.state IN (1, 2) AND s.complete
+	WHERE t.kind = 'PostProve' AND t.state IN ('waiting', 'running') AND s.complete
 )
 SELECT node_id, used, disk, place, dir FROM copies AS c
 WHERE disk = ANY ($1::text[]) AND starts_with(place, $3) AND complete
@@ -13,7 +13,7 @@ WHERE disk = ANY ($1::text[]) AND starts_with(place, $3) AND complete
 	AND ($2 > 0 OR EXISTS (SELECT FROM copies WHERE node_id = c.node_id AND NOT used))
 	AND disk NOT IN (SELECT disk FROM busy WHERE disk IS NOT NULL)
 	AND (disk, place) IN (SELECT name, place FROM disks WHERE present AND coalesce(status->>'error', '') = '')
-	AND NOT EXISTS (SELECT FROM tasks WHERE kind IN (6, 7) AND node_id = c.node_id AND state IN (1, 2)
+	AND NOT EXISTS (SELECT FROM tasks WHERE kind IN ('PostCheck', 'PostRepair') AND node_id = c.node_id AND state IN ('waiting', 'running')
 		AND coalesce((target_place, target_dir) = (c.place, c.dir), c.used))
 ORDER BY sampled_at, used LIMIT 1
 

@@ -1,0 +1,59 @@
+package contract
+
+import (
+	"cmp"
+	"database/sql/driver"
+	"maps"
+	"slices"
+)
+
+// taskKindNames has the one name of each kind. The Postgres enum task_kind, the subjects of Work, the metrics and the
+// API all use it.
+var taskKindNames = map[TaskKind]string{
+	PostInit:     "PostInit",
+	PostProve:    "PostProve",
+	K2Pow:        "K2Pow",
+	PostDelete:   "PostDelete",
+	PostCheck:    "PostCheck",
+	PostRepair:   "PostRepair",
+	PostRehearse: "PostRehearse",
+}
+
+// TaskKinds returns all kinds.
+func TaskKinds() []TaskKind { return slices.Sorted(maps.Keys(taskKindNames)) }
+
+// Known reports whether this release has the kind.
+func (k TaskKind) Known() bool { return taskKindNames[k] != "" }
+
+// OnDisk reports whether the task needs the identity's PoST data.
+func (k TaskKind) OnDisk() bool { return k.Known() && k != K2Pow }
+
+// String returns the kind's name.
+func (k TaskKind) String() string { return cmp.Or(taskKindNames[k], "unknown") }
+
+// Value implements driver.Valuer.
+func (k TaskKind) Value() (driver.Value, error) { return k.String(), nil }
+
+// Scan implements sql.Scanner. NULL and the kinds of newer releases become a kind that is not Known, so that a release
+// can read the queue while a newer release runs beside it.
+func (k *TaskKind) Scan(column any) error {
+	*k = 0
+	for kind, name := range taskKindNames {
+		if column == name {
+			*k = kind
+		}
+	}
+	return nil
+}
+
+// TaskState is a value of the Postgres enum task_state. Activation's package tasks describes the transitions.
+type TaskState string
+
+// A task is open while it is waiting or running. In the other states it has ended.
+const (
+	TaskStateWaiting   TaskState = "waiting"
+	TaskStateRunning   TaskState = "running"
+	TaskStateCompleted TaskState = "completed"
+	TaskStateFailed    TaskState = "failed"
+	TaskStateCancelled TaskState = "cancelled"
+)
