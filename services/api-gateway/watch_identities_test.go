@@ -36,7 +36,7 @@ func TestWatchIdentities_FollowsRows_Integration(t *testing.T) {
 	}
 
 	a := one(`INSERT INTO identity_options VALUES (sha256('a'), 'a.key', 2, NULL, 'a-data')`)
-	require.Equal(t, []any{"a.key", "pending", "a-data"}, []any{a.Name, a.State, a.Options.Placement})
+	require.Equal(t, []any{"a.key", "pending", "a-data"}, []any{a.Name, a.State.String(), a.Options.Placement})
 
 	b := one(`INSERT INTO steps (node_id, name, step, publish_epoch)
 		VALUES (sha256('b'), 'b.key', 'waiting_for_poet', 7)`)

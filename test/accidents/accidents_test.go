@@ -114,7 +114,9 @@ func TestKnownFaults(t *testing.T) {
 	t.Run("a backup from before the ATX is restored in its epoch", func(t *testing.T) {
 		w := newWorld(t, 16) // long enough for a restore and a start
 		f := w.newFarm(1, 1)
-		f.await("register", func(_ wire.NodeID, i *pb.Identity) bool { return i.State == "waiting_for_poet" })
+		f.await("register", func(_ wire.NodeID, i *pb.Identity) bool {
+			return i.State == pb.IdentityState_waiting_for_poet
+		})
 		f.backUp()
 		f.await("publish", func(id wire.NodeID, _ *pb.Identity) bool { return w.observer.Last(id).PublishEpoch > 0 })
 		w.pass(9 * time.Second) // until peers no longer offer the ATXs by gossip

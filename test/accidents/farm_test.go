@@ -126,7 +126,7 @@ func (f *farm) settle() {
 	since, broken := f.w.epoch(), false
 	f.await("publish", func(id wire.NodeID, i *pb.Identity) bool {
 		last := f.w.observer.Last(id)
-		if i.State != "halted" {
+		if i.State != pb.IdentityState_halted {
 			return last.PublishEpoch > since
 		}
 		require.LessOrEqual(f.t, last.PublishEpoch, f.w.restarted, "%s is halted without need: %s", i.Name, i.Note)

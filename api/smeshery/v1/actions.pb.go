@@ -730,8 +730,8 @@ type SetUnitsRequest struct {
 	Shrink bool `protobuf:"varint,3,opt,name=shrink,proto3" json:"shrink,omitempty"`
 	// Only returns the changes, and is not audited.
 	DryRun bool `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
-	// The most bytes that shrink confirms: the sum of SizeChange.deletable in a dry run. With 0 it confirms only the units
-	// that complete data loses, and no labels of an unfinished growth.
+	// The most bytes that shrink confirms: the sum of SizeChange.deletable in a dry run. With 0 it confirms only the
+	// units that complete data loses, and no labels of an unfinished growth.
 	Deletable     uint64 `protobuf:"varint,5,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1097,19 +1097,13 @@ func (x *DrainDiskResponse) GetObstacle() string {
 
 type ImportKeyRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	// Of its key file: NAME.key.
-	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// These and shrink replace the options of the identity; see IdentityOptions.
-	Units     uint32       `protobuf:"varint,3,opt,name=units,proto3" json:"units,omitempty"`
-	Coinbase  string       `protobuf:"bytes,4,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
-	Placement string       `protobuf:"bytes,5,opt,name=placement,proto3" json:"placement,omitempty"`
-	Transfer  *KeyTransfer `protobuf:"bytes,6,opt,name=transfer,proto3" json:"transfer,omitempty"`
-	// Empty retains the stored or transferred one; "-" is the node's. It may cost an epoch: see SetSchedule's dry run.
-	Schedule string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
-	// As in IdentityOptions.
-	Shrink        bool   `protobuf:"varint,11,opt,name=shrink,proto3" json:"shrink,omitempty"`
-	Deletable     uint64 `protobuf:"varint,12,opt,name=deletable,proto3" json:"deletable,omitempty"`
+	Id    string                 `protobuf:"bytes,7,opt,name=id,proto3" json:"id,omitempty"`
+	// The name of the key file: NAME.key.
+	Name     string       `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Transfer *KeyTransfer `protobuf:"bytes,6,opt,name=transfer,proto3" json:"transfer,omitempty"`
+	// These replace all options of the identity, with one exception: an empty schedule keeps the stored or transferred
+	// schedule, and "-" selects the node's. Another schedule may cost an epoch: see SetSchedule's dry run.
+	Options       *IdentityOptions `protobuf:"bytes,8,opt,name=options,proto3" json:"options,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1158,27 +1152,6 @@ func (x *ImportKeyRequest) GetName() string {
 	return ""
 }
 
-func (x *ImportKeyRequest) GetUnits() uint32 {
-	if x != nil {
-		return x.Units
-	}
-	return 0
-}
-
-func (x *ImportKeyRequest) GetCoinbase() string {
-	if x != nil {
-		return x.Coinbase
-	}
-	return ""
-}
-
-func (x *ImportKeyRequest) GetPlacement() string {
-	if x != nil {
-		return x.Placement
-	}
-	return ""
-}
-
 func (x *ImportKeyRequest) GetTransfer() *KeyTransfer {
 	if x != nil {
 		return x.Transfer
@@ -1186,25 +1159,11 @@ func (x *ImportKeyRequest) GetTransfer() *KeyTransfer {
 	return nil
 }
 
-func (x *ImportKeyRequest) GetSchedule() string {
+func (x *ImportKeyRequest) GetOptions() *IdentityOptions {
 	if x != nil {
-		return x.Schedule
+		return x.Options
 	}
-	return ""
-}
-
-func (x *ImportKeyRequest) GetShrink() bool {
-	if x != nil {
-		return x.Shrink
-	}
-	return false
-}
-
-func (x *ImportKeyRequest) GetDeletable() uint64 {
-	if x != nil {
-		return x.Deletable
-	}
-	return 0
+	return nil
 }
 
 // KeyTransfer is a key, with its owner's statement that no other node signs with it.
@@ -1213,7 +1172,7 @@ type KeyTransfer struct {
 	Ticket string                 `protobuf:"bytes,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
 	// Encrypted with the node's key-transfer-secret-file. The encryption authenticates the other fields, too.
 	SealedKey []byte `protobuf:"bytes,2,opt,name=sealed_key,json=sealedKey,proto3" json:"sealed_key,omitempty"`
-	// Those of the identity's last retirement or export; optional.
+	// The records from the identity's last retirement or export; optional.
 	Records []byte `protobuf:"bytes,3,opt,name=records,proto3" json:"records,omitempty"`
 	// The key has just been generated, so it signs without listening.
 	Generated     bool `protobuf:"varint,4,opt,name=generated,proto3" json:"generated,omitempty"`
@@ -1397,7 +1356,7 @@ func (x *RetireIdentityRequest) GetName() string {
 
 type RetireIdentityResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Those of ExportIdentity; empty if the identity could not be exported.
+	// The records that ExportIdentity returns; empty if the identity could not be exported.
 	Records []byte `protobuf:"bytes,1,opt,name=records,proto3" json:"records,omitempty"`
 	// When signing ended.
 	Since         *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=since,proto3" json:"since,omitempty"`
@@ -1723,7 +1682,7 @@ var File_api_smeshery_v1_actions_proto protoreflect.FileDescriptor
 
 const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\n" +
-	"\x1dapi/smeshery/v1/actions.proto\x12\vsmeshery.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\xac\x01\n" +
+	"\x1dapi/smeshery/v1/actions.proto\x12\vsmeshery.v1\x1a\x1aapi/smeshery/v1/node.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xac\x01\n" +
 	"\x06Action\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x14\n" +
@@ -1800,18 +1759,13 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x06copied\x18\x02 \x01(\rR\x06copied\x12 \n" +
 	"\vinitialized\x18\x03 \x01(\rR\vinitialized\x12!\n" +
 	"\fwithout_room\x18\x04 \x01(\rR\vwithoutRoom\x12\x1a\n" +
-	"\bobstacle\x18\x05 \x01(\tR\bobstacle\"\x8e\x02\n" +
+	"\bobstacle\x18\x05 \x01(\tR\bobstacle\"\xb6\x01\n" +
 	"\x10ImportKeyRequest\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
-	"\x05units\x18\x03 \x01(\rR\x05units\x12\x1a\n" +
-	"\bcoinbase\x18\x04 \x01(\tR\bcoinbase\x12\x1c\n" +
-	"\tplacement\x18\x05 \x01(\tR\tplacement\x124\n" +
-	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\x12\x1a\n" +
-	"\bschedule\x18\n" +
-	" \x01(\tR\bschedule\x12\x16\n" +
-	"\x06shrink\x18\v \x01(\bR\x06shrink\x12\x1c\n" +
-	"\tdeletable\x18\f \x01(\x04R\tdeletable\"|\n" +
+	"\x02id\x18\a \x01(\tR\x02id\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x124\n" +
+	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\x126\n" +
+	"\aoptions\x18\b \x01(\v2\x1c.smeshery.v1.IdentityOptionsR\aoptionsJ\x04\b\x01\x10\x02J\x04\b\x03\x10\x06J\x04\b\n" +
+	"\x10\r\"|\n" +
 	"\vKeyTransfer\x12\x16\n" +
 	"\x06ticket\x18\x01 \x01(\tR\x06ticket\x12\x1d\n" +
 	"\n" +
@@ -1906,6 +1860,7 @@ var file_api_smeshery_v1_actions_proto_goTypes = []any{
 	(*ListActionsRequest)(nil),     // 25: smeshery.v1.ListActionsRequest
 	(*ListActionsResponse)(nil),    // 26: smeshery.v1.ListActionsResponse
 	(*timestamppb.Timestamp)(nil),  // 27: google.protobuf.Timestamp
+	(*IdentityOptions)(nil),        // 28: smeshery.v1.IdentityOptions
 }
 var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
 	27, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
@@ -1917,43 +1872,44 @@ var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
 	13, // 6: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
 	1,  // 7: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
 	17, // 8: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	27, // 9: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
-	1,  // 10: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	2,  // 11: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	3,  // 12: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	4,  // 13: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	5,  // 14: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	6,  // 15: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
-	9,  // 16: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	10, // 17: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	11, // 18: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
-	14, // 19: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
-	16, // 20: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	19, // 21: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	21, // 22: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
-	23, // 23: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	24, // 24: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
-	25, // 25: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	1,  // 26: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	1,  // 27: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	1,  // 28: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	1,  // 29: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	7,  // 30: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	1,  // 31: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	1,  // 32: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	12, // 33: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
-	15, // 34: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
-	18, // 35: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	20, // 36: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	22, // 37: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	1,  // 38: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	1,  // 39: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
-	26, // 40: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	26, // [26:41] is the sub-list for method output_type
-	11, // [11:26] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	28, // 9: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
+	27, // 10: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	1,  // 11: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	2,  // 12: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	3,  // 13: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	4,  // 14: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	5,  // 15: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	6,  // 16: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
+	9,  // 17: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	10, // 18: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	11, // 19: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
+	14, // 20: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
+	16, // 21: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	19, // 22: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	21, // 23: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	23, // 24: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	24, // 25: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
+	25, // 26: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	1,  // 27: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	1,  // 28: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	1,  // 29: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	1,  // 30: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	7,  // 31: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	1,  // 32: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	1,  // 33: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	12, // 34: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	15, // 35: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	18, // 36: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	20, // 37: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	22, // 38: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	1,  // 39: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	1,  // 40: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
+	26, // 41: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	27, // [27:42] is the sub-list for method output_type
+	12, // [12:27] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_actions_proto_init() }
@@ -1961,6 +1917,7 @@ func file_api_smeshery_v1_actions_proto_init() {
 	if File_api_smeshery_v1_actions_proto != nil {
 		return
 	}
+	file_api_smeshery_v1_node_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -47,7 +47,7 @@ const (
 type ActionServiceClient interface {
 	// StartSmeshing resumes the work on ATXs, for all identities.
 	StartSmeshing(ctx context.Context, in *StartSmeshingRequest, opts ...grpc.CallOption) (*Action, error)
-	// StopSmeshing stops the work on ATXs, for all identities. Their data and progress are retained.
+	// StopSmeshing stops the work on ATXs, for all identities. Their data and progress are kept.
 	StopSmeshing(ctx context.Context, in *StopSmeshingRequest, opts ...grpc.CallOption) (*Action, error)
 	// AddIdentities creates keys on the node. They never leave it.
 	AddIdentities(ctx context.Context, in *AddIdentitiesRequest, opts ...grpc.CallOption) (*Action, error)
@@ -57,10 +57,10 @@ type ActionServiceClient interface {
 	// not audited. FAILED_PRECONDITION: the change may cost an epoch and that was not accepted, or all PoETs of the
 	// schedule state another phase shift.
 	SetSchedule(ctx context.Context, in *SetScheduleRequest, opts ...grpc.CallOption) (*SetScheduleResponse, error)
-	// InitializeData requests that the missing PoST data of an identity is initialized. Labels on disk are retained.
+	// InitializeData requests that the missing PoST data of an identity is initialized. Labels on disk are kept.
 	InitializeData(ctx context.Context, in *InitializeDataRequest, opts ...grpc.CallOption) (*Action, error)
 	// CheckData requests that a sample of an identity's labels is computed again and compared. The result is
-	// that of a task in NodeService.GetIdentity.
+	// shown as a task in NodeService.GetIdentity.
 	CheckData(ctx context.Context, in *CheckDataRequest, opts ...grpc.CallOption) (*Action, error)
 	// SetUnits changes the size of identities' PoST data. They prove with their old size until the change is complete.
 	// FAILED_PRECONDITION: a disk lacks room, or labels would be deleted without shrink; nothing was changed.
@@ -255,7 +255,7 @@ func (c *actionServiceClient) ListActions(ctx context.Context, in *ListActionsRe
 type ActionServiceServer interface {
 	// StartSmeshing resumes the work on ATXs, for all identities.
 	StartSmeshing(context.Context, *StartSmeshingRequest) (*Action, error)
-	// StopSmeshing stops the work on ATXs, for all identities. Their data and progress are retained.
+	// StopSmeshing stops the work on ATXs, for all identities. Their data and progress are kept.
 	StopSmeshing(context.Context, *StopSmeshingRequest) (*Action, error)
 	// AddIdentities creates keys on the node. They never leave it.
 	AddIdentities(context.Context, *AddIdentitiesRequest) (*Action, error)
@@ -265,10 +265,10 @@ type ActionServiceServer interface {
 	// not audited. FAILED_PRECONDITION: the change may cost an epoch and that was not accepted, or all PoETs of the
 	// schedule state another phase shift.
 	SetSchedule(context.Context, *SetScheduleRequest) (*SetScheduleResponse, error)
-	// InitializeData requests that the missing PoST data of an identity is initialized. Labels on disk are retained.
+	// InitializeData requests that the missing PoST data of an identity is initialized. Labels on disk are kept.
 	InitializeData(context.Context, *InitializeDataRequest) (*Action, error)
 	// CheckData requests that a sample of an identity's labels is computed again and compared. The result is
-	// that of a task in NodeService.GetIdentity.
+	// shown as a task in NodeService.GetIdentity.
 	CheckData(context.Context, *CheckDataRequest) (*Action, error)
 	// SetUnits changes the size of identities' PoST data. They prove with their old size until the change is complete.
 	// FAILED_PRECONDITION: a disk lacks room, or labels would be deleted without shrink; nothing was changed.

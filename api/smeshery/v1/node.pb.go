@@ -26,6 +26,112 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// IdentityState is what an identity does now. docs/concepts/identities.md explains each state.
+//
+// The values are in lower case, against the custom of protobuf. So a state has the same name in JSON as in the
+// database, in metrics, in filters, and in the status of the Kubernetes resource.
+type IdentityState int32
+
+const (
+	IdentityState_identity_state_unspecified IdentityState = 0
+	// The identity was just imported, and has not begun its first step.
+	IdentityState_pending IdentityState = 1
+	// These are the steps towards an ATX, in their order.
+	IdentityState_waiting_for_data   IdentityState = 2
+	IdentityState_initializing       IdentityState = 3
+	IdentityState_initial_proof      IdentityState = 4
+	IdentityState_waiting_for_sync   IdentityState = 5
+	IdentityState_waiting_for_window IdentityState = 6
+	IdentityState_registering        IdentityState = 7
+	IdentityState_waiting_for_poet   IdentityState = 8
+	IdentityState_proving            IdentityState = 9
+	IdentityState_waiting_to_publish IdentityState = 10
+	IdentityState_publishing         IdentityState = 11
+	IdentityState_published          IdentityState = 12
+	// Smeshing is turned off.
+	IdentityState_stopped IdentityState = 13
+	// The node does not sign for the identity, because that could cancel it.
+	IdentityState_halted IdentityState = 14
+	// The identity has left this node, or is proven malicious.
+	IdentityState_retired IdentityState = 15
+	// No running process of the node has the key.
+	IdentityState_no_key IdentityState = 16
+	// Neither the node nor its peers have the identity's last ATX. Only a history has this value: the present state of
+	// such an identity is halted.
+	IdentityState_chain_broken IdentityState = 17
+)
+
+// Enum value maps for IdentityState.
+var (
+	IdentityState_name = map[int32]string{
+		0:  "identity_state_unspecified",
+		1:  "pending",
+		2:  "waiting_for_data",
+		3:  "initializing",
+		4:  "initial_proof",
+		5:  "waiting_for_sync",
+		6:  "waiting_for_window",
+		7:  "registering",
+		8:  "waiting_for_poet",
+		9:  "proving",
+		10: "waiting_to_publish",
+		11: "publishing",
+		12: "published",
+		13: "stopped",
+		14: "halted",
+		15: "retired",
+		16: "no_key",
+		17: "chain_broken",
+	}
+	IdentityState_value = map[string]int32{
+		"identity_state_unspecified": 0,
+		"pending":                    1,
+		"waiting_for_data":           2,
+		"initializing":               3,
+		"initial_proof":              4,
+		"waiting_for_sync":           5,
+		"waiting_for_window":         6,
+		"registering":                7,
+		"waiting_for_poet":           8,
+		"proving":                    9,
+		"waiting_to_publish":         10,
+		"publishing":                 11,
+		"published":                  12,
+		"stopped":                    13,
+		"halted":                     14,
+		"retired":                    15,
+		"no_key":                     16,
+		"chain_broken":               17,
+	}
+)
+
+func (x IdentityState) Enum() *IdentityState {
+	p := new(IdentityState)
+	*p = x
+	return p
+}
+
+func (x IdentityState) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (IdentityState) Descriptor() protoreflect.EnumDescriptor {
+	return file_api_smeshery_v1_node_proto_enumTypes[0].Descriptor()
+}
+
+func (IdentityState) Type() protoreflect.EnumType {
+	return &file_api_smeshery_v1_node_proto_enumTypes[0]
+}
+
+func (x IdentityState) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use IdentityState.Descriptor instead.
+func (IdentityState) EnumDescriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{0}
+}
+
 // SigningState is whether the node signs for an identity; see docs/concepts/signing.md.
 type SigningState int32
 
@@ -69,11 +175,11 @@ func (x SigningState) String() string {
 }
 
 func (SigningState) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_smeshery_v1_node_proto_enumTypes[0].Descriptor()
+	return file_api_smeshery_v1_node_proto_enumTypes[1].Descriptor()
 }
 
 func (SigningState) Type() protoreflect.EnumType {
-	return &file_api_smeshery_v1_node_proto_enumTypes[0]
+	return &file_api_smeshery_v1_node_proto_enumTypes[1]
 }
 
 func (x SigningState) Number() protoreflect.EnumNumber {
@@ -82,7 +188,7 @@ func (x SigningState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use SigningState.Descriptor instead.
 func (SigningState) EnumDescriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{0}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{1}
 }
 
 type GetStatusRequest struct {
@@ -184,7 +290,7 @@ type Status struct {
 	Clock *Clock       `protobuf:"bytes,16,opt,name=clock,proto3" json:"clock,omitempty"`
 	// After applied_layer; empty before the first layer with a state.
 	StateRoot string `protobuf:"bytes,17,opt,name=state_root,json=stateRoot,proto3" json:"state_root,omitempty"`
-	// Those of the last nine layers that have an output of hare or are applied, ascending.
+	// The layers among the last nine that have an output of hare or are applied, ascending.
 	Layers []*Layer `protobuf:"bytes,18,rep,name=layers,proto3" json:"layers,omitempty"`
 	// Of the coinbase.
 	Balance uint64 `protobuf:"varint,19,opt,name=balance,proto3" json:"balance,omitempty"`
@@ -704,12 +810,12 @@ func (x *Layer) GetBlock() string {
 	return ""
 }
 
-// IdentityStep is what an identity does now. The first four fields are those of Identity.
+// IdentityStep is what an identity does now. The first four fields are the same as in Identity.
 type IdentityStep struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Name  string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	State string                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
+	State IdentityState          `protobuf:"varint,8,opt,name=state,proto3,enum=smeshery.v1.IdentityState" json:"state,omitempty"`
 	Note  string                 `protobuf:"bytes,4,opt,name=note,proto3" json:"note,omitempty"`
 	// Of the ATX that it works on or has just published; 0 if there is none.
 	PublishEpoch uint32 `protobuf:"varint,5,opt,name=publish_epoch,json=publishEpoch,proto3" json:"publish_epoch,omitempty"`
@@ -764,11 +870,11 @@ func (x *IdentityStep) GetName() string {
 	return ""
 }
 
-func (x *IdentityStep) GetState() string {
+func (x *IdentityStep) GetState() IdentityState {
 	if x != nil {
 		return x.State
 	}
-	return ""
+	return IdentityState_identity_state_unspecified
 }
 
 func (x *IdentityStep) GetNote() string {
@@ -1109,7 +1215,7 @@ func (x *Totals) GetLastRewardLayer() uint32 {
 
 type StateCount struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
-	State      string                 `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
+	State      IdentityState          `protobuf:"varint,7,opt,name=state,proto3,enum=smeshery.v1.IdentityState" json:"state,omitempty"`
 	Identities uint32                 `protobuf:"varint,2,opt,name=identities,proto3" json:"identities,omitempty"`
 	// The highest publish_epoch, the latest until, the mean step_done and one note of these identities.
 	PublishEpoch  uint32                 `protobuf:"varint,3,opt,name=publish_epoch,json=publishEpoch,proto3" json:"publish_epoch,omitempty"`
@@ -1150,11 +1256,11 @@ func (*StateCount) Descriptor() ([]byte, []int) {
 	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
 }
 
-func (x *StateCount) GetState() string {
+func (x *StateCount) GetState() IdentityState {
 	if x != nil {
 		return x.State
 	}
-	return ""
+	return IdentityState_identity_state_unspecified
 }
 
 func (x *StateCount) GetIdentities() uint32 {
@@ -1669,14 +1775,14 @@ type ListIdentitiesRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A part of the name, or the start of the id.
 	Query string `protobuf:"bytes,1,opt,name=query,proto3" json:"query,omitempty"`
-	// A state, or "attention" for identities with a note; empty is all.
+	// The name of an IdentityState, or "attention" for identities with a note; empty is all.
 	State string `protobuf:"bytes,2,opt,name=state,proto3" json:"state,omitempty"`
 	// name (default), state, units, data, weight, eligibilities, reward, lost or deadline. A leading "-" reverses it.
 	Sort   string `protobuf:"bytes,3,opt,name=sort,proto3" json:"sort,omitempty"`
 	Offset uint32 `protobuf:"varint,4,opt,name=offset,proto3" json:"offset,omitempty"`
 	// At most 1,000, which is also the default.
 	Limit uint32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
-	// Only identities whose data is there: the name of a storage worker, that of a disk, or WORKER:DISK.
+	// Only identities whose data is there: the name of a storage worker, the name of a disk, or WORKER:DISK.
 	Placement     string `protobuf:"bytes,6,opt,name=placement,proto3" json:"placement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1921,16 +2027,15 @@ type Identity struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Of its key file.
-	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// The step towards its next ATX, such as "waiting_for_poet"; docs/concepts/identities.md lists all.
-	State string                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
+	Name  string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	State IdentityState          `protobuf:"varint,12,opt,name=state,proto3,enum=smeshery.v1.IdentityState" json:"state,omitempty"`
 	Since *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=since,proto3" json:"since,omitempty"`
 	// Why it needs attention; empty if it does not.
 	Note  string `protobuf:"bytes,5,opt,name=note,proto3" json:"note,omitempty"`
 	Units uint32 `protobuf:"varint,6,opt,name=units,proto3" json:"units,omitempty"`
 	// The labels of its PoST data.
 	Data *Progress `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
-	// Weight and eligibilities are those of the present epoch.
+	// Weight and eligibilities are for the present epoch.
 	Weight        uint64         `protobuf:"varint,8,opt,name=weight,proto3" json:"weight,omitempty"`
 	Eligibilities *Eligibilities `protobuf:"bytes,9,opt,name=eligibilities,proto3" json:"eligibilities,omitempty"`
 	LastReward    *Reward        `protobuf:"bytes,10,opt,name=last_reward,json=lastReward,proto3" json:"last_reward,omitempty"`
@@ -1999,11 +2104,11 @@ func (x *Identity) GetName() string {
 	return ""
 }
 
-func (x *Identity) GetState() string {
+func (x *Identity) GetState() IdentityState {
 	if x != nil {
 		return x.State
 	}
-	return ""
+	return IdentityState_identity_state_unspecified
 }
 
 func (x *Identity) GetSince() *timestamppb.Timestamp {
@@ -2132,20 +2237,20 @@ func (x *Identity) GetNextSchedule() string {
 	return ""
 }
 
-// IdentityOptions are the settings of one identity. Zero values are those of the node.
+// IdentityOptions are the settings of one identity. A zero value selects the setting of the node.
 type IdentityOptions struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The size of its PoST data. Smaller data grows; larger data shrinks only with shrink.
 	Units    uint32 `protobuf:"varint,1,opt,name=units,proto3" json:"units,omitempty"`
 	Coinbase string `protobuf:"bytes,2,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
-	// Where new PoST data may be placed: the name of a storage worker, that of a disk, or WORKER:DISK. Empty is any
+	// Where new PoST data may be placed: the name of a storage worker, the name of a disk, or WORKER:DISK. Empty is any
 	// disk. Existing data is used wherever it is.
 	Placement string `protobuf:"bytes,3,opt,name=placement,proto3" json:"placement,omitempty"`
 	// The name of a PoET schedule, or auto.
 	Schedule string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
 	// Confirms that the labels beyond units are deleted. The node resets it when they are gone.
 	Shrink bool `protobuf:"varint,11,opt,name=shrink,proto3" json:"shrink,omitempty"`
-	// The most bytes that shrink confirms; 0 is those of the units that complete data loses.
+	// The most bytes that shrink confirms. With 0 it confirms the units that complete data loses.
 	Deletable     uint64 `protobuf:"varint,12,opt,name=deletable,proto3" json:"deletable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3015,9 +3120,10 @@ func (x *IdentityEpoch) GetRewards() uint64 {
 	return 0
 }
 
+// Step is a state that an identity has entered.
 type Step struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Name  IdentityState          `protobuf:"varint,4,opt,name=name,proto3,enum=smeshery.v1.IdentityState" json:"name,omitempty"`
 	Began *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=began,proto3" json:"began,omitempty"`
 	// The cause of its last failure, also if a retry succeeded.
 	Failure       string `protobuf:"bytes,3,opt,name=failure,proto3" json:"failure,omitempty"`
@@ -3055,11 +3161,11 @@ func (*Step) Descriptor() ([]byte, []int) {
 	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
-func (x *Step) GetName() string {
+func (x *Step) GetName() IdentityState {
 	if x != nil {
 		return x.Name
 	}
-	return ""
+	return IdentityState_identity_state_unspecified
 }
 
 func (x *Step) GetBegan() *timestamppb.Timestamp {
@@ -3459,8 +3565,8 @@ func (x *Copy) GetNote() string {
 // K2PowWork is the work for post-workers without disks. None is needed while open is 0 and expected is far away.
 type K2PowWork struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// K2Pow tasks that wait or run. A worker solves one at a time. Each disk submits those of one proof at a time, so the
-	// number may be 0 for some seconds within a gap.
+	// K2Pow tasks that wait or run. A worker solves one at a time. Each disk submits the tasks of one proof at a time, so
+	// the number may be 0 for some seconds within a gap.
 	Open uint32 `protobuf:"varint,1,opt,name=open,proto3" json:"open,omitempty"`
 	// The next end of a PoET round for an identity on a storage worker; not set if none is registered. It has passed
 	// while the identity waits for the PoET's proof.
@@ -4327,17 +4433,17 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\tcertified\x18\x05 \x01(\bR\tcertified\x12\x1d\n" +
 	"\n" +
 	"state_root\x18\x06 \x01(\tR\tstateRoot\x12\x14\n" +
-	"\x05block\x18\a \x01(\tR\x05block\"\xe3\x01\n" +
+	"\x05block\x18\a \x01(\tR\x05block\"\x85\x02\n" +
 	"\fIdentityStep\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
-	"\x05state\x18\x03 \x01(\tR\x05state\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x120\n" +
+	"\x05state\x18\b \x01(\x0e2\x1a.smeshery.v1.IdentityStateR\x05state\x12\x12\n" +
 	"\x04note\x18\x04 \x01(\tR\x04note\x12#\n" +
 	"\rpublish_epoch\x18\x05 \x01(\rR\fpublishEpoch\x120\n" +
 	"\x05until\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x05until\x12 \n" +
 	"\tstep_done\x18\a \x01(\x01H\x00R\bstepDone\x88\x01\x01B\f\n" +
 	"\n" +
-	"_step_done\"N\n" +
+	"_step_doneJ\x04\b\x03\x10\x04\"N\n" +
 	"\bDeadline\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\xbb\x01\n" +
@@ -4364,10 +4470,10 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05units\x18\x03 \x01(\x04R\x05units\x12\x14\n" +
 	"\x05bytes\x18\x04 \x01(\x04R\x05bytes\x12@\n" +
 	"\religibilities\x18\x05 \x01(\v2\x1a.smeshery.v1.EligibilitiesR\religibilities\x12*\n" +
-	"\x11last_reward_layer\x18\x06 \x01(\rR\x0flastRewardLayer\"\xdd\x01\n" +
+	"\x11last_reward_layer\x18\x06 \x01(\rR\x0flastRewardLayer\"\xff\x01\n" +
 	"\n" +
-	"StateCount\x12\x14\n" +
-	"\x05state\x18\x01 \x01(\tR\x05state\x12\x1e\n" +
+	"StateCount\x120\n" +
+	"\x05state\x18\a \x01(\x0e2\x1a.smeshery.v1.IdentityStateR\x05state\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x02 \x01(\rR\n" +
 	"identities\x12#\n" +
@@ -4376,7 +4482,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\tstep_done\x18\x05 \x01(\x01H\x00R\bstepDone\x88\x01\x01\x12\x12\n" +
 	"\x04note\x18\x06 \x01(\tR\x04noteB\f\n" +
 	"\n" +
-	"_step_done\"\x9a\x01\n" +
+	"_step_doneJ\x04\b\x01\x10\x02\"\x9a\x01\n" +
 	"\rEligibilities\x12\x14\n" +
 	"\x05total\x18\x01 \x01(\rR\x05total\x12\x1a\n" +
 	"\brewarded\x18\x02 \x01(\rR\brewarded\x12\x18\n" +
@@ -4432,11 +4538,11 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
 	"identities\x12\x18\n" +
 	"\aremoved\x18\x02 \x03(\tR\aremoved\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\xd3\x06\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\xf5\x06\n" +
 	"\bIdentity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
-	"\x05state\x18\x03 \x01(\tR\x05state\x120\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x120\n" +
+	"\x05state\x18\f \x01(\x0e2\x1a.smeshery.v1.IdentityStateR\x05state\x120\n" +
 	"\x05since\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\x12\x12\n" +
 	"\x04note\x18\x05 \x01(\tR\x04note\x12\x14\n" +
 	"\x05units\x18\x06 \x01(\rR\x05units\x12)\n" +
@@ -4456,7 +4562,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\tcycle_gap\x18\x1a \x01(\v2\x15.smeshery.v1.CycleGapR\bcycleGap\x124\n" +
 	"\blast_atx\x18\x1b \x01(\v2\x19.smeshery.v1.PublishedATXR\alastAtx\x12\x1a\n" +
 	"\bschedule\x18\x1e \x01(\tR\bschedule\x12#\n" +
-	"\rnext_schedule\x18\x1f \x01(\tR\fnextSchedule\"\xb3\x01\n" +
+	"\rnext_schedule\x18\x1f \x01(\tR\fnextScheduleJ\x04\b\x03\x10\x04\"\xb3\x01\n" +
 	"\x0fIdentityOptions\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x1c\n" +
@@ -4530,11 +4636,11 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x03atx\x18\x03 \x01(\tR\x03atx\x12\x16\n" +
 	"\x06weight\x18\x04 \x01(\x04R\x06weight\x12@\n" +
 	"\religibilities\x18\x05 \x01(\v2\x1a.smeshery.v1.EligibilitiesR\religibilities\x12\x18\n" +
-	"\arewards\x18\x06 \x01(\x04R\arewards\"f\n" +
-	"\x04Step\x12\x12\n" +
-	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
+	"\arewards\x18\x06 \x01(\x04R\arewards\"\x88\x01\n" +
+	"\x04Step\x12.\n" +
+	"\x04name\x18\x04 \x01(\x0e2\x1a.smeshery.v1.IdentityStateR\x04name\x120\n" +
 	"\x05began\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05began\x12\x18\n" +
-	"\afailure\x18\x03 \x01(\tR\afailure\"\xa7\x01\n" +
+	"\afailure\x18\x03 \x01(\tR\afailureJ\x04\b\x01\x10\x02\"\xa7\x01\n" +
 	"\tSignature\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -4641,7 +4747,30 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x04R\abalance\x12#\n" +
 	"\repoch_rewards\x18\x03 \x01(\x04R\fepochRewards\x12%\n" +
-	"\x0erecent_rewards\x18\x04 \x01(\x04R\rrecentRewards*\x99\x01\n" +
+	"\x0erecent_rewards\x18\x04 \x01(\x04R\rrecentRewards*\xd4\x02\n" +
+	"\rIdentityState\x12\x1e\n" +
+	"\x1aidentity_state_unspecified\x10\x00\x12\v\n" +
+	"\apending\x10\x01\x12\x14\n" +
+	"\x10waiting_for_data\x10\x02\x12\x10\n" +
+	"\finitializing\x10\x03\x12\x11\n" +
+	"\rinitial_proof\x10\x04\x12\x14\n" +
+	"\x10waiting_for_sync\x10\x05\x12\x16\n" +
+	"\x12waiting_for_window\x10\x06\x12\x0f\n" +
+	"\vregistering\x10\a\x12\x14\n" +
+	"\x10waiting_for_poet\x10\b\x12\v\n" +
+	"\aproving\x10\t\x12\x16\n" +
+	"\x12waiting_to_publish\x10\n" +
+	"\x12\x0e\n" +
+	"\n" +
+	"publishing\x10\v\x12\r\n" +
+	"\tpublished\x10\f\x12\v\n" +
+	"\astopped\x10\r\x12\n" +
+	"\n" +
+	"\x06halted\x10\x0e\x12\v\n" +
+	"\aretired\x10\x0f\x12\n" +
+	"\n" +
+	"\x06no_key\x10\x10\x12\x10\n" +
+	"\fchain_broken\x10\x11*\x99\x01\n" +
 	"\fSigningState\x12\x1d\n" +
 	"\x19SIGNING_STATE_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14SIGNING_STATE_ACTIVE\x10\x01\x12\x1b\n" +
@@ -4669,165 +4798,170 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 	return file_api_smeshery_v1_node_proto_rawDescData
 }
 
-var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
 var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
-	(SigningState)(0),              // 0: smeshery.v1.SigningState
-	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
-	(*WatchStatusRequest)(nil),     // 2: smeshery.v1.WatchStatusRequest
-	(*Status)(nil),                 // 3: smeshery.v1.Status
-	(*Schedule)(nil),               // 4: smeshery.v1.Schedule
-	(*Sync)(nil),                   // 5: smeshery.v1.Sync
-	(*Clock)(nil),                  // 6: smeshery.v1.Clock
-	(*Layer)(nil),                  // 7: smeshery.v1.Layer
-	(*IdentityStep)(nil),           // 8: smeshery.v1.IdentityStep
-	(*Deadline)(nil),               // 9: smeshery.v1.Deadline
-	(*Problem)(nil),                // 10: smeshery.v1.Problem
-	(*Service)(nil),                // 11: smeshery.v1.Service
-	(*Totals)(nil),                 // 12: smeshery.v1.Totals
-	(*StateCount)(nil),             // 13: smeshery.v1.StateCount
-	(*Eligibilities)(nil),          // 14: smeshery.v1.Eligibilities
-	(*Loss)(nil),                   // 15: smeshery.v1.Loss
-	(*Income)(nil),                 // 16: smeshery.v1.Income
-	(*LostIncome)(nil),             // 17: smeshery.v1.LostIncome
-	(*PoetRound)(nil),              // 18: smeshery.v1.PoetRound
-	(*EpochRewards)(nil),           // 19: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 20: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 21: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 22: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 23: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 24: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 25: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 26: smeshery.v1.IdentityOptions
-	(*Signing)(nil),                // 27: smeshery.v1.Signing
-	(*Storage)(nil),                // 28: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 29: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 30: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 31: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 32: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 33: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 34: smeshery.v1.IdentityHistory
-	(*Proof)(nil),                  // 35: smeshery.v1.Proof
-	(*IdentityEpoch)(nil),          // 36: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 37: smeshery.v1.Step
-	(*Signature)(nil),              // 38: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 39: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 40: smeshery.v1.Work
-	(*Copy)(nil),                   // 41: smeshery.v1.Copy
-	(*K2PowWork)(nil),              // 42: smeshery.v1.K2PowWork
-	(*Task)(nil),                   // 43: smeshery.v1.Task
-	(*Worker)(nil),                 // 44: smeshery.v1.Worker
-	(*Disk)(nil),                   // 45: smeshery.v1.Disk
-	(*GapForecast)(nil),            // 46: smeshery.v1.GapForecast
-	(*ListCoinbasesRequest)(nil),   // 47: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 48: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 49: smeshery.v1.Coinbase
-	nil,                            // 50: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 51: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 52: google.protobuf.Duration
+	(IdentityState)(0),             // 0: smeshery.v1.IdentityState
+	(SigningState)(0),              // 1: smeshery.v1.SigningState
+	(*GetStatusRequest)(nil),       // 2: smeshery.v1.GetStatusRequest
+	(*WatchStatusRequest)(nil),     // 3: smeshery.v1.WatchStatusRequest
+	(*Status)(nil),                 // 4: smeshery.v1.Status
+	(*Schedule)(nil),               // 5: smeshery.v1.Schedule
+	(*Sync)(nil),                   // 6: smeshery.v1.Sync
+	(*Clock)(nil),                  // 7: smeshery.v1.Clock
+	(*Layer)(nil),                  // 8: smeshery.v1.Layer
+	(*IdentityStep)(nil),           // 9: smeshery.v1.IdentityStep
+	(*Deadline)(nil),               // 10: smeshery.v1.Deadline
+	(*Problem)(nil),                // 11: smeshery.v1.Problem
+	(*Service)(nil),                // 12: smeshery.v1.Service
+	(*Totals)(nil),                 // 13: smeshery.v1.Totals
+	(*StateCount)(nil),             // 14: smeshery.v1.StateCount
+	(*Eligibilities)(nil),          // 15: smeshery.v1.Eligibilities
+	(*Loss)(nil),                   // 16: smeshery.v1.Loss
+	(*Income)(nil),                 // 17: smeshery.v1.Income
+	(*LostIncome)(nil),             // 18: smeshery.v1.LostIncome
+	(*PoetRound)(nil),              // 19: smeshery.v1.PoetRound
+	(*EpochRewards)(nil),           // 20: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 21: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 22: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 23: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 24: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 25: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 26: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 27: smeshery.v1.IdentityOptions
+	(*Signing)(nil),                // 28: smeshery.v1.Signing
+	(*Storage)(nil),                // 29: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 30: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 31: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 32: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 33: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 34: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 35: smeshery.v1.IdentityHistory
+	(*Proof)(nil),                  // 36: smeshery.v1.Proof
+	(*IdentityEpoch)(nil),          // 37: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 38: smeshery.v1.Step
+	(*Signature)(nil),              // 39: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 40: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 41: smeshery.v1.Work
+	(*Copy)(nil),                   // 42: smeshery.v1.Copy
+	(*K2PowWork)(nil),              // 43: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 44: smeshery.v1.Task
+	(*Worker)(nil),                 // 45: smeshery.v1.Worker
+	(*Disk)(nil),                   // 46: smeshery.v1.Disk
+	(*GapForecast)(nil),            // 47: smeshery.v1.GapForecast
+	(*ListCoinbasesRequest)(nil),   // 48: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 49: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 50: smeshery.v1.Coinbase
+	nil,                            // 51: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 52: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 53: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	51, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
-	9,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	10, // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	11, // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	12, // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	19, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	16, // 6: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
-	18, // 7: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
-	6,  // 8: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
-	7,  // 9: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
-	8,  // 10: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	5,  // 11: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
-	4,  // 12: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	52, // 13: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	52, // 14: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	52, // 15: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
-	30, // 16: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
-	32, // 17: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	51, // 18: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	52, // 19: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	51, // 20: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	51, // 21: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	51, // 22: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	13, // 23: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	14, // 24: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	51, // 25: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	15, // 26: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	17, // 27: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	51, // 28: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	25, // 29: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	25, // 30: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	51, // 31: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	32, // 32: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	14, // 33: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	20, // 34: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	16, // 35: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
-	9,  // 36: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	26, // 37: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	27, // 38: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	28, // 39: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	30, // 40: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	31, // 41: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	0,  // 42: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	29, // 43: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	51, // 44: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	51, // 45: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	51, // 46: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	51, // 47: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	25, // 48: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	37, // 49: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	36, // 50: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	43, // 51: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	38, // 52: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	20, // 53: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	35, // 54: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	51, // 55: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	52, // 56: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	52, // 57: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	37, // 58: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	14, // 59: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	51, // 60: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	51, // 61: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	43, // 62: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	43, // 63: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	44, // 64: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	45, // 65: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	42, // 66: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	41, // 67: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
-	51, // 68: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	51, // 69: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	32, // 70: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	51, // 71: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	51, // 72: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	51, // 73: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	50, // 74: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	32, // 75: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	51, // 76: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	46, // 77: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	30, // 78: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	51, // 79: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	52, // 80: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	49, // 81: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 82: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 83: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	21, // 84: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	23, // 85: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	33, // 86: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	39, // 87: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	47, // 88: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 89: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 90: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	22, // 91: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	24, // 92: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	34, // 93: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	40, // 94: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	48, // 95: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	89, // [89:96] is the sub-list for method output_type
-	82, // [82:89] is the sub-list for method input_type
-	82, // [82:82] is the sub-list for extension type_name
-	82, // [82:82] is the sub-list for extension extendee
-	0,  // [0:82] is the sub-list for field type_name
+	52, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	10, // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	11, // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	12, // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	13, // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	20, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	17, // 6: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
+	19, // 7: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
+	7,  // 8: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	8,  // 9: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	9,  // 10: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	6,  // 11: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
+	5,  // 12: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
+	53, // 13: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	53, // 14: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	53, // 15: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	31, // 16: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
+	33, // 17: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	52, // 18: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	53, // 19: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	0,  // 20: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
+	52, // 21: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	52, // 22: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	52, // 23: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	14, // 24: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	15, // 25: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,  // 26: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
+	52, // 27: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	16, // 28: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	18, // 29: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
+	52, // 30: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	26, // 31: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	26, // 32: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	0,  // 33: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
+	52, // 34: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	33, // 35: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	15, // 36: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	21, // 37: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	17, // 38: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
+	10, // 39: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	27, // 40: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	28, // 41: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	29, // 42: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	31, // 43: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	32, // 44: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	1,  // 45: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	30, // 46: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	52, // 47: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	52, // 48: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	52, // 49: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	52, // 50: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	26, // 51: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	38, // 52: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	37, // 53: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	44, // 54: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	39, // 55: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	21, // 56: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	36, // 57: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	52, // 58: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	53, // 59: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	53, // 60: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	38, // 61: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	15, // 62: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,  // 63: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
+	52, // 64: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	52, // 65: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	44, // 66: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	44, // 67: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	45, // 68: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	46, // 69: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	43, // 70: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	42, // 71: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
+	52, // 72: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	52, // 73: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	33, // 74: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	52, // 75: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	52, // 76: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	52, // 77: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	51, // 78: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	33, // 79: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	52, // 80: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	47, // 81: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	31, // 82: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	52, // 83: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	53, // 84: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	50, // 85: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	2,  // 86: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,  // 87: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	22, // 88: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	24, // 89: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	34, // 90: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	40, // 91: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	48, // 92: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	4,  // 93: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,  // 94: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	23, // 95: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	25, // 96: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	35, // 97: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	41, // 98: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	49, // 99: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	93, // [93:100] is the sub-list for method output_type
+	86, // [86:93] is the sub-list for method input_type
+	86, // [86:86] is the sub-list for extension type_name
+	86, // [86:86] is the sub-list for extension extendee
+	0,  // [0:86] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -4842,7 +4976,7 @@ func file_api_smeshery_v1_node_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
-			NumEnums:      1,
+			NumEnums:      2,
 			NumMessages:   50,
 			NumExtensions: 0,
 			NumServices:   1,

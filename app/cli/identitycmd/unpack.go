@@ -86,7 +86,7 @@ func (u *unpacker) prepare(ctx context.Context, all []importer.Packed) (arrivals
 		}
 		a := arrival{Packed: p, request: &pb.ImportKeyRequest{
 			Id: id, Name: cmp.Or(there.GetName(), p.Name+".key"),
-			Units: p.Units, Coinbase: p.Coinbase, Schedule: p.Schedule,
+			Options: &pb.IdentityOptions{Units: p.Units, Coinbase: p.Coinbase, Schedule: p.Schedule},
 		}}
 		reply, err := nodeapi.Act(ctx, u.Client, pb.ActionServiceClient.ImportKey, a.request)
 		switch {

@@ -8,11 +8,11 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-func stateText(state string, publish uint32) string {
-	if state == "published" {
+func stateText(state pb.IdentityState, publish uint32) string {
+	if state == pb.IdentityState_published {
 		return fmt.Sprintf("published in epoch %d", publish)
 	}
-	return pb.StateText(state)
+	return state.Text()
 }
 
 func label(i *pb.IdentityStep) string {

@@ -30,7 +30,9 @@ func at(seconds int, identities ...*pb.IdentityStep) *pb.Status {
 }
 
 func identity(i int, state string) *pb.IdentityStep {
-	return &pb.IdentityStep{Id: fmt.Sprintf("%02x%062d", i, 0), Name: string('a'+rune(i)) + ".key", State: state}
+	return &pb.IdentityStep{
+		Id: fmt.Sprintf("%02x%062d", i, 0), Name: string('a'+rune(i)) + ".key", State: pb.IdentityStateOf(state),
+	}
 }
 
 func TestRender_BeforeGenesis(t *testing.T) {
@@ -69,8 +71,8 @@ func TestRender_FewIdentities(t *testing.T) {
 func TestRender_SummarizesManyIdentities(t *testing.T) {
 	s := at(10)
 	s.Totals = &pb.Totals{Identities: 100, States: []*pb.StateCount{
-		{State: "initializing", Identities: 40, StepDone: new(0.5), Until: second(70)},
-		{State: "published", Identities: 60, PublishEpoch: 3},
+		{State: pb.IdentityState_initializing, Identities: 40, StepDone: new(0.5), Until: second(70)},
+		{State: pb.IdentityState_published, Identities: 60, PublishEpoch: 3},
 	}}
 	lines := []string{
 		"40 [██████████··········] initializing, 1m0s left for the slowest", "60 published in epoch 3",

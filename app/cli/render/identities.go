@@ -15,7 +15,7 @@ func Identities(w io.Writer, r *pb.ListIdentitiesResponse) {
 	terminal.Row(w, "name", "id", "state", "signing", "units", "data", "weight", "eligibilities", "rewarded", "lost",
 		"last reward", "lost income", "schedule", "next deadline", "note")
 	for _, i := range r.Identities {
-		terminal.Row(w, i.Name, fmt.Sprintf("%.10s", i.Id), pb.StateText(i.State), i.Signing.Text(), i.Units,
+		terminal.Row(w, i.Name, fmt.Sprintf("%.10s", i.Id), i.State.Text(), i.Signing.Text(), i.Units,
 			Percent(i.Data),
 			i.Weight, i.Eligibilities.GetTotal(), i.Eligibilities.GetRewarded(), i.Eligibilities.GetLost(),
 			rewards.Coins(i.LastReward.GetAmount()), rewards.Rounded(pb.TotalLost(i.Income)), i.ScheduleText(),
@@ -42,7 +42,7 @@ func History(w io.Writer, h *pb.IdentityHistory, present uint32) {
 	steps := func(title string, all []*pb.Step) {
 		fmt.Fprintf(w, "\n%s\n", title)
 		for _, s := range all {
-			terminal.Row(w, "", Time(s.Began), pb.StateText(s.Name), s.Failure)
+			terminal.Row(w, "", Time(s.Began), s.Name.Text(), s.Failure)
 		}
 	}
 	steps("setup", h.Setup)

@@ -31,7 +31,7 @@ func Status(w io.Writer, s *pb.Status) {
 	}
 	fmt.Fprintf(w, "next\t%s at %s\n", s.NextDeadline.GetName(), Time(s.NextDeadline.GetTime()))
 	for _, c := range s.Totals.GetStates() {
-		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, pb.StateText(c.State))
+		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, c.State.Text())
 	}
 	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
 		terminal.Row(w, "eligibilities", e.Text()+" in this epoch")

@@ -35,7 +35,7 @@ func TestDisks_AsRoot(t *testing.T) {
 	w.await(old, func() bool { return old.Status.Initialized == api.Complete && old.Status.Disk == "rack:old" })
 	fresh := newIdentity("fresh")
 	w.create(fresh)
-	w.await(fresh, func() bool { return fresh.Status.Phase == "Queued" })
+	w.await(fresh, func() bool { return fresh.Status.Phase == "initializing" && fresh.Status.Disk == "" })
 	w.awaitReason(fresh, "NotPlaced")
 
 	w.create(newClaim("rack-new-data"))

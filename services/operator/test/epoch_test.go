@@ -33,14 +33,14 @@ func TestEpoch(t *testing.T) {
 	storage := &corev1.Pod{ObjectMeta: named(rack.Pod())}
 	w.await(storage, func() bool { return storage.Spec.NodeName == "rack" })
 	permanent := storage.UID
-	w.await(i, func() bool { return i.Status.Phase == "Initializing" })
+	w.await(i, func() bool { return i.Status.Phase == "initializing" && i.Status.Disk != "" })
 	require.NotEqual(t, api.Complete, i.Status.Initialized, "it waits for a GPU worker")
 
 	device := kubernetesNode("opencl", 1, 0)
 	w.create(device)
 	w.awaitReason(pool, api.Ready)
 	w.await(device, func() bool { return device.Labels["pool.farm.opencl.smeshery.io/vendor"] != "" })
-	w.await(i, func() bool { return i.Status.Phase == "Registered" && i.Status.State == "waiting for PoET" })
+	w.await(i, func() bool { return i.Status.Phase == "waiting_for_poet" && i.Status.State == "waiting for PoET" })
 	require.Equal(t, api.Complete, i.Status.Initialized)
 	require.Equal(t, "rack:a", i.Status.Disk)
 	w.awaitEvent("pool-gpu-0", "Scheduled")

@@ -71,7 +71,7 @@ func testSet(w *world) {
 	w.awaitReason(set, "Refused")
 	w.patch(set, `{"spec": {"units": 2}}`)
 	w.awaitReason(set, api.Ready)
-	w.await(last, func() bool { return last.Status.Phase == "WaitingForSync" })
+	w.await(last, func() bool { return last.Status.Phase == "waiting_for_sync" })
 	id := last.Status.ID
 	w.awaitRows(2, loaded, id)
 	require.Equal(t, "active", last.Status.Signing)
@@ -163,7 +163,7 @@ func testStray(w *world) {
 	// The operator has read the retirement when it reports a step of a later identity.
 	later := newIdentity("later")
 	w.create(later)
-	w.await(later, func() bool { return later.Status.Phase == "WaitingForSync" })
+	w.await(later, func() bool { return later.Status.Phase == "waiting_for_sync" })
 
 	// The node has noticed the restore, or it has not.
 	for _, restored := range []signing.Reason{signing.Copied, signing.Guarded} {

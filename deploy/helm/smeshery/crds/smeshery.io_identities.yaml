@@ -243,8 +243,8 @@ spec:
                 - time
                 type: object
               phase:
-                description: 'For scripts: Pending, Queued for initialization, Halted,
-                  Retired, or the step towards the next ATX.'
+                description: 'For scripts: the name that the node''s API has for the
+                  state, such as waiting_for_poet.'
                 type: string
               schedule:
                 description: The PoET schedule of its pending ATX, or else of its

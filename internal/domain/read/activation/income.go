@@ -14,7 +14,7 @@ type EpochWeight struct {
 	Weight, Units float64
 }
 
-// EpochWeights reads those of the target epochs from one on, ascending.
+// EpochWeights reads the sums of a target epoch and of all later epochs, ascending.
 func EpochWeights(ctx context.Context, q store.Querier, from wire.EpochID) ([]EpochWeight, error) {
 	return store.Query[EpochWeight](ctx, q, statement("epoch_weights"), from).All()
 }
@@ -38,7 +38,7 @@ type PoetRound struct {
 	Ticks  uint64
 }
 
-// PoetRounds reads those of the target epochs from one on: the newest first, then by ticks.
+// PoetRounds reads the rounds for a target epoch and all later epochs: the newest first, then by ticks.
 func PoetRounds(ctx context.Context, q store.Querier, from wire.EpochID) ([]PoetRound, error) {
 	return store.Query[PoetRound](ctx, q, statement("poet_rounds"), from).All()
 }
@@ -51,7 +51,7 @@ type Interruption struct {
 	Began, Ended time.Time
 }
 
-// Interruptions reads those that had not ended at a time, in any order.
+// Interruptions reads the interruptions that had not ended at a time, in any order.
 func Interruptions(ctx context.Context, q store.Querier, since time.Time) ([]Interruption, error) {
 	return store.Query[Interruption](ctx, q, statement("interruptions"), since).All()
 }
@@ -77,12 +77,22 @@ type LastSteps struct {
 	Own, Earlier ReachedStep
 }
 
-// LastStepsOf reads them for each missed ATX, in their order.
+// LastStepsOf reads the last steps for each missed ATX, in their order.
 func LastStepsOf(ctx context.Context, q store.Querier, missed []MissedATX) ([]LastSteps, error) {
 	return store.Query[LastSteps](ctx, q, statement("last_steps"),
 		store.Column(missed, func(m *MissedATX) []byte { return m.Node[:] }),
 		store.Column(missed, func(m *MissedATX) int64 { return int64(m.Publish) }),
-		store.Column(missed, func(m *MissedATX) time.Time { return m.Closes })).Into(func(s *LastSteps) []any {
-		return []any{&s.Begun, &s.Own.Step, &s.Own.Failed, &s.Earlier.Step, &s.Earlier.Failed}
-	}).All()
+		store.Column(missed, func(m *MissedATX) time.Time { return m.Closes })).
+		IntoNamed((*LastSteps).columns).
+		All()
+}
+
+func (s *LastSteps) columns() store.Columns {
+	return store.Columns{
+		"begun":          &s.Begun,
+		"own_step":       &s.Own.Step,
+		"own_failed":     &s.Own.Failed,
+		"earlier_step":   &s.Earlier.Step,
+		"earlier_failed": &s.Earlier.Failed,
+	}
 }

@@ -65,12 +65,11 @@ func DataOf(ctx context.Context, q store.Querier, node wire.NodeID) (d Data, ok 
 // OptionsOf reads the options of an identity; they are zero if none were set.
 func OptionsOf(ctx context.Context, q store.Querier, id wire.NodeID) (contract.IdentityOptions, error) {
 	return store.Query[contract.IdentityOptions](ctx, q, statement("options"), id).
-		Into(func(i *contract.IdentityOptions) []any {
-			return []any{&i.Units, &i.Coinbase, &i.Placement, &i.Schedule, &i.Shrink, &i.Deletable}
-		}).One()
+		Into(func(o *contract.IdentityOptions) []any { return []any{o, &o.Coinbase, &o.Schedule} }).
+		One()
 }
 
-// WithoutKey returns those of nodes whose key no running activation has.
+// WithoutKey returns the identities among nodes whose key no running activation has.
 func WithoutKey(ctx context.Context, q store.Querier, nodes []wire.NodeID) ([]wire.NodeID, error) {
 	return store.Query[wire.NodeID](ctx, q, statement("without_key"), nodes).All()
 }
@@ -82,7 +81,7 @@ type UnknownPostService struct {
 	Units uint32
 }
 
-// UnknownPostServices reads at most 10,000 of them, sorted by identity.
+// UnknownPostServices reads at most 10,000 such post-services, sorted by identity.
 func UnknownPostServices(ctx context.Context, q store.Querier) ([]UnknownPostService, error) {
 	return store.Query[UnknownPostService](ctx, q, statement("unknown")).All()
 }

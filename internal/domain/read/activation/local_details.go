@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -12,36 +13,47 @@ import (
 
 // LocalDetails is what activation stores of a local identity, beside its step.
 type LocalDetails struct {
-	Node wire.NodeID
-	// KeyFile, Units, Coinbase, Placement, Shrink and Deletable are its options; zero values are those of the node.
-	KeyFile   string
-	Units     uint32
-	Coinbase  wire.Address
-	Placement string
-	Shrink    bool
-	Deletable uint64
-	// Signing is why it signs or not, since SigningSince.
+	Node    wire.NodeID
+	KeyFile string
+	// Options lacks the schedule, which Schedules reads.
+	Options contract.IdentityOptions
+	// Signing is why the identity signs or does not, since SigningSince.
 	Signing      signing.Reason
 	SigningSince time.Time
-	// These are about its data on a post-worker's disk. Disk is the name in the queue; empty until the data is placed.
+	// Disk, Place and Dir locate its data at a post-worker. Disk is the disk's name in the queue, and is empty until
+	// the data is placed.
 	Disk, Place, Dir string
 	DataComplete     bool
 	DataError        string
-	// Checked is when a check last found no wrong label; nil if there is none.
+	// Checked is when a check last found no wrong label; nil if no check has.
 	Checked *time.Time
-	// Published and Weight are of its last ATX; without one the weight is 0.
+	// Published and Weight describe its last ATX. Without an ATX the weight is 0.
 	Published wire.EpochID
 	Weight    uint64
 }
 
+func (d *LocalDetails) columns() store.Columns {
+	return store.Columns{
+		"node_id":       &d.Node,
+		"key_file":      &d.KeyFile,
+		"options":       &d.Options,
+		"coinbase":      &d.Options.Coinbase,
+		"signing":       &d.Signing,
+		"signing_since": &d.SigningSince,
+		"disk":          &d.Disk,
+		"place":         &d.Place,
+		"dir":           &d.Dir,
+		"data_complete": &d.DataComplete,
+		"data_error":    &d.DataError,
+		"checked":       &d.Checked,
+		"published":     &d.Published,
+		"weight":        &d.Weight,
+	}
+}
+
 // AllLocalDetails reads the details of all identities that have a step, options, or a reason not to sign.
 func AllLocalDetails(ctx context.Context, q store.Querier) ([]LocalDetails, error) {
-	return store.Query[LocalDetails](ctx, q, statement("local_details")).Into(func(d *LocalDetails) []any {
-		return []any{
-			&d.Node, &d.KeyFile, &d.Units, &d.Coinbase, &d.Placement, &d.Signing, &d.Disk, &d.Dir, &d.DataComplete,
-			&d.DataError, &d.Checked, &d.Published, &d.Weight, &d.Shrink, &d.Deletable, &d.Place, &d.SigningSince,
-		}
-	}).All()
+	return store.Query[LocalDetails](ctx, q, statement("local_details")).IntoNamed((*LocalDetails).columns).All()
 }
 
 // KeyCopies states how many of the running activations have each key.

@@ -11,7 +11,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Step is the step of an identity towards its next ATX (spec 04 §5.2).
+// Step is the state of an identity, which is usually a step towards its next ATX (spec 04 §5.2). Its values are the
+// names of the enum smeshery.v1.IdentityState, and the table accepts no others (ADR 0088).
 type Step string
 
 // Steps in their order. In StepWaitData a proof is needed, but no connected post-service or
@@ -36,8 +37,8 @@ const (
 	// StepChainBroken is stored for an identity whose last ATX neither the node nor its peers have. Steps returns it as
 	// StepHalted.
 	StepChainBroken Step = "chain_broken"
-	// StepPending is that of an imported identity before its first step, and StepNoKey that of one whose key no running
-	// activation has. They have no worker that could store them.
+	// StepPending means that an imported identity has not begun its first step. StepNoKey means that no running
+	// activation has its key. Such an identity has no worker that could store its step, so the gateway derives both.
 	StepPending Step = "pending"
 	StepNoKey   Step = "no_key"
 )
@@ -61,7 +62,7 @@ func (s Step) Proving() bool { return s == StepInitialPost || s == StepProve || 
 // IdentityStep is the present step of an identity.
 type IdentityStep struct {
 	Node wire.NodeID
-	// Name is that of the key file.
+	// Name is the name of the key file.
 	Name    string
 	Step    Step
 	Publish wire.EpochID
@@ -73,8 +74,8 @@ type IdentityStep struct {
 	// Remote is set if a post-service has to provide the data; otherwise post-workers initialize
 	// it.
 	Remote bool
-	// Connected is set if the post-service is connected. Units is the size of its data, or of
-	// that on a post-worker's disk; 0 without data.
+	// Connected is set if the post-service is connected. Units is the size of the data at the post-service,
+	// or else on a post-worker's disk; 0 without data.
 	Connected bool
 	Units     uint32
 	// Unavailable is set if data on a post-worker's disk is missing or damaged; Message has the
@@ -101,32 +102,61 @@ func (s *IdentityStep) Data() string {
 
 // Steps reads the steps of all identities, sorted by name.
 func Steps(ctx context.Context, q store.Querier) ([]IdentityStep, error) {
-	var until int64
-	var out []IdentityStep
-	rows := store.Query[IdentityStep](ctx, q, statement("steps")).Into(func(i *IdentityStep) []any {
-		return []any{
-			&i.Node, &i.Name, &i.Step, &i.Publish, &until, &i.Message, &i.Since, &i.Remote, &i.Connected, &i.Units,
-			&i.Unavailable, &i.WrongCommitment,
-		}
-	})
-	for s, err := range rows.Stream() {
-		if until != 0 {
-			s.Until = time.Unix(0, until)
-		}
-		if s.Step.Proving() && s.Units == 0 {
-			s.Step = StepWaitData
-		}
-		if s.Step.Silent() {
-			var reason signing.Reason
-			err = reason.Scan(s.Message)
-			s.Message = reason.Message()
-		} else if s.Step == StepChainBroken {
-			s.Step = StepHalted
-		}
+	rows, err := store.Query[stepRow](ctx, q, statement("steps")).IntoNamed((*stepRow).columns).All()
+	if err != nil {
+		return nil, err
+	}
+	var steps []IdentityStep
+	for i := range rows {
+		step, err := rows[i].present()
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, s)
+		steps = append(steps, step)
 	}
-	return out, nil
+	return steps, nil
+}
+
+// stepRow is a step as the identity's worker has stored it.
+type stepRow struct {
+	IdentityStep
+	untilNanos int64
+}
+
+func (r *stepRow) columns() store.Columns {
+	return store.Columns{
+		"node_id":          &r.Node,
+		"name":             &r.Name,
+		"step":             &r.Step,
+		"publish_epoch":    &r.Publish,
+		"until":            &r.untilNanos,
+		"message":          &r.Message,
+		"since":            &r.Since,
+		"remote":           &r.Remote,
+		"connected":        &r.Connected,
+		"units":            &r.Units,
+		"unavailable":      &r.Unavailable,
+		"wrong_commitment": &r.WrongCommitment,
+	}
+}
+
+// present returns the step that clients see for a stored step.
+func (r *stepRow) present() (IdentityStep, error) {
+	step := r.IdentityStep
+	if r.untilNanos != 0 {
+		step.Until = time.Unix(0, r.untilNanos)
+	}
+	switch {
+	case r.Step.Proving() && r.Units == 0: // the data has gone since the step began
+		step.Step = StepWaitData
+	case r.Step == StepChainBroken:
+		step.Step = StepHalted
+	case r.Step.Silent(): // the row has the code of the reason, and people need its text
+		var reason signing.Reason
+		if err := reason.Scan(r.Message); err != nil {
+			return IdentityStep{}, err
+		}
+		step.Message = reason.Message()
+	}
+	return step, nil
 }

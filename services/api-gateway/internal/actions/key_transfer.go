@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
@@ -25,51 +26,72 @@ const maxKeyName = 100
 // ImportKey implements ActionService. A client repeats it for weeks while it waits for a person's confirmation, so
 // a call that changes nothing is not audited.
 func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.ImportKeyResponse, error) {
-	id, e1 := namedIdentity(r.Id, r.Name)
-	coinbase, e2 := s.coinbase(r.Coinbase)
-	replicas, e3 := s.replicas(ctx)
-	if err := cmp.Or(e1, e2, e3); err != nil {
+	id, idErr := namedIdentity(r.Id, r.Name)
+	coinbase, coinbaseErr := s.coinbase(r.Options.GetCoinbase())
+	replicas, replicasErr := s.replicas(ctx)
+	if err := cmp.Or(idErr, coinbaseErr, replicasErr); err != nil {
 		return nil, err
 	}
-	stored, err := activation.OptionsOf(ctx, s.Node.DB, id.Node)
+	options := node.OptionsFromAPI(r.Options, coinbase)
+	changesOptions, err := s.compareOptions(ctx, id.Node, options)
 	if err != nil {
-		return nil, node.Failed(err)
-	}
-	// A schedule that was removed must not keep the key away from replicas.
-	option := schedule.Imported(r.Schedule, stored.Schedule)
-	if err := s.checkSchedule(option); err != nil && option != stored.Schedule {
 		return nil, err
 	}
-	k := keyImport{s.Node, replicas, contract.ImportKeyRequest{NamedIdentity: id, Options: contract.IdentityOptions{
-		Units: r.Units, Coinbase: coinbase, Placement: r.Placement, Schedule: r.Schedule, Shrink: r.Shrink,
-		Deletable: r.Deletable,
-	}}}
-	options := fmt.Sprintf("units: %d, coinbase: %s, placement: %.512q",
-		r.Units, cmp.Or(r.Coinbase, "the node's"), r.Placement)
-	if r.Schedule != "" {
-		options += ", schedule: " + r.Schedule
-	}
-	if r.Shrink {
-		options += ", deleting the labels beyond those units"
-	}
+	call := keyImport{s.Node, replicas, contract.ImportKeyRequest{NamedIdentity: id, Options: options}}
+	imported := &pb.ImportKeyResponse{Imported: true}
+
 	if t := r.Transfer; t != nil {
-		k.request.KeyTransfer = &contract.KeyTransfer{
+		call.request.KeyTransfer = &contract.KeyTransfer{
 			Ticket: t.Ticket, Key: t.SealedKey, Records: t.Records, Generated: t.Generated,
 		}
-		_, err := s.record(ctx, fmt.Sprintf("Import the key of %s with ticket %.40q, records: %d bytes, %s",
-			describe(id), t.Ticket, len(t.Records), options), k.run)
-		return &pb.ImportKeyResponse{Imported: true}, err
+		description := fmt.Sprintf("Import the key of %s with ticket %.40q, records: %d bytes, %s",
+			describe(id), t.Ticket, len(t.Records), describeOptions(r.Options))
+		_, err := s.record(ctx, description, call.run)
+		return imported, err
 	}
-	if reply, err := k.dryRun(ctx); err != nil || !reply.Imported {
+
+	// The request brings no key. Unless the node has the key already, the client learns how to transfer it.
+	reply, err := call.dryRun(ctx)
+	if err != nil || !reply.Imported {
 		return &pb.ImportKeyResponse{Ticket: reply.Ticket, KeyMissing: reply.KeyMissing}, statusOf(err).Err()
 	}
-	next := k.request.Options
-	next.Schedule = option
-	if reflect.DeepEqual(stored, next) { // replicas only load the key, as they would at a restart
-		return &pb.ImportKeyResponse{Imported: true}, statusOf(k.run(ctx)).Err()
+	if !changesOptions { // replicas only load the key, as they would at a restart
+		return imported, statusOf(call.run(ctx)).Err()
 	}
-	_, err = s.record(ctx, fmt.Sprintf("Set the options of %s to %s", describe(id), options), k.run)
-	return &pb.ImportKeyResponse{Imported: true}, err
+	description := fmt.Sprintf("Set the options of %s to %s", describe(id), describeOptions(r.Options))
+	_, err = s.record(ctx, description, call.run)
+	return imported, err
+}
+
+// compareOptions reports whether an import changes the stored options. It refuses a change to an unknown schedule.
+func (s *Server) compareOptions(
+	ctx context.Context, id wire.NodeID, requested contract.IdentityOptions,
+) (changed bool, err error) {
+	stored, err := activation.OptionsOf(ctx, s.Node.DB, id)
+	if err != nil {
+		return false, node.Failed(err)
+	}
+	requested.Schedule = schedule.Imported(requested.Schedule, stored.Schedule)
+	// The stored schedule is not checked. It may have been removed, and that must not keep the key away from replicas.
+	if requested.Schedule != stored.Schedule {
+		if err := s.checkSchedule(requested.Schedule); err != nil {
+			return false, err
+		}
+	}
+	return !reflect.DeepEqual(stored, requested), nil
+}
+
+// describeOptions returns the options as a text for the audit.
+func describeOptions(o *pb.IdentityOptions) string {
+	text := fmt.Sprintf("units: %d, coinbase: %s, placement: %.512q",
+		o.GetUnits(), cmp.Or(o.GetCoinbase(), "the node's"), o.GetPlacement())
+	if o.GetSchedule() != "" {
+		text += ", schedule: " + o.GetSchedule()
+	}
+	if o.GetShrink() {
+		text += ", deleting the labels beyond those units"
+	}
+	return text
 }
 
 // keyImport is a request for all running activations.

@@ -83,7 +83,7 @@ func exportIdentities(r *request, s *sheet) error {
 	epoch := r.now.Status.Epoch
 	return s.write(store.Column(all, func(row **pb.Identity) []string {
 		i, e := *row, (*row).Eligibilities
-		return cells(i.Name, i.Id, i.State, i.Units, i.Data.Done, i.Data.Total, i.Weight, e.GetTotal(),
+		return cells(i.Name, i.Id, i.State.String(), i.Units, i.Data.Done, i.Data.Total, i.Weight, e.GetTotal(),
 			e.GetRewarded(), e.GetPending(), e.GetLost(), e.Reasons(),
 			i.LastReward.GetLayer(), decimal(i.LastReward.GetAmount()), i.Note,
 			decimal(pb.IncomeOf(i.Income, epoch).GetExpected()), decimal(pb.IncomeOf(i.Income, epoch+1).GetExpected()),

@@ -47,10 +47,11 @@ func (c *Console) functions() template.FuncMap {
 		"count":    count, "coins": rewards.Coins, "smh": rewards.Rounded, "bytes": humanize.IBytes,
 		"duration": duration, "speed": speed, "totalLost": pb.TotalLost,
 		"percent": percent, "hex": hexOf, "short": short, "words": words, "tone": tone, "lower": strings.ToLower,
-		"list":  func(all ...any) []any { return all },
-		"spans": func(text string) []string { return strings.Split(text, "`") },
-		"odd":   func(i int) bool { return i%2 == 1 },
-		"sum":   func(a, b uint64) uint64 { return a + b },
+		"identityTone": identityTone,
+		"list":         func(all ...any) []any { return all },
+		"spans":        func(text string) []string { return strings.Split(text, "`") },
+		"odd":          func(i int) bool { return i%2 == 1 },
+		"sum":          func(a, b uint64) uint64 { return a + b },
 	}
 }
 
@@ -124,20 +125,43 @@ var wording = map[string]string{
 	"PostDelete": "Delete data", "PostCheck": "Check data", "PostRepair": "Repair data", "PostRehearse": "Rehearsal",
 }
 
-// words returns the name of a state or a kind for people.
-func words(name string) string { return cmp.Or(wording[name], pb.StateText(name)) }
+// words spells out a name for people: the kind or the state of a task or a transaction, or a filter by state.
+func words(name string) string {
+	if identityState := pb.IdentityStateOf(name); identityState != pb.IdentityState_identity_state_unspecified {
+		return identityState.Text()
+	}
+	return cmp.Or(wording[name], strings.ReplaceAll(name, "_", " "))
+}
 
-// tone returns the class that colours a state of an identity, a task or a transaction.
+// tone returns the class that colours the state of a task or a transaction.
 func tone(name string) string {
 	switch name {
-	case "waiting_for_window", "waiting_for_poet", "waiting_to_publish", "published", "done", "executed":
+	case "done", "executed":
 		return "good"
-	case "initializing", "initial_proof", "registering", "proving", "publishing", "running", "pending":
+	case "running", "pending":
 		return "busy"
-	case "waiting_for_data", "waiting_for_sync", "stopped", "ineffectual":
+	case "ineffectual":
 		return "warn"
-	case "failed", "halted":
+	case "failed":
 		return "bad"
 	}
 	return "idle"
+}
+
+// identityTone returns the class that colours the state of an identity.
+func identityTone(s pb.IdentityState) string {
+	switch s {
+	case pb.IdentityState_waiting_for_window, pb.IdentityState_waiting_for_poet,
+		pb.IdentityState_waiting_to_publish, pb.IdentityState_published:
+		return "good"
+	case pb.IdentityState_pending, pb.IdentityState_initializing, pb.IdentityState_initial_proof,
+		pb.IdentityState_registering, pb.IdentityState_proving, pb.IdentityState_publishing:
+		return "busy"
+	case pb.IdentityState_waiting_for_data, pb.IdentityState_waiting_for_sync, pb.IdentityState_stopped:
+		return "warn"
+	case pb.IdentityState_halted:
+		return "bad"
+	default:
+		return "idle"
+	}
 }

@@ -9,8 +9,8 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
 // addStepless adds the identities with options that have no step: those that were just imported, and retired ones
@@ -64,12 +64,9 @@ func (v *Inventory) addDetails() {
 }
 
 func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activation.LocalDetails) {
-	i.Options = &pb.IdentityOptions{Units: d.Units, Placement: d.Placement, Shrink: d.Shrink, Deletable: d.Deletable}
+	i.Options = node.OptionsToAPI(&d.Options, f.network.HRP)
 	if s.Since.IsZero() {
 		i.Since = nil
-	}
-	if d.Coinbase != (wire.Address{}) {
-		i.Options.Coinbase = address.Text(f.network.HRP, d.Coinbase)
 	}
 	i.ReplicasWithoutKey = f.copies.Replicas - f.copies.Loaded[d.Node]
 	i.Signing = &pb.Signing{
@@ -92,3 +89,6 @@ func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activati
 		i.CycleGap = &pb.CycleGap{Opens: timestamppb.New(opens), Closes: timestamppb.New(closes)}
 	}
 }
+
+// stateOf returns the value that the API has for a stored state.
+func stateOf(step activation.Step) pb.IdentityState { return pb.IdentityStateOf(string(step)) }

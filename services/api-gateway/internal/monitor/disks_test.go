@@ -80,7 +80,9 @@ func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
 	require.Equal(t, "NoRoomForData", v.problems[0].Name)
 	require.Equal(t, f.labels(16)-5, v.Work(0).LabelsToInitialize, "GPU workers would wait in vain")
 
-	f.details = append(f.details, activation.LocalDetails{Node: f.steps[len(f.steps)-1].Node, Placement: "rakc1"})
+	f.details = append(f.details, activation.LocalDetails{
+		Node: f.steps[len(f.steps)-1].Node, Options: contract.IdentityOptions{Placement: "rakc1"},
+	})
 	require.Contains(t, newInventory(f).problems[0].detail, `the placement "rakc1" names no`)
 }
 

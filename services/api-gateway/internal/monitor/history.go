@@ -83,7 +83,7 @@ func (m *Monitor) readEpochs(ctx context.Context, h *pb.IdentityHistory, id wire
 		if s.Publish > 0 {
 			list = &h.Epochs[s.Publish+1-first].Steps
 		}
-		*list = append(*list, &pb.Step{Name: string(s.Step), Began: timestamppb.New(s.Began), Failure: s.Failure})
+		*list = append(*list, &pb.Step{Name: stateOf(s.Step), Began: timestamppb.New(s.Began), Failure: s.Failure})
 	}
 	return cmp.Or(e1, e2)
 }

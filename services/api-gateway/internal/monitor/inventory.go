@@ -104,7 +104,7 @@ func newInventory(f *facts) *Inventory {
 		}
 		labels := f.labels(uint64(s.Units))
 		v.index[s.Node], v.identities[i] = i, &pb.Identity{
-			Id: hex.EncodeToString(s.Node[:]), Name: s.Name, State: string(s.Step),
+			Id: hex.EncodeToString(s.Node[:]), Name: s.Name, State: stateOf(s.Step),
 			Since: timestamppb.New(s.Since), Units: s.Units,
 			Data:   &pb.Progress{Done: labels, Total: labels},
 			Weight: f.earnings.weights[s.Node], Eligibilities: f.earnings.slots[f.earnings.epoch].of[s.Node],

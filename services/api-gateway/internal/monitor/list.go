@@ -29,7 +29,7 @@ const (
 var orders = map[string]func(*pb.Identity) float64{
 	"name": func(*pb.Identity) float64 { return 0 },
 	"state": func(i *pb.Identity) float64 {
-		return float64(slices.Index(activation.States, activation.Step(i.State)))
+		return float64(slices.Index(activation.States, activation.Step(i.State.String())))
 	},
 	"units":         func(i *pb.Identity) float64 { return float64(i.Units) },
 	"data":          func(i *pb.Identity) float64 { return float64(i.Data.Done) / float64(max(1, i.Data.Total)) },
@@ -75,7 +75,7 @@ func (v *Inventory) Matching(r *pb.ListIdentitiesRequest) (out []*pb.Identity, e
 		return all, err
 	}
 	for _, i := range all {
-		inState := r.State == "" || r.State == i.State || r.State == Attention && i.Note != ""
+		inState := r.State == "" || r.State == i.State.String() || r.State == Attention && i.Note != ""
 		at := contract.Place{Worker: i.Storage.GetStorageWorker(), Disk: i.Storage.GetDisk()}
 		if inState && at.Matches(r.Placement) &&
 			(strings.HasPrefix(i.Id, query) || strings.Contains(strings.ToLower(i.Name), query)) {

@@ -176,7 +176,7 @@ func (v *Inventory) checkIncidents(all findings) {
 			f.subject = in.TaskKind.String()
 			all.add(problems.TaskFailed, f)
 		case activation.IncidentLease:
-			if v.facts.keys[in.Node] && !activation.Step(f.identity.GetState()).Silent() {
+			if v.facts.keys[in.Node] && !activation.Step(f.identity.GetState().String()).Silent() {
 				all.add(problems.IdentityWithoutLease, f)
 			}
 		}

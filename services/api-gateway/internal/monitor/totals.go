@@ -31,7 +31,7 @@ func stepOf(i *pb.Identity, s *activation.IdentityStep, now time.Time) *pb.Ident
 
 func (v *Inventory) sum() {
 	t := &pb.Totals{Identities: uint32(len(v.identities)), Eligibilities: new(pb.Eligibilities)}
-	byState := make(map[string][]*pb.IdentityStep)
+	byState := make(map[pb.IdentityState][]*pb.IdentityStep)
 	for n, i := range v.identities {
 		step := stepOf(i, &v.facts.steps[n], v.facts.now)
 		byState[i.State] = append(byState[i.State], step)
@@ -44,7 +44,7 @@ func (v *Inventory) sum() {
 		t.LastRewardLayer = max(t.LastRewardLayer, i.LastReward.GetLayer())
 	}
 	for _, s := range activation.States {
-		if all := byState[string(s)]; len(all) > 0 {
+		if all := byState[stateOf(s)]; len(all) > 0 {
 			t.States = append(t.States, summarize(all))
 		}
 	}

@@ -15,7 +15,7 @@ func TestTotals_SummarizeSteps(t *testing.T) {
 	v := &Inventory{facts: &facts{now: now}}
 	add := func(step activation.Step, until time.Time, i *pb.Identity) {
 		s := activation.IdentityStep{Step: step, Since: now.Add(-time.Minute), Until: until, Publish: 4}
-		i.State = string(step)
+		i.State = stateOf(step)
 		v.facts.steps, v.identities = append(v.facts.steps, s), append(v.identities, i)
 	}
 	add(activation.StepWaitPoet, now.Add(3*time.Minute), &pb.Identity{Data: new(pb.Progress)})

@@ -29,7 +29,9 @@ func initializing(count int) *facts {
 		binary.BigEndian.PutUint32(id[:], uint32(i))
 		name := fmt.Sprintf("%05d.key", i)
 		f.steps = append(f.steps, activation.IdentityStep{Node: id, Name: name, Step: activation.StepInit})
-		f.details = append(f.details, activation.LocalDetails{Node: id, KeyFile: name, Units: 4, Placement: "data"})
+		f.details = append(f.details, activation.LocalDetails{
+			Node: id, KeyFile: name, Options: contract.IdentityOptions{Units: 4, Placement: "data"},
+		})
 		f.tasks = append(f.tasks, activation.Task{
 			ID: int64(i), Kind: contract.PostInit, State: contract.TaskStateWaiting, Node: id, Units: 4, Created: f.now,
 		})

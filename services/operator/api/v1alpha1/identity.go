@@ -1,6 +1,12 @@
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+)
 
 // Identity is one smesher: a key in the Secret NAME-key, and PoST data on a disk of a StorageWorker.
 // Deleting it retires it, leaves both, and adds the Secret NAME-records.
@@ -59,13 +65,23 @@ type IdentitySpec struct {
 	Schedule string `json:"schedule,omitempty"`
 }
 
+// Options returns the options that the spec requests from the node.
+func (s *IdentitySpec) Options() *pb.IdentityOptions {
+	return &pb.IdentityOptions{
+		Units:     uint32(s.Units),
+		Coinbase:  strings.ToLower(s.Coinbase),
+		Placement: s.Placement,
+		Schedule:  s.Schedule,
+	}
+}
+
 // IdentityStatus is what the node and the cluster report of an identity.
 type IdentityStatus struct {
 	// The public key in hex, once the node has imported the key.
 	ID string `json:"id,omitempty"`
 	// The state in the words of the console and the commands, such as "waiting for PoET".
 	State string `json:"state,omitempty"`
-	// For scripts: Pending, Queued for initialization, Halted, Retired, or the step towards the next ATX.
+	// For scripts: the name that the node's API has for the state, such as waiting_for_poet.
 	Phase string `json:"phase,omitempty"`
 	// The signing state: active, or listening, halted or retired with the code of the reason.
 	Signing string `json:"signing,omitempty"`

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/farm/forecast"
@@ -15,44 +17,46 @@ import (
 
 // change is the difference between an identity's spec and its options on the node.
 type change struct {
-	// options are for the node: those of the spec, without what waits for a confirmation.
-	options node.Options
-	// costs describes what would be lost, and value is that of the annotation which accepts it.
+	// options are sent to the node. They follow the spec, except for the parts that wait for a confirmation.
+	options *pb.IdentityOptions
+	// costs describes what would be lost. A person accepts that by setting the annotation api.Confirm to value.
 	costs     []string
 	value     string
 	confirmed bool
 }
 
-// changeOf compares them; row is zero if the node does not know the identity.
+// changeOf compares an identity's spec with its options on the node. row is zero if the node does not know the
+// identity.
 func changeOf(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) change {
-	spec := node.Options{
-		Units: uint32(i.Spec.Units), Coinbase: strings.ToLower(i.Spec.Coinbase),
-		Placement: i.Spec.Placement, Schedule: i.Spec.Schedule,
+	// harmless has only the changes that lose nothing. New units are among them: they stop a growth, and the node then
+	// reports how many bytes on the disk are beyond them.
+	harmless := i.Spec.Options()
+	nodeHasUnits := row.Options.GetUnits() == harmless.Units
+	if nodeHasUnits { // an earlier confirmation is valid as long as the units stay the same
+		harmless.Shrink = row.Options.GetShrink()
+		harmless.Deletable = row.Options.GetDeletable()
 	}
-	// The node gets the units first. That stops a growth, and it reports what is on the disk beyond them.
-	requested := row.Options.Units == spec.Units
-	if requested {
-		spec.Shrink = row.Options.Shrink
-		spec.Deletable = row.Options.Deletable
+	complete := proto.CloneOf(harmless)
+
+	var costs, values []string
+	if nodeHasUnits && row.Unconfirmed > 0 {
+		complete.Shrink = true
+		complete.Deletable = row.Unconfirmed
+		values = append(values, fmt.Sprintf("units=%d,bytes=%d", complete.Units, complete.Deletable))
+		costs = append(costs, fmt.Sprintf("%d units delete the %.1f GiB of labels beyond them",
+			complete.Units, float64(complete.Deletable)/(1<<30)))
 	}
-	c := change{options: spec}
-	var values []string
-	if requested && row.Unconfirmed > 0 {
-		spec.Shrink = true
-		spec.Deletable = row.Unconfirmed
-		values = append(values, fmt.Sprintf("units=%d,bytes=%d", spec.Units, spec.Deletable))
-		c.costs = append(c.costs, fmt.Sprintf("%d units delete the %.1f GiB of labels beyond them",
-			spec.Units, float64(spec.Deletable)/(1<<30)))
+	if complete.Schedule != row.Options.GetSchedule() && mayCostEpoch(i, row, schedules) {
+		harmless.Schedule = row.Options.GetSchedule()
+		values = append(values, "schedule="+complete.Schedule)
+		costs = append(costs, "a schedule with an earlier phase than "+row.Schedule+" may cost an epoch")
 	}
-	if spec.Schedule != row.Options.Schedule && mayCostEpoch(i, row, schedules) {
-		c.options.Schedule, values = row.Options.Schedule, append(values, "schedule="+spec.Schedule)
-		c.costs = append(c.costs, "a schedule with an earlier phase than "+row.Schedule+" may cost an epoch")
+
+	value := strings.Join(values, ",")
+	if value != "" && value == i.Annotations[api.Confirm] {
+		return change{options: complete, costs: costs, value: value, confirmed: true}
 	}
-	if c.value = strings.Join(values, ","); c.value != "" && c.value == i.Annotations[api.Confirm] {
-		c.options = spec
-		c.confirmed = true
-	}
-	return c
+	return change{options: harmless, costs: costs, value: value}
 }
 
 // mayCostEpoch reports whether a registered identity may miss a round on another schedule. The node's setting, which
@@ -61,13 +65,14 @@ func mayCostEpoch(i *api.Identity, row *node.Identity, schedules []*pb.Schedule)
 	to := i.Spec.Schedule
 	from := slices.IndexFunc(schedules, func(s *pb.Schedule) bool { return s.Name == row.Schedule })
 	// An existing key may have ATXs that the node has not synced yet.
-	if from < 0 || row.Epoch == 0 && row.GapOpens.IsZero() && !i.Spec.ExistingKey {
+	neverRegistered := row.Epoch == 0 && row.GapOpens.IsZero() && !i.Spec.ExistingKey
+	if from < 0 || neverRegistered {
 		return false
 	}
 	return slices.ContainsFunc(schedules, func(s *pb.Schedule) bool {
-		meant := to == "" || to == schedule.Auto || to == s.Name ||
-			to == schedule.PhaseName(s.PhaseShift.AsDuration())
-		return meant && timesOf(schedules[from]).CostsEpoch(timesOf(s))
+		nodeChooses := to == "" || to == schedule.Auto
+		named := to == s.Name || to == schedule.PhaseName(s.PhaseShift.AsDuration())
+		return (nodeChooses || named) && timesOf(schedules[from]).CostsEpoch(timesOf(s))
 	})
 }
 
@@ -75,10 +80,10 @@ func timesOf(s *pb.Schedule) forecast.Schedule {
 	return forecast.Schedule{Phase: s.PhaseShift.AsDuration(), Gap: s.CycleGap.AsDuration()}
 }
 
-// requestedSchedule returns that for ImportKey. It only removes a choice that the operator has seen: a snapshot may
-// still lack the one that came with the identity's records.
+// requestedSchedule returns the schedule for ImportKey. It only removes a choice that the operator has seen: a snapshot
+// may still lack the one that came with the identity's records.
 func (c *change) requestedSchedule(row *node.Identity) string {
-	if c.options.Schedule == "" && row.Options.Schedule != "" {
+	if c.options.Schedule == "" && row.Options.GetSchedule() != "" {
 		return schedule.Unset
 	}
 	return c.options.Schedule

@@ -18,11 +18,13 @@ func TestChange_WaitsForAConfirmationOfLosses(t *testing.T) {
 	for name, hours := range map[string]time.Duration{"default": 240, "late": 288, "last": 312} {
 		schedules = append(schedules, &pb.Schedule{Name: name, PhaseShift: durationpb.New(hours * time.Hour)})
 	}
-	now := node.Options{Units: 16, Schedule: "late"}
+	now := &pb.IdentityOptions{Units: 16, Schedule: "late"}
 	smeshing := node.Identity{Options: now, Schedule: "late", Begun: true, Units: 16, Epoch: 7}
 	larger, growing := smeshing, smeshing
-	larger.Options.Units, larger.Unconfirmed = 8, 800
-	growing.Options.Units, growing.Unconfirmed = 20, 300
+	larger.Options = &pb.IdentityOptions{Units: 8, Schedule: "late"}
+	larger.Unconfirmed = 800
+	growing.Options = &pb.IdentityOptions{Units: 20, Schedule: "late"}
+	growing.Unconfirmed = 300
 	for _, c := range []struct {
 		row   node.Identity
 		spec  api.IdentitySpec
@@ -39,26 +41,28 @@ func TestChange_WaitsForAConfirmationOfLosses(t *testing.T) {
 	} {
 		i := &api.Identity{Spec: c.spec}
 		i.Spec.Placement, i.Annotations = "rack", map[string]string{api.Confirm: "units=12"}
-		expected := node.Options{Units: uint32(c.spec.Units), Schedule: "late", Placement: "rack"}
+		expected := &pb.IdentityOptions{Units: uint32(c.spec.Units), Schedule: "late", Placement: "rack"}
 		if held := changeOf(i, &c.row, schedules); c.value != "" {
-			require.Equal(t, expected, held.options)
+			require.Equal(t, expected.String(), held.options.String())
 			require.ErrorContains(t, held.problem(i), api.Confirm+"="+c.value)
 		}
 		i.Annotations[api.Confirm] = c.value
 		made := changeOf(i, &c.row, schedules)
 		expected.Schedule, expected.Shrink = c.spec.Schedule, strings.Contains(c.value, "units")
 		expected.Deletable, c.row.Unconfirmed = c.row.Unconfirmed, 0
-		require.Equal(t, expected, made.options)
+		require.Equal(t, expected.String(), made.options.String())
 		require.NoError(t, made.problem(i))
 
 		c.row.Options, i.Annotations = made.options, nil // the node has the options, and has not acted on them yet
-		require.Equal(t, change{options: made.options}, changeOf(i, &c.row, schedules))
+		again := changeOf(i, &c.row, schedules)
+		require.Equal(t, made.options.String(), again.options.String())
+		require.Equal(t, change{options: again.options}, again)
 		i.Spec.Units = 4
 		require.False(t, changeOf(i, &c.row, schedules).options.Shrink, "a confirmation is for one change")
 	}
 }
 
-func TestChange_RetainsATransferredScheduleUntilConfirmed(t *testing.T) {
+func TestChange_KeepsATransferredScheduleUntilConfirmed(t *testing.T) {
 	schedules := []*pb.Schedule{{Name: "default"}, {Name: "late", PhaseShift: durationpb.New(time.Hour)}}
 	i := &api.Identity{Spec: api.IdentitySpec{ExistingKey: true}}
 	requested := func(row node.Identity) string {
@@ -66,7 +70,7 @@ func TestChange_RetainsATransferredScheduleUntilConfirmed(t *testing.T) {
 		return c.requestedSchedule(&row)
 	}
 	require.Empty(t, requested(node.Identity{}), "the snapshot is from before the transfer")
-	transferred := node.Identity{Options: node.Options{Schedule: "late"}, Schedule: "late"}
+	transferred := node.Identity{Options: &pb.IdentityOptions{Schedule: "late"}, Schedule: "late"}
 	require.Equal(t, "late", requested(transferred))
 	i.Annotations = map[string]string{api.Confirm: "schedule="}
 	require.Equal(t, "-", requested(transferred))

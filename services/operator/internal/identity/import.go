@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -33,19 +34,20 @@ func imported(i *api.Identity) bool {
 // importKey makes every activation have the key and the options, and sets the status' ID and Ticket.
 func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Snapshot, c *change) error {
 	row := s.Identities[i.Status.ID]
-	o := c.options
-	if imported(i) && row.Loaded && !row.Signing.Stopped() && row.Options == o {
+	keyInUse := imported(i) && row.Loaded && !row.Signing.Stopped()
+	if keyInUse && proto.Equal(row.Options, c.options) {
 		return nil
 	}
 	i.Status.Ticket = ""
 	if err := s.Available(); err != nil {
 		return cluster.Unavailable(err)
 	}
-	k := keyImport{r, i, s.Actions, s.Named[i.Name], &pb.ImportKeyRequest{
-		Name: i.KeyFile(), Units: o.Units, Coinbase: o.Coinbase, Placement: o.Placement, Shrink: o.Shrink,
-		Deletable: o.Deletable,
-		Schedule:  c.requestedSchedule(&row),
-	}}
+	options := proto.CloneOf(c.options)
+	options.Schedule = c.requestedSchedule(&row)
+	k := keyImport{
+		reconciler: r, identity: i, actions: s.Actions, known: s.Named[i.Name],
+		request: &pb.ImportKeyRequest{Name: i.KeyFile(), Options: options},
+	}
 	if err := k.run(ctx); err != nil {
 		return err
 	}

@@ -29,7 +29,6 @@ func (r *reconciler) finalize(ctx context.Context, i *api.Identity, s *node.Snap
 	}
 	if problem := r.retire(ctx, i, s); problem != nil {
 		old := i.DeepCopy()
-		i.Status.Phase = "Retiring"
 		i.Status.State = "retiring"
 		return r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	}

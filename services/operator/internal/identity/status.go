@@ -14,37 +14,34 @@ import (
 	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
-// phases are by the states of smeshery.v1. Scripts for release 0.1.0 wait for them.
-var phases = map[string]string{
-	node.StateStopped: "Stopped", "waiting_for_sync": "WaitingForSync", "waiting_for_data": "WaitingForData",
-	"initializing": "Queued", "initial_proof": "InitialProof", "waiting_for_window": "WaitingForRound",
-	"registering": "Registering", "waiting_for_poet": "Registered", "proving": "Proving",
-	"waiting_to_publish": "Proved", "publishing": "Publishing", "published": "Published", "halted": "Halted",
-	"retired": "Retired",
-}
-
-// describe sets the fields that come from the node; row is zero if that does not know the identity.
+// describe sets the fields of a status that come from the node. row is zero if the node does not know the identity.
 func describe(s *api.IdentityStatus, row *node.Identity) {
-	p := row.Progress
+	state := cmp.Or(row.State, pb.IdentityState_pending)
+	progress := row.Progress
 	*s = api.IdentityStatus{
+		// The controller maintains these fields itself.
 		ID: s.ID, Ticket: s.Ticket, CheckedSecret: s.CheckedSecret, Conditions: s.Conditions,
-		Phase: cmp.Or(phases[row.State], "Pending"), Epoch: row.Epoch, Weight: row.Weight, LabelsPerSecond: p.PerSecond,
-		Signing: row.Signing.Text, Schedule: row.Schedule, Units: int64(row.Units), Change: row.Change,
-		State: pb.StateText(cmp.Or(row.State, "pending")),
+
+		Phase:           state.String(),
+		State:           state.Text(),
+		Signing:         row.Signing.Text,
+		Schedule:        row.Schedule,
+		Units:           int64(row.Units),
+		Change:          row.Change,
+		Epoch:           row.Epoch,
+		Weight:          row.Weight,
+		LabelsPerSecond: progress.PerSecond,
 	}
 	if row.Disk != "" {
 		s.Disk = row.StorageWorker + ":" + row.Disk
 	}
 	if row.Complete {
 		s.Initialized = api.Complete
-	} else if p.Total > 0 {
-		s.Initialized = fmt.Sprintf("%d%%", min(99, 100*p.Done/p.Total))
+	} else if progress.Total > 0 {
+		s.Initialized = fmt.Sprintf("%d%%", min(99, 100*progress.Done/progress.Total))
 	}
-	if !p.At.IsZero() && !row.Signing.Stopped() {
-		s.Phase = "Initializing"
-	}
-	if !p.ETA.IsZero() {
-		s.ETA = duration.HumanDuration(max(0, p.ETA.Sub(p.At)))
+	if !progress.ETA.IsZero() {
+		s.ETA = duration.HumanDuration(max(0, progress.ETA.Sub(progress.At)))
 	}
 	if row.RewardLayer > 0 {
 		s.LastReward = &api.Reward{Layer: row.RewardLayer, Time: *seconds(row.RewardTime), Smidge: row.Reward}
@@ -57,7 +54,7 @@ func describe(s *api.IdentityStatus, row *node.Identity) {
 // seconds returns a time as the API server stores it.
 func seconds(t time.Time) *metav1.Time { return new(metav1.Unix(t.Unix(), 0)) }
 
-// nodeProblem returns that of an imported identity.
+// nodeProblem returns the worst problem that the node reports for an imported identity, or nil.
 func nodeProblem(row *node.Identity) error {
 	switch {
 	case row.Signing.Stopped(): // until then importKey has the problem
@@ -68,7 +65,7 @@ func nodeProblem(row *node.Identity) error {
 		return cluster.Problem("TaskFailed", "%s; it is retried: see the log of its storage worker", row.TaskError)
 	case row.Unplaced != "":
 		return cluster.Problem("NotPlaced", "%s; compare spec.placement with kubectl get storageworkers", row.Unplaced)
-	case row.State == node.StateStopped:
+	case row.State == pb.IdentityState_stopped:
 		return cluster.Problem("Stopped",
 			"smeshing is stopped on this node; start it with StartSmeshing of the private API")
 	case row.Failure != "":

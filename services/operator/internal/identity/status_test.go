@@ -7,29 +7,30 @@ import (
 	"github.com/stretchr/testify/require"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
 func TestDescribe(t *testing.T) {
-	now, initializing := time.Unix(1, 0), string(read.StepInit)
+	now := time.Unix(1, 0)
+	const initializing = pb.IdentityState_initializing
 	progress := node.Progress{Done: 3600_000, Total: 14400_000, PerSecond: 1000, At: now, ETA: now.Add(3 * time.Hour)}
 	for row, expected := range map[node.Identity]api.IdentityStatus{
-		{}:                    {State: "pending", Phase: "Pending"},
-		{State: initializing}: {State: "initializing", Phase: "Queued"},
+		{}:                               {State: "pending", Phase: "pending"},
+		{State: initializing}:            {State: "initializing", Phase: "initializing"},
+		{State: pb.IdentityState_no_key}: {State: "no key", Phase: "no_key"},
 		{State: initializing, Progress: progress}: {
-			State: "initializing", Phase: "Initializing", Initialized: "25%", LabelsPerSecond: 1000, ETA: "3h",
+			State: "initializing", Phase: "initializing", Initialized: "25%", LabelsPerSecond: 1000, ETA: "3h",
 		},
-		{State: string(read.StepProve), Deadline: now, Complete: true, StorageWorker: "rack", Disk: "a"}: {
-			State: "proving", Phase: "Proving", Initialized: "100%", Deadline: seconds(now), Disk: "rack:a",
+		{State: pb.IdentityState_proving, Deadline: now, Complete: true, StorageWorker: "rack", Disk: "a"}: {
+			State: "proving", Phase: "proving", Initialized: "100%", Deadline: seconds(now), Disk: "rack:a",
 		},
-		{State: string(read.StepHalted), Signing: node.Signing{Text: "halted (copied)"}}: {
-			State: "halted", Phase: "Halted", Signing: "halted (copied)",
+		{State: pb.IdentityState_halted, Signing: node.Signing{Text: "halted (copied)"}}: {
+			State: "halted", Phase: "halted", Signing: "halted (copied)",
 		},
 	} {
-		status := api.IdentityStatus{ETA: "outdated"}
+		status := api.IdentityStatus{ETA: "outdated", Phase: "Registered"} // as release 0.2.0 has stored it
 		describe(&status, &row)
 		require.Equal(t, expected, status)
 	}
@@ -42,7 +43,7 @@ func TestNodeProblem(t *testing.T) {
 		{Signing: in("listening")}: api.Ready,
 		{Signing: in("listening"), Failure: "no PoET"}:   "AttemptFailed",
 		{Signing: in("listening"), DataError: "no data"}: "DataUnavailable",
-		{State: string(read.StepStopped)}:                "Stopped",
+		{State: pb.IdentityState_stopped}:                "Stopped",
 		{Unplaced: "no room"}:                            "NotPlaced",
 		{Signing: in("halted")}:                          "Resuming",
 		{Signing: in("retired")}:                         "Resuming",

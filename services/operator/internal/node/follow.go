@@ -143,7 +143,7 @@ func (s *session) add(c *pb.IdentityChanges) {
 	s.complete = true
 	s.publish(Snapshot{Identities: next, Named: byName(next)})
 	for id, i := range next {
-		if i != old[id] {
+		if !i.equal(old[id]) {
 			s.changed(i.Name)
 		}
 	}

@@ -14,7 +14,10 @@ import (
 
 func resources(state string, ids ...string) (out []*pb.Identity) {
 	for _, id := range ids {
-		out = append(out, &pb.Identity{Id: id, State: state, Name: id + api.KeyFileSuffix})
+		out = append(out, &pb.Identity{
+			Id: id, State: pb.IdentityStateOf(state), Name: id + api.KeyFileSuffix,
+			Options: &pb.IdentityOptions{Units: 4},
+		})
 	}
 	return out
 }

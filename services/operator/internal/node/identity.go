@@ -3,28 +3,29 @@ package node
 import (
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-// Values of smeshery.v1 on which the operator acts: a state of identities, and kinds of tasks.
+// The kinds of tasks on which the operator acts.
 const (
-	StateStopped = "stopped"
-	PostInit     = "PostInit"
-	PostProve    = "PostProve"
+	PostInit  = "PostInit"
+	PostProve = "PostProve"
 )
 
-// Identity is the part of a smeshery.v1.Identity that controllers use. It is comparable, so that they run only when
+// Identity is the part of a smeshery.v1.Identity that controllers use. They run only when
 // that part changes. Times are in UTC, and zero if they are not set.
 type Identity struct {
-	// Name is that of its resource.
-	Name    string
-	Options Options
+	// Name is the name of its resource.
+	Name string
+	// Options is shared by snapshots, so it must not be changed.
+	Options *pb.IdentityOptions
 	// Loaded is set if every running activation has the key.
 	Loaded bool
 
-	State    string
+	State    pb.IdentityState
 	Deadline time.Time
 	// Failure is why it does not advance, DataError why its data cannot be used.
 	Failure, DataError string
@@ -40,28 +41,28 @@ type Identity struct {
 	// for its turn.
 	StorageWorker, Disk, Unplaced string
 
-	// Task is the kind of an open one that needs the disk, or empty. TaskError is why it is retried.
+	// Task is the kind of an open task that needs the disk, or empty. TaskError is why it is retried.
 	Task, TaskError string
 	Progress        Progress
-	// Schedule is that of its pending ATX, or else of its next one.
+	// Schedule is the PoET schedule of its pending ATX, or else of its next ATX.
 	Schedule string
 	// GapOpens and GapCloses are the cycle gap in which it has to prove.
 	GapOpens, GapCloses time.Time
 
 	// Epoch and Weight are of its last ATX.
 	Epoch, Weight int64
-	// Reward is its last one, in smidge.
+	// Reward is its last reward, in smidge.
 	Reward, RewardLayer int64
 	RewardTime          time.Time
 }
 
-// Options are those that a resource sets. Empty ones are the node's.
-type Options struct {
-	Units                         uint32
-	Coinbase, Placement, Schedule string
-	// Shrink allows the node to delete the labels beyond Units, up to Deletable bytes.
-	Shrink    bool
-	Deletable uint64
+// equal reports whether a controller would see no difference between two identities.
+func (i Identity) equal(other Identity) bool {
+	if !proto.Equal(i.Options, other.Options) {
+		return false
+	}
+	i.Options = other.Options // == compares only the pointers
+	return i == other
 }
 
 // Signing is an identity's signing state. Text is as all clients show it.
@@ -78,7 +79,7 @@ func (s Signing) Stopped() bool {
 	return s.Retired() || s.State == pb.SigningState_SIGNING_STATE_HALTED
 }
 
-// Progress is that of an initialization, in labels.
+// Progress is how far an initialization is, in labels.
 type Progress struct {
 	Done, Total, PerSecond int64
 	// ETA is only set while a worker runs. At is when the progress was received then.
@@ -88,22 +89,38 @@ type Progress struct {
 // sampleInterval limits the changes of a Progress, each of which is written to the API server.
 const sampleInterval = 30 * time.Second
 
+// identityOf selects what controllers use from the node's message. last is the progress in the previous snapshot.
 func identityOf(name string, i *pb.Identity, last Progress, now time.Time) Identity {
-	data, task, reward := i.Storage, i.Storage.GetTask(), i.LastReward
-	o := i.Options
+	data := i.Storage
 	out := Identity{
-		Name: name, Options: Options{
-			o.GetUnits(), o.GetCoinbase(), o.GetPlacement(), o.GetSchedule(), o.GetShrink(), o.GetDeletable(),
-		},
-		Loaded: i.ReplicasWithoutKey == 0, StorageWorker: data.GetStorageWorker(), Disk: data.GetDisk(),
-		State: i.State, Deadline: timeOf(i.NextDeadline.GetTime()), Failure: i.Failure,
-		Signing: Signing{i.Signing.GetState(), i.Signing.Text()},
-		Begun:   data.GetBegun(), Complete: data.GetComplete(), DataError: data.GetError(),
-		Units: i.Units, Change: data.GetChange(), Unconfirmed: data.GetUnconfirmed(),
-		Task: task.GetKind(), TaskError: task.GetError(), Progress: progressOf(i, last, now),
-		Schedule: i.Schedule, GapOpens: timeOf(i.CycleGap.GetOpens()), GapCloses: timeOf(i.CycleGap.GetCloses()),
-		Epoch: int64(i.LastAtx.GetEpoch()), Weight: int64(i.LastAtx.GetWeight()),
-		Reward: int64(reward.GetAmount()), RewardLayer: int64(reward.GetLayer()), RewardTime: timeOf(reward.GetTime()),
+		Name:     name,
+		Options:  i.Options,
+		Loaded:   i.ReplicasWithoutKey == 0,
+		State:    i.State,
+		Deadline: timeOf(i.NextDeadline.GetTime()),
+		Failure:  i.Failure,
+		Signing:  Signing{State: i.Signing.GetState(), Text: i.Signing.Text()},
+
+		Units:         i.Units,
+		StorageWorker: data.GetStorageWorker(),
+		Disk:          data.GetDisk(),
+		Begun:         data.GetBegun(),
+		Complete:      data.GetComplete(),
+		DataError:     data.GetError(),
+		Change:        data.GetChange(),
+		Unconfirmed:   data.GetUnconfirmed(),
+		Task:          data.GetTask().GetKind(),
+		TaskError:     data.GetTask().GetError(),
+		Progress:      progressOf(i, last, now),
+
+		Schedule:    i.Schedule,
+		GapOpens:    timeOf(i.CycleGap.GetOpens()),
+		GapCloses:   timeOf(i.CycleGap.GetCloses()),
+		Epoch:       int64(i.LastAtx.GetEpoch()),
+		Weight:      int64(i.LastAtx.GetWeight()),
+		Reward:      int64(i.LastReward.GetAmount()),
+		RewardLayer: int64(i.LastReward.GetLayer()),
+		RewardTime:  timeOf(i.LastReward.GetTime()),
 	}
 	if out.Task == PostInit && !out.Begun {
 		out.Unplaced = i.Note
@@ -111,6 +128,8 @@ func identityOf(name string, i *pb.Identity, last Progress, now time.Time) Ident
 	return out
 }
 
+// progressOf returns the progress of an identity's initialization. While that runs, it repeats the last sample until
+// sampleInterval has passed.
 func progressOf(i *pb.Identity, last Progress, now time.Time) Progress {
 	task := i.Storage.GetTask()
 	if task.GetKind() != PostInit {
@@ -120,9 +139,12 @@ func progressOf(i *pb.Identity, last Progress, now time.Time) Progress {
 	if !task.Running {
 		return p
 	}
-	p.PerSecond, p.ETA, p.At = int64(i.Data.GetPerSecond()), timeOf(i.Data.GetEta()), now
+	p.PerSecond = int64(i.Data.GetPerSecond())
+	p.ETA = timeOf(i.Data.GetEta())
+	p.At = now
 	// A worker that starts or stalls is shown at once: no further change may follow.
-	if (p.PerSecond == 0) == (last.PerSecond == 0) && now.Sub(last.At) < sampleInterval {
+	startedOrStalled := (p.PerSecond == 0) != (last.PerSecond == 0)
+	if !startedOrStalled && now.Sub(last.At) < sampleInterval {
 		return last
 	}
 	return p

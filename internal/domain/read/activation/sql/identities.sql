@@ -2,8 +2,9 @@
 SELECT DISTINCT coinbase FROM activation.identity_options WHERE coinbase IS NOT NULL
 
 -- name: options
-SELECT coalesce(o.units, 0), o.coinbase, coalesce(o.placement, ''), coalesce(s.option, ''), coalesce(o.shrink, false),
-	coalesce(o.deletable, 0)
+-- The options are read as JSON, so that a new column reaches the field with its name. JSON has no type for the bytes
+-- of the coinbase. It must come after the options, because reading those resets all fields.
+SELECT coalesce(to_jsonb(o) - 'coinbase', '{}'), o.coinbase, coalesce(s.option, '')
 FROM (SELECT $1::bytea AS node_id) AS n
 LEFT JOIN activation.identity_options AS o USING (node_id)
 LEFT JOIN activation.identity_schedules AS s USING (node_id)
@@ -12,11 +13,20 @@ LEFT JOIN activation.identity_schedules AS s USING (node_id)
 WITH checks AS (
 	SELECT node_id, max(ended_at) AS checked FROM activation.tasks WHERE state = 'completed' AND kind = 'PostCheck' GROUP BY node_id
 )
-SELECT node_id, coalesce(o.key_file, ''), coalesce(o.units, 0), o.coinbase, coalesce(o.placement, ''),
-	coalesce(r.reason, 'no_history'),
-	coalesce(d.disk, ''), coalesce(d.dir, ''), coalesce(d.complete, false), coalesce(d.unavailable_reason, ''), c.checked,
-	coalesce(a.publish_epoch, 0), coalesce(a.weight, 0),
-	coalesce(o.shrink, false), coalesce(o.deletable, 0), coalesce(d.place, ''), to_timestamp(coalesce(r.since, 0) / 1e6)
+SELECT node_id,
+	coalesce(o.key_file, '') AS key_file,
+	coalesce(to_jsonb(o) - 'coinbase', '{}') AS options,
+	o.coinbase, -- after the options, as in the statement above
+	coalesce(r.reason, 'no_history') AS signing,
+	to_timestamp(coalesce(r.since, 0) / 1e6) AS signing_since,
+	coalesce(d.disk, '') AS disk,
+	coalesce(d.place, '') AS place,
+	coalesce(d.dir, '') AS dir,
+	coalesce(d.complete, false) AS data_complete,
+	coalesce(d.unavailable_reason, '') AS data_error,
+	c.checked,
+	coalesce(a.publish_epoch, 0) AS published,
+	coalesce(a.weight, 0) AS weight
 FROM (
 	SELECT node_id FROM activation.steps UNION SELECT node_id FROM activation.identity_options
 	UNION SELECT node_id FROM activation.signing_records WHERE stopped
@@ -49,7 +59,7 @@ SELECT a.id FROM unnest($1::bytea[]) AS n (node), activation.atxs_of(n.node) AS 
 SELECT marks FROM activation.signing_records WHERE node_id = $1
 
 -- name: replicas
--- Those that cannot work come last.
+-- Replicas that cannot work come last.
 SELECT instance
 FROM activation.members
 WHERE expires_at > clock.clock_timestamp()
@@ -108,10 +118,13 @@ SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,
 		WHEN coalesce(p.commitment, d.commitment) <> a.commitment THEN format(
 			'its PoST data has the commitment %s, but its ATXs have %s: bring the right data, or delete this data and initialize it again',
 			encode(coalesce(p.commitment, d.commitment), 'hex'), encode(a.commitment, 'hex'))
-		ELSE s.message END,
+		ELSE s.message END AS message,
 	s.since, s.remote,
-	p.node_id IS NOT NULL, coalesce(p.units, CASE WHEN d.complete THEN d.units END, 0), coalesce(d.unavailable_reason, '') <> '',
+	p.node_id IS NOT NULL AS connected,
+	coalesce(p.units, CASE WHEN d.complete THEN d.units END, 0) AS units,
+	coalesce(d.unavailable_reason, '') <> '' AS unavailable,
 	coalesce((p.node_id IS NOT NULL OR d.unavailable_reason = '') AND coalesce(p.commitment, d.commitment) <> a.commitment, false)
+		AS wrong_commitment
 FROM s
 LEFT JOIN LATERAL (
 	SELECT commitment FROM activation.atxs_of(s.node_id) WHERE commitment IS NOT NULL

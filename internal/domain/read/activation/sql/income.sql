@@ -20,9 +20,11 @@ ORDER BY publish_epoch DESC, ticks DESC, poet
 SELECT node_id, cause, began, least(ended, '9999-01-01') FROM activation.interruptions WHERE ended > $1
 
 -- name: last_steps
-SELECT EXISTS (SELECT FROM activation.step_history WHERE node_id = m.node AND publish_epoch BETWEEN 1 AND m.publish),
-	coalesce(own.step, ''), coalesce(own.failure <> '', false),
-	coalesce(earlier.step, ''), coalesce(earlier.failure <> '', false)
+SELECT EXISTS (SELECT FROM activation.step_history WHERE node_id = m.node AND publish_epoch BETWEEN 1 AND m.publish) AS begun,
+	coalesce(own.step, '') AS own_step,
+	coalesce(own.failure <> '', false) AS own_failed,
+	coalesce(earlier.step, '') AS earlier_step,
+	coalesce(earlier.failure <> '', false) AS earlier_failed
 FROM unnest($1::bytea[], $2::bigint[], $3::timestamptz[]) WITH ORDINALITY AS m (node, publish, closes, place)
 LEFT JOIN LATERAL (
 	SELECT step, failure FROM activation.step_history

@@ -3,16 +3,16 @@
 -- it waits for a post-service, or for such data with another size.
 WITH saved AS (
 	INSERT INTO identity_options AS o (node_id, key_file, units, coinbase, placement, shrink, deletable)
-	VALUES ($1, $2, $3, $4, $5, $6, $7)
+	VALUES (@node_id, @key_file, @units, @coinbase, @placement, @shrink, @deletable)
 	ON CONFLICT (node_id) DO UPDATE SET key_file = excluded.key_file, units = excluded.units, coinbase = excluded.coinbase,
 		placement = excluded.placement, shrink = excluded.shrink, deletable = excluded.deletable
 ), unbegun AS (
-	UPDATE initializations SET units = $3 WHERE node_id = $1 AND $3::bigint > 0 AND NOT complete
-		AND NOT EXISTS (SELECT FROM post_data WHERE node_id = $1 AND (disk IS NOT NULL OR commitment IS NOT NULL))
+	UPDATE initializations SET units = @units WHERE node_id = @node_id AND @units::bigint > 0 AND NOT complete
+		AND NOT EXISTS (SELECT FROM post_data WHERE node_id = @node_id AND (disk IS NOT NULL OR commitment IS NOT NULL))
 	RETURNING node_id
 )
-SELECT $3 > 0 AND EXISTS (SELECT FROM steps WHERE node_id = $1 AND remote)
-	OR EXISTS (SELECT FROM unbegun JOIN tasks AS t USING (node_id) WHERE t.kind = 'PostInit' AND t.state = 'waiting' AND t.units <> $3)
+SELECT @units > 0 AND EXISTS (SELECT FROM steps WHERE node_id = @node_id AND remote)
+	OR EXISTS (SELECT FROM unbegun JOIN tasks AS t USING (node_id) WHERE t.kind = 'PostInit' AND t.state = 'waiting' AND t.units <> @units)
 
 -- name: with_units
 SELECT node_id FROM identity_options WHERE units > 0

@@ -1,0 +1,80 @@
+package monitor
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+func TestIdentityState_IsOneEnumFromTheTableToTheAPI(t *testing.T) {
+	var inAPI []string
+	for number, name := range pb.IdentityState_name {
+		if number != 0 {
+			inAPI = append(inAPI, name)
+		}
+	}
+
+	inGo := []string{string(activation.StepChainBroken)}
+	for _, step := range activation.States {
+		inGo = append(inGo, string(step))
+	}
+	require.ElementsMatch(t, inAPI, inGo)
+
+	inTable, err := store.Query[string](t.Context(), seed(t, network.Mainnet()).root, `
+		SELECT quoted[1]
+		FROM pg_constraint, regexp_matches(pg_get_constraintdef(oid), $$'(\w+)'$$, 'g') AS quoted
+		WHERE conname = 'identity_state'`).All()
+	require.NoError(t, err)
+	require.ElementsMatch(t, inAPI, inTable)
+}
+
+// This test fails if an option is missing in the message of the API, in the message of the bus, or in the table.
+func TestIdentityOptions_EachOneIsStoredAndShown(t *testing.T) {
+	db := seed(t, network.Mainnet())
+	id := wire.NodeID{1}
+	coinbase := wire.Address{23: 1}
+	requested := allOptions(t)
+	requested.Coinbase = address.Text(db.network.HRP, coinbase)
+
+	options := node.OptionsFromAPI(requested, &coinbase)
+	db.exec(`INSERT INTO activation.identity_options
+		SELECT * FROM jsonb_populate_record(NULL::activation.identity_options,
+			$1::jsonb || jsonb_build_object('node_id', $2::bytea, 'key_file', 'a.key', 'coinbase', $3::bytea))`,
+		options, id[:], coinbase[:])
+	db.exec("INSERT INTO activation.identity_schedules (node_id, option) VALUES ($1, $2)", id[:], options.Schedule)
+
+	stored, err := activation.OptionsOf(t.Context(), db.reader, id)
+	require.NoError(t, err)
+	require.Equal(t, options, stored)
+	shown := db.monitorAt(mainnet.EpochStart(30)).inventory.Identity(id).Options
+	require.Equal(t, requested.String(), shown.String())
+}
+
+// allOptions returns options in which no field is zero.
+func allOptions(t *testing.T) *pb.IdentityOptions {
+	options := new(pb.IdentityOptions)
+	for field, value := range reflect.ValueOf(options).Elem().Fields() {
+		switch {
+		case !field.IsExported():
+		case value.CanUint():
+			value.SetUint(uint64(field.Index[0]))
+		case value.Kind() == reflect.String:
+			value.SetString(strings.ToLower(field.Name))
+		case value.Kind() == reflect.Bool:
+			value.SetBool(true)
+		default:
+			t.Fatalf("add an example for the type of %s", field.Name)
+		}
+	}
+	return options
+}
