@@ -7,7 +7,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -31,32 +30,6 @@ func (w *worker) pending(ctx context.Context, rows *rows) (*localATX, error) {
 		return w.assemble(ctx, c, rows.nipost)
 	}
 	return nil, nil
-}
-
-// signATX adds the signature. The backup has the ATX before, because the guard's journal may record a signature that
-// neither the database nor this process gets.
-func (w *worker) signATX(ctx context.Context, a *localATX) error {
-	m, err := atx.Decode(a.Blob, w.cfg.Network.ATXVersions)
-	if err == nil {
-		err = w.backup.saveATX(a)
-	}
-	if err != nil {
-		return err
-	}
-	if m.V1 != nil {
-		m.V1.Signature, err = w.sign(ctx, signing.SignATXv1{ATX: m.V1})
-		a.Blob = codec.MustEncode(m.V1)
-	} else {
-		m.V2.Signature, err = w.sign(ctx, signing.SignATXv2{ATX: m.V2})
-		a.Blob = codec.MustEncode(m.V2)
-	}
-	if err == nil {
-		err = w.step("after signature")
-	}
-	if err != nil {
-		return err
-	}
-	return w.backup.saveATX(a) // release 0.1.0 expects the signature there
 }
 
 // assemble returns the same bytes for the same rows.

@@ -2,16 +2,14 @@ package smeshing
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
-
-// errAwaited: the identity has signed an ATX that is not stored here.
-var errAwaited = errors.New("the last ATX of the identity has not arrived")
 
 // previous returns the identity's last ATX, or nil. It fails while the signing record ends with one that is not
 // stored, because the guard signs no ATX with another predecessor.
@@ -59,4 +57,17 @@ func (w *worker) watchPrevious(ctx context.Context, c *challenge) error {
 		}
 	}
 	return w.checkPrevious(ctx, c)
+}
+
+func (s *progressStore) lastATX(ctx context.Context) (*atx.Row, error) {
+	return store.Query[atx.Row](ctx, s.deps.DB, statement("last_atx"), s.id).Into(func(r *atx.Row) []any {
+		return []any{&r.NodeID, &r.ID, &r.PublishEpoch, &r.BaseHeight, &r.Ticks, &r.Sequence, &r.VRFNonce}
+	}).OrNil()
+}
+
+func epochOf(prev *atx.Row) wire.EpochID {
+	if prev == nil {
+		return 0
+	}
+	return prev.PublishEpoch
 }

@@ -9,7 +9,6 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/metric"
 	"github.com/smeshery/smeshery/pkg/atx"
-	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 )
 
@@ -193,22 +192,4 @@ func earliest(a, b time.Time) time.Time {
 		return b
 	}
 	return a
-}
-
-// position is the step of a worker.
-type position struct {
-	step    read.Step
-	publish wire.EpochID
-}
-
-// positions returns those of running workers.
-func (s *Smesher) positions() (out []position) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, r := range s.workers {
-		if p := r.position.Load(); p != nil {
-			out = append(out, *p)
-		}
-	}
-	return out
 }

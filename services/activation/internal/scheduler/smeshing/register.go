@@ -8,14 +8,10 @@ import (
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
-	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 )
 
 // outcome is what a child of a worker reports about its PoET: the first failure, and the end.
@@ -133,70 +129,4 @@ func (w *worker) registerAt(
 	o.final = true
 	outcomes <- o
 	return nil
-}
-
-// storeRegistration retries until the database is available, because a registration cannot be
-// requested again once its round has begun.
-func (w *worker) storeRegistration(ctx context.Context, publish wire.EpochID, r registration) error {
-	for failures := 1; ; failures++ {
-		err := w.stored.saveRegistration(ctx, publish, r)
-		if err == nil || errors.Is(err, errLost) || errors.Is(err, errCrash) || store.Permanent(err) ||
-			ctx.Err() != nil {
-			return err
-		}
-		w.log.Warn("storing registration failed; retrying", "poet", r.Poet, "err", err)
-		if err := w.deps.Clock.Sleep(ctx, w.retryAt(storeBackoff().Pause(failures))); err != nil {
-			return err
-		}
-	}
-}
-
-// certify gets certificates from the certifiers of the schedule's PoETs, in the group. A registration without one
-// requests it again, or uses a proof of work.
-func (w *worker) certify(ctx context.Context, group *actor.Group) {
-	request := w.certifyRequest(nil)
-	for _, server := range w.poets(nil) {
-		group.Spawn(func() {
-			if err := server.Certify(ctx, w.id, request); err != nil && ctx.Err() == nil {
-				w.log.Warn("PoET certificate not available", "poet", server.Name(), "err", fmt.Sprintf("%.500s", err))
-			}
-		})
-	}
-}
-
-// certifyRequest returns a function for the proof that certifiers get. It reads the proof once, unless it is known.
-func (w *worker) certifyRequest(known *initialPost) poets.CertifyRequest {
-	var cached shared.Value[*initialPost]
-	return func(ctx context.Context) (*rest.CertifyRequest, error) {
-		p, err := cached.Get(ctx, w.now, shared.Forever, func(ctx context.Context) (*initialPost, error) {
-			if known != nil {
-				return known, nil
-			}
-			return w.stored.postToCertify(ctx)
-		})
-		if err != nil {
-			return nil, err
-		}
-		return &rest.CertifyRequest{
-			Post: p.Post, NodeID: w.id, CommitmentATX: p.Commitment, Challenge: p.Challenge[:], NumUnits: p.Units,
-		}, nil
-	}
-}
-
-// sign requests a signature from the guard. A refusal of the slot is permanent.
-func (w *worker) sign(ctx context.Context, r signing.Request) (wire.EdSignature, error) {
-	v, err := w.signing.Do(ctx, guard.Item{NodeID: w.id, Request: r})
-	if err != nil {
-		return wire.EdSignature{}, err
-	}
-	switch v.Outcome {
-	case guard.Signed:
-		return v.Signature, nil
-	case guard.NotHeld:
-		return wire.EdSignature{}, fmt.Errorf("%w: %s", errLost, v.Reason)
-	case guard.Inactive, guard.Early:
-		return wire.EdSignature{}, fmt.Errorf("%w: %s", errInactive, v.Reason)
-	default:
-		return wire.EdSignature{}, fmt.Errorf("%w: %v: %s", errPermanent, r.Slot(), v.Reason)
-	}
 }

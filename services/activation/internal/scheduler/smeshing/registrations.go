@@ -2,12 +2,15 @@ package smeshing
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
@@ -76,3 +79,22 @@ func insertRegistrations(ctx context.Context, tx pgx.Tx, rows ...registrationRow
 		store.Column(rows, func(r *registrationRow) string { return r.Round }),
 		store.Column(rows, func(r *registrationRow) int64 { return r.End.UnixNano() }))
 }
+
+// storeRegistration retries until the database is available, because a registration cannot be
+// requested again once its round has begun.
+func (w *worker) storeRegistration(ctx context.Context, publish wire.EpochID, r registration) error {
+	for failures := 1; ; failures++ {
+		err := w.stored.saveRegistration(ctx, publish, r)
+		if err == nil || errors.Is(err, errLost) || errors.Is(err, errCrash) || store.Permanent(err) ||
+			ctx.Err() != nil {
+			return err
+		}
+		w.log.Warn("storing registration failed; retrying", "poet", r.Poet, "err", err)
+		if err := w.deps.Clock.Sleep(ctx, w.retryAt(storeBackoff().Pause(failures))); err != nil {
+			return err
+		}
+	}
+}
+
+// storeBackoff is for results that could not be stored.
+func storeBackoff() actor.Backoff { return actor.Backoff{Initial: time.Second, Max: time.Minute} }

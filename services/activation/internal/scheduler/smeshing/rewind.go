@@ -39,11 +39,3 @@ func (w *worker) rewind(ctx context.Context, rows *rows) error {
 		return err
 	})
 }
-
-// latest returns the last publish epoch for which a challenge was built.
-func (r *rows) latest() wire.EpochID {
-	if r.challenge == nil {
-		return r.schedule.Last.Publish
-	}
-	return max(r.schedule.Last.Publish, r.challenge.Publish)
-}

@@ -4,12 +4,39 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
+
+// chooseCommitment returns the ATX that new data is bound to (spec 04 §6.5).
+func (w *worker) chooseCommitment(ctx context.Context) (wire.ATXID, error) {
+	if err := w.waitSynced(ctx); err != nil {
+		return wire.ATXID{}, err
+	}
+	known, err := w.stored.previous(ctx)
+	if err != nil {
+		return wire.ATXID{}, err
+	}
+	if known != nil {
+		return w.stored.commitment(ctx)
+	}
+	found, err := w.search.find(ctx, w.Smesher, searchKey{commitment: true, limit: w.times().EpochAt(w.now())},
+		wire.NodeID{}, time.Time{})
+	if err != nil || found == nil {
+		return w.cfg.Network.Genesis.GoldenATX(), err
+	}
+	return found.ID, nil
+}
+
+// commitment returns that of the identity's ATXs.
+func (s *progressStore) commitment(ctx context.Context) (wire.ATXID, error) {
+	return store.Query[wire.ATXID](ctx, s.deps.DB, statement("commitment"), s.id).One()
+}
 
 // reportCommitment logs and publishes that the identity's data contradicts its ATXs. The worker continues,
 // because the right data may be back before it is needed. The status has the same finding from the rows.
