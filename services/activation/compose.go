@@ -23,7 +23,7 @@ func (s *Service) compose() (err error) {
 	s.outbox = outbox.New(deps.DB, deps.Bus, othersInterval(cfg), deps.Log, deps.Registry)
 	s.keyring, err = keys.NewKeyring(cfg, keys.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry, Metrics: shared, Now: deps.Now,
-		Listed: s.listed, NotifyOutbox: s.outbox.Notify,
+		HasCurrentATXs: s.hasCurrentATXs, NotifyOutbox: s.outbox.Notify,
 	})
 	if err != nil {
 		return err
@@ -40,7 +40,7 @@ func (s *Service) compose() (err error) {
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry,
 		Clock: clock.Clock{Now: deps.Now, Timer: deps.Timer},
 		Keys:  s.keyring, Intake: s.validator.Intake(), Posts: s.validator.Posts(),
-		Synced: s.synced, Listed: s.listed, NotifyOutbox: s.outbox.Notify,
+		Synced: s.synced, HasCurrentATXs: s.hasCurrentATXs, NotifyOutbox: s.outbox.Notify,
 		ClockWrong:   func() bool { return s.gossip.Status().ClockOffset != 0 },
 		ClockDoubted: func() bool { return s.gossip.Status().ClockDoubted },
 	})

@@ -92,8 +92,8 @@ func (s *Service) drain(stop func(), group *actor.Group) (err error) {
 // synced reports whether identities take part in the network.
 func (s *Service) synced() bool { return s.gossip.Status().Synced }
 
-// listed reports whether the node is synced, and also has the ATXs that its peers know of the present epoch.
-func (s *Service) listed() bool {
+// hasCurrentATXs reports whether the node is synced, and also has the ATXs that its peers know of the present epoch.
+func (s *Service) hasCurrentATXs() bool {
 	status := s.gossip.Status()
 	return status.Synced && !status.Unlisted
 }

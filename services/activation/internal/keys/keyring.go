@@ -29,9 +29,9 @@ type Deps struct {
 	Registry prometheus.Registerer
 	Metrics  *metrics.Metrics
 	Now      func() time.Time
-	// Listed reports whether the node has the network's history with the present epoch, and receives its gossip.
-	Listed       func() bool
-	NotifyOutbox func()
+	// HasCurrentATXs reports whether the node has the network's history with the present epoch, and receives its gossip.
+	HasCurrentATXs func() bool
+	NotifyOutbox   func()
 }
 
 // Keyring has the keys of the local identities, and signs for those whose leases its Holder has

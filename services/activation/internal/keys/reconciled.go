@@ -31,7 +31,7 @@ func (h *Holder) reconcile(ctx context.Context) (err error) {
 	defer r.turn.Unlock()
 	keys := h.All()
 	if h.cfg.Identities != "" {
-		err = h.guard.Reconcile(ctx, h.deps.Listed())
+		err = h.guard.Reconcile(ctx, h.deps.HasCurrentATXs())
 	}
 	// An outage of Postgres must not move identities once it has ended.
 	local := err != nil && h.deps.DB.Ping(ctx) == nil

@@ -50,8 +50,8 @@ type Deps struct {
 	Posts intake.CPU
 	// Synced reports whether identities take part in the network.
 	Synced func() bool
-	// Listed reports whether the node is synced, and has the ATXs of the present epoch.
-	Listed func() bool
+	// HasCurrentATXs reports whether the node is synced, and has the ATXs of the present epoch.
+	HasCurrentATXs func() bool
 	// ClockDoubted reports whether the peers contradict the clock, or have yet to confirm it.
 	ClockDoubted func() bool
 	// ClockWrong reports only the first.
@@ -97,7 +97,7 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 		Registrations: 64, PowWorkers: int64(runtime.GOMAXPROCS(0) / 2),
 	}, poets.Deps{
 		Now: deps.Clock.Now, Log: deps.Log, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
-		Downloaded: func(address, round string, leaves uint64) { s.smesher.Downloaded(address, round, leaves) },
+		Downloaded: func(address, round string, leaves uint64) { s.smesher.ReportDownload(address, round, leaves) },
 	})
 	if err != nil || len(cfg.InitKeys) == 0 && !s.listens() {
 		return s, err
@@ -120,10 +120,10 @@ func (s *Scheduler) newSmesher() (err error) {
 		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: s.poets,
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,
 		Log: deps.Log, Registry: deps.Registry, NotifyOutbox: deps.NotifyOutbox, Synced: deps.Synced,
-		Listed: deps.Listed, ClockDoubted: deps.ClockDoubted,
+		HasCurrentATXs: deps.HasCurrentATXs, ClockDoubted: deps.ClockDoubted,
 	})
 	if err == nil && cfg.Off {
-		s.smesher.Wait()
+		s.smesher.PauseSupervised()
 	}
 	return err
 }
@@ -193,7 +193,7 @@ func (s *Scheduler) NotifyLeases() {
 // StopWorkers implements keys.Scheduler.
 func (s *Scheduler) StopWorkers(ctx context.Context, ids []wire.NodeID) {
 	if s.smesher != nil {
-		s.smesher.End(ctx, ids)
+		s.smesher.StopWorkers(ctx, ids)
 	}
 }
 

@@ -44,7 +44,7 @@ func (s *Scheduler) restoreSettings(ctx context.Context) error {
 	}
 	s.deps.Log.Warn("smeshing stopped; start it with StartSmeshing of the private API")
 	stopped := s.deps.Keys.All()
-	if id := s.supervised(); id != nil && s.smesher.Waiting() {
+	if id := s.supervised(); id != nil && s.smesher.IsSupervisedPaused() {
 		stopped = []wire.NodeID{*id}
 	}
 	return s.smesher.MarkStopped(ctx, stopped)
@@ -80,7 +80,7 @@ func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
 	s.smesher.SetDataOptions(*cmp.Or(set.Data, new(contract.DataOptions)))
 	// The configuration concerns the supervised identity only, an operator's setting all.
 	on := *cmp.Or(set.Smeshing, byDefault.Smeshing)
-	waiting := s.smesher.Waiting()
+	waiting := s.smesher.IsSupervisedPaused()
 	if set.Smeshing == nil && (waiting || !on) {
 		return nil
 	}
@@ -148,7 +148,7 @@ func (s *Scheduler) setSmeshing(ctx context.Context, on bool) error {
 
 // isSmeshing reports whether no identity is stopped or held back.
 func (s *Scheduler) isSmeshing() bool {
-	return s.smesher.Smeshing() || s.smesher.Waiting() && s.supervised() == nil
+	return s.smesher.Smeshing() || s.smesher.IsSupervisedPaused() && s.supervised() == nil
 }
 
 // supervised returns the identity whose key file is local.key; nil if there is none.

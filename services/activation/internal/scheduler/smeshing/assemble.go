@@ -10,77 +10,78 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// localATX is an ATX of the identity. Blob lacks the signature until the ATX is released.
+// localATX is an encoded ATX of the identity. Blob lacks the signature until signATX adds it; the ID stays the same.
 type localATX struct {
 	Publish wire.EpochID `json:"publish_epoch"`
 	ID      wire.ATXID   `json:"id"`
 	Blob    []byte       `json:"blob"`
 }
 
-// pending returns the ATX that waits for its release in the identity's rows, or nil.
-func (w *worker) pending(ctx context.Context, rows *rows) (*localATX, error) {
-	switch c := rows.challenge; {
-	case c != nil && c.Withheld != nil:
-		m, err := atx.Decode(c.Withheld, w.cfg.Network.ATXVersions)
+// assemble builds the unsigned ATX in the version of its epoch. The same progress always gives the same bytes.
+func (w *worker) assemble(ctx context.Context, challenge *challenge, proof *nipost) (*localATX, error) {
+	if w.cfg.Network.ATXVersionAt(challenge.Publish) == atx.Version1 {
+		return w.assembleV1(ctx, challenge, proof)
+	}
+	return w.assembleV2(challenge, proof), nil
+}
+
+// assembleV1 builds an ATX of version 1. It states the VRF nonce only if it is the first ATX, or the nonce has changed.
+func (w *worker) assembleV1(ctx context.Context, challenge *challenge, proof *nipost) (*localATX, error) {
+	v1 := &wire.ActivationTxV1{SmesherID: w.id}
+	v1.NIPostChallengeV1 = challenge.v1()
+	v1.Coinbase = proof.Coinbase
+	v1.NumUnits = proof.Units
+	v1.NIPost = &wire.NIPostV1{
+		Membership:   challenge.Membership,
+		Post:         &proof.Post,
+		PostMetadata: &wire.PostMetadataV1{Challenge: challenge.Ref[:], LabelsPerUnit: proof.LabelsPerUnit},
+	}
+	if challenge.Previous == nil {
+		v1.NodeID = &w.id
+		v1.VRFNonce = &proof.VRFNonce
+	} else {
+		previousNonce, err := w.store.previousVRFNonce(ctx, *challenge.Previous)
 		if err != nil {
-			return nil, fmt.Errorf("%w: previous ATX: %w", errPermanent, err)
+			return nil, err
 		}
-		return &localATX{m.PublishEpoch(), m.ID, c.Withheld}, nil
-	case rows.nipost != nil:
-		return w.assemble(ctx, c, rows.nipost)
+		if previousNonce != proof.VRFNonce {
+			v1.VRFNonce = &proof.VRFNonce
+		}
 	}
-	return nil, nil
+	return &localATX{Publish: challenge.Publish, ID: v1.ID(), Blob: codec.MustEncode(v1)}, nil
 }
 
-// assemble returns the same bytes for the same rows.
-func (w *worker) assemble(ctx context.Context, c *challenge, n *nipost) (*localATX, error) {
-	if w.cfg.Network.ATXVersionAt(c.Publish) == atx.Version1 {
-		return w.assembleV1(ctx, c, n)
+func (s *progressStore) previousVRFNonce(ctx context.Context, previous wire.ATXID) (uint64, error) {
+	nonce, found, err := store.Query[uint64](ctx, s.deps.DB, statement("vrf_nonce"), previous).Find()
+	if err != nil {
+		return 0, fmt.Errorf("read VRF nonce of previous ATX: %w", err)
 	}
-	a := w.v2(c, n)
-	return &localATX{c.Publish, a.ID(), codec.MustEncode(a)}, nil
+	if !found {
+		return 0, fmt.Errorf("%w: %v", errLastATXMissing, previous)
+	}
+	return nonce, nil
 }
 
-func (w *worker) assembleV1(ctx context.Context, c *challenge, n *nipost) (*localATX, error) {
-	a := &wire.ActivationTxV1{SmesherID: w.id}
-	a.NIPostChallengeV1 = c.v1()
-	a.Coinbase = n.Coinbase
-	a.NumUnits = n.Units
-	a.NIPost = &wire.NIPostV1{
-		Membership: c.Membership, Post: &n.Post,
-		PostMetadata: &wire.PostMetadataV1{Challenge: c.Ref[:], LabelsPerUnit: n.LabelsPerUnit},
+// assembleV2 builds an ATX of version 2, with the proof of this identity alone.
+func (w *worker) assembleV2(challenge *challenge, proof *nipost) *localATX {
+	subPost := wire.SubPostV2{
+		MembershipLeafIndex: challenge.Membership.LeafIndex,
+		Post:                proof.Post,
+		NumUnits:            proof.Units,
 	}
-	if c.Previous == nil {
-		a.NodeID = &w.id
-		a.VRFNonce = &n.VRFNonce
+	v2 := &wire.ActivationTxV2{
+		SmesherID:      w.id,
+		PublishEpoch:   challenge.Publish,
+		PositioningATX: challenge.Positioning,
+		Coinbase:       proof.Coinbase,
+		VRFNonce:       proof.VRFNonce,
+		NiPosts:        []wire.NiPostsV2{{Challenge: *challenge.Ref, Posts: []wire.SubPostV2{subPost}}},
+	}
+	v2.NiPosts[0].Membership.Nodes = challenge.Membership.Nodes
+	if challenge.Previous == nil {
+		v2.Initial = &wire.InitialAtxPartsV2{CommitmentATX: *challenge.Commitment, Post: *challenge.Initial}
 	} else {
-		nonce, err := store.Query[uint64](ctx, w.deps.DB, statement("vrf_nonce"), c.Previous).One()
-		if store.NotFound(err) {
-			return nil, fmt.Errorf("%w: %v", errAwaited, *c.Previous)
-		} else if err != nil {
-			return nil, fmt.Errorf("read VRF nonce of previous ATX: %w", err)
-		}
-		if nonce != n.VRFNonce {
-			a.VRFNonce = &n.VRFNonce
-		}
+		v2.PreviousATXs = []wire.ATXID{*challenge.Previous}
 	}
-	return &localATX{c.Publish, a.ID(), codec.MustEncode(a)}, nil
-}
-
-func (w *worker) v2(c *challenge, n *nipost) *wire.ActivationTxV2 {
-	a := &wire.ActivationTxV2{
-		PublishEpoch: c.Publish, PositioningATX: c.Positioning, Coinbase: n.Coinbase,
-		VRFNonce: n.VRFNonce, SmesherID: w.id,
-		NiPosts: []wire.NiPostsV2{{
-			Challenge: *c.Ref,
-			Posts:     []wire.SubPostV2{{MembershipLeafIndex: c.Membership.LeafIndex, Post: n.Post, NumUnits: n.Units}},
-		}},
-	}
-	a.NiPosts[0].Membership.Nodes = c.Membership.Nodes
-	if c.Previous != nil {
-		a.PreviousATXs = []wire.ATXID{*c.Previous}
-	} else {
-		a.Initial = &wire.InitialAtxPartsV2{CommitmentATX: *c.Commitment, Post: *c.Initial}
-	}
-	return a
+	return &localATX{Publish: challenge.Publish, ID: v2.ID(), Blob: codec.MustEncode(v2)}
 }

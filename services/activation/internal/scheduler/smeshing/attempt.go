@@ -10,104 +10,132 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx"
 )
 
-// attempt continues from the stored rows to a published ATX (spec 04 §5.5).
+// attempt continues from the stored progress to a published ATX (spec 04 §5.5). If it must first wait for the sync or
+// rewind the progress, it does only that, and the next attempt loads the progress again.
 func (w *worker) attempt(ctx context.Context) error {
-	synced := w.deps.Synced()
-	rows, err := w.progress(ctx)
-	switch {
-	case err != nil:
+	synced := w.deps.Synced() // read first, so that the progress includes what the sync has brought
+	progress, err := w.loadProgress(ctx)
+	if err != nil {
 		return err
-	case w.isFuture(rows.latest()):
-		return w.rewind(ctx, rows)
-	case rows.challenge != nil: // it needs no peers until its ATX is signed
-		if err := w.followStored(ctx, rows.challenge, rows); err != nil {
+	}
+	switch {
+	case w.isAheadOfClock(progress.lastChallengeEpoch()):
+		return w.rewind(ctx, progress)
+	case progress.challenge != nil: // an existing challenge needs no peers until its ATX is signed
+		if err := w.followScheduleOfChallenge(ctx, progress); err != nil {
 			return err
 		}
 	case !synced:
 		return w.waitSynced(ctx)
 	}
-	if rows.backedUp != nil {
-		if err := w.publish(ctx, rows.backedUp, rows); !isFinal(err) { // the rows may be newer, and valid
+
+	if progress.unpublishedATX != nil {
+		err := w.publish(ctx, progress.unpublishedATX, progress)
+		if !endsChallenge(err) {
 			return err
 		}
+		// The backup's ATX is useless, but the progress in the database may be newer, and valid.
 	}
-	a, err := w.pending(ctx, rows)
-	if err == nil && a == nil {
-		a, err = w.complete(ctx, rows)
+	next, err := w.nextATX(ctx, progress)
+	if err != nil {
+		return err
+	}
+	return w.publish(ctx, next, progress)
+}
+
+// nextATX returns the ATX to publish next. A withheld ATX goes first. Otherwise it does the steps that the progress
+// lacks, which can take a whole epoch.
+func (w *worker) nextATX(ctx context.Context, progress *progress) (*localATX, error) {
+	if progress.challenge != nil && progress.challenge.Withheld != nil {
+		return w.decodeWithheld(progress.challenge.Withheld)
+	}
+	if progress.nipost == nil {
+		if err := w.completeProgress(ctx, progress); err != nil {
+			return nil, err
+		}
+	}
+	return w.assemble(ctx, progress.challenge, progress.nipost)
+}
+
+// completeProgress builds a challenge or resumes the stored one, and works on it until progress has the PoST proof.
+func (w *worker) completeProgress(ctx context.Context, progress *progress) (err error) {
+	if err := w.throttled(ctx, "commitment", w.reportWrongCommitment); err != nil {
+		return err
+	}
+	hasCurrentATXs := w.deps.HasCurrentATXs()
+	if progress.challenge == nil {
+		progress.challenge, err = w.nextChallenge(ctx)
+	} else {
+		err = w.checkResumable(ctx, progress, hasCurrentATXs)
 	}
 	if err != nil {
 		return err
 	}
-	return w.publish(ctx, a, rows)
-}
 
-// complete returns the next ATX, without its signature.
-func (w *worker) complete(ctx context.Context, rows *rows) (_ *localATX, err error) {
-	if err := w.inTurn(ctx, "commitment", w.reportCommitment); err != nil {
-		return nil, err
-	}
-	listed := w.deps.Listed()
-	if rows.challenge == nil {
-		rows.challenge, err = w.challenge(ctx)
-	} else {
-		err = w.resume(ctx, rows, listed)
-	}
-	if err != nil {
-		return nil, err
-	}
-	c := rows.challenge
-	working, cancel := w.deps.Clock.WithDeadline(ctx, w.times().PublishEnds(c.Publish))
+	// The work is aborted when the time to publish is over, or when the sync brings a newer ATX of the identity.
+	challenge := progress.challenge
+	ctx, cancel := w.deps.Clock.WithDeadline(ctx, w.times().PublishEnds(challenge.Publish))
 	defer cancel()
-	group, working := actor.NewGroup(working)
+	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
-	if !listed {
-		group.Go(func() error { return w.watchPrevious(working, c) })
+	if !hasCurrentATXs {
+		group.Go(func() error { return w.checkPreviousAfterSync(ctx, challenge) })
 	}
-	if err = w.advance(working, c, rows); err == nil {
-		return w.assemble(ctx, c, rows.nipost)
+
+	err = w.doMissingSteps(ctx, progress)
+	if err == nil {
+		return nil
 	}
-	if errors.Is(context.Cause(working), context.DeadlineExceeded) {
-		return nil, errors.Join(atx.ErrChallengeExpired, err)
+	abortReason := context.Cause(ctx)
+	if errors.Is(abortReason, context.DeadlineExceeded) {
+		return errors.Join(atx.ErrChallengeExpired, err)
 	}
-	return nil, cmp.Or(context.Cause(working), err)
+	return cmp.Or(abortReason, err)
 }
 
-// resume returns why the work on a stored challenge cannot continue.
-func (w *worker) resume(ctx context.Context, rows *rows, listed bool) error {
-	switch c := rows.challenge; {
-	case c.Publish < w.times().EpochAt(w.now()):
+// checkResumable fails if the stored challenge cannot lead to an ATX any more.
+func (w *worker) checkResumable(ctx context.Context, progress *progress, hasCurrentATXs bool) error {
+	challenge := progress.challenge
+	if challenge.Publish < w.currentEpoch() {
 		return atx.ErrChallengeExpired
-	case len(w.poetNames(rows.registrations)) == 0 && c.Ref == nil && len(w.cfg.Schedules.Usable()) > 0:
-		return fmt.Errorf("%w: schedule %s is not configured any more", atx.ErrChallengeExpired, w.schedule().Name)
-	case listed:
-		return w.checkPrevious(ctx, c)
 	}
-	return nil
+	cannotGetPoetProof := !challenge.hasPoetProof() && len(w.poets(progress.registrations)) == 0
+	hasOtherSchedules := len(w.cfg.Schedules.Usable()) > 0
+	if cannotGetPoetProof && hasOtherSchedules {
+		return fmt.Errorf("%w: schedule %s is not configured any more", atx.ErrChallengeExpired, w.schedule().Name)
+	}
+	if !hasCurrentATXs {
+		return nil // the caller checks the previous ATX after the sync
+	}
+	return w.checkPrevious(ctx, challenge)
 }
 
-// advance does the steps that are missing up to the PoST proof.
-func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
-	hash := c.hash(w.cfg.Network.ATXVersionAt(c.Publish))
-	progress := atx.Progress{ProofChosen: c.Ref != nil, PostDone: rows.nipost != nil}
-	for rows.nipost == nil {
-		if err := w.backup.saveChallenge(c, rows.registrations); err != nil {
+// doMissingSteps registers, fetches the PoET proof and makes the PoST proof, and adds the results to progress. Package
+// atx decides which step is next, and whether it is too late.
+func (w *worker) doMissingSteps(ctx context.Context, progress *progress) error {
+	challenge := progress.challenge
+	triedToRegister := false
+	for progress.nipost == nil {
+		if err := w.backup.saveChallenge(challenge, progress.registrations); err != nil {
 			return err
 		}
-		progress.Registered = w.registeredAt(c, rows.registrations)
-		step, err := w.times().NextStep(c.Publish, w.now(), w.poetNames(rows.registrations), progress)
+		done := atx.Progress{
+			Tried:       triedToRegister,
+			Registered:  w.registeredAt(challenge, progress.registrations),
+			ProofChosen: challenge.hasPoetProof(),
+		}
+		step, err := w.times().NextStep(challenge.Publish, w.now(), w.poetNames(progress.registrations), done)
 		if err != nil {
 			return err
 		}
 		switch {
 		case len(step.Register) > 0:
-			rows.registrations, err = w.register(ctx, c, hash, &step, rows)
-			progress.Tried = true
+			progress.registrations, err = w.register(ctx, progress, &step)
+			triedToRegister = true
 		case len(step.Fetch) > 0:
-			if err = w.fetch(ctx, c, hash, rows.registrations); err == nil {
-				progress.ProofChosen = true
-			}
+			err = w.fetchPoetProof(ctx, challenge, progress.registrations)
 		default:
-			rows.nipost, err = w.prove(ctx, c, rows.initial, step.Abort)
+			progress.nipost, err = w.makeNIPost(ctx, progress, step.Abort)
 		}
 		if err != nil {
 			return err

@@ -24,9 +24,9 @@ import (
 // continue its chain if no peer has its last ATX.
 type backup struct {
 	records.Rules
-	// Restored is that of the network's parameters. A checkpoint replaces all ATXs, so an older backup is void.
+	// Restored is the layer of the network's last checkpoint. A checkpoint replaces all ATXs, so it voids the backup.
 	Restored wire.LayerID `json:"restored,omitempty"`
-	// ATX is the last one that may have been signed.
+	// ATX is the last ATX that was given to the guard, and so may have been signed.
 	ATX *localATX `json:"atx,omitempty"`
 	// Challenge is without its PoET proof, which is fetched again.
 	Challenge     *challenge     `json:"challenge,omitempty"`
@@ -43,50 +43,50 @@ type backupFile struct {
 
 func (f *backupFile) path() string { return journal.ProgressFile(f.cfg.Keys, f.id) }
 
-// read returns the empty backup for a file that is missing or damaged: the database has the same.
-func (f *backupFile) read() (b backup, err error) {
+// read returns the part of the backup that still applies. A missing or damaged file counts as an empty backup, because
+// the database normally has the same progress.
+func (f *backupFile) read() (backup, error) {
 	raw, err := os.ReadFile(f.path())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return b, fmt.Errorf("read backup of progress: %w", err)
+		return backup{}, fmt.Errorf("read backup of progress: %w", err)
 	}
-	if json.Unmarshal(raw, &b) != nil || b.Restored != f.cfg.Network.Restored {
-		b = backup{Restored: f.cfg.Network.Restored, Rules: b.Rules}
+	var saved backup
+	err = json.Unmarshal(raw, &saved)
+	voidedByCheckpoint := saved.Restored != f.cfg.Network.Restored
+	if err != nil || voidedByCheckpoint {
+		saved = backup{Restored: f.cfg.Network.Restored, Rules: saved.Rules}
 	}
-	if b.Schedule.Check() != nil {
-		b.Schedule = schedule.State{}
+	if saved.Schedule.Check() != nil {
+		saved.Schedule = schedule.State{}
 	}
-	if f.isFuture(b.Schedule.Last.Publish) && f.clockConfirmed() {
-		b.Schedule.Last = schedule.Challenge{}
+	if f.wasBuiltByWrongClock(saved.Schedule.Last.Publish) {
+		saved.Schedule.Last = schedule.Challenge{}
 	}
-	if b.Challenge != nil && f.isFuture(b.Challenge.Publish) && f.clockConfirmed() {
-		b.Challenge = nil
-		b.Registrations = nil
+	if saved.Challenge != nil && f.wasBuiltByWrongClock(saved.Challenge.Publish) {
+		saved.Challenge = nil
+		saved.Registrations = nil
 	}
-	return b, nil
+	return saved, nil
 }
 
-// update changes the backup durably.
+// update reads the backup, applies change, and writes the file if that has made a difference.
 func (f *backupFile) update(change func(*backup)) error {
-	defer f.preparing.Begin()()
+	endUrgentWork := f.urgentWork.Begin()
+	defer endUrgentWork()
 	f.updating.Lock()
 	defer f.updating.Unlock()
-	_ = f.files.Acquire(context.Background(), 1) // it fails only with its context
-	defer f.files.Release(1)
-	b, err := f.read()
+	_ = f.backupSlots.Acquire(context.Background(), 1) // it fails only with its context
+	defer f.backupSlots.Release(1)
+
+	saved, err := f.read()
 	if err != nil {
 		return err
 	}
-	before, _ := json.Marshal(&b)
-	change(&b)
-	raw, err := json.Marshal(&b)
-	if bytes.Equal(raw, before) {
-		return err
-	}
-	if err == nil {
-		err = os.MkdirAll(filepath.Dir(f.path()), 0o700)
-	}
-	if err == nil {
-		err = atomicfile.Replace(f.path(), raw, 0o600)
+	before, _ := json.Marshal(&saved) // at worst, the file is written without need
+	change(&saved)
+	after, err := json.Marshal(&saved)
+	if err == nil && !bytes.Equal(before, after) {
+		err = f.write(after)
 	}
 	if err != nil {
 		return fmt.Errorf("back up progress: %w", err)
@@ -94,19 +94,48 @@ func (f *backupFile) update(change func(*backup)) error {
 	return nil
 }
 
-func (f *backupFile) saveATX(a *localATX) error {
-	return f.update(func(b *backup) { b.ATX, b.PostRules = a, atx.PostRules(&f.cfg.Network) })
+func (f *backupFile) write(content []byte) error {
+	if err := os.MkdirAll(filepath.Dir(f.path()), 0o700); err != nil {
+		return err
+	}
+	return atomicfile.Replace(f.path(), content, 0o600)
+}
+
+// saveATX backs up an ATX, together with the PoST rules under which it is valid.
+func (f *backupFile) saveATX(local *localATX) error {
+	return f.update(func(b *backup) {
+		b.ATX = local
+		b.PostRules = atx.PostRules(&f.cfg.Network)
+	})
+}
+
+// deleteATX removes an ATX that must never leave the node.
+func (f *backupFile) deleteATX(id wire.ATXID) error {
+	return f.update(func(b *backup) {
+		if b.ATX != nil && b.ATX.ID == id {
+			b.ATX = nil
+		}
+	})
 }
 
 func (f *backupFile) saveChallenge(c *challenge, registered []registration) error {
 	return f.update(func(b *backup) { b.setChallenge(c, registered) })
 }
 
-func (f *backupFile) saveSchedule(st *schedule.State) error {
-	return f.update(func(b *backup) { b.setSchedule(st) })
+func (f *backupFile) deleteChallenge() error { return f.saveChallenge(nil, nil) }
+
+func (f *backupFile) saveSchedule(state *schedule.State) error {
+	return f.update(func(b *backup) { b.setSchedule(state) })
 }
 
-// setChallenge retains a challenge, or none.
+func (f *backupFile) saveScheduleAndChallenge(state *schedule.State, c *challenge, registered []registration) error {
+	return f.update(func(b *backup) {
+		b.setSchedule(state)
+		b.setChallenge(c, registered)
+	})
+}
+
+// setChallenge keeps a copy of a challenge, without its PoET proof. The challenge may be nil.
 func (b *backup) setChallenge(c *challenge, registered []registration) {
 	b.Challenge = nil
 	b.Registrations = registered
@@ -117,15 +146,9 @@ func (b *backup) setChallenge(c *challenge, registered []registration) {
 	}
 }
 
-func (b *backup) setSchedule(st *schedule.State) {
-	if !b.Schedule.IsAheadOf(st) {
-		b.Schedule = *st
-	}
-}
-
-// forget drops an ATX that must never leave the node.
-func (b *backup) forget(a *localATX) {
-	if b.ATX != nil && b.ATX.ID == a.ID {
-		b.ATX = nil
+// setSchedule replaces the state of the schedule, unless the backup has a newer state.
+func (b *backup) setSchedule(state *schedule.State) {
+	if !b.Schedule.IsAheadOf(state) {
+		b.Schedule = *state
 	}
 }

@@ -50,7 +50,7 @@ func TestChallenge_OnAnOlderATXIsDropped_Integration(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	twin := p.startUntil(t, "after publish", 1)
 	db := p.startUntil(t, "after registration", 1)
-	w := p.start(t, db, nil, func(string) error { return errCrash })
+	w := p.start(t, db, nil, func(string) error { return errSimulatedCrash })
 	w.sync(t, twin)
 	w.stop()
 	_, err := db.Exec(t.Context(), "UPDATE signing_records SET reason = 'confirmed', state = 'listening', since = 2")

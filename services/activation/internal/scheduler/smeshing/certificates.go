@@ -1,6 +1,7 @@
 package smeshing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,12 +33,18 @@ func (c Certificates) Load(
 func (c Certificates) Save(
 	ctx context.Context, id wire.NodeID, address string, certifier []byte, cert poet.SignedCertificate,
 ) error {
-	return store.Exec(ctx, c.DB, statement("save_certificate"), id, address, certifier, cert.Data, cert.Signature)
+	return store.Exec(ctx, c.DB, statement("save_certificate"), pgx.StrictNamedArgs{
+		"node_id":   id,
+		"poet":      address,
+		"certifier": certifier,
+		"data":      cert.Data,
+		"signature": cert.Signature,
+	})
 }
 
-// certify gets certificates from the certifiers of the schedule's PoETs, in the group. A registration without one
-// requests it again, or uses a proof of work.
-func (w *worker) certify(ctx context.Context, group *actor.Group) {
+// prefetchCertificates starts a goroutine in the group for each PoET, which gets a certificate from its certifier. A
+// failure is only logged: the registration requests the certificate again, or uses a proof of work.
+func (w *worker) prefetchCertificates(ctx context.Context, group *actor.Group) {
 	request := w.certifyRequest(nil)
 	for _, server := range w.poets(nil) {
 		group.Spawn(func() {
@@ -48,70 +55,99 @@ func (w *worker) certify(ctx context.Context, group *actor.Group) {
 	}
 }
 
-// certifyRequest returns a function for the proof that certifiers get. It reads the proof once, unless it is known.
+// certifyRequest returns a function that builds the request to a certifier. If known is nil, that function loads the
+// PoST proof when it is first called, and caches it.
 func (w *worker) certifyRequest(known *initialPost) poets.CertifyRequest {
+	load := func(ctx context.Context) (*initialPost, error) {
+		if known != nil {
+			return known, nil
+		}
+		return w.store.postToCertify(ctx)
+	}
 	var cached shared.Value[*initialPost]
 	return func(ctx context.Context) (*rest.CertifyRequest, error) {
-		p, err := cached.Get(ctx, w.now, shared.Forever, func(ctx context.Context) (*initialPost, error) {
-			if known != nil {
-				return known, nil
-			}
-			return w.stored.postToCertify(ctx)
-		})
+		proof, err := cached.Get(ctx, w.now, shared.Forever, load)
 		if err != nil {
 			return nil, err
 		}
 		return &rest.CertifyRequest{
-			Post: p.Post, NodeID: w.id, CommitmentATX: p.Commitment, Challenge: p.Challenge[:], NumUnits: p.Units,
+			NodeID:        w.id,
+			Post:          proof.Post,
+			CommitmentATX: proof.Commitment,
+			Challenge:     proof.Challenge[:],
+			NumUnits:      proof.Units,
 		}, nil
 	}
 }
 
-// errNothingToCertify: the identity has no PoST proof yet.
+// errNothingToCertify means that the identity has no PoST proof yet.
 var errNothingToCertify = errors.New("no PoST proof to certify")
 
-// postToCertify returns the proof for certifiers: the stored one, or that of the identity's last ATX.
+// postToCertify returns the PoST proof for certifiers. An imported identity may have no initial proof. The proof in its
+// last ATX is then stored in that place.
 func (s *progressStore) postToCertify(ctx context.Context) (*initialPost, error) {
-	if p, err := s.initialPost(ctx); p != nil || err != nil {
-		return p, err
+	proof, err := s.initialPost(ctx)
+	if err != nil || proof != nil {
+		return proof, err
 	}
-	p, err := s.lastPost(ctx)
-	if err != nil {
+	if proof, err = s.postOfLastATX(ctx); err != nil {
 		return nil, err
 	}
-	return p, s.tx(ctx, "certified post", func(tx pgx.Tx) error { return s.insertInitial(ctx, tx, p) })
+	err = s.fencedTx(ctx, "certified post", func(tx pgx.Tx) error { return s.insertInitialPost(ctx, tx, proof) })
+	return proof, err
 }
 
-func (s *progressStore) lastPost(ctx context.Context) (*initialPost, error) {
-	last, err := s.previous(ctx)
+// postOfLastATX returns the PoST proof in the identity's last ATX, or errNothingToCertify.
+func (s *progressStore) postOfLastATX(ctx context.Context) (*initialPost, error) {
+	last, err := s.previousATX(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if last == nil {
 		return nil, errNothingToCertify
 	}
-	blob, err := store.Query[[]byte](ctx, s.deps.DB, statement("atx_blob"), last.ID).One()
+	blob, err := s.atxBlob(ctx, last.ID)
 	if err != nil {
 		return nil, err
 	}
-	commitment, err := s.commitment(ctx)
+	commitment, err := s.publishedCommitment(ctx)
 	if err != nil {
 		return nil, err
 	}
-	p := &initialPost{Commitment: commitment, VRFNonce: last.VRFNonce}
-	m, err := atx.Decode(blob, s.cfg.Network.ATXVersions)
-	switch {
-	case err != nil || len(blob) == 0:
-		return nil, errNothingToCertify
-	case m.V1 != nil && m.V1.NIPost != nil && m.V1.NIPost.Post != nil && m.V1.NIPost.PostMetadata != nil:
-		p.Post = *m.V1.NIPost.Post
-		p.Units = m.V1.NumUnits
-		p.Challenge = wire.Hash32(m.V1.NIPost.PostMetadata.PoetRef())
-	case m.V2 != nil && len(m.V2.NiPosts) > 0 && len(m.V2.NiPosts[0].Posts) > 0:
-		first := &m.V2.NiPosts[0]
-		p.Post, p.Units, p.Challenge = first.Posts[0].Post, first.Posts[0].NumUnits, wire.Hash32(first.Challenge)
-	default:
+	decoded, err := atx.Decode(blob, s.cfg.Network.ATXVersions)
+	if err != nil || len(blob) == 0 {
 		return nil, errNothingToCertify
 	}
-	return p, nil
+	proof := cmp.Or(postInV1(decoded.V1), postInV2(decoded.V2))
+	if proof == nil {
+		return nil, errNothingToCertify
+	}
+	proof.Commitment = commitment
+	proof.VRFNonce = last.VRFNonce
+	return proof, nil
+}
+
+// postInV1 returns the PoST proof in an ATX of version 1, or nil if there is no such ATX or proof.
+func postInV1(v1 *wire.ActivationTxV1) *initialPost {
+	if v1 == nil || v1.NIPost == nil {
+		return nil
+	}
+	proofs := v1.NIPost
+	if proofs.Post == nil || proofs.PostMetadata == nil {
+		return nil
+	}
+	return &initialPost{Post: *proofs.Post, Units: v1.NumUnits, Challenge: wire.Hash32(proofs.PostMetadata.PoetRef())}
+}
+
+// postInV2 returns the first PoST proof in an ATX of version 2, or nil if there is no such ATX or proof.
+func postInV2(v2 *wire.ActivationTxV2) *initialPost {
+	if v2 == nil || len(v2.NiPosts) == 0 {
+		return nil
+	}
+	proofs := &v2.NiPosts[0]
+	if len(proofs.Posts) == 0 {
+		return nil
+	}
+	first := &proofs.Posts[0]
+	return &initialPost{Post: first.Post, Units: first.NumUnits, Challenge: wire.Hash32(proofs.Challenge)}
 }

@@ -11,25 +11,29 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
 
-// previous returns the identity's last ATX, or nil. It fails while the signing record ends with one that is not
-// stored, because the guard signs no ATX with another predecessor.
-func (s *progressStore) previous(ctx context.Context) (*atx.Row, error) {
+// previousATX returns the ATX that the identity's next ATX must build on, or nil if it has none. It fails while the
+// database lacks the last ATX that the guard has signed, because the guard accepts no other predecessor.
+func (s *progressStore) previousATX(ctx context.Context) (*atx.Row, error) {
 	record, err := guard.Stored(ctx, s.deps.DB, s.id)
 	if err != nil {
 		return nil, err
 	}
-	last, err := s.lastATX(ctx)
+	lastStored, err := s.lastStoredATX(ctx)
 	if err != nil {
 		return nil, err
 	}
-	epoch, signed := record.LastATX()
-	if signed && epoch >= epochOf(last) && !record.EndsWith(s.prefix[:], linkOf(last)) {
-		return nil, fmt.Errorf("%w: it is of epoch %d, and an ATX on an older one would cancel the identity",
-			errAwaited, epoch)
+	signedEpoch, hasSigned := record.LastATX()
+	if !hasSigned || signedEpoch < epochOf(lastStored) {
+		return lastStored, nil
 	}
-	return last, nil
+	if !record.EndsWith(s.genesisID[:], linkOf(lastStored)) {
+		return nil, fmt.Errorf("%w: it is of epoch %d, and an ATX on an older one would cancel the identity",
+			errLastATXMissing, signedEpoch)
+	}
+	return lastStored, nil
 }
 
+// linkOf returns the epoch and the ID of an ATX. Both are zero for nil.
 func linkOf(a *atx.Row) signing.Link {
 	if a == nil {
 		return signing.Link{}
@@ -37,37 +41,51 @@ func linkOf(a *atx.Row) signing.Link {
 	return signing.Link{Publish: a.PublishEpoch, ID: a.ID}
 }
 
-// checkPrevious fails if a challenge does not build on the identity's last ATX. The peers must have listed their ATXs.
-func (w *worker) checkPrevious(ctx context.Context, c *challenge) error {
-	return w.inTurn(ctx, "previous ATX", func(ctx context.Context) error {
-		last, err := w.stored.previous(ctx)
-		if err == nil && c.previous() != linkOf(last).ID {
+// checkPrevious fails if a challenge does not build on the identity's last ATX. The node must have the current ATXs.
+func (w *worker) checkPrevious(ctx context.Context, challenge *challenge) error {
+	return w.throttled(ctx, "previous ATX", func(ctx context.Context) error {
+		previous, err := w.store.previousATX(ctx)
+		if err != nil {
+			return err
+		}
+		if challenge.previousID() != linkOf(previous).ID {
 			return fmt.Errorf("%w: the challenge does not build on the identity's last ATX", errPermanent)
 		}
-		return err
+		return nil
 	})
 }
 
-// watchPrevious calls checkPrevious once the peers have listed their ATXs. Without that, a useless challenge would be
-// noticed only after its PoET round.
-func (w *worker) watchPrevious(ctx context.Context, c *challenge) error {
-	for !w.deps.Listed() {
-		if err := w.deps.Clock.Sleep(ctx, w.now().Add(pollInterval)); err != nil {
+// checkPreviousAfterSync calls checkPrevious once the node has the current ATXs. Without that, a useless challenge
+// would be noticed only after its PoET round.
+func (w *worker) checkPreviousAfterSync(ctx context.Context, challenge *challenge) error {
+	for !w.deps.HasCurrentATXs() {
+		if err := w.sleepUntilNextPoll(ctx); err != nil {
 			return err
 		}
 	}
-	return w.checkPrevious(ctx, c)
+	return w.checkPrevious(ctx, challenge)
 }
 
-func (s *progressStore) lastATX(ctx context.Context) (*atx.Row, error) {
-	return store.Query[atx.Row](ctx, s.deps.DB, statement("last_atx"), s.id).Into(func(r *atx.Row) []any {
-		return []any{&r.NodeID, &r.ID, &r.PublishEpoch, &r.BaseHeight, &r.Ticks, &r.Sequence, &r.VRFNonce}
+// lastStoredATX returns the identity's latest ATX in the database, or nil. It reads only what a successor needs.
+func (s *progressStore) lastStoredATX(ctx context.Context) (*atx.Row, error) {
+	query := store.Query[atx.Row](ctx, s.deps.DB, statement("last_atx"), s.id)
+	return query.IntoNamed(func(r *atx.Row) store.Columns {
+		return store.Columns{
+			"node_id":       &r.NodeID,
+			"id":            &r.ID,
+			"publish_epoch": &r.PublishEpoch,
+			"base_height":   &r.BaseHeight,
+			"tick_count":    &r.Ticks,
+			"sequence":      &r.Sequence,
+			"vrf_nonce":     &r.VRFNonce,
+		}
 	}).OrNil()
 }
 
-func epochOf(prev *atx.Row) wire.EpochID {
-	if prev == nil {
-		return 0
-	}
-	return prev.PublishEpoch
+// atxBlob returns the bytes of a stored ATX, or nil if the ATX comes from a checkpoint.
+func (s *progressStore) atxBlob(ctx context.Context, id wire.ATXID) ([]byte, error) {
+	return store.Query[[]byte](ctx, s.deps.DB, statement("atx_blob"), id).One()
 }
+
+// epochOf returns the publish epoch of an ATX, or 0 for nil.
+func epochOf(row *atx.Row) wire.EpochID { return linkOf(row).Publish }

@@ -124,7 +124,7 @@ func TestClock_AheadDropsNoRegistration(t *testing.T) {
 		w := p.start(t, db, nil, nil)
 		await(t, "a second attempt", func() bool {
 			p.clock.Set(p.clock.Now().Add(time.Second))
-			return testutil.ToFloat64(w.metrics.failures.WithLabelValues(reasonOf(atx.ErrChallengeExpired))) >= 2
+			return testutil.ToFloat64(w.metrics.failures.WithLabelValues(failureLabel(atx.ErrChallengeExpired))) >= 2
 		})
 		w.stop()
 		require.Equal(t, 1, w.count(t, "registrations"))

@@ -3,7 +3,6 @@ package smeshing
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,134 +13,151 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
-// errSpent: the identity had another challenge for the epoch.
-var errSpent = errors.New("another challenge was built for this epoch")
+// errEpochUsed means that the identity has had a different challenge for the publish epoch.
+var errEpochUsed = errors.New("another challenge was built for this epoch")
 
-// challenge waits until registration opens, chooses what to build on, and stores it (spec 04 §5.6).
-func (w *worker) challenge(ctx context.Context) (*challenge, error) {
-	var spent, waited wire.EpochID
-	for first := true; ; first = false {
-		st, err := w.followNext(ctx) // again after waiting: another schedule or a newer ATX changes the plan
+// planning is what nextChallenge knows from its earlier tries.
+type planning struct {
+	// plan has the publish epoch and the window that the last try has chosen.
+	plan atx.Plan
+	// usedEpoch is a publish epoch to skip, because the identity has had a different challenge for it.
+	usedEpoch wire.EpochID
+	// waitedEpoch is a publish epoch for which the worker has waited to become ready, and will not wait again.
+	waitedEpoch wire.EpochID
+	// isRetry is false in the first try, which alone is measured.
+	isRetry bool
+}
+
+// nextChallenge waits until the registration window opens, and then builds and stores a challenge (spec 04 §5.6). It
+// plans again after each wait, because another schedule or a newer ATX changes the plan.
+func (w *worker) nextChallenge(ctx context.Context) (*challenge, error) {
+	var planning planning
+	for {
+		state, err := w.followNextSchedule(ctx)
 		if err != nil {
 			return nil, err
 		}
-		var c *challenge
-		var plan atx.Plan
-		ready := w.isReady(ctx)
-		err = w.inTurn(ctx, "challenge", func(ctx context.Context) error {
-			prev, err := w.stored.previous(ctx)
-			if err != nil {
-				return err
-			}
-			now := w.now()
-			plan = st.Plan(w.times(), now, max(epochOf(prev), spent))
-			if first {
-				w.metrics.observeWindow(w.times(), plan, now)
-			}
-			if !plan.Wait && (ready || waited == plan.Publish) {
-				c, err = w.build(ctx, plan.Publish, prev, nil, &st)
-			}
-			return err
-		})
+		built, err := w.buildChallengeIfDue(ctx, &planning, &state)
 		switch {
-		case errors.Is(err, errSpent):
-			spent = plan.Publish
+		case errors.Is(err, errEpochUsed):
+			planning.usedEpoch = planning.plan.Publish
 		case err != nil:
 			return nil, err
-		case c != nil:
-			return c, w.backup.update(func(b *backup) { b.setSchedule(&st); b.setChallenge(c, nil) })
-		case !plan.Wait:
-			waited = plan.Publish
-			w.waitReady(ctx, plan.Publish)
-		default:
-			if err := w.waitWindow(ctx, &plan); err != nil {
+		case built != nil:
+			return built, w.backup.saveScheduleAndChallenge(&state, built, nil)
+		case planning.plan.Wait:
+			if err := w.waitForWindow(ctx, &planning.plan); err != nil {
 				return nil, err
 			}
+		default: // the window is open, but the identity is not ready
+			w.waitUntilReady(ctx, planning.plan.Publish)
+			planning.waitedEpoch = planning.plan.Publish
 		}
+		planning.isRetry = true
 	}
 }
 
-// build stores a challenge, and updates the state of the identity's schedule. withheld has the bytes of prev if that
-// is not published; the challenge then replaces the stored progress.
-func (w *worker) build(
-	ctx context.Context, publish wire.EpochID, prev *atx.Row, withheld []byte, st *schedule.State,
-) (*challenge, error) {
-	if w.deps.ClockDoubted() && !w.deps.Synced() {
-		return nil, errClock
-	}
-	w.status.setStep(ctx, read.StepRegister, publish, w.times().RoundStart(publish))
-	c := &challenge{Publish: publish, Sequence: atx.NextSequence(prev), Withheld: withheld}
-	if prev == nil {
-		if err := w.initial(ctx, c); err != nil {
-			return nil, err
-		}
-	} else {
-		c.Previous = &prev.ID
-	}
-	if err := w.choosePositioning(ctx, c, prev, &st.Last); err != nil {
-		return nil, err
-	}
-	// A try that timed out during its commit may have stored a challenge, which then is the one to use.
-	stored := new(challenge)
-	noted := *st
-	err := w.stored.tx(ctx, "challenge", func(tx pgx.Tx) (err error) {
-		if withheld != nil {
-			if err := w.stored.clear(ctx, tx); err != nil {
-				return err
-			}
-		}
-		if err := w.stored.insertChallenge(ctx, tx, c); err != nil {
+// buildChallengeIfDue plans the next ATX, and builds its challenge. It returns nil if the worker must first wait for
+// the window, or to become ready. In either case it leaves the plan in planning.
+func (w *worker) buildChallengeIfDue(
+	ctx context.Context, planning *planning, state *schedule.State,
+) (built *challenge, err error) {
+	ready := w.isReadyToRegister(ctx)
+	err = w.throttled(ctx, "challenge", func(ctx context.Context) error {
+		previous, err := w.store.previousATX(ctx)
+		if err != nil {
 			return err
 		}
-		if stored, err = w.stored.challenge(ctx, tx); err == nil {
-			w.noteChallenge(&noted, stored)
-			noted, err = db.MergeScheduleTx(ctx, tx, w.id, &noted)
+		now := w.now()
+		lastUsedEpoch := max(epochOf(previous), planning.usedEpoch)
+		plan := state.Plan(w.times(), now, lastUsedEpoch)
+		planning.plan = plan
+		if !planning.isRetry {
+			w.metrics.observeWindow(w.times(), plan, now)
 		}
+		mustWaitUntilReady := !ready && planning.waitedEpoch != plan.Publish
+		if plan.Wait || mustWaitUntilReady {
+			return nil
+		}
+		built, err = w.buildChallenge(ctx, plan.Publish, previous, nil, state)
 		return err
 	})
-	if err == nil {
-		*st = noted
-	}
-	return stored, err
+	return built, err
 }
 
-// choosePositioning completes a challenge. One that has missed its registration may try a later phase, but only
-// unchanged.
-func (w *worker) choosePositioning(ctx context.Context, c *challenge, prev *atx.Row, last *schedule.Challenge) error {
-	if c.Publish == last.Publish {
-		c.Positioning = last.Positioning
-		if c.hash(w.cfg.Network.ATXVersionAt(c.Publish)) != last.Hash {
-			return errSpent
+// buildChallenge builds and stores the challenge for a publish epoch, and records it in state. previous is nil for an
+// initial ATX. withheld has the bytes of the previous ATX if that ATX is not published yet.
+func (w *worker) buildChallenge(
+	ctx context.Context, publish wire.EpochID, previous *atx.Row, withheld []byte, state *schedule.State,
+) (*challenge, error) {
+	if w.deps.ClockDoubted() && !w.deps.Synced() {
+		return nil, errClockUnconfirmed
+	}
+	w.status.setStep(ctx, read.StepRegister, publish, w.times().RoundStart(publish))
+
+	built := &challenge{Publish: publish, Sequence: atx.NextSequence(previous), Withheld: withheld}
+	if previous != nil {
+		built.Previous = &previous.ID
+	} else {
+		initial, err := w.validInitialPost(ctx)
+		if err != nil {
+			return nil, err
+		}
+		built.Initial = &initial.Post
+		built.Commitment = &initial.Commitment
+	}
+	if err := w.setPositioning(ctx, built, previous, &state.Last); err != nil {
+		return nil, err
+	}
+	return w.store.saveChallenge(ctx, built, state)
+}
+
+// setPositioning chooses the positioning ATX, which completes a challenge. last is the identity's last challenge.
+func (w *worker) setPositioning(
+	ctx context.Context, built *challenge, previous *atx.Row, last *schedule.Challenge,
+) error {
+	if built.Publish == last.Publish {
+		// A challenge that has missed its window may try a later schedule in the same epoch, but only unchanged.
+		built.Positioning = last.Positioning
+		if built.hash(&w.cfg.Network) != last.Hash {
+			return errEpochUsed
 		}
 		return nil
 	}
-	ends, limited := w.times().SelectionEnds(c.Publish)
-	if !limited {
-		ends = time.Time{}
+	highest, err := w.searchPositioningATX(ctx, built.Publish)
+	if err != nil {
+		return err
 	}
-	key := searchKey{limit: c.Publish - 1, phase: w.schedule().PhaseShift}
-	found, err := w.search.find(ctx, w.Smesher, key, w.id, ends)
-	c.Positioning = atx.ChoosePositioning(w.cfg.Network.Genesis.GoldenATX(), found, prev)
-	return err
+	built.Positioning = atx.ChoosePositioning(w.cfg.Network.Genesis.GoldenATX(), highest, previous)
+	return nil
 }
 
-// initial adds the initial PoST proof, if it is still valid.
-func (w *worker) initial(ctx context.Context, c *challenge) error {
-	p, err := w.stored.initialPost(ctx)
-	if err != nil {
+// saveChallenge stores a challenge, and records it as the identity's last one, in the database and in state. An earlier
+// try that timed out during its commit may have stored a challenge already. That one is then kept and returned.
+func (s *progressStore) saveChallenge(
+	ctx context.Context, built *challenge, state *schedule.State,
+) (stored *challenge, err error) {
+	newState := *state
+	err = s.fencedTx(ctx, "challenge", func(tx pgx.Tx) (err error) {
+		if built.Withheld != nil {
+			// The new challenge carries the withheld ATX, so it replaces the progress that led to that ATX.
+			if err := s.deleteChallenge(ctx, tx); err != nil {
+				return err
+			}
+		}
+		if err := s.insertChallenge(ctx, tx, built); err != nil {
+			return err
+		}
+		if stored, err = s.challenge(ctx, tx); err != nil {
+			return err
+		}
+		s.setLastChallenge(&newState, stored)
+		newState, err = db.MergeScheduleTx(ctx, tx, s.id, &newState)
 		return err
-	}
-	if p == nil || !wire.IsZero(p.Challenge) {
-		return errInitialPost
-	}
-	valid, err := w.checkInitial(ctx, &p.Post, p.Commitment, p.Units)
+	})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if !valid {
-		return errInitialPost
-	}
-	c.Initial = &p.Post
-	c.Commitment = &p.Commitment
-	return nil
+	*state = newState
+	return stored, nil
 }

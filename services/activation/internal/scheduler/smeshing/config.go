@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -40,7 +41,7 @@ type Config struct {
 	// Reconcile is how often workers are compared with leases without a Notify, since the end of a
 	// trust window causes none, and how often changes of schedules are read.
 	Reconcile time.Duration
-	// Keys is the directory of the keys. It retains the progress that a restored database may lack.
+	// Keys is the directory of the keys. The backups of the identities' progress are kept there.
 	Keys string
 }
 
@@ -51,7 +52,7 @@ type Intake interface {
 	VerifyChains(ctx context.Context, ids []wire.ATXID, trust intake.Trust, first bool) ([]bool, error)
 }
 
-// Deps are the dependencies of a Smesher; all but Registry, Name, Synced, Listed and ClockDoubted are required.
+// Deps are the dependencies of a Smesher. Registry, Name, Synced, HasCurrentATXs and ClockDoubted are optional.
 type Deps struct {
 	DB           *store.DB
 	PostProvider PostProvider
@@ -61,7 +62,8 @@ type Deps struct {
 	// Sign is guard.Guard.Sign.
 	Sign func(ctx context.Context, items []guard.Item) ([]guard.SignResult, error)
 	// Held returns the identities to run workers for, with the terms of their leases.
-	Held     func() map[wire.NodeID]lease.Term
+	Held func() map[wire.NodeID]lease.Term
+	// Name returns the name of an identity's key file.
 	Name     func(wire.NodeID) string
 	Clock    clock.Clock
 	Log      *slog.Logger
@@ -70,24 +72,32 @@ type Deps struct {
 	NotifyOutbox func()
 	// Synced reports whether the node is synced; nil is always.
 	Synced func() bool
-	// Listed reports whether the node is synced, and has the ATXs of the present epoch; nil is Synced.
-	Listed func() bool
+	// HasCurrentATXs reports whether the node is synced, and has the ATXs of the present epoch; nil is Synced.
+	HasCurrentATXs func() bool
 	// ClockDoubted reports whether the clock may be wrong; nil is never. A PoET accepts one challenge for each round,
 	// so none is built then.
 	ClockDoubted func() bool
 }
 
+// check fails if a required dependency is missing.
 func (d *Deps) check() error {
-	if d.DB == nil || d.PostProvider == nil || d.PostVerifier == nil || d.Intake == nil || d.PoETs == nil ||
-		d.Sign == nil ||
-		d.Held == nil || d.Clock.Now == nil || d.Log == nil || d.NotifyOutbox == nil {
+	missing := []bool{
+		d.DB == nil, d.PostProvider == nil, d.PostVerifier == nil, d.Intake == nil, d.PoETs == nil,
+		d.Sign == nil, d.Held == nil, d.Clock.Now == nil, d.Log == nil, d.NotifyOutbox == nil,
+	}
+	if slices.Contains(missing, true) {
 		return errors.New("smeshing: missing dependency")
 	}
+	return nil
+}
+
+// setDefaults fills in the optional dependencies.
+func (d *Deps) setDefaults() {
 	if d.Synced == nil {
 		d.Synced = func() bool { return true }
 	}
-	if d.Listed == nil {
-		d.Listed = d.Synced
+	if d.HasCurrentATXs == nil {
+		d.HasCurrentATXs = d.Synced
 	}
 	if d.ClockDoubted == nil {
 		d.ClockDoubted = func() bool { return false }
@@ -95,5 +105,4 @@ func (d *Deps) check() error {
 	if d.Name == nil {
 		d.Name = func(id wire.NodeID) string { return id.String() }
 	}
-	return nil
 }

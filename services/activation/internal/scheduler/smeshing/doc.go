@@ -1,31 +1,31 @@
-// Package smeshing runs a worker for each identity that this process holds: from the
-// initial PoST proof over the registration at PoETs to an ATX in each epoch (spec 04
-// §4–5, §12, §20).
+// Package smeshing publishes an ATX in each epoch for each identity whose lease this process holds (spec 04 §4–5, §12,
+// §20). The Smesher runs one worker for each of these identities. A worker prepares once, and then makes attempts:
 //
-//	data ─► initial proof ─► ┌► challenge ─► registrations ─► PoET proof ─► PoST proof ─► ATX ┐
-//	                         └─────────────────────────── next epoch ─────────────────────────┘
+//	prepare:  PoST data ─► initial PoST proof
+//	attempt:  challenge ─► registrations ─► PoET proof ─► PoST proof ─► ATX: validate, sign, store, gossip
 //
-// Each arrow is a transaction that requires the identity's lease under its term. A worker
-// reads the rows at the start of an attempt and does the steps that are missing. So after
-// a restart, or in another process, it resumes and makes the same ATX byte by byte. The
-// guard signs; what it refuses is aborted.
+// The challenge names the ATX's publish epoch, the identity's previous ATX and a positioning ATX. The worker registers
+// its hash with the PoETs in the window, which is the time shortly before their round starts. When the round ends, it
+// chooses the best PoET proof, and proves its PoST data against that proof. The PoETs and the times of their rounds are
+// the identity's schedule, which changes only between two challenges (ADR 0058).
 //
-// An ATX is validated before it is signed, and never dropped afterwards. While an identity may not sign, the worker
-// registers on the unsigned ATX. If the last signed ATX is missing, it waits, and shows the identity as halted.
+// The results of these steps are the identity's progress. Each result is committed in a transaction that is fenced by
+// the lease. An attempt loads the progress and does the missing steps, so after a failure, or in another process, it
+// builds the same ATX byte by byte. The backup is a file beside the keys with the progress that cannot be made again.
+// It repairs a database that was restored to an earlier state.
 //
-// A worker follows one PoET schedule at a time (ADR 0058). It takes another one only between two challenges, and
-// never builds two challenges for one publish epoch.
+// Two ATXs for one epoch, or with one predecessor, cancel an identity forever. The guard (package guard) refuses to
+// sign the second one, and a worker takes care never to need that signature:
 //
-// A worker talks to each PoET in a child of its own, so none waits for another (ADR 0039). It gets
-// certificates while it waits for the window. It concludes that an ATX does not exist only
-// when the node is synced. Before it registers, it leaves the cores to the challenges of others for a bounded time.
+//   - It builds at most one challenge for a publish epoch.
+//   - It validates and backs up an ATX before it is signed, and never drops a signed ATX.
+//   - It concludes that an ATX does not exist only when the node is synced, and waits for a signed ATX that is missing.
+//   - While the identity may not sign, the unsigned ATX is withheld, and the next challenge builds on it.
 //
-// Work that identities have in common is done once: the search for an ATX to build on
-// (search), and everything about PoETs (package poets). Steps, events and registrations are
-// written in batches. Package clock waits, so that tests can move the time.
+// An identity that misses the start of a round loses an epoch. So timeouts and pauses shrink as the round approaches
+// (ADR 0034), and each PoET is asked in a goroutine of its own (ADR 0039). A panic restarts only its worker.
 //
-// Failure: a failed attempt is retried as spec 04 §5.5 says, with rows retained or deleted
-// accordingly, and the reason stored in the table of steps. Timeouts and pauses are parts of
-// the time until the next PoET round (ADR 0034). A panic in a worker or its children restarts
-// that worker only.
+// A worker has three parts: its store (progressStore), its backup (backupFile), and its status (reporter), which shows
+// operators the current step. All embed the identity, which embeds the Smesher. The Smesher has what workers share: the
+// clock, the search for a positioning ATX, and batchers, which merge the calls of many workers into one.
 package smeshing

@@ -6,25 +6,28 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx"
 )
 
-// Errors of an attempt besides those of package atx (spec 04 §5.5).
+// The errors of an attempt, in addition to the errors of package atx (spec 04 §5.5).
 var (
-	// errLost: another process holds the identity now.
-	errLost = errors.New("identity's lease lost")
-	// errInitialPost: the initial PoST proof is not valid any more.
-	errInitialPost = errors.New("initial PoST proof is not valid")
-	// errInactive: the guard may sign later.
-	errInactive = errors.New("the identity does not sign now")
-	// errPermanent: retries for this epoch are useless.
+	// errLeaseLost means that another process holds the identity now, or that the identity is retired.
+	errLeaseLost = errors.New("identity's lease lost")
+	// errInvalidInitialPost means that the initial PoST proof does not match the data, and must be made again.
+	errInvalidInitialPost = errors.New("initial PoST proof is not valid")
+	// errSigningInactive means that the guard refuses to sign now, but may sign later.
+	errSigningInactive = errors.New("the identity does not sign now")
+	// errLastATXMissing means that the identity has signed an ATX which the database lacks.
+	errLastATXMissing = errors.New("the last ATX of the identity has not arrived")
+	// errPermanent means that retries with this challenge are useless.
 	errPermanent = errors.New("no ATX can be published for this epoch")
+	// errSimulatedCrash comes only from the failpoints of tests.
+	errSimulatedCrash = errors.New("crash")
 )
 
-// isFinal reports whether an error ends the work on a challenge.
-func isFinal(err error) bool {
+// endsChallenge reports whether an error means that the challenge will never lead to an ATX.
+func endsChallenge(err error) bool {
 	return errors.Is(err, errPermanent) || errors.Is(err, atx.ErrChallengeExpired)
 }
 
-// errCrash is returned by hooks of tests.
-var errCrash = errors.New("crash")
-
-// errAwaited: the identity has signed an ATX that is not stored here.
-var errAwaited = errors.New("the last ATX of the identity has not arrived")
+// endsWorker reports whether an error means that the worker must do nothing more for its identity.
+func endsWorker(err error) bool {
+	return errors.Is(err, errLeaseLost) || errors.Is(err, errSimulatedCrash)
+}

@@ -19,19 +19,19 @@ func (i *identity) event(key string, body events.Body) (contract.Outgoing, error
 
 // emitTx adds an event to the outbox.
 func (i *identity) emitTx(ctx context.Context, tx pgx.Tx, key string, body events.Body) error {
-	m, err := i.event(key, body)
+	event, err := i.event(key, body)
 	if err != nil {
 		return err
 	}
-	return outbox.AddTx(ctx, tx, m)
+	return outbox.AddTx(ctx, tx, event)
 }
 
-// emit publishes an event that is not part of a step, best-effort.
+// emit publishes an event that belongs to no transaction. A failure is only logged.
 func (r *reporter) emit(ctx context.Context, key string, body events.Body) {
-	m, err := r.event(key, body)
+	event, err := r.event(key, body)
 	if err == nil {
-		err = r.inTime(ctx, "event", func(ctx context.Context) error {
-			_, err := r.emitting.Do(ctx, m)
+		err = r.retryIfHung(ctx, "event", func(ctx context.Context) error {
+			_, err := r.eventWriter.Do(ctx, event)
 			return err
 		})
 	}
@@ -40,22 +40,22 @@ func (r *reporter) emit(ctx context.Context, key string, body events.Body) {
 	}
 }
 
+// saveEvents adds the events of many workers to the outbox. The batcher requires a result for each.
 func (s *Smesher) saveEvents(ctx context.Context, messages []contract.Outgoing) ([]struct{}, error) {
 	defer s.deps.NotifyOutbox()
-	return make([]struct{}, len(messages)), store.InTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
-		return outbox.AddTx(ctx, tx, messages...)
-	})
+	err := store.InTx(ctx, s.deps.DB, func(tx pgx.Tx) error { return outbox.AddTx(ctx, tx, messages...) })
+	return make([]struct{}, len(messages)), err
 }
 
-// Downloaded publishes that a PoET's proof was stored.
-func (s *Smesher) Downloaded(address, round string, leaves uint64) {
+// ReportDownload emits the event that a PoET's proof was stored.
+func (s *Smesher) ReportDownload(address, round string, leaves uint64) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	m, err := events.New(contract.ActivationService, s.deps.Clock.Now(), address+"/"+round, &events.PoetProofDownloaded{
+	event, err := events.New(contract.ActivationService, s.now(), address+"/"+round, &events.PoetProofDownloaded{
 		URL: address, Round: round, Ticks: leaves / s.cfg.Network.TickSize,
 	})
 	if err == nil {
-		_, err = s.emitting.Do(ctx, m)
+		_, err = s.eventWriter.Do(ctx, event)
 	}
 	if err != nil {
 		s.deps.Log.Warn("event not published", "err", err)

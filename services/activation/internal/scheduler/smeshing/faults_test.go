@@ -84,7 +84,7 @@ func TestWorker_MissedDeadline_Integration(t *testing.T) {
 			w := p.start(t, db, nil, func(place string) error {
 				if place == step {
 					once.Do(func() { close(died) })
-					return errCrash
+					return errSimulatedCrash
 				}
 				return nil
 			})
@@ -183,7 +183,7 @@ func TestCertificates_ReplaceProofsOfWork_Integration(t *testing.T) {
 // A PoET that changes its certifier adds no rows, and does not replace the certificates for others.
 func TestCertificates_OneForEachPoet(t *testing.T) {
 	c, signed := Certificates{DB: newDB(t)}, poet.SignedCertificate{Data: []byte{1}, Signature: []byte{2}}
-	for certifier := range byte(4) { // the first one is that of the honest PoET
+	for certifier := range byte(4) { // the honest PoET uses the first certifier
 		require.NoError(t, c.Save(t.Context(), wire.NodeID{}, "liar", []byte{certifier}, signed))
 		_, _, err := c.Load(t.Context(), wire.NodeID{}, "honest", []byte{0})
 		require.NoError(t, err)
@@ -270,8 +270,8 @@ func (ready) Prove(context.Context, wire.NodeID, wire.Hash32, time.Time, time.Ti
 }
 
 func TestProofs_NameThePoetThatHasNotReplied(t *testing.T) {
-	p := newProofs(nil, 1)
-	require.ErrorIs(t, p.failure(), errNoReply)
+	p := newProofCollector(nil, nil, 1)
+	require.ErrorIs(t, p.whyNoProof(), errNoReply)
 	p.silent["http://stopped"] = true
-	require.EqualError(t, p.failure(), "http://stopped: no reply in time")
+	require.EqualError(t, p.whyNoProof(), "http://stopped: no reply in time")
 }

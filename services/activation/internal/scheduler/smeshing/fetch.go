@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -20,154 +19,213 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 )
 
-// errOtherPoet: a server is not one that the identity registered with.
+// errOtherPoet means that the identity has not registered with the PoET behind a server.
 var errOtherPoet = errors.New("no registration with this address or public key")
 
-// found is the membership of the identity in a round.
-type found struct {
+// poetProof is a valid proof of a PoET round that contains the identity's challenge.
+type poetProof struct {
 	poets.Membership
+	poet  string
 	round string
 }
 
-// fetch waits for the rounds to end, and stores the best proof that arrives in time (spec 04 §5.9).
-func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, registered []registration) error {
+// fetchPoetProof waits for the end of the round, asks all PoETs at once, and chooses the best proof that arrives in
+// time (spec 04 §5.9). It stores the choice, and adds it to the challenge.
+func (w *worker) fetchPoetProof(ctx context.Context, challenge *challenge, registered []registration) error {
 	began := w.now()
-	w.status.waitForRound(ctx, c)
+	w.status.showRegistered(ctx, challenge.Publish)
+	hash := challenge.hash(&w.cfg.Network)
 	registered = slices.DeleteFunc(slices.Clone(registered), func(r registration) bool { return r.Challenge != hash })
-	begins := w.times().RoundEnds(c.Publish)
-	for i := range registered {
-		begins = earliest(begins, w.times().ProofDue(c.Publish, registered[i].End))
+
+	firstDue := w.times().RoundEnds(challenge.Publish)
+	for _, r := range registered {
+		firstDue = earliest(firstDue, w.times().ProofDue(challenge.Publish, r.End))
 	}
-	if err := w.sleepers.Sleep(ctx, w.deps.Clock, begins); err != nil {
+	if err := w.sleepers.Sleep(ctx, w.deps.Clock, firstDue); err != nil {
 		return err
 	}
-	group, asking := actor.NewGroup(ctx)
+
+	group, fetchCtx := actor.NewGroup(ctx)
 	defer group.Stop()
 	servers := w.poets(registered)
-	all := newProofs(w, len(servers))
-	moved := slices.ContainsFunc(registered, w.isMoved)
+	collector := newProofCollector(w, challenge, len(servers))
 	for _, server := range servers {
-		own := slices.IndexFunc(registered, func(r registration) bool { return r.Poet == server.Name() })
-		due := w.times().RoundEnds(c.Publish)
-		if own >= 0 {
-			due = w.times().ProofDue(c.Publish, registered[own].End)
+		if w.shouldHaveProof(server, registered) {
+			collector.expect(server.Name())
 		}
-		// An address that was removed is not awaited if its PoET may be at another one.
-		all.expect(server, len(w.schedule().PoETs) == 0 || (own >= 0 || moved) && !w.isRemoved(server.Name()))
-		group.Spawn(func() { w.fetchFrom(asking, server, c.Publish, due, registered, all.outcomes) })
+		group.Spawn(func() { w.pollForProof(fetchCtx, server, challenge.Publish, registered, collector.results) })
 	}
-	best, err := all.best(asking, c, began)
+	best, err := collector.waitForBest(fetchCtx, began)
 	if err != nil {
 		return err
 	}
 	group.Stop()
-	return w.choose(ctx, c, best.poet, &best.value, all.fetched)
+
+	if err := w.store.savePoetProof(ctx, challenge.Publish, &best, collector.fetched); err != nil {
+		return err
+	}
+	challenge.Ref = new(best.Ref)
+	challenge.Membership = best.Proof
+	return nil
 }
 
-// fetchFrom asks one server until it has a final reply or ctx ends.
-func (w *worker) fetchFrom(
-	ctx context.Context, server *poets.Server, publish wire.EpochID, due time.Time, registered []registration,
-	outcomes chan<- outcome[found],
+// shouldHaveProof reports whether a server is worth waiting for. If the address of a registration was removed from the
+// schedule, its PoET may have moved to any of the remaining addresses.
+func (w *worker) shouldHaveProof(server *poets.Server, registered []registration) bool {
+	if len(w.schedule().PoETs) == 0 {
+		return true // only the addresses of the registrations are left
+	}
+	if !w.isInSchedule(server.Name()) {
+		return false
+	}
+	return registrationAt(server, registered) != nil || slices.ContainsFunc(registered, w.mayHaveMoved)
+}
+
+// pollForProof asks one server from the time at which its proof is due, until it has a final result or ctx ends. It
+// sends the first failure and the final result.
+func (w *worker) pollForProof(
+	ctx context.Context, server *poets.Server, publish wire.EpochID, registered []registration,
+	results chan<- poetResult[poetProof],
 ) {
-	due = due.Add(poets.Jitter(w.times().ProofJitter()))
-	for tries := 1; w.deps.Clock.Sleep(ctx, due) == nil; tries++ {
-		o := outcome[found]{poet: server.Name()}
-		o.value, o.err = w.find(ctx, server, publish, registered)
+	due := w.times().RoundEnds(publish)
+	if r := registrationAt(server, registered); r != nil {
+		due = w.times().ProofDue(publish, r.End)
+	}
+	nextTry := due.Add(poets.Jitter(w.times().ProofJitter()))
+	for try := 1; ; try++ {
+		if err := w.deps.Clock.Sleep(ctx, nextTry); err != nil {
+			return
+		}
+		proof, err := w.requestProof(ctx, server, publish, registered)
 		if ctx.Err() != nil {
 			return
 		}
-		o.final = o.err == nil || errors.Is(o.err, poets.ErrNotMember) || errors.Is(o.err, errOtherPoet)
-		if o.final || tries == 1 {
-			outcomes <- o
-		}
-		if o.final {
+		retryIsUseless := errors.Is(err, poets.ErrNotMember) || errors.Is(err, errOtherPoet)
+		if err == nil || retryIsUseless {
+			results <- poetResult[poetProof]{poet: server.Name(), value: proof, err: err, final: true}
 			return
 		}
-		due = w.now().Add(w.poetPause(tries))
+		if try == 1 {
+			results <- poetResult[poetProof]{poet: server.Name(), err: err}
+		}
+		nextTry = w.now().Add(w.poetBackoff(try))
 	}
 }
 
-// find looks for the challenge in the round that was named at the server's address. If none was, it tries the rounds
-// of other addresses with the server's public key, because PoETs move. Any server can claim any key, so a key only
-// selects what is requested: the evidence is a valid proof that contains the challenge.
-func (w *worker) find(
+// requestProof asks a server for the proof of the round for which the identity has registered there. Without such a
+// registration it tries the registrations at other addresses, because a PoET may have moved to this server. Any server
+// can claim any public key, so a key only selects what is requested: the evidence is a valid proof.
+func (w *worker) requestProof(
 	ctx context.Context, server *poets.Server, publish wire.EpochID, registered []registration,
-) (found, error) {
-	if own := slices.IndexFunc(registered, func(r registration) bool { return r.Poet == server.Name() }); own >= 0 {
-		return findIn(ctx, server, publish, &registered[own])
+) (poetProof, error) {
+	if r := registrationAt(server, registered); r != nil {
+		return requestRound(ctx, server, publish, r)
 	}
-	info, failed := server.Info(ctx)
-	errs := make([]error, len(registered))
-	var calls []func(context.Context) (found, error)
-	for i, r := range registered {
-		unknown := failed != nil || info.ServicePubkey == nil || r.Key == nil
-		if unknown && w.isMoved(r) || !unknown && bytes.Equal(r.Key, info.ServicePubkey) {
-			calls = append(calls, func(ctx context.Context) (f found, _ error) {
-				f, errs[i] = findIn(ctx, server, publish, &r)
-				return f, errs[i]
-			})
+	info, infoErr := server.Info(ctx)
+	var serverKey []byte
+	if infoErr == nil {
+		serverKey = info.ServicePubkey
+	}
+	var candidates []registration
+	for _, r := range registered {
+		if w.mayBeSamePoet(r, serverKey) {
+			candidates = append(candidates, r)
 		}
 	}
-	if len(calls) == 0 {
-		return found{}, cmp.Or(failed, errOtherPoet)
+	if len(candidates) == 0 {
+		return poetProof{}, cmp.Or(infoErr, errOtherPoet)
 	}
-	// Side by side: a liar with this key may have named a round that never ends.
-	f, err := shared.First(ctx, calls...)
-	// One round that may still arrive is a reason to ask again.
-	for _, open := range errs {
-		if err != nil && open != nil && !errors.Is(open, poets.ErrNotMember) {
-			return f, open
-		}
-	}
-	return f, err
+	return requestAnyRound(ctx, server, publish, candidates)
 }
 
-// downloadProof asks the identity's PoETs for the proof that its challenge refers to, and reports whether it is stored.
-// An imported challenge may refer to one that this node lacks, and that no other ATX brings.
-func (w *worker) downloadProof(ctx context.Context) bool {
-	rows, err := w.stored.load(ctx)
-	if err != nil || rows.challenge == nil || rows.challenge.Ref == nil {
-		return false
+// mayBeSamePoet reports whether a server at another address may be the PoET of a registration. A nil key is unknown.
+func (w *worker) mayBeSamePoet(r registration, serverKey []byte) bool {
+	if r.Key == nil || serverKey == nil {
+		return w.mayHaveMoved(r)
 	}
-	var calls []func(context.Context) (found, error)
-	for _, server := range w.poets(rows.registrations) {
-		calls = append(calls, func(ctx context.Context) (found, error) {
-			f, err := w.find(ctx, server, rows.challenge.Publish, rows.registrations)
-			if err == nil && f.Ref != *rows.challenge.Ref {
-				err = errOtherPoet
-			}
-			return f, err
+	return bytes.Equal(r.Key, serverKey)
+}
+
+// requestAnyRound requests the rounds of several registrations from one server, and returns the first proof. The
+// requests are concurrent, because a lying PoET may have named a round that never ends.
+func requestAnyRound(
+	ctx context.Context, server *poets.Server, publish wire.EpochID, candidates []registration,
+) (poetProof, error) {
+	errs := make([]error, len(candidates))
+	var requests []func(context.Context) (poetProof, error)
+	for i := range candidates {
+		requests = append(requests, func(ctx context.Context) (poetProof, error) {
+			proof, err := requestRound(ctx, server, publish, &candidates[i])
+			errs[i] = err
+			return proof, err
 		})
 	}
-	_, err = shared.First(ctx, calls...)
-	return len(calls) > 0 && err == nil
-}
-
-func findIn(ctx context.Context, server *poets.Server, publish wire.EpochID, r *registration) (found, error) {
-	m, err := server.Find(ctx, publish, r.Round, r.Challenge)
-	return found{m, r.Round}, err
-}
-
-// choose stores the proof of a PoET, and the ticks of all that returned one.
-func (w *worker) choose(ctx context.Context, c *challenge, poet string, f *found, all []atx.FetchedProof) error {
-	nodes := make([]byte, 0, 32*len(f.Proof.Nodes))
-	for i := range f.Proof.Nodes {
-		nodes = append(nodes, f.Proof.Nodes[i][:]...)
+	proof, allErrs := shared.First(ctx, requests...)
+	if allErrs == nil {
+		return proof, nil
 	}
-	err := w.stored.tx(ctx, "poet proof", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, statement("choose_proof"), w.id, f.Ref, poet, nodes, f.Proof.LeafIndex,
-			c.Publish, store.Column(all, func(p *atx.FetchedProof) string { return p.Poet }),
-			store.Column(all, func(p *atx.FetchedProof) int64 { return int64(p.Leaves / w.cfg.Network.TickSize) }))
+	// ErrNotMember would end the polling. So it is left out while the proof of another round may still arrive.
+	for _, err := range errs {
+		if !errors.Is(err, poets.ErrNotMember) {
+			return poetProof{}, err
+		}
+	}
+	return poetProof{}, allErrs
+}
+
+func requestRound(ctx context.Context, server *poets.Server, publish wire.EpochID, r *registration) (poetProof, error) {
+	membership, err := server.Find(ctx, publish, r.Round, r.Challenge)
+	return poetProof{Membership: membership, poet: server.Name(), round: r.Round}, err
+}
+
+// downloadChosenProof asks all PoETs for the proof that the stored challenge refers to, and reports whether one had it.
+// Package poets stores each proof that it downloads. An imported challenge may refer to a proof that this node lacks.
+func (w *worker) downloadChosenProof(ctx context.Context) bool {
+	progress, err := w.store.load(ctx)
+	if err != nil || !progress.challenge.hasPoetProof() {
+		return false
+	}
+	var requests []func(context.Context) (poetProof, error)
+	for _, server := range w.poets(progress.registrations) {
+		requests = append(requests, func(ctx context.Context) (poetProof, error) {
+			proof, err := w.requestProof(ctx, server, progress.challenge.Publish, progress.registrations)
+			if err == nil && proof.Ref != *progress.challenge.Ref {
+				return poetProof{}, errOtherPoet
+			}
+			return proof, err
+		})
+	}
+	if len(requests) == 0 {
+		return false
+	}
+	_, err = shared.First(ctx, requests...)
+	return err == nil
+}
+
+// savePoetProof adds the chosen proof to the stored challenge. It also stores the ticks of all fetched proofs, so that
+// operators can compare their PoETs.
+func (s *progressStore) savePoetProof(
+	ctx context.Context, publish wire.EpochID, chosen *poetProof, fetched []atx.FetchedProof,
+) error {
+	tickSize := s.cfg.Network.TickSize
+	fetchedPoets := store.Column(fetched, func(p *atx.FetchedProof) string { return p.Poet })
+	fetchedTicks := store.Column(fetched, func(p *atx.FetchedProof) int64 { return int64(p.Leaves / tickSize) })
+	return s.fencedTx(ctx, "poet proof", func(tx pgx.Tx) error {
+		err := store.Exec(ctx, tx, statement("choose_proof"), pgx.StrictNamedArgs{
+			"node_id":       s.id,
+			"poet_ref":      chosen.Ref,
+			"poet":          chosen.poet,
+			"member_nodes":  joinHashes(chosen.Proof.Nodes),
+			"member_index":  chosen.Proof.LeafIndex,
+			"publish_epoch": publish,
+			"fetched_poets": fetchedPoets,
+			"fetched_ticks": fetchedTicks,
+		})
 		if err != nil {
 			return err
 		}
-		return w.emitTx(ctx, tx, fmt.Sprint(c.Publish), &events.PoetBestProof{
-			Node: w.id, URL: poet, Round: f.round, Ticks: f.Leaves / w.cfg.Network.TickSize,
+		return s.emitTx(ctx, tx, fmt.Sprint(publish), &events.PoetBestProof{
+			Node: s.id, URL: chosen.poet, Round: chosen.round, Ticks: chosen.Leaves / tickSize,
 		})
 	})
-	if err == nil {
-		c.Ref = new(f.Ref)
-		c.Membership = f.Proof
-	}
-	return err
 }

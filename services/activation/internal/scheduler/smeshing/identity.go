@@ -20,14 +20,16 @@ type identity struct {
 	term  lease.Term
 	lease string
 	log   *slog.Logger
-	// hasUnits is set if the identity's options have units.
-	hasUnits bool
+	// hasOwnUnits is set if an operator has chosen a size for this identity's data.
+	hasOwnUnits bool
 	// following is the schedule of the pending ATX, or else of the next one.
 	following atomic.Pointer[schedule.Schedule]
 }
 
-// remote reports whether the data is initialized by a post-service instead of the node's workers.
-func (i *identity) remote() bool { return !i.hasUnits && !i.cfg.InitKeys.Match(i.deps.Name(i.id)) }
+// usesPostService reports whether a post-service brings the identity's data, so that the node does not initialize any.
+func (i *identity) usesPostService() bool {
+	return !i.hasOwnUnits && !i.cfg.InitKeys.Match(i.deps.Name(i.id))
+}
 
 func (i *identity) follow(s schedule.Schedule) { i.following.Store(&s) }
 
@@ -55,31 +57,40 @@ func (i *identity) poetNames(registered []registration) (names []string) {
 	return names
 }
 
-// isMoved reports whether the address of a registration is not in the identity's schedule any more.
-func (i *identity) isMoved(r registration) bool { return i.isRemoved(r.Poet) }
+// mayHaveMoved reports whether the PoET of a registration may have a new address, because the schedule no longer has
+// the old address.
+func (i *identity) mayHaveMoved(r registration) bool { return !i.isInSchedule(r.Poet) }
 
-func (i *identity) isRemoved(address string) bool { return !slices.Contains(i.poetNames(nil), address) }
+func (i *identity) isInSchedule(address string) bool {
+	return slices.Contains(i.poetNames(nil), address)
+}
 
 // registeredAt returns the addresses at which the identity need not register. Once the round has begun, a PoET that
 // accepted the challenge may be at any address.
 func (i *identity) registeredAt(c *challenge, registered []registration) []string {
-	if len(registered) > 0 && !i.now().Before(i.times().RoundStart(c.Publish)) {
+	roundHasStarted := !i.now().Before(i.times().RoundStart(c.Publish))
+	if len(registered) > 0 && roundHasStarted {
 		return i.poetNames(registered)
 	}
 	return store.Column(registered, func(r *registration) string { return r.Poet })
 }
 
-// noteChallenge makes a challenge the last one of a state, on the schedule that the identity follows.
-func (i *identity) noteChallenge(st *schedule.State, c *challenge) {
-	s := i.schedule()
-	st.Assigned, st.Last = s.Name, schedule.Challenge{
-		Publish: c.Publish, Hash: c.hash(i.cfg.Network.ATXVersionAt(c.Publish)), Positioning: c.Positioning,
-		Schedule: s.Name, PhaseShift: s.PhaseShift, CycleGap: s.CycleGap,
+// setLastChallenge records in state that a challenge was built on the schedule that the identity follows.
+func (i *identity) setLastChallenge(state *schedule.State, challenge *challenge) {
+	followed := i.schedule()
+	state.Assigned = followed.Name
+	state.Last = schedule.Challenge{
+		Publish:     challenge.Publish,
+		Hash:        challenge.hash(&i.cfg.Network),
+		Positioning: challenge.Positioning,
+		Schedule:    followed.Name,
+		PhaseShift:  followed.PhaseShift,
+		CycleGap:    followed.CycleGap,
 	}
 }
 
-// report makes the outcome of a request to a PoET visible to operators.
-func (i *identity) report(server *poets.Server, operation string, publish wire.EpochID, err error) {
+// reportPoetRequest makes the outcome of a request to a PoET visible to operators.
+func (i *identity) reportPoetRequest(server *poets.Server, operation string, publish wire.EpochID, err error) {
 	i.metrics.countRequest(operation, err)
 	server.Report(i.id, publish, err)
 }

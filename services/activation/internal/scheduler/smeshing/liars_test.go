@@ -34,7 +34,7 @@ import (
 )
 
 var (
-	eachLiar       = flag.Bool("each-liar", false, "run each lie on its own, and not those of a step side by side")
+	eachLiar       = flag.Bool("each-liar", false, "run each lie on its own, and not all lies of a step side by side")
 	manyIdentities = flag.Int("identities", 10_000, "identities of BenchmarkPoets_OneHonestAmongLiars")
 )
 

@@ -14,7 +14,7 @@ import (
 
 // metrics of a Smesher. Gauges of workers are computed when they are collected.
 type metrics struct {
-	s         *Smesher
+	smesher   *Smesher
 	published prometheus.Counter
 	requests  *prometheus.CounterVec
 	failures  *prometheus.CounterVec
@@ -24,13 +24,16 @@ type metrics struct {
 	window *prometheus.HistogramVec
 	post   prometheus.Gauge
 
-	steps, closes, ends, failing, mismatch *prometheus.Desc
+	steps, registrationCloses, publishEnds, failing, mismatch *prometheus.Desc
 }
 
 // Labels of requests to PoETs.
 const (
-	opRegister, opProof      = "register", "proof"
-	outcomeOK, outcomeFailed = "ok", "failed"
+	opRegister = "register"
+	opProof    = "proof"
+
+	outcomeOK     = "ok"
+	outcomeFailed = "failed"
 )
 
 func newMetrics(r prometheus.Registerer, s *Smesher) *metrics {
@@ -39,7 +42,7 @@ func newMetrics(r prometheus.Registerer, s *Smesher) *metrics {
 		return prometheus.NewDesc(prefix+name, help, labels, nil)
 	}
 	m := &metrics{
-		s: s,
+		smesher: s,
 		published: metric.Counter(r, prefix+"atxs_published_total",
 			"ATXs of local identities that were submitted to gossip."),
 		requests: metric.CounterVec(r, prefix+"poet_requests_total",
@@ -57,13 +60,14 @@ func newMetrics(r prometheus.Registerer, s *Smesher) *metrics {
 			"Identities whose last registration or request for a proof failed at a PoET.", "poet", "reason"),
 		mismatch: desc("poet_mismatch", "1 for a PoET that states another value of a setting than its schedule has.",
 			"poet", "setting"),
-		closes: desc("registration_closes_seconds",
+		registrationCloses: desc("registration_closes_seconds",
 			"Time until the next PoET round of any schedule begins, which ends registration for it."),
-		ends: desc("publish_ends_seconds",
+		publishEnds: desc("publish_ends_seconds",
 			"Least time that an identity has left to publish its pending ATX; absent without pending ATXs."),
 	}
 	m.addSpacemesh(r)
 	metric.Register(r, m)
+	// The counters are exported as 0 from the start, so that their first increase shows.
 	for _, operation := range []string{opRegister, opProof} {
 		for _, outcome := range []string{outcomeOK, outcomeFailed} {
 			m.requests.WithLabelValues(operation, outcome)
@@ -78,6 +82,7 @@ func newMetrics(r prometheus.Registerer, s *Smesher) *metrics {
 // Conditions of an identity that begins to prepare a registration, as labels.
 const onTime, tooLate = "ontime", "late"
 
+// addSpacemesh registers the metrics that have the names of go-spacemesh.
 func (m *metrics) addSpacemesh(r prometheus.Registerer) {
 	const prefix = "spacemesh_activation_"
 	m.window = metric.HistogramVec(r, prefix+"publish_window_seconds",
@@ -90,15 +95,17 @@ func (m *metrics) addSpacemesh(r prometheus.Registerer) {
 		"Nanoseconds from the request for the last PoST proof of any identity until its result.")
 	metric.GaugeFunc(r, prefix+"poet_pow_duration",
 		"Nanoseconds of the last proof of work for a registration at a PoET.",
-		func() float64 { return float64(m.s.deps.PoETs.LastPow()) })
+		func() float64 { return float64(m.smesher.deps.PoETs.LastPow()) })
 }
 
 // observeWindow records the margin of an identity that has made the plan for its next ATX.
-func (m *metrics) observeWindow(c atx.Calendar, plan atx.Plan, now time.Time) {
-	if c.EpochAt(now) < plan.Registration && !now.Before(c.RoundStart(plan.Publish-1)) {
-		m.window.WithLabelValues(tooLate).Observe(now.Sub(c.RoundStart(plan.Publish - 1)).Seconds())
+func (m *metrics) observeWindow(times atx.Calendar, plan atx.Plan, now time.Time) {
+	registersInLaterEpoch := times.EpochAt(now) < plan.Registration
+	previousRound := times.RoundStart(plan.Publish - 1)
+	if registersInLaterEpoch && !now.Before(previousRound) {
+		m.window.WithLabelValues(tooLate).Observe(now.Sub(previousRound).Seconds())
 	}
-	m.window.WithLabelValues(onTime).Observe(c.RoundStart(plan.Publish).Sub(now).Seconds())
+	m.window.WithLabelValues(onTime).Observe(times.RoundStart(plan.Publish).Sub(now).Seconds())
 }
 
 func (m *metrics) countRequest(operation string, err error) {
@@ -109,18 +116,18 @@ func (m *metrics) countRequest(operation string, err error) {
 	m.requests.WithLabelValues(operation, outcome).Inc()
 }
 
-// reasonOf returns the label for the reason of a failed attempt.
-func reasonOf(err error) string {
+// failureLabel returns the label for the reason of a failed attempt.
+func failureLabel(err error) string {
 	switch {
 	case errors.Is(err, atx.ErrPoetUnstable):
 		return "poet"
-	case errors.Is(err, errInitialPost):
+	case errors.Is(err, errInvalidInitialPost):
 		return "initial_post"
 	case errors.Is(err, atx.ErrChallengeExpired):
 		return "expired"
 	case errors.Is(err, errPermanent):
 		return "refused"
-	case errors.Is(err, errAwaited):
+	case errors.Is(err, errLastATXMissing):
 		return "awaited"
 	}
 	return "other"
@@ -129,67 +136,69 @@ func reasonOf(err error) string {
 // Describe implements prometheus.Collector.
 func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
 	ch <- m.steps
-	ch <- m.closes
-	ch <- m.ends
+	ch <- m.registrationCloses
+	ch <- m.publishEnds
 	ch <- m.failing
 	ch <- m.mismatch
 }
 
 // Collect implements prometheus.Collector.
 func (m *metrics) Collect(ch chan<- prometheus.Metric) {
-	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
-		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
-	}
-	for _, server := range m.s.deps.PoETs.All() {
+	m.collectPoets(ch)
+	m.collectWorkers(ch)
+	now := m.smesher.now()
+	ch <- constGauge(m.registrationCloses, m.nextRound(now).Sub(now).Seconds())
+}
+
+func (m *metrics) collectPoets(ch chan<- prometheus.Metric) {
+	for _, server := range m.smesher.deps.PoETs.All() {
 		if identities, reason := server.Failing(); identities > 0 {
-			gauge(m.failing, float64(identities), server.Name(), reason)
+			ch <- constGauge(m.failing, float64(identities), server.Name(), reason)
 		}
 		if err := server.Mismatch(); errors.Is(err, poets.ErrPhaseShift) {
-			gauge(m.mismatch, 1, server.Name(), "phase-shift")
+			ch <- constGauge(m.mismatch, 1, server.Name(), "phase-shift")
 		} else if err != nil {
-			gauge(m.mismatch, 1, server.Name(), "cycle-gap")
+			ch <- constGauge(m.mismatch, 1, server.Name(), "cycle-gap")
 		}
-	}
-	count := make(map[read.Step]int)
-	var ends time.Time
-	for _, p := range m.s.positions() {
-		count[p.step]++
-		if p.publish == 0 || !working(p.step) {
-			continue
-		}
-		ends = earliest(ends, m.s.calendar.PublishEnds(p.publish))
-	}
-	for _, step := range read.WorkerSteps {
-		gauge(m.steps, float64(count[step]), string(step))
-	}
-	now := m.s.deps.Clock.Now()
-	gauge(m.closes, m.nextRound(now).Sub(now).Seconds())
-	if !ends.IsZero() {
-		gauge(m.ends, ends.Sub(now).Seconds())
 	}
 }
 
-// nextRound returns when the next PoET round begins.
+// collectWorkers sends the number of workers in each step, and the time until the first pending ATX expires.
+func (m *metrics) collectWorkers(ch chan<- prometheus.Metric) {
+	count := make(map[read.Step]int)
+	var firstExpiry time.Time
+	for _, current := range m.smesher.currentSteps() {
+		count[current.step]++
+		if current.publish != 0 && hasPendingATX(current.step) {
+			firstExpiry = earliest(firstExpiry, m.smesher.calendar.PublishEnds(current.publish))
+		}
+	}
+	for _, step := range read.WorkerSteps {
+		ch <- constGauge(m.steps, float64(count[step]), string(step))
+	}
+	if !firstExpiry.IsZero() {
+		ch <- constGauge(m.publishEnds, firstExpiry.Sub(m.smesher.now()).Seconds())
+	}
+}
+
+func constGauge(desc *prometheus.Desc, value float64, labels ...string) prometheus.Metric {
+	return prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
+}
+
+// nextRound returns when the next PoET round of any schedule starts.
 func (m *metrics) nextRound(now time.Time) (next time.Time) {
-	for _, s := range m.s.cfg.Schedules.All {
-		c := s.Calendar(&m.s.cfg.Network)
-		next = earliest(next, c.RoundStart(c.PlanChallenge(now, nil).Publish))
+	for _, s := range m.smesher.cfg.Schedules.All {
+		next = earliest(next, nextRoundStart(s.Calendar(&m.smesher.cfg.Network), now))
 	}
 	return next
 }
 
-// working reports whether a step is part of an attempt.
-func working(s read.Step) bool {
-	switch s {
+// hasPendingATX reports whether a step lies between the challenge of an ATX and its publication.
+func hasPendingATX(step read.Step) bool {
+	switch step {
 	case read.StepRegister, read.StepWaitPoet, read.StepProve, read.StepWaitPublish, read.StepPublish:
 		return true
+	default:
+		return false
 	}
-	return false
-}
-
-func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || b.Before(a) {
-		return b
-	}
-	return a
 }

@@ -48,7 +48,7 @@ func TestMetrics_OfAnEpoch_Integration(t *testing.T) {
 	}
 	require.InDelta(t, 2, workers, 0)
 	w.stop()
-	require.Empty(t, w.positions())
+	require.Empty(t, w.currentSteps())
 }
 
 // go-spacemesh counts an identity that is late twice: for the round that it has missed, and for the next one.

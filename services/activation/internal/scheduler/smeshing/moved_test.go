@@ -108,7 +108,7 @@ func (p *site) startUntil(t *testing.T, place string, nth int) *store.DB {
 			close(died)
 			seen++
 		}
-		return errCrash
+		return errSimulatedCrash
 	})
 	w.drive(t, func() bool {
 		select {

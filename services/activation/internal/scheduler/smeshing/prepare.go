@@ -8,74 +8,95 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
 )
 
-// prepare initializes the data, and makes the initial PoST proof (spec 04 §5.3). It requires a
-// post-service only when there is something to prove: some are started when PostInfoService reports
-// that.
+// prepare initializes the PoST data and makes the initial PoST proof, as far as the identity lacks them (spec 04 §5.3).
+// It needs a post-service only when there is something to prove, because some operators start it only then.
 func (w *worker) prepare(ctx context.Context) error {
-	st, err := w.scheduleState(ctx)
+	state, err := w.syncSchedule(ctx)
 	if err != nil {
 		return err
 	}
-	w.follow(w.cfg.Schedules.Next(&st)) // its registrations decide how urgent its data is
+	w.follow(w.cfg.Schedules.Next(&state)) // the time of the next round decides how urgent the initialization is
+
 	options, err := read.OptionsOf(ctx, w.deps.DB, w.id)
 	if err != nil {
 		return err
 	}
-	w.hasUnits = options.Units > 0
-	if !w.remote() {
-		if err := w.data(ctx); err != nil {
+	w.hasOwnUnits = options.Units > 0
+	if !w.usesPostService() {
+		if err := w.ensureData(ctx); err != nil {
 			return err
 		}
 	}
-	rows, err := w.stored.load(ctx)
+	return w.ensureInitialPost(ctx)
+}
+
+// ensureInitialPost makes the initial PoST proof, unless the identity has such a proof, a challenge or an ATX.
+func (w *worker) ensureInitialPost(ctx context.Context) error {
+	progress, err := w.store.load(ctx)
 	if err != nil {
 		return err
 	}
-	if rows.initial != nil || rows.challenge != nil {
+	if progress.initialPost != nil || progress.challenge != nil {
 		return nil
 	}
 	if err := w.waitSynced(ctx); err != nil {
 		return err
 	}
-	known, err := w.stored.previous(ctx)
+	previous, err := w.store.previousATX(ctx)
 	switch {
-	case errors.Is(err, errAwaited): // it has an ATX, which an attempt restores or waits for
-		return nil
-	case err != nil || known != nil:
+	case errors.Is(err, errLastATXMissing):
+		return nil // the identity has an ATX, which an attempt restores or waits for
+	case err != nil:
 		return err
+	case previous != nil:
+		return nil
 	}
-	return w.initialPost(ctx)
+	return w.makeInitialPost(ctx)
 }
 
-// initialPost has no deadline: no epoch waits for the proof, which may take days.
-func (w *worker) initialPost(ctx context.Context) error {
-	w.status.setStep(ctx, read.StepInitialPost, 0, time.Time{})
-	proof, err := w.provePost(ctx, wire.Hash32{}, time.Time{}, time.Time{})
+// makeInitialPost proves the data for the zero challenge, and stores the proof. That may take days, and has no
+// deadline, because the proof is good for any epoch.
+func (w *worker) makeInitialPost(ctx context.Context) error {
+	w.status.setUntimedStep(ctx, read.StepInitialPost)
+	var noDeadline time.Time
+	proof, err := w.provePost(ctx, wire.Hash32{}, noDeadline, noDeadline)
 	if err != nil {
 		return err
 	}
-	i := proof.Info
-	return w.stored.tx(ctx, "initial post", func(tx pgx.Tx) error {
-		return w.stored.insertInitial(ctx, tx, &initialPost{
-			Post: proof.Post, Units: i.Units, Commitment: i.Commitment, VRFNonce: *i.Nonce,
+	return w.store.fencedTx(ctx, "initial post", func(tx pgx.Tx) error {
+		return w.store.insertInitialPost(ctx, tx, &initialPost{
+			Post: proof.Post, Units: proof.Info.Units, Commitment: proof.Info.Commitment, VRFNonce: *proof.Info.Nonce,
 		})
 	})
 }
 
-// checkInitial reports whether the initial PoST proof is valid for the data as it is now.
-func (w *worker) checkInitial(ctx context.Context, p *wire.PostV1, commitment wire.ATXID, units uint32) (bool, error) {
-	return w.valid(ctx, p, post.Statement{NodeID: w.id, CommitmentATX: commitment, NumUnits: units})
+// validInitialPost returns the stored initial PoST proof, or errInvalidInitialPost if a first ATX cannot use it.
+func (w *worker) validInitialPost(ctx context.Context) (*initialPost, error) {
+	initial, err := w.store.initialPost(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if initial == nil || !wire.IsZero(initial.Challenge) {
+		return nil, errInvalidInitialPost
+	}
+	if err := w.verifyInitialPost(ctx, &initial.Post, initial.Commitment, initial.Units); err != nil {
+		return nil, err
+	}
+	return initial, nil
 }
 
-func (w *worker) valid(ctx context.Context, p *wire.PostV1, about post.Statement) (bool, error) {
-	found, errs := w.deps.PostVerifier.Posts(ctx, verifying.Local, []atx.PostCheck{
-		{Statement: about, Post: p, All: true},
-	})
-	return found[0].Valid, errs[0]
+// verifyInitialPost returns errInvalidInitialPost unless the proof is valid for data with this commitment and size.
+func (w *worker) verifyInitialPost(ctx context.Context, proof *wire.PostV1, commitment wire.ATXID, units uint32) error {
+	valid, err := w.isValidPost(ctx, proof, post.Statement{NodeID: w.id, CommitmentATX: commitment, NumUnits: units})
+	if err != nil {
+		return err
+	}
+	if !valid {
+		return errInvalidInitialPost
+	}
+	return nil
 }

@@ -11,114 +11,149 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 )
-
-// proofs collects what the PoETs return for one identity, and decides when to stop waiting (ADR 0039).
-type proofs struct {
-	w        *worker
-	outcomes chan outcome[found]
-	// open counts the servers without a final outcome.
-	open int
-	// awaited are those of them that owe a proof; silent are those of these that have not failed yet.
-	awaited, silent map[string]bool
-
-	fetched []atx.FetchedProof
-	byPoet  map[string]outcome[found]
-	errs    []error
-}
-
-func newProofs(w *worker, servers int) *proofs {
-	return &proofs{
-		w: w, outcomes: make(chan outcome[found], 2*servers),
-		awaited: make(map[string]bool), silent: make(map[string]bool), byPoet: make(map[string]outcome[found]),
-	}
-}
-
-func (p *proofs) expect(server *poets.Server, awaited bool) {
-	p.open++
-	if awaited {
-		p.awaited[server.Name()], p.silent[server.Name()] = true, true
-	}
-}
-
-// best waits for the first proof as long as it is of use, for a better one only briefly, and longer if the best
-// one would lose most of the identity's weight.
-func (p *proofs) best(ctx context.Context, c *challenge, began time.Time) (outcome[found], error) {
-	w, last := p.w, p.w.times().ProofDeadline(c.Publish)
-	usual, longest := w.times().ProofPatience(c.Publish, began)
-	p.collect(ctx, c, last, func() bool { return len(p.fetched) > 0 || len(p.silent) == 0 })
-	if len(p.fetched) == 0 && p.open > 0 && ctx.Err() == nil {
-		w.status.setMessage(ctx, fmt.Errorf("no PoET has returned a proof: %w", p.failure()))
-		p.collect(ctx, c, last, func() bool { return len(p.fetched) > 0 })
-	}
-	p.collect(ctx, c, usual, func() bool { return len(p.awaited) == 0 })
-	if len(p.awaited) > 0 && len(p.fetched) > 0 {
-		ticks, err := store.Query[int64](ctx, w.deps.DB, statement("ticks"), c.Positioning).One()
-		if err != nil {
-			return outcome[found]{}, err
-		}
-		p.collect(ctx, c, longest, func() bool {
-			best, _ := atx.BestProof(p.fetched)
-			return len(p.awaited) == 0 || !atx.ShortProof(best.Leaves/w.cfg.Network.TickSize, uint64(ticks))
-		})
-	}
-	if ctx.Err() != nil {
-		return outcome[found]{}, context.Cause(ctx)
-	}
-	for name := range p.silent {
-		w.report(w.deps.PoETs.Server(name), opProof, c.Publish, fmt.Errorf("proof: %w", context.DeadlineExceeded))
-	}
-	best, err := atx.BestProof(p.fetched)
-	if err != nil {
-		return outcome[found]{}, fmt.Errorf("%w: %w", err, p.failure())
-	}
-	return p.byPoet[best.Poet], nil
-}
 
 var errNoReply = errors.New("no reply in time")
 
-// failure returns why there is no proof. A request to a stopped PoET is repeated, and so has not failed yet.
-func (p *proofs) failure() error {
-	errs := slices.Clone(p.errs)
-	for _, name := range slices.Sorted(maps.Keys(p.silent)) {
-		errs = append(errs, fmt.Errorf("%s: %w", name, errNoReply))
+// proofCollector receives what the PoETs return for one challenge, and decides when to stop waiting (ADR 0039).
+type proofCollector struct {
+	worker    *worker
+	challenge *challenge
+	results   chan poetResult[poetProof]
+
+	// unfinished counts the servers without a final result.
+	unfinished int
+	// expected are the unfinished servers that should have a proof.
+	expected map[string]bool
+	// silent are the expected servers without any result, not even a failure.
+	silent map[string]bool
+
+	fetched  []atx.FetchedProof
+	byPoet   map[string]poetProof
+	failures []error
+}
+
+func newProofCollector(w *worker, challenge *challenge, servers int) *proofCollector {
+	return &proofCollector{
+		worker:     w,
+		challenge:  challenge,
+		results:    make(chan poetResult[poetProof], resultsPerPoet*servers),
+		unfinished: servers,
+		expected:   make(map[string]bool),
+		silent:     make(map[string]bool),
+		byPoet:     make(map[string]poetProof),
+	}
+}
+
+// expect marks a server as worth waiting for.
+func (c *proofCollector) expect(address string) {
+	c.expected[address] = true
+	c.silent[address] = true
+}
+
+func (c *proofCollector) hasProof() bool { return len(c.fetched) > 0 }
+
+func (c *proofCollector) allExpectedFinished() bool { return len(c.expected) == 0 }
+
+// waitForBest returns the best proof that arrives in time, and reports the PoETs that never replied as failing. began
+// is when the worker began to wait for the round.
+func (c *proofCollector) waitForBest(ctx context.Context, began time.Time) (poetProof, error) {
+	c.waitForFirstProof(ctx)
+	if err := c.waitForBetterProofs(ctx, began); err != nil {
+		return poetProof{}, err
+	}
+	if ctx.Err() != nil {
+		return poetProof{}, context.Cause(ctx)
+	}
+	for address := range c.silent {
+		c.report(address, fmt.Errorf("proof: %w", context.DeadlineExceeded))
+	}
+	best, err := atx.BestProof(c.fetched)
+	if err != nil {
+		return poetProof{}, fmt.Errorf("%w: %w", err, c.whyNoProof())
+	}
+	return c.byPoet[best.Poet], nil
+}
+
+// waitForFirstProof waits as long as a proof is of any use. Once each expected PoET has failed, it shows the reasons.
+func (c *proofCollector) waitForFirstProof(ctx context.Context) {
+	deadline := c.worker.times().ProofDeadline(c.challenge.Publish)
+	c.receiveUntil(ctx, deadline, func() bool { return c.hasProof() || len(c.silent) == 0 })
+	mayStillArrive := c.unfinished > 0 && ctx.Err() == nil
+	if !c.hasProof() && mayStillArrive {
+		c.worker.status.setMessage(ctx, fmt.Errorf("no PoET has returned a proof: %w", c.whyNoProof()))
+		c.receiveUntil(ctx, deadline, c.hasProof)
+	}
+}
+
+// waitForBetterProofs waits briefly for the other expected PoETs. It waits longer while the best proof has far fewer
+// ticks than the positioning ATX, because that proof would cost the identity most of its weight.
+func (c *proofCollector) waitForBetterProofs(ctx context.Context, began time.Time) error {
+	w := c.worker
+	usualDeadline, extendedDeadline := w.times().ProofPatience(c.challenge.Publish, began)
+	c.receiveUntil(ctx, usualDeadline, c.allExpectedFinished)
+	if c.allExpectedFinished() || !c.hasProof() {
+		return nil
+	}
+	positioningTicks, err := store.Query[uint64](ctx, w.deps.DB, statement("ticks"), c.challenge.Positioning).One()
+	if err != nil {
+		return err
+	}
+	c.receiveUntil(ctx, extendedDeadline, func() bool {
+		best, _ := atx.BestProof(c.fetched)
+		longEnough := !atx.ShortProof(best.Leaves/w.cfg.Network.TickSize, positioningTicks)
+		return longEnough || c.allExpectedFinished()
+	})
+	return nil
+}
+
+// whyNoProof joins the failures of all PoETs. A request to a stopped PoET is repeated, so that PoET counts as silent.
+func (c *proofCollector) whyNoProof() error {
+	errs := slices.Clone(c.failures)
+	for _, address := range slices.Sorted(maps.Keys(c.silent)) {
+		errs = append(errs, fmt.Errorf("%s: %w", address, errNoReply))
 	}
 	return cmp.Or(errors.Join(errs...), errNoReply)
 }
 
-// collect receives outcomes until there are enough, or no more can come, or the time has come.
-func (p *proofs) collect(ctx context.Context, c *challenge, until time.Time, enough func() bool) {
-	if enough() {
+// receiveUntil receives results until done reports true, all servers have finished, or the deadline has passed.
+func (c *proofCollector) receiveUntil(ctx context.Context, deadline time.Time, done func() bool) {
+	if done() {
 		return
 	}
-	ctx, cancel := p.w.deps.Clock.WithDeadline(ctx, until)
+	ctx, cancel := c.worker.deps.Clock.WithDeadline(ctx, deadline)
 	defer cancel()
-	for p.open > 0 && !enough() {
+	for c.unfinished > 0 && !done() {
 		select {
-		case o := <-p.outcomes:
-			p.add(c, o)
+		case result := <-c.results:
+			c.add(result)
 		case <-ctx.Done():
-			if len(p.outcomes) == 0 {
+			if len(c.results) == 0 { // results that have arrived already still count
 				return
 			}
 		}
 	}
 }
 
-func (p *proofs) add(c *challenge, o outcome[found]) {
-	if o.err == nil || p.awaited[o.poet] && !errors.Is(o.err, errOtherPoet) {
-		p.w.report(p.w.deps.PoETs.Server(o.poet), opProof, c.Publish, o.err)
+// add records a server's result. A failure is reported to operators only if the server should have had the proof.
+func (c *proofCollector) add(result poetResult[poetProof]) {
+	shouldHaveProof := c.expected[result.poet] && !errors.Is(result.err, errOtherPoet)
+	if result.err == nil || shouldHaveProof {
+		c.report(result.poet, result.err)
 	}
-	delete(p.silent, o.poet)
-	if o.final {
-		p.open--
-		delete(p.awaited, o.poet)
+	delete(c.silent, result.poet)
+	if result.final {
+		c.unfinished--
+		delete(c.expected, result.poet)
 	}
-	if o.err != nil {
-		p.errs = append(p.errs, fmt.Errorf("%s: %w", o.poet, o.err))
+	if result.err != nil {
+		c.failures = append(c.failures, fmt.Errorf("%s: %w", result.poet, result.err))
 		return
 	}
-	p.fetched = append(p.fetched, atx.FetchedProof{Poet: o.poet, Leaves: o.value.Leaves})
-	p.byPoet[o.poet] = o
+	c.fetched = append(c.fetched, atx.FetchedProof{Poet: result.poet, Leaves: result.value.Leaves})
+	c.byPoet[result.poet] = result.value
+}
+
+func (c *proofCollector) report(address string, err error) {
+	c.worker.reportPoetRequest(c.worker.deps.PoETs.Server(address), opProof, c.challenge.Publish, err)
 }

@@ -7,20 +7,20 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract/events"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
 )
 
-// errProof: the PostProvider returned a proof that the network would reject.
-var errProof = errors.New("PoST proof is not usable")
+// errUnusableProof means that the network would reject a proof of the PostProvider's data.
+var errUnusableProof = errors.New("PoST proof is not usable")
 
 var errNoCoinbase = errors.New("no coinbase is set, so the rewards would be lost; set one for the node")
 
+// currentCoinbase returns the identity's own coinbase, or else the node's.
 func (w *worker) currentCoinbase(ctx context.Context) (wire.Address, error) {
 	options, err := read.OptionsOf(ctx, w.deps.DB, w.id)
 	if err != nil {
@@ -29,119 +29,152 @@ func (w *worker) currentCoinbase(ctx context.Context) (wire.Address, error) {
 	return *cmp.Or(options.Coinbase, w.coinbase.Load()), nil
 }
 
-// prove makes the PoST proof on the PoET's proof (spec 04 §5.10).
-func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, abort time.Time) (*nipost, error) {
-	w.status.setStep(ctx, read.StepProve, c.Publish, abort)
-	if w.cfg.CheckCoinbase {
-		if coinbase, err := w.currentCoinbase(ctx); coinbase == (wire.Address{}) {
-			return nil, cmp.Or(err, errNoCoinbase)
-		}
+// makeNIPost proves the PoST data against the chosen PoET proof, and stores the result (spec 04 §5.10).
+func (w *worker) makeNIPost(ctx context.Context, progress *progress, deadline time.Time) (*nipost, error) {
+	challenge := progress.challenge
+	w.status.setStep(ctx, read.StepProve, challenge.Publish, deadline)
+	if err := w.checkBeforeProving(ctx, progress); err != nil {
+		return nil, err
 	}
-	info, ok, err := w.deps.PostProvider.Info(ctx, w.id)
-	if err == nil && ok && !info.Claimed { // without data the proof waits for it
-		err = w.fits(ctx, c, initial, &info)
-	}
+
+	state, err := read.ScheduleOf(ctx, w.deps.DB, w.id)
 	if err != nil {
 		return nil, err
 	}
-	st, err := read.ScheduleOf(ctx, w.deps.DB, w.id)
+	due := w.cfg.Schedules.Window(&w.cfg.Network, &state, challenge.Publish).Closes // the next round starts then
+	proof, err := w.provePost(ctx, wire.Hash32(*challenge.Ref), due, deadline)
 	if err != nil {
 		return nil, err
 	}
-	due := w.cfg.Schedules.Window(&w.cfg.Network, &st, c.Publish).Closes
-	proof, err := w.provePost(ctx, wire.Hash32(*c.Ref), due, abort)
-	if err == nil {
-		err = w.fits(ctx, c, initial, &proof.Info)
-	}
-	if err != nil {
+	if err := w.checkDataMatches(ctx, progress, &proof.Info); err != nil {
 		return nil, err
 	}
+
 	coinbase, err := w.currentCoinbase(ctx)
 	if err != nil {
 		return nil, err
 	}
-	n := &nipost{
-		Post: proof.Post, LabelsPerUnit: proof.Info.LabelsPerUnit, Units: proof.Info.Units,
-		VRFNonce: *proof.Info.Nonce, Coinbase: coinbase,
+	result := &nipost{
+		Post:          proof.Post,
+		LabelsPerUnit: proof.Info.LabelsPerUnit,
+		Units:         proof.Info.Units,
+		VRFNonce:      *proof.Info.Nonce,
+		Coinbase:      coinbase,
 	}
-	err = w.stored.tx(ctx, "nipost", func(tx pgx.Tx) error {
-		return store.Exec(ctx, tx, statement("insert_nipost"), w.id, n.Post.Nonce, n.Post.Indices, n.Post.Pow,
-			n.LabelsPerUnit, n.Units, n.VRFNonce, n.Coinbase)
-	})
-	if err != nil {
+	if err := w.store.saveNIPost(ctx, result); err != nil {
 		return nil, err
 	}
-	return n, nil
+	return result, nil
 }
 
-// fits returns an error if the challenge's ATX cannot be built on the data, which may have been
-// replaced since the initial proof.
-func (w *worker) fits(ctx context.Context, c *challenge, initial *initialPost, info *PostInfo) error {
-	if c.Initial == nil {
-		return w.stored.checkCommitment(ctx, info.Commitment)
+// checkBeforeProving fails if hours of proving would be wasted, for lack of a coinbase or on the wrong data.
+func (w *worker) checkBeforeProving(ctx context.Context, progress *progress) error {
+	if w.cfg.CheckCoinbase {
+		coinbase, err := w.currentCoinbase(ctx)
+		if err != nil {
+			return err
+		}
+		if coinbase == (wire.Address{}) {
+			return errNoCoinbase
+		}
 	}
-	if initial != nil && info.Commitment == initial.Commitment && info.Units == initial.Units {
-		return nil // it was verified with these
+	info, hasData, err := w.deps.PostProvider.Info(ctx, w.id)
+	if err != nil {
+		return err
 	}
-	valid, err := w.checkInitial(ctx, c.Initial, info.Commitment, info.Units)
-	if err == nil && (!valid || info.Commitment != *c.Commitment) {
-		return errInitialPost
+	if !hasData || info.Claimed {
+		return nil // nothing reliable is known about the data, so it is checked after the proof
 	}
-	return err
+	return w.checkDataMatches(ctx, progress, &info)
 }
 
-// provePost requests a proof and validates it as the network does.
-func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, due, abort time.Time) (PostProof, error) {
+// checkDataMatches fails if the challenge's ATX cannot be built on the data, which an operator may have replaced. For a
+// first ATX the data must match the initial PoST proof. For later ATXs it must have the published commitment.
+func (w *worker) checkDataMatches(ctx context.Context, progress *progress, data *PostInfo) error {
+	challenge := progress.challenge
+	if challenge.Initial == nil {
+		return w.store.checkCommitment(ctx, data.Commitment)
+	}
+	verified := progress.initialPost
+	unchanged := verified != nil && data.Commitment == verified.Commitment && data.Units == verified.Units
+	if unchanged {
+		return nil
+	}
+	if err := w.verifyInitialPost(ctx, challenge.Initial, data.Commitment, data.Units); err != nil {
+		return err
+	}
+	if data.Commitment != *challenge.Commitment {
+		return errInvalidInitialPost
+	}
+	return nil
+}
+
+// provePost requests a PoST proof, validates it, and emits events for its start and its end. due only orders the proofs
+// of a disk. At the deadline, unless that is zero, the proof is aborted.
+func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, due, deadline time.Time) (PostProof, error) {
 	w.status.emit(ctx, challenge.String(), &events.PostStart{Node: w.id, Challenge: challenge})
-	if !abort.IsZero() {
+	if !deadline.IsZero() {
 		var cancel context.CancelFunc
-		ctx, cancel = w.deps.Clock.WithDeadline(ctx, abort)
+		ctx, cancel = w.deps.Clock.WithDeadline(ctx, deadline)
 		defer cancel()
 	}
 	began := w.now()
-	proof, err := w.deps.PostProvider.Prove(ctx, w.id, challenge, due, abort)
+	proof, err := w.deps.PostProvider.Prove(ctx, w.id, challenge, due, deadline)
 	if err == nil {
 		w.metrics.post.Set(float64(w.now().Sub(began)))
-		err = w.usable(ctx, challenge, &proof)
+		err = w.validateProof(ctx, challenge, &proof)
 	}
 	if ctx.Err() != nil {
 		return proof, context.Cause(ctx)
 	}
-	key := challenge.String()
 	if err != nil {
-		key += fmt.Sprintf("/%d", w.now().UnixNano())
-	}
-	w.status.emit(ctx, key, &events.PostComplete{Node: w.id, Challenge: challenge, Failed: err != nil})
-	if err != nil {
+		uniqueKey := fmt.Sprintf("%s/%d", challenge.String(), w.now().UnixNano()) // each failure is a new event
+		w.status.emit(ctx, uniqueKey, &events.PostComplete{Node: w.id, Challenge: challenge, Failed: true})
 		return proof, fmt.Errorf("prove PoST data: %w", err)
 	}
+	w.status.emit(ctx, challenge.String(), &events.PostComplete{Node: w.id, Challenge: challenge})
 	return proof, nil
 }
 
-func (w *worker) usable(ctx context.Context, challenge wire.Hash32, proof *PostProof) error {
-	i := &proof.Info
+// validateProof returns errUnusableProof if the network would reject the proof, or the VRF nonce of its data.
+func (w *worker) validateProof(ctx context.Context, challenge wire.Hash32, proof *PostProof) error {
+	data := &proof.Info
 	switch {
-	case i.Node != w.id:
-		return fmt.Errorf("%w: it is of identity %v", errProof, i.Node)
-	case i.Nonce == nil:
-		return fmt.Errorf("%w: the data has no VRF nonce", errProof)
-	case i.LabelsPerUnit != w.cfg.Network.Post.LabelsPerUnit:
-		return fmt.Errorf("%w: the data has %d labels per unit", errProof, i.LabelsPerUnit)
+	case data.Node != w.id:
+		return fmt.Errorf("%w: it is of identity %v", errUnusableProof, data.Node)
+	case data.Nonce == nil:
+		return fmt.Errorf("%w: the data has no VRF nonce", errUnusableProof)
+	case data.LabelsPerUnit != w.cfg.Network.Post.LabelsPerUnit:
+		return fmt.Errorf("%w: the data has %d labels per unit", errUnusableProof, data.LabelsPerUnit)
 	}
-	nonce, err := w.deps.PostVerifier.Nonce(&post.NonceClaim{
-		NodeID: w.id, CommitmentATX: i.Commitment, NumUnits: i.Units, LabelsPerUnit: i.LabelsPerUnit, Nonce: *i.Nonce,
+	validNonce, err := w.deps.PostVerifier.Nonce(&post.NonceClaim{
+		NodeID:        w.id,
+		CommitmentATX: data.Commitment,
+		NumUnits:      data.Units,
+		LabelsPerUnit: data.LabelsPerUnit,
+		Nonce:         *data.Nonce,
 	})
 	if err != nil {
 		return err
 	}
-	if !nonce {
-		return fmt.Errorf("%w: the VRF nonce is not valid", errProof)
+	if !validNonce {
+		return fmt.Errorf("%w: the VRF nonce is not valid", errUnusableProof)
 	}
-	valid, err := w.valid(ctx, &proof.Post, post.Statement{
-		NodeID: w.id, CommitmentATX: i.Commitment, Challenge: challenge, NumUnits: i.Units,
+	valid, err := w.isValidPost(ctx, &proof.Post, post.Statement{
+		NodeID: w.id, CommitmentATX: data.Commitment, Challenge: challenge, NumUnits: data.Units,
 	})
-	if err == nil && !valid {
-		return fmt.Errorf("%w: it is not valid", errProof)
+	if err != nil {
+		return err
 	}
-	return err
+	if !valid {
+		return fmt.Errorf("%w: it is not valid", errUnusableProof)
+	}
+	return nil
+}
+
+// isValidPost verifies all indices of a PoST proof.
+func (w *worker) isValidPost(ctx context.Context, proof *wire.PostV1, claim post.Statement) (bool, error) {
+	checks := []atx.PostCheck{{Statement: claim, Post: proof, All: true}}
+	findings, errs := w.deps.PostVerifier.Posts(ctx, verifying.Local, checks)
+	return findings[0].Valid, errs[0]
 }

@@ -30,10 +30,10 @@ func (v nonceVerifier) Nonce(*post.NonceClaim) (bool, error) { return v.valid, v
 func TestPostProofs_NeedAValidVRFNonce(t *testing.T) {
 	usable := func(v nonceVerifier) error {
 		w := &worker{identity: &identity{Smesher: &Smesher{deps: Deps{PostVerifier: v}}}}
-		return w.usable(t.Context(), wire.Hash32{}, &PostProof{Info: PostInfo{Nonce: new(uint64)}})
+		return w.validateProof(t.Context(), wire.Hash32{}, &PostProof{Info: PostInfo{Nonce: new(uint64)}})
 	}
 	require.NoError(t, usable(nonceVerifier{valid: true}))
-	require.ErrorIs(t, usable(nonceVerifier{}), errProof)
+	require.ErrorIs(t, usable(nonceVerifier{}), errUnusableProof)
 	internal := errors.New("out of memory")
 	require.Equal(t, internal, usable(nonceVerifier{err: internal}))
 }

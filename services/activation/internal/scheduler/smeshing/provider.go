@@ -40,7 +40,7 @@ type PostInfo struct {
 	LabelsPerUnit uint64
 	// Nonce is the VRF nonce; nil if none was found yet.
 	Nonce *uint64
-	// Claimed is set if only a post-service that has not proved yet claims the data.
+	// Claimed is set if this description comes from a post-service that has not proved yet, and so may be false.
 	Claimed bool
 }
 

@@ -20,134 +20,160 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
-// publish waits for an ATX's epoch, and releases it (spec 04 §5.11). While the identity may not sign, it registers
-// for the next ATX nevertheless.
-func (w *worker) publish(ctx context.Context, a *localATX, rows *rows) error {
-	start := w.times().EpochStart(a.Publish)
-	if w.now().Before(start) {
-		w.status.setStep(ctx, read.StepWaitPublish, a.Publish, start)
-		if err := w.sleepers.Sleep(ctx, w.deps.Clock, start); err != nil {
+// publish waits for an ATX's epoch and for the sync, and then signs and submits the ATX (spec 04 §5.11). While the ATX
+// must be withheld, the identity registers for its next ATX nevertheless.
+func (w *worker) publish(ctx context.Context, local *localATX, progress *progress) error {
+	epochStart := w.times().EpochStart(local.Publish)
+	if w.now().Before(epochStart) {
+		w.status.setStep(ctx, read.StepWaitPublish, local.Publish, epochStart)
+		if err := w.sleepers.Sleep(ctx, w.deps.Clock, epochStart); err != nil {
 			return err
 		}
 	}
-	// The identity may have an ATX in the present epoch that only peers know.
-	for !w.deps.Listed() {
-		if err := w.registerAhead(ctx, a, rows); err != nil {
+	// The identity may have an ATX in the current epoch that only the peers know.
+	for !w.deps.HasCurrentATXs() {
+		if err := w.registerOnWithheld(ctx, local, progress); err != nil {
 			return err
 		}
 		if err := w.pauseForSync(ctx); err != nil {
 			return err
 		}
 	}
-	err := w.release(ctx, a, rows.challenge)
+	err := w.signAndSubmit(ctx, local, progress.challenge)
 	switch {
-	case errors.Is(err, errInactive):
-		return errors.Join(err, w.registerAhead(ctx, a, rows))
-	case isFinal(err):
-		return errors.Join(err, w.backup.update(func(b *backup) { b.forget(a) }))
+	case errors.Is(err, errSigningInactive):
+		registerErr := w.registerOnWithheld(ctx, local, progress)
+		return errors.Join(err, registerErr)
+	case endsChallenge(err):
+		deleteErr := w.backup.deleteATX(local.ID)
+		return errors.Join(err, deleteErr)
 	}
 	return err
 }
 
-// release validates an ATX, signs it, and submits it to gossip. A repeat is harmless. c may be nil.
-//
-// The guard lets the next ATX build only on the last one that it has signed. So an ATX is valid and backed up before
-// it is signed, and once it is signed it is never dropped, however late it is.
-func (w *worker) release(ctx context.Context, a *localATX, c *challenge) error {
+// signAndSubmit validates an ATX, signs it, stores it, and submits it to gossip. It is idempotent. The stored challenge
+// is the ATX's own, or its successor's if the ATX was withheld, or nil.
+func (w *worker) signAndSubmit(ctx context.Context, local *localATX, stored *challenge) error {
 	record, err := guard.Stored(ctx, w.deps.DB, w.id)
 	if err != nil {
 		return err
 	}
-	signed := record.EndsWith(w.prefix[:], signing.Link{Publish: a.Publish, ID: a.ID})
-	needed := a.Publish
-	if c.buildsOn(a) {
-		needed = c.Publish
+	signedBefore := record.EndsWith(w.genesisID[:], signing.Link{Publish: local.Publish, ID: local.ID})
+	if signedBefore {
+		err = w.checkSignedATX(ctx, local)
+	} else {
+		err = w.checkUnsignedATX(ctx, local, stored)
 	}
-	if !signed && needed < w.times().EpochAt(w.now()) {
-		return atx.ErrChallengeExpired
-	}
-	if _, err := w.check(ctx, a); signed && (errors.Is(err, errPermanent) || errors.Is(err, atx.ErrMissing)) {
-		return fmt.Errorf("%w: %s", errAwaited, err.Error())
-	} else if err != nil {
+	if err != nil {
 		return err
 	}
-	w.status.setStep(ctx, read.StepPublish, a.Publish, time.Time{})
+
+	w.status.setStep(ctx, read.StepPublish, local.Publish, time.Time{})
 	if record.State() != signing.Active {
-		return fmt.Errorf("%w: %s", errInactive, record.Reason.Message())
+		return fmt.Errorf("%w: %s", errSigningInactive, record.Reason.Message())
 	}
-	if err := w.signATX(ctx, a); err != nil {
+	if err := w.signATX(ctx, local); err != nil {
 		return err
 	}
-	if err := w.storeLocal(ctx, a); err != nil {
+	if err := w.storeATX(ctx, local); err != nil {
 		return err
 	}
-	return w.submit(ctx, a, c)
+	return w.submitToGossip(ctx, local, stored)
 }
 
-// check validates an ATX as if it were signed. It returns the ATX's row, or nil if that is stored already.
-func (w *worker) check(ctx context.Context, a *localATX) (*atx.Row, error) {
-	out, err := w.checking.Do(ctx, w.item(a))
-	if err == nil && len(out.Missing.Poets) > 0 && w.downloadProof(ctx) {
-		out, err = w.checking.Do(ctx, w.item(a))
+// checkSignedATX validates an ATX that the guard has signed. The next ATX can build only on this one, so it never
+// expires, and no error lets the worker drop it.
+func (w *worker) checkSignedATX(ctx context.Context, local *localATX) error {
+	_, err := w.validateATX(ctx, local)
+	if errors.Is(err, errPermanent) || errors.Is(err, atx.ErrMissing) {
+		return fmt.Errorf("%w: %s", errLastATXMissing, err.Error()) // not wrapped, so that endsChallenge is false
+	}
+	return err
+}
+
+// checkUnsignedATX fails if an ATX is invalid or expired. A withheld ATX expires only with the challenge that needs it.
+func (w *worker) checkUnsignedATX(ctx context.Context, local *localATX, stored *challenge) error {
+	lastUsefulEpoch := local.Publish
+	if stored.buildsOn(local) {
+		lastUsefulEpoch = stored.Publish
+	}
+	if lastUsefulEpoch < w.currentEpoch() {
+		return atx.ErrChallengeExpired
+	}
+	_, err := w.validateATX(ctx, local)
+	return err
+}
+
+// validateATX validates an ATX as if it were signed, without storing it. It returns the row that the ATX would get, or
+// nil if the ATX is stored already.
+func (w *worker) validateATX(ctx context.Context, local *localATX) (*atx.Row, error) {
+	outcome, err := w.atxValidator.Do(ctx, w.intakeItem(local))
+	if err == nil && len(outcome.Missing.Poets) > 0 {
+		if downloaded := w.downloadChosenProof(ctx); downloaded {
+			outcome, err = w.atxValidator.Do(ctx, w.intakeItem(local))
+		}
 	}
 	switch {
 	case err != nil:
 		return nil, err
-	case out.Action == validation.Unknown:
-		return nil, fmt.Errorf("validate ATX %v: %w", a.ID, out.Err)
-	case out.Action != validation.Accept:
-		return nil, fmt.Errorf("%w: ATX %v is invalid: %w", errPermanent, a.ID, out.Err)
-	case out.Effects == nil:
+	case outcome.Action == validation.Unknown: // a retry may decide it
+		return nil, fmt.Errorf("validate ATX %v: %w", local.ID, outcome.Err)
+	case outcome.Action != validation.Accept:
+		return nil, fmt.Errorf("%w: ATX %v is invalid: %w", errPermanent, local.ID, outcome.Err)
+	case outcome.Effects == nil: // it is stored already
 		return nil, nil
-	case out.Effects.CacheMalicious:
-		return nil, fmt.Errorf("%w: ATX %v would be malfeasance", errPermanent, a.ID)
+	case outcome.Effects.CacheMalicious:
+		return nil, fmt.Errorf("%w: ATX %v would be malfeasance", errPermanent, local.ID)
 	}
-	return out.Effects.Row, nil
+	return outcome.Effects.Row, nil
 }
 
-func (s *Smesher) item(a *localATX) intake.Item {
-	return intake.Item{Blob: a.Blob, Source: atx.Source{Local: true}, Received: s.now()}
+func (s *Smesher) intakeItem(local *localATX) intake.Item {
+	return intake.Item{Blob: local.Blob, Source: atx.Source{Local: true}, Received: s.now()}
 }
 
-// storeLocal has a signed ATX validated and stored like any other.
-func (w *worker) storeLocal(ctx context.Context, a *localATX) error {
-	if err := w.step("before store"); err != nil {
+// storeATX validates and stores a signed ATX, in the same way as an ATX from a peer.
+func (w *worker) storeATX(ctx context.Context, local *localATX) error {
+	if err := w.failpoint("before store"); err != nil {
 		return err
 	}
-	out, err := w.storing.Do(ctx, w.item(a))
-	if err == nil && out.Action != validation.Accept {
-		err = out.Err
+	outcome, err := w.atxWriter.Do(ctx, w.intakeItem(local))
+	if err == nil && outcome.Action != validation.Accept {
+		err = outcome.Err
 	}
 	if err != nil {
-		return fmt.Errorf("store ATX %v: %w", a.ID, err)
+		return fmt.Errorf("store ATX %v: %w", local.ID, err)
 	}
-	return w.step("after store")
+	return w.failpoint("after store")
 }
 
-// submit publishes a stored ATX, and deletes the progress that led to it.
-func (w *worker) submit(ctx context.Context, a *localATX, c *challenge) error {
-	gossip, err := contract.GossipOut(contract.TopicATX).Outgoing(a.Blob)
+// submitToGossip adds an ATX and its event to the outbox, and deletes the progress that led to it, in one transaction.
+func (w *worker) submitToGossip(ctx context.Context, local *localATX, stored *challenge) error {
+	message, err := contract.GossipOut(contract.TopicATX).Outgoing(local.Blob)
 	if err != nil {
 		return err
 	}
-	end := w.times().PublishEnds(a.Publish)
-	err = w.stored.tx(ctx, "publish", func(tx pgx.Tx) error {
-		if err := outbox.AddTx(ctx, tx, gossip); err != nil {
+	epochEnd := w.times().PublishEnds(local.Publish)
+	err = w.store.fencedTx(ctx, "publish", func(tx pgx.Tx) error {
+		if err := outbox.AddTx(ctx, tx, message); err != nil {
 			return err
 		}
-		if err := w.emitTx(ctx, tx, fmt.Sprint(a.Publish), &events.ATXPublished{
-			Node: w.id, Publish: a.Publish, ID: a.ID, Wait: end.Sub(w.now()), Until: end,
-		}); err != nil {
+		event := &events.ATXPublished{
+			Node: w.id, Publish: local.Publish, ID: local.ID, Wait: epochEnd.Sub(w.now()), Until: epochEnd,
+		}
+		if err := w.emitTx(ctx, tx, fmt.Sprint(local.Publish), event); err != nil {
 			return err
 		}
-		if !c.buildsOn(a) {
-			return w.stored.clear(ctx, tx)
+		if stored.buildsOn(local) {
+			// The stored challenge is for the next ATX, so it loses only its copy of this one.
+			return store.Exec(ctx, tx, statement("clear_withheld"), w.id)
 		}
-		return store.Exec(ctx, tx, statement("clear_withheld"), w.id)
+		return w.store.deleteChallenge(ctx, tx)
 	})
-	if err == nil {
-		w.metrics.published.Inc()
-		w.status.setStep(ctx, read.StepPublished, a.Publish, end)
+	if err != nil {
+		return err
 	}
-	return err
+	w.metrics.published.Inc()
+	w.status.setStep(ctx, read.StepPublished, local.Publish, epochEnd)
+	return nil
 }

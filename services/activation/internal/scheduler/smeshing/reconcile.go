@@ -12,41 +12,58 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// handle is a running worker.
-type handle struct {
-	term     lease.Term
-	cancel   context.CancelFunc
-	done     chan struct{}
-	position *atomic.Pointer[position]
-	// changed is notified when the row of the identity's schedule has changed.
-	changed actor.Signal
+// Run pauses after each reconciliation. The pause grows with the number of workers, because the cost does.
+const (
+	minReconcilePause       = 100 * time.Millisecond
+	reconcilePausePerWorker = 100 * time.Microsecond
+)
+
+// workerHandle is how the Smesher observes and stops a worker.
+type workerHandle struct {
+	term   lease.Term
+	cancel context.CancelFunc
+	done   chan struct{}
+	step   atomic.Pointer[currentStep]
+	// scheduleChanged is notified when the row of the identity's schedule has changed.
+	scheduleChanged actor.Signal
 	// cancelled is guarded by Smesher.mu.
 	cancelled bool
 }
 
-func (h *handle) stop() {
+func (h *workerHandle) stop() {
 	h.cancelled = true
 	h.cancel()
 }
 
-// Run pauses for reconcilePause after each comparison, or longer if workers are thousands: each costs time.
-const reconcilePause, reconcilePauseEach = 100 * time.Millisecond, 100 * time.Microsecond
+func (h *workerHandle) hasExited() bool {
+	select {
+	case <-h.done:
+		return true
+	default:
+		return false
+	}
+}
 
-// Run runs workers until ctx ends, and returns when all have stopped. It is called once.
+// Run keeps a worker running for each held identity until ctx ends, and returns when all have stopped. Call it once.
 func (s *Smesher) Run(ctx context.Context) error {
-	defer s.endAll()
+	defer s.stopAllWorkers()
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	group.Spawn(func() { s.watchSchedules(ctx) })
-	last := s.deps.Clock.Now()
+
+	lastRun := s.now()
 	for range s.updates.Every(ctx, s.cfg.Reconcile) {
-		now := s.deps.Clock.Now()
-		if now.UnixNano() < last.Add(-time.Second).UnixNano() { // by the wall clock
-			s.cancel(slices.Collect(maps.Keys(s.deps.Held()))) // they wait for times that have become distant
+		now := s.now()
+		clockWasSetBack := now.UnixNano() < lastRun.Add(-time.Second).UnixNano() // Before would use the monotonic clock
+		if clockWasSetBack {
+			// The workers sleep until times that have become distant. reconcile restarts them, and they plan again.
+			s.cancelWorkers(slices.Collect(maps.Keys(s.deps.Held())))
 		}
-		last = now
-		held := s.reconcile(ctx)
-		_ = actor.Sleep(ctx, max(reconcilePause, time.Duration(held)*reconcilePauseEach)) // the loop checks ctx
+		lastRun = now
+
+		workers := s.reconcile(ctx)
+		pause := max(minReconcilePause, time.Duration(workers)*reconcilePausePerWorker)
+		_ = actor.Sleep(ctx, pause) // the loop checks ctx
 	}
 	return nil
 }
@@ -54,89 +71,100 @@ func (s *Smesher) Run(ctx context.Context) error {
 // Notify makes Run compare workers with leases. It never blocks.
 func (s *Smesher) Notify() { s.updates.Notify() }
 
-// reconcile starts and stops workers according to leases, and returns how many are held.
+// reconcile starts and stops workers, so that each held lease has one. It returns the number of these leases. While
+// smeshing is turned off, no lease counts as held.
 func (s *Smesher) reconcile(ctx context.Context) int {
 	held := s.deps.Held()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	running := s.running.Load() // under the lock: no worker starts after Stop has listed them
+	running := s.running.Load() // read under the lock, so that no worker starts after Stop has listed them
 	if !running {
 		held = nil
 	}
-	lost := 0
-	for id, r := range s.workers {
-		if held[id] != r.term && !r.cancelled {
-			r.stop()
-			lost++
-		}
-		select {
-		case <-r.done:
-			delete(s.workers, id)
-		default:
-		}
-	}
-	if lost > 0 && running {
-		s.deps.Log.Warn("identity workers stopped: leases not trusted", "identities", lost)
+	stopped := s.stopStaleWorkers(held)
+	if stopped > 0 && running {
+		s.deps.Log.Warn("identity workers stopped: leases not trusted", "identities", stopped)
 	}
 	for id, term := range held {
-		if _, ok := s.workers[id]; ok || ctx.Err() != nil || s.mustWait(id) {
-			continue // the old worker must end first
+		if _, hasWorker := s.workers[id]; hasWorker {
+			continue // even a stopped worker must exit before its successor starts
 		}
-		workerCtx, cancel := context.WithCancel(ctx)
-		r := &handle{
-			term: term, cancel: cancel, done: make(chan struct{}), position: new(atomic.Pointer[position]),
+		if ctx.Err() == nil && !s.isPaused(id) {
+			s.workers[id] = s.startWorker(ctx, id, term)
 		}
-		s.workers[id] = r
-		s.goroutines.Spawn(func() {
-			defer s.Notify() // its successor waits for its end
-			defer close(r.done)
-			defer cancel()
-			s.supervisor.Supervise(workerCtx, "identity/"+id.String(), func(ctx context.Context) error {
-				s.newWorker(id, term, r.position).run(ctx, &r.changed)
-				return nil
-			})
-		})
 	}
 	return len(held)
 }
 
-// Stop stops all workers, waits for them and returns their identities.
+// stopStaleWorkers stops and counts the workers whose lease is no longer held under their term. It forgets the workers
+// that have exited. The caller holds s.mu.
+func (s *Smesher) stopStaleWorkers(held map[wire.NodeID]lease.Term) (stopped int) {
+	for id, handle := range s.workers {
+		if held[id] != handle.term && !handle.cancelled {
+			handle.stop()
+			stopped++
+		}
+		if handle.hasExited() {
+			delete(s.workers, id)
+		}
+	}
+	return stopped
+}
+
+// startWorker runs a worker in a new goroutine. After a panic, the supervisor runs a new worker under the same handle.
+func (s *Smesher) startWorker(ctx context.Context, id wire.NodeID, term lease.Term) *workerHandle {
+	ctx, cancel := context.WithCancel(ctx)
+	handle := &workerHandle{term: term, cancel: cancel, done: make(chan struct{})}
+	s.goroutines.Spawn(func() {
+		defer s.Notify() // a successor may be waiting to start
+		defer close(handle.done)
+		defer cancel()
+		s.supervisor.Supervise(ctx, "identity/"+id.String(), func(ctx context.Context) error {
+			s.newWorker(id, term, &handle.step).run(ctx, &handle.scheduleChanged)
+			return nil
+		})
+	})
+	return handle
+}
+
+// Stop turns smeshing off, waits for all workers to exit, and returns their identities.
 func (s *Smesher) Stop() []wire.NodeID {
 	s.SetSmeshing(false)
 	s.mu.Lock()
 	ids := slices.Collect(maps.Keys(s.workers))
 	s.mu.Unlock()
-	s.End(context.Background(), ids)
+	s.StopWorkers(context.Background(), ids)
 	return ids
 }
 
-// End stops the workers of identities whose leases are about to be released, and waits for them until ctx ends.
-func (s *Smesher) End(ctx context.Context, ids []wire.NodeID) {
-	for _, r := range s.cancel(ids) {
+// StopWorkers stops the workers of identities whose leases are about to be released, and waits for them until ctx ends.
+func (s *Smesher) StopWorkers(ctx context.Context, ids []wire.NodeID) {
+	for _, handle := range s.cancelWorkers(ids) {
 		select {
-		case <-r.done:
+		case <-handle.done:
 		case <-ctx.Done():
 		}
 	}
 }
 
-func (s *Smesher) cancel(ids []wire.NodeID) (out []*handle) {
+// cancelWorkers stops the workers of some identities, without waiting for them.
+func (s *Smesher) cancelWorkers(ids []wire.NodeID) (cancelled []*workerHandle) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, id := range ids {
-		if r, ok := s.workers[id]; ok {
-			r.stop()
-			out = append(out, r)
+		if handle, ok := s.workers[id]; ok {
+			handle.stop()
+			cancelled = append(cancelled, handle)
 		}
 	}
-	return out
+	return cancelled
 }
 
-func (s *Smesher) endAll() {
+func (s *Smesher) stopAllWorkers() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, r := range s.workers {
-		r.cancel()
+	for _, handle := range s.workers {
+		handle.cancel()
 	}
 	s.goroutines.Join()
 	clear(s.workers)

@@ -9,124 +9,147 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/atx"
-	"github.com/smeshery/smeshery/pkg/signing"
-	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 )
 
-// outcome is what a child of a worker reports about its PoET: the first failure, and the end.
-type outcome[T any] struct {
+// poetResult is what the goroutine for one PoET sends to its worker. It sends its first failure, so that operators see
+// a problem early, and its final result.
+type poetResult[T any] struct {
 	poet  string
 	value T
 	err   error
 	final bool
 }
 
-// register registers with each PoET until it accepts or its round begins (spec 04 §5.8). One that accepts is no
-// reason to stop with the others, because it may never publish a proof. It returns all registrations.
-func (w *worker) register(
-	ctx context.Context, c *challenge, hash wire.Hash32, step *atx.Step, rows *rows,
-) ([]registration, error) {
-	registered := rows.registrations
-	latest := w.retryAt(time.Minute)
-	if len(registered) > 0 {
-		w.status.waitForRound(ctx, c)
+// resultsPerPoet is the room that a channel needs for each PoET, so that no sender blocks.
+const resultsPerPoet = 2
+
+// register registers the challenge with all PoETs of the step at once, until each has accepted or the round starts
+// (spec 04 §5.8). One PoET is not enough, because it may never publish a proof. It returns old and new registrations.
+func (w *worker) register(ctx context.Context, progress *progress, step *atx.Step) ([]registration, error) {
+	publish := progress.challenge.Publish
+	yieldUntil := w.retryAt(time.Minute)
+	if len(progress.registrations) > 0 {
+		w.status.showRegistered(ctx, publish)
 	} else {
-		w.status.setStep(ctx, read.StepRegister, c.Publish, step.Abort)
+		w.status.setStep(ctx, read.StepRegister, publish, step.Abort)
 	}
-	request := &poets.Registration{
-		Node: w.id, Publish: c.Publish, Challenge: hash, Prefix: w.prefix[:], Deadline: step.Deadline,
-		CertifyRequest: w.certifyRequest(rows.initial),
-	}
-	if err := w.inTime(ctx, "signature", func(ctx context.Context) (err error) {
-		defer w.preparing.Begin()()
-		request.Signature, err = w.sign(ctx, signing.SignPoet{Challenge: hash})
-		return err
-	}); err != nil {
+
+	hash := progress.challenge.hash(&w.cfg.Network)
+	signature, err := w.signChallenge(ctx, hash)
+	if err != nil {
 		return nil, err
 	}
-	// The challenges of other identities come first. The proofs of work and the retries of thousands of registrations,
-	// which a lying PoET never lets end, would leave them little of the cores.
-	if idle, busy := w.preparing.Busy(); busy && w.deps.Clock.Until(ctx, latest, idle) != nil {
-		return nil, context.Cause(ctx)
+	request := &poets.Registration{
+		Node:           w.id,
+		Publish:        publish,
+		Challenge:      hash,
+		Prefix:         w.genesisID[:],
+		Signature:      signature,
+		Deadline:       step.Deadline,
+		CertifyRequest: w.certifyRequest(progress.initialPost),
 	}
+	if err := w.yieldToUrgentWork(ctx, yieldUntil); err != nil {
+		return nil, err
+	}
+
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
-	outcomes := make(chan outcome[registration], 2*len(step.Register))
-	for _, name := range step.Register {
-		group.Go(func() error { return w.registerAt(ctx, w.deps.PoETs.Server(name), request, outcomes) })
+	results := make(chan poetResult[registration], resultsPerPoet*len(step.Register))
+	for _, address := range step.Register {
+		group.Go(func() error { return w.registerWithPoet(ctx, w.deps.PoETs.Server(address), request, results) })
 	}
-	return w.collectRegistrations(ctx, c, registered, len(step.Register), outcomes)
+	return w.collectRegistrations(ctx, progress, len(step.Register), results)
 }
 
-// collectRegistrations waits for the outcomes of some PoETs, and updates the identity's step meanwhile.
+// yieldToUrgentWork waits until the other identities have built their challenges, or until the deadline. The proofs of
+// work and the retries of thousands of registrations, which a lying PoET never lets end, would starve them of CPU time.
+func (w *worker) yieldToUrgentWork(ctx context.Context, deadline time.Time) error {
+	idle, busy := w.urgentWork.Busy()
+	if !busy {
+		return nil
+	}
+	if err := w.deps.Clock.Until(ctx, deadline, idle); err != nil {
+		return context.Cause(ctx)
+	}
+	return nil
+}
+
+// collectRegistrations waits for the final result of each PoET, and returns old and new registrations. Meanwhile it
+// shows operators the first success, or that all PoETs are failing.
 func (w *worker) collectRegistrations(
-	ctx context.Context, c *challenge, registered []registration, count int, outcomes <-chan outcome[registration],
+	ctx context.Context, progress *progress, poetCount int, results <-chan poetResult[registration],
 ) ([]registration, error) {
-	var failed []error
-	for open := count; open > 0; {
-		var o outcome[registration]
+	registered := progress.registrations
+	var firstFailures []error
+	for unfinished := poetCount; unfinished > 0; {
+		var result poetResult[registration]
 		select {
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
-		case o = <-outcomes:
+		case result = <-results:
 		}
-		if !o.final {
-			failed = append(failed, fmt.Errorf("%s: %w", o.poet, o.err))
-			if len(failed) == count && len(registered) == 0 {
-				w.status.setMessage(ctx,
-					fmt.Errorf("no PoET has accepted the registration: %w", errors.Join(failed...)))
+		switch {
+		case !result.final:
+			firstFailures = append(firstFailures, fmt.Errorf("%s: %w", result.poet, result.err))
+			if len(firstFailures) == poetCount && len(registered) == 0 {
+				reason := fmt.Errorf("no PoET has accepted the registration: %w", errors.Join(firstFailures...))
+				w.status.setMessage(ctx, reason)
 			}
-			continue
-		}
-		open--
-		if o.err != nil {
-			continue
-		}
-		if registered = append(registered, o.value); len(registered) == 1 {
-			w.status.waitForRound(ctx, c)
+		case result.err != nil:
+			unfinished--
+		default:
+			unfinished--
+			registered = append(registered, result.value)
+			if len(registered) == 1 {
+				w.status.showRegistered(ctx, progress.challenge.Publish)
+			}
 		}
 	}
 	return registered, nil
 }
 
-// registerAt tries one PoET until its round begins. It returns the errors that end the worker.
-func (w *worker) registerAt(
-	ctx context.Context, server *poets.Server, request *poets.Registration, outcomes chan<- outcome[registration],
+// registerWithPoet tries one PoET until it accepts or the round starts, and sends the first failure and the final
+// result. It returns an error only if the whole worker must stop.
+func (w *worker) registerWithPoet(
+	ctx context.Context, server *poets.Server, request *poets.Registration, results chan<- poetResult[registration],
 ) error {
 	attempt := server.Attempt(request)
-	closes := w.times().RoundStart(request.Publish)
-	o := outcome[registration]{poet: server.Name(), err: atx.ErrChallengeExpired}
-	for tries, timeouts := 1, 0; w.now().Before(closes); tries++ {
-		now := w.now()
-		try, cancel := w.deps.Clock.WithDeadline(ctx, tryEnds(now, closes, timeouts))
-		got, err := attempt.Try(try)
-		timedOut := err != nil && try.Err() != nil
+	roundStart := w.times().RoundStart(request.Publish)
+	timeouts := 0
+	for try := 1; w.now().Before(roundStart); try++ {
+		tryCtx, cancel := w.deps.Clock.WithDeadline(ctx, tryDeadline(w.now(), roundStart, timeouts))
+		reply, err := attempt.Try(tryCtx)
+		timedOut := err != nil && tryCtx.Err() != nil
 		cancel()
-		o.err = err
+
+		var accepted registration
 		if err == nil {
-			o.value = registration{
-				Poet: o.poet, Key: got.Key, Round: got.Round, Challenge: request.Challenge, End: got.End,
+			accepted = registration{
+				Poet: server.Name(), Key: reply.Key, Round: reply.Round, Challenge: request.Challenge, End: reply.End,
 			}
-			o.err = w.storeRegistration(ctx, request.Publish, o.value)
+			err = w.saveRegistrationWithRetries(ctx, request.Publish, accepted)
 		}
-		if errors.Is(o.err, errLost) || errors.Is(o.err, errCrash) || ctx.Err() != nil {
-			return o.err
+		if endsWorker(err) || ctx.Err() != nil {
+			return err
 		}
-		w.report(server, opRegister, request.Publish, o.err)
-		if o.err == nil {
-			break
+		w.reportPoetRequest(server, opRegister, request.Publish, err)
+		if err == nil {
+			results <- poetResult[registration]{poet: server.Name(), value: accepted, final: true}
+			return nil
 		}
-		if tries == 1 {
-			outcomes <- o
+
+		if try == 1 {
+			results <- poetResult[registration]{poet: server.Name(), err: err}
 		}
 		if timedOut {
-			timeouts++
-		} else if err := w.deps.Clock.Sleep(ctx, earliest(w.retryAt(w.poetPause(tries)), closes)); err != nil {
+			timeouts++ // the next try starts at once, and gets more time
+			continue
+		}
+		if err := w.deps.Clock.Sleep(ctx, earliest(w.retryAt(w.poetBackoff(try)), roundStart)); err != nil {
 			return err
 		}
 	}
-	o.final = true
-	outcomes <- o
+	results <- poetResult[registration]{poet: server.Name(), err: atx.ErrChallengeExpired, final: true}
 	return nil
 }

@@ -147,7 +147,7 @@ func TestRegister_BesideIdentityThatHangs(t *testing.T) {
 	p := newSite(t, operatorNetwork(t), 2, 600)
 	w := p.start(t, newDB(t), nil, nil)
 	w.awaitRows(t, "steps WHERE step = 'waiting_for_window'")
-	defer w.preparing.Begin()()
+	defer w.urgentWork.Begin()()
 	opens := w.calendar.WindowOpens(1)
 	p.clock.Set(opens)
 	w.awaitRows(t, "audit WHERE event = 'signed'")

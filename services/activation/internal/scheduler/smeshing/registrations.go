@@ -2,7 +2,6 @@ package smeshing
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -20,13 +19,14 @@ import (
 // registrationRow is a registration of a worker's identity, with its event.
 type registrationRow struct {
 	registration
-	w     *identity
+	owner *identity
 	event contract.Outgoing
 }
 
-// saveRegistration does what tx does, together with other identities that the PoET has accepted.
+// saveRegistration stores a registration and its event, in one batch with other identities that the PoET has accepted.
+// Like fencedTx, it returns errLeaseLost if the worker no longer holds the identity.
 func (s *progressStore) saveRegistration(ctx context.Context, publish wire.EpochID, r registration) error {
-	if err := s.step("before registration"); err != nil {
+	if err := s.failpoint("before registration"); err != nil {
 		return err
 	}
 	event, err := s.event(fmt.Sprintf("%d/%s", publish, r.Poet), &events.PoetRegistered{
@@ -35,66 +35,71 @@ func (s *progressStore) saveRegistration(ctx context.Context, publish wire.Epoch
 	if err != nil {
 		return err
 	}
-	held, err := s.registering[r.Poet].Do(ctx, registrationRow{r, s.identity, event})
+	held, err := s.registrationWriters[r.Poet].Do(ctx, registrationRow{r, s.identity, event})
 	if err != nil {
 		return fmt.Errorf("store registration: %w", err)
 	}
 	if !held {
-		return errLost
+		return errLeaseLost
 	}
-	return s.step("after registration")
+	return s.failpoint("after registration")
 }
 
-// saveRegistrations reports for each row whether its identity is still held; only those rows are stored.
+// saveRegistrations stores a batch of registrations with their events, but only for the identities that this process
+// still holds. It reports for each row whether its identity is held.
 func (s *Smesher) saveRegistrations(ctx context.Context, rows []registrationRow) (held []bool, err error) {
 	defer s.deps.NotifyOutbox()
+	ids := store.Column(rows, func(r *registrationRow) wire.NodeID { return r.owner.id })
+	leases := store.Column(rows, func(r *registrationRow) string { return r.owner.lease })
+	terms := store.Column(rows, func(r *registrationRow) lease.Term { return r.owner.term })
 	err = store.RetryTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
-		var accepted []registrationRow
 		held = make([]bool, len(rows))
-		holders := store.Query[int](ctx, tx, statement("lock_holders"),
-			store.Column(rows, func(r *registrationRow) wire.NodeID { return r.w.id }),
-			store.Column(rows, func(r *registrationRow) string { return r.w.lease }),
-			store.Column(rows, func(r *registrationRow) lease.Term { return r.w.term }))
-		if err := holders.Each(func(at int) {
-			held[at-1] = true
-			accepted = append(accepted, rows[at-1])
-		}); err != nil {
+		heldIndices, err := store.Query[int](ctx, tx, statement("lock_holders"), ids, leases, terms).All()
+		if err != nil {
 			return err
 		}
-		if err := insertRegistrations(ctx, tx, accepted...); err != nil {
+		var heldRows []registrationRow
+		var messages []contract.Outgoing
+		for _, i := range heldIndices {
+			held[i] = true
+			heldRows = append(heldRows, rows[i])
+			messages = append(messages, rows[i].event)
+		}
+		if err := insertRegistrations(ctx, tx, heldRows...); err != nil {
 			return err
 		}
-		return outbox.AddTx(ctx, tx,
-			store.Column(accepted, func(r *registrationRow) contract.Outgoing { return r.event })...)
+		return outbox.AddTx(ctx, tx, messages...)
 	})
 	return held, err
 }
 
 func insertRegistrations(ctx context.Context, tx pgx.Tx, rows ...registrationRow) error {
-	return store.Exec(ctx, tx, statement("save_registrations"),
-		store.Column(rows, func(r *registrationRow) []byte { return r.w.id[:] }),
-		store.Column(rows, func(r *registrationRow) string { return r.Poet }),
-		store.Column(rows, func(r *registrationRow) []byte { return r.Key }),
-		store.Column(rows, func(r *registrationRow) []byte { return r.Challenge[:] }),
-		store.Column(rows, func(r *registrationRow) string { return r.Round }),
-		store.Column(rows, func(r *registrationRow) int64 { return r.End.UnixNano() }))
+	return store.Exec(ctx, tx, statement("save_registrations"), pgx.StrictNamedArgs{
+		"node_ids":   store.Column(rows, func(r *registrationRow) []byte { return r.owner.id[:] }),
+		"poets":      store.Column(rows, func(r *registrationRow) string { return r.Poet }),
+		"poet_keys":  store.Column(rows, func(r *registrationRow) []byte { return r.Key }),
+		"challenges": store.Column(rows, func(r *registrationRow) []byte { return r.Challenge[:] }),
+		"rounds":     store.Column(rows, func(r *registrationRow) string { return r.Round }),
+		"round_ends": store.Column(rows, func(r *registrationRow) int64 { return r.End.UnixNano() }),
+	})
 }
 
-// storeRegistration retries until the database is available, because a registration cannot be
-// requested again once its round has begun.
-func (w *worker) storeRegistration(ctx context.Context, publish wire.EpochID, r registration) error {
+// saveRegistrationWithRetries retries until the database is available, because a registration cannot be requested
+// again once its round has started.
+func (w *worker) saveRegistrationWithRetries(ctx context.Context, publish wire.EpochID, r registration) error {
+	backoff := actor.Backoff{Initial: time.Second, Max: time.Minute}
 	for failures := 1; ; failures++ {
-		err := w.stored.saveRegistration(ctx, publish, r)
-		if err == nil || errors.Is(err, errLost) || errors.Is(err, errCrash) || store.Permanent(err) ||
-			ctx.Err() != nil {
+		err := w.store.saveRegistration(ctx, publish, r)
+		if err == nil {
+			return nil
+		}
+		retryIsUseless := endsWorker(err) || store.Permanent(err) || ctx.Err() != nil
+		if retryIsUseless {
 			return err
 		}
 		w.log.Warn("storing registration failed; retrying", "poet", r.Poet, "err", err)
-		if err := w.deps.Clock.Sleep(ctx, w.retryAt(storeBackoff().Pause(failures))); err != nil {
+		if err := w.deps.Clock.Sleep(ctx, w.retryAt(backoff.Pause(failures))); err != nil {
 			return err
 		}
 	}
 }
-
-// storeBackoff is for results that could not be stored.
-func storeBackoff() actor.Backoff { return actor.Backoff{Initial: time.Second, Max: time.Minute} }

@@ -12,9 +12,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// shares is how many parts an interval of regossip has. In each, a part of the identities
-// publishes, which spreads the load.
-const shares = 16
+// regossipShards is the number of groups into which the identities are divided. They take turns, to spread the load.
+const regossipShards = 16
 
 // Regossip publishes the ATXs of the current epoch again, each identity's once per interval (spec
 // 04 §5.14), until ctx ends.
@@ -23,23 +22,25 @@ func (s *Smesher) Regossip(ctx context.Context) error {
 	if interval <= 0 {
 		return nil
 	}
-	at := s.deps.Clock.Now().Add(interval / shares)
-	for share := 0; s.deps.Clock.Sleep(ctx, at) == nil; share++ {
-		if late := s.deps.Clock.Now(); late.Sub(at) > interval {
-			at = late // the machine was suspended, or its clock was set
+	pause := interval / regossipShards
+	due := s.now().Add(pause)
+	for turn := 0; s.deps.Clock.Sleep(ctx, due) == nil; turn++ {
+		if now := s.now(); now.Sub(due) > interval {
+			due = now // the machine was suspended, or its clock was set, so the missed turns are skipped
 		}
-		if err := s.regossip(ctx, share%shares, at); err != nil && ctx.Err() == nil {
+		if err := s.regossipShard(ctx, turn%regossipShards, due); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("regossip of ATXs failed", "err", err)
 		}
-		at = at.Add(interval / shares)
+		due = due.Add(pause)
 	}
 	return nil
 }
 
-func (s *Smesher) regossip(ctx context.Context, share int, now time.Time) error {
+// regossipShard adds the current epoch's ATXs of the held identities in one shard to the outbox.
+func (s *Smesher) regossipShard(ctx context.Context, shard int, now time.Time) error {
 	var ids []wire.NodeID
 	for id := range s.deps.Held() {
-		if int(id[0])%shares == share {
+		if int(id[0])%regossipShards == shard {
 			ids = append(ids, id)
 		}
 	}

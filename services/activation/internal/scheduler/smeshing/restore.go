@@ -7,97 +7,133 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/pkg/atx"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// progress returns the identity's rows, after it has given the database what only the backup has.
-func (w *worker) progress(ctx context.Context) (*rows, error) {
-	st, err := w.scheduleState(ctx)
+// loadProgress returns the identity's progress, after it has reconciled the database with the backup. A restored
+// database may lack the challenge or the last ATX. After an import, it is the backup that lacks the last ATX.
+func (w *worker) loadProgress(ctx context.Context) (*progress, error) {
+	state, err := w.syncSchedule(ctx)
 	if err != nil {
 		return nil, err
 	}
-	b, err := w.backup.read()
-	if err := b.Check(&w.cfg.Network); err != nil {
+	saved, err := w.backup.read()
+	if err != nil {
+		return nil, err
+	}
+	if err := saved.Check(&w.cfg.Network); err != nil {
 		return nil, fmt.Errorf("%s: %w", w.backup.path(), err)
 	}
-	for err == nil {
-		var rows *rows
-		var last *atx.Row
-		if err := w.inTurn(ctx, "progress", func(ctx context.Context) (err error) {
-			if rows, err = w.stored.load(ctx); err == nil {
-				rows.schedule = st
-				last, err = w.stored.lastATX(ctx)
-			}
-			return err
-		}); err != nil {
+	progress, lastATX, err := w.store.loadWithLastATX(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	if saved.hasNewerChallenge(progress, lastATX) && saved.Challenge.Publish >= w.currentEpoch() {
+		w.log.Warn("database lacks progress of identity; restoring it", "publish_epoch", saved.Challenge.Publish)
+		if err := w.store.restoreChallenge(ctx, &saved, progress.challenge); err != nil {
 			return nil, err
 		}
-		switch {
-		case b.hasNewerChallenge(rows, last) && b.Challenge.Publish >= w.times().EpochAt(w.now()):
-			w.log.Warn("database lacks progress of identity; restoring it", "publish_epoch", b.Challenge.Publish)
-			err = w.stored.restoreChallenge(ctx, &b, rows.challenge)
-			b.Challenge = nil
-		case b.hasUnpublishedATX(rows.challenge, last):
-			rows.backedUp = b.ATX
-			return rows, nil
-		case last != nil && (b.ATX == nil || b.ATX.Publish < last.PublishEpoch):
-			return rows, w.backup.saveStored(ctx, last)
-		default:
-			return rows, nil
+		if progress, lastATX, err = w.store.loadWithLastATX(ctx); err != nil {
+			return nil, err
 		}
 	}
-	return nil, err
+	progress.schedule = state
+
+	switch {
+	case saved.hasUnpublishedATX(progress.challenge, lastATX):
+		progress.unpublishedATX = saved.ATX
+	case saved.isBehind(lastATX):
+		return progress, w.backUpStoredATX(ctx, lastATX)
+	}
+	return progress, nil
 }
 
-// saveStored repairs a backup that lacks the last ATX, as after an import. One of a checkpoint has no bytes.
-func (f *backupFile) saveStored(ctx context.Context, last *atx.Row) error {
-	a := &localATX{Publish: last.PublishEpoch, ID: last.ID}
-	err := f.deps.DB.QueryRow(ctx, statement("atx_blob"), last.ID).Scan(&a.Blob)
-	if err != nil || a.Blob == nil {
+// loadWithLastATX returns the progress in the database, and the identity's last stored ATX or nil.
+func (s *progressStore) loadWithLastATX(ctx context.Context) (loaded *progress, lastATX *atx.Row, err error) {
+	err = s.throttled(ctx, "progress", func(ctx context.Context) (err error) {
+		if loaded, err = s.load(ctx); err != nil {
+			return err
+		}
+		lastATX, err = s.lastStoredATX(ctx)
+		return err
+	})
+	return loaded, lastATX, err
+}
+
+// backUpStoredATX copies an ATX from the database to the backup.
+func (w *worker) backUpStoredATX(ctx context.Context, stored *atx.Row) error {
+	blob, err := w.store.atxBlob(ctx, stored.ID)
+	if err != nil || blob == nil {
 		return err
 	}
-	return f.update(func(b *backup) { b.ATX = a })
+	return w.backup.update(func(b *backup) {
+		b.ATX = &localATX{Publish: stored.PublishEpoch, ID: stored.ID, Blob: blob}
+	})
 }
 
-// hasUnpublishedATX reports whether the database is from before the end of the ATX's publication.
-func (b *backup) hasUnpublishedATX(c *challenge, last *atx.Row) bool {
-	return b.isAheadOf(last) || b.ATX != nil && c != nil && c.Publish <= b.ATX.Publish
-}
-
-func (b *backup) isAheadOf(last *atx.Row) bool {
-	return b.ATX != nil && (last == nil || last.PublishEpoch < b.ATX.Publish)
-}
-
-// last returns the later one of the backup's ATX and a stored one.
-func (b *backup) last(stored *atx.Row) wire.ATXID {
-	if b.isAheadOf(stored) {
-		return b.ATX.ID
-	}
-	return linkOf(stored).ID
-}
-
-// hasNewerChallenge reports whether the database lacks the challenge on its last ATX, or registrations of it.
-func (b *backup) hasNewerChallenge(r *rows, last *atx.Row) bool {
-	switch c := b.Challenge; {
-	case c == nil, c.Withheld == nil && c.previous() != b.last(last):
+// isAheadOf reports whether the backup has a later ATX than the database.
+func (b *backup) isAheadOf(lastStored *atx.Row) bool {
+	if b.ATX == nil {
 		return false
-	case r.challenge == nil || r.challenge.Publish < c.Publish:
-		return true
-	default:
-		return r.challenge.Publish == c.Publish && len(r.registrations) < len(b.Registrations)
 	}
+	return lastStored == nil || lastStored.PublishEpoch < b.ATX.Publish
 }
 
-func (s *progressStore) restoreChallenge(ctx context.Context, b *backup, stored *challenge) error {
-	return s.tx(ctx, "restore", func(tx pgx.Tx) (err error) {
-		if stored == nil || stored.Publish < b.Challenge.Publish {
-			if err = s.clear(ctx, tx); err == nil {
-				err = s.insertChallenge(ctx, tx, b.Challenge)
+// isBehind reports whether the database has a later ATX than the backup.
+func (b *backup) isBehind(lastStored *atx.Row) bool {
+	if lastStored == nil {
+		return false
+	}
+	return b.ATX == nil || b.ATX.Publish < lastStored.PublishEpoch
+}
+
+// hasUnpublishedATX reports whether the backup has an ATX whose publication the database does not show as finished.
+// A publication stores the ATX, and then deletes its challenge.
+func (b *backup) hasUnpublishedATX(stored *challenge, lastStored *atx.Row) bool {
+	if b.ATX == nil {
+		return false
+	}
+	challengeRemains := stored != nil && stored.Publish <= b.ATX.Publish
+	return b.isAheadOf(lastStored) || challengeRemains
+}
+
+// hasNewerChallenge reports whether the backup has a challenge that continues the identity's chain of ATXs, and the
+// database lacks that challenge or some of its registrations.
+func (b *backup) hasNewerChallenge(stored *progress, lastStored *atx.Row) bool {
+	if b.Challenge == nil {
+		return false
+	}
+	lastID := linkOf(lastStored).ID
+	if b.isAheadOf(lastStored) {
+		lastID = b.ATX.ID
+	}
+	continuesChain := b.Challenge.Withheld != nil || b.Challenge.previousID() == lastID
+	if !continuesChain {
+		return false
+	}
+	if stored.challenge == nil || stored.challenge.Publish < b.Challenge.Publish {
+		return true
+	}
+	return stored.challenge.Publish == b.Challenge.Publish && len(stored.registrations) < len(b.Registrations)
+}
+
+// restoreChallenge copies the backup's registrations to the database. It copies the backup's challenge, too, if the
+// stored challenge is older or missing.
+func (s *progressStore) restoreChallenge(ctx context.Context, saved *backup, stored *challenge) error {
+	return s.fencedTx(ctx, "restore", func(tx pgx.Tx) error {
+		if stored == nil || stored.Publish < saved.Challenge.Publish {
+			if err := s.deleteChallenge(ctx, tx); err != nil {
+				return err
+			}
+			if err := s.insertChallenge(ctx, tx, saved.Challenge); err != nil {
+				return err
 			}
 		}
-		for i := 0; err == nil && i < len(b.Registrations); i++ {
-			err = insertRegistrations(ctx, tx, registrationRow{registration: b.Registrations[i], w: s.identity})
+		for _, r := range saved.Registrations {
+			if err := insertRegistrations(ctx, tx, registrationRow{registration: r, owner: s.identity}); err != nil {
+				return err
+			}
 		}
-		return err
+		return nil
 	})
 }

@@ -7,35 +7,46 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var errClock = errors.New("the peers have not confirmed the clock")
+var errClockUnconfirmed = errors.New("the peers have not confirmed the clock")
 
-// isFuture reports whether a challenge for a publish epoch cannot have been built yet, in any phase. A clock that was
-// ahead leaves such challenges.
-func (s *Smesher) isFuture(publish wire.EpochID) bool {
-	grace := s.cfg.Network.Poet.GracePeriod
-	for _, s := range s.cfg.Schedules.All {
-		grace = max(grace, s.GracePeriod)
+// isAheadOfClock reports whether it is too early for any schedule to have a challenge for a publish epoch. If there is
+// such a challenge, the clock was ahead when it was built, or is behind now.
+func (s *Smesher) isAheadOfClock(publish wire.EpochID) bool {
+	longestWindow := s.cfg.Network.Poet.GracePeriod
+	for _, configured := range s.cfg.Schedules.All {
+		longestWindow = max(longestWindow, configured.GracePeriod)
 	}
-	return publish > s.calendar.EpochAt(s.now().Add(grace+s.cfg.Network.LayerDuration))+1
+	latestRoundStart := s.now().Add(longestWindow + s.cfg.Network.LayerDuration)
+	return publish > s.calendar.EpochAt(latestRoundStart)+1
 }
 
-// clockConfirmed must precede each deletion by the time. The first node of a network is synced without any peer.
+// wasBuiltByWrongClock reports whether the challenge for a publish epoch is ahead of a clock that is known to be right.
+func (s *Smesher) wasBuiltByWrongClock(publish wire.EpochID) bool {
+	return s.isAheadOfClock(publish) && s.clockConfirmed()
+}
+
+// clockConfirmed reports whether the clock can be trusted, which it must be before progress is deleted for its epoch.
+// The first node of a network is synced without any peer.
 func (s *Smesher) clockConfirmed() bool { return s.deps.Synced() && !s.deps.ClockDoubted() }
 
-// rewind deletes progress that lies in the future, once the peers have confirmed the clock.
-func (w *worker) rewind(ctx context.Context, rows *rows) error {
+// rewind deletes the progress that is ahead of the clock. It only pauses until the peers have confirmed the clock.
+func (w *worker) rewind(ctx context.Context, progress *progress) error {
 	if !w.clockConfirmed() {
 		return w.pauseForSync(ctx)
 	}
-	w.log.Warn("progress of identity is ahead of the clock; rewinding it", "publish_epoch", rows.latest())
-	return w.stored.tx(ctx, "rewind", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, statement("set_last_challenge"), w.id, schedule.Challenge{})
-		if err == nil && rows.challenge != nil && w.isFuture(rows.challenge.Publish) {
-			err = w.stored.clear(ctx, tx)
+	w.log.Warn("progress of identity is ahead of the clock; rewinding it",
+		"publish_epoch", progress.lastChallengeEpoch())
+	return w.store.fencedTx(ctx, "rewind", func(tx pgx.Tx) error {
+		if err := store.Exec(ctx, tx, statement("set_last_challenge"), w.id, schedule.Challenge{}); err != nil {
+			return err
 		}
-		return err
+		if progress.challenge != nil && w.isAheadOfClock(progress.challenge.Publish) {
+			return w.store.deleteChallenge(ctx, tx)
+		}
+		return nil
 	})
 }

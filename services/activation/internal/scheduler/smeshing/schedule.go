@@ -17,15 +17,15 @@ import (
 
 // watchSchedules notifies the workers of changes, which any process may have stored, until ctx ends.
 func (s *Smesher) watchSchedules(ctx context.Context) {
-	var last int64
+	var cursor int64
 	for len(s.cfg.Schedules.All) > 1 && ctx.Err() == nil {
-		reading, cancel := context.WithTimeout(ctx, time.Minute)
-		ids, next, err := s.schedules.ChangedAfter(reading, last)
+		readCtx, cancel := context.WithTimeout(ctx, time.Minute)
+		ids, next, err := s.schedules.ChangedAfter(readCtx, cursor)
 		cancel()
 		if err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("reading changes of schedules failed; retrying", "err", err)
 		}
-		last = next
+		cursor = next
 		s.notifyChanged(ids)
 		_ = actor.Sleep(ctx, s.cfg.Reconcile) // the loop checks ctx
 	}
@@ -35,80 +35,103 @@ func (s *Smesher) notifyChanged(ids []wire.NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, id := range ids {
-		if r, ok := s.workers[id]; ok {
-			r.changed.Notify()
+		if handle, ok := s.workers[id]; ok {
+			handle.scheduleChanged.Notify()
 		}
 	}
 }
 
-// watchSchedule backs up each change at once, because the worker may be busy for days, until ctx ends.
+// watchSchedule makes the worker plan again whenever its schedule changes, until ctx ends. It backs up the change at
+// once, because the worker may be busy for days.
 func (w *worker) watchSchedule(ctx context.Context, changed *actor.Signal) {
 	for changed.Sleep(ctx, actor.Never) == nil {
 		w.replan.Notify()
-		if _, err := w.scheduleState(ctx); err != nil && ctx.Err() == nil {
+		if _, err := w.syncSchedule(ctx); err != nil && ctx.Err() == nil {
 			w.log.Warn("backing up schedule of identity failed", "err", err) // its next attempt does it
 		}
 	}
 }
 
-// scheduleState returns the identity's state, after the database and the backup have given each other what they lack.
-func (w *worker) scheduleState(ctx context.Context) (st schedule.State, err error) {
-	b, err := w.backup.read()
+// syncSchedule returns the state of the identity's schedule. The database and the backup both have that state, and
+// syncSchedule first updates whichever of them is behind.
+func (w *worker) syncSchedule(ctx context.Context) (schedule.State, error) {
+	var state schedule.State
+	saved, err := w.backup.read()
 	if err != nil {
-		return st, err
+		return state, err
 	}
-	err = w.inTurn(ctx, "schedule", func(ctx context.Context) (err error) {
-		if st, err = read.ScheduleOf(ctx, w.deps.DB, w.id); err != nil || !b.Schedule.IsAheadOf(&st) {
+	err = w.throttled(ctx, "schedule", func(ctx context.Context) (err error) {
+		if state, err = read.ScheduleOf(ctx, w.deps.DB, w.id); err != nil {
 			return err
 		}
-		w.log.Warn("database lacks schedule of identity; restoring it")
-		return w.stored.mergeSchedule(ctx, &b.Schedule, &st)
-	})
-	if err != nil || st == b.Schedule {
-		return st, err
-	}
-	return st, w.backup.saveSchedule(&st)
-}
-
-func (s *progressStore) mergeSchedule(ctx context.Context, st, merged *schedule.State) error {
-	return s.tx(ctx, "schedule", func(tx pgx.Tx) (err error) {
-		*merged, err = db.MergeScheduleTx(ctx, tx, s.id, st)
+		if saved.Schedule.IsAheadOf(&state) {
+			w.log.Warn("database lacks schedule of identity; restoring it")
+			state, err = w.store.mergeSchedule(ctx, &saved.Schedule)
+		}
 		return err
 	})
+	if err != nil || state == saved.Schedule {
+		return state, err
+	}
+	return state, w.backup.saveSchedule(&state)
 }
 
-// followNext follows the schedule of the identity's next challenge, and returns its state.
-func (w *worker) followNext(ctx context.Context) (schedule.State, error) {
-	set := w.cfg.Schedules
-	st, err := w.scheduleState(ctx)
-	// A second time, because the first division may have begun before the identity had its data.
-	for tries := 0; err == nil && tries < 2 && len(set.Usable()) > 1; tries++ {
-		_, chosen := set.Chosen(&st)
-		present, settled := set.Settled(&st)
-		if chosen || settled && tries > 0 {
+// mergeSchedule stores the parts of a state that are newer than the stored state, and returns the result.
+func (s *progressStore) mergeSchedule(ctx context.Context, state *schedule.State) (merged schedule.State, err error) {
+	err = s.fencedTx(ctx, "schedule", func(tx pgx.Tx) (err error) {
+		merged, err = db.MergeScheduleTx(ctx, tx, s.id, state)
+		return err
+	})
+	return merged, err
+}
+
+// followNextSchedule switches to the schedule of the identity's next challenge, and returns the state of the schedule.
+// If there are several schedules and the operator has chosen none, the node first rebalances its identities among them.
+func (w *worker) followNextSchedule(ctx context.Context) (schedule.State, error) {
+	configured := w.cfg.Schedules
+	state, err := w.syncSchedule(ctx)
+	if err != nil {
+		return state, err
+	}
+	// Workers share a rebalancing. The first one may have begun before this identity had its data, and so left it out.
+	const maxRebalances = 2
+	for range maxRebalances {
+		if _, chosenByOperator := configured.Chosen(&state); chosenByOperator || len(configured.Usable()) <= 1 {
 			break
 		}
-		now := w.now()
-		skips := st.Plan(present.Calendar(&w.cfg.Network), now, 0).Registration > w.calendar.EpochAt(now)
-		w.divide(ctx, settled && !skips)
-		st, err = w.scheduleState(ctx)
+		w.rebalance(ctx, w.maxRebalanceAge(&state))
+		if state, err = w.syncSchedule(ctx); err != nil {
+			return state, err
+		}
+		if _, hasSchedule := configured.Settled(&state); hasSchedule {
+			break
+		}
 	}
-	if err == nil {
-		w.follow(set.Next(&st))
-	}
-	return st, err
+	w.follow(configured.Next(&state))
+	return state, nil
 }
 
-// divide divides the disks once for all identities that need it at the same time. A division of the last layer is
-// enough unless the identity is new, or would skip an epoch. Without one it stays where it is.
-func (w *worker) divide(ctx context.Context, recentIsEnough bool) {
-	var ttl time.Duration
-	if recentIsEnough {
-		ttl = w.cfg.Network.LayerDuration
+// maxRebalanceAge returns how old the last rebalancing may be. An identity needs a new one if it has no schedule yet,
+// or would skip an epoch on its schedule.
+func (w *worker) maxRebalanceAge(state *schedule.State) time.Duration {
+	assigned, hasSchedule := w.cfg.Schedules.Settled(state)
+	if !hasSchedule {
+		return 0
 	}
-	dividing, cancel := w.deps.Clock.WithDeadline(ctx, w.retryAt(time.Minute))
+	now := w.now()
+	plan := state.Plan(assigned.Calendar(&w.cfg.Network), now, 0)
+	if skipsEpoch := plan.Registration > w.calendar.EpochAt(now); skipsEpoch {
+		return 0
+	}
+	return w.cfg.Network.LayerDuration
+}
+
+// rebalance divides the identities of each disk among the schedules, unless that was done within maxAge. Workers that
+// call it at the same time share one run. If it fails, the identities keep their schedules.
+func (w *worker) rebalance(ctx context.Context, maxAge time.Duration) {
+	timeoutCtx, cancel := w.deps.Clock.WithDeadline(ctx, w.retryAt(time.Minute))
 	defer cancel()
-	_, err := w.division.Get(dividing, w.now, ttl, func(ctx context.Context) (struct{}, error) {
+	_, err := w.lastRebalance.Get(timeoutCtx, w.now, maxAge, func(ctx context.Context) (struct{}, error) {
 		changes, err := w.schedules.Divide(ctx, slices.Collect(maps.Keys(w.deps.Held())))
 		for _, c := range changes {
 			w.deps.Log.Info("identities assigned to schedule", "identities", len(c.Nodes), "from", c.From, "to", c.To,
@@ -121,25 +144,24 @@ func (w *worker) divide(ctx context.Context, recentIsEnough bool) {
 	}
 }
 
-// followStored follows the schedule of a stored challenge.
-func (w *worker) followStored(ctx context.Context, c *challenge, rows *rows) error {
-	set := w.cfg.Schedules
-	st := rows.schedule
-	w.follow(set.Present(&st, c.Publish))
-	if st.Last.Publish == c.Publish {
+// followScheduleOfChallenge switches to the schedule on which the stored challenge was built. For a challenge that was
+// imported from go-spacemesh, no schedule is recorded. It is then inferred from the registrations, and recorded.
+func (w *worker) followScheduleOfChallenge(ctx context.Context, progress *progress) (err error) {
+	state := progress.schedule
+	w.follow(w.cfg.Schedules.Present(&state, progress.challenge.Publish))
+	if isRecorded := state.Last.Publish == progress.challenge.Publish; isRecorded {
 		return nil
 	}
-	// It comes from go-spacemesh, so only its PoETs show its phase.
-	for _, s := range set.All {
-		for _, server := range w.deps.PoETs.Of(s) {
-			if slices.ContainsFunc(rows.registrations, func(r registration) bool { return r.Poet == server.Name() }) {
-				w.follow(s)
+	for _, candidate := range w.cfg.Schedules.All {
+		for _, server := range w.deps.PoETs.Of(candidate) {
+			if registrationAt(server, progress.registrations) != nil {
+				w.follow(candidate)
 			}
 		}
 	}
-	w.noteChallenge(&st, c)
-	if err := w.stored.mergeSchedule(ctx, &st, &rows.schedule); err != nil {
+	w.setLastChallenge(&state, progress.challenge)
+	if progress.schedule, err = w.store.mergeSchedule(ctx, &state); err != nil {
 		return err
 	}
-	return w.backup.saveSchedule(&rows.schedule)
+	return w.backup.saveSchedule(&progress.schedule)
 }

@@ -14,7 +14,7 @@ import (
 
 // Candidates are read in pages. The valid one is behind more than a page of higher ones with an invalid proof.
 func TestCandidate_IsFoundBehindInvalidOnes(t *testing.T) {
-	const invalid = candidatesAtOnce + 2
+	const invalid = candidatePageSize + 2
 	n := testNetwork()
 	n.Post.ValidDelay = math.MaxInt64
 	w := newSite(t, n, 1, 300).start(t, newDB(t), nil, nil)
@@ -34,16 +34,16 @@ func TestCandidate_IsFoundBehindInvalidOnes(t *testing.T) {
 			0, effective_units, received, 0, 1
 		FROM atxs, generate_series(1, $1) AS i WHERE seq = 1`, invalid, codec.MustEncode(m.V1))
 	require.NoError(t, err)
-	key := searchKey{limit: m.PublishEpoch()}
+	key := searchKey{maxEpoch: m.PublishEpoch()}
 
-	found, err := w.candidate(t.Context(), key, wire.NodeID{}, time.Time{})
+	found, err := w.bestCandidate(t.Context(), key, wire.NodeID{}, time.Time{})
 	require.NoError(t, err)
 	require.Equal(t, m.ID, found.ID)
 	require.Equal(t, invalid, w.count(t, "atxs WHERE validity = 2"))
 
 	_, err = w.db.Exec(t.Context(), "UPDATE atxs SET validity = 0 WHERE validity = 2")
 	require.NoError(t, err)
-	found, err = w.candidate(t.Context(), key, wire.NodeID{}, w.clock.Now().Add(-time.Second))
+	found, err = w.bestCandidate(t.Context(), key, wire.NodeID{}, w.clock.Now().Add(-time.Second))
 	require.NoError(t, err)
 	require.Equal(t, m.ID, found.ID, "without time, the best one that was verified before")
 }

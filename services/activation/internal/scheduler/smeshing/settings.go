@@ -9,7 +9,7 @@ import (
 // Coinbase returns the address for ATXs whose PoST proof is not stored yet.
 func (s *Smesher) Coinbase() wire.Address { return *s.coinbase.Load() }
 
-// SetCoinbase changes it for all identities.
+// SetCoinbase changes the coinbase of all identities that do not have their own.
 func (s *Smesher) SetCoinbase(a wire.Address) { s.coinbase.Store(&a) }
 
 // SetDataOptions changes how data of the supervised identity is initialized from now on. Others use
@@ -31,19 +31,21 @@ func (s *Smesher) dataOptionsFor(id wire.NodeID) contract.DataOptions {
 func (s *Smesher) isSupervised(id wire.NodeID) bool { return s.deps.Name(id) == keyfile.LocalName }
 
 // Smeshing reports whether identities smesh, including the supervised one.
-func (s *Smesher) Smeshing() bool { return s.running.Load() && !s.waiting.Load() }
+func (s *Smesher) Smeshing() bool { return s.running.Load() && !s.supervisedPaused.Load() }
 
-// Wait holds the supervised identity back until SetSmeshing is called.
-func (s *Smesher) Wait() { s.waiting.Store(true) }
+// PauseSupervised keeps the worker of the supervised identity from starting until SetSmeshing is called.
+func (s *Smesher) PauseSupervised() { s.supervisedPaused.Store(true) }
 
-// Waiting reports whether the supervised identity is held back.
-func (s *Smesher) Waiting() bool { return s.waiting.Load() }
+// IsSupervisedPaused reports whether the supervised identity waits for its operator to start it.
+func (s *Smesher) IsSupervisedPaused() bool { return s.supervisedPaused.Load() }
 
-func (s *Smesher) mustWait(id wire.NodeID) bool { return s.waiting.Load() && s.isSupervised(id) }
+func (s *Smesher) isPaused(id wire.NodeID) bool {
+	return s.supervisedPaused.Load() && s.isSupervised(id)
+}
 
 // SetSmeshing stops all workers, or lets them resume.
 func (s *Smesher) SetSmeshing(on bool) {
-	s.waiting.Store(false)
+	s.supervisedPaused.Store(false)
 	s.running.Store(on)
 	s.Notify()
 }

@@ -19,46 +19,63 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
-// Smesher runs a worker for each identity that this process holds: a few goroutines, which sleep
-// nearly all the time.
+// The limits of the work that the workers do together.
+const (
+	signatureBatchSize  = 4096
+	atxBatchSize        = 512
+	rowBatchSize        = 1024
+	maxThrottledWorkers = 32
+	maxBackupWriters    = 64
+)
+
+// Smesher runs a worker for each identity that this process holds. A worker is a few goroutines, which sleep nearly all
+// the time.
 type Smesher struct {
 	cfg  Config
 	deps Deps
-	// calendar is for epochs and layers. The times of rounds are those of worker.times.
+	// calendar is for epochs and layers only. The times of rounds depend on the schedule: see identity.times.
 	calendar  atx.Calendar
+	genesisID [20]byte
 	schedules *schedules.Store
-	division  shared.Value[struct{}]
-	search    search
 	metrics   *metrics
-	prefix    [20]byte
-	sleepers  shared.Sleepers
-	signing   *batcher.Batcher[guard.Item, guard.SignResult]
-	checking  *batcher.Batcher[intake.Item, atx.Outcome]
-	storing   *batcher.Batcher[intake.Item, atx.Outcome]
-	stepping  *batcher.Batcher[stepRow, struct{}]
-	emitting  *batcher.Batcher[contract.Outgoing, struct{}]
-	// registering has a batcher for each PoET.
-	registering map[string]*batcher.Batcher[registrationRow, bool]
-	// turns is for inTurn. files bounds the backups that are written at a time, because each blocks a thread.
-	turns, files *semaphore.Weighted
-	// preparing has the work from the opening of a window to the signature of a challenge.
-	preparing shared.Activity
 
-	coinbase atomic.Pointer[wire.Address]
-	options  atomic.Pointer[contract.DataOptions]
-	running  atomic.Bool
-	waiting  atomic.Bool  // the supervised identity waits for its operator
-	updates  actor.Signal // wakes Run
+	// One worker does this work for all.
+	lastRebalance shared.Value[struct{}]
+	searches      searchCache
+	sleepers      shared.Sleepers
 
+	// Each batcher merges the concurrent calls of many workers.
+	signer              *batcher.Batcher[guard.Item, guard.SignResult]
+	atxValidator        *batcher.Batcher[intake.Item, atx.Outcome]
+	atxWriter           *batcher.Batcher[intake.Item, atx.Outcome]
+	stepWriter          *batcher.Batcher[stepRow, struct{}]
+	eventWriter         *batcher.Batcher[contract.Outgoing, struct{}]
+	registrationWriters map[string]*batcher.Batcher[registrationRow, bool] // by the PoET's address
+
+	// databaseSlots limits the workers in identity.throttled.
+	databaseSlots *semaphore.Weighted
+	// backupSlots limits the backups that are written at a time, because each blocks a thread.
+	backupSlots *semaphore.Weighted
+	// urgentWork is the work from the opening of a window to the signature of a challenge. Registrations yield to it.
+	urgentWork shared.Activity
+
+	// Operators change these settings while the node runs.
+	coinbase         atomic.Pointer[wire.Address]
+	options          atomic.Pointer[contract.DataOptions]
+	running          atomic.Bool
+	supervisedPaused atomic.Bool
+
+	// updates wakes Run.
+	updates actor.Signal
 	// supervisor restarts a worker that panics.
 	supervisor actor.Supervisor
 	goroutines actor.Group
 
 	mu      sync.Mutex
-	workers map[wire.NodeID]*handle
+	workers map[wire.NodeID]*workerHandle
 
-	// step is a hook of tests, which return an error to simulate a crash.
-	step func(place string) error
+	// failpoint is called around each durable write. Tests return an error from it to simulate a crash at that place.
+	failpoint func(place string) error
 }
 
 // New returns a Smesher that starts workers as soon as it runs.
@@ -66,23 +83,21 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	if err := deps.check(); err != nil {
 		return nil, err
 	}
+	deps.setDefaults()
 	cfg.Units = cmp.Or(cfg.Units, cfg.Network.Post.MinNumUnits)
 	s := &Smesher{
-		cfg: cfg, deps: deps, calendar: atx.CalendarOf(&cfg.Network), prefix: cfg.Network.Genesis.ID(),
-		workers: make(map[wire.NodeID]*handle),
-		turns:   semaphore.NewWeighted(32), files: semaphore.NewWeighted(64),
-		step: func(string) error { return nil },
+		cfg:           cfg,
+		deps:          deps,
+		calendar:      atx.CalendarOf(&cfg.Network),
+		genesisID:     cfg.Network.Genesis.ID(),
+		databaseSlots: semaphore.NewWeighted(maxThrottledWorkers),
+		backupSlots:   semaphore.NewWeighted(maxBackupWriters),
+		workers:       make(map[wire.NodeID]*workerHandle),
+		failpoint:     func(string) error { return nil },
 	}
-	s.signing = batcher.New(1<<12, deps.Sign)
-	s.checking, s.storing = s.batchATXs(deps.Intake.Check), s.batchATXs(deps.Intake.Handle)
-	s.stepping = batcher.New(1<<10, s.saveSteps)
-	s.emitting = batcher.New(1<<10, s.saveEvents)
-	s.registering = make(map[string]*batcher.Batcher[registrationRow, bool])
-	for _, server := range deps.PoETs.All() {
-		s.registering[server.Name()] = batcher.New(1<<10, s.saveRegistrations)
-	}
+	s.createBatchers()
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
-	s.division.ErrorTTL = cfg.RetryInterval
+	s.lastRebalance.ErrorTTL = cfg.RetryInterval
 	s.SetCoinbase(cfg.Coinbase)
 	s.SetDataOptions(contract.DataOptions{})
 	s.running.Store(true)
@@ -91,10 +106,22 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	return s, nil
 }
 
-func (s *Smesher) batchATXs(
+func (s *Smesher) createBatchers() {
+	s.signer = batcher.New(signatureBatchSize, s.deps.Sign)
+	s.atxValidator = s.newATXBatcher(s.deps.Intake.Check)
+	s.atxWriter = s.newATXBatcher(s.deps.Intake.Handle)
+	s.stepWriter = batcher.New(rowBatchSize, s.saveSteps)
+	s.eventWriter = batcher.New(rowBatchSize, s.saveEvents)
+	s.registrationWriters = make(map[string]*batcher.Batcher[registrationRow, bool])
+	for _, server := range s.deps.PoETs.All() {
+		s.registrationWriters[server.Name()] = batcher.New(rowBatchSize, s.saveRegistrations)
+	}
+}
+
+func (s *Smesher) newATXBatcher(
 	validate func(context.Context, []intake.Item, wire.EpochID) ([]atx.Outcome, error),
 ) *batcher.Batcher[intake.Item, atx.Outcome] {
-	return batcher.New(1<<9, func(ctx context.Context, items []intake.Item) ([]atx.Outcome, error) {
-		return validate(ctx, items, s.calendar.EpochAt(s.deps.Clock.Now()))
+	return batcher.New(atxBatchSize, func(ctx context.Context, items []intake.Item) ([]atx.Outcome, error) {
+		return validate(ctx, items, s.currentEpoch())
 	})
 }

@@ -17,7 +17,7 @@ import (
 
 // An operator stops smeshing while leases are being read: no worker may start after that.
 func TestSmesher_StartsNoWorkerAfterStop(t *testing.T) {
-	s := &Smesher{workers: make(map[wire.NodeID]*handle)}
+	s := &Smesher{workers: make(map[wire.NodeID]*workerHandle)}
 	s.deps.Log = slog.New(slog.DiscardHandler)
 	s.deps.Held = func() map[wire.NodeID]lease.Term {
 		require.Empty(t, s.Stop())
@@ -36,12 +36,12 @@ func TestSmesher_SupervisesLocalKeyOnly(t *testing.T) {
 		return map[wire.NodeID]string{local: keyfile.LocalName, other: "a.key"}[id]
 	}
 	s.running.Store(true)
-	s.Wait()
-	require.True(t, s.mustWait(local))
-	require.False(t, s.mustWait(other))
+	s.PauseSupervised()
+	require.True(t, s.isPaused(local))
+	require.False(t, s.isPaused(other))
 	require.False(t, s.Smeshing())
 	s.SetSmeshing(true)
-	require.False(t, s.mustWait(local))
+	require.False(t, s.isPaused(local))
 	require.True(t, s.Smeshing())
 
 	s.SetDataOptions(contract.DataOptions{Dir: "/disk"})
@@ -54,11 +54,11 @@ func TestSmesher_WaitsForHungWorkersOnlyUntilTheDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		done, began := make(chan struct{}), time.Now()
 		defer time.AfterFunc(time.Hour, func() { close(done) }).Stop()
-		hung := func() *handle { return &handle{cancel: func() {}, done: done} }
-		s := &Smesher{workers: map[wire.NodeID]*handle{{1}: hung(), {2}: hung()}}
+		hung := func() *workerHandle { return &workerHandle{cancel: func() {}, done: done} }
+		s := &Smesher{workers: map[wire.NodeID]*workerHandle{{1}: hung(), {2}: hung()}}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		s.End(ctx, []wire.NodeID{{1}, {2}})
+		s.StopWorkers(ctx, []wire.NodeID{{1}, {2}})
 		require.Equal(t, time.Second, time.Since(began))
 	})
 }

@@ -9,138 +9,173 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/smeshery/smeshery/internal/contract/events"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// reporter shows users what an identity does: its step, and its events. Its failures stop no work.
+// reporter shows operators what an identity does, in the table of steps and in events. Its failures stop no work.
 type reporter struct {
 	*identity
-	// lastStep is the step that was stored last.
+	// current is shared with the metrics.
+	current *atomic.Pointer[currentStep]
+	// lastStep is the step that was reported last, even if it could not be stored.
 	lastStep read.Step
-	// written is the identity's row of steps, if it is known.
-	written  stepRow
-	position *atomic.Pointer[position]
+	// storedRow is the identity's row in the table of steps, or zero if the content of that row is not known.
+	storedRow stepRow
 }
 
-// stepRow is a row of steps; until is in nanoseconds.
+// currentStep is what a worker does, and for which publish epoch.
+type currentStep struct {
+	step    read.Step
+	publish wire.EpochID
+}
+
+// stepRow is a row of the table of steps.
 type stepRow struct {
-	position
-	w       *identity
-	until   int64
-	message string
-	remote  bool
+	currentStep
+	owner *identity
+	// until is in Unix nanoseconds, or 0 for a step without a known end.
+	until           int64
+	message         string
+	usesPostService bool
 }
 
-// setStep stores the identity's step, for operators.
+// setStep shows a step towards the ATX of a publish epoch. until is when the step ends, or zero if that is not known.
 func (r *reporter) setStep(ctx context.Context, step read.Step, publish wire.EpochID, until time.Time) {
-	r.writeStep(ctx, step, publish, until, "")
+	r.writeStep(ctx, currentStep{step, publish}, until, "")
 }
 
-func (r *reporter) writeStep(
-	ctx context.Context, step read.Step, publish wire.EpochID, until time.Time, message string,
-) {
-	row := stepRow{position: position{step, publish}, w: r.identity, message: message, remote: r.remote()}
+// setUntimedStep shows a step that has neither a publish epoch nor a known end.
+func (r *reporter) setUntimedStep(ctx context.Context, step read.Step) {
+	r.writeStep(ctx, currentStep{step: step}, time.Time{}, "")
+}
+
+// setBlockedStep shows a step in which the identity is stuck, with the reason.
+func (r *reporter) setBlockedStep(ctx context.Context, step read.Step, reason string) {
+	r.writeStep(ctx, currentStep{step: step}, time.Time{}, reason)
+}
+
+// writeStep shows a step in the metrics, the table of steps and the log, unless the table has it already.
+func (r *reporter) writeStep(ctx context.Context, current currentStep, until time.Time, message string) {
+	row := stepRow{currentStep: current, owner: r.identity, message: message, usesPostService: r.usesPostService()}
 	if !until.IsZero() {
 		row.until = until.UnixNano()
 	}
-	if row == r.written {
+	if row == r.storedRow {
 		return
 	}
-	r.position.Store(&row.position)
-	err := r.inTime(ctx, "step", func(ctx context.Context) error {
-		_, err := r.stepping.Do(ctx, row)
+	r.current.Store(&current)
+
+	r.storedRow = stepRow{} // after a failure, the next call must write again
+	err := r.retryIfHung(ctx, "step", func(ctx context.Context) error {
+		_, err := r.stepWriter.Do(ctx, row)
 		return err
 	})
-	r.written = row
-	if err != nil {
-		r.written = (stepRow{})
-		if ctx.Err() == nil {
-			r.log.Warn("storing step of identity failed", "err", err)
-		}
+	if err == nil {
+		r.storedRow = row
+	} else if ctx.Err() == nil {
+		r.log.Warn("storing step of identity failed", "err", err)
 	}
-	if r.lastStep != step {
-		r.lastStep = step
-		r.log.Info("identity step changed", "step", string(step), "publish", publish, "until", until)
+
+	if r.lastStep != current.step {
+		r.lastStep = current.step
+		r.log.Info("identity step changed", "step", string(current.step), "publish", current.publish, "until", until)
 	}
 }
 
+// saveSteps stores the steps of many workers in one statement. The batcher requires a result for each.
 func (s *Smesher) saveSteps(ctx context.Context, rows []stepRow) ([]struct{}, error) {
-	_, err := s.deps.DB.Exec(ctx, statement("save_steps"),
-		store.Column(rows, func(r *stepRow) []byte { return r.w.id[:] }),
-		store.Column(rows, func(r *stepRow) string { return s.deps.Name(r.w.id) }),
-		store.Column(rows, func(r *stepRow) string { return string(r.step) }),
-		store.Column(rows, func(r *stepRow) int64 { return int64(r.publish) }),
-		store.Column(rows, func(r *stepRow) int64 { return r.until }),
-		store.Column(rows, func(r *stepRow) string { return r.message }),
-		store.Column(rows, func(r *stepRow) bool { return r.remote }),
-		store.Column(rows, func(r *stepRow) string { return r.w.lease }),
-		store.Column(rows, func(r *stepRow) int64 { return int64(r.w.term) }))
+	err := store.Exec(ctx, s.deps.DB, statement("save_steps"), pgx.StrictNamedArgs{
+		"node_ids":       store.Column(rows, func(r *stepRow) []byte { return r.owner.id[:] }),
+		"names":          store.Column(rows, func(r *stepRow) string { return s.deps.Name(r.owner.id) }),
+		"steps":          store.Column(rows, func(r *stepRow) string { return string(r.step) }),
+		"publish_epochs": store.Column(rows, func(r *stepRow) int64 { return int64(r.publish) }),
+		"until":          store.Column(rows, func(r *stepRow) int64 { return r.until }),
+		"messages":       store.Column(rows, func(r *stepRow) string { return r.message }),
+		"remote":         store.Column(rows, func(r *stepRow) bool { return r.usesPostService }),
+		"leases":         store.Column(rows, func(r *stepRow) string { return r.owner.lease }),
+		"terms":          store.Column(rows, func(r *stepRow) int64 { return int64(r.owner.term) }),
+	})
 	return make([]struct{}, len(rows)), err
 }
 
-// setMessage stores why the identity does not advance. The reason may quote a server, so it is made a short text.
+// setMessage shows why the identity does not advance, beside its current step.
 func (r *reporter) setMessage(ctx context.Context, reason error) {
-	r.written = stepRow{}
-	message := strings.NewReplacer("\x00", "?", "\n", "; ").Replace(fmt.Sprintf("%.500s", reason))
-	err := r.inTime(ctx, "message", func(ctx context.Context) error {
-		return store.Exec(ctx, r.deps.DB, statement("save_message"), r.id, r.deps.Name(r.id), string(cmp.Or(r.lastStep,
-			read.StepWaitWindow)), strings.ToValidUTF8(message, "?"), r.lease, r.term)
+	r.storedRow = stepRow{} // the next step must be written, to remove the message
+	err := r.retryIfHung(ctx, "message", func(ctx context.Context) error {
+		return store.Exec(ctx, r.deps.DB, statement("save_message"), pgx.StrictNamedArgs{
+			"node_id": r.id,
+			"name":    r.deps.Name(r.id),
+			"step":    string(cmp.Or(r.lastStep, read.StepWaitWindow)),
+			"message": sanitize(reason),
+			"lease":   r.lease,
+			"term":    r.term,
+		})
 	})
 	if err != nil && ctx.Err() == nil {
 		r.log.Warn("storing message of identity failed", "err", err)
 	}
 }
 
-// showFailure stores why the identity does not advance. It is halted if the peers lack its last ATX, too.
+// sanitize turns an error, which may quote any server, into one short line that Postgres accepts.
+func sanitize(reason error) string {
+	text := fmt.Sprintf("%.500s", reason)
+	text = strings.NewReplacer("\x00", "?", "\n", "; ").Replace(text)
+	return strings.ToValidUTF8(text, "?")
+}
+
+// showFailure shows why an attempt has failed.
 func (r *reporter) showFailure(ctx context.Context, err error) {
 	switch {
-	case !errors.Is(err, errAwaited):
+	case !errors.Is(err, errLastATXMissing):
 		r.setMessage(ctx, err)
-	case r.deps.Listed():
-		r.writeStep(ctx, read.StepChainBroken, 0, time.Time{}, err.Error())
-	default:
-		r.setStep(ctx, read.StepWaitSync, 0, time.Time{})
+	case r.deps.HasCurrentATXs(): // the peers lack the ATX, too
+		r.setBlockedStep(ctx, read.StepChainBroken, err.Error())
+	default: // the sync may still bring the ATX
+		r.setUntimedStep(ctx, read.StepWaitSync)
 	}
 }
 
-// waitForRound reports that the identity is registered.
-func (r *reporter) waitForRound(ctx context.Context, c *challenge) {
-	ends := r.times().RoundEnds(c.Publish)
-	before := r.lastStep
-	r.setStep(ctx, read.StepWaitPoet, c.Publish, ends)
-	if before != read.StepWaitPoet {
-		r.emit(ctx, fmt.Sprint(c.Publish), &events.PoetWaitProof{
-			Node: r.id, Publish: c.Publish, Target: c.Publish + 1, Wait: max(0, ends.Sub(r.now())), Until: ends,
+// showWaitingForWindow shows that the identity waits for the registration window of a plan.
+func (r *reporter) showWaitingForWindow(ctx context.Context, plan *atx.Plan) {
+	r.setStep(ctx, read.StepWaitWindow, plan.Publish, plan.WaitUntil)
+	r.emit(ctx, fmt.Sprintf("%d/%s", plan.Publish, r.schedule().Name), &events.PoetWaitRound{
+		Node: r.id, Current: plan.Registration, Publish: plan.Publish,
+		Wait: plan.WaitUntil.Sub(r.now()), Until: plan.WaitUntil,
+	})
+}
+
+// showRegistered shows that the identity is registered, and waits for the end of the round.
+func (r *reporter) showRegistered(ctx context.Context, publish wire.EpochID) {
+	roundEnd := r.times().RoundEnds(publish)
+	alreadyShown := r.lastStep == read.StepWaitPoet
+	r.setStep(ctx, read.StepWaitPoet, publish, roundEnd)
+	if !alreadyShown {
+		r.emit(ctx, fmt.Sprint(publish), &events.PoetWaitProof{
+			Node: r.id, Publish: publish, Target: publish + 1, Wait: max(0, roundEnd.Sub(r.now())), Until: roundEnd,
 		})
 	}
 }
 
 // MarkStopped stores that identities wait for an operator.
 func (s *Smesher) MarkStopped(ctx context.Context, ids []wire.NodeID) error {
-	return store.Exec(ctx, s.deps.DB,
-		statement("mark_stopped"),
-		ids,
-		store.Column(ids, func(id *wire.NodeID) string { return s.deps.Name(*id) }),
-		string(read.StepStopped))
+	names := store.Column(ids, func(id *wire.NodeID) string { return s.deps.Name(*id) })
+	return store.Exec(ctx, s.deps.DB, statement("mark_stopped"), ids, names, string(read.StepStopped))
 }
 
-// position is the step of a worker.
-type position struct {
-	step    read.Step
-	publish wire.EpochID
-}
-
-// positions returns those of running workers.
-func (s *Smesher) positions() (out []position) {
+// currentSteps returns the steps of the running workers.
+func (s *Smesher) currentSteps() (steps []currentStep) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, r := range s.workers {
-		if p := r.position.Load(); p != nil {
-			out = append(out, *p)
+	for _, handle := range s.workers {
+		if step := handle.step.Load(); step != nil {
+			steps = append(steps, *step)
 		}
 	}
-	return out
+	return steps
 }

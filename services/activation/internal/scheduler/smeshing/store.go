@@ -1,7 +1,6 @@
 package smeshing
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -12,108 +11,205 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// progressStore reads an identity's rows, and writes them while this process holds its lease.
+// progressStore reads an identity's progress in the database, and writes it while this process holds the lease.
 type progressStore struct{ *identity }
 
-// tx runs f in a transaction, if the identity's lease still has the worker's term and the identity
-// is not retired. The lease's row is locked until the commit, so that the next holder reads what
-// f wrote.
-func (s *progressStore) tx(ctx context.Context, place string, f func(pgx.Tx) error) error {
-	if err := s.step("before " + place); err != nil {
+// fencedTx runs write in a transaction, if the identity's lease still has the worker's term and the identity is not
+// retired. The lease's row is locked until the commit, so that the next holder reads what was written. The name is for
+// errors and failpoints.
+func (s *progressStore) fencedTx(ctx context.Context, name string, write func(pgx.Tx) error) error {
+	if err := s.failpoint("before " + name); err != nil {
 		return err
 	}
 	err := store.RetryTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
 		held, err := store.Query[bool](ctx, tx, statement("lock_holder"), s.id, s.lease, s.term).OrZero()
-		if !held {
-			return cmp.Or(err, errLost)
+		if err != nil {
+			return err
 		}
-		return f(tx)
+		if !held {
+			return errLeaseLost
+		}
+		return write(tx)
 	})
 	if err != nil {
-		return fmt.Errorf("%s: %w", place, err)
+		return fmt.Errorf("%s: %w", name, err)
 	}
 	s.deps.NotifyOutbox()
-	return s.step("after " + place)
+	return s.failpoint("after " + name)
 }
 
-func (s *progressStore) load(ctx context.Context) (r *rows, err error) {
-	r = new(rows)
-	if r.initial, err = s.initialPost(ctx); err == nil {
-		r.challenge, err = s.challenge(ctx, s.deps.DB)
-	}
-	if err == nil {
-		r.registrations, err = s.registrations(ctx)
-	}
-	if err == nil {
-		r.nipost, err = store.Query[nipost](ctx, s.deps.DB, statement("nipost"), s.id).Into(func(n *nipost) []any {
-			return append(postColumns(&n.Post), &n.LabelsPerUnit, &n.Units, &n.VRFNonce, &n.Coinbase)
-		}).OrNil()
-	}
-	return r, err
-}
-
-func postColumns(p *wire.PostV1) []any { return []any{&p.Nonce, &p.Indices, &p.Pow} }
-
-func (s *progressStore) initialPost(ctx context.Context) (*initialPost, error) {
-	return store.Query[initialPost](ctx, s.deps.DB, statement("initial_post"), s.id).Into(func(p *initialPost) []any {
-		return append(postColumns(&p.Post), &p.Challenge, &p.Units, &p.Commitment, &p.VRFNonce)
-	}).OrNil()
-}
-
-func (s *progressStore) challenge(ctx context.Context, q store.Querier) (*challenge, error) {
-	var initial wire.PostV1
-	var nodes []byte
-	c, err := store.Query[challenge](ctx, q, statement("challenge"), s.id).Into(func(c *challenge) []any {
-		return []any{
-			&c.Publish, &c.Sequence, &c.Previous, &c.Positioning, &c.Commitment,
-			&initial.Nonce, &initial.Indices, &initial.Pow, &c.Ref, &nodes, &c.Membership.LeafIndex, &c.Withheld,
-		}
-	}).OrNil()
-	if c == nil {
+// load returns the progress as the database has it, without regard to the backup.
+func (s *progressStore) load(ctx context.Context) (*progress, error) {
+	var loaded progress
+	var err error
+	if loaded.initialPost, err = s.initialPost(ctx); err != nil {
 		return nil, err
 	}
-	if c.Previous == nil {
-		c.Initial = &initial
+	if loaded.challenge, err = s.challenge(ctx, s.deps.DB); err != nil {
+		return nil, err
 	}
-	for ; len(nodes) >= 32; nodes = nodes[32:] {
-		c.Membership.Nodes = append(c.Membership.Nodes, wire.Hash32(nodes))
+	if loaded.registrations, err = s.registrations(ctx); err != nil {
+		return nil, err
 	}
-	return c, nil
+	if loaded.nipost, err = s.nipost(ctx); err != nil {
+		return nil, err
+	}
+	return &loaded, nil
 }
 
-func (s *progressStore) registrations(ctx context.Context) (all []registration, err error) {
-	var end int64
-	rows := store.Query[registration](ctx, s.deps.DB, statement("registrations"), s.id).
-		Into(func(r *registration) []any { return []any{&r.Poet, &r.Key, &r.Round, &r.Challenge, &end} })
-	err = rows.Each(func(r registration) {
-		r.End = time.Unix(0, end)
-		all = append(all, r)
+// initialPost returns the stored initial PoST proof, or nil.
+func (s *progressStore) initialPost(ctx context.Context) (*initialPost, error) {
+	query := store.Query[initialPost](ctx, s.deps.DB, statement("initial_post"), s.id)
+	return query.IntoNamed(func(p *initialPost) store.Columns {
+		return store.Columns{
+			"nonce":      &p.Post.Nonce,
+			"indices":    &p.Post.Indices,
+			"pow":        &p.Post.Pow,
+			"challenge":  &p.Challenge,
+			"units":      &p.Units,
+			"commitment": &p.Commitment,
+			"vrf_nonce":  &p.VRFNonce,
+		}
+	}).OrNil()
+}
+
+// insertInitialPost stores an initial PoST proof, unless the identity has one.
+func (s *progressStore) insertInitialPost(ctx context.Context, tx pgx.Tx, p *initialPost) error {
+	return store.Exec(ctx, tx, statement("insert_initial_post"), pgx.StrictNamedArgs{
+		"node_id":    s.id,
+		"nonce":      p.Post.Nonce,
+		"indices":    p.Post.Indices,
+		"pow":        p.Post.Pow,
+		"challenge":  p.Challenge,
+		"units":      p.Units,
+		"commitment": p.Commitment,
+		"vrf_nonce":  p.VRFNonce,
+	})
+}
+
+// challenge returns the stored challenge, or nil.
+func (s *progressStore) challenge(ctx context.Context, q store.Querier) (*challenge, error) {
+	var initial wire.PostV1
+	var memberNodes []byte
+	query := store.Query[challenge](ctx, q, statement("challenge"), s.id)
+	stored, err := query.IntoNamed(func(c *challenge) store.Columns {
+		return store.Columns{
+			"publish_epoch": &c.Publish,
+			"sequence":      &c.Sequence,
+			"previous":      &c.Previous,
+			"positioning":   &c.Positioning,
+			"commitment":    &c.Commitment,
+			"nonce":         &initial.Nonce,
+			"indices":       &initial.Indices,
+			"pow":           &initial.Pow,
+			"poet_ref":      &c.Ref,
+			"member_nodes":  &memberNodes,
+			"member_index":  &c.Membership.LeafIndex,
+			"withheld":      &c.Withheld,
+		}
+	}).OrNil()
+	if err != nil || stored == nil {
+		return nil, err
+	}
+	if stored.Previous == nil {
+		stored.Initial = &initial
+	}
+	stored.Membership.Nodes = splitHashes(memberNodes)
+	return stored, nil
+}
+
+// insertChallenge stores a challenge, unless the identity has one.
+func (s *progressStore) insertChallenge(ctx context.Context, tx pgx.Tx, c *challenge) error {
+	// The columns of the initial PoST proof are all NULL, or none is.
+	var nonce, pow *int64
+	var indices []byte
+	if c.Initial != nil {
+		nonce = new(int64(c.Initial.Nonce))
+		pow = new(int64(c.Initial.Pow))
+		indices = append([]byte{}, c.Initial.Indices...)
+	}
+	return store.Exec(ctx, tx, statement("insert_challenge"), pgx.StrictNamedArgs{
+		"node_id":       s.id,
+		"publish_epoch": c.Publish,
+		"sequence":      c.Sequence,
+		"previous":      c.Previous,
+		"positioning":   c.Positioning,
+		"commitment":    c.Commitment,
+		"nonce":         nonce,
+		"indices":       indices,
+		"pow":           pow,
+		"withheld":      c.Withheld,
+	})
+}
+
+// deleteChallenge deletes the challenge, its registrations and its PoST proof.
+func (s *progressStore) deleteChallenge(ctx context.Context, tx pgx.Tx) error {
+	return store.Exec(ctx, tx, statement("delete_challenge"), s.id)
+}
+
+// registrations returns the stored registrations, ordered by the addresses of their PoETs.
+func (s *progressStore) registrations(ctx context.Context) ([]registration, error) {
+	type row struct {
+		Poet      string
+		PoetKey   []byte
+		Round     string
+		Challenge wire.Hash32
+		RoundEnd  int64
+	}
+	var all []registration
+	err := store.Query[row](ctx, s.deps.DB, statement("registrations"), s.id).Each(func(r row) {
+		all = append(all, registration{
+			Poet: r.Poet, Key: r.PoetKey, Round: r.Round, Challenge: r.Challenge, End: time.Unix(0, r.RoundEnd),
+		})
 	})
 	return all, err
 }
 
-func (s *progressStore) clear(ctx context.Context, tx pgx.Tx) error {
-	return store.Exec(ctx, tx, statement("clear"), s.id)
-}
-
-func (s *progressStore) insertChallenge(ctx context.Context, tx pgx.Tx, c *challenge) error {
-	var nonce, pow *int64
-	var indices []byte
-	if c.Initial != nil {
-		n := int64(c.Initial.Nonce)
-		p := int64(c.Initial.Pow)
-		nonce = &n
-		pow = &p
-		indices = c.Initial.Indices
-		if indices == nil {
-			indices = []byte{}
+// nipost returns the stored PoST proof for the challenge, or nil.
+func (s *progressStore) nipost(ctx context.Context) (*nipost, error) {
+	query := store.Query[nipost](ctx, s.deps.DB, statement("nipost"), s.id)
+	return query.IntoNamed(func(n *nipost) store.Columns {
+		return store.Columns{
+			"nonce":           &n.Post.Nonce,
+			"indices":         &n.Post.Indices,
+			"pow":             &n.Post.Pow,
+			"labels_per_unit": &n.LabelsPerUnit,
+			"units":           &n.Units,
+			"vrf_nonce":       &n.VRFNonce,
+			"coinbase":        &n.Coinbase,
 		}
-	}
-	return store.Exec(ctx, tx, statement("insert_challenge"), s.id, c.Publish, c.Sequence, c.Previous,
-		c.Positioning, c.Commitment, nonce, indices, pow, c.Withheld)
+	}).OrNil()
 }
 
-func (s *progressStore) insertInitial(ctx context.Context, tx pgx.Tx, p *initialPost) error {
-	return store.Exec(ctx, tx, statement("insert_initial_post"), s.id, p.Post.Nonce, p.Post.Indices, p.Post.Pow,
-		p.Challenge, p.Units, p.Commitment, p.VRFNonce)
+func (s *progressStore) saveNIPost(ctx context.Context, n *nipost) error {
+	return s.fencedTx(ctx, "nipost", func(tx pgx.Tx) error {
+		return store.Exec(ctx, tx, statement("insert_nipost"), pgx.StrictNamedArgs{
+			"node_id":         s.id,
+			"nonce":           n.Post.Nonce,
+			"indices":         n.Post.Indices,
+			"pow":             n.Post.Pow,
+			"labels_per_unit": n.LabelsPerUnit,
+			"units":           n.Units,
+			"vrf_nonce":       n.VRFNonce,
+			"coinbase":        n.Coinbase,
+		})
+	})
+}
+
+const hashSize = len(wire.Hash32{})
+
+// joinHashes concatenates hashes for one column. It never returns nil, which would be stored as NULL.
+func joinHashes(hashes []wire.Hash32) []byte {
+	joined := make([]byte, 0, hashSize*len(hashes))
+	for _, hash := range hashes {
+		joined = append(joined, hash[:]...)
+	}
+	return joined
+}
+
+func splitHashes(joined []byte) (hashes []wire.Hash32) {
+	for ; len(joined) >= hashSize; joined = joined[hashSize:] {
+		hashes = append(hashes, wire.Hash32(joined))
+	}
+	return hashes
 }

@@ -16,33 +16,40 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
 
-// worker publishes the ATXs of one identity. All its state is in rows, from which it can always be restored.
+// worker publishes the ATXs of one identity. Its progress is in the database, so it can be restarted at any time.
 type worker struct {
 	*identity
-	stored *progressStore
+	store  *progressStore
 	backup *backupFile
 	status *reporter
-	// replan is notified when the next schedule may have become another one.
+	// replan is notified when the identity's next schedule may have changed.
 	replan actor.Signal
 }
 
-func (s *Smesher) newWorker(id wire.NodeID, term lease.Term, at *atomic.Pointer[position]) *worker {
-	i := &identity{
-		Smesher: s, id: id, term: term, lease: guard.LeaseName(id), log: s.deps.Log.With("smesher", id.String()),
+// newWorker returns a worker that keeps its current step in step, where the metrics read it.
+func (s *Smesher) newWorker(id wire.NodeID, term lease.Term, step *atomic.Pointer[currentStep]) *worker {
+	owner := &identity{
+		Smesher: s,
+		id:      id,
+		lease:   guard.LeaseName(id),
+		term:    term,
+		log:     s.deps.Log.With("smesher", id.String()),
 	}
-	w := &worker{
-		identity: i, stored: &progressStore{i}, backup: &backupFile{identity: i},
-		status: &reporter{identity: i, position: at},
+	owner.follow(s.cfg.Schedules.Next(new(schedule.State))) // the default, until the stored schedule is read
+	return &worker{
+		identity: owner,
+		store:    &progressStore{owner},
+		backup:   &backupFile{identity: owner},
+		status:   &reporter{identity: owner, current: step},
 	}
-	w.follow(s.cfg.Schedules.Next(new(schedule.State)))
-	return w
 }
 
-// run publishes ATXs until ctx ends or the lease is lost.
-func (w *worker) run(ctx context.Context, changed *actor.Signal) {
+// run prepares the identity, and then makes one attempt after another, until ctx ends or the lease is lost.
+func (w *worker) run(ctx context.Context, scheduleChanged *actor.Signal) {
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
-	group.Spawn(func() { w.watchSchedule(ctx, changed) })
+	group.Spawn(func() { w.watchSchedule(ctx, scheduleChanged) })
+
 	next := w.prepare
 	for ctx.Err() == nil {
 		err := next(ctx)
@@ -51,72 +58,79 @@ func (w *worker) run(ctx context.Context, changed *actor.Signal) {
 			return
 		case err == nil:
 			next = w.attempt
-			continue
-		case errors.Is(err, errLost):
+		case errors.Is(err, errLeaseLost):
 			w.log.Warn("identity worker stopped: lease lost", "err", err)
 			return
+		default:
+			if prepareAgain := w.handleFailure(ctx, err); prepareAgain {
+				next = w.prepare
+			}
 		}
-		next = w.handleFailure(ctx, err, next)
 	}
 }
 
-// handleFailure applies the policy for a failed attempt, and returns what to do next.
-func (w *worker) handleFailure(
-	ctx context.Context, err error, now func(context.Context) error,
-) func(context.Context) error {
+// handleFailure reports a failure, deletes the progress that it has made useless, and pauses until the retry is due
+// (spec 04 §5.5). It returns true if it has deleted the initial PoST proof.
+func (w *worker) handleFailure(ctx context.Context, failure error) (prepareAgain bool) {
 	pause := w.nextLayer().Sub(w.now())
-	if errors.Is(err, atx.ErrPoetUnstable) {
+	if errors.Is(failure, atx.ErrPoetUnstable) {
 		pause = w.cfg.RetryInterval
 	}
-	retry := w.retryAt(pause)
-	w.log.Warn("ATX attempt failed; retrying", "err", err)
-	w.status.showFailure(ctx, err)
-	w.metrics.failures.WithLabelValues(reasonOf(err)).Inc()
+	retryAt := w.retryAt(pause)
+
+	w.log.Warn("ATX attempt failed; retrying", "err", failure)
+	w.status.showFailure(ctx, failure)
+	w.metrics.failures.WithLabelValues(failureLabel(failure)).Inc()
+
 	switch {
-	case errors.Is(err, errCrash):
+	case errors.Is(failure, errSimulatedCrash):
 		<-ctx.Done()
-	case errors.Is(err, atx.ErrPoetUnstable):
-		_ = w.deps.Clock.Sleep(ctx, retry)
-	case errors.Is(err, errInitialPost):
-		if w.resetDone(ctx, w.resetAll(ctx)) {
-			return w.prepare
+	case errors.Is(failure, atx.ErrPoetUnstable):
+		// The PoETs may recover, so the challenge is kept.
+	case errors.Is(failure, errInvalidInitialPost):
+		if err := w.discardAllProgress(ctx); err != nil {
+			w.pauseAfterFailedDiscard(ctx, err)
+			return false
 		}
-	case isFinal(err) && w.clockConfirmed(): // with a clock that is ahead, a valid registration looks expired
-		w.resetDone(ctx, w.reset(ctx))
-		_ = w.deps.Clock.Sleep(ctx, w.nextLayer())
-	default:
-		_ = w.deps.Clock.Sleep(ctx, retry)
+		return true
+	case endsChallenge(failure) && w.clockConfirmed(): // with a clock that is ahead, a valid challenge looks expired
+		if err := w.discardChallenge(ctx); err != nil {
+			w.pauseAfterFailedDiscard(ctx, err)
+		}
+		retryAt = w.nextLayer()
 	}
-	return now
+	_ = w.deps.Clock.Sleep(ctx, retryAt) // the caller checks ctx
+	return false
 }
 
-// resetDone reports whether a reset succeeded. If not, the rows are unchanged, and the next attempt
-// fails in the same way.
-func (w *worker) resetDone(ctx context.Context, err error) bool {
-	if err != nil && ctx.Err() == nil {
-		w.log.Warn("resetting progress failed", "err", err)
-		_ = w.deps.Clock.Sleep(ctx, w.nextLayer())
+// pauseAfterFailedDiscard logs err and waits for the next layer. The progress is unchanged, so the next attempt fails
+// in the same way, and discards it then.
+func (w *worker) pauseAfterFailedDiscard(ctx context.Context, err error) {
+	if ctx.Err() != nil {
+		return
 	}
-	return err == nil
+	w.log.Warn("resetting progress failed", "err", err)
+	_ = w.deps.Clock.Sleep(ctx, w.nextLayer())
 }
 
-// reset deletes the challenge and the progress for it.
-func (w *worker) reset(ctx context.Context) error {
-	if err := w.backup.saveChallenge(nil, nil); err != nil {
+// discardChallenge deletes the challenge with its registrations and proofs. The backup goes first, because it would
+// restore them.
+func (w *worker) discardChallenge(ctx context.Context) error {
+	if err := w.backup.deleteChallenge(); err != nil {
 		return err
 	}
-	return w.stored.tx(ctx, "reset", func(tx pgx.Tx) error { return w.stored.clear(ctx, tx) })
+	return w.store.fencedTx(ctx, "reset", func(tx pgx.Tx) error { return w.store.deleteChallenge(ctx, tx) })
 }
 
-// resetAll deletes the initial PoST proof, too.
-func (w *worker) resetAll(ctx context.Context) error {
-	if err := w.backup.saveChallenge(nil, nil); err != nil {
+// discardAllProgress is like discardChallenge, but deletes the initial PoST proof, too.
+func (w *worker) discardAllProgress(ctx context.Context) error {
+	if err := w.backup.deleteChallenge(); err != nil {
 		return err
 	}
-	return w.stored.tx(ctx, "forget", func(tx pgx.Tx) error {
+	return w.store.fencedTx(ctx, "forget", func(tx pgx.Tx) error {
 		if err := store.Exec(ctx, tx, statement("delete_initial_post"), w.id); err != nil {
 			return err
 		}
-		return w.stored.clear(ctx, tx)
+		return w.store.deleteChallenge(ctx, tx)
 	})
 }

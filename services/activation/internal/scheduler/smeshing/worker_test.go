@@ -57,7 +57,7 @@ func TestWorker_OwnCoinbase_Integration(t *testing.T) {
 	w.drive(t, func() bool { return w.published(t) >= 6 })
 	require.Equal(t, 1, w.count(t, "atxs JOIN identity_options USING (node_id, coinbase) WHERE publish_epoch = 3"))
 	require.Equal(t, 1, w.count(t, "atxs JOIN identity_options USING (coinbase) WHERE publish_epoch = 3"),
-		"the other has that of the node")
+		"the other has the node's coinbase")
 }
 
 func TestWorker_WaitsForACoinbase(t *testing.T) {
@@ -98,7 +98,7 @@ func TestWorker_CrashBetweenSteps_Integration(t *testing.T) {
 					close(died)
 				}
 				if n > at {
-					return errCrash
+					return errSimulatedCrash
 				}
 				return nil
 			})

@@ -200,7 +200,7 @@ func (p *site) startWith(
 			}
 			return err
 		},
-		Downloaded: func(a, r string, l uint64) { w.Downloaded(a, r, l) },
+		Downloaded: func(a, r string, l uint64) { w.ReportDownload(a, r, l) },
 	})
 	require.NoError(t, err)
 	cfg.Reconcile = cmp.Or(cfg.Reconcile, 100*time.Millisecond)
@@ -208,14 +208,14 @@ func (p *site) startWith(
 	w.Smesher, err = New(cfg, Deps{
 		DB: db, PostProvider: provider, PostVerifier: verify, Intake: in, PoETs: servers, Sign: g.Sign,
 		Held: g.Terms, Clock: p.clock.Clock(), Log: log, NotifyOutbox: func() {},
-		Synced:       func() bool { return !p.behind.Load() },
-		Registry:     prometheus.NewPedanticRegistry(),
-		ClockDoubted: p.doubted.Load,
-		Listed:       func() bool { return !p.behind.Load() && !p.unlisted.Load() },
+		Synced:         func() bool { return !p.behind.Load() },
+		Registry:       prometheus.NewPedanticRegistry(),
+		ClockDoubted:   p.doubted.Load,
+		HasCurrentATXs: func() bool { return !p.behind.Load() && !p.unlisted.Load() },
 	})
 	require.NoError(t, err)
 	if hook != nil {
-		w.step = hook
+		w.failpoint = hook
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var group sync.WaitGroup

@@ -6,5 +6,7 @@ SELECT vrf_nonce FROM atxs WHERE id = $1
 SELECT blob FROM atxs LEFT JOIN atx_blobs USING (seq) WHERE id = $1
 
 -- name: epoch_blobs
-SELECT blob FROM unnest($1::bytea[]) AS n (node), atxs_of(n.node) JOIN atx_blobs USING (seq)
+SELECT blob
+FROM unnest($1::bytea[]) AS n (node), atxs_of(n.node)
+JOIN atx_blobs USING (seq)
 WHERE publish_epoch = $2::bigint

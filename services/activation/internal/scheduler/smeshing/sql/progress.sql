@@ -1,31 +1,38 @@
 -- name: last_atx
-SELECT $1::bytea, id, publish_epoch, base_height, tick_count, sequence, vrf_nonce
-FROM atxs_of($1) ORDER BY publish_epoch DESC, received DESC LIMIT 1
+SELECT $1::bytea AS node_id, id, publish_epoch, base_height, tick_count, sequence, vrf_nonce
+FROM atxs_of($1)
+ORDER BY publish_epoch DESC, received DESC
+LIMIT 1
 
 -- name: insert_challenge
-INSERT INTO challenges (node_id, publish_epoch, sequence, previous, positioning, commitment,
-nonce, indices, pow, withheld)
-VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) ON CONFLICT (node_id) DO NOTHING
+INSERT INTO challenges (node_id, publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow,
+	withheld)
+VALUES (@node_id, @publish_epoch, @sequence, @previous, @positioning, @commitment, @nonce, @indices, @pow, @withheld)
+ON CONFLICT (node_id) DO NOTHING
 
--- name: complete_setup
+-- name: complete_initialization
 UPDATE initializations SET complete = true WHERE node_id = $1
 
--- name: resize_setup
+-- name: resize_initialization
 UPDATE initializations SET units = $2, complete = false WHERE node_id = $1
 
--- name: insert_setup
+-- name: insert_initialization
 INSERT INTO initializations (node_id, commitment, units) VALUES ($1, $2, $3)
 
--- name: setup
+-- name: initialization
 SELECT commitment, units, complete FROM initializations WHERE node_id = $1
 
 -- name: commitment
-SELECT commitment FROM atxs_of($1) WHERE commitment IS NOT NULL
-ORDER BY publish_epoch DESC, seq DESC LIMIT 1
+SELECT commitment
+FROM atxs_of($1)
+WHERE commitment IS NOT NULL
+ORDER BY publish_epoch DESC, seq DESC
+LIMIT 1
 
 -- name: insert_initial_post
 INSERT INTO initial_posts (node_id, nonce, indices, pow, challenge, units, commitment, vrf_nonce)
-VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (node_id) DO NOTHING
+VALUES (@node_id, @nonce, @indices, @pow, @challenge, @units, @commitment, @vrf_nonce)
+ON CONFLICT (node_id) DO NOTHING
 
 -- name: had_data
 -- It selects what is wrong with the identity's data, whether it ever had any that was not
@@ -40,7 +47,9 @@ FROM (SELECT) AS one LEFT JOIN post_data AS s ON s.node_id = $1
 
 -- name: challenge
 SELECT publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow,
-poet_ref, member_nodes, member_index, withheld FROM challenges WHERE node_id = $1
+	poet_ref, member_nodes, member_index, withheld
+FROM challenges
+WHERE node_id = $1
 
 -- name: initial_post
 SELECT nonce, indices, pow, challenge, units, commitment, vrf_nonce FROM initial_posts WHERE node_id = $1
@@ -54,13 +63,14 @@ SELECT nonce, indices, pow, labels_per_unit, units, vrf_nonce, coinbase FROM nip
 -- name: delete_initial_post
 DELETE FROM initial_posts WHERE node_id = $1
 
--- name: clear
-WITH r AS (DELETE FROM registrations WHERE node_id = $1), n AS (DELETE FROM niposts WHERE node_id = $1)
+-- name: delete_challenge
+WITH deleted_registrations AS (DELETE FROM registrations WHERE node_id = $1),
+	deleted_nipost AS (DELETE FROM niposts WHERE node_id = $1)
 DELETE FROM challenges WHERE node_id = $1
 
 -- name: insert_nipost
 INSERT INTO niposts (node_id, nonce, indices, pow, labels_per_unit, units, vrf_nonce, coinbase)
-VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
+VALUES (@node_id, @nonce, @indices, @pow, @labels_per_unit, @units, @vrf_nonce, @coinbase)
 
 -- name: clear_withheld
 UPDATE challenges SET withheld = NULL WHERE node_id = $1

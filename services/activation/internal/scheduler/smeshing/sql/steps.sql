@@ -1,7 +1,8 @@
 -- name: save_steps
 INSERT INTO steps AS s (node_id, name, step, publish_epoch, until, message, remote)
 SELECT n.node_id, n.name, n.step, n.publish_epoch, n.until, n.message, n.remote
-FROM unnest($1::bytea[], $2::text[], $3::text[], $4::bigint[], $5::bigint[], $6::text[], $7::boolean[], $8::text[], $9::bigint[])
+FROM unnest(@node_ids::bytea[], @names::text[], @steps::text[], @publish_epochs::bigint[], @until::bigint[],
+	@messages::text[], @remote::boolean[], @leases::text[], @terms::bigint[])
 	AS n (node_id, name, step, publish_epoch, until, message, remote, lease, term)
 JOIN lease AS l ON l.name = n.lease AND l.term = n.term
 ON CONFLICT (node_id) DO UPDATE SET name = excluded.name, step = excluded.step, publish_epoch = excluded.publish_epoch,
@@ -10,12 +11,18 @@ ON CONFLICT (node_id) DO UPDATE SET name = excluded.name, step = excluded.step, 
 		THEN s.since ELSE clock.clock_timestamp() END
 
 -- name: save_message
-INSERT INTO steps AS s (node_id, name, step, message) SELECT $1, $2, $3, $4 FROM lease WHERE name = $5 AND term = $6
+-- A stored step is kept, unless it says that the identity is stopped: a worker that has a message is running.
+INSERT INTO steps AS s (node_id, name, step, message)
+SELECT @node_id, @name, @step, @message
+FROM lease
+WHERE name = @lease AND term = @term
 ON CONFLICT (node_id) DO UPDATE SET message = excluded.message,
 	step = CASE s.step WHEN 'stopped' THEN excluded.step ELSE s.step END
 
 -- name: mark_stopped
-INSERT INTO steps AS s (node_id, name, step) SELECT *, $3 FROM unnest($1::bytea[], $2::text[])
-ON CONFLICT (node_id) DO UPDATE SET step = excluded.step, publish_epoch = 0, until = 0, message = '',
-since = clock.clock_timestamp()
+INSERT INTO steps AS s (node_id, name, step)
+SELECT node_id, name, $3
+FROM unnest($1::bytea[], $2::text[]) AS stopped (node_id, name)
+ON CONFLICT (node_id) DO UPDATE
+SET step = excluded.step, publish_epoch = 0, until = 0, message = '', since = clock.clock_timestamp()
 WHERE s.step <> excluded.step
