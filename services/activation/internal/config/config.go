@@ -48,7 +48,7 @@ type Config struct {
 	Off bool
 	// Units is the size of the identities of InitKeys; 0 is the network's minimum.
 	Units uint32
-	// RemoteWorkers is set if post-workers may outlive even a process with an ExclusiveID, and retain their tasks.
+	// RemoteWorkers is set if post-workers may outlive even a process with an ExclusiveID, and keep their tasks.
 	RemoteWorkers bool
 	// DataRoots are the directories below which operators may place that data, also over the API.
 	// Post-workers check their own settings as well; empty allows all here.

@@ -21,5 +21,8 @@ func InsertAction(ctx context.Context, q store.Querier, r contract.AuditRequest)
 	if len(detail) > maxAction {
 		return 0, fmt.Errorf("action has %d bytes, expected at most %d", len(detail), maxAction)
 	}
-	return store.Query[int64](ctx, q, statement("insert_action"), r.ID, string(detail)).One()
+	if r.ID == 0 {
+		return store.Query[int64](ctx, q, statement("insert_action"), string(detail)).One()
+	}
+	return store.Query[int64](ctx, q, statement("insert_action_result"), r.ID, string(detail)).One()
 }

@@ -15,16 +15,21 @@ type ATX struct {
 	Seq     int64
 	Row     *atx.Row
 	Version uint8
-	Blob    []byte // nil for one of a checkpoint
+	Blob    []byte // nil for an ATX of a checkpoint
 	Posts   []atx.Post
 }
 
-// single returns the post that is stored in the ATX's row: the only one, if it is the signer's.
-func (a *ATX) single() *atx.Post {
-	if len(a.Posts) == 1 && a.Posts[0].NodeID == a.Row.NodeID && a.Posts[0].PrevIndex == 0 {
-		return &a.Posts[0]
+// inlinePost returns the post that is stored in the ATX's own row, which is the case if it is the only post and belongs
+// to the signer. Otherwise it returns nil, and the posts are stored in the table merged_posts.
+func (a *ATX) inlinePost() *atx.Post {
+	if len(a.Posts) != 1 {
+		return nil
 	}
-	return nil
+	post := &a.Posts[0]
+	if post.NodeID != a.Row.NodeID || post.PrevIndex != 0 {
+		return nil
+	}
+	return post
 }
 
 // CopyATXsTx stores ATXs with their blobs and posts. It uses no index, and does not check that the ATXs are new.
@@ -36,14 +41,11 @@ func CopyATXsTx(ctx context.Context, tx pgx.Tx, atxs []ATX) error {
 		if a.Blob != nil {
 			blobs = append(blobs, []any{a.Seq, a.Blob})
 		}
-		if a.single() == nil {
+		if a.inlinePost() == nil {
 			posts = a.appendPosts(posts)
 		}
 	}
-	if err := store.CopyTx(ctx, tx, "atxs", atxs, (*ATX).columns, "seq", "weight", "base_height", "tick_count",
-		"sequence", "vrf_nonce",
-		"received", "effective_units", "units", "publish_epoch", "validity", "version", "id", "node_id", "coinbase",
-		"previous", "commitment", "marriage_atx"); err != nil {
+	if err := store.CopyTx(ctx, tx, "atxs", atxs, (*ATX).values, atxColumns...); err != nil {
 		return err
 	}
 	if err := store.CopyTx(ctx, tx, "atx_blobs", blobs, asIs, "seq", "blob"); err != nil {
@@ -53,16 +55,31 @@ func CopyATXsTx(ctx context.Context, tx pgx.Tx, atxs []ATX) error {
 		"seq", "prev_index", "units", "publish_epoch", "place", "atx", "node_id", "previous")
 }
 
-func (a *ATX) columns() []any {
+// atxColumns are the columns of the table atxs, line by line as in ATX.values.
+var atxColumns = []string{
+	"seq", "weight", "base_height", "tick_count",
+	"sequence", "vrf_nonce", "received",
+	"effective_units", "units",
+	"publish_epoch", "validity", "version",
+	"id", "node_id", "coinbase",
+	"previous", "commitment", "marriage_atx",
+}
+
+// values returns the ATX's row for COPY, in the order of atxColumns.
+func (a *ATX) values() []any {
 	var units, previous any
-	if p := a.single(); p != nil {
-		units, previous = int64(p.Units), orNull(&p.Previous)
+	if post := a.inlinePost(); post != nil {
+		units = int64(post.Units)
+		previous = orNull(&post.Previous)
 	}
-	r := a.Row
+	row := a.Row
 	return []any{
-		a.Seq, int64(r.Weight), int64(r.BaseHeight), int64(r.Ticks), int64(r.Sequence), int64(r.VRFNonce),
-		r.Received, int64(r.EffectiveUnits), units, int64(r.PublishEpoch), int16(r.Validity), int16(a.Version),
-		r.ID[:], r.NodeID[:], r.Coinbase[:], previous, r.Commitment, r.MarriageATX,
+		a.Seq, int64(row.Weight), int64(row.BaseHeight), int64(row.Ticks),
+		int64(row.Sequence), int64(row.VRFNonce), row.Received,
+		int64(row.EffectiveUnits), units,
+		int64(row.PublishEpoch), int16(row.Validity), int16(a.Version),
+		row.ID[:], row.NodeID[:], row.Coinbase[:],
+		previous, row.Commitment, row.MarriageATX,
 	}
 }
 
@@ -82,7 +99,13 @@ func (a *ATX) appendPosts(rows [][]any) [][]any {
 func (l *Loader) Candidates(last wire.EpochID, limit int, onlyValid bool, each func(c atx.Candidate, valid bool)) {
 	var r atx.Row
 	var valid bool
-	l.query("candidates", 1, []any{&r.ID, &r.BaseHeight, &r.Ticks, &valid}, func() {
-		each(atx.Candidate{ID: r.ID, Height: r.BaseHeight + r.Ticks}, valid)
-	}, last, limit, onlyValid)
+	columns := []any{&r.ID, &r.BaseHeight, &r.Ticks, &valid}
+	visit := func() { each(atx.Candidate{ID: r.ID, Height: r.Height()}, valid) }
+	args := pgx.StrictNamedArgs{"last_epoch": last, "limit": limit, "valid": int16(atx.ValidityValid)}
+	if onlyValid {
+		l.query("valid_candidates", 1, columns, visit, args)
+		return
+	}
+	args["unverified"] = int16(atx.ValidityUnknown)
+	l.query("candidates", 1, columns, visit, args)
 }

@@ -18,7 +18,8 @@ type Malicious struct {
 	Proof    []byte
 }
 
-// Suspect has identities of malfeasance_v2. Set is 0 where only the cache of active ATXs uses them.
+// Suspect names identities that an ATX of version 2 has shown to be malicious, for the table malfeasance_v2. Set is
+// their marriage set, or 0 if only the cache of active ATXs must know of them.
 type Suspect struct {
 	Nodes    []wire.NodeID
 	Set      atx.MarriageID
@@ -53,58 +54,58 @@ func LockTx(ctx context.Context, tx pgx.Tx) (Heads, error) {
 
 // WriteTx stores the changes and returns the malicious identities that are new. The caller holds
 // the lock of the feeds and has checked that the ATXs are not stored.
-func WriteTx(ctx context.Context, tx pgx.Tx, c *Changes) (fresh []wire.NodeID, err error) {
-	if err := CopyATXsTx(ctx, tx, c.ATXs); err != nil {
+func WriteTx(ctx context.Context, tx pgx.Tx, changes *Changes) (newlyMalicious []wire.NodeID, err error) {
+	if err := CopyATXsTx(ctx, tx, changes.ATXs); err != nil {
 		return nil, err
 	}
-	b := new(pgx.Batch)
-	if c.Marriage != nil {
-		queueMarriage(b, c.Marriage)
+	batch := new(pgx.Batch)
+	if changes.Marriage != nil {
+		queueMarriage(batch, changes.Marriage)
 	}
-	for i := range c.Suspects {
-		s := &c.Suspects[i]
+	for i := range changes.Suspects {
+		suspect := &changes.Suspects[i]
 		var set *int64
-		if s.Set != 0 {
-			id := int64(s.Set)
-			set = &id
+		if suspect.Set != 0 {
+			set = new(int64(suspect.Set))
 		}
-		b.Queue(statement("insert_malicious_married"), s.Nodes, set, s.ATX, s.Received)
+		batch.Queue(statement("insert_malicious_married"), suspect.Nodes, set, suspect.ATX, suspect.Received)
 	}
-	if len(c.Malicious) > 0 {
-		queueMalicious(b, c.Malicious, &fresh)
+	if len(changes.Malicious) > 0 {
+		queueMalicious(batch, changes.Malicious, &newlyMalicious)
 	}
-	if b.Len() == 0 {
+	if batch.Len() == 0 {
 		return nil, nil
 	}
-	if err := tx.SendBatch(ctx, b).Close(); err != nil {
+	if err := tx.SendBatch(ctx, batch).Close(); err != nil {
 		return nil, fmt.Errorf("store batch: %w", err)
 	}
-	return fresh, nil
+	return newlyMalicious, nil
 }
 
-func queueMarriage(b *pgx.Batch, m *atx.MarriageChange) {
-	if len(m.Insert) > 0 {
-		b.Queue(statement("insert_marriages"),
-			store.Column(m.Insert, func(r *atx.Marriage) []byte { return r.NodeID[:] }),
-			store.Column(m.Insert, func(r *atx.Marriage) int64 { return int64(r.ID) }),
-			store.Column(m.Insert, func(r *atx.Marriage) []byte { return r.ATX[:] }),
-			store.Column(m.Insert, func(r *atx.Marriage) int16 { return int16(r.Index) }),
-			store.Column(m.Insert, func(r *atx.Marriage) []byte { return r.Target[:] }),
-			store.Column(m.Insert, func(r *atx.Marriage) []byte { return r.Signature[:] }),
-		)
+// queueMarriage queues the statements that insert newly married identities, and merge existing sets into theirs.
+func queueMarriage(batch *pgx.Batch, change *atx.MarriageChange) {
+	if rows := change.Insert; len(rows) > 0 {
+		batch.Queue(statement("insert_marriages"), pgx.StrictNamedArgs{
+			"node_ids":     store.Column(rows, func(r *atx.Marriage) []byte { return r.NodeID[:] }),
+			"marriage_ids": store.Column(rows, func(r *atx.Marriage) int64 { return int64(r.ID) }),
+			"atxs":         store.Column(rows, func(r *atx.Marriage) []byte { return r.ATX[:] }),
+			"places":       store.Column(rows, func(r *atx.Marriage) int16 { return int16(r.Index) }),
+			"targets":      store.Column(rows, func(r *atx.Marriage) []byte { return r.Target[:] }),
+			"signatures":   store.Column(rows, func(r *atx.Marriage) []byte { return r.Signature[:] }),
+		})
 	}
-	if len(m.Join) > 0 {
-		b.Queue(statement("join_marriages"), m.ID, m.Join)
+	if len(change.Join) > 0 {
+		batch.Queue(statement("join_marriages"), change.ID, change.Join)
 	}
 }
 
-func queueMalicious(b *pgx.Batch, rows []Malicious, fresh *[]wire.NodeID) {
+func queueMalicious(b *pgx.Batch, rows []Malicious, newlyMalicious *[]wire.NodeID) {
 	b.Queue(statement("insert_malicious"),
 		store.Column(rows, func(m *Malicious) []byte { return m.Node[:] }),
 		store.Column(rows, func(m *Malicious) int64 { return m.Received }),
 		store.Column(rows, func(m *Malicious) []byte { return m.Proof }),
 	).Query(func(rows pgx.Rows) (err error) {
-		*fresh, err = pgx.AppendRows(*fresh, rows, pgx.RowTo[wire.NodeID])
+		*newlyMalicious, err = pgx.AppendRows(*newlyMalicious, rows, pgx.RowTo[wire.NodeID])
 		return err
 	})
 }
@@ -122,14 +123,14 @@ func StorePoets(ctx context.Context, db store.Execer, rows []PoetProof) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	return store.Exec(ctx, db, statement("insert_poets"),
-		store.Column(rows, func(p *PoetProof) []byte { return p.Ref[:] }),
-		store.Column(rows, func(p *PoetProof) int64 { return int64(p.Leaves) }),
-		store.Column(rows, func(p *PoetProof) []byte { return p.Statement[:] }),
-		store.Column(rows, func(p *PoetProof) []byte { return nonNil(p.ServiceID) }),
-		store.Column(rows, func(p *PoetProof) []byte { return nonNil(p.RoundID) }),
-		store.Column(rows, func(p *PoetProof) []byte { return p.Bytes }),
-	)
+	return store.Exec(ctx, db, statement("insert_poets"), pgx.StrictNamedArgs{
+		"refs":        store.Column(rows, func(p *PoetProof) []byte { return p.Ref[:] }),
+		"leaves":      store.Column(rows, func(p *PoetProof) int64 { return int64(p.Leaves) }),
+		"statements":  store.Column(rows, func(p *PoetProof) []byte { return p.Statement[:] }),
+		"service_ids": store.Column(rows, func(p *PoetProof) []byte { return nonNil(p.ServiceID) }),
+		"round_ids":   store.Column(rows, func(p *PoetProof) []byte { return nonNil(p.RoundID) }),
+		"blobs":       store.Column(rows, func(p *PoetProof) []byte { return p.Bytes }),
+	})
 }
 
 func nonNil(b []byte) []byte {

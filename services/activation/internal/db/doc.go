@@ -1,6 +1,11 @@
 // Package db has activation's tables: their migrations, and the statements that read and
 // write them for whole batches.
 //
+// The tables of ATXs and of malicious identities are feeds: each row has a sequence number, by which other services
+// follow them. The Heads are the highest of these numbers. A post is one identity's share in an ATX; only a merged ATX
+// has several. A recovery from a checkpoint archives the tables in another schema, and preserves the ATXs that local
+// identities build on, to be validated again.
+//
 // Reading. A Loader collects the queries of a batch and sends them in one round trip.
 // Results arrive through callbacks, which are not called for absent rows.
 //

@@ -56,15 +56,28 @@ func (l *Loader) query(name string, n int, into []any, each func(), args ...any)
 	})
 }
 
-// ATXs reads rows.
-func (l *Loader) ATXs(ids []wire.ATXID, each func(*atx.Row)) {
-	var r atx.Row
-	l.query("load_atxs", len(ids), []any{&r.ID, &r.PublishEpoch, &r.NodeID, &r.Coinbase, &r.Weight, &r.BaseHeight,
-		&r.Ticks, &r.Sequence, &r.VRFNonce, &r.EffectiveUnits, &r.Commitment, &r.MarriageATX, &r.Received, &r.Validity},
-		func() { each(new(r)) }, ids)
+// queryByName queues a statement about some keys, unless there are none. It reads the columns of each row into the
+// fields of T that have their names.
+func queryByName[T, K any](l *Loader, name string, keys []K, each func(*T)) {
+	if len(keys) == 0 {
+		return
+	}
+	l.batch.Queue(statement(name), keys).Query(func(rows pgx.Rows) error {
+		all, err := pgx.CollectRows(rows, pgx.RowToAddrOfStructByName[T])
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		for _, row := range all {
+			each(row)
+		}
+		return nil
+	})
 }
 
-// Blobs reads ATXs as they were received; those of a checkpoint have none.
+// ATXs reads the rows of ATXs.
+func (l *Loader) ATXs(ids []wire.ATXID, each func(*atx.Row)) { queryByName(l, "load_atxs", ids, each) }
+
+// Blobs reads ATXs as they were received. The ATXs of a checkpoint have no blobs.
 func (l *Loader) Blobs(ids []wire.ATXID, each func(wire.ATXID, []byte)) {
 	var blob []byte
 	var id wire.ATXID
@@ -80,10 +93,11 @@ func (l *Loader) Units(ids []wire.ATXID, each func(NodeATX, uint32)) {
 
 // Posts reads the shares of ATXs, each ATX's in its order.
 func (l *Loader) Posts(ids []wire.ATXID, each func(wire.ATXID, atx.Post)) {
-	var p atx.Post
-	var id wire.ATXID
-	l.query("load_posts", len(ids), []any{&id, &p.NodeID, &p.Previous, &p.PrevIndex, &p.Units}, func() { each(id, p) },
-		ids)
+	type row struct {
+		atx.Post
+		ATX wire.ATXID
+	}
+	queryByName(l, "load_posts", ids, func(r *row) { each(r.ATX, r.Post) })
 }
 
 // Commitments reads the commitment of each identity's newest ATX with one, and
@@ -144,7 +158,7 @@ func (l *Loader) PoetRefs(refs []wire.PoetProofRef, each func(wire.PoetProofRef)
 	l.Poets(refs, func(ref wire.PoetProofRef, _ atx.PoetProof) { each(ref) })
 }
 
-// Touched reads whether an ATX after some heads has one of the ids, is of one of the identities, or may concern any.
+// Touched calls found if an ATX that was stored since some heads has one of the ids, or may concern one of the nodes.
 func (l *Loader) Touched(since Heads, ids []wire.ATXID, nodes []wire.NodeID, found func()) {
 	l.query("touched", len(nodes), nil, found, since.ATXs, ids, nodes)
 }

@@ -47,9 +47,7 @@ func (l *Loader) nodes(name string, nodes []wire.NodeID, each func(wire.NodeID))
 
 // Marriages reads the rows of married identities.
 func (l *Loader) Marriages(nodes []wire.NodeID, each func(atx.Marriage)) {
-	var m atx.Marriage
-	l.query("load_marriages", len(nodes), []any{&m.NodeID, &m.ID, &m.ATX, &m.Index, &m.Target, &m.Signature},
-		func() { each(m) }, nodes)
+	queryByName(l, "load_marriages", nodes, func(m *atx.Marriage) { each(*m) })
 }
 
 // MarriageSets reads the members of sets, each set's in the order of insertion.

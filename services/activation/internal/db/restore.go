@@ -16,22 +16,23 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// LocalTx reads what this node's identities build on.
+// LocalTx reads what this node's identities build on. An identity whose preserved ATXs still wait for validation has a
+// second entry, for the last of these ATXs.
 func LocalTx(ctx context.Context, tx pgx.Tx, versions atx.Versions) ([]checkpoint.Local, error) {
-	waiting, err := lastPreserved(ctx, tx, versions)
+	preserved, err := lastPreserved(ctx, tx, versions)
 	if err != nil {
 		return nil, err
 	}
-	var out []checkpoint.Local
-	err = store.Query[checkpoint.Local](ctx, tx, statement("own")).Into(func(l *checkpoint.Local) []any {
-		return []any{&l.Smesher, &l.Latest, &l.Commitment, &l.Positioning}
-	}).Each(func(own checkpoint.Local) {
-		out = append(out, own)
-		if last, ok := waiting[own.Smesher]; ok {
-			out = append(out, checkpoint.Local{Smesher: own.Smesher, Latest: last.ID})
+	query := store.Query[checkpoint.Local](ctx, tx, statement("local_identities")).
+		Into(func(l *checkpoint.Local) []any { return []any{&l.Smesher, &l.Latest, &l.Commitment, &l.Positioning} })
+	var all []checkpoint.Local
+	err = query.Each(func(local checkpoint.Local) {
+		all = append(all, local)
+		if last, ok := preserved[local.Smesher]; ok {
+			all = append(all, checkpoint.Local{Smesher: local.Smesher, Latest: last.ID})
 		}
 	})
-	return out, err
+	return all, err
 }
 
 // lastPreserved returns each identity's last ATX among those that an import or a recovery has left for the next start.
@@ -45,9 +46,9 @@ func lastPreserved(ctx context.Context, tx pgx.Tx, versions atx.Versions) (map[w
 }
 
 // archived returns a subquery of the ATXs in an archived schema, also those that were not validated yet.
-func archived(aside string) string {
+func archived(archive string) string {
 	return fmt.Sprintf(`(SELECT id, received, blob FROM %[1]s.atxs LEFT JOIN %[1]s.atx_blobs USING (seq)
-		UNION ALL SELECT id, received, blob FROM %[1]s.preserved)`, pgx.Identifier{aside}.Sanitize())
+		UNION ALL SELECT id, received, blob FROM %[1]s.preserved)`, pgx.Identifier{archive}.Sanitize())
 }
 
 // ErrNoATX is returned for the links of an ATX that is not stored.
@@ -60,10 +61,10 @@ func StoredTx(ctx context.Context, tx pgx.Tx, id wire.ATXID) (bool, error) {
 
 // LinksTx reads what an ATX of the archived schema refers to.
 func LinksTx(
-	ctx context.Context, tx pgx.Tx, aside string, id wire.ATXID, golden wire.ATXID, versions atx.Versions,
+	ctx context.Context, tx pgx.Tx, archive string, id wire.ATXID, golden wire.ATXID, versions atx.Versions,
 ) (checkpoint.Links, error) {
 	blob, err := store.Query[[]byte](ctx, tx,
-		"SELECT blob FROM "+archived(aside)+" AS a WHERE id = $1 ORDER BY blob IS NULL LIMIT 1",
+		"SELECT blob FROM "+archived(archive)+" AS a WHERE id = $1 ORDER BY blob IS NULL LIMIT 1",
 		id).One()
 	if store.NotFound(err) {
 		return checkpoint.Links{}, ErrNoATX
@@ -84,11 +85,11 @@ func LinksTx(
 
 // PreserveTx copies ATXs and PoET proofs from the archived schema: the ATXs to be validated again,
 // the proofs as they are. Proofs that pending ATXs of local identities refer to are copied, too.
-func PreserveTx(ctx context.Context, tx pgx.Tx, aside string, p *checkpoint.Preserved) error {
-	from := pgx.Identifier{aside}.Sanitize()
+func PreserveTx(ctx context.Context, tx pgx.Tx, archive string, p *checkpoint.Preserved) error {
+	from := pgx.Identifier{archive}.Sanitize()
 	if _, err := tx.Exec(ctx, `INSERT INTO preserved (id, received, blob)
 		SELECT a.* FROM unnest($1::bytea[]) WITH ORDINALITY AS w (id, n),
-		LATERAL (SELECT * FROM `+archived(aside)+` AS a WHERE a.id = w.id AND blob IS NOT NULL LIMIT 1) AS a
+		LATERAL (SELECT * FROM `+archived(archive)+` AS a WHERE a.id = w.id AND blob IS NOT NULL LIMIT 1) AS a
 		ORDER BY w.n`,
 		p.ATXs); err != nil {
 		return fmt.Errorf("preserve ATXs: %w", err)
@@ -101,20 +102,25 @@ func PreserveTx(ctx context.Context, tx pgx.Tx, aside string, p *checkpoint.Pres
 	return nil
 }
 
-// RestoreTx writes a batch of a checkpoint after the place seq of the feed. version returns that of ATXs by their
-// publish epoch.
-func RestoreTx(ctx context.Context, tx pgx.Tx, s *checkpoint.Batch, seq int64, version func(wire.EpochID) uint8) error {
-	rows := make([]ATX, len(s.ATXs))
+// RestoreTx writes the ATXs and marriages in a batch of a checkpoint. The ATXs follow lastSeq in the feed.
+func RestoreTx(
+	ctx context.Context, tx pgx.Tx, batch *checkpoint.Batch, lastSeq int64, versionAt func(wire.EpochID) uint8,
+) error {
+	rows := make([]ATX, len(batch.ATXs))
 	for i := range rows {
-		rows[i] = restored(&s.ATXs[i])
-		rows[i].Seq, rows[i].Version = seq+int64(i)+1, version(s.ATXs[i].PublishEpoch)
+		rows[i] = restored(&batch.ATXs[i])
+		rows[i].Seq = lastSeq + 1 + int64(i)
+		rows[i].Version = versionAt(batch.ATXs[i].PublishEpoch)
 	}
-	if err := CopyATXsTx(ctx, tx, rows); err != nil || len(s.Marriages) == 0 {
+	if err := CopyATXsTx(ctx, tx, rows); err != nil {
 		return err
 	}
+	if len(batch.Marriages) == 0 {
+		return nil
+	}
 	change := new(atx.MarriageChange)
-	for i := range s.Marriages {
-		m := &s.Marriages[i]
+	for i := range batch.Marriages {
+		m := &batch.Marriages[i]
 		if m.Index < 0 || m.Index > math.MaxInt16 {
 			return fmt.Errorf("%w: marriage %d has an index of %d", checkpoint.ErrStore, m.ID, m.Index)
 		}

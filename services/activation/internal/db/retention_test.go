@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func TestPruneBodies_RetainsRecentAndLocalOnes(t *testing.T) {
+func TestPruneBodies_KeepsRecentAndLocalOnes(t *testing.T) {
 	h := newHistory(t)
 	local := historic(7, 0).Row.NodeID
 	h.exec(fmt.Sprintf(`INSERT INTO signing_records (node_id) VALUES ('\x%x')`, local[:]))

@@ -12,10 +12,13 @@ import (
 
 // MergeScheduleTx stores the option and the last challenge of a state, each unless the row has a newer one. It
 // returns the row.
-func MergeScheduleTx(
-	ctx context.Context, tx pgx.Tx, id wire.NodeID, st *schedule.State,
-) (schedule.State, error) {
-	return store.Query[schedule.State](ctx, tx, statement("merge_schedule"), id, st.Option, st.Assigned, st.Changed,
-		st.Last).
-		Into(func(s *schedule.State) []any { return []any{&s.Option, &s.Assigned, &s.Changed, &s.Last} }).One()
+func MergeScheduleTx(ctx context.Context, tx pgx.Tx, id wire.NodeID, state *schedule.State) (schedule.State, error) {
+	query := store.Query[schedule.State](ctx, tx, statement("merge_schedule"), pgx.StrictNamedArgs{
+		"node_id":        id,
+		"option":         state.Option,
+		"assigned":       state.Assigned,
+		"changed":        state.Changed,
+		"last_challenge": state.Last,
+	})
+	return query.Into(func(s *schedule.State) []any { return []any{&s.Option, &s.Assigned, &s.Changed, &s.Last} }).One()
 }

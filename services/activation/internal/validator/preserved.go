@@ -21,40 +21,49 @@ const preservedBatch = 256
 // already are accepted.
 func (v *Validator) Recover(ctx context.Context) error {
 	for {
-		rows, err := db.ReadPreserved(ctx, v.deps.DB, preservedBatch)
-		if err != nil || len(rows) == 0 {
+		batch, err := db.ReadPreserved(ctx, v.deps.DB, preservedBatch)
+		if err != nil || len(batch) == 0 {
 			return err
 		}
-		items := make([]intake.Item, len(rows))
-		epoch := v.calendar.EpochAt(v.deps.Now())
-		for i := range rows {
-			// No peer has confirmed the clock yet. One that is behind would have the only copy of an ATX deleted.
-			if m, err := atx.Decode(rows[i].Blob, v.cfg.Network.ATXVersions); err == nil {
-				epoch = max(epoch, m.PublishEpoch())
-			}
-			items[i] = intake.Item{
-				Blob: rows[i].Blob, Source: atx.Source{Sync: true, Expected: wire.Hash32(rows[i].ID)},
-				Received: time.Unix(0, rows[i].Received),
-			}
-		}
-		results, err := v.intake.Handle(ctx, items, epoch)
-		if err != nil {
+		if err := v.validatePreserved(ctx, batch); err != nil {
 			return err
 		}
-		accepted := 0
-		for i := range results {
-			if results[i].Action == validation.Accept || errors.Is(results[i].Err, atx.ErrKnown) {
-				accepted++
-				continue
-			}
-			if results[i].Action == validation.Unknown && !errors.Is(results[i].Err, atx.ErrMissing) {
-				return fmt.Errorf("validate preserved ATX %s: %w", rows[i].ID, results[i].Err)
-			}
-			v.deps.Log.Warn("preserved ATX rejected", "atx", rows[i].ID, "err", results[i].Err)
-		}
-		v.deps.Log.Info("preserved ATXs validated", "accepted", accepted, "total", len(rows))
-		if err := db.DeletePreserved(ctx, v.deps.DB, rows[len(rows)-1].Place); err != nil {
+		if err := db.DeletePreserved(ctx, v.deps.DB, batch[len(batch)-1].Place); err != nil {
 			return err
 		}
 	}
+}
+
+// validatePreserved stores the valid ATXs of a batch, and logs the others. It fails only for an internal error.
+func (v *Validator) validatePreserved(ctx context.Context, batch []db.Preserved) error {
+	items := make([]intake.Item, len(batch))
+	epoch := v.calendar.EpochAt(v.deps.Now())
+	for i, row := range batch {
+		// No peer has confirmed the clock yet. If it is behind, the only copy of an ATX would be rejected as too early.
+		if decoded, err := atx.Decode(row.Blob, v.cfg.Network.ATXVersions); err == nil {
+			epoch = max(epoch, decoded.PublishEpoch())
+		}
+		items[i] = intake.Item{
+			Blob:     row.Blob,
+			Source:   atx.Source{Sync: true, Expected: wire.Hash32(row.ID)},
+			Received: time.Unix(0, row.Received),
+		}
+	}
+	outcomes, err := v.intake.Handle(ctx, items, epoch)
+	if err != nil {
+		return err
+	}
+	accepted := 0
+	for i := range outcomes {
+		switch outcome := &outcomes[i]; {
+		case outcome.Action == validation.Accept, errors.Is(outcome.Err, atx.ErrKnown):
+			accepted++
+		case outcome.Action == validation.Unknown && !errors.Is(outcome.Err, atx.ErrMissing):
+			return fmt.Errorf("validate preserved ATX %s: %w", batch[i].ID, outcome.Err)
+		default:
+			v.deps.Log.Warn("preserved ATX rejected", "atx", batch[i].ID, "err", outcome.Err)
+		}
+	}
+	v.deps.Log.Info("preserved ATXs validated", "accepted", accepted, "total", len(batch))
+	return nil
 }

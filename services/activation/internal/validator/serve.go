@@ -18,8 +18,12 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
-// So many ATXs wait for validation, and are validated together.
-const gossipQueue, syncQueue, maxBatch = 4096, 8192, 1024
+// Limits of the ATXs that wait for validation, and that are validated together.
+const (
+	gossipQueue = 4096
+	syncQueue   = 8192
+	maxBatch    = 1024
+)
 
 // Limits of queues in bytes.
 const (
@@ -54,7 +58,7 @@ func fetchedATX(o contract.FetchedObject, at time.Time) intake.Item {
 	return intake.Item{Blob: o.Body, Source: atx.Source{Sync: true, Expected: o.Hash}, Received: at}
 }
 
-// validateATXs handles a batch. A repeat finds the ATX stored, or validates it again.
+// validateATXs returns the handler for batches of ATXs from one source. A repeat finds the ATX stored, or fails again.
 func validateATXs[Req any](
 	v *Validator, item func(Req, time.Time) intake.Item,
 ) bus.BatchHandler[Req, validation.Result] {
@@ -103,27 +107,31 @@ func outliveDeadline(ctx context.Context) (context.Context, context.CancelFunc) 
 
 var notSynced = validation.Result{Action: validation.Ignore, Rule: "not_synced"}
 
-func replyAll[Req any](calls []*bus.Call[Req, validation.Result], j validation.Result) {
+func replyAll[Req any](calls []*bus.Call[Req, validation.Result], result validation.Result) {
 	for _, call := range calls {
-		call.Reply(j)
+		call.Reply(result)
 	}
 }
 
-func (v *Validator) replyATX(reply func(validation.Result), fail func(error), out *atx.Outcome) {
-	j, err := validation.Of(out.Action, out.Err, out.Missing.Objects()...)
-	v.deps.Metrics.Validated("atx", j.Action.String(), j.Rule)
+// replyATX replies with an ATX's validation result, or fails the call after an internal error.
+func (v *Validator) replyATX(reply func(validation.Result), fail func(error), outcome *atx.Outcome) {
+	result, err := validation.Of(outcome.Action, outcome.Err, outcome.Missing.Objects()...)
+	v.deps.Metrics.Validated("atx", result.Action.String(), result.Rule)
 	if err != nil {
 		v.deps.Log.Error("ATX validation failed", "err", err)
 		fail(err)
 		return
 	}
-	// Once the rule has an epoch, nothing is left to do, although anyone can still publish for the epochs before it.
-	if e := out.Effects; e != nil && e.Weak && v.cfg.Network.Post.DistinctFrom == 0 && !v.cfg.SkipPosts {
+	// The warning asks the network to schedule the rule against weak proofs, so it ends once that rule has an epoch.
+	warnOfWeakPosts := v.cfg.Network.Post.DistinctFrom == 0 && !v.cfg.SkipPosts
+	isWeak := outcome.Effects != nil && outcome.Effects.Weak
+	if isWeak && warnOfWeakPosts {
+		row := outcome.Effects.Row
 		v.deps.Metrics.WeakPosts.Inc()
-		v.deps.Log.Warn("ATX with a weak PoST proof accepted", telemetry.KeySmesher, e.Row.NodeID,
-			telemetry.KeyEpoch, e.Row.PublishEpoch, "units", e.Row.EffectiveUnits)
+		v.deps.Log.Warn("ATX with a weak PoST proof accepted", telemetry.KeySmesher, row.NodeID,
+			telemetry.KeyEpoch, row.PublishEpoch, "units", row.EffectiveUnits)
 	}
-	reply(j)
+	reply(result)
 }
 
 // failAll replies to all calls of a batch with an internal error.
@@ -148,15 +156,15 @@ func (v *Validator) validatePoets(ctx context.Context, calls []*bus.Call[contrac
 		return
 	}
 	for i, call := range calls {
-		j := validation.Result{Action: validation.Accept}
+		result := validation.Result{Action: validation.Accept}
 		if e, ok := errors.AsType[*poet.RuleError](results[i]); ok {
-			j = validation.Result{Action: validation.Ignore, Rule: string(e.Rule), Detail: e.Error()}
+			result = validation.Result{Action: validation.Ignore, Rule: string(e.Rule), Detail: e.Error()}
 		} else if results[i] != nil {
 			call.Fail(results[i])
 			continue
 		}
-		v.deps.Metrics.Validated("poet", j.Action.String(), j.Rule)
-		call.Reply(j)
+		v.deps.Metrics.Validated("poet", result.Action.String(), result.Rule)
+		call.Reply(result)
 	}
 }
 
@@ -164,8 +172,8 @@ func gossipedProof(m contract.PeerMessage, at time.Time) intake.ProofItem {
 	return intake.ProofItem{Body: m.Body, Received: at}
 }
 
-// reportedProof is to be published, except that of hare's messages, which peers have seen (spec 04
-// §15.4).
+// reportedProof returns the item for a proof that this node's consensus has made. The proof is gossiped, unless it is
+// about hare messages, which the peers have seen themselves (spec 04 §15.4).
 func reportedProof(p wire.MalfeasanceProof, at time.Time) intake.ProofItem {
 	return intake.ProofItem{
 		Body: codec.MustEncode(&wire.MalfeasanceGossip{MalfeasanceProof: p}), Reported: true,
@@ -187,7 +195,8 @@ func validateProofs[Req any](
 		for i, call := range calls {
 			items[i] = item(call.Request, now)
 		}
-		if !items[0].Sync && !items[0].Reported && !v.deps.Listening() {
+		fromGossip := !items[0].Sync && !items[0].Reported
+		if fromGossip && !v.deps.Listening() {
 			replyAll(calls, notSynced)
 			return
 		}
@@ -203,17 +212,18 @@ func validateProofs[Req any](
 	}
 }
 
-func (v *Validator) replyProof(reply func(validation.Result), fail func(error), out *malfeasance.Outcome) {
-	r, err := validation.Of(out.Action, out.Err)
+// replyProof replies with a malfeasance proof's validation result, and logs if the proof is against a local identity.
+func (v *Validator) replyProof(reply func(validation.Result), fail func(error), outcome *malfeasance.Outcome) {
+	result, err := validation.Of(outcome.Action, outcome.Err)
 	if err != nil {
 		v.deps.Log.Error("malfeasance proof validation failed", "err", err)
 		fail(err)
 		return
 	}
-	if out.Effects != nil && v.deps.Keys.HasKey(out.Effects.NodeID) {
+	if outcome.Effects != nil && v.deps.Keys.HasKey(outcome.Effects.NodeID) {
 		v.deps.Metrics.States.WithLabelValues(signing.Malicious.String()).Inc()
-		v.deps.Log.Error("identity retired: proven malicious", telemetry.KeySmesher, out.Effects.NodeID)
+		v.deps.Log.Error("identity retired: proven malicious", telemetry.KeySmesher, outcome.Effects.NodeID)
 	}
-	v.deps.Metrics.Validated("malfeasance", r.Action.String(), r.Rule)
-	reply(r)
+	v.deps.Metrics.Validated("malfeasance", result.Action.String(), result.Rule)
+	reply(result)
 }

@@ -80,7 +80,7 @@ func New(cfg *config.Config, deps Deps) (*Validator, error) {
 		deps.Log.Warn("PoST proofs are not verified: any peer can claim any weight",
 			"setting", "smeshing-opts-verifying-disable")
 	} else if cfg.Network.Post.K3 >= cfg.Network.Post.K2 {
-		validity = atx.ValidityValid
+		validity = atx.ValidityValid // the sample of K3 labels is the whole proof
 	}
 	genesis := cfg.Network.Genesis.ID()
 	v.intake = intake.New(deps.DB, intake.Config{

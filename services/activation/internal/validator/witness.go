@@ -16,24 +16,25 @@ func (v *Validator) witness(ctx context.Context, items []intake.Item, outcomes [
 	var seen []guard.Sighting
 	for i := range outcomes {
 		out := &outcomes[i]
-		stored := out.Effects != nil && out.Effects.Row != nil && v.deps.Keys.HasKey(out.Effects.Row.NodeID)
-		if !stored && !errors.Is(out.Err, atx.ErrLocalDoublePublish) && !errors.Is(out.Err, atx.ErrLocalWrongPrevious) {
+		storedForLocal := out.Effects != nil && out.Effects.Row != nil && v.deps.Keys.HasKey(out.Effects.Row.NodeID)
+		conflicts := errors.Is(out.Err, atx.ErrLocalDoublePublish) || errors.Is(out.Err, atx.ErrLocalWrongPrevious)
+		if !storedForLocal && !conflicts {
 			continue
 		}
-		m, err := atx.Decode(items[i].Blob, v.cfg.Network.ATXVersions)
+		decoded, err := atx.Decode(items[i].Blob, v.cfg.Network.ATXVersions)
 		if err != nil {
 			return err
 		}
-		request := signing.Request(signing.SignATXv2{ATX: m.V2})
-		if m.V1 != nil {
-			request = signing.SignATXv1{ATX: m.V1}
+		request := signing.Request(signing.SignATXv2{ATX: decoded.V2})
+		if decoded.V1 != nil {
+			request = signing.SignATXv1{ATX: decoded.V1}
 		}
-		s := guard.Sighting{NodeID: m.NodeID(), Slot: request.Slot(), Gossiped: !items[i].Source.Sync}
-		if s.Hash, err = signing.SigningHash(genesis[:], request); err != nil {
+		sighting := guard.Sighting{NodeID: decoded.NodeID(), Slot: request.Slot(), Gossiped: !items[i].Source.Sync}
+		if sighting.Hash, err = signing.SigningHash(genesis[:], request); err != nil {
 			return err
 		}
-		if v.deps.Keys.HasKey(s.NodeID) {
-			seen = append(seen, s)
+		if v.deps.Keys.HasKey(sighting.NodeID) {
+			seen = append(seen, sighting)
 		}
 	}
 	return v.deps.Keys.Witness(ctx, seen...)

@@ -1,17 +1,28 @@
 -- name: candidates
 -- Equal heights are in no particular order, because an epoch has millions of them.
--- If only valid ones are wanted ($3), the condition on the epoch fits no index but atxs_valid.
-SELECT id, base_height, tick_count, validity = 1 OR received = 0
+-- An ATX without a time of arrival comes from a checkpoint, and counts as valid.
+SELECT id, base_height, tick_count, validity = @valid OR received = 0 AS known_valid
 FROM atxs AS a
-WHERE CASE WHEN $3 THEN publish_epoch + 0 ELSE publish_epoch END = (SELECT max(publish_epoch) FROM atxs WHERE publish_epoch <= $1::bigint)
-	AND (validity = 1 OR received = 0 OR validity = 0 AND NOT $3)
+WHERE publish_epoch = (SELECT max(publish_epoch) FROM atxs WHERE publish_epoch <= @last_epoch::bigint)
+	AND (validity = @valid OR received = 0 OR validity = @unverified)
 	AND NOT EXISTS (SELECT FROM malicious AS m WHERE m.node_id = a.node_id)
 	AND NOT EXISTS (SELECT FROM malfeasance_v2 AS m WHERE m.node_id = a.node_id)
 ORDER BY height_key(base_height, tick_count) DESC
-LIMIT $2
+LIMIT @limit
+
+-- name: valid_candidates
+-- These are the candidates that are known to be valid. With "+ 0", the epoch fits no index but atxs_valid.
+SELECT id, base_height, tick_count, true AS known_valid
+FROM atxs AS a
+WHERE publish_epoch + 0 = (SELECT max(publish_epoch) FROM atxs WHERE publish_epoch <= @last_epoch::bigint)
+	AND (validity = @valid OR received = 0)
+	AND NOT EXISTS (SELECT FROM malicious AS m WHERE m.node_id = a.node_id)
+	AND NOT EXISTS (SELECT FROM malfeasance_v2 AS m WHERE m.node_id = a.node_id)
+ORDER BY height_key(base_height, tick_count) DESC
+LIMIT @limit
 
 -- name: load_atxs
-SELECT id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence, vrf_nonce,
+SELECT id, publish_epoch, node_id, coinbase, weight, base_height, tick_count AS ticks, sequence, vrf_nonce,
 	effective_units, commitment, marriage_atx, received, validity
 FROM atxs
 WHERE id = ANY ($1::bytea[])
@@ -63,15 +74,20 @@ UPDATE atxs SET validity = m.validity
 FROM unnest($1::bytea[], $2::smallint[]) AS m (id, validity)
 WHERE atxs.id = m.id
 
--- name: own
+-- name: local_identities
 SELECT o.node_id, p.atx, coalesce(c.commitment, i.commitment), c.positioning
-FROM (SELECT node_id FROM steps UNION SELECT node_id FROM initializations UNION SELECT node_id FROM initial_posts UNION SELECT node_id FROM challenges
-	UNION SELECT node_id FROM signing_records) AS o
+FROM (
+	SELECT node_id FROM steps
+	UNION SELECT node_id FROM initializations
+	UNION SELECT node_id FROM initial_posts
+	UNION SELECT node_id FROM challenges
+	UNION SELECT node_id FROM signing_records
+) AS o
 LEFT JOIN challenges c USING (node_id)
 LEFT JOIN initializations i USING (node_id)
 LEFT JOIN LATERAL (
 	SELECT atx
-	FROM last_posts_of(o.node_id, 4294967296)
+	FROM last_posts_of(o.node_id, 1::bigint << 32) -- above every epoch
 	ORDER BY publish_epoch DESC, seq DESC
 	LIMIT 1
 ) AS p ON true

@@ -1,5 +1,10 @@
 -- name: insert_action
--- The result of an action has the action's id in major.
+INSERT INTO audit (event, detail)
+VALUES ('action', $1)
+RETURNING id
+
+-- name: insert_action_result
+-- The column major refers to the row of the action.
 INSERT INTO audit (event, major, detail)
-VALUES (CASE WHEN $1::bigint = 0 THEN 'action' ELSE 'action_result' END, nullif($1, 0), $2)
+VALUES ('action_result', $1, $2)
 RETURNING id

@@ -1,7 +1,8 @@
 -- name: insert_marriages
 INSERT INTO marriages (node_id, marriage_id, atx, place, target, signature)
 SELECT node_id, marriage_id, atx, place, target, signature
-FROM unnest($1::bytea[], $2::bigint[], $3::bytea[], $4::smallint[], $5::bytea[], $6::bytea[])
+FROM unnest(@node_ids::bytea[], @marriage_ids::bigint[], @atxs::bytea[], @places::smallint[], @targets::bytea[],
+		@signatures::bytea[])
 	WITH ORDINALITY AS m (node_id, marriage_id, atx, place, target, signature, n)
 ORDER BY n
 
@@ -18,7 +19,7 @@ WHERE marriage_id = ANY ($1::bigint[])
 ORDER BY marriage_id, seq
 
 -- name: load_marriages
-SELECT node_id, marriage_id, atx, place, target, signature
+SELECT node_id, marriage_id AS id, atx, place AS index, target, signature
 FROM marriages
 WHERE node_id = ANY ($1::bytea[])
 

@@ -1,6 +1,8 @@
 -- name: insert_poets
 INSERT INTO poet_proofs (ref, leaves, statement, service_id, round_id, blob)
-SELECT * FROM unnest($1::bytea[], $2::bigint[], $3::bytea[], $4::bytea[], $5::bytea[], $6::bytea[])
+SELECT *
+FROM unnest(@refs::bytea[], @leaves::bigint[], @statements::bytea[], @service_ids::bytea[], @round_ids::bytea[],
+	@blobs::bytea[])
 ON CONFLICT (ref) DO NOTHING
 
 -- name: load_poets

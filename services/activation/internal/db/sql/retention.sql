@@ -1,15 +1,15 @@
 -- name: prune_bodies
--- One batch of the oldest epoch that has ATXs after its pruned_seq.
--- An old ATX that arrived after the first one of the previous epoch is retained like a new one. No other node may
+-- Deletes the bodies of one batch of the oldest epoch that has ATXs after its pruned_seq.
+-- An old ATX that arrived after the first one of the previous epoch is kept like a new one. No other node may
 -- have it yet, and a local ATX may come to depend on it.
 WITH newest AS (
-	SELECT least($1::bigint, max(publish_epoch)) AS epoch FROM atx_epochs
+	SELECT least(@current_epoch::bigint, max(publish_epoch)) AS epoch FROM atx_epochs
 ), due AS (
 	SELECT publish_epoch, pruned_seq, late.seq AS late_seq
 	FROM atx_epochs AS e, newest, LATERAL (
 		SELECT seq FROM atxs WHERE publish_epoch >= newest.epoch - 1 ORDER BY publish_epoch, seq LIMIT 1
 	) AS late
-	WHERE publish_epoch < newest.epoch - $2::bigint AND pruned_seq < last_seq AND late.seq > (
+	WHERE publish_epoch < newest.epoch - @kept_epochs::bigint AND pruned_seq < last_seq AND late.seq > (
 		SELECT seq FROM atxs AS a
 		WHERE (a.publish_epoch, a.seq) > (e.publish_epoch, e.pruned_seq)
 		ORDER BY a.publish_epoch, a.seq
@@ -25,7 +25,7 @@ WITH newest AS (
 		FROM atxs
 		WHERE (publish_epoch, seq) > (due.publish_epoch, due.pruned_seq) AND publish_epoch <= due.publish_epoch
 		ORDER BY publish_epoch, seq
-		LIMIT $3
+		LIMIT @batch_size
 	) AS a
 	WHERE a.seq < due.late_seq
 ), deleted AS (

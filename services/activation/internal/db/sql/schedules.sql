@@ -1,5 +1,6 @@
 -- name: merge_schedule
-INSERT INTO identity_schedules AS s VALUES ($1, $2, $3, $4, $5)
+INSERT INTO identity_schedules AS s (node_id, option, assigned, changed, last_challenge)
+VALUES (@node_id, @option, @assigned, @changed, @last_challenge)
 ON CONFLICT (node_id) DO UPDATE SET
 	option = CASE WHEN excluded.changed > s.changed THEN excluded.option ELSE s.option END,
 	changed = greatest(excluded.changed, s.changed),

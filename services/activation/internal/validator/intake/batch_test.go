@@ -182,7 +182,7 @@ const contents = `SELECT (SELECT coalesce(string_agg(a::text, ',' ORDER BY seq),
 	FROM (atxs JOIN atx_blobs USING (seq)) a) || (SELECT coalesce(string_agg(p::text, ',' ORDER BY seq, place), '')
 	FROM posts p) || (SELECT coalesce(string_agg(m::text, ',' ORDER BY seq), '') FROM malicious m)`
 
-// However ATXs are split into batches, results and rows are those of single ATXs.
+// However ATXs are split into batches, results and rows are the same as for single ATXs.
 func TestHandle_BatchesMatchSingles_Integration(t *testing.T) {
 	url := storetest.URL(t, schema)
 	database, admin := storetest.Open(t, url, "activation"), storetest.Open(t, url, "")

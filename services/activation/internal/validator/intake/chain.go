@@ -23,8 +23,8 @@ type Trust struct {
 
 // VerifyChains verifies all labels of ATXs and of those that they build on (spec 04 §11.3), and
 // stores the results, so that nothing is verified twice. It returns whether each of ids is valid;
-// with first it stops at the first valid one.
-func (in *Intake) VerifyChains(ctx context.Context, ids []wire.ATXID, trust Trust, first bool) ([]bool, error) {
+// with stopAtValid it stops at the first valid one.
+func (in *Intake) VerifyChains(ctx context.Context, ids []wire.ATXID, trust Trust, stopAtValid bool) ([]bool, error) {
 	view := newView(ctx, in.db, in.isLocal, len(ids))
 	chain := &atx.Chain{Rules: in.rules, State: view, Proofs: &inline{in, ctx}, Trusted: trust.Identity}
 	if !trust.Before.IsZero() {
@@ -33,13 +33,16 @@ func (in *Intake) VerifyChains(ctx context.Context, ids []wire.ATXID, trust Trus
 	valid := make([]bool, len(ids))
 	var err error
 	for i, id := range ids {
-		if valid[i], err = chain.Verify(id); err != nil || valid[i] && first {
+		if valid[i], err = chain.Verify(id); err != nil {
+			break
+		}
+		if valid[i] && stopAtValid {
 			break
 		}
 	}
 	// Results are stored even if ctx has ended.
-	mark := db.MarkValidity(context.WithoutCancel(ctx), in.db, chain.Marks)
-	if err = errors.Join(err, mark); err != nil {
+	storeErr := db.MarkValidity(context.WithoutCancel(ctx), in.db, chain.Marks)
+	if err = errors.Join(err, storeErr); err != nil {
 		return valid, fmt.Errorf("verify chains: %w", err)
 	}
 	return valid, nil

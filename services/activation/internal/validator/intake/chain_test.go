@@ -115,7 +115,7 @@ func (c *chain) next(t testing.TB) (db.PoetProof, []Item) {
 	return db.PoetProof{Ref: ref, Leaves: 10_000, Statement: wire.Hash32(root), Bytes: []byte{1}}, items
 }
 
-// post is as long as those of mainnet.
+// post is as long as a PoST proof of mainnet.
 func (c *chain) post(i int) *wire.PostV1 {
 	if c.proof != nil {
 		return c.proof

@@ -15,7 +15,7 @@ func (in *Intake) Check(ctx context.Context, items []Item, current wire.EpochID)
 	if err := in.decode(ctx, items, entries); err != nil {
 		return nil, err
 	}
-	pending := arrange(entries, in.rules.Params.Golden)
+	pending := dependencyOrder(entries, in.rules.Params.Golden)
 	for _, e := range pending {
 		e.signed = true
 		e.msg.SetSignature(true)
@@ -24,12 +24,13 @@ func (in *Intake) Check(ctx context.Context, items []Item, current wire.EpochID)
 	if err != nil {
 		return nil, err
 	}
-	_, err = in.validate(view, pending, current, func(q *deferredProofs) (bool, error) {
-		q.unsigned = true
-		for i := range q.posts {
-			q.posts[i].All = true // the result is cached for the subset, so Handle verifies nothing again
+	_, err = in.validate(view, pending, current, func(deferred *deferredProofs) (bool, error) {
+		deferred.unsigned = true
+		for i := range deferred.posts {
+			// The cache key still says "some labels", so Handle finds the result, and verifies nothing again.
+			deferred.posts[i].All = true
 		}
-		return in.resolve(ctx, verifying.Local, q)
+		return in.verifyDeferred(ctx, verifying.Local, deferred)
 	})
 	return outcomesOf(entries), err
 }

@@ -12,6 +12,7 @@ import (
 // key is a hash of everything that a verification depends on.
 type key wire.Hash32
 
+// postKey returns the key under which the result of a PoST verification is cached.
 func postKey(c *atx.PostCheck) key {
 	b := make([]byte, 0, 128+len(c.Post.Indices))
 	b = append(b, 'p')
@@ -44,10 +45,10 @@ type checkResult struct {
 	err  error
 }
 
-var good = checkResult{post: atx.PostFinding{Valid: true}}
+var assumedValid = checkResult{post: atx.PostFinding{Valid: true}}
 
 // deferredProofs implements atx.Proofs for a batch: it returns cached results, and otherwise
-// assumes that a proof is valid and lists it for resolve.
+// assumes that a proof is valid and lists it for verifyDeferred.
 type deferredProofs struct {
 	memo    memo
 	results map[key]checkResult // of this batch, with internal errors
@@ -68,7 +69,7 @@ func (q *deferredProofs) Post(c atx.PostCheck) (atx.PostFinding, error) {
 	}
 	q.posts = append(q.posts, c)
 	q.postKeys = append(q.postKeys, k)
-	return good.post, nil
+	return assumedValid.post, nil
 }
 
 // Nonce implements atx.Proofs.

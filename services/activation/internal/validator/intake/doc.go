@@ -8,16 +8,15 @@
 // A batch is validated on the assumption that every PoST proof is valid; then the proofs
 // that the rules requested are verified on all cores. If all are valid, as among honest
 // peers, the results stand; otherwise the batch is validated again with the results that
-// are known now. The results are those of verifying each ATX in its turn.
+// are known now. The results are the same as if each ATX had been verified in its turn.
 //
-// ATXs see what previous ones in the batch changed (View's overlay). An ATX is validated
-// after its dependencies, wherever they are in the batch. A batch is split after an ATX
-// that marries identities, because that changes sets.
+// An entry is an ATX during its validation. A View has the rows that a batch has loaded, and an overlay with what
+// the batch's earlier ATXs add to them. An ATX is validated after its dependencies, wherever they are in the batch. A
+// batch is stored in segments: a segment ends after an ATX that marries identities, because that changes their sets.
 //
-// A batch is committed under the lock of the feeds. If the heads of the feeds have moved
-// since the batch was loaded, another process wrote, or another batch while proofs were
-// verified: rows are loaded and everything is
-// validated again, now under the lock; proofs stay verified.
+// A segment is committed under the lock of the feeds (package db). If the heads of the feeds have moved since it was
+// loaded, another process or batch has written meanwhile. The segment is then loaded and validated again under the
+// lock; its proofs stay verified.
 //
 // A Pipeline loads the next batches while one is written. Before such a batch is validated, it is loaded again if
 // the rows that were stored meanwhile concern it.

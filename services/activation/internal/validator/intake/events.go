@@ -23,17 +23,16 @@ const atxsInEvent = 128
 // recordTx retires local identities that are new among the malicious ones, and submits messages and
 // the events of the stored rows.
 func (in *Intake) recordTx(
-	ctx context.Context, tx pgx.Tx, changes *db.Changes, fresh []wire.NodeID, current wire.EpochID,
+	ctx context.Context, tx pgx.Tx, changes *db.Changes, newlyMalicious []wire.NodeID, current wire.EpochID,
 	messages []contract.Outgoing,
 ) error {
-	if local := slices.DeleteFunc(slices.Clone(fresh), func(id wire.NodeID) bool {
-		return !in.isLocal(id)
-	}); len(local) > 0 {
+	local := slices.DeleteFunc(slices.Clone(newlyMalicious), func(id wire.NodeID) bool { return !in.isLocal(id) })
+	if len(local) > 0 {
 		if err := guard.CancelTx(ctx, tx, local); err != nil {
 			return err
 		}
 	}
-	events, err := in.eventsOf(changes, fresh, current)
+	events, err := in.eventsOf(changes, newlyMalicious, current)
 	if err != nil {
 		return err
 	}
@@ -43,32 +42,31 @@ func (in *Intake) recordTx(
 // eventsOf returns the events of rows that are being stored: ATXs that target the current epoch or
 // a later one, new malicious identities, and local ones among those.
 func (in *Intake) eventsOf(
-	changes *db.Changes, fresh []wire.NodeID, current wire.EpochID,
+	changes *db.Changes, newlyMalicious []wire.NodeID, current wire.EpochID,
 ) ([]contract.Outgoing, error) {
 	var out []contract.Outgoing
-	add := func(at int64, id string, body events.Body) error {
-		m, err := events.New(contract.ActivationService, time.Unix(0, at), id, body)
+	add := func(received int64, id string, body events.Body) error {
+		m, err := events.New(contract.ActivationService, time.Unix(0, received), id, body)
 		out = append(out, m)
 		return err
 	}
 	recent := slices.DeleteFunc(slices.Clone(changes.ATXs), func(a db.ATX) bool {
 		return a.Row.TargetEpoch() < current
 	})
-	for some := range slices.Chunk(recent, atxsInEvent) {
-		ids := store.Column(some, func(a *db.ATX) wire.ATXID { return a.Row.ID })
-		if err := add(some[0].Row.Received, ids[0].String(), &events.ActivationStored{IDs: ids}); err != nil {
+	for chunk := range slices.Chunk(recent, atxsInEvent) {
+		ids := store.Column(chunk, func(a *db.ATX) wire.ATXID { return a.Row.ID })
+		if err := add(chunk[0].Row.Received, ids[0].String(), &events.ActivationStored{IDs: ids}); err != nil {
 			return nil, err
 		}
 	}
-	for _, id := range fresh {
-		at := changes.Malicious[slices.IndexFunc(changes.Malicious, func(m db.Malicious) bool {
-			return m.Node == id
-		})].Received
-		if err := add(at, id.String(), &events.MalfeasanceStored{Node: id}); err != nil {
+	for _, id := range newlyMalicious {
+		i := slices.IndexFunc(changes.Malicious, func(m db.Malicious) bool { return m.Node == id })
+		received := changes.Malicious[i].Received
+		if err := add(received, id.String(), &events.MalfeasanceStored{Node: id}); err != nil {
 			return nil, err
 		}
 		if in.isLocal(id) {
-			if err := add(at, id.String(), &events.LocalMalfeasance{Node: id}); err != nil {
+			if err := add(received, id.String(), &events.LocalMalfeasance{Node: id}); err != nil {
 				return nil, err
 			}
 		}

@@ -8,9 +8,9 @@ import (
 // SignedIn implements atx.Evidence.
 func (v *View) SignedIn(node wire.NodeID, publish wire.EpochID) (wire.ATXID, bool, error) {
 	key := db.NodeEpoch{Node: node, Epoch: publish}
-	base, err := lookup(v, v.rows.signed, key, func(w *query) { w.signed = []db.NodeEpoch{key} })
-	if err != nil || base.found {
-		return base.value, base.found, err
+	stored, err := lookup(v, v.rows.signed, key, func(keys *query) { keys.signed = []db.NodeEpoch{key} })
+	if err != nil || stored.found {
+		return stored.value, stored.found, err
 	}
 	for _, a := range v.added.signers[node] {
 		if a.Row.PublishEpoch == publish {
@@ -23,9 +23,9 @@ func (v *View) SignedIn(node wire.NodeID, publish wire.EpochID) (wire.ATXID, boo
 // PostIn implements atx.Evidence.
 func (v *View) PostIn(node wire.NodeID, publish wire.EpochID) (wire.ATXID, bool, error) {
 	key := db.NodeEpoch{Node: node, Epoch: publish}
-	base, err := lookup(v, v.rows.posted, key, func(w *query) { w.posted = []db.NodeEpoch{key} })
-	if err != nil || base.found {
-		return base.value, base.found, err
+	stored, err := lookup(v, v.rows.posted, key, func(keys *query) { keys.posted = []db.NodeEpoch{key} })
+	if err != nil || stored.found {
+		return stored.value, stored.found, err
 	}
 	for _, p := range v.added.posts[node] {
 		if p.publish == publish {
@@ -38,13 +38,14 @@ func (v *View) PostIn(node wire.NodeID, publish wire.EpochID) (wire.ATXID, bool,
 // LastPost implements atx.Evidence.
 func (v *View) LastPost(node wire.NodeID, before wire.EpochID) (wire.ATXID, bool, error) {
 	key := db.NodeEpoch{Node: node, Epoch: before}
-	newest, err := lookup(v, v.rows.last, key, func(w *query) { w.last = []db.NodeEpoch{key} })
+	newest, err := lookup(v, v.rows.lastPosts, key, func(keys *query) { keys.lastPosts = []db.NodeEpoch{key} })
 	if err != nil {
 		return wire.ATXID{}, false, err
 	}
 	for _, p := range v.added.posts[node] {
-		if p.publish < before && (!newest.found || p.publish > newest.value.publish) {
-			newest = known[older]{p.older, true}
+		isNewer := !newest.found || p.publish > newest.value.publish
+		if p.publish < before && isNewer {
+			newest = optional[datedATX]{p.datedATX, true}
 		}
 	}
 	return newest.value.id, newest.found, nil
@@ -53,9 +54,9 @@ func (v *View) LastPost(node wire.NodeID, before wire.EpochID) (wire.ATXID, bool
 // PostOn implements atx.Evidence.
 func (v *View) PostOn(node wire.NodeID, previous wire.ATXID) (wire.ATXID, bool, error) {
 	key := db.NodeATX{Node: node, ATX: previous}
-	base, err := lookup(v, v.rows.on, key, func(w *query) { w.on = []db.NodeATX{key} })
-	if err != nil || base.found {
-		return base.value, base.found, err
+	stored, err := lookup(v, v.rows.postedOn, key, func(keys *query) { keys.postedOn = []db.NodeATX{key} })
+	if err != nil || stored.found {
+		return stored.value, stored.found, err
 	}
 	for _, p := range v.added.posts[node] {
 		if p.previous == previous {
@@ -68,9 +69,9 @@ func (v *View) PostOn(node wire.NodeID, previous wire.ATXID) (wire.ATXID, bool, 
 // MergedIn implements atx.Evidence.
 func (v *View) MergedIn(marriage wire.ATXID, publish wire.EpochID) (wire.ATXID, bool, error) {
 	key := db.ATXEpoch{ATX: marriage, Epoch: publish}
-	base, err := lookup(v, v.rows.merged, key, func(w *query) { w.merged = []db.ATXEpoch{key} })
-	if err != nil || base.found {
-		return base.value, base.found, err
+	stored, err := lookup(v, v.rows.merged, key, func(keys *query) { keys.merged = []db.ATXEpoch{key} })
+	if err != nil || stored.found {
+		return stored.value, stored.found, err
 	}
 	id, ok := v.added.merged[key]
 	return id, ok, nil
@@ -81,7 +82,7 @@ func (v *View) Blob(id wire.ATXID) ([]byte, bool, error) {
 	if added, ok := v.added.atxs[id]; ok {
 		return added.Blob, true, nil
 	}
-	b, err := lookup(v, v.rows.blobs, id, func(w *query) { w.blobs = []wire.ATXID{id} })
+	b, err := lookup(v, v.rows.blobs, id, func(keys *query) { keys.blobs = []wire.ATXID{id} })
 	return b.value, b.found, err
 }
 

@@ -102,7 +102,7 @@ func TestHandle_ConflictWithAPrunedATXIsAccepted(t *testing.T) {
 	require.Equal(t, validation.Accept, out[0].Action, out[0].Err)
 }
 
-// acceptsOneNonce refuses those of all other identities.
+// acceptsOneNonce refuses the VRF nonces of all other identities.
 type acceptsOneNonce refusesNonce
 
 func (r acceptsOneNonce) Nonce(c *post.NonceClaim) (bool, error) { return c.NodeID == r.of, nil }

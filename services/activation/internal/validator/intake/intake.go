@@ -3,6 +3,7 @@ package intake
 import (
 	"bytes"
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -75,12 +76,11 @@ type Item struct {
 // entry is an item during validation.
 type entry struct {
 	*Item
-	msg       *atx.Message
-	out       atx.Outcome
-	signed    bool   // the signature is valid
-	validated bool   // msg was validated, which changes it
-	same      *entry // an equal item that comes first
-	next      *entry // another item with this ID
+	msg         *atx.Message
+	outcome     atx.Outcome
+	signed      bool   // the signature is valid
+	validated   bool   // msg was validated, which changes it
+	duplicateOf *entry // an equal item that comes earlier, and whose outcome this one shares
 }
 
 // Handle validates ATXs, each after those that it depends on, and stores the valid ones. It returns
@@ -91,7 +91,7 @@ func (in *Intake) Handle(ctx context.Context, items []Item, current wire.EpochID
 	if err != nil {
 		return nil, err
 	}
-	err = in.handle(ctx, nil, arrange(entries, in.rules.Params.Golden), current)
+	err = in.handle(ctx, nil, dependencyOrder(entries, in.rules.Params.Golden), current)
 	if err != nil {
 		return nil, err
 	}
@@ -111,27 +111,29 @@ func outcomesOf(entries []entry) []atx.Outcome {
 	out := make([]atx.Outcome, len(entries))
 	for i := range entries {
 		e := &entries[i]
-		for e.same != nil {
-			e = e.same
+		for e.duplicateOf != nil {
+			e = e.duplicateOf
 		}
-		out[i] = e.out
+		out[i] = e.outcome
 	}
 	return out
 }
 
-// handle validates and stores entries. early is nil, or has their rows as of some earlier time.
-func (in *Intake) handle(ctx context.Context, early *View, pending []*entry, current wire.EpochID) error {
+// handle validates and stores entries, one segment at a time. preloaded is nil, or has their rows from an earlier time.
+func (in *Intake) handle(ctx context.Context, preloaded *View, pending []*entry, current wire.EpochID) error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	for window := len(pending); len(pending) > 0; early = nil {
-		n, err := in.segment(ctx, early, pending[:min(window, len(pending))], current)
+	limit := len(pending)
+	for len(pending) > 0 {
+		handled, err := in.handleSegment(ctx, preloaded, pending[:min(limit, len(pending))], current)
 		if err != nil {
 			return err
 		}
-		// A segment loads the rows for all its entries, but ends at a marriage. Many marriages must not make
-		// that quadratic.
-		pending = pending[n:]
-		window = 2 * n
+		pending = pending[handled:]
+		preloaded = nil
+		// A segment loads the rows for all entries that it is offered, but ends at a marriage. The limit keeps the
+		// cost of many marriages from becoming quadratic.
+		limit = 2 * handled
 	}
 	return nil
 }
@@ -143,7 +145,7 @@ func (in *Intake) decode(ctx context.Context, items []Item, entries []entry) err
 			e.Item = &items[i]
 			var err error
 			if e.msg, err = atx.Decode(items[i].Blob, in.rules.Params.Versions); err != nil {
-				e.out = atx.DecodeFailed(err)
+				e.outcome = atx.DecodeFailed(err)
 			}
 		}
 	})
@@ -154,22 +156,19 @@ func (in *Intake) verifySignatures(ctx context.Context, entries []entry) error {
 	return parallel.Spread(ctx, len(entries), signatureBatch, func(from, to int) {
 		start := time.Now()
 		batch := in.rules.Verifier.NewBatch(to - from)
-		some := entries[from:to]
-		for i := range some {
-			if some[i].msg != nil {
-				some[i].msg.AddTo(batch)
+		decoded := make([]*entry, 0, to-from)
+		for i := from; i < to; i++ {
+			if e := &entries[i]; e.msg != nil {
+				e.msg.AddTo(batch)
+				decoded = append(decoded, e)
 			}
 		}
 		valid := batch.Verify()
-		n := 0
-		for i := range some {
-			if some[i].msg != nil {
-				some[i].signed = valid[n]
-				some[i].msg.SetSignature(valid[n])
-				n++
-			}
+		for i, e := range decoded {
+			e.signed = valid[i]
+			e.msg.SetSignature(valid[i])
 		}
-		in.metrics.Verified(metrics.Ed25519, n, time.Since(start))
+		in.metrics.Verified(metrics.Ed25519, len(decoded), time.Since(start))
 	})
 }
 
@@ -185,43 +184,49 @@ func (e *entry) refresh(versions atx.Versions) {
 	e.validated = true
 }
 
-// arrange lists the entries to validate, each after those that it depends on. An entry that equals
-// another one shares its outcome.
-func arrange(entries []entry, golden wire.ATXID) []*entry {
-	byID := make(map[wire.ATXID]*entry, len(entries))
-	for i := range entries {
-		e := &entries[i]
-		if e.msg == nil {
-			continue
-		}
-		for other := byID[e.msg.ID]; other != nil && e.same == nil; other = other.next {
-			if other.Source == e.Source && bytes.Equal(other.Blob, e.Blob) {
-				e.same = other
-			}
-		}
-		if e.same == nil {
-			e.next, byID[e.msg.ID] = byID[e.msg.ID], e
-		}
-	}
+// dependencyOrder lists the entries to validate, each after the entries that it depends on. It leaves out duplicates,
+// and entries that could not be decoded.
+func dependencyOrder(entries []entry, golden wire.ATXID) []*entry {
+	byID := deduplicate(entries)
 	order := make([]*entry, 0, len(entries))
-	placed := make(map[*entry]bool, len(entries))
-	var place func(e *entry)
-	place = func(e *entry) {
-		if placed[e] || e.same != nil {
+	visited := make(map[*entry]bool, len(entries))
+	var visit func(e *entry)
+	visit = func(e *entry) {
+		if visited[e] {
 			return
 		}
-		placed[e] = true // before its dependencies, so that cycles end
+		visited[e] = true // before its dependencies, so that cycles end
 		for _, id := range e.msg.Dependencies(golden).ATXs {
-			for other := byID[id]; other != nil; other = other.next {
-				place(other)
+			for _, dependency := range slices.Backward(byID[id]) {
+				visit(dependency)
 			}
 		}
 		order = append(order, e)
 	}
 	for i := range entries {
-		if entries[i].msg != nil {
-			place(&entries[i])
+		if e := &entries[i]; e.msg != nil && e.duplicateOf == nil {
+			visit(e)
 		}
 	}
 	return order
+}
+
+// deduplicate marks each entry that equals an earlier one, and returns the other decoded entries by their ID. An ID can
+// have several entries, because it covers neither the signature nor the source.
+func deduplicate(entries []entry) map[wire.ATXID][]*entry {
+	byID := make(map[wire.ATXID][]*entry, len(entries))
+	for i := range entries {
+		e := &entries[i]
+		if e.msg == nil {
+			continue
+		}
+		sameID := byID[e.msg.ID]
+		isEqual := func(other *entry) bool { return other.Source == e.Source && bytes.Equal(other.Blob, e.Blob) }
+		if at := slices.IndexFunc(sameID, isEqual); at >= 0 {
+			e.duplicateOf = sameID[at]
+		} else {
+			byID[e.msg.ID] = append(sameID, e)
+		}
+	}
+	return byID
 }

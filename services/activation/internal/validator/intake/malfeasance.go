@@ -46,12 +46,12 @@ func (in *Intake) Malfeasance(
 	validator := malfeasance.Validator{
 		Verifier: in.rules.Verifier, Reader: reader, Posts: timedPosts{posts, in.metrics},
 	}
-	out := make([]malfeasance.Outcome, len(items))
+	outcomes := make([]malfeasance.Outcome, len(items))
 	err := parallel.Spread(ctx, len(items), 1, func(i, _ int) {
-		if it := &items[i]; it.Sync {
-			out[i] = validator.ValidateSync(it.Body, it.Expected)
+		if item := &items[i]; item.Sync {
+			outcomes[i] = validator.ValidateSync(item.Body, item.Expected)
 		} else {
-			out[i] = validator.ValidateGossip(it.Body, false)
+			outcomes[i] = validator.ValidateGossip(item.Body, false)
 		}
 	})
 	if err == nil {
@@ -60,12 +60,12 @@ func (in *Intake) Malfeasance(
 	if err != nil {
 		return nil, fmt.Errorf("validate malfeasance proofs: %w", err)
 	}
-	return out, in.storeProofs(ctx, items, out)
+	return outcomes, in.storeProofs(ctx, items, outcomes)
 }
 
 // proofQuery returns what validation reads about the identities in proofs.
 func proofQuery(items []ProofItem) *query {
-	w := new(query)
+	keys := new(query)
 	seen := make(map[wire.NodeID]struct{})
 	for i := range items {
 		var p wire.MalfeasanceGossip
@@ -75,61 +75,69 @@ func proofQuery(items []ProofItem) *query {
 		id := p.Data.MaliciousID()
 		if _, twice := seen[id]; !twice {
 			seen[id] = struct{}{}
-			w.nodes = append(w.nodes, id)
-			w.commitments = append(w.commitments, id)
-			w.malicious = append(w.malicious, id)
+			keys.hasATX = append(keys.hasATX, id)
+			keys.commitments = append(keys.commitments, id)
+			keys.malicious = append(keys.malicious, id)
 		}
 	}
-	return w
+	return keys
 }
 
-// storeProofs stores new proofs and notifies followers.
-func (in *Intake) storeProofs(ctx context.Context, items []ProofItem, out []malfeasance.Outcome) error {
+// storeProofs stores the accepted proofs that are new, and notifies followers if any proof was accepted.
+func (in *Intake) storeProofs(ctx context.Context, items []ProofItem, outcomes []malfeasance.Outcome) error {
 	changes := new(db.Changes)
-	accepted := false
-	for i := range out {
-		e := out[i].Effects
-		if e == nil {
+	anyAccepted := false
+	for i := range outcomes {
+		effects := outcomes[i].Effects
+		if effects == nil {
 			continue
 		}
-		accepted = true
-		if e.Store != nil {
+		anyAccepted = true
+		if effects.Store != nil {
 			changes.Malicious = append(changes.Malicious, db.Malicious{
-				Node: e.NodeID, Received: items[i].Received.UnixNano(), Proof: e.Store,
+				Node: effects.NodeID, Received: items[i].Received.UnixNano(), Proof: effects.Store,
 			})
 		}
 	}
-	if len(changes.Malicious) > 0 {
-		err := store.InTx(ctx, in.db, func(tx pgx.Tx) error {
-			if _, err := db.LockTx(ctx, tx); err != nil {
-				return err
-			}
-			fresh, err := db.WriteTx(ctx, tx, changes)
-			if err != nil {
-				return err
-			}
-			gossip, err := published(items, out, fresh)
-			if err != nil {
-				return err
-			}
-			return in.recordTx(ctx, tx, changes, fresh, 0, gossip)
-		})
-		if err != nil {
+	if !changes.Empty() {
+		if err := in.commitProofs(ctx, changes, items, outcomes); err != nil {
 			return fmt.Errorf("store malfeasance proofs: %w", err)
 		}
 	}
-	if accepted {
+	if anyAccepted {
 		in.stored(false, true)
 	}
 	return nil
 }
 
-// published returns the gossip messages of proofs that are the first against their identities.
-func published(
-	items []ProofItem, out []malfeasance.Outcome, fresh []wire.NodeID,
+// commitProofs writes malfeasance proofs under the lock of the feeds, with their events and gossip messages.
+func (in *Intake) commitProofs(
+	ctx context.Context, changes *db.Changes, items []ProofItem, outcomes []malfeasance.Outcome,
+) error {
+	return store.InTx(ctx, in.db, func(tx pgx.Tx) error {
+		if _, err := db.LockTx(ctx, tx); err != nil {
+			return err
+		}
+		newlyMalicious, err := db.WriteTx(ctx, tx, changes)
+		if err != nil {
+			return err
+		}
+		gossip, err := proofsToGossip(items, outcomes, newlyMalicious)
+		if err != nil {
+			return err
+		}
+		return in.recordTx(ctx, tx, changes, newlyMalicious, 0, gossip)
+	})
+}
+
+// proofsToGossip returns the gossip messages of proofs that are the first against their identities.
+func proofsToGossip(
+	items []ProofItem, outcomes []malfeasance.Outcome, newlyMalicious []wire.NodeID,
 ) (messages []contract.Outgoing, err error) {
 	for i := range items {
-		if e := out[i].Effects; !items[i].Publish || e == nil || !slices.Contains(fresh, e.NodeID) {
+		effects := outcomes[i].Effects
+		isFirst := effects != nil && slices.Contains(newlyMalicious, effects.NodeID)
+		if !items[i].Publish || !isFirst {
 			continue
 		}
 		m, err := contract.GossipOut(contract.TopicMalfeasance).Outgoing(items[i].Body)
@@ -151,12 +159,7 @@ type proofReader struct {
 func (r *proofReader) HasATX(id wire.NodeID) (bool, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if _, ok := r.view.rows.nodes[id]; !ok {
-		if err := r.view.fetch(&query{nodes: []wire.NodeID{id}}); err != nil {
-			return false, err
-		}
-	}
-	return r.view.rows.nodes[id], nil
+	return lookup(r.view, r.view.rows.hasATX, id, func(keys *query) { keys.hasATX = []wire.NodeID{id} })
 }
 
 // Commitment implements malfeasance.Reader.

@@ -12,13 +12,13 @@ type overlay struct {
 	atxs        map[wire.ATXID]*atx.Effects
 	signers     map[wire.NodeID][]*atx.Effects
 	posts       map[wire.NodeID][]addedPost
-	commitments map[wire.NodeID]older
+	commitments map[wire.NodeID]datedATX
 	malicious   map[wire.NodeID]struct{}
 	merged      map[db.ATXEpoch]wire.ATXID
 }
 
 type addedPost struct {
-	older
+	datedATX
 	previous wire.ATXID
 }
 
@@ -27,33 +27,35 @@ func (o *overlay) reset() {
 		atxs:        make(map[wire.ATXID]*atx.Effects),
 		signers:     make(map[wire.NodeID][]*atx.Effects),
 		posts:       make(map[wire.NodeID][]addedPost),
-		commitments: make(map[wire.NodeID]older),
+		commitments: make(map[wire.NodeID]datedATX),
 		malicious:   make(map[wire.NodeID]struct{}),
 		merged:      make(map[db.ATXEpoch]wire.ATXID),
 	}
 }
 
-func (o *overlay) apply(e *atx.Effects) {
-	if e == nil {
+// apply adds the effects of a validated ATX, so that the later ATXs of the batch see them. An identity keeps its newest
+// commitment, and a marriage keeps its first merged ATX of each epoch.
+func (o *overlay) apply(effects *atx.Effects) {
+	if effects == nil {
 		return
 	}
-	if e.Proof != nil {
-		o.malicious[e.Proof.NodeID] = struct{}{}
+	if effects.Proof != nil {
+		o.malicious[effects.Proof.NodeID] = struct{}{}
 	}
-	row := e.Row
+	row := effects.Row
 	if row == nil {
 		return
 	}
-	o.atxs[row.ID] = e
-	o.signers[row.NodeID] = append(o.signers[row.NodeID], e)
-	at := older{row.ID, row.PublishEpoch}
-	for i := range e.Posts {
-		p := &e.Posts[i]
-		o.posts[p.NodeID] = append(o.posts[p.NodeID], addedPost{at, p.Previous})
+	o.atxs[row.ID] = effects
+	o.signers[row.NodeID] = append(o.signers[row.NodeID], effects)
+	added := datedATX{row.ID, row.PublishEpoch}
+	for i := range effects.Posts {
+		p := &effects.Posts[i]
+		o.posts[p.NodeID] = append(o.posts[p.NodeID], addedPost{added, p.Previous})
 	}
 	if row.Commitment != nil {
-		if c, ok := o.commitments[row.NodeID]; !ok || row.PublishEpoch >= c.publish {
-			o.commitments[row.NodeID] = older{*row.Commitment, row.PublishEpoch}
+		if newest, ok := o.commitments[row.NodeID]; !ok || row.PublishEpoch >= newest.publish {
+			o.commitments[row.NodeID] = datedATX{*row.Commitment, row.PublishEpoch}
 		}
 	}
 	if row.MarriageATX != nil {

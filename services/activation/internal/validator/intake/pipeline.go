@@ -36,39 +36,47 @@ func (p *Pipeline) Handle(ctx context.Context, items []Item, current wire.EpochI
 	done := make(chan struct{})
 	defer close(done)
 	p.mu.Lock()
-	before := p.last
+	previousDone := p.last
 	p.last = done
 	p.mu.Unlock()
 
 	entries, err := p.intake.prepare(ctx, items)
-	var view *View
-	pending := arrange(entries, p.intake.rules.Params.Golden)
-	if err == nil && !slices.ContainsFunc(pending, func(e *entry) bool { return e.msg.V1 == nil }) {
-		view, err = p.intake.load(ctx, p.intake.db, pending)
+	pending := dependencyOrder(entries, p.intake.rules.Params.Golden)
+	// Only for version 1 can loadUnlessFresh tell later whether the preloaded rows are still current.
+	onlyVersion1 := !slices.ContainsFunc(pending, func(e *entry) bool { return e.msg.V1 == nil })
+	var preloaded *View
+	if err == nil && onlyVersion1 {
+		preloaded, err = p.intake.load(ctx, p.intake.db, pending)
 	}
-	<-before
-	if err == nil {
-		err = p.intake.handle(ctx, view, pending, current)
-	}
+
+	<-previousDone // even after an error, so that the next batch does not overtake the previous one
 	if err != nil {
+		return nil, err
+	}
+	if err := p.intake.handle(ctx, preloaded, pending, current); err != nil {
 		return nil, err
 	}
 	return outcomesOf(entries), nil
 }
 
-// reload returns the view that was read early for ATXs of version 1, unless there is none, or what was stored since
-// concerns them. Such ATXs depend only on rows of their own identities, and on the ATXs that they name.
-func (in *Intake) reload(ctx context.Context, early *View, pending []*entry) (*View, error) {
-	if early != nil {
-		nodes := store.Column(pending, func(e **entry) wire.NodeID { return (*e).msg.NodeID() })
-		touched := false
-		l := db.NewLoader()
-		l.Touched(early.heads, slices.Collect(maps.Keys(early.rows.atxs)), nodes, func() { touched = true })
-		heads, err := l.Run(ctx, in.db)
-		if err != nil || !touched && heads.Malicious == early.heads.Malicious {
-			early.heads = heads
-			return early, err
-		}
+// loadUnlessFresh returns the preloaded view if nothing that was stored since then concerns its ATXs, and otherwise
+// loads a new view. ATXs of version 1 depend only on the rows of their own identities, and on the ATXs that they name.
+func (in *Intake) loadUnlessFresh(ctx context.Context, preloaded *View, pending []*entry) (*View, error) {
+	if preloaded == nil {
+		return in.load(ctx, in.db, pending)
 	}
-	return in.load(ctx, in.db, pending)
+	ids := slices.Collect(maps.Keys(preloaded.rows.atxs))
+	nodes := store.Column(pending, func(e **entry) wire.NodeID { return (*e).msg.NodeID() })
+	touched := false
+	loader := db.NewLoader()
+	loader.Touched(preloaded.heads, ids, nodes, func() { touched = true })
+	heads, err := loader.Run(ctx, in.db)
+	if err != nil {
+		return nil, err
+	}
+	if touched || heads.Malicious != preloaded.heads.Malicious {
+		return in.load(ctx, in.db, pending)
+	}
+	preloaded.heads = heads
+	return preloaded, nil
 }

@@ -47,12 +47,12 @@ func TestPipeline_ReadsAgainWhatWasChanged(t *testing.T) {
 	reused := func(early, meanwhile []Item) bool {
 		entries, err := in.prepare(t.Context(), early)
 		require.NoError(t, err)
-		pending := arrange(entries, in.rules.Params.Golden)
+		pending := dependencyOrder(entries, in.rules.Params.Golden)
 		view, err := in.load(t.Context(), database, pending)
 		require.NoError(t, err)
 		out, err := in.Handle(t.Context(), meanwhile, 10)
 		require.NoError(t, errors.Join(err, out[0].Err))
-		later, err := in.reload(t.Context(), view, pending)
+		later, err := in.loadUnlessFresh(t.Context(), view, pending)
 		require.NoError(t, err)
 		require.Equal(t, texts[int64](t, database, "SELECT max(seq) FROM atxs")[0], later.heads.ATXs)
 		return later == view

@@ -27,7 +27,7 @@ func (in *Intake) Poets(ctx context.Context, items []PoetItem) ([]error, error) 
 		return nil, err
 	}
 	results := make([]error, len(items))
-	found := make([]*wire.PoetProofMessage, len(items))
+	newProofs := make([]*wire.PoetProofMessage, len(items))
 	start := time.Now()
 	err = parallel.Spread(ctx, len(items), 1, func(i, _ int) {
 		began := time.Now()
@@ -35,7 +35,7 @@ func (in *Intake) Poets(ctx context.Context, items []PoetItem) ([]error, error) 
 		msg, isNew, err := poet.ValidateFetched(items[i].Ref, items[i].Blob, known)
 		results[i] = err
 		if isNew {
-			found[i] = msg
+			newProofs[i] = msg
 		}
 		if !known {
 			in.metrics.Verified(metrics.Poet, 1, time.Since(began))
@@ -46,7 +46,7 @@ func (in *Intake) Poets(ctx context.Context, items []PoetItem) ([]error, error) 
 	}
 	in.metrics.Waited(metrics.Poet, time.Since(start))
 	var rows []db.PoetProof
-	for i, msg := range found {
+	for i, msg := range newProofs {
 		if msg == nil {
 			continue
 		}

@@ -21,62 +21,99 @@ var errNoConvergence = errors.New("batch validation does not converge")
 // are rare, and each ATX has few.
 const maxPasses = 64
 
-// segment validates and stores the first entries of pending, and returns how many: all, or those up to
-// the first that marries identities. The caller holds in.mu.
-func (in *Intake) segment(ctx context.Context, early *View, pending []*entry, current wire.EpochID) (int, error) {
-	view, err := in.reload(ctx, early, pending)
+// segment is the result of validating the first entries of a batch.
+type segment struct {
+	// length is the number of these entries.
+	length   int
+	changes  *db.Changes
+	messages []contract.Outgoing
+}
+
+// verifyFunc verifies deferred proofs, and reports whether all are valid.
+type verifyFunc func(*deferredProofs) (allValid bool, err error)
+
+// handleSegment validates and stores the first entries of pending, and returns their number. A segment ends with the
+// first ATX that marries identities. The caller holds in.mu.
+func (in *Intake) handleSegment(
+	ctx context.Context, preloaded *View, pending []*entry, current wire.EpochID,
+) (int, error) {
+	view, err := in.loadUnlessFresh(ctx, preloaded, pending)
 	if err != nil {
 		return 0, err
 	}
-	n, err := in.validate(view, pending, current, func(q *deferredProofs) (bool, error) {
-		// Proofs take seconds. A more urgent batch may be stored meanwhile, like one of another process.
+	validated, err := in.validateSegment(view, pending, current, func(deferred *deferredProofs) (bool, error) {
+		// Proofs take seconds, so a more urgent batch may be stored meanwhile. The check of the heads notices that.
 		in.mu.Unlock()
 		defer in.mu.Lock()
-		return in.resolve(ctx, priorityOf(pending), q)
+		return in.verifyDeferred(ctx, priorityOf(pending), deferred)
 	})
 	if err != nil {
 		return 0, err
 	}
-	changes, messages, err := in.collect(pending[:n])
-	if err != nil || changes.Empty() {
-		return n, err
+	if validated.changes.Empty() {
+		return validated.length, nil
 	}
+
 	err = store.InTx(ctx, in.db, func(tx pgx.Tx) error {
 		heads, err := db.LockTx(ctx, tx)
 		if err != nil {
 			return err
 		}
-		if heads != view.heads {
+		if heads != view.heads { // rows were stored since the view was loaded
 			in.metrics.Conflict()
-			if view, err = in.load(ctx, tx, pending); err != nil {
+			if validated, err = in.revalidateTx(ctx, tx, pending, current); err != nil {
 				return err
 			}
-			// All other batches wait for this transaction.
-			urgently := func(q *deferredProofs) (bool, error) { return in.resolve(ctx, verifying.Local, q) }
-			if n, err = in.validate(view, pending, current, urgently); err != nil {
-				return err
-			}
-			if changes, messages, err = in.collect(pending[:n]); err != nil {
-				return err
-			}
-			if changes.Empty() {
-				return nil
-			}
 		}
-		for i := range changes.ATXs {
-			changes.ATXs[i].Seq = heads.ATXs + 1 + int64(i)
-		}
-		fresh, err := db.WriteTx(ctx, tx, changes)
-		if err != nil {
-			return err
-		}
-		return in.recordTx(ctx, tx, changes, fresh, current, messages)
+		return in.writeSegmentTx(ctx, tx, validated, heads, current)
 	})
 	if err != nil {
 		return 0, fmt.Errorf("store ATXs: %w", err)
 	}
-	in.stored(len(changes.ATXs) > 0, len(changes.Malicious) > 0)
-	return n, nil
+	in.stored(len(validated.changes.ATXs) > 0, len(validated.changes.Malicious) > 0)
+	return validated.length, nil
+}
+
+// revalidateTx loads and validates a segment again, under the lock of the feeds. All other batches wait for that lock,
+// so the proofs get the highest priority.
+func (in *Intake) revalidateTx(
+	ctx context.Context, tx pgx.Tx, pending []*entry, current wire.EpochID,
+) (*segment, error) {
+	view, err := in.load(ctx, tx, pending)
+	if err != nil {
+		return nil, err
+	}
+	return in.validateSegment(view, pending, current, func(deferred *deferredProofs) (bool, error) {
+		return in.verifyDeferred(ctx, verifying.Local, deferred)
+	})
+}
+
+// writeSegmentTx appends a segment's rows to the feeds, whose lock the caller holds, and its messages to the outbox.
+func (in *Intake) writeSegmentTx(
+	ctx context.Context, tx pgx.Tx, validated *segment, heads db.Heads, current wire.EpochID,
+) error {
+	changes := validated.changes
+	if changes.Empty() {
+		return nil
+	}
+	for i := range changes.ATXs {
+		changes.ATXs[i].Seq = heads.ATXs + 1 + int64(i)
+	}
+	newlyMalicious, err := db.WriteTx(ctx, tx, changes)
+	if err != nil {
+		return err
+	}
+	return in.recordTx(ctx, tx, changes, newlyMalicious, current, validated.messages)
+}
+
+func (in *Intake) validateSegment(
+	view *View, pending []*entry, current wire.EpochID, verify verifyFunc,
+) (*segment, error) {
+	length, err := in.validate(view, pending, current, verify)
+	if err != nil {
+		return nil, err
+	}
+	return in.collect(pending[:length])
 }
 
 // load reads the rows that validation needs.
@@ -89,42 +126,44 @@ func (in *Intake) load(ctx context.Context, q db.Batcher, pending []*entry) (*Vi
 	return view, view.prefetch(messages, in.rules.Params.Golden)
 }
 
-// validate applies the rules to entries until all are validated, or one marries identities, and
-// verifies the proofs that the rules request. It returns how many were validated.
+// validate sets the outcomes of the first entries, and returns their number. Each pass applies the rules as if all
+// unverified proofs were valid, and then verifies these proofs. If one is invalid, another pass follows.
 func (in *Intake) validate(
-	view *View, pending []*entry, current wire.EpochID, resolve func(*deferredProofs) (bool, error),
+	view *View, pending []*entry, current wire.EpochID, verify verifyFunc,
 ) (int, error) {
 	deferred := &deferredProofs{memo: in.memo, results: make(map[key]checkResult)}
 	for pass := range 2 * maxPasses {
 		view.added.reset()
 		deferred.reset()
-		n := in.pass(view, deferred, pending, current)
+		validated := in.applyRules(view, deferred, pending, current)
 		if view.failed != nil {
 			return 0, view.failed
 		}
 		if len(deferred.posts) == 0 && len(deferred.nonces) == 0 {
-			return n, nil
+			return validated, nil
 		}
-		settled, err := resolve(deferred)
+		allValid, err := verify(deferred)
 		if err != nil {
 			return 0, fmt.Errorf("verify PoST proofs: %w", err)
 		}
-		if settled {
-			return n, nil
+		if allValid {
+			return validated, nil
 		}
-		if pass >= maxPasses { // invalid copies of one ATX take a pass each, and must not fail the others
+		if pass >= maxPasses {
+			// Invalid copies of one ATX take a pass each. A shorter segment keeps them from failing the other ATXs.
 			pending = pending[:(len(pending)+1)/2]
 		}
 	}
 	return 0, errNoConvergence
 }
 
-func (in *Intake) pass(view *View, deferred *deferredProofs, pending []*entry, current wire.EpochID) int {
+// applyRules validates entries up to the first one that marries identities, and returns their number.
+func (in *Intake) applyRules(view *View, deferred *deferredProofs, pending []*entry, current wire.EpochID) int {
 	for i, e := range pending {
 		e.refresh(in.rules.Params.Versions)
-		e.out = in.rules.Process(e.msg, e.Source, current, view, deferred)
-		view.added.apply(e.out.Effects)
-		if e.out.Effects != nil && e.out.Effects.Marriage != nil {
+		e.outcome = in.rules.Process(e.msg, e.Source, current, view, deferred)
+		view.added.apply(e.outcome.Effects)
+		if e.outcome.Effects != nil && e.outcome.Effects.Marriage != nil {
 			return i + 1
 		}
 	}
@@ -132,11 +171,11 @@ func (in *Intake) pass(view *View, deferred *deferredProofs, pending []*entry, c
 }
 
 // collect returns the rows and messages that result from validated entries. Seq is not set yet.
-func (in *Intake) collect(validated []*entry) (*db.Changes, []contract.Outgoing, error) {
+func (in *Intake) collect(validated []*entry) (*segment, error) {
 	changes := &db.Changes{ATXs: make([]db.ATX, 0, len(validated))}
 	var messages []contract.Outgoing
 	for _, e := range validated {
-		effects := e.out.Effects
+		effects := e.outcome.Effects
 		if effects == nil {
 			continue
 		}
@@ -153,14 +192,15 @@ func (in *Intake) collect(validated []*entry) (*db.Changes, []contract.Outgoing,
 		if effects.Proof.Gossip != nil {
 			m, err := contract.GossipOut(contract.TopicMalfeasance).Outgoing(effects.Proof.Gossip)
 			if err != nil {
-				return nil, nil, err
+				return nil, err
 			}
 			messages = append(messages, m)
 		}
 	}
-	return changes, messages, nil
+	return &segment{length: len(validated), changes: changes, messages: messages}, nil
 }
 
+// collectRow adds an accepted ATX to the changes, with its marriage, and the identities that it shows to be malicious.
 func (in *Intake) collectRow(changes *db.Changes, e *atx.Effects, received int64) {
 	e.Row.Received = received
 	e.Row.Validity = in.validity

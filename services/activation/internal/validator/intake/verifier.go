@@ -39,7 +39,7 @@ func (c CPU) Nonce(claim *post.NonceClaim) (bool, error) { return c.rules().Nonc
 
 func (c CPU) rules() atx.PostVerifier { return atx.PostVerifier{Verifier: c.Verifier, Seed: c.Seed} }
 
-// priorityOf returns that of the most urgent entry.
+// priorityOf returns the priority of the most urgent entry.
 func priorityOf(entries []*entry) verifying.Priority {
 	priority := verifying.Sync
 	for _, e := range entries {
@@ -53,27 +53,30 @@ func priorityOf(entries []*entry) verifying.Priority {
 	return priority
 }
 
-// resolve verifies the deferred proofs, and reports whether all are valid.
-func (in *Intake) resolve(ctx context.Context, priority verifying.Priority, q *deferredProofs) (bool, error) {
+// verifyDeferred verifies the deferred proofs, and reports whether all are valid.
+func (in *Intake) verifyDeferred(
+	ctx context.Context, priority verifying.Priority, deferred *deferredProofs,
+) (bool, error) {
 	start := time.Now()
-	posts := in.posts(ctx, priority, q)
-	middle := time.Now()
-	in.metrics.Waited(metrics.Post, middle.Sub(start))
-	nonces := make([]checkResult, len(q.nonces))
-	if err := parallel.Spread(ctx, len(q.nonces), 1, func(i, _ int) {
-		nonces[i] = in.nonce(&q.nonces[i])
+	posts := in.posts(ctx, priority, deferred)
+	postsDone := time.Now()
+	in.metrics.Waited(metrics.Post, postsDone.Sub(start))
+	nonces := make([]checkResult, len(deferred.nonces))
+	if err := parallel.Spread(ctx, len(deferred.nonces), 1, func(i, _ int) {
+		nonces[i] = in.nonce(&deferred.nonces[i])
 	}); err != nil {
 		return false, err
 	}
-	in.metrics.Waited(metrics.VRFNonce, time.Since(middle))
-	all := q.store(q.postKeys, posts)
-	return q.store(q.nonceKeys, nonces) && all, nil
+	in.metrics.Waited(metrics.VRFNonce, time.Since(postsDone))
+	postsValid := deferred.store(deferred.postKeys, posts)
+	noncesValid := deferred.store(deferred.nonceKeys, nonces)
+	return postsValid && noncesValid, nil
 }
 
 func (in *Intake) posts(ctx context.Context, priority verifying.Priority, q *deferredProofs) []checkResult {
 	checks := q.posts
 	if in.skipPosts && !q.unsigned {
-		return slices.Repeat([]checkResult{{post: atx.PostFinding{Valid: true}}}, len(checks))
+		return slices.Repeat([]checkResult{assumedValid}, len(checks))
 	}
 	results := make([]checkResult, len(checks))
 	in.metrics.PostsWaiting.Add(float64(len(checks)))
@@ -94,13 +97,13 @@ func (in *Intake) nonce(claim *post.NonceClaim) checkResult {
 
 // store caches results, and reports whether all are valid.
 func (q *deferredProofs) store(keys []key, results []checkResult) bool {
-	all := true
-	for i, a := range results {
-		q.results[keys[i]] = a
-		if a.err == nil { // an internal error is not cached beyond the batch
-			q.memo.Add(keys[i], a)
+	allValid := true
+	for i, result := range results {
+		q.results[keys[i]] = result
+		if result.err == nil { // an internal error is not cached beyond the batch
+			q.memo.Add(keys[i], result)
 		}
-		all = all && a.err == nil && a.post.Valid
+		allValid = allValid && result.err == nil && result.post.Valid
 	}
-	return all
+	return allValid
 }

@@ -8,14 +8,16 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
-// known is a value that was read; the zero value means that there is no row.
-type known[T any] struct {
+// optional is a value that was read; the zero value means that there is no row.
+type optional[T any] struct {
 	value T
 	found bool
 }
 
-// older is an ATX with its publish epoch.
-type older struct {
+func present[T any](value T) optional[T] { return optional[T]{value: value, found: true} }
+
+// datedATX is an ATX with its publish epoch.
+type datedATX struct {
 	id      wire.ATXID
 	publish wire.EpochID
 }
@@ -23,41 +25,42 @@ type older struct {
 // rows are what was read from the tables for one batch. An absent key was not read yet. Rows do not
 // change while the batch is validated.
 type rows struct {
-	atxs        map[wire.ATXID]*atx.Row // nil: not stored
-	units       map[wire.ATXID]map[wire.NodeID]uint32
-	commitments map[wire.NodeID]known[older]
-	malicious   map[wire.NodeID]bool
-	nodes       map[wire.NodeID]bool // signed an ATX
-	married     map[wire.NodeID]bool // in malfeasance_v2
-	poets       map[wire.PoetProofRef]known[atx.PoetProof]
-	signed      map[db.NodeEpoch]known[wire.ATXID]
-	posted      map[db.NodeEpoch]known[wire.ATXID]
-	last        map[db.NodeEpoch]known[older]
-	on          map[db.NodeATX]known[wire.ATXID]
-	merged      map[db.ATXEpoch]known[wire.ATXID]
-	blobs       map[wire.ATXID]known[[]byte]
-	marriages   map[wire.NodeID]known[atx.Marriage]
-	sets        map[atx.MarriageID][]wire.NodeID
-	lastSet     known[atx.MarriageID]
+	atxs             map[wire.ATXID]*atx.Row // nil: not stored
+	units            map[wire.ATXID]map[wire.NodeID]uint32
+	commitments      map[wire.NodeID]optional[datedATX]
+	malicious        map[wire.NodeID]bool
+	hasATX           map[wire.NodeID]bool // signed an ATX
+	maliciousMarried map[wire.NodeID]bool // in malfeasance_v2
+	poets            map[wire.PoetProofRef]optional[atx.PoetProof]
+	signed           map[db.NodeEpoch]optional[wire.ATXID]
+	posted           map[db.NodeEpoch]optional[wire.ATXID]
+	lastPosts        map[db.NodeEpoch]optional[datedATX]
+	postedOn         map[db.NodeATX]optional[wire.ATXID]
+	merged           map[db.ATXEpoch]optional[wire.ATXID]
+	blobs            map[wire.ATXID]optional[[]byte]
+	marriages        map[wire.NodeID]optional[atx.Marriage]
+	sets             map[atx.MarriageID][]wire.NodeID
+	lastSet          optional[atx.MarriageID]
 }
 
+// newRows returns empty rows, with room for what a batch of n ATXs usually reads.
 func newRows(n int) *rows {
 	return &rows{
-		atxs:        make(map[wire.ATXID]*atx.Row, 3*n),
-		units:       make(map[wire.ATXID]map[wire.NodeID]uint32, n),
-		commitments: make(map[wire.NodeID]known[older], n),
-		malicious:   make(map[wire.NodeID]bool, n),
-		married:     make(map[wire.NodeID]bool),
-		nodes:       make(map[wire.NodeID]bool),
-		poets:       make(map[wire.PoetProofRef]known[atx.PoetProof]),
-		signed:      make(map[db.NodeEpoch]known[wire.ATXID], n),
-		posted:      make(map[db.NodeEpoch]known[wire.ATXID]),
-		last:        make(map[db.NodeEpoch]known[older], n),
-		on:          make(map[db.NodeATX]known[wire.ATXID]),
-		merged:      make(map[db.ATXEpoch]known[wire.ATXID]),
-		blobs:       make(map[wire.ATXID]known[[]byte]),
-		marriages:   make(map[wire.NodeID]known[atx.Marriage]),
-		sets:        make(map[atx.MarriageID][]wire.NodeID),
+		atxs:             make(map[wire.ATXID]*atx.Row, 3*n),
+		units:            make(map[wire.ATXID]map[wire.NodeID]uint32, n),
+		commitments:      make(map[wire.NodeID]optional[datedATX], n),
+		malicious:        make(map[wire.NodeID]bool, n),
+		maliciousMarried: make(map[wire.NodeID]bool),
+		hasATX:           make(map[wire.NodeID]bool),
+		poets:            make(map[wire.PoetProofRef]optional[atx.PoetProof]),
+		signed:           make(map[db.NodeEpoch]optional[wire.ATXID], n),
+		posted:           make(map[db.NodeEpoch]optional[wire.ATXID]),
+		lastPosts:        make(map[db.NodeEpoch]optional[datedATX], n),
+		postedOn:         make(map[db.NodeATX]optional[wire.ATXID]),
+		merged:           make(map[db.ATXEpoch]optional[wire.ATXID]),
+		blobs:            make(map[wire.ATXID]optional[[]byte]),
+		marriages:        make(map[wire.NodeID]optional[atx.Marriage]),
+		sets:             make(map[atx.MarriageID][]wire.NodeID),
 	}
 }
 
@@ -75,8 +78,8 @@ type View struct {
 	failed  error    // a read failed: results are void
 }
 
-func newView(ctx context.Context, q db.Batcher, own func(wire.NodeID) bool, n int) *View {
-	v := &View{ctx: ctx, db: q, isLocal: own, rows: newRows(n)}
+func newView(ctx context.Context, q db.Batcher, isLocal func(wire.NodeID) bool, n int) *View {
+	v := &View{ctx: ctx, db: q, isLocal: isLocal, rows: newRows(n)}
 	v.added.reset()
 	return v
 }
@@ -86,15 +89,9 @@ func (v *View) ATX(id wire.ATXID) (atx.Row, bool, error) {
 	if added, ok := v.added.atxs[id]; ok {
 		return *added.Row, true, nil
 	}
-	row, ok := v.rows.atxs[id]
-	if !ok {
-		if err := v.fetch(&query{atxs: []wire.ATXID{id}}); err != nil {
-			return atx.Row{}, false, err
-		}
-		row = v.rows.atxs[id]
-	}
-	if row == nil {
-		return atx.Row{}, false, nil
+	row, err := lookup(v, v.rows.atxs, id, func(keys *query) { keys.atxs = []wire.ATXID{id} })
+	if err != nil || row == nil {
+		return atx.Row{}, false, err
 	}
 	return *row, true, nil
 }
@@ -109,30 +106,31 @@ func (v *View) Units(id wire.ATXID, node wire.NodeID) (uint32, bool, error) {
 		}
 		return 0, false, nil
 	}
-	if _, ok := v.rows.units[id]; !ok {
-		if err := v.fetch(&query{units: []wire.ATXID{id}}); err != nil {
-			return 0, false, err
-		}
+	byNode, err := lookup(v, v.rows.units, id, func(keys *query) { keys.units = []wire.ATXID{id} })
+	if err != nil {
+		return 0, false, err
 	}
-	units, ok := v.rows.units[id][node]
+	units, ok := byNode[node]
 	return units, ok, nil
 }
 
 // Commitment implements atx.Reader.
 func (v *View) Commitment(node wire.NodeID) (wire.ATXID, bool, error) {
-	base, err := lookup(v, v.rows.commitments, node, func(w *query) { w.commitments = []wire.NodeID{node} })
+	stored, err := lookup(v, v.rows.commitments, node, func(keys *query) { keys.commitments = []wire.NodeID{node} })
 	if err != nil {
 		return wire.ATXID{}, false, err
 	}
-	if added, ok := v.added.commitments[node]; ok && (!base.found || added.publish >= base.value.publish) {
+	added, inBatch := v.added.commitments[node]
+	storedIsNewer := stored.found && stored.value.publish > added.publish
+	if inBatch && !storedIsNewer {
 		return added.id, true, nil
 	}
-	return base.value.id, base.found, nil
+	return stored.value.id, stored.found, nil
 }
 
 // Poet implements atx.Reader.
 func (v *View) Poet(ref wire.PoetProofRef) (atx.PoetProof, bool, error) {
-	p, err := lookup(v, v.rows.poets, ref, func(w *query) { w.poets = []wire.PoetProofRef{ref} })
+	p, err := lookup(v, v.rows.poets, ref, func(keys *query) { keys.poets = []wire.PoetProofRef{ref} })
 	return p.value, p.found, err
 }
 
@@ -141,28 +139,18 @@ func (v *View) Malicious(node wire.NodeID) (bool, error) {
 	if _, ok := v.added.malicious[node]; ok {
 		return true, nil
 	}
-	if _, ok := v.rows.malicious[node]; !ok {
-		if err := v.fetch(&query{malicious: []wire.NodeID{node}}); err != nil {
-			return false, err
-		}
-	}
-	return v.rows.malicious[node], nil
+	return lookup(v, v.rows.malicious, node, func(keys *query) { keys.malicious = []wire.NodeID{node} })
 }
 
 // Marriage implements atx.MarriageReader.
 func (v *View) Marriage(node wire.NodeID) (atx.Marriage, bool, error) {
-	m, err := lookup(v, v.rows.marriages, node, func(w *query) { w.marriages = []wire.NodeID{node} })
+	m, err := lookup(v, v.rows.marriages, node, func(keys *query) { keys.marriages = []wire.NodeID{node} })
 	return m.value, m.found, err
 }
 
 // MarriageSet implements atx.MarriageReader.
 func (v *View) MarriageSet(id atx.MarriageID) ([]wire.NodeID, error) {
-	if _, ok := v.rows.sets[id]; !ok {
-		if err := v.fetch(&query{sets: []atx.MarriageID{id}}); err != nil {
-			return nil, err
-		}
-	}
-	return v.rows.sets[id], nil
+	return lookup(v, v.rows.sets, id, func(keys *query) { keys.sets = []atx.MarriageID{id} })
 }
 
 // LastMarriageID implements atx.MarriageReader.
@@ -177,21 +165,16 @@ func (v *View) LastMarriageID() (atx.MarriageID, error) {
 
 // MaliciousMarried implements atx.MarriageReader.
 func (v *View) MaliciousMarried(node wire.NodeID) (bool, error) {
-	if _, ok := v.rows.married[node]; !ok {
-		if err := v.fetch(&query{married: []wire.NodeID{node}}); err != nil {
-			return false, err
-		}
-	}
-	return v.rows.married[node], nil
+	return lookup(v, v.rows.maliciousMarried, node, func(keys *query) { keys.maliciousMarried = []wire.NodeID{node} })
 }
 
-// lookup returns the value of a key, and reads it if needed.
-func lookup[K comparable, T any](v *View, in map[K]known[T], key K, fill func(*query)) (known[T], error) {
-	if k, ok := in[key]; ok {
-		return k, nil
+// lookup returns the value of a key in one of the view's maps. If it was not read yet, listKey adds it to a query.
+func lookup[K comparable, T any](v *View, cached map[K]T, key K, listKey func(*query)) (T, error) {
+	if value, ok := cached[key]; ok {
+		return value, nil
 	}
-	var w query
-	fill(&w)
-	err := v.fetch(&w)
-	return in[key], err
+	var keys query
+	listKey(&keys)
+	err := v.fetch(&keys)
+	return cached[key], err
 }

@@ -122,7 +122,8 @@ func (p *Pool) next() []job {
 	limit := p.limit()
 	for _, queue := range p.queues {
 		if waiting := len(queue); waiting > 0 && p.workers <= limit {
-			jobs := make([]job, min((waiting+limit-1)/limit, maxBatch))
+			share := (waiting + limit - 1) / limit // rounded up
+			jobs := make([]job, min(share, maxBatch))
 			for i := range jobs {
 				jobs[i] = <-queue
 			}
@@ -133,6 +134,7 @@ func (p *Pool) next() []job {
 	return nil
 }
 
+// verify verifies jobs as one batch, and sends each its result. A panic becomes the error of all of them.
 func (p *Pool) verify(jobs []job) {
 	tasks := make([]post.Task, len(jobs))
 	for i := range jobs {
@@ -140,7 +142,11 @@ func (p *Pool) verify(jobs []job) {
 	}
 	began := time.Now()
 	var errs []error
-	if panicked := actor.Safely(func() error { errs = p.verifier.VerifyBatch(tasks); return nil }); panicked != nil {
+	panicked := actor.Safely(func() error {
+		errs = p.verifier.VerifyBatch(tasks)
+		return nil
+	})
+	if panicked != nil {
 		errs = slices.Repeat([]error{panicked}, len(jobs))
 	}
 	if p.cfg.Verified != nil {
