@@ -13,21 +13,21 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
-// Restore replaces all ATXs and marriages with those of a checkpoint (spec 07 §11.5), in one transaction. No
-// activation may run.
+// Restore replaces all ATXs and marriages with a checkpoint's (spec 07 §11.5), in one transaction. No activation may
+// run meanwhile.
 type Restore struct {
 	tx      pgx.Tx
 	network *network.Params
 	aside   string
 	// local is empty unless the ATXs of local identities are preserved.
 	local []checkpoint.Local
-	// build has the statements that build the indexes again; seq is the last place in the feed.
-	build []string
-	seq   int64
+	// createIndexes has the statements that build the indexes again; seq is the last place in the feed.
+	createIndexes []string
+	seq           int64
 }
 
 // BeginRestoreTx archives the replaced tables in a schema named aside. With preserve, the ATXs that local identities
-// build on are retained.
+// build on are kept.
 func BeginRestoreTx(
 	ctx context.Context, tx pgx.Tx, n *network.Params, aside string, preserve bool,
 ) (r *Restore, err error) {
@@ -40,12 +40,11 @@ func BeginRestoreTx(
 			return nil, err
 		}
 	}
-	if err := Schema().ArchiveTx(ctx, tx, aside, func(table string) bool {
-		return !isHistory(table) && table != "poet_proofs" && table != "preserved"
-	}); err != nil {
+	isKept := func(table string) bool { return !isHistory(table) && table != "poet_proofs" && table != "preserved" }
+	if err := Schema().ArchiveTx(ctx, tx, aside, isKept); err != nil {
 		return nil, err
 	}
-	r.build, err = bulk.DropIndexesTx(ctx, tx, "activation.atxs", "activation.merged_posts")
+	r.createIndexes, err = bulk.DropIndexesTx(ctx, tx, "activation.atxs", "activation.merged_posts")
 	return r, err
 }
 
@@ -69,7 +68,7 @@ func (r *Restore) Finish(ctx context.Context) (*checkpoint.Preserved, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, sql := range append(r.build, "ANALYZE atxs, merged_posts, marriages") {
+	for _, sql := range append(r.createIndexes, "ANALYZE atxs, merged_posts, marriages") {
 		if _, err := r.tx.Exec(ctx, sql); err != nil {
 			return nil, err
 		}
@@ -80,7 +79,8 @@ func (r *Restore) Finish(ctx context.Context) (*checkpoint.Preserved, error) {
 	return r.preserve(ctx)
 }
 
-// repeated returns the ATXs of which only the first row is retained.
+// repeated returns the ATXs that the checkpoint has more than once; only their first row is kept. It fails if the rules
+// of checkpoints do not allow such a repetition. The rows of an ATX arrive one after another.
 func (r *Restore) repeated(ctx context.Context) (ids []wire.ATXID, err error) {
 	var first *checkpoint.ATX
 	for a, err := range read.RepeatedATXs(ctx, r.tx) {
@@ -99,18 +99,20 @@ func (r *Restore) repeated(ctx context.Context) (ids []wire.ATXID, err error) {
 
 // preserve copies what local identities build on and the checkpoint lacks (spec 07 §11.7).
 func (r *Restore) preserve(ctx context.Context) (*checkpoint.Preserved, error) {
-	var failed error
 	golden := r.network.Genesis.GoldenATX()
-	out := checkpoint.Preserve(r.local, golden, func(id wire.ATXID) (stored bool) {
-		if failed == nil {
-			stored, failed = db.StoredTx(ctx, r.tx, id)
+	var queryErr error // isRestored cannot return it
+	isRestored := func(id wire.ATXID) (restored bool) {
+		if queryErr == nil {
+			restored, queryErr = db.StoredTx(ctx, r.tx, id)
 		}
-		return stored
-	}, func(id wire.ATXID) (checkpoint.Links, error) {
-		return db.LinksTx(ctx, r.tx, r.aside, id, golden, r.network.ATXVersions)
-	})
-	if failed != nil {
-		return nil, failed
+		return restored
 	}
-	return &out, db.PreserveTx(ctx, r.tx, r.aside, &out)
+	archivedLinks := func(id wire.ATXID) (checkpoint.Links, error) {
+		return db.LinksTx(ctx, r.tx, r.aside, id, golden, r.network.ATXVersions)
+	}
+	preserved := checkpoint.Preserve(r.local, golden, isRestored, archivedLinks)
+	if queryErr != nil {
+		return nil, queryErr
+	}
+	return &preserved, db.PreserveTx(ctx, r.tx, r.aside, &preserved)
 }

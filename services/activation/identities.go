@@ -19,8 +19,8 @@ import (
 // Transfer exports, imports and resumes identities. The running service does that with the same type.
 type Transfer = transfer.Transfer
 
-// NewTransfer returns that of a stopped node. It uses Network, Identities and DatabaseDir of cfg. db connects as
-// activation.
+// NewTransfer returns the Transfer of a stopped node. It uses Network, Identities and DatabaseDir of cfg. db connects
+// as activation.
 func NewTransfer(cfg *Config, db *store.DB, now func() time.Time) Transfer {
 	unregistered := metrics.New(nil)
 	g := guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Identities, DatabaseDir: cfg.DatabaseDir},

@@ -189,7 +189,7 @@ func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
 	require.ErrorContains(t, err, "the records are of")
 }
 
-func TestKeyImport_RetainsTheExportedSchedule_Integration(t *testing.T) {
+func TestKeyImport_KeepsTheExportedSchedule_Integration(t *testing.T) {
 	from, to := newOwner(t, t.TempDir(), newDatabase(t)), newOwner(t, t.TempDir(), newDatabase(t))
 	request := func(o *owner, schedule string, h *contract.KeyTransfer) string {
 		reply, err := bus.Request(t.Context(), o.conn, contract.ImportKey(o.cfg.Replica), contract.ImportKeyRequest{

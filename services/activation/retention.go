@@ -9,11 +9,14 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
-// prune deletes bodies at once and then in intervals, until ctx ends. Replicas may do so at the same time.
+// prune deletes old ATX bodies at once and then in intervals, until ctx ends. Replicas may do so concurrently.
 func (s *Service) prune(ctx context.Context) {
 	epochs := s.cfg.RetainEpochs
+	if epochs == 0 {
+		return // all bodies are kept
+	}
 	params := &s.cfg.Network
-	for pause := time.Duration(0); epochs > 0 && actor.Sleep(ctx, pause) == nil; pause = s.cfg.PruneInterval {
+	for pause := time.Duration(0); actor.Sleep(ctx, pause) == nil; pause = s.cfg.PruneInterval {
 		now, err := s.gossip.AwaitClock(ctx)
 		if err != nil {
 			return

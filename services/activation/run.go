@@ -74,6 +74,7 @@ func (s *Service) start(ctx context.Context) error {
 	return s.holder.Start(ctx)
 }
 
+// drain finishes the accepted requests, stops the background work, resigns the leases, and flushes the outbox.
 func (s *Service) drain(stop func(), group *actor.Group) (err error) {
 	s.lifecycle.Advance(telemetry.Draining)
 	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)

@@ -38,7 +38,7 @@ type setup struct {
 	deps    Deps
 	prepare func(*Service)
 	url     string
-	// clock is that of an earlier start.
+	// clock is the clock of an earlier start.
 	clock *clocktest.Manual
 }
 

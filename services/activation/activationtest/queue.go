@@ -37,7 +37,7 @@ func NewQueue(t testing.TB, conn *bus.Conn, verifier tasks.Verifier) *Queue {
 	return &Queue{q, d}
 }
 
-// SaveOptions replaces those of an identity.
+// SaveOptions replaces the options of an identity.
 func (q *Queue) SaveOptions(t testing.TB, id wire.NodeID, o *contract.IdentityOptions) {
 	_, err := settings.SaveIdentity(t.Context(), q.DB, id, "", o)
 	require.NoError(t, err)

@@ -21,29 +21,33 @@ func (h *Holder) runCopying(ctx context.Context) error {
 		return nil
 	}
 	recipient, err := keyfile.NewRecipient()
-	for err == nil && h.cfg.LeaseTimer().Sleep(ctx, h.cfg.TTL()/5) == nil {
+	if err != nil {
+		return err
+	}
+	for h.cfg.LeaseTimer().Sleep(ctx, h.cfg.TTL()/5) == nil {
 		if err := h.copyKeys(ctx, recipient); err != nil && ctx.Err() == nil {
 			h.deps.Log.Warn("copying keys between replicas failed; retrying", telemetry.KeyErr, err)
 		}
 	}
-	return err
+	return nil
 }
 
+// copyKeys sends the keys that other replicas lack, and requests the keys that this replica lacks.
 func (h *Holder) copyKeys(ctx context.Context, recipient keyfile.Recipient) error {
 	copies, err := read.CountKeys(ctx, h.deps.DB)
 	if err != nil {
 		return err
 	}
 	var missing [][]byte
-	var needed bool
+	var othersLackKeys bool
 	for id, replicas := range copies.Loaded {
 		if !h.HasKey(id) {
 			missing = append(missing, id[:])
 		} else if replicas < copies.Replicas {
-			needed = true
+			othersLackKeys = true
 		}
 	}
-	if needed {
+	if othersLackKeys {
 		err = h.sendKeys(ctx, recipient)
 	}
 	if len(missing) > 0 {
@@ -52,23 +56,26 @@ func (h *Holder) copyKeys(ctx context.Context, recipient keyfile.Recipient) erro
 	return err
 }
 
-// sendKeys answers the requests of other replicas.
+// sendKeys answers the open requests of other replicas with sealed key files. A failure does not stop the others.
 func (h *Holder) sendKeys(ctx context.Context, self keyfile.Recipient) error {
-	type request struct{ recipient, identities []byte }
-	requests, err := store.Query[request](ctx, h.deps.DB, statement("open_requests"), self.Public()).
-		Into(func(r *request) []any { return []any{&r.recipient, &r.identities} }).All()
+	type request struct{ Recipient, Identities []byte }
+	requests, err := store.Query[request](ctx, h.deps.DB, statement("open_requests"), self.Public()).All()
+	if err != nil {
+		return err
+	}
+	var errs []error
 	for _, r := range requests {
-		files := h.filesOf(r.identities)
+		files := h.filesOf(r.Identities)
 		if len(files) == 0 {
 			continue
 		}
-		sealed, failed := h.cfg.TransferSecret.SealCopies(r.recipient, files)
-		if failed == nil {
-			_, failed = h.deps.DB.Exec(ctx, statement("answer_request"), r.recipient, sealed)
+		sealed, err := h.cfg.TransferSecret.SealCopies(r.Recipient, files)
+		if err == nil {
+			err = store.Exec(ctx, h.deps.DB, statement("answer_request"), r.Recipient, sealed)
 		}
-		err = errors.Join(err, failed)
+		errs = append(errs, err)
 	}
-	return err
+	return errors.Join(errs...)
 }
 
 // filesOf reads the key files that this replica has of some identities. A key whose file was removed is left out.
@@ -86,30 +93,34 @@ func (h *Holder) filesOf(ids []byte) (files []keyfile.Identity) {
 	return files
 }
 
-// receiveKeys requests keys, and stores those that have arrived.
+// receiveKeys leaves a request for the missing keys, and stores the keys that have arrived for its previous request. A
+// key that cannot be stored does not stop the others.
 func (h *Holder) receiveKeys(ctx context.Context, recipient keyfile.Recipient, missing [][]byte) error {
 	sealed, err := store.Query[[]byte](ctx, h.deps.DB, statement("request_keys"), recipient.Public(), missing,
 		h.cfg.Replica).One()
-	if sealed == nil {
+	if err != nil || sealed == nil {
 		return err
 	}
-	files, err := recipient.Open(h.cfg.TransferSecret, sealed)
-	files = slices.DeleteFunc(files, func(file keyfile.Identity) bool {
+	files, firstErr := recipient.Open(h.cfg.TransferSecret, sealed)
+	var stored []keyfile.Identity
+	for _, file := range files {
 		if h.HasKey(file.Key.NodeID()) {
-			return true
+			continue
 		}
-		failed := h.storeCopy(file)
-		err = cmp.Or(err, failed)
-		return failed != nil
-	})
-	h.add(files...)
-	if len(files) > 0 {
-		h.deps.Log.Info("keys copied from another replica", "identities", len(files))
+		if err := h.storeCopy(file); err != nil {
+			firstErr = cmp.Or(firstErr, err)
+			continue
+		}
+		stored = append(stored, file)
 	}
-	return err
+	h.add(stored...)
+	if len(stored) > 0 {
+		h.deps.Log.Info("keys copied from another replica", "identities", len(stored))
+	}
+	return firstErr
 }
 
-// storeCopy never replaces a file.
+// storeCopy writes a key file from another replica. It never replaces a file.
 func (h *Holder) storeCopy(file keyfile.Identity) error {
 	if err := h.checkKeyName(file.Name); err != nil {
 		return err

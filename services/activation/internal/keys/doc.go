@@ -8,6 +8,9 @@
 // assigns to this process, except retired ones. It adds key files, moves identities with their records
 // (package transfer, ADR 0025), passes on what the network has of them, and writes the audit.
 //
+// A key is imported in two requests. The first returns a ticket, which stands for the identity's state on this node.
+// The second brings the sealed key with that ticket, so an old request cannot be replayed.
+//
 // Invariants:
 //   - No lease is acquired before the guard has compared both copies of the identity's signing record.
 //   - An identity's worker has ended before its lease is resigned, unless the disk hangs.

@@ -51,16 +51,17 @@ func (h *Holder) addIdentity(ctx context.Context, r contract.AddIdentityRequest)
 }
 
 func (h *Holder) checkKeyName(name string) error {
+	isKeyFileName := name == filepath.Base(name) && filepath.Ext(name) == ".key" && name != ".key"
 	switch {
 	case h.cfg.Identities == "":
 		return bus.Errorf(bus.BadRequest, "no directory of identities configured")
-	case name != filepath.Base(name) || filepath.Ext(name) != ".key" || name == ".key":
+	case !isKeyFileName:
 		return bus.Errorf(bus.BadRequest, "key file name is %q, expected NAME.key without a directory", name)
 	}
 	return nil
 }
 
-// createKey validates the directory before it adds a key.
+// createKey generates a key, tells the guard that it has no history, and only then writes its file.
 func (h *Holder) createKey(ctx context.Context, name string) error {
 	found, err := keyfile.Load(h.cfg.Identities)
 	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {

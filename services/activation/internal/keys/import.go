@@ -30,7 +30,9 @@ func (h *Holder) serveImports(ctx context.Context) error {
 	return errors.Join(e1, e2)
 }
 
-// importKey leaves leases to runRebalancing, which acquires those of many identities at once.
+// importKey imports a key if the request brings it with the current ticket. Otherwise the reply says what the node
+// needs. For a key that is imported already, it only updates the options. It leaves the lease to runRebalancing, which
+// acquires many leases at once.
 func (h *Holder) importKey(
 	ctx context.Context, r contract.ImportKeyRequest,
 ) (reply contract.ImportKeyReply, err error) {
@@ -52,22 +54,23 @@ func (h *Holder) importKey(
 		return reply, refusal(guard.ErrMalicious)
 	case file != nil && record.State().Works():
 		reply.Imported = true
-	case record != signing.Record{} && record.State().Works():
+	case record != signing.Record{} && record.State().Works(): // only the file is lost, so the ticket is empty
 		reply.KeyMissing = true
 	default:
 		reply.Ticket = ticketOf(stamp, &record)
 	}
-	t := r.KeyTransfer
-	if r.DryRun || !reply.Imported && (t == nil || t.Ticket != reply.Ticket) {
+
+	switch {
+	case r.DryRun:
 		return reply, nil
-	}
-	if !reply.Imported {
+	case reply.Imported:
+		if err := h.saveOptions(ctx, &r); err != nil {
+			return reply, err
+		}
+		h.add(*file)
+	case r.KeyTransfer != nil && r.KeyTransfer.Ticket == reply.Ticket:
 		return contract.ImportKeyReply{Imported: true}, h.accept(ctx, &r, &record, file != nil)
 	}
-	if err := h.saveOptions(ctx, &r); err != nil {
-		return reply, err
-	}
-	h.add(*file)
 	return reply, nil
 }
 
@@ -88,7 +91,7 @@ func ticketOf(stamp string, r *signing.Record) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// keyFile returns that of an identity, or nil. It fails if the name or the key belongs to another file.
+// keyFile reads the key file of an identity, or returns nil. It fails if the name or the key is in another file.
 func (h *Holder) keyFile(id contract.NamedIdentity) (*keyfile.Identity, error) {
 	if name := cmp.Or(h.Name(id.Node), id.Name); name != id.Name {
 		return nil, bus.Errorf(bus.Conflict, "the node has this key as %s, not %s; use that name", name, id.Name)
@@ -106,16 +109,16 @@ func (h *Holder) keyFile(id contract.NamedIdentity) (*keyfile.Identity, error) {
 	}
 }
 
-// accept stores the key of a transfer with the right ticket.
-func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, record *signing.Record, stored bool) error {
-	t := r.KeyTransfer
-	statement := keyfile.Statement{Ticket: t.Ticket, Records: t.Records, Generated: t.Generated}
-	key, err := cmp.Or(h.cfg.TransferSecret, keyfile.SecretIn(h.cfg.Identities)).Open(t.Key, statement)
+// accept opens a sealed key, updates the identity's signing record and options, and then stores and loads the key.
+func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, record *signing.Record, hasFile bool) error {
+	sent := r.KeyTransfer
+	statement := keyfile.Statement{Ticket: sent.Ticket, Records: sent.Records, Generated: sent.Generated}
+	key, err := cmp.Or(h.cfg.TransferSecret, keyfile.SecretIn(h.cfg.Identities)).Open(sent.Key, statement)
 	if err != nil {
 		return bus.Errorf(bus.BadRequest, "%v", err)
 	}
 	if key.NodeID() != r.Node {
-		return bus.Errorf(bus.BadRequest, "expected the key of %s, got that of %s", r.Node, key.NodeID())
+		return bus.Errorf(bus.BadRequest, "expected the key of %s, got the key of %s", r.Node, key.NodeID())
 	}
 	if err := h.applyStatement(ctx, r.Node, statement, record); err != nil {
 		return refusal(err)
@@ -124,7 +127,7 @@ func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, recor
 		return err
 	}
 	file := keyfile.Identity{Name: r.Name, Key: key}
-	if !stored {
+	if !hasFile {
 		if err := keyfile.Store(h.cfg.Identities, file); err != nil {
 			return err
 		}
@@ -133,7 +136,8 @@ func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, recor
 	return nil
 }
 
-// applyStatement does what the commands do for the same statement of an operator.
+// applyStatement updates the signing record by what the operator states about a key: that it is new, that no other node
+// signs with it, or what it has signed elsewhere. The commands for a stopped node do the same.
 func (h *Holder) applyStatement(
 	ctx context.Context, id wire.NodeID, s keyfile.Statement, record *signing.Record,
 ) error {

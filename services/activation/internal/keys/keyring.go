@@ -29,7 +29,7 @@ type Deps struct {
 	Registry prometheus.Registerer
 	Metrics  *metrics.Metrics
 	Now      func() time.Time
-	// HasCurrentATXs reports whether the node has the network's history with the present epoch, and receives its gossip.
+	// HasCurrentATXs reports whether the node is synced, has the ATXs of the present epoch, and receives gossip.
 	HasCurrentATXs func() bool
 	NotifyOutbox   func()
 }

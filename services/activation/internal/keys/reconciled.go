@@ -20,28 +20,29 @@ type reconciled struct {
 	turn sync.Mutex
 
 	mu sync.Mutex
-	// keys are those of the last comparison that succeeded.
+	// keys are the identities that the last successful comparison has covered.
 	keys []wire.NodeID
 	err  error
 }
 
+// reconcile has the guard compare both copies of the signing records, and keeps the result for usable.
 func (h *Holder) reconcile(ctx context.Context) (err error) {
-	r := &h.reconciled
-	r.turn.Lock()
-	defer r.turn.Unlock()
+	result := &h.reconciled
+	result.turn.Lock()
+	defer result.turn.Unlock()
 	keys := h.All()
 	if h.cfg.Identities != "" {
 		err = h.guard.Reconcile(ctx, h.deps.HasCurrentATXs())
 	}
-	// An outage of Postgres must not move identities once it has ended.
-	local := err != nil && h.deps.DB.Ping(ctx) == nil
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	// An outage of Postgres is not this replica's fault, and must not move its identities once it has ended.
+	isLocalFault := err != nil && h.deps.DB.Ping(ctx) == nil
+	result.mu.Lock()
+	defer result.mu.Unlock()
 	if err == nil {
-		r.keys = keys
-		r.err = nil
-	} else if local {
-		r.err = err
+		result.keys = keys
+		result.err = nil
+	} else if isLocalFault {
+		result.err = err
 	}
 	return err
 }

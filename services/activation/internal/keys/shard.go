@@ -15,7 +15,7 @@ type shard struct {
 	ids map[wire.NodeID]struct{}
 }
 
-// set returns which identities were added and removed.
+// set replaces the shard's identities, and returns which identities were added and removed.
 func (s *shard) set(ids []wire.NodeID) (added, removed []wire.NodeID) {
 	next := make(map[wire.NodeID]struct{}, len(ids))
 	for _, id := range ids {
@@ -45,32 +45,40 @@ func (h *Holder) rebalance(ctx context.Context) error {
 func (h *Holder) moveLeases(ctx context.Context) error {
 	h.moving.Lock()
 	defer h.moving.Unlock()
-	keys, broken := h.usable()
-	mine, err := h.member.Heartbeat(ctx, keys, broken == nil && h.deps.Bus.Ready() == nil)
+	keys, journalErr := h.usable()
+	canWork := journalErr == nil && h.deps.Bus.Ready() == nil
+	assigned, err := h.member.Heartbeat(ctx, keys, canWork)
 	if err != nil {
 		return err
 	}
-	// Requests that any replica may get use the journal too, and would lock the rows of the successor meanwhile.
-	h.deps.Bus.Withdraw(broken != nil && len(mine) == 0 && len(keys) > 0)
-	added, removed := h.shard.set(mine)
+	// A replica with a broken journal leaves shared requests to its successors, whose rows it would lock meanwhile.
+	othersTookOver := len(keys) > 0 && len(assigned) == 0
+	h.deps.Bus.Withdraw(journalErr != nil && othersTookOver)
+
+	added, removed := h.shard.set(assigned)
 	h.leases.Request(leaseNames(added)...)
 	if len(removed) > 0 {
-		if errors.Is(broken, diskwatch.ErrHung) {
-			// Transactions that wait for the disk have locked the leases. Workers end as after a lost lease.
-			h.deps.DB.Disconnect()
-		} else {
-			stopping, cancel := context.WithTimeout(ctx, hangAfter) // the disk may hang from now on
-			defer cancel()
-			h.scheduler.StopWorkers(stopping, removed)
-		}
-		if err := h.leases.Resign(ctx, leaseNames(removed)...); err != nil {
+		if err := h.resign(ctx, removed, journalErr); err != nil {
 			return fmt.Errorf("resign leases of identities: %w", err)
 		}
 	}
 	if len(added) > 0 {
-		return h.leases.Renew(ctx)
+		return h.leases.Renew(ctx) // it acquires the requested leases
 	}
 	return nil
+}
+
+// resign stops the workers of identities, and releases their leases.
+func (h *Holder) resign(ctx context.Context, ids []wire.NodeID, journalErr error) error {
+	if errors.Is(journalErr, diskwatch.ErrHung) {
+		// Transactions that wait for the disk have locked the leases. Workers end as after a lost lease.
+		h.deps.DB.Disconnect()
+	} else {
+		stopCtx, cancel := context.WithTimeout(ctx, hangAfter) // the disk may hang from now on
+		defer cancel()
+		h.scheduler.StopWorkers(stopCtx, ids)
+	}
+	return h.leases.Resign(ctx, leaseNames(ids)...)
 }
 
 func leaseNames(ids []wire.NodeID) []string {

@@ -28,19 +28,19 @@ func (h *Holder) serveSigning(ctx context.Context) error {
 func (h *Holder) sign(ctx context.Context, calls []*bus.Call[contract.SignRequest, contract.SignReply]) {
 	replies := make([]contract.SignReply, len(calls))
 	var items []guard.Item
-	var results []*contract.SignResult
+	var results []*contract.SignResult // for each item, its place in the replies
 	for i, call := range calls {
 		replies[i].Results = make([]contract.SignResult, len(call.Request.Items))
 		for j := range call.Request.Items {
-			it := &call.Request.Items[j]
+			item := &call.Request.Items[j]
 			result := &replies[i].Results[j]
-			request := signing.RequestOf(signing.Domain(it.Domain), it.Body)
+			request := signing.RequestOf(signing.Domain(item.Domain), item.Body)
 			if request == nil {
 				*result = contract.SignResult{Outcome: contract.SignRefused, Reason: guard.ReasonNoRule}
 				h.deps.Metrics.Signing.WithLabelValues("", guard.Refused.String()).Inc()
 				continue
 			}
-			items = append(items, guard.Item{NodeID: it.NodeID, Request: request})
+			items = append(items, guard.Item{NodeID: item.NodeID, Request: request})
 			results = append(results, result)
 		}
 	}
@@ -60,7 +60,7 @@ func (h *Holder) sign(ctx context.Context, calls []*bus.Call[contract.SignReques
 	}
 }
 
-// outcomes maps the guard's outcomes to those of the contract.
+// outcomes maps the guard's outcomes to the outcomes on the bus.
 var outcomes = [...]contract.SignOutcome{
 	guard.Unknown: contract.SignUnknown, guard.Signed: contract.Signed,
 	guard.Refused: contract.SignRefused, guard.Closed: contract.SignRefused, guard.Inactive: contract.SignRefused,

@@ -20,7 +20,8 @@ func (h *Holder) serveSightings(ctx context.Context) error {
 	return err
 }
 
-// witness verifies the signatures itself, so that no other service can halt an identity without its key.
+// witness shows the guard the messages of local identities that another service has seen in the network. It verifies
+// their signatures itself, so that no service can halt an identity without its key.
 func (h *Holder) witness(ctx context.Context, r contract.WitnessRequest) (contract.None, error) {
 	genesis := h.cfg.Network.Genesis.ID()
 	verifier := signing.NewVerifier(genesis[:])
@@ -28,8 +29,10 @@ func (h *Holder) witness(ctx context.Context, r contract.WitnessRequest) (contra
 	for i := range r.Messages {
 		m := &r.Messages[i]
 		request := signing.RequestOf(signing.Domain(m.Domain), m.Body)
-		if request == nil || !h.HasKey(m.NodeID) ||
-			!verifier.Verify(signing.Domain(m.Domain), m.NodeID, m.Body, m.Signature) {
+		if request == nil || !h.HasKey(m.NodeID) {
+			continue
+		}
+		if !verifier.Verify(signing.Domain(m.Domain), m.NodeID, m.Body, m.Signature) {
 			continue
 		}
 		hash, err := signing.SigningHash(genesis[:], request)

@@ -8,7 +8,8 @@
 //	       └─ postservice   and by post-services that connect to the node
 //
 // This package connects them, and applies what operators set (package settings): whether identities
-// smesh, their coinbase, and the options of their PoST data.
+// smesh, their coinbase, and the options of their PoST data. The supervised identity has the key file local.key. As in
+// go-spacemesh, the configuration can make it wait until an operator starts smeshing.
 //
 // It has no keys: Keys signs, and reports which identities are held. It stores no ATX or PoET proof
 // itself: the validator's intake does. A node with neither post-workers nor post-services runs only

@@ -20,8 +20,9 @@ const minFileSize = 1024
 // carry.
 func (s *Scheduler) checkData(o *contract.DataOptions) error {
 	p := &s.cfg.Network.Post
+	unitsInRange := p.MinNumUnits <= o.Units && o.Units <= p.MaxNumUnits
 	switch {
-	case o.Units != 0 && (o.Units < p.MinNumUnits || o.Units > p.MaxNumUnits):
+	case o.Units != 0 && !unitsInRange:
 		return bus.Errorf(bus.BadRequest, "%d units, expected %d to %d", o.Units, p.MinNumUnits, p.MaxNumUnits)
 	case o.Dir != "" && !filepath.IsAbs(o.Dir):
 		return bus.Errorf(bus.BadRequest, "data directory %q is not an absolute path", o.Dir)

@@ -55,7 +55,7 @@ func (s *Scheduler) named() []postservice.Identity {
 	return out
 }
 
-// withoutKey returns those of nodes whose key no running activation has.
+// withoutKey returns the identities among nodes whose key no running activation has.
 func (s *Scheduler) withoutKey(ctx context.Context, nodes []wire.NodeID) ([]wire.NodeID, error) {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), s.deps.Keys.HasKey)
 	if len(nodes) == 0 {

@@ -54,7 +54,7 @@ type Deps struct {
 	HasCurrentATXs func() bool
 	// ClockDoubted reports whether the peers contradict the clock, or have yet to confirm it.
 	ClockDoubted func() bool
-	// ClockWrong reports only the first.
+	// ClockWrong reports whether the peers contradict the clock.
 	ClockWrong func() bool
 	// NotifyOutbox wakes the outbox relay.
 	NotifyOutbox func()
@@ -90,7 +90,8 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.tasks, s.provider = queue, &tasks.Provider{Queue: queue, Now: deps.Clock.Now}
+	s.tasks = queue
+	s.provider = &tasks.Provider{Queue: queue, Now: deps.Clock.Now}
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
 	s.poets, err = poets.New(cfg.Schedules.All, poets.Config{
 		PoetClient: cfg.Poet, Certifier: cfg.Certifier, RequestTimeout: cfg.Network.Poet.RequestTimeout,
@@ -99,8 +100,11 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 		Now: deps.Clock.Now, Log: deps.Log, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
 		Downloaded: func(address, round string, leaves uint64) { s.smesher.ReportDownload(address, round, leaves) },
 	})
-	if err != nil || len(cfg.InitKeys) == 0 && !s.listens() {
-		return s, err
+	if err != nil {
+		return nil, err
+	}
+	if hasPostProvider := len(cfg.InitKeys) > 0 || s.listens(); !hasPostProvider {
+		return s, nil
 	}
 	return s, s.newSmesher()
 }

@@ -29,8 +29,8 @@ func (s *Scheduler) setSchedule(
 	return reply, err
 }
 
-// askPoets compares the schedules that an option may lead to with what their PoETs state. It fails if no PoET of one
-// would accept a registration. One that is unavailable may be back in time.
+// askPoets compares the schedules that an option may lead to with what their PoETs state. It fails if all PoETs of a
+// schedule have another phase shift. Other problems are only warnings: an unavailable PoET may be back in time.
 func (s *Scheduler) askPoets(ctx context.Context, option string) (warnings []string, err error) {
 	targets := s.cfg.Schedules.Usable()
 	if chosen, ok := s.cfg.Schedules.Chosen(&schedule.State{Option: option}); ok {
@@ -40,18 +40,19 @@ func (s *Scheduler) askPoets(ctx context.Context, option string) (warnings []str
 	for _, target := range targets {
 		servers = append(servers, s.poets.Of(target)...)
 	}
-	all := poets.Ask(ctx, servers)
-	for _, err := range all {
+	problems := poets.Ask(ctx, servers)
+	for _, err := range problems {
 		if err != nil {
 			warnings = append(warnings, strings.ToValidUTF8(fmt.Sprintf("%.500s", err), "?"))
 		}
 	}
 	for _, target := range targets {
-		own := all[:len(target.PoETs)]
-		if len(own) > 0 && !slices.ContainsFunc(own, func(e error) bool { return !errors.Is(e, poets.ErrPhaseShift) }) {
-			return nil, bus.Errorf(bus.BadRequest, "%v; correct its phase-shift first", own[0])
+		ofTarget := problems[:len(target.PoETs)] // the problems are in the order of the servers
+		problems = problems[len(target.PoETs):]
+		mayAccept := func(problem error) bool { return !errors.Is(problem, poets.ErrPhaseShift) }
+		if len(ofTarget) > 0 && !slices.ContainsFunc(ofTarget, mayAccept) {
+			return nil, bus.Errorf(bus.BadRequest, "%v; correct its phase-shift first", ofTarget[0])
 		}
-		all = all[len(own):]
 	}
 	return warnings, nil
 }

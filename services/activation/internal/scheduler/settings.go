@@ -70,21 +70,24 @@ func (s *Scheduler) applySettings(ctx context.Context) error {
 	return s.applySettingsLocked(ctx)
 }
 
+// applySettingsLocked gives the Smesher the stored settings, or the configured ones where an operator has set nothing.
 func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
-	set, err := settings.Load(ctx, s.deps.DB)
+	stored, err := settings.Load(ctx, s.deps.DB)
 	if err != nil {
 		return err
 	}
-	byDefault := s.configured()
-	s.smesher.SetCoinbase(*cmp.Or(set.Coinbase, byDefault.Coinbase))
-	s.smesher.SetDataOptions(*cmp.Or(set.Data, new(contract.DataOptions)))
-	// The configuration concerns the supervised identity only, an operator's setting all.
-	on := *cmp.Or(set.Smeshing, byDefault.Smeshing)
-	waiting := s.smesher.IsSupervisedPaused()
-	if set.Smeshing == nil && (waiting || !on) {
+	configured := s.configured()
+	s.smesher.SetCoinbase(*cmp.Or(stored.Coinbase, configured.Coinbase))
+	s.smesher.SetDataOptions(*cmp.Or(stored.Data, new(contract.DataOptions)))
+
+	on := *cmp.Or(stored.Smeshing, configured.Smeshing)
+	paused := s.smesher.IsSupervisedPaused()
+	// Only an operator can stop all identities, or end the pause of the supervised identity.
+	needsOperator := paused || !on
+	if needsOperator && stored.Smeshing == nil {
 		return nil
 	}
-	if waiting || on != s.smesher.Smeshing() {
+	if paused || on != s.smesher.Smeshing() {
 		return s.setSmeshing(ctx, on)
 	}
 	return nil
@@ -93,20 +96,14 @@ func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
 // smeshing stores the requested settings and returns those that hold. A repeat changes nothing.
 func (s *Scheduler) smeshing(ctx context.Context, r contract.SmeshingRequest) (contract.SmeshingReply, error) {
 	if s.smesher == nil {
-		if r.Smeshing != nil && *r.Smeshing || r.Delete != nil {
+		starts := r.Smeshing != nil && *r.Smeshing
+		if starts || r.Delete != nil {
 			return contract.SmeshingReply{}, bus.Errorf(bus.BadRequest, "no PoST provider configured")
 		}
 		return contract.SmeshingReply{Coinbase: s.cfg.Coinbase, Supervised: s.supervised()}, nil
 	}
-	if r.Data != nil {
-		if err := s.checkData(r.Data); err != nil {
-			return contract.SmeshingReply{}, err
-		}
-	}
-	if r.Data != nil || r.Coinbase != nil || r.Smeshing != nil {
-		if err := s.setSettings(ctx, r); err != nil {
-			return contract.SmeshingReply{}, err
-		}
+	if err := s.setSettings(ctx, r); err != nil {
+		return contract.SmeshingReply{}, err
 	}
 	if r.Delete != nil {
 		if err := s.deleteData(ctx, *r.Delete); err != nil {
@@ -122,7 +119,17 @@ func (s *Scheduler) smeshing(ctx context.Context, r contract.SmeshingRequest) (c
 	return reply, nil
 }
 
+// setSettings validates, stores and applies the settings of a request, if it has any.
 func (s *Scheduler) setSettings(ctx context.Context, r contract.SmeshingRequest) error {
+	hasSettings := r.Data != nil || r.Coinbase != nil || r.Smeshing != nil
+	if !hasSettings {
+		return nil
+	}
+	if r.Data != nil {
+		if err := s.checkData(r.Data); err != nil {
+			return err
+		}
+	}
 	s.settingsTurn.Lock()
 	defer s.settingsTurn.Unlock()
 	if err := settings.Save(ctx, s.deps.DB, s.configured(), r); err != nil {
@@ -148,7 +155,8 @@ func (s *Scheduler) setSmeshing(ctx context.Context, on bool) error {
 
 // isSmeshing reports whether no identity is stopped or held back.
 func (s *Scheduler) isSmeshing() bool {
-	return s.smesher.Smeshing() || s.smesher.IsSupervisedPaused() && s.supervised() == nil
+	pauseAffectsNoIdentity := s.smesher.IsSupervisedPaused() && s.supervised() == nil
+	return s.smesher.Smeshing() || pauseAffectsNoIdentity
 }
 
 // supervised returns the identity whose key file is local.key; nil if there is none.

@@ -26,8 +26,8 @@ type event struct {
 	term         lease.Term
 }
 
-// behind returns which copy lacked slots that the other one had; empty if none did.
-func (e *entry) behind() string {
+// staleCopy returns which copy lacked slots that the other one had; empty if none did.
+func (e *entry) staleCopy() string {
 	if e.row.SameMarks(&e.file) {
 		return ""
 	}
@@ -44,12 +44,12 @@ func (e *entry) merged() signing.Record {
 }
 
 func (e *entry) entered(reason signing.Reason) bool {
-	return e.record.Reason == reason && e.was != reason
+	return e.record.Reason == reason && e.reasonBefore != reason
 }
 
 // appendEvents appends what a change of the row means, besides the events of the operation itself.
 func (e *entry) appendEvents(events []event) []event {
-	if e.behind() == metrics.Database {
+	if e.staleCopy() == metrics.Database {
 		events = append(events, event{id: e.id, name: "repaired", detail: metrics.Database})
 	}
 	if e.record.Reason != e.row.Reason {
@@ -58,25 +58,27 @@ func (e *entry) appendEvents(events []event) []event {
 	return events
 }
 
-func auditColumns(events []event) []any {
-	return []any{
-		store.Column(events, func(e *event) []byte { return e.id[:] }),
-		store.Column(events, func(e *event) string { return e.name }),
-		store.Column(events, func(e *event) int16 { return int16(e.slot.Kind) }),
-		store.Column(events, func(e *event) int64 { return int64(e.slot.Major) }),
-		store.Column(events, func(e *event) int64 { return int64(e.slot.Minor) }),
-		store.Column(events, func(e *event) []byte {
-			if wire.IsZero(e.hash) {
-				return nil
-			}
-			return e.hash[:]
-		}),
-		store.Column(events, func(e *event) int64 { return int64(e.term) }),
-		store.Column(events, func(e *event) string { return e.detail }),
+// auditArgs returns the arguments with which the statement update_records writes events to the audit.
+func auditArgs(events []event) pgx.StrictNamedArgs {
+	hashOrNull := func(e *event) []byte {
+		if wire.IsZero(e.hash) {
+			return nil
+		}
+		return e.hash[:]
+	}
+	return pgx.StrictNamedArgs{
+		"audit_node_ids": store.Column(events, func(e *event) []byte { return e.id[:] }),
+		"audit_events":   store.Column(events, func(e *event) string { return e.name }),
+		"audit_kinds":    store.Column(events, func(e *event) int16 { return int16(e.slot.Kind) }),
+		"audit_majors":   store.Column(events, func(e *event) int64 { return int64(e.slot.Major) }),
+		"audit_minors":   store.Column(events, func(e *event) int64 { return int64(e.slot.Minor) }),
+		"audit_hashes":   store.Column(events, hashOrNull),
+		"audit_terms":    store.Column(events, func(e *event) int64 { return int64(e.term) }),
+		"audit_details":  store.Column(events, func(e *event) string { return e.detail }),
 	}
 }
 
-// announce notifies the users of the APIs of identities for which another node signs.
+// announce adds an event to the outbox for each identity that has just halted, because another node signs for it.
 func (g *Guard) announce(ctx context.Context, tx pgx.Tx, c *change) error {
 	var out []contract.Outgoing
 	for i := range c.entries {
@@ -97,14 +99,16 @@ func (g *Guard) announce(ctx context.Context, tx pgx.Tx, c *change) error {
 
 // report logs and counts a committed change. Only the rare change that needs a person is logged for each identity.
 func (g *Guard) report(c *change) {
-	m := g.deps.Metrics
+	counters := g.deps.Metrics
 	log := g.deps.Log
-	m.Audited.Add(float64(len(c.events)))
+	counters.Audited.Add(float64(len(c.events)))
 	repaired := make(map[string]int)
 	entered := make(map[signing.Reason]int)
 	for i := range c.entries {
 		e := &c.entries[i]
-		if stale := e.behind(); stale != "" && (stale != metrics.File || !c.follows) {
+		stale := e.staleCopy()
+		isNormalLag := stale == metrics.File && c.journalMayLag
+		if stale != "" && !isNormalLag {
 			repaired[stale]++
 		}
 		if e.entered(e.record.Reason) {
@@ -118,11 +122,11 @@ func (g *Guard) report(c *change) {
 		g.deps.NotifyOutbox()
 	}
 	for stale, n := range repaired {
-		m.Repairs.WithLabelValues(stale).Add(float64(n))
+		counters.Repairs.WithLabelValues(stale).Add(float64(n))
 		log.Warn("signing records repaired from their other copy", "repaired", stale, "identities", n)
 	}
 	for reason, n := range entered {
-		m.States.WithLabelValues(reason.String()).Add(float64(n))
+		counters.States.WithLabelValues(reason.String()).Add(float64(n))
 		if reason == signing.Copied {
 			log.Error("identities halted", "identities", n, telemetry.KeyErr, reason.Message())
 		}

@@ -12,8 +12,8 @@ import (
 // maxSkew is how far the clock of a service that requests a signature may be ahead of the guard's.
 const maxSkew = 3 * time.Second
 
-// layer returns the present one, and its epoch.
-func (g *Guard) layer() (wire.LayerID, wire.EpochID) { return g.layerAt(g.deps.Now()) }
+// currentLayer returns the present layer, and its epoch.
+func (g *Guard) currentLayer() (wire.LayerID, wire.EpochID) { return g.layerAt(g.deps.Now()) }
 
 func (g *Guard) layerAt(t time.Time) (wire.LayerID, wire.EpochID) {
 	layer := g.cfg.Network.Clock().LayerAt(t)
@@ -25,8 +25,13 @@ func (g *Guard) awaitSlots(ctx context.Context, items []Item) error {
 	now := g.deps.Now()
 	layer, epoch := g.layerAt(now)
 	wait := g.cfg.Network.Clock().Start(layer + 1).Sub(now)
-	for i := 0; i < len(items) && wait <= maxSkew; i++ {
-		if s := items[i].Request.Slot(); s.After(layer, epoch) && !s.After(layer+1, g.cfg.Network.Epoch(layer+1)) {
+	if wait > maxSkew {
+		return nil
+	}
+	for _, item := range items {
+		slot := item.Request.Slot()
+		beginsWithNextLayer := slot.After(layer, epoch) && !slot.After(layer+1, g.cfg.Network.Epoch(layer+1))
+		if beginsWithNextLayer {
 			return actor.Sleep(ctx, wait)
 		}
 	}
@@ -36,23 +41,24 @@ func (g *Guard) awaitSlots(ctx context.Context, items []Item) error {
 // doubtUntilNow closes the present layer for this process: it may have been signed in records that are lost. No later
 // layer can have been, since nothing is signed ahead of the clock.
 func (g *Guard) doubtUntilNow() {
-	layer, _ := g.layer()
-	g.unsure.Store(max(g.unsure.Load(), uint32(layer))) // the clock may have been set back
+	layer, _ := g.currentLayer()
+	g.doubtedLayer.Store(max(g.doubtedLayer.Load(), uint32(layer))) // the clock may have been set back
 }
 
 // trustClock ends the doubt about layers that have not begun. A clock that was ahead has caused it.
 func (g *Guard) trustClock() {
-	unsure := g.unsure.Load()
-	if layer, _ := g.layer(); unsure > uint32(layer) {
-		g.unsure.CompareAndSwap(unsure, uint32(layer))
+	doubted := g.doubtedLayer.Load()
+	if layer, _ := g.currentLayer(); doubted > uint32(layer) {
+		g.doubtedLayer.CompareAndSwap(doubted, uint32(layer))
 	}
 }
 
 // doubts reports whether a vote may have been signed in records that are lost. An ATX is worth an epoch, so its worker
 // asks the network instead.
 func (g *Guard) doubts(s signing.Slot) bool {
-	layer := wire.LayerID(g.unsure.Load())
-	return s.Kind != signing.SlotATX && s.Kind != signing.SlotMarriage && !s.After(layer, g.cfg.Network.Epoch(layer))
+	layer := wire.LayerID(g.doubtedLayer.Load())
+	isVote := s.Kind != signing.SlotATX && s.Kind != signing.SlotMarriage
+	return isVote && !s.After(layer, g.cfg.Network.Epoch(layer))
 }
 
 // confirms reports whether an operator's confirmation at a time in microseconds covers a signature.

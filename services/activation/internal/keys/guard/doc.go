@@ -6,7 +6,11 @@
 //
 //	lock the rows ─► lock the journal ─► merge both ─► decide ─► sync the journal ─► commit rows and audit ─► sign
 //
-// So either copy may be lost or set back: the next operation restores it from the other. Reconcile does that for
+// A change has an entry for each identity of an operation, with both copies (row and file) and their merge. A record
+// has marks for the slots that were signed, and a reason, which implies its state: active, listening, halted or
+// retired. A copy is in its place if it is on the same storage as when it was last verified.
+//
+// Either copy may be lost or set back: the next operation restores it from the other. Reconcile does that for
 // identities that do not sign. docs/concepts/signing.md has the states, and what each accident costs.
 //
 // Both copies may be old. A process cannot tell a crash from a snapshot of the whole machine that was set back, so it

@@ -56,17 +56,17 @@ type Guard struct {
 	prefix  []byte
 	journal *journal.Journal
 	keys    atomic.Pointer[map[wire.NodeID]signing.Key] // replaced, never changed; never printed
-	// verified names the run of Postgres with which verify ran last. It is nil until then.
+	// verified is the incarnation of Postgres with which verify ran last. It is nil until then.
 	verified atomic.Pointer[string]
-	// unsure is the last layer that may have votes which are in neither copy of a record.
-	unsure atomic.Uint32
+	// doubtedLayer is the last layer that may have votes which are in neither copy of a record.
+	doubtedLayer atomic.Uint32
 
 	// reconciling guards listening.
 	reconciling sync.Mutex
 	listening   map[wire.NodeID]listener
 
-	// step is a hook of tests, which return an error to simulate a crash.
-	step func(step) error
+	// failpoint is a hook of tests, which return an error to simulate a crash.
+	failpoint func(step) error
 }
 
 // step is a point between two actions.
@@ -82,7 +82,7 @@ const (
 // New returns a guard without keys; it does no I/O.
 func New(cfg Config, deps Deps) *Guard {
 	genesis := cfg.Network.Genesis.ID()
-	g := &Guard{cfg: cfg, deps: deps, prefix: genesis[:], step: func(step) error { return nil }}
+	g := &Guard{cfg: cfg, deps: deps, prefix: genesis[:], failpoint: func(step) error { return nil }}
 	g.journal = journal.New(cfg.Keys)
 	g.keys.Store(&map[wire.NodeID]signing.Key{})
 	for _, k := range signing.Kinds() {
@@ -112,7 +112,10 @@ func (g *Guard) Add(keys ...signing.Key) {
 func LeaseName(id wire.NodeID) string { return "identity/" + id.String() }
 
 // HasKey reports whether the guard has the identity's key, with or without its lease.
-func (g *Guard) HasKey(id wire.NodeID) bool { _, ok := (*g.keys.Load())[id]; return ok }
+func (g *Guard) HasKey(id wire.NodeID) bool {
+	_, ok := (*g.keys.Load())[id]
+	return ok
+}
 
 // All returns the identities whose keys the guard has, in no order.
 func (g *Guard) All() []wire.NodeID { return slices.Collect(maps.Keys(*g.keys.Load())) }

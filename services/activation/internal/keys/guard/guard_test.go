@@ -63,7 +63,7 @@ func TestSign_ChecksTrustWindowAfterCommit(t *testing.T) {
 	t.Parallel()
 	n, g := generated(t)
 	n.clock.layer.Store(1)
-	g.step = func(s step) error {
+	g.failpoint = func(s step) error {
 		if s == afterCommit {
 			n.terms.byName.Delete(LeaseName(a))
 		}

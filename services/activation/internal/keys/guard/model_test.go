@@ -32,7 +32,7 @@ const (
 	unsafeReplica  = "A restore undoes a move that a replica has missed"
 )
 
-// world is an identity, two machines on which it may be, and a network that retains every signature that left them.
+// world is an identity, two machines on which it may be, and a network that keeps every signature that left them.
 type world struct {
 	t        *testing.T
 	rand     *rand.Rand
@@ -148,7 +148,7 @@ func (w *world) do(m *machine, what string, f func(*Guard) error) bool {
 	} else if starts {
 		g = m.process(keys[0])
 	}
-	g.step = func(step) error {
+	g.failpoint = func(step) error {
 		crashAt--
 		if crashAt == -1 {
 			return errCrash

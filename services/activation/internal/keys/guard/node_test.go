@@ -129,7 +129,7 @@ func (n *node) sign(g *Guard, requests ...signing.Request) (out []Outcome) {
 // reach advances the clock until some slots have begun.
 func (n *node) reach(g *Guard, requests ...signing.Request) {
 	for _, r := range requests {
-		for r.Slot().After(g.layer()) {
+		for r.Slot().After(g.currentLayer()) {
 			n.clock.layer.Add(1)
 		}
 	}
@@ -146,7 +146,7 @@ func outcomes(results []SignResult) []Outcome {
 	return store.Column(results, func(r *SignResult) Outcome { return r.Outcome })
 }
 
-// reason returns that of the first key, as other services read it.
+// reason returns the signing.Reason of the first key, as other services read it.
 func (n *node) reason() (r signing.Reason) {
 	require.NoError(n.t, n.db.QueryRow(n.t.Context(), "SELECT reason FROM signing_records WHERE node_id = $1", a[:]).
 		Scan(&r))

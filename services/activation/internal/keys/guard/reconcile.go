@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -14,22 +13,15 @@ import (
 )
 
 // Reconcile repairs copies of records that differ, and has identities listen. Call it at the start, after Add, and
-// every few seconds. synced states that the peers agree with the clock, and that the node has their ATXs, also those
-// of the present epoch.
+// every few seconds. synced states that the peers agree with the clock, and that the node has all their ATXs,
+// including the present epoch.
 func (g *Guard) Reconcile(ctx context.Context, synced bool) error {
 	g.reconciling.Lock()
 	defer g.reconciling.Unlock()
 	if synced {
 		g.trustClock()
 	}
-	is, was, err := g.databasePlace(ctx, g.deps.DB)
-	var server string
-	if err == nil {
-		server, err = g.server(ctx, g.deps.DB)
-	}
-	if err == nil && (is != was || !g.knows(server)) {
-		err = g.verify(ctx)
-	}
+	err := g.verifyIfDatabaseChanged(ctx)
 	if err == nil {
 		err = g.repair(ctx, synced)
 	}
@@ -37,6 +29,22 @@ func (g *Guard) Reconcile(ctx context.Context, synced bool) error {
 		return fmt.Errorf("reconcile signing records: %w", err)
 	}
 	return nil
+}
+
+// verifyIfDatabaseChanged runs verify unless it has run with the database in this place and incarnation.
+func (g *Guard) verifyIfDatabaseChanged(ctx context.Context) error {
+	place, verifiedPlace, err := g.databasePlace(ctx, g.deps.DB)
+	if err != nil {
+		return err
+	}
+	incarnation, err := g.incarnation(ctx, g.deps.DB)
+	if err != nil {
+		return err
+	}
+	if place == verifiedPlace && g.hasVerified(incarnation) {
+		return nil
+	}
+	return g.verify(ctx)
 }
 
 // DiskWait returns for how long the guard has been waiting for its disk. A wait for Postgres does not count.
@@ -55,21 +63,28 @@ func (g *Guard) summaries(ctx context.Context) ([]summary, error) {
 	}).All()
 }
 
+// repair merges the copies of the records that differ, and activates the identities that have listened long enough.
 func (g *Guard) repair(ctx context.Context, synced bool) error {
 	differ, listening, err := g.compare(ctx)
 	if errors.Is(err, errUnverified) {
-		if err = g.verify(ctx); err == nil {
-			differ, listening, err = g.compare(ctx)
+		if err := g.verify(ctx); err != nil {
+			return err
 		}
-	}
-	if err == nil && len(differ) > 0 && g.cfg.replicated() {
-		differ, err = g.follow(ctx, differ)
-	}
-	if err == nil && len(differ) > 0 {
-		err = g.update(ctx, differ, operation{decide: func(*change) error { return nil }})
+		differ, listening, err = g.compare(ctx)
 	}
 	if err != nil {
 		return err
+	}
+	if len(differ) > 0 && g.cfg.replicated() {
+		if differ, err = g.follow(ctx, differ); err != nil {
+			return err
+		}
+	}
+	if len(differ) > 0 {
+		onlyMerge := operation{decide: func(*change) error { return nil }} // every operation merges both copies
+		if err := g.update(ctx, differ, onlyMerge); err != nil {
+			return err
+		}
 	}
 	return g.listen(ctx, listening, synced)
 }
@@ -82,16 +97,19 @@ func (g *Guard) follow(ctx context.Context, ids []wire.NodeID) (behind []wire.No
 		return nil, err
 	}
 	err = g.journal.Update(ctx, func(tx *journal.Tx) error {
-		behind = slices.DeleteFunc(ids, func(id wire.NodeID) bool {
-			at, found := c.index[id]
-			if !found {
-				return false
+		for _, id := range ids {
+			at, hasRow := c.index[id]
+			if !hasRow {
+				behind = append(behind, id)
+				continue
 			}
 			e := &c.entries[at]
 			e.file = tx.Get(id)
-			tx.Put(id, &e.row)
-			return e.merged() == e.row
-		})
+			tx.Put(id, &e.row) // it merges, so the journal loses nothing
+			if e.merged() != e.row {
+				behind = append(behind, id)
+			}
+		}
 		return nil
 	})
 	return behind, err
@@ -119,19 +137,27 @@ func (g *Guard) compare(ctx context.Context) (differ []wire.NodeID, listening []
 				byID[id] = summary{}
 			}
 		}
-		var marks []byte
-		for id, row := range byID {
-			r := tx.Get(id)
-			marks = r.AppendMarks(marks[:0])
-			file := summary{id, r.Reason, r.Since, digestOf(marks)}
-			if file != row {
-				differ = append(differ, id)
-			}
-			if r.State() == signing.Listening && g.HasKey(id) {
-				listening = append(listening, file)
-			}
-		}
+		differ, listening = g.compareWithJournal(tx, byID)
 		return nil
 	})
 	return differ, listening, err
+}
+
+// compareWithJournal returns the identities whose row differs from the journal, and the listening ones with a key.
+func (g *Guard) compareWithJournal(
+	tx *journal.Tx, rows map[wire.NodeID]summary,
+) (differ []wire.NodeID, listening []summary) {
+	var marks []byte
+	for id, row := range rows {
+		record := tx.Get(id)
+		marks = record.AppendMarks(marks[:0])
+		file := summary{id: id, reason: record.Reason, since: record.Since, digest: digestOf(marks)}
+		if file != row {
+			differ = append(differ, id)
+		}
+		if record.State() == signing.Listening && g.HasKey(id) {
+			listening = append(listening, file)
+		}
+	}
+	return differ, listening
 }

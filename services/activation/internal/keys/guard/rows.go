@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"hash/crc32"
+	"maps"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
@@ -30,6 +31,7 @@ func lockRows(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (*change, error
 	return c, nil
 }
 
+// readRows begins a change with the signing records that a statement selects. An identity without a row has no entry.
 func readRows(ctx context.Context, q store.Querier, query string, ids []wire.NodeID) (*change, error) {
 	c := &change{entries: make([]entry, 0, len(ids)), index: make(map[wire.NodeID]int, len(ids))}
 	type stored struct {
@@ -73,19 +75,27 @@ func (g *Guard) writeRows(ctx context.Context, tx pgx.Tx, c *change) error {
 	var states, reasons []string
 	var since, digests []int64
 	for i := range c.entries {
-		if e := &c.entries[i]; e.record != e.row {
-			encoded := e.record.AppendMarks(make([]byte, 0, 512))
-			ids, marks, digests = append(ids, e.id[:]), append(marks, encoded), append(digests, digestOf(encoded))
-			states, reasons = append(states, string(e.record.State())), append(reasons, e.record.Reason.String())
-			since = append(since, e.record.Since)
-			c.events = e.appendEvents(c.events)
+		e := &c.entries[i]
+		if e.record == e.row {
+			continue
 		}
+		encoded := e.record.AppendMarks(make([]byte, 0, 512))
+		ids = append(ids, e.id[:])
+		states = append(states, string(e.record.State()))
+		reasons = append(reasons, e.record.Reason.String())
+		since = append(since, e.record.Since)
+		marks = append(marks, encoded)
+		digests = append(digests, digestOf(encoded))
+		c.events = e.appendEvents(c.events)
 	}
-	if len(ids)+len(c.events) == 0 {
+	if len(ids) == 0 && len(c.events) == 0 {
 		return nil
 	}
-	columns := append([]any{ids, states, reasons, since, marks, digests}, auditColumns(c.events)...)
-	if _, err := tx.Exec(ctx, statement("update_records"), columns...); err != nil {
+	args := pgx.StrictNamedArgs{
+		"node_ids": ids, "states": states, "reasons": reasons, "since": since, "marks": marks, "digests": digests,
+	}
+	maps.Copy(args, auditArgs(c.events))
+	if _, err := tx.Exec(ctx, statement("update_records"), args); err != nil {
 		return fmt.Errorf("store signing records: %w", err)
 	}
 	return g.announce(ctx, tx, c)

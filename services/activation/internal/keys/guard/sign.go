@@ -52,7 +52,7 @@ type SignResult struct {
 	Signature wire.EdSignature
 }
 
-// Reasons. That of Inactive is the message of the identity's signing.Reason.
+// The reasons in a SignResult. For the outcome Inactive, the reason is the message of the identity's signing.Reason.
 const (
 	ReasonNoKey     = "no key on this node"
 	ReasonNoLease   = "lease not held"
@@ -77,6 +77,7 @@ func (g *Guard) Sign(ctx context.Context, items []Item) ([]SignResult, error) {
 	}
 	g.deps.Metrics.GuardRun.Observe(time.Since(start).Seconds())
 	results := make([]SignResult, len(items))
+	// The decisions are committed, so the signatures are computed even if ctx has ended.
 	_ = parallel.Spread(context.Background(), len(items), 64, func(from, to int) {
 		for i := from; i < to; i++ {
 			results[i] = g.sign(&items[i], &claims[i])
@@ -94,23 +95,40 @@ type claim struct {
 	outcome Outcome
 }
 
-func (c *claim) decide(o Outcome, reason string) { c.outcome, c.name, c.detail = o, o.String(), reason }
+func (c *claim) decide(outcome Outcome, reason string) {
+	c.outcome = outcome
+	c.name = outcome.String()
+	c.detail = reason
+}
 
-// claims checks what needs no record.
+// needsRecord reports whether the claim has passed the checks that need no record.
+func (c *claim) needsRecord() bool { return c.term != 0 }
+
+// claims returns a claim for each item. It decides the claims that fail even without a look at their record, and gives
+// the others the term of their lease.
 func (g *Guard) claims(items []Item) []claim {
 	claims := make([]claim, len(items))
-	layer, epoch := g.layer()
-	for i, it := range items {
+	layer, epoch := g.currentLayer()
+	for i, item := range items {
 		c := &claims[i]
-		c.id, c.slot, c.request = it.NodeID, it.Request.Slot(), it.Request
-		var err error
+		c.id = item.NodeID
+		c.slot = item.Request.Slot()
+		c.request = item.Request
 		if !g.HasKey(c.id) {
 			c.decide(NotHeld, ReasonNoKey)
-		} else if c.hash, err = signing.SigningHash(g.prefix, it.Request); err != nil {
+			continue
+		}
+		var err error
+		if c.hash, err = signing.SigningHash(g.prefix, item.Request); err != nil {
 			c.decide(Refused, ReasonNoRule)
-		} else if c.slot.After(layer, epoch) {
+			continue
+		}
+		if c.slot.After(layer, epoch) {
 			c.decide(Early, ReasonEarly)
-		} else if c.term, _ = g.deps.Terms.Term(LeaseName(c.id)); c.term == 0 {
+			continue
+		}
+		c.term, _ = g.deps.Terms.Term(LeaseName(c.id))
+		if c.term == 0 {
 			c.decide(NotHeld, ReasonNoLease)
 		}
 	}
@@ -121,7 +139,7 @@ func (g *Guard) claims(items []Item) []claim {
 func (g *Guard) record(ctx context.Context, claims []claim) error {
 	var ids, publishing []wire.NodeID
 	for i := range claims {
-		if c := &claims[i]; c.term != 0 {
+		if c := &claims[i]; c.needsRecord() {
 			ids = append(ids, c.id)
 			if c.slot.Kind == signing.SlotATX {
 				publishing = append(publishing, c.id)
@@ -129,7 +147,7 @@ func (g *Guard) record(ctx context.Context, claims []claim) error {
 		}
 	}
 	// A crash may have come between storing another node's ATX and Witness.
-	stored, err := g.witnessStored(ctx, publishing)
+	lastATXs, err := g.witnessStored(ctx, publishing)
 	if err != nil {
 		return err
 	}
@@ -141,14 +159,17 @@ func (g *Guard) record(ctx context.Context, claims []claim) error {
 		},
 		decide: func(c *change) error {
 			for i := range claims {
-				switch claim := &claims[i]; claim.term {
-				case 0:
-				case terms[claim.id]:
-					claim.decide(g.permit(c.record(claim.id), claim, stored[claim.id]))
-				default:
+				claim := &claims[i]
+				switch {
+				case !claim.needsRecord():
+					// It is decided already, and only goes to the audit.
+				case claim.term != terms[claim.id]:
 					claim.decide(NotHeld, ReasonStaleTerm)
+				default:
+					outcome, reason := g.permit(c.record(claim.id), claim, lastATXs[claim.id])
+					claim.decide(outcome, reason)
 				}
-				c.events = append(c.events, claims[i].event)
+				c.events = append(c.events, claim.event)
 			}
 			return nil
 		},
@@ -158,7 +179,7 @@ func (g *Guard) record(ctx context.Context, claims []claim) error {
 // permit adds the slot to the record if it may be signed. stored is the identity's last ATX in the database.
 func (g *Guard) permit(r *signing.Record, c *claim, stored signing.Link) (Outcome, string) {
 	switch {
-	case !c.slot.Guarded() && r.State() != signing.Retired:
+	case !c.slot.Guarded() && r.State() != signing.Retired: // no message of this kind can cancel an identity
 		return Signed, ""
 	case r.State() != signing.Active:
 		return Inactive, r.Reason.Message()
@@ -169,6 +190,7 @@ func (g *Guard) permit(r *signing.Record, c *claim, stored signing.Link) (Outcom
 	case verdict == signing.Closed:
 		return Closed, ReasonClosed
 	case verdict == signing.Repeat:
+		// The same bytes may always be signed again.
 	case g.doubts(c.slot):
 		return Closed, ReasonStarted
 	case c.slot.Kind == signing.SlotATX && !g.continues(r, c.request, stored):
@@ -198,7 +220,8 @@ func lockLeases(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (map[wire.Nod
 	return terms, err
 }
 
-// sign checks the trust window again, because signatures may be published at once.
+// sign computes the signature of a permitted claim. It checks the lease again, because its trust window may have ended
+// since the commit, and the signature may be published at once.
 func (g *Guard) sign(it *Item, c *claim) SignResult {
 	if c.outcome != Signed {
 		return SignResult{Outcome: c.outcome, Reason: c.detail}

@@ -20,8 +20,8 @@ var (
 	ErrMalicious  = errors.New("the identity is proven malicious")
 )
 
-// one runs an operation on one identity, and returns its record afterwards.
-func (g *Guard) one(
+// updateOne runs an operation on one identity, and returns its record afterwards.
+func (g *Guard) updateOne(
 	ctx context.Context, id wire.NodeID, decide func(*signing.Record, *change) error,
 ) (after signing.Record, err error) {
 	err = g.update(ctx, []wire.NodeID{id}, operation{decide: func(c *change) error {
@@ -34,7 +34,7 @@ func (g *Guard) one(
 
 // Record returns an identity's record, and a stamp that no copy of the node has.
 func (g *Guard) Record(ctx context.Context, id wire.NodeID) (r signing.Record, stamp string, err error) {
-	r, err = g.one(ctx, id, func(_ *signing.Record, c *change) error {
+	r, err = g.updateOne(ctx, id, func(_ *signing.Record, c *change) error {
 		stamp = c.journal.Stamp()
 		return nil
 	})
@@ -60,7 +60,7 @@ func (g *Guard) Export(ctx context.Context, id wire.NodeID) (signing.Record, err
 	if _, err := g.witnessStored(ctx, []wire.NodeID{id}); err != nil {
 		return signing.Record{}, err
 	}
-	return g.one(ctx, id, func(r *signing.Record, c *change) error {
+	return g.updateOne(ctx, id, func(r *signing.Record, c *change) error {
 		if r.Reason != signing.Guarded && r.Reason != signing.Exported {
 			return fmt.Errorf("%w, so it is not exported: it is %s, because %s", ErrIncomplete, r.State(),
 				r.Reason.Message())
@@ -72,7 +72,7 @@ func (g *Guard) Export(ctx context.Context, id wire.NodeID) (signing.Record, err
 
 // Retire retires an identity in any state, without its record.
 func (g *Guard) Retire(ctx context.Context, id wire.NodeID) (signing.Record, error) {
-	return g.one(ctx, id, func(r *signing.Record, c *change) error {
+	return g.updateOne(ctx, id, func(r *signing.Record, c *change) error {
 		r.Enter(signing.Superseded, c.now)
 		return nil
 	})
@@ -80,31 +80,35 @@ func (g *Guard) Retire(ctx context.Context, id wire.NodeID) (signing.Record, err
 
 // Import adds the marks of records from other nodes, all or none, and has the identities listen. The operator has
 // confirmed that no other node signs for them. It fails with ErrOutdated if this node knows a signature that a record
-// lacks. with runs in the same transaction, and sees the states from before.
-func (g *Guard) Import(ctx context.Context, records map[wire.NodeID]*signing.Record, with func(pgx.Tx) error) error {
+// lacks. alsoInTx runs in the same transaction, and sees the states from before.
+func (g *Guard) Import(
+	ctx context.Context, records map[wire.NodeID]*signing.Record, alsoInTx func(pgx.Tx) error,
+) error {
 	ids := slices.Collect(maps.Keys(records))
-	stored, err := g.storedATXs(ctx, ids)
+	lastATXs, err := g.storedATXs(ctx, ids)
 	if err != nil {
 		return err
 	}
-	return g.update(ctx, ids, operation{prepare: with, decide: func(c *change) error {
-		for id, last := range stored {
+	return g.update(ctx, ids, operation{prepare: alsoInTx, decide: func(c *change) error {
+		for id, last := range lastATXs {
 			if signed, _ := records[id].LastATX(); signed < last.Publish {
-				c.record(id).Extend(last.Publish, wire.Hash32{}) // the check below fails unless its epoch is closed
+				// The database has a later ATX than the imported record. With that ATX in the local record, the check
+				// below fails, unless the imported record has closed its epoch.
+				c.record(id).Extend(last.Publish, wire.Hash32{})
 			}
 		}
 		for id, imported := range records {
-			r := c.record(id)
-			if slot, found := r.Unexplained(imported); found {
+			local := c.record(id)
+			if slot, found := local.Unexplained(imported); found {
 				return fmt.Errorf("identity %s: %w: they lack its signature %v, which this node knows. Export it "+
 					"again on the node that signed last. If that node is lost for ever, resume without records",
 					id, ErrOutdated, slot)
 			}
-			marks := *imported
+			marks := *imported // only the marks are imported, and not the state on the other node
 			marks.Reason = signing.NoHistory
 			marks.Since = 0
-			r.Merge(&marks)
-			r.Enter(signing.Imported, c.now)
+			local.Merge(&marks)
+			local.Enter(signing.Imported, c.now)
 		}
 		return nil
 	}})
@@ -120,8 +124,10 @@ func (g *Guard) Resume(ctx context.Context, ids ...wire.NodeID) error {
 			case signing.Malicious:
 				return fmt.Errorf("identity %s: %w", id, ErrMalicious)
 			case signing.Guarded:
+				// It is active already.
 			default:
-				r.Reason, r.Since = signing.Confirmed, max(c.now, r.Since+1) // a repeat covers the time since
+				r.Reason = signing.Confirmed
+				r.Since = max(c.now, r.Since+1) // a repeated confirmation also covers the time since the last one
 			}
 		}
 		return nil

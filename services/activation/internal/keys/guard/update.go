@@ -18,8 +18,8 @@ type entry struct {
 	id wire.NodeID
 	// row and file are the two copies as they were found.
 	row, file signing.Record
-	// was is the reason of their merge.
-	was signing.Reason
+	// reasonBefore is the reason of their merge, before the operation.
+	reasonBefore signing.Reason
 	// record is their merge, which an operation changes, and which replaces both.
 	record signing.Record
 }
@@ -29,12 +29,12 @@ type change struct {
 	entries []entry
 	index   map[wire.NodeID]int
 	journal *journal.Tx // nil without entries
-	// server is what Guard.server returned in the transaction.
-	server string
-	// follows is set if rows may be ahead of the journal without an accident.
-	follows bool
-	events  []event
-	now     int64 // in microseconds since 1970
+	// incarnation is what Guard.incarnation returned in the transaction.
+	incarnation string
+	// journalMayLag is set if rows may be ahead of the journal without an accident.
+	journalMayLag bool
+	events        []event
+	now           int64 // in microseconds since 1970
 }
 
 func (c *change) record(id wire.NodeID) *signing.Record { return &c.entries[c.index[id]].record }
@@ -54,54 +54,72 @@ var errUnverified = errors.New("signing records were replaced")
 
 // update is the only way in which records are read and changed.
 func (g *Guard) update(ctx context.Context, ids []wire.NodeID, op operation) error {
-	err := g.transact(ctx, ids, op)
-	if errors.Is(err, errUnverified) {
-		if err = g.verify(ctx); err == nil {
-			err = g.transact(ctx, ids, op)
-		}
+	if err := g.transact(ctx, ids, op); !errors.Is(err, errUnverified) {
+		return err
 	}
-	return err
+	if err := g.verify(ctx); err != nil {
+		return err
+	}
+	return g.transact(ctx, ids, op)
 }
 
 // fewIdentities is the number up to which any plan of a statement costs less than planning it again.
 const fewIdentities = 32
 
+// planCacheMode returns the setting of Postgres for an operation. With many identities, the best plan depends on how
+// many of them are asked for.
+func (g *Guard) planCacheMode(identities int) string {
+	if max(identities, len(*g.keys.Load())) > fewIdentities {
+		return "force_custom_plan"
+	}
+	return "force_generic_plan"
+}
+
+// transact runs an operation in one transaction: it locks the rows, decides and writes the journal, and then writes the
+// rows. After the commit it logs and counts the change.
 func (g *Guard) transact(ctx context.Context, ids []wire.NodeID, op operation) error {
-	ids = slices.Compact(slices.SortedFunc(slices.Values(ids), func(a, b wire.NodeID) int {
-		return slices.Compare(a[:], b[:])
-	}))
+	ids = slices.SortedFunc(slices.Values(ids), wire.Compare)
+	ids = slices.Compact(ids)
 	var c *change
-	many := max(len(ids), len(*g.keys.Load())) > fewIdentities
 	err := store.RetryTx(ctx, g.deps.DB, func(tx pgx.Tx) (err error) {
-		if err := store.Exec(ctx, tx, statement("begin"), many); err != nil {
+		if c, err = g.beginChange(ctx, tx, ids, op); err != nil {
 			return err
 		}
-		server, err := g.server(ctx, tx)
-		if err != nil {
-			return err
-		}
-		if op.prepare != nil {
-			if err := op.prepare(tx); err != nil {
-				return err
-			}
-		}
-		if c, err = lockRows(ctx, tx, ids); err != nil {
-			return err
-		}
-		c.server = server
 		if err := g.decide(ctx, c, op); err != nil {
 			return err
 		}
 		if err := g.writeRows(ctx, tx, c); err != nil {
 			return err
 		}
-		return g.step(beforeCommit)
+		return g.failpoint(beforeCommit)
 	})
 	if err != nil {
 		return err
 	}
 	g.report(c)
-	return g.step(afterCommit)
+	return g.failpoint(afterCommit)
+}
+
+// beginChange configures the transaction, runs the operation's preparation, and locks the rows of the identities.
+func (g *Guard) beginChange(ctx context.Context, tx pgx.Tx, ids []wire.NodeID, op operation) (*change, error) {
+	if err := store.Exec(ctx, tx, statement("begin"), g.planCacheMode(len(ids))); err != nil {
+		return nil, err
+	}
+	incarnation, err := g.incarnation(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	if op.prepare != nil {
+		if err := op.prepare(tx); err != nil {
+			return nil, err
+		}
+	}
+	c, err := lockRows(ctx, tx, ids)
+	if err != nil {
+		return nil, err
+	}
+	c.incarnation = incarnation
+	return c, nil
 }
 
 // decide merges the journal into the rows, has the operation decide, and stores the result in the journal. Postgres
@@ -113,16 +131,17 @@ func (g *Guard) decide(ctx context.Context, c *change, op operation) error {
 	}
 	err := g.journal.Update(ctx, func(tx *journal.Tx) error {
 		c.journal = tx
-		if !op.verifies && (!tx.InPlace() || !g.knows(c.server)) {
+		verified := tx.InPlace() && g.hasVerified(c.incarnation)
+		if !verified && !op.verifies {
 			return errUnverified
 		}
-		c.follows = g.cfg.replicated() && (tx.InPlace() || tx.Stamp() == "")
+		inPlaceOrNew := tx.InPlace() || tx.Stamp() == ""
+		c.journalMayLag = g.cfg.replicated() && inPlaceOrNew
 		for i := range c.entries {
 			e := &c.entries[i]
 			e.file = tx.Get(e.id)
-			e.record = e.row
-			e.record.Merge(&e.file)
-			e.was = e.record.Reason
+			e.record = e.merged()
+			e.reasonBefore = e.record.Reason
 		}
 		if err := op.decide(c); err != nil {
 			return err
@@ -130,10 +149,10 @@ func (g *Guard) decide(ctx context.Context, c *change, op operation) error {
 		for i := range c.entries {
 			tx.Put(c.entries[i].id, &c.entries[i].record)
 		}
-		return g.step(beforeJournal)
+		return g.failpoint(beforeJournal)
 	})
 	if err != nil {
 		return err
 	}
-	return g.step(afterJournal)
+	return g.failpoint(afterJournal)
 }

@@ -14,15 +14,15 @@ import (
 )
 
 // databasePlace returns where the database is, and where it was when it was verified last.
-func (g *Guard) databasePlace(ctx context.Context, q store.Querier) (is, was string, err error) {
-	if is, err = store.Place(ctx, q); err == nil {
-		was, err = store.Query[string](ctx, q, statement("place")).One()
+func (g *Guard) databasePlace(ctx context.Context, q store.Querier) (place, verifiedPlace string, err error) {
+	if place, err = store.Place(ctx, q); err == nil {
+		verifiedPlace, err = store.Query[string](ctx, q, statement("place")).One()
 	}
 	if err != nil || g.cfg.DatabaseDir == "" {
-		return is, was, err
+		return place, verifiedPlace, err
 	}
 	dir, err := journal.Place(g.cfg.DatabaseDir)
-	return fmt.Sprintf("%s, %s, machine %s", is, dir, journal.Machine()), was, err
+	return fmt.Sprintf("%s, %s, machine %s", place, dir, journal.Machine()), verifiedPlace, err
 }
 
 // verify merges all records, halts the identities of which neither copy is in its place, and then accepts both
@@ -36,23 +36,27 @@ func (g *Guard) verify(ctx context.Context) error {
 	return g.transact(ctx, ids, operation{
 		verifies: true,
 		prepare: func(tx pgx.Tx) error {
-			is, was, err := g.databasePlace(ctx, tx)
-			if databaseInPlace = is == was; err == nil && !databaseInPlace {
-				_, err = tx.Exec(ctx, statement("store_place"), is)
+			place, verifiedPlace, err := g.databasePlace(ctx, tx)
+			if err != nil {
+				return err
 			}
-			return err
+			databaseInPlace = place == verifiedPlace
+			if databaseInPlace {
+				return nil
+			}
+			return store.Exec(ctx, tx, statement("store_place"), place)
 		},
 		decide: func(c *change) error {
 			// The volume of a replica may move between machines.
 			fileInPlace := c.journal.InPlace() && (g.cfg.replicated() || c.journal.OnThisMachine())
 			for i := range c.entries {
-				if e := &c.entries[i]; !e.vouched(databaseInPlace, fileInPlace, g.cfg.replicated()) {
+				if e := &c.entries[i]; !e.hasTrustedCopy(databaseInPlace, fileInPlace, g.cfg.replicated()) {
 					e.distrust(c.now)
 				}
 			}
-			if !c.journal.InPlace() || !g.knows(c.server) {
+			if !c.journal.InPlace() || !g.hasVerified(c.incarnation) {
 				g.doubtUntilNow()
-				g.verified.Store(new(c.server))
+				g.verified.Store(new(c.incarnation))
 			}
 			c.journal.Adopt()
 			return nil
@@ -60,19 +64,19 @@ func (g *Guard) verify(ctx context.Context) error {
 	})
 }
 
-// server returns a text that changes whenever Postgres may have lost rows that only the journal of another replica
+// incarnation returns a text that changes whenever Postgres may have lost rows that only another replica's journal
 // has. That includes a restart, since a snapshot of its disk leaves no other trace.
-func (g *Guard) server(ctx context.Context, q store.Querier) (string, error) {
+func (g *Guard) incarnation(ctx context.Context, q store.Querier) (string, error) {
 	if !g.cfg.replicated() {
 		return "", nil
 	}
 	return store.Incarnation(ctx, q)
 }
 
-// knows reports whether verify has run with a server.
-func (g *Guard) knows(server string) bool {
+// hasVerified reports whether verify has run with an incarnation of Postgres.
+func (g *Guard) hasVerified(incarnation string) bool {
 	verified := g.verified.Load()
-	return verified != nil && *verified == server
+	return verified != nil && *verified == incarnation
 }
 
 // recorded returns the identities with a record in either copy.
@@ -82,20 +86,24 @@ func (g *Guard) recorded(ctx context.Context) ([]wire.NodeID, error) {
 		return nil, err
 	}
 	ids := store.Column(rows, func(s *summary) wire.NodeID { return s.id })
-	return ids, g.journal.Update(ctx, func(tx *journal.Tx) error {
+	err = g.journal.Update(ctx, func(tx *journal.Tx) error {
 		ids = slices.AppendSeq(ids, tx.Identities())
 		return nil
 	})
+	return ids, err
 }
 
-// vouched reports whether a copy is in its place and not known to be old. Then the node is no copy of another one,
-// and has all that the identity signed.
-func (e *entry) vouched(databaseInPlace, fileInPlace, replicated bool) bool {
+// hasTrustedCopy reports whether a copy is in its place and not known to be old. Then the node is no copy of another
+// node, and has all that the identity signed.
+func (e *entry) hasTrustedCopy(databaseInPlace, fileInPlace, replicated bool) bool {
 	var none signing.Record
 	both := e.merged()
 	// The file is written first. So a crash can leave the row behind it, but only another replica ahead of it.
-	return fileInPlace && e.file != none && (replicated || both.SameMarks(&e.file)) ||
-		databaseInPlace && e.row != none && (!fileInPlace || both.SameMarks(&e.row))
+	fileIsCurrent := replicated || both.SameMarks(&e.file)
+	rowIsCurrent := !fileInPlace || both.SameMarks(&e.row)
+	fileIsTrusted := fileInPlace && e.file != none && fileIsCurrent
+	rowIsTrusted := databaseInPlace && e.row != none && rowIsCurrent
+	return fileIsTrusted || rowIsTrusted
 }
 
 // distrust changes the state of an identity whose record may be old.
@@ -104,7 +112,7 @@ func (e *entry) distrust(now int64) {
 	switch r := &e.record; {
 	case r.Reason == signing.Exported: // it may have returned and signed since
 		r.Enter(signing.Superseded, now)
-	case !r.State().Works():
+	case !r.State().Works(): // it is halted or retired already
 	case e.row == none && r.SameMarks(&none): // no node has run with it
 		r.Enter(signing.NoHistory, now)
 	default:

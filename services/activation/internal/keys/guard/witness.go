@@ -27,21 +27,21 @@ func (g *Guard) Witness(ctx context.Context, seen ...Sighting) error {
 	if len(seen) == 0 {
 		return nil
 	}
-	_, epoch := g.layer()
-	err := g.update(ctx, store.Column(seen, func(s *Sighting) wire.NodeID { return s.NodeID }), operation{
-		decide: func(c *change) error {
-			for _, s := range seen {
-				if r := c.record(s.NodeID); !r.Explains(s.Slot, s.Hash) {
-					r.Add(s.Slot, s.Hash)
-					r.Enter(g.afterSighting(r, &s, epoch), c.now)
-					c.events = append(c.events, event{id: s.NodeID, name: "witnessed", slot: s.Slot, hash: s.Hash})
-				} else if s.Slot.Kind == signing.SlotATX {
-					r.Extend(wire.EpochID(s.Slot.Major), s.Hash)
-				}
+	_, epoch := g.currentLayer()
+	ids := store.Column(seen, func(s *Sighting) wire.NodeID { return s.NodeID })
+	err := g.update(ctx, ids, operation{decide: func(c *change) error {
+		for _, s := range seen {
+			record := c.record(s.NodeID)
+			if !record.Explains(s.Slot, s.Hash) {
+				record.Add(s.Slot, s.Hash)
+				record.Enter(g.afterSighting(record, &s, epoch), c.now)
+				c.events = append(c.events, event{id: s.NodeID, name: "witnessed", slot: s.Slot, hash: s.Hash})
+			} else if s.Slot.Kind == signing.SlotATX {
+				record.Extend(wire.EpochID(s.Slot.Major), s.Hash) // the next ATX must build on the latest one
 			}
-			return nil
-		},
-	})
+		}
+		return nil
+	}})
 	if err != nil {
 		return fmt.Errorf("record signatures from the network: %w", err)
 	}
@@ -55,11 +55,13 @@ func (g *Guard) afterSighting(r *signing.Record, s *Sighting, current wire.Epoch
 		signedIn = g.cfg.Network.Epoch(wire.LayerID(s.Slot.Major))
 	}
 	switch before := r.Reason; {
-	case before == signing.Exported:
+	case before == signing.Exported: // its new node has signed, so the exported record is outdated
 		return signing.Superseded
-	case !before.State().Works(),
-		signedIn+1 < current, // a node that still ran would have signed since
-		before == signing.Confirmed && g.confirms(r.Since, s):
+	case !before.State().Works(): // it is halted or retired already
+		return before
+	case signedIn+1 < current: // the signature is old: a node that still ran would have signed since
+		return before
+	case before == signing.Confirmed && g.confirms(r.Since, s): // the operator has stopped that node since
 		return before
 	}
 	return signing.OtherSigner
@@ -109,14 +111,14 @@ func (g *Guard) witnessListeners(ctx context.Context, ids []wire.NodeID, synced 
 	if err != nil {
 		return err
 	}
-	_, epoch := g.layer()
+	_, epoch := g.currentLayer()
 	maps.DeleteFunc(stored, func(_ wire.NodeID, last signing.Link) bool { return !synced && last.Publish+1 < epoch })
 	return g.Witness(ctx, sightingsOf(stored)...)
 }
 
 // listener is an identity that listens.
 type listener struct {
-	// since is that of its record; a new confirmation starts again.
+	// since is Record.Since. A new confirmation changes it, and the listening then starts again.
 	since int64
 	// until is the layer in which it signs; 0 while the node is not synced.
 	until wire.LayerID
@@ -126,40 +128,47 @@ type listener struct {
 // mainnet an identity signs about one ballot in an epoch. What shows another node is the history that sync brings.
 const listenLayers = 2
 
-// listen activates the identities that have listened long enough.
+// listen activates the identities that have listened for listenLayers while the node was synced. At the start and at
+// the end of that time, it checks their stored ATXs for signs of another signer.
 func (g *Guard) listen(ctx context.Context, records []summary, synced bool) error {
-	layer, _ := g.layer()
-	next := make(map[wire.NodeID]listener, len(records))
-	var fresh, done []wire.NodeID
-	for _, r := range records {
-		l, known := g.listening[r.id]
-		if !known || l.since != r.since {
-			l = listener{since: r.since}
-			fresh = append(fresh, r.id)
+	layer, _ := g.currentLayer()
+	listeners := make(map[wire.NodeID]listener, len(records))
+	var started, finished []wire.NodeID
+	for _, record := range records {
+		l, known := g.listening[record.id]
+		if !known || l.since != record.since {
+			l = listener{since: record.since}
+			started = append(started, record.id)
 		}
+		clockWasAhead := l.until > layer+listenLayers
 		switch {
 		case !synced:
 			l.until = 0
-		case l.until == 0, l.until > layer+listenLayers: // the clock was ahead
+		case l.until == 0, clockWasAhead:
 			l.until = layer + listenLayers
 		case layer >= l.until:
-			done = append(done, r.id)
+			finished = append(finished, record.id)
 		}
-		next[r.id] = l
+		listeners[record.id] = l
 	}
-	if err := g.witnessListeners(ctx, slices.Concat(fresh, done), synced); err != nil {
+	if err := g.witnessListeners(ctx, slices.Concat(started, finished), synced); err != nil {
 		return err
 	}
-	g.listening = next
-	if len(done) == 0 {
+	g.listening = listeners
+	if len(finished) == 0 {
 		return nil
 	}
-	return g.update(ctx, done, operation{decide: func(c *change) error {
-		for _, id := range done {
-			if r := c.record(id); r.State() == signing.Listening && r.Since == next[id].since {
+	return g.activate(ctx, finished, layer)
+}
+
+// activate lets listeners sign from a layer on, unless their records have changed state meanwhile.
+func (g *Guard) activate(ctx context.Context, ids []wire.NodeID, layer wire.LayerID) error {
+	return g.update(ctx, ids, operation{decide: func(c *change) error {
+		for _, id := range ids {
+			if record := c.record(id); record.State() == signing.Listening && record.Since == g.listening[id].since {
 				// A node that stopped before this one listened may have had a clock that was a layer ahead.
-				r.CloseVotes(layer-1, g.cfg.Network.Epoch(layer-1))
-				r.Enter(signing.Guarded, c.now)
+				record.CloseVotes(layer-1, g.cfg.Network.Epoch(layer-1))
+				record.Enter(signing.Guarded, c.now)
 			}
 		}
 		return nil

@@ -6,7 +6,7 @@
 // or leaves, only its own shard moves. An identity cannot sign while it moves, so a new process
 // waits for the next moment for a graceful shutdown (ADR 0027), except with identities that no earlier one has.
 //
-// A process that cannot work leaves its identities to those that can. It retains them if there is none: without NATS
+// A process that cannot work leaves its identities to those that can. It keeps them if there is none: without NATS
 // they still register with PoETs, and a slow disk is better than none.
 //
 // A shard decides only which leases a process tries to acquire or resigns. Only the holder

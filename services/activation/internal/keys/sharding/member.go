@@ -30,64 +30,91 @@ func New(db *store.DB, instance string, ttl time.Duration, wait func() time.Dura
 // Heartbeat renews the membership with the identities whose keys the process has, and returns those
 // that it should hold. A process that is not able to work gets only those that no able one has.
 func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID, able bool) ([]wire.NodeID, error) {
-	flat := make([]byte, 0, 32*len(keys))
+	joinedKeys := make([]byte, 0, idSize*len(keys))
 	for i := range keys {
-		flat = append(flat, keys[i][:]...)
+		joinedKeys = append(joinedKeys, keys[i][:]...)
 	}
+	var waiting, unable bool
+	var retired []wire.NodeID
 	var others []other
-	var rank int
-	stopped := make(map[wire.NodeID]bool)
-	b := new(pgx.Batch)
-	b.Queue(statement("heartbeat"),
-		m.instance, flat, m.ttl.Seconds(), m.wait().Seconds(), able).QueryRow(func(row pgx.Row) error {
-		var retired [][]byte
-		err := row.Scan(&rank, &retired)
-		for _, id := range retired {
-			stopped[wire.NodeID(id)] = true
-		}
+	batch := new(pgx.Batch)
+	batch.Queue(statement("heartbeat"), pgx.StrictNamedArgs{
+		"instance":     m.instance,
+		"identities":   joinedKeys,
+		"ttl_seconds":  m.ttl.Seconds(),
+		"wait_seconds": m.wait().Seconds(),
+		"able":         able,
+	}).QueryRow(func(row pgx.Row) error { return row.Scan(&waiting, &unable, &retired) })
+	batch.Queue(statement("others"), m.instance).Query(func(rows pgx.Rows) (err error) {
+		others, err = pgx.CollectRows(rows, scanOther)
 		return err
 	})
-	b.Queue(statement("others"), m.instance).
-		Query(func(rows pgx.Rows) (err error) {
-			others, err = pgx.CollectRows(rows, scanOther)
-			return err
-		})
-	if err := m.db.SendBatch(ctx, b).Close(); err != nil {
+	if err := m.db.SendBatch(ctx, batch).Close(); err != nil {
 		return nil, fmt.Errorf("share identities: %w", err)
 	}
-	return m.shard(keys, rank, others, stopped), nil
+	return m.shard(keys, rankOf(waiting, unable), others, retired), nil
+}
+
+const idSize = len(wire.NodeID{})
+
+// rank orders the members that have an identity's key. The lowest rank wins.
+type rank int
+
+const (
+	rankWorking rank = iota
+	// rankWaiting is for a member that has just joined or returned.
+	rankWaiting
+	rankUnable
+)
+
+func rankOf(waiting, unable bool) rank {
+	switch {
+	case unable:
+		return rankUnable
+	case waiting:
+		return rankWaiting
+	}
+	return rankWorking
 }
 
 // other is another member whose heartbeat has not expired.
 type other struct {
 	instance string
-	rank     int
+	rank     rank
 	keys     map[wire.NodeID]struct{}
 }
 
-func scanOther(row pgx.CollectableRow) (o other, err error) {
-	var flat []byte
-	if err = row.Scan(&o.instance, &flat, &o.rank); err != nil {
-		return o, err
+func scanOther(row pgx.CollectableRow) (member other, err error) {
+	var joinedKeys []byte
+	var waiting, unable bool
+	if err := row.Scan(&member.instance, &joinedKeys, &waiting, &unable); err != nil {
+		return member, err
 	}
-	o.keys = make(map[wire.NodeID]struct{}, len(flat)/32)
-	for ; len(flat) >= 32; flat = flat[32:] {
-		o.keys[wire.NodeID(flat[:32])] = struct{}{}
+	member.rank = rankOf(waiting, unable)
+	member.keys = make(map[wire.NodeID]struct{}, len(joinedKeys)/idSize)
+	for ; len(joinedKeys) >= idSize; joinedKeys = joinedKeys[idSize:] {
+		member.keys[wire.NodeID(joinedKeys)] = struct{}{}
 	}
-	return o, nil
+	return member, nil
 }
 
-func (m *Member) shard(keys []wire.NodeID, rank int, others []other, stopped map[wire.NodeID]bool) []wire.NodeID {
+// shard returns the identities that this member should hold.
+func (m *Member) shard(keys []wire.NodeID, rank rank, others []other, retired []wire.NodeID) []wire.NodeID {
+	isRetired := make(map[wire.NodeID]bool, len(retired))
+	for _, id := range retired {
+		isRetired[id] = true
+	}
 	mine := make([]wire.NodeID, 0, len(keys))
 	for _, id := range keys {
-		if !stopped[id] && m.wins(id, rank, others) {
+		if !isRetired[id] && m.wins(id, rank, others) {
 			mine = append(mine, id)
 		}
 	}
 	return mine
 }
 
-func (m *Member) wins(id wire.NodeID, rank int, others []other) bool {
+// wins reports whether no other member with the identity's key has a lower rank, or the same rank and a higher weight.
+func (m *Member) wins(id wire.NodeID, rank rank, others []other) bool {
 	mine := weight(m.instance, id)
 	for i := range others {
 		if _, ok := others[i].keys[id]; !ok || others[i].rank > rank {

@@ -103,7 +103,7 @@ func TestMember_WaitsForGracefulShutdown(t *testing.T) {
 	}
 	require.Zero(t, unable(next))
 	require.Equal(t, 100, share(old))
-	require.Equal(t, 100, unable(old)+unable(next), "without an able member, all retain their shares")
+	require.Equal(t, 100, unable(old)+unable(next), "without an able member, all keep their shares")
 	require.Equal(t, 100, share(next), "a member that waits is better than one that cannot work")
 	require.Equal(t, 100, share(old))
 	require.Zero(t, share(next), "a member that returns waits again")

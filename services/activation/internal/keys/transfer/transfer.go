@@ -37,12 +37,12 @@ type Transfer struct {
 // Export retires an identity, and returns its document and when signing ended. A repeat returns the same slots. It
 // fails with guard.ErrIncomplete, and changes nothing, if the node may lack a part of the history.
 func (t Transfer) Export(ctx context.Context, id wire.NodeID) ([]byte, time.Time, error) {
-	r, err := t.Guard.Export(ctx, id)
+	record, err := t.Guard.Export(ctx, id)
 	if err != nil {
 		return nil, time.Time{}, err
 	}
-	doc := records.New(t.Network, id, time.UnixMicro(r.Since))
-	doc.SetRecord(&r)
+	doc := records.New(t.Network, id, time.UnixMicro(record.Since))
+	doc.SetRecord(&record)
 	var last wire.ATXID
 	var epoch *uint32
 	if err := t.DB.QueryRow(ctx, statement("export"), id).Scan(&doc.Progress, &last, &epoch); err != nil {
@@ -64,16 +64,9 @@ func (t Transfer) Export(ctx context.Context, id wire.NodeID) ([]byte, time.Time
 // Import adds documents, all or none. Their identities then listen, and sign. The operator has confirmed that no
 // other node does. It fails with guard.ErrOutdated if the node knows a signature that the documents lack.
 func (t Transfer) Import(ctx context.Context, docs ...*records.Document) error {
-	all := make(map[wire.NodeID]*signing.Record, len(docs))
-	for _, doc := range docs {
-		if err := doc.Check(t.Network); err != nil {
-			return fmt.Errorf("identity %s: %w", doc.Identity, err)
-		}
-		r := doc.Record()
-		if other := all[doc.Identity]; other != nil {
-			r.Merge(other)
-		}
-		all[doc.Identity] = r
+	all, err := t.signingRecords(docs)
+	if err != nil {
+		return err
 	}
 	proofs, err := poetProofs(docs)
 	if err != nil {
@@ -90,13 +83,34 @@ func (t Transfer) Import(ctx context.Context, docs ...*records.Document) error {
 		}
 		return nil
 	})
-	for i := 0; err == nil && i < len(docs); i++ {
-		err = t.replaceBackup(docs[i])
+	if err != nil {
+		return err
 	}
-	return err
+	for _, doc := range docs {
+		if err := t.replaceBackup(doc); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// replaceBackup leaves nothing from before the identity moved away.
+// signingRecords checks documents, and returns the record of each identity, merged from all its documents.
+func (t Transfer) signingRecords(docs []*records.Document) (map[wire.NodeID]*signing.Record, error) {
+	all := make(map[wire.NodeID]*signing.Record, len(docs))
+	for _, doc := range docs {
+		if err := doc.Check(t.Network); err != nil {
+			return nil, fmt.Errorf("identity %s: %w", doc.Identity, err)
+		}
+		record := doc.Record()
+		if other := all[doc.Identity]; other != nil {
+			record.Merge(other)
+		}
+		all[doc.Identity] = record
+	}
+	return all, nil
+}
+
+// replaceBackup writes a document's backup of the progress, so that nothing stays from before the identity moved away.
 func (t Transfer) replaceBackup(doc *records.Document) error {
 	path := journal.ProgressFile(t.Keys, doc.Identity)
 	if len(doc.Backup) == 0 {
@@ -122,64 +136,67 @@ func (t Transfer) Resume(ctx context.Context, ids ...wire.NodeID) (listening int
 // importTx writes the progress, unless the identity has a challenge here. Rows from before the identity moved away are
 // replaced. The ATXs of a chain are validated before identity workers start.
 func importTx(ctx context.Context, tx pgx.Tx, doc *records.Document) error {
-	b := new(pgx.Batch)
-	p := *cmp.Or(doc.Progress, new(records.Progress))
+	batch := new(pgx.Batch)
+	progress := *cmp.Or(doc.Progress, new(records.Progress))
 	if doc.Progress != nil {
-		p.PoetProof = nil // stored already
-		b.Queue(statement("forget"), doc.Identity)
-		b.Queue(statement("import"), doc.Identity, &p)
+		progress.PoetProof = nil // stored already
+		batch.Queue(statement("forget"), doc.Identity)
+		batch.Queue(statement("import"), doc.Identity, &progress)
 	}
-	if c := doc.Chain; c != nil {
-		b.Queue(statement("import_chain"),
-			store.Column(c.ATXs, func(a *records.ChainATX) wire.ATXID { return a.ID }),
-			store.Column(c.ATXs, func(a *records.ChainATX) int64 { return a.Received }),
-			store.Column(c.ATXs, func(a *records.ChainATX) []byte { return a.Blob }))
+	if chain := doc.Chain; chain != nil {
+		batch.Queue(statement("import_chain"),
+			store.Column(chain.ATXs, func(a *records.ChainATX) wire.ATXID { return a.ID }),
+			store.Column(chain.ATXs, func(a *records.ChainATX) int64 { return a.Received }),
+			store.Column(chain.ATXs, func(a *records.ChainATX) []byte { return a.Blob }))
 	}
 	if a := doc.LastATX; a != nil {
-		b.Queue(statement("await_atx"), doc.Identity, a.ID, a.PublishEpoch)
+		batch.Queue(statement("await_atx"), doc.Identity, a.ID, a.PublishEpoch)
 	}
-	err := tx.SendBatch(ctx, b).Close()
-	if err == nil && p.Schedule != nil {
-		_, err = db.MergeScheduleTx(ctx, tx, doc.Identity, p.Schedule)
+	err := tx.SendBatch(ctx, batch).Close()
+	if err == nil && progress.Schedule != nil {
+		_, err = db.MergeScheduleTx(ctx, tx, doc.Identity, progress.Schedule)
 	}
 	return err
 }
 
 // poetProofs validates the proofs that challenges and ATXs refer to, each once.
 func poetProofs(docs []*records.Document) ([]db.PoetProof, error) {
-	var out []db.PoetProof
+	var proofs []db.PoetProof
 	seen := make(map[wire.PoetProofRef]bool)
-	add := func(ref wire.PoetProofRef, proof []byte) error {
-		if seen[ref] {
-			return nil
-		}
-		seen[ref] = true
-		msg, _, err := poet.ValidateFetched(ref, proof, false)
-		if err != nil {
-			return fmt.Errorf("%w: PoET proof %v: %w", records.ErrDocument, ref, err)
-		}
-		out = append(out, db.PoetProof{
-			Ref: ref, Leaves: msg.LeafCount, Statement: msg.Statement, ServiceID: msg.PoetServiceID,
-			RoundID: []byte(msg.RoundID), Bytes: proof,
-		})
-		return nil
-	}
 	for _, doc := range docs {
-		if p := doc.Progress; p != nil && len(p.PoetProof) > 0 && p.Challenge != nil && len(p.Challenge.PoetRef) == 32 {
-			if err := add(wire.PoetProofRef(p.Challenge.PoetRef), p.PoetProof); err != nil {
-				return nil, err
+		for _, proof := range encodedProofs(doc) {
+			if seen[proof.Ref] {
+				continue
 			}
-		}
-		if doc.Chain == nil {
-			continue
-		}
-		for _, p := range doc.Chain.PoetProofs {
-			if err := add(wire.PoetProofRef(p.Ref), p.Proof); err != nil {
-				return nil, err
+			seen[proof.Ref] = true
+			decoded, _, err := poet.ValidateFetched(proof.Ref, proof.Bytes, false)
+			if err != nil {
+				return nil, fmt.Errorf("%w: PoET proof %v: %w", records.ErrDocument, proof.Ref, err)
 			}
+			proof.Leaves = decoded.LeafCount
+			proof.Statement = decoded.Statement
+			proof.ServiceID = decoded.PoetServiceID
+			proof.RoundID = []byte(decoded.RoundID)
+			proofs = append(proofs, proof)
 		}
 	}
-	return out, nil
+	return proofs, nil
+}
+
+// encodedProofs returns the PoET proofs of a document's challenge and ATXs, with only their references and bytes.
+func encodedProofs(doc *records.Document) (proofs []db.PoetProof) {
+	if progress := doc.Progress; progress != nil && progress.Challenge != nil {
+		ref := progress.Challenge.PoetRef
+		if len(ref) == len(wire.PoetProofRef{}) && len(progress.PoetProof) > 0 {
+			proofs = append(proofs, db.PoetProof{Ref: wire.PoetProofRef(ref), Bytes: progress.PoetProof})
+		}
+	}
+	if doc.Chain != nil {
+		for _, p := range doc.Chain.PoetProofs {
+			proofs = append(proofs, db.PoetProof{Ref: wire.PoetProofRef(p.Ref), Bytes: p.Proof})
+		}
+	}
+	return proofs
 }
 
 // Waiting returns those identities whose last ATX is neither stored here nor part of the import.

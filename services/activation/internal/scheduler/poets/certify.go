@@ -23,35 +23,39 @@ type CertifyRequest func(context.Context) (*rest.CertifyRequest, error)
 // Certify gets and stores a certificate ahead of a registration, if the PoET names a certifier and no valid
 // one is stored (spec 04 §5.4). A failure of the PoET itself is no error: the registration reports it.
 func (s *Server) Certify(ctx context.Context, id wire.NodeID, proof CertifyRequest) (err error) {
-	if info, failed := s.Info(ctx); failed == nil && info.Certifier != nil && s.stored(ctx, id, info.Certifier) == nil {
+	info, infoErr := s.Info(ctx)
+	hasCertifier := infoErr == nil && info.Certifier != nil
+	if hasCertifier && s.storedCertificate(ctx, id, info.Certifier) == nil {
 		_, err = s.certify(ctx, id, proof, info.Certifier)
 	}
 	return err
 }
 
-// stored returns nil if no valid certificate can be read.
-func (s *Server) stored(ctx context.Context, id wire.NodeID, at *rest.CertifierInfo) *poet.SignedCertificate {
-	c, ok, err := s.deps.Certificates.Load(ctx, id, s.name, at.Pubkey)
+// storedCertificate returns an identity's certificate from a certifier, or nil if no valid one can be read.
+func (s *Server) storedCertificate(
+	ctx context.Context, id wire.NodeID, certifier *rest.CertifierInfo,
+) *poet.SignedCertificate {
+	c, ok, err := s.deps.Certificates.Load(ctx, id, s.name, certifier.Pubkey)
 	if err != nil || !ok {
 		return nil
 	}
-	if _, err := poet.VerifyCertificate(c, at.Pubkey, id[:], s.deps.Now()); err != nil {
+	if _, err := poet.VerifyCertificate(c, certifier.Pubkey, id[:], s.deps.Now()); err != nil {
 		return nil
 	}
 	return &c
 }
 
-// certify also returns a certificate that could not be stored.
+// certify requests a new certificate and stores it. If only storing fails, it returns the certificate with the error.
 func (s *Server) certify(
-	ctx context.Context, id wire.NodeID, proof CertifyRequest, at *rest.CertifierInfo,
+	ctx context.Context, id wire.NodeID, proof CertifyRequest, certifier *rest.CertifierInfo,
 ) (*poet.SignedCertificate, error) {
 	request, err := proof(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("PoST proof for certifier: %w", err)
 	}
-	c, err := s.client.Certify(ctx, *at, request)
+	c, err := s.client.Certify(ctx, *certifier, request)
 	if err != nil {
 		return nil, fmt.Errorf("certifier: %w", err)
 	}
-	return &c, s.deps.Certificates.Save(ctx, id, s.name, at.Pubkey, c)
+	return &c, s.deps.Certificates.Save(ctx, id, s.name, certifier.Pubkey, c)
 }

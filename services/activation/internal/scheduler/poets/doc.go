@@ -6,7 +6,11 @@
 // membership tree that proves every identity's challenge. No lock is held during a
 // request; concurrent callers wait for its response.
 //
-// Each server belongs to a schedule, with which its description is compared.
+// The members of a round are the challenges that it proves. There are millions, so they are kept in a temporary file,
+// in blocks, each of which is a subtree of the membership tree.
+//
+// An Attempt registers one identity. It authorizes itself with a certificate from the PoET's certifier, or with a
+// proof of work. Each server belongs to a schedule, with which its description is compared.
 //
 // Servers are not trusted (ADR 0039). Each has its own connections, slots for requests and cache of
 // rounds, an equal part of the cores for proofs of work, and one row for each identity's certificate.

@@ -27,11 +27,12 @@ type members struct {
 	blocks [][]poet.Node
 	// keys has the first bits of each challenge, followed by its index.
 	keys []uint64
-	// roots has those of the blocks, and upper the tree over them.
+	// roots has the root of each block, and upper is the tree over these roots.
 	roots []poet.Node
 	upper *poet.MembershipTree
 }
 
+// keyOf returns the first bits of a challenge, followed by zeros in the place of its index.
 func keyOf(challenge poet.Node) uint64 {
 	return binary.BigEndian.Uint64(challenge[:]) >> indexBits << indexBits
 }
@@ -42,25 +43,28 @@ func (m *members) add(challenge poet.Node) {
 		m.blocks = append(m.blocks, make([]poet.Node, 0, blockSize))
 	}
 	last := &m.blocks[len(m.blocks)-1]
-	*last, m.keys = append(*last, challenge), append(m.keys, keyOf(challenge)|uint64(len(m.keys)))
+	*last = append(*last, challenge)
+	index := uint64(len(m.keys))
+	m.keys = append(m.keys, keyOf(challenge)|index)
 }
 
 // storeLast moves the last block, which is full, to the file. A full disk costs memory, and not the epoch.
 func (m *members) storeLast() {
-	at := len(m.blocks) - 1
-	if at < 0 {
+	last := len(m.blocks) - 1
+	if last < 0 {
 		return
 	}
 	var statement poet.Statement
 	raw := make([]byte, 0, blockSize*nodeSize)
-	for _, member := range m.blocks[at] {
+	for _, member := range m.blocks[last] {
 		statement.Add(member)
 		raw = append(raw, member[:]...)
 	}
 	m.roots = append(m.roots, poet.Node(statement.Bytes()))
-	if m.file.Size() == int64(at*len(raw)) {
+	fileHasAllEarlierBlocks := m.file.Size() == int64(last*len(raw))
+	if fileHasAllEarlierBlocks {
 		if _, err := m.file.Write(raw); err == nil {
-			m.blocks[at] = nil
+			m.blocks[last] = nil
 		}
 	}
 }
@@ -90,26 +94,28 @@ func (m *members) proveInBlock(block []poet.Node, index uint64) (poet.Node, []wi
 	return root, nodes
 }
 
-// prove returns the proof of the first member with a challenge, or ErrNotMember.
+// prove returns the membership proof of a challenge, or ErrNotMember. The sorted keys show which blocks have a member
+// with the same first bits, and only these blocks are read.
 func (m *members) prove(challenge poet.Node) (wire.MerkleProofV1, error) {
-	key := keyOf(challenge)
-	read := -1
-	first, _ := slices.BinarySearch(m.keys, key)
-	for _, k := range m.keys[first:] {
-		if k>>indexBits != key>>indexBits {
+	const indexMask = 1<<indexBits - 1
+	prefix := keyOf(challenge)
+	first, _ := slices.BinarySearch(m.keys, prefix)
+	searchedBlock := -1
+	for _, key := range m.keys[first:] {
+		if key&^indexMask != prefix {
 			break
 		}
-		at := int(k-key) / blockSize
-		if at == read { // a PoET can choose members with the same key
+		blockIndex := int(key&indexMask) / blockSize
+		if blockIndex == searchedBlock { // a PoET can choose many members with the same prefix
 			continue
 		}
-		block, err := m.block(at)
-		read = at
+		searchedBlock = blockIndex
+		block, err := m.block(blockIndex)
 		if err != nil {
 			return wire.MerkleProofV1{}, err
 		}
 		if i := slices.Index(block, challenge); i >= 0 {
-			return m.proveAt(at, block, i)
+			return m.proveAt(blockIndex, block, i)
 		}
 	}
 	return wire.MerkleProofV1{}, ErrNotMember

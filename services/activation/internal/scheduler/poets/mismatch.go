@@ -22,11 +22,11 @@ var (
 // compare notes and returns how a description differs from the server's schedule.
 func (s *Server) compare(info *rest.Info) (mismatch error) {
 	const format = "%w: %s states %v, but schedule %s has %v"
-	switch of := &s.schedule; {
-	case info.PhaseShift != of.PhaseShift:
-		mismatch = fmt.Errorf(format, ErrPhaseShift, s.name, info.PhaseShift, of.Name, of.PhaseShift)
-	case info.CycleGap != of.CycleGap:
-		mismatch = fmt.Errorf(format, ErrCycleGap, s.name, info.CycleGap, of.Name, of.CycleGap)
+	switch own := &s.schedule; {
+	case info.PhaseShift != own.PhaseShift:
+		mismatch = fmt.Errorf(format, ErrPhaseShift, s.name, info.PhaseShift, own.Name, own.PhaseShift)
+	case info.CycleGap != own.CycleGap:
+		mismatch = fmt.Errorf(format, ErrCycleGap, s.name, info.CycleGap, own.Name, own.CycleGap)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

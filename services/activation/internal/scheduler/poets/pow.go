@@ -25,6 +25,7 @@ const (
 // ErrDifficulty means that a proof of work would not be found in time.
 var ErrDifficulty = errors.New("proof of work is too difficult")
 
+// powParams returns the PoET's parameters for proofs of work, cached for PowParamsTTL. It rejects absurd parameters.
 func (s *Server) powParams(ctx context.Context) (poet.PowParams, error) {
 	return s.pow.Get(ctx, s.deps.Now, s.cfg.PowParamsTTL, func(ctx context.Context) (poet.PowParams, error) {
 		ctx, cancel := context.WithTimeout(ctx, min(s.cfg.RequestTimeout, MaxTry))
@@ -61,7 +62,7 @@ type powSearch struct {
 	took time.Duration
 }
 
-// solve resumes a search.
+// solve continues a search until it has a solution or ctx ends. It gives up its core after each step.
 func (s solver) solve(ctx context.Context, search *powSearch, r *Registration) error {
 	if search.solved {
 		return nil
@@ -79,7 +80,7 @@ func (s solver) solve(ctx context.Context, search *powSearch, r *Registration) e
 	return nil
 }
 
-// step releases its core.
+// step tries the next nonces, and then releases the core that the caller has acquired.
 func (s solver) step(search *powSearch, r *Registration) {
 	defer s.cores.Release(1)
 	began := time.Now()

@@ -37,11 +37,11 @@ type Registered struct {
 	Key   []byte
 }
 
-// Attempt is the registration of one identity at one PoET. It retains the certificate and the proof
+// Attempt is the registration of one identity at one PoET. It keeps the certificate and the proof
 // of work from one try to the next. It is not safe for concurrent use.
 type Attempt struct {
-	server *Server
-	r      *Registration
+	server       *Server
+	registration *Registration
 
 	search      powSearch
 	certifier   []byte
@@ -51,7 +51,7 @@ type Attempt struct {
 }
 
 // Attempt returns an attempt; it sends no request.
-func (s *Server) Attempt(r *Registration) *Attempt { return &Attempt{server: s, r: r} }
+func (s *Server) Attempt(r *Registration) *Attempt { return &Attempt{server: s, registration: r} }
 
 // Try submits the registration to the open round (spec 03 §14.7). It retries transient errors until
 // ctx ends. A PoET accepts a repeat.
@@ -63,7 +63,7 @@ func (a *Attempt) Try(ctx context.Context) (Registered, error) {
 	}
 	got, err := a.authorize(ctx, info.Certifier)
 	if err == nil {
-		err = s.acceptRound(a.r.Publish, got.RoundID)
+		err = s.acceptRound(a.registration.Publish, got.RoundID)
 	}
 	if err != nil {
 		return Registered{}, err
@@ -73,15 +73,18 @@ func (a *Attempt) Try(ctx context.Context) (Registered, error) {
 
 // authorize submits with the stored certificate. Without one that the PoET accepts, it tries a new certificate
 // and a proof of work side by side: the certifier may hang, and the proof of work may take too long.
-func (a *Attempt) authorize(ctx context.Context, at *rest.CertifierInfo) (rest.Registered, error) {
-	if at == nil {
+func (a *Attempt) authorize(ctx context.Context, certifier *rest.CertifierInfo) (rest.Registered, error) {
+	if certifier == nil {
 		return a.withPow(ctx)
 	}
-	if !bytes.Equal(a.certifier, at.Pubkey) {
-		a.certifier, a.certificate, a.refused = at.Pubkey, a.server.stored(ctx, a.r.Node, at), false
+	if !bytes.Equal(a.certifier, certifier.Pubkey) {
+		// This is the first try, or the PoET has changed its certifier.
+		a.certifier = certifier.Pubkey
+		a.certificate = a.server.storedCertificate(ctx, a.registration.Node, certifier)
+		a.refused = false
 	}
 	if a.certificate != nil && !a.refused {
-		got, err := a.withCertificate(ctx, at)
+		got, err := a.withCertificate(ctx, certifier)
 		if !errors.Is(err, rest.ErrUnauthorized) {
 			return got, err
 		}
@@ -90,43 +93,46 @@ func (a *Attempt) authorize(ctx context.Context, at *rest.CertifierInfo) (rest.R
 		a.refused = true
 	}
 	return shared.First(ctx, a.withPow, func(ctx context.Context) (rest.Registered, error) {
-		return a.withCertificate(ctx, at)
+		return a.withCertificate(ctx, certifier)
 	})
 }
 
 func (a *Attempt) withCertificate(ctx context.Context, at *rest.CertifierInfo) (_ rest.Registered, err error) {
 	if a.certificate == nil {
-		if a.certificate, err = a.server.certify(ctx, a.r.Node, a.r.CertifyRequest, at); a.certificate == nil {
+		a.certificate, err = a.server.certify(ctx, a.registration.Node, a.registration.CertifyRequest, at)
+		if a.certificate == nil { // a certificate that could not be stored is still good for this registration
 			return rest.Registered{}, err
 		}
 	}
 	return a.submit(ctx, rest.SubmitRequest{Certificate: a.certificate})
 }
 
+// withPow solves a proof of work, and submits with it. If the PoET rejects that, it tries once with fresh parameters.
 func (a *Attempt) withPow(ctx context.Context) (rest.Registered, error) {
-	s := a.server
-	for again := false; ; again = true {
-		params, err := s.powParams(ctx)
+	server := a.server
+	for isRetry := false; ; isRetry = true {
+		params, err := server.powParams(ctx)
 		if err != nil {
 			return rest.Registered{}, err
 		}
 		if !a.search.params.Equal(params) {
 			a.search = powSearch{params: params}
 		}
-		if err := s.solver.solve(ctx, &a.search, a.r); err != nil {
+		if err := server.solver.solve(ctx, &a.search, a.registration); err != nil {
 			return rest.Registered{}, err
 		}
 		got, err := a.submit(ctx, rest.SubmitRequest{Pow: params, Nonce: a.search.nonce})
-		if again || !errors.Is(err, rest.ErrInvalidRequest) && !errors.Is(err, rest.ErrUnauthorized) {
+		rejected := errors.Is(err, rest.ErrInvalidRequest) || errors.Is(err, rest.ErrUnauthorized)
+		if !rejected || isRetry {
 			return got, err
 		}
-		s.pow.Invalidate() // the challenge for proofs of work may have changed (spec 03 §8.3)
+		server.pow.Invalidate() // the challenge for proofs of work may have changed (spec 03 §8.3)
 	}
 }
 
 // submit completes a request that has its authorization.
 func (a *Attempt) submit(ctx context.Context, request rest.SubmitRequest) (rest.Registered, error) {
-	r := a.r
+	r := a.registration
 	request.Prefix = rest.SigningPrefix(r.Prefix)
 	request.Challenge = r.Challenge[:]
 	request.Pubkey = r.Node[:]
@@ -146,7 +152,7 @@ var roundName = regexp.MustCompile(`^[0-9A-Za-z_-]{1,32}$`)
 // honest PoET names one.
 const maxRounds = 2
 
-// acceptRound validates the round of a reply.
+// acceptRound fails if the round in a reply has a malformed name, or if the PoET has named too many for the epoch.
 func (s *Server) acceptRound(publish wire.EpochID, round string) error {
 	if !roundName.MatchString(round) {
 		return fmt.Errorf("%w: round %.40q", rest.ErrMalformed, round)

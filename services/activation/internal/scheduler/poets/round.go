@@ -62,7 +62,7 @@ func (s *Server) Find(
 	return Membership{r, proof}, nil
 }
 
-// round returns an entry of the cache, which retains the epoch in use, and the previous one for late identities.
+// round returns an entry of the cache, which keeps the epoch in use, and the previous one for late identities.
 // The file of an older round is closed by the garbage collector, when no identity reads it any more.
 func (s *Server) round(key roundKey) *shared.Value[*Round] {
 	s.mu.Lock()
@@ -74,6 +74,7 @@ func (s *Server) round(key roundKey) *shared.Value[*Round] {
 	return s.rounds[key]
 }
 
+// download requests the proof of a round with its members, validates it, and stores it.
 func (s *Server) download(ctx context.Context, round string) (_ *Round, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.RequestTimeout)
 	defer cancel()
@@ -83,11 +84,13 @@ func (s *Server) download(ctx context.Context, round string) (_ *Round, err erro
 			r.members.file.Close()
 		}
 	}()
-	got, err := s.client.Proof(ctx, round, func() func(poet.Node) {
+	// The client calls this for each reply that it reads, so a retry does not keep the members of a broken download.
+	restartMembers := func() (add func(poet.Node)) {
 		r.members.file.Close()
 		r.members = new(members)
 		return r.members.add
-	})
+	}
+	got, err := s.client.Proof(ctx, round, restartMembers)
 	if err != nil {
 		return nil, err
 	}
@@ -102,8 +105,9 @@ func (s *Server) download(ctx context.Context, round string) (_ *Round, err erro
 	return r, nil
 }
 
-// validate returns the message of a round. It cannot leave the verification to Deps.Store, which skips known
-// references: a reference does not cover the members, so a known proof could come with false ones.
+// validate verifies a proof against the round's members, sets Ref and Leaves, and returns the encoded proof. It cannot
+// leave the verification to Deps.Store, which skips known references: a reference does not cover the members, so a
+// known proof could come with false members.
 func (r *Round) validate(got *rest.Proof, round string) ([]byte, error) {
 	// Peers fetch this message, and a short key crashes go-spacemesh (spec 03 §21 item 9).
 	if len(got.Pubkey) != ed25519.PublicKeySize {

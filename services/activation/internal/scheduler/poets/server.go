@@ -77,8 +77,8 @@ type Server struct {
 // Name returns the normalised address.
 func (s *Server) Name() string { return s.name }
 
-// Info returns the server's description, cached for InfoTTL. A key or a certifier that cannot be
-// one is left out.
+// Info returns the server's description, cached for InfoTTL. It fails if the server has another phase shift than its
+// schedule. A malformed key or certifier is left out.
 func (s *Server) Info(ctx context.Context) (rest.Info, error) {
 	return s.info.Get(ctx, s.deps.Now, s.cfg.InfoTTL, func(ctx context.Context) (rest.Info, error) {
 		ctx, cancel := context.WithTimeout(ctx, min(s.cfg.RequestTimeout, MaxTry))

@@ -32,23 +32,23 @@ func (all *Servers) LastPow() time.Duration { return time.Duration(all.lastPow.L
 func New(schedules []schedule.Schedule, cfg Config, deps Deps) (*Servers, error) {
 	cfg.PowWorkers = max(cfg.PowWorkers, 1)
 	all := &Servers{cfg: cfg, deps: deps, cores: semaphore.NewWeighted(cfg.PowWorkers)}
-	for _, of := range schedules {
-		for _, address := range of.PoETs {
-			s, err := all.newServer(address, of)
+	for _, configured := range schedules {
+		for _, address := range configured.PoETs {
+			server, err := all.newServer(address, configured)
 			if err != nil {
 				return nil, err
 			}
-			if _, twice := all.byAddress.LoadOrStore(s.name, s); twice {
-				return nil, fmt.Errorf("poet %s is configured twice", s.name)
+			if _, twice := all.byAddress.LoadOrStore(server.name, server); twice {
+				return nil, fmt.Errorf("poet %s is configured twice", server.name)
 			}
-			all.byAddress.Store(address, s)
-			all.list = append(all.list, s)
+			all.byAddress.Store(address, server)
+			all.list = append(all.list, server)
 		}
 	}
 	return all, nil
 }
 
-func (all *Servers) newServer(address string, of schedule.Schedule) (*Server, error) {
+func (all *Servers) newServer(address string, configured schedule.Schedule) (*Server, error) {
 	cfg := all.cfg
 	client, err := poetclient.New(poetclient.Config{
 		Address: address, MaxRetries: cfg.MaxRetries, RetryDelay: cfg.RetryDelay, Now: all.deps.Now,
@@ -58,11 +58,12 @@ func (all *Servers) newServer(address string, of schedule.Schedule) (*Server, er
 		return nil, err
 	}
 	s := &Server{
-		cfg: cfg, deps: all.deps, name: client.Address(), schedule: of, client: client,
+		cfg: cfg, deps: all.deps, name: client.Address(), schedule: configured, client: client,
 		solver: solver{searches: semaphore.NewWeighted(cfg.PowWorkers), cores: all.cores, last: &all.lastPow},
 		rounds: make(map[roundKey]*shared.Value[*Round]), accepted: make(map[wire.EpochID][]string),
 	}
-	s.info.ErrorTTL, s.pow.ErrorTTL = errorTTL, errorTTL
+	s.info.ErrorTTL = errorTTL
+	s.pow.ErrorTTL = errorTTL
 	return s, nil
 }
 

@@ -6,7 +6,8 @@
 //
 // A connection takes the identity's PostProve tasks from the queue (package tasks), like
 // a worker with that identity's disk. So the activation that holds an identity need not
-// be the one that its post-service is connected to.
+// be the one that its post-service is connected to. If the node has the data on a disk, too, the post-service does
+// not own the task: it races the post-worker, and the first proof wins.
 //
 // Invariants:
 //   - An identity has one connection, over all activations. Another one is refused while

@@ -1,7 +1,6 @@
 package postservice
 
 import (
-	"context"
 	"testing"
 	"time"
 
@@ -132,12 +131,12 @@ func TestProof_EndingDuringAPollIsNotRequestedAgain(t *testing.T) {
 	w.announce(t)
 	w.impostor(t)
 	w.submit(t, 1)
-	running := &provers{stop: map[uint64]context.CancelCauseFunc{}, all: map[uint64]contract.Heartbeat{}}
-	first := w.tasks(t.Context(), running)
+	running := newRunningProofs()
+	first := w.pollTasks(t.Context(), running)
 	require.Len(t, first, 1)
 	require.True(t, running.add(&first[0], func(error) {}))
 
-	polled := w.tasks(t.Context(), running)
+	polled := w.pollTasks(t.Context(), running)
 	running.remove(&first[0])
 	for _, task := range polled {
 		require.False(t, running.add(&task, func(error) {}))

@@ -43,6 +43,7 @@ func (s *Server) listen() error {
 	return s.bind("tls", s.cfg.TLS, credentials.NewTLS(secure))
 }
 
+// bind opens a listener, and prepares its gRPC server. secure is nil for a listener without TLS.
 func (s *Server) bind(name, addr string, secure credentials.TransportCredentials) error {
 	limits := connlimit.Options{Limits: s.cfg.Connections, ServerFirst: true}
 	l, err := connlimit.ListenWith(context.Background(), addr, name, limits, s.metrics.connections)
@@ -58,7 +59,8 @@ func (s *Server) bind(name, addr string, secure credentials.TransportCredentials
 		grpc.MaxRecvMsgSize(maxMessage), grpc.MaxSendMsgSize(maxMessage),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: s.cfg.PingInterval, Timeout: 2 * s.cfg.PingInterval}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Minute}),
-		grpc.StreamInterceptor(s.survive), grpc.UnaryInterceptor(s.surviveCall), grpc.MaxConcurrentStreams(maxStreams),
+		grpc.StreamInterceptor(s.recoverStream), grpc.UnaryInterceptor(s.recoverCall),
+		grpc.MaxConcurrentStreams(maxStreams),
 	)
 	if secure != nil {
 		options = append(options, grpc.Creds(secure))
@@ -77,12 +79,14 @@ func public(a net.Addr) bool {
 	return ok && !tcp.IP.IsLoopback() && !tcp.IP.IsPrivate()
 }
 
-// survive returns an internal error if the handler panics.
-func (s *Server) survive(srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, h grpc.StreamHandler) error {
+// recoverStream returns an internal error if the handler panics.
+func (s *Server) recoverStream(
+	srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, h grpc.StreamHandler,
+) error {
 	return s.safely(func() error { return h(srv, stream) })
 }
 
-func (s *Server) surviveCall(
+func (s *Server) recoverCall(
 	ctx context.Context, request any, _ *grpc.UnaryServerInfo, h grpc.UnaryHandler,
 ) (reply any, err error) {
 	err = s.safely(func() (err error) {

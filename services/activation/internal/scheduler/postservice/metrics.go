@@ -12,7 +12,7 @@ type metrics struct {
 	unknown   prometheus.Gauge
 	proofs    *prometheus.CounterVec
 	fallbacks *prometheus.CounterVec
-	// connections are those of the listeners.
+	// connections has the metrics of the listeners.
 	connections *connlimit.Metrics
 }
 

@@ -70,7 +70,7 @@ type Deps struct {
 	Allowed func() bool
 	// Identities returns this node's identities, for PostStates; may be nil.
 	Identities func() []Identity
-	// Unknown returns those of nodes whose key no running activation has; may be nil.
+	// Unknown returns the identities among nodes whose key no running activation has; may be nil.
 	Unknown func(ctx context.Context, nodes []wire.NodeID) ([]wire.NodeID, error)
 	// ReportUnknown publishes that a post-service connected for one of them; may be nil.
 	ReportUnknown func(ctx context.Context, node wire.NodeID, units uint32)
@@ -110,11 +110,11 @@ const maxUnidentified = 1024
 
 // New opens the listeners; connections wait until Run.
 func New(cfg Config, deps Deps) (*Server, error) {
-	or(&cfg.PollInterval, 2*time.Second)
-	or(&cfg.MetadataTimeout, time.Minute)
-	or(&cfg.PingInterval, 5*time.Second)
-	or(&cfg.HangTimeout, 10*time.Minute)
-	or(&cfg.UnprovenTimeout, 30*time.Second)
+	setDefault(&cfg.PollInterval, 2*time.Second)
+	setDefault(&cfg.MetadataTimeout, time.Minute)
+	setDefault(&cfg.PingInterval, 5*time.Second)
+	setDefault(&cfg.HangTimeout, 10*time.Minute)
+	setDefault(&cfg.UnprovenTimeout, 30*time.Second)
 	cfg.Connections.Request = 2 * cfg.MetadataTimeout // the node sends first, and has its own timeout
 	m := newMetrics(deps.Registry)
 	var b [8]byte
@@ -132,7 +132,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	return s, nil
 }
 
-func or(v *time.Duration, def time.Duration) {
+func setDefault(v *time.Duration, def time.Duration) {
 	if *v <= 0 {
 		*v = def
 	}
@@ -159,6 +159,7 @@ func (s *Server) Register(stream pb.PostService_RegisterServer) error {
 	return s.serve(stream.Context(), c)
 }
 
+// serve asks a new connection for its identity, registers it, and returns when either side closes it.
 func (s *Server) serve(ctx context.Context, c *client) error {
 	defer c.close(errClosed)
 	s.unidentified.add(c)
@@ -232,37 +233,37 @@ var errUnproven = errors.New("no proof yet, and another post-service connected f
 // errHung closes a connection that does not respond when another one is available.
 var errHung = errors.New("no response, and another post-service connected for the identity")
 
-// claim makes c the connection of an identity. An existing one is retained if it responds. If its
+// claim makes c the connection of an identity. An existing one is kept if it responds. If its
 // machine or network has failed, pings close it meanwhile. One that never made a requested proof is
 // replaced after UnprovenTimeout, because it may not have the data; it may connect again.
 func (s *Server) claim(ctx context.Context, c *client, id wire.NodeID) error {
 	for {
-		old := s.replace(id, c)
+		old := s.setClientIfAbsent(id, c)
 		if old == nil {
 			return nil
 		}
-		left := s.timeLeft(old)
+		left := s.graceLeft(old)
 		if left <= 0 {
 			old.close(errUnproven)
 			s.fallBack(ctx, id, "post_service")
 			continue
 		}
-		limited, cancel := context.WithTimeout(ctx, min(left, s.cfg.HangTimeout))
-		_, err := old.request(limited, metadataRequest())
+		probeCtx, cancel := context.WithTimeout(ctx, min(left, s.cfg.HangTimeout))
+		_, err := old.request(probeCtx, metadataRequest())
 		cancel()
 		switch {
 		case err == nil:
 			return errRegistered
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case !errors.Is(err, errClosed) && s.timeLeft(old) > 0:
+		case !errors.Is(err, errClosed) && s.graceLeft(old) > 0:
 			old.close(errHung)
 		}
 	}
 }
 
-// timeLeft returns how long a connection is retained when another one connects.
-func (s *Server) timeLeft(c *client) time.Duration {
+// graceLeft returns how long a connection is kept when another one connects.
+func (s *Server) graceLeft(c *client) time.Duration {
 	if since := c.provingSince.Load(); since != nil && !c.proved.Load() {
 		return s.cfg.UnprovenTimeout - time.Since(*since)
 	}
@@ -278,8 +279,8 @@ func (s *Server) fallBack(ctx context.Context, id wire.NodeID, to string) {
 	}
 }
 
-// replace makes c the connection of an identity, unless there is an open one, which it returns.
-func (s *Server) replace(id wire.NodeID, c *client) *client {
+// setClientIfAbsent makes c the connection of an identity, unless there is an open one, which it returns.
+func (s *Server) setClientIfAbsent(id wire.NodeID, c *client) *client {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if old := s.clients[id]; old != nil && old.cause() == nil {
@@ -289,21 +290,23 @@ func (s *Server) replace(id wire.NodeID, c *client) *client {
 	return nil
 }
 
+// register makes a connection the identity's only one: first in this process, and then among all replicas.
 func (s *Server) register(ctx context.Context, c *client, link *tasks.Connection) error {
 	if err := s.claim(ctx, c, link.Data.Node); err != nil {
 		return err
 	}
-	ok, err := s.deps.Queue.Connect(ctx, link)
-	if err == nil && ok {
-		s.metrics.connected.Inc()
-		return nil
-	}
-	s.removeClient(c, link)
+	accepted, err := s.deps.Queue.Connect(ctx, link)
 	if err != nil {
+		s.removeClient(c, link)
 		s.deps.Log.Error("registering post-service failed", "err", err)
 		return errors.New("the node cannot register post services now")
 	}
-	return errRegistered
+	if !accepted {
+		s.removeClient(c, link)
+		return errRegistered
+	}
+	s.metrics.connected.Inc()
+	return nil
 }
 
 func (s *Server) removeClient(c *client, link *tasks.Connection) {

@@ -345,7 +345,7 @@ func TestProofs_LateAreDropped(t *testing.T) {
 	w.clock.Advance(time.Hour)
 	dropped := w.metrics.proofs.WithLabelValues("dropped")
 	require.Eventually(t, func() bool { return testutil.ToFloat64(dropped) == 1 }, time.Minute, time.Millisecond)
-	w.do(t.Context(), &contract.Task{Attempt: 1, Node: w.id, Input: input, Timeout: 1})
+	w.runTask(t.Context(), &contract.Task{Attempt: 1, Node: w.id, Input: input, Timeout: 1})
 	require.EqualValues(t, 2, testutil.ToFloat64(dropped), "a timeout needs no heartbeat")
 	// The next proof is asked for only when the late one has come and was dropped.
 	pending = w.prove(t, 2, time.Hour)

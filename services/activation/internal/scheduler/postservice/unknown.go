@@ -99,7 +99,8 @@ func (s *Server) requireKey(ctx context.Context, link *tasks.Connection) error {
 			s.deps.ReportUnknown(ctx, data.Node, data.Units)
 		}
 	}
-	if s.unknown.add(refusal{link, time.Now()}) {
+	// A refused post-service gets a row for a while, so that operators can list it.
+	if hasRoom := s.unknown.add(refusal{link, time.Now()}); hasRoom {
 		if _, err := s.deps.Queue.Connect(ctx, link); err != nil {
 			s.deps.Log.Debug("listing a refused post-service failed", "err", err)
 		}
@@ -107,7 +108,8 @@ func (s *Server) requireKey(ctx context.Context, link *tasks.Connection) error {
 	return errNoKey
 }
 
-// countUnknown updates the metric and the rows: keys are also removed while post-services are connected.
+// countUnknown deletes the rows of old refusals, and updates the metric of post-services without a key. Connected
+// post-services count, too, because a key may be removed at any time.
 func (s *Server) countUnknown(ctx context.Context, connected []wire.NodeID) {
 	if s.deps.Unknown == nil {
 		return

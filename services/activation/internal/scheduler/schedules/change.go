@@ -41,24 +41,33 @@ func (s *Store) Change(
 	return reply, err
 }
 
-func (d *divider) change(all []identity, r *contract.SetScheduleRequest) (reply contract.SetScheduleReply) {
+// change sets the option of the requested identities in all, and divides their devices again.
+func (d *divider) change(all []identity, r *contract.SetScheduleRequest) contract.SetScheduleReply {
 	requested := make(map[wire.NodeID]bool, len(r.Nodes))
-	devices := make(map[string]bool)
 	for _, id := range r.Nodes {
 		requested[id] = true
 	}
+	affectedDevices := make(map[string]bool)
 	for n := range all {
 		if i := &all[n]; requested[i.node] {
 			i.state.Option = r.Schedule
-			devices[i.device] = true
+			affectedDevices[i.device] = true
 		}
 	}
-	tooSlow := make([]int, len(d.usable))
+	warnings := d.divideDevices(all, affectedDevices)
+	return contract.SetScheduleReply{Changes: d.changes(all), Warnings: warnings}
+}
+
+// divideDevices assigns schedules to the identities of some devices. It warns of each schedule whose gap is too short
+// for one of the known devices.
+func (d *divider) divideDevices(all []identity, devices map[string]bool) (warnings []string) {
+	tooSlow := make([]int, len(d.usable)) // the number of devices, for each schedule
 	for device, ids := range byDevice(all) {
 		if !devices[device] {
 			continue
 		}
-		for s, margin := range d.divide(ids) {
+		margins := d.divide(ids)
+		for s, margin := range margins {
 			if margin < 0 && device != "" {
 				tooSlow[s]++
 			}
@@ -66,16 +75,15 @@ func (d *divider) change(all []identity, r *contract.SetScheduleRequest) (reply 
 	}
 	for s, disks := range tooSlow {
 		if disks > 0 {
-			reply.Warnings = append(reply.Warnings, fmt.Sprintf(
+			warnings = append(warnings, fmt.Sprintf(
 				"the gap of schedule %s may be too short for the proofs of %d disks", d.usable[s].Name, disks))
 		}
 	}
-	reply.Changes = d.changes(all)
-	return reply
+	return warnings
 }
 
 // changes groups the identities whose next schedule becomes another one, the most costly first.
-func (d *divider) changes(all []identity) (out []contract.ScheduleChange) {
+func (d *divider) changes(all []identity) (groups []contract.ScheduleChange) {
 	type key struct {
 		from, to string
 		publish  wire.EpochID
@@ -83,29 +91,29 @@ func (d *divider) changes(all []identity) (out []contract.ScheduleChange) {
 	}
 	index := make(map[key]int)
 	for n := range all {
-		i := &all[n]
-		from := d.Set.Next(&i.stored.State)
-		to := d.Set.Next(&i.state)
+		smesher := &all[n]
+		from := d.Set.Next(&smesher.stored.State)
+		to := d.Set.Next(&smesher.state)
 		if from.Name == to.Name {
 			continue
 		}
-		o := d.Set.Outlook(d.Network, &i.stored.State, i.stored.Pending, to, d.now)
-		if !i.isReady() { // which registration it reaches is not known
-			o.Cost = schedule.Free
+		effect := d.Set.Outlook(d.Network, &smesher.stored.State, smesher.stored.Pending, to, d.now)
+		if !smesher.isReady() { // which registration it reaches is not known
+			effect.Cost = schedule.Free
 		}
-		k := key{from.Name, to.Name, o.Publish, o.Cost}
+		k := key{from.Name, to.Name, effect.Publish, effect.Cost}
 		if _, ok := index[k]; !ok {
-			index[k] = len(out)
-			out = append(out, contract.ScheduleChange{
-				From: k.from, To: k.to, Cost: uint32(o.Cost), Publish: o.Publish, Closes: o.Closes,
+			index[k] = len(groups)
+			groups = append(groups, contract.ScheduleChange{
+				From: k.from, To: k.to, Cost: uint32(effect.Cost), Publish: effect.Publish, Closes: effect.Closes,
 			})
 		}
-		out[index[k]].Nodes = append(out[index[k]].Nodes, i.node)
+		groups[index[k]].Nodes = append(groups[index[k]].Nodes, smesher.node)
 	}
-	slices.SortFunc(out, func(a, b contract.ScheduleChange) int {
+	slices.SortFunc(groups, func(a, b contract.ScheduleChange) int {
 		return cmp.Or(cmp.Compare(b.Cost, a.Cost), a.Closes.Compare(b.Closes), cmp.Compare(a.From, b.From))
 	})
-	return out
+	return groups
 }
 
 // checkCost returns an error that describes the first change, unless it is free.

@@ -50,7 +50,7 @@ func byDevice(all []identity) map[string][]*identity {
 	return groups
 }
 
-// divider decides at one instant, without I/O. Indices of schedules are those of usable.
+// divider decides at one instant, without I/O. It names a schedule by its index in usable.
 type divider struct {
 	*Store
 	now    time.Time
@@ -98,7 +98,7 @@ func (d *divider) divide(ids []*identity) []time.Duration {
 		return nil
 	}
 	in := d.division(ids)
-	out := d.hasten(ids, in, d.model.Divide(in))
+	out := d.avoidSkips(ids, in, d.model.Divide(in))
 	for n, i := range ids {
 		if !in.Identities[n].Fixed {
 			i.state.Assigned = d.usable[out.Schedules[n]].Name
@@ -107,9 +107,11 @@ func (d *divider) divide(ids []*identity) []time.Duration {
 	return out.Margins
 }
 
+// division describes the identities of one device for the forecast.
 func (d *divider) division(ids []*identity) forecast.Division {
 	in := d.node.Division(d.paces[ids[0].device])
-	if ids[0].device == "" { // they are spread evenly, but no epoch is spent on a guess that they share a disk
+	if ids[0].device == "" {
+		// Their disks are not known, so each counts as having its own. A guess that they share one could cost epochs.
 		in.Rate = forecast.AssumedReadRate * float64(len(ids))
 	}
 	for _, i := range ids {
@@ -125,50 +127,63 @@ func (d *divider) division(ids []*identity) forecast.Division {
 	return in
 }
 
-// hasten moves identities that would skip an epoch to a schedule whose registration they can still reach, as many as
-// its gap has room for. They are new, or they have missed a registration, as when all PoETs of their schedule failed.
-func (d *divider) hasten(ids []*identity, in forecast.Division, divided forecast.Assignment) forecast.Assignment {
-	type move struct{ identity, to int }
+// move gives an identity another schedule. Both are indices.
+type move struct{ identity, schedule int }
+
+// avoidSkips moves identities that would skip an epoch to a schedule whose registration they can still reach, as many
+// as its gap has room for. Such identities are new, or have missed a registration, as when all their PoETs failed.
+func (d *divider) avoidSkips(ids []*identity, in forecast.Division, divided forecast.Assignment) forecast.Assignment {
 	var moves []move
 	for n, i := range ids {
 		if in.Identities[n].Fixed || i.stored.Pending > 0 {
 			continue
 		}
-		if to := d.soonest(i, divided.Schedules[n]); to != divided.Schedules[n] {
-			moves = append(moves, move{n, to})
+		if soonest := d.soonest(i, divided.Schedules[n]); soonest != divided.Schedules[n] {
+			moves = append(moves, move{identity: n, schedule: soonest})
 		}
 	}
 	if len(moves) == 0 {
 		return divided
 	}
-	with := func(moves []move) forecast.Assignment {
-		in.Identities = slices.Clone(in.Identities)
-		for n := range in.Identities {
-			in.Identities[n].Schedule = divided.Schedules[n]
-			in.Identities[n].Fixed = true
-		}
-		for _, m := range moves {
-			in.Identities[m.identity].Schedule = m.to
-		}
-		return d.model.Divide(in)
+	firstTooMany := sort.Search(len(moves), func(last int) bool {
+		return overloadsGap(divided, d.applyMoves(in, divided, moves[:last+1]))
+	})
+	return d.applyMoves(in, divided, moves[:firstTooMany])
+}
+
+// applyMoves returns an assignment after some moves, with its new margins.
+func (d *divider) applyMoves(in forecast.Division, before forecast.Assignment, moves []move) forecast.Assignment {
+	in.Identities = slices.Clone(in.Identities)
+	for n := range in.Identities {
+		in.Identities[n].Schedule = before.Schedules[n]
+		in.Identities[n].Fixed = true // so that the model only computes the margins
 	}
-	return with(moves[:sort.Search(len(moves), func(last int) bool {
-		for s, margin := range with(moves[:last+1]).Margins {
-			if margin < min(divided.Margins[s]-time.Microsecond, 0) {
-				return true
-			}
+	for _, m := range moves {
+		in.Identities[m.identity].Schedule = m.schedule
+	}
+	return d.model.Divide(in)
+}
+
+// overloadsGap reports whether a gap is too short afterwards, and has less margin than before.
+func overloadsGap(before, after forecast.Assignment) bool {
+	const roundingError = time.Microsecond
+	for s, margin := range after.Margins {
+		if margin < 0 && margin < before.Margins[s]-roundingError {
+			return true
 		}
-		return false
-	})])
+	}
+	return false
 }
 
 // soonest returns the schedule on which an identity publishes first: its present one, or else the one whose
 // registration closes next.
 func (d *divider) soonest(i *identity, present int) int {
 	publish := func(s int) wire.EpochID { return i.state.Plan(d.usable[s].Calendar(d.Network), d.now, 0).Publish }
-	best, skips := present, publish(present)
+	presentEpoch := publish(present)
+	best := present
 	for s := range d.usable {
-		if publish(s) < skips && (best == present || d.usable[s].PhaseShift < d.usable[best].PhaseShift) {
+		closesFirst := best == present || d.usable[s].PhaseShift < d.usable[best].PhaseShift
+		if publish(s) < presentEpoch && closesFirst {
 			best = s
 		}
 	}

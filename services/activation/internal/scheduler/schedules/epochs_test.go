@@ -29,7 +29,7 @@ const (
 	day               = 24 * time.Hour
 )
 
-// secondGap is that of a common community PoET. With 12 hours, the margins are less than a second pass over the data
+// secondGap is the gap of a community PoET. With 12 hours, the margins are less than a second pass over the data
 // takes, so an identity loses an epoch once or twice a year (docs/operations/planning.md).
 var secondGap = flag.Duration("second-gap", 24*time.Hour, "cycle gap of the second schedule in the run of 26 epochs")
 
@@ -172,7 +172,7 @@ func (s *simulation) prove(ctx context.Context, n int, publish wire.EpochID, due
 	s.locked(func() { s.published[n], s.least = append(s.published[n], publish), min(s.least, time.Until(due)) })
 }
 
-// record retains what read.Measurements returns.
+// record keeps what read.Measurements returns.
 func (s *simulation) record(d *simulatedDisk, c *postdata.Cost) {
 	cpu := &c.Rates.CPU
 	costs := []contract.ProofCost{{

@@ -56,8 +56,10 @@ func load(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) ([]identity, error)
 	if err != nil {
 		return nil, err
 	}
-	all, err := store.Query[identity](ctx, tx, statement("identities"), ids).Into(func(i *identity) []any {
-		return []any{&i.node, &i.device, &i.units, &i.disk, &i.worker}
+	all, err := store.Query[identity](ctx, tx, statement("identities"), ids).IntoNamed(func(i *identity) store.Columns {
+		return store.Columns{
+			"node_id": &i.node, "device": &i.device, "units": &i.units, "disk": &i.disk, "worker": &i.worker,
+		}
 	}).All()
 	for i := range all {
 		all[i].stored = states[all[i].node]

@@ -8,7 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
-// byName returns the settings of a request by their names in JSON, which are those of the rows.
+// byName returns the settings of a request by their names in JSON, which also name their rows.
 func byName(r contract.SmeshingRequest) (names, values []string, err error) {
 	r.Delete = nil
 	raw, err := json.Marshal(r)
@@ -32,12 +32,12 @@ func Save(ctx context.Context, db *store.DB, configured, r contract.SmeshingRequ
 	if err != nil || len(names) == 0 {
 		return err
 	}
-	known, now, err := byName(configured)
+	configuredNames, configuredValues, err := byName(configured)
 	if err != nil {
 		return err
 	}
 	return store.Exec(ctx, db, statement("save"),
-		names, values, known, now)
+		names, values, configuredNames, configuredValues)
 }
 
 // Expire deletes the settings that are older than the configuration, and returns their names.

@@ -2,7 +2,7 @@ package shared
 
 import "sync"
 
-// Activity tells when no identity does some kind of work. The zero value is idle.
+// Activity reports when no identity does some kind of work. The zero value is idle.
 type Activity struct {
 	mu    sync.Mutex
 	count int

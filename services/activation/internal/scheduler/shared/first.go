@@ -16,7 +16,7 @@ func First[T any](ctx context.Context, calls ...func(context.Context) (T, error)
 	for i, call := range calls {
 		group.Go(func() error {
 			if values[i], errs[i] = call(ctx); errs[i] == nil {
-				return context.Canceled // the others
+				return context.Canceled // an error ends the group's context, and so cancels the other calls
 			}
 			return nil
 		})

@@ -20,7 +20,7 @@ type Value[T any] struct {
 	last, running *flight[T]
 }
 
-// flight is a fetch.
+// flight is one fetch of the value, whose result concurrent callers share.
 type flight[T any] struct {
 	// turn is held by the caller that fetches. If that caller leaves, only its successor wakes up.
 	turn chan struct{}
@@ -36,18 +36,19 @@ type flight[T any] struct {
 func (v *Value[T]) Get(
 	ctx context.Context, now func() time.Time, ttl time.Duration, fetch func(context.Context) (T, error),
 ) (T, error) {
-	if ctx.Err() == nil {
-		f := v.flight(now(), ttl)
-		select {
-		case <-ctx.Done():
-		case <-f.done:
-			return f.value, f.err
-		case f.turn <- struct{}{}:
-			return v.run(ctx, f, now, fetch)
-		}
-	}
 	var none T
-	return none, context.Cause(ctx)
+	if ctx.Err() != nil {
+		return none, context.Cause(ctx)
+	}
+	f := v.flight(now(), ttl)
+	select {
+	case <-ctx.Done():
+		return none, context.Cause(ctx)
+	case <-f.done:
+		return f.value, f.err
+	case f.turn <- struct{}{}:
+		return v.run(ctx, f, now, fetch)
+	}
 }
 
 // flight returns the last one if its result is fresh, and otherwise the next one.
@@ -58,7 +59,8 @@ func (v *Value[T]) flight(now time.Time, ttl time.Duration) *flight[T] {
 		if f.err != nil {
 			ttl = v.ErrorTTL
 		}
-		if ttl == Forever || ttl > 0 && now.Sub(f.at) < ttl {
+		isFresh := ttl == Forever || (ttl > 0 && now.Sub(f.at) < ttl)
+		if isFresh {
 			return f
 		}
 	}
@@ -68,24 +70,28 @@ func (v *Value[T]) flight(now time.Time, ttl time.Duration) *flight[T] {
 	return v.running
 }
 
-// run finishes the flight, unless the caller panics or its context ends, which does not concern others.
+// run calls fetch, and shares its result with all who wait. If the caller panics or its context ends, that is no result
+// for the others, and the flight stays open.
 func (v *Value[T]) run(
 	ctx context.Context, f *flight[T], now func() time.Time, fetch func(context.Context) (T, error),
 ) (T, error) {
 	defer func() {
 		if !closed(f.done) {
-			<-f.turn
+			<-f.turn // a waiting caller takes over
 		}
 	}()
 	value, err := fetch(ctx)
-	if err == nil || ctx.Err() == nil {
-		v.mu.Lock()
-		defer v.mu.Unlock()
-		f.value, f.err, f.at = value, err, now()
-		v.last = f
-		v.running = nil
-		close(f.done)
+	if err != nil && ctx.Err() != nil {
+		return value, err
 	}
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	f.value = value
+	f.err = err
+	f.at = now()
+	v.last = f
+	v.running = nil
+	close(f.done)
 	return value, err
 }
 

@@ -1,9 +1,9 @@
 -- name: begin
 -- The commit waits for the disk, and for the synchronous standby where there is one,
--- whatever the server's default. With many identities ($1), plans depend on how many are asked for.
--- A process whose journal hangs must not retain the rows that its successor needs.
+-- whatever the server's default. $1 is the result of planCacheMode.
+-- A process whose journal hangs must not keep the locks that its successor needs.
 SELECT set_config('synchronous_commit', 'on', true),
-	set_config('plan_cache_mode', CASE WHEN $1 THEN 'force_custom_plan' ELSE 'force_generic_plan' END, true),
+	set_config('plan_cache_mode', $1, true),
 	set_config('idle_in_transaction_session_timeout', '10s', true)
 
 -- name: cancel
@@ -37,7 +37,11 @@ ORDER BY name
 FOR SHARE OF l
 
 -- name: lock_records
-SELECT node_id, reason, since, marks FROM signing_records WHERE node_id = ANY ($1::bytea[]) ORDER BY node_id FOR UPDATE
+SELECT node_id, reason, since, marks
+FROM signing_records
+WHERE node_id = ANY ($1::bytea[])
+ORDER BY node_id
+FOR UPDATE
 
 -- name: place
 SELECT coalesce((SELECT place FROM signing_database), '')
@@ -54,11 +58,13 @@ SELECT node_id, reason, since, digest FROM signing_records
 -- name: update_records
 WITH audited AS (
 	INSERT INTO audit (node_id, event, kind, major, minor, hash, term, detail)
-	SELECT * FROM unnest($7::bytea[], $8::text[], $9::smallint[], $10::bigint[], $11::bigint[], $12::bytea[], $13::bigint[], $14::text[])
+	SELECT *
+	FROM unnest(@audit_node_ids::bytea[], @audit_events::text[], @audit_kinds::smallint[], @audit_majors::bigint[],
+		@audit_minors::bigint[], @audit_hashes::bytea[], @audit_terms::bigint[], @audit_details::text[])
 )
 UPDATE signing_records AS r
 SET state = n.state, reason = n.reason, since = n.since, marks = n.marks, digest = n.digest
-FROM unnest($1::bytea[], $2::text[], $3::text[], $4::bigint[], $5::bytea[], $6::bigint[])
+FROM unnest(@node_ids::bytea[], @states::text[], @reasons::text[], @since::bigint[], @marks::bytea[], @digests::bigint[])
 	AS n (node_id, state, reason, since, marks, digest)
 WHERE r.node_id = n.node_id
 

@@ -22,39 +22,40 @@ LEFT JOIN LATERAL (
 -- Progress from before the identity moved away is outdated.
 WITH moved AS (
 	SELECT node_id FROM signing_records WHERE stopped AND node_id = $1
-), r AS (
+), deleted_registrations AS (
 	DELETE FROM registrations WHERE node_id IN (SELECT node_id FROM moved)
-), n AS (
+), deleted_nipost AS (
 	DELETE FROM niposts WHERE node_id IN (SELECT node_id FROM moved)
 )
 DELETE FROM challenges WHERE node_id IN (SELECT node_id FROM moved)
 
 -- name: import
--- $1 identity, $2 its progress
+-- Turns the progress $2, as the statement export wrote it, into rows of the identity $1. The challenge and its rows are
+-- imported only if the identity has no challenge here.
 WITH p AS (
 	SELECT $2::jsonb AS progress, jsonb_build_object('node_id', $1::bytea) AS owner
 ), fresh AS (
 	SELECT p.* FROM p
 	WHERE NOT EXISTS (SELECT FROM challenges WHERE node_id = $1)
-), i AS (
+), inserted_initial_post AS (
 	INSERT INTO initial_posts
 	SELECT r.* FROM p, jsonb_populate_record(NULL::initial_posts, progress -> 'initial_post' || owner) AS r
 	WHERE progress ? 'initial_post'
 	ON CONFLICT DO NOTHING
-), d AS (
+), inserted_initialization AS (
 	INSERT INTO initializations
 	SELECT r.* FROM p, jsonb_populate_record(NULL::initializations, progress -> 'data' || owner) AS r
 	WHERE progress ? 'data'
 	ON CONFLICT DO NOTHING
-), e AS (
+), inserted_certificates AS (
 	INSERT INTO certificates
 	SELECT r.* FROM p, jsonb_array_elements(progress -> 'certificates') AS c, jsonb_populate_record(NULL::certificates, c || owner) AS r
 	ON CONFLICT DO NOTHING
-), c AS (
+), inserted_challenge AS (
 	INSERT INTO challenges
 	SELECT r.* FROM fresh, jsonb_populate_record(NULL::challenges, progress -> 'challenge' || owner) AS r
 	WHERE progress ? 'challenge'
-), n AS (
+), inserted_nipost AS (
 	INSERT INTO niposts
 	SELECT r.* FROM fresh, jsonb_populate_record(NULL::niposts, progress -> 'nipost' || owner) AS r
 	WHERE progress ? 'nipost'
@@ -68,8 +69,8 @@ SELECT count(*) FROM signing_records WHERE node_id = ANY ($1) AND state = 'liste
 
 -- name: import_chain
 INSERT INTO preserved (id, received, blob)
-SELECT id, received, blob FROM unnest($1::bytea[], $2::bigint[], $3::bytea[]) WITH ORDINALITY AS c (id,
-received, blob, n)
+SELECT id, received, blob
+FROM unnest($1::bytea[], $2::bigint[], $3::bytea[]) WITH ORDINALITY AS c (id, received, blob, n)
 WHERE NOT EXISTS (SELECT FROM atxs WHERE id = c.id) AND NOT EXISTS (SELECT FROM preserved WHERE id = c.id)
 ORDER BY n
 

@@ -3,14 +3,15 @@
 INSERT INTO locks VALUES ('schedules') ON CONFLICT (name) DO UPDATE SET name = excluded.name WHERE false
 
 -- name: identities
--- Those that smesh, and those of $1, which may have no step yet. Data counts once it is complete. Where the data of a
--- post-service lies is not known. Disks of one storage worker that have the same physical device share its reader.
+-- Selects the identities that smesh, and the identities $1, which may have no step yet. Data counts once it is complete.
+-- The device of a post-service is not known. Disks of one storage worker on the same physical device share its reader.
 WITH devices AS (
 	SELECT DISTINCT ON (name) name AS disk, worker, worker || ':' || nullif(status ->> 'device', '') AS device
 	FROM disks ORDER BY name, present DESC, seen DESC
 )
-SELECT node_id, CASE WHEN p.node_id IS NULL AND d.complete THEN coalesce(device, d.disk) ELSE '' END,
-	coalesce(p.units, CASE WHEN d.complete THEN d.units END, i.units, 0), coalesce(d.disk, ''), coalesce(worker, '')
+SELECT node_id, CASE WHEN p.node_id IS NULL AND d.complete THEN coalesce(device, d.disk) ELSE '' END AS device,
+	coalesce(p.units, CASE WHEN d.complete THEN d.units END, i.units, 0) AS units,
+	coalesce(d.disk, '') AS disk, coalesce(worker, '') AS worker
 FROM (
 	SELECT node_id FROM steps EXCEPT SELECT node_id FROM signing_records WHERE stopped
 	UNION SELECT unnest($1::bytea[])
