@@ -27,7 +27,7 @@ type Document struct {
 	// LastATX is nil for an identity that has published none.
 	LastATX  *LastATX  `json:"last_atx,omitempty"`
 	Progress *Progress `json:"progress,omitempty"`
-	// Backup is the file in which the identity's worker retains its last ATX and its challenge. It is ahead of
+	// Backup is the file in which the identity's worker keeps its last ATX and its challenge. It is ahead of
 	// Progress if the database was restored.
 	Backup json.RawMessage `json:"backup,omitempty"`
 	// Chain may serve the other documents of an import, too.
@@ -184,7 +184,7 @@ func (doc *Document) Check(n *network.Params) error {
 		return fmt.Errorf("%w: %w", ErrDocument, err)
 	}
 	var rules Rules
-	_ = json.Unmarshal(doc.Backup, &rules) // release 0.1.0 wrote none
+	_ = json.Unmarshal(doc.Backup, &rules) // an identity that has no backup yet is bound to no rules
 	if err := rules.Check(n); err != nil {
 		return fmt.Errorf("%w: %w", ErrNetwork, err)
 	}

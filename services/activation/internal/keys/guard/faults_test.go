@@ -67,6 +67,16 @@ func TestSign_NothingWhileTheJournalFails(t *testing.T) {
 	}
 }
 
+// A newer release that runs beside this one may halt an identity for a new reason.
+func TestSign_NothingWithAnUnknownReason(t *testing.T) {
+	t.Parallel()
+	n, g := generated(t)
+	_, err := n.db.Exec(t.Context(), `UPDATE signing_records SET reason = 'of_a_newer_release'`)
+	require.NoError(t, err)
+	n.signFails(g, ballot(1, 1), "unknown reason")
+	require.ErrorIs(t, g.Reconcile(t.Context(), true), signing.ErrRecord)
+}
+
 func TestSign_NothingWithADamagedRow(t *testing.T) {
 	t.Parallel()
 	n, g := generated(t)

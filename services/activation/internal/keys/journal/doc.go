@@ -15,4 +15,6 @@
 //   - When Update returns nil, all that was read and put is on disk.
 //   - A process forgets no record that it has read. If the file loses one, the file is not in place.
 //   - Only Adopt turns a file that is not in place into one that is.
+//   - A file with an unknown version, field of the header, reason or kind of slot is refused, and stays as it is.
+//   - Each write leaves the file with this release's version, which release 0.2.0 refuses (ADR 0087).
 package journal

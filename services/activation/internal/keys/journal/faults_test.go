@@ -29,7 +29,9 @@ func TestJournal_RefusesAnUndecodableEntry(t *testing.T) {
 	entry := records{id: signedIn(1)}.appendTo(nil)[frameStart:]
 	unknownReason := slices.Clone(entry)
 	unknownReason[len(id)] = 0xff
-	for _, payload := range [][]byte{entry[:len(entry)-1], unknownReason} {
+	unknownKind := slices.Clone(entry)
+	unknownKind[entryStart] = 0xff
+	for _, payload := range [][]byte{entry[:len(entry)-1], unknownReason, unknownKind} {
 		dir, j := generated(t)
 		content, err := os.ReadFile(j.path())
 		require.NoError(t, err)

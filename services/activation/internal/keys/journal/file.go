@@ -81,6 +81,7 @@ func (j *Journal) readFrames(into records, b []byte) error {
 	return err
 }
 
+// reload reads the whole file, and decides whether it is in place.
 func (j *Journal) reload(f *os.File, place string) error {
 	j.inPlace = false
 	j.read = position{}
@@ -89,8 +90,12 @@ func (j *Journal) reload(f *os.File, place string) error {
 		return err
 	}
 	var frames []byte
-	if j.header, frames, err = cutHeader(b); err != nil || j.header.Version == 0 {
+	j.header, frames, err = cutHeader(b)
+	if err != nil {
 		return err
+	}
+	if j.header.Version == 0 {
+		return nil // the header is damaged, so the file counts as lost
 	}
 	j.read = position{place: place}
 	j.read.advance(b[:len(b)-len(frames)])
@@ -98,7 +103,9 @@ func (j *Journal) reload(f *os.File, place string) error {
 	if err := j.readFrames(found, frames); err != nil {
 		return err
 	}
-	j.inPlace = place != "" && place == j.header.Place && !hasGap(frames)
+	isOriginal := place != "" && place == j.header.Place
+	j.inPlace = isOriginal && !hasGap(frames)
+	// Keep what this process has read before. A file that lacks any of it was set back.
 	for id, r := range j.known {
 		onDisk := found[id]
 		if onDisk != nil {

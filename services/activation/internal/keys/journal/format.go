@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -11,8 +12,14 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// version of the file's format.
-const version = 1
+// The version in the header stands for the file's format, and for the rules by which the guard reads the records.
+// Raise it for each new protection that an older release would overlook: that release then refuses the file.
+const (
+	// version is the version that this release writes.
+	version = 2
+	// oldestVersion is the version of release 0.2.0. Its frames are the same, so the first write converts the file.
+	oldestVersion = 1
+)
 
 // ErrVersion means that the file has a format of a later release. It is not replaced.
 var ErrVersion = errors.New("unknown format of signing records")
@@ -22,7 +29,7 @@ type header struct {
 	Version int `json:"version"`
 	// Stamp is random. It changes when a file that was not in place is adopted.
 	Stamp string `json:"stamp"`
-	// Place is that of the file to which the header was written.
+	// Place identifies the file to which the header was written, by its inode and its birth time.
 	Place string `json:"place"`
 	// Machine is the id of the machine that adopted the file.
 	Machine string `json:"machine"`
@@ -31,8 +38,14 @@ type header struct {
 // frameStart is the size of a frame's length and checksum.
 const frameStart = 8
 
-// entryStart is the size of an entry's identity, reason, time, and length of marks.
-const entryStart = 32 + 1 + 8 + 2
+// An entry begins with the identity. These are the offsets of the reason, its time, and the length of the marks, which
+// begin at entryStart.
+const (
+	reasonAt      = 32
+	sinceAt       = reasonAt + 1
+	marksLengthAt = sinceAt + 8
+	entryStart    = marksLengthAt + 2
+)
 
 func checksum(payload []byte) uint32 {
 	return crc32.Checksum(payload, crc32.MakeTable(crc32.Castagnoli))
@@ -62,6 +75,7 @@ const searchLimit = 1 << 32
 // hasGap reports whether any valid frame follows a damaged one. Unlike a frame that a crash has cut off, that one was
 // complete, so its signatures may have been sent.
 func hasGap(frames []byte) bool {
+	// Skip the valid frames, and then try each later byte as the start of a frame.
 	for payload := frames; payload != nil; {
 		payload, frames = cutFrame(frames)
 	}
@@ -86,9 +100,10 @@ func startsWithEntries(b []byte) bool {
 			return false
 		}
 		_, rest, err := cutEntry(b)
-		if b = rest; len(b) == 0 {
+		if len(rest) == 0 {
 			return err == nil
 		}
+		b = rest
 	}
 	return true
 }
@@ -99,8 +114,14 @@ func cutHeader(b []byte) (h header, rest []byte, err error) {
 	if payload == nil {
 		return header{}, nil, nil
 	}
-	if err := json.Unmarshal(payload, &h); err != nil || h.Version != version {
-		return header{}, nil, fmt.Errorf("%w: version %d, expected %d", ErrVersion, h.Version, version)
+	decoder := json.NewDecoder(bytes.NewReader(payload))
+	decoder.DisallowUnknownFields() // an unknown field may be a protection, which the next write would drop
+	if err := decoder.Decode(&h); err != nil {
+		return header{}, nil, fmt.Errorf("%w: %w; use the newer release", ErrVersion, err)
+	}
+	if h.Version < oldestVersion || h.Version > version {
+		return header{}, nil, fmt.Errorf("%w: version %d, expected %d; use the newer release",
+			ErrVersion, h.Version, version)
 	}
 	return h, rest, nil
 }
@@ -123,8 +144,11 @@ func (all records) appendTo(b []byte) []byte {
 	var payload, marks []byte
 	for id, r := range all {
 		marks = r.AppendMarks(marks[:0])
-		payload = binary.BigEndian.AppendUint64(append(append(payload, id[:]...), byte(r.Reason)), uint64(r.Since))
-		payload = append(binary.BigEndian.AppendUint16(payload, uint16(len(marks))), marks...)
+		payload = append(payload, id[:]...)
+		payload = append(payload, byte(r.Reason))
+		payload = binary.BigEndian.AppendUint64(payload, uint64(r.Since))
+		payload = binary.BigEndian.AppendUint16(payload, uint16(len(marks)))
+		payload = append(payload, marks...)
 	}
 	return appendFrame(b, payload)
 }
@@ -154,13 +178,18 @@ func (all records) readEntries(b []byte) error {
 	return nil
 }
 
-// cutEntry returns no rest with an error.
+// cutEntry decodes the first entry of b, and returns the bytes after it.
 func cutEntry(b []byte) (r signing.Record, rest []byte, err error) {
-	if len(b) < entryStart || len(b) < entryStart+int(binary.BigEndian.Uint16(b[41:])) {
+	end := entryStart
+	if len(b) >= entryStart {
+		end += int(binary.BigEndian.Uint16(b[marksLengthAt:]))
+	}
+	if len(b) < end {
 		return r, nil, fmt.Errorf("%w: an entry is incomplete", signing.ErrRecord)
 	}
-	end := entryStart + int(binary.BigEndian.Uint16(b[41:]))
-	r, err = signing.DecodeRecord(signing.Reason(b[32]), int64(binary.BigEndian.Uint64(b[33:])), b[entryStart:end])
+	reason := signing.Reason(b[reasonAt])
+	since := int64(binary.BigEndian.Uint64(b[sinceAt:]))
+	r, err = signing.DecodeRecord(reason, since, b[entryStart:end])
 	if err != nil {
 		return r, nil, err
 	}

@@ -86,28 +86,52 @@ func (j *Journal) failed(err error) error {
 	return fmt.Errorf("signing records in %s, which must be writable: %w", j.dir, err)
 }
 
-// lock opens the lock's file each time, because the directory may have been replaced.
+// lock excludes the other goroutines of this process, and then the other processes.
 func (j *Journal) lock(ctx context.Context) (unlock func(), err error) {
 	select {
 	case j.turn <- struct{}{}:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	var f *os.File
 	j.began.Store(new(time.Now()))
-	unlock = func() { _ = f.Close(); j.began.Store(nil); <-j.turn }
-	if err = os.MkdirAll(j.dir, 0o700); err == nil {
-		f, err = os.OpenFile(filepath.Join(j.dir, "lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	endTurn := func() {
+		j.began.Store(nil)
+		<-j.turn
 	}
-	for err == nil {
-		if err = hostos.Lock(f); err == nil {
-			return unlock, nil
-		} else if errors.Is(err, hostos.ErrLocked) {
+	lockFile, err := j.lockDirectory(ctx)
+	if err != nil {
+		endTurn()
+		return nil, err
+	}
+	return func() {
+		_ = lockFile.Close()
+		endTurn()
+	}, nil
+}
+
+// lockDirectory waits for the lock of the directory, which lasts until the returned file is closed. It opens that file
+// each time, because the directory may have been replaced.
+func (j *Journal) lockDirectory(ctx context.Context) (*os.File, error) {
+	if err := os.MkdirAll(j.dir, 0o700); err != nil {
+		return nil, err
+	}
+	f, err := os.OpenFile(filepath.Join(j.dir, "lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	for {
+		err := hostos.Lock(f)
+		if err == nil {
+			return f, nil
+		}
+		if errors.Is(err, hostos.ErrLocked) {
 			err = actor.Sleep(ctx, time.Millisecond)
 		}
+		if err != nil {
+			_ = f.Close()
+			return nil, err
+		}
 	}
-	unlock()
-	return nil, err
 }
 
 // InPlace reports whether the file is the one that was written here, and has lost nothing that this process has read.
@@ -127,7 +151,7 @@ func (tx *Tx) Get(id wire.NodeID) signing.Record {
 	return signing.Record{}
 }
 
-// Identities returns those with a record.
+// Identities returns the identities that have a record.
 func (tx *Tx) Identities() iter.Seq[wire.NodeID] { return maps.Keys(tx.j.known) }
 
 // Put merges a record into the journal. Also if that changes nothing, the record is on disk afterwards: a process
@@ -142,17 +166,19 @@ func (tx *Tx) Put(id wire.NodeID, r *signing.Record) {
 // Adopt replaces the file by one that is in place. A backup that is later copied over it then names another inode.
 func (tx *Tx) Adopt() { tx.adopted = true }
 
+// commit stores the changed records, in a further frame or in a new file.
 func (tx *Tx) commit() error {
 	j := tx.j
 	for id, r := range tx.changed {
 		j.known.merge(id, r)
 	}
+	appendable := j.header.Version == version && !j.read.full(len(j.known))
 	switch {
 	case tx.adopted && !j.inPlace:
 		return j.replace(header{Stamp: rand.Text(), Machine: Machine()}, true)
 	case tx.adopted:
 		return j.replace(header{Stamp: j.header.Stamp, Machine: Machine()}, true)
-	case tx.durable && j.read.full(len(j.known)):
+	case tx.durable && !appendable:
 		return j.replace(j.header, j.inPlace)
 	case tx.durable:
 		return j.append(tx.changed)

@@ -2,6 +2,8 @@ package journal
 
 import (
 	"crypto/sha256"
+	"encoding/json"
+	"fmt"
 	"os"
 	"slices"
 	"testing"
@@ -143,9 +145,46 @@ func TestJournal_DoesNotGrowWithTime(t *testing.T) {
 }
 
 func TestJournal_RefusesALaterFormat(t *testing.T) {
-	dir, j := generated(t)
-	require.NoError(t, os.WriteFile(j.path(), appendFrame(nil, []byte(`{"version":2}`)), 0o600))
-	require.ErrorIs(t, New(dir).Generated(t.Context(), id), ErrVersion)
+	for name, text := range map[string]string{
+		"later version": fmt.Sprintf(`{"version":%d}`, version+1),
+		"unknown field": fmt.Sprintf(`{"version":%d,"halted":true}`, version),
+		"no version":    `{}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir, j := generated(t)
+			content := appendFrame(nil, []byte(text))
+			require.NoError(t, os.WriteFile(j.path(), content, 0o600))
+			require.ErrorIs(t, New(dir).Generated(t.Context(), id), ErrVersion)
+			after, err := os.ReadFile(j.path())
+			require.NoError(t, err)
+			require.Equal(t, content, after)
+		})
+	}
+}
+
+// The conversion must neither halt the identities of an original, nor make a copy trusted.
+func TestJournal_FirstWriteConvertsTheOldestVersion(t *testing.T) {
+	for name, inPlace := range map[string]bool{"original": true, "copy": false} {
+		t.Run(name, func(t *testing.T) {
+			dir, j := generated(t)
+			old := j.header
+			old.Version = oldestVersion
+			if !inPlace {
+				old.Place = "elsewhere"
+			}
+			text, err := json.Marshal(old)
+			require.NoError(t, err)
+			content := records{id: signedIn(1)}.appendTo(appendFrame(nil, text))
+			require.NoError(t, os.WriteFile(j.path(), content, 0o600))
+
+			require.NoError(t, New(dir).Generated(t.Context(), wire.NodeID{2}))
+
+			converted := New(dir)
+			expect(t, converted, 1, inPlace)
+			require.Equal(t, version, converted.header.Version)
+			require.Equal(t, old.Stamp, converted.header.Stamp)
+		})
+	}
 }
 
 func FuzzFrames(f *testing.F) {
