@@ -2,8 +2,11 @@ package migratecmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/app/config"
 	"github.com/smeshery/smeshery/app/node"
 	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/services/activation"
@@ -26,6 +30,8 @@ func New(ui *terminal.UI) *cobra.Command {
 		Long: "Migrates the schemas of all services to this release. No other command does, except the\n" +
 			"start of a whole node. With --data-dir the node must be stopped. The role of the URL must be\n" +
 			"allowed to create schemas and roles. Put passwords into PGPASSFILE.\n\n" +
+			"If the running release cannot use the new schemas, as 0.2.0 cannot, the command waits until\n" +
+			"all its services have stopped.\n\n" +
 			"Each service has its own role. --passfile sets the passwords of these roles to those in\n" +
 			"FILE, and adds missing ones to FILE. Start services with a URL without a user, such as\n" +
 			"postgres://db/smeshery?passfile=FILE.\n\n" +
@@ -58,7 +64,7 @@ func New(ui *terminal.UI) *cobra.Command {
 			return err
 		}
 		defer stop()
-		if err := store.Migrate(ctx, url, node.Schemas()...); err != nil {
+		if err := migrateWhenStopped(ctx, ui.Stdout, url); err != nil {
 			return err
 		}
 		for _, s := range node.Schemas() {
@@ -77,6 +83,24 @@ func New(ui *terminal.UI) *cobra.Command {
 		fmt.Fprintf(ui.Stdout, "services log in with the passwords in %s\n", *passfile)
 		return nil
 	})
+}
+
+// migrateWhenStopped migrates the database. If that must wait for services to stop, it prints their names meanwhile.
+func migrateWhenStopped(ctx context.Context, out io.Writer, url string) error {
+	printed := ""
+	for {
+		err := store.Migrate(ctx, url, node.Schemas()...)
+		if !errors.Is(err, store.ErrServicesRunning) {
+			return err
+		}
+		if err.Error() != printed {
+			printed = err.Error()
+			fmt.Fprintf(out, "waiting: %s\n", printed)
+		}
+		if actor.Sleep(ctx, time.Second) != nil {
+			return err
+		}
+	}
 }
 
 func upgradePostgres(ctx context.Context, ui *terminal.UI, url, dir string) error {

@@ -111,7 +111,7 @@ func probeHTTP(ctx context.Context, u *url.URL) error {
 }
 
 func probeDatabase(ctx context.Context, u *url.URL) error {
-	db, err := store.Open(ctx, store.Config{URL: u.String(), ReadOnly: true, MaxConns: 1})
+	db, err := store.Open(ctx, store.Config{URL: u.String(), ReadOnly: true, Probe: true, MaxConns: 1})
 	if err != nil {
 		return err
 	}

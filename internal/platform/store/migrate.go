@@ -27,8 +27,8 @@ type Schema struct {
 	AppendOnly []string
 }
 
-// Part is a set of tables with its own migrations: the tables of the service, or of a library such
-// as the outbox. Its SQL does not name the schema.
+// Part is a set of tables with its own migrations. It belongs to the service, or to a library
+// such as the outbox. Its SQL does not name the schema.
 type Part struct {
 	// Name is unique within the schema.
 	Name string
@@ -48,6 +48,8 @@ var (
 	ErrSchemaTooNew = errors.New("the database schema is too new for this program; use the newer release")
 	// ErrMigrationEdited: a migration file was changed after it was applied.
 	ErrMigrationEdited = errors.New("a migration differs from what was applied")
+	// ErrServicesRunning: a migration excludes the release whose services are connected.
+	ErrServicesRunning = errors.New("this migration cannot run beside the earlier release; stop all its services")
 )
 
 type migration struct {
@@ -94,7 +96,9 @@ func (p Part) migrations() ([]migration, error) {
 			oldest = n
 		}
 		sum := sha256.Sum256(b)
-		out = append(out, migration{version, m[2], string(b), hex.EncodeToString(sum[:]), oldest})
+		out = append(out, migration{
+			version: version, name: m[2], sql: string(b), sum: hex.EncodeToString(sum[:]), oldest: oldest,
+		})
 	}
 	if len(out) == 0 {
 		return nil, fmt.Errorf("migrations of %s: no NNNN_name.up.sql files", p.Name)
@@ -119,12 +123,18 @@ COMMENT ON COLUMN schema_version.oldest IS 'The version that programs must know 
 // The login of url must have the permissions to create schemas and roles, unless they exist.
 // Concurrent calls wait for each other. Newer schemas that are compatible with this program
 // are not changed.
+//
+// If a migration excludes the release that the database has, and services are connected, the
+// error is ErrServicesRunning.
 func Migrate(ctx context.Context, url string, schemas ...Schema) error {
 	conn, err := Connect(ctx, url)
 	if err != nil {
 		return fmt.Errorf("migrate: %w", err)
 	}
 	defer func() { _ = conn.Close(context.WithoutCancel(ctx)) }()
+	if err := checkMigratable(ctx, conn, schemas); err != nil {
+		return err
+	}
 	if err := migrateLocks(ctx, conn); err != nil {
 		return fmt.Errorf("migrate: %w", err)
 	}
@@ -132,13 +142,10 @@ func Migrate(ctx context.Context, url string, schemas ...Schema) error {
 		return fmt.Errorf("migrate schema clock: %w", err)
 	}
 	for _, s := range schemas {
-		if !validName(s.Name) {
-			return fmt.Errorf("schema name %q: expected lower-case letters, digits and _", s.Name)
-		}
 		if err := migrateRoles(ctx, conn, s); err != nil {
 			return fmt.Errorf("roles of schema %s: %w", s.Name, err)
 		}
-		if err := s.migrateInTurn(ctx, conn); err != nil {
+		if err := s.migrateInTurn(ctx, conn, schemas); err != nil {
 			return fmt.Errorf("migrate schema %s: %w", s.Name, err)
 		}
 	}
@@ -153,7 +160,7 @@ const lockNotAvailable = "55P03"
 
 // migrateInTurn waits only briefly for tables that are in use, and retries until ctx ends. Their writers wait behind
 // a migration, so that otherwise the open transaction of any reader would stop them.
-func (s Schema) migrateInTurn(ctx context.Context, conn *pgx.Conn) error {
+func (s Schema) migrateInTurn(ctx context.Context, conn *pgx.Conn, all []Schema) error {
 	for {
 		err := InTx(ctx, conn, func(tx pgx.Tx) error {
 			if err := LockSchemasTx(ctx, tx); err != nil {
@@ -161,6 +168,9 @@ func (s Schema) migrateInTurn(ctx context.Context, conn *pgx.Conn) error {
 			}
 			// Longer than deadlock_timeout, after which autovacuum gives way.
 			if _, err := tx.Exec(ctx, "SET LOCAL lock_timeout = '1200ms'"); err != nil {
+				return err
+			}
+			if err := s.excludeServicesTx(ctx, tx, all); err != nil {
 				return err
 			}
 			return s.migrate(ctx, tx)
@@ -173,6 +183,7 @@ func (s Schema) migrateInTurn(ctx context.Context, conn *pgx.Conn) error {
 	}
 }
 
+// migrate applies the pending migrations of all parts, and grants the permissions on their tables.
 func (s Schema) migrate(ctx context.Context, tx pgx.Tx) error {
 	name := pgx.Identifier{s.Name}.Sanitize()
 	setup := "CREATE SCHEMA IF NOT EXISTS " + name + ";" +
@@ -192,9 +203,9 @@ func (s Schema) migrate(ctx context.Context, tx pgx.Tx) error {
 			if _, err := tx.Exec(ctx, m.sql); err != nil {
 				return fmt.Errorf("%s %04d_%s: %w", part.Name, m.version, m.name, err)
 			}
-			_, err := tx.Exec(ctx,
-				statement("insert_version"),
-				part.Name, m.version, m.name, m.sum, m.oldest)
+			_, err := tx.Exec(ctx, statement("insert_version"), pgx.StrictNamedArgs{
+				"part": part.Name, "version": m.version, "name": m.name, "sum": m.sum, "oldest": m.oldest,
+			})
 			if err != nil {
 				return err
 			}
@@ -241,8 +252,8 @@ func (p Part) compare(ctx context.Context, db Querier, schema string) (compariso
 	if len(applied) <= len(files) {
 		return comparison{pending: slices.Clip(files[len(applied):])}, nil
 	}
-	if oldest := slices.MaxFunc(applied,
-		func(a, b row) int { return a.Oldest - b.Oldest }).Oldest; oldest > len(files) {
+	oldest := slices.MaxFunc(applied, func(a, b row) int { return a.Oldest - b.Oldest }).Oldest
+	if oldest > len(files) {
 		return comparison{}, fmt.Errorf("%s is at %04d, compatible from %04d, and this program knows %04d: %w",
 			p.Name, len(applied), oldest, len(files), ErrSchemaTooNew)
 	}

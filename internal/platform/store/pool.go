@@ -31,6 +31,8 @@ type Config struct {
 	AllowSuperuser bool
 	// Replicated states that the caller runs TerminateFrozen. Other replicas may then end this pool's sessions.
 	Replicated bool
+	// Probe marks a pool that only waits for a migration, so that the migration does not wait for this pool in turn.
+	Probe bool
 	// MaxConns is the maximum size of the pool; 0 is 8.
 	MaxConns int
 	// Registry is for metrics; optional.
@@ -148,6 +150,9 @@ func (cfg Config) settings(role string) map[string]string {
 // applicationName extends the name from the URL. The statement terminate_frozen recognizes a pool by its random part.
 func (cfg Config) applicationName(given string) string {
 	name := cmp.Or(given, "smeshery")
+	if cfg.Probe {
+		return name + " (probe)"
+	}
 	if cfg.Replicated {
 		name = fmt.Sprintf("%.32s #%.8s", name, rand.Text()) // Postgres truncates it to 63 bytes
 	}

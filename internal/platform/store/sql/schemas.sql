@@ -17,4 +17,5 @@ FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_proc p ON p.oid =
 WHERE c.relnamespace = $1::regnamespace AND p.pronamespace = $2::regnamespace
 
 -- name: insert_version
-INSERT INTO schema_version (part, version, name, sum, oldest) VALUES ($1, $2, $3, $4, $5)
+INSERT INTO schema_version (part, version, name, sum, oldest)
+VALUES (@part, @version, @name, @sum, @oldest)
