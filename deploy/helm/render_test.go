@@ -83,6 +83,9 @@ func (m manifests) pods() map[string]object {
 
 const component = "app.kubernetes.io/component"
 
+// preUpgrade begins the keys of such hooks in manifests, because they have the names of other objects.
+const preUpgrade = "pre-upgrade "
+
 // template returns the command that renders the release "n" of a chart.
 func template(chart, flags string) *exec.Cmd {
 	cmd := exec.Command("helm", strings.Fields("template n "+chart+" --kube-version 1.30.0 -f - "+flags)...)
@@ -105,6 +108,9 @@ func render(t *testing.T, chart, flags string) manifests {
 		}
 		require.NoError(t, err)
 		name := o["kind"].(string) + "/" + o.at("metadata", "name").(string)
+		if o.at("metadata", "annotations", "helm.sh/hook") == "pre-upgrade" {
+			name = preUpgrade + name
+		}
 		require.Nil(t, out[name], "%s is rendered twice", name)
 		out[name] = o
 	}

@@ -66,7 +66,7 @@ smeshery.io/keys: copy
 
 {{/* Ends within the labels, so that more can follow. */}}
 {{- define "smeshery.metadata" -}}
-name: {{ .root.Release.Name }}-{{ .name }}{{ .suffix }}
+name: {{ .root.Release.Name }}-{{ .name }}{{ .suffix | default "" }}
 namespace: {{ .root.Release.Namespace | quote }}
 labels:
   {{- include "smeshery.selector" . | nindent 2 }}

@@ -10,9 +10,13 @@
   {{- end }}
 {{- end }}
 {{- $_ := merge $c (dict "affinity" (include "smeshery.spread" $c) "separate" true) }}
+{{- include "smeshery.stopIfIncompatible" (list "Deployment" $c) }}
+---
 apiVersion: apps/v1
 kind: Deployment
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+metadata:
+  {{- include "smeshery.metadata" $c | nindent 2 }}
+  annotations: {{- include "smeshery.compatibleFrom" $ | nindent 4 }}
 spec:
   replicas: {{ ternary 0 (int $v.operator.replicas) $v.stopped }}
   selector:

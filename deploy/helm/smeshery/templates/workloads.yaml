@@ -27,10 +27,15 @@ data: {{- toYaml $files | nindent 2 }}
 {{- if and $first (eq $w.accessMode "ReadWriteOnce") }}{{ $together = include "smeshery.keysAffinity" $c }}{{ end }}
 {{- $_ := set $c "affinity" (print $together "\n" (include "smeshery.spread" (omit $c "copy"))) }}
 {{- $_ := set $c "separate" (or $c.copy (not (or $w.storage $together))) }}
+{{- $kind := "Deployment" }}
+{{- if $stateful }}{{ $kind = "StatefulSet" }}{{ end }}
+{{- include "smeshery.stopIfIncompatible" (list $kind $c) }}
 ---
 apiVersion: apps/v1
-kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+kind: {{ $kind }}
+metadata:
+  {{- include "smeshery.metadata" $c | nindent 2 }}
+  annotations: {{- include "smeshery.compatibleFrom" $ | nindent 4 }}
 spec:
   replicas: {{ ternary 0 $replicas $v.stopped }}
   selector:
