@@ -146,16 +146,17 @@ kind: build image-programs ## run a network of six nodes in Kubernetes; see depl
 kind-status: ## show and compare its nodes
 	@deploy/kind/status
 
-# Its own Makefile builds it. The two trees share Go's cache and RandomX.
+LAST_LDFLAGS = -X $(VERSION).linkedCommit=$$(scripts/last-release commit) -X $(VERSION).linkedRelease=v$$(scripts/last-release version)
+
+# The last release is built by its own Makefile. The two trees share Go's cache and RandomX.
 last-release-programs: image-programs
 	@tree=$$(scripts/last-release tree) && mkdir -p "$$tree/.build" && ln -sfn $(BUILD)/randomx "$$tree/.build/randomx" && \
-	$(MAKE) --no-print-directory -C "$$tree" image-programs \
-		LDFLAGS="-X $(VERSION).linkedCommit=$$(scripts/last-release commit) -X $(VERSION).linkedRelease=v$$(scripts/last-release version)"
+	$(MAKE) --no-print-directory -C "$$tree" image-programs LDFLAGS="$(LAST_LDFLAGS)"
 
 # The scenario upgrade needs nodes that were installed with the last release.
 UPGRADE = $(filter upgrade,$(or $(SCENARIOS),upgrade))
 kind-test: export FROM_RELEASE = $(UPGRADE)
-kind-test: $(if $(UPGRADE),last-release-programs) kind ## upgrade nodes from the last release and back, kill and reinstall them, import a directory, follow a tutorial
+kind-test: $(if $(UPGRADE),last-release-programs) kind ## upgrade nodes from the last release, kill and reinstall them, import a directory, follow a tutorial
 	@deploy/kind/test $(filter upgrade,$(SCENARIOS)) $(filter-out upgrade,$(SCENARIOS))
 
 kind-soak: kind ## take its Kubernetes nodes and servers away, and connect from outside
@@ -253,9 +254,12 @@ test-changed: ## run the tests and slices that belong to the paths changed since
 	echo "test-changed: the changes since $(BASE) select:" $${targets:-nothing}; \
 	[[ -z $$targets ]] || scripts/checks run changed $$targets
 
+# Even after a breaking upgrade, streams and tables have messages of the last release, and its workers may still run.
+BUF_FLAGS_breaking := --config api/buf.lasting.yaml
 .PHONY: compatibility
 compatibility: run-setup ## compare messages, schemas, settings and resources with the last release
-	@tree=$$(scripts/last-release tree) && scripts/buf $(BUF_VERSION) breaking api --against "$$tree/api"
+	@tree=$$(scripts/last-release tree) && scripts/buf $(BUF_VERSION) breaking api --against "$$tree/api" \
+		$(BUF_FLAGS_$(shell scripts/last-release upgrade))
 	$(GO) test -vet=off -count=1 -tags history ./internal/testutil/compatibility
 
 lint: run-setup ## the architecture's rules, buf, golangci-lint with vet, dead code
@@ -312,6 +316,10 @@ slice-farm: setup ## draw accidents for disks, follow all advice, and look for l
 
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
+
+slice-upgrade: run-setup ## earn with the program of the last release, upgrade, and try to go back
+	@tree=$$(scripts/last-release tree) && $(THRIFTY) $(MAKE) --no-print-directory -C "$$tree" build LDFLAGS="$(LAST_LDFLAGS)"
+	$(TEST) -count=1 -v ./test/upgrade -last-release $(BUILD)/last-release/bin/smeshery
 
 slice-bare: ## on a minimal Debian 12, run make run and make test as a new user; COLD=1 compiles everything
 	@scripts/setup mmdebstrap debian-archive-keyring

@@ -23,7 +23,7 @@ proved_after() { holds "EXISTS (SELECT FROM activation.proof_costs WHERE node_id
 proved_by() {
 	local versions
 	versions=$(kubectl exec deploy/node-0-api-gateway -c smeshery -- smeshery identity info "$id" --json --data-dir /data/node |
-		jq -r '.proofs[].version | select(. != "") // "none"' | uniq | xargs)
+		jq -r '.proofs[].version' | uniq | xargs)
 	[[ "$versions " == "$* "* ]] || { say "the newest proofs are by $versions; waiting for $*" && false; }
 }
 
@@ -46,27 +46,53 @@ upgrade() {
 	await_release "$tag"
 }
 
-# Prints the layers of this scenario in which no identity of node-0 has a reward.
+# Prints the layers from $first on in which no identity of node-0 has a reward.
 missed_layers() {
 	sql "SELECT string_agg(layer::text, ', ' ORDER BY layer) FROM (
 		SELECT generate_series($first, max(layer)) AS layer FROM state.rewards
 		EXCEPT SELECT layer FROM state.rewards WHERE node_id IN (SELECT node_id FROM activation.steps)) AS missed"
 }
 
-scenario_upgrade() {
-	local old version applied node missed id new reported replaced_at
-	old=$(tag_of node-0) version=$(scripts/last-release version) applied=$(migrations)
-	id=$(kubectl get identity farm-0 -o 'jsonpath={.status.id}') new=$(bin/smeshery version | awk 'NR == 1 { print $2 }')
-	reported=v$version
-	[[ $version != 0.1.0 ]] || reported=none # its workers report no version
-	[[ $old != "$tag" ]] || fail "node-0 does not run the last release; use make kind-test, which installs it"
-	[[ $version != 0.0.0 ]] || say "nothing is released yet, so HEAD stands in for the last release"
+# The pod of Postgres is not replaced, so it still has the program of the last release.
+last_release_refuses_database() {
+	local output
+	if output=$(kubectl exec node-0-postgres-0 -- smeshery migrate --database host=/tmp 2>&1 </dev/null); then
+		fail "release $version accepts the migrated database: $output"
+	fi
+	[[ $output == *'schema is too new'* ]] || fail "expected that release $version finds the schema too new, got: $output"
+}
 
+# The chart must stop all services by itself. The images get a tag of their own for this step, so that a rolling upgrade
+# can follow, although no earlier release runs beside this one.
+breaking_upgrade() {
+	local image interim=$tag-interim
+	for image in "${images[@]}"; do retag $control_plane "$image" "$tag" "$interim"; done
+	for image in smeshery smeshery-opencl; do retag $opencl_node $image "$tag" "$interim"; done
+
+	say "upgrading from $version to the working tree, with a stop of all services"
+	apply_crds .
+	install_node node-2 "$interim"
+	install_node node-0 "$interim" --wait --timeout 10m
+	await_release "$interim"
+	# An epoch of this network is so short that the stop can cost a registration, and with it the rewards of the second
+	# epoch after this one. So missed layers count from the third.
+	first=$((($(layer) / 4 + 3) * 4))
+	last_release_refuses_database
+	await_proof
+	eventually "the history of proofs shows both releases" proved_by "$new" "v$version"
+	eventually "layer $first begins" reached "$first"
+
+	say "replacing all pods side by side"
+	upgrade
+	recovers
+}
+
+rolling_upgrade() {
+	local node
 	say "upgrading from $version to the working tree"
 	upgrade
 	await_rewards
 	await_proof
-	say "$(($(migrations) - applied)) migrations were applied"
 
 	say "going back to $version, on the newer schema"
 	for node in "${nodes[@]}"; do helm rollback "$node" >/dev/null; done
@@ -77,7 +103,21 @@ scenario_upgrade() {
 	say "upgrading again"
 	upgrade
 	recovers
-	eventually "the history of proofs shows both releases twice" proved_by "$new" "$reported" "$new" "$reported"
+	eventually "the history of proofs shows both releases twice" proved_by "$new" "v$version" "$new" "v$version"
+}
+
+scenario_upgrade() {
+	local old version applied missed id new replaced_at
+	old=$(tag_of node-0)
+	version=$(scripts/last-release version)
+	new=$(bin/smeshery version | awk 'NR == 1 { print $2 }')
+	applied=$(migrations)
+	id=$(kubectl get identity farm-0 -o 'jsonpath={.status.id}')
+	[[ $old != "$tag" ]] || fail "node-0 does not run the last release; use make kind-test, which installs it"
+	[[ $version != 0.0.0 ]] || say "nothing is released yet, so HEAD stands in for the last release"
+
+	if [[ $(scripts/last-release upgrade) == breaking ]]; then breaking_upgrade; else rolling_upgrade; fi
+	say "$(($(migrations) - applied)) migrations were applied"
 
 	missed=$(missed_layers)
 	[[ $missed ]] || return 0

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,6 +19,8 @@ type Node struct {
 	*API
 	// Dir is its data directory.
 	Dir string
+	// Program is the path of the smeshery of the next start. By default it is the program under test.
+	Program string
 	// Args is the command line of the next start.
 	Args []string
 	// Public and Metrics are the addresses of the gRPC API and of the metrics. Await sets them.
@@ -63,14 +66,14 @@ func (s *Node) Start() {
 // Launch runs the node, and returns at once.
 func (s *Node) Launch() {
 	s.t.Helper()
-	cmd := Command(s.t, s.Args...)
+	cmd := command(s.t, cmp.Or(s.Program, Program(s.t)), s.Args)
 	cmd.Stdout = &s.out
 	cmd.Stderr = &s.out
 	s.launched = len(s.out.String())
 	s.process = Start(s.t, cmd)
 }
 
-// Await waits until the node has printed its addresses, of which the address of the metrics is the last.
+// Await waits until the node has printed its addresses, which end with the address of the metrics.
 func (s *Node) Await() {
 	s.t.Helper()
 	const metrics = "metrics +http://"

@@ -29,20 +29,52 @@ func TestMigrations_ReleasedOnesAreUnchanged(t *testing.T) {
 	}
 }
 
-// The last release runs on the new schema during an upgrade, and after a rollback.
+// The last release runs on the new schema during an upgrade, and after a rollback. If the upgrade is breaking, the
+// last release must refuse the new schema instead.
 func TestDatabase_ServesTheLastRelease(t *testing.T) {
 	last, url := released(t), storetest.URL(t)
 	schemas := releasedSchemas(t, last)
 	require.NoError(t, store.Migrate(t.Context(), url, schemas...))
 	before := databaseOf(t, url, last)
 	require.NoError(t, store.Migrate(t.Context(), url, node.Schemas()...))
-	requireCompatible(t, before, databaseOf(t, url, last))
-	require.NoError(t, store.Migrate(t.Context(), url, schemas...), "the last release must still start")
+	requireUpgradable(t, before, databaseOf(t, url, last))
+	err := store.Migrate(t.Context(), url, schemas...)
+	if isBreaking(t) {
+		require.ErrorIs(t, err, store.ErrSchemaTooNew, "a migration must begin with '-- compatible from:'")
+	} else {
+		require.NoError(t, err, "the last release must still start")
+	}
+}
+
+func TestDatabase_FindsWhatBreaks(t *testing.T) {
+	url := storetest.URL(t, node.Schemas()...)
+	conn := connect(t, url)
+	_, err := conn.Exec(t.Context(), "CREATE TABLE state.things (id integer, name text, size integer)")
+	require.NoError(t, err)
+	tree := fstest.MapFS{"services/state/sql/things.sql": {Data: []byte(`
+-- name: named
+SELECT name FROM things WHERE id = @id
+-- name: positional
+SELECT size FROM things WHERE id = $1
+-- name: unaffected
+SELECT id FROM things WHERE ARRAY[id] <@ @ids
+-- name: count
+SELECT count(*) FROM things
+-- name: clear
+DELETE FROM things`)}}
+	before := databaseOf(t, url, tree)
+	_, err = conn.Exec(t.Context(), "ALTER TABLE state.things DROP name, ALTER size TYPE bigint, ADD tag text NOT NULL")
+	require.NoError(t, err)
+	require.Equal(t, []string{
+		"gone: statement named of services/state/sql, from types [23] to [25]",
+		"gone: statement positional of services/state/sql, from types [23] to [23]",
+		"newly required: column state.things.tag",
+	}, databaseOf(t, url, tree).breaks(before))
 }
 
 // Released migrations read the server's clock directly, so later ones must have replaced all of that. The upgrade
 // must not look like a restored backup either, after which identities stop signing.
-func TestDatabase_UpgradeRetainsItsPlaceAndReadsTheSchemaClock(t *testing.T) {
+func TestDatabase_UpgradeKeepsItsPlaceAndReadsTheSchemaClock(t *testing.T) {
 	url := storetest.URL(t)
 	require.NoError(t, store.Migrate(t.Context(), url, releasedSchemas(t, released(t))...))
 	conn := connect(t, url)
@@ -132,6 +164,9 @@ func databaseOf(t *testing.T, url string, tree fs.FS) surface {
 		require.NoError(t, err)
 		for name, text := range statements {
 			all++
+			// The server knows only $1 and so on, into which pgx turns each @name.
+			text, _, err := pgx.NamedArgs{}.RewriteQuery(t.Context(), conn, text, nil)
+			require.NoError(t, err)
 			// This leaves out parts of statements, scripts, and statements for temporary tables.
 			if d, err := conn.PgConn().Prepare(t.Context(), "", text, nil); err == nil {
 				var results []uint32

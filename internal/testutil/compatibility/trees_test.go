@@ -28,6 +28,14 @@ func lastRelease(what string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
+// isBreaking reports whether the upgrade from the last release may stop all services, and has no way back.
+func isBreaking(t *testing.T) bool {
+	t.Helper()
+	upgrade, err := lastRelease("upgrade")
+	require.NoError(t, err)
+	return upgrade == "breaking"
+}
+
 // released returns the files of the last release.
 func released(t *testing.T) fs.FS {
 	t.Helper()
@@ -43,7 +51,7 @@ func read(t *testing.T, tree fs.FS, path string) string {
 	return string(text)
 }
 
-// find returns the paths below app, internal and services that match a pattern, except those of test data.
+// find returns the paths below app, internal and services that match a pattern, except for test data.
 func find(t *testing.T, tree fs.FS, pattern string) (paths []string) {
 	t.Helper()
 	match := regexp.MustCompile(pattern).MatchString

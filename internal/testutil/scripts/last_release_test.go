@@ -75,3 +75,12 @@ func TestLastRelease_ExplainsWhatIsMissing(t *testing.T) {
 		require.Contains(t, r.fails(lastRelease, "commit"), message)
 	}
 }
+
+func TestLastRelease_OnlyOneUpgradeMayBreak(t *testing.T) {
+	r := newRepository(t, "last-release")
+	first := r.commit("## Unreleased\n")
+	second := r.commit(entry("0.2.0", first))
+	require.Equal(t, "breaking", r.succeeds(lastRelease, "upgrade"))
+	r.commit(entry("0.3.0", second) + entry("0.2.0", first))
+	require.Equal(t, "rolling", r.succeeds(lastRelease, "upgrade"))
+}

@@ -1,0 +1,3 @@
+// Package upgrade tests the upgrade from the real program of the last release, without Kubernetes. Run it with make
+// slice-upgrade, which builds that program from the history.
+package upgrade
