@@ -28,7 +28,8 @@ func (c *Client) Certify(
 		signed, err := exchange(ctx, c, r, small(func(body []byte) (poet.SignedCertificate, error) {
 			return rest.ParseCertified(body, ed25519.PublicKey(at.Pubkey), proof.NodeID, c.cfg.Now())
 		}))
-		if err == nil || isPermanent(err) || !rest.RetryableCertify(statusOf(err)) || retry >= cfg.MaxRetries {
+		retryable := err != nil && !isPermanent(err) && rest.RetryableCertify(statusOf(err))
+		if !retryable || retry >= cfg.MaxRetries {
 			return signed, err
 		}
 		if actor.Sleep(ctx, backoff.Longest(retry+1)) != nil {

@@ -34,7 +34,7 @@ type Config struct {
 }
 
 // Client sends requests to one PoET and its certifier. It is safe for concurrent use. Errors of its methods
-// wrap one of package rest, or that of the context, and the *StatusError of the last reply.
+// wrap one of package rest, or the context's error, and the *StatusError of the last reply.
 type Client struct {
 	cfg  Config
 	base *url.URL

@@ -61,7 +61,8 @@ func checkRedirect(next *http.Request, via []*http.Request) error {
 	from := via[len(via)-1].URL
 	to := next.URL
 	upgrade := from.Scheme == "http" && to.Scheme == "https" && to.Hostname() == from.Hostname()
-	if len(via) > maxRedirects || to.Host != from.Host && !upgrade {
+	otherServer := to.Host != from.Host && !upgrade
+	if len(via) > maxRedirects || otherServer {
 		return ErrRedirect
 	}
 	return nil
@@ -71,10 +72,17 @@ func checkRedirect(next *http.Request, via []*http.Request) error {
 func isPermanent(err error) bool {
 	var certificate *tls.CertificateVerificationError
 	var authority x509.UnknownAuthorityError
-	return errors.Is(err, rest.ErrMalformed) || errors.Is(err, ErrRedirect) ||
-		errors.As(err, &certificate) || errors.As(err, &authority) ||
-		statusOf(err) == 0 && (strings.Contains(err.Error(), "unsupported protocol scheme") ||
-			strings.Contains(err.Error(), "invalid header"))
+	switch {
+	case errors.Is(err, rest.ErrMalformed), errors.Is(err, ErrRedirect):
+		return true
+	case errors.As(err, &certificate), errors.As(err, &authority):
+		return true
+	case statusOf(err) != 0:
+		return false // the text of this error is the server's
+	}
+	// Package http has no types for these two errors.
+	text := err.Error()
+	return strings.Contains(text, "unsupported protocol scheme") || strings.Contains(text, "invalid header")
 }
 
 // request is what is sent, with the share that applies to it.

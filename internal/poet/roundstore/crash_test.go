@@ -33,7 +33,7 @@ func (c *crashFS) step() error {
 	return nil
 }
 
-// reboot drops or retains data that was not synced.
+// reboot drops or keeps data that was not synced.
 func (c *crashFS) reboot(rng *rand.Rand, failAt int) {
 	if rng.IntN(2) == 0 {
 		c.live = maps.Clone(c.durable)

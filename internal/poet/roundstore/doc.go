@@ -1,6 +1,9 @@
 // Package roundstore stores a PoET round's sequential work on disk, so that a crash
 // loses only the work since the last checkpoint.
 //
+// The work adds leaves to a Merkle tree. Only one layer of that tree is stored. An opening
+// collects the paths to the leaves that the proof shows, and recomputes what is below that layer.
+//
 // A round's directory holds three files:
 //
 //	layer.bin  the nodes of the stored layer, 32 bytes each

@@ -53,6 +53,7 @@ func (r *Round) Prove(ctx context.Context, workers int) (wire.PoetProof, error) 
 	return proof, nil
 }
 
+// feed passes all nodes of the stored layer to an opening.
 func (r *Round) feed(ctx context.Context, opening *poet.Opening) error {
 	buf := make([]byte, readSize)
 	end := int64(r.written) * nodeSize
@@ -71,6 +72,7 @@ func (r *Round) feed(ctx context.Context, opening *poet.Opening) error {
 	return nil
 }
 
+// recompute computes the subtrees below the stored layer that the proof opens, in parallel.
 func recompute(ctx context.Context, opening *poet.Opening, workers int) error {
 	subtrees, err := opening.Subtrees()
 	if err != nil {
@@ -106,6 +108,7 @@ func (r *Round) storeProof(proof wire.PoetProof) error {
 	return nil
 }
 
+// loadProof returns the stored proof, or nil if there is none. The file ends with a checksum.
 func loadProof(dir FS) (*wire.PoetProof, error) {
 	sealed, err := dir.ReadFile(proofFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -116,7 +119,8 @@ func loadProof(dir FS) (*wire.PoetProof, error) {
 	}
 	cut := len(sealed) - len(wire.Hash32{})
 	var proof wire.PoetProof
-	if cut < 0 || wire.Sum(sealed[:cut]) != [32]byte(sealed[cut:]) || codec.Decode(sealed[:cut], &proof) != nil {
+	intact := cut >= 0 && wire.Sum(sealed[:cut]) == [32]byte(sealed[cut:])
+	if !intact || codec.Decode(sealed[:cut], &proof) != nil {
 		return nil, fmt.Errorf("%w: proof is damaged", ErrLost)
 	}
 	return &proof, nil

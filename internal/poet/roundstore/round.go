@@ -71,7 +71,7 @@ type Round struct {
 }
 
 // Open starts a round or resumes it at its last checkpoint. The errors are ErrLost and
-// ErrOtherRound, or those of the file system.
+// ErrOtherRound, or come from the file system.
 func Open(dir FS, cfg Config) (*Round, error) {
 	r := &Round{cfg: cfg.withDefaults(), dir: dir}
 	checkpoint, err := r.lastCheckpoint()
@@ -115,24 +115,29 @@ func (r *Round) openLayer(nodes uint64) error {
 	if err != nil {
 		return err
 	}
-	size, err := f.Size()
-	want := int64(nodes) * nodeSize
-	switch {
-	case err != nil:
-	case size < want:
-		err = fmt.Errorf("%w: got %d bytes of stored nodes, expected %d", ErrLost, size, want)
-	case size > want:
-		err = f.Truncate(want)
-	}
-	if err == nil {
-		err = r.dir.Sync()
-	}
-	if err != nil {
+	if err := r.trimLayer(f, int64(nodes)*nodeSize); err != nil {
 		return errors.Join(err, f.Close())
 	}
 	r.layer = f
 	r.written = nodes
 	return nil
+}
+
+// trimLayer cuts the layer file to the size that the checkpoint expects. It fails with ErrLost if the file is shorter.
+func (r *Round) trimLayer(f File, expected int64) error {
+	size, err := f.Size()
+	if err != nil {
+		return err
+	}
+	if size < expected {
+		return fmt.Errorf("%w: got %d bytes of stored nodes, expected %d", ErrLost, size, expected)
+	}
+	if size > expected {
+		if err := f.Truncate(expected); err != nil {
+			return err
+		}
+	}
+	return r.dir.Sync()
 }
 
 // Leaves returns the number of leaves.
@@ -160,7 +165,7 @@ func (r *Round) Work(ctx context.Context, over func() bool) error {
 	}
 }
 
-// Checkpoint stores all work so far durably. Errors are those of the file system.
+// Checkpoint stores all work so far durably. Errors come from the file system.
 func (r *Round) Checkpoint() error {
 	if len(r.pending) > 0 {
 		if _, err := r.layer.WriteAt(r.pending, int64(r.written)*nodeSize); err != nil {

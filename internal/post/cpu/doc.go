@@ -1,3 +1,3 @@
 // Package cpu is the post.Engine that computes labels on the machine's cores. Its threads
-// may yield to all others, also to those of the same process.
+// may yield to all others, also to threads of the same process.
 package cpu

@@ -8,7 +8,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// Engine computes a range of labels on several goroutines. Each retains its scratch
+// Engine computes a range of labels on several goroutines. Each keeps its scratch
 // memory (128·N bytes a lane) between calls. It must be used by one goroutine at a
 // time.
 type Engine struct {
@@ -50,7 +50,7 @@ func (e *Engine) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error)
 		wg.Spawn(func() { e.work(w, job, out, &next, &searches[w]) })
 	}
 	wg.Join()
-	if len(out) >= e.workers*runLabels*post.LabelSize { // else some were idle
+	if len(out) >= e.workers*runLabels*post.LabelSize { // a smaller call leaves workers idle, and would seem slow
 		e.trial.record(float64(len(out)) / time.Since(started).Seconds())
 	}
 	if job.Difficulty == nil {
@@ -75,10 +75,13 @@ func (e *Engine) prepare(cost post.Scrypt) error {
 		}
 		labelers[i] = l
 	}
-	e.cost, e.labelers, e.trial = cost, labelers, laneTrial{all: labelers[0].Lanes()}
+	e.cost = cost
+	e.labelers = labelers
+	e.trial = laneTrial{all: labelers[0].Lanes()}
 	return nil
 }
 
+// work is worker w. It takes runs of labels from the shared counter next, until out is full.
 func (e *Engine) work(w int, job post.LabelJob, out []byte, next *atomic.Uint64, found *post.NonceSearch) {
 	Nice(e.nice)
 	var search *post.NonceSearch

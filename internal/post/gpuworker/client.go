@@ -90,7 +90,7 @@ func dialTLS(ctx context.Context, files mtls.Files, address string) (net.Conn, e
 	return (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", address)
 }
 
-// resolve returns the servers of a name. If it has addresses of IPv4, those of IPv6 are the same machines.
+// resolve returns the servers of a name. If it has IPv4 addresses, its IPv6 addresses are the same machines.
 func (c *Client) resolve(ctx context.Context, name string) (addresses []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

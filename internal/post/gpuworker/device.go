@@ -94,7 +94,8 @@ func (d *device) prepare(n uint64, reference func(n uint64) (labeler, error)) er
 	d.busy <- struct{}{}
 	defer func() { <-d.busy }()
 	_, err := d.compute(post.LabelJob{N: n}, 1)
-	if err == nil && prepared == 0 && reference != nil {
+	needsTest := prepared == 0 && reference != nil
+	if err == nil && needsTest {
 		err = d.test(n, reference)
 	}
 	if err != nil {
@@ -141,7 +142,8 @@ func (d *device) compute(job post.LabelJob, count uint32) ([]byte, error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.launch, d.speed = max(d.Launch(), 1), float64(count)/max(time.Since(began).Seconds(), 1e-3)
+	d.launch = max(d.Launch(), 1)
+	d.speed = float64(count) / max(time.Since(began).Seconds(), 1e-3)
 	d.began = began
 	d.ended = time.Now()
 	d.labels.Add(float64(count))
@@ -159,7 +161,8 @@ func (d *device) drop(err error) error {
 	d.n = 0
 	d.err = err
 	d.failures.Inc()
-	d.log.Error("device failed", "device", d.ID, telemetry.KeyErr, err, "retry", d.penalty.add(backoff))
+	pause := d.penalty.add(backoff)
+	d.log.Error("device failed", "device", d.ID, telemetry.KeyErr, err, "retry", pause)
 	return err
 }
 

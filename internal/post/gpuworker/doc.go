@@ -3,6 +3,9 @@
 // A Server has devices, and no disk or state. A Client uses all servers behind some names. Its Stream is a post.Engine
 // that requests ranges ahead of its caller and returns them in order, so that servers of any speed work for one file.
 //
+// The stream's window has those ranges, as pieces. A client calls a server its worker. In a server, a turn is the right
+// of one request to use a device.
+//
 // A connection has mutual TLS, and carries one range at a time:
 //
 //	server: hello     the number of its devices, once

@@ -89,7 +89,9 @@ func (s *Server) Run(ctx context.Context) error {
 				return fmt.Errorf("accept clients: %w", err)
 			}
 			clients.Spawn(func() {
-				s.log.Debug("client disconnected", "client", raw.RemoteAddr(), telemetry.KeyErr, s.accept(ctx, raw))
+				client := raw.RemoteAddr()
+				err := s.accept(ctx, raw)
+				s.log.Debug("client disconnected", "client", client, telemetry.KeyErr, err)
 			})
 		}
 	}, func() {
@@ -120,8 +122,8 @@ func (s *Server) serve(ctx context.Context, conn net.Conn, client netip.Prefix) 
 
 // exchange serves one request. Once a range is offered, the end of ctx does not interrupt it.
 func (s *Server) exchange(ctx context.Context, conn net.Conn, client netip.Prefix) error {
-	uninterrupted := context.AfterFunc(ctx, func() { _ = conn.Close() })
-	defer uninterrupted()
+	disarm := context.AfterFunc(ctx, func() { _ = conn.Close() })
+	defer disarm()
 	allow(conn, idleTimeout)
 	r, err := receive[request](conn)
 	if err != nil {
@@ -135,7 +137,7 @@ func (s *Server) exchange(ctx context.Context, conn net.Conn, client netip.Prefi
 		return err
 	}
 	defer t.end()
-	if !uninterrupted() {
+	if interrupted := !disarm(); interrupted {
 		return context.Cause(ctx)
 	}
 	return deliver(conn, t)

@@ -77,15 +77,18 @@ func (s session) run(ctx context.Context, first net.Conn, connections uint32) {
 // use fetches one range after another, until ctx or the connection ends.
 func (s session) use(ctx context.Context, conn net.Conn) {
 	for s.window.awaitWork(ctx, s.address) {
-		uninterrupted := context.AfterFunc(ctx, func() { _ = conn.Close() })
+		// The end of ctx interrupts the wait for an offer, but not a range that is being fetched.
+		disarm := context.AfterFunc(ctx, func() { _ = conn.Close() })
 		offer, err := awaitOffer(conn, request{Rank: s.data.Rank, Missing: s.window.missing(), N: s.data.N})
-		switch {
-		case !uninterrupted(), disconnected(err): // no fault between two ranges
-			return
-		case err != nil:
+		interrupted := !disarm()
+		if interrupted || disconnected(err) {
+			return // between two ranges, that is no fault of the server
+		}
+		if err != nil {
 			s.drop(err)
 			return
-		case !s.fetch(conn, offer):
+		}
+		if !s.fetch(conn, offer) {
 			return
 		}
 	}

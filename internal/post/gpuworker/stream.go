@@ -68,9 +68,11 @@ func (s *Stream) BatchSize() uint64 { return min(max(s.data.End/64>>10<<10, 1<<1
 
 // follow starts a session with each server of a name, as long as there is work.
 func (s *Stream) follow(ctx context.Context, name string) {
-	for resolved := true; s.window.awaitWork(ctx, name); _ = actor.Sleep(ctx, resolveInterval) {
+	resolved := true
+	for s.window.awaitWork(ctx, name) {
 		addresses, err := s.client.resolve(ctx, name)
-		if err != nil && resolved && ctx.Err() == nil {
+		firstFailure := err != nil && resolved
+		if firstFailure && ctx.Err() == nil {
 			s.client.log.Warn("GPU workers not found; waiting", "name", name, telemetry.KeyErr, err)
 		}
 		resolved = err == nil
@@ -82,6 +84,7 @@ func (s *Stream) follow(ctx context.Context, name string) {
 				})
 			}
 		}
+		_ = actor.Sleep(ctx, resolveInterval) // awaitWork notices the end of ctx
 	}
 }
 
@@ -106,7 +109,8 @@ func (s *Stream) Labels(job post.LabelJob, out []byte) (found post.NonceSearch, 
 			s.client.workers.drop(p.worker, Wrong, err)
 			continue
 		}
-		out = out[copy(out, labels):]
+		copied := copy(out, labels)
+		out = out[copied:]
 		s.window.consume(uint32(len(labels) / post.LabelSize))
 	}
 	return found, nil
@@ -120,7 +124,7 @@ func (s *Stream) next() (*piece, error) {
 		p, changed, overtaken := s.window.first()
 		switch {
 		case p != nil && s.client.workers.distrusted(p.worker):
-			s.window.settle(p, nil) // also those that passed their samples
+			s.window.settle(p, nil) // all its pieces are computed again, even if they have passed their samples
 			continue
 		case p != nil:
 			return p, nil
@@ -154,7 +158,10 @@ func (s *Stream) inspect(p *piece, labels []byte, difficulty *[32]byte, found *p
 	s.client.workers.with(p.worker, func(w *worker) {
 		if nonces > 0 {
 			w.overdue = 0
-		} else if w.overdue += expectedNonces(count, difficulty); w.overdue > maxOverdue {
+			return
+		}
+		w.overdue += expectedNonces(count, difficulty)
+		if w.overdue > maxOverdue {
 			err = fmt.Errorf("%w: no VRF nonce in labels that should have %.0f", errWrong, w.overdue)
 			w.overdue = 0
 		}

@@ -19,7 +19,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// speed is that of the tests' cards: 2,048 labels in a range.
+// speed is how fast the tests' cards are: 2,048 labels in a range.
 const speed = 4096
 
 func TestStream_AddsUpWorkersOfAnySpeed(t *testing.T) {
@@ -82,7 +82,7 @@ func TestStream_FollowsItsCaller(t *testing.T) {
 	})
 }
 
-// scripted returns a worker that offers ranges at once, and replies to orders with a function.
+// scripted returns a worker which offers ranges at once, and replies to orders with a function.
 func scripted(devices, offer uint32, respond func(net.Conn, order)) handler {
 	return func(conn net.Conn, _ netip.Prefix) {
 		_ = send(conn, reply{kindHello, devices})
@@ -446,7 +446,7 @@ func TestServer_DropsABadDeviceAndIsNotDropped(t *testing.T) {
 	}
 }
 
-func TestServer_RetainsEquallySlowDevices(t *testing.T) {
+func TestServer_KeepsEquallySlowDevices(t *testing.T) {
 	inFarm(t, func(t *testing.T, f *farm) {
 		f.server(&card{speed: minOffer / 2}, &card{speed: minOffer / 2})
 		require.InDelta(t, 60+2*testLabels/minOffer, initialize(t, f.client(), 60*minOffer).Seconds(), 1)

@@ -33,8 +33,12 @@ func (q *deviceQueue) compute(d *device, job post.LabelJob, count uint32) (label
 func (q *deviceQueue) substitute(of *device, n uint64) (best *device, seconds float64) {
 	var fastest float64
 	for _, d := range q.devices {
-		if prepared, speed := d.state(); d != of && prepared == n && speed > fastest {
-			best, fastest, seconds = d, speed, max(float64(d.offer())/speed, rangeTime.Seconds())
+		prepared, speed := d.state()
+		eligible := d != of && prepared == n
+		if eligible && speed > fastest {
+			best = d
+			fastest = speed
+			seconds = max(float64(d.offer())/speed, rangeTime.Seconds())
 		}
 	}
 	return best, seconds
@@ -82,9 +86,15 @@ func (q *deviceQueue) dropIfSlow(d *device, n uint64, began time.Time, ranges fl
 	q.mu.Lock() // the last two must not drop each other
 	defer q.mu.Unlock()
 	_, seconds := q.substitute(d, n)
+	late := seconds > 0 && time.Since(began).Seconds() > slowFactor*seconds*ranges
+	if !late || d.failure() != nil {
+		return
+	}
 	due := began.Add(time.Duration(seconds * ranges * float64(time.Second)))
-	if seconds > 0 && time.Since(began).Seconds() > slowFactor*seconds*ranges && d.failure() == nil &&
-		slices.ContainsFunc(q.devices, func(other *device) bool { return other != d && other.worksSince(due, n) }) {
+	anotherWorks := slices.ContainsFunc(q.devices, func(other *device) bool {
+		return other != d && other.worksSince(due, n)
+	})
+	if anotherWorks {
 		_ = d.drop(errSlow)
 	}
 }
@@ -94,5 +104,6 @@ func (q *deviceQueue) dropIfSlow(d *device, n uint64, began time.Time, ranges fl
 func (d *device) worksSince(t time.Time, n uint64) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.n == n && (d.began.After(t) || len(d.busy) == 0 && time.Since(d.ended) >= rangeTime)
+	idle := len(d.busy) == 0 && time.Since(d.ended) >= rangeTime
+	return d.n == n && (d.began.After(t) || idle)
 }

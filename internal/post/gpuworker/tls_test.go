@@ -81,7 +81,7 @@ func TestServer_IsNotReadyWithAnExpiredCertificate(t *testing.T) {
 	require.Eventually(t, func() bool { return s.Ready() == nil }, time.Minute, time.Millisecond)
 }
 
-// cores computes true labels. Its hook may change those of a range.
+// cores computes true labels. Its hook may change the labels of a range.
 type cores struct {
 	card
 	hook func(out []byte)

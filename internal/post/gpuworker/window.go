@@ -67,7 +67,7 @@ func (w *window) missing() uint64 {
 	return w.end - min(w.position, w.end)
 }
 
-// vacancy returns the index of the first missing piece, or that of a new one; -1 if there is no work for the worker.
+// vacancy returns the index of the first missing piece, or of a new piece; -1 if there is no work for the worker.
 // The caller must hold the lock.
 func (w *window) vacancy(worker string) int {
 	var held uint64
@@ -80,7 +80,8 @@ func (w *window) vacancy(worker string) int {
 		return -1
 	}
 	i := slices.IndexFunc(w.pieces, func(p *piece) bool { return p.worker == "" })
-	if i < 0 && w.next < w.limit && w.next-w.position < w.size {
+	hasRoom := w.next < w.limit && w.next-w.position < w.size
+	if i < 0 && hasRoom {
 		return len(w.pieces)
 	}
 	return i
@@ -120,7 +121,8 @@ func (w *window) assign(worker string, offer uint32) *piece {
 	p := w.pieces[i]
 	if p.Count > offer {
 		rest := &piece{order: order{p.Commitment, p.Start + uint64(offer), p.Count - offer}}
-		p.Count, w.pieces = offer, slices.Insert(w.pieces, i+1, rest)
+		p.Count = offer
+		w.pieces = slices.Insert(w.pieces, i+1, rest)
 	}
 	p.worker = worker
 	p.assigned = time.Now()
@@ -165,7 +167,7 @@ func (w *window) consume(count uint32) {
 		p := w.pieces[0]
 		w.position += uint64(count)
 		p.Start = w.position
-		p.Count = p.Count - count
+		p.Count -= count
 		p.labels = p.labels[count*post.LabelSize:]
 		if p.Count == 0 {
 			w.pieces = slices.Delete(w.pieces, 0, 1)

@@ -115,7 +115,8 @@ func (ws *workers) admit(address string) (dropped <-chan struct{}) {
 // drop ends the sessions with a server, and prevents new ones for some time.
 func (ws *workers) drop(address string, reason Reason, err error) {
 	ws.with(address, func(w *worker) {
-		if w.penalty.active() && (reason != Wrong || w.reason == Wrong) {
+		newlyWrong := reason == Wrong && w.reason != Wrong
+		if w.penalty.active() && !newlyWrong {
 			return // all its connections fail together
 		}
 		backoff := workerBackoff
@@ -125,8 +126,9 @@ func (ws *workers) drop(address string, reason Reason, err error) {
 		close(w.dropped)
 		w.reason = reason
 		w.dropped = make(chan struct{})
+		pause := w.penalty.add(backoff)
 		ws.log.Warn("GPU worker dropped", "worker", address, telemetry.KeyReason, reason, telemetry.KeyErr, err,
-			"retry", w.penalty.add(backoff))
+			"retry", pause)
 	})
 }
 
@@ -139,13 +141,13 @@ func (ws *workers) distrusted(address string) (is bool) {
 func (ws *workers) countStream(change int) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	ws.streams = ws.streams + change
+	ws.streams += change
 	ws.changed = time.Now()
 }
 
 func (ws *workers) countSession(address string, change int) {
 	ws.with(address, func(w *worker) {
-		w.sessions = w.sessions + change
+		w.sessions += change
 		ws.changed = time.Now()
 	})
 }

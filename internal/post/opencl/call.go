@@ -99,7 +99,7 @@ func (c *call) deliver(from uint64, labels []byte) error {
 // spotChecks is the number of labels of a launch that the CPU computes, too.
 const spotChecks = 8
 
-// sample compares some labels with those of the CPU. They are spread at random over
+// sample recomputes some labels on the CPU, and compares them. They are spread at random over
 // the launch.
 func (c *call) sample(from uint64, labels []byte) error {
 	count := uint64(len(labels)) / post.LabelSize

@@ -73,6 +73,19 @@ func Devices() ([]Device, error) {
 // concurrent one devices that crash the process.
 var listing sync.Mutex
 
+// Properties of platforms and devices, named as in cl.h.
+const (
+	platformName            = 0x0902
+	deviceType              = 0x1000
+	deviceMaxComputeUnits   = 0x1002
+	deviceMaxMemAllocSize   = 0x1010
+	deviceGlobalMemSize     = 0x101F
+	deviceName              = 0x102B
+	driverVersion           = 0x102D
+	deviceHostUnifiedMemory = 0x1035
+)
+
+// list returns the devices that no blacklist hides. It numbers them, beginning with the GPUs.
 func (l *library) list() (all []Device, err error) {
 	var platforms [64]handle
 	var count uint32
@@ -83,7 +96,7 @@ func (l *library) list() (all []Device, err error) {
 	for _, kinds := range []Kind{GPU, CPU | Accelerator} {
 		for _, p := range platforms[:min(int(count), len(platforms))] {
 			name := text(func(room uintptr, out unsafe.Pointer, size *uintptr) int32 {
-				return l.platformInfo(p, 0x0902, room, out, size)
+				return l.platformInfo(p, platformName, room, out, size)
 			})
 			if !hidden(name) {
 				all = append(all, l.listPlatform(p, name, kinds)...)
@@ -118,15 +131,15 @@ func (l *library) describe(h handle) Device {
 			return l.deviceInfo(h, name, room, out, size)
 		}))
 	}
-	d := Device{handle: h, Name: property(0x102B), Driver: property(0x102D)}
+	d := Device{handle: h, Name: property(deviceName), Driver: property(driverVersion)}
 	// What a driver does not report stays zero.
-	_ = l.deviceInfo(h, 0x1000, 8, unsafe.Pointer(&d.Kind), nil)
-	_ = l.deviceInfo(h, 0x101F, 8, unsafe.Pointer(&d.Memory), nil)
-	_ = l.deviceInfo(h, 0x1010, 8, unsafe.Pointer(&d.MaxAlloc), nil)
-	_ = l.deviceInfo(h, 0x1002, 4, unsafe.Pointer(&d.ComputeUnits), nil)
+	_ = l.deviceInfo(h, deviceType, 8, unsafe.Pointer(&d.Kind), nil)
+	_ = l.deviceInfo(h, deviceGlobalMemSize, 8, unsafe.Pointer(&d.Memory), nil)
+	_ = l.deviceInfo(h, deviceMaxMemAllocSize, 8, unsafe.Pointer(&d.MaxAlloc), nil)
+	_ = l.deviceInfo(h, deviceMaxComputeUnits, 4, unsafe.Pointer(&d.ComputeUnits), nil)
 	d.Kind &= CPU | GPU | Accelerator // without the bit of default devices
 	var unified uint32
-	_ = l.deviceInfo(h, 0x1035, 4, unsafe.Pointer(&unified), nil)
+	_ = l.deviceInfo(h, deviceHostUnifiedMemory, 4, unsafe.Pointer(&unified), nil)
 	d.Integrated = d.Kind == GPU && unified != 0
 	return d
 }

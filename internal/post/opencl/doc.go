@@ -4,11 +4,13 @@
 // libOpenCL is loaded when devices are listed, without cgo. If it is missing, Devices
 // returns ErrUnavailable, which names what to install.
 //
+// A call is one request for labels. The device computes it in launches, each of which is one run of the kernel.
+//
 // The kernel has variants. The first call for a scrypt cost measures them on the device, and stores the fastest
 // that works. A launch has as many labels as fit into the memory and into half a second.
 //
 // Invariants:
-//   - Labels of each launch are compared with those of the CPU. A wrong one fails the call.
+//   - Labels of each launch are recomputed on the CPU. A wrong one fails the call.
 //   - The driver is only called on goroutines that Labels does not wait for without a time
 //     limit: a device that hangs gives ErrHung.
 //   - After an error the device is closed and opened again.

@@ -58,7 +58,10 @@ type driver struct {
 	memory  objects
 }
 
-// open compiles the kernel.
+// preferredWorkGroupMultiple is CL_KERNEL_PREFERRED_WORK_GROUP_SIZE_MULTIPLE.
+const preferredWorkGroupMultiple = 0x11B3
+
+// open creates the context and the queues, compiles the kernel, and chooses the size of work groups.
 func (d *driver) open() (err error) {
 	defer func() {
 		if err != nil {
@@ -86,9 +89,9 @@ func (d *driver) open() (err error) {
 		return err
 	}
 	var multiple uintptr
-	if err := status("clGetKernelWorkGroupInfo",
-		l.kernelInfo(d.kernel, d.device.handle, 0x11B3, unsafe.Sizeof(multiple), unsafe.Pointer(&multiple),
-			nil)); err != nil {
+	*code = l.kernelInfo(d.kernel, d.device.handle, preferredWorkGroupMultiple,
+		unsafe.Sizeof(multiple), unsafe.Pointer(&multiple), nil)
+	if err := status("clGetKernelWorkGroupInfo", *code); err != nil {
 		return err
 	}
 	d.local = max(uint64(multiple), 1)
@@ -168,7 +171,7 @@ func (d *driver) allocate(c *call) (err error) {
 			return d.bound(c)
 		}
 		d.release()
-		d.size = d.device.sized(d.size.share*3/4/d.local*d.local, d.size.buffers, d.local)
+		d.size = d.device.sized(roundDown(d.size.share*3/4, d.local), d.size.buffers, d.local)
 		if !errors.Is(err, errMemory) || d.size.share == 0 {
 			return err
 		}
@@ -184,13 +187,13 @@ func (d *driver) reserve(c *call) (err error) {
 	}
 	var states [maxBuffers]handle
 	for i := range states {
-		states[i] = states[0]
+		states[i] = states[0] // each argument needs a buffer, even if the kernel does not use it
 		if uint64(i) < d.size.buffers {
 			if states[i], err = d.buffer(d.size.share * d.scratch); err != nil {
 				return err
 			}
 		}
-		if err := argument(d, uint32(7+i), states[i]); err != nil {
+		if err := argument(d, uint32(argFirstStates+i), states[i]); err != nil {
 			return err
 		}
 	}

@@ -21,7 +21,7 @@ var (
 
 // Options of an engine. Zero values take the defaults.
 type Options struct {
-	// Variant is that of the kernel. By default the fastest is measured once, and stored in Cache.
+	// Variant selects the kernel. By default the fastest is measured once, and stored in Cache.
 	Variant Variant
 	// Cache is the file with the fastest variants; default CacheFile.
 	Cache string
@@ -37,7 +37,7 @@ type Engine struct {
 	driver  *driver
 	labeler *post.Labeler
 	n       uint64 // cost of the labeler
-	// speeds has those of an unfinished measurement, by trial. It outlasts a driver that hangs.
+	// speeds has the results of an unfinished measurement, by trial. It outlasts a driver that hangs.
 	speeds sync.Map
 }
 

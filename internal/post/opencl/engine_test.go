@@ -88,7 +88,7 @@ func TestVRFSearch_Vectors_WithTools(t *testing.T) {
 	})
 }
 
-// TestEngine_MatchesCPU compares labels and nonces with those of the cores, for variants of
+// TestEngine_MatchesCPU compares labels and nonces with what the cores compute, for variants of
 // the kernel and for ranges of one or many launches.
 func TestEngine_MatchesCPU_WithTools(t *testing.T) { rapid.Check(t, matchesCPU(t)) }
 

@@ -7,7 +7,7 @@
 // With TEAMS, eight neighbouring work items move each state together, through local memory.
 // Without it, each work item moves its own states.
 //
-// No name here may be that of a built-in function, such as mix, round or step: some compilers refuse that.
+// Nothing here may be named like a built-in function, such as mix, round or step: some compilers refuse that.
 
 #define INNER 0x3636363636363636UL
 #define OUTER 0x5c5c5c5c5c5c5c5cUL

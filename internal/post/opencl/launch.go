@@ -16,15 +16,20 @@ type launch struct {
 	event       handle
 }
 
-// compute computes all labels of a call. Two launches
-// are in the queue, so that the device is busy while results are read and checked.
-func (d *driver) compute(c *call) (err error) {
+// compute computes all labels of a call.
+func (d *driver) compute(c *call) error {
 	if err := d.choose(c); err != nil {
 		return err
 	}
 	if err := d.prepare(c); err != nil {
 		return err
 	}
+	return d.launchAll(c)
+}
+
+// launchAll divides a call into launches, and delivers their labels in order. Two launches are in the queue, so that
+// the device is busy while results are read and checked.
+func (d *driver) launchAll(c *call) error {
 	step := d.step(c.total)
 	var queue []launch
 	defer func() {
@@ -40,8 +45,8 @@ func (d *driver) compute(c *call) (err error) {
 				return err
 			}
 			queue = append(queue, next)
-			from = from + next.count
-			turn = turn + 1
+			from += next.count
+			turn++
 			continue
 		}
 		first := queue[0]
@@ -65,7 +70,21 @@ func (d *driver) step(total uint64) uint64 {
 	return roundUp((total+launches-1)/launches, d.device.wave(d.size.width, d.local))
 }
 
+func roundDown(n, multiple uint64) uint64 { return n / multiple * multiple }
+
 func roundUp(n, multiple uint64) uint64 { return (n + multiple - 1) / multiple * multiple }
+
+// The positions of the kernel's arguments.
+const (
+	argCost = iota
+	argFirstLabel
+	argCommitment
+	argShare
+	argPlace
+	argStep
+	argResult
+	argFirstStates
+)
 
 // describe sets the arguments that all launches of a call have in common.
 func (d *driver) describe(job *post.LabelJob) error {
@@ -73,13 +92,13 @@ func (d *driver) describe(job *post.LabelJob) error {
 	for i := range commitment {
 		commitment[i] = binary.LittleEndian.Uint64(job.Commitment[8*i:])
 	}
-	if err := argument(d, 0, uint32(job.N)); err != nil {
+	if err := argument(d, argCost, uint32(job.N)); err != nil {
 		return err
 	}
-	if err := argument(d, 2, commitment); err != nil {
+	if err := argument(d, argCommitment, commitment); err != nil {
 		return err
 	}
-	if err := argument(d, 3, uint32(d.size.share)); err != nil {
+	if err := argument(d, argShare, uint32(d.size.share)); err != nil {
 		return err
 	}
 	// On GPUs the same state of neighbours is side by side, so that they write it at once. A core
@@ -90,17 +109,18 @@ func (d *driver) describe(job *post.LabelJob) error {
 		place = d.scratch / 16
 		step = 8
 	}
-	if err := argument(d, 4, place); err != nil {
+	if err := argument(d, argPlace, place); err != nil {
 		return err
 	}
-	return argument(d, 5, step)
+	return argument(d, argStep, step)
 }
 
+// start enqueues a launch, and returns at once. first is the index of the first label of its call.
 func (d *driver) start(l *launch, first uint64) error {
-	if err := argument(d, 1, first+l.from); err != nil {
+	if err := argument(d, argFirstLabel, first+l.from); err != nil {
 		return err
 	}
-	if err := argument(d, 6, l.result); err != nil {
+	if err := argument(d, argResult, l.result); err != nil {
 		return err
 	}
 	global := uintptr(roundUp(l.count, d.local))
@@ -151,6 +171,9 @@ func (d *driver) bound(c *call) (err error) {
 // poll is the interval between checks of a launch. Drivers may use a whole core to wait.
 const poll = time.Millisecond
 
+// executionStatus is CL_EVENT_COMMAND_EXECUTION_STATUS. Its value is 0 for a complete launch, or a negative error.
+const executionStatus = 0x11D3
+
 // collect waits for a launch and reads its labels. It fails with ErrHung if the caller no
 // longer waits.
 func (d *driver) collect(l launch, out []byte, c *call) error {
@@ -158,8 +181,8 @@ func (d *driver) collect(l launch, out []byte, c *call) error {
 	defer ticker.Stop()
 	for {
 		var state int32
-		if err := status("clGetEventInfo", d.lib.eventInfo(l.event, 0x11D3, 4, unsafe.Pointer(&state),
-			nil)); err != nil {
+		code := d.lib.eventInfo(l.event, executionStatus, 4, unsafe.Pointer(&state), nil)
+		if err := status("clGetEventInfo", code); err != nil {
 			return err
 		}
 		if state < 0 {

@@ -26,15 +26,15 @@ func (d *Device) fit(scratch, local uint64) (size, error) {
 		memory = min(memory, units*coreMemory)
 	}
 	width := min(units*2048, memory/scratch)
-	most := d.MaxAlloc / scratch / local * local
-	if width < local || most == 0 {
+	perBuffer := roundDown(d.MaxAlloc/scratch, local)
+	if width < local || perBuffer == 0 {
 		return size{}, fmt.Errorf("%d labels need %d bytes of memory each: more than the device has", local, scratch)
 	}
-	buffers := min((width+most-1)/most, maxBuffers)
-	share := min(width/buffers/local*local, most)
+	buffers := min((width+perBuffer-1)/perBuffer, maxBuffers)
+	share := min(roundDown(width/buffers, local), perBuffer)
 	if share == 0 { // several buffers, but too few labels for them
 		buffers = 1
-		share = min(width/local*local, most)
+		share = min(roundDown(width, local), perBuffer)
 	}
 	return d.sized(share, buffers, local), nil
 }

@@ -29,7 +29,7 @@ type Variant struct {
 	Teams bool `json:"teams"`
 }
 
-// options returns those of the compiler.
+// options returns the compiler's options.
 func (v Variant) options() string {
 	if v.Teams {
 		return fmt.Sprintf("-D GAP=%d -D TEAMS", v.Gap)
@@ -40,8 +40,8 @@ func (v Variant) options() string {
 // variants are the fastest variants by device and scrypt cost, in a file.
 type variants struct{ path string }
 
-// writing serializes updates of the file by this process. Those of others may be lost, and are
-// then measured again.
+// writing serializes updates of the file by this process. An update by another process may be lost,
+// and its variant is then measured again.
 var writing sync.Mutex
 
 // CacheFile returns where the fastest variants are stored; empty if the user has no directory
@@ -92,19 +92,9 @@ func (d *driver) choose(c *call) error {
 	if d.fixed || d.chosen == c.job.N {
 		return nil
 	}
-	v := Variant{Gap: 1}
-	key := variantKey(d.device, c.job.N)
-	if c.job.N >= minCost {
-		var ok bool
-		if v, ok = d.variants.get(key); !ok {
-			var err error
-			if v, ok, err = d.measure(c); err != nil {
-				return fmt.Errorf("measure variants of the kernel: %w", err)
-			}
-			if ok {
-				_ = d.variants.put(key, v) // without the file, the next process measures again
-			}
-		}
+	v, err := d.bestVariant(c)
+	if err != nil {
+		return err
 	}
 	if v != d.variant {
 		d.close()
@@ -114,6 +104,25 @@ func (d *driver) choose(c *call) error {
 	return nil
 }
 
+// bestVariant returns the stored variant for the cost of a call, or measures and stores it.
+func (d *driver) bestVariant(c *call) (Variant, error) {
+	if c.job.N < minCost {
+		return Variant{Gap: 1}, nil
+	}
+	key := variantKey(d.device, c.job.N)
+	if stored, ok := d.variants.get(key); ok {
+		return stored, nil
+	}
+	fastest, final, err := d.measure(c)
+	if err != nil {
+		return Variant{}, fmt.Errorf("measure variants of the kernel: %w", err)
+	}
+	if final {
+		_ = d.variants.put(key, fastest) // without the file, the next process measures again
+	}
+	return fastest, nil
+}
+
 // measure returns the fastest variant that works. A larger gap needs less memory, so that more work items run at once,
 // but more computation. The result is not final if a trial failed at run time, as when another program had the memory.
 func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
@@ -121,19 +130,22 @@ func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
 	fastest := 0.0
 	final = true
 	for _, teams := range []bool{false, true} {
-		for v, peak := (Variant{1, teams}), 0.0; v.Gap <= maxGap; v.Gap *= 2 {
+		peak := 0.0
+		for gap := uint64(1); gap <= maxGap; gap *= 2 {
+			v := Variant{Gap: gap, Teams: teams}
 			speed, err := d.try(c, v)
 			if !c.advance() {
 				return best, false, ErrHung
 			}
-			final = final && (speed > 0 || errors.Is(err, errCompile))
+			final = final && isConclusive(speed, err)
 			failure = cmp.Or(failure, err)
 			if speed > fastest {
 				best = v
 				fastest = speed
 			}
-			if peak = max(peak, speed); speed > 0 && speed < peak/2 {
-				break
+			peak = max(peak, speed)
+			if speed > 0 && speed < peak/2 {
+				break // larger gaps are slower still
 			}
 		}
 	}
@@ -143,6 +155,9 @@ func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
 	}
 	return best, final, nil
 }
+
+// isConclusive reports whether a trial would have the same result another time.
+func isConclusive(speed float64, err error) bool { return speed > 0 || errors.Is(err, errCompile) }
 
 // try returns the speed of a variant; 0 if it fails, or has hung in an earlier call.
 func (d *driver) try(c *call, v Variant) (float64, error) {

@@ -61,21 +61,28 @@ func Check(ctx context.Context, dir Dir, cfg CheckConfig) error {
 	if cfg.Rand == nil {
 		cfg.Rand = rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
 	}
-	commitment := post.Commitment(meta.NodeID, meta.CommitmentATX)
 	for k := from; k <= to && k < layout.Files; k++ {
-		c := fileCheck{
-			name: FileName(k), first: layout.FirstOf(k), commitment: commitment, nice: cfg.Nice, yield: cfg.Yield,
+		file := newFileCheck(meta, layout, k)
+		file.nice = cfg.Nice
+		file.yield = cfg.Yield
+		if err := file.checkSample(ctx, f, &cfg, layout.InFile(k), labelers); err != nil {
+			return err
 		}
-		for positions := range sample(cfg.Rand, layout.InFile(k), cfg.Percent) {
-			if err := c.share(ctx, f, positions, labelers); err != nil {
-				return err
-			}
+	}
+	return nil
+}
+
+// checkSample compares the labels that cfg selects in a file with so many labels.
+func (c *fileCheck) checkSample(
+	ctx context.Context, dir *folder, cfg *CheckConfig, labels uint64, labelers []*post.Labeler,
+) error {
+	for positions := range sample(cfg.Rand, labels, cfg.Percent) {
+		if err := c.runThreads(ctx, dir, positions, labelers); err != nil {
+			return err
 		}
-		if cfg.Last {
-			if err := c.share(ctx, f, []uint64{layout.InFile(k) - 1}, labelers[:1]); err != nil {
-				return err
-			}
-		}
+	}
+	if cfg.Last {
+		return c.runThreads(ctx, dir, []uint64{labels - 1}, labelers[:1])
 	}
 	return nil
 }
@@ -94,6 +101,7 @@ func sample(r *rand.Rand, labels uint64, percent float64) iter.Seq[[]uint64] {
 		}
 		batch := make([]uint64, 0, min(left, sampleBatch))
 		for pos := uint64(0); left > 0; pos++ {
+			// A label is chosen with the probability left/remaining, which gives exactly the requested number.
 			if r.Uint64N(labels-pos) >= left {
 				continue
 			}
@@ -118,13 +126,21 @@ func draw(r *rand.Rand, labels, count uint64) []uint64 {
 	return slices.Sorted(maps.Keys(seen))
 }
 
+// fileCheck compares the labels of one file with computed labels.
 type fileCheck struct {
 	name       string
-	first      uint64
+	first      uint64 // the index of the file's first label
 	commitment [32]byte
 	labeler    *post.Labeler
 	nice       int
 	yield      func(context.Context)
+}
+
+// newFileCheck returns the check of file k. It has no labeler yet.
+func newFileCheck(m *post.Metadata, layout post.Layout, k uint64) fileCheck {
+	return fileCheck{
+		name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(m.NodeID, m.CommitmentATX),
+	}
 }
 
 // proceed returns an error if ctx has ended, after it has waited for more urgent work.
@@ -133,7 +149,7 @@ func (c *fileCheck) proceed(ctx context.Context) error {
 		c.yield(ctx)
 	}
 	if ctx.Err() != nil {
-		return fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
+		return canceled(ctx)
 	}
 	return nil
 }
@@ -149,18 +165,15 @@ func CheckLabel(ctx context.Context, dir Dir, scrypt post.Scrypt, index uint64) 
 	if err != nil || index >= layout.Labels {
 		return err
 	}
-	k := index / layout.LabelsPerFile
-	c := fileCheck{
-		name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(meta.NodeID, meta.CommitmentATX),
-	}
+	c := newFileCheck(meta, layout, index/layout.LabelsPerFile)
 	if c.labeler, err = post.NewLabeler(scrypt); err != nil {
 		return err
 	}
 	return c.run(ctx, f, []uint64{index - c.first})
 }
 
-// share compares positions of one file, with a thread for each labeler.
-func (c *fileCheck) share(ctx context.Context, dir *folder, positions []uint64, labelers []*post.Labeler) error {
+// runThreads compares positions of one file, with a thread for each labeler.
+func (c *fileCheck) runThreads(ctx context.Context, dir *folder, positions []uint64, labelers []*post.Labeler) error {
 	threads, ctx := actor.NewGroup(ctx)
 	for i, labeler := range labelers {
 		part := *c

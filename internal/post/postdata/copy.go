@@ -101,6 +101,7 @@ func (c *copier) discard() error {
 	return nil
 }
 
+// file copies one label file, unless the target has begun it. A file that the source cannot provide is skipped.
 func (c *copier) file(ctx context.Context, name string, size uint64) error {
 	if info, err := c.target.stat(name); err == nil && info.Size() > 0 { // a Session completes it
 		return nil
@@ -128,11 +129,11 @@ func (c *copier) file(ctx context.Context, name string, size uint64) error {
 	switch {
 	case ctx.Err() != nil:
 		return canceled(ctx)
-	case err == nil && unreadable != nil:
-		c.Skipped(unreadable)
-		return nil
 	case err != nil:
 		return err
+	case unreadable != nil:
+		c.Skipped(unreadable)
+		return nil
 	}
 	return c.accept(ctx, name, size, written)
 }
@@ -178,7 +179,7 @@ func (c *copier) read(
 		}
 		part := c.buffer[:min(size-at, uint64(len(c.buffer)))]
 		_, err := in.readLabels(name, direct, part, at)
-		if errors.Is(err, syscall.EIO) && in == c.source && c.computed < maxComputed && in.outage() == nil {
+		if errors.Is(err, syscall.EIO) && c.mayCompute(in) {
 			err = c.compute(ctx, at, part)
 		}
 		if err != nil {
@@ -191,13 +192,24 @@ func (c *copier) read(
 	return hash.Sum(nil), nil
 }
 
+// mayCompute reports whether an unreadable part is one of few in a source whose disk still works.
+func (c *copier) mayCompute(in *folder) bool {
+	return in == c.source && c.computed < maxComputed && in.outage() == nil
+}
+
 // compute replaces an unreadable part of the present file.
 func (c *copier) compute(ctx context.Context, offset uint64, part []byte) error {
 	c.computed++
 	labeler, err := post.NewLabeler(c.Scrypt)
-	for at := 0; at < len(part) && err == nil; at, err = at+sectorSize, ctx.Err() {
+	if err != nil {
+		return err
+	}
+	for at := 0; at < len(part); at += sectorSize {
 		first := c.first + (offset+uint64(at))/post.LabelSize
 		labeler.Range(c.commitment, first, part[at:min(at+sectorSize, len(part))], nil)
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }

@@ -69,6 +69,6 @@ func (f *folder) findCost(m *post.Metadata, name string, start uint64) (post.Scr
 		}
 	}
 	return post.Scrypt{}, &AlteredError{
-		File: name, Reason: "its labels are not those of the metadata's identity and commitment",
+		File: name, Reason: "its labels do not match the metadata's identity and commitment",
 	}
 }

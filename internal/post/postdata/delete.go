@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -34,15 +35,16 @@ func Beyond(dir Dir, layout post.Layout) (Excess, error) {
 
 func excess(files []labelFile, layout post.Layout) (e Excess) {
 	for _, file := range files {
-		if size := retained(file, layout); file.size > size {
+		if size := keptSize(file, layout); file.size > size {
 			e.Files = append(e.Files, file.name)
-			e.Bytes = e.Bytes + file.size - size
+			e.Bytes += file.size - size
 		}
 	}
 	return e
 }
 
-func retained(file labelFile, layout post.Layout) uint64 {
+// keptSize returns how many bytes of a file a layout has a place for.
+func keptSize(file labelFile, layout post.Layout) uint64 {
 	if file.number >= layout.Files {
 		return 0
 	}
@@ -63,18 +65,26 @@ func (f *folder) confirmed(layout post.Layout, bytes uint64) ([]labelFile, error
 // confirmed bytes, it fails with ErrUnconfirmed and changes nothing. Otherwise it calls prepare first, if that is set.
 func (f *folder) deleteLabels(layout post.Layout, confirmed uint64, prepare func() error) error {
 	files, err := f.confirmed(layout, confirmed)
-	if err == nil && prepare != nil {
-		err = prepare()
+	if err != nil {
+		return err
 	}
-	for i := len(files) - 1; i >= 0 && err == nil; i-- {
-		switch size := retained(files[i], layout); {
-		case size == 0:
-			err = f.remove(files[i].name)
-		case files[i].size > size:
-			err = f.truncate(files[i].name, size)
+	if prepare != nil {
+		if err := prepare(); err != nil {
+			return err
 		}
 	}
-	return err
+	for _, file := range slices.Backward(files) {
+		switch size := keptSize(file, layout); {
+		case size == 0:
+			err = f.remove(file.name)
+		case file.size > size:
+			err = f.truncate(file.name, size)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (f *folder) truncate(name string, size uint64) error {

@@ -48,7 +48,7 @@ func TestDelete_NeedsTheBytesOnTheDisk(t *testing.T) {
 	}
 }
 
-func TestRun_RetainsTheLabelsOfAGrowth(t *testing.T) {
+func TestRun_KeepsTheLabelsOfAGrowth(t *testing.T) {
 	opts := initializedWith(t, 1, 2)
 	larger := opts
 	larger.NumUnits = 9
@@ -61,7 +61,7 @@ func TestRun_RetainsTheLabelsOfAGrowth(t *testing.T) {
 	require.Equal(t, before, labelsIn(t, opts.Dir.String()))
 }
 
-func TestCopy_RetainsTheLabelsOfAGrowth(t *testing.T) {
+func TestCopy_KeepsTheLabelsOfAGrowth(t *testing.T) {
 	from, to := initializedWith(t, 1, 2), initializedWith(t, 1, 2)
 	to.NumUnits = 9
 	require.NoError(t, Grow(t.Context(), to))

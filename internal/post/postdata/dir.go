@@ -46,7 +46,8 @@ func (r Roots) Dir(path string) (Dir, error) {
 	found := Dir{owned: true}
 	for _, root := range r {
 		below, err := filepath.Rel(root, path)
-		if err == nil && filepath.IsAbs(path) && filepath.IsLocal(below) && len(root) > len(found.root) {
+		inside := err == nil && filepath.IsAbs(path) && filepath.IsLocal(below)
+		if inside && len(root) > len(found.root) { // the innermost root counts
 			found.root = root
 			found.below = below
 			if below == "." {
@@ -87,6 +88,7 @@ func (d Dir) openOrCreate() (*folder, error) {
 	return d.walk(true)
 }
 
+// walk opens the directory step by step from its root, so that it follows no link. It may create missing steps.
 func (d Dir) walk(create bool) (*folder, error) {
 	done := diskwatch.Call(d.root)
 	root, err := os.OpenRoot(d.root)

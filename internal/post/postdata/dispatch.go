@@ -21,6 +21,8 @@ type claim struct {
 	held time.Duration
 }
 
+func (c *claim) hasTurn() bool { return c.end != nil }
+
 func (c *claim) wanted() bool { return c.grant != nil }
 
 // allow begins a turn, or interrupts it. A turn lasts until its holder has noticed that.
@@ -48,7 +50,10 @@ func (s *Scheduler) hold(ctx context.Context, c *claim, step func(context.Contex
 			return end
 		}
 	})
-	defer s.change(func() { c.release(); c.grant = nil })
+	defer s.change(func() {
+		c.release()
+		c.grant = nil
+	})
 	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
@@ -56,7 +61,8 @@ func (s *Scheduler) hold(ctx context.Context, c *claim, step func(context.Contex
 			began := time.Now()
 			done, err := step(turn)
 			s.locked(func() { c.held += time.Since(began) })
-			if done || err != nil && turn.Err() == nil {
+			failed := err != nil && turn.Err() == nil // an interrupted step continues in the next turn
+			if done || failed {
 				return err
 			}
 			s.change(c.release)
@@ -97,8 +103,10 @@ func (s *Scheduler) dispatch() {
 	s.dispatchRemote(now)
 }
 
+// dispatchDisk gives a free disk to its most urgent job, or interrupts its reader for a more urgent one.
 func (s *Scheduler) dispatchDisk(d *disk, now time.Time) {
-	reader, next := d.first(now, func(p *part) bool { return p.end != nil }), d.first(now, (*part).wanted)
+	reader := d.first(now, (*part).hasTurn)
+	next := d.first(now, (*part).wanted)
 	switch {
 	case reader != nil:
 		reader.allow(!s.paused && !next.job.due(now).Before(reader.job.due(now)))
@@ -110,7 +118,7 @@ func (s *Scheduler) dispatchDisk(d *disk, now time.Time) {
 // need is the next job of a disk that lacks k2pow.
 type need struct {
 	job *job
-	// idle is the seconds until the disk has nothing to read before the job; all is those for all of its jobs.
+	// idle is the seconds until the disk has nothing to read before the job; all is the reading time of all its jobs.
 	idle, all float64
 	failed    bool
 }
@@ -130,7 +138,7 @@ func (d *disk) needOf(j *job, now time.Time) need {
 // dispatchLocal gives the cores to a job for one nonce group. Among idle disks, one gets all its groups before the
 // next, and the one with the most to read is first.
 func (s *Scheduler) dispatchLocal(now time.Time) {
-	if i := slices.IndexFunc(s.jobs, func(j *job) bool { return j.local.end != nil }); i >= 0 {
+	if i := slices.IndexFunc(s.jobs, func(j *job) bool { return j.local.hasTurn() }); i >= 0 {
 		s.jobs[i].local.allow(!s.paused)
 		return
 	}
@@ -140,15 +148,21 @@ func (s *Scheduler) dispatchLocal(now time.Time) {
 			needs = append(needs, d.needOf(p.job, now))
 		}
 	}
-	if slices.ContainsFunc(needs, func(n need) bool { return !n.failed && n.idle < reserve.Seconds() }) {
+	isHealthyAndSoonIdle := func(n need) bool { return !n.failed && n.idle < reserve.Seconds() }
+	if slices.ContainsFunc(needs, isHealthyAndSoonIdle) {
 		needs = slices.DeleteFunc(needs, func(n need) bool { return n.failed })
 	}
-	if len(needs) > 0 {
-		slices.MinFunc(needs, func(a, b need) int {
-			return cmp.Or(a.job.due(now).Compare(b.job.due(now)), cmp.Compare(a.idle, b.idle),
-				cmp.Compare(b.job.solved, a.job.solved), cmp.Compare(b.all, a.all))
-		}).job.local.allow(!s.paused)
+	if len(needs) == 0 {
+		return
 	}
+	mostUrgent := slices.MinFunc(needs, func(a, b need) int {
+		dueFirst := a.job.due(now).Compare(b.job.due(now))
+		idleFirst := cmp.Compare(a.idle, b.idle)
+		mostSolved := cmp.Compare(b.job.solved, a.job.solved)
+		mostToRead := cmp.Compare(b.all, a.all)
+		return cmp.Or(dueFirst, idleFirst, mostSolved, mostToRead)
+	})
+	mostUrgent.job.local.allow(!s.paused)
 }
 
 // dispatchRemote lets one job of each disk use other machines. These work in the order of arrival, so more jobs would

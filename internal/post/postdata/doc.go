@@ -1,14 +1,21 @@
 // Package postdata stores PoST data in a directory of label files and a metadata file,
 // compatible with the other PoST tools (spec 02 §3, §5, §6, §7).
 //
+// A label has 16 bytes, and is computed from the identity's commitment and its index in the whole data. Its position
+// counts labels from the start of its file, and an offset counts bytes. The layout says which labels file k has. The
+// VRF nonce is the index of a label below a difficulty. A Dir names a directory, and a folder is an open Dir.
+//
 // A Session initializes a directory and can resume after it was stopped at any point:
-// complete labels are retained, an incomplete label at the end of a file is
+// complete labels are kept, an incomplete label at the end of a file is
 // computed again, and the metadata is replaced atomically. Labels are synced every 4 MiB; what
 // a power cut has spoiled at the end of a file is computed again, too.
 //
 // Prove reads all disks of a directory at once, large data without the kernel's cache. The proofs
 // of a process share disks and cores through a Scheduler, which measures both and chooses the number of nonces. A proof
 // opens its directory and allocates buffers only while it has a disk. Rehearse measures the same speeds before a gap.
+//
+// A proof has passes. Each pass solves a proof of work (k2pow) for each group of 16 nonces, and then scans all labels.
+// For the Scheduler a proof is a job, with a part on each disk. A job claims a disk or the cores, and gets turns.
 //
 // Grow adds labels behind those that the metadata describes, while they are proved; SetUnits then changes the size in
 // one step. Copy brings data to another disk, file by file.

@@ -1,6 +1,7 @@
 package postdata
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -27,7 +28,7 @@ const (
 // FileName returns the name of label file k.
 func FileName(k uint64) string { return "postdata_" + strconv.FormatUint(k, 10) + ".bin" }
 
-// folder is an open directory of PoST data. Its files are regular files, never links. It changes only those of the
+// folder is an open directory of PoST data. Its files are regular files, never links. It changes only files of the
 // process's user or of the directory's.
 type folder struct {
 	root  *os.Root
@@ -91,12 +92,7 @@ func (f *folder) list() ([]labelFile, error) {
 		}
 		files = append(files, labelFile{number, name, uint64(info.Size()), info})
 	}
-	slices.SortFunc(files, func(a, b labelFile) int {
-		if a.number < b.number {
-			return -1
-		}
-		return 1
-	})
+	slices.SortFunc(files, func(a, b labelFile) int { return cmp.Compare(a.number, b.number) })
 	return files, nil
 }
 
@@ -134,6 +130,7 @@ var errReplaced = errors.New("was replaced while it was opened")
 // open opens a file to read it.
 func (f *folder) open(name string) (*os.File, error) { return f.openFile(name, os.O_RDONLY) }
 
+// openFile opens an existing regular file. For writing, the file must not belong to another user.
 func (f *folder) openFile(name string, flag int) (*os.File, error) {
 	defer f.call()()
 	seen, err := f.stat(name)

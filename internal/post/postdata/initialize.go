@@ -49,7 +49,7 @@ func (s *Session) Run(ctx context.Context) error {
 		if err := s.save(); err != nil {
 			return err
 		}
-	} else if err := s.folder.deleteLabels(s.retained(), s.opts.Deletable, nil); err != nil {
+	} else if err := s.folder.deleteLabels(s.keptLayout(), s.opts.Deletable, nil); err != nil {
 		return err
 	}
 	return s.fill(ctx, from, to)
@@ -74,10 +74,18 @@ func (s *Session) fill(ctx context.Context, from, to uint64) error {
 			return err
 		}
 	}
-	if s.meta.Nonce != nil || from != 0 || to != s.layout.Files-1 {
+	allFiles := from == 0 && to == s.layout.Files-1
+	if s.meta.Nonce != nil || !allFiles {
 		return nil
 	}
-	if s.opts.ReadForNonce && before > 0 && s.meta.LastPosition == nil {
+	return s.findNonce(ctx, before > 0)
+}
+
+// findNonce is for data whose new labels had no nonce. It searches the labels of earlier runs if the options ask for
+// that, and then beyond the end of the data.
+func (s *Session) findNonce(ctx context.Context, resumed bool) error {
+	hasUnsearchedLabels := resumed && s.meta.LastPosition == nil
+	if s.opts.ReadForNonce && hasUnsearchedLabels {
 		if err := s.folder.searchNonce(ctx, &s.meta, nil, nil, s.save); !errors.Is(err, ErrNonceNotFound) {
 			return err
 		}
@@ -176,7 +184,7 @@ func (s *Session) appendLabels(ctx context.Context, w *writer, base, have, total
 			s.opts.Yield(ctx)
 		}
 		if ctx.Err() != nil {
-			return fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
+			return canceled(ctx)
 		}
 		out := w.buffer(min(s.opts.BatchSize, total-have) * post.LabelSize)
 		if out == nil {
@@ -223,7 +231,7 @@ func (s *Session) batch(ctx context.Context, start uint64, out []byte, difficult
 	return s.save()
 }
 
-// better compares only the first 16 bytes; of equal ones the earlier is retained (spec
+// better compares only the first 16 bytes; of equal ones the earlier is kept (spec
 // 02 §2.3).
 func better(candidate, best []byte) bool {
 	return best == nil || string(candidate) < string(best)

@@ -57,6 +57,7 @@ func Surplus(dir Dir, m *post.Metadata) error {
 	return f.surplus(layout)
 }
 
+// surplus fails if a file is longer than both the layout and an unfinished Grow explain.
 func (f *folder) surplus(layout post.Layout) error {
 	files, err := f.list()
 	if err != nil {
@@ -75,6 +76,7 @@ func (f *folder) surplus(layout post.Layout) error {
 	return nil
 }
 
+// checkSizes fails unless each file of the layout exists and has its size. During a Grow it may be longer.
 func (f *folder) checkSizes(layout post.Layout) error {
 	files, err := f.list()
 	if err != nil {
@@ -82,10 +84,11 @@ func (f *folder) checkSizes(layout post.Layout) error {
 	}
 	for k := range layout.Files {
 		want := layout.InFile(k) * post.LabelSize
-		switch {
-		case k >= uint64(len(files)) || files[k].number != k:
+		if k >= uint64(len(files)) || files[k].number != k {
 			return &AlteredError{File: FileName(k), Reason: "file is missing"}
-		case files[k].size < want, files[k].size > want && files[k].size > f.limit(layout).InFile(k)*post.LabelSize:
+		}
+		tooLong := files[k].size > want && files[k].size > f.limit(layout).InFile(k)*post.LabelSize
+		if files[k].size < want || tooLong {
 			return &AlteredError{
 				File: files[k].name, Offset: min(files[k].size, want),
 				Reason: fmt.Sprintf("size is %d, should be %d", files[k].size, want),
@@ -118,7 +121,8 @@ func Belongs(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 	}
 	for i, file := range files {
 		labels := min(file.size/post.LabelSize, layout.InFile(file.number))
-		if labels == 0 || len(files) > 16 && i%(len(files)/8) != 0 {
+		sampled := len(files) <= 16 || i%(len(files)/8) == 0
+		if labels == 0 || !sampled {
 			continue
 		}
 		c := fileCheck{
@@ -126,14 +130,18 @@ func Belongs(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 			labeler: labeler,
 		}
 		err := c.run(context.Background(), f, []uint64{0, labels - 1})
-		if err != nil && (m.Nonce == nil || f.checkSizes(layout) != nil) {
-			err = c.claim(f, layout, file.number, labels)
+		if err != nil && f.isUnfinished(m, layout) {
+			err = c.checkOverwritable(f, layout, file.number, labels)
 		}
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (f *folder) isUnfinished(m *post.Metadata, layout post.Layout) bool {
+	return m.Nonce == nil || f.checkSizes(layout) != nil
 }
 
 // Restore writes the metadata file of a directory with labels again, and searches the

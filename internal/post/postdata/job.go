@@ -32,7 +32,7 @@ type Job struct {
 // simulation needs none. Solve and Read are called concurrently, and must return soon after their context ends.
 type Work interface {
 	// Missing returns the nonce groups that lack k2pow if the pass is to have a number of nonces. A pass whose reading
-	// has begun retains its own number.
+	// has begun keeps its own number.
 	Missing(nonces uint32) []uint32
 	// Solve solves the k2pow of a nonce group, on this machine or on others.
 	Solve(ctx context.Context, group uint32, remote bool) error
@@ -49,7 +49,7 @@ type Cost struct {
 	// Bytes were read in all Passes. Nonces is the number in the last one.
 	Bytes          uint64
 	Nonces, Passes uint32
-	// K2Pow is the time of solving, and Reading that in which the proof had its disk. Neither includes waiting.
+	// K2Pow is the time of solving, and Reading the time in which the proof had its disk. Neither includes waiting.
 	K2Pow, Reading time.Duration
 	// Rates are the scheduler's moving averages at the end, for the slowest of the devices. Read is the proof's own
 	// rate, if it has read long enough to have one.
@@ -119,6 +119,7 @@ func (p *part) ended(failed bool) {
 	}
 }
 
+// cost sums up a job. Its disks are read at the same time, so the slowest one gives the time and the rate.
 func (s *Scheduler) cost(j *job, passes, nonces uint32) Cost {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -126,7 +127,8 @@ func (s *Scheduler) cost(j *job, passes, nonces uint32) Cost {
 	c.Device = strings.Join(sortedKeys(j.Devices), ",")
 	c.Passes = passes
 	c.Nonces = nonces
-	c.K2Pow, c.Rates.CPU = max(j.local.held, j.remote.held), s.cpu(j)
+	c.K2Pow = max(j.local.held, j.remote.held)
+	c.Rates.CPU = s.cpu(j)
 	for i, p := range j.parts {
 		rate := p.disk.rate.rate()
 		if p.read.seconds >= forecast.MinReading.Seconds() {

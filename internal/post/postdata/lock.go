@@ -67,6 +67,7 @@ func (f *folder) lockMetadata() (unlock func(), err error) {
 	}
 }
 
+// tryLockMetadata locks a file that exists only for the time of the lock. It does not wait for another holder.
 func (f *folder) tryLockMetadata() (unlock func(), err error) {
 	defer f.call()()
 	file, err := f.openLabels(metadataLock)
@@ -75,9 +76,9 @@ func (f *folder) tryLockMetadata() (unlock func(), err error) {
 	}
 	if err = hostos.Lock(file); err == nil {
 		// The last holder may have removed this file before it was locked here.
-		locked, e1 := file.Stat()
-		named, e2 := f.root.Lstat(metadataLock)
-		if e1 != nil || e2 != nil || !os.SameFile(locked, named) {
+		locked, lockedErr := file.Stat()
+		named, namedErr := f.root.Lstat(metadataLock)
+		if lockedErr != nil || namedErr != nil || !os.SameFile(locked, named) {
 			err = errReplaced
 		}
 	}

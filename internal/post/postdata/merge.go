@@ -45,17 +45,13 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 	if err != nil {
 		return 0, err
 	}
-	for _, file := range files {
-		want := layout.InFile(file.number) * post.LabelSize
-		if have, err := target.stat(file.name); file.size != want || err == nil && uint64(have.Size()) == want {
-			continue // not complete there, or complete here
-		}
+	for _, file := range target.lacking(files, layout) {
 		cfg.From = &file.number
 		cfg.To = &file.number
 		if err := Check(ctx, from, cfg); err != nil {
 			return added, err
 		}
-		good, err := target.claimPart(ctx, theirs, layout, cfg.Scrypt, file.number)
+		good, err := target.reusableLabels(ctx, theirs, layout, cfg.Scrypt, file.number)
 		if err != nil {
 			return added, err
 		}
@@ -65,6 +61,19 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 		added++
 	}
 	return added, nil
+}
+
+// lacking returns the files of another directory that are complete there, but not here.
+func (f *folder) lacking(theirs []labelFile, layout post.Layout) (files []labelFile) {
+	for _, file := range theirs {
+		size := layout.InFile(file.number) * post.LabelSize
+		ours, err := f.stat(file.name)
+		completeHere := err == nil && uint64(ours.Size()) == size
+		if file.size == size && !completeHere {
+			files = append(files, file)
+		}
+	}
+	return files
 }
 
 // adopt stores the metadata of a directory with other parts of the same data, with the better nonce, if
@@ -91,23 +100,23 @@ func (f *folder) adopt(theirs *post.Metadata, belong func() error) error {
 	return f.saveMetadata(ours)
 }
 
-// claimPart returns the number of labels of file k that stay. It fails if the file may have labels of other data.
-func (f *folder) claimPart(
+// reusableLabels returns how many labels of file k stay. It fails if the file may have labels of other data.
+func (f *folder) reusableLabels(
 	ctx context.Context, m *post.Metadata, layout post.Layout, cost post.Scrypt, k uint64,
 ) (uint64, error) {
-	c := fileCheck{name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(m.NodeID, m.CommitmentATX)}
+	c := newFileCheck(m, layout, k)
 	info, err := f.stat(c.name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, nil
 	}
-	if err == nil {
-		c.labeler, err = post.NewLabeler(cost)
-	}
 	if err != nil {
 		return 0, err
 	}
+	if c.labeler, err = post.NewLabeler(cost); err != nil {
+		return 0, err
+	}
 	labels := uint64(info.Size()) / post.LabelSize
-	if err := c.claim(f, layout, k, labels); err != nil {
+	if err := c.checkOverwritable(f, layout, k, labels); err != nil {
 		return 0, err
 	}
 	part, err := f.open(c.name)
@@ -137,7 +146,7 @@ func (f *folder) copy(ctx context.Context, source *folder, name string, offset i
 	}
 	for {
 		if ctx.Err() != nil {
-			return fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
+			return canceled(ctx)
 		}
 		if _, err := io.CopyN(out, in, 16<<20); errors.Is(err, io.EOF) {
 			return diskError(out.Sync())

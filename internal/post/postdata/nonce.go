@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"syscall"
 
@@ -85,8 +86,9 @@ func (f *folder) searchNonce(ctx context.Context, meta *post.Metadata, from, to 
 		return err
 	}
 	best := difficulty[:]
+	found := false
 	for _, file := range files {
-		if (from != nil && file.number < *from) || (to != nil && file.number > *to) {
+		if !isBetween(file.number, from, to) {
 			continue
 		}
 		nonce, value, err := f.search(ctx, file, best)
@@ -97,6 +99,7 @@ func (f *folder) searchNonce(ctx context.Context, meta *post.Metadata, from, to 
 			continue
 		}
 		nonce += layout.FirstOf(file.number)
+		found = true
 		best = value
 		meta.Nonce = &nonce
 		meta.NonceValue = value
@@ -104,10 +107,18 @@ func (f *folder) searchNonce(ctx context.Context, meta *post.Metadata, from, to 
 			return err
 		}
 	}
-	if len(best) != post.LabelSize {
+	if !found {
 		return fmt.Errorf("%w in %s", ErrNonceNotFound, f.path)
 	}
 	return nil
+}
+
+// isBetween reports whether k is within inclusive bounds, of which nil is no bound.
+func isBetween(k uint64, from, to *uint64) bool {
+	if from != nil && k < *from {
+		return false
+	}
+	return to == nil || k <= *to
 }
 
 // CheckNonce verifies the VRF nonce, if there is one. With a wrong one the first ATX is invalid.
@@ -147,7 +158,7 @@ func DropWrongNonce(dir Dir, cost post.Scrypt) error {
 	return f.saveMetadata(m)
 }
 
-// search returns the smallest label below best and its index in the file. A label of 16
+// search returns the smallest label below best and its position in the file. A label of 16
 // bytes that equals the first half of the difficulty is smaller. It skips what is unreadable: any label
 // below the difficulty is a valid nonce.
 func (f *folder) search(ctx context.Context, file labelFile, best []byte) (place uint64, value []byte, err error) {
@@ -162,24 +173,32 @@ func (f *folder) search(ctx context.Context, file labelFile, best []byte) (place
 	buffer := make([]byte, min(file.size, 1<<20))
 	for at := uint64(0); at < file.size; at += uint64(len(buffer)) {
 		if ctx.Err() != nil {
-			return 0, nil, fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
+			return 0, nil, canceled(ctx)
 		}
-		part := buffer[:min(file.size-at, uint64(len(buffer)))]
-		if f.avoids(file.name, at, len(part)) {
-			continue
-		}
-		if _, err = f.readLabels(file.name, in, part, at); errors.Is(err, syscall.EIO) {
-			part, err = nil, f.outage()
-		}
+		size := min(file.size-at, uint64(len(buffer)))
+		part, err := f.readUnlessDamaged(file.name, in, buffer[:size], at)
 		if err != nil {
 			return 0, nil, err
 		}
 		for i := 0; i < len(part); i += post.LabelSize {
 			if label := part[i:][:post.LabelSize]; bytes.Compare(label, best) < 0 && !blank(label) {
-				place, value = (at+uint64(i))/post.LabelSize, bytes.Clone(label)
+				place = (at + uint64(i)) / post.LabelSize
+				value = bytes.Clone(label)
 				best = value
 			}
 		}
 	}
 	return place, value, nil
+}
+
+// readUnlessDamaged returns the filled buffer, or nothing if that part is unreadable. It fails if the disk is lost.
+func (f *folder) readUnlessDamaged(name string, file io.ReaderAt, buffer []byte, offset uint64) ([]byte, error) {
+	if f.avoids(name, offset, len(buffer)) {
+		return nil, nil
+	}
+	_, err := f.readLabels(name, file, buffer, offset)
+	if errors.Is(err, syscall.EIO) {
+		return nil, f.outage()
+	}
+	return buffer, err
 }

@@ -83,7 +83,9 @@ func (o *Options) validate() error {
 		return fmt.Errorf("%w: batches of no label", ErrConfig)
 	}
 	labels, ok := post.NumLabels(o.NumUnits, p.LabelsPerUnit)
-	if hi, _ := bits.Mul64(labels, uint64(p.K1)); !ok || hi != 0 || labels == 0 {
+	carry, _ := bits.Mul64(labels, uint64(p.K1))
+	overflows := !ok || carry != 0
+	if overflows || labels == 0 {
 		return fmt.Errorf("%w: %d units of %d labels", ErrConfig, o.NumUnits, p.LabelsPerUnit)
 	}
 	if p.Scrypt.N == 0 || p.Scrypt.R == 0 || p.Scrypt.P == 0 {

@@ -26,20 +26,28 @@ func Changeable(dir Dir) error {
 	return f.changeable()
 }
 
+// changeable fails if the directory, or one of its files of PoST data, belongs to a user whose data is only read.
 func (f *folder) changeable() error {
 	if f.dir.owned && f.owner != os.Geteuid() {
 		return foreign(f.path, f.owner)
 	}
 	names, err := f.names()
+	if err != nil {
+		return err
+	}
 	for _, name := range names {
 		if !strings.HasPrefix(name, "postdata_") {
 			continue
 		}
-		if info, statErr := f.stat(name); statErr == nil && err == nil { // who uses the file reports its error
-			err = f.checkOwner(info)
+		info, err := f.stat(name)
+		if err != nil {
+			continue // the code that uses the file reports this error
+		}
+		if err := f.checkOwner(info); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 func (f *folder) checkOwner(info fs.FileInfo) error {

@@ -154,11 +154,10 @@ func (p *prover) job() Job {
 func (p *prover) prove(ctx context.Context) (*post.Proof, error) {
 	var cost Cost
 	var err error
-	switch {
-	case p.work.Proof != nil:
-	case p.work.Start >= post.NumNonces:
-		return nil, ErrNoProof
-	default:
+	if p.work.Proof == nil {
+		if p.work.Start >= post.NumNonces {
+			return nil, ErrNoProof
+		}
 		cost, err = p.run(ctx)
 	}
 	if err == nil {
@@ -166,6 +165,7 @@ func (p *prover) prove(ctx context.Context) (*post.Proof, error) {
 			return nil, errors.Join(err, p.inFolder((*folder).removeWork)) // good labels depend on those on disk
 		}
 	}
+	// The work is saved after an error too, so that the next call resumes it.
 	if time.Since(p.saved) >= min(saveAtEnd, p.cfg.SaveEvery) {
 		p.save()
 	}

@@ -37,7 +37,7 @@ type prover struct {
 
 var _ Work = (*prover)(nil)
 
-// Missing implements Work.
+// Missing implements Work. It sizes the pass unless its reading has begun, and returns its groups without k2pow.
 func (p *prover) Missing(nonces uint32) (groups []uint32) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -83,7 +83,7 @@ func (p *prover) Solve(ctx context.Context, group uint32, remote bool) error {
 	return nil
 }
 
-// Read implements Work.
+// Read implements Work. It scans the files on the turn's disk, and reports whether the proof is found.
 func (p *prover) Read(ctx context.Context, turn *Turn) (found bool, err error) {
 	f, err := p.dir.open()
 	if err != nil {
@@ -125,8 +125,9 @@ func (p *prover) beginReading() (_ *post.Scanner, err error) {
 	}
 	scanned := make([]uint64, p.layout.Files)
 	copy(scanned, w.Scanned)
-	w.Scanned, p.tally = scanned, post.NewTally(p.scanner, p.cfg.Params.K2)
-	for nonce, indices := range w.Good {
+	w.Scanned = scanned
+	p.tally = post.NewTally(p.scanner, p.cfg.Params.K2)
+	for nonce, indices := range w.Good { // a resumed pass begins with the hits that it has saved
 		for _, index := range indices {
 			p.tally.Add([]post.Hit{{Nonce: nonce, Index: index}})
 		}
@@ -134,7 +135,7 @@ func (p *prover) beginReading() (_ *post.Scanner, err error) {
 	return p.scanner, nil
 }
 
-// EndPass implements Work.
+// EndPass implements Work. It returns the number of nonces of the pass, and resets the work for the next nonces.
 func (p *prover) EndPass() (nonces uint32, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

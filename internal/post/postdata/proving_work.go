@@ -81,15 +81,23 @@ func parseWork(content []byte) *provingWork {
 	return w
 }
 
+// valid reports whether saved work is consistent, so that a pass can resume it.
 func (w *provingWork) valid() bool {
 	for nonce := range w.Good {
 		if nonce < w.Start || nonce >= w.End {
 			return false
 		}
 	}
-	return w.Start%post.NoncesPerGroup == 0 && w.End%post.NoncesPerGroup == 0 && w.Start <= w.End &&
-		w.End <= post.NumNonces && w.Pows != nil &&
-		(w.Scanned == nil || w.Start < w.End && w.pass().Solved == post.NonceGroup(w.End-w.Start))
+	wholeGroups := w.Start%post.NoncesPerGroup == 0 && w.End%post.NoncesPerGroup == 0
+	inRange := w.Start <= w.End && w.End <= post.NumNonces
+	if !wholeGroups || !inRange || w.Pows == nil {
+		return false
+	}
+	if w.Scanned == nil {
+		return true
+	}
+	// The reading has begun, which needs the k2pow of all groups.
+	return w.Start < w.End && w.pass().Solved == post.NonceGroup(w.End-w.Start)
 }
 
 // load loads the work for the prover's task, or begins.

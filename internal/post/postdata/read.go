@@ -79,7 +79,7 @@ func (c *busyClock) add(requests int) (busy time.Duration) {
 	if c.requests > 0 {
 		busy = now.Sub(c.since)
 	}
-	c.requests = c.requests + requests
+	c.requests += requests
 	c.since = now
 	return busy
 }
@@ -87,8 +87,9 @@ func (c *busyClock) add(requests int) (busy time.Duration) {
 // readFile reads what is not scanned of a file into free buffers.
 func (s *scan) readFile(ctx context.Context, k uint64) {
 	s.mu.Lock()
-	off, size := s.work.Scanned[k], s.layout.InFile(k)*post.LabelSize
+	off := s.work.Scanned[k]
 	s.mu.Unlock()
+	size := s.layout.InFile(k) * post.LabelSize
 	if off >= size {
 		return
 	}
@@ -118,7 +119,8 @@ func (s *scan) readFile(ctx context.Context, k uint64) {
 			if err := s.fill(ctx, from, &b); err != nil {
 				s.stop(fmt.Errorf("prove: %w", err))
 			}
-			s.turn.Read(uint64(len(b.data)), busy+s.busy.add(-1))
+			busy += s.busy.add(-1)
+			s.turn.Read(uint64(len(b.data)), busy)
 			s.filled <- b
 		})
 	}
@@ -127,12 +129,13 @@ func (s *scan) readFile(ctx context.Context, k uint64) {
 // fill reads a batch, or skips it if it has more damage than can be computed in time. That makes a proof less likely
 // only by the share of its labels. It fails if the whole disk is lost.
 func (s *scan) fill(ctx context.Context, f io.ReaderAt, b *batch) error {
-	known := s.folder.avoids(FileName(b.file), b.off, len(b.data))
+	knownSlow := s.folder.avoids(FileName(b.file), b.off, len(b.data))
 	err := s.read(ctx, f, *b)
 	if !errors.Is(err, syscall.EIO) {
 		return err
 	}
-	if b.skipped = known || alive(s.dir, s.filesBeside(b.file)...); b.skipped {
+	b.skipped = knownSlow || alive(s.dir, s.filesBeside(b.file)...)
+	if b.skipped {
 		return nil
 	}
 	return err

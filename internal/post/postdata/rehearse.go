@@ -40,7 +40,7 @@ type Rehearsal struct {
 }
 
 // Rehearse measures what a proof would get of a disk and of the cores, and writes nothing. Without cfg.Solver the hash
-// rate is zero. Its turns come after those of all proofs with a deadline. The scheduler continues with the measured
+// rate is zero. All proofs with a deadline get their turns first. The scheduler continues with the measured
 // rates.
 func Rehearse(ctx context.Context, of Rehearsal, cfg ProveConfig) (Rates, error) {
 	dirs := of.Dirs
@@ -48,14 +48,12 @@ func Rehearse(ctx context.Context, of Rehearsal, cfg ProveConfig) (Rates, error)
 		return Rates{}, errNoRehearsal
 	}
 	cfg.setDefaults()
-	cfg.Deadline, cfg.Progress, cfg.Params.K2 = time.Time{}, nil, math.MaxUint32 // no nonce wins
+	cfg.Deadline = time.Time{}
+	cfg.Progress = nil
+	cfg.Params.K2 = math.MaxUint32 // no nonce wins
 	r := &rehearsal{Scheduler: cfg.Scheduler, cfg: cfg, devices: make(map[string]uint64)}
-	places := min((minPlaces+len(dirs)-1)/len(dirs)*len(dirs), maxPlaces) // equally many in each directory
-	for i := range places {
-		at, fraction := math.Modf((float64(i) + 0.5) / float64(places) * float64(len(dirs)))
-		if err := r.readAt(ctx, dirs[int(at)], fraction, of.Reading/time.Duration(places)); err != nil {
-			return Rates{}, fmt.Errorf("rehearse %s: %w", dirs[int(at)], err)
-		}
+	if err := r.readPlaces(ctx, dirs, of.Reading); err != nil {
+		return Rates{}, err
 	}
 	j, leave := r.enter(ctx, Job{Devices: r.devices})
 	defer leave()
@@ -69,7 +67,9 @@ func Rehearse(ctx context.Context, of Rehearsal, cfg ProveConfig) (Rates, error)
 		}
 	}
 	rates := Rates{Read: r.reading.rate()}
-	rates.CPU.Cores, rates.CPU.HashRate, rates.CPU.ScanRate = r.threads, r.hashing.rate(), r.scanning.rate()
+	rates.CPU.Cores = r.threads
+	rates.CPU.HashRate = r.hashing.rate()
+	rates.CPU.ScanRate = r.scanning.rate()
 	if rates.Read == 0 {
 		return Rates{}, errNothingRead
 	}
@@ -89,6 +89,21 @@ type rehearsal struct {
 	reading, scanning, hashing meter
 }
 
+// readPlaces divides a duration among places that are spread evenly over the directories.
+func (r *rehearsal) readPlaces(ctx context.Context, dirs []Dir, duration time.Duration) error {
+	perDir := (minPlaces + len(dirs) - 1) / len(dirs)
+	places := min(perDir*len(dirs), maxPlaces)
+	for i := range places {
+		middle := (float64(i) + 0.5) / float64(places)
+		whole, fraction := math.Modf(middle * float64(len(dirs)))
+		dir := dirs[int(whole)]
+		if err := r.readAt(ctx, dir, fraction, duration/time.Duration(places)); err != nil {
+			return fmt.Errorf("rehearse %s: %w", dir, err)
+		}
+	}
+	return nil
+}
+
 // readAt reads a directory from a fraction of its labels on, for a duration or until they end.
 func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, duration time.Duration) error {
 	p, err := newProver(dir, wire.Hash32{}, r.cfg)
@@ -98,7 +113,7 @@ func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, durat
 	label := uint64(fraction*float64(p.layout.Labels)) / SectorLabels * SectorLabels
 	first := label / p.layout.LabelsPerFile
 	p.work = provingWork{End: rehearsalNonces, Scanned: make([]uint64, p.layout.Files)}
-	for k := range first + 1 {
+	for k := range first + 1 { // all earlier labels count as scanned, so that the reading begins at this one
 		p.work.Scanned[k] = min(p.layout.InFile(k), label-p.layout.FirstOf(k)) * post.LabelSize
 	}
 	var device string
@@ -159,6 +174,7 @@ func (r *rehearsal) hash(ctx context.Context, duration time.Duration) error {
 	for i := range easy.Difficulty {
 		easy.Difficulty[i] = 0xff
 	}
+	// A trivial task makes the solver build its dataset, which must not count as hashing.
 	if _, err := r.cfg.Solver.Solve(ctx, easy); err != nil {
 		return err
 	}

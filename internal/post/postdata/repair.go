@@ -72,14 +72,14 @@ func Repair(ctx context.Context, dir Dir, cfg RepairConfig) error {
 	defer unlock()
 	var files []*repair
 	for k := cfg.Files[0]; k <= cfg.Files[1] && k < layout.Files; k++ {
-		files = append(files, &repair{cfg: &cfg, dir: f, labels: layout.InFile(k), fileCheck: fileCheck{
-			name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(meta.NodeID, meta.CommitmentATX),
-			yield: cfg.Yield,
-		}})
+		file := &repair{fileCheck: newFileCheck(meta, layout, k), cfg: &cfg, dir: f, labels: layout.InFile(k)}
+		file.yield = cfg.Yield
+		files = append(files, file)
 	}
 	return cfg.repair(ctx, files)
 }
 
+// repair finds the damage in all files, has it confirmed, and only then rewrites it.
 func (c *RepairConfig) repair(ctx context.Context, files []*repair) error {
 	if err := c.each(ctx, files, (*repair).find); err != nil {
 		return err
@@ -88,7 +88,9 @@ func (c *RepairConfig) repair(ctx context.Context, files []*repair) error {
 	if len(files) > 0 && c.Confirm != nil {
 		var all []Damage
 		for _, r := range files {
-			all = append(all, Damage{r.name, r.found.bad(), r.found.bad() + r.found.right, r.found.foreign()})
+			all = append(all, Damage{
+				File: r.name, Wrong: r.found.bad(), Checked: r.found.bad() + r.found.right, Foreign: r.found.foreign(),
+			})
 		}
 		if err := c.Confirm(all); err != nil {
 			return err
@@ -138,7 +140,7 @@ type repair struct {
 // repairRun is the number of blocks that are checked at a time.
 const repairRun = 1 << 12
 
-// find checks a label of each block. One that cannot be read is wrong.
+// find checks a label of each block, and notes where damage starts. A label that cannot be read counts as wrong.
 func (r *repair) find(ctx context.Context, f *os.File) error {
 	if info, err := f.Stat(); err != nil || uint64(info.Size()) < r.labels*post.LabelSize {
 		return errors.Join(err, &AlteredError{
@@ -148,12 +150,7 @@ func (r *repair) find(ctx context.Context, f *os.File) error {
 	wasWrong := false
 	for next := uint64(0); next < r.labels; next += repairRun * r.cfg.Block {
 		end := min(next+repairRun*r.cfg.Block, r.labels)
-		positions := onePerBlock(next, end, r.cfg.Block)
-		for _, index := range r.cfg.Wrong {
-			if index >= r.first+next && index < r.first+end {
-				positions[(index-r.first-next)/r.cfg.Block] = index - r.first
-			}
-		}
+		positions := r.positionsToCheck(next, end)
 		right, err := r.found.count(ctx, r.dir, &r.fileCheck, f, positions)
 		if err != nil {
 			return err
@@ -168,12 +165,25 @@ func (r *repair) find(ctx context.Context, f *os.File) error {
 	return nil
 }
 
-// rewrite uses the engine if the damage would take a core longer than finding it did.
+// positionsToCheck returns a position in each block from start to end: a label known to be wrong, or a random one.
+func (r *repair) positionsToCheck(start, end uint64) []uint64 {
+	positions := onePerBlock(start, end, r.cfg.Block)
+	for _, index := range r.cfg.Wrong {
+		if index >= r.first+start && index < r.first+end {
+			position := index - r.first
+			positions[(position-start)/r.cfg.Block] = position
+		}
+	}
+	return positions
+}
+
+// rewrite repairs the damage that find has noted. It uses the engine if a core would need longer than find did.
 func (r *repair) rewrite(ctx context.Context, f *os.File) (err error) {
 	if err := writable(f); err != nil {
 		return err
 	}
-	if r.cfg.Engine != nil && r.found.bad()*r.cfg.Block > max(r.labels/SectorLabels, SectorLabels) {
+	muchDamage := r.found.bad()*r.cfg.Block > max(r.labels/SectorLabels, SectorLabels)
+	if r.cfg.Engine != nil && muchDamage {
 		var release func()
 		if r.engine, r.batch, release, err = r.cfg.Engine(r.first + r.labels); err != nil {
 			return err
@@ -182,8 +192,11 @@ func (r *repair) rewrite(ctx context.Context, f *os.File) (err error) {
 	}
 	next := uint64(0)
 	for _, start := range r.starts {
-		if start >= next && err == nil {
-			next, err = r.around(ctx, f, next, start)
+		if start < next {
+			continue // it was repaired together with the damage before it
+		}
+		if next, err = r.around(ctx, f, next, start); err != nil {
+			break
 		}
 	}
 	if err = errors.Join(err, diskError(f.Sync())); err == nil {
@@ -200,8 +213,8 @@ func onePerBlock(first, end, block uint64) (out []uint64) {
 	return out
 }
 
-// around repairs the batch of a wrong label, and those before and after it as long as they have wrong labels. Those
-// before done are right. It returns the position after them.
+// around repairs the batch of a wrong label, and goes backwards and forwards from there until a batch is right. The
+// labels before done are right already. It returns the position after the last batch that it has compared.
 func (r *repair) around(ctx context.Context, f *os.File, done, position uint64) (next uint64, err error) {
 	size := max(r.batch/SectorLabels, 1) * SectorLabels
 	next = position - position%size
@@ -218,8 +231,7 @@ func (r *repair) around(ctx context.Context, f *os.File, done, position uint64) 
 	return next, nil
 }
 
-// replace computes labels, and writes the sectors that differ. It writes them whole, because the kernel would have to
-// read the rest of a bad one.
+// replace computes count labels from a position on, and writes the sectors that differ. It reports whether any did.
 func (r *repair) replace(ctx context.Context, f *os.File, start, count uint64) (wrong bool, err error) {
 	if err := r.proceed(ctx); err != nil {
 		return false, err
@@ -233,26 +245,38 @@ func (r *repair) replace(ctx context.Context, f *os.File, start, count uint64) (
 		return false, err
 	}
 	for want := range slices.Chunk(labels, sectorSize) {
-		have := make([]byte, len(want))
-		_, err := r.dir.readLabels(r.name, f, have, offset)
-		if err == nil && r.engine != nil {
-			r.arbitrate(r.first+offset/post.LabelSize, have, want)
+		written, err := r.replaceSector(f, offset, want)
+		if err != nil {
+			return false, err
 		}
-		if err != nil || !bytes.Equal(have, want) {
-			done := r.dir.call()
-			_, err = f.WriteAt(want, int64(offset))
-			done()
-			if err != nil {
-				return false, diskError(err)
-			}
-			wrong = true
-			if r.cfg.Repaired != nil {
-				r.cfg.Repaired(r.name, offset, different(have, want))
-			}
-		}
+		wrong = wrong || written
 		offset += sectorSize
 	}
 	return wrong, nil
+}
+
+// replaceSector writes a sector if it is unreadable or differs from want. It writes all of the sector, because
+// otherwise the kernel would have to read the rest of a bad one.
+func (r *repair) replaceSector(f *os.File, offset uint64, want []byte) (written bool, err error) {
+	have := make([]byte, len(want))
+	_, err = r.dir.readLabels(r.name, f, have, offset)
+	readable := err == nil
+	if readable && r.engine != nil {
+		r.arbitrate(r.first+offset/post.LabelSize, have, want)
+	}
+	if readable && bytes.Equal(have, want) {
+		return false, nil
+	}
+	done := r.dir.call()
+	_, err = f.WriteAt(want, int64(offset))
+	done()
+	if err != nil {
+		return false, diskError(err)
+	}
+	if r.cfg.Repaired != nil {
+		r.cfg.Repaired(r.name, offset, different(have, want))
+	}
+	return true, nil
 }
 
 // arbitrate checks the first label of a sector in which the engine contradicts the disk. If the engine is wrong, this

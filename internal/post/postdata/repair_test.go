@@ -81,7 +81,7 @@ func (e lastWrong) Labels(job post.LabelJob, out []byte) (post.NonceSearch, erro
 	return e.Engine.Labels(job, out)
 }
 
-func TestRepair_RetainsLabelsThatItsEngineGetsWrong(t *testing.T) {
+func TestRepair_KeepsLabelsThatItsEngineGetsWrong(t *testing.T) {
 	dir, opts := initialized(t)
 	whole, used := labelsIn(t, dir), false
 	damage(t, filepath.Join(dir, FileName(0)), 0, 8)

@@ -15,7 +15,7 @@ import (
 // no surplus. So the metadata describes data that can be proved at every moment of a change, and after a crash.
 const resizeFile = "postdata_resize.json"
 
-// Growing returns the larger size for which a directory has labels beyond those of its metadata; 0 if there is none.
+// Growing returns the larger size for which a directory has labels beyond its described size; 0 if there is none.
 func Growing(dir Dir, m *post.Metadata) uint32 {
 	f, err := dir.open()
 	if err != nil {
@@ -104,8 +104,8 @@ func Grow(ctx context.Context, opts Options) error {
 	return s.fill(ctx, 0, s.layout.Files-1)
 }
 
-// beginGrowth retains the best known nonce only if it is valid for the new size: the difficulty falls with the number
-// of labels (spec 02 §2.3).
+// beginGrowth stores the metadata of the new size. It keeps the best known nonce only if that is still valid, because
+// the difficulty falls with the number of labels (spec 02 §2.3).
 func (s *Session) beginGrowth() error {
 	old, layout, err := s.folder.described()
 	if err != nil {
@@ -129,7 +129,7 @@ func (s *Session) beginGrowth() error {
 			s.meta.NonceValue = label[:post.LabelSize]
 		}
 	}
-	if err := s.folder.deleteLabels(s.layout, s.opts.Deletable, nil); err != nil { // of a larger growth
+	if err := s.folder.deleteLabels(s.layout, s.opts.Deletable, nil); err != nil { // a larger Grow has left them
 		return err
 	}
 	return s.save()
@@ -158,7 +158,7 @@ func SetUnits(dir Dir, units uint32, deletable uint64) error {
 		return err
 	}
 	err = f.deleteLabels(layout, deletable, func() error {
-		if err := errors.Join(f.saveLarger(larger), f.removeWork()); err != nil { // that is for the old size
+		if err := errors.Join(f.saveLarger(larger), f.removeWork()); err != nil { // saved proofs are void now
 			return err
 		}
 		return f.saveMetadata(next)
@@ -169,14 +169,14 @@ func SetUnits(dir Dir, units uint32, deletable uint64) error {
 	return f.removeLarger()
 }
 
-// prepareUnits returns the metadata for a size, and that which covers all labels until then. A nonce stays valid for
-// smaller sizes (spec 02 §5.7).
+// prepareUnits returns the metadata for a size, and the metadata that covers all labels until then. A nonce stays
+// valid for smaller sizes (spec 02 §5.7).
 func (f *folder) prepareUnits(units uint32) (next, larger *post.Metadata, _ error) {
 	m, layout, err := f.described()
-	if err == nil {
-		err = f.surplus(layout)
-	}
 	if err != nil {
+		return nil, nil, err
+	}
+	if err := f.surplus(layout); err != nil {
 		return nil, nil, err
 	}
 	larger = cmp.Or(f.larger(m), new(*m))

@@ -42,6 +42,7 @@ func (t *turn) acquire(ctx context.Context) bool {
 	return true
 }
 
+// enqueue frees what t holds, and queues it by its deadline. Among equal deadlines, a holder stays first.
 func (t *turn) enqueue() {
 	r := t.of
 	r.mu.Lock()

@@ -112,7 +112,7 @@ func (s *scan) next(core *turn) (b batch, ok bool) {
 
 func (s *scan) firstLabel(b batch) uint64 { return s.layout.FirstOf(b.file) + b.off/post.LabelSize }
 
-// done counts a batch and its hits.
+// done counts a batch and its hits, once all earlier batches of its file are counted. A proof ends the scan.
 func (s *scan) done(b batch, hits []post.Hit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -100,7 +100,8 @@ func (s *Scheduler) enter(ctx context.Context, of Job) (j *job, leave func()) {
 		j.Deadline = s.commonDeadline(j.Deadline)
 		for _, name := range sortedKeys(j.Devices) {
 			p := &part{job: j, disk: s.disk(name), left: j.Devices[name]}
-			j.parts, p.disk.parts = append(j.parts, p), append(p.disk.parts, p)
+			j.parts = append(j.parts, p)
+			p.disk.parts = append(p.disk.parts, p)
 		}
 		s.jobs = append(s.jobs, j)
 	})
@@ -114,8 +115,8 @@ func (s *Scheduler) enter(ctx context.Context, of Job) (j *job, leave func()) {
 	})
 }
 
-// commonDeadline returns the deadline of another job if it is about the same. Those of one gap differ by the delays of
-// messages, which must not decide the order.
+// commonDeadline returns the deadline of another job if it is about the same. The deadlines in one gap differ by the
+// delays of messages, which must not decide the order.
 func (s *Scheduler) commonDeadline(deadline time.Time) time.Time {
 	near := max(time.Until(deadline)/100, time.Second)
 	for _, j := range s.jobs {

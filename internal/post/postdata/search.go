@@ -114,7 +114,9 @@ func (c *Candidates) miss(err error) {
 	}
 }
 
-// listNames does not use os.Root, which reads the inode of each entry: that is a seek, and another disk may be mounted
+// listNames classifies the entries of a directory by their names.
+//
+// It does not use os.Root, which reads the inode of each entry: that is a seek, and another disk may be mounted
 // there. If the path is replaced by a link meanwhile, only names are read through it.
 func listNames(path string) (l listing, _ error) {
 	dir, err := openDir(path)
@@ -125,7 +127,8 @@ func listNames(path string) (l listing, _ error) {
 		defer diskwatch.Call(path)()
 		_ = dir.Close()
 	}()
-	for seen := 0; err == nil && !l.truncated; l.truncated = seen > searchEntries {
+	seen := 0
+	for err == nil && !l.truncated {
 		var entries []fs.DirEntry
 		done := diskwatch.Call(path)
 		entries, err = dir.ReadDir(256)
@@ -134,6 +137,7 @@ func listNames(path string) (l listing, _ error) {
 			l.add(e)
 		}
 		seen += len(entries)
+		l.truncated = seen > searchEntries
 	}
 	slices.Sort(l.dirs)
 	if errors.Is(err, io.EOF) {
@@ -147,19 +151,28 @@ func openDir(path string) (*os.File, error) {
 	return os.Open(path + string(filepath.Separator)) // with the separator, a pipe is an error and does not block
 }
 
+// add notes whether an entry is named for an identity, may be a key, is PoST data, or is a directory to search.
 func (l *listing) add(e fs.DirEntry) {
 	name := e.Name()
 	if raw, err := hex.DecodeString(name); err == nil && len(raw) == len(wire.NodeID{}) {
 		l.named = append(l.named, wire.NodeID(raw))
 	}
-	if !e.IsDir() && (name == "key.bin" || name == "wallet.json" || filepath.Ext(name) == ".key") {
-		l.key = max(l.key, name)
+	namedLikeKey := name == "key.bin" || name == "wallet.json" || filepath.Ext(name) == ".key"
+	if namedLikeKey && !e.IsDir() {
+		l.key = max(l.key, name) // the same one in each search, whatever the order of the entries
 	}
-	l.data = l.data || name == post.MetadataFile || strings.HasPrefix(name, "postdata_") && filepath.Ext(name) == ".bin"
-	if e.IsDir() && !slices.ContainsFunc(unsearched, func(pattern string) bool {
-		matches, _ := filepath.Match(pattern, name) // the patterns are valid
-		return matches
-	}) {
+	isLabelFile := strings.HasPrefix(name, "postdata_") && filepath.Ext(name) == ".bin"
+	if isLabelFile || name == post.MetadataFile {
+		l.data = true
+	}
+	if e.IsDir() && !isUnsearched(name) {
 		l.dirs = append(l.dirs, name)
 	}
+}
+
+func isUnsearched(name string) bool {
+	return slices.ContainsFunc(unsearched, func(pattern string) bool {
+		matches, _ := filepath.Match(pattern, name) // the patterns are valid
+		return matches
+	})
 }

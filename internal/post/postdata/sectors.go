@@ -49,7 +49,8 @@ func (s *slowRanges) add(path string, off, size int64) {
 	s.added.Add(1)
 	known := slices.DeleteFunc(s.files[path], func(r slowRange) bool { return time.Since(r.found) >= slowTTL })
 	off -= off % sectorSize
-	s.files[path] = append(known, slowRange{off, off + max(size, sectorSize)<<min(2*len(known), 20), time.Now()})
+	reach := max(size, sectorSize) << min(2*len(known), 20)
+	s.files[path] = append(known, slowRange{from: off, to: off + reach, found: time.Now()})
 }
 
 // avoids reports whether a part of a file overlaps a slow range.
@@ -90,12 +91,16 @@ func (f *folder) readLabels(name string, file io.ReaderAt, data []byte, offset u
 		added := slow.added.Load()
 		done := diskwatch.Read(f.path)
 		n, err := file.ReadAt(data, off)
-		late := done() && err == nil && added == slow.added.Load()             // or it has waited behind a slow range
+		overdue := done()
+		waitedBehindSlowRange := added != slow.added.Load()
+		late := overdue && err == nil && !waitedBehindSlowRange
 		if errors.Is(err, syscall.ENODATA) || errors.Is(err, syscall.EILSEQ) { // direct reads name a medium error
 			err = fmt.Errorf("%w: %w", syscall.EIO, err)
 		}
-		if late && again || errors.Is(err, syscall.EIO) && time.Since(began) >= slowFailure {
-			slow.add(path, off, size)
+		lateTwice := late && again
+		failedSlowly := errors.Is(err, syscall.EIO) && time.Since(began) >= slowFailure
+		if lateTwice || failedSlowly {
+			slow.add(path, off, size) // this ends the loop
 		} else if !late {
 			return n, err
 		}

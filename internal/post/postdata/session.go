@@ -47,14 +47,15 @@ func Open(opts Options) (*Session, error) {
 			return nil, err
 		}
 	}
-	if _, err := s.folder.confirmed(s.retained(), opts.Deletable); err != nil {
+	if _, err := s.folder.confirmed(s.keptLayout(), opts.Deletable); err != nil {
 		return nil, err
 	}
 	return s, s.save()
 }
 
-// retained returns the labels that a run does not delete. Those of a growth stay unless a deletion is confirmed.
-func (s *Session) retained() post.Layout {
+// keptLayout returns the labels that a run does not delete. The labels of an unfinished Grow stay,
+// unless a deletion is confirmed.
+func (s *Session) keptLayout() post.Layout {
 	if s.opts.Deletable == 0 {
 		return s.folder.limit(s.layout)
 	}
@@ -72,7 +73,7 @@ func newSession(opts Options) (*Session, error) {
 	}, err
 }
 
-// adopt compares the options with the metadata of existing labels and retains its
+// adopt compares the options with the metadata of existing labels and keeps its
 // nonce. Metadata without labels is ignored.
 func (s *Session) adopt() error {
 	old, err := s.folder.metadata()

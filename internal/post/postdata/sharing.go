@@ -10,16 +10,26 @@ import (
 // lock locks the session's directory. Runs on parts of the files share it, one for each device, unless
 // they would delete labels or change what the metadata describes.
 func (s *Session) lock() (unlock func(), err error) {
-	stored, err := s.folder.metadata()
-	s.shared = (s.opts.FromFile > 0 || s.opts.ToFile != nil) && s.folder.surplus(s.layout) == nil &&
-		(errors.Is(err, ErrMetadataMissing) || err == nil && sameData(stored, &s.meta) == nil)
+	s.shared = s.mayShare()
 	if s.shared {
 		return s.folder.share()
 	}
 	return s.folder.lock()
 }
 
-// save stores the metadata. In a shared directory it retains the best nonce of all runs, and fails with a
+func (s *Session) mayShare() bool {
+	fillsPart := s.opts.FromFile > 0 || s.opts.ToFile != nil
+	if !fillsPart || s.folder.surplus(s.layout) != nil {
+		return false
+	}
+	stored, err := s.folder.metadata()
+	if err != nil {
+		return errors.Is(err, ErrMetadataMissing)
+	}
+	return sameData(stored, &s.meta) == nil
+}
+
+// save stores the metadata. In a shared directory it keeps the best nonce of all runs, and fails with a
 // *MismatchError if another run has begun other data.
 func (s *Session) save() error {
 	if s.growing {
@@ -37,18 +47,27 @@ func (s *Session) save() error {
 	if errors.Is(err, ErrMetadataMissing) {
 		return s.folder.saveMetadata(&s.meta)
 	}
-	if err == nil {
-		err = sameData(stored, &s.meta)
-	}
 	if err != nil {
 		return err
 	}
-	if stored.Nonce != nil && (s.meta.Nonce == nil ||
-		stored.NonceValue != nil && better(stored.NonceValue, s.meta.NonceValue)) {
+	if err := sameData(stored, &s.meta); err != nil {
+		return err
+	}
+	if hasBetterNonce(stored, &s.meta) {
 		s.meta.Nonce = stored.Nonce
 		s.meta.NonceValue = stored.NonceValue
 	}
 	return s.folder.saveMetadata(&s.meta)
+}
+
+func hasBetterNonce(m, than *post.Metadata) bool {
+	if m.Nonce == nil {
+		return false
+	}
+	if than.Nonce == nil {
+		return true
+	}
+	return m.NonceValue != nil && better(m.NonceValue, than.NonceValue)
 }
 
 // sameData fails with a *MismatchError unless both describe the same labels in the same files.

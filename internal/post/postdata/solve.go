@@ -66,13 +66,14 @@ func (p *passPow) missing() []uint32 {
 		return nil
 	}
 	groups := p.work.Missing(p.nonces(p.job))
-	if p.final = len(groups) == 0; p.final {
+	if len(groups) == 0 {
+		p.final = true
 		p.locked(func() { p.job.needsPow = false })
 	}
 	return groups
 }
 
-// locally solves one nonce group.
+// locally solves one nonce group, and measures the cores with it.
 func (p *passPow) locally(ctx context.Context) error {
 	groups := p.missing()
 	if len(groups) == 0 {
@@ -80,7 +81,7 @@ func (p *passPow) locally(ctx context.Context) error {
 	}
 	group := groups[0]
 	if p.job.Remote > 0 {
-		group = groups[len(groups)-1]
+		group = groups[len(groups)-1] // the other machines begin with the first
 	}
 	var scanning time.Duration
 	p.locked(func() { scanning = p.speeds.scanning })

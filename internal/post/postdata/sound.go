@@ -6,7 +6,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// sound returns the indices without those of wrong labels, so that the scan continues: some rotten
+// sound returns the indices whose labels are right, so that the scan continues: some rotten
 // labels must not cost an epoch. If most of the data is wrong, no proof is in reach; then it returns all, and
 // verifying the proof ends the work.
 func (s *scan) sound(indices []uint64) []uint64 {
@@ -37,7 +37,7 @@ func (s *scan) sound(indices []uint64) []uint64 {
 	if all, err := s.folder.survey(s.meta, s.cfg.Params.Scrypt); err != nil || !all.mostlyRight() {
 		return indices
 	}
-	return nil // lost labels are equal, and so all good for this nonce
+	return nil // erased labels are all equal, so they flood this nonce with false hits, and it starts again
 }
 
 func (s *scan) compare(index uint64, want *post.FullLabel) error {

@@ -25,6 +25,7 @@ func (s *Source) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error)
 	return post.NonceSearch{}, nil
 }
 
+// read returns the labels of a job from the other copy. It fails if the last one is wrong, or if any are zeros.
 func (s *Source) read(job post.LabelJob, count uint64) ([]byte, error) {
 	f, err := s.Dir.open()
 	if err != nil {

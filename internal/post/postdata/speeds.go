@@ -23,8 +23,9 @@ func assumed(rate float64, weight time.Duration) meter {
 }
 
 func (m *meter) add(amount float64, took time.Duration) {
-	retained := math.Exp(-took.Seconds() / meterWindow.Seconds())
-	m.amount, m.seconds = m.amount*retained+amount, m.seconds*retained+took.Seconds()
+	decay := math.Exp(-took.Seconds() / meterWindow.Seconds())
+	m.amount = m.amount*decay + amount
+	m.seconds = m.seconds*decay + took.Seconds()
 }
 
 // rate is finite also if the clock was too coarse for the work.
@@ -57,7 +58,7 @@ func (s *speeds) askRemote(now time.Time, asking bool) {
 	if !s.asked.IsZero() {
 		s.remote.add(0, now.Sub(s.asked))
 	}
-	s.asked = (time.Time{})
+	s.asked = time.Time{}
 	if asking {
 		s.asked = now
 	}
@@ -108,7 +109,7 @@ func (s *Scheduler) nonces(j *job) uint32 {
 			}
 			server.Disks = append(server.Disks, forecast.Disk{Rate: d.rate.rate(), Units: units})
 		}
-		s.choice = choice{j.Model.Best(server).Proof.Nonces, len(s.jobs), time.Now()}
+		s.choice = choice{nonces: j.Model.Best(server).Proof.Nonces, jobs: len(s.jobs), at: time.Now()}
 	}
 	return s.choice.nonces
 }
@@ -144,7 +145,8 @@ func (s *Scheduler) turn(p *part) *Turn {
 func (t *Turn) Read(bytes uint64, took time.Duration) {
 	t.s.locked(func() {
 		t.reading.add(float64(bytes), took)
-		t.part.read = meter{t.part.read.amount + float64(bytes), t.part.read.seconds + took.Seconds()}
+		t.part.read.amount += float64(bytes)
+		t.part.read.seconds += took.Seconds()
 		t.part.left -= min(bytes, t.part.left)
 		t.part.job.cost.Bytes += bytes
 	})

@@ -45,7 +45,10 @@ func Measure(dir Dir, m *post.Metadata) (Stored, error) {
 		s.Labels += min(uint64(st.Size())/post.LabelSize, layout.InFile(k))
 		size := uint64(st.Size())
 		want := layout.InFile(k) * post.LabelSize
-		s.Complete = s.Complete && (size == want || size > want && size <= f.limit(layout).InFile(k)*post.LabelSize)
+		growing := size > want && size <= f.limit(layout).InFile(k)*post.LabelSize
+		if size != want && !growing {
+			s.Complete = false
+		}
 	}
 	return s, nil
 }

@@ -36,17 +36,19 @@ func (s *survey) count(
 	right := make(map[uint64]bool)
 	labels := make(map[uint64][]byte)
 	for _, pos := range positions {
-		err := c.proceed(ctx)
-		if err == nil {
-			labels[pos], err = s.read(dir, c.name, f, pos)
+		if err := c.proceed(ctx); err != nil {
+			return nil, err
 		}
+		label, err := s.read(dir, c.name, f, pos)
 		if err != nil {
 			return nil, err
 		}
+		labels[pos] = label
 	}
 	positions = slices.DeleteFunc(slices.Clone(positions), func(pos uint64) bool { return labels[pos] == nil })
 	return right, c.compute(ctx, positions, func(pos uint64, want [post.LabelSize]byte) error {
-		if right[pos] = bytes.Equal(labels[pos], want[:]); right[pos] {
+		right[pos] = bytes.Equal(labels[pos], want[:])
+		if right[pos] {
 			s.right++
 		} else {
 			s.wrong++
@@ -58,14 +60,15 @@ func (s *survey) count(
 // read returns a label, or counts it as blank or unreadable. It fails if the whole disk is lost.
 func (s *survey) read(dir *folder, name string, f *os.File, pos uint64) ([]byte, error) {
 	got := make([]byte, post.LabelSize)
-	known := dir.avoids(name, pos*post.LabelSize, post.LabelSize)
+	knownSlow := dir.avoids(name, pos*post.LabelSize, post.LabelSize)
 	switch _, err := dir.readLabels(name, f, got, pos*post.LabelSize); {
-	case known:
+	case knownSlow:
 		s.unreadable++
 	case err != nil:
 		s.unreadable++
 		s.failed++
-		if bits.OnesCount64(s.failed) == 1 { // ever more rarely, since a file has a million sectors
+		// A file has a million sectors, so the disk is probed only after 1, 2, 4, 8 and so on failures.
+		if bits.OnesCount64(s.failed) == 1 {
 			return nil, dir.outage()
 		}
 	case blank(got):
@@ -78,7 +81,7 @@ func (s *survey) read(dir *folder, name string, f *os.File, pos uint64) ([]byte,
 
 func blank(label []byte) bool { return bytes.Count(label, label[:1]) == len(label) }
 
-// Foreign fails if the directory has labels, but none of a sample is that of the metadata. Then
+// Foreign fails if the directory has labels, but none of a sample matches the metadata. Then
 // the metadata is more likely wrong than the labels, and they must not be replaced or continued.
 func Foreign(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 	f, err := dir.open()
@@ -89,13 +92,13 @@ func Foreign(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 	s, err := f.survey(m, cost)
 	if s.foreign() {
 		return fmt.Errorf(
-			"%w: no label in %s is that of identity %s; restore the right %s, or delete the data with post reset",
+			"%w: no label in %s belongs to identity %s; restore the right %s, or delete the data with post reset",
 			ErrRefused, dir, m.NodeID, post.MetadataFile)
 	}
 	return err
 }
 
-// MostlyRight reports whether at least half of a sample of the labels are those of the metadata. Then wrong ones are
+// MostlyRight reports whether at least half of a sample of the labels match the metadata. Then wrong ones are
 // damage that Repair can fix. Unreadable labels do not count, and it fails if there are no others.
 func MostlyRight(dir Dir, m *post.Metadata, cost post.Scrypt) (bool, error) {
 	f, err := dir.open()
@@ -110,22 +113,29 @@ func MostlyRight(dir Dir, m *post.Metadata, cost post.Scrypt) (bool, error) {
 	return s.mostlyRight(), err
 }
 
-func (f *folder) survey(m *post.Metadata, cost post.Scrypt) (s survey, _ error) {
-	layout, e1 := m.Layout()
-	labeler, e2 := post.NewLabeler(cost)
-	files, e3 := f.list()
-	err := errors.Join(e1, e2, e3)
-	for i := 0; i < len(files) && err == nil; i += 1 + len(files)/surveySize {
+// survey counts the right and the wrong labels in a sample of the files.
+func (f *folder) survey(m *post.Metadata, cost post.Scrypt) (found survey, _ error) {
+	layout, layoutErr := m.Layout()
+	labeler, costErr := post.NewLabeler(cost)
+	files, listErr := f.list()
+	if err := errors.Join(layoutErr, costErr, listErr); err != nil {
+		return found, err
+	}
+	stride := 1 + len(files)/surveySize
+	for i := 0; i < len(files); i += stride {
 		file := files[i]
 		c := fileCheck{
 			name: file.name, first: layout.FirstOf(file.number), commitment: post.Commitment(m.NodeID, m.CommitmentATX),
 			labeler: labeler,
 		}
-		err = s.add(f, &c, file.size/post.LabelSize)
+		if err := found.add(f, &c, file.size/post.LabelSize); err != nil {
+			return found, err
+		}
 	}
-	return s, err
+	return found, nil
 }
 
+// add counts a sample of a file with so many labels.
 func (s *survey) add(dir *folder, c *fileCheck, labels uint64) error {
 	f, err := dir.open(c.name)
 	if err != nil {
@@ -133,7 +143,9 @@ func (s *survey) add(dir *folder, c *fileCheck, labels uint64) error {
 	}
 	defer dir.closeFile(f)
 	positions := onePerBlock(0, labels, 1+labels/surveySize)
-	clear(positions[:min(labels, 1)]) // the first label is the last that a power cut spoils
+	if labels > 0 {
+		positions[0] = 0 // the first label is the last that a power cut spoils
+	}
 	_, err = s.count(context.Background(), dir, c, f, positions)
 	return err
 }

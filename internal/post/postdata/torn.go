@@ -14,24 +14,36 @@ import (
 // tornLabels is the number of labels in the smallest block that a power cut spoils: 512 bytes.
 const tornLabels = 32
 
-// claim fails with an *AlteredError unless the wrong labels of file k may be overwritten: it also has right ones, or is
-// blank, or was begun behind a right file and never synced. Any other file may have labels of other data.
-func (c *fileCheck) claim(dir *folder, layout post.Layout, k, labels uint64) error {
-	var s survey
-	if err := s.add(dir, c, labels); err != nil || s.right > 0 || s.blank == s.bad() {
+// checkOverwritable fails with an *AlteredError unless the wrong labels of file k may be overwritten: it also has right
+// ones, or is blank, or was begun behind a right file and never synced. Any other file may have labels of other data.
+func (c *fileCheck) checkOverwritable(dir *folder, layout post.Layout, k, labels uint64) error {
+	var found survey
+	if err := found.add(dir, c, labels); err != nil {
 		return err
 	}
-	if k > 0 && labels < layout.InFile(k) && labels <= maxUnsynced/post.LabelSize {
-		before := *c
-		s := survey{}
-		before.name, before.first = FileName(k-1), layout.FirstOf(k-1)
-		if dir.complete(layout, k-1) && s.add(dir, &before, layout.InFile(k-1)) == nil && s.right > 0 {
-			return nil
-		}
+	if found.right > 0 || found.blank == found.bad() {
+		return nil
+	}
+	maybeNeverSynced := labels < layout.InFile(k) && labels <= maxUnsynced/post.LabelSize
+	if maybeNeverSynced && c.followsRightFile(dir, layout, k) {
+		return nil
 	}
 	return &AlteredError{
 		File: c.name, Reason: "no label of a sample is right; restore the metadata of this file, or move the file away",
 	}
+}
+
+// followsRightFile reports whether the file before file k is complete, and has right labels.
+func (c *fileCheck) followsRightFile(dir *folder, layout post.Layout, k uint64) bool {
+	if k == 0 || !dir.complete(layout, k-1) {
+		return false
+	}
+	previous := *c
+	previous.name = FileName(k - 1)
+	previous.first = layout.FirstOf(k - 1)
+	var found survey
+	err := found.add(dir, &previous, layout.InFile(k-1))
+	return err == nil && found.right > 0
 }
 
 // complete reports whether file k has at least its size.
@@ -49,11 +61,12 @@ func (s *Session) intact(ctx context.Context, f *os.File, k, labels uint64, last
 	}
 	c := &fileCheck{name: FileName(k), first: s.layout.FirstOf(k), commitment: s.commitment, labeler: s.labeler}
 	whole := labels == s.layout.InFile(k)
-	// The file after the last of a run may be of another run.
-	if whole && !last && s.folder.complete(s.layout, k+1) && c.run(ctx, s.folder, []uint64{labels - 1}) == nil {
+	// A complete next file shows that this one was synced, unless the next one belongs to another run.
+	synced := whole && !last && s.folder.complete(s.layout, k+1)
+	if synced && c.run(ctx, s.folder, []uint64{labels - 1}) == nil {
 		return labels, nil
 	}
-	if err := c.claim(s.folder, s.layout, k, labels); err != nil {
+	if err := c.checkOverwritable(s.folder, s.layout, k, labels); err != nil {
 		if _, foreign := errors.AsType[*AlteredError](err); foreign && whole {
 			err = nil // nothing is written to it, and checks report it
 		}
@@ -84,6 +97,7 @@ func (c *fileCheck) firstTorn(ctx context.Context, dir *folder, f *os.File, end 
 		return 0, err
 	}
 	label := func(pos uint64) []byte { return tail[(pos-from)*post.LabelSize:][:post.LabelSize] }
+	// A blank label is spoiled for certain. Before it, the last label of each block is compared with the computed one.
 	var positions []uint64
 	for first = from; first < end && !blank(label(first)); first++ {
 		if (first+1)%tornLabels == 0 || first+1 == end {
@@ -95,7 +109,7 @@ func (c *fileCheck) firstTorn(ctx context.Context, dir *folder, f *os.File, end 
 			return nil
 		}
 		first = pos
-		return io.EOF
+		return io.EOF // only to end the comparison
 	})
 	if errors.Is(err, io.EOF) {
 		err = nil

@@ -98,7 +98,7 @@ func TestPowerCut_IsNotAssumedForOtherLabels(t *testing.T) {
 	require.Equal(t, before, labelsIn(t, dir))
 }
 
-func TestMerge_RetainsTheGoodPartOfAFile(t *testing.T) {
+func TestMerge_KeepsTheGoodPartOfAFile(t *testing.T) {
 	source, _ := initialized(t)
 	dir, opts := initialized(t)
 	whole := labelsIn(t, dir)

@@ -36,7 +36,8 @@ const maxText = 1 << 10
 // Solve implements Solver. It waits as long as the server is busy or not available; the caller
 // verifies the solution. An error of the server, or any other status, is permanent.
 func (c *Client) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
-	for report := c.Unavailable; ; {
+	report := c.Unavailable // it is called only for the first failure
+	for {
 		status, text, err := c.get(ctx, strings.TrimSuffix(c.URL, "/")+path(&task))
 		switch {
 		case ctx.Err() != nil:
@@ -45,6 +46,7 @@ func (c *Client) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 			report(err)
 			report = nil
 		case err != nil, status == http.StatusCreated, status == http.StatusTooManyRequests:
+			// The server is unavailable, works on this task, or works on another one.
 		case status == http.StatusOK:
 			return strconv.ParseUint(text, 10, 64)
 		default:

@@ -64,7 +64,7 @@ func (h held) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 	}
 }
 
-// The responses are those of the existing service.
+// The responses match what the existing service sends.
 func TestServer_Responses(t *testing.T) {
 	solver := make(held)
 	url := start(t, solver)

@@ -20,7 +20,7 @@ type Solver interface {
 	Solve(ctx context.Context, task post.PowTask) (pow uint64, err error)
 }
 
-// maxResults is how many results a server retains. A prover needs up to 256 for a proof.
+// maxResults is how many results a server keeps. A prover needs up to 256 for a proof.
 const maxResults = 1 << 16
 
 type result struct {
@@ -62,6 +62,7 @@ func (s *server) handler() http.Handler {
 	return mux
 }
 
+// job replies with the result of a task if it has one. Otherwise it starts the task, unless it is busy with another.
 func (s *server) job(w http.ResponseWriter, r *http.Request) {
 	task, err := parseTask(r.PathValue)
 	if err != nil {
@@ -104,7 +105,7 @@ func (s *server) solve() {
 	}
 }
 
-// path is that of a task.
+// path returns the URL path of a task.
 func path(t *post.PowTask) string {
 	return fmt.Sprintf("/job/%x/%d/%x/%x", t.NodeID[:], t.Group, t.Challenge, t.Difficulty)
 }

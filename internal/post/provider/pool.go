@@ -136,6 +136,8 @@ func (p *Pool) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
 	return p.labels(nil, job, out)
 }
 
+// labels divides a job among the devices that work. While none does, the cores compute it in small steps, so that a
+// device can take over when its delay has passed.
 func (p *Pool) labels(done <-chan struct{}, job post.LabelJob, out []byte) (post.NonceSearch, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

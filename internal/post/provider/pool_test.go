@@ -43,7 +43,7 @@ func pool(clock *time.Time, engines ...engine) *Pool {
 	return p
 }
 
-// TestPool_MatchesCPU: whichever devices fail, labels and nonce are those of the cores.
+// TestPool_MatchesCPU: whichever devices fail, labels and nonce are what the cores compute.
 func TestPool_MatchesCPU(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var now time.Time

@@ -53,8 +53,8 @@ func (w *work) cut(count uint64) part {
 	}
 	first := &w.missing[0]
 	out := part{from: first.from, count: min(count, first.count)}
-	first.from = first.from + out.count
-	first.count = first.count - out.count
+	first.from += out.count
+	first.count -= out.count
 	if first.count == 0 {
 		w.missing = w.missing[1:]
 	}
@@ -70,18 +70,7 @@ func (w *work) share(d *device, all []*device) part {
 	if len(all) == 1 {
 		return w.cut(left)
 	}
-	fraction := 1 / float64(len(all))
-	var sum float64
-	for _, other := range all {
-		sum += other.speed
-		if other.speed == 0 { // not known yet
-			sum = 0
-			break
-		}
-	}
-	if sum > 0 {
-		fraction = d.speed / sum
-	}
+	fraction := speedFraction(d, all)
 	// The smallest part is smaller for a slow device, or all others would wait for it.
 	least := uint64(float64(len(w.out)/post.LabelSize/64)*min(fraction*float64(len(all)), 1)) + 1
 	return w.cut(max(uint64(float64(left)*fraction/2), least))
@@ -108,4 +97,16 @@ func (w *work) do(e post.Engine, p part) error {
 	}
 	w.found.Merge(&found)
 	return nil
+}
+
+// speedFraction returns a device's fraction of the speed of all. They count as equal until each has been measured.
+func speedFraction(d *device, all []*device) float64 {
+	var sum float64
+	for _, other := range all {
+		if other.speed == 0 {
+			return 1 / float64(len(all))
+		}
+		sum += other.speed
+	}
+	return d.speed / sum
 }

@@ -10,7 +10,7 @@ import (
 var ErrWrong = errors.New("randomx: this librandomx computes some hashes wrongly on this processor; use the static " +
 	"program of the image smeshery, or a library with the fix for ISUB_R (see Platforms in docs/operations)")
 
-// RandomX's test vector 1f. One of its programs subtracts the constant -2^31, as those of one hash in 2^28 do.
+// RandomX's test vector 1f. One of its programs subtracts the constant -2^31, which happens in one hash of 2^28.
 const (
 	rareKey   = "7797373ea4633194640bf8d8c3b66724d6aa7bd2dc20e009df2f8f1710abe8"
 	rareInput = "1010e1eaf8cf067b37b5f0ee031ab23ed1755e090a3af4415830145853e2be3e1f6821fed84d" +

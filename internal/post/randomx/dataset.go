@@ -42,7 +42,9 @@ func (d *demand) over(now time.Time) bool { return d.level(now) <= lightRate }
 
 // build starts to build the dataset in the background, unless there is one. The caller holds l.mu.
 func (l *Lazy) build() {
-	if l.fast != nil || l.built != nil || l.closed || time.Now().Before(l.retry) {
+	begun := l.fast != nil || l.built != nil
+	allowed := !l.closed && !time.Now().Before(l.retry)
+	if begun || !allowed {
 		return
 	}
 	ctx, abort := context.WithCancel(context.Background())
@@ -66,6 +68,7 @@ func (l *Lazy) build() {
 	})
 }
 
+// finish stores the result of build, and wakes the callers that wait for the dataset.
 func (l *Lazy) finish(h *Hasher, err error, took time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -100,7 +103,8 @@ func (l *Lazy) scheduleReview() {
 
 // free closes the hashers that are no longer needed, after their running hashes. The caller holds l.mu.
 func (l *Lazy) free() {
-	if l.solvers > 0 || l.idle == 0 && !l.closed {
+	neverExpires := l.idle == 0 && !l.closed
+	if l.solvers > 0 || neverExpires {
 		return
 	}
 	now := time.Now()
@@ -111,7 +115,8 @@ func (l *Lazy) free() {
 			l.cfg.Log.Info("RandomX dataset freed", "reason", reason)
 		}
 	}
-	if l.light != nil && (l.closed || l.fast != nil || now.Sub(l.used) >= l.idle) {
+	lightIsSpare := l.closed || l.fast != nil || now.Sub(l.used) >= l.idle
+	if l.light != nil && lightIsSpare {
 		l.light.Close()
 		l.light = nil
 	}

@@ -74,7 +74,7 @@ func TestLazy_HasDatasetOnlyForBacklog(t *testing.T) {
 		light, _ := m.holds()
 		require.False(m.t, light, "the cache is freed")
 		require.True(m.t, m.verify(20, 10*time.Minute))
-		require.False(m.t, m.verify(1, 5*time.Minute), "a trickle does not retain the dataset")
+		require.False(m.t, m.verify(1, 5*time.Minute), "a trickle does not keep the dataset")
 		require.EqualValues(m.t, 1, m.builds.Load())
 		time.Sleep(4 * time.Minute)
 		require.False(m.t, m.Open())
@@ -103,7 +103,7 @@ func TestLazy_HonoursFlags(t *testing.T) {
 	})
 }
 
-func TestLazy_RetainsDatasetForSolving(t *testing.T) {
+func TestLazy_KeepsDatasetForSolving(t *testing.T) {
 	onMachine(t, Config{Mode: Fast}, func(m *machine) {
 		<-m.beginSolve()
 		time.Sleep(time.Hour)
@@ -117,11 +117,11 @@ func TestLazy_RetainsDatasetForSolving(t *testing.T) {
 	})
 }
 
-func TestSelfTest_RetainsTheCacheOnlyForLightMode(t *testing.T) {
-	for mode, retained := range map[Mode]bool{Light: true, Fast: false} {
+func TestSelfTest_KeepsTheCacheOnlyForLightMode(t *testing.T) {
+	for mode, kept := range map[Mode]bool{Light: true, Fast: false} {
 		onMachine(t, Config{Mode: mode}, func(m *machine) {
 			require.NoError(m.t, m.SelfTest())
-			require.Equal(m.t, retained, m.Open())
+			require.Equal(m.t, kept, m.Open())
 		})
 	}
 }

@@ -46,7 +46,7 @@ type Dataset uint8
 const (
 	// DatasetOnDemand builds it when many hashes are requested, and frees it afterwards.
 	DatasetOnDemand Dataset = iota
-	// DatasetAlways builds it at the first hash, and retains it.
+	// DatasetAlways builds it at the first hash, and keeps it.
 	DatasetAlways
 	// DatasetNever does not build it.
 	DatasetNever

@@ -42,6 +42,7 @@ func RecommendedFlags() (Flags, error) {
 // are ErrUnavailable, ErrMemory and ErrOtherHashes.
 func New(cfg Config) (*Hasher, error) { return newHasher(context.Background(), cfg) }
 
+// newHasher opens a hasher with the best flags that work on this machine, and tests it with a known hash.
 func newHasher(ctx context.Context, cfg Config) (*Hasher, error) {
 	lib, err := loadOnce()
 	if err != nil {
@@ -98,6 +99,7 @@ func fallbacks(requested Flags) []Flags {
 	return out
 }
 
+// open allocates the cache and the virtual machines. In mode Fast it builds the dataset, which replaces the cache.
 func open(ctx context.Context, lib *library, flags Flags, cfg Config) (*Hasher, error) {
 	h := &Hasher{lib: lib, flags: flags, count: max(cfg.VMs, 1), closed: make(chan struct{})}
 	h.solvers = min(cmp.Or(cfg.Solvers, h.count), h.count)
