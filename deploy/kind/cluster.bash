@@ -18,7 +18,7 @@ say() { printf 'kind: %(%T)T %s\n' -1 "$*"; }
 fail() { say "$*" >&2 && exit 1; }
 exists() { docker container inspect $control_plane &>/dev/null; }
 
-# That of the cluster's Kubernetes node has the right version.
+# The kubectl of the cluster's Kubernetes node has the right version.
 kubectl() { docker exec -i $control_plane kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace $HELM_NAMESPACE "$@"; }
 testnet() { kubectl exec observer-0 -- smeshery testnet "$@" --data-dir /data </dev/null; }
 
@@ -68,7 +68,7 @@ prepare_cluster() {
 		for m in $control_plane $opencl_node; do docker exec "$m" iptables -t mangle -A POSTROUTING -d 10.96.0.0/16 -j DROP; done
 	fi
 	[[ -e $KUBECONFIG ]] || fail "the cluster $cluster exists, but not its files in $state; delete it with make kind-down"
-	# For the user and for the tutorial. That of a Kubernetes node is linked statically, so it runs here, too.
+	# For the user and for the tutorial. The kubectl of a Kubernetes node is linked statically, so it runs here, too.
 	mkdir -p .build/tools
 	type -P kubectl >/dev/null || docker cp -L $control_plane:/usr/bin/kubectl .build/tools/kubectl
 	tag=$(load_images .)

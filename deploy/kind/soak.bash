@@ -81,7 +81,7 @@ scenario_servers() {
 	done
 }
 
-# toolbox [FLAG...] starts that of node-0.
+# toolbox [FLAG...] starts the toolbox of node-0.
 toolbox() { install_node node-0 "$tag" --set toolbox=true "$@" && kubectl rollout status deployment node-0-toolbox --timeout 5m; }
 
 # The commands of the guide for a database alone. The dump lacks an ATX, and the registration for the next one.

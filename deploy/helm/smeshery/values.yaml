@@ -83,7 +83,7 @@ pods:
   # Of their volumes; empty is the cluster's default. Use block storage with a file system.
   storageClass: ""
 
-# Of all pods but the chart's post-workers and those of a WorkerPool. Empty creates a class with the value 1000, so that workers are evicted first.
+# The priority class of all pods but the chart's post-workers and the pods of a WorkerPool. Empty creates a class with the value 1000, so that workers are evicted first.
 priorityClassName: ""
 
 # The pod of mode single.
@@ -101,7 +101,7 @@ services:
   consensus: {replicas: 2, resources: {requests: {cpu: 250m, memory: 3Gi}}}
   # One leader, and standbys.
   state: {replicas: 2, resources: {requests: {cpu: 50m, memory: 256Mi}}}
-  # Replicas divide the identities. Each has a volume with all keys. accessMode is that of the first volume, RELEASE-keys.
+  # Replicas divide the identities. Each has a volume with all keys. accessMode applies to the first volume, RELEASE-keys.
   activation: {replicas: 2, storage: 1Gi, accessMode: ReadWriteOnce, resources: {requests: {cpu: 500m, memory: 2560Mi}}}
   # Without state.
   api-gateway: {replicas: 2, resources: {requests: {cpu: 20m, memory: 256Mi}}}
@@ -161,7 +161,7 @@ networkServices:
     instances: {}
     # RELEASE-bootnode-NAME, on 7513.
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
-    # For its database, which grows as that of every node does.
+    # For its database, which grows like the database of every node.
     storage: 128Gi
     # For a small network. A bootnode of a large one needs what single.resources requests.
     resources: {requests: {cpu: 100m, memory: 640Mi, ephemeral-storage: 16Mi}}
@@ -293,7 +293,7 @@ nats:
 generateCredentials: true
 
 networkPolicy:
-  # Closes all ports but those of the Services above to everything outside of the release.
+  # Closes all ports to everything outside of the release, except for the ports of the Services above.
   enabled: true
   # Who may read metrics, as `from` of a NetworkPolicy.
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]

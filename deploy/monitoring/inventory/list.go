@@ -27,7 +27,7 @@ type Metric struct {
 	Buckets []float64
 }
 
-// List returns all metrics but those of the Go runtime and the operator, sorted by name. url is that of the owner of
+// List returns all metrics, sorted by name. It leaves out the Go runtime and the operator. url logs in as the owner of
 // a database with all schemas, and dir a directory for the services' files.
 func List(ctx context.Context, url, dir string) ([]Metric, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
@@ -58,7 +58,7 @@ func List(ctx context.Context, url, dir string) ([]Metric, error) {
 	return nil, fmt.Errorf("no service has handled a request: %w", context.Cause(ctx))
 }
 
-// collectors are retained, because a registry gathers only the metrics that have series.
+// collectors are kept, because a registry gathers only the metrics that have series.
 type collectors struct {
 	mu  sync.Mutex
 	all []prometheus.Collector

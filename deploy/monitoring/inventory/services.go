@@ -49,7 +49,7 @@ func startNode(ctx context.Context, url, dir string, all *collectors) (*node.Nod
 	return node.Start(ctx, cfg)
 }
 
-// registerOthers adds the metrics of a process, and those of the programs that are no services of a node.
+// registerOthers adds the metrics of a process, and of the programs that are no services of a node.
 func registerOthers(ctx context.Context, dir string, r prometheus.Registerer) (*gpuworker.Server, error) {
 	unable := telemetry.NewUnable()
 	unable.WithLabelValues(contract.ActivationService, "disk")

@@ -45,16 +45,27 @@ type response struct {
 	}
 }
 
-type group struct {
-	Rules []struct {
-		Name, Health, LastError string
-		Alerts                  []struct {
-			State  string
-			Labels struct{ Problem string }
-		}
+type group struct{ Rules []rule }
+
+type rule struct {
+	Name, Health, LastError string
+	Alerts                  []struct {
+		State  string
+		Labels struct{ Problem string }
 	}
 }
 
+// firing returns the names of the problems for which the rule fires.
+func (r *rule) firing() (names []string) {
+	for _, alert := range r.Alerts {
+		if alert.State == "firing" {
+			names = append(names, cmp.Or(alert.Labels.Problem, r.Name))
+		}
+	}
+	return names
+}
+
+// get returns the body of a reply. That includes most failures, because Prometheus explains them in the body.
 func get(ctx context.Context, address string) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
 	if err != nil {
@@ -152,21 +163,17 @@ func Rules(ctx context.Context, prometheus string) (problems []Problem, firing [
 	if err != nil {
 		return nil, nil, err
 	}
-	found := 0
+	var rules []rule
 	for _, g := range loaded.Data.Groups {
-		for _, r := range g.Rules {
-			found++
-			if r.Health == "err" {
-				problems = append(problems, Problem{r.Name, "", r.LastError})
-			}
-			for _, a := range r.Alerts {
-				if a.State == "firing" {
-					firing = append(firing, cmp.Or(a.Labels.Problem, r.Name))
-				}
-			}
-		}
+		rules = append(rules, g.Rules...)
 	}
-	if found == 0 {
+	for _, r := range rules {
+		if r.Health == "err" {
+			problems = append(problems, Problem{Where: r.Name, What: r.LastError})
+		}
+		firing = append(firing, r.firing()...)
+	}
+	if len(rules) == 0 {
 		problems = append(problems, Problem{Where: "rules", What: "Prometheus has loaded no rules"})
 	}
 	return problems, firing, nil
@@ -182,16 +189,24 @@ func Series(ctx context.Context, prometheus, selector string) (int, error) {
 func Queries(all []dashboard.Dashboard) iter.Seq2[string, string] {
 	return func(yield func(where, expr string) bool) {
 		for i := range all {
-			for _, p := range all[i].Panels {
-				if p.Panel == nil {
-					continue
-				}
-				for _, target := range p.Panel.Targets {
-					if !yield(*all[i].Title+" / "+*p.Panel.Title, target.(prometheus.Dataquery).Expr) {
-						return
-					}
-				}
+			if !yieldQueries(&all[i], yield) {
+				return
 			}
 		}
 	}
+}
+
+// yieldQueries yields the queries of one dashboard, and reports whether the caller asks for more.
+func yieldQueries(board *dashboard.Dashboard, yield func(where, expr string) bool) bool {
+	for _, p := range board.Panels {
+		if p.Panel == nil {
+			continue // a row has no queries
+		}
+		for _, target := range p.Panel.Targets {
+			if !yield(*board.Title+" / "+*p.Panel.Title, target.(prometheus.Dataquery).Expr) {
+				return false
+			}
+		}
+	}
+	return true
 }

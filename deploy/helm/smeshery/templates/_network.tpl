@@ -40,7 +40,7 @@ matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ t
 {{- toJson $out }}
 {{- end }}
 
-{{/* The configuration of a bootnode or a PoET: that of the network, with own instead of what is meant for the node. */}}
+{{/* The configuration of a bootnode or a PoET: the network's settings, with the argument own instead of what is meant for the node. */}}
 {{- define "smeshery.networkConfig" -}}
 {{- $v := .root.Values }}
 {{- $chart := dict "main" (dict "data-folder" "/data/node") "smeshery" (dict "metrics-listener" ":9090") }}

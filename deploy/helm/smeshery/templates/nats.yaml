@@ -18,7 +18,7 @@ spec:
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
       initContainers:
-        {{- /* Permissions are those of the image's release. The server gets only public keys. */}}
+        {{- /* The image's release decides the permissions. The server gets only public keys. */}}
         - name: accounts
           {{- include "smeshery.container" $c | nindent 10 }}
           command:

@@ -29,7 +29,7 @@ subjects: {{ toJson $subjects }}
 ---
 {{- $keys := include "smeshery.keyNamespace" . }}
 {{- $inKeys := dict "name" (print $name "-keys") "namespace" $keys "labels" $global.labels }}
-# RBAC cannot select Secrets by label or prefix, so those of identities have a namespace. It stays after an uninstall.
+# RBAC cannot select Secrets by label or prefix, so the Secrets of identities have a namespace of their own. It stays after an uninstall.
 apiVersion: v1
 kind: Namespace
 metadata: {{ dict "name" $keys "labels" $global.labels "annotations" (dict "helm.sh/resource-policy" "keep") | toJson }}

@@ -9,7 +9,7 @@
   {{- fail (printf "coinbase: %q, expected an address of %s, which begins with %s1; `smeshery wallet create` makes one, and a node with identities.count: 0 needs none" $v.coinbase $v.network $hrp) }}
 {{- end }}
 {{- if and (or (eq $v.network "fastnet") (and (or $split $v.networkServices.poets.instances) (eq $v.network "standalone"))) (not (dig "genesis" "genesis-time" "" $v.config)) }}
-  {{- fail (printf "config.genesis.genesis-time is missing: the preset %s has none; for a new network add --set config.genesis.genesis-time=%s, and retain that value" $v.network (dateInZone "2006-01-02T15:04:05Z" now "UTC")) }}
+  {{- fail (printf "config.genesis.genesis-time is missing: the preset %s has none; for a new network add --set config.genesis.genesis-time=%s, and keep that value" $v.network (dateInZone "2006-01-02T15:04:05Z" now "UTC")) }}
 {{- end }}
 {{- with dig "genesis" "genesis-time" "" $v.config }}
   {{- if (toDate "2006-01-02T15:04:05Z07:00" (toString .)).IsZero }}{{ fail (printf "config.genesis.genesis-time: %v, expected a time such as 2030-01-02T03:04:05Z" .) }}{{ end }}
