@@ -1,3 +1,4 @@
+-- compatible from: 0007
 -- Kinds and states of tasks get names. A cancelled task was a failed task with the error 'cancelled'.
 CREATE TYPE task_kind AS ENUM (
 	'PostInit', 'PostProve', 'K2Pow', 'PostDelete', 'PostCheck', 'PostRepair', 'PostRehearse');

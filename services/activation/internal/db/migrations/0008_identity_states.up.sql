@@ -1,3 +1,4 @@
+-- compatible from: 0008
 -- The table accepts only the names of smeshery.v1.IdentityState, so that no client meets a state without a name.
 -- NOT VALID leaves the existing rows as they are.
 ALTER TABLE steps ADD CONSTRAINT identity_state CHECK (step IN (
