@@ -25,18 +25,14 @@ const (
 type PeerMessage struct {
 	// Peer is the libp2p id of the sender; empty for local messages.
 	Peer string `json:"peer,omitzero"`
-	// Body has the bytes of the message. Handlers may retain it, but not change it.
+	// Body has the bytes of the message. Handlers may keep it, but not change it.
 	Body []byte `json:"body,omitzero"`
-	// Completes: gossip fetches what the result reports as missing, and submits the message again. Release 0.1.0 never
-	// sets it, and does that only for ATXs.
-	Completes bool `json:"completes,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *PeerMessage) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "peer"}, &m.Peer, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "body"}, &m.Body, protobuf.Bytes)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "completes"}, &m.Completes, protobuf.Bool)
 }
 
 // FetchedObject is an object that was fetched from a peer by its hash.
@@ -106,7 +102,7 @@ type GossipReply struct {
 	ListedEpoch wire.EpochID `json:"listed_epoch,omitzero"`
 	ListedATXs  uint32       `json:"listed_atxs,omitzero"`
 	// Unlisted: the node may lack ATXs of the present epoch or the one before, because peers have not listed them since
-	// it last missed gossip. Release 0.1.0 never sets it.
+	// it last missed gossip.
 	Unlisted bool `json:"unlisted,omitzero"`
 	// ClockDoubted: peers contradict the clock, or have not confirmed it since the start or since it jumped.
 	ClockDoubted bool `json:"clock_doubted,omitzero"`

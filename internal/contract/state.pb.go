@@ -74,16 +74,12 @@ func (m *OptimisticReply) Fields(c *protobuf.Coder) {
 type ProposedTransactions struct {
 	Layer        wire.LayerID         `json:"layer,omitzero"`
 	Transactions []wire.TransactionID `json:"transactions,omitzero"`
-	// AllowRaw: a transaction that is stored without a header is not missing. It is not set beside gossip of release
-	// 0.1.0, which has any bytes stored that a proposal lists.
-	AllowRaw bool `json:"allow_raw,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *ProposedTransactions) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "layer"}, &m.Layer, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "transactions", MaxCount: 1048576}, &m.Transactions, protobuf.IDs)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "allow_raw"}, &m.AllowRaw, protobuf.Bool)
 }
 
 // RevertRequest names the last layer that stays applied.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -15,7 +14,7 @@ import (
 )
 
 // proposalWorkers mostly wait for a transaction, which stores the ballots of all of them. None waits for
-// a peer, except in completeProposal.
+// a peer.
 const proposalWorkers = 128
 
 // subscribe joins the queue groups of everything that a leader serves. A full queue
@@ -60,25 +59,7 @@ func (t *leadership) proposal(ctx context.Context, m contract.PeerMessage) (vali
 		return validation.Result{Action: validation.Ignore, Rule: "not_listening"}, nil
 	}
 	t.awaitLayer(ctx, m.Body)
-	if !m.Completes {
-		return t.completeProposal(ctx, m)
-	}
 	return t.engine.GossipedProposal(ctx, t.proposals, m)
-}
-
-// completeProposal fetches what a proposal lacks, because gossip of release 0.1.0 does not. Remove it after the next
-// release. PeerMessage.Completes and ProposedTransactions.AllowRaw must be set for one release more.
-func (t *leadership) completeProposal(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
-	for lacked := (validation.Missing{}); ; {
-		r, err := t.engine.GossipedProposal(ctx, t.proposals, m)
-		if err != nil || len(r.Missing) == 0 || r.Missing[0] == lacked {
-			return r, err
-		}
-		lacked = r.Missing[0] // the others are of the same kind
-		hashes := store.Column(r.Missing, func(o *validation.Missing) wire.Hash32 { return o.Hash })
-		request := contract.FetchRequest{Hashes: hashes, Peers: []string{m.Peer}}
-		_, _ = bus.Request(ctx, t.deps.Bus, contract.Fetch(lacked.Hint), request) // the next result shows a failure
-	}
 }
 
 // maxEarly is for how long a proposal waits for its layer: a peer's clock may be ahead, and gossip

@@ -1,7 +1,6 @@
 package consensus_test
 
 import (
-	"context"
 	"crypto/ed25519"
 	"fmt"
 	"testing"
@@ -68,7 +67,7 @@ func TestProposal_ReportsDependencies(t *testing.T) {
 	body := codec.MustEncode(remote)
 	validate := func(body []byte) validation.Result {
 		j, err := bus.Request(t.Context(), n.gossip, contract.GossipIn(contract.TopicProposal),
-			contract.PeerMessage{Peer: "12D3", Body: body, Completes: true})
+			contract.PeerMessage{Peer: "12D3", Body: body})
 		require.NoError(t, err)
 		return j
 	}
@@ -93,48 +92,6 @@ func TestProposal_ReportsDependencies(t *testing.T) {
 	n.await("deleted proposals", func() bool {
 		return !n.query("SELECT FROM consensus.proposals WHERE blob = $1", body)
 	})
-	n.end(p)
-}
-
-func TestProposal_IsCompletedForOldGossip(t *testing.T) {
-	n := newLiveNet(t, liveParams(), 1)
-	n.activate(2)
-	p := n.run("a")
-	n.awaitLeader(p)
-	layer := n.genesis + 1
-	n.move(n.start(layer), p)
-	n.await("proposal", func() bool { return n.count(contract.TopicProposal) == 1 })
-	local := new(wire.Proposal)
-	n.mu.Lock()
-	require.NoError(t, codec.Decode(n.bodies[contract.TopicProposal][0], local))
-	n.mu.Unlock()
-	remote, set := remoteProposal(n, local)
-	kinds := make(chan wire.Hint, 16)
-	for _, kind := range []wire.Hint{wire.HintATX, wire.HintActiveSet} {
-		_, err := bus.Serve(n.ctx, n.gossip, contract.Fetch(kind), bus.Queue{Length: 4},
-			func(context.Context, contract.FetchRequest) (contract.FetchReply, error) {
-				kinds <- kind
-				if kind == wire.HintActiveSet {
-					n.storeSet(set.Set)
-				} else if len(kinds) > 1 {
-					n.addATX(activation.ATX{
-						ID: remote.AtxID, PublishEpoch: 1, Node: remote.SmesherID, Weight: 100, Ticks: 10, VRFNonce: 3,
-					})
-				}
-				return contract.FetchReply{}, nil
-			})
-		require.NoError(t, err)
-	}
-	expect := func(completes bool, action validation.Action, fetches int) {
-		r, err := bus.Request(t.Context(), n.gossip, contract.GossipIn(contract.TopicProposal),
-			contract.PeerMessage{Peer: "12D3", Body: codec.MustEncode(remote), Completes: completes})
-		require.NoError(t, err)
-		require.Equal(t, action, r.Action, "%s %s", r.Rule, r.Detail)
-		require.Len(t, kinds, fetches)
-	}
-	expect(true, validation.Ignore, 0)
-	expect(false, validation.Ignore, 1) // no peer has the ATX yet
-	expect(false, validation.Accept, 3)
 	n.end(p)
 }
 

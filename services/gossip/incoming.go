@@ -31,7 +31,6 @@ func (s *Service) validate(
 	}
 	complete := submit
 	if topic == contract.TopicATX || topic == contract.TopicProposal {
-		m.Completes = true
 		complete = func() (validation.Result, error) {
 			ctx, cancel := context.WithTimeout(ctx, completeTimeout)
 			defer cancel()

@@ -95,10 +95,7 @@ func TestValidate_FetchesWhatAnATXRefersTo(t *testing.T) {
 	var stored atomic.Bool
 	_, err := bus.Serve(t.Context(), activation, contract.GossipIn(contract.TopicATX),
 		bus.Queue{Length: 9},
-		func(_ context.Context, m contract.PeerMessage) (validation.Result, error) {
-			if !m.Completes {
-				return validation.Result{}, errors.New("the owner takes this gossip for an old one")
-			}
+		func(context.Context, contract.PeerMessage) (validation.Result, error) {
 			if stored.Load() {
 				return validation.Result{Action: validation.Accept}, nil
 			}

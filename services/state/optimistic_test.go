@@ -48,12 +48,7 @@ func TestExecuteOptimistic_MakesTheBlock(t *testing.T) {
 		Layer: first, Transactions: proposed.TxIDs,
 	})
 	require.NoError(t, err)
-	require.Equal(t, []wire.TransactionID{txID(unspawned)}, links.Transactions, "gossip of 0.1.0 may have fetched it")
-	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
-		Layer: first, Transactions: proposed.TxIDs, AllowRaw: true, // stored ones are not validated again
-	})
-	require.NoError(t, err)
-	require.Empty(t, links.Transactions)
+	require.Empty(t, links.Transactions, "stored transactions are not validated again")
 	require.Empty(t, w.selected(first+2, 10), "a proposal lists it")
 
 	gap := proposed.InnerBlock

@@ -76,7 +76,7 @@ func TestEngine_IgnoresAProposalWithUnavailableTransactions(t *testing.T) {
 	ballot := one[[]byte](w, "SELECT blob FROM consensus.ballots WHERE id = $1", s.first[:])
 	require.NoError(t, codec.Decode(ballot, &p.Ballot))
 	p.Signature = w.sign(s, signing.Proposal, p.SignedBytes())
-	message := contract.PeerMessage{Peer: "peer", Body: codec.MustEncode(p), Completes: true}
+	message := contract.PeerMessage{Peer: "peer", Body: codec.MustEncode(p)}
 	expect := func(action validation.Action, why string) {
 		r, err := w.engine.GossipedProposal(t.Context(), w.proposals, message)
 		require.Equal(t, action, r.Action, "%s: %s %s %v", why, r.Rule, r.Detail, err)
@@ -88,16 +88,11 @@ func TestEngine_IgnoresAProposalWithUnavailableTransactions(t *testing.T) {
 
 	missing, q := p.TxIDs, bus.Queue{Length: 4}
 	serve(w, w.connect(contract.StateService), q, contract.LinkProposal(),
-		func(_ context.Context, r contract.ProposedTransactions) (contract.SelectReply, error) {
-			if !r.AllowRaw {
-				return contract.SelectReply{Transactions: r.Transactions}, nil
-			}
+		func(context.Context, contract.ProposedTransactions) (contract.SelectReply, error) {
 			return contract.SelectReply{Transactions: missing}, nil
 		})
 	expect(validation.Ignore, "the transaction is missing")
-	missing, message.Completes = nil, false
-	expect(validation.Ignore, "gossip of 0.1.0 has fetched bytes without a header")
-	message.Completes = true
+	missing = nil
 	expect(validation.Accept, "the transaction is fetched")
 }
 

@@ -32,7 +32,6 @@ func (e *Engine) GossipedProposal(
 	ctx context.Context, proposals ProposalStore, m contract.PeerMessage,
 ) (validation.Result, error) {
 	c := newProposalCase(ctx, e, proposals, m.Body)
-	c.oldGossip = m.Peer != "" && !m.Completes
 	_, err := e.validator.Gossip(c, m.Body)
 	return c.result(err)
 }
@@ -68,7 +67,6 @@ type proposalCase struct {
 	proposals ProposalStore
 	raw       []byte // the proposal as it arrived
 	layer     wire.LayerID
-	oldGossip bool // it came through gossip of release 0.1.0
 }
 
 func newProposalCase(ctx context.Context, e *Engine, proposals ProposalStore, raw []byte) *proposalCase {
@@ -91,7 +89,7 @@ func (c *proposalCase) ObtainTxs(ids []wire.TransactionID) error {
 		return nil
 	}
 	reply, err := bus.Request(c.ctx, c.engine.deps.Bus, contract.LinkProposal(),
-		contract.ProposedTransactions{Layer: c.layer, Transactions: ids, AllowRaw: !c.oldGossip})
+		contract.ProposedTransactions{Layer: c.layer, Transactions: ids})
 	if err != nil {
 		c.failure = fmt.Errorf("link transactions: %w", err)
 		return c.failure

@@ -231,7 +231,7 @@ func (t *Transactions) store(ctx context.Context, b *batch) error {
 	return nil
 }
 
-// Missing returns the transactions of a proposal that are not stored. With AllowRaw, one that was stored for a block
+// Missing returns the transactions of a proposal that are not stored. A transaction that was stored for a block
 // is not validated again, as in the whole network (spec 08 §6.4).
 func (t *Transactions) Missing(ctx context.Context, r contract.ProposedTransactions) ([]wire.TransactionID, error) {
 	known, err := db.KnownTransactions(ctx, t.DB, r.Transactions)
@@ -240,7 +240,7 @@ func (t *Transactions) Missing(ctx context.Context, r contract.ProposedTransacti
 	}
 	var missing []wire.TransactionID
 	for _, id := range r.Transactions {
-		if stored := known[id].Stored; stored == mempool.Absent || stored == mempool.Raw && !r.AllowRaw {
+		if known[id].Stored == mempool.Absent {
 			missing = append(missing, id)
 		}
 	}
