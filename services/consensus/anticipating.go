@@ -6,9 +6,9 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
-// anticipating does the slow work of later layers after the duties of each layer, until ctx ends.
+// runAnticipation does the slow work of later layers after the duties of each layer, until ctx ends.
 // What it has not done in time is done by the duty that needs it.
-func (t *leadership) anticipating(ctx context.Context) {
+func (t *leadership) runAnticipation(ctx context.Context) {
 	for t.idle.Sleep(ctx, actor.Never) == nil {
 		if t.synced.Load() {
 			t.duty(ctx, t.calendar.LayerAt(t.clock.Now()), "anticipating", t.engine.Anticipate)

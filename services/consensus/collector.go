@@ -89,7 +89,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	if e == nil {
 		return
 	}
-	st := e.Progress.Status()
+	st := e.Status()
 	put(c.processed, float64(st.Processed))
 	put(c.verified, float64(st.Verified))
 	put(c.inState, float64(st.InState))

@@ -88,7 +88,8 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if cfg.Network.LayersPerEpoch == 0 || cfg.Network.LayerDuration <= 0 {
 		problems = append(problems, errors.New("network: layers per epoch and layer duration must be set"))
 	}
-	if deps.DB == nil || deps.Bus == nil || deps.Log == nil || deps.Now == nil {
+	incomplete := deps.DB == nil || deps.Bus == nil || deps.Log == nil || deps.Now == nil
+	if incomplete {
 		problems = append(problems, errors.New("deps: DB, Bus, Log and Now are required"))
 	}
 	if cfg.Standalone && !cfg.Live {
@@ -133,7 +134,7 @@ func (s *Service) Ready() error {
 	return s.deps.Bus.Ready()
 }
 
-// Degraded returns how far this process is behind the clock, if it leads and is. A
+// Degraded returns an error if this process leads and has fallen behind the clock. A
 // network that produces no blocks, or does not decide about them, is no error: another
 // process would not do better, and metrics show it.
 func (s *Service) Degraded() error {
@@ -142,12 +143,12 @@ func (s *Service) Degraded() error {
 		return nil
 	}
 	// Hare may decide a layer for zdist layers, and the last one is being processed.
-	st := e.Progress.Status()
+	st := e.Status()
 	slack := wire.LayerID(s.cfg.Network.Tortoise.Zdist) + 2
 	switch {
 	case st.Processed+slack < st.Current:
 		return fmt.Errorf("behind the clock: layer %d of %d is processed", st.Processed, st.Current)
-	case e.Progress.Behind() && st.InState+slack < st.Current:
+	case e.Behind() && st.InState+slack < st.Current:
 		return fmt.Errorf("state is behind: layer %d of %d is applied", st.InState, st.Current)
 	}
 	return nil
@@ -199,7 +200,7 @@ func (s *Service) open(ctx context.Context, deps engine.Deps) (*engine.Engine, e
 	if err != nil {
 		return nil, err
 	}
-	st := e.Progress.Status()
+	st := e.Status()
 	s.deps.Log.Info("consensus recovered", "processed", st.Processed, "in_state", st.InState,
 		telemetry.KeyTook, time.Since(began))
 	return e, nil

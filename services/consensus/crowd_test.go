@@ -132,7 +132,7 @@ func (w *world) postgresSeconds() (sum float64) {
 }
 
 // BenchmarkLayer measures a layer of mainnet from its proposals to its certificate. The CPU time includes
-// the bus and the senders; that of Postgres is apart. Run it with -benchtime 1x.
+// the bus and the senders; the time of Postgres is not included. Run it with -benchtime 1x.
 func BenchmarkLayer(b *testing.B) {
 	for _, c := range []struct{ proposals, txs, parallel int }{
 		{1340, 0, 4}, {1340, 0, 16}, {1340, 700, 16}, {wire.MaxHareProposals - 1, 0, 16},

@@ -8,6 +8,11 @@
 //
 // A live service takes part in the network while it holds the lease, and is a standby
 // otherwise (election.go, leadership.go). Its duties in each layer are in duties.go.
+//
+// Identities send proposals at the start of a layer. Hare agrees on some of them from its preround on, and these make
+// the layer's block. A layer is processed when the tortoise has counted its votes, and applied when the state service
+// has executed its block. The engine holds this state, and a leadership is all that runs during one term as the leader.
+//
 // Invariants:
 //   - Every write of a leader checks the lease's term.
 //   - The duties of a layer are done once, in the order of the clock. No proposal is built

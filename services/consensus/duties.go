@@ -29,7 +29,7 @@ func newDuties(r prometheus.Registerer) *duties {
 	d := &duties{
 		layer: metric.Gauge(r, prefix+"current_layer", "The last layer whose duties were started."),
 		missed: metric.Counter(r, prefix+"layers_missed_total",
-			"Layers without duties, because those of an earlier layer still ran or the clock jumped."),
+			"Layers without duties, because an earlier layer's duties still ran or the clock jumped."),
 		synced: metric.Gauge(r, prefix+"synced", "1 while the node is synced and takes part."),
 		refused: metric.GaugeVec(r, prefix+"refused_weight_ratio",
 			"Share of the network's weight that was refused in the last six layers, with the main rule.", "rule"),
@@ -63,9 +63,9 @@ func (t *leadership) begin(ctx context.Context) {
 	t.idle.Notify()
 }
 
-// layers does the duties of each layer at its start, and prepares epochs before they
+// runLayers does the duties of each layer at its start, and prepares epochs before they
 // begin.
-func (t *leadership) layers(ctx context.Context, next wire.LayerID) error {
+func (t *leadership) runLayers(ctx context.Context, next wire.LayerID) error {
 	for ctx.Err() == nil {
 		if at, epoch := t.preparation(next); at.Before(t.calendar.Start(next)) {
 			if !t.await(ctx, at) {
@@ -81,7 +81,7 @@ func (t *leadership) layers(ctx context.Context, next wire.LayerID) error {
 			continue // the clock was set back
 		}
 		t.metrics.duties.missed.Add(float64(current - next))
-		t.layer(ctx, current)
+		t.doLayerDuties(ctx, current)
 		next = current + 1
 	}
 	return nil
@@ -141,9 +141,9 @@ func (t *leadership) awaitTrust(ctx context.Context, layer wire.LayerID) bool {
 	return true
 }
 
-// layer does a layer's duties in their order. The failure of one does not stop those
+// doLayerDuties does a layer's duties in their order. The failure of one does not stop those
 // after it.
-func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
+func (t *leadership) doLayerDuties(ctx context.Context, layer wire.LayerID) {
 	if err := bus.Notify(t.deps.Bus, contract.LayerTick(), contract.Tick{Layer: layer}); err != nil {
 		t.deps.Log.Warn("publishing layer tick failed", telemetry.KeyLayer, layer, telemetry.KeyErr, err)
 	}
@@ -177,6 +177,7 @@ func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
 	t.idle.Notify()
 }
 
+// duty runs and times one duty. A failure is only counted and logged, so that the other duties still run.
 func (t *leadership) duty(ctx context.Context, layer wire.LayerID, name string, f func(context.Context) error) {
 	began := time.Now()
 	err := f(ctx)
@@ -207,6 +208,7 @@ func (t *leadership) fallbacks(ctx context.Context, layer wire.LayerID) error {
 // maxMissed limits the missed layers that hare is started for.
 const maxMissed = 100
 
+// startHare announces a layer to hare, after the layers that were missed since the last call.
 func (t *leadership) startHare(ctx context.Context, layer wire.LayerID) error {
 	from := min(t.hareLayer+1, layer)
 	if layer > from+maxMissed {

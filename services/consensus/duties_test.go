@@ -45,11 +45,11 @@ func TestLayer_WaitsForALateRenewalUntilThePreround(t *testing.T) {
 
 		renewed := time.Now().Add(3 * time.Second)
 		l.term.Trusted = func() bool { return !time.Now().Before(renewed) }
-		require.PanicsWithValue(t, firstDuty{}, func() { l.layer(t.Context(), 0) }, "the layer was skipped")
+		require.PanicsWithValue(t, firstDuty{}, func() { l.doLayerDuties(t.Context(), 0) }, "the layer was skipped")
 		require.WithinDuration(t, renewed, time.Now(), 0)
 
 		l.term.Trusted = func() bool { return false }
-		l.layer(t.Context(), 0)
+		l.doLayerDuties(t.Context(), 0)
 		require.Equal(t, l.cfg.Network.Preround(0), time.Since(l.calendar.Start(0)))
 	})
 }

@@ -70,7 +70,7 @@ func (v *voter) join() {
 	require.Equal(v.w.t, validation.Accept, v.w.offer(wire.HintActiveSet, v.set.Hash(), set).Action)
 }
 
-// layer is the first layer after that of genesis in which the voter has a slot and
+// layer is the first layer after genesis in which the voter has a slot and
 // something to vote on.
 func (v *voter) layer() wire.LayerID {
 	for l := wire.LayerID(9); ; l++ {

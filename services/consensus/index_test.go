@@ -235,7 +235,7 @@ func TestIndex_InventedObjectsDoNotLoadTheNextEpoch(t *testing.T) {
 	require.Equal(t, 1, n.works("load_atxs"))
 }
 
-// The network does not compare the epoch of a set with that of its ballot (spec 06 §7.4).
+// The network does not compare the epoch of a set with the epoch of its ballot (spec 06 §7.4).
 func TestActiveSet_OfAnEpochThatIsNotLoadedYet(t *testing.T) {
 	params := network.Fastnet()
 	params.LayersPerEpoch = 300 // longer than the sync is ahead

@@ -46,10 +46,12 @@ func (t *leadership) join(ctx context.Context) {
 	defer t.idle.Notify()
 	defer t.due.Notify()
 	layer := t.calendar.LayerAt(t.clock.Now())
-	if layer <= t.cfg.Network.EffectiveGenesis() || !t.synced.Load() || !t.term.Trusted() {
+	takesPart := t.synced.Load() && t.term.Trusted()
+	if layer <= t.cfg.Network.EffectiveGenesis() || !takesPart {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, t.calendar.Start(layer+1).Sub(t.clock.Now())) // it has its own duties
+	// The next layer has its own duties.
+	ctx, cancel := context.WithTimeout(ctx, t.calendar.Start(layer+1).Sub(t.clock.Now()))
 	defer cancel()
 	t.duty(ctx, layer, "identities", t.refresh)
 	t.duty(ctx, layer, "follow", t.engine.Follow)

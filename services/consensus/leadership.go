@@ -79,16 +79,17 @@ type leadership struct {
 	started wire.LayerID
 	// hareLayer is the last layer that hare was started for.
 	hareLayer wire.LayerID
-	// due notifies processing of layers that may be processed.
+	// due notifies runProcessing of layers that may be processed.
 	due actor.Signal
-	// idle notifies anticipating that the duties of a layer are done.
+	// idle notifies runAnticipation that the duties of a layer are done.
 	idle actor.Signal
-	// ended notifies reviewing that a layer has.
+	// ended notifies runReviews that a layer has ended.
 	ended actor.Signal
 	// missing has blocks to fetch.
 	missing chan []wire.BlockID
 }
 
+// assemble recovers the engine, connects the parts of a leader to it, and starts to watch gossip's status.
 func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error) {
 	view := syncview.New(l.deps.Now)
 	e, err := l.open(ctx, engine.Deps{
@@ -112,7 +113,7 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 	t.proposals = hare.NewProposals(l.cfg.Network.Tortoise.Zdist, t.first-1)
 	t.worker = blocks.New(l.cfg.Network, blocks.Deps{
 		DB: term.Tables, Bus: l.deps.Bus, Engine: e, Keys: t.signer, Proposals: t.proposals, HareLayers: t.hareLayers,
-		Log: l.deps.Log, Listening: t.listening.Load, Missing: t.lacks, Metrics: l.metrics.blocks,
+		Log: l.deps.Log, Listening: t.listening.Load, Missing: t.requestBlocks, Metrics: l.metrics.blocks,
 	})
 	t.driver, err = hare.New(l.cfg.Network, hare.Deps{
 		Node: e, Oracle: e.Oracle, Keys: t.signer, Publisher: l.deps.Bus, Results: t.worker,
@@ -161,7 +162,7 @@ func (l *candidate) leadOnce(leading context.Context, term Term) error {
 	bus.DrainAll(subs)
 	background.Stop()
 	if err = errors.Join(err, background.Wait()); errors.Is(err, errRewound) {
-		return cmp.Or(t.engine.Progress.Rewind(leading), err)
+		return cmp.Or(t.engine.Rewind(leading), err)
 	}
 	return err
 }
@@ -188,12 +189,12 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	duties.Spawn(func() { updates.Run(ctx) })
 	duties.Go(func() error { return t.awaitRewind(ctx) })
 	next := t.next()
-	duties.Go(func() error { return t.layers(ctx, next) })
-	duties.Go(func() error { return t.processing(ctx) })
-	duties.Go(func() error { return t.fetching(ctx) })
-	duties.Spawn(func() { t.anticipating(ctx) })
-	duties.Spawn(func() { t.reviewing(ctx) })
-	duties.Spawn(func() { t.pruning(ctx) })
+	duties.Go(func() error { return t.runLayers(ctx, next) })
+	duties.Go(func() error { return t.runProcessing(ctx) })
+	duties.Go(func() error { return t.runBlockFetching(ctx) })
+	duties.Spawn(func() { t.runAnticipation(ctx) })
+	duties.Spawn(func() { t.runReviews(ctx) })
+	duties.Spawn(func() { t.runPruning(ctx) })
 	duties.Spawn(func() { t.witness.Run(ctx) })
 	t.candidate.Service.engine.Store(t.engine)
 	t.term.Serving(t.engine)

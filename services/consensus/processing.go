@@ -12,9 +12,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// processing processes the layers that hare did not: once it is done with a layer, or
+// runProcessing processes the layers that hare did not: once it is done with a layer, or
 // after zdist layers (spec 06 §14).
-func (t *leadership) processing(ctx context.Context) error {
+func (t *leadership) runProcessing(ctx context.Context) error {
 	for t.due.Sleep(ctx, actor.Never) == nil {
 		if err := t.process(ctx); err != nil && ctx.Err() == nil {
 			t.metrics.duties.failed.WithLabelValues("processing").Inc()
@@ -24,25 +24,31 @@ func (t *leadership) processing(ctx context.Context) error {
 	return nil
 }
 
+// process repeats the last processed layer if the state has not followed it. It then processes the past layers, up to
+// the first one that hare may still decide.
 func (t *leadership) process(ctx context.Context) error {
 	if !t.synced.Load() {
 		return nil // the syncer requests the processing of its layers
 	}
-	lost, err := t.engine.Progress.StateLost(ctx)
+	lost, err := t.engine.StateLost(ctx)
 	if err != nil {
 		return err
 	}
-	st := t.engine.Progress.Status()
-	if (lost || t.engine.Progress.Behind()) && st.Processed > t.cfg.Network.EffectiveGenesis() {
-		if err := t.processOne(ctx, st.Processed); err != nil {
+	status := t.engine.Status()
+	stateLags := lost || t.engine.Behind()
+	if stateLags && status.Processed > t.cfg.Network.EffectiveGenesis() {
+		if err := t.processOne(ctx, status.Processed); err != nil {
 			return err
 		}
 	}
 	for {
-		st := t.engine.Progress.Status()
-		layer := st.Processed + 1
-		if layer >= st.Current || t.hareLayers.Contains(layer) &&
-			uint32(st.Current-layer) < t.cfg.Network.Tortoise.Zdist {
+		status := t.engine.Status()
+		layer := status.Processed + 1
+		if layer >= status.Current {
+			return nil
+		}
+		hareMayDecide := t.hareLayers.Contains(layer) && uint32(status.Current-layer) < t.cfg.Network.Tortoise.Zdist
+		if hareMayDecide {
 			return nil
 		}
 		if err := t.processOne(ctx, layer); err != nil {
@@ -52,14 +58,14 @@ func (t *leadership) process(ctx context.Context) error {
 }
 
 func (t *leadership) processOne(ctx context.Context, layer wire.LayerID) error {
-	reply, err := t.engine.Progress.Process(ctx, layer)
-	t.lacks(reply.Missing)
+	reply, err := t.engine.Process(ctx, layer)
+	t.requestBlocks(reply.Missing)
 	return err
 }
 
-// lacks has blocks fetched that the state needs. If too many requests wait, the next layer repeats
+// requestBlocks has blocks fetched that the state needs. If too many requests wait, the next layer repeats
 // this one.
-func (t *leadership) lacks(blocks []wire.BlockID) {
+func (t *leadership) requestBlocks(blocks []wire.BlockID) {
 	if len(blocks) == 0 {
 		return
 	}
@@ -69,9 +75,9 @@ func (t *leadership) lacks(blocks []wire.BlockID) {
 	}
 }
 
-// fetching fetches missing blocks, and has their layers processed again. What is missing then waits
+// runBlockFetching fetches missing blocks, and has their layers processed again. What is missing then waits
 // for the next layer: ballots can name stored blocks with another height, which stay missing.
-func (t *leadership) fetching(ctx context.Context) error {
+func (t *leadership) runBlockFetching(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
@@ -79,7 +85,7 @@ func (t *leadership) fetching(ctx context.Context) error {
 		case blocks := <-t.missing:
 			stored, err := t.fetchBlocks(ctx, blocks)
 			if err == nil && stored {
-				_, err = t.engine.Progress.Process(ctx, t.engine.Progress.Status().Processed)
+				_, err = t.engine.Process(ctx, t.engine.Status().Processed)
 			}
 			if err != nil && ctx.Err() == nil {
 				t.deps.Log.Warn("fetching missing blocks failed; the next layer retries", telemetry.KeyErr, err)

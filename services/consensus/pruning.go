@@ -9,9 +9,12 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// pruning prunes at once and then in intervals, until ctx ends.
-func (t *leadership) pruning(ctx context.Context) {
-	for t.cfg.PruneInterval > 0 {
+// runPruning prunes at once and then in intervals, until ctx ends.
+func (t *leadership) runPruning(ctx context.Context) {
+	if t.cfg.PruneInterval <= 0 {
+		return
+	}
+	for {
 		now, err := t.view.AwaitClock(ctx)
 		if err != nil {
 			return
@@ -24,7 +27,8 @@ func (t *leadership) pruning(ctx context.Context) {
 	}
 }
 
-// prune needs no fence: the next leader would delete the same rows.
+// prune deletes old certificates, ballots, active sets and attempts. It needs no fence: the next leader would delete
+// the same rows.
 func (t *leadership) prune(ctx context.Context, current wire.LayerID) error {
 	oldest := current - min(current, wire.LayerID(t.cfg.Network.Tortoise.Hdist))
 	if err := t.term.Tables.PruneCertificates(ctx, oldest); err != nil {
@@ -40,11 +44,12 @@ func (t *leadership) prune(ctx context.Context, current wire.LayerID) error {
 	return nil
 }
 
-// pruneBallots counts from the last verified layer in the state, not from the clock, so that a node that is behind
-// retains what it has yet to count. Whatever the setting, it retains what a start reads, and one more epoch, because
-// the state can be reverted.
+// pruneBallots deletes the ballots before the last RetainEpochs epochs. It counts from the last verified layer in the
+// state, not from the clock, so that a node that is behind keeps what it has yet to count. Whatever the setting, it
+// keeps what a start reads, and one more epoch, because the state can be reverted.
 func (t *leadership) pruneBallots(ctx context.Context) error {
-	params, retain := &t.cfg.Network, wire.EpochID(t.cfg.RetainEpochs)
+	params := &t.cfg.Network
+	retain := wire.EpochID(t.cfg.RetainEpochs)
 	if retain == 0 {
 		return nil
 	}
@@ -52,7 +57,7 @@ func (t *leadership) pruneBallots(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	oldest := oldestBallots(params, min(followed, t.engine.Progress.Status().Verified), retain)
+	oldest := oldestBallots(params, min(followed, t.engine.Status().Verified), retain)
 	pruned, err := t.term.Tables.PruneBallots(ctx, params.FirstLayer(oldest))
 	if pruned && err == nil {
 		t.deps.Log.Info("ballots pruned", "before_epoch", oldest)
@@ -60,7 +65,7 @@ func (t *leadership) pruneBallots(ctx context.Context) error {
 	return err
 }
 
-// oldestBallots returns the first epoch whose ballots are retained.
+// oldestBallots returns the first epoch whose ballots are kept.
 func oldestBallots(params *network.Params, settled wire.LayerID, retain wire.EpochID) wire.EpochID {
 	votes := tortoise.ParamsOf(params, params.EffectiveGenesis())
 	current := params.Epoch(settled)

@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// oldestRows records the first layer or epoch that pruning retains.
+// oldestRows records the first layer or epoch that pruning keeps.
 type oldestRows struct {
 	db.Tables
 	certificates, attempts wire.LayerID

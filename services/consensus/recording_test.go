@@ -266,7 +266,7 @@ func TestRun_RefusesDatabaseOfAnotherNetwork(t *testing.T) {
 }
 
 // Nodes drop active sets of epochs before the previous one: a node that syncs later
-// validates ballots without them, and requires those of the last two epochs.
+// validates ballots without them, and requires the sets of the last two epochs.
 func TestBallot_ActiveSetsOfOldEpochsAreNotRequired(t *testing.T) {
 	r := readRecording(t, vectors.Recordings(t)[0])
 	r.sets = nil

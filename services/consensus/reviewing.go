@@ -13,9 +13,9 @@ import (
 // reviewedLayers is the number of layers over which the refused weight is averaged.
 const reviewedLayers = 6
 
-// reviewing reports after each layer how much weight was refused, and has the ballots fetched again that a limit has
+// runReviews reports after each layer how much weight was refused, and has the ballots fetched again that a limit has
 // delayed, until ctx ends.
-func (t *leadership) reviewing(ctx context.Context) {
+func (t *leadership) runReviews(ctx context.Context) {
 	var refused [reviewedLayers]map[proposal.Rule]float64
 	defer t.metrics.duties.refused.Reset()
 	for n := 0; t.ended.Sleep(ctx, actor.Never) == nil; n++ {
@@ -29,20 +29,20 @@ func (t *leadership) reviewing(ctx context.Context) {
 }
 
 // meanRefused returns the refused share of the weight of some layers, and the rule that caused most of it.
-func meanRefused(layers []map[proposal.Rule]float64) (main proposal.Rule, mean float64) {
+func meanRefused(layers []map[proposal.Rule]float64) (mainRule proposal.Rule, mean float64) {
 	byRule := make(map[proposal.Rule]float64)
 	for _, layer := range layers {
 		sum := 0.0
 		for rule, share := range layer {
 			sum += share
 			byRule[rule] += share
-			if byRule[rule] > byRule[main] {
-				main = rule
+			if byRule[rule] > byRule[mainRule] {
+				mainRule = rule
 			}
 		}
 		mean += min(sum, 1) / float64(len(layers)) // one layer must not decide, however lucky an identity is in it
 	}
-	return main, mean
+	return mainRule, mean
 }
 
 // fetchDelayed fetches one ballot after the other, because each set counts as the largest until it has arrived. One

@@ -14,19 +14,25 @@ var errRewound = errors.New("the clock was ahead")
 // lead does all duties until ctx ends. Hare, the beacon and the tortoise only count upwards, so it builds them again
 // after the clock was ahead.
 func (l *candidate) lead(ctx context.Context, term Term) error {
-	for ; ; term.Index = nil {
+	for {
 		if err := l.leadOnce(ctx, term); !errors.Is(err, errRewound) {
 			return err
 		}
+		term.Index = nil // the old engine has taken it over
 	}
 }
 
 // awaitRewind returns errRewound when a clock that is not doubted is behind what this leader has seen, or behind the
 // stored progress.
 func (t *leadership) awaitRewind(ctx context.Context) error {
-	for seen := t.first - 1; t.polled.Sleep(ctx, actor.Never) == nil; {
+	seen := t.first - 1
+	for t.polled.Sleep(ctx, actor.Never) == nil {
 		current := t.calendar.LayerAt(t.clock.Now())
-		if seen = max(seen, current); !t.view.Status().ClockDoubted && (seen > current+1 || t.engine.Progress.Ahead()) {
+		seen = max(seen, current)
+		if t.view.Status().ClockDoubted {
+			continue
+		}
+		if seen > current+1 || t.engine.Ahead() {
 			t.deps.Log.Warn("local clock was ahead; recovering again", telemetry.KeyLayer, current)
 			return errRewound
 		}

@@ -40,16 +40,17 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 	add(bus.Serve(ctx, c, contract.ImportLayer(), single, e.ImportLayer))
 	add(bus.Serve(ctx, c, contract.ProcessLayer(), single,
 		func(ctx context.Context, r contract.ProcessRequest) (contract.ProcessReply, error) {
-			return e.Progress.ProcessAll(ctx, cmp.Or(r.From, r.Layer), r.Layer)
+			return e.ProcessAll(ctx, cmp.Or(r.From, r.Layer), r.Layer)
 		}))
 	add(bus.Serve(ctx, c, contract.ConsensusStatus(), single,
 		func(context.Context, contract.None) (contract.ConsensusReply, error) {
-			st := e.Progress.Status()
+			st := e.Status()
 			return contract.ConsensusReply{Current: st.Current, Processed: st.Processed, Verified: st.Verified}, nil
 		}))
 	for _, rows := range []contract.Topic[contract.None]{
-		contract.NewRows(contract.ActivationService, contract.FeedATXs), contract.NewRows(contract.ActivationService,
-			contract.FeedMalicious), contract.NewRows(contract.StateService, contract.FeedBlocks),
+		contract.NewRows(contract.ActivationService, contract.FeedATXs),
+		contract.NewRows(contract.ActivationService, contract.FeedMalicious),
+		contract.NewRows(contract.StateService, contract.FeedBlocks),
 	} {
 		add(bus.Wake(ctx, c, rows, s.rows.Notify))
 	}

@@ -50,8 +50,9 @@ func (s *standby) update(ctx context.Context) error {
 }
 
 // stop returns what is loaded, once; nil if there is nothing.
-func (s *standby) stop() (index *engine.Index) {
+func (s *standby) stop() *engine.Index {
 	s.group.Stop()
-	index, s.index = s.index, nil
+	index := s.index
+	s.index = nil
 	return index
 }

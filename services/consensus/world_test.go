@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
@@ -162,9 +163,13 @@ func (w *world) at(layer wire.LayerID) {
 func (w *world) addATX(a activation.ATX) {
 	w.t.Helper()
 	w.seq++
-	w.exec("INSERT INTO activation.atxs VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)",
-		w.seq, a.ID[:], int64(a.PublishEpoch), a.Node[:], a.Coinbase[:], int64(a.Weight), int64(a.BaseHeight),
-		int64(a.Ticks), int64(a.VRFNonce), a.Received)
+	w.exec(`INSERT INTO activation.atxs
+		VALUES (@seq, @id, @epoch, @node, @coinbase, @weight, @base_height, @ticks, @nonce, @received)`,
+		pgx.StrictNamedArgs{
+			"seq": w.seq, "id": a.ID[:], "epoch": int64(a.PublishEpoch), "node": a.Node[:], "coinbase": a.Coinbase[:],
+			"weight": int64(a.Weight), "base_height": int64(a.BaseHeight), "ticks": int64(a.Ticks),
+			"nonce": int64(a.VRFNonce), "received": a.Received,
+		})
 }
 
 func (w *world) addBlock(blob []byte) {
@@ -173,8 +178,10 @@ func (w *world) addBlock(blob []byte) {
 	require.NoError(w.t, codec.Decode(blob, &b))
 	id := b.ID()
 	w.seq++
-	w.exec("INSERT INTO state.blocks VALUES ($1, $2, $3, $4, $5) ON CONFLICT (id) DO NOTHING", w.seq, id[:],
-		int64(b.LayerIndex), int64(b.TickHeight), blob)
+	w.exec("INSERT INTO state.blocks VALUES (@seq, @id, @layer, @height, @blob) ON CONFLICT (id) DO NOTHING",
+		pgx.StrictNamedArgs{
+			"seq": w.seq, "id": id[:], "layer": int64(b.LayerIndex), "height": int64(b.TickHeight), "blob": blob,
+		})
 }
 
 func (w *world) offer(kind wire.Hint, hash wire.Hash32, body []byte) validation.Result {

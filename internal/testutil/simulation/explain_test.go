@@ -17,7 +17,7 @@ func (w *network) explain() {
 			continue
 		}
 		status, _ := n.running.status.Latest()
-		w.t.Logf("%v: %+v, synced %t", n, n.running.engine.Load().Progress.Status(), status.Synced)
+		w.t.Logf("%v: %+v, synced %t", n, n.running.engine.Load().Status(), status.Synced)
 		if behind == nil || n.verified() < behind.verified() {
 			behind = n
 		}

@@ -225,7 +225,7 @@ func (p *process) notify(c *bus.Conn, feed string) {
 // verified returns the last layer that the tortoise has verified.
 func (n *node) verified() wire.LayerID {
 	if e := n.running.engine.Load(); e != nil {
-		return max(e.Progress.Status().Verified, n.net.genesis)
+		return max(e.Status().Verified, n.net.genesis)
 	}
 	return n.net.genesis
 }

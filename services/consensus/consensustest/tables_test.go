@@ -165,7 +165,7 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	return r.results
 }
 
-// The simulation is worth only as much as its tables behave like those of a node.
+// The simulation is worth only as much as its tables behave like a node's tables.
 func TestTables_MatchPostgres(t *testing.T) {
 	both := []db.Queries{db.Postgres(storetest.DB(t, db.Schema()), nil, nil), NewTables()}
 	for step := range uint64(200) {

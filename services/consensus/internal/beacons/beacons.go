@@ -94,7 +94,7 @@ type Report struct {
 	beacon.BallotReport
 }
 
-// Report counts the beacons of ballots (spec 05 §18.2). Those that they decide are stored together.
+// Report counts the beacons of ballots (spec 05 §18.2). The beacons that they decide are stored together.
 func (s *Service) Report(ctx context.Context, reports ...Report) error {
 	_, err := s.step(ctx, func(p *beacon.Protocol) (all beacon.Effects, failures error) {
 		all.WakeAt = s.wakeAt
@@ -126,23 +126,23 @@ func (s *Service) SetSync(synced, listening bool) {
 func (s *Service) Identities(ids []wire.NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := make(map[wire.NodeID]bool, len(ids))
+	current := make(map[wire.NodeID]bool, len(ids))
 	for _, id := range ids {
-		now[id] = true
+		current[id] = true
 		if !s.locals[id] {
 			s.protocol.Join(id)
 		}
 	}
 	for id := range s.locals {
-		if !now[id] {
+		if !current[id] {
 			s.protocol.Leave(id)
 		}
 	}
-	s.locals = now
+	s.locals = current
 }
 
-// step makes one call to the protocol and stores the beacons that result. The caller
-// carries out the other effects.
+// step makes one call to the protocol and stores the beacons that result, with any that could not be stored before. The
+// caller carries out the other effects.
 func (s *Service) step(
 	ctx context.Context, call func(*beacon.Protocol) (beacon.Effects, error),
 ) (beacon.Effects, error) {

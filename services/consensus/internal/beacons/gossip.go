@@ -2,6 +2,7 @@ package beacons
 
 import (
 	"context"
+	"encoding/binary"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -23,9 +24,9 @@ func Topics() []contract.GossipTopic {
 // Handle validates messages of a topic. The protocol ignores repeats.
 func (s *Service) Handle(topic contract.GossipTopic) bus.Handler[contract.PeerMessage, validation.Result] {
 	name := ""
-	for of, gossip := range topics {
+	for protocolName, gossip := range topics {
 		if gossip == topic {
-			name = of
+			name = protocolName
 		}
 	}
 	return func(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
@@ -48,8 +49,8 @@ func (s *Service) Handle(topic contract.GossipTopic) bus.Handler[contract.PeerMe
 	}
 }
 
-// Fallbacks makes the beacons that the protocol cannot: that of the first epoch with
-// ballots, and in a standalone network that of an epoch whose protocol did not run, since
+// Fallbacks makes the beacons that the protocol cannot: for the first epoch with
+// ballots, and in a standalone network for an epoch whose protocol did not run, since
 // the node was down (spec 05 §18.6). It skips epochs whose beacon is known.
 func (s *Service) Fallbacks(ctx context.Context, genesis wire.Hash20, first, current wire.EpochID) error {
 	for _, epoch := range []wire.EpochID{first, current} {
@@ -59,9 +60,7 @@ func (s *Service) Fallbacks(ctx context.Context, genesis wire.Hash20, first, cur
 		value := wire.Beacon(genesis[:4])
 		if epoch != first {
 			var number [4]byte
-			for i := range number {
-				number[i] = byte(epoch >> (8 * i))
-			}
+			binary.LittleEndian.PutUint32(number[:], uint32(epoch))
 			sum := wire.Sum(genesis[:], number[:])
 			value = wire.Beacon(sum[:4])
 			s.deps.Log.Warn("beacon missing after downtime; the standalone network derives one",

@@ -125,48 +125,74 @@ func (s *Service) sign(ctx context.Context, node Participant, requests []beacon.
 	s.publish(ctx, node, messages)
 }
 
-// collect returns the signatures of each request; nil if any of them is missing.
+// collect returns the signatures or VRF proofs of each request's messages; nil if any of them is missing.
 func collect(ctx context.Context, signer Signer, requests []beacon.Request) [][][]byte {
-	var proofs []contract.VRFItem
-	var votes []contract.SignItem
-	for _, r := range requests {
-		for _, m := range r.Messages {
-			if domain, vote := domainOf(r.Kind); vote {
-				votes = append(votes, contract.SignItem{NodeID: r.Node, Domain: uint8(domain), Body: m})
-			} else {
-				proofs = append(proofs, contract.VRFItem{NodeID: r.Node, Message: m})
-			}
-		}
-	}
-	var proved []contract.VRFResult
-	var signed []contract.SignResult
-	if len(proofs) > 0 {
-		proved = signer.Prove(ctx, proofs)
-	}
-	if len(votes) > 0 {
-		signed = signer.Sign(ctx, votes)
-	}
+	proofs := requestProofs(ctx, signer, requests)
+	signatures := requestSignatures(ctx, signer, requests)
 	out := make([][][]byte, len(requests))
-	for i, r := range requests {
-		all := make([][]byte, 0, len(r.Messages))
-		for range r.Messages {
-			if _, vote := domainOf(r.Kind); vote {
-				if signed[0].Outcome == contract.Signed {
-					all = append(all, signed[0].Signature[:])
-				}
-				signed = signed[1:]
-			} else {
-				if proved[0].Outcome == contract.Signed {
-					all = append(all, proved[0].Proof[:])
-				}
-				proved = proved[1:]
-			}
+	for i, request := range requests {
+		results := proofs[i]
+		if _, vote := domainOf(request.Kind); vote {
+			results = signatures[i]
 		}
-		if len(all) == len(r.Messages) {
-			out[i] = all
+		if len(results) == len(request.Messages) {
+			out[i] = append([][]byte{}, results...) // not nil, even for a request without messages
 		}
 	}
 	return out
+}
+
+// requestProofs requests the VRF proofs for proposals and weak coins in one batch. It returns the proofs that were
+// made, by the index of their request.
+func requestProofs(ctx context.Context, signer Signer, requests []beacon.Request) map[int][][]byte {
+	var items []contract.VRFItem
+	var requestOf []int // parallel to items
+	for i, request := range requests {
+		if _, vote := domainOf(request.Kind); vote {
+			continue
+		}
+		for _, message := range request.Messages {
+			items = append(items, contract.VRFItem{NodeID: request.Node, Message: message})
+			requestOf = append(requestOf, i)
+		}
+	}
+	if len(items) == 0 {
+		return nil
+	}
+	proofs := make(map[int][][]byte)
+	for i, result := range signer.Prove(ctx, items) {
+		if result.Outcome == contract.Signed {
+			proofs[requestOf[i]] = append(proofs[requestOf[i]], result.Proof[:])
+		}
+	}
+	return proofs
+}
+
+// requestSignatures requests the signatures for votes in one batch. It returns the signatures that were made, by the
+// index of their request.
+func requestSignatures(ctx context.Context, signer Signer, requests []beacon.Request) map[int][][]byte {
+	var items []contract.SignItem
+	var requestOf []int // parallel to items
+	for i, request := range requests {
+		domain, vote := domainOf(request.Kind)
+		if !vote {
+			continue
+		}
+		for _, message := range request.Messages {
+			items = append(items, contract.SignItem{NodeID: request.Node, Domain: uint8(domain), Body: message})
+			requestOf = append(requestOf, i)
+		}
+	}
+	if len(items) == 0 {
+		return nil
+	}
+	signatures := make(map[int][][]byte)
+	for i, result := range signer.Sign(ctx, items) {
+		if result.Outcome == contract.Signed {
+			signatures[requestOf[i]] = append(signatures[requestOf[i]], result.Signature[:])
+		}
+	}
+	return signatures
 }
 
 // domainOf returns the domain of a vote. Proposals and weak coins are VRF proofs, which
@@ -177,11 +203,12 @@ func domainOf(k beacon.Kind) (domain signing.Domain, vote bool) {
 		return signing.BeaconFirst, true
 	case beacon.SignVote:
 		return signing.BeaconFollowup, true
+	default:
+		return 0, false
 	}
-	return 0, false
 }
 
-// topics maps the protocol's topics to those of gossip.
+// topics maps the protocol's topics to the topics of gossip.
 var topics = map[string]contract.GossipTopic{
 	beacon.TopicProposal:  contract.TopicBeaconProposal,
 	beacon.TopicFirstVote: contract.TopicBeaconFirstVotes,
@@ -189,6 +216,7 @@ var topics = map[string]contract.GossipTopic{
 	beacon.TopicWeakCoin:  contract.TopicWeakCoin,
 }
 
+// publish sends messages to gossip, with their hashes as IDs. A failure is only logged, and costs a vote.
 func (s *Service) publish(ctx context.Context, node Participant, messages []beacon.Message) {
 	stored := make([]bus.StreamMessage, 0, len(messages))
 	for _, m := range messages {

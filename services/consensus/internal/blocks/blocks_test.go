@@ -62,7 +62,7 @@ func TestWorker_EmptyOutput(t *testing.T) {
 	id, c := w.certified(layer)
 	require.Zero(t, id)
 	require.NotEmpty(t, c.Signatures)
-	require.Equal(t, layer, w.engine.Progress.Status().Processed)
+	require.Equal(t, layer, w.engine.Status().Processed)
 	require.Equal(t, 1, w.approved())
 }
 
@@ -85,7 +85,7 @@ func TestWorker_OptimisticExecution(t *testing.T) {
 	require.Empty(t, w.reverted)
 	id, _ := w.certified(layer)
 	require.Equal(t, made.ID(), id)
-	require.Equal(t, layer, w.engine.Progress.Status().InState)
+	require.Equal(t, layer, w.engine.Status().InState)
 	require.NotZero(t, w.hash(layer))
 	require.Equal(t, 2, w.events("proposal"), "both proposals are this node's")
 	require.Equal(t, 1, w.approved())
@@ -246,7 +246,7 @@ func TestEngine_AdoptsExecutedBlockAfterCrash(t *testing.T) {
 	require.NoError(t, w.storeBlock(t.Context(), b))
 	w.exec("INSERT INTO state.layers VALUES ($1, $2, NULL)", int64(layer), id[:])
 	w.start()
-	_, err := w.engine.Progress.Process(t.Context(), layer)
+	_, err := w.engine.Process(t.Context(), layer)
 	require.NoError(t, err)
 	require.Empty(t, w.reverted)
 	require.Equal(t, id, w.applied(layer))
@@ -334,7 +334,7 @@ func TestEngine_LocalOutputOverridesCertificate(t *testing.T) {
 	}}
 	id, err := w.engine.AdoptOutput(t.Context(), layer, local, nil)
 	require.NoError(t, err)
-	_, err = w.engine.Progress.Process(t.Context(), layer)
+	_, err = w.engine.Process(t.Context(), layer)
 	require.NoError(t, err)
 	require.Equal(t, id, w.applied(layer))
 }
@@ -351,7 +351,7 @@ func TestEngine_CertificateWaitsForItsBlock(t *testing.T) {
 			},
 		}}
 		w.importLayer(contract.LayerData{Layer: layer, Certificate: w.certificate(layer, fetched.ID())})
-		_, err := w.engine.Progress.Process(t.Context(), layer)
+		_, err := w.engine.Process(t.Context(), layer)
 		require.NoError(t, err)
 		if restart {
 			w.stop()
@@ -359,7 +359,7 @@ func TestEngine_CertificateWaitsForItsBlock(t *testing.T) {
 		}
 
 		require.NoError(t, w.storeBlock(t.Context(), fetched))
-		reply, err := w.engine.Progress.Process(t.Context(), layer)
+		reply, err := w.engine.Process(t.Context(), layer)
 		require.NoError(t, err)
 		require.Equal(t, layer, reply.InState, "restart: %t", restart)
 		require.Equal(t, fetched.ID(), w.applied(layer), "restart: %t", restart)
@@ -376,7 +376,7 @@ func TestEngine_SecondCertificateEmptiesTheLayer(t *testing.T) {
 	w.settled(layer)
 	require.NotZero(t, w.applied(layer))
 	w.importLayer(contract.LayerData{Layer: layer, Certificate: w.certificate(layer, wire.BlockID{9})})
-	_, err := w.engine.Progress.Process(t.Context(), layer)
+	_, err := w.engine.Process(t.Context(), layer)
 	require.NoError(t, err)
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -122,13 +122,13 @@ func (w *Worker) publishCertify(ctx context.Context, messages []wire.CertifyMess
 	var outgoing []bus.StreamMessage
 	for i := range messages {
 		raw := codec.MustEncode(&messages[i])
-		j, err := w.deps.Engine.Certificates.Certify(ctx, raw)
+		result, err := w.deps.Engine.Certificates.Certify(ctx, raw)
 		if err != nil {
 			return err
 		}
-		if j.Action != validation.Accept {
+		if result.Action != validation.Accept {
 			w.deps.Log.Warn("local certify message invalid", telemetry.KeySmesher, messages[i].SmesherID,
-				telemetry.KeyReason, j.Rule, "detail", j.Detail)
+				telemetry.KeyReason, result.Rule, "detail", result.Detail)
 			continue
 		}
 		out, err := contract.GossipOut(contract.TopicCertify).Outgoing(raw)

@@ -28,7 +28,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		layers: metric.CounterVec(r, metricsName+"hare_outputs_total",
 			"Outputs of hare by the kind of block that was made; none if that failed.", "made"),
 		refused: metric.Gauge(r, metricsName+"proposals_refused_layers",
-			"Consecutive layers with proposals of this node in which hare agreed only on those of others."),
+			"Consecutive layers with proposals of this node in which hare agreed only on other proposals."),
 		certified: metric.Counter(r, metricsName+"certify_published_total",
 			"Certify messages of this node's identities that were published."),
 	}

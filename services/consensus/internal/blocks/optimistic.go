@@ -52,7 +52,8 @@ func (w *Worker) executeWaiting(ctx context.Context) error {
 // reached: votes or a certificate decided them.
 func (w *Worker) next(last wire.LayerID) (waiting, bool) {
 	for layer, p := range w.waiting {
-		if layer < last || layer == last && !p.started {
+		executedHere := layer == last && p.started
+		if layer <= last && !executedHere {
 			w.release(layer)
 		}
 	}

@@ -106,7 +106,7 @@ func (w *Worker) Notify() {
 func (w *Worker) Run(ctx context.Context) error {
 	certifying, ctx := actor.NewGroup(ctx)
 	defer certifying.Stop()
-	defer w.deps.Metrics.proposed(true) // the next leader counts for itself
+	defer w.deps.Metrics.proposed(true) // resets the count of refused layers for the next leader
 	certifying.Spawn(func() { w.certifyAll(ctx) })
 	for {
 		var poll <-chan time.Time
@@ -130,8 +130,8 @@ func (w *Worker) Run(ctx context.Context) error {
 	}
 }
 
-// handle plans a layer's block and adopts it, unless it has to be executed first.
-// Otherwise hare is done with the layer.
+// handle plans a layer's block and adopts it. A plan that has to be executed first waits instead; in all other cases
+// hare is done with the layer afterwards.
 func (w *Worker) handle(ctx context.Context, out output) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
@@ -190,7 +190,7 @@ func (w *Worker) finish(ctx context.Context, layer wire.LayerID, id wire.BlockID
 	default:
 		w.deps.Log.Warn("layer not certified: queue full", telemetry.KeyLayer, layer)
 	}
-	reply, err := w.deps.Engine.Progress.Process(ctx, layer)
+	reply, err := w.deps.Engine.Process(ctx, layer)
 	if err != nil {
 		return fmt.Errorf("process layer %d: %w", layer, err)
 	}
@@ -245,7 +245,7 @@ func (w *Worker) gather(ctx context.Context, out output) ([]hare.Accepted, error
 	return parts, nil
 }
 
-// candidates joins the proposals with their ATXs from the index.
+// candidates joins the proposals with their ATXs from the index. If an ATX is missing, it reads the feeds once.
 func (w *Worker) candidates(ctx context.Context, layer wire.LayerID, parts []hare.Accepted) ([]block.Candidate, error) {
 	epoch := w.params.Epoch(layer)
 	followed := false
@@ -271,21 +271,21 @@ func (w *Worker) candidates(ctx context.Context, layer wire.LayerID, parts []har
 	return out, nil
 }
 
-// transactions reads the transactions that have a header.
+// transactions reads the transactions that the candidates list, as far as they are stored with a header.
 func (w *Worker) transactions(
 	ctx context.Context, candidates []block.Candidate,
 ) (map[wire.TransactionID]mempool.BlockTx, error) {
 	known := make(map[wire.TransactionID]mempool.BlockTx)
 	var ids []wire.TransactionID
+	seen := make(map[wire.TransactionID]bool)
 	for i := range candidates {
 		for _, id := range candidates[i].Txs {
-			if _, seen := known[id]; !seen {
-				known[id] = mempool.BlockTx{}
+			if !seen[id] {
+				seen[id] = true
 				ids = append(ids, id)
 			}
 		}
 	}
-	clear(known)
 	if len(ids) == 0 {
 		return known, nil
 	}

@@ -42,7 +42,8 @@ func (u *Updater) fetch(ctx context.Context) {
 	}
 }
 
-// fetchEpoch continues after ATXs that no peer has, so that they do not hide the others.
+// fetchEpoch fetches the unknown ATXs of an epoch's active set, and caches those that failed, so that the next poll
+// need not read the whole set. It continues after ATXs that no peer has, so that they do not hide the others.
 func (u *Updater) fetchEpoch(ctx context.Context, epoch wire.EpochID) error {
 	set, err := u.deps.DB.BootstrapSet(ctx, epoch)
 	if err != nil {
@@ -74,8 +75,8 @@ func (u *Updater) fetchEpoch(ctx context.Context, epoch wire.EpochID) error {
 	return errUnavailable
 }
 
-// fetchUnknown appends the ids of requests that failed to lacking, until that has more than maxLacking. From then on a
-// request without a reply is an error.
+// fetchUnknown fetches the ATXs among ids that the node lacks. It appends the ids of requests that failed to lacking,
+// until that has more than maxLacking. From then on a request without a reply is an error.
 func (u *Updater) fetchUnknown(
 	ctx context.Context, epoch wire.EpochID, ids, lacking []wire.ATXID,
 ) ([]wire.ATXID, error) {
@@ -85,10 +86,12 @@ func (u *Updater) fetchUnknown(
 	}
 	for part := range slices.Chunk(unknown, atxsAtOnce) {
 		stored, err := u.deps.Fetch(ctx, part)
-		switch full := len(lacking) > maxLacking; {
+		full := len(lacking) > maxLacking
+		failed := err != nil || !stored
+		switch {
 		case full && err != nil:
 			return nil, err
-		case !full && (err != nil || !stored):
+		case !full && failed:
 			lacking = append(lacking, part...)
 		}
 	}

@@ -32,7 +32,8 @@ type failure struct {
 	retry time.Time
 }
 
-// obtain applies a document, if the server has it.
+// obtain applies a document, if the server has it. After a large download has failed, it repeats that error for a pause
+// that doubles each time.
 func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap.Suffix) (found bool, err error) {
 	name := bootstrap.Name(epoch, kind)
 	url := bootstrap.URL(u.cfg.URL, epoch, kind)
@@ -47,7 +48,9 @@ func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap
 	if u.deps.Clock.Now().Before(last.retry) {
 		return false, last.err
 	}
-	if _, known := u.deps.Beacon(epoch); !known && kind == bootstrap.BeaconOnly && u.params.Beacon.RoundsNumber > 0 {
+	_, known := u.deps.Beacon(epoch)
+	protocolFailed := !known && u.params.Beacon.RoundsNumber > 0
+	if kind == bootstrap.BeaconOnly && protocolFailed {
 		url += "?" + bootstrap.QueryMissed
 	}
 	document, size, err := u.download(ctx, url, name)
@@ -80,11 +83,11 @@ func (u *Updater) download(ctx context.Context, url, name string) (_ *bootstrap.
 	defer cancel(nil)
 	body := &progress{timer: time.AfterFunc(stepTime, func() { cancel(errStalled) })}
 	defer body.timer.Stop()
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
 	if err != nil {
 		return nil, 0, err
 	}
-	reply, err := http.DefaultClient.Do(r)
+	reply, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -94,12 +97,12 @@ func (u *Updater) download(ctx context.Context, url, name string) (_ *bootstrap.
 		return nil, 0, nil
 	}
 	body.stream = reply.Body
-	var early error
+	var earlyErr error
 	document, err := bootstrap.Read(body, u.cfg.Version, func(d *bootstrap.Document) {
 		u.mu.Lock()
 		defer u.mu.Unlock()
 		if key == nil {
-			early = u.setBeacon(ctx, d.Epoch, d.Beacon)
+			earlyErr = u.setBeacon(ctx, d.Epoch, d.Beacon)
 		}
 	})
 	if err == nil && key != nil {
@@ -107,13 +110,13 @@ func (u *Updater) download(ctx context.Context, url, name string) (_ *bootstrap.
 	}
 	switch {
 	case err == nil:
-		return document, body.size, nil // use repeats what has failed early
+		return document, body.size, nil // after an earlyErr, use sets the beacon again
 	case reply.StatusCode >= http.StatusBadRequest: // a proxy may report a dead server without a body
 		err = fmt.Errorf("status %d: %w", reply.StatusCode, err)
-	case body.size == 0 && errors.Is(err, bootstrap.ErrNotJSON):
+	case body.size == 0 && errors.Is(err, bootstrap.ErrNotJSON): // an empty response means no document
 		return nil, 0, nil
 	}
-	return nil, body.size, errors.Join(err, early)
+	return nil, body.size, errors.Join(err, earlyErr)
 }
 
 // progress is a response that restarts a timer after each stepBytes.

@@ -63,7 +63,7 @@ type Updater struct {
 	// applied are the documents that this updater has applied, and beacons what it has set.
 	applied map[string]bool
 	beacons map[wire.EpochID]wire.Beacon
-	// failures are those of large documents.
+	// failures has the last failure of each large document.
 	failures map[string]failure
 	// missing are the epochs with an active set whose ATXs are not all stored yet.
 	missing map[wire.EpochID]bool
@@ -91,7 +91,8 @@ func (u *Updater) Run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer u.deps.FailedPolls.Set(0)
-	for failed := 0; ; {
+	failed := 0 // polls in a row
+	for {
 		err := u.Poll(ctx)
 		if ctx.Err() != nil {
 			return
@@ -144,8 +145,9 @@ func (u *Updater) Poll(ctx context.Context) error {
 	return errors.Join(append(errs, err)...)
 }
 
-// job starts work, unless that of an earlier poll has not been reported. A later poll returns the error of work that
-// takes longer than the patience. Until then the last result stands, or a server that hangs would seem to recover.
+// job starts work, unless an earlier poll has started it and its result was not returned yet. A later poll returns the
+// error of work that takes longer than the patience. Until then the last result stands, or a server that hangs would
+// seem to recover.
 func (u *Updater) job(name string, work func() error) error {
 	done := u.jobs[name]
 	patience := time.Duration(0)
@@ -155,7 +157,7 @@ func (u *Updater) job(name string, work func() error) error {
 		u.jobs[name] = done
 		u.working.Spawn(func() { done <- actor.Safely(work) })
 	}
-	if len(done) > 0 {
+	if len(done) > 0 { // a result that is ready must not lose the select to a timeout of zero
 		patience = u.patience
 	}
 	select {
@@ -169,13 +171,13 @@ func (u *Updater) job(name string, work func() error) error {
 
 // update downloads the documents about an epoch: the one with both parts, or else the two others.
 func (u *Updater) update(ctx context.Context, epoch wire.EpochID) error {
-	found, both := u.obtain(ctx, epoch, bootstrap.BeaconAndActiveSet)
+	found, errBoth := u.obtain(ctx, epoch, bootstrap.BeaconAndActiveSet)
 	if found {
 		return nil
 	}
-	_, beacon := u.obtain(ctx, epoch, bootstrap.BeaconOnly)
-	_, set := u.obtain(ctx, epoch, bootstrap.ActiveSetOnly)
-	return errors.Join(both, beacon, set)
+	_, errBeacon := u.obtain(ctx, epoch, bootstrap.BeaconOnly)
+	_, errSet := u.obtain(ctx, epoch, bootstrap.ActiveSetOnly)
+	return errors.Join(errBoth, errBeacon, errSet)
 }
 
 // store stores a downloaded document, and applies it.

@@ -22,8 +22,8 @@ const (
 	minUnused = unusedOfPeer / 256
 )
 
-// ErrOtherIDs is that a stream does not have the ids of the set, for example because it ended early.
-var ErrOtherIDs = errors.New("the ids are not those of the active set")
+// ErrOtherIDs means that a stream does not have the ids of the set, for example because it ended early.
+var ErrOtherIDs = errors.New("the ids do not match the active set")
 
 // ActiveSet describes a stored set.
 type ActiveSet struct {
@@ -36,7 +36,7 @@ type ActiveSet struct {
 // InsertActiveSet stores a set, or nothing. The stream is not read if the set is known.
 //
 // The set of a peer is unused until RetainActiveSets, and may be deleted to make room for newer ones. Without a peer
-// it is retained at once.
+// it is kept at once.
 func (q queries) InsertActiveSet(ctx context.Context, set ActiveSet, peer string, ids iter.Seq[[]wire.ATXID]) error {
 	err := store.InTx(ctx, q, func(tx pgx.Tx) error {
 		tag, err := tx.Exec(ctx, statement("insert_activeset"), set.ID, set.Epoch, set.Size, peer)
@@ -55,7 +55,8 @@ func (q queries) InsertActiveSet(ctx context.Context, set ActiveSet, peer string
 	return q.evictActiveSets(ctx)
 }
 
-// insertPieces sends only those pieces to the database that no other set has.
+// insertPieces stores the ids of a set in pieces, and fails unless they have its size and hash. A piece that another
+// set has is only linked, and not sent again.
 func insertPieces(ctx context.Context, tx pgx.Tx, set ActiveSet, ids iter.Seq[[]wire.ATXID]) error {
 	whole := setstream.NewHasher()
 	start := 0
@@ -92,8 +93,8 @@ func (q queries) deleteUnusedPieces(ctx context.Context) error {
 	return store.Exec(ctx, q, statement("delete_unused_pieces"))
 }
 
-// RetainActiveSets retains sets until their epoch and that of a ballot are pruned, and returns those that are not
-// stored.
+// RetainActiveSets keeps sets until both their own epoch and a ballot's epoch are pruned, and returns those that are
+// not stored.
 func (q queries) RetainActiveSets(
 	ctx context.Context, hashes []wire.Hash32, ballot wire.EpochID,
 ) (absent []wire.Hash32, err error) {
@@ -119,7 +120,7 @@ func (q queries) ActiveSetIDs(ctx context.Context, hash wire.Hash32, yield func(
 
 // Piece describes consecutive ids of a set. Similar sets have most pieces in common.
 type Piece struct {
-	// Hash is that of the ids.
+	// Hash is the hash of the ids.
 	Hash wire.Hash32
 	// Start is the number of the set's ids before the piece, and Size the number of those in it.
 	Start, Size int

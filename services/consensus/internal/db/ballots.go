@@ -29,12 +29,13 @@ func DecodeBallot(blob []byte) (Ballot, error) {
 
 // InsertBallots stores ballots and their digests; known ones do not change. It requires a transaction.
 func (q queries) InsertBallots(ctx context.Context, rows []Ballot) error {
-	inserted, err := store.Set[wire.BallotID](ctx, q, statement("insert_ballots"),
-		store.Column(rows, func(r *Ballot) int64 { return int64(r.Decoded.Layer) }),
-		store.Column(rows, func(r *Ballot) []byte { return r.ID[:] }),
-		store.Column(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] }),
-		store.Column(rows, func(r *Ballot) bool { return r.Decoded.EpochData != nil }),
-		store.Column(rows, func(r *Ballot) []byte { return r.Blob }))
+	inserted, err := store.Set[wire.BallotID](ctx, q, statement("insert_ballots"), pgx.StrictNamedArgs{
+		"layers": store.Column(rows, func(r *Ballot) int64 { return int64(r.Decoded.Layer) }),
+		"ids":    store.Column(rows, func(r *Ballot) []byte { return r.ID[:] }),
+		"atxs":   store.Column(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] }),
+		"first":  store.Column(rows, func(r *Ballot) bool { return r.Decoded.EpochData != nil }),
+		"blobs":  store.Column(rows, func(r *Ballot) []byte { return r.Blob }),
+	})
 	if err != nil {
 		return err
 	}
@@ -42,7 +43,7 @@ func (q queries) InsertBallots(ctx context.Context, rows []Ballot) error {
 	for _, r := range rows {
 		if inserted[r.ID] {
 			fresh = append(fresh, r)
-			inserted[r.ID] = false
+			inserted[r.ID] = false // rows may have a ballot twice
 		}
 	}
 	return q.insertDigests(ctx, fresh)
@@ -87,7 +88,7 @@ func (q queries) Equivocations(ctx context.Context) ([]*wire.MalfeasanceProof, e
 func (q queries) ReferenceBallots(
 	ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID,
 ) ([]*wire.Ballot, error) {
-	return store.Query[*wire.Ballot](ctx, q, statement("references"), atxs, from, to, true).All()
+	return store.Query[*wire.Ballot](ctx, q, statement("reference_ballots"), atxs, from, to).All()
 }
 
 // LastBallotLayer is the highest layer with a ballot, or 0.

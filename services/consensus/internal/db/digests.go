@@ -62,12 +62,18 @@ const (
 func (q queries) MergeDigests(ctx context.Context, from, to wire.LayerID) error {
 	layers, err := store.Query[wire.LayerID](ctx, q, statement("scattered_layers"), from, to, fewDigests,
 		maxMergedBytes).All()
-	for i := 0; i < len(layers) && err == nil; i++ {
-		err = q.mergeLayer(ctx, layers[i])
+	if err != nil {
+		return err
 	}
-	return err
+	for _, layer := range layers {
+		if err := q.mergeLayer(ctx, layer); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
+// mergeLayer replaces the digests of a layer by one that has their ballots in the same order.
 func (q queries) mergeLayer(ctx context.Context, layer wire.LayerID) error {
 	type part struct {
 		seq int64
@@ -108,7 +114,7 @@ type DigestReader struct {
 // NewDigestReader returns a reader that has read nothing.
 func NewDigestReader(q BallotQueries) *DigestReader { return &DigestReader{q: q} }
 
-// Layer returns the ballots of a layer, which must be the one after that of the previous call. The
+// Layer returns the ballots of a layer, which must follow the layer of the previous call. The
 // result is valid until the next call.
 func (r *DigestReader) Layer(ctx context.Context, layer wire.LayerID) (_ []tortoise.Ballot, err error) {
 	if layer >= r.end {
@@ -136,17 +142,7 @@ func (q queries) Declarations(ctx context.Context, from, to wire.LayerID) (out [
 		if err != nil {
 			return nil, err
 		}
-		var atxs []wire.ATXID // with a declaration that is new, but may not be their earliest
-		for i := range ballots {
-			d := ballots[i].EpochData
-			if d != nil && !found[eligibility.Declaration{ActiveSet: d.ActiveSet, Beacon: d.Beacon}] {
-				atxs = append(atxs, ballots[i].ATX)
-			}
-		}
-		if len(atxs) == 0 {
-			continue
-		}
-		earliest, err := q.References(ctx, atxs, from, layer)
+		earliest, err := q.earliestOfNewDeclarers(ctx, ballots, found, from, layer)
 		if err != nil {
 			return nil, err
 		}
@@ -162,4 +158,22 @@ func (q queries) Declarations(ctx context.Context, from, to wire.LayerID) (out [
 		}
 	}
 	return out, nil
+}
+
+// earliestOfNewDeclarers picks the ballots whose declaration is not known yet, and reads the earliest ballots of their
+// ATXs in a range of layers. Only the declaration of an earliest ballot counts.
+func (q queries) earliestOfNewDeclarers(
+	ctx context.Context, ballots []tortoise.Ballot, known map[eligibility.Declaration]bool, from, to wire.LayerID,
+) ([]*wire.Ballot, error) {
+	var atxs []wire.ATXID
+	for i := range ballots {
+		data := ballots[i].EpochData
+		if data != nil && !known[eligibility.Declaration{ActiveSet: data.ActiveSet, Beacon: data.Beacon}] {
+			atxs = append(atxs, ballots[i].ATX)
+		}
+	}
+	if len(atxs) == 0 {
+		return nil, nil
+	}
+	return q.References(ctx, atxs, from, to)
 }

@@ -143,7 +143,10 @@ func (q queries) InsertOutput(ctx context.Context, layer wire.LayerID, row *bloc
 
 // InsertBeacon stores an epoch's beacon; a stored one stays unless overwrite.
 func (q queries) InsertBeacon(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon, overwrite bool) error {
-	return store.Exec(ctx, q, statement("insert_beacon"), epoch, beacon, overwrite)
+	if overwrite {
+		return store.Exec(ctx, q, statement("replace_beacon"), epoch, beacon)
+	}
+	return store.Exec(ctx, q, statement("insert_beacon"), epoch, beacon)
 }
 
 // Beacons reads all beacons.

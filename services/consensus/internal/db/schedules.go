@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -12,7 +14,7 @@ import (
 func (q queries) References(
 	ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID,
 ) ([]*wire.Ballot, error) {
-	return store.Query[*wire.Ballot](ctx, q, statement("references"), atxs, from, to, false).All()
+	return store.Query[*wire.Ballot](ctx, q, statement("references"), atxs, from, to).All()
 }
 
 // Owner is an identity with its ATX.
@@ -40,7 +42,7 @@ type PreparedSet struct {
 	Size int
 }
 
-// InsertPreparedSet makes a stored set that of the epoch, unless the epoch has one.
+// InsertPreparedSet makes a stored set the epoch's prepared set, unless the epoch has one.
 func (q queries) InsertPreparedSet(ctx context.Context, p *PreparedSet) error {
 	return store.Exec(ctx, q, statement("upsert_prepared_set"), p.Epoch, p.Hash, p.Weight)
 }
@@ -74,11 +76,13 @@ func (s *Schedule) bytes() []byte {
 
 // InsertSchedules stores schedules, and replaces earlier ones.
 func (q queries) InsertSchedules(ctx context.Context, epoch wire.EpochID, rows []Schedule) error {
-	return store.Exec(ctx, q, statement("insert_schedules"), epoch,
-		store.Column(rows, func(r *Schedule) []byte { return r.Node[:] }),
-		store.Column(rows, func(r *Schedule) []byte { return r.Atx[:] }),
-		store.Column(rows, func(r *Schedule) []byte { return r.Beacon[:] }),
-		store.Column(rows, (*Schedule).bytes))
+	return store.Exec(ctx, q, statement("insert_schedules"), pgx.StrictNamedArgs{
+		"epoch":   epoch,
+		"nodes":   store.Column(rows, func(r *Schedule) []byte { return r.Node[:] }),
+		"atxs":    store.Column(rows, func(r *Schedule) []byte { return r.Atx[:] }),
+		"beacons": store.Column(rows, func(r *Schedule) []byte { return r.Beacon[:] }),
+		"proofs":  store.Column(rows, (*Schedule).bytes),
+	})
 }
 
 // Schedules reads the schedules of identities in an epoch.

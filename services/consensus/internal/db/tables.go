@@ -14,8 +14,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Tables is all that consensus reads and writes. Postgres returns the implementation of a node; that
-// of package consensustest is in memory. The methods are described where they have their SQL.
+// Tables is all that consensus reads and writes. Postgres returns the implementation of a node, and package
+// consensustest has one in memory. The methods are described where they have their SQL.
 type Tables interface {
 	Queries
 	Activation
@@ -38,7 +38,7 @@ type Queries interface {
 	Emit(ctx context.Context, messages ...contract.Outgoing) error
 }
 
-// BallotQueries are those of ballots and proposals.
+// BallotQueries read and write ballots and proposals.
 type BallotQueries interface {
 	InsertBallots(ctx context.Context, rows []Ballot) error
 	Ballot(ctx context.Context, id wire.BallotID) (*wire.Ballot, error)
@@ -61,7 +61,7 @@ type BallotQueries interface {
 	PruneAttempts(ctx context.Context, oldest wire.LayerID) error
 }
 
-// LayerQueries are those of the marks of layers, and of the validity of their blocks.
+// LayerQueries read and write the marks of layers, and the validity of their blocks.
 type LayerQueries interface {
 	LayersFrom(ctx context.Context, from wire.LayerID) ([]Layer, error)
 	SetCoin(ctx context.Context, layer wire.LayerID, coin bool) error
@@ -79,7 +79,7 @@ type LayerQueries interface {
 	Executing(ctx context.Context) ([]wire.LayerID, error)
 }
 
-// OutputQueries are those of hare's outputs and of certificates.
+// OutputQueries read and write hare's outputs and certificates.
 type OutputQueries interface {
 	Certificates(ctx context.Context, layer wire.LayerID) ([]block.Row, error)
 	OutputsFrom(ctx context.Context, from wire.LayerID) (map[wire.LayerID][]block.Row, error)
@@ -90,7 +90,7 @@ type OutputQueries interface {
 	PruneCertificates(ctx context.Context, oldest wire.LayerID) error
 }
 
-// EpochQueries are those of beacons, active sets, schedules and bootstrap documents.
+// EpochQueries read and write beacons, active sets, schedules and bootstrap documents.
 type EpochQueries interface {
 	InsertBeacon(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon, overwrite bool) error
 	Beacons(ctx context.Context) (map[wire.EpochID]wire.Beacon, error)

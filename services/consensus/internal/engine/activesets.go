@@ -18,9 +18,9 @@ import (
 func (s *ActiveSets) Store(
 	ctx context.Context, peer string, hash wire.Hash32, encoded setstream.Encoded,
 ) (validation.Result, error) {
-	r, err := setstream.Open(encoded)
+	reader, err := setstream.Open(encoded)
 	if err == nil {
-		err = r.Check(hash)
+		err = reader.Check(hash)
 	}
 	if errors.Is(err, setstream.ErrInvalid) {
 		return validation.Result{Action: validation.Reject, Rule: "active_set", Detail: err.Error()}, nil
@@ -28,21 +28,21 @@ func (s *ActiveSets) Store(
 	if err != nil {
 		return validation.Result{}, err
 	}
-	if result, err := s.checkEpoch(ctx, r); result.Action != validation.Accept {
+	if result, err := s.checkEpoch(ctx, reader); result.Action != validation.Accept {
 		return result, err
 	}
-	set := db.ActiveSet{ID: hash, Epoch: r.Epoch, Size: int(r.Size)}
-	if err := s.deps.DB.InsertActiveSet(ctx, set, peer, r.All); err != nil {
-		return validation.Result{}, cmp.Or(r.Err(), err)
+	set := db.ActiveSet{ID: hash, Epoch: reader.Epoch, Size: int(reader.Size)}
+	if err := s.engine.deps.DB.InsertActiveSet(ctx, set, peer, reader.All); err != nil {
+		return validation.Result{}, cmp.Or(reader.Err(), err)
 	}
 	return validation.Result{Action: validation.Accept}, nil
 }
 
-// checkEpoch compares the epoch of a set with that of its first ATX. A false copy must not be stored, or it would take
-// the place of the true one.
+// checkEpoch compares the epoch of a set with the target epoch of its first ATX. A false copy must not be stored, or it
+// would take the place of the true one.
 func (s *ActiveSets) checkEpoch(ctx context.Context, set *setstream.Reader) (validation.Result, error) {
 	for ids := range set.All {
-		found, err := s.deps.DB.ATXsByID(ctx, ids[:1])
+		found, err := s.engine.deps.DB.ATXsByID(ctx, ids[:1])
 		if err != nil {
 			return validation.Result{}, err
 		}
@@ -53,7 +53,7 @@ func (s *ActiveSets) checkEpoch(ctx context.Context, set *setstream.Reader) (val
 		if err := proposal.CheckSetEpoch(set.Epoch, found[0].TargetEpoch()); err != nil {
 			return validation.Of(validation.Ignore, err)
 		}
-		break
+		break // only the first ATX is compared
 	}
 	if err := set.Err(); err != nil {
 		return validation.Result{}, err

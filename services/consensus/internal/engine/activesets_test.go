@@ -30,16 +30,17 @@ func naming(atx byte, layer wire.LayerID, set byte) *wire.Ballot {
 }
 
 func TestRetain_FailsForASetThatWasWeighedAndEvicted(t *testing.T) {
-	e, tx := &writer{core: &core{params: network.Mainnet()}}, &retainer{absent: []wire.Hash32{{1}}}
-	batch := []*entry{{row: db.Ballot{Decoded: naming(1, 9, 1)}}}
-	weights, err := e.retainTx(t.Context(), tx, batch)
+	e := &Engine{params: network.Mainnet()}
+	tx := &retainer{absent: []wire.Hash32{{1}}}
+	batch := []*pendingBallot{{row: db.Ballot{Decoded: naming(1, 9, 1)}}}
+	weights, err := e.keepSetsTx(t.Context(), tx, batch)
 	require.NoError(t, err, "a ballot of an old epoch needs no set")
 	require.Empty(t, weights)
 	batch[0].setWeight = new(uint64(5))
-	_, err = e.retainTx(t.Context(), tx, batch)
+	_, err = e.keepSetsTx(t.Context(), tx, batch)
 	require.ErrorIs(t, err, errSetEvicted)
 	tx.absent = nil
-	weights, err = e.retainTx(t.Context(), tx, batch)
+	weights, err = e.keepSetsTx(t.Context(), tx, batch)
 	require.NoError(t, err)
 	require.Equal(t, map[wire.Hash32]uint64{{1}: 5}, weights)
 }

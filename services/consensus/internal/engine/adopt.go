@@ -18,21 +18,21 @@ import (
 // and publishes events that the layer is approved and which proposals it includes (spec
 // 06 §10.6, §12.4). A repeat only publishes the events again. Call Process afterwards.
 func (e *Engine) AdoptOutput(
-	ctx context.Context, layer wire.LayerID, b *wire.Block, included []*events.Proposal,
+	ctx context.Context, layer wire.LayerID, output *wire.Block, included []*events.Proposal,
 ) (id wire.BlockID, err error) {
 	if err := e.checkStarted(layer); err != nil {
 		return id, err
 	}
-	e.Progress.processing.Lock()
-	defer e.Progress.processing.Unlock()
-	if b != nil {
-		id = b.ID()
-		j, err := bus.Request(ctx, e.deps.Bus, contract.StoreBlock(), *b)
+	e.processing.Lock()
+	defer e.processing.Unlock()
+	if output != nil {
+		id = output.ID()
+		result, err := bus.Request(ctx, e.deps.Bus, contract.StoreBlock(), *output)
 		if err != nil {
 			return id, fmt.Errorf("store block %s: %w", id, err)
 		}
-		if j.Action != validation.Accept {
-			return id, fmt.Errorf("store block %s: %s %s %s", id, j.Action, j.Rule, j.Detail)
+		if result.Action != validation.Accept {
+			return id, fmt.Errorf("store block %s: %s %s %s", id, result.Action, result.Rule, result.Detail)
 		}
 	}
 	return id, e.adopt(ctx, layer, id, included)
@@ -47,8 +47,8 @@ func (e *Engine) AdoptOptimistic(
 	if err := e.checkStarted(plan.LayerIndex); err != nil {
 		return contract.OptimisticReply{}, err
 	}
-	e.Progress.processing.Lock()
-	defer e.Progress.processing.Unlock()
+	e.processing.Lock()
+	defer e.processing.Unlock()
 	err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.InsertExecuting(ctx, plan.LayerIndex) })
 	if err != nil {
 		return contract.OptimisticReply{}, err
@@ -66,22 +66,22 @@ func (e *Engine) AdoptOptimistic(
 // It also adopts the blocks of all layers that the state applied and consensus does not
 // know, because its tables were restored from an older backup: votes may decide
 // otherwise.
-func (e *Engine) adoptInterrupted(ctx context.Context, r *storedHistory) error {
+func (e *Engine) adoptInterrupted(ctx context.Context, stored *storedHistory) error {
 	layers, err := e.deps.DB.Executing(ctx)
 	if err != nil {
 		return err
 	}
-	if r.applied > r.processed+1 {
-		if r.applied > r.processed+maxSteps { // a crash leaves no more
+	if stored.applied > stored.processed+1 {
+		if stored.applied > stored.processed+maxSteps { // a crash leaves no more
 			e.deps.Log.Error("state is ahead of consensus; its blocks count as hare's output until votes decide",
-				"processed", r.processed, "in_state", r.applied)
+				"processed", stored.processed, "in_state", stored.applied)
 		}
-		for layer := r.processed + 1; layer <= r.applied; layer++ {
+		for layer := stored.processed + 1; layer <= stored.applied; layer++ {
 			layers = append(layers, layer)
 		}
 	}
 	for _, layer := range layers {
-		if layer <= r.processed {
+		if layer <= stored.processed {
 			continue
 		}
 		if err := e.adoptApplied(ctx, layer); err != nil {
@@ -94,14 +94,19 @@ func (e *Engine) adoptInterrupted(ctx context.Context, r *storedHistory) error {
 // adoptApplied makes the block that the state applied in a layer the output of hare, if
 // there is a block and no output yet.
 func (e *Engine) adoptApplied(ctx context.Context, layer wire.LayerID) error {
-	applied, err := e.Progress.readApplied(ctx, layer)
+	applied, err := e.readApplied(ctx, layer)
 	if err != nil {
 		return err
 	}
 	id, ok := applied.Block(layer)
 	rows, err := e.deps.DB.Certificates(ctx, layer)
-	if err != nil || !ok || wire.IsZero(id) || len(rows) > 0 {
+	if err != nil {
 		return err
+	}
+	hasBlock := ok && !wire.IsZero(id)
+	hasOutput := len(rows) > 0
+	if !hasBlock || hasOutput {
+		return nil
 	}
 	blocks, err := e.deps.DB.BlocksBetween(ctx, layer, layer)
 	if err != nil {
@@ -129,7 +134,7 @@ func (e *Engine) adopt(ctx context.Context, layer wire.LayerID, id wire.BlockID,
 	for _, p := range included {
 		published = append(published, p)
 	}
-	return e.Certificates.output(ctx, layer, id, published...)
+	return e.Certificates.adoptOutput(ctx, layer, id, published...)
 }
 
 // ImportLayer adopts what is known about a layer: hare's output or a certificate, and the
@@ -138,8 +143,8 @@ func (e *Engine) ImportLayer(ctx context.Context, data contract.LayerData) (vali
 	if err := e.checkStarted(data.Layer); err != nil {
 		return validation.Result{}, err
 	}
-	e.Progress.processing.Lock()
-	defer e.Progress.processing.Unlock()
+	e.processing.Lock()
+	defer e.processing.Unlock()
 	if err := e.Follow(ctx); err != nil {
 		return validation.Result{}, err
 	}
@@ -155,9 +160,9 @@ func (e *Engine) ImportLayer(ctx context.Context, data contract.LayerData) (vali
 	}
 	switch {
 	case data.Certificate != nil:
-		return e.Certificates.certified(ctx, data.Layer, data.Certificate)
+		return e.Certificates.adoptFetched(ctx, data.Layer, data.Certificate)
 	case data.Output != nil:
-		return validation.Result{Action: validation.Accept}, e.Certificates.output(ctx, data.Layer, *data.Output)
+		return validation.Result{Action: validation.Accept}, e.Certificates.adoptOutput(ctx, data.Layer, *data.Output)
 	}
 	return validation.Result{Action: validation.Accept}, nil
 }

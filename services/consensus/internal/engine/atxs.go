@@ -16,54 +16,56 @@ import (
 )
 
 // coverIndex loads the ATXs for the ballots of a range of layers, which may be empty.
-func (c *core) coverIndex(ctx context.Context, first, last wire.LayerID) (err error) {
-	if c.index == nil {
-		if c.index, err = NewIndex(ctx, c.deps.DB, c.deps.Seed, c.deps.Costs); err != nil {
+func (e *Engine) coverIndex(ctx context.Context, first, last wire.LayerID) (err error) {
+	if e.index == nil {
+		if e.index, err = NewIndex(ctx, e.deps.DB, e.deps.Seed, e.deps.Costs); err != nil {
 			return err
 		}
 	}
-	return c.index.Cover(ctx, c.params.Epoch(first), c.params.Epoch(max(first, last)))
+	return e.index.Cover(ctx, e.params.Epoch(first), e.params.Epoch(max(first, last)))
 }
 
 // attachIndex makes the engine's lock guard the index, and the restored tortoise count its changes.
-// The lock is held.
-func (c *core) attachIndex() {
-	c.index.guard, c.index.observer = &c.mu, c
-	c.index.drop(c.params.Epoch(c.tortoise.Status().Evicted + 1))
+// The caller holds mu.
+func (e *Engine) attachIndex() {
+	e.index.guard = &e.mu
+	e.index.observer = e
+	e.index.drop(e.params.Epoch(e.tortoise.Status().Evicted + 1))
 }
 
 // onATX implements observer.
-func (c *core) onATX(target wire.EpochID, entry *atxcache.Entry) {
-	if err := c.tortoise.OnATX(target, countedATX(entry)); err != nil {
-		c.deps.Log.Warn("ATX weight not counted", telemetry.KeyATX, entry.ID, telemetry.KeyErr, err)
+func (e *Engine) onATX(target wire.EpochID, entry *atxcache.Entry) {
+	if err := e.tortoise.OnATX(target, countedATX(entry)); err != nil {
+		e.deps.Log.Warn("ATX weight not counted", telemetry.KeyATX, entry.ID, telemetry.KeyErr, err)
 	}
 }
 
 // onMalicious implements observer.
-func (c *core) onMalicious(node wire.NodeID) { c.tortoise.OnMalfeasance(node) }
+func (e *Engine) onMalicious(node wire.NodeID) { e.tortoise.OnMalfeasance(node) }
 
-// errTooFarAhead is that an object is for an epoch that the node has yet to come near.
+// errTooFarAhead means that an object is for an epoch that the node has yet to come near.
 var errTooFarAhead = errors.New("the epoch is too far ahead")
 
 // minReach is how many layers after the processed one ballots are accepted at least. Syncing is
 // ahead by up to 128.
 const minReach = 256
 
-// reach loads the ATXs up to an epoch that a peer names. It refuses epochs that are far ahead, or
+// loadIfNear loads the ATXs up to an epoch that a peer names. It refuses epochs that are far ahead, or
 // the peers of a node that syncs could make it load the whole history at once.
-func (c *core) reach(ctx context.Context, epoch wire.EpochID) error {
-	if epoch < c.index.end() {
+func (e *Engine) loadIfNear(ctx context.Context, epoch wire.EpochID) error {
+	if epoch < e.index.end() {
 		return nil
 	}
-	ahead := max(c.params.Tortoise.WindowSize, c.params.LayersPerEpoch, minReach)
-	last := (uint64(c.processed.Load()) + uint64(ahead)) / uint64(c.params.LayersPerEpoch)
-	if present := uint64(c.params.Epoch(c.current())); last+1 >= present { // from here on, ballots need their sets
-		last = max(last, present+2) // an ATX may be published one epoch early (spec 04 §9)
+	layersAhead := max(e.params.Tortoise.WindowSize, e.params.LayersPerEpoch, minReach)
+	lastAllowed := (uint64(e.processed.Load()) + uint64(layersAhead)) / uint64(e.params.LayersPerEpoch)
+	present := uint64(e.params.Epoch(e.current()))
+	if lastAllowed+1 >= present { // the node is nearly synced, and ballots need their sets from here on
+		lastAllowed = max(lastAllowed, present+2) // an ATX may be published one epoch early (spec 04 §9)
 	}
-	if uint64(epoch) > last {
+	if uint64(epoch) > lastAllowed {
 		return fmt.Errorf("epoch %d: %w", epoch, errTooFarAhead)
 	}
-	return c.index.load(ctx, epoch)
+	return e.index.load(ctx, epoch)
 }
 
 // upcomingAt returns the clock's epoch, or the next one from shortly before its ATXs are needed.

@@ -24,14 +24,14 @@ import (
 func (e *Engine) SyncedBallot(
 	ctx context.Context, blob []byte, id wire.BallotID, current wire.LayerID,
 ) (validation.Result, error) {
-	c := &ballotCase{engine: e, ctx: ctx, known: e.tortoise, blob: blob, current: current}
-	_, err := e.validator.SyncedBallot(c, blob, id)
-	return c.result(err)
+	v := &ballotValidation{engine: e, ctx: ctx, known: e.tortoise, blob: blob, current: current}
+	_, err := e.validator.SyncedBallot(v, blob, id)
+	return v.result(err)
 }
 
-// ballotCase provides what the validation of one ballot reads and stores
+// ballotValidation provides what the validation of one ballot reads and stores
 // (proposal.World).
-type ballotCase struct {
+type ballotValidation struct {
 	engine  *Engine
 	ctx     context.Context //nolint:containedctx // of the request that brought the ballot; it ends with it
 	blob    []byte
@@ -43,29 +43,29 @@ type ballotCase struct {
 	signed *wire.Ballot
 	// current is the layer to validate by if it is later than the clock's.
 	current wire.LayerID
-	// setWeight is that of the ballot's set, unless none was needed or the set is known to be retained.
+	// setWeight is the weight of the ballot's active set. It is nil if no set was needed, or the weight was cached.
 	setWeight *uint64
 	// failure is internal, and does not count against the peer.
 	failure error
 }
 
-// result converts the error of the validation.
-func (c *ballotCase) result(err error) (validation.Result, error) {
+// result converts the error of the validation to a result for gossip, and records a refused ballot for Review.
+func (v *ballotValidation) result(err error) (validation.Result, error) {
 	rule, ok := proposal.RuleOf(err)
 	switch {
-	case c.failure != nil:
-		return validation.Result{}, c.failure
+	case v.failure != nil:
+		return validation.Result{}, v.failure
 	case err == nil:
 		return validation.Result{Action: validation.Accept}, nil
 	case !ok:
 		return validation.Result{}, err
 	case rule.Action == validation.Reject:
-		c.missing = nil
+		v.missing = nil // nothing is fetched for an invalid ballot
 	}
-	if c.signed != nil {
-		c.engine.refusals.add(c.signed, rule.Rule, c.missing)
+	if v.signed != nil {
+		v.engine.refusals.add(v.signed, rule.Rule, v.missing)
 	}
-	return validation.Of(rule.Action, err, c.missing...)
+	return validation.Of(rule.Action, err, v.missing...)
 }
 
 func missing[T ~[32]byte](hint wire.Hint, ids ...T) []validation.Missing {
@@ -75,23 +75,23 @@ func missing[T ~[32]byte](hint wire.Hint, ids ...T) []validation.Missing {
 }
 
 // Layers implements proposal.World.
-func (c *ballotCase) Layers() (processed, current wire.LayerID) {
-	return wire.LayerID(c.engine.processed.Load()), max(c.current, c.engine.current())
+func (v *ballotValidation) Layers() (processed, current wire.LayerID) {
+	return wire.LayerID(v.engine.processed.Load()), max(v.current, v.engine.current())
 }
 
 // BallotKnown implements proposal.World.
-func (c *ballotCase) BallotKnown(id wire.BallotID) bool {
-	_, ok := c.Reference(id)
+func (v *ballotValidation) BallotKnown(id wire.BallotID) bool {
+	_, ok := v.Reference(id)
 	return ok
 }
 
 // Reference implements proposal.World.
-func (c *ballotCase) Reference(id wire.BallotID) (proposal.Reference, bool) {
-	c.engine.mu.RLock()
-	defer c.engine.mu.RUnlock()
-	ref, ok := c.known.Reference(id)
+func (v *ballotValidation) Reference(id wire.BallotID) (proposal.Reference, bool) {
+	v.engine.mu.RLock()
+	defer v.engine.mu.RUnlock()
+	ref, ok := v.known.Reference(id)
 	return proposal.Reference{
-		Smesher: ref.Smesher, Atx: ref.ATX, Epoch: c.engine.params.Epoch(ref.Layer),
+		Smesher: ref.Smesher, Atx: ref.ATX, Epoch: v.engine.params.Epoch(ref.Layer),
 		Beacon: ref.Beacon, Slots: ref.Slots, Inherited: ref.Inherited,
 	}, ok
 }
@@ -103,39 +103,40 @@ type knownBallots interface {
 }
 
 // ATX implements proposal.World.
-func (c *ballotCase) ATX(epoch wire.EpochID, id wire.ATXID) (proposal.ATX, bool) {
-	entry, ok := c.engine.ATX(epoch, id)
+func (v *ballotValidation) ATX(epoch wire.EpochID, id wire.ATXID) (proposal.ATX, bool) {
+	entry, ok := v.engine.ATX(epoch, id)
 	return votingATX(&entry), ok
 }
 
-// Obtain implements proposal.World. The ballot's ATX pays for the sets of the ballots that it lacks.
-func (c *ballotCase) Obtain(b *wire.Ballot) error {
-	if err := c.obtainATX(b); err != nil {
+// Obtain implements proposal.World. It fails unless the ballot's ATX, base ballot and reference ballot are known, and
+// records what is missing. The ballot's ATX pays from its budget for the sets of the ballots that it lacks.
+func (v *ballotValidation) Obtain(b *wire.Ballot) error {
+	if err := v.obtainATX(b); err != nil {
 		return err
 	}
 	for _, id := range [...]wire.BallotID{b.Votes.Base, b.RefBallot} {
-		if wire.IsZero(id) || c.BallotKnown(id) {
+		if wire.IsZero(id) || v.BallotKnown(id) {
 			continue
 		}
-		c.missing = append(c.missing, missing(wire.HintBallot, wire.Pad32(id))...)
-		c.engine.budget.sponsor(c.engine.current(), b, id)
+		v.missing = append(v.missing, missing(wire.HintBallot, wire.Pad32(id))...)
+		v.engine.budget.sponsor(v.engine.current(), b, id)
 	}
-	if len(c.missing) > 0 {
-		return fmt.Errorf("ballot %s is missing", c.missing[0].Hash)
+	if len(v.missing) > 0 {
+		return fmt.Errorf("ballot %s is missing", v.missing[0].Hash)
 	}
 	return nil
 }
 
 // obtainATX fails unless the index has the ballot's ATX, and its signer owns that. A later rule requires that anyway,
 // and a mere key must not have ballots or sets fetched.
-func (c *ballotCase) obtainATX(b *wire.Ballot) error {
-	epoch := c.engine.params.Epoch(b.Layer)
-	atx, ok := c.ATX(epoch, b.AtxID)
+func (v *ballotValidation) obtainATX(b *wire.Ballot) error {
+	epoch := v.engine.params.Epoch(b.Layer)
+	atx, ok := v.ATX(epoch, b.AtxID)
 	if !ok {
-		if err := c.loadATX(b, epoch); err != nil {
+		if err := v.loadATX(b, epoch); err != nil {
 			return err
 		}
-		atx, ok = c.ATX(epoch, b.AtxID)
+		atx, ok = v.ATX(epoch, b.AtxID)
 	}
 	if !ok {
 		return fmt.Errorf("ATX %s is not for epoch %d, or that is evicted", b.AtxID, epoch)
@@ -143,73 +144,78 @@ func (c *ballotCase) obtainATX(b *wire.Ballot) error {
 	if err := proposal.CheckOwner(b, atx); err != nil {
 		return err
 	}
-	c.signed = b
+	v.signed = b
 	return nil
 }
 
 // loadATX has a ballot's ATX indexed if it is stored. Only its owner can have an epoch loaded for that.
-func (c *ballotCase) loadATX(b *wire.Ballot, epoch wire.EpochID) error {
-	found, err := c.engine.deps.DB.ATXsByID(c.ctx, []wire.ATXID{b.AtxID})
-	switch {
-	case err != nil:
-	case len(found) == 0:
-		c.missing = missing(wire.HintATX, b.AtxID)
+func (v *ballotValidation) loadATX(b *wire.Ballot, epoch wire.EpochID) error {
+	found, err := v.engine.deps.DB.ATXsByID(v.ctx, []wire.ATXID{b.AtxID})
+	if err != nil {
+		v.failure = err
+		return err
+	}
+	if len(found) == 0 {
+		v.missing = missing(wire.HintATX, b.AtxID)
 		return fmt.Errorf("ATX %s is missing", b.AtxID)
-	case found[0].TargetEpoch() == epoch && found[0].Node == b.SmesherID:
-		if err = c.engine.reach(c.ctx, epoch); errors.Is(err, errTooFarAhead) {
+	}
+	if found[0].TargetEpoch() == epoch && found[0].Node == b.SmesherID {
+		err := v.engine.loadIfNear(v.ctx, epoch)
+		if errors.Is(err, errTooFarAhead) {
+			return err // the ballot is too early, which is no internal failure
+		}
+		if err != nil {
+			v.failure = err
 			return err
 		}
 	}
-	c.failure = err
-	if err == nil {
-		c.failure = c.engine.index.follow(c.ctx)
-	}
-	return c.failure
+	v.failure = v.engine.index.follow(v.ctx)
+	return v.failure
 }
 
 // DecodeVotes implements proposal.World.
-func (c *ballotCase) DecodeVotes(b *wire.Ballot) error {
+func (v *ballotValidation) DecodeVotes(b *wire.Ballot) error {
 	counted := tortoise.BallotOf(b)
 	// Decoding writes only to scratch space, but all callers share it.
-	c.engine.mu.Lock()
-	defer c.engine.mu.Unlock()
-	decoded, err := c.known.Decode(&counted)
+	v.engine.mu.Lock()
+	defer v.engine.mu.Unlock()
+	decoded, err := v.known.Decode(&counted)
 	if err != nil {
 		return fmt.Errorf("decode votes: %w", err)
 	}
-	c.decoded = decoded
+	v.decoded = decoded
 	return nil
 }
 
 // VerifyVRF implements proposal.World.
-func (c *ballotCase) VerifyVRF(node wire.NodeID, message []byte, proof *wire.VrfSignature) bool {
-	return c.engine.verifyVRF(node, message, *proof)
+func (v *ballotValidation) VerifyVRF(node wire.NodeID, message []byte, proof *wire.VrfSignature) bool {
+	return v.engine.verifyVRF(node, message, *proof)
 }
 
 // StoreBallot implements proposal.World: the ballot is counted after it is stored.
-func (c *ballotCase) StoreBallot(v *proposal.Valid) (proposal.Stored, error) {
-	en := c.entry(v)
-	err := c.engine.writer.put(c.ctx, en)
+func (v *ballotValidation) StoreBallot(valid *proposal.Valid) (proposal.Stored, error) {
+	pending := v.pending(valid)
+	err := v.engine.writer.put(v.ctx, pending)
 	if errors.Is(err, errSetEvicted) {
-		c.missing = missing(wire.HintActiveSet, v.Ballot.EpochData.ActiveSetHash)
+		v.missing = missing(wire.HintActiveSet, valid.Ballot.EpochData.ActiveSetHash)
 		return proposal.Stored{}, &proposal.RuleError{
 			Rule: proposal.RuleDependencyMissing, Action: validation.Ignore, Detail: err.Error(),
 		}
 	}
 	if err == nil {
-		err = en.err
+		err = pending.err
 	}
 	if err != nil {
-		c.failure = fmt.Errorf("store ballot %s: %w", v.ID, err)
+		v.failure = fmt.Errorf("store ballot %s: %w", valid.ID, err)
 		return proposal.Stored{}, err
 	}
-	return proposal.Stored{Known: en.known, Malicious: en.proof != nil}, nil
+	return proposal.Stored{Known: pending.known, Malicious: pending.proof != nil}, nil
 }
 
-func (c *ballotCase) entry(v *proposal.Valid) *entry {
-	row := db.Ballot{ID: v.ID, Decoded: v.Ballot, Blob: c.blob}
+func (v *ballotValidation) pending(valid *proposal.Valid) *pendingBallot {
+	row := db.Ballot{ID: valid.ID, Decoded: valid.Ballot, Blob: v.blob}
 	if row.Blob == nil {
-		row.Blob = codec.MustEncode(v.Ballot)
+		row.Blob = codec.MustEncode(valid.Ballot)
 	}
-	return &entry{row: row, valid: v, decoded: c.decoded, setWeight: c.setWeight, proposed: c.blob == nil}
+	return &pendingBallot{row: row, valid: valid, decoded: v.decoded, setWeight: v.setWeight, proposed: v.blob == nil}
 }

@@ -16,9 +16,9 @@ const (
 	maxUnservable = 1 << 15
 )
 
-// Agreed makes later ballots build on those of hare's output. Most of the network has accepted these, while any other
-// may have been given to this node alone, at a time at which it was still valid. The largest identities come first,
-// because anyone can choose a low id.
+// Agreed makes later ballots build on the ballots of hare's output. Most of the network has accepted these, while any
+// other may have been given to this node alone, at a time at which it was still valid. The largest identities come
+// first, because anyone can choose a low id.
 func (e *Engine) Agreed(proposals []hare.Accepted) {
 	type candidate struct {
 		id     wire.BallotID
@@ -30,10 +30,12 @@ func (e *Engine) Agreed(proposals []hare.Accepted) {
 	})
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.weight, a.weight) })
 	ids := store.Column(all, func(c *candidate) wire.BallotID { return c.id })
+	// The heaviest ballot is the last choice, even if a new node cannot validate it.
 	lastResort := slices.Clone(ids[:min(len(ids), 1)])
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	ids = slices.DeleteFunc(ids, func(id wire.BallotID) bool { return peek(e.writer.unservable, wire.Pad32(id)) > 0 })
-	ids = append(ids, e.bases...)
-	e.bases = slices.Concat(ids[:min(len(ids), maxBases-1)], lastResort)
+	servable := slices.DeleteFunc(ids, func(id wire.BallotID) bool { return peek(e.unservable, wire.Pad32(id)) > 0 })
+	preferred := slices.Concat(servable, e.bases)
+	preferred = preferred[:min(len(preferred), maxBases-1)]
+	e.bases = slices.Concat(preferred, lastResort)
 }

@@ -65,7 +65,8 @@ func (s beaconSource) ATXs(ctx context.Context, target wire.EpochID) (iter.Seq[b
 	atxs, proofs := s.engine.Candidates(target)
 	return func(yield func(beacon.ATX) bool) {
 		for _, entry := range atxs.All {
-			if _, malicious := proofs[entry.NodeID]; !yield(beaconATX(entry, malicious)) {
+			_, malicious := proofs[entry.NodeID]
+			if !yield(beaconATX(entry, malicious)) {
 				return
 			}
 		}
@@ -107,7 +108,8 @@ func (s beaconSource) Nonce(id wire.NodeID, epoch wire.EpochID) (uint64, bool) {
 	return nonce, ok
 }
 
-// LoadNonce implements beacons.Source.
+// LoadNonce implements beacons.Source. For an identity without an ATX for the epoch, it caches the nonce of the newest
+// ATX that was published before the epoch.
 func (s beaconSource) LoadNonce(ctx context.Context, id wire.NodeID, epoch wire.EpochID) error {
 	if _, ok := s.Nonce(id, epoch); ok {
 		return nil

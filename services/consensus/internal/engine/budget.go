@@ -27,7 +27,7 @@ type budget struct {
 	mu    sync.Mutex
 	layer wire.LayerID
 	spent map[wire.ATXID][]wire.Hash32
-	// sizes has those of the sets that have arrived. Any other counts as the largest.
+	// sizes has the sizes of the sets that have arrived. Any other counts as the largest.
 	sizes map[wire.Hash32]int
 	// sponsors has, for a missing ballot, ATXs whose ballots depend on it, also through others. Without them an
 	// identity could exhaust its budget in each layer, and this node would never accept the honest ballots that build
@@ -35,7 +35,7 @@ type budget struct {
 	sponsors recent[[]wire.ATXID]
 }
 
-// advance renews the budget in a new layer. The lock is held.
+// advance renews the budget in a new layer. The caller holds mu.
 func (b *budget) advance(now wire.LayerID) {
 	if b.spent == nil || now > b.layer {
 		b.layer = now
@@ -58,11 +58,16 @@ func (b *budget) spend(now wire.LayerID, ballot *wire.Ballot) bool {
 	return slices.ContainsFunc(peek(b.sponsors, id), func(sponsor wire.ATXID) bool { return b.charge(sponsor, set) })
 }
 
+// charge makes an ATX pay for a set once, and reports whether it has paid. The caller holds mu.
 func (b *budget) charge(atx wire.ATXID, set wire.Hash32) bool {
-	if !slices.Contains(b.spent[atx], set) && b.hasRoom(atx) {
-		b.spent[atx] = append(b.spent[atx], set)
+	if slices.Contains(b.spent[atx], set) {
+		return true
 	}
-	return slices.Contains(b.spent[atx], set)
+	if !b.hasRoom(atx) {
+		return false
+	}
+	b.spent[atx] = append(b.spent[atx], set)
+	return true
 }
 
 // hasRoom reports whether the budget of an ATX suffices for another set of any size.
@@ -91,20 +96,23 @@ func (b *budget) grant(now wire.LayerID, id wire.BallotID) {
 }
 
 // sponsor offers the rest of the budgets of a ballot's ATX, and of its sponsors, for the set of a ballot that it lacks.
-// The latest sponsors that have some budget left are retained.
+// The latest sponsors that have some budget left are kept.
 func (b *budget) sponsor(now wire.LayerID, ballot *wire.Ballot, missing wire.BallotID) {
 	id := wire.Pad32(ballot.ID())
-	key := wire.Pad32(missing)
+	missingID := wire.Pad32(missing)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.advance(now)
-	var all []wire.ATXID
-	for _, atx := range slices.Concat(peek(b.sponsors, id), []wire.ATXID{ballot.AtxID}, peek(b.sponsors, key)) {
-		if len(all) < maxSponsors && b.hasRoom(atx) && !slices.Contains(all, atx) {
-			all = append(all, atx)
+	var sponsors []wire.ATXID
+	inherited := peek(b.sponsors, id)
+	earlier := peek(b.sponsors, missingID)
+	for _, atx := range slices.Concat(inherited, []wire.ATXID{ballot.AtxID}, earlier) {
+		useful := b.hasRoom(atx) && !slices.Contains(sponsors, atx)
+		if useful && len(sponsors) < maxSponsors {
+			sponsors = append(sponsors, atx)
 		}
 	}
-	if len(all) > 0 {
-		b.sponsors.Add(key, all)
+	if len(sponsors) > 0 {
+		b.sponsors.Add(missingID, sponsors)
 	}
 }

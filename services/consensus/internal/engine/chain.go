@@ -17,7 +17,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ImportBallots implements contract.ImportBallots, with the rules of SyncedBallot.
+// ImportBallots implements contract.ImportBallots, with the rules of SyncedBallot. It validates ballots that build on
+// each other, stores the valid ones in one transaction, and returns their IDs.
 func (e *Engine) ImportBallots(ctx context.Context, r contract.BallotChain) (reply contract.StoredBallots, err error) {
 	if err := e.Follow(ctx); err != nil {
 		return reply, err
@@ -26,21 +27,21 @@ func (e *Engine) ImportBallots(ctx context.Context, r contract.BallotChain) (rep
 	if err != nil {
 		return reply, err
 	}
-	// All after a ballot with a wrong proof were validated as if it was stored.
+	// Drop the first ballot with a wrong proof, and all later ones, because they were validated as if it was stored.
 	links = links[:e.verifyProofs(links)]
-	entries := make([]*entry, len(links))
+	ballots := make([]*pendingBallot, len(links))
 	for i, l := range links {
-		entries[i] = l.accepted
+		ballots[i] = l.accepted
 	}
-	switch err := e.writer.put(ctx, entries...); {
+	switch err := e.writer.put(ctx, ballots...); {
 	case errors.Is(err, errSetEvicted): // the ballots report it when they come one by one
 		return reply, nil
 	case err != nil:
-		return reply, fmt.Errorf("store %d ballots: %w", len(entries), err)
+		return reply, fmt.Errorf("store %d ballots: %w", len(ballots), err)
 	}
-	for _, en := range entries {
-		if en.err == nil {
-			reply.IDs = append(reply.IDs, en.row.ID)
+	for _, pending := range ballots {
+		if pending.err == nil {
+			reply.IDs = append(reply.IDs, pending.row.ID)
 		}
 	}
 	e.deps.Costs.Ballots.Add(float64(len(reply.IDs)))
@@ -54,7 +55,7 @@ func (e *Engine) tryChain(ctx context.Context, ballots []contract.FetchedBallot)
 	for i, b := range ballots {
 		validator := e.validator
 		validator.Params.Verifier = signed[i]
-		l := &link{ballotCase: ballotCase{engine: e, ctx: ctx, known: trial, blob: b.Body}, trial: trial}
+		l := &link{ballotValidation: ballotValidation{engine: e, ctx: ctx, known: trial, blob: b.Body}, trial: trial}
 		_, err := validator.SyncedBallot(l, b.Body, b.ID)
 		if _, err := l.result(err); err != nil {
 			return nil, err
@@ -100,14 +101,17 @@ func (e *Engine) verifySignatures(ballots []contract.FetchedBallot) []verdict {
 // verifyProofs returns the number of ballots before the first with a wrong proof. It uses all cores.
 func (e *Engine) verifyProofs(links []*link) int {
 	keys := keysOf(links)
-	valid := make([]bool, len(links)+1)
+	valid := make([]bool, len(links))
 	var group actor.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, l := range links {
 		group.Spawn(func() { valid[i] = l.verifyProofs(keys[l.accepted.row.Decoded.SmesherID]) })
 	}
 	group.Join()
-	return slices.Index(valid, false)
+	if firstWrong := slices.Index(valid, false); firstWrong >= 0 {
+		return firstWrong
+	}
+	return len(links)
 }
 
 // keysOf returns the valid keys of the ballots' identities.
@@ -129,10 +133,10 @@ func keysOf(links []*link) map[wire.NodeID]*vrf.Key {
 // link is the proposal.World of a ballot in a chain: it also has the ballots before, which are not
 // stored yet. VRF proofs, which are most of the work, are left to verifyProofs.
 type link struct {
-	ballotCase
+	ballotValidation
 	trial    *tortoise.Trial
 	proofs   []slotProof
-	accepted *entry
+	accepted *pendingBallot
 }
 
 type slotProof struct {
@@ -152,7 +156,7 @@ func (l *link) StoreBallot(v *proposal.Valid) (proposal.Stored, error) {
 	l.trial.Add(l.decoded)
 	l.engine.mu.RUnlock()
 	l.decoded = nil // only valid in the trial
-	l.accepted = l.entry(v)
+	l.accepted = l.pending(v)
 	return proposal.Stored{}, nil
 }
 

@@ -1,18 +1,30 @@
-// Package engine holds consensus's state: the tortoise, the mesh's markers, the ATX
-// index, beacons and certificates, with the database behind them.
+// Package engine holds the state of consensus. The Engine validates and stores ballots and proposals, counts their
+// votes, and makes the state service ("the state") apply the blocks that win.
 //
-// The Engine validates ballots and proposals. Its parts are ActiveSets, Certificates, the Oracle, and the Progress of
-// layers. They share a core, which has the tortoise and the index.
+// # Nouns
 //
-// One lock guards the state of the pure packages. Handlers verify signatures and VRF
-// proofs without it, in parallel; one writer stores ballots in batches, and they enter
-// the tortoise after they are stored. Layers are processed one at a time.
+//   - A ballot has an identity's votes on blocks, as differences from a base ballot. The identity's first ballot of an
+//     epoch, its reference, names an active set: the ATXs whose weight decides how many slots it has for voting.
+//   - The tortoise counts the votes, and verifies layers. Hare's output is a layer's block until then, and a
+//     certificate proves that output to nodes that did not take part.
+//   - A layer is processed when its votes were counted, and applied when the state has executed its block. The mesh
+//     plans what to apply or revert. Marks are the rows that record this progress.
+//   - The Index has the ATXs of the tortoise's window in memory, by their target epoch.
+//   - A feed is a table of another service that is read in the order of its rows (docs/data.md). The feeds are read to
+//     their ends before a layer is processed, and whenever a ballot refers to an unknown ATX.
 //
-// The Index has the ATXs of the tortoise's window, and loads later epochs when they are
-// needed. Loops over a whole epoch or set hold the lock for one piece at a time, or read a view
-// without it.
+// # The way of a ballot
 //
-// Open rebuilds everything from Postgres. Rows of other services arrive through feeds
-// (docs/data.md), which are read to their end before a layer is processed and whenever a
-// ballot refers to an unknown ATX.
+// Handlers validate ballots in parallel. They never wait for a peer, but report what is missing, which gossip fetches.
+// The budget limits how many new active sets an ATX can have fetched in a layer. One writer stores the valid ballots in
+// batches, and only then does the tortoise count them. So Open can rebuild everything from Postgres.
+//
+// # Locks
+//
+// The tortoise, the index and the mesh change together, so they are fields of the Engine under one lock, Engine.mu
+// (ADR 0009). It is not held while signatures are verified. Loops over a whole epoch or active set hold it for one
+// piece at a time, or read a view without it.
+//
+// ActiveSets, Certificates, the Oracle and the beacons each have their own state and locks, and call the Engine for the
+// rest. Locks are taken in this order: Engine.processing, Certificates.mu, the locks of the other helpers, Engine.mu.
 package engine

@@ -5,15 +5,21 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/batcher"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/mesh"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
@@ -47,27 +53,56 @@ type Deps struct {
 	Verifier Verifier
 }
 
-// Engine is one node's consensus state. It validates ballots and proposals itself, and has parts for the rest.
+// Engine is one node's consensus state. The package's documentation has the order of its locks.
 type Engine struct {
-	*core
+	params    network.Params
+	genesis   wire.LayerID
+	clock     layerclock.Clock
+	deps      Deps
+	validator proposal.Validator
+
+	// Each of these helpers guards its own state.
 	Sets         *ActiveSets
 	Certificates *Certificates
-	Progress     *Progress
 	Oracle       *Oracle
-	// Beacons has its own lock, which comes before the core's.
-	Beacons *beacons.Service
-
-	validator proposal.Validator
-	budget    budget
-	refusals  refusals
-	writer    *writer
-	// proposalRows stores proposals, which the writer releases many at a time.
+	Beacons      *beacons.Service
+	budget       budget
+	refusals     refusals
+	writer       *writer
+	// proposalRows stores proposals in batches, because the writer releases many of their handlers at once.
 	proposalRows *batcher.Batcher[db.Proposal, struct{}]
 
-	// bases are ballots of the last outputs of hare. The core's lock guards them and oldNonces.
+	// mu guards the fields of this paragraph. After Open, it is never held across I/O (ADR 0009).
+	mu       sync.RWMutex
+	tortoise *tortoise.Tortoise
+	index    *Index
+	mesh     *mesh.Mesh
+	// lastBlock is the highest layer with an applied block, or 0.
+	lastBlock wire.LayerID
+	// lastSeen is the highest layer for which an event has announced that it has ballots.
+	lastSeen wire.LayerID
+	// awaited are the certified blocks that are not stored yet. Only a committee can add one.
+	awaited map[wire.LayerID]wire.BlockID
+	// bases are ballots of the last outputs of hare, on which local ballots prefer to build.
 	bases []wire.BallotID
+	// unservable has the ballots that a new node cannot validate, with the epoch from which on it can.
+	unservable recent[wire.EpochID]
 	// oldNonces has the VRF nonces of identities without an ATX in an epoch, by nonceKey.
 	oldNonces recent[uint64]
+
+	// processing serialises the processing and the import of layers. It guards incomplete, which is set while the state
+	// lacks layers that it had applied.
+	processing sync.Mutex
+	incomplete bool
+
+	// feeding serialises the reading of the feed of blocks. It guards blocksRead, the position in that feed.
+	feeding    sync.Mutex
+	blocksRead int64
+
+	// processed is the last processed layer, for readers without a lock.
+	processed atomic.Uint32
+	// behind is set if the last attempt to process a layer has failed.
+	behind atomic.Bool
 }
 
 // Open rebuilds the state from the database. Ballots are stored only while Run runs.
@@ -77,15 +112,24 @@ func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error
 		id := params.Genesis.ID()
 		deps.Verifier = keys{signing.NewVerifier(id[:])}
 	}
-	c := &core{
-		params: params, genesis: params.EffectiveGenesis(), clock: params.Clock(), deps: deps,
-		index: deps.Index, awaited: make(map[wire.LayerID]wire.BlockID),
+	e := &Engine{
+		params:     params,
+		genesis:    params.EffectiveGenesis(),
+		clock:      params.Clock(),
+		deps:       deps,
+		index:      deps.Index,
+		awaited:    make(map[wire.LayerID]wire.BlockID),
+		unservable: newRecent[wire.EpochID](maxUnservable),
+		oldNonces:  newRecent[uint64](maxOldNonces),
 	}
-	e := &Engine{core: c, Sets: newActiveSets(c), oldNonces: newRecent[uint64](maxOldNonces)}
 	if err := e.claim(ctx); err != nil {
 		return nil, err
 	}
 	e.validator = proposal.Validator{Params: e.proposalParams()}
+	e.Sets = newActiveSets(e)
+	e.Oracle = e.newOracle()
+	e.Certificates = newCertificates(e)
+	e.writer = newWriter(e.storeBallots, e.proposalPause())
 	e.proposalRows = batcher.New(proposalBatch, e.insertProposals)
 	if err := e.restore(ctx); err != nil {
 		return nil, fmt.Errorf("restore consensus: %w", err)
@@ -130,3 +174,28 @@ func (e *Engine) proposalParams() proposal.Params {
 
 // Run stores the ballots of handlers, until ctx ends.
 func (e *Engine) Run(ctx context.Context) error { return e.writer.run(ctx) }
+
+// current is the clock's layer.
+func (e *Engine) current() wire.LayerID { return e.clock.LayerAt(e.deps.Now()) }
+
+// checkStarted fails for layers of the future: the tortoise allocates memory for every layer up
+// to the highest one.
+func (e *Engine) checkStarted(layer wire.LayerID) error {
+	if current := e.current(); layer > current {
+		return bus.Errorf(bus.BadRequest, "layer %d has not started, the current layer is %d", layer, current)
+	}
+	return nil
+}
+
+// emitTx adds events to the outbox.
+func (e *Engine) emitTx(ctx context.Context, tx db.Queries, bodies ...events.Body) error {
+	out := make([]contract.Outgoing, 0, len(bodies))
+	for _, body := range bodies {
+		o, err := events.New(contract.ConsensusService, e.deps.Now(), "", body)
+		if err != nil {
+			return err
+		}
+		out = append(out, o)
+	}
+	return tx.Emit(ctx, out...)
+}

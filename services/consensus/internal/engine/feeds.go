@@ -14,15 +14,17 @@ const feedBatch = 5000
 
 // Follow reads the feeds of the other services to their ends. A repeat is harmless:
 // positions only grow, and the index ignores known entries.
-func (c *core) Follow(ctx context.Context) error {
-	ends, err := c.deps.DB.FeedEnds(ctx)
-	if err == nil && c.index.lacks(ends) {
-		err = c.index.follow(ctx)
-	}
+func (e *Engine) Follow(ctx context.Context) error {
+	ends, err := e.deps.DB.FeedEnds(ctx)
 	if err != nil {
 		return err
 	}
-	return cmp.Or(c.followSuspects(ctx), c.followBlocks(ctx, ends.Blocks))
+	if e.index.lacks(ends) {
+		if err := e.index.follow(ctx); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(e.followSuspects(ctx), e.followBlocks(ctx, ends.Blocks))
 }
 
 // lacks reports whether the index has yet to read its feeds to these ends.
@@ -32,35 +34,36 @@ func (x *Index) lacks(ends db.FeedEnds) bool {
 	return x.atxs < ends.ATXs || x.malicious < ends.Malicious
 }
 
-// followSuspects reads all of them, in a network that can have any.
-func (c *core) followSuspects(ctx context.Context) error {
-	if c.params.ATXVersionAt(c.params.Epoch(c.current())+1) == atx.Version1 {
+// followSuspects marks all identities in the index that activation suspects. Only ATXs of version 2 cause any.
+func (e *Engine) followSuspects(ctx context.Context) error {
+	if e.params.ATXVersionAt(e.params.Epoch(e.current())+1) == atx.Version1 {
 		return nil
 	}
-	ids, err := c.deps.DB.Suspects(ctx)
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	ids, err := e.deps.DB.Suspects(ctx)
+	e.mu.Lock()
+	defer e.mu.Unlock()
 	for _, id := range ids {
-		c.index.SetSuspect(id)
+		e.index.SetSuspect(id)
 	}
 	return err
 }
 
-func (c *core) followBlocks(ctx context.Context, end int64) error {
-	c.feeding.Lock()
-	defer c.feeding.Unlock()
-	for c.blocksRead < end {
-		rows, err := c.deps.DB.BlocksAfter(ctx, c.blocksRead, feedBatch)
+// followBlocks gives new blocks to the tortoise, until their feed is read to the position end.
+func (e *Engine) followBlocks(ctx context.Context, end int64) error {
+	e.feeding.Lock()
+	defer e.feeding.Unlock()
+	for e.blocksRead < end {
+		rows, err := e.deps.DB.BlocksAfter(ctx, e.blocksRead, feedBatch)
 		if err != nil {
 			return err
 		}
-		c.mu.Lock()
+		e.mu.Lock()
 		for i := range rows {
-			c.blocksRead = rows[i].Seq
-			c.tortoise.OnBlock(rows[i].Vote())
-			c.adoptAwaited(rows[i].Layer)
+			e.blocksRead = rows[i].Seq
+			e.tortoise.OnBlock(rows[i].Vote())
+			e.adoptAwaited(rows[i].Layer)
 		}
-		c.mu.Unlock()
+		e.mu.Unlock()
 		if len(rows) < feedBatch {
 			break
 		}
@@ -70,19 +73,19 @@ func (c *core) followBlocks(ctx context.Context, end int64) error {
 
 // skipBlocks moves to the end of the feed of blocks, before restore reads them. The tortoise gets
 // one that is stored meanwhile twice, which is harmless.
-func (c *core) skipBlocks(ctx context.Context) error {
-	end, err := c.deps.DB.LastBlock(ctx)
+func (e *Engine) skipBlocks(ctx context.Context) error {
+	end, err := e.deps.DB.LastBlock(ctx)
 	if err != nil {
 		return fmt.Errorf("position in the feed of blocks: %w", err)
 	}
-	c.blocksRead = end.Seq
+	e.blocksRead = end.Seq
 	return nil
 }
 
 // rereadBlocks resets the position in the feed of blocks: positions in an older backup
 // are lower than those that were read.
-func (c *core) rereadBlocks() {
-	c.feeding.Lock()
-	defer c.feeding.Unlock()
-	c.blocksRead = 0
+func (e *Engine) rereadBlocks() {
+	e.feeding.Lock()
+	defer e.feeding.Unlock()
+	e.blocksRead = 0
 }

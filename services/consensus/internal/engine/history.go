@@ -29,7 +29,7 @@ type history struct {
 	ctx    context.Context //nolint:containedctx // the methods of eligibility.History have none
 }
 
-// unreadError is that the database did not answer the oracle. It says nothing of the
+// unreadError means that the database did not answer the oracle. It says nothing of the
 // message that was validated.
 type unreadError struct{ error }
 
@@ -162,11 +162,11 @@ func (h history) stored(epoch wire.EpochID, hash wire.Hash32) (*atxcache.List, e
 	return &set.List, nil
 }
 
-// reach is Engine.reach with the errors of read.
-func (h history) reach(epoch wire.EpochID) error {
+// loadIfNear is Engine.loadIfNear with the errors of read.
+func (h history) loadIfNear(epoch wire.EpochID) error {
 	ctx, cancel := context.WithTimeout(h.ctx, bulkTimeout)
 	defer cancel()
-	err := h.engine.reach(ctx, epoch)
+	err := h.engine.loadIfNear(ctx, epoch)
 	if err != nil && !errors.Is(err, errTooFarAhead) {
 		return &unreadError{err}
 	}

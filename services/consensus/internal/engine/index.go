@@ -116,7 +116,8 @@ func (x *Index) load(ctx context.Context, last wire.EpochID) error {
 	return nil
 }
 
-// loadEpoch opens an epoch before it reads it: so each row arrives here, or by the feed, or by both.
+// loadEpoch reads the ATXs of a target epoch after the position loaded, which it advances. It opens the epoch before it
+// reads it: so each row arrives here, or by the feed, or by both.
 func (x *Index) loadEpoch(ctx context.Context, target wire.EpochID, loaded *int64) error {
 	defer x.costs.time(workLoadATXs)()
 	x.guard.Lock()
@@ -168,6 +169,7 @@ func (x *Index) follow(ctx context.Context) error {
 	}
 }
 
+// followMalicious reads the feed of malicious identities to its end. The caller holds feeding.
 func (x *Index) followMalicious(ctx context.Context) error {
 	for {
 		rows, err := x.db.MaliciousAfter(ctx, x.malicious, feedBatch)

@@ -142,8 +142,8 @@ func (g *generated) ReferenceBallots(
 // indexOnly returns an engine without a tortoise, which has the ATXs of testEpoch.
 func indexOnly(tb testing.TB, g *generated) *Engine {
 	params := network.Mainnet()
-	c := &core{params: params, deps: Deps{DB: g, Costs: NewCosts(prometheus.NewRegistry())}}
-	e := &Engine{core: c, Sets: newActiveSets(c)}
+	e := &Engine{params: params, deps: Deps{DB: g, Costs: NewCosts(prometheus.NewRegistry())}}
+	e.Sets = newActiveSets(e)
 	require.NoError(tb, e.coverIndex(tb.Context(), params.FirstLayer(testEpoch), 0))
 	e.Oracle = e.newOracle()
 	return e
@@ -281,7 +281,7 @@ func BenchmarkMainnet(b *testing.B) {
 	e := indexOnly(b, &generated{atxs: 5_400_000})
 	b.Run("weigh", func(b *testing.B) {
 		for b.Loop() {
-			e.Sets = newActiveSets(e.core)
+			e.Sets = newActiveSets(e)
 			_, err := e.SetWeight(b.Context(), testEpoch, wire.Hash32{})
 			require.NoError(b, err)
 		}
@@ -305,7 +305,7 @@ func (retired) ATXsByID(context.Context, []wire.ATXID) ([]activation.ATX, error)
 	return []activation.ATX{{VRFNonce: 1}, {PublishEpoch: testEpoch, VRFNonce: 2}}, nil
 }
 
-func TestNonce_IsThatOfTheNewestEarlierATX(t *testing.T) {
+func TestNonce_ComesFromTheNewestEarlierATX(t *testing.T) {
 	e := indexOnly(t, &generated{atxs: 2})
 	e.deps.DB, e.oldNonces = retired{}, newRecent[uint64](1)
 	_, ok := beaconSource{e}.Nonce(wire.NodeID{9, 9, 9}, testEpoch)

@@ -32,19 +32,20 @@ func (e *Engine) Opinion(ctx context.Context, layer wire.LayerID) (*wire.Opinion
 }
 
 // meshHash identifies the state on which the blocks of a layer would be executed; zero if
-// that is not settled.
-func (e *Engine) meshHash(ctx context.Context, layer, verified wire.LayerID) (h wire.Hash32, err error) {
-	floor := e.genesis
+// that is not settled. It is settled if the tortoise has verified the layers before the last hdist, and hare has an
+// output for each later one.
+func (e *Engine) meshHash(ctx context.Context, layer, verified wire.LayerID) (wire.Hash32, error) {
+	mustBeVerified := e.genesis
 	if back := wire.LayerID(e.params.Tortoise.Hdist) + 1; layer > back {
-		floor = max(layer-back, e.genesis)
+		mustBeVerified = max(layer-back, e.genesis)
 	}
-	if verified < floor {
-		return h, nil
+	if verified < mustBeVerified {
+		return wire.Hash32{}, nil
 	}
-	if required := int(layer-1) - int(floor); required > 0 {
-		found, err := e.deps.DB.ValidOutputs(ctx, floor+1, layer-1)
+	if required := int(layer-1) - int(mustBeVerified); required > 0 {
+		found, err := e.deps.DB.ValidOutputs(ctx, mustBeVerified+1, layer-1)
 		if err != nil || found < required {
-			return h, err
+			return wire.Hash32{}, err
 		}
 	}
 	return e.AggregatedHash(ctx, layer-1)

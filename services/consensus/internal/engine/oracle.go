@@ -46,7 +46,8 @@ func (e *Engine) newOracle() *Oracle {
 		LayersPerEpoch: e.params.LayersPerEpoch,
 		Confidence:     e.params.EligibilityConfidence, EffectiveGenesis: e.genesis,
 	}
-	h, known := history{e, context.Background()}, newProofCache(e.verifyVRF)
+	h := history{e, context.Background()}
+	known := newProofCache(e.verifyVRF)
 	return &Oracle{engine: e, params: params, oracle: eligibility.NewOracle(params, h, known.verify)}
 }
 
@@ -97,18 +98,22 @@ func (o *Oracle) SetSynced(synced bool) {
 	o.oracle.SetSynced(synced)
 }
 
-// lock locks mu when a layer's active set is cached. After an error it is not locked.
+// lock builds a layer's active set unless it is cached, and returns with mu locked. After an error mu is not locked.
 func (o *Oracle) lock(layer wire.LayerID) error {
 	epoch, err := o.params.TargetEpoch(layer)
-	for err == nil {
+	if err != nil {
+		return err
+	}
+	for {
 		o.mu.Lock()
 		if o.oracle.Has(epoch) {
 			return nil
 		}
 		o.mu.Unlock()
-		err = o.build(epoch)
+		if err := o.build(epoch); err != nil {
+			return err
+		}
 	}
-	return err
 }
 
 func (o *Oracle) has(epoch wire.EpochID) bool {
@@ -117,7 +122,8 @@ func (o *Oracle) has(epoch wire.EpochID) bool {
 	return o.oracle.Has(epoch)
 }
 
-// build computes and caches an epoch's active set, unless another caller did meanwhile.
+// build computes and caches an epoch's active set, unless another caller did meanwhile. In a large epoch it also caches
+// a failure for a while, so that not every message repeats the attempt.
 func (o *Oracle) build(epoch wire.EpochID) error {
 	o.building.Lock()
 	defer o.building.Unlock()
@@ -129,7 +135,7 @@ func (o *Oracle) build(epoch wire.EpochID) error {
 	case o.failed.epoch == epoch && began.Before(o.failed.until):
 		return o.failed.err
 	}
-	if err := h.reach(epoch); err != nil {
+	if err := h.loadIfNear(epoch); err != nil {
 		return err
 	}
 	done := o.engine.deps.Costs.time(workBuildOracle)
@@ -153,7 +159,12 @@ func (o *Oracle) build(epoch wire.EpochID) error {
 // anticipate reads the stored sets that a later layer's active set will probably be made of. The
 // result is dropped: all nodes must choose by what they know in that layer.
 func (o *Oracle) anticipate(ctx context.Context, layer wire.LayerID) {
-	if epoch, err := o.params.TargetEpoch(layer); err == nil && epoch < o.engine.index.end() && !o.has(epoch) {
+	epoch, err := o.params.TargetEpoch(layer)
+	if err != nil {
+		return
+	}
+	loaded := epoch < o.engine.index.end()
+	if loaded && !o.has(epoch) {
 		_, _ = eligibility.SettledATXs(history{o.engine, ctx}, epoch) // the layer reports an error
 	}
 }
@@ -185,7 +196,7 @@ func (m *proofCache) verify(node wire.NodeID, message []byte, proof wire.VrfSign
 // before they are needed, and reads the active sets of the committees up to the end of the epoch.
 func (e *Engine) Anticipate(ctx context.Context) error {
 	e.Oracle.anticipate(ctx, e.current()+1) // after a start, the next layer cannot wait for another epoch
-	err := e.reach(ctx, upcomingAt(&e.params, e.deps.Now()))
+	err := e.loadIfNear(ctx, upcomingAt(&e.params, e.deps.Now()))
 	if err != nil && !errors.Is(err, errTooFarAhead) {
 		return err
 	}

@@ -31,9 +31,9 @@ type ProposalStore interface {
 func (e *Engine) GossipedProposal(
 	ctx context.Context, proposals ProposalStore, m contract.PeerMessage,
 ) (validation.Result, error) {
-	c := newProposalCase(ctx, e, proposals, m.Body)
-	_, err := e.validator.Gossip(c, m.Body)
-	return c.result(err)
+	v := newProposalValidation(ctx, e, proposals, m.Body)
+	_, err := e.validator.Gossip(v, m.Body)
+	return v.result(err)
 }
 
 // SyncedProposal validates and stores a proposal that was fetched. Hare has agreed on it, so it cannot wait for a
@@ -41,13 +41,13 @@ func (e *Engine) GossipedProposal(
 func (e *Engine) SyncedProposal(
 	ctx context.Context, proposals ProposalStore, o contract.FetchedObject,
 ) (validation.Result, error) {
-	c := newProposalCase(ctx, e, proposals, o.Body)
+	v := newProposalValidation(ctx, e, proposals, o.Body)
 	var ballot wire.InnerBallot // the first fields
 	if _, err := codec.DecodePrefix(o.Body, &ballot); err == nil {
 		e.budget.grant(e.current(), (&wire.Ballot{InnerBallot: ballot}).ID())
 	}
-	_, err := e.validator.Synced(c, o.Body, o.Hash)
-	return c.result(err)
+	_, err := e.validator.Synced(v, o.Body, o.Hash)
+	return v.result(err)
 }
 
 // RestoreProposals validates and stores those proposals of a layer again that an earlier leader had
@@ -61,60 +61,64 @@ func (e *Engine) RestoreProposals(ctx context.Context, proposals ProposalStore, 
 	return err
 }
 
-// proposalCase implements proposal.ProposalStore for one proposal.
-type proposalCase struct {
-	ballotCase
+// proposalValidation implements proposal.ProposalStore for one proposal.
+type proposalValidation struct {
+	ballotValidation
 	proposals ProposalStore
 	raw       []byte // the proposal as it arrived
 	layer     wire.LayerID
 }
 
-func newProposalCase(ctx context.Context, e *Engine, proposals ProposalStore, raw []byte) *proposalCase {
-	c := &proposalCase{ballotCase: ballotCase{engine: e, ctx: ctx, known: e.tortoise}, proposals: proposals, raw: raw}
-	_, _ = codec.DecodePrefix(raw, &c.layer) // the first field; the validation rejects what has none
-	return c
+func newProposalValidation(ctx context.Context, e *Engine, proposals ProposalStore, raw []byte) *proposalValidation {
+	v := &proposalValidation{
+		ballotValidation: ballotValidation{engine: e, ctx: ctx, known: e.tortoise},
+		proposals:        proposals,
+		raw:              raw,
+	}
+	_, _ = codec.DecodePrefix(raw, &v.layer) // the first field; the validation rejects what has none
+	return v
 }
 
 // ProposalKnown implements proposal.ProposalStore.
-func (c *proposalCase) ProposalKnown(id wire.ProposalID) bool {
-	_, known := c.proposals.Find(id)
+func (v *proposalValidation) ProposalKnown(id wire.ProposalID) bool {
+	_, known := v.proposals.Find(id)
 	return known
 }
 
 // ObtainTxs implements proposal.ProposalStore: state links the transactions that it has,
 // and returns those to fetch. The proposals of a layer list much the same ones, a million in all,
 // so it gets only those that no stored proposal has.
-func (c *proposalCase) ObtainTxs(ids []wire.TransactionID) error {
-	if ids = c.proposals.Unlisted(c.layer, ids); len(ids) == 0 {
+func (v *proposalValidation) ObtainTxs(ids []wire.TransactionID) error {
+	if ids = v.proposals.Unlisted(v.layer, ids); len(ids) == 0 {
 		return nil
 	}
-	reply, err := bus.Request(c.ctx, c.engine.deps.Bus, contract.LinkProposal(),
-		contract.ProposedTransactions{Layer: c.layer, Transactions: ids})
+	reply, err := bus.Request(v.ctx, v.engine.deps.Bus, contract.LinkProposal(),
+		contract.ProposedTransactions{Layer: v.layer, Transactions: ids})
 	if err != nil {
-		c.failure = fmt.Errorf("link transactions: %w", err)
-		return c.failure
+		v.failure = fmt.Errorf("link transactions: %w", err)
+		return v.failure
 	}
-	if c.missing = missing(wire.HintTX, reply.Transactions...); len(c.missing) > 0 {
-		return fmt.Errorf("%d transactions are missing, first %s", len(c.missing), c.missing[0].Hash)
+	if v.missing = missing(wire.HintTX, reply.Transactions...); len(v.missing) > 0 {
+		return fmt.Errorf("%d transactions are missing, first %s", len(v.missing), v.missing[0].Hash)
 	}
 	return nil
 }
 
 // StoreProposal implements proposal.ProposalStore.
-func (c *proposalCase) StoreProposal(a *proposal.Arrival) error {
+func (v *proposalValidation) StoreProposal(a *proposal.Arrival) error {
 	accepted := hare.Accepted{Proposal: a.Proposal, Malicious: a.Ballot.Malicious, Beacon: a.Beacon, Slots: a.Slots}
-	switch err := c.proposals.Add(accepted); {
+	switch err := v.proposals.Add(accepted); {
 	case errors.Is(err, protocol.ErrLayerEvicted):
 		return &proposal.RuleError{Rule: proposal.RuleEvicted, Action: validation.Ignore, Detail: a.ID.String()}
 	case errors.Is(err, protocol.ErrProposalKnown):
 		return &proposal.RuleError{Rule: proposal.RuleKnown, Action: validation.Ignore, Detail: a.ID.String()}
 	case err != nil:
-		c.failure = err
+		v.failure = err
 		return err
 	}
-	row := db.Proposal{ID: a.ID, Layer: a.Proposal.Layer, Blob: c.raw}
-	if _, err := c.engine.proposalRows.Do(c.ctx, row); err != nil {
-		c.engine.deps.Log.Warn("storing proposal for peers failed", telemetry.KeyProposal, a.ID, telemetry.KeyErr, err)
+	row := db.Proposal{ID: a.ID, Layer: a.Proposal.Layer, Blob: v.raw}
+	if _, err := v.engine.proposalRows.Do(v.ctx, row); err != nil {
+		v.engine.deps.Log.Warn("storing proposal for peers failed", telemetry.KeyProposal, a.ID, telemetry.KeyErr, err)
 	}
 	return nil
 }

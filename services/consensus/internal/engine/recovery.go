@@ -15,42 +15,45 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// rebuild restores the tortoise.
-func (c *core) rebuild(ctx context.Context) (*storedHistory, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if err := c.skipBlocks(ctx); err != nil {
+// rebuild restores the index and the tortoise, and returns what it has read for them.
+func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if err := e.skipBlocks(ctx); err != nil {
 		return nil, err
 	}
-	params := tortoise.ParamsOf(&c.params, c.genesis)
-	params.Standalone = c.deps.Standalone
-	r, err := c.readStored(ctx, &params)
+	params := tortoise.ParamsOf(&e.params, e.genesis)
+	params.Standalone = e.deps.Standalone
+	stored, err := e.readStored(ctx, &params)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.coverIndex(ctx, r.start, max(r.lastBallot, r.processed)); err != nil {
+	if err := e.coverIndex(ctx, stored.start, max(stored.lastBallot, stored.processed)); err != nil {
 		return nil, err
 	}
-	c.tortoise, err = tortoise.Restore(params, tortoiseIndex{c.index.Cache}, r)
+	e.tortoise, err = tortoise.Restore(params, tortoiseIndex{e.index.Cache}, stored)
 	if err != nil {
 		return nil, fmt.Errorf("tortoise: %w", err)
 	}
-	for layer, blocks := range r.blocks {
-		for i := 0; layer > r.lastLayer && i < len(blocks); i++ {
-			c.tortoise.OnBlock(blocks[i].Header)
+	for layer, blocks := range stored.blocks {
+		if layer <= stored.lastLayer {
+			continue // Restore has read these
+		}
+		for i := range blocks {
+			e.tortoise.OnBlock(blocks[i].Header)
 		}
 	}
-	c.attachIndex()
-	c.processed.Store(uint32(r.processed))
-	return r, nil
+	e.attachIndex()
+	e.processed.Store(uint32(stored.processed))
+	return stored, nil
 }
 
 // storedHistory reads the database for the tortoise (tortoise.Reader), from the start of its
 // window on.
 type storedHistory struct {
-	core *core
-	ctx  context.Context //nolint:containedctx // of Open, which the reader does not outlive
-	err  error
+	engine *Engine
+	ctx    context.Context //nolint:containedctx // of Open, which the reader does not outlive
+	err    error
 
 	// start is the first layer that is read.
 	start wire.LayerID
@@ -66,28 +69,31 @@ type storedHistory struct {
 	digests *db.DigestReader
 }
 
-func (c *core) readStored(ctx context.Context, params *tortoise.Params) (_ *storedHistory, err error) {
-	r := &storedHistory{core: c, ctx: ctx, applied: c.genesis, digests: db.NewDigestReader(c.deps.DB)}
-	if r.lastBallot, err = c.deps.DB.LastBallotLayer(ctx); err != nil {
+// readStored reads how far the node had come, and all that the tortoise needs except ballots and ATXs.
+func (e *Engine) readStored(ctx context.Context, params *tortoise.Params) (_ *storedHistory, err error) {
+	stored := &storedHistory{engine: e, ctx: ctx, applied: e.genesis, digests: db.NewDigestReader(e.deps.DB)}
+	if stored.lastBallot, err = e.deps.DB.LastBallotLayer(ctx); err != nil {
 		return nil, err
 	}
-	r.lastBallot = max(r.lastBallot, c.genesis)
-	r.lastLayer = r.lastBallot
-	if r.beacons, err = c.deps.DB.Beacons(ctx); err != nil {
+	stored.lastBallot = max(stored.lastBallot, e.genesis)
+	stored.lastLayer = stored.lastBallot
+	if stored.beacons, err = e.deps.DB.Beacons(ctx); err != nil {
 		return nil, err
 	}
-	if last, ok, err := c.deps.DB.LastApplied(ctx); err != nil {
-		return nil, err
-	} else if ok {
-		r.applied = last
-	}
-	if r.lastBlock, err = c.deps.DB.LastAppliedBlock(ctx); err != nil {
+	last, ok, err := e.deps.DB.LastApplied(ctx)
+	if err != nil {
 		return nil, err
 	}
-	if r.followed, err = c.deps.DB.LastFollowed(ctx); err != nil {
+	if ok {
+		stored.applied = last
+	}
+	if stored.lastBlock, err = e.deps.DB.LastAppliedBlock(ctx); err != nil {
 		return nil, err
 	}
-	return r, r.readFrom(params.RecoveryStart(r.followed))
+	if stored.followed, err = e.deps.DB.LastFollowed(ctx); err != nil {
+		return nil, err
+	}
+	return stored, stored.readFrom(params.RecoveryStart(stored.followed))
 }
 
 // readFrom reads all but ballots from a layer on. Without the opinions there, the tortoise starts at
@@ -96,22 +102,25 @@ func (r *storedHistory) readFrom(start wire.LayerID) error {
 	if err := r.readLayers(start); err != nil {
 		return err
 	}
-	if first := r.core.genesis + 1; start > first && (r.layers[start-1].Hash == nil || r.layers[start].Hash == nil) {
-		r.core.deps.Log.Warn("aggregated hash missing; recovering from genesis", telemetry.KeyLayer, start)
+	first := r.engine.genesis + 1
+	lacksOpinion := r.layers[start-1].Hash == nil || r.layers[start].Hash == nil
+	if start > first && lacksOpinion {
+		r.engine.deps.Log.Warn("aggregated hash missing; recovering from genesis", telemetry.KeyLayer, start)
 		return r.readFrom(first)
 	}
 	r.start = start
 	return r.readBlocks(start)
 }
 
-// readLayers reads the rows of layers from the one before start on, whose opinion the tortoise needs.
+// readLayers reads the rows of layers from the one before start on, whose opinion the tortoise needs. It also finds the
+// last layer up to which all are processed.
 func (r *storedHistory) readLayers(start wire.LayerID) error {
-	marked, err := r.core.deps.DB.LastProcessed(r.ctx)
+	marked, err := r.engine.deps.DB.LastProcessed(r.ctx)
 	if err != nil {
 		return err
 	}
-	r.processed = max(r.core.genesis, min(marked, start-1))
-	rows, err := r.core.deps.DB.LayersFrom(r.ctx, start-1)
+	r.processed = max(r.engine.genesis, min(marked, start-1))
+	rows, err := r.engine.deps.DB.LayersFrom(r.ctx, start-1)
 	if err != nil {
 		return err
 	}
@@ -128,7 +137,7 @@ func (r *storedHistory) readLayers(start wire.LayerID) error {
 
 // readBlocks reads blocks with their validity, and the outputs of hare, from a layer on.
 func (r *storedHistory) readBlocks(start wire.LayerID) error {
-	tables := r.core.deps.DB
+	tables := r.engine.deps.DB
 	decisions, err := tables.ValidityFrom(r.ctx, start)
 	if err != nil {
 		return err
@@ -155,7 +164,7 @@ func (r *storedHistory) readBlocks(start wire.LayerID) error {
 			tortoise.RecoveredBlock{Header: b.Vote(), Valid: valid, Invalid: decided && !valid})
 	}
 	r.outputs, err = tables.OutputsFrom(r.ctx, start)
-	r.lastLayer = max(r.lastLayer, min(end.Layer, r.core.current())) // a block may name any layer
+	r.lastLayer = max(r.lastLayer, min(end.Layer, r.engine.current())) // a block may name any layer
 	for layer := range r.outputs {
 		r.lastLayer = max(r.lastLayer, layer)
 	}
@@ -164,7 +173,7 @@ func (r *storedHistory) readBlocks(start wire.LayerID) error {
 
 // LastCounted implements tortoise.Reader. A ballot of a later layer does not show that those before it are complete.
 func (r *storedHistory) LastCounted() wire.LayerID {
-	return max(min(r.lastBallot, r.core.current(), r.processed+1), r.processed)
+	return max(min(r.lastBallot, r.engine.current(), r.processed+1), r.processed)
 }
 
 // LastApplied implements tortoise.Reader.
@@ -179,7 +188,7 @@ func (r *storedHistory) LastLayer() wire.LayerID { return r.lastLayer }
 // LastEpoch implements tortoise.Reader. Epochs without any data may lie in between, if
 // the network paused.
 func (r *storedHistory) LastEpoch() wire.EpochID {
-	last := r.core.index.end() + epochsAtOnce - 1 // a standby may have loaded a part of these epochs
+	last := r.engine.index.end() + epochsAtOnce - 1 // a standby may have loaded a part of these epochs
 	for epoch := range r.beacons {
 		last = max(last, epoch)
 	}
@@ -188,13 +197,13 @@ func (r *storedHistory) LastEpoch() wire.EpochID {
 
 // Malicious implements tortoise.Reader.
 func (r *storedHistory) Malicious() []wire.NodeID {
-	return slices.SortedFunc(maps.Keys(r.core.index.Proofs()), wire.Compare[wire.NodeID])
+	return slices.SortedFunc(maps.Keys(r.engine.index.Proofs()), wire.Compare[wire.NodeID])
 }
 
-// ATXs implements tortoise.Reader. Those of later epochs are counted when they are loaded.
+// ATXs implements tortoise.Reader. The ATXs of later epochs are counted when they are loaded.
 func (r *storedHistory) ATXs(target wire.EpochID) iter.Seq[tortoise.ATX] {
 	return func(yield func(tortoise.ATX) bool) {
-		for _, entry := range r.core.index.Epoch(target).View().All {
+		for _, entry := range r.engine.index.Epoch(target).View().All {
 			if !yield(countedATX(entry)) {
 				return
 			}
@@ -213,7 +222,7 @@ func (r *storedHistory) Opinion(layer wire.LayerID) (wire.Hash32, bool) {
 	if hash := r.layers[layer].Hash; hash != nil {
 		return *hash, true
 	}
-	if layer == r.core.genesis {
+	if layer == r.engine.genesis {
 		return wire.HashATXList(nil), true
 	}
 	return wire.Hash32{}, false
@@ -227,8 +236,9 @@ func (r *storedHistory) Blocks(layer wire.LayerID) []tortoise.RecoveredBlock { r
 func (r *storedHistory) HareOutput(layer wire.LayerID) (wire.BlockID, bool) {
 	id, ok := block.Output(r.outputs[layer])
 	stored := func(b tortoise.RecoveredBlock) bool { return b.Header.ID == id }
-	if ok && !wire.IsZero(id) && !slices.ContainsFunc(r.Blocks(layer), stored) {
-		r.core.awaited[layer] = id
+	namesBlock := ok && !wire.IsZero(id)
+	if namesBlock && !slices.ContainsFunc(r.Blocks(layer), stored) {
+		r.engine.awaited[layer] = id
 		return wire.BlockID{}, false
 	}
 	return id, ok
@@ -240,13 +250,13 @@ func (r *storedHistory) Ballots(layer wire.LayerID) []tortoise.Ballot {
 	r.fail(err)
 	// Looked up together, the ATXs reach the processor's cache in a fraction of the time.
 	atxs := store.Column(ballots, func(b *tortoise.Ballot) wire.ATXID { return b.ATX })
-	r.core.index.Epoch(r.core.params.Epoch(layer)).Missing(atxs)
+	r.engine.index.Epoch(r.engine.params.Epoch(layer)).Missing(atxs)
 	return ballots
 }
 
 // Ballot implements tortoise.Reader.
 func (r *storedHistory) Ballot(id wire.BallotID) (tortoise.Ballot, bool) {
-	b, err := r.core.deps.DB.Ballot(r.ctx, id)
+	b, err := r.engine.deps.DB.Ballot(r.ctx, id)
 	r.fail(err)
 	if b == nil {
 		return tortoise.Ballot{}, false

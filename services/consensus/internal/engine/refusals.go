@@ -28,7 +28,7 @@ type refusal struct {
 	lacks wire.Hash32
 }
 
-// refusals has those since the last review. The zero value has none.
+// refusals has the refused ballots since the last review. The zero value has none.
 type refusals struct {
 	mu      sync.Mutex
 	ballots recent[refusal]
@@ -36,6 +36,7 @@ type refusals struct {
 	ofATX   map[wire.ATXID]int
 }
 
+// add records that a ballot was refused by a rule, unless its ATX has too many refusals already.
 func (r *refusals) add(b *wire.Ballot, rule proposal.Rule, missing []validation.Missing) {
 	id := wire.Pad32(b.ID())
 	added := refusal{slot: slotOf(b), rule: rule}
@@ -56,15 +57,18 @@ func (r *refusals) add(b *wire.Ballot, rule proposal.Rule, missing []validation.
 		}
 	}
 	// A ballot gets no more of the space than it leaves free for a thousand others.
-	added.proofs = slices.Clone(b.EligibilityProofs[:min(len(b.EligibilityProofs), (maxRefusedProofs-r.proofs)/1000+1)])
+	allowed := (maxRefusedProofs-r.proofs)/1000 + 1
+	added.proofs = slices.Clone(b.EligibilityProofs[:min(len(b.EligibilityProofs), allowed)])
 	r.proofs = min(r.proofs+len(added.proofs), maxRefusedProofs)
 	r.ballots.Add(id, added)
 }
 
-func (r *refusals) take() (taken recent[refusal]) {
+// take returns the refusals and forgets them. The result is nil if there are none.
+func (r *refusals) take() recent[refusal] {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	taken, r.ballots = r.ballots, taken
+	taken := r.ballots
+	r.ballots = nil
 	return taken
 }
 
@@ -76,31 +80,35 @@ type Review struct {
 	Refused map[proposal.Rule]float64
 }
 
-// Review returns that of the time since the last call, with the weight of one layer.
+// Review goes through the ballots that were refused since the last call and are still unknown. It lists them for
+// another fetch if the budget has delayed any, and adds up the weight that was refused in one layer.
 func (e *Engine) Review(layer wire.LayerID) Review {
 	all := e.refusals.take()
 	out := Review{Refused: make(map[proposal.Rule]float64)}
 	if all == nil {
 		return out
 	}
-	limited := false
+	anyDelayed := false
 	weighed := make(map[slot]bool)
-	known := ballotCase{engine: e, known: e.tortoise}
+	known := ballotValidation{engine: e, known: e.tortoise}
 	for _, id := range slices.Backward(all.Keys()) { // dependencies have arrived after what depends on them
-		r := peek(all, id)
+		refused := peek(all, id)
 		if known.BallotKnown(wire.BallotID(id[:])) {
 			continue
 		}
-		limited = limited || r.rule == ruleDelayed
-		if r.rule == ruleDelayed || !wire.IsZero(r.lacks) {
+		anyDelayed = anyDelayed || refused.rule == ruleDelayed
+		if refused.rule == ruleDelayed || !wire.IsZero(refused.lacks) {
 			out.Delayed = append(out.Delayed, id)
 		}
-		if atx, ok := known.ATX(e.params.Epoch(layer), r.atx); ok && r.layer == layer && !weighed[r.slot] {
-			weighed[r.slot] = true
-			out.Refused[cause(all, r)] += e.share(&r, atx)
+		if refused.layer != layer || weighed[refused.slot] {
+			continue
+		}
+		if atx, ok := known.ATX(e.params.Epoch(layer), refused.atx); ok {
+			weighed[refused.slot] = true
+			out.Refused[cause(all, refused)] += e.share(&refused, atx)
 		}
 	}
-	if !limited {
+	if !anyDelayed {
 		out.Delayed = nil
 	}
 	return out
@@ -120,20 +128,25 @@ func cause(all recent[refusal], r refusal) proposal.Rule {
 
 // share returns the part of its layer's expected weight that a ballot would have. Only those slots count that an
 // honest identity would have, so that a small one cannot raise an alarm.
-func (e *Engine) share(r *refusal, atx proposal.ATX) (share float64) {
-	p, epoch := &e.params, e.params.Epoch(r.layer)
+func (e *Engine) share(refused *refusal, atx proposal.ATX) (share float64) {
+	params := &e.params
+	epoch := e.params.Epoch(refused.layer)
 	beacon, _ := e.BeaconOf(epoch)
 	e.mu.RLock()
 	total := e.index.Epoch(epoch).Weight()
 	slots := e.honestSlots(epoch, atx.Weight)
 	e.mu.RUnlock()
-	for i, s := range r.proofs {
-		if s.J >= slots || i > 0 && s.J <= r.proofs[i-1].J ||
-			vrf.EligibleLayer(s.Sig, epoch, p.LayersPerEpoch) != r.layer ||
-			!e.verifyVRF(atx.Node, proposal.SlotMessage(beacon, epoch, atx.Nonce, s.J), s.Sig) {
+	for i, proof := range refused.proofs {
+		ascending := i == 0 || proof.J > refused.proofs[i-1].J
+		if proof.J >= slots || !ascending {
 			break
 		}
-		share += float64(atx.Weight) / float64(slots) / float64(total) * float64(p.LayersPerEpoch)
+		inLayer := vrf.EligibleLayer(proof.Sig, epoch, params.LayersPerEpoch) == refused.layer
+		if !inLayer ||
+			!e.verifyVRF(atx.Node, proposal.SlotMessage(beacon, epoch, atx.Nonce, proof.J), proof.Sig) {
+			break
+		}
+		share += float64(atx.Weight) / float64(slots) / float64(total) * float64(params.LayersPerEpoch)
 	}
 	return share
 }

@@ -14,11 +14,11 @@ import (
 
 // restore rebuilds the state from the database.
 func (e *Engine) restore(ctx context.Context) error {
-	r, err := e.rebuild(ctx)
+	stored, err := e.rebuild(ctx)
 	if err != nil {
 		return err
 	}
-	if err := e.openBeacons(r.beacons); err != nil {
+	if err := e.openBeacons(stored.beacons); err != nil {
 		return err
 	}
 	weights, err := e.deps.DB.SetWeights(ctx)
@@ -28,15 +28,14 @@ func (e *Engine) restore(ctx context.Context) error {
 	for _, w := range weights {
 		e.Sets.weights.Add(w.Set, w.Weight)
 	}
-	e.Oracle = e.newOracle()
-	e.Certificates = newCertificates(e.core, e.Oracle, e.Beacons)
-	e.Progress = &Progress{core: e.core, mesh: mesh.Restore(r.processed, r.applied), lastBlock: r.lastBlock}
-	seen := min(r.lastBallot, e.current())
-	e.writer = newWriter(e.core, e.Sets, e.Beacons, seen)
-	if err := e.adoptInterrupted(ctx, r); err != nil {
+	e.mesh = mesh.Restore(stored.processed, stored.applied)
+	e.lastBlock = stored.lastBlock
+	seen := min(stored.lastBallot, e.current())
+	e.lastSeen = seen
+	if err := e.adoptInterrupted(ctx, stored); err != nil {
 		return err
 	}
-	for epoch := e.params.Epoch(r.start); epoch <= e.params.Epoch(seen); epoch++ {
+	for epoch := e.params.Epoch(stored.start); epoch <= e.params.Epoch(seen); epoch++ {
 		if err := e.reportBallots(ctx, epoch, min(seen, e.params.FirstLayer(epoch+1)-1)); err != nil {
 			return err
 		}
@@ -64,8 +63,9 @@ func (e *Engine) reportBallots(ctx context.Context, epoch wire.EpochID, last wir
 	return nil
 }
 
-// reportsOf counts no more proofs for an ATX than an honest identity has in the epoch. A ballot that arrived before its
-// epoch may claim any number, and would decide the beacon alone.
+// reportsOf returns the beacons that ballots vote for, and adds their proofs to counted. It counts no more proofs for
+// an ATX than an honest identity has in the epoch. A ballot that arrived before its epoch may claim any number, and
+// would decide the beacon alone.
 func (e *Engine) reportsOf(
 	epoch wire.EpochID, ballots []tortoise.Ballot, counted map[wire.ATXID]uint32,
 ) (out []beacons.Report) {
@@ -74,14 +74,20 @@ func (e *Engine) reportsOf(
 	for i := range ballots {
 		b := &ballots[i]
 		ref, ok := e.tortoise.Reference(b.ID)
-		if atx := e.index.Epoch(epoch).Get(&b.ATX); ok && atx != nil {
-			proofs := min(uint32(b.Proofs), max(e.honestSlots(epoch, atx.Weight), counted[b.ATX])-counted[b.ATX])
-			counted[b.ATX] += proofs
-			out = append(out, beacons.Report{Epoch: epoch, BallotReport: beacon.BallotReport{
-				Ballot: b.ID, Beacon: ref.Beacon, Proofs: proofs,
-				Per: beacon.EligibilityWeight(atx.Weight, ref.Slots),
-			}})
+		atx := e.index.Epoch(epoch).Get(&b.ATX)
+		if !ok || atx == nil {
+			continue
 		}
+		slots := e.honestSlots(epoch, atx.Weight)
+		slotsLeft := slots - min(slots, counted[b.ATX])
+		proofs := min(uint32(b.Proofs), slotsLeft)
+		counted[b.ATX] += proofs
+		out = append(out, beacons.Report{Epoch: epoch, BallotReport: beacon.BallotReport{
+			Ballot: b.ID,
+			Beacon: ref.Beacon,
+			Proofs: proofs,
+			Per:    beacon.EligibilityWeight(atx.Weight, ref.Slots),
+		}})
 	}
 	return out
 }

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -44,21 +43,22 @@ type resolvedPiece struct {
 
 // ActiveSets stores the active sets of peers, and finds their members and weights in the index.
 type ActiveSets struct {
-	*core
-	// weights are those of the sets that stored ballots name, also after they were pruned.
+	engine *Engine
+	// weights has the weights of the sets that stored ballots name, also after they were pruned.
 	weights recent[uint64]
 	// A set is acquired before its pieces.
 	resolved *exclusive[resolved]
 	pieces   *exclusive[resolvedPiece]
 
-	// joining guards unions, which are those of the first blocks of an even and an odd epoch. Lock it before mu.
+	// joining guards unions. A union joins the sets behind an epoch's first block; one is for even epochs, and one for
+	// odd ones.
 	joining sync.Mutex
 	unions  [2]eligibility.Union
 }
 
-func newActiveSets(c *core) *ActiveSets {
+func newActiveSets(e *Engine) *ActiveSets {
 	return &ActiveSets{
-		core:    c,
+		engine:  e,
 		weights: newRecent[uint64](db.MaxSetWeights), resolved: newExclusive[resolved](maxResolved),
 		pieces: newExclusive[resolvedPiece](maxPieces),
 	}
@@ -66,119 +66,128 @@ func newActiveSets(c *core) *ActiveSets {
 
 // resolve looks up the ATXs of a stored set, up to the first piece of missing ones. The members of
 // an incomplete result must not be read. The error is consensus.ErrNoActiveSet, or internal.
-func (s *ActiveSets) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err error) {
-	if r, err = s.resolved.acquire(ctx, hash); err != nil {
-		return r, err
+func (s *ActiveSets) resolve(ctx context.Context, hash wire.Hash32) (set resolved, err error) {
+	if set, err = s.resolved.acquire(ctx, hash); err != nil {
+		return set, err
 	}
-	defer func() { s.resolved.release(hash, r, r.Found > 0) }()
-	stored, err := s.deps.DB.ActiveSet(ctx, hash)
+	defer func() { s.resolved.release(hash, set, set.Found > 0) }()
+	stored, err := s.engine.deps.DB.ActiveSet(ctx, hash)
 	switch {
 	case err != nil:
-		return r, err
+		return set, err
 	case stored == nil:
-		return r, consensus.ErrNoActiveSet
+		return set, consensus.ErrNoActiveSet
 	}
-	for r.ActiveSet = *stored; !r.complete(); {
-		if err := s.reach(ctx, r.Epoch); err != nil && !errors.Is(err, errTooFarAhead) {
-			return r, err
-		}
-		if len(r.Missing) == 0 {
-			err = s.readSet(ctx, hash, &r)
-		} else if err = s.retryMissing(ctx, &r); len(r.Missing) > 0 {
-			return r, err
-		}
-		if err != nil {
-			return r, err
-		}
-	}
-	return r, nil
+	set.ActiveSet = *stored
+	err = s.resume(ctx, hash, &set)
+	return set, err
 }
 
-// readSet looks up the IDs after those that were found, of which none is missing.
-func (s *ActiveSets) readSet(ctx context.Context, hash wire.Hash32, r *resolved) error {
-	defer s.deps.Costs.time(workWeighSet)()
-	pieces, err := s.deps.DB.Pieces(ctx, hash)
+// resume goes on looking up the ATXs of a set, until all are found or some are still missing after a retry.
+func (s *ActiveSets) resume(ctx context.Context, hash wire.Hash32, set *resolved) error {
+	for !set.complete() {
+		if err := s.engine.loadIfNear(ctx, set.Epoch); err != nil && !errors.Is(err, errTooFarAhead) {
+			return err
+		}
+		if len(set.Missing) == 0 {
+			if err := s.readSet(ctx, hash, set); err != nil {
+				return err
+			}
+			continue
+		}
+		if err := s.retryMissing(ctx, set); err != nil {
+			return err
+		}
+		if len(set.Missing) > 0 {
+			break // gossip has to fetch them
+		}
+	}
+	return nil
+}
+
+// readSet looks up the IDs after the first set.Found ones, piece by piece, until setPiece of them are missing. None may
+// be missing when it is called.
+func (s *ActiveSets) readSet(ctx context.Context, hash wire.Hash32, set *resolved) error {
+	defer s.engine.deps.Costs.time(workWeighSet)()
+	pieces, err := s.engine.deps.DB.Pieces(ctx, hash)
 	if err != nil {
 		return err
 	}
-	before := r.Found
+	before := set.Found
 	for _, piece := range pieces {
 		if piece.Start+piece.Size <= before {
 			continue
 		}
-		if err := s.readPiece(ctx, hash, piece, max(before-piece.Start, 0), r); err != nil {
+		if err := s.readPiece(ctx, hash, piece, max(before-piece.Start, 0), set); err != nil {
 			return err
 		}
-		if len(r.Missing) >= setPiece {
+		if len(set.Missing) >= setPiece {
 			break
 		}
 	}
-	if r.Found == before && len(r.Missing) == 0 { // fewer IDs than its size
+	if set.Found == before && len(set.Missing) == 0 { // fewer IDs than its size
 		return consensus.ErrNoActiveSet
 	}
 	return nil
 }
 
-// readPiece looks up the IDs of a piece except the first skip ones, until enough are missing.
-func (s *ActiveSets) readPiece(ctx context.Context, set wire.Hash32, piece db.Piece, skip int, r *resolved) error {
-	p, err := s.pieces.acquire(ctx, piece.Hash)
+// readPiece looks up the IDs of a piece except the first skip ones, until enough are missing. A piece whose ATXs were
+// all found is cached for other sets.
+func (s *ActiveSets) readPiece(ctx context.Context, hash wire.Hash32, piece db.Piece, skip int, set *resolved) error {
+	cached, err := s.pieces.acquire(ctx, piece.Hash)
 	if err != nil {
 		return err
 	}
-	defer func() { s.pieces.release(piece.Hash, p, p.numbers != nil) }()
-	if skip == 0 && s.addPiece(&p, r) {
+	defer func() { s.pieces.release(piece.Hash, cached, cached.numbers != nil) }()
+	if skip == 0 && s.addPiece(&cached, set) {
 		return nil
 	}
-	ids, err := s.deps.DB.PieceIDs(ctx, set, piece)
+	ids, err := s.engine.deps.DB.PieceIDs(ctx, hash, piece)
 	if err != nil {
 		return err
 	}
 	numbers := make([]uint32, 0, len(ids))
-	weight := r.Weight
+	weightBefore := set.Weight
 	for part := range slices.Chunk(ids[skip:], setPiece) {
-		numbers = s.lookUp(part, r, numbers)
-		if len(r.Missing) >= setPiece {
+		numbers = s.engine.lookUp(part, set, numbers)
+		if len(set.Missing) >= setPiece {
 			break
 		}
 	}
 	if len(numbers) == len(ids) {
-		p = resolvedPiece{epoch: r.Epoch, numbers: numbers, weight: r.Weight - weight}
+		cached = resolvedPiece{epoch: set.Epoch, numbers: numbers, weight: set.Weight - weightBefore}
 	}
 	return nil
 }
 
 // addPiece adds a cached piece if looking up its IDs would have the same result, and reports whether it did.
-func (s *ActiveSets) addPiece(p *resolvedPiece, r *resolved) bool {
-	s.mu.RLock()
-	loaded := s.index.Epoch(p.epoch) != nil
-	s.mu.RUnlock()
-	if p.numbers == nil || !loaded || r.Epoch != p.epoch {
+func (s *ActiveSets) addPiece(piece *resolvedPiece, set *resolved) bool {
+	usable := piece.numbers != nil && set.Epoch == piece.epoch
+	if !usable || !s.engine.hasEpoch(piece.epoch) {
 		return false
 	}
-	r.Add(p.numbers, p.weight)
+	set.Add(piece.numbers, piece.weight)
 	return true
 }
 
 // retryMissing reads the feed of ATXs, and looks up the missing ones again.
-func (s *ActiveSets) retryMissing(ctx context.Context, r *resolved) error {
-	if r.Found == 0 { // a snapshot or release 0.1.0 may have left a false epoch, which a true copy corrects
-		found, err := s.deps.DB.ATXsByID(ctx, r.Missing[:1])
-		if err != nil || len(found) > 0 && found[0].TargetEpoch() != r.Epoch {
-			return cmp.Or(err, consensus.ErrNoActiveSet)
+func (s *ActiveSets) retryMissing(ctx context.Context, set *resolved) error {
+	if set.Found == 0 {
+		// A snapshot or an old database may have the set with a false epoch. It then counts as absent, so that a true
+		// copy is fetched.
+		found, err := s.engine.deps.DB.ATXsByID(ctx, set.Missing[:1])
+		if err != nil {
+			return err
+		}
+		if len(found) > 0 && found[0].TargetEpoch() != set.Epoch {
+			return consensus.ErrNoActiveSet
 		}
 	}
-	if err := s.index.follow(ctx); err != nil {
+	if err := s.engine.index.follow(ctx); err != nil {
 		return err
 	}
-	missing := r.Missing
-	r.Missing = nil // earlier callers still read the old slice
-	s.lookUp(missing, r, nil)
+	missing := set.Missing
+	set.Missing = nil // earlier callers still read the old slice
+	s.engine.lookUp(missing, set, nil)
 	return nil
-}
-
-// lookUp adds IDs to r, and appends the numbers of those that were found.
-func (s *ActiveSets) lookUp(ids []wire.ATXID, r *resolved, numbers []uint32) []uint32 {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.index.Epoch(r.Epoch).Resolve(ids, &r.List, numbers)
 }

@@ -34,7 +34,7 @@ func (k beaconKeys) VerifyVRF(id wire.NodeID, message []byte, proof wire.VrfSign
 }
 
 // verifyVRF verifies a proof of a ballot or of a seat in a committee.
-func (c *core) verifyVRF(node wire.NodeID, message []byte, proof wire.VrfSignature) bool {
-	defer c.deps.Costs.VRF.Start()()
-	return c.deps.Verifier.VerifyVRF(node, message, proof)
+func (e *Engine) verifyVRF(node wire.NodeID, message []byte, proof wire.VrfSignature) bool {
+	defer e.deps.Costs.VRF.Start()()
+	return e.deps.Verifier.VerifyVRF(node, message, proof)
 }

@@ -12,39 +12,41 @@ import (
 
 // ActiveSetWeight implements proposal.World (spec 06 §7.4). A set may have 256 MB. So it comes after all else that
 // the ballot lacks, and each set of a chain leads to a stored ballot.
-func (c *ballotCase) ActiveSetWeight(b *wire.Ballot) (uint64, error) {
-	if weight, ok := c.engine.Sets.weights.Peek(b.EpochData.ActiveSetHash); ok {
+func (v *ballotValidation) ActiveSetWeight(b *wire.Ballot) (uint64, error) {
+	if weight, ok := v.engine.Sets.weights.Peek(b.EpochData.ActiveSetHash); ok {
 		return weight, nil
 	}
-	switch err := c.Obtain(b); {
-	case err != nil:
+	if err := v.Obtain(b); err != nil {
 		return 0, err
-	case !c.engine.budget.spend(c.engine.current(), b):
+	}
+	if !v.engine.budget.spend(v.engine.current(), b) {
 		return 0, &proposal.RuleError{
 			Rule: ruleDelayed, Action: validation.Ignore, Detail: "the ATX has named too many new sets in this layer",
 		}
 	}
-	return c.weigh(b, b.EpochData.ActiveSetHash)
+	return v.weigh(b, b.EpochData.ActiveSetHash)
 }
 
-func (c *ballotCase) weigh(b *wire.Ballot, hash wire.Hash32) (uint64, error) {
-	set, err := c.engine.Sets.resolve(c.ctx, hash)
+// weigh returns the weight of a stored active set. If the set or some of its ATXs are not stored, it records them as
+// missing. A set is only fetched for a ballot that passes the check of its first proof.
+func (v *ballotValidation) weigh(b *wire.Ballot, hash wire.Hash32) (uint64, error) {
+	set, err := v.engine.Sets.resolve(v.ctx, hash)
 	if errors.Is(err, consensus.ErrNoActiveSet) {
-		if err := c.engine.validator.CheckFirstProof(c, b); err != nil {
+		if err := v.engine.validator.CheckFirstProof(v, b); err != nil {
 			return 0, err
 		}
-		c.missing = missing(wire.HintActiveSet, hash)
+		v.missing = missing(wire.HintActiveSet, hash)
 		return 0, fmt.Errorf("active set %s: %w", hash, err)
 	}
-	c.failure = err
+	v.failure = err
 	if err != nil {
 		return 0, err
 	}
-	c.engine.budget.refund(hash, set.Size)
+	v.engine.budget.refund(hash, set.Size)
 	if !set.complete() {
-		c.missing = missing(wire.HintATX, set.Missing...)
-		return 0, fmt.Errorf("at least %d ATXs of active set %s are missing", len(c.missing), hash)
+		v.missing = missing(wire.HintATX, set.Missing...)
+		return 0, fmt.Errorf("at least %d ATXs of active set %s are missing", len(v.missing), hash)
 	}
-	c.setWeight = new(set.Weight)
+	v.setWeight = new(set.Weight)
 	return set.Weight, proposal.CheckSetSize(hash, set.Size)
 }

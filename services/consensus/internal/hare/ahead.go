@@ -15,10 +15,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ahead prepares a layer's proofs and counts their seats before their rounds: both depend
+// preparation prepares a layer's proofs and counts their seats before their rounds: both depend
 // only on beacon, layer and round. It starts when the session of the layer before has
 // ended, and stays one iteration ahead of its own session.
-type ahead struct {
+type preparation struct {
 	version    *version
 	layer      wire.LayerID
 	beacon     wire.Beacon
@@ -61,23 +61,23 @@ const (
 )
 
 // prepare starts the preparation of a layer, and cancels an earlier one.
-func (d *Driver) prepare(v *version, layer wire.LayerID, beacon wire.Beacon, identities []wire.NodeID) *ahead {
+func (d *Driver) prepare(v *version, layer wire.LayerID, beacon wire.Beacon, identities []wire.NodeID) *preparation {
 	v.cancel(layer)
 	ctx, stop := context.WithCancel(d.ctx)
-	a := &ahead{
+	prep := &preparation{
 		version: v, layer: layer, beacon: beacon, identities: slices.Clone(identities), stop: stop,
 		started: make(chan struct{}),
 		ready:   make(map[wire.IterRound]*prepared), requested: make(map[wire.IterRound]bool),
 	}
-	a.reach.Store(1)
-	v.ahead[layer] = a
+	prep.reach.Store(1)
+	v.ahead[layer] = prep
 	chunks := make(chan chunk, proofChunks)
 	d.tasks.Spawn(func() {
 		defer close(chunks)
-		d.proveAhead(ctx, a, chunks)
+		d.proveAhead(ctx, prep, chunks)
 	})
-	d.tasks.Spawn(func() { d.countAhead(ctx, a, chunks) })
-	return a
+	d.tasks.Spawn(func() { d.countAhead(ctx, prep, chunks) })
+	return prep
 }
 
 // cancel ends the preparation of a layer.
@@ -97,7 +97,8 @@ func (d *Driver) prepareNext(over wire.LayerID) {
 	}
 	beacon, ok := d.deps.Node.BeaconOf(d.epoch(layer))
 	identities := d.deps.Keys.Identities()
-	if !ok || wire.IsZero(beacon) || len(identities) == 0 {
+	hasBeacon := ok && !wire.IsZero(beacon)
+	if !hasBeacon || len(identities) == 0 {
 		return
 	}
 	for _, v := range d.versions {
@@ -110,8 +111,8 @@ func (d *Driver) prepareNext(over wire.LayerID) {
 	}
 }
 
-// sameActiveSet reports whether one active set elects the committees of both layers. That
-// of the later one may not be complete before its layer starts.
+// sameActiveSet reports whether one active set elects the committees of both layers. The set of the later layer may not
+// be complete before its layer starts.
 func (d *Driver) sameActiveSet(a, b wire.LayerID) bool {
 	one, err := d.seats.TargetEpoch(a)
 	other, e := d.seats.TargetEpoch(b)
@@ -119,7 +120,7 @@ func (d *Driver) sameActiveSet(a, b wire.LayerID) bool {
 }
 
 // begin allows the counting of seats.
-func (a *ahead) begin() {
+func (a *preparation) begin() {
 	if !a.open {
 		a.open = true
 		close(a.started)
@@ -127,36 +128,38 @@ func (a *ahead) begin() {
 }
 
 // extend continues the preparation up to an iteration.
-func (a *ahead) extend(iteration uint32) {
+func (a *preparation) extend(iteration uint32) {
 	if iteration > a.reach.Load() {
 		a.reach.Store(iteration)
 		a.more.Notify()
 	}
 }
 
-// prove provides the seats of a session's next round.
-func (d *Driver) prove(v *version, e protocol.Prove) {
-	a := v.ahead[e.Layer]
-	if a == nil || a.beacon != e.Beacon || !slices.Equal(a.identities, e.Identities) {
-		a = d.prepare(v, e.Layer, e.Beacon, e.Identities)
+// prove provides the seats of a session's next round: at once if they are prepared, and otherwise when they have been
+// counted.
+func (d *Driver) prove(v *version, request protocol.Prove) {
+	prep := v.ahead[request.Layer]
+	usable := prep != nil && prep.beacon == request.Beacon && slices.Equal(prep.identities, request.Identities)
+	if !usable {
+		prep = d.prepare(v, request.Layer, request.Beacon, request.Identities)
 	}
-	a.begin()
-	a.at.Store(e.At.Absolute())
-	if !a.decided {
-		a.extend(uint32(e.At.Iter) + 1)
+	prep.begin()
+	prep.at.Store(request.At.Absolute())
+	if !prep.decided {
+		prep.extend(uint32(request.At.Iter) + 1)
 	}
-	if p := a.ready[e.At]; p != nil {
-		delete(a.ready, e.At)
-		d.seat(a, e.At, p)
+	if round := prep.ready[request.At]; round != nil {
+		delete(prep.ready, request.At)
+		d.seat(prep, request.At, round)
 	} else {
-		a.requested[e.At] = true
+		prep.requested[request.At] = true
 	}
 }
 
 // counted receives a prepared round.
-func (d *Driver) counted(a *ahead, at wire.IterRound, p *prepared) {
+func (d *Driver) counted(a *preparation, at wire.IterRound, p *prepared) {
 	switch {
-	case a.version.ahead[a.layer] != a:
+	case a.version.ahead[a.layer] != a: // the preparation was cancelled meanwhile
 	case a.requested[at]:
 		delete(a.requested, at)
 		d.seat(a, at, p)
@@ -167,24 +170,25 @@ func (d *Driver) counted(a *ahead, at wire.IterRound, p *prepared) {
 
 // seat gives the seats of a round to the session, after a retry of those that are
 // incomplete.
-func (d *Driver) seat(a *ahead, at wire.IterRound, p *prepared) {
-	if p.complete() {
-		d.do(a.version, a.version.core.Seats(a.layer, at, p.seats))
+func (d *Driver) seat(prep *preparation, at wire.IterRound, round *prepared) {
+	if round.complete() {
+		d.do(prep.version, prep.version.core.Seats(prep.layer, at, round.seats))
 		return
 	}
 	d.spawn(func(ctx context.Context) {
-		proofs, _ := d.proofs(ctx, a, at, p.missing)
-		proofs = append(p.uncounted, proofs...)
-		if len(proofs) > 0 && at == (wire.IterRound{}) {
-			d.awaitActiveSet(ctx, a, proofs[0])
+		proofs, _ := d.proofs(ctx, prep, at, round.missing)
+		proofs = append(round.uncounted, proofs...)
+		isPreround := at == wire.IterRound{}
+		if isPreround && len(proofs) > 0 {
+			d.awaitActiveSet(ctx, prep, proofs[0])
 		}
-		seats := p.seats
+		seats := round.seats
 		for _, proof := range proofs {
-			if seat, err := d.count(a, at, proof); err == nil && seat.Eligibility.Count > 0 {
+			if seat, err := d.count(prep, at, proof); err == nil && seat.Eligibility.Count > 0 {
 				seats = append(seats, seat)
 			}
 		}
-		_ = d.post(ctx, func() { d.do(a.version, a.version.core.Seats(a.layer, at, seats)) })
+		_ = d.post(ctx, func() { d.do(prep.version, prep.version.core.Seats(prep.layer, at, seats)) })
 	})
 }
 
@@ -197,15 +201,17 @@ type chunk struct {
 }
 
 // proveAhead requests proofs in the order of the rounds.
-func (d *Driver) proveAhead(ctx context.Context, a *ahead, out chan<- chunk) {
-	limit := a.version.core.Params().IterationsLimit
-	for at := (wire.IterRound{}); at.Iter < limit && a.await(ctx, at.Iter); at = protocol.NextSendRound(at) {
-		for ids := range slices.Chunk(a.identities, proveChunk) {
-			if a.passed(at) {
+func (d *Driver) proveAhead(ctx context.Context, prep *preparation, out chan<- chunk) {
+	limit := prep.version.core.Params().IterationsLimit
+	for at := (wire.IterRound{}); at.Iter < limit && prep.await(ctx, at.Iter); at = protocol.NextSendRound(at) {
+		left := len(prep.identities)
+		for ids := range slices.Chunk(prep.identities, proveChunk) {
+			if prep.passed(at) {
 				break
 			}
-			c := chunk{at: at, last: &ids[len(ids)-1] == &a.identities[len(a.identities)-1]}
-			c.proofs, c.missing = d.proofs(ctx, a, at, d.candidates(ctx, a, at, ids))
+			left -= len(ids)
+			c := chunk{at: at, last: left == 0}
+			c.proofs, c.missing = d.proofs(ctx, prep, at, d.candidates(ctx, prep, at, ids))
 			select {
 			case out <- c:
 			case <-ctx.Done():
@@ -216,7 +222,7 @@ func (d *Driver) proveAhead(ctx context.Context, a *ahead, out chan<- chunk) {
 }
 
 // await waits until an iteration is to be prepared. It returns false once ctx has ended.
-func (a *ahead) await(ctx context.Context, iteration uint8) bool {
+func (a *preparation) await(ctx context.Context, iteration uint8) bool {
 	for range a.more.Every(ctx, actor.Never) {
 		if uint32(iteration) <= a.reach.Load() {
 			return true
@@ -227,19 +233,19 @@ func (a *ahead) await(ctx context.Context, iteration uint8) bool {
 
 // passed reports whether the session does not need the round any more: proofs may arrive
 // one round late.
-func (a *ahead) passed(at wire.IterRound) bool {
+func (a *preparation) passed(at wire.IterRound) bool {
 	return protocol.NextSendRound(at).Absolute() < a.at.Load()
 }
 
 // proofs requests the identities' proofs of a round.
 func (d *Driver) proofs(
-	ctx context.Context, a *ahead, at wire.IterRound, ids []wire.NodeID,
+	ctx context.Context, prep *preparation, at wire.IterRound, ids []wire.NodeID,
 ) (proofs []protocol.Proof, missing []wire.NodeID) {
 	if len(ids) == 0 {
 		return nil, nil
 	}
 	items := make([]contract.VRFItem, len(ids))
-	message := eligibility.Message(a.beacon, at.Absolute(), a.layer)
+	message := eligibility.Message(prep.beacon, at.Absolute(), prep.layer)
 	for i, id := range ids {
 		items[i] = contract.VRFItem{NodeID: id, Message: message}
 	}
@@ -254,40 +260,46 @@ func (d *Driver) proofs(
 }
 
 // countAhead counts seats, and gives complete rounds to the driver.
-func (d *Driver) countAhead(ctx context.Context, a *ahead, in <-chan chunk) {
-	var p *prepared
-	var of wire.IterRound
+func (d *Driver) countAhead(ctx context.Context, prep *preparation, in <-chan chunk) {
+	var round *prepared
+	var roundAt wire.IterRound
 	for c := range in {
 		select {
-		case <-a.started:
+		case <-prep.started:
 		case <-ctx.Done():
 			return
 		}
-		if p == nil || of != c.at {
-			p = new(prepared)
-			of = c.at
+		if round == nil || roundAt != c.at { // a round that the session has passed ends without its last chunk
+			round = new(prepared)
+			roundAt = c.at
 		}
-		if len(c.proofs) > 0 {
-			d.awaitActiveSet(ctx, a, c.proofs[0])
-		}
-		p.missing = append(p.missing, c.missing...)
-		for _, proof := range c.proofs {
-			switch seat, err := d.count(a, c.at, proof); {
-			case activeSetUnknown(err):
-				p.uncounted = append(p.uncounted, proof)
-			case err == nil && seat.Eligibility.Count > 0:
-				p.seats = append(p.seats, seat)
-			}
-		}
+		d.countChunk(ctx, prep, c, round)
 		if c.last {
-			done := p
-			_ = d.post(ctx, func() { d.counted(a, c.at, done) })
-			p = nil
+			done := round
+			_ = d.post(ctx, func() { d.counted(prep, c.at, done) })
+			round = nil
 		}
 	}
 }
 
-func (d *Driver) count(a *ahead, at wire.IterRound, p protocol.Proof) (protocol.Seated, error) {
+// countChunk adds the seats of a chunk's proofs to its round, and notes what has to be retried.
+func (d *Driver) countChunk(ctx context.Context, prep *preparation, c chunk, round *prepared) {
+	if len(c.proofs) > 0 {
+		d.awaitActiveSet(ctx, prep, c.proofs[0])
+	}
+	round.missing = append(round.missing, c.missing...)
+	for _, proof := range c.proofs {
+		seat, err := d.count(prep, c.at, proof)
+		switch {
+		case activeSetUnknown(err):
+			round.uncounted = append(round.uncounted, proof)
+		case err == nil && seat.Eligibility.Count > 0:
+			round.seats = append(round.seats, seat)
+		}
+	}
+}
+
+func (d *Driver) count(a *preparation, at wire.IterRound, p protocol.Proof) (protocol.Seated, error) {
 	count, err := d.deps.Oracle.Count(a.version.core.Params().Seat(a.layer, at, p.Node, p.Proof))
 	return protocol.Seated{Node: p.Node, Eligibility: wire.HareEligibility{Proof: p.Proof, Count: count}}, err
 }
@@ -301,7 +313,7 @@ func activeSetUnknown(err error) bool {
 // awaitActiveSet waits until the preround if seats cannot be counted yet: the first
 // ballots of the network's first epoch, which name the active set, arrive during its
 // first layer.
-func (d *Driver) awaitActiveSet(ctx context.Context, a *ahead, p protocol.Proof) {
+func (d *Driver) awaitActiveSet(ctx context.Context, a *preparation, p protocol.Proof) {
 	due := d.layers.Start(a.layer).Add(a.version.core.Params().RoundStart(wire.IterRound{}))
 	if !d.deps.Now().Before(due) {
 		return

@@ -8,6 +8,10 @@
 //	                │                       └─▶ Results: the layer's block │
 //	                └──────────────── results ◀────────────────────────────┘
 //
+// A version is hare3 or hare4, and its core is the pure state machine. A session decides one layer, in iterations of
+// several rounds. An identity speaks in a round if its VRF proof wins seats in that round's committee. A preparation
+// gets these proofs, and counts their seats, before the session asks for them.
+//
 // Invariants:
 //   - Only Run's goroutine calls the cores. It never waits for I/O.
 //   - Proofs and seats are prepared ahead of their rounds, from the end of the

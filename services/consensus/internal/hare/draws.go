@@ -19,7 +19,7 @@ type Oracle interface {
 // minDraws is the least number of identities for which a further request pays off.
 const minDraws = 16
 
-// Candidates returns those of the identities that may have a seat in a committee, which the layer, round
+// Candidates returns the identities that may have a seat in a committee, which the layer, round
 // and size of seat describe. In a large network nearly all have none, and their draws show that for
 // about a quarter of the cost of making and verifying their proofs. An identity without a draw remains.
 func Candidates(
@@ -44,7 +44,7 @@ func Candidates(
 }
 
 // candidates returns all identities as long as seats may not be counted.
-func (d *Driver) candidates(ctx context.Context, a *ahead, at wire.IterRound, ids []wire.NodeID) []wire.NodeID {
+func (d *Driver) candidates(ctx context.Context, a *preparation, at wire.IterRound, ids []wire.NodeID) []wire.NodeID {
 	select {
 	case <-a.started:
 		seat := a.version.core.Params().Seat(a.layer, at, wire.NodeID{}, wire.VrfSignature{})

@@ -126,7 +126,7 @@ type version struct {
 	// pending are messages whose validation waits for an exchange.
 	pending map[protocol.Ticket]*delivery
 	// ahead are the layers whose proofs are prepared.
-	ahead map[wire.LayerID]*ahead
+	ahead map[wire.LayerID]*preparation
 }
 
 // delivery is a gossip message that waits for its validation.
@@ -179,7 +179,7 @@ func New(params network.Params, deps Deps) (*Driver, error) {
 		}
 		d.versions = append(d.versions, &version{
 			core: core, topic: v.topic,
-			pending: make(map[protocol.Ticket]*delivery), ahead: make(map[wire.LayerID]*ahead),
+			pending: make(map[protocol.Ticket]*delivery), ahead: make(map[wire.LayerID]*preparation),
 		})
 	}
 	return d, nil
@@ -217,7 +217,9 @@ func (d *Driver) Run(ctx context.Context) error {
 func (d *Driver) advance() (next time.Time) {
 	for _, v := range d.versions {
 		d.do(v, v.core.Tick(d.deps.Now()))
-		if at, ok := v.core.NextTick(); ok && (next.IsZero() || at.Before(next)) {
+		at, ok := v.core.NextTick()
+		earliest := next.IsZero() || at.Before(next)
+		if ok && earliest {
 			next = at
 		}
 	}
@@ -268,6 +270,7 @@ func (d *Driver) OnLayer(ctx context.Context, layer wire.LayerID, synced bool) e
 	return d.post(ctx, func() { d.startLayer(layer, synced) })
 }
 
+// startLayer gives a new layer to both cores, and cancels the preparations of earlier layers that have no session.
 func (d *Driver) startLayer(layer wire.LayerID, synced bool) {
 	if layer < d.first {
 		return

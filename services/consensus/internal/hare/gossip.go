@@ -24,6 +24,7 @@ func (d *Driver) Handle(
 	return validation.Result{}, bus.Errorf(bus.BadRequest, "%s is not a topic of hare", topic)
 }
 
+// deliver puts a message into the mailbox, and waits for the result of its validation.
 func (d *Driver) deliver(ctx context.Context, in *delivery) (validation.Result, error) {
 	select {
 	case d.inbox <- in:
@@ -31,9 +32,9 @@ func (d *Driver) deliver(ctx context.Context, in *delivery) (validation.Result, 
 		return validation.Result{}, bus.Errorf(bus.Busy, "%d messages wait", len(d.inbox))
 	}
 	select {
-	case j := <-in.done:
-		d.deps.Metrics.validated(j.Action)
-		return j, nil
+	case result := <-in.done:
+		d.deps.Metrics.validated(result.Action)
+		return result, nil
 	case <-ctx.Done():
 		return validation.Result{}, ctx.Err()
 	case <-d.ended:

@@ -10,7 +10,7 @@ import (
 // Accepted is a valid proposal, with the epoch data of its reference ballot.
 type Accepted struct {
 	Proposal *wire.Proposal
-	// Beacon and Slots are those of the epoch data in force.
+	// Beacon and Slots come from the epoch data in force.
 	Beacon wire.Beacon
 	Slots  uint32
 	// Malicious is set if the ballot showed an equivocation.
@@ -65,7 +65,7 @@ func (s *Proposals) Add(a Accepted) error {
 	return nil
 }
 
-// Unlisted returns those of the transactions that no stored proposal of the layer lists.
+// Unlisted returns the transactions that no stored proposal of the layer lists.
 func (s *Proposals) Unlisted(layer wire.LayerID, ids []wire.TransactionID) (out []wire.TransactionID) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

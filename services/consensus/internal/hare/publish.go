@@ -41,7 +41,7 @@ type roundResult struct {
 
 // sign requests a round's signatures. Messages without one are not published.
 func (d *Driver) sign(v *version, e protocol.Sign) {
-	of := &roundResult{Sign: e}
+	round := &roundResult{Sign: e}
 	byHolder := make(map[string][]*wire.HareMessage)
 	for _, m := range e.Messages {
 		holder := d.deps.Keys.Holder(m.Sender)
@@ -49,15 +49,16 @@ func (d *Driver) sign(v *version, e protocol.Sign) {
 	}
 	for _, held := range byHolder {
 		for messages := range slices.Chunk(held, signChunk) {
-			of.chunks++
+			round.chunks++
 			d.spawn(func(ctx context.Context) {
 				signed, refusal := d.signatures(ctx, messages)
-				_ = d.post(ctx, func() { d.signed(v, of, signed, len(messages)-len(signed), refusal) })
+				_ = d.post(ctx, func() { d.signed(v, round, signed, len(messages)-len(signed), refusal) })
 			})
 		}
 	}
 }
 
+// signatures has messages signed. It returns those that were, and the reason for the last one that was not.
 func (d *Driver) signatures(ctx context.Context, messages []*wire.HareMessage) (signed []localMessage, refusal string) {
 	items := make([]contract.SignItem, len(messages))
 	for i, m := range messages {
@@ -77,50 +78,50 @@ func (d *Driver) signatures(ctx context.Context, messages []*wire.HareMessage) (
 
 // signed validates local messages and publishes those that hare accepts. It drops those
 // that are too late for their session.
-func (d *Driver) signed(v *version, of *roundResult, messages []localMessage, unsigned int, refusal string) {
-	outgoing := make([]outgoing, 0, len(messages))
+func (d *Driver) signed(v *version, round *roundResult, messages []localMessage, unsigned int, refusal string) {
+	accepted := make([]outgoing, 0, len(messages))
 	for i := range messages {
 		d.validating = &messages[i]
 		step := v.core.Signed(messages[i].HareMessage)
 		d.validating = nil
 		if step.Action != validation.Accept {
-			of.late = of.late + 1
-			of.err = step.Err
+			round.late++
+			round.err = step.Err
 		}
 		for _, effect := range step.Effects {
 			if e, ok := effect.(protocol.Publish); ok {
-				outgoing = append(outgoing, d.outgoing(v, messages[i], e.Message))
+				accepted = append(accepted, outgoing{messages[i], v.topic, e.Message})
 			} else {
 				d.do(v, []protocol.Effect{effect})
 			}
 		}
 	}
-	d.enqueue(outgoing)
-	of.published += len(outgoing)
-	of.unsigned += unsigned
+	d.enqueue(accepted)
+	round.published += len(accepted)
+	round.unsigned += unsigned
 	if unsigned > 0 {
-		of.refusal = refusal
+		round.refusal = refusal
 	}
-	of.chunks--
-	if of.chunks == 0 {
-		d.summarise(v, of)
+	round.chunks--
+	if round.chunks == 0 {
+		d.summarise(v, round)
 	}
 }
 
 // summarise reports what became of a round's messages.
-func (d *Driver) summarise(v *version, of *roundResult) {
-	after := d.deps.Now().Sub(d.layers.Start(of.Layer).Add(v.core.Params().RoundStart(of.At)))
-	d.deps.Metrics.sent(of.published, after)
-	d.deps.Metrics.dropped(of.unsigned, of.late)
-	d.deps.Log.Debug("hare messages published", telemetry.KeyLayer, of.Layer, telemetry.KeyRound, of.At,
-		"messages", of.published, "late", of.late, "after", after)
-	if of.unsigned > 0 {
-		d.deps.Log.Warn("hare messages not signed", telemetry.KeyLayer, of.Layer, telemetry.KeyRound, of.At,
-			"messages", of.unsigned, "one", of.refusal)
+func (d *Driver) summarise(v *version, round *roundResult) {
+	after := d.deps.Now().Sub(d.layers.Start(round.Layer).Add(v.core.Params().RoundStart(round.At)))
+	d.deps.Metrics.sent(round.published, after)
+	d.deps.Metrics.dropped(round.unsigned, round.late)
+	d.deps.Log.Debug("hare messages published", telemetry.KeyLayer, round.Layer, telemetry.KeyRound, round.At,
+		"messages", round.published, "late", round.late, "after", after)
+	if round.unsigned > 0 {
+		d.deps.Log.Warn("hare messages not signed", telemetry.KeyLayer, round.Layer, telemetry.KeyRound, round.At,
+			"messages", round.unsigned, "one", round.refusal)
 	}
-	if of.late > 0 {
-		d.deps.Log.Info("hare messages dropped: session over", telemetry.KeyLayer, of.Layer, telemetry.KeyRound, of.At,
-			"messages", of.late, "after", after, "one", of.err)
+	if round.late > 0 {
+		d.deps.Log.Info("hare messages dropped: session over", telemetry.KeyLayer, round.Layer,
+			telemetry.KeyRound, round.At, "messages", round.late, "after", after, "one", round.err)
 	}
 }
 
@@ -129,10 +130,6 @@ type outgoing struct {
 	localMessage
 	topic   contract.GossipTopic
 	message []byte
-}
-
-func (d *Driver) outgoing(v *version, m localMessage, message []byte) outgoing {
-	return outgoing{m, v.topic, message}
 }
 
 // enqueue passes messages to publish.
@@ -154,7 +151,7 @@ func (d *Driver) publish() {
 		case <-d.ctx.Done():
 			return
 		case messages := <-d.outbox:
-			batch := d.stored(messages)
+			batch := d.encode(messages)
 			if err := errors.Join(d.deps.Publisher.Publish(d.ctx, batch)...); err != nil {
 				d.deps.Log.Warn("publishing hare messages failed", "messages", len(batch), telemetry.KeyErr, err)
 			}
@@ -162,9 +159,9 @@ func (d *Driver) publish() {
 	}
 }
 
-// stored encodes messages, with their hash as the id. It verifies their signatures: peers
+// encode encodes messages, with their hash as the id. It verifies their signatures: peers
 // never receive an invalid one, and the round does not wait for the verification.
-func (d *Driver) stored(messages []outgoing) []bus.StreamMessage {
+func (d *Driver) encode(messages []outgoing) []bus.StreamMessage {
 	batch := make([]bus.StreamMessage, 0, len(messages))
 	for i := range messages {
 		m := &messages[i]
@@ -183,12 +180,12 @@ func (d *Driver) stored(messages []outgoing) []bus.StreamMessage {
 	return batch
 }
 
-// signedAs reports whether a signature is that of the message.
+// signedAs reports whether a signature belongs to the message.
 func (m *localMessage) signedAs(id wire.NodeID, body []byte, sig wire.EdSignature) bool {
 	return m != nil && m.Sender == id && m.Signature == sig && bytes.Equal(m.body, body)
 }
 
-// holds reports whether a seat is that of the message, which was counted here.
+// holds reports whether a seat belongs to the message, which was counted here.
 func (m *localMessage) holds(s *eligibility.Seat, claimed uint16) bool {
 	return m != nil && m.Sender == s.Node && m.Body.Layer == s.Layer && m.Body.Absolute() == s.Round &&
 		m.Body.Eligibility == wire.HareEligibility{Proof: s.Proof, Count: claimed}

@@ -40,8 +40,9 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 	return prepared, nil
 }
 
-// choose reads the set of the first block only if there is no other, because it may take many
-// stored sets.
+// choose returns the first active set that is available: the set of the bootstrap document, the ATXs that arrived in
+// time, the set of the epoch's first block, and in a standalone network all ATXs. The first block is read only if
+// necessary, because that may take many stored sets.
 func (b *Builder) choose(ctx context.Context, id wire.EpochID, layer wire.LayerID) (*proposal.ActiveSet, error) {
 	trusted, err := b.trusted(ctx, id)
 	if err != nil {
@@ -53,7 +54,8 @@ func (b *Builder) choose(ctx context.Context, id wire.EpochID, layer wire.LayerI
 	}
 	in.Candidates, in.Proofs = b.deps.Node.Candidates(id)
 	set, err := proposal.ChooseActiveSet(in)
-	if err != nil && trusted == nil && layer > b.params.FirstLayer(id) {
+	mayUseFirstBlock := trusted == nil && layer > b.params.FirstLayer(id)
+	if err != nil && mayUseFirstBlock {
 		if in.FirstBlock, err = b.deps.Node.FirstBlockSet(ctx, id); err != nil {
 			b.deps.Log.Warn("active set of the epoch's first block not available", telemetry.KeyEpoch, id,
 				telemetry.KeyErr, err)
@@ -61,7 +63,8 @@ func (b *Builder) choose(ctx context.Context, id wire.EpochID, layer wire.LayerI
 		in.Candidates, in.Proofs = b.deps.Node.Candidates(id) // the set may have newer ATXs
 		set, err = proposal.ChooseActiveSet(in)
 	}
-	if errors.Is(err, proposal.ErrNoActiveSet) && b.deps.Standalone && in.Candidates.Len() > 0 && b.started(id) {
+	mayCountAll := b.deps.Standalone && in.Candidates.Len() > 0 && b.started(id)
+	if errors.Is(err, proposal.ErrNoActiveSet) && mayCountAll {
 		b.deps.Log.Warn("too few ATXs arrived in time; the standalone network counts all of them",
 			telemetry.KeyEpoch, id, "activations", in.Candidates.Len())
 		return proposal.WholeActiveSet(in.Candidates)

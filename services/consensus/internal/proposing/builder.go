@@ -152,21 +152,9 @@ func (b *Builder) open(ctx context.Context, id wire.EpochID, layer wire.LayerID)
 	if len(entries) == 0 {
 		return nil, err
 	}
-	e := b.epochs[id]
-	if beacon, ok := b.deps.Node.BeaconOf(id); e == nil || e.beacon != beacon { // a bootstrap document can replace it
-		if !ok || beacon == (wire.Beacon{}) {
-			return nil, fmt.Errorf("%w: epoch %d", ErrNoBeacon, id)
-		}
-		set, err := b.activeSet(ctx, id, layer)
-		if err != nil {
-			return nil, err
-		}
-		// Otherwise the validation of the first local proposal would do this, within acceptLimit.
-		if _, err := b.deps.Node.SetWeight(ctx, id, set.Hash); err != nil {
-			b.deps.Log.Warn("weighing the local active set failed", telemetry.KeyEpoch, id, telemetry.KeyErr, err)
-		}
-		e = &epoch{id: id, set: set, beacon: beacon, members: make(map[wire.NodeID]*member)}
-		b.epochs[id] = e
+	e, err := b.sharedEpoch(ctx, id, layer)
+	if err != nil {
+		return nil, err
 	}
 	var fresh []*member
 	for _, node := range ids {
@@ -195,4 +183,26 @@ func (e *epoch) due(layer wire.LayerID, ids []wire.NodeID) (out []*member) {
 		}
 	}
 	return out
+}
+
+// sharedEpoch returns the beacon and the active set of an epoch. It starts the epoch without members if it is new, or
+// if a bootstrap document has replaced its beacon.
+func (b *Builder) sharedEpoch(ctx context.Context, id wire.EpochID, layer wire.LayerID) (*epoch, error) {
+	beacon, ok := b.deps.Node.BeaconOf(id)
+	if known := b.epochs[id]; known != nil && known.beacon == beacon {
+		return known, nil
+	}
+	if !ok || beacon == (wire.Beacon{}) {
+		return nil, fmt.Errorf("%w: epoch %d", ErrNoBeacon, id)
+	}
+	set, err := b.activeSet(ctx, id, layer)
+	if err != nil {
+		return nil, err
+	}
+	// Otherwise the validation of the first local proposal would have to weigh the set, within acceptLimit.
+	if _, err := b.deps.Node.SetWeight(ctx, id, set.Hash); err != nil {
+		b.deps.Log.Warn("weighing the local active set failed", telemetry.KeyEpoch, id, telemetry.KeyErr, err)
+	}
+	b.epochs[id] = &epoch{id: id, set: set, beacon: beacon, members: make(map[wire.NodeID]*member)}
+	return b.epochs[id], nil
 }

@@ -50,16 +50,16 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 	txs := b.transactions(ctx, layer, due)
 	byHolder := make(map[string][]*work)
 	for i, m := range due {
-		d := proposal.Draft{
+		draft := proposal.Draft{
 			Layer: layer, Atx: m.atx, Smesher: m.node, Opinion: *opinion,
 			Slots: m.schedule[layer], Txs: txs[i], MeshHash: meshHash,
 		}
 		if wire.IsZero(m.reference) {
-			d.Epoch = &wire.EpochData{ActiveSetHash: e.set.Hash, Beacon: m.beacon, EligibilityCount: m.slots}
+			draft.Epoch = &wire.EpochData{ActiveSetHash: e.set.Hash, Beacon: m.beacon, EligibilityCount: m.slots}
 		} else {
-			d.Reference = m.reference
+			draft.Reference = m.reference
 		}
-		w := &work{member: m, build: proposal.NewBuild(d)}
+		w := &work{member: m, build: proposal.NewBuild(draft)}
 		w.body = w.build.BallotBytes()
 		holder := b.deps.Signer.Holder(m.node)
 		byHolder[holder] = append(byHolder[holder], w)
@@ -83,7 +83,8 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 // complete signs and publishes the proposals of one holder, so that none waits for a frozen one.
 func (b *Builder) complete(ctx context.Context, layer wire.LayerID, due []*work) (int, error) {
 	// The rest of the time until the preround is for gossip.
-	until := time.Now().Add(b.clock.Start(layer).Add(b.params.Preround(layer) * 4 / 5).Sub(b.deps.Now()))
+	latest := b.clock.Start(layer).Add(b.params.Preround(layer) * 4 / 5)
+	until := time.Now().Add(latest.Sub(b.deps.Now())) // the same moment on the machine's clock
 	works := b.sign(ctx, until, signing.Ballot, due,
 		func(w *work, sig wire.EdSignature) { w.body = w.build.SignBallot(sig) })
 	works = b.sign(ctx, until, signing.Proposal, works,
@@ -134,7 +135,10 @@ func (b *Builder) sign(
 		return r.Outcome == contract.Signed || r.Outcome == contract.SignRefused
 	}
 	results := b.deps.Signer.Sign(ctx, items)
-	for !slices.ContainsFunc(results, decided) && time.Until(until) > signPause && actor.Sleep(ctx, signPause) == nil {
+	for !slices.ContainsFunc(results, decided) && time.Until(until) > signPause {
+		if actor.Sleep(ctx, signPause) != nil {
+			break
+		}
 		results = b.deps.Signer.Sign(ctx, items)
 	}
 	var signed []*work
@@ -181,8 +185,8 @@ func (b *Builder) accept(ctx context.Context, works []*work) []*work {
 	return out
 }
 
-// acceptOne retries while dependencies of the proposal are missing or a service is
-// unavailable. After a crash the proposal may be known.
+// acceptOne has this node validate and store a local proposal. It retries while dependencies of the proposal are
+// missing or a service is unavailable. After a crash the proposal may be known.
 func (b *Builder) acceptOne(ctx context.Context, w *work) (err error) {
 	if w.raw, err = codec.Encode(w.proposal); err != nil {
 		return fmt.Errorf("encode proposal: %w", err)
@@ -190,11 +194,12 @@ func (b *Builder) acceptOne(ctx context.Context, w *work) (err error) {
 	for {
 		r, err := b.deps.Accept(ctx, w.raw)
 		switch {
-		case err == nil && (r.Action == validation.Accept || r.Rule == string(proposal.RuleKnown)):
+		case err != nil: // a service is unavailable
+		case r.Action == validation.Accept || r.Rule == string(proposal.RuleKnown):
 			return nil
-		case err == nil && len(r.Missing) == 0:
+		case len(r.Missing) == 0:
 			return fmt.Errorf("%s: %s %s", r.Action, r.Rule, r.Detail)
-		case err == nil:
+		default:
 			err = fmt.Errorf("%d objects are missing", len(r.Missing))
 		}
 		if actor.Sleep(ctx, 250*time.Millisecond) != nil {
@@ -205,18 +210,23 @@ func (b *Builder) acceptOne(ctx context.Context, w *work) (err error) {
 
 // publish adds proposals to the outbox, and then their events.
 func (b *Builder) publish(ctx context.Context, layer wire.LayerID, works []*work) error {
-	out := make([]contract.Outgoing, 2*len(works))
-	for i, w := range works {
-		var e1, e2 error
-		out[i], e1 = contract.GossipOut(contract.TopicProposal).Outgoing(w.raw)
-		id := w.proposal.ID()
-		node := w.proposal.SmesherID
-		out[len(works)+i], e2 = events.New(contract.ConsensusService, b.deps.Now(), id.String()+"-created",
-			&events.Proposal{Status: events.ProposalCreated, ID: id, Node: node, Layer: layer, Body: w.raw})
-		if err := errors.Join(e1, e2); err != nil {
+	var gossip, created []contract.Outgoing
+	for _, w := range works {
+		message, err := contract.GossipOut(contract.TopicProposal).Outgoing(w.raw)
+		if err != nil {
 			return err
 		}
+		id := w.proposal.ID()
+		event, err := events.New(contract.ConsensusService, b.deps.Now(), id.String()+"-created", &events.Proposal{
+			Status: events.ProposalCreated, ID: id, Node: w.proposal.SmesherID, Layer: layer, Body: w.raw,
+		})
+		if err != nil {
+			return err
+		}
+		gossip = append(gossip, message)
+		created = append(created, event)
 	}
+	out := slices.Concat(gossip, created)
 	if err := b.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.Emit(ctx, out...) }); err != nil {
 		return fmt.Errorf("publish proposals of layer %d: %w", layer, err)
 	}
@@ -234,6 +244,7 @@ func (b *Builder) transactions(ctx context.Context, layer wire.LayerID, due []*m
 	for _, m := range due {
 		least = min(least, count(m))
 	}
+	// Ask for one more than the smallest proposal can list. If fewer come, they are the whole mempool.
 	all, err := b.deps.Select(ctx, contract.SelectRequest{
 		Layer: layer, Count: least + 1, Seed: b.seed(layer, due[0].node),
 	})

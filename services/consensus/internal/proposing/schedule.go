@@ -44,7 +44,8 @@ func (b *Builder) addMembers(ctx context.Context, e *epoch, fresh []*member) err
 	return b.schedule(ctx, e, fresh)
 }
 
-// setSlots sets beacon and slots of a member.
+// setSlots sets the beacon and the slots of a member: as its reference ballot declares them, or without one by the
+// epoch's active set.
 func (b *Builder) setSlots(e *epoch, m *member, reference *wire.Ballot) error {
 	if reference == nil {
 		slots, err := proposal.Slots(m.weight, b.params.MinimalActiveSetWeight(e.id), e.set.Weight,
@@ -57,7 +58,9 @@ func (b *Builder) setSlots(e *epoch, m *member, reference *wire.Ballot) error {
 	if reference.EpochData == nil {
 		return fmt.Errorf("its first ballot %s declares no slots", id)
 	}
-	m.reference, m.beacon, m.slots = id, reference.EpochData.Beacon, reference.EpochData.EligibilityCount
+	m.reference = id
+	m.beacon = reference.EpochData.Beacon
+	m.slots = reference.EpochData.EligibilityCount
 	return nil
 }
 
@@ -98,7 +101,7 @@ func (b *Builder) findReferences(ctx context.Context, e *epoch) error {
 	if err != nil {
 		return err
 	}
-	var other []*member
+	var changed []*member
 	for _, m := range without {
 		ballot := found[m.atx]
 		if ballot == nil {
@@ -114,13 +117,13 @@ func (b *Builder) findReferences(ctx context.Context, e *epoch) error {
 		}
 		if beacon != m.beacon || slots != m.slots {
 			delete(e.members, m.node)
-			other = append(other, m)
+			changed = append(changed, m)
 		}
 	}
-	if len(other) == 0 {
+	if len(changed) == 0 {
 		return nil
 	}
-	return b.schedule(ctx, e, other)
+	return b.schedule(ctx, e, changed)
 }
 
 // schedule reads the proofs of members from the database, requests missing ones, and adds
@@ -137,25 +140,37 @@ func (b *Builder) schedule(ctx context.Context, e *epoch, members []*member) err
 	}
 	var missing []*member
 	for _, m := range members {
-		if s := known[m.node]; s != nil && s.Atx == m.atx && s.Beacon == m.beacon && uint32(len(s.Proofs)) == m.slots {
+		if s := known[m.node]; s != nil && m.matches(s) {
 			b.activate(e, m, s.Proofs)
 		} else if m.slots > 0 {
 			missing = append(missing, m)
 		}
 	}
 	for len(missing) > 0 {
-		n := 0
-		count := 0
-		for n < len(missing) && (n == 0 || count+int(missing[n].slots) <= proveBatch) {
-			count += int(missing[n].slots)
-			n++
-		}
+		n := batchLength(missing)
 		if err := b.prove(ctx, e, missing[:n]); err != nil {
 			return err
 		}
 		missing = missing[n:]
 	}
 	return nil
+}
+
+// matches reports whether a stored schedule was made for the member's present ATX, beacon and slots.
+func (m *member) matches(s *db.Schedule) bool {
+	return s.Atx == m.atx && s.Beacon == m.beacon && uint32(len(s.Proofs)) == m.slots
+}
+
+// batchLength returns how many of the first members fit into one request for proofs, but at least one.
+func batchLength(members []*member) int {
+	proofs := 0
+	for i, m := range members {
+		proofs += int(m.slots)
+		if i > 0 && proofs > proveBatch {
+			return i
+		}
+	}
+	return len(members)
 }
 
 func (b *Builder) activate(e *epoch, m *member, proofs []wire.VrfSignature) {
@@ -193,6 +208,11 @@ func (b *Builder) prove(ctx context.Context, e *epoch, members []*member) error 
 	if len(rows) == 0 {
 		return nil
 	}
+	return b.storeSchedules(ctx, e, proved, rows)
+}
+
+// storeSchedules stores a row for each member, with an event, and then adds the members to the epoch.
+func (b *Builder) storeSchedules(ctx context.Context, e *epoch, proved []*member, rows []db.Schedule) error {
 	schedules := make([]map[wire.LayerID][]wire.VotingEligibility, len(rows))
 	published := make([]contract.Outgoing, len(rows))
 	for i := range rows {

@@ -64,62 +64,68 @@ func (s *Signer) Identities() []wire.NodeID {
 // Sign requests signatures. The result of an item has its index.
 func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract.SignResult {
 	results := make([]contract.SignResult, len(items))
-	s.follow(ctx, store.Column(items, func(i *contract.SignItem) wire.NodeID { return i.NodeID }),
-		inParts(func(i int) int { return len(items[i].Body) }, func(ctx context.Context, holder string, at []int) {
-			reply, err := bus.Request(ctx, s.bus, contract.Sign(holder), contract.SignRequest{Items: pick(items, at)})
-			if err != nil && errors.Is(ctx.Err(), context.Canceled) {
-				return // the caller stopped waiting
-			}
-			if err != nil || len(reply.Results) != len(at) {
-				s.log.Warn("signing failed", "holder", holder, "items", len(at), telemetry.KeyErr, err)
-				return
-			}
-			for i, index := range at {
-				results[index] = reply.Results[i]
-			}
-		}), func(i int) *contract.SignOutcome { return &results[i].Outcome })
+	send := func(ctx context.Context, holder string, at []int) {
+		reply, err := bus.Request(ctx, s.bus, contract.Sign(holder), contract.SignRequest{Items: pick(items, at)})
+		if err != nil && errors.Is(ctx.Err(), context.Canceled) {
+			return // the caller stopped waiting
+		}
+		if err != nil || len(reply.Results) != len(at) {
+			s.log.Warn("signing failed", "holder", holder, "items", len(at), telemetry.KeyErr, err)
+			return
+		}
+		for i, index := range at {
+			results[index] = reply.Results[i]
+		}
+	}
+	nodes := store.Column(items, func(item *contract.SignItem) wire.NodeID { return item.NodeID })
+	size := func(i int) int { return len(items[i].Body) }
+	outcome := func(i int) *contract.SignOutcome { return &results[i].Outcome }
+	s.askHolders(ctx, nodes, inParts(size, send), outcome)
 	return results
 }
 
 // Prove requests VRF proofs. The result of an item has its index.
 func (s *Signer) Prove(ctx context.Context, items []contract.VRFItem) []contract.VRFResult {
 	results := make([]contract.VRFResult, len(items))
-	s.follow(ctx, store.Column(items, func(i *contract.VRFItem) wire.NodeID { return i.NodeID }),
-		inParts(func(i int) int { return len(items[i].Message) }, func(ctx context.Context, holder string, at []int) {
-			reply, err := bus.Request(ctx, s.bus, contract.ProveVRF(holder),
-				contract.VRFRequest{Items: pick(items, at)})
-			if err != nil && errors.Is(ctx.Err(), context.Canceled) {
-				return // the caller stopped waiting
-			}
-			if err != nil || len(reply.Results) != len(at) {
-				s.log.Warn("VRF request failed", "holder", holder, "items", len(at), telemetry.KeyErr, err)
-				return
-			}
-			for i, index := range at {
-				results[index] = reply.Results[i]
-			}
-		}), func(i int) *contract.SignOutcome { return &results[i].Outcome })
+	send := func(ctx context.Context, holder string, at []int) {
+		reply, err := bus.Request(ctx, s.bus, contract.ProveVRF(holder),
+			contract.VRFRequest{Items: pick(items, at)})
+		if err != nil && errors.Is(ctx.Err(), context.Canceled) {
+			return // the caller stopped waiting
+		}
+		if err != nil || len(reply.Results) != len(at) {
+			s.log.Warn("VRF request failed", "holder", holder, "items", len(at), telemetry.KeyErr, err)
+			return
+		}
+		for i, index := range at {
+			results[index] = reply.Results[i]
+		}
+	}
+	nodes := store.Column(items, func(item *contract.VRFItem) wire.NodeID { return item.NodeID })
+	size := func(i int) int { return len(items[i].Message) }
+	outcome := func(i int) *contract.SignOutcome { return &results[i].Outcome }
+	s.askHolders(ctx, nodes, inParts(size, send), outcome)
 	return results
 }
 
 // refreshTimeout limits how long the results of other holders wait for the database.
 const refreshTimeout = 250 * time.Millisecond
 
-// follow calls request for the holders of the items' identities. If items fail because their
+// askHolders calls request for the holders of the items' identities. If items fail because their
 // identities have moved, it does so once more for their new holders.
-func (s *Signer) follow(
+func (s *Signer) askHolders(
 	ctx context.Context, nodes []wire.NodeID, request request, outcome func(i int) *contract.SignOutcome,
 ) {
 	before := s.snapshot()
-	by := make(map[string][]int)
+	byHolder := make(map[string][]int)
 	for i, id := range nodes {
 		if holder, ok := before[id]; ok {
-			by[holder] = append(by[holder], i)
+			byHolder[holder] = append(byHolder[holder], i)
 		} else {
 			*outcome(i) = contract.SignNotHeld
 		}
 	}
-	s.forEachHolder(ctx, nodes, by, request)
+	s.forEachHolder(ctx, nodes, byHolder, request)
 	var failed []int
 	for i := range nodes {
 		if o := *outcome(i); o == contract.SignNotHeld || o == contract.SignUnknown {
@@ -131,14 +137,15 @@ func (s *Signer) follow(
 	if len(failed) == 0 || s.Refresh(refreshing) != nil {
 		return
 	}
-	clear(by)
+	clear(byHolder)
 	after := s.snapshot()
 	for _, i := range failed {
 		if holder, ok := after[nodes[i]]; ok && holder != before[nodes[i]] {
-			by[holder], *outcome(i) = append(by[holder], i), contract.SignUnknown
+			byHolder[holder] = append(byHolder[holder], i)
+			*outcome(i) = contract.SignUnknown // until the new holder replies
 		}
 	}
-	s.forEachHolder(ctx, nodes, by, request)
+	s.forEachHolder(ctx, nodes, byHolder, request)
 }
 
 // snapshot returns the holders. Refresh replaces the map, and never changes it.
@@ -148,7 +155,8 @@ func (s *Signer) snapshot() map[wire.NodeID]string {
 	return s.holders
 }
 
-// forEachHolder calls request for all holders in parallel, with the indices of their items.
+// forEachHolder calls request for all holders in parallel, with the indices of their items. It cancels a request once
+// other replicas hold all its identities.
 func (s *Signer) forEachHolder(ctx context.Context, nodes []wire.NodeID, by map[string][]int, request request) {
 	var group actor.Group
 	for holder, at := range by {
@@ -169,7 +177,7 @@ func (s *Signer) forEachHolder(ctx context.Context, nodes []wire.NodeID, by map[
 const successorPoll = time.Second
 
 // awaitSuccessors returns when other replicas hold all of some identities, or ctx ends. A holder that is only slow
-// retains them.
+// keeps them.
 func (s *Signer) awaitSuccessors(ctx context.Context, holder string, nodes []wire.NodeID) {
 	for actor.Sleep(ctx, successorPoll) == nil {
 		rows, _ := s.db.HeldIdentities(ctx) // after an error none has moved

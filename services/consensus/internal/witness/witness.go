@@ -52,8 +52,12 @@ type sighting struct {
 	signatures []wire.EdSignature
 }
 
+// covers reports whether a signature adds nothing to what was seen.
 func (s sighting) covers(slot uint64, signature wire.EdSignature) bool {
-	return slot < s.slot || slot == s.slot && (len(s.signatures) > 1 || slices.Contains(s.signatures, signature))
+	if slot != s.slot {
+		return slot < s.slot
+	}
+	return len(s.signatures) > 1 || slices.Contains(s.signatures, signature)
 }
 
 // New returns a Witness that knows no identity until it runs.
@@ -91,6 +95,8 @@ func (w *Witness) isLocal(id wire.NodeID) bool {
 	return w.local[id]
 }
 
+// add queues a message for the guard, if its signature is valid and shows something new. A higher slot replaces the
+// messages that wait.
 func (w *Witness) add(from source, slot signing.Slot, body []byte, signature wire.EdSignature) {
 	w.mu.Lock()
 	known := w.highest[from].covers(slot.Number(), signature)
@@ -162,6 +168,7 @@ func (w *Witness) scan(ctx context.Context) error {
 // batch is the limit of a contract.WitnessRequest.
 const batch = 4096
 
+// show sends the waiting messages to the guard. After an error, the rest goes on waiting.
 func (w *Witness) show(ctx context.Context) error {
 	w.mu.Lock()
 	all := slices.Concat(slices.Collect(maps.Values(w.waiting))...)
@@ -178,7 +185,7 @@ func (w *Witness) show(ctx context.Context) error {
 	return nil
 }
 
-// forget retains the messages that have replaced the shown ones meanwhile.
+// forget removes the shown messages from the queue. Messages that have replaced them meanwhile stay.
 func (w *Witness) forget(shown []contract.SignedMessage) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

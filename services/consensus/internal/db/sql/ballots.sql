@@ -20,7 +20,7 @@ FROM unnest($1::bytea[]) AS w (atx), LATERAL (
 
 -- name: insert_ballots
 INSERT INTO ballots (layer, id, atx, first, blob)
-SELECT * FROM unnest($1::bigint[], $2::bytea[], $3::bytea[], $4::boolean[], $5::bytea[])
+SELECT * FROM unnest(@layers::bigint[], @ids::bytea[], @atxs::bytea[], @first::boolean[], @blobs::bytea[])
 ON CONFLICT (id) DO NOTHING
 RETURNING id
 
@@ -44,11 +44,22 @@ GROUP BY node_id
 SELECT coalesce(max(layer), 0) FROM ballots
 
 -- name: references
--- The earliest ballot of each of the ATXs in a range of layers; with $4, of those that declare slots.
+-- The earliest ballot of each of the ATXs in a range of layers.
 SELECT b.blob
 FROM (SELECT DISTINCT unnest($1::bytea[])) AS w (atx), LATERAL (
 	SELECT blob FROM ballots
-	WHERE substr(atx, 1, 7) = substr(w.atx, 1, 7) AND atx = w.atx AND layer + 0 BETWEEN $2 AND $3 AND (first OR NOT $4)
+	WHERE substr(atx, 1, 7) = substr(w.atx, 1, 7) AND atx = w.atx AND layer + 0 BETWEEN $2 AND $3
+	ORDER BY layer + 0, id
+	LIMIT 1
+) AS b
+ORDER BY w.atx
+
+-- name: reference_ballots
+-- The earliest ballot with epoch data of each of the ATXs in a range of layers.
+SELECT b.blob
+FROM (SELECT DISTINCT unnest($1::bytea[])) AS w (atx), LATERAL (
+	SELECT blob FROM ballots
+	WHERE substr(atx, 1, 7) = substr(w.atx, 1, 7) AND atx = w.atx AND layer + 0 BETWEEN $2 AND $3 AND first
 	ORDER BY layer + 0, id
 	LIMIT 1
 ) AS b

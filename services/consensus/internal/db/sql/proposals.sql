@@ -11,7 +11,7 @@ ON CONFLICT (id) DO NOTHING
 
 -- name: insert_schedules
 INSERT INTO schedules (epoch, node_id, atx, beacon, proofs)
-SELECT $1, * FROM unnest($2::bytea[], $3::bytea[], $4::bytea[], $5::bytea[])
+SELECT @epoch, * FROM unnest(@nodes::bytea[], @atxs::bytea[], @beacons::bytea[], @proofs::bytea[])
 ON CONFLICT (epoch, node_id) DO UPDATE SET atx = excluded.atx, beacon = excluded.beacon, proofs = excluded.proofs
 
 -- name: mark_built
