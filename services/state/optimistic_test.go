@@ -21,66 +21,82 @@ func TestExecuteOptimistic_MakesTheBlock(t *testing.T) {
 	first := net.FirstEffectiveGenesis() + 1
 	w.addATX(atx, net.Epoch(first)-1, wire.NodeID{9}, wire.Address{23: 9})
 	s := w.start()
-	a, b := wallets[0], wallets[1]
-	spawn, unspawned := a.spawn(), b.spend(a.address, 3, 1)
-	proposed := block(first, atx, spawn, unspawned)
+	spawn := wallets[0].spawn()
+	unspawned := wallets[1].spend(wallets[0].address, 3, 1)
+	proposed := block(first, atx, spawn, unspawned).InnerBlock
+	execute := func(plan wire.InnerBlock) (contract.OptimisticReply, error) {
+		return bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(), contract.OptimisticRequest{Block: plan})
+	}
 
-	links, err := bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
-		Layer: first, Transactions: proposed.TxIDs,
-	})
+	_, err := execute(proposed)
+	require.ErrorIs(t, err, bus.NotFound, "the transactions are not stored")
+	require.Equal(t, validation.Accept, w.fetchForProposal(spawn))
+	require.Equal(t, validation.Accept, w.sync(wire.HintTX, hashOf(txID(unspawned)), unspawned).Action)
+	gap := proposed
+	gap.LayerIndex++
+	_, err = execute(gap)
+	require.ErrorIs(t, err, bus.Conflict)
+	reply, err := execute(proposed)
 	require.NoError(t, err)
-	require.Equal(t, proposed.TxIDs, links.Transactions, "none is stored")
-	_, err = bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(),
-		contract.OptimisticRequest{Block: proposed.InnerBlock})
-	require.ErrorIs(t, err, bus.NotFound)
+
+	t.Run("the block has only the effective transactions", func(t *testing.T) {
+		var made wire.Block
+		require.NoError(t, codec.Decode(reply.Body, &made))
+		require.Equal(t, reply.ID, made.ID())
+		require.Equal(t, []wire.TransactionID{txID(spawn)}, made.TxIDs)
+		require.Equal(t, proposed.Rewards, made.Rewards)
+	})
+	t.Run("a repeat returns the same block", func(t *testing.T) {
+		again, err := execute(proposed)
+		require.NoError(t, err)
+		require.Equal(t, reply, again)
+	})
+	t.Run("another plan conflicts", func(t *testing.T) {
+		other := proposed
+		other.TickHeight++
+		_, err := execute(other)
+		require.ErrorIs(t, err, bus.Conflict)
+	})
+	t.Run("the results name the block", func(t *testing.T) {
+		results := s.transactionsOf(t, wallets[0].address)
+		require.Len(t, results, 1)
+		require.Equal(t, reply.ID, results[0].Result.Block)
+	})
+	t.Run("the block is stored", func(t *testing.T) {
+		_, err := w.revert(first - 1)
+		require.NoError(t, err)
+		same, err := w.execute(first, reply.ID)
+		require.NoError(t, err)
+		require.Equal(t, reply.StateRoot, same.StateRoot)
+	})
+}
+
+func TestLinkProposal_ReportsMissingTransactions(t *testing.T) {
+	t.Parallel()
+	net, wallets := testNet(t, 2)
+	w := newWorld(t, net)
+	first := net.FirstEffectiveGenesis() + 1
+	w.start()
+	spawn := wallets[0].spawn()
+	unspawned := wallets[1].spend(wallets[0].address, 3, 1)
+	listed := []wire.TransactionID{txID(spawn), txID(unspawned)}
+	link := func() (missing []wire.TransactionID) {
+		reply, err := bus.Request(t.Context(), w.caller, contract.LinkProposal(),
+			contract.ProposedTransactions{Layer: first, Transactions: listed})
+		require.NoError(t, err)
+		return reply.Transactions
+	}
+	require.Equal(t, listed, link(), "none is stored")
+
 	require.Equal(t, validation.Accept, w.fetchForProposal(spawn))
 	require.Equal(t, validation.Ignore, w.fetchForProposal(unspawned))
 	require.Equal(t, []wire.TransactionID{txID(spawn)}, w.selected(first, 10))
-	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
-		Layer: first, Transactions: proposed.TxIDs,
-	})
-	require.NoError(t, err)
-	require.Equal(t, []wire.TransactionID{txID(unspawned)}, links.Transactions,
-		"a block may list it, a proposal may not")
+	require.Equal(t, []wire.TransactionID{txID(unspawned)}, link(), "a block may list it, a proposal may not")
 	require.Equal(t, []wire.TransactionID{txID(spawn)}, w.selected(first+1, 10), "the proposal is not accepted")
+
 	require.Equal(t, validation.Accept, w.sync(wire.HintTX, hashOf(txID(unspawned)), unspawned).Action)
-	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
-		Layer: first, Transactions: proposed.TxIDs,
-	})
-	require.NoError(t, err)
-	require.Empty(t, links.Transactions, "stored transactions are not validated again")
+	require.Empty(t, link(), "stored transactions are not validated again")
 	require.Empty(t, w.selected(first+2, 10), "a proposal lists it")
-
-	gap := proposed.InnerBlock
-	gap.LayerIndex++
-	_, err = bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(), contract.OptimisticRequest{Block: gap})
-	require.ErrorIs(t, err, bus.Conflict)
-	reply, err := bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(),
-		contract.OptimisticRequest{Block: proposed.InnerBlock})
-	require.NoError(t, err)
-	var made wire.Block
-	require.NoError(t, codec.Decode(reply.Body, &made))
-	require.Equal(t, reply.ID, made.ID())
-	require.Equal(t, []wire.TransactionID{txID(spawn)}, made.TxIDs)
-	require.Equal(t, proposed.Rewards, made.Rewards)
-
-	again, err := bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(),
-		contract.OptimisticRequest{Block: proposed.InnerBlock})
-	require.NoError(t, err)
-	require.Equal(t, reply, again)
-	other := proposed.InnerBlock
-	other.TickHeight++
-	_, err = bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(), contract.OptimisticRequest{Block: other})
-	require.ErrorIs(t, err, bus.Conflict)
-	results := s.transactionsOf(t, a.address)
-	require.Len(t, results, 1)
-	require.Equal(t, reply.ID, results[0].Result.Block)
-
-	_, err = w.revert(first - 1)
-	require.NoError(t, err)
-	same, err := w.execute(first, reply.ID)
-	require.NoError(t, err, "the block is stored")
-	require.Equal(t, reply.StateRoot, same.StateRoot)
 }
 
 // Transactions that a proposal of a future layer lists are not selected again, even after

@@ -210,7 +210,7 @@ func (r *recording) execute(t *testing.T, w *world, layers []recordedLayer) {
 	}
 }
 
-// compare requires that the service's rows equal those of the recording.
+// compare requires that the service's rows equal the recorded rows.
 func (r *recording) compare(t *testing.T, s *running, when string) {
 	t.Helper()
 	markers, err := read.AppliedBetween(t.Context(), s.db, r.net.FirstEffectiveGenesis()+1, read.Latest)

@@ -80,8 +80,8 @@ func (s *Service) reloadMempool(ctx context.Context) {
 // listedTogether is the number of applied layers for which the lists wait. Listing one costs as much as applying it.
 const listedTogether = 3
 
-// updateLists adds applied layers to the tables for lists, a few at a time, and Repair
-// after a failure. Readers query the layers that are not in them yet.
+// updateLists adds applied layers to the tables for lists, a few at a time. After a failure it pauses for
+// Config.Repair, and tries again. Readers query the layers that are not in them yet.
 func (s *Service) updateLists(ctx context.Context) {
 	for range s.applications.Every(ctx, contract.RepairInterval(s.cfg.Network.LayerDuration)) {
 		more, err := db.UpdateLists(ctx, s.deps.DB, db.ListedLive)
@@ -95,30 +95,30 @@ func (s *Service) updateLists(ctx context.Context) {
 	}
 }
 
+// subscribe serves all requests to a leader. After an error, the caller must drain the subscriptions that it returns.
 func (s *Service) subscribe(ctx context.Context) (subs []*bus.Subscription, err error) {
-	c := s.deps.Bus
+	conn := s.deps.Bus
 	add := func(sub *bus.Subscription, e error) {
 		err = errors.Join(err, e)
 		if e == nil {
 			subs = append(subs, sub)
 		}
 	}
-	cores := runtime.GOMAXPROCS(0)
-	gossip := gossipQueue
-	fetch := fetchQueue
-	submit := submitQueue
-	gossip.Workers, fetch.Workers, submit.Workers = cores, cores, cores
-	add(bus.ServeBatch(ctx, c, contract.GossipIn(contract.TopicTransaction), gossip, s.gossiped))
-	add(bus.ServeBatch(ctx, c, contract.SyncIn(wire.HintTX), fetch, s.fetched))
-	add(bus.ServeBatch(ctx, c, contract.SubmitTransaction(), submit, s.submitted))
-	add(bus.ServeBatch(ctx, c, contract.SyncIn(wire.HintBlock), blockQueue, s.fetchedBlocks))
-	add(bus.ServeBatch(ctx, c, contract.StoreBlock(), blockQueue, s.localBlocks))
-	add(bus.Serve(ctx, c, contract.Execute(), executeQueue, s.execute))
-	add(bus.Serve(ctx, c, contract.ExecuteOptimistic(), executeQueue, s.executeOptimistic))
-	add(bus.Serve(ctx, c, contract.LinkProposal(), linkQueue, s.link))
-	add(bus.Serve(ctx, c, contract.Revert(), executeQueue, s.revert))
-	add(bus.Serve(ctx, c, contract.Select(), selectQueue, s.selectTransactions))
-	add(bus.Serve(ctx, c, contract.Projected(), projectQueue, s.project))
+	onAllCores := func(queue bus.Queue) bus.Queue {
+		queue.Workers = runtime.GOMAXPROCS(0)
+		return queue
+	}
+	add(bus.ServeBatch(ctx, conn, contract.GossipIn(contract.TopicTransaction), onAllCores(gossipQueue), s.gossiped))
+	add(bus.ServeBatch(ctx, conn, contract.SyncIn(wire.HintTX), onAllCores(fetchQueue), s.fetched))
+	add(bus.ServeBatch(ctx, conn, contract.SubmitTransaction(), onAllCores(submitQueue), s.submitted))
+	add(bus.ServeBatch(ctx, conn, contract.SyncIn(wire.HintBlock), blockQueue, s.fetchedBlocks))
+	add(bus.ServeBatch(ctx, conn, contract.StoreBlock(), blockQueue, s.localBlocks))
+	add(bus.Serve(ctx, conn, contract.Execute(), executeQueue, s.execute))
+	add(bus.Serve(ctx, conn, contract.ExecuteOptimistic(), executeQueue, s.executeOptimistic))
+	add(bus.Serve(ctx, conn, contract.LinkProposal(), linkQueue, s.link))
+	add(bus.Serve(ctx, conn, contract.Revert(), executeQueue, s.revert))
+	add(bus.Serve(ctx, conn, contract.Select(), selectQueue, s.selectTransactions))
+	add(bus.Serve(ctx, conn, contract.Projected(), projectQueue, s.project))
 	return subs, err
 }
 
@@ -148,13 +148,14 @@ func (s *Service) fetched(ctx context.Context, calls []*bus.Call[contract.Fetche
 	})
 }
 
+// validateAll validates the transactions of a batch of calls together, and replies to each call.
 func validateAll[Req any](
 	ctx context.Context, s *Service, origin intake.Origin, calls []*bus.Call[Req, validation.Result],
-	of func(*Req) intake.Incoming,
+	transactionOf func(*Req) intake.Incoming,
 ) {
 	in := make([]intake.Incoming, len(calls))
 	for i, call := range calls {
-		in[i] = of(&call.Request)
+		in[i] = transactionOf(&call.Request)
 	}
 	results, errs := s.txs.Validate(ctx, origin, in)
 	for i, call := range calls {
@@ -179,12 +180,13 @@ func (s *Service) localBlocks(ctx context.Context, calls []*bus.Call[wire.Block,
 	validateBlocks(ctx, s, calls, db.BlockOf)
 }
 
+// validateBlocks validates the blocks of a batch of calls together, and replies to each call.
 func validateBlocks[Req any](
-	ctx context.Context, s *Service, calls []*bus.Call[Req, validation.Result], of func(*Req) db.Block,
+	ctx context.Context, s *Service, calls []*bus.Call[Req, validation.Result], blockOf func(*Req) db.Block,
 ) {
 	blocks := make([]db.Block, len(calls))
 	for i, call := range calls {
-		blocks[i] = of(&call.Request)
+		blocks[i] = blockOf(&call.Request)
 	}
 	results, err := s.blocks.Validate(ctx, blocks)
 	for i, call := range calls {
@@ -201,7 +203,7 @@ func validateBlocks[Req any](
 func (s *Service) execute(ctx context.Context, r contract.ExecuteRequest) (contract.ExecuteReply, error) {
 	done, err := s.ledger.Execute(ctx, r.Layer, r.Block, r.Next...)
 	if err != nil {
-		return contract.ExecuteReply{}, reply(err)
+		return contract.ExecuteReply{}, busError(err)
 	}
 	return contract.ExecuteReply{
 		StateRoot: done.StateRoot(), Executed: done.Executed,
@@ -216,7 +218,7 @@ func (s *Service) executeOptimistic(
 ) (contract.OptimisticReply, error) {
 	done, block, err := s.ledger.ExecuteOptimistic(ctx, r.Block)
 	if err != nil {
-		return contract.OptimisticReply{}, reply(err)
+		return contract.OptimisticReply{}, busError(err)
 	}
 	s.notifyBlocks()
 	return contract.OptimisticReply{ID: block.ID(), Body: codec.MustEncode(block), StateRoot: done.StateRoot()}, nil
@@ -249,7 +251,7 @@ func (s *Service) applied(e *vm.Effects) {
 func (s *Service) revert(ctx context.Context, r contract.RevertRequest) (contract.RevertReply, error) {
 	tip, err := s.ledger.Revert(ctx, r.To)
 	if err != nil {
-		return contract.RevertReply{}, reply(err)
+		return contract.RevertReply{}, busError(err)
 	}
 	s.metrics.reverts.Inc()
 	s.relay.Notify()
@@ -278,8 +280,8 @@ func (s *Service) project(ctx context.Context, r contract.ProjectedRequest) (out
 	return out, nil
 }
 
-// reply returns the bus error for an error of the ledger.
-func reply(err error) error {
+// busError returns the bus error for an error of the ledger.
+func busError(err error) error {
 	var missing *executor.Missing
 	switch {
 	case errors.As(err, &missing), errors.Is(err, ledger.ErrBlockNotFound):

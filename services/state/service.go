@@ -68,6 +68,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	return s, nil
 }
 
+// build creates the parts of the service, and connects them.
 func (s *Service) build() (err error) {
 	if s.origin, err = originOf(&s.cfg.Network); err != nil {
 		return err

@@ -225,8 +225,19 @@ func TestSubmit_PublishesOnce(t *testing.T) {
 	require.Equal(t, [][]byte{first, second}, got)
 }
 
-func TestExecute_RequiresOrder(t *testing.T) {
-	t.Parallel()
+// rivals is a running service that has stored three blocks for the first layer, and applied none.
+type rivals struct {
+	*world
+	service *running
+	genesis wire.LayerID
+	// funded is the only account of the genesis.
+	funded wire.Address
+	// good and other differ only in their height. unpaid rewards an ATX of another epoch.
+	good, other, unpaid wire.BlockID
+}
+
+func newRivals(t *testing.T) rivals {
+	t.Helper()
 	net, wallets := testNet(t, 1)
 	w := newWorld(t, net)
 	genesis := net.FirstEffectiveGenesis()
@@ -240,50 +251,76 @@ func TestExecute_RequiresOrder(t *testing.T) {
 		require.Equal(t, validation.Accept, w.offerBlock(b).Action)
 		require.Equal(t, validation.Accept, w.offerBlock(b).Action)
 	}
+	return rivals{
+		world: w, service: s, genesis: genesis, funded: wallets[0].address,
+		good: good.ID(), other: other.ID(), unpaid: unpaid.ID(),
+	}
+}
+
+func TestExecute_RequiresOrder(t *testing.T) {
+	t.Parallel()
+	w := newRivals(t)
+	genesis := w.genesis
 	for name, c := range map[string]struct {
 		layer wire.LayerID
 		block wire.BlockID
 		code  bus.Code
 	}{
 		"gap":                  {genesis + 2, wire.BlockID{}, bus.Conflict},
-		"genesis":              {genesis, good.ID(), bus.Conflict},
+		"genesis":              {genesis, w.good, bus.Conflict},
 		"before it":            {genesis - 1, wire.BlockID{}, bus.Conflict},
 		"unknown block":        {genesis + 1, wire.BlockID{7}, bus.NotFound},
-		"atx of another epoch": {genesis + 1, unpaid.ID(), bus.NotFound},
+		"atx of another epoch": {genesis + 1, w.unpaid, bus.NotFound},
 	} {
-		_, err := w.execute(c.layer, c.block)
-		require.ErrorIs(t, err, c.code, name)
+		t.Run(name, func(t *testing.T) {
+			_, err := w.execute(c.layer, c.block)
+			require.ErrorIs(t, err, c.code)
+		})
 	}
-	_, err := w.execute(genesis, wire.BlockID{})
+	_, err := w.execute(genesis+1, w.good)
+	require.NoError(t, err, "the refusals have changed nothing")
+	_, err = w.execute(genesis+2, w.other)
+	require.ErrorIs(t, err, bus.BadRequest, "a block of another layer")
+}
+
+func TestExecute_RepeatsOnlyWithTheSameBlock(t *testing.T) {
+	t.Parallel()
+	w := newRivals(t)
+	_, err := w.execute(w.genesis, wire.BlockID{})
 	require.NoError(t, err, "a repeat of what the state started from")
-	one, err := w.execute(genesis+1, good.ID())
+	one, err := w.execute(w.genesis+1, w.good)
 	require.NoError(t, err)
-	same, err := w.execute(genesis+1, good.ID())
+	same, err := w.execute(w.genesis+1, w.good)
 	require.NoError(t, err)
 	require.Equal(t, one, same)
-	_, err = w.execute(genesis+1, other.ID())
+	_, err = w.execute(w.genesis+1, w.other)
 	require.ErrorIs(t, err, bus.Conflict)
-	_, err = w.execute(genesis+2, other.ID())
-	require.ErrorIs(t, err, bus.BadRequest, "a block of another layer")
-	empty, err := w.execute(genesis+2, wire.BlockID{})
+}
+
+func TestRevert_GoesBackToGenesisAtMost(t *testing.T) {
+	t.Parallel()
+	w := newRivals(t)
+	one, err := w.execute(w.genesis+1, w.good)
+	require.NoError(t, err)
+	empty, err := w.execute(w.genesis+2, wire.BlockID{})
 	require.NoError(t, err)
 	require.Equal(t, wire.Sum(), empty.StateRoot)
 
-	_, err = w.revert(genesis - 1)
+	_, err = w.revert(w.genesis - 1)
 	require.ErrorIs(t, err, bus.Conflict)
-	back, err := w.revert(genesis)
-	require.NoError(t, err)
-	require.Zero(t, back.StateRoot)
-	back, err = w.revert(genesis)
-	require.NoError(t, err)
-	require.Zero(t, back.StateRoot)
-	replaced, err := w.execute(genesis+1, other.ID())
+	for range 2 { // a repeat changes nothing
+		back, err := w.revert(w.genesis)
+		require.NoError(t, err)
+		require.Zero(t, back.StateRoot)
+	}
+
+	replaced, err := w.execute(w.genesis+1, w.other)
 	require.NoError(t, err)
 	require.Equal(t, one.StateRoot, replaced.StateRoot, "the height of a block does not affect accounts")
-	accounts, err := read.AllAccountsAt(t.Context(), s.db, genesis, 1000)
+	accounts, err := read.AllAccountsAt(t.Context(), w.service.db, w.genesis, 1000)
 	require.NoError(t, err)
 	require.Len(t, accounts, 1)
-	require.Equal(t, wallets[0].address, accounts[0].Address)
+	require.Equal(t, w.funded, accounts[0].Address)
 }
 
 func TestBlocks_InvalidAreRejected(t *testing.T) {

@@ -12,21 +12,27 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ErrNoActiveSet is that a set is not stored, or was deleted while it was read.
+// ErrNoActiveSet means that a set is not stored, or was deleted while it was read.
 var ErrNoActiveSet = errors.New("active set is not stored")
 
 // ActiveSetIDs calls yield with the ids of a set, in its order and in pieces of at most 1 MiB. A piece is valid only
 // during the call, in which no query is open. An error of yield ends the reading, and is returned.
 func ActiveSetIDs(ctx context.Context, q store.Querier, hash wire.Hash32, yield func(ids []wire.ATXID) error) error {
 	header, err := activeSetHeader(ctx, q, hash[:])
-	for at := 0; err == nil && at < int(header.Size)*setstream.IDSize; {
-		var raw []byte
-		if raw, err = activeSetBytes(ctx, q, hash[:], blob.Range{Offset: at, Length: 1 << 20}); err == nil {
-			at += len(raw)
-			err = yield(setstream.IDs(raw))
-		}
+	if err != nil {
+		return err
 	}
-	return err
+	for offset := 0; offset < int(header.Size)*setstream.IDSize; {
+		raw, err := activeSetBytes(ctx, q, hash[:], blob.Range{Offset: offset, Length: 1 << 20})
+		if err != nil {
+			return err
+		}
+		if err := yield(setstream.IDs(raw)); err != nil {
+			return err
+		}
+		offset += len(raw)
+	}
+	return nil
 }
 
 // ActiveSetBlobs reads encoded active sets by hash. A part may be shorter than the range.
@@ -44,6 +50,7 @@ func ActiveSetBlobs(ctx context.Context, q store.Querier, hashes [][]byte, r blo
 	return out, nil
 }
 
+// activeSetPart reads the start of a range of an encoded set: from its header or from its ids, but never from both.
 func activeSetPart(ctx context.Context, q store.Querier, hash []byte, r blob.Range) (blob.Part, error) {
 	header, err := activeSetHeader(ctx, q, hash)
 	if err != nil {
@@ -84,7 +91,7 @@ func activeSetError(hash []byte, err error) error {
 	return nil
 }
 
-// ErrActiveSetTooLarge is that a set has more ids than the caller can hold.
+// ErrActiveSetTooLarge means that a set has more ids than the caller can hold.
 var ErrActiveSetTooLarge = errors.New("active set is too large")
 
 // PreparedSet reads the active set that this node has prepared for an epoch; false if there is none. Above a limit of

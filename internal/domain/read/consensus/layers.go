@@ -87,7 +87,14 @@ func (l layerList) page(ctx context.Context, q store.Querier, limit, offset int6
 		sql = strings.ReplaceAll(sql, " DESC", "")
 	}
 	return store.Query[Layer](ctx, q, sql, pgx.QueryExecModeCacheDescribe, l.from, l.to, limit, min(offset, maxOffset)).
-		Into(func(l *Layer) []any {
-			return []any{&l.ID, &l.Processed, &l.Aggregated, &l.Applied, &l.StateRoot, &l.HasBlock}
+		IntoNamed(func(row *Layer) store.Columns {
+			return store.Columns{
+				"layer":           &row.ID,
+				"processed":       &row.Processed,
+				"aggregated_hash": &row.Aggregated,
+				"applied_block":   &row.Applied,
+				"state_root":      &row.StateRoot,
+				"has_block":       &row.HasBlock,
+			}
 		}).All()
 }

@@ -18,7 +18,7 @@ type Schedule struct {
 	Malicious *int64
 }
 
-// Schedules reads the schedule of an identity, or with nil those of all, in any order. from and to are
+// Schedules reads the schedule of an identity, or all schedules if node is nil, in any order. from and to are
 // the epoch's first and last layer.
 func Schedules(
 	ctx context.Context, q store.Querier, epoch wire.EpochID, from, to wire.LayerID, node []byte,
@@ -41,8 +41,8 @@ const (
 // LayerOutcome is what became of a layer.
 type LayerOutcome struct {
 	Attempt Attempt
-	// Output is hare's block, and Applied that of the state. Each is nil until there is a decision,
-	// and zero for an empty layer.
+	// Output is hare's block, and Applied is the block that the state has applied. Each is nil until there is a
+	// decision, and zero for an empty layer.
 	Output, Applied []byte
 }
 

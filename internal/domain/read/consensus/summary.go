@@ -22,11 +22,18 @@ type Summary struct {
 func Summaries(ctx context.Context, q store.Querier, from, to wire.LayerID) ([]Summary, error) {
 	var out []Summary
 	var output *wire.BlockID
-	err := store.Query[Summary](ctx, q, statement("summary"), from, to).Into(func(s *Summary) []any {
-		return []any{&s.Layer, &s.Ballots, &output, &s.Certified, &s.Processed}
+	err := store.Query[Summary](ctx, q, statement("summary"), from, to).IntoNamed(func(s *Summary) store.Columns {
+		return store.Columns{
+			"layer":     &s.Layer,
+			"ballots":   &s.Ballots,
+			"block":     &output,
+			"certified": &s.Certified,
+			"processed": &s.Processed,
+		}
 	}).Each(func(s Summary) {
 		if output != nil {
-			s.Decided, s.Output = true, *output
+			s.Decided = true
+			s.Output = *output
 		}
 		out = append(out, s)
 	})

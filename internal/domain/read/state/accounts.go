@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Latest selects the newest versions, instead of those of a layer.
+// Latest selects the newest versions, instead of the versions at a layer.
 const Latest = wire.LayerID(math.MaxUint32)
 
 // AccountsAt reads the versions of accounts at a layer, or at Latest, in any order. Accounts that do
@@ -33,12 +33,15 @@ func AccountVersions(ctx context.Context, q store.Querier, from, to wire.LayerID
 	return accounts(ctx, q, 0, statement("account_versions"), from, to)
 }
 
+// accounts reads the rows of a query for accounts, of which size are expected.
 func accounts(ctx context.Context, q store.Querier, size int, sql string, args ...any) ([]wire.Account, error) {
 	out := make([]wire.Account, 0, size)
 	templates := make(map[wire.Address]*wire.Address, 4)
 	var template pgtype.DriverBytes
-	err := store.Query[wire.Account](ctx, q, sql, args...).Into(func(a *wire.Account) []any {
-		return []any{&a.Address, &a.Layer, &a.Balance, &a.NextNonce, &template, &a.State}
+	err := store.Query[wire.Account](ctx, q, sql, args...).IntoNamed(func(a *wire.Account) store.Columns {
+		columns := accountColumns(a)
+		columns["template"] = &template
+		return columns
 	}).Each(func(a wire.Account) {
 		if template != nil {
 			a.TemplateAddress = shared(templates, wire.Address(template))
@@ -63,7 +66,16 @@ func shared(seen map[wire.Address]*wire.Address, template wire.Address) *wire.Ad
 // CheckpointVersions reads the versions of all accounts up to a layer, ascending by address and layer,
 // row by row.
 func CheckpointVersions(ctx context.Context, q store.Querier, layer wire.LayerID) iter.Seq2[wire.Account, error] {
-	return store.Query[wire.Account](ctx, q, statement("checkpoint_versions"), layer).Into(func(a *wire.Account) []any {
-		return []any{&a.Address, &a.Layer, &a.Balance, &a.NextNonce, &a.TemplateAddress, &a.State}
-	}).Stream()
+	return store.Query[wire.Account](ctx, q, statement("checkpoint_versions"), layer).IntoNamed(accountColumns).Stream()
+}
+
+func accountColumns(a *wire.Account) store.Columns {
+	return store.Columns{
+		"address":    &a.Address,
+		"layer":      &a.Layer,
+		"balance":    &a.Balance,
+		"next_nonce": &a.NextNonce,
+		"template":   &a.TemplateAddress,
+		"state":      &a.State,
+	}
 }

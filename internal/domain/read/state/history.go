@@ -26,12 +26,12 @@ type PrincipalTransaction struct {
 func TransactionsOfPrincipal(
 	ctx context.Context, q store.Querier, a wire.Address, from, to wire.LayerID,
 ) ([]PrincipalTransaction, error) {
-	now, err := readMoment(ctx, q)
+	status, err := readListStatus(ctx, q)
 	if err != nil {
 		return nil, err
 	}
 	out, err := store.Query[PrincipalTransaction](ctx, q, statement("principal_transactions"),
-		pgx.QueryExecModeCacheDescribe, a, from, to, now.listed).
+		pgx.QueryExecModeCacheDescribe, a, from, to, status.listed).
 		Into(func(p *PrincipalTransaction) []any { return []any{&p.ID, &p.Header, &p.Layer, &p.received} }).All()
 	if err != nil {
 		return nil, err
@@ -55,20 +55,20 @@ func ResultsPage(
 	ctx context.Context, q store.Querier, account *wire.Address, from, to wire.LayerID,
 	after wire.TransactionID, limit int,
 ) ([]Transaction, error) {
-	l := executedList{layers: Range{from, to}}
-	var last *place
+	list := executedList{layers: Range{from, to}}
+	var last *cursor
 	if after != (wire.TransactionID{}) {
-		last = &place{from, after[:]}
+		last = &cursor{from, after[:]}
 	}
 	if account == nil {
-		return l.after(ctx, q, moment{}, last, int64(limit), 0)
+		return list.after(ctx, q, listStatus{}, last, int64(limit), 0)
 	}
-	l.address = string(account[:])
-	now, err := readMoment(ctx, q)
+	list.address = string(account[:])
+	status, err := readListStatus(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	return l.after(ctx, q, now, last, int64(limit), 0)
+	return list.after(ctx, q, status, last, int64(limit), 0)
 }
 
 // BlockMembers reads the transactions in the stored blocks of a layer.

@@ -13,7 +13,7 @@ import (
 // RewardFilter filters rewards. Nil fields match all.
 type RewardFilter struct {
 	Layers Range
-	// Coinbase and Node may have any length; those of a wrong length match nothing.
+	// Coinbase and Node may have any length; a wrong length matches nothing.
 	Coinbase, Node []byte
 	// After is the last reward of the previous page; nil for the first page.
 	After *wire.Reward
@@ -33,8 +33,10 @@ func ListRewards(ctx context.Context, q store.Querier, f RewardFilter, p Page) (
 		sql = statement("list_rewards_desc")
 		seek = f.seekBackward
 	}
-	// An identity has at most one reward in a layer, so its list is short.
-	if p.Offset > 0 && f.Node == nil && f.After == nil {
+	// Stored counts let an offset skip whole layers. There are none by identity: an identity has at most one reward in
+	// a layer, so its list is short.
+	canSeek := f.Node == nil && f.After == nil
+	if p.Offset > 0 && canSeek {
 		if p.Offset, err = seek(ctx, q, min(p.Offset, maxOffset)); err != nil {
 			return nil, err
 		}
@@ -46,8 +48,17 @@ func ListRewards(ctx context.Context, q store.Querier, f RewardFilter, p Page) (
 		coinbase = f.After.Coinbase[:]
 		node = f.After.SmesherID[:]
 	}
-	return rewards(ctx, q, sql, pgx.QueryExecModeCacheDescribe, f.Layers.From, f.Layers.To, f.Coinbase, f.Node, layer,
-		coinbase, node, p.Limit, p.Offset)
+	return rewards(ctx, q, sql, pgx.QueryExecModeCacheDescribe, pgx.StrictNamedArgs{
+		"from":           f.Layers.From,
+		"to":             f.Layers.To,
+		"coinbase":       f.Coinbase,
+		"node":           f.Node,
+		"after_layer":    layer,
+		"after_coinbase": coinbase,
+		"after_node":     node,
+		"limit":          p.Limit,
+		"offset":         p.Offset,
+	})
 }
 
 // maxOffset is beyond the end of every list, and leaves room to add counts.

@@ -15,7 +15,7 @@ import (
 type TransactionFilter struct {
 	// From and To are the first and last layer. They exclude transactions without a layer.
 	From, To *wire.LayerID
-	// IDs may have any length; those of a wrong length match nothing.
+	// IDs may have any length; an ID of a wrong length matches nothing.
 	IDs [][]byte
 	// Address matches transactions whose execution touched the account.
 	Address *wire.Address
@@ -36,22 +36,21 @@ func (f *TransactionFilter) layers() Range {
 // within a layer. It needs several queries: run it in a repeatable-read transaction.
 func ListTransactions(ctx context.Context, q store.Querier, f TransactionFilter, p Page) ([]Transaction, error) {
 	if f.IDs != nil {
-		return transactions(ctx, q, statement("list_chosen"), f.IDs, f.From, f.To, f.Address, p.Limit, p.Offset,
-			p.Descending)
+		return listChosen(ctx, q, f, p)
 	}
-	now, err := readMoment(ctx, q)
+	status, err := readListStatus(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	l := executedList{layers: f.layers(), descending: p.Descending}
+	list := executedList{layers: f.layers(), descending: p.Descending}
 	if f.Address != nil {
-		l.address = string(f.Address[:])
+		list.address = string(f.Address[:])
 	}
 	executed := part[Transaction]{
 		page: func(limit, offset int64) ([]Transaction, error) {
-			return l.cached(ctx, q, now, p.Cursors.executed, limit, offset)
+			return list.cached(ctx, q, status, p.Cursors.executed, limit, offset)
 		},
-		count: counted(ctx, q, statement("count_executed"), l.layers.From, l.layers.To, nil),
+		count: counted(ctx, q, statement("count_executed"), list.layers.From, list.layers.To, nil),
 	}
 	waiting := part[Transaction]{
 		page: func(limit, offset int64) ([]Transaction, error) {
@@ -59,8 +58,9 @@ func ListTransactions(ctx context.Context, q store.Querier, f TransactionFilter,
 		},
 		count: counted(ctx, q, statement("count_waiting")),
 	}
+	onlyExecuted := f.From != nil || f.To != nil || f.Address != nil
 	switch {
-	case f.From != nil || f.To != nil || f.Address != nil:
+	case onlyExecuted:
 		return executed.page(p.Limit, p.Offset)
 	case p.Descending:
 		return joined(p.Limit, p.Offset, executed, waiting)
@@ -68,7 +68,19 @@ func ListTransactions(ctx context.Context, q store.Querier, f TransactionFilter,
 	return joined(p.Limit, p.Offset, waiting, executed)
 }
 
-// executedList identifies a list of executed transactions of some layers: all, or those of an account.
+// listChosen is ListTransactions for a filter with IDs.
+func listChosen(ctx context.Context, q store.Querier, f TransactionFilter, p Page) ([]Transaction, error) {
+	sql := statement("list_chosen_asc")
+	if p.Descending {
+		sql = statement("list_chosen_desc")
+	}
+	return transactions(ctx, q, sql, pgx.StrictNamedArgs{
+		"ids": f.IDs, "from": f.From, "to": f.To, "address": f.Address, "limit": p.Limit, "offset": p.Offset,
+	})
+}
+
+// executedList identifies a list of executed transactions of some layers: all of them, or only those that touched an
+// account.
 type executedList struct {
 	layers     Range
 	address    string
@@ -77,51 +89,56 @@ type executedList struct {
 
 // cached reads a page, starting at the nearest cached cursor.
 func (l executedList) cached(
-	ctx context.Context, q store.Querier, now moment, cursors *pagecache.Cursors[executedList, place],
+	ctx context.Context, q store.Querier, status listStatus, cursors *pagecache.Cursors[executedList, cursor],
 	limit, offset int64,
 ) ([]Transaction, error) {
-	if l.address != "" && now.lateExecuted {
-		return l.after(ctx, q, now, nil, limit, offset)
+	if l.address != "" && status.lateExecuted {
+		return l.after(ctx, q, status, nil, limit, offset)
 	}
-	key := func(t *Transaction) place { return place{t.Result.Layer, bytes.Clone(t.ID[:])} }
-	return pagecache.Read(cursors, l, now.version, offset, key, func(after *place, skip int64) ([]Transaction, error) {
-		return l.after(ctx, q, now, after, limit, skip)
-	})
+	key := func(t *Transaction) cursor { return cursor{t.Result.Layer, bytes.Clone(t.ID[:])} }
+	return pagecache.Read(cursors, l, status.version, offset, key,
+		func(after *cursor, skip int64) ([]Transaction, error) {
+			return l.after(ctx, q, status, after, limit, skip)
+		})
 }
 
 // after reads a page after a cursor; nil is the start of the list. For an account it joins the table
 // for lists with the results of later layers; then the offset is from the start.
 func (l executedList) after(
-	ctx context.Context, q store.Querier, now moment, after *place, limit, offset int64,
+	ctx context.Context, q store.Querier, status listStatus, after *cursor, limit, offset int64,
 ) ([]Transaction, error) {
-	executed := statement("list_executed_asc")
-	touched := statement("list_touched_asc")
+	resultsSQL := statement("list_executed_asc")
+	touchesSQL := statement("list_touched_asc")
 	if l.descending {
-		executed, touched = statement("list_executed_desc"), statement("list_touched_desc")
+		resultsSQL = statement("list_executed_desc")
+		touchesSQL = statement("list_touched_desc")
 	}
 	layer, id := after.args()
 	read := func(sql string, from int64, address []byte) part[Transaction] {
 		return part[Transaction]{page: func(limit, offset int64) ([]Transaction, error) {
-			return transactions(ctx, q, sql, from, int64(l.layers.To), address, layer, id, limit, offset)
+			return transactions(ctx, q, sql, pgx.StrictNamedArgs{
+				"from": from, "to": int64(l.layers.To), "address": address,
+				"after_layer": layer, "after_id": id, "limit": limit, "offset": offset,
+			})
 		}}
 	}
 	from := int64(l.layers.From)
 	if l.address == "" {
-		return read(executed, from, nil).page(limit, offset)
+		return read(resultsSQL, from, nil).page(limit, offset)
 	}
 	address := []byte(l.address)
-	known := read(touched, from, address)
-	if !now.lateExecuted {
-		return known.page(limit, offset)
+	listed := read(touchesSQL, from, address)
+	if !status.lateExecuted {
+		return listed.page(limit, offset)
 	}
-	since := max(from, now.listed+1)
-	late := read(executed, since, address)
-	known.count = counted(ctx, q, statement("count_touched"), from, l.layers.To, address)
+	since := max(from, status.listed+1)
+	late := read(resultsSQL, since, address)
+	listed.count = counted(ctx, q, statement("count_touched"), from, l.layers.To, address)
 	late.count = counted(ctx, q, statement("count_executed"), since, l.layers.To, address)
 	if l.descending {
-		return joined(limit, offset, late, known)
+		return joined(limit, offset, late, listed)
 	}
-	return joined(limit, offset, known, late)
+	return joined(limit, offset, listed, late)
 }
 
 func transactions(ctx context.Context, q store.Querier, sql string, args ...any) ([]Transaction, error) {

@@ -22,25 +22,25 @@ type Page struct {
 }
 
 // Cursors caches the cursors of the lists of accounts and transactions.
-// Their version is that of the applied layers.
+// They are valid until the applied layers change.
 type Cursors struct {
-	accounts *pagecache.Cursors[struct{}, place]
-	executed *pagecache.Cursors[executedList, place]
+	accounts *pagecache.Cursors[struct{}, cursor]
+	executed *pagecache.Cursors[executedList, cursor]
 }
 
 // NewCursors returns an empty cache.
 func NewCursors() Cursors {
-	return Cursors{pagecache.New[struct{}, place](), pagecache.New[executedList, place]()}
+	return Cursors{pagecache.New[struct{}, cursor](), pagecache.New[executedList, cursor]()}
 }
 
-// place is the cursor of a list of accounts or transactions.
-type place struct {
+// cursor is the cursor of a list of accounts or transactions.
+type cursor struct {
 	layer wire.LayerID
 	id    []byte
 }
 
 // args returns the cursor as arguments of a query.
-func (p *place) args() (layer *int64, id []byte) {
+func (p *cursor) args() (layer *int64, id []byte) {
 	if p == nil {
 		return nil, nil
 	}
@@ -48,8 +48,8 @@ func (p *place) args() (layer *int64, id []byte) {
 	return &l, p.id
 }
 
-// moment is the version of the tables for lists.
-type moment struct {
+// listStatus says how far the tables for lists have come.
+type listStatus struct {
 	// listed is the last layer in the tables for lists by account. There may be accounts and
 	// results of later layers.
 	listed                     int64
@@ -58,8 +58,8 @@ type moment struct {
 	version int64
 }
 
-func readMoment(ctx context.Context, q store.Querier) (moment, error) {
-	return store.Query[moment](ctx, q, statement("list_moment")).Into(func(m *moment) []any {
+func readListStatus(ctx context.Context, q store.Querier) (listStatus, error) {
+	return store.Query[listStatus](ctx, q, statement("list_moment")).Into(func(m *listStatus) []any {
 		return []any{&m.listed, &m.lateAccounts, &m.lateExecuted, &m.version}
 	}).One()
 }
@@ -81,7 +81,7 @@ func joined[T any](limit, offset int64, parts ...part[T]) (out []T, err error) {
 		if int64(len(out)) == limit || i == len(parts)-1 {
 			break
 		}
-		if len(found) == 0 && offset > 0 {
+		if len(found) == 0 && offset > 0 { // the offset skips this whole part, and the rest of it applies to the next
 			n, err := p.count()
 			if err != nil {
 				return nil, err

@@ -14,8 +14,14 @@ func RewardsBetween(ctx context.Context, q store.Querier, from, to wire.LayerID)
 }
 
 func rewards(ctx context.Context, q store.Querier, sql string, args ...any) ([]wire.Reward, error) {
-	return store.Query[wire.Reward](ctx, q, sql, args...).Into(func(r *wire.Reward) []any {
-		return []any{&r.Layer, &r.TotalReward, &r.LayerReward, &r.Coinbase, &r.SmesherID}
+	return store.Query[wire.Reward](ctx, q, sql, args...).IntoNamed(func(r *wire.Reward) store.Columns {
+		return store.Columns{
+			"layer":        &r.Layer,
+			"total_reward": &r.TotalReward,
+			"layer_reward": &r.LayerReward,
+			"coinbase":     &r.Coinbase,
+			"node_id":      &r.SmesherID,
+		}
 	}).All()
 }
 

@@ -30,7 +30,7 @@ func StoreBlocksTx(ctx context.Context, tx pgx.Tx, blocks ...Block) ([]Block, er
 	if err := store.Exec(ctx, tx, statement("lock_blocks")); err != nil {
 		return nil, err
 	}
-	ids, err := store.Query[wire.BlockID](ctx, tx, statement("store_blocks"), // rows has the error
+	ids, err := store.Query[wire.BlockID](ctx, tx, statement("store_blocks"),
 		store.Column(blocks, func(b *Block) []byte { return b.ID[:] }),
 		store.Column(blocks, func(b *Block) int64 { return int64(b.Body.LayerIndex) }),
 		store.Column(blocks, func(b *Block) int64 { return int64(b.Body.TickHeight) }),

@@ -101,9 +101,9 @@ func ascending[T any](rows []T, key func(*T) []byte) iter.Seq[int] {
 }
 
 // RevertTx undoes all layers above to. Transactions that were first verified in these
-// layers retain their headers.
+// layers keep their headers.
 func RevertTx(ctx context.Context, tx pgx.Tx, to wire.LayerID) error {
-	if err := retainHeadersTx(ctx, tx, to); err != nil {
+	if err := keepHeadersTx(ctx, tx, to); err != nil {
 		return err
 	}
 	if err := revertListsTx(ctx, tx, to); err != nil {
@@ -118,7 +118,7 @@ func RevertTx(ctx context.Context, tx pgx.Tx, to wire.LayerID) error {
 	return nil
 }
 
-func retainHeadersTx(ctx context.Context, tx pgx.Tx, to wire.LayerID) error {
+func keepHeadersTx(ctx context.Context, tx pgx.Tx, to wire.LayerID) error {
 	headers, err := store.Query[Header](ctx, tx, statement("reverted_without_header"), to).All()
 	if err != nil {
 		return err

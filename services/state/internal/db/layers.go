@@ -48,12 +48,12 @@ func WriteRules(ctx context.Context, q store.Execer, rules string) error {
 
 // Layer is an applied layer.
 type Layer struct {
-	ID wire.LayerID
+	ID wire.LayerID `db:"layer"`
 	// Seq distinguishes this application of the layer from one that was reverted.
 	Seq   int64
-	Block wire.BlockID
+	Block wire.BlockID `db:"applied_block"`
 	// Root is nil for the layer that the state started from.
-	Root *wire.Hash32
+	Root *wire.Hash32 `db:"state_root"`
 	// Executed and Ineffective count the block's transactions.
 	Executed, Ineffective uint32
 }
@@ -68,12 +68,13 @@ func (l *Layer) StateRoot() wire.Hash32 {
 
 // WriteLayersTx writes the markers of consecutive layers and sets their Seq.
 func WriteLayersTx(ctx context.Context, tx pgx.Tx, layers []Layer) error {
-	seqs, err := store.Map[wire.LayerID, int64](ctx, tx, statement("write_layers"), // rows has the error
-		store.Column(layers, func(l *Layer) int64 { return int64(l.ID) }),
-		store.Column(layers, func(l *Layer) []byte { return l.Block[:] }),
-		store.Column(layers, func(l *Layer) *wire.Hash32 { return l.Root }),
-		store.Column(layers, func(l *Layer) int64 { return int64(l.Executed) }),
-		store.Column(layers, func(l *Layer) int64 { return int64(l.Ineffective) }))
+	seqs, err := store.Map[wire.LayerID, int64](ctx, tx, statement("write_layers"), pgx.StrictNamedArgs{
+		"layers":      store.Column(layers, func(l *Layer) int64 { return int64(l.ID) }),
+		"blocks":      store.Column(layers, func(l *Layer) []byte { return l.Block[:] }),
+		"roots":       store.Column(layers, func(l *Layer) *wire.Hash32 { return l.Root }),
+		"executed":    store.Column(layers, func(l *Layer) int64 { return int64(l.Executed) }),
+		"ineffective": store.Column(layers, func(l *Layer) int64 { return int64(l.Ineffective) }),
+	})
 	for layer, seq := range seqs {
 		layers[layer-layers[0].ID].Seq = seq
 	}

@@ -39,24 +39,25 @@ func UpdateLists(ctx context.Context, d *store.DB, limit int) (more bool, err er
 		return false, err
 	}
 	err = store.InTx(ctx, d, func(tx pgx.Tx) error {
-		done, err := store.Query[int64](ctx, tx, statement("lock_listed")).One()
+		listed, err := store.Query[int64](ctx, tx, statement("lock_listed")).One()
 		if err != nil {
 			return err
 		}
-		next, err := store.Query[int64](ctx, tx, statement("next_listed"), done, limit).One()
+		upTo, err := store.Query[int64](ctx, tx, statement("next_listed"), listed, limit).One()
 		if err != nil {
 			return err
 		}
-		if more = next > done; !more {
+		more = upTo > listed
+		if !more {
 			return nil
 		}
 		for _, sql := range []string{statement("list_accounts"), statement("list_touches"), statement("list_rewards"),
 			statement("list_executed")} {
-			if _, err := tx.Exec(ctx, sql, pgx.QueryExecModeCacheDescribe, done, next); err != nil {
-				return fmt.Errorf("list layers up to %d: %w", next, err)
+			if _, err := tx.Exec(ctx, sql, pgx.QueryExecModeCacheDescribe, listed, upTo); err != nil {
+				return fmt.Errorf("list layers up to %d: %w", upTo, err)
 			}
 		}
-		return store.Exec(ctx, tx, statement("set_listed"), next)
+		return store.Exec(ctx, tx, statement("set_listed"), upTo)
 	})
 	return more && err == nil, err
 }

@@ -11,8 +11,7 @@ import (
 )
 
 // PendingOf returns the pending transactions of accounts: verified, without a result,
-// from the account's next nonce on, in any order. Inclusions are those after the layer
-// applied.
+// from the account's next nonce on, in any order. Each has the first block after the applied layer that includes it.
 func PendingOf(
 	ctx context.Context, q store.Querier, accounts []wire.Account, applied wire.LayerID,
 ) ([]mempool.Tx, error) {
@@ -28,8 +27,10 @@ func AllPending(ctx context.Context, q store.Querier, applied wire.LayerID) ([]m
 }
 
 func pending(ctx context.Context, q store.Querier, sql string, args ...any) ([]mempool.Tx, error) {
-	return store.Query[mempool.Tx](ctx, q, sql, args...).Into(func(t *mempool.Tx) []any {
-		return []any{&t.ID, &t.Header, &t.Received, &t.Layer, &t.Block}
+	return store.Query[mempool.Tx](ctx, q, sql, args...).IntoNamed(func(t *mempool.Tx) store.Columns {
+		return store.Columns{
+			"id": &t.ID, "header": &t.Header, "received": &t.Received, "layer": &t.Layer, "block": &t.Block,
+		}
 	}).All()
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/smeshery/smeshery/services/state/internal/db"
 )
 
-// rewardsPerLayer is that of mainnet.
+// rewardsPerLayer is mainnet's number.
 const rewardsPerLayer = 1340
 
 // pool receives every second reward; the others go to 20 accounts.

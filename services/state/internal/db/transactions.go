@@ -36,30 +36,26 @@ func StoreTransactionsTx(ctx context.Context, tx pgx.Tx, txs []Transaction) (map
 	// One order for all writers, so that they cannot deadlock.
 	txs = slices.Clone(txs)
 	slices.SortFunc(txs, func(a, b Transaction) int { return bytes.Compare(a.ID[:], b.ID[:]) })
-	return store.Set[wire.TransactionID](ctx, tx, statement("store_transactions"),
-		store.Column(txs, func(t *Transaction) []byte { return t.ID[:] }),
-		store.Column(txs, func(t *Transaction) []byte { return t.Raw }),
-		store.Column(txs, func(t *Transaction) int64 { return t.Received }),
-		store.Column(txs, func(t *Transaction) bool { return t.Submitted }),
-		store.Column(txs, func(t *Transaction) []byte { return headerColumn(t, codec.MustEncode) }),
-		store.Column(txs, func(t *Transaction) []byte {
-			return headerColumn(t, func(codec.Serializer) []byte { return t.Header.Principal[:] })
-		}),
-		store.Column(txs, func(t *Transaction) *int64 {
-			if t.Header == nil {
-				return nil
-			}
-			nonce := int64(t.Header.Nonce)
-			return &nonce
-		}))
-}
-
-// headerColumn returns NULL for a transaction without a header.
-func headerColumn(t *Transaction, value func(codec.Serializer) []byte) []byte {
-	if t.Header == nil {
-		return nil
+	// These columns are NULL for a transaction without a header.
+	headers := make([][]byte, len(txs))
+	principals := make([][]byte, len(txs))
+	nonces := make([]*int64, len(txs))
+	for i := range txs {
+		if header := txs[i].Header; header != nil {
+			headers[i] = codec.MustEncode(header)
+			principals[i] = header.Principal[:]
+			nonces[i] = new(int64(header.Nonce))
+		}
 	}
-	return value(t.Header)
+	return store.Set[wire.TransactionID](ctx, tx, statement("store_transactions"), pgx.StrictNamedArgs{
+		"ids":        store.Column(txs, func(t *Transaction) []byte { return t.ID[:] }),
+		"raw":        store.Column(txs, func(t *Transaction) []byte { return t.Raw }),
+		"received":   store.Column(txs, func(t *Transaction) int64 { return t.Received }),
+		"submitted":  store.Column(txs, func(t *Transaction) bool { return t.Submitted }),
+		"headers":    headers,
+		"principals": principals,
+		"nonces":     nonces,
+	})
 }
 
 // Known describes a stored transaction.

@@ -74,6 +74,7 @@ func (b *Blocks) read(row *db.Block) (_ validation.Result, err error) {
 	return validation.Of(validation.Reject, rule)
 }
 
+// store writes blocks, and notifies the mempool of the transactions in the new ones.
 func (b *Blocks) store(ctx context.Context, blocks []db.Block) error {
 	if len(blocks) == 0 {
 		return nil
@@ -96,6 +97,7 @@ func (b *Blocks) store(ctx context.Context, blocks []db.Block) error {
 // references has the stored objects among those that blocks refer to, with the weights of ATXs.
 type references map[validation.Missing]uint64
 
+// storedReferences looks up the ATXs and transactions that blocks refer to.
 func (b *Blocks) storedReferences(ctx context.Context, blocks []*wire.Block) (references, error) {
 	atxs, txs := db.References(blocks)
 	found, err := activation.ATXsByID(ctx, b.DB, atxs)
@@ -118,9 +120,10 @@ func (b *Blocks) storedReferences(ctx context.Context, blocks []*wire.Block) (re
 
 // check accepts a block if all objects that it refers to are stored.
 func (stored references) check(b *wire.Block) validation.Result {
-	if err := block.CheckWeights(b.Rewards, func(id wire.ATXID) bool {
+	weightless := func(id wire.ATXID) bool {
 		return stored[validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32(id)}] == 0
-	}); err != nil {
+	}
+	if err := block.CheckWeights(b.Rewards, weightless); err != nil {
 		return validation.Result{Action: validation.Reject, Rule: string(block.RuleZeroWeight), Detail: err.Error()}
 	}
 	var missing []validation.Missing

@@ -95,15 +95,16 @@ func (t *Transactions) Validate(ctx context.Context, origin Origin, in []Incomin
 			out[i], errs[i] = validation.Of(b.outcomes[index].Action, b.outcomes[index].Err)
 		}
 		// Equal payments with one nonce are one transaction, so only one client may learn that it has paid.
-		if origin == Submitted && out[i].Action == validation.Accept && !b.written[b.ids[index]] {
+		acceptedFromClient := origin == Submitted && out[i].Action == validation.Accept
+		if acceptedFromClient && !b.written[b.ids[index]] {
 			out[i].Rule = string(mempool.RuleDuplicate)
 		}
-		delete(b.written, b.ids[index])
+		delete(b.written, b.ids[index]) // a repeat within this batch is a duplicate too
 	}
 	return out, errs
 }
 
-// newBatch drops repeats; the indices are those of each input in the batch. The same
+// newBatch drops repeats, and also returns the position of each input in the batch. The same
 // bytes under two expected ids are two entries, of which one is refused.
 func newBatch(origin Origin, in []Incoming) (*batch, []int) {
 	type key struct {
@@ -145,8 +146,9 @@ func (t *Transactions) validate(ctx context.Context, b *batch) error {
 	b.errs = make([]error, len(b.ids))
 	for i, id := range b.ids {
 		known := b.known[id]
-		if b.origin != Fetched && known.Submitted && known.Stored >= mempool.WithHeader {
-			b.outcomes[i] = mempool.Outcome{Action: validation.Accept} // submitted here and published already
+		publishedHere := known.Submitted && known.Stored >= mempool.WithHeader
+		if b.origin != Fetched && publishedHere {
+			b.outcomes[i] = mempool.Outcome{Action: validation.Accept}
 			continue
 		}
 		b.outcomes[i], b.errs[i] = mempool.Check(t.Ledger.Machine(), mempool.Message{
@@ -183,52 +185,72 @@ func (t *Transactions) verify(ctx context.Context, b *batch) error {
 
 // store writes the new transactions, in one database transaction.
 func (t *Transactions) store(ctx context.Context, b *batch) error {
-	var rows []db.Transaction
-	var messages []contract.Outgoing
-	var event events.Transactions
-	stored := make(map[wire.TransactionID]bool)
-	for i := range b.outcomes {
-		j := &b.outcomes[i]
-		if b.errs[i] != nil || j.Store == mempool.Absent || stored[b.ids[i]] {
-			continue
-		}
-		stored[b.ids[i]] = true
-		row := db.Transaction{ID: b.ids[i], Raw: b.in[i].Raw, Received: j.Tx.Received, Submitted: b.origin == Submitted}
-		if j.Store == mempool.WithHeader {
-			row.Header = &j.Tx.Header
-			event.IDs = append(event.IDs, row.ID)
-		}
-		rows = append(rows, row)
-		if b.origin == Submitted {
-			m, err := contract.GossipOut(contract.TopicTransaction).Outgoing(row.Raw)
-			if err != nil {
-				return err
-			}
-			messages = append(messages, m)
-		}
-	}
+	rows := b.rowsToStore()
 	if len(rows) == 0 {
 		return nil
 	}
-	if len(event.IDs) > 0 {
-		m, err := t.Events(event.IDs[0].String(), &event)
-		if err != nil {
-			return err
-		}
-		messages = append(messages, m)
+	messages, err := t.announcements(rows)
+	if err != nil {
+		return err
 	}
-	err := store.RetryTx(ctx, t.DB, func(tx pgx.Tx) (err error) {
+	err = store.RetryTx(ctx, t.DB, func(tx pgx.Tx) (err error) {
 		if b.written, err = db.StoreTransactionsTx(ctx, tx, rows); err != nil {
 			return err
 		}
 		return outbox.AddTx(ctx, tx, messages...)
 	})
 	if err != nil {
-		t.Pool.Invalidate()
+		t.Pool.Invalidate() // it already has the transactions
 		return fmt.Errorf("transactions: %w", err)
 	}
 	t.Notify()
 	return nil
+}
+
+// rowsToStore returns one row for each transaction whose outcome says to store it.
+func (b *batch) rowsToStore() []db.Transaction {
+	var rows []db.Transaction
+	added := make(map[wire.TransactionID]bool)
+	for i, id := range b.ids {
+		outcome := &b.outcomes[i]
+		storable := b.errs[i] == nil && outcome.Store != mempool.Absent
+		if !storable || added[id] {
+			continue
+		}
+		added[id] = true
+		row := db.Transaction{ID: id, Raw: b.in[i].Raw, Received: outcome.Tx.Received, Submitted: b.origin == Submitted}
+		if outcome.Store == mempool.WithHeader {
+			row.Header = &outcome.Tx.Header
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// announcements returns a gossip message for each submitted transaction, and one event for all verified ones.
+func (t *Transactions) announcements(rows []db.Transaction) ([]contract.Outgoing, error) {
+	var messages []contract.Outgoing
+	var verified events.Transactions
+	for _, row := range rows {
+		if row.Header != nil {
+			verified.IDs = append(verified.IDs, row.ID)
+		}
+		if row.Submitted {
+			gossip, err := contract.GossipOut(contract.TopicTransaction).Outgoing(row.Raw)
+			if err != nil {
+				return nil, err
+			}
+			messages = append(messages, gossip)
+		}
+	}
+	if len(verified.IDs) == 0 {
+		return messages, nil
+	}
+	event, err := t.Events(verified.IDs[0].String(), &verified)
+	if err != nil {
+		return nil, err
+	}
+	return append(messages, event), nil
 }
 
 // Missing returns the transactions of a proposal that are not stored. A transaction that was stored for a block

@@ -79,7 +79,7 @@ func BenchmarkExecute100kSpends(b *testing.B) {
 func benchmarkExecute(b *testing.B, accounts []wire.Account, raws [][]byte, verified bool) {
 	const genesis = 9
 	ctx := context.Background()
-	// A server with durable settings, unlike that of the tests.
+	// A server with durable settings, unlike the server of the tests.
 	server := storetest.Server(b, b.TempDir(), nil)
 	url := server.URL(server.Database())
 	require.NoError(b, store.Migrate(ctx, url, scheme...))

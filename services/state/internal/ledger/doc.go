@@ -1,6 +1,6 @@
 // Package ledger executes layers: it applies and reverts them with the state machine
 // (pkg/vm), in order, and reads accounts through a cache. A run of consecutive layers
-// is loaded and written together.
+// is loaded and written together. The tip is the highest applied layer.
 //
 //	load (all cores): transactions ─► accounts ─► signatures
 //	apply (pure):     vm.Machine.Apply

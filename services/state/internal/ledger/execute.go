@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/vm/executor"
@@ -25,12 +26,12 @@ func (l *Ledger) Execute(
 	ctx context.Context, layer wire.LayerID, block wire.BlockID, next ...wire.BlockID,
 ) (db.Layer, error) {
 	return l.change(ctx, func(tip db.Layer) (db.Layer, error) {
-		order := executor.Order(tip.ID, layer)
-		if errors.Is(order, executor.ErrApplied) {
+		orderErr := executor.Order(tip.ID, layer)
+		if errors.Is(orderErr, executor.ErrApplied) {
 			return l.repeated(ctx, layer, block)
 		}
-		if order != nil {
-			return db.Layer{}, order
+		if orderErr != nil {
+			return db.Layer{}, orderErr
 		}
 		r, err := l.compute(ctx, layer, append([]wire.BlockID{block}, next...))
 		if err != nil {
@@ -40,27 +41,41 @@ func (l *Ledger) Execute(
 	})
 }
 
+// repeated returns the marker of a layer that is applied already, unless it has another block.
 func (l *Ledger) repeated(ctx context.Context, layer wire.LayerID, block wire.BlockID) (db.Layer, error) {
-	have, found, err := db.LayerAt(ctx, l.db, layer)
-	switch {
-	case err != nil:
+	applied, err := l.marker(ctx, layer)
+	if err != nil {
 		return db.Layer{}, err
-	case !found:
-		return db.Layer{}, fmt.Errorf("%w: layer %v", ErrGenesis, layer)
-	case have.Block != block:
-		return db.Layer{}, fmt.Errorf("%w: layer %v has %v", ErrOtherBlock, layer, have.Block)
 	}
-	return have, nil
+	if applied.Block != block {
+		return db.Layer{}, fmt.Errorf("%w: layer %v has %v", ErrOtherBlock, layer, applied.Block)
+	}
+	return applied, nil
 }
 
-// persist writes a run and returns its last layer. If also is not nil, it runs in the same
-// transaction.
+// marker reads the marker of a layer that is not above the tip. Only the layers before the genesis have none.
+func (l *Ledger) marker(ctx context.Context, layer wire.LayerID) (db.Layer, error) {
+	applied, found, err := db.LayerAt(ctx, l.db, layer)
+	if err != nil {
+		return db.Layer{}, err
+	}
+	if !found {
+		return db.Layer{}, fmt.Errorf("%w: layer %v", ErrGenesis, layer)
+	}
+	return applied, nil
+}
+
+// persist writes a run, and returns its last layer. The cache, the tip and the mempool follow after the commit. If also
+// is not nil, it runs in the same transaction.
 func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pgx.Tx) error) (db.Layer, error) {
 	started := time.Now()
 	effects := &r.effects
-	done := &r.layers[len(r.layers)-1]
+	last := &r.layers[len(r.layers)-1]
 	headers, settle, err := l.hooks.Applying(ctx, Application{
-		Last: done.ID - 1, Empty: wire.IsZero(done.Block), Effects: effects, Txs: r.txs, After: l.after(effects),
+		Last: last.ID - 1, Empty: wire.IsZero(last.Block), Effects: effects, Txs: r.txs,
+		After: func(ctx context.Context, addresses []wire.Address) ([]wire.Account, error) {
+			return l.accountsAfter(ctx, effects, addresses)
+		},
 	})
 	if err != nil {
 		return db.Layer{}, err
@@ -85,13 +100,13 @@ func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pg
 		return db.Layer{}, err
 	}
 	l.cache.commit(effects.Accounts)
-	l.tip.Store(done)
+	l.tip.Store(last)
 	written := time.Now()
 	settle(true)
 	l.observe("settle", settled.Sub(started)+time.Since(written))
 	l.observe("write", written.Sub(settled))
 	l.written(effects)
-	return *done, nil
+	return *last, nil
 }
 
 // markTx writes the markers of layers, and their events.
@@ -108,34 +123,30 @@ func (l *Ledger) markTx(ctx context.Context, tx pgx.Tx, layers []db.Layer) (err 
 	return outbox.AddTx(ctx, tx, messages...)
 }
 
-// after returns a reader of accounts as they are once the effects are written.
-func (l *Ledger) after(effects *vm.Effects) func(context.Context, []wire.Address) ([]wire.Account, error) {
-	return func(ctx context.Context, addresses []wire.Address) ([]wire.Account, error) {
-		known := make(map[wire.Address]wire.Account, len(addresses))
-		for _, a := range addresses {
-			known[a] = wire.Account{}
-		}
-		missing := make([]wire.Address, 0)
-		for i := range effects.Accounts {
-			if _, requested := known[effects.Accounts[i].Address]; requested {
-				known[effects.Accounts[i].Address] = effects.Accounts[i]
-			}
-		}
-		for _, a := range addresses {
-			if known[a].Layer == 0 { // not changed
-				missing = append(missing, a)
-				delete(known, a)
-			}
-		}
-		if err := l.readAccounts(ctx, missing, known); err != nil {
-			return nil, err
-		}
-		out := make([]wire.Account, len(addresses))
-		for i, a := range addresses {
-			out[i] = known[a]
-		}
-		return out, nil
+// accountsAfter returns accounts as they will be once the effects are written, in the order of the addresses.
+func (l *Ledger) accountsAfter(
+	ctx context.Context, effects *vm.Effects, addresses []wire.Address,
+) ([]wire.Account, error) {
+	requested := make(map[wire.Address]bool, len(addresses))
+	for _, address := range addresses {
+		requested[address] = true
 	}
+	accounts := make(map[wire.Address]wire.Account, len(addresses))
+	for _, changed := range effects.Accounts {
+		if requested[changed.Address] {
+			accounts[changed.Address] = changed
+		}
+	}
+	var unchanged []wire.Address
+	for _, address := range addresses {
+		if _, changed := accounts[address]; !changed {
+			unchanged = append(unchanged, address)
+		}
+	}
+	if err := l.readAccounts(ctx, unchanged, accounts); err != nil {
+		return nil, err
+	}
+	return store.Column(addresses, func(address *wire.Address) wire.Account { return accounts[*address] }), nil
 }
 
 // event returns the message of an event. Its id is the layer's seq, which differs between

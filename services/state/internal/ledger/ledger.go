@@ -213,7 +213,8 @@ func (l *Ledger) change(ctx context.Context, f func(tip db.Layer) (db.Layer, err
 		if done, err = f(tip); err == nil {
 			return done, nil
 		}
-		if !errors.Is(err, errTipChanged) && !errors.Is(err, store.ErrCommitUnknown) && !store.Retryable(err) {
+		retry := errors.Is(err, errTipChanged) || errors.Is(err, store.ErrCommitUnknown) || store.Retryable(err)
+		if !retry {
 			return db.Layer{}, err
 		}
 		l.log.Warn("state changed meanwhile; reloading it", "err", err)

@@ -3,6 +3,7 @@ package ledger
 import (
 	"context"
 	"fmt"
+	"maps"
 	"sync"
 
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
@@ -10,7 +11,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/vm/executor"
 	"github.com/smeshery/smeshery/pkg/wire"
-
 	"github.com/smeshery/smeshery/services/state/internal/db"
 )
 
@@ -77,16 +77,15 @@ func (l *Ledger) load(ctx context.Context, blocks []*wire.Block) (*input, error)
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			for address, account := range accounts.known {
-				in.known[address] = account
-			}
+			maps.Copy(in.known, accounts.known)
 			return nil
 		})
 	}
 	return in, group.Wait()
 }
 
-// loadChunk reads some of the transactions and returns the accounts that they use.
+// loadChunk reads the transactions from start to end into in, verifies their signatures where needed, and returns the
+// accounts that they use.
 func (l *Ledger) loadChunk(ctx context.Context, in *input, start, end int) (*Accounts, error) {
 	ids := in.ids[start:end]
 	txs := in.txs[start:end]

@@ -20,20 +20,17 @@ func (l *Ledger) ExecuteOptimistic(
 ) (done db.Layer, block *wire.Block, err error) {
 	done, err = l.change(ctx, func(tip db.Layer) (db.Layer, error) {
 		layer := proposed.LayerIndex
-		order := executor.Order(tip.ID, layer)
-		if errors.Is(order, executor.ErrApplied) {
-			have, found, err := db.LayerAt(ctx, l.db, layer)
+		orderErr := executor.Order(tip.ID, layer)
+		if errors.Is(orderErr, executor.ErrApplied) {
+			applied, err := l.marker(ctx, layer)
 			if err != nil {
 				return db.Layer{}, err
 			}
-			if !found {
-				return db.Layer{}, fmt.Errorf("%w: layer %v", ErrGenesis, layer)
-			}
-			block, err = l.appliedBlock(ctx, have.Block, &proposed)
-			return have, err
+			block, err = l.appliedBlock(ctx, applied.Block, &proposed)
+			return applied, err
 		}
-		if order != nil {
-			return db.Layer{}, order
+		if orderErr != nil {
+			return db.Layer{}, orderErr
 		}
 		effects, txs, err := l.apply(ctx, &wire.Block{InnerBlock: proposed})
 		if err != nil {
@@ -57,19 +54,20 @@ func (l *Ledger) appliedBlock(ctx context.Context, id wire.BlockID, proposed *wi
 	if id == (wire.BlockID{}) {
 		return nil, fmt.Errorf("%w: layer %v is empty", ErrOtherBlock, proposed.LayerIndex)
 	}
-	have, err := db.ReadBlock(ctx, l.db, id)
+	stored, err := db.ReadBlock(ctx, l.db, id)
 	if err != nil {
 		return nil, err
 	}
-	if have == nil {
+	if stored == nil {
 		return nil, fmt.Errorf("%w: %v", ErrBlockNotFound, id)
 	}
-	full := *proposed
-	full.TxIDs = have.TxIDs
-	if (&wire.Block{InnerBlock: full}).ID() != id || !subsequence(have.TxIDs, proposed.TxIDs) {
+	expected := *proposed
+	expected.TxIDs = stored.TxIDs
+	sameExceptTxs := (&wire.Block{InnerBlock: expected}).ID() == id
+	if !sameExceptTxs || !subsequence(stored.TxIDs, proposed.TxIDs) {
 		return nil, fmt.Errorf("%w: layer %v has %v", ErrOtherBlock, proposed.LayerIndex, id)
 	}
-	return have, nil
+	return stored, nil
 }
 
 // subsequence reports whether list contains the ids in their order.

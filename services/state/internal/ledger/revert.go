@@ -2,14 +2,12 @@ package ledger
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/wire"
-
 	"github.com/smeshery/smeshery/services/state/internal/db"
 )
 
@@ -20,12 +18,9 @@ func (l *Ledger) Revert(ctx context.Context, to wire.LayerID) (db.Layer, error) 
 		if to >= tip.ID {
 			return tip, nil
 		}
-		target, found, err := db.LayerAt(ctx, l.db, to)
+		target, err := l.marker(ctx, to)
 		if err != nil {
 			return db.Layer{}, err
-		}
-		if !found {
-			return db.Layer{}, fmt.Errorf("%w: layer %v", ErrGenesis, to)
 		}
 		err = l.write(ctx, tip, func(tx pgx.Tx) error {
 			if err := db.RevertTx(ctx, tx, to); err != nil {

@@ -18,11 +18,12 @@ const runBytes = 512 << 10
 // run has consecutive layers that are executed, and are written in one transaction.
 type run struct {
 	layers []db.Layer
-	// effects are those of all layers in their order, with the number of the last.
+	// effects has the effects of all layers in their order, with the number of the last.
 	effects vm.Effects
 	txs     []BlockTx
 }
 
+// add appends an executed layer to the run.
 func (r *run) add(block wire.BlockID, e *vm.Effects) {
 	r.layers = append(r.layers, db.Layer{
 		ID: e.Layer, Block: block, Root: new(e.StateRoot),
@@ -77,8 +78,8 @@ func runLength(blocks []*wire.Block) int {
 		for _, id := range before.TxIDs {
 			seen[id] = true
 		}
-		if b == nil || b.LayerIndex != before.LayerIndex+1 ||
-			slices.ContainsFunc(b.TxIDs, func(id wire.TransactionID) bool { return seen[id] }) {
+		consecutive := b != nil && b.LayerIndex == before.LayerIndex+1
+		if !consecutive || slices.ContainsFunc(b.TxIDs, func(id wire.TransactionID) bool { return seen[id] }) {
 			return i
 		}
 	}

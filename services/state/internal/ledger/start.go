@@ -17,7 +17,7 @@ import (
 // ErrOtherGenesis means that the database belongs to another network or checkpoint.
 var ErrOtherGenesis = errors.New("the database belongs to another genesis")
 
-// Origin is the first state of a network, or that of a checkpoint.
+// Origin is the first state of a network, or the state of a checkpoint.
 type Origin struct {
 	GenesisID wire.Hash20
 	// Effective is the layer of the first accounts.
@@ -49,13 +49,7 @@ func Start(ctx context.Context, d *store.DB, o Origin) error {
 		return err
 	}
 	if !found {
-		if o.Restored > 0 {
-			return fmt.Errorf("the state after layer %v has no accounts: restore a checkpoint first", o.Effective)
-		}
-		if err := store.RetryTx(ctx, d, func(tx pgx.Tx) error { return o.writeTx(ctx, tx, o.Genesis) }); err != nil {
-			return fmt.Errorf("write genesis state: %w", err)
-		}
-		if stored, _, err = db.ReadGenesis(ctx, d); err != nil {
+		if stored, err = o.create(ctx, d); err != nil {
 			return err
 		}
 	}
@@ -63,6 +57,19 @@ func Start(ctx context.Context, d *store.DB, o Origin) error {
 		return err
 	}
 	return errors.Join(db.PinPostRules(ctx, d, o.PostRules), db.WriteRules(ctx, d, o.Rules))
+}
+
+// create writes the first state, and returns the stored genesis, which another replica may have written first.
+func (o *Origin) create(ctx context.Context, d *store.DB) (db.Genesis, error) {
+	if o.Restored > 0 {
+		return db.Genesis{}, fmt.Errorf("the state after layer %v has no accounts: restore a checkpoint first",
+			o.Effective)
+	}
+	if err := store.RetryTx(ctx, d, func(tx pgx.Tx) error { return o.writeTx(ctx, tx, o.Genesis) }); err != nil {
+		return db.Genesis{}, fmt.Errorf("write genesis state: %w", err)
+	}
+	stored, _, err := db.ReadGenesis(ctx, d)
+	return stored, err
 }
 
 func (o *Origin) genesis() db.Genesis {
@@ -75,11 +82,11 @@ var ErrNotEmpty = errors.New("the state is not empty")
 // BeginTx starts an empty state whose accounts the caller writes.
 func BeginTx(ctx context.Context, tx pgx.Tx, o Origin) error {
 	_, found, err := db.ReadGenesis(ctx, tx)
-	if err == nil && found {
-		err = ErrNotEmpty
-	}
 	if err != nil {
 		return err
+	}
+	if found {
+		return ErrNotEmpty
 	}
 	if err := o.writeTx(ctx, tx, nil); err != nil {
 		return err

@@ -14,16 +14,17 @@ import (
 
 var _ ledger.Hooks = (*Pool)(nil)
 
-// Applying implements ledger.Hooks (spec 07 §13.6). The returned function updates the
-// pool and must be called.
-func (p *Pool) Applying(ctx context.Context, a ledger.Application) ([]db.Header, func(committed bool), error) {
-	if a.Empty {
-		settle, err := p.unpack(ctx, a)
+// Applying implements ledger.Hooks (spec 07 §13.6). It starts to read the pending transactions of the accounts that the
+// layer affects. The returned function must be called: it ends this reload, and updates the pool if the layer was
+// committed.
+func (p *Pool) Applying(ctx context.Context, layer ledger.Application) ([]db.Header, func(committed bool), error) {
+	if layer.Empty {
+		settle, err := p.unpack(ctx, layer)
 		return nil, settle, err
 	}
-	executed, ineffective, headers := settled(a)
+	executed, ineffective, headers := settled(layer)
 	p.mu.Lock()
-	settlement, err := p.pool.Settle(a.Last, a.Effects.Layer, executed, ineffective)
+	settlement, err := p.pool.Settle(layer.Last, layer.Effects.Layer, executed, ineffective)
 	p.mu.Unlock()
 	if err != nil {
 		return nil, nil, err
@@ -35,7 +36,7 @@ func (p *Pool) Applying(ctx context.Context, a ledger.Application) ([]db.Header,
 	read, ctx := actor.NewGroup(ctx)
 	var snapshots []mempool.Snapshot
 	read.Go(func() (err error) {
-		snapshots, err = p.snapshots(ctx, a, settlement.Reload)
+		snapshots, err = p.snapshots(ctx, layer, settlement.Reload)
 		return err
 	})
 	return headers, func(committed bool) {
@@ -47,12 +48,10 @@ func (p *Pool) Applying(ctx context.Context, a ledger.Application) ([]db.Header,
 		}
 		readErr := read.Wait()
 		p.endReload(func() {
-			p.applied = a.Effects.Layer
-			p.selected = sequence{}
-			p.proposed.apply(p.applied)
-			p.changed = make(map[wire.Address]*wire.Account, len(a.Effects.Accounts))
-			for i := range a.Effects.Accounts {
-				p.changed[a.Effects.Accounts[i].Address] = &a.Effects.Accounts[i]
+			p.setApplied(layer.Effects.Layer)
+			p.changed = make(map[wire.Address]*wire.Account, len(layer.Effects.Accounts))
+			for i := range layer.Effects.Accounts {
+				p.changed[layer.Effects.Accounts[i].Address] = &layer.Effects.Accounts[i]
 			}
 			if readErr != nil {
 				p.stale = true // Repair reloads it
@@ -66,28 +65,28 @@ func (p *Pool) Applying(ctx context.Context, a ledger.Application) ([]db.Header,
 
 // settled returns the transactions of the layer in the terms of the mempool, and the
 // headers to store. Executed transactions have theirs with the result.
-func settled(a ledger.Application) (executed, ineffective []mempool.Settled, headers []db.Header) {
-	before := make(map[wire.TransactionID]mempool.Stored, len(a.Txs))
-	for _, tx := range a.Txs {
+func settled(layer ledger.Application) (executed, ineffective []mempool.Settled, headers []db.Header) {
+	before := make(map[wire.TransactionID]mempool.Stored, len(layer.Txs))
+	for _, tx := range layer.Txs {
 		before[tx.ID] = mempool.Raw
 		if tx.HadHeader {
 			before[tx.ID] = mempool.WithHeader
 		}
 	}
-	executed = make([]mempool.Settled, len(a.Effects.Executed))
-	for i := range a.Effects.Executed {
-		x := &a.Effects.Executed[i]
-		executed[i] = mempool.Settled{ID: x.ID, Principal: x.Header.Principal, Stored: before[x.ID]}
+	executed = make([]mempool.Settled, len(layer.Effects.Executed))
+	for i := range layer.Effects.Executed {
+		result := &layer.Effects.Executed[i]
+		executed[i] = mempool.Settled{ID: result.ID, Principal: result.Header.Principal, Stored: before[result.ID]}
 	}
-	for _, x := range a.Effects.Ineffective {
-		if x.Header == nil {
+	for _, result := range layer.Effects.Ineffective {
+		if result.Header == nil {
 			continue
 		}
 		ineffective = append(ineffective, mempool.Settled{
-			ID: x.ID, Principal: x.Header.Principal, Stored: before[x.ID],
+			ID: result.ID, Principal: result.Header.Principal, Stored: before[result.ID],
 		})
-		if before[x.ID] < mempool.WithHeader {
-			headers = append(headers, db.Header{ID: x.ID, Header: *x.Header})
+		if before[result.ID] < mempool.WithHeader {
+			headers = append(headers, db.Header{ID: result.ID, Header: *result.Header})
 		}
 	}
 	return executed, ineffective, headers
@@ -148,9 +147,7 @@ func (p *Pool) unpack(ctx context.Context, a ledger.Application) (func(committed
 		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.applied = a.Effects.Layer
-		p.selected = sequence{}
-		p.proposed.apply(p.applied)
+		p.setApplied(a.Effects.Layer)
 		for i := range next {
 			if next[i].Layer == 0 {
 				next[i].Layer = p.proposed.next(next[i].ID)

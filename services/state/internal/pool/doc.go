@@ -1,5 +1,8 @@
 // Package pool makes the mempool (pkg/mempool) safe for concurrent use, and loads it from
 // the database.
+// A transaction is pending while it is verified and not executed. It is packed once a proposal or a block of a future
+// layer lists it, and is then not proposed again. A snapshot is an account with its pending transactions. A reload
+// replaces accounts of the pool by their snapshots.
 //
 // Invariants:
 //   - Transactions of the pool are stored, or are being stored by the caller that added

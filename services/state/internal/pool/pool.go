@@ -81,7 +81,9 @@ func (p *Pool) Receive(outcomes []mempool.Outcome, accounts vm.AccountReader) []
 	errs := make([]error, len(outcomes))
 	for i := range outcomes {
 		outcomes[i], errs[i] = p.pool.Receive(outcomes[i], current{accounts, p.changed})
-		if p.journal != nil && errs[i] == nil && outcomes[i].Store == mempool.WithHeader {
+		entered := errs[i] == nil && outcomes[i].Store == mempool.WithHeader
+		reloading := p.journal != nil
+		if entered && reloading {
 			p.journal = append(p.journal, added{outcomes[i].Tx, accounts})
 		}
 	}
@@ -114,7 +116,8 @@ func (p *Pool) Projection(a wire.Address, accounts vm.AccountReader) (nonce, bal
 // select from the same sequence, which is made once per layer.
 func (p *Pool) Select(layer wire.LayerID, n int, seed [32]byte) []wire.TransactionID {
 	p.mu.Lock()
-	if c := &p.selected; !c.valid || c.layer != layer || c.applied != p.applied {
+	upToDate := p.selected.valid && p.selected.layer == layer && p.selected.applied == p.applied
+	if !upToDate {
 		candidates := p.pool.Candidates()
 		// Copies: the pool changes its transactions, and the sequence is
 		// shuffled without the lock.
@@ -124,7 +127,8 @@ func (p *Pool) Select(layer wire.LayerID, n int, seed [32]byte) []wire.Transacti
 				candidates[i][j] = &copied
 			}
 		}
-		*c = sequence{layer, p.applied, true, mempool.Select(candidates, p.gasLimit)}
+		txs := mempool.Select(candidates, p.gasLimit)
+		p.selected = sequence{layer: layer, applied: p.applied, valid: true, txs: txs}
 	}
 	txs := p.selected.txs
 	p.mu.Unlock()
@@ -156,7 +160,8 @@ func (p *Pool) Changed(ctx context.Context, applied wire.LayerID) error {
 	defer p.reload.Unlock()
 	p.beginReload()
 	p.mu.Lock()
-	p.stale, p.changed = true, nil // until it is done
+	p.stale = true // until the reload has succeeded
+	p.changed = nil
 	p.mu.Unlock()
 	pending, err := db.AllPending(ctx, p.db, applied)
 	if err != nil {
@@ -179,10 +184,8 @@ func (p *Pool) Changed(ctx context.Context, applied wire.LayerID) error {
 	}
 	snapshots := db.Snapshots(found, executable(found, pending, nil))
 	p.endReload(func() {
-		p.applied = applied
+		p.setApplied(applied)
 		p.stale = false
-		p.selected = sequence{}
-		p.proposed.apply(applied)
 		p.proposed.pack(snapshots)
 		p.pool.Rebuild(snapshots)
 	})
@@ -199,7 +202,8 @@ func executable(accounts []wire.Account, pending []mempool.Tx, executed map[wire
 	out := pending[:0]
 	for _, tx := range pending {
 		nonce, known := next[tx.Header.Principal]
-		if known && tx.Header.Nonce >= nonce && !executed[tx.ID] && tx.Header.Fee() != 0 {
+		stillPending := known && tx.Header.Nonce >= nonce && !executed[tx.ID]
+		if stillPending && tx.Header.Fee() != 0 {
 			out = append(out, tx)
 		}
 	}
@@ -227,4 +231,11 @@ func (p *Pool) endReload(change func()) {
 		// A transaction that is no longer valid stays stored.
 		_ = p.pool.Add(a.tx, current{a.state, p.changed})
 	}
+}
+
+// setApplied records the last applied layer, and drops what was made for an earlier one. The caller holds mu.
+func (p *Pool) setApplied(layer wire.LayerID) {
+	p.applied = layer
+	p.selected = sequence{}
+	p.proposed.apply(layer)
 }

@@ -31,7 +31,9 @@ func (p proposals) add(layer wire.LayerID, ids []wire.TransactionID) {
 // none.
 func (p proposals) next(id wire.TransactionID) (first wire.LayerID) {
 	for layer, ids := range p {
-		if _, listed := ids[id]; listed && (first == 0 || layer < first) {
+		_, listed := ids[id]
+		earliest := first == 0 || layer < first
+		if listed && earliest {
 			first = layer
 		}
 	}

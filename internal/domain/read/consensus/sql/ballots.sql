@@ -11,13 +11,14 @@ ORDER BY row_number() OVER (PARTITION BY atx) -- an identity that equivocates mu
 LIMIT $2
 
 -- name: schedules
-SELECT s.node_id, s.proofs,
-	ARRAY(SELECT layer FROM consensus.ballots WHERE substr(atx, 1, 7) = substr(s.atx, 1, 7) AND atx = s.atx),
+SELECT s.node_id AS node, s.proofs,
+	ARRAY(SELECT layer FROM consensus.ballots WHERE substr(atx, 1, 7) = substr(s.atx, 1, 7) AND atx = s.atx) AS ballots,
 	ARRAY(
 		SELECT layer::bigint FROM state.rewards
-		WHERE substr(node_id, 1, 3) = substr(s.node_id, 1, 3) AND node_id = s.node_id AND layer BETWEEN $3::bigint AND $4::bigint
-	),
-	(SELECT received FROM activation.malicious WHERE node_id = s.node_id)
+		WHERE substr(node_id, 1, 3) = substr(s.node_id, 1, 3) AND node_id = s.node_id
+			AND layer BETWEEN $3::bigint AND $4::bigint
+	) AS rewards,
+	(SELECT received FROM activation.malicious WHERE node_id = s.node_id) AS malicious
 FROM consensus.schedules AS s
 WHERE s.epoch = $1 AND s.node_id BETWEEN coalesce($2::bytea, '') AND coalesce($2, decode(repeat('ff', 32), 'hex'))
 

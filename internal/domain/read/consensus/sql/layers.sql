@@ -10,7 +10,7 @@ WHERE layer = ANY ($1::bigint[]) AND aggregated_hash IS NOT NULL
 
 -- name: layers
 -- For an ascending list, the caller removes each DESC.
-SELECT k.layer, coalesce(c.processed, false), c.aggregated_hash, s.applied_block, s.state_root, k.has_block
+SELECT k.layer, coalesce(c.processed, false) AS processed, c.aggregated_hash, s.applied_block, s.state_root, k.has_block
 FROM (
 	SELECT l.layer, b.layer IS NOT NULL AS has_block
 	FROM (
@@ -46,9 +46,10 @@ SELECT coalesce((SELECT layer FROM consensus.layers WHERE processed ORDER BY lay
 
 -- name: summary
 SELECT l.layer,
-	(SELECT count(*) FROM consensus.ballots b WHERE b.layer = l.layer),
-	c.block, c.blob IS NOT NULL,
-	COALESCE(own.processed, false)
+	(SELECT count(*) FROM consensus.ballots b WHERE b.layer = l.layer) AS ballots,
+	c.block,
+	c.blob IS NOT NULL AS certified,
+	coalesce(own.processed, false) AS processed
 FROM generate_series($1::bigint, $2::bigint) AS l (layer)
 LEFT JOIN consensus.layers own ON own.layer = l.layer
 LEFT JOIN LATERAL (

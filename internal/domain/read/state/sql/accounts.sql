@@ -70,10 +70,12 @@ SELECT a.address, a.layer, a.balance, a.next_nonce, a.template, a.state
 FROM (
 	SELECT address, layer
 	FROM state.newest
-	WHERE ($1::bigint IS NULL OR address NOT IN (SELECT address FROM state.accounts WHERE layer > $1))
-		AND ($2::bigint IS NULL OR (layer <= $2 AND (layer < $2 OR address > $3::bytea)))
+	WHERE (@unchanged_after::bigint IS NULL
+			OR address NOT IN (SELECT address FROM state.accounts WHERE layer > @unchanged_after))
+		AND (@after_layer::bigint IS NULL
+			OR (layer <= @after_layer AND (layer < @after_layer OR address > @after_address::bytea)))
 	ORDER BY layer DESC, address
-	LIMIT $4 OFFSET $5
+	LIMIT @limit OFFSET @offset
 ) AS k
 JOIN state.accounts a USING (address, layer)
 ORDER BY a.layer DESC, a.address

@@ -33,31 +33,34 @@ WHERE substr(node_id, 1, 3) = substr($1::bytea, 1, 3) AND node_id = $1 AND layer
 -- equality the planner may read all rewards by layer until it has found enough of a coinbase.
 SELECT layer, total_reward, layer_reward, coinbase, node_id
 FROM state.rewards
-WHERE layer BETWEEN $1::bigint AND $2::bigint
-	AND ($3::bytea IS NULL OR coinbase = ANY (ARRAY[$3]))
-	AND ($4::bytea IS NULL OR substr(node_id, 1, 3) = ANY (ARRAY[substr($4, 1, 3)]) AND node_id = $4)
-	AND ($5::bigint IS NULL OR layer >= $5 AND (layer, coinbase, node_id) > ($5, $6::bytea, $7::bytea))
-ORDER BY CASE WHEN $3 IS NOT NULL THEN coinbase WHEN $4 IS NOT NULL THEN substr(node_id, 1, 3) END,
+WHERE layer BETWEEN @from::bigint AND @to::bigint
+	AND (@coinbase::bytea IS NULL OR coinbase = ANY (ARRAY[@coinbase]))
+	AND (@node::bytea IS NULL OR substr(node_id, 1, 3) = ANY (ARRAY[substr(@node, 1, 3)]) AND node_id = @node)
+	AND (@after_layer::bigint IS NULL OR layer >= @after_layer
+		AND (layer, coinbase, node_id) > (@after_layer, @after_coinbase::bytea, @after_node::bytea))
+ORDER BY CASE WHEN @coinbase IS NOT NULL THEN coinbase WHEN @node IS NOT NULL THEN substr(node_id, 1, 3) END,
 	layer, coinbase, node_id
-LIMIT $8 OFFSET $9
+LIMIT @limit OFFSET @offset
 
 -- name: list_rewards_desc
 SELECT layer, total_reward, layer_reward, coinbase, node_id
 FROM state.rewards
-WHERE layer BETWEEN $1::bigint AND $2::bigint
-	AND ($3::bytea IS NULL OR coinbase = ANY (ARRAY[$3]))
-	AND ($4::bytea IS NULL OR substr(node_id, 1, 3) = ANY (ARRAY[substr($4, 1, 3)]) AND node_id = $4)
-	AND ($5::bigint IS NULL OR layer <= $5 AND (layer, coinbase, node_id) < ($5, $6::bytea, $7::bytea))
-ORDER BY CASE WHEN $3 IS NOT NULL THEN coinbase WHEN $4 IS NOT NULL THEN substr(node_id, 1, 3) END DESC,
+WHERE layer BETWEEN @from::bigint AND @to::bigint
+	AND (@coinbase::bytea IS NULL OR coinbase = ANY (ARRAY[@coinbase]))
+	AND (@node::bytea IS NULL OR substr(node_id, 1, 3) = ANY (ARRAY[substr(@node, 1, 3)]) AND node_id = @node)
+	AND (@after_layer::bigint IS NULL OR layer <= @after_layer
+		AND (layer, coinbase, node_id) < (@after_layer, @after_coinbase::bytea, @after_node::bytea))
+ORDER BY CASE WHEN @coinbase IS NOT NULL THEN coinbase WHEN @node IS NOT NULL THEN substr(node_id, 1, 3) END DESC,
 	layer DESC, coinbase DESC, node_id DESC
-LIMIT $8 OFFSET $9
+LIMIT @limit OFFSET @offset
 
 -- name: local_earnings
 SELECT s.node_id, r.coinbase, r.amount::bigint
 FROM activation.steps AS s, LATERAL (
 	SELECT coinbase, sum(total_reward) AS amount
 	FROM state.rewards
-	WHERE substr(node_id, 1, 3) = substr(s.node_id, 1, 3) AND node_id = s.node_id AND layer BETWEEN $1::bigint AND $2::bigint
+	WHERE substr(node_id, 1, 3) = substr(s.node_id, 1, 3) AND node_id = s.node_id
+		AND layer BETWEEN $1::bigint AND $2::bigint
 	GROUP BY coinbase
 ) AS r
 

@@ -9,27 +9,38 @@ SELECT count(*) FROM state.touches WHERE address = $3 AND layer BETWEEN $1 AND $
 -- name: count_waiting
 SELECT count(*) FROM state.waiting w WHERE NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id)
 
--- name: list_chosen
-SELECT t.id, t.raw, t.received, coalesce(r.header, t.header), r.result
+-- name: list_chosen_asc
+SELECT t.id, t.raw, t.received, coalesce(r.header, t.header) AS header, r.result
 FROM state.transactions t
 LEFT JOIN state.results r ON r.id = t.id
-WHERE t.id = ANY ($1::bytea[])
-	AND ($2::bigint IS NULL OR r.layer >= $2)
-	AND ($3::bigint IS NULL OR r.layer <= $3)
-	AND ($4::bytea IS NULL OR r.addresses @> ARRAY[$4])
-ORDER BY coalesce(r.layer, -1) * CASE WHEN $7 THEN -1 ELSE 1 END, t.id
-LIMIT $5 OFFSET $6
+WHERE t.id = ANY (@ids::bytea[])
+	AND (@from::bigint IS NULL OR r.layer >= @from)
+	AND (@to::bigint IS NULL OR r.layer <= @to)
+	AND (@address::bytea IS NULL OR r.addresses @> ARRAY[@address])
+ORDER BY r.layer NULLS FIRST, t.id
+LIMIT @limit OFFSET @offset
+
+-- name: list_chosen_desc
+SELECT t.id, t.raw, t.received, coalesce(r.header, t.header) AS header, r.result
+FROM state.transactions t
+LEFT JOIN state.results r ON r.id = t.id
+WHERE t.id = ANY (@ids::bytea[])
+	AND (@from::bigint IS NULL OR r.layer >= @from)
+	AND (@to::bigint IS NULL OR r.layer <= @to)
+	AND (@address::bytea IS NULL OR r.addresses @> ARRAY[@address])
+ORDER BY r.layer DESC NULLS LAST, t.id
+LIMIT @limit OFFSET @offset
 
 -- name: list_executed_asc
 SELECT t.id, t.raw, t.received, r.header, r.result
 FROM (
 	SELECT id, layer
 	FROM state.results
-	WHERE layer BETWEEN $1 AND $2
-		AND ($3::bytea IS NULL OR addresses @> ARRAY[$3::bytea])
-		AND ($4::bigint IS NULL OR (layer, id) > ($4, $5::bytea))
+	WHERE layer BETWEEN @from AND @to
+		AND (@address::bytea IS NULL OR addresses @> ARRAY[@address::bytea])
+		AND (@after_layer::bigint IS NULL OR (layer, id) > (@after_layer, @after_id::bytea))
 	ORDER BY layer, id
-	LIMIT $6 OFFSET $7
+	LIMIT @limit OFFSET @offset
 ) AS k
 JOIN state.results r USING (layer, id)
 JOIN state.transactions t USING (id)
@@ -40,11 +51,11 @@ SELECT t.id, t.raw, t.received, r.header, r.result
 FROM (
 	SELECT id, layer
 	FROM state.results
-	WHERE layer BETWEEN $1 AND $2
-		AND ($3::bytea IS NULL OR addresses @> ARRAY[$3::bytea])
-		AND ($4::bigint IS NULL OR (layer <= $4 AND (layer < $4 OR id > $5::bytea)))
+	WHERE layer BETWEEN @from AND @to
+		AND (@address::bytea IS NULL OR addresses @> ARRAY[@address::bytea])
+		AND (@after_layer::bigint IS NULL OR (layer <= @after_layer AND (layer < @after_layer OR id > @after_id::bytea)))
 	ORDER BY layer DESC, id
-	LIMIT $6 OFFSET $7
+	LIMIT @limit OFFSET @offset
 ) AS k
 JOIN state.results r USING (layer, id)
 JOIN state.transactions t USING (id)
@@ -55,11 +66,11 @@ SELECT t.id, t.raw, t.received, r.header, r.result
 FROM (
 	SELECT id, layer
 	FROM state.touches
-	WHERE layer BETWEEN $1 AND $2
-		AND address = $3
-		AND ($4::bigint IS NULL OR (layer, id) > ($4, $5::bytea))
+	WHERE layer BETWEEN @from AND @to
+		AND address = @address
+		AND (@after_layer::bigint IS NULL OR (layer, id) > (@after_layer, @after_id::bytea))
 	ORDER BY layer, id
-	LIMIT $6 OFFSET $7
+	LIMIT @limit OFFSET @offset
 ) AS k
 JOIN state.results r USING (layer, id)
 JOIN state.transactions t USING (id)
@@ -70,18 +81,18 @@ SELECT t.id, t.raw, t.received, r.header, r.result
 FROM (
 	SELECT id, layer
 	FROM state.touches
-	WHERE layer BETWEEN $1 AND $2
-		AND address = $3
-		AND ($4::bigint IS NULL OR (layer <= $4 AND (layer < $4 OR id > $5::bytea)))
+	WHERE layer BETWEEN @from AND @to
+		AND address = @address
+		AND (@after_layer::bigint IS NULL OR (layer <= @after_layer AND (layer < @after_layer OR id > @after_id::bytea)))
 	ORDER BY layer DESC, id
-	LIMIT $6 OFFSET $7
+	LIMIT @limit OFFSET @offset
 ) AS k
 JOIN state.results r USING (layer, id)
 JOIN state.transactions t USING (id)
 ORDER BY k.layer DESC, k.id
 
 -- name: list_waiting
-SELECT t.id, t.raw, t.received, t.header, NULL::bytea
+SELECT t.id, t.raw, t.received, t.header, NULL::bytea AS result
 FROM (
 	SELECT id FROM state.waiting w WHERE NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id)
 	ORDER BY id

@@ -5,6 +5,7 @@ WHERE layer BETWEEN $1 AND $2
 ORDER BY layer, id
 
 -- name: pending_of
+-- Nonces are unsigned. Flipping the sign bit with # makes bigint order them rightly.
 SELECT id FROM state.transactions
 WHERE principal = $1 AND header IS NOT NULL
 	AND (nonce # '-9223372036854775808'::bigint) >= ($2::bigint # '-9223372036854775808'::bigint)
@@ -12,6 +13,8 @@ ORDER BY nonce # '-9223372036854775808'::bigint
 LIMIT $3
 
 -- name: principal_transactions
+-- The parts are the waiting transactions, the executed ones of listed layers, and the executed ones of later layers.
+-- A header begins with the 24 bytes of its principal.
 SELECT t.id, t.header, 0::bigint, t.received
 FROM state.transactions t
 WHERE t.principal = $1 AND t.header IS NOT NULL AND t.id IN (SELECT id FROM state.waiting)
@@ -32,7 +35,7 @@ FROM state.transactions
 WHERE id = ANY ($1::bytea[])
 
 -- name: transactions_by_id
-SELECT t.id, t.raw, t.received, coalesce(r.header, t.header), r.result
+SELECT t.id, t.raw, t.received, coalesce(r.header, t.header) AS header, r.result
 FROM state.transactions t
 LEFT JOIN state.results r ON r.id = t.id
 WHERE t.id = ANY ($1::bytea[])

@@ -13,7 +13,9 @@ ON CONFLICT (single) DO NOTHING
 
 -- name: write_layers
 INSERT INTO layers (layer, applied_block, state_root, executed, ineffective)
-SELECT * FROM unnest($1::bigint[], $2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[]) ORDER BY 1
+SELECT * FROM unnest(@layers::bigint[], @blocks::bytea[], @roots::bytea[], @executed::bigint[], @ineffective::bigint[])
+	AS marker (layer)
+ORDER BY layer
 RETURNING layer, seq
 
 -- name: lock_layers

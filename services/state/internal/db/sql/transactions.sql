@@ -1,5 +1,5 @@
 -- name: all_pending
-SELECT t.id, t.header, t.received, coalesce(n.layer, 0), n.block
+SELECT t.id, t.header, t.received, coalesce(n.layer, 0) AS layer, n.block
 FROM waiting
 JOIN transactions t USING (id)
 LEFT JOIN LATERAL (
@@ -15,7 +15,7 @@ FROM transactions t
 WHERE t.id = ANY ($1::bytea[])
 
 -- name: next_inclusions
-SELECT k.id, coalesce(n.layer, 0), n.block
+SELECT k.id, coalesce(n.layer, 0) AS layer, n.block
 FROM unnest($1::bytea[]) AS k (id)
 LEFT JOIN LATERAL (
 	SELECT layer, block FROM block_transactions b
@@ -24,7 +24,8 @@ LEFT JOIN LATERAL (
 ) AS n ON true
 
 -- name: pending_of
-SELECT t.id, t.header, t.received, coalesce(n.layer, 0), n.block
+-- Nonces are unsigned. Flipping the sign bit with # makes bigint order them rightly.
+SELECT t.id, t.header, t.received, coalesce(n.layer, 0) AS layer, n.block
 FROM unnest($1::bytea[], $2::bigint[]) AS k (principal, nonce)
 JOIN transactions t ON t.principal = k.principal AND t.header IS NOT NULL
 	AND (t.nonce # '-9223372036854775808'::bigint) >= (k.nonce # '-9223372036854775808'::bigint)
@@ -49,7 +50,8 @@ WHERE t.id = n.id AND t.header IS NULL
 
 -- name: store_transactions
 INSERT INTO transactions AS t (id, raw, received, submitted, header, principal, nonce)
-SELECT * FROM unnest($1::bytea[], $2::bytea[], $3::bigint[], $4::boolean[], $5::bytea[], $6::bytea[], $7::bigint[])
+SELECT * FROM unnest(@ids::bytea[], @raw::bytea[], @received::bigint[], @submitted::boolean[],
+	@headers::bytea[], @principals::bytea[], @nonces::bigint[])
 ON CONFLICT (id) DO UPDATE
 SET header = excluded.header, principal = excluded.principal, nonce = excluded.nonce,
 	submitted = t.submitted OR excluded.submitted
