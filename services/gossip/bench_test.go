@@ -42,7 +42,7 @@ func (n timed) Run(ctx context.Context, h gossip.Handlers) error {
 }
 
 // BenchmarkValidate sends 1,000 messages a second through one replica: from a peer over libp2p and
-// NATS to their owners, and back. The processor time is that of all of them.
+// NATS to their owners, and back. The processor time includes all of them.
 func BenchmarkValidate(b *testing.B) {
 	const perSecond, size = 1000, 1024
 	connect := connections(b)
@@ -94,7 +94,7 @@ func BenchmarkValidate(b *testing.B) {
 }
 
 // BenchmarkFetch gets ATXs from the database of one peer, over libp2p, to their owner, which accepts
-// them. The processor time includes that of the peer, without its Postgres.
+// them. The processor time includes the peer, without its Postgres.
 func BenchmarkFetch(b *testing.B) {
 	const size, call = 2000, 5000 // bytes of an ATX, ATXs of a request to the service
 	url := storetest.URL(b, seedtest.Schemas()...)

@@ -36,11 +36,11 @@ func (s *Service) newElection() (*lease.Election, error) {
 
 // withdrawWhileAlone has a standby without peers leave all requests to the others, until ctx ends.
 func (s *Service) withdrawWhileAlone(ctx context.Context) {
-	was := false
+	wasAlone := false
 	for range s.cfg.LeaseTimer().Every(ctx, s.cfg.TTL()/5) {
-		if alone := s.election.Standby() && len(s.deps.Network.Peers()) == 0; alone || was {
+		if alone := s.election.Standby() && len(s.deps.Network.Peers()) == 0; alone || wasAlone {
 			s.deps.Bus.Withdraw(alone)
-			was = alone
+			wasAlone = alone
 		}
 	}
 }
@@ -110,6 +110,6 @@ func (s *Service) serveStatus(ctx context.Context, synced func() contract.Gossip
 			reply.Peers = uint32(len(s.deps.Network.Peers()))
 			return reply, nil
 		})
-	s.notifyChange() // the last reply may be that of another replica
+	s.notifyChange() // the last reply may have come from another replica
 	return err
 }

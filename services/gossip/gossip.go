@@ -94,7 +94,8 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	s.fetcher = fetching.New(cfg.Fetch, fetching.Deps{
 		Bus: deps.Bus, Log: deps.Log, Network: deps.Network, Finished: s.metrics.fetchFinished,
 	})
-	if cfg.Sync != nil && deps.DB != nil && !cfg.Standalone {
+	syncs := cfg.Sync != nil && deps.DB != nil && !cfg.Standalone
+	if syncs {
 		if s.election, err = s.newElection(); err != nil {
 			return nil, fmt.Errorf("gossip: %w", err)
 		}
@@ -133,7 +134,8 @@ func (s *Service) Run(ctx context.Context) error {
 // task runs until ctx ends.
 type task func(ctx context.Context) error
 
-// run is Run with what syncs, nil if nothing does, and the topics whose streams are published.
+// run serves other services and peers until ctx ends. It also runs sync, unless that is nil, and publishes the local
+// messages of the relayed topics.
 func (s *Service) run(ctx context.Context, sync task, relayed []contract.GossipTopic) error {
 	defer s.life.Advance(telemetry.Stopped)
 	group, ctx := actor.NewGroup(ctx)
@@ -193,7 +195,9 @@ func (s *Service) followConsensus(ctx context.Context) func() contract.GossipRep
 		progress, ok := polled.Latest()
 		p := syncing.Position{Complete: progress.Processed, Processed: progress.Processed}
 		future := progress.Processed > max(progress.Current, s.cfg.Network.EffectiveGenesis())
-		if !future && (s.cfg.Standalone || ok && progress.Processed+2 > progress.Current) {
+		keepsUp := ok && progress.Processed+2 > progress.Current
+		complete := s.cfg.Standalone || keepsUp
+		if complete && !future {
 			p.Sync = catchup.Synced
 			p.ATXSynced = true
 		}

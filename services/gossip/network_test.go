@@ -66,7 +66,7 @@ func run(t testing.TB, cfg gossip.Config, deps gossip.Deps) {
 	})
 }
 
-// The result is that of the topic's owner. After an internal error it is Unknown.
+// The result comes from the topic's owner. After an internal error it is Unknown.
 func TestValidate_MessagesOfPeers(t *testing.T) {
 	connect, hub := connections(t), new(gossiptest.Hub)
 	_, err := bus.Serve(t.Context(), connect(contract.StateService), contract.GossipIn(contract.TopicTransaction),
@@ -153,7 +153,7 @@ func (s *spy) Run(ctx context.Context, h gossip.Handlers) error {
 	return s.Node.Run(ctx, h)
 }
 
-// Consensus gets the full list of a compact message from that of a peer, unless it has none.
+// Consensus gets the full list of a compact message from a peer's consensus, unless it has none.
 func TestFullLists(t *testing.T) {
 	hub, ctx := new(gossiptest.Hub), t.Context()
 	asking, serving := connections(t), connections(t)

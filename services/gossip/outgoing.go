@@ -16,7 +16,7 @@ var votes = map[contract.GossipTopic]bool{
 	contract.TopicBeaconProposal: true, contract.TopicBeaconFirstVotes: true, contract.TopicBeaconFollowVotes: true,
 }
 
-// ackWait is how long a frozen replica retains a message. A vote must reach another replica within its TTL, and a
+// ackWait is how long a frozen replica keeps a message. A vote must reach another replica within its TTL, and a
 // message that is published twice does no harm.
 const ackWait = 2 * time.Second
 

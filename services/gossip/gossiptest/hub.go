@@ -104,7 +104,8 @@ func (n *Node) Ban(peer, _ string) {
 	if n.hub.cut == nil {
 		n.hub.cut = make(map[[2]string]bool)
 	}
-	n.hub.cut[[2]string{n.id, peer}], n.hub.cut[[2]string{peer, n.id}] = true, true
+	n.hub.cut[[2]string{n.id, peer}] = true
+	n.hub.cut[[2]string{peer, n.id}] = true
 }
 
 // connected reports whether another node runs. The caller holds the lock of the hub.

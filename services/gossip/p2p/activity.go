@@ -46,7 +46,7 @@ type counter struct {
 	rates       [len(ratePeriods)]float64
 }
 
-// ratePeriods are those of the API, in seconds.
+// ratePeriods are the periods over which the API averages rates, in seconds.
 var ratePeriods = [...]float64{10, 300}
 
 // second updates the averages. It is called once a second.

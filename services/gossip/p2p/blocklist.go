@@ -54,7 +54,8 @@ func (b *blocklist) reload() (blocked, allowed []libpeer.ID) {
 		size     int64
 	)
 	if info, err := os.Stat(b.path); err == nil {
-		modified, size = info.ModTime(), info.Size()
+		modified = info.ModTime()
+		size = info.Size()
 	}
 	if modified.Equal(b.modified) && size == b.size {
 		return nil, nil
@@ -73,12 +74,13 @@ func (b *blocklist) reload() (blocked, allowed []libpeer.ID) {
 	b.log.Info("blocked peers changed", "peers", len(peers))
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	blocked, allowed = missing(peers, b.peers), missing(b.peers, peers)
+	blocked = missing(peers, b.peers)
+	allowed = missing(b.peers, peers)
 	b.peers = peers
 	return blocked, allowed
 }
 
-// missing returns those of peers that others do not have.
+// missing returns the peers that are not among others.
 func missing(peers, others map[libpeer.ID]bool) (out []libpeer.ID) {
 	for p := range peers {
 		if !others[p] {
@@ -109,8 +111,8 @@ func parseBlocked(text string) (peers map[libpeer.ID]bool, err error) {
 	return peers, err
 }
 
-// reloadBlocked applies changes of the file, and returns the peers that are no longer blocked. The
-// addresses of the others stay known, which those of lost peers do not.
+// reloadBlocked applies changes of the file, and returns the peers that are no longer blocked. It keeps the addresses
+// of blocked peers, which libp2p would forget, so that they can be dialled later.
 func (h *Host) reloadBlocked() (allowed []libpeer.AddrInfo) {
 	blocked, unblocked := h.gate.blocked.reload()
 	addresses := h.libp2p.Peerstore()

@@ -129,7 +129,9 @@ func (a *activity) describePeer(p libpeer.ID, out *contract.HostPeer) (punched b
 	if c == nil {
 		return false
 	}
-	out.Client, out.Server, out.Traffic = c.client, c.server, c.describe()
+	out.Client = c.client
+	out.Server = c.server
+	out.Traffic = c.describe()
 	return c.punched
 }
 

@@ -139,7 +139,7 @@ func TestMetrics(t *testing.T) {
 	})
 }
 
-// The metrics of TCP are those of libp2p, for all hosts of the process.
+// The metrics of TCP come from libp2p, for all hosts of the process.
 func TestMetrics_OfTheTransport(t *testing.T) {
 	registry := prometheus.NewPedanticRegistry()
 	c := localConfig(t)

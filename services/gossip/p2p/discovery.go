@@ -97,7 +97,8 @@ func (h *Host) relays(ctx context.Context, n int) <-chan libpeer.AddrInfo {
 	case <-h.gate.ready: // there is a DHT now, if it is not disabled
 	case <-ctx.Done():
 	}
-	if h.cfg.EnableRoutingDiscovery && ctx.Err() == nil && h.dht != nil {
+	canSearch := h.cfg.EnableRoutingDiscovery && ctx.Err() == nil && h.dht != nil
+	if canSearch {
 		found, err := routing.NewRoutingDiscovery(h.dht).FindPeers(ctx, relayPeers, discovery.Limit(n))
 		if err == nil {
 			return found
@@ -122,7 +123,8 @@ func (h *Host) public() bool {
 // (spec 08 §3.2).
 func (h *Host) needsPeers() bool {
 	udp, tcp, r := h.location.get()
-	return len(h.Peers()) < h.cfg.LowPeers &&
-		(r == contract.Public || h.cfg.QUIC && udp != contract.NATSymmetric ||
-			h.cfg.TCP && tcp != contract.NATSymmetric)
+	overQUIC := h.cfg.QUIC && udp != contract.NATSymmetric
+	overTCP := h.cfg.TCP && tcp != contract.NATSymmetric
+	canConnect := r == contract.Public || overQUIC || overTCP
+	return canConnect && len(h.Peers()) < h.cfg.LowPeers
 }

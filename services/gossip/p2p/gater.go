@@ -53,14 +53,18 @@ func (g *gater) InterceptAddrDial(p libpeer.ID, address multiaddr.Multiaddr) boo
 
 func (g *gater) open() { g.opened.Do(func() { close(g.ready) }) }
 
-// InterceptAccept leaves the limit to InterceptSecured if the connection may be that of a direct peer.
+// InterceptAccept leaves the limit to InterceptSecured if the connection may come from a direct peer.
 func (g *gater) InterceptAccept(network.ConnMultiaddrs) bool {
 	<-g.ready
 	return len(g.direct) > 0 || g.limits.MayAccept(g.peers())
 }
 
 func (g *gater) InterceptSecured(d network.Direction, p libpeer.ID, _ network.ConnMultiaddrs) bool {
-	return g.admits(p) && (d == network.DirOutbound || g.direct[p] || g.limits.MayAccept(g.peers()))
+	if !g.admits(p) {
+		return false
+	}
+	unlimited := d == network.DirOutbound || g.direct[p]
+	return unlimited || g.limits.MayAccept(g.peers())
 }
 
 func (g *gater) InterceptUpgraded(network.Conn) (bool, control.DisconnectReason) { return true, 0 }

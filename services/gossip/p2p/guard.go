@@ -25,7 +25,7 @@ const (
 	// maxElements is the number of messages, announcements and ids in an RPC. Each takes two
 	// bytes on the wire, but more than a hundred in memory.
 	maxElements = 100_000
-	// maxPart is the number of messages after which those of other peers are handled.
+	// maxPart is the number of messages after which other peers' messages are handled.
 	maxPart = 100
 	// Above these rates, each in a second, a peer's gossip waits in its connection.
 	maxMessageRate, maxByteRate = 20_000, 16 << 20
@@ -78,7 +78,8 @@ func (s *guardedStream) Read(p []byte) (int, error) {
 	return s.part.Read(p)
 }
 
-// next provides a part of an RPC when it is its turn.
+// next fills part with at most maxPart fields of the current RPC, which it receives first if necessary. It then waits
+// until the peer's rates allow them.
 func (s *guardedStream) next() error {
 	if s.rpc.Len() == 0 {
 		size, err := binary.ReadUvarint(s.in)
@@ -94,10 +95,10 @@ func (s *guardedStream) next() error {
 			return err
 		}
 	}
-	fields, n := firstFields(s.rpc.Bytes(), maxPart)
-	s.part.Write(binary.AppendUvarint(nil, uint64(fields)))
-	s.part.Write(s.rpc.Next(fields))
-	return s.wait(n, fields)
+	partSize, fields := firstFields(s.rpc.Bytes(), maxPart)
+	s.part.Write(binary.AppendUvarint(nil, uint64(partSize)))
+	s.part.Write(s.rpc.Next(partSize))
+	return s.wait(fields, partSize)
 }
 
 // wait delays a peer that is above its rates. The delay counts as an excess, but not the time for
@@ -115,7 +116,7 @@ func (s *guardedStream) wait(messages, size int) error {
 // receive reads an RPC. It excludes the peer if it has too many elements.
 func (s *guardedStream) receive(size int64) error {
 	for _, b := range []*bytes.Buffer{&s.rpc, &s.part} {
-		if b.Cap() > 64<<10 {
+		if b.Cap() > 64<<10 { // an earlier large RPC must not keep its memory
 			*b = bytes.Buffer{}
 		}
 	}
@@ -158,7 +159,10 @@ func countElements(raw []byte, depth int) (n int) {
 			return n
 		}
 		n++
-		if kind == protowire.BytesType && (depth == 1 || depth == 0 && number == controlField) {
+		isControl := depth == 0 && number == controlField
+		isAnnouncement := depth == 1
+		hasElements := isControl || isAnnouncement
+		if kind == protowire.BytesType && hasElements {
 			inner, _ := protowire.ConsumeBytes(raw)
 			n += countElements(inner, depth+1)
 		}

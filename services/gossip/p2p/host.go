@@ -86,6 +86,7 @@ func Listen(cfg Config, deps Deps) (*Host, error) {
 	return h, nil
 }
 
+// listen creates the libp2p host with its key and its gater, and opens the ports.
 func (h *Host) listen() error {
 	key, err := loadKey(h.cfg.Dir, h.cfg.P2PKeyFile)
 	if err != nil {
@@ -153,7 +154,7 @@ func newHost(g *gater, queue int, addresses []multiaddr.Multiaddr, options ...li
 	return h, nil
 }
 
-// options returns those that depend on settings alone. All that the library has defaults
+// options returns the options of libp2p that depend on settings alone. All that the library has defaults
 // for is set, because they differ from the protocol's (spec 08 §16.3).
 func (c *Config) options(log *slog.Logger) ([]libp2p.Option, error) {
 	advertised, err := multiaddrs(c.Advertise)

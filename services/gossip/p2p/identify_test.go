@@ -15,7 +15,7 @@ import (
 	"github.com/smeshery/smeshery/services/gossip"
 )
 
-// The list is that of go-spacemesh with a public address and default settings.
+// The list is what go-spacemesh offers with a public address and default settings.
 func TestIdentify_PublicNode(t *testing.T) {
 	expected := strings.Fields(`/floodsub/1.0.0 /ipfs/id/1.0.0 /ipfs/id/push/1.0.0 /ipfs/ping/1.0.0
 		/libp2p/autonat/1.0.0 /libp2p/dcutr /meshsub/1.0.0 /meshsub/1.1.0 /meshsub/1.2.0 /peersync/1.0/

@@ -29,8 +29,9 @@ func width(topic contract.GossipTopic) int {
 		return 64
 	case contract.TopicProposal: // they share a transaction; consensus has 128 workers
 		return 32
+	default:
+		return 8
 	}
-	return 8
 }
 
 // lanes limits how many messages of one topic each peer has in validation (ADR 0043). Further ones wait in
@@ -92,12 +93,15 @@ func (l *lanes) do(ctx context.Context, from libpeer.ID, id string, size int, va
 func (l *lanes) duplicate(from libpeer.ID, id string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if w := l.waiting[id]; w != nil && w.lanes > 0 && !slices.Contains(w.senders, from) {
+	w := l.waiting[id]
+	stillWaits := w != nil && w.lanes > 0
+	if stillWaits && !slices.Contains(w.senders, from) {
 		l.enqueue(from, w)
 	}
 }
 
-// enqueue requires the lock.
+// enqueue admits a message at once if the peer's lane has room, and otherwise queues it there. The caller holds the
+// lock.
 func (l *lanes) enqueue(p libpeer.ID, w *waiter) {
 	own := l.peers[p]
 	if own == nil {
@@ -109,12 +113,12 @@ func (l *lanes) enqueue(p libpeer.ID, w *waiter) {
 		return
 	}
 	w.senders = append(w.senders, p)
-	w.lanes = w.lanes + 1
+	w.lanes++
 	own.queue = append(own.queue, w)
 }
 
 func (own *lane) admit(p libpeer.ID, w *waiter) {
-	own.used = own.used + w.places
+	own.used += w.places
 	w.lanes = 0
 	w.turn <- p
 }
@@ -134,12 +138,15 @@ func (l *lanes) release(p libpeer.ID, places int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	own := l.peers[p]
-	for own.used -= places; own.used < l.width && len(own.queue) > 0; own.queue = own.queue[1:] {
-		switch w := own.queue[0]; {
-		case w.lanes == 0:
+	own.used -= places
+	for own.used < l.width && len(own.queue) > 0 {
+		w := own.queue[0]
+		own.queue = own.queue[1:]
+		switch {
+		case w.lanes == 0: // it has expired, or another lane has admitted it
 		case connected:
 			own.admit(p, w)
-		default:
+		default: // the peer has left, so the message only waits in the lanes of its other senders
 			w.lanes--
 			if w.lanes == 0 {
 				close(w.turn)

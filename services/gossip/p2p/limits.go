@@ -62,16 +62,16 @@ func (c *Config) resourceManager() (network.ResourceManager, error) {
 	if !c.DisableResourceManager {
 		defaults = c.totalLimits()
 	}
-	address := 2 * c.HighPeers
-	few := rate.Limit{RPS: maxConnectionRate, Burst: address}
+	perAddress := 2 * c.HighPeers
+	connectionRate := rate.Limit{RPS: maxConnectionRate, Burst: perAddress}
 	m, err := rcmgr.NewResourceManager(rcmgr.NewFixedLimiter(limits.Build(defaults)), rcmgr.WithMetricsDisabled(),
-		// this machine has the same
+		// Without libp2p's exceptions, loopback addresses have the same limits as others.
 		rcmgr.WithNetworkPrefixLimit([]rcmgr.NetworkPrefixLimit{}, []rcmgr.NetworkPrefixLimit{}),
-		rcmgr.WithLimitPerSubnet([]rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: address}},
-			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 64, ConnCount: address}}),
+		rcmgr.WithLimitPerSubnet([]rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: perAddress}},
+			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 64, ConnCount: perAddress}}),
 		rcmgr.WithConnRateLimiters(&rate.Limiter{SubnetRateLimiter: rate.SubnetLimiter{
-			IPv4SubnetLimits: []rate.SubnetLimit{{PrefixLength: 32, Limit: few}},
-			IPv6SubnetLimits: []rate.SubnetLimit{{PrefixLength: 64, Limit: few}},
+			IPv4SubnetLimits: []rate.SubnetLimit{{PrefixLength: 32, Limit: connectionRate}},
+			IPv6SubnetLimits: []rate.SubnetLimit{{PrefixLength: 64, Limit: connectionRate}},
 		}}))
 	if err != nil {
 		return nil, fmt.Errorf("resource limits: %w", err)

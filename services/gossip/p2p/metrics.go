@@ -37,7 +37,7 @@ func outcome(ok bool) string {
 	return "failed"
 }
 
-// hostMetrics are the host's metrics. Those of connections are read from libp2p.
+// hostMetrics are the host's metrics. The metrics of connections are read from libp2p.
 type hostMetrics struct {
 	host     *Host
 	messages *prometheus.CounterVec

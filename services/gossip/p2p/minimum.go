@@ -45,6 +45,7 @@ func (h *Host) keepPeers(start func(func(context.Context))) {
 	for _, p := range h.bootnodes {
 		redial(p, h.tooFew)
 	}
+	// The peers of the last run are only dialled until the node has had enough peers once.
 	known := h.loadPeers()
 	repeat(searchBackoff, func() bool {
 		if !h.tooFew() {
@@ -63,9 +64,12 @@ func (h *Host) tooFew() bool { return len(h.Peers()) < h.cfg.MinPeers }
 // retry makes an attempt whenever one is needed, until ctx ends. n counts consecutive attempts, from 1. Each is
 // followed by a pause, also for a peer that accepts a connection and closes it at once.
 func retry(ctx context.Context, b actor.Backoff, needed func() bool, attempt func(ctx context.Context, n int)) {
-	for n, pause := 0, time.Duration(0); actor.Sleep(ctx, pause) == nil; {
+	n := 0
+	var pause time.Duration
+	for actor.Sleep(ctx, pause) == nil {
 		if !needed() {
-			n, pause = 0, actor.OnBeat(time.Now(), checkInterval)
+			n = 0
+			pause = actor.OnBeat(time.Now(), checkInterval)
 			continue
 		}
 		n++
@@ -97,7 +101,9 @@ func (h *Host) dial(ctx context.Context, attempt int, peers ...libpeer.AddrInfo)
 
 func (h *Host) connect(ctx context.Context, p libpeer.AddrInfo) error {
 	for _, c := range h.libp2p.Network().ConnsToPeer(p.ID) {
-		if s := c.Stat(); s.Limited && time.Since(s.Opened) > punchTime && !h.connected(p.ID) {
+		stat := c.Stat()
+		stuckOnRelay := stat.Limited && time.Since(stat.Opened) > punchTime
+		if stuckOnRelay && !h.connected(p.ID) {
 			_ = c.Close() // holes are punched only for a new relayed connection
 		}
 	}

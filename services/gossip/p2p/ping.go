@@ -32,10 +32,12 @@ func (h *Host) ping(ctx context.Context, p libpeer.ID) {
 	every(ctx, h.cfg.PingInterval, func() {
 		rtt, err := h.pingOnce(ctx, p)
 		h.metrics.pings.WithLabelValues(outcome(err == nil)).Inc()
-		if before := reached; before == (err == nil) || ctx.Err() != nil {
+		replied := err == nil
+		if replied == reached || ctx.Err() != nil { // only changes are logged
 			return
 		}
-		if reached = err == nil; reached {
+		reached = replied
+		if reached {
 			h.log.Info("peer replies to pings again", "peer", p, "rtt", rtt)
 		} else {
 			h.log.Warn("peer does not reply to pings", "peer", p, "err", err)

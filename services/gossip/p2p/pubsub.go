@@ -78,14 +78,17 @@ func (h *Host) Publish(topic contract.GossipTopic, body []byte) error {
 		return fmt.Errorf("%w: %s", errNoTopic, topic)
 	case len(body) > h.cfg.MaxMessageSize-envelope:
 		return fmt.Errorf("%w: %d bytes on %s", errTooLong, len(body), topic)
-	case h.cfg.MinPeers > 0 && p.mesh.size(joined.String()) == 0 && !h.reachesWithoutMesh(joined):
+	case h.cfg.MinPeers > 0 && !h.reachesAnyPeer(p.mesh, joined):
 		return fmt.Errorf("%w: %s", errNoMesh, topic)
 	}
 	return joined.Publish(p.ctx, body)
 }
 
-// reachesWithoutMesh reports whether a peer outside of the mesh would receive a message of a topic.
-func (h *Host) reachesWithoutMesh(topic *pubsub.Topic) bool {
+// reachesAnyPeer reports whether a peer would receive a message of a topic, in the mesh or outside of it.
+func (h *Host) reachesAnyPeer(m *mesh, topic *pubsub.Topic) bool {
+	if m.size(topic.String()) > 0 {
+		return true
+	}
 	return slices.ContainsFunc(topic.ListPeers(), func(p libpeer.ID) bool {
 		return h.gate.direct[p] || h.cfg.Bootnode || h.cfg.Flood
 	})

@@ -108,7 +108,7 @@ func (t *cookieTransport) expect(c transport.CapableConn) (err error) {
 }
 
 // exchange sends and receives one cookie; the listener answers even another network's.
-func (t *cookieTransport) exchange(s network.MuxedStream, first bool) error {
+func (t *cookieTransport) exchange(s network.MuxedStream, sendFirst bool) error {
 	defer func() { _ = s.Close() }()
 	if err := s.SetDeadline(time.Now().Add(cookieTimeout)); err != nil {
 		return err
@@ -117,7 +117,7 @@ func (t *cookieTransport) exchange(s network.MuxedStream, first bool) error {
 		_, err := s.Write(peer.AppendCookie(nil, t.cookie))
 		return err
 	}
-	if first {
+	if sendFirst {
 		if err := send(); err != nil {
 			return err
 		}
@@ -126,7 +126,7 @@ func (t *cookieTransport) exchange(s network.MuxedStream, first bool) error {
 	if err != nil {
 		return err
 	}
-	if !first {
+	if !sendFirst {
 		if err := send(); err != nil {
 			return err
 		}
@@ -161,6 +161,7 @@ type cookieListener struct {
 	accepting actor.Group
 }
 
+// run accepts connections, and checks the cookie of each in its own goroutine. Above maxExchanges it closes them.
 func (l *cookieListener) run() error {
 	exchanges := make(chan struct{}, maxExchanges)
 	for {

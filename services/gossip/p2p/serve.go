@@ -82,7 +82,8 @@ func (s *server) handle(ctx context.Context, stream network.Stream) {
 	wanted, abandon := context.WithCancel(ctx)
 	defer abandon()
 	watcher.Spawn(func() { watch(stream, abandon) })
-	if s.inTurn(wanted, from, func() { s.reply(ctx, wanted, stream, request) }) != nil {
+	err = s.inTurn(wanted, from, func() { s.reply(ctx, wanted, stream, request) })
+	if err != nil {
 		s.host.metrics.dropped.WithLabelValues(s.protocol).Inc()
 		s.host.exceed(from, 1)
 	}

@@ -57,6 +57,7 @@ func (s *slots) do(ctx context.Context, p libpeer.ID, f func() error) error {
 	}
 }
 
+// count changes the number of a peer's callers by n, and returns its semaphore. A peer without callers is forgotten.
 func (s *slots) count(p libpeer.ID, n int) chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -22,7 +22,7 @@ import (
 )
 
 // ErrClock is returned by Run if the local clock differs from the peers'.
-var ErrClock = errors.New("local clock differs from that of the peers: synchronise it, for example with NTP")
+var ErrClock = errors.New("local clock differs from the peers' clocks: synchronise it, for example with NTP")
 
 // serveTime tells peers the local time (spec 08 §11.2).
 func (h *Host) serveTime() {
@@ -72,29 +72,37 @@ func (h *Host) checkTime(ctx context.Context) (err error) {
 	return err
 }
 
-// checkUntilJump also asks whenever the peers have doubled, so that the first ones do not decide for long.
+// checkUntilJump asks the peers for their time in rounds, and publishes the clock's state, until the local clock jumps
+// or ctx ends. It also asks whenever the peers have doubled, so that the first ones do not decide for long.
 func (h *Host) checkUntilJump(ctx context.Context) error {
-	check, mark, began := peer.TimeCheck{Params: h.cfg.Time.TimeParams}, clock.MarkAt(h.now()), time.Now()
+	check := peer.TimeCheck{Params: h.cfg.Time.TimeParams}
+	mark := clock.MarkAt(h.now())
+	began := time.Now()
 	due := began
-	asked := 0
+	asked := 0 // the fewest peers since the last round
+	var rounds uint64
 	poll := timePoll
-	for id := uint64(0); actor.Sleep(ctx, min(poll, h.cfg.Time.RetryInterval)) == nil && !h.jumped(mark); {
+	for actor.Sleep(ctx, min(poll, h.cfg.Time.RetryInterval)) == nil && !h.jumped(mark) {
 		peers := len(h.Peers())
-		if asked = min(asked, peers); peers > 0 && (peers >= 2*asked || !time.Now().Before(due)) {
-			round := h.askTime(ctx, id)
+		asked = min(asked, peers)
+		roundDue := peers >= 2*asked || !time.Now().Before(due)
+		if peers > 0 && roundDue {
+			round := h.askTime(ctx, rounds)
 			before := check.State()
 			pause, stop := check.Check(round)
 			h.reportTime(round, before, check.State())
 			if stop {
 				return fmt.Errorf("%w (offset %s)", ErrClock, check.State().Offset)
 			}
-			id, due, asked = id+1, time.Now().Add(pause), peers
+			rounds++
+			due = time.Now().Add(pause)
+			asked = peers
 		}
-		s := &clockState{check.State(), mark}
-		s.Alone = id == 0 && time.Since(began) >= 2*h.cfg.Time.RoundTimeout
-		h.clock.Store(s)
+		state := &clockState{check.State(), mark}
+		state.Alone = rounds == 0 && time.Since(began) >= 2*h.cfg.Time.RoundTimeout
+		h.clock.Store(state)
 		poll = timePoll
-		if !s.Doubted { // Clock notices a jump by itself
+		if !state.Doubted { // Clock notices a jump by itself
 			poll = actor.OnBeat(time.Now(), time.Second)
 		}
 	}
@@ -105,13 +113,14 @@ func (h *Host) checkUntilJump(ctx context.Context) error {
 // number, may be the work of a minority.
 func (h *Host) reportTime(round *peer.TimeRound, before, now peer.ClockState) {
 	offset := now.Offset
-	if offset == 0 && round.Ready(h.cfg.Time.Required) && round.Offset().Abs() <= now.Tolerance {
+	credible := round.Ready(h.cfg.Time.Required) && round.Offset().Abs() <= now.Tolerance
+	if offset == 0 && credible {
 		offset = round.Offset()
 	}
 	h.metrics.clock.Set(offset.Seconds())
 	h.metrics.peersOffset.Set(offset.Seconds())
 	if now.Offset != 0 && before.Offset == 0 {
-		h.log.Warn("local clock differs from that of the peers", "offset", offset)
+		h.log.Warn("local clock differs from the peers' clocks", "offset", offset)
 	}
 }
 
@@ -144,6 +153,7 @@ func (h *Host) askTime(ctx context.Context, id uint64) *peer.TimeRound {
 	return round
 }
 
+// timeOf asks one peer for its time.
 func (h *Host) timeOf(ctx context.Context, p libpeer.ID, id uint64) (response wire.PeerTimeResponse, err error) {
 	s, err := h.libp2p.NewStream(network.WithNoDial(ctx, "time check uses existing connections"), p, peer.TimeProtocol)
 	if err != nil {
@@ -167,6 +177,7 @@ func readCompacts(r io.Reader, message codec.Serializer, n int) error {
 		if _, err := io.ReadFull(r, number[:1]); err != nil {
 			return err
 		}
+		// The two lowest bits select the size. In the last mode, the other bits say how many bytes follow.
 		size := [4]int{1, 2, 4, 5 + int(number[0]>>2)}[number[0]&3]
 		if size > len(number) {
 			return fmt.Errorf("compact integer of %d bytes", size)

@@ -60,7 +60,7 @@ func among(t *testing.T, clocks ...time.Duration) (*Host, lines, <-chan error) {
 // The host warns of its clock, and stops after ten rounds (spec 08 §11.2).
 func TestTimeCheck_StopsTheHost(t *testing.T) {
 	h, log, ended := among(t, time.Minute, 0, 0, 0)
-	require.Contains(t, log.await(t, "local clock differs from that of the peers"), "level=WARN")
+	require.Contains(t, log.await(t, "local clock differs from the peers' clocks"), "level=WARN")
 	require.InDelta(t, -60, testutil.ToFloat64(h.metrics.clock), 10)
 	require.ErrorIs(t, <-ended, ErrClock)
 }

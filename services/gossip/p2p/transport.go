@@ -32,7 +32,7 @@ func (c *Config) tcpOptions() libp2p.Option {
 }
 
 // noiseWith returns a constructor of Noise with a prologue. Its sessions negotiate no
-// muxer, as those of go-spacemesh.
+// muxer, as in go-spacemesh.
 func noiseWith(prologue string) func(protocol.ID, crypto.PrivKey) (*noise.SessionTransport, error) {
 	return func(id protocol.ID, key crypto.PrivKey) (*noise.SessionTransport, error) {
 		t, err := noise.New(id, key, nil)

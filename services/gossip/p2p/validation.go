@@ -79,7 +79,8 @@ func (v *validator) duplicate(m *pubsub.Message) {
 // run has a peer's message validated. Validation is a request to another service, so it is asynchronous
 // for every topic.
 func (v *validator) run(ctx context.Context, from libpeer.ID, m *pubsub.Message) pubsub.ValidationResult {
-	h, p := v.host, v.topics[m.GetTopic()]
+	h := v.host
+	p := v.topics[m.GetTopic()]
 	if from == h.libp2p.ID() {
 		return pubsub.ValidationAccept // its owner validated it
 	}
@@ -98,8 +99,9 @@ func (v *validator) run(ctx context.Context, from libpeer.ID, m *pubsub.Message)
 	case validation.Reject:
 		h.disconnect(from, result.Rule)
 		return pubsub.ValidationReject
+	default:
+		return pubsub.ValidationIgnore
 	}
-	return pubsub.ValidationIgnore
 }
 
 // count adds a message to a peer's shares, or removes it if sign is -1.

@@ -126,7 +126,7 @@ func falseCertificates(_ context.Context, e Exchange, w io.Writer) error {
 	return change(e, w, func(o *wire.LayerOpinion) { o.Certified = &wire.BlockID{0xba, 0xd} })
 }
 
-// relabelled sends the true certificate of a layer as that of another block.
+// relabelled sends the true certificate of a layer as if it certified another block.
 func relabelled(ctx context.Context, e Exchange, w io.Writer) error {
 	var r wire.OpinionRequest
 	if codec.Decode(e.Request, &r) != nil || r.Block == nil {

@@ -23,7 +23,7 @@ type Peer struct {
 	Lie *Lie
 	// Unlimited disables the rate limits.
 	Unlimited bool
-	// Latency adds to that of a Network.
+	// Latency adds to the latency of a Network.
 	Latency time.Duration
 
 	mu       sync.Mutex

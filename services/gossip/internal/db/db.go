@@ -26,7 +26,7 @@ func Schema() store.Schema {
 // Epochs records of which peers the node has all ATXs of an epoch.
 type Epochs struct{ DB *store.DB }
 
-// Sources returns the recorded peers of each past epoch, and deletes those of the others.
+// Sources returns the recorded peers of each past epoch, and deletes the records of all other epochs.
 func (e Epochs) Sources(ctx context.Context, present wire.EpochID) (map[wire.EpochID][]peer.ID, error) {
 	type source struct {
 		Epoch wire.EpochID

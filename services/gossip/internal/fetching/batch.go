@@ -16,19 +16,21 @@ import (
 // objects only by their hashes.
 type queue struct {
 	waiting []*search
-	enough  actor.Signal // they wait for no others
+	enough  actor.Signal // notified when so many wait that the batch is sent at once
 }
 
 // enqueue has a peer asked for an object. The search gets one delivery for it. The caller holds the lock.
 func (f *Fetcher) enqueue(l *link, s *search) {
-	q, n := l.queues[s.kind], l.lane(s.protocol)
-	n.asked = time.Now()
+	lane := l.lane(s.protocol)
+	lane.asked = time.Now()
+	q := l.queues[s.kind]
 	if q == nil {
 		q = new(queue)
 		l.queues[s.kind] = q
-		f.working.Spawn(func() { f.dispatch(l, n, s.kind, q) })
+		f.working.Spawn(func() { f.dispatch(l, lane, s.kind, q) })
 	}
-	if q.waiting = append(q.waiting, s); len(q.waiting) >= f.cfg.QueueSize {
+	q.waiting = append(q.waiting, s)
+	if len(q.waiting) >= f.cfg.QueueSize {
 		q.enough.Notify()
 	}
 }
@@ -47,7 +49,7 @@ func (f *Fetcher) dispatch(l *link, n *lane, kind wire.Hint, q *queue) {
 		f.working.Spawn(func() {
 			defer n.release()
 			switch {
-			case len(batch) == 0:
+			case len(batch) == 0: // its searches have ended meanwhile
 			case kind == wire.HintActiveSet:
 				f.requestSet(l, batch[0])
 			default:
@@ -65,11 +67,12 @@ func (f *Fetcher) take(l *link, kind wire.Hint, q *queue) (batch []*search, more
 	if kind == wire.HintActiveSet {
 		size = 1
 	}
-	for ; len(q.waiting) > 0 && len(batch) < size; q.waiting = q.waiting[1:] {
+	for len(q.waiting) > 0 && len(batch) < size {
 		s := q.waiting[0]
 		if slices.ContainsFunc(batch, func(other *search) bool { return other.hash == s.hash }) {
 			break // a response has each hash once
 		}
+		q.waiting = q.waiting[1:]
 		if !s.ended {
 			batch = append(batch, s)
 		}
@@ -96,19 +99,20 @@ func requestOf(batch []*search) *wire.RequestBatch {
 // of the same peer: a liar only adds to its own work.
 func (f *Fetcher) request(l *link, batch []*search) {
 	var items []wire.ResponseMessage
-	r := requestOf(batch)
+	requested := requestOf(batch)
 	protocol := batch[0].protocol
 	start := time.Now()
 	size, err := f.send(l.ctx, l, call{
-		protocol: protocol, request: codec.MustEncode(r), limit: 2 * maxBatchBytes, memory: l.memory,
+		protocol: protocol, request: codec.MustEncode(requested), limit: 2 * maxBatchBytes, memory: l.memory,
 		read: func(response io.Reader) (err error) {
-			items, err = fetch.ReadBatch(response, r, maxBatchBytes)
+			items, err = fetch.ReadBatch(response, requested, maxBatchBytes)
 			return err
 		},
 	})
 	if err != nil {
 		items = nil
 	}
+	// Only the objects keep their memory until they are validated. The rest of the response is released now.
 	for _, item := range items {
 		size -= int64(len(item.Data))
 	}
@@ -117,7 +121,9 @@ func (f *Fetcher) request(l *link, batch []*search) {
 	l.lane(protocol).measure(time.Since(start), len(items) > 0, err)
 	wanted := slices.ContainsFunc(batch, func(s *search) bool { return !s.ended })
 	f.mu.Unlock()
-	if half := len(batch) / 2; half > 0 && wanted && neverFits(err) {
+	tooLargeTogether := len(batch) > 1 && neverFits(err)
+	if tooLargeTogether && wanted {
+		half := len(batch) / 2
 		f.request(l, batch[:half])
 		f.request(l, batch[half:])
 		return
@@ -129,12 +135,13 @@ func (f *Fetcher) request(l *link, batch []*search) {
 func (n *lane) measure(took time.Duration, delivered bool, err error) {
 	if err != nil {
 		n.failed = time.Now()
-	} else if delivered { // to have nothing is quick
+	} else if delivered { // an empty response is quick, and says nothing about the peer's speed
 		n.sample(took)
 	}
 }
 
-// distribute gives each search of a batch its delivery.
+// distribute gives each search of a batch its delivery: the copy, the error of the request, or errAbsent. It counts
+// against a holder that an object is absent.
 func (f *Fetcher) distribute(l *link, batch []*search, items []wire.ResponseMessage, err error) {
 	if err != nil {
 		f.deps.Log.Debug("fetching objects failed", telemetry.KeyPeer, l.id, "count", len(batch), telemetry.KeyErr, err)

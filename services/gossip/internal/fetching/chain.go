@@ -28,10 +28,12 @@ func (f *Fetcher) FetchBallots(
 	return func() []contract.FetchOutcome { return f.submitChain(ctx, all) }
 }
 
+// submitChain has consensus import the downloaded ballots together, and fetches those that it leaves out one by one. A
+// ballot that no peer has delivered has failed.
 func (f *Fetcher) submitChain(ctx context.Context, all []need) []contract.FetchOutcome {
 	outcomes := make([]contract.FetchOutcome, len(all))
 	var rest []need
-	var places []int
+	var places []int // of rest in all
 	stored := f.importChain(ctx, all)
 	for i, n := range all {
 		switch {
@@ -59,9 +61,9 @@ func (f *Fetcher) download(ctx context.Context, all []need) {
 		searches.Spawn(func() {
 			s := newSearch(all[i].key)
 			s.holders = all[i].holders
-			defer f.end(s)
-			if d, ok := f.next(ctx, s); ok {
-				d.release()
+			defer f.endSearch(s)
+			if d, ok := f.nextCopy(ctx, s); ok {
+				d.release() // from here on the copy counts against room, and not against its peer
 				if room.grow(0, int64(len(d.data))) != nil {
 					d.data = nil
 				}
@@ -72,7 +74,7 @@ func (f *Fetcher) download(ctx context.Context, all []need) {
 	searches.Join()
 }
 
-// importChain returns the ballots that consensus stored of the copies.
+// importChain submits the downloaded copies to consensus in one request, and returns the ballots that it has stored.
 func (f *Fetcher) importChain(ctx context.Context, all []need) map[wire.Hash32]bool {
 	var chain contract.BallotChain
 	for _, n := range all {

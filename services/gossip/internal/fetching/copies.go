@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// maxCopies is the number of different copies of an object that are validated, besides those of holders.
+	// maxCopies is the number of different copies of an object that are validated, besides the copies from holders.
 	maxCopies = 3
 	// maxExcused is the number of excusable objects for which a peer is not banned. Each may cost a PoST proof.
 	maxExcused = 256
@@ -28,35 +28,24 @@ const (
 // validCopy requests copies of the object from peers until its owner has stored one.
 func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.FetchOutcome) {
 	f.offer(o)
-	var seen []uint64
 	var spoilers []*link // their copies were not accepted
 	for {
-		d, ok := f.next(ctx, o.search)
-		if !ok && (o.unheard || ctx.Err() != nil) { // the copies so far may have been forged
-			return contract.FetchFailed
-		}
+		delivered, checksum, ok := f.nextUntried(ctx, o)
 		if !ok {
+			if o.holderFailed || ctx.Err() != nil { // the copies so far may have been forged
+				return contract.FetchFailed
+			}
 			return outcome
 		}
-		checksum := d.checksum(f.seed)
-		if len(d.lacked) == 0 {
-			if slices.Contains(seen, checksum) || len(seen) >= maxCopies && !f.holds(d.from, o.search) {
-				// Further peers would send the same. To try each would multiply the work with each level of a chain.
-				d.release()
-				o.settled = true
-				continue
-			}
-			seen = append(seen, checksum)
-		}
 		var final bool
-		outcome, final = f.tryCopy(ctx, o, d, checksum)
+		outcome, final = f.tryCopy(ctx, o, delivered, checksum)
 		switch {
 		case outcome == contract.FetchStored:
-			for _, l := range spoilers { // they have changed a part that the hash does not cover
-				f.fault(l, ruleSpoiled)
+			for _, spoiler := range spoilers { // they have changed a part that the hash does not cover
+				f.fault(spoiler, ruleSpoiled)
 			}
 		case outcome == contract.FetchRejected && o.kind != wire.HintActiveSet: // go-spacemesh serves false epochs
-			spoilers = append(spoilers, d.from)
+			spoilers = append(spoilers, delivered.from)
 		}
 		if final {
 			return outcome
@@ -64,12 +53,35 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 	}
 }
 
+// nextUntried returns the next copy that is worth a validation, with its checksum. It skips copies that were tried
+// before, and after maxCopies different ones it accepts only copies from holders.
+func (f *Fetcher) nextUntried(ctx context.Context, o *object) (delivery, uint64, bool) {
+	for {
+		delivered, ok := f.nextCopy(ctx, o.search)
+		if !ok {
+			return delivery{}, 0, false
+		}
+		checksum := delivered.checksum(f.seed)
+		if len(delivered.lacked) > 0 { // it comes back after its dependencies were fetched
+			return delivered, checksum, true
+		}
+		hasRoom := len(o.tried) < maxCopies || f.holds(delivered.from, o.search)
+		if hasRoom && !slices.Contains(o.tried, checksum) {
+			o.tried = append(o.tried, checksum)
+			return delivered, checksum, true
+		}
+		// Further peers would send the same. To try each would multiply the work with each level of a chain.
+		delivered.release()
+		o.holdersOnly = true
+	}
+}
+
 // progress has the first object that each validation of a copy has lacked. An active set can lack millions of ATXs, of
 // which a result has some thousand, so that the validations are not counted.
 type progress []validation.Missing
 
-// advances reports whether a validation lacks something new. What it lacks again is of no use to it, unless that is an
-// active set: consensus may evict one until the ballot is stored.
+// advances records what a validation lacks, and reports whether that is new. What it lacks again is of no use to it,
+// unless that is an active set: consensus may evict one until the ballot is stored.
 func (p *progress) advances(missing []validation.Missing) bool {
 	if len(missing) == 0 {
 		return false
@@ -81,7 +93,10 @@ func (p *progress) advances(missing []validation.Missing) bool {
 		}
 	}
 	*p = append(*p, missing[0])
-	return repeats == 0 || lacksSet(missing) && repeats <= maxEvictions
+	if lacksSet(missing) {
+		return repeats <= maxEvictions
+	}
+	return repeats == 0
 }
 
 // lacksSet reports whether a validation lacks an active set. It then reports nothing else.
@@ -91,56 +106,64 @@ func lacksSet(missing []validation.Missing) bool {
 
 // offer makes the copy that came with a need the first delivery, if it fits into its sender's memory.
 func (f *Fetcher) offer(o *object) {
-	if d := o.need.copy; d != nil && len(d.data) > 0 && d.from.memory.grow(0, int64(len(d.data))) == nil {
-		o.open = 1
-		o.asked = append(o.asked, d.from.id)
-		o.delay = overdue * firstGuess
-		o.deliveries <- *d
+	offered := o.need.copy
+	if offered == nil || len(offered.data) == 0 {
+		return
 	}
+	if err := offered.from.memory.grow(0, int64(len(offered.data))); err != nil {
+		return
+	}
+	o.open = 1
+	o.asked = append(o.asked, offered.from.id)
+	o.delay = overdue * firstGuess
+	o.deliveries <- *offered
 }
 
 // tryCopy has a copy validated. If it lacks dependencies, it is delivered again when they are fetched. final is false
 // if another copy may have a better outcome.
 func (f *Fetcher) tryCopy(
-	ctx context.Context, o *object, d delivery, checksum uint64,
+	ctx context.Context, o *object, delivered delivery, checksum uint64,
 ) (outcome contract.FetchOutcome, final bool) {
-	if len(d.lacked) > 0 && d.dependencies != contract.FetchStored {
-		d.release()
-		return d.dependencies, false
+	dependenciesFailed := len(delivered.lacked) > 0 && delivered.dependencies != contract.FetchStored
+	if dependenciesFailed {
+		delivered.release()
+		return delivered.dependencies, false
 	}
-	r, err := f.submit(ctx, o.key, d)
-	if err == nil && d.lacked.advances(r.Missing) {
-		o.open++
+	result, err := f.submit(ctx, o.key, delivered)
+	if err == nil && delivered.lacked.advances(result.Missing) {
+		o.open++ // the search waits for this copy as for another response
 		o.delay = min(o.delay*dependencyTime, maxDuration)
 		f.working.Spawn(func() {
-			d.from.memory.pin(int64(len(d.data)))
-			d.dependencies = f.dependencies(ctx, d.from, o.kind, o.need.depth+1, r.Missing)
-			d.from.memory.pin(-int64(len(d.data)))
-			f.deliver(o.search, d)
+			delivered.from.memory.pin(int64(len(delivered.data)))
+			delivered.dependencies = f.dependencies(ctx, delivered.from, o.kind, o.need.depth+1, result.Missing)
+			delivered.from.memory.pin(-int64(len(delivered.data)))
+			f.deliver(o.search, delivered)
 		})
 		return contract.FetchFailed, false
 	}
-	d.release()
+	delivered.release()
 	if err != nil {
 		return contract.FetchFailed, true
 	}
-	outcome = f.conclude(d.from, offence{o.key, checksum}, r)
+	outcome = f.conclude(delivered.from, offence{o.key, checksum}, result)
 	return outcome, outcome != contract.FetchRejected
 }
 
 // conclude returns the outcome of a copy's last validation, and bans the peer for an invalid one.
-func (f *Fetcher) conclude(from *link, sent offence, r validation.Result) contract.FetchOutcome {
+func (f *Fetcher) conclude(from *link, sent offence, result validation.Result) contract.FetchOutcome {
 	switch {
-	case r.Action == validation.Accept:
+	case result.Action == validation.Accept:
 		return contract.FetchStored
-	case lacksSet(r.Missing): // an eviction is no verdict, and all copies name the same set
+	case lacksSet(result.Missing): // an eviction is no verdict, and all copies name the same set
 		return contract.FetchFailed
-	case r.Action == validation.Reject && f.blame(from, sent) &&
-		(!excusable(r.Rule) || from.excused.Add(1) > maxExcused):
-		f.Ban(from.id, r.Rule)
+	case result.Action == validation.Reject && f.blame(from, sent):
+		excused := excusable(result.Rule) && from.excused.Add(1) <= maxExcused
+		if !excused {
+			f.Ban(from.id, result.Rule)
+		}
 	}
 	f.deps.Log.Debug("object not accepted", "kind", sent.kind, "hash", sent.hash, telemetry.KeyPeer, from.id,
-		"rule", r.Rule, "detail", r.Detail)
+		"rule", result.Rule, "detail", result.Detail)
 	return contract.FetchRejected
 }
 

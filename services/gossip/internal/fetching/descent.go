@@ -50,29 +50,34 @@ type step struct {
 	lacked progress
 }
 
-// walk holds only hashes on its way down, and requests each object again on its way up.
+// walk fetches a chain of objects of one kind, depth first: it goes down until an object can be stored, and then stores
+// the objects that have waited for it. It holds only hashes on its way down, and requests each object again on its way
+// up.
 func (f *Fetcher) walk(sender *link, top key) (outcome contract.FetchOutcome) {
 	waiting := map[key]bool{top: true}
-	for chain := []step{{key: top}}; len(chain) > 0; {
-		s := &chain[len(chain)-1]
+	chain := []step{{key: top}}
+	for len(chain) > 0 {
+		lowest := &chain[len(chain)-1]
 		var missing []validation.Missing
-		if outcome, missing = f.try(sender, s.key); outcome == contract.FetchStored {
-			delete(waiting, s.key)
+		outcome, missing = f.try(sender, lowest.key)
+		if outcome == contract.FetchStored {
+			delete(waiting, lowest.key)
 			chain = chain[:len(chain)-1]
 			continue
 		}
-		if !s.lacked.advances(missing) {
+		if !lowest.lacked.advances(missing) {
 			return outcome
 		}
-		switch next := (key{kind: missing[0].Hint, hash: missing[0].Hash}); {
-		case next.kind != top.kind:
+		next := key{kind: missing[0].Hint, hash: missing[0].Hash}
+		switch {
+		case next.kind != top.kind: // no part of the chain, so it is fetched in the usual way
 			others := slices.DeleteFunc(missing, func(m validation.Missing) bool { return m.Hint == top.kind })
 			if outcome = f.dependencies(sender.ctx, sender, top.kind, 1, others); outcome != contract.FetchStored {
 				return outcome
 			}
-		case waiting[next]:
+		case waiting[next]: // the chain is a cycle
 			return contract.FetchRejected
-		case len(chain) == maxChain:
+		case len(chain) == maxChain: // forget the upper half, which is found again from the top
 			clear(waiting)
 			chain[0].lacked = nil
 			chain = append(slices.Delete(chain, 1, maxChain/2), step{key: next})
@@ -84,22 +89,23 @@ func (f *Fetcher) walk(sender *link, top key) (outcome contract.FetchOutcome) {
 	return outcome
 }
 
-// try has the sender's copy of an object validated. That of another peer might lead to a chain that it invents.
+// try has the sender's copy of an object validated. No other peer is asked, because its copy might lead to a chain that
+// it invents.
 func (f *Fetcher) try(sender *link, k key) (contract.FetchOutcome, []validation.Missing) {
 	ctx, cancel := context.WithTimeout(sender.ctx, maxDuration)
 	defer cancel()
 	s := newSearch(k)
 	s.holders = []peer.ID{sender.id}
-	s.settled = true
-	defer f.end(s)
-	d, ok := f.next(ctx, s)
+	s.holdersOnly = true
+	defer f.endSearch(s)
+	delivered, ok := f.nextCopy(ctx, s)
 	if !ok {
 		return contract.FetchFailed, nil
 	}
-	defer d.release()
-	r, err := f.submit(ctx, k, d)
+	defer delivered.release()
+	result, err := f.submit(ctx, k, delivered)
 	if err != nil {
 		return contract.FetchFailed, nil
 	}
-	return f.conclude(d.from, offence{k, d.checksum(f.seed)}, r), r.Missing
+	return f.conclude(delivered.from, offence{k, delivered.checksum(f.seed)}, result), result.Missing
 }

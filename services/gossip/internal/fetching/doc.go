@@ -5,10 +5,14 @@
 //	           ▲                                              │
 //	           └──────────── missing dependencies ────────────┘
 //
+// A need is a caller's wish for an object. The object's search asks peers until one delivers a valid copy. It prefers
+// holders, the peers that have claimed to have the object. A link is the state of one connected peer, with a lane for
+// the requests of each protocol. The owner is the service that validates a kind of object.
+//
 // Everything that is bounded belongs to the link of one peer: the open requests of each protocol, the received
 // bytes, and the dependencies that its messages name. So a peer that is slow or lies uses up only its own share.
 //
-// A request is never abandoned because another peer is faster, except that of a large set: a server of go-spacemesh
+// A request is never abandoned because another peer is faster, unless it is for a large set: a server of go-spacemesh
 // would still spend its turn on it. An object that takes longer than usual is requested from a second peer as well,
 // and the first valid copy counts.
 //

@@ -51,6 +51,7 @@ func (f *Fetcher) Fault(id peer.ID, rule string) {
 	}
 }
 
+// fault counts a fault of a peer, and bans the peer at maxFaults recent ones.
 func (f *Fetcher) fault(l *link, rule string) {
 	f.mu.Lock()
 	if time.Since(l.faulted) > faultMemory {
@@ -79,7 +80,8 @@ func (f *Fetcher) blame(l *link, o offence) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if first, ok := f.blamed[o]; ok {
-		if first == l || first.id != l.id {
+		reconnected := first.id == l.id && first != l
+		if !reconnected {
 			return false
 		}
 	}
@@ -108,9 +110,9 @@ func (f *Fetcher) doubt(l *link, c call) {
 		return
 	}
 	l.suspect = true
-	n := l.lane(c.protocol)
+	lane := l.lane(c.protocol)
 	f.working.Spawn(func() {
-		slow := f.failsAgain(l, n, c)
+		slow := f.failsAgain(l, lane, c)
 		f.mu.Lock()
 		l.suspect = false
 		slow = slow && f.anotherAnswers(l)
@@ -122,8 +124,11 @@ func (f *Fetcher) doubt(l *link, c call) {
 }
 
 // failsAgain reports whether all repeats of a request take too long.
-func (f *Fetcher) failsAgain(l *link, n *lane, c call) bool {
-	c.memory, c.limit, c.read = nil, repeatBytes, func(response io.Reader) error {
+func (f *Fetcher) failsAgain(l *link, n *lane, repeat call) bool {
+	// Only the start of the response is read, and dropped.
+	repeat.memory = nil
+	repeat.limit = repeatBytes
+	repeat.read = func(response io.Reader) error {
 		_, err := io.CopyN(io.Discard, response, repeatBytes)
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -134,9 +139,10 @@ func (f *Fetcher) failsAgain(l *link, n *lane, c call) bool {
 		if actor.Sleep(l.ctx, repeatDelay) != nil || n.acquire(l.ctx) != nil {
 			return false
 		}
-		r, err := f.exchange(l.ctx, l, c)
+		r, err := f.exchange(l.ctx, l, repeat)
 		n.release()
-		if err == nil || l.ctx.Err() != nil || time.Since(r.sent) < f.cfg.Timeout {
+		timedOut := err != nil && time.Since(r.sent) >= f.cfg.Timeout
+		if !timedOut || l.ctx.Err() != nil {
 			return false
 		}
 	}
@@ -146,7 +152,8 @@ func (f *Fetcher) failsAgain(l *link, n *lane, c call) bool {
 // anotherAnswers reports whether the node's own connection is known to work. The caller holds the lock.
 func (f *Fetcher) anotherAnswers(l *link) bool {
 	for _, other := range f.links {
-		if other != l && other.answered && !other.suspect {
+		answers := other.answered && !other.suspect
+		if other != l && answers {
 			return true
 		}
 	}

@@ -57,7 +57,7 @@ type Fetcher struct {
 
 	overdue, missed atomic.Int64 // see Backlog
 
-	// mu guards the fields below, and those of links and objects. It is never held while waiting.
+	// mu guards the fields below, and the shared fields of links and objects. It is never held while waiting.
 	mu      sync.Mutex
 	links   map[peer.ID]*link
 	ranking *peer.Ranking
@@ -115,24 +115,26 @@ func (f *Fetcher) Fetch(ctx context.Context, kind wire.Hint, r contract.FetchReq
 func needs(kind wire.Hint, hashes []wire.Hash32, like need) []need {
 	all := make([]need, len(hashes))
 	for i, hash := range hashes {
-		all[i], all[i].key = like, key{kind: kind, hash: hash}
+		all[i] = like
+		all[i].key = key{kind: kind, hash: hash}
 	}
 	return all
 }
 
-// fetch returns the outcomes of objects, which are requested in order.
+// fetch returns the outcomes of objects, which are requested in order, at most a window at a time. An object that was
+// not started has failed.
 func (f *Fetcher) fetch(ctx context.Context, all []need) []contract.FetchOutcome {
 	f.refresh()
 	outcomes := make([]contract.FetchOutcome, len(all))
 	objects := make([]*object, 0, len(all))
-	for i := 0; i < len(all); i++ {
+	for i := range all {
 		for len(objects) < min(i+window, len(all)) && ctx.Err() == nil {
 			objects = append(objects, f.join(&all[len(objects)]))
 		}
 		if i < len(objects) && objects[i] != nil {
 			outcomes[i] = objects[i].await(ctx)
 			f.leave(objects[i])
-			objects[i] = nil
+			objects[i] = nil // so that its memory is freed
 		}
 	}
 	return outcomes

@@ -43,7 +43,7 @@ func TestFetch_SameInvalidCopyCostsOnePeer(t *testing.T) {
 	})
 }
 
-// A liar names the hash of an ATX as that of a transaction, which no peer has, while the node needs the ATX.
+// A liar names the hash of an ATX as the hash of a transaction, which no peer has, while the node needs the ATX.
 func TestFetch_SameHashUnderTwoHints(t *testing.T) {
 	inWorld(t, 0, func(t *testing.T, w *world) {
 		a := wire.Hash32{1}

@@ -47,7 +47,7 @@ type lane struct {
 	sampled time.Time
 	// asked is the time at which an object was last queued for it.
 	asked time.Time
-	// failed is the time at which a request last did.
+	// failed is the time at which a request last failed.
 	failed time.Time
 }
 
@@ -92,8 +92,9 @@ func (n *lane) sample(took time.Duration) {
 // a peer that was slow is tried again. The caller holds the lock.
 func (n *lane) slower(limit time.Duration, now time.Time) bool {
 	taken := cap(n.slots) == 1 && now.Sub(n.asked) < time.Second // its one turn of this second
-	if taken || now.Sub(n.failed) < 100*limit {
-		return true
-	}
-	return len(n.open) > 0 && now.Sub(n.open[0]) > limit || n.took > limit && now.Sub(n.sampled) < 100*limit
+	recently := 100 * limit
+	failedRecently := now.Sub(n.failed) < recently
+	slowNow := len(n.open) > 0 && now.Sub(n.open[0]) > limit
+	slowRecently := n.took > limit && now.Sub(n.sampled) < recently
+	return taken || failedRecently || slowNow || slowRecently
 }

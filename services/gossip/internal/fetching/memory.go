@@ -19,10 +19,12 @@ var (
 
 // neverFits reports whether a response failed for its size, so that a repeat would too.
 func neverFits(err error) bool {
-	return errors.Is(err, fetch.ErrTooLarge) || errors.Is(err, errMemory) && !errors.Is(err, errCrowded)
+	aboveShare := errors.Is(err, errMemory) && !errors.Is(err, errCrowded)
+	return aboveShare || errors.Is(err, fetch.ErrTooLarge)
 }
 
-// memory is held by received objects until they are validated. That of a peer is a part of that of all.
+// memory is held by received objects until they are validated. The memory of each peer is a part of the memory of all
+// peers.
 type memory struct {
 	limit int64
 	all   *memory
@@ -31,9 +33,11 @@ type memory struct {
 	pinned atomic.Int64
 }
 
-// grow acquires n more bytes for a response that has size bytes.
+// grow acquires n more bytes for a response that has size bytes. Above the limit it fails with errCrowded if the
+// response can fit later, and with errMemory if it cannot even fit beside the pinned bytes.
 func (m *memory) grow(size, n int64) (err error) {
-	switch used := m.used.Add(n); {
+	used := m.used.Add(n)
+	switch {
 	case used > m.limit && size+n+m.pinned.Load() > m.limit:
 		err = errMemory
 	case used > m.limit:

@@ -37,19 +37,25 @@ type object struct {
 	done    chan struct{} // closed when outcome is set
 	outcome contract.FetchOutcome
 
-	// The lock of the Fetcher is for these.
+	// tried has the checksums of the copies that were validated.
+	tried []uint64
+
+	// The lock of the Fetcher guards the fields below.
 	callers int
 	stored  time.Time // of a large set, which lingers
 }
 
-// join returns the object for a need, which the caller must leave. It is nil for a dependency above a limit, and
-// after the Fetcher has stopped.
+// join returns the object for a need, and starts to fetch it unless another caller has. The caller must leave it. The
+// object is nil for a dependency above a limit, and after the Fetcher has stopped.
 func (f *Fetcher) join(n *need) *object {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	o := f.objects[n.key]
 	if o == nil {
-		if f.ctx.Err() != nil || n.sender != nil && !f.admit(n) {
+		if f.ctx.Err() != nil {
+			return nil
+		}
+		if n.sender != nil && !f.admit(n) {
 			return nil
 		}
 		ctx, cancel := context.WithTimeout(f.ctx, maxDuration)
@@ -57,7 +63,7 @@ func (f *Fetcher) join(n *need) *object {
 		f.objects[n.key] = o
 		f.working.Spawn(func() { f.obtain(ctx, o) })
 	}
-	o.hold(n.holders)
+	o.addHolders(n.holders)
 	o.callers++
 	o.unwanted = false
 	return o
@@ -65,8 +71,11 @@ func (f *Fetcher) join(n *need) *object {
 
 // admit counts a dependency against the share of its sender, unless that is used up. The caller holds the lock.
 func (f *Fetcher) admit(n *need) bool {
-	used := n.sender.dependencies
-	if used >= maxDependencies || used >= minDependencies && len(f.objects) >= maxObjects {
+	share := maxDependencies
+	if len(f.objects) >= maxObjects {
+		share = minDependencies
+	}
+	if n.sender.dependencies >= share {
 		return false
 	}
 	n.sender.dependencies++
@@ -93,8 +102,10 @@ func (f *Fetcher) leave(o *object) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	o.callers--
-	lengthy := o.large || o.kind == wire.HintBallot && o.need.sender != nil
-	if o.unwanted = o.callers == 0; o.unwanted && !lengthy {
+	o.unwanted = o.callers == 0
+	mayLeadChain := o.kind == wire.HintBallot && o.need.sender != nil
+	lengthy := o.large || mayLeadChain
+	if o.unwanted && !lengthy {
 		f.remove(o)
 	}
 }
@@ -120,18 +131,20 @@ func (f *Fetcher) validated(validate func() (validation.Result, error)) (validat
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		o := f.objects[key{kind: wire.HintActiveSet, hash: r.Missing[0].Hash}]
-		if o != nil && !o.stored.IsZero() && !o.stored.After(began) {
+		lingers := o != nil && !o.stored.IsZero()
+		if lingers && !o.stored.After(began) {
 			f.remove(o)
 		}
 	}
 	return r, err
 }
 
-// obtain sets the outcome of an object.
+// obtain fetches an object, sets its outcome, and wakes its callers. The object is then forgotten, except for a large
+// set that was stored, whose outcome lingers for a while.
 func (f *Fetcher) obtain(ctx context.Context, o *object) {
 	start := time.Now()
 	o.outcome = f.validCopy(ctx, o)
-	f.end(o.search)
+	f.endSearch(o.search)
 	remove := func() {
 		f.mu.Lock()
 		defer f.mu.Unlock()

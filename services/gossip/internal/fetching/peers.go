@@ -18,7 +18,7 @@ const (
 	jitter = 10 * time.Millisecond
 )
 
-// refresh reads which peers are connected.
+// refresh drops the links of peers that have left, and adds a link for each new peer.
 func (f *Fetcher) refresh() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -104,10 +104,14 @@ func (l *link) while(ctx context.Context) (context.Context, context.CancelFunc) 
 	return ctx, func() { stop(); cancel(nil) }
 }
 
-// usual returns how long a request takes at the fastest peer. The caller holds the lock.
-func (f *Fetcher) usual(protocol string) (took time.Duration) {
+// usualDuration returns how long a request takes at the fastest peer. The caller holds the lock.
+func (f *Fetcher) usualDuration(protocol string) (took time.Duration) {
 	for _, l := range f.links {
-		if n := l.lanes[protocol]; n != nil && !n.sampled.IsZero() && (took == 0 || n.took+jitter < took) {
+		n := l.lanes[protocol]
+		if n == nil || n.sampled.IsZero() {
+			continue
+		}
+		if took == 0 || n.took+jitter < took {
 			took = n.took + jitter
 		}
 	}
@@ -122,8 +126,8 @@ func (f *Fetcher) target(s *search) *link {
 	if len(s.asked) > f.cfg.MaxRetriesForRequest && !everywhere {
 		return nil
 	}
-	if len(s.asked) == 0 && !s.settled {
-		limit := 2 * f.usual(s.protocol)
+	if len(s.asked) == 0 && !s.holdersOnly {
+		limit := 2 * f.usualDuration(s.protocol)
 		now := time.Now()
 		id, ok := f.ranking.Target(s.holders, func(id peer.ID) bool {
 			return !f.links[id].holdsUp(s.protocol, limit, now)
@@ -133,11 +137,7 @@ func (f *Fetcher) target(s *search) *link {
 		}
 	}
 	id, _ := f.ranking.Target(s.holders, func(id peer.ID) bool {
-		l := f.links[id]
-		if l == nil || slices.Contains(s.asked, id) {
-			return false
-		}
-		return !s.settled && (!l.suspect || !s.answered) || slices.Contains(s.holders, id)
+		return s.mayAsk(f.links[id])
 	}, rand.Uint64())
 	return f.links[id]
 }
@@ -145,4 +145,18 @@ func (f *Fetcher) target(s *search) *link {
 // holdsUp reports whether the peer is gone, or would take longer than limit for a request.
 func (l *link) holdsUp(protocol string, limit time.Duration, now time.Time) bool {
 	return l == nil || l.suspect || l.lane(protocol).slower(limit, now)
+}
+
+// mayAsk reports whether a peer, whose link may be nil, can be asked next. The caller holds the lock.
+func (s *search) mayAsk(l *link) bool {
+	switch {
+	case l == nil || slices.Contains(s.asked, l.id):
+		return false
+	case slices.Contains(s.holders, l.id):
+		return true
+	case s.holdersOnly:
+		return false
+	}
+	// A peer that seems too slow is only worth the wait while no other peer has replied.
+	return !l.suspect || !s.deniedByPeer
 }

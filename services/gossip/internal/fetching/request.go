@@ -30,7 +30,7 @@ type call struct {
 	memory *memory
 }
 
-// ask sends a request when the peer's lane has room for it.
+// ask sends a request when the peer's lane has room for it. It repeats a request that a busy server has dropped.
 func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
 	l := f.linkTo(id)
 	ctx, cancel := l.while(ctx)
@@ -39,19 +39,23 @@ func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
 		return errGone
 	}
 	f.mu.Lock()
-	n := l.lane(c.protocol)
+	lane := l.lane(c.protocol)
 	f.mu.Unlock()
-	if err := n.acquire(ctx); err != nil {
+	if err := lane.acquire(ctx); err != nil {
 		return err
 	}
-	defer n.release()
+	defer lane.release()
 	for round := 1; ; round++ {
 		start := time.Now()
 		size, err := f.send(ctx, l, c)
 		// A server whose queue is full closes the stream at once. The short queues are full much of the time.
-		dropped := err != nil && !errors.Is(err, peer.ErrUnsupported) && size == 0 && cap(n.slots) == 1 &&
-			time.Since(start) < f.cfg.Timeout
-		if !dropped || round == maxRounds || actor.Sleep(ctx, retryDelay) != nil {
+		closedAtOnce := err != nil && size == 0 && time.Since(start) < f.cfg.Timeout
+		shortQueue := cap(lane.slots) == 1
+		dropped := closedAtOnce && shortQueue && !errors.Is(err, peer.ErrUnsupported)
+		if !dropped || round == maxRounds {
+			return err
+		}
+		if actor.Sleep(ctx, retryDelay) != nil {
 			return err
 		}
 	}
@@ -60,46 +64,49 @@ func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
 // send sends a request for which the lane has room, ranks the peer by the result, and returns the size of the
 // response.
 func (f *Fetcher) send(ctx context.Context, l *link, c call) (size int64, err error) {
-	r, err := f.exchange(ctx, l, c)
-	if ctx.Err() != nil || errors.Is(err, errMemory) || errors.Is(err, fetch.ErrTooLarge) && c.memory != nil {
-		return r.size, err // the node had no room for what may be true objects
+	reply, err := f.exchange(ctx, l, c)
+	batchTooLarge := c.memory != nil && errors.Is(err, fetch.ErrTooLarge)
+	noRoom := batchTooLarge || errors.Is(err, errMemory)
+	if noRoom || ctx.Err() != nil {
+		return reply.size, err // this is not the peer's fault: it may have sent true objects
 	}
-	took := time.Since(r.sent)
+	took := time.Since(reply.sent)
 	f.mu.Lock()
-	f.ranking.Requested(l.id, took, int(r.size), err == nil)
+	f.ranking.Requested(l.id, took, int(reply.size), err == nil)
 	l.answered = err == nil
 	if err != nil && took >= f.cfg.Timeout {
 		f.doubt(l, c)
 	}
 	f.mu.Unlock()
-	if !r.ended && (errors.Is(err, fetch.ErrMalformedResponse) || errors.Is(err, fetch.ErrBatchID)) {
+	malformed := errors.Is(err, fetch.ErrMalformedResponse) || errors.Is(err, fetch.ErrBatchID)
+	if malformed && !reply.ended { // a stream that broke off looks malformed too
 		f.fault(l, ruleMalformed)
 	}
-	return r.size, err
+	return reply.size, err
 }
 
-// exchange sends a request and has the response read.
+// exchange sends a request and has the response read. It aborts a response that is too slow.
 func (f *Fetcher) exchange(ctx context.Context, l *link, c call) (*response, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	f.mu.Lock()
-	r := &response{call: c, sent: time.Now(), timeout: f.cfg.Timeout + peer.QueueTime}
-	n := l.lane(c.protocol)
-	n.open = append(n.open, r.sent)
+	reply := &response{call: c, sent: time.Now(), timeout: f.cfg.Timeout + peer.QueueTime}
+	lane := l.lane(c.protocol)
+	lane.open = append(lane.open, reply.sent)
 	f.mu.Unlock()
-	r.timer = time.AfterFunc(r.timeout, func() { cancel(errSlow) })
-	defer r.timer.Stop()
+	reply.timer = time.AfterFunc(reply.timeout, func() { cancel(errSlow) })
+	defer reply.timer.Stop()
 	err := f.deps.Network.Request(ctx, l.name, c.protocol, c.request, func(stream io.Reader) error {
-		r.stream = stream
-		return c.read(r)
+		reply.stream = stream
+		return c.read(reply)
 	})
 	if err != nil && ctx.Err() != nil {
 		err = errors.Join(context.Cause(ctx), err)
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	n.closed(r.sent)
-	return r, err
+	lane.closed(reply.sent)
+	return reply, err
 }
 
 // response is what a peer sends. It must begin within timeout, and then arrive at minRate.
@@ -110,10 +117,11 @@ type response struct {
 	timeout time.Duration
 	timer   *time.Timer
 	size    int64
-	ended   bool // the stream did, or failed
+	ended   bool // the stream has ended or failed
 }
 
-// Read implements io.Reader.
+// Read implements io.Reader. It enforces the limits of size and memory. Each read restarts the timeout, which is
+// shortened by the time that the response lags behind minRate.
 func (r *response) Read(p []byte) (int, error) {
 	n, err := r.stream.Read(p)
 	r.ended = r.ended || err != nil

@@ -47,7 +47,8 @@ func (t *transfer) displaces(n int64) *transfer {
 // rival returns the other transfer of the same set; nil if there is none. The caller holds the lock.
 func (t *transfer) rival() *transfer {
 	for _, other := range t.fetcher.transfers {
-		if other != t && other.search == t.search && other.ctx.Err() == nil {
+		sameSet := other != t && other.search == t.search
+		if sameSet && other.ctx.Err() == nil {
 			return other
 		}
 	}
@@ -56,10 +57,15 @@ func (t *transfer) rival() *transfer {
 
 // compete ends one of two late transfers of a set, because the node's own connection may be what delays both. The one
 // that would end first is on time until then. It wins only once, so that a liar cannot make an honest peer restart
-// and again, and not by claiming a smaller size. The caller holds the lock.
+// again and again, and not by claiming a smaller size. The caller holds the lock.
 func (t *transfer) compete(now time.Time) {
 	rival := t.rival()
-	if rival == nil || t.ctx.Err() != nil || now.Before(t.search.due) || t.won || rival.won || t.size != rival.size {
+	if rival == nil || t.ctx.Err() != nil {
+		return
+	}
+	bothLate := !now.Before(t.search.due)
+	equals := !t.won && !rival.won && t.size == rival.size
+	if !bothLate || !equals {
 		return
 	}
 	shared := min(now.Sub(t.began), now.Sub(rival.began))
@@ -72,7 +78,8 @@ func (t *transfer) compete(now time.Time) {
 		winner = rival
 		loser = t
 	}
-	winner.won, t.search.due = true, now.Add(winner.left(shared))
+	winner.won = true
+	t.search.due = now.Add(winner.left(shared))
 	loser.cancel(errSuperseded)
 }
 

@@ -68,18 +68,18 @@ type search struct {
 	key
 	protocol string
 	// open is the number of deliveries that will arrive, and delay the time after which one is overdue.
-	open       int
-	delay      time.Duration
-	deliveries chan delivery
-	asked      []peer.ID
-	failed     []*link // in this round
-	rounds     int
-	crowded    bool // a request of this round failed with errCrowded
-	settled    bool // only holders are still asked
-	unheard    bool // the requests to a holder have failed in all rounds
-	answered   bool // a peer has said that it does not have the object
+	open         int
+	delay        time.Duration
+	deliveries   chan delivery
+	asked        []peer.ID
+	failed       []*link // in this round
+	rounds       int
+	crowded      bool // a request of this round failed with errCrowded
+	holdersOnly  bool // only holders are still asked
+	holderFailed bool // the requests to a holder have failed in all rounds
+	deniedByPeer bool // a peer has said that it does not have the object
 
-	// The lock of the Fetcher is for these.
+	// The lock of the Fetcher guards the fields below.
 	holders []peer.ID // have claimed to have the object
 	ended   bool
 	// large is set when a large active set has begun to arrive. Until due, a transfer of it is on time.
@@ -97,8 +97,8 @@ func newSearch(k key) *search {
 	return s
 }
 
-// hold adds holders. The caller holds the lock.
-func (s *search) hold(holders []peer.ID) {
+// addHolders adds holders. The caller holds the lock.
+func (s *search) addHolders(holders []peer.ID) {
 	for _, id := range holders {
 		if len(s.holders) < maxHolders && !slices.Contains(s.holders, id) {
 			s.holders = append(s.holders, id)
@@ -117,21 +117,27 @@ func (f *Fetcher) askNext(s *search) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	l := f.target(s)
-	if l == nil || f.ctx.Err() != nil || s.unwanted || time.Now().Before(s.due) {
+	if l == nil || f.ctx.Err() != nil {
+		return false
+	}
+	transferOnTime := time.Now().Before(s.due)
+	if s.unwanted || transferOnTime {
 		return false
 	}
 	s.open++
-	s.asked, s.delay = append(s.asked, l.id), overdue*f.usual(s.protocol)
+	s.asked = append(s.asked, l.id)
+	s.delay = overdue * f.usualDuration(s.protocol)
 	f.enqueue(l, s)
 	return true
 }
 
-// next returns the next copy of the object. ok is false if no further peer has one.
-func (f *Fetcher) next(ctx context.Context, s *search) (d delivery, ok bool) {
+// nextCopy returns the next copy of the object. It asks another peer whenever one fails or is overdue. ok is false if
+// no further peer has one.
+func (f *Fetcher) nextCopy(ctx context.Context, s *search) (d delivery, ok bool) {
 	f.mu.Lock()
 	s.due = time.Time{} // an earlier copy was not valid
 	f.mu.Unlock()
-	for s.open > 0 || f.askNext(s) || f.nextRound(ctx, s) {
+	for f.keepAsking(ctx, s) {
 		var late <-chan time.Time
 		if s.open < maxOpen {
 			late = time.After(s.delay)
@@ -155,11 +161,19 @@ func (f *Fetcher) next(ctx context.Context, s *search) (d delivery, ok bool) {
 	return delivery{}, false
 }
 
+// keepAsking makes sure that a delivery is on its way. It returns false if no peer is left to ask.
+func (f *Fetcher) keepAsking(ctx context.Context, s *search) bool {
+	if s.open > 0 {
+		return true
+	}
+	return f.askNext(s) || f.nextRound(ctx, s)
+}
+
 // record notes why a peer sent no copy.
 func (s *search) record(d delivery) {
 	switch {
 	case errors.Is(d.err, errAbsent):
-		s.answered = true
+		s.deniedByPeer = true
 	case errors.Is(d.err, errSuperseded): // it is asked again if the other transfer falls behind
 		s.asked = slices.DeleteFunc(s.asked, func(id peer.ID) bool { return id == d.from.id })
 	case errors.Is(d.err, errCrowded):
@@ -172,20 +186,15 @@ func (s *search) record(d delivery) {
 
 // nextRound asks the peers again whose requests failed, after a pause. It returns false if none is left.
 func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
-	failed := slices.DeleteFunc(s.failed, func(l *link) bool { return l.ctx.Err() != nil && s.answered })
+	// A peer that has left may come back, but that is only worth the wait while no other peer has replied.
+	failed := slices.DeleteFunc(s.failed, func(l *link) bool { return l.ctx.Err() != nil && s.deniedByPeer })
 	if !s.crowded { // a slow owner is no reason to abort
 		s.rounds++
 	}
 	s.failed = nil
 	s.crowded = false
 	if s.rounds == maxRounds {
-		for _, l := range failed {
-			holds := f.holds(l, s)
-			s.unheard = s.unheard || holds
-			if holds && s.answered {
-				f.withheld(l, s.key)
-			}
-		}
+		f.blameHolders(s, failed)
 		return false
 	}
 	if len(failed) == 0 || actor.Sleep(ctx, retryDelay) != nil {
@@ -196,6 +205,20 @@ func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
 	})
 	f.refresh()
 	return f.askNext(s)
+}
+
+// blameHolders handles the holders among the peers that have failed in the last round. They have withheld the object if
+// another peer's reply shows that the node's own connection works.
+func (f *Fetcher) blameHolders(s *search, failed []*link) {
+	for _, l := range failed {
+		if !f.holds(l, s) {
+			continue
+		}
+		s.holderFailed = true
+		if s.deniedByPeer {
+			f.withheld(l, s.key)
+		}
+	}
 }
 
 // deliver passes a delivery to a search, unless that has ended.
@@ -209,11 +232,12 @@ func (f *Fetcher) deliver(s *search, d delivery) {
 	s.deliveries <- d // it has room for all that are open
 }
 
-// end drops the deliveries that a search has not taken, and those to come.
-func (f *Fetcher) end(s *search) {
+// endSearch drops the deliveries that a search has not taken, and those to come.
+func (f *Fetcher) endSearch(s *search) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for s.ended = true; len(s.deliveries) > 0; {
+	s.ended = true
+	for len(s.deliveries) > 0 {
 		d := <-s.deliveries
 		d.release()
 	}

@@ -48,9 +48,10 @@ type transfer struct {
 	size, received int64
 	// due is when the file must have grown to the next multiple of paceBytes.
 	due time.Time
-	// alone is what it had received when another transfer of the set began, and won that one was ended in its favour.
+	// alone is what it had received when another transfer of the set began.
 	alone int64
-	won   bool
+	// won is set when such a rival was ended in favour of this transfer.
+	won bool
 }
 
 // requestSet requests one active set, and passes on what the peer sent.
@@ -65,15 +66,7 @@ func (f *Fetcher) requestSet(l *link, s *search) {
 		protocol: s.protocol, request: codec.MustEncode(r), limit: 2 * wire.MaxResponseData,
 		read: func(response io.Reader) error { return fetch.StreamBatch(response, r, wire.MaxResponseData, t.receive) },
 	})
-	f.mu.Lock()
-	f.transfers = slices.DeleteFunc(f.transfers, func(other *transfer) bool { return other == t })
-	l.lane(s.protocol).measure(t.began.Sub(start), !t.began.IsZero(), err)
-	if t.file != nil && err == nil {
-		s.due = time.Now().Add(validationTimeout) // next ends that if the copy is not valid
-	} else if t.file != nil && !errors.Is(err, errSuperseded) {
-		s.due = time.Time{}
-	}
-	f.mu.Unlock()
+	t.finish(start, err)
 	if err == nil && !t.began.IsZero() {
 		f.deliver(s, t.delivery)
 		return
@@ -81,11 +74,28 @@ func (f *Fetcher) requestSet(l *link, s *search) {
 	if errors.Is(err, spool.ErrDisk) {
 		f.deps.Log.Warn("receiving an active set failed", telemetry.KeyErr, err)
 	}
-	if t.file != nil && t.ctx.Err() == nil && !errors.Is(err, errMemory) {
+	endedByPeer := t.ctx.Err() == nil && !errors.Is(err, errMemory)
+	if t.file != nil && endedByPeer {
 		f.fault(l, ruleUnfinished)
 	}
 	t.release()
 	f.distribute(l, []*search{s}, nil, err)
+}
+
+// finish removes a transfer whose request has ended with err, and sets when its search may ask the next peer.
+func (t *transfer) finish(requested time.Time, err error) {
+	f := t.fetcher
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.transfers = slices.DeleteFunc(f.transfers, func(other *transfer) bool { return other == t })
+	t.from.lane(t.search.protocol).measure(t.began.Sub(requested), !t.began.IsZero(), err)
+	switch {
+	case t.file == nil: // only a large set makes the search wait
+	case err == nil:
+		t.search.due = time.Now().Add(validationTimeout) // nextCopy ends the wait if the copy is not valid
+	case !errors.Is(err, errSuperseded):
+		t.search.due = time.Time{}
+	}
 }
 
 // receive reads a small set into memory, and a large one into a file.
@@ -95,15 +105,17 @@ func (t *transfer) receive(o fetch.Object) error {
 		return t.receiveLarge(o)
 	}
 	data, err := o.Bytes()
-	if err == nil {
-		err = t.from.memory.grow(0, int64(len(data)))
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		t.data = data
+	if err := t.from.memory.grow(0, int64(len(data))); err != nil {
+		return err
 	}
-	return err
+	t.data = data
+	return nil
 }
 
+// receiveLarge reads a set into a file, if there is room for it or a late transfer can make room.
 func (t *transfer) receiveLarge(o fetch.Object) error {
 	// The space is only tried here. If it was acquired, a few peers could hold all of it by announcing sets.
 	size := int64(o.Size)
@@ -137,7 +149,8 @@ func (t *transfer) begin(size int64) error {
 	if t.search.ended || t.began.Before(t.search.due) {
 		return errSuperseded
 	}
-	t.size, t.due = size, t.began.Add(paceTime)
+	t.size = size
+	t.due = t.began.Add(paceTime)
 	t.search.due = t.due
 	t.search.large = true
 	if rival := t.rival(); rival != nil {
@@ -147,6 +160,8 @@ func (t *transfer) begin(size int64) error {
 	return nil
 }
 
+// write appends to the file. After each paceBytes that arrive on time, the search waits for this transfer for another
+// paceTime.
 func (t *transfer) write(p []byte) error {
 	if err := t.grow(int64(len(p))); err != nil {
 		return err
@@ -162,9 +177,11 @@ func (t *transfer) write(p []byte) error {
 		return errSuperseded
 	}
 	now := time.Now()
-	if t.received = t.file.Size(); t.received%paceBytes == 0 {
+	t.received = t.file.Size()
+	if t.received%paceBytes == 0 {
 		onTime := now.Before(t.due)
-		if t.due = now.Add(paceTime); onTime && t.due.After(t.search.due) {
+		t.due = now.Add(paceTime)
+		if onTime && t.due.After(t.search.due) {
 			t.search.due = t.due
 		}
 	}

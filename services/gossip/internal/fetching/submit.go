@@ -29,26 +29,14 @@ func (f *Fetcher) Backlog() (overdue, missed int64) { return f.overdue.Load(), f
 // submit has the owner validate and store a copy. It repeats the request while the owner is busy or restarts.
 // After a timeout it repeats it with twice the time: a large set is too costly to be fetched again, and so is the
 // list of ATXs that would be dropped with those that wait while RandomX builds its dataset.
-func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.Result, err error) {
-	object := contract.FetchedObject{Peer: d.from.name, Hash: k.hash, Body: d.data, ForProposal: k.forProposal}
+func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (result validation.Result, err error) {
 	if k.kind == wire.HintATX || k.kind == wire.HintPoet {
-		late := time.AfterFunc(time.Second, func() { f.overdue.Add(1) })
-		defer func() {
-			if !late.Stop() {
-				f.overdue.Add(-1)
-			}
-		}()
+		done := f.countIfOverdue()
+		defer done()
 	}
-	for timeout := validationTimeout; ; {
-		attempt, cancel := context.WithTimeout(ctx, timeout)
-		if d.file != nil {
-			r, err = bus.SubmitActiveSet(attempt, f.deps.Bus, object, d.file)
-		} else {
-			r, err = f.validated(func() (validation.Result, error) {
-				return bus.Request(attempt, f.deps.Bus, contract.SyncIn(k.kind), object)
-			})
-		}
-		cancel()
+	timeout := validationTimeout
+	for {
+		result, err = f.submitOnce(ctx, k, d, timeout)
 		busy := errors.Is(err, bus.Busy) || errors.Is(err, bus.Unavailable) || errors.Is(err, bus.Draining)
 		if errors.Is(err, bus.DeadlineExceeded) {
 			busy = true
@@ -62,7 +50,30 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.R
 		f.deps.Log.Warn("validating a fetched object failed", "kind", k.kind, "hash", k.hash,
 			telemetry.KeyPeer, d.from.id, telemetry.KeyErr, err)
 	}
-	return r, err
+	return result, err
+}
+
+// submitOnce sends a copy to its owner, and waits for the result.
+func (f *Fetcher) submitOnce(ctx context.Context, k key, d delivery, timeout time.Duration) (validation.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	object := contract.FetchedObject{Peer: d.from.name, Hash: k.hash, Body: d.data, ForProposal: k.forProposal}
+	if d.file != nil {
+		return bus.SubmitActiveSet(ctx, f.deps.Bus, object, d.file)
+	}
+	return f.validated(func() (validation.Result, error) {
+		return bus.Request(ctx, f.deps.Bus, contract.SyncIn(k.kind), object)
+	})
+}
+
+// countIfOverdue adds an object to the Backlog after a second, until done is called.
+func (f *Fetcher) countIfOverdue() (done func()) {
+	late := time.AfterFunc(time.Second, func() { f.overdue.Add(1) })
+	return func() {
+		if !late.Stop() {
+			f.overdue.Add(-1)
+		}
+	}
 }
 
 // Complete calls validate, and fetches what the message lacks, until nothing is missing or something is not
@@ -70,29 +81,32 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.R
 // wait for a list, and gossip drops the copies of other peers.
 func (f *Fetcher) Complete(
 	ctx context.Context, sender string, topic contract.GossipTopic, validate func() (validation.Result, error),
-) (r validation.Result, err error) {
+) (result validation.Result, err error) {
 	kind := wire.HintATX
 	if topic == contract.TopicProposal {
 		kind = wire.HintProposal
 	}
-	for lacked := (progress{}); ; {
-		if r, err = f.validated(validate); errors.Is(err, bus.Unavailable) && kind == wire.HintATX {
+	var lacked progress
+	for {
+		result, err = f.validated(validate)
+		if errors.Is(err, bus.Unavailable) && kind == wire.HintATX {
 			f.missed.Add(1)
 		}
-		if err != nil || !lacked.advances(r.Missing) {
-			return r, err
+		if err != nil || !lacked.advances(result.Missing) {
+			return result, err
 		}
 		f.refresh()
 		id, _ := peer.ParseID(sender)
-		l := f.linkTo(id)
-		connected, cancel := l.while(ctx)
+		from := f.linkTo(id)
+		connected, cancel := from.while(ctx)
 		if kind == wire.HintProposal {
 			connected = ctx
 		}
-		stored := connected.Err() == nil && f.dependencies(connected, l, kind, 1, r.Missing) == contract.FetchStored
+		stored := connected.Err() == nil &&
+			f.dependencies(connected, from, kind, 1, result.Missing) == contract.FetchStored
 		cancel()
 		if !stored {
-			return r, nil
+			return result, nil
 		}
 	}
 }
@@ -100,24 +114,11 @@ func (f *Fetcher) Complete(
 // dependencies fetches what an object of a kind lacks, kind by kind in the order of the list, and returns the worst
 // outcome. An invalid one says nothing about the sender: another peer may have sent it.
 func (f *Fetcher) dependencies(
-	ctx context.Context, sender *link, of wire.Hint, depth int, missing []validation.Missing,
+	ctx context.Context, sender *link, dependent wire.Hint, depth int, missing []validation.Missing,
 ) contract.FetchOutcome {
-	var holders []peer.ID
-	if sender != nil {
-		holders = []peer.ID{sender.id}
-	}
 	for len(missing) > 0 {
-		var all []need
-		var others []validation.Missing
-		for _, m := range missing {
-			if m.Hint == missing[0].Hint {
-				k := key{m.Hint, m.Hash, m.Hint == wire.HintTX && of == wire.HintProposal}
-				all = append(all, need{key: k, holders: holders, sender: sender, depth: depth})
-			} else {
-				others = append(others, m)
-			}
-		}
-		if all[0].kind == of && depth > maxDepth(of) { // the next validation reports the others
+		all, others := needsOfFirstKind(sender, dependent, depth, missing)
+		if all[0].kind == dependent && depth > maxDepth(dependent) { // the next validation reports the others
 			return f.descend(ctx, sender, all[0].key)
 		}
 		outcomes := f.fetch(ctx, all)
@@ -129,4 +130,25 @@ func (f *Fetcher) dependencies(
 		missing = others
 	}
 	return contract.FetchStored
+}
+
+// needsOfFirstKind returns a need for each missing object that has the kind of the first one, and the other objects.
+func needsOfFirstKind(
+	sender *link, dependent wire.Hint, depth int, missing []validation.Missing,
+) (all []need, others []validation.Missing) {
+	var holders []peer.ID
+	if sender != nil {
+		holders = []peer.ID{sender.id}
+	}
+	kind := missing[0].Hint
+	forProposal := kind == wire.HintTX && dependent == wire.HintProposal
+	for _, m := range missing {
+		if m.Hint != kind {
+			others = append(others, m)
+			continue
+		}
+		k := key{kind: kind, hash: m.Hash, forProposal: forProposal}
+		all = append(all, need{key: k, holders: holders, sender: sender, depth: depth})
+	}
+	return all, others
 }

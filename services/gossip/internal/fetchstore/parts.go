@@ -14,7 +14,7 @@ import (
 
 // kind describes the objects of a hint.
 type kind struct {
-	// size is that of a key in bytes. Requests have zeros after it.
+	// size is the length of a key in bytes. Requests have zeros after it.
 	size int
 	read func(ctx context.Context, q store.Querier, keys [][]byte, r blob.Range) ([]blob.Part, error)
 }
@@ -38,8 +38,9 @@ func kindOf(hint wire.Hint) (kind, bool) {
 		return kind{len(wire.TransactionID{}), state.TransactionBlobs}, true
 	case wire.HintProposal:
 		return kind{len(wire.ProposalID{}), consensus.ProposalBlobs}, true
+	default:
+		return kind{}, false
 	}
-	return kind{}, false
 }
 
 // Parts implements fetch.Store.

@@ -33,28 +33,29 @@ func (s *Syncer) atxRound(epochs []epoch) round {
 		func(ctx context.Context, from peer.ID) (bool, error) { return s.takeATXs(ctx, from, epochs) })
 }
 
-// takeATXs is the task that fetches the ATXs which a peer lists for some epochs (spec 08 §8.4).
+// takeATXs is the task that fetches the ATXs which a peer lists for some epochs (spec 08 §8.4). It records the peer as
+// a source of each past epoch that it has delivered. listed is false if the last list was empty.
 func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (listed bool, _ error) {
-	c := &claim{from: from, kind: wire.HintATX}
+	claimed := &claim{from: from, kind: wire.HintATX}
 	current := s.presentEpoch()
 	if s.deps.Clock().Doubted { // the present epoch would be recorded as a past one
 		return false, errClock
 	}
-	for len(epochs) > 0 && !c.dubious() {
-		lists, err := s.obtainATXs(ctx, c, epochs)
+	for len(epochs) > 0 && !claimed.dubious() {
+		lists, err := s.obtainATXs(ctx, claimed, epochs)
 		if err != nil {
 			return listed, err
 		}
-		for _, l := range lists {
-			listed = !l.empty()
+		for _, list := range lists {
+			listed = !list.empty()
 			s.atxTurns.stock(from, listed)
-			if c.err() == nil && epochs[0].publish < current {
-				s.recordSource(ctx, epochs[0].publish, from, l.whole())
+			if claimed.err() == nil && epochs[0].publish < current {
+				s.recordSource(ctx, epochs[0].publish, from, list.whole())
 			}
 			epochs = epochs[1:]
 		}
 	}
-	return listed, c.err()
+	return listed, claimed.err()
 }
 
 // obtainATXs fetches the ATXs of the first epochs, and returns their lists.
@@ -62,13 +63,13 @@ func (s *Syncer) obtainATXs(ctx context.Context, c *claim, epochs []epoch) ([]*l
 	lists, err := s.listATXs(ctx, c, epochs)
 	last := lists[len(lists)-1]
 	defer last.close()
-	if err == nil {
-		err = s.obtain(ctx, c, interleave(lists))
+	if err != nil {
+		return lists, err
 	}
-	if err == nil {
-		err = s.obtainOverflow(ctx, c, last)
+	if err := s.obtain(ctx, c, interleave(lists)); err != nil {
+		return lists, err
 	}
-	return lists, err
+	return lists, s.obtainOverflow(ctx, c, last)
 }
 
 // listATXs reads a peer's lists of as many epochs as there is room for, and at least one. Only the last can have
@@ -76,14 +77,14 @@ func (s *Syncer) obtainATXs(ctx context.Context, c *claim, epochs []epoch) ([]*l
 func (s *Syncer) listATXs(ctx context.Context, c *claim, epochs []epoch) (lists []*listing, _ error) {
 	for room := maxUnknown; room > 0 && len(lists) < len(epochs); {
 		e := epochs[len(lists)]
-		l := s.newListing(c.from, e.known, room)
-		if err := s.deps.Peers.EpochATXs(ctx, c.from, e.publish, l.add); err != nil {
-			return append(lists, l), fmt.Errorf("list ATXs of epoch %s: %w", e.publish, err)
+		list := s.newListing(c.from, e.known, room)
+		if err := s.deps.Peers.EpochATXs(ctx, c.from, e.publish, list.add); err != nil {
+			return append(lists, list), fmt.Errorf("list ATXs of epoch %s: %w", e.publish, err)
 		}
-		s.recordLength(e.publish, c.from, l.length)
-		c.good.Add(int64(min(l.matched, len(l.known))))
-		lists = append(lists, l)
-		room = room - len(l.unknown)
+		s.recordLength(e.publish, c.from, list.length)
+		c.good.Add(int64(min(list.matched, len(list.known)))) // known ATXs count as delivered
+		lists = append(lists, list)
+		room -= len(list.unknown)
 	}
 	return lists, nil
 }
@@ -94,21 +95,24 @@ func interleave(lists []*listing) []wire.Hash32 {
 		return lists[0].sorted()
 	}
 	var parts [][]wire.Hash32
-	for i, l := range lists {
-		unknown := l.sorted()
+	var rest []wire.Hash32 // what is left of the epoch before
+	for _, list := range lists {
+		unknown := list.sorted()
 		first := min(len(unknown), sample)
-		parts = slices.Insert(parts, max(len(parts)-1, min(i, 1)), unknown[:first])
-		parts = append(parts, unknown[first:])
+		parts = append(parts, unknown[:first], rest)
+		rest = unknown[first:]
 	}
+	parts = append(parts, rest)
 	return slices.Concat(parts...)
 }
 
-// followATXs completes the ATXs of the current epoch while they are published, and those of the
-// last one, until ctx ends (spec 08 §8.3 step 2). The first lists after a start are those of the survey.
+// followATXs completes the ATXs of the current epoch while they are published, and before that the ATXs of the last
+// epoch, until ctx ends (spec 08 §8.3 step 2). The first lists after a start are left to the survey.
 func (s *Syncer) followATXs(ctx context.Context) {
 	_, begin := s.published(s.current())
 	pause := min(s.cfg.ATXInterval, s.cfg.Network.Clock().Until(s.deps.Now(), begin))
-	for failures := 0; actor.Sleep(ctx, pause) == nil; {
+	failures := 0
+	for actor.Sleep(ctx, pause) == nil {
 		publish, next := s.published(s.current())
 		pause = s.cfg.ATXInterval
 		if err := s.followEpoch(ctx, publish); err != nil && ctx.Err() == nil {

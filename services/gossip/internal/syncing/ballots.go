@@ -65,12 +65,12 @@ func hasBallots(layers [][]wire.Hash32) bool {
 // listBallots returns what a peer lists for each layer. After an error it requests no further layers.
 func (s *Syncer) listBallots(ctx context.Context, from peer.ID, layers span) ([][]wire.Hash32, error) {
 	lists := make([][]wire.Hash32, layers.last-layers.after)
-	requests, sound := actor.NewGroup(ctx)
+	requests, untilError := actor.NewGroup(ctx)
 	requests.SetLimit(maxLists)
 	for i := range lists {
 		requests.Go(func() error {
-			if sound.Err() != nil {
-				return context.Cause(sound)
+			if untilError.Err() != nil {
+				return context.Cause(untilError)
 			}
 			ids, err := s.deps.Peers.LayerBallots(ctx, from, layers.after+1+wire.LayerID(i))
 			lists[i] = store.Column(ids, func(id *wire.BallotID) wire.Hash32 { return wire.Pad32(*id) })
@@ -94,14 +94,15 @@ func (s *Syncer) fill(ctx context.Context, w *window) error {
 		return fmt.Errorf("fetch ballots of %s: %w", w.span, err)
 	}
 	rest := func(ctx context.Context, from peer.ID) (bool, error) {
-		l := lists[from]
-		<-l.done
-		if l.err != nil {
-			return false, l.err
+		ofPeer := lists[from]
+		<-ofPeer.done
+		if ofPeer.err != nil {
+			return false, ofPeer.err
 		}
-		s.ballotTurns.stock(from, hasBallots(l.layers))
-		return l.listed(), s.takeBallots(ctx, from, slices.DeleteFunc(slices.Concat(l.layers...),
-			func(id wire.Hash32) bool { return len(holders[id]) > 0 }))
+		s.ballotTurns.stock(from, hasBallots(ofPeer.layers))
+		isAgreed := func(id wire.Hash32) bool { return len(holders[id]) > 0 }
+		others := slices.DeleteFunc(slices.Concat(ofPeer.layers...), isAgreed)
+		return ofPeer.listed(), s.takeBallots(ctx, from, others)
 	}
 	peers := slices.Sorted(maps.Keys(lists))
 	if err := s.gather(ctx, round{peers: peers, width: len(peers), turns: &s.ballotTurns, task: rest}); err != nil {
@@ -112,29 +113,19 @@ func (s *Syncer) fill(ctx context.Context, w *window) error {
 
 // tally returns the ballots that are in enough of the lists that have arrived, by layer, and the peers of each.
 func tally(lists map[peer.ID]*ballotLists, layers int) (agreed []wire.Hash32, holders map[wire.Hash32][]peer.ID) {
-	arrived := make(map[peer.ID]*ballotLists)
-	pending := 0
-	for from, l := range lists {
-		select {
-		case <-l.done:
-			if l.err == nil {
-				arrived[from] = l
-			}
-		default:
-			pending++
-		}
-	}
+	arrived, pending := arrivedLists(lists)
 	required := catchup.Required(len(arrived) + pending)
 	holders = make(map[wire.Hash32][]peer.ID)
 	byLayer := make([][]wire.Hash32, layers)
-	for from, l := range arrived {
-		for i, ids := range l.layers {
+	for from, listed := range arrived {
+		for layer, ids := range listed.layers {
 			for _, id := range ids {
 				if slices.Contains(holders[id], from) {
-					continue
+					continue // a peer counts once, however often it lists a ballot
 				}
-				if holders[id] = append(holders[id], from); len(holders[id]) == required {
-					byLayer[i] = append(byLayer[i], id)
+				holders[id] = append(holders[id], from)
+				if len(holders[id]) == required {
+					byLayer[layer] = append(byLayer[layer], id)
 				}
 			}
 		}
@@ -143,8 +134,25 @@ func tally(lists map[peer.ID]*ballotLists, layers int) (agreed []wire.Hash32, ho
 	return slices.Concat(byLayer...), holders
 }
 
-// fetchAgreed fetches the ballots that the node lacks of some that exist. One that consensus refuses is left out.
-// One that is not available is deleted from holders, and so becomes the task of each: they may have invented it.
+// arrivedLists returns the lists that have arrived without an error, and the number of peers that are still listing.
+func arrivedLists(lists map[peer.ID]*ballotLists) (arrived map[peer.ID]*ballotLists, pending int) {
+	arrived = make(map[peer.ID]*ballotLists)
+	for from, listed := range lists {
+		select {
+		case <-listed.done:
+			if listed.err == nil {
+				arrived[from] = listed
+			}
+		default:
+			pending++
+		}
+	}
+	return arrived, pending
+}
+
+// fetchAgreed fetches the ballots that several peers list, as far as the node lacks them. One that consensus refuses is
+// left out. One that is not available is deleted from holders, and so becomes the task of each: they may have invented
+// it.
 func (s *Syncer) fetchAgreed(ctx context.Context, agreed []wire.Hash32, holders map[wire.Hash32][]peer.ID) error {
 	c := &claim{kind: wire.HintBallot}
 	failed, err := s.fetchChain(ctx, c, agreed, func(id wire.Hash32) []peer.ID { return holders[id] })
@@ -160,29 +168,29 @@ func (s *Syncer) fetchAgreed(ctx context.Context, agreed []wire.Hash32, holders 
 // fetchChain fetches ballots in order until the claim is dubious, and returns those that it did not get. It downloads
 // one part while consensus validates the one before.
 func (s *Syncer) fetchChain(
-	ctx context.Context, c *claim, ids []wire.Hash32, holders func(wire.Hash32) []peer.ID,
+	ctx context.Context, claimed *claim, ids []wire.Hash32, holders func(wire.Hash32) []peer.ID,
 ) ([]wire.Hash32, error) {
 	var failed []wire.Hash32
 	var submitting actor.Group
 	defer submitting.Join()
-	for len(ids) > 0 && !c.dubious() {
+	for len(ids) > 0 && !claimed.dubious() {
 		part := ids[:min(len(ids), contract.MaxChainBallots)]
 		lacking, err := s.lacking(ctx, wire.HintBallot, part)
 		if err != nil {
 			return nil, err
 		}
-		if c.from != "" { // the stored ones count as delivered
-			c.good.Add(int64(len(part) - len(lacking)))
+		if claimed.from != "" { // the stored ones count as delivered
+			claimed.good.Add(int64(len(part) - len(lacking)))
 		}
 		submit := s.deps.Peers.FetchBallots(ctx, lacking, holders)
 		submitting.Join()
-		if c.dubious() {
+		if claimed.dubious() {
 			break
 		}
 		ids = ids[len(part):]
 		submitting.Spawn(func() {
 			outcomes := submit()
-			c.count(outcomes)
+			claimed.count(outcomes)
 			for i, outcome := range outcomes {
 				if outcome == contract.FetchFailed {
 					failed = append(failed, lacking[i])
@@ -191,11 +199,12 @@ func (s *Syncer) fetchChain(
 		})
 	}
 	submitting.Join()
-	c.failed.Add(int64(len(ids)))
+	claimed.failed.Add(int64(len(ids)))
 	return append(failed, ids...), context.Cause(ctx)
 }
 
-// takeBallots fetches the ballots that the node lacks of some that one peer lists.
+// takeBallots fetches the ballots that one peer lists, as far as the node lacks them. A sample goes first, so that a
+// false list costs little.
 func (s *Syncer) takeBallots(ctx context.Context, from peer.ID, ids []wire.Hash32) error {
 	c := &claim{from: from, kind: wire.HintBallot}
 	first := min(len(ids), sample)

@@ -33,7 +33,7 @@ func newCertification(layer wire.LayerID) *certification {
 	return &certification{layer: layer, doubted: make(map[peer.ID]wire.LayerOpinion)}
 }
 
-// contradicts reports whether another block than that of an opinion is certified.
+// contradicts reports whether the valid certificate is for another block than an opinion names.
 func (c *certification) contradicts(o wire.LayerOpinion) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -52,9 +52,12 @@ func (c *certification) add(from peer.ID, o wire.LayerOpinion, valid bool) (liar
 	case c.valid == nil:
 		c.valid = &o
 	}
+	if c.valid == nil {
+		return nil
+	}
 	for id, claim := range c.doubted {
-		if c.valid != nil && *claim.Certified != *c.valid.Certified &&
-			claim.PrevAggHash == c.valid.PrevAggHash && !wire.IsZero(claim.PrevAggHash) {
+		sameHistory := claim.PrevAggHash == c.valid.PrevAggHash && !wire.IsZero(claim.PrevAggHash)
+		if sameHistory && *claim.Certified != *c.valid.Certified {
 			liars = append(liars, id)
 			delete(c.doubted, id)
 		}
@@ -62,7 +65,7 @@ func (c *certification) add(from peer.ID, o wire.LayerOpinion, valid bool) (liar
 	return liars
 }
 
-// certify imports the certificates of those of some recent layers for which the node has neither one nor an output of
+// certify imports the certificates of the recent layers for which the node has neither a certificate nor an output of
 // hare, with their blocks, and raises s.certified. Where peers have none, the votes of later layers decide.
 func (s *Syncer) certify(ctx context.Context, layers span) error {
 	var open []*certification
@@ -78,6 +81,7 @@ func (s *Syncer) certify(ctx context.Context, layers span) error {
 	if len(open) == 0 {
 		return nil
 	}
+	// A failed round is no error, because votes can decide the layers too.
 	_ = s.gather(ctx, s.newRound(peer.RedundantPeers, &s.certificateTurns,
 		func(ctx context.Context, from peer.ID) (bool, error) {
 			for _, c := range open {
@@ -90,7 +94,7 @@ func (s *Syncer) certify(ctx context.Context, layers span) error {
 	return ctx.Err()
 }
 
-// takeCertificate imports a peer's certificate, if it has one (spec 08 §8.6).
+// takeCertificate imports a peer's certificate, if it has one, and fetches the certified block (spec 08 §8.6).
 func (s *Syncer) takeCertificate(ctx context.Context, from peer.ID, c *certification) error {
 	opinion, err := s.deps.Peers.Opinion(ctx, from, c.layer)
 	if err != nil || opinion.Certified == nil {
@@ -101,26 +105,9 @@ func (s *Syncer) takeCertificate(ctx context.Context, from peer.ID, c *certifica
 	if err != nil {
 		return err
 	}
-	pertinent := wire.Certificate{BlockID: id, Signatures: block.Pertinent(&certificate, c.layer)}
-	result := validation.Result{Action: validation.Reject}
-	if len(pertinent.Signatures) > 0 && !c.contradicts(opinion) {
-		data := contract.LayerData{Layer: c.layer, Certificate: codec.MustEncode(&pertinent)}
-		if result, err = bus.Request(ctx, s.deps.Bus, contract.ImportLayer(), data); err != nil {
-			return fmt.Errorf("import: %w", err)
-		}
-	}
-	if result.Action != validation.Accept && !s.signed(&certificate) {
-		s.deps.Peers.Ban(from, ruleCertificate)
-		return errUnavailable
-	}
-	whole := len(pertinent.Signatures) == len(certificate.Signatures) // go-spacemesh adopts and serves others, too
-	if result.Action == validation.Accept || result.Action == validation.Reject && whole {
-		for _, liar := range c.add(from, opinion, result.Action == validation.Accept) {
-			s.deps.Peers.Fault(liar, ruleCertificate)
-		}
-	}
-	if result.Action != validation.Accept {
-		return nil
+	accepted, err := s.importCertificate(ctx, from, c, opinion, &certificate)
+	if !accepted {
+		return err
 	}
 	if !wire.IsZero(id) {
 		err = s.obtain(ctx, &claim{from: from, kind: wire.HintBlock}, []wire.Hash32{wire.Pad32(id)})
@@ -136,4 +123,34 @@ func (s *Syncer) signed(c *wire.Certificate) bool {
 	return slices.ContainsFunc(c.Signatures, func(m wire.CertifyMessage) bool {
 		return verifier.Verify(signing.Hare, m.SmesherID, m.SignedBytes(), m.Signature)
 	})
+}
+
+// importCertificate has consensus validate and adopt the signatures of a certificate that are for its layer and block.
+// It bans a peer whose certificate has no valid signature at all, and counts a fault for each peer that is now known to
+// have lied.
+func (s *Syncer) importCertificate(
+	ctx context.Context, from peer.ID, c *certification, opinion wire.LayerOpinion, certificate *wire.Certificate,
+) (accepted bool, err error) {
+	pertinent := wire.Certificate{BlockID: *opinion.Certified, Signatures: block.Pertinent(certificate, c.layer)}
+	result := validation.Result{Action: validation.Reject}
+	if len(pertinent.Signatures) > 0 && !c.contradicts(opinion) {
+		data := contract.LayerData{Layer: c.layer, Certificate: codec.MustEncode(&pertinent)}
+		if result, err = bus.Request(ctx, s.deps.Bus, contract.ImportLayer(), data); err != nil {
+			return false, fmt.Errorf("import: %w", err)
+		}
+	}
+	accepted = result.Action == validation.Accept
+	if !accepted && !s.signed(certificate) {
+		s.deps.Peers.Ban(from, ruleCertificate)
+		return false, errUnavailable
+	}
+	// go-spacemesh also adopts and serves certificates with other signatures, so these prove no lie.
+	allPertinent := len(pertinent.Signatures) == len(certificate.Signatures)
+	doubted := result.Action == validation.Reject && allPertinent
+	if accepted || doubted {
+		for _, liar := range c.add(from, opinion, accepted) {
+			s.deps.Peers.Fault(liar, ruleCertificate)
+		}
+	}
+	return accepted, nil
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // After a partition a node can have another active set than its peers. It then counts only some messages of each
-// certificate: enough in that of one honest peer, and too few in that of another.
+// certificate: enough in one honest peer's certificate, and too few in another's.
 func TestCertification_BlamesOnlyForAnotherBlock(t *testing.T) {
 	opinion := func(block, history byte) wire.LayerOpinion {
 		return wire.LayerOpinion{Certified: &wire.BlockID{block}, PrevAggHash: wire.Hash32{history}}

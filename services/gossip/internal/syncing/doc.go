@@ -4,19 +4,23 @@
 //
 // The ATXs of past epochs come first, because ballots have no weight without them. Then layers are
 // completed in order, and consensus processes those that it did not process by itself. In the
-// meantime the lists of the current epoch and those of malicious identities are compared again and
+// meantime the lists of the current epoch and the lists of malicious identities are compared again and
 // again with what is stored.
 //
 // Each step is a round: several peers get the same task, which is to list something and to deliver what the node lacks
 // of it. The step is done when three of them have finished it, or two of three. The other tasks continue in
 // the background, one of each kind for a peer, until they succeed or show that the peer lies.
+// A listing is a peer's list without the ids that the node knows. It is whole if the peer has listed nearly all of
+// these too. A claim counts how many listed objects a peer has delivered, and is dubious once too many have failed. A
+// window has the peers' lists of ballots for a span of layers.
 //
 // The Syncer decides whether the node participates: it does after it has completed its data, and has
 // then received gossip for some time, or if it has missed no more than the last layer.
 //
-// The peers of which the node has all ATXs of a past epoch are recorded, so that old lists are not read again after a
-// restart. For everything else, what is stored shows where to continue. Only a survey relies on nothing stored: it
-// lists the last two epochs whenever the node may have missed ATXs, and identities sign none until it has ended.
+// The peers of which the node has all ATXs of a past epoch are recorded as its sources, so that old lists are not read
+// again after a restart. For everything else, what is stored shows where to continue. Only a survey relies on nothing
+// stored: it lists the last two epochs whenever the node may have missed ATXs, and identities sign none until it has
+// ended.
 //
 // Invariants:
 //   - Only the lists of peers complete a layer, also while the node participates; its own progress never does.

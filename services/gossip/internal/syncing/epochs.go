@@ -68,12 +68,12 @@ func (s *Syncer) recordSource(ctx context.Context, publish wire.EpochID, from pe
 	if s.sources[publish] == nil {
 		s.sources[publish] = make(sources)
 	}
-	news := !s.sources[publish].enough() && !s.sources[publish][from]
-	if news {
+	isNew := !s.sources[publish].enough() && !s.sources[publish][from]
+	if isNew {
 		s.sources[publish][from] = whole
 	}
 	s.mu.Unlock()
-	if !news || !whole {
+	if !isNew || !whole {
 		return
 	}
 	s.deps.Log.Info("ATXs complete", telemetry.KeyEpoch, publish, telemetry.KeyPeer, from)
@@ -94,7 +94,8 @@ func (s *Syncer) completeEpochs(ctx context.Context, end wire.EpochID) error {
 	return nil
 }
 
-// persevere returns the error of a step of a run, unless that has lacked objects too often.
+// persevere returns the error of a step, so that the step is repeated. After Config.ATXAttempts that have lacked
+// objects it returns nil, so that syncing continues without them.
 func (s *Syncer) persevere(err error) error {
 	if errors.Is(err, errUnavailable) {
 		s.attempts++
@@ -111,31 +112,30 @@ func (s *Syncer) persevere(err error) error {
 }
 
 // takeEpochs runs one round for the first epochs before end that are to be listed at one of the best peers, and
-// returns the epoch after them. It skips those with a number of sources.
-func (s *Syncer) takeEpochs(ctx context.Context, first, end wire.EpochID, skip int) (next wire.EpochID, _ error) {
+// returns the epoch after them. It skips the epochs that have minSources already.
+func (s *Syncer) takeEpochs(ctx context.Context, first, end wire.EpochID, minSources int) (wire.EpochID, error) {
 	r := s.atxRound(nil)
 	if len(r.peers) == 0 {
 		return end, errNoPeers
 	}
+	best := r.peers[:min(r.width, len(r.peers))]
 	epochs, err := s.readEpochs(ctx, first, end, func(publish wire.EpochID) bool {
-		s.mu.Lock()
-		known := count(s.sources[publish])
-		s.mu.Unlock()
-		return known < skip && slices.ContainsFunc(r.peers[:min(r.width, len(r.peers))], func(id peer.ID) bool {
-			wanted, _ := s.wants(publish, id)
-			return wanted
-		})
+		return s.needsListing(publish, best, minSources)
 	})
 	if err != nil || len(epochs) == 0 {
 		return end, err
 	}
 	last := epochs[len(epochs)-1].publish
 	r.task = func(ctx context.Context, from peer.ID) (bool, error) {
-		listed, err := s.takeATXs(ctx, from, slices.DeleteFunc(slices.Clone(epochs), func(e epoch) bool {
+		ofPeer := slices.DeleteFunc(slices.Clone(epochs), func(e epoch) bool {
 			wanted, _ := s.wants(e.publish, from)
 			return !wanted
-		}))
-		s.unconfirmed.CompareAndSwap(false, err != nil)
+		})
+		listed, err := s.takeATXs(ctx, from, ofPeer)
+		if err != nil {
+			s.unconfirmed.Store(true)
+		}
+		// If the peer is done with the last epoch, possibly since an earlier round, the record says how its list was.
 		if wanted, whole := s.wants(last, from); !wanted {
 			listed = whole
 		}
@@ -148,16 +148,20 @@ func (s *Syncer) takeEpochs(ctx context.Context, first, end wire.EpochID, skip i
 func (s *Syncer) readEpochs(
 	ctx context.Context, first, end wire.EpochID, wanted func(wire.EpochID) bool,
 ) (epochs []epoch, _ error) {
-	for size := 0; first < end && len(epochs) < epochsAtOnce && size < maxUnknown; first++ {
-		if !wanted(first) {
+	size := 0
+	for publish := first; publish < end; publish++ {
+		if len(epochs) >= epochsAtOnce || size >= maxUnknown {
+			break
+		}
+		if !wanted(publish) {
 			continue
 		}
-		e, err := s.readEpoch(ctx, first)
+		e, err := s.readEpoch(ctx, publish)
 		if err != nil {
 			return nil, err
 		}
 		epochs = append(epochs, e)
-		size = size + len(e.known)
+		size += len(e.known)
 	}
 	return epochs, nil
 }
@@ -165,12 +169,16 @@ func (s *Syncer) readEpochs(
 // confirmEpochs lists past epochs at further peers until each has enough sources, or ctx ends. The first peers of a
 // node may have lied, or may not have been synced themselves.
 func (s *Syncer) confirmEpochs(ctx context.Context) {
-	for pause, failures := s.cfg.Interval, 0; actor.Sleep(ctx, vary(pause)) == nil; {
+	pause := s.cfg.Interval
+	failures := 0
+	for actor.Sleep(ctx, vary(pause)) == nil {
 		if !s.Status().Listening {
 			continue // completeEpochs is at work
 		}
 		pause = s.cfg.Interval
-		if err := s.confirm(ctx); (s.unconfirmed.Swap(false) || err != nil) && ctx.Err() == nil {
+		err := s.confirm(ctx)
+		failed := s.unconfirmed.Swap(false) || err != nil
+		if failed && ctx.Err() == nil {
 			s.deps.Log.Debug("listing past epochs failed; retrying", telemetry.KeyErr, err)
 			failures++
 			pause = s.relistAfter(failures)
@@ -181,7 +189,8 @@ func (s *Syncer) confirmEpochs(ctx context.Context) {
 }
 
 func (s *Syncer) confirm(ctx context.Context) (failure error) {
-	for next, end := s.firstEpoch(), s.presentEpoch(); next < end; {
+	end := s.presentEpoch()
+	for next := s.firstEpoch(); next < end; {
 		var err error
 		if next, err = s.takeEpochs(ctx, next, end, catchup.Panel); err != nil {
 			failure = err
@@ -197,4 +206,15 @@ func (s *Syncer) wants(publish wire.EpochID, id peer.ID) (wanted, whole bool) {
 	whole, asked := s.sources[publish][id]
 	enough := s.sources[publish].enough()
 	return !asked && !enough, whole || enough
+}
+
+// needsListing reports whether an epoch has fewer than minSources, and is still to be listed at one of the peers.
+func (s *Syncer) needsListing(publish wire.EpochID, peers []peer.ID, minSources int) bool {
+	s.mu.Lock()
+	known := count(s.sources[publish])
+	s.mu.Unlock()
+	return known < minSources && slices.ContainsFunc(peers, func(id peer.ID) bool {
+		wanted, _ := s.wants(publish, id)
+		return wanted
+	})
 }

@@ -22,7 +22,7 @@ const (
 	restFactor = 4
 )
 
-// compare starts to compare the mesh of a node that participates with those of its peers (spec 08 §9). From
+// compare starts to compare the mesh of a node that participates with the meshes of its peers (spec 08 §9). From
 // a peer that differs it fetches what it lacks since they agreed; consensus then counts all votes.
 func (s *Syncer) compare(ctx context.Context, p catchup.Progress) {
 	if s.cfg.DisableMeshAgreement || p.Processed <= s.cfg.Network.EffectiveGenesis()+1 {
@@ -37,7 +37,7 @@ func (s *Syncer) compare(ctx context.Context, p catchup.Progress) {
 	peers := s.deps.Peers.Ranked(peer.RedundantPeers)
 	for _, id := range peers[:min(len(peers), peer.RedundantPeers)] {
 		if s.forkTurns.try(id) != nil {
-			continue
+			continue // the last comparison with this peer has not ended
 		}
 		s.tasks.Spawn(func() {
 			defer s.forkTurns.release(id)
@@ -48,19 +48,20 @@ func (s *Syncer) compare(ctx context.Context, p catchup.Progress) {
 	}
 }
 
-// compareWith imports the data of a peer whose hash of a layer differs from the node's own.
+// compareWith imports the data of a peer whose hash of a layer differs from the node's own. It then rests, so that a
+// peer cannot keep the node busy with forks.
 func (s *Syncer) compareWith(ctx context.Context, from peer.ID, layer wire.LayerID, own wire.Hash32) error {
 	opinion, err := s.deps.Peers.Opinion(ctx, from, layer+1)
 	if err != nil {
 		return err
 	}
-	o := catchup.Opinion{Peer: from, Hash: opinion.PrevAggHash}
+	theirs := catchup.Opinion{Peer: from, Hash: opinion.PrevAggHash}
 	worth := false
-	s.update(func() { worth = s.forks.Worth(s.deps.Now(), layer, own, o, nil) })
+	s.update(func() { worth = s.forks.Worth(s.deps.Now(), layer, own, theirs, nil) })
 	if !worth {
 		return nil
 	}
-	fork, err := s.findFork(ctx, layer, o)
+	fork, err := s.findFork(ctx, layer, theirs)
 	if errors.Is(err, catchup.ErrPeerChanged) { // an honest peer would have had to revert just now
 		s.deps.Peers.Fault(from, ruleHashes)
 	}
@@ -71,7 +72,7 @@ func (s *Syncer) compareWith(ctx context.Context, from peer.ID, layer wire.Layer
 	if err = s.importFork(ctx, from, span{fork, layer}); err == nil {
 		s.deps.Log.Info("mesh of a peer differs; its ballots were imported", telemetry.KeyPeer, from,
 			telemetry.KeyLayer, layer, "fork", fork)
-		s.update(func() { s.forks.Resynced(s.deps.Now(), layer, o.Hash) })
+		s.update(func() { s.forks.Resynced(s.deps.Now(), layer, theirs.Hash) })
 	}
 	return errors.Join(err, actor.Sleep(ctx, restFactor*time.Since(start)))
 }
@@ -82,10 +83,10 @@ func (s *Syncer) findFork(ctx context.Context, layer wire.LayerID, o catchup.Opi
 	search := catchup.NewForkFinder(s.cfg.Network.EffectiveGenesis()).Search(o.Peer, layer, o.Hash, local)
 	for request, ok := search.Next(); ok; request, ok = search.Next() {
 		hashes, err := s.deps.Peers.MeshHashes(ctx, o.Peer, request)
-		if err == nil {
-			err = local.read(request)
-		}
 		if err != nil {
+			return 0, err
+		}
+		if err := local.read(request); err != nil {
 			return 0, err
 		}
 		search.Receive(s.deps.Now(), hashes)
@@ -97,13 +98,14 @@ func (s *Syncer) findFork(ctx context.Context, layer wire.LayerID, o catchup.Opi
 // must first provide the ATXs that it has counted.
 func (s *Syncer) importFork(ctx context.Context, from peer.ID, disputed span) error {
 	e, err := s.readEpoch(ctx, s.cfg.Network.Epoch(disputed.last)-1)
-	if err == nil {
-		_, err = s.takeATXs(ctx, from, []epoch{e})
-	}
 	if err != nil {
 		return err
 	}
-	for after, end := disputed.after, s.current()-1; after < end; {
+	if _, err := s.takeATXs(ctx, from, []epoch{e}); err != nil {
+		return err
+	}
+	end := s.current() - 1
+	for after := disputed.after; after < end; {
 		layers := spanOf(after, end)
 		lists, err := s.listBallots(ctx, from, layers)
 		if err == nil {

@@ -43,8 +43,8 @@ func (h *history) add(kind wire.Hint, place uint32, n int, needs ...wire.Hash32)
 	return hash
 }
 
-// newHistory makes the objects of a network up to a layer: ATXs that build on those of the epoch before and on a PoET
-// proof, ballots that build on one of the layer before or on an active set, and a certified block for each layer.
+// newHistory makes the objects of a network up to a layer: ATXs that build on the ATXs of the epoch before and on a
+// PoET proof, ballots that build on one of the layer before or on an active set, and a certified block for each layer.
 func newHistory(params network.Params, last wire.LayerID, atxs, ballots int) *history {
 	h := &history{
 		params: params, objects: make(map[wire.Hash32]object), certificates: make(map[wire.LayerID]*wire.Certificate),

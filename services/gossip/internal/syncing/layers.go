@@ -18,39 +18,69 @@ const ahead = 64
 // fetched, those after them are listed and those before them are processed, so that consensus does not
 // have the ballots of years in memory.
 func (s *Syncer) completeLayers(ctx context.Context, p *catchup.Progress) error {
-	after := p.LastSynced
-	end := max(p.Current, 1) - 1
-	var listed *window
-	for due := after >= end; due || listed != nil || after < end; {
-		var next *window
-		var errList, errFill, errProcess error
-		var stages actor.Group
-		if after < end {
-			stages.Spawn(func() { next, errList = s.listWindow(ctx, after, end) })
-		}
-		if listed != nil {
-			stages.Spawn(func() { errFill = s.fill(ctx, listed) })
-		}
-		if due {
-			errProcess = s.process(ctx, p)
-		}
-		stages.Join()
-		if listed != nil && s.cfg.Network.Epoch(listed.last)+1 < s.cfg.Network.Epoch(p.Current) {
-			// The votes of more recent ballots still count, and peers have all that those depend on.
-			errFill = s.persevere(errFill)
-		}
-		if due = listed != nil && errFill == nil; due {
-			p.LastSynced = listed.last
-			s.update(func() { s.complete = listed.last })
-		}
-		if err := errors.Join(errList, errFill, errProcess); err != nil {
+	line := pipeline{listed: p.LastSynced, end: max(p.Current, 1) - 1}
+	if line.listed >= line.end {
+		return s.process(ctx, p)
+	}
+	for line.hasWork() {
+		if err := s.advance(ctx, &line, p); err != nil {
 			return err
 		}
-		listed = next
-		if next != nil {
-			after = next.last
-		}
 	}
+	return nil
+}
+
+// pipeline has the work for the three stages of completeLayers: to list, to fetch and to process.
+type pipeline struct {
+	// The layers after listed, up to end, are yet to be listed.
+	listed, end wire.LayerID
+	// toFetch is the window that was listed in the last step, or nil.
+	toFetch *window
+	// toProcess is set if a window was fetched in the last step.
+	toProcess bool
+}
+
+func (l *pipeline) hasWork() bool { return l.listed < l.end || l.toFetch != nil || l.toProcess }
+
+// advance runs the stages that have work at the same time, and passes the result of each to the next stage.
+func (s *Syncer) advance(ctx context.Context, line *pipeline, p *catchup.Progress) error {
+	var next *window
+	var errList, errFetch, errProcess error
+	var stages actor.Group
+	if line.listed < line.end {
+		stages.Spawn(func() { next, errList = s.listWindow(ctx, line.listed, line.end) })
+	}
+	if line.toFetch != nil {
+		stages.Spawn(func() { errFetch = s.fill(ctx, line.toFetch) })
+	}
+	if line.toProcess {
+		errProcess = s.process(ctx, p)
+	}
+	stages.Join()
+
+	if line.toFetch != nil {
+		errFetch = s.markComplete(p, line.toFetch.last, errFetch)
+	}
+	line.toProcess = line.toFetch != nil
+	line.toFetch = next
+	if next != nil {
+		line.listed = next.last
+	}
+	return errors.Join(errList, errFetch, errProcess)
+}
+
+// markComplete records that the layers up to last are complete, unless fetching them has failed. Layers before the
+// previous epoch also count after several failures. The votes of more recent ballots still matter, and peers have all
+// that these depend on.
+func (s *Syncer) markComplete(p *catchup.Progress, last wire.LayerID, failure error) error {
+	if s.cfg.Network.Epoch(last)+1 < s.cfg.Network.Epoch(p.Current) {
+		failure = s.persevere(failure)
+	}
+	if failure != nil {
+		return failure
+	}
+	p.LastSynced = last
+	s.update(func() { s.complete = last })
 	return nil
 }
 

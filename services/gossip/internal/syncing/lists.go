@@ -77,6 +77,8 @@ func (l *listing) close() {
 	l.disk.Release(l.from, l.overflow.Size())
 }
 
+// add takes the next piece of the list. It counts known ids, keeps unknown ones in memory while there is room, and
+// writes the others to the overflow file.
 func (l *listing) add(ids []wire.Hash32) {
 	l.length += len(ids)
 	var more []byte
@@ -137,5 +139,5 @@ func (l *listing) sorted() []wire.Hash32 {
 
 func (l *listing) empty() bool { return l.matched+len(l.unknown) == 0 }
 
-// whole reports whether the list can be that of a node which has synced it: it has nearly all that is known.
+// whole reports whether the list can come from a node which has synced it: it has nearly all that is known.
 func (l *listing) whole() bool { return !l.empty() && 10*l.matched >= 9*len(l.known) }

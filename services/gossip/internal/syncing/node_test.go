@@ -171,7 +171,7 @@ func (n *node) importBallots(_ context.Context, c contract.BallotChain) (r contr
 	return r, nil
 }
 
-// status is that of a consensus which processes each layer by itself while the node is synced.
+// status replies like a consensus which processes each layer by itself while the node is synced.
 func (n *node) status(context.Context, contract.None) (contract.ConsensusReply, error) {
 	synced := n.Status().Synced
 	n.lock.Lock()
@@ -189,7 +189,7 @@ func (n *node) importLayer(_ context.Context, d contract.LayerData) (validation.
 	err := codec.Decode(d.Certificate, &c)
 	if truth := n.certificates[d.Layer]; err != nil || !slices.Contains(c.Signatures, truth.Signatures[0]) {
 		return validation.Result{Action: validation.Reject}, err
-	} else if c.BlockID != truth.BlockID { // the rule does not compare it with that of the messages
+	} else if c.BlockID != truth.BlockID { // the rule does not compare it with the block in the messages
 		n.t.Errorf("a false block is certified in layer %d", d.Layer)
 	}
 	n.holdings.mu.Lock()

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// sample is the number of objects that are fetched before the others of a list. A false list fails with them. Those
-	// of a true list bring the PoET proofs that the others would lack too, and be validated twice for.
+	// sample is the number of objects that are fetched before the others of a list. A false list fails with them. The
+	// sample of a true list brings the PoET proofs that the others would lack too, and be validated twice for.
 	sample = 8
 	// A list is dropped when more than one in badShare of its objects, and more than a sample, are not available.
 	badShare = 8
@@ -52,8 +52,11 @@ func (c *claim) count(outcomes []contract.FetchOutcome) {
 	}
 }
 
+// dubious reports whether so many objects were not delivered that the rest of the list is not worth fetching.
 func (c *claim) dubious() bool {
-	return c.failed.Load()+c.refused.Load()/refusalsPerFailure > sample+c.good.Load()/badShare
+	bad := c.failed.Load() + c.refused.Load()/refusalsPerFailure
+	tolerated := sample + c.good.Load()/badShare
+	return bad > tolerated
 }
 
 func (c *claim) err() error {
@@ -63,7 +66,7 @@ func (c *claim) err() error {
 	return nil
 }
 
-// obtain fetches, in order, those of a peer's listed objects that the node lacks, until the claim is dubious. What is
+// obtain fetches, in order, the objects that a peer lists and the node lacks, until the claim is dubious. What is
 // not stored shows in the claim.
 func (s *Syncer) obtain(ctx context.Context, c *claim, hashes []wire.Hash32) error {
 	first := min(len(hashes), sample)
@@ -81,6 +84,7 @@ func (s *Syncer) obtain(ctx context.Context, c *claim, hashes []wire.Hash32) err
 	return errors.Join(parts.Wait(), context.Cause(ctx))
 }
 
+// obtainPart fetches the objects that are not stored yet, and counts all of them in the claim.
 func (s *Syncer) obtainPart(ctx context.Context, c *claim, hashes []wire.Hash32) error {
 	if c.dubious() {
 		return nil

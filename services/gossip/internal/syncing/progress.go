@@ -20,7 +20,8 @@ type lengths struct {
 func (s *Syncer) recordLength(publish wire.EpochID, from peer.ID, length int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if length == 0 || publish < s.listed.publish || s.state.ATXSynced() {
+	outdated := publish < s.listed.publish || s.state.ATXSynced()
+	if length == 0 || outdated {
 		return
 	}
 	if publish > s.listed.publish {

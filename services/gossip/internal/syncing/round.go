@@ -98,6 +98,8 @@ type report struct {
 	err    error
 }
 
+// result classifies a report for the quorum. stocked is set if the peer has listed something before, so that an empty
+// list means that its data ends here.
 func (r report) result(stocked bool) catchup.Result {
 	switch {
 	case errors.Is(r.err, errUnavailable):
@@ -126,43 +128,62 @@ type openRound struct {
 }
 
 // gather runs a round until enough peers have finished their tasks. The others go on until ctx ends, which therefore
-// is that of Run.
+// must be the context of Run.
 func (s *Syncer) gather(ctx context.Context, r round) error {
 	if len(r.peers) == 0 {
 		return errNoPeers
 	}
-	g := &openRound{
+	open := &openRound{
 		round: r, reports: make(chan report, len(r.peers)), over: make(chan struct{}), pending: make(map[peer.ID]bool),
 	}
-	defer close(g.over)
+	defer close(open.over)
 	for range r.width {
-		s.assign(ctx, g)
+		s.assign(ctx, open)
 	}
 	start := time.Now()
+	if err := s.awaitQuorum(ctx, open); err != nil {
+		return err
+	}
+	if !open.quorum.Holds() {
+		return errors.Join(open.failures...)
+	}
+	return open.awaitStragglers(ctx, min(time.Since(start)/graceShare, maxGrace))
+}
+
+// awaitQuorum collects reports until enough peers have finished, or none is pending. It asks one more peer for each
+// that fails, and one after spareDelay. It only fails if ctx ends.
+func (s *Syncer) awaitQuorum(ctx context.Context, open *openRound) error {
 	spare := time.After(spareDelay)
 	var limit <-chan time.Time
 	if s.nearClock() { // it must keep up with the layers, whatever its peers do
 		limit = time.After(s.cfg.Network.LayerDuration / 4)
 	}
-	for late := false; len(g.pending) > 0 && !g.quorum.Reached(len(g.pending)) && (!late || !g.quorum.Holds()); {
+	late := false
+	for len(open.pending) > 0 && !open.quorum.Reached(len(open.pending)) {
+		if late && open.quorum.Holds() { // the reports so far have to do
+			break
+		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-spare:
-			s.assign(ctx, g)
+			s.assign(ctx, open)
 		case <-limit:
 			late = true
-		case r := <-g.reports:
-			g.add(r)
+		case r := <-open.reports:
+			open.add(r)
 			if r.err != nil {
-				s.assign(ctx, g)
+				s.assign(ctx, open)
 			}
 		}
 	}
-	if !g.quorum.Holds() {
-		return errors.Join(g.failures...)
-	}
-	for grace := time.After(min(time.Since(start)/graceShare, maxGrace)); g.awaits(); {
+	return nil
+}
+
+// awaitStragglers gives the peers that have not reported yet some more time. It only fails if ctx ends.
+func (g *openRound) awaitStragglers(ctx context.Context, patience time.Duration) error {
+	grace := time.After(patience)
+	for g.awaits() {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -194,25 +215,25 @@ func (g *openRound) add(r report) {
 }
 
 // assign starts the task of the next peer when it is its turn, unless the round is over by then.
-func (s *Syncer) assign(ctx context.Context, g *openRound) {
-	if len(g.peers) == 0 {
+func (s *Syncer) assign(ctx context.Context, open *openRound) {
+	if len(open.peers) == 0 {
 		return
 	}
-	id := g.peers[0]
-	busy := g.turns.try(id)
-	g.peers = g.peers[1:]
-	g.pending[id] = busy == nil
+	id := open.peers[0]
+	busy := open.turns.try(id)
+	open.peers = open.peers[1:]
+	open.pending[id] = busy == nil
 	s.tasks.Spawn(func() {
-		for ; busy != nil; busy = g.turns.try(id) {
+		for ; busy != nil; busy = open.turns.try(id) {
 			select {
 			case <-busy:
-			case <-g.over:
+			case <-open.over:
 				return
 			}
 		}
-		r := s.perform(ctx, id, g.task)
-		g.turns.release(id)
-		g.reports <- r
+		r := s.perform(ctx, id, open.task)
+		open.turns.release(id)
+		open.reports <- r
 	})
 }
 

@@ -41,7 +41,10 @@ func (s *Syncer) process(ctx context.Context, p *catchup.Progress) error {
 		last = min(last, p.Current-min(p.Current, wire.LayerID(params.Tortoise.Zdist)+1))
 	}
 	var certified wire.LayerID
-	s.update(func() { certified, s.certified = s.certified, 0 })
+	s.update(func() {
+		certified = s.certified
+		s.certified = 0
+	})
 	if last <= p.Processed && certified == 0 {
 		return nil
 	}

@@ -42,7 +42,7 @@ type answer struct {
 // interrupt records that the node may have missed ATXs. The caller holds the lock.
 func (s *Syncer) interrupt() {
 	s.surveyed = false
-	s.gaps = s.gaps + 1
+	s.gaps++
 }
 
 // followGaps runs a survey after the start and after each interruption, until ctx ends. It begins when the node
@@ -51,8 +51,9 @@ func (s *Syncer) followGaps(ctx context.Context) {
 	for pause := time.Duration(0); actor.Sleep(ctx, pause) == nil; {
 		pause = s.tick()
 		status := s.Status()
-		if !status.Unlisted || !status.Listening || !status.ATXSynced || status.ClockDoubted ||
-			len(s.deps.Peers.Connected()) == 0 {
+		receivesGossip := status.Listening && status.ATXSynced && !status.ClockDoubted
+		due := status.Unlisted && receivesGossip
+		if !due || len(s.deps.Peers.Connected()) == 0 {
 			continue
 		}
 		if err := s.runSurvey(ctx); err != nil && ctx.Err() == nil {
@@ -64,7 +65,9 @@ func (s *Syncer) followGaps(ctx context.Context) {
 
 var errInterrupted = errors.New("the node has missed gossip meanwhile")
 
-func (s *Syncer) runSurvey(ctx context.Context) (err error) {
+// runSurvey lists the previous and the present epoch, and again if a new epoch has begun meanwhile. The node then
+// counts as surveyed, unless it has missed gossip since the survey began.
+func (s *Syncer) runSurvey(ctx context.Context) error {
 	var gaps int
 	s.update(func() { gaps = s.gaps })
 	intact := func() (ok bool) {
@@ -73,22 +76,25 @@ func (s *Syncer) runSurvey(ctx context.Context) (err error) {
 	}
 	v := &survey{Syncer: s, began: time.Now()}
 	present := s.presentEpoch()
-	err = v.run(ctx, max(present, 2)-1, present, intact)
+	if err := v.run(ctx, max(present, 2)-1, present, intact); err != nil {
+		return err
+	}
 	// Only once: where epochs are shorter than the patience, a peer that stalls would make each survey too late.
-	if next := s.presentEpoch(); err == nil && next > present {
-		err = v.run(ctx, max(present, 1), next, intact)
+	if next := s.presentEpoch(); next > present {
+		if err := v.run(ctx, max(present, 1), next, intact); err != nil {
+			return err
+		}
 	}
-	if err == nil {
-		s.update(func() { s.surveyed = gaps == s.gaps })
-		s.deps.Log.Info("present epoch listed", "peers", len(v.done), "unfinished", len(v.open),
-			telemetry.KeyTook, time.Since(v.began))
-	}
-	return err
+	s.update(func() { s.surveyed = gaps == s.gaps })
+	s.deps.Log.Info("present epoch listed", "peers", len(v.done), "unfinished", len(v.open),
+		telemetry.KeyTook, time.Since(v.began))
+	return nil
 }
 
 func (s *Syncer) presentEpoch() wire.EpochID { return s.cfg.Network.Epoch(s.current()) }
 
-// run lists the epochs from first to last.
+// run asks peers for the epochs from first to last, until waiting longer is useless. It fails as soon as intact reports
+// that the node has missed gossip.
 func (v *survey) run(ctx context.Context, first, last wire.EpochID, intact func() bool) error {
 	v.epochs = nil
 	v.heard = false
@@ -104,7 +110,8 @@ func (v *survey) run(ctx context.Context, first, last wire.EpochID, intact func(
 	}
 	tasks, ctx := actor.NewGroup(ctx)
 	defer tasks.Stop()
-	for answers := make(chan answer); intact(); {
+	answers := make(chan answer)
+	for intact() {
 		for _, id := range v.next() {
 			v.open[id] = true
 			// A peer that connects in time gets the whole patience. Later ones could renew it for ever.
@@ -144,7 +151,9 @@ func (v *survey) next() []peer.ID {
 // over reports whether waiting longer is useless. A peer that stalls looks like an honest one that is busy, so the
 // survey ends without it only after a time in which nothing has arrived, and the node itself was not the cause.
 func (v *survey) over() bool {
-	if overdue, _ := v.deps.Peers.Backlog(); v.fetched.Swap(false) || overdue > 0 || !v.heard {
+	overdue, _ := v.deps.Peers.Backlog()
+	working := v.fetched.Swap(false) || overdue > 0
+	if working || !v.heard {
 		v.advanced = time.Now()
 	}
 	layer := v.cfg.Network.LayerDuration
@@ -154,7 +163,7 @@ func (v *survey) over() bool {
 		return false
 	case len(v.open) == 0: // after a start, the first peers to connect must not be the only ones that count
 		return count(v.done) >= catchup.Required(catchup.Panel) || time.Since(v.began) >= layer/4
-	case count(v.done) >= catchup.Required(len(v.open)+count(v.done)):
+	case count(v.done) >= catchup.Required(len(v.open)+count(v.done)): // a quorum has finished
 		return idle >= layer/4
 	}
 	return idle >= max(2*layer, 3*peer.QueueTime)
@@ -185,7 +194,8 @@ func (v *survey) ask(ctx context.Context, from peer.ID, answers chan<- answer) {
 		case answers <- a:
 		case <-ctx.Done():
 		}
-		if a.err == nil || a.gone || errors.Is(a.err, peer.ErrUnsupported) {
+		hopeless := a.gone || errors.Is(a.err, peer.ErrUnsupported)
+		if a.err == nil || hopeless {
 			return
 		}
 		v.deps.Log.Debug("syncing from a peer failed", telemetry.KeyPeer, from, telemetry.KeyErr, a.err)
@@ -193,19 +203,25 @@ func (v *survey) ask(ctx context.Context, from peer.ID, answers chan<- answer) {
 	}
 }
 
+// attempt fetches the ATXs that a peer lists for the epochs of the survey.
 func (v *survey) attempt(ctx context.Context, from peer.ID) answer {
-	c := &claim{from: from, kind: wire.HintATX, fetched: &v.fetched}
-	some := false
-	short := false
-	for epochs := v.epochs; len(epochs) > 0 && !c.dubious(); {
-		lists, err := v.obtainATXs(ctx, c, epochs)
+	claimed := &claim{from: from, kind: wire.HintATX, fetched: &v.fetched}
+	listsAny := false
+	listsTooFew := false
+	for epochs := v.epochs; len(epochs) > 0 && !claimed.dubious(); {
+		lists, err := v.obtainATXs(ctx, claimed, epochs)
 		if err != nil {
 			return answer{from: from, err: err}
 		}
-		for _, l := range lists {
-			some, short = some || !l.empty(), short || len(l.known) > 0 && !l.whole()
+		for _, list := range lists {
+			if !list.empty() {
+				listsAny = true
+			}
+			if len(list.known) > 0 && !list.whole() {
+				listsTooFew = true
+			}
 		}
 		epochs = epochs[len(lists):]
 	}
-	return answer{from: from, whole: some && !short, nearly: !c.dubious(), err: c.err()}
+	return answer{from: from, whole: listsAny && !listsTooFew, nearly: !claimed.dubious(), err: claimed.err()}
 }

@@ -114,7 +114,8 @@ type Syncer struct {
 
 // New returns a Syncer. It does no I/O.
 func New(cfg Config, deps Deps) *Syncer {
-	params, genesis := &cfg.Network, cfg.Network.EffectiveGenesis()
+	params := &cfg.Network
+	genesis := cfg.Network.EffectiveGenesis()
 	return &Syncer{
 		cfg: cfg, deps: deps, sources: make(map[wire.EpochID]sources), forks: catchup.NewForkFinder(genesis),
 		disk:      quota.New[peer.ID](listDisk),
@@ -139,10 +140,15 @@ func (s *Syncer) status() contract.GossipReply {
 	c := s.deps.Clock()
 	founder := c.Alone && s.current() <= s.cfg.Network.EffectiveGenesis()
 	offset := cmp.Or(c.Offset, s.future)
+	clockTrusted := offset == 0 && (!c.Doubted || founder)
 	return contract.GossipReply{
-		Synced:    s.state.Sync() == catchup.Synced && offset == 0 && (!c.Doubted || founder),
-		Listening: s.state.Listens() && offset == 0, ATXSynced: s.state.ATXSynced(), Unlisted: !s.surveyed,
-		ClockDoubted: c.Doubted, ClockOffset: offset, ClockTolerance: c.Tolerance,
+		Synced:         s.state.Sync() == catchup.Synced && clockTrusted,
+		Listening:      s.state.Listens() && offset == 0,
+		ATXSynced:      s.state.ATXSynced(),
+		Unlisted:       !s.surveyed,
+		ClockDoubted:   c.Doubted,
+		ClockOffset:    offset,
+		ClockTolerance: c.Tolerance,
 	}
 }
 
@@ -169,8 +175,10 @@ func (s *Syncer) Run(ctx context.Context) error {
 	defer s.tasks.Stop()
 	s.tasks.Spawn(func() { s.watch(ctx) })
 	s.tasks.Spawn(func() { s.followGaps(ctx) })
-	for following := false; ; {
-		pause, err := s.cfg.Interval, s.sync(ctx)
+	following := false // the periodic lists start after the first run that succeeds
+	for {
+		err := s.sync(ctx)
+		pause := s.cfg.Interval
 		switch {
 		case ctx.Err() != nil:
 			return nil
@@ -199,29 +207,32 @@ func (s *Syncer) tick() time.Duration {
 	return actor.OnBeat(time.Now(), min(s.cfg.Network.LayerDuration/15, time.Second))
 }
 
-// watch ends the node's participation when it falls behind or has had no peers for a layer, also while a run waits.
+// watch ends the node's participation when it falls behind or has had no peers for a layer, also while a run waits. It
+// demands a new survey whenever the node may have missed ATXs.
 func (s *Syncer) watch(ctx context.Context) {
-	layer, accompanied := s.cfg.Network.LayerDuration, s.deps.Now()
-	_, noticed := s.deps.Peers.Backlog()
+	lastWithPeers := s.deps.Now()
+	_, missedBefore := s.deps.Peers.Backlog()
 	for actor.Sleep(ctx, s.tick()) == nil {
 		now := s.deps.Now()
 		current := s.current()
 		_, missed := s.deps.Peers.Backlog()
-		alone, doubted := len(s.deps.Peers.Connected()) == 0, s.deps.Clock().Doubted
+		alone := len(s.deps.Peers.Connected()) == 0
+		doubted := s.deps.Clock().Doubted
+		mayMissATXs := alone || doubted || missed > missedBefore
 		if !alone {
-			accompanied = now
+			lastWithPeers = now
 		}
 		s.update(func() {
 			if s.cfg.Network.Epoch(current) == 0 { // it has no ATXs
 				s.surveyed = true
-			} else if alone || doubted || missed > noticed {
+			} else if mayMissATXs {
 				s.interrupt()
 			}
-			noticed = missed
+			missedBefore = missed
 			if s.complete > 0 {
 				s.state.BeforeRun(catchup.Progress{Current: current, LastSynced: s.complete})
 			}
-			if now.Sub(accompanied) >= layer {
+			if now.Sub(lastWithPeers) >= s.cfg.Network.LayerDuration {
 				s.state.Isolate(current)
 			}
 		})
@@ -276,7 +287,8 @@ func (s *Syncer) progress(ctx context.Context) (p catchup.Progress, _ error) {
 	return p, err
 }
 
-// rewind forgets the progress if it lies in the future, or if that of consensus does. The caller holds the lock.
+// rewind forgets the syncer's progress if the syncer or consensus has come to a layer of the future. The caller holds
+// the lock.
 func (s *Syncer) rewind(p catchup.Progress) {
 	last := max(p.Current, s.cfg.Network.EffectiveGenesis())
 	s.future = time.Duration(max(p.Processed, last)-last) * s.cfg.Network.LayerDuration
@@ -290,7 +302,7 @@ func (s *Syncer) rewind(p catchup.Progress) {
 // update changes what the lock guards, and reports a change of the state.
 func (s *Syncer) update(change func()) {
 	changed := false
-	defer func() {
+	defer func() { // runs after the lock is released
 		if changed {
 			s.deps.Changed()
 		}

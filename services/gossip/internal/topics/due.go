@@ -26,6 +26,7 @@ func Due(n *network.Params, topic contract.GossipTopic, body []byte) (at time.Ti
 	case contract.TopicBeaconProposal, contract.TopicBeaconFirstVotes, contract.TopicBeaconFollowVotes,
 		contract.TopicWeakCoin:
 		return beaconDue(n, topic, body), ""
+	default: // the other messages can come at any time
 	}
 	return time.Time{}, ""
 }
@@ -46,7 +47,7 @@ func hareDue(n *network.Params, params network.HareParams, body []byte) (time.Ti
 	return n.Clock().Start(layer).Add(hare.Params{HareParams: params}.RoundStart(at)), hareRounds[at.Round]
 }
 
-// beaconDue follows the phases of spec 05 §12.
+// beaconDue returns the start of the phase to which a message of the beacon protocol belongs (spec 05 §12).
 func beaconDue(n *network.Params, topic contract.GossipTopic, body []byte) time.Time {
 	var epoch wire.EpochID
 	var round uint32
@@ -58,7 +59,8 @@ func beaconDue(n *network.Params, topic contract.GossipTopic, body []byte) time.
 	}); err != nil {
 		return time.Time{}
 	}
-	b, start := &n.Beacon, n.Clock().Start(n.FirstLayer(epoch))
+	b := &n.Beacon
+	start := n.Clock().Start(n.FirstLayer(epoch))
 	votes := start.Add(b.ProposalDuration + b.FirstVotingRoundDuration +
 		(time.Duration(round)-1)*(b.VotingRoundDuration+b.WeakCoinRoundDuration))
 	switch topic {
@@ -68,6 +70,7 @@ func beaconDue(n *network.Params, topic contract.GossipTopic, body []byte) time.
 		return votes
 	case contract.TopicWeakCoin:
 		return votes.Add(b.VotingRoundDuration)
+	default:
+		return start
 	}
-	return start
 }
