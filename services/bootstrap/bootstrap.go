@@ -91,6 +91,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 // KeyName is the name of the server's key among the keys of a network.
 const KeyName = "bootstrap.key"
 
+// key loads the private key for the public key that the URL names; nil if it names none.
 func (c *Config) key() (ed25519.PrivateKey, error) {
 	public, err := bootstrap.KeyOf(c.URL)
 	if public == nil {

@@ -19,8 +19,9 @@ const CheckpointName = "checkpoint.json"
 // requestBytes is what a request counts for the bandwidth of its address, including a short response.
 const requestBytes = 8 << 10
 
-// serve ignores the directories of a path, so that a proxy need not remove them. A response with an error has no
-// body, because nodes read any body as a document (spec 08 §12.1).
+// serve sends a document or the checkpoint, within the bandwidth of the client's address. It ignores the directories of
+// a path, so that a proxy need not remove them. A response with an error has no body, because nodes read any body as a
+// document (spec 08 §12.1).
 func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
 	from := connlimit.Client(r)
 	if s.requests.Wait(r.Context(), from, requestBytes) != nil {
@@ -70,7 +71,8 @@ func (s *Service) serveDocument(w *response, r *http.Request, d db.Document) {
 	}
 	// After an error the body is shorter than its length, so that the connection is closed and the node retries.
 	err := document.Write(w, db.ActiveSet(r.Context(), s.deps.DB, d))
-	if err != nil && w.failed == nil && r.Context().Err() == nil {
+	clientLeft := w.failed != nil || r.Context().Err() != nil
+	if err != nil && !clientLeft {
 		w.status = http.StatusInternalServerError
 	}
 }

@@ -38,7 +38,8 @@ var kinds = []bootstrap.Suffix{bootstrap.BeaconOnly, bootstrap.ActiveSetOnly}
 
 // runPublisher polls twice as often as nodes do (spec 08 §12.1).
 func (s *Service) runPublisher(ctx context.Context) {
-	for last := ""; ; {
+	last := "" // an error that repeats is logged once
+	for {
 		err := s.poll(ctx)
 		if text := fmt.Sprint(err); text != last && ctx.Err() == nil {
 			last = text
@@ -64,7 +65,8 @@ func (s *Service) refresh(ctx context.Context) error {
 // poll publishes the documents that are due and needed, and deletes those that no node requests: old ones,
 // and those that a wrong clock had published too early.
 func (s *Service) poll(ctx context.Context) error {
-	t, now := timetable{&s.cfg.Network}, s.deps.Now()
+	t := timetable{&s.cfg.Network}
+	now := s.deps.Now()
 	current := t.Epoch(t.Clock().LayerAt(now))
 	errs := []error{s.refresh(ctx)}
 	_ = s.synced(ctx) // while gossip is unavailable, its last status still applies to the clock
@@ -82,12 +84,23 @@ func (s *Service) poll(ctx context.Context) error {
 		}
 		s.metrics.overdue.WithLabelValues(labels[kind]).Set(overdue.Seconds())
 	}
+	errs = append(errs, s.deleteUnrequested(ctx, current))
+	return errors.Join(errs...)
+}
+
+// deleteUnrequested deletes the documents about epochs that are far from the current one, unless the clock is doubted.
+func (s *Service) deleteUnrequested(ctx context.Context, current wire.EpochID) error {
+	if s.gossip.Status().ClockDoubted {
+		return nil
+	}
+	first := max(current, 1) - 1
+	last := current + 2
 	for _, d := range *s.documents.Load() {
-		if (d.Epoch+1 < current || d.Epoch > current+2) && !s.gossip.Status().ClockDoubted {
-			return errors.Join(append(errs, db.DeleteOutside(ctx, s.deps.DB, max(current, 1)-1, current+2))...)
+		if d.Epoch < first || d.Epoch > last {
+			return db.DeleteOutside(ctx, s.deps.DB, first, last)
 		}
 	}
-	return errors.Join(errs...)
+	return nil
 }
 
 // publish publishes a document if it is needed. It fails if the node cannot decide that.
@@ -96,7 +109,8 @@ func (s *Service) publish(ctx context.Context, d db.Document, now time.Time) (er
 	var needed, planned bool
 	if d.Kind == bootstrap.BeaconOnly {
 		d.Beacon, err = s.beacon(ctx, d.Epoch, now)
-		needed, planned = d.Beacon != wire.Beacon{}, !t.hasProtocol(d.Epoch)
+		needed = d.Beacon != wire.Beacon{}
+		planned = !t.hasProtocol(d.Epoch)
 	} else {
 		needed, err = s.needsActiveSet(ctx, d.Epoch)
 		planned = d.Epoch == t.first()
@@ -112,7 +126,10 @@ func (s *Service) publish(ctx context.Context, d db.Document, now time.Time) (er
 		return err
 	}
 	if added {
-		reason := map[bool]string{true: reasonPlanned, false: reasonFallback}[planned]
+		reason := reasonFallback
+		if planned {
+			reason = reasonPlanned
+		}
 		s.metrics.published.WithLabelValues(labels[d.Kind], reason).Inc()
 		s.deps.Log.Info("bootstrap document published", telemetry.KeyEpoch, d.Epoch, "document", labels[d.Kind],
 			"reason", reason)
@@ -120,7 +137,8 @@ func (s *Service) publish(ctx context.Context, d db.Document, now time.Time) (er
 	return s.refresh(ctx)
 }
 
-// beacon returns the beacon to publish for an epoch; zero if the nodes have their own.
+// beacon returns the beacon to publish for an epoch; zero if the nodes have their own. It draws a random beacon only
+// once it is sure that the network has none.
 func (s *Service) beacon(ctx context.Context, epoch wire.EpochID, now time.Time) (none wire.Beacon, _ error) {
 	t := timetable{&s.cfg.Network}
 	known, err := consensus.Beacon(ctx, s.deps.DB, epoch)
@@ -134,18 +152,18 @@ func (s *Service) beacon(ctx context.Context, epoch wire.EpochID, now time.Time)
 		return known, nil
 	}
 	voting := max(t.FirstLayer(epoch), t.EffectiveGenesis()+1)
-	since := now.Sub(t.Clock().Start(voting))
-	if since >= 0 || t.hasProtocol(epoch) {
+	sinceVoting := now.Sub(t.Clock().Start(voting))
+	if sinceVoting >= 0 || t.hasProtocol(epoch) {
 		if err := s.synced(ctx); err != nil {
 			return none, err
 		}
 	}
-	if since >= 0 {
+	if sinceVoting >= 0 {
 		voted, err := consensus.HasBallots(ctx, s.deps.DB, voting, t.Clock().LayerAt(now))
 		if err != nil {
 			return none, err
 		}
-		if since < t.patience(voted) {
+		if sinceVoting < t.patience(voted) {
 			return none, errTooEarly
 		}
 	}

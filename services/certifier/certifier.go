@@ -90,26 +90,33 @@ func refuse(status int, format string, args ...any) error {
 	return &refusal{status, fmt.Errorf(format, args...)}
 }
 
+// serve replies with a certificate, or with the reason for refusing it.
 func (c *Certifier) serve(w http.ResponseWriter, r *http.Request) {
 	signed, err := c.certify(w, r)
-	status := http.StatusOK
 	if err != nil {
-		status = http.StatusInternalServerError
-		if known, ok := errors.AsType[*refusal](err); ok {
-			status = known.status
-		} else {
-			c.deps.Log.Error("certifying failed", "err", err)
-			err = errors.New("internal error")
-		}
-		http.Error(w, err.Error(), status)
-	} else {
-		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(struct {
-			Certificate []byte `json:"certificate"`
-			Signature   []byte `json:"signature"`
-			Key         []byte `json:"pub_key"`
-		}{signed.Data, signed.Signature, c.cfg.Key.Public().(ed25519.PublicKey)})
+		c.serveError(w, err)
+		return
 	}
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(struct {
+		Certificate []byte `json:"certificate"`
+		Signature   []byte `json:"signature"`
+		Key         []byte `json:"pub_key"`
+	}{signed.Data, signed.Signature, c.cfg.Key.Public().(ed25519.PublicKey)})
+	c.requests.WithLabelValues(strconv.Itoa(http.StatusOK)).Inc()
+}
+
+// serveError sends a refusal to the client. The text of any other error is only logged.
+func (c *Certifier) serveError(w http.ResponseWriter, err error) {
+	status := http.StatusInternalServerError
+	text := "internal error"
+	if refused, ok := errors.AsType[*refusal](err); ok {
+		status = refused.status
+		text = err.Error()
+	} else {
+		c.deps.Log.Error("certifying failed", "err", err)
+	}
+	http.Error(w, text, status)
 	c.requests.WithLabelValues(strconv.Itoa(status)).Inc()
 }
 
@@ -163,7 +170,8 @@ func (c *Certifier) parse(w http.ResponseWriter, r *http.Request) (*post.Task, e
 	return &post.Task{Proof: in.Proof, Statement: in.Metadata, Select: post.All()}, nil
 }
 
-// awaitTurn is for complete requests only, so that a client holds no place by sending slowly.
+// awaitTurn acquires a turn for a verification, and waits for it if the client's address has a place left. It is for
+// complete requests only, so that a client holds no place by sending slowly.
 func (c *Certifier) awaitTurn(r *http.Request) error {
 	select {
 	case c.turns <- struct{}{}:

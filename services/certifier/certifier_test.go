@@ -36,7 +36,7 @@ type proof struct {
 	MetadataJSON  string      `json:"metadata_json"`
 }
 
-// file is a configuration like that of the existing certifier.
+// file is a configuration in the format of the existing certifier.
 func (p *proof) file(seed []byte) string {
 	return strings.NewReplacer("KEY", base64.StdEncoding.EncodeToString(seed),
 		"DIFFICULTY", hex.EncodeToString(p.PowDifficulty)).Replace(`

@@ -19,7 +19,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// Settings are those of the configuration file (spec 02 §16).
+// Settings is the content of the configuration file (spec 02 §16).
 type Settings struct {
 	// Listen is the address of the server.
 	Listen string `mapstructure:"listen"`
@@ -120,7 +120,7 @@ func (s *Settings) Config() (Config, error) {
 	return c, nil
 }
 
-// Params returns those of the network whose proofs are verified.
+// Params returns the PoST parameters of the network whose proofs are verified.
 func (s *Settings) Params() (post.Params, error) {
 	difficulty, err := hex.DecodeString(s.Post.PowDifficulty)
 	if err != nil || len(difficulty) != 32 {
@@ -131,13 +131,14 @@ func (s *Settings) Params() (post.Params, error) {
 		K1: s.Post.K1, K2: s.Post.K2, PowDifficulty: [32]byte(difficulty),
 		Scrypt: post.Scrypt{N: s.Init.Scrypt.N, R: s.Init.Scrypt.R, P: s.Init.Scrypt.P},
 	}
-	if !p.Scrypt.Valid() || p.K1 == 0 || p.K2 == 0 || p.LabelsPerUnit == 0 || p.MaxNumUnits == 0 {
+	missing := p.K1 == 0 || p.K2 == 0 || p.LabelsPerUnit == 0 || p.MaxNumUnits == 0
+	if missing || !p.Scrypt.Valid() {
 		return post.Params{}, errors.New("post_cfg and init_cfg: a value is missing or invalid")
 	}
 	return p, nil
 }
 
-// units are those of durations besides Go's; longer ones first.
+// units are the units of durations that Go does not know; longer ones first.
 var units = []struct {
 	name   string
 	length time.Duration
@@ -149,7 +150,7 @@ var units = []struct {
 // duration parses such as "2w" or "1d 12h".
 func duration(text string) (sum time.Duration, err error) {
 	for part := range strings.FieldsSeq(text) {
-		d, err := one(part)
+		d, err := durationPart(part)
 		if err != nil {
 			return 0, err
 		}
@@ -161,7 +162,7 @@ func duration(text string) (sum time.Duration, err error) {
 	return sum, nil
 }
 
-func one(text string) (time.Duration, error) {
+func durationPart(text string) (time.Duration, error) {
 	for _, u := range units {
 		if number, ok := strings.CutSuffix(text, u.name); ok {
 			n, err := strconv.ParseUint(number, 10, 16)

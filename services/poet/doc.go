@@ -4,9 +4,12 @@
 //
 //	nodes ─► front end (any number) ─► Postgres ◄─ worker (one, by lease) ─► disk
 //
+// An identity registers a challenge, and so becomes a member of the open round. The statement is the Merkle root of a
+// closed round's members. The worker hashes leaves on it, one after another, and the proof shows how many.
+//
 // Invariants:
 //   - An acknowledged registration is in the statement of its round
 //     (services/poet/internal/db).
 //   - A round has one statement, which is written once, in a transaction.
-//   - The protocol is that of other PoET servers; nodes see no difference.
+//   - The protocol is the same as on other PoET servers; nodes see no difference.
 package poet

@@ -75,7 +75,7 @@ func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Ser
 
 func (s *Service) refresh(ctx context.Context, r *registry.Registry, proved *actor.Signal) error {
 	interval := refreshEvery
-	if s.cfg.ExclusiveID != "" { // there are none
+	if s.cfg.ExclusiveID != "" { // no other process makes proofs
 		interval = contract.RepairInterval(s.cfg.Network.LayerDuration)
 	}
 	for range proved.Every(ctx, interval) {
@@ -125,10 +125,12 @@ func (s *Service) handler(r *registry.Registry) http.Handler {
 	})
 }
 
-// writeBody gives each piece its own time, so that a large proof may take as long as it keeps arriving. A client
-// finds by the length that a body has ended early.
+// writeBody sends a response piece by piece. It gives each piece its own time, so that a large proof may take as long
+// as it keeps arriving. A client finds by the length that a body has ended early.
 func (s *Service) writeBody(ctx context.Context, w http.ResponseWriter, response registry.Response) {
-	for piece, sent := response.Body, int64(0); ; {
+	piece := response.Body
+	var sent int64
+	for {
 		if _, err := w.Write(piece); err != nil {
 			return // the client has disconnected
 		}

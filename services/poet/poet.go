@@ -120,7 +120,8 @@ func New(cfg Config, deps Deps) (*Service, error) {
 func storedLayer(round time.Duration) uint8 {
 	const leavesPerSecond, storedBytes = 100_000, 256 << 20
 	layer := uint8(1)
-	for layer < poet.DefaultStoredLayer && round.Seconds()*leavesPerSecond*32/float64(uint64(1)<<layer) > storedBytes {
+	leafBytes := round.Seconds() * leavesPerSecond * 32
+	for layer < poet.DefaultStoredLayer && leafBytes/float64(uint64(1)<<layer) > storedBytes {
 		layer++
 	}
 	return layer
@@ -130,7 +131,7 @@ func (s *Service) validate() error {
 	var problems []error
 	n := &s.cfg.Network
 	epoch := time.Duration(n.LayersPerEpoch) * n.LayerDuration
-	if epoch <= 0 || n.Poet.CycleGap < 0 || n.Poet.CycleGap >= epoch {
+	if n.Poet.CycleGap < 0 || n.Poet.CycleGap >= epoch {
 		problems = append(problems,
 			fmt.Errorf("network: the cycle gap must be shorter than an epoch, got an epoch of %s and a gap of %s",
 				epoch, n.Poet.CycleGap))
@@ -141,8 +142,7 @@ func (s *Service) validate() error {
 	if k := len(s.cfg.CertifierKey.Bytes()); k != 0 && k != ed25519.PublicKeySize {
 		problems = append(problems, fmt.Errorf("certifier key: got %d bytes, expected %d", k, ed25519.PublicKeySize))
 	}
-	if a, err := net.ResolveTCPAddr("tcp", s.cfg.ListenConfig); s.cfg.ListenConfig != "" &&
-		(err != nil || !a.IP.IsLoopback()) {
+	if s.cfg.ListenConfig != "" && !isLoopback(s.cfg.ListenConfig) {
 		problems = append(problems,
 			fmt.Errorf("configuration listener: %s has no authentication, so it must be a loopback address",
 				s.cfg.ListenConfig))
@@ -160,6 +160,11 @@ func (s *Service) validate() error {
 	return errors.Join(problems...)
 }
 
+func isLoopback(address string) bool {
+	resolved, err := net.ResolveTCPAddr("tcp", address)
+	return err == nil && resolved.IP.IsLoopback()
+}
+
 // trustedKeys reads the keys of accepted certifiers; nil if there are none.
 func (s *Service) trustedKeys() (*rest.TrustedKeys, error) {
 	if len(s.cfg.CertifierKey.Bytes()) == 0 && s.cfg.CertifierKeys == "" {
@@ -170,8 +175,11 @@ func (s *Service) trustedKeys() (*rest.TrustedKeys, error) {
 		return keys, nil
 	}
 	err := filepath.WalkDir(s.cfg.CertifierKeys, func(path string, d os.DirEntry, err error) error {
-		if err != nil || d.IsDir() || filepath.Ext(path) != ".key" {
+		if err != nil {
 			return err
+		}
+		if d.IsDir() || filepath.Ext(path) != ".key" {
+			return nil
 		}
 		raw, err := os.ReadFile(path)
 		if err != nil {
@@ -190,7 +198,7 @@ func (s *Service) trustedKeys() (*rest.TrustedKeys, error) {
 	return keys, nil
 }
 
-// Errors of reloading trusted keys; their texts are those of other PoET servers.
+// Errors of reloading trusted keys; other PoET servers use the same texts.
 var (
 	errNoCertificates = errors.New("certificate is not supported")
 	errNoKeysDir      = errors.New("trusted keys directory path is not set")
@@ -270,8 +278,8 @@ func (s *Service) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// claim returns the PoET's identity. It fails if the database belongs to another
-// calendar.
+// claim returns the PoET's identity. The first start stores a random one, and a key file overrides the stored key. It
+// fails if the database belongs to another calendar.
 func (s *Service) claim(ctx context.Context) (db.Server, error) {
 	_, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
@@ -289,6 +297,7 @@ func (s *Service) claim(ctx context.Context) (db.Server, error) {
 	return stored, err
 }
 
+// work starts the worker, which works on rounds whenever this replica holds the lease.
 func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Server, proved *actor.Signal) error {
 	if err := os.MkdirAll(s.cfg.Dir, 0o700); err != nil {
 		return fmt.Errorf("work directory: %w", err)

@@ -43,13 +43,17 @@ func Documents(ctx context.Context, q store.Querier) (map[string]Document, error
 // Insert stores a document with the ids of its active set, if it is one. It reports false if the document exists.
 func Insert(ctx context.Context, db *store.DB, d Document, set iter.Seq2[[]wire.ATXID, error]) (added bool, err error) {
 	err = store.InTx(ctx, db, func(tx pgx.Tx) error {
-		// Nodes retain what they have read, so a document must survive a fail-over.
+		// Nodes keep what they have read, so a document must survive a fail-over.
 		if err := store.RequireDurable(ctx, tx); err != nil {
 			return err
 		}
 		tag, err := tx.Exec(ctx, statement("insert_document"), d.Epoch, string(d.Kind), d.Beacon)
-		if added = tag.RowsAffected() > 0; err != nil || !added || d.Kind != bootstrap.ActiveSetOnly {
+		if err != nil {
 			return err
+		}
+		added = tag.RowsAffected() > 0
+		if !added || d.Kind != bootstrap.ActiveSetOnly {
+			return nil
 		}
 		return insertSetTx(ctx, tx, d.Epoch, set)
 	})
@@ -59,6 +63,7 @@ func Insert(ctx context.Context, db *store.DB, d Document, set iter.Seq2[[]wire.
 	return added, nil
 }
 
+// insertSetTx stores the ids of an active set in pieces, and then their number. An empty set is an error.
 func insertSetTx(ctx context.Context, tx pgx.Tx, epoch wire.EpochID, set iter.Seq2[[]wire.ATXID, error]) error {
 	size := 0
 	raw := make([]byte, 0, pieceIDs*idSize)

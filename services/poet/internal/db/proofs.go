@@ -5,12 +5,14 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
@@ -58,14 +60,7 @@ func SaveProof(ctx context.Context, db *store.DB, term lease.Leadership, round u
 			return err
 		})
 	}}
-	err := proof.Write(w, Challenges(ctx, db, round))
-	if err == nil {
-		err = w.flush(len(w.pending))
-	}
-	if err == nil {
-		err = w.save(statement("save_proof"), w.size, proof.Proof.Root, int64(proof.Proof.LeafCount))
-	}
-	if err != nil {
+	if err := w.writeProof(proof, Challenges(ctx, db, round)); err != nil {
 		return fmt.Errorf("save proof of round %d: %w", round, err)
 	}
 	return nil
@@ -78,9 +73,21 @@ type pieceWriter struct {
 	size    int64
 }
 
+// writeProof stores all pieces, and then the row that makes the proof visible.
+func (w *pieceWriter) writeProof(proof *rest.Proof, members iter.Seq2[poet.Node, error]) error {
+	if err := proof.Write(w, members); err != nil {
+		return err
+	}
+	if err := w.flush(len(w.pending)); err != nil {
+		return err
+	}
+	return w.save(statement("save_proof"), w.size, proof.Proof.Root, int64(proof.Proof.LeafCount))
+}
+
 // Write implements io.Writer.
 func (w *pieceWriter) Write(p []byte) (int, error) {
-	for w.pending = append(w.pending, p...); len(w.pending) > PieceSize; {
+	w.pending = append(w.pending, p...)
+	for len(w.pending) > PieceSize {
 		if err := w.flush(PieceSize); err != nil {
 			return 0, err
 		}
@@ -90,7 +97,8 @@ func (w *pieceWriter) Write(p []byte) (int, error) {
 
 func (w *pieceWriter) flush(n int) error {
 	err := w.save(statement("save_piece"), w.size, w.pending[:n])
-	w.size, w.pending = w.size+int64(n), slices.Delete(w.pending, 0, n)
+	w.size += int64(n)
+	w.pending = slices.Delete(w.pending, 0, n)
 	return err
 }
 

@@ -12,7 +12,7 @@ import (
 
 // Register stores registrations of an open round. accepted reports for each whether the
 // round has exactly this one: an identity that registered another challenge before
-// retains that. fresh counts the new ones. The error is ErrClosed for a closed round.
+// keeps that. fresh counts the new ones. The error is ErrClosed for a closed round.
 func Register(
 	ctx context.Context, db *store.DB, round uint32, list []poet.Registration,
 ) (accepted []bool, fresh int, err error) {

@@ -77,11 +77,11 @@ func Skip(ctx context.Context, db *store.DB, term lease.Leadership, round uint32
 func Challenges(ctx context.Context, db *store.DB, round uint32) iter.Seq2[poet.Node, error] {
 	const pageSize = 1 << 14
 	return func(yield func(poet.Node, error) bool) {
-		node := []byte{}
+		lastNode := []byte{} // each row sets it, so that the next page starts after the last row
 		for page := make([]poet.Node, pageSize); len(page) == pageSize; {
 			page = page[:0]
-			err := store.Query[poet.Node](ctx, db, statement("members"), round, node, pageSize).
-				Into(func(challenge *poet.Node) []any { return []any{&node, challenge} }).
+			err := store.Query[poet.Node](ctx, db, statement("members"), round, lastNode, pageSize).
+				Into(func(challenge *poet.Node) []any { return []any{&lastNode, challenge} }).
 				Each(func(challenge poet.Node) { page = append(page, challenge) })
 			if err != nil {
 				yield(poet.Node{}, fmt.Errorf("read registrations of round %d: %w", round, err))

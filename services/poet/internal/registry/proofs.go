@@ -39,7 +39,7 @@ func (r *Registry) proof(ctx context.Context, round uint32) (Response, error) {
 // maxPieces is the size of the cache. It holds a round of 4 million members.
 const maxPieces = 192
 
-// pieces caches those of the newest proofs, which all clients request at the same time. Proofs never change.
+// pieces caches the pieces of the newest proofs, which all clients request at the same time. Proofs never change.
 type pieces struct {
 	// reading is held while a piece is read. So each is read once, and registrations find a connection.
 	reading sync.Mutex
@@ -70,7 +70,7 @@ func (p *pieces) cached(round uint32, start int64) []byte {
 	return p.rounds[round][start]
 }
 
-// add makes room by dropping an older round, so that requests for old rounds displace nothing.
+// add caches a piece. It only makes room by dropping an older round, so that requests for old rounds displace nothing.
 func (p *pieces) add(round uint32, start int64, piece []byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

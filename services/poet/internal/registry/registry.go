@@ -96,6 +96,7 @@ func (r *Registry) more(first *entry) []*entry {
 	return batch
 }
 
+// write stores a batch of registrations for one round, and replies to each.
 func (r *Registry) write(ctx context.Context, batch []*entry) {
 	ctx, cancel := context.WithTimeout(ctx, writeLimit)
 	defer cancel()
@@ -242,7 +243,8 @@ func (r *Registry) Refresh(ctx context.Context) error {
 	return nil
 }
 
-// Handle returns the response to a request.
+// Handle returns the response to a request. A registration whose round has just closed is tried again for the next
+// round.
 func (r *Registry) Handle(ctx context.Context, request rest.Request) Response {
 	var failed error
 	if round, ok := request.ProofRound(); ok {

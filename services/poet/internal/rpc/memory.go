@@ -48,7 +48,7 @@ func (m Memory) acquire(ctx context.Context, n int64) (release func(), _ error) 
 	return func() { m.quota.Release(client, n) }, nil
 }
 
-// encode counts a proof until the garbage collector frees it: gRPC retains its bytes after the call has ended.
+// encode counts a proof until the garbage collector frees it: gRPC keeps its bytes after the call has ended.
 func (m Memory) encode(ctx context.Context, r any, _ *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
 	response, err := handle(ctx, r)
 	proof, ok := response.(*pb.ProofResponse)

@@ -51,6 +51,7 @@ func (s *Server) Submit(ctx context.Context, r *pb.SubmitRequest) (*pb.SubmitRes
 	return call(ctx, s, rest.Request{Method: http.MethodPost, Path: "/v1/submit", Body: body}, new(pb.SubmitResponse))
 }
 
+// call handles a request as over HTTP, and converts the response to a message or a status of gRPC.
 func call[M proto.Message](ctx context.Context, s *Server, r rest.Request, into M) (M, error) {
 	size, read := s.Handle(ctx, r)
 	if _, proof := any(into).(*pb.ProofResponse); proof { // registrations never fail for the memory of proofs

@@ -86,48 +86,76 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 		}
 	}(ctx)
 	rounds, ctx := actor.NewGroup(ctx)
-	var busy chan error
-	defer func() {
-		rounds.Stop()
-		if busy == nil {
-			return
-		}
-		if err := <-busy; err != nil && !errors.Is(err, context.Canceled) {
-			w.log.Warn("work on round interrupted", "err", err)
-		}
-	}()
-	for opened, idle := int64(-1), false; ; {
+	state := &agenda{term: term, rounds: rounds, opened: -1}
+	defer w.stopWork(state)
+	for {
 		now := w.now()
 		open := w.cfg.Schedule.OpenRound(now)
-		paused := w.cfg.Paused()
-		if !paused && opened != int64(open) {
-			if err := db.Advance(ctx, w.db, term, open); err != nil {
+		if !w.cfg.Paused() {
+			if err := w.followCalendar(ctx, state, open, now); err != nil {
 				return err
-			}
-			opened = int64(open)
-			idle = false
-			w.log.Info("round opened", "round", open)
-		}
-		if !paused && busy == nil && !idle { // work appears only when a round closes
-			next, err := w.next(ctx, term, now)
-			if err != nil {
-				return err
-			}
-			w.unproved.Store(next)
-			if idle = next == nil; !idle {
-				busy = w.start(ctx, rounds, term, *next)
 			}
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-time.After(min(w.cfg.Schedule.RoundStart(open).Sub(w.now()), time.Second)):
-		case err := <-busy:
-			busy = nil
+		case err := <-state.working:
+			state.working = nil
 			if err != nil {
 				return err
 			}
 		}
+	}
+}
+
+// agenda is what a worker is doing in one term.
+type agenda struct {
+	term   lease.Leadership
+	rounds *actor.Group
+	// opened is the round that was opened last; -1 before the first.
+	opened int64
+	// working receives the result of the round in progress; nil if there is none.
+	working chan error
+	// idle is set if no closed round needs work. That changes only when the next round closes.
+	idle bool
+}
+
+// followCalendar opens the round whose time has come, which closes the earlier ones. It then starts to work on the next
+// closed round, unless one is in progress.
+func (w *Worker) followCalendar(ctx context.Context, state *agenda, open uint32, now time.Time) error {
+	if state.opened != int64(open) {
+		if err := db.Advance(ctx, w.db, state.term, open); err != nil {
+			return err
+		}
+		state.opened = int64(open)
+		state.idle = false
+		w.log.Info("round opened", "round", open)
+	}
+	if state.working != nil || state.idle {
+		return nil
+	}
+	next, err := w.next(ctx, state.term, now)
+	if err != nil {
+		return err
+	}
+	w.unproved.Store(next)
+	if next == nil {
+		state.idle = true
+		return nil
+	}
+	state.working = w.start(ctx, state.rounds, state.term, *next)
+	return nil
+}
+
+// stopWork interrupts the round in progress, and waits for it.
+func (w *Worker) stopWork(state *agenda) {
+	state.rounds.Stop()
+	if state.working == nil {
+		return
+	}
+	if err := <-state.working; err != nil && !errors.Is(err, context.Canceled) {
+		w.log.Warn("work on round interrupted", "err", err)
 	}
 }
 
@@ -142,7 +170,8 @@ func (w *Worker) next(ctx context.Context, term lease.Leadership, now time.Time)
 			break // a wrong clock has closed it, and its work would block all rounds until then
 		}
 		_, err := os.Stat(w.dir(number))
-		if err == nil || now.Before(w.cfg.Schedule.RoundEnd(number)) {
+		begun := err == nil
+		if begun || now.Before(w.cfg.Schedule.RoundEnd(number)) {
 			return &number, nil
 		}
 		w.log.Warn("round skipped: it ended before its work began", "round", number)
@@ -231,6 +260,7 @@ func checkpointEvery(round time.Duration) uint64 {
 	return min(max(uint64(round.Seconds()*leavesPerSecond/parts), 1<<14), 1<<20)
 }
 
+// publish computes and stores the proof of a finished round, and then deletes the round's files.
 func (w *Worker) publish(ctx context.Context, term lease.Leadership, number uint32, round *roundstore.Round) error {
 	proof, err := round.Prove(ctx, provers)
 	if err != nil {
