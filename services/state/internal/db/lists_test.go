@@ -234,6 +234,11 @@ func (h *history) transactions() {
 			all = append(all, row{-1, id})
 		}
 	}
+	if rapid.Bool().Draw(h.t, "by their ids") {
+		for _, r := range all {
+			f.IDs = append(f.IDs, r.id[:])
+		}
+	}
 	slices.SortFunc(all, func(a, b row) int {
 		layers := cmp.Compare(a.layer, b.layer)
 		if descending {
