@@ -17,11 +17,6 @@ import (
 // errUrgentWork ends a rehearsal, which would delay that work and measure it.
 var errUrgentWork = errors.New("a proof needs the machine")
 
-// urgent reports whether the worker has a proof, or a part of another worker's.
-func (r *running) urgent() bool {
-	return r.has(func(j *job) bool { return j.task.Kind == contract.PostProve || j.task.Kind == contract.K2Pow })
-}
-
 // rehearse measures a disk and the cores. It does not fail: probes and samples report the faults of a disk.
 func (s *Service) rehearse(ctx context.Context, j *job) *contract.ProofCost {
 	watcher, ctx := actor.NewGroup(ctx)
