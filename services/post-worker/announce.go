@@ -21,10 +21,11 @@ type watcher struct {
 	disk *disk
 	log  *slog.Logger
 	scan *scan
-	// scannedAt is when the scan ended. took is the shorter of the last two scans: one that compares new labels with
-	// their metadata takes long only once.
-	scannedAt  time.Time
-	took, last time.Duration
+	// scannedAt is when the scan ended.
+	scannedAt time.Time
+	// scanCost is the duration of the shorter of the last two scans: a scan that compares new labels with their
+	// metadata takes long only once.
+	scanCost, lastScanTook time.Duration
 	// announced is what the queue has received; due is when it is repeated.
 	announced contract.AnnounceRequest
 	due       time.Time
@@ -36,17 +37,19 @@ type watcher struct {
 // watch scans a disk and announces it until ctx ends: disks are mounted, unmounted and repaired while the worker runs.
 func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 	w := &watcher{Service: s, disk: d, log: s.deps.Log.With("dir", d.Path)}
-	for failures, pause := 0, time.Duration(0); ; {
-		requests := w.await(ctx, time.After(pause))
-		offered := d.offered()
-		err := w.update(ctx, len(requests) > 0)
+	failures := 0
+	var pause time.Duration
+	for {
+		scanRequests := w.await(ctx, time.After(pause))
+		secretBefore := d.offeredSecret()
+		err := w.update(ctx, len(scanRequests) > 0)
 		if ctx.Err() != nil {
 			return
 		}
-		for _, done := range requests {
+		for _, done := range scanRequests {
 			close(done)
 		}
-		if d.offered() != offered {
+		if d.offeredSecret() != secretBefore { // the queue may have tasks for the disk that is now there
 			for _, l := range lanes {
 				l.notify()
 			}
@@ -92,29 +95,18 @@ func scanPause(interval, took time.Duration, proving bool) time.Duration {
 
 // update scans the disk if that is due or requested, and announces what has changed.
 func (w *watcher) update(ctx context.Context, requested bool) error {
-	pause := scanPause(w.cfg.Scan, w.took, w.running.proving(w.disk))
-	if w.announced.Status.Error != "" { // it is used again as soon as possible
-		pause = 20 * w.took
-	}
-	fresh := requested || w.scan == nil || time.Since(w.scannedAt) >= pause
-	if fresh {
+	mustScan := requested || w.isScanDue()
+	if mustScan {
 		w.rescan(ctx)
 	}
 	if requested {
-		w.due = time.Time{}
+		w.due = time.Time{} // announce even if nothing has changed
 	}
-	reply, err := w.announce(ctx, fresh)
-	if err == nil && reply != nil && w.isNew(reply) {
-		createErr := w.disk.call(ctx, func() error { return createSecret(w.disk.Path) })
-		if createErr != nil && w.disk.unwritable == nil {
-			w.log.Error("new disk cannot be written", "err", createErr)
-		}
-		w.disk.unwritable = createErr
-		w.rescan(ctx)
-		w.due = time.Time{} // the reply is needed also if nothing has changed
-		reply, err = w.announce(ctx, true)
+	reply, err := w.announce(ctx, mustScan)
+	if reply != nil && w.isNewDisk(reply) {
+		reply, err = w.setUpNewDisk(ctx)
 	}
-	if err == nil && reply != nil {
+	if reply != nil {
 		w.accept(ctx, reply)
 	}
 	if err == nil || errors.Is(err, bus.BadRequest) { // a disk that is refused must not block the others
@@ -123,42 +115,73 @@ func (w *watcher) update(ctx context.Context, requested bool) error {
 	return err
 }
 
+func (w *watcher) isScanDue() bool {
+	pause := scanPause(w.cfg.Scan, w.scanCost, w.running.proving(w.disk))
+	if w.announced.Status.Error != "" { // an unavailable disk should be used again as soon as possible
+		pause = 20 * w.scanCost
+	}
+	return w.scan == nil || time.Since(w.scannedAt) >= pause
+}
+
+// setUpNewDisk writes a secret to the disk, and scans and announces it again.
+func (w *watcher) setUpNewDisk(ctx context.Context) (*contract.AnnounceReply, error) {
+	err := w.disk.call(ctx, func() error { return createSecret(w.disk.Path) })
+	if err != nil && w.disk.unwritable == nil {
+		w.log.Error("new disk cannot be written", "err", err)
+	}
+	w.disk.unwritable = err
+	w.rescan(ctx)
+	w.due = time.Time{} // the reply is needed even if nothing has changed
+	return w.announce(ctx, true)
+}
+
 func (w *watcher) rescan(ctx context.Context) {
 	began := time.Now()
 	w.scan = w.disk.scan(ctx)
 	w.scannedAt = time.Now()
 	took := w.scannedAt.Sub(began)
-	w.took, w.last = min(took, w.last), took
+	w.scanCost = min(took, w.lastScanTook)
+	w.lastScanTook = took
 }
 
-// isNew reports whether a directory without a secret is a new disk, and not the mount point of one that is missing.
-func (w *watcher) isNew(reply *contract.AnnounceReply) bool {
-	return w.scan.blank && (len(w.announced.Data) > 0 || reply.Lost == 0 && (w.disk.Create || !w.mounted))
+// isNewDisk reports whether a directory without a secret is a new disk, and not the mount point of a missing disk.
+func (w *watcher) isNewDisk(reply *contract.AnnounceReply) bool {
+	switch {
+	case !w.scan.blank:
+		return false
+	case len(w.announced.Data) > 0:
+		return true
+	case reply.Lost > 0: // the queue misses data that was here
+		return false
+	}
+	return w.disk.Create || !w.mounted
 }
 
-// announce sends the last scan, unless the queue knows it: then the reply is nil.
-func (w *watcher) announce(ctx context.Context, fresh bool) (*contract.AnnounceReply, error) {
+// announce sends the last scan to the queue. If there is nothing new to send, the reply is nil.
+func (w *watcher) announce(ctx context.Context, justScanned bool) (*contract.AnnounceReply, error) {
 	if ctx.Err() != nil { // the scan is not complete
 		return nil, context.Cause(ctx)
 	}
 	w.disk.announcing.Lock()
 	defer w.disk.announcing.Unlock()
-	r := w.disk.request(w.scan)
-	r.Worker = w.worker
-	if !fresh && len(r.Pending) > 0 || time.Now().Before(w.due) && similar(r, w.announced) {
+	request := w.disk.request(w.scan)
+	request.Worker = w.worker
+	scanIsOutdated := !justScanned && len(request.Pending) > 0 // a task has changed data since the scan
+	queueKnowsIt := time.Now().Before(w.due) && similar(request, w.announced)
+	if scanIsOutdated || queueKnowsIt {
 		return nil, nil
 	}
 	w.due = time.Time{}
-	reply, err := bus.Request(ctx, w.deps.Bus, contract.AnnouncePostData(), r)
+	reply, err := bus.Request(ctx, w.deps.Bus, contract.AnnouncePostData(), request)
 	if err != nil {
 		return nil, err
 	}
 	if !reply.Repeat {
 		w.due = time.Now().Add(announceInterval)
 	}
-	w.count(&w.announced, -1)
-	w.count(&r, 1)
-	w.announced = r
+	w.addToMetrics(&w.announced, -1)
+	w.addToMetrics(&request, 1)
+	w.announced = request
 	return &reply, nil
 }
 
@@ -173,7 +196,7 @@ func similar(a, b contract.AnnounceRequest) bool {
 	return reflect.DeepEqual(a, b)
 }
 
-func (w *watcher) count(r *contract.AnnounceRequest, sign float64) {
+func (w *watcher) addToMetrics(r *contract.AnnounceRequest, sign float64) {
 	for i := range r.Data {
 		state := "partial"
 		if r.Data[i].Complete {
@@ -185,20 +208,21 @@ func (w *watcher) count(r *contract.AnnounceRequest, sign float64) {
 
 // accept offers the announced disk for tasks, and logs what is new about it.
 func (w *watcher) accept(ctx context.Context, reply *contract.AnnounceReply) {
-	r := &w.announced
+	announced := &w.announced
 	d := w.disk
-	if r.Disk != "" && r.Status.Error == "" && r.Disk != d.offered() {
+	available := announced.Disk != "" && announced.Status.Error == ""
+	if available && announced.Disk != d.offeredSecret() {
 		if err := d.rememberMount(ctx); err != nil {
 			w.log.Warn("storing the mount point of the disk failed", "err", err)
 		}
 	}
 	d.mu.Lock()
-	d.secret = r.Disk
-	if r.Status.Error != "" {
+	d.secret = announced.Disk
+	if announced.Status.Error != "" {
 		d.secret = ""
 	}
 	d.mu.Unlock()
-	w.mounted = w.mounted || r.Disk != ""
+	w.mounted = w.mounted || announced.Disk != ""
 	w.logChanges(reply)
 }
 
@@ -215,35 +239,36 @@ func (w *watcher) logChanges(reply *contract.AnnounceReply) {
 	r := &w.announced
 	before := w.logged
 	w.logged = make(map[string]bool)
-	once := func(key string) bool {
+	isNew := func(key string) bool {
 		w.logged[key] = true
 		return !before[key]
 	}
-	switch s := &r.Status; {
-	case s.Error != "":
-		if once(s.Error) {
-			w.log.Error("disk is not available", "identities", max(len(r.Damaged), int(reply.Lost)), "err", s.Error)
+	if failure := r.Status.Error; failure != "" {
+		if isNew(failure) {
+			w.log.Error("disk is not available", "identities", max(len(r.Damaged), int(reply.Lost)), "err", failure)
 		}
 		return
-	case once(r.Disk):
-		w.log.Info("disk is available", "disk", contract.DiskName(r.Disk), "identities", len(r.Data),
-			"read_only", s.ReadOnly)
 	}
-	if text := r.Status.Warning; text != "" && once(text) {
+	if isNew(r.Disk) {
+		w.log.Info("disk is available", "disk", contract.DiskName(r.Disk), "identities", len(r.Data),
+			"read_only", r.Status.ReadOnly)
+	}
+	if text := r.Status.Warning; text != "" && isNew(text) {
 		w.log.Warn("search for PoST data is incomplete", "err", text)
 	}
-	for _, d := range r.Damaged {
+	for _, damaged := range r.Damaged {
 		switch {
-		case w.running.has(func(j *job) bool { return j.task.Node == d.Node }), !once(d.Reason):
-		case slices.ContainsFunc(r.Data, func(data contract.PostData) bool { return data.Node == d.Node }):
+		case w.running.has(func(j *job) bool { return j.task.Node == damaged.Node }): // a task may be changing the data
+		case !isNew(damaged.Reason):
+		case slices.ContainsFunc(r.Data, func(d contract.PostData) bool { return d.Node == damaged.Node }):
 			// An initialization resumes. Only the queue knows whether the data was complete before, and logs that.
-			w.log.Info("PoST data is incomplete", "smesher", d.Node, "reason", d.Reason)
+			w.log.Info("PoST data is incomplete", "smesher", damaged.Node, "reason", damaged.Reason)
 		default:
-			w.log.Warn("PoST data cannot be used", "smesher", d.Node, "err", d.Reason)
+			w.log.Warn("PoST data cannot be used", "smesher", damaged.Node, "err", damaged.Reason)
 		}
 	}
 	for _, id := range reply.Elsewhere {
-		if once(id.String()) {
+		if isNew(id.String()) {
 			w.log.Warn("PoST data not used: another disk has the identity's data", "smesher", id)
 		}
 	}

@@ -86,7 +86,7 @@ func TestAttack_TasksReachNoOtherFiles_AsRoot(t *testing.T) {
 				task.ID = uint64(id + 1)
 				w.give(task)
 				end := <-w.queue.finished
-				if id != 1 { // a proof has no data, or reads that of another user
+				if id != 1 { // a proof has no data, or reads the data of another user
 					require.Equal(t, contract.TaskFailed, end.Outcome, "task %d: %s", id, end.Text)
 					require.Contains(t, end.Text, c.says)
 				}

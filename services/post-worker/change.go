@@ -16,103 +16,140 @@ import (
 var errResized = errors.New("the size of the data has changed")
 
 // resize gives existing data the size of a task, and reports whether it is complete then. The data can be proved all
-// the time, and changes its size only between two proofs.
-func (s *Service) resize(ctx context.Context, j *job, o *postdata.Options, shrink bool) (complete bool, _ error) {
-	data, _, _, err := j.disk.data(o.Dir)
+// the time: additional labels are written first, and the size in the metadata changes only between two proofs.
+func (s *Service) resize(ctx context.Context, j *job, opts *postdata.Options) (complete bool, _ error) {
+	data, _, _, err := j.disk.readData(opts.Dir)
 	switch {
-	case errors.Is(err, postdata.ErrMetadataMissing), err == nil && data.Units == o.NumUnits && data.Growing == 0:
-		return false, nil
-	case err == nil && data.Units < o.NumUnits:
-		err = postdata.Grow(ctx, *o)
-	case err == nil && shrink && o.Deletable == 0: // release 0.1.0 has asked about whole units
-		o.Deletable = uint64(data.Units-o.NumUnits) * data.LabelsPerUnit * post.LabelSize
-	case err == nil && data.Units > o.NumUnits && !shrink:
-		err = fmt.Errorf(`%w: it has %d units, the task %d; shrink it with "smeshery identity units"`,
-			postdata.ErrUnconfirmed, data.Units, o.NumUnits)
-	}
-	proof := func(other *job) bool { return other.task.Kind == contract.PostProve && other.task.Node == o.NodeID }
-	switch {
+	case errors.Is(err, postdata.ErrMetadataMissing):
+		return false, nil // there is no data yet
 	case err != nil:
 		return false, err
-	case ctx.Err() != nil: // the request may have been withdrawn
-		return false, context.Cause(ctx)
-	case s.running.has(proof): // the queue assigns the task again after the proof
-		return false, fmt.Errorf("%w: %s is being proved", postdata.ErrLocked, o.Dir)
+	case data.Units == opts.NumUnits && data.Growing == 0:
+		return false, nil // the size is right, and the caller completes the labels
+	case data.Units > opts.NumUnits && opts.Deletable == 0:
+		return false, fmt.Errorf(`%w: it has %d units, the task %d; shrink it with "smeshery identity units"`,
+			postdata.ErrUnconfirmed, data.Units, opts.NumUnits)
+	case data.Units < opts.NumUnits:
+		if err := postdata.Grow(ctx, *opts); err != nil {
+			return false, err
+		}
 	}
-	reader := func(other *job) bool {
-		return proof(other) || other.task.Kind == contract.PostCheck && other.task.Node == o.NodeID
-	}
-	s.running.stopMatching(reader, errResized)
-	j.disk.outdate(o.NodeID) // a scan could compare the old metadata with the new files
-	switch err := postdata.SetUnits(o.Dir, o.NumUnits, o.Deletable); {
-	case errors.Is(err, postdata.ErrUnconfirmed) && data.Units == o.NumUnits: // the labels of a growth stay
-		o.Deletable = 0
+
+	err = s.switchSize(ctx, j, opts)
+	if errors.Is(err, postdata.ErrUnconfirmed) && data.Units == opts.NumUnits {
+		// A growth was called off, and the deletion of its labels is not confirmed. They stay, and do no harm.
+		opts.Deletable = 0
 		return data.Complete, nil
-	case err != nil:
+	}
+	if err != nil {
 		return false, err
 	}
-	s.running.stopMatching(reader, errResized) // it has begun in between
-	s.deps.Log.Info("PoST data resized", "smesher", o.NodeID, "dir", o.Dir, "from", data.Units, "units", o.NumUnits)
-	data, _, _, err = j.disk.data(o.Dir)
+	s.deps.Log.Info("PoST data resized", "smesher", opts.NodeID, "dir", opts.Dir, "from", data.Units,
+		"units", opts.NumUnits)
+	data, _, _, err = j.disk.readData(opts.Dir)
 	return data.Complete, err
 }
 
-// source returns the copy that a task may read, if it is on a disk of this worker; otherwise the disk is nil.
-func (s *Service) source(ctx context.Context, j *job, name string) (*disk, postdata.Dir) {
+// switchSize writes the new size to the metadata, and deletes the labels beyond it. It fails while the data is being
+// proved. Other jobs that read the data are stopped, and then repeated.
+func (s *Service) switchSize(ctx context.Context, j *job, opts *postdata.Options) error {
+	if ctx.Err() != nil { // the request may have been withdrawn
+		return context.Cause(ctx)
+	}
+	isProof := func(other *job) bool { return other.is(contract.PostProve, opts.NodeID) }
+	if s.running.has(isProof) { // the queue assigns the task again after the proof
+		return fmt.Errorf("%w: %s is being proved", postdata.ErrLocked, opts.Dir)
+	}
+	isReader := func(other *job) bool { return isProof(other) || other.is(contract.PostCheck, opts.NodeID) }
+	s.running.stopMatching(isReader, errResized)
+	j.disk.outdate(opts.NodeID) // a scan could compare the old metadata with the new files
+	if err := postdata.SetUnits(opts.Dir, opts.NumUnits, opts.Deletable); err != nil {
+		return err
+	}
+	s.running.stopMatching(isReader, errResized) // a reader may have begun in between
+	return nil
+}
+
+// findSource returns the copy from which a task may read labels. The disk is nil if the task has no source, or if this
+// worker lacks its disk.
+func (s *Service) findSource(ctx context.Context, task *contract.Task) (*disk, postdata.Dir) {
+	if task.SourceDisk == "" {
+		return nil, postdata.Dir{}
+	}
+	path := task.SourceDir
 	for _, d := range s.disks {
-		path := j.task.SourceDir // copies of a whole disk have the same name
-		if name == "" || contract.DiskName(d.offered()) != name ||
-			path != "" && !within(d.Path, path) && d.findingAt(path) == nil {
+		if contract.DiskName(d.offeredSecret()) != task.SourceDisk {
 			continue
 		}
-		if dir, err := d.of(ctx, j.task.Node, path); err == nil {
+		// Clones of a whole disk have the same name, so the path decides among them.
+		hasPath := path == "" || within(d.Path, path) || d.findingAt(path) != nil
+		if !hasPath {
+			continue
+		}
+		if dir, err := d.dirOf(ctx, task.Node, path); err == nil {
 			return d, dir
 		}
 	}
 	return nil, postdata.Dir{}
 }
 
-// reading returns an engine that computes only the labels that the task's source lacks.
-func (s *Service) reading(ctx context.Context, j *job, next post.Engine) post.Engine {
-	on, from := s.source(ctx, j, j.task.SourceDisk)
-	if on == nil {
+// withSource returns an engine that reads labels from the task's source, and has next compute only the missing ones.
+func (s *Service) withSource(ctx context.Context, j *job, next post.Engine) post.Engine {
+	sourceDisk, from := s.findSource(ctx, j.task)
+	if sourceDisk == nil {
 		return next
 	}
 	return &postdata.Source{Dir: from, Next: next, Watch: func(read func() ([]byte, error)) ([]byte, error) {
-		s.yield(&job{mount: mount{disk: on}})(ctx)
+		s.waitForProofs(ctx, sourceDisk)
 		return diskwatch.Run(ctx, from.String(), s.cfg.DiskTimeout, func(context.Context) ([]byte, error) {
 			return read()
 		})
 	}}
 }
 
-// copyLabels copies the whole files of a source with the task's size. Other labels are left to the engine.
-func (s *Service) copyLabels(ctx context.Context, j *job, o *postdata.Options, source string) (err error) {
-	old, from := s.source(ctx, j, source)
-	if has, _ := postdata.LoadMetadata(o.Dir); old == nil || has != nil && has.NumUnits != o.NumUnits {
+// copyLabels copies label files from the task's source, if this worker has it, and the target has no data of another
+// size. What it does not copy is left to the engine.
+func (s *Service) copyLabels(ctx context.Context, j *job, opts *postdata.Options) error {
+	sourceDisk, from := s.findSource(ctx, j.task)
+	if sourceDisk == nil {
 		return nil
 	}
-	skipped := func(err error) {
-		s.deps.Log.Warn("PoST data cannot be copied; computing the labels", "smesher", o.NodeID, "err", err)
+	if existing, _ := postdata.LoadMetadata(opts.Dir); existing != nil && existing.NumUnits != opts.NumUnits {
+		return nil
 	}
-	_, err = diskwatch.Run(ctx, from.String(), s.cfg.DiskTimeout, func(ctx context.Context) (contract.None, error) {
-		data, _, _, err := old.data(from)
-		if err != nil || data.Node != o.NodeID || data.Commitment != o.CommitmentATX || data.Units != o.NumUnits {
-			skipped(flawAt(from.String(), cmp.Or(err, errOtherData)))
-			return contract.None{}, nil // the labels are computed
-		}
-		yieldSource := s.yield(&job{mount: mount{disk: old}})
-		yieldTarget := s.yield(j)
-		err = postdata.Copy(ctx, from, o.Dir, postdata.CopyConfig{
-			Yield:    func(ctx context.Context) { yieldSource(ctx); yieldTarget(ctx) },
-			Progress: j.done.Store, Skipped: skipped, Scrypt: s.params.Scrypt,
-		})
-		if _, other := errors.AsType[*postdata.MismatchError](err); other { // as the copy of an earlier drain
-			skipped(err)
-			err = nil
-		}
-		return contract.None{}, err
+	_, err := diskwatch.Run(ctx, from.String(), s.cfg.DiskTimeout, func(ctx context.Context) (contract.None, error) {
+		return contract.None{}, s.copyFrom(ctx, j, sourceDisk, from, opts)
 	})
+	return err
+}
+
+// copyFrom copies the label files of a directory, and yields to the proofs of both disks. Data that does not match the
+// task is no error: it is skipped with a warning.
+func (s *Service) copyFrom(
+	ctx context.Context, j *job, sourceDisk *disk, from postdata.Dir, opts *postdata.Options,
+) error {
+	logSkipped := func(err error) {
+		s.deps.Log.Warn("PoST data cannot be copied; computing the labels", "smesher", opts.NodeID, "err", err)
+	}
+	data, _, _, readErr := sourceDisk.readData(from)
+	matchesTask := data.Node == opts.NodeID && data.Commitment == opts.CommitmentATX && data.Units == opts.NumUnits
+	if usable := readErr == nil && matchesTask; !usable {
+		logSkipped(flawAt(from.String(), cmp.Or(readErr, errOtherData)))
+		return nil
+	}
+	err := postdata.Copy(ctx, from, opts.Dir, postdata.CopyConfig{
+		Scrypt:   s.params.Scrypt,
+		Progress: j.done.Store,
+		Skipped:  logSkipped,
+		Yield: func(ctx context.Context) {
+			s.waitForProofs(ctx, sourceDisk)
+			s.waitForProofs(ctx, j.disk)
+		},
+	})
+	if _, mismatch := errors.AsType[*postdata.MismatchError](err); mismatch {
+		logSkipped(err) // the target has other data, such as a copy that an earlier drain has left
+		return nil
+	}
 	return err
 }
 

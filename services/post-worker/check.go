@@ -25,7 +25,7 @@ func (e *rotError) Unwrap() error { return e.error }
 
 // check compares a sample of an identity's labels with computed ones. It changes no file.
 func (s *Service) check(ctx context.Context, j *job) (protobuf.Message, error) {
-	dir, err := j.disk.of(ctx, j.task.Node, j.task.Dir)
+	dir, err := j.disk.dirOf(ctx, j.task.Node, j.task.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("check: %w", err)
 	}
@@ -36,12 +36,14 @@ func (s *Service) check(ctx context.Context, j *job) (protobuf.Message, error) {
 	return result, nil
 }
 
+// checkIn checks the suspect labels and a sample of each file in a directory. If labels are wrong, it returns a
+// rotError with one wrong label for each damaged file.
 func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 	var in contract.PostCheckInput
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	s.yield(j)(ctx)
+	s.waitForProofs(ctx, j.disk)
 	data, layout, err := j.disk.completeData(dir, j.task.Node)
 	if err != nil {
 		return nil, err
@@ -49,7 +51,7 @@ func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	j.total.Store(layout.Labels)
 	// One thread: a check has no deadline.
 	sample := postdata.CheckConfig{
-		Scrypt: s.params.Scrypt, Last: true, Nice: s.nice(cpu.InitializingNice), Yield: s.yield(j),
+		Scrypt: s.params.Scrypt, Last: true, Nice: s.nice(cpu.InitializingNice), Yield: s.yieldFunc(j.disk),
 		Percent: max(float64(in.PerMillion)/1e4, 100*float64(in.Labels)/float64(layout.Labels)),
 	}
 	rot := new(rotError)
@@ -82,7 +84,7 @@ func (s *Service) checkSuspects(ctx context.Context, j *job, dir postdata.Dir, l
 		if min(index/layout.LabelsPerFile, layout.Files-1) != file { // the data may have shrunk
 			continue
 		}
-		s.yield(j)(ctx)
+		s.waitForProofs(ctx, j.disk)
 		if err := postdata.CheckLabel(ctx, dir, s.params.Scrypt, index); err != nil {
 			return err
 		}
@@ -91,11 +93,14 @@ func (s *Service) checkSuspects(ctx context.Context, j *job, dir postdata.Dir, l
 	return nil
 }
 
-// yield returns a function that waits while the disk of a task has proofs, which must not be slowed by seeks.
-func (s *Service) yield(j *job) func(context.Context) {
-	return func(ctx context.Context) {
-		for s.running.proving(j.disk) && ctx.Err() == nil {
-			_ = actor.Sleep(ctx, min(s.cfg.Poll, time.Second))
-		}
+// waitForProofs waits while a disk has proofs, which must not be slowed by the seeks of other work.
+func (s *Service) waitForProofs(ctx context.Context, d *disk) {
+	for s.running.proving(d) && ctx.Err() == nil {
+		_ = actor.Sleep(ctx, min(s.cfg.Poll, time.Second))
 	}
+}
+
+// yieldFunc returns waitForProofs as the callback that package postdata calls between its reads and writes.
+func (s *Service) yieldFunc(d *disk) func(context.Context) {
+	return func(ctx context.Context) { s.waitForProofs(ctx, d) }
 }

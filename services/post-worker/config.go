@@ -162,13 +162,13 @@ func validate(cfg *Config, deps *Deps) error {
 }
 
 func (c *Config) setDefaults() {
-	or(&c.Inits, 1)
-	or(&c.Batch, 16384)
-	or(&c.Heartbeat, time.Second)
-	or(&c.Poll, 5*time.Second)
-	or(&c.Retry, min(time.Minute, c.Network.LayerDuration))
-	or(&c.Scan, 10*time.Second)
-	or(&c.DiskTimeout, min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, 5*time.Second)))
+	setDefault(&c.Inits, 1)
+	setDefault(&c.Batch, 16384)
+	setDefault(&c.Heartbeat, time.Second)
+	setDefault(&c.Poll, 5*time.Second)
+	setDefault(&c.Retry, min(time.Minute, c.Network.LayerDuration))
+	setDefault(&c.Scan, 10*time.Second)
+	setDefault(&c.DiskTimeout, min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, 5*time.Second)))
 	if c.Place == "" {
 		c.Place, _ = os.Hostname() // without a name, all machines share one
 	}
@@ -183,7 +183,7 @@ func (c *Config) setDefaults() {
 	}
 }
 
-func or[T int | uint32 | uint64 | time.Duration](v *T, def T) {
+func setDefault[T int | uint32 | uint64 | time.Duration](v *T, def T) {
 	if *v <= 0 {
 		*v = def
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// gather is how long changes are collected for one request: the nonce groups of a pass arrive one by one.
-const gather = 100 * time.Millisecond
+// debounce is how long changes are collected for one request: the nonce groups of a pass arrive one by one.
+const debounce = 100 * time.Millisecond
 
 // clusterPow has k2pow workers solve the proofs of work of a proof. postdata.Prove verifies them. It sends a request
 // when the nonce groups that it waits for have changed, and is notified of each solution.
@@ -30,12 +30,13 @@ type clusterPow struct {
 	waiting map[uint8]chan uint64
 }
 
-// delegates are those of the proofs in progress, by identity. An identity may have proofs of several challenges.
+// delegates has the remote solvers of the proofs in progress, by identity. An identity may have several proofs.
 type delegates struct {
 	mu sync.Mutex
 	of map[wire.NodeID][]*clusterPow
 }
 
+// add registers a solver, so that it gets the solutions for its identity until remove is called.
 func (all *delegates) add(d *clusterPow) (remove func()) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -102,13 +103,13 @@ func (d *clusterPow) deliver(solution contract.K2PowSolution) {
 	}
 }
 
-// run sends the changes until ctx ends. While groups are open it repeats the request rarely, since a notification may
-// be lost.
+// run sends the queue the nonce groups that the proof waits for, whenever they change, until ctx ends. While groups
+// are open it also repeats the request now and then, because the notification of a solution may be lost.
 func (d *clusterPow) run(ctx context.Context) {
-	repeat := actor.Never // while the queue has no open group
-	for d.changed.Sleep(ctx, repeat) == nil && actor.Sleep(ctx, gather) == nil {
+	repeatAfter := actor.Never // while the queue has no open group
+	for d.changed.Sleep(ctx, repeatAfter) == nil && actor.Sleep(ctx, debounce) == nil {
 		groups := d.groups()
-		if len(groups) == 0 && repeat == actor.Never {
+		if len(groups) == 0 && repeatAfter == actor.Never {
 			continue
 		}
 		reply, err := bus.Request(ctx, d.s.deps.Bus, contract.RequestK2Pow(),
@@ -119,11 +120,11 @@ func (d *clusterPow) run(ctx context.Context) {
 		switch {
 		case err != nil:
 			d.s.deps.Log.Debug("requesting k2pow failed; retrying", "err", err)
-			repeat = d.s.cfg.Poll
+			repeatAfter = d.s.cfg.Poll
 		case len(groups) > len(reply.Solutions):
-			repeat = rarely * d.s.cfg.Poll
+			repeatAfter = slowPollFactor * d.s.cfg.Poll
 		default:
-			repeat = actor.Never
+			repeatAfter = actor.Never
 		}
 	}
 }

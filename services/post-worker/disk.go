@@ -44,7 +44,7 @@ type disk struct {
 	suspects   suspects
 
 	mu sync.Mutex
-	// secret is that of the last announcement; empty while the disk cannot be used.
+	// secret is the secret in the last announcement; empty while the disk cannot be used.
 	secret string
 	// surrogate is the secret for a disk that cannot have its own, once one was needed.
 	surrogate string
@@ -73,7 +73,8 @@ func newDisk(cfg *Config, i int, params *post.Params) *disk {
 		outdated: make(map[wire.NodeID]bool),
 	}
 	for k, other := range cfg.Disks {
-		if path, _ := filepath.Abs(other.Path); k == i { // fails only without a working directory
+		path, _ := filepath.Abs(other.Path) // it fails only without a working directory
+		if k == i {
 			d.Path = path
 		} else {
 			d.others = append(d.others, path)
@@ -86,8 +87,8 @@ func newDisk(cfg *Config, i int, params *post.Params) *disk {
 	return d
 }
 
-// offered returns the secret with which the worker requests tasks; empty if the disk cannot be used.
-func (d *disk) offered() string {
+// offeredSecret returns the secret with which the worker requests tasks; empty if the disk cannot be used.
+func (d *disk) offeredSecret() string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.secret
@@ -102,20 +103,25 @@ func (d *disk) call(ctx context.Context, calls func() error) error {
 	return err
 }
 
-// of returns the directory of an identity that a task names. Without a name, that is where it was found, or else where
-// new data belongs.
-func (d *disk) of(ctx context.Context, id wire.NodeID, name string) (dir postdata.Dir, err error) {
+// dirOf returns the directory for a task of an identity. That is the path which the task names, if the last scan has
+// found data there or it is on this disk. Otherwise it is where the identity was found, or where new data belongs.
+func (d *disk) dirOf(ctx context.Context, id wire.NodeID, path string) (dir postdata.Dir, err error) {
 	d.mu.Lock()
-	dir, found := d.located[id]
+	located, isLocated := d.located[id]
 	d.mu.Unlock()
-	if f := d.findingAt(name); f != nil {
-		dir = f.dir
-	} else if named, refused := (postdata.Roots{d.Path}).Dir(name); refused == nil {
-		dir = named
-	} else if !found {
+	scanned := d.findingAt(path)
+	onDisk, pathErr := postdata.Roots{d.Path}.Dir(path)
+	switch {
+	case scanned != nil:
+		dir = scanned.dir
+	case pathErr == nil:
+		dir = onDisk
+	case isLocated:
+		dir = located
+	default:
 		dir, err = d.entryOf(ctx, id)
 	}
-	if d.state != "" {
+	if d.state != "" { // the work of a proof is saved there if the disk is read-only
 		dir = dir.SavingIn(filepath.Join(d.state, id.String()))
 	}
 	return dir, err

@@ -108,7 +108,7 @@ func TestDisks_NothingIsWrittenToThoseOfOthers_AsRoot(t *testing.T) {
 			before := tree(t, disk.Dir)
 			withState := func(c *Config, _ *Deps) { c.StateDir = state }
 			w := start(t, disk.Dir, withState)
-			require.NotEmpty(t, w.disks[0].offered())
+			require.NotEmpty(t, w.disks[0].offeredSecret())
 			r := <-w.queue.announced
 			require.True(t, proves(&r) && r.Status.ReadOnly && r.Disk != "" && r.Status.Error == "", r)
 			w.mustEnd(t, proveTask(1, 1), contract.TaskDone)
@@ -172,10 +172,10 @@ func TestYield_WaitsOnlyForProofsOfItsDisk(t *testing.T) {
 		s, busy := &Service{cfg: Config{Poll: time.Second}, running: newRunning()}, mount{disk: new(disk)}
 		proof := &job{task: new(proveTask(1, 1)), mount: busy}
 		s.running.add(proof)
-		s.yield(&job{mount: mount{disk: new(disk)}})(t.Context())
+		s.waitForProofs(t.Context(), new(disk))
 		var resumed atomic.Bool
 		go func() {
-			s.yield(&job{mount: busy})(t.Context())
+			s.waitForProofs(t.Context(), busy.disk)
 			resumed.Store(true)
 		}()
 		time.Sleep(time.Hour)

@@ -9,6 +9,14 @@
 //	DISK/disk                        the disk's secret, whose hash is its name in the queue
 //	DISK/<node id, hex>/postdata_*   one identity's data (spec 02 §3)
 //
+// A lane acquires the tasks of one kind, up to its number of slots. A job is a task in progress. It ends as done or
+// failed, or with a retryError, after which the queue assigns the task again.
+//
+// A disk is a configured path, at which anything or nothing may be mounted. Its watcher scans it, and announces the
+// scan to the queue. A scan has a finding for each directory; a flaw is why its data cannot be proved. Between scans,
+// cheap probes notice that the disk has died or was replaced. A disk that cannot be written gets a surrogate secret,
+// which the worker keeps elsewhere. A rehearsal measures the speed of a disk and of the cores.
+//
 // Invariants:
 //   - All progress is in files: a run resumes where they end, whichever tool made them.
 //   - Data of another identity is never changed, and no more labels are deleted than a task confirms.

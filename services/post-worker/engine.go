@@ -28,27 +28,30 @@ func (s *Service) setEngine(ctx context.Context, o *postdata.Options, rank uint6
 	return release, nil
 }
 
-// repairEngine returns what computes a damaged file, before all new data. It does not wait for GPU workers: a farm
-// switches them off once its disks are full.
+// repairEngine returns the engine for a damaged file, its batch size, and a function that releases it. It prefers GPU
+// workers, but does not wait for them: a farm switches them off once its disks are full.
 func (s *Service) repairEngine(ctx context.Context, end uint64) (post.Engine, uint64, func(), error) {
-	local := func(cause error) (post.Engine, uint64, func()) {
-		if cause != nil {
-			s.deps.Log.Warn("GPU workers not available; repairing a file on this machine", "err", cause)
-		}
-		return s.engine(ctx)
-	}
-	var err error
-	if s.gpus != nil {
-		err = s.gpus.Probe(ctx)
-	}
-	if s.gpus == nil || err != nil {
-		engine, batch, release := local(err)
+	if s.gpus == nil {
+		engine, batch, release := s.engine(ctx)
 		return engine, batch, release, nil
 	}
-	remote, stop := context.WithCancel(ctx)
-	engine, batch, release, err := s.useGPUs(remote, end, 0)
-	f := &fallback{engine: engine, release: release, stop: stop, next: local}
-	return f, batch, func() { stop(); f.release() }, err
+	useThisMachine := func(cause error) (post.Engine, uint64, func()) {
+		s.deps.Log.Warn("GPU workers not available; repairing a file on this machine", "err", cause)
+		return s.engine(ctx)
+	}
+	if err := s.gpus.Probe(ctx); err != nil {
+		engine, batch, release := useThisMachine(err)
+		return engine, batch, release, nil
+	}
+	const beforeAllNewData = 0 // the rank among the clients of the GPU workers
+	gpuCtx, stopGPUs := context.WithCancel(ctx)
+	engine, batch, release, err := s.useGPUs(gpuCtx, end, beforeAllNewData)
+	withFallback := &fallback{engine: engine, release: release, stop: stopGPUs, next: useThisMachine}
+	releaseCurrent := func() {
+		stopGPUs()
+		withFallback.release()
+	}
+	return withFallback, batch, releaseCurrent, err
 }
 
 // gpuPatience is how long a repair waits for a batch. A GPU worker may need minutes to measure its kernels.
@@ -65,7 +68,8 @@ type fallback struct {
 func (f *fallback) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
 	if f.next != nil {
 		limit := time.AfterFunc(gpuPatience, f.stop)
-		if found, err := f.engine.Labels(job, out); limit.Stop() {
+		found, err := f.engine.Labels(job, out)
+		if inTime := limit.Stop(); inTime {
 			return found, err
 		}
 		f.release()

@@ -25,47 +25,58 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 	if err != nil {
 		return nil, err
 	}
-	defer func() { // what a stopped growth has written is named in the question whether to delete it
+	defer func() {
+		// The operator is asked whether to delete what a stopped growth has written, so the queue must learn how much.
 		if errors.Is(context.Cause(ctx), errSuperseded) {
 			j.disk.requestScan()
 		}
 	}()
 	return s.inDir(ctx, j, dir, func(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
-		// Data that was found meanwhile may be on a read-only disk.
-		data, _, _, err := j.disk.data(dir)
-		if err != nil || !data.Complete || data.Node != j.task.Node || data.Units != in.Units || data.Growing > 0 {
-			if err := s.checkWritable(ctx, j); err != nil {
-				return nil, err
-			}
-			made, err := s.initializeIn(ctx, j, dir, &in)
-			if err != nil {
-				return nil, err
-			}
-			data = *made
+		data, err := s.ensureData(ctx, j, dir, &in)
+		if err != nil {
+			return nil, err
 		}
 		files, err := postdata.ListFiles(dir)
-		data.Files = (*contract.LabelFiles)(&files)
 		if err != nil {
 			return nil, &retryError{error: err, after: s.cfg.Retry}
 		}
-		return &data, nil
+		data.Files = (*contract.LabelFiles)(&files)
+		return data, nil
 	})
 }
 
+// ensureData initializes a directory, unless it has the requested data already. Such data may be on a read-only disk.
+func (s *Service) ensureData(
+	ctx context.Context, j *job, dir postdata.Dir, in *contract.PostInitInput,
+) (*contract.PostData, error) {
+	data, _, _, err := j.disk.readData(dir)
+	isComplete := err == nil && data.Complete && data.Growing == 0
+	matchesTask := data.Node == j.task.Node && data.Units == in.Units
+	if isComplete && matchesTask {
+		return &data, nil
+	}
+	if err := s.checkWritable(ctx, j); err != nil {
+		return nil, err
+	}
+	return s.initializeIn(ctx, j, dir, in)
+}
+
+// initializeIn writes the labels that a directory lacks. Afterwards it checks that the same disk is still mounted, and
+// that the data is complete.
 func (s *Service) initializeIn(
 	ctx context.Context, j *job, dir postdata.Dir, in *contract.PostInitInput,
 ) (*contract.PostData, error) {
 	opts := postdata.Options{
 		Dir: dir, NodeID: j.task.Node, CommitmentATX: in.Commitment, NumUnits: in.Units,
 		MaxFileSize: cmp.Or(in.MaxFileSize, s.cfg.MaxFileSize), Params: s.params, ReadForNonce: true,
-		Yield: s.yield(j), Deletable: j.task.Deletable,
+		Yield: s.yieldFunc(j.disk), Deletable: j.task.Deletable,
 	}
 	release, err := s.setEngine(ctx, &opts, in.Rank)
 	if err != nil {
 		return nil, err
 	}
 	defer release()
-	opts.Engine = s.reading(ctx, j, opts.Engine)
+	opts.Engine = s.withSource(ctx, j, opts.Engine)
 	total, _ := post.NumLabels(opts.NumUnits, s.params.LabelsPerUnit)
 	j.total.Store(total)
 	var last uint64
@@ -76,13 +87,13 @@ func (s *Service) initializeIn(
 		last = position
 		j.done.Store(min(position, total))
 	}
-	if err := s.fill(ctx, j, &opts, in); err != nil {
+	if err := s.fill(ctx, j, &opts); err != nil {
 		return nil, s.classifyInit(ctx, j, &opts, err)
 	}
 	if err := s.checkWritable(ctx, j); err != nil {
 		return nil, err
 	}
-	data, _, flaw, err := j.disk.data(opts.Dir)
+	data, _, flaw, err := j.disk.readData(opts.Dir)
 	if err != nil {
 		return nil, s.classifyInit(ctx, j, &opts, err)
 	}
@@ -92,18 +103,18 @@ func (s *Service) initializeIn(
 	return &data, nil
 }
 
-// fill writes the labels that the directory lacks.
-func (s *Service) fill(ctx context.Context, j *job, o *postdata.Options, in *contract.PostInitInput) error {
-	if err := s.copyLabels(ctx, j, o, cmp.Or(j.task.SourceDisk, in.Source)); err != nil {
+// fill copies what the task's source has, resizes existing data, and computes the labels that are still missing.
+func (s *Service) fill(ctx context.Context, j *job, opts *postdata.Options) error {
+	if err := s.copyLabels(ctx, j, opts); err != nil {
 		return err
 	}
-	if err := s.adopt(ctx, j.disk, o); err != nil {
+	if err := s.adopt(ctx, j.disk, opts); err != nil {
 		return err
 	}
-	if complete, err := s.resize(ctx, j, o, in.Shrink); err != nil || complete {
+	if complete, err := s.resize(ctx, j, opts); err != nil || complete {
 		return err
 	}
-	session, err := postdata.Open(*o)
+	session, err := postdata.Open(*opts)
 	if err != nil {
 		return err
 	}
@@ -112,39 +123,40 @@ func (s *Service) fill(ctx context.Context, j *job, o *postdata.Options, in *con
 
 // adopt sets the options that existing data was initialized with: its commitment and file size. Lost
 // metadata is restored if the labels match the task.
-func (s *Service) adopt(ctx context.Context, d *disk, o *postdata.Options) error {
-	labels, err := postdata.HasLabels(o.Dir)
+func (s *Service) adopt(ctx context.Context, d *disk, opts *postdata.Options) error {
+	hasLabels, err := postdata.HasLabels(opts.Dir)
 	if err != nil {
 		return err
 	}
-	if labels && postdata.Unreadable(o.Dir) {
-		if _, err := postdata.Restore(ctx, *o); err != nil {
+	if hasLabels && postdata.Unreadable(opts.Dir) {
+		if _, err := postdata.Restore(ctx, *opts); err != nil {
 			return err
 		}
-		s.deps.Log.Warn("lost PoST metadata restored from labels", "smesher", o.NodeID, "dir", o.Dir)
+		s.deps.Log.Warn("lost PoST metadata restored from labels", "smesher", opts.NodeID, "dir", opts.Dir)
 	}
-	data, m, _, err := d.data(o.Dir)
+	data, meta, _, err := d.readData(opts.Dir)
 	if errors.Is(err, postdata.ErrMetadataMissing) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if data.Node != o.NodeID {
-		return fmt.Errorf("%w: %s has data of %s, expected %s", ErrOtherIdentity, o.Dir, data.Node, o.NodeID)
+	if data.Node != opts.NodeID {
+		return fmt.Errorf("%w: %s has data of %s, expected %s", ErrOtherIdentity, opts.Dir, data.Node, opts.NodeID)
 	}
-	if m.CommitmentATX != o.CommitmentATX {
-		s.deps.Log.Info("PoST data retains its commitment", "smesher", o.NodeID, "commitment", m.CommitmentATX)
+	if meta.CommitmentATX != opts.CommitmentATX {
+		s.deps.Log.Info("PoST data keeps its commitment", "smesher", opts.NodeID, "commitment", meta.CommitmentATX)
 	}
-	if m.MaxFileSize != o.MaxFileSize {
-		s.deps.Log.Info("PoST data retains its file size", "smesher", o.NodeID, "bytes", m.MaxFileSize)
+	if meta.MaxFileSize != opts.MaxFileSize {
+		s.deps.Log.Info("PoST data keeps its file size", "smesher", opts.NodeID, "bytes", meta.MaxFileSize)
 	}
-	o.CommitmentATX = m.CommitmentATX
-	o.MaxFileSize = m.MaxFileSize
+	opts.CommitmentATX = meta.CommitmentATX
+	opts.MaxFileSize = meta.MaxFileSize
 	return nil
 }
 
-// classifyInit returns a retryError for transient errors.
+// classifyInit returns a retryError unless a retry of the initialization would fail in the same way. If the disk has
+// failed before any label was written, the retry may use another disk.
 func (s *Service) classifyInit(ctx context.Context, j *job, o *postdata.Options, err error) error {
 	var mismatch *postdata.MismatchError
 	var altered *postdata.AlteredError
@@ -158,15 +170,16 @@ func (s *Service) classifyInit(ctx context.Context, j *job, o *postdata.Options,
 		return &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
 	}
 	var errno syscall.Errno
-	disk := errors.Is(err, postdata.ErrDiskFull) || errors.As(err, &errno)
+	isDiskError := errors.Is(err, postdata.ErrDiskFull) || errors.As(err, &errno)
 	if errors.Is(err, syscall.EROFS) || errors.Is(err, os.ErrPermission) {
 		err = fmt.Errorf("%s is not writable: %w", o.Dir, err)
 	}
-	begun, listErr := postdata.HasLabels(o.Dir)
-	if errors.Is(err, postdata.ErrDiskFull) && !begun && listErr == nil {
+	hasLabels, listErr := postdata.HasLabels(o.Dir)
+	looksEmpty := listErr == nil && !hasLabels
+	if errors.Is(err, postdata.ErrDiskFull) && looksEmpty {
 		_ = postdata.Reset(o.Dir, 0) // its metadata would claim the identity for this disk again
 	}
-	// A disk that has failed or is unmounted shows no labels either, and may return with those of many days.
-	empty := !begun && listErr == nil && j.done.Load() == 0 && s.checkWritable(ctx, j) == nil
-	return &retryError{error: err, after: s.cfg.Retry, release: disk && empty}
+	// A disk that has failed or is unmounted looks empty, too, and may return with the labels of many days.
+	isEmpty := looksEmpty && j.done.Load() == 0 && s.checkWritable(ctx, j) == nil
+	return &retryError{error: err, after: s.cfg.Retry, release: isDiskError && isEmpty}
 }

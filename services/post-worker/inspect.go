@@ -12,12 +12,12 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// data describes the data in a directory. It fails if there is none, or if the labels do not match
+// readData describes the data in a directory. It fails if there is none, or if the labels do not match
 // the metadata; flaw is why existing data cannot be proved yet.
-func (d *disk) data(dir postdata.Dir) (data contract.PostData, m *post.Metadata, flaw, err error) {
+func (d *disk) readData(dir postdata.Dir) (data contract.PostData, m *post.Metadata, flaw, err error) {
 	m, err = postdata.LoadMetadata(dir)
 	if err != nil {
-		return data, nil, nil, explained(err)
+		return data, nil, nil, withPermissionHint(err)
 	}
 	data = contract.PostData{
 		Node: m.NodeID, Commitment: m.CommitmentATX, Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit, Nonce: m.Nonce,
@@ -29,21 +29,21 @@ func (d *disk) data(dir postdata.Dir) (data contract.PostData, m *post.Metadata,
 		}
 	}
 	if flaw = postdata.Inspect(dir, m); flaw != nil {
-		err = postdata.Surplus(dir, m)
+		err = postdata.Surplus(dir, m) // missing labels are only a flaw, but too many mean wrong metadata
 	}
 	if err == nil {
-		err = d.belongs(dir, m, flaw == nil)
+		err = d.checkMetadata(dir, m, flaw == nil)
 	}
 	if err != nil {
-		return data, m, nil, explained(err)
+		return data, m, nil, withPermissionHint(err)
 	}
 	data.Complete = flaw == nil
 	return data, m, flaw, nil
 }
 
-// completeData is data for tasks that need all labels of an identity.
+// completeData is readData for tasks that need all labels of an identity.
 func (d *disk) completeData(dir postdata.Dir, id wire.NodeID) (*contract.PostData, post.Layout, error) {
-	data, m, flaw, err := d.data(dir)
+	data, m, flaw, err := d.readData(dir)
 	if err == nil && data.Node != id {
 		err = fmt.Errorf("%w: it is of %s, expected %s", ErrOtherIdentity, data.Node, id)
 	}
@@ -54,44 +54,50 @@ func (d *disk) completeData(dir postdata.Dir, id wire.NodeID) (*contract.PostDat
 	return &data, layout, err
 }
 
-// belongs compares the labels with metadata that was not checked before. Complete data may have wrong labels: it can
-// still prove, and is repaired. More labels must not be added to doubtful data.
-func (d *disk) belongs(dir postdata.Dir, m *post.Metadata, complete bool) error {
-	about := *m
-	about.Nonce, about.NonceValue, about.LastPosition = nil, nil, nil // these change while labels are made
-	text := string(about.Encode())
+// checkMetadata fails if the metadata does not belong to the labels. That takes long, so a success is cached.
+func (d *disk) checkMetadata(dir postdata.Dir, meta *post.Metadata, complete bool) error {
+	stable := *meta // without the fields that change while labels are made
+	stable.Nonce = nil
+	stable.NonceValue = nil
+	stable.LastPosition = nil
+	fingerprint := string(stable.Encode())
 	d.mu.Lock()
-	known := d.checked[dir.String()] == text
+	checkedBefore := d.checked[dir.String()] == fingerprint
 	d.mu.Unlock()
-	if known {
+	if checkedBefore {
 		return nil
 	}
-	labels, err := postdata.HasLabels(dir)
-	if err != nil || !labels {
+	hasLabels, err := postdata.HasLabels(dir)
+	if err != nil || !hasLabels {
 		return err
 	}
-	err = postdata.Belongs(dir, m, d.params.Scrypt)
-	if _, wrong := errors.AsType[*postdata.AlteredError](err); !wrong && err != nil {
+	if err := d.compareLabels(dir, meta, complete); err != nil {
 		return err
-	}
-	if err != nil && complete {
-		if right, unknown := postdata.MostlyRight(dir, m, d.params.Scrypt); unknown != nil {
-			return unknown
-		} else if right {
-			err = nil
-		}
-	}
-	if err != nil {
-		return fmt.Errorf("%s does not belong to the labels: %w", post.MetadataFile, err)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.checked[dir.String()] = text
+	d.checked[dir.String()] = fingerprint
 	return nil
 }
 
-// explained adds what to do to an error about permissions.
-func explained(err error) error {
+// compareLabels compares some labels with what the metadata implies. Complete data may have a few wrong labels: it can
+// still prove, and is repaired. Incomplete data may have none, because no labels must be added to doubtful data.
+func (d *disk) compareLabels(dir postdata.Dir, meta *post.Metadata, complete bool) error {
+	mismatch := postdata.Belongs(dir, meta, d.params.Scrypt)
+	if _, hasWrongLabel := errors.AsType[*postdata.AlteredError](mismatch); !hasWrongLabel {
+		return mismatch // nil, or a failure to read
+	}
+	if complete {
+		mostlyRight, err := postdata.MostlyRight(dir, meta, d.params.Scrypt)
+		if err != nil || mostlyRight {
+			return err
+		}
+	}
+	return fmt.Errorf("%s does not belong to the labels: %w", post.MetadataFile, mismatch)
+}
+
+// withPermissionHint adds what to do to an error about permissions.
+func withPermissionHint(err error) error {
 	if errors.Is(err, fs.ErrPermission) {
 		return fmt.Errorf("%w; this worker runs as user %d: run it as the owner, or in a group that may read the data",
 			err, os.Geteuid())

@@ -14,9 +14,9 @@ import (
 const (
 	// maxProofs is how many proofs a worker holds. Only its scheduler knows which is next, so it takes all of them.
 	maxProofs = 8000
-	// rarely is the multiple of Config.Poll after which a lost notification about k2pow is made up for. There may be
-	// hundreds of such workers, and a proof does not depend on them.
-	rarely = 12
+	// slowPollFactor is the multiple of Config.Poll after which a lost notification about k2pow is made up for. There
+	// may be hundreds of such workers, and a proof does not depend on them.
+	slowPollFactor = 12
 )
 
 // lane is a limit for tasks of a kind: initializing data takes days and must not delay proofs.
@@ -26,14 +26,14 @@ type lane struct {
 	// idle is set if the lane has room, and its last request got no task.
 	idle     atomic.Bool
 	notified actor.Signal
-	// stirred is when the lane last had a reason to expect a task.
-	stirred atomic.Pointer[time.Time]
+	// expectedAt is when the lane last had a reason to expect a task.
+	expectedAt atomic.Pointer[time.Time]
 }
 
-func (l *lane) stir() { l.stirred.Store(new(time.Now())) }
+func (l *lane) expectTask() { l.expectedAt.Store(new(time.Now())) }
 
 func (l *lane) notify() {
-	l.stir()
+	l.expectTask()
 	l.notified.Notify()
 }
 
@@ -43,8 +43,8 @@ func (s *Service) pause(l *lane) time.Duration {
 	repair := contract.RepairInterval(s.cfg.Network.LayerDuration)
 	switch {
 	case l.kind == contract.K2Pow:
-		return rarely * s.cfg.Poll
-	case time.Since(*l.stirred.Load()) < repair:
+		return slowPollFactor * s.cfg.Poll
+	case time.Since(*l.expectedAt.Load()) < repair:
 		return s.cfg.Poll
 	}
 	return repair
@@ -67,6 +67,7 @@ func (s *Service) lanes() []*lane {
 	return lanes
 }
 
+// listen subscribes to the notifications of new tasks for each lane, and of solved proofs of work.
 func (s *Service) listen(ctx context.Context, lanes []*lane) error {
 	if s.cfg.delegates() {
 		_, err := bus.Subscribe(ctx, s.deps.Bus, contract.K2PowSolved(),
@@ -84,62 +85,78 @@ func (s *Service) listen(ctx context.Context, lanes []*lane) error {
 	return nil
 }
 
-// work takes tasks while the lane has free slots. Tasks run under background, so that they can be
-// requeued in order.
-func (s *Service) work(ctx, background context.Context, l *lane) {
-	running, ctx := actor.NewGroup(ctx)
-	defer running.Join()
-	free := make(chan struct{}, l.slots)
+// runLane acquires and runs tasks while the lane has free slots, until ctx ends. The jobs run under background, so that
+// they can still hand their tasks back when the worker stops.
+func (s *Service) runLane(ctx, background context.Context, l *lane) {
+	jobs, ctx := actor.NewGroup(ctx)
+	defer jobs.Join()
+	freeSlots := make(chan struct{}, l.slots)
 	for range l.slots {
-		free <- struct{}{}
+		freeSlots <- struct{}{}
 	}
-	for l.stir(); ctx.Err() == nil; _ = l.notified.Sleep(ctx, s.pause(l)) {
-		// A request without room lets the queue stop an initialization for a more urgent one.
-		room := len(free)
-		if room == 0 && l.kind != contract.PostInit || s.yields(l) {
-			l.idle.Store(false)
-			continue
-		}
-		jobs := s.take(ctx, l, room)
-		l.idle.Store(room > 0 && len(jobs) == 0)
-		for _, j := range jobs {
-			<-free
+	l.expectTask()
+	for ctx.Err() == nil {
+		for _, j := range s.poll(ctx, l, len(freeSlots)) {
+			<-freeSlots
 			l.notify() // a reply may have only a part of the open tasks
-			running.Spawn(func() {
-				s.do(background, j)
-				free <- struct{}{}
+			jobs.Spawn(func() {
+				s.runJob(background, j)
+				freeSlots <- struct{}{}
 				l.notify()
 			})
 		}
+		_ = l.notified.Sleep(ctx, s.pause(l)) // the loop checks ctx
 	}
+}
+
+// poll acquires tasks for a lane if it can take any, and notes whether the lane is idle.
+func (s *Service) poll(ctx context.Context, l *lane, freeSlots int) []*job {
+	// A request without a free slot lets the queue stop an initialization for a more urgent one.
+	worthAsking := freeSlots > 0 || l.kind == contract.PostInit
+	if !worthAsking || s.yields(l) {
+		l.idle.Store(false)
+		return nil
+	}
+	jobs := s.acquire(ctx, l, freeSlots)
+	l.idle.Store(freeSlots > 0 && len(jobs) == 0)
+	return jobs
 }
 
 // yields reports whether a lane takes no tasks now. A worker solves for others only while it has no proof of its own,
 // and rehearses only while it does neither.
 func (s *Service) yields(l *lane) bool {
-	return l.kind == contract.K2Pow && s.deps.Scheduler.Proving() ||
-		l.kind == contract.PostRehearse && s.running.urgent()
+	switch l.kind {
+	case contract.K2Pow:
+		return s.deps.Scheduler.Proving()
+	case contract.PostRehearse:
+		return s.running.hasUrgentWork()
+	default:
+		return false
+	}
 }
 
-func (s *Service) take(ctx context.Context, l *lane, room int) (jobs []*job) {
-	r := contract.AcquireRequest{
-		Worker: s.worker, Kinds: []contract.TaskKind{l.kind}, Max: uint32(room), Place: s.cfg.Place,
+// acquire offers the available disks to the queue, and returns a job for each task that the queue assigns.
+func (s *Service) acquire(ctx context.Context, l *lane, freeSlots int) (jobs []*job) {
+	request := contract.AcquireRequest{
+		Worker: s.worker, Kinds: []contract.TaskKind{l.kind}, Max: uint32(freeSlots), Place: s.cfg.Place,
 	}
-	mounts := make(map[[2]string]mount) // by name and place; a task may have no place
+	type diskKey struct{ name, place string }
+	mounts := make(map[diskKey]mount)
 	for _, d := range s.disks {
-		if secret := d.offered(); secret != "" {
+		if secret := d.offeredSecret(); secret != "" {
 			name := contract.DiskName(secret)
-			m := mount{d, secret}
-			r.Disks, mounts[[2]string{name}], mounts[[2]string{name, d.at.String()}] = append(r.Disks, secret), m, m
+			request.Disks = append(request.Disks, secret)
+			mounts[diskKey{name, d.at.String()}] = mount{d, secret}
+			mounts[diskKey{name, ""}] = mount{d, secret} // for a task that names no place
 		}
 	}
-	reply, err := bus.Request(ctx, s.deps.Bus, contract.AcquireTasks(), r)
+	reply, err := bus.Request(ctx, s.deps.Bus, contract.AcquireTasks(), request)
 	if err != nil && ctx.Err() == nil {
-		l.stir()
+		l.expectTask()
 		s.deps.Log.Debug("taking tasks failed", "err", err)
 	}
-	for _, t := range reply.Tasks {
-		jobs = append(jobs, &job{task: &t, mount: mounts[[2]string{t.Disk, t.Place}]})
+	for _, task := range reply.Tasks {
+		jobs = append(jobs, &job{task: &task, mount: mounts[diskKey{task.Disk, task.Place}]})
 	}
 	return jobs
 }

@@ -120,7 +120,7 @@ func TestInitialize_ReleasesOnlyDataThatIsKnownToBeEmpty(t *testing.T) {
 		require.ErrorAs(t, err, &retry)
 		return retry.release
 	}
-	j, missing := &job{mount: mount{w.disks[0], w.disks[0].offered()}}, filepath.Join(w.dir, "missing")
+	j, missing := &job{mount: mount{w.disks[0], w.disks[0].offeredSecret()}}, filepath.Join(w.dir, "missing")
 	require.True(t, released(j, missing))
 	require.False(t, released(j, file), "it cannot be listed")
 	require.False(t, released(&job{mount: mount{w.disks[0], knownDisk}}, missing), "its disk is gone")
@@ -136,7 +136,7 @@ func TestDisk_BareMountPointAfterARestart_AsRoot(t *testing.T) {
 		usable := func() bool {
 			w := start(t, "", func(c *Config, _ *Deps) { c.Disks, c.StateDir = []settings.Disk{disk}, state })
 			defer w.stop()
-			return w.disks[0].offered() != ""
+			return w.disks[0].offeredSecret() != ""
 		}
 		unmount := smalldisk.New(t, 1).Bind(point)
 		require.True(t, usable())

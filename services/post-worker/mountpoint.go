@@ -15,7 +15,7 @@ import (
 // mountFile, in the state directory of a disk, has the mount point of the file system on which it was seen last.
 const mountFile = "mount"
 
-// mountPoint returns that of the file system which has a path, or would have it.
+// mountPoint returns the mount point of the file system which has a path, or would have it.
 func mountPoint(path string) (string, error) {
 	for ; path != filepath.Dir(path); path = filepath.Dir(path) {
 		device, err := deviceOf(path)
@@ -58,16 +58,16 @@ func (d *disk) unmounted(ctx context.Context) bool {
 	if d.state == "" {
 		return false
 	}
-	bare, err := diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (bool, error) {
-		was, err := postdata.ReadFile(postdata.At(d.state), mountFile)
+	isGone, err := diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (bool, error) {
+		oldMount, err := postdata.ReadFile(postdata.At(d.state), mountFile)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // a new disk has none
 			return true, err
 		}
-		if len(was) == 0 || !within(string(was), d.Path) { // a disk with a name may have got another path
+		if len(oldMount) == 0 || !within(string(oldMount), d.Path) { // a disk with a name may have got another path
 			return false, nil
 		}
-		point, err := mountPoint(d.Path)
-		return !within(string(was), point), err
+		currentMount, err := mountPoint(d.Path)
+		return !within(string(oldMount), currentMount), err
 	})
-	return bare || err != nil
+	return isGone || err != nil
 }

@@ -20,26 +20,32 @@ const probeTries = 3
 // monitor probes the disk until ctx ends, and has it scanned when it dies, returns or is replaced. A probe costs one
 // seek. It does not wait for scans, which can be rare and slow.
 func (d *disk) monitor(ctx context.Context, interval time.Duration) {
-	for outage := false; actor.Sleep(ctx, interval) == nil; {
+	hadOutage := false
+	for actor.Sleep(ctx, interval) == nil {
 		d.mu.Lock()
-		last := d.scanned
-		failed := d.failure != nil
+		lastScan := d.scanned
+		wasFailing := d.failure != nil
 		d.mu.Unlock()
-		changed, err := d.probe(ctx, last)
-		if outage {
-			postdata.ForgetSlow(d.Path)
+
+		changed, err := d.probe(ctx, lastScan)
+		isFailing := err != nil
+		if hadOutage {
+			postdata.ForgetSlow(d.Path) // sectors that were slow during an outage may be healthy
 		}
-		outage = changed || err != nil && !errors.Is(err, diskwatch.ErrHung) // a hang may be one very slow sector
+		isDead := isFailing && !errors.Is(err, diskwatch.ErrHung) // a hang may be one very slow sector
+		hadOutage = changed || isDead
+
 		d.mu.Lock()
 		d.failure = err
 		d.mu.Unlock()
-		if changed || failed != (err != nil) {
+		if changed || wasFailing != isFailing {
 			d.rescan(ctx)
 		}
 	}
 }
 
-// probe reports whether the disk differs from a scan. It fails if the disk hangs or is dead.
+// probe reports whether the disk differs from a scan. It reads the secret, and a sector of a random label file, or of
+// the secret's file if there are no labels. It fails if the disk hangs, or if probeTries reads fail.
 func (d *disk) probe(ctx context.Context, last *scan) (changed bool, err error) {
 	own, err := d.ownSecret(ctx)
 	if errors.Is(err, diskwatch.ErrHung) {
@@ -53,7 +59,8 @@ func (d *disk) probe(ctx context.Context, last *scan) (changed bool, err error) 
 		name := secretFile
 		if len(last.readable) > 0 {
 			f := last.readable[rand.IntN(len(last.readable))]
-			dir, name = f.dir, postdata.FileName(rand.Uint64N(f.files))
+			dir = f.dir
+			name = postdata.FileName(rand.Uint64N(f.files))
 		} else if own == "" {
 			return false, nil
 		}

@@ -21,7 +21,7 @@ import (
 // prove makes a PoST proof.
 func (s *Service) prove(ctx context.Context, j *job) (protobuf.Message, error) {
 	var result protobuf.Message
-	dir, err := j.disk.of(ctx, j.task.Node, j.task.Dir)
+	dir, err := j.disk.dirOf(ctx, j.task.Node, j.task.Dir)
 	if err != nil {
 		err = s.classifyProve(dir, err)
 	} else {
@@ -33,12 +33,13 @@ func (s *Service) prove(ctx context.Context, j *job) (protobuf.Message, error) {
 	return result, err
 }
 
+// proveIn checks that a directory has the identity's complete data, and proves it.
 func (s *Service) proveIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 	var in contract.PostProveInput
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	data, _, flaw, err := j.disk.data(dir)
+	data, _, flaw, err := j.disk.readData(dir)
 	switch {
 	case err != nil:
 		return nil, s.classifyProve(dir, err)
@@ -47,7 +48,7 @@ func (s *Service) proveIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	case flaw != nil:
 		return nil, fmt.Errorf("prove %s: the data is not complete: %w", dir, flaw)
 	}
-	proof, cost, err := s.proof(ctx, j, dir, in.Challenge, data.Units)
+	proof, cost, err := s.runProver(ctx, j, dir, in.Challenge, data.Units)
 	if err != nil {
 		return nil, s.classifyProve(dir, err)
 	}
@@ -67,13 +68,15 @@ func costOf(c *postdata.Cost) contract.ProofCost {
 	}
 }
 
-func (s *Service) proof(
+// runProver makes a proof, and returns what it has cost. Its proofs of work are solved on this machine, with the help
+// of the cluster's k2pow workers, or only by a k2pow server.
+func (s *Service) runProver(
 	ctx context.Context, j *job, dir postdata.Dir, challenge wire.Hash32, units uint32,
 ) (proof *post.Proof, cost postdata.Cost, err error) {
 	labels, _ := post.NumLabels(units, s.params.LabelsPerUnit)
 	j.total.Store(labels * post.LabelSize)
 	deadline, _ := ctx.Deadline()
-	if j.task.Due > 0 { // the deadline is the same for all schedules
+	if j.task.Due > 0 { // proofs are ordered by the end of their gap, since all schedules have the same timeout
 		deadline = time.Now().Add(time.Duration(j.task.Due) * time.Millisecond)
 	}
 	cfg := postdata.ProveConfig{

@@ -41,23 +41,24 @@ func (s *Service) remove(ctx context.Context, j *job) (protobuf.Message, error) 
 		return nil, err
 	}
 	// An initialization does not hold the lock of the directory all the time, and a cancelled one ends late.
-	if s.running.has(func(o *job) bool {
-		return o.task.Kind == contract.PostInit && o.task.Node == j.task.Node && !o.ended.Load()
-	}) {
+	isInitializing := func(other *job) bool { return other.is(contract.PostInit, j.task.Node) && !other.ended.Load() }
+	if s.running.has(isInitializing) {
 		err := fmt.Errorf("%w: it is being initialized", postdata.ErrLocked)
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, time.Second)}
 	}
-	dir, err := j.disk.of(ctx, j.task.Node, j.task.Dir)
+	dir, err := j.disk.dirOf(ctx, j.task.Node, j.task.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("delete: %w", err)
 	}
 	return s.inDir(ctx, j, dir, s.removeIn)
 }
 
+// removeIn deletes the data in a directory, if its metadata names the task's identity. It deletes no more labels than
+// the metadata describes, and so none if there is no metadata.
 func (s *Service) removeIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 	id := j.task.Node
 	var data contract.PostData
-	var described uint64 // the request is for all labels of the identity, and for no others
+	var deletable uint64 // in bytes
 	switch m, err := postdata.LoadMetadata(dir); {
 	case errors.Is(err, postdata.ErrMetadataMissing):
 	case err != nil:
@@ -66,12 +67,12 @@ func (s *Service) removeIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 		data = contract.PostData{
 			Node: m.NodeID, Commitment: m.CommitmentATX, Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
 		}
-		described = uint64(max(m.NumUnits, postdata.Growing(dir, m))) * m.LabelsPerUnit * post.LabelSize
+		deletable = uint64(max(m.NumUnits, postdata.Growing(dir, m))) * m.LabelsPerUnit * post.LabelSize
 		if m.NodeID != id {
 			return nil, fmt.Errorf("delete: %w: %s has data of %s, expected %s", ErrOtherIdentity, dir, data.Node, id)
 		}
 	}
-	switch err := postdata.Reset(dir, described); {
+	switch err := postdata.Reset(dir, deletable); {
 	case err == nil, errors.Is(err, fs.ErrNotExist):
 	case errors.Is(err, postdata.ErrLocked):
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, time.Second)}

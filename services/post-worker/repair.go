@@ -32,7 +32,7 @@ func (s *Service) repair(ctx context.Context, j *job) (protobuf.Message, error) 
 	if err := s.checkWritable(ctx, j); err != nil {
 		return nil, err
 	}
-	dir, err := j.disk.of(ctx, j.task.Node, j.task.Dir)
+	dir, err := j.disk.dirOf(ctx, j.task.Node, j.task.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("repair: %w", err)
 	}
@@ -46,12 +46,14 @@ func (s *Service) repair(ctx context.Context, j *job) (protobuf.Message, error) 
 	return result, nil
 }
 
+// repairIn repairs each file that has one of the task's wrong labels. A file without any right label is left alone,
+// and fails the task after the other files are repaired.
 func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 	var in contract.PostRepairInput
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	s.yield(j)(ctx)
+	s.waitForProofs(ctx, j.disk)
 	data, layout, err := j.disk.completeData(dir, j.task.Node)
 	if err != nil {
 		return nil, err
@@ -59,10 +61,10 @@ func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 	var repaired atomic.Uint64
 	cfg := postdata.RepairConfig{
 		Scrypt: s.params.Scrypt, Block: postdata.SectorLabels, Wrong: in.Wrong,
-		Nice: s.nice(cpu.InitializingNice), Yield: s.yield(j), Confirm: refuseForeign,
+		Nice: s.nice(cpu.InitializingNice), Yield: s.yieldFunc(j.disk), Confirm: refuseForeign,
 		Engine: func(end uint64) (post.Engine, uint64, func(), error) {
 			engine, batch, release, err := s.repairEngine(ctx, end)
-			return s.reading(ctx, j, engine), batch, release, err
+			return s.withSource(ctx, j, engine), batch, release, err
 		},
 		Repaired: func(_ string, _, labels uint64) {
 			repaired.Add(labels)
@@ -75,8 +77,9 @@ func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 	j.total.Store(uint64(len(in.Wrong)) * layout.LabelsPerFile)
 	var refused error
 	for _, index := range in.Wrong {
-		cfg.Files = [2]uint64{index / layout.LabelsPerFile, index / layout.LabelsPerFile}
-		cfg.Yield(ctx) // a proof has the lock of the directory
+		file := index / layout.LabelsPerFile
+		cfg.Files = [2]uint64{file, file} // the first and the last
+		cfg.Yield(ctx)                    // a proof has the lock of the directory
 		if err := postdata.Repair(ctx, dir, cfg); errors.Is(err, errForeignFile) {
 			refused = errors.Join(refused, err)
 		} else if err != nil {

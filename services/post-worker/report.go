@@ -17,12 +17,14 @@ import (
 	"github.com/smeshery/smeshery/internal/post/provider"
 )
 
-// report describes the worker to the queue, for operators, until ctx ends.
+// report describes the worker to the queue, for operators. When ctx ends, a last report says that it has stopped.
 func (s *Service) report(ctx context.Context, lanes []*lane) {
 	r := contract.WorkerReport{Place: s.cfg.Place, Devices: s.deviceNames()}
 	r.Delegates = s.cfg.delegates() && slices.Contains(s.cfg.Kinds, contract.PostProve)
 	for !r.Stopped {
-		r.Stopped, r.Temperatures = ctx.Err() != nil, temperatures(os.DirFS("/sys/class/hwmon"))
+		r.Stopped = ctx.Err() != nil
+		r.Temperatures = temperatures(os.DirFS("/sys/class/hwmon"))
+		// A kind is idle unless its lane is busy.
 		r.Idle = slices.DeleteFunc(contract.TaskKinds(), func(kind contract.TaskKind) bool {
 			return slices.ContainsFunc(lanes, func(l *lane) bool { return l.kind == kind && !l.idle.Load() })
 		})

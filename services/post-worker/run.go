@@ -44,7 +44,7 @@ func (s *Service) Run(ctx context.Context) error {
 			if l.kind == contract.PostInit || l.kind == contract.PostDelete { // the last disk may have the data
 				s.awaitDisks(ctx)
 			}
-			s.work(ctx, background, l)
+			s.runLane(ctx, background, l)
 		})
 	}
 	s.awaitDisks(ctx)

@@ -1,12 +1,12 @@
 package postworker
 
 import (
-	"cmp"
 	"context"
 	"sync"
 	"sync/atomic"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // running are the tasks in progress.
@@ -37,24 +37,31 @@ func (j *job) stop(cause error) {
 	j.stopped.Store(true)
 }
 
-// continuesAs reports whether the work is that of a later attempt.
-func (j *job) continuesAs(next *job) bool {
-	a := j.task
-	b := next.task
-	return !j.stopped.Load() && !j.ended.Load() && j.mount == next.mount && cmp.Or(a.Dir, b.Dir) == b.Dir &&
-		a.SourceDir == b.SourceDir && a.Deletable == b.Deletable
+// is reports whether the job is of a kind, and for an identity.
+func (j *job) is(kind contract.TaskKind, id wire.NodeID) bool {
+	return j.task.Kind == kind && j.task.Node == id
 }
 
-// add returns false for a task that is still in progress here after the queue considered this
-// worker lost: the work continues as the new attempt. Work that has ended, or is for another copy, is replaced.
+// continuesAs reports whether the job still runs, and does the same work as a later attempt of its task.
+func (j *job) continuesAs(next *job) bool {
+	stillRuns := !j.stopped.Load() && !j.ended.Load()
+	sameTarget := j.mount == next.mount && (j.task.Dir == "" || j.task.Dir == next.task.Dir)
+	sameRequest := j.task.SourceDir == next.task.SourceDir && j.task.Deletable == next.task.Deletable
+	return stillRuns && sameTarget && sameRequest
+}
+
+// add registers a job, and reports whether the caller must run it. The queue assigns a task again after it has
+// considered this worker lost. If the old job can continue as the new attempt, add returns false. Otherwise it stops
+// the old job.
 func (r *running) add(j *job) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if working, ok := r.tasks[j.task.ID]; ok && working.continuesAs(j) {
-		working.attempt.Store(j.task.Attempt)
-		return false
-	} else if ok {
-		working.stop(errSuperseded)
+	if old, ok := r.tasks[j.task.ID]; ok {
+		if old.continuesAs(j) {
+			old.attempt.Store(j.task.Attempt)
+			return false
+		}
+		old.stop(errSuperseded)
 	}
 	j.attempt.Store(j.task.Attempt)
 	r.tasks[j.task.ID] = j
@@ -122,7 +129,7 @@ func (r *running) proving(d *disk) bool {
 	})
 }
 
-// urgent reports whether the worker has a proof, or a part of another worker's.
-func (r *running) urgent() bool {
+// hasUrgentWork reports whether the worker has a proof, or a part of another worker's.
+func (r *running) hasUrgentWork() bool {
 	return r.has(func(j *job) bool { return j.task.Kind == contract.PostProve || j.task.Kind == contract.K2Pow })
 }

@@ -63,7 +63,8 @@ func (d *disk) scan(ctx context.Context) *scan {
 // failed returns the scan of a disk that is still mounted, as far as is known, but cannot be read.
 func (s *scan) failed(path string, err error) *scan {
 	out := &scan{own: s.own, secret: s.secret, status: s.status, all: make(map[string]*finding)}
-	out.status.Path, out.status.Error = limited(path, contract.MaxDataDir), reason(explained(err))
+	out.status.Path = truncate(path, contract.MaxDataDir)
+	out.status.Error = reason(withPermissionHint(err))
 	for name, f := range s.all {
 		out.all[name] = &finding{node: f.node, dir: f.dir, flaw: err}
 	}
@@ -72,10 +73,10 @@ func (s *scan) failed(path string, err error) *scan {
 
 // read fills in a scan. The error is errDiskChanged if a disk was mounted or unmounted meanwhile.
 func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
-	*s = scan{status: contract.DiskStatus{Path: limited(d.Path, contract.MaxDataDir)}}
+	*s = scan{status: contract.DiskStatus{Path: truncate(d.Path, contract.MaxDataDir)}}
 	s.own, err = d.ownSecret(ctx)
-	foreign := errors.Is(err, fs.ErrPermission) || errors.Is(err, postdata.ErrRefused)
-	if err != nil && !foreign {
+	secretIsForeign := errors.Is(err, fs.ErrPermission) || errors.Is(err, postdata.ErrRefused)
+	if err != nil && !secretIsForeign {
 		return err
 	}
 	if s.own != last.own {
@@ -94,56 +95,83 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	if err := d.search(ctx, s); err != nil {
 		return err
 	}
-	if now, err := d.ownSecret(ctx); now != s.own {
+	if secretNow, err := d.ownSecret(ctx); secretNow != s.own {
 		return cmp.Or(err, errDiskChanged)
 	}
-	for _, f := range s.all {
-		s.status.Room -= min(s.status.Room, f.missing)
-		if f.data != nil && f.data.Complete && f.device == root.device {
-			s.readable = append(s.readable, f)
-		}
-		foreign = foreign || s.own == "" && f.node != wire.NodeID{} && d.foreign(ctx, f)
-	}
+	s.summarize(root.device)
 	s.secret = s.own
-	switch {
-	case s.own != "":
-	case len(s.found) > 0 && (foreign || s.status.ReadOnly || d.unwritable != nil):
-		s.blank = !foreign && !s.status.ReadOnly && !d.unmounted(ctx) // each announcement tries again
-		s.secret = d.surrogateSecret(ctx)
-		s.status.ReadOnly = true
-	case foreign || s.status.ReadOnly:
-		s.status.Error = reason(fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
-			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid()))
-	default:
-		s.blank = !d.unmounted(ctx)
-		s.status.Error = reason(fmt.Errorf("%s: no disk is mounted; to use the directory as a new disk, write a "+
-			"random UUID to the file %q there", d.Path, secretFile))
-		if s.blank && d.unwritable != nil {
-			s.status.Error = reason(fmt.Errorf("%s cannot be written: %w", d.Path, d.unwritable))
-		}
+	if s.own == "" {
+		d.classifyWithoutSecret(ctx, s, secretIsForeign || d.hasForeignData(ctx, s))
 	}
 	return nil
 }
 
-// fileSystem describes that of a disk's root.
+// summarize reserves the room that incomplete data will need, and lists the complete data on the root's file system.
+func (s *scan) summarize(rootDevice uint64) {
+	for _, f := range s.all {
+		s.status.Room -= min(s.status.Room, f.missing)
+		isComplete := f.data != nil && f.data.Complete
+		if isComplete && f.device == rootDevice {
+			s.readable = append(s.readable, f)
+		}
+	}
+}
+
+// classifyWithoutSecret completes the scan of a directory without a secret. If it has data and cannot be written, it is
+// used read-only under a surrogate secret. Otherwise it is not available, but it is blank if it may get a secret.
+// foreign is set if files there belong to another user.
+func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool) {
+	mustNotWrite := foreign || s.status.ReadOnly
+	writeHasFailed := d.unwritable != nil
+	s.blank = !mustNotWrite && !d.unmounted(ctx) // after a failed write, each announcement tries again
+	cannotGetSecret := mustNotWrite || writeHasFailed
+	switch {
+	case len(s.found) > 0 && cannotGetSecret:
+		s.secret = d.surrogateSecret(ctx)
+		s.status.ReadOnly = true
+	case mustNotWrite:
+		s.status.Error = reason(fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
+			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid()))
+	case s.blank && writeHasFailed:
+		s.status.Error = reason(fmt.Errorf("%s cannot be written: %w", d.Path, d.unwritable))
+	default:
+		s.status.Error = reason(fmt.Errorf("%s: no disk is mounted; to use the directory as a new disk, write a "+
+			"random UUID to the file %q there", d.Path, secretFile))
+	}
+}
+
+// hasForeignData reports whether another user owns the data of any identity on the disk.
+func (d *disk) hasForeignData(ctx context.Context, s *scan) bool {
+	for _, f := range s.all {
+		if !wire.IsZero(f.node) && d.isForeign(ctx, f) {
+			return true
+		}
+	}
+	return false
+}
+
+// fileSystem describes the file system at a disk's root.
 type fileSystem struct {
 	status contract.DiskStatus
 	device uint64
 }
 
+// measure returns the size, the free space and the device of the disk's file system.
 func (d *disk) measure(ctx context.Context) (fileSystem, error) {
 	return diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (root fileSystem, err error) {
 		defer diskwatch.Call(d.Path)()
-		s := &root.status
+		status := &root.status
 		if root.device, err = deviceOf(d.Path); err == nil {
-			s.Free, s.Size, err = hostos.Space(d.Path)
+			status.Free, status.Size, err = hostos.Space(d.Path)
 		}
 		if err == nil {
-			s.Device, err = hostos.Device(d.Path)
+			status.Device, err = hostos.Device(d.Path)
 		}
-		s.Path, s.ReadOnly = limited(d.Path, contract.MaxDataDir), hostos.Writable(d.Path) != nil
-		s.Device = limited(s.Device, contract.MaxReason)
-		s.Room = s.Free - min(s.Free, s.Size/1000, maxReserve)
+		status.Path = truncate(d.Path, contract.MaxDataDir)
+		status.ReadOnly = hostos.Writable(d.Path) != nil
+		status.Device = truncate(status.Device, contract.MaxReason)
+		reserve := min(status.Free, status.Size/1000, maxReserve)
+		status.Room = status.Free - reserve
 		return root, err
 	})
 }
@@ -159,8 +187,8 @@ func deviceOf(path string) (uint64, error) {
 	return inode.Device, nil
 }
 
-// foreign reports whether another user owns data on the disk.
-func (d *disk) foreign(ctx context.Context, f *finding) bool {
+// isForeign reports whether a directory is on this disk, and belongs to another user.
+func (d *disk) isForeign(ctx context.Context, f *finding) bool {
 	if !d.has(f.dir) {
 		return false
 	}
@@ -185,7 +213,7 @@ func (d *disk) relocate(s *scan) {
 	for _, f := range s.found {
 		taken[f.dir.String()] = true
 	}
-	// Others are retained: an initialization may not have created its directory yet.
+	// Only a directory that the scan has assigned is forgotten: an initialization may not have created its own.
 	maps.DeleteFunc(d.located, func(id wire.NodeID, dir postdata.Dir) bool {
 		return !d.outdated[id] && taken[dir.String()]
 	})
@@ -196,21 +224,21 @@ func (d *disk) relocate(s *scan) {
 	}
 }
 
-// request returns the announcement of a scan.
+// request returns the announcement of a scan. Identities whose data has changed since are only listed as pending.
 func (d *disk) request(s *scan) contract.AnnounceRequest {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	byID := func(a, b wire.NodeID) int { return slices.Compare(a[:], b[:]) }
 	r := contract.AnnounceRequest{
 		Disk: s.secret, Place: d.at.String(), Status: s.status,
-		Pending: slices.SortedFunc(maps.Keys(d.outdated), byID),
+		Pending: slices.SortedFunc(maps.Keys(d.outdated), wire.Compare),
 	}
-	for _, f := range slices.SortedFunc(maps.Values(s.all), func(a, b *finding) int {
-		if order := cmp.Or(byID(a.node, b.node), b.quality()-a.quality()); order != 0 {
+	byIdentityBestFirst := func(a, b *finding) int {
+		if order := cmp.Or(wire.Compare(a.node, b.node), b.quality()-a.quality()); order != 0 {
 			return order
 		}
 		return cmp.Compare(a.dir.String(), b.dir.String())
-	}) {
+	}
+	for _, f := range slices.SortedFunc(maps.Values(s.all), byIdentityBestFirst) {
 		if !d.outdated[f.node] {
 			r.Add(f.copy())
 		}
@@ -219,9 +247,9 @@ func (d *disk) request(s *scan) contract.AnnounceRequest {
 }
 
 // reason returns an error as a text that fits into an announcement.
-func reason(err error) string { return limited(err.Error(), contract.MaxReason) }
+func reason(err error) string { return truncate(err.Error(), contract.MaxReason) }
 
-// limited returns at most size bytes of a text, as valid UTF-8. Names of files may have any bytes.
-func limited(text string, size int) string {
+// truncate returns at most size bytes of a text, as valid UTF-8. Names of files may have any bytes.
+func truncate(text string, size int) string {
 	return strings.ToValidUTF8(text[:min(len(text), size)], "?")
 }

@@ -45,7 +45,7 @@ func (f *finding) copy() contract.Copy {
 }
 
 // nameOf returns the path of a directory as the queue stores it.
-func nameOf(dir postdata.Dir) string { return limited(dir.String(), 1000) }
+func nameOf(dir postdata.Dir) string { return truncate(dir.String(), 1000) }
 
 // quality decides among the directories of one identity, for a task that names none.
 func (f *finding) quality() int {
@@ -68,7 +68,7 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 	if err != nil {
 		return err
 	}
-	s.status.KeyFile = limited(candidates.KeyFile, contract.MaxReason)
+	s.status.KeyFile = truncate(candidates.KeyFile, contract.MaxReason)
 	s.all = make(map[string]*finding)
 	s.found = make(map[wire.NodeID]*finding)
 	expected := d.expected(ctx, s, candidates.Named)
@@ -94,12 +94,13 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 		}
 	}
 	if missed != nil {
-		s.status.Warning = reason(explained(missed))
+		s.status.Warning = reason(withPermissionHint(missed))
 	}
 	return context.Cause(ctx)
 }
 
-// expected returns the directories in which identities were found before, or that the root has for them.
+// expected returns the directories in which identities were found before, or that the root has for them. An entry of
+// the root that cannot be resolved is added to the scan as a flaw.
 func (d *disk) expected(ctx context.Context, s *scan, named []wire.NodeID) map[postdata.Dir]wire.NodeID {
 	expected := make(map[postdata.Dir]wire.NodeID)
 	for _, id := range named {
@@ -152,13 +153,14 @@ func (d *disk) inspect(ctx context.Context, dir postdata.Dir, expected wire.Node
 	if err != nil {
 		f = finding{node: cmp.Or(expected, f.node), flaw: err, labels: f.labels}
 	}
-	f.dir, f.flaw = dir, flawAt(dir.String(), f.flaw)
+	f.dir = dir
+	f.flaw = flawAt(dir.String(), f.flaw)
 	return &f
 }
 
-// describe returns the zero finding for a directory that is empty or gone.
+// describe returns the finding for a directory, which is zero if the directory is empty or gone.
 func (d *disk) describe(dir postdata.Dir) (finding, error) {
-	data, m, flaw, err := d.data(dir)
+	data, m, flaw, err := d.readData(dir)
 	if errors.Is(err, postdata.ErrMetadataMissing) && d.has(dir) {
 		if labels, readErr := postdata.HasLabels(dir); readErr == nil && !labels {
 			return finding{}, nil
@@ -170,12 +172,9 @@ func (d *disk) describe(dir postdata.Dir) (finding, error) {
 	}
 	layout, err := m.Layout()
 	f.files = layout.Files
-	if err == nil && (flaw != nil || data.Growing > 0) {
-		var stored postdata.Stored
-		final := *m
-		final.NumUnits = max(m.NumUnits, data.Growing)
-		stored, err = postdata.Measure(dir, &final)
-		f.missing = (stored.Layout.Labels - stored.Labels) * post.LabelSize
+	needsMoreLabels := flaw != nil || data.Growing > 0
+	if err == nil && needsMoreLabels {
+		f.missing, err = missingBytes(dir, *m, data.Growing)
 	}
 	if err == nil {
 		f.device, err = deviceOf(dir.String())
@@ -184,6 +183,13 @@ func (d *disk) describe(dir postdata.Dir) (finding, error) {
 		return finding{}, nil
 	}
 	return f, err
+}
+
+// missingBytes returns how much must still be written until data has its size, or the size to which it grows.
+func missingBytes(dir postdata.Dir, meta post.Metadata, growingTo uint32) (uint64, error) {
+	meta.NumUnits = max(meta.NumUnits, growingTo)
+	stored, err := postdata.Measure(dir, &meta)
+	return (stored.Layout.Labels - stored.Labels) * post.LabelSize, err
 }
 
 // flawAt adds the directory to an error that does not name it.

@@ -50,9 +50,9 @@ func createSecret(dir string) error {
 		return fmt.Errorf("create directory: %w", err)
 	}
 	path := filepath.Join(dir, secretFile)
-	created := atomicfile.Create(path, []byte(rand.Text()+"\n"), 0o600)
-	if created != nil && !errors.Is(created, fs.ErrExist) {
-		return fmt.Errorf("create secret: %w", created)
+	createErr := atomicfile.Create(path, []byte(rand.Text()+"\n"), 0o600)
+	if createErr != nil && !errors.Is(createErr, fs.ErrExist) {
+		return fmt.Errorf("create secret: %w", createErr)
 	}
 	info, err := os.Lstat(path)
 	if err != nil {
@@ -61,8 +61,10 @@ func createSecret(dir string) error {
 	if info.Size() == 0 {
 		return fmt.Errorf("%s is empty; delete it", path)
 	}
-	// The worker could not change the data that it begins there.
-	if inode, ok := hostos.InodeOf(info); ok && created == nil && int(inode.UID) != os.Geteuid() {
+	// If new files belong to another user, the worker could not change the data that it begins there.
+	inode, hasOwner := hostos.InodeOf(info)
+	ownedByOtherUser := hasOwner && int(inode.UID) != os.Geteuid()
+	if createErr == nil && ownedByOtherUser {
 		return errors.Join(fmt.Errorf("the file system gives new files to user %d; mount it with uid=%d",
 			inode.UID, os.Geteuid()), os.Remove(path))
 	}

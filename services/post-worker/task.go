@@ -21,7 +21,7 @@ var errSuperseded = errors.New("task was cancelled, is late, or has another work
 
 // heartbeat renews tasks, and stops those that are not needed any more.
 func (s *Service) heartbeat(ctx context.Context) {
-	for actor.Sleep(ctx, s.cfg.Heartbeat) == nil { // not on the beat, which all workers would share
+	for actor.Sleep(ctx, s.cfg.Heartbeat) == nil { // with a ticker, all workers would send at the same moments
 		heartbeats := s.running.heartbeats()
 		if len(heartbeats) == 0 {
 			continue
@@ -49,54 +49,63 @@ type retryError struct {
 
 func (b *retryError) Unwrap() error { return b.error }
 
-// do works on a task and finishes it.
-func (s *Service) do(ctx context.Context, j *job) {
-	t := j.task
-	work, cancel := context.WithCancelCause(ctx)
+// runJob works on a task, and reports its end to the queue, unless the queue no longer needs it.
+func (s *Service) runJob(ctx context.Context, j *job) {
+	workCtx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	if t.Timeout > 0 {
-		var end context.CancelFunc
-		work, end = context.WithTimeoutCause(work, time.Duration(t.Timeout)*time.Millisecond, errSuperseded)
-		defer end()
+	if timeout := time.Duration(j.task.Timeout) * time.Millisecond; timeout > 0 {
+		var stopTimer context.CancelFunc
+		workCtx, stopTimer = context.WithTimeoutCause(workCtx, timeout, errSuperseded)
+		defer stopTimer()
 	}
 	j.cancel = cancel
-	if !s.running.add(j) {
+	if mustRun := s.running.add(j); !mustRun {
 		return
 	}
-	kind := t.Kind.String()
-	log := s.deps.Log.With("kind", kind, "smesher", t.Node, "task", t.ID)
-	s.metrics.running.WithLabelValues(kind).Inc()
-	began := time.Now()
-	result, err := s.runTask(work, j)
-	j.ended.Store(true)
-	s.metrics.running.WithLabelValues(kind).Dec()
-	s.metrics.seconds.WithLabelValues(kind).Observe(time.Since(began).Seconds())
-	end := ending(t, result, err, context.Cause(work))
-	s.metrics.tasks.WithLabelValues(kind, outcome(end)).Inc()
+	defer s.running.remove(j)
+
+	end := s.runAndLog(workCtx, j)
 	if end == nil {
-		s.running.remove(j)
-		log.Info("task cancelled", "took", time.Since(began))
 		return
 	}
-	switch {
-	case end.Outcome == contract.TaskDone:
-		log.Debug("task done", "took", time.Since(began))
-	case end.Outcome == contract.TaskFailed:
-		log.Error("task failed", "err", err)
-	case errors.Is(context.Cause(work), errStopping):
-		log.Info("task interrupted; it resumes after the restart", "took", time.Since(began))
-	default:
-		log.Warn("task will be retried", "err", err, "delay", time.Duration(end.Delay)*time.Millisecond)
-	}
-	if j.disk != nil && (t.Kind == contract.PostInit || t.Kind == contract.PostDelete) {
+	changesData := j.task.Kind == contract.PostInit || j.task.Kind == contract.PostDelete
+	if j.disk != nil && changesData {
 		j.disk.announcing.Lock() // no older scan of the disk may be announced after the result
 		defer j.disk.announcing.Unlock()
 		if end.Outcome == contract.TaskDone {
-			j.disk.outdate(t.Node)
+			j.disk.outdate(j.task.Node)
 		}
 	}
 	s.finish(ctx, j, end)
-	s.running.remove(j)
+}
+
+// runAndLog runs a task, and counts and logs its outcome. It returns the request that finishes the task, or nil.
+func (s *Service) runAndLog(ctx context.Context, j *job) *contract.FinishRequest {
+	kind := j.task.Kind.String()
+	s.metrics.running.WithLabelValues(kind).Inc()
+	began := time.Now()
+	result, err := s.runTask(ctx, j)
+	took := time.Since(began)
+	j.ended.Store(true)
+	s.metrics.running.WithLabelValues(kind).Dec()
+	s.metrics.seconds.WithLabelValues(kind).Observe(took.Seconds())
+
+	end := finishRequest(j.task, result, err, context.Cause(ctx))
+	s.metrics.tasks.WithLabelValues(kind, outcome(end)).Inc()
+	log := s.deps.Log.With("kind", kind, "smesher", j.task.Node, "task", j.task.ID)
+	switch {
+	case end == nil:
+		log.Info("task cancelled", "took", took)
+	case end.Outcome == contract.TaskDone:
+		log.Debug("task done", "took", took)
+	case end.Outcome == contract.TaskFailed:
+		log.Error("task failed", "err", err)
+	case errors.Is(context.Cause(ctx), errStopping):
+		log.Info("task interrupted; it resumes after the restart", "took", took)
+	default:
+		log.Warn("task will be retried", "err", err, "delay", time.Duration(end.Delay)*time.Millisecond)
+	}
+	return end
 }
 
 func outcome(end *contract.FinishRequest) string {
@@ -108,13 +117,15 @@ func outcome(end *contract.FinishRequest) string {
 	}[end.Outcome]
 }
 
-// ending returns the request that finishes a task; nil if the queue does not expect one.
-func ending(t *contract.Task, result protobuf.Message, err, cause error) *contract.FinishRequest {
+// finishRequest returns the request that finishes a task, or nil if the queue does not expect one. cause is why the
+// task's context has ended, if it has.
+func finishRequest(t *contract.Task, result protobuf.Message, err, cause error) *contract.FinishRequest {
 	end := &contract.FinishRequest{ID: t.ID, Attempt: t.Attempt, Outcome: contract.TaskFailed}
 	retry, isRetry := errors.AsType[*retryError](err)
 	switch {
 	case err == nil:
-		end.Outcome, end.Result = contract.TaskDone, protobuf.MustMarshal(result)
+		end.Outcome = contract.TaskDone
+		end.Result = protobuf.MustMarshal(result)
 		return end
 	case errors.Is(cause, errSuperseded):
 		return nil
@@ -125,16 +136,18 @@ func ending(t *contract.Task, result protobuf.Message, err, cause error) *contra
 		end.Outcome = contract.TaskRetry
 		err = errResized
 	case isRetry:
-		end.Outcome, end.Delay, end.Release = contract.TaskRetry, uint64(retry.after.Milliseconds()), retry.release
+		end.Outcome = contract.TaskRetry
+		end.Delay = uint64(retry.after.Milliseconds())
+		end.Release = retry.release
 	}
 	if rot, ok := errors.AsType[*rotError](err); ok {
 		end.Result = protobuf.MustMarshal(&contract.PostRepairInput{Wrong: rot.wrong})
 	}
-	end.Text = limited(err.Error(), 1000)
+	end.Text = truncate(err.Error(), 1000)
 	return end
 }
 
-// runTask returns a panic as an error. A task whose disk hangs is retried.
+// runTask does the work for a task's kind. A panic, and a disk that hangs or is gone, become a retryError.
 func (s *Service) runTask(ctx context.Context, j *job) (result protobuf.Message, err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -178,18 +191,19 @@ func (s *Service) inDir(
 	})
 }
 
-// finish retries until the queue replies, or the process ends: then the queue considers the worker
-// lost.
+// finish sends the end of a task until the queue replies, or the worker stops. Without a reply, the queue later
+// considers the worker lost, and assigns the task again.
 func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishRequest) {
-	if end.Outcome == contract.TaskRetry && end.Text == errStopping.Error() {
+	interruptedByStop := end.Outcome == contract.TaskRetry && end.Text == errStopping.Error()
+	if interruptedByStop { // the stop must not wait long for the queue
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
 	}
 	end.Worker = s.worker
 	end.Disk = j.secret
-	if j.task.Kind == contract.PostProve && end.Outcome == contract.TaskDone &&
-		len(j.disk.suspects.of(j.task.Node)) > 0 {
+	hasProved := j.task.Kind == contract.PostProve && end.Outcome == contract.TaskDone
+	if hasProved && len(j.disk.suspects.of(j.task.Node)) > 0 {
 		end.Text = "the data is damaged" // the queue submits a sample
 	}
 	for failures := 1; ; failures++ {

@@ -254,7 +254,7 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 	next := start(t, w.dir, nil)
 	announced := <-next.queue.announced
 	require.Equal(t, []contract.PostData{data}, announced.Data)
-	require.Equal(t, w.disks[0].offered(), announced.Disk)
+	require.Equal(t, w.disks[0].offeredSecret(), announced.Disk)
 	require.NotEqual(t, w.worker.Name(), next.worker.Name())
 }
 
@@ -294,7 +294,7 @@ func TestPostData_IsNeverHarmed(t *testing.T) {
 	})
 }
 
-// A proof that is open retains its size, although the labels for more units are complete.
+// A proof that is open keeps its size, although the labels for more units are complete.
 func TestResize_WaitsForTheProof(t *testing.T) {
 	dir := t.TempDir()
 	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
@@ -314,7 +314,7 @@ func TestResize_WaitsForTheProof(t *testing.T) {
 	require.Equal(t, []uint32{3, 0}, []uint32{data.Units, data.Growing})
 }
 
-// Existing data retains its commitment, also in the layout of a node with one identity.
+// Existing data keeps its commitment, also in the layout of a node with one identity.
 func TestPostData_ExistingIsUsed(t *testing.T) {
 	dir := t.TempDir()
 	initializeData(t, dir, node(1), wire.ATXID{42}, 2)

@@ -39,6 +39,7 @@ type attempt struct {
 	result    *pb.GenProofResponse // nil while it runs
 }
 
+// newIdentity reads the metadata of a directory. Incomplete data is accepted with a warning.
 func newIdentity(dir postdata.Dir, cfg postdata.ProveConfig, log *slog.Logger) (*identity, error) {
 	meta, err := postdata.LoadMetadata(dir)
 	if err != nil {
@@ -88,7 +89,7 @@ func (id *identity) poll(ctx context.Context, challenge []byte) (*pb.GenProofRes
 		id.attempt = a
 		id.proving.Spawn(func() { id.run(ctx, a) })
 	case a.result != nil:
-		id.attempt = nil
+		id.attempt = nil // a result is returned at most once, and the next request starts a new proof
 	}
 	switch {
 	case a.challenge != wire.Hash32(challenge):
@@ -99,6 +100,7 @@ func (id *identity) poll(ctx context.Context, challenge []byte) (*pb.GenProofRes
 	return &pb.GenProofResponse{Status: pb.GenProofStatus_GEN_PROOF_STATUS_OK}, nil
 }
 
+// run makes the proof of an attempt, and stores its result. An error, a panic or a hung disk gives a failed result.
 func (id *identity) run(ctx context.Context, a *attempt) {
 	id.log.Info("PoST proof started", "challenge", a.challenge)
 	began := time.Now()

@@ -28,6 +28,7 @@ type node struct {
 	maxRetries int
 }
 
+// newNode parses the node's address, and loads the TLS files if the address has https or any file is configured.
 func newNode(cfg *Config) (*node, error) {
 	address := cfg.Address
 	if !strings.Contains(address, "://") {

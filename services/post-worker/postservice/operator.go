@@ -5,8 +5,8 @@ import (
 	"net/http"
 )
 
-// Operator returns the operator API (spec 02 §14.7): /status is that of the first directory,
-// /status/ID that of an identity, in hex.
+// Operator returns the operator API (spec 02 §14.7). /status describes the first directory, and /status/ID describes
+// the identity with that ID in hex.
 func (s *Service) Operator() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /status", s.serveStatus)
@@ -24,8 +24,8 @@ func (s *Service) serveStatus(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write([]byte(id.status())) // the client is gone
 }
 
-// find returns the identity with an id in hex, or without one that of the first directory. The status code is for
-// the case that there is none.
+// find returns the identity with an ID in hex. Without an ID, it returns the identity of the first directory. The HTTP
+// status applies only if the identity is nil.
 func (s *Service) find(hex string) (*identity, int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -44,7 +44,7 @@ type Service struct {
 	node *node
 
 	mu sync.Mutex
-	// identities are those of cfg.Dirs; nil for a directory that could not be read yet.
+	// identities has an entry for each of cfg.Dirs, which is nil for a directory that could not be read yet.
 	identities []*identity
 }
 
