@@ -23,7 +23,7 @@ func (s Schedule) reserve() time.Duration { return 2 * s.Overhead() }
 // Unassigned is the schedule of an identity that has none yet.
 const Unassigned = -1
 
-// Identity is one of a Division.
+// Identity is an identity on the device of a Division.
 type Identity struct {
 	Units uint32
 	// Schedule is the index of its present schedule. Any other number counts as Unassigned.
@@ -60,7 +60,7 @@ type Assignment struct {
 
 // Divide assigns a schedule to each identity so that every gap fits, as far as that is possible.
 //
-// Identities retain their schedule while its gap fits, and a new one gets the schedule with the most time left. From a
+// Identities keep their schedule while its gap fits, and a new one gets the schedule with the most time left. From a
 // gap that does not fit, as few identities as possible move, and only to a gap that has room for them. Moves that
 // cost no epoch are made first. The others are made only if the gap would otherwise be missed about one time in six,
 // or more often. Dividing the result again changes nothing. Without schedules, all identities are Unassigned.
@@ -71,8 +71,10 @@ func (m *Model) Divide(d Division) Assignment {
 		Division: d, model: m, proof: m.Proof(cmp.Or(d.Nonces, AssumedNonces)), loads: make([]load, len(d.Schedules)),
 	}
 	v.place()
+	freeMoves := policy{deviations: safeDeviations}
+	costlyMoves := policy{deviations: 1, mayCostEpoch: true}
 	for moved := true; moved; {
-		moved = v.relieve(safeDeviations, false) || v.relieve(1, true)
+		moved = v.relieve(freeMoves) || v.relieve(costlyMoves)
 	}
 	var out Assignment
 	for _, id := range v.Identities {
@@ -91,7 +93,7 @@ type divider struct {
 	loads []load // seconds of reading, by schedule
 }
 
-// assign moves an identity.
+// assign gives an identity another schedule, and moves its load there.
 func (v *divider) assign(i, to int) {
 	id := &v.Identities[i]
 	seconds := secondsFor(v.model.Bytes(1)*id.weight(), v.Rate)
@@ -116,7 +118,8 @@ func (v *divider) try(i, to int, f func()) {
 	v.loads = loads
 }
 
-// place counts the identities that have a schedule, and assigns the others, the largest first.
+// place counts the identities that have a schedule, and gives each of the others the schedule that then has the most
+// room, the largest identity first.
 func (v *divider) place() {
 	var unassigned []int
 	for i, id := range v.Identities {
@@ -132,12 +135,12 @@ func (v *divider) place() {
 	})
 	for _, i := range unassigned {
 		best := Unassigned
-		most := 0.0
+		mostRoom := 0.0
 		for s := range v.Schedules {
 			v.try(i, s, func() {
-				if margin := v.room(s); best == Unassigned || margin > most+tolerance {
+				if room := v.room(s); best == Unassigned || room > mostRoom+tolerance {
 					best = s
-					most = margin
+					mostRoom = room
 				}
 			})
 		}
@@ -156,26 +159,23 @@ type move struct {
 	late, room float64
 }
 
-// relieve moves one identity out of a gap that does not fit with a number of deviations, and reports whether it
-// could. It takes the identity that relieves the gap most, or the smallest one that is enough.
-func (v *divider) relieve(deviations float64, costly bool) bool {
+// policy says when identities leave a gap, and what that may cost.
+type policy struct {
+	// deviations are added to the expected time of a gap, to decide whether it fits.
+	deviations   float64
+	mayCostEpoch bool
+}
+
+// relieve moves one identity out of a gap that does not fit, and reports whether it could. It takes the identity that
+// relieves the gap most, or the smallest one that is enough.
+func (v *divider) relieve(p policy) bool {
 	var moves []move
-	tried := make(map[Identity]bool)
+	tried := make(map[Identity]bool) // equal identities have equal moves
 	for i, id := range v.Identities {
-		if id.Fixed || id.Schedule == Unassigned || tried[id] {
-			continue
-		}
-		tried[id] = true
-		before := v.margin(id.Schedule, deviations)
-		for to := range v.Schedules {
-			if before >= 0 || !costly && v.Schedules[id.Schedule].CostsEpoch(v.Schedules[to]) {
-				continue
-			}
-			v.try(i, to, func() {
-				if after, room := v.margin(id.Schedule, deviations), v.room(to); after > before+tolerance && room >= 0 {
-					moves = append(moves, move{identity: i, to: to, late: max(-after, 0), room: room})
-				}
-			})
+		movable := !id.Fixed && id.Schedule != Unassigned
+		if movable && !tried[id] {
+			tried[id] = true
+			moves = append(moves, v.helpfulMoves(i, p)...)
 		}
 	}
 	if len(moves) == 0 {
@@ -188,43 +188,70 @@ func (v *divider) relieve(deviations float64, costly bool) bool {
 	return true
 }
 
+// helpfulMoves returns the moves of an identity that relieve its gap, to schedules that have room for it. There are
+// none if its gap fits.
+func (v *divider) helpfulMoves(identity int, p policy) (moves []move) {
+	from := v.Identities[identity].Schedule
+	marginBefore := v.margin(from, p.deviations)
+	if marginBefore >= 0 {
+		return nil
+	}
+	for to := range v.Schedules {
+		if !p.mayCostEpoch && v.Schedules[from].CostsEpoch(v.Schedules[to]) {
+			continue
+		}
+		v.try(identity, to, func() {
+			marginAfter := v.margin(from, p.deviations)
+			room := v.room(to)
+			if marginAfter > marginBefore+tolerance && room >= 0 {
+				moves = append(moves, move{identity: identity, to: to, late: max(-marginAfter, 0), room: room})
+			}
+		})
+	}
+	return moves
+}
+
 // margin returns the seconds that are left at the end of a schedule's gap.
-func (v *divider) margin(s int, deviations float64) float64 { return v.least(s, s, deviations) }
+func (v *divider) margin(s int, deviations float64) float64 { return v.leastSlack(s, s, deviations) }
 
 // room returns the seconds of reading that a schedule can take without making any gap too short.
 func (v *divider) room(s int) float64 {
 	room := Never.Seconds()
 	for last := range v.Schedules {
-		room = min(room, v.least(s, last, safeDeviations))
+		room = min(room, v.leastSlack(s, last, safeDeviations))
 	}
 	return room
 }
 
-// least returns the least time that is left in any period which contains the gap of s and ends with the gap of last.
+// leastSlack returns the least spare time in any period which contains the gap of s and ends with the gap of last.
 // The disk reads for the gap that ends first, so the gaps within a period are all that it must have done by then.
-func (v *divider) least(s, last int, deviations float64) float64 {
+func (v *divider) leastSlack(s, last int, deviations float64) float64 {
 	least := Never.Seconds()
 	for first := range v.Schedules {
-		length := v.end(first, last)
-		if v.end(first, s) > length {
+		period := v.span(first, last)
+		if v.span(first, s) > period { // the period does not contain the gap of s
 			continue
 		}
-		var sum load
+		var reading load
 		for k, l := range v.loads {
-			if v.end(first, k) <= length {
-				sum.mean = sum.mean + l.mean
-				sum.variance = sum.variance + l.variance
+			if v.span(first, k) <= period {
+				reading.mean += l.mean
+				reading.variance += l.variance
 			}
 		}
-		least = min(least, (length-v.Schedules[last].reserve()).Seconds()-sum.at(deviations))
+		available := period - v.Schedules[last].reserve()
+		least = min(least, available.Seconds()-reading.at(deviations))
 	}
 	return least
 }
 
-// end returns the time from the start of the gap of first to the end of the next gap of s.
-func (v *divider) end(first, s int) time.Duration {
-	a := v.Schedules[first]
-	b := v.Schedules[s]
+// span returns the time from the start of the gap of first to the end of the next gap of s.
+func (v *divider) span(first, s int) time.Duration {
+	gapStart := func(i int) time.Duration { return v.Schedules[i].Phase - v.Schedules[i].Gap }
 	epoch := max(v.Epoch, 1)
-	return ((b.Phase-b.Gap-a.Phase+a.Gap)%epoch+epoch)%epoch + b.Gap
+	untilStart := (gapStart(s) - gapStart(first)) % epoch
+	if untilStart < 0 {
+		untilStart += epoch
+	}
+	return untilStart + v.Schedules[s].Gap
 }

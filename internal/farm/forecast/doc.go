@@ -6,5 +6,10 @@
 // distribution. A pass ends when the first nonce has K2. More nonces shorten the reading, and cost more k2pow and
 // more scanning.
 //
+// The gap of a schedule is the time between two of its PoET rounds, in which its identities must prove. A proof solves
+// a k2pow (a proof of work) for each group of 16 nonces, and then reads and scans the data in a pass. A load is an
+// amount of work with its variance; a safe estimate adds three standard deviations. The margin of a gap is the time
+// that is left after its proofs, and the gap fits unless that is negative. Schedules and identities are indices here.
+//
 // The package is pure: it has no I/O, clock or goroutine, and equal inputs give equal results.
 package forecast

@@ -61,26 +61,31 @@ type Proof struct {
 func (m *Model) Proof(nonces uint32) Proof {
 	groups := min(max(nonces, post.NoncesPerGroup), post.NumNonces) / post.NoncesPerGroup
 	p := Proof{Nonces: groups * post.NoncesPerGroup}
-	var read, moment float64 // of one pass, by the trapezoidal rule
+
+	// A pass reads a part of the data if no nonce has succeeded before it. Integrating that chance by the trapezoidal
+	// rule gives the share that one pass reads, and its moment for the variance.
+	var sharePerPass, moment float64
 	for i, short := range m.short {
-		p.FurtherPass = math.Exp(float64(p.Nonces) * short)
-		part := p.FurtherPass / steps
+		part := math.Exp(float64(p.Nonces)*short) / steps
 		if i == 0 || i == steps {
 			part /= 2
 		}
-		read = read + part
-		moment = moment + part*float64(i)/steps
+		sharePerPass += part
+		moment += part * float64(i) / steps
 	}
-	square := 0.0
-	reached := 1.0
+	p.FurtherPass = math.Exp(float64(p.Nonces) * m.short[steps])
+
+	// Each pass counts with the chance that all passes before it have failed.
+	meanSquare := 0.0
+	chanceOfPass := 1.0
 	for pass := range post.NumNonces / p.Nonces {
-		p.Passes += reached
-		square += 2 * reached * (float64(pass)*read + moment)
-		reached *= p.FurtherPass
+		p.Passes += chanceOfPass
+		meanSquare += 2 * chanceOfPass * (float64(pass)*sharePerPass + moment)
+		chanceOfPass *= p.FurtherPass
 	}
-	p.Share = p.Passes * read
+	p.Share = p.Passes * sharePerPass
 	p.Hashes = p.Passes * float64(groups) * m.unitHashes
-	p.Deviation = math.Sqrt(max(square-p.Share*p.Share, 0))
+	p.Deviation = math.Sqrt(max(meanSquare-p.Share*p.Share, 0))
 	return p
 }
 

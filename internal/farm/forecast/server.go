@@ -10,11 +10,11 @@ import (
 
 // Values for hardware that was not measured.
 const (
-	// AssumedReadRate is that of a hard disk with one sequential reader.
+	// AssumedReadRate is typical for a hard disk with one sequential reader.
 	AssumedReadRate = 200e6
-	// AssumedHashRate is that of a core with the RandomX dataset.
+	// AssumedHashRate is typical for a core with the RandomX dataset.
 	AssumedHashRate = 500
-	// AssumedScanRate is that of a core with AES instructions.
+	// AssumedScanRate is typical for a core with AES instructions.
 	AssumedScanRate = 4e9
 	// AssumedNonces is what go-spacemesh uses on mainnet.
 	AssumedNonces = 288
@@ -48,7 +48,7 @@ type Disk struct {
 	Rate float64
 	// Units has an entry for each identity.
 	Units []uint32
-	// Slowness is empty, or has that of each identity; see Identity.
+	// Slowness is empty, or has a value for each identity; see Identity.
 	Slowness []float64
 	// Read has the bytes that the first identities have read already, so their k2pow is solved.
 	Read []float64
@@ -74,7 +74,7 @@ type DiskTimes struct {
 	Reading time.Duration
 }
 
-// Forecast is what a server needs for a gap. Its Times are those of its last disk.
+// Forecast is what a server needs for a gap. Its Times end with its last disk.
 type Forecast struct {
 	Times
 	Proof Proof
@@ -91,16 +91,19 @@ type Forecast struct {
 type load struct{ mean, variance float64 }
 
 func (l *load) add(mean, deviation float64) {
-	l.mean = l.mean + mean
-	l.variance = l.variance + deviation*deviation
+	l.mean += mean
+	l.variance += deviation * deviation
 }
 
 func (l load) at(deviations float64) float64 { return l.mean + deviations*math.Sqrt(l.variance) }
 
-// demand is the work for a disk in seconds: of the disk, and of all cores and k2pow workers.
+// demand is the work that the proofs of a disk still need.
 type demand struct {
 	// weighted are the bytes times their slowness.
-	bytes, weighted            load
+	bytes, weighted load
+	// hashes is all k2pow, and firstHashes the part without which the disk cannot begin to read.
+	hashes, firstHashes float64
+	// reading is in seconds of the disk. hashing and scanning are in seconds of all cores and k2pow workers.
 	reading, hashing, scanning float64
 }
 
@@ -109,23 +112,27 @@ func (d *demand) alone(deviations, readRate, scanRate float64) float64 {
 	return max(secondsFor(d.weighted.at(deviations), readRate), secondsFor(d.bytes.at(deviations), scanRate))
 }
 
-// work returns the bytes and the hashes that the proofs of a disk still need, and the hashes before it can read.
-func (m *Model) work(d *Disk, p *Proof) (bytes, weighted load, hashes, first float64) {
-	for k, units := range d.Units {
-		mean, deviation := m.Bytes(units)*p.Share, m.Bytes(units)*p.Deviation
-		if k < len(d.Read) { // one that has read more than the mean is not done either
-			mean = max(mean-d.Read[k], min(mean, deviation))
-		} else if hashes += float64(units) * p.Hashes; k == 0 {
-			first = hashes
+// demandOf returns the bytes and the hashes that the proofs of a disk still need, without their times.
+func (m *Model) demandOf(disk *Disk, proof *Proof) (d demand) {
+	for i, units := range disk.Units {
+		mean := m.Bytes(units) * proof.Share
+		deviation := m.Bytes(units) * proof.Deviation
+		if hasBegun := i < len(disk.Read); hasBegun {
+			mean = max(mean-disk.Read[i], min(mean, deviation)) // even beyond the mean, the proof is not done
+		} else {
+			d.hashes += float64(units) * proof.Hashes
 		}
-		bytes.add(mean, deviation)
-		if k < len(d.Slowness) && d.Slowness[k] > 0 {
-			mean = mean * d.Slowness[k]
-			deviation = deviation * d.Slowness[k]
+		if i == 0 {
+			d.firstHashes = d.hashes
 		}
-		weighted.add(mean, deviation)
+		d.bytes.add(mean, deviation)
+		if i < len(disk.Slowness) && disk.Slowness[i] > 0 {
+			mean *= disk.Slowness[i]
+			deviation *= disk.Slowness[i]
+		}
+		d.weighted.add(mean, deviation)
 	}
-	return bytes, weighted, hashes, first
+	return d
 }
 
 // Forecast returns the times of a server that reads each disk with one reader, and solves k2pow ahead for the disk
@@ -133,55 +140,73 @@ func (m *Model) work(d *Disk, p *Proof) (bytes, weighted load, hashes, first flo
 func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 	f := Forecast{Proof: m.Proof(nonces), Disks: make([]DiskTimes, len(s.Disks))}
 	cores := float64(max(s.CPU.Cores, 1))
-	hashRate, scanRate := cores*s.CPU.HashRate+s.CPU.RemoteHashRate, cores*s.CPU.ScanRate/f.Proof.groups()
-	demands := make([]demand, len(s.Disks))
-	var lead, scanning float64 // any disk may be the last to get its first k2pow
+	hashRate := cores*s.CPU.HashRate + s.CPU.RemoteHashRate
+	work := workload{demands: make([]demand, len(s.Disks)), scanRate: cores * s.CPU.ScanRate / f.Proof.groups()}
+	var scanning float64
 	for i, disk := range s.Disks {
-		d := &demands[i]
-		bytes, weighted, hashes, first := m.work(&disk, &f.Proof)
-		d.bytes, d.weighted, lead = bytes, weighted, lead+secondsFor(first, hashRate)
-		d.reading, d.scanning = secondsFor(weighted.mean, disk.Rate), secondsFor(d.bytes.mean, scanRate)
-		// While the cores scan, k2pow workers hash.
-		d.hashing = secondsFor(max(hashes-d.scanning*s.CPU.RemoteHashRate, 0), hashRate)
-		f.Hashes = f.Hashes + hashes
-		scanning = scanning + d.scanning
+		d := m.demandOf(&disk, &f.Proof)
+		d.reading = secondsFor(d.weighted.mean, disk.Rate)
+		d.scanning = secondsFor(d.bytes.mean, work.scanRate)
+		hashedWhileScanning := d.scanning * s.CPU.RemoteHashRate // by the k2pow workers
+		d.hashing = secondsFor(max(d.hashes-hashedWhileScanning, 0), hashRate)
+		work.demands[i] = d
+		work.startDelay += secondsFor(d.firstHashes, hashRate)
+		f.Hashes += d.hashes
+		scanning += d.scanning
 	}
-	f.Hashing, f.Scanning = duration(secondsFor(f.Hashes, hashRate)), duration(scanning)
+	f.Hashing = duration(secondsFor(f.Hashes, hashRate))
+	f.Scanning = duration(scanning)
+
 	for i, disk := range s.Disks {
 		if len(disk.Units) == 0 {
 			continue
 		}
-		d := &demands[i]
-		hashing, scanning := until(demands, d.reading)
-		// The last identity is read after the last k2pow.
-		busy := hashing + scanning
-		last := max(d.reading-scanning, 0) / float64(len(disk.Units))
-		waits := lead
-		if len(disk.Read) > 0 {
-			waits = 0
-		}
-		expected := max(waits+d.alone(0, disk.Rate, scanRate), busy+last)
-		safe := max(waits+d.alone(safeDeviations, disk.Rate, scanRate), busy/safeLoad+last)
-		f.Disks[i] = DiskTimes{Times{duration(expected), duration(safe)}, duration(d.reading)}
-		f.Safe = max(f.Safe, f.Disks[i].Safe)
-		if f.Disks[i].Expected > f.Expected {
-			f.Expected = f.Disks[i].Expected
-			f.CPUBound = busy > d.reading
+		times, cpuBound := work.timesOf(&disk, &work.demands[i])
+		f.Disks[i] = times
+		f.Safe = max(f.Safe, times.Safe)
+		if times.Expected > f.Expected {
+			f.Expected = times.Expected
+			f.CPUBound = cpuBound
 		}
 	}
 	return f
 }
 
-// until returns the work of the cores until a disk with a time of reading is done. All disks get their k2pow at the
-// pace at which they read, so a slower one has had only a part of its work by then.
-func until(demands []demand, reading float64) (hashing, scanning float64) {
-	for _, d := range demands {
+// workload has the demands of all disks that share the cores of a server.
+type workload struct {
+	demands  []demand
+	scanRate float64
+	// startDelay is the seconds until all disks have their first k2pow. Any disk may be the last to get it.
+	startDelay float64
+}
+
+// timesOf returns when a disk is done: when it has read all its data, or when the cores have got through their work,
+// whichever is later.
+func (w *workload) timesOf(disk *Disk, d *demand) (_ DiskTimes, cpuBound bool) {
+	startDelay := w.startDelay
+	if len(disk.Read) > 0 { // it is reading already
+		startDelay = 0
+	}
+	hashing, scanning := w.coreSecondsUntil(d.reading)
+	coresBusy := hashing + scanning
+	lastRead := max(d.reading-scanning, 0) / float64(len(disk.Units)) // the last identity is read after the last k2pow
+
+	expected := max(startDelay+d.alone(0, disk.Rate, w.scanRate), coresBusy+lastRead)
+	safe := max(startDelay+d.alone(safeDeviations, disk.Rate, w.scanRate), coresBusy/safeLoad+lastRead)
+	times := Times{Expected: duration(expected), Safe: duration(safe)}
+	return DiskTimes{Times: times, Reading: duration(d.reading)}, coresBusy > d.reading
+}
+
+// coreSecondsUntil returns the work of the cores until a disk with a time of reading is done. All disks get their k2pow
+// at the pace at which they read, so a slower disk has had only a part of its work by then.
+func (w *workload) coreSecondsUntil(reading float64) (hashing, scanning float64) {
+	for _, d := range w.demands {
 		part := 1.0
 		if d.reading > reading {
 			part = reading / d.reading
 		}
-		hashing = hashing + part*d.hashing
-		scanning = scanning + part*d.scanning
+		hashing += part * d.hashing
+		scanning += part * d.scanning
 	}
 	return hashing, scanning
 }
@@ -210,7 +235,8 @@ func (f Forecast) mean(s Server) float64 {
 	var units, rate float64
 	for i, d := range s.Disks {
 		for _, n := range d.Units {
-			units, rate = units+float64(n), rate+float64(n)/max(f.Disks[i].Safe.Seconds(), 1e-9)
+			units += float64(n)
+			rate += float64(n) / max(f.Disks[i].Safe.Seconds(), 1e-9)
 		}
 	}
 	return secondsFor(units, rate)

@@ -13,7 +13,7 @@ import (
 type Advice struct {
 	// Nonces is the number that the storage worker would choose if its settings did not fix another one.
 	Nonces uint32
-	// Cores are additional ones like those of the storage worker. With Remote they may be those of k2pow workers.
+	// Cores is how many more cores of its kind the storage worker needs. With Remote, k2pow workers may have them.
 	Cores  int
 	Remote bool
 	// Move is the least number of identities that must leave the gap, if the largest ones do. To is a schedule that has
@@ -49,31 +49,47 @@ func newAdviser(g *gap, proofs []proof, present estimate) *adviser {
 	return &adviser{gap: g, proofs: proofs, present: present, tried: make(map[change]estimate)}
 }
 
-func (a *adviser) advise(device int) (out Advice) {
+// advise returns the changes that would each make the gap of a device fit: other nonces, more cores, or a move of
+// identities, if possible to a schedule that costs them no epoch.
+func (a *adviser) advise(device int) (advice Advice) {
 	fits := func(c change) bool { return a.try(c).margins[device] >= 0 }
-	if known := a.cpu.Cores > 0; known {
-		if c := (change{chooseNonces: true}); a.nonces > 0 && fits(c) {
-			out.Nonces = a.try(c).nonces
+	if cpuIsMeasured := a.cpu.Cores > 0; cpuIsMeasured {
+		advice = a.adviseCPU(fits)
+	}
+	// If no smaller number is enough, all identities must move.
+	advice.Move = 1 + sort.Search(len(a.own[device])-1, func(n int) bool { return fits(change{move: n + 1}) })
+	for _, target := range a.Schedules.Usable() {
+		if target.Name == a.Schedule.Name {
+			continue
 		}
-		for _, eighths := range moreCores {
-			if cores := (a.cpu.Cores*eighths + 7) / 8; fits(change{cores: cores}) {
-				out.Cores, out.Remote = cores, fits(change{remoteCores: cores})
-				break
-			}
+		costsEpoch := timing(a.Schedule).CostsEpoch(timing(target))
+		isBetter := advice.To == "" || (advice.CostsEpoch && !costsEpoch)
+		if isBetter && fits(change{move: advice.Move, to: target.Name}) {
+			advice.To = target.Name
+			advice.CostsEpoch = costsEpoch
 		}
 	}
-	out.Move = 1 + sort.Search(len(a.own[device])-1, func(n int) bool { return fits(change{move: n + 1}) })
-	for _, to := range a.Schedules.Usable() {
-		costs := timing(a.Schedule).CostsEpoch(timing(to))
-		better := out.To == "" || out.CostsEpoch && !costs
-		if better && to.Name != a.Schedule.Name && fits(change{move: out.Move, to: to.Name}) {
-			out.To = to.Name
-			out.CostsEpoch = costs
-		}
-	}
-	return out
+	return advice
 }
 
+// adviseCPU tries to let the storage worker choose its nonces, and looks for the fewest additional cores that suffice.
+func (a *adviser) adviseCPU(fits func(change) bool) (advice Advice) {
+	noncesAreFixed := a.nonces > 0
+	if unfixed := (change{chooseNonces: true}); noncesAreFixed && fits(unfixed) {
+		advice.Nonces = a.try(unfixed).nonces
+	}
+	for _, eighths := range moreCores {
+		cores := (a.cpu.Cores*eighths + 7) / 8 // rounded up
+		if fits(change{cores: cores}) {
+			advice.Cores = cores
+			advice.Remote = fits(change{remoteCores: cores})
+			break
+		}
+	}
+	return advice
+}
+
+// try returns the estimate for the gap after a change, and caches it.
 func (a *adviser) try(c change) estimate {
 	e, ok := a.tried[c]
 	if ok {
@@ -88,41 +104,48 @@ func (a *adviser) try(c change) estimate {
 	case c.chooseNonces:
 		nonces = 0
 	case c.move > 0:
-		g = a.moved(c.move, c.to)
+		g = a.gapAfterMove(c.move, c.to)
 	}
 	a.tried[c] = g.estimate(cpu, nonces)
 	return a.tried[c]
 }
 
-// moved returns the gap without some identities of each late device, or else the gap of the schedule that gets them.
-func (a *adviser) moved(count int, name string) *gap {
-	rest := slices.DeleteFunc(slices.Clone(a.proofs), func(p proof) bool { return p.in(&a.Window) })
-	var moved []proof
-	for device, own := range a.own {
-		leave := 0
-		if a.present.margins[device] < 0 {
-			own, leave = slices.Clone(own), min(count, len(own))
-			slices.SortStableFunc(own, func(a, b proof) int {
-				// The advice names only a number, so it must also hold for the fastest of equally large ones.
-				return cmp.Or(cmp.Compare(b.Units, a.Units), cmp.Compare(a.Read, b.Read),
-					cmp.Compare(a.slowness, b.slowness))
-			})
-		}
-		moved = append(moved, own[:leave]...)
-		rest = append(rest, own[leave:]...)
+// takeLargest splits all proofs into the count largest ones in this gap of each late device, and the rest.
+func (a *adviser) takeLargest(count int) (taken, rest []proof) {
+	// The advice names only a number, so it must also hold for the fastest of equally large identities.
+	largestFirst := func(a, b proof) int {
+		return cmp.Or(cmp.Compare(b.Units, a.Units), cmp.Compare(a.Read, b.Read), cmp.Compare(a.slowness, b.slowness))
 	}
-	if name == "" {
+	rest = slices.DeleteFunc(slices.Clone(a.proofs), func(p proof) bool { return p.in(&a.Window) })
+	for device, own := range a.own {
+		if a.present.margins[device] >= 0 {
+			rest = append(rest, own...)
+			continue
+		}
+		sorted := slices.SortedStableFunc(slices.Values(own), largestFirst)
+		leaving := min(count, len(sorted))
+		taken = append(taken, sorted[:leaving]...)
+		rest = append(rest, sorted[leaving:]...)
+	}
+	return taken, rest
+}
+
+// gapAfterMove takes count identities of each late device out of this gap. Without a target it returns what remains of
+// this gap. Otherwise it returns the next gap of the target schedule, with these identities added.
+func (a *adviser) gapAfterMove(count int, target string) *gap {
+	moved, rest := a.takeLargest(count)
+	if target == "" {
 		return a.newGap(rest, a.Window)
 	}
-	st := &schedule.State{Option: name}
+	state := &schedule.State{Option: target}
 	publish := moved[0].publish
-	w := a.Schedules.Window(a.Network, st, publish)
-	if !w.Opens.After(a.now) { // a gap that has begun does not show its room
-		w = a.Schedules.Window(a.Network, st, publish+1)
+	window := a.Schedules.Window(a.Network, state, publish)
+	if !window.Opens.After(a.now) { // a gap that has begun does not show its room
+		window = a.Schedules.Window(a.Network, state, publish+1)
 	}
 	for _, p := range moved {
 		p.Identity = &Identity{Units: p.Units, slowness: p.slowness}
-		rest = append(rest, a.within(p, w))
+		rest = append(rest, a.within(p, window))
 	}
-	return a.newGap(rest, w)
+	return a.newGap(rest, window)
 }

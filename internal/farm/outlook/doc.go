@@ -6,6 +6,11 @@
 //	Plans           the same for hardware that does not exist yet
 //	Ends            when the tasks end that are no proofs for ATXs
 //
+// A gap is the time in which the identities of a schedule must prove. Its margin is the time that is left after these
+// proofs, and after their rivals from overlapping gaps. Speeds come from the costs of past proofs, and of rehearsals,
+// which are short test runs. An identity's slowness is its time for a byte, relative to the mean of its disk: the inner
+// tracks of a hard disk are slower than the outer ones. A server is a storage worker.
+//
 // Disks of one storage worker share its cores, and disks on one physical device share its reader. No storage worker's
 // measurements affect the disks of another one.
 //

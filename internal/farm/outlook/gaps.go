@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// proof is the next one of an identity.
+// proof is the next PoST proof of an identity.
 type proof struct {
 	*Identity
 	schedule.Window
@@ -20,7 +20,7 @@ type proof struct {
 	start time.Time
 }
 
-// in reports whether the proof belongs to the gap of a window. Those of a gap may open at different times.
+// in reports whether the proof belongs to the gap of a window. The windows of a gap may open at different times.
 func (p *proof) in(w *schedule.Window) bool {
 	return p.Schedule.Name == w.Schedule.Name && p.Closes.Equal(w.Closes)
 }
@@ -35,11 +35,13 @@ func (s *server) next(id *Identity, device int) proof {
 }
 
 func (s *server) within(p proof, w schedule.Window) proof {
-	p.Window, p.start = w, later(w.Opens, s.now)
+	p.Window = w
+	p.start = later(w.Opens, s.now)
 	return p
 }
 
-// forecast sets the gaps of the devices.
+// forecast estimates each gap in which the server has proofs. Each measured device gets the next gap of each schedule
+// in which it proves.
 func (s *server) forecast() {
 	var proofs []proof
 	var windows []schedule.Window
@@ -59,7 +61,8 @@ func (s *server) forecast() {
 		a := newAdviser(g, proofs, result)
 		for n, d := range s.devices {
 			listed := slices.ContainsFunc(d.Gaps, func(g Gap) bool { return g.Schedule == w.Schedule.Name })
-			if d.measured && len(g.own[n]) > 0 && !listed {
+			provesInGap := len(g.own[n]) > 0
+			if isNextGap := provesInGap && !listed; isNextGap && d.measured {
 				d.Gaps = append(d.Gaps, g.describe(n, result, a))
 			}
 		}
@@ -72,50 +75,68 @@ type gap struct {
 	schedule.Window
 	// own has the proofs of the gap by device, in the order of the queue.
 	own [][]proof
-	// rivals are those and all others that may be made before them. starts are their times that count.
+	// rivals are these proofs, and all others that may be made before them.
 	rivals []proof
+	// starts are the distinct times at which rivals can begin, up to the start of the gap's last proof.
 	starts []time.Time
 }
 
-// newGap collects the proofs that delay those of a window. A storage worker makes the proof with the earliest deadline
-// first, and those that have missed their deadline last.
-func (s *server) newGap(proofs []proof, w schedule.Window) *gap {
-	g := &gap{server: s, Window: w, own: make([][]proof, len(s.devices))}
-	proofs = slices.Clone(proofs)
-	slices.SortStableFunc(proofs, func(a, b proof) int {
+// newGap collects the proofs of a window, and the proofs that can delay them.
+func (s *server) newGap(proofs []proof, window schedule.Window) *gap {
+	latestDeadlineFirst := func(a, b proof) int {
 		return cmp.Or(b.Closes.Compare(a.Closes), cmp.Compare(b.Read, a.Read), cmp.Compare(a.Task, b.Task))
-	})
-	from, last, overdue := w.Closes, s.now, !w.Closes.After(s.now)
+	}
+	proofs = slices.Clone(proofs)
+	slices.SortStableFunc(proofs, latestDeadlineFirst)
+
+	g := &gap{server: s, Window: window, own: make([][]proof, len(s.devices)), rivals: s.rivalsOf(proofs, &window)}
+	lastStart := s.now
 	for _, p := range proofs {
-		if p.in(&w) {
-			g.own[p.device], last = append(g.own[p.device], p), later(last, p.start)
-		}
-		overlaps := p.Closes.Equal(w.Closes) || p.Closes.Before(w.Closes) && p.Closes.After(from)
-		if overdue && p.start.Equal(s.now) || !overdue && overlaps {
-			g.rivals = append(g.rivals, p)
-			if p.start.Before(from) {
-				from = p.start
-			}
+		if p.in(&window) {
+			g.own[p.device] = append(g.own[p.device], p)
+			lastStart = later(lastStart, p.start)
 		}
 	}
 	for _, p := range g.rivals {
-		if !p.start.After(last) && !slices.ContainsFunc(g.starts, p.start.Equal) {
+		if !p.start.After(lastStart) && !slices.ContainsFunc(g.starts, p.start.Equal) {
 			g.starts = append(g.starts, p.start)
 		}
 	}
 	return g
 }
 
-// load returns the rivals that cannot begin before a time. With begun, it allows for what they have read.
-func (g *gap) load(cpu forecast.CPU, from time.Time, begun bool) forecast.Server {
+// rivalsOf returns the proofs that a storage worker may make before it is done with a window. It makes the proof with
+// the earliest deadline first, and overdue proofs last. proofs must have the latest deadline first.
+func (s *server) rivalsOf(proofs []proof, window *schedule.Window) (rivals []proof) {
+	if overdue := !window.Closes.After(s.now); overdue {
+		// Every proof that can begin now goes first.
+		return slices.DeleteFunc(slices.Clone(proofs), func(p proof) bool { return !p.start.Equal(s.now) })
+	}
+	// Going back in time, each rival extends the busy period, so that earlier proofs can reach into it.
+	busyFrom := window.Closes
+	for _, p := range proofs {
+		closesWhileBusy := p.Closes.After(busyFrom) && p.Closes.Before(window.Closes)
+		if closesWhileBusy || p.Closes.Equal(window.Closes) {
+			rivals = append(rivals, p)
+			if p.start.Before(busyFrom) {
+				busyFrom = p.start
+			}
+		}
+	}
+	return rivals
+}
+
+// load returns the input of a forecast for the rivals that start at a time or later. With countProgress, it allows for
+// what they have read already.
+func (g *gap) load(cpu forecast.CPU, from time.Time, countProgress bool) forecast.Server {
 	load := forecast.Server{CPU: cpu, Disks: make([]forecast.Disk, len(g.devices))}
 	for n, d := range g.devices {
 		load.Disks[n].Rate = d.Rate
 	}
 	for _, p := range g.rivals {
 		switch d := &load.Disks[p.device]; {
-		case p.start.Before(from):
-		case begun && p.Read > 0:
+		case p.start.Before(from): // it is left out
+		case countProgress && p.Read > 0: // package forecast expects the proofs that have begun at the front
 			d.Slowness = slices.Insert(d.Slowness, len(d.Read), p.slowness)
 			d.Units = slices.Insert(d.Units, len(d.Read), p.Units)
 			d.Read = append(d.Read, p.Read)
@@ -137,7 +158,7 @@ type estimate struct {
 // estimate takes the worst of all periods that end with the gap: all proofs that begin in a period must fit into it.
 func (g *gap) estimate(cpu forecast.CPU, fixedNonces uint32) estimate {
 	e := estimate{
-		nonces:   g.choose(g.load(cpu, g.now, false), fixedNonces),
+		nonces:   g.chooseNonces(g.load(cpu, g.now, false), fixedNonces),
 		expected: make([]time.Time, len(g.devices)),
 		margins:  slices.Repeat([]time.Duration{forecast.Never}, len(g.devices)),
 	}
@@ -161,18 +182,18 @@ func (g *gap) describe(device int, e estimate, a *adviser) Gap {
 		Schedule: g.Schedule.Name, Opens: own[0].Opens, Closes: g.Closes, Proofs: len(own), Nonces: e.nonces,
 		Expected: e.expected[device], Ends: make(map[int64]time.Time), Margin: e.margins[device],
 	}
-	left := func(p *proof) float64 { return max(g.model.Bytes(p.Units)-p.Read, 1) * p.slowness }
-	var all, done float64
+	workLeft := func(p *proof) float64 { return max(g.model.Bytes(p.Units)-p.Read, 1) * p.slowness }
+	var totalWork, done float64
 	for i := range own {
-		all += left(&own[i])
+		totalWork += workLeft(&own[i])
 		if own[i].Opens.Before(out.Opens) {
 			out.Opens = own[i].Opens
 		}
 	}
 	start := later(out.Opens, g.now)
 	for i := range own {
-		done += left(&own[i])
-		end := start.Add(time.Duration(done / all * float64(out.Expected.Sub(start))))
+		done += workLeft(&own[i])
+		end := start.Add(time.Duration(done / totalWork * float64(out.Expected.Sub(start))))
 		if end.After(g.Closes) {
 			out.Late++
 		}

@@ -44,11 +44,11 @@ type Identity struct {
 
 // Device is the outlook of a physical device.
 type Device struct {
-	// Name is that of its first disk.
+	// Name is the name of its first disk.
 	Name string
 	// Rate is in bytes a second.
 	Rate float64
-	// CPU is that of its storage worker; zero if it was not measured.
+	// CPU describes its storage worker; zero if it was not measured.
 	CPU forecast.CPU
 	// Gaps has the next one of each schedule in which it has proofs, the earliest first.
 	Gaps []Gap
@@ -87,7 +87,7 @@ func (n *Node) Forecast(disks []Disk, now time.Time) []*Device {
 	return out
 }
 
-// Pace has the fields of a forecast.Division for a device. The zero value is that of one which was not measured.
+// Pace has the fields of a forecast.Division for a device. It is zero if the device was not measured.
 type Pace struct {
 	// Rate allows for the time in which the disk waits for the cores.
 	Rate   float64
@@ -100,24 +100,32 @@ type Pace struct {
 func (n *Node) Paces(disks []Disk) []Pace {
 	out := make([]Pace, len(disks))
 	for _, s := range n.servers(disks) {
-		whole := forecast.Server{CPU: s.cpu}
-		for _, d := range s.devices {
-			disk := forecast.Disk{Rate: d.steady}
-			for _, id := range d.identities {
-				disk.Units = append(disk.Units, id.Units)
-			}
-			whole.Disks = append(whole.Disks, disk)
-		}
-		f := s.model.Forecast(whole, s.choose(whole, s.nonces))
+		f := s.forecastAllAtOnce()
 		for i, d := range s.devices {
+			times := f.Disks[i]
+			if !d.measured || times.Reading <= 0 {
+				continue
+			}
+			effectiveRate := d.steady * times.Reading.Seconds() / times.Expected.Seconds()
 			for _, disk := range d.disks {
-				if t := f.Disks[i]; d.measured && t.Reading > 0 {
-					out[disk] = Pace{d.steady * t.Reading.Seconds() / t.Expected.Seconds(), f.Proof.Nonces}
-				}
+				out[disk] = Pace{Rate: effectiveRate, Nonces: f.Proof.Nonces}
 			}
 		}
 	}
 	return out
+}
+
+// forecastAllAtOnce returns the forecast if all identities proved in one gap, at the steady rates of their devices.
+func (s *server) forecastAllAtOnce() forecast.Forecast {
+	load := forecast.Server{CPU: s.cpu}
+	for _, d := range s.devices {
+		disk := forecast.Disk{Rate: d.steady}
+		for _, id := range d.identities {
+			disk.Units = append(disk.Units, id.Units)
+		}
+		load.Disks = append(load.Disks, disk)
+	}
+	return s.model.Forecast(load, s.chooseNonces(load, s.nonces))
 }
 
 // Division returns the input for the division of a device among the usable schedules, without its identities.

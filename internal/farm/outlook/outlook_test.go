@@ -44,7 +44,7 @@ func newFarm(phase time.Duration, first, second int) *farm {
 	return f
 }
 
-// gaps returns those of the first disk, at a time from the start of the default gap.
+// gaps returns the gaps of the first disk, at a time from the start of the default gap.
 func (f *farm) gaps(at time.Duration) []Gap { return f.Forecast(f.disks, opens.Add(at))[0].Gaps }
 
 func (f *farm) rehearse(change func(*contract.ProofCost)) {

@@ -16,10 +16,10 @@ const MaxPlannedSchedules = 8
 
 // Hardware is a farm of equal servers with equal disks. Its counts must be positive, and Nonces may be 0.
 type Hardware struct {
-	// Disks are those of a server, Identities those of a disk, and Units those of an identity.
+	// Disks is counted per server, Identities per disk, and Units per identity.
 	Servers, Disks, Identities int
 	Units                      uint32
-	// CPU is that of a server, with its share of the k2pow workers.
+	// CPU describes one server, with its share of the k2pow workers.
 	CPU forecast.CPU
 	// Nonces is a fixed number; with 0 the storage workers choose.
 	Nonces uint32
@@ -32,7 +32,7 @@ type Plan struct {
 	// Bytes is the size of all data, and Initializing the time to compute it.
 	Bytes        float64
 	Initializing time.Duration
-	// Schedules are those of the plan. Gaps has those of a disk, for the schedules that auto gives identities.
+	// Schedules are the planned schedules. Gaps has a disk's gap for each of them that auto gives identities.
 	Schedules []schedule.Schedule
 	Gaps      []Gap
 }
@@ -42,17 +42,20 @@ func (p *Plan) Fits() bool {
 	return !slices.ContainsFunc(p.Gaps, func(g Gap) bool { return g.Margin < 0 })
 }
 
-// PlanWith returns the plan for some schedules, of which there must be one. Their names must differ.
-func PlanWith(n *network.Params, h *Hardware, schedules []schedule.Schedule) Plan {
-	node := &Node{Network: n, Schedules: schedule.Set{All: slices.Clone(schedules)}}
+// PlanWith returns the plan for one or more schedules with different names. It makes up the measurements of one server
+// with this hardware, divides its identities among the schedules, and forecasts its gaps as for a real node.
+func PlanWith(params *network.Params, h *Hardware, schedules []schedule.Schedule) Plan {
+	node := &Node{Network: params, Schedules: schedule.Set{All: slices.Clone(schedules)}}
 	node.Schedules.All[0].PoETs = []string{"any"} // otherwise it is not usable
 	identities := slices.Repeat([]Identity{{Units: h.Units, Pending: 3}}, h.Identities)
-	costs := []contract.ProofCost{{ // a rehearsal, and a proof before it
-		ReadRate: uint64(h.DiskRate), Cores: uint32(h.CPU.Cores), HashRate: uint64(h.CPU.HashRate), Nonces: h.Nonces,
-		ScanRate: uint64(h.CPU.ScanRate),
-	}, {Passes: 1, RemoteHashRate: uint64(h.CPU.RemoteHashRate)}}
-	disks := slices.Repeat([]Disk{{Identities: identities, Costs: costs}}, h.Disks)
-	model := forecast.New(n.Post)
+	rehearsal := contract.ProofCost{
+		ReadRate: uint64(h.DiskRate), Nonces: h.Nonces,
+		Cores: uint32(h.CPU.Cores), HashRate: uint64(h.CPU.HashRate), ScanRate: uint64(h.CPU.ScanRate),
+	}
+	earlierProof := contract.ProofCost{Passes: 1, RemoteHashRate: uint64(h.CPU.RemoteHashRate)}
+	disk := Disk{Identities: identities, Costs: []contract.ProofCost{rehearsal, earlierProof}}
+	disks := slices.Repeat([]Disk{disk}, h.Disks)
+	model := forecast.New(params.Post)
 	division := node.Division(node.Paces(disks)[0])
 	unassigned := forecast.Identity{Units: h.Units, Schedule: forecast.Unassigned}
 	division.Identities = slices.Repeat([]forecast.Identity{unassigned}, h.Identities)
@@ -64,7 +67,7 @@ func PlanWith(n *network.Params, h *Hardware, schedules []schedule.Schedule) Pla
 	seconds := bytes / min(h.LabelRate, float64(h.Servers)*h.DiskRate)
 	return Plan{
 		Bytes: bytes, Initializing: time.Duration(min(seconds, 10*forecast.Never.Seconds()) * float64(time.Second)),
-		Schedules: schedules, Gaps: node.Forecast(disks, n.Clock().Genesis)[0].Gaps,
+		Schedules: schedules, Gaps: node.Forecast(disks, params.Clock().Genesis)[0].Gaps,
 	}
 }
 
@@ -73,14 +76,18 @@ func PlanWith(n *network.Params, h *Hardware, schedules []schedule.Schedule) Pla
 func Plans(n *network.Params, h *Hardware) (tried []Plan) {
 	rest := (&Node{Network: n}).epoch() - n.Poet.PhaseShift
 	most := min(MaxPlannedSchedules, h.Identities, int(rest/max(n.Poet.CycleGap, 1)))
-	for count := 1; count == 1 || count <= most && !tried[count-2].Fits(); count++ {
+	for count := 1; count <= max(most, 1); count++ {
 		schedules := schedule.Only(n).All
 		for i := 1; i < count; i++ {
 			s := schedule.Schedule{Name: fmt.Sprint("phase-", i+1), PoetParams: n.Poet}
 			s.PhaseShift += (rest * time.Duration(i) / time.Duration(count)).Truncate(time.Second)
 			schedules = append(schedules, s)
 		}
-		tried = append(tried, PlanWith(n, h, schedules))
+		plan := PlanWith(n, h, schedules)
+		tried = append(tried, plan)
+		if plan.Fits() {
+			break
+		}
 	}
 	return tried
 }

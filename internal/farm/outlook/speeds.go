@@ -18,9 +18,9 @@ const trustedRehearsals = 2
 const (
 	// recentProofs is the number of proofs that show the present speed of a disk.
 	recentProofs = 8
-	// minSlowness is that of the outermost track. One very slow proof must not make all others seem faster than that.
+	// minSlowness belongs to the outermost track. One very slow proof must not make all others seem faster than that.
 	minSlowness = 0.7
-	// innerSlowness is that of the innermost track.
+	// innerSlowness belongs to the innermost track.
 	innerSlowness = 2 * minSlowness
 )
 
@@ -50,7 +50,7 @@ type device struct {
 	measured bool
 }
 
-// servers groups disks, and derives their speeds.
+// servers groups disks by storage worker and physical device, and derives their speeds.
 func (n *Node) servers(disks []Disk) (all []*server) {
 	type key struct {
 		worker, device string
@@ -69,12 +69,13 @@ func (n *Node) servers(disks []Disk) (all []*server) {
 			all = append(all, s)
 		}
 		if disk.Device == "" {
-			k.disk = i
+			k.disk = i // a disk on an unknown device counts as a device of its own
 		}
 		d := devices[k]
 		if d == nil {
 			d = &device{Device: Device{Name: disk.Name}}
-			devices[k], s.devices = d, append(s.devices, d)
+			devices[k] = d
+			s.devices = append(s.devices, d)
 		}
 		d.add(i, disk)
 	}
@@ -84,7 +85,7 @@ func (n *Node) servers(disks []Disk) (all []*server) {
 	return all
 }
 
-// add adds the disk with an index.
+// add adds a disk's identities and measurements to its device. index is the disk's place in the input.
 func (d *device) add(index int, disk *Disk) {
 	slowness := disk.Slowness()
 	costs := slices.Clone(disk.Costs)
@@ -97,40 +98,47 @@ func (d *device) add(index int, disk *Disk) {
 			c.ReadRate = uint64(float64(c.ReadRate) * cmp.Or(slowness[node], 1))
 		}
 	}
-	d.disks, d.costs = append(d.disks, index), append(d.costs, measurementsOf(costs))
+	d.disks = append(d.disks, index)
+	d.costs = append(d.costs, measurementsOf(costs))
 }
 
-// Slowness returns that of each identity whose proofs show it, as in forecast.Identity. The fastest of its recent
-// proofs counts. It is relative, so a disk that becomes slow as a whole changes the rates of all its identities.
+// Slowness returns the slowness of each identity whose proofs show it. The fastest of its recent proofs counts.
+// Slowness is relative, so a disk that becomes slow as a whole changes the rates of all its identities.
 func (d *Disk) Slowness() map[wire.NodeID]float64 {
-	rates := make(map[wire.NodeID]float64)
+	bestRates := make(map[wire.NodeID]float64)
 	proofs := make(map[wire.NodeID]int)
-	out := make(map[wire.NodeID]float64)
 	for i, node := range d.Provers {
-		if c := &d.Costs[i]; !c.IsRehearsal() && float64(c.Bytes) >= float64(c.ReadRate)*forecast.MinReading.Seconds() {
-			rates[node] = max(rates[node], float64(c.ReadRate))
+		cost := &d.Costs[i]
+		readLongEnough := float64(cost.Bytes) >= float64(cost.ReadRate)*forecast.MinReading.Seconds()
+		if !cost.IsRehearsal() && readLongEnough {
+			bestRates[node] = max(bestRates[node], float64(cost.ReadRate))
 			proofs[node]++
 		}
 	}
-	mean := d.meanRate(rates, proofs)
+	mean := d.meanRate(bestRates, proofs)
+	slowness := make(map[wire.NodeID]float64)
 	for _, id := range d.Identities {
-		if rate, least := rates[id.Node], minSlowness; rate > 0 && mean > 0 {
-			if proofs[id.Node] == 1 { // the others may have met a scrub
-				least = 1
-			}
-			// In percent, because a division tries equal identities only once.
-			out[id.Node] = max(math.Round(100*mean/rate)/100, least)
+		rate := bestRates[id.Node]
+		if rate == 0 || mean == 0 {
+			continue
 		}
+		least := minSlowness
+		if proofs[id.Node] == 1 {
+			least = 1 // one proof does not show that it is faster than the others, which may have met a scrub
+		}
+		// Rounding to a percent makes many identities equal, and a division tries equal identities only once.
+		slowness[id.Node] = max(math.Round(100*mean/rate)/100, least)
 	}
-	return out
+	return slowness
 }
 
-// meanRate returns that of all identities; 0 without proofs. The rehearsals correct it as far as the tracks of those
-// without a proof can explain. Any further difference is a change of the whole disk.
+// meanRate estimates the mean read rate of all identities; 0 without proofs. It starts from the identities with proofs,
+// and moves towards the rehearsed rate as far as the unknown tracks of the other identities can explain. Any further
+// difference is a change of the whole disk.
 func (d *Disk) meanRate(rates map[wire.NodeID]float64, proofs map[wire.NodeID]int) float64 {
-	var all, units, seconds, fastest float64
+	var allUnits, provedUnits, seconds, fastest float64
 	for _, id := range d.Identities {
-		all = all + float64(id.Units)
+		allUnits += float64(id.Units)
 		fastest = max(fastest, rates[id.Node])
 	}
 	for _, id := range d.Identities {
@@ -138,17 +146,19 @@ func (d *Disk) meanRate(rates map[wire.NodeID]float64, proofs map[wire.NodeID]in
 			if proofs[id.Node] == 1 { // no track explains a lower rate
 				rate = max(rate, fastest*minSlowness/innerSlowness)
 			}
-			units = units + float64(id.Units)
-			seconds = seconds + float64(id.Units)/rate
+			provedUnits += float64(id.Units)
+			seconds += float64(id.Units) / rate
 		}
 	}
-	if units == 0 {
+	if provedUnits == 0 {
 		return 0
 	}
-	mean := units / seconds
-	unknown := 1 - units/all
+	mean := provedUnits / seconds
+	unprovedShare := 1 - provedUnits/allUnits
 	rehearsed := cmp.Or(measurementsOf(d.Costs).rehearsed(), mean)
-	return min(max(rehearsed, mean*(1+unknown*(minSlowness-1))), mean*(1+unknown*(innerSlowness-1)))
+	lowest := mean * (1 + unprovedShare*(minSlowness-1))
+	highest := mean * (1 + unprovedShare*(innerSlowness-1))
+	return min(max(rehearsed, lowest), highest)
 }
 
 // measurements are the costs of a disk that count.
@@ -160,6 +170,7 @@ type measurements struct {
 	remote uint64
 }
 
+// measurementsOf picks the newest rehearsals, and the proofs since then, from costs that have the newest first.
 func measurementsOf(costs []contract.ProofCost) (m measurements) {
 	for _, c := range costs {
 		switch {
@@ -183,7 +194,8 @@ func (m measurements) rehearsed() (best float64) {
 	return best
 }
 
-// measure sets the speeds of the cores and of the devices.
+// measure sets the speeds of the devices and of the cores. The cores get the best rates of the rehearsals, or of the
+// proofs if there is no rehearsal. Cores without any measured hash rate are assumed not to limit the disks.
 func (s *server) measure() {
 	var all []measurements
 	for _, d := range s.devices {
@@ -225,19 +237,21 @@ func (d *device) measure(epoch time.Duration) {
 			d.steady = min(cmp.Or(d.steady, best), best)
 		}
 		for _, c := range m.proofs {
-			bytes = bytes + float64(c.Bytes)
-			seconds = seconds + float64(c.Bytes)/float64(max(c.ReadRate, 1))
+			bytes += float64(c.Bytes)
+			seconds += float64(c.Bytes) / float64(max(c.ReadRate, 1))
 		}
 	}
 	for _, id := range d.identities {
 		if id.Speed > 0 {
-			bytes = bytes + id.Read
-			seconds = seconds + id.Read/id.Speed/id.slowness
+			bytes += id.Read
+			seconds += id.Read / id.Speed / id.slowness
 		}
 	}
-	if weight := epoch.Seconds() / (14 * 24); d.steady > 0 {
-		bytes = bytes + d.steady*weight
-		seconds = seconds + weight
+	if d.steady > 0 {
+		const hoursInMainnetEpoch = 14 * 24
+		weight := epoch.Seconds() / hoursInMainnetEpoch
+		bytes += d.steady * weight
+		seconds += weight
 	}
 	d.Rate = forecast.AssumedReadRate
 	d.measured = seconds > 0
@@ -247,8 +261,8 @@ func (d *device) measure(epoch time.Duration) {
 	d.steady = cmp.Or(d.steady, d.Rate)
 }
 
-// choose returns a fixed number of nonces, or for 0 the one that the storage worker would choose.
-func (s *server) choose(load forecast.Server, fixed uint32) uint32 {
+// chooseNonces returns a fixed number of nonces, or for 0 the one that the storage worker would choose.
+func (s *server) chooseNonces(load forecast.Server, fixed uint32) uint32 {
 	if fixed > 0 {
 		return fixed
 	}

@@ -22,13 +22,16 @@ func Short(devices []*Device, match func(*Gap) bool) (out Shortage) {
 	var worst *Gap
 	short := make(map[*Device]bool)
 	for _, d := range devices {
-		for i := 0; d != nil && i < len(d.Gaps); i++ {
+		if d == nil { // its speed is not known yet
+			continue
+		}
+		for i := range d.Gaps {
 			g := &d.Gaps[i]
 			if g.Margin >= 0 || !match(g) {
 				continue
 			}
 			short[d] = true
-			if worst == nil || cmp.Or(g.Closes.Compare(worst.Closes), cmp.Compare(g.Margin, worst.Margin)) < 0 {
+			if worst == nil || g.isMoreUrgentThan(worst) {
 				device = d
 				worst = g
 			}
@@ -41,6 +44,11 @@ func Short(devices []*Device, match func(*Gap) bool) (out Shortage) {
 		"%s lacks %s for its %s in the gap of schedule %s that closes %s, at %s/s and %d nonces",
 		device.Name, Duration(-worst.Margin), counted(worst.Proofs, "proof", "proofs"), worst.Schedule,
 		worst.Closes.UTC().Format("Jan 2 15:04:05 MST"), humanize.Bytes(uint64(device.Rate)), worst.Nonces)}
+}
+
+// isMoreUrgentThan reports whether the gap closes before another, or at the same time with less margin.
+func (g *Gap) isMoreUrgentThan(other *Gap) bool {
+	return cmp.Or(g.Closes.Compare(other.Closes), cmp.Compare(g.Margin, other.Margin)) < 0
 }
 
 // Text returns the advice in sentences; it is empty for a gap that fits.
