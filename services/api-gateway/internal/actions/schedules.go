@@ -37,7 +37,7 @@ func (s *Server) SetSchedule(ctx context.Context, r *pb.SetScheduleRequest) (*pb
 			Nodes:    store.Column(identities, func(i **activation.IdentityStep) wire.NodeID { return (*i).Node }),
 			Schedule: r.Schedule, DryRun: r.DryRun, AcceptLostEpoch: r.AcceptLostEpoch,
 		})
-		out.Changes = changesOf(now.Inventory, reply.Changes)
+		out.Changes = changesOf(now.FarmView, reply.Changes)
 		out.Warnings = reply.Warnings
 		return err
 	}
@@ -78,7 +78,7 @@ var costs = map[schedule.Cost]pb.ScheduleCost{
 	schedule.LosesEpoch: pb.ScheduleCost_SCHEDULE_COST_LOSES_EPOCH,
 }
 
-func changesOf(v *monitor.Inventory, changes []contract.ScheduleChange) []*pb.ScheduleChange {
+func changesOf(v *monitor.FarmView, changes []contract.ScheduleChange) []*pb.ScheduleChange {
 	return store.Column(changes, func(c *contract.ScheduleChange) *pb.ScheduleChange {
 		names := store.Column(c.Nodes, func(id *wire.NodeID) string {
 			return cmp.Or(v.Identity(*id).GetName(), id.String())

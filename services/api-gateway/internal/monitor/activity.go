@@ -1,7 +1,6 @@
 package monitor
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -10,85 +9,122 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// What a task waits for. Its turn may take months, and is no problem.
+// What a task waits for. Only a missing worker is a problem: a turn may take months.
 const (
 	forWorker   = "a worker"
 	forTurn     = "its turn"
 	forIdentity = "another task of its identity"
 )
 
-// activity is where tasks run, and where they advance. It knows nothing of the slots of workers (ADR 0074).
-type activity struct {
-	v                  *Inventory
-	running, advancing map[scope]bool
-}
+// activity says for groups of tasks whether any of them runs, and whether any has recently advanced. That explains why
+// other tasks do not, without a model of the slots of workers (ADR 0074).
+type activity struct{ running, advancing map[selector]bool }
 
-// scope selects tasks by some of their properties.
-type scope struct {
-	node           wire.NodeID
+// selector is a group of tasks: all tasks that match its fields that are set.
+type selector struct {
+	identity       wire.NodeID
 	worker, device string
 	kind           contract.TaskKind
 }
 
-func (v *Inventory) observe() activity {
-	f := v.facts
-	a := activity{v, make(map[scope]bool), make(map[scope]bool)}
-	for i := range f.tasks {
-		t := &f.tasks[i]
-		// A worker between two tasks is busy, too.
-		runs := f.stateOf(t) == running || t.Ended != nil && f.now.Sub(*t.Ended) < contract.WorkerTimeout
-		advances := t.Done > 0 && t.Advanced != nil && f.now.Sub(*t.Advanced) <= problems.ProgressWait
-		device := a.onDevice(t, t.Kind)
-		for _, s := range []scope{{kind: t.Kind}, {node: t.Node}, {worker: device.worker}, device} {
-			a.running[s] = a.running[s] || runs
-			a.advancing[s] = a.advancing[s] || advances
-		}
+func sameKind(task *activation.Task) selector { return selector{kind: task.Kind} }
+
+func sameIdentity(task *activation.Task) selector { return selector{identity: task.Node} }
+
+// sameWorker selects the tasks on all disks of a task's storage worker.
+func (v *FarmView) sameWorker(task *activation.Task) selector {
+	if disk := v.disks[task.Disk]; disk != nil {
+		return selector{worker: disk.StorageWorker + ":"} // the colon sets the field for a worker without a name
 	}
-	return a
+	return selector{worker: "unknown"}
 }
 
-// onDevice selects the tasks of a kind that use the same physical device as t.
-func (a activity) onDevice(t *activation.Task, kind contract.TaskKind) scope {
-	if d := a.v.disks[t.Disk]; d != nil {
-		return scope{worker: d.StorageWorker + ":", device: cmp.Or(d.Device, t.Disk), kind: kind}
+// sameDevice selects the tasks of a kind that use the same physical device as a task.
+func (v *FarmView) sameDevice(task *activation.Task, kind contract.TaskKind) selector {
+	device := task.Disk
+	if disk := v.disks[task.Disk]; disk != nil && disk.Device != "" {
+		device = disk.Device
 	}
-	return scope{worker: "unknown", device: t.Disk, kind: kind}
+	return selector{worker: v.sameWorker(task).worker, device: device, kind: kind}
 }
 
-// waitsFor returns why a task waits. Workers report the kinds that they would take at once.
-func (a activity) waitsFor(t *activation.Task) string {
-	switch d := a.v.disks[t.Disk]; {
-	case t.Kind != contract.PostProve && t.Kind != contract.K2Pow && a.running[scope{node: t.Node}]:
-		return forIdentity
-	case t.Disk == "", t.Kind == contract.K2Pow, t.Kind == contract.PostInit && d != nil && d.row.Draining:
-		if a.running[scope{kind: t.Kind}] { // no particular worker has to take it
-			return forTurn
-		}
-	case d != nil && d.Error == "" && a.running[scope{worker: a.onDevice(t, 0).worker}]:
-		var idle []contract.TaskKind
-		for i := range a.v.facts.workers {
-			if w := &a.v.facts.workers[i]; w.Name == d.row.Worker {
-				idle = w.Idle
+// addActivity marks the groups of each task that runs or advances.
+func (v *FarmView) addActivity() {
+	rows := v.rows
+	v.activity = activity{running: make(map[selector]bool), advancing: make(map[selector]bool)}
+	for i := range rows.tasks {
+		task := &rows.tasks[i]
+		runs := rows.isRunning(task) || rows.justHappened(task.Ended) // a worker between two tasks is busy, too
+		advances := task.Done > 0 && rows.advancedRecently(task)
+		groups := []selector{sameKind(task), sameIdentity(task), v.sameWorker(task), v.sameDevice(task, task.Kind)}
+		for _, group := range groups {
+			if runs {
+				v.activity.running[group] = true
+			}
+			if advances {
+				v.activity.advancing[group] = true
 			}
 		}
-		// Release 0.1.0 reports none, and takes the proofs of all its disks at once.
-		neglected := len(idle) == 0 && t.Kind == contract.PostProve && !a.running[a.onDevice(t, t.Kind)]
-		if !neglected && !slices.Contains(idle, t.Kind) {
-			return forTurn
-		}
+	}
+}
+
+func (r *farmRows) advancedRecently(task *activation.Task) bool {
+	return task.Advanced != nil && r.now.Sub(*task.Advanced) <= problems.ProgressWait
+}
+
+// waitsFor returns why a waiting task does not run.
+func (v *FarmView) waitsFor(task *activation.Task) string {
+	partOfProof := task.Kind == contract.PostProve || task.Kind == contract.K2Pow
+	if !partOfProof && v.activity.running[sameIdentity(task)] {
+		return forIdentity
+	}
+	if v.hasBusyWorker(task) {
+		return forTurn
 	}
 	return forWorker
 }
 
-// stalled reports whether a running task has stopped, and nothing advances in its place. A worker that hangs could not
-// report that.
-func (a activity) stalled(t *activation.Task) bool {
-	if t.Done >= t.Total || t.Advanced == nil || a.v.facts.now.Sub(*t.Advanced) <= problems.ProgressWait {
+// hasBusyWorker reports whether a worker that could run a task is occupied with other tasks.
+func (v *FarmView) hasBusyWorker(task *activation.Task) bool {
+	anyWorkerWillDo := task.Disk == "" || task.Kind == contract.K2Pow || v.isMove(task)
+	if anyWorkerWillDo {
+		return v.activity.running[sameKind(task)]
+	}
+	disk := v.disks[task.Disk]
+	if !disk.isUsable() {
 		return false
 	}
-	proofs := a.onDevice(t, contract.PostProve)
-	if t.Kind == contract.PostInit { // all share the GPU workers, which can withhold even the first label
-		return t.MovingTo == "" && !a.running[proofs] && !a.advancing[proofs] && !a.advancing[scope{kind: t.Kind}]
+	return v.activity.running[v.sameWorker(task)] && !v.rows.isIdleFor(disk.row.Worker, task.Kind)
+}
+
+// isIdleFor reports whether a worker has reported that it would accept a task of a kind at once.
+func (r *farmRows) isIdleFor(worker string, kind contract.TaskKind) bool {
+	for i := range r.workers {
+		if r.workers[i].Name == worker {
+			return slices.Contains(r.workers[i].Idle, kind)
+		}
 	}
-	return t.Kind == contract.PostProve && t.Done > 0 && !a.advancing[proofs] // it begins with its k2pow
+	return false
+}
+
+// isStalled reports whether a running task has stopped advancing, although no other task uses its resources. A worker
+// that hangs could not report that itself.
+func (v *FarmView) isStalled(task *activation.Task) bool {
+	standsStill := task.Done < task.Total && task.Advanced != nil && !v.rows.advancedRecently(task)
+	if !standsStill {
+		return false
+	}
+	proofsOnDevice := v.sameDevice(task, contract.PostProve)
+	switch task.Kind {
+	case contract.PostInit:
+		moving := task.MovingTo != ""
+		yieldsToProofs := v.activity.running[proofsOnDevice] || v.activity.advancing[proofsOnDevice]
+		gpusServeOthers := v.activity.advancing[sameKind(task)]
+		return !moving && !yieldsToProofs && !gpusServeOthers
+	case contract.PostProve:
+		solvesK2Pow := task.Done == 0 // a proof reads nothing until it has its proof of work
+		return !solvesK2Pow && !v.activity.advancing[proofsOnDevice]
+	default:
+		return false
+	}
 }

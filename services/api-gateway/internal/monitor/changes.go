@@ -17,117 +17,136 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// Datasets reads the PoST data of some identities, and of those on the disk with a name.
-func (m *Monitor) Datasets(ctx context.Context, disk string, ids ...wire.NodeID) (all []activation.Dataset, err error) {
-	err = m.node.Snapshot(ctx, func(q store.Querier) error {
-		more, err := activation.OnDisk(ctx, q, disk)
-		if err == nil {
-			all, err = activation.Datasets(ctx, q, append(more, ids...))
+// Datasets reads the PoST data of some identities, and of all identities with data on the named disk.
+func (m *Monitor) Datasets(ctx context.Context, disk string, ids ...wire.NodeID) ([]activation.Dataset, error) {
+	var datasets []activation.Dataset
+	err := m.node.Snapshot(ctx, func(q store.Querier) error {
+		onDisk, err := activation.OnDisk(ctx, q, disk)
+		if err != nil {
+			return err
 		}
+		datasets, err = activation.Datasets(ctx, q, append(onDisk, ids...))
 		return err
 	})
-	return all, node.Failed(err)
+	return datasets, node.Failed(err)
 }
 
-// PlanUnits returns what another size does to each identity, or FailedPrecondition if one cannot get it.
-func (v *Inventory) PlanUnits(
+// PlanUnits is the dry run of a resize. It returns what the new size does to each identity, or FailedPrecondition if
+// any identity cannot get that size.
+func (v *FarmView) PlanUnits(
 	identities []*activation.IdentityStep, datasets []activation.Dataset, units uint32,
-) (out []*pb.SizeChange, _ error) {
-	farm := v.facts.farm(slices.Clone(v.planned))
+) ([]*pb.SizeChange, error) {
+	farm := v.rows.farmOf(slices.Clone(v.plannedDisks)) // a copy, because each growth reserves room
 	plans := make(map[wire.NodeID]*inventory.Plan)
 	for i := range datasets {
 		plans[datasets[i].Node] = farm.Decide(&datasets[i])
 	}
-	for _, s := range identities {
-		p := plans[s.Node]
-		c := &pb.SizeChange{Identity: s.Name, To: units, Bytes: uint64(units) * farm.Unit}
-		switch {
-		case s.Step.Silent(), s.Step == activation.StepNoKey:
-			return nil, status.Errorf(codes.FailedPrecondition, "%s does not work on this node: %s", s.Name, s.Step)
-		case s.Connected, s.Remote && p.Home == nil:
-			return nil, status.Errorf(codes.FailedPrecondition, "a post-service has the data of %s", s.Name)
-		case p.Home != nil:
-			c.From, c.Location = p.Units, place(workerName(p.Home.Place.Worker), p.Dir)
-			c.AfterFirstAtx = p.Observed.ATXUnits == 0 && c.From != c.To
-			c.Bytes, c.Deletable = p.Resizing(units)
-			if why := v.reserve(p, units); why != "" {
-				return nil, status.Errorf(codes.FailedPrecondition, "the disk %s of %s: %s",
-					placeOf(p.Home), s.Name, why)
-			}
+	var changes []*pb.SizeChange
+	for _, identity := range identities {
+		change, err := v.planResize(identity, plans[identity.Node], units)
+		if err != nil {
+			return nil, err
 		}
-		out = append(out, c)
+		changes = append(changes, change)
 	}
-	return out, nil
+	return changes, nil
 }
 
-// reserve counts a new size on the identity's disk, and returns why that is not possible.
-func (v *Inventory) reserve(p *inventory.Plan, units uint32) (why string) {
-	d := p.Home
-	unit := v.facts.unitBytes()
-	more := uint64(units - min(units, max(p.Units, p.Growing, p.Observed.Options.Units)))
+// planResize returns what a new size does to one identity, and reserves the room for it on the plan's disk.
+func (v *FarmView) planResize(
+	step *activation.IdentityStep, plan *inventory.Plan, units uint32,
+) (*pb.SizeChange, error) {
+	if !worksHere(step.Step) {
+		return nil, status.Errorf(codes.FailedPrecondition, "%s does not work on this node: %s", step.Name, step.Step)
+	}
+	disk := plan.Home
+	awaitsPostService := step.Remote && disk == nil
+	if step.Connected || awaitsPostService {
+		return nil, status.Errorf(codes.FailedPrecondition, "a post-service has the data of %s", step.Name)
+	}
+	change := &pb.SizeChange{Identity: step.Name, To: units}
+	if disk == nil { // the identity has no data yet
+		change.Bytes = uint64(units) * v.rows.unitBytes()
+		return change, nil
+	}
+
+	change.From = plan.Units
+	change.Location = withWorker(workerName(disk.Place.Worker), plan.Dir)
+	change.AfterFirstAtx = plan.Observed.ATXUnits == 0 && change.From != change.To
+	change.Bytes, change.Deletable = plan.Resizing(units)
+	if refusal := v.reserveRoom(plan, units); refusal != "" {
+		return nil, status.Errorf(codes.FailedPrecondition, "the disk %s of %s: %s", placeOf(disk), step.Name, refusal)
+	}
+	return change, nil
+}
+
+// reserveRoom counts a new size on the disk of a plan. If the data on that disk cannot be resized, it returns why.
+func (v *FarmView) reserveRoom(plan *inventory.Plan, units uint32) (refusal string) {
+	if units == plan.Units && plan.Growing == 0 { // nothing changes on the disk
+		return ""
+	}
+	disk := plan.Home
+	reservedUnits := max(plan.Units, plan.Growing, plan.Observed.Options.Units)
+	moreUnits := uint64(saturatingSub(units, reservedUnits))
+	freeUnits := disk.Room(v.rows.unitBytes()) / v.rows.unitBytes()
 	switch {
-	case units == p.Units && p.Growing == 0:
-	case d.Draining:
-		why = "is being drained; wait until the identity has moved"
-	case d.Status.ReadOnly:
-		why = "is read-only, or has the data of another user"
-	case d.Room(unit)/unit < more:
-		why = cmp.Or(v.facts.disk(d).Error, fmt.Sprintf("has room for %d more units, not %d", d.Room(unit)/unit, more))
+	case disk.Draining:
+		return "is being drained; wait until the identity has moved"
+	case disk.Status.ReadOnly:
+		return "is read-only, or has the data of another user"
+	case freeUnits < moreUnits:
+		diskError := v.rows.describeDisk(disk).Error // an unavailable disk has no room either
+		return cmp.Or(diskError, fmt.Sprintf("has room for %d more units, not %d", freeUnits, moreUnits))
 	}
-	d.Units += more
-	return why
+	disk.Units += moreUnits
+	return ""
 }
 
-// FindDisk returns the disk that an operator names. A place may have two: one that is missing, and its replacement.
-// With drained it prefers one that is, and otherwise the missing one.
-func (v *Inventory) FindDisk(text string, drained bool) (found *activation.Disk, _ error) {
-	for i := range v.facts.disks {
-		d := &v.facts.disks[i]
-		if d.Name == "" || !slices.Contains([]string{d.Place.String(), v.work.Disks[i].Place, d.Place.Disk}, text) {
+// PlanDrain is the dry run of a drain. It counts the identities on the disk whose data would be copied, would be
+// initialized again, or would find no room. It ignores new data that waits for a disk, because moves go first.
+func (v *FarmView) PlanDrain(disk *activation.Disk, datasets []activation.Dataset) (*pb.DrainDiskResponse, error) {
+	if warning := v.rows.cloneWarning(disk); warning != "" {
+		return nil, status.Errorf(codes.FailedPrecondition, "both disks would be drained: %s", warning)
+	}
+	farm := v.rows.farmOf(v.rows.schedulableDisks()) // a copy, which we may change
+	source := activation.DiskAt(farm.Disks, disk.Location())
+	source.Draining = true
+
+	out := new(pb.DrainDiskResponse)
+	var plans []*inventory.Plan
+	for i := range datasets {
+		plan := farm.Decide(&datasets[i])
+		plans = append(plans, plan)
+		moves := plan.Home == source && (hasWork(plan) || plan.ByCopying)
+		if !moves {
 			continue
 		}
-		if found != nil && found.Place != d.Place {
-			return nil, status.Errorf(codes.InvalidArgument, "several disks have the name %.80q; use WORKER:DISK", text)
-		}
-		if found == nil || drained && d.Draining || !drained && !d.Mounted && (found.Mounted || found.Draining) {
-			found = d
-		}
-	}
-	if found == nil {
-		return nil, status.Errorf(codes.NotFound, `disk %.80q is not known; see "smeshery node disks"`, text)
-	}
-	return found, nil
-}
-
-// PlanDrain returns what would happen to the data on a disk. Its moves precede all waiting data.
-func (v *Inventory) PlanDrain(disk *activation.Disk, datasets []activation.Dataset) (*pb.DrainDiskResponse, error) {
-	if twin := v.facts.twinOf(disk); twin != "" {
-		return nil, status.Errorf(codes.FailedPrecondition, "both disks would be drained: %s", twin)
-	}
-	farm := v.facts.farm(v.facts.usableDisks())
-	out := new(pb.DrainDiskResponse)
-	from := activation.DiskAt(farm.Disks, disk.Location())
-	from.Draining = true
-	plans := store.Column(datasets, func(h *activation.Dataset) *inventory.Plan {
-		p := farm.Decide(h)
-		if p.Home != from || p.Work.Kind == 0 && !p.ByCopying {
-			return p
-		}
-		if p.Work.Kind != 0 && p.Work.Target.Disk == "" {
-			to := p.Demand().Target(farm.Disks, farm.Disks, farm.Unit, farm.Now)
-			if to == nil {
-				out.WithoutRoom++
-				return p
-			}
-			to.Units += uint64(p.Units)
-		}
-		if p.ByCopying && p.Complete {
+		hasTarget := reserveTarget(farm, plan)
+		switch {
+		case !hasTarget:
+			out.WithoutRoom++
+		case plan.ByCopying && plan.Complete:
 			out.Copied++
-		} else {
+		default:
 			out.Initialized++
 		}
-		return p
-	})
-	out.Obstacle = farm.Removal(from, plans).Obstacle
+	}
+	out.Obstacle = farm.Removal(source, plans).Obstacle
 	return out, nil
+}
+
+func hasWork(plan *inventory.Plan) bool { return plan.Work.Kind != 0 }
+
+// reserveTarget chooses a disk for a move that has none yet, and counts the data there. It returns false if no disk has
+// room.
+func reserveTarget(farm *inventory.Farm, plan *inventory.Plan) bool {
+	if !hasWork(plan) || plan.Work.Target.Disk != "" {
+		return true
+	}
+	target := plan.Demand().Target(farm.Disks, farm.Disks, farm.Unit, farm.Now)
+	if target == nil {
+		return false
+	}
+	target.Units += uint64(plan.Units)
+	return true
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func withData() *facts {
+func withData() *farmRows {
 	f := onDisks()
 	id := wire.NodeID{9} // the zero id is no identity's
 	f.steps[0].Node, f.details[0].Node, f.keys[id] = id, id, true
@@ -29,7 +29,7 @@ func withData() *facts {
 }
 
 // copyOn returns a verified copy of four units.
-func (f *facts) copyOn(disk int) activation.Copy {
+func (f *farmRows) copyOn(disk int) activation.Copy {
 	at, size := f.disks[disk].Location(), 4*f.unitBytes()
 	at.Dir = "/data"
 	return activation.Copy{
@@ -39,7 +39,7 @@ func (f *facts) copyOn(disk int) activation.Copy {
 }
 
 // change adds an initialization of the first identity.
-func (f *facts) change(units uint32) *activation.Task {
+func (f *farmRows) change(units uint32) *activation.Task {
 	f.tasks = append(f.tasks, activation.Task{
 		ID: 1, Kind: contract.PostInit, State: contract.TaskStateWaiting, Disk: "a", Units: units, Reserved: 4,
 		Created: f.now, Node: f.steps[0].Node,
@@ -48,52 +48,70 @@ func (f *facts) change(units uint32) *activation.Task {
 }
 
 func TestChanges_Growth(t *testing.T) {
-	f := withData()
-	first := []*activation.IdentityStep{&f.steps[0]}
-	changes, err := newInventory(f).PlanUnits(first, f.datasets, 8)
-	require.NoError(t, err)
-	require.Equal(t, 4*f.unitBytes(), changes[0].Bytes)
-	_, err = newInventory(f).PlanUnits(first, f.datasets, 9)
-	require.ErrorContains(t, err, "has room for 4 more units, not 5")
-
-	f.datasets[0].Options.Units = 8
-	task := f.change(8)
-	v := newInventory(f)
-	require.Empty(t, v.problems)
-	require.Equal(t, "growing from 4 to 8 units", v.identities[0].Storage.Change)
-	require.EqualValues(t, 4, v.identities[0].Units)
-	require.Equal(t, f.labels(4), v.Work(0).LabelsToInitialize)
-	_, err = v.PlanUnits(first, f.datasets, 8)
-	require.NoError(t, err, "a repeat needs no more room")
-
-	f.datasets[0].Options.Units, task.Units = 9, 9
-	v = newInventory(f)
-	require.Equal(t, "NoRoomForData", v.problems[0].Name)
-	require.Zero(t, v.Work(0).LabelsToInitialize)
-
-	f.datasets[0].Options.Units, f.tasks = 2, nil
-	require.Contains(t, newInventory(f).identities[0].Storage.Change, "without a confirmation")
+	resize := func(f *farmRows, units uint32) ([]*pb.SizeChange, error) {
+		return newFarmView(f).PlanUnits([]*activation.IdentityStep{&f.steps[0]}, f.datasets, units)
+	}
+	growingTo := func(units uint32) *farmRows {
+		f := withData()
+		f.datasets[0].Options.Units = units
+		f.change(units)
+		return f
+	}
+	t.Run("a dry run counts the new labels", func(t *testing.T) {
+		f := withData()
+		changes, err := resize(f, 8)
+		require.NoError(t, err)
+		require.Equal(t, 4*f.unitBytes(), changes[0].Bytes)
+	})
+	t.Run("a dry run refuses more than the disk has", func(t *testing.T) {
+		_, err := resize(withData(), 9)
+		require.ErrorContains(t, err, "has room for 4 more units, not 5")
+	})
+	t.Run("the identity keeps its size meanwhile", func(t *testing.T) {
+		f := growingTo(8)
+		v := newFarmView(f)
+		require.Empty(t, v.problems)
+		require.Equal(t, "growing from 4 to 8 units", v.identities[0].Storage.Change)
+		require.EqualValues(t, 4, v.identities[0].Units)
+		require.Equal(t, f.labels(4), v.Work(0).LabelsToInitialize)
+	})
+	t.Run("a repeat needs no more room", func(t *testing.T) {
+		_, err := resize(growingTo(8), 8)
+		require.NoError(t, err)
+	})
+	t.Run("a growth without room is a problem", func(t *testing.T) {
+		v := newFarmView(growingTo(9))
+		require.Equal(t, "NoRoomForData", v.problems[0].Name)
+		require.Zero(t, v.Work(0).LabelsToInitialize)
+	})
+	t.Run("fewer units wait for a confirmation", func(t *testing.T) {
+		f := withData()
+		f.datasets[0].Options.Units = 2
+		require.Contains(t, newFarmView(f).identities[0].Storage.Change, "without a confirmation")
+	})
 }
 
 func TestChanges_GrowthWaitsForProofs(t *testing.T) {
 	for state, problem := range map[contract.TaskState]string{
 		contract.TaskStateWaiting: "TaskWithoutWorker", contract.TaskStateRunning: "TaskStalled",
 	} {
-		f := withData()
-		f.datasets[0].Options.Units = 8
-		task := f.change(8)
-		task.Created, task.State = f.now.Add(-time.Hour), state
-		if state == contract.TaskStateRunning {
-			task.Heartbeat = &f.now
-		}
-		task.Done, task.Total, task.Advanced = 1, 2, new(task.Created)
-		require.Equal(t, problem, newInventory(f).problems[0].Name)
-		f.tasks = append(f.tasks, activation.Task{
-			ID: 2, Kind: contract.PostProve, State: contract.TaskStateRunning, Disk: "a",
-			Created: f.now, Heartbeat: &f.now,
-			Node: task.Node,
+		t.Run(problem, func(t *testing.T) {
+			f := withData()
+			f.datasets[0].Options.Units = 8
+			task := f.change(8)
+			task.Created, task.State = f.now.Add(-time.Hour), state
+			if state == contract.TaskStateRunning {
+				task.Heartbeat = &f.now
+			}
+			task.Done, task.Total, task.Advanced = 1, 2, new(task.Created)
+			require.Equal(t, problem, newFarmView(f).problems[0].Name)
+			f.tasks = append(f.tasks, activation.Task{
+				ID: 2, Kind: contract.PostProve, State: contract.TaskStateRunning, Disk: "a",
+				Created: f.now, Heartbeat: &f.now,
+				Node: task.Node,
+			})
+			require.Empty(t, newFarmView(f).problems)
 		})
-		require.Empty(t, newInventory(f).problems)
 	}
 }
 
@@ -102,12 +120,12 @@ func TestChanges_LabelsOfAGrowthAreNamed(t *testing.T) {
 	h := &f.datasets[0]
 	h.Copies[0].Growing, h.Copies[0].Bytes = 40, 20*f.unitBytes()
 	planned := func() []uint64 {
-		changes, err := newInventory(f).PlanUnits([]*activation.IdentityStep{&f.steps[0]}, f.datasets, 6)
+		changes, err := newFarmView(f).PlanUnits([]*activation.IdentityStep{&f.steps[0]}, f.datasets, 6)
 		require.NoError(t, err)
 		return []uint64{changes[0].Bytes / f.unitBytes(), changes[0].Deletable / f.unitBytes()}
 	}
 	require.Equal(t, []uint64{14, 14}, planned())
-	require.Equal(t, 16*f.unitBytes(), newInventory(f).identities[0].Storage.Unconfirmed)
+	require.Equal(t, 16*f.unitBytes(), newFarmView(f).identities[0].Storage.Unconfirmed)
 	h.Tasks = []activation.CopyTask{{
 		Work:    activation.Work{Kind: contract.PostInit, Units: 40, Target: h.Location},
 		Running: true, Done: f.labels(21),
@@ -118,7 +136,7 @@ func TestChanges_LabelsOfAGrowthAreNamed(t *testing.T) {
 func TestChanges_Drain(t *testing.T) {
 	f := withData()
 	planned := func() *pb.DrainDiskResponse {
-		plan, err := newInventory(f).PlanDrain(&f.disks[0], f.datasets)
+		plan, err := newFarmView(f).PlanDrain(&f.disks[0], f.datasets)
 		require.NoError(t, err)
 		return plan
 	}
@@ -130,13 +148,13 @@ func TestChanges_Drain(t *testing.T) {
 		Work:    activation.Work{Kind: contract.PostInit, Units: 4, Target: f.disks[1].Location()},
 		Running: true, Done: task.Done,
 	}}
-	v := newInventory(f)
+	v := newFarmView(f)
 	require.Equal(t, "moving to rack1:b", v.identities[0].Storage.Change)
 	require.Equal(t, 9*f.unitBytes(), v.Work(0).Disks[0].Drain.Done)
 	require.Zero(t, v.Work(0).LabelsToInitialize, "a copy needs no GPU")
 
 	f.disks[0].Status.Error, f.details[0].DataComplete = "dead", false
-	require.Equal(t, f.labels(3), newInventory(f).Work(0).LabelsToInitialize)
+	require.Equal(t, f.labels(3), newFarmView(f).Work(0).LabelsToInitialize)
 	require.EqualValues(t, 1, planned().Initialized)
 	f.datasets[0].Signing = signing.Exported
 	require.Contains(t, planned().Obstacle, "/data is the only good copy")
@@ -148,45 +166,47 @@ func TestDrain_EndsOnlyWithAVerifiedCopy(t *testing.T) {
 		"retired":   func(h *activation.Dataset) { h.Signing = signing.Exported },
 		"keyless":   func(h *activation.Dataset) { h.Node, h.Step = wire.NodeID{7}, "" },
 	} {
-		f := withData()
-		h := &f.datasets[0]
-		change(h)
-		f.disks[0].Draining = true
-		removable := func() bool {
-			p := newInventory(f).Work(0).Disks[0].Drain
-			return p.Done == p.Total
-		}
-		require.False(t, removable(), state)
-		h.Copies[0].Origin = 5
-		for why, spoil := range map[string]func(*activation.Copy){
-			"not sampled":      func(c *activation.Copy) { c.Verified = nil },
-			"sampled long ago": func(c *activation.Copy) { c.Due = true },
-			"smaller":          func(c *activation.Copy) { c.Units = 3 },
-			"other labels":     func(c *activation.Copy) { c.Commitment[1]++ },
-			"the same files":   func(c *activation.Copy) { c.Origin = 5 },
-		} {
-			h.Copies = append(h.Copies[:1], f.copyOn(1))
-			spoil(&h.Copies[1])
-			require.False(t, removable(), why)
-		}
-		h.Copies[1] = f.copyOn(1)
-		require.True(t, removable(), state)
-		listed := newInventory(f).Work(0).Copies
-		old := listed[len(listed)-1]
-		require.Equal(t, []any{state, "rack1:a", true}, []any{old.State, old.Place, old.Spare})
-		for _, f.disks[0].Status = range []contract.DiskStatus{{Warning: "unreadable"}, {KeyFile: "identity.key"}} {
+		t.Run(state, func(t *testing.T) {
+			f := withData()
+			h := &f.datasets[0]
+			change(h)
+			f.disks[0].Draining = true
+			removable := func() bool {
+				p := newFarmView(f).Work(0).Disks[0].Drain
+				return p.Done == p.Total
+			}
 			require.False(t, removable(), state)
-		}
+			h.Copies[0].Origin = 5
+			for why, spoil := range map[string]func(*activation.Copy){
+				"not sampled":      func(c *activation.Copy) { c.Verified = nil },
+				"sampled long ago": func(c *activation.Copy) { c.Due = true },
+				"smaller":          func(c *activation.Copy) { c.Units = 3 },
+				"other labels":     func(c *activation.Copy) { c.Commitment[1]++ },
+				"the same files":   func(c *activation.Copy) { c.Origin = 5 },
+			} {
+				h.Copies = append(h.Copies[:1], f.copyOn(1))
+				spoil(&h.Copies[1])
+				require.False(t, removable(), why)
+			}
+			h.Copies[1] = f.copyOn(1)
+			require.True(t, removable(), state)
+			listed := newFarmView(f).Work(0).Copies
+			old := listed[len(listed)-1]
+			require.Equal(t, []any{state, "rack1:a", true}, []any{old.State, old.Place, old.Spare})
+			for _, f.disks[0].Status = range []contract.DiskStatus{{Warning: "unreadable"}, {KeyFile: "identity.key"}} {
+				require.False(t, removable(), state)
+			}
+		})
 	}
 }
 
 func TestFindDisk_PrefersTheMissingOne(t *testing.T) {
 	f := withData()
 	f.disks[1].Place, f.disks[1].Mounted = f.disks[0].Place, false
-	found, err := newInventory(f).FindDisk("rack1:a", false)
+	found, err := newFarmView(f).FindDisk("rack1:a", false)
 	require.NoError(t, err)
 	require.Equal(t, "b", found.Name)
 	f.disks[1].Place.Worker = "rack2"
-	_, err = newInventory(f).FindDisk("a", false)
+	_, err = newFarmView(f).FindDisk("a", false)
 	require.ErrorContains(t, err, "several disks")
 }

@@ -2,115 +2,138 @@ package monitor
 
 import (
 	"cmp"
-	"context"
 	"encoding/hex"
 	"slices"
 	"strings"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// readCopies reads the disks, and the data that needs a decision or has no key.
-func (f *facts) readCopies(ctx context.Context, q store.Querier) (err error) {
-	unsettled, e1 := activation.Unsettled(ctx, q)
-	keyless, e2 := activation.Keyless(ctx, q)
-	if err := cmp.Or(e1, e2); err != nil {
-		return err
-	}
-	f.datasets, e1 = activation.Datasets(ctx, q, append(unsettled, keyless...))
-	f.disks, e2 = activation.Disks(ctx, q, nil)
-	return cmp.Or(e1, e2)
-}
+// The states of a copy that the monitor acts on. pb.Copy lists all.
+const (
+	// copyInUse is a sound copy from which its identity proves. It is not listed.
+	copyInUse = ""
+	// copyKeyless is a copy whose identity has no key on this node, and is not retired.
+	copyKeyless = "keyless"
+)
 
-func (f *facts) farm(disks []activation.Disk) *inventory.Farm {
-	return &inventory.Farm{Disks: disks, Now: f.now, Unit: f.unitBytes()}
-}
-
-// describeCopies adds what activation decides for the same rows: the changes of data, the copies that are not in use,
-// and the progress of drains.
-func (v *Inventory) describeCopies() {
-	f, farm := v.facts, v.facts.farm(v.facts.disks)
-	plans := store.Column(f.datasets, farm.Decide)
-	for _, p := range plans {
-		if data := v.Identity(p.Observed.Node).GetStorage(); data != nil {
-			data.Change = p.Change
-			data.Unconfirmed = p.Unconfirmed
-			if v.homeless[p.OpenInit().ID] {
-				data.Change += "; no disk that it may use has the room"
-			}
-		}
-		for _, c := range p.Copies {
-			if state := v.stateOf(p, c); state != "" && c.Reachable {
-				v.copies = append(v.copies, v.copy(p, c, state))
-			}
-			if d := v.disks[c.Disk]; d != nil && p.Used != nil && c.Complete && c.Units > p.Units && !c.On.Draining {
-				d.needed = d.needed || c.On == d.row && p.Units < p.FullUnits
-			}
-		}
+// addPlans decides the same plans as activation does for these rows, and shows them: how the data of each identity
+// changes, which copies are unused or damaged, and how far each drain is.
+func (v *FarmView) addPlans() {
+	farm := v.rows.farmOf(v.rows.disks)
+	plans := store.Column(v.rows.datasets, farm.Decide)
+	for _, plan := range plans {
+		v.addChange(plan)
+		v.addCopies(plan)
+		v.markDisksWithLargerCopies(plan)
 	}
-	slices.SortStableFunc(v.copies, func(a, b *pb.Copy) int {
+	slices.SortStableFunc(v.copies, func(a, b *pb.Copy) int { // spare copies come last
 		return cmp.Or(trueFirst(!a.Spare, !b.Spare), cmp.Compare(a.Place, b.Place))
 	})
-	for i := range f.disks {
-		if row, d := &f.disks[i], v.work.Disks[i]; row.Draining {
-			r := farm.Removal(row, plans)
-			total := max(row.DrainUnits*farm.Unit, r.Left)
-			d.Drain = &pb.Progress{Done: total - r.Left, Total: total}
-			d.DrainObstacle = r.Obstacle
+	v.addDrains(farm, plans)
+}
+
+func (v *FarmView) addChange(plan *inventory.Plan) {
+	storage := v.Identity(plan.Observed.Node).GetStorage()
+	if storage == nil {
+		return
+	}
+	storage.Change = plan.Change
+	storage.Unconfirmed = plan.Unconfirmed
+	if v.unschedulable[plan.OpenInit().ID] {
+		storage.Change += "; no disk that it may use has the room"
+	}
+}
+
+func (v *FarmView) addCopies(plan *inventory.Plan) {
+	for _, dataCopy := range plan.Copies {
+		if dataCopy.Reachable && v.copyState(plan, dataCopy) != copyInUse {
+			v.copies = append(v.copies, v.describeCopy(plan, dataCopy))
 		}
 	}
 }
 
-// keyless is the state of a copy whose identity the node cannot sign for, and has not retired.
-const keyless = "keyless"
-
-// stateOf returns Copy.State; empty for one that is in use and sound.
-func (v *Inventory) stateOf(p *inventory.Plan, c *inventory.Copy) string {
-	switch h := p.Observed; {
-	case c.Invalid, h.Bound != wire.ATXID{} && c.Commitment != h.Bound:
-		return "invalid"
-	case activation.Step(h.Signing.State()) == activation.StepRetired:
-		return "retired"
-	case len(v.facts.keys) > 0 && !v.facts.keys[h.Node]:
-		return keyless
-	case c.Failure != "", c == p.Used && p.UnavailableReason != "":
-		return "damaged"
-	case c == p.Used:
-		return ""
-	case !c.Complete:
-		return "partial"
+// markDisksWithLargerCopies handles a degraded identity, which has fallen back to a copy below its full size. It still
+// needs each disk that has a larger complete copy, unless that disk is being drained.
+func (v *FarmView) markDisksWithLargerCopies(plan *inventory.Plan) {
+	degraded := plan.Used != nil && plan.Units < plan.FullUnits
+	if !degraded {
+		return
 	}
-	return "duplicate"
+	for _, dataCopy := range plan.Copies {
+		disk := v.disks[dataCopy.Disk]
+		if disk == nil || disk.row != dataCopy.On { // the copy is on an unknown disk, or on a clone
+			continue
+		}
+		larger := dataCopy.Complete && dataCopy.Units > plan.Units
+		if larger && !disk.isDraining() {
+			disk.needed = true
+		}
+	}
 }
 
-func (v *Inventory) copy(p *inventory.Plan, c *inventory.Copy, state string) *pb.Copy {
-	out := &pb.Copy{
-		Place: placeOf(c.On), Directory: c.Dir, State: state, Bytes: c.Bytes, Verified: stamp(c.Verified),
-		Spare: c.NeededBecause == "", Note: "retain it: " + c.NeededBecause,
+// addDrains shows for each draining disk how many of its bytes are safe on other disks, and what blocks the rest.
+func (v *FarmView) addDrains(farm *inventory.Farm, plans []*inventory.Plan) {
+	for i, disk := range v.work.Disks {
+		row := &v.rows.disks[i]
+		if !row.Draining {
+			continue
+		}
+		removal := farm.Removal(row, plans)
+		total := max(row.DrainUnits*farm.Unit, removal.Left)
+		disk.Drain = &pb.Progress{Done: total - removal.Left, Total: total}
+		disk.DrainObstacle = removal.Obstacle
 	}
-	if id := p.Observed.Node; id != (wire.NodeID{}) {
-		out.Identity, out.IdentityName = hex.EncodeToString(id[:]), v.Identity(id).GetName()
+}
+
+// copyState classifies a copy for the API. The first case that applies decides.
+func (v *FarmView) copyState(plan *inventory.Plan, dataCopy *inventory.Copy) string {
+	dataset := plan.Observed
+	inUse := dataCopy == plan.Used
+	wrongCommitment := dataset.Bound != wire.ATXID{} && dataCopy.Commitment != dataset.Bound
+	switch {
+	case dataCopy.Invalid, wrongCommitment:
+		return "invalid"
+	case dataset.Signing.State() == signing.Retired:
+		return "retired"
+	case v.rows.isKeyMissing(dataset.Node):
+		return copyKeyless
+	case dataCopy.Failure != "", inUse && plan.UnavailableReason != "":
+		return "damaged"
+	case inUse:
+		return copyInUse
+	case !dataCopy.Complete:
+		return "partial"
+	default:
+		return "duplicate"
+	}
+}
+
+// describeCopy converts a copy. Its note says whether it may be deleted, and what is wrong with it.
+func (v *FarmView) describeCopy(plan *inventory.Plan, dataCopy *inventory.Copy) *pb.Copy {
+	out := &pb.Copy{
+		Place:     placeOf(dataCopy.On),
+		Directory: dataCopy.Dir,
+		State:     v.copyState(plan, dataCopy),
+		Bytes:     dataCopy.Bytes,
+		Verified:  optionalTimestamp(dataCopy.Verified),
+		Spare:     dataCopy.NeededBecause == "",
+	}
+	if owner := plan.Observed.Node; owner != (wire.NodeID{}) {
+		out.Identity = hex.EncodeToString(owner[:])
+		out.IdentityName = v.Identity(owner).GetName()
 	}
 	if out.Spare {
-		out.Note = `its labels can be deleted with "smeshery post reset"` // that spares a key beside them
+		out.Note = `its labels can be deleted with "smeshery post reset"` // unlike rm, that keeps a key beside them
+	} else {
+		out.Note = "keep it: " + dataCopy.NeededBecause
 	}
-	if flaw := cmp.Or(c.Flaw, c.Failure); flaw != "" {
-		out.Note += "; " + strings.TrimPrefix(flaw, c.Dir+": ")
+	if flaw := cmp.Or(dataCopy.Flaw, dataCopy.Failure); flaw != "" {
+		out.Note += "; " + strings.TrimPrefix(flaw, dataCopy.Dir+": ")
 	}
 	return out
-}
-
-// keylessData returns the directories of identities that have never worked on this node. For others, the missing key is
-// the problem.
-func (v *Inventory) keylessData() (dirs []string) {
-	for _, c := range v.copies {
-		if c.State == keyless && c.IdentityName == "" {
-			dirs = append(dirs, c.Directory+" on "+c.Place)
-		}
-	}
-	return dirs
 }

@@ -17,41 +17,57 @@ func deadline(name string, at time.Time) *pb.Deadline {
 	return &pb.Deadline{Name: name, Time: timestamppb.New(at)}
 }
 
-// nextRegistration returns the end of the registration that an identity can still reach.
-func nextRegistration(c atx.Calendar, now time.Time) *pb.Deadline {
-	return deadline(registrationCloses, c.RoundStart(c.PlanChallenge(now, nil).Publish))
+func cycleGap(opens, closes time.Time) *pb.CycleGap {
+	return &pb.CycleGap{Opens: timestamppb.New(opens), Closes: timestamppb.New(closes)}
 }
 
-// nextDeadline returns the next time after which an identity that is late loses an epoch.
-func nextDeadline(c atx.Calendar, now time.Time) *pb.Deadline {
-	if now.Before(c.Clock.Genesis) {
-		return deadline("network begins", c.Clock.Genesis)
-	}
-	next := nextRegistration(c, now)
-	if end := c.PublishEnds(c.EpochAt(now)); end.Before(next.Time.AsTime()) {
-		return deadline("epoch ends", end)
-	}
-	return next
+// nextRoundStart returns the start of the next PoET round that an identity can still join. Registration closes then.
+func nextRoundStart(calendar atx.Calendar, now time.Time) time.Time {
+	return calendar.RoundStart(calendar.PlanChallenge(now, nil).Publish)
 }
 
-// atxDue returns when an ATX must be published: before the next round begins, or the identity skips
-// an epoch; once that has passed, before the ATX itself is lost.
-func atxDue(c atx.Calendar, publish wire.EpochID, now time.Time) time.Time {
-	if next := c.RoundStart(publish + 1); now.Before(next) && next.Before(c.PublishEnds(publish)) {
-		return next
+// nextDeadlineIn returns the next time in a calendar after which an identity that is late loses an epoch.
+func nextDeadlineIn(calendar atx.Calendar, now time.Time) *pb.Deadline {
+	if now.Before(calendar.Clock.Genesis) {
+		return deadline("network begins", calendar.Clock.Genesis)
 	}
-	return c.PublishEnds(publish)
+	roundStart := nextRoundStart(calendar, now)
+	epochEnd := calendar.PublishEnds(calendar.EpochAt(now))
+	if epochEnd.Before(roundStart) {
+		return deadline("epoch ends", epochEnd)
+	}
+	return deadline(registrationCloses, roundStart)
 }
 
-// deadlineOf returns an identity's next deadline; nil if it does not work on an ATX.
-func deadlineOf(c atx.Calendar, s *activation.IdentityStep, now time.Time) *pb.Deadline {
+// atxDue returns when an ATX must be published. That is the start of the next round, which the identity would otherwise
+// miss. Once that has passed, it is the end of the epoch, after which the ATX itself is lost.
+func atxDue(calendar atx.Calendar, publish wire.EpochID, now time.Time) time.Time {
+	roundStart := calendar.RoundStart(publish + 1)
+	epochEnd := calendar.PublishEnds(publish)
+	if now.Before(roundStart) && roundStart.Before(epochEnd) {
+		return roundStart
+	}
+	return epochEnd
+}
+
+// isSmeshing reports whether an identity in this state works towards ATXs.
+func isSmeshing(step activation.Step) bool { return worksHere(step) && step != activation.StepStopped }
+
+// hasPendingATX reports whether an identity has begun an ATX, and has not published it yet.
+func hasPendingATX(step *activation.IdentityStep) bool {
+	return step.Publish > 0 && step.Step != activation.StepPublished
+}
+
+// deadlineOf returns an identity's next deadline; nil if it is not smeshing.
+func deadlineOf(calendar atx.Calendar, step *activation.IdentityStep, now time.Time) *pb.Deadline {
 	switch {
-	case s.Step == activation.StepStopped, s.Step.Silent(), s.Step == activation.StepNoKey:
+	case !isSmeshing(step.Step):
 		return nil
-	case s.Publish == 0, s.Step == activation.StepPublished:
-		return nextRegistration(c, now)
-	case s.Step == activation.StepWaitWindow, s.Step == activation.StepRegister:
-		return deadline(registrationCloses, c.RoundStart(s.Publish))
+	case !hasPendingATX(step):
+		return deadline(registrationCloses, nextRoundStart(calendar, now))
+	case step.Step == activation.StepWaitWindow, step.Step == activation.StepRegister:
+		return deadline(registrationCloses, calendar.RoundStart(step.Publish))
+	default:
+		return deadline("ATX due", atxDue(calendar, step.Publish, now))
 	}
-	return deadline("ATX due", atxDue(c, s.Publish, now))
 }

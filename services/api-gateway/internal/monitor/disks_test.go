@@ -13,7 +13,7 @@ import (
 )
 
 // onDisks returns the healthy identities between gaps, each on a disk of its own that has room for four more units.
-func onDisks() *facts {
+func onDisks() *farmRows {
 	f := healthy()
 	f.tasks, f.details, f.disks = nil, nil, nil
 	for i, name := range []string{"a", "b"} {
@@ -27,27 +27,29 @@ func onDisks() *facts {
 }
 
 func TestDisks_UnavailableOneIsAProblem(t *testing.T) {
-	require.Empty(t, newInventory(onDisks()).problems)
+	require.Empty(t, newFarmView(onDisks()).problems)
 	for detail, change := range map[string]func(*activation.Disk){
 		"rack1:b (it hangs)":    func(d *activation.Disk) { d.Status.Error = "it hangs" },
 		"worker is not running": func(d *activation.Disk) { d.Seen = d.Seen.Add(-30 * time.Second) },
 		"another disk":          func(d *activation.Disk) { d.Mounted = false },
 	} {
-		f := onDisks()
-		change(&f.disks[1])
-		found := newInventory(f).problems
-		require.Len(t, found, 1)
-		require.Equal(t, "DiskUnavailable", found[0].Name)
-		require.Contains(t, found[0].detail, detail)
-		require.NotContains(t, found[0].detail, "rack1:a")
+		t.Run(detail, func(t *testing.T) {
+			f := onDisks()
+			change(&f.disks[1])
+			found := newFarmView(f).problems
+			require.Len(t, found, 1)
+			require.Equal(t, "DiskUnavailable", found[0].Name)
+			require.Contains(t, found[0].detail, detail)
+			require.NotContains(t, found[0].detail, "rack1:a")
+		})
 	}
 	f := onDisks()
 	f.disks[1].Seen, f.steps[1].Connected = time.Time{}, true
-	require.Empty(t, newInventory(f).problems, "its identity has moved to a post-service")
+	require.Empty(t, newFarmView(f).problems, "its identity has moved to a post-service")
 }
 
 func TestDisks_ListTheirIdentities(t *testing.T) {
-	v := newInventory(onDisks())
+	v := newFarmView(onDisks())
 	for placement, count := range map[string]int{"rack1": 2, "b": 1, "rack1:b": 1, "rack2:b": 0} {
 		found, err := v.Matching(&pb.ListIdentitiesRequest{Placement: placement})
 		require.NoError(t, err)
@@ -71,11 +73,11 @@ func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
 	add("b") // it waits for its turn on the same worker
 	add("")
 	add("")
-	v := newInventory(f)
+	v := newFarmView(f)
 	require.Empty(t, v.problems)
 	require.Equal(t, f.labels(16)-5, v.Work(0).LabelsToInitialize)
 	add("")
-	v = newInventory(f)
+	v = newFarmView(f)
 	require.Len(t, v.problems, 1)
 	require.Equal(t, "NoRoomForData", v.problems[0].Name)
 	require.Equal(t, f.labels(16)-5, v.Work(0).LabelsToInitialize, "GPU workers would wait in vain")
@@ -83,14 +85,14 @@ func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
 	f.details = append(f.details, activation.LocalDetails{
 		Node: f.steps[len(f.steps)-1].Node, Options: contract.IdentityOptions{Placement: "rakc1"},
 	})
-	require.Contains(t, newInventory(f).problems[0].detail, `the placement "rakc1" names no`)
+	require.Contains(t, newFarmView(f).problems[0].detail, `the placement "rakc1" names no`)
 }
 
-func TestDisks_ARunningInitializationRetainsGPUWorkers(t *testing.T) {
+func TestDisks_ARunningInitializationKeepsGPUWorkers(t *testing.T) {
 	f := onDisks()
 	f.tasks = []activation.Task{{
 		Kind: contract.PostInit, State: contract.TaskStateRunning, Heartbeat: &f.now, Node: f.steps[0].Node, Units: 4,
 		Disk: "a", Done: f.labels(4),
 	}}
-	require.EqualValues(t, 1, newInventory(f).Work(0).LabelsToInitialize, "it searches for its VRF nonce")
+	require.EqualValues(t, 1, newFarmView(f).Work(0).LabelsToInitialize, "it searches for its VRF nonce")
 }

@@ -1,20 +1,33 @@
-// Package monitor answers "is all well, and what do I do?" from the rows and replies of the
-// services. It implements smeshery.v1.NodeService; the console, the live view, the
-// commands and testnet render the same messages (ADR 0029).
+// Package monitor answers "is all well, and what do I do?". It reads the rows and replies of the services, and changes
+// nothing. It implements smeshery.v1.NodeService, whose messages the console and the commands show (ADR 0029).
 //
-// All pages share one immutable Snapshot, so the cost of reading does not grow with their number.
-// It has three parts, which are read at intervals that grow with their cost:
+// # Snapshots
 //
-//	status     services, layers, settings             every second
-//	inventory  steps, tasks, disks, forecast          1 s, and 1 s more for 1,000 identities
-//	earnings   eligibilities, rewards, income         2 s, and 6 s more for 1,000 identities
+// The Monitor reads a Snapshot about once a second. All clients share it, so it is immutable. It has three parts, and
+// the costly parts are read less often:
 //
-// Without an open page or a stream the intervals are up to ten times as long, and those of a small node
-// grow to 30 s while no problem waits for its delay (ADR 0076). Actions read all parts
-// at once. So do unary calls over gRPC, with up to 32 identities. With more they use the last snapshot, as pages do,
-// unless an action has ended since.
+//	nodeHealth  services, peers, layers, settings     every second
+//	FarmView    identities, tasks, disks, forecasts   1 s, and 1 s more for each 1,000 identities
+//	earnings    eligibilities, rewards, income        2 s, and 6 s more for each 1,000 identities
 //
-// A part that cannot be read retains its last values, and the status names the service that is
-// unavailable. The status has the problems that the monitor finds in these parts, and those that
-// processes report. Package problems defines both (ADR 0030).
+// Without clients the monitor slows down (ADR 0076). A part that cannot be read keeps its last values, and the status
+// names the service that is unavailable. newFarmView computes a FarmView from farmRows, without I/O.
+//
+// # The farm
+//
+// An identity is a key with PoST data. That data consists of labels, and its size is counted in units. It is on a disk
+// of a storage worker, or at a remote post-service. Each directory with such data is a copy, and a dataset is all
+// copies of one identity. Package inventory decides a plan for each dataset. Draining a disk moves its data to other
+// disks. Workers run tasks: PostInit writes new, grown or moved data, and PostProve reads the data for a proof.
+//
+// In each epoch an identity goes through steps. It registers with the PoETs of its schedule, and waits for their round.
+// In the cycle gap before the next round, it proves its data and publishes an ATX. The ATX counts in the next epoch,
+// which is its target. Its weight is the identity's units times the PoET's ticks. That weight gives eligibilities:
+// layers in which the identity may publish a proposal, and so earn a part of the epoch's subsidy.
+//
+// # Problems
+//
+// As in Ceph, health checks raise problems from a catalogue, which is in package problems (ADR 0030). A finding is the
+// problem of one identity, and all findings with the same cause become one problem. Other processes report their own
+// problems over the bus. A problem is due for an alert when it has lasted for its delay.
 package monitor

@@ -1,13 +1,9 @@
 package monitor
 
 import (
-	"cmp"
 	"context"
-	"maps"
-	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -22,161 +18,138 @@ import (
 const (
 	// rewardEpochs is how many epochs of rewards are summed up.
 	rewardEpochs = 24
-	// settledLayers is the distance to the applied layer from which on sums are cached, for
-	// settledTTL: deeper reverts are rare.
+	// An epoch is settled when settledLayers more layers are applied. Deeper reverts are rare, so its sums are then
+	// cached for settledTTL.
 	settledLayers = 10
 	settledTTL    = time.Hour
 )
 
 // earnings is the part of a snapshot that changes with layers.
 type earnings struct {
-	epoch wire.EpochID
+	// epoch is the present epoch, and weights has the weight of each identity in it.
+	epoch   wire.EpochID
+	weights map[wire.NodeID]uint64
 	// paidUntil is a layer up to which no further reward can come.
-	paidUntil    wire.LayerID
-	weights      map[wire.NodeID]uint64
-	slots        map[wire.EpochID]epochSlots
+	paidUntil   wire.LayerID
+	lastRewards map[wire.NodeID]*pb.Reward
+	// paid has the rewards of the last rewardEpochs, ascending.
+	paid          []epochRewards
+	eligibilities map[wire.EpochID]epochEligibilities
+	// recentLosses has the last lost eligibility of each identity, within problems.RecentLayers.
 	recentLosses map[wire.NodeID]loss
-	lastRewards  map[wire.NodeID]*pb.Reward
-	epochs       []epochEarnings
-	// coinbases are sorted; their balances are not set.
+	// coinbases are sorted by their rewards. Their balances are not set.
 	coinbases []*pb.Coinbase
 	income    income
 }
 
-type epochEarnings struct {
+// epochRewards has the sums of the rewards that local identities got in an epoch.
+type epochRewards struct {
 	epoch      wire.EpochID
+	total      uint64
 	byCoinbase map[wire.Address]uint64
-	// byNode is only set for the epochs of an income.
-	byNode map[wire.NodeID]uint64
-	total  uint64
-	// The sums are valid for this many identities, until expires.
+	// byIdentity is filled only for the last and the present epoch, because the income needs no others.
+	byIdentity map[wire.NodeID]uint64
+	// The sums may be reused until they expire, if the number of identities is still the same.
 	identities int
 	expires    time.Time
 }
 
-func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities int) (*earnings, error) {
+// readEarnings reads the rewards and the eligibilities of the local identities. It reuses the settled epochs of cached.
+// The income and the weights are left to readIncome.
+func readEarnings(ctx context.Context, n *node.Node, cached *earnings, identities int) (*earnings, error) {
 	layer := n.CurrentLayer()
-	e := &earnings{
-		epoch: n.Network.Epoch(layer), weights: make(map[wire.NodeID]uint64, identities),
-		lastRewards:  make(map[wire.NodeID]*pb.Reward, identities),
-		slots:        make(map[wire.EpochID]epochSlots),
-		recentLosses: make(map[wire.NodeID]loss),
+	earned := &earnings{
+		epoch:         n.Network.Epoch(layer),
+		weights:       make(map[wire.NodeID]uint64, identities),
+		lastRewards:   make(map[wire.NodeID]*pb.Reward, identities),
+		eligibilities: make(map[wire.EpochID]epochEligibilities),
+		recentLosses:  make(map[wire.NodeID]loss),
 	}
-	e1 := e.readEpochs(ctx, n, last.epochs, identities)
-	e2 := e.readEligibilities(ctx, n, layer, last)
-	paid, e3 := state.LastRewards(ctx, n.DB)
-	configured, e4 := activation.Coinbases(ctx, n.DB)
-	if err := cmp.Or(e1, e2, e3, e4); err != nil {
+	if err := earned.readRewards(ctx, n, cached, identities); err != nil {
 		return nil, err
 	}
-	for _, r := range paid {
-		e.lastRewards[r.SmesherID] = rewardOf(&n.Network, &r)
-		e.paidUntil = max(e.paidUntil, r.Layer)
+	if err := earned.readEligibilities(ctx, n, layer, cached); err != nil {
+		return nil, err
 	}
-	e.coinbases = e.perCoinbase(n, configured)
-	return e, nil
+	lastRewards, err := state.LastRewards(ctx, n.DB)
+	if err != nil {
+		return nil, err
+	}
+	for _, reward := range lastRewards {
+		earned.lastRewards[reward.SmesherID] = describeReward(&n.Network, &reward)
+		earned.paidUntil = max(earned.paidUntil, reward.Layer)
+	}
+	configured, err := activation.Coinbases(ctx, n.DB)
+	if err != nil {
+		return nil, err
+	}
+	earned.coinbases = earned.perCoinbase(n, configured)
+	return earned, nil
 }
 
-func (e *earnings) readEpochs(ctx context.Context, n *node.Node, cached []epochEarnings, identities int) error {
+// readRewards sums up the rewards of each of the last epochs, unless cached has valid sums for that epoch.
+func (e *earnings) readRewards(ctx context.Context, n *node.Node, cached *earnings, identities int) error {
 	applied, _, err := state.LastApplied(ctx, n.DB)
 	if err != nil {
 		return err
 	}
-	for epoch := e.epoch - min(e.epoch, rewardEpochs-1); epoch <= e.epoch; epoch++ {
-		if i := slices.IndexFunc(cached, func(c epochEarnings) bool {
-			return c.epoch == epoch && c.identities == identities && time.Now().Before(c.expires)
-		}); i >= 0 {
-			e.epochs = append(e.epochs, cached[i])
+	for epoch := saturatingSub(e.epoch, rewardEpochs-1); epoch <= e.epoch; epoch++ {
+		if old := cached.paidIn(epoch); old.identities == identities && time.Now().Before(old.expires) {
+			e.paid = append(e.paid, old)
 			continue
 		}
-		layers := layersOf(&n.Network, epoch)
-		earned, err := state.LocalEarnings(ctx, n.DB, layers)
+		sums, err := e.sumRewards(ctx, n, epoch)
 		if err != nil {
 			return err
 		}
-		next := epochEarnings{
-			epoch: epoch, identities: identities,
-			byCoinbase: make(map[wire.Address]uint64), byNode: make(map[wire.NodeID]uint64),
+		settled := layersOf(&n.Network, epoch).To+settledLayers < applied
+		if settled {
+			sums.identities = identities
+			sums.expires = time.Now().Add(settledTTL)
 		}
-		for _, c := range earned {
-			next.total += c.Amount
-			next.byCoinbase[c.Coinbase] += c.Amount
-			if epoch+1 >= e.epoch {
-				next.byNode[c.Node] += c.Amount
-			}
-		}
-		if layers.To+settledLayers < applied {
-			next.expires = time.Now().Add(settledTTL)
-		}
-		e.epochs = append(e.epochs, next)
+		e.paid = append(e.paid, sums)
 	}
 	return nil
 }
 
-// of returns the zero value for an epoch that has not begun.
-func (e *earnings) of(epoch wire.EpochID) (out epochEarnings) {
-	if i := slices.IndexFunc(e.epochs, func(c epochEarnings) bool { return c.epoch == epoch }); i >= 0 {
-		return e.epochs[i]
+// sumRewards reads what the local identities earned in an epoch.
+func (e *earnings) sumRewards(ctx context.Context, n *node.Node, epoch wire.EpochID) (epochRewards, error) {
+	rows, err := state.LocalEarnings(ctx, n.DB, layersOf(&n.Network, epoch))
+	if err != nil {
+		return epochRewards{}, err
 	}
-	return out
+	sums := epochRewards{
+		epoch:      epoch,
+		byCoinbase: make(map[wire.Address]uint64),
+		byIdentity: make(map[wire.NodeID]uint64),
+	}
+	isLastOrPresent := epoch+1 >= e.epoch
+	for _, row := range rows {
+		sums.total += row.Amount
+		sums.byCoinbase[row.Coinbase] += row.Amount
+		if isLastOrPresent {
+			sums.byIdentity[row.Node] += row.Amount
+		}
+	}
+	return sums, nil
 }
 
-func rewardOf(n *network.Params, r *wire.Reward) *pb.Reward {
-	return &pb.Reward{Layer: uint32(r.Layer), Amount: r.TotalReward, Time: timestamppb.New(n.Clock().Start(r.Layer))}
-}
-
-func layersOf(n *network.Params, epoch wire.EpochID) state.Range {
-	return state.Range{From: n.FirstLayer(epoch), To: n.FirstLayer(epoch+1) - 1}
+// paidIn returns the rewards of an epoch; the zero value for an epoch that has not begun.
+func (e *earnings) paidIn(epoch wire.EpochID) epochRewards {
+	for _, sums := range e.paid {
+		if sums.epoch == epoch {
+			return sums
+		}
+	}
+	return epochRewards{}
 }
 
 func (e *earnings) perEpoch() []*pb.EpochRewards {
-	return store.Column(e.epochs, func(e *epochEarnings) *pb.EpochRewards {
-		return &pb.EpochRewards{Epoch: uint32(e.epoch), Amount: e.total}
+	return store.Column(e.paid, func(sums *epochRewards) *pb.EpochRewards {
+		return &pb.EpochRewards{Epoch: uint32(sums.epoch), Amount: sums.total}
 	})
 }
 
-func (e *earnings) perCoinbase(n *node.Node, configured []wire.Address) []*pb.Coinbase {
-	all := make(map[wire.Address]*pb.Coinbase)
-	of := func(a wire.Address) *pb.Coinbase {
-		if all[a] == nil {
-			all[a] = &pb.Coinbase{Address: n.Text(a)}
-		}
-		return all[a]
-	}
-	for _, a := range configured {
-		of(a)
-	}
-	for _, epoch := range e.epochs {
-		for coinbase, amount := range epoch.byCoinbase {
-			c := of(coinbase)
-			c.RecentRewards += amount
-			if epoch.epoch == e.epoch {
-				c.EpochRewards = amount
-			}
-		}
-	}
-	return slices.SortedFunc(maps.Values(all), func(a, b *pb.Coinbase) int {
-		return cmp.Or(cmp.Compare(b.RecentRewards, a.RecentRewards), cmp.Compare(a.Address, b.Address))
-	})
-}
-
-// Coinbases returns a page of the node's coinbases with their present balances.
-func (m *Monitor) Coinbases(ctx context.Context, s *Snapshot, offset uint32) (*pb.ListCoinbasesResponse, error) {
-	all := s.facts.earnings.coinbases
-	if i := slices.IndexFunc(all, func(c *pb.Coinbase) bool { return c.Address == s.Status.Coinbase }); i >= 0 {
-		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
-	} else if s.Status.Coinbase != "" {
-		all = append([]*pb.Coinbase{{Address: s.Status.Coinbase}}, all...)
-	}
-	out := &pb.ListCoinbasesResponse{Total: uint32(len(all))}
-	var addresses []wire.Address
-	for _, c := range Window(all, offset, PageSize) {
-		a, _ := m.node.Address(c.Address) // an address that does not parse has no account
-		addresses, out.Coinbases = append(addresses, a), append(out.Coinbases, proto.CloneOf(c))
-	}
-	accounts, err := state.AccountsAt(ctx, m.node.DB, addresses, state.Latest)
-	for _, a := range accounts {
-		out.Coinbases[slices.Index(addresses, a.Address)].Balance = a.Balance
-	}
-	return out, err
+func describeReward(n *network.Params, r *wire.Reward) *pb.Reward {
+	return &pb.Reward{Layer: uint32(r.Layer), Amount: r.TotalReward, Time: timestamppb.New(n.Clock().Start(r.Layer))}
 }

@@ -15,13 +15,13 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-func TestFates(t *testing.T) {
+func TestEligibilities_Outcomes(t *testing.T) {
 	params := network.Standalone()
 	params.Genesis.Time = time.Unix(1_700_000_000, 0)
 	empty, block, other := make([]byte, 20), (&wire.BlockID{1})[:], (&wire.BlockID{2})[:]
 	none, proposed := consensus.Schedule{}, consensus.Schedule{Ballots: []int64{20}}
 	const inTime = consensus.AttemptInTime
-	for want, c := range map[fate]struct {
+	for want, c := range map[outcome]struct {
 		schedule        consensus.Schedule
 		attempt         consensus.Attempt
 		output, applied []byte
@@ -40,9 +40,11 @@ func TestFates(t *testing.T) {
 		votedDown:         {proposed, inTime, block, other},
 		identityMalicious: {consensus.Schedule{Malicious: new(int64)}, inTime, block, block},
 	} {
-		layers := []consensus.LayerOutcome{{Attempt: c.attempt, Output: c.output, Applied: c.applied}}
-		f := epochFates{network: &params, epoch: 2, now: 21, layers: layers}
-		require.Equal(t, want, f.of(&c.schedule, 20))
+		t.Run(string(want), func(t *testing.T) {
+			layers := []consensus.LayerOutcome{{Attempt: c.attempt, Output: c.output, Applied: c.applied}}
+			f := eligibilityRows{network: &params, epoch: 2, now: 21, layers: layers}
+			require.Equal(t, want, f.outcomeOf(&c.schedule, 20))
+		})
 	}
 }
 
@@ -79,7 +81,7 @@ func TestEligibilities_FromRows(t *testing.T) {
 	}
 	db := seedtest.Reader(t, url)
 	require.Equal(t, "2 rewarded, 1 pending, 2 lost (1 hare failed, 1 not synced)",
-		at(db, 28).slots[2].of[wire.NodeID{}].Text())
+		at(db, 28).eligibilities[2].byIdentity[wire.NodeID{}].Text())
 	require.Equal(t, map[wire.NodeID]loss{{}: {29, outputEmpty}}, at(db, 31).recentLosses)
 	require.Empty(t, at(db, 46).recentLosses)
 }

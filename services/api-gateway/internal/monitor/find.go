@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"google.golang.org/grpc/codes"
@@ -10,79 +11,96 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
-// Find returns the identity with an id or the name of a key file, or NotFound.
-func (v *Inventory) Find(text string) (*activation.IdentityStep, error) {
-	file, id := text+".key", idOf(text)
+// Each pattern is compared with all identities, so their number and their length are bounded.
+const (
+	maxPatterns      = 100
+	maxPatternLength = 100
+)
+
+// Find returns the identity with an id or with the name of a key file, or NotFound. The name may lack ".key".
+func (v *FarmView) Find(text string) (*activation.IdentityStep, error) {
+	if text == "" {
+		return nil, identityNotFound(text)
+	}
+	id := normalizeID(text)
+	names := []string{text, text + ".key"}
 	for i, identity := range v.identities {
-		if text != "" && (identity.Id == id || identity.Name == text || identity.Name == file) {
-			return &v.facts.steps[i], nil
+		if identity.Id == id || slices.Contains(names, identity.Name) {
+			return &v.rows.steps[i], nil
 		}
 	}
-	return nil, notHere(text)
+	return nil, identityNotFound(text)
 }
 
-func idOf(text string) string { return strings.TrimPrefix(strings.ToLower(text), "0x") }
+func normalizeID(text string) string { return strings.TrimPrefix(strings.ToLower(text), "0x") }
 
-func notHere(text string) error {
+func identityNotFound(text string) error {
 	return status.Errorf(codes.NotFound,
 		"identity %.80q is not on this node; expected the name of a key file, or an id", text)
 }
 
-// Each pattern is compared with all identities.
-const maxPatterns, maxPatternLength = 100, 100
-
-// FindAll is Find for one or more texts, which may be patterns of names such as rack7-*. It returns each identity once.
-func (v *Inventory) FindAll(texts []string) (out []*activation.IdentityStep, err error) {
-	known := make(map[string]int, 2*len(v.identities))
-	for n, i := range v.identities {
-		known[i.Id], known[i.Name] = n, n
+// FindAll is Find for several texts, each of which must match. A text that is no name and no id is a pattern of names,
+// such as rack7-*. FindAll returns each identity once, in the order of the names.
+func (v *FarmView) FindAll(texts []string) ([]*activation.IdentityStep, error) {
+	if len(texts) == 0 {
+		return nil, status.Error(codes.InvalidArgument, "identities is empty; * selects all")
 	}
-	delete(known, "")
+	positions := v.positionsByNameAndID()
 	selected := make([]bool, len(v.identities))
 	patterns := 0
 	for _, text := range texts {
-		switch n, ok := firstOf(known, text, text+".key", idOf(text)); {
-		case ok:
-			selected[n] = true
-		case patterns == maxPatterns:
+		if i, ok := lookUpAny(positions, text, text+".key", normalizeID(text)); ok {
+			selected[i] = true
+			continue
+		}
+		patterns++
+		if patterns > maxPatterns {
 			return nil, status.Errorf(codes.InvalidArgument, "more than %d patterns", maxPatterns)
-		case !v.selectMatching(selected, text):
-			return nil, notHere(text)
-		default:
-			patterns++
+		}
+		if matched := v.selectMatching(selected, text); !matched {
+			return nil, identityNotFound(text)
 		}
 	}
-	for n := range selected {
-		if selected[n] {
-			out = append(out, &v.facts.steps[n])
+	var found []*activation.IdentityStep
+	for i := range selected {
+		if selected[i] {
+			found = append(found, &v.rows.steps[i])
 		}
 	}
-	if len(out) == 0 {
-		return nil, status.Error(codes.InvalidArgument, "identities is empty; * selects all")
-	}
-	return out, nil
+	return found, nil
 }
 
-func firstOf(known map[string]int, keys ...string) (int, bool) {
+func (v *FarmView) positionsByNameAndID() map[string]int {
+	positions := make(map[string]int, 2*len(v.identities))
+	for i, identity := range v.identities {
+		positions[identity.Id] = i
+		if identity.Name != "" {
+			positions[identity.Name] = i
+		}
+	}
+	return positions
+}
+
+func lookUpAny(positions map[string]int, keys ...string) (int, bool) {
 	for _, key := range keys {
-		if n, ok := known[key]; ok {
-			return n, true
+		if i, ok := positions[key]; ok {
+			return i, true
 		}
 	}
 	return 0, false
 }
 
-// selectMatching reports whether a pattern matches any name, with or without its extension.
-func (v *Inventory) selectMatching(selected []bool, pattern string) (found bool) {
+// selectMatching selects the identities whose names match a pattern, with or without ".key".
+func (v *FarmView) selectMatching(selected []bool, pattern string) (matched bool) {
 	if len(pattern) > maxPatternLength {
 		return false
 	}
 	pattern = strings.TrimSuffix(pattern, ".key") + ".key"
-	for n, i := range v.identities {
-		if ok, _ := path.Match(pattern, i.Name); ok { // a malformed pattern matches nothing
-			selected[n] = true
-			found = true
+	for i, identity := range v.identities {
+		if ok, _ := path.Match(pattern, identity.Name); ok { // a malformed pattern matches nothing
+			selected[i] = true
+			matched = true
 		}
 	}
-	return found
+	return matched
 }

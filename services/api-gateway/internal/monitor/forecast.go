@@ -10,146 +10,158 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// forecastGaps has package outlook forecast the disks that can be used, and returns when their open proofs end.
-func (v *Inventory) forecastGaps() (ends map[int64]time.Time) {
-	f := v.facts
-	open := make(map[wire.NodeID]*activation.Task)
-	for i := range f.tasks {
-		if t := &f.tasks[i]; t.Kind == contract.PostProve && t.Ended == nil {
-			open[t.Node] = t
-		}
-	}
-	var disks []outlook.Disk
-	var shown []*pb.Disk
-	for i := range f.disks {
-		row := &f.disks[i]
-		d := v.disks[row.Name]
-		measured := f.measured[row.Name]
-		if d == nil || d.row != row || d.Error != "" {
-			continue
-		}
-		if len(measured.Costs) > 0 {
-			d.Measured = timestamppb.New(measured.At)
-		}
-		disk := outlook.Disk{
-			Name: d.Place, Worker: row.Worker, Device: row.Status.Device, Costs: measured.Costs,
-			Provers: measured.Provers,
-		}
-		for _, s := range d.smeshing {
-			disk.Identities = append(disk.Identities, f.nextProof(s, open[s.Node]))
-		}
-		disks = append(disks, disk)
-		shown = append(shown, d.Disk)
-	}
-	node := &outlook.Node{Network: f.network, Schedules: f.schedules}
-	v.devices = node.Forecast(disks, f.now)
-	ends = make(map[int64]time.Time)
-	for i, d := range v.devices {
-		if d == nil {
-			continue
-		}
-		out := shown[i]
-		out.BytesPerSecond, out.Gaps = d.Rate, store.Column(d.Gaps, gapForecast)
-		out.Cores = uint32(d.CPU.Cores)
-		out.HashesPerSecond = d.CPU.HashRate
-		out.RemoteHashesPerSecond = d.CPU.RemoteHashRate
-		for _, g := range d.Gaps {
-			maps.Copy(ends, g.Ends)
-		}
-	}
-	return ends
-}
+// forecastTasks sets the ETA of each task, and whether it is late. The tasks are in the order of rows.tasks. The proof
+// for an ATX follows the forecast of its disk. Any other task follows the present speed of its lane.
+func (v *FarmView) forecastTasks(tasks []*pb.Task) {
+	rows := v.rows
+	proofEnds := v.forecastDisks()
+	laneEnds := outlook.Ends(rows.lanes(tasks), rows.now)
+	for i, task := range tasks {
+		row := &rows.tasks[i]
+		step := v.stepOf(row.Node)
+		isProofForATX := isOpen(row, contract.PostProve) && step != nil && step.Step == activation.StepProve
 
-// nextProof describes an identity on its way to its next proof. t is its open proof, or nil.
-func (f *facts) nextProof(s *activation.IdentityStep, t *activation.Task) outlook.Identity {
-	id := outlook.Identity{Node: s.Node, Units: s.Units, State: f.scheduled[s.Node].State}
-	switch s.Step {
-	case activation.StepWaitWindow, activation.StepRegister:
-		id.Proved = max(s.Publish, 1) - 1
-	case activation.StepWaitPoet, activation.StepProve:
-		id.Pending = s.Publish
-	default:
-		id.Proved = s.Publish
-	}
-	if t != nil && s.Step == activation.StepProve {
-		id.Task, id.Read = t.ID, min(float64(t.Done), float64(s.Units)*float64(f.unitBytes()))
-		if t.Advanced != nil && f.now.Sub(*t.Advanced) < contract.WorkerTimeout { // others wait for their turn
-			id.Speed = t.PerSecond
-		}
-	}
-	return id
-}
-
-func gapForecast(g *outlook.Gap) *pb.GapForecast {
-	return &pb.GapForecast{
-		Schedule: g.Schedule, Gap: &pb.CycleGap{Opens: timestamppb.New(g.Opens), Closes: timestamppb.New(g.Closes)},
-		Proofs: uint32(g.Proofs), Late: uint32(g.Late), Nonces: g.Nonces, Expected: timestamppb.New(g.Expected),
-		Margin: durationpb.New(g.Margin), Advice: g.Advice.Text(),
-	}
-}
-
-// forecastTasks sets ETA and Late of the tasks, which are in the order of facts.tasks. A proof for an ATX without a
-// forecast, such as that of a post-service, is late when its gap has closed.
-func (v *Inventory) forecastTasks(all []*pb.Task) {
-	f, proofs := v.facts, v.forecastGaps()
-	for i, end := range outlook.Ends(f.lanes(all), f.now) {
-		t := all[i]
-		row := &f.tasks[i]
-		t.Late = t.Deadline != nil && end.After(t.Deadline.AsTime())
-		at, ok := v.index[row.Node]
-		if ok && row.Kind == contract.PostProve && row.Ended == nil && f.steps[at].Step == activation.StepProve {
-			st := f.scheduled[row.Node].State
-			end = proofs[row.ID]
-			t.Late = cmp.Or(end, f.now).After(f.schedules.Window(f.network, &st, f.steps[at].Publish).Closes)
+		var end time.Time // zero is unknown
+		if isProofForATX {
+			end = proofEnds[row.ID]
+			// A proof without a forecast, as at a post-service, is late only when its gap has closed.
+			task.Late = cmp.Or(end, rows.now).After(rows.gapCloses(step))
+		} else {
+			end = laneEnds[i]
+			task.Late = task.Deadline != nil && end.After(task.Deadline.AsTime())
 		}
 		if !end.IsZero() {
-			t.Progress.Eta = timestamppb.New(end)
+			task.Progress.Eta = timestamppb.New(end)
 		}
 	}
 }
 
-// lanes lets the open tasks of a kind and a disk wait for each other. All initializations share the GPU workers.
-func (f *facts) lanes(all []*pb.Task) []outlook.Task {
-	queue := make([]outlook.Task, len(all))
-	for i, t := range all {
-		if p := t.Progress; t.Ended == nil {
-			queue[i] = outlook.Task{Lane: t.Kind, Left: float64(p.Total - min(p.Done, p.Total)), Speed: p.PerSecond}
-			if f.tasks[i].Kind != contract.PostInit {
-				queue[i].Lane += " " + f.tasks[i].Disk
-			}
+// gapCloses returns the time until which an identity has to prove in order to reach its next registration.
+func (r *farmRows) gapCloses(step *activation.IdentityStep) time.Time {
+	stored := r.scheduled[step.Node]
+	return r.schedules.Window(r.network, &stored.State, step.Publish).Closes
+}
+
+// lanes describes the tasks for package outlook, in the same order. Tasks in one lane wait for each other. Each kind
+// has a lane on each disk, except that all PostInit tasks have one lane, because they share the GPU workers.
+func (r *farmRows) lanes(tasks []*pb.Task) []outlook.Task {
+	queue := make([]outlook.Task, len(tasks))
+	for i, task := range tasks {
+		if task.Ended != nil {
+			continue
 		}
+		lane := task.Kind
+		if r.tasks[i].Kind != contract.PostInit {
+			lane += " " + r.tasks[i].Disk
+		}
+		left := saturatingSub(task.Progress.Total, task.Progress.Done)
+		queue[i] = outlook.Task{Lane: lane, Left: float64(left), Speed: task.Progress.PerSecond}
 	}
 	return queue
 }
 
-// checkGaps finds negative margins. Those of gaps with late tasks complete the problem of these tasks.
-func (v *Inventory) checkGaps() {
-	lateTasks := func(g *outlook.Gap) bool { return g.Late > 0 && len(g.Ends) > 0 }
-	for i := range v.problems {
-		if p := &v.problems[i]; p.Problem == problems.ProofsLate {
-			if short := outlook.Short(v.devices, lateTasks); short.Devices > 0 {
-				p.detail = short.Detail
-				p.advice = short.Advice + " Move those whose proofs are late: `smeshery node work` lists them first."
-			}
+// forecastDisks adds the forecast of its next cycle gaps to each usable disk. It returns when the open proofs on these
+// disks end, by the ids of their tasks.
+func (v *FarmView) forecastDisks() map[int64]time.Time {
+	rows := v.rows
+	disks := v.usableDisks()
+	model := &outlook.Node{Network: rows.network, Schedules: rows.schedules}
+	v.devices = model.Forecast(rows.forecastInputs(disks), rows.now)
+
+	proofEnds := make(map[int64]time.Time)
+	for i, device := range v.devices {
+		disk := disks[i]
+		if measured := rows.measured[disk.row.Name]; len(measured.Costs) > 0 {
+			disk.Measured = timestamppb.New(measured.At)
+		}
+		if device == nil { // its speed is unknown
+			continue
+		}
+		disk.BytesPerSecond = device.Rate
+		disk.Cores = uint32(device.CPU.Cores)
+		disk.HashesPerSecond = device.CPU.HashRate
+		disk.RemoteHashesPerSecond = device.CPU.RemoteHashRate
+		disk.Gaps = store.Column(device.Gaps, describeGap)
+		for _, gap := range device.Gaps {
+			maps.Copy(proofEnds, gap.Ends)
 		}
 	}
-	short := outlook.Short(v.devices, func(g *outlook.Gap) bool {
-		// A gap that has opened without a task waits for its PoETs, and that is no fault of the disk.
-		return !lateTasks(g) && (len(g.Ends) > 0 || g.Opens.After(v.facts.now))
-	})
-	if short.Devices > 0 {
-		p := problemAt(problems.DiskTooSlow, "", short.Detail)
-		p.Value = float64(short.Devices)
-		p.advice = short.Advice
-		p.page = "/work"
-		p.size = short.Devices
-		v.problems = append(v.problems, p)
+	return proofEnds
+}
+
+// usableDisks returns the disks on which tasks can run, without their clones, in the order of the rows.
+func (v *FarmView) usableDisks() (usable []*diskView) {
+	for i := range v.rows.disks {
+		row := &v.rows.disks[i]
+		if disk := v.disks[row.Name]; disk.isUsable() && disk.row == row {
+			usable = append(usable, disk)
+		}
+	}
+	return usable
+}
+
+// forecastInputs describes disks for package outlook: their measured speeds, and the identities that prove on them.
+func (r *farmRows) forecastInputs(disks []*diskView) (inputs []outlook.Disk) {
+	openProofs := make(map[wire.NodeID]*activation.Task)
+	for _, task := range r.openTasks(contract.PostProve) {
+		openProofs[task.Node] = task
+	}
+	for _, disk := range disks {
+		measured := r.measured[disk.row.Name]
+		input := outlook.Disk{
+			Name:    disk.Place,
+			Worker:  disk.row.Worker,
+			Device:  disk.row.Status.Device,
+			Costs:   measured.Costs,
+			Provers: measured.Provers,
+		}
+		for _, step := range disk.smeshing {
+			input.Identities = append(input.Identities, r.nextProof(step, openProofs[step.Node]))
+		}
+		inputs = append(inputs, input)
+	}
+	return inputs
+}
+
+// nextProof describes for package outlook which proof an identity needs next, and how far that proof is. openProof may
+// be nil.
+func (r *farmRows) nextProof(step *activation.IdentityStep, openProof *activation.Task) outlook.Identity {
+	identity := outlook.Identity{Node: step.Node, Units: step.Units, State: r.scheduled[step.Node].State}
+	switch step.Step {
+	case activation.StepWaitWindow, activation.StepRegister: // it is not registered for its publish epoch yet
+		identity.Proved = saturatingSub(step.Publish, 1)
+	case activation.StepWaitPoet, activation.StepProve: // it is registered, and has no proof yet
+		identity.Pending = step.Publish
+	default:
+		identity.Proved = step.Publish
+	}
+	if openProof == nil || step.Step != activation.StepProve {
+		return identity
+	}
+	dataBytes := float64(step.Units) * float64(r.unitBytes())
+	identity.Task = openProof.ID
+	identity.Read = min(float64(openProof.Done), dataBytes)
+	if r.justHappened(openProof.Advanced) { // otherwise it waits for its turn, and its speed is outdated
+		identity.Speed = openProof.PerSecond
+	}
+	return identity
+}
+
+func describeGap(gap *outlook.Gap) *pb.GapForecast {
+	return &pb.GapForecast{
+		Schedule: gap.Schedule,
+		Gap:      cycleGap(gap.Opens, gap.Closes),
+		Proofs:   uint32(gap.Proofs),
+		Late:     uint32(gap.Late),
+		Nonces:   gap.Nonces,
+		Expected: timestamppb.New(gap.Expected),
+		Margin:   durationpb.New(gap.Margin),
+		Advice:   gap.Advice.Text(),
 	}
 }

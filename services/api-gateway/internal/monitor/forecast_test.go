@@ -15,7 +15,7 @@ import (
 
 // fullDisk returns a hard disk with 16 identities of 1 TiB on the default schedule, at a time from the start of its
 // gap. They have open proofs from then on, which have not begun.
-func fullDisk(at time.Duration) *facts {
+func fullDisk(at time.Duration) *farmRows {
 	f := twoPhases("")
 	f.now, f.steps, f.details, f.tasks = mainnet.RoundEnds(30).Add(at), nil, nil, nil
 	f.schedules.All[0].PoETs = []string{"https://default.example"}
@@ -44,7 +44,7 @@ func fullDisk(at time.Duration) *facts {
 }
 
 // found returns the problem with a cause; nil if the inventory does not have it.
-func (v *Inventory) found(cause *problems.Problem) *problem {
+func (v *FarmView) found(cause *problems.Problem) *problem {
 	for i := range v.problems {
 		if v.problems[i].Problem == cause {
 			return &v.problems[i]
@@ -55,7 +55,7 @@ func (v *Inventory) found(cause *problems.Problem) *problem {
 
 func TestForecast_WarnsDaysAheadUntilItsAdviceIsFollowed(t *testing.T) {
 	f := fullDisk(-13 * 24 * time.Hour)
-	v := newInventory(f)
+	v := newFarmView(f)
 	require.Len(t, v.problems, 1)
 	p, gap := v.found(problems.DiskTooSlow), v.work.Disks[0].Gaps[0]
 	require.Regexp(t, `^rack1:a lacks \d+\.\d h for its 16 proofs in the gap of schedule default`, p.detail)
@@ -69,13 +69,13 @@ func TestForecast_WarnsDaysAheadUntilItsAdviceIsFollowed(t *testing.T) {
 		st.Option = "late"
 		f.scheduled[wire.NodeID{i}] = st
 	}
-	v = newInventory(f)
+	v = newFarmView(f)
 	require.Empty(t, v.problems, "their pending proofs have time until the later registration")
 	require.Len(t, v.work.Disks[0].Gaps, 2)
 }
 
 func TestForecast_IsCriticalFromTheStartOfTheGap(t *testing.T) {
-	v := newInventory(fullDisk(0))
+	v := newFarmView(fullDisk(0))
 	require.Len(t, v.problems, 1)
 	require.Contains(t, v.found(problems.ProofsLate).advice, "schedule late")
 	require.EqualValues(t, 7, v.work.Late)
@@ -83,7 +83,7 @@ func TestForecast_IsCriticalFromTheStartOfTheGap(t *testing.T) {
 
 	f := fullDisk(13 * time.Hour)
 	f.measured = nil // as for post-services
-	v = newInventory(f)
+	v = newFarmView(f)
 	require.NotNil(t, v.found(problems.ProofsLate), "the end of the epoch is too late")
 	require.EqualValues(t, 16, v.work.Late)
 }
@@ -91,5 +91,5 @@ func TestForecast_IsCriticalFromTheStartOfTheGap(t *testing.T) {
 func TestForecast_BlamesNoDiskForALatePoET(t *testing.T) {
 	f := fullDisk(-time.Hour)
 	f.now, f.steps = f.now.Add(13*time.Hour), f.steps[:1]
-	require.Nil(t, newInventory(f).found(problems.DiskTooSlow))
+	require.Nil(t, newFarmView(f).found(problems.DiskTooSlow))
 }

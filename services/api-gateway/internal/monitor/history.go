@@ -16,115 +16,191 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
 const (
-	// HistoryEpochs is how many epochs a history has.
-	HistoryEpochs = 4
+	// historyEpochs is how many epochs the history of an identity has.
+	historyEpochs = 4
 	// historyRewards is how many rewards it has.
 	historyRewards = 12
 )
 
-// History reads an identity's recent history. Errors are NotFound, and those of Postgres.
+// historyReader fills the history of one identity.
+type historyReader struct {
+	node *node.Node
+	farm *FarmView
+	id   wire.NodeID
+	// first and last are the target epochs that the history covers.
+	first, last wire.EpochID
+	out         *pb.IdentityHistory
+}
+
+// History reads an identity's recent history, up to the target of its next ATX or up to the requested epoch. The error
+// is NotFound, or comes from Postgres.
 func (m *Monitor) History(ctx context.Context, s *Snapshot, r *pb.GetIdentityRequest) (*pb.IdentityHistory, error) {
 	step, err := s.Find(r.Identity)
 	if err != nil {
 		return nil, err
 	}
-	last := max(step.Publish, wire.EpochID(s.Status.Epoch), 1) + 1
+	last := max(step.Publish, wire.EpochID(s.Status.Epoch)) + 1
 	if r.Epoch > 0 {
-		last = min(last, max(2, wire.EpochID(r.Epoch)))
+		last = min(last, wire.EpochID(r.Epoch))
 	}
-	h := &pb.IdentityHistory{Identity: s.Identity(step.Node), Coinbase: s.Status.Coinbase}
-	return h, cmp.Or(m.readSetup(ctx, h, step), m.readEpochs(ctx, h, step.Node, last),
-		m.readRecords(ctx, h, step.Node, s.Inventory))
+	reader := historyReader{
+		node:  m.node,
+		farm:  s.FarmView,
+		id:    step.Node,
+		first: max(saturatingSub(last, historyEpochs-1), firstPaidEpoch),
+		last:  max(last, firstPaidEpoch),
+		out:   &pb.IdentityHistory{Identity: s.Identity(step.Node), Coinbase: s.Status.Coinbase},
+	}
+	return reader.out, reader.read(ctx)
 }
 
-func (m *Monitor) readSetup(ctx context.Context, h *pb.IdentityHistory, step *activation.IdentityStep) error {
-	options, e1 := activation.OptionsOf(ctx, m.node.DB, step.Node)
-	commitment, e2 := activation.DataCommitment(ctx, m.node.DB, step.Node)
-	if options.Coinbase != nil {
-		h.Coinbase = m.node.Text(*options.Coinbase)
+func (h *historyReader) read(ctx context.Context) error {
+	parts := []func(context.Context) error{
+		h.readSetup, h.readEpochs, h.readATXs, h.readSteps, h.readTasks, h.readSignatures, h.readRewards, h.readProofs,
 	}
-	h.Commitment, h.DataLocation = hex.EncodeToString(commitment), step.Data()
-	if data := h.Identity.Storage; data.GetDisk() != "" && !step.Connected {
-		h.DataLocation = place(data.StorageWorker, cmp.Or(data.Directory, data.Disk))
-	}
-	return cmp.Or(e1, e2)
-}
-
-// readEpochs reads the target epochs up to last. The first one with ATXs is 2.
-func (m *Monitor) readEpochs(ctx context.Context, h *pb.IdentityHistory, id wire.NodeID, last wire.EpochID) error {
-	n := m.node
-	first := max(last, HistoryEpochs+1) - HistoryEpochs + 1
-	for epoch := first; epoch <= last; epoch++ {
-		earned, e1 := state.Earned(ctx, n.DB, id, layersOf(&n.Network, epoch))
-		fates, e2 := readFates(ctx, n, epoch, id[:])
-		if err := cmp.Or(e1, e2); err != nil {
+	for _, readPart := range parts {
+		if err := readPart(ctx); err != nil {
 			return err
 		}
-		e := &pb.IdentityEpoch{Epoch: uint32(epoch), Rewards: earned}
-		h.Epochs = append(h.Epochs, e)
-		if len(fates.schedules) > 0 {
-			e.Eligibilities, _ = fates.count(&fates.schedules[0])
-		}
 	}
-	atxs, e1 := activation.ListATXs(ctx, n.DB, activation.ATXFilter{
-		From: first - 1, To: last - 1, Nodes: [][]byte{id[:]},
-	}, nil, 2*HistoryEpochs, 0)
-	for _, a := range atxs {
-		e := h.Epochs[a.PublishEpoch+1-first]
-		e.Atx = hex.EncodeToString(a.ID[:])
-		e.Weight = a.Weight
-	}
-	steps, e2 := activation.StepHistory(ctx, n.DB, id, first-1, last-1)
-	for _, s := range steps {
-		list := &h.Setup
-		if s.Publish > 0 {
-			list = &h.Epochs[s.Publish+1-first].Steps
-		}
-		*list = append(*list, &pb.Step{Name: stateOf(s.Step), Began: timestamppb.New(s.Began), Failure: s.Failure})
-	}
-	return cmp.Or(e1, e2)
+	return nil
 }
 
-func (m *Monitor) readRecords(ctx context.Context, h *pb.IdentityHistory, id wire.NodeID, v *Inventory) error {
-	rows, e1 := activation.TasksOf(ctx, m.node.DB, id)
-	h.Tasks = store.Column(rows, func(t *activation.Task) *pb.Task {
-		if i := slices.IndexFunc(v.queue, func(open *pb.Task) bool { return open.Id == t.ID }); i >= 0 &&
-			t.Ended == nil {
-			return v.queue[i] // with its forecast
-		}
-		return v.task(t)
-	})
-	signed, e2 := activation.Signatures(ctx, m.node.DB, id)
-	h.Signatures = store.Column(signed, func(s *activation.Signature) *pb.Signature {
-		rule, _ := signing.RuleOf(s.Slot.Kind)
-		out := &pb.Signature{
-			Kind: rule.Name, Slot: s.Slot.Major, Round: s.Slot.Minor, Hash: hex.EncodeToString(s.Hash),
-		}
-		if s.Refusal != "" {
-			out.Time = timestamppb.New(s.At)
-			out.Refusal = s.Refusal
-		}
-		return out
-	})
-	paid, e3 := state.ListRewards(ctx, m.node.DB, state.RewardFilter{Layers: state.Everything(), Node: id[:]},
-		state.Page{Limit: historyRewards, Descending: true})
-	h.Rewards = store.Column(paid, func(r *wire.Reward) *pb.Reward { return rewardOf(&m.node.Network, r) })
-	proofs, e4 := activation.CostsOf(ctx, m.node.DB, id)
-	h.Proofs = store.Column(proofs, v.proof)
-	return cmp.Or(e1, e2, e3, e4)
+// readSetup reads the identity's own coinbase if it has one, and the commitment and the location of its data.
+func (h *historyReader) readSetup(ctx context.Context) error {
+	step := h.farm.stepOf(h.id)
+	if storage := h.out.Identity.Storage; storage.GetDisk() != "" && !step.Connected {
+		h.out.DataLocation = withWorker(storage.StorageWorker, cmp.Or(storage.Directory, storage.Disk))
+	} else {
+		h.out.DataLocation = step.Data()
+	}
+	options, err := activation.OptionsOf(ctx, h.node.DB, h.id)
+	if err != nil {
+		return err
+	}
+	if options.Coinbase != nil {
+		h.out.Coinbase = h.node.Text(*options.Coinbase)
+	}
+	commitment, err := activation.DataCommitment(ctx, h.node.DB, h.id)
+	h.out.Commitment = hex.EncodeToString(commitment)
+	return err
 }
 
-func (v *Inventory) proof(c *activation.Cost) *pb.Proof {
-	milliseconds := func(n uint64) *durationpb.Duration { return durationpb.New(time.Duration(n) * time.Millisecond) }
-	out := &pb.Proof{
-		Ended: timestamppb.New(c.Ended), Bytes: c.Bytes, Passes: c.Passes, Nonces: c.Nonces,
-		K2Pow: milliseconds(c.Solving), Reading: milliseconds(c.Reading), Version: c.Version,
+// readEpochs adds an entry for each epoch, with the identity's rewards and eligibilities in it.
+func (h *historyReader) readEpochs(ctx context.Context) error {
+	for epoch := h.first; epoch <= h.last; epoch++ {
+		earned, err := state.Earned(ctx, h.node.DB, h.id, layersOf(&h.node.Network, epoch))
+		if err != nil {
+			return err
+		}
+		rows, err := readEligibilityRows(ctx, h.node, epoch, h.id[:])
+		if err != nil {
+			return err
+		}
+		entry := &pb.IdentityEpoch{Epoch: uint32(epoch), Rewards: earned}
+		if len(rows.identities) > 0 {
+			entry.Eligibilities, _ = rows.count(&rows.identities[0])
+		}
+		h.out.Epochs = append(h.out.Epochs, entry)
 	}
-	if d := v.disks[c.Disk]; d != nil {
-		out.Disk = d.Place
+	return nil
+}
+
+// targetEntry returns the entry of the epoch after a publish epoch. readEpochs must have added it.
+func (h *historyReader) targetEntry(publish wire.EpochID) *pb.IdentityEpoch {
+	return h.out.Epochs[publish+1-h.first]
+}
+
+func (h *historyReader) readATXs(ctx context.Context) error {
+	filter := activation.ATXFilter{From: h.first - 1, To: h.last - 1, Nodes: [][]byte{h.id[:]}}
+	rows, err := activation.ListATXs(ctx, h.node.DB, filter, nil, 2*historyEpochs, 0)
+	for _, row := range rows {
+		entry := h.targetEntry(row.PublishEpoch)
+		entry.Atx = hex.EncodeToString(row.ID[:])
+		entry.Weight = row.Weight
 	}
-	return out
+	return err
+}
+
+// readSteps adds each past step to the epoch of its ATX, or to the setup if it belongs to no ATX.
+func (h *historyReader) readSteps(ctx context.Context) error {
+	rows, err := activation.StepHistory(ctx, h.node.DB, h.id, h.first-1, h.last-1)
+	for _, row := range rows {
+		step := &pb.Step{Name: stateOf(row.Step), Began: timestamppb.New(row.Began), Failure: row.Failure}
+		if row.Publish == 0 {
+			h.out.Setup = append(h.out.Setup, step)
+		} else {
+			entry := h.targetEntry(row.Publish)
+			entry.Steps = append(entry.Steps, step)
+		}
+	}
+	return err
+}
+
+// readTasks reads the identity's newest tasks. An open task is taken from the snapshot, which has its forecast.
+func (h *historyReader) readTasks(ctx context.Context) error {
+	rows, err := activation.TasksOf(ctx, h.node.DB, h.id)
+	h.out.Tasks = store.Column(rows, func(row *activation.Task) *pb.Task {
+		i := slices.IndexFunc(h.farm.queue, func(queued *pb.Task) bool { return queued.Id == row.ID })
+		if i >= 0 && row.Ended == nil {
+			return h.farm.queue[i]
+		}
+		return h.farm.describeTask(row)
+	})
+	return err
+}
+
+func (h *historyReader) readSignatures(ctx context.Context) error {
+	rows, err := activation.Signatures(ctx, h.node.DB, h.id)
+	h.out.Signatures = store.Column(rows, describeSignature)
+	return err
+}
+
+func describeSignature(row *activation.Signature) *pb.Signature {
+	rule, _ := signing.RuleOf(row.Slot.Kind)
+	signature := &pb.Signature{
+		Kind:  rule.Name,
+		Slot:  row.Slot.Major,
+		Round: row.Slot.Minor,
+		Hash:  hex.EncodeToString(row.Hash),
+	}
+	if row.Refusal != "" {
+		signature.Time = timestamppb.New(row.At)
+		signature.Refusal = row.Refusal
+	}
+	return signature
+}
+
+func (h *historyReader) readRewards(ctx context.Context) error {
+	filter := state.RewardFilter{Layers: state.Everything(), Node: h.id[:]}
+	rows, err := state.ListRewards(ctx, h.node.DB, filter, state.Page{Limit: historyRewards, Descending: true})
+	h.out.Rewards = store.Column(rows, func(r *wire.Reward) *pb.Reward { return describeReward(&h.node.Network, r) })
+	return err
+}
+
+func (h *historyReader) readProofs(ctx context.Context) error {
+	rows, err := activation.CostsOf(ctx, h.node.DB, h.id)
+	h.out.Proofs = store.Column(rows, h.farm.describeProof)
+	return err
+}
+
+// describeProof converts what a finished proof has cost, and names its disk if that disk is still known.
+func (v *FarmView) describeProof(cost *activation.Cost) *pb.Proof {
+	proof := &pb.Proof{
+		Ended:   timestamppb.New(cost.Ended),
+		Bytes:   cost.Bytes,
+		Passes:  cost.Passes,
+		Nonces:  cost.Nonces,
+		K2Pow:   durationpb.New(time.Duration(cost.Solving) * time.Millisecond),
+		Reading: durationpb.New(time.Duration(cost.Reading) * time.Millisecond),
+		Version: cost.Version,
+	}
+	if disk := v.disks[cost.Disk]; disk != nil {
+		proof.Disk = disk.Place
+	}
+	return proof
 }

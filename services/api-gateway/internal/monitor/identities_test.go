@@ -9,9 +9,11 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -56,7 +58,7 @@ func TestIdentityOptions_EachOneIsStoredAndShown(t *testing.T) {
 	stored, err := activation.OptionsOf(t.Context(), db.reader, id)
 	require.NoError(t, err)
 	require.Equal(t, options, stored)
-	shown := db.monitorAt(mainnet.EpochStart(30)).inventory.Identity(id).Options
+	shown := db.monitorAt(mainnet.EpochStart(30)).farm.Identity(id).Options
 	require.Equal(t, requested.String(), shown.String())
 }
 
@@ -77,4 +79,35 @@ func allOptions(t *testing.T) *pb.IdentityOptions {
 		}
 	}
 	return options
+}
+
+// This test fails for a field that was added to the API, but not to the monitor.
+func TestIdentity_EachFieldIsSet(t *testing.T) {
+	f := withData()
+	id := f.steps[0].Node
+	late := twoPhases(schedule.Default)
+	f.schedules = late.schedules
+	f.scheduled = map[wire.NodeID]activation.IdentitySchedule{id: late.scheduled[wire.NodeID{1}]}
+	f.steps[0].Since = f.now
+	f.steps[0].Message = "the proof failed"
+	f.details[0].Signing = signing.Imported
+	f.details[0].Dir = "/data"
+	f.details[0].DataError = "damaged"
+	f.details[0].Checked = &f.now
+	f.keyCopies.Replicas = 1
+	f.datasets[0].Options.Units = 2
+	f.change(2)
+	f.earnings = &earnings{
+		weights:       map[wire.NodeID]uint64{id: 1},
+		lastRewards:   map[wire.NodeID]*pb.Reward{id: {}},
+		eligibilities: map[wire.EpochID]epochEligibilities{0: {byIdentity: map[wire.NodeID]*pb.Eligibilities{id: {}}}},
+		income:        income{byIdentity: map[wire.NodeID][]*pb.Income{id: {{}}}},
+	}
+
+	identity := newFarmView(f).Identity(id)
+	for _, message := range []any{identity, identity.Storage, identity.Signing} {
+		for field, value := range reflect.ValueOf(message).Elem().Fields() {
+			require.False(t, field.IsExported() && value.IsZero(), "%T.%s is not set", message, field.Name)
+		}
+	}
 }

@@ -61,15 +61,15 @@ func (s *seeded) monitorAt(now time.Time) *Monitor {
 	n, err := node.New(node.Config{Network: s.network}, deps)
 	require.NoError(s.t, err)
 	m := New(n, nil)
-	m.vitals.peers.Synced = true
-	require.NoError(s.t, m.readParts(s.t.Context(), 0, 0))
+	m.health.peers.Synced = true
+	require.NoError(s.t, m.refreshFarm(s.t.Context(), noCache))
 	return m
 }
 
 func incomeOf(t *testing.T, m *Monitor, name string, epoch uint32) *pb.Income {
-	s, err := m.inventory.Find(name)
+	s, err := m.farm.Find(name)
 	require.NoError(t, err)
-	return pb.IncomeOf(m.inventory.Identity(s.Node).Income, epoch)
+	return pb.IncomeOf(m.farm.Identity(s.Node).Income, epoch)
 }
 
 // At the start of each epoch of a real network, the expectation is compared with what go-spacemesh then paid.
@@ -180,7 +180,7 @@ func TestIncome_LossesByCause(t *testing.T) {
 		name           string
 		epoch          uint32
 		expected, lost float64
-		cause          fate
+		cause          outcome
 	}{
 		{"well", 30, 0.5, 0.25, notSigned}, {"well", 31, 1, 0, ""}, {"well", 32, 1, 0, ""},
 		{"slow", 31, 0.9, 0.1, slowerPoet},
@@ -240,7 +240,7 @@ func BenchmarkIncome(b *testing.B) {
 	s.exec("ANALYZE")
 	m := s.monitorAt(now)
 	for b.Loop() {
-		require.NoError(b, m.earnings.readIncome(b.Context(), s.reader, m.inventory.facts))
+		require.NoError(b, m.earnings.readIncome(b.Context(), s.reader, m.farm.rows))
 	}
 }
 

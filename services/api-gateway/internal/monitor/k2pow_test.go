@@ -12,7 +12,7 @@ import (
 
 func TestK2PowWork_IsOpenOrComing(t *testing.T) {
 	now := time.Unix(1e9, 0).UTC()
-	f := new(facts)
+	f := new(farmRows)
 	f.now = now
 	f.tasks = []activation.Task{{Kind: contract.K2Pow}, {Kind: contract.K2Pow, Ended: &now}, {Kind: contract.PostProve}}
 	f.steps = []activation.IdentityStep{

@@ -1,10 +1,10 @@
 package monitor
 
 import (
-	"cmp"
 	"context"
 	"encoding/hex"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -19,72 +19,74 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// recentLayers is how many layers before the current one a status has.
-const recentLayers = 8
+// shownLayers is how many layers before the current layer a status has.
+const shownLayers = 8
 
 // tip is the end of the mesh, and the state after it.
 type tip struct {
-	layers []*pb.Layer
-	root   string
-	// empty is the number of problems.RecentLayers that had proposals and were applied without a block.
-	empty int
+	layers    []*pb.Layer
+	stateRoot string
+	// emptyLayers is how many of the last problems.RecentLayers had proposals, but were applied without a block.
+	emptyLayers int
 }
 
-func readTip(ctx context.Context, q store.Querier, at node.Status) (t tip, err error) {
-	layers, err := readLayers(ctx, q, at.Current-min(at.Current, problems.RecentLayers), at.Current)
+// readTip reads the recent layers, and the state root of the last applied layer.
+func readTip(ctx context.Context, q store.Querier, progress node.Status) (tip, error) {
+	recent, err := readLayers(ctx, q, saturatingSub(progress.Current, problems.RecentLayers), progress.Current)
 	if err != nil {
-		return t, err
+		return tip{}, err
 	}
-	for _, l := range layers {
-		if l.Proposals > 0 && l.StateRoot != "" && l.Block == "" {
-			t.empty++
+	var out tip
+	firstShown := uint32(saturatingSub(progress.Current, shownLayers))
+	for _, layer := range recent {
+		appliedWithoutBlock := layer.StateRoot != "" && layer.Block == ""
+		if appliedWithoutBlock && layer.Proposals > 0 {
+			out.emptyLayers++
 		}
-		if l.Number+recentLayers >= uint32(at.Current) {
-			t.layers = append(t.layers, l)
+		if layer.Number >= firstShown {
+			out.layers = append(out.layers, layer)
 		}
 	}
-	last, err := state.AppliedBetween(ctx, q, at.Applied, at.Applied)
-	if len(last) == 1 {
-		t.root = hex.EncodeToString(last[0].Root[:])
-	}
-	return t, err
-}
-
-// readBalance must follow the request for the settings, so that the balance is that of their coinbase.
-func (v *vitals) readBalance(ctx context.Context, q store.Querier) error {
-	if v.settings == nil {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, vitalsTimeout)
-	defer cancel()
-	accounts, err := state.AccountsAt(ctx, q, []wire.Address{v.settings.Coinbase}, state.Latest)
+	lastApplied, err := state.AppliedBetween(ctx, q, progress.Applied, progress.Applied)
 	if err != nil {
-		return err
+		return tip{}, err
 	}
-	v.balance = 0
-	if len(accounts) == 1 {
-		v.balance = accounts[0].Balance
+	if len(lastApplied) == 1 {
+		out.stateRoot = hex.EncodeToString(lastApplied[0].Root[:])
 	}
-	return nil
+	return out, nil
 }
 
-// readLayers returns the layers that have an output of hare or are applied.
-func readLayers(ctx context.Context, q store.Querier, from, to wire.LayerID) (out []*pb.Layer, err error) {
-	summaries, e1 := consensus.Summaries(ctx, q, from, to)
-	applied, e2 := state.AppliedBetween(ctx, q, from, to)
-	for _, s := range summaries {
-		l := &pb.Layer{
-			Number: uint32(s.Layer), Proposals: uint32(s.Ballots),
-			Decided: s.Decided, Output: blockText(s.Output), Certified: s.Certified,
+// readLayers returns the layers of a range that hare has decided, or that are applied to the state.
+func readLayers(ctx context.Context, q store.Querier, from, to wire.LayerID) ([]*pb.Layer, error) {
+	summaries, err := consensus.Summaries(ctx, q, from, to)
+	if err != nil {
+		return nil, err
+	}
+	applied, err := state.AppliedBetween(ctx, q, from, to)
+	if err != nil {
+		return nil, err
+	}
+	var layers []*pb.Layer
+	for _, summary := range summaries {
+		layer := &pb.Layer{
+			Number:    uint32(summary.Layer),
+			Proposals: uint32(summary.Ballots),
+			Decided:   summary.Decided,
+			Output:    blockText(summary.Output),
+			Certified: summary.Certified,
 		}
-		if i := slices.IndexFunc(applied, func(a state.Applied) bool { return a.Layer == s.Layer }); i >= 0 {
-			l.Block, l.StateRoot = blockText(applied[i].Block), hex.EncodeToString(applied[i].Root[:])
+		i := slices.IndexFunc(applied, func(a state.Applied) bool { return a.Layer == summary.Layer })
+		isApplied := i >= 0
+		if isApplied {
+			layer.Block = blockText(applied[i].Block)
+			layer.StateRoot = hex.EncodeToString(applied[i].Root[:])
 		}
-		if l.Decided || l.StateRoot != "" {
-			out = append(out, l)
+		if layer.Decided || isApplied {
+			layers = append(layers, layer)
 		}
 	}
-	return out, cmp.Or(e1, e2)
+	return layers, nil
 }
 
 func blockText(id wire.BlockID) string {
@@ -96,7 +98,16 @@ func blockText(id wire.BlockID) string {
 
 func clockOf(n *network.Params) *pb.Clock {
 	return &pb.Clock{
-		Genesis: timestamppb.New(n.Genesis.Time), LayerDuration: durationpb.New(n.LayerDuration),
+		Genesis:        timestamppb.New(n.Genesis.Time),
+		LayerDuration:  durationpb.New(n.LayerDuration),
 		LayersPerEpoch: n.LayersPerEpoch,
 	}
+}
+
+func epochDuration(n *network.Params) time.Duration {
+	return n.LayerDuration * time.Duration(n.LayersPerEpoch)
+}
+
+func layersOf(n *network.Params, epoch wire.EpochID) state.Range {
+	return state.Range{From: n.FirstLayer(epoch), To: n.FirstLayer(epoch+1) - 1}
 }

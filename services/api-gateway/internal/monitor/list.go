@@ -25,7 +25,7 @@ const (
 	maxIdentities = 1000
 )
 
-// orders has the keys by which identities are sorted; equal ones stay in the order of names.
+// orders has the keys by which identities are sorted. The rows are sorted by name already.
 var orders = map[string]func(*pb.Identity) float64{
 	"name": func(*pb.Identity) float64 { return 0 },
 	"state": func(i *pb.Identity) float64 {
@@ -44,12 +44,15 @@ var orders = map[string]func(*pb.Identity) float64{
 
 // States returns the values by which List filters.
 func States() []string {
-	return append([]string{Attention}, store.Column(activation.States,
-		func(s *activation.Step) string { return string(*s) })...)
+	values := []string{Attention}
+	for _, step := range activation.States {
+		values = append(values, string(step))
+	}
+	return values
 }
 
 // List returns a page of identities. The error is InvalidArgument.
-func (v *Inventory) List(r *pb.ListIdentitiesRequest) (*pb.ListIdentitiesResponse, error) {
+func (v *FarmView) List(r *pb.ListIdentitiesRequest) (*pb.ListIdentitiesResponse, error) {
 	if r.Limit > maxIdentities {
 		return nil, status.Errorf(codes.InvalidArgument, "limit is %d, expected at most %d", r.Limit, maxIdentities)
 	}
@@ -57,35 +60,61 @@ func (v *Inventory) List(r *pb.ListIdentitiesRequest) (*pb.ListIdentitiesRespons
 	out := &pb.ListIdentitiesResponse{
 		Total: uint32(len(all)), Identities: Window(all, r.Offset, cmp.Or(r.Limit, maxIdentities)),
 	}
-	for _, refused := range Window(v.facts.refused, 0, maxIdentities) {
+	for _, refused := range Window(v.rows.refusedPostServices, 0, maxIdentities) {
 		out.RefusedPostServices = append(out.RefusedPostServices, refused.Node.String())
 	}
 	return out, err
 }
 
-// Matching is List without offset and limit.
-func (v *Inventory) Matching(r *pb.ListIdentitiesRequest) (out []*pb.Identity, err error) {
+// Matching returns all identities that match the filters of a request, in the requested order. It ignores the offset
+// and the limit.
+func (v *FarmView) Matching(r *pb.ListIdentitiesRequest) ([]*pb.Identity, error) {
 	if r.State != "" && !slices.Contains(States(), r.State) {
 		return nil, status.Errorf(codes.InvalidArgument, "state is %.40q, expected one of %s",
 			r.State, strings.Join(States(), ", "))
 	}
 	all, err := v.sortedBy(cmp.Or(r.Sort, "name"))
-	query := strings.ToLower(strings.TrimSpace(r.Query))
-	if err != nil || query == "" && r.State == "" && r.Placement == "" {
-		return all, err
+	if err != nil {
+		return nil, err
 	}
-	for _, i := range all {
-		inState := r.State == "" || r.State == i.State.String() || r.State == Attention && i.Note != ""
-		at := contract.Place{Worker: i.Storage.GetStorageWorker(), Disk: i.Storage.GetDisk()}
-		if inState && at.Matches(r.Placement) &&
-			(strings.HasPrefix(i.Id, query) || strings.Contains(strings.ToLower(i.Name), query)) {
-			out = append(out, i)
+	filter := identityFilter{query: strings.ToLower(strings.TrimSpace(r.Query)), state: r.State, placement: r.Placement}
+	if filter == (identityFilter{}) {
+		return all, nil
+	}
+	var matching []*pb.Identity
+	for _, identity := range all {
+		if filter.matches(identity) {
+			matching = append(matching, identity)
 		}
 	}
-	return out, nil
+	return matching, nil
 }
 
-func (v *Inventory) sortedBy(order string) ([]*pb.Identity, error) {
+// identityFilter selects identities. An empty field matches all of them.
+type identityFilter struct{ query, state, placement string }
+
+func (f identityFilter) matches(identity *pb.Identity) bool {
+	place := contract.Place{Worker: identity.Storage.GetStorageWorker(), Disk: identity.Storage.GetDisk()}
+	if !f.matchesState(identity) || !place.Matches(f.placement) {
+		return false
+	}
+	return strings.HasPrefix(identity.Id, f.query) || strings.Contains(strings.ToLower(identity.Name), f.query)
+}
+
+func (f identityFilter) matchesState(identity *pb.Identity) bool {
+	switch f.state {
+	case "":
+		return true
+	case Attention:
+		return identity.Note != ""
+	default:
+		return identity.State == pb.IdentityStateOf(f.state)
+	}
+}
+
+// sortedBy returns all identities in one of the orders, which a leading "-" reverses. It sorts only once for each
+// order.
+func (v *FarmView) sortedBy(order string) ([]*pb.Identity, error) {
 	if cached, ok := v.sorted.Load(order); ok {
 		return cached.([]*pb.Identity), nil
 	}
@@ -95,6 +124,7 @@ func (v *Inventory) sortedBy(order string) ([]*pb.Identity, error) {
 		return nil, status.Errorf(codes.InvalidArgument, "sort is %.40q, expected one of %s",
 			order, strings.Join(slices.Sorted(maps.Keys(orders)), ", "))
 	}
+	// We sort the positions, so that each key is computed only once, and equal keys keep the order of the names.
 	keys := make([]float64, len(v.identities))
 	positions := make([]int, len(v.identities))
 	for i, identity := range v.identities {

@@ -33,8 +33,8 @@ func incident(event string) func(*farm) {
 }
 
 // behind stops a layer of the status at midRound.
-func behind(of func(*vitals) *wire.LayerID) func(*farm) {
-	return func(f *farm) { *of(&f.vitals) = farmNetwork.Clock().LayerAt(midRound) }
+func behind(of func(*nodeHealth) *wire.LayerID) func(*farm) {
+	return func(f *farm) { *of(&f.health) = farmNetwork.Clock().LayerAt(midRound) }
 }
 
 func stuckIn(step activation.Step, publish wire.EpochID, message string) func(*farm) {
@@ -63,27 +63,29 @@ var mainnetFaults = []struct {
 	within  time.Duration
 	fault   func(*farm)
 }{
-	{problems.DatabaseDown, midRound, time.Minute, func(f *farm) { f.vitals.database = io.EOF }},
-	{problems.NATSDown, midRound, time.Minute, func(f *farm) { f.vitals.bus = io.EOF }},
-	{problems.GossipUnavailable, midRound, time.Minute, func(f *farm) { f.vitals.gossip = io.EOF }},
+	{problems.DatabaseDown, midRound, time.Minute, func(f *farm) { f.health.databaseErr = io.EOF }},
+	{problems.NATSDown, midRound, time.Minute, func(f *farm) { f.health.busErr = io.EOF }},
+	{problems.GossipUnavailable, midRound, time.Minute, func(f *farm) { f.health.gossipErr = io.EOF }},
 	{problems.ServiceStarting, midRound, soon, func(f *farm) {
-		f.vitals.starting = map[string]string{contract.StateService: "it recovers"}
+		f.health.starting = map[string]string{contract.StateService: "it recovers"}
 	}},
-	{problems.NoLeaseHeld, midRound, time.Minute, func(f *farm) { f.vitals.signs.Consensus = &midRound }},
+	{problems.NoLeaseHeld, midRound, time.Minute, func(f *farm) { f.health.signs.Consensus = &midRound }},
 	// A PoET that stopped a week ago is still a problem when its proof is due.
-	{problems.NoLeaseHeld, gapOpens, time.Minute, func(f *farm) { f.vitals.signs.PoET = &midRound }},
+	{problems.NoLeaseHeld, gapOpens, time.Minute, func(f *farm) { f.health.signs.PoET = &midRound }},
 
-	{problems.NoPeers, midRound, oneLayer, func(f *farm) { f.vitals.peers.Peers = 0 }},
-	{problems.NotSynced, midRound, oneLayer, func(f *farm) { f.vitals.peers.Synced = false }},
+	{problems.NoPeers, midRound, oneLayer, func(f *farm) { f.health.peers.Peers = 0 }},
+	{problems.NotSynced, midRound, oneLayer, func(f *farm) { f.health.peers.Synced = false }},
 	{problems.ClockBehindHistory, midRound, oneLayer, func(f *farm) {
-		f.vitals.peers.Synced, f.vitals.layers.Processed = false, f.vitals.layers.Current+12
+		f.health.peers.Synced, f.health.layers.Processed = false, f.health.layers.Current+12
 	}},
-	{problems.BeaconMissing, midRound, oneLayer, func(f *farm) { f.vitals.signs.Beacon = false }},
-	{problems.LayersEmpty, midRound, oneLayer, func(f *farm) { f.vitals.tip.empty = 2 }},
-	{problems.LayerNotProcessed, midRound, soon, behind(func(v *vitals) *wire.LayerID { return &v.layers.Processed })},
-	{problems.LayerNotApplied, midRound, soon, behind(func(v *vitals) *wire.LayerID { return &v.layers.Applied })},
-	{problems.StateBehind, midRound, 3 * soon, behind(func(v *vitals) *wire.LayerID { return &v.layers.Applied })},
-	{problems.NoBlocks, midRound, 2 * soon, behind(func(v *vitals) *wire.LayerID { return &v.lastBlock })},
+	{problems.BeaconMissing, midRound, oneLayer, func(f *farm) { f.health.signs.Beacon = false }},
+	{problems.LayersEmpty, midRound, oneLayer, func(f *farm) { f.health.tip.emptyLayers = 2 }},
+	{problems.LayerNotProcessed, midRound, soon, behind(func(v *nodeHealth) *wire.LayerID {
+		return &v.layers.Processed
+	})},
+	{problems.LayerNotApplied, midRound, soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.layers.Applied })},
+	{problems.StateBehind, midRound, 3 * soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.layers.Applied })},
+	{problems.NoBlocks, midRound, 2 * soon, behind(func(v *nodeHealth) *wire.LayerID { return &v.lastBlock })},
 	{problems.EligibilitiesLost, midRound, oneLayer, func(f *farm) {
 		f.earnings.recentLosses = map[wire.NodeID]loss{{}: {1, notSigned}}
 	}},
@@ -99,8 +101,8 @@ var mainnetFaults = []struct {
 		f.keys[wire.NodeID{}], f.earnings.weights = false, map[wire.NodeID]uint64{{}: 1}
 	}},
 	{problems.IdleKeyMissing, midRound, soon, func(f *farm) { f.keys[wire.NodeID{}] = false }},
-	{problems.KeyNotCopied, midRound, soon, func(f *farm) { f.copies.Replicas = 2 }},
-	{problems.SmeshingStopped, midRound, soon, func(f *farm) { f.vitals.settings.Smeshing = false }},
+	{problems.KeyNotCopied, midRound, soon, func(f *farm) { f.keyCopies.Replicas = 2 }},
+	{problems.SmeshingStopped, midRound, soon, func(f *farm) { f.health.settings.Smeshing = false }},
 	{problems.WrongCommitment, midRound, soon, func(f *farm) { f.steps[0].WrongCommitment = true }},
 	{problems.ScheduleUnknown, midRound, soon, func(f *farm) {
 		f.scheduled[wire.NodeID{}] = activation.IdentitySchedule{State: schedule.State{Option: "gone"}}

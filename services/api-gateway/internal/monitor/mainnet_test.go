@@ -43,18 +43,18 @@ func farmSchedules() schedule.Set {
 
 // farm is what the monitor reads at a time.
 type farm struct {
-	*facts
-	vitals vitals
+	*farmRows
+	health nodeHealth
 }
 
 func farmAt(now time.Time) *farm {
 	layer := farmNetwork.Clock().LayerAt(now)
 	f := &farm{
-		facts: &facts{
+		farmRows: &farmRows{
 			network: &farmNetwork, schedules: farmSchedules(), now: now, earnings: new(earnings),
 			keys: make(map[wire.NodeID]bool), scheduled: make(map[wire.NodeID]activation.IdentitySchedule),
 		},
-		vitals: vitals{
+		health: nodeHealth{
 			signs: health.Signs{
 				Consensus: &now, State: &now, Activation: &now, PoET: &now, Worker: &now, Beacon: true, Now: now,
 			},
@@ -153,7 +153,7 @@ func (f *farm) addWaiting() {
 
 // alertsOf returns the problems that a monitor finds in a farm, and those that are alerts.
 func alertsOf(m *Monitor, f *farm) (found, due []string) {
-	m.vitals, m.inventory = f.vitals, newInventory(f.facts)
+	m.health, m.farm = f.health, newFarmView(f.farmRows)
 	_, alerts := m.status(f.now)
 	for _, a := range alerts {
 		found = append(found, a.Alert)
@@ -172,21 +172,23 @@ func TestMainnet_HealthyEpochHasNoProblem_Integration(t *testing.T) {
 	m, start := mainnetMonitor(), mainnet.EpochStart(30)
 	for now := start; now.Before(mainnet.EpochStart(31).Add(time.Hour)); now = now.Add(13 * time.Minute) {
 		found, _ := alertsOf(m, farmAt(now))
-		require.Empty(t, found, "%v after the start: %v", now.Sub(start), m.inventory.problems)
+		require.Empty(t, found, "%v after the start: %v", now.Sub(start), m.farm.problems)
 	}
 }
 
 func TestMainnet_FaultsAreAlertsInTime_Integration(t *testing.T) {
 	tested := make(map[*problems.Problem]bool)
 	for _, c := range mainnetFaults {
-		m := mainnetMonitor()
-		for passed := time.Duration(0); !tested[c.problem] || passed == 0; passed += c.within / 20 {
-			require.LessOrEqual(t, passed, c.within, c.problem.Name)
-			f := farmAt(c.at.Add(passed))
-			c.fault(f)
-			_, due := alertsOf(m, f)
-			tested[c.problem] = slices.Contains(due, c.problem.Name)
-		}
+		t.Run(c.problem.Name, func(t *testing.T) {
+			m := mainnetMonitor()
+			for passed := time.Duration(0); !tested[c.problem] || passed == 0; passed += c.within / 20 {
+				require.LessOrEqual(t, passed, c.within, c.problem.Name)
+				f := farmAt(c.at.Add(passed))
+				c.fault(f)
+				_, due := alertsOf(m, f)
+				tested[c.problem] = slices.Contains(due, c.problem.Name)
+			}
+		})
 	}
 	for _, g := range problems.Catalogue() {
 		for _, p := range g.Problems {
@@ -199,19 +201,9 @@ func TestMainnet_FaultsAreAlertsInTime_Integration(t *testing.T) {
 func TestMainnet_AWorkerReportsWhyATaskWaits(t *testing.T) {
 	f := farmAt(midRound)
 	check := &f.tasks[len(f.tasks)-2]
-	require.Equal(t, forTurn, newInventory(f.facts).task(check).WaitsFor)
+	require.Equal(t, forTurn, newFarmView(f.farmRows).describeTask(check).WaitsFor)
 	f.workers[0].Idle = append(f.workers[0].Idle, check.Kind)
-	v := newInventory(f.facts)
-	require.Equal(t, forWorker, v.task(check).WaitsFor)
+	v := newFarmView(f.farmRows)
+	require.Equal(t, forWorker, v.describeTask(check).WaitsFor)
 	require.Equal(t, "PostCheck", v.found(problems.TaskWithoutWorker).Subject)
-}
-
-// A worker of release 0.1.0 reports no idle kinds.
-func TestMainnet_AnOldWorkerThatInitializesMustTakeProofs(t *testing.T) {
-	f := farmAt(midRound)
-	f.workers[0].Idle = nil
-	proof := *f.addTask(contract.PostProve, f.steps[0].Node, f.now.Add(-time.Hour), false)
-	require.Equal(t, forWorker, newInventory(f.facts).task(&proof).WaitsFor)
-	f.addTask(contract.PostProve, f.steps[1].Node, f.now.Add(-time.Hour), true)
-	require.Equal(t, forTurn, newInventory(f.facts).task(&proof).WaitsFor)
 }

@@ -24,7 +24,7 @@ func (m *Monitor) Register(r prometheus.Registerer) {
 
 // incomeMetrics exports the income of the last status.
 type incomeMetrics struct {
-	m                      *Monitor
+	monitor                *Monitor
 	income, lost           *prometheus.Desc
 	poetTicks, poetDeficit *prometheus.Desc
 }
@@ -34,7 +34,7 @@ func newIncomeMetrics(m *Monitor) *incomeMetrics {
 		return prometheus.NewDesc("smeshery_api_gateway_"+name, help, labels, nil)
 	}
 	return &incomeMetrics{
-		m: m,
+		monitor: m,
 		income: desc("income_smh",
 			"What the last, present, next and after_next epoch pay: expected, paid and lost.", "epoch", "part"),
 		lost:        desc("income_lost_smh", "What was lost of these epochs, by cause.", "epoch", "cause"),
@@ -50,31 +50,34 @@ func (c *incomeMetrics) Describe(ch chan<- *prometheus.Desc) {
 	}
 }
 
+// epochLabels names epochs by their distance from the present epoch.
 var epochLabels = map[int64]string{-1: "last", 0: "present", 1: "next", 2: "after_next"}
 
 // Collect implements prometheus.Collector.
 func (c *incomeMetrics) Collect(ch chan<- prometheus.Metric) {
-	s := c.m.Last()
-	if s == nil {
+	snapshot := c.monitor.Last()
+	if snapshot == nil {
 		return
 	}
-	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
-		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
+	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
+		ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
 	}
-	for _, i := range s.Status.Income {
-		epoch, ok := epochLabels[int64(i.Epoch)-int64(s.Status.Epoch)]
+	for _, amounts := range snapshot.Status.Income {
+		epoch, ok := epochLabels[int64(amounts.Epoch)-int64(snapshot.Status.Epoch)]
 		if !ok { // Postgres is unavailable, so the income is old
 			continue
 		}
-		for part, amount := range map[string]uint64{"expected": i.Expected, "paid": i.Paid, "lost": i.Lost} {
-			gauge(c.income, float64(amount)/rewards.SMH, epoch, part)
-		}
-		for _, l := range i.Losses {
-			gauge(c.lost, float64(l.Amount)/rewards.SMH, epoch, l.Cause)
+		gauge(c.income, inSMH(amounts.Expected), epoch, "expected")
+		gauge(c.income, inSMH(amounts.Paid), epoch, "paid")
+		gauge(c.income, inSMH(amounts.Lost), epoch, "lost")
+		for _, lost := range amounts.Losses {
+			gauge(c.lost, inSMH(lost.Amount), epoch, lost.Cause)
 		}
 	}
-	for _, p := range s.Status.Poets {
-		gauge(c.poetTicks, float64(p.Ticks), p.Poet)
-		gauge(c.poetDeficit, float64(p.BestTicks-p.Ticks)/float64(max(p.BestTicks, 1)), p.Poet)
+	for _, round := range snapshot.Status.Poets {
+		gauge(c.poetTicks, float64(round.Ticks), round.Poet)
+		gauge(c.poetDeficit, float64(round.BestTicks-round.Ticks)/float64(max(round.BestTicks, 1)), round.Poet)
 	}
 }
+
+func inSMH(smidge uint64) float64 { return float64(smidge) / rewards.SMH }

@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -28,9 +29,9 @@ var mainnet = atx.CalendarOf(new(network.Mainnet()))
 
 // healthy returns two identities of mainnet that prove on one disk, ten hours before the end of the
 // cycle gap. The disk reads the data of each in four hours.
-func healthy() *facts {
+func healthy() *farmRows {
 	n := network.Mainnet()
-	f := &facts{
+	f := &farmRows{
 		network: &n, schedules: schedule.Only(&n),
 		earnings: new(earnings), keys: map[wire.NodeID]bool{{0}: true, {1}: true},
 	}
@@ -63,121 +64,127 @@ func TestProblems_NoneWhileGPUsServeAnotherIdentity(t *testing.T) {
 		task.Kind, task.State, task.Heartbeat = contract.PostInit, contract.TaskStateRunning, &f.now
 		task.Done, task.Total, task.Advanced = 0, 2, &task.Created
 	}
-	require.Equal(t, "TaskStalled", newInventory(f).problems[0].Name)
+	require.Equal(t, "TaskStalled", newFarmView(f).problems[0].Name)
 	f.tasks[0].Done, f.tasks[0].Advanced = 1, &f.now
-	require.Empty(t, newInventory(f).problems)
+	require.Empty(t, newFarmView(f).problems)
 }
 
 func TestTasks_HaveAnETA(t *testing.T) {
 	f := healthy()
-	v := newInventory(f)
+	v := newFarmView(f)
 	require.Empty(t, v.problems)
 	require.WithinDuration(t, f.now.Add(400*time.Minute), v.queue[1].Progress.Eta.AsTime(), 10*time.Minute,
 		"a proof reads five sixths of its data")
 	require.WithinDuration(t, f.now.Add(10*time.Hour), v.queue[1].Deadline.AsTime(), 0)
 
 	f.tasks[0].PerSecond /= 2
-	v = newInventory(f)
+	v = newFarmView(f)
 	require.EqualValues(t, 1, v.work.Late)
 	require.Equal(t, "1.key", v.queue[0].IdentityName)
 
 	f.tasks[0].Kind, f.tasks[1].Kind, f.tasks[1].Disk, f.tasks[0].PerSecond =
 		contract.PostInit, contract.PostInit, "", 1e-9
 	f.disks = nil
-	v = newInventory(f)
+	v = newFarmView(f)
 	require.EqualValues(t, 2, v.work.Late)
 	require.Empty(t, v.problems, "new data only joins a later round")
 }
 
 func TestProblems_OfIdentities(t *testing.T) {
-	incident := func(event string, kind uint8) func(*facts) {
-		return func(f *facts) { f.incidents = []activation.Incident{{Event: event, Kind: kind}} }
+	incident := func(event string, kind uint8) func(*farmRows) {
+		return func(f *farmRows) { f.incidents = []activation.Incident{{Event: event, Kind: kind}} }
 	}
-	for summary, change := range map[string]func(*facts){
+	for summary, change := range map[string]func(*farmRows){
 		"The guard refused 1 signature of kind atx": incident(activation.IncidentRefused, uint8(signing.SlotATX)),
 		"1 identity missed the deadline":            incident(activation.IncidentExpired, 0),
 		"missed the deadline of":                    incident(activation.IncidentMissed, 0),
 		"1 identity is not held":                    incident(activation.IncidentLease, 0),
-		"Tasks of kind PostCheck failed":            incident(activation.IncidentTask, uint8(contract.PostCheck)),
+		"Tasks of kind PostCheck failed": func(f *farmRows) {
+			f.incidents = []activation.Incident{{Event: activation.IncidentTask, TaskKind: contract.PostCheck}}
+		},
 
-		"may sign for them: copied": func(f *facts) {
+		"may sign for them: copied": func(f *farmRows) {
 			f.steps[0].Step, f.steps[0].Message = activation.StepHalted, "why"
 			f.details = []activation.LocalDetails{{Node: f.steps[0].Node, Signing: signing.Copied}}
 		},
-		"proven malicious": func(f *facts) {
+		"proven malicious": func(f *farmRows) {
 			f.steps[0].Step, f.steps[0].Message = activation.StepRetired, "why"
 			f.details = []activation.LocalDetails{{Node: f.steps[0].Node, Signing: signing.Malicious}}
 		},
-		"of 2 identities is missing": func(f *facts) {
+		"of 2 identities is missing": func(f *farmRows) {
 			f.steps[0].Unavailable, f.steps[1].Unavailable = true, true
 		},
-		"contradicts their first ATX": func(f *facts) { f.steps[0].WrongCommitment = true },
-		"without weight are missing":  func(f *facts) { delete(f.keys, wire.NodeID{1}) },
-		"Keys are missing": func(f *facts) {
+		"contradicts their first ATX": func(f *farmRows) { f.steps[0].WrongCommitment = true },
+		"without weight are missing":  func(f *farmRows) { delete(f.keys, wire.NodeID{1}) },
+		"Keys are missing": func(f *farmRows) {
 			f.earnings.weights = map[wire.NodeID]uint64{{1}: 5}
 			delete(f.keys, wire.NodeID{1})
 		},
-		"Identities do not advance":      func(f *facts) { f.steps[0].Message = "PoET refused" },
-		"will not be ready in time":      func(f *facts) { f.tasks[0].PerSecond /= 2 },
-		"waited 1h0m0s without a worker": func(f *facts) { f.tasks[1].Disk = "another" },
-		"has 9h0m0s left to publish": func(f *facts) {
+		"Identities do not advance":      func(f *farmRows) { f.steps[0].Message = "PoET refused" },
+		"will not be ready in time":      func(f *farmRows) { f.tasks[0].PerSecond /= 2 },
+		"waited 1h0m0s without a worker": func(f *farmRows) { f.tasks[1].Disk = "another" },
+		"has 9h0m0s left to publish": func(f *farmRows) {
 			f.tasks, f.steps, f.now = nil, f.steps[:1], mainnet.PublishEnds(30).Add(-9*time.Hour)
 		},
-		"A worker was lost": func(f *facts) {
+		"A worker was lost": func(f *farmRows) {
 			f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}}
 		},
-		"1 disk may not fit": func(f *facts) { f.tasks[0].PerSecond *= 0.7 },
-		"make no progress": func(f *facts) {
+		"1 disk may not fit": func(f *farmRows) { f.tasks[0].PerSecond *= 0.7 },
+		"make no progress": func(f *farmRows) {
 			f.tasks[0].Done, f.tasks[0].Total, f.tasks[0].Advanced = 1, 2, &f.tasks[0].Created
 		},
-		"1 identity lost eligibilities": func(f *facts) {
+		"1 identity lost eligibilities": func(f *farmRows) {
 			f.earnings.recentLosses = map[wire.NodeID]loss{{}: {mainnet.Clock.LayerAt(f.now) - 1, hareFailed}}
 		},
-		"its round begins in 1m0s": func(f *facts) {
+		"its round begins in 1m0s": func(f *farmRows) {
 			f.tasks, f.now, f.steps[0].Step, f.steps[0].Publish = nil, mainnet.RoundStart(31).Add(-time.Minute),
 				activation.StepRegister, 31
 		},
 	} {
-		f := healthy()
-		change(f)
-		found := newInventory(f).problems
-		require.Len(t, found, 1, summary)
-		require.Contains(t, found[0].String(), summary)
-		require.NotEmpty(t, found[0].Resolution, summary)
+		t.Run(summary, func(t *testing.T) {
+			f := healthy()
+			change(f)
+			found := newFarmView(f).problems
+			require.Len(t, found, 1, summary)
+			require.Contains(t, found[0].String(), summary)
+			require.NotEmpty(t, found[0].Resolution, summary)
+		})
 	}
 }
 
 func TestProblems_OfTheNode(t *testing.T) {
 	f := healthy()
-	for name, change := range map[string]func(*vitals){
-		"":                   func(*vitals) {},
-		"DatabaseDown":       func(v *vitals) { v.database = io.EOF },
-		"GossipUnavailable":  func(v *vitals) { v.gossip = io.EOF },
-		"NATSDown":           func(v *vitals) { v.bus = io.EOF },
-		"NoLeaseHeld":        func(v *vitals) { v.signs.State = new(f.now.Add(-time.Minute)) },
-		"NotSynced":          func(v *vitals) { v.peers.Synced, v.layers.Processed = false, 0 },
-		"LayerNotProcessed":  func(v *vitals) { v.layers.Processed -= 5 },
-		"LayerNotApplied":    func(v *vitals) { v.layers.Applied -= 5 },
-		"StateBehind":        func(v *vitals) { v.layers.Applied -= 13 },
-		"BeaconMissing":      func(v *vitals) { v.signs.Beacon = false },
-		"ClockBehindHistory": func(v *vitals) { v.peers.Synced, v.layers.Processed = false, 9240 },
-		"NoPeers":            func(v *vitals) { v.peers.Peers = 0 },
-		"LayersEmpty":        func(v *vitals) { v.tip.empty = 2 },
-		"NoBlocks":           func(v *vitals) { v.lastBlock -= 9 },
+	for name, change := range map[string]func(*nodeHealth){
+		"":                   func(*nodeHealth) {},
+		"DatabaseDown":       func(v *nodeHealth) { v.databaseErr = io.EOF },
+		"GossipUnavailable":  func(v *nodeHealth) { v.gossipErr = io.EOF },
+		"NATSDown":           func(v *nodeHealth) { v.busErr = io.EOF },
+		"NoLeaseHeld":        func(v *nodeHealth) { v.signs.State = new(f.now.Add(-time.Minute)) },
+		"NotSynced":          func(v *nodeHealth) { v.peers.Synced, v.layers.Processed = false, 0 },
+		"LayerNotProcessed":  func(v *nodeHealth) { v.layers.Processed -= 5 },
+		"LayerNotApplied":    func(v *nodeHealth) { v.layers.Applied -= 5 },
+		"StateBehind":        func(v *nodeHealth) { v.layers.Applied -= 13 },
+		"BeaconMissing":      func(v *nodeHealth) { v.signs.Beacon = false },
+		"ClockBehindHistory": func(v *nodeHealth) { v.peers.Synced, v.layers.Processed = false, 9240 },
+		"NoPeers":            func(v *nodeHealth) { v.peers.Peers = 0 },
+		"LayersEmpty":        func(v *nodeHealth) { v.tip.emptyLayers = 2 },
+		"NoBlocks":           func(v *nodeHealth) { v.lastBlock -= 9 },
 	} {
-		m := New(&node.Node{Network: *f.network, Schedules: f.schedules}, nil)
-		m.vitals = vitals{
-			signs:     health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
-			layers:    node.Status{Current: 9000, Processed: 9000, Applied: 9000},
-			lastBlock: 9000, peers: contract.GossipReply{Synced: true, Peers: 1},
-		}
-		change(&m.vitals)
-		first, _ := m.status(f.now)
-		later, _ := m.status(f.now.Add(time.Hour))
-		require.Equal(t, name,
-			strings.Join(store.Column(first.Problems, func(p **pb.Problem) string { return (*p).Alert }), ","))
-		require.Equal(t, first.Services, later.Services, "since when a service is unavailable does not change")
-		require.Equal(t, len(first.Problems), exported(m), "%s is an alert after an hour", name)
+		t.Run(cmp.Or(name, "healthy"), func(t *testing.T) {
+			m := New(&node.Node{Network: *f.network, Schedules: f.schedules}, nil)
+			m.health = nodeHealth{
+				signs:     health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
+				layers:    node.Status{Current: 9000, Processed: 9000, Applied: 9000},
+				lastBlock: 9000, peers: contract.GossipReply{Synced: true, Peers: 1},
+			}
+			change(&m.health)
+			first, _ := m.status(f.now)
+			later, _ := m.status(f.now.Add(time.Hour))
+			require.Equal(t, name,
+				strings.Join(store.Column(first.Problems, func(p **pb.Problem) string { return (*p).Alert }), ","))
+			require.Equal(t, first.Services, later.Services, "since when a service is unavailable does not change")
+			require.Equal(t, len(first.Problems), exported(m), "%s is an alert after an hour", name)
+		})
 	}
 }
 
@@ -193,16 +200,16 @@ func TestProblems_NoneBecauseAnIdentityListens(t *testing.T) {
 	f.tasks, f.steps, f.now = nil, f.steps[:1], mainnet.RoundStart(31).Add(-time.Hour)
 	f.steps[0].Step, f.steps[0].Message = activation.StepPublish, "the identity does not sign now"
 	f.earnings.recentLosses = map[wire.NodeID]loss{{}: {mainnet.Clock.LayerAt(f.now) - 5, notSigned}}
-	require.Len(t, newInventory(f).problems, 3)
+	require.Len(t, newFarmView(f).problems, 3)
 	d := &f.details[0]
 	d.Signing = signing.Imported
-	require.Empty(t, newInventory(f).problems)
+	require.Empty(t, newFarmView(f).problems)
 	d.Signing, d.SigningSince = signing.Guarded, f.now.Add(-time.Minute)
-	require.Empty(t, newInventory(f).problems)
+	require.Empty(t, newFarmView(f).problems)
 	d.SigningSince = f.now.Add(-6 * time.Minute)
-	require.Len(t, newInventory(f).problems, 2, "by now its ATX must be signed")
+	require.Len(t, newFarmView(f).problems, 2, "by now its ATX must be signed")
 	d.Signing, f.now = signing.Imported, mainnet.PublishEnds(30).Add(-time.Hour)
-	require.Equal(t, "ATXNotPublished", newInventory(f).problems[0].Name)
+	require.Equal(t, "ATXNotPublished", newFarmView(f).problems[0].Name)
 }
 
 func TestProblems_OnlyATXsThatThisNodeCouldHavePublishedAreMissed(t *testing.T) {
@@ -210,7 +217,7 @@ func TestProblems_OnlyATXsThatThisNodeCouldHavePublishedAreMissed(t *testing.T) 
 	s.publish(20, 16, 1000, "imported", "failed")
 	s.step(now, activation.StepRegister, 30, "", "failed")
 	s.step(now, activation.StepWaitWindow, 31, "", "imported", "failed")
-	require.Len(t, s.monitorAt(now).inventory.facts.incidents, 1)
+	require.Len(t, s.monitorAt(now).farm.rows.incidents, 1)
 	s.network.Restored = s.network.FirstLayer(32)
-	require.Empty(t, s.monitorAt(now).inventory.facts.incidents)
+	require.Empty(t, s.monitorAt(now).farm.rows.incidents)
 }

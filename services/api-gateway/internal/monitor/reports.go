@@ -33,7 +33,7 @@ type reports struct {
 
 type report struct {
 	received time.Time
-	findings []problem
+	problems []problem
 }
 
 // subscribe receives reports until ctx ends.
@@ -48,16 +48,10 @@ func (r *reports) subscribe(ctx context.Context, n *node.Node) error {
 	return nil
 }
 
-func (r *reports) add(now time.Time, service string, in contract.ProblemReport) {
-	next := report{received: now}
-	for _, f := range in.Findings {
-		if p := problems.Named(f.Problem); p != nil && p.Check != nil { // a newer release may know more
-			found := problemAt(p, service, "on "+in.Replica)
-			found.Subject = f.Subject
-			found.Value = f.Value
-			next.findings = append(next.findings, found)
-		}
-	}
+// add replaces the last report of a replica. A report without problems only removes the last report, and so does any
+// report beyond maxReports.
+func (r *reports) add(now time.Time, service string, received contract.ProblemReport) {
+	found := problemsIn(received, service)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.last == nil {
@@ -66,36 +60,58 @@ func (r *reports) add(now time.Time, service string, in contract.ProblemReport) 
 	if r.last[service] == nil {
 		r.last[service] = make(map[string]report)
 	}
-	delete(r.last[service], in.Replica)
-	if len(next.findings) > 0 && len(r.last[service]) < maxReports {
-		r.last[service][in.Replica] = next
+	byReplica := r.last[service]
+	delete(byReplica, received.Replica)
+	if len(found) > 0 && len(byReplica) < maxReports {
+		byReplica[received.Replica] = report{received: now, problems: found}
 	}
 }
 
-// problems returns an example of each reported problem, in the order of their names.
-func (r *reports) problems(now time.Time) (out []problem) {
-	byName := make(map[string][]problem)
+// problemsIn converts a report. It skips the problems of newer releases, and the problems that only the gateway raises.
+func problemsIn(received contract.ProblemReport, service string) (found []problem) {
+	for _, reported := range received.Findings {
+		cause := problems.Named(reported.Problem)
+		if cause == nil || cause.Check == nil {
+			continue
+		}
+		p := newProblem(cause, service, "on "+received.Replica)
+		p.Subject = reported.Subject
+		p.Value = reported.Value
+		found = append(found, p)
+	}
+	return found
+}
+
+// problems returns one example of each reported problem, with the number of its reports, in the order of the names.
+func (r *reports) problems(now time.Time) (examples []problem) {
+	byName := r.unexpiredByName(now)
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		all := byName[name]
+		example := slices.MinFunc(all, func(a, b problem) int { // any order will do that keeps the example stable
+			return cmp.Or(
+				cmp.Compare(a.Service, b.Service), cmp.Compare(a.detail, b.detail), cmp.Compare(a.Subject, b.Subject))
+		})
+		example.affected = len(all)
+		if len(all) > 1 {
+			example.detail += fmt.Sprintf(" (and %d more)", len(all)-1)
+		}
+		examples = append(examples, example)
+	}
+	return examples
+}
+
+// unexpiredByName drops the reports that have expired, and groups the problems of the other reports by name.
+func (r *reports) unexpiredByName(now time.Time) map[string][]problem {
 	r.mu.Lock()
-	for _, replicas := range r.last {
-		maps.DeleteFunc(replicas, func(_ string, last report) bool { return now.Sub(last.received) > reportTTL })
-		for _, last := range replicas {
-			for _, p := range last.findings {
+	defer r.mu.Unlock()
+	byName := make(map[string][]problem)
+	for _, byReplica := range r.last {
+		maps.DeleteFunc(byReplica, func(_ string, last report) bool { return now.Sub(last.received) > reportTTL })
+		for _, last := range byReplica {
+			for _, p := range last.problems {
 				byName[p.Name] = append(byName[p.Name], p)
 			}
 		}
 	}
-	r.mu.Unlock()
-	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		all := byName[name]
-		first := slices.MinFunc(all, func(a, b problem) int {
-			return cmp.Or(
-				cmp.Compare(a.Service, b.Service), cmp.Compare(a.detail, b.detail), cmp.Compare(a.Subject, b.Subject))
-		})
-		first.size = len(all)
-		if len(all) > 1 {
-			first.detail += fmt.Sprintf(" (and %d more)", len(all)-1)
-		}
-		out = append(out, first)
-	}
-	return out
+	return byName
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // twoPhases is healthy, but the second identity has a pending ATX on a schedule that is two days later.
-func twoPhases(option string) *facts {
+func twoPhases(option string) *farmRows {
 	f := healthy()
 	late := schedule.Schedule{Name: "late", PoetParams: f.network.Poet, PoETs: []string{"https://late.example"}}
 	late.PhaseShift, late.CycleGap = 288*time.Hour, 24*time.Hour
@@ -30,7 +30,7 @@ func twoPhases(option string) *facts {
 
 func TestSchedules_EachIdentityHasItsDeadlines(t *testing.T) {
 	f := twoPhases(schedule.Default)
-	v := newInventory(f)
+	v := newFarmView(f)
 	require.Empty(t, v.problems)
 	first, second := v.identities[0], v.identities[1]
 	require.Equal(t, []string{"default", "late, then default"}, []string{first.ScheduleText(), second.ScheduleText()})
@@ -38,7 +38,7 @@ func TestSchedules_EachIdentityHasItsDeadlines(t *testing.T) {
 	require.Equal(t, 58*time.Hour, second.NextDeadline.Time.AsTime().Sub(f.now))
 	require.Equal(t, 34*time.Hour, second.CycleGap.Opens.AsTime().Sub(f.now))
 
-	late := v.schedules(f.now)[1]
+	late := v.describeSchedules(f.now)[1]
 	require.EqualValues(t, 1, late.Identities)
 	require.Equal(t, second.CycleGap.Opens.AsTime(), late.NextGap.Opens.AsTime())
 	require.Equal(t, "registration of default closes", v.nextDeadline(f.now).Name)
@@ -46,13 +46,13 @@ func TestSchedules_EachIdentityHasItsDeadlines(t *testing.T) {
 }
 
 func TestSchedules_UnknownOneIsAProblem(t *testing.T) {
-	found := newInventory(twoPhases("old")).problems
+	found := newFarmView(twoPhases("old")).problems
 	require.Len(t, found, 1)
 	require.Equal(t, "1.key: its schedule old is not configured, so it uses late", found[0].detail)
 }
 
 func TestFindAll(t *testing.T) {
-	v := newInventory(healthy())
+	v := newFarmView(healthy())
 	for count, texts := range map[int][]string{1: {"1", "1.key", v.identities[1].Id, "[1-9]*"}, 2: {"*"}} {
 		found, err := v.FindAll(texts)
 		require.NoError(t, err)

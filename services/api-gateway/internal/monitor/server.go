@@ -4,8 +4,6 @@ import (
 	"context"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -17,21 +15,11 @@ type Server struct {
 	Monitor *Monitor
 }
 
-// Complete is Fresh for callers that cannot use outdated rows. The error is Unavailable.
-func (m *Monitor) Complete(ctx context.Context) (*Snapshot, error) { return complete(m.Fresh(ctx)) }
-
-func complete(s *Snapshot) (*Snapshot, error) {
-	if !s.Available(Postgres) {
-		return nil, status.Error(codes.Unavailable, "the database is unavailable; the node's status has the reason")
-	}
-	return s, nil
-}
-
-// withSnapshot runs a call on a complete snapshot.
+// withSnapshot runs a call on a recent snapshot, with a deadline. It fails while Postgres is unavailable.
 func withSnapshot[T any](
 	ctx context.Context, m *Monitor, call func(context.Context, *Snapshot) (*T, error),
 ) (*T, error) {
-	s, err := complete(m.Recent(ctx))
+	s, err := requireDatabase(m.Recent(ctx))
 	if err != nil {
 		return nil, err
 	}
@@ -49,8 +37,8 @@ func (s Server) GetStatus(ctx context.Context, _ *pb.GetStatusRequest) (*pb.Stat
 // WatchStatus implements NodeService.
 func (s Server) WatchStatus(_ *pb.WatchStatusRequest, stream grpc.ServerStreamingServer[pb.Status]) error {
 	ctx := stream.Context()
-	for now := s.Monitor.Current(ctx); ctx.Err() == nil; now = s.Monitor.Next(ctx, now) {
-		if err := stream.Send(now.Status); err != nil {
+	for snapshot := s.Monitor.Current(ctx); ctx.Err() == nil; snapshot = s.Monitor.Next(ctx, snapshot) {
+		if err := stream.Send(snapshot.Status); err != nil {
 			return err
 		}
 	}
@@ -59,29 +47,29 @@ func (s Server) WatchStatus(_ *pb.WatchStatusRequest, stream grpc.ServerStreamin
 
 // ListIdentities implements NodeService.
 func (s Server) ListIdentities(ctx context.Context, r *pb.ListIdentitiesRequest) (*pb.ListIdentitiesResponse, error) {
-	return withSnapshot(ctx, s.Monitor, func(_ context.Context, now *Snapshot) (*pb.ListIdentitiesResponse, error) {
-		return now.List(r)
+	return withSnapshot(ctx, s.Monitor, func(_ context.Context, recent *Snapshot) (*pb.ListIdentitiesResponse, error) {
+		return recent.List(r)
 	})
 }
 
 // GetIdentity implements NodeService.
 func (s Server) GetIdentity(ctx context.Context, r *pb.GetIdentityRequest) (*pb.IdentityHistory, error) {
-	return withSnapshot(ctx, s.Monitor, func(ctx context.Context, now *Snapshot) (*pb.IdentityHistory, error) {
-		return s.Monitor.History(ctx, now, r)
+	return withSnapshot(ctx, s.Monitor, func(ctx context.Context, recent *Snapshot) (*pb.IdentityHistory, error) {
+		return s.Monitor.History(ctx, recent, r)
 	})
 }
 
 // GetWork implements NodeService.
 func (s Server) GetWork(ctx context.Context, r *pb.GetWorkRequest) (*pb.Work, error) {
-	return withSnapshot(ctx, s.Monitor, func(_ context.Context, now *Snapshot) (*pb.Work, error) {
-		return now.Work(r.Offset), nil
+	return withSnapshot(ctx, s.Monitor, func(_ context.Context, recent *Snapshot) (*pb.Work, error) {
+		return recent.Work(r.Offset), nil
 	})
 }
 
 // ListCoinbases implements NodeService.
 func (s Server) ListCoinbases(ctx context.Context, r *pb.ListCoinbasesRequest) (*pb.ListCoinbasesResponse, error) {
-	return withSnapshot(ctx, s.Monitor, func(ctx context.Context, now *Snapshot) (*pb.ListCoinbasesResponse, error) {
-		return s.Monitor.Coinbases(ctx, now, r.Offset)
+	return withSnapshot(ctx, s.Monitor, func(ctx context.Context, recent *Snapshot) (*pb.ListCoinbasesResponse, error) {
+		return s.Monitor.Coinbases(ctx, recent, r.Offset)
 	})
 }
 

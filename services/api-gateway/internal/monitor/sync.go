@@ -1,7 +1,6 @@
 package monitor
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -10,25 +9,75 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// The steps of pb.Sync.
+// The steps of pb.Sync, in their order.
 const (
 	stepATXs      = "atxs"
 	stepLayers    = "layers"
 	stepListening = "listening"
 )
 
-// paceWindow is the least time over which the speed of a sync is averaged, once it has run for that long. At mainnet's
-// size, the layers that are processed together take minutes.
-const paceWindow = 15 * time.Minute
+// storedATXs counts the ATXs that the node has: in all epochs, and in the epoch that is being fetched.
+type storedATXs struct{ all, inListedEpoch int64 }
 
-// pace estimates the remaining time of a sync from the progress that it has seen.
-type pace struct {
+// countATXs counts the stored ATXs, but only while the sync fetches ATXs.
+func (h *nodeHealth) countATXs(ctx context.Context, q store.Querier) error {
+	if h.peers.ATXSynced || h.peers.Synced {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	all, err := activation.CountATXs(ctx, q, nil)
+	if err != nil {
+		return err
+	}
+	inListedEpoch, err := activation.CountATXs(ctx, q, &h.peers.ListedEpoch)
+	if err != nil {
+		return err
+	}
+	h.atxs = storedATXs{all: all, inListedEpoch: inListedEpoch}
+	return nil
+}
+
+// syncStep returns how far the sync is, without its speed. It returns nil if the node is synced, or if that is unknown.
+func (h *nodeHealth) syncStep(present wire.EpochID) *pb.Sync {
+	switch {
+	case !h.gossipReplied() || h.peers.Synced:
+		return nil
+	case h.peers.Listening:
+		return &pb.Sync{Step: stepListening, Progress: &pb.Progress{}}
+	case h.peers.ATXSynced:
+		done := min(h.layers.Processed, h.layers.Current)
+		return &pb.Sync{Step: stepLayers, Progress: &pb.Progress{Done: uint64(done), Total: uint64(h.layers.Current)}}
+	default:
+		progress := &pb.Progress{Done: uint64(h.atxs.all), Total: h.estimateATXs(present)}
+		return &pb.Sync{Step: stepATXs, Progress: progress}
+	}
+}
+
+// estimateATXs returns how many ATXs all past epochs have; 0 is unknown. Peers list the ATXs of one epoch at a time, so
+// we assume that each later epoch is as large as the listed epoch.
+func (h *nodeHealth) estimateATXs(present wire.EpochID) uint64 {
+	perEpoch := int64(h.peers.ListedATXs)
+	if perEpoch == 0 {
+		return 0
+	}
+	missingInListedEpoch := max(perEpoch-h.atxs.inListedEpoch, 0)
+	laterEpochs := max(int64(present)-int64(h.peers.ListedEpoch)-1, 0)
+	return uint64(h.atxs.all + missingInListedEpoch + perEpoch*laterEpochs)
+}
+
+// speedWindow is the least time over which the speed of a sync is averaged, once it has run for that long. At mainnet's
+// size, the layers that are processed together take minutes.
+const speedWindow = 15 * time.Minute
+
+// syncSpeed is a moving average of the speed of the present step of a sync.
+type syncSpeed struct {
 	step string
-	// The speed is measured since older, which newer replaces after paceWindow.
+	// The speed is measured since older, which newer replaces after speedWindow.
 	older, newer sample
 }
 
@@ -37,67 +86,38 @@ type sample struct {
 	done uint64
 }
 
-// storedATXs has the number of all ATXs, and of those of the epoch that is being fetched.
-type storedATXs struct{ all, listed int64 }
+// estimate records the progress of a step, and returns the step with its speed and its ETA. The step may be nil.
+func (s *syncSpeed) estimate(step *pb.Sync, now time.Time, layerDuration time.Duration) *pb.Sync {
+	perSecond := s.record(step.GetStep(), sample{at: now, done: step.GetProgress().GetDone()})
+	if perSecond == 0 {
+		return step
+	}
+	progress := step.Progress
+	progress.PerSecond = perSecond
 
-// readATXs counts the ATXs while they are fetched.
-func (v *vitals) readATXs(ctx context.Context, n *node.Node) error {
-	if v.peers.ATXSynced || v.peers.Synced {
-		return nil
+	catchUpSpeed := perSecond
+	if step.Step == stepLayers { // the network adds layers meanwhile
+		catchUpSpeed -= 1 / layerDuration.Seconds()
 	}
-	ctx, cancel := context.WithTimeout(ctx, vitalsTimeout)
-	defer cancel()
-	all, e1 := activation.CountATXs(ctx, n.DB, nil)
-	listed, e2 := activation.CountATXs(ctx, n.DB, &v.peers.ListedEpoch)
-	if err := cmp.Or(e1, e2); err != nil {
-		return err
+	if catchUpSpeed > 0 && progress.Total > 0 {
+		progress.Eta = timestamppb.New(outlook.End(now, float64(progress.Total-progress.Done), catchUpSpeed))
 	}
-	v.atxs = storedATXs{all, listed}
-	return nil
+	return step
 }
 
-// syncStep returns the step of a node in an epoch, without the speed; nil if it is synced, or if that is unknown.
-func (v *vitals) syncStep(epoch wire.EpochID) *pb.Sync {
-	switch g := &v.peers; {
-	case v.bus != nil || v.gossip != nil || g.Synced:
-		return nil
-	case g.Listening:
-		return &pb.Sync{Step: stepListening, Progress: &pb.Progress{}}
-	case g.ATXSynced:
-		done := uint64(v.layers.Processed)
-		total := uint64(v.layers.Current)
-		return &pb.Sync{Step: stepLayers, Progress: &pb.Progress{Done: min(done, total), Total: total}}
-	case g.ListedATXs == 0:
-		return &pb.Sync{Step: stepATXs, Progress: &pb.Progress{Done: uint64(v.atxs.all)}}
-	default:
-		size := int64(g.ListedATXs)
-		later := max(int64(epoch)-int64(g.ListedEpoch)-1, 0)
-		total := v.atxs.all + max(size-v.atxs.listed, 0) + size*later
-		return &pb.Sync{Step: stepATXs, Progress: &pb.Progress{Done: uint64(v.atxs.all), Total: uint64(total)}}
+// record adds a sample, and returns the average progress in a second; 0 is unknown.
+func (s *syncSpeed) record(step string, latest sample) float64 {
+	restarted := step != s.step || latest.done < s.newer.done
+	if restarted {
+		*s = syncSpeed{step: step, older: latest, newer: latest}
 	}
-}
-
-// estimate sets the speed and the ETA of a step, which may be nil. The network adds a layer in each layerTime.
-func (p *pace) estimate(s *pb.Sync, now time.Time, layerTime time.Duration) *pb.Sync {
-	last := sample{now, s.GetProgress().GetDone()}
-	if s.GetStep() != p.step || last.done < p.newer.done {
-		*p = pace{step: s.GetStep(), older: last, newer: last}
+	if latest.at.Sub(s.newer.at) >= speedWindow {
+		s.older = s.newer
+		s.newer = latest
 	}
-	if now.Sub(p.newer.at) >= paceWindow {
-		p.older = p.newer
-		p.newer = last
+	elapsed := latest.at.Sub(s.older.at)
+	if elapsed <= 0 {
+		return 0
 	}
-	if last.done == p.older.done || !now.After(p.older.at) {
-		return s
-	}
-	progress := s.Progress
-	progress.PerSecond = float64(last.done-p.older.done) / now.Sub(p.older.at).Seconds()
-	gain := progress.PerSecond
-	if s.Step == stepLayers {
-		gain -= 1 / layerTime.Seconds()
-	}
-	if gain > 0 && progress.Total > 0 {
-		progress.Eta = timestamppb.New(outlook.End(now, float64(progress.Total-progress.Done), gain))
-	}
-	return s
+	return float64(latest.done-s.older.done) / elapsed.Seconds()
 }

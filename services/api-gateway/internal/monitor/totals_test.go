@@ -12,17 +12,17 @@ import (
 
 func TestTotals_SummarizeSteps(t *testing.T) {
 	now := time.Unix(1000, 0)
-	v := &Inventory{facts: &facts{now: now}}
+	v := &FarmView{rows: &farmRows{now: now}}
 	add := func(step activation.Step, until time.Time, i *pb.Identity) {
 		s := activation.IdentityStep{Step: step, Since: now.Add(-time.Minute), Until: until, Publish: 4}
 		i.State = stateOf(step)
-		v.facts.steps, v.identities = append(v.facts.steps, s), append(v.identities, i)
+		v.rows.steps, v.identities = append(v.rows.steps, s), append(v.identities, i)
 	}
 	add(activation.StepWaitPoet, now.Add(3*time.Minute), &pb.Identity{Data: new(pb.Progress)})
 	add(activation.StepWaitPoet, now.Add(-time.Second), &pb.Identity{Data: new(pb.Progress), Note: "late"})
 	add(activation.StepWaitPoet, time.Time{}, &pb.Identity{Data: new(pb.Progress), LastReward: &pb.Reward{Layer: 7}})
 	add(activation.StepInit, time.Time{}, &pb.Identity{Data: &pb.Progress{Done: 1, Total: 8}})
-	v.sum()
+	v.addTotals()
 
 	require.EqualValues(t, 7, v.totals.LastRewardLayer)
 	require.Len(t, v.totals.States, 2)

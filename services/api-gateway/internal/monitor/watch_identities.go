@@ -1,41 +1,60 @@
 package monitor
 
 import (
+	"context"
 	"slices"
 	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-// WatchIdentities implements NodeService. There is no queue: when a client has read one update, the next is the
-// difference to the newest inventory. So a slow client skips states, and costs one pointer for each identity.
+// WatchIdentities implements NodeService. There is no queue: when a client has read one update, the next update is the
+// difference to the newest snapshot. So a slow client skips states, and costs one pointer for each identity.
 func (s Server) WatchIdentities(
 	_ *pb.WatchIdentitiesRequest, stream grpc.ServerStreamingServer[pb.IdentityChanges],
 ) error {
 	ctx := stream.Context()
-	now, err := complete(s.Monitor.Fresh(ctx))
+	snapshot, err := s.Monitor.Complete(ctx)
 	if err != nil {
 		return err
 	}
 	sent := make(sentIdentities)
-	for first := true; ; first = false {
-		if changed, removed := sent.update(now.Inventory); first || len(changed)+len(removed) > 0 {
-			if err := sendChanges(stream.Send, changed, removed); err != nil {
-				return err
-			}
+	all, _ := sent.update(snapshot.FarmView)
+	if err := sendChanges(stream.Send, all, nil); err != nil { // the first update is sent even if it is empty
+		return err
+	}
+	for {
+		snapshot, err = s.Monitor.nextFarm(ctx, snapshot)
+		if err != nil {
+			return err
 		}
-		for last := now.Inventory; now.Inventory == last; now = s.Monitor.Next(ctx, now) {
-			if err := ctx.Err(); err != nil {
-				return err
-			}
+		changed, removed := sent.update(snapshot.FarmView)
+		if len(changed) == 0 && len(removed) == 0 {
+			continue
+		}
+		if err := sendChanges(stream.Send, changed, removed); err != nil {
+			return err
 		}
 	}
 }
 
-// sendChanges sends one update, in messages of a bounded size.
+// nextFarm waits for a snapshot for which the farm was read again.
+func (m *Monitor) nextFarm(ctx context.Context, last *Snapshot) (*Snapshot, error) {
+	next := last
+	for next.FarmView == last.FarmView {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		next = m.Next(ctx, next)
+	}
+	return next, nil
+}
+
+// sendChanges sends one update, in messages of a bounded size. An empty update is one empty message.
 func sendChanges(send func(*pb.IdentityChanges) error, changed []*pb.Identity, removed []string) error {
 	total := max(len(changed), len(removed))
 	for offset := 0; offset == 0 || offset < total; offset += maxIdentities {
@@ -54,12 +73,12 @@ func sendChanges(send func(*pb.IdentityChanges) error, changed []*pb.Identity, r
 // sentIdentities is what a client knows, by id.
 type sentIdentities map[string]*pb.Identity
 
-// update returns how an inventory differs, and records that as sent.
-func (sent sentIdentities) update(v *Inventory) (changed []*pb.Identity, removed []string) {
+// update returns how a view differs from what the client knows, and records that as sent.
+func (sent sentIdentities) update(v *FarmView) (changed []*pb.Identity, removed []string) {
 	present := make(map[string]bool, len(v.identities))
 	for _, i := range v.identities {
 		present[i.Id] = true
-		if differs(sent[i.Id], i, v.facts.now) {
+		if differs(sent[i.Id], i, v.rows.now) {
 			sent[i.Id] = i
 			changed = append(changed, i)
 		}
@@ -74,28 +93,37 @@ func (sent sentIdentities) update(v *Inventory) (changed []*pb.Identity, removed
 	return changed, removed
 }
 
-// differs ignores an ETA that has moved by less than a tenth of the remaining time. That of each queued identity
-// moves with each measurement of a speed, so thousands would be sent every time. So does the income of all
-// identities with each ATX of the network.
+// differs reports whether an identity has changed enough to be sent again. old may be nil. Small changes of the ETA and
+// of the income do not count: each measured speed and each ATX of the network moves them for thousands of identities.
 func differs(old, next *pb.Identity, now time.Time) bool {
+	if old == nil {
+		return true
+	}
 	if proto.Equal(old, next) {
 		return false
 	}
-	if slices.EqualFunc(old.GetIncome(), next.Income, similar) {
-		next = proto.CloneOf(next)
-		next.Income = old.GetIncome()
+	withoutNoise := proto.CloneOf(next)
+	if slices.EqualFunc(old.Income, next.Income, isSimilarIncome) {
+		withoutNoise.Income = old.Income
 	}
-	if was, is := old.GetData().GetEta(), next.GetData().GetEta(); was != nil && is != nil {
-		if is.AsTime().Sub(was.AsTime()).Abs() < is.AsTime().Sub(now)/10 {
-			next = proto.CloneOf(next)
-			next.Data.Eta = was
-		}
+	if isSimilarETA(old.Data.GetEta(), next.Data.GetEta(), now) {
+		withoutNoise.Data.Eta = old.Data.Eta
 	}
-	return !proto.Equal(old, next)
+	return !proto.Equal(old, withoutNoise)
 }
 
-// similar reports whether the amounts differ by at most a hundredth.
-func similar(a, b *pb.Income) bool {
+// isSimilarETA reports whether an ETA has moved by less than a tenth of the remaining time.
+func isSimilarETA(old, next *timestamppb.Timestamp, now time.Time) bool {
+	if old == nil || next == nil {
+		return false
+	}
+	moved := next.AsTime().Sub(old.AsTime()).Abs()
+	remaining := next.AsTime().Sub(now)
+	return moved < remaining/10
+}
+
+// isSimilarIncome reports whether the amounts differ by at most a hundredth.
+func isSimilarIncome(a, b *pb.Income) bool {
 	near := func(x, y uint64) bool { return max(x, y)-min(x, y) <= x/100 }
 	return a.Epoch == b.Epoch && near(a.Paid, b.Paid) && near(a.Expected, b.Expected) && near(a.Lost, b.Lost)
 }

@@ -20,9 +20,9 @@ import (
 )
 
 // initializing returns identities of mainnet that are queued behind the initialization of the first.
-func initializing(count int) *facts {
+func initializing(count int) *farmRows {
 	n := network.Mainnet()
-	f := &facts{network: &n, schedules: schedule.Only(&n), earnings: new(earnings)}
+	f := &farmRows{network: &n, schedules: schedule.Only(&n), earnings: new(earnings)}
 	f.now = atx.CalendarOf(f.network).EpochStart(9)
 	for i := range count {
 		var id wire.NodeID
@@ -44,7 +44,7 @@ func initializing(count int) *facts {
 func TestWatchIdentities_SendsOnlyChanges(t *testing.T) {
 	f, sent := initializing(10_000), make(sentIdentities)
 	update := func() (messages []*pb.IdentityChanges) {
-		changed, removed := sent.update(newInventory(f))
+		changed, removed := sent.update(newFarmView(f))
 		require.NoError(t, sendChanges(func(m *pb.IdentityChanges) error {
 			messages = append(messages, m)
 			return nil
@@ -72,8 +72,8 @@ func TestWatchIdentities_SendsOnlyChanges(t *testing.T) {
 
 func BenchmarkWatchIdentities_Update(b *testing.B) {
 	f, sent := initializing(10_000), make(sentIdentities)
-	sent.update(newInventory(f))
-	v := newInventory(f)
+	sent.update(newFarmView(f))
+	v := newFarmView(f)
 	for b.Loop() {
 		sent.update(v)
 	}
@@ -83,7 +83,7 @@ func TestDetails_HaveTheSigningState(t *testing.T) {
 	for _, reason := range signing.Reasons() {
 		f := initializing(1)
 		f.details[0].Signing = reason
-		s := newInventory(f).identities[0].Signing
+		s := newFarmView(f).identities[0].Signing
 		require.Contains(t, []string{"active", fmt.Sprintf("%s (%s)", reason.State(), reason)}, s.Text())
 		require.Equal(t, reason.Message(), s.Message)
 	}

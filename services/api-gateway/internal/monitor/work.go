@@ -14,159 +14,172 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// States of tasks.
+// The states of open tasks in the API.
 const (
 	waiting = "waiting"
 	running = "running"
 )
 
-// Work returns the node's work with a page of its queue, and of its copies.
-func (v *Inventory) Work(offset uint32) *pb.Work {
-	w := v.work
+// Work returns the node's work with a page of its queue, and a page of its copies.
+func (v *FarmView) Work(offset uint32) *pb.Work {
 	return &pb.Work{
-		Queue: Window(v.queue, offset, PageSize), Running: w.Running, Waiting: w.Waiting, Late: w.Late,
-		Ended: w.Ended, Workers: w.Workers, Disks: w.Disks,
-		LabelsToInitialize: w.LabelsToInitialize, K2Pow: w.K2Pow,
-		Copies: Window(v.copies, offset, PageSize), TotalCopies: uint32(len(v.copies)),
+		Queue:              Window(v.queue, offset, PageSize),
+		Running:            v.work.Running,
+		Waiting:            v.work.Waiting,
+		Late:               v.work.Late,
+		Ended:              v.work.Ended,
+		Workers:            v.work.Workers,
+		Disks:              v.work.Disks,
+		LabelsToInitialize: v.work.LabelsToInitialize,
+		K2Pow:              v.work.K2Pow,
+		Copies:             Window(v.copies, offset, PageSize),
+		TotalCopies:        uint32(len(v.copies)),
 	}
 }
 
-// planWork describes tasks, workers and disks.
-func (v *Inventory) planWork() {
-	f := v.facts
-	all := store.Column(f.tasks, v.task)
-	v.forecastTasks(all)
-	late := make(map[string]uint32)
-	for i, t := range all {
-		if t.Ended != nil {
-			v.work.Ended = append(v.work.Ended, t)
+// addWork describes the tasks with their forecasts, and the workers. The queue begins with the tasks that risk rewards,
+// followed by the running tasks.
+func (v *FarmView) addWork() {
+	rows := v.rows
+	tasks := store.Column(rows.tasks, v.describeTask)
+	v.forecastTasks(tasks)
+	lateProofsByDisk := make(map[string]uint32)
+	for i, task := range tasks {
+		row := &rows.tasks[i]
+		if task.Ended != nil {
+			v.work.Ended = append(v.work.Ended, task)
 			continue
 		}
-		v.queue = append(v.queue, t)
-		if t.State == running {
-			v.work.Running++
+		v.addToQueue(task)
+		if row.Kind == contract.PostProve && task.Late {
+			lateProofsByDisk[row.Disk]++
 		}
-		if t.Late {
-			v.work.Late++
-			if f.tasks[i].Kind == contract.PostProve {
-				late[f.tasks[i].Disk]++
-			}
-		}
-		if identity := v.Identity(f.tasks[i].Node); identity != nil && f.tasks[i].Kind == contract.PostInit {
-			if !identity.GetStorage().GetComplete() {
-				identity.Units = f.tasks[i].Units
-				identity.Data = t.Progress
-			} else if t.State == running {
-				identity.Data = t.Progress
-			}
+		if row.Kind == contract.PostInit {
+			v.showProgressOnIdentity(row, task)
 		}
 	}
-	for i, d := range f.disks {
-		v.work.Disks[i].Late = late[d.Name]
+	for i := range rows.disks {
+		v.work.Disks[i].Late = lateProofsByDisk[rows.disks[i].Name]
 	}
-	v.placeData()
-	v.work.Waiting = uint32(len(v.queue)) - v.work.Running
 	slices.SortStableFunc(v.queue, func(a, b *pb.Task) int {
-		return cmp.Or(trueFirst(atRisk(a), atRisk(b)), trueFirst(a.State == running, b.State == running))
+		return cmp.Or(trueFirst(risksRewards(a), risksRewards(b)), trueFirst(a.State == running, b.State == running))
 	})
-	v.work.Workers = store.Column(f.workers, v.worker)
-	v.work.K2Pow = f.k2powWork()
+	v.work.Workers = store.Column(rows.workers, v.describeWorker)
+	v.work.K2Pow = rows.k2powWork()
 }
 
-// k2powWork returns nil if k2pow workers would get no task.
-func (f *facts) k2powWork() *pb.K2PowWork {
-	if !slices.ContainsFunc(f.workers, func(w activation.Worker) bool {
-		return w.Delegates && f.now.Sub(w.Seen) <= contract.WorkerTimeout
-	}) {
-		return nil
+func (v *FarmView) addToQueue(task *pb.Task) {
+	v.queue = append(v.queue, task)
+	if task.State == running {
+		v.work.Running++
+	} else {
+		v.work.Waiting++
 	}
-	out := new(pb.K2PowWork)
-	for i := range f.tasks {
-		if t := &f.tasks[i]; t.Kind == contract.K2Pow && t.Ended == nil {
-			out.Open++
-		}
+	if task.Late {
+		v.work.Late++
 	}
-	for i := range f.steps {
-		s := &f.steps[i]
-		if s.Step == activation.StepWaitPoet && s.Units > 0 && !s.Connected && !s.Until.IsZero() &&
-			(out.Expected == nil || s.Until.Before(out.Expected.AsTime())) {
-			out.Expected = timestamppb.New(s.Until)
-		}
-	}
-	return out
 }
 
-// atRisk reports whether a late task costs rewards. New data that is late only joins a later round.
-func atRisk(t *pb.Task) bool { return t.Late && t.Kind != contract.PostInit.String() }
+// showProgressOnIdentity shows the progress of an open PostInit as the progress of its identity's data.
+func (v *FarmView) showProgressOnIdentity(row *activation.Task, task *pb.Task) {
+	identity := v.Identity(row.Node)
+	if identity == nil {
+		return
+	}
+	if !identity.GetStorage().GetComplete() {
+		identity.Units = row.Units
+		identity.Data = task.Progress
+	} else if task.State == running { // complete data grows or moves, and keeps its size until that ends
+		identity.Data = task.Progress
+	}
+}
 
-func (v *Inventory) task(t *activation.Task) *pb.Task {
-	f := v.facts
-	out := &pb.Task{
-		Id: t.ID, Kind: t.Kind.String(), State: f.stateOf(t),
-		Identity: hex.EncodeToString(t.Node[:]), IdentityName: v.Identity(t.Node).GetName(),
-		Progress: &pb.Progress{Done: t.Done, Total: t.Total}, Deadline: stamp(t.Deadline), Ended: stamp(t.Ended),
+// risksRewards reports whether a task is late, and that costs rewards. New data that is late only joins a later round.
+func risksRewards(task *pb.Task) bool { return task.Late && task.Kind != contract.PostInit.String() }
+
+// describeTask converts the row of a task. forecastTasks adds the ETA.
+func (v *FarmView) describeTask(row *activation.Task) *pb.Task {
+	task := &pb.Task{
+		Id:           row.ID,
+		Kind:         row.Kind.String(),
+		State:        v.rows.taskState(row),
+		Identity:     hex.EncodeToString(row.Node[:]),
+		IdentityName: v.Identity(row.Node).GetName(),
+		Progress:     &pb.Progress{Done: row.Done, Total: cmp.Or(row.Total, v.rows.estimateTotal(row))},
+		Deadline:     v.taskDeadline(row),
+		Ended:        optionalTimestamp(row.Ended),
 	}
-	if !t.Cancelled() {
-		out.Error = t.Error
+	if !row.Cancelled() {
+		task.Error = row.Error
 	}
-	if out.State == running {
-		out.Worker = t.Worker
-		out.Progress.PerSecond = t.PerSecond
-	} else if out.State == waiting {
-		out.WaitsFor = v.activity.waitsFor(t)
+	if row.State == contract.TaskStateCompleted { // it may have ended before its first heartbeat
+		task.Progress.Done = task.Progress.Total
 	}
-	switch labels := f.labels(uint64(t.Units)); t.Kind {
-	case contract.PostInit:
-		out.Progress.Total = cmp.Or(t.Total, labels)
-		if t.Ended == nil && !v.Identity(t.Node).GetStorage().GetComplete() {
-			out.Deadline = nextRegistration(f.calendarOf(t.Node), f.now).Time
-		}
-	case contract.PostCheck:
-		out.Progress.Total = cmp.Or(t.Total, labels)
+	switch task.State {
+	case running:
+		task.Worker = row.Worker
+		task.Progress.PerSecond = row.PerSecond
+	case waiting:
+		task.WaitsFor = v.waitsFor(row)
+	}
+	return task
+}
+
+// estimateTotal returns the size of a task whose worker has not reported a size yet; 0 is unknown.
+func (r *farmRows) estimateTotal(task *activation.Task) uint64 {
+	switch task.Kind {
+	case contract.PostInit, contract.PostCheck:
+		return r.labels(task.Units)
 	case contract.PostProve:
-		out.Progress.Total = cmp.Or(t.Total, labels*post.LabelSize)
-		if i, ok := v.index[t.Node]; ok && t.Deadline != nil && t.Ended == nil && f.steps[i].Publish > 0 {
-			out.Deadline = timestamppb.New(atxDue(f.calendarOf(t.Node), f.steps[i].Publish, f.now))
-		}
+		return r.labels(task.Units) * post.LabelSize
+	default:
+		return 0
 	}
-	if t.State == contract.TaskStateCompleted { // it may have ended before its first heartbeat
-		out.Progress.Done = out.Progress.Total
-	}
-	return out
 }
 
-// stateOf returns the state of a task. That of a lost worker stays assigned, but waits.
-func (f *facts) stateOf(t *activation.Task) string {
+// taskDeadline returns the deadline that matters to an operator. New data should be ready for the next PoET round, and
+// a proof when its ATX is due. All other tasks show their deadline in the queue, which may be nil.
+func (v *FarmView) taskDeadline(task *activation.Task) *timestamppb.Timestamp {
+	rows := v.rows
+	if isOpen(task, contract.PostInit) && !v.Identity(task.Node).GetStorage().GetComplete() {
+		return timestamppb.New(nextRoundStart(rows.calendarOf(task.Node), rows.now))
+	}
+	step := v.stepOf(task.Node)
+	isForATX := task.Deadline != nil && step != nil && step.Publish > 0
+	if isOpen(task, contract.PostProve) && isForATX {
+		return timestamppb.New(atxDue(rows.calendarOf(task.Node), step.Publish, rows.now))
+	}
+	return optionalTimestamp(task.Deadline)
+}
+
+// taskState returns the state of a task for the API. The task of a lost worker stays assigned, but is shown as waiting.
+func (r *farmRows) taskState(task *activation.Task) string {
 	switch {
-	case t.State == contract.TaskStateCompleted:
+	case task.State == contract.TaskStateCompleted:
 		return "done"
-	case t.Cancelled():
+	case task.Cancelled():
 		return "cancelled"
-	case t.State == contract.TaskStateFailed:
+	case task.State == contract.TaskStateFailed:
 		return "failed"
-	case t.Heartbeat != nil && f.now.Sub(*t.Heartbeat) < contract.WorkerTimeout:
+	case r.justHappened(task.Heartbeat):
 		return running
 	}
 	return waiting
 }
 
-func (v *Inventory) worker(w *activation.Worker) *pb.Worker {
-	out := &pb.Worker{Name: w.Name, Place: workerName(w.Place), Devices: w.Devices, Temperatures: w.Temperatures}
-	if v.facts.now.Sub(w.Seen) > contract.WorkerTimeout {
-		out.UnavailableSince = timestamppb.New(w.Seen)
-		out.Temperatures = nil
-	}
-	for _, t := range v.queue {
-		if t.Worker != w.Name {
-			continue
-		}
-		out.Running++
-		switch t.Kind {
-		case contract.PostInit.String():
-			out.LabelsPerSecond += t.Progress.PerSecond
-		case contract.PostProve.String():
-			out.BytesPerSecond += t.Progress.PerSecond
+func (r *farmRows) isRunning(task *activation.Task) bool { return r.taskState(task) == running }
+
+// isOpen reports whether a task has a kind, and has not ended.
+func isOpen(task *activation.Task, kind contract.TaskKind) bool {
+	return task.Kind == kind && task.Ended == nil
+}
+
+// openTasks returns the open tasks of a kind, in the order of the queue.
+func (r *farmRows) openTasks(kind contract.TaskKind) (open []*activation.Task) {
+	for i := range r.tasks {
+		if isOpen(&r.tasks[i], kind) {
+			open = append(open, &r.tasks[i])
 		}
 	}
-	return out
+	return open
 }

@@ -1,0 +1,97 @@
+package monitor
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+)
+
+// causesWorstFirst are the problems that an identity can have.
+var causesWorstFirst = []*problems.Problem{
+	problems.GuardRefusal,
+	problems.IdentityMalicious,
+	problems.SigningHalted,
+	problems.ChainBroken,
+	problems.KeyMissing,
+	problems.IdentityWithoutLease,
+	problems.WrongCommitment,
+	problems.PostDataUnavailable,
+	problems.RegistrationMissing,
+	problems.ATXNotPublished,
+	problems.TaskWithoutWorker,
+	problems.NoRoomForData,
+	problems.ProofsLate,
+	problems.ATXMissed,
+	problems.IdleKeyMissing,
+	problems.TaskFailed,
+	problems.TaskStalled,
+	problems.StepFailing,
+	problems.ScheduleUnknown,
+	problems.ATXMissedEarlier,
+	problems.EligibilitiesLost,
+	problems.KeyNotCopied,
+}
+
+// finding is the problem of one identity.
+type finding struct {
+	identity *pb.Identity
+	note     string
+	// The summary of the problem shows subject and duration. Without a duration, it shows the number of findings.
+	subject  string
+	duration *time.Duration
+}
+
+// findings has the findings of all identities, by cause.
+type findings map[*problems.Problem][]finding
+
+// add ignores a finding without an identity: tasks and incidents outlast identities that were removed.
+func (all findings) add(cause *problems.Problem, found finding) {
+	if found.identity != nil {
+		all[cause] = append(all[cause], found)
+	}
+}
+
+// runHealthChecks finds all problems of the farm. Each identity gets the note of its worst finding.
+func (v *FarmView) runHealthChecks() {
+	all := make(findings)
+	v.checkIdentities(all)
+	v.checkIncidents(all)
+	v.checkTasks(all)
+	for _, cause := range causesWorstFirst {
+		if len(all[cause]) > 0 {
+			v.problems = append(v.problems, mergeFindings(cause, all[cause]))
+		}
+		for _, found := range all[cause] {
+			found.identity.Note = cmp.Or(found.identity.Note, found.note)
+		}
+	}
+	v.adviseOnLateProofs()
+
+	v.raiseForPlaces(problems.DiskUnavailable, v.unavailableDisks())
+	v.raiseForPlaces(problems.WorkerLost, v.lostWorkers())
+	v.raiseForPlaces(problems.PostDataWithoutKey, v.keylessDirectories())
+	v.checkDiskSpeeds()
+}
+
+// mergeFindings makes one problem of all findings with a cause. The first finding is its example.
+func mergeFindings(cause *problems.Problem, found []finding) problem {
+	example := found[0]
+	merged := newProblem(cause, "", example.identity.Name+": "+example.note)
+	merged.affected = len(found)
+	merged.Subject = example.subject
+	if example.duration != nil {
+		merged.Value = max(0, example.duration.Seconds())
+	} else {
+		merged.Value = float64(len(found))
+	}
+	if len(found) == 1 {
+		merged.page = "/identities/" + example.identity.Id
+	} else {
+		merged.page = "/identities?state=" + Attention
+		merged.detail += fmt.Sprintf(" (and %d more)", len(found)-1)
+	}
+	return merged
+}

@@ -1,0 +1,212 @@
+package monitor
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// identityCheck runs the health checks of one identity.
+type identityCheck struct {
+	rows     *farmRows
+	step     *activation.IdentityStep
+	identity *pb.Identity
+	// signsFrom is the earliest time at which the identity can be expected to sign.
+	signsFrom time.Time
+	findings  findings
+}
+
+// checkIdentities adds the findings of each identity. If an identity cannot work on this node, only the reason counts.
+func (v *FarmView) checkIdentities(all findings) {
+	signsFrom := v.rows.signsFrom()
+	for i, identity := range v.identities {
+		step := &v.rows.steps[i]
+		c := identityCheck{rows: v.rows, step: step, identity: identity, signsFrom: signsFrom[step.Node], findings: all}
+		if !worksHere(step.Step) {
+			c.checkWhyItCannotWork()
+			continue
+		}
+		c.checkStep()
+		if hasPendingATX(step) {
+			c.checkRegistration()
+			c.checkPublication()
+		}
+		c.checkSchedule()
+		c.checkKeyCopies()
+		c.checkRewards()
+	}
+}
+
+// signsFrom returns when each identity can be expected to sign. An identity first listens for another node with its
+// key, and tries to sign only once in a layer. So that time is one layer after it has stopped listening.
+func (r *farmRows) signsFrom() map[wire.NodeID]time.Time {
+	from := make(map[wire.NodeID]time.Time, len(r.details))
+	for i := range r.details {
+		details := &r.details[i]
+		listenedUntil := details.SigningSince
+		if details.Signing.State() == signing.Listening {
+			listenedUntil = r.now
+		}
+		from[details.Node] = listenedUntil.Add(r.network.LayerDuration)
+	}
+	return from
+}
+
+func (c *identityCheck) raise(cause *problems.Problem, note string) {
+	c.findings.add(cause, finding{identity: c.identity, note: note})
+}
+
+// waitsToSign reports whether the identity holds back its ATX on purpose, because it listens for another node.
+func (c *identityCheck) waitsToSign() bool {
+	return c.step.Step == activation.StepPublish && c.rows.now.Before(c.signsFrom)
+}
+
+// checkWhyItCannotWork raises the problem of an identity that has no key, is halted or is retired. A retirement is a
+// problem only if the identity is malicious.
+func (c *identityCheck) checkWhyItCannotWork() {
+	const noKey = "no running activation has its key"
+	step := c.step.Step
+	reason := c.identity.Signing.GetReason()
+	switch {
+	case step == activation.StepNoKey && c.identity.Weight == 0:
+		c.raise(problems.IdleKeyMissing, noKey)
+	case step == activation.StepNoKey:
+		c.raise(problems.KeyMissing, noKey)
+	case step == activation.StepHalted && c.identity.Failure != "": // see failureOf
+		c.raise(problems.ChainBroken, c.step.Message)
+	case step == activation.StepHalted:
+		c.findings.add(problems.SigningHalted, finding{identity: c.identity, note: c.step.Message, subject: reason})
+	case reason == signing.Malicious.String():
+		c.raise(problems.IdentityMalicious, c.step.Message)
+	}
+}
+
+// checkStep raises the reason why the identity does not advance.
+func (c *identityCheck) checkStep() {
+	switch step := c.step; {
+	case step.WrongCommitment:
+		c.raise(problems.WrongCommitment, step.Message)
+	case isDataUnavailable(step):
+		c.raise(problems.PostDataUnavailable, step.Message)
+	case step.Message != "" && !c.waitsToSign():
+		c.raise(problems.StepFailing, step.Message)
+	}
+}
+
+// isDataUnavailable reports whether an identity's data on a disk is missing or damaged, and no post-service replaces
+// it.
+func isDataUnavailable(step *activation.IdentityStep) bool {
+	return step.Unavailable && !step.Connected
+}
+
+// checkRegistration raises a problem if the PoET round begins soon, and the registration fails or is almost out of
+// time.
+func (c *identityCheck) checkRegistration() {
+	if c.step.Step != activation.StepRegister {
+		return
+	}
+	calendar := c.rows.calendarOf(c.step.Node)
+	left := calendar.RoundStart(c.step.Publish).Sub(c.rows.now)
+	roundIsNear := left.Seconds() < epochDuration(c.rows.network).Seconds()*problems.RegistrationShare
+	overdue := c.step.Message != "" || left < calendar.Poet.GracePeriod/4
+	if roundIsNear && overdue {
+		note := cmp.Or(c.step.Message, "not registered yet")
+		c.findings.add(problems.RegistrationMissing, finding{identity: c.identity, note: note, duration: &left})
+	}
+}
+
+// checkPublication raises a problem if the identity's pending ATX is late.
+func (c *identityCheck) checkPublication() {
+	now := c.rows.now
+	calendar := c.rows.calendarOf(c.step.Node)
+	if !isATXLate(calendar, c.step, now) {
+		return
+	}
+	// An identity that waits to sign still registers for the next round, so only the end of the epoch matters for it.
+	epochEndsSoon := calendar.PublishEnds(c.step.Publish).Sub(now) < calendar.Poet.CycleGap
+	if c.waitsToSign() && !epochEndsSoon {
+		return
+	}
+	left := atxDue(calendar, c.step.Publish, now).Sub(now)
+	note := cmp.Or(c.step.Message, "its ATX is not published yet")
+	c.findings.add(problems.ATXNotPublished, finding{identity: c.identity, note: note, duration: &left})
+}
+
+// isATXLate reports whether an identity has missed its cycle gap, or is stuck in it. Proving may take all of the gap.
+func isATXLate(calendar atx.Calendar, step *activation.IdentityStep, now time.Time) bool {
+	gapHasClosed := !now.Before(calendar.RoundStart(step.Publish + 1))
+	if gapHasClosed {
+		return true
+	}
+	stuck := step.Message != "" || step.Step == activation.StepWaitPoet
+	sinceGapOpened := now.Sub(calendar.RoundEnds(step.Publish))
+	tolerance := max(time.Duration(problems.StuckShare*float64(calendar.Poet.CycleGap)), time.Minute)
+	return stuck && sinceGapOpened > tolerance
+}
+
+// checkSchedule raises a problem if the identity's option names a schedule that is not configured.
+func (c *identityCheck) checkSchedule() {
+	option := c.rows.scheduled[c.step.Node].Option
+	if option == "" || option == schedule.Auto {
+		return
+	}
+	if _, configured := c.rows.schedules.Named(option); !configured {
+		used := cmp.Or(c.identity.NextSchedule, c.identity.Schedule)
+		c.raise(problems.ScheduleUnknown, fmt.Sprintf("its schedule %s is not configured, so it uses %s", option, used))
+	}
+}
+
+func (c *identityCheck) checkKeyCopies() {
+	if c.rows.keyCopies.Loaded[c.step.Node] < c.rows.keyCopies.Replicas {
+		c.raise(problems.KeyNotCopied, "a replica of activation lacks its key")
+	}
+}
+
+// checkRewards raises a problem if the identity has recently lost an eligibility, although it was expected to sign.
+func (c *identityCheck) checkRewards() {
+	lost, found := c.rows.earnings.recentLosses[c.step.Node]
+	if found && c.rows.network.Clock().Start(lost.layer).After(c.signsFrom) {
+		reason := strings.ReplaceAll(string(lost.reason), "_", " ")
+		c.raise(problems.EligibilitiesLost, fmt.Sprintf("no reward in layer %d: %s", lost.layer, reason))
+	}
+}
+
+// checkIncidents turns the failures that activation has recently recorded into findings.
+func (v *FarmView) checkIncidents(all findings) {
+	for _, incident := range v.rows.incidents {
+		step := v.stepOf(incident.Node)
+		if step == nil { // the identity was removed
+			continue
+		}
+		found := finding{identity: v.Identity(incident.Node), note: incident.Text}
+		switch incident.Event {
+		case activation.IncidentRefused:
+			rule, _ := signing.RuleOf(signing.SlotKind(incident.Kind))
+			found.subject = rule.Name
+			all.add(problems.GuardRefusal, found)
+		case activation.IncidentExpired:
+			all.add(problems.ATXMissed, found)
+		case activation.IncidentMissed:
+			if isSmeshing(step.Step) {
+				all.add(problems.ATXMissedEarlier, found)
+			}
+		case activation.IncidentTask:
+			found.subject = incident.TaskKind.String()
+			all.add(problems.TaskFailed, found)
+		case activation.IncidentLease:
+			needsLease := v.rows.keys[incident.Node] && !step.Step.Silent()
+			if needsLease {
+				all.add(problems.IdentityWithoutLease, found)
+			}
+		}
+	}
+}

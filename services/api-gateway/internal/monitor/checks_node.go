@@ -1,0 +1,102 @@
+package monitor
+
+import (
+	"fmt"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+// checkServices returns a problem for each service that is unavailable.
+func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
+	for _, service := range services {
+		if service.UnavailableSince == nil {
+			continue
+		}
+		if h.isStarting(service.Name) {
+			found = append(found, newProblem(problems.ServiceStarting, service.Name, h.starting[service.Name]))
+			continue
+		}
+		switch service.Name {
+		case Postgres:
+			found = append(found, newProblem(problems.DatabaseDown, contract.APIService, h.databaseErr.Error()))
+		case nats:
+			found = append(found, newProblem(problems.NATSDown, contract.APIService, h.busErr.Error()))
+		case contract.GossipService:
+			found = append(found, newProblem(problems.GossipUnavailable, service.Name, h.gossipErr.Error()))
+		case contract.PostWorkerService:
+			// The problem WorkerLost names each missing worker.
+		default:
+			found = append(found, newProblem(problems.NoLeaseHeld, service.Name, ""))
+		}
+	}
+	return found
+}
+
+// checkSmeshing returns a problem if the node has PoST data, but does not smesh. A node without data may only be there
+// to serve the API.
+func (h *nodeHealth) checkSmeshing(totals *pb.Totals) []problem {
+	isStopped := h.settings != nil && !h.settings.Smeshing
+	if !isStopped || totals.Units == 0 {
+		return nil
+	}
+	found := newProblem(problems.SmeshingStopped, "", "")
+	found.page = "/actions/start"
+	return []problem{found}
+}
+
+// checkSync returns the first reason why the node does not follow the network; nil if there is none.
+func (h *nodeHealth) checkSync(params *network.Params, standalone bool) *problem {
+	processedFutureLayers := h.layers.Processed > max(h.layers.Current, params.EffectiveGenesis())
+	if processedFutureLayers && !h.peers.Synced {
+		return layerProblem(problems.ClockBehindHistory, float64(h.layers.Processed-h.layers.Current))
+	}
+	if !h.gossipReplied() {
+		return nil
+	}
+	if h.peers.Peers == 0 && !standalone {
+		found := newProblem(problems.NoPeers, "", "")
+		found.page = "/peers"
+		return &found
+	}
+	if h.peers.Synced {
+		return nil
+	}
+	found := layerProblem(problems.NotSynced, 0)
+	found.detail = fmt.Sprintf("layer %d of %d, %d peers", h.layers.Processed, h.layers.Current, h.peers.Peers)
+	if h.peers.ClockDoubted {
+		found.detail += ", which have not confirmed the clock"
+	}
+	return found
+}
+
+// checkLayers returns the first problem of the recent layers, or nil. Each problem would cause the problems after it.
+func (h *nodeHealth) checkLayers(params *network.Params) *problem {
+	current := float64(h.layers.Current)
+	processedLag := current - float64(h.layers.Processed)
+	appliedLag := current - float64(h.layers.Applied)
+	blockLag := current - float64(h.lastBlock)
+	switch {
+	case processedLag > problems.ProcessedLag:
+		return layerProblem(problems.LayerNotProcessed, processedLag)
+	case appliedLag > problems.StateLag:
+		return layerProblem(problems.StateBehind, appliedLag)
+	case !h.signs.Beacon && h.layers.Current > params.EffectiveGenesis():
+		return layerProblem(problems.BeaconMissing, 0)
+	case h.lastBlock > 0 && blockLag > problems.BlockLag:
+		return layerProblem(problems.NoBlocks, blockLag)
+	case appliedLag > problems.AppliedLag:
+		return layerProblem(problems.LayerNotApplied, appliedLag)
+	case h.tip.emptyLayers > 1:
+		return layerProblem(problems.LayersEmpty, float64(h.tip.emptyLayers))
+	default:
+		return nil
+	}
+}
+
+// layerProblem returns a problem that links to the page of the layers. Its summary may show a number of layers.
+func layerProblem(cause *problems.Problem, layers float64) *problem {
+	return &problem{Finding: problems.Finding{Problem: cause, Value: layers}, page: "/layers"}
+}

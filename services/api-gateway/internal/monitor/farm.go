@@ -1,0 +1,78 @@
+package monitor
+
+import (
+	"sync"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// FarmView has the node's identities, disks and tasks as clients see them.
+type FarmView struct {
+	rows *farmRows
+
+	// identities are in the order of rows.steps, and index has their positions.
+	identities []*pb.Identity
+	index      map[wire.NodeID]int
+	// sorted caches a []*pb.Identity for each order that a client has requested.
+	sorted sync.Map
+	totals *pb.Totals
+	// steps has the step of each identity, but only if the identities are few.
+	steps []*pb.IdentityStep
+
+	// identitiesBySchedule counts the smeshing identities by the name of their schedule.
+	identitiesBySchedule map[string]uint32
+	schedulesInUse       []schedule.Schedule
+
+	// work has neither Queue nor Copies, whose pages are cut from queue and copies. Its Disks are in the order of
+	// rows.disks.
+	work     *pb.Work
+	queue    []*pb.Task
+	copies   []*pb.Copy
+	activity activity
+	// unschedulable has the ids of the PostInit tasks for which no disk has room.
+	unschedulable map[int64]bool
+
+	// disks has the disks by the names that tasks use for them.
+	disks map[string]*diskView
+	// plannedDisks are the disks as they will be when all open PostInit tasks are done.
+	plannedDisks []activation.Disk
+	// devices have the forecasts for the proofs on the disks.
+	devices []*outlook.Device
+
+	problems []problem
+}
+
+// newFarmView computes the view in stages, each of which builds on the stages before it. It does no I/O.
+func newFarmView(rows *farmRows) *FarmView {
+	v := &FarmView{rows: rows, work: new(pb.Work)}
+	v.addDisks()
+	v.addIdentities()
+	v.addSchedules()
+	v.addActivity()
+	v.addWork()
+	v.simulatePlacement()
+	v.addPlans()
+	v.runHealthChecks()
+	v.addTotals()
+	return v
+}
+
+// Identity returns a local identity; nil for any other id.
+func (v *FarmView) Identity(id wire.NodeID) *pb.Identity {
+	if i, ok := v.index[id]; ok {
+		return v.identities[i]
+	}
+	return nil
+}
+
+// stepOf returns the step of a local identity; nil for any other id.
+func (v *FarmView) stepOf(id wire.NodeID) *activation.IdentityStep {
+	if i, ok := v.index[id]; ok {
+		return &v.rows.steps[i]
+	}
+	return nil
+}

@@ -1,0 +1,144 @@
+package monitor
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/read/health"
+	"github.com/smeshery/smeshery/internal/domain/read/state"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+// probeTimeout is how long a service may take to reply before it is unavailable.
+const probeTimeout = 3 * time.Second
+
+// nodeHealth has the last values that could be read of the node's services, and the errors of the last attempt.
+type nodeHealth struct {
+	// These are from Postgres. signs has the last heartbeat of each service, and replicas the running activations.
+	signs     health.Signs
+	replicas  []string
+	layers    node.Status
+	lastBlock wire.LayerID
+	tip       tip
+	atxs      storedATXs
+	balance   uint64
+
+	// These are the replies of gossip and of activation.
+	peers    contract.GossipReply
+	settings *contract.SmeshingReply
+
+	// starting has the services of this process that were not ready yet, with the reasons.
+	starting map[string]string
+
+	databaseErr, busErr, gossipErr error
+	// replicationErr is why not all NATS servers store messages.
+	replicationErr error
+}
+
+// read probes Postgres and NATS, and then the services behind NATS in parallel.
+func (h *nodeHealth) read(ctx context.Context, n *node.Node) {
+	h.databaseErr = h.readRows(ctx, n)
+	h.busErr = n.Bus.Ready()
+	h.replicationErr = nil
+	h.gossipErr = nil
+	if h.busErr != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	var requests actor.Group
+	defer requests.Join()
+	requests.Spawn(func() { h.requestPeers(ctx, n) })
+	requests.Spawn(func() { h.replicationErr = n.Bus.Replicated(ctx) })
+	h.requestSettings(ctx, n)
+}
+
+// isStarting reports whether a service of this process is not ready yet. Such a service gets no requests: they would
+// count as failed calls, which are a problem for minutes.
+func (h *nodeHealth) isStarting(service string) bool {
+	_, starting := h.starting[service]
+	return starting
+}
+
+// gossipReplied reports whether h.peers is up to date.
+func (h *nodeHealth) gossipReplied() bool { return h.busErr == nil && h.gossipErr == nil }
+
+func (h *nodeHealth) requestPeers(ctx context.Context, n *node.Node) {
+	if h.isStarting(contract.GossipService) {
+		h.gossipErr = errors.New(h.starting[contract.GossipService])
+		return
+	}
+	h.peers, h.gossipErr = bus.Request(ctx, n.Bus, contract.GossipStatus(), contract.None{})
+}
+
+// requestSettings asks the replicas of activation until one replies. It ignores failures, because the heartbeat in
+// Postgres decides whether activation is available.
+func (h *nodeHealth) requestSettings(ctx context.Context, n *node.Node) {
+	if h.isStarting(contract.ActivationService) {
+		return
+	}
+	for _, replica := range h.replicas {
+		reply, err := bus.Request(ctx, n.Bus, contract.Smeshing(replica), contract.SmeshingRequest{})
+		if err == nil {
+			h.settings = &reply
+			return
+		}
+	}
+}
+
+// readRows reads the heartbeats and the progress of the services. If a query fails, all last values are kept.
+func (h *nodeHealth) readRows(ctx context.Context, n *node.Node) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	signs, err := health.Read(ctx, n.DB, n.Network.Epoch(n.CurrentLayer()))
+	if err != nil {
+		return err
+	}
+	layers, err := n.Progress(ctx)
+	if err != nil {
+		return err
+	}
+	lastBlock, err := state.LastAppliedBlock(ctx, n.DB)
+	if err != nil {
+		return err
+	}
+	replicas, err := activation.Replicas(ctx, n.DB)
+	if err != nil {
+		return err
+	}
+	tip, err := readTip(ctx, n.DB, layers)
+	if err != nil {
+		return err
+	}
+	h.signs = signs
+	h.layers = layers
+	h.lastBlock = lastBlock
+	h.replicas = replicas
+	h.tip = tip
+	return nil
+}
+
+// readBalance reads the balance of the node's coinbase. It must follow requestSettings, which provides that address.
+func (h *nodeHealth) readBalance(ctx context.Context, q store.Querier) error {
+	if h.settings == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	accounts, err := state.AccountsAt(ctx, q, []wire.Address{h.settings.Coinbase}, state.Latest)
+	if err != nil {
+		return err
+	}
+	h.balance = 0
+	if len(accounts) == 1 {
+		h.balance = accounts[0].Balance
+	}
+	return nil
+}

@@ -1,0 +1,137 @@
+package monitor
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+)
+
+// CheckPlacement returns an error for a placement that names no disk, not even a missing disk.
+func (v *FarmView) CheckPlacement(text string) error {
+	if text == "" || slices.ContainsFunc(v.rows.disks, func(d activation.Disk) bool { return d.Place.Matches(text) }) {
+		return nil
+	}
+	return fmt.Errorf(`the placement %.80q names no storage worker or disk that "smeshery node disks" lists`, text)
+}
+
+// schedulableDisks returns a copy of the disks, in which a disk without a running worker has no room.
+func (r *farmRows) schedulableDisks() []activation.Disk {
+	disks := slices.Clone(r.disks)
+	for i := range disks {
+		if !r.isWorkerUp(disks[i].Seen) {
+			disks[i].Capacity = 0
+		}
+	}
+	return disks
+}
+
+// simulatePlacement places all open PostInit tasks on a copy of the disks, as the queue would. So it finds the data
+// that has no room, months before its turn. It also counts the labels to compute, by which GPU workers are scaled.
+func (v *FarmView) simulatePlacement() {
+	rows := v.rows
+	v.plannedDisks = rows.schedulableDisks()
+	v.unschedulable = make(map[int64]bool)
+	anyWorkerUp := slices.ContainsFunc(rows.disks, func(d activation.Disk) bool { return rows.isWorkerUp(d.Seen) })
+	for _, task := range v.initsInPlacementOrder() {
+		if v.waitsForItsDisk(task) {
+			continue
+		}
+		target := v.targetOf(task)
+		if target == nil {
+			v.unschedulable[task.ID] = anyWorkerUp // otherwise workers are missing, and not room
+			continue
+		}
+		target.Units += uint64(v.unitsToReserve(task, target))
+		v.work.LabelsToInitialize += v.labelsToCompute(task, target)
+	}
+	if rows.runningTaskMayNeedGPU() { // at 0 the GPU workers would be stopped
+		v.work.LabelsToInitialize = max(1, v.work.LabelsToInitialize)
+	}
+}
+
+// initsInPlacementOrder returns the open PostInit tasks. The tasks that move data off a draining disk come first.
+func (v *FarmView) initsInPlacementOrder() []*activation.Task {
+	var moves, others []*activation.Task
+	for _, task := range v.rows.openTasks(contract.PostInit) {
+		if v.isMove(task) {
+			moves = append(moves, task)
+		} else {
+			others = append(others, task)
+		}
+	}
+	return append(moves, others...)
+}
+
+// isMove reports whether a task moves data off a draining disk.
+func (v *FarmView) isMove(task *activation.Task) bool {
+	return task.Kind == contract.PostInit && v.disks[task.Disk].isDraining()
+}
+
+// waitsForItsDisk reports whether a PostInit is bound to a disk, and cannot run until that disk or its data is back.
+func (v *FarmView) waitsForItsDisk(task *activation.Task) bool {
+	if task.Disk == "" || v.isMove(task) {
+		return false
+	}
+	if v.rows.isRunning(task) { // damaged data keeps its error while it is written again
+		return false
+	}
+	return !v.disks[task.Disk].isUsable() || v.Identity(task.Node).GetStorage().GetError() != ""
+}
+
+// targetOf returns the planned disk to which a PostInit writes; nil if no disk has room.
+func (v *FarmView) targetOf(task *activation.Task) *activation.Disk {
+	demand := activation.Demand{
+		Units:     task.Units,
+		Dir:       task.Dir,
+		Placement: v.Identity(task.Node).GetOptions().GetPlacement(),
+		At:        activation.Location{Disk: task.Disk},
+		MovingTo:  activation.Location{Disk: task.MovingTo},
+		Reserved:  task.Reserved,
+	}
+	return demand.Target(v.plannedDisks, v.plannedDisks, v.rows.unitBytes(), v.rows.now)
+}
+
+// unitsToReserve returns how many units of a PostInit do not count on its target yet.
+func (v *FarmView) unitsToReserve(task *activation.Task, target *activation.Disk) uint32 {
+	switch {
+	case task.Disk == "": // new data
+		return task.Units
+	case !v.isMove(task): // data that stays, and may grow
+		return saturatingSub(task.Units, task.Reserved)
+	case task.MovingTo == target.Name: // a move that has begun
+		return 0
+	default:
+		return task.Units
+	}
+}
+
+// labelsToCompute returns how many labels GPUs still have to compute for a PostInit that writes to target.
+func (v *FarmView) labelsToCompute(task *activation.Task, target *activation.Disk) uint64 {
+	identity := v.Identity(task.Node)
+	total := v.rows.labels(task.Units)
+	switch {
+	case target.Status.ReadOnly:
+		return 0
+	case task.Disk == "": // new data
+		return total
+	case !identity.GetStorage().GetComplete(): // an initialization that has begun
+		return saturatingSub(total, task.Done)
+	case !v.isMove(task): // a growth, which keeps the existing labels
+		return saturatingSub(total, max(task.Done, v.rows.labels(identity.Units)))
+	case v.disks[task.Disk].row.CopiesTo(target, v.rows.now): // a move that copies the files
+		return 0
+	default: // a move that computes the labels again
+		return saturatingSub(total, task.Done)
+	}
+}
+
+// runningTaskMayNeedGPU reports whether a task runs that may need GPUs even if no labels are counted for it. The search
+// for a VRF nonce needs them after the last label. So do a large repair, and a move that cannot read a file.
+func (r *farmRows) runningTaskMayNeedGPU() bool {
+	return slices.ContainsFunc(r.tasks, func(task activation.Task) bool {
+		writesLabels := task.Kind == contract.PostInit || task.Kind == contract.PostRepair
+		return writesLabels && r.isRunning(&task)
+	})
+}
