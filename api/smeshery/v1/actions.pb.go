@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.12
 // 	protoc        v3.21.12
-// source: api/smeshery/v1/actions.proto
+// source: smeshery/v1/actions.proto
 
 package smesheryv1
 
@@ -61,11 +61,11 @@ func (x ScheduleCost) String() string {
 }
 
 func (ScheduleCost) Descriptor() protoreflect.EnumDescriptor {
-	return file_api_smeshery_v1_actions_proto_enumTypes[0].Descriptor()
+	return file_smeshery_v1_actions_proto_enumTypes[0].Descriptor()
 }
 
 func (ScheduleCost) Type() protoreflect.EnumType {
-	return &file_api_smeshery_v1_actions_proto_enumTypes[0]
+	return &file_smeshery_v1_actions_proto_enumTypes[0]
 }
 
 func (x ScheduleCost) Number() protoreflect.EnumNumber {
@@ -74,7 +74,7 @@ func (x ScheduleCost) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ScheduleCost.Descriptor instead.
 func (ScheduleCost) EnumDescriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{0}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{0}
 }
 
 // Action is an entry of the audit.
@@ -95,7 +95,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[0]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -107,7 +107,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[0]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -120,7 +120,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{0}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *Action) GetId() int64 {
@@ -173,7 +173,7 @@ type StartSmeshingRequest struct {
 
 func (x *StartSmeshingRequest) Reset() {
 	*x = StartSmeshingRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[1]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -185,7 +185,7 @@ func (x *StartSmeshingRequest) String() string {
 func (*StartSmeshingRequest) ProtoMessage() {}
 
 func (x *StartSmeshingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[1]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -198,7 +198,7 @@ func (x *StartSmeshingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StartSmeshingRequest.ProtoReflect.Descriptor instead.
 func (*StartSmeshingRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{1}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{1}
 }
 
 type StopSmeshingRequest struct {
@@ -209,7 +209,7 @@ type StopSmeshingRequest struct {
 
 func (x *StopSmeshingRequest) Reset() {
 	*x = StopSmeshingRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[2]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -221,7 +221,7 @@ func (x *StopSmeshingRequest) String() string {
 func (*StopSmeshingRequest) ProtoMessage() {}
 
 func (x *StopSmeshingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[2]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -234,7 +234,7 @@ func (x *StopSmeshingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopSmeshingRequest.ProtoReflect.Descriptor instead.
 func (*StopSmeshingRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{2}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{2}
 }
 
 type AddIdentitiesRequest struct {
@@ -259,7 +259,7 @@ type AddIdentitiesRequest struct {
 
 func (x *AddIdentitiesRequest) Reset() {
 	*x = AddIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[3]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -271,7 +271,7 @@ func (x *AddIdentitiesRequest) String() string {
 func (*AddIdentitiesRequest) ProtoMessage() {}
 
 func (x *AddIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[3]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -284,7 +284,7 @@ func (x *AddIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*AddIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{3}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *AddIdentitiesRequest) GetCount() uint32 {
@@ -348,7 +348,7 @@ type SetCoinbaseRequest struct {
 
 func (x *SetCoinbaseRequest) Reset() {
 	*x = SetCoinbaseRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[4]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -360,7 +360,7 @@ func (x *SetCoinbaseRequest) String() string {
 func (*SetCoinbaseRequest) ProtoMessage() {}
 
 func (x *SetCoinbaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[4]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -373,7 +373,7 @@ func (x *SetCoinbaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCoinbaseRequest.ProtoReflect.Descriptor instead.
 func (*SetCoinbaseRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{4}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *SetCoinbaseRequest) GetCoinbase() string {
@@ -406,7 +406,7 @@ type SetScheduleRequest struct {
 
 func (x *SetScheduleRequest) Reset() {
 	*x = SetScheduleRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[5]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -418,7 +418,7 @@ func (x *SetScheduleRequest) String() string {
 func (*SetScheduleRequest) ProtoMessage() {}
 
 func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[5]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -431,7 +431,7 @@ func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetScheduleRequest.ProtoReflect.Descriptor instead.
 func (*SetScheduleRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *SetScheduleRequest) GetIdentities() []string {
@@ -477,7 +477,7 @@ type SetScheduleResponse struct {
 
 func (x *SetScheduleResponse) Reset() {
 	*x = SetScheduleResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[6]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -489,7 +489,7 @@ func (x *SetScheduleResponse) String() string {
 func (*SetScheduleResponse) ProtoMessage() {}
 
 func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[6]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -502,7 +502,7 @@ func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetScheduleResponse.ProtoReflect.Descriptor instead.
 func (*SetScheduleResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *SetScheduleResponse) GetAction() *Action {
@@ -543,7 +543,7 @@ type ScheduleChange struct {
 
 func (x *ScheduleChange) Reset() {
 	*x = ScheduleChange{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -555,7 +555,7 @@ func (x *ScheduleChange) String() string {
 func (*ScheduleChange) ProtoMessage() {}
 
 func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -568,7 +568,7 @@ func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduleChange.ProtoReflect.Descriptor instead.
 func (*ScheduleChange) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ScheduleChange) GetFrom() string {
@@ -625,7 +625,7 @@ type InitializeDataRequest struct {
 
 func (x *InitializeDataRequest) Reset() {
 	*x = InitializeDataRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -637,7 +637,7 @@ func (x *InitializeDataRequest) String() string {
 func (*InitializeDataRequest) ProtoMessage() {}
 
 func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -650,7 +650,7 @@ func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InitializeDataRequest.ProtoReflect.Descriptor instead.
 func (*InitializeDataRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *InitializeDataRequest) GetIdentity() string {
@@ -679,7 +679,7 @@ type CheckDataRequest struct {
 
 func (x *CheckDataRequest) Reset() {
 	*x = CheckDataRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -691,7 +691,7 @@ func (x *CheckDataRequest) String() string {
 func (*CheckDataRequest) ProtoMessage() {}
 
 func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -704,7 +704,7 @@ func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckDataRequest.ProtoReflect.Descriptor instead.
 func (*CheckDataRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *CheckDataRequest) GetIdentity() string {
@@ -739,7 +739,7 @@ type SetUnitsRequest struct {
 
 func (x *SetUnitsRequest) Reset() {
 	*x = SetUnitsRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -751,7 +751,7 @@ func (x *SetUnitsRequest) String() string {
 func (*SetUnitsRequest) ProtoMessage() {}
 
 func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -764,7 +764,7 @@ func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnitsRequest.ProtoReflect.Descriptor instead.
 func (*SetUnitsRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *SetUnitsRequest) GetIdentities() []string {
@@ -813,7 +813,7 @@ type SetUnitsResponse struct {
 
 func (x *SetUnitsResponse) Reset() {
 	*x = SetUnitsResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -825,7 +825,7 @@ func (x *SetUnitsResponse) String() string {
 func (*SetUnitsResponse) ProtoMessage() {}
 
 func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -838,7 +838,7 @@ func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetUnitsResponse.ProtoReflect.Descriptor instead.
 func (*SetUnitsResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SetUnitsResponse) GetAction() *Action {
@@ -876,7 +876,7 @@ type SizeChange struct {
 
 func (x *SizeChange) Reset() {
 	*x = SizeChange{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -888,7 +888,7 @@ func (x *SizeChange) String() string {
 func (*SizeChange) ProtoMessage() {}
 
 func (x *SizeChange) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -901,7 +901,7 @@ func (x *SizeChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SizeChange.ProtoReflect.Descriptor instead.
 func (*SizeChange) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SizeChange) GetIdentity() string {
@@ -967,7 +967,7 @@ type DrainDiskRequest struct {
 
 func (x *DrainDiskRequest) Reset() {
 	*x = DrainDiskRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -979,7 +979,7 @@ func (x *DrainDiskRequest) String() string {
 func (*DrainDiskRequest) ProtoMessage() {}
 
 func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -992,7 +992,7 @@ func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainDiskRequest.ProtoReflect.Descriptor instead.
 func (*DrainDiskRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *DrainDiskRequest) GetDisk() string {
@@ -1032,7 +1032,7 @@ type DrainDiskResponse struct {
 
 func (x *DrainDiskResponse) Reset() {
 	*x = DrainDiskResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1044,7 +1044,7 @@ func (x *DrainDiskResponse) String() string {
 func (*DrainDiskResponse) ProtoMessage() {}
 
 func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1057,7 +1057,7 @@ func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DrainDiskResponse.ProtoReflect.Descriptor instead.
 func (*DrainDiskResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *DrainDiskResponse) GetAction() *Action {
@@ -1110,7 +1110,7 @@ type ImportKeyRequest struct {
 
 func (x *ImportKeyRequest) Reset() {
 	*x = ImportKeyRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1122,7 +1122,7 @@ func (x *ImportKeyRequest) String() string {
 func (*ImportKeyRequest) ProtoMessage() {}
 
 func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1135,7 +1135,7 @@ func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
 func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ImportKeyRequest) GetId() string {
@@ -1182,7 +1182,7 @@ type KeyTransfer struct {
 
 func (x *KeyTransfer) Reset() {
 	*x = KeyTransfer{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1194,7 +1194,7 @@ func (x *KeyTransfer) String() string {
 func (*KeyTransfer) ProtoMessage() {}
 
 func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1207,7 +1207,7 @@ func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
 func (*KeyTransfer) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *KeyTransfer) GetTicket() string {
@@ -1252,7 +1252,7 @@ type ImportKeyResponse struct {
 
 func (x *ImportKeyResponse) Reset() {
 	*x = ImportKeyResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1264,7 +1264,7 @@ func (x *ImportKeyResponse) String() string {
 func (*ImportKeyResponse) ProtoMessage() {}
 
 func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1277,7 +1277,7 @@ func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
 func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ImportKeyResponse) GetImported() bool {
@@ -1312,7 +1312,7 @@ type RetireIdentityRequest struct {
 
 func (x *RetireIdentityRequest) Reset() {
 	*x = RetireIdentityRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1324,7 +1324,7 @@ func (x *RetireIdentityRequest) String() string {
 func (*RetireIdentityRequest) ProtoMessage() {}
 
 func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1337,7 +1337,7 @@ func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
 func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *RetireIdentityRequest) GetId() string {
@@ -1366,7 +1366,7 @@ type RetireIdentityResponse struct {
 
 func (x *RetireIdentityResponse) Reset() {
 	*x = RetireIdentityResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1378,7 +1378,7 @@ func (x *RetireIdentityResponse) String() string {
 func (*RetireIdentityResponse) ProtoMessage() {}
 
 func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1391,7 +1391,7 @@ func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
 func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *RetireIdentityResponse) GetRecords() []byte {
@@ -1418,7 +1418,7 @@ type ExportIdentityRequest struct {
 
 func (x *ExportIdentityRequest) Reset() {
 	*x = ExportIdentityRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1430,7 +1430,7 @@ func (x *ExportIdentityRequest) String() string {
 func (*ExportIdentityRequest) ProtoMessage() {}
 
 func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1443,7 +1443,7 @@ func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
 func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ExportIdentityRequest) GetIdentity() string {
@@ -1463,7 +1463,7 @@ type ExportIdentityResponse struct {
 
 func (x *ExportIdentityResponse) Reset() {
 	*x = ExportIdentityResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1475,7 +1475,7 @@ func (x *ExportIdentityResponse) String() string {
 func (*ExportIdentityResponse) ProtoMessage() {}
 
 func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1488,7 +1488,7 @@ func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
 func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ExportIdentityResponse) GetRecords() []byte {
@@ -1510,7 +1510,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1522,7 +1522,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1535,7 +1535,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -1560,7 +1560,7 @@ type TestWebhookRequest struct {
 
 func (x *TestWebhookRequest) Reset() {
 	*x = TestWebhookRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1572,7 +1572,7 @@ func (x *TestWebhookRequest) String() string {
 func (*TestWebhookRequest) ProtoMessage() {}
 
 func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1585,7 +1585,7 @@ func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhookRequest.ProtoReflect.Descriptor instead.
 func (*TestWebhookRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
 }
 
 type ListActionsRequest struct {
@@ -1598,7 +1598,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1610,7 +1610,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1623,7 +1623,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -1643,7 +1643,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1655,7 +1655,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1668,7 +1668,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -1678,11 +1678,11 @@ func (x *ListActionsResponse) GetActions() []*Action {
 	return nil
 }
 
-var File_api_smeshery_v1_actions_proto protoreflect.FileDescriptor
+var File_smeshery_v1_actions_proto protoreflect.FileDescriptor
 
-const file_api_smeshery_v1_actions_proto_rawDesc = "" +
+const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\n" +
-	"\x1dapi/smeshery/v1/actions.proto\x12\vsmeshery.v1\x1a\x1aapi/smeshery/v1/node.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xac\x01\n" +
+	"\x19smeshery/v1/actions.proto\x12\vsmeshery.v1\x1a\x16smeshery/v1/node.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xac\x01\n" +
 	"\x06Action\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x14\n" +
@@ -1818,20 +1818,20 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\vListActions\x12\x1f.smeshery.v1.ListActionsRequest\x1a .smeshery.v1.ListActionsResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
 
 var (
-	file_api_smeshery_v1_actions_proto_rawDescOnce sync.Once
-	file_api_smeshery_v1_actions_proto_rawDescData []byte
+	file_smeshery_v1_actions_proto_rawDescOnce sync.Once
+	file_smeshery_v1_actions_proto_rawDescData []byte
 )
 
-func file_api_smeshery_v1_actions_proto_rawDescGZIP() []byte {
-	file_api_smeshery_v1_actions_proto_rawDescOnce.Do(func() {
-		file_api_smeshery_v1_actions_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_actions_proto_rawDesc), len(file_api_smeshery_v1_actions_proto_rawDesc)))
+func file_smeshery_v1_actions_proto_rawDescGZIP() []byte {
+	file_smeshery_v1_actions_proto_rawDescOnce.Do(func() {
+		file_smeshery_v1_actions_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_smeshery_v1_actions_proto_rawDesc), len(file_smeshery_v1_actions_proto_rawDesc)))
 	})
-	return file_api_smeshery_v1_actions_proto_rawDescData
+	return file_smeshery_v1_actions_proto_rawDescData
 }
 
-var file_api_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
-var file_api_smeshery_v1_actions_proto_goTypes = []any{
+var file_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_smeshery_v1_actions_proto_goTypes = []any{
 	(ScheduleCost)(0),              // 0: smeshery.v1.ScheduleCost
 	(*Action)(nil),                 // 1: smeshery.v1.Action
 	(*StartSmeshingRequest)(nil),   // 2: smeshery.v1.StartSmeshingRequest
@@ -1862,7 +1862,7 @@ var file_api_smeshery_v1_actions_proto_goTypes = []any{
 	(*timestamppb.Timestamp)(nil),  // 27: google.protobuf.Timestamp
 	(*IdentityOptions)(nil),        // 28: smeshery.v1.IdentityOptions
 }
-var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
+var file_smeshery_v1_actions_proto_depIdxs = []int32{
 	27, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
 	1,  // 1: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
 	8,  // 2: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
@@ -1912,28 +1912,28 @@ var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
 	0,  // [0:12] is the sub-list for field type_name
 }
 
-func init() { file_api_smeshery_v1_actions_proto_init() }
-func file_api_smeshery_v1_actions_proto_init() {
-	if File_api_smeshery_v1_actions_proto != nil {
+func init() { file_smeshery_v1_actions_proto_init() }
+func file_smeshery_v1_actions_proto_init() {
+	if File_smeshery_v1_actions_proto != nil {
 		return
 	}
-	file_api_smeshery_v1_node_proto_init()
+	file_smeshery_v1_node_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_actions_proto_rawDesc), len(file_api_smeshery_v1_actions_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_actions_proto_rawDesc), len(file_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      1,
 			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
-		GoTypes:           file_api_smeshery_v1_actions_proto_goTypes,
-		DependencyIndexes: file_api_smeshery_v1_actions_proto_depIdxs,
-		EnumInfos:         file_api_smeshery_v1_actions_proto_enumTypes,
-		MessageInfos:      file_api_smeshery_v1_actions_proto_msgTypes,
+		GoTypes:           file_smeshery_v1_actions_proto_goTypes,
+		DependencyIndexes: file_smeshery_v1_actions_proto_depIdxs,
+		EnumInfos:         file_smeshery_v1_actions_proto_enumTypes,
+		MessageInfos:      file_smeshery_v1_actions_proto_msgTypes,
 	}.Build()
-	File_api_smeshery_v1_actions_proto = out.File
-	file_api_smeshery_v1_actions_proto_goTypes = nil
-	file_api_smeshery_v1_actions_proto_depIdxs = nil
+	File_smeshery_v1_actions_proto = out.File
+	file_smeshery_v1_actions_proto_goTypes = nil
+	file_smeshery_v1_actions_proto_depIdxs = nil
 }

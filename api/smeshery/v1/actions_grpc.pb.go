@@ -2,7 +2,7 @@
 // versions:
 // - protoc-gen-go-grpc v1.6.2
 // - protoc             v3.21.12
-// source: api/smeshery/v1/actions.proto
+// source: smeshery/v1/actions.proto
 
 package smesheryv1
 
@@ -707,5 +707,5 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
-	Metadata: "api/smeshery/v1/actions.proto",
+	Metadata: "smeshery/v1/actions.proto",
 }

@@ -2,7 +2,7 @@
 // versions:
 // - protoc-gen-go-grpc v1.6.2
 // - protoc             v3.21.12
-// source: api/smeshery/v1/node.proto
+// source: smeshery/v1/node.proto
 
 // Smeshery's API for operators. Ids are hexadecimal, addresses bech32, amounts in smidge. A time that
 // is unknown is not set.
@@ -381,5 +381,5 @@ var NodeService_ServiceDesc = grpc.ServiceDesc{
 			ServerStreams: true,
 		},
 	},
-	Metadata: "api/smeshery/v1/node.proto",
+	Metadata: "smeshery/v1/node.proto",
 }
