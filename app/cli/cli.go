@@ -30,7 +30,8 @@ func run(ctx context.Context, ui *terminal.UI, args []string) int {
 	c, err := execute(ctx, ui, args)
 	var usage command.UsageError
 	var code command.ExitCode
-	switch name := c.CommandPath(); {
+	name := c.CommandPath()
+	switch {
 	case err == nil:
 		return command.ExitOK
 	case errors.As(err, &code):

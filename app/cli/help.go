@@ -37,21 +37,31 @@ func helpPage(c *cobra.Command) string {
 		command.Section("Flags:", command.FlagsHelp(c.LocalFlags())+command.FlagsHelp(c.InheritedFlags())) + end
 }
 
-// examplesOf returns the examples of a command. One that has none shows the examples of its first three subcommands.
+// examplesOf returns the examples of a command. A command without any borrows one from each of its first subcommands.
 func examplesOf(c *cobra.Command) string {
-	var own, below []string
-	var last *cobra.Command
-	for text := range strings.SplitSeq(strings.TrimSpace(examples), "\n\n") {
-		_, commands, _ := strings.Cut(text, "\n")
-		_, line, _ := strings.Cut(commands, "smeshery ")
-		owner, _, _ := c.Root().Find(strings.Fields(line))
-		text = "  " + strings.ReplaceAll(text, "\n", "\n  ")
+	const maxBorrowed = 3
+	var own, borrowed []string
+	var lastLender *cobra.Command
+	for example := range strings.SplitSeq(strings.TrimSpace(examples), "\n\n") {
+		owner := ownerOf(c.Root(), example)
+		indented := "  " + strings.ReplaceAll(example, "\n", "\n  ")
 		if owner == c {
-			own = append(own, text)
-		} else if owner != last && len(below) < 3 && strings.HasPrefix(owner.CommandPath(), c.CommandPath()+" ") {
-			below = append(below, text)
-			last = owner
+			own = append(own, indented)
+			continue
+		}
+		isNextSubcommand := owner != lastLender && strings.HasPrefix(owner.CommandPath(), c.CommandPath()+" ")
+		if isNextSubcommand && len(borrowed) < maxBorrowed {
+			borrowed = append(borrowed, indented)
+			lastLender = owner
 		}
 	}
-	return cmp.Or(strings.Join(own, "\n\n"), strings.Join(below, "\n\n"))
+	return cmp.Or(strings.Join(own, "\n\n"), strings.Join(borrowed, "\n\n"))
+}
+
+// ownerOf returns the first command of smeshery that an example runs. The first line of an example is a comment.
+func ownerOf(root *cobra.Command, example string) *cobra.Command {
+	_, script, _ := strings.Cut(example, "\n")
+	_, args, _ := strings.Cut(script, "smeshery ")
+	owner, _, _ := root.Find(strings.Fields(args))
+	return owner
 }

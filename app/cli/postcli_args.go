@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/app/cli/postcmd"
 )
@@ -22,31 +23,49 @@ func Arguments(program string, args []string) []string {
 	return args
 }
 
-// withTwoDashes returns the arguments with a second dash before the flags of commands on PoST data
-// that have one, as in postcli. The command post with flags is postcli.
+// withTwoDashes translates a command line of postcli, whose long flags have one dash. The command post with flags in
+// place of a subcommand becomes postcli. The lines of all other commands are returned as they are.
 func withTwoDashes(root *cobra.Command, args []string) []string {
-	args = slices.Clone(args)
-	if len(args) > 1 && args[0] == "post" && strings.HasPrefix(args[1], "-") && args[1] != "-h" && args[1] != "--help" {
-		args[0] = postcmd.PostcliName
-	}
-	words := 1
-	if len(args) > 1 && args[0] == "post" {
-		words = 2
-	} else if len(args) == 0 || args[0] != postcmd.PostcliName {
+	if len(args) < 2 {
 		return args
 	}
-	c, _, err := root.Find(args[:words])
-	for i := words; err == nil && i < len(args) && args[i] != "--"; i++ {
-		name, _, hasValue := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
-		flag := c.Flags().Lookup(name)
-		if !strings.HasPrefix(args[i], "-") || len(name) < 2 ||
-			flag == nil && c.Flags().ShorthandLookup(name[:1]) != nil {
-			continue
-		}
-		args[i] = "--" + strings.TrimLeft(args[i], "-")
-		if flag != nil && flag.NoOptDefVal == "" && !hasValue {
-			i++ // its value may begin with a dash
-		}
+	args = slices.Clone(args)
+	asksForHelp := args[1] == "-h" || args[1] == "--help"
+	lacksSubcommand := strings.HasPrefix(args[1], "-") && !asksForHelp
+	if args[0] == "post" && lacksSubcommand {
+		args[0] = postcmd.PostcliName
+	}
+	var commandWords int
+	switch args[0] {
+	case postcmd.PostcliName:
+		commandWords = 1
+	case "post":
+		commandWords = 2
+	default:
+		return args
+	}
+	if c, _, err := root.Find(args[:commandWords]); err == nil {
+		addSecondDashes(c.Flags(), args[commandWords:])
 	}
 	return args
+}
+
+// addSecondDashes changes each long flag in args from -name to --name.
+func addSecondDashes(flags *pflag.FlagSet, args []string) {
+	for i := 0; i < len(args) && args[i] != "--"; i++ {
+		bare := strings.TrimLeft(args[i], "-")
+		name, _, hasValue := strings.Cut(bare, "=")
+		if !strings.HasPrefix(args[i], "-") || len(name) < 2 {
+			continue
+		}
+		flag := flags.Lookup(name)
+		if flag == nil && flags.ShorthandLookup(name[:1]) != nil {
+			continue // a letter with its value, such as -ojson
+		}
+		args[i] = "--" + bare
+		valueFollows := flag != nil && flag.NoOptDefVal == "" && !hasValue
+		if valueFollows {
+			i++ // the value may begin with a dash
+		}
+	}
 }

@@ -17,7 +17,8 @@ func versionCommand(ui *terminal.UI) *cobra.Command {
 	}
 	asJSON := command.JSONFlag(c.Flags())
 	return command.WithRun(c, func(context.Context) error {
-		if build := version.Get(); *asJSON {
+		if *asJSON {
+			build := version.Get()
 			return ui.PrintJSON(terminal.Object{"version": build.Version, "commit": build.Commit})
 		}
 		fmt.Fprint(ui.Stdout, versionText())

@@ -54,8 +54,9 @@ func New(ctx context.Context, conn *grpc.ClientConn, place string) (*Client, err
 			return nil, fmt.Errorf("no node is running at %s, or it is not ready: %w", place, unwrapStatus(err))
 		case codes.Unimplemented:
 			return nil, fmt.Errorf("the node at %s serves no wallets there; name its public API with --api", place)
+		default:
+			return nil, fmt.Errorf("the node at %s: %w", place, unwrapStatus(err))
 		}
-		return nil, fmt.Errorf("the node at %s: %w", place, unwrapStatus(err))
 	}
 	return &Client{
 		conn: conn, accounts: pb.NewAccountServiceClient(conn), txs: pb.NewTransactionServiceClient(conn),
@@ -222,7 +223,8 @@ func (c *Client) Wait(ctx context.Context, id wire.TransactionID) (Result, error
 				Layer: wire.LayerID(r.Layer), Fee: r.Fee,
 				Gas: r.GasConsumed,
 			}, nil
-		case superseded: // and still no result, which is stored in one transaction with the account
+		case superseded:
+			// The nonce was used at the last poll. If this transaction had used it, its result would be stored by now.
 			return Result{}, fmt.Errorf("%w: another transaction with nonce %d was executed",
 				ErrIneffectual, found.Tx.Nonce.GetCounter())
 		default:
@@ -262,8 +264,9 @@ func refused(s pb.TransactionState) error {
 		return fmt.Errorf("%w: insufficient funds", ErrIneffectual)
 	case pb.TransactionState_TRANSACTION_STATE_CONFLICTING:
 		return fmt.Errorf("%w: it conflicts with another transaction", ErrIneffectual)
+	default:
+		return nil
 	}
-	return nil
 }
 
 // superseded reports whether another transaction with the same nonce was executed. Only later

@@ -19,9 +19,11 @@ const (
 // FlagsHelp lists the flags that have a text. Shells complete the others too, unless they are hidden.
 func FlagsHelp(set *pflag.FlagSet) (list string) {
 	set.VisitAll(func(f *pflag.Flag) {
-		if f.Hidden || f.Usage == "" || f.Name == "help" {
+		isListed := !f.Hidden && f.Usage != "" && f.Name != "help"
+		if !isListed {
 			return
 		}
+		// pflag formats a set with only this flag, as "  -d, --name TYPE   text". That line is then cut into its parts.
 		one := pflag.NewFlagSet("", pflag.ContinueOnError)
 		one.AddFlag(f)
 		short, rest, _ := strings.Cut(one.FlagUsages(), "--")

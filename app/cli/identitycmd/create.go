@@ -39,42 +39,54 @@ func identityCreate(ui *terminal.UI) *cobra.Command {
 		`Creates key files in go-spacemesh's format, with the given names or the next unused ones.
 A running node creates up to 100 at a time, and uses them at once. Otherwise the files are
 written to the data directory for the next start.`)
-	n := nodeapi.NewClient(ui, f.set, f.dir)
-	r := new(pb.AddIdentitiesRequest)
-	f.set.Uint32Var(&r.Count, "count", 1, "`number` of identities to create if no name is given")
-	f.set.StringVar(&r.Prefix, "prefix", "", "running node: name them `PREFIX`-0001.key and so on; default identity")
-	f.set.Uint32Var(&r.Units, "units", 0,
+	client := nodeapi.NewClient(ui, f.set, f.dir)
+	request := new(pb.AddIdentitiesRequest)
+	f.set.Uint32Var(&request.Count, "count", 1, "`number` of identities to create if no name is given")
+	f.set.StringVar(&request.Prefix, "prefix", "",
+		"running node: name them `PREFIX`-0001.key and so on; default identity")
+	f.set.Uint32Var(&request.Units, "units", 0,
 		"running node: `number` of units for each; default as the node's settings say")
-	f.set.StringVar(&r.Coinbase, "coinbase", "", "running node: `address` for their rewards; default the node's")
-	f.set.StringVar(&r.Placement, "placement", "",
+	f.set.StringVar(&request.Coinbase, "coinbase", "", "running node: `address` for their rewards; default the node's")
+	f.set.StringVar(&request.Placement, "placement", "",
 		"running node: `name` of a storage worker or a disk for their PoST data, or WORKER:DISK; default any disk")
-	f.set.StringVar(&r.Schedule, "schedule", "", "running node: `name` of their PoET schedule, or auto")
+	f.set.StringVar(&request.Schedule, "schedule", "", "running node: `name` of their PoET schedule, or auto")
 	total := f.set.Bool("total", false, "before a start: --count includes existing key files; create the missing ones")
 	database := f.set.String("database", "",
 		"with --total: `URL` of the node's Postgres; create no key in place of one that the node has lost")
 	return f.withArgs(0, command.Many, func(ctx context.Context, args []string) error {
-		needsNode := n.API != "" || r.Prefix != "" || r.Units != 0 || r.Coinbase != "" || r.Placement != "" ||
-			r.Schedule != ""
-		if *total && needsNode {
-			return command.Usagef("--total prepares a data directory, and has no flags for a running node")
-		}
-		if !*total {
-			r.Names = args
-			r.Prefix = cmp.Or(r.Prefix, "identity")
-			if err := addIdentities(ctx, n, r); needsNode || !errors.Is(err, nodeapi.ErrNoNode) {
-				return err
+		hasOptions := request.Units != 0 ||
+			cmp.Or(request.Prefix, request.Coinbase, request.Placement, request.Schedule) != ""
+		needsNode := client.API != "" || hasOptions
+		if *total {
+			if needsNode {
+				return command.Usagef("--total prepares a data directory, and has no flags for a running node")
 			}
+			return f.createMissing(ctx, ui, *database, int(request.Count))
 		}
-		if *total && *database != "" {
-			if lost, err := f.lostKey(ctx, *database, int(r.Count)); err != nil {
-				return err
-			} else if lost != "" {
-				fmt.Fprintf(ui.Stdout, "created nothing: %s must be restored from a replica or a backup first\n", lost)
-				return nil
-			}
+		request.Names = args
+		request.Prefix = cmp.Or(request.Prefix, "identity")
+		err := addIdentities(ctx, client, request)
+		if errors.Is(err, nodeapi.ErrNoNode) && !needsNode {
+			return f.createKeyFiles(ctx, ui, int(request.Count), false)
 		}
-		return f.createKeyFiles(ctx, ui, int(r.Count), *total)
+		return err
 	})
+}
+
+// createMissing creates key files until there are count of them. With the URL of the node's database, it creates none
+// if one of them would take the name of a lost key.
+func (f *identityFlags) createMissing(ctx context.Context, ui *terminal.UI, url string, count int) error {
+	if url != "" {
+		lost, err := f.lostKey(ctx, url, count)
+		if err != nil {
+			return err
+		}
+		if lost != "" {
+			fmt.Fprintf(ui.Stdout, "created nothing: %s must be restored from a replica or a backup first\n", lost)
+			return nil
+		}
+	}
+	return f.createKeyFiles(ctx, ui, count, true)
 }
 
 // addIdentities has a running node create identities. It prints the ids of named ones, which post-services need.
@@ -129,15 +141,16 @@ func (f *identityFlags) lostKey(ctx context.Context, url string, count int) (str
 	return "", err
 }
 
-// newNames returns the names of the key files to create.
+// newNames returns the names of the key files to create: the arguments, or else count unused names. With total, the
+// existing files count too.
 func (f *identityFlags) newNames(count int, total bool) ([]string, error) {
 	found, err := loadKeys(*f.dir)
 	switch {
 	case err != nil && !errors.Is(err, keyfile.ErrNoKeys):
 		return nil, err
-	case len(f.rest) == 0 && count > maxCreated:
+	case len(f.args) == 0 && count > maxCreated:
 		return nil, command.Usagef("--count %d, expected at most %d", count, maxCreated)
-	case len(f.rest) == 0:
+	case len(f.args) == 0:
 		if total {
 			count -= len(found)
 		}
@@ -147,15 +160,16 @@ func (f *identityFlags) newNames(count int, total bool) ([]string, error) {
 	for _, k := range found {
 		exists[k.Name] = true
 	}
-	for _, name := range f.rest {
+	for _, name := range f.args {
+		isKeyName := filepath.Base(name) == name && strings.HasSuffix(name, ".key") && name != ".key"
 		switch {
-		case filepath.Base(name) != name || !strings.HasSuffix(name, ".key") || name == ".key":
+		case !isKeyName:
 			return nil, command.Usagef("%q, expected a name such as a.key", name)
 		case exists[name]:
 			return nil, fmt.Errorf("%s already exists; keys are never overwritten", name)
 		}
 	}
-	return f.rest, nil
+	return f.args, nil
 }
 
 func (f *identityFlags) createKeyFiles(ctx context.Context, ui *terminal.UI, count int, total bool) error {

@@ -32,7 +32,7 @@ type identityFlags struct {
 	dir      *string
 	database *string
 	config   string
-	rest     []string
+	args     []string
 }
 
 func newIdentityFlags(use, summary, text string) *identityFlags {
@@ -47,10 +47,10 @@ func (f *identityFlags) withDatabase() *identityFlags {
 	return f
 }
 
-// withArgs also sets rest, config, and the default of --data-dir.
+// withArgs also sets args, config, and the default of --data-dir.
 func (f *identityFlags) withArgs(least, most int, run func(context.Context, []string) error) *cobra.Command {
 	f.command.PreRunE = func(_ *cobra.Command, args []string) error {
-		f.rest = args
+		f.args = args
 		f.config = f.set.Lookup("config").Value.String()
 		return nodeconfig.FindDataDir(f.set)
 	}

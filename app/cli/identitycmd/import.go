@@ -49,8 +49,8 @@ Several directories become one node, which is what go-spacemesh's merge-nodes do
 checked before any is imported. A key that is in several of them gets the records of all.
 See "Importing from go-spacemesh" in docs/operations.`
 
-// moveFlags are the flags for an import from a data directory.
-type moveFlags struct {
+// importFlags are the flags for an import from a data directory.
+type importFlags struct {
 	*identityFlags
 	oldNodeFlags
 	yes      *bool
@@ -59,8 +59,8 @@ type moveFlags struct {
 	rename   bool
 }
 
-func newMoveFlags(f *identityFlags) *moveFlags {
-	m := &moveFlags{identityFlags: f, yes: f.yesFlag()}
+func newImportFlags(f *identityFlags) *importFlags {
+	m := &importFlags{identityFlags: f, yes: f.yesFlag()}
 	f.set.Func("post-dir", "`directory` with PoST data, or with directories of it; may be repeated (default post in "+
 		"DIR, smeshing-opts-datadir, and ~/post/data)", func(dir string) error {
 		m.postDirs = append(m.postDirs, dir)
@@ -76,10 +76,10 @@ func newMoveFlags(f *identityFlags) *moveFlags {
 
 // directoryFlag returns a flag that is set but only valid for a data directory; empty if
 // there is none.
-func (m *moveFlags) directoryFlag() string {
+func (m *importFlags) directoryFlag() string {
 	for name, set := range map[string]bool{
-		"dry-run": m.dry, "post-dir": m.postDirs != nil, "rename-keys": m.rename,
-		"ignore-running": m.ignoreRun, "older-copy": m.isOlder,
+		"dry-run": m.dryRun, "post-dir": m.postDirs != nil, "rename-keys": m.rename,
+		"ignore-running": m.ignoreRunning, "older-copy": m.isOlder,
 	} {
 		if set {
 			return name
@@ -93,7 +93,7 @@ func (m *moveFlags) directoryFlag() string {
 }
 
 // run makes a plan, prints it, and applies it.
-func (m *moveFlags) run(ctx context.Context, ui *terminal.UI) error {
+func (m *importFlags) run(ctx context.Context, ui *terminal.UI) error {
 	if !slices.Contains([]string{"link", "move", "leave"}, m.post) {
 		return command.Usagef("--post %s, expected link, move or leave", m.post)
 	}
@@ -114,7 +114,7 @@ func (m *moveFlags) run(ctx context.Context, ui *terminal.UI) error {
 		return err
 	}
 	options.Renamed = func(id wire.NodeID) bool { return m.rename && keys.Has(id) } // a repeat brings a lost ATX back
-	plans, err := readPlans(ctx, m.rest, func(dir string) (*importer.Plan, error) {
+	plans, err := readPlans(ctx, m.args, func(dir string) (*importer.Plan, error) {
 		return m.read(ctx, dir, cfg, options)
 	})
 	if err != nil {
@@ -130,14 +130,14 @@ func (m *moveFlags) run(ctx context.Context, ui *terminal.UI) error {
 		return err
 	}
 	docs := store.Column(identitiesOf(plans), func(i **importer.Identity) *records.Document { return (*i).Records })
-	description := fmt.Sprintf("Import %d identities of %.200q", len(docs), strings.Join(m.rest, ", "))
+	description := fmt.Sprintf("Import %d identities of %.200q", len(docs), strings.Join(m.args, ", "))
 	return m.importStopped(ctx, ui, params, description, docs, plans, func(waiting []wire.NodeID) error {
 		return m.place(ui, cfg, identitiesOf(plans), keys, waiting)
 	})
 }
 
 // nodeSettings returns the settings with which this node would start.
-func (m *moveFlags) nodeSettings() (*config.Config, error) {
+func (m *importFlags) nodeSettings() (*config.Config, error) {
 	cfg, _, err := config.Resolve(config.Input{
 		Path: m.config, Optional: true, Environ: os.Environ(), Args: append(m.runFlags, "--data-dir", *m.dir),
 	})
@@ -147,33 +147,45 @@ func (m *moveFlags) nodeSettings() (*config.Config, error) {
 	return nodeconfig.AsStarted(cfg)
 }
 
-func (m *moveFlags) read(
-	ctx context.Context, old string, cfg *config.Config, o importer.Options,
-) (*importer.Plan, error) {
-	o.Dir = old
-	o.PostDirs = m.postDirs
-	if o.PostDirs == nil {
-		home, _ := os.UserHomeDir()
-		for _, dir := range []string{
-			filepath.Join(old, "post"), cfg.Smeshing.Opts.DataDir, filepath.Join(home, "post", "data"),
-		} {
-			if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
-				o.PostDirs = append(o.PostDirs, dir)
-			}
-		}
+// read returns the plan for the data directory of one old node.
+func (m *importFlags) read(
+	ctx context.Context, old string, cfg *config.Config, options importer.Options,
+) (_ *importer.Plan, err error) {
+	options.Dir = old
+	options.PostDirs = m.postDirs
+	if options.PostDirs == nil {
+		options.PostDirs = usualPostDirs(old, cfg)
 	}
 	if !cfg.Main.Standalone {
-		for _, s := range cfg.Schedules().All {
-			for _, address := range s.PoETs {
-				client, err := poetclient.New(poetclient.Config{Address: address})
-				if err != nil {
-					return nil, err
-				}
-				o.PoETs = append(o.PoETs, client.Address())
-			}
+		if options.PoETs, err = poetAddresses(cfg); err != nil {
+			return nil, err
 		}
 	}
-	return importer.Read(ctx, o)
+	return importer.Read(ctx, options)
+}
+
+// usualPostDirs returns the places in which an old node usually has its PoST data, unless they are known to be missing.
+func usualPostDirs(old string, cfg *config.Config) []string {
+	home, _ := os.UserHomeDir()
+	usual := []string{filepath.Join(old, "post"), cfg.Smeshing.Opts.DataDir, filepath.Join(home, "post", "data")}
+	return slices.DeleteFunc(usual, func(dir string) bool {
+		_, err := os.Stat(dir)
+		return errors.Is(err, fs.ErrNotExist)
+	})
+}
+
+// poetAddresses returns the normalized addresses of the PoETs of all schedules.
+func poetAddresses(cfg *config.Config) (addresses []string, _ error) {
+	for _, schedule := range cfg.Schedules().All {
+		for _, address := range schedule.PoETs {
+			client, err := poetclient.New(poetclient.Config{Address: address})
+			if err != nil {
+				return nil, err
+			}
+			addresses = append(addresses, client.Address())
+		}
+	}
+	return addresses, nil
 }
 
 // onDisk reports whether the node finds data by itself. Then nothing is written to that disk, which may be read-only.
@@ -187,7 +199,7 @@ func onDisk(cfg *config.Config, data *importer.Data) bool {
 }
 
 // place imports PoST data, and then keys. Each step can be repeated.
-func (m *moveFlags) place(
+func (m *importFlags) place(
 	ui *terminal.UI, cfg *config.Config, all []*importer.Identity, keys *importer.Keys, waiting []wire.NodeID,
 ) error {
 	if nodeconfig.IsWholeNode(cfg) {
@@ -195,21 +207,37 @@ func (m *moveFlags) place(
 			return err
 		}
 	}
-	for _, i := range all {
-		if i.Data != nil && i.Data.Stored.Complete && (m.post == "move" || m.post == "link" && !onDisk(cfg, i.Data)) {
-			if err := i.Data.Use(cfg.Smeshing.Opts.DataDir, m.post == "move"); err != nil {
-				return fmt.Errorf("identity %s: %w; repeat the same command to resume", i.Name, err)
-			}
+	for _, identity := range all {
+		if err := m.placeData(cfg, identity.Data); err != nil {
+			return fmt.Errorf("identity %s: %w; repeat the same command to resume", identity.Name, err)
 		}
-		if err := keys.Place(i); err != nil {
+		if err := keys.Place(identity); err != nil {
 			return fmt.Errorf("%w; repeat the same command to resume", err)
 		}
-		if slices.Contains(waiting, i.Key.NodeID()) {
-			fmt.Fprintf(ui.Stdout, "%s builds no ATX until this node has synced its last one\n", keys.NameFor(i))
+		if slices.Contains(waiting, identity.Key.NodeID()) {
+			fmt.Fprintf(ui.Stdout, "%s builds no ATX until this node has synced its last one\n", keys.NameFor(identity))
 		}
 	}
 	fmt.Fprintf(ui.Stdout, "imported %d identities; this node uses them after its next start\n", len(all))
-	old := strings.Join(m.rest, ", ")
+	return m.retireOldKeys(ui, all)
+}
+
+// placeData moves or links the data of an identity, as --post says. Data that is missing or incomplete is left alone.
+func (m *importFlags) placeData(cfg *config.Config, data *importer.Data) error {
+	if data == nil || !data.Stored.Complete {
+		return nil
+	}
+	move := m.post == "move"
+	needsLink := m.post == "link" && !onDisk(cfg, data)
+	if !move && !needsLink {
+		return nil
+	}
+	return data.Use(cfg.Smeshing.Opts.DataDir, move)
+}
+
+// retireOldKeys renames the keys in the old directories with --rename-keys. Without it, it says what to do with them.
+func (m *importFlags) retireOldKeys(ui *terminal.UI, all []*importer.Identity) error {
+	old := strings.Join(m.args, ", ")
 	if !m.rename {
 		fmt.Fprintf(ui.Stdout, "never start an old node with them again: "+
 			"run the same command with --rename-keys, or delete the directory identities in %s\n", old)
@@ -226,7 +254,7 @@ func (m *moveFlags) place(
 
 // importStopped imports the documents of any source into a stopped node, in one transaction. plans are the old nodes
 // that they were read from, if any. then gets the identities that lack their last ATX.
-func (m *moveFlags) importStopped(
+func (m *importFlags) importStopped(
 	ctx context.Context, ui *terminal.UI, params network.Params, description string, docs []*records.Document,
 	plans []*importer.Plan, then func(waiting []wire.NodeID) error,
 ) error {
@@ -269,51 +297,57 @@ func copyMissing(ctx context.Context, ui *terminal.UI, db *store.DB, plans []*im
 }
 
 // show prints the plan.
-func (m *moveFlags) show(ui *terminal.UI, plan *importer.Plan, keys *importer.Keys, params *network.Params) {
+func (m *importFlags) show(ui *terminal.UI, plan *importer.Plan, keys *importer.Keys, params *network.Params) {
 	showOldNode(ui, plan, params)
-	for _, i := range plan.Identities {
-		fmt.Fprintf(ui.Stdout, "identity %s %s\n", i.Name, i.Key.NodeID())
+	for _, identity := range plan.Identities {
+		fmt.Fprintf(ui.Stdout, "identity %s %s\n", identity.Name, identity.Key.NodeID())
 		line := func(name, format string, args ...any) {
 			fmt.Fprintf(ui.Stdout, "  %-11s %s\n", name, fmt.Sprintf(format, args...))
 		}
-		if i.Malicious {
+		if identity.Malicious {
 			line("cancelled", "the network has a malfeasance proof; this identity can never earn rewards again")
 		}
-		line("key", "%s", filepath.Join(m.keys(), keys.NameFor(i)))
-		for _, other := range i.Copies {
+		line("key", "%s", filepath.Join(m.keys(), keys.NameFor(identity)))
+		for _, other := range identity.Copies {
 			line("also in", "%s, whose records are added", other.Dir)
 		}
-		if i.Conflict != "" {
-			line("conflict", "its nodes signed different messages for %s, so the network may cancel it", i.Conflict)
+		if identity.Conflict != "" {
+			line("conflict", "its nodes signed different messages for %s, so the network may cancel it",
+				identity.Conflict)
 		}
-		if i.Last == nil {
-			line("last ATX", "none")
-		} else {
-			line("last ATX", "%s, published in epoch %d for epoch %d",
-				i.Last.ID, i.Last.PublishEpoch, i.Last.PublishEpoch+1)
-		}
-		if i.Step != "" {
-			line("next ATX", "for publish epoch %d: %s", i.Publish, i.Step)
-		}
-		if i.Coinbase != nil {
-			line("coinbase", "%s, from that ATX", address.Text(params.HRP, *i.Coinbase))
-		}
-		line("signed", "%s", signedSummary(i.Records))
+		showATXs(line, identity, params)
+		line("signed", "%s", signedSummary(identity.Records))
 		line("signs again", "two layers after the sync, not before layer %d of %s; votes for beacons from epoch %d on",
 			plan.Layer+1, layerTime(params, plan.Layer+1), plan.Epoch+1)
-		m.showData(line, i)
-		for _, missing := range i.Missing {
+		m.showData(line, identity)
+		for _, missing := range identity.Missing {
 			line("missing", "%s", missing)
 		}
 	}
 }
 
-func (m *moveFlags) showData(line func(name, format string, args ...any), i *importer.Identity) {
-	if i.Data == nil {
+// showATXs prints the last ATX of an identity, and the one that is under way.
+func showATXs(line func(name, format string, args ...any), identity *importer.Identity, params *network.Params) {
+	if identity.Last == nil {
+		line("last ATX", "none")
+	} else {
+		line("last ATX", "%s, published in epoch %d for epoch %d",
+			identity.Last.ID, identity.Last.PublishEpoch, identity.Last.PublishEpoch+1)
+	}
+	if identity.Step != "" {
+		line("next ATX", "for publish epoch %d: %s", identity.Publish, identity.Step)
+	}
+	if identity.Coinbase != nil {
+		line("coinbase", "%s, from that ATX", address.Text(params.HRP, *identity.Coinbase))
+	}
+}
+
+func (m *importFlags) showData(line func(name, format string, args ...any), identity *importer.Identity) {
+	if identity.Data == nil {
 		line("PoST data", "not found: set --post-dir, or connect its post-service to this node")
 		return
 	}
-	d := i.Data
+	d := identity.Data
 	use := map[string]string{
 		"link": "used in place", "move": "moved to this node's directory", "leave": "left to its post-service",
 	}[m.post]

@@ -25,14 +25,14 @@ import (
 // oldNodeFlags are the flags of the commands that read data directories of go-spacemesh.
 type oldNodeFlags struct {
 	// runFlags are the flags of smeshery run.
-	runFlags                []string
-	dry, ignoreRun, isOlder bool
+	runFlags                       []string
+	dryRun, ignoreRunning, isOlder bool
 }
 
 // add adds the flags after the flags of a command, which replace settings of the same name.
 func (o *oldNodeFlags) add(set *pflag.FlagSet) {
-	set.BoolVar(&o.dry, "dry-run", false, "show the plan without changing anything")
-	set.BoolVar(&o.ignoreRun, "ignore-running", false,
+	set.BoolVar(&o.dryRun, "dry-run", false, "show the plan without changing anything")
+	set.BoolVar(&o.ignoreRunning, "ignore-running", false,
 		"continue although a process, which is not the old node, has the databases open")
 	set.BoolVar(&o.isOlder, "older-copy", false,
 		"DIR is a copy from before the old node's last run: sign no ATX that it may have signed since")
@@ -44,7 +44,7 @@ func (o *oldNodeFlags) add(set *pflag.FlagSet) {
 	})
 }
 
-// options returns those that all directories have.
+// options returns the options that are the same for all old directories.
 func (o *oldNodeFlags) options(cfg *config.Config) (out importer.Options, err error) {
 	out.Now = time.Now()
 	out.Older = o.isOlder
@@ -57,7 +57,8 @@ func (o *oldNodeFlags) options(cfg *config.Config) (out importer.Options, err er
 	return out, nil
 }
 
-// readPlans returns the united plans of directories.
+// readPlans reads a plan from each directory, and verifies its proofs. A key that is in several directories ends up in
+// only one plan.
 func readPlans(
 	ctx context.Context, dirs []string, read func(dir string) (*importer.Plan, error),
 ) (plans []*importer.Plan, err error) {
@@ -101,21 +102,26 @@ func identitiesOf(plans []*importer.Plan) (all []*importer.Identity) {
 // mayProceed reports whether plans that were shown are to be applied.
 func (o *oldNodeFlags) mayProceed(ui *terminal.UI, plans []*importer.Plan) (bool, error) {
 	switch {
-	case !o.ignoreRun && slices.ContainsFunc(plans, func(p *importer.Plan) bool { return len(p.Running) > 0 }):
+	case !o.ignoreRunning && slices.ContainsFunc(plans, func(p *importer.Plan) bool { return len(p.Running) > 0 }):
 		return false,
 			errors.New("stop the old node first: the network permanently cancels an identity that two nodes use")
-	case o.dry:
+	case o.dryRun:
 		fmt.Fprintln(ui.Stdout, "dry run: nothing was changed")
 	}
-	return !o.dry, nil
+	return !o.dryRun, nil
 }
 
 // checkStopped fails if an old node was started again after its records were read.
-func (o *oldNodeFlags) checkStopped(plans []*importer.Plan) (err error) {
-	for n := 0; n < len(plans) && err == nil && !o.ignoreRun; n++ {
-		err = plans[n].CheckStopped()
+func (o *oldNodeFlags) checkStopped(plans []*importer.Plan) error {
+	if o.ignoreRunning {
+		return nil
 	}
-	return err
+	for _, plan := range plans {
+		if err := plan.CheckStopped(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func layerTime(params *network.Params, l wire.LayerID) string {

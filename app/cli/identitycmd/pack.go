@@ -74,22 +74,23 @@ func identityPack(ui *terminal.UI) *cobra.Command {
 }
 
 func (p *packFlags) check() error {
-	m := &p.manifest
+	manifest := &p.manifest
 	host, err := os.Hostname()
 	if err != nil {
 		return err
 	}
 	short, _, _ := strings.Cut(host, ".")
-	m.Name = cmp.Or(m.Name, importer.Label(short, maxWorkerName))
-	m.KubernetesNode = cmp.Or(m.KubernetesNode, strings.ToLower(host))
-	for flag, name := range map[string]string{"name": m.Name, "namespace": m.Namespace, "release": m.Release} {
+	manifest.Name = cmp.Or(manifest.Name, importer.Label(short, maxWorkerName))
+	manifest.KubernetesNode = cmp.Or(manifest.KubernetesNode, strings.ToLower(host))
+	names := map[string]string{"name": manifest.Name, "namespace": manifest.Namespace, "release": manifest.Release}
+	for flag, name := range names {
 		if name == "" || name != importer.Label(name, maxWorkerName) {
 			return command.Usagef("--%s %q, expected up to %d lower-case letters, digits and -", flag, name,
 				maxWorkerName)
 		}
 	}
 	switch {
-	case p.output == "" && !p.dry:
+	case p.output == "" && !p.dryRun:
 		return command.Usagef("--output is required")
 	case p.schedule != "" && !schedule.ValidName(p.schedule):
 		return command.Usagef("--schedule %q, expected the name of a schedule, or auto", p.schedule)
@@ -169,23 +170,24 @@ func (p *packFlags) show(ui *terminal.UI, all []*importer.Identity, old *importe
 	table := ui.Table()
 	terminal.Row(table, "name", "units", "coinbase", "schedule", "next ATX", "PoST data")
 	notes := slices.Clone(p.manifest.Storage.Notes)
-	for n, i := range all {
+	for n, identity := range all {
 		packed := &p.manifest.Identities[n]
 		data := "not found here"
-		if i.Data != nil {
-			data = i.Data.Dir
-			if !i.Data.Stored.Complete {
+		if identity.Data != nil {
+			data = identity.Data.Dir
+			if !identity.Data.Stored.Complete {
 				data += " (incomplete)"
 			}
 		}
 		terminal.Row(table, packed.Name, packed.Units, cmp.Or(packed.Coinbase, "the node's"), packed.Schedule,
-			cmp.Or(i.Step, "not begun"), data)
-		for _, text := range concernsOf(i) {
+			cmp.Or(identity.Step, "not begun"), data)
+		for _, text := range concernsOf(identity) {
 			notes = append(notes, packed.Name+": "+text)
 		}
-		if s, found := i.Schedule(old); found && p.schedule == "" {
-			if text := fmt.Sprintf("the new node needs a PoET schedule with phase-shift %v, cycle-gap %v and %s",
-				s.PhaseShift, s.CycleGap, cmp.Or(strings.Join(s.PoETs, ", "), "PoETs")); !slices.Contains(notes, text) {
+		if s, found := identity.Schedule(old); found && p.schedule == "" {
+			text := fmt.Sprintf("the new node needs a PoET schedule with phase-shift %v, cycle-gap %v and %s",
+				s.PhaseShift, s.CycleGap, cmp.Or(strings.Join(s.PoETs, ", "), "PoETs"))
+			if !slices.Contains(notes, text) {
 				notes = append(notes, text)
 			}
 		}
@@ -196,44 +198,52 @@ func (p *packFlags) show(ui *terminal.UI, all []*importer.Identity, old *importe
 	}
 }
 
-func concernsOf(i *importer.Identity) (texts []string) {
-	if i.Malicious {
+func concernsOf(identity *importer.Identity) (texts []string) {
+	if identity.Malicious {
 		texts = append(texts, "the network has a malfeasance proof; it can never earn rewards again")
 	}
-	if i.Conflict != "" {
-		texts = append(texts, "its nodes signed different messages for "+i.Conflict+", so the network may cancel it")
+	if identity.Conflict != "" {
+		texts = append(texts,
+			"its nodes signed different messages for "+identity.Conflict+", so the network may cancel it")
 	}
-	if i.Units() == 0 {
+	if identity.Units() == 0 {
 		texts = append(texts, "it has no ATX, and no data was found, so it gets new data; name its disk with --disk")
 	}
 	return texts
 }
 
-// write renames the keys first: the file must not exist while the old node can use them.
+// write writes the file, and prints how to import it.
 func (p *packFlags) write(ui *terminal.UI, plans []*importer.Plan) error {
-	m := &p.manifest
-	raw, err := m.Encode()
-	if err == nil {
-		err = p.mayReplace()
-	}
+	manifest := &p.manifest
+	raw, err := manifest.Encode()
 	if err != nil {
 		return err
 	}
-	for _, i := range identitiesOf(plans) {
-		err = errors.Join(err, i.RenameKey())
+	if err := p.mayReplace(); err != nil {
+		return err
 	}
-	if err == nil {
-		err = p.checkStopped(plans)
-	}
-	if err == nil {
-		err = atomicfile.Replace(p.output, raw, 0o600)
-	}
-	if err != nil {
+	if err := p.renameKeysAndWrite(plans, raw); err != nil {
 		return fmt.Errorf("%w; repeat the same command to resume", err)
 	}
-	fmt.Fprintf(ui.Stdout, packDone, len(m.Identities), p.output, m.Namespace, m.KeyNamespace(),
-		importer.LabelImport+"="+m.Name)
+	fmt.Fprintf(ui.Stdout, packDone, len(manifest.Identities), p.output, manifest.Namespace, manifest.KeyNamespace(),
+		importer.LabelImport+"="+manifest.Name)
 	return nil
+}
+
+// renameKeysAndWrite renames the old keys before it writes the file, which must not exist while an old node can use
+// them.
+func (p *packFlags) renameKeysAndWrite(plans []*importer.Plan, content []byte) error {
+	var failures []error
+	for _, identity := range identitiesOf(plans) {
+		failures = append(failures, identity.RenameKey())
+	}
+	if err := errors.Join(failures...); err != nil {
+		return err
+	}
+	if err := p.checkStopped(plans); err != nil {
+		return err
+	}
+	return atomicfile.Replace(p.output, content, 0o600)
 }
 
 const packDone = `wrote %[1]d identities to %[2]s, and renamed their old keys to *.key.moved

@@ -139,43 +139,43 @@ func isNew(path string) error {
 func identityImport(ui *terminal.UI) *cobra.Command {
 	f := newIdentityFlags("import FILE|DIR... [flags]", "import an identity, or all identities of go-spacemesh nodes",
 		importText).withDatabase()
-	u := &unpacker{Client: nodeapi.NewClient(ui, f.set, f.dir)}
-	f.set.StringVar((*string)(&u.secret), "key-transfer-secret-file", "",
+	fromPack := &unpacker{Client: nodeapi.NewClient(ui, f.set, f.dir)}
+	f.set.StringVar((*string)(&fromPack.secret), "key-transfer-secret-file", "",
 		"`file` of that setting, if the running node has it")
-	m := newMoveFlags(f)
+	importing := newImportFlags(f)
 	return f.withArgs(1, command.Many, func(ctx context.Context, args []string) error {
-		st, err := os.Stat(f.rest[0])
+		st, err := os.Stat(f.args[0])
 		if err != nil {
 			return err
 		}
-		if st.IsDir() || len(f.rest) > 1 {
-			return m.run(ctx, ui)
+		if st.IsDir() || len(f.args) > 1 {
+			return importing.run(ctx, ui)
 		}
-		if name := m.directoryFlag(); name != "" {
+		if name := importing.directoryFlag(); name != "" {
 			return command.Usagef("--%s is for the data directory of a go-spacemesh node, but %s is a file",
-				name, f.rest[0])
+				name, f.args[0])
 		}
-		raw, err := command.ReadDocument(f.rest[0])
+		raw, err := command.ReadDocument(f.args[0])
 		if err != nil {
 			return err
 		}
 		switch packed, err := importer.Unpack(raw); {
 		case errors.Is(err, importer.ErrNoManifest):
-			return m.importExported(ctx, ui, raw)
+			return importing.importExported(ctx, ui, raw)
 		case err != nil:
-			return fmt.Errorf("%s: %w", f.rest[0], err)
+			return fmt.Errorf("%s: %w", f.args[0], err)
 		default:
-			return u.run(ctx, packed, *m.yes)
+			return fromPack.run(ctx, packed, *importing.yes)
 		}
 	})
 }
 
-func (m *moveFlags) importExported(ctx context.Context, ui *terminal.UI, raw []byte) error {
+func (m *importFlags) importExported(ctx context.Context, ui *terminal.UI, raw []byte) error {
 	params, err := m.params()
 	if err != nil {
 		return err
 	}
-	description := fmt.Sprintf("Import the records of %.200q", m.rest[0])
+	description := fmt.Sprintf("Import the records of %.200q", m.args[0])
 	doc, err := records.Parse(raw, &params)
 	if err != nil {
 		// The refusal belongs in the audit, but is also the result if the database cannot be opened.

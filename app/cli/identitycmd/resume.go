@@ -64,11 +64,14 @@ func (f *identityFlags) resume(ctx context.Context, ui *terminal.UI, names []str
 			return err
 		}
 		resumed, err := t.Resume(ctx, ids...)
-		if err == nil && resumed == 0 {
+		if err != nil {
+			return err
+		}
+		if resumed == 0 {
 			fmt.Fprintln(ui.Stdout, "no identity was waiting for a confirmation; nothing was changed")
-		} else if err == nil {
+		} else {
 			fmt.Fprintf(ui.Stdout, "confirmed for %d identities; %s\n", resumed, listensFirst)
 		}
-		return err
+		return nil
 	})
 }

@@ -27,27 +27,38 @@ node's setting. IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'
 Each identity finishes its pending ATX first. If the change may cost an epoch, as one to an
 earlier phase does, the command asks before it changes anything.`,
 	}
-	n := nodeapi.NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
-	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the reply as JSON")
+	client := nodeapi.NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
+	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the reply as JSON")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
 	yes := c.Flags().Bool("yes", false, "accept the loss of an epoch without a question")
 	return command.WithArgs(c, 2, command.Many, func(ctx context.Context, args []string) error {
-		r := &pb.SetScheduleRequest{Identities: args[1:], DryRun: true}
+		request := &pb.SetScheduleRequest{Identities: args[1:]}
 		if args[0] != schedule.Unset {
-			r.Schedule = args[0]
+			request.Schedule = args[0]
 		}
-		reply, err := nodeapi.Act(ctx, n, pb.ActionServiceClient.SetSchedule, r)
-		if err == nil && !*dryRun {
-			if r.AcceptLostEpoch, err = confirmCost(ui, *yes, reply); err == nil {
-				r.DryRun = false
-				reply, err = nodeapi.Act(ctx, n, pb.ActionServiceClient.SetSchedule, r)
-			}
-		}
+		reply, err := setSchedule(ctx, client, request, *dryRun, *yes)
 		if err != nil {
 			return err
 		}
-		return n.Print(reply, func(w io.Writer) { showScheduleChanges(w, reply) })
+		return client.Print(reply, func(w io.Writer) { showScheduleChanges(w, reply) })
 	})
+}
+
+// setSchedule first asks the node what the change would do. Unless that is all that was requested, it then makes the
+// change, after a confirmation if it may cost an epoch.
+func setSchedule(
+	ctx context.Context, client *nodeapi.Client, request *pb.SetScheduleRequest, dryRun, yes bool,
+) (*pb.SetScheduleResponse, error) {
+	request.DryRun = true
+	preview, err := nodeapi.Act(ctx, client, pb.ActionServiceClient.SetSchedule, request)
+	if err != nil || dryRun {
+		return preview, err
+	}
+	if request.AcceptLostEpoch, err = confirmCost(client.UI, yes, preview); err != nil {
+		return nil, err
+	}
+	request.DryRun = false
+	return nodeapi.Act(ctx, client, pb.ActionServiceClient.SetSchedule, request)
 }
 
 // confirmCost asks if a dry run has found changes that are not free, and reports whether it has.
@@ -72,12 +83,14 @@ func changeText(c *pb.ScheduleChange) string {
 	if more := len(c.Identities) - namedIdentities; more > 0 {
 		who += fmt.Sprintf(" and %d more", more)
 	}
-	cost := "costs no epoch"
+	var cost string
 	switch c.Cost {
 	case pb.ScheduleCost_SCHEDULE_COST_TIGHT:
 		cost = "costs an epoch unless the pending ATX is published before the registration closes"
 	case pb.ScheduleCost_SCHEDULE_COST_LOSES_EPOCH:
 		cost = fmt.Sprintf("costs an epoch: no rewards in epoch %d", c.PublishEpoch)
+	default:
+		cost = "costs no epoch"
 	}
 	return fmt.Sprintf("%s: from %s to %s %s. The registration for the ATX of epoch %d closes at %s.",
 		who, c.From, c.To, cost, c.PublishEpoch, render.Time(c.RegistrationCloses))

@@ -29,8 +29,8 @@ loses no epoch. The network counts the new size from the second ATX that has it.
 
 Fewer units than the disk has labels for delete those, also during a growth. The command asks first.`,
 	}
-	n := nodeapi.NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
-	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the reply as JSON")
+	client := nodeapi.NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
+	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the reply as JSON")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the change would do")
 	yes := c.Flags().Bool("yes", false, "delete labels without a question")
 	return command.WithArgs(c, 2, command.Many, func(ctx context.Context, args []string) error {
@@ -38,19 +38,12 @@ Fewer units than the disk has labels for delete those, also during a growth. The
 		if err != nil {
 			return command.Usagef("units %q, expected a number", args[0])
 		}
-		r := &pb.SetUnitsRequest{Identities: args[1:], Units: uint32(units), DryRun: true}
-		reply, err := nodeapi.Act(ctx, n, pb.ActionServiceClient.SetUnits, r)
-		if err == nil && !*dryRun {
-			if r.Deletable, err = confirmShrink(ui, *yes, reply.Changes); err == nil {
-				r.DryRun = false
-				r.Shrink = r.Deletable > 0
-				reply, err = nodeapi.Act(ctx, n, pb.ActionServiceClient.SetUnits, r)
-			}
-		}
+		request := &pb.SetUnitsRequest{Identities: args[1:], Units: uint32(units)}
+		reply, err := setUnits(ctx, client, request, *dryRun, *yes)
 		if err != nil {
 			return err
 		}
-		return n.Print(reply, func(w io.Writer) {
+		return client.Print(reply, func(w io.Writer) {
 			for _, c := range reply.Changes {
 				terminal.Row(w, sizeText(c))
 			}
@@ -59,11 +52,29 @@ Fewer units than the disk has labels for delete those, also during a growth. The
 	})
 }
 
+// setUnits first asks the node what the change would do. Unless that is all that was requested, it then makes the
+// change, after a confirmation if it deletes labels.
+func setUnits(
+	ctx context.Context, client *nodeapi.Client, request *pb.SetUnitsRequest, dryRun, yes bool,
+) (*pb.SetUnitsResponse, error) {
+	request.DryRun = true
+	preview, err := nodeapi.Act(ctx, client, pb.ActionServiceClient.SetUnits, request)
+	if err != nil || dryRun {
+		return preview, err
+	}
+	if request.Deletable, err = confirmShrink(client.UI, yes, preview.Changes); err != nil {
+		return nil, err
+	}
+	request.Shrink = request.Deletable > 0
+	request.DryRun = false
+	return nodeapi.Act(ctx, client, pb.ActionServiceClient.SetUnits, request)
+}
+
 // confirmShrink asks if changes delete labels, and returns the most bytes that were confirmed.
 func confirmShrink(ui *terminal.UI, yes bool, changes []*pb.SizeChange) (deletable uint64, _ error) {
 	var lines strings.Builder
 	for _, c := range changes {
-		if c.Deletable > 0 || c.To < c.From { // a node of 0.1.0 has only the latter
+		if c.Deletable > 0 || c.To < c.From { // fewer units cost weight, even if no label is deleted
 			deletable += max(c.Deletable, c.Bytes)
 			terminal.Row(&lines, sizeText(c))
 		}

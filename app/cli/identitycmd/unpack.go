@@ -77,27 +77,35 @@ func (u *unpacker) prepare(ctx context.Context, all []importer.Packed) (arrivals
 	}); err != nil {
 		return nil, err
 	}
-	for _, p := range all {
-		id := p.Key.NodeID().String()
-		there := known[id]
-		if state := there.GetSigning().GetState(); there.GetReplicasWithoutKey() == 0 &&
-			(state == pb.SigningState_SIGNING_STATE_ACTIVE || state == pb.SigningState_SIGNING_STATE_LISTENING) {
+	for _, packed := range all {
+		id := packed.Key.NodeID().String()
+		onNode := known[id]
+		if worksAlready(onNode) {
 			continue
 		}
-		a := arrival{Packed: p, request: &pb.ImportKeyRequest{
-			Id: id, Name: cmp.Or(there.GetName(), p.Name+".key"),
-			Options: &pb.IdentityOptions{Units: p.Units, Coinbase: p.Coinbase, Schedule: p.Schedule},
+		next := arrival{Packed: packed, request: &pb.ImportKeyRequest{
+			Id: id, Name: cmp.Or(onNode.GetName(), packed.Name+".key"),
+			Options: &pb.IdentityOptions{Units: packed.Units, Coinbase: packed.Coinbase, Schedule: packed.Schedule},
 		}}
-		reply, err := nodeapi.Act(ctx, u.Client, pb.ActionServiceClient.ImportKey, a.request)
+		reply, err := nodeapi.Act(ctx, u.Client, pb.ActionServiceClient.ImportKey, next.request)
+		// A malicious identity is refused again at its transfer, where it does not keep the others out.
+		isMalicious := onNode.GetSigning().GetReason() == signing.Malicious.String()
 		switch {
-		case err != nil && there.GetSigning().GetReason() != signing.Malicious.String():
-			return nil, fmt.Errorf("nothing was imported; identity %s: %w", p.Name, err)
+		case err != nil && !isMalicious:
+			return nil, fmt.Errorf("nothing was imported; identity %s: %w", packed.Name, err)
 		case !reply.GetImported():
-			a.ticket = reply.GetTicket()
-			arrivals = append(arrivals, a)
+			next.ticket = reply.GetTicket()
+			arrivals = append(arrivals, next)
 		}
 	}
 	return arrivals, nil
+}
+
+// worksAlready reports whether all replicas have the key of an identity, and it signs or is about to.
+func worksAlready(identity *pb.Identity) bool {
+	state := identity.GetSigning().GetState()
+	signs := state == pb.SigningState_SIGNING_STATE_ACTIVE || state == pb.SigningState_SIGNING_STATE_LISTENING
+	return signs && identity.GetReplicasWithoutKey() == 0
 }
 
 // createSecret creates the transfer secret of a node which is configured with none.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/database"
@@ -40,49 +41,72 @@ func New(ui *terminal.UI) *cobra.Command {
 			"--upgrade-postgres first converts a private Postgres to a newer major version. It needs the\n" +
 			"programs of both versions, and room for a copy. The old database remains in postgres/data.old.",
 	}
-	fs := c.Flags()
-	externalURL := fs.String("database", "", "`URL` of the Postgres database")
-	dir := nodeconfig.DataDirFlag(fs)
-	passfile := fs.String("passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
-	upgrade := fs.Bool("upgrade-postgres", false, "convert the Postgres of --data-dir to a newer major version")
-	return command.WithRun(c, func(ctx context.Context) error {
-		if *externalURL == "" {
-			if err := nodeconfig.FindDataDir(fs); err != nil {
-				return err
-			}
-			if !fs.Changed("data-dir") && (!datadir.Exists(*dir) || fs.Changed("database")) {
-				return command.Usagef("--database is missing, or --data-dir for a private Postgres")
-			}
-		}
-		if *upgrade {
-			if err := upgradePostgres(ctx, ui, *externalURL, *dir); err != nil {
-				return err
-			}
-		}
-		url, stop, err := database.Reach(ctx, *externalURL, *dir)
-		if err != nil {
-			return err
-		}
-		defer stop()
-		if err := migrateWhenStopped(ctx, ui.Stdout, url); err != nil {
-			return err
-		}
-		for _, s := range node.Schemas() {
-			fmt.Fprintf(ui.Stdout, "schema %s is up to date\n", s.Name)
-		}
-		// It comes before the passwords, so that the services of a new node cannot log in earlier.
-		if err := restoreCheckpoint(ctx, ui, fs.Lookup("config").Value.String(), *dir, url); err != nil {
-			return err
-		}
-		if *passfile == "" {
-			return nil
-		}
-		if err := store.SetPasswords(ctx, url, *passfile, node.Schemas()...); err != nil {
-			return err
-		}
-		fmt.Fprintf(ui.Stdout, "services log in with the passwords in %s\n", *passfile)
+	set := c.Flags()
+	f := &flags{set: set, dir: nodeconfig.DataDirFlag(set)}
+	set.StringVar(&f.database, "database", "", "`URL` of the Postgres database")
+	set.StringVar(&f.passfile, "passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
+	set.BoolVar(&f.upgrade, "upgrade-postgres", false, "convert the Postgres of --data-dir to a newer major version")
+	return command.WithRun(c, func(ctx context.Context) error { return f.migrate(ctx, ui) })
+}
+
+// flags has the values of the command's flags.
+type flags struct {
+	set                *pflag.FlagSet
+	dir                *string
+	database, passfile string
+	upgrade            bool
+}
+
+// findPrivate finds the data directory, unless --database names an external Postgres. Only an explicit --data-dir
+// may create a new database, or stand in for an empty --database.
+func (f *flags) findPrivate() error {
+	if f.database != "" {
 		return nil
-	})
+	}
+	if err := nodeconfig.FindDataDir(f.set); err != nil {
+		return err
+	}
+	if f.set.Changed("data-dir") {
+		return nil
+	}
+	if !datadir.Exists(*f.dir) || f.set.Changed("database") {
+		return command.Usagef("--database is missing, or --data-dir for a private Postgres")
+	}
+	return nil
+}
+
+func (f *flags) migrate(ctx context.Context, ui *terminal.UI) error {
+	if err := f.findPrivate(); err != nil {
+		return err
+	}
+	if f.upgrade {
+		if err := upgradePostgres(ctx, ui, f.database, *f.dir); err != nil {
+			return err
+		}
+	}
+	url, stop, err := database.Reach(ctx, f.database, *f.dir)
+	if err != nil {
+		return err
+	}
+	defer stop()
+	if err := migrateWhenStopped(ctx, ui.Stdout, url); err != nil {
+		return err
+	}
+	for _, s := range node.Schemas() {
+		fmt.Fprintf(ui.Stdout, "schema %s is up to date\n", s.Name)
+	}
+	// It comes before the passwords, so that the services of a new node cannot log in earlier.
+	if err := restoreCheckpoint(ctx, ui, f.set.Lookup("config").Value.String(), *f.dir, url); err != nil {
+		return err
+	}
+	if f.passfile == "" {
+		return nil
+	}
+	if err := store.SetPasswords(ctx, url, f.passfile, node.Schemas()...); err != nil {
+		return err
+	}
+	fmt.Fprintf(ui.Stdout, "services log in with the passwords in %s\n", f.passfile)
+	return nil
 }
 
 // migrateWhenStopped migrates the database. If that must wait for services to stop, it prints their names meanwhile.

@@ -83,7 +83,8 @@ func (f *launchFlags) declareSettings() {
 		"post-distinct-from",
 	}
 	for _, s := range config.Table() {
-		if s.Kind == config.Local || s.Kind == config.Unused || slices.Contains(replaced, s.Flag) {
+		isRule := s.Kind != config.Local && s.Kind != config.Unused
+		if !isRule || slices.Contains(replaced, s.Flag) {
 			continue
 		}
 		f.set.Func(s.Flag, shown[s.Flag], f.setting(s.Flag))

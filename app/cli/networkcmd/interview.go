@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/dustin/go-humanize"
@@ -81,9 +82,11 @@ var (
 func (i *interview) all(ctx context.Context) error {
 	questions := []question{nameQuestion, restartQuestion}
 	if i.flags.Checkpoint == "" {
-		questions = append(append([]question{nameQuestion, presetQuestion}, parameterQuestions...), fundQuestions...)
+		questions = slices.Concat([]question{nameQuestion, presetQuestion}, parameterQuestions, fundQuestions)
 	}
-	if s := &i.flags.Services; s.Release == "" && (s.BootstrapURL == "" || len(s.Bootnodes) == 0) {
+	services := &i.flags.Services
+	lacksAddresses := services.BootstrapURL == "" || len(services.Bootnodes) == 0
+	if services.Release == "" && lacksAddresses {
 		questions = append(questions, hostQuestion)
 	}
 	for _, q := range questions {
@@ -111,6 +114,7 @@ func (i *interview) again(ctx context.Context) error {
 	return nil
 }
 
+// ask repeats a question until a reply is valid, or keeps the current value. For a list it goes on to an empty reply.
 func (i *interview) ask(ctx context.Context, q question) error {
 	for {
 		cfg, err := i.flags.resolve()
@@ -123,8 +127,11 @@ func (i *interview) ask(ctx context.Context, q question) error {
 		}
 		fmt.Fprintf(i.out, "%s [%s]: ", q.text, cmp.Or(current, "required"))
 		reply, err := i.line(ctx)
-		if err != nil || reply == "" && current != "" {
+		if err != nil {
 			return err
+		}
+		if reply == "" && current != "" {
+			return nil
 		}
 		if err := i.flags.set.Set(q.flag, reply); err != nil {
 			fmt.Fprintln(i.out, err)

@@ -47,65 +47,78 @@ func New(ui *terminal.UI) *cobra.Command {
 	return command.Parent(ui, "network", "launch a network, or restart one that has stopped", "", c)
 }
 
-// createNetwork asks questions unless ask is nil.
+// createNetwork writes the files of the network, and prints how to start it. It asks questions unless ask is nil.
 func createNetwork(ctx context.Context, ui *terminal.UI, f *launchFlags, ask *interview) error {
 	if ask != nil {
 		if err := ask.all(ctx); err != nil {
 			return err
 		}
 	}
+	created, err := f.createOrAskAgain(ctx, ui, ask)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(ui.Stdout, created.Summary())
+	for _, note := range created.Notes {
+		fmt.Fprintf(ui.Stdout, "Note: %s\n\n", note)
+	}
+	fmt.Fprint(ui.Stdout, created.Guide(f.dir()))
+	return nil
+}
+
+// createOrAskAgain asks for other parameters as long as they do not work together. A restart cannot change them.
+func (f *launchFlags) createOrAskAgain(ctx context.Context, ui *terminal.UI, ask *interview) (*launch.Network, error) {
 	for {
-		n, err := f.create(ctx, ui)
-		if errors.As(err, new(config.Problems)) {
-			err = fmt.Errorf("these parameters do not work together, and nothing was written:\n%w", err)
-			if ask != nil && f.Checkpoint == "" {
-				fmt.Fprintf(ui.Stderr, "\n%v\n\n", err)
-				if err = ask.again(ctx); err == nil {
-					continue
-				}
-			}
+		created, err := f.create(ctx, ui)
+		if !errors.As(err, new(config.Problems)) {
+			return created, err
 		}
-		if err != nil {
-			return err
+		err = fmt.Errorf("these parameters do not work together, and nothing was written:\n%w", err)
+		if ask == nil || f.Checkpoint != "" {
+			return nil, err
 		}
-		fmt.Fprintln(ui.Stdout, n.Summary())
-		for _, note := range n.Notes {
-			fmt.Fprintf(ui.Stdout, "Note: %s\n\n", note)
+		fmt.Fprintf(ui.Stderr, "\n%v\n\n", err)
+		if err := ask.again(ctx); err != nil {
+			return nil, err
 		}
-		fmt.Fprint(ui.Stdout, n.Guide(f.dir()))
-		return nil
 	}
 }
 
 func (f *launchFlags) dir() string { return cmp.Or(f.out, f.Name) }
 
-func (f *launchFlags) create(ctx context.Context, ui *terminal.UI) (*launch.Network, error) {
+func (f *launchFlags) create(ctx context.Context, ui *terminal.UI) (_ *launch.Network, err error) {
 	if err := f.validate(); err != nil {
 		return nil, err
 	}
-	o := f.Options
-	if o.Checkpoint != "" {
-		if !f.set.Changed("config") && !f.set.Changed("preset") {
-			beside, err := nodeconfig.FileIn(filepath.Dir(o.Checkpoint))
-			if err != nil {
-				return nil, err
-			}
-			f.config = beside
-			if beside != "" {
-				fmt.Fprintf(ui.Stderr, "reading the network from %s\n", beside)
-			}
+	if f.Checkpoint != "" {
+		if err := f.findOldConfig(ui); err != nil {
+			return nil, err
 		}
-		fmt.Fprintf(ui.Stderr, "reading %s; that may take hours for a large network\n", o.Checkpoint)
+		fmt.Fprintf(ui.Stderr, "reading %s; that may take hours for a large network\n", f.Checkpoint)
 	}
-	var err error
-	if o.Config, err = f.resolve(); err != nil {
+	options := f.Options
+	if options.Config, err = f.resolve(); err != nil {
 		return nil, err
 	}
-	if len(o.Services.Bootnodes) < f.bootnodes {
-		o.Services.Bootnodes = append(o.Services.Bootnodes, make([]string, f.bootnodes-len(o.Services.Bootnodes))...)
+	for len(options.Services.Bootnodes) < f.bootnodes {
+		options.Services.Bootnodes = append(options.Services.Bootnodes, "") // it gets the default address
 	}
-	o.Now = time.Now
-	return launch.Create(ctx, f.dir(), o)
+	options.Now = time.Now
+	return launch.Create(ctx, f.dir(), options)
+}
+
+// findOldConfig uses the configuration file beside the checkpoint, unless a flag names the network.
+func (f *launchFlags) findOldConfig(ui *terminal.UI) (err error) {
+	if f.set.Changed("config") || f.set.Changed("preset") {
+		return nil
+	}
+	if f.config, err = nodeconfig.FileIn(filepath.Dir(f.Checkpoint)); err != nil {
+		return err
+	}
+	if f.config != "" {
+		fmt.Fprintf(ui.Stderr, "reading the network from %s\n", f.config)
+	}
+	return nil
 }
 
 // resolve returns the settings of the preset, the file and the flags. The settings of a node in the environment are

@@ -70,7 +70,7 @@ func Command[T proto.Message](
 	return CommandOrStopped(ui, use, summary, call, show, nil)
 }
 
-// CommandOrStopped is Command for a command that also works without a running node, with stopped.
+// CommandOrStopped is like Command, but calls stopped if no node is running.
 func CommandOrStopped[T proto.Message](
 	ui *terminal.UI, use, summary string, call Method[T], show func(io.Writer, T),
 	stopped func(*Client, []string) error,
@@ -79,8 +79,9 @@ func CommandOrStopped[T proto.Message](
 	n := NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
 	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the reply as JSON")
 	most := strings.Count(use, " ")
-	return command.WithArgs(c, most-strings.Count(use, "["), most, func(ctx context.Context, args []string) error {
-		all := make([]string, most)
+	optional := strings.Count(use, "[")
+	return command.WithArgs(c, most-optional, most, func(ctx context.Context, args []string) error {
+		all := make([]string, most) // optional arguments that are missing stay empty
 		copy(all, args)
 		var reply T
 		err := n.Call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
@@ -167,29 +168,42 @@ func (n *Client) Print(reply proto.Message, show func(io.Writer)) error {
 	return command.Verdict(well, table.Flush())
 }
 
-// dial connects to --api. It returns a context with the token if there is one.
-func (n *Client) dial(ctx context.Context) (context.Context, *grpc.ClientConn, error) {
+// dial connects to --api: with mTLS if certificates are given, and otherwise without encryption. For an address on
+// loopback, the context that it returns carries the token.
+func (n *Client) dial(ctx context.Context) (_ context.Context, _ *grpc.ClientConn, err error) {
 	transport := insecure.NewCredentials()
-	if n.files != (mtls.Files{}) {
+	switch {
+	case n.files != (mtls.Files{}):
 		host, _, _ := net.SplitHostPort(n.API)
 		config, err := n.files.LoadClient(host)
 		if err != nil {
 			return nil, nil, fmt.Errorf("--ca-cert, --cert and --key: %w", err)
 		}
 		transport = credentials.NewTLS(config)
-	} else if to, err := net.ResolveTCPAddr("tcp", n.API); err == nil &&
-		to.IP.IsLoopback() { // a token never leaves the machine
-		if err := nodeconfig.FindDataDir(n.set); err != nil {
+	case isLoopback(n.API): // a token never leaves the machine
+		if ctx, err = n.withToken(ctx); err != nil {
 			return nil, nil, err
 		}
-		token, err := os.ReadFile(filepath.Join(*n.Dir, datadir.TokenFile))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) { // the node may need none
-			return nil, nil, fmt.Errorf("--data-dir: %w", err)
-		}
-		ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+strings.TrimSpace(string(token)))
 	}
 	conn, err := grpc.NewClient(n.API, largestReply, grpc.WithTransportCredentials(transport))
 	return ctx, conn, err
+}
+
+func isLoopback(address string) bool {
+	resolved, err := net.ResolveTCPAddr("tcp", address)
+	return err == nil && resolved.IP.IsLoopback()
+}
+
+// withToken returns a context whose calls carry the token of the data directory.
+func (n *Client) withToken(ctx context.Context) (context.Context, error) {
+	if err := nodeconfig.FindDataDir(n.set); err != nil {
+		return nil, err
+	}
+	token, err := os.ReadFile(filepath.Join(*n.Dir, datadir.TokenFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the node may need none
+		return nil, fmt.Errorf("--data-dir: %w", err)
+	}
+	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+strings.TrimSpace(string(token))), nil
 }
 
 func (n *Client) explain(err error) error {

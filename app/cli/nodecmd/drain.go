@@ -25,31 +25,44 @@ Data is copied and verified if the disk can be read and its machine has room. Ot
 initialized again, and the command asks first. An identity proves from the old disk until its new
 data is verified. Nothing is deleted there.`,
 	}
-	n := nodeapi.NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
-	r := &pb.DrainDiskRequest{DryRun: true}
-	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the reply as JSON")
-	c.Flags().BoolVar(&r.Cancel, "cancel", false, "end the drain, and use the disk again")
+	client := nodeapi.NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
+	request := new(pb.DrainDiskRequest)
+	c.Flags().BoolVar(&client.AsJSON, "json", false, "print the reply as JSON")
+	c.Flags().BoolVar(&request.Cancel, "cancel", false, "end the drain, and use the disk again")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the drain would do")
 	yes := c.Flags().Bool("yes", false, "initialize data again without a question")
 	return command.WithArgs(c, 1, 1, func(ctx context.Context, args []string) error {
-		r.Disk = args[0]
-		reply, err := nodeapi.Act(ctx, n, pb.ActionServiceClient.DrainDisk, r)
-		if err == nil && !*dryRun {
-			if err = ui.Confirm(*yes || reply.Initialized == 0, drainForecast(reply)); err == nil {
-				r.DryRun = false
-				reply, err = nodeapi.Act(ctx, n, pb.ActionServiceClient.DrainDisk, r)
-			}
-		}
+		request.Disk = args[0]
+		reply, err := drainDisk(ctx, client, request, *dryRun, *yes)
 		if err != nil {
 			return err
 		}
-		return n.Print(reply, func(w io.Writer) {
-			if !r.Cancel {
+		return client.Print(reply, func(w io.Writer) {
+			if !request.Cancel {
 				fmt.Fprintln(w, drainForecast(reply))
 			}
 			render.Outcome(w, reply.Action)
 		})
 	})
+}
+
+// drainDisk first asks the node what the change would do. Unless that is all that was requested, it then makes the
+// change, after a confirmation if data is initialized again.
+func drainDisk(
+	ctx context.Context, client *nodeapi.Client, request *pb.DrainDiskRequest, dryRun, yes bool,
+) (*pb.DrainDiskResponse, error) {
+	request.DryRun = true
+	preview, err := nodeapi.Act(ctx, client, pb.ActionServiceClient.DrainDisk, request)
+	if err != nil || dryRun {
+		return preview, err
+	}
+	if preview.Initialized > 0 {
+		if err := client.Confirm(yes, drainForecast(preview)); err != nil {
+			return nil, err
+		}
+	}
+	request.DryRun = false
+	return nodeapi.Act(ctx, client, pb.ActionServiceClient.DrainDisk, request)
 }
 
 func drainForecast(r *pb.DrainDiskResponse) string {

@@ -32,30 +32,32 @@ func DataDirFlag(set *pflag.FlagSet) *string {
 // FindDataDir sets an empty --data-dir to the directory of Find. It refuses a directory of another network than
 // the network of --config or --preset.
 func FindDataDir(set *pflag.FlagSet) error {
+	flag := set.Lookup("data-dir")
+	givenDir := flag.Value.String()
+	if givenDir == "" && flag.Changed { // an unset variable must not select another node
+		return command.Usagef("--data-dir is empty")
+	}
+	namesNetwork := set.Changed("config") || set.Changed("preset")
+	if givenDir != "" && !namesNetwork {
+		return nil
+	}
 	args := Recorded(set)
 	if set.Changed("config") {
 		args = append(args, "--config", set.Lookup("config").Value.String())
 	}
-	dir := set.Lookup("data-dir").Value
-	named := set.Changed("config") || set.Changed("preset")
-	switch {
-	case dir.String() != "" && !named:
-		return nil
-	case dir.String() != "":
-		args = append(args, "--data-dir", dir.String())
-	case set.Changed("data-dir"): // an unset variable must not select another node
-		return command.Usagef("--data-dir is empty")
+	if givenDir != "" {
+		args = append(args, "--data-dir", givenDir)
 	}
 	cfg, err := Find(args)
 	if err != nil {
 		return err
 	}
-	if named {
+	if namesNetwork {
 		if _, err := AsStarted(cfg); err != nil {
 			return fmt.Errorf("%s: %w", cfg.Main.DataFolder, err)
 		}
 	}
-	return dir.Set(cmp.Or(dir.String(), cfg.Main.DataFolder))
+	return flag.Value.Set(cmp.Or(givenDir, cfg.Main.DataFolder))
 }
 
 // Find returns the settings that smeshery run has with these flags. If nothing names a node or a network, the data
@@ -65,7 +67,8 @@ func Find(args []string) (*config.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	if cfg.IsSet("main.data-folder") || cfg.NamesNetwork() || OwnerURL(cfg) != "" {
+	isNamed := cfg.IsSet("main.data-folder") || cfg.NamesNetwork() || OwnerURL(cfg) != ""
+	if isNamed {
 		return cfg, nil
 	}
 	usual := append(config.DefaultDirs(), PackageDir)

@@ -41,19 +41,19 @@ smeshery config check validates them. The other flags of go-spacemesh are accept
 // settingsHelp describes the flags of all settings that have an effect, with the defaults of a network.
 func settingsHelp(network string) string {
 	flags := config.Flags()
-	rest := config.Table()
-	rest = slices.DeleteFunc(rest, func(s config.Setting) bool { return s.Flag == "" || s.Kind == config.Unused })
+	listed := make(map[string]bool)
 	var out strings.Builder
 	fmt.Fprintf(&out, "The defaults are from the preset %s.\n", network)
-	for _, g := range helpGroups {
+	for _, group := range helpGroups {
 		set := pflag.NewFlagSet("", pflag.ContinueOnError)
-		rest = slices.DeleteFunc(rest, func(s config.Setting) bool {
-			if hasPrefix(s.Path, g.prefixes) {
-				set.AddFlag(helpFlag(s, flags.Lookup(s.Flag), network))
+		for _, setting := range config.Table() {
+			needsEntry := setting.Flag != "" && setting.Kind != config.Unused && !listed[setting.Path]
+			if needsEntry && hasPrefix(setting.Path, group.prefixes) {
+				set.AddFlag(helpFlag(setting, flags.Lookup(setting.Flag), network))
+				listed[setting.Path] = true
 			}
-			return hasPrefix(s.Path, g.prefixes)
-		})
-		out.WriteString(command.Section(g.title+":", command.FlagsHelp(set)))
+		}
+		out.WriteString(command.Section(group.title+":", command.FlagsHelp(set)))
 	}
 	return out.String() + "\n" + command.Reflow(helpEnd)
 }

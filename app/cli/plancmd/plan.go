@@ -1,6 +1,7 @@
 package plancmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -47,7 +48,10 @@ type quantity struct {
 // Set implements pflag.Value.
 func (q *quantity) Set(text string) error {
 	value, err := humanize.ParseBytes(strings.TrimSuffix(text, "/s"))
-	if q.unit == "" && strings.Trim(text, "0123456789") != "" || err != nil || value < q.least || value > q.most {
+	isPlainNumber := strings.Trim(text, "0123456789") == ""
+	wellFormed := err == nil && (q.unit != "" || isPlainNumber)
+	inRange := value >= q.least && value <= q.most
+	if !wellFormed || !inRange {
 		return fmt.Errorf("expected %s to %s", q.format(q.least), q.format(q.most))
 	}
 	q.value = value
@@ -152,8 +156,8 @@ func (f *planFlags) plan(set *pflag.FlagSet) (*Report, error) {
 	return f.report(set, h, []outlook.Plan{outlook.PlanWith(&n, h, schedules)}), nil
 }
 
-func (f *planFlags) hardware(p *network.PostParams) (*outlook.Hardware, error) {
-	h := &outlook.Hardware{
+func (f *planFlags) hardware(rules *network.PostParams) (*outlook.Hardware, error) {
+	farm := &outlook.Hardware{
 		Servers: int(f.servers.value), Disks: int(f.disks.value), Identities: int(f.identities.value),
 		Units: uint32(f.units.value), Nonces: uint32(f.nonces.value), DiskRate: float64(f.diskSpeed.value),
 		LabelRate: float64(f.gpus.value * f.gpuSpeed.value),
@@ -164,26 +168,27 @@ func (f *planFlags) hardware(p *network.PostParams) (*outlook.Hardware, error) {
 		},
 	}
 	if f.gpus.value == 0 {
-		h.LabelRate = assumedCoreLabels * float64(h.Servers*h.CPU.Cores)
+		farm.LabelRate = assumedCoreLabels * float64(farm.Servers*farm.CPU.Cores)
 	}
-	size := uint64(forecast.New(*p).Bytes(h.Units))
-	room := f.diskSize.value / size
-	if h.Identities == 0 {
-		h.Identities = int(min(room, maxPlannedProofs+1))
+	identitySize := uint64(forecast.New(*rules).Bytes(farm.Units))
+	room := f.diskSize.value / identitySize
+	if farm.Identities == 0 {
+		farm.Identities = int(min(room, maxPlannedProofs+1))
 	}
 	switch {
-	case h.Units < p.MinNumUnits || h.Units > p.MaxNumUnits:
-		return nil, fmt.Errorf("--units is %d, but the network allows %d to %d", h.Units, p.MinNumUnits, p.MaxNumUnits)
-	case h.Nonces%post.NoncesPerGroup != 0:
-		return nil, fmt.Errorf("--nonces is %d, expected a multiple of 16", h.Nonces)
-	case room < uint64(max(h.Identities, 1)):
+	case farm.Units < rules.MinNumUnits || farm.Units > rules.MaxNumUnits:
+		return nil, fmt.Errorf("--units is %d, but the network allows %d to %d", farm.Units, rules.MinNumUnits,
+			rules.MaxNumUnits)
+	case farm.Nonces%post.NoncesPerGroup != 0:
+		return nil, fmt.Errorf("--nonces is %d, expected a multiple of 16", farm.Nonces)
+	case room < uint64(max(farm.Identities, 1)):
 		return nil, fmt.Errorf("a disk of %s has room for %d identities of %s; lower --units or --identities",
-			f.diskSize, room, humanize.IBytes(size))
-	case h.Identities*h.Disks > maxPlannedProofs:
+			f.diskSize, room, humanize.IBytes(identitySize))
+	case farm.Identities*farm.Disks > maxPlannedProofs:
 		return nil, fmt.Errorf("a server would have more than %d identities; raise --units, or set --identities",
 			maxPlannedProofs)
 	}
-	return h, nil
+	return farm, nil
 }
 
 func parseSchedules(n *network.Params, texts []string) (all []schedule.Schedule, _ error) {
@@ -199,10 +204,11 @@ func parseSchedules(n *network.Params, texts []string) (all []schedule.Schedule,
 		}
 		phase, gap, _ := strings.Cut(times, "/")
 		s := schedule.Schedule{Name: name, PoetParams: n.Poet}
-		var e1, e2 error
-		s.PhaseShift, e1 = time.ParseDuration(phase)
-		s.CycleGap, e2 = time.ParseDuration(gap)
-		if e1 != nil || e2 != nil || min(s.PhaseShift, s.CycleGap) <= 0 || max(s.PhaseShift, s.CycleGap) >= epoch {
+		var phaseErr, gapErr error
+		s.PhaseShift, phaseErr = time.ParseDuration(phase)
+		s.CycleGap, gapErr = time.ParseDuration(gap)
+		withinEpoch := min(s.PhaseShift, s.CycleGap) > 0 && max(s.PhaseShift, s.CycleGap) < epoch
+		if cmp.Or(phaseErr, gapErr) != nil || !withinEpoch {
 			return nil, fmt.Errorf("--schedule is %q, expected PHASE/GAP such as 288h/24h, each below %v", text, epoch)
 		}
 		taken := slices.ContainsFunc(all, func(other schedule.Schedule) bool { return other.Name == name })

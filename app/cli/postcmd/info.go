@@ -58,30 +58,30 @@ func (f *postFlags) printInfo(ui *terminal.UI, params *post.Params) (*DataInfo, 
 }
 
 func describe(f *postFlags, params *post.Params) (*DataInfo, error) {
-	m, err := postdata.LoadMetadata(postdata.At(*f.dir))
+	meta, err := postdata.LoadMetadata(postdata.At(*f.dir))
 	if err != nil {
 		return nil, err
 	}
-	stored, err := postdata.Measure(postdata.At(*f.dir), m)
+	stored, err := postdata.Measure(postdata.At(*f.dir), meta)
 	if err != nil {
 		return nil, err
 	}
 	info := &DataInfo{
-		Identity: m.NodeID.String(), Commitment: m.CommitmentATX.String(),
-		Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
-		Files: stored.Layout.Files, MaxFileSize: m.MaxFileSize, Labels: stored.Layout.Labels,
-		OnDisk: stored.Labels, Nonce: m.Nonce,
+		Identity: meta.NodeID.String(), Commitment: meta.CommitmentATX.String(),
+		Units: meta.NumUnits, LabelsPerUnit: meta.LabelsPerUnit,
+		Files: stored.Layout.Files, MaxFileSize: meta.MaxFileSize, Labels: stored.Layout.Labels,
+		OnDisk: stored.Labels, Nonce: meta.Nonce,
 		Complete: stored.Complete,
 	}
 	key, ok, err := f.key()
 	if err != nil {
 		return nil, err
 	}
-	if ok && key != m.NodeID {
-		return nil, fmt.Errorf("%s is the key of %s, but the data belongs to %s", postKeyFile, key, m.NodeID)
+	if ok && key != meta.NodeID {
+		return nil, fmt.Errorf("%s is the key of %s, but the data belongs to %s", postKeyFile, key, meta.NodeID)
 	}
 	info.Key = ok
-	if err := f.flaw(m, &stored, params); err != nil {
+	if err := f.flaw(meta, &stored, params); err != nil {
 		info.Complete = false
 		info.Problem = err.Error()
 	}
@@ -89,21 +89,21 @@ func describe(f *postFlags, params *post.Params) (*DataInfo, error) {
 }
 
 // flaw returns what is wrong with data, apart from missing labels.
-func (f *postFlags) flaw(m *post.Metadata, stored *postdata.Stored, params *post.Params) error {
-	if err := postdata.Surplus(postdata.At(*f.dir), m); err != nil {
+func (f *postFlags) flaw(meta *post.Metadata, stored *postdata.Stored, params *post.Params) error {
+	if err := postdata.Surplus(postdata.At(*f.dir), meta); err != nil {
 		return fmt.Errorf("%w; the metadata may be from other data", err)
 	}
-	all := stored.Labels == stored.Layout.Labels
-	if stored.Labels == 0 || m.Nonce == nil && !all {
+	mayStillFindNonce := meta.Nonce == nil && stored.Labels != stored.Layout.Labels
+	if stored.Labels == 0 || mayStillFindNonce {
 		return nil
 	}
-	cost, err := f.cost(m, params)
+	cost, err := f.cost(meta, params)
 	switch {
 	case err != nil:
 		return fmt.Errorf("%w; run post verify", err)
-	case m.Nonce != nil:
-		return postdata.CheckNonce(m, cost)
-	case m.LastPosition != nil:
+	case meta.Nonce != nil:
+		return postdata.CheckNonce(meta, cost)
+	case meta.LastPosition != nil:
 		return errors.New("the search for the VRF nonce beyond the data was interrupted; run post init")
 	}
 	return errNoNonce

@@ -89,17 +89,18 @@ func (f *initFlags) initialize(ctx context.Context, ui *terminal.UI, params post
 	first, end = session.Span()
 	err = session.Run(ctx)
 	bar.Close()
-	if err == nil {
-		err = postdata.CheckNonce(new(session.Metadata()), params.Scrypt)
+	if err != nil {
+		return err
 	}
-	switch {
-	case err != nil:
-	case f.json:
-		_, err = f.printInfo(ui, &params)
-	default:
-		f.report(ui, session)
+	if err := postdata.CheckNonce(new(session.Metadata()), params.Scrypt); err != nil {
+		return err
 	}
-	return err
+	if f.json {
+		_, err := f.printInfo(ui, &params)
+		return err
+	}
+	f.report(ui, session)
+	return nil
 }
 
 // report prints the state of the data, which is incomplete if only some files were
@@ -162,22 +163,25 @@ func (f *initFlags) restore(ctx context.Context, ui *terminal.UI, opts *postdata
 	return nil
 }
 
-// lostMetadata returns an error if labels exist without metadata and the flags do not say
+// checkRestorable returns an error if labels exist without metadata and the flags do not say
 // how to restore it.
-func (f *initFlags) lostMetadata() error {
+func (f *initFlags) checkRestorable() error {
 	labels, err := postdata.HasLabels(postdata.At(*f.dir))
 	if err != nil || !labels || !postdata.Unreadable(postdata.At(*f.dir)) { // another run may just have begun
 		return err
 	}
-	_, key, err := f.key()
+	_, hasKey, err := f.key()
 	if err != nil {
 		return err
 	}
-	if (*f.id == "" && !key) || *f.commitment == "" || *f.units == 0 {
+	knowsIdentity := *f.id != "" || hasKey
+	canRestore := knowsIdentity && *f.commitment != "" && *f.units > 0
+	if !canRestore {
 		return fmt.Errorf("%s has labels, but %s is missing or damaged: restore it, or set --id, "+
 			"--commitment and --num-units to the values that the labels were initialized with",
 			*f.dir, post.MetadataFile)
 	}
+	// If a second file exists, the first one is full, and shows the size of all files.
 	if first, err := os.Stat(filepath.Join(*f.dir, postdata.FileName(0))); err == nil && !f.isSet("max-file-size") {
 		if _, err := os.Stat(filepath.Join(*f.dir, postdata.FileName(1))); err == nil {
 			*f.maxFileSize = uint64(first.Size())
@@ -192,39 +196,53 @@ func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
 	if err != nil {
 		return nil, err
 	}
-	meta, err := f.metadata()
-	if meta == nil && (err == nil || errors.Is(err, post.ErrMetadata)) {
-		err = f.lostMetadata()
-	}
-	if meta != nil && !f.isSet("num-units") {
-		err = postdata.Surplus(postdata.At(*f.dir), meta) // only an explicit --num-units may delete labels
-	}
+	meta, err := f.existingMetadata()
 	if err != nil {
 		return nil, err
 	}
-	o := &postdata.Options{
+	opts := &postdata.Options{
 		Dir: postdata.At(*f.dir), Params: params, NumUnits: *f.units, MaxFileSize: *f.maxFileSize,
 		FromFile: files[0], ReadForNonce: true,
 	}
 	if *f.files.to >= 0 {
-		o.ToFile = &files[1]
+		opts.ToFile = &files[1]
 	}
 	if meta != nil {
-		if !f.isSet("num-units") {
-			o.NumUnits = meta.NumUnits
-		}
-		if !f.isSet("max-file-size") {
-			o.MaxFileSize = meta.MaxFileSize
-		}
-		if !f.isSet("labels-per-unit") {
-			o.Params.LabelsPerUnit = meta.LabelsPerUnit
-		}
+		f.inheritSizes(opts, meta)
 	}
-	if o.NumUnits == 0 {
+	if opts.NumUnits == 0 {
 		return nil, command.Usagef("--num-units is missing")
 	}
-	o.CommitmentATX, err = f.commitmentATX(meta)
-	return o, err
+	opts.CommitmentATX, err = f.commitmentATX(meta)
+	return opts, err
+}
+
+// existingMetadata returns the metadata of the directory. It is nil for new data, and if the flags can restore it.
+func (f *initFlags) existingMetadata() (*post.Metadata, error) {
+	meta, err := f.metadata()
+	if meta == nil {
+		if err != nil && !errors.Is(err, post.ErrMetadata) {
+			return nil, err
+		}
+		return nil, f.checkRestorable()
+	}
+	if !f.isSet("num-units") { // only an explicit --num-units may delete labels
+		return meta, postdata.Surplus(postdata.At(*f.dir), meta)
+	}
+	return meta, err
+}
+
+// inheritSizes takes each size that no flag gives from the existing data.
+func (f *initFlags) inheritSizes(o *postdata.Options, meta *post.Metadata) {
+	if !f.isSet("num-units") {
+		o.NumUnits = meta.NumUnits
+	}
+	if !f.isSet("max-file-size") {
+		o.MaxFileSize = meta.MaxFileSize
+	}
+	if !f.isSet("labels-per-unit") {
+		o.Params.LabelsPerUnit = meta.LabelsPerUnit
+	}
 }
 
 // identity returns the owner of the data. Flag, metadata and key file must agree; ok is false without any
@@ -232,7 +250,7 @@ func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
 func (f *initFlags) identity(meta *post.Metadata) (id wire.NodeID, ok bool, err error) {
 	known := make(map[string]wire.NodeID)
 	if *f.id != "" {
-		known["--id"], err = id32("id", *f.id)
+		known["--id"], err = parseID("id", *f.id)
 		if err != nil {
 			return id, false, err
 		}
@@ -269,7 +287,7 @@ func (f *initFlags) commitmentATX(meta *post.Metadata) (id wire.ATXID, err error
 		}
 		return meta.CommitmentATX, nil
 	}
-	set, err := id32("commitment", *f.commitment)
+	set, err := parseID("commitment", *f.commitment)
 	if err == nil && meta != nil && meta.CommitmentATX != wire.ATXID(set) {
 		err = fmt.Errorf("the data is bound to ATX %s, not to %x", meta.CommitmentATX, set)
 	}

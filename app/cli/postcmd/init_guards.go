@@ -2,7 +2,6 @@ package postcmd
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/smeshery/smeshery/app/cli/command"
@@ -21,30 +20,36 @@ func (f *initFlags) guard(ui *terminal.UI, o *postdata.Options) error {
 	if err := o.Validate(); err != nil {
 		return err
 	}
-	labels, err := postdata.HasLabels(o.Dir)
-	if err != nil {
+	concerns, err := f.concerns(o, unusual)
+	if err != nil || len(concerns) == 0 {
 		return err
-	}
-	var concerns []string
-	if !labels {
-		if o.MaxFileSize%post.LabelSize != 0 {
-			return command.Usagef("--max-file-size: %d, expected a multiple of %d; other tools cannot prove such data",
-				o.MaxFileSize, post.LabelSize)
-		}
-		concerns = unusual
-	} else if loss, err := f.shrinking(o); err != nil {
-		return err
-	} else if loss != "" {
-		concerns = slices.Concat(unusual, []string{loss})
-	}
-	if len(concerns) == 0 {
-		return nil
 	}
 	statement := strings.Join(concerns, "\n")
 	if *f.yes {
 		fmt.Fprintln(ui.Stderr, statement)
 	}
 	return ui.Confirm(*f.yes, statement)
+}
+
+// concerns returns what the operator must confirm. Unusual parameters are confirmed when data is begun, and again only
+// if labels are deleted, so that an interrupted run resumes without a question.
+func (f *initFlags) concerns(o *postdata.Options, unusual []string) ([]string, error) {
+	hasLabels, err := postdata.HasLabels(o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	if !hasLabels {
+		if o.MaxFileSize%post.LabelSize != 0 {
+			return nil, command.Usagef("--max-file-size: %d, expected a multiple of %d; other tools cannot prove "+
+				"such data", o.MaxFileSize, post.LabelSize)
+		}
+		return unusual, nil
+	}
+	loss, err := f.planShrink(o)
+	if err != nil || loss == "" {
+		return nil, err
+	}
+	return append(unusual, loss), nil
 }
 
 // unusual describes the parameters that are not the parameters of the network.
@@ -66,10 +71,14 @@ func (f *initFlags) unusual(o *postdata.Options) (out []string) {
 	return out
 }
 
-// shrinking describes what a run would take from existing data, and allows the run no more; empty if nothing.
-func (f *initFlags) shrinking(o *postdata.Options) (string, error) {
+// planShrink describes the labels that a run would delete; empty if there are none. It sets o.Deletable, so that the
+// run cannot delete more than was described.
+func (f *initFlags) planShrink(o *postdata.Options) (string, error) {
 	meta, _ := f.metadata() // restoring a lost one deletes nothing
-	if meta == nil || meta.LabelsPerUnit != o.Params.LabelsPerUnit || meta.MaxFileSize != o.MaxFileSize {
+	if meta == nil {
+		return "", nil
+	}
+	if meta.LabelsPerUnit != o.Params.LabelsPerUnit || meta.MaxFileSize != o.MaxFileSize {
 		return "", nil // the session refuses other sizes
 	}
 	if o.NumUnits > meta.NumUnits {

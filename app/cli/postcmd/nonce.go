@@ -42,16 +42,18 @@ func postNonce(ui *terminal.UI) *cobra.Command {
 // findNonce returns the metadata after the search. It has a valid nonce, or none.
 func (f *postFlags) findNonce(ctx context.Context, params *post.Params, files [2]uint64) (*post.Metadata, error) {
 	dir := postdata.At(*f.dir)
-	m, err := postdata.LoadMetadata(dir)
+	meta, err := postdata.LoadMetadata(dir)
 	if err != nil {
 		return nil, err
 	}
-	cost, err := f.cost(m, params)
+	cost, err := f.cost(meta, params)
 	if err != nil {
 		return nil, fmt.Errorf("%w; run post verify", err)
 	}
-	if files != [2]uint64{0, math.MaxUint64} && m.Nonce != nil && postdata.CheckNonce(m, cost) == nil {
-		return m, nil // it may be from another file, and better than all of these
+	onlySomeFiles := files != [2]uint64{0, math.MaxUint64}
+	keepsNonce := onlySomeFiles && meta.Nonce != nil && postdata.CheckNonce(meta, cost) == nil
+	if keepsNonce {
+		return meta, nil // it may be from another file, and better than all of these
 	}
 	_, err = postdata.SearchNonce(ctx, dir, &files[0], &files[1])
 	if err != nil && !errors.Is(err, postdata.ErrNonceNotFound) {

@@ -96,17 +96,17 @@ func (f *postFlags) parse() (post.Params, error) {
 	if err != nil {
 		return post.Params{}, command.Usage(err)
 	}
-	p := atx.PostParams(&n)
+	params := atx.PostParams(&n)
 	if *f.labelsPerUnit > 0 {
-		p.LabelsPerUnit = *f.labelsPerUnit
+		params.LabelsPerUnit = *f.labelsPerUnit
 	}
 	if n := *f.scryptN; n == 1 || n&(n-1) != 0 {
 		return post.Params{}, command.Usagef("--scrypt-n: %d, expected a power of two from 2 on", n)
 	}
 	if *f.scryptN > 0 {
-		p.Scrypt.N = *f.scryptN
+		params.Scrypt.N = *f.scryptN
 	}
-	return p, nil
+	return params, nil
 }
 
 // cost returns the scrypt cost of the labels in the directory; the cost of the flags if there are none.
@@ -175,8 +175,8 @@ func (f *postFlags) createKey(seed [32]byte) (wire.NodeID, error) {
 	return key.NodeID(), keyfile.Store(*f.dir, keyfile.Identity{Name: postKeyFile, Key: key})
 }
 
-// id32 parses 32 bytes in hex or base64.
-func id32(name, text string) (out [32]byte, err error) {
+// parseID parses 32 bytes in hex or base64.
+func parseID(name, text string) (out [32]byte, err error) {
 	raw, err := hex.DecodeString(strings.TrimPrefix(text, "0x"))
 	if err != nil {
 		raw, err = base64.StdEncoding.DecodeString(text)

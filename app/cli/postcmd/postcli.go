@@ -100,6 +100,7 @@ func (p *postcliFlags) selected() string {
 	return ""
 }
 
+// run does what the selected flag of postcli stands for. Without one it initializes, and then proves with -genproof.
 func (p *postcliFlags) run(ctx context.Context, ui *terminal.UI) error {
 	selected := p.selected()
 	if strings.HasPrefix(selected, "print") {

@@ -103,7 +103,7 @@ func (f *serviceFlags) provingFlags(set *pflag.FlagSet) {
 
 func (f *serviceFlags) run(ctx context.Context, ui *terminal.UI) (err error) {
 	p := &f.cfg.Prove
-	if p.Params.PowDifficulty, err = id32("pow-difficulty", f.difficulty); err != nil {
+	if p.Params.PowDifficulty, err = parseID("pow-difficulty", f.difficulty); err != nil {
 		return err
 	}
 	pow, err := openPow(ui, f.mode, f.remote, p)

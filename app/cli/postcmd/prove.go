@@ -1,6 +1,7 @@
 package postcmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -31,67 +32,94 @@ type ProofFile struct {
 func postProve(ui *terminal.UI) *cobra.Command {
 	f := newPostFlags("prove --dir DIR [flags]", "prove PoST data for a challenge",
 		"Proves PoST data for a challenge, verifies the proof, and prints it as JSON."+pauseText)
-	text := f.set.String("challenge", "", "`challenge`, in hex or base64; empty is 32 zero bytes")
-	nonces := f.set.Uint("nonces", 0,
+	p := &proveFlags{postFlags: f}
+	f.set.StringVar(&p.challenge, "challenge", "", "`challenge`, in hex or base64; empty is 32 zero bytes")
+	f.set.UintVar(&p.nonces, "nonces", 0,
 		"`number` of nonces per pass over the data, a multiple of 16; 0 is 288, or 16 for small data")
-	cfg := postdata.ProveConfig{
+	p.cfg = postdata.ProveConfig{
 		Nice:       cpu.ProvingNice,
 		SaveFailed: func(err error) { fmt.Fprintf(ui.Stderr, "work is lost if this is interrupted: %v\n", err) },
 		Damaged:    func(_ uint64, err error) { fmt.Fprintf(ui.Stderr, "%v; run post repair\n", err) },
 	}
-	f.set.IntVar(&cfg.Threads, "threads", hardware.DefaultThreads(), "`cores` to use")
-	pinnedFlag(f.set, &cfg.Cores)
+	f.set.IntVar(&p.cfg.Threads, "threads", hardware.DefaultThreads(), "`cores` to use")
+	pinnedFlag(f.set, &p.cfg.Cores)
 	f.command.MarkFlagsMutuallyExclusive("threads", "pinned-cores")
-	mode := f.set.String("randomx", "auto", "`mode`: light needs 256 MiB, fast 2080 MiB")
-	remote := f.set.String("k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery k2pow")
-	return f.withParams(func(ctx context.Context, params post.Params) (err error) {
-		var challenge wire.Hash32
-		if *text != "" {
-			if challenge, err = id32("challenge", *text); err != nil {
-				return err
-			}
-		}
-		meta, err := postdata.LoadMetadata(postdata.At(*f.dir))
-		if err != nil {
+	f.set.StringVar(&p.mode, "randomx", "auto", "`mode`: light needs 256 MiB, fast 2080 MiB")
+	f.set.StringVar(&p.k2pow, "k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery k2pow")
+	return f.withParams(func(ctx context.Context, params post.Params) error { return p.run(ctx, ui, params) })
+}
+
+// proveFlags are the flags of post prove.
+type proveFlags struct {
+	*postFlags
+	cfg                    postdata.ProveConfig
+	challenge, mode, k2pow string
+	nonces                 uint
+}
+
+// run prepares the proofs of work, proves the data, and prints the proof.
+func (f *proveFlags) run(ctx context.Context, ui *terminal.UI, params post.Params) (err error) {
+	var challenge wire.Hash32
+	if f.challenge != "" {
+		if challenge, err = parseID("challenge", f.challenge); err != nil {
 			return err
 		}
-		params.LabelsPerUnit = meta.LabelsPerUnit
-		cfg.Params = params
-		pow, err := openPow(ui, *mode, *remote, &cfg)
-		if err != nil {
-			return err
-		}
-		defer pow.Close()
-		defer node.PauseBySignals(cfg.Scheduler, telemetry.NewLogger(ui.Stderr, telemetry.DefaultLogConfig()))()
-		labels, _ := post.NumLabels(meta.NumUnits, meta.LabelsPerUnit)
-		if *nonces == 0 {
-			*nonces = 288
-			if labels < 1<<20 {
-				*nonces = post.NoncesPerGroup
-			}
-		}
-		if err := remotePow(ui, &cfg, *remote, powserver.Parallelism, time.Second); err != nil {
-			return err
-		}
-		bar := progress.NewBar(ui)
-		cfg.Nonces = uint32(*nonces)
-		cfg.Progress = func(p postdata.Pass, _ uint64) { bar.ShowPass(p, labels*post.LabelSize) }
-		proof, _, err := postdata.Prove(ctx, postdata.At(*f.dir), challenge, cfg)
-		bar.Close()
-		switch {
-		case errors.Is(err, postdata.ErrCanceled):
-			return fmt.Errorf("%w; the same command resumes the work", err)
-		case errors.Is(err, postdata.ErrInvalidProof):
-			fmt.Fprintf(ui.Stderr, "%s: %v\n", f.command.CommandPath(), err)
-			return command.ErrCheckFailed
-		case err != nil:
-			return err
-		case !bar.Begun():
-			fmt.Fprintln(ui.Stderr, "this proof was saved by an earlier run; to read the data, use another --challenge")
-		}
-		out := ProofFile{*proof, post.Statement{
-			NodeID: meta.NodeID, CommitmentATX: meta.CommitmentATX, Challenge: challenge, NumUnits: meta.NumUnits,
-		}}
-		return json.NewEncoder(ui.Stdout).Encode(out)
-	})
+	}
+	meta, err := postdata.LoadMetadata(postdata.At(*f.dir))
+	if err != nil {
+		return err
+	}
+	params.LabelsPerUnit = meta.LabelsPerUnit
+	f.cfg.Params = params
+	pow, err := openPow(ui, f.mode, f.k2pow, &f.cfg)
+	if err != nil {
+		return err
+	}
+	defer pow.Close()
+	stopSignals := node.PauseBySignals(f.cfg.Scheduler, telemetry.NewLogger(ui.Stderr, telemetry.DefaultLogConfig()))
+	defer stopSignals()
+	if err := remotePow(ui, &f.cfg, f.k2pow, powserver.Parallelism, time.Second); err != nil {
+		return err
+	}
+	labels, _ := post.NumLabels(meta.NumUnits, meta.LabelsPerUnit)
+	proof, err := f.prove(ctx, ui, challenge, labels)
+	if err != nil {
+		return err
+	}
+	statement := post.Statement{
+		NodeID: meta.NodeID, CommitmentATX: meta.CommitmentATX, Challenge: challenge, NumUnits: meta.NumUnits,
+	}
+	return json.NewEncoder(ui.Stdout).Encode(ProofFile{Proof: *proof, Metadata: statement})
+}
+
+// prove searches the proof while it shows a progress bar. labels is the size of the data.
+func (f *proveFlags) prove(
+	ctx context.Context, ui *terminal.UI, challenge wire.Hash32, labels uint64,
+) (*post.Proof, error) {
+	bar := progress.NewBar(ui)
+	f.cfg.Nonces = uint32(cmp.Or(f.nonces, defaultNonces(labels)))
+	f.cfg.Progress = func(pass postdata.Pass, _ uint64) { bar.ShowPass(pass, labels*post.LabelSize) }
+	proof, _, err := postdata.Prove(ctx, postdata.At(*f.dir), challenge, f.cfg)
+	bar.Close()
+	switch {
+	case errors.Is(err, postdata.ErrCanceled):
+		return nil, fmt.Errorf("%w; the same command resumes the work", err)
+	case errors.Is(err, postdata.ErrInvalidProof):
+		fmt.Fprintf(ui.Stderr, "%s: %v\n", f.command.CommandPath(), err)
+		return nil, command.ErrCheckFailed
+	case err != nil:
+		return nil, err
+	}
+	if !bar.Begun() {
+		fmt.Fprintln(ui.Stderr, "this proof was saved by an earlier run; to read the data, use another --challenge")
+	}
+	return proof, nil
+}
+
+// defaultNonces is low for small data, because another pass over it is cheaper than more proofs of work.
+func defaultNonces(labels uint64) uint {
+	if labels < 1<<20 {
+		return post.NoncesPerGroup
+	}
+	return 288
 }

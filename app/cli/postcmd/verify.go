@@ -46,6 +46,7 @@ func postVerify(ui *terminal.UI) *cobra.Command {
 	})
 }
 
+// verifyData checks the key, a sample of the labels, and the nonce. With the path of a proof, it checks only the proof.
 func verifyData(
 	ctx context.Context, ui *terminal.UI, f *postFlags, params post.Params, part fileFlags, percent float64,
 	path string,
@@ -103,11 +104,11 @@ func checkFiles(
 	if files[0] > min(files[1], layout.Files-1) {
 		return command.Usagef("no file is selected; the data has files 0 to %d", layout.Files-1)
 	}
-	sizes := postdata.Surplus
+	checkSizes := postdata.Surplus // it finds only what is too much
 	if part.all() {
-		sizes = postdata.Inspect
+		checkSizes = postdata.Inspect // it also finds what is missing
 	}
-	if err := sizes(dir, meta); err != nil && !errors.Is(err, postdata.ErrNonceMissing) {
+	if err := checkSizes(dir, meta); err != nil && !errors.Is(err, postdata.ErrNonceMissing) {
 		return err
 	}
 	cfg.From = &files[0]
@@ -135,7 +136,7 @@ func verifyProof(ui *terminal.UI, f *postFlags, path string, params post.Params,
 	}
 	defer pow.Close()
 	err = verifyPost(&in, params, pow)
-	if err != nil && post.RuleOf(err) == "" {
+	if err != nil && post.RuleOf(err) == "" { // an internal error says nothing about the proof
 		return err
 	}
 	return f.verified(ui, err, "valid")

@@ -12,43 +12,43 @@ import (
 )
 
 // Status writes the overview of a node, and then its problems.
-func Status(w io.Writer, s *pb.Status) {
-	position := fmt.Sprintf("epoch %d, layer %d", s.Epoch, s.Layer)
-	if s.AppliedLayer <= s.Layer { // the state begins at the last layer before the first ballots
-		position += fmt.Sprint(", applied ", s.AppliedLayer)
+func Status(w io.Writer, status *pb.Status) {
+	position := fmt.Sprintf("epoch %d, layer %d", status.Epoch, status.Layer)
+	if status.AppliedLayer <= status.Layer { // the state begins at the last layer before the first ballots
+		position += fmt.Sprint(", applied ", status.AppliedLayer)
 	}
-	if genesis := s.Clock.GetGenesis(); s.Time.AsTime().Before(genesis.AsTime()) {
+	if genesis := status.Clock.GetGenesis(); status.Time.AsTime().Before(genesis.AsTime()) {
 		position = "begins at " + Time(genesis)
 	}
-	fmt.Fprintf(w, "network\t%s, %s\nsynced\t%t, %d peers\n", s.Network, position, s.Synced, s.Peers)
-	if s.Sync != nil {
-		terminal.Row(w, "", s.Sync.Text(s.Time.AsTime()))
+	fmt.Fprintf(w, "network\t%s, %s\nsynced\t%t, %d peers\n", status.Network, position, status.Synced, status.Peers)
+	if status.Sync != nil {
+		terminal.Row(w, "", status.Sync.Text(status.Time.AsTime()))
 	}
-	if s.Totals.GetIdentities() == 0 { // Smeshing only says that no operator has stopped it
+	if status.Totals.GetIdentities() == 0 { // Smeshing only says that no operator has stopped it
 		terminal.Row(w, "smeshing", "false, no identities")
 	} else {
-		fmt.Fprintf(w, "smeshing\t%t, for %s\n", s.Smeshing, s.Coinbase)
+		fmt.Fprintf(w, "smeshing\t%t, for %s\n", status.Smeshing, status.Coinbase)
 	}
-	fmt.Fprintf(w, "next\t%s at %s\n", s.NextDeadline.GetName(), Time(s.NextDeadline.GetTime()))
-	for _, c := range s.Totals.GetStates() {
+	fmt.Fprintf(w, "next\t%s at %s\n", status.NextDeadline.GetName(), Time(status.NextDeadline.GetTime()))
+	for _, c := range status.Totals.GetStates() {
 		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, c.State.Text())
 	}
-	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
+	if e := status.Totals.GetEligibilities(); e.GetTotal() > 0 {
 		terminal.Row(w, "eligibilities", e.Text()+" in this epoch")
 	}
-	showIncome(w, s.Income, s.Epoch)
-	for _, p := range s.Poets {
+	showIncome(w, status.Income, status.Epoch)
+	for _, p := range status.Poets {
 		terminal.Row(w, "PoET", p.Poet+": "+p.Text())
 	}
-	for _, service := range s.Services {
+	for _, service := range status.Services {
 		if service.UnavailableSince != nil {
 			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, Time(service.UnavailableSince))
 		}
 	}
-	if len(s.Problems) == 0 {
+	if len(status.Problems) == 0 {
 		fmt.Fprintln(w, "\nall is well")
 	}
-	for _, p := range s.Problems {
+	for _, p := range status.Problems {
 		fmt.Fprintln(w)
 		severity := "warning"
 		if p.Critical {

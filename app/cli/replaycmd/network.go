@@ -19,40 +19,51 @@ import (
 // network.
 func (f *replayFlags) network(notice func(string, ...any)) (*network.Params, error) {
 	described := f.preset != "" || f.config != "" || !f.genesisTime.IsZero() || f.genesisExtra != ""
-	if st, _ := os.Stat(f.source); !described && (st == nil || st.IsDir()) {
+	info, _ := os.Stat(f.source)
+	isFile := info != nil && !info.IsDir()
+	if !described && !isFile {
 		return nil, nil
 	}
 	dir := filepath.Dir(f.source)
 	genesis, err := node.ReadGenesis(dir)
-	known := err == nil
+	hasGenesisFile := err == nil
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	if known {
+	if hasGenesisFile {
 		notice("reading the genesis from %s", filepath.Join(dir, "genesis.json"))
 	}
-	if f.config == "" && f.preset == "" {
-		if f.config, err = nodeconfig.FileIn(dir); err != nil {
-			return nil, err
-		}
-		if f.config != "" {
-			notice("reading the network from %s", f.config)
-		}
-	}
-	p, err := f.configured(genesis)
-	if p == nil || err != nil {
+	if err := f.findConfig(dir, notice); err != nil {
 		return nil, err
 	}
-	if known {
-		p.Genesis = genesis
+	params, err := f.configured(genesis)
+	if params == nil || err != nil {
+		return nil, err
+	}
+	if hasGenesisFile {
+		params.Genesis = genesis
 	}
 	if !f.genesisTime.IsZero() {
-		p.Genesis.Time = f.genesisTime
+		params.Genesis.Time = f.genesisTime
 	}
 	if f.genesisExtra != "" {
-		p.Genesis.ExtraData = f.genesisExtra
+		params.Genesis.ExtraData = f.genesisExtra
 	}
-	return p, nil
+	return params, nil
+}
+
+// findConfig uses the configuration file in a directory, unless a flag names the network.
+func (f *replayFlags) findConfig(dir string, notice func(string, ...any)) (err error) {
+	if f.config != "" || f.preset != "" {
+		return nil
+	}
+	if f.config, err = nodeconfig.FileIn(dir); err != nil {
+		return err
+	}
+	if f.config != "" {
+		notice("reading the network from %s", f.config)
+	}
+	return nil
 }
 
 // configured returns the parameters of the configuration file or preset. Without either it

@@ -106,23 +106,23 @@ func New(ui *terminal.UI) *cobra.Command {
 }
 
 func runReplay(ctx context.Context, ui *terminal.UI, f *replayFlags) error {
-	p := newProgress(ui)
-	defer p.close()
-	params, err := f.network(p.Notice)
+	line := newProgress(ui)
+	defer line.close()
+	params, err := f.network(line.Notice)
 	if err != nil {
 		return err
 	}
 	if rowfile.LacksLog(f.source) {
-		p.Notice("%s: %s", f.source, rowfile.LogHint)
+		line.Notice("%s: %s", f.source, rowfile.LogHint)
 	}
-	p.Notice("reading %s", f.source)
+	line.Notice("reading %s", f.source)
 	src, err := historyfile.Open(ctx, f.source, params)
 	if err != nil {
 		return err
 	}
 	defer src.Close()
-	report, err := replaySource(ctx, ui, f, src, p)
-	p.close()
+	report, err := replaySource(ctx, ui, f, src, line)
+	line.close()
 	if err != nil {
 		if report != nil && report.Differences > 0 {
 			fmt.Fprintf(ui.Stderr, "differences before the error: %d\n", report.Differences)
@@ -137,7 +137,7 @@ func runReplay(ctx context.Context, ui *terminal.UI, f *replayFlags) error {
 
 // replaySource starts a node, replays the source to it, and stops it.
 func replaySource(
-	ctx context.Context, ui *terminal.UI, f *replayFlags, src history.Source, p *progressLine,
+	ctx context.Context, ui *terminal.UI, f *replayFlags, src history.Source, line *progressLine,
 ) (*replay.Report, error) {
 	if err := hardware.InspectPow(ui, randomx.Config{}); err != nil {
 		return nil, err
@@ -159,8 +159,8 @@ func replaySource(
 	seed := params.Genesis.ID()
 	clock := new(replay.Clock)
 	arrivals := new(replay.Arrivals)
-	p.Notice("starting the node")
-	n, err := node.Start(ctx, node.Config{
+	line.Notice("starting the node")
+	target, err := node.Start(ctx, node.Config{
 		DataDir: dir, DatabaseURL: f.database, Network: params, Seed: seed[:],
 		Now: clock.Now, Received: arrivals.Received, Log: ui.Logger(level),
 	})
@@ -170,25 +170,26 @@ func replaySource(
 	defer func() {
 		stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
 		defer cancel()
-		p.Notice("stopping the node")
-		n.Stop(stopping)
+		line.Notice("stopping the node")
+		target.Stop(stopping)
 	}()
 	watch, running := actor.NewGroup(ctx)
 	defer watch.Stop()
 	watch.Go(func() error {
 		select {
-		case <-n.Failed():
-			return n.Err()
+		case <-target.Failed():
+			return target.Err()
 		case <-running.Done():
 			return nil
 		}
 	})
 	report, err := replay.Run(running, replay.Config{
-		Source: src, Target: n, Clock: clock, Arrivals: arrivals,
-		FromLayer: wire.LayerID(f.fromLayer), StopAt: wire.LayerID(f.stopAt), Progress: p,
+		Source: src, Target: target, Clock: clock, Arrivals: arrivals,
+		FromLayer: wire.LayerID(f.fromLayer), StopAt: wire.LayerID(f.stopAt), Progress: line,
 	})
-	if err != nil && n.Err() != nil && !errors.Is(err, n.Err()) {
-		err = n.Err()
+	hidesFailureOfNode := err != nil && target.Err() != nil && !errors.Is(err, target.Err())
+	if hidesFailureOfNode {
+		err = target.Err()
 	}
 	return report, err
 }

@@ -97,17 +97,17 @@ func runServices(ctx context.Context, ui *terminal.UI, cfg *config.Config, given
 	nodeconfig.NoteBootstrap(ui, cfg)
 	log := node.NewLog(ui.Stderr, cfg)
 	logWarnings(log, warnings)
-	nc, err := node.Configure(cfg, log)
+	nodeCfg, err := node.Configure(cfg, log)
 	if err != nil {
 		return err
 	}
-	ctx, nc.Stop = context.WithCancel(ctx)
-	defer nc.Stop()
-	nc.DatabaseStopTimeout = databaseStopTimeout
-	n, err := node.Start(ctx, nc)
+	ctx, nodeCfg.Stop = context.WithCancel(ctx)
+	defer nodeCfg.Stop()
+	nodeCfg.DatabaseStopTimeout = databaseStopTimeout
+	n, err := node.Start(ctx, nodeCfg)
 	if err != nil {
 		return startFailed(ctx, err)
 	}
-	log.Info("services started", "services", strings.Join(nc.Targets, ","))
+	log.Info("services started", "services", strings.Join(nodeCfg.Targets, ","))
 	return runNode(ctx, n, func(ctx context.Context) error { <-ctx.Done(); return nil })
 }

@@ -90,20 +90,20 @@ func runWhole(ctx context.Context, ui *terminal.UI, dir *datadir.Dir, warnings [
 	}
 	defer file.Close()
 	logWarnings(log, warnings)
-	nc, err := node.Configure(dir.Config, log)
+	nodeCfg, err := node.Configure(dir.Config, log)
 	if err != nil {
 		return err
 	}
-	printNetwork(ui, dir, &nc, logPath)
-	ctx, nc.Stop = context.WithCancel(ctx)
-	defer nc.Stop()
-	nc.DatabaseStopTimeout = databaseStopTimeout
-	nc.Waiting = waitingPrinter(ui)
-	n, err := node.Start(ctx, nc)
+	printNetwork(ui, dir, &nodeCfg, logPath)
+	ctx, nodeCfg.Stop = context.WithCancel(ctx)
+	defer nodeCfg.Stop()
+	nodeCfg.DatabaseStopTimeout = databaseStopTimeout
+	nodeCfg.Waiting = waitingPrinter(ui)
+	n, err := node.Start(ctx, nodeCfg)
 	if err != nil {
 		return startFailed(ctx, err)
 	}
-	printAddresses(ctx, ui, n, &nc)
+	printAddresses(ctx, ui, n, &nodeCfg)
 	screen := liveview.ScreenOf(ui)
 	view := liveview.New(screen)
 	err = runNode(ctx, n, func(ctx context.Context) error {
@@ -139,8 +139,8 @@ func browserURL(listener net.Addr) string {
 }
 
 // printNetwork describes the network and its files.
-func printNetwork(ui *terminal.UI, dir *datadir.Dir, nc *node.Config, log string) {
-	p := &nc.Network
+func printNetwork(ui *terminal.UI, dir *datadir.Dir, nodeCfg *node.Config, log string) {
+	p := &nodeCfg.Network
 	id := p.Genesis.ID()
 	status := "resumed"
 	if dir.New {
@@ -153,15 +153,15 @@ func printNetwork(ui *terminal.UI, dir *datadir.Dir, nc *node.Config, log string
 	if dir.Wallet != "" {
 		fmt.Fprintf(ui.Stdout, "wallet     %s (no password)\n", dir.Wallet)
 	}
-	if nc.StorageListener != "" {
-		fmt.Fprintf(ui.Stdout, "storage    %s; copy %s to each machine with disks\n", nc.StorageListener,
+	if nodeCfg.StorageListener != "" {
+		fmt.Fprintf(ui.Stdout, "storage    %s; copy %s to each machine with disks\n", nodeCfg.StorageListener,
 			dir.In(datadir.StorageLogin))
 	}
 	fmt.Fprintf(ui.Stdout, "logs       %s\n", log)
 }
 
 // printAddresses lists the addresses of the node's listeners.
-func printAddresses(ctx context.Context, ui *terminal.UI, n *node.Node, nc *node.Config) {
+func printAddresses(ctx context.Context, ui *terminal.UI, n *node.Node, nodeCfg *node.Config) {
 	if a := n.APIAddr(apigateway.Console); a != nil {
 		fmt.Fprintf(ui.Stdout, "console    %s\n", browserURL(a))
 	}
@@ -174,8 +174,8 @@ func printAddresses(ctx context.Context, ui *terminal.UI, n *node.Node, nc *node
 	if len(apis) > 0 {
 		fmt.Fprintf(ui.Stdout, "API        %s\n", strings.Join(apis, ", "))
 	}
-	showToken(ui, nc)
-	fmt.Fprintf(ui.Stdout, "PoET       %s\n", strings.Join(nc.Settings.PoetURLs(), ", "))
+	showToken(ui, nodeCfg)
+	fmt.Fprintf(ui.Stdout, "PoET       %s\n", strings.Join(nodeCfg.Settings.PoetURLs(), ", "))
 	if host, err := bus.Request(ctx, n.Bus(), contract.Host(), contract.None{}); err == nil && host.ID != "" {
 		for _, a := range host.Known {
 			fmt.Fprintf(ui.Stdout, "peers      %s/p2p/%s\n", a, host.ID)
@@ -188,8 +188,8 @@ func printAddresses(ctx context.Context, ui *terminal.UI, n *node.Node, nc *node
 }
 
 // showToken prints the path of the private API's token, if it has one.
-func showToken(ui *terminal.UI, nc *node.Config) {
-	if path := nc.PrivateTokenFile(); path != "" {
+func showToken(ui *terminal.UI, nodeCfg *node.Config) {
+	if path := nodeCfg.PrivateTokenFile(); path != "" {
 		fmt.Fprintf(ui.Stdout, "token      %s, for the private API\n", path)
 	}
 }

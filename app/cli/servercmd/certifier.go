@@ -73,16 +73,16 @@ func generateKeys(ui *terminal.UI) error {
 }
 
 // serveCertifier serves until ctx ends.
-func serveCertifier(ctx context.Context, ui *terminal.UI, s *certifier.Settings) error {
-	cfg, err := s.Config()
+func serveCertifier(ctx context.Context, ui *terminal.UI, settings *certifier.Settings) error {
+	cfg, err := settings.Config()
 	if err != nil {
 		return err
 	}
-	params, err := s.Params()
+	params, err := settings.Params()
 	if err != nil {
 		return err
 	}
-	pow, err := openCertifierPow(ui, s.RandomX, cfg.Limits.Concurrent)
+	pow, err := openCertifierPow(ui, settings.RandomX, cfg.Limits.Concurrent)
 	if err != nil {
 		return err
 	}
@@ -93,11 +93,11 @@ func serveCertifier(ctx context.Context, ui *terminal.UI, s *certifier.Settings)
 	}
 	registry := telemetry.NewRegistry()
 	limits := config.Defaults().Smeshery.Limits
-	l, err := connlimit.Listen(ctx, s.Listen, "http", limits, connlimit.NewMetrics("certifier", registry))
+	listener, err := connlimit.Listen(ctx, settings.Listen, "http", limits, connlimit.NewMetrics("certifier", registry))
 	if err != nil {
 		return err
 	}
-	server := l.HTTP(&http.Server{
+	server := listener.HTTP(&http.Server{
 		ReadTimeout: 10 * time.Second, MaxHeaderBytes: 16 << 10,
 		Handler: certifier.New(cfg, certifier.Deps{
 			Verify: verifier.Verify, Params: params, Log: telemetry.NewLogger(ui.Stderr, telemetry.DefaultLogConfig()),
@@ -105,15 +105,15 @@ func serveCertifier(ctx context.Context, ui *terminal.UI, s *certifier.Settings)
 		}).Handler(),
 	})
 	group, ctx := actor.NewGroup(ctx)
-	if s.Metrics != "" {
-		metrics, err := new(net.ListenConfig).Listen(ctx, "tcp", s.Metrics)
+	if settings.Metrics != "" {
+		metrics, err := new(net.ListenConfig).Listen(ctx, "tcp", settings.Metrics)
 		if err != nil {
-			return errors.Join(err, l.Close())
+			return errors.Join(err, listener.Close())
 		}
 		group.Go(func() error { return serveCertifierAdmin(ctx, metrics, registry) })
 	}
-	fmt.Fprintf(ui.Stdout, "certifier on http://%s\n", l.Addr())
-	group.Go(func() error { return actor.ServeHTTP(ctx, server, l, 10*time.Second) })
+	fmt.Fprintf(ui.Stdout, "certifier on http://%s\n", listener.Addr())
+	group.Go(func() error { return actor.ServeHTTP(ctx, server, listener, 10*time.Second) })
 	return group.Wait()
 }
 

@@ -122,13 +122,13 @@ func gpuWorkerCerts(ui *terminal.UI) *cobra.Command {
 			}
 		}
 		worker, client, err := mtls.NewPair(gpuworker.ServerName)
-		if err == nil {
-			err = worker.Write(workerDir)
-		}
-		if err == nil {
-			err = client.Write(clientDir)
-		}
 		if err != nil {
+			return err
+		}
+		if err := worker.Write(workerDir); err != nil {
+			return err
+		}
+		if err := client.Write(clientDir); err != nil {
 			return err
 		}
 		fmt.Fprintf(ui.Stdout, `Copy %[1]s to each machine with GPUs, and run there:

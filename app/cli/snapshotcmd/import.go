@@ -73,19 +73,19 @@ func snapshotImportCommand(ui *terminal.UI) *cobra.Command {
 }
 
 func importSnapshot(
-	ctx context.Context, ui *terminal.UI, cfg *config.Config, from string, o snapshot.Options, asJSON bool,
+	ctx context.Context, ui *terminal.UI, cfg *config.Config, from string, options snapshot.Options, asJSON bool,
 ) (err error) {
-	if o.Network, err = cfg.Params(); err != nil {
+	if options.Network, err = cfg.Params(); err != nil {
 		return err
 	}
-	if o.Network.Genesis.Time.IsZero() {
+	if options.Network.Genesis.Time.IsZero() {
 		return command.Usagef("the genesis time is missing; name the network with --config, as for smeshery run")
 	}
 	dir := cfg.Main.DataFolder
-	o.WorkDir = cmp.Or(o.WorkDir, dir)
+	options.WorkDir = cmp.Or(options.WorkDir, dir)
 	if nodeconfig.OwnerURL(cfg) == "" {
-		o.DatabaseDir = dir
-		if err := node.CheckDir(dir, o.Network.Genesis); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		options.DatabaseDir = dir
+		if err := node.CheckDir(dir, options.Network.Genesis); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
@@ -97,12 +97,12 @@ func importSnapshot(
 		return err
 	}
 	defer stop()
-	b := progress.NewBar(ui)
+	bar := progress.NewBar(ui)
 	began := time.Now()
-	o.Database = url
-	o.Progress = showSteps(b)
-	report, err := snapshot.Import(ctx, from, o)
-	b.Close()
+	options.Database = url
+	options.Progress = showSteps(bar)
+	report, err := snapshot.Import(ctx, from, options)
+	bar.Close()
 	if report != nil && asJSON {
 		return cmp.Or(err, ui.PrintJSON(terminal.Object{
 			"imported": true, "rows": report.Rows, "last_layer": report.Tip, "notes": report.Notes,
@@ -110,7 +110,7 @@ func importSnapshot(
 		}))
 	}
 	if report != nil {
-		printImport(ui.Stdout, report, &o, time.Since(began))
+		printImport(ui.Stdout, report, &options, time.Since(began))
 	}
 	return err
 }

@@ -9,8 +9,6 @@ import (
 	"unicode"
 
 	"golang.org/x/term"
-
-	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // Object is a JSON object.
@@ -51,7 +49,9 @@ func (t *Table) Flush() error {
 
 // Row writes a row of a table. It replaces control characters, because a cell can have text from another machine.
 func Row(w io.Writer, cells ...any) {
-	fmt.Fprintln(w, strings.Join(store.Column(cells, func(c *any) string {
-		return strings.Join(strings.FieldsFunc(fmt.Sprint(*c), unicode.IsControl), " ")
-	}), "\t"))
+	texts := make([]string, len(cells))
+	for i, cell := range cells {
+		texts[i] = strings.Join(strings.FieldsFunc(fmt.Sprint(cell), unicode.IsControl), " ")
+	}
+	fmt.Fprintln(w, strings.Join(texts, "\t"))
 }

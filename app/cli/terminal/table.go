@@ -6,8 +6,6 @@ import (
 	"strings"
 	"text/tabwriter"
 	"unicode/utf8"
-
-	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // minorColumns are the headers of the columns that a narrow terminal does not show; the first ones go first. A state,
@@ -27,19 +25,25 @@ const (
 
 // Align aligns the cells of lines, which tabs separate. If width is positive, it fits them into that many columns.
 func Align(text string, width int) string {
-	if width > 0 {
-		var fitted strings.Builder
-		var rows grid
-		for line := range strings.Lines(text) {
-			cells := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
-			if len(rows) > 0 && len(cells) != len(rows[0]) {
-				fitted.WriteString(Align(rows.fit(width), 0))
-				rows = nil
-			}
-			rows = append(rows, cells)
-		}
-		return fitted.String() + Align(rows.fit(width), 0)
+	if width <= 0 {
+		return pad(text)
 	}
+	var fitted strings.Builder
+	var rows grid
+	for line := range strings.Lines(text) {
+		cells := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		beginsNewTable := len(rows) > 0 && len(cells) != len(rows[0])
+		if beginsNewTable {
+			fitted.WriteString(pad(rows.fit(width)))
+			rows = nil
+		}
+		rows = append(rows, cells)
+	}
+	return fitted.String() + pad(rows.fit(width))
+}
+
+// pad replaces tabs with as many spaces as align the columns.
+func pad(text string) string {
 	var out strings.Builder
 	w := tabwriter.NewWriter(&out, 0, 0, columnGap, ' ', 0)
 	fmt.Fprint(w, text)
@@ -56,18 +60,32 @@ func (g grid) fit(width int) string {
 		return ""
 	}
 	widths, fits := g.widths(width)
-	if header := len(g[0]) > 3 && g[0][0] != ""; fits || !header {
+	hasHeader := len(g[0]) > 3 && g[0][0] != ""
+	if fits || !hasHeader {
 		return g.wrap(widths)
 	}
 	fewer := g
 	for _, name := range minorColumns {
-		if i := slices.Index(fewer[0], name); i > 0 { // the first one names the row
-			fewer = store.Column(fewer, func(row *[]string) []string { return slices.Concat((*row)[:i], (*row)[i+1:]) })
+		if column := slices.Index(fewer[0], name); column > 0 { // the first column names the row
+			fewer = fewer.without(column)
 			if widths, fits := fewer.widths(width); fits {
 				return fewer.wrap(widths) + "(-o wide shows more columns)\n"
 			}
 		}
 	}
+	return g.asLists(width)
+}
+
+// without returns a copy that lacks a column.
+func (g grid) without(column int) (fewer grid) {
+	for _, row := range g {
+		fewer = append(fewer, slices.Concat(row[:column], row[column+1:]))
+	}
+	return fewer
+}
+
+// asLists returns each row as a list, with the header of each cell beside it.
+func (g grid) asLists(width int) string {
 	var list strings.Builder
 	for _, row := range g[1:] {
 		var pairs grid
@@ -81,20 +99,20 @@ func (g grid) fit(width int) string {
 
 // widths narrows the widest columns until the rows fit, but breaks no word.
 func (g grid) widths(width int) (widths []int, fits bool) {
-	n := len(g[0])
-	full := make([]int, n)
-	least := make([]int, n)
+	columns := len(g[0])
+	longestCell := make([]int, columns)
+	narrowest := make([]int, columns)
 	for _, row := range g {
 		for i, cell := range row {
-			full[i] = max(full[i], utf8.RuneCountInString(cell))
-			least[i] = max(least[i], unwrapped, LongestWord(cell))
+			longestCell[i] = max(longestCell[i], utf8.RuneCountInString(cell))
+			narrowest[i] = max(narrowest[i], unwrapped, LongestWord(cell))
 		}
 	}
-	widths = make([]int, n)
+	widths = make([]int, columns)
 	for limit := width; limit > 0 && !fits; limit-- {
-		total := columnGap * (n - 1)
+		total := columnGap * (columns - 1)
 		for i := range widths {
-			widths[i] = min(full[i], max(least[i], limit))
+			widths[i] = min(longestCell[i], max(narrowest[i], limit))
 			total += widths[i]
 		}
 		fits = total <= width

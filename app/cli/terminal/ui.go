@@ -33,8 +33,12 @@ func New(stdout, stderr *os.File) *UI {
 
 // IsTerminal reports whether a file is a terminal that can move its cursor.
 func IsTerminal(f *os.File) bool {
-	st, err := f.Stat()
-	return err == nil && st.Mode()&os.ModeCharDevice != 0 && os.Getenv("TERM") != "dumb" && os.Getenv("TERM") != ""
+	info, err := f.Stat()
+	if err != nil || info.Mode()&os.ModeCharDevice == 0 {
+		return false
+	}
+	kind := os.Getenv("TERM")
+	return kind != "" && kind != "dumb"
 }
 
 // Logger returns a logger to stderr.

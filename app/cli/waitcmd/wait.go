@@ -64,7 +64,8 @@ func New(ui *terminal.UI) *cobra.Command {
 // waitFor completes its last attempt after the deadline, so that the error is the server's.
 func waitFor(ctx context.Context, out io.Writer, u *url.URL, deadline time.Time) error {
 	name := u.Scheme + "://" + u.Host + u.Path // without passwords
-	for last := ""; ; {
+	var last string                            // each reason is printed once
+	for {
 		attempt, cancel := context.WithTimeout(ctx, probeTimeout)
 		err := probes[u.Scheme](attempt, u)
 		cancel()

@@ -27,27 +27,15 @@ or comes from --words-file. Write the mnemonic down: it restores the accounts.`)
 	words := f.set.String("words-file", "", "`file` with the mnemonic of a wallet to restore")
 	show := f.set.Bool("show-words", false, "print the mnemonic of the new wallet")
 	return command.WithArgs(f.command, 0, 1, func(_ context.Context, args []string) error {
-		n := 1
-		var err error
-		if len(args) == 1 {
-			if n, err = strconv.Atoi(args[0]); err != nil || n < 0 || n > wallet.MaxAccounts {
-				return command.Usagef("%q, expected a number of accounts from 0 to %d",
-					args[0], wallet.MaxAccounts)
-			}
+		count, err := parseAccountCount(args)
+		if err != nil {
+			return err
 		}
 		path, err := newWalletPath(f)
 		if err != nil {
 			return err
 		}
-		var s wallet.Secrets
-		if *words != "" {
-			var raw []byte
-			if raw, err = os.ReadFile(*words); err == nil {
-				s, err = restoreWallet(string(raw), n)
-			}
-		} else {
-			s, err = datadir.NewWallet(n, time.Now(), rand.Reader)
-		}
+		secrets, err := newSecrets(*words, count)
 		if err != nil {
 			return err
 		}
@@ -55,20 +43,41 @@ or comes from --words-file. Write the mnemonic down: it restores the accounts.`)
 		if err != nil {
 			return err
 		}
-		if err := datadir.SaveWallet(path, &s, password, time.Now(), rand.Reader); err != nil {
+		if err := datadir.SaveWallet(path, &secrets, password, time.Now(), rand.Reader); err != nil {
 			return err
 		}
 		fmt.Fprintln(ui.Stdout, path)
 		if *show {
-			fmt.Fprintln(ui.Stdout, s.Mnemonic)
+			fmt.Fprintln(ui.Stdout, secrets.Mnemonic)
 		}
 		return nil
 	})
 }
 
-// restoreWallet derives n accounts from words with any white space. BIP 39 hashes them with single spaces.
-func restoreWallet(words string, n int) (wallet.Secrets, error) {
-	return wallet.Derive(strings.Join(strings.Fields(strings.TrimPrefix(words, "\ufeff")), " "), n, time.Now())
+func parseAccountCount(args []string) (int, error) {
+	if len(args) == 0 {
+		return 1, nil
+	}
+	count, err := strconv.Atoi(args[0])
+	inRange := count >= 0 && count <= wallet.MaxAccounts
+	if err != nil || !inRange {
+		return 0, command.Usagef("%q, expected a number of accounts from 0 to %d", args[0], wallet.MaxAccounts)
+	}
+	return count, nil
+}
+
+// newSecrets derives accounts from the mnemonic in a file, or from a new mnemonic if there is no file.
+func newSecrets(wordsFile string, accounts int) (wallet.Secrets, error) {
+	if wordsFile == "" {
+		return datadir.NewWallet(accounts, time.Now(), rand.Reader)
+	}
+	raw, err := os.ReadFile(wordsFile)
+	if err != nil {
+		return wallet.Secrets{}, err
+	}
+	const byteOrderMark = "\ufeff"
+	words := strings.Fields(strings.TrimPrefix(string(raw), byteOrderMark))
+	return wallet.Derive(strings.Join(words, " "), accounts, time.Now()) // BIP 39 hashes them with single spaces
 }
 
 // newWalletPath returns the path of a new wallet, by default in smcli's directory.

@@ -83,8 +83,9 @@ func (f *drainFlags) choose(path string, accounts []wallet.KeyPair) (*coins.Vaul
 		return nil, fmt.Errorf("%s is not a vaults.json: %w", path, err)
 	}
 	all = slices.DeleteFunc(all, func(v coins.Vault) bool {
-		return f.vault != "" && v.Address != f.vault ||
-			!slices.ContainsFunc(accounts, func(k wallet.KeyPair) bool { return slices.Contains(v.Keys, k.PublicKey) })
+		isSelected := f.vault == "" || v.Address == f.vault
+		signsForVault := func(k wallet.KeyPair) bool { return slices.Contains(v.Keys, k.PublicKey) }
+		return !isSelected || !slices.ContainsFunc(accounts, signsForVault)
 	})
 	if len(all) != 1 {
 		return nil, command.Usagef("%d vaults in %s match the wallet's keys and --vault, expected one", len(all), path)
@@ -130,7 +131,8 @@ func (f *drainFlags) submit(ctx context.Context, ui *terminal.UI, node *coins.Cl
 		if err != nil {
 			return err
 		}
-		if err := f.report(ctx, ui, node, id, *f.wait || i < len(drain.Steps)-1); err != nil {
+		nextStepNeedsIt := i < len(drain.Steps)-1
+		if err := f.report(ctx, ui, node, id, *f.wait || nextStepNeedsIt); err != nil {
 			return err
 		}
 	}

@@ -159,7 +159,8 @@ func walletShow(ui *terminal.UI) *cobra.Command {
 
 func (f *walletFlags) describe(ui *terminal.UI, account string, k *wallet.KeyPair) terminal.Object {
 	short := func(key string) string {
-		if *f.full || *f.json || ui.Wide || len(key) <= 20 {
+		showsWholeKeys := *f.full || *f.json || ui.Wide
+		if showsWholeKeys || len(key) <= 20 {
 			return key
 		}
 		return key[:20] + "…"
@@ -197,7 +198,8 @@ func (f *walletFlags) printKeys(ui *terminal.UI, keys []terminal.Object, mnemoni
 
 // prefix returns the address prefix for commands that do not ask a node.
 func (f *walletFlags) prefix() (string, error) {
-	if *f.hrp != "" || *f.file != "" && !f.namesNode() {
+	withoutNode := *f.file != "" && !f.namesNode()
+	if *f.hrp != "" || withoutNode {
 		return cmp.Or(*f.hrp, "sm"), nil
 	}
 	if err := nodeconfig.FindDataDir(f.set); err != nil {
