@@ -16,8 +16,9 @@ const noDisks = "none"
 func (s *Settings) Disks() []settings.Disk {
 	disks := s.listedDisks()
 	dir := s.Smeshing.Opts.DataDir
-	if dir == "" || slices.Contains(s.Smeshery.Disks, noDisks) ||
-		slices.ContainsFunc(disks, func(d settings.Disk) bool { return d.Path == dir }) {
+	usesPostDir := dir != "" && !slices.Contains(s.Smeshery.Disks, noDisks)
+	isListed := slices.ContainsFunc(disks, func(d settings.Disk) bool { return d.Path == dir })
+	if !usesPostDir || isListed {
 		return disks
 	}
 	return append(disks, settings.Disk{Path: dir, Create: true})

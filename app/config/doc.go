@@ -9,6 +9,10 @@
 // and its one default in each network. The file overrides the defaults, the environment overrides
 // the file, and flags override the environment.
 //
+// A path such as main.layer-duration names a setting, and a leaf is a path with its field. A preset is the defaults of
+// a network. A checker collects a Problem for each invalid setting. Pinned settings can never change in a data
+// directory, and scheduled settings only for layers that have not passed yet.
+//
 // Invariants:
 //   - Resolve reads files and flags exactly as go-spacemesh does, with the same libraries, so the
 //     texts of errors are the same. Check refuses a number that is read as another one.

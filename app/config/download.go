@@ -123,7 +123,9 @@ func checkPublic(in Input) error {
 		return err
 	}
 	for _, l := range c.leaves() {
-		if used(l) && !public(setting(l.path)) && (c.set[l.path] || c.changed(l)) {
+		isLocal := used(l) && !public(setting(l.path))
+		isGiven := c.set[l.path] || c.changed(l)
+		if isLocal && isGiven {
 			return fmt.Errorf("%w, but this one sets %s; download it, read it, and give its path", errLocal, l.path)
 		}
 	}

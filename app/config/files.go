@@ -86,16 +86,25 @@ func (c *checker) operators() {
 	}
 }
 
-// paths checks the files and directories that a start creates.
-func (c *checker) paths() {
-	if path := c.Smeshery.LogFile; path != "" {
-		if st, err := os.Stat(filepath.Dir(path)); err != nil || !st.IsDir() {
-			c.add("smeshery.log-file", "directory %s does not exist", filepath.Dir(path))
-		} else if st, err := os.Stat(path); err == nil && st.IsDir() {
-			c.add("smeshery.log-file", "%s is a directory", path)
-		}
+// logFile checks that the log file has a directory, and is none itself.
+func (c *checker) logFile() {
+	path := c.Smeshery.LogFile
+	switch {
+	case path == "":
+	case !isDir(filepath.Dir(path)):
+		c.add("smeshery.log-file", "directory %s does not exist", filepath.Dir(path))
+	case isDir(path):
+		c.add("smeshery.log-file", "%s is a directory", path)
 	}
-	c.disks()
+}
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+// proving checks how the proofs of work are solved.
+func (c *checker) proving() {
 	if mode := c.Smeshing.ProvingOpts.RandomXMode; mode != "fast" && mode != "light" {
 		c.add("smeshing.smeshing-proving-opts.smeshing-opts-proving-randomx-mode", "%q, expected fast or light", mode)
 	}
@@ -105,12 +114,21 @@ func (c *checker) paths() {
 				text, settings.ClusterPow)
 		}
 	}
-	// Directories of PoST data are left to the post-worker: a disk that fails or hangs must not prevent a start.
-	if path, dir := "main.data-folder", c.Main.DataFolder; c.set[path] {
-		if st, err := os.Stat(dir); err == nil && !st.IsDir() {
-			c.add(path, "%s is not a directory", dir)
-		} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			c.add(path, "%v", err)
-		}
+}
+
+// dataDir checks a data directory that was named. It need not exist yet. Directories of PoST data are left to the
+// post-worker, because a disk that fails or hangs must not prevent a start.
+func (c *checker) dataDir() {
+	const path = "main.data-folder"
+	if !c.set[path] {
+		return
+	}
+	info, err := os.Stat(c.Main.DataFolder)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		c.add(path, "%v", err)
+	case !info.IsDir():
+		c.add(path, "%s is not a directory", c.Main.DataFolder)
 	}
 }

@@ -10,7 +10,11 @@ import (
 func (c *Config) Ignored() []string {
 	out := slices.Clone(c.unknown)
 	for _, l := range c.leaves() {
-		if c.set[l.path] && (!used(l) || c.disabled(setting(l.path)) && c.changed(l)) {
+		if !c.set[l.path] {
+			continue
+		}
+		changesWhatIsOff := c.disabled(setting(l.path)) && c.changed(l)
+		if !used(l) || changesWhatIsOff {
 			out = append(out, l.path)
 		}
 	}

@@ -107,7 +107,7 @@ func (c *checker) schedules() {
 	}
 }
 
-// scheduleTimes takes less than a millisecond for a number that lacks its unit.
+// scheduleTimes checks the durations of a schedule. One below a millisecond is most likely a number without its unit.
 func (c *checker) scheduleTimes(s schedule.Schedule) {
 	within := func(key string, d, limit time.Duration, limitName string) bool {
 		ok := d >= time.Millisecond && d < limit
@@ -130,7 +130,7 @@ func (c *checker) schedulePoets(s schedule.Schedule, owners map[string]string) {
 	}
 	for _, address := range s.PoETs {
 		key := strings.TrimSuffix(address, "/")
-		if owner, taken := owners[key]; !isPoetURL(address) {
+		if owner, taken := owners[key]; !isHTTPURL(address) {
 			c.add(schedulesPath, "schedule %s: an address is %q, expected a URL such as https://poet.example",
 				s.Name, address)
 		} else if taken {
@@ -141,7 +141,7 @@ func (c *checker) schedulePoets(s schedule.Schedule, owners map[string]string) {
 	}
 }
 
-func isPoetURL(text string) bool {
+func isHTTPURL(text string) bool {
 	u, err := url.Parse(text)
 	return err == nil && u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
 }

@@ -19,7 +19,9 @@ func (c *Config) completeLocalPoet() {
 		c.Main.PoetServers = Poets{{Address: localPoet}}
 	}
 	// Identities need to know the port before the listener is open.
-	if listen := c.Smeshery.PoET.Listen; listen != "" && !strings.HasSuffix(listen, ":0") {
+	listen := c.Smeshery.PoET.Listen
+	hasFixedPort := listen != "" && !strings.HasSuffix(listen, ":0")
+	if hasFixedPort {
 		return
 	}
 	c.Smeshery.PoET.Listen = ""
@@ -54,7 +56,7 @@ func (c *Config) PoetURLs() (urls []string) {
 func (c *checker) certifier() {
 	url := c.Smeshery.PoET.CertifierURL
 	key := c.Smeshery.PoET.CertifierKey
-	if url != "" && !isPoetURL(url) {
+	if url != "" && !isHTTPURL(url) {
 		c.add("smeshery.poet-certifier-url", "%q, expected a URL such as https://certifier.example", url)
 	}
 	if (url != "" || key != "") && len(key.Bytes()) != ed25519.PublicKeySize {

@@ -44,7 +44,8 @@ func (c *Config) Public() (file []byte, omitted []string, err error) {
 		case s.Kind == Local || s.Section() == "smeshing" || s.Section() == "smeshery":
 			return c.changed(l)
 		}
-		return l.String() != "null" && (l.path != "preset" || c.Preset != "")
+		isEmptyPreset := l.path == "preset" && c.Preset == ""
+		return l.String() != "null" && !isEmptyPreset
 	})
 	return file, omitted, err
 }

@@ -124,16 +124,16 @@ func clearOwnLists(flags *pflag.FlagSet, rows []Setting) {
 }
 
 // load applies the preset, the file and the environment.
-func (c *Config) load(rows []Setting, presets []string, chosen bool) (err error) {
-	v := viper.New()
+func (c *Config) load(rows []Setting, presets []string, presetIsFlag bool) (err error) {
+	values := viper.New()
 	if c.in.File != nil {
-		if v, err = parse(c.in.File, filepath.Ext(c.in.Path)); err != nil {
+		if values, err = parse(c.in.File, filepath.Ext(c.in.Path)); err != nil {
 			return err
 		}
 	}
-	c.environ(v)
-	name := v.GetString("preset")
-	if chosen {
+	c.environ(values)
+	name := values.GetString("preset")
+	if presetIsFlag {
 		name = c.Preset
 	}
 	c.named = name
@@ -145,10 +145,10 @@ func (c *Config) load(rows []Setting, presets []string, chosen bool) (err error)
 			return err
 		}
 	}
-	if err := c.apply(v.AllSettings()); err != nil {
+	if err := c.apply(values.AllSettings()); err != nil {
 		return err
 	}
-	c.findInexact("", exact(c.in.File, v), c.nested(func(leaf) bool { return true }))
+	c.findInexact("", exact(c.in.File, values), c.nested(func(leaf) bool { return true }))
 	return nil
 }
 

@@ -40,25 +40,25 @@ func (c *Config) Resume(file []byte, reached time.Time) (*Config, error) {
 	}
 	in := c.in
 	in.Preset = cmp.Or(saved.Preset, network.MainnetName)
-	out, _, err := read(in, table(), Presets())
+	resumed, _, err := read(in, table(), Presets())
 	if err != nil {
 		return nil, err
 	}
 	// The default directory depends on the preset.
-	out.Main.DataFolder = c.Main.DataFolder
-	out.set["main.data-folder"] = true
-	out.Preset = saved.Preset
-	r := resumption{checker: checker{Config: out}, saved: saved, public: out.isPreset(&saved.Settings)}
-	r.pinned()
-	if len(r.found) > 0 {
-		return nil, r.found
+	resumed.Main.DataFolder = c.Main.DataFolder
+	resumed.set["main.data-folder"] = true
+	resumed.Preset = saved.Preset
+	merge := resumption{checker: checker{Config: resumed}, saved: saved, public: resumed.isPreset(&saved.Settings)}
+	merge.pinned()
+	if len(merge.found) > 0 {
+		return nil, merge.found
 	}
-	r.remembered()
-	r.scheduled(reached)
-	if len(r.found) > 0 {
-		return nil, r.found
+	merge.restoreUnpinned()
+	merge.scheduled(reached)
+	if len(merge.found) > 0 {
+		return nil, merge.found
 	}
-	return out, out.complete()
+	return resumed, resumed.complete()
 }
 
 // readSaved reads a file of SaveNetwork, without any defaults.
@@ -94,6 +94,8 @@ func (r *resumption) restore(path string) {
 	}
 }
 
+// pinned refuses each pinned setting that differs from its saved value. A private network first gets the saved values
+// of the settings that are not given.
 func (r *resumption) pinned() {
 	for _, l := range r.leaves() {
 		if setting(l.path).Kind != Pinned {
@@ -106,7 +108,8 @@ func (r *resumption) pinned() {
 			r.found = append(r.found, pinnedProblem(l, was, r.set[l.path]))
 		}
 	}
-	if (r.Main.Standalone || r.in.Standalone) && !r.saved.Main.Standalone {
+	startsStandalone := r.Main.Standalone || r.in.Standalone
+	if startsStandalone && !r.saved.Main.Standalone {
 		r.add(standalonePath, "the data directory belongs to a network with peers; "+
 			"use smeshery run, or another --data-dir")
 	}
@@ -128,9 +131,9 @@ func pinnedProblem(now, was leaf, set bool) Problem {
 	return Problem{now.path, fmt.Sprintf(format, now, was)}
 }
 
-// remembered restores the coinbase, which may be the account of a generated wallet, and the parameters
+// restoreUnpinned restores the coinbase, which may be the account of a generated wallet, and the parameters
 // of a standalone network, which has no other definition than its data directory.
-func (r *resumption) remembered() {
+func (r *resumption) restoreUnpinned() {
 	if r.Smeshing.Coinbase == "" {
 		r.Smeshing.Coinbase = r.saved.Smeshing.Coinbase
 	}

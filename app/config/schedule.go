@@ -96,28 +96,29 @@ func (s *Settings) unitsAt(t time.Time) map[string]uint32 {
 // scheduled accepts upgrades after the time that the history has reached, and refuses changes
 // before it.
 func (r *resumption) scheduled(reached time.Time) {
-	now := &r.Settings
+	configured := &r.Settings
 	saved := &r.saved.Settings
-	last := r.unitsAt(reached)
-	for _, s := range schedules() {
-		at, diverges := s.divergence(now, saved, last[s.unit])
+	passed := r.unitsAt(reached)
+	for _, upgrade := range schedules() {
+		at, diverges := upgrade.divergence(configured, saved, passed[upgrade.unit])
 		// No preset knows the past of a private network. Restore only as much as that needs.
-		for i := 0; diverges && !r.public && i < len(s.paths); i++ {
-			r.restore(s.paths[i])
-			at, diverges = s.divergence(now, saved, last[s.unit])
+		for i := 0; diverges && !r.public && i < len(upgrade.paths); i++ {
+			r.restore(upgrade.paths[i])
+			at, diverges = upgrade.divergence(configured, saved, passed[upgrade.unit])
 		}
-		i := slices.IndexFunc(s.paths, func(p string) bool { return now.leaf(p).String() != saved.leaf(p).String() })
+		i := slices.IndexFunc(upgrade.paths,
+			func(p string) bool { return configured.leaf(p).String() != saved.leaf(p).String() })
 		if i < 0 {
 			continue
 		}
-		is := now.leaf(s.paths[i])
-		was := saved.leaf(s.paths[i])
+		is := configured.leaf(upgrade.paths[i])
+		was := saved.leaf(upgrade.paths[i])
 		if !diverges {
 			r.notes = append(r.notes, Problem{is.path, fmt.Sprintf("the schedule changes from %s to %s", was, is)})
 			continue
 		}
 		r.add(is.path, "%[1]s %[2]d has already passed with %[3]s, and cannot change to %[4]s; the data directory "+
 			"has %[5]s; schedule changes after %[1]s %[6]d, or sync again in another --data-dir",
-			s.unit, at, s.rule(saved, at), s.rule(now, at), was, last[s.unit])
+			upgrade.unit, at, upgrade.rule(saved, at), upgrade.rule(configured, at), was, passed[upgrade.unit])
 	}
 }

@@ -22,10 +22,17 @@ func IsFinal(a *history.ATX) bool {
 // FinalID returns the id that go-spacemesh v1.8 gives an ATX (spec 04 §2.6). It only recognizes stored ATXs, and is no
 // rule of a node.
 func FinalID(a *wire.ActivationTxV2) wire.ATXID {
+	// The id is the root of a tree over the fields. Four of its leaves differ from the draft.
+	const (
+		coinbaseLeaf  = 2
+		initialLeaf   = 3
+		nipostsLeaf   = 5
+		marriagesLeaf = 7
+	)
 	leaves := a.FieldLeaves()
-	leaves[2] = leaf(wire.LeftAligned32(a.Coinbase[:]))
+	leaves[coinbaseLeaf] = leaf(wire.LeftAligned32(a.Coinbase[:]))
 	if a.Initial != nil {
-		leaves[3] = leaf(wire.TreeRoot(a.Initial.CommitmentATX[:], hashed(&a.Initial.Post)))
+		leaves[initialLeaf] = leaf(wire.TreeRoot(a.Initial.CommitmentATX[:], hashed(&a.Initial.Post)))
 	}
 	subPost := func(s *wire.SubPostV2) []byte {
 		var previous wire.ATXID
@@ -35,10 +42,11 @@ func FinalID(a *wire.ActivationTxV2) wire.ATXID {
 		return leaf(wire.TreeRoot(wide(s.MarriageIndex), previous[:], wide(s.MembershipLeafIndex), hashed(&s.Post),
 			wide(s.NumUnits)))
 	}
-	leaves[5] = listRoot(a.NiPosts, wire.MaxNiPosts, func(n *wire.NiPostsV2) []byte {
+	leaves[nipostsLeaf] = listRoot(a.NiPosts, wire.MaxNiPosts, func(n *wire.NiPostsV2) []byte {
 		return leaf(wire.TreeRoot(hashed(&n.Membership), n.Challenge[:], listRoot(n.Posts, wire.MaxSubPosts, subPost)))
 	})
-	leaves[7] = listRoot(a.Marriages, wire.MaxMarriages, func(m *wire.MarriageCertificate) []byte { return hashed(m) })
+	leaves[marriagesLeaf] = listRoot(a.Marriages, wire.MaxMarriages,
+		func(m *wire.MarriageCertificate) []byte { return hashed(m) })
 	return wire.ATXID(wire.TreeRoot(leaves[:]...))
 }
 

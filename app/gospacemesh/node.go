@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -99,61 +100,76 @@ func signedTables() map[history.Kind]rowfile.Table {
 func OpenNode(ctx context.Context, dir string) (*Node, error) {
 	n := new(Node)
 	var err error
-	if n.local, err = n.open(ctx, filepath.Join(dir, LocalFile), localTables(), unused); err != nil {
+	if n.local, err = n.open(ctx, filepath.Join(dir, LocalFile), localTables()); err != nil {
 		return nil, err
 	}
-	if n.state, err = n.open(ctx, filepath.Join(dir, StateFile), signedTables(), nil); err != nil {
+	if err := n.noteUnknownSchema(ctx); err != nil {
+		return nil, errors.Join(&history.Error{Path: n.local.Path, Err: err}, n.local.Close())
+	}
+	if n.state, err = n.open(ctx, filepath.Join(dir, StateFile), signedTables()); err != nil {
 		return nil, errors.Join(err, n.local.Close())
 	}
 	return n, nil
 }
 
-// Close closes the databases.
-func (n *Node) Close() error { return errors.Join(n.local.Close(), n.state.Close()) }
-
+// open opens one of the databases, and finds some tables in it. It adds a note if the write-ahead log is missing.
 func (n *Node) open(
-	ctx context.Context, path string, tables map[history.Kind]rowfile.Table, others []string,
-) (_ *rowfile.Database, err error) {
-	if st, err := os.Stat(path); err != nil || !st.Mode().IsRegular() {
-		if err == nil {
-			err = errors.New("not a regular file")
-		}
+	ctx context.Context, path string, tables map[history.Kind]rowfile.Table,
+) (*rowfile.Database, error) {
+	info, err := os.Stat(path)
+	if err != nil {
 		return nil, &history.Error{Path: path, Err: rowfile.WithoutPath(err)}
 	}
-	d, err := rowfile.OpenSQLite(path)
+	if !info.Mode().IsRegular() {
+		return nil, &history.Error{Path: path, Err: errors.New("not a regular file")}
+	}
+	db, err := rowfile.OpenSQLite(path)
 	if err != nil {
 		return nil, err
 	}
-	defer func() {
-		if err != nil {
-			_ = d.DB.Close()
-		}
-	}()
-	columns, err := d.FindTables(ctx, tables)
-	if err != nil {
-		return nil, err
+	if err := db.FindTables(ctx, tables); err != nil {
+		return nil, errors.Join(err, db.Close())
 	}
-	if err := limitRows(ctx, d); err != nil {
-		return nil, &history.Error{Path: path, Err: err}
+	if err := limitRows(ctx, db); err != nil {
+		return nil, errors.Join(&history.Error{Path: path, Err: err}, db.Close())
 	}
-	known := slices.Clone(others)
-	for _, t := range tables {
-		known = append(known, t.Names...)
+	if rowfile.LacksLog(path) {
+		n.Notes = append(n.Notes, filepath.Base(path)+": "+rowfile.LogHint)
 	}
-	n.addNotes(path, columns, known, others != nil)
-	if others != nil {
-		var version int
-		if err := d.DB.QueryRowContext(ctx, "PRAGMA user_version").Scan(&version); err != nil {
-			return nil, &history.Error{Path: path, Err: err}
-		}
-		if version > localVersion {
-			n.Notes = append(n.Notes, fmt.Sprintf(
-				"%s has schema version %d, but the last known version is %d: check that nothing is missing below",
-				filepath.Base(path), version, localVersion))
-		}
-	}
-	return d, nil
+	return db, nil
 }
+
+// noteUnknownSchema warns if local.sql has unknown tables or a newer version, because an import would miss their data.
+func (n *Node) noteUnknownSchema(ctx context.Context) error {
+	columns, err := n.local.Columns(ctx)
+	if err != nil {
+		return err
+	}
+	known := slices.Clone(unused)
+	for _, table := range localTables() {
+		known = append(known, table.Names...)
+	}
+	unknown := slices.DeleteFunc(slices.Sorted(maps.Keys(columns)), func(table string) bool {
+		return slices.Contains(known, table) || strings.HasPrefix(table, "sqlite_")
+	})
+	if len(unknown) > 0 {
+		n.Notes = append(n.Notes, fmt.Sprintf("%s has unknown tables, which are not imported: %s",
+			LocalFile, strings.Join(unknown, ", ")))
+	}
+	header, err := rowfile.ReadHeader(ctx, n.local.DB)
+	if err != nil {
+		return err
+	}
+	if header.Version > localVersion {
+		n.Notes = append(n.Notes, fmt.Sprintf(
+			"%s has schema version %d, but the last known version is %d: check that nothing is missing below",
+			LocalFile, header.Version, localVersion))
+	}
+	return nil
+}
+
+// Close closes the databases.
+func (n *Node) Close() error { return errors.Join(n.local.Close(), n.state.Close()) }
 
 // maxValue is the most bytes of a row. The largest are PoET proofs, with some hundred kilobytes.
 const maxValue = 16 << 20
@@ -167,28 +183,6 @@ func limitRows(ctx context.Context, d *rowfile.Database) error {
 	}
 	_, err = sqlite.Limit(conn, sqlite3.SQLITE_LIMIT_LENGTH, maxValue)
 	return errors.Join(err, conn.Close())
-}
-
-// addNotes adds warnings about a database.
-func (n *Node) addNotes(path string, columns map[string][]string, known []string, all bool) {
-	name := filepath.Base(path)
-	if rowfile.LacksLog(path) {
-		n.Notes = append(n.Notes, name+": "+rowfile.LogHint)
-	}
-	if !all {
-		return
-	}
-	var unknown []string
-	for t := range columns {
-		if !slices.Contains(known, t) && !strings.HasPrefix(t, "sqlite_") {
-			unknown = append(unknown, t)
-		}
-	}
-	slices.Sort(unknown)
-	if len(unknown) > 0 {
-		n.Notes = append(n.Notes, fmt.Sprintf("%s has unknown tables, which are not imported: %s",
-			name, strings.Join(unknown, ", ")))
-	}
 }
 
 // maxRows is the most rows of a kind for one identity; usual are some hundred per year.

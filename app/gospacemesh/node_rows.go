@@ -1,7 +1,6 @@
 package gospacemesh
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -20,36 +19,51 @@ type Wedding struct {
 }
 
 // Progress returns an identity's rows of local.sql. Its NIPoST lacks the coinbase, which go-spacemesh does not store.
-func (n *Node) Progress(ctx context.Context, id wire.NodeID) (*records.Progress, error) {
-	var errs [5]error
-	p := new(records.Progress)
-	p.InitialPost, errs[0] = one(ctx, n.local, initialPosts, "id", id[:], readInitialPost)
-	p.Certificates, errs[1] = where(ctx, n.local, certified, "id", id[:], func(f *rowfile.Fields) records.Certificate {
-		return records.Certificate{
-			Certifier: f.Bytes(rowfile.AnyLength, "certifier_id"), Data: f.Bytes(rowfile.AnyLength, "certificate"),
-			Signature: f.Bytes(rowfile.AnyLength, "signature"),
-		}
-	})
-	if p.Challenge, errs[2] = one(ctx, n.local, challenges, "id", id[:], readChallenge); p.Challenge == nil {
-		return p, cmp.Or(errs[:]...)
+func (n *Node) Progress(ctx context.Context, id wire.NodeID) (_ *records.Progress, err error) {
+	progress := new(records.Progress)
+	if progress.InitialPost, err = one(ctx, n.local, initialPosts, "id", id[:], readInitialPost); err != nil {
+		return nil, err
 	}
-	p.Registrations, errs[3] = where(ctx, n.local, registrations, "id", id[:],
-		func(f *rowfile.Fields) records.Registration {
-			return records.Registration{
-				Poet:      string(f.Bytes(rowfile.AnyLength, "address")),
-				Round:     string(f.Bytes(rowfile.AnyLength, "round_id")),
-				Challenge: f.Bytes(32, "hash"), RoundEnd: time.Unix(int64(f.U64("round_end")), 0).UnixNano(),
-			}
-		})
-	p.NIPoST, errs[4] = one(ctx, n.local, niposts, "id", id[:], func(f *rowfile.Fields) records.NIPoST {
-		readMembership(f, p.Challenge) // the membership of the challenge may be missing after a failed write
-		return records.NIPoST{
-			Nonce: int64(f.U32("post_nonce")), Indices: f.Bytes(rowfile.AnyLength, "post_indices"),
-			Pow: int64(f.U64("post_pow")), Units: int64(f.U32("num_units")), VRFNonce: int64(f.U64("vrf_nonce")),
-			LabelsPerUnit: int64(f.U64("labels_per_unit")),
-		}
+	if progress.Certificates, err = where(ctx, n.local, certified, "id", id[:], readPoetCertificate); err != nil {
+		return nil, err
+	}
+	if progress.Challenge, err = one(ctx, n.local, challenges, "id", id[:], readChallenge); err != nil {
+		return nil, err
+	}
+	if progress.Challenge == nil {
+		return progress, nil // no ATX is under way
+	}
+	if progress.Registrations, err = where(ctx, n.local, registrations, "id", id[:], readRegistration); err != nil {
+		return nil, err
+	}
+	progress.NIPoST, err = one(ctx, n.local, niposts, "id", id[:], func(f *rowfile.Fields) records.NIPoST {
+		readMembership(f, progress.Challenge) // the row of the challenge may lack it after a failed write
+		return readNIPoST(f)
 	})
-	return p, cmp.Or(errs[:]...)
+	return progress, err
+}
+
+func readPoetCertificate(f *rowfile.Fields) records.Certificate {
+	return records.Certificate{
+		Certifier: f.Bytes(rowfile.AnyLength, "certifier_id"), Data: f.Bytes(rowfile.AnyLength, "certificate"),
+		Signature: f.Bytes(rowfile.AnyLength, "signature"),
+	}
+}
+
+func readRegistration(f *rowfile.Fields) records.Registration {
+	return records.Registration{
+		Poet:      string(f.Bytes(rowfile.AnyLength, "address")),
+		Round:     string(f.Bytes(rowfile.AnyLength, "round_id")),
+		Challenge: f.Bytes(32, "hash"), RoundEnd: time.Unix(int64(f.U64("round_end")), 0).UnixNano(),
+	}
+}
+
+func readNIPoST(f *rowfile.Fields) records.NIPoST {
+	return records.NIPoST{
+		Nonce: int64(f.U32("post_nonce")), Indices: f.Bytes(rowfile.AnyLength, "post_indices"),
+		Pow: int64(f.U64("post_pow")), Units: int64(f.U32("num_units")), VRFNonce: int64(f.U64("vrf_nonce")),
+		LabelsPerUnit: int64(f.U64("labels_per_unit")),
+	}
 }
 
 func readInitialPost(f *rowfile.Fields) records.InitialPost {
@@ -61,6 +75,7 @@ func readInitialPost(f *rowfile.Fields) records.InitialPost {
 	}
 }
 
+// readChallenge reads the challenge of the next ATX. It has a previous ATX, or else a commitment and an initial proof.
 func readChallenge(f *rowfile.Fields) records.Challenge {
 	c := records.Challenge{
 		PublishEpoch: f.U32("epoch"), Sequence: int64(f.U64("sequence")), Positioning: f.Bytes(32, "pos_atx"),
@@ -91,6 +106,7 @@ func (n *Node) ATX(ctx context.Context, id wire.ATXID) (*history.ATX, error) {
 	return one(ctx, n.state, history.ATXs, "id", id[:], readBareATX)
 }
 
+// readBareATX also accepts an ATX of a checkpoint. Placeholders stand for the values that such a row lacks.
 func readBareATX(f *rowfile.Fields) history.ATX {
 	if len(f.OptionalBytes("blob")) > 0 {
 		return rowfile.ReadATX(f)

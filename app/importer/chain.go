@@ -33,21 +33,10 @@ func (p *Plan) CopyMissing(ctx context.Context, known func(wire.ATXID) bool) (in
 		return 0, err
 	}
 	defer node.Close()
-	var local []checkpoint.Local
-	for _, i := range p.Identities {
-		o := checkpoint.Local{Smesher: i.Records.Identity}
-		if i.Last != nil {
-			o.Latest = i.Last.ID
-		}
-		if c := i.Records.Progress.Challenge; c != nil {
-			copy(o.Positioning[:], c.Positioning)
-			copy(o.Commitment[:], c.Commitment)
-		}
-		local = append(local, o)
-	}
 	golden := p.network.Genesis.GoldenATX()
 	rows := make(map[wire.ATXID]*history.ATX)
-	found := checkpoint.Preserve(local, golden, known, func(id wire.ATXID) (checkpoint.Links, error) {
+	// Preserve follows the links of each ATX back to one that this node knows. rows collects the ATXs on that way.
+	found := checkpoint.Preserve(p.chainEnds(), golden, known, func(id wire.ATXID) (checkpoint.Links, error) {
 		a, err := node.ATX(ctx, id)
 		switch {
 		case err != nil:
@@ -82,6 +71,23 @@ func (p *Plan) CopyMissing(ctx context.Context, known func(wire.ATXID) bool) (in
 			chain.PoetProofs = append(chain.PoetProofs, records.PoetProof{Ref: ref[:], Proof: proof.Blob})
 		}
 	}
-	p.Identities[0].Records.Chain = chain
+	p.Identities[0].Records.Chain = chain // all documents are imported together, so one of them is enough
 	return len(chain.ATXs), ctx.Err()
+}
+
+// chainEnds returns the ATXs to which the next ATX of each identity refers.
+func (p *Plan) chainEnds() []checkpoint.Local {
+	var local []checkpoint.Local
+	for _, i := range p.Identities {
+		o := checkpoint.Local{Smesher: i.Records.Identity}
+		if i.Last != nil {
+			o.Latest = i.Last.ID
+		}
+		if c := i.Records.Progress.Challenge; c != nil {
+			copy(o.Positioning[:], c.Positioning)
+			copy(o.Commitment[:], c.Commitment)
+		}
+		local = append(local, o)
+	}
+	return local
 }

@@ -24,19 +24,9 @@ type Data struct {
 func findData(dirs []string) (map[wire.NodeID]*Data, error) {
 	found := make(map[wire.NodeID]*Data)
 	for _, dir := range dirs {
-		dir, err := filepath.Abs(dir)
+		candidates, err := withSubdirectories(dir)
 		if err != nil {
 			return nil, err
-		}
-		inner, err := os.ReadDir(dir)
-		if err != nil {
-			return nil, fmt.Errorf("PoST data: %w", err)
-		}
-		candidates := []string{dir}
-		for _, e := range inner {
-			if e.IsDir() || e.Type() == fs.ModeSymlink {
-				candidates = append(candidates, filepath.Join(dir, e.Name()))
-			}
 		}
 		for _, candidate := range candidates {
 			if err := addData(found, candidate); err != nil {
@@ -47,6 +37,25 @@ func findData(dirs []string) (map[wire.NodeID]*Data, error) {
 	return found, nil
 }
 
+// withSubdirectories returns the absolute paths of a directory, and of the directories and links in it.
+func withSubdirectories(dir string) ([]string, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	inner, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, fmt.Errorf("PoST data: %w", err)
+	}
+	candidates := []string{dir}
+	for _, e := range inner {
+		if e.IsDir() || e.Type() == fs.ModeSymlink {
+			candidates = append(candidates, filepath.Join(dir, e.Name()))
+		}
+	}
+	return candidates, nil
+}
+
 func readData(dir postdata.Dir) (d *Data, err error) {
 	d = &Data{Dir: dir.String()}
 	if d.Metadata, err = postdata.LoadMetadata(dir); err == nil {
@@ -55,31 +64,39 @@ func readData(dir postdata.Dir) (d *Data, err error) {
 	return d, err
 }
 
+// addData adds the PoST data in a directory, if it has any. Of two directories of one identity it keeps the complete
+// one. If both or neither are complete, the operator must choose.
 func addData(found map[wire.NodeID]*Data, dir string) error {
-	d, err := readData(postdata.At(dir))
+	data, err := readData(postdata.At(dir))
 	if errors.Is(err, postdata.ErrMetadataMissing) || errors.Is(err, syscall.ENOTDIR) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	m := d.Metadata
-	stored := d.Stored
-	if other := found[m.NodeID]; other != nil {
-		one, err1 := filepath.EvalSymlinks(other.Dir)
-		two, err2 := filepath.EvalSymlinks(dir)
-		if err := errors.Join(err1, err2); err != nil || one == two {
-			return err
-		}
-		if stored.Complete == other.Stored.Complete {
-			return fmt.Errorf("%s has data of the same identity %v; select one with --post-dir", other.Dir, m.NodeID)
-		}
-		if other.Stored.Complete {
-			return nil
-		}
+	id := data.Metadata.NodeID
+	other := found[id]
+	if other == nil {
+		found[id] = data
+		return nil
 	}
-	found[m.NodeID] = d
+	if same, err := isSameDir(other.Dir, dir); err != nil || same {
+		return err
+	}
+	if data.Stored.Complete == other.Stored.Complete {
+		return fmt.Errorf("%s has data of the same identity %v; select one with --post-dir", other.Dir, id)
+	}
+	if data.Stored.Complete {
+		found[id] = data
+	}
 	return nil
+}
+
+// isSameDir reports whether two paths lead to one directory, through links.
+func isSameDir(a, b string) (bool, error) {
+	realA, errA := filepath.EvalSymlinks(a)
+	realB, errB := filepath.EvalSymlinks(b)
+	return realA == realB, errors.Join(errA, errB)
 }
 
 // ErrOtherData is returned if this node already has other data of the identity.
@@ -96,13 +113,15 @@ func (d *Data) Use(dir string, move bool) error {
 	if err != nil {
 		return err
 	}
-	if here, err := os.Stat(at); err == nil {
+	here, err := os.Stat(at)
+	if err == nil { // this node has data already, which is fine only if it is the very same
 		there, err := os.Stat(d.Dir)
 		if err != nil || !os.SameFile(here, there) {
 			return fmt.Errorf("%w: %s, not %s", ErrOtherData, at, d.Dir)
 		}
 		return nil
-	} else if !errors.Is(err, os.ErrNotExist) {
+	}
+	if !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	if !move {

@@ -80,13 +80,20 @@ func (s *Storage) search(ctx context.Context, path string, byID map[wire.NodeID]
 		s.Notes = append(s.Notes, "the search for PoST data is incomplete: "+candidates.Missed.Error())
 	}
 	for _, dir := range candidates.Dirs {
-		if d, err := readData(dir); err != nil {
+		data, err := readData(dir)
+		if err != nil {
 			s.Notes = append(s.Notes, fmt.Sprintf("%s: %v", dir, err))
-		} else if i := byID[d.Metadata.NodeID]; i != nil &&
-			(i.Data == nil || d.Stored.Complete && !i.Data.Stored.Complete) {
-			i.Data = d
+			continue
+		}
+		identity := byID[data.Metadata.NodeID]
+		if identity == nil {
+			continue
+		}
+		replacesIncomplete := identity.Data != nil && !identity.Data.Stored.Complete && data.Stored.Complete
+		if identity.Data == nil || replacesIncomplete {
+			identity.Data = data
 			found = true
-			i.noteData()
+			identity.noteData()
 		}
 	}
 	return found, err
@@ -102,7 +109,8 @@ func (s *Storage) add(name, path string) {
 	s.Disks = append(s.Disks, d)
 }
 
-// setOwner uses the owner of the keys if no data was found: the same node has written both.
+// setOwner sets the owner of the data, or 0 if there are several.
+// It uses the owner of the keys if no data was found: the same node has written both.
 func (s *Storage) setOwner(identities []*Identity) {
 	var paths []string
 	for _, i := range identities {

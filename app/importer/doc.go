@@ -7,6 +7,10 @@
 //
 //	Read ─► Unite ─► FindStorage ─► Pack ─► RenameKey ─► Manifest.Encode ─► kubectl, or Unpack ─► ImportKey
 //
+// A Plan is what Read has found in one old directory. A slot is one occasion to sign, such as the ballot of a layer.
+// The records of an identity have the hash that it has signed in each slot; in a closed slot it signs nothing. Its
+// progress is how far its next ATX is: the challenge, the registrations with PoETs, a PoET proof, and the NIPoST.
+//
 // Invariants:
 //   - The old directory is only read. Its keys are renamed if the operator requests it, and
 //     PoST data is used in place, or moved within a file system, but never copied or deleted.

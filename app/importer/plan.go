@@ -149,16 +149,16 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	}
 	genesis := o.Network.Genesis.ID()
 	clock := o.Network.Clock()
-	p := &Plan{Dir: o.Dir, network: o.Network, Notes: append(notes, old.Notes...), Running: running}
-	if p.Recorded, err = old.LastLayer(ctx); err != nil {
+	plan := &Plan{Dir: o.Dir, network: o.Network, Notes: append(notes, old.Notes...), Running: running}
+	if plan.Recorded, err = old.LastLayer(ctx); err != nil {
 		return nil, err
 	}
-	if p.Layer, err = o.lastVote(p.Recorded); err != nil {
+	if plan.Layer, err = o.lastVote(plan.Recorded); err != nil {
 		return nil, err
 	}
-	p.Epoch = o.Network.Epoch(p.Layer)
+	plan.Epoch = o.Network.Epoch(plan.Layer)
 	if o.Older {
-		p.Notes = append(p.Notes, "check this machine's clock: an older copy closes all layers and epochs up to "+
+		plan.Notes = append(plan.Notes, "check this machine's clock: an older copy closes all layers and epochs up to "+
 			o.Now.UTC().Format(time.DateTime)+" UTC for good")
 	}
 	r := &reader{
@@ -166,72 +166,76 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 		verifier: signing.NewVerifier(genesis[:]),
 		proofs:   make(map[wire.PoetProofRef]*history.PoetProof),
 	}
-	of := make(map[wire.NodeID]*signed)
-	for _, k := range keys {
-		i, s, err := r.identity(ctx, p, k)
+	slotsOf := make(map[wire.NodeID]*signed)
+	for _, file := range keys {
+		identity, slots, err := r.identity(ctx, plan, file)
 		if err != nil {
-			return nil, fmt.Errorf("identity %s: %w", k.Name, err)
+			return nil, fmt.Errorf("identity %s: %w", file.Name, err)
 		}
-		i.Data = data[k.Key.NodeID()]
-		i.noteData()
-		p.Identities = append(p.Identities, i)
-		of[k.Key.NodeID()] = s
+		identity.Data = data[file.Key.NodeID()]
+		identity.noteData()
+		plan.Identities = append(plan.Identities, identity)
+		slotsOf[file.Key.NodeID()] = slots
 	}
-	if p.CheckRestart(0) != nil {
-		p.Notes = append(p.Notes, "identities have ATXs of go-spacemesh v1.8, so they continue only in a network "+
-			"that was restarted from a checkpoint with their last ATXs")
+	if plan.CheckRestart(0) != nil {
+		plan.Notes = append(plan.Notes,
+			"identities have ATXs of go-spacemesh v1.8, so they continue only in a network "+
+				"that was restarted from a checkpoint with their last ATXs")
 	}
-	return p, certifications(ctx, old, of)
+	return plan, certifications(ctx, old, slotsOf)
 }
 
 // identity reads the records of an identity, and closes slots that it may have signed
 // without a record.
-func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Identity, *signed, error) {
-	id := k.Key.NodeID()
-	i := &Identity{Dir: r.Dir, Name: k.Name, Key: k.Key, Records: records.New(&r.Network, id, r.Now)}
-	s := &signed{verifier: r.verifier, doc: i.Records}
+func (r *reader) identity(ctx context.Context, plan *Plan, file keyfile.Identity) (*Identity, *signed, error) {
+	id := file.Key.NodeID()
+	imported := &Identity{Dir: r.Dir, Name: file.Name, Key: file.Key, Records: records.New(&r.Network, id, r.Now)}
+	slots := &signed{verifier: r.verifier, doc: imported.Records}
 	atxs, err := r.node.ATXs(ctx, id)
 	if err != nil {
 		return nil, nil, err
 	}
+	imported.setATXs(atxs)
+	if err := slots.atxsAndBallots(ctx, r.node, imported.atxs); err != nil {
+		return nil, nil, err
+	}
+	if imported.Last != nil {
+		imported.Records.LastATX = &records.LastATX{ID: imported.Last.ID,
+			PublishEpoch: uint32(imported.Last.PublishEpoch)}
+	}
+	if err := slots.marriage(ctx, r.node); err != nil {
+		return nil, nil, err
+	}
+	if imported.Malicious, err = r.node.Malicious(ctx, id); err != nil {
+		return nil, nil, err
+	}
+	if err := r.progress(ctx, imported); err != nil {
+		return nil, nil, err
+	}
+	r.closeUnrecorded(plan, slots, imported)
+	return imported, slots, nil
+}
+
+// setATXs sorts the ATXs of the identity by epoch, and finds the initial and the last one.
+func (i *Identity) setATXs(atxs []history.ATX) {
 	slices.SortStableFunc(atxs, func(a, b history.ATX) int { return cmp.Compare(a.PublishEpoch, b.PublishEpoch) })
 	i.atxs = atxs
-	for k := range atxs {
-		a := &atxs[k]
-		if i.Last == nil || a.PublishEpoch > i.Last.PublishEpoch || a.PublishEpoch == i.Last.PublishEpoch &&
-			a.Received.After(i.Last.Received) {
-			i.Last = a
+	for n := range atxs {
+		atx := &atxs[n]
+		if i.Last == nil || isLater(atx, i.Last) {
+			i.Last = atx
 		}
-		if a.Commitment != nil {
-			i.first = a
-		}
-		if err := s.atx(a); err != nil {
-			return nil, nil, err
-		}
-		ballots, err := r.node.Ballots(ctx, a.ID)
-		if err != nil {
-			return nil, nil, err
-		}
-		for k := range ballots {
-			if err := s.ballot(&ballots[k]); err != nil {
-				return nil, nil, err
-			}
+		if atx.Commitment != nil {
+			i.first = atx
 		}
 	}
-	if i.Last != nil {
-		i.Records.LastATX = &records.LastATX{ID: i.Last.ID, PublishEpoch: uint32(i.Last.PublishEpoch)}
+}
+
+func isLater(a, b *history.ATX) bool {
+	if a.PublishEpoch != b.PublishEpoch {
+		return a.PublishEpoch > b.PublishEpoch
 	}
-	if err := s.marriage(ctx, r.node); err != nil {
-		return nil, nil, err
-	}
-	if i.Malicious, err = r.node.Malicious(ctx, id); err != nil {
-		return nil, nil, err
-	}
-	if err := r.progress(ctx, i); err != nil {
-		return nil, nil, err
-	}
-	r.closeUnrecorded(p, s, i)
-	return i, s, nil
+	return a.Received.After(b.Received)
 }
 
 // noteData records that the identity has PoST data, complete or not, so that this node never

@@ -21,12 +21,13 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 		return err
 	}
 	i.Publish = wire.EpochID(p.Challenge.PublishEpoch)
+	isFinished := i.Last != nil && i.Last.PublishEpoch >= i.Publish && p.NIPoST == nil
 	switch {
 	case i.Publish < r.epoch:
 		i.dropChallenge("expired by this machine's clock")
 	case gospacemesh.IsFinal(i.Last):
 		i.dropChallenge("not imported: it is for an ATX of go-spacemesh v1.8")
-	case i.Last != nil && i.Last.PublishEpoch >= i.Publish && p.NIPoST == nil:
+	case isFinished:
 		i.dropChallenge("published")
 	case p.Challenge.PoetRef == nil:
 		p.NIPoST = nil
@@ -50,20 +51,23 @@ func (i *Identity) dropChallenge(why string) {
 
 // registrations normalizes the addresses of the PoETs, and notes those that this node would have to know.
 func (r *reader) registrations(i *Identity) error {
-	p := i.Records.Progress
+	progress := i.Records.Progress
 	i.Step = "challenge built"
 	var names []string
-	for n := range p.Registrations {
-		g := &p.Registrations[n]
-		client, err := poetclient.New(poetclient.Config{Address: g.Poet})
+	for n := range progress.Registrations {
+		registration := &progress.Registrations[n]
+		client, err := poetclient.New(poetclient.Config{Address: registration.Poet})
 		if err != nil {
 			return fmt.Errorf("registration: %w", err)
 		}
-		g.Poet = client.Address()
+		registration.Poet = client.Address()
 		names = append(names, client.Address())
 		i.Step = "registered with " + strings.Join(names, ", ")
-		if p.Challenge.PoetRef == nil && r.PoETs != nil && !slices.Contains(r.PoETs, g.Poet) {
-			i.Missing = append(i.Missing, "PoET "+g.Poet+" in main.poet-servers, at this address or a new one")
+		awaitsProof := progress.Challenge.PoetRef == nil
+		isUnknownHere := r.PoETs != nil && !slices.Contains(r.PoETs, registration.Poet)
+		if awaitsProof && isUnknownHere {
+			i.Missing = append(i.Missing,
+				"PoET "+registration.Poet+" in main.poet-servers, at this address or a new one")
 		}
 	}
 	return nil
@@ -71,10 +75,10 @@ func (r *reader) registrations(i *Identity) error {
 
 // proved adds the selected PoET proof, and the PoST proof for it. If the database lacks the
 // PoET proof, this node selects one again, unless there is a PoST proof.
-func (r *reader) proved(ctx context.Context, i *Identity) error {
-	p := i.Records.Progress
-	n := p.NIPoST
-	ref := wire.PoetProofRef(p.Challenge.PoetRef)
+func (r *reader) proved(ctx context.Context, identity *Identity) error {
+	progress := identity.Records.Progress
+	nipost := progress.NIPoST
+	ref := wire.PoetProofRef(progress.Challenge.PoetRef)
 	proof, known := r.proofs[ref]
 	if !known {
 		var err error
@@ -83,31 +87,32 @@ func (r *reader) proved(ctx context.Context, i *Identity) error {
 		}
 		r.proofs[ref] = proof
 	}
-	if proof == nil && n == nil {
-		p.Challenge.PoetRef = nil
-		p.Challenge.MemberIndex = nil
-		p.Challenge.MemberNodes = nil
+	if proof == nil && nipost == nil {
+		progress.Challenge.PoetRef = nil
+		progress.Challenge.MemberIndex = nil
+		progress.Challenge.MemberNodes = nil
 		return nil
 	}
-	i.Step = "PoET proof selected"
+	identity.Step = "PoET proof selected"
 	if proof != nil {
-		p.PoetProof = proof.Blob
+		progress.PoetProof = proof.Blob
 	} else {
-		i.Missing = append(i.Missing, fmt.Sprintf("PoET proof %v: its ATX waits until this node has it", ref))
+		identity.Missing = append(identity.Missing,
+			fmt.Sprintf("PoET proof %v: its ATX waits until this node has it", ref))
 	}
-	if n == nil {
+	if nipost == nil {
 		return nil
 	}
 	// The ATX may have been signed already, so it must get the same coinbase.
 	coinbase := r.Coinbase
-	if i.Last != nil {
-		coinbase = i.Last.Coinbase
+	if identity.Last != nil {
+		coinbase = identity.Last.Coinbase
 	}
-	i.Step = "NIPoST stored"
-	i.Coinbase = &coinbase
-	n.Coinbase = slices.Clone(coinbase[:])
-	if i.Last != nil && i.Last.PublishEpoch == wire.EpochID(p.Challenge.PublishEpoch) {
-		i.Step = "published, to be republished unchanged"
+	identity.Step = "NIPoST stored"
+	identity.Coinbase = &coinbase
+	nipost.Coinbase = slices.Clone(coinbase[:])
+	if identity.Last != nil && identity.Last.PublishEpoch == wire.EpochID(progress.Challenge.PublishEpoch) {
+		identity.Step = "published, to be republished unchanged"
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // movedSuffix is appended to the names of keys in the old directory, so that go-spacemesh
@@ -20,22 +21,22 @@ const movedSuffix = ".moved"
 // keys reads the keys of the old directory, with the names that they had there.
 func (o *Options) keys() (keys []keyfile.Identity, notes []string, _ error) {
 	dir := filepath.Join(o.Dir, keyfile.Dir)
-	keys, none := keyfile.Load(dir)
-	if none != nil && !errors.Is(none, keyfile.ErrNoKeys) {
-		return nil, nil, none
+	keys, noKeys := keyfile.Load(dir)
+	if noKeys != nil && !errors.Is(noKeys, keyfile.ErrNoKeys) {
+		return nil, nil, noKeys
 	}
 	renamed, err := renamedKeys(dir)
 	if err != nil {
 		return nil, nil, err
 	}
-	if none != nil && len(renamed) > 0 {
-		none = fmt.Errorf("%w: they were imported already, and were renamed to *.key%s", none, movedSuffix)
+	if noKeys != nil && len(renamed) > 0 {
+		noKeys = fmt.Errorf("%w: they were imported already, and were renamed to *.key%s", noKeys, movedSuffix)
 	}
 	renamed = slices.DeleteFunc(renamed, func(k keyfile.Identity) bool {
 		return o.Renamed == nil || !o.Renamed(k.Key.NodeID())
 	})
 	if len(renamed) == 0 {
-		return keys, nil, none
+		return keys, nil, noKeys
 	}
 	notes = []string{fmt.Sprintf("%d keys were renamed before. If another node has signed with them since, these "+
 		"records are outdated: export the identities there", len(renamed))}
@@ -69,27 +70,35 @@ func renamedKeys(dir string) (keys []keyfile.Identity, _ error) {
 // RenameKey renames the key in the old directories, so that no old node can use it by
 // mistake. A repeat changes nothing.
 func (i *Identity) RenameKey() error {
-	for _, c := range append([]*Identity{i}, i.Copies...) {
-		dir := filepath.Join(c.Dir, keyfile.Dir)
-		has := func(name string) (bool, error) {
-			k, err := keyfile.Read(dir, name)
-			return err == nil && k.Key.NodeID() == i.Key.NodeID(), err
-		}
-		moved, err := has(c.Name + movedSuffix)
-		if !moved && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("%s exists; rename %s manually", filepath.Join(dir, c.Name+movedSuffix), c.Name)
-		}
-		if inUse, err := has(c.Name); moved && !inUse {
-			if err != nil && !errors.Is(err, fs.ErrNotExist) {
-				return err // it may be another key, which must not replace the renamed one
-			}
-			continue
-		}
-		if err := os.Rename(filepath.Join(dir, c.Name), filepath.Join(dir, c.Name+movedSuffix)); err != nil {
+	for _, inOldDir := range append([]*Identity{i}, i.Copies...) {
+		if err := renameKey(filepath.Join(inOldDir.Dir, keyfile.Dir), inOldDir.Name, i.Key.NodeID()); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// renameKey renames the key file of an identity. It never replaces a file with the key of another identity.
+func renameKey(dir, name string, id wire.NodeID) error {
+	hasKey := func(file string) (bool, error) {
+		found, err := keyfile.Read(dir, file)
+		return err == nil && found.Key.NodeID() == id, err
+	}
+	movedName := name + movedSuffix
+	wasMoved, err := hasKey(movedName)
+	if !wasMoved && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s exists; rename %s manually", filepath.Join(dir, movedName), name)
+	}
+	if wasMoved {
+		isBack, err := hasKey(name)
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		if !isBack {
+			return err // the file may have another key, which must not replace the renamed one
+		}
+	}
+	return os.Rename(filepath.Join(dir, name), filepath.Join(dir, movedName))
 }
 
 // CheckStopped fails if a node has begun to use the directory since it was read.

@@ -34,6 +34,25 @@ func (s *signed) add(r signing.Request, domain signing.Domain, body []byte, sign
 	return nil
 }
 
+// atxsAndBallots records ATXs, and all ballots that refer to them.
+func (s *signed) atxsAndBallots(ctx context.Context, old *gospacemesh.Node, atxs []history.ATX) error {
+	for _, atx := range atxs {
+		if err := s.atx(&atx); err != nil {
+			return err
+		}
+		ballots, err := old.Ballots(ctx, atx.ID)
+		if err != nil {
+			return err
+		}
+		for _, ballot := range ballots {
+			if err := s.ballot(&ballot); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // atx records an ATX. If it is from a checkpoint, without its bytes, its epoch is
 // closed.
 func (s *signed) atx(a *history.ATX) error {
@@ -71,37 +90,37 @@ func (s *signed) ballot(b *history.Ballot) error {
 }
 
 // marriage records the identity's marriage, of which there can only be one.
-func (s *signed) marriage(ctx context.Context, n *gospacemesh.Node) error {
-	w, err := n.Wedding(ctx, s.doc.Identity)
-	if err != nil || w == nil {
+func (s *signed) marriage(ctx context.Context, old *gospacemesh.Node) error {
+	wedding, err := old.Wedding(ctx, s.doc.Identity)
+	if err != nil || wedding == nil {
 		return err
 	}
-	if a, err := n.ATX(ctx, w.ATX); err != nil || gospacemesh.IsFinal(a) {
+	if a, err := old.ATX(ctx, wedding.ATX); err != nil || gospacemesh.IsFinal(a) {
 		return cmp.Or(err, ErrMarried)
 	}
-	if w.Target == nil {
+	if wedding.Target == nil {
 		s.doc.Close(signing.SlotMarriage, math.MaxUint32)
 		return nil
 	}
-	hash, err := signing.SigningHash(s.verifier.Prefix(), signing.SignMarriage{Publisher: *w.Target})
+	hash, err := signing.SigningHash(s.verifier.Prefix(), signing.SignMarriage{Publisher: *wedding.Target})
 	s.doc.Add(signing.Slot{Kind: signing.SlotMarriage}, hash)
 	return err
 }
 
 // certifications reads the certify messages of all identities from certificates.
-func certifications(ctx context.Context, n *gospacemesh.Node, of map[wire.NodeID]*signed) error {
+func certifications(ctx context.Context, old *gospacemesh.Node, slotsOf map[wire.NodeID]*signed) error {
 	var problem error
-	err := n.Certificates(ctx, func(c *history.Certificate) {
-		m := new(wire.Certificate)
-		if err := codec.Decode(c.Blob, m); err != nil {
+	err := old.Certificates(ctx, func(c *history.Certificate) {
+		certificate := new(wire.Certificate)
+		if err := codec.Decode(c.Blob, certificate); err != nil {
 			problem = fmt.Errorf("certificate of layer %d: %w", c.Layer, err)
 			return
 		}
-		for i := range m.Signatures {
-			w := &m.Signatures[i]
-			if s := of[w.SmesherID]; s != nil {
-				if err := s.add(signing.SignCertify{Content: w.CertifyContent}, signing.Hare, w.SignedBytes(),
-					w.Signature); err != nil {
+		for i := range certificate.Signatures {
+			vote := &certificate.Signatures[i]
+			if slots := slotsOf[vote.SmesherID]; slots != nil {
+				if err := slots.add(signing.SignCertify{Content: vote.CertifyContent}, signing.Hare, vote.SignedBytes(),
+					vote.Signature); err != nil {
 					problem = err
 				}
 			}

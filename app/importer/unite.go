@@ -21,7 +21,7 @@ func Unite(plans []*Plan) {
 		}
 	}
 	for _, all := range copies {
-		slices.SortStableFunc(all, func(a, b *Identity) int { return slices.Compare(b.reached(), a.reached()) })
+		slices.SortStableFunc(all, func(a, b *Identity) int { return b.reached().compare(a.reached()) })
 		for _, other := range all[1:] {
 			all[0].absorb(other)
 		}
@@ -31,22 +31,39 @@ func Unite(plans []*Plan) {
 	}
 }
 
-// reached orders the copies of an identity. The last ATX comes first: progress that builds on an older one would
-// give that ATX a second successor.
-func (i *Identity) reached() []int {
-	r := make([]int, 4)
-	p := i.Records.Progress
+// reached returns how far this copy of the identity has come.
+func (i *Identity) reached() position {
+	var reached position
+	progress := i.Records.Progress
 	if i.Last != nil {
-		r[0] = int(i.Last.PublishEpoch) + 1
+		reached.targetEpoch = int(i.Last.PublishEpoch) + 1
 	}
-	if p.NIPoST != nil {
-		r[1] = 1
+	if progress.NIPoST != nil {
+		reached.niposts = 1
 	}
-	if p.Challenge != nil {
-		r[2] = int(p.Challenge.PublishEpoch)
-		r[3] = len(p.Registrations)
+	if progress.Challenge != nil {
+		reached.challengeEpoch = int(progress.Challenge.PublishEpoch)
+		reached.registrations = len(progress.Registrations)
 	}
-	return r
+	return reached
+}
+
+// position is how far a copy of an identity has come. Each field is 0 if the copy has nothing of that kind.
+type position struct {
+	// targetEpoch is the epoch in which its last ATX counts.
+	targetEpoch                            int
+	niposts, challengeEpoch, registrations int
+}
+
+// compare is positive if p is further. The last ATX counts first, because progress that builds on an older ATX would
+// give that ATX a second successor.
+func (p position) compare(other position) int {
+	return cmp.Or(
+		cmp.Compare(p.targetEpoch, other.targetEpoch),
+		cmp.Compare(p.niposts, other.niposts),
+		cmp.Compare(p.challengeEpoch, other.challengeEpoch),
+		cmp.Compare(p.registrations, other.registrations),
+	)
 }
 
 // absorb adds the history of a copy that is not further.
@@ -56,14 +73,14 @@ func (i *Identity) absorb(other *Identity) {
 	i.addSigned(other.Records.Signed)
 	i.Records.Closed = append(i.Records.Closed, other.Records.Closed...)
 
-	p := i.Records.Progress
+	ours := i.Records.Progress
 	theirs := other.Records.Progress
 	// With a NIPoST, the other node may have signed its ATX. This node would sign a different one.
-	if theirs.NIPoST != nil && !(reflect.DeepEqual(p.NIPoST, theirs.NIPoST) &&
-		reflect.DeepEqual(p.Challenge, theirs.Challenge)) {
+	buildSameATX := reflect.DeepEqual(ours.NIPoST, theirs.NIPoST) && reflect.DeepEqual(ours.Challenge, theirs.Challenge)
+	if theirs.NIPoST != nil && !buildSameATX {
 		i.Records.Close(signing.SlotATX, theirs.Challenge.PublishEpoch)
 	}
-	p.InitialPost = cmp.Or(p.InitialPost, theirs.InitialPost)
+	ours.InitialPost = cmp.Or(ours.InitialPost, theirs.InitialPost)
 	i.first = cmp.Or(i.first, other.first)
 	if i.Data == nil || !i.Data.Stored.Complete {
 		i.Data = cmp.Or(other.Data, i.Data)

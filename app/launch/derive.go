@@ -12,11 +12,13 @@ import (
 
 // scaled is a group of durations that are shares of a layer or of an epoch.
 type scaled struct {
-	// of returns the length of that.
-	of func(*config.Config) time.Duration
-	// grows: they become longer than in the preset, too. patient: they are pauses, which need not fit into anything.
-	grows, patient bool
-	paths          []string
+	// length returns the length of the layer or of the epoch.
+	length func(*config.Config) time.Duration
+	// mayGrow is set if the durations may become longer than in the preset.
+	mayGrow bool
+	// arePauses is set if they are only pauses, which need not fit into anything.
+	arePauses bool
+	paths     []string
 }
 
 func layerOf(c *config.Config) time.Duration { return c.Main.LayerDuration }
@@ -26,16 +28,16 @@ func epochOf(c *config.Config) time.Duration {
 }
 
 var scaledDurations = []scaled{
-	{of: layerOf, paths: []string{"hare3.preround-delay", "hare3.round-duration"}},
-	{of: layerOf, patient: true, paths: []string{"syncer.interval", "syncer.gossipduration"}},
-	{of: epochOf, grows: true, paths: []string{"poet.phase-shift", "poet.cycle-gap", "poet.grace-period"}},
-	{of: epochOf, paths: []string{
+	{length: layerOf, paths: []string{"hare3.preround-delay", "hare3.round-duration"}},
+	{length: layerOf, arePauses: true, paths: []string{"syncer.interval", "syncer.gossipduration"}},
+	{length: epochOf, mayGrow: true, paths: []string{"poet.phase-shift", "poet.cycle-gap", "poet.grace-period"}},
+	{length: epochOf, paths: []string{
 		"main.atx-grade-delay", "poet.positioning-atx-selection-timeout", "poet.poet-request-timeout",
 		"beacon.beacon-grace-period-duration", "beacon.beacon-proposal-duration",
 		"beacon.beacon-first-voting-round-duration", "beacon.beacon-voting-round-duration",
 		"beacon.beacon-weak-coin-round-duration",
 	}},
-	{of: epochOf, patient: true, paths: []string{
+	{length: epochOf, arePauses: true, paths: []string{
 		"active-set-preparation.window", "active-set-preparation.retry-interval", "main.regossip-atx-interval",
 		"poet.retry-delay", "poet.info-cache-ttl", "poet.pow-params-cache-ttl",
 		"syncer.atx-sync.epoch-info-request-interval", "syncer.malfeasance-sync.id-request-interval",
@@ -59,8 +61,8 @@ func derive(c *config.Config) error {
 	}
 	forgetHistory(c)
 	deriveUnits(c, preset)
-	if layer, layers := c.Main.LayerDuration, c.Main.LayersPerEpoch; layer <= 0 || layers == 0 ||
-		float64(layer)*float64(layers) > float64(maxEpoch) {
+	epoch := float64(c.Main.LayerDuration) * float64(c.Main.LayersPerEpoch) // a Duration could overflow
+	if epoch <= 0 || epoch > float64(maxEpoch) {
 		return nil // check reports it
 	}
 	for _, group := range scaledDurations {
@@ -74,21 +76,21 @@ func derive(c *config.Config) error {
 // apply scales the durations of the preset. Mainnet's shares of a short epoch would be too short for any machine, so
 // no duration is shorter than in fastnet, as long as that fits.
 func (s *scaled) apply(c, preset, fastnet *config.Config) {
-	ratio := func(other *config.Config) float64 { return float64(s.of(c)) / float64(s.of(other)) }
+	ratio := func(other *config.Config) float64 { return float64(s.length(c)) / float64(s.length(other)) }
 	for _, path := range s.paths {
-		if c.IsSet(path) || s.of(c) == s.of(preset) {
+		if c.IsSet(path) || s.length(c) == s.length(preset) {
 			continue
 		}
-		was := *preset.Duration(path)
-		least := *fastnet.Duration(path)
-		if !s.patient {
-			least = times(least, min(ratio(fastnet), 1))
+		inPreset := *preset.Duration(path)
+		shortest := *fastnet.Duration(path)
+		if !s.arePauses {
+			shortest = times(shortest, min(ratio(fastnet), 1))
 		}
-		d := max(times(was, ratio(preset)), least)
-		if !s.grows {
-			d = min(d, was)
+		result := max(times(inPreset, ratio(preset)), shortest)
+		if !s.mayGrow {
+			result = min(result, inPreset)
 		}
-		*c.Duration(path) = d
+		*c.Duration(path) = result
 	}
 }
 
@@ -112,20 +114,23 @@ func deriveGrace(c *config.Config) {
 	}
 }
 
+// deriveCounts lowers the numbers that are too large for a short epoch, unless they were set. It raises none.
 func deriveCounts(c, preset, fastnet *config.Config) {
 	layers := c.Main.LayersPerEpoch
 	if !c.IsSet("main.tick-size") {
 		ticks := float64(preset.Main.TickSize) * float64(epochOf(c)) / float64(epochOf(preset))
 		c.Main.TickSize = min(preset.Main.TickSize, max(uint64(ticks), fastnet.Main.TickSize))
 	}
-	if confidence := &c.HareEligibility.ConfidenceParam; !c.IsSet("hare-eligibility.eligibility-confidence-param") {
+	if !c.IsSet("hare-eligibility.eligibility-confidence-param") {
+		confidence := &c.HareEligibility.ConfidenceParam
 		share := uint64(*confidence) * uint64(layers) / uint64(preset.Main.LayersPerEpoch)
 		*confidence = min(*confidence, max(uint32(share), 2), layers-1)
 	}
 	if !c.IsSet("tortoise.tortoise-delay-layers") {
 		c.Tortoise.DelayLayers = min(c.Tortoise.DelayLayers, layers)
 	}
-	if units := &c.Beacon.SyncWeightUnits; !c.IsSet("beacon.beacon-sync-weight-units") {
+	if !c.IsSet("beacon.beacon-sync-weight-units") {
+		units := &c.Beacon.SyncWeightUnits
 		// A node that syncs learns a beacon from a twentieth of an epoch's ballots.
 		*units = min(*units, max(int(layers)*int(c.Main.LayerAverageSize)/20, fastnet.Beacon.SyncWeightUnits))
 	}
@@ -138,12 +143,14 @@ func deriveUnits(c, preset *config.Config) {
 		p.MaxNumUnits = max(p.MaxNumUnits, p.MinNumUnits)
 	}
 	c.Smeshing.Opts.NumUnits = p.MinNumUnits
-	if c.IsSet("post.post-pow-difficulty") || p.LabelsPerUnit == 0 || p.LabelsPerUnit >= preset.Post.LabelsPerUnit {
+	unitIsSmaller := p.LabelsPerUnit > 0 && p.LabelsPerUnit < preset.Post.LabelsPerUnit
+	if c.IsSet("post.post-pow-difficulty") || !unitIsSmaller {
 		return
 	}
 	target := new(big.Int).SetBytes(p.PowDifficulty[:])
 	target.Mul(target, new(big.Int).SetUint64(preset.Post.LabelsPerUnit))
-	if target.Div(target, new(big.Int).SetUint64(p.LabelsPerUnit)).BitLen() > 8*len(p.PowDifficulty) {
+	target.Div(target, new(big.Int).SetUint64(p.LabelsPerUnit))
+	if target.BitLen() > 8*len(p.PowDifficulty) {
 		target.SetBytes(bytes.Repeat([]byte{0xff}, len(p.PowDifficulty)))
 	}
 	target.FillBytes(p.PowDifficulty[:])

@@ -4,6 +4,9 @@
 // A new network starts from a preset, whose times are scaled to its layers and epochs. A restarted network keeps
 // its genesis and its calendar, and continues from a checkpoint in the epoch in which its first new ATXs count.
 //
+// The services of a network are its bootnodes, PoETs, bootstrap server and certifier. A member is any node that joins
+// with the public file. In a PoST proof, a nonce finds about K1 labels and needs K2, of which a node verifies K3.
+//
 // Invariants:
 //   - The public file is checked as a node reads it, and with Options.GoSpacemesh has only settings that that program
 //     knows. It pins the checkpoint and the key of the bootstrap server (ADR 0077).

@@ -74,18 +74,18 @@ func (n *Network) prepareNew(o *Options) error {
 	if n.cfg.Recovery.URI != "" {
 		return errors.New("the settings name a checkpoint; to restart a network, use --from-checkpoint FILE")
 	}
-	g := &n.cfg.Genesis
+	genesis := &n.cfg.Genesis
 	now := o.Now()
 	if o.Start != (When{}) || !n.cfg.IsSet("genesis.genesis-time") {
-		g.Time = o.Start.from(now)
+		genesis.Time = o.Start.from(now)
 	}
-	g.ExtraData = o.Name
-	if !g.Time.After(now) {
+	genesis.ExtraData = o.Name
+	if !genesis.Time.After(now) {
 		return config.Problems{{Path: "genesis.genesis-time", Text: fmt.Sprintf(
 			"%s is in the past; to restart a network that has stopped, use --from-checkpoint FILE",
-			g.Time.Format(time.RFC3339))}}
+			genesis.Time.Format(time.RFC3339))}}
 	}
-	g.Time = g.Time.Truncate(time.Second)
+	genesis.Time = genesis.Time.Truncate(time.Second)
 	if n.useVersion1() {
 		return config.Problems{{Path: "main.atx-versions", Text: "Smeshery has only a draft of version 2, which " +
 			"go-spacemesh v1.8 refuses; remove the setting"}}
@@ -123,6 +123,11 @@ func (n *Network) fund(o *Options) error {
 			n.notef("%s owns a vault, and gets %s for its fees.", v.Owner, rewards.Coins(ownerFunds))
 		}
 	}
+	return n.setAccounts(hrp, accounts)
+}
+
+// setAccounts validates the accounts, and makes them the accounts of the genesis.
+func (n *Network) setAccounts(hrp string, accounts []network.GenesisAccount) error {
 	funded := make(config.Accounts)
 	left := uint64(maxFunds)
 	for _, a := range accounts {

@@ -169,23 +169,31 @@ func claim(dir string) (undo func() error, _ error) {
 	if created {
 		err = os.MkdirAll(dir, 0o755)
 	}
-	if err == nil && len(found) == 0 {
-		err = os.Mkdir(filepath.Join(dir, KeysDir), 0o700) // it fails for the second of two commands
-	} else if err == nil {
-		err = fmt.Errorf("%s is not empty, and the keys of a network are never replaced; name another directory", dir)
+	if err != nil {
+		return nil, err
 	}
-	return func() (err error) {
-		for _, name := range []string{
-			KeysDir, ConfigFile, CheckpointFile, schedulesFile, vaultsFile, certifierFile, valuesFile, servicesFile,
-			readmeFile,
-		} {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, name)))
-		}
-		if created {
-			err = errors.Join(err, os.Remove(dir))
-		}
-		return err
-	}, err
+	if len(found) > 0 {
+		return nil, fmt.Errorf("%s is not empty, and the keys of a network are never replaced; name another "+
+			"directory", dir)
+	}
+	if err := os.Mkdir(filepath.Join(dir, KeysDir), 0o700); err != nil { // it fails for the second of two commands
+		return nil, err
+	}
+	if created {
+		return func() error { return errors.Join(removeFiles(dir), os.Remove(dir)) }, nil
+	}
+	return func() error { return removeFiles(dir) }, nil
+}
+
+// removeFiles removes all that Create may have written to a directory, and nothing else.
+func removeFiles(dir string) (err error) {
+	for _, name := range []string{
+		KeysDir, ConfigFile, CheckpointFile, schedulesFile, vaultsFile, certifierFile, valuesFile, servicesFile,
+		readmeFile,
+	} {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, name)))
+	}
+	return err
 }
 
 // BootnodeID returns the peer id of a bootnode.

@@ -20,7 +20,7 @@ func (n *Network) verifyProofs(ctx context.Context, o *Options) error {
 		return err
 	}
 	var found oldproofs.Result
-	if n.old.layer > 0 {
+	if n.old.layer > 0 { // only a database has proofs; a checkpoint has none
 		db, err := historyfile.OpenSnapshot(ctx, o.Checkpoint, n.Params)
 		if err != nil {
 			return err
@@ -39,7 +39,8 @@ func (n *Network) verifyProofs(ctx context.Context, o *Options) error {
 		n.notef("%d ATXs have an invalid label. Their identities can be cancelled, as in the old network.",
 			found.Invalid)
 	}
-	if (found.Verified == 0 || found.Unverified > 0) && !o.TrustPost {
+	lacksProofs := found.Verified == 0 || found.Unverified > 0
+	if lacksProofs && !o.TrustPost {
 		return fmt.Errorf("it lacks the proofs of ATXs, so %w", errUnverifiable)
 	}
 	return nil

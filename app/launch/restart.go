@@ -58,20 +58,20 @@ func (n *Network) prepareRestart(o *Options) error {
 	} else if info.IsDir() {
 		return fmt.Errorf("--from-checkpoint: %s is a directory, expected a checkpoint or a state.sql", o.Checkpoint)
 	}
-	g := &n.cfg.Genesis
+	genesis := &n.cfg.Genesis
 	beside := filepath.Dir(o.Checkpoint)
-	if g.Time.IsZero() {
+	if genesis.Time.IsZero() {
 		saved, err := node.ReadGenesis(beside)
 		if errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("the genesis time of the network is unknown; %s", describeNetwork)
 		} else if err != nil {
 			return err
 		}
-		g.Time = saved.Time
-		g.ExtraData = saved.ExtraData
-		g.Accounts = make(map[string]uint64)
+		genesis.Time = saved.Time
+		genesis.ExtraData = saved.ExtraData
+		genesis.Accounts = make(map[string]uint64)
 		for _, a := range saved.Accounts {
-			g.Accounts[a.Address] = a.Balance
+			genesis.Accounts[a.Address] = a.Balance
 		}
 	}
 	now := o.Now()
@@ -79,11 +79,12 @@ func (n *Network) prepareRestart(o *Options) error {
 	if start.Before(now.Truncate(time.Second)) {
 		return fmt.Errorf("--restart-time: %s is in the past", start.Format(time.RFC3339))
 	}
-	age := start.Sub(g.Time)
+	age := start.Sub(genesis.Time)
 	layer := n.cfg.Main.LayerDuration
-	if age > maxAge || layer > 0 && age/layer > math.MaxInt32 {
+	tooManyLayers := layer > 0 && age/layer > math.MaxInt32
+	if age > maxAge || tooManyLayers {
 		return fmt.Errorf("--restart-time: %s is too long after the genesis in %d to number its layers",
-			start.Format(time.RFC3339), g.Time.Year())
+			start.Format(time.RFC3339), genesis.Time.Year())
 	}
 	n.cfg.Recovery.URI = ""
 	n.cfg.Recovery.Layer = 0
@@ -121,6 +122,20 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	if err := n.verifyProofs(ctx, o); err != nil {
 		return fmt.Errorf("%s: %w", o.Checkpoint, err)
 	}
+	publish := n.firstPublishEpoch(o)
+	n.cfg.Recovery.URI = download.Checksum(hash.Sum(nil)).Pin(n.services.CheckpointURL)
+	n.cfg.Recovery.Layer = uint32(n.Params.FirstLayer(publish + 1))
+	if !o.GoSpacemesh { // members validate old ATXs again that the checkpoint lacks, and those must stay valid
+		n.cfg.Smeshery.PostDistinctFrom = min(cmp.Or(o.Config.Smeshery.PostDistinctFrom, math.MaxUint32),
+			uint32(publish))
+	}
+	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must keep " +
+		"its data directory: without that ATX, any further one would allow others to cancel it.")
+	return n.resolve()
+}
+
+// firstPublishEpoch returns the first epoch for whose ATXs identities can register after the restart.
+func (n *Network) firstPublishEpoch(o *Options) wire.EpochID {
 	now := o.Now()
 	calendar := n.calendar()
 	start := o.Start.from(now)
@@ -137,15 +152,7 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 		n.notef("The network begins later than --restart-time allows, because it must begin after its last "+
 			"restart in layer %d.", last)
 	}
-	n.cfg.Recovery.URI = download.Checksum(hash.Sum(nil)).Pin(n.services.CheckpointURL)
-	n.cfg.Recovery.Layer = uint32(n.Params.FirstLayer(publish + 1))
-	if !o.GoSpacemesh { // members validate old ATXs again that the checkpoint lacks, and those must stay valid
-		n.cfg.Smeshery.PostDistinctFrom = min(cmp.Or(o.Config.Smeshery.PostDistinctFrom, math.MaxUint32),
-			uint32(publish))
-	}
-	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must keep " +
-		"its data directory: without that ATX, any further one would allow others to cancel it.")
-	return n.resolve()
+	return publish
 }
 
 // convert copies a checkpoint, or writes the checkpoint of a snapshot or a state.sql.
@@ -209,13 +216,7 @@ func (h *oldNetwork) read(ctx context.Context, path string, golden wire.ATXID) e
 				h.identities++
 			}
 		}
-		for _, a := range b.Accounts {
-			h.accounts++
-			h.coins += a.Balance
-			if a.TemplateAddress != nil && *a.TemplateAddress == vm.Vault.Address() {
-				h.vaults++
-			}
-		}
+		h.countAccounts(b.Accounts)
 		return repeated.add(b)
 	})
 	if err != nil {
@@ -227,24 +228,35 @@ func (h *oldNetwork) read(ctx context.Context, path string, golden wire.ATXID) e
 	return repeated.checkATXs(read)
 }
 
+func (h *oldNetwork) countAccounts(accounts []wire.Account) {
+	for _, a := range accounts {
+		h.accounts++
+		h.coins += a.Balance
+		if a.TemplateAddress != nil && *a.TemplateAddress == vm.Vault.Address() {
+			h.vaults++
+		}
+	}
+}
+
 // verify returns an error if the history does not belong to the configured network.
 func (n *Network) verify(o *Options, now time.Time) error {
-	h := n.old
-	p := &n.Params
-	current := p.Clock().LayerAt(now)
-	id := p.Genesis.ID()
+	old := n.old
+	params := &n.Params
+	current := params.Clock().LayerAt(now)
+	id := params.Genesis.ID()
 	foreign := fmt.Sprintf("no ATX refers to the genesis of %s (%x)", n.cfg.NetworkName(), id[:])
-	complete := h.layer > 0 && o.Config.Recovery.Layer == 0 // a database that began with the genesis
+	complete := old.layer > 0 && o.Config.Recovery.Layer == 0 // a database that began with the genesis
+	mustShowGenesis := complete || !o.Config.IsSet("genesis.genesis-time")
 	switch {
-	case !h.golden && (complete || !o.Config.IsSet("genesis.genesis-time")):
+	case !old.golden && mustShowGenesis:
 		return errors.New(foreign)
-	case h.layer > current+1 || h.epoch > p.Epoch(current)+1:
+	case old.layer > current+1 || old.epoch > params.Epoch(current)+1:
 		return fmt.Errorf("its history reaches into the future: the configured network is now in layer %d of epoch %d",
-			current, p.Epoch(current))
-	case h.layer > 0 && h.epoch > p.Epoch(h.layer)+2:
+			current, params.Epoch(current))
+	case old.layer > 0 && old.epoch > params.Epoch(old.layer)+2:
 		return fmt.Errorf("its ATXs reach to epoch %d, but its balances only to layer %d, which is in epoch %d: "+
-			"its node was not synced, or epochs have another length", h.epoch, h.layer, p.Epoch(h.layer))
-	case !h.golden: // a checkpoint lacks the first identities if they are malicious
+			"its node was not synced, or epochs have another length", old.epoch, old.layer, params.Epoch(old.layer))
+	case !old.golden: // a checkpoint lacks the first identities if they are malicious
 		n.notef("Check the configuration: %s.", foreign)
 	}
 	return nil

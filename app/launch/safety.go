@@ -31,9 +31,10 @@ func (n *Network) harden(o *Options) {
 // checkStrength refuses weak PoST parameters if strangers can join, and if they can still be chosen.
 func (n *Network) checkStrength(o *Options) error {
 	weak := weaknesses(&n.Params.Post)
+	mustBeStrong := n.services.public && !o.Test && o.Checkpoint == ""
 	switch {
 	case len(weak) == 0:
-	case n.services.public && !o.Test && o.Checkpoint == "":
+	case mustBeStrong:
 		return append(weak, config.Problem{
 			Path: "--test", Text: "missing: the network has a public address; add this flag if its coins have no value",
 		})

@@ -192,8 +192,9 @@ func (s *services) completeBootnodes() error {
 			return fmt.Errorf("two bootnodes have the address %s", text)
 		}
 		ip, _ := netip.ParseAddr(host) // it is invalid for a name
-		private := host == "localhost" || ip.IsLoopback() || ip.IsPrivate() || carrier.Contains(ip) ||
-			s.Release != "" && s.Bootnodes[i] == ""
+		hasPrivateIP := ip.IsLoopback() || ip.IsPrivate() || carrier.Contains(ip)
+		inCluster := s.Release != "" && s.Bootnodes[i] == ""
+		private := host == "localhost" || hasPrivateIP || inCluster
 		s.Private = s.Private || private
 		s.public = s.public || !private
 		s.Bootnodes[i] = text
@@ -212,7 +213,10 @@ func (s *services) multiaddress(i int) string {
 	host, port, _ := net.SplitHostPort(s.Bootnodes[i])
 	protocol := "dns4"
 	if ip, err := netip.ParseAddr(host); err == nil {
-		protocol = map[bool]string{true: "ip4", false: "ip6"}[ip.Is4()]
+		protocol = "ip6"
+		if ip.Is4() {
+			protocol = "ip4"
+		}
 	}
 	return fmt.Sprintf("/%s/%s/tcp/%s", protocol, host, port)
 }

@@ -25,7 +25,9 @@ func (n *Network) useVersion1() (replaced bool) {
 		switches = 45
 	}
 	for epoch, version := range n.cfg.Main.ATXVersions {
-		replaced = replaced || version != atx.Version1 && epoch < min(never, distantEpoch)
+		if version != atx.Version1 && epoch < min(never, distantEpoch) {
+			replaced = true
+		}
 	}
 	n.cfg.Main.ATXVersions = config.Versions{switches: atx.Version1, max(never, switches+1): atx.Version2}
 	return replaced
@@ -45,14 +47,17 @@ func (n *Network) continueVersions() error {
 
 // readVersion finds out in which form the old network has published its last ATXs.
 func (h *oldNetwork) readVersion(ctx context.Context, db *historyfile.Snapshot) error {
-	a, err := db.NewestATX(ctx)
-	h.final = gospacemesh.IsFinal(a)
-	if err != nil || a == nil || a.Blob == nil || h.final {
+	newest, err := db.NewestATX(ctx)
+	if err != nil || newest == nil {
 		return err
 	}
-	if m, _, err := a.Decode(); err != nil || m.ID != a.ID {
-		return fmt.Errorf("ATX %v of epoch %d has neither the version of main.atx-versions nor the version of go-spacemesh "+
-			"v1.8; %s", a.ID, a.PublishEpoch, describeNetwork)
+	h.final = gospacemesh.IsFinal(newest)
+	if h.final || newest.Blob == nil {
+		return nil
+	}
+	if message, _, err := newest.Decode(); err != nil || message.ID != newest.ID {
+		return fmt.Errorf("ATX %v of epoch %d has neither the version of main.atx-versions nor the version of "+
+			"go-spacemesh v1.8; %s", newest.ID, newest.PublishEpoch, describeNetwork)
 	}
 	return nil
 }

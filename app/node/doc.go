@@ -7,6 +7,9 @@
 //
 // With the URL of a database or of a NATS server, that server is used instead.
 //
+// A module says how to build one service, and the targets are the services that this process runs. A live node has
+// Settings, and takes part in its network. Without them it is a follower, which only validates what a replay gives it.
+//
 // Configure turns settings into a Config; each service then gets its own Config straight from
 // them. CheckMachine finds what the services would miss only later, such as librandomx.
 //

@@ -22,7 +22,10 @@ func (n *Node) services() map[string]running {
 // setCutOff leaves requests to other replicas while Postgres does not reply. A leader cannot learn in that time that it
 // has a successor, and would go on receiving its requests.
 func (n *Node) setCutOff(cutOff bool) {
-	if was := n.cutOff.Swap(cutOff); n.server != nil || !was && !cutOff {
+	wasCutOff := n.cutOff.Swap(cutOff)
+	hasNoReplicas := n.server != nil // NATS is embedded
+	staysConnected := !wasCutOff && !cutOff
+	if hasNoReplicas || staysConnected {
 		return
 	}
 	for _, r := range n.services() {
@@ -53,11 +56,14 @@ func (n *Node) alive() error {
 func (n *Node) measureHealth(unable *prometheus.GaugeVec) {
 	for name, r := range n.services() {
 		disconnected := r.bus.Ready()
-		if disconnected != nil && (n.server != nil || r.service.Ready() == nil) { // it restarts, or needs no NATS
+		// With an embedded server the service only restarts. A service that is ready without NATS does not need it.
+		isHarmless := disconnected != nil && (n.server != nil || r.service.Ready() == nil)
+		if isHarmless {
 			disconnected = nil
 		}
 		for cause, err := range map[string]error{"nats": disconnected, "disk": n.writable(r)} {
-			if gauge := unable.WithLabelValues(name, cause); err != nil && !n.cutOff.Load() {
+			gauge := unable.WithLabelValues(name, cause)
+			if err != nil && !n.cutOff.Load() {
 				gauge.Set(1)
 			} else {
 				gauge.Set(0)

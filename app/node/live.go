@@ -207,7 +207,8 @@ func (n *Node) APIAddr(listener string) net.Addr {
 // poetPaused returns when the PoET must not trust the clock; nil if this process has no peers to compare it with. The
 // PoET does not ask gossip over the bus, because a whole network must not lose a round to a fault of that.
 func (c *Config) poetPaused(host *atomic.Pointer[p2p.Host]) func() bool {
-	if c.host() == nil || len(c.Targets) > 0 && !slices.Contains(c.Targets, contract.GossipService) {
+	runsGossip := len(c.Targets) == 0 || slices.Contains(c.Targets, contract.GossipService)
+	if c.host() == nil || !runsGossip {
 		return nil
 	}
 	return func() bool {

@@ -85,8 +85,8 @@ func LogModules() telemetry.Modules {
 	for _, m := range live() {
 		paths := out[m.name]
 		for _, path := range all {
-			if dir := root + "services/" + m.name; !slices.Contains(paths, path) &&
-				(path == dir || strings.HasPrefix(path, dir+"/")) {
+			belongsToService := strings.HasPrefix(path+"/", root+"services/"+m.name+"/")
+			if belongsToService && !slices.Contains(paths, path) {
 				paths = append(paths, path)
 			}
 		}

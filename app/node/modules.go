@@ -106,8 +106,9 @@ func selectModules(cfg *Config) ([]module, error) {
 	if len(cfg.Targets) == 0 {
 		// Most nodes use the PoETs and the bootstrap server of others.
 		all = slices.DeleteFunc(all, func(m module) bool {
-			return m.name == contract.PoetService && cfg.poet().Listen == "" ||
-				m.name == contract.BootstrapService && cfg.bootstrap().BootstrapListener == ""
+			unusedPoet := m.name == contract.PoetService && cfg.poet().Listen == ""
+			unusedBootstrap := m.name == contract.BootstrapService && cfg.bootstrap().BootstrapListener == ""
+			return unusedPoet || unusedBootstrap
 		})
 		return all, nil
 	}

@@ -21,21 +21,29 @@ const (
 // awaitDatabase waits for a server that replies that it starts, recovers or shuts down, also through the rest of its
 // restart. It leaves other errors to the next step of the start, so that a wrong URL is reported at once.
 func (n *Node) awaitDatabase(ctx context.Context) error {
-	for waiting := false; ; waiting = true {
-		db, err := store.Open(ctx, store.Config{URL: n.url, ReadOnly: true, MaxConns: 1})
-		switch {
-		case err == nil:
-			db.Close()
-			return nil
-		case !waiting && store.Code(err) == "57P03": // cannot_connect_now
-			n.log.Warn("postgres accepts no connections yet; waiting", telemetry.KeyErr, err)
-		case !waiting, !unavailable(err):
-			return nil
-		}
+	const cannotConnectNow = "57P03"
+	err := n.tryDatabase(ctx)
+	if store.Code(err) != cannotConnectNow {
+		return nil
+	}
+	n.log.Warn("postgres accepts no connections yet; waiting", telemetry.KeyErr, err)
+	for err != nil && unavailable(err) {
 		if actor.Sleep(ctx, pingInterval) != nil {
 			return fmt.Errorf("--database: %w: %w", context.Cause(ctx), err)
 		}
+		err = n.tryDatabase(ctx)
 	}
+	return nil
+}
+
+// tryDatabase returns why the database accepts no connection, or nil.
+func (n *Node) tryDatabase(ctx context.Context) error {
+	db, err := store.Open(ctx, store.Config{URL: n.url, ReadOnly: true, MaxConns: 1})
+	if err != nil {
+		return err
+	}
+	db.Close()
+	return nil
 }
 
 // errReplaced is why services restart when the database may have lost commits.
@@ -79,7 +87,7 @@ func (w *databaseWatch) check(ctx context.Context, db store.Querier) (replaced b
 // monitorDatabase logs once when Postgres becomes unavailable and when it is back, since services do not log every
 // failed statement. It notices a fail-over or a restore.
 func (n *Node) monitorDatabase(ctx context.Context) {
-	var since time.Time
+	var failingSince time.Time
 	interval := pingInterval
 	if n.cfg.DatabaseURL == "" { // no replica waits for this process to step aside
 		interval = pingTimeout
@@ -92,17 +100,18 @@ func (n *Node) monitorDatabase(ctx context.Context) {
 			n.log.Warn("postgres was restored or failed over; restarting services")
 		}
 		// One late ping is no outage, and neither is an error that the server has sent.
-		n.setCutOff(err != nil && !since.IsZero() && store.Code(err) == "")
+		isSilent := err != nil && store.Code(err) == ""
+		n.setCutOff(isSilent && !failingSince.IsZero())
 		switch {
 		case ctx.Err() != nil:
 			return
-		case err != nil && since.IsZero():
-			since = time.Now()
+		case err != nil && failingSince.IsZero():
+			failingSince = time.Now()
 			n.reader.Reset() // each idle connection would cost another timeout
 			n.log.Warn("postgres disconnected; services wait for it", "err", err)
-		case err == nil && !since.IsZero():
-			n.log.Info("postgres reconnected", "unavailable_s", time.Since(since).Seconds())
-			since = time.Time{}
+		case err == nil && !failingSince.IsZero():
+			n.log.Info("postgres reconnected", "unavailable_s", time.Since(failingSince).Seconds())
+			failingSince = time.Time{}
 		}
 	}
 }

@@ -83,7 +83,8 @@ func (c *selfCheck) report(found []problems.Finding) {
 	for i, name := range slices.Sorted(maps.Keys(services)) {
 		r := contract.ProblemReport{Replica: c.replica}
 		for _, f := range found {
-			if f.Service == name || f.Service == "" && i == 0 { // one service reports for the whole process
+			forWholeProcess := f.Service == "" && i == 0 // the first service reports these
+			if f.Service == name || forWholeProcess {
 				finding := contract.ProblemFinding{Problem: f.Name, Subject: f.Subject, Value: f.Value}
 				r.Findings = append(r.Findings, finding)
 			}

@@ -44,7 +44,8 @@ func (c *Config) tokenFile() string { return filepath.Join(c.DataDir, datadir.To
 // needsToken reports whether the private API or the console uses tokenFile.
 func (c *Config) needsToken() bool {
 	api := c.api()
-	return api.NeedsToken() || api.Pages().NeedsToken() && api.Console.OperatorTokenFile == c.tokenFile()
+	consoleUsesIt := api.Pages().NeedsToken() && api.Console.OperatorTokenFile == c.tokenFile()
+	return api.NeedsToken() || consoleUsesIt
 }
 
 // PrivateTokenFile is the file with the token of a live node's private API; empty if it has none.

@@ -35,7 +35,8 @@ func (c *Config) activation() activation.Config {
 	if c.DatabaseURL == "" {
 		out.DatabaseDir = filepath.Join(c.DataDir, postgres.Dir)
 	}
-	if p := &out.PostServices; c.tlsForPost() {
+	if c.tlsForPost() {
+		p := &out.PostServices
 		p.TLS = s.API.TLSListener
 		p.CAFile = s.API.TLSCACert
 		p.CertFile = s.API.TLSCert

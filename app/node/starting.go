@@ -46,7 +46,7 @@ func (n *Node) startModules(ctx, running context.Context) error {
 		}
 		stageCtx := contexts[m.stage]
 		n.spawnIn(n.stages[m.stage].services, func() { n.supervise(stageCtx, m) })
-		if n.cfg.Settings == nil { // see followers
+		if n.cfg.Settings == nil { // the services of a follower start one after the other
 			if err := n.await(ctx, m); err != nil {
 				return err
 			}
@@ -58,7 +58,8 @@ func (n *Node) startModules(ctx, running context.Context) error {
 // await returns when each service was ready, or has failed and is optional. It has no time limit: the others serve
 // meanwhile.
 func (n *Node) await(ctx context.Context, modules ...module) error {
-	for reported := time.Now(); ; {
+	reported := time.Now()
+	for {
 		waiting := n.awaited(modules)
 		if err := n.Err(); err != nil || len(waiting) == 0 {
 			return err
@@ -80,7 +81,9 @@ func (n *Node) awaited(modules []module) (names []string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, m := range modules {
-		if err, ok := n.starting[m.name]; ok && (err == nil || !n.dispensable(m)) {
+		failure, isStarting := n.starting[m.name]
+		goesOnWithout := failure != nil && n.dispensable(m)
+		if isStarting && !goesOnWithout {
 			names = append(names, m.name)
 		}
 	}

@@ -5,8 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -35,8 +38,10 @@ func (n *Node) supervise(ctx context.Context, m module) {
 		}
 		transient := unavailable(err) || bus.Unreachable(err) || errors.Is(err, bus.Unavailable) ||
 			errors.Is(err, errReplaced)
-		first := n.markFailed(m.name, err)
-		if ctx.Err() == nil && (permanent(err) || first && !transient && !n.dispensable(m)) {
+		neverReady := n.markFailed(m.name, err)
+		cannotStart := neverReady && !transient && !n.dispensable(m)
+		isFatal := permanent(err) || cannotStart
+		if isFatal && ctx.Err() == nil {
 			n.fail(fmt.Errorf("service %s: %w", m.name, err))
 			return nil
 		}
@@ -44,72 +49,89 @@ func (n *Node) supervise(ctx context.Context, m module) {
 	})
 }
 
-// run runs a service once.
+// run connects a service to Postgres and NATS, and runs it until it fails, ctx ends, or the database is replaced.
 func (n *Node) run(ctx context.Context, m module) error {
 	registry := telemetry.NewRegistry()
-	w := wiring{
+	deps := wiring{
 		log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: registry,
 		pow: n.pow, proofs: n.proofs, starting: n.startingReasons,
 	}
 	if n.cfg.Observe != nil {
-		w.registry = n.cfg.Observe(registry)
+		deps.registry = n.cfg.Observe(registry)
 	}
 	var replaced <-chan struct{}
 	var err error
 	if !m.noDatabase {
 		replaced = n.watch.next()
-		conns := store.Config{
-			URL: n.url, Schema: m.schema.Name, ReadOnly: m.schema.Name == "", MaxConns: 16,
-			Registry: w.registry, Service: m.name, Replicated: n.cfg.DatabaseURL != "" && m.schema.Name != "",
-		}
-		if n.cfg.Settings != nil {
-			conns.MaxConns = liveConnections
-		}
-		if w.db, err = store.Open(ctx, conns); err != nil {
+		conns := n.poolConfig(m, deps.registry)
+		if deps.db, err = store.Open(ctx, conns); err != nil {
 			return err
 		}
-		defer w.db.Close()
+		defer deps.db.Close()
 		if conns.Replicated {
-			watching, untilStopped := actor.NewGroup(context.WithoutCancel(ctx))
-			defer watching.Stop()
-			watching.Spawn(func() { w.db.TerminateFrozen(untilStopped, frozenAfter, w.log) })
+			stopWatching := terminateFrozen(ctx, deps.db, deps.log)
+			defer stopWatching()
 		}
 	}
-	w.bus, err = bus.Connect(n.cfg.bus(m.name, n.server), bus.Deps{Log: w.log, Registry: w.registry})
+	deps.bus, err = bus.Connect(n.cfg.bus(m.name, n.server), bus.Deps{Log: deps.log, Registry: deps.registry})
 	if err != nil {
 		return err
 	}
-	defer w.bus.Close()
-	following, stop := context.WithCancelCause(ctx)
+	defer deps.bus.Close()
+	serving, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	if err := followLogLevels(following, w); err != nil {
+	if err := followLogLevels(serving, deps); err != nil {
 		return err
 	}
-	s, err := m.build(n.cfg, w)
+	instance, err := m.build(n.cfg, deps)
 	if err != nil {
 		return err
 	}
-	n.register(m.name, running{s, w.db, w.bus, registry})
-	watch, starting := actor.NewGroup(ctx)
+	n.register(m.name, running{instance, deps.db, deps.bus, registry})
+	watch, watching := actor.NewGroup(ctx)
 	defer watch.Stop()
-	watch.Spawn(func() {
-		for actor.Sleep(starting, pollReady) == nil {
-			if s.Ready() == nil {
-				n.markReady(m.name)
-				return
-			}
-		}
-	})
+	watch.Spawn(func() { n.markWhenReady(watching, m.name, instance) })
 	watch.Spawn(func() {
 		select {
 		case <-replaced:
-			w.db.Disconnect() // the former server may be frozen
+			deps.db.Disconnect() // the former server may be frozen
 			stop(errReplaced)
-		case <-starting.Done():
+		case <-watching.Done():
 		}
 	})
 	// A panic is an error here, so that the node stops if its service panics before it was ever ready.
-	return cmp.Or(actor.Safely(func() error { return s.Run(following) }), context.Cause(following))
+	return cmp.Or(actor.Safely(func() error { return instance.Run(serving) }), context.Cause(serving))
+}
+
+// poolConfig configures the connections of a service to Postgres.
+func (n *Node) poolConfig(m module, registry prometheus.Registerer) store.Config {
+	writes := m.schema.Name != ""
+	pool := store.Config{
+		URL: n.url, Schema: m.schema.Name, ReadOnly: !writes, MaxConns: 16,
+		Registry: registry, Service: m.name, Replicated: n.cfg.DatabaseURL != "" && writes,
+	}
+	if n.cfg.Settings != nil {
+		pool.MaxConns = liveConnections
+	}
+	return pool
+}
+
+// terminateFrozen ends the sessions of frozen replicas whose locks this one waits for. It goes on until stop is called,
+// also after ctx has ended, because a service that stops may wait for such a lock too.
+func terminateFrozen(ctx context.Context, db *store.DB, log *slog.Logger) (stop func()) {
+	watching, untilStopped := actor.NewGroup(context.WithoutCancel(ctx))
+	watching.Spawn(func() { db.TerminateFrozen(untilStopped, frozenAfter, log) })
+	return watching.Stop
+}
+
+// markWhenReady polls a service until it is ready for the first time, or until ctx ends.
+func (n *Node) markWhenReady(ctx context.Context, name string, s service) {
+	for actor.Sleep(ctx, pollReady) == nil {
+		if s.Ready() == nil {
+			n.markReady(name)
+			return
+		}
+	}
 }
 
 func (n *Node) register(name string, r running) {

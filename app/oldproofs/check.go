@@ -70,7 +70,8 @@ func Check(
 		if err != nil {
 			return Result{}, err
 		}
-		if running.Err() != nil || c.Verified >= evidence && c.tooManyInvalid() {
+		isDecided := c.Verified >= evidence && c.tooManyInvalid()
+		if running.Err() != nil || isDecided {
 			break
 		}
 		if task, ok := c.add(&a); ok {
@@ -99,7 +100,7 @@ type checker struct {
 	invalid atomic.Int64
 }
 
-// add returns what a proof of malfeasance would verify of an ATX.
+// add counts an ATX, and returns the task that verifies its proof. It returns false if there is nothing to verify.
 func (c *checker) add(a *history.ATX) (post.Task, bool) {
 	if a.Commitment != nil {
 		c.commitments[a.NodeID] = *a.Commitment
@@ -109,8 +110,8 @@ func (c *checker) add(a *history.ATX) (post.Task, bool) {
 	if m == nil && gospacemesh.IsFinal(a) { // no node can decode it, so it is no evidence against its identity
 		return post.Task{}, false
 	}
-	if !known || err != nil || m.V1 == nil || m.V1.NIPost == nil || m.V1.NIPost.Post == nil ||
-		m.V1.NIPost.PostMetadata == nil {
+	canVerify := known && err == nil && hasProof(m.V1)
+	if !canVerify {
 		c.Unverified++
 		return post.Task{}, false
 	}
@@ -129,6 +130,13 @@ func (c *checker) add(a *history.ATX) (post.Task, bool) {
 		c.first = append(c.first, task)
 	}
 	return task, true
+}
+
+func hasProof(a *wire.ActivationTxV1) bool {
+	if a == nil || a.NIPost == nil {
+		return false
+	}
+	return a.NIPost.Post != nil && a.NIPost.PostMetadata != nil
 }
 
 // count counts a proof with an invalid label. It fails for all other rules, which each node of the old network applied.

@@ -16,19 +16,28 @@ const certainty = 30
 // checkNotEasier fails if the proofs also meet a harder target than chance explains. The hashes of valid proofs are
 // spread evenly below the true target, so that n of them are all below a share f of it with the chance f to the n.
 func (c *checker) checkNotEasier() error {
-	share := func(hashes int) float64 { return math.Exp2(-certainty / float64(hashes)) }
-	work := atx.PostParams(c.network)
-	labels := atx.PostParams(c.network)
-	target := new(big.Float).SetInt(new(big.Int).SetBytes(work.PowDifficulty[:]))
-	harder, _ := target.Mul(target, big.NewFloat(share(len(c.first)))).Int(nil)
-	harder.FillBytes(work.PowDifficulty[:])
-	err := c.requireFailure("post-pow-difficulty", work, func(t *post.Task) { t.Select = post.One(math.MaxInt32) })
-	labels.K1 = uint32(float64(labels.K1) * share(len(c.first)*int(labels.K2)))
-	if err != nil || labels.K1 == 0 {
+	harderWork := atx.PostParams(c.network)
+	target := new(big.Float).SetInt(new(big.Int).SetBytes(harderWork.PowDifficulty[:]))
+	target.Mul(target, big.NewFloat(unlikelyShare(len(c.first))))
+	lowerTarget, _ := target.Int(nil)
+	lowerTarget.FillBytes(harderWork.PowDifficulty[:])
+	skipLabels := func(t *post.Task) { t.Select = post.One(math.MaxInt32) }
+	if err := c.requireFailure("post-pow-difficulty", harderWork, skipLabels); err != nil {
 		return err
 	}
-	return c.requireFailure("post-k1", labels, func(t *post.Task) { t.PowVerified = true })
+
+	harderLabels := atx.PostParams(c.network)
+	labelCount := len(c.first) * int(harderLabels.K2)
+	harderLabels.K1 = uint32(float64(harderLabels.K1) * unlikelyShare(labelCount))
+	if harderLabels.K1 == 0 {
+		return nil // there are too few proofs for a conclusion
+	}
+	skipWork := func(t *post.Task) { t.PowVerified = true }
+	return c.requireFailure("post-k1", harderLabels, skipWork)
 }
+
+// unlikelyShare returns the share of the true target below which so many hashes almost never all lie.
+func unlikelyShare(hashes int) float64 { return math.Exp2(-certainty / float64(hashes)) }
 
 // requireFailure fails if harder parameters make no proof invalid. only leaves out the other checks.
 func (c *checker) requireFailure(setting string, harder post.Params, only func(*post.Task)) error {

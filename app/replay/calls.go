@@ -28,8 +28,9 @@ const (
 func (r *run) retry(ctx context.Context, what string, request func(context.Context) error) error {
 	began := time.Now()
 	backoff := actor.Backoff{Initial: time.Millisecond, Max: 2 * time.Second}
-	var least time.Duration
-	for attempt, failed := 1, 0; ; attempt++ {
+	var minPause time.Duration
+	failed := 0 // only internal errors count, and only while the database is available
+	for attempt := 1; ; attempt++ {
 		err := r.once(ctx, request)
 		switch {
 		case err == nil:
@@ -43,9 +44,9 @@ func (r *run) retry(ctx context.Context, what string, request func(context.Conte
 			if r.databaseAvailable(ctx) {
 				failed++
 			}
-			least = max(least, 100*time.Millisecond)
+			minPause = max(minPause, 100*time.Millisecond)
 		case errors.Is(err, bus.DeadlineExceeded), errors.Is(err, bus.Unavailable), errors.Is(err, bus.Draining):
-			least = max(least, 50*time.Millisecond)
+			minPause = max(minPause, 50*time.Millisecond)
 		default:
 			return fmt.Errorf("%s: %w", what, err)
 		}
@@ -55,7 +56,7 @@ func (r *run) retry(ctx context.Context, what string, request func(context.Conte
 		if waited := time.Since(began); waited > noticeAfter && !errors.Is(err, bus.Busy) {
 			r.notices.Do(func() { r.progress.Notice("waiting since %s: %s: %v", waited.Round(time.Second), what, err) })
 		}
-		if err := actor.Sleep(ctx, max(least, backoff.Pause(attempt))); err != nil {
+		if err := actor.Sleep(ctx, max(minPause, backoff.Pause(attempt))); err != nil {
 			return err
 		}
 	}

@@ -51,15 +51,15 @@ type table[T any] struct {
 const stored = "stored"
 
 // compare compares rows of the source with those that the statement selects.
-func (t table[T]) compare(ctx context.Context, r *run, there []T, args ...any) error {
-	here, err := r.read(ctx, t.statement, args)
+func (t table[T]) compare(ctx context.Context, r *run, inSource []T, args ...any) error {
+	inTarget, err := r.read(ctx, t.statement, args)
 	if err != nil {
 		return err
 	}
 	presence := cmp.Or(t.presence, stored)
-	for _, expected := range store.Column(there, t.describe) {
-		found, ok := here[expected.name]
-		delete(here, expected.name)
+	for _, expected := range store.Column(inSource, t.describe) {
+		found, ok := inTarget[expected.name]
+		delete(inTarget, expected.name)
 		if !ok {
 			found = fields{presence: false}
 			expected.fields = fields{presence: true}
@@ -68,8 +68,8 @@ func (t table[T]) compare(ctx context.Context, r *run, there []T, args ...any) e
 			return err
 		}
 	}
-	for name := range here {
-		if t.complete {
+	if t.complete {
+		for name := range inTarget { // what is left is only in the target
 			r.differ(t.kind, Difference{name, presence, string(t.kind), "true", "false"})
 		}
 	}

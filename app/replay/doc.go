@@ -1,6 +1,9 @@
 // Package replay submits the objects of another node to this node's services, by the subjects
 // that gossip and sync use, and compares the results with the results of the other node.
 //
+// The source is the history of the other node ("there"), and the target is this node ("here"). A feed submits the rows
+// of one kind, a table says how they are compared, and a tally counts them.
+//
 // Order. PoET proofs come first. Then, for each layer after genesis: ATXs whose target epoch
 // has begun (in the order in which they were received), malfeasance proofs that were received
 // by then, active sets of the epoch, transactions that the layer applied, its ballots, its

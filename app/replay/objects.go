@@ -63,6 +63,7 @@ func feed[T any](
 		}
 		if k == history.ATXs {
 			r.arrivals.at.Clear()
+			return compared.compare(ctx, r, batch, keys(objects), invalid)
 		}
 		return compared.compare(ctx, r, batch, keys(objects))
 	})

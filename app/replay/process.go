@@ -47,13 +47,13 @@ func (r *run) feedLayer(ctx context.Context, layer wire.LayerID) error {
 func (r *run) feedOutput(ctx context.Context, c *history.Certificate) error {
 	name := fmt.Sprintf("certificate of layer %d", c.Layer)
 	if c.Blob != nil {
-		j, err := r.importLayer(ctx, history.Certificates, name,
+		result, err := r.importLayer(ctx, history.Certificates, name,
 			contract.LayerData{Layer: c.Layer, Certificate: c.Blob})
 		if err != nil {
 			return err
 		}
-		if !committeeUnknown(&j) {
-			r.accepted(history.Certificates, name, c.Place, &j)
+		if !committeeUnknown(&result) {
+			r.accepted(history.Certificates, name, c.Place, &result)
 			return nil
 		}
 	}
@@ -62,33 +62,33 @@ func (r *run) feedOutput(ctx context.Context, c *history.Certificate) error {
 
 // committeeUnknown reports whether a certificate could not be validated, because the source
 // pruned the active set of its committee.
-func committeeUnknown(j *validation.Result) bool { return j.Action == validation.Ignore }
+func committeeUnknown(result *validation.Result) bool { return result.Action == validation.Ignore }
 
 func (r *run) submitLayer(
 	ctx context.Context, k history.Kind, name string, place history.Place, data contract.LayerData,
 ) error {
-	j, err := r.importLayer(ctx, k, name, data)
+	result, err := r.importLayer(ctx, k, name, data)
 	if err == nil {
-		r.accepted(k, name, place, &j)
+		r.accepted(k, name, place, &result)
 	}
 	return err
 }
 
 func (r *run) importLayer(
 	ctx context.Context, k history.Kind, name string, data contract.LayerData,
-) (j validation.Result, err error) {
+) (result validation.Result, err error) {
 	began := time.Now()
 	defer func() { r.tally(k).Seconds += time.Since(began).Seconds() }()
 	err = r.retry(ctx, name, func(ctx context.Context) (err error) {
-		j, err = bus.Request(ctx, r.target.Bus(), contract.ImportLayer(), data)
+		result, err = bus.Request(ctx, r.target.Bus(), contract.ImportLayer(), data)
 		return err
 	})
-	return j, err
+	return result, err
 }
 
-func (r *run) accepted(k history.Kind, name string, place history.Place, j *validation.Result) {
-	if j.Action != validation.Accept {
-		r.differ(k, Difference{name, "validation", place.String(), resultText(j), "accepted"})
+func (r *run) accepted(k history.Kind, name string, place history.Place, result *validation.Result) {
+	if result.Action != validation.Accept {
+		r.differ(k, Difference{name, "validation", place.String(), resultText(result), "accepted"})
 	}
 }
 

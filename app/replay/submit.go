@@ -78,19 +78,22 @@ func (r *run) deliver(ctx context.Context, k history.Kind, objects []object, dep
 		if err != nil {
 			return err
 		}
-		if len(waiting) == len(objects) {
-			supplied, err := r.supply(ctx, waiting, depth)
-			if err != nil {
-				return err
-			}
-			if !supplied && !r.becomeHistory(waiting) {
-				for i := range waiting {
-					r.reject(k, &waiting[i], "depends on "+r.describe(waiting[i].missing))
-				}
-				return nil
-			}
-		}
+		madeProgress := len(waiting) < len(objects)
 		objects = waiting
+		if madeProgress {
+			continue
+		}
+		supplied, err := r.supply(ctx, waiting, depth)
+		if err != nil {
+			return err
+		}
+		if supplied || r.becomeHistory(waiting) {
+			continue
+		}
+		for i := range waiting {
+			r.reject(k, &waiting[i], "depends on "+r.describe(waiting[i].missing))
+		}
+		return nil
 	}
 	return nil
 }
@@ -111,34 +114,34 @@ func (r *run) round(ctx context.Context, k history.Kind, objects []object) (wait
 	}
 	for i := range results {
 		o := objects[i]
-		j := &results[i]
+		result := &results[i]
 		switch {
-		case j.Action == validation.Accept:
-		case len(j.Missing) > 0:
-			o.missing = j.Missing
+		case result.Action == validation.Accept:
+		case len(result.Missing) > 0:
+			o.missing = result.Missing
 			waiting = append(waiting, o)
 		default:
-			r.reject(k, &o, resultText(j))
+			r.reject(k, &o, resultText(result))
 		}
 	}
 	return waiting, nil
 }
 
-func (r *run) validate(ctx context.Context, o *object) (j validation.Result, err error) {
+func (r *run) validate(ctx context.Context, o *object) (result validation.Result, err error) {
 	err = r.retry(ctx, fmt.Sprintf("%s (%s)", o.name, o.place), func(ctx context.Context) (err error) {
 		fetched := contract.FetchedObject{Hash: o.hash, Body: o.body, Current: o.current}
 		if o.kind == wire.HintActiveSet {
-			j, err = bus.SubmitActiveSet(ctx, r.target.Bus(), fetched, bytes.NewReader(o.body))
+			result, err = bus.SubmitActiveSet(ctx, r.target.Bus(), fetched, bytes.NewReader(o.body))
 		} else {
-			j, err = bus.Request(ctx, r.target.Bus(), contract.SyncIn(o.kind), fetched)
+			result, err = bus.Request(ctx, r.target.Bus(), contract.SyncIn(o.kind), fetched)
 		}
 		return err
 	})
-	return j, err
+	return result, err
 }
 
-func resultText(j *validation.Result) string {
-	return fmt.Sprintf("%s (%s: %s)", j.Action, j.Rule, j.Detail)
+func resultText(result *validation.Result) string {
+	return fmt.Sprintf("%s (%s: %s)", result.Action, result.Rule, result.Detail)
 }
 
 // reject counts an object that its owner did not accept, and reports it with the reason. It
@@ -177,25 +180,9 @@ func (r *run) supply(ctx context.Context, waiting []object, depth int) (supplied
 	if depth >= maxDepth {
 		return false, nil
 	}
-	byKind := make(map[wire.Hint][]object)
-	for i := range waiting {
-		for _, m := range waiting[i].missing {
-			if _, done := r.supplied[m]; done {
-				continue
-			}
-			body, err := r.src.Object(ctx, m.Hint, m.Hash)
-			if err != nil {
-				return false, err
-			}
-			r.supplied[m] = body != nil
-			if body == nil {
-				continue
-			}
-			byKind[m.Hint] = append(byKind[m.Hint], object{
-				kind: m.Hint, hash: m.Hash, body: body,
-				name: fmt.Sprintf("%s %s", m.Hint, m.Hash), place: history.Place{File: "dependency"},
-			})
-		}
+	byKind, err := r.readMissing(ctx, waiting)
+	if err != nil {
+		return false, err
 	}
 	for _, kind := range contract.Hints() {
 		if len(byKind[kind]) == 0 {
@@ -211,6 +198,31 @@ func (r *run) supply(ctx context.Context, waiting []object, depth int) (supplied
 		}
 	}
 	return supplied, nil
+}
+
+// readMissing reads the objects that others wait for from the source, unless they were requested before.
+func (r *run) readMissing(ctx context.Context, waiting []object) (map[wire.Hint][]object, error) {
+	byKind := make(map[wire.Hint][]object)
+	for i := range waiting {
+		for _, m := range waiting[i].missing {
+			if _, done := r.supplied[m]; done {
+				continue
+			}
+			body, err := r.src.Object(ctx, m.Hint, m.Hash)
+			if err != nil {
+				return nil, err
+			}
+			r.supplied[m] = body != nil
+			if body == nil {
+				continue
+			}
+			byKind[m.Hint] = append(byKind[m.Hint], object{
+				kind: m.Hint, hash: m.Hash, body: body,
+				name: fmt.Sprintf("%s %s", m.Hint, m.Hash), place: history.Place{File: "dependency"},
+			})
+		}
+	}
+	return byKind, nil
 }
 
 // describe names the first missing object, and why it is not available.

@@ -105,9 +105,9 @@ func certificateRow(c *history.Certificate) row {
 		if field != "certified" || c.Blob == nil {
 			return false, nil
 		}
-		j, err := r.importLayer(ctx, history.Certificates, name,
+		result, err := r.importLayer(ctx, history.Certificates, name,
 			contract.LayerData{Layer: c.Layer, Certificate: c.Blob})
-		if !committeeUnknown(&j) {
+		if !committeeUnknown(&result) {
 			return false, err
 		}
 		r.tally(history.Certificates).Compared--

@@ -20,7 +20,8 @@ type header struct {
 }
 
 // checkChain computes the hash of each applied layer from the one before and the layer's blocks (spec 06 §9.3), and
-// returns a report with the last of them.
+// returns a report with the last of them. The chain may break off in the layers that are not final yet. An earlier
+// break means that the snapshot is damaged.
 func checkChain(ctx context.Context, src history.Rows, progress Progress) (*Report, error) {
 	blocks, verified, err := readHeaders(ctx, src, progress)
 	if err != nil {
@@ -28,31 +29,35 @@ func checkChain(ctx context.Context, src history.Rows, progress Progress) (*Repo
 	}
 	params := src.Params()
 	genesis := params.EffectiveGenesis()
-	r := &Report{First: genesis + 1, Tip: genesis, Hash: wire.HashATXList(nil)}
-	for l, err := range src.Layers(ctx) {
+	report := &Report{First: genesis + 1, Tip: genesis, Hash: wire.HashATXList(nil)}
+	for layer, err := range src.Layers(ctx) {
+		isRecent := layer.Layer+wire.LayerID(params.Tortoise.Hdist) > verified
 		switch {
 		case err != nil:
 			return nil, err
-		case l.Applied == nil || l.Aggregated == nil || l.Layer == genesis && *l.Aggregated == r.Hash:
-			continue
-		case l.Layer <= genesis:
+		case layer.Applied == nil || layer.Aggregated == nil:
+			continue // the layer was not applied
+		case layer.Layer == genesis && *layer.Aggregated == report.Hash:
+			continue // the chain begins after it
+		case layer.Layer <= genesis:
 			return nil, fmt.Errorf("%w: its history does not begin after layer %v", ErrGenesis, genesis)
-		case l.Layer == r.Tip+1 && follows(&l, r.Hash, blocks[l.Layer]):
-			r.Tip = l.Layer
-			r.Hash = *l.Aggregated
+		case layer.Layer == report.Tip+1 && follows(&layer, report.Hash, blocks[layer.Layer]):
+			report.Tip = layer.Layer
+			report.Hash = *layer.Aggregated
 			continue
-		case l.Layer+wire.LayerID(params.Tortoise.Hdist) > verified && followsHare(&l, r.Hash, blocks[l.Layer]):
+		case isRecent && followsHare(&layer, report.Hash, blocks[layer.Layer]):
 			// The hash is honest, but does not cover the block that was applied.
-		case r.Tip < verified:
-			return nil, damaged("the hash of layer %v does not follow from layer %v and its own blocks", l.Layer, r.Tip)
+		case report.Tip < verified:
+			return nil, damaged("the hash of layer %v does not follow from layer %v and its own blocks", layer.Layer,
+				report.Tip)
 		}
 		// A node that changes its opinion of a layer rewrites the hashes above only when it can apply those layers.
-		r.Notes = append(r.Notes, fmt.Sprintf(
+		report.Notes = append(report.Notes, fmt.Sprintf(
 			"layers after %v were not final on the other node and do not continue its chain; they are synced again",
-			r.Tip))
+			report.Tip))
 		break
 	}
-	return r, nil
+	return report, nil
 }
 
 // readHeaders returns the blocks of each layer in the order of hashes, and the last layer with a valid block.
@@ -95,23 +100,27 @@ func decodeBlock(b *history.Block) (*wire.Block, error) {
 
 // follows reports whether the hash of a layer is the hash of an opinion which supports the applied block: alone, as
 // hare's output, or with all valid blocks. Without a block it may abstain.
-func follows(l *history.Layer, previous wire.Hash32, blocks []header) bool {
-	alone := wire.NewOpinionHasher(&previous)
-	all := wire.NewOpinionHasher(&previous)
-	if wire.IsZero(*l.Applied) {
-		all.Abstain()
-	} else if !slices.ContainsFunc(blocks, func(b header) bool { return b.id == *l.Applied }) {
+func follows(layer *history.Layer, previous wire.Hash32, blocks []header) bool {
+	applied := *layer.Applied
+	isEmpty := wire.IsZero(applied)
+	if !isEmpty && !slices.ContainsFunc(blocks, func(b header) bool { return b.id == applied }) {
 		return false
 	}
-	for _, b := range blocks {
-		if b.id == *l.Applied {
-			alone.Support(b.id, b.height)
+	onlyApplied := wire.NewOpinionHasher(&previous)
+	allValid := wire.NewOpinionHasher(&previous)
+	if isEmpty {
+		allValid.Abstain()
+	}
+	for _, block := range blocks {
+		if block.id == applied {
+			onlyApplied.Support(block.id, block.height)
 		}
-		if !wire.IsZero(*l.Applied) && (b.valid || b.id == *l.Applied) {
-			all.Support(b.id, b.height)
+		isSupported := block.valid || block.id == applied
+		if isSupported && !isEmpty {
+			allValid.Support(block.id, block.height)
 		}
 	}
-	return alone.Sum() == *l.Aggregated || all.Sum() == *l.Aggregated
+	return onlyApplied.Sum() == *layer.Aggregated || allValid.Sum() == *layer.Aggregated
 }
 
 // followsHare reports whether the hash of a layer is the hash of any outcome of hare. Within hdist layers a node's

@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -83,34 +84,32 @@ func copyRows[T, B any](ctx context.Context, l *loader, t table[T, B]) error {
 // has as many rows as it had stated.
 func (t *table[T, B]) read(ctx context.Context, skip, total int64, limit int, send func(piece[B]) error) error {
 	var batch, empty B
-	n := int64(0)
+	rowNumber := int64(0)
 	size := 0
 	for row, err := range t.rows {
-		if err != nil {
+		if err := cmp.Or(err, context.Cause(ctx)); err != nil {
 			return err
 		}
-		n++
-		if n <= skip {
-			if err := context.Cause(ctx); err != nil {
-				return err
-			}
+		rowNumber++
+		if rowNumber <= skip {
 			continue
 		}
-		blobs, err := t.add(&batch, row, n)
+		blobs, err := t.add(&batch, row, rowNumber)
 		if err != nil {
 			return err
 		}
 		size += blobs + rowBytes
-		if size >= limit && n < total {
-			if err := send(piece[B]{batch, n}); err != nil {
+		if size >= limit && rowNumber < total {
+			if err := send(piece[B]{batch, rowNumber}); err != nil {
 				return err
 			}
 			batch = empty
 			size = 0
 		}
 	}
-	if n != total {
-		return damaged("expected %d rows, got %d; a node must not write to the file during the import", total, n)
+	if rowNumber != total {
+		return damaged("expected %d rows, got %d; a node must not write to the file during the import", total,
+			rowNumber)
 	}
-	return send(piece[B]{batch, n})
+	return send(piece[B]{batch, rowNumber})
 }

@@ -5,6 +5,8 @@
 //	Import: no history here? ─► mark ─► download ─► SHA-256 ─► decompress ─► genesis, sample ─► disk space ─► Load
 //	Load:   chain of layers ─► mark ─► drop indexes ─► rows, in batches ─► indexes ─► lists ─► unmark
 //
+// The mark is a schema that says that an import is unfinished. The tip is the last layer whose hash continues the
+// chain. A workspace is the directory for the download and its decompressed copy.
 // The services' own writers store the rows, with the login of the database's owner.
 //
 // Invariants:

@@ -60,19 +60,38 @@ func (h *storedHistory) ATXs(ctx context.Context) iter.Seq2[history.ATX, error] 
 	var merged []byte
 	var units *uint32
 	var previous wire.ATXID
-	rows := store.Query[history.ATX](ctx, h.tx, statement("export_atxs")).Into(func(a *history.ATX) []any {
-		return []any{
-			&a.ID, &a.PublishEpoch, &a.NodeID, &received, &a.Units, &a.Weight, &a.BaseHeight, &a.Ticks, &a.Sequence,
-			&a.VRFNonce,
-			&a.Coinbase, &a.Commitment, &a.Validity, &a.Marriage, &a.Version, &a.Blob, &units, &previous, &merged,
-		}
-	})
+	rows := store.Query[history.ATX](ctx, h.tx, statement("export_atxs")).
+		IntoNamed(func(a *history.ATX) store.Columns {
+			return store.Columns{
+				"id":              &a.ID,
+				"publish_epoch":   &a.PublishEpoch,
+				"node_id":         &a.NodeID,
+				"received":        &received,
+				"effective_units": &a.Units,
+				"weight":          &a.Weight,
+				"base_height":     &a.BaseHeight,
+				"tick_count":      &a.Ticks,
+				"sequence":        &a.Sequence,
+				"vrf_nonce":       &a.VRFNonce,
+				"coinbase":        &a.Coinbase,
+				"commitment":      &a.Commitment,
+				"validity":        &a.Validity,
+				"marriage_atx":    &a.Marriage,
+				"version":         &a.Version,
+				"blob":            &a.Blob,
+				"units":           &units,
+				"previous":        &previous,
+				"merged_posts":    &merged,
+			}
+		})
 	return completed(rows, func(a *history.ATX) error {
 		a.Received = time.Unix(0, received)
 		if units != nil {
 			a.Posts = []atx.Post{{NodeID: a.NodeID, Previous: previous, Units: *units}}
 		}
-		for p := range slices.Chunk(merged, 32+32+8+8) {
+		// Each post of a merged ATX has an identity, its previous ATX, the index of that ATX, and its units.
+		const postSize = 32 + 32 + 8 + 8
+		for p := range slices.Chunk(merged, postSize) {
 			a.Posts = append(a.Posts, atx.Post{
 				NodeID: wire.NodeID(p), Previous: wire.ATXID(p[32:]),
 				PrevIndex: uint32(binary.BigEndian.Uint64(p[64:])), Units: uint32(binary.BigEndian.Uint64(p[72:])),
@@ -94,8 +113,16 @@ func (h *storedHistory) Identities(ctx context.Context) iter.Seq2[history.Identi
 
 func (h *storedHistory) Marriages(ctx context.Context) iter.Seq2[history.Marriage, error] {
 	return store.Query[history.Marriage](ctx, h.tx, statement("export_marriages")).
-		Into(func(m *history.Marriage) []any {
-			return []any{&m.NodeID, &m.ATX, &m.ID, &m.Index, &m.Target, &m.Signature, &m.Malicious}
+		IntoNamed(func(m *history.Marriage) store.Columns {
+			return store.Columns{
+				"node_id":     &m.NodeID,
+				"atx":         &m.ATX,
+				"marriage_id": &m.ID,
+				"place":       &m.Index,
+				"target":      &m.Target,
+				"signature":   &m.Signature,
+				"malicious":   &m.Malicious,
+			}
 		}).Stream()
 }
 
@@ -150,9 +177,17 @@ func (h *storedHistory) Beacons(ctx context.Context) iter.Seq2[history.Beacon, e
 }
 
 func (h *storedHistory) Layers(ctx context.Context) iter.Seq2[history.Layer, error] {
-	rows := store.Query[history.Layer](ctx, h.tx, statement("export_layers")).Into(func(l *history.Layer) []any {
-		return []any{&l.Layer, &l.WeakCoin, &l.Processed, &l.Applied, &l.Root, &l.Aggregated}
-	})
+	rows := store.Query[history.Layer](ctx, h.tx, statement("export_layers")).
+		IntoNamed(func(l *history.Layer) store.Columns {
+			return store.Columns{
+				"layer":           &l.Layer,
+				"weak_coin":       &l.WeakCoin,
+				"processed":       &l.Processed,
+				"applied_block":   &l.Applied,
+				"state_root":      &l.Root,
+				"aggregated_hash": &l.Aggregated,
+			}
+		})
 	return completed(rows, func(l *history.Layer) error {
 		if l.Applied != nil && l.Root == nil && l.Aggregated == nil {
 			// This is the effective genesis, which consensus does not store.
@@ -171,8 +206,16 @@ func (h *storedHistory) Blocks(ctx context.Context) iter.Seq2[history.Block, err
 
 func (h *storedHistory) Transactions(ctx context.Context) iter.Seq2[history.Transaction, error] {
 	rows := store.Query[history.Transaction](ctx, h.tx, statement("export_transactions")).
-		Into(func(t *history.Transaction) []any {
-			return []any{&t.ID, &t.Layer, &t.Block, &t.Header, &t.Result, &t.Raw, &t.Received}
+		IntoNamed(func(t *history.Transaction) store.Columns {
+			return store.Columns{
+				"id":       &t.ID,
+				"layer":    &t.Layer,
+				"block":    &t.Block,
+				"header":   &t.Header,
+				"result":   &t.Result,
+				"raw":      &t.Raw,
+				"received": &t.Received,
+			}
 		})
 	return completed(rows, func(t *history.Transaction) error {
 		if t.Header == nil {
@@ -186,9 +229,17 @@ func (h *storedHistory) Transactions(ctx context.Context) iter.Seq2[history.Tran
 }
 
 func (h *storedHistory) Accounts(ctx context.Context) iter.Seq2[history.Account, error] {
-	rows := store.Query[history.Account](ctx, h.tx, statement("export_accounts")).Into(func(a *history.Account) []any {
-		return []any{&a.Address, &a.Balance, &a.NextNonce, &a.Layer, &a.Template, &a.State}
-	})
+	rows := store.Query[history.Account](ctx, h.tx, statement("export_accounts")).
+		IntoNamed(func(a *history.Account) store.Columns {
+			return store.Columns{
+				"address":    &a.Address,
+				"balance":    &a.Balance,
+				"next_nonce": &a.NextNonce,
+				"layer":      &a.Layer,
+				"template":   &a.Template,
+				"state":      &a.State,
+			}
+		})
 	return completed(rows, func(a *history.Account) error {
 		if len(a.State) == 0 {
 			a.State = nil
@@ -198,7 +249,14 @@ func (h *storedHistory) Accounts(ctx context.Context) iter.Seq2[history.Account,
 }
 
 func (h *storedHistory) Rewards(ctx context.Context) iter.Seq2[history.Reward, error] {
-	return store.Query[history.Reward](ctx, h.tx, statement("export_rewards")).Into(func(r *history.Reward) []any {
-		return []any{&r.NodeID, &r.Coinbase, &r.Layer, &r.Total, &r.LayerReward}
-	}).Stream()
+	return store.Query[history.Reward](ctx, h.tx, statement("export_rewards")).
+		IntoNamed(func(r *history.Reward) store.Columns {
+			return store.Columns{
+				"node_id":      &r.NodeID,
+				"coinbase":     &r.Coinbase,
+				"layer":        &r.Layer,
+				"total_reward": &r.Total,
+				"layer_reward": &r.LayerReward,
+			}
+		}).Stream()
 }

@@ -47,7 +47,8 @@ func Import(ctx context.Context, from string, o Options) (*Report, error) {
 	defer w.close()
 	// The download takes hours. A node that started meanwhile would get a history of its own.
 	if err := s.claim(ctx, o.Network.Genesis); err != nil {
-		if errors.Is(err, ErrHistory) && w.has(lockFile) && w.open() == nil {
+		hasLeftovers := errors.Is(err, ErrHistory) && w.has(lockFile)
+		if hasLeftovers && w.open() == nil {
 			err = errors.Join(err, w.remove()) // an import was killed at its very end
 		}
 		return nil, err
@@ -70,7 +71,8 @@ func Import(ctx context.Context, from string, o Options) (*Report, error) {
 // fail removes the mark if a snapshot was refused before any row was loaded. Otherwise it adds to the error that the
 // node does not start, and what to do.
 func (s *session) fail(ctx context.Context, cause error) error {
-	if ctx.Err() == nil && !errors.Is(cause, errDownload) && !errors.Is(cause, ErrSpace) {
+	isRefused := ctx.Err() == nil && !errors.Is(cause, errDownload) && !errors.Is(cause, ErrSpace)
+	if isRefused {
 		loading, err := store.Query[bool](ctx, s, statement("loading")).One()
 		if err == nil && !loading {
 			if _, err := s.Exec(ctx, statement("unmark")); err == nil {

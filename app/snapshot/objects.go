@@ -51,21 +51,29 @@ func (l *loader) checkUnique(ctx context.Context) (err error) {
 	return err
 }
 
-// decodeATX returns no message for an ATX of a checkpoint.
-func decodeATX(a *history.ATX) (*atx.Message, []atx.Post, error) {
-	m, posts, err := a.Decode()
-	switch {
-	case (m == nil || m.ID != a.ID) && gospacemesh.IsFinal(a):
-		return nil, nil, fmt.Errorf("ATX %v: %w", a.ID, gospacemesh.ErrFinal)
-	case err != nil:
-		return nil, nil, damaged("ATX %v: %v", a.ID, err)
-	case len(posts) == 0 || m == nil && a.Received.UnixNano() != 0: // the ATXs of a checkpoint have no time
-		return nil, nil, damaged("the bytes of ATX %v are missing", a.ID)
-	case m == nil:
-	case m.ID != a.ID || m.PublishEpoch() != a.PublishEpoch || m.NodeID() != a.NodeID || m.Coinbase() != a.Coinbase:
-		return nil, nil, damaged("ATX %v has the bytes of another one", a.ID)
+// decodeATX decodes an ATX, and checks that its bytes match its row. An ATX of a checkpoint has no message.
+func decodeATX(row *history.ATX) (*atx.Message, []atx.Post, error) {
+	message, posts, err := row.Decode()
+	hasItsID := message != nil && message.ID == row.ID
+	if !hasItsID && gospacemesh.IsFinal(row) {
+		return nil, nil, fmt.Errorf("ATX %v: %w", row.ID, gospacemesh.ErrFinal)
 	}
-	return m, posts, nil
+	if err != nil {
+		return nil, nil, damaged("ATX %v: %v", row.ID, err)
+	}
+	lostItsBytes := message == nil && row.Received.UnixNano() != 0 // the ATXs of a checkpoint have no time
+	if len(posts) == 0 || lostItsBytes {
+		return nil, nil, damaged("the bytes of ATX %v are missing", row.ID)
+	}
+	if message == nil {
+		return nil, posts, nil
+	}
+	matchesRow := hasItsID && message.PublishEpoch() == row.PublishEpoch && message.NodeID() == row.NodeID &&
+		message.Coinbase() == row.Coinbase
+	if !matchesRow {
+		return nil, nil, damaged("ATX %v has the bytes of another one", row.ID)
+	}
+	return message, posts, nil
 }
 
 func decodePoetProof(ref wire.PoetProofRef, blob []byte) (*wire.PoetProofMessage, error) {

@@ -180,7 +180,9 @@ func (s *sampler) weight(
 		}
 		s.leaves[ref] = proof.LeafCount
 	}
-	if a.Units > post.Units || a.Ticks != s.leaves[ref]/s.params.TickSize || a.Weight != uint64(a.Units)*a.Ticks {
+	ticks := s.leaves[ref] / s.params.TickSize
+	weightFollows := a.Units <= post.Units && a.Ticks == ticks && a.Weight == uint64(a.Units)*ticks
+	if !weightFollows {
 		return damaged("the weight of ATX %v does not follow from its units and its PoET proof", a.ID)
 	}
 	return s.height(ctx, a, positioning)
@@ -211,8 +213,12 @@ func (s *sampler) ballot(ctx context.Context, row *history.Ballot) error {
 	}
 	s.ballots++
 	a, err := s.src.ATX(ctx, b.AtxID)
-	if err == nil && (a == nil || a.NodeID != b.SmesherID || a.PublishEpoch+1 != s.params.Epoch(b.Layer)) {
-		err = damaged("the identity of ballot %v has no ATX for layer %v", row.ID, b.Layer)
+	if err != nil {
+		return err
 	}
-	return err
+	mayVote := a != nil && a.NodeID == b.SmesherID && a.PublishEpoch+1 == s.params.Epoch(b.Layer)
+	if !mayVote {
+		return damaged("the identity of ballot %v has no ATX for layer %v", row.ID, b.Layer)
+	}
+	return nil
 }

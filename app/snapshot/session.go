@@ -45,19 +45,28 @@ func connect(ctx context.Context, url string, progress Progress) (*session, erro
 		return nil, err
 	}
 	s := &session{Conn: conn, url: url, progress: progress, batchBytes: batchBytes}
-	err = bulk.Configure(ctx, conn)
-	for ; err == nil; err = actor.Sleep(ctx, 200*time.Millisecond) {
-		var locked bool
-		if locked, err = store.Query[bool](ctx, conn, statement("lock")).One(); err != nil {
-			break
-		}
-		if locked {
-			return s, nil
-		}
-		progress.report("waiting for another import", 0, 0)
+	if err := s.prepareAndLock(ctx); err != nil {
+		s.close(ctx)
+		return nil, err
 	}
-	s.close(ctx)
-	return nil, err
+	return s, nil
+}
+
+// prepareAndLock configures the connection for bulk work, and waits until it has the lock of imports.
+func (s *session) prepareAndLock(ctx context.Context) error {
+	if err := bulk.Configure(ctx, s.Conn); err != nil {
+		return err
+	}
+	for {
+		locked, err := store.Query[bool](ctx, s.Conn, statement("lock")).One()
+		if err != nil || locked {
+			return err
+		}
+		s.progress.report("waiting for another import", 0, 0)
+		if err := actor.Sleep(ctx, 200*time.Millisecond); err != nil {
+			return err
+		}
+	}
 }
 
 func (s *session) close(ctx context.Context) { _ = s.Close(context.WithoutCancel(ctx)) }
@@ -92,9 +101,11 @@ func (s *session) claim(ctx context.Context, genesis network.Genesis) error {
 		return err
 	}
 	// The node may have received something until it stopped.
-	if begun, err := s.inspect(ctx); err != nil {
+	begun, err := s.inspect(ctx)
+	if err != nil {
 		return err
-	} else if !begun {
+	}
+	if !begun {
 		if _, err := node.CheckNetwork(ctx, s, genesis); err != nil {
 			return err
 		}

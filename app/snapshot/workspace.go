@@ -94,7 +94,8 @@ func (w *workspace) obtain(ctx context.Context, from string, expected download.C
 		return "", err
 	}
 	w.sum, _ = os.ReadFile(w.in(checksumFile)) // without it, the file is obtained again
-	if w.has(databaseFile) && len(w.sum) > 0 && expected.Match(w.sum) == nil {
+	isUnpacked := w.has(databaseFile) && len(w.sum) > 0
+	if isUnpacked && expected.Match(w.sum) == nil {
 		return w.in(databaseFile), nil
 	}
 	if err := os.RemoveAll(w.in(databaseFile)); err != nil {
@@ -103,6 +104,11 @@ func (w *workspace) obtain(ctx context.Context, from string, expected download.C
 	if !isURL(from) {
 		return w.unpack(ctx, from, expected)
 	}
+	return w.downloadAndUnpack(ctx, from, expected)
+}
+
+// downloadAndUnpack is unpack for a URL. It uses a complete download of an earlier attempt.
+func (w *workspace) downloadAndUnpack(ctx context.Context, from string, expected download.Checksum) (string, error) {
 	if !w.has(downloadFile) {
 		if err := w.download(ctx, from); err != nil {
 			return "", fmt.Errorf("%w: %w", errDownload, err)
@@ -110,7 +116,8 @@ func (w *workspace) obtain(ctx context.Context, from string, expected download.C
 	}
 	path, err := w.unpack(ctx, w.in(downloadFile), expected)
 	// A server may have sent an error page. The next attempt must ask it again.
-	if w.has(databaseFile) || errors.Is(err, ErrDamaged) || errors.Is(err, download.ErrChecksum) {
+	isWrongFile := errors.Is(err, ErrDamaged) || errors.Is(err, download.ErrChecksum)
+	if isWrongFile || w.has(databaseFile) { // the decompressed copy replaces the download
 		err = errors.Join(err, os.Remove(w.in(downloadFile)))
 	}
 	return path, err
@@ -177,12 +184,13 @@ func (w *workspace) download(ctx context.Context, url string) error {
 			return err
 		}
 		raw, err := json.Marshal(body.Version)
-		if err == nil {
-			err = atomicfile.Replace(w.in(versionFile), raw, 0o600)
+		if err != nil {
+			return err
 		}
-		if err == nil {
-			_, err = io.Copy(out, &meter{ctx, body, w.progress, Downloading, offset, max(0, body.Version.Size)})
+		if err := atomicfile.Replace(w.in(versionFile), raw, 0o600); err != nil {
+			return err
 		}
+		_, err = io.Copy(out, &meter{ctx, body, w.progress, Downloading, offset, max(0, body.Version.Size)})
 		return err
 	})
 }
@@ -212,7 +220,8 @@ func (w *workspace) decompress(ctx context.Context, path string) error {
 			return err
 		}
 		_, err := plain.WriteTo(out)
-		if err != nil && ctx.Err() == nil && !errors.Is(err, ErrSpace) && !errors.As(err, new(*os.PathError)) {
+		hasLocalCause := ctx.Err() != nil || errors.Is(err, ErrSpace) || errors.As(err, new(*os.PathError))
+		if err != nil && !hasLocalCause {
 			return damaged("decompress %s: %v", path, err)
 		}
 		return err

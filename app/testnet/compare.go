@@ -80,35 +80,29 @@ func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
 	return comparisonOf(found, firstEpoch), errors.Join(failures...)
 }
 
+// comparisonOf compares the histories of nodes as far as all of them reach. found has them by the names of the nodes.
 func comparisonOf(found map[string]*history, firstEpoch uint32) *Comparison {
 	c := &Comparison{FirstEpoch: firstEpoch}
-	epochs := 0
-	first := true
-	for _, h := range found {
-		if first || h.last < c.Layers {
-			c.Layers = h.last
-		}
-		if complete := max(len(h.atxs), 1) - 1; first || complete < epochs {
-			epochs = complete
-		}
-		first = false
+	all := slices.Collect(maps.Values(found))
+	if len(all) == 0 {
+		return c
+	}
+	c.Layers = all[0].last
+	epochs := len(all[0].atxs)
+	for _, h := range all {
+		c.Layers = min(c.Layers, h.last)
+		epochs = min(epochs, len(h.atxs))
 	}
 	for layer := range c.Layers + 1 {
 		c.same(fmt.Sprintf("layer %d", layer), found, func(h *history) string { return h.layers[layer] })
-		for _, h := range found {
-			if h.blocks[layer] {
-				c.Blocks++
-				break
-			}
+		if slices.ContainsFunc(all, func(h *history) bool { return h.blocks[layer] }) {
+			c.Blocks++
 		}
 	}
-	for epoch := range epochs {
+	for epoch := range epochs - 1 { // the ATXs of the last epoch are still being published
 		count := func(h *history) string { return fmt.Sprint(h.atxs[epoch]) }
 		if c.same(fmt.Sprintf("ATXs of epoch %d", int(firstEpoch)+epoch), found, count) {
-			for _, h := range found {
-				c.ATXs = append(c.ATXs, h.atxs[epoch])
-				break
-			}
+			c.ATXs = append(c.ATXs, all[0].atxs[epoch])
 		}
 	}
 	return c
@@ -166,8 +160,11 @@ func (h *history) readLayers(ctx context.Context, from pb.LayerServiceClient) er
 func (h *history) countATXs(ctx context.Context, from pb.ActivationServiceClient, first, before uint32) error {
 	for epoch := first; ; epoch++ {
 		reply, err := from.ActivationsCount(ctx, &pb.ActivationsCountRequest{Epoch: &epoch})
-		if err != nil || reply.Count == 0 && epoch >= max(before, 1) {
+		if err != nil {
 			return err
+		}
+		if reply.Count == 0 && epoch >= max(before, 1) {
+			return nil
 		}
 		h.atxs = append(h.atxs, reply.Count)
 	}

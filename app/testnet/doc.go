@@ -6,6 +6,9 @@
 // the ports, node-N the data and the log of a node, and control.sock accepts commands while the
 // network runs.
 //
+// A Plan has what stays the same for all starts: the accounts, and each Node with its addresses. A Member is a node of
+// the running Network, with its process.
+//
 // Some nodes can be run by a go-spacemesh program. Package test/interop checks such a network.
 //
 // Attach observes nodes that run elsewhere, such as in Kubernetes.

@@ -166,8 +166,10 @@ func compare(all []Status) {
 	for i := range all {
 		for _, other := range all {
 			a := &all[i]
-			a.Differs = a.Differs || a.Root != "" && other.Root != "" && a.Applied == other.Applied &&
-				a.Root != other.Root
+			canCompare := a.Root != "" && other.Root != "" && a.Applied == other.Applied
+			if canCompare && a.Root != other.Root {
+				a.Differs = true
+			}
 		}
 	}
 }

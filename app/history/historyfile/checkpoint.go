@@ -57,12 +57,13 @@ func (s *Snapshot) WriteCheckpoint(ctx context.Context, w io.Writer) (out Writte
 }
 
 // checkpointATXs yields all ATXs by identity, but reads the posts only of those that a checkpoint has.
+// It sets *golden if any ATX commits to the golden ATX.
 func (s *Snapshot) checkpointATXs(
 	ctx context.Context, weddings map[wire.ATXID]bool, golden *bool,
 ) iter.Seq2[checkpoint.ATX, error] {
 	return func(yield func(checkpoint.ATX, error) bool) {
 		var identity wire.NodeID
-		newer := 0
+		newer := 0 // how many newer ATXs the identity has
 		goldenATX := s.Network.Genesis.GoldenATX()
 		atxs := rowfile.ScanQuery(ctx, s.Database, history.ATXs, rowfile.ReadDerived, s.Layout.ATXsByIdentity)
 		for a, err := range atxs {
@@ -71,7 +72,8 @@ func (s *Snapshot) checkpointATXs(
 				identity = a.NodeID
 				newer = 0
 			}
-			if err == nil && (newer < checkpointATXs || weddings[a.ID]) {
+			inCheckpoint := newer < checkpointATXs || weddings[a.ID]
+			if err == nil && inCheckpoint {
 				a.Posts, err = s.requirePosts(ctx, a.ID)
 			}
 			row := checkpointed(&a)

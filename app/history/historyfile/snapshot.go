@@ -47,7 +47,10 @@ func (s *Snapshot) HonestATXs(ctx context.Context) iter.Seq2[history.ATX, error]
 			return
 		}
 		for a, err := range s.ATXs(ctx) {
-			if (err != nil || !malicious[a.NodeID]) && !yield(a, err) {
+			if err == nil && malicious[a.NodeID] {
+				continue
+			}
+			if !yield(a, err) {
 				return
 			}
 		}
@@ -84,16 +87,25 @@ func (s *Snapshot) withPosts(ctx context.Context, rows rowfile.RawRows) iter.Seq
 	}
 	return func(yield func(history.ATX, error) bool) {
 		for a, err := range rowfile.Decode(rows, read) {
-			if err == nil && !a.BlobHasPosts() {
-				if a.Posts, err = s.posts(ctx, a.ID); err != nil {
-					err = &history.Error{Path: s.Path, Err: fmt.Errorf("posts of ATX %s: %w", a.ID, err)}
-				}
+			if err == nil {
+				err = s.addPosts(ctx, &a)
 			}
 			if !yield(a, err) || err != nil {
 				return
 			}
 		}
 	}
+}
+
+// addPosts reads the posts of an ATX, unless they follow from its blob.
+func (s *Snapshot) addPosts(ctx context.Context, a *history.ATX) (err error) {
+	if a.BlobHasPosts() {
+		return nil
+	}
+	if a.Posts, err = s.posts(ctx, a.ID); err != nil {
+		return &history.Error{Path: s.Path, Err: fmt.Errorf("posts of ATX %s: %w", a.ID, err)}
+	}
+	return nil
 }
 
 func (s *Snapshot) posts(ctx context.Context, id wire.ATXID) (posts []atx.Post, err error) {

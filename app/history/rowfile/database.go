@@ -1,7 +1,6 @@
 package rowfile
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -53,11 +52,11 @@ func OpenSQLite(path string) (*Database, error) {
 	return d, nil
 }
 
-// FindTables finds the queries for some tables. It returns the columns of all tables in the file.
-func (d *Database) FindTables(ctx context.Context, tables map[history.Kind]Table) (map[string][]string, error) {
+// FindTables finds the queries for some tables.
+func (d *Database) FindTables(ctx context.Context, tables map[history.Kind]Table) error {
 	columns, err := d.Columns(ctx)
 	if err != nil {
-		return nil, &history.Error{Path: d.Path, Err: err}
+		return &history.Error{Path: d.Path, Err: err}
 	}
 	var problems []error
 	for _, k := range slices.Sorted(maps.Keys(tables)) {
@@ -68,7 +67,7 @@ func (d *Database) FindTables(ctx context.Context, tables map[history.Kind]Table
 	if problems != nil && LacksLog(d.Path) {
 		problems = append(problems, &history.Error{Path: d.Path, Err: errors.New(LogHint)})
 	}
-	return columns, errors.Join(problems...)
+	return errors.Join(problems...)
 }
 
 // OpenHistory opens a SQLite file with a history, read-only. layoutOf chooses its layout.
@@ -98,8 +97,7 @@ func (d *Database) findLayout(ctx context.Context, layoutOf func(Header) (Layout
 	if d.Layout, err = layoutOf(h); err != nil {
 		return &history.Error{Path: d.Path, Err: err}
 	}
-	_, err = d.FindTables(ctx, d.Layout.Tables)
-	return err
+	return d.FindTables(ctx, d.Layout.Tables)
 }
 
 func (d *Database) countRows(ctx context.Context) error {
@@ -130,8 +128,11 @@ func LacksLog(path string) bool {
 	}
 	defer f.Close()
 	var header [20]byte
-	if _, err := io.ReadFull(f, header[:]); err != nil || string(header[:16]) != "SQLite format 3\x00" ||
-		header[18] != 2 {
+	if _, err := io.ReadFull(f, header[:]); err != nil {
+		return false
+	}
+	usesLog := string(header[:16]) == "SQLite format 3\x00" && header[18] == 2
+	if !usesLog {
 		return false
 	}
 	_, err = os.Stat(path + "-wal")
@@ -229,36 +230,44 @@ func ScanQuery[T any](
 	return Decode(d.rows(ctx, k, text, args...), read)
 }
 
-// rows reuses the same fields for all rows.
+// rows returns the rows of a statement, which is empty for a missing table. All rows share one Fields.
 func (d *Database) rows(ctx context.Context, k history.Kind, text string, args ...any) RawRows {
 	return func(visit func(*Fields) bool) error {
 		if text == "" {
 			return nil
 		}
-		names := d.Queries[k].names
-		derive := d.Queries[k].derive
-		f := &Fields{plain: true, Place: history.Place{File: string(k)}, Values: make(map[string]any, len(names))}
-		targets := store.Column(names, func(name *string) any { return columnValue{f, *name} })
 		rows, err := d.DB.QueryContext(ctx, text, args...)
 		if err != nil {
 			return &history.Error{Path: d.Path, Err: fmt.Errorf("%s: %w", k, err)}
 		}
 		defer rows.Close()
-		for f.Err == nil && rows.Next() {
-			f.Place.Line++
-			f.Err = rows.Scan(targets...)
-			if f.Err == nil && derive != nil {
-				derive(f)
-			}
-			if f.Err == nil && !visit(f) && f.Err == nil {
-				return nil
-			}
-		}
-		if err := cmp.Or(f.Err, rows.Err()); err != nil {
-			return &history.Error{Path: d.Path, Err: fmt.Errorf("%s, row %d: %w", k, f.Place.Line, err)}
+		row := &Fields{plain: true, Place: history.Place{File: string(k)}, Values: make(map[string]any)}
+		if err := d.Queries[k].visitRows(rows, row, visit); err != nil {
+			return &history.Error{Path: d.Path, Err: fmt.Errorf("%s, row %d: %w", k, row.Place.Line, err)}
 		}
 		return nil
 	}
+}
+
+// visitRows reads one row after the other into row, until visit returns false or a value is invalid.
+func (q Query) visitRows(rows *sql.Rows, row *Fields, visit func(*Fields) bool) error {
+	targets := store.Column(q.names, func(name *string) any { return columnValue{row, *name} })
+	for rows.Next() {
+		row.Place.Line++
+		if err := rows.Scan(targets...); err != nil {
+			return err
+		}
+		if q.derive != nil {
+			q.derive(row)
+		}
+		if row.Err != nil {
+			return row.Err
+		}
+		if goOn := visit(row); !goOn || row.Err != nil {
+			return row.Err
+		}
+	}
+	return rows.Err()
 }
 
 // columnValue is the target of a column. Unlike *any it does not copy bytes, which the driver has already copied.

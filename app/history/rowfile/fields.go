@@ -99,7 +99,8 @@ func OptionalID[T ~[24]byte | ~[32]byte](f *Fields, name string) *T {
 func (f *Fields) id20(name string) [20]byte { return f.cut20(name, f.OptionalBytes(name)) }
 
 func (f *Fields) cut20(name string, b []byte) (id [20]byte) {
-	if len(b) != 20 && (len(b) != 32 || [12]byte(b[20:]) != [12]byte{}) {
+	isPadded := len(b) == 32 && [12]byte(b[20:]) == [12]byte{}
+	if len(b) != 20 && !isPadded {
 		f.Fail(name, "is not an id of 20 bytes")
 		return id
 	}

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // Table describes the table of a kind of row in a SQLite file. go-spacemesh has renamed columns over time, so several
@@ -17,7 +19,7 @@ type Table struct {
 	Columns []Column
 	// Joined is a second table, with the encoded objects, by the same key.
 	Joined string
-	// Key and body are the columns for Source.Object; empty if it does not support the kind.
+	// Key and Body are the columns for Source.Object; empty if it does not support the kind.
 	Key, Body string
 	// Order has the columns to sort by.
 	Order []string
@@ -49,17 +51,23 @@ func Col(name string, accepted ...string) Column {
 func Stored(name, inFile string) Column { return Column{Name: name, Accepted: []string{inFile}} }
 
 // Maybe allows that a file lacks the column. The SQL expression missing then stands for it.
-func Maybe(missing string, c Column) Column { c.missing = missing; return c }
+func Maybe(missing string, c Column) Column {
+	c.missing = missing
+	return c
+}
 
 // InJoined marks a column as a part of the joined table.
-func InJoined(c Column) Column { c.Joined = true; return c }
+func InJoined(c Column) Column {
+	c.Joined = true
+	return c
+}
 
 // Query has the SQL for a kind in one database.
 type Query struct {
 	names             []string
 	rows, Count, body string
-	// Unordered is rows without a request, and including rows that are missing in the joined
-	// table. exprs are the SQL expressions of columns.
+	// Unordered is rows without an order, and including rows that are missing in the joined
+	// table. Exprs are the SQL expressions of columns.
 	Unordered string
 	Exprs     map[string]string
 	// storedBy and derive are copied from the table.
@@ -99,8 +107,9 @@ func (t Table) query(found map[string][]string) (Query, error) {
 	}
 	q.rows = "SELECT " + strings.Join(selected, ", ") + from
 	q.Unordered = strings.Replace(q.rows, " JOIN ", " LEFT JOIN ", 1)
-	for i, o := range t.Order {
-		q.rows += map[bool]string{true: " ORDER BY ", false: ", "}[i == 0] + exprs[o]
+	if len(t.Order) > 0 {
+		keys := store.Column(t.Order, func(name *string) string { return exprs[*name] })
+		q.rows += " ORDER BY " + strings.Join(keys, ", ")
 	}
 	if t.StoredBy != "" {
 		q.rows += " ORDER BY t.rowid"

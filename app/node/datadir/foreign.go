@@ -60,5 +60,6 @@ func isGoSpacemesh(dir string) bool {
 		_, err := os.Lstat(filepath.Join(dir, name))
 		return err == nil
 	}
-	return has("local.sql") || has("state.sql") && has(keyfile.Dir) && !has(NetworkFile)
+	hasStateAndKeys := has("state.sql") && has(keyfile.Dir) && !has(NetworkFile)
+	return has("local.sql") || hasStateAndKeys
 }

@@ -34,6 +34,7 @@ func Token(dir string, random io.Reader) (string, error) {
 	return hex.EncodeToString(token), err
 }
 
+// secret reads a secret from its file. It generates the file if that is missing, empty, or only zeros after a crash.
 func secret(dir, name string, random io.Reader) ([]byte, error) {
 	path := filepath.Join(dir, name)
 	raw, err := os.ReadFile(path)

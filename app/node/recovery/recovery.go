@@ -31,7 +31,7 @@ type Config struct {
 	PreserveOwn bool
 }
 
-// Deps are the dependencies of Recover; all but Ending are required.
+// Deps are the dependencies of Recover; all but SessionTimeout are required.
 type Deps struct {
 	// Database is the URL of a migrated database of this network, with the login of its owner.
 	Database string
@@ -85,8 +85,9 @@ func Recover(ctx context.Context, cfg Config, deps Deps) (wire.LayerID, error) {
 	return restored, nil
 }
 
+// recoverTx restores the checkpoint from its local copy or its URL, if that is needed. It returns the restored layer.
 func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.LayerID, error) {
-	have, found, err := lockTx(ctx, tx)
+	stored, hasHistory, err := lockTx(ctx, tx)
 	switch store.Code(err) {
 	case "42P01", "3F000", "42703": // no such table, schema, column
 		err = store.ErrSchemaTooOld
@@ -94,9 +95,9 @@ func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.La
 	if err != nil {
 		return 0, err
 	}
-	if needed, _ := checkpoint.Recovery(have.Restored, cfg.Layer); !needed {
-		deps.Log.Info("checkpoint already restored", "layer", have.Restored)
-		return have.Restored, nil
+	if needed, _ := checkpoint.Recovery(stored.Restored, cfg.Layer); !needed {
+		deps.Log.Info("checkpoint already restored", "layer", stored.Restored)
+		return stored.Restored, nil
 	}
 	if cfg.File != "" {
 		file, err := os.Open(cfg.File)
@@ -109,14 +110,14 @@ func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.La
 	deps.Log.Info("downloading checkpoint", "uri", cfg.URI)
 	file, err := download.Open(ctx, cfg.URI, 0, download.Version{})
 	if errors.Is(err, download.ErrUnavailable) {
-		if !found && deps.Network.Genesis.Time.Before(deps.Now()) {
+		if !hasHistory && deps.Network.Genesis.Time.Before(deps.Now()) {
 			return 0, fmt.Errorf("%w: %w", err, ErrNoHistory)
 		}
-		if sum, _ := download.Pinned(cfg.URI); sum != nil { // it exists, so the old history has ended
+		if sum, _ := download.Pinned(cfg.URI); sum != nil { // a pinned checkpoint exists, so the old history has ended
 			return 0, fmt.Errorf("%w; start again when it is available, or name a copy with --checkpoint-file", err)
 		}
 		deps.Log.Warn("checkpoint not available; continuing with the existing history", "uri", cfg.URI, "err", err)
-		return have.Restored, nil
+		return stored.Restored, nil
 	}
 	if err != nil {
 		return 0, fmt.Errorf("--recovery-uri %s: %w", cfg.URI, err)

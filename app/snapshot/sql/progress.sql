@@ -34,20 +34,25 @@ WITH source AS (INSERT INTO snapshot_import.source VALUES ($1))
 INSERT INTO snapshot_import.indexes (build, place) SELECT * FROM unnest($2::text[]) WITH ORDINALITY
 
 -- name: done
-SELECT coalesce(max(done), 0) FROM snapshot_import.progress WHERE kind = $1
+SELECT coalesce(max(done), 0)
+FROM snapshot_import.progress
+WHERE kind = $1
 
 -- name: set_done
 INSERT INTO snapshot_import.progress VALUES ($1, $2) ON CONFLICT (kind) DO UPDATE SET done = excluded.done
 
 -- name: indexes
-SELECT place, build, built FROM snapshot_import.indexes ORDER BY place
+SELECT place, build, built
+FROM snapshot_import.indexes
+ORDER BY place
 
 -- name: set_built
 UPDATE snapshot_import.indexes SET built = true WHERE place = $1
 
 -- name: tables
 SELECT c.oid::regclass::text
-FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+FROM pg_class c
+JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE n.nspname IN ('activation', 'consensus', 'state') AND c.relkind = 'r' AND pg_relation_size(c.oid) > 65536
 
 -- name: database_size
