@@ -31,7 +31,8 @@ type Requests = tasks.Requests
 // NewQueue returns a queue with daily samples in a new database. It serves no requests yet.
 func NewQueue(t testing.TB, conn *bus.Conn, verifier tasks.Verifier) *Queue {
 	d := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()}})
-	cfg := tasks.Config{WorkerTimeout: time.Minute, CheckInterval: 24 * time.Hour}
+	cfg := tasks.Config{WorkerTimeout: time.Minute}
+	cfg.CheckInterval = 24 * time.Hour
 	q, err := tasks.New(d, conn, verifier, cfg, slog.New(slog.DiscardHandler), nil)
 	require.NoError(t, err)
 	return &Queue{q, d}

@@ -83,7 +83,7 @@ type Scheduler struct {
 func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 	s := &Scheduler{cfg: cfg, deps: deps}
 	queue, err := tasks.New(deps.DB, deps.Bus, deps.Posts.Verifier, tasks.Config{
-		WorkerTimeout: cfg.WorkerTimeout, CheckInterval: cfg.CheckInterval, Timer: cfg.LeaseTimer(),
+		WorkerTimeout: cfg.WorkerTimeout, Activation: cfg.Activation, Timer: cfg.LeaseTimer(),
 		Epoch: cfg.Network.LayerDuration * time.Duration(cfg.Network.LayersPerEpoch),
 		Now:   deps.Clock.Now, Registration: s.registration, Paused: deps.ClockWrong, NotifyOutbox: deps.NotifyOutbox,
 	}, deps.Log, deps.Registry)
@@ -117,7 +117,7 @@ func (s *Scheduler) newSmesher() (err error) {
 		retry = cfg.Network.Hare3.PreroundDelay
 	}
 	s.smesher, err = smeshing.New(smeshing.Config{
-		Network: cfg.Network, Coinbase: cfg.Coinbase, InitKeys: cfg.InitKeys, Units: cfg.Units,
+		Network: cfg.Network, Coinbase: cfg.Coinbase, Activation: cfg.Activation, Units: cfg.Units,
 		CheckCoinbase: cfg.Off, // otherwise the configuration must have one
 		RetryInterval: retry, Keys: cfg.Identities, Reconcile: cfg.TTL() / 5, Schedules: cfg.Schedules,
 	}, smeshing.Deps{

@@ -9,8 +9,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -32,10 +32,9 @@ type Config struct {
 	Coinbase wire.Address
 	// CheckCoinbase makes an identity without a coinbase wait for one before it proves.
 	CheckCoinbase bool
-	// InitKeys are the key files of identities whose PoST data post-workers initialize, with Units
-	// units. Others wait for their post-services.
-	InitKeys keyfile.Patterns
-	Units    uint32
+	settings.Activation
+	// Units is the size of the identities of InitKeys.
+	Units uint32
 	// RetryInterval is the pause after all PoETs failed.
 	RetryInterval time.Duration
 	// Reconcile is how often workers are compared with leases without a Notify, since the end of a

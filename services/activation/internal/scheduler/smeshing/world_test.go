@@ -178,8 +178,8 @@ func (p *site) startWith(
 	}
 	cfg := Config{
 		Network: p.network, Coinbase: wire.Address{1, 2, 3},
-		Schedules: schedule.Only(&p.network, slices.Concat(p.others, p.addresses())...),
-		InitKeys:  keyfile.Patterns{"*"}, RetryInterval: time.Second, Keys: p.homes[db],
+		Schedules:  schedule.Only(&p.network, slices.Concat(p.others, p.addresses())...),
+		Activation: settings.Activation{InitKeys: keyfile.Patterns{"*"}}, RetryInterval: time.Second, Keys: p.homes[db],
 	}
 	if change != nil {
 		change(&cfg)

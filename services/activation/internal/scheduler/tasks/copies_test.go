@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -17,7 +18,7 @@ import (
 
 // withCopies returns a queue in which identity 1 has proved on w:a. Its other data is on v:b. All are verified.
 func withCopies(t *testing.T, first contract.PostData, other ...contract.PostData) *testQueue {
-	q := queue(t, Config{WorkerTimeout: time.Hour, CheckInterval: time.Hour})
+	q := queue(t, Config{WorkerTimeout: time.Hour, Activation: settings.Activation{CheckInterval: time.Hour}})
 	q.smeshes(t, 1, 0, false)
 	q.publish(t, 1)
 	q.mount(t, "w:a", contract.DiskStatus{}, first)

@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -159,7 +160,7 @@ func TestRank_ReachableRegistrationFirst(t *testing.T) {
 }
 
 func TestSamples_AreDailyAndSpareDisksThatProve(t *testing.T) {
-	q := queue(t, Config{CheckInterval: 24 * time.Hour})
+	q := queue(t, Config{Activation: settings.Activation{CheckInterval: 24 * time.Hour}})
 	q.mount(t, "w:a", contract.DiskStatus{}, data(1), data(2))
 	q.mount(t, "w:b", contract.DiskStatus{}, data(3))
 	sample := func() (ids []wire.NodeID) {
@@ -188,7 +189,7 @@ func TestSamples_AreDailyAndSpareDisksThatProve(t *testing.T) {
 }
 
 func TestSamples_WrongLabelsAreAProblemUntilRepaired(t *testing.T) {
-	q := queue(t, Config{CheckInterval: time.Hour})
+	q := queue(t, Config{Activation: settings.Activation{CheckInterval: time.Hour}})
 	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
 	incidents := func() int {
 		all, err := read.Incidents(t.Context(), q.db, 0)

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -33,8 +34,7 @@ type Config struct {
 	WorkerTimeout time.Duration
 	// Poll is how often waiters check without a notification; default 1 s.
 	Poll time.Duration
-	// CheckInterval is how often a sample of each identity's labels is checked; 0 is never.
-	CheckInterval time.Duration
+	settings.Activation
 	// Epoch is the time between two registrations of an identity; default 14 days. Now returns the time that they
 	// refer to; default time.Now.
 	Epoch time.Duration
