@@ -66,9 +66,11 @@ func TestStandalone_RefusesInvalidSettings_Integration(t *testing.T) {
 		"--config nowhere.json":  "nowhere.json: no such file",
 		"--colour blue":          "unknown flag: --colour",
 	} {
-		stderr := refused(t, append([]string{"--data-dir", dir}, strings.Fields(args)...)...)
-		require.Contains(t, stderr, want, args)
-		require.Empty(t, filesIn(t, dir), "%s: nothing must be written", args)
+		t.Run(args, func(t *testing.T) {
+			stderr := refused(t, append([]string{"--data-dir", dir}, strings.Fields(args)...)...)
+			require.Contains(t, stderr, want, args)
+			require.Empty(t, filesIn(t, dir), "%s: nothing must be written", args)
+		})
 	}
 	require.Contains(t, refused(t, "--data-dir", "/proc/none"), "--data-dir: ")
 }

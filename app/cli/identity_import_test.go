@@ -166,23 +166,25 @@ func TestIdentityImport_WritesNothingToADiskWithTheData_Integration(t *testing.T
 // --post=move moves PoST data; --post=leave leaves it to a post-service.
 func TestIdentityImport_PostData_Integration(t *testing.T) {
 	for _, where := range []string{"move", "leave"} {
-		dir := place(t)
-		params := prepared(t, dir)
-		commandsOf(t, "--data-dir", dir)(exitOK, "migrate")
-		old, key, postDir := formerNode(t, &params, keyfile.LocalName)
-		out := new(output)
-		code := run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, []string{
-			"identity", "import", "--yes", old, "--post-dir", postDir, "--post", where, "--data-dir", dir,
+		t.Run(where, func(t *testing.T) {
+			dir := place(t)
+			params := prepared(t, dir)
+			commandsOf(t, "--data-dir", dir)(exitOK, "migrate")
+			old, key, postDir := formerNode(t, &params, keyfile.LocalName)
+			out := new(output)
+			code := run(t.Context(), &terminal.UI{Stdout: out, Stderr: out}, []string{
+				"identity", "import", "--yes", old, "--post-dir", postDir, "--post", where, "--data-dir", dir,
+			})
+			require.Equal(t, exitOK, code, out)
+			moved := filepath.Join(dir, "post", key.NodeID().String(), postdata.FileName(0))
+			if where == "move" {
+				require.FileExists(t, moved)
+				require.NoFileExists(t, filepath.Join(postDir, postdata.FileName(0)))
+			} else {
+				require.NoFileExists(t, moved)
+				require.FileExists(t, filepath.Join(postDir, postdata.FileName(0)))
+			}
 		})
-		require.Equal(t, exitOK, code, out)
-		moved := filepath.Join(dir, "post", key.NodeID().String(), postdata.FileName(0))
-		if where == "move" {
-			require.FileExists(t, moved)
-			require.NoFileExists(t, filepath.Join(postDir, postdata.FileName(0)))
-		} else {
-			require.NoFileExists(t, moved)
-			require.FileExists(t, filepath.Join(postDir, postdata.FileName(0)))
-		}
 	}
 }
 

@@ -38,9 +38,11 @@ func TestPost_WrongFlagsChangeNoData(t *testing.T) {
 		"repair --preset fastnet --from-file 4":             "files 0 to 3",
 		"repair --preset fastnet --from-file 2 --to-file 1": "files 0 to 3",
 	} {
-		code, _, stderr := postRun(t, append(strings.Fields(command), "--dir", dir)...)
-		require.Equal(t, exitError, code, command)
-		require.Contains(t, stderr, expected, command)
+		t.Run(command, func(t *testing.T) {
+			code, _, stderr := postRun(t, append(strings.Fields(command), "--dir", dir)...)
+			require.Equal(t, exitError, code, command)
+			require.Contains(t, stderr, expected, command)
+		})
 	}
 	code, stdout, _ := postRun(t, "verify", "--dir", dir, "--preset", "fastnet", "--percent", "100")
 	require.Equal(t, exitOK, code, stdout)
@@ -106,17 +108,19 @@ func TestPost_ForeignFilesChangeNoLabels_Integration(t *testing.T) {
 		{post.MetadataFile, "init", "no label in"},
 		{postdata.FileName(2), "merge", postdata.FileName(2)},
 	} {
-		dir, backup := fourFiles(t), t.TempDir()
-		require.NoError(t, os.CopyFS(backup, os.DirFS(dir)))
-		require.NoError(t, os.WriteFile(filepath.Join(dir, c.file), contentOf(t, other, c.file), 0o600))
-		args := []string{c.command, "--dir", dir, "--preset", "fastnet"}
-		if c.command == "merge" {
-			args = append(args, backup)
-		}
-		code, _, stderr := postRun(t, args...)
-		require.Equal(t, exitError, code, c.command)
-		require.Contains(t, stderr, c.expected)
-		require.Equal(t, contentOf(t, backup, postdata.FileName(0)), contentOf(t, dir, postdata.FileName(0)))
+		t.Run(c.command, func(t *testing.T) {
+			dir, backup := fourFiles(t), t.TempDir()
+			require.NoError(t, os.CopyFS(backup, os.DirFS(dir)))
+			require.NoError(t, os.WriteFile(filepath.Join(dir, c.file), contentOf(t, other, c.file), 0o600))
+			args := []string{c.command, "--dir", dir, "--preset", "fastnet"}
+			if c.command == "merge" {
+				args = append(args, backup)
+			}
+			code, _, stderr := postRun(t, args...)
+			require.Equal(t, exitError, code, c.command)
+			require.Contains(t, stderr, c.expected)
+			require.Equal(t, contentOf(t, backup, postdata.FileName(0)), contentOf(t, dir, postdata.FileName(0)))
+		})
 	}
 }
 

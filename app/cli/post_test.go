@@ -39,80 +39,88 @@ func TestPost_WholeCycle_Integration(t *testing.T) {
 		with("init", "--num-units", "2", "--commitment", commitment, "--max-file-size", "2048")...)
 	require.Equal(t, exitOK, code, stderr)
 	require.Contains(t, stdout, "2 units of 128 labels")
-	code, _, stderr = postRun(t, with("init")...) // all is known, and done
-	require.Equal(t, exitOK, code, stderr)
-	code, _, stderr = postRun(t, with("init", "--id", commitment)...)
-	require.Equal(t, exitError, code)
-	require.Contains(t, stderr, "identity is")
-	code, _, stderr = postRun(t, with("init", "--commitment", strings.Repeat("cd", 32))...)
-	require.Equal(t, exitError, code)
-	require.Contains(t, stderr, "bound to ATX")
-
-	code, stdout, _ = postRun(t, "info", "--dir", dir, "--json")
-	require.Equal(t, exitOK, code)
-	var info postcmd.DataInfo
-	require.NoError(t, json.Unmarshal([]byte(stdout), &info))
-	require.Equal(t, commitment, info.Commitment)
-	require.True(t, info.Complete && info.Key)
-	require.EqualValues(t, 256, info.OnDisk)
-	code, stdout, _ = postRun(t, "info", "--dir", dir)
-	require.Equal(t, exitOK, code)
-	require.Contains(t, stdout, "complete")
-
-	code, proof, stderr := postRun(t, with("prove", "--challenge", strings.Repeat("07", 32))...)
-	require.Equal(t, exitOK, code, stderr)
-	file := filepath.Join(t.TempDir(), "proof.json")
-	require.NoError(t, os.WriteFile(file, []byte(proof), 0o600))
-	code, stdout, stderr = postRun(t, "verify", "--preset", "fastnet", "--proof", file)
-	require.Equal(t, exitOK, code, stderr)
-	require.Equal(t, "valid\n", stdout)
-	var p postcmd.ProofFile
-	require.NoError(t, json.Unmarshal([]byte(proof), &p))
-	p.Metadata.Challenge[3]++
-	raw, err := json.Marshal(p)
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(file, raw, 0o600))
-	code, stdout, _ = postRun(t, with("verify", "--proof", file)...)
-	require.Equal(t, exitDifferent, code)
-	require.Contains(t, stdout, "invalid: ")
-
-	code, stdout, stderr = postRun(t, with("verify", "--percent", "100")...)
-	require.Equal(t, exitOK, code, stderr)
-	require.Contains(t, stdout, "valid: ")
-	first := filepath.Join(dir, postdata.FileName(0))
-	labels, err := os.ReadFile(first)
-	require.NoError(t, err)
-	labels[5] ^= 1
-	require.NoError(t, os.WriteFile(first, labels, 0o600))
-	code, stdout, _ = postRun(t, with("verify", "--percent", "100")...)
-	require.Equal(t, exitDifferent, code)
-	require.Contains(t, stdout, postdata.FileName(0))
-	labels[5] ^= 1
-	require.NoError(t, os.WriteFile(first, labels, 0o600))
-
-	m, err := postdata.LoadMetadata(postdata.At(dir))
-	require.NoError(t, err)
-	want := *m.Nonce
-	m.Nonce, m.NonceValue = nil, nil
-	require.NoError(t, posttest.SaveMetadata(dir, m))
-	code, stdout, _ = postRun(t, "info", "--dir", dir)
-	require.Equal(t, exitDifferent, code)
-	require.Contains(t, stdout, "run post nonce")
-	code, stdout, _ = postRun(t, with("verify")...)
-	require.Equal(t, exitDifferent, code)
-	require.Contains(t, stdout, "run post nonce")
-	code, _, stderr = postRun(t, with("nonce")...)
-	require.Equal(t, exitOK, code, stderr)
-	m, err = postdata.LoadMetadata(postdata.At(dir))
-	require.NoError(t, err)
-	require.Equal(t, want, *m.Nonce)
-
-	code, _, _ = postRun(t, with("reset")...)
-	require.Equal(t, exitError, code)
-	code, _, stderr = postRun(t, with("reset", "--yes")...)
-	require.Equal(t, exitOK, code, stderr)
-	require.NoFileExists(t, filepath.Join(dir, post.MetadataFile))
-	require.FileExists(t, filepath.Join(dir, "identity.key"))
+	// Each phase continues from the one before.
+	t.Run("init resumes only the same data", func(t *testing.T) {
+		code, _, stderr = postRun(t, with("init")...) // all is known, and done
+		require.Equal(t, exitOK, code, stderr)
+		code, _, stderr = postRun(t, with("init", "--id", commitment)...)
+		require.Equal(t, exitError, code)
+		require.Contains(t, stderr, "identity is")
+		code, _, stderr = postRun(t, with("init", "--commitment", strings.Repeat("cd", 32))...)
+		require.Equal(t, exitError, code)
+		require.Contains(t, stderr, "bound to ATX")
+	})
+	t.Run("info describes the data", func(t *testing.T) {
+		code, stdout, _ = postRun(t, "info", "--dir", dir, "--json")
+		require.Equal(t, exitOK, code)
+		var info postcmd.DataInfo
+		require.NoError(t, json.Unmarshal([]byte(stdout), &info))
+		require.Equal(t, commitment, info.Commitment)
+		require.True(t, info.Complete && info.Key)
+		require.EqualValues(t, 256, info.OnDisk)
+		code, stdout, _ = postRun(t, "info", "--dir", dir)
+		require.Equal(t, exitOK, code)
+		require.Contains(t, stdout, "complete")
+	})
+	t.Run("a proof is valid only for its challenge", func(t *testing.T) {
+		code, proof, stderr := postRun(t, with("prove", "--challenge", strings.Repeat("07", 32))...)
+		require.Equal(t, exitOK, code, stderr)
+		file := filepath.Join(t.TempDir(), "proof.json")
+		require.NoError(t, os.WriteFile(file, []byte(proof), 0o600))
+		code, stdout, stderr = postRun(t, "verify", "--preset", "fastnet", "--proof", file)
+		require.Equal(t, exitOK, code, stderr)
+		require.Equal(t, "valid\n", stdout)
+		var p postcmd.ProofFile
+		require.NoError(t, json.Unmarshal([]byte(proof), &p))
+		p.Metadata.Challenge[3]++
+		raw, err := json.Marshal(p)
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(file, raw, 0o600))
+		code, stdout, _ = postRun(t, with("verify", "--proof", file)...)
+		require.Equal(t, exitDifferent, code)
+		require.Contains(t, stdout, "invalid: ")
+	})
+	t.Run("verify finds a wrong label", func(t *testing.T) {
+		code, stdout, stderr = postRun(t, with("verify", "--percent", "100")...)
+		require.Equal(t, exitOK, code, stderr)
+		require.Contains(t, stdout, "valid: ")
+		first := filepath.Join(dir, postdata.FileName(0))
+		labels, err := os.ReadFile(first)
+		require.NoError(t, err)
+		labels[5] ^= 1
+		require.NoError(t, os.WriteFile(first, labels, 0o600))
+		code, stdout, _ = postRun(t, with("verify", "--percent", "100")...)
+		require.Equal(t, exitDifferent, code)
+		require.Contains(t, stdout, postdata.FileName(0))
+		labels[5] ^= 1
+		require.NoError(t, os.WriteFile(first, labels, 0o600))
+	})
+	t.Run("nonce finds a lost nonce", func(t *testing.T) {
+		m, err := postdata.LoadMetadata(postdata.At(dir))
+		require.NoError(t, err)
+		want := *m.Nonce
+		m.Nonce, m.NonceValue = nil, nil
+		require.NoError(t, posttest.SaveMetadata(dir, m))
+		code, stdout, _ = postRun(t, "info", "--dir", dir)
+		require.Equal(t, exitDifferent, code)
+		require.Contains(t, stdout, "run post nonce")
+		code, stdout, _ = postRun(t, with("verify")...)
+		require.Equal(t, exitDifferent, code)
+		require.Contains(t, stdout, "run post nonce")
+		code, _, stderr = postRun(t, with("nonce")...)
+		require.Equal(t, exitOK, code, stderr)
+		m, err = postdata.LoadMetadata(postdata.At(dir))
+		require.NoError(t, err)
+		require.Equal(t, want, *m.Nonce)
+	})
+	t.Run("reset asks, and keeps the key", func(t *testing.T) {
+		code, _, _ = postRun(t, with("reset")...)
+		require.Equal(t, exitError, code)
+		code, _, stderr = postRun(t, with("reset", "--yes")...)
+		require.Equal(t, exitOK, code, stderr)
+		require.NoFileExists(t, filepath.Join(dir, post.MetadataFile))
+		require.FileExists(t, filepath.Join(dir, "identity.key"))
+	})
 }
 
 func TestPost_ReportsUsageErrors(t *testing.T) {
@@ -127,9 +135,11 @@ func TestPost_ReportsUsageErrors(t *testing.T) {
 			"init", "--dir", "nowhere", "--num-units", "4", "--id", "zz", "--commitment", strings.Repeat("ab", 32),
 		},
 	} {
-		code, _, stderr := postRun(t, args...)
-		require.Equal(t, exitError, code, message)
-		require.Contains(t, stderr, message)
+		t.Run(message, func(t *testing.T) {
+			code, _, stderr := postRun(t, args...)
+			require.Equal(t, exitError, code, message)
+			require.Contains(t, stderr, message)
+		})
 	}
 	code, stdout, _ := postRun(t)
 	require.Equal(t, exitOK, code)

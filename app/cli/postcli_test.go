@@ -72,17 +72,19 @@ func TestPost_AsksBeforeLabelsAreLost_Integration(t *testing.T) {
 		"smeshery post reset":                               "8.0 KiB of labels",
 		"postcli -reset":                                    "the 4 units of identity 1111",
 	} {
-		dir := t.TempDir()
-		runLine(t, "postcli -datadir %s %s", dir, eightFiles)
-		require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(1)), make([]byte, 1024), 0o600))
-		before := contentsOf(t, dir)
-		code, _, stderr := runLine(t, "%s --dir %s", command, dir)
-		require.Equal(t, exitError, code, command)
-		require.Contains(t, stderr, statement)
-		require.Equal(t, before, contentsOf(t, dir), command)
-		code, _, stderr = runLine(t, "%s --dir %s -yes", command, dir)
-		require.Equal(t, exitOK, code, stderr)
-		require.NotEqual(t, before, contentsOf(t, dir), command)
+		t.Run(command, func(t *testing.T) {
+			dir := t.TempDir()
+			runLine(t, "postcli -datadir %s %s", dir, eightFiles)
+			require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(1)), make([]byte, 1024), 0o600))
+			before := contentsOf(t, dir)
+			code, _, stderr := runLine(t, "%s --dir %s", command, dir)
+			require.Equal(t, exitError, code, command)
+			require.Contains(t, stderr, statement)
+			require.Equal(t, before, contentsOf(t, dir), command)
+			code, _, stderr = runLine(t, "%s --dir %s -yes", command, dir)
+			require.Equal(t, exitOK, code, stderr)
+			require.NotEqual(t, before, contentsOf(t, dir), command)
+		})
 	}
 }
 

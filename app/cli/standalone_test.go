@@ -60,16 +60,17 @@ func TestStandalone_StartsAndResumes_Integration(t *testing.T) {
 	// Healthy starts and stops log no warning.
 	require.NotRegexp(t, `level=(WARN|ERROR)`, logged(t, filepath.Join(dir, "smeshery.log")))
 
-	// A copy of the node halts until the operator confirms that the original has stopped.
-	copied := place(t)
-	copyOutput, err := exec.Command("cp", "-a", dir, copied).CombinedOutput()
-	require.NoError(t, err, string(copyOutput))
-	command := commandsOf(t, "--data-dir", copied)
-	for _, state := range []string{`halted \(copied\)`, `listening \(confirmed\)|active`} {
-		out, stop = start(t, append([]string{"standalone", "--data-dir", copied}, ports[:len(ports)-2]...)...)
-		await(t, out, `identity b [0-9a-f]{8}: `)
-		require.Regexp(t, state, command(exitOK, "identity", "list"))
-		require.Zero(t, stop(), out)
-		command(exitOK, "identity", "resume", "--all", "--yes")
-	}
+	t.Run("a copy halts until the operator confirms that the original has stopped", func(t *testing.T) {
+		copied := place(t)
+		copyOutput, err := exec.Command("cp", "-a", dir, copied).CombinedOutput()
+		require.NoError(t, err, string(copyOutput))
+		command := commandsOf(t, "--data-dir", copied)
+		for _, state := range []string{`halted \(copied\)`, `listening \(confirmed\)|active`} {
+			out, stop = start(t, append([]string{"standalone", "--data-dir", copied}, ports[:len(ports)-2]...)...)
+			await(t, out, `identity b [0-9a-f]{8}: `)
+			require.Regexp(t, state, command(exitOK, "identity", "list"))
+			require.Zero(t, stop(), out)
+			command(exitOK, "identity", "resume", "--all", "--yes")
+		}
+	})
 }

@@ -85,7 +85,8 @@ func (c *Config) completeZeros() {
 func (c *Config) removeRepetitions() {
 	list := reflect.TypeFor[[]string]()
 	for _, l := range c.leaves() {
-		if setting(l.path).Flag != "" && l.value.Type().ConvertibleTo(list) && l.value.Len() > 1 {
+		isListFlag := setting(l.path).Flag != "" && l.value.Type().ConvertibleTo(list)
+		if isListFlag && l.value.Len() > 1 {
 			l.value.Set(reflect.ValueOf(unique(l.value.Convert(list).Interface().([]string))))
 		}
 	}

@@ -43,7 +43,8 @@ func (c *Config) Notes() []string {
 		out = append(out, n.Path+": "+n.Text)
 	}
 	for _, l := range c.leaves() {
-		if setting(l.path).Kind == Scheduled && c.changed(l) && c.isPreset(&c.Settings) {
+		changesSchedule := setting(l.path).Kind == Scheduled && c.changed(l)
+		if changesSchedule && c.isPreset(&c.Settings) {
 			out = append(out, l.path+" overrides the network's schedule in this release")
 		}
 	}

@@ -75,7 +75,8 @@ func (c *checker) gpuWorkers() {
 // its settings.
 func (c *checker) operators() {
 	const ca = "smeshery.private-api-ca-cert"
-	if c.Smeshery.PrivateAuth == "mtls" && c.Smeshery.PrivateCA == "" && c.API.TLSListener != "" {
+	sharesAuthority := c.Smeshery.PrivateAuth == "mtls" && c.Smeshery.PrivateCA == ""
+	if sharesAuthority && c.API.TLSListener != "" {
 		c.add(ca, "missing: clients of --grpc-tls-listener, such as post-services, could use the private API with "+
 			"their certificates")
 	}

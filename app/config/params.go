@@ -148,7 +148,8 @@ func (s *Settings) beaconParams() (network.BeaconParams, error) {
 }
 
 func fraction(r Ratio) (network.Fraction, error) {
-	if r.Rat == nil || r.Sign() <= 0 || r.Cmp(big.NewRat(1, 1)) > 0 || !r.Denom().IsUint64() {
+	outOfRange := r.Rat == nil || r.Sign() <= 0 || r.Cmp(big.NewRat(1, 1)) > 0
+	if outOfRange || !r.Denom().IsUint64() {
 		return network.Fraction{}, fmt.Errorf("%s, expected more than 0 and at most 1", r)
 	}
 	return network.Fraction{Num: r.Num().Uint64(), Denom: r.Denom().Uint64()}, nil

@@ -59,7 +59,8 @@ func (c *checker) certifier() {
 	if url != "" && !isHTTPURL(url) {
 		c.add("smeshery.poet-certifier-url", "%q, expected a URL such as https://certifier.example", url)
 	}
-	if (url != "" || key != "") && len(key.Bytes()) != ed25519.PublicKeySize {
+	hasCertifier := url != "" || key != ""
+	if hasCertifier && len(key.Bytes()) != ed25519.PublicKeySize {
 		c.add("smeshery.poet-certifier-key", "%q, expected the certifier's public key: 32 bytes in base64", key)
 	}
 }

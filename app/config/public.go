@@ -19,10 +19,11 @@ const MinSyncPeersPath = "syncer.malfeasance-sync.min-sync-peers"
 // public reports whether a setting may be in the file of a network. go-spacemesh refuses the section smeshery,
 // which is right for a network with a rule that it cannot enforce.
 func public(s Setting) bool {
+	isNeverShared := s.Kind == Unused || s.Section() == "smeshery" || s.Path == standalonePath
 	switch {
 	case s.Path == MinSyncPeersPath, s.Path == distinctPath:
 		return true
-	case s.Kind == Unused || s.Section() == "smeshery" || s.Path == standalonePath:
+	case isNeverShared:
 		return false
 	case s.Kind == Local:
 		return slices.ContainsFunc(sharedPrefixes, func(p string) bool { return strings.HasPrefix(s.Path, p) })

@@ -244,7 +244,8 @@ func (c *Config) findInexact(path string, written, stored any) {
 	default:
 		before := number(written)
 		after := number(stored)
-		if before != nil && after != nil && before.Cmp(after) != 0 {
+		areNumbers := before != nil && after != nil
+		if areNumbers && before.Cmp(after) != 0 {
 			text := fmt.Sprintf("%v is read as %v; write it as a string to have it exact", written, stored)
 			c.inexact = append(c.inexact, Problem{path, text})
 		}

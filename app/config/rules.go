@@ -22,7 +22,8 @@ func (c *Config) CheckRules(rules string, reached time.Time) error {
 	}
 	for _, l := range c.leaves() {
 		was := saved.leaf(l.path)
-		if setting(l.path).Kind == Pinned && l.path != "preset" && l.String() != was.String() {
+		isPinnedRule := setting(l.path).Kind == Pinned && l.path != "preset"
+		if isPinnedRule && l.String() != was.String() {
 			return fmt.Errorf("%s is %s, but the history was validated with %s; set that value", l.path, l, was)
 		}
 	}

@@ -68,7 +68,8 @@ func hareSchedule(name string, section func(*Settings) *Hare) upgradeSchedule {
 		rule: func(s *Settings, layer uint32) string {
 			p := section(s).params()
 			l := wire.LayerID(layer)
-			if !p.Enable || l < p.EnableLayer || l >= p.DisableLayer {
+			isOff := !p.Enable || l < p.EnableLayer || l >= p.DisableLayer
+			if isOff {
 				return "no " + name
 			}
 			return fmt.Sprintf("%s with a committee of %d", name, p.CommitteeFor(l))

@@ -171,7 +171,8 @@ func (p *Provider) UnmarshalText(text []byte) error {
 
 func (p *Provider) read(raw any) error {
 	n, ok := raw.(float64)
-	if !ok || n != math.Trunc(n) || n < 0 || n > math.MaxUint32 {
+	isNoID := n != math.Trunc(n) || n < 0 || n > math.MaxUint32
+	if !ok || isNoID {
 		return fmt.Errorf("invalid provider ID value: %v", raw)
 	}
 	p.id = new(uint32(n))

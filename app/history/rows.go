@@ -68,7 +68,9 @@ func (a *ATX) Decode() (*atx.Message, []atx.Post, error) {
 		return m, a.Posts, err
 	case m.V1 != nil:
 		return m, []atx.Post{{NodeID: a.NodeID, Previous: m.V1.PrevATXID, Units: m.V1.NumUnits}}, nil
-	case m.V2.MarriageATX != nil || len(m.V2.NiPosts) != 1 || len(m.V2.NiPosts[0].Posts) != 1:
+	}
+	isMerged := m.V2.MarriageATX != nil || len(m.V2.NiPosts) != 1 || len(m.V2.NiPosts[0].Posts) != 1
+	if isMerged {
 		return m, nil, errors.New("the posts of a merged ATX are missing")
 	}
 	declared := &m.V2.NiPosts[0].Posts[0]

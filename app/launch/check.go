@@ -184,7 +184,8 @@ func (n *Network) advise() {
 	if p.Beacon.RoundsNumber == 0 {
 		n.notef("The network runs no beacon protocol, like mainnet, so each epoch needs the bootstrap server.")
 	}
-	if n.services.Host == DefaultHost && n.services.Release == "" && n.services.loopback() {
+	hasDefaultHost := n.services.Host == DefaultHost && n.services.Release == ""
+	if hasDefaultHost && n.services.loopback() {
 		n.notef("The services have addresses on %s, so only nodes on this machine can join; see --host.", DefaultHost)
 	}
 }

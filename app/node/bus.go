@@ -18,7 +18,8 @@ func (c *Config) bus(service string, embedded *bus.Server) bus.Config {
 	cfg.Service = service
 	cfg.Server = embedded
 	// The gateway replies at once, and reports what is starting.
-	if c.Settings != nil && service != contract.APIService && service != contract.SupervisorAccount {
+	mayWaitForOthers := service != contract.APIService && service != contract.SupervisorAccount
+	if c.Settings != nil && mayWaitForOthers {
 		cfg.Startup = startup
 	}
 	return cfg

@@ -104,7 +104,8 @@ func (c *Config) checkRules(ctx context.Context, db store.Querier) error {
 		return fmt.Errorf("%w: its PoST parameters are %s, but the configuration has %s; configure the old ones, "+
 			"because with others anyone can have identities cancelled", ErrOtherDatabase, stored.Post, configured)
 	}
-	if err != nil || stored.Settings == "" || c.Settings == nil {
+	nothingToCompare := stored.Settings == "" || c.Settings == nil
+	if err != nil || nothingToCompare {
 		return unlessUnmigrated(err)
 	}
 	// A sync fetches ATXs before layers. The first layer of a genesis or a checkpoint is stored ahead of its time.

@@ -166,7 +166,8 @@ func (r *run) becomeHistory(waiting []object) (changed bool) {
 	for i := range waiting {
 		o := &waiting[i]
 		set := func(m validation.Missing) bool { return m.Hint == wire.HintActiveSet }
-		if o.kind == wire.HintBallot && o.current == 0 && slices.ContainsFunc(o.missing, set) {
+		isPresentBallot := o.kind == wire.HintBallot && o.current == 0
+		if isPresentBallot && slices.ContainsFunc(o.missing, set) {
 			o.current = r.present
 			changed = true
 		}

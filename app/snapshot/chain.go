@@ -92,7 +92,9 @@ func readHeaders(
 
 func decodeBlock(b *history.Block) (*wire.Block, error) {
 	body := new(wire.Block)
-	if err := codec.Decode(b.Blob, body); err != nil || body.ID() != b.ID || body.LayerIndex != b.Layer {
+	err := codec.Decode(b.Blob, body)
+	matchesRow := err == nil && body.ID() == b.ID && body.LayerIndex == b.Layer
+	if !matchesRow {
 		return nil, damaged("block %v of layer %v has the bytes of another one", b.ID, b.Layer)
 	}
 	return body, nil

@@ -189,7 +189,8 @@ func (h *storedHistory) Layers(ctx context.Context) iter.Seq2[history.Layer, err
 			}
 		})
 	return completed(rows, func(l *history.Layer) error {
-		if l.Applied != nil && l.Root == nil && l.Aggregated == nil {
+		appliedWithoutHashes := l.Applied != nil && l.Root == nil && l.Aggregated == nil
+		if appliedWithoutHashes {
 			// This is the effective genesis, which consensus does not store.
 			l.Processed = true
 			l.Aggregated = new(wire.HashATXList(nil))

@@ -28,7 +28,8 @@ func (l *loader) atxs(ctx context.Context) error {
 		kind: history.ATXs, schema: activationSchema, rows: l.src.ATXs(ctx), write: activation.CopyATXsTx,
 		add: func(batch *[]activation.ATX, a history.ATX, n int64) (int, error) {
 			m, posts, err := decodeATX(&a)
-			if err == nil && m == nil && l.src.Params().Restored == 0 {
+			lacksBytes := m == nil && l.src.Params().Restored == 0
+			if err == nil && lacksBytes {
 				err = damaged("the bytes of ATX %v are missing, and there was no checkpoint", a.ID)
 			}
 			*batch = append(*batch, activation.ATX{
@@ -149,7 +150,9 @@ func (l *loader) ballots(ctx context.Context) error {
 
 func decodeBallot(b *history.Ballot) (consensus.Ballot, error) {
 	ballot, err := consensus.DecodeBallot(b.Blob)
-	if err != nil || ballot.ID != b.ID || ballot.Decoded.Layer != b.Layer || ballot.Decoded.SmesherID != b.NodeID {
+	matchesRow := err == nil &&
+		ballot.ID == b.ID && ballot.Decoded.Layer == b.Layer && ballot.Decoded.SmesherID == b.NodeID
+	if !matchesRow {
 		return ballot, damaged("ballot %v of layer %v has the bytes of another one", b.ID, b.Layer)
 	}
 	return ballot, nil

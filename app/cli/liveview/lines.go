@@ -13,7 +13,8 @@ const maxChanges = 8
 
 // Lines describes the changes between two statuses, one per line. before is nil for the first status.
 func Lines(before, now *pb.Status) (out []string) {
-	if started(now) && (!started(before) || before.Epoch != now.Epoch) {
+	isNewEpoch := !started(before) || before.Epoch != now.Epoch
+	if started(now) && isNewEpoch {
 		out = append(out, fmt.Sprintf("epoch %d", now.Epoch))
 	}
 	steps := changedIdentities(before, now)

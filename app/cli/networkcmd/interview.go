@@ -37,10 +37,11 @@ type question struct {
 }
 
 func currentStart(f *launchFlags, c *config.Config) any {
+	comesFromFile := f.Checkpoint == "" && f.Start.Delay == 0 && c.IsSet("genesis.genesis-time")
 	switch {
 	case !f.Start.At.IsZero():
 		return f.Start.At
-	case f.Checkpoint == "" && f.Start.Delay == 0 && c.IsSet("genesis.genesis-time"):
+	case comesFromFile:
 		return c.Genesis.Time
 	}
 	return cmp.Or(f.Start.Delay, launch.DefaultDelay)

@@ -149,10 +149,18 @@ func (f *initFlags) prepare(ctx context.Context, ui *terminal.UI, opts *postdata
 	return f.restore(ctx, ui, opts)
 }
 
+// hasLostMetadata reports whether a directory has labels, but no metadata that can be read.
+func hasLostMetadata(dir postdata.Dir) (bool, error) {
+	hasLabels, err := postdata.HasLabels(dir)
+	if err != nil || !hasLabels {
+		return false, err
+	}
+	return postdata.Unreadable(dir), nil
+}
+
 // restore restores a lost metadata file from the flags, if they match the labels.
 func (f *initFlags) restore(ctx context.Context, ui *terminal.UI, opts *postdata.Options) error {
-	labels, err := postdata.HasLabels(opts.Dir)
-	if err != nil || !labels || !postdata.Unreadable(opts.Dir) {
+	if lost, err := hasLostMetadata(opts.Dir); err != nil || !lost {
 		return err
 	}
 	meta, err := postdata.Restore(ctx, *opts)
@@ -166,8 +174,7 @@ func (f *initFlags) restore(ctx context.Context, ui *terminal.UI, opts *postdata
 // checkRestorable returns an error if labels exist without metadata and the flags do not say
 // how to restore it.
 func (f *initFlags) checkRestorable() error {
-	labels, err := postdata.HasLabels(postdata.At(*f.dir))
-	if err != nil || !labels || !postdata.Unreadable(postdata.At(*f.dir)) { // another run may just have begun
+	if lost, err := hasLostMetadata(postdata.At(*f.dir)); err != nil || !lost { // another run may just have begun
 		return err
 	}
 	_, hasKey, err := f.key()
@@ -288,7 +295,8 @@ func (f *initFlags) commitmentATX(meta *post.Metadata) (id wire.ATXID, err error
 		return meta.CommitmentATX, nil
 	}
 	set, err := parseID("commitment", *f.commitment)
-	if err == nil && meta != nil && meta.CommitmentATX != wire.ATXID(set) {
+	contradictsData := meta != nil && meta.CommitmentATX != wire.ATXID(set)
+	if err == nil && contradictsData {
 		err = fmt.Errorf("the data is bound to ATX %s, not to %x", meta.CommitmentATX, set)
 	}
 	return set, err

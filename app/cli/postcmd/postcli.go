@@ -45,7 +45,8 @@ func Postcli(ui *terminal.UI, runLine Runner) *cobra.Command {
 		if home, err := os.UserHomeDir(); err == nil && !f.isSet("dir") {
 			*f.dir = filepath.Join(home, "post", "data")
 		}
-		if p.selected() == "" && !f.isSet("provider") && !f.isSet("remote") {
+		lacksDevice := !f.isSet("provider") && !f.isSet("remote")
+		if p.selected() == "" && lacksDevice {
 			return command.Usagef("-provider is missing; -printProviders lists the ids")
 		}
 		return p.run(ctx, ui)

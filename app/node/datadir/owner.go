@@ -45,7 +45,8 @@ func checkOwner(dir string) error {
 // unreadable adds a fix to errors about files that belong to another user.
 func (p *preparation) unreadable(err error) error {
 	var path *fs.PathError
-	if errors.As(err, &path) && errors.Is(path, fs.ErrPermission) && strings.HasPrefix(path.Path, p.Path) {
+	isDenied := errors.As(err, &path) && errors.Is(path, fs.ErrPermission)
+	if isDenied && strings.HasPrefix(path.Path, p.Path) {
 		return fmt.Errorf("%w; the node's user has to own its data directory: `sudo chown -R %d '%s'`",
 			err, os.Geteuid(), p.Path)
 	}
