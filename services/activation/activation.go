@@ -96,10 +96,12 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	return s, nil
 }
 
+// validate returns all problems of the configuration and the dependencies at once.
 func validate(cfg *Config, deps *Deps) error {
 	var problems []error
 	n := &cfg.Network
-	if n.LayersPerEpoch == 0 || n.LayerDuration <= 0 || n.TickSize == 0 {
+	hasTiming := n.LayersPerEpoch > 0 && n.LayerDuration > 0 && n.TickSize > 0
+	if !hasTiming {
 		problems = append(problems, errors.New("network: layers per epoch, layer duration and tick size must be set"))
 	}
 	if err := atx.Versions(n.ATXVersions).Validate(); err != nil {
@@ -108,7 +110,8 @@ func validate(cfg *Config, deps *Deps) error {
 	if len(cfg.Seed) == 0 {
 		problems = append(problems, errors.New("seed: must not be empty"))
 	}
-	if deps.DB == nil || deps.Bus == nil || deps.Log == nil || deps.Now == nil {
+	lacksDependency := deps.DB == nil || deps.Bus == nil || deps.Log == nil || deps.Now == nil
+	if lacksDependency {
 		problems = append(problems, errors.New("deps: DB, Bus, Log and Now are required"))
 	}
 	return errors.Join(problems...)

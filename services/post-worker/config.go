@@ -135,10 +135,12 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	return s, nil
 }
 
+// validate returns all problems of the configuration and the dependencies at once.
 func validate(cfg *Config, deps *Deps) error {
 	var problems []error
 	p := atx.PostParams(&cfg.Network)
-	if p.LabelsPerUnit == 0 || p.K1 == 0 || p.K2 == 0 || !p.Scrypt.Valid() {
+	hasPostParams := p.LabelsPerUnit > 0 && p.K1 > 0 && p.K2 > 0 && p.Scrypt.Valid()
+	if !hasPostParams {
 		problems = append(problems, errors.New("network: PoST parameters must be set"))
 	}
 	if cfg.Nonces%post.NoncesPerGroup != 0 || cfg.Nonces > post.NumNonces {

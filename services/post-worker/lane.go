@@ -50,6 +50,7 @@ func (s *Service) pause(l *lane) time.Duration {
 	return repair
 }
 
+// lanes returns a lane for each kind of task that the worker accepts.
 func (s *Service) lanes() []*lane {
 	var lanes []*lane
 	add := func(slots int, kind contract.TaskKind) {

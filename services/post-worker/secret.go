@@ -37,7 +37,8 @@ func readSecret(dir string) (string, error) {
 		return "", nil
 	}
 	secret := strings.TrimSpace(string(raw))
-	if len(raw) > 0 && (len(secret) < minSecret || len(secret) > maxSecret) {
+	validLength := minSecret <= len(secret) && len(secret) <= maxSecret
+	if len(raw) > 0 && !validLength {
 		return "", fmt.Errorf("%s has %d characters, expected %d to %d random ones",
 			filepath.Join(dir, secretFile), len(secret), minSecret, maxSecret)
 	}

@@ -61,8 +61,8 @@ func (s *server) forecast() {
 		a := newAdviser(g, proofs, result)
 		for n, d := range s.devices {
 			listed := slices.ContainsFunc(d.Gaps, func(g Gap) bool { return g.Schedule == w.Schedule.Name })
-			provesInGap := len(g.own[n]) > 0
-			if isNextGap := provesInGap && !listed; isNextGap && d.measured {
+			isNextGap := len(g.own[n]) > 0 && !listed
+			if d.measured && isNextGap {
 				d.Gaps = append(d.Gaps, g.describe(n, result, a))
 			}
 		}

@@ -36,7 +36,8 @@ func newNode(cfg *Config) (*node, error) {
 	}
 	ports := map[string]string{"http": "80", "https": "443"}
 	at, err := url.Parse(address)
-	if err != nil || at.Hostname() == "" || ports[at.Scheme] == "" {
+	wellFormed := err == nil && at.Hostname() != "" && ports[at.Scheme] != ""
+	if !wellFormed {
 		return nil, fmt.Errorf("address %q: expected http://HOST:PORT or https://HOST:PORT", cfg.Address)
 	}
 	n := &node{
@@ -46,7 +47,8 @@ func newNode(cfg *Config) (*node, error) {
 	if cfg.TLS == (mtls.Files{}) && at.Scheme == "http" {
 		return n, nil
 	}
-	if cfg.TLS.CA == "" || cfg.TLS.Cert == "" || cfg.TLS.Key == "" {
+	hasAllFiles := cfg.TLS.CA != "" && cfg.TLS.Cert != "" && cfg.TLS.Key != ""
+	if !hasAllFiles {
 		return nil, errors.New("TLS requires all of --ca-cert, --cert and --key")
 	}
 	secure, err := cfg.TLS.LoadClient(cmp.Or(cfg.Domain, at.Hostname()))

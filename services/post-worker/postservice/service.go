@@ -50,11 +50,13 @@ type Service struct {
 
 // New validates the configuration, and reads certificates. It does not use the directories.
 func New(cfg Config, log *slog.Logger) (*Service, error) {
-	switch n := cfg.Prove.Nonces; {
+	nonces := cfg.Prove.Nonces
+	validNonces := nonces > 0 && nonces <= post.NumNonces && nonces%post.NoncesPerGroup == 0
+	switch {
 	case len(cfg.Dirs) == 0:
 		return nil, errors.New("a directory of PoST data is required")
-	case n == 0 || n%post.NoncesPerGroup != 0 || n > post.NumNonces:
-		return nil, fmt.Errorf("%w, got %d", post.ErrNonceRange, n)
+	case !validNonces:
+		return nil, fmt.Errorf("%w, got %d", post.ErrNonceRange, nonces)
 	case cfg.Prove.Params.K1 == 0 || cfg.Prove.Params.K2 == 0:
 		return nil, errors.New("--k1 and --k2 must be at least 1")
 	case !cfg.Prove.Params.Scrypt.Valid():

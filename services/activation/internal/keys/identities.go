@@ -97,8 +97,10 @@ func (h *Holder) exportIdentity(
 
 // refusal marks the errors that are decisions of the guard.
 func refusal(err error) error {
-	if errors.Is(err, guard.ErrIncomplete) || errors.Is(err, guard.ErrOutdated) || errors.Is(err, guard.ErrMalicious) {
+	switch {
+	case errors.Is(err, guard.ErrIncomplete), errors.Is(err, guard.ErrOutdated), errors.Is(err, guard.ErrMalicious):
 		return bus.Errorf(bus.Conflict, "%v", err)
+	default:
+		return err
 	}
-	return err
 }

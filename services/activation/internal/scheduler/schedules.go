@@ -13,6 +13,8 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 )
 
+// setSchedule handles an operator's request to change the schedule of identities. It asks the PoETs first, and adds
+// their problems to the warnings of the reply.
 func (s *Scheduler) setSchedule(
 	ctx context.Context, r contract.SetScheduleRequest,
 ) (reply contract.SetScheduleReply, err error) {

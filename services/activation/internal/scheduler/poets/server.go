@@ -93,7 +93,9 @@ func (s *Server) Info(ctx context.Context) (rest.Info, error) {
 		if len(info.ServicePubkey) != ed25519.PublicKeySize {
 			info.ServicePubkey = nil
 		}
-		if c := info.Certifier; c != nil && (c.URL == "" || len(c.Pubkey) != ed25519.PublicKeySize) {
+		certifier := info.Certifier
+		wellFormed := certifier != nil && certifier.URL != "" && len(certifier.Pubkey) == ed25519.PublicKeySize
+		if !wellFormed {
 			info.Certifier = nil
 		}
 		return info, nil

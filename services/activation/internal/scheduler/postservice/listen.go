@@ -27,6 +27,7 @@ const maxStreams = 64
 // maxMessage is the largest message in bytes (spec 02 §14.2).
 const maxMessage = 10 << 20
 
+// listen opens the plain listener and the TLS listener, as far as they are configured.
 func (s *Server) listen() error {
 	if s.cfg.Plain != "" {
 		if err := s.bind("post", s.cfg.Plain, nil); err != nil {

@@ -22,7 +22,8 @@ func (s *Server) verifyRetrying(
 ) (*contract.PostProveResult, error) {
 	for {
 		result, err := s.verify(id, challenge, r)
-		if err == nil || errors.Is(err, errNoProof) || ctx.Err() != nil {
+		isInternal := err != nil && !errors.Is(err, errNoProof)
+		if !isInternal || ctx.Err() != nil {
 			return result, err
 		}
 		s.deps.Log.Warn("PoST proof verification failed; retrying", "smesher", id, "err", err)

@@ -15,29 +15,36 @@ const noDataHere = "it had PoST data, but no disk of this node has it so far; af
 
 // dataHistory is what the database knows about PoST data that is not available.
 type dataHistory struct {
-	// Problem says what is wrong with the data. It is empty until the disks have reported.
-	Problem string
-	// HadData is false for a new identity, and after an operator has requested a new initialization.
-	HadData bool
+	// UnavailableReason says what is wrong with the data. It is empty until the disks have reported.
+	UnavailableReason string
+	// Reinitialize is set if an operator has requested new data.
+	Reinitialize bool
+	WasComplete  bool
 	// WasProved is set if the identity has an initial PoST proof or an ATX.
 	WasProved bool
+	// AwaitsATX is set if an import has named an ATX of the identity.
+	AwaitsATX bool
+}
+
+func (h *dataHistory) everHadData() bool {
+	return h.UnavailableReason != "" || h.WasComplete || h.WasProved || h.AwaitsATX
 }
 
 // waitForMissingData is for an identity whose data is not available. It returns true if the identity never had data,
 // or an operator requests new data. It returns false when the data is back, or the worker can continue without it.
 func (w *worker) waitForMissingData(ctx context.Context) (mustInitialize bool, err error) {
 	for {
-		history, err := store.Query[dataHistory](ctx, w.deps.DB, statement("had_data"), w.id).One()
+		history, err := store.Query[dataHistory](ctx, w.deps.DB, statement("data_history"), w.id).One()
 		if err != nil {
 			return false, fmt.Errorf("read state of PoST data: %w", err)
 		}
-		if !history.HadData {
+		if history.Reinitialize || !history.everHadData() {
 			return true, nil
 		}
-		if history.Problem != "" && history.WasProved {
+		if history.UnavailableReason != "" && history.WasProved {
 			return false, nil // a registration needs no data, and the next PoST proof waits for it
 		}
-		w.status.setBlockedStep(ctx, read.StepWaitData, cmp.Or(history.Problem, noDataHere))
+		w.status.setBlockedStep(ctx, read.StepWaitData, cmp.Or(history.UnavailableReason, noDataHere))
 		if err := w.sleepUntilNextPoll(ctx); err != nil {
 			return false, err
 		}

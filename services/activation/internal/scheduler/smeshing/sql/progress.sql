@@ -34,16 +34,15 @@ INSERT INTO initial_posts (node_id, nonce, indices, pow, challenge, units, commi
 VALUES (@node_id, @nonce, @indices, @pow, @challenge, @units, @commitment, @vrf_nonce)
 ON CONFLICT (node_id) DO NOTHING
 
--- name: had_data
--- It selects what is wrong with the identity's data, whether it ever had any that was not
--- requested to be initialized again, and whether it was proved.
-SELECT coalesce(s.unavailable_reason, ''),
-	NOT coalesce(s.reinitialize, false) AND (coalesce(s.finished OR s.unavailable_reason <> '', false)
-		OR EXISTS (SELECT FROM initializations WHERE node_id = $1 AND complete)
-		OR EXISTS (SELECT FROM initial_posts WHERE node_id = $1)
-		OR EXISTS (SELECT FROM atxs_of($1)) OR EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1)),
-	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR EXISTS (SELECT FROM atxs_of($1))
-FROM (SELECT) AS one LEFT JOIN post_data AS s ON s.node_id = $1
+-- name: data_history
+-- Selects the evidence that an identity has had PoST data. There is one row, even for an unknown identity.
+SELECT coalesce(d.unavailable_reason, '') AS unavailable_reason,
+	coalesce(d.reinitialize, false) AS reinitialize,
+	coalesce(d.finished, false) OR EXISTS (SELECT FROM initializations WHERE node_id = $1 AND complete) AS was_complete,
+	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR EXISTS (SELECT FROM atxs_of($1)) AS was_proved,
+	EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1) AS awaits_atx
+FROM (SELECT) AS one
+LEFT JOIN post_data AS d ON d.node_id = $1
 
 -- name: challenge
 SELECT publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow,
