@@ -84,25 +84,33 @@ func TestIdentities_AddExportImport(t *testing.T) {
 		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(holder),
 			contract.AddIdentityRequest{Name: name, Create: create})
 	}
-	for _, bad := range []string{"", ".key", "a", "../a.key", "x/y.key"} {
-		_, err := add(bad, true)
-		require.ErrorIs(t, err, bus.BadRequest, bad)
-	}
-	_, err := add("a.key", false)
-	require.ErrorIs(t, err, bus.BadRequest)
+	t.Run("a malformed name is refused", func(t *testing.T) {
+		for _, bad := range []string{"", ".key", "a", "../a.key", "x/y.key"} {
+			_, err := add(bad, true)
+			require.ErrorIs(t, err, bus.BadRequest, bad)
+		}
+	})
+	t.Run("a missing file is refused", func(t *testing.T) {
+		_, err := add("a.key", false)
+		require.ErrorIs(t, err, bus.BadRequest)
+	})
 	made, err := add("a.key", true)
 	require.NoError(t, err)
-	_, err = add("a.key", true)
-	require.ErrorIs(t, err, bus.BadRequest)
-	same, err := add("a.key", false)
-	require.NoError(t, err)
-	require.Equal(t, made, same)
-	require.NoError(t, os.Chmod(filepath.Join(dir, "a.key"), 0o644))
-	_, err = add("a.key", false)
-	require.ErrorContains(t, err, "chmod 600")
-	require.NoError(t, os.Chmod(filepath.Join(dir, "a.key"), 0o600))
+	t.Run("a key is created only once", func(t *testing.T) {
+		_, err := add("a.key", true)
+		require.ErrorIs(t, err, bus.BadRequest)
+		same, err := add("a.key", false)
+		require.NoError(t, err)
+		require.Equal(t, made, same)
+	})
+	t.Run("a file that others can read is refused", func(t *testing.T) {
+		require.NoError(t, os.Chmod(filepath.Join(dir, "a.key"), 0o644))
+		_, err := add("a.key", false)
+		require.ErrorContains(t, err, "chmod 600")
+		require.NoError(t, os.Chmod(filepath.Join(dir, "a.key"), 0o600))
+	})
 
-	ballot := func(layer wire.LayerID, what byte) contract.SignResult {
+	ballot := func(t *testing.T, layer wire.LayerID, what byte) contract.SignResult {
 		w.reachLayer(layer)
 		body := codec.MustEncode(&wire.BallotMetadata{Layer: layer, MsgHash: wire.Hash32{what}})
 		r, err := bus.Request(t.Context(), w.consensus, contract.Sign(holder),
@@ -113,37 +121,45 @@ func TestIdentities_AddExportImport(t *testing.T) {
 		require.NoError(t, err)
 		return r.Results[0]
 	}
-	require.Equal(t, contract.Signed, ballot(5, 1).Outcome)
+	require.Equal(t, contract.Signed, ballot(t, 5, 1).Outcome)
 
 	gateway := connect(t, w.server, contract.APIService)
 	doc, err := bus.Request(t.Context(), gateway, contract.ExportIdentity(holder), contract.ExportIdentityRequest(made))
 	require.NoError(t, err)
-	require.NotEqual(t, contract.Signed, ballot(5, 1).Outcome, "it was exported")
-	require.NotEqual(t, contract.Signed, ballot(6, 1).Outcome)
-	require.Empty(t, w.heldBy(t))
-	steps, err := read.Steps(t.Context(), w.db)
-	require.NoError(t, err)
-	require.Equal(t, read.StepRetired, steps[0].Step)
+	t.Run("an exported identity is retired", func(t *testing.T) {
+		require.NotEqual(t, contract.Signed, ballot(t, 5, 1).Outcome, "it was exported")
+		require.NotEqual(t, contract.Signed, ballot(t, 6, 1).Outcome)
+		require.Empty(t, w.heldBy(t))
+		steps, err := read.Steps(t.Context(), w.db)
+		require.NoError(t, err)
+		require.Equal(t, read.StepRetired, steps[0].Step)
+	})
 
 	transfer := NewTransfer(&w.cfg, w.db, w.clock.Now)
-	for _, bad := range []string{"", "{}", `{"version":3,"network":"00"}`} {
-		_, err = records.Parse([]byte(bad), transfer.Network)
-		require.True(t, errors.Is(err, records.ErrDocument) || errors.Is(err, records.ErrNetwork), "%v", err)
-	}
+	t.Run("a malformed document is refused", func(t *testing.T) {
+		for _, bad := range []string{"", "{}", `{"version":3,"network":"00"}`} {
+			_, err := records.Parse([]byte(bad), transfer.Network)
+			require.True(t, errors.Is(err, records.ErrDocument) || errors.Is(err, records.ErrNetwork), "%v", err)
+		}
+	})
 	// On the other node it signed in another layer.
 	grown, err := records.Parse(doc.Document, transfer.Network)
 	require.NoError(t, err)
 	require.Len(t, grown.Signed, 1)
 	grown.Signed = append(grown.Signed, records.Slot{Kind: "ballot", Major: 6, Hash: wire.Hash32{1}})
-	foreign := *grown
-	foreign.Network = "00"
-	require.ErrorIs(t, transfer.Import(t.Context(), &foreign), records.ErrNetwork, "whatever its source")
-	require.NoError(t, transfer.Import(t.Context(), grown))
-	w.listen(t, made.Node)
-	holds(t, w, 1)
-	require.Equal(t, contract.SignRefused, ballot(5, 2).Outcome)
-	require.Equal(t, contract.SignRefused, ballot(6, 1).Outcome)
-	require.Equal(t, contract.Signed, ballot(w.cfg.Network.Clock().LayerAt(w.clock.Now()), 1).Outcome)
+	t.Run("a document of another network is refused", func(t *testing.T) {
+		foreign := *grown
+		foreign.Network = "00"
+		require.ErrorIs(t, transfer.Import(t.Context(), &foreign), records.ErrNetwork, "whatever its source")
+	})
+	t.Run("an imported identity signs only new slots", func(t *testing.T) {
+		require.NoError(t, transfer.Import(t.Context(), grown))
+		w.listen(t, made.Node)
+		holds(t, w, 1)
+		require.Equal(t, contract.SignRefused, ballot(t, 5, 2).Outcome)
+		require.Equal(t, contract.SignRefused, ballot(t, 6, 1).Outcome)
+		require.Equal(t, contract.Signed, ballot(t, w.cfg.Network.Clock().LayerAt(w.clock.Now()), 1).Outcome)
+	})
 }
 
 // holds waits until a process holds as many identities: on a busy machine leases may lapse.

@@ -41,39 +41,45 @@ func TestIdentityOptions_UnitsAndPlacement(t *testing.T) {
 			contract.ConfigureIdentityRequest{Node: id, Options: o})
 		return err
 	}
-	units := func(id wire.NodeID) uint32 {
+	units := func(t *testing.T, id wire.NodeID) uint32 {
 		var in contract.PostInitInput
 		require.NoError(t, protobuf.Unmarshal(w.awaitTask(t, contract.PostInit, id), &in))
 		return in.Units
 	}
 	old := keys[0].NodeID()
-	for _, bad := range []contract.IdentityOptions{
-		{Units: 1 << 30}, {Coinbase: new(wire.Address)}, {Placement: "a\x00"},
-	} {
-		_, err := add(bad)
-		require.ErrorIs(t, err, bus.BadRequest)
-		require.NoFileExists(t, filepath.Join(dir, "new.key"))
-		require.ErrorIs(t, configure(old, bad), bus.BadRequest)
-	}
-	require.ErrorIs(t, configure(wire.NodeID{9}, contract.IdentityOptions{}), bus.NotFound)
+	t.Run("invalid options and unknown identities are refused", func(t *testing.T) {
+		for _, bad := range []contract.IdentityOptions{
+			{Units: 1 << 30}, {Coinbase: new(wire.Address)}, {Placement: "a\x00"},
+		} {
+			_, err := add(bad)
+			require.ErrorIs(t, err, bus.BadRequest)
+			require.NoFileExists(t, filepath.Join(dir, "new.key"))
+			require.ErrorIs(t, configure(old, bad), bus.BadRequest)
+		}
+		require.ErrorIs(t, configure(wire.NodeID{9}, contract.IdentityOptions{}), bus.NotFound)
+	})
 
-	options := contract.IdentityOptions{Units: 3, Coinbase: &wire.Address{9: 1}, Placement: "rack7"}
-	added, err := add(options)
-	require.NoError(t, err)
-	require.EqualValues(t, 3, units(added.Node))
-	options.Units = 4
-	require.NoError(t, configure(added.Node, options))
-	require.Eventually(t, func() bool { // no disk has begun the data
-		var n uint32
-		err := w.db.QueryRow(t.Context(), "SELECT units FROM tasks WHERE kind = 'PostInit' AND node_id = $1",
-			added.Node[:]).Scan(&n)
-		return err == nil && n == 4
-	}, 20*time.Second, 10*time.Millisecond)
-	stored, err := read.OptionsOf(t.Context(), w.db, added.Node)
-	require.NoError(t, err)
-	require.Equal(t, options, stored)
+	t.Run("new data follows the options until a disk begins it", func(t *testing.T) {
+		options := contract.IdentityOptions{Units: 3, Coinbase: &wire.Address{9: 1}, Placement: "rack7"}
+		added, err := add(options)
+		require.NoError(t, err)
+		require.EqualValues(t, 3, units(t, added.Node))
+		options.Units = 4
+		require.NoError(t, configure(added.Node, options))
+		require.Eventually(t, func() bool { // no disk has begun the data
+			var n uint32
+			err := w.db.QueryRow(t.Context(), "SELECT units FROM tasks WHERE kind = 'PostInit' AND node_id = $1",
+				added.Node[:]).Scan(&n)
+			return err == nil && n == 4
+		}, 20*time.Second, 10*time.Millisecond)
+		stored, err := read.OptionsOf(t.Context(), w.db, added.Node)
+		require.NoError(t, err)
+		require.Equal(t, options, stored)
+	})
 
-	w.awaitTask(t, contract.PostProve, old) // for its post-service
-	require.NoError(t, configure(old, contract.IdentityOptions{Units: 4}))
-	require.EqualValues(t, 4, units(old))
+	t.Run("units end the wait for a post-service", func(t *testing.T) {
+		w.awaitTask(t, contract.PostProve, old) // for its post-service
+		require.NoError(t, configure(old, contract.IdentityOptions{Units: 4}))
+		require.EqualValues(t, 4, units(t, old))
+	})
 }

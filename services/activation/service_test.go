@@ -66,36 +66,47 @@ func TestATX_Gossiped(t *testing.T) {
 		bus.Queue{Length: 8}, func(context.Context, contract.None) { heard <- struct{}{} })
 	require.NoError(t, err)
 
-	j := w.offer(t, contract.TopicATX, "peer", a.Blob)
-	require.Equal(t, validation.Ignore, j.Action)
-	require.Equal(t, "missing", j.Rule)
-	require.Len(t, j.Missing, 1)
-	require.Equal(t, wire.HintPoet, j.Missing[0].Hint)
-	for _, p := range poets {
-		if wire.Hash32(p.Ref.Array32()) == j.Missing[0].Hash {
-			require.Equal(t, validation.Accept, w.sync(t, wire.HintPoet, p.Ref.Array32(), p.Blob).Action)
-			bad := w.sync(t, wire.HintPoet, wire.Hash32{1}, p.Blob)
-			require.Equal(t, validation.Ignore, bad.Action)
-			require.Equal(t, "wrong_hash", bad.Rule)
+	t.Run("it is ignored until its PoET proof is fetched", func(t *testing.T) {
+		j := w.offer(t, contract.TopicATX, "peer", a.Blob)
+		require.Equal(t, validation.Ignore, j.Action)
+		require.Equal(t, "missing", j.Rule)
+		require.Len(t, j.Missing, 1)
+		require.Equal(t, wire.HintPoet, j.Missing[0].Hint)
+		for _, p := range poets {
+			if wire.Hash32(p.Ref.Array32()) == j.Missing[0].Hash {
+				require.Equal(t, validation.Accept, w.sync(t, wire.HintPoet, p.Ref.Array32(), p.Blob).Action)
+				bad := w.sync(t, wire.HintPoet, wire.Hash32{1}, p.Blob)
+				require.Equal(t, validation.Ignore, bad.Action)
+				require.Equal(t, "wrong_hash", bad.Rule)
+			}
 		}
-	}
-	require.Equal(t, validation.Accept, w.offer(t, contract.TopicATX, "peer", a.Blob).Action)
-	<-heard
-	require.Equal(t, validation.Ignore, w.offer(t, contract.TopicATX, "peer", a.Blob).Action)
-	require.Equal(t, validation.Accept, w.sync(t, wire.HintATX, a.ID.Array32(), a.Blob).Action)
-	require.Equal(t, "wrong_hash", w.sync(t, wire.HintATX, wire.Hash32{7}, a.Blob).Rule)
-	require.Equal(t, validation.Reject, w.offer(t, contract.TopicATX, "peer", a.Blob[:100]).Action)
+	})
+	t.Run("it is accepted and announced", func(t *testing.T) {
+		require.Equal(t, validation.Accept, w.offer(t, contract.TopicATX, "peer", a.Blob).Action)
+		<-heard
+	})
+	t.Run("a repeat is ignored in gossip and accepted in sync", func(t *testing.T) {
+		require.Equal(t, validation.Ignore, w.offer(t, contract.TopicATX, "peer", a.Blob).Action)
+		require.Equal(t, validation.Accept, w.sync(t, wire.HintATX, a.ID.Array32(), a.Blob).Action)
+	})
+	t.Run("a wrong hash and a truncated body are refused", func(t *testing.T) {
+		require.Equal(t, "wrong_hash", w.sync(t, wire.HintATX, wire.Hash32{7}, a.Blob).Rule)
+		require.Equal(t, validation.Reject, w.offer(t, contract.TopicATX, "peer", a.Blob[:100]).Action)
+	})
 
-	feed, err := read.ATXsAfter(t.Context(), w.db, 0, 9)
-	require.NoError(t, err)
-	require.Len(t, feed, 1)
-	require.Equal(t, a.Received, feed[0].Received) // the clock's
+	t.Run("it is stored once", func(t *testing.T) {
+		feed, err := read.ATXsAfter(t.Context(), w.db, 0, 9)
+		require.NoError(t, err)
+		require.Len(t, feed, 1)
+		require.Equal(t, a.Received, feed[0].Received) // the clock's
+	})
 
-	// The proofs were verified once, though the ATX came twice.
-	require.EqualValues(t, 2, w.metric(t, "smeshery_activation_verify_total", "kind", "post"))
-	require.EqualValues(t, 1, w.metric(t, "smeshery_activation_verify_total", "kind", "vrf_nonce"))
-	require.EqualValues(t, 2, w.metric(t, "smeshery_activation_verify_total", "kind", "poet"))
-	require.Positive(t, w.metric(t, "smeshery_activation_verify_seconds_total", "kind", "post"))
+	t.Run("its proofs are verified once", func(t *testing.T) {
+		require.EqualValues(t, 2, w.metric(t, "smeshery_activation_verify_total", "kind", "post"))
+		require.EqualValues(t, 1, w.metric(t, "smeshery_activation_verify_total", "kind", "vrf_nonce"))
+		require.EqualValues(t, 2, w.metric(t, "smeshery_activation_verify_total", "kind", "poet"))
+		require.Positive(t, w.metric(t, "smeshery_activation_verify_seconds_total", "kind", "post"))
+	})
 }
 
 func TestSkipPosts_LeavesValidityUnknown_Integration(t *testing.T) {
@@ -208,55 +219,66 @@ func TestSign_ForHeldIdentities(t *testing.T) {
 	rival := codec.MustEncode(&wire.BallotMetadata{Layer: 5, MsgHash: wire.Hash32{2}})
 	hare := codec.MustEncode(&wire.HareMetadata{Layer: 5, Round: 3})
 	certify := codec.MustEncode(&wire.CertifyContent{LayerID: 5, BlockID: wire.BlockID{1}})
-	items := []contract.SignItem{
-		{NodeID: id, Domain: uint8(signing.Ballot), Body: layer},
-		{NodeID: id, Domain: uint8(signing.Ballot), Body: rival},
-		{NodeID: id, Domain: uint8(signing.Hare), Body: hare},
-		{NodeID: id, Domain: uint8(signing.Hare), Body: certify},
-		{
-			NodeID: id,
-			Domain: uint8(signing.BeaconFirst), Body: codec.MustEncode(&wire.FirstVotingMessageBody{EpochID: 4}),
-		},
-		{NodeID: id, Domain: uint8(signing.ATX), Body: codec.MustEncode(&wire.ATXMetadata{PublishEpoch: 4})},
-		{NodeID: id, Domain: uint8(signing.Poet), Body: make([]byte, 32)},
-		{NodeID: id, Domain: uint8(signing.Ballot), Body: append(layer, 0)},
-		{NodeID: id, Domain: 77, Body: layer},
-		{NodeID: wire.NodeID{1}, Domain: uint8(signing.Ballot), Body: layer},
+	vote := codec.MustEncode(&wire.FirstVotingMessageBody{EpochID: 4})
+	activation := codec.MustEncode(&wire.ATXMetadata{PublishEpoch: 4})
+	batch := []struct {
+		name   string
+		id     wire.NodeID
+		domain signing.Domain
+		body   []byte
+		want   contract.SignOutcome
+	}{
+		{"ballot", id, signing.Ballot, layer, contract.Signed},
+		{"second ballot of the layer", id, signing.Ballot, rival, contract.SignRefused},
+		{"hare message", id, signing.Hare, hare, contract.Signed},
+		{"certificate of a block", id, signing.Hare, certify, contract.Signed},
+		{"beacon vote", id, signing.BeaconFirst, vote, contract.Signed},
+		{"ATX for another service", id, signing.ATX, activation, contract.SignRefused},
+		{"PoET challenge for another service", id, signing.Poet, make([]byte, 32), contract.SignRefused},
+		{"trailing byte", id, signing.Ballot, append(layer, 0), contract.SignRefused},
+		{"unknown domain", id, 77, layer, contract.SignRefused},
+		{"unknown identity", wire.NodeID{1}, signing.Ballot, layer, contract.SignNotHeld},
 	}
-	r, err := bus.Request(t.Context(), w.consensus, contract.Sign(contract.ActivationService),
+	var items []contract.SignItem
+	for _, c := range batch {
+		items = append(items, contract.SignItem{NodeID: c.id, Domain: uint8(c.domain), Body: c.body})
+	}
+	reply, err := bus.Request(t.Context(), w.consensus, contract.Sign(contract.ActivationService),
 		contract.SignRequest{Items: items})
 	require.NoError(t, err)
-	var got []contract.SignOutcome
+	require.Len(t, reply.Results, len(batch))
 	verifier := signing.NewVerifier(prefix[:])
-	for i, result := range r.Results {
-		got = append(got, result.Outcome)
-		require.Equal(t, result.Outcome == contract.Signed,
-			verifier.Verify(signing.Domain(items[i].Domain), items[i].NodeID, items[i].Body, result.Signature), i)
+	for i, c := range batch {
+		t.Run(c.name, func(t *testing.T) {
+			result := reply.Results[i]
+			require.Equal(t, c.want, result.Outcome)
+			require.Equal(t, c.want == contract.Signed, verifier.Verify(c.domain, c.id, c.body, result.Signature))
+		})
 	}
-	require.Equal(t, []contract.SignOutcome{
-		contract.Signed, contract.SignRefused, contract.Signed, contract.Signed, contract.Signed,
-		contract.SignRefused, contract.SignRefused, contract.SignRefused, contract.SignRefused, contract.SignNotHeld,
-	}, got)
 
-	proofs, err := bus.Request(t.Context(), w.consensus, contract.ProveVRF(contract.ActivationService),
-		contract.VRFRequest{Items: []contract.VRFItem{
-			{NodeID: id, Message: []byte("m")}, {NodeID: wire.NodeID{1}, Message: []byte("m")},
-			{NodeID: id, Message: []byte("m"), Draw: true},
-		}})
+	t.Run("VRF proofs", func(t *testing.T) {
+		proofs, err := bus.Request(t.Context(), w.consensus, contract.ProveVRF(contract.ActivationService),
+			contract.VRFRequest{Items: []contract.VRFItem{
+				{NodeID: id, Message: []byte("m")}, {NodeID: wire.NodeID{1}, Message: []byte("m")},
+				{NodeID: id, Message: []byte("m"), Draw: true},
+			}})
 
-	require.NoError(t, err)
-	require.True(t, vrf.Verify(id, []byte("m"), proofs.Results[0].Proof))
-	require.Equal(t, contract.SignNotHeld, proofs.Results[1].Outcome)
-	require.Equal(t, append(proofs.Results[0].Proof[:32:32], make([]byte, 48)...), proofs.Results[2].Proof[:])
+		require.NoError(t, err)
+		require.True(t, vrf.Verify(id, []byte("m"), proofs.Results[0].Proof))
+		require.Equal(t, contract.SignNotHeld, proofs.Results[1].Outcome)
+		require.Equal(t, append(proofs.Results[0].Proof[:32:32], make([]byte, 48)...), proofs.Results[2].Proof[:])
+	})
 
 	w.stop()
-	_, err = bus.Request(t.Context(), w.consensus, contract.Sign(contract.ActivationService),
-		contract.SignRequest{Items: items})
-	require.ErrorIs(t, err, bus.Unavailable)
-	var resigned int
-	require.NoError(t,
-		w.db.QueryRow(t.Context(), "SELECT count(*) FROM audit WHERE event = 'lease_resigned'").Scan(&resigned))
-	require.Equal(t, len(keys), resigned)
+	t.Run("a stopped service has resigned its leases", func(t *testing.T) {
+		_, err := bus.Request(t.Context(), w.consensus, contract.Sign(contract.ActivationService),
+			contract.SignRequest{Items: items})
+		require.ErrorIs(t, err, bus.Unavailable)
+		var resigned int
+		require.NoError(t,
+			w.db.QueryRow(t.Context(), "SELECT count(*) FROM audit WHERE event = 'lease_resigned'").Scan(&resigned))
+		require.Equal(t, len(keys), resigned)
+	})
 }
 
 // Keys are in no error and no formatted value of the service.

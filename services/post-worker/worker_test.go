@@ -348,32 +348,38 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	require.Len(t, files, 4) // 8 KiB of labels in two files, the metadata, and the one beside them
 	w.give(proveTask(2, 1))
 	require.Equal(t, contract.TaskDone, (<-w.queue.finished).Outcome)
-	for id, c := range map[uint64]struct{ dir, says string }{
-		3: {filepath.Join(allowed, "third"), "has data already"},
-		4: {"relative", "--disk"}, 5: {t.TempDir(), "--disk"},
-		6: {allowed + "/../other", "--disk"}, 7: {allowed + "-not", "--disk"},
-	} {
-		w.give(wish(id, c.dir))
-		end := <-w.queue.finished
-		require.Equal(t, contract.TaskFailed, end.Outcome)
-		require.Contains(t, end.Text, c.says)
-	}
+	t.Run("a second directory, or one outside the disk, is refused", func(t *testing.T) {
+		for id, c := range map[uint64]struct{ dir, says string }{
+			3: {filepath.Join(allowed, "third"), "has data already"},
+			4: {"relative", "--disk"}, 5: {t.TempDir(), "--disk"},
+			6: {allowed + "/../other", "--disk"}, 7: {allowed + "-not", "--disk"},
+		} {
+			w.give(wish(id, c.dir))
+			end := <-w.queue.finished
+			require.Equal(t, contract.TaskFailed, end.Outcome)
+			require.Contains(t, end.Text, c.says)
+		}
+	})
 	w.stop()
 	w = start(t, w.dir, nil)
 	require.Len(t, (<-w.queue.announced).Data, 1)
-	initializeData(t, filepath.Join(w.dir, node(2).String()), node(7), wire.ATXID{1}, 2)
-	w.give(contract.Task{ID: 5, Attempt: 1, Kind: contract.PostDelete, Node: node(2)})
-	end := <-w.queue.finished
-	require.Equal(t, contract.TaskFailed, end.Outcome)
-	require.Contains(t, end.Text, ErrOtherIdentity.Error())
-	require.NotEmpty(t, snapshot(t, filepath.Join(w.dir, node(2).String())))
-	for id := uint64(6); id < 8; id++ { // a repeat finds nothing to do
-		w.give(contract.Task{ID: id, Attempt: 1, Kind: contract.PostDelete, Node: node(1)})
-		end = <-w.queue.finished
-		require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
-		require.Equal(t, map[string]string{"identity.key": "mine"}, snapshot(t, elsewhere))
-		require.NoFileExists(t, filepath.Join(w.dir, node(1).String()))
-	}
+	t.Run("data of another identity is not deleted", func(t *testing.T) {
+		initializeData(t, filepath.Join(w.dir, node(2).String()), node(7), wire.ATXID{1}, 2)
+		w.give(contract.Task{ID: 5, Attempt: 1, Kind: contract.PostDelete, Node: node(2)})
+		end := <-w.queue.finished
+		require.Equal(t, contract.TaskFailed, end.Outcome)
+		require.Contains(t, end.Text, ErrOtherIdentity.Error())
+		require.NotEmpty(t, snapshot(t, filepath.Join(w.dir, node(2).String())))
+	})
+	t.Run("a deletion leaves other files", func(t *testing.T) {
+		for id := uint64(6); id < 8; id++ { // a repeat finds nothing to do
+			w.give(contract.Task{ID: id, Attempt: 1, Kind: contract.PostDelete, Node: node(1)})
+			end := <-w.queue.finished
+			require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
+			require.Equal(t, map[string]string{"identity.key": "mine"}, snapshot(t, elsewhere))
+			require.NoFileExists(t, filepath.Join(w.dir, node(1).String()))
+		}
+	})
 }
 
 func TestDisk_Full_AsRoot(t *testing.T) {

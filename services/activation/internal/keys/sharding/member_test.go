@@ -36,7 +36,7 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 		_, err := members[i].Heartbeat(t.Context(), keys, true)
 		require.NoError(t, err)
 	}
-	owners := func(of []*Member) map[wire.NodeID]*Member {
+	owners := func(t *testing.T, of []*Member) map[wire.NodeID]*Member {
 		got := make(map[wire.NodeID]*Member)
 		for _, m := range of {
 			share, err := m.Heartbeat(t.Context(), keys, true)
@@ -50,29 +50,33 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 		require.Len(t, got, len(keys))
 		return got
 	}
-	before := owners(members)
-	require.NoError(t, members[3].Leave(t.Context()))
-	for id, m := range owners(members[:3]) {
-		if before[id] != members[3] {
-			require.Equal(t, before[id], m, "only what was left moves")
+	t.Run("only the share of a member that leaves moves", func(t *testing.T) {
+		before := owners(t, members)
+		require.NoError(t, members[3].Leave(t.Context()))
+		for id, m := range owners(t, members[:3]) {
+			if before[id] != members[3] {
+				require.Equal(t, before[id], m, "only what was left moves")
+			}
 		}
-	}
-	// A member without heartbeats loses its share.
-	clock.Advance(ttl)
-	share, err := members[0].Heartbeat(t.Context(), keys, true)
-	require.NoError(t, err)
-	require.Len(t, share, len(keys))
-	// Members get neither exported identities nor those without a key.
-	_, err = database.Exec(t.Context(), "INSERT INTO signing_records VALUES ($1, 'retired')", keys[7][:])
-	require.NoError(t, err)
-	_, err = members[1].Heartbeat(t.Context(), keys[:10], true)
-	require.NoError(t, err)
-	first, err := members[0].Heartbeat(t.Context(), keys, true)
-	require.NoError(t, err)
-	second, err := members[1].Heartbeat(t.Context(), keys[:10], true)
-	require.NoError(t, err)
-	require.Len(t, append(first, second...), len(keys)-1)
-	require.NotContains(t, append(first, second...), keys[7])
+	})
+	t.Run("a member without heartbeats loses its share", func(t *testing.T) {
+		clock.Advance(ttl)
+		share, err := members[0].Heartbeat(t.Context(), keys, true)
+		require.NoError(t, err)
+		require.Len(t, share, len(keys))
+	})
+	t.Run("no member gets a retired identity, or one whose key it lacks", func(t *testing.T) {
+		_, err := database.Exec(t.Context(), "INSERT INTO signing_records VALUES ($1, 'retired')", keys[7][:])
+		require.NoError(t, err)
+		_, err = members[1].Heartbeat(t.Context(), keys[:10], true)
+		require.NoError(t, err)
+		first, err := members[0].Heartbeat(t.Context(), keys, true)
+		require.NoError(t, err)
+		second, err := members[1].Heartbeat(t.Context(), keys[:10], true)
+		require.NoError(t, err)
+		require.Len(t, append(first, second...), len(keys)-1)
+		require.NotContains(t, append(first, second...), keys[7])
+	})
 }
 
 func TestMember_WaitsForGracefulShutdown(t *testing.T) {

@@ -452,15 +452,17 @@ func TestUnidentified_AreBounded(t *testing.T) {
 
 func TestStreams_MisbehavingAreClosed(t *testing.T) {
 	w := start(t, nil)
-	w.mu.Lock()
-	w.allowed = false
-	w.mu.Unlock()
-	_, err := register(t, w.plain(t)).Recv()
-	require.Equal(t, codes.FailedPrecondition, status.Code(err))
-	require.ErrorContains(t, err, "connection not allowed: node has no coinbase set in config")
-	w.mu.Lock()
-	w.allowed = true
-	w.mu.Unlock()
+	t.Run("without a coinbase", func(t *testing.T) {
+		w.mu.Lock()
+		w.allowed = false
+		w.mu.Unlock()
+		_, err := register(t, w.plain(t)).Recv()
+		require.Equal(t, codes.FailedPrecondition, status.Code(err))
+		require.ErrorContains(t, err, "connection not allowed: node has no coinbase set in config")
+		w.mu.Lock()
+		w.allowed = true
+		w.mu.Unlock()
+	})
 	for says, r := range map[string]*pb.ServiceResponse{
 		"expected metadata response, got": {Kind: &pb.ServiceResponse_GenProof{GenProof: working}},
 		"expected metadata, got empty":    {Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{}}},
@@ -468,31 +470,36 @@ func TestStreams_MisbehavingAreClosed(t *testing.T) {
 			Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{Meta: &pb.Metadata{NodeId: []byte{1}}}},
 		},
 	} {
+		t.Run(says, func(t *testing.T) {
+			s := register(t, w.plain(t))
+			_, err := s.Recv()
+			require.NoError(t, err)
+			require.NoError(t, s.Send(r))
+			_, err = s.Recv()
+			require.Equal(t, codes.Unknown, status.Code(err))
+			require.ErrorContains(t, err, says)
+		})
+	}
+	t.Run("response without a request", func(t *testing.T) {
 		s := register(t, w.plain(t))
+		s.sendMetadata(t, w.metadata())
+		w.connected(t)
+		s.reply(t, working) // without a request
+		_, err := s.Recv()
+		require.ErrorContains(t, err, "response without a request")
+	})
+
+	t.Run("message above the limit of 10 MiB", func(t *testing.T) {
+		s := register(t, w.plain(t))
+		m := w.metadata()
+		m.NodeId = make([]byte, 11<<20)
 		_, err := s.Recv()
 		require.NoError(t, err)
-		require.NoError(t, s.Send(r))
+		_ = s.Send(&pb.ServiceResponse{Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{Meta: m}}})
 		_, err = s.Recv()
-		require.Equal(t, codes.Unknown, status.Code(err))
-		require.ErrorContains(t, err, says)
-	}
-	s := register(t, w.plain(t))
-	s.sendMetadata(t, w.metadata())
-	w.connected(t)
-	s.reply(t, working) // without a request
-	_, err = s.Recv()
-	require.ErrorContains(t, err, "response without a request")
-
-	// 10 MiB are the limit of a message.
-	s = register(t, w.plain(t))
-	m := w.metadata()
-	m.NodeId = make([]byte, 11<<20)
-	_, err = s.Recv()
-	require.NoError(t, err)
-	_ = s.Send(&pb.ServiceResponse{Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{Meta: m}}})
-	_, err = s.Recv()
-	require.Error(t, err)
-	w.stop() // with a connection that waits
+		require.Error(t, err)
+		w.stop() // with a connection that waits
+	})
 }
 
 func TestNew_PortInUse(t *testing.T) {
