@@ -62,12 +62,12 @@ func testDeletions(w *world) {
 		})
 	}
 
-	retained := []client.Object{claim}
+	kept := []client.Object{claim}
 	for _, i := range all {
 		require.Equal(t, 1, w.count(retired, i.Status.ID), i.Name)
-		retained = append(retained, w.identitySecret(i.KeySecret()), w.identitySecret(i.RecordsSecret()))
+		kept = append(kept, w.identitySecret(i.KeySecret()), w.identitySecret(i.RecordsSecret()))
 	}
-	for _, o := range retained {
+	for _, o := range kept {
 		w.await(o, func() bool { return o.GetDeletionTimestamp() == nil })
 		w.remove(o) // people can
 	}

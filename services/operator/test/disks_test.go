@@ -72,7 +72,7 @@ func TestDisks_AsRoot(t *testing.T) {
 	}
 }
 
-// bringData creates a key's Secret, and its PoST data as that of another user. It returns a file of labels.
+// bringData creates a key's Secret, and its PoST data, which belongs to another user. It returns a file of labels.
 func (w *world) bringData(i *api.Identity, dir string, genesis network.Genesis) string {
 	k := signing.NewKey([32]byte{2})
 	w.create(&corev1.Secret{

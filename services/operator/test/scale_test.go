@@ -137,7 +137,7 @@ func (f *farm) addStorageWorkers() {
 	f.awaitPods("storage", f.servers)
 }
 
-// pods counts those of a role that run.
+// pods counts the pods of a role that run.
 func (f *farm) pods(role string) (n int) {
 	var pods corev1.PodList
 	assert.NoError(f.t,

@@ -92,7 +92,7 @@ spec:
             properties:
               coinbase:
                 description: The address for rewards, from the next proof on. The
-                  default is that of the node.
+                  default is the node's.
                 type: string
               existingKey:
                 description: Wait for the key's Secret, instead of generating a key
@@ -100,7 +100,7 @@ spec:
                 type: boolean
               placement:
                 description: |-
-                  Where new data may be placed: the name of a StorageWorker, that of a disk, or WORKER:DISK. The default
+                  Where new data may be placed: the name of a StorageWorker or of a disk, or WORKER:DISK. The default
                   is any disk with room. Existing data is used wherever it is.
                 maxLength: 512
                 type: string
@@ -115,7 +115,7 @@ spec:
                   rule: self == oldSelf
               schedule:
                 description: |-
-                  The name of one of the node's PoET schedules, or auto. The default is that of the node. A change that may
+                  The name of one of the node's PoET schedules, or auto. The default is the node's. A change that may
                   cost an epoch requires a confirmation.
                 maxLength: 64
                 type: string

@@ -342,7 +342,7 @@ spec:
                       anyOf:
                       - type: integer
                       - type: string
-                      description: That of the file system.
+                      description: The size of the file system.
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
                     warning:
@@ -378,7 +378,7 @@ spec:
                 anyOf:
                 - type: integer
                 - type: string
-                description: That of the file system.
+                description: The size of the file system.
                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                 x-kubernetes-int-or-string: true
             required:

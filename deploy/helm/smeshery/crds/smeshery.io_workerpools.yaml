@@ -69,7 +69,7 @@ spec:
                 properties:
                   image:
                     description: A build of smeshery-opencl with the driver. The default
-                      is that of the release.
+                      is the release's image.
                     type: string
                   maxWorkers:
                     default: 256

@@ -51,15 +51,15 @@ type IdentitySpec struct {
 	// requires a confirmation.
 	// +kubebuilder:validation:Minimum=1
 	Units int32 `json:"units"`
-	// The address for rewards, from the next proof on. The default is that of the node.
+	// The address for rewards, from the next proof on. The default is the node's.
 	Coinbase string `json:"coinbase,omitempty"`
 	// Wait for the key's Secret, instead of generating a key if there is none.
 	ExistingKey bool `json:"existingKey,omitempty"`
-	// Where new data may be placed: the name of a StorageWorker, that of a disk, or WORKER:DISK. The default
+	// Where new data may be placed: the name of a StorageWorker or of a disk, or WORKER:DISK. The default
 	// is any disk with room. Existing data is used wherever it is.
 	// +kubebuilder:validation:MaxLength=512
 	Placement string `json:"placement,omitempty"`
-	// The name of one of the node's PoET schedules, or auto. The default is that of the node. A change that may
+	// The name of one of the node's PoET schedules, or auto. The default is the node's. A change that may
 	// cost an epoch requires a confirmation.
 	// +kubebuilder:validation:MaxLength=64
 	Schedule string `json:"schedule,omitempty"`

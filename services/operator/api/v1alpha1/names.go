@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// GroupVersion is that of all resources.
+// GroupVersion is the API group and the version of all resources.
 var GroupVersion = schema.GroupVersion{Group: "smeshery.io", Version: "v1alpha1"}
 
 // AddToScheme registers the resources.
@@ -40,7 +40,7 @@ const (
 	RecordsEntry = "records.json"
 )
 
-// Finalizer retains an Identity until it is retired and its records are stored.
+// Finalizer keeps an Identity until it is retired and its records are stored.
 const Finalizer = "smeshery.io/retire"
 
 // Types of conditions.
@@ -51,7 +51,7 @@ const (
 	KeyImported = "KeyImported"
 )
 
-// KeyFileSuffix follows the name of an identity in that of its key file on the node. The operator never retires
+// KeyFileSuffix follows the name of an identity in the name of its key file on the node. The operator never retires
 // an identity with another name.
 const KeyFileSuffix = ".k8s.key"
 

@@ -88,7 +88,7 @@ type StorageWorkerStatus struct {
 type Space struct {
 	// The identities whose data is there.
 	Identities int32 `json:"identities"`
-	// That of the file system.
+	// The size of the file system.
 	Size resource.Quantity `json:"size"`
 	// What is left for new identities when the data of these is complete.
 	Room resource.Quantity `json:"room"`

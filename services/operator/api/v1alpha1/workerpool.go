@@ -60,7 +60,7 @@ type GPUWorkers struct {
 	MaxWorkers int32 `json:"maxWorkers,omitempty"`
 	// The least memory that each device must have.
 	MinMemory resource.Quantity `json:"minMemory,omitempty"`
-	// A build of smeshery-opencl with the driver. The default is that of the release.
+	// A build of smeshery-opencl with the driver. The default is the release's image.
 	Image string `json:"image,omitempty"`
 }
 

@@ -52,20 +52,28 @@ const maxMessage = 1024
 // Set sets a condition, which is true without an error. It returns the condition if it has a new
 // reason that people should be warned of.
 func Set(o client.Object, conditions *[]metav1.Condition, kind string, err error) (warning *metav1.Condition) {
-	c := metav1.Condition{Type: kind, Status: metav1.ConditionTrue, Reason: kind, ObservedGeneration: o.GetGeneration()}
-	if err != nil {
-		p, ok := errors.AsType[*problemError](err)
-		if !ok {
-			p = &problemError{"RequestFailed", err.Error(), true}
-		}
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, p.reason,
-			strings.ToValidUTF8(p.message[:min(len(p.message), maxMessage)], "")
-		if old := meta.FindStatusCondition(*conditions, kind); p.warn && (old == nil || old.Reason != p.reason) {
-			warning = &c
-		}
+	next := metav1.Condition{Type: kind, ObservedGeneration: o.GetGeneration()}
+	if err == nil {
+		next.Status = metav1.ConditionTrue
+		next.Reason = kind
+		meta.SetStatusCondition(conditions, next)
+		return nil
 	}
-	meta.SetStatusCondition(conditions, c)
-	return warning
+	problem, ok := errors.AsType[*problemError](err)
+	if !ok {
+		problem = &problemError{reason: "RequestFailed", message: err.Error(), warn: true}
+	}
+	next.Status = metav1.ConditionFalse
+	next.Reason = problem.reason
+	next.Message = strings.ToValidUTF8(problem.message[:min(len(problem.message), maxMessage)], "")
+
+	old := meta.FindStatusCondition(*conditions, kind)
+	isNewReason := old == nil || old.Reason != next.Reason
+	meta.SetStatusCondition(conditions, next)
+	if problem.warn && isNewReason {
+		return &next
+	}
+	return nil
 }
 
 // Client is the API server, as the controllers of one release use it.
@@ -79,12 +87,12 @@ type Client struct {
 	Release      api.Release
 }
 
-// Key returns that of an object in the namespace.
+// Key returns the object key of an object in the namespace.
 func (c *Client) Key(name string) client.ObjectKey {
 	return client.ObjectKey{Namespace: c.Namespace, Name: name}
 }
 
-// SecretKey returns that of an identity's Secret.
+// SecretKey returns the object key of an identity's Secret.
 func (c *Client) SecretKey(name string) client.ObjectKey {
 	return client.ObjectKey{Namespace: c.KeyNamespace, Name: name}
 }

@@ -68,24 +68,28 @@ func (r *reconciler) watch(ctx context.Context, changes chan<- event.GenericEven
 
 // Reconcile implements reconcile.Reconciler.
 func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-	i := new(api.Identity)
-	s := r.node.Latest()
-	switch err := r.Get(ctx, request.NamespacedName, i); {
-	case client.IgnoreNotFound(err) != nil:
+	snapshot := r.node.Latest()
+	identity := new(api.Identity)
+	if err := r.Get(ctx, request.NamespacedName, identity); client.IgnoreNotFound(err) != nil {
 		return reconcile.Result{}, err
-	case i.Spec.Release != r.Release: // or there is none
-		return r.retireStray(ctx, request.Name, s), nil
-	case i.DeletionTimestamp != nil:
-		return r.finalize(ctx, i, s)
-	case errors.Is(s.Err, node.ErrStarting), s.Err != nil && imported(i):
-		// Storage workers and pools report an outage, instead of thousands of identities.
+	}
+	if identity.Spec.Release != r.Release { // the resource belongs to another release, or does not exist
+		return r.retireStray(ctx, request.Name, snapshot), nil
+	}
+	if identity.DeletionTimestamp != nil {
+		return r.finalize(ctx, identity, snapshot)
+	}
+	// Storage workers and pools report an outage of the node, so that thousands of identities need not.
+	ignoresOutage := snapshot.Err != nil && imported(identity)
+	if ignoresOutage || errors.Is(snapshot.Err, node.ErrStarting) {
 		return reconcile.Result{RequeueAfter: r.node.Interval}, nil
-	case controllerutil.AddFinalizer(i, api.Finalizer):
-		if err := r.Update(ctx, i); err != nil {
+	}
+	if added := controllerutil.AddFinalizer(identity, api.Finalizer); added {
+		if err := r.Update(ctx, identity); err != nil {
 			return reconcile.Result{}, err
 		}
 	}
-	return r.maintain(ctx, i, s)
+	return r.maintain(ctx, identity, snapshot)
 }
 
 // maintain imports the key with its options, and writes the status.
@@ -101,13 +105,14 @@ func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snap
 	old := i.DeepCopy()
 	problem := r.importKey(ctx, i, s, &change)
 	cluster.Set(i, &i.Status.Conditions, api.KeyImported, problem)
-	row = s.Identities[i.Status.ID]
+	row = s.Identities[i.Status.ID] // the import may have set the id
 	describe(&i.Status, &row)
 	if problem == nil {
-		problem = cmp.Or(nodeProblem(&row), change.problem(i), r.retainKey(ctx, i))
+		problem = cmp.Or(nodeProblem(&row), change.problem(i), r.labelKeySecret(ctx, i))
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
-	if i.ResourceVersion != old.ResourceVersion && i.Status.Epoch > old.Status.Epoch {
+	saved := i.ResourceVersion != old.ResourceVersion
+	if saved && i.Status.Epoch > old.Status.Epoch {
 		r.Events.Eventf(i, nil, corev1.EventTypeNormal,
 			"ATXPublished", "Publish", "ATX published in epoch %d, with weight %d", i.Status.Epoch, i.Status.Weight)
 	}

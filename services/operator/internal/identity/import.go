@@ -65,6 +65,8 @@ type keyImport struct {
 	request *pb.ImportKeyRequest
 }
 
+// run generates a key if the identity has none and may get one. Otherwise it sends the options, and brings the existing
+// key if the node lacks it.
 func (k *keyImport) run(ctx context.Context) (err error) {
 	k.request.Id, err = k.identify(ctx, k.identity)
 	if errors.Is(err, errNoSecret) && !k.identity.Spec.ExistingKey {
@@ -80,7 +82,8 @@ func (k *keyImport) run(ctx context.Context) (err error) {
 	return k.bring(ctx, reply)
 }
 
-// generate asks the node first: it refuses the name if it has the key of a Secret that was deleted.
+// generate creates a key, stores it in a new Secret, and only then transfers it. It asks the node first, which refuses
+// the name if it still has the key of a Secret that was deleted.
 func (k *keyImport) generate(ctx context.Context) error {
 	var seed [32]byte
 	_, _ = rand.Read(seed[:]) // never fails
@@ -95,7 +98,7 @@ func (k *keyImport) generate(ctx context.Context) error {
 			"or use another name", k.known, k.SecretKey(k.identity.KeySecret()))
 	}
 	secret := &corev1.Secret{
-		ObjectMeta: retained(k.identity, k.SecretKey(k.identity.KeySecret())), Immutable: new(true),
+		ObjectMeta: unownedMeta(k.identity, k.SecretKey(k.identity.KeySecret())), Immutable: new(true),
 		Data: map[string][]byte{api.KeyEntry: keyfile.Format(key)},
 	}
 	secret.Annotations = map[string]string{api.MovedTo: reply.Ticket}
@@ -146,7 +149,8 @@ func (k *keyImport) send(ctx context.Context) (*pb.ImportKeyResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, actionTimeout)
 	defer cancel()
 	reply, err := k.actions.ImportKey(ctx, k.request)
-	if err == nil && !reply.Imported && !reply.KeyMissing && reply.Ticket == "" {
+	needsTicket := err == nil && !reply.Imported && !reply.KeyMissing
+	if needsTicket && reply.Ticket == "" {
 		// The empty ticket would equal a missing annotation.
 		err = errors.New("the node returned no ticket")
 	}

@@ -36,7 +36,7 @@ func (r *reconciler) finalize(ctx context.Context, i *api.Identity, s *node.Snap
 	return reconcile.Result{}, client.IgnoreNotFound(r.Update(ctx, i))
 }
 
-// requestRetirement returns nil for an identity that was never imported.
+// requestRetirement asks the node to retire an identity. The reply is nil for an identity that was never imported.
 func (r *reconciler) requestRetirement(
 	ctx context.Context, i *api.Identity, s *node.Snapshot,
 ) (*pb.RetireIdentityResponse, error) {
@@ -46,7 +46,8 @@ func (r *reconciler) requestRetirement(
 	id, err := r.identify(ctx, i)
 	if keyMissing(err) {
 		return nil, nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, actionTimeout)
@@ -58,6 +59,7 @@ func (r *reconciler) requestRetirement(
 	return reply, actionProblem(err)
 }
 
+// retire ends the signing for an identity, stores its records if the node has them, and reports that as an event.
 func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapshot) error {
 	reply, err := r.requestRetirement(ctx, i, s)
 	if err != nil || reply == nil {
@@ -79,11 +81,12 @@ func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapsh
 // strayRetry is the pause after the node has refused a retirement. Each attempt is written to its audit.
 const strayRetry = 30 * time.Second
 
-// retireStray retires an identity of the node that has no resource. A restored backup has those that
+// retireStray retires an identity of the node that has no resource. A restored backup has identities that
 // were deleted after it, and may sign elsewhere by now. Its records are old, so they are not stored.
 func (r *reconciler) retireStray(ctx context.Context, name string, s *node.Snapshot) reconcile.Result {
 	i := &api.Identity{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	if i.Status.ID = s.Named[name]; i.Status.ID == "" || s.Identities[i.Status.ID].Signing.Retired() {
+	i.Status.ID = s.Named[name]
+	if i.Status.ID == "" || s.Identities[i.Status.ID].Signing.Retired() {
 		return reconcile.Result{}
 	}
 	if s.Available() != nil {
@@ -100,10 +103,11 @@ func (r *reconciler) retireStray(ctx context.Context, name string, s *node.Snaps
 	return reconcile.Result{}
 }
 
-// storeRecords retains newer ones that were brought from another node, but never imported. Records that it cannot
-// read, or that are of an earlier key with this name, move to another entry.
+// storeRecords writes the records of a retirement into the identity's Secret. If the Secret has newer records, which
+// were brought from another node but never imported, they stay. Records that cannot be read, or that belong to an
+// earlier key with this name, move to another entry.
 func (r *reconciler) storeRecords(ctx context.Context, i *api.Identity, reply *pb.RetireIdentityResponse) error {
-	secret := &corev1.Secret{ObjectMeta: retained(i, r.SecretKey(i.RecordsSecret()))}
+	secret := &corev1.Secret{ObjectMeta: unownedMeta(i, r.SecretKey(i.RecordsSecret()))}
 	_, err := controllerutil.CreateOrUpdate(ctx, r.Client, secret, func() error {
 		var stored, fresh struct {
 			Identity string

@@ -22,8 +22,8 @@ var (
 	errNoKey    = errors.New(`has no valid entry "key"`)
 )
 
-// retained returns the metadata of an object that outlives its identity.
-func retained(i *api.Identity, key client.ObjectKey) metav1.ObjectMeta {
+// unownedMeta returns the metadata of an object that outlives its identity.
+func unownedMeta(i *api.Identity, key client.ObjectKey) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Namespace: key.Namespace, Name: key.Name, Labels: map[string]string{api.LabelIdentity: i.Name},
 	}
@@ -61,9 +61,9 @@ func keyOf(secret *corev1.Secret) (signing.Key, error) {
 	return keyfile.Parse(bytes.TrimSpace(secret.Data[api.KeyEntry]))
 }
 
-// retainKey gives the Secret of an imported key the label by which backups find it. It checks the key of a Secret that
-// has changed since the last check, as by a restore.
-func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
+// labelKeySecret gives the Secret of an imported key the label by which backups find it. It checks the key of a Secret
+// that has changed since the last check, as by a restore.
+func (r *reconciler) labelKeySecret(ctx context.Context, i *api.Identity) error {
 	cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
 	if r.cache.Get(ctx, r.SecretKey(i.KeySecret()), cached) == nil && versionOf(cached) == i.Status.CheckedSecret {
 		return nil

@@ -14,23 +14,24 @@ import (
 	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
-func TestRetainKey_ReadsOnlyAChangedSecret(t *testing.T) {
+func TestLabelKeySecret_ReadsOnlyAChangedSecret(t *testing.T) {
 	c, key, i := fake.NewFakeClient(), signing.NewKey([32]byte{1}), new(api.Identity)
 	i.Name, i.Status.ID = "a", key.NodeID().String()
 	r := &reconciler{Client: &cluster.Client{Client: c}, cache: c}
 	secret := &corev1.Secret{
-		ObjectMeta: retained(i, r.SecretKey(i.KeySecret())), Data: map[string][]byte{api.KeyEntry: keyfile.Format(key)},
+		ObjectMeta: unownedMeta(i, r.SecretKey(i.KeySecret())),
+		Data:       map[string][]byte{api.KeyEntry: keyfile.Format(key)},
 	}
 	require.NoError(t, c.Create(t.Context(), secret))
-	require.NoError(t, r.retainKey(t.Context(), i))
+	require.NoError(t, r.labelKeySecret(t.Context(), i))
 
 	describe(&i.Status, new(node.Identity))
 	onlyCache := &reconciler{Client: new(cluster.Client), cache: c}
-	require.NoError(t, onlyCache.retainKey(t.Context(), i))
+	require.NoError(t, onlyCache.labelKeySecret(t.Context(), i))
 
 	secret.Data[api.KeyEntry] = keyfile.Format(signing.NewKey([32]byte{2}))
 	require.NoError(t, c.Update(t.Context(), secret))
 	for range 2 {
-		require.ErrorContains(t, r.retainKey(t.Context(), i), "another key")
+		require.ErrorContains(t, r.labelKeySecret(t.Context(), i), "another key")
 	}
 }

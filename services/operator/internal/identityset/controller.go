@@ -47,15 +47,16 @@ func (r *reconciler) Reconcile(ctx context.Context, set *api.IdentitySet) (recon
 		}
 	}
 	old := set.DeepCopy()
-	problem := sum(set, members)
-	if _, err := r.Save(ctx, old, set, &set.Status.Conditions,
-		cmp.Or(r.scale(ctx, set, members), problem)); err != nil {
+	notReady := sum(set, members)
+	scaleErr := r.scale(ctx, set, members)
+	if _, err := r.Save(ctx, old, set, &set.Status.Conditions, cmp.Or(scaleErr, notReady)); err != nil {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: r.interval}, nil
 }
 
-// scale consumes members, which belong to the cache.
+// scale creates or updates the identities that the set should have, and deletes its other identities. It removes
+// entries from members, but copies an identity before it changes it, because the identities belong to the cache.
 func (r *reconciler) scale(ctx context.Context, set *api.IdentitySet, members map[string]*api.Identity) error {
 	var batch cluster.Batch
 	for n := range set.Spec.Replicas {
@@ -66,7 +67,8 @@ func (r *reconciler) scale(ctx context.Context, set *api.IdentitySet, members ma
 		case i.Spec != set.Spec.IdentitySpec, len(i.OwnerReferences) == 0: // orphans of an earlier set are adopted
 			batch.Go(func() error {
 				changed := i.DeepCopy()
-				changed.Spec, changed.OwnerReferences = set.Spec.IdentitySpec, owners(set)
+				changed.Spec = set.Spec.IdentitySpec
+				changed.OwnerReferences = owners(set)
 				return client.IgnoreNotFound(r.Patch(ctx, changed, client.MergeFrom(i)))
 			})
 		}
@@ -104,7 +106,8 @@ func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name stri
 	return client.IgnoreAlreadyExists(r.Create(ctx, i))
 }
 
-// sum sets the status, and returns why the set is not ready.
+// sum sets the set's status from its members, and returns why the set is not ready. Among the members that are not
+// ready, it quotes the first by name.
 func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
 	s := &set.Status
 	*s = api.IdentitySetStatus{Replicas: int32(len(members)), Conditions: s.Conditions}
@@ -116,7 +119,7 @@ func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
 			s.Initialized++
 		}
 		switch c := meta.FindStatusCondition(i.Status.Conditions, api.Ready); {
-		case c == nil:
+		case c == nil: // it has not been reconciled yet
 		case c.Status == metav1.ConditionTrue:
 			s.Ready++
 		case why == nil || name < first:

@@ -35,7 +35,8 @@ type session struct {
 	complete bool
 }
 
-// follow uses one connection, and returns why that ended. A new one may reach another gateway.
+// follow publishes snapshots from one connection, and returns why that has ended. It starts its three sources in order,
+// each after the first message of the source before it: the status, the work, and the identities.
 func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 	conn, err := n.dial()
 	if err != nil {
@@ -49,7 +50,8 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 	statuses := receive(ctx, streams, client.WatchStatus)
 	var changes <-chan *pb.IdentityChanges
 	var work <-chan *pb.Work
-	for silent := time.NewTimer(silence); ; {
+	silent := time.NewTimer(silence)
+	for {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
@@ -97,23 +99,27 @@ func (n *Node) pollWork(ctx context.Context, g *actor.Group, client pb.NodeServi
 	return out
 }
 
-// receive calls a method with an empty request. A failure of the stream ends the group.
+// receive opens a stream with an empty request, and passes its messages to a channel. A failure of the stream ends the
+// group.
 func receive[Request, Message any](ctx context.Context, g *actor.Group,
 	call func(context.Context, *Request, ...grpc.CallOption) (grpc.ServerStreamingClient[Message], error),
 ) <-chan *Message {
 	out := make(chan *Message)
 	g.Go(func() error {
 		stream, err := call(ctx, new(Request))
-		for err == nil {
-			var m *Message
-			if m, err = stream.Recv(); err == nil {
-				select {
-				case out <- m:
-				case <-ctx.Done():
-				}
+		if err != nil {
+			return fmt.Errorf("watch the node: %w", err)
+		}
+		for {
+			message, err := stream.Recv()
+			if err != nil {
+				return fmt.Errorf("watch the node: %w", err)
+			}
+			select {
+			case out <- message:
+			case <-ctx.Done(): // the next Recv fails
 			}
 		}
-		return fmt.Errorf("watch the node: %w", err)
 	})
 	return out
 }
@@ -126,6 +132,15 @@ func (s *session) add(c *pb.IdentityChanges) {
 		return
 	}
 	old := s.node.Latest().Identities
+	next := s.applyUpdate(old)
+	s.update.Reset()
+	s.complete = true
+	s.publish(Snapshot{Identities: next, Named: byName(next)})
+	s.reportChanges(old, next)
+}
+
+// applyUpdate returns the identities after the collected update. It leaves out identities that belong to no resource.
+func (s *session) applyUpdate(old map[string]Identity) map[string]Identity {
 	next := make(map[string]Identity)
 	if s.complete { // the first update replaces what an earlier connection has received
 		maps.Copy(next, old)
@@ -139,9 +154,11 @@ func (s *session) add(c *pb.IdentityChanges) {
 			next[i.Id] = identityOf(name, i, old[i.Id].Progress, time.Now())
 		}
 	}
-	s.update.Reset()
-	s.complete = true
-	s.publish(Snapshot{Identities: next, Named: byName(next)})
+	return next
+}
+
+// reportChanges notifies the controller of each identity that is new, has changed or is gone.
+func (s *session) reportChanges(old, next map[string]Identity) {
 	for id, i := range next {
 		if !i.equal(old[id]) {
 			s.changed(i.Name)

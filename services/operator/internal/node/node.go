@@ -18,7 +18,7 @@ import (
 
 // Node is safe for concurrent use.
 type Node struct {
-	// Address is that of the private API, as HOST:PORT. Its certificate must be for HOST.
+	// Address is the address of the private API, as HOST:PORT. Its certificate must be for HOST.
 	Address string
 	// Certificates are read for each connection, so that a renewal needs no restart.
 	Certificates mtls.Files

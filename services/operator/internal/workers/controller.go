@@ -80,7 +80,7 @@ func Register(m manager.Manager, c *cluster.Client, n *node.Node, certificates [
 // pass is one reconciliation. Its pods belong to the cache.
 type pass struct {
 	*reconciler
-	// name is that of the resource.
+	// name is the name of the resource.
 	name     string
 	now      time.Time
 	snapshot *node.Snapshot
@@ -98,7 +98,8 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	return reconcile.Result{RequeueAfter: r.node.Interval / 2}, nil
 }
 
-// reconcile reports whether the resource needs more passes.
+// reconcile runs the pass and saves the status, or cleans up after a resource that is gone. It reports whether the
+// resource needs more passes.
 func (p *pass) reconcile(ctx context.Context) (again bool, err error) {
 	var pods corev1.PodList
 	if err := p.List(ctx, &pods, client.MatchingLabels{p.label: p.name}, client.UnsafeDisableDeepCopy); err != nil {
@@ -108,30 +109,34 @@ func (p *pass) reconcile(ctx context.Context) (again bool, err error) {
 	for n := range pods.Items {
 		p.unneeded[pods.Items[n].Name] = &pods.Items[n]
 	}
-	own := p.begin(p)
-	o, release, conditions := own.fields()
-	switch err := p.Get(ctx, p.Key(p.name), o); {
+	owner := p.begin(p)
+	object, release, conditions := owner.fields()
+	switch err := p.Get(ctx, p.Key(p.name), object); {
 	case client.IgnoreNotFound(err) != nil:
 		return false, err
 	case err != nil: // it is deleted
-		left, err := own.cleanUp(ctx)
-		return left || len(p.unneeded) > 0, cmp.Or(err, p.apply(ctx))
-	case *release != p.Release: // the labels of Kubernetes nodes are those of its operator
+		hadLeftovers, err := owner.cleanUp(ctx)
+		return hadLeftovers || len(p.unneeded) > 0, cmp.Or(err, p.apply(ctx))
+	case *release != p.Release: // only delete our pods: another operator owns its labels on Kubernetes nodes
 		return len(p.unneeded) > 0, p.apply(ctx)
 	case errors.Is(p.snapshot.Err, node.ErrStarting):
 		return true, nil
 	}
-	old, _ := o.DeepCopyObject().(client.Object)
-	_, err = p.Save(ctx, old, o, conditions, own.run(ctx))
+	old, _ := object.DeepCopyObject().(client.Object)
+	problem := owner.run(ctx)
+	_, err = p.Save(ctx, old, object, conditions, problem)
 	return true, err
 }
+
+// keep prevents this pass from deleting a pod.
+func (p *pass) keep(name string) { delete(p.unneeded, name) }
 
 func (p *pass) create(ctx context.Context, pod *corev1.Pod) {
 	p.writes.Go(func() error { return client.IgnoreAlreadyExists(p.Create(ctx, pod)) })
 }
 
-// apply waits for the writes, and deletes the unneeded pods. Those have a batch of their own: new pods may fail for a
-// quota until they are gone.
+// apply waits for the writes, and deletes the unneeded pods. The deletions have a batch of their own: new pods may fail
+// for a quota until the old pods are gone.
 func (p *pass) apply(ctx context.Context) error {
 	var batch cluster.Batch
 	for _, pod := range p.unneeded {

@@ -83,7 +83,7 @@ func (w *world) run(reason string, roles ...string) {
 	require.ElementsMatch(w.t, roles, found)
 }
 
-// pods returns those of a role, or all.
+// pods returns the pods of a role, or all.
 func (w *world) pods(role string) []corev1.Pod {
 	var all corev1.PodList
 	require.NoError(w.t, w.List(w.t.Context(), &all))

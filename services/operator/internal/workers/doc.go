@@ -1,5 +1,14 @@
 // Package workers has the controllers of the resources that get pods: StorageWorker and WorkerPool (ADR 0059).
 //
+// A StorageWorker has one pod, which mounts disks with PoST data. A WorkerPool has GPU workers while there are labels
+// to compute, and k2pow workers around the cycle gaps in which identities prove. Two kinds of pods run only once: a
+// trial tests whether one disk can be mounted, and a probe finds the GPUs of a Kubernetes node. "The node" is
+// Smeshery's node.
+//
+// A pass is one reconciliation of a resource. It works by mark and sweep: all pods begin as unneeded, the pass keeps or
+// creates the pods that it needs, and apply deletes the rest. As in a StatefulSet, a pod's revision is a hash of what
+// it was made from. A problem is an error that becomes the reason of the condition Ready.
+//
 // Invariants:
 //   - No pod has an fsGroup, with which the kubelet would change the owner of every file on a disk.
 //   - A storage worker has at most one pod, also while the node is unavailable. A disk that Kubernetes cannot mount is

@@ -16,7 +16,8 @@ import (
 // drainTimeout bounds the calls of one pass, which delay other storage workers.
 const drainTimeout = 10 * time.Second
 
-// drain starts and cancels drains until the node has those of the spec.
+// drain starts or cancels the drain of each disk for which the node differs from the spec. It returns the first
+// failure.
 func (p *storagePass) drain(ctx context.Context) (problem error) {
 	if p.snapshot.Available() != nil {
 		return nil // nodeProblem reports it
@@ -24,21 +25,27 @@ func (p *storagePass) drain(ctx context.Context) (problem error) {
 	ctx, cancel := context.WithTimeout(ctx, drainTimeout)
 	defer cancel()
 	for _, d := range p.disks {
-		if rows := p.reported[d.Name]; len(rows) == 0 || d.Drain == (merged(rows).Drain != nil) {
+		rows := p.reported[d.Name]
+		isDraining := merged(rows).Drain != nil
+		if len(rows) == 0 || isDraining == d.Drain {
 			continue
 		}
-		// The node would write each refusal to its audit, except that of a dry run.
-		r := &pb.DrainDiskRequest{Disk: p.name + ":" + d.Name, Cancel: !d.Drain, DryRun: true}
-		_, err := p.snapshot.Actions.DrainDisk(ctx, r)
-		r.DryRun = false
-		if err == nil {
-			_, err = p.snapshot.Actions.DrainDisk(ctx, r)
-		}
-		if err != nil {
+		if err := p.requestDrain(ctx, &d); err != nil {
 			problem = cmp.Or(problem, cluster.Problem("DrainFailed", "%s: %s", d.Name, status.Convert(err).Message()))
 		}
 	}
 	return problem
+}
+
+// requestDrain begins with a dry run, because the node would write each refusal of a real request to its audit.
+func (p *storagePass) requestDrain(ctx context.Context, d *disk) error {
+	request := &pb.DrainDiskRequest{Disk: p.name + ":" + d.Name, Cancel: !d.Drain, DryRun: true}
+	if _, err := p.snapshot.Actions.DrainDisk(ctx, request); err != nil {
+		return err
+	}
+	request.DryRun = false
+	_, err := p.snapshot.Actions.DrainDisk(ctx, request)
+	return err
 }
 
 // drained returns DiskStatus.Drained.

@@ -31,7 +31,7 @@ type disk struct {
 	problem error
 }
 
-// readClaims sets the disks.
+// readClaims fills p.disks with the disks of the spec, each with the state of its claim.
 func (p *storagePass) readClaims(ctx context.Context) error {
 	for _, spec := range p.worker.Spec.Disks {
 		var claim corev1.PersistentVolumeClaim
@@ -45,9 +45,10 @@ func (p *storagePass) readClaims(ctx context.Context) error {
 				"the claim %s or its volume does not exist; create it, or remove the disk from the spec", d.Claim)
 		case claim.DeletionTimestamp != nil:
 			// The running pod is all that still protects the volume.
-			d.deleted, d.claimed = true, p.mounts(&d) && p.pod.Spec.NodeName != ""
+			d.deleted = true
+			d.claimed = p.mounts(&d) && p.pod.Spec.NodeName != ""
 			d.problem = cluster.Problem("VolumeLost", "the claim %s is deleted as soon as the pod ends; "+
-				"to retain its data, give its volume the reclaim policy Retain now, and claim it again", d.Claim)
+				"to keep its data, give its volume the reclaim policy Retain now, and claim it again", d.Claim)
 		default:
 			d.claimed = true
 		}
@@ -63,10 +64,12 @@ func (p *storagePass) protectsClaim() bool {
 
 // mounts reports whether the worker has a pod with the disk, which does not end.
 func (p *storagePass) mounts(d *disk) bool {
-	return p.pod != nil && p.pod.DeletionTimestamp == nil && !ended(p.pod) &&
-		slices.ContainsFunc(p.pod.Spec.Volumes, func(v corev1.Volume) bool {
-			return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == d.Claim
-		})
+	if p.pod == nil || !active(p.pod) {
+		return false
+	}
+	return slices.ContainsFunc(p.pod.Spec.Volumes, func(v corev1.Volume) bool {
+		return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == d.Claim
+	})
 }
 
 // tryMounts finds the disks that keep the pod from starting. Kubernetes starts a pod only with all its volumes, and
@@ -76,24 +79,41 @@ func (p *storagePass) tryMounts(ctx context.Context, base *corev1.Pod) (settled 
 	settled = true
 	for n := range p.disks {
 		d := &p.disks[n]
-		name := p.name + "-mount-" + hash(p.name, d.Claim, d.ReadOnly)
-		switch pod := p.unneeded[name]; {
-		case !d.claimed, p.mounts(d) && ready(p.pod):
-		case pod == nil:
-			if p.suspects(d) {
-				p.create(ctx, trial(base, name, &d.Disk))
-				settled = false
-			}
-		case !ended(pod):
-			delete(p.unneeded, name)
-			d.stuck, settled = true, settled && p.now.Sub(pod.CreationTimestamp.Time) > trialTime
-			d.problem = cluster.Problem("MountFailed", "Kubernetes cannot mount the claim %s; see kubectl describe "+
-				"pod %s. The disk is added again when that pod starts", d.Claim, name)
-		case p.now.Sub(pod.CreationTimestamp.Time) < trialAgain:
-			delete(p.unneeded, name)
+		works := p.mounts(d) && ready(p.pod)
+		if !d.claimed || works {
+			continue
+		}
+		if diskSettled := p.tryMount(ctx, base, d); !diskSettled {
+			settled = false
 		}
 	}
 	return settled
+}
+
+// tryMount starts the trial of a suspect disk, and marks the disk as stuck while its trial waits. It reports false
+// until the trial has ended, or has waited for trialTime.
+func (p *storagePass) tryMount(ctx context.Context, base *corev1.Pod, d *disk) (settled bool) {
+	name := p.name + "-mount-" + hash(p.name, d.Claim, d.ReadOnly)
+	existing := p.unneeded[name]
+	if existing == nil {
+		if !p.suspects(d) {
+			return true
+		}
+		p.create(ctx, trial(base, name, &d.Disk))
+		return false
+	}
+	age := p.now.Sub(existing.CreationTimestamp.Time)
+	if ended(existing) {
+		if age < trialAgain { // its pod prevents another trial
+			p.keep(name)
+		}
+		return true
+	}
+	p.keep(name)
+	d.stuck = true
+	d.problem = cluster.Problem("MountFailed", "Kubernetes cannot mount the claim %s; see kubectl describe "+
+		"pod %s. The disk is added again when that pod starts", d.Claim, name)
+	return age > trialTime
 }
 
 // suspects reports whether the pod has waited too long for something that may be this disk.

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -66,7 +67,8 @@ func withRevision(pod *corev1.Pod) *corev1.Pod {
 	return pod
 }
 
-// once returns a pod that runs one command where a worker would run, and has none of its logins.
+// once returns a pod that runs one command where a worker would run, and then ends. Its volumes are empty, so it has
+// none of the worker's credentials.
 func once(worker *corev1.Pod, name, role string, command ...string) *corev1.Pod {
 	pod := worker.DeepCopy()
 	pod.Name = name
@@ -76,7 +78,9 @@ func once(worker *corev1.Pod, name, role string, command ...string) *corev1.Pod 
 		pod.Spec.Volumes[n].VolumeSource = corev1.VolumeSource{EmptyDir: new(corev1.EmptyDirVolumeSource)}
 	}
 	c := &pod.Spec.Containers[0]
-	c.Command, c.Args, c.Resources = command, nil, corev1.ResourceRequirements{Limits: extended(pod)}
+	c.Command = command
+	c.Args = nil
+	c.Resources = corev1.ResourceRequirements{Limits: extended(pod)}
 	c.Ports = nil
 	c.StartupProbe = nil
 	c.LivenessProbe = nil
@@ -94,6 +98,9 @@ func sameKubernetesNode(pod *corev1.Pod) []corev1.PodAffinityTerm {
 func ended(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }
+
+// active reports whether a pod has not ended, and is not being deleted.
+func active(pod *corev1.Pod) bool { return pod.DeletionTimestamp == nil && !ended(pod) }
 
 // condition returns the zero value if the pod lacks it.
 func condition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
@@ -117,8 +124,9 @@ func (p *pass) overdue(pod *corev1.Pod, kind corev1.PodConditionType) bool {
 
 // failing describes why a pod's container does not start, or crashes; empty if it does neither.
 func failing(pod *corev1.Pod) string {
+	normalStart := []string{"ContainerCreating", "PodInitializing"}
 	for _, c := range pod.Status.ContainerStatuses {
-		if w := c.State.Waiting; w != nil && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing" {
+		if w := c.State.Waiting; w != nil && !slices.Contains(normalStart, w.Reason) {
 			return fmt.Sprintf("%s: %s; see kubectl describe pod %s", w.Reason, w.Message, pod.Name)
 		}
 	}

@@ -44,6 +44,8 @@ func (p *poolPass) run(ctx context.Context) error {
 	return cmp.Or(p.apply(ctx), p.nodeProblem(), k2pow, gpu)
 }
 
+// runGPUWorkers runs a GPU worker for each labelsPerWorker that are left to compute, as far as the devices and the spec
+// allow.
 func (p *poolPass) runGPUWorkers(ctx context.Context) error {
 	spec := p.pool.Spec.GPU
 	if spec == nil {
@@ -55,20 +57,29 @@ func (p *poolPass) runGPUWorkers(ctx context.Context) error {
 		return err
 	}
 	c := &base.Spec.Containers[0]
-	c.Image, base.Spec.Affinity.NodeAffinity = cmp.Or(spec.Image, c.Image), p.withDevice()
-	room, missing := p.findDevices(ctx, withRevision(separated(base)))
+	c.Image = cmp.Or(spec.Image, c.Image)
+	base.Spec.Affinity.NodeAffinity = p.withDevice()
+	base = withRevision(separated(base))
+	room, noDevices := p.findDevices(ctx, base)
 	labels := p.snapshot.Work.GetLabelsToInitialize()
 	needed := int(min((labels+labelsPerWorker-1)/labelsPerWorker, uint64(spec.MaxWorkers)))
-	return cmp.Or(missing, p.scale(ctx, base, demand{needed, room, int(spec.MaxWorkers)}, &p.pool.Status.GPUWorkers))
+	workers := demand{needed: needed, room: room, most: int(spec.MaxWorkers)}
+	problem := p.scale(ctx, base, workers, &p.pool.Status.GPUWorkers)
+	return cmp.Or(noDevices, problem)
 }
 
+// runK2PowWorkers runs all k2pow workers from shortly before a cycle gap until its proofs are made. At other times it
+// keeps no pod, so the pass deletes them.
 func (p *poolPass) runK2PowWorkers(ctx context.Context) error {
 	opens := p.nextGap()
 	spec := p.pool.Spec.K2Pow
 	if !opens.IsZero() {
 		p.pool.Status.NextGap = new(metav1.Unix(opens.Unix(), 0))
 	}
-	if spec == nil || opens.IsZero() || opens.Sub(p.now) > time.Duration(spec.WarmUpSeconds)*time.Second {
+	if spec == nil || opens.IsZero() {
+		return nil
+	}
+	if warmUp := time.Duration(spec.WarmUpSeconds) * time.Second; opens.Sub(p.now) > warmUp {
 		return nil
 	}
 	base, err := p.template(ctx, roleK2Pow, &spec.Scheduling)
@@ -76,15 +87,17 @@ func (p *poolPass) runK2PowWorkers(ctx context.Context) error {
 		return err
 	}
 	n := int(spec.Workers)
-	return p.scale(ctx, withRevision(separated(base)), demand{n, n, n}, &p.pool.Status.K2PowWorkers)
+	workers := demand{needed: n, room: n, most: n}
+	return p.scale(ctx, withRevision(separated(base)), workers, &p.pool.Status.K2PowWorkers)
 }
 
 // nextGap returns the start of the first gap, of any schedule, that is not over and still has a proof to make; zero if
 // there is none.
 func (p *poolPass) nextGap() (opens time.Time) {
 	for _, i := range p.snapshot.Identities {
-		if i.GapCloses.After(p.now) && i.DataError == "" && !i.Signing.Stopped() &&
-			(opens.IsZero() || i.GapOpens.Before(opens)) {
+		willProve := i.GapCloses.After(p.now) && i.DataError == "" && !i.Signing.Stopped()
+		isEarliest := opens.IsZero() || i.GapOpens.Before(opens)
+		if willProve && isEarliest {
 			opens = i.GapOpens
 		}
 	}
@@ -115,52 +128,77 @@ func extended(pod *corev1.Pod) corev1.ResourceList {
 // demand is in workers: how many there is work for, how many the Kubernetes nodes have room for, and the limit.
 type demand struct{ needed, room, most int }
 
-// scale retains and creates the pods of base's role, and counts the ready ones. Workers that have a Kubernetes node
-// stay until there is no work at all: stopping them one by one would only delay the end. One that fails gets a
-// substitute if there is room. It returns a problem if a worker fails, or none has found a Kubernetes node.
+// podCount counts the pods that a pass has kept or created. A pod is working unless it fails.
+type podCount struct{ total, working int }
+
+// needsMore reports whether there is work and room for another worker. So a worker that fails gets a substitute.
+func (d demand) needsMore(have podCount) bool {
+	return have.working < d.needed && have.total < min(d.room, d.most)
+}
+
+// keeps reports whether an existing pod stays. A worker that has a Kubernetes node stays until there is no work at all,
+// because stopping workers one by one would only delay the end.
+func (d demand) keeps(pod *corev1.Pod, have podCount) bool {
+	if pod.Spec.NodeName != "" {
+		return have.total < d.most
+	}
+	return d.needsMore(have)
+}
+
+// scale keeps and creates pods like base until the demand is met, and counts the ready pods. It returns a problem if a
+// worker fails, or if no worker has found a Kubernetes node.
 func (p *poolPass) scale(ctx context.Context, base *corev1.Pod, d demand, readyWorkers *int32) (problem error) {
 	if d.needed == 0 {
 		return nil
 	}
-	taken := maps.Clone(p.unneeded)
-	var total, working int
-	lacking := func() bool { return working < d.needed && total < min(d.room, d.most) }
-	for _, pod := range p.current(base) {
-		if scheduled := pod.Spec.NodeName != ""; scheduled && total == d.most || !scheduled && !lacking() {
+	existing := maps.Clone(p.unneeded)
+	var have podCount
+	for i, pod := range p.current(base) {
+		if !d.keeps(pod, have) {
 			break
 		}
-		delete(p.unneeded, pod.Name)
-		failure := p.failure(pod)
-		total++
-		if total == 1 {
+		p.keep(pod.Name)
+		have.total++
+		if i == 0 { // scheduled pods come first, so if this pod has no Kubernetes node, none has
 			problem = p.unschedulable(pod)
 		}
-		problem = cmp.Or(problem, failure)
-		if failure == nil {
-			working++
+		if failure := p.failure(pod); failure != nil {
+			problem = cmp.Or(problem, failure)
+		} else {
+			have.working++
 		}
 		if ready(pod) {
 			*readyWorkers++
 		}
 	}
-	// The lowest free names, so that a pass with an outdated cache only repeats the writes of the last one.
-	for n := 0; lacking(); n++ {
-		if name := fmt.Sprintf("%s-%s-%d", p.name, base.Labels[api.LabelRole], n); taken[name] == nil {
-			pod := base.DeepCopy()
-			pod.Name = name
-			total = total + 1
-			working = working + 1
-			p.create(ctx, pod)
-		}
-	}
+	p.createWorkers(ctx, base, d, have, existing)
 	return problem
+}
+
+// createWorkers creates the pods that the demand still needs. They get the lowest free names, so that a pass with an
+// outdated cache only repeats the writes of the last pass.
+func (p *poolPass) createWorkers(
+	ctx context.Context, base *corev1.Pod, d demand, have podCount, existing map[string]*corev1.Pod,
+) {
+	for n := 0; d.needsMore(have); n++ {
+		name := fmt.Sprintf("%s-%s-%d", p.name, base.Labels[api.LabelRole], n)
+		if existing[name] != nil {
+			continue
+		}
+		pod := base.DeepCopy()
+		pod.Name = name
+		p.create(ctx, pod)
+		have.total++
+		have.working++
+	}
 }
 
 // current returns the pods that were made from base and have not ended, those with a Kubernetes node first.
 func (p *poolPass) current(base *corev1.Pod) (pods []*corev1.Pod) {
 	for _, pod := range p.unneeded {
-		if pod.Labels[api.LabelRole] == base.Labels[api.LabelRole] && pod.DeletionTimestamp == nil && !ended(pod) &&
-			pod.Annotations[revision] == base.Annotations[revision] {
+		madeFromBase := pod.Labels[api.LabelRole] == base.Labels[api.LabelRole] &&
+			pod.Annotations[revision] == base.Annotations[revision]
+		if madeFromBase && active(pod) {
 			pods = append(pods, pod)
 		}
 	}

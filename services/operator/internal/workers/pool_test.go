@@ -60,7 +60,7 @@ func TestPool_GPUWorkersFollowTheWork(t *testing.T) {
 	expect(api.Ready, 0, 0)
 }
 
-func TestPool_OfAnotherReleaseRetainsItsLabels(t *testing.T) {
+func TestPool_OfAnotherReleaseKeepsItsLabels(t *testing.T) {
 	pool := &api.WorkerPool{
 		ObjectMeta: named("pool"), Spec: api.WorkerPoolSpec{Release: "other", GPU: new(api.GPUWorkers)},
 	}

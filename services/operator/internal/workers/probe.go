@@ -71,16 +71,16 @@ func (p *poolPass) findDevices(ctx context.Context, base *corev1.Pod) (room int,
 	var candidates int
 	var probing error
 	for n := range all.Items {
-		m := &all.Items[n]
-		if !fits(base, m) {
+		kubeNode := &all.Items[n]
+		if !fits(base, kubeNode) {
 			continue
 		}
 		candidates++
-		if p.number(m, labelMemory) >= p.minMemory() {
+		if p.number(kubeNode, labelMemory) >= p.minMemory() {
 			p.pool.Status.KubernetesNodes++
-			room += slots(base, m)
+			room += slots(base, kubeNode)
 		}
-		probing = cmp.Or(probing, p.probeKubernetesNode(ctx, base, m))
+		probing = cmp.Or(probing, p.probeKubernetesNode(ctx, base, kubeNode))
 	}
 	switch {
 	case room > 0:
@@ -109,41 +109,45 @@ func slots(pod *corev1.Pod, m *corev1.Node) int {
 }
 
 // fits reports whether the pod could run on the Kubernetes node, if that was idle and had the device.
-func fits(pod *corev1.Pod, m *corev1.Node) bool {
+func fits(pod *corev1.Pod, kubeNode *corev1.Node) bool {
 	for _, needs := range []corev1.ResourceList{pod.Spec.Containers[0].Resources.Requests, extended(pod)} {
 		for name, amount := range needs {
-			if amount.Cmp(m.Status.Allocatable[name]) > 0 {
+			if amount.Cmp(kubeNode.Status.Allocatable[name]) > 0 {
 				return false
 			}
 		}
 	}
-	for _, taint := range m.Spec.Taints {
+	for _, taint := range kubeNode.Spec.Taints {
 		tolerates := func(t corev1.Toleration) bool { return t.ToleratesTaint(logr.Discard(), &taint, true) }
 		if taint.Effect != corev1.TaintEffectPreferNoSchedule && !slices.ContainsFunc(pod.Spec.Tolerations, tolerates) {
 			return false
 		}
 	}
-	return labels.ValidatedSetSelector(pod.Spec.NodeSelector).Matches(labels.Set(m.Labels))
+	return labels.ValidatedSetSelector(pod.Spec.NodeSelector).Matches(labels.Set(kubeNode.Labels))
 }
 
-// probeKubernetesNode returns nil if the Kubernetes node's labels are current.
-func (p *poolPass) probeKubernetesNode(ctx context.Context, base *corev1.Pod, m *corev1.Node) error {
-	current := hash(base.Annotations[revision], m.Status.NodeInfo.BootID)
-	probed := p.number(m, labelProbed)
-	if m.Labels[p.nodeLabel(labelRevision)] == current &&
-		(p.number(m, labelMemory) > 0 || p.now.Sub(time.Unix(probed, 0)) < probeAgain) {
+// probeKubernetesNode runs a probe, and stores its result in the labels of a Kubernetes node. It probes again after a
+// reboot, after a change of the workers' pod, and from time to time if it has found no device. It returns nil if no
+// probe is needed.
+func (p *poolPass) probeKubernetesNode(ctx context.Context, base *corev1.Pod, kubeNode *corev1.Node) error {
+	current := hash(base.Annotations[revision], kubeNode.Status.NodeInfo.BootID)
+	probed := p.number(kubeNode, labelProbed)
+	labelsAreCurrent := kubeNode.Labels[p.nodeLabel(labelRevision)] == current
+	retryWithoutDevice := p.number(kubeNode, labelMemory) <= 0 && p.now.Sub(time.Unix(probed, 0)) >= probeAgain
+	if labelsAreCurrent && !retryWithoutDevice {
 		return nil
 	}
-	name := p.pool.Name + "-probe-" + hash(m.Name, current, probed)
+	name := p.pool.Name + "-probe-" + hash(kubeNode.Name, current, probed)
 	pod := p.unneeded[name]
-	delete(p.unneeded, name)
+	p.keep(name)
 	switch {
 	case pod == nil:
-		p.create(ctx, probe(base, name, m.Name))
+		p.create(ctx, probe(base, name, kubeNode.Name))
 	case ended(pod):
 		found := p.result(pod)
-		found[labelRevision], found[labelProbed] = current, strconv.FormatInt(p.now.Unix(), 10)
-		p.setLabels(ctx, m, found)
+		found[labelRevision] = current
+		found[labelProbed] = strconv.FormatInt(p.now.Unix(), 10)
+		p.setLabels(ctx, kubeNode, found)
 	case failing(pod) != "":
 		return cluster.Problem("ProbeFailed", "%s", failing(pod))
 	}
@@ -189,25 +193,22 @@ type provider struct {
 	Memory     uint64
 }
 
-// parseProviders returns labels for the devices that a GPU worker uses: the GPUs, which are listed first, or else all
-// but the cores. Integrated GPUs count only without discrete ones.
+// parseProviders turns a probe's output into labels: the number of devices that a GPU worker would use, and the memory
+// and the vendor of the smallest of them.
 func parseProviders(output string) (map[string]string, error) {
 	var devices []provider
 	if err := json.Unmarshal([]byte(output), &devices); err != nil {
 		return nil, err
 	}
-	gpus := len(devices) > 0 && devices[0].GPU
-	devices = slices.DeleteFunc(devices, func(d provider) bool { return d.ID == math.MaxUint32 || d.GPU != gpus })
-	if slices.ContainsFunc(devices, func(d provider) bool { return !d.Integrated }) {
-		devices = slices.DeleteFunc(devices, func(d provider) bool { return d.Integrated })
-	}
+	devices = usedDevices(devices)
 	found := map[string]string{labelDevices: strconv.Itoa(len(devices))}
 	if len(devices) == 0 {
 		return found, nil
 	}
-	d := slices.MinFunc(devices, func(a, b provider) int { return cmp.Compare(a.Memory, b.Memory) })
-	found[labelMemory] = strconv.FormatUint(d.Memory>>20, 10)
-	if m := vendor.FindStringSubmatch(strings.Replace(d.Name, "Portable Computing Language", "PoCL", 1)); m != nil {
+	smallest := slices.MinFunc(devices, func(a, b provider) int { return cmp.Compare(a.Memory, b.Memory) })
+	found[labelMemory] = strconv.FormatUint(smallest.Memory>>20, 10)
+	name := strings.Replace(smallest.Name, "Portable Computing Language", "PoCL", 1)
+	if m := vendor.FindStringSubmatch(name); m != nil {
 		found[labelVendor] = strings.ToLower(m[1])
 	}
 	return found, nil
@@ -233,4 +234,16 @@ func (p *poolPass) cleanUp(ctx context.Context) (found bool, err error) {
 		p.setLabels(ctx, &labelled.Items[n], nil)
 	}
 	return len(labelled.Items) > 0, err
+}
+
+// usedDevices selects devices as a GPU worker does: the GPUs if there are any, and otherwise the other OpenCL devices.
+// Integrated devices count only if there is no discrete device.
+func usedDevices(devices []provider) []provider {
+	const cpuProvider = math.MaxUint32           // it computes without OpenCL
+	hasGPU := len(devices) > 0 && devices[0].GPU // GPUs are listed first
+	devices = slices.DeleteFunc(devices, func(d provider) bool { return d.ID == cpuProvider || d.GPU != hasGPU })
+	if slices.ContainsFunc(devices, func(d provider) bool { return !d.Integrated }) {
+		return slices.DeleteFunc(devices, func(d provider) bool { return d.Integrated })
+	}
+	return devices
 }

@@ -35,6 +35,8 @@ func (p *storagePass) fields() (client.Object, *api.Release, *[]metav1.Condition
 
 func (*storagePass) cleanUp(context.Context) (bool, error) { return false, nil }
 
+// run implements owner. It creates the worker's pod, or keeps it. An outdated pod is deleted, unless trials have just
+// begun or its end would delete a claim. Then run sets the status, and starts or cancels drains.
 func (p *storagePass) run(ctx context.Context) error {
 	p.pod = p.unneeded[p.worker.Pod()]
 	p.reported = make(map[string][]*pb.Disk)
@@ -49,11 +51,12 @@ func (p *storagePass) run(ctx context.Context) error {
 	}
 	settled := p.tryMounts(ctx, base)
 	switch next := p.withDisks(base); {
-	case next == nil: // without --disk, it would initialize data in its temporary directory
+	case next == nil: // there is no disk, and a pod would initialize data in its temporary directory
 	case p.pod == nil:
 		p.create(ctx, next)
-	case !ended(p.pod) && (!settled || p.suffices(next) || p.protectsClaim()):
-		delete(p.unneeded, p.pod.Name)
+	case ended(p.pod): // it is deleted, and a later pass creates it again
+	case !settled, p.suffices(next), p.protectsClaim():
+		p.keep(p.pod.Name)
 	}
 	return cmp.Or(p.apply(ctx), p.describe(ctx), p.drain(ctx))
 }
@@ -70,9 +73,10 @@ func (p *storagePass) base(ctx context.Context) (*corev1.Pod, error) {
 	c := &pod.Spec.Containers[0]
 	security := pod.Spec.SecurityContext
 	c.Args = append(c.Args, "--name="+p.name)
-	if slices.ContainsFunc(all.Items, func(w api.WorkerPool) bool {
+	hasGPUPool := slices.ContainsFunc(all.Items, func(w api.WorkerPool) bool {
 		return w.Spec.Release == p.Release && w.Spec.GPU != nil
-	}) {
+	})
+	if hasGPUPool {
 		c.Args = append(c.Args, fmt.Sprintf("--gpu-workers=%s-gpu-workers", p.Release))
 	}
 	security.RunAsUser = spec.User
@@ -87,10 +91,13 @@ func (p *storagePass) base(ctx context.Context) (*corev1.Pod, error) {
 
 // withDisks returns the pod with all disks that can be mounted; nil if no disk has a claim.
 func (p *storagePass) withDisks(base *corev1.Pod) *corev1.Pod {
-	pod, all := base.DeepCopy(), !slices.ContainsFunc(p.disks, func(d disk) bool { return d.claimed && !d.stuck })
+	pod := base.DeepCopy()
+	// If no disk can be mounted, the cause is elsewhere, so no disk is left out.
+	allStuck := !slices.ContainsFunc(p.disks, func(d disk) bool { return d.claimed && !d.stuck })
 	c := &pod.Spec.Containers[0]
 	for _, d := range p.disks {
-		if d.claimed && (all || !d.stuck) { // if no disk can be mounted, the cause is elsewhere
+		leftOut := d.stuck && !allStuck
+		if d.claimed && !leftOut {
 			c.Args = append(c.Args, fmt.Sprintf("--disk=%s=%s", d.Name, mount(pod, &d.Disk)))
 		}
 	}
@@ -113,21 +120,23 @@ func mount(pod *corev1.Pod, d *api.Disk) string {
 	return m.MountPath
 }
 
-// suffices reports whether the pod need not be replaced by next. An upgrade waits for the end of its proofs: those on
-// read-only disks would lose all their work.
+// suffices reports whether the pod need not be replaced by next now. A change of the resource's spec replaces it at
+// once. An upgrade of the release waits for its proofs, because a proof on a read-only disk would lose all its work.
 func (p *storagePass) suffices(next *corev1.Pod) bool {
 	if p.pod.Annotations[revision] == next.Annotations[revision] {
 		return true
 	}
-	if p.pod.Annotations[specRevision] != next.Annotations[specRevision] ||
-		p.pod.Status.Phase != corev1.PodRunning || failing(p.pod) != "" {
+	specChanged := p.pod.Annotations[specRevision] != next.Annotations[specRevision]
+	works := p.pod.Status.Phase == corev1.PodRunning && failing(p.pod) == ""
+	if specChanged || !works {
 		return false
 	}
 	if p.snapshot.Available() != nil { // the upgrade restarts the node too, so the proofs are unknown
 		return true
 	}
 	for _, i := range p.snapshot.Identities {
-		if i.StorageWorker == p.name && i.Task == node.PostProve && i.DataError == "" && i.TaskError == "" {
+		isProving := i.Task == node.PostProve && i.DataError == "" && i.TaskError == ""
+		if isProving && i.StorageWorker == p.name {
 			return true
 		}
 	}

@@ -41,7 +41,8 @@ func (p *storagePass) starting() error {
 	return cluster.Progress("Starting", "pod %s is not ready yet", p.worker.Pod())
 }
 
-// describeDisks sets their status, and returns the first problem that the node has with one.
+// describeDisks sets the status of each disk and their sums, and returns the first problem that the node has with a
+// disk.
 func (p *storagePass) describeDisks() (problem error) {
 	s := &p.worker.Status
 	*s = api.StorageWorkerStatus{Conditions: s.Conditions}
@@ -61,16 +62,18 @@ func (p *storagePass) describeDisks() (problem error) {
 		default:
 			available++
 		}
-		size = size + row.Size
-		room = room + row.Room
-		s.Identities = s.Identities + int32(row.Identities)
+		size += row.Size
+		room += row.Room
+		s.Identities += int32(row.Identities)
 		s.Disks = append(s.Disks, api.DiskStatus{
 			Name: d.Name, Device: row.Device, ReadOnly: row.ReadOnly, Problem: row.Error,
 			Warning: cmp.Or(row.DrainObstacle, row.Warning), Drained: drained(row.Drain),
 			Space: api.Space{Identities: int32(row.Identities), Size: rounded(row.Size), Room: rounded(row.Room)},
 		})
 	}
-	s.Available, s.Size, s.Room = fmt.Sprintf("%d/%d", available, len(p.disks)), rounded(size), rounded(room)
+	s.Available = fmt.Sprintf("%d/%d", available, len(p.disks))
+	s.Size = rounded(size)
+	s.Room = rounded(room)
 	return problem
 }
 
@@ -78,7 +81,7 @@ func (p *storagePass) describeDisks() (problem error) {
 func merged(rows []*pb.Disk) *pb.Disk {
 	out := new(pb.Disk)
 	for _, d := range rows {
-		if out.Size == 0 || d.Error == "" {
+		if out.Size == 0 || d.Error == "" { // prefer the figures of the disk that works
 			out.Size = d.Size
 			out.Room = d.Room
 			out.Device = d.Device
@@ -86,8 +89,8 @@ func merged(rows []*pb.Disk) *pb.Disk {
 			out.Warning = d.Warning
 		}
 		out.Error = cmp.Or(out.Error, d.Error)
-		out.Identities = out.Identities + d.Identities
-		if out.Drain == nil || d.Drain.GetDone() < d.Drain.GetTotal() {
+		out.Identities += d.Identities
+		if out.Drain == nil || d.Drain.GetDone() < d.Drain.GetTotal() { // prefer a drain that has not ended
 			out.Drain = d.Drain
 			out.DrainObstacle = d.DrainObstacle
 		}
@@ -106,7 +109,8 @@ func (p *storagePass) checkRemoved() error {
 	}
 	var needed []string
 	for _, i := range p.snapshot.Identities {
-		if i.StorageWorker == p.name && removed[i.Disk] != nil && !i.Signing.Stopped() {
+		onRemovedDisk := i.StorageWorker == p.name && removed[i.Disk] != nil
+		if onRemovedDisk && !i.Signing.Stopped() {
 			needed = append(needed, i.Disk)
 		}
 	}
@@ -122,14 +126,15 @@ func (p *storagePass) checkKubernetesNode(ctx context.Context) error {
 	if p.pod.Spec.NodeName == "" {
 		return nil
 	}
-	var m corev1.Node
-	err := p.Get(ctx, client.ObjectKey{Name: p.pod.Spec.NodeName}, &m, client.UnsafeDisableDeepCopy)
-	if slices.ContainsFunc(m.Status.Conditions, func(c corev1.NodeCondition) bool {
+	var kubeNode corev1.Node
+	err := p.Get(ctx, client.ObjectKey{Name: p.pod.Spec.NodeName}, &kubeNode, client.UnsafeDisableDeepCopy)
+	notReady := slices.ContainsFunc(kubeNode.Status.Conditions, func(c corev1.NodeCondition) bool {
 		return c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue
-	}) {
+	})
+	if notReady {
 		return cluster.Problem("KubernetesNodeLost", "%s is not ready; repair it before the next cycle gap. "+
 			"If other Kubernetes nodes can mount the volumes, turn it off and give it the taint %s",
-			m.Name, corev1.TaintNodeOutOfService)
+			kubeNode.Name, corev1.TaintNodeOutOfService)
 	}
 	if end := p.pod.DeletionTimestamp; end != nil && p.now.Sub(end.Time) > lostAfter {
 		return cluster.Problem("WorkerFailed", "pod %s does not end; look for a disk that hangs on %s",
