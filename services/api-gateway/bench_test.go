@@ -22,11 +22,11 @@ import (
 const (
 	// many is the number of rows of most tables.
 	many = 1_000_000
-	// manyLayers is the number of layers in a year, and that of malfeasance proofs.
+	// manyLayers is the number of layers in a year, and also the number of malfeasance proofs.
 	manyLayers = 100_000
 )
 
-// fill adds rows to those of the seed: accounts, each with a version; executed
+// fill adds rows to the seed: accounts, each with a version; executed
 // transactions, each of which touches one of 1,000,000 accounts, its principal, which is
 // one of 10,000, and one in ten a busy account; rewards; pending transactions; ATXs;
 // layers, some with two blocks; malfeasance proofs.

@@ -26,7 +26,7 @@ import (
 type Config struct {
 	// Network has the parameters of the network; required.
 	Network network.Params
-	// Schedules are those of activation; default the network's times.
+	// Schedules are the PoET schedules that activation uses. The default has the network's times.
 	Schedules schedule.Set
 	// Standalone: the node is the whole network, so that having no peers is no problem.
 	Standalone bool
@@ -108,7 +108,8 @@ func (c *Config) Validate() error {
 	if c.SmesherStreamInterval <= 0 {
 		errs = append(errs, errors.New("timeouts and intervals must be positive"))
 	}
-	if c.TLSListener != "" && (c.TLSCACert == "" || c.TLSCert == "" || c.TLSKey == "") {
+	hasTLSFiles := c.TLSCACert != "" && c.TLSCert != "" && c.TLSKey != ""
+	if c.TLSListener != "" && !hasTLSFiles {
 		errs = append(errs, errors.New("the tls listener needs grpc-tls-ca-cert, grpc-tls-cert and grpc-tls-key"))
 	}
 	if c.JSONListener != "" && len(c.PublicServices) == 0 {

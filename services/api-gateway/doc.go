@@ -1,7 +1,7 @@
 // Package apigateway serves the APIs of the network's existing clients: gRPC
 // spacemesh.v1, v2alpha1 and v2beta1, and JSON over HTTP (spec 09 §1–§10).
 //
-// It owns no tables. It reads those of the other services through internal/domain/read,
+// It owns no tables. It reads the tables of the other services through internal/domain/read,
 // requests their state in memory over the bus, and follows the stream of events for
 // subscriptions.
 //
@@ -12,7 +12,7 @@
 //	internal/v2        v2alpha1 and v2beta1, with the same handlers
 //	internal/v1        v1
 //	internal/monitor   the node's state and problems: smeshery.v1.NodeService
-//	internal/actions      audited changes: smeshery.v1.ActionService
+//	internal/actions   audited changes: smeshery.v1.ActionService
 //	internal/console   the operator's web page
 //	internal/live      subscriptions fed from the stream of events
 //

@@ -61,6 +61,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	return s, nil
 }
 
+// build validates the configuration, and connects the parts of a gateway.
 func build(cfg Config, deps Deps) (*Service, error) {
 	if err := errors.Join(cfg.Validate(), deps.setDefaults()); err != nil {
 		return nil, err
@@ -87,24 +88,32 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	s.actions.Webhook = s.addWebhook()
 	s.background = append(s.background, s.monitor.Run)
 	s.catalogue = s.services()
+	if err := s.selectServices(); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// selectServices looks up the services of each listener that is turned on.
+func (s *Service) selectServices() (err error) {
 	for _, l := range s.listeners() {
 		if l.address == "" {
 			continue
 		}
 		if s.selected[l.name], err = s.catalogue.Choose(l.name, l.services); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	forCommands := []string{ownAPI, "network_v2alpha1", "account_v2alpha1", "transaction_v2alpha1"}
 	if s.selected[serve.Socket], err = s.catalogue.Choose(serve.Socket, forCommands); err != nil {
-		return nil, err
+		return err
 	}
-	if cfg.JSONListener != "" {
-		if s.selected[JSON], err = s.catalogue.Choose(serve.Public, cfg.PublicServices); err != nil {
-			return nil, err
+	if s.cfg.JSONListener != "" {
+		if s.selected[JSON], err = s.catalogue.Choose(serve.Public, s.cfg.PublicServices); err != nil {
+			return err
 		}
 	}
-	return s, nil
+	return nil
 }
 
 type listener struct {
@@ -187,13 +196,14 @@ func (s *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// guard sets how clients of a listener authenticate.
-func (s *Service) guard(o *serve.Options) (err error) {
+// setAuthentication sets how clients of a listener authenticate.
+func (s *Service) setAuthentication(o *serve.Options) (err error) {
 	files := mtls.Files{CA: s.cfg.TLSCACert, Cert: s.cfg.TLSCert, Key: s.cfg.TLSKey}
 	switch {
 	case o.Name == serve.TLS:
 		o.TLS, err = files.Load()
 	case o.Name != serve.Private:
+		// The public listener is open to everyone.
 	case s.cfg.PrivateAuth == AuthMTLS:
 		files.CA = cmp.Or(s.cfg.PrivateCA, files.CA)
 		o.TLS, err = files.Load()
@@ -222,59 +232,74 @@ func (s *Service) openSocket(ctx context.Context, open map[string]runner, calls 
 	open[serve.Socket] = server
 }
 
-// open opens all listeners. After an error it returns those that it opened before.
+// open opens all configured listeners, and returns them by name. After an error it returns the listeners that it has
+// opened before, which the caller must close.
 func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 	open := make(map[string]runner)
-	public := budget.New(budget.Limits(s.cfg.Budget), s.metrics.CountRejection)
-	trusted := budget.Limits(s.cfg.Budget)
-	trusted.Cores = 0 // no limit for operators
+	publicBudget := budget.New(budget.Limits(s.cfg.Budget), s.metrics.CountRejection) // for gRPC and JSON together
 	for _, l := range s.listeners() {
 		if len(s.selected[l.name]) == 0 {
 			continue
 		}
-		o := serve.Options{
-			Name: l.name, Address: l.address, Limits: s.cfg.limits(l.name), Log: s.deps.Log,
-			Metrics: s.metrics, Budget: public,
-		}
-		if l.name != serve.Public {
-			o.Budget = budget.New(trusted, s.metrics.CountRejection)
-		}
-		o.ConnLimits = s.cfg.ConnLimits
-		o.Connections = s.connections
-		if err := s.guard(&o); err != nil {
-			return open, err
-		}
-		server, err := serve.Listen(ctx, o, s.selected[l.name])
+		server, err := s.openGRPC(ctx, l, publicBudget)
 		if err != nil {
 			return open, err
 		}
 		open[l.name] = server
 	}
 	if s.cfg.Socket != "" {
-		s.openSocket(ctx, open, budget.New(trusted, s.metrics.CountRejection))
+		s.openSocket(ctx, open, s.newTrustedBudget())
 	}
 	if s.cfg.Console.Listener != "" {
-		pages, err := console.Listen(ctx, console.Options{
-			Config: *s.cfg.Pages(), Node: s.node, Monitor: s.monitor, Actions: s.actions,
-			Log: s.deps.Log, Registry: s.deps.Registry,
-			ConnLimits: s.cfg.ConnLimits, Connections: s.connections,
-		})
+		pages, err := s.openConsole(ctx)
 		if err != nil {
 			return open, err
 		}
 		open[Console] = pages
 	}
-	if s.cfg.JSONListener == "" {
-		return open, nil
+	if s.cfg.JSONListener != "" {
+		gateway, err := s.openJSON(ctx, publicBudget)
+		if err != nil {
+			return open, err
+		}
+		open[JSON] = gateway
 	}
-	gateway, err := jsongw.Listen(ctx, jsongw.Options{
+	return open, nil
+}
+
+// newTrustedBudget returns the budget for one listener of operators. It does not limit the cores.
+func (s *Service) newTrustedBudget() *budget.Budget {
+	limits := budget.Limits(s.cfg.Budget)
+	limits.Cores = 0
+	return budget.New(limits, s.metrics.CountRejection)
+}
+
+func (s *Service) openGRPC(ctx context.Context, l listener, publicBudget *budget.Budget) (*serve.Server, error) {
+	options := serve.Options{
+		Name: l.name, Address: l.address, Limits: s.cfg.limits(l.name), Budget: publicBudget,
+		Log: s.deps.Log, Metrics: s.metrics, ConnLimits: s.cfg.ConnLimits, Connections: s.connections,
+	}
+	if l.name != serve.Public {
+		options.Budget = s.newTrustedBudget()
+	}
+	if err := s.setAuthentication(&options); err != nil {
+		return nil, err
+	}
+	return serve.Listen(ctx, options, s.selected[l.name])
+}
+
+func (s *Service) openConsole(ctx context.Context) (*console.Console, error) {
+	return console.Listen(ctx, console.Options{
+		Config: *s.cfg.Pages(), Node: s.node, Monitor: s.monitor, Actions: s.actions,
+		Log: s.deps.Log, Registry: s.deps.Registry,
+		ConnLimits: s.cfg.ConnLimits, Connections: s.connections,
+	})
+}
+
+func (s *Service) openJSON(ctx context.Context, calls *budget.Budget) (*jsongw.Gateway, error) {
+	return jsongw.Listen(ctx, jsongw.Options{
 		Address: s.cfg.JSONListener, Origins: s.cfg.CORSOrigins, MaxBody: int64(s.cfg.limits(serve.Public).Receive),
-		MaxAnswer: s.cfg.SendSize, Budget: public, Log: s.deps.Log, Metrics: s.json, Panics: s.metrics.CountPanic,
+		MaxAnswer: s.cfg.SendSize, Budget: calls, Log: s.deps.Log, Metrics: s.json, Panics: s.metrics.CountPanic,
 		ConnLimits: s.cfg.ConnLimits, Connections: s.connections,
 	}, s.selected[JSON])
-	if err != nil {
-		return open, err
-	}
-	open[JSON] = gateway
-	return open, nil
 }

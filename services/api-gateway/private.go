@@ -1,6 +1,7 @@
 package apigateway
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -39,8 +40,9 @@ func (c *Config) validatePrivate() (errs []error) {
 			"--private-api-auth=mtls with certificates, or --private-api-auth=none where the network keeps others out",
 			c.PrivateListener))
 	}
-	if c.PrivateListener != "" && c.PrivateAuth == AuthMTLS &&
-		(c.TLSCert == "" || c.TLSKey == "" || c.TLSCACert == "" && c.PrivateCA == "") {
+	usesMTLS := c.PrivateListener != "" && c.PrivateAuth == AuthMTLS
+	hasTLSFiles := c.TLSCert != "" && c.TLSKey != "" && cmp.Or(c.PrivateCA, c.TLSCACert) != ""
+	if usesMTLS && !hasTLSFiles {
 		errs = append(errs,
 			errors.New("private-api-auth=mtls needs grpc-tls-cert, grpc-tls-key and private-api-ca-cert"))
 	}

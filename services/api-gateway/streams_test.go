@@ -95,7 +95,7 @@ type happening struct {
 	} `json:"args"`
 }
 
-// statuses are those of layers. go-spacemesh never sends the confirmed one.
+// statuses are the statuses of layers. go-spacemesh never sends the confirmed one.
 var statuses = map[string]events.LayerStatus{"unknown": 0, "approved": 1, "confirmed": 2, "applied": 3}
 
 // happen emits an event to the hub.

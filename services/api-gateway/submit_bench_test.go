@@ -45,7 +45,7 @@ func spawned(b *testing.B, w *seedtest.World, n int) []signing.WalletKey {
 }
 
 // BenchmarkSubmit submits transactions over gRPC from a number of concurrent clients,
-// with a durable Postgres. CPU is that of clients and services together, without
+// with a durable Postgres. CPU is the processor time of clients and services together, without
 // Postgres. The target is 1000 transactions per second.
 func BenchmarkSubmit(b *testing.B) {
 	server := storetest.Server(b, b.TempDir(), nil)

@@ -71,7 +71,7 @@ type step struct {
 	} `json:"args"`
 }
 
-// body returns the event of a step; nil if it belongs to that of the previous step.
+// body returns the event of a step; nil if it belongs to the event of the previous step.
 func (s *step) body(t testing.TB) events.Body {
 	t.Helper()
 	a := &s.Args

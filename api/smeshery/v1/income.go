@@ -7,7 +7,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
-// IncomeOf returns that of an epoch; nil if the list has none.
+// IncomeOf returns the income of an epoch; nil if the list has none.
 func IncomeOf(all []*Income, epoch uint32) *Income {
 	for _, i := range all {
 		if i.Epoch == epoch {

@@ -64,7 +64,7 @@ var busProblems = []*Problem{
 		Check: func(m Metrics) Values {
 			return m.Value(metric("*_clock_offset_seconds")).abs().above(2)
 		},
-		Summary: "The clock differs by {duration} from those of the peers",
+		Summary: "The clock differs by {duration} from the clocks of the peers",
 		Meaning: "Proposals and votes are too early or too late for other nodes. With more than 10 s, the node is " +
 			"not synced: it processes no layer and deletes nothing. If three or more peers answer, it stops " +
 			"after four and a half hours of that.",

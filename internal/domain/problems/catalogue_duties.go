@@ -59,7 +59,7 @@ var dutiesProblems = []*Problem{
 			"does not tell a node by which rule its peers refuse a proposal.",
 		Diagnosis: "ProposalsLate, if they were late; `beacon adopted` in the log, compared with another node; the " +
 			"debug log of a peer, which names the rule.",
-		Resolution: "Compare the configuration and the clock with those of the network, and check that peers receive " +
+		Resolution: "Compare the configuration and the clock with the network's, and check that peers receive " +
 			"what this node sends. If all is right, report it with the log.",
 	},
 	{

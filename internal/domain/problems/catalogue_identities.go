@@ -154,7 +154,7 @@ var (
 		Name: "WrongCommitment", Severity: Critical,
 		Summary: "The PoST data of {count} identities contradicts their first ATX",
 		Meaning: "An identity is bound for ever to the commitment of its first ATX. The network rejects all proofs " +
-			"of data with another commitment, so it is useless to complete or to retain such data.",
+			"of data with another commitment, so it is useless to complete or to keep such data.",
 		Diagnosis: "`smeshery identity list` shows both commitments; logs `PoST data has the wrong commitment`.",
 		Resolution: "Bring the identity's original data. If it is lost, remove the wrong data from its disk, and run " +
 			"`smeshery identity initialize NAME.key`, which uses the commitment of the first ATX.",

@@ -42,10 +42,10 @@ var layersProblems = []*Problem{
 		Check:   exceeds(metric("consensus_refused_weight_ratio").by("rule"), 1.0/3),
 		Summary: "This node refuses more than a third of the network's votes, by the rule {subject}",
 		Meaning: "This node does not count ballots that others build on, so its state may differ from theirs. The " +
-			"rule is that of the first ballot that it refused.",
+			"rule is the reason why it refused the first ballot.",
 		Diagnosis: "`docs/concepts/verdicts.md` explains the rules; the debug log has `message not accepted`.",
 		Resolution: "For `dependency_missing`, connect the node to further peers. Otherwise compare its " +
-			"configuration and its clock with those of the network. If they agree, report it with the log.",
+			"configuration and its clock with the network's. If they agree, report it with the log.",
 	},
 	{
 		Name: "StateReverted", Severity: Warning,

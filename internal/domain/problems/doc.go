@@ -4,7 +4,7 @@
 //
 // A problem is found in one of two places:
 //
-//   - Each process finds those with a Check in its own metrics (Sampler), and reports them to the
+//   - Each process finds the problems with a Check in its own metrics (Sampler), and reports them to the
 //     gateways, which add them to the node's status.
 //   - The gateway finds the others in rows and replies, with the thresholds of this package.
 //

@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 )
 
-// Sampler runs the checks of the catalogue on the metrics of a process. It retains the increases of
+// Sampler runs the checks of the catalogue on the metrics of a process. It keeps the increases of
 // counters within the windows of the checks. It is not safe for concurrent use.
 type Sampler struct {
 	now      time.Time
@@ -46,7 +46,7 @@ func (s *Sampler) Find(now time.Time, families []*dto.MetricFamily) (found []Fin
 	return found
 }
 
-// Value implements Metrics.
+// Value implements Metrics. It sums up the series that a query selects, for each service and subject.
 func (s *Sampler) Value(q Query) Values {
 	out := make(Values)
 	match := regexp.MustCompile("^(?:" + q.Match + ")$")
@@ -56,7 +56,11 @@ func (s *Sampler) Value(q Query) Values {
 			continue
 		}
 		for _, m := range family.GetMetric() {
-			if match.MatchString(label(m, q.Label)) != q.Except {
+			selected := match.MatchString(label(m, q.Label))
+			if q.Except {
+				selected = !selected
+			}
+			if selected {
 				out[Place{service, subject(m, q.By)}] += value(m, q.Over)
 			}
 		}
@@ -110,7 +114,8 @@ func value(m *dto.Metric, over float64) float64 {
 	return float64(h.GetSampleCount() - within)
 }
 
-// Rise implements Metrics. A series that appears has risen from 0, since its process began with none.
+// Rise implements Metrics. It records the present values of a query, and returns by how much each value has risen
+// within length. A series that appears has risen from 0, since its process began without it.
 func (s *Sampler) Rise(q Query, length time.Duration) Values {
 	counters := s.counters[window{q, length}]
 	if counters == nil {

@@ -36,7 +36,8 @@ func NewTracker(metric string) *Tracker {
 	return &Tracker{desc: prometheus.NewDesc(metric, "1 for each problem that has lasted for its delay.", labels, nil)}
 }
 
-// Update replaces all findings. It returns those that are exported, which must not be changed.
+// Update replaces all findings. A finding that the last call had too keeps the time at which it began. Update returns
+// the findings that have lasted for their delay, and so are exported. The caller must not change them.
 func (t *Tracker) Update(now time.Time, found []Finding) []Finding {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -7,7 +7,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
-// ATXBlobs reads ATXs by id. Those of a checkpoint have no bytes and are omitted.
+// ATXBlobs reads ATXs by id. The ATXs of a checkpoint have no bytes and are omitted.
 func ATXBlobs(ctx context.Context, q store.Querier, ids [][]byte, r blob.Range) ([]blob.Part, error) {
 	return blob.Read(ctx, q, statement("atx_blobs"), ids, r)
 }

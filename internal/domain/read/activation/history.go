@@ -35,8 +35,11 @@ type Signature struct {
 
 // Signatures reads an identity's newest refusals, and then the highest signed slots of each kind.
 func Signatures(ctx context.Context, q store.Querier, id wire.NodeID) ([]Signature, error) {
-	out, err := store.Query[Signature](ctx, q, statement("refusals"), id).Into(func(s *Signature) []any {
-		return []any{&s.At, &s.Slot.Kind, &s.Slot.Major, &s.Slot.Minor, &s.Hash, &s.Refusal}
+	out, err := store.Query[Signature](ctx, q, statement("refusals"), id).IntoNamed(func(s *Signature) store.Columns {
+		return store.Columns{
+			"at": &s.At, "kind": &s.Slot.Kind, "major": &s.Slot.Major, "minor": &s.Slot.Minor,
+			"hash": &s.Hash, "detail": &s.Refusal,
+		}
 	}).All()
 	if err != nil {
 		return nil, err

@@ -15,21 +15,24 @@ func ScheduleOf(ctx context.Context, q store.Querier, id wire.NodeID) (schedule.
 	}).OrZero()
 }
 
-// IdentitySchedule is the state of an identity's schedule. The zero value is that of a new identity.
+// IdentitySchedule is the state of an identity's schedule. The zero value is the state of a new identity.
 type IdentitySchedule struct {
 	schedule.State
 	// Pending is the publish epoch of its stored challenge; 0 without one.
 	Pending wire.EpochID
 }
 
-// Schedules reads those of all identities.
+// Schedules reads the schedules of all identities.
 func Schedules(ctx context.Context, q store.Querier) (map[wire.NodeID]IdentitySchedule, error) {
 	type row struct {
 		node wire.NodeID
 		IdentitySchedule
 	}
-	rows, err := store.Query[row](ctx, q, statement("schedules")).Into(func(r *row) []any {
-		return []any{&r.node, &r.Option, &r.Assigned, &r.Changed, &r.Last, &r.Pending}
+	rows, err := store.Query[row](ctx, q, statement("schedules")).IntoNamed(func(r *row) store.Columns {
+		return store.Columns{
+			"node_id": &r.node, "option": &r.Option, "assigned": &r.Assigned, "changed": &r.Changed,
+			"last_challenge": &r.Last, "pending": &r.Pending,
+		}
 	}).All()
 	all := make(map[wire.NodeID]IdentitySchedule, len(rows))
 	for i := range rows {

@@ -35,18 +35,18 @@ func ReadEndedSessions(ctx context.Context, q store.Querier, now time.Time) (*En
 		Operator bool
 		Expires  time.Time
 	}
-	e := SessionsEndedThrough(now)
+	ended := SessionsEndedThrough(now)
 	count := make(map[bool]int)
-	e.ids = make(map[string]bool)
+	ended.ids = make(map[string]bool)
 	err := store.Query[session](ctx, q, statement("ended_sessions"), now).Each(func(s session) {
-		e.ids[s.ID] = true
+		ended.ids[s.ID] = true
 		count[s.Operator]++
-		if count[s.Operator] == MaxEndedSessions {
-			e.through[s.Operator] = s.Expires
+		if count[s.Operator] == MaxEndedSessions { // older rows may be gone, so all older sessions count as ended
+			ended.through[s.Operator] = s.Expires
 		}
 	})
 	if err != nil {
 		return nil, err
 	}
-	return e, nil
+	return ended, nil
 }

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math"
 	"net"
+	"slices"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -52,6 +53,7 @@ func WithActor(ctx context.Context, name string) context.Context {
 	return context.WithValue(ctx, actorKey{}, name)
 }
 
+// actorOf names the caller for the audit: the console's user, or else the gRPC client by its certificate and address.
 func actorOf(ctx context.Context) string {
 	if name, ok := ctx.Value(actorKey{}).(string); ok {
 		return name
@@ -97,7 +99,8 @@ func (s *Server) record(ctx context.Context, description string, do func(context
 	acting, cancel := context.WithTimeout(ctx, actionTimeout)
 	defer cancel()
 	failure := statusOf(do(acting))
-	action.Id, action.Error = entry.ID, fmt.Sprintf("%.1000s", failure.Message())
+	action.Id = entry.ID
+	action.Error = fmt.Sprintf("%.1000s", failure.Message())
 	s.Log.Info("action ended", "actor", action.Actor, "action", description, "code", failure.Code().String())
 	if _, err := request(ctx, s.Node, contract.Audit(),
 		contract.AuditRequest{ID: action.Id, Error: action.Error}); err != nil {
@@ -120,8 +123,8 @@ func request[Req, Rep any](ctx context.Context, n *node.Node, e contract.Endpoin
 
 // statusOf returns a service's refusal without the subject of the request.
 func statusOf(err error) *status.Status {
-	if e, ok := errors.AsType[*bus.Error](err); ok &&
-		(e.Code == bus.BadRequest || e.Code == bus.Conflict || e.Code == bus.NotFound) {
+	refusals := []bus.Code{bus.BadRequest, bus.Conflict, bus.NotFound}
+	if e, ok := errors.AsType[*bus.Error](err); ok && slices.Contains(refusals, e.Code) {
 		return status.New(codes.FailedPrecondition, e.Text)
 	}
 	return status.Convert(node.Failed(err))

@@ -18,7 +18,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SetUnits implements ActionService.
+// SetUnits implements ActionService. It plans the change for all identities first, and changes nothing if that would
+// delete more labels than the request confirms.
 func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUnitsResponse, error) {
 	if r.Units == 0 {
 		return nil, invalid("units is missing")
@@ -26,11 +27,11 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 	if err := s.checkUnits(r.Units); err != nil {
 		return nil, err
 	}
-	now, err := s.Monitor.Complete(ctx)
+	snapshot, err := s.Monitor.Complete(ctx)
 	if err != nil {
 		return nil, err
 	}
-	identities, err := now.FindAll(r.Identities)
+	identities, err := snapshot.FindAll(r.Identities)
 	if err != nil {
 		return nil, err
 	}
@@ -40,41 +41,50 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 		return nil, err
 	}
 	out := new(pb.SetUnitsResponse)
-	if out.Changes, err = now.PlanUnits(identities, datasets, r.Units); err != nil || r.DryRun {
+	if out.Changes, err = snapshot.PlanUnits(identities, datasets, r.Units); err != nil || r.DryRun {
 		return out, err
 	}
 	description := fmt.Sprintf("Set the units of %s to %d", whose(identities, r.Identities), r.Units)
-	if deleted, err := s.confirmed(r, out.Changes); err != nil {
+	deleted, err := s.confirmed(r, out.Changes)
+	if err != nil {
 		return nil, err
-	} else if deleted > 0 {
+	}
+	if deleted > 0 {
 		description += fmt.Sprintf(", deleting up to %s of labels beyond them", humanize.IBytes(deleted))
 	}
 	out.Action, err = s.audited(ctx, description, func(ctx context.Context) error {
-		for i, identity := range identities {
-			err := s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) {
-				o.Units = r.Units
-				o.Shrink = out.Changes[i].Deletable > 0
-				o.Deletable = out.Changes[i].Deletable
-			})
-			if failure := statusOf(err); failure != nil {
-				return status.Errorf(failure.Code(), "%d of %d identities were changed; %s: %s",
-					i, len(identities), identity.Name, failure.Message())
-			}
-		}
-		return nil
+		return s.resize(ctx, identities, out.Changes)
 	})
 	return out, err
+}
+
+// resize stores the new size of each identity, with the bytes that it may delete. It stops at the first failure.
+func (s *Server) resize(ctx context.Context, identities []*activation.IdentityStep, changes []*pb.SizeChange) error {
+	for i, identity := range identities {
+		err := s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) {
+			o.Units = changes[i].To
+			o.Shrink = changes[i].Deletable > 0
+			o.Deletable = changes[i].Deletable
+		})
+		if failure := statusOf(err); failure != nil {
+			return status.Errorf(failure.Code(), "%d of %d identities were changed; %s: %s",
+				i, len(identities), identity.Name, failure.Message())
+		}
+	}
+	return nil
 }
 
 // confirmed returns the most bytes that changes delete, or an error if the request confirms fewer.
 func (s *Server) confirmed(r *pb.SetUnitsRequest, changes []*pb.SizeChange) (deleted uint64, _ error) {
 	var lostUnits uint64
 	for _, c := range changes {
-		deleted = deleted + c.Deletable
-		lostUnits = lostUnits + uint64(c.From-min(c.From, c.To))
+		deleted += c.Deletable
+		lostUnits += uint64(c.From - min(c.From, c.To))
 	}
+	// A request without a number of bytes confirms only the whole units that the identities lose.
 	limit := cmp.Or(r.Deletable, lostUnits*s.Node.Network.Post.LabelsPerUnit*post.LabelSize)
-	if deleted > 0 && (!r.Shrink || deleted > limit) {
+	covered := r.Shrink && deleted <= limit
+	if deleted > 0 && !covered {
 		return 0, status.Errorf(codes.FailedPrecondition, "this deletes up to %s of labels, which is more than was "+
 			"confirmed; confirm it with shrink, and %d as deletable", humanize.IBytes(deleted), deleted)
 	}
@@ -83,25 +93,29 @@ func (s *Server) confirmed(r *pb.SetUnitsRequest, changes []*pb.SizeChange) (del
 
 // DrainDisk implements ActionService.
 func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.DrainDiskResponse, error) {
-	now, err := s.Monitor.Complete(ctx)
+	snapshot, err := s.Monitor.Complete(ctx)
 	if err != nil {
 		return nil, err
 	}
-	disk, err := now.FindDisk(r.Disk, r.Cancel)
+	disk, err := snapshot.FindDisk(r.Disk, r.Cancel)
 	if err != nil {
 		return nil, err
 	}
 	out := new(pb.DrainDiskResponse)
 	description := fmt.Sprintf("Cancel the drain of disk %.512q", disk.Place)
 	if !r.Cancel {
-		var datasets []activation.Dataset
-		if datasets, err = s.Monitor.Datasets(ctx, disk.Name); err == nil {
-			out, err = now.PlanDrain(disk, datasets)
+		datasets, err := s.Monitor.Datasets(ctx, disk.Name)
+		if err != nil {
+			return nil, err
+		}
+		out, err = snapshot.PlanDrain(disk, datasets)
+		if err != nil {
+			return nil, err
 		}
 		description = fmt.Sprintf("Drain disk %.512q", disk.Place)
 	}
-	if err != nil || r.DryRun {
-		return out, err
+	if r.DryRun {
+		return out, nil
 	}
 	out.Action, err = s.audited(ctx, description, func(ctx context.Context) error {
 		_, err := request(ctx, s.Node, contract.DrainDisk(), contract.DrainRequest{Disk: disk.Name, Cancel: r.Cancel})

@@ -10,14 +10,16 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 )
 
-// InitializeData implements ActionService.
+// InitializeData implements ActionService. An identity that has only waited for a post-service so far needs units,
+// which make post-workers initialize its data. Any other identity keeps its size, and gets its missing labels again.
 func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest) (*pb.Action, error) {
 	identity, err := s.find(ctx, r.Identity)
 	if err = cmp.Or(s.checkUnits(r.Units), err); err != nil {
 		return nil, err
 	}
 	description := "Initialize the PoST data of " + nameOf(identity)
-	switch isNew := identity.Remote && identity.Units == 0 && !identity.Unavailable; {
+	isNew := identity.Remote && identity.Units == 0 && !identity.Unavailable
+	switch {
 	case isNew && r.Units == 0:
 		return nil, invalid("units is missing: %s has no data on this node so far", identity.Name)
 	case isNew:

@@ -14,7 +14,7 @@ func (s *Server) ExportIdentity(ctx context.Context, r *pb.ExportIdentityRequest
 		return nil, err
 	}
 	out := new(pb.ExportIdentityResponse)
-	return out, s.Audit(ctx, "Retire and export "+nameOf(identity), func(ctx context.Context) error {
+	err = s.Audit(ctx, "Retire and export "+nameOf(identity), func(ctx context.Context) error {
 		replicas, err := s.replicas(ctx)
 		if err != nil {
 			return err
@@ -24,4 +24,5 @@ func (s *Server) ExportIdentity(ctx context.Context, r *pb.ExportIdentityRequest
 		out.Records = reply.Document
 		return err
 	})
+	return out, err
 }

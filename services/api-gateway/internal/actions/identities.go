@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -27,7 +26,7 @@ const maxAdded = 100
 
 var validPrefix = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$`)
 
-// AddIdentities implements ActionService.
+// AddIdentities implements ActionService. It stops at the first failure, and keeps the identities that it has added.
 func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) (*pb.Action, error) {
 	coinbase, err := s.coinbase(r.Coinbase)
 	err = cmp.Or(err, s.checkUnits(r.Units), s.checkSchedule(r.Schedule), s.checkPlacement(ctx, r.Placement))
@@ -38,26 +37,10 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 	if err != nil {
 		return nil, err
 	}
-	description := "Add identities " + strings.Join(slices.Compact([]string{names[0], names[len(names)-1]}), " to ")
-	if len(r.Names) > 0 {
-		description = "Add identities " + strings.Join(names, ", ")
-	}
-	if r.Units > 0 {
-		description += fmt.Sprintf(", units: %d", r.Units)
-	}
-	if coinbase != nil {
-		description += ", coinbase: " + r.Coinbase
-	}
-	if r.Schedule != "" {
-		description += ", schedule: " + r.Schedule
-	}
-	if r.Placement != "" {
-		description += fmt.Sprintf(", placement: %.512q", r.Placement)
-	}
 	options := &contract.IdentityOptions{
 		Units: r.Units, Coinbase: coinbase, Placement: r.Placement, Schedule: r.Schedule,
 	}
-	return s.audited(ctx, description, func(ctx context.Context) error {
+	return s.audited(ctx, describeAddition(r, names), func(ctx context.Context) error {
 		for i, name := range names {
 			if failure := statusOf(s.add(ctx, name, options)); failure != nil {
 				return status.Errorf(failure.Code(), "%d of %d identities were added; %s: %s",
@@ -66,6 +49,29 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 		}
 		return nil
 	})
+}
+
+// describeAddition returns the audit's text for new identities. Generated names are shown as a range.
+func describeAddition(r *pb.AddIdentitiesRequest, names []string) string {
+	text := "Add identities "
+	if len(r.Names) > 0 || len(names) == 1 {
+		text += strings.Join(names, ", ")
+	} else {
+		text += names[0] + " to " + names[len(names)-1]
+	}
+	if r.Units > 0 {
+		text += fmt.Sprintf(", units: %d", r.Units)
+	}
+	if r.Coinbase != "" {
+		text += ", coinbase: " + r.Coinbase
+	}
+	if r.Schedule != "" {
+		text += ", schedule: " + r.Schedule
+	}
+	if r.Placement != "" {
+		text += fmt.Sprintf(", placement: %.512q", r.Placement)
+	}
+	return text
 }
 
 // namesOf returns the names of the key files that a request adds.
@@ -124,7 +130,9 @@ func (s *Server) add(ctx context.Context, name string, options *contract.Identit
 }
 
 func (s *Server) checkUnits(units uint32) error {
-	if p := &s.Node.Network.Post; units != 0 && (units < p.MinNumUnits || units > p.MaxNumUnits) {
+	p := &s.Node.Network.Post
+	outOfRange := units < p.MinNumUnits || units > p.MaxNumUnits
+	if units != 0 && outOfRange {
 		return invalid("units is %d, expected %d to %d", units, p.MinNumUnits, p.MaxNumUnits)
 	}
 	return nil
@@ -135,43 +143,53 @@ func (s *Server) checkPlacement(ctx context.Context, text string) error {
 	if text == "" {
 		return nil
 	}
-	now, err := s.Monitor.Complete(ctx)
+	snapshot, err := s.Monitor.Complete(ctx)
 	if err != nil {
 		return err
 	}
-	if err := now.CheckPlacement(text); err != nil {
+	if err := snapshot.CheckPlacement(text); err != nil {
 		return invalid("%v", err)
 	}
 	return nil
 }
 
 func (s *Server) find(ctx context.Context, text string) (*activation.IdentityStep, error) {
-	now, err := s.Monitor.Complete(ctx)
+	snapshot, err := s.Monitor.Complete(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return now.Find(text)
+	return snapshot.Find(text)
 }
 
 // nameOf names an identity in the audit, which outlasts the names of files.
 func nameOf(i *activation.IdentityStep) string { return fmt.Sprintf("%s (%x)", i.Name, i.Node[:5]) }
 
-// configure changes some options of an identity. It calls every activation, because the holder must
-// learn of them, and the lease may be moving.
+// configure changes some options of an identity. It calls every activation, because the holder of the identity's lease
+// must learn of them, and the lease may be moving. It succeeds if any activation has stored the options.
 func (s *Server) configure(ctx context.Context, id wire.NodeID, change func(*contract.IdentityOptions)) error {
-	options, e1 := activation.OptionsOf(ctx, s.Node.DB, id)
-	replicas, e2 := activation.Replicas(ctx, s.Node.DB)
-	if err := cmp.Or(e1, e2); err != nil {
+	options, err := activation.OptionsOf(ctx, s.Node.DB, id)
+	if err != nil {
+		return err
+	}
+	replicas, err := activation.Replicas(ctx, s.Node.DB)
+	if err != nil {
 		return err
 	}
 	change(&options)
+
+	stored := false
 	failure := status.Error(codes.Unavailable, "no activation with the identity's key runs")
 	for _, replica := range replicas {
 		_, err := request(ctx, s.Node, contract.ConfigureIdentity(replica),
 			contract.ConfigureIdentityRequest{Node: id, Options: options})
-		if failure != nil && !errors.Is(err, bus.NotFound) {
-			failure = err // nil from the first that stores them
+		if err == nil {
+			stored = true
+		} else if !errors.Is(err, bus.NotFound) { // NotFound only says that this replica lacks the key
+			failure = err
 		}
+	}
+	if stored {
+		return nil
 	}
 	return failure
 }

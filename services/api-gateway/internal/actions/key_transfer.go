@@ -106,18 +106,22 @@ func (k keyImport) dryRun(ctx context.Context) (contract.ImportKeyReply, error) 
 	return request(ctx, k.node, contract.ImportKey(k.replicas[0]), k.request)
 }
 
-// run has the first replica store the key, and those with the same directory load it. The others copy it later.
+// run sends the request to each replica. Only the first replica gets the key itself. Replicas that share its directory
+// then load the key, and the others copy it later.
 func (k keyImport) run(ctx context.Context) error {
 	imported := false
 	for _, replica := range k.replicas {
-		switch reply, err := request(ctx, k.node, contract.ImportKey(replica), k.request); {
-		case err != nil && imported: // it copies the key when it works again
-		case err != nil:
+		reply, err := request(ctx, k.node, contract.ImportKey(replica), k.request)
+		if err != nil && imported {
+			continue // this replica copies the key when it works again
+		}
+		if err != nil {
 			return err
-		case reply.Imported:
-			k.request.KeyTransfer = nil
+		}
+		if reply.Imported {
 			imported = true
-		case k.request.KeyTransfer != nil:
+			k.request.KeyTransfer = nil
+		} else if k.request.KeyTransfer != nil {
 			return status.Error(codes.FailedPrecondition, "the ticket is not valid any more; request the present one")
 		}
 	}

@@ -23,11 +23,11 @@ func (s *Server) SetSchedule(ctx context.Context, r *pb.SetScheduleRequest) (*pb
 	if err := s.checkSchedule(r.Schedule); err != nil {
 		return nil, err
 	}
-	now, err := s.Monitor.Complete(ctx)
+	snapshot, err := s.Monitor.Complete(ctx)
 	if err != nil {
 		return nil, err
 	}
-	identities, err := now.FindAll(r.Identities)
+	identities, err := snapshot.FindAll(r.Identities)
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +37,7 @@ func (s *Server) SetSchedule(ctx context.Context, r *pb.SetScheduleRequest) (*pb
 			Nodes:    store.Column(identities, func(i **activation.IdentityStep) wire.NodeID { return (*i).Node }),
 			Schedule: r.Schedule, DryRun: r.DryRun, AcceptLostEpoch: r.AcceptLostEpoch,
 		})
-		out.Changes = changesOf(now.FarmView, reply.Changes)
+		out.Changes = changesOf(snapshot.FarmView, reply.Changes)
 		out.Warnings = reply.Warnings
 		return err
 	}

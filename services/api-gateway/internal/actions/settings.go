@@ -56,8 +56,8 @@ func (s *Server) SetCoinbase(ctx context.Context, r *pb.SetCoinbaseRequest) (*pb
 	if err != nil {
 		return nil, err
 	}
-	return s.audited(ctx, fmt.Sprintf("Set the coinbase of %s to %s",
-		nameOf(identity), cmp.Or(r.Coinbase, "the node's")), func(ctx context.Context) error {
+	description := fmt.Sprintf("Set the coinbase of %s to %s", nameOf(identity), cmp.Or(r.Coinbase, "the node's"))
+	return s.audited(ctx, description, func(ctx context.Context) error {
 		return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Coinbase = coinbase })
 	})
 }

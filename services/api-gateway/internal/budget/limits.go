@@ -11,7 +11,8 @@ type Limits settings.Budget
 
 // Validate requires positive limits.
 func (l Limits) Validate() error {
-	if l.Cores < 0 || l.Requests <= 0 || l.Answers <= 0 || l.Streams <= 0 || l.IDs <= 0 {
+	allPositive := l.Requests > 0 && l.Answers > 0 && l.Streams > 0 && l.IDs > 0
+	if l.Cores < 0 || !allPositive {
 		return errors.New("limits of calls must be positive")
 	}
 	return nil

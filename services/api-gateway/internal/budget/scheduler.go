@@ -34,7 +34,7 @@ type scheduler struct {
 	free int
 	// waiting has the calls of each kind, in order of arrival.
 	waiting map[kind][]*waiter
-	// recent has the usage of clients since the time in since, before that of the period
+	// recent has the usage of clients since the time in since. before has their usage in the period
 	// before it.
 	recent, before map[Client]usage
 	since          time.Time
@@ -97,8 +97,13 @@ func (s *scheduler) enter(k kind, since time.Time) *waiter {
 	return w
 }
 
-// may reports whether a turn is free for the call.
-func (s *scheduler) may(k kind) bool { return s.free > 1 || s.free == 1 && s.usual[k.method] <= small }
+// may reports whether a turn is free for the call. The last turn is reserved for small calls.
+func (s *scheduler) may(k kind) bool {
+	if s.free == 1 {
+		return s.usual[k.method] <= small
+	}
+	return s.free > 1
+}
 
 // leave returns false if the call got its turn at the same moment.
 func (s *scheduler) leave(k kind, w *waiter) bool {
@@ -112,7 +117,8 @@ func (s *scheduler) leave(k kind, w *waiter) bool {
 }
 
 func (s *scheduler) remove(k kind, i int) {
-	if s.waiting[k] = slices.Delete(s.waiting[k], i, i+1); len(s.waiting[k]) == 0 {
+	s.waiting[k] = slices.Delete(s.waiting[k], i, i+1)
+	if len(s.waiting[k]) == 0 {
 		delete(s.waiting, k)
 	}
 }
@@ -130,6 +136,7 @@ func (s *scheduler) release(k kind, used time.Duration) {
 	}
 }
 
+// count charges the duration of a turn to its client and to its method.
 func (s *scheduler) count(k kind, used time.Duration) {
 	now := time.Now()
 	if now.Sub(s.since) > usageWindow {
@@ -137,42 +144,52 @@ func (s *scheduler) count(k kind, used time.Duration) {
 		s.recent = make(map[Client]usage)
 		s.since = now
 	}
-	s.recent[k.client] = usage{s.recent[k.client].time + used, now}
+	s.recent[k.client] = usage{time: s.recent[k.client].time + used, last: now}
+	s.adjustUsual(k.method, used)
+}
+
+// adjustUsual updates the estimate of how long a method's turns take. A longer turn raises it by half, and any other
+// turn lowers it by a twentieth, so it settles where one turn in nine exceeds it. Many small calls therefore do not
+// hide a few large calls, and a small call that the machine delays now and then does not count as large.
+func (s *scheduler) adjustUsual(method string, used time.Duration) {
 	if len(s.usual) >= maxMethods {
 		clear(s.usual)
 	}
-	// The usual duration is what one turn in nine exceeds. So a few large calls are not
-	// hidden by many small ones, and a small call that the machine delays now and then
-	// does not count as large.
-	switch usual := s.usual[k.method]; {
-	case used > max(usual, light):
-		s.usual[k.method] = max(usual, light) * 3 / 2
+	usual := max(s.usual[method], light)
+	switch {
+	case used > usual:
+		s.usual[method] = usual * 3 / 2
 	case usual > light:
-		s.usual[k.method] = usual * 19 / 20
-	case usual > 0:
-		delete(s.usual, k.method)
+		s.usual[method] = usual * 19 / 20
+	default: // light methods have no entry
+		delete(s.usual, method)
 	}
 }
 
-// next returns the kind whose first call has the next turn. ok is false if none may have one.
-func (s *scheduler) next() (next kind, ok bool) {
-	var first time.Time
+// next returns the kind whose oldest call gets the next turn. found is false if no turn is free for any waiting call.
+func (s *scheduler) next() (next kind, found bool) {
+	var earliest time.Time
 	for k, calls := range s.waiting {
 		if !s.may(k) {
 			continue
 		}
-		at := calls[0].since
-		recent := s.recent[k.client]
-		before := s.before[k.client]
-		if last := recent.last; !k.begun && last.After(at) {
-			at = last
-		}
-		at = at.Add(recent.time + before.time + methodWeight*s.usual[k.method])
-		if !ok || at.Before(first) {
+		if arrival := s.virtualArrival(k, calls[0]); !found || arrival.Before(earliest) {
 			next = k
-			first = at
-			ok = true
+			earliest = arrival
+			found = true
 		}
 	}
-	return next, ok
+	return next, found
+}
+
+// virtualArrival is the time by which waiting calls are ordered: the call's arrival, with penalties for its client's
+// recent processor time and for the cost of its method. A new call has not arrived before its client's last turn.
+func (s *scheduler) virtualArrival(k kind, call *waiter) time.Time {
+	arrival := call.since
+	if lastTurn := s.recent[k.client].last; !k.begun && lastTurn.After(arrival) {
+		arrival = lastTurn
+	}
+	clientPenalty := s.recent[k.client].time + s.before[k.client].time
+	methodPenalty := methodWeight * s.usual[k.method]
+	return arrival.Add(clientPenalty + methodPenalty)
 }

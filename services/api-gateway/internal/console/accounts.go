@@ -89,22 +89,23 @@ func (c *Console) account(ctx context.Context, r *request) (any, error) {
 	return c.readAccount(ctx, *r.address("id", c.Node), r.offset())
 }
 
+// readAccount reads an account with a page of its history. The first page begins with its pending transactions.
 func (c *Console) readAccount(ctx context.Context, a wire.Address, offset uint32) (*accountView, error) {
-	found, e1 := state.AccountsAt(ctx, c.Node.DB, []wire.Address{a}, state.Latest)
-	h, e2 := c.readHistory(ctx, state.RewardFilter{Layers: state.Everything(), Coinbase: a[:]},
+	found, accountErr := state.AccountsAt(ctx, c.Node.DB, []wire.Address{a}, state.Latest)
+	past, historyErr := c.readHistory(ctx, state.RewardFilter{Layers: state.Everything(), Coinbase: a[:]},
 		state.TransactionFilter{Address: &a}, offset)
-	v := &accountView{history: h, Account: wire.Account{Address: a}, Known: len(found) > 0}
-	if v.Known {
-		v.Account = found[0]
+	view := &accountView{history: past, Account: wire.Account{Address: a}, Known: len(found) > 0}
+	if view.Known {
+		view.Account = found[0]
 	}
-	if err := cmp.Or(e1, e2); err != nil || offset > 0 {
-		return v, err
+	if err := cmp.Or(accountErr, historyErr); err != nil || offset > 0 {
+		return view, err
 	}
-	ids, err := state.PendingOf(ctx, c.Node.DB, a, v.NextNonce, listRows)
+	ids, err := state.PendingOf(ctx, c.Node.DB, a, view.NextNonce, listRows)
 	if err != nil || len(ids) == 0 {
-		return v, err
+		return view, err
 	}
 	pending, err := c.readTransactions(ctx, state.TransactionFilter{IDs: ids}, newest(0))
-	v.Transactions = append(pending.Rows, v.Transactions...)
-	return v, err
+	view.Transactions = append(pending.Rows, view.Transactions...)
+	return view, err
 }

@@ -75,6 +75,7 @@ func (c *Console) action(w http.ResponseWriter, r *request) {
 	c.write(w, f)
 }
 
+// perform runs the action of a submitted form in the user's name, if the user is an operator.
 func (c *Console) perform(r *request) (*pb.Action, error) {
 	if !r.user.Operator() {
 		c.refused.WithLabelValues("role").Inc()

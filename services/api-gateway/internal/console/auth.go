@@ -43,6 +43,8 @@ type gate struct {
 	cookie string
 }
 
+// newGate prepares the authentication. Behind a proxy it parses the trusted networks. Otherwise it reads the operator's
+// token, and the viewer's token if there is one.
 func newGate(cfg *Config) (g *gate, err error) {
 	g = &gate{cfg: cfg, tokens: make(map[string]string)}
 	if cfg.Auth == AuthProxy {
@@ -57,7 +59,8 @@ func newGate(cfg *Config) (g *gate, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("console-%s-token-file: %w", role, err)
 		}
-		if g.tokens[role] = strings.TrimSpace(string(raw)); len(g.tokens[role]) < minToken {
+		g.tokens[role] = strings.TrimSpace(string(raw))
+		if len(g.tokens[role]) < minToken {
 			return nil, fmt.Errorf("console-%s-token-file: %s must have at least %d characters; "+
 				"generate them with openssl rand -hex 32", role, file, minToken)
 		}
@@ -98,27 +101,33 @@ func (c *Console) userOf(r *http.Request) user {
 	return user{}
 }
 
+// proxied returns the user whom a trusted proxy names in its header. For any other request it returns the zero user.
 func (g *gate) proxied(r *http.Request) user {
 	from := remote(r)
-	names := r.Header.Values(g.cfg.UserHeader)
-	// Of two headers, one is the client's.
-	if len(names) != 1 || names[0] == "" || !slices.ContainsFunc(g.proxies, func(p netip.Prefix) bool {
-		return p.Contains(from)
-	}) {
+	if !slices.ContainsFunc(g.proxies, func(trusted netip.Prefix) bool { return trusted.Contains(from) }) {
 		return user{}
 	}
-	u := user{Name: names[0], Role: viewer}
+	names := r.Header.Values(g.cfg.UserHeader)
+	if len(names) != 1 || names[0] == "" { // with two headers, the client has forged one
+		return user{}
+	}
+	name := names[0]
 	groups := strings.Split(strings.Join(r.Header.Values(g.cfg.GroupsHeader), ","), ",")
 	for _, entry := range g.cfg.Operators {
-		group, isGroup := strings.CutPrefix(entry, "group:")
-		member := slices.ContainsFunc(groups, func(g string) bool {
-			return group != "" && strings.TrimSpace(g) == group
-		})
-		if isGroup && member || !isGroup && entry == u.Name {
-			u.Role = operator
+		if namesUser(entry, name, groups) {
+			return user{Name: name, Role: operator}
 		}
 	}
-	return u
+	return user{Name: name, Role: viewer}
+}
+
+// namesUser reports whether an entry of the list of operators, NAME or group:NAME, applies to a user.
+func namesUser(entry, name string, groups []string) bool {
+	group, isGroup := strings.CutPrefix(entry, "group:")
+	if !isGroup {
+		return entry == name
+	}
+	return group != "" && slices.ContainsFunc(groups, func(g string) bool { return strings.TrimSpace(g) == group })
 }
 
 func remote(r *http.Request) netip.Addr {

@@ -26,7 +26,7 @@ const (
 // Config configures the console.
 type Config struct {
 	settings.Console
-	// AnyPort uses a free port if that of the listener is taken.
+	// AnyPort uses a free port if the listener's port is taken.
 	AnyPort bool
 	// Standalone is set if the node is the whole network.
 	Standalone bool

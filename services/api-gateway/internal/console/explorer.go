@@ -59,6 +59,7 @@ type layerView struct {
 	Blocks []state.Block
 }
 
+// layer loads the page of a layer that has begun, with its blocks, rewards and transactions.
 func (c *Console) layer(ctx context.Context, r *request) (any, error) {
 	id := wire.LayerID(r.number("id"))
 	if !c.hasBegun() {
@@ -67,14 +68,14 @@ func (c *Console) layer(ctx context.Context, r *request) (any, error) {
 	if present := c.Node.CurrentLayer(); id > present {
 		return nil, notFound("Layer %d has not begun; the present one is %d.", id, present)
 	}
-	rows, e1 := c.readLayers(ctx, id, id)
-	blocks, e2 := state.BlocksBetween(ctx, c.Node.DB, id, id)
-	h, e3 := c.readHistory(ctx, state.RewardFilter{Layers: state.Range{From: id, To: id}},
+	rows, layerErr := c.readLayers(ctx, id, id)
+	blocks, blocksErr := state.BlocksBetween(ctx, c.Node.DB, id, id)
+	past, historyErr := c.readHistory(ctx, state.RewardFilter{Layers: state.Range{From: id, To: id}},
 		state.TransactionFilter{From: &id, To: &id}, r.offset())
-	if err := cmp.Or(e1, e2, e3); err != nil {
+	if err := cmp.Or(layerErr, blocksErr, historyErr); err != nil {
 		return nil, err
 	}
-	return layerView{h, rows[0], blocks}, nil
+	return layerView{past, rows[0], blocks}, nil
 }
 
 type blockView struct {
@@ -87,22 +88,24 @@ type blockView struct {
 	Transactions []wire.TransactionID
 }
 
+// block loads the page of a block: a part of its rewards and transactions, and whether it was applied.
 func (c *Console) block(ctx context.Context, r *request) (any, error) {
-	v := blockView{ID: wire.BlockID(r.id("id", len(wire.BlockID{})))}
-	bodies, err := state.BlockBodies(ctx, c.Node.DB, []wire.BlockID{v.ID})
+	view := blockView{ID: wire.BlockID(r.id("id", len(wire.BlockID{})))}
+	bodies, err := state.BlockBodies(ctx, c.Node.DB, []wire.BlockID{view.ID})
 	if err != nil || len(bodies) == 0 {
 		return nil, cmp.Or(err, unknown("block"))
 	}
-	b := &v.Block
+	block := &view.Block
 	offset := r.offset()
-	if err := codec.Decode(bodies[v.ID], b); err != nil {
+	if err := codec.Decode(bodies[view.ID], block); err != nil {
 		return nil, fmt.Errorf("decode block: %w", err)
 	}
-	v.pager = pagerOf(offset, listRows, max(len(b.Rewards), len(b.TxIDs)) > int(offset)+listRows)
-	v.Rewards, v.Transactions = monitor.Window(b.Rewards, offset, listRows), monitor.Window(b.TxIDs, offset, listRows)
-	applied, err := state.AppliedBetween(ctx, c.Node.DB, b.LayerIndex, b.LayerIndex)
-	v.Applied = len(applied) > 0 && applied[0].Block == v.ID
-	return v, err
+	view.pager = pagerOf(offset, listRows, max(len(block.Rewards), len(block.TxIDs)) > int(offset)+listRows)
+	view.Rewards = monitor.Window(block.Rewards, offset, listRows)
+	view.Transactions = monitor.Window(block.TxIDs, offset, listRows)
+	applied, err := state.AppliedBetween(ctx, c.Node.DB, block.LayerIndex, block.LayerIndex)
+	view.Applied = len(applied) > 0 && applied[0].Block == view.ID
+	return view, err
 }
 
 // atxs lists the ATXs of an identity, or all that were published since the last epoch began.

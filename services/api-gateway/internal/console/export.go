@@ -51,25 +51,35 @@ func cells(values ...any) []string {
 	})
 }
 
+// export returns the handler of a CSV download, whose rows fill writes. A failure before the first row shows an error
+// page. A later failure aborts the connection, so that the file does not look complete.
 func (c *Console) export(fill func(*request, *sheet) error) func(http.ResponseWriter, *request) {
 	return func(w http.ResponseWriter, r *request) {
-		s := &sheet{w: w}
-		err := errors.New("other exports are running; try again when they have ended")
+		running := c.exports.Add(1)
 		defer c.exports.Add(-1)
-		if c.exports.Add(1) <= maxExports {
-			err = fill(r, s)
+		if running > maxExports {
+			c.showExportError(w, r, errors.New("other exports are running; try again when they have ended"))
+			return
 		}
-		if err != nil && s.begun {
-			panic(http.ErrAbortHandler) // so that the file does not look complete
+		download := &sheet{w: w}
+		err := fill(r, download)
+		if err == nil {
+			return
 		}
-		if err != nil {
-			f := c.load(r, failedPage(err))
-			f.Still = true
-			c.write(w, f)
+		if download.begun {
+			panic(http.ErrAbortHandler)
 		}
+		c.showExportError(w, r, err)
 	}
 }
 
+func (c *Console) showExportError(w http.ResponseWriter, r *request, err error) {
+	f := c.load(r, failedPage(err))
+	f.Still = true
+	c.write(w, f)
+}
+
+// exportIdentities writes a row for each identity that matches the request's filter.
 func exportIdentities(r *request, s *sheet) error {
 	all, err := r.now.Matching(r.identityFilter())
 	if err != nil {
@@ -82,7 +92,8 @@ func exportIdentities(r *request, s *sheet) error {
 	}
 	epoch := r.now.Status.Epoch
 	return s.write(store.Column(all, func(row **pb.Identity) []string {
-		i, e := *row, (*row).Eligibilities
+		i := *row
+		e := (*row).Eligibilities
 		return cells(i.Name, i.Id, i.State.String(), i.Units, i.Data.Done, i.Data.Total, i.Weight, e.GetTotal(),
 			e.GetRewarded(), e.GetPending(), e.GetLost(), e.Reasons(),
 			i.LastReward.GetLayer(), decimal(i.LastReward.GetAmount()), i.Note,
@@ -97,7 +108,7 @@ func (c *Console) startOf(layer wire.LayerID) string {
 	return c.Node.Network.Clock().Start(layer).UTC().Format(time.RFC3339)
 }
 
-// exportRewards has all rewards of an identity or an account.
+// exportRewards writes all rewards of an identity or an account.
 func (c *Console) exportRewards(r *request, s *sheet) error {
 	f := state.RewardFilter{Layers: state.Everything()}
 	if r.text("identity") != "" {
@@ -106,7 +117,10 @@ func (c *Console) exportRewards(r *request, s *sheet) error {
 		f.Coinbase = r.address("account", c.Node)[:]
 	}
 	s.header = []string{"time", "layer", "epoch", "identity", "coinbase", "total_smh", "subsidy_smh"}
-	for r.invalid == nil {
+	if r.invalid != nil {
+		return r.invalid
+	}
+	for {
 		rows, err := state.ListRewards(r.Context(), c.Node.DB, f, state.Page{Limit: exportRows})
 		if err != nil {
 			return err
@@ -121,15 +135,18 @@ func (c *Console) exportRewards(r *request, s *sheet) error {
 		f.After = &rows[len(rows)-1]
 		f.Layers.From = f.After.Layer
 	}
-	return r.invalid
 }
 
-// exportTransactions has all executed transactions of an account.
+// exportTransactions writes all executed transactions of an account.
 func (c *Console) exportTransactions(r *request, s *sheet) error {
 	ctx := r.Context()
 	account := r.address("account", c.Node)
 	s.header = []string{"time", "layer", "id", "kind", "state", "from", "to", "amount_smh", "fee_smh", "message"}
-	for last := (state.Transaction{Result: new(wire.TransactionResult)}); r.invalid == nil; {
+	if r.invalid != nil {
+		return r.invalid
+	}
+	last := state.Transaction{Result: new(wire.TransactionResult)} // each page begins after it
+	for {
 		var rows []state.Transaction
 		err := c.Node.Snapshot(ctx, func(q store.Querier) (err error) {
 			rows, err = state.ResultsPage(ctx, q, account, last.Result.Layer, state.Latest, last.ID, exportRows)
@@ -148,5 +165,4 @@ func (c *Console) exportTransactions(r *request, s *sheet) error {
 		}
 		last = rows[len(rows)-1]
 	}
-	return r.invalid
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
 
-// functions are those of all templates.
+// functions returns the functions that all templates can call.
 func (c *Console) functions() template.FuncMap {
 	clock := c.Node.Network.Clock()
 	return template.FuncMap{

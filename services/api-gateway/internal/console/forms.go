@@ -67,13 +67,13 @@ func (c *Console) smeshingForms(now *pb.Status) []form {
 			all +
 				" stop initializing data, registering and proving, also after a restart. Running tasks are cancelled.",
 			"An identity that misses a deadline earns nothing for an epoch.",
-			"Keys and data are retained. Published ATXs still earn their rewards.",
+			"Keys and data are kept. Published ATXs still earn their rewards.",
 		},
 		do: submit(c.Actions.StopSmeshing, nil),
 	}, {
 		Name: "coinbase", Title: "Change coinbase", Summary: "Send future rewards to another account.", Risky: true,
 		Effects: []string{
-			"Rewards go to this account from the next ATX whose proof is not made yet. Published ATXs retain their " +
+			"Rewards go to this account from the next ATX whose proof is not made yet. Published ATXs keep their " +
 				"coinbase.",
 			"Rewards for a wrong address cannot be recovered.",
 			"The node's coinbase is `" + now.Coinbase + "` at present.",
@@ -89,7 +89,8 @@ func (c *Console) smeshingForms(now *pb.Status) []form {
 			},
 		},
 		do: submit(c.Actions.SetCoinbase, func(r *request, in *pb.SetCoinbaseRequest) {
-			in.Coinbase, in.Identity = r.text("coinbase"), r.text("identity")
+			in.Coinbase = r.text("coinbase")
+			in.Identity = r.text("identity")
 		}),
 	}}
 }
@@ -123,13 +124,15 @@ func (c *Console) dataForms() []form {
 		},
 		do: submit(c.Actions.AddIdentities, func(r *request, in *pb.AddIdentitiesRequest) {
 			in.Placement = r.text("placement")
-			in.Count, in.Prefix, in.Units, in.Coinbase = r.number("count"), r.text("prefix"), r.number("units"),
-				r.text("coinbase")
+			in.Count = r.number("count")
+			in.Prefix = r.text("prefix")
+			in.Units = r.number("units")
+			in.Coinbase = r.text("coinbase")
 		}),
 	}, {
 		Name: "initialize", Title: "Initialize", Summary: "Initialize PoST data that is missing.",
 		Effects: []string{
-			"A post-worker computes the labels that are missing, which can take days. Labels on disk are retained.",
+			"A post-worker computes the labels that are missing, which can take days. Labels on disk are kept.",
 			"If the disk is only not mounted, mount it instead: otherwise all data is made again on another disk.",
 		},
 		Fields: []field{
@@ -139,7 +142,8 @@ func (c *Console) dataForms() []form {
 			},
 		},
 		do: submit(c.Actions.InitializeData, func(r *request, in *pb.InitializeDataRequest) {
-			in.Identity, in.Units = r.text("identity"), r.number("units")
+			in.Identity = r.text("identity")
+			in.Units = r.number("units")
 		}),
 	}, {
 		Name: "check-data", Title: "Check data", Summary: "Find damaged PoST data before a proof does.",
@@ -154,7 +158,8 @@ func (c *Console) dataForms() []form {
 			},
 		},
 		do: submit(c.Actions.CheckData, func(r *request, in *pb.CheckDataRequest) {
-			in.Identity, in.Percent = r.text("identity"), r.decimal("percent")
+			in.Identity = r.text("identity")
+			in.Percent = r.decimal("percent")
 		}),
 	}}
 }
@@ -181,7 +186,8 @@ func (c *Console) scheduleForm() form {
 			{Name: "loss", Label: "If it may cost an epoch", Choices: []string{refuse, accept}},
 		},
 		do: submit(set, func(r *request, in *pb.SetScheduleRequest) {
-			in.Identities, in.Schedule = strings.Fields(r.text("identity")), r.text("schedule")
+			in.Identities = strings.Fields(r.text("identity"))
+			in.Schedule = r.text("schedule")
 			in.AcceptLostEpoch = r.text("loss") == accept
 		}),
 	}
@@ -208,7 +214,8 @@ func (c *Console) logForm() form {
 			},
 		},
 		do: submit(c.Actions.SetLogLevel, func(r *request, in *pb.SetLogLevelRequest) {
-			in.Module, in.Level = r.text("module"), r.text("level")
+			in.Module = r.text("module")
+			in.Level = r.text("level")
 		}),
 	}
 }

@@ -40,6 +40,7 @@ func (c *Console) loginForm(w http.ResponseWriter, r *http.Request) {
 	c.showLogin(w, r, http.StatusOK, loginView{Next: r.FormValue("next")})
 }
 
+// login starts a session with the role of the submitted token, and redirects to the page that the user came from.
 func (c *Console) login(w http.ResponseWriter, r *http.Request) {
 	role := c.gate.roleOfToken(strings.TrimSpace(r.PostFormValue("token")))
 	next := r.PostFormValue("next")
@@ -57,10 +58,10 @@ func (c *Console) login(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, next, http.StatusSeeOther)
 }
 
-// localPath matches addresses that no browser reads as those of another host.
+// localPath matches addresses that no browser reads as an address on another host.
 var localPath = regexp.MustCompile(`^/[a-z][\w./?&=%+*~-]*$`)
 
-// logout retains the cookie if the session could not be ended, so that the user can try again.
+// logout keeps the cookie if the session could not be ended, so that the user can try again.
 func (c *Console) logout(w http.ResponseWriter, r *http.Request) {
 	if s, ok := c.gate.sessionOf(r); ok {
 		if err := c.endSession(r.Context(), s); err != nil {

@@ -88,7 +88,8 @@ func (c *Console) load(r *request, p page) *frame {
 	f.Data = data
 	err = cmp.Or(r.invalid, err)
 	if err != nil {
-		f.template, f.Data = "error", status.Convert(err).Message()
+		f.template = "error"
+		f.Data = status.Convert(err).Message()
 		f.code, f.Title = describe(err)
 	}
 	return f

@@ -20,7 +20,7 @@ import (
 // maxOffset bounds the rows that a list skips.
 const maxOffset = 200_000
 
-// request is that of an authenticated user. Its parsers return zero values for bad input, and retain
+// request is an HTTP request of an authenticated user. Its parsers return zero values for bad input, and keep
 // the first error, which replaces the page.
 type request struct {
 	*http.Request

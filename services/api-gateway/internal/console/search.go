@@ -29,7 +29,8 @@ func (c *Console) search(w http.ResponseWriter, r *request) {
 	http.Redirect(w, r.Request, to, http.StatusSeeOther)
 }
 
-// resolve returns "" if nothing matches.
+// resolve returns the path of the page for a search text. It tries an identity, a layer, an address, an id, and a part
+// of an identity's name, in that order. It returns "" if nothing matches.
 func (c *Console) resolve(ctx context.Context, now *monitor.Snapshot, text string) (string, error) {
 	if identity, err := now.Find(text); err == nil {
 		return "/identities/" + hexOf(identity.Node), nil

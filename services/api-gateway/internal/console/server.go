@@ -22,7 +22,7 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// Name is that of the console among the gateway's listeners.
+// Name is the name of the console among the gateway's listeners.
 const Name = "console"
 
 const (
@@ -63,7 +63,8 @@ type Console struct {
 // Listen reads the tokens and opens the address; Run serves requests.
 func Listen(ctx context.Context, o Options) (c *Console, err error) {
 	c = &Console{Options: o}
-	c.ended.last = activation.SessionsEndedThrough(time.Now().Add(sessionTTL)) // any earlier one may have ended
+	// Until we have read who has signed out, all sessions from before this start count as ended.
+	c.ended.last = activation.SessionsEndedThrough(time.Now().Add(sessionTTL))
 	if c.gate, err = newGate(&c.Config); err != nil {
 		return nil, err
 	}

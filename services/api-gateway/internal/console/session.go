@@ -47,8 +47,11 @@ func (g *gate) decode(value string, now time.Time) (session, bool) {
 	}
 	expires, err := strconv.ParseInt(parts[2], 10, 64)
 	s := session{role: parts[0], id: parts[1], expires: time.UnixMicro(expires)}
-	return s, err == nil && g.tokens[s.role] != "" && now.Before(s.expires) &&
-		hmac.Equal([]byte(value), []byte(g.encode(s)))
+	if err != nil || g.tokens[s.role] == "" {
+		return s, false
+	}
+	authentic := hmac.Equal([]byte(value), []byte(g.encode(s)))
+	return s, authentic && now.Before(s.expires)
 }
 
 // sessionOf returns the session of a request's cookie, which may have been ended.

@@ -28,7 +28,8 @@ func (c *Console) overview(_ context.Context, r *request) (any, error) {
 	v.Begun = c.hasBegun()
 	series := [2][]float64{{}, {}}
 	for _, e := range r.now.Status.Rewards {
-		series[0], series[1] = append(series[0], float64(e.Epoch)), append(series[1], float64(e.Amount)/rewards.SMH)
+		series[0] = append(series[0], float64(e.Epoch))
+		series[1] = append(series[1], float64(e.Amount)/rewards.SMH)
 		v.Previous = v.Present
 		v.Present = e.Amount
 	}

@@ -24,8 +24,9 @@ var liveParts = [...]string{"view", "verdict", "outages"}
 
 // stream sends the parts of a page when they change, until the page is closed or its session ends.
 func (c *Console) stream(w http.ResponseWriter, r *request, p page) {
+	open := c.streams.Add(1)
 	defer c.streams.Add(-1)
-	if c.streams.Add(1) > maxStreams {
+	if open > maxStreams {
 		http.Error(w, "Too many pages are open.", http.StatusServiceUnavailable)
 		return
 	}
@@ -33,7 +34,8 @@ func (c *Console) stream(w http.ResponseWriter, r *request, p page) {
 	w.Header().Set("X-Accel-Buffering", "no") // for nginx
 	var sent [len(liveParts)][]byte
 	for c.userOf(r.Request) == r.user {
-		f, events := c.load(r, p), []byte(":\n") // the comment keeps proxies from closing the stream
+		f := c.load(r, p)
+		events := []byte(":\n") // the comment keeps proxies from closing the stream
 		for i, part := range liveParts {
 			html, err := c.render(f, part)
 			if err != nil {
@@ -48,7 +50,8 @@ func (c *Console) stream(w http.ResponseWriter, r *request, p page) {
 		if _, err := w.Write(events); err != nil || http.NewResponseController(w).Flush() != nil {
 			return
 		}
-		if actor.Sleep(r.Context(), max(leastPause, time.Duration(c.streams.Load())*pausePerStream)) != nil {
+		pause := max(leastPause, time.Duration(c.streams.Load())*pausePerStream) // many open pages update less often
+		if actor.Sleep(r.Context(), pause) != nil {
 			return
 		}
 		r.now = c.Monitor.Current(r.Context())

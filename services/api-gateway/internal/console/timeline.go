@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // timeline shows the present epoch with the start of the next. Positions are in percent.
@@ -36,50 +37,74 @@ type span struct {
 // timelineEvents is how many coming events are listed.
 const timelineEvents = 4
 
+// newTimeline draws a lane for the epochs and three lanes for each schedule, and lists the next events.
 func newTimeline(n *network.Params, schedules []schedule.Schedule, now time.Time) *timeline {
-	c := atx.CalendarOf(n)
-	epoch := c.EpochAt(now)
-	length := c.EpochStart(1).Sub(c.EpochStart(0))
-	b := timelineBuilder{now: now, left: c.EpochStart(epoch).Add(-length / 20), length: length}
-	first := epoch - min(epoch, 2)
-	last := epoch + 2
+	calendar := atx.CalendarOf(n)
+	present := calendar.EpochAt(now)
+	epochLength := calendar.EpochStart(1).Sub(calendar.EpochStart(0))
+	b := timelineBuilder{
+		now:    now,
+		left:   calendar.EpochStart(present).Add(-epochLength / 20),
+		length: epochLength,
+		first:  present - min(present, 2),
+		last:   present + 2,
+	}
 	b.Now = b.x(now)
-	b.Lanes = []lane{{Name: "Epoch", Class: "epoch"}}
-	for e := first; e <= last; e++ {
-		b.add(0, fmt.Sprintf("Epoch %d", e), fmt.Sprintf("Epoch %d begins", e), c.EpochStart(e), c.EpochStart(e+1))
-	}
+	b.addEpochs(calendar)
 	for _, s := range schedules {
-		c := s.Calendar(n)
-		at := len(b.Lanes)
-		of := ""
+		suffix := ""
 		if len(schedules) > 1 {
-			of = " (" + s.Name + ")"
+			suffix = " (" + s.Name + ")"
 		}
-		b.Lanes = append(b.Lanes, lane{Name: "PoET round" + of, Class: "round"},
-			lane{Name: "Cycle gap" + of, Class: "gap"}, lane{Name: "Registration" + of, Class: "window"})
-		for e := first; e <= last; e++ {
-			publish, round := e+1, fmt.Sprintf("Round %d", e) // the round begins in e
-			b.add(at, round, round+" begins"+of, c.RoundStart(publish), c.RoundEnds(publish))
-			b.add(at+1, "Proving", "Cycle gap begins"+of, c.RoundEnds(publish), c.RoundStart(publish+1))
-			b.add(at+2, "Open", "Registration opens"+of, c.WindowOpens(publish), c.RoundStart(publish))
-		}
+		b.addSchedule(s.Calendar(n), suffix)
 	}
-	slices.SortStableFunc(b.Next, func(a, b *pb.Deadline) int { return a.Time.AsTime().Compare(b.Time.AsTime()) })
+	slices.SortStableFunc(b.Next, func(x, y *pb.Deadline) int { return x.Time.AsTime().Compare(y.Time.AsTime()) })
 	b.Next = b.Next[:timelineEvents]
 	return &b.timeline
 }
 
-// timelineBuilder places times. left is that of the left edge, and length that of an epoch.
+// timelineBuilder places times. left is the time at the left edge, and length is the length of an epoch.
 type timelineBuilder struct {
 	timeline
 	now, left time.Time
 	length    time.Duration
+	// The spans of the epochs from first to last may reach into the picture.
+	first, last wire.EpochID
 }
 
+// addLane returns the index of the new lane.
+func (b *timelineBuilder) addLane(name, class string) int {
+	b.Lanes = append(b.Lanes, lane{Name: name, Class: class})
+	return len(b.Lanes) - 1
+}
+
+func (b *timelineBuilder) addEpochs(c atx.Calendar) {
+	epochs := b.addLane("Epoch", "epoch")
+	for epoch := b.first; epoch <= b.last; epoch++ {
+		name := fmt.Sprintf("Epoch %d", epoch)
+		b.add(epochs, name, name+" begins", c.EpochStart(epoch), c.EpochStart(epoch+1))
+	}
+}
+
+func (b *timelineBuilder) addSchedule(c atx.Calendar, suffix string) {
+	rounds := b.addLane("PoET round"+suffix, "round")
+	gaps := b.addLane("Cycle gap"+suffix, "gap")
+	windows := b.addLane("Registration"+suffix, "window")
+	for epoch := b.first; epoch <= b.last; epoch++ {
+		name := fmt.Sprintf("Round %d", epoch) // a round has the number of the epoch in which it begins
+		publish := epoch + 1
+		b.add(rounds, name, name+" begins"+suffix, c.RoundStart(publish), c.RoundEnds(publish))
+		b.add(gaps, "Proving", "Cycle gap begins"+suffix, c.RoundEnds(publish), c.RoundStart(publish+1))
+		b.add(windows, "Open", "Registration opens"+suffix, c.WindowOpens(publish), c.RoundStart(publish))
+	}
+}
+
+// x returns the position of a time in percent of the picture, which is 1.4 epochs wide.
 func (b *timelineBuilder) x(t time.Time) float64 {
 	return math.Round(1e4*min(1, max(0, t.Sub(b.left).Seconds()/b.length.Seconds()/1.4))) / 100
 }
 
+// add draws a span if it is in the picture, and lists its start as an event if that is in the future.
 func (b *timelineBuilder) add(lane int, label, event string, from, to time.Time) {
 	if width := b.x(to) - b.x(from); width > 0 {
 		// An hour of mainnet's two weeks must remain visible.

@@ -18,7 +18,8 @@ type transactionView struct {
 	Amount                uint64
 }
 
-// describeTransaction has the contents that the API has. overtaken: its nonce was used by another.
+// describeTransaction returns the state, the parties and the amount of a transaction. overtaken means that another
+// transaction has used its nonce.
 func (c *Console) describeTransaction(t *state.Transaction, overtaken bool) transactionView {
 	v := transactionView{Transaction: t, Kind: "unknown"}
 	switch {
@@ -45,6 +46,7 @@ func (c *Console) describeTransaction(t *state.Transaction, overtaken bool) tran
 	return v
 }
 
+// readTransactions reads a page of transactions with their states, from one snapshot of the database.
 func (c *Console) readTransactions(
 	ctx context.Context, f state.TransactionFilter, p state.Page,
 ) (out list[transactionView], err error) {

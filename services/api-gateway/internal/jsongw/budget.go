@@ -24,6 +24,7 @@ func withBudget(mux *runtime.ServeMux, o Options) http.Handler {
 		if err == nil {
 			err = io.EOF
 		}
+		// The handler reads the same bytes again, and then gets the error with which our reading has ended.
 		r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(body), errorReader{err}))
 		ctx, call, err := o.Budget.Unary(r.Context(), connlimit.Client(r), r.URL.Path, len(body))
 		if err != nil {

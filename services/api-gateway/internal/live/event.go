@@ -42,10 +42,10 @@ type Transactions struct{ Transactions []state.Transaction }
 // Accounts changed. Their balances are read when the event is sent.
 type Accounts struct{ Addresses []wire.Address }
 
-// Rewards are those of an applied layer.
+// Rewards has the rewards of an applied layer.
 type Rewards struct{ Rewards []wire.Reward }
 
-// Results are those of the transactions that a layer executed.
+// Results has the results of the transactions that a layer executed.
 type Results struct{ Results []state.Result }
 
 // Layer is a layer with its new status.
@@ -79,11 +79,11 @@ type Status struct{}
 type Error struct {
 	Level pb.LogLevel
 	Text  string
-	// Stack is that of the goroutine that logged.
+	// Stack is the stack trace of the goroutine that logged.
 	Stack string
 }
 
-// User is an event for the operator. Sequence is that of the stream of all events; one
+// User is an event for the operator. Sequence is its position in the stream of all events; one
 // event of the stream may have several for users.
 type User struct {
 	Sequence uint64

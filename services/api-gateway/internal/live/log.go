@@ -8,7 +8,7 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 )
 
-// Log returns a handler that passes records to next, and those of level error or above to
+// Log returns a handler that passes records to next, and records of level error or above to
 // the streams of errors as well (spec 09 §5.1, ErrorStream).
 func (h *Hub) Log(next slog.Handler) slog.Handler { return &errorHandler{next, h} }
 

@@ -35,27 +35,32 @@ func (h *Hub) Run(ctx context.Context) error {
 // read the last of the old events.
 const readyLimit = 15 * time.Second
 
+// follow replays at most maxHistory stored events, and then handles new events until ctx ends. The hub becomes ready
+// when the replay has ended, or after readyLimit.
 func (h *Hub) follow(ctx context.Context) error {
-	var span bus.Span
-	if !h.retry(ctx, "reading the stream of events failed; retrying", func() (err error) {
-		span, err = bus.SpanOf(ctx, h.deps.Bus, contract.AllEvents())
+	var stored bus.Span
+	succeeded := h.retry(ctx, "reading the stream of events failed; retrying", func() (err error) {
+		stored, err = bus.SpanOf(ctx, h.deps.Bus, contract.AllEvents())
 		return err
-	}) {
+	})
+	if !succeeded { // ctx has ended
 		return nil
 	}
-	from := span.First
-	if span.Last > maxHistory {
-		from = max(from, span.Last-maxHistory+1)
+	from := stored.First
+	if stored.Last > maxHistory {
+		from = max(from, stored.Last-maxHistory+1)
 	}
-	h.ready.Store(span.Last == 0 || from > span.Last)
-	late := time.AfterFunc(readyLimit, func() { h.ready.Store(true) })
-	defer late.Stop()
+	nothingToReplay := stored.Last == 0 || from > stored.Last
+	h.ready.Store(nothingToReplay)
+	readyAnyway := time.AfterFunc(readyLimit, func() { h.ready.Store(true) })
+	defer readyAnyway.Stop()
+
 	return bus.Follow(ctx, h.deps.Bus, contract.AllEvents(), from,
 		func(ctx context.Context, d bus.Delivery[contract.Event]) error {
-			old := d.Sequence <= span.Last
-			h.retry(ctx, "event not processed; retrying", func() error { return h.Handle(ctx, d, old) })
+			replayed := d.Sequence <= stored.Last
+			h.retry(ctx, "event not processed; retrying", func() error { return h.Handle(ctx, d, replayed) })
 			h.seen.Store(d.Sequence)
-			if d.Sequence >= span.Last {
+			if d.Sequence >= stored.Last {
 				h.ready.Store(true)
 			}
 			return nil
@@ -92,9 +97,9 @@ func (h *Hub) listen(ctx context.Context) error {
 	return nil
 }
 
-// Handle emits an event to its subscriptions; an old one only to those of user events.
-// After an error, which means that rows could not be read, call it again.
-func (h *Hub) Handle(ctx context.Context, d bus.Delivery[contract.Event], old bool) error {
+// Handle emits an event to its subscriptions. A replayed event, which is from before the start, becomes only user
+// events. An error means that rows could not be read, and the caller should try again.
+func (h *Hub) Handle(ctx context.Context, d bus.Delivery[contract.Event], replayed bool) error {
 	body, err := events.Decode(d.Message)
 	if err != nil {
 		h.log.Error("unreadable event skipped", "sequence", d.Sequence, "err", err)
@@ -107,7 +112,7 @@ func (h *Hub) Handle(ctx context.Context, d bus.Delivery[contract.Event], old bo
 	if err != nil {
 		return err
 	}
-	if !old {
+	if !replayed {
 		if err := h.emitRows(ctx, body); err != nil {
 			return err
 		}
@@ -137,7 +142,8 @@ func (h *Hub) emitRows(ctx context.Context, body events.Body) error {
 	return nil
 }
 
-// layer reads the layer's transactions once for all streams that watch some.
+// layer emits the new status of a layer. If streams watch transactions, it also emits the transactions of the layer's
+// blocks, which it reads once for all these streams.
 func (h *Hub) layer(ctx context.Context, e *events.LayerUpdate) error {
 	members := Members{Status: e.Status}
 	if h.subscribed(KindMembers) {
@@ -154,6 +160,7 @@ func (h *Hub) layer(ctx context.Context, e *events.LayerUpdate) error {
 	return nil
 }
 
+// transactions emits new transactions, and then their principals as accounts that have changed.
 func (h *Hub) transactions(ctx context.Context, e *events.Transactions) error {
 	if !h.subscribed(KindTransactions, KindAccounts) || len(e.IDs) == 0 {
 		return nil
@@ -175,6 +182,8 @@ func (h *Hub) transactions(ctx context.Context, e *events.Transactions) error {
 	return nil
 }
 
+// executed emits the rewards, the results and the changed accounts of a layer, as far as they have subscriptions, and
+// then a change of the status.
 func (h *Hub) executed(ctx context.Context, layer wire.LayerID) error {
 	var out []Event
 	if h.subscribed(KindRewards) {

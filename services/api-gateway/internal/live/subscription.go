@@ -37,8 +37,8 @@ type Subscription struct {
 // Close ends the subscription. It may be called more than once.
 func (s *Subscription) Close() { s.hub.remove(s) }
 
-// push queues an event or overflows. An empty queue accepts a batch that is larger than
-// the buffer.
+// push queues a matching event. If its kind then has more items than its limit, the subscription overflows for good,
+// and drops its queue. But the only queued event of a kind may have any size.
 func (s *Subscription) push(e Event) {
 	if s.match != nil && !s.match(e) {
 		return
@@ -48,14 +48,14 @@ func (s *Subscription) push(e Event) {
 	if s.full != nil {
 		return
 	}
-	k := e.Kind()
-	n := e.Items()
-	if s.held[k] > 0 && s.held[k]+n > s.limit[k] {
-		s.full = &Overflow{k}
+	kind := e.Kind()
+	items := e.Items()
+	if s.held[kind] > 0 && s.held[kind]+items > s.limit[kind] {
+		s.full = &Overflow{kind}
 		s.queue = nil
 		s.head = 0
 	} else {
-		s.held[k] += n
+		s.held[kind] += items
 		s.queue = append(s.queue, e)
 	}
 	s.ready.Notify()
@@ -79,7 +79,7 @@ func (s *Subscription) Poll() (Event, bool, error) {
 	case s.head == len(s.queue):
 		s.queue = s.queue[:0]
 		s.head = 0
-	case s.head >= 1024 && s.head*2 >= len(s.queue):
+	case s.head >= 1024 && s.head*2 >= len(s.queue): // half of a long queue is consumed, so reclaim that half
 		n := copy(s.queue, s.queue[s.head:])
 		clear(s.queue[n:])
 		s.queue = s.queue[:n]
@@ -88,7 +88,7 @@ func (s *Subscription) Poll() (Event, bool, error) {
 	return e, true, nil
 }
 
-// Next waits for an event and removes it. The error is an Overflow, or that of ctx.
+// Next waits for an event and removes it. The error is an Overflow, or the error of ctx.
 func (s *Subscription) Next(ctx context.Context) (Event, error) {
 	for {
 		if e, ok, err := s.Poll(); ok || err != nil {

@@ -54,7 +54,7 @@ type Node struct {
 	Schedules schedule.Set
 	// Standalone: the node is the whole network.
 	Standalone bool
-	// Cursors and those of other lists cache where pages ended.
+	// Cursors and the cursors of other lists cache where pages ended.
 	Cursors      state.Cursors
 	ATXCursors   activation.Cursors
 	ProofCursors activation.ProofCursors
@@ -69,7 +69,8 @@ type Node struct {
 
 // New returns a Node, or an error if parameters of the network are missing.
 func New(cfg Config, deps Deps) (*Node, error) {
-	if cfg.Network.LayersPerEpoch == 0 || cfg.Network.LayerDuration <= 0 || cfg.Network.HRP == "" {
+	incomplete := cfg.Network.LayersPerEpoch == 0 || cfg.Network.LayerDuration <= 0 || cfg.Network.HRP == ""
+	if incomplete {
 		return nil, errors.New("network: layers per epoch, layer duration and prefix must be set")
 	}
 	n := &Node{

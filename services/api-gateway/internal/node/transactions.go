@@ -34,7 +34,7 @@ var (
 const alreadyExists = "tx already exists"
 
 // Parse parses a client's transaction against the current state, and verifies its
-// signatures if verify is set. Errors are those of spec 09 §3.8.
+// signatures if verify is set. Its errors follow spec 09 §3.8.
 func (n *Node) Parse(ctx context.Context, raw []byte, verify bool) (*vm.Transaction, error) {
 	if len(raw) == 0 {
 		return nil, errEmpty
@@ -93,8 +93,8 @@ func compact(raw []byte) (uint64, bool) {
 	return v >> 2, true
 }
 
-// Submit submits a client's transaction to the mempool, which publishes it. Errors are
-// those of spec 09 §3.8.
+// Submit submits a client's transaction to the mempool, which publishes it. Its errors
+// follow spec 09 §3.8.
 func (n *Node) Submit(ctx context.Context, raw []byte) (wire.TransactionID, error) {
 	id := wire.NewRawTx(raw).ID
 	if len(raw) == 0 {
@@ -111,24 +111,24 @@ func (n *Node) Submit(ctx context.Context, raw []byte) (wire.TransactionID, erro
 		return id, status.Error(codes.InvalidArgument, "Failed to verify transaction: "+alreadyExists)
 	}
 	resume := budget.Pause(ctx)
-	j, err := bus.Request(ctx, n.Bus, contract.SubmitTransaction(), raw)
+	result, err := bus.Request(ctx, n.Bus, contract.SubmitTransaction(), raw)
 	resume()
 	if err != nil {
 		return id, status.Error(codes.Internal, "Failed to publish transaction: "+err.Error())
 	}
-	if j.Action != validation.Accept || j.Rule == string(mempool.RuleDuplicate) {
-		return id, status.Error(codes.InvalidArgument, "Failed to verify transaction: "+n.reason(id, raw, j))
+	if result.Action != validation.Accept || result.Rule == string(mempool.RuleDuplicate) {
+		return id, status.Error(codes.InvalidArgument, "Failed to verify transaction: "+n.reason(id, raw, result))
 	}
 	return id, nil
 }
 
 // reason returns why the mempool refused a transaction, in the words of spec 09 §3.8.
-func (n *Node) reason(id wire.TransactionID, raw []byte, j validation.Result) string {
-	switch mempool.Rule(j.Rule) {
+func (n *Node) reason(id wire.TransactionID, raw []byte, result validation.Result) string {
+	switch mempool.Rule(result.Rule) {
 	case mempool.RuleDuplicate:
 		return alreadyExists
 	case mempool.RuleParse:
-		return fmt.Sprintf("failed to parse tx: %v (err: %s)", id, parseReason(raw, j.Detail))
+		return fmt.Sprintf("failed to parse tx: %v (err: %s)", id, parseReason(raw, result.Detail))
 	case mempool.RuleLimits:
 		return fmt.Sprintf("failed to parse tx: layers limits are not enabled %v", id)
 	case mempool.RuleFee:
@@ -139,8 +139,9 @@ func (n *Node) reason(id wire.TransactionID, raw []byte, j validation.Result) st
 		return "bad nonce"
 	case mempool.RuleBalance:
 		return "insufficient balance"
+	default:
+		return result.Rule
 	}
-	return j.Rule
 }
 
 func parseReason(raw []byte, detail string) string {

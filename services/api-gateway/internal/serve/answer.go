@@ -21,7 +21,8 @@ import (
 // collector, which ends their count, too.
 type answer struct{ data mem.BufferSlice }
 
-// encode encodes a message as an answer, within the call's budget.
+// encode marshals a response into a pooled buffer. The buffer counts against the call's budget until gRPC has sent it
+// and returns it to the pool.
 func encode(call *budget.Call, m any, largest int) (any, error) {
 	message, ok := m.(proto.Message)
 	if !ok {
@@ -47,6 +48,7 @@ func encode(call *budget.Call, m any, largest int) (any, error) {
 		return nil, status.Errorf(codes.Internal, "encode answer: %v", err)
 	}
 	counted := &countedPool{BufferPool: pool, release: release}
+	// If gRPC drops the buffer without returning it, the garbage collector releases the budget.
 	runtime.AddCleanup(counted, func(release func()) { release() }, release)
 	return answer{mem.BufferSlice{mem.NewBuffer(buffer, counted)}}, nil
 }

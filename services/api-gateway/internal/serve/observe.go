@@ -21,41 +21,8 @@ import (
 func observe(o Options) []grpc.ServerOption {
 	return []grpc.ServerOption{
 		grpc.ForceServerCodecV2(newCodec()),
-		grpc.ChainUnaryInterceptor(func(
-			ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler,
-		) (resp any, err error) {
-			done := begin(ctx, o, info.FullMethod)
-			defer func() { err = done(recover(), err) }()
-			request, _ := req.(proto.Message)
-			ctx, call, err := o.Budget.Unary(ctx, from(ctx), info.FullMethod, proto.Size(request))
-			if err != nil {
-				return nil, err
-			}
-			defer call.End()
-			if strings.HasPrefix(info.FullMethod, "/spacemesh.") { // actions of smeshery.v1 may take minutes
-				var cancel context.CancelFunc
-				ctx, cancel = context.WithTimeout(ctx, budget.QueryTimeout)
-				defer cancel()
-			}
-			if resp, err = handler(ctx, req); err != nil {
-				return nil, err
-			}
-			return encode(call, resp, o.Limits.Send)
-		}),
-		grpc.ChainStreamInterceptor(func(
-			srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler,
-		) (err error) {
-			done := begin(stream.Context(), o, info.FullMethod)
-			o.Metrics.streams.Inc()
-			defer o.Metrics.streams.Dec()
-			defer func() { err = done(recover(), err) }()
-			ctx, call, err := o.Budget.Stream(stream.Context(), from(stream.Context()), info.FullMethod)
-			if err != nil {
-				return err
-			}
-			defer call.End()
-			return handler(srv, &counted{stream, ctx, call, o.Limits.Send})
-		}),
+		grpc.ChainUnaryInterceptor(observeUnary(o)),
+		grpc.ChainStreamInterceptor(observeStream(o)),
 	}
 }
 
@@ -65,6 +32,49 @@ func from(ctx context.Context) net.Addr {
 		return p.Addr
 	}
 	return nil
+}
+
+// observeUnary logs and counts each call, recovers its panic, and charges its request and its response to the budget.
+func observeUnary(o Options) grpc.UnaryServerInterceptor {
+	return func(
+		ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler,
+	) (resp any, err error) {
+		done := begin(ctx, o, info.FullMethod)
+		defer func() { err = done(recover(), err) }()
+		request, _ := req.(proto.Message)
+		ctx, call, err := o.Budget.Unary(ctx, from(ctx), info.FullMethod, proto.Size(request))
+		if err != nil {
+			return nil, err
+		}
+		defer call.End()
+		if strings.HasPrefix(info.FullMethod, "/spacemesh.") { // actions of smeshery.v1 may take minutes
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, budget.QueryTimeout)
+			defer cancel()
+		}
+		if resp, err = handler(ctx, req); err != nil {
+			return nil, err
+		}
+		return encode(call, resp, o.Limits.Send)
+	}
+}
+
+// observeStream logs and counts each stream, recovers its panic, and charges its messages to the budget.
+func observeStream(o Options) grpc.StreamServerInterceptor {
+	return func(
+		srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler,
+	) (err error) {
+		done := begin(stream.Context(), o, info.FullMethod)
+		o.Metrics.streams.Inc()
+		defer o.Metrics.streams.Dec()
+		defer func() { err = done(recover(), err) }()
+		ctx, call, err := o.Budget.Stream(stream.Context(), from(stream.Context()), info.FullMethod)
+		if err != nil {
+			return err
+		}
+		defer call.End()
+		return handler(srv, &counted{stream, ctx, call, o.Limits.Send})
+	}
 }
 
 // begin logs the start of a call; the returned function logs and counts its end, and

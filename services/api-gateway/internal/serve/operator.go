@@ -37,7 +37,7 @@ func confineOperator(o Options) tap.ServerInHandle {
 	}
 }
 
-// commonName returns that of a client's certificate; empty if it has none.
+// commonName returns the common name in a client's certificate; empty if it has none.
 func commonName(ctx context.Context) string {
 	if client, ok := peer.FromContext(ctx); ok {
 		if info, ok := client.AuthInfo.(credentials.TLSInfo); ok && len(info.State.PeerCertificates) > 0 {

@@ -95,8 +95,8 @@ func newServer(lis net.Listener, o Options, services []Service, options []grpc.S
 	return s
 }
 
-// parameters are spec 09 §2.2, but for pings of the private listener: every minute, so
-// that streams of dead clients do not take the places of others for long.
+// parameters returns the limits and the keepalive of a listener. They follow spec 09 §2.2, except that the private
+// listener pings every minute too, so that the streams of dead clients do not block other streams for long.
 func parameters(o Options) []grpc.ServerOption {
 	alive := keepalive.ServerParameters{Time: time.Minute, Timeout: 10 * time.Second}
 	if o.Name == Public {
@@ -149,7 +149,8 @@ func (s *Server) Close() {
 // without authentication or encryption.
 func warnIfExposed(log *slog.Logger, name string, addr net.Addr) {
 	tcp, ok := addr.(*net.TCPAddr)
-	if ok && !tcp.IP.IsLoopback() && !tcp.IP.IsPrivate() {
+	isPublic := ok && !tcp.IP.IsLoopback() && !tcp.IP.IsPrivate()
+	if isPublic {
 		log.Warn("listener may be reachable from the internet", "listener", name, "address", addr.String())
 	}
 }
@@ -159,7 +160,7 @@ const maxStreams = 1024
 
 // Validate returns an error if a limit is out of range.
 func (l Limits) Validate() error {
-	if l.Receive <= 0 || l.Send <= 0 || l.Receive > math.MaxInt32 || l.Send > math.MaxInt32 {
+	if min(l.Receive, l.Send) <= 0 || max(l.Receive, l.Send) > math.MaxInt32 {
 		return errors.New("message sizes must be positive and below 2 GiB")
 	}
 	return nil

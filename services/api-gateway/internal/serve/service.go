@@ -38,7 +38,8 @@ func (c Catalogue) Choose(listener string, names []string) ([]Service, error) {
 		if !ok {
 			return nil, fmt.Errorf("unknown service %s", name)
 		}
-		if s.PartOf == "" || !slices.Contains(names, s.PartOf) {
+		includedInAnother := s.PartOf != "" && slices.Contains(names, s.PartOf)
+		if !includedInAnother {
 			out = append(out, s)
 		}
 	}

@@ -41,21 +41,23 @@ func (s *adminService) CheckpointStream(
 ) error {
 	layer := wire.LayerID(in.GetSnapshotLayer())
 	atxs := max(minATXs, in.GetNumAtxs())
-	var unsent error
+	var sendErr error // a client that leaves is no failure of the checkpoint
 	err := s.checkpoint(stream.Context(), layer, atxs, func(file io.Reader) error {
-		for buffer := bytes.NewBuffer(make([]byte, 0, 2*chunkSize)); unsent == nil; buffer.Reset() {
+		buffer := bytes.NewBuffer(make([]byte, 0, 2*chunkSize))
+		for sendErr == nil {
+			buffer.Reset()
 			n, err := buffer.ReadFrom(io.LimitReader(file, chunkSize))
 			if n == 0 || err != nil {
 				return err
 			}
-			unsent = stream.Send(&pb.CheckpointStreamResponse{Data: buffer.Bytes()})
+			sendErr = stream.Send(&pb.CheckpointStreamResponse{Data: buffer.Bytes()})
 		}
 		return nil
 	})
 	if err != nil {
 		return internal("failed to create checkpoint: " + err.Error())
 	}
-	return unsent
+	return sendErr
 }
 
 // recoverDelay is the time to send the response before the process ends.

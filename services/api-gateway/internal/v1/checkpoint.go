@@ -37,19 +37,14 @@ func (a *api) checkpoint(ctx context.Context, layer wire.LayerID, atxs uint32, s
 	if err != nil {
 		return err
 	}
-	g := &tailedFile{file: file, grown: make(chan struct{}, 1)}
+	tailed := &tailedFile{file: file, grown: make(chan struct{}, 1)}
 	group, writing := actor.NewGroup(ctx)
 	group.Go(func() error {
-		defer close(g.grown)
-		if g.err = a.writeCheckpoint(writing, g, layer, int(atxs)); g.err == nil {
-			g.err = file.Sync()
-		}
-		if g.err == nil {
-			g.err = renameNew(file.Name(), path)
-		}
+		defer close(tailed.grown)
+		tailed.err = a.saveCheckpoint(writing, tailed, path, layer, int(atxs)) // send gets this error when it reads
 		return nil
 	})
-	err = send(bufio.NewReaderSize(g, 1<<16))
+	err = send(bufio.NewReaderSize(tailed, 1<<16))
 	group.Stop()
 	return errors.Join(err, file.Close(), removeIfExists(file.Name()))
 }
@@ -75,10 +70,8 @@ func (g *tailedFile) Write(p []byte) (int, error) {
 
 // Read implements io.Reader. At the end of the file it waits for the writer.
 func (g *tailedFile) Read(p []byte) (int, error) {
-	for writing := true; ; _, writing = <-g.grown {
-		if !writing && g.err != nil {
-			return 0, g.err
-		}
+	writing := true
+	for {
 		n, err := g.file.ReadAt(p, g.read)
 		g.read += int64(n)
 		if n > 0 {
@@ -86,6 +79,10 @@ func (g *tailedFile) Read(p []byte) (int, error) {
 		}
 		if !writing || !errors.Is(err, io.EOF) {
 			return 0, err
+		}
+		_, writing = <-g.grown // the writer closes the channel when it has ended
+		if !writing && g.err != nil {
+			return 0, g.err
 		}
 	}
 }
@@ -108,6 +105,18 @@ func removeIfExists(path string) error {
 	return nil
 }
 
+// saveCheckpoint fills a temporary file, and gives it its final path once it is durable.
+func (a *api) saveCheckpoint(ctx context.Context, tailed *tailedFile, path string, layer wire.LayerID, atxs int) error {
+	if err := a.writeCheckpoint(ctx, tailed, layer, atxs); err != nil {
+		return err
+	}
+	if err := tailed.file.Sync(); err != nil {
+		return err
+	}
+	return renameNew(tailed.file.Name(), path)
+}
+
+// writeCheckpoint encodes the checkpoint of a layer, from one snapshot of the database.
 func (a *api) writeCheckpoint(ctx context.Context, w io.Writer, layer wire.LayerID, atxs int) error {
 	// The transaction is read-only, so a rollback loses nothing.
 	tx, err := a.Node.DB.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly})

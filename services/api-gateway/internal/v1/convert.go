@@ -36,7 +36,8 @@ func amount(v uint64) *pb.Amount { return &pb.Amount{Value: v} }
 func (a *api) transaction(tx *state.Transaction) *pb.Transaction {
 	out := &pb.Transaction{Id: tx.ID[:], Raw: tx.Raw}
 	if h := tx.Header; h != nil {
-		out.Principal, out.Template = a.account(h.Principal), a.account(h.TemplateAddress)
+		out.Principal = a.account(h.Principal)
+		out.Template = a.account(h.TemplateAddress)
 		out.Method = uint32(h.Method)
 		out.Nonce = &pb.Nonce{Counter: h.Nonce}
 		out.Limits = &pb.LayerLimits{Min: h.LayerLimits.Min, Max: h.LayerLimits.Max}

@@ -1,6 +1,9 @@
 // Package v1 serves spacemesh.v1 (spec 09 §5–§8): queries of Postgres, requests to other
 // services over the bus, and streams of events from internal/live.
 //
+// A handler computes only while it has a turn of package budget, which shares the processor among clients.
+// "defer budget.Turn(ctx)()" holds a turn for the rest of a function.
+//
 // A stream subscribes before it sends its header, so that a client that has the header
 // misses no event. Streams of slow clients end as Canceled with the text of spec 09 §7.1.
 //

@@ -37,25 +37,41 @@ type feed[E live.Event] struct {
 }
 
 // follow calls send with each event until the client leaves or is too slow, and closes the subscription.
-func (f feed[E]) follow(stream grpc.ServerStream, send func(E) error) (err error) {
+func (f feed[E]) follow(stream grpc.ServerStream, send func(E) error) error {
 	defer f.Close()
+	if err := f.begin(stream); err != nil {
+		return err
+	}
+	for {
+		event, err := f.Next(stream.Context())
+		if err != nil {
+			return f.finalStatus(err)
+		}
+		if err := send(event.(E)); err != nil {
+			return err
+		}
+	}
+}
+
+// begin sends what precedes the events.
+func (f feed[E]) begin(stream grpc.ServerStream) error {
 	if f.header {
-		err = stream.SendHeader(metadata.MD{})
-	}
-	if err == nil && f.past != nil {
-		err = f.past()
-	}
-	for err == nil {
-		e, ended := f.Next(stream.Context())
-		if full, ok := errors.AsType[*live.Overflow](ended); ok {
-			return status.Error(codes.Canceled, cmp.Or(f.overflow, overflows[full.Kind], "buffer is full"))
+		if err := stream.SendHeader(metadata.MD{}); err != nil {
+			return err
 		}
-		if ended != nil {
-			break
-		}
-		err = send(e.(E))
 	}
-	return err
+	if f.past == nil {
+		return nil
+	}
+	return f.past()
+}
+
+// finalStatus returns the gRPC error for a client that was too slow, and nil for a client that has left.
+func (f feed[E]) finalStatus(err error) error {
+	if full, ok := errors.AsType[*live.Overflow](err); ok {
+		return status.Error(codes.Canceled, cmp.Or(f.overflow, overflows[full.Kind], "buffer is full"))
+	}
+	return nil
 }
 
 // each sends the items until one fails.

@@ -98,7 +98,8 @@ func (a *api) accountsNow(ctx context.Context, addresses []wire.Address) ([]*pb.
 	return out, nil
 }
 
-// AccountDataQuery lists an account's rewards, and the account.
+// AccountDataQuery returns a page of a list that has an account's rewards, and then the account itself as its last
+// item. The filter's flags select these two parts.
 func (s *globalService) AccountDataQuery(
 	ctx context.Context, in *pb.AccountDataQueryRequest,
 ) (*pb.AccountDataQueryResponse, error) {
@@ -125,7 +126,8 @@ func (s *globalService) AccountDataQuery(
 	if out.AccountItem, err = s.rewardItems(ctx, address, int64(from), min(int64(to), rewards)); err != nil {
 		return nil, err
 	}
-	if flags&flagAccount != 0 && int64(from) <= rewards && int64(to) == total {
+	pageHasLastItem := int64(from) <= rewards && int64(to) == total
+	if flags&flagAccount != 0 && pageHasLastItem {
 		accounts, err := s.accountsNow(ctx, []wire.Address{address})
 		if err != nil {
 			return nil, err
@@ -140,6 +142,7 @@ func (s *globalService) AccountDataQuery(
 // minRewardSize is the smallest size of a reward in a response, in bytes.
 const minRewardSize = 90
 
+// rewardItems returns an account's rewards from one position up to another, unless they cannot fit into a response.
 func (s *globalService) rewardItems(
 	ctx context.Context, address wire.Address, from, to int64,
 ) ([]*pb.AccountData, error) {

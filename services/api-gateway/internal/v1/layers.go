@@ -33,15 +33,15 @@ func (a *api) fill(ctx context.Context, out []*pb.Layer) error {
 	if err != nil {
 		return node.Failed(err)
 	}
-	full := applied[:0]
+	withBlock := applied[:0]
 	blocks := make([]wire.BlockID, 0, len(applied))
 	for _, l := range applied {
 		if l.Block != (wire.BlockID{}) {
-			full = append(full, l)
+			withBlock = append(withBlock, l)
 			blocks = append(blocks, l.Block)
 		}
 	}
-	if len(full) == 0 {
+	if len(withBlock) == 0 {
 		return nil
 	}
 	hashes, err := consensus.AggregatedHashes(ctx, a.Node.DB, from, to)
@@ -52,7 +52,7 @@ func (a *api) fill(ctx context.Context, out []*pb.Layer) error {
 	if err != nil {
 		return node.Failed(err)
 	}
-	for _, l := range full {
+	for _, l := range withBlock {
 		filled := out[l.Layer-from]
 		hash := hashes[l.Layer]
 		filled.Hash = hash[:]

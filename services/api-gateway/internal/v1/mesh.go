@@ -92,8 +92,8 @@ func (s *meshService) AccountMeshDataQuery(
 	if err != nil {
 		return nil, err
 	}
-	if in.GetFilter().
-		GetAccountMeshDataFlags()&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_TRANSACTIONS) == 0 {
+	flags := in.GetFilter().GetAccountMeshDataFlags()
+	if flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_TRANSACTIONS) == 0 {
 		return &pb.AccountMeshDataQueryResponse{}, nil
 	}
 	var all []state.PrincipalTransaction
@@ -141,6 +141,7 @@ func page(n int, offset, limit uint32) (from, to int, ok bool) {
 	return from, to, true
 }
 
+// meshTransactions reads the listed transactions in chunks, and fails as soon as they exceed the size of a response.
 func (s *meshService) meshTransactions(
 	ctx context.Context, some []state.PrincipalTransaction,
 ) ([]*pb.AccountMeshData, error) {

@@ -30,11 +30,12 @@ func (s *meshService) LayerStream(
 	})
 }
 
-// EpochStream sends the ids of an epoch's ATXs, without those of malicious identities.
+// EpochStream sends the ids of an epoch's ATXs, without the ATXs of malicious identities.
 func (s *meshService) EpochStream(
 	in *pb.EpochStreamRequest, stream grpc.ServerStreamingServer[pb.EpochStreamResponse],
 ) error {
-	for after := []byte(nil); ; {
+	var after []byte
+	for {
 		end := budget.Turn(stream.Context())
 		ids, err := activation.HonestIDs(stream.Context(), s.Node.DB, wire.EpochID(in.GetEpoch()), after, idPage)
 		end()
@@ -76,7 +77,8 @@ func (s *meshService) MalfeasanceStream(
 
 // eachProof calls f with each stored proof, in order of arrival.
 func (a *api) eachProof(ctx context.Context, f func(wire.NodeID, []byte) error) error {
-	for seq := int64(-1); ; {
+	seq := int64(-1)
+	for {
 		end := budget.Turn(ctx)
 		proofs, err := activation.ProofsAfter(ctx, a.Node.DB, seq, proofPage)
 		end()
@@ -104,15 +106,15 @@ func (s *meshService) AccountMeshDataStream(
 	if err != nil {
 		return err
 	}
-	var of []live.Kind
+	var kinds []live.Kind
 	flags := in.GetFilter().GetAccountMeshDataFlags()
 	if flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_TRANSACTIONS) != 0 {
-		of = append(of, live.KindTransactions)
+		kinds = append(kinds, live.KindTransactions)
 	}
 	if flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_ACTIVATIONS) != 0 {
-		of = append(of, live.KindActivations)
+		kinds = append(kinds, live.KindActivations)
 	}
-	sub := s.Live.Subscribe(live.BufferV1, meshMatch(account), of...)
+	sub := s.Live.Subscribe(live.BufferV1, meshMatch(account), kinds...)
 	return feed[live.Event]{Subscription: sub}.follow(stream, func(e live.Event) error {
 		return each(s.meshData(account, e), func(d *pb.AccountMeshData) error {
 			return stream.Send(&pb.AccountMeshDataStreamResponse{Datum: d})
@@ -137,6 +139,7 @@ func meshMatch(account wire.Address) func(live.Event) bool {
 	}
 }
 
+// meshData returns the messages for an event that meshMatch has selected: its ATX, or the transactions of the account.
 func (s *meshService) meshData(account wire.Address, e live.Event) []*pb.AccountMeshData {
 	switch e := e.(type) {
 	case live.Activation:

@@ -51,12 +51,10 @@ func withRemoved(desc *grpc.ServiceDesc, old []removed) {
 
 // refuse returns a handler that decodes any request, for its size limit, and returns an
 // error.
-func refuse(
-	method string, refusal error,
-) func(any, context.Context, func(any) error, grpc.UnaryServerInterceptor) (any, error) {
-	return func(srv any, ctx context.Context, decode func(
-		any,
-	) error, intercept grpc.UnaryServerInterceptor) (any, error) {
+func refuse(method string, refusal error) grpc.MethodHandler {
+	return func(
+		srv any, ctx context.Context, decode func(any) error, intercept grpc.UnaryServerInterceptor,
+	) (any, error) {
 		in := &emptypb.Empty{}
 		if err := decode(in); err != nil {
 			return nil, err

@@ -34,7 +34,8 @@ type Requests struct {
 	Setup contract.DataOptions
 }
 
-// Status implements Smeshing. Without an activation service no identity smeshes.
+// Status implements Smeshing. It merges the replies of all activations, and adds the PoST setup of the supervised
+// identity, or else of the node's only identity. Without an activation service no identity smeshes.
 func (r Requests) Status(ctx context.Context) (SmeshingStatus, error) {
 	s := SmeshingStatus{Listens: true, State: pb.PostSetupStatus_STATE_NOT_STARTED}
 	var chosen *contract.DataOptions
@@ -53,17 +54,19 @@ func (r Requests) Status(ctx context.Context) (SmeshingStatus, error) {
 	if err != nil {
 		return s, err
 	}
-	of := s.Supervised
-	if of == nil { // a single identity's data is shown, too
+	shown := s.Supervised
+	if shown == nil { // a single identity's data is shown, too
 		all, err := r.Identities(ctx)
 		if err != nil || len(all) != 1 {
 			return s, err
 		}
-		of = &all[0]
+		shown = &all[0]
 	}
-	return s, r.setup(ctx, &s, *of, chosen)
+	err = r.setup(ctx, &s, *shown, chosen)
+	return s, err
 }
 
+// setup adds the state, the progress and the options of an identity's data to s. Stored options replace the defaults.
 func (r Requests) setup(ctx context.Context, s *SmeshingStatus, id wire.NodeID, chosen *contract.DataOptions) error {
 	data, ok, err := activation.DataOf(ctx, r.DB, id)
 	if err != nil || !ok {
@@ -74,17 +77,17 @@ func (r Requests) setup(ctx context.Context, s *SmeshingStatus, id wire.NodeID, 
 	if s.State == pb.PostSetupStatus_STATE_COMPLETE {
 		s.Labels = uint64(data.Units) * r.Network.Post.LabelsPerUnit
 	}
-	o := r.Setup
-	o.Units = data.Units
-	o.MaxFileSize = cmp.Or(data.MaxFileSize, o.MaxFileSize)
-	if o.Dir != "" {
-		o.Dir = filepath.Join(o.Dir, id.String())
+	opts := r.Setup
+	opts.Units = data.Units
+	opts.MaxFileSize = cmp.Or(data.MaxFileSize, opts.MaxFileSize)
+	if opts.Dir != "" {
+		opts.Dir = filepath.Join(opts.Dir, id.String())
 	}
-	o.Dir = cmp.Or(data.Dir, o.Dir)
+	opts.Dir = cmp.Or(data.Dir, opts.Dir)
 	if chosen != nil {
-		o.Throttle = chosen.Throttle
+		opts.Throttle = chosen.Throttle
 	}
-	s.Options = &o
+	s.Options = &opts
 	s.Provider = new(provider.CPU)
 	return nil
 }
@@ -113,9 +116,8 @@ func (r Requests) Start(ctx context.Context, coinbase wire.Address, o contract.D
 
 // Stop implements Smeshing. It deletes only the data of a supervised identity.
 func (r Requests) Stop(ctx context.Context, deleteFiles bool) error {
-	off := false
-	if err := r.Smeshing(ctx, contract.SmeshingRequest{Smeshing: &off}, func(contract.SmeshingReply) {}); err != nil ||
-		!deleteFiles {
+	err := r.Smeshing(ctx, contract.SmeshingRequest{Smeshing: new(false)}, func(contract.SmeshingReply) {})
+	if err != nil || !deleteFiles {
 		return err
 	}
 	now, err := r.Status(ctx)
@@ -123,12 +125,12 @@ func (r Requests) Stop(ctx context.Context, deleteFiles bool) error {
 		return err
 	}
 	if now.Supervised == nil {
-		return errFilesRetained
+		return errFilesKept
 	}
 	return r.Smeshing(ctx, contract.SmeshingRequest{Delete: now.Supervised}, func(contract.SmeshingReply) {})
 }
 
-var errFilesRetained = errors.New("smeshing stopped, but no data is deleted: that is for the identity named " +
+var errFilesKept = errors.New("smeshing stopped, but no data is deleted: that is for the identity named " +
 	keyfile.LocalName)
 
 // SetCoinbase implements Smeshing.

@@ -61,6 +61,19 @@ func (s *transactionService) TransactionsStateStream(
 // watched has the transactions of a stream, with their indices in its request.
 type watched map[wire.TransactionID]int
 
+// commonKeys returns the keys that two maps share. It iterates over the smaller map.
+func commonKeys[K comparable, A, B any](a map[K]A, b map[K]B) (common []K) {
+	if len(a) > len(b) {
+		return commonKeys(b, a)
+	}
+	for key := range a {
+		if _, ok := b[key]; ok {
+			common = append(common, key)
+		}
+	}
+	return common
+}
+
 // among returns the watched transactions of an event, in the order of the request.
 func (w watched) among(e live.Event) (some []wire.TransactionID) {
 	switch e := e.(type) {
@@ -71,19 +84,7 @@ func (w watched) among(e live.Event) (some []wire.TransactionID) {
 			}
 		}
 	case live.Members:
-		if len(w) > len(e.Transactions) { // iterate over the smaller map
-			for id := range e.Transactions {
-				if _, ok := w[id]; ok {
-					some = append(some, id)
-				}
-			}
-			break
-		}
-		for id := range w {
-			if _, ok := e.Transactions[id]; ok {
-				some = append(some, id)
-			}
-		}
+		some = commonKeys(w, e.Transactions)
 	}
 	slices.SortFunc(some, func(a, b wire.TransactionID) int { return cmp.Compare(w[a], w[b]) })
 	return some
@@ -111,7 +112,9 @@ type resultFilter struct {
 }
 
 func (f *resultFilter) match(id wire.TransactionID, r *wire.TransactionResult) bool {
-	if f.id != nil && *f.id != id || r.Layer < f.start || r.Layer > f.end {
+	otherID := f.id != nil && *f.id != id
+	outOfRange := r.Layer < f.start || r.Layer > f.end
+	if otherID || outOfRange {
 		return false
 	}
 	return f.account == nil || slices.Contains(r.Addresses, *f.account)
@@ -172,7 +175,10 @@ const resultPage = 500
 func (s *transactionService) pastResults(
 	ctx context.Context, f *resultFilter, send func(*pb.TransactionResult) error,
 ) (wire.LayerID, error) {
-	from, after, last := f.start, wire.TransactionID{}, wire.LayerID(0)
+	var last wire.LayerID
+	// These two are the cursor: the layer and the transaction after which the next page begins.
+	from := f.start
+	var after wire.TransactionID
 	for {
 		page, more, err := s.resultsAfter(ctx, f, from, after)
 		if err != nil {
@@ -197,6 +203,7 @@ func (s *transactionService) pastResults(
 	}
 }
 
+// resultsAfter reads a page of results, and reports whether more may follow. A filter with an id has only one page.
 func (s *transactionService) resultsAfter(
 	ctx context.Context, f *resultFilter, from wire.LayerID, after wire.TransactionID,
 ) ([]state.Transaction, bool, error) {

@@ -24,7 +24,7 @@ type Config struct {
 	Version, Build string
 	// Post has the parameters that SmesherService.PostConfig returns.
 	Post network.PostParams
-	// StatusInterval is that of SmesherService.PostSetupStatusStream.
+	// StatusInterval is the pause between the messages of SmesherService.PostSetupStatusStream.
 	StatusInterval time.Duration
 	// SendSize is the largest response in bytes.
 	SendSize int

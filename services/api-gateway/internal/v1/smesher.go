@@ -63,8 +63,9 @@ func (s *smesherService) StartSmeshing(
 	ctx context.Context, in *pb.StartSmeshingRequest,
 ) (*pb.StartSmeshingResponse, error) {
 	now, err := s.supervised(ctx)
-	// StopSmeshing works without a supervised identity, and persists
-	if err != nil && !(now.Stopped && errors.Is(err, errNotSupervised)) {
+	// StopSmeshing works without a supervised identity, and persists. So it must be possible to undo it without one.
+	resumesUnsupervised := now.Stopped && errors.Is(err, errNotSupervised)
+	if err != nil && !resumesUnsupervised {
 		return nil, err
 	}
 	if !now.Listens {
@@ -82,9 +83,11 @@ func (s *smesherService) StartSmeshing(
 	}
 	o := options(in.GetOpts())
 	description := "Start smeshing, coinbase: " + s.Node.Text(coinbase)
+	given := in.GetOpts()
+	hasAnyOption := given.GetDataDir() != "" || given.GetNumUnits() > 0 || given.GetMaxFileSize() > 0
 	if o.Units > 0 {
 		description += fmt.Sprintf(", units: %d, directory: %.200q", o.Units, o.Dir)
-	} else if given := in.GetOpts(); given.GetDataDir() != "" || given.GetNumUnits() > 0 || given.GetMaxFileSize() > 0 {
+	} else if hasAnyOption {
 		// go-spacemesh drops them, too (spec 09).
 		description += ", options ignored: they need data_dir, num_units and max_file_size"
 	}
@@ -98,7 +101,8 @@ func (s *smesherService) StartSmeshing(
 }
 
 func options(o *pb.PostSetupOpts) contract.DataOptions {
-	if o.GetDataDir() == "" || o.GetNumUnits() == 0 || o.GetMaxFileSize() == 0 {
+	incomplete := o.GetDataDir() == "" || o.GetNumUnits() == 0 || o.GetMaxFileSize() == 0
+	if incomplete {
 		return contract.DataOptions{}
 	}
 	return contract.DataOptions{
@@ -118,7 +122,7 @@ func (s *smesherService) StopSmeshing(
 		switch err := s.Smeshing.Stop(ctx, in.GetDeleteFiles()); {
 		case errors.Is(err, node.ErrNoActivation):
 			return errNotSupervised
-		case errors.Is(err, errFilesRetained):
+		case errors.Is(err, errFilesKept):
 			return status.Error(codes.FailedPrecondition, err.Error())
 		case err != nil:
 			return internal("failed to stop smeshing: " + err.Error())

@@ -168,27 +168,31 @@ func poetEvents(body events.Body) []*pb.Event {
 	switch b := body.(type) {
 	case *events.PoetWaitRound:
 		//nolint:staticcheck // old clients read it
-		return append(one(helpWaitRound, &pb.Event_PoetWaitRound{PoetWaitRound: &pb.EventPoetWaitRound{
+		deprecated := one(helpWaitRound, &pb.Event_PoetWaitRound{PoetWaitRound: &pb.EventPoetWaitRound{
 			Current: uint32(b.Current), Publish: uint32(b.Publish), Wait: durationpb.New(b.Wait),
 			Until: until(b.Until), Smesher: b.Node[:],
-		}}), one(helpWaitRound, &pb.Event_WaitingForPoetRegistrationWindow{
+		}})
+		current := one(helpWaitRound, &pb.Event_WaitingForPoetRegistrationWindow{
 			WaitingForPoetRegistrationWindow: &pb.EventWaitingForPoETRegistrationWindow{
 				Current: uint32(b.Current), Publish: uint32(b.Publish), RoundEnd: until(b.Until), Smesher: b.Node[:],
 			},
-		})...)
+		})
+		return append(deprecated, current...)
 	case *events.PoetRegistered:
 		return one(helpRegistered, &pb.Event_RegisteredInPoet{RegisteredInPoet: &pb.EventRegisteredInPoet{
 			Url: b.URL, Smesher: b.Node[:], RoundId: b.Round,
 		}})
 	case *events.PoetWaitProof:
 		//nolint:staticcheck // old clients read it
-		return append(one(helpWaitProof, &pb.Event_PoetWaitProof{PoetWaitProof: &pb.EventPoetWaitProof{
+		deprecated := one(helpWaitProof, &pb.Event_PoetWaitProof{PoetWaitProof: &pb.EventPoetWaitProof{
 			Publish: uint32(b.Publish), Target: uint32(b.Target), Wait: durationpb.New(b.Wait),
 			Until: until(b.Until), Smesher: b.Node[:],
-		}}), one(helpWaitProof,
+		}})
+		current := one(helpWaitProof,
 			&pb.Event_WaitingForPoetRoundEnd{WaitingForPoetRoundEnd: &pb.EventWaitingForPoETRoundEnd{
 				Publish: uint32(b.Publish), Target: uint32(b.Target), RoundEnd: until(b.Until), Smesher: b.Node[:],
-			}})...)
+			}})
+		return append(deprecated, current...)
 	case *events.PoetProofDownloaded:
 		return one(helpDownloaded,
 			&pb.Event_ProofDownloadedFromPoet{ProofDownloadedFromPoet: &pb.EventProofDownloadedFromPoet{

@@ -52,6 +52,7 @@ func (s *accountService) List(ctx context.Context, r *pb.AccountRequest) (*pb.Ac
 	return out, nil
 }
 
+// read returns a page of all accounts, or of the accounts with some addresses. It sorts and cuts the latter in memory.
 func (s *accountService) read(
 	ctx context.Context, addresses map[wire.Address]struct{}, limit, offset int64,
 ) (found []wire.Account, err error) {

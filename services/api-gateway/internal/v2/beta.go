@@ -17,7 +17,7 @@ type message[T any] interface {
 	proto.Message
 }
 
-// convert converts a message to that of the other package with the same bytes.
+// convert converts a message to its counterpart in the other package with the same bytes.
 func convert[Out any, PO message[Out]](in proto.Message) (PO, error) {
 	raw, err := proto.Marshal(in)
 	if err != nil {

@@ -59,6 +59,7 @@ func Contents(
 	return 0, nil, errContents
 }
 
+// send decodes the arguments of a spend. Only the length of the signatures after them shows whether it is a multisig.
 func send(
 	text func(wire.Address) string, rest []byte,
 ) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
@@ -89,6 +90,7 @@ func drain(
 		}}, nil
 }
 
+// spawn decodes the arguments of a spawn, which depend on its template.
 func spawn(
 	text func(wire.Address) string, template wire.Address, rest []byte,
 ) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {

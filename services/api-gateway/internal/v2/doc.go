@@ -4,5 +4,6 @@
 //
 // A list needs two queries (internal/domain/read): one for the page, one for the version of the
 // cached cursors. Streams read past rows by key, a page at a time, and never hold a
-// database connection while a client is slow.
+// database connection while a client is slow. Each stream fills in a flow, which sends the stored rows. If the client
+// watches, the flow also sends the matching events of package live.
 package v2

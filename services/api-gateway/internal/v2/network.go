@@ -15,7 +15,8 @@ type networkService struct{ *api }
 
 // Info returns the parameters of the network.
 func (s *networkService) Info(context.Context, *pb.NetworkInfoRequest) (*pb.NetworkInfoResponse, error) {
-	net, id := &s.n.Network, s.n.GenesisID()
+	net := &s.n.Network
+	id := s.n.GenesisID()
 	return &pb.NetworkInfoResponse{
 		GenesisTime: timestamppb.New(net.Genesis.Time), LayerDuration: durationpb.New(net.LayerDuration),
 		GenesisId: id[:], Hrp: net.HRP,

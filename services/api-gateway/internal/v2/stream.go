@@ -28,26 +28,28 @@ var (
 type flow[T any] struct {
 	hub  *live.Hub
 	kind live.Kind
-	// check validates the request. The header may have been sent before it.
-	check func() error
-	// match selects events for the buffer.
-	match func(live.Event) bool
-	// page returns the next page of past rows, empty at the end.
-	page func(ctx context.Context) ([]*T, error)
-	// now returns the messages for an event.
-	now func(ctx context.Context, e live.Event) ([]*T, error)
+	// validate validates the request. The header may have been sent before it.
+	validate func() error
+	// matches selects events for the buffer.
+	matches func(live.Event) bool
+	// nextPage returns the next page of past rows, empty at the end.
+	nextPage func(ctx context.Context) ([]*T, error)
+	// messagesOf returns the messages for an event.
+	messagesOf func(ctx context.Context, e live.Event) ([]*T, error)
 }
 
+// run sends the stored rows. With watch it subscribes before that, so that no event is missed, and then sends events
+// until the client leaves.
 func (f *flow[T]) run(stream grpc.ServerStreamingServer[T], watch bool) error {
 	var sub *live.Subscription
 	if watch {
-		sub = f.hub.Subscribe(live.BufferV2, f.match, f.kind)
+		sub = f.hub.Subscribe(live.BufferV2, f.matches, f.kind)
 		defer sub.Close()
 		if err := stream.SendHeader(metadata.MD{}); err != nil {
 			return errHeader
 		}
 	}
-	if err := f.check(); err != nil {
+	if err := f.validate(); err != nil {
 		return err
 	}
 	if err := f.past(stream, sub); err != nil || sub == nil {
@@ -61,7 +63,7 @@ func (f *flow[T]) past(stream grpc.ServerStreamingServer[T], sub *live.Subscript
 	ctx := stream.Context()
 	for {
 		end := budget.Turn(ctx)
-		rows, err := f.page(ctx)
+		rows, err := f.nextPage(ctx)
 		end()
 		if err != nil || len(rows) == 0 {
 			return err
@@ -107,7 +109,7 @@ func (f *flow[T]) future(stream grpc.ServerStreamingServer[T], sub *live.Subscri
 
 func (f *flow[T]) send(stream grpc.ServerStreamingServer[T], e live.Event) error {
 	end := budget.Turn(stream.Context())
-	messages, err := f.now(stream.Context(), e)
+	messages, err := f.messagesOf(stream.Context(), e)
 	end()
 	if err != nil {
 		return err

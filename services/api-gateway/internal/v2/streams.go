@@ -36,18 +36,15 @@ func (s *activationService) Stream(
 		}
 	}
 	flow := flow[pb.Activation]{hub: s.hub, kind: live.KindActivations}
-	flow.check = func() (err error) {
+	flow.validate = func() (err error) {
 		f, err = atxFilter(s.n, r.StartEpoch, r.EndEpoch, r.Id, r.SmesherId, r.Coinbase)
 		return err
 	}
-	flow.match = func(e live.Event) bool {
+	flow.matches = func(e live.Event) bool {
 		a, ok := e.(live.Activation)
-		epoch := uint32(a.ATX.PublishEpoch)
-		return ok && epoch >= r.StartEpoch && (r.EndEpoch == 0 || epoch <= r.EndEpoch) &&
-			among(r.Id, a.ATX.ID[:]) && among(r.SmesherId, a.ATX.Node[:]) &&
-			(r.Coinbase == "" || r.Coinbase == s.n.Text(a.ATX.Coinbase))
+		return ok && s.matches(r, &a.ATX)
 	}
-	flow.page = func(ctx context.Context) ([]*pb.Activation, error) {
+	flow.nextPage = func(ctx context.Context) ([]*pb.Activation, error) {
 		found, err := activation.ListATXs(ctx, s.n.DB, f, nil, historyPage, 0)
 		if err != nil || len(found) == 0 {
 			return nil, err
@@ -55,10 +52,21 @@ func (s *activationService) Stream(
 		f.After = &found[len(found)-1]
 		return store.Column(found, s.activationOf), nil
 	}
-	flow.now = func(_ context.Context, e live.Event) ([]*pb.Activation, error) {
+	flow.messagesOf = func(_ context.Context, e live.Event) ([]*pb.Activation, error) {
 		return []*pb.Activation{s.activationOf(list(e.(live.Activation).ATX))}, nil
 	}
 	return flow.run(stream, r.Watch)
+}
+
+// matches reports whether a new ATX passes the filters of a request. An empty filter passes all.
+func (s *activationService) matches(r *pb.ActivationStreamRequest, a *activation.ATXDetails) bool {
+	epoch := uint32(a.PublishEpoch)
+	inRange := epoch >= r.StartEpoch && (r.EndEpoch == 0 || epoch <= r.EndEpoch)
+	listed := among(r.Id, a.ID[:]) && among(r.SmesherId, a.Node[:])
+	if !inRange || !listed {
+		return false
+	}
+	return r.Coinbase == "" || r.Coinbase == s.n.Text(a.Coinbase)
 }
 
 // Stream sends rewards.
@@ -67,20 +75,23 @@ func (s *rewardService) Stream(r *pb.RewardStreamRequest, stream grpc.ServerStre
 	coinbase := r.GetCoinbase()
 	smesher := r.GetSmesher()
 	match := func(w *wire.Reward) bool {
-		return uint32(w.Layer) >= r.StartLayer && w.Layer <= last(r.EndLayer) &&
-			(coinbase == "" || coinbase == s.n.Text(w.Coinbase)) &&
-			(len(smesher) == 0 || bytes.Equal(smesher, w.SmesherID[:]))
+		inRange := uint32(w.Layer) >= r.StartLayer && w.Layer <= last(r.EndLayer)
+		ofSmesher := len(smesher) == 0 || bytes.Equal(smesher, w.SmesherID[:])
+		if !inRange || !ofSmesher {
+			return false
+		}
+		return coinbase == "" || coinbase == s.n.Text(w.Coinbase)
 	}
 	flow := flow[pb.Reward]{hub: s.hub, kind: live.KindRewards}
-	flow.check = func() (err error) {
+	flow.validate = func() (err error) {
 		f, err = rewardFilter(s.n, r.StartLayer, r.EndLayer, coinbase, smesher)
 		return err
 	}
-	flow.match = func(e live.Event) bool {
+	flow.matches = func(e live.Event) bool {
 		rewards, ok := e.(live.Rewards)
 		return ok && slices.ContainsFunc(rewards.Rewards, func(w wire.Reward) bool { return match(&w) })
 	}
-	flow.page = func(ctx context.Context) ([]*pb.Reward, error) {
+	flow.nextPage = func(ctx context.Context) ([]*pb.Reward, error) {
 		found, err := state.ListRewards(ctx, s.n.DB, f, state.Page{Limit: historyPage})
 		if err != nil || len(found) == 0 {
 			return nil, err
@@ -88,7 +99,7 @@ func (s *rewardService) Stream(r *pb.RewardStreamRequest, stream grpc.ServerStre
 		f.After = &found[len(found)-1]
 		return store.Column(found, s.rewardOf), nil
 	}
-	flow.now = func(_ context.Context, e live.Event) (out []*pb.Reward, err error) {
+	flow.messagesOf = func(_ context.Context, e live.Event) (out []*pb.Reward, err error) {
 		for _, w := range e.(live.Rewards).Rewards {
 			if match(&w) {
 				out = append(out, s.rewardOf(&w))
@@ -105,27 +116,13 @@ func (s *malfeasanceService) Stream(
 ) error {
 	f := activation.ProofFilter{Nodes: orNil(r.SmesherId)}
 	flow := flow[pb.MalfeasanceProof]{hub: s.hub, kind: live.KindMalfeasance}
-	flow.check = func() error { return nil }
-	flow.match = func(e live.Event) bool {
+	flow.validate = func() error { return nil }
+	flow.matches = func(e live.Event) bool {
 		m, ok := e.(live.Malfeasance)
 		return ok && among(r.SmesherId, m.Node[:])
 	}
-	flow.page = func(ctx context.Context) (out []*pb.MalfeasanceProof, err error) {
-		for len(out) == 0 { // a page may have only unknown proofs
-			found, err := activation.ListProofs(ctx, s.n.DB, f, nil, historyPage, 0)
-			if err != nil || len(found) == 0 {
-				return nil, err
-			}
-			f.After = &found[len(found)-1].Node
-			for _, e := range found {
-				if p := proofOf(e.Node, e.Proof); p != nil {
-					out = append(out, p)
-				}
-			}
-		}
-		return out, nil
-	}
-	flow.now = func(_ context.Context, e live.Event) ([]*pb.MalfeasanceProof, error) {
+	flow.nextPage = func(ctx context.Context) ([]*pb.MalfeasanceProof, error) { return s.nextPage(ctx, &f) }
+	flow.messagesOf = func(_ context.Context, e live.Event) ([]*pb.MalfeasanceProof, error) {
 		m := e.(live.Malfeasance)
 		if p := proofOf(m.Node, m.Proof); p != nil {
 			return []*pb.MalfeasanceProof{p}, nil
@@ -135,6 +132,27 @@ func (s *malfeasanceService) Stream(
 	return flow.run(stream, r.Watch)
 }
 
+// nextPage reads the next stored proofs, and advances the filter past them. It skips a page that has only proofs of
+// unknown kinds, because an empty page would end the stream.
+func (s *malfeasanceService) nextPage(
+	ctx context.Context, filter *activation.ProofFilter,
+) ([]*pb.MalfeasanceProof, error) {
+	var page []*pb.MalfeasanceProof
+	for len(page) == 0 {
+		rows, err := activation.ListProofs(ctx, s.n.DB, *filter, nil, historyPage, 0)
+		if err != nil || len(rows) == 0 {
+			return nil, err
+		}
+		filter.After = &rows[len(rows)-1].Node
+		for _, row := range rows {
+			if proof := proofOf(row.Node, row.Proof); proof != nil {
+				page = append(page, proof)
+			}
+		}
+	}
+	return page, nil
+}
+
 // Stream sends layers, and each again when its status changes.
 func (s *layerService) Stream(r *pb.LayerStreamRequest, stream grpc.ServerStreamingServer[pb.Layer]) error {
 	from := wire.LayerID(r.StartLayer)
@@ -142,12 +160,12 @@ func (s *layerService) Stream(r *pb.LayerStreamRequest, stream grpc.ServerStream
 	next := uint64(from)
 	end := false
 	flow := flow[pb.Layer]{hub: s.hub, kind: live.KindLayers}
-	flow.check = func() error { return nil }
-	flow.match = func(e live.Event) bool {
+	flow.validate = func() error { return nil }
+	flow.matches = func(e live.Event) bool {
 		l, ok := e.(live.Layer)
 		return ok && l.Layer >= from && l.Layer <= to
 	}
-	flow.page = func(ctx context.Context) ([]*pb.Layer, error) {
+	flow.nextPage = func(ctx context.Context) ([]*pb.Layer, error) {
 		if end {
 			return nil, nil
 		}
@@ -159,14 +177,15 @@ func (s *layerService) Stream(r *pb.LayerStreamRequest, stream grpc.ServerStream
 		end = next > uint64(to) || next > math.MaxUint32
 		return store.Column(found, layerOf), nil
 	}
-	flow.now = func(ctx context.Context, e live.Event) ([]*pb.Layer, error) {
+	flow.messagesOf = func(ctx context.Context, e live.Event) ([]*pb.Layer, error) {
 		l := e.(live.Layer)
 		return s.update(ctx, l)
 	}
 	return flow.run(stream, r.Watch)
 }
 
-// wholeLayers reads a page that contains all entries of its last layer.
+// wholeLayers reads a page that does not end within a layer, which has an entry for each of its blocks. It drops the
+// last layer of a full page. If that leaves nothing, it reads a page of twice the size.
 func wholeLayers(ctx context.Context, n *node.Node, from, to wire.LayerID) ([]consensus.Layer, error) {
 	for limit := int64(historyPage); ; limit *= 2 {
 		found, err := consensus.Layers(ctx, n.DB, from, to, consensus.Page{Limit: limit})

@@ -73,12 +73,12 @@ func (s *transactionService) read(
 	return found, stale, err
 }
 
-// Overtaken returns the pending transactions whose nonce is lower than that of their
+// Overtaken returns the pending transactions whose nonce is lower than the next nonce of their
 // account.
 func Overtaken(ctx context.Context, q store.Querier, found []state.Transaction) (map[wire.TransactionID]bool, error) {
 	var principals []wire.Address
 	for i := range found {
-		if t := &found[i]; t.Header != nil && t.Result == nil {
+		if t := &found[i]; isPending(t) {
 			principals = append(principals, t.Header.Principal)
 		}
 	}
@@ -95,12 +95,14 @@ func Overtaken(ctx context.Context, q store.Querier, found []state.Transaction) 
 	}
 	out := make(map[wire.TransactionID]bool)
 	for i := range found {
-		if t := &found[i]; t.Header != nil && t.Result == nil && t.Header.Nonce < next[t.Header.Principal] {
+		if t := &found[i]; isPending(t) && t.Header.Nonce < next[t.Header.Principal] {
 			out[t.ID] = true
 		}
 	}
 	return out, nil
 }
+
+func isPending(t *state.Transaction) bool { return t.Header != nil && t.Result == nil }
 
 // responseOf converts a stored transaction; it is empty if the bytes are unreadable.
 func responseOf(
@@ -127,7 +129,8 @@ func fill(text func(wire.Address) string, tx *pb.Transaction, h *wire.TxHeader) 
 	if tx.Type, tx.Contents, err = Contents(text, tx.Raw); err != nil {
 		return err
 	}
-	tx.Principal, tx.Template = text(h.Principal), text(h.TemplateAddress)
+	tx.Principal = text(h.Principal)
+	tx.Template = text(h.TemplateAddress)
 	tx.Method = uint32(h.Method)
 	tx.Nonce = &pb.Nonce{Counter: h.Nonce}
 	tx.MaxGas = h.MaxGas

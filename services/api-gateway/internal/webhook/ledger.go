@@ -27,23 +27,29 @@ type entry struct {
 // ledger has the entries by key.
 type ledger map[string]*entry
 
-// observe notes the present problems.
+// observe adds the alerts that have become due to the ledger, and notes that its problems are still present. A partial
+// snapshot may lack problems, so it lets no problem end or shrink.
 func (l ledger) observe(now time.Time, s *monitor.Snapshot) {
-	for _, a := range s.Alerts {
-		if l[a.Key] == nil && a.Due && len(l) < contract.MaxSentProblems {
-			l[a.Key] = new(entry)
+	for _, alert := range s.Alerts {
+		isNew := alert.Due && l[alert.Key] == nil
+		if isNew && len(l) < contract.MaxSentProblems {
+			l[alert.Key] = new(entry)
 		}
-		if e := l[a.Key]; e != nil {
-			e.Alert = a
-			e.seen = now
-			if !s.Partial() { // so that the next failed disk is reported after a whole machine has recovered
-				e.sent = min(e.sent, max(a.Size, 1))
-			}
+		known := l[alert.Key]
+		if known == nil {
+			continue
+		}
+		known.Alert = alert
+		known.seen = now
+		// A problem is sent again when its size doubles. That counts from its smallest size, so that the next failed
+		// disk is reported after a whole machine has recovered.
+		if !s.Partial() {
+			known.sent = min(known.sent, max(alert.Size, 1))
 		}
 	}
 	if s.Partial() {
-		for _, e := range l {
-			e.seen = now
+		for _, known := range l {
+			known.seen = now
 		}
 	}
 }

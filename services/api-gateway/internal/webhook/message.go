@@ -89,7 +89,7 @@ func (m *message) verdict() string {
 	}
 }
 
-// lines has the most important ones first.
+// lines returns the text of a message, with the most important lines first.
 func (m *message) lines(s *pb.Status) (out []string) {
 	for _, p := range m.Raised {
 		line := strings.ToUpper(string(p.Severity)) + ": " + p.Summary

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"time"
 )
@@ -27,6 +28,7 @@ type receiver struct {
 	file string
 }
 
+// url reads the receiver's URL from its file. No error quotes the file's content.
 func (r receiver) url() (*url.URL, error) {
 	if strings.Contains(r.file, "://") {
 		return nil, fmt.Errorf("%s is a URL; expected a file with the URL, because the URL is a secret", r.setting)
@@ -41,7 +43,8 @@ func (r receiver) url() (*url.URL, error) {
 		return nil, fmt.Errorf("%s: %w", r.setting, err)
 	}
 	u, err := url.Parse(strings.TrimSpace(string(text)))
-	if err != nil || len(text) > maxURL || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" {
+	isWebURL := err == nil && u.Hostname() != "" && slices.Contains([]string{"http", "https"}, u.Scheme)
+	if !isWebURL || len(text) > maxURL {
 		return nil, fmt.Errorf("%s: expected one URL with http or https in %s", r.setting, r.file)
 	}
 	return u, nil

@@ -130,25 +130,35 @@ func (s *Sender) Test(ctx context.Context, now *monitor.Snapshot) error {
 	return errors.Join(errs...)
 }
 
-// Run sends until ctx ends.
+// Run updates the ledger in each interval until ctx ends. It sends only if no other gateway has sent for takeOverAfter.
 func (s *Sender) Run(ctx context.Context) {
+	if len(s.cfg.receivers()) == 0 {
+		return
+	}
 	s.sendAt = time.Now().Add(takeOverAfter)
-	for len(s.cfg.receivers()) > 0 && actor.Sleep(ctx, interval) == nil {
-		if state := s.other.Swap(nil); state != nil && (!s.sending || state.Rank < s.rank) {
-			s.follow(state)
+	for actor.Sleep(ctx, interval) == nil {
+		other := s.other.Swap(nil)
+		if other != nil && s.yieldsTo(other) {
+			s.follow(other) // this postpones sendAt
 		}
 		snapshot := s.deps.Snapshot()
 		if snapshot == nil || s.deps.Now().Sub(snapshot.Status.Time.AsTime()) > staleAfter {
 			continue
 		}
 		s.ledger.observe(time.Now(), snapshot)
-		if !time.Now().Before(s.sendAt) {
-			s.notify() // first, so that no other gateway begins during the request
-			s.send(ctx, snapshot)
-			s.notify()
-			s.ping(ctx, snapshot)
+		if time.Now().Before(s.sendAt) {
+			continue
 		}
+		s.notify() // so that no other gateway takes over during the request
+		s.send(ctx, snapshot)
+		s.notify() // so that the other gateways know what was sent
+		s.ping(ctx, snapshot)
 	}
+}
+
+// yieldsTo reports whether this gateway leaves the sending to another gateway. If both send, the lower rank continues.
+func (s *Sender) yieldsTo(other *contract.WebhookState) bool {
+	return !s.sending || other.Rank < s.rank
 }
 
 func (s *Sender) notify() {
@@ -160,38 +170,48 @@ func (s *Sender) notify() {
 
 func (s *Sender) follow(state *contract.WebhookState) {
 	now := time.Now()
-	s.ledger, s.lastMessage = ledgerOf(now, state.Problems), time.Unix(int64(state.LastMessage), 0)
-	s.sending, s.sendAt = false, now.Add(takeOverAfter)
+	s.ledger = ledgerOf(now, state.Problems)
+	s.lastMessage = time.Unix(int64(state.LastMessage), 0)
+	s.sending = false
+	s.sendAt = now.Add(takeOverAfter)
 	s.failing.Reset()
 }
 
-// send sends the changes, or a heartbeat that is due.
+// send sends the changes if the rate limit allows it. Without changes, it sends a heartbeat if that is due. After a
+// failure it backs off, and the ledger keeps the changes for the next attempt.
 func (s *Sender) send(ctx context.Context, snapshot *monitor.Snapshot) {
 	now := time.Now()
-	event := eventChange
-	c := s.ledger.changes(now)
-	if len(c.raised)+len(c.resolved) == 0 {
-		// A problem that waits for its delay would make "all is well" wrong.
-		settled := len(c.open) > 0 || len(snapshot.Alerts) == 0
-		event = eventHeartbeat
-		if s.cfg.Heartbeat == 0 || now.Sub(s.lastMessage) < s.cfg.Heartbeat || !settled {
-			return
-		}
-	}
-	if s.cfg.URLFile == "" || now.Before(s.retryAt) || event == eventChange && s.limit.TokensAt(now) < 1 {
+	if s.cfg.URLFile == "" || now.Before(s.retryAt) {
 		return
 	}
-	if !s.call(ctx, s.cfg.webhook(), encode(event, s.node, snapshot.Status, c)) {
+	unsent := s.ledger.changes(now)
+	event := eventChange
+	due := s.limit.TokensAt(now) >= 1
+	if len(unsent.raised) == 0 && len(unsent.resolved) == 0 {
+		event = eventHeartbeat
+		// A heartbeat without open problems says "all is well", which is wrong while a problem waits for its delay.
+		wouldMislead := len(unsent.open) == 0 && len(snapshot.Alerts) > 0
+		due = s.isHeartbeatDue(now) && !wouldMislead
+	}
+	if !due {
+		return
+	}
+	accepted := s.call(ctx, s.cfg.webhook(), encode(event, s.node, snapshot.Status, unsent))
+	if !accepted {
 		s.failures++
 		s.retryAt = time.Now().Add(retry.Pause(s.failures))
 		return
 	}
 	if event == eventChange {
-		s.limit.AllowN(now, 1)
+		s.limit.AllowN(now, 1) // only an accepted change uses up a token
 	}
-	s.ledger.commit(c)
+	s.ledger.commit(unsent)
 	s.failures = 0
 	s.lastMessage = now
+}
+
+func (s *Sender) isHeartbeatDue(now time.Time) bool {
+	return s.cfg.Heartbeat != 0 && now.Sub(s.lastMessage) >= s.cfg.Heartbeat
 }
 
 // ping calls the dead man's switch, unless there is a critical problem that the operator does not know of.
@@ -199,7 +219,8 @@ func (s *Sender) ping(ctx context.Context, snapshot *monitor.Snapshot) {
 	now := time.Now()
 	unreported := func(e *entry) bool { return e.Critical && now.Sub(e.seen) < resolveAfter }
 	c := s.ledger.changes(now)
-	if s.cfg.HeartbeatURLFile == "" || now.Before(s.pingAt) || slices.ContainsFunc(c.raised, unreported) {
+	due := s.cfg.HeartbeatURLFile != "" && !now.Before(s.pingAt)
+	if !due || slices.ContainsFunc(c.raised, unreported) {
 		return
 	}
 	s.pingAt = now.Add(pingInterval)
