@@ -1,124 +1,122 @@
 package inventory
 
 import (
-	"cmp"
 	"fmt"
-	"math"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-const remedy = `: mount or restore it, or run "smeshery identity initialize"`
-
-// choose sets the copy that is used, and what follows from it.
-func (p *Plan) choose() {
-	at := p.Location
-	if p.Home != nil {
-		at.Place = p.Home.Place.String()
-	}
-	current := p.largest(func(c *Copy) bool { return at.Covers(c.Location) })
-	if current != nil && current.Complete && current.Units < p.Units { // it was shrunk
+// chooseCopy picks the copy that the identity uses: the best complete copy, or else the partial copy with the most
+// labels. It then updates the choice to match.
+func (p *Plan) chooseCopy() {
+	current := p.currentCopy()
+	wasShrunk := current != nil && current.Complete && current.Units < p.Units
+	if wasShrunk {
 		p.FullUnits = current.Units
 	}
-	p.Used = p.complete(current)
-	if current == nil && p.Home.Available() && !p.Home.Listed && (p.Used == nil || p.farm.reachable(p.Home)) {
-		p.Used = nil
-		p.unknown = true
+
+	chosen := p.bestCompleteCopy(current)
+	if current == nil && p.shouldAwaitScan(chosen) {
+		p.awaitsScan = true
 		return
 	}
-	if p.Used = cmp.Or(p.Used, p.partial(current)); p.Used != nil {
-		p.use(p.Used)
+	if chosen == nil {
+		chosen = p.bestPartialCopy(current)
 	}
-	o := &p.Observed.Options
-	p.ConfirmationSpent = o.Shrink && (p.Used != current || p.Disk == "" || max(p.Units, p.Growing) <= o.Units)
-	if p.Complete = p.Used != nil && p.Used.Complete && p.Home.Available(); p.Complete {
+	if chosen != nil {
+		p.use(chosen)
+	}
+
+	p.ConfirmationSpent = p.isConfirmationSpent(current)
+	p.updateCompleteness()
+	p.releaseUnusedHome()
+	p.UnavailableReason = p.whyUnavailable()
+}
+
+// currentCopy returns the copy at the location of the last choice; nil if there is none.
+func (p *Plan) currentCopy() *Copy {
+	at := p.Location
+	if p.Home != nil {
+		at.Place = p.Home.Place.String() // the disk may be mounted elsewhere by now
+	}
+	return p.largest(func(c *Copy) bool { return at.Covers(c.Location) })
+}
+
+// shouldAwaitScan reports whether the data only seems to be missing, because no scan has listed the home yet. A
+// complete copy elsewhere ends the wait if no running worker could make that scan.
+func (p *Plan) shouldAwaitScan(alternative *Copy) bool {
+	if !p.Home.Available() || p.Home.Listed {
+		return false
+	}
+	return alternative == nil || p.farm.isReachable(p.Home)
+}
+
+// use makes a copy the used copy.
+func (p *Plan) use(c *Copy) {
+	p.Used = c
+	p.Home = c.On
+	p.Location = c.Location
+	if !c.Invalid { // an invalid copy has no description, so the choice keeps what the copy should contain
+		p.Labels = c.Labels
+	}
+
+	// A growth reserves its room as soon as a worker takes it, which is before any scan shows new labels.
+	task := p.OpenInit()
+	growsThisCopy := task.Units > p.Units && task.Target.Covers(c.Location)
+	wasTaken := task.Running || task.Units == p.Observed.Growing
+	if growsThisCopy && wasTaken {
+		p.Growing = max(p.Growing, task.Units)
+	}
+}
+
+// isConfirmationSpent reports whether the confirmation of a shrink no longer applies. It is for one copy and one use.
+func (p *Plan) isConfirmationSpent(current *Copy) bool {
+	options := &p.Observed.Options
+	if !options.Shrink {
+		return false
+	}
+	copyChanged := p.Used != current || !p.isPlaced()
+	nothingToDelete := max(p.Units, p.Growing) <= options.Units
+	return copyChanged || nothingToDelete
+}
+
+// updateCompleteness records whether the identity can prove. Complete data fulfils a request to initialize it again.
+func (p *Plan) updateCompleteness() {
+	p.Complete = p.Used != nil && p.Used.Complete && p.Home.Available()
+	if p.Complete {
 		p.Finished = true
 		p.Reinitialize = false
 	}
-	if p.Used == nil && !p.Finished && !p.begun() && !p.OpenInit().Running { // any disk may be used
-		p.Location = read.Location{}
-		p.Home = nil
+}
+
+// releaseUnusedHome lets new data go to any disk again, as long as no label has been written.
+func (p *Plan) releaseUnusedHome() {
+	everHadLabels := p.Used != nil || p.Finished || p.hasBegun()
+	if everHadLabels || p.OpenInit().Running {
+		return
 	}
-	p.UnavailableReason = p.trouble()
+	p.Location = read.Location{}
+	p.Home = nil
 }
 
-func (p *Plan) begun() bool { return p.Commitment != wire.ATXID{} || p.OpenInit().Done > 0 }
-
-// acceptable reports whether the identity can use labels with the commitment of a copy.
-func (p *Plan) acceptable(c *Copy) bool {
-	if h := p.Observed; h.Bound != (wire.ATXID{}) {
-		return c.Commitment == h.Bound
-	}
-	return p.FullUnits == 0 || c.Commitment == p.Commitment
-}
-
-// eligible also allows unacceptable labels if there are no others, so that the identity reports them.
-func (p *Plan) eligible(c, current *Copy) bool {
-	return p.acceptable(c) || c == current || p.Commitment == wire.ATXID{}
-}
-
-// complete returns the best of the copies that can prove.
-func (p *Plan) complete(current *Copy) *Copy {
-	// More units than the identity is known to have count only after a trial.
-	full := cmp.Or(p.FullUnits, p.Observed.ATXUnits, math.MaxUint32)
-	best := p.best(func(c *Copy) bool { return c.Complete && c.On.Available() && p.eligible(c, current) },
-		func(c *Copy) []int64 {
-			verified := c.Verified != nil
-			return []int64{
-				flag(p.acceptable(c)), flag(c.Reachable), flag(!c.Reachable && c == current),
-				flag(!c.Unprovable), int64(min(c.Units, full)), // wrong labels are skipped and repaired
-				flag(c.sound()), -int64(len(c.Wrong)),
-				flag(!c.On.Draining && (verified || c.Preferred || !c.sound())),
-				flag(c.Preferred), flag(verified), flag(!verified && c == current),
-			}
-		})
-	// A proof takes hours, so it is not interrupted for a copy that is merely as good.
-	if best != nil && current != nil && p.Observed.Proving && current.On.Available() && current.sound() &&
-		(current.Preferred || current.On.Draining && current.Verified != nil) && current.Units >= best.Units {
-		return current
-	}
-	return best
-}
-
-// partial returns the copy with the most labels. That may be the present one on a missing disk, which is waited for.
-func (p *Plan) partial(current *Copy) *Copy {
-	return p.best(func(c *Copy) bool {
-		alike := p.Commitment == wire.ATXID{} || c.Units == p.Units && c.Commitment == p.Commitment
-		// Two workers that share a disk report the same files at different times.
-		shared := c.Disk == p.Disk && c.On != p.Home && p.farm.reachable(p.Home) && p.OpenInit().Running
-		target := p.Home != nil && p.Home.Draining && c.Disk != p.Disk
-		useful := c.Reachable && !c.Invalid && c.Bytes > 0 && !c.On.Status.ReadOnly
-		return c == current || alike && useful && !shared && !target &&
-			(p.acceptable(c) || p.Disk == "") && (current != nil || p.Home == nil || p.Home.Listed)
-	}, func(c *Copy) []int64 { return []int64{int64(p.Stored(c)), flag(c.Reachable), flag(c == current)} })
-}
-
-func (p *Plan) use(c *Copy) {
-	p.Home = c.On
-	p.Location = c.Location
-	if !c.Invalid { // otherwise what it should have is retained
-		p.Labels = c.Labels
-	}
-	t := p.OpenInit() // once it is taken, it has reserved the room
-	if t.Units > p.Units && t.Target.Covers(c.Location) && (t.Running || t.Units == p.Observed.Growing) {
-		p.Growing = max(p.Growing, t.Units)
-	}
-}
-
-// trouble returns why data that was begun cannot be used; empty if it can, or is being initialized.
-func (p *Plan) trouble() string {
-	switch c := p.Used; {
-	case p.Complete, p.Reinitialize, p.Disk == "", !p.Finished && (p.OpenInit().Running || !p.begun()):
+// whyUnavailable tells operators why data that should exist cannot be used. It is empty if the data is complete, or if
+// an initialization is going to complete it.
+func (p *Plan) whyUnavailable() string {
+	const remedy = `: mount or restore it, or run "smeshery identity initialize"`
+	isFirstInit := !p.Finished && (p.OpenInit().Running || !p.hasBegun())
+	awaitsInit := isFirstInit || p.Reinitialize || !p.isPlaced()
+	switch {
+	case p.Complete, awaitsInit:
 		return ""
 	case p.Home == nil || !p.Home.Mounted:
 		return "its PoST data is on a disk that is not mounted where it was" + remedy
 	case !p.Home.Available():
 		return p.Home.Status.Error + remedy
-	case c == nil:
+	case p.Used == nil:
 		return fmt.Sprintf("its PoST data is missing on its disk (%s)%s", p.Home.Place, remedy)
-	case c.Invalid, p.Finished:
-		return c.Flaw + remedy
+	case p.Used.Invalid, p.Finished:
+		return p.Used.Flaw + remedy
+	default:
+		return "" // the first initialization was interrupted, and resumes
 	}
-	return ""
 }

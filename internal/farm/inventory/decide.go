@@ -1,13 +1,10 @@
 package inventory
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -19,112 +16,96 @@ type Farm struct {
 	Unit uint64
 }
 
-// Copy is a copy with the verdict on it.
-type Copy struct {
-	*read.Copy
-	On *read.Disk
-	// Reachable is set if a running worker can read it.
-	Reachable bool
-	// Needed is why it must not be deleted; empty if it is spare.
-	NeededBecause string
-}
-
 // Plan is the decision for one identity.
 type Plan struct {
-	// Dataset is what it follows from.
+	// Observed is the input of the decision.
 	Observed *read.Dataset
-	// Choice replaces that of the holding. Home is its disk, and Used its copy; each may be nil.
+	// Choice describes the data that the identity uses from now on. It replaces Observed.Choice.
 	read.Choice
-	Home   *read.Disk
-	Used   *Copy
+	// Home is the disk of the choice; nil if the data has no known disk.
+	Home *read.Disk
+	// Used is the chosen copy; nil if there is none.
+	Used *Copy
+	// Copies are all copies of the identity, the oldest first.
 	Copies []*Copy
-	// Work is the task that is to be open. Copied is set if its worker has the source, or a move has its copy.
-	Work      read.Work
+
+	// Work is the task that should be open; the zero value if there is nothing to do.
+	Work read.Work
+	// ByCopying is set if no labels must be computed: the worker can copy them, or a move has its new copy already.
 	ByCopying bool
-	// Change describes how the data changes, or what that waits for.
+	// Change tells operators how the data changes, or what the change waits for.
 	Change string
-	// Unconfirmed are the bytes beyond the requested size, if no confirmation covers them.
+
+	// Unconfirmed are the bytes beyond the requested size, if no confirmation allows deleting them.
 	Unconfirmed uint64
 	// Undecided is set while an operator has to choose the size.
 	Undecided bool
-	// Spent is set if a confirmation is to be discarded: it was for labels that are gone, or for another copy.
+	// ConfirmationSpent is set if the operator's confirmation of a shrink must be discarded.
 	ConfirmationSpent bool
 
 	farm *Farm
-	// requested is set if Work only continues the initialization that the identity submits itself.
-	requested bool
-	// unknown is set while the inventory lacks the disk with the data.
-	unknown bool
+	// keepOnly is set if Work keeps an open initialization going, but must not start a new task. The identity submits
+	// that initialization itself.
+	keepOnly bool
+	// awaitsScan is set while no scan has listed the copies on the home, so that the last choice stands.
+	awaitsScan bool
 }
 
 // Decide returns the plan for an identity. It changes none of its inputs.
-func (f *Farm) Decide(h *read.Dataset) *Plan {
-	p := &Plan{Observed: h, Choice: h.Choice, Home: read.DiskAt(f.Disks, h.Location), farm: f}
-	for i := range h.Copies {
-		// A disk may be newer than the list.
-		on := cmp.Or(read.DiskAt(f.Disks, h.Copies[i].Location), new(read.Disk))
-		p.Copies = append(p.Copies, &Copy{Copy: &h.Copies[i], On: on, Reachable: f.reachable(on)})
+func (f *Farm) Decide(observed *read.Dataset) *Plan {
+	p := &Plan{
+		Observed: observed,
+		Choice:   observed.Choice,
+		Home:     read.DiskAt(f.Disks, observed.Location),
+		farm:     f,
 	}
-	if h.Node != (wire.NodeID{}) {
-		p.choose()
-		p.plan()
+	for i := range observed.Copies {
+		p.Copies = append(p.Copies, f.withDisk(&observed.Copies[i]))
+	}
+	ownerKnown := !wire.IsZero(observed.Node)
+	if ownerKnown {
+		p.chooseCopy()
+		p.chooseWork()
 	}
 	for _, c := range p.Copies {
-		c.NeededBecause = p.need(c)
+		c.NeededBecause = p.whyNeeded(c)
 	}
 	return p
 }
 
-func (f *Farm) reachable(d *read.Disk) bool {
-	return d.Available() && f.Now.Sub(d.Seen) < contract.WorkerTimeout
+func (f *Farm) withDisk(row *read.Copy) *Copy {
+	disk := read.DiskAt(f.Disks, row.Location)
+	if disk == nil { // it was announced after the disks were read, and counts as unavailable
+		disk = new(read.Disk)
+	}
+	return &Copy{Copy: row, On: disk, Reachable: f.isReachable(disk)}
+}
+
+// isReachable reports whether a running worker can read a disk. The disk may be nil.
+func (f *Farm) isReachable(disk *read.Disk) bool {
+	return disk.Available() && f.Now.Sub(disk.Seen) < contract.WorkerTimeout
 }
 
 func (f *Farm) bytes(units uint32) uint64 { return uint64(units) * f.Unit }
 
-// best returns the copy with the highest rank among those that qualify, and of equal ones the oldest; nil if none does.
-func (p *Plan) best(qualifies func(*Copy) bool, rank func(*Copy) []int64) (best *Copy) {
-	for _, c := range p.Copies {
-		if qualifies(c) && (best == nil || slices.Compare(rank(c), rank(best)) > 0) {
-			best = c
-		}
-	}
-	return best
-}
-
-// largest is best by the number of labels.
-func (p *Plan) largest(qualifies func(*Copy) bool) *Copy {
-	return p.best(qualifies, func(c *Copy) []int64 { return []int64{int64(p.Stored(c))} })
-}
-
-func flag(set bool) int64 {
-	if set {
-		return 1
-	}
-	return 0
-}
-
-// Init returns the identity's open initialization, or the zero value.
+// OpenInit returns the identity's waiting or running initialization, or the zero value.
 func (p *Plan) OpenInit() read.CopyTask {
-	for _, t := range p.Observed.Tasks {
-		if t.Kind == contract.PostInit && t.Ended == nil {
-			return t
+	for _, task := range p.Observed.Tasks {
+		if task.Kind == contract.PostInit && task.Ended == nil {
+			return task
 		}
 	}
 	return read.CopyTask{}
 }
 
-// Stored returns the bytes of a copy's labels. The heartbeat of a task that writes them is newer than a scan.
-func (p *Plan) Stored(c *Copy) uint64 {
-	if t := p.OpenInit(); t.Running && t.Target.Covers(c.Location) {
-		return max(c.Bytes, min(t.Done*post.LabelSize, p.farm.bytes(t.Units)))
-	}
-	return c.Bytes
-}
+func (p *Plan) hasCommitment() bool { return !wire.IsZero(p.Commitment) }
 
-// sound reports whether a copy is complete, and nothing is known against it.
-func (c *Copy) sound() bool { return c.Complete && c.Failure == "" }
+// hasBegun reports whether any labels of the identity were ever written.
+func (p *Plan) hasBegun() bool { return p.hasCommitment() || p.OpenInit().Done > 0 }
 
-// sibling reports whether a copy is another one of the chosen labels.
-func (p *Plan) sibling(c *Copy) bool {
-	return c != p.Used && !c.Invalid && c.Commitment == p.Commitment
-}
+// isPlaced reports whether a disk has been chosen for the data.
+func (p *Plan) isPlaced() bool { return p.Disk != "" }
+
+func (p *Plan) isHomeDraining() bool { return p.Home != nil && p.Home.Draining }
+
+func (p *Plan) hasWork() bool { return p.Work.Kind != 0 }

@@ -1,12 +1,32 @@
-// Package inventory decides about the copies of PoST data that workers have found (ADR 0072): which one an identity
-// uses, what is copied, computed or deleted, and what can be removed. It does no I/O and reads no clock. Activation
-// acts on the result of Farm.Decide, and the gateway shows the result for the same rows.
+// Package inventory decides what happens to the PoST data that workers have found on their disks (ADR 0072). Like a
+// controller of Kubernetes, it compares what is observed with what is requested. It does no I/O and reads no clock.
+// Activation carries out the result of Farm.Decide, and the gateway shows the result for the same rows.
+//
+// PoST data consists of labels, which take days to compute. They follow from an identity and its commitment, and their
+// size is counted in units.
+//
+//   - A dataset is all that is stored about one identity's data: its copies, its tasks, its options, the last choice.
+//   - A copy is a directory with labels. It is complete if it has all its files, healthy if no sample or proof has
+//     failed on it either, verified after a right sample, and preferred if it made the last proof.
+//   - The used copy is the copy that the identity proves with, and its disk is the home. The current copy is the copy
+//     that was used before this decision. A replica is any other copy with the same commitment.
+//   - A disk is available if it was readable when it was last announced, reachable if its worker also runs now, and
+//     listed once a scan has found its copies. An operator drains a disk to move all data off it.
+//   - A Plan is the decision for one dataset. It starts as the last choice, and three steps fill it in.
+//
+// The steps are:
+//
+//  1. Choose the used copy (choose.go).
+//  2. Choose at most one task (work.go): move off a draining disk (move.go), initialize, repair, or resize (resize.go).
+//  3. Say for each copy why it is needed. A copy that is not needed is spare (removal.go).
+//
+// Plan.Tasks then returns what the queue must submit, update or cancel.
 //
 // Invariants:
 //   - An identity with a complete copy on an available disk has data. No other place can mark it as missing.
-//   - A copy that was verified or has proved goes before one that was not, unless it is too small.
+//   - A copy that was verified or has proved goes before a copy that was not, unless it is too small.
 //   - A worker's word does not take an identity from the copy that proves for it, unless that is drained (ADR 0037).
-//   - Labels are not computed if the same worker can copy them. Lost ones are computed only on an operator's request.
+//   - Labels are not computed if the same worker can copy them. Lost labels are computed only on an operator's request.
 //   - No work deletes more bytes than an operator has confirmed for that copy.
-//   - A copy is spare only if the used one has all its labels in other files, is verified, and stays.
+//   - A copy is spare only if the used copy has all its labels in other files, is verified, and is not drained.
 package inventory

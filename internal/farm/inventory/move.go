@@ -3,97 +3,147 @@ package inventory
 import (
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// move gives the data of a drained disk a copy that stays.
-func (p *Plan) move() {
-	if c := p.largest(func(c *Copy) bool { return p.stays(c) && p.whole(c) }); c != nil {
-		p.Change = "moving to " + c.Place + ", once its copy there is verified and no proof is running"
+// A move gives the data of a draining disk a full replica on another disk. It deletes nothing. Once the replica is
+// verified, chooseCopy switches to it, and the old copy becomes spare.
+//
+// Labels can be copied only between the disks of one worker. Copying takes hours, and computing takes days.
+
+// route is a way to get that replica.
+type route struct {
+	// work has no target if the disk is chosen only when a worker takes the task.
+	work read.Work
+	// source is the copy that supplies the labels; nil if they must be computed.
+	source *Copy
+}
+
+// planMove sets the work that moves the data off its draining home.
+func (p *Plan) planMove() {
+	arrived := p.largest(func(c *Copy) bool { return p.isFullReplica(c) && p.outlastsDrain(c) })
+	if arrived != nil {
+		p.Change = "moving to " + arrived.Place + ", once its copy there is verified and no proof is running"
 		p.ByCopying = true
 		return
 	}
-	w, from := p.destination()
-	if !p.local() && (from == nil || !from.Complete) {
+
+	route := p.bestRoute()
+	mustCompute := route.source == nil || !route.source.Complete
+	if mustCompute && !p.isLocal() {
 		p.Change = "it does not work on this node, so its labels are not computed on another disk"
 		return
 	}
-	w.Source = (read.Location{Disk: p.Disk, Dir: p.Dir})
-	if from != nil {
-		w.Source = read.Location{Disk: from.Disk, Dir: from.Dir}
-		p.ByCopying = true
-	}
-	if w.Kind == contract.PostRepair && (from == nil || from.Verified == nil) { // it may have the same damage
-		w.Source = read.Location{}
-	}
-	p.Work = w
-	p.requested = p.Commitment == wire.ATXID{}
-	p.Change = "moving to " + w.Target.Place
-	if w.Target.Disk == "" {
+
+	p.Work = route.work
+	p.Work.Source = p.sourceLocation(route)
+	p.ByCopying = route.source != nil
+	p.keepOnly = !p.hasCommitment() // a new task would need the commitment
+	if p.Work.Target.Disk == "" {
 		p.Change = "its disk is drained; it waits for its turn to move"
+	} else {
+		p.Change = "moving to " + p.Work.Target.Place
 	}
 }
 
-func (p *Plan) stays(c *Copy) bool {
-	return p.sibling(c) && !c.On.Draining && c.On.Expected(p.farm.Now)
-}
-func (p *Plan) whole(c *Copy) bool { return p.sibling(c) && c.sound() && c.Units >= p.Units }
+// outlastsDrain reports whether a copy is on a disk that stays in the farm.
+func (p *Plan) outlastsDrain(c *Copy) bool { return !c.On.Draining && c.On.Expected(p.farm.Now) }
 
-// sourceFor returns the copy from which a disk can get the labels within its machine; nil if there is none.
-func (p *Plan) sourceFor(d *read.Disk) *Copy {
-	return p.best(func(c *Copy) bool {
-		return d != nil && (c == p.Used && !c.Invalid || p.whole(c)) && c.On.CopiesTo(d, p.farm.Now)
-	}, func(c *Copy) []int64 { return []int64{flag(c.Verified != nil), flag(c == p.Used)} })
-}
-
-// destination returns the work of a move, and its source. It prefers copying to computing, and then what was begun.
-func (p *Plan) destination() (w read.Work, from *Copy) {
-	f, t := p.farm, p.OpenInit()
-	w = read.Work{Kind: contract.PostInit, Units: p.Units}
-	goal := p.best(func(c *Copy) bool { return p.stays(c) && p.completable(c, p.Units) },
-		func(c *Copy) []int64 { return []int64{flag(p.sourceFor(c.On) != nil), int64(p.Stored(c))} })
-	switch begun := read.DiskAt(f.Disks, t.Target); {
-	case goal != nil && goal.Complete && goal.Units >= p.Units:
-		w, from = read.Work{Kind: contract.PostRepair, Target: goal.Location}, p.sourceFor(goal.On)
-	case goal != nil:
-		w.Target, from = goal.Location, p.sourceFor(goal.On)
-	case t.Running && t.Target.Dir == "" && begun.Writable(): // no scan has found it yet
-		w.Target, from = t.Target, p.sourceFor(begun)
+// bestRoute prefers copying to computing. After that, it prefers finishing a replica to starting a new replica.
+func (p *Plan) bestRoute() route {
+	begun, hasBegun := p.routeToBegunReplica()
+	if hasBegun && begun.source != nil {
+		return begun
 	}
-	for _, c := range append([]*Copy{p.Used}, p.Copies...) {
-		if from != nil || c == nil || !c.On.Draining {
+	if copying, found := p.routeToNeighbourDisk(); found {
+		return copying
+	}
+	if hasBegun {
+		return begun
+	}
+	return route{work: p.newReplicaOnAnyDisk()}
+}
+
+// routeToBegunReplica finishes a partial or damaged replica on a disk that stays, if there is such a replica.
+func (p *Plan) routeToBegunReplica() (_ route, found bool) {
+	canBeFinished := func(c *Copy) bool {
+		return p.isReplica(c) && p.outlastsDrain(c) && p.farm.canRestore(c, p.Units)
+	}
+	hasSource := func(c *Copy) bool { return p.sourceFor(c.On) != nil }
+	if replica := p.best(canBeFinished, prefer(hasSource), preferMost(p.storedBytes)); replica != nil {
+		return route{work: restoration(replica, p.Units), source: p.sourceFor(replica.On)}, true
+	}
+
+	// A worker may have just begun a replica whose directory no scan has found yet.
+	task := p.OpenInit()
+	justBegun := task.Running && task.Target.Dir == ""
+	target := read.DiskAt(p.farm.Disks, task.Target)
+	if justBegun && target.Writable() {
+		return route{work: p.newReplicaAt(task.Target), source: p.sourceFor(target)}, true
+	}
+	return route{}, false
+}
+
+// routeToNeighbourDisk starts a new replica on a disk to which the labels can be copied, if there is such a disk. It
+// looks beside the used copy first, and then beside the other copies on draining disks.
+func (p *Plan) routeToNeighbourDisk() (_ route, found bool) {
+	if p.Used != nil {
+		if source := p.sourceFor(p.neighbourWithRoom(p.Used)); source != nil {
+			// The queue looks beside the used copy by itself, and knows the room better when the task's turn comes.
+			return route{work: p.newReplicaOnAnyDisk(), source: source}, true
+		}
+	}
+	for _, c := range p.Copies {
+		if !c.On.Draining {
 			continue
 		}
-		demand := p.Demand()
-		demand.At = c.Location
-		to := demand.Target(nil, f.Disks, f.Unit, f.Now)
-		if from = p.sourceFor(to); from == nil {
-			continue
-		}
-		// Beside the used copy, the disk is chosen when its turn comes.
-		w = (read.Work{Kind: contract.PostInit, Units: p.Units})
-		if c != p.Used {
-			w.Target = to.Location()
+		target := p.neighbourWithRoom(c)
+		if source := p.sourceFor(target); source != nil {
+			return route{work: p.newReplicaAt(target.Location()), source: source}, true
 		}
 	}
-	return w, from
+	return route{}, false
 }
+
+// neighbourWithRoom returns a disk that can take the data, on the same worker as a draining copy; nil if there is none.
+func (p *Plan) neighbourWithRoom(c *Copy) *read.Disk {
+	demand := p.Demand()
+	demand.At = c.Location
+	return demand.Target(nil, p.farm.Disks, p.farm.Unit, p.farm.Now)
+}
+
+// sourceFor returns the best copy whose labels can be copied to a disk; nil if there is none, or if the disk is nil.
+func (p *Plan) sourceFor(target *read.Disk) *Copy {
+	if target == nil {
+		return nil
+	}
+	isUsed := func(c *Copy) bool { return c == p.Used && !c.Invalid }
+	canSupply := func(c *Copy) bool {
+		hasTheLabels := isUsed(c) || p.isFullReplica(c)
+		return hasTheLabels && c.On.CopiesTo(target, p.farm.Now)
+	}
+	return p.best(canSupply, prefer((*Copy).isVerified), prefer(isUsed))
+}
+
+// sourceLocation returns where the worker of a move looks for labels before it computes them.
+func (p *Plan) sourceLocation(r route) read.Location {
+	sourceVerified := r.source != nil && r.source.isVerified()
+	switch {
+	case r.work.Kind == contract.PostRepair && !sourceVerified:
+		return read.Location{} // an unverified source may have the same damage
+	case r.source == nil:
+		return asSource(p.Location) // the queue recognizes a move by its source, also if no worker can read that
+	default:
+		return asSource(r.source.Location)
+	}
+}
+
+func (p *Plan) newReplicaAt(target read.Location) read.Work {
+	return read.Work{Kind: contract.PostInit, Units: p.Units, Target: target}
+}
+
+func (p *Plan) newReplicaOnAnyDisk() read.Work { return p.newReplicaAt(read.Location{}) }
 
 // Demand returns what a new copy of the data requires of a disk.
 func (p *Plan) Demand() *read.Demand {
 	return &read.Demand{Units: p.Units, Placement: p.Observed.Options.Placement, At: p.Location}
-}
-
-// completable reports whether a copy can get all labels of a size, and loses none by that.
-func (p *Plan) completable(c *Copy, units uint32) bool {
-	f, size := p.farm, p.farm.bytes(units)
-	switch {
-	case !c.On.Writable():
-		return false
-	case c.Complete && c.Units >= units:
-		return len(c.Wrong) > 0
-	case c.Units > units, c.Units < units && c.Extent > size:
-		return false
-	}
-	return c.Bytes+c.On.Status.Free >= size && f.bytes(max(c.Units, c.Growing))+c.On.Room(f.Unit) >= size
 }

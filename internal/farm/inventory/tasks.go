@@ -8,50 +8,96 @@ import (
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
-// failedPause is the time after which work that has failed is tried again.
-const failedPause = time.Hour
+// failureBackoff is the time after which work that has failed is tried again.
+const failureBackoff = time.Hour
 
-// Tasks is what the queue must do so that its tasks are those of a plan.
+// Tasks is what the queue must do so that its tasks match a plan.
 type Tasks struct {
+	// Cancel has the ids of the open tasks that the plan does not need.
 	Cancel []int64
-	// Submit asks for a new task with the plan's Work. Update is an open one that gets it; 0 is none.
+	// Submit asks for a new task with the plan's Work.
 	Submit bool
+	// Update is the id of an open task that gets the plan's Work; 0 is none.
 	Update int64
 	// Restart is set if the worker of the updated task must stop.
 	Restart bool
 }
 
-// Tasks compares the plan with the identity's tasks. stopping is the time in which a worker notices a cancellation.
-func (p *Plan) Tasks(stopping time.Duration) Tasks {
-	w := p.Work
-	out := Tasks{Submit: w.Kind != 0 && !p.requested}
-	for _, t := range p.Observed.Tasks {
+// Tasks compares the plan's work with the identity's tasks. gracePeriod is the time in which a worker notices that its
+// task was cancelled.
+func (p *Plan) Tasks(gracePeriod time.Duration) Tasks {
+	changes := Tasks{Submit: p.shouldSubmit(gracePeriod)}
+	for _, task := range p.Observed.Tasks {
 		switch {
-		case t.Ended != nil:
-			pause := stopping
-			if t.Failed && t.Units == w.Units && t.Deletable == w.Deletable && t.Source == w.Source &&
-				(w.Target.Disk == "" || t.Target.Covers(w.Target)) {
-				pause = failedPause
-			}
-			out.Submit = out.Submit && (t.Kind != w.Kind || p.farm.Now.Sub(*t.Ended) >= pause)
+		case task.Ended != nil, p.mayFinish(&task):
 			continue
-		case p.continues(&t):
-		case t.Kind != w.Kind, t.Units != w.Units, t.Kind != contract.PostInit && t.Target != w.Target:
-			out.Cancel = append(out.Cancel, t.ID)
-		case t.Work != w:
-			out.Update, out.Restart = t.ID, !t.Target.Covers(w.Target) || t.Deletable != w.Deletable ||
-				p.ByCopying && t.Source != w.Source
+		case !p.canAdopt(&task):
+			changes.Cancel = append(changes.Cancel, task.ID)
+		case task.Work != p.Work:
+			changes.Update = task.ID
+			changes.Restart = p.needsRestart(&task)
 		}
-		out.Submit = out.Submit && t.Kind != w.Kind
 	}
-	return out
+	return changes
 }
 
-// continues reports whether a task is left alone whatever the plan is: the sample of a reachable copy, and an
-// initialization whose result a scan has found first.
-func (p *Plan) continues(t *read.CopyTask) bool {
+// shouldSubmit reports whether the work needs a new task now. A task of the same kind prevents that while it is open,
+// and for a while after it has ended.
+func (p *Plan) shouldSubmit(gracePeriod time.Duration) bool {
+	if !p.hasWork() || p.keepOnly {
+		return false
+	}
+	for _, task := range p.Observed.Tasks {
+		if task.Kind != p.Work.Kind {
+			continue
+		}
+		pause := gracePeriod
+		if task.Failed && p.wouldRepeat(&task) {
+			pause = failureBackoff
+		}
+		isOpen := task.Ended == nil
+		if isOpen || p.farm.Now.Sub(*task.Ended) < pause {
+			return false
+		}
+	}
+	return true
+}
+
+// wouldRepeat reports whether the work is the same as an earlier task of its kind.
+func (p *Plan) wouldRepeat(task *read.CopyTask) bool {
+	sameSize := task.Units == p.Work.Units && task.Deletable == p.Work.Deletable
+	sameTarget := p.Work.Target.Disk == "" || task.Target.Covers(p.Work.Target)
+	return sameSize && sameTarget && task.Source == p.Work.Source
+}
+
+// mayFinish reports whether an open task is left alone, whatever the plan is. That holds for the sample of a complete
+// copy, and for an initialization whose result a scan has found before the worker could report it.
+func (p *Plan) mayFinish(task *read.CopyTask) bool {
 	return slices.ContainsFunc(p.Copies, func(c *Copy) bool {
-		return t.Target.Covers(c.Location) && c.Reachable && c.Complete && (t.Kind == contract.PostCheck ||
-			t.Kind == contract.PostInit && t.Running && c.Units == t.Units && c.Growing == 0 && c.sound())
+		isCompleteTarget := task.Target.Covers(c.Location) && c.Reachable && c.Complete
+		if !isCompleteTarget {
+			return false
+		}
+		if task.Kind == contract.PostInit {
+			hasResult := c.Units == task.Units && c.Growing == 0 && c.isHealthy()
+			return task.Running && hasResult
+		}
+		return task.Kind == contract.PostCheck
 	})
+}
+
+// canAdopt reports whether an open task can become the plan's work. Only an initialization can change its target.
+func (p *Plan) canAdopt(task *read.CopyTask) bool {
+	if task.Kind != p.Work.Kind || task.Units != p.Work.Units {
+		return false
+	}
+	return task.Kind == contract.PostInit || task.Target == p.Work.Target
+}
+
+// needsRestart reports whether the worker of an adopted task would do the wrong thing if it continued.
+func (p *Plan) needsRestart(task *read.CopyTask) bool {
+	otherTarget := !task.Target.Covers(p.Work.Target)
+	otherConfirmation := task.Deletable != p.Work.Deletable
+	betterSource := p.ByCopying && task.Source != p.Work.Source
+	return otherTarget || otherConfirmation || betterSource
 }

@@ -1,0 +1,113 @@
+package inventory
+
+import (
+	"cmp"
+	"math"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// hasRightCommitment reports whether the identity can use the labels of a copy. Its ATXs or its initial proof fix the
+// commitment. Before those, any commitment will do until the node has initialized or proved some data.
+func (p *Plan) hasRightCommitment(c *Copy) bool {
+	if bound := p.Observed.Bound; !wire.IsZero(bound) {
+		return c.Commitment == bound
+	}
+	return p.FullUnits == 0 || c.Commitment == p.Commitment
+}
+
+// bestCompleteCopy returns the best copy that can prove; nil if there is none.
+func (p *Plan) bestCompleteCopy(current *Copy) *Copy {
+	canProve := func(c *Copy) bool {
+		// A wrong commitment is allowed as a last resort, so that the identity reports it.
+		allowed := p.hasRightCommitment(c) || c == current || !p.hasCommitment()
+		return allowed && c.Complete && c.On.Available()
+	}
+	best := p.best(canProve, p.provingPreferences(current)...)
+	if best != nil && p.shouldFinishProofOn(current, best) {
+		return current
+	}
+	return best
+}
+
+// provingPreferences returns what makes a complete copy better than another, the most important property first.
+func (p *Plan) provingPreferences(current *Copy) []preference {
+	// A worker can claim any size. More units than the identity is known to have count only after a trial proof.
+	knownUnits := cmp.Or(p.FullUnits, p.Observed.ATXUnits, math.MaxUint32)
+	return []preference{
+		// The copy can prove now. If no copy is reachable, a switch gains nothing.
+		prefer(p.hasRightCommitment),
+		prefer(isReachable),
+		prefer(func(c *Copy) bool { return c == current && !c.Reachable }),
+		prefer(func(c *Copy) bool { return !c.Unprovable }),
+
+		// Size goes before health, because a proof skips wrong labels, and they are repaired later.
+		preferMost(func(c *Copy) uint32 { return min(c.Units, knownUnits) }),
+		prefer((*Copy).isHealthy),
+		preferFewestWrongLabels,
+
+		// The identity leaves a draining disk, but not for a copy that only its worker vouches for.
+		prefer(func(c *Copy) bool { return !c.On.Draining && c.wasTested() }),
+
+		// The copy has evidence for it. If no copy has any, a switch gains nothing.
+		prefer(func(c *Copy) bool { return c.Preferred }),
+		prefer((*Copy).isVerified),
+		prefer(func(c *Copy) bool { return c == current && !c.isVerified() }),
+	}
+}
+
+func preferFewestWrongLabels(a, b *Copy) int { return cmp.Compare(len(b.Wrong), len(a.Wrong)) }
+
+// wasTested reports whether a sample or a proof has run on a copy, with any result.
+func (c *Copy) wasTested() bool { return c.isVerified() || c.Preferred || c.Failure != "" }
+
+// shouldFinishProofOn reports whether a running proof keeps the identity on its current copy. A proof takes hours, so
+// it is not interrupted for a copy that is merely as good.
+func (p *Plan) shouldFinishProofOn(current, best *Copy) bool {
+	if current == nil || !p.Observed.Proving {
+		return false
+	}
+	usable := current.On.Available() && current.isHealthy()
+	onlyLosesToDrain := current.On.Draining && current.isVerified()
+	trusted := current.Preferred || onlyLosesToDrain
+	return usable && trusted && current.Units >= best.Units
+}
+
+// bestPartialCopy returns the copy from which an initialization has the least left to do. That may be the current copy
+// on a missing disk, which is then waited for.
+func (p *Plan) bestPartialCopy(current *Copy) *Copy {
+	homeUnscanned := p.Home != nil && !p.Home.Listed
+	if current == nil && homeUnscanned {
+		return nil // the home may have more labels than any known copy
+	}
+	isCurrent := func(c *Copy) bool { return c == current }
+	qualifies := func(c *Copy) bool { return isCurrent(c) || p.canResumeOn(c) }
+	return p.best(qualifies, preferMost(p.storedBytes), prefer(isReachable), prefer(isCurrent))
+}
+
+// canResumeOn reports whether the identity's initialization could leave the current copy, and continue on another.
+func (p *Plan) canResumeOn(c *Copy) bool {
+	hasLabels := !c.Invalid && c.Bytes > 0
+	writable := c.Reachable && !c.On.Status.ReadOnly
+	sameData := c.Units == p.Units && c.Commitment == p.Commitment
+	switch {
+	case !hasLabels, !writable:
+		return false
+	case p.hasCommitment() && !sameData:
+		return false
+	case p.isPlaced() && !p.hasRightCommitment(c):
+		return false
+	case p.isHomeDraining() && c.Disk != p.Disk:
+		return false // it is the target of the move, and is used only when it is complete
+	default:
+		return !p.isSecondViewOfRunningInit(c)
+	}
+}
+
+// isSecondViewOfRunningInit reports whether a copy may be the very files that are being written. Two workers that share
+// a disk scan it at different times, so each of them seems to be ahead in turn.
+func (p *Plan) isSecondViewOfRunningInit(c *Copy) bool {
+	homeAtOtherPlace := c.Disk == p.Disk && c.On != p.Home
+	beingWritten := p.farm.isReachable(p.Home) && p.OpenInit().Running
+	return homeAtOtherPlace && beingWritten
+}

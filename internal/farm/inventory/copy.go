@@ -1,0 +1,77 @@
+package inventory
+
+import (
+	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// Copy is a directory with labels, together with its disk.
+type Copy struct {
+	*read.Copy
+	// On is its disk, and never nil.
+	On *read.Disk
+	// Reachable is set if a running worker can read it.
+	Reachable bool
+	// NeededBecause is why it must not be deleted; empty if it is spare.
+	NeededBecause string
+}
+
+// isHealthy reports whether a copy is complete, and its last sample or proof has not failed.
+func (c *Copy) isHealthy() bool { return c.Complete && c.Failure == "" }
+
+func (c *Copy) isVerified() bool { return c.Verified != nil }
+
+// hasAllFiles reports whether a copy is complete, and has at least a size.
+func (c *Copy) hasAllFiles(units uint32) bool { return c.Complete && c.Units >= units }
+
+// asSource returns a location in the form of Work.Source, which has no place.
+func asSource(at read.Location) read.Location { return read.Location{Disk: at.Disk, Dir: at.Dir} }
+
+// isReplica reports whether a copy is not the used copy, but has the same labels, or some of them.
+func (p *Plan) isReplica(c *Copy) bool {
+	return c != p.Used && !c.Invalid && c.Commitment == p.Commitment
+}
+
+// isFullReplica reports whether a replica is healthy, and has all labels of the used copy.
+func (p *Plan) isFullReplica(c *Copy) bool {
+	return p.isReplica(c) && c.isHealthy() && c.Units >= p.Units
+}
+
+// storedBytes returns the size of a copy's labels. While a task writes them, its heartbeat is newer than the last scan.
+func (p *Plan) storedBytes(c *Copy) uint64 {
+	task := p.OpenInit()
+	if !task.Running || !task.Target.Covers(c.Location) {
+		return c.Bytes
+	}
+	written := min(task.Done*post.LabelSize, p.farm.bytes(task.Units))
+	return max(c.Bytes, written)
+}
+
+// canRestore reports whether a task can give a copy all labels of a size, without deleting any label.
+func (f *Farm) canRestore(c *Copy, units uint32) bool {
+	if !c.On.Writable() {
+		return false
+	}
+	if c.hasAllFiles(units) {
+		return len(c.Wrong) > 0 // a repair must know where the damage is
+	}
+	size := f.bytes(units)
+	hasGrownBeyond := c.Units < units && c.Extent > size
+	if c.Units > units || hasGrownBeyond {
+		return false // the task would cut off the labels beyond the size
+	}
+	reserved := f.bytes(max(c.Units, c.Growing))
+	fitsNow := c.Bytes+c.On.Status.Free >= size
+	fitsBesideReservations := reserved+c.On.Room(f.Unit) >= size
+	return fitsNow && fitsBesideReservations
+}
+
+// restoration returns the task that gives a copy all labels of a size: a repair if it has all files, and otherwise an
+// initialization, which adds the missing files.
+func restoration(c *Copy, units uint32) read.Work {
+	if c.hasAllFiles(units) {
+		return read.Work{Kind: contract.PostRepair, Target: c.Location}
+	}
+	return read.Work{Kind: contract.PostInit, Units: units, Target: c.Location}
+}
