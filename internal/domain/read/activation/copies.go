@@ -1,8 +1,8 @@
 package activation
 
 import (
-	"cmp"
 	"context"
+	"maps"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -17,7 +17,9 @@ type Location struct{ Disk, Place, Dir string }
 
 // Covers reports whether another location is this one, in all parts that this one has.
 func (l Location) Covers(other Location) bool {
-	return l.Disk == other.Disk && cmp.Or(l.Place, other.Place) == other.Place && cmp.Or(l.Dir, other.Dir) == other.Dir
+	placeMatches := l.Place == "" || l.Place == other.Place
+	dirMatches := l.Dir == "" || l.Dir == other.Dir
+	return l.Disk == other.Disk && placeMatches && dirMatches
 }
 
 // Labels describes the content of a directory as contract.PostData does.
@@ -29,11 +31,13 @@ type Labels struct {
 	Complete       bool
 }
 
-func (l *Labels) columns(more ...any) []any {
-	return append([]any{
-		&l.Disk, &l.Place, &l.Dir, &l.Commitment, &l.Units, &l.Growing, &l.Nonce,
-		&l.Complete,
-	}, more...)
+// columnsWith returns the columns of the labels, and some more.
+func (l *Labels) columnsWith(more store.Columns) store.Columns {
+	maps.Copy(more, store.Columns{
+		"disk": &l.Disk, "place": &l.Place, "dir": &l.Dir, "commitment": &l.Commitment,
+		"units": &l.Units, "growing": &l.Growing, "nonce": &l.Nonce, "complete": &l.Complete,
+	})
+	return more
 }
 
 // Copy is a row of the inventory.
@@ -100,7 +104,7 @@ type Dataset struct {
 	// Bound is the commitment of its ATXs or of its initial proof, and ATXUnits the effective size of its last ATX.
 	Bound    wire.ATXID
 	ATXUnits uint32
-	// Options has only those that concern the data. DefaultUnits is the size that the node's settings request.
+	// Options has only the options for the data. DefaultUnits is the size that the node's settings request.
 	Options      contract.IdentityOptions
 	DefaultUnits uint32
 	// Step is empty for an identity that has never worked on this node.
@@ -110,49 +114,73 @@ type Dataset struct {
 	Proving bool
 }
 
-// Datasets reads those of some identities, sorted by id. It needs a transaction with one snapshot, or with locks.
+// Datasets reads the datasets of identities, sorted by id. It needs a transaction with one snapshot, or with locks.
 func Datasets(ctx context.Context, q store.Querier, ids []wire.NodeID) ([]Dataset, error) {
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	all, e1 := store.Query[Dataset](ctx, q, statement("datasets"), ids).Into(func(h *Dataset) []any {
-		o := &h.Options
-		return append([]any{&h.Node}, h.columns(&h.Finished, &h.Reinitialize, &h.UnavailableReason, &h.FullUnits,
-			&h.Bound, &h.ATXUnits, &o.Units, &h.DefaultUnits, &o.Placement, &o.Shrink, &o.Deletable,
-			&h.Step, &h.Signing, &h.Proving)...)
-	}).All()
-	copies, e2 := byNode(ctx, q, "copies", ids, func(c *Copy) []any {
-		return append([]any{&c.ID}, c.columns(&c.Invalid, &c.Flaw, &c.Bytes, &c.Extent, &c.Origin,
-			&c.Verified, &c.Due, &c.Failure, &c.Wrong, &c.Unprovable, &c.Preferred, &c.Used)...)
-	})
-	changes, e3 := byNode(ctx, q, "changes", ids, func(c *CopyTask) []any {
-		return []any{
-			&c.ID, &c.Kind, &c.Units, &c.Target.Disk, &c.Target.Place, &c.Target.Dir, &c.Source.Disk,
-			&c.Source.Dir, &c.Deletable, &c.Done, &c.Running, &c.Failed, &c.Ended,
-		}
-	})
-	for i := range all {
-		all[i].Copies = copies[all[i].Node]
-		all[i].Tasks = changes[all[i].Node]
+	datasets, err := store.Query[Dataset](ctx, q, statement("datasets"), ids).IntoNamed((*Dataset).columns).All()
+	if err != nil {
+		return nil, err
 	}
-	return all, cmp.Or(e1, e2, e3)
+	copies, err := byNode(ctx, q, statement("copies"), ids, (*Copy).columns)
+	if err != nil {
+		return nil, err
+	}
+	tasks, err := byNode(ctx, q, statement("copy_tasks"), ids, (*CopyTask).columns)
+	if err != nil {
+		return nil, err
+	}
+	for i := range datasets {
+		dataset := &datasets[i]
+		dataset.Copies = copies[dataset.Node]
+		dataset.Tasks = tasks[dataset.Node]
+	}
+	return datasets, nil
 }
 
-// byNode groups the rows of a statement by their first column.
+func (d *Dataset) columns() store.Columns {
+	return d.columnsWith(store.Columns{
+		"node_id": &d.Node, "finished": &d.Finished, "reinitialize": &d.Reinitialize,
+		"unavailable_reason": &d.UnavailableReason, "full_units": &d.FullUnits, "default_units": &d.DefaultUnits,
+		"bound": &d.Bound, "atx_units": &d.ATXUnits, "step": &d.Step, "signing": &d.Signing, "proving": &d.Proving,
+		"requested_units": &d.Options.Units, "placement": &d.Options.Placement,
+		"shrink": &d.Options.Shrink, "deletable": &d.Options.Deletable,
+	})
+}
+
+func (c *Copy) columns() store.Columns {
+	return c.columnsWith(store.Columns{
+		"id": &c.ID, "invalid": &c.Invalid, "flaw": &c.Flaw,
+		"bytes": &c.Bytes, "extent": &c.Extent, "origin": &c.Origin,
+		"verified_at": &c.Verified, "due": &c.Due, "failure": &c.Failure, "wrong": &c.Wrong,
+		"unprovable": &c.Unprovable, "preferred": &c.Preferred, "used": &c.Used,
+	})
+}
+
+func (t *CopyTask) columns() store.Columns {
+	return store.Columns{
+		"id": &t.ID, "kind": &t.Kind, "units": &t.Units, "deletable": &t.Deletable,
+		"target_disk": &t.Target.Disk, "target_place": &t.Target.Place, "target_dir": &t.Target.Dir,
+		"source_disk": &t.Source.Disk, "source_dir": &t.Source.Dir,
+		"done": &t.Done, "running": &t.Running, "failed": &t.Failed, "ended_at": &t.Ended,
+	}
+}
+
+// byNode groups the rows of a statement by their column node_id. columnsOf names all other columns.
 func byNode[T any](
-	ctx context.Context, q store.Querier, name string, ids []wire.NodeID, columns func(*T) []any,
+	ctx context.Context, q store.Querier, sql string, ids []wire.NodeID, columnsOf func(*T) store.Columns,
 ) (map[wire.NodeID][]T, error) {
-	type row struct {
-		node  wire.NodeID
-		value T
+	var node wire.NodeID
+	withNode := func(row *T) store.Columns {
+		columns := columnsOf(row)
+		columns["node_id"] = &node
+		return columns
 	}
-	rows, err := store.Query[row](ctx, q, statement(name), ids).Into(func(r *row) []any {
-		return append([]any{&r.node}, columns(&r.value)...)
-	}).All()
 	groups := make(map[wire.NodeID][]T)
-	for i := range rows {
-		groups[rows[i].node] = append(groups[rows[i].node], rows[i].value)
-	}
+	err := store.Query[T](ctx, q, sql, ids).IntoNamed(withNode).Each(func(row T) {
+		groups[node] = append(groups[node], row)
+	})
 	return groups, err
 }
 

@@ -18,39 +18,43 @@ type Cost struct {
 	Ended time.Time
 }
 
-func (c *Cost) columns() []any {
-	return []any{
-		&c.Disk, &c.Ended, &c.Bytes, &c.Nonces, &c.Passes, &c.Solving, &c.Reading, &c.ReadRate, &c.HashRate,
-		&c.ScanRate, &c.RemoteHashRate, &c.Cores, &c.Version, &c.Node,
+func (c *Cost) columns() store.Columns {
+	return store.Columns{
+		"node_id": &c.Node, "disk": &c.Disk, "ended_at": &c.Ended, "cores": &c.Cores, "version": &c.Version,
+		"bytes": &c.Bytes, "nonces": &c.Nonces, "passes": &c.Passes, "solving": &c.Solving, "reading": &c.Reading,
+		"read_rate": &c.ReadRate, "hash_rate": &c.HashRate, "scan_rate": &c.ScanRate,
+		"remote_hash_rate": &c.RemoteHashRate,
 	}
 }
 
 // CostsOf reads the history of an identity's proofs, the newest first.
 func CostsOf(ctx context.Context, q store.Querier, id wire.NodeID) ([]Cost, error) {
-	return store.Query[Cost](ctx, q, statement("costs_of_identity")+statement("costs"), id).Into((*Cost).columns).All()
+	return store.Query[Cost](ctx, q, statement("costs_of_identity")+statement("costs"), id).
+		IntoNamed((*Cost).columns).All()
 }
 
 // Measured is what is known of the speed of a disk.
 type Measured struct {
-	// Costs are its last rehearsals and proofs, the newest first. At is the time of that one.
+	// Costs are its last rehearsals and proofs, the newest first. At is the time of the newest.
 	Costs []contract.ProofCost
 	At    time.Time
 	// Provers has the identity of each cost.
 	Provers []wire.NodeID
 }
 
-// Measurements reads those of all disks, by their names in the queue.
+// Measurements reads the recent costs of all disks, by their names in the queue.
 func Measurements(ctx context.Context, q store.Querier) (map[string]Measured, error) {
-	rows, err := store.Query[Cost](ctx, q, statement("costs_of_disks")+statement("costs")).Into((*Cost).columns).All()
+	rows, err := store.Query[Cost](ctx, q, statement("costs_of_disks")+statement("costs")).
+		IntoNamed((*Cost).columns).All()
 	all := make(map[string]Measured)
 	for _, c := range rows {
-		m, ok := all[c.Disk]
+		disk, ok := all[c.Disk]
 		if !ok {
-			m.At = c.Ended
+			disk.At = c.Ended
 		}
-		m.Costs = append(m.Costs, c.ProofCost)
-		m.Provers = append(m.Provers, c.Node)
-		all[c.Disk] = m
+		disk.Costs = append(disk.Costs, c.ProofCost)
+		disk.Provers = append(disk.Provers, c.Node)
+		all[c.Disk] = disk
 	}
 	return all, err
 }

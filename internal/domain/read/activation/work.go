@@ -37,23 +37,14 @@ type Task struct {
 // Cancelled reports whether the task ended because it was not needed any more.
 func (t *Task) Cancelled() bool { return t.State == contract.TaskStateCancelled }
 
-func (t *Task) columns() []any {
-	return []any{
-		&t.ID, &t.Kind, &t.State, &t.Node, &t.Worker, &t.Disk, &t.Units,
-		&t.Done, &t.Total, &t.PerSecond,
-		&t.Created, &t.Deadline, &t.Heartbeat, &t.Advanced, &t.Ended, &t.Error, &t.Delayed, &t.Dir,
-		&t.Reserved, &t.MovingTo,
-	}
-}
-
 // RecentTasks reads all open tasks in the order of the queue, then the last ten that ended.
 func RecentTasks(ctx context.Context, q store.Querier) ([]Task, error) {
-	return store.Query[Task](ctx, q, statement("tasks_recent")+statement("tasks")).Into((*Task).columns).All()
+	return store.Query[Task](ctx, q, statement("tasks_recent")+statement("tasks")).All()
 }
 
 // TasksOf reads an identity's newest tasks of each kind, the open ones first.
 func TasksOf(ctx context.Context, q store.Querier, id wire.NodeID) ([]Task, error) {
-	return store.Query[Task](ctx, q, statement("tasks_of")+statement("tasks"), id).Into((*Task).columns).All()
+	return store.Query[Task](ctx, q, statement("tasks_of")+statement("tasks"), id).All()
 }
 
 // Worker is a post-worker's last report.

@@ -1,11 +1,22 @@
 -- name: unsettled
--- All other identities have one sound copy of the requested size, or wait for their only one.
-SELECT node_id FROM activation.copies WHERE NOT used OR failure <> '' OR flaw <> ''
-UNION SELECT node_id FROM activation.post_data AS s LEFT JOIN activation.identity_options AS o USING (node_id)
-WHERE s.disk IN (SELECT disk FROM activation.drains) OR o.shrink
-	OR s.complete AND (s.growing > 0 OR s.units <> coalesce(nullif(o.units, 0), greatest(s.default_units, s.full_units, s.units)))
-UNION SELECT node_id FROM activation.tasks AS t JOIN activation.post_data AS s USING (node_id)
-WHERE t.state IN ('waiting', 'running') AND (t.target_disk IS NOT NULL OR t.kind = 'PostInit' AND s.complete)
+-- All other identities have one healthy copy of the requested size, or wait for their only copy.
+SELECT node_id
+FROM activation.copies
+WHERE NOT used OR failure <> '' OR flaw <> ''
+UNION
+SELECT node_id
+FROM activation.post_data AS s
+LEFT JOIN activation.identity_options AS o USING (node_id)
+WHERE s.disk IN (SELECT disk FROM activation.drains)
+	OR o.shrink
+	OR s.complete AND s.growing > 0
+	OR s.complete AND s.units <> coalesce(nullif(o.units, 0), greatest(s.default_units, s.full_units, s.units))
+UNION
+SELECT node_id
+FROM activation.tasks AS t
+JOIN activation.post_data AS s USING (node_id)
+WHERE t.state IN ('waiting', 'running')
+	AND (t.target_disk IS NOT NULL OR t.kind = 'PostInit' AND s.complete)
 
 -- name: keyless
 -- Without a running activation, it is not known which keys the node has.
@@ -21,18 +32,45 @@ WHERE node_id IN (SELECT node_id FROM activation.signing_records WHERE stopped)
 SELECT node_id FROM activation.copies WHERE disk = $1 UNION SELECT node_id FROM activation.post_data WHERE disk = $1
 
 -- name: datasets
-SELECT node_id, coalesce(s.disk, ''), CASE WHEN s.disk IS NULL THEN '' ELSE s.place END,
-	CASE WHEN s.disk IS NULL THEN '' ELSE s.dir END, s.commitment, coalesce(s.units, 0),
-	coalesce(s.growing, 0), coalesce(s.nonce, 0), s.complete IS TRUE, s.finished IS TRUE, s.reinitialize IS TRUE,
-	coalesce(s.unavailable_reason, ''), coalesce(s.full_units, 0),
-	coalesce((SELECT commitment FROM activation.atxs_of(n.node_id) WHERE commitment IS NOT NULL ORDER BY publish_epoch DESC, seq DESC LIMIT 1),
-		(SELECT commitment FROM activation.initial_posts WHERE node_id = n.node_id)),
-	coalesce((SELECT effective_units FROM activation.atxs_of(n.node_id) ORDER BY publish_epoch DESC LIMIT 1), 0),
-	coalesce(o.units, 0), coalesce(s.default_units, 0), coalesce(o.placement, ''), o.shrink IS TRUE, coalesce(o.deletable, 0),
-	coalesce(p.step, ''), coalesce(r.reason, 'no_history'),
-	EXISTS (SELECT FROM activation.tasks WHERE kind = 'PostProve' AND node_id = n.node_id AND state = 'running' AND target_disk IS NULL
-		AND (heartbeat > clock.clock_timestamp() - interval '1 min' OR (worker, id) IN (
-			SELECT worker, unnest(tasks) FROM activation.held_proofs WHERE heartbeat > clock.now() - interval '1 min')))
+SELECT node_id,
+	coalesce(s.disk, '') AS disk,
+	CASE WHEN s.disk IS NULL THEN '' ELSE s.place END AS place,
+	CASE WHEN s.disk IS NULL THEN '' ELSE s.dir END AS dir,
+	s.commitment,
+	coalesce(s.units, 0) AS units,
+	coalesce(s.growing, 0) AS growing,
+	coalesce(s.nonce, 0) AS nonce,
+	s.complete IS TRUE AS complete,
+	s.finished IS TRUE AS finished,
+	s.reinitialize IS TRUE AS reinitialize,
+	coalesce(s.unavailable_reason, '') AS unavailable_reason,
+	coalesce(s.full_units, 0) AS full_units,
+	coalesce(s.default_units, 0) AS default_units,
+	coalesce(
+		(SELECT commitment
+			FROM activation.atxs_of(n.node_id)
+			WHERE commitment IS NOT NULL
+			ORDER BY publish_epoch DESC, seq DESC
+			LIMIT 1),
+		(SELECT commitment FROM activation.initial_posts WHERE node_id = n.node_id)) AS bound,
+	coalesce((SELECT effective_units FROM activation.atxs_of(n.node_id) ORDER BY publish_epoch DESC LIMIT 1), 0)
+		AS atx_units,
+	coalesce(o.units, 0) AS requested_units,
+	coalesce(o.placement, '') AS placement,
+	o.shrink IS TRUE AS shrink,
+	coalesce(o.deletable, 0) AS deletable,
+	coalesce(p.step, '') AS step,
+	coalesce(r.reason, 'no_history') AS signing,
+	EXISTS (
+		SELECT FROM activation.tasks
+		WHERE kind = 'PostProve'
+			AND node_id = n.node_id
+			AND state = 'running'
+			AND target_disk IS NULL
+			AND (heartbeat > clock.clock_timestamp() - interval '1 min' OR (worker, id) IN (
+				SELECT worker, unnest(tasks)
+				FROM activation.held_proofs
+				WHERE heartbeat > clock.now() - interval '1 min'))) AS proving
 FROM (SELECT DISTINCT unnest($1::bytea[])) AS n (node_id)
 LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.identity_options AS o USING (node_id)
@@ -42,12 +80,21 @@ ORDER BY node_id
 
 -- name: copies
 SELECT node_id, id, disk, place, dir, commitment, units, growing, nonce, complete, invalid, flaw, bytes, extent, origin,
-	verified_at, sampled_at = '-infinity', failure, wrong, unprovable, preferred, used
-FROM activation.copies WHERE node_id = ANY ($1::bytea[]) ORDER BY id
+	verified_at, sampled_at = '-infinity' AS due, failure, wrong, unprovable, preferred, used
+FROM activation.copies
+WHERE node_id = ANY ($1::bytea[])
+ORDER BY id
 
--- name: changes
-SELECT node_id, id, kind, units, coalesce(target_disk, ''), coalesce(target_place, ''), coalesce(target_dir, ''),
-	source_disk, source_dir, deletable, done, state = 'running' AND heartbeat > clock.clock_timestamp() - interval '1 min',
-	state = 'failed', ended_at
+-- name: copy_tasks
+-- The tasks that a plan controls: all initializations and repairs, and the proofs and checks of a certain copy.
+SELECT node_id, id, kind, units, source_disk, source_dir, deletable, done, ended_at,
+	coalesce(target_disk, '') AS target_disk,
+	coalesce(target_place, '') AS target_place,
+	coalesce(target_dir, '') AS target_dir,
+	state = 'running' AND heartbeat > clock.clock_timestamp() - interval '1 min' AS running,
+	state = 'failed' AS failed
 FROM activation.tasks
-WHERE kind IN ('PostInit', 'PostProve', 'PostCheck', 'PostRepair') AND node_id = ANY ($1::bytea[]) AND state <> 'completed' AND (kind IN ('PostInit', 'PostRepair') OR target_disk IS NOT NULL)
+WHERE kind IN ('PostInit', 'PostRepair', 'PostProve', 'PostCheck')
+	AND node_id = ANY ($1::bytea[])
+	AND state <> 'completed'
+	AND (kind IN ('PostInit', 'PostRepair') OR target_disk IS NOT NULL)

@@ -16,40 +16,72 @@ LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock
 LEFT JOIN activation.tasks t ON t.kind = 'PostInit' AND t.node_id = n.node_id
 WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.unavailable_reason <> ''
 
+-- name: disks_by_name
+-- Continued by disks.
+WITH chosen AS NOT MATERIALIZED (
+	SELECT *, true AS requested FROM activation.disks WHERE name = ANY ($1::text[])
+), data AS (
+	SELECT * FROM activation.post_data WHERE disk = ANY ($1)
+),
+
+-- name: disks_in_use
+-- Continued by disks.
+WITH chosen AS NOT MATERIALIZED (
+	SELECT *, false AS requested FROM activation.disks
+), data AS (
+	SELECT * FROM activation.post_data
+),
+
 -- name: disks
--- Disks that a worker invents do not displace those that have proved.
-WITH stored AS (
+-- A disk that was not requested by name is returned if it has data or a running worker. Disks that have proved come
+-- first, so that a worker cannot displace them by inventing disks.
+data_by_place AS (
 	SELECT disk, place, count(*) AS identities, sum(greatest(units, growing)) AS units, max(full_units) > 0 AS proved
-	FROM activation.post_data WHERE $1::text[] IS NULL OR disk = ANY ($1) GROUP BY disk, place
+	FROM data
+	GROUP BY disk, place
+), placed AS (
+	SELECT d.name, d.place, sum(identities) AS identities, sum(units) AS units, bool_or(proved) AS proved
+	FROM activation.disks AS d
+	JOIN data_by_place AS s ON s.disk = d.name AND s.place IN (d.place, '')
+	GROUP BY d.name, d.place
 ), unused AS (
 	SELECT disk AS name, place, sum(greatest(units, growing)) AS units, least(1e18, sum(bytes)) AS bytes
-	FROM activation.copies WHERE NOT used GROUP BY disk, place
+	FROM activation.copies
+	WHERE NOT used
+	GROUP BY disk, place
 )
-SELECT d.name, split_part(d.place, ':', 1), substr(d.place, length(split_part(d.place, ':', 1)) + 2), d.present, d.status,
-	greatest(d.seen, w.seen), coalesce(s.identities, 0)::bigint, coalesce(s.units, 0)::bigint, d.capacity, r.disk IS NOT NULL,
-	coalesce(r.units, 0), d.worker, coalesce(u.units, 0)::bigint, coalesce(u.bytes, 0)::bigint, d.status ? 'listed'
-FROM activation.disks AS d
-LEFT JOIN unused AS u USING (name, place)
-LEFT JOIN (
-	SELECT d.name, d.place, sum(identities) AS identities, sum(units) AS units, bool_or(proved) AS proved
-	FROM activation.disks AS d JOIN stored AS s ON s.disk = d.name AND s.place IN (d.place, '') GROUP BY 1, 2
-) AS s USING (name, place)
+SELECT d.name, d.worker, d.present, d.status, d.capacity,
+	split_part(d.place, ':', 1) AS place_worker,
+	substr(d.place, length(split_part(d.place, ':', 1)) + 2) AS place_disk,
+	greatest(d.seen, w.seen) AS seen,
+	d.status ? 'listed' AS listed,
+	coalesce(placed.identities, 0)::bigint AS identities,
+	coalesce(placed.units, 0)::bigint AS units,
+	coalesce(unused.units, 0)::bigint AS unused_units,
+	coalesce(unused.bytes, 0)::bigint AS unused_bytes,
+	drain.disk IS NOT NULL AS draining,
+	coalesce(drain.units, 0) AS drain_units
+FROM chosen AS d
+LEFT JOIN unused USING (name, place)
+LEFT JOIN placed USING (name, place)
 LEFT JOIN activation.workers AS w ON w.name = d.worker
-LEFT JOIN activation.drains AS r ON r.disk = d.name
-WHERE CASE WHEN $1 IS NOT NULL THEN d.name = ANY ($1)
-	ELSE s.identities > 0 OR u.units IS NOT NULL
-		OR (d.present OR d.name = '') AND greatest(d.seen, w.seen) > clock.now() - interval '12 s' END
-ORDER BY s.proved DESC NULLS LAST LIMIT 10000
+LEFT JOIN activation.drains AS drain ON drain.disk = d.name
+WHERE d.requested
+	OR placed.identities > 0
+	OR unused.units IS NOT NULL
+	OR (d.present OR d.name = '') AND greatest(d.seen, w.seen) > clock.now() - interval '12 s'
+ORDER BY placed.proved DESC NULLS LAST
+LIMIT 10000
 
 -- name: tasks_of
--- Continued by tasks.sql.
+-- Continued by tasks.
 WITH chosen AS (
 	SELECT t.* FROM unnest(enum_range(NULL::activation.task_kind)) AS k (kind),
 	LATERAL (SELECT * FROM activation.tasks WHERE kind = k.kind AND node_id = $1 ORDER BY created_at DESC LIMIT 4) AS t
 )
 
 -- name: tasks_recent
--- Continued by tasks.sql.
+-- Continued by tasks.
 WITH chosen AS (
 	SELECT * FROM activation.tasks WHERE state IN ('waiting', 'running')
 	UNION ALL
@@ -64,17 +96,28 @@ LEFT JOIN activation.post_services AS p USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)
 
 -- name: tasks
-SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(CASE WHEN t.kind <> 'PostInit' THEN t.target_disk END, s.disk, ''),
-	coalesce(nullif(t.units, 0), nullif(s.units, 0), i.units, 0), t.done, t.total,
+SELECT t.id, t.kind, t.state, t.dir, t.done, t.total, t.error,
+	t.node_id AS node,
+	coalesce(t.worker, '') AS worker,
+	coalesce(CASE WHEN t.kind <> 'PostInit' THEN t.target_disk END, s.disk, '') AS disk,
+	coalesce(nullif(t.target_disk, s.disk), '') AS moving_to,
+	coalesce(nullif(t.units, 0), nullif(s.units, 0), i.units, 0) AS units,
+	coalesce(greatest(s.units, s.growing), 0) AS reserved,
 	CASE WHEN t.state = 'running' AND t.advanced_at > t.measured_at AND t.measured_done > 0
-		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at) ELSE 0 END,
-	t.created_at, nullif(t.deadline, 'infinity'), greatest(t.heartbeat, h.heartbeat),
-	t.advanced_at, t.ended_at, t.error, t.not_before > clock.now(), t.dir,
-	coalesce(greatest(s.units, s.growing), 0), coalesce(nullif(t.target_disk, s.disk), '')
+		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at)
+		ELSE 0
+	END AS per_second,
+	t.created_at AS created,
+	nullif(t.deadline, 'infinity') AS deadline,
+	greatest(t.heartbeat, h.heartbeat) AS heartbeat,
+	t.advanced_at AS advanced,
+	t.ended_at AS ended,
+	t.not_before > clock.now() AS delayed
 FROM chosen AS t
 LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)
-LEFT JOIN (SELECT worker, unnest(tasks) AS id, heartbeat FROM activation.held_proofs) AS h ON h.worker = t.worker AND h.id = t.id
+LEFT JOIN (SELECT worker, unnest(tasks) AS id, heartbeat FROM activation.held_proofs) AS h
+	ON h.worker = t.worker AND h.id = t.id
 ORDER BY t.ended_at DESC, t.deadline, t.id
 
 -- name: workers

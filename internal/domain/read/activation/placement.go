@@ -1,0 +1,85 @@
+package activation
+
+import (
+	"slices"
+	"time"
+)
+
+// Demand is what the initialization of PoST data requires of a disk.
+type Demand struct {
+	Units uint32
+	// Placement is the identity's option, and Dir a requested directory. Empty is any.
+	Placement, Dir string
+	// At is where the data is placed already, and Reserved the units that count there. MovingTo receives it.
+	At, MovingTo Location
+	Reserved     uint32
+}
+
+// Target returns the disk to which the labels are written; nil if no disk has room. all are the disks of all workers.
+// own are the disks of the worker that asks, which get the data that is new or cannot be copied.
+func (n *Demand) Target(own, all []Disk, unit uint64, now time.Time) *Disk {
+	if n.At.Disk == "" {
+		return n.Choose(own, unit)
+	}
+	home := DiskAt(all, n.At)
+	if home != nil && home.Draining {
+		return n.targetOfMove(home, own, all, unit, now)
+	}
+	destination := DiskAt(all, n.MovingTo)
+	completesReplica := n.MovingTo.Disk != "" && destination != home
+	if home == nil || completesReplica {
+		return destination
+	}
+	growth := n.Units - min(n.Units, n.Reserved)
+	if !home.hasRoomFor(growth, unit) {
+		return nil
+	}
+	return home
+}
+
+// targetOfMove prefers the disk on which the move has begun, and then the disks to which the labels can be copied.
+func (n *Demand) targetOfMove(from *Disk, own, all []Disk, unit uint64, now time.Time) *Disk {
+	if begun := DiskAt(all, n.MovingTo); begun.Writable() && begun.Expected(now) {
+		return begun
+	}
+	newCopy := Demand{Units: n.Units, Placement: n.Placement}
+	placedOnDrainingDisk := from.Place.Matches(n.Placement) && n.Placement != from.Place.Worker
+	if placedOnDrainingDisk {
+		newCopy.Placement = "" // otherwise the data could never leave
+	}
+	neighbours := slices.DeleteFunc(slices.Clone(all), func(disk Disk) bool { return !from.CopiesTo(&disk, now) })
+	if neighbour := newCopy.Choose(neighbours, unit); neighbour != nil {
+		return DiskAt(all, neighbour.Location()) // callers need the element of all, and not of its clone
+	}
+	return newCopy.Choose(own, unit)
+}
+
+// Choose returns the disk for new data; nil if no disk has room. It is the disk with the least data, because the time
+// of a disk's proofs grows with its data.
+func (n *Demand) Choose(disks []Disk, unit uint64) (best *Disk) {
+	innermost := longestPathAbove(disks, n.Dir)
+	for i := range disks {
+		disk := &disks[i]
+		ownsDir := len(disk.Status.Path) == innermost && disk.Has(n.Dir)
+		allowed := disk.Place.Matches(n.Placement) && (n.Dir == "" || ownsDir)
+		if !allowed || !disk.hasRoomFor(max(1, n.Units), unit) {
+			continue
+		}
+		if best == nil || disk.Units < best.Units {
+			best = disk
+		}
+	}
+	return best
+}
+
+// longestPathAbove returns the length of the path of the innermost disk that has a directory. Mounts can be nested.
+func longestPathAbove(disks []Disk, dir string) (length int) {
+	for i := range disks {
+		if disks[i].Has(dir) {
+			length = max(length, len(disks[i].Status.Path))
+		}
+	}
+	return length
+}
+
+func (d *Disk) hasRoomFor(units uint32, unit uint64) bool { return d.Room(unit)/unit >= uint64(units) }
