@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
@@ -15,97 +17,134 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Announce stores the copies on a disk, and decides about their identities. Operators are notified of data that is
-// missing or damaged since; it is not initialized again.
-func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply contract.AnnounceReply, err error) {
+// Announce stores a disk with its copies, and replans the identities that have or had data there. Operators are
+// notified of data that is now missing or damaged. Such data is not initialized again.
+func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply contract.AnnounceReply, _ error) {
 	if r.Disk == "" && r.Place == "" {
 		return reply, bus.Errorf(bus.BadRequest, "announcement has neither disk nor place")
 	}
-	r.Disk = contract.DiskName(r.Disk) // the secret is not stored
-	r.Place = contract.ParsePlace(cmp.Or(message(r.Place), r.Disk)).String()
-	s := &r.Status
-	for _, text := range []*string{&s.Path, &s.Device, &s.Error, &s.Warning, &s.KeyFile} {
-		*text = message(*text)
-	}
-	r.Copies = slices.Clone(r.Inventory())
-	if !searched(&r) {
-		r.Copies = nil
-	}
+	normalize(&r)
 	if err := q.verifyAnnounced(ctx, &r); err != nil {
 		return reply, fmt.Errorf("verify announced PoST data: %w", err)
 	}
-	plans, err := q.revise(ctx, func(tx *revision) error { return tx.announce(ctx, &r, &reply) })
+	plans, err := q.reconcile(ctx, func(tx *reconciliation) (err error) {
+		reply, err = tx.storeAnnouncement(ctx, &r)
+		return err
+	})
 	if err != nil {
 		return reply, fmt.Errorf("announce PoST data: %w", err)
 	}
-	here := read.Location{Disk: r.Disk, Place: r.Place}
-	for _, p := range plans {
-		if p.Disk != "" && !here.Covers(p.Location) &&
-			slices.ContainsFunc(p.Copies, func(c *inventory.Copy) bool { return here.Covers(c.Location) }) {
-			reply.Elsewhere = append(reply.Elsewhere, p.Observed.Node)
-		}
-	}
+	reply.Elsewhere = usingOtherDisk(plans, read.Location{Disk: r.Disk, Place: r.Place})
 	return reply, nil
 }
 
-// searched reports whether an announcement says what is on a disk. One that cannot be read retains its copies.
-func searched(a *contract.AnnounceRequest) bool { return a.Disk != "" && a.Status.Error == "" }
-
-func (r *revision) announce(ctx context.Context, a *contract.AnnounceRequest, reply *contract.AnnounceReply) error {
-	found := store.Column(a.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
-	found = slices.DeleteFunc(found, func(id wire.NodeID) bool { return id == wire.NodeID{} })
-	ids, err := store.Query[wire.NodeID](ctx, r, statement("concerned"), a.Place, found).All()
-	if err == nil {
-		err = r.lock(ctx, ids...)
+// normalize makes an announcement safe to store. The disk's secret becomes its name, texts are sanitized, and a copy
+// stays complete only if it is valid and has a nonce.
+func normalize(r *contract.AnnounceRequest) {
+	r.Disk = contract.DiskName(r.Disk)
+	r.Place = contract.ParsePlace(cmp.Or(sanitize(r.Place), r.Disk)).String()
+	status := &r.Status
+	for _, text := range []*string{&status.Path, &status.Device, &status.Error, &status.Warning, &status.KeyFile} {
+		*text = sanitize(*text)
 	}
-	if err == nil {
-		err = r.QueryRow(ctx, statement("see_disk"), a.Disk, a.Place, a.Worker.Name(), a.Status, searched(a)).
-			Scan(&reply.Repeat)
+	if !wasScanned(r) {
+		r.Copies = nil
+		return
 	}
-	if pending := append([]wire.NodeID{}, a.Pending...); err == nil && searched(a) {
-		if err = r.putCopies(ctx, read.Location{Disk: a.Disk, Place: a.Place}, a.Copies, pending); err == nil {
-			_, err = r.Exec(ctx, statement("capacity"), a.Disk, a.Place, min(a.Status.Room, math.MaxInt64),
-				r.q.unitBytes(), pending)
+	r.Copies = slices.Clone(r.Inventory())
+	for i := range r.Copies {
+		if c := &r.Copies[i]; c.Invalid || c.Data.Nonce == nil {
+			c.Data.Complete = false
 		}
 	}
-	if err == nil {
-		err = r.decide(ctx, ids...)
-	}
-	if err != nil {
-		return err
-	}
-	return r.QueryRow(ctx, statement("forget_disks"), a.Disk, a.Place).Scan(&reply.Lost)
 }
 
-// putCopies stores copies of a disk. Unless retained is nil, the disk has no others, except of those identities.
-func (r *revision) putCopies(ctx context.Context, on read.Location, all []contract.Copy, retained []wire.NodeID) error {
-	numbers := func(of func(*contract.PostData, *contract.LabelFiles) uint64) []int64 {
-		return store.Column(all, func(c *contract.Copy) int64 {
-			// A worker of 0.1.0 may have all labels that it has begun, or hardly any.
-			size := uint64(max(c.Data.Units, c.Data.Growing)) * r.q.unitBytes()
-			assumed := contract.LabelFiles{Bytes: 1, Extent: size}
-			if c.Data.Complete {
-				assumed.Bytes = assumed.Extent
-			}
-			return int64(of(&c.Data, cmp.Or(c.Data.Files, &assumed)))
-		})
+// wasScanned reports whether an announcement says what is on a disk. A disk that cannot be read keeps its copies.
+func wasScanned(r *contract.AnnounceRequest) bool { return r.Disk != "" && r.Status.Error == "" }
+
+// usingOtherDisk returns the identities that have a copy on a disk, but use a copy on another disk.
+func usingOtherDisk(plans []*inventory.Plan, disk read.Location) (ids []wire.NodeID) {
+	for _, plan := range plans {
+		hasCopyHere := slices.ContainsFunc(plan.Copies, func(c *inventory.Copy) bool { return disk.Covers(c.Location) })
+		usesOther := plan.Disk != "" && !disk.Covers(plan.Location)
+		if hasCopyHere && usesOther {
+			ids = append(ids, plan.Observed.Node)
+		}
 	}
-	type (
-		data  = contract.PostData
-		files = contract.LabelFiles
-	)
-	return store.Exec(ctx, r, statement("put_copies"), on.Disk, on.Place,
-		store.Column(all, func(c *contract.Copy) []byte { return c.Data.Node[:] }),
-		store.Column(all, func(c *contract.Copy) string { return message(c.Data.Dir) }),
-		store.Column(all, func(c *contract.Copy) []byte { return c.Data.Commitment[:] }),
-		numbers(func(d *data, _ *files) uint64 { return uint64(d.Units) }),
-		numbers(func(d *data, _ *files) uint64 { return uint64(d.Growing) }),
-		numbers(func(d *data, _ *files) uint64 { return *cmp.Or(d.Nonce, new(uint64)) }),
-		store.Column(all, func(c *contract.Copy) bool { return c.Data.Complete }),
-		store.Column(all, func(c *contract.Copy) bool { return c.Invalid }),
-		store.Column(all, func(c *contract.Copy) string { return message(c.Flaw) }),
-		numbers(func(_ *data, f *files) uint64 { return min(f.Bytes, maxProgress) }),
-		numbers(func(_ *data, f *files) uint64 { return min(f.Extent, maxProgress) }),
-		numbers(func(_ *data, f *files) uint64 { return f.Stamp }), retained,
-		numbers(func(_ *data, f *files) uint64 { return f.Origin }))
+	return ids
+}
+
+// storeAnnouncement puts the announced disk in the place of any other, and replans. It then forgets old disks that the
+// new plans no longer need.
+func (r *reconciliation) storeAnnouncement(
+	ctx context.Context, announced *contract.AnnounceRequest,
+) (reply contract.AnnounceReply, _ error) {
+	ids, err := r.lockIdentitiesOf(ctx, announced)
+	if err != nil {
+		return reply, err
+	}
+	placeContested, err := store.Query[bool](ctx, r, statement("unmount_other_disks"), pgx.StrictNamedArgs{
+		"disk": announced.Disk, "place": announced.Place, "worker": announced.Worker.Name(),
+	}).One()
+	if err != nil {
+		return reply, err
+	}
+	if wasScanned(announced) {
+		err = r.storeScannedDisk(ctx, announced)
+	} else {
+		err = r.storeDisk(ctx, announced)
+	}
+	if err != nil {
+		return reply, err
+	}
+	if err := r.replan(ctx, ids...); err != nil {
+		return reply, err
+	}
+	awaitingOtherDisk, err := store.Query[uint32](ctx, r, statement("count_awaiting_other_disk"),
+		announced.Disk, announced.Place).One()
+	if err != nil {
+		return reply, err
+	}
+	reply = contract.AnnounceReply{Repeat: placeContested, Lost: awaitingOtherDisk}
+	return reply, store.Exec(ctx, r, statement("forget_disks"), announced.Disk, announced.Place)
+}
+
+// lockIdentitiesOf locks and returns the identities that have data at the announced place, or had data there.
+func (r *reconciliation) lockIdentitiesOf(
+	ctx context.Context, announced *contract.AnnounceRequest,
+) ([]wire.NodeID, error) {
+	found := store.Column(announced.Copies, func(c *contract.Copy) wire.NodeID { return c.Data.Node })
+	found = slices.DeleteFunc(found, wire.IsZero) // these directories have no known owner
+	ids, err := store.Query[wire.NodeID](ctx, r, statement("identities_of_announcement"), announced.Place, found).All()
+	if err != nil {
+		return nil, err
+	}
+	return ids, r.lock(ctx, ids...)
+}
+
+func (r *reconciliation) storeDisk(ctx context.Context, announced *contract.AnnounceRequest) error {
+	return store.Exec(ctx, r, statement("store_disk"), pgx.StrictNamedArgs{
+		"disk": announced.Disk, "place": announced.Place, "worker": announced.Worker.Name(), "status": announced.Status,
+	})
+}
+
+// storeScannedDisk stores a readable disk, its copies and its capacity.
+func (r *reconciliation) storeScannedDisk(ctx context.Context, announced *contract.AnnounceRequest) error {
+	// This comes first, because it needs the disk's previous status.
+	if err := store.Exec(ctx, r, statement("resample_returned_disk"), announced.Disk, announced.Place); err != nil {
+		return err
+	}
+	if err := r.storeDisk(ctx, announced); err != nil {
+		return err
+	}
+	if err := r.replaceCopies(ctx, announced); err != nil {
+		return err
+	}
+	return store.Exec(ctx, r, statement("store_scan"), pgx.StrictNamedArgs{
+		"disk":       announced.Disk,
+		"place":      announced.Place,
+		"room":       min(announced.Status.Room, math.MaxInt64),
+		"unit_bytes": r.queue.unitBytes(),
+		"pending":    announced.Pending,
+	})
 }

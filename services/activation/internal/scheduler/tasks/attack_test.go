@@ -55,7 +55,7 @@ func (q *testQueue) submit(t *testing.T, kind contract.TaskKind, input []byte) S
 }
 
 func (q *testQueue) invalid(kind contract.TaskKind) float64 {
-	return testutil.ToFloat64(q.metrics.ended.WithLabelValues(kind.String(), eventInvalid))
+	return testutil.ToFloat64(q.metrics.events.WithLabelValues(kind.String(), string(eventInvalid)))
 }
 
 func proofOf(d contract.PostData, pow uint64) *contract.PostProveResult {

@@ -14,68 +14,61 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Requests are the sizes that the settings of a process request of identities without their own.
+// Requests are the sizes that the settings of a process request of identities that have no size of their own.
 type Requests struct {
-	// Held are the identities of the process. So the settings of only one process count for each.
+	// Held are the identities of the process. So the settings of only one process count for each identity.
 	Held []wire.NodeID
 	// Units is for all except the supervised identity, which has SupervisedUnits.
 	Units, SupervisedUnits uint32
 	Supervised             wire.NodeID
 }
 
-// Reconcile decides again about all data that may have to change. Announcements and results do that at once, so this is
-// for changed options, first ATXs, and workers that have fallen silent.
+// Reconcile replans all data that may have to change. Announcements and results do that at once, so this is for changed
+// options, first ATXs, and workers that have fallen silent. It also counts the identities whose size needs an operator.
 func (q *Queue) Reconcile(ctx context.Context, r *Requests) error {
-	larger, err := store.Query[float64](ctx, q.db, statement("default_units"), r.Held, r.Units, r.Supervised,
-		r.SupervisedUnits).One()
+	supervisedTooLarge, err := store.Query[bool](ctx, q.db, statement("store_default_units"), pgx.StrictNamedArgs{
+		"node_ids": r.Held, "units": r.Units, "supervised": r.Supervised, "supervised_units": r.SupervisedUnits,
+	}).One()
 	if err != nil {
 		return fmt.Errorf("store requested units: %w", err)
 	}
-	ids, err := read.Unsettled(ctx, q.db)
-	var plans []*inventory.Plan
-	if len(ids) > 0 {
-		plans, err = q.reviseData(ctx, ids, func(pgx.Tx) error { return nil })
-	}
+	plans, err := q.replanUnsettled(ctx)
 	if err != nil {
 		return err
 	}
-	for _, p := range plans {
-		if p.Undecided && slices.Contains(r.Held, p.Observed.Node) {
-			larger++
+
+	undecided := 0
+	if supervisedTooLarge {
+		undecided++
+	}
+	for _, plan := range plans {
+		if plan.Undecided && slices.Contains(r.Held, plan.Observed.Node) {
+			undecided++
 		}
 	}
-	q.metrics.larger.Set(larger)
+	q.metrics.otherSize.Set(float64(undecided))
 	return nil
 }
 
-// reviseData makes a change that concerns some identities, and decides about them.
-func (q *Queue) reviseData(
-	ctx context.Context, ids []wire.NodeID, change func(pgx.Tx) error,
-) ([]*inventory.Plan, error) {
-	return q.revise(ctx, func(r *revision) error {
-		if err := r.lock(ctx, ids...); err != nil {
-			return err
-		}
-		if err := change(r); err != nil {
-			return err
-		}
-		return r.decide(ctx, ids...)
-	})
+func (q *Queue) replanUnsettled(ctx context.Context) ([]*inventory.Plan, error) {
+	ids, err := read.Unsettled(ctx, q.db)
+	if err != nil || len(ids) == 0 {
+		return nil, err
+	}
+	return q.reconcileIdentities(ctx, ids, func(pgx.Tx) error { return nil })
 }
 
-// Drain stores that a disk is drained, or is not any more.
+// Drain starts or cancels the drain of a disk, and replans the identities on it.
 func (q *Queue) Drain(ctx context.Context, r contract.DrainRequest) error {
-	sql := statement("drain")
+	change := statement("drain")
 	if r.Cancel {
-		sql = statement("cancel_drain")
+		change = statement("cancel_drain")
 	}
 	ids, err := read.OnDisk(ctx, q.db, r.Disk)
-	if err == nil {
-		_, err = q.reviseData(ctx, ids, func(tx pgx.Tx) error {
-			_, err := tx.Exec(ctx, sql, r.Disk, ids)
-			return err
-		})
+	if err != nil {
+		return fmt.Errorf("store drain of disk: %w", err)
 	}
+	_, err = q.reconcileIdentities(ctx, ids, func(tx pgx.Tx) error { return store.Exec(ctx, tx, change, r.Disk, ids) })
 	if err != nil {
 		return fmt.Errorf("store drain of disk: %w", err)
 	}

@@ -93,7 +93,7 @@ func TestReconcile_ShrinksOnlyWithAConfirmation(t *testing.T) {
 	q.smeshes(t, 2, 0, true)
 	q.publish(t, 1, 2)
 	require.Empty(t, q.changes(t, 1, "w:a"))
-	require.InDelta(t, 1, testutil.ToFloat64(q.metrics.larger), 0)
+	require.InDelta(t, 1, testutil.ToFloat64(q.metrics.otherSize), 0)
 	q.smeshes(t, 1, 2, true)
 	q.exec(t, "UPDATE post_data SET proved_by = 'the disk from which it was moved by hand'")
 	tasks := q.changes(t, 1, "w:a")
@@ -134,7 +134,7 @@ func TestReconcile_LabelsOfAGrowthNeedAConfirmation(t *testing.T) {
 		q.rests(t, "only whole units are confirmed")
 		q.exec(t, "UPDATE identity_options SET deletable = $1", excess-1)
 		q.rests(t, "fewer bytes are confirmed")
-		require.InDelta(t, 1, testutil.ToFloat64(q.metrics.larger), 0)
+		require.InDelta(t, 1, testutil.ToFloat64(q.metrics.otherSize), 0)
 		q.exec(t, "UPDATE identity_options SET deletable = $1", excess)
 		task := q.changes(t, 1, "w:a")[0]
 		require.Equal(t, excess, task.Deletable)

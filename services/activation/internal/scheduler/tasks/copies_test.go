@@ -34,7 +34,7 @@ func (q *testQueue) proof(t *testing.T, n byte) *claim {
 }
 
 func (q *testQueue) plan(t *testing.T) *inventory.Plan {
-	plans, err := q.reviseData(t.Context(), []wire.NodeID{node(1)}, func(pgx.Tx) error { return nil })
+	plans, err := q.reconcileIdentities(t.Context(), []wire.NodeID{node(1)}, func(pgx.Tx) error { return nil })
 	require.NoError(t, err)
 	return plans[0]
 }

@@ -1,34 +1,36 @@
-// Package tasks is the queue of work for post-workers: PostInit, PostProve, K2Pow,
-// PostCheck, PostRepair, PostRehearse and PostDelete (architecture §4).
+// Package tasks is the queue of work for post-workers, and keeps the inventory of their PoST data. All state is in
+// Postgres, so several activations may serve one queue. Go decides; SQL locks, loads and stores (ADR 0086).
 //
-// All state is in rows. Workers take tasks over the bus, send heartbeats while they work
-// and finish them. Each assignment is a numbered attempt, and only the worker of the last one
-// may send heartbeats or finish:
+//   - A task is work of one kind for one identity. kinds.go declares what each kind needs. Submitting the same kind,
+//     identity and key again finds the same task. A task is open while it is waiting or running, and has ended after.
+//   - An attempt is one assignment of a task to a worker, which sends heartbeats until it finishes. Without heartbeats
+//     the worker is lost. A post-service is a remote prover that is connected to this process and has its own data.
+//   - A copy is a directory with an identity's labels, on a disk that is mounted at a place (WORKER:DISK). Workers
+//     announce their copies. A task works on the copy that its identity uses, unless it is targeted at a certain copy.
+//     A sample is a small check of a copy's labels, and a rehearsal measures how fast a disk would prove.
+//   - A reconciliation is a transaction that changes copies or requests, asks package inventory for a plan for each
+//     identity, and stores that plan: the copy to use, and the task that repairs, resizes or moves the data (ADR 0072).
 //
-//	            take: attempt+1                finish: done, with the result
-//	waiting ──────────────────────► running ─────────────────────────────► done
-//	   ▲                               │ └──── finish: failed, cancelled, late ─► failed
-//	   └── retry, an invalid result, or no heartbeat for WorkerTimeout ┘
+// A new task is waiting. Only these transitions change its state. Each is a statement in sql/transitions.sql, which is
+// appended to a statement that selects the tasks: statement("select_late") + statement("fail").
 //
-// The nearest deadline goes first. A result is stored in the transaction that completes
-// the task. An identity uses one copy of its data, and only workers with that one get its
-// tasks. New data is placed when a worker with room takes its initialization; the one that
-// can reach the earliest registration goes first (ADR 0055). A worker that asks for checks
-// gets the sample that is due, and a check that finds wrong labels is followed by a repair.
-// A post-service that is
-// connected for an identity proves concurrently to the disk with its data, or instead of it
-// if it proved before: the first proof is stored.
+//	transition   from                    to         when
+//	take         open                    running    a worker asks; a running task only if its worker is lost
+//	take_remote  open                    running    the same, for a post-service
+//	retry        running                 waiting    the worker gives the task back, with a delay
+//	reject       running                 waiting    the result is invalid, so other workers go first
+//	requeue      open                    waiting    another copy is used, a task is preempted, or the node starts
+//	restart      open                    waiting    the plan has changed the work, so the progress is void
+//	complete     open,failed,cancelled   completed  the result is valid; only a proof counts after its attempt
+//	fail         open                    failed     no worker can do it, or the deadline has passed
+//	cancel       open                    cancelled  the result is no longer needed
+//	resubmit     ended                   waiting    the task is submitted again
+//	replace      open,ended              waiting    a K2Pow is needed again, or with another difficulty
 //
-// Workers announce each copy of the data. Every transaction that changes this inventory has package inventory decide
-// which copy is used, and which is repaired, resized or moved (ADR 0072).
+// The nearest deadline goes first. Initializations have none: they are ordered by the first PoET registration that they
+// can reach, and new data gets its disk when a worker takes the task (ADR 0055).
 //
-// Workers are not trusted (ADR 0037). The names of a worker and of a disk are hashes of secrets
-// in their requests. Proofs, proofs of work and VRF nonces are verified before they are stored.
-// A worker creates no task, except for the proofs of work of its own proof, and repairs of its own disks.
-// It is notified of each solved proof of work, so waiting for one costs no request.
-//
-// Notifications are best-effort; workers and waiters poll as well. Several activations may
-// serve one queue.
-//
-// Provider implements smeshing.PostProvider with the queue.
+// Workers are not trusted (ADR 0037). The names of workers and disks are hashes of secrets in their requests, and
+// proofs, proofs of work and VRF nonces are verified before they are stored. Notifications are best-effort, so workers
+// and waiters also poll. Provider implements smeshing.PostProvider with the queue.
 package tasks

@@ -1,271 +1,119 @@
 package tasks
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // maxDelay bounds how long a worker can keep a task from the others by a retry.
 const maxDelay = time.Minute
 
-// errSuperseded: the result of an attempt is not needed any more.
-var errSuperseded = bus.Errorf(bus.Conflict, "task has ended, is late, or has another worker")
-
-// task is a row of the queue, with what is known of the identity's data.
-type task struct {
-	kind    contract.TaskKind
-	node    wire.NodeID
-	input   []byte
-	state   contract.TaskState
-	attempt uint32
-	worker  string
-	// left is the time until the deadline in milliseconds; nil without one.
-	left *int64
-	// These are of its copy, which is the used one unless the task is targeted.
-	disk, place, dir string
-	commitment       wire.ATXID
-	units            uint32
-	targeted         bool
-}
-
-// copy returns the arguments of a statement about the task's copy.
-func (t *task) copy(more ...any) []any {
-	return append([]any{t.node[:], t.disk, t.place, t.dir}, more...)
-}
-
-// lockTask reads a task. In a transaction, it locks the row.
-func lockTask(ctx context.Context, db store.Querier, id uint64) (*task, error) {
-	t, err := store.Query[task](ctx, db, statement("lock"), id).Into(func(t *task) []any {
-		return []any{
-			&t.kind, &t.node, &t.input, &t.state, &t.attempt, &t.worker, &t.left, &t.disk, &t.place, &t.dir,
-			&t.commitment, &t.units, &t.targeted,
-		}
-	}).OrNil()
-	if t == nil {
-		return nil, cmp.Or[error](err, errSuperseded)
-	}
-	return t, nil
-}
-
-// assignedTo reports whether a worker has the task now.
-func (t *task) assignedTo(worker string) bool {
-	return t.state == contract.TaskStateRunning && t.worker == worker && (t.left == nil || *t.left > 0)
-}
-
-// ending is a FinishRequest with the public names of its sender.
-type ending struct {
+// finishReport is a FinishRequest with the public names of its sender, and with the outcome of its verification.
+type finishReport struct {
 	*contract.FinishRequest
-	worker, disk string
+	workerName, diskName string
 	// remote is set for the post-services of this process.
 	remote bool
-	// invalid is why the result is not stored.
+	// invalid is why the result is rejected; nil if it is valid.
 	invalid error
-	// units is the size for which the result was verified.
-	units uint32
-	// decisive is set if the inventory has changed so that it may change a decision.
-	decisive bool
+	// verifiedUnits is the size of the data for which the result was verified.
+	verifiedUnits uint32
 }
 
-// current reports whether e ends the attempt that is running.
-func (e *ending) current(t *task) bool { return t.assignedTo(e.worker) && t.attempt == e.Attempt }
+// isCurrentAttempt reports whether the report ends the attempt that is running.
+func (r *finishReport) isCurrentAttempt(t *task) bool {
+	return t.isAssignedTo(r.workerName) && t.attempt == r.Attempt
+}
 
-// allowed reports whether the sender may end the task. A proof may have taken days, so it is accepted from the disk
-// with the data as long as there is none, also after the deadline or from a lost worker.
-func (e *ending) allowed(t *task) bool {
-	if e.Outcome != contract.TaskDone || !t.kind.OnDisk() {
-		return e.current(t)
+// mayFinish reports whether the sender may end the task. That usually takes the current attempt. A result about PoST
+// data must also come from the disk with that data, or from a post-service.
+func (r *finishReport) mayFinish(t *task) bool {
+	if r.Outcome != contract.TaskDone || !t.kind.OnDisk() {
+		return r.isCurrentAttempt(t)
 	}
-	hasData := e.remote || e.disk != "" && e.disk == t.disk
-	if t.kind == contract.PostProve && !t.targeted {
-		return hasData && t.state != contract.TaskStateCompleted
+	hasDisk := r.diskName != "" && r.diskName == t.location.Disk
+	if !hasDisk && !r.remote {
+		return false
 	}
-	return e.current(t) && hasData
+	if specOf(t.kind).acceptsLateResult && !t.targeted {
+		return t.state != contract.TaskStateCompleted
+	}
+	return r.isCurrentAttempt(t)
+}
+
+// reason returns why the attempt has no usable result.
+func (r *finishReport) reason() string {
+	if r.invalid != nil {
+		return fmt.Sprintf("worker %s returned an invalid result: %v", r.workerName, r.invalid)
+	}
+	return r.Text
 }
 
 // Finish ends an attempt of a worker. Its result is verified, and stored in the transaction that completes the task.
-// An invalid result reopens the task, and the error is BadRequest.
+// After an invalid result the task waits again, and the error is BadRequest.
 func (q *Queue) Finish(ctx context.Context, r contract.FinishRequest) error {
-	e := &ending{FinishRequest: &r, worker: r.Worker.Name(), disk: contract.DiskName(r.Disk)}
+	report := &finishReport{FinishRequest: &r, workerName: r.Worker.Name(), diskName: contract.DiskName(r.Disk)}
 	if r.Outcome != contract.TaskDone {
-		return q.end(ctx, e)
+		return q.endAttempt(ctx, report)
 	}
-	t, err := lockTask(ctx, q.db, r.ID) // no lock is held during the verification
+
+	// The verification is slow, so it runs outside the transaction. endAttempt checks the sender again.
+	t, err := lockTask(ctx, q.db, r.ID)
 	if err != nil {
 		return err
 	}
-	if !e.allowed(t) {
+	if !report.mayFinish(t) {
 		return errSuperseded
 	}
-	e.units = t.units
-	if e.invalid = q.verify(t, r.Result); e.invalid != nil && !isInvalid(e.invalid) {
-		return fmt.Errorf("verify result: %w", e.invalid)
+	err = specOf(t.kind).verify(q, t, r.Result)
+	if isWorkersFault(err) {
+		report.invalid = err
+		return q.rejectResult(ctx, t, report)
 	}
-	if err := q.end(ctx, e); err != nil || e.invalid == nil {
+	if err != nil {
+		return fmt.Errorf("verify result: %w", err)
+	}
+	report.verifiedUnits = t.units
+	return q.endAttempt(ctx, report)
+}
+
+func (q *Queue) rejectResult(ctx context.Context, t *task, report *finishReport) error {
+	if err := q.endAttempt(ctx, report); err != nil {
 		return err
 	}
 	q.log.Error("invalid result of a worker refused", "kind", t.kind.String(), "smesher", t.node,
-		"worker", e.worker, "disk", e.disk, "err", e.invalid)
-	return bus.Errorf(bus.BadRequest, "result of %s: %v", t.kind, e.invalid)
+		"worker", report.workerName, "disk", report.diskName, "err", report.invalid)
+	return bus.Errorf(bus.BadRequest, "result of %s: %v", t.kind, report.invalid)
 }
 
-// FinishRemote ends a task of AcquireRemote or OpenProofs. The caller has verified the proof.
-func (q *Queue) FinishRemote(ctx context.Context, worker string, r contract.FinishRequest) error {
-	return q.end(ctx, &ending{FinishRequest: &r, worker: worker, remote: true})
-}
-
-func (q *Queue) end(ctx context.Context, e *ending) error {
-	var t *task
-	var event string
-	_, err := q.revise(ctx, func(tx *revision) (err error) {
-		if err := store.Exec(ctx, tx, statement("lock_data_of"), e.ID); err != nil {
-			return err
-		}
-		if t, err = lockTask(ctx, tx, e.ID); err != nil {
-			return err
-		}
-		if !e.allowed(t) {
-			return errSuperseded
-		}
-		event, err = e.apply(ctx, tx, t)
-		if err == nil && event == "done" && (t.kind == contract.PostProve || t.kind == contract.PostRehearse) {
-			err = q.recordCost(ctx, tx, t, e)
-		}
-		if err == nil && e.decisive {
-			err = tx.decide(ctx, t.node)
-		}
-		return err
+// endAttempt stores a report and its consequences in one reconciliation. It then notifies whoever waits for the task.
+func (q *Queue) endAttempt(ctx context.Context, report *finishReport) error {
+	var c *completion
+	_, err := q.reconcile(ctx, func(tx *reconciliation) error {
+		c = &completion{tx: tx, report: report}
+		return c.run(ctx)
 	})
 	if errors.Is(err, bus.Conflict) || errors.Is(err, bus.BadRequest) {
-		return err
+		return err // the worker acts on these replies
 	}
 	if err != nil {
 		return fmt.Errorf("finish task: %w", err)
 	}
-	q.metrics.ended.WithLabelValues(t.kind.String(), event).Inc()
-	if e.Outcome == contract.TaskRetry || e.invalid != nil {
-		q.notifyWorkers(t.kind)
+
+	kind := c.task.kind
+	q.metrics.count(kind, c.event)
+	if c.event == eventRetry || c.event == eventInvalid {
+		q.notifyWorkers(kind)
 	}
-	if t.kind == contract.K2Pow && event == "done" {
-		q.notifySolved(t, e.Result)
+	if kind == contract.K2Pow && c.event == eventDone {
+		q.notifySolved(c.task, report.Result)
 	} else {
 		q.notifyWaiters()
 	}
 	return nil
-}
-
-// apply changes the rows, and returns the event for metrics.
-func (e *ending) apply(ctx context.Context, tx *revision, t *task) (event string, err error) {
-	switch {
-	case e.invalid != nil:
-		return eventInvalid, e.reopen(ctx, tx, t)
-	case e.Outcome == contract.TaskDone:
-		return "done", e.complete(ctx, tx, t)
-	case e.Outcome == contract.TaskFailed:
-		if _, err = tx.Exec(ctx, statement("failed"), e.ID, message(e.Text)); err == nil {
-			err = e.blame(ctx, tx, t, e.Text)
-		}
-		return "failed", err
-	case e.Outcome != contract.TaskRetry:
-		return "", bus.Errorf(bus.BadRequest, "unknown outcome %d", e.Outcome)
-	}
-	if e.Release && t.kind == contract.PostInit {
-		if err := store.Exec(ctx, tx, statement("copy_released"), t.copy()...); err != nil {
-			return "", err
-		}
-	}
-	_, err = tx.Exec(ctx, statement("retry"), e.ID, message(e.Text), int64(min(e.Delay,
-		uint64(maxDelay.Milliseconds()))))
-	return "retry", err
-}
-
-// reopen offers the task to others first. Workers that share a disk would return the same result.
-func (e *ending) reopen(ctx context.Context, tx pgx.Tx, t *task) error {
-	if !e.current(t) {
-		return nil
-	}
-	if t.kind == contract.PostInit {
-		if err := store.Exec(ctx, tx, statement("copy_released"), t.copy()...); err != nil {
-			return err
-		}
-	}
-	suspect := e.worker
-	if t.kind.OnDisk() {
-		suspect = e.disk
-	}
-	text := fmt.Sprintf("worker %s returned an invalid result: %v", e.worker, e.invalid)
-	_, err := tx.Exec(ctx, statement("reopen"), e.ID, message(text), suspect)
-	if err != nil || t.kind != contract.PostProve {
-		return err
-	}
-	return e.blame(ctx, tx, t, text)
-}
-
-// blame stores that a check or a proof has failed on its copy.
-func (e *ending) blame(ctx context.Context, tx pgx.Tx, t *task, why string) (err error) {
-	switch {
-	case e.remote || e.disk != t.disk:
-	case t.kind == contract.PostCheck:
-		err = e.sampled(ctx, tx, t)
-	case t.kind == contract.PostProve:
-		e.decisive = true
-		_, err = tx.Exec(ctx, statement("copy_failed"), t.copy(message("its proof has failed: "+why))...)
-		if err == nil {
-			err = sampleDamage(ctx, tx, t)
-		}
-	}
-	return err
-}
-
-// complete stores a result and its consequences.
-func (e *ending) complete(ctx context.Context, tx *revision, t *task) (err error) {
-	if err := store.Exec(ctx, tx, statement("done"), e.ID, e.Result); err != nil {
-		return err
-	}
-	e.decisive = t.targeted || t.kind == contract.PostInit
-	switch t.kind {
-	case contract.PostDelete:
-		_, err = tx.Exec(ctx, statement("deleted"), t.copy()...)
-	case contract.PostCheck:
-		err = e.sampled(ctx, tx, t)
-	case contract.PostRepair:
-		_, err = tx.Exec(ctx, statement("copy_repaired"), t.copy()...)
-	case contract.PostProve:
-		err = e.proved(ctx, tx, t)
-	case contract.PostInit:
-		made := make([]contract.Copy, 1)
-		if err = protobuf.Unmarshal(e.Result, &made[0].Data); err == nil {
-			err = tx.putCopies(ctx, read.Location{Disk: t.disk, Place: t.place}, made, nil)
-		}
-		t.dir = message(made[0].Data.Dir)
-		if err == nil {
-			_, err = tx.Exec(ctx, statement("copy_initialized"), t.copy(made[0].Data.Units)...)
-		}
-	}
-	return err
-}
-
-// proved stores which copy has made a proof. One with a text has met damage.
-func (e *ending) proved(ctx context.Context, tx pgx.Tx, t *task) (err error) {
-	if !t.targeted {
-		_, err = tx.Exec(ctx, statement("cancel"), [][]byte{t.node[:]}, kindNames(contract.K2Pow))
-	}
-	if err != nil || e.remote || t.units != e.units { // its worker may have announced more during the verification
-		return err
-	}
-	if _, err = tx.Exec(ctx, statement("copy_proved"), t.copy(t.units)...); err != nil || e.Text == "" {
-		return err
-	}
-	return sampleDamage(ctx, tx, t)
 }

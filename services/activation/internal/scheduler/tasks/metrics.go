@@ -10,23 +10,33 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
-// eventInvalid counts results that were refused.
-const eventInvalid = "invalid"
+// event is something that happens to a task, as the metrics name it.
+type event string
+
+const (
+	eventTaken   event = "taken"
+	eventDone    event = "done"
+	eventFailed  event = "failed"
+	eventRetry   event = "retry"
+	eventInvalid event = "invalid"
+	eventLost    event = "lost"
+	eventLate    event = "late"
+)
 
 type metrics struct {
-	ended *prometheus.CounterVec
-	open  *prometheus.GaugeVec
-	age   *prometheus.GaugeVec
-	done  *prometheus.GaugeVec
-	total *prometheus.GaugeVec
-	lost  prometheus.Gauge
-	// larger is set by Reconcile.
-	larger prometheus.Gauge
+	events      *prometheus.CounterVec
+	open        *prometheus.GaugeVec
+	age         *prometheus.GaugeVec
+	done        *prometheus.GaugeVec
+	total       *prometheus.GaugeVec
+	unavailable prometheus.Gauge
+	// otherSize is set by Reconcile.
+	otherSize prometheus.Gauge
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
-		ended: metric.CounterVec(r, "smeshery_activation_tasks_total",
+		events: metric.CounterVec(r, "smeshery_activation_tasks_total",
 			"Events of tasks: taken, done, failed, retry, invalid (its result), lost (its worker), late.",
 			"kind", "event"),
 		open: metric.GaugeVec(r, "smeshery_activation_tasks_open", "Tasks that are waiting or running.",
@@ -37,49 +47,75 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			"Progress of open tasks, in labels or in bytes to read for proofs.", "kind"),
 		total: metric.GaugeVec(r, "smeshery_activation_tasks_total_units",
 			"Size of open tasks that have started, in the same units.", "kind"),
-		lost: metric.Gauge(r, "smeshery_activation_post_data_unavailable",
+		unavailable: metric.Gauge(r, "smeshery_activation_post_data_unavailable",
 			"Identities whose PoST data is missing or damaged."),
-		larger: metric.Gauge(r, "smeshery_activation_post_data_other_size",
+		otherSize: metric.Gauge(r, "smeshery_activation_post_data_other_size",
 			"Identities whose PoST data is larger than requested or smaller than before, and waits for a choice."),
 	}
+	// Each series starts at 0, so that an alert sees its first event.
+	all := []event{eventTaken, eventDone, eventFailed, eventRetry, eventInvalid, eventLost, eventLate}
 	for _, kind := range contract.TaskKinds() {
-		for _, event := range []string{"taken", "done", "failed", "retry", eventInvalid, "lost", "late"} {
-			m.ended.WithLabelValues(kind.String(), event)
+		for _, event := range all {
+			m.events.WithLabelValues(kind.String(), string(event))
 		}
 	}
 	return m
 }
 
-// count updates the gauges of the queue.
-func (q *Queue) count(ctx context.Context) error {
-	type key struct {
-		Kind  contract.TaskKind
-		State contract.TaskState
+func (m *metrics) count(kind contract.TaskKind, what event) {
+	m.events.WithLabelValues(kind.String(), string(what)).Inc()
+}
+
+func (m *metrics) countTaken(taken ...assignment) {
+	for i := range taken {
+		m.count(taken[i].task.Kind, eventTaken)
+		if taken[i].workerLost {
+			m.count(taken[i].task.Kind, eventLost)
+		}
 	}
-	type counts struct {
-		key
-		Open, Age, Done, Total float64
+}
+
+// openTasks sums up the open tasks of one kind in one state. Age is the age of the oldest task, in seconds.
+type openTasks struct {
+	Kind                   contract.TaskKind
+	State                  contract.TaskState
+	Open, Age, Done, Total float64
+}
+
+// setOpen sets the gauges of a kind. A state without tasks has no row, and gets zeros.
+func (m *metrics) setOpen(kind contract.TaskKind, rows []openTasks) {
+	byState := map[contract.TaskState]openTasks{contract.TaskStateWaiting: {}, contract.TaskStateRunning: {}}
+	for _, row := range rows {
+		if row.Kind == kind {
+			byState[row.State] = row
+		}
 	}
-	open := make(map[key]counts)
-	err := store.Query[counts](ctx, q.db, statement("counts")).Each(func(c counts) { open[c.key] = c })
+	var done, total float64
+	for state, row := range byState {
+		m.open.WithLabelValues(kind.String(), string(state)).Set(row.Open)
+		m.age.WithLabelValues(kind.String(), string(state)).Set(row.Age)
+		done += row.Done
+		total += row.Total
+	}
+	m.done.WithLabelValues(kind.String()).Set(done)
+	m.total.WithLabelValues(kind.String()).Set(total)
+}
+
+// updateGauges counts the open tasks and the unavailable data. It also notes whether the queue is empty.
+func (q *Queue) updateGauges(ctx context.Context) error {
+	open, err := store.Query[openTasks](ctx, q.db, statement("count_open")).All()
 	if err != nil {
 		return err
 	}
 	for _, kind := range contract.TaskKinds() {
-		waiting := open[key{kind, contract.TaskStateWaiting}]
-		running := open[key{kind, contract.TaskStateRunning}]
-		q.metrics.done.WithLabelValues(kind.String()).Set(waiting.Done + running.Done)
-		q.metrics.total.WithLabelValues(kind.String()).Set(waiting.Total + running.Total)
-		for state, c := range map[string]counts{"waiting": waiting, "running": running} {
-			q.metrics.open.WithLabelValues(kind.String(), state).Set(c.Open)
-			q.metrics.age.WithLabelValues(kind.String(), state).Set(c.Age)
-		}
+		q.metrics.setOpen(kind, open)
 	}
 	q.empty.Store(len(open) == 0)
-	lost, err := store.Query[float64](ctx, q.db, statement("unavailable")).One()
+
+	unavailable, err := store.Query[float64](ctx, q.db, statement("count_unavailable")).One()
 	if err != nil {
 		return err
 	}
-	q.metrics.lost.Set(lost)
+	q.metrics.unavailable.Set(unavailable)
 	return nil
 }

@@ -63,7 +63,7 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			require.Equal(t, c.lost, announce(c.then).Lost)
 			require.Contains(t, q.unavailableReason(t, 1), c.says)
 			require.Contains(t, q.unavailableReason(t, 1), "smeshery identity initialize")
-			require.NoError(t, q.count(t.Context()))
+			require.NoError(t, q.updateGauges(t.Context()))
 			reported := q.events(t)
 			require.NotZero(t, reported)
 			announce(c.then)

@@ -9,17 +9,18 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
 )
 
-// ErrTask means that a task failed; the text has the reason. Submitting it again retries it.
+// ErrTask means that a task failed or was cancelled; the text has the reason. Submitting it again retries it.
 var ErrTask = errors.New("PoST task failed")
 
-// Provider implements smeshing.PostProvider with the queue: connected post-services are preferred,
-// then post-workers.
+// errConnected ends the wait for a worker.
+var errConnected = errors.New("the identity's post-service connected")
+
+// Provider implements smeshing.PostProvider with the queue. It prefers connected post-services to post-workers.
 type Provider struct {
 	Queue *Queue
 	// Now returns the time that deadlines refer to.
@@ -29,130 +30,118 @@ type Provider struct {
 var _ smeshing.PostProvider = (*Provider)(nil)
 
 // Info implements smeshing.PostProvider.
-func (s *Provider) Info(ctx context.Context, id wire.NodeID) (smeshing.PostInfo, bool, error) {
-	return s.Queue.Info(ctx, id)
+func (p *Provider) Info(ctx context.Context, id wire.NodeID) (smeshing.PostInfo, bool, error) {
+	return p.Queue.Info(ctx, id)
 }
 
-// Initialize implements smeshing.PostProvider. Existing data retains its commitment, which is
-// returned. It also returns when a post-service with the data connects.
-func (s *Provider) Initialize(ctx context.Context, setup smeshing.PostSetup) (smeshing.PostInfo, error) {
-	input := protobuf.MustMarshal(&contract.PostInitInput{
-		Commitment: setup.Commitment, Units: setup.Units, Dir: setup.Dir, MaxFileSize: setup.MaxFileSize,
-	})
-	task := submission{
-		kind: contract.PostInit, node: setup.Node, input: input, phase: new(s.Queue.phaseOf(setup.Registration)),
+// Initialize implements smeshing.PostProvider. It returns once the identity has complete data, on a disk or at a
+// post-service. Existing data keeps its commitment.
+func (p *Provider) Initialize(ctx context.Context, setup smeshing.PostSetup) (smeshing.PostInfo, error) {
+	data, found, err := p.Queue.describeData(ctx, setup.Node)
+	sufficient := found && (data.remote || data.Units == setup.Units)
+	if err != nil || sufficient {
+		return data.PostInfo, err
 	}
-	for ; ; task.again = true {
-		info, ok, remote, err := s.Queue.info(ctx, setup.Node)
-		if err != nil || ok && (remote || task.again || info.Units == setup.Units) {
-			return info, err
+
+	task := &submission{
+		kind:  contract.PostInit,
+		node:  setup.Node,
+		phase: new(p.Queue.phaseOf(setup.Registration)),
+		input: protobuf.MustMarshal(&contract.PostInitInput{
+			Commitment: setup.Commitment, Units: setup.Units, Dir: setup.Dir, MaxFileSize: setup.MaxFileSize,
+		}),
+	}
+	for {
+		if err := p.initializeOnce(ctx, task); err != nil {
+			return data.PostInfo, err
 		}
-		if err := s.initialize(ctx, &task); err != nil {
-			return info, err
+		data, found, err = p.Queue.describeData(ctx, setup.Node)
+		if err != nil || found {
+			return data.PostInfo, err
 		}
+		task.again = true // the task had completed, but its data is gone
 	}
 }
 
-// errConnected ends the wait for a worker.
-var errConnected = errors.New("the identity's post-service connected")
-
-// initialize has a worker initialize the data, unless a post-service connects before it is done.
-func (s *Provider) initialize(ctx context.Context, task *submission) error {
-	id := task.node
-	watcher, working := actor.NewGroup(ctx)
+// initializeOnce has a worker initialize the data. It also succeeds if the data turns up in another way meanwhile.
+func (p *Provider) initializeOnce(ctx context.Context, task *submission) error {
+	watcher, untilConnected := actor.NewGroup(ctx)
 	defer watcher.Stop()
-	watcher.Go(func() error {
-		for actor.Sleep(working, 10*s.Queue.cfg.Poll) == nil {
-			if _, _, remote, err := s.Queue.info(working, id); err == nil && remote {
-				return errConnected
-			}
-		}
-		return nil
-	})
-	_, _, err := s.do(working, task)
-	if errors.Is(context.Cause(working), errConnected) {
-		return s.Queue.CancelInit(ctx, id)
+	watcher.Go(func() error { return p.watchForPostService(untilConnected, task.node) })
+
+	_, _, err := p.submitAndWait(untilConnected, task)
+	if errors.Is(context.Cause(untilConnected), errConnected) {
+		return p.Queue.CancelInit(ctx, task.node)
 	}
-	if errors.Is(err, ErrTask) { // it is cancelled when a complete copy is found
-		if _, found, _ := s.Queue.Info(ctx, id); found {
+	if errors.Is(err, ErrTask) { // the task is cancelled when a scan finds a complete copy
+		if _, found, _ := p.Queue.Info(ctx, task.node); found {
 			return nil
 		}
 	}
 	return err
 }
 
+// watchForPostService returns errConnected once a post-service has the identity's data, and nil when ctx ends.
+func (p *Provider) watchForPostService(ctx context.Context, id wire.NodeID) error {
+	for actor.Sleep(ctx, 10*p.Queue.cfg.Poll) == nil {
+		if data, _, err := p.Queue.describeData(ctx, id); err == nil && data.remote {
+			return errConnected
+		}
+	}
+	return nil
+}
+
 // Prove implements smeshing.PostProvider.
-func (s *Provider) Prove(
+func (p *Provider) Prove(
 	ctx context.Context, id wire.NodeID, challenge wire.Hash32, due, deadline time.Time,
 ) (smeshing.PostProof, error) {
-	task := submission{
-		kind: contract.PostProve, node: id, input: protobuf.MustMarshal(&contract.PostProveInput{Challenge: challenge}),
-		due: max(due.Sub(s.Now()), 0),
+	task := &submission{
+		kind:  contract.PostProve,
+		node:  id,
+		input: protobuf.MustMarshal(&contract.PostProveInput{Challenge: challenge}),
+		due:   max(due.Sub(p.Now()), 0),
 	}
-	if !deadline.IsZero() {
-		if task.timeout = deadline.Sub(s.Now()); task.timeout <= 0 {
-			return smeshing.PostProof{}, fmt.Errorf("prove: %w: the deadline has passed", context.DeadlineExceeded)
-		}
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, task.timeout)
-		defer cancel()
+	if deadline.IsZero() {
+		return p.proveCurrentData(ctx, task)
 	}
-	proof, stored, err := s.proof(ctx, &task)
-	if err != nil || !stored {
+	task.timeout = deadline.Sub(p.Now())
+	if task.timeout <= 0 {
+		return smeshing.PostProof{}, fmt.Errorf("prove: %w: the deadline has passed", context.DeadlineExceeded)
+	}
+	ctx, cancel := context.WithTimeout(ctx, task.timeout)
+	defer cancel()
+	return p.proveCurrentData(ctx, task)
+}
+
+// proveCurrentData returns the proof of a task. It reuses a stored proof, unless the data has been replaced since.
+func (p *Provider) proveCurrentData(ctx context.Context, task *submission) (smeshing.PostProof, error) {
+	proof, reused, err := p.awaitProof(ctx, task)
+	if err != nil || !reused {
 		return proof, err
 	}
-	// The data may have been replaced since the proof was stored.
-	now, ok, err := s.Queue.Info(ctx, id)
-	if err != nil || !ok || now.Commitment == proof.Info.Commitment && now.Units == proof.Info.Units {
+	current, found, err := p.Queue.Info(ctx, task.node)
+	if err != nil || !found {
 		return proof, err
+	}
+	if current.Commitment == proof.Info.Commitment && current.Units == proof.Info.Units {
+		return proof, nil
 	}
 	task.again = true
-	proof, _, err = s.proof(ctx, &task)
+	proof, _, err = p.awaitProof(ctx, task)
 	return proof, err
 }
 
-// proof also reports whether the proof was stored before.
-func (s *Provider) proof(ctx context.Context, task *submission) (p smeshing.PostProof, stored bool, err error) {
-	raw, stored, err := s.do(ctx, task)
+// awaitProof is submitAndWait with a decoded proof.
+func (p *Provider) awaitProof(ctx context.Context, task *submission) (_ smeshing.PostProof, reused bool, _ error) {
+	encoded, reused, err := p.submitAndWait(ctx, task)
 	if err != nil {
-		return p, false, err
+		return smeshing.PostProof{}, false, err
 	}
-	var r contract.PostProveResult
-	if err := protobuf.Unmarshal(raw, &r); err != nil {
-		return p, false, fmt.Errorf("stored proof: %w", err)
+	var result contract.PostProveResult
+	if err := protobuf.Unmarshal(encoded, &result); err != nil {
+		return smeshing.PostProof{}, false, fmt.Errorf("stored proof: %w", err)
 	}
-	return smeshing.PostProof{Post: r.Post, Info: infoOf(&r.Data)}, stored, nil
-}
-
-// ErrElsewhere means that no worker of this node can delete the data.
-var ErrElsewhere = errors.New("a post-service has the identity's PoST data; delete it there")
-
-// ErrAbsent means that the data is on a disk that no worker has mounted.
-var ErrAbsent = errors.New("the disk with the identity's PoST data is not mounted; mount it before deleting")
-
-// Delete permanently deletes the copy that an identity uses, and returns when it is deleted. A repeat joins.
-func (s *Provider) Delete(ctx context.Context, id wire.NodeID) error {
-	_, ok, remote, err := s.Queue.info(ctx, id)
-	if err != nil {
-		return err
-	}
-	if ok && remote {
-		return ErrElsewhere
-	}
-	at, absent, err := s.Queue.begun(ctx, id)
-	switch {
-	case err != nil:
-		return err
-	case absent:
-		return ErrAbsent
-	case at.Disk == "": // no data: the request allows to initialize it again
-		if err := s.Queue.Reinitialize(ctx, id); !errors.Is(err, ErrComplete) {
-			return err
-		}
-		return nil
-	}
-	_, _, err = s.do(ctx, &submission{kind: contract.PostDelete, node: id, again: true, work: &read.Work{Target: at}})
-	return err
+	return smeshing.PostProof{Post: result.Post, Info: infoOf(&result.Data)}, reused, nil
 }
 
 func infoOf(d *contract.PostData) smeshing.PostInfo {
@@ -161,20 +150,22 @@ func infoOf(d *contract.PostData) smeshing.PostInfo {
 	}
 }
 
-// do submits a task and returns its result, and whether that was stored before.
-func (s *Provider) do(ctx context.Context, task *submission) (result []byte, stored bool, err error) {
-	r, err := s.Queue.enqueue(ctx, task)
+// submitAndWait submits a task, and returns its result. reused is set if the task had completed before.
+func (p *Provider) submitAndWait(ctx context.Context, task *submission) (result []byte, reused bool, _ error) {
+	status, err := p.Queue.enqueue(ctx, task)
 	if err != nil {
 		return nil, false, err
 	}
-	if r.State == contract.TaskStateCompleted {
-		return r.Result, true, nil
+	if status.State == contract.TaskStateCompleted {
+		return status.Result, true, nil
 	}
-	if r, err = s.Queue.Await(ctx, r.ID); err != nil {
+	status, err = p.Queue.Await(ctx, status.ID)
+	if err != nil {
 		return nil, false, fmt.Errorf("wait for %s: %w", task.kind, err)
 	}
-	if r.State != contract.TaskStateCompleted {
-		return nil, false, fmt.Errorf("%s: %w: %s", task.kind, ErrTask, cmp.Or(r.Text, string(r.State)))
+	if status.State != contract.TaskStateCompleted {
+		reason := cmp.Or(status.Text, string(status.State))
+		return nil, false, fmt.Errorf("%s: %w: %s", task.kind, ErrTask, reason)
 	}
-	return r.Result, false, nil
+	return status.Result, false, nil
 }

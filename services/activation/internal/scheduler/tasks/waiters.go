@@ -2,7 +2,6 @@ package tasks
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"sync"
 
@@ -24,18 +23,18 @@ func newWaiters() *waiters {
 }
 
 func (w *waiters) add(id uint64) chan Status {
-	c := make(chan Status, 1)
+	reply := make(chan Status, 1)
 	w.mu.Lock()
-	w.tasks[id] = append(w.tasks[id], c)
+	w.tasks[id] = append(w.tasks[id], reply)
 	w.mu.Unlock()
 	w.notified.Notify()
-	return c
+	return reply
 }
 
-func (w *waiters) remove(id uint64, c chan Status) {
+func (w *waiters) remove(id uint64, reply chan Status) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	rest := slices.DeleteFunc(w.tasks[id], func(o chan Status) bool { return o == c })
+	rest := slices.DeleteFunc(w.tasks[id], func(other chan Status) bool { return other == reply })
 	if len(rest) == 0 {
 		delete(w.tasks, id)
 	} else {
@@ -47,28 +46,28 @@ func (w *waiters) ids() []int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	out := make([]int64, 0, len(w.tasks))
-	for id := range maps.Keys(w.tasks) {
+	for id := range w.tasks {
 		out = append(out, int64(id))
 	}
 	return out
 }
 
-func (w *waiters) deliver(r Status) {
+func (w *waiters) deliver(status Status) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, c := range w.tasks[r.ID] {
-		c <- r // has room for the one reply
+	for _, reply := range w.tasks[status.ID] {
+		reply <- status // has room for the one reply
 	}
-	delete(w.tasks, r.ID)
+	delete(w.tasks, status.ID)
 }
 
 // Await returns when a task has ended, or with ctx's error.
 func (q *Queue) Await(ctx context.Context, id uint64) (Status, error) {
-	c := q.waiters.add(id)
-	defer q.waiters.remove(id, c)
+	reply := q.waiters.add(id)
+	defer q.waiters.remove(id, reply)
 	select {
-	case r := <-c:
-		return r, nil
+	case status := <-reply:
+		return status, nil
 	case <-ctx.Done():
 		return Status{}, ctx.Err()
 	}
@@ -97,9 +96,9 @@ func (q *Queue) deliverOnce(ctx context.Context) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	replies, err := store.Query[Status](ctx, q.db, statement("ended"), ids).All()
-	for _, r := range replies {
-		q.waiters.deliver(r)
+	ended, err := store.Query[Status](ctx, q.db, statement("ended"), ids).All()
+	for _, status := range ended {
+		q.waiters.deliver(status)
 	}
 	return err
 }

@@ -1,0 +1,162 @@
+package tasks
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// maxAcquired is the most tasks that one request gets.
+const maxAcquired = 256
+
+// requester is a worker that asks for tasks, with public names in place of its secrets.
+type requester struct {
+	name  string
+	kinds []contract.TaskKind
+	limit int
+	disks []string
+	// placePrefix begins the places of its disks. It tells a disk from a clone on another worker. Empty is any place.
+	placePrefix string
+}
+
+func newRequester(r *contract.AcquireRequest) *requester {
+	worker := &requester{name: r.Worker.Name(), kinds: r.Kinds, limit: int(min(r.Max, maxAcquired))}
+	worker.disks = []string{} // nil would be NULL, which read.Disks takes for all disks
+	for _, secret := range r.Disks {
+		if secret != "" {
+			worker.disks = append(worker.disks, contract.DiskName(secret))
+		}
+	}
+	if place := sanitize(r.Place); place != "" {
+		worker.placePrefix = place + ":"
+	}
+	return worker
+}
+
+func (r *requester) asksFor(kind contract.TaskKind) bool { return slices.Contains(r.kinds, kind) }
+
+func (r *requester) has(disk *read.Disk) bool {
+	return slices.Contains(r.disks, disk.Name) && strings.HasPrefix(disk.Place.String(), r.placePrefix)
+}
+
+// Acquire assigns tasks to a worker: waiting tasks first, periodic tasks if it would be idle, and initializations last.
+// A busy worker asks for PostInit with Max 0, so that a more urgent initialization can preempt a running one.
+func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
+	worker := newRequester(&r)
+	if worker.limit == 0 && worker.asksFor(contract.PostInit) {
+		return nil, q.preemptInit(ctx, worker)
+	}
+
+	tasks, err := q.takeMostUrgent(ctx, worker)
+	if err != nil {
+		return nil, err
+	}
+	if len(tasks) == worker.limit || len(worker.disks) == 0 {
+		return tasks, nil
+	}
+
+	if len(tasks) == 0 {
+		submitted, err := q.submitPeriodic(ctx, worker)
+		if err != nil {
+			return nil, err
+		}
+		if submitted {
+			return q.takeMostUrgent(ctx, worker)
+		}
+	}
+
+	if !worker.asksFor(contract.PostInit) {
+		return tasks, nil
+	}
+	inits, err := q.acquireInits(ctx, worker, worker.limit-len(tasks))
+	return append(tasks, inits...), err
+}
+
+// submitPeriodic submits the due tasks of the first periodic kind that a worker asks for.
+func (q *Queue) submitPeriodic(ctx context.Context, worker *requester) (submitted bool, _ error) {
+	for _, kind := range contract.TaskKinds() {
+		if submitDue := specOf(kind).submitDue; submitDue != nil && worker.asksFor(kind) {
+			return submitDue(q, ctx, worker)
+		}
+	}
+	return false, nil
+}
+
+// takeMostUrgent assigns tasks of all kinds but PostInit, and returns them with the nearest deadline first.
+func (q *Queue) takeMostUrgent(ctx context.Context, worker *requester) ([]contract.Task, error) {
+	args := pgx.StrictNamedArgs{
+		"worker":       worker.name,
+		"kinds":        kindNames(worker.kinds...),
+		"disks":        worker.disks,
+		"place_prefix": worker.placePrefix,
+		"limit":        worker.limit,
+		"timeout_ms":   q.cfg.WorkerTimeout.Milliseconds(),
+	}
+	taken, err := store.Query[assignment](ctx, q.db, statement("select_for_worker")+statement("take"), args).
+		IntoNamed((*assignment).columnsWithCopy).All()
+	if err != nil {
+		return nil, err
+	}
+	q.metrics.countTaken(taken...)
+	slices.SortFunc(taken, byDeadline)
+	return store.Column(taken, (*assignment).forWorker), nil
+}
+
+// assignment is the row of a task that goes to a worker.
+type assignment struct {
+	task contract.Task
+	// workerLost is set if the task was taken from a lost worker.
+	workerLost bool
+	// deadline and due are nil if the task has none. now is the time of the database.
+	deadline, due *time.Time
+	now           time.Time
+}
+
+func (a *assignment) columns() store.Columns {
+	return store.Columns{
+		"id": &a.task.ID, "attempts": &a.task.Attempt, "kind": &a.task.Kind, "node_id": &a.task.Node,
+		"input": &a.task.Input, "worker_lost": &a.workerLost, "deadline": &a.deadline, "now": &a.now,
+	}
+}
+
+func (a *assignment) columnsWithCopy() store.Columns {
+	columns := store.Columns{
+		"disk": &a.task.Disk, "place": &a.task.Place, "dir": &a.task.Dir, "deletable": &a.task.Deletable,
+		"source_disk": &a.task.SourceDisk, "source_dir": &a.task.SourceDir, "due": &a.due,
+	}
+	maps.Copy(columns, a.columns())
+	return columns
+}
+
+// forWorker returns the task with durations in place of times, because the worker's clock may differ from ours.
+func (a *assignment) forWorker() contract.Task {
+	task := a.task
+	if a.deadline != nil {
+		task.Timeout = uint64(max(1, a.deadline.Sub(a.now).Milliseconds())) // 0 would mean for ever
+	}
+	if a.due != nil {
+		task.Due = uint64(max(0, a.due.Sub(a.now).Milliseconds()))
+	}
+	return task
+}
+
+// byDeadline puts the nearest deadline first, and then the oldest task.
+func byDeadline(a, b assignment) int {
+	micros := func(deadline *time.Time) int64 {
+		if deadline == nil {
+			return math.MaxInt64
+		}
+		return deadline.UnixMicro()
+	}
+	return cmp.Or(cmp.Compare(micros(a.deadline), micros(b.deadline)), cmp.Compare(a.task.ID, b.task.ID))
+}

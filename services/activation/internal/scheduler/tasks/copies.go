@@ -1,0 +1,183 @@
+package tasks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// copyKey names a copy within its disk.
+type copyKey struct {
+	NodeID wire.NodeID
+	Dir    string
+}
+
+// copyRow is what a worker reports of a copy, in the form in which it is stored. contract.Copy explains the fields.
+type copyRow struct {
+	copyKey
+	Commitment                          wire.ATXID
+	Units, Growing                      uint32
+	Complete, Invalid                   bool
+	Flaw                                string
+	Nonce, Bytes, Extent, Stamp, Origin int64
+}
+
+func (q *Queue) rowOf(reported *contract.Copy) copyRow {
+	data := &reported.Data
+	files := q.filesOf(data)
+	row := copyRow{
+		copyKey:    copyKey{NodeID: data.Node, Dir: sanitize(data.Dir)},
+		Commitment: data.Commitment,
+		Units:      data.Units,
+		Growing:    data.Growing,
+		Complete:   data.Complete,
+		Invalid:    reported.Invalid,
+		Flaw:       sanitize(reported.Flaw),
+		Bytes:      bounded(files.Bytes),
+		Extent:     bounded(files.Extent),
+		Stamp:      int64(files.Stamp),
+		Origin:     int64(files.Origin),
+	}
+	if data.Nonce != nil {
+		row.Nonce = int64(*data.Nonce)
+	}
+	return row
+}
+
+// filesOf returns the label files of some data. If the worker has not described them, it assumes what is safest: the
+// copy is not empty, and may have labels up to its full size.
+func (q *Queue) filesOf(data *contract.PostData) contract.LabelFiles {
+	if data.Files != nil {
+		return *data.Files
+	}
+	size := uint64(max(data.Units, data.Growing)) * q.unitBytes()
+	if data.Complete {
+		return contract.LabelFiles{Bytes: size, Extent: size}
+	}
+	return contract.LabelFiles{Bytes: 1, Extent: size}
+}
+
+// copyArgs returns the arguments with which a statement finds a copy.
+func copyArgs(node wire.NodeID, at read.Location) pgx.StrictNamedArgs {
+	return pgx.StrictNamedArgs{"node_id": node, "disk": at.Disk, "place": at.Place, "dir": at.Dir}
+}
+
+// replaceCopies makes the stored copies of a disk match its announcement.
+func (r *reconciliation) replaceCopies(ctx context.Context, announced *contract.AnnounceRequest) error {
+	disk := read.Location{Disk: announced.Disk, Place: announced.Place}
+	stored, err := store.Query[copyRow](ctx, r, statement("copies_on_disk"), disk.Disk, disk.Place).All()
+	if err != nil {
+		return err
+	}
+	update := newCopyUpdate(disk, stored)
+	reported := store.Column(announced.Copies, r.queue.rowOf)
+	// Of equally good copies the oldest row is used, and that must not depend on the order of a scan.
+	slices.SortStableFunc(reported, func(a, b copyRow) int { return cmp.Compare(a.Dir, b.Dir) })
+	for _, row := range reported {
+		update.put(row)
+	}
+	update.forgetUnreported(announced.Pending)
+	return update.send(ctx, r)
+}
+
+// storeCopy stores one copy, and leaves the other copies of its disk alone.
+func (r *reconciliation) storeCopy(ctx context.Context, disk read.Location, reported *contract.Copy) error {
+	stored, err := store.Query[copyRow](ctx, r, statement("copies_of_identity_on_disk"),
+		disk.Disk, disk.Place, reported.Data.Node).All()
+	if err != nil {
+		return err
+	}
+	update := newCopyUpdate(disk, stored)
+	update.put(r.queue.rowOf(reported))
+	return update.send(ctx, r)
+}
+
+// copyUpdate collects the statements that change the stored copies of one disk.
+type copyUpdate struct {
+	disk     read.Location
+	stored   map[copyKey]copyRow
+	reported map[copyKey]bool
+	batch    pgx.Batch
+}
+
+func newCopyUpdate(disk read.Location, stored []copyRow) *copyUpdate {
+	update := &copyUpdate{disk: disk, stored: make(map[copyKey]copyRow), reported: make(map[copyKey]bool)}
+	for _, row := range stored {
+		update.stored[row.copyKey] = row
+	}
+	return update
+}
+
+// put stores a reported copy if it is new or has changed. If a worker reports a copy twice, the first report counts.
+func (u *copyUpdate) put(row copyRow) {
+	if u.reported[row.copyKey] {
+		return
+	}
+	u.reported[row.copyKey] = true
+
+	old, known := u.stored[row.copyKey]
+	if known && old == row {
+		return
+	}
+	args := u.argsOf(row.copyKey)
+	maps.Copy(args, pgx.StrictNamedArgs{
+		"commitment": row.Commitment, "units": row.Units, "growing": row.Growing, "nonce": row.Nonce,
+		"complete": row.Complete, "invalid": row.Invalid, "flaw": row.Flaw,
+		"bytes": row.Bytes, "extent": row.Extent, "stamp": row.Stamp, "origin": row.Origin,
+	})
+	u.batch.Queue(statement("store_copy"), args)
+	if known {
+		u.forgetOutdatedEvidence(&old, &row)
+	}
+}
+
+// forgetOutdatedEvidence forgets the samples and the proof of a copy whose files have changed, because they say nothing
+// about the new files. A copy that merely gets its first stamp keeps its proof.
+func (u *copyUpdate) forgetOutdatedEvidence(old, now *copyRow) {
+	sameLabels := old.Commitment == now.Commitment && old.Units == now.Units && old.Complete == now.Complete
+	if sameLabels && old.Stamp == now.Stamp {
+		return
+	}
+	u.batch.Queue(statement("forget_samples_of_copy"), u.argsOf(now.copyKey))
+	getsFirstStamp := sameLabels && old.Stamp == 0
+	if !getsFirstStamp {
+		u.batch.Queue(statement("forget_proof_of_copy"), u.argsOf(now.copyKey))
+	}
+}
+
+// forgetUnreported forgets the stored copies that were not put. It spares the pending identities, whose data a task
+// has changed during the scan.
+func (u *copyUpdate) forgetUnreported(pending []wire.NodeID) {
+	isPending := make(map[wire.NodeID]bool, len(pending))
+	for _, id := range pending {
+		isPending[id] = true
+	}
+	for key := range u.stored {
+		if !u.reported[key] && !isPending[key.NodeID] {
+			u.batch.Queue(statement("forget_copy"), u.argsOf(key))
+		}
+	}
+}
+
+func (u *copyUpdate) argsOf(key copyKey) pgx.StrictNamedArgs {
+	return copyArgs(key.NodeID, read.Location{Disk: u.disk.Disk, Place: u.disk.Place, Dir: key.Dir})
+}
+
+func (u *copyUpdate) send(ctx context.Context, tx pgx.Tx) error {
+	if u.batch.Len() == 0 {
+		return nil
+	}
+	if err := tx.SendBatch(ctx, &u.batch).Close(); err != nil {
+		return fmt.Errorf("store copies: %w", err)
+	}
+	return nil
+}

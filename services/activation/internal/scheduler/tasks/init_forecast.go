@@ -1,0 +1,76 @@
+package tasks
+
+import (
+	"context"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// maxForecastSeconds bounds forecasts, because workers can report any speed.
+const maxForecastSeconds = 1e9
+
+// phaseOf returns what all PoET registrations of an identity have in common, since they are one epoch apart: their Unix
+// time in milliseconds, modulo the epoch.
+func (q *Queue) phaseOf(registration time.Time) int64 {
+	return registration.UnixMilli() % q.cfg.Epoch.Milliseconds()
+}
+
+// initForecast estimates when an initialization would end.
+type initForecast struct {
+	now           time.Time
+	epoch         time.Duration
+	labelsPerUnit uint64
+	// labelsPerSecond is the speed of all workers together; 0 is unknown.
+	labelsPerSecond float64
+	running         []runningInit
+}
+
+type runningInit struct {
+	Registration int64
+	Units        uint32
+	Done         uint64
+}
+
+func (q *Queue) loadInitForecast(ctx context.Context) (*initForecast, error) {
+	speed, err := store.Query[float64](ctx, q.db, statement("init_speed")).One()
+	if err != nil {
+		return nil, err
+	}
+	timeout := q.cfg.WorkerTimeout.Milliseconds()
+	running, err := store.Query[runningInit](ctx, q.db, statement("running_inits"), timeout).All()
+	if err != nil {
+		return nil, err
+	}
+	return &initForecast{
+		now: q.cfg.Now(), epoch: q.cfg.Epoch, labelsPerUnit: q.labelsPerUnit(),
+		labelsPerSecond: speed, running: running,
+	}, nil
+}
+
+func (f *initForecast) labelsLeft(units uint32, done uint64) float64 {
+	return max(0, float64(units)*float64(f.labelsPerUnit)-float64(done))
+}
+
+// firstReachableRegistration returns the first registration before which some labels can be ready, if the running
+// initializations that are at least as urgent go first.
+func (f *initForecast) firstReachableRegistration(phase int64, labels float64) int64 {
+	withoutOthers := f.registrationAfter(phase, labels)
+	for _, other := range f.running {
+		if other.Registration <= withoutOthers {
+			labels += f.labelsLeft(other.Units, other.Done)
+		}
+	}
+	return f.registrationAfter(phase, labels)
+}
+
+// registrationAfter returns the Unix time of the first registration of a phase once some labels are computed.
+func (f *initForecast) registrationAfter(phase int64, labels float64) int64 {
+	ready := f.now.UnixMilli()
+	if f.labelsPerSecond > 0 {
+		ready += int64(1000 * min(labels/f.labelsPerSecond, maxForecastSeconds))
+	}
+	epoch := f.epoch.Milliseconds()
+	untilRegistration := ((phase-ready)%epoch + epoch) % epoch // Go's remainder can be negative
+	return (ready + untilRegistration) / 1000
+}

@@ -1,0 +1,143 @@
+package tasks
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// priority orders initializations before their registrations do. The lowest value goes first.
+type priority int
+
+const (
+	priorityLostData priority = iota
+	priorityMoveOrShrink
+	priorityNewLabels
+)
+
+// initialization is an open PostInit task.
+type initialization struct {
+	id uint64
+	read.Demand
+	// done are the labels that its last attempt has reported. For phase, see phaseOf.
+	done  uint64
+	phase int64
+
+	// These describe the identity's present data. finished is set if it was complete once.
+	dataUnits                    uint32
+	dataLabels                   uint64
+	complete, finished, draining bool
+
+	// mostUrgentInit sets these: where the labels would go, how many are left to write, and the Unix time of the first
+	// PoET registration that the data can reach.
+	disk         *read.Disk
+	labelsLeft   float64
+	registration int64
+}
+
+func (i *initialization) priorityColumns() store.Columns {
+	return store.Columns{
+		"id": &i.id, "units": &i.Units, "data_units": &i.dataUnits, "complete": &i.complete, "finished": &i.finished,
+	}
+}
+
+func (i *initialization) columns() store.Columns {
+	columns := store.Columns{
+		"disk": &i.At.Disk, "place": &i.At.Place, "target_disk": &i.MovingTo.Disk, "target_place": &i.MovingTo.Place,
+		"placement": &i.Placement, "dir": &i.Dir, "reserved": &i.Reserved,
+		"done": &i.done, "phase": &i.phase, "data_labels": &i.dataLabels, "draining": &i.draining,
+	}
+	maps.Copy(columns, i.priorityColumns())
+	return columns
+}
+
+func (i *initialization) priority() priority {
+	switch {
+	case i.finished && !i.complete:
+		return priorityLostData
+	case i.complete && i.Units <= i.dataUnits:
+		return priorityMoveOrShrink
+	default:
+		return priorityNewLabels
+	}
+}
+
+// labelsPresent returns how many labels the task need not write.
+func (i *initialization) labelsPresent() uint64 {
+	switch {
+	case i.At.Disk == "": // earlier attempts have left nothing
+		return 0
+	case i.complete && !i.draining: // the data changes its size in place
+		return max(i.done, i.dataLabels)
+	default:
+		return i.done
+	}
+}
+
+// byUrgency puts the most urgent initialization first. For the same registration the shortest goes first, so that as
+// many identities as possible reach it.
+func byUrgency(a, b *initialization) int {
+	return cmp.Or(
+		cmp.Compare(a.priority(), b.priority()),
+		cmp.Compare(a.registration, b.registration),
+		cmp.Compare(a.labelsLeft, b.labelsLeft),
+		cmp.Compare(a.id, b.id))
+}
+
+// mostUrgentInit returns the most urgent initialization that fits on a disk of the worker; nil if there is none.
+func (q *Queue) mostUrgentInit(ctx context.Context, worker *requester) (*initialization, error) {
+	candidates, err := store.Query[initialization](ctx, q.db, statement("init_candidates"), pgx.StrictNamedArgs{
+		"worker": worker.name, "disks": worker.disks, "timeout_ms": q.cfg.WorkerTimeout.Milliseconds(),
+	}).IntoNamed((*initialization).columns).All()
+	if err != nil || len(candidates) == 0 {
+		return nil, err
+	}
+	fitting, err := q.fitOnDisks(ctx, worker, candidates)
+	if err != nil || len(fitting) == 0 {
+		return nil, err
+	}
+	forecast, err := q.loadInitForecast(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, candidate := range fitting {
+		candidate.labelsLeft = forecast.labelsLeft(candidate.Units, candidate.labelsPresent())
+		candidate.registration = forecast.firstReachableRegistration(candidate.phase, candidate.labelsLeft)
+	}
+	return slices.MinFunc(fitting, byUrgency), nil
+}
+
+// fitOnDisks chooses a disk for each candidate, and returns the candidates that get a disk of this worker.
+func (q *Queue) fitOnDisks(
+	ctx context.Context, worker *requester, candidates []initialization,
+) (fitting []*initialization, _ error) {
+	known, err := read.Disks(ctx, q.db, worker.disks)
+	if err != nil {
+		return nil, err
+	}
+	own := slices.DeleteFunc(slices.Clone(known), func(disk read.Disk) bool { return !worker.has(&disk) })
+
+	// A move may start on the disk of any worker, and prefers to stay on that worker.
+	if slices.ContainsFunc(candidates, func(i initialization) bool { return i.draining }) {
+		known, err = read.Disks(ctx, q.db, nil)
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	now := q.cfg.Now()
+	for i := range candidates {
+		candidate := &candidates[i]
+		candidate.disk = candidate.Target(own, known, q.unitBytes(), now)
+		if candidate.disk != nil && worker.has(candidate.disk) {
+			fitting = append(fitting, candidate)
+		}
+	}
+	return fitting, nil
+}

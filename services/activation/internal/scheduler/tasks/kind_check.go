@@ -1,0 +1,138 @@
+package tasks
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// sampleLabels is the size of a regular sample. It finds damage to a thousandth of the labels with a chance of 98 %,
+// and has labels of each file.
+const sampleLabels = 4096
+
+var sampleInput = protobuf.MustMarshal(&contract.PostCheckInput{Labels: sampleLabels})
+
+func newSample(node wire.NodeID) *submission {
+	return &submission{kind: contract.PostCheck, node: node, input: sampleInput, again: true}
+}
+
+// checkKey gives an identity one sample for each copy, and beside them one check of an operator, which has no key.
+func checkKey(s *submission) []byte {
+	switch {
+	case s.work != nil:
+		target := sha256.Sum256(fmt.Append(nil, s.work.Target))
+		return target[:]
+	case bytes.Equal(s.input, sampleInput):
+		return s.input
+	default:
+		return nil
+	}
+}
+
+// CheckData submits an operator's check, which replaces the identity's last such check. The error is Conflict if no
+// worker has the identity's complete data, or if a larger check has failed.
+func (q *Queue) CheckData(ctx context.Context, id wire.NodeID, input *contract.PostCheckInput) error {
+	if err := q.mayReplaceCheck(ctx, id, input); err != nil {
+		return err
+	}
+	data, found, err := q.describeData(ctx, id)
+	switch {
+	case err != nil:
+		return err
+	case !found:
+		return bus.Errorf(bus.Conflict, "the identity has no complete PoST data to check")
+	case data.remote:
+		return bus.Errorf(bus.Conflict, "a post-service has the identity's PoST data; run smeshery post verify there")
+	}
+	_, err = q.Submit(ctx, contract.PostCheck, id, protobuf.MustMarshal(input), 0, true)
+	return err
+}
+
+// mayReplaceCheck refuses a check that could miss the damage which a larger check has found.
+func (q *Queue) mayReplaceCheck(ctx context.Context, id wire.NodeID, input *contract.PostCheckInput) error {
+	encoded, err := store.Query[[]byte](ctx, q.db, statement("failed_check"), id).OrZero()
+	if err != nil {
+		return err
+	}
+	var failed contract.PostCheckInput
+	if protobuf.Unmarshal(encoded, &failed) == nil && failed.PerMillion > input.PerMillion {
+		return bus.Errorf(bus.Conflict, "a check of %v%% has failed; repair the data, and check at least as much",
+			float64(failed.PerMillion)/1e4)
+	}
+	return nil
+}
+
+// submitSample submits a sample for the worker's most overdue copy, if any copy is due.
+func (q *Queue) submitSample(ctx context.Context, worker *requester) (submitted bool, _ error) {
+	type dueCopy struct {
+		NodeID wire.NodeID
+		Used   bool
+		read.Location
+	}
+	due, found, err := store.Query[dueCopy](ctx, q.db, statement("next_sample"), pgx.StrictNamedArgs{
+		"disks":        worker.disks,
+		"place_prefix": worker.placePrefix,
+		"interval_ms":  max(q.cfg.CheckInterval, 0).Milliseconds(),
+	}).Find()
+	if err != nil || !found {
+		return false, err
+	}
+	sample := newSample(due.NodeID)
+	if !due.Used {
+		sample.work = &read.Work{Target: due.Location}
+		sample.timeout = q.cfg.Epoch // without a deadline, a cancelled sample would never be deleted
+	}
+	_, err = q.storeSubmission(ctx, sample)
+	return err == nil, err
+}
+
+// storePassedCheck marks the copy as verified. That can change the plan only if there are copies to choose from.
+func (c *completion) storePassedCheck(ctx context.Context) error {
+	if err := store.Exec(ctx, c.tx, statement("copy_passed_check"), c.task.copyArgs()); err != nil {
+		return err
+	}
+	hasChoice, err := store.Query[bool](ctx, c.tx, statement("has_unused_copy"), c.task.node).One()
+	if err != nil {
+		return err
+	}
+	c.replan = hasChoice
+	return c.deleteTargetedSample(ctx)
+}
+
+// storeFailedCheck stores the wrong labels of the copy, so that the next plan repairs them.
+func (c *completion) storeFailedCheck(ctx context.Context) error {
+	if !c.senderHasCopy() {
+		return nil
+	}
+	var damage contract.PostRepairInput
+	if err := protobuf.Unmarshal(c.report.Result, &damage); err != nil {
+		return bus.Errorf(bus.BadRequest, "result of %s: %v", c.task.kind, err)
+	}
+	args := c.task.copyArgs()
+	args["failure"] = cmp.Or(sanitize(c.report.Text), "its sample has failed")
+	args["wrong"] = store.Column(damage.Wrong, func(index *uint64) int64 { return bounded(*index) })
+	if err := store.Exec(ctx, c.tx, statement("copy_failed_check"), args); err != nil {
+		return err
+	}
+	c.replan = true
+	return c.deleteTargetedSample(ctx)
+}
+
+// deleteTargetedSample deletes the sample of an unused copy, which operators would take for a check of the used copy.
+func (c *completion) deleteTargetedSample(ctx context.Context) error {
+	if !c.task.targeted {
+		return nil
+	}
+	return store.Exec(ctx, c.tx, statement("delete_task"), c.task.id)
+}

@@ -1,0 +1,110 @@
+package tasks
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/farm/inventory"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Proving returns the identities with an open proof.
+func (q *Queue) Proving(ctx context.Context) (map[wire.NodeID]bool, error) {
+	return store.Set[wire.NodeID](ctx, q.db, statement("proving_identities"))
+}
+
+// fillTrialProof sets the challenge with which a larger copy shows that it exists.
+func (*reconciliation) fillTrialProof(_ context.Context, _ *inventory.Plan, s *submission) error {
+	s.input = protobuf.MustMarshal(&contract.PostProveInput{Challenge: sha256.Sum256([]byte("trial"))})
+	return nil
+}
+
+func (q *Queue) verifyProof(t *task, input *contract.PostProveInput, result *contract.PostProveResult) error {
+	data := &result.Data
+	isAnnouncedData := data.Node == t.node && data.Commitment == t.commitment && data.Units == t.units
+	if !isAnnouncedData {
+		return fmt.Errorf("%w: the proof is of other data than was announced", errMismatch)
+	}
+	if err := q.verifyData(data); err != nil {
+		return err
+	}
+	return q.verifier.Verify(&post.Task{
+		Proof:  post.Proof{Nonce: result.Post.Nonce, Indices: result.Post.Indices, Pow: result.Post.Pow},
+		Select: post.All(),
+		Statement: post.Statement{
+			NodeID: t.node, CommitmentATX: t.commitment, Challenge: input.Challenge, NumUnits: t.units,
+		},
+	})
+}
+
+// storeProof cancels the proofs of work that are no longer needed, and stores which copy has proved at what cost.
+func (c *completion) storeProof(ctx context.Context) error {
+	isTrial := c.task.targeted
+	if !isTrial { // beside a trial, the identity's real proof may still need its proofs of work
+		if err := cancelKinds(ctx, c.tx, []wire.NodeID{c.task.node}, contract.K2Pow); err != nil {
+			return err
+		}
+	}
+	if c.report.remote {
+		return nil // a post-service has no copy in the inventory, and reports no cost
+	}
+	if err := c.creditCopy(ctx); err != nil {
+		return err
+	}
+	var result contract.PostProveResult
+	if err := protobuf.Unmarshal(c.report.Result, &result); err != nil {
+		return err
+	}
+	return c.recordCost(ctx, c.tx.queue.plausibleProofCost(&result.Cost, c.task.units))
+}
+
+// creditCopy makes the copy that has proved the preferred copy.
+func (c *completion) creditCopy(ctx context.Context) error {
+	if c.task.units != c.report.verifiedUnits {
+		return nil // the worker has announced another size during the verification, and has not proved that size
+	}
+	args := c.task.copyArgs()
+	args["units"] = c.task.units
+	if err := store.Exec(ctx, c.tx, statement("copy_proved"), args); err != nil {
+		return err
+	}
+	metDamage := c.report.Text != ""
+	if metDamage {
+		return c.sampleDamagedCopy(ctx)
+	}
+	return nil
+}
+
+// storeFailedProof marks the copy as unprovable, so that the identity tries another copy if it has one.
+func (c *completion) storeFailedProof(ctx context.Context) error {
+	if !c.senderHasCopy() {
+		return nil
+	}
+	c.replan = true
+	args := c.task.copyArgs()
+	args["failure"] = sanitize("its proof has failed: " + c.report.reason())
+	if err := store.Exec(ctx, c.tx, statement("copy_failed_proof"), args); err != nil {
+		return err
+	}
+	return c.sampleDamagedCopy(ctx)
+}
+
+// sampleDamagedCopy asks for a sample of a copy on which a proof has met damage. The worker knows where the damage is,
+// and adds these labels to the sample. Only the used copy gets its sample at once.
+func (c *completion) sampleDamagedCopy(ctx context.Context) error {
+	doubted, err := c.tx.Exec(ctx, statement("copy_doubted"), c.task.copyArgs())
+	if err != nil {
+		return err
+	}
+	awaitsRepair := doubted.RowsAffected() == 0
+	if awaitsRepair || c.task.targeted {
+		return nil
+	}
+	_, err = newSample(c.task.node).store(ctx, c.tx)
+	return err
+}

@@ -1,0 +1,48 @@
+package tasks
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// rehearsalTimeout ends a rehearsal whose worker does not return.
+const rehearsalTimeout = 24 * time.Hour
+
+// submitRehearsals submits a rehearsal for each disk of a worker, if they are due. A worker does not ask for rehearsals
+// during a cycle gap.
+func (q *Queue) submitRehearsals(ctx context.Context, worker *requester) (submitted bool, _ error) {
+	onePerDisk, err := store.Query[wire.NodeID](ctx, q.db, statement("due_rehearsals"), pgx.StrictNamedArgs{
+		"worker":      worker.name,
+		"disks":       worker.disks,
+		"interval_ms": outlook.RehearsalInterval(q.cfg.Epoch).Milliseconds(),
+	}).All()
+	if err != nil {
+		return false, err
+	}
+	for _, node := range onePerDisk {
+		rehearsal := &submission{kind: contract.PostRehearse, node: node, timeout: rehearsalTimeout, again: true}
+		if _, err := q.storeSubmission(ctx, rehearsal); err != nil {
+			return false, err
+		}
+	}
+	return len(onePerDisk) > 0, nil
+}
+
+// verifyRehearsal accepts every result that can be decoded, because a speed cannot be verified.
+func (*Queue) verifyRehearsal(*task, *contract.None, *contract.ProofCost) error { return nil }
+
+func (c *completion) storeRehearsal(ctx context.Context) error {
+	var claimed contract.ProofCost
+	if err := protobuf.Unmarshal(c.report.Result, &claimed); err != nil {
+		return err
+	}
+	return c.recordCost(ctx, plausibleRates(&claimed))
+}

@@ -1,0 +1,85 @@
+package tasks
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Connection is a connected post-service.
+type Connection struct {
+	// Holder is the process that has the connection, and Number identifies the connection within that process.
+	Holder string
+	Number int64
+	Data   contract.PostData
+}
+
+// Connect registers a post-service. It returns false if another process has a post-service for the identity.
+func (q *Queue) Connect(ctx context.Context, c *Connection) (bool, error) {
+	var nonce *int64
+	if c.Data.Nonce != nil {
+		nonce = new(int64(*c.Data.Nonce))
+	}
+	tag, err := q.db.Exec(ctx, statement("connect_post_service"), pgx.StrictNamedArgs{
+		"node_id":         c.Data.Node,
+		"holder":          c.Holder,
+		"connection":      c.Number,
+		"commitment":      c.Data.Commitment,
+		"units":           c.Data.Units,
+		"labels_per_unit": c.Data.LabelsPerUnit,
+		"nonce":           nonce,
+		"timeout_ms":      q.cfg.WorkerTimeout.Milliseconds(),
+	})
+	if err != nil {
+		return false, fmt.Errorf("register post-service: %w", err)
+	}
+	q.notifyWaiters()
+	return tag.RowsAffected() == 1, nil
+}
+
+// MarkProved stores that a post-service has the data that it claims.
+func (q *Queue) MarkProved(ctx context.Context, c *Connection) error {
+	return store.Exec(ctx, q.db, statement("post_service_proved"), c.Data.Node, c.Holder, c.Number)
+}
+
+// RenewConnections renews the registrations of a process.
+func (q *Queue) RenewConnections(ctx context.Context, holder string, nodes []wire.NodeID) error {
+	return store.Exec(ctx, q.db, statement("renew_post_services"), holder, nodes)
+}
+
+// Disconnect deletes a registration.
+func (q *Queue) Disconnect(ctx context.Context, c *Connection) error {
+	return store.Exec(ctx, q.db, statement("disconnect_post_service"), c.Data.Node, c.Holder, c.Number)
+}
+
+// AcquireRemote assigns the proofs of identities whose only data is at a post-service. worker names this process, to
+// which these post-services are connected.
+func (q *Queue) AcquireRemote(ctx context.Context, worker string, nodes []wire.NodeID) ([]contract.Task, error) {
+	sql := statement("select_for_post_services") + statement("take_remote")
+	args := pgx.StrictNamedArgs{"worker": worker, "node_ids": nodes, "timeout_ms": q.cfg.WorkerTimeout.Milliseconds()}
+	taken, err := store.Query[assignment](ctx, q.db, sql, args).IntoNamed((*assignment).columns).All()
+	if err != nil {
+		return nil, err
+	}
+	q.metrics.countTaken(taken...)
+	return store.Column(taken, (*assignment).forWorker), nil
+}
+
+// OpenProofs returns the open proofs of identities that have data both at a post-service and on a disk of the node.
+// Both may prove at once, and the first proof is stored. So these tasks are not assigned: their Attempt is 0, and
+// FinishRemote accepts only a proof for them.
+func (q *Queue) OpenProofs(ctx context.Context, nodes []wire.NodeID) ([]contract.Task, error) {
+	open, err := store.Query[assignment](ctx, q.db, statement("open_proofs"), nodes).
+		IntoNamed((*assignment).columns).All()
+	return store.Column(open, (*assignment).forWorker), err
+}
+
+// FinishRemote ends a task of AcquireRemote or OpenProofs. The caller has verified the proof.
+func (q *Queue) FinishRemote(ctx context.Context, worker string, r contract.FinishRequest) error {
+	return q.endAttempt(ctx, &finishReport{FinishRequest: &r, workerName: worker, remote: true})
+}

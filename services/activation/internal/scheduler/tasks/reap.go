@@ -1,0 +1,89 @@
+package tasks
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// retention is how long an ended task is stored. It is also stored until its deadline.
+const retention = 24 * time.Hour
+
+// reap calls Reap until ctx ends. Without open tasks it pauses for a whole WorkerTimeout, since no worker of a new task
+// can be lost sooner.
+func (q *Queue) reap(ctx context.Context) {
+	busyPause := max(q.cfg.WorkerTimeout/10, 10*time.Millisecond)
+	pause := busyPause
+	for q.cfg.Timer.Sleep(ctx, pause) == nil {
+		pause = busyPause
+		clockIsWrong := q.cfg.Paused != nil && q.cfg.Paused()
+		if clockIsWrong {
+			continue
+		}
+		switch err := q.Reap(ctx); {
+		case err == nil && q.empty.Load():
+			pause = q.cfg.WorkerTimeout
+		case err != nil && ctx.Err() == nil:
+			q.log.Warn("requeueing expired tasks failed", "err", err)
+		}
+	}
+}
+
+// Reap does what no request triggers: it fails tasks that have become useless, offers the tasks of lost workers to
+// other workers, deletes old tasks, and updates the gauges.
+func (q *Queue) Reap(ctx context.Context) error {
+	steps := []func(context.Context) error{
+		q.failLateTasks, q.failInitsWithWrongCommitment, q.offerTasksOfLostWorkers, q.deleteOldTasks, q.updateGauges,
+	}
+	for _, step := range steps {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (q *Queue) failLateTasks(ctx context.Context) error {
+	late, err := store.Query[contract.TaskKind](ctx, q.db, statement("select_late")+statement("fail"),
+		pgx.StrictNamedArgs{"error": "not done in time"}).All()
+	if err != nil || len(late) == 0 {
+		return err
+	}
+	for _, kind := range late {
+		q.metrics.count(kind, eventLate)
+	}
+	q.notifyWaiters()
+	return nil
+}
+
+// failInitsWithWrongCommitment is needed because an identity's first ATX may arrive after its data was begun.
+func (q *Queue) failInitsWithWrongCommitment(ctx context.Context) error {
+	return store.Exec(ctx, q.db, statement("select_inits_with_wrong_commitment")+statement("fail"),
+		pgx.StrictNamedArgs{"error": "the commitment of the data contradicts the identity's first ATX"})
+}
+
+// offerTasksOfLostWorkers only notifies. A task stays with its lost worker until another worker takes it.
+func (q *Queue) offerTasksOfLostWorkers(ctx context.Context) error {
+	timeout := q.cfg.WorkerTimeout.Milliseconds()
+	kinds, err := store.Query[contract.TaskKind](ctx, q.db, statement("kinds_of_lost_workers"), timeout).All()
+	for _, kind := range kinds {
+		q.notifyWorkers(kind)
+	}
+	return err
+}
+
+func (q *Queue) deleteOldTasks(ctx context.Context) error {
+	kept := kindsWith(func(spec kindSpec) bool { return spec.keptForever })
+	return store.Exec(ctx, q.db, statement("delete_old_tasks"),
+		pgx.StrictNamedArgs{"retention_ms": retention.Milliseconds(), "kept_kinds": kindNames(kept...)})
+}
+
+// RequeueAll requeues all running tasks. Call it at a start that no worker can have survived, so that their timeout is
+// not waited for. A worker that did survive finds its attempt superseded.
+func (q *Queue) RequeueAll(ctx context.Context) error {
+	return store.Exec(ctx, q.db, statement("select_all_running")+statement("requeue"))
+}

@@ -1,0 +1,144 @@
+package tasks
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/inventory"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// reconciliation is a transaction that changes copies or requests, and stores the plans that follow from them.
+type reconciliation struct {
+	pgx.Tx
+	queue *Queue
+	plans []*inventory.Plan
+	// changed has the plans that use another copy or need another task than before.
+	changed      []*inventory.Plan
+	availability []availabilityChange
+}
+
+// reconcile runs a reconciliation, and returns its plans. It logs and notifies only after the commit.
+func (q *Queue) reconcile(ctx context.Context, change func(*reconciliation) error) ([]*inventory.Plan, error) {
+	var r *reconciliation
+	err := store.RetryTx(ctx, q.db, func(tx pgx.Tx) error {
+		r = &reconciliation{Tx: tx, queue: q}
+		return change(r)
+	})
+	if err != nil {
+		return nil, err
+	}
+	q.notifyAvailability(r.availability)
+	q.notifyChangedPlans(r.changed)
+	return r.plans, nil
+}
+
+// reconcileIdentities locks some identities, makes a change that concerns them, and replans them.
+func (q *Queue) reconcileIdentities(
+	ctx context.Context, ids []wire.NodeID, change func(pgx.Tx) error,
+) ([]*inventory.Plan, error) {
+	return q.reconcile(ctx, func(r *reconciliation) error {
+		if err := r.lock(ctx, ids...); err != nil {
+			return err
+		}
+		if err := change(r); err != nil {
+			return err
+		}
+		return r.replan(ctx, ids...)
+	})
+}
+
+// notifyChangedPlans logs the plans that move or resize data, and wakes the waiters and the workers.
+func (q *Queue) notifyChangedPlans(changed []*inventory.Plan) {
+	if len(changed) == 0 {
+		return
+	}
+	for _, plan := range changed {
+		if plan.Change != "" || leavesOldCopy(plan) {
+			q.log.Info("plan for PoST data changed", "smesher", plan.Observed.Node, "place", plan.Place,
+				"dir", plan.Dir, "change", plan.Change)
+		}
+	}
+	q.notifyWaiters()
+	for _, kind := range kindsWith(func(spec kindSpec) bool { return spec.wakesOnNewPlan }) {
+		q.notifyWorkers(kind)
+	}
+}
+
+// lock keeps other reconciliations away from some identities. It must come before any change of their copies.
+func (r *reconciliation) lock(ctx context.Context, ids ...wire.NodeID) error {
+	return store.Exec(ctx, r, statement("lock_identities"), ids)
+}
+
+// replan makes new plans for locked identities, and stores their tasks and their choices.
+func (r *reconciliation) replan(ctx context.Context, ids ...wire.NodeID) (err error) {
+	if len(ids) == 0 {
+		return nil
+	}
+	r.plans, err = r.decide(ctx, ids)
+	if err != nil {
+		return err
+	}
+	for _, plan := range r.plans {
+		tasks := plan.Tasks(r.queue.cfg.WorkerTimeout)
+		if err := r.storeTasks(ctx, plan, tasks); err != nil {
+			return fmt.Errorf("change PoST data of %s: %w", plan.Observed.Node, err)
+		}
+		if concernsWorkers(plan, tasks) {
+			r.changed = append(r.changed, plan)
+		}
+	}
+	return r.storeChoices(ctx)
+}
+
+func (r *reconciliation) decide(ctx context.Context, ids []wire.NodeID) ([]*inventory.Plan, error) {
+	datasets, err := read.Datasets(ctx, r, ids)
+	if err != nil {
+		return nil, err
+	}
+	disks, now, err := read.DisksNow(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	farm := &inventory.Farm{Disks: disks, Now: now, Unit: r.queue.unitBytes()}
+	return store.Column(datasets, farm.Decide), nil
+}
+
+// concernsWorkers reports whether a plan may give a worker a task, or take one away.
+func concernsWorkers(plan *inventory.Plan, tasks inventory.Tasks) bool {
+	dataChanged := !plan.Observed.Covers(plan.Location) || plan.UnavailableReason != plan.Observed.UnavailableReason
+	tasksChanged := tasks.Submit || tasks.Restart || len(tasks.Cancel) > 0
+	return dataChanged || tasksChanged
+}
+
+// storeTasks cancels the tasks that a plan does not need, and gives its work to a new or an open task.
+func (r *reconciliation) storeTasks(ctx context.Context, plan *inventory.Plan, tasks inventory.Tasks) error {
+	if err := cancelTasks(ctx, r, tasks.Cancel); err != nil {
+		return err
+	}
+	switch {
+	case tasks.Submit:
+		return r.submitWork(ctx, plan)
+	case tasks.Restart:
+		return restartWithWork(ctx, r, tasks.Update, &plan.Work)
+	case tasks.Update != 0:
+		return setWork(ctx, r, tasks.Update, &plan.Work)
+	default:
+		return nil
+	}
+}
+
+func (r *reconciliation) submitWork(ctx context.Context, plan *inventory.Plan) error {
+	s := &submission{kind: plan.Work.Kind, node: plan.Observed.Node, again: true, work: &plan.Work}
+	if fill := specOf(s.kind).fillFromPlan; fill != nil {
+		if err := fill(r, ctx, plan, s); err != nil {
+			return err
+		}
+	}
+	_, err := s.store(ctx, r)
+	return err
+}

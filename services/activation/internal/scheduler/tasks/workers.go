@@ -1,0 +1,69 @@
+package tasks
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// maxProgress is more labels or bytes than any data has. It keeps sums of what workers claim from overflowing.
+const maxProgress = 1 << 56
+
+// Heartbeat renews the tasks of the worker with a name. It returns the ids of the tasks that the worker must stop,
+// because they are no longer assigned to it.
+func (q *Queue) Heartbeat(ctx context.Context, worker string, heartbeats []contract.Heartbeat) ([]uint64, error) {
+	if len(heartbeats) == 0 {
+		return nil, nil
+	}
+	return store.Query[uint64](ctx, q.db, statement("heartbeat"), pgx.StrictNamedArgs{
+		"worker":   worker,
+		"ids":      store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return int64(h.ID) }),
+		"attempts": store.Column(heartbeats, func(h *contract.Heartbeat) int32 { return int32(h.Attempt) }),
+		"done":     store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return bounded(h.Done) }),
+		"total":    store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return bounded(h.Total) }),
+	}).All()
+}
+
+// ReportWorker stores a worker's description of itself, or forgets a worker that has stopped in order.
+func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (contract.None, error) {
+	report := r.Report
+	report.Name = r.Worker.Name()
+
+	var batch pgx.Batch
+	if report.Stopped {
+		batch.Queue(statement("worker_stopped"), report.Name)
+	} else {
+		batch.Queue(statement("store_worker"), report.Name, report)
+	}
+	batch.Queue(statement("forget_lost_workers"), report.Name, report.Place)
+	if err := q.db.SendBatch(ctx, &batch).Close(); err != nil {
+		return contract.None{}, fmt.Errorf("store report of worker: %w", err)
+	}
+	return contract.None{}, nil
+}
+
+// notifyWorkers notifies the workers of a kind that there may be tasks, best-effort.
+func (q *Queue) notifyWorkers(kind contract.TaskKind) {
+	if err := bus.Notify(q.bus, contract.Work(kind.String()), contract.None{}); err != nil {
+		q.log.Debug("workers not notified", "kind", kind.String(), "err", err)
+	}
+}
+
+// bounded limits a worker's count of labels or bytes.
+func bounded(count uint64) int64 { return int64(min(count, maxProgress)) }
+
+// sanitize limits a worker's text to what rows and replies allow.
+func sanitize(text string) string {
+	const maxBytes = 1000
+	text = strings.ToValidUTF8(strings.ReplaceAll(text, "\x00", ""), "?")
+	if len(text) > maxBytes {
+		text = strings.ToValidUTF8(text[:maxBytes], "")
+	}
+	return text
+}
