@@ -29,7 +29,9 @@ const (
 )
 
 func incident(event string) func(*farm) {
-	return func(f *farm) { f.incidents = []activation.Incident{{Event: event, Kind: 1}} }
+	return func(f *farm) {
+		f.incidents = []activation.Incident{{Event: event, Kind: 1, TaskKind: contract.PostInit}}
+	}
 }
 
 // behind stops a layer of the status at midRound.
