@@ -12,7 +12,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Workers may lie, and release 0.1.0 changes rows without the inventory. So any rows may occur.
+// Workers may lie, so any rows may occur.
 func TestDecide_AnyRows(t *testing.T) {
 	for seed := range uint64(100_000) {
 		f, h := anyRows(rand.New(rand.NewPCG(seed, 0)))

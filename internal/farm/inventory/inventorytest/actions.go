@@ -24,7 +24,8 @@ func (s *sequence) folder() Folder {
 
 // copyTo copies a directory: whole, up to some file, or with zeros from there on.
 func (s *sequence) copyTo(f Folder, disk int) {
-	f.Disk, f.Name = disk, s.name()
+	f.Disk = disk
+	f.Name = s.name()
 	rest := []File{Good, Good, Absent, Wrong}[s.IntN(4)]
 	for k := s.IntN(int(f.Units * FilesPerUnit)); k < len(f.Files) && rest != Good; k++ {
 		if f.Files[k] != Absent {
@@ -43,7 +44,8 @@ func (s *sequence) copy() {
 
 // clone copies a disk with its secret.
 func (s *sequence) clone() {
-	from, to := s.folder().Disk, s.writable()
+	from := s.folder().Disk
+	to := s.writable()
 	if to < 0 || to == from {
 		return
 	}
@@ -147,23 +149,7 @@ func (s *sequence) followAdvice() {
 	farm, plans := s.plans()
 	before := s.Folders()
 	for _, p := range plans {
-		if strings.Contains(p.UnavailableReason, "identity initialize") {
-			s.note("initialize", p.Observed.Node)
-			s.Initialize(p.Observed.Node)
-		}
-		if strings.Contains(p.Change, "identity units") {
-			s.setUnits(p, 1+s.Uint32N(MaxUnits), true)
-		}
-		for _, c := range p.Copies {
-			if c.NeededBecause == "" && c.Reachable {
-				s.note("delete spare copy", c.Location)
-				s.Delete(find(before, c.Location))
-			}
-			if strings.Contains(p.Change, c.Place) && strings.Contains(p.Change, "drain that disk") && !c.Reachable {
-				s.note("drain lost disk", c.Place)
-				s.Drain(contract.DrainRequest{Disk: c.Disk})
-			}
-		}
+		s.followAdviceFor(p, before)
 	}
 	for i := range farm.Disks {
 		if d := &farm.Disks[i]; d.Draining && d.Mounted && farm.Removal(d, plans).Left == 0 {
@@ -177,8 +163,30 @@ func (s *sequence) followAdvice() {
 		}
 	}
 	s.Set(s.hardware)
-	s.checkRetained(before)
+	s.checkNoLabelLost(before)
 	s.run(0, 0)
+}
+
+// followAdviceFor does what the plan of one identity suggests or allows.
+func (s *sequence) followAdviceFor(p *inventory.Plan, before []Folder) {
+	if strings.Contains(p.UnavailableReason, "identity initialize") {
+		s.note("initialize", p.Observed.Node)
+		s.Initialize(p.Observed.Node)
+	}
+	if strings.Contains(p.Change, "identity units") {
+		s.setUnits(p, 1+s.Uint32N(MaxUnits), true)
+	}
+	for _, c := range p.Copies {
+		if c.NeededBecause == "" && c.Reachable {
+			s.note("delete spare copy", c.Location)
+			s.Delete(find(before, c.Location))
+		}
+		drainAdvised := strings.Contains(p.Change, c.Place) && strings.Contains(p.Change, "drain that disk")
+		if drainAdvised && !c.Reachable {
+			s.note("drain lost disk", c.Place)
+			s.Drain(contract.DrainRequest{Disk: c.Disk})
+		}
+	}
 }
 
 func (s *sequence) wipe(disk int) {
@@ -191,7 +199,7 @@ func (s *sequence) wipe(disk int) {
 	s.hardware.Secret[disk] = s.name()
 }
 
-func (s *sequence) checkRetained(before []Folder) {
+func (s *sequence) checkNoLabelLost(before []Folder) {
 	after := s.Folders()
 	for _, was := range before {
 		for k, file := range was.Files {

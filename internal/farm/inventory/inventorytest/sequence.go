@@ -154,8 +154,10 @@ func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before,
 	for _, p := range plans {
 		for _, c := range p.Copies {
 			f := find(before, c.Location)
-			if f.Node == made.Node && f.good() && f.Units >= size && c.Verified != nil && c.Reachable &&
-				(!c.On.Draining || WorkerOf(f.Disk) == made.Worker) {
+			hasTheLabels := f.Node == made.Node && f.good() && f.Units >= size
+			knownGood := c.Verified != nil && c.Reachable
+			usable := !c.On.Draining || WorkerOf(f.Disk) == made.Worker
+			if hasTheLabels && knownGood && usable {
 				s.fail("%+v was computed, although %v is verified", made, f)
 			}
 		}

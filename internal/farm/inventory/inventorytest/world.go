@@ -25,7 +25,7 @@ const (
 // File is the state of a label file.
 type File byte
 
-// The states. Wrong is also that of a file which lacks labels.
+// The states. A file that is too short is Wrong, too.
 const (
 	Absent File = iota
 	Good
@@ -35,7 +35,7 @@ const (
 // Folder is what is really in a directory.
 type Folder struct {
 	Disk int
-	// Name is that within the disk.
+	// Name is its path within the disk.
 	Name           string
 	Node           wire.NodeID
 	Units, Growing uint32
@@ -68,7 +68,7 @@ func Node(n int) wire.NodeID { return wire.NodeID{byte(1 + n), 1} }
 // WorkerOf returns the worker of a disk.
 func WorkerOf(disk int) int { return disk % Workers }
 
-// Place returns that of a disk.
+// Place returns where a disk is mounted.
 func Place(disk int) contract.Place {
 	return contract.Place{Worker: fmt.Sprint("w", WorkerOf(disk)), Disk: strconv.Itoa(disk)}
 }
