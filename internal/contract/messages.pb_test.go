@@ -122,7 +122,6 @@ var messages = map[string]protobuf.Message{
 	"PostData":                 new(contract.PostData),
 	"LabelFiles":               new(contract.LabelFiles),
 	"Copy":                     new(contract.Copy),
-	"DamagedData":              new(contract.DamagedData),
 	"DiskStatus":               new(contract.DiskStatus),
 	"AnnounceRequest":          new(contract.AnnounceRequest),
 	"AnnounceReply":            new(contract.AnnounceReply),

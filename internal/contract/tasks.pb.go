@@ -67,7 +67,7 @@ type AcquireRequest struct {
 	Disks []string   `json:"disks,omitzero"`
 	Kinds []TaskKind `json:"kinds,omitzero"`
 	Max   uint32     `json:"max,omitzero"`
-	// Place is the name of the storage worker. Workers of 0.1.0 send none, and get the tasks of all places of their disks.
+	// Place is the name of the storage worker. Without it, the worker gets the tasks of its disks at all places.
 	Place string `json:"place,omitzero"`
 }
 
@@ -186,7 +186,7 @@ type FinishRequest struct {
 	Delay uint64 `json:"delay,omitzero"`
 	// Release, with TaskRetry of a PostInit that wrote nothing, allows workers with other disks.
 	Release bool `json:"release,omitzero"`
-	// Worker is that of the AcquireRequest, and Disk the secret of the task's disk.
+	// Worker is the same as in the AcquireRequest. Disk is the secret of the task's disk.
 	Worker Worker `json:"worker,omitzero"`
 	Disk   string `json:"disk,omitzero"`
 }
@@ -217,7 +217,7 @@ type PostData struct {
 	Dir string `json:"dir,omitzero"`
 	// Growing is a larger size for which the directory has labels, too; 0 if there is none.
 	Growing uint32 `json:"growing,omitzero"`
-	// Files is set in announcements and in the result of a PostInit, except by workers of 0.1.0.
+	// Files is set in announcements and in the result of a PostInit.
 	Files *LabelFiles `json:"files,omitzero"`
 }
 
@@ -263,27 +263,14 @@ type Copy struct {
 	Invalid bool `json:"invalid,omitzero"`
 }
 
+// MaxReason limits Copy.Flaw.
+const MaxReason = 512
+
 // Fields implements protobuf.Message.
 func (m *Copy) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "data"}, &m.Data, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "flaw", MaxLen: 512}, &m.Flaw, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "invalid"}, &m.Invalid, protobuf.Bool)
-}
-
-// DamagedData is PoST data that cannot be used.
-type DamagedData struct {
-	Node wire.NodeID `json:"node,omitzero"`
-	// Reason names the file and what is wrong with it.
-	Reason string `json:"reason,omitzero"`
-}
-
-// MaxReason limits DamagedData.Reason.
-const MaxReason = 512
-
-// Fields implements protobuf.Message.
-func (m *DamagedData) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "node"}, &m.Node, protobuf.ID)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "reason", MaxLen: 512}, &m.Reason, protobuf.String)
 }
 
 // DiskStatus describes the file system at a place.
@@ -324,12 +311,9 @@ type AnnounceRequest struct {
 	// Disk is the disk's secret; empty if the directory has none: it is new, or its disk is not
 	// mounted.
 	Disk string `json:"disk,omitzero"`
-	// Data and Damaged are the form of release 0.1.0, which has only the best copy of each identity.
-	Data []PostData `json:"data,omitzero"`
 	// Place is WORKER:DISK, the names of the storage worker and of the disk. A disk without a name has its path.
-	Place   string        `json:"place,omitzero"`
-	Damaged []DamagedData `json:"damaged,omitzero"`
-	Worker  Worker        `json:"worker,omitzero"`
+	Place  string `json:"place,omitzero"`
+	Worker Worker `json:"worker,omitzero"`
 	// Pending are identities whose data a task has changed while the disk was read. What is known of them stays.
 	Pending []wire.NodeID `json:"pending,omitzero"`
 	Status  DiskStatus    `json:"status,omitzero"`
@@ -339,9 +323,7 @@ type AnnounceRequest struct {
 // Fields implements protobuf.Message.
 func (m *AnnounceRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
-	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "data", MaxCount: 65536}, &m.Data, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
-	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "damaged", MaxCount: 65536}, &m.Damaged, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "pending", MaxCount: 65536}, &m.Pending, protobuf.IDs)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "status"}, &m.Status, protobuf.Nested)
@@ -355,8 +337,8 @@ type AnnounceReply struct {
 	// Lost counts identities whose data is on a disk that was at this place and is not mounted
 	// there now.
 	Lost uint32 `json:"lost,omitzero"`
-	// Repeat asks for the same announcement soon: it conflicts with that of another worker, which
-	// may be lost by then.
+	// Repeat asks for the same announcement soon: it conflicts with another worker's announcement, and that
+	// worker may be lost by then.
 	Repeat bool `json:"repeat,omitzero"`
 }
 
@@ -420,9 +402,6 @@ type PostInitInput struct {
 	// Rank orders the running initializations of all workers, the lowest first. The queue sets it when it assigns the
 	// task.
 	Rank uint64 `json:"rank,omitzero"`
-	// Shrink and Source are what release 0.1.0 has for Task.Deletable and Task.SourceDisk.
-	Shrink bool   `json:"shrink,omitzero"`
-	Source string `json:"source,omitzero"`
 }
 
 // MaxDataDir limits PostInitInput.Dir.
@@ -435,8 +414,6 @@ func (m *PostInitInput) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "dir", MaxLen: 4096}, &m.Dir, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max_file_size"}, &m.MaxFileSize, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "rank"}, &m.Rank, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 6, Name: "shrink"}, &m.Shrink, protobuf.Bool)
-	protobuf.Single(c, protobuf.Field{Number: 7, Name: "source", MaxLen: 128}, &m.Source, protobuf.String)
 }
 
 // PostProveInput has the challenge to prove.
@@ -484,7 +461,7 @@ type ProofCost struct {
 	ScanRate       uint64 `json:"scan_rate,omitzero"`
 	RemoteHashRate uint64 `json:"remote_hash_rate,omitzero"`
 	Cores          uint32 `json:"cores,omitzero"`
-	// Version is the worker's release, such as v1.2.3. Workers of 0.1.0 report none.
+	// Version is the worker's release, such as v1.2.3. Old rows of the history have none.
 	Version string `json:"version,omitzero"`
 }
 

@@ -149,7 +149,7 @@ func (w *watcher) isNewDisk(reply *contract.AnnounceReply) bool {
 	switch {
 	case !w.scan.blank:
 		return false
-	case len(w.announced.Data) > 0:
+	case len(summarize(w.announced.Copies).readable) > 0:
 		return true
 	case reply.Lost > 0: // the queue misses data that was here
 		return false
@@ -197,9 +197,9 @@ func similar(a, b contract.AnnounceRequest) bool {
 }
 
 func (w *watcher) addToMetrics(r *contract.AnnounceRequest, sign float64) {
-	for i := range r.Data {
+	for _, data := range summarize(r.Copies).readable {
 		state := "partial"
-		if r.Data[i].Complete {
+		if data.Complete {
 			state = "complete"
 		}
 		w.metrics.spaces.WithLabelValues(state).Add(sign)
@@ -237,6 +237,7 @@ func (d *disk) markKnown() {
 // logChanges logs each finding once, as long as it lasts.
 func (w *watcher) logChanges(reply *contract.AnnounceReply) {
 	r := &w.announced
+	summary := summarize(r.Copies)
 	before := w.logged
 	w.logged = make(map[string]bool)
 	isNew := func(key string) bool {
@@ -245,26 +246,27 @@ func (w *watcher) logChanges(reply *contract.AnnounceReply) {
 	}
 	if failure := r.Status.Error; failure != "" {
 		if isNew(failure) {
-			w.log.Error("disk is not available", "identities", max(len(r.Damaged), int(reply.Lost)), "err", failure)
+			w.log.Error("disk is not available", "identities", max(len(summary.damaged), int(reply.Lost)),
+				"err", failure)
 		}
 		return
 	}
 	if isNew(r.Disk) {
-		w.log.Info("disk is available", "disk", contract.DiskName(r.Disk), "identities", len(r.Data),
+		w.log.Info("disk is available", "disk", contract.DiskName(r.Disk), "identities", len(summary.readable),
 			"read_only", r.Status.ReadOnly)
 	}
 	if text := r.Status.Warning; text != "" && isNew(text) {
 		w.log.Warn("search for PoST data is incomplete", "err", text)
 	}
-	for _, damaged := range r.Damaged {
+	for _, damaged := range summary.damaged {
 		switch {
-		case w.running.has(func(j *job) bool { return j.task.Node == damaged.Node }): // a task may be changing the data
-		case !isNew(damaged.Reason):
-		case slices.ContainsFunc(r.Data, func(d contract.PostData) bool { return d.Node == damaged.Node }):
+		case w.running.has(func(j *job) bool { return j.task.Node == damaged.node }): // a task may be changing the data
+		case !isNew(damaged.reason):
+		case slices.ContainsFunc(summary.readable, func(d contract.PostData) bool { return d.Node == damaged.node }):
 			// An initialization resumes. Only the queue knows whether the data was complete before, and logs that.
-			w.log.Info("PoST data is incomplete", "smesher", damaged.Node, "reason", damaged.Reason)
+			w.log.Info("PoST data is incomplete", "smesher", damaged.node, "reason", damaged.reason)
 		default:
-			w.log.Warn("PoST data cannot be used", "smesher", damaged.Node, "err", damaged.Reason)
+			w.log.Warn("PoST data cannot be used", "smesher", damaged.node, "err", damaged.reason)
 		}
 	}
 	for _, id := range reply.Elsewhere {

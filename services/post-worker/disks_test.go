@@ -61,13 +61,13 @@ func TestDisks_DataIsFoundInAnyLayout_Integration(t *testing.T) {
 	w := start(t, "", func(c *Config, _ *Deps) { c.Disks = []settings.Disk{{Name: "first", Path: root}} })
 	r := <-w.queue.announced
 	require.Equal(t, "host:first", r.Place)
-	require.Empty(t, r.Damaged)
+	require.Empty(t, summarize(r.Copies).damaged)
 	require.Contains(t, r.Status.Warning, filepath.Join(root, "broken"))
 	require.NotEmpty(t, r.Status.Device)
-	require.Len(t, r.Data, len(dirs))
+	require.Len(t, summarize(r.Copies).readable, len(dirs))
 	for i, dir := range dirs {
-		require.Equal(t, dir, r.Data[i].Dir)
-		require.True(t, r.Data[i].Complete)
+		require.Equal(t, dir, summarize(r.Copies).readable[i].Dir)
+		require.True(t, summarize(r.Copies).readable[i].Complete)
 	}
 	w.mustEnd(t, proveTask(1, 2), contract.TaskDone)
 }

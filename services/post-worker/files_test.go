@@ -32,7 +32,8 @@ func (w *world) untilAnnounced(t *testing.T, fits func(*contract.AnnounceRequest
 }
 
 func proves(r *contract.AnnounceRequest) bool {
-	return len(r.Data) == 1 && r.Data[0].Complete && len(r.Damaged) == 0
+	disk := summarize(r.Copies)
+	return len(disk.readable) == 1 && disk.readable[0].Complete && len(disk.damaged) == 0
 }
 
 // Every file of a directory may be damaged while the worker runs, or before it starts. The reason
@@ -102,9 +103,11 @@ func TestFiles_DamageIsReportedAndRepairedDataIsUsed_Integration(t *testing.T) {
 			c.damage(t, dir)
 			damaged := snapshot(t, dir)
 			if c.says != nil {
-				r := w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool { return len(r.Damaged) == 1 })
+				r := w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
+					return len(summarize(r.Copies).damaged) == 1
+				})
 				for _, says := range append(c.says, dir) {
-					require.Contains(t, r.Damaged[0].Reason, says)
+					require.Contains(t, summarize(r.Copies).damaged[0].reason, says)
 				}
 				w.give(proveTask(1, 1))
 				require.Equal(t, contract.TaskFailed, (<-w.queue.finished).Outcome)
@@ -112,7 +115,7 @@ func TestFiles_DamageIsReportedAndRepairedDataIsUsed_Integration(t *testing.T) {
 			w.stop()
 			w = start(t, root, fast)
 			w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
-				return len(r.Damaged) == 1 && r.Damaged[0].Node == node(1)
+				return len(summarize(r.Copies).damaged) == 1 && summarize(r.Copies).damaged[0].node == node(1)
 			})
 			require.Equal(t, damaged, snapshot(t, dir), "nothing is written")
 			for name, content := range whole {

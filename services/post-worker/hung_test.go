@@ -39,13 +39,17 @@ func impatient(c *Config, disks []settings.Disk) {
 
 // has matches the announcement of a disk with an identity's complete data.
 func has(identity byte) func(*contract.AnnounceRequest) bool {
-	return func(r *contract.AnnounceRequest) bool { return proves(r) && r.Data[0].Node == node(identity) }
+	return func(r *contract.AnnounceRequest) bool {
+		return proves(r) && summarize(r.Copies).readable[0].Node == node(identity)
+	}
 }
 
 // hungAt matches an announcement in which an identity's data cannot be used, because a directory hangs.
 func hungAt(dir string, id wire.NodeID) func(*contract.AnnounceRequest) bool {
-	expected := contract.DamagedData{Node: id, Reason: dir + ": the disk does not respond"}
-	return func(r *contract.AnnounceRequest) bool { return slices.Contains(r.Damaged, expected) }
+	expected := damagedCopy{node: id, reason: dir + ": the disk does not respond"}
+	return func(r *contract.AnnounceRequest) bool {
+		return slices.Contains(summarize(r.Copies).damaged, expected)
+	}
 }
 
 func proveOn(id uint64, identity byte) contract.Task {

@@ -240,7 +240,7 @@ func (d *disk) request(s *scan) contract.AnnounceRequest {
 	}
 	for _, f := range slices.SortedFunc(maps.Values(s.all), byIdentityBestFirst) {
 		if !d.outdated[f.node] {
-			r.Add(f.copy())
+			r.Copies = append(r.Copies, f.copy())
 		}
 	}
 	return r

@@ -242,6 +242,7 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 	require.Equal(t, node(1), data.Node)
 	require.True(t, data.Complete)
 	require.Equal(t, 2*data.LabelsPerUnit*post.LabelSize, data.Files.Bytes)
+	initialized := data
 	data.Files = nil
 	w.give(proveTask(2, 1))
 	end = <-w.queue.finished
@@ -253,7 +254,7 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 	w.stop()
 	next := start(t, w.dir, nil)
 	announced := <-next.queue.announced
-	require.Equal(t, []contract.PostData{data}, announced.Data)
+	require.Equal(t, []contract.PostData{initialized}, summarize(announced.Copies).readable)
 	require.Equal(t, w.disks[0].offeredSecret(), announced.Disk)
 	require.NotEqual(t, w.worker.Name(), next.worker.Name())
 }
@@ -269,8 +270,8 @@ func TestPostData_IsNeverHarmed(t *testing.T) {
 	before := []map[string]string{snapshot(t, of(1)), snapshot(t, of(2)), snapshot(t, of(3)), snapshot(t, of(4))}
 	w := start(t, dir, nil)
 	announced := <-w.queue.announced
-	require.Len(t, announced.Data, 3)
-	require.Len(t, announced.Damaged, 1)
+	require.Len(t, summarize(announced.Copies).readable, 3)
+	require.Len(t, summarize(announced.Copies).damaged, 1)
 	for _, c := range []struct {
 		task contract.Task
 		says string
@@ -304,10 +305,10 @@ func TestResize_WaitsForTheProof(t *testing.T) {
 	require.Contains(t, w.mustEnd(t, initTask(1, 1, 3), contract.TaskRetry).Text, "is being proved")
 	w.disks[0].rescan(t.Context())
 	announced := w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
-		return len(r.Data) == 1 && r.Data[0].Growing == 3
+		return len(summarize(r.Copies).readable) == 1 && summarize(r.Copies).readable[0].Growing == 3
 	})
-	require.True(t, announced.Data[0].Complete)
-	require.EqualValues(t, 2, announced.Data[0].Units)
+	require.True(t, summarize(announced.Copies).readable[0].Complete)
+	require.EqualValues(t, 2, summarize(announced.Copies).readable[0].Units)
 	w.running.remove(proof)
 	var data contract.PostData
 	require.NoError(t, protobuf.Unmarshal(w.mustEnd(t, initTask(2, 1, 3), contract.TaskDone).Result, &data))
@@ -319,7 +320,7 @@ func TestPostData_ExistingIsUsed(t *testing.T) {
 	dir := t.TempDir()
 	initializeData(t, dir, node(1), wire.ATXID{42}, 2)
 	w := start(t, dir, nil)
-	require.Len(t, (<-w.queue.announced).Data, 1)
+	require.Len(t, summarize((<-w.queue.announced).Copies).readable, 1)
 	w.give(initTask(1, 1, 2))
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
@@ -362,7 +363,7 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	})
 	w.stop()
 	w = start(t, w.dir, nil)
-	require.Len(t, (<-w.queue.announced).Data, 1)
+	require.Len(t, summarize((<-w.queue.announced).Copies).readable, 1)
 	t.Run("data of another identity is not deleted", func(t *testing.T) {
 		initializeData(t, filepath.Join(w.dir, node(2).String()), node(7), wire.ATXID{1}, 2)
 		w.give(contract.Task{ID: 5, Attempt: 1, Kind: contract.PostDelete, Node: node(2)})
@@ -543,7 +544,7 @@ func TestStop_RequeuesTasks(t *testing.T) {
 	<-stopped
 	require.Error(t, w.Ready())
 	next := start(t, w.dir, nil)
-	require.Len(t, (<-next.queue.announced).Data, 1) // what is there already
+	require.Len(t, summarize((<-next.queue.announced).Copies).readable, 1) // what is there already
 	next.give(initTask(1, 1, 2))
 	require.Equal(t, contract.TaskDone, (<-next.queue.finished).Outcome)
 }

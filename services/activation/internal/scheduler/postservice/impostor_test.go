@@ -38,7 +38,9 @@ func (w *world) impostor(t *testing.T) {
 
 // announce puts the identity's data on a disk of the node.
 func (w *world) announce(t *testing.T) {
-	_, err := w.queue.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{w.data()}})
+	_, err := w.queue.Announce(t.Context(), contract.AnnounceRequest{
+		Disk: "disk", Copies: []contract.Copy{{Data: w.data()}},
+	})
 	require.NoError(t, err)
 }
 

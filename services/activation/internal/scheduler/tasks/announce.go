@@ -51,7 +51,7 @@ func normalize(r *contract.AnnounceRequest) {
 		r.Copies = nil
 		return
 	}
-	r.Copies = slices.Clone(r.Inventory())
+	r.Copies = slices.Clone(r.Copies)
 	for i := range r.Copies {
 		if c := &r.Copies[i]; c.Invalid || c.Data.Nonce == nil {
 			c.Data.Complete = false

@@ -41,7 +41,7 @@ func (q *testQueue) announce(t *testing.T, label, place string, all ...contract.
 	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(label)})
 	require.NoError(t, err)
 	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{
-		Worker: worker(label), Disk: label, Place: place, Data: all,
+		Worker: worker(label), Disk: label, Place: place, Copies: copiesOf(all...),
 	})
 	require.NoError(t, err)
 	return reply
@@ -200,10 +200,9 @@ func TestAttack_DiskOfAnotherWorker(t *testing.T) {
 	require.NoError(t, q.Finish(t.Context(), done(first, proofOf(data(1), 1))))
 	q.submit(t, contract.PostProve, challenge(1))
 	for _, disk := range []string{"", "hostile", contract.DiskName("honest")} {
-		for _, all := range [][]contract.PostData{nil, {data(1)}} {
+		for _, all := range [][]contract.Copy{{invalidCopy(1, "a lie")}, {{Data: data(1), Flaw: "a lie"}}} {
 			reply, err := q.Announce(t.Context(), contract.AnnounceRequest{
-				Worker: contract.Worker{Label: "honest"}, Disk: disk, Place: "a", Data: all,
-				Damaged: []contract.DamagedData{{Node: node(1), Reason: "a lie"}},
+				Worker: contract.Worker{Label: "honest"}, Disk: disk, Place: "a", Copies: all,
 			})
 			require.NoError(t, err)
 			require.True(t, reply.Repeat)

@@ -98,7 +98,7 @@ func TestReconcile_ShrinksOnlyWithAConfirmation(t *testing.T) {
 	q.exec(t, "UPDATE post_data SET proved_by = 'the disk from which it was moved by hand'")
 	tasks := q.changes(t, 1, "w:a")
 	require.Len(t, tasks, 1)
-	require.True(t, tasks[0].initInput(t).Shrink)
+	require.Positive(t, tasks[0].Deletable)
 	require.NoError(t, q.Finish(t.Context(), done(tasks[0], new(sized(1, 2)))))
 	_, units := q.stored(t, 1)
 	require.EqualValues(t, 2, units)
@@ -144,7 +144,7 @@ func TestReconcile_LabelsOfAGrowthNeedAConfirmation(t *testing.T) {
 	}
 }
 
-func TestReconcile_GrowthThatNobodyWithdrewIsRetained(t *testing.T) {
+func TestReconcile_GrowthThatNobodyWithdrewIsKept(t *testing.T) {
 	growing(t, 0, 9).rests(t, "the setting is gone")
 	q := growing(t, 9, 1)
 	q.exec(t, "DELETE FROM tasks; DELETE FROM atxs")
@@ -196,7 +196,7 @@ func TestDrain_CopiesWithinTheMachine(t *testing.T) {
 	require.Empty(t, q.changes(t, 1, "v:c"))
 	move := q.changes(t, 1, "w:a", "w:b")[0]
 	require.Equal(t, "w:b", move.disk)
-	require.Equal(t, contract.DiskName("w:a"), move.initInput(t).Source)
+	require.Equal(t, contract.DiskName("w:a"), move.SourceDisk)
 
 	_, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)

@@ -81,8 +81,8 @@ func TestAttack_TrialOfAnInventedCopy(t *testing.T) {
 	require.True(t, q.plan(t).Used.Preferred)
 }
 
-// A migrated database has no copies, and workers of 0.1.0 report no files.
-func TestCopies_UpgradeRetainsTheChoice(t *testing.T) {
+// A disk that was absent since before the table copies existed is not listed. A worker may also describe no files.
+func TestCopies_UnlistedDiskKeepsTheChoice(t *testing.T) {
 	q, d := withCopies(t, data(1)), data(1)
 	q.exec(t, "DELETE FROM copies; UPDATE disks SET status = status - 'listed'")
 	q.mount(t, "v:b", contract.DiskStatus{}, d)

@@ -21,7 +21,8 @@ const unit = 64 * 16
 func (q *testQueue) mount(t *testing.T, place string, s contract.DiskStatus, all ...contract.PostData) {
 	t.Helper()
 	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
-		Worker: worker(contract.ParsePlace(place).Worker), Disk: place, Place: place, Status: s, Data: all,
+		Worker: worker(contract.ParsePlace(place).Worker), Disk: place, Place: place, Status: s,
+		Copies: copiesOf(all...),
 	})
 	require.NoError(t, err)
 }

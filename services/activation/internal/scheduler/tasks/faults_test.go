@@ -39,7 +39,7 @@ func TestVerify_InternalErrorDoesNotCountAgainstTheWorker(t *testing.T) {
 	q.verifier = brokenVerifier{}
 	require.ErrorIs(t, q.Finish(t.Context(), result), errBroken)
 	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
-		Worker: worker("w"), Disk: "w", Place: "a", Data: []contract.PostData{data(1), data(2)},
+		Worker: worker("w"), Disk: "w", Place: "a", Copies: copiesOf(data(1), data(2)),
 	})
 	require.ErrorIs(t, err, errBroken)
 	require.Zero(t, q.invalid(contract.PostProve)+q.invalid(contract.PostInit))

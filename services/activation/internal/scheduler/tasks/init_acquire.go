@@ -159,8 +159,6 @@ func (i *initialization) inputForWorker(task *contract.Task) ([]byte, error) {
 	if err := protobuf.Unmarshal(task.Input, &input); err != nil {
 		return nil, err
 	}
-	input.Shrink = task.Deletable > 0
-	input.Source = task.SourceDisk
 	switch {
 	case i.draining:
 		input.Dir = "" // a requested directory is on the disk that the data leaves

@@ -29,14 +29,13 @@ func (q *testQueue) events(t *testing.T) (n int) {
 
 func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 	const place = "host:/post"
-	here := contract.AnnounceRequest{Disk: "disk", Place: place, Data: []contract.PostData{data(1), data(2)}}
+	here := contract.AnnounceRequest{Disk: "disk", Place: place, Copies: copiesOf(data(1), data(2))}
 	damaged := here
-	damaged.Data = here.Data[1:]
-	damaged.Damaged = []contract.DamagedData{{Node: node(1), Reason: "postdata_metadata.json: unexpected end"}}
+	damaged.Copies = append(copiesOf(data(2)), invalidCopy(1, "postdata_metadata.json: unexpected end"))
 	partial := here
-	partial.Data = []contract.PostData{data(1), data(2)}
-	partial.Data[0].Complete = false
-	partial.Damaged = []contract.DamagedData{{Node: node(1), Reason: "postdata_1.bin is missing"}}
+	partial.Copies = copiesOf(data(1), data(2))
+	partial.Copies[0].Data.Complete = false
+	partial.Copies[0].Flaw = "postdata_1.bin is missing"
 	for name, c := range map[string]struct {
 		then contract.AnnounceRequest
 		says string
@@ -44,10 +43,10 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 	}{
 		"disk not mounted": {contract.AnnounceRequest{Place: place}, "not mounted", 2},
 		"another disk mounted": {
-			contract.AnnounceRequest{Disk: "other", Place: place, Data: []contract.PostData{data(9)}}, "not mounted", 2,
+			contract.AnnounceRequest{Disk: "other", Place: place, Copies: copiesOf(data(9))}, "not mounted", 2,
 		},
 		"directory missing": {
-			contract.AnnounceRequest{Disk: "disk", Place: place, Data: here.Data[1:]}, "missing on its disk", 0,
+			contract.AnnounceRequest{Disk: "disk", Place: place, Copies: copiesOf(data(2))}, "missing on its disk", 0,
 		},
 		"metadata damaged": {damaged, "postdata_metadata.json", 0},
 		"file missing":     {partial, "postdata_1.bin is missing", 0},
@@ -138,8 +137,7 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	begun := data(1)
 	begun.Complete, begun.Nonce = false, nil
 	unfinished := contract.AnnounceRequest{
-		Disk: "disk", Place: "a:/post", Data: []contract.PostData{begun},
-		Damaged: []contract.DamagedData{{Node: node(1), Reason: "postdata_0.bin is too short"}},
+		Disk: "disk", Place: "a:/post", Copies: []contract.Copy{{Data: begun, Flaw: "postdata_0.bin is too short"}},
 	}
 	announce(unfinished)
 	require.Empty(t, q.unavailableReason(t, 1), "an interrupted initialization resumes")
@@ -149,21 +147,21 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	require.NoError(t, q.Finish(t.Context(), done(task, &d)))
 
 	// Two workers share the disk; one of them loses it.
-	announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Data: []contract.PostData{d}})
+	announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Copies: copiesOf(d)})
 	announce(contract.AnnounceRequest{Place: "a:/post"})
 	require.Empty(t, q.unavailableReason(t, 1))
 	announce(contract.AnnounceRequest{Place: "b:/post"})
 	require.NotEmpty(t, q.unavailableReason(t, 1))
 	require.Empty(t, q.announce(t, "copy", "c:/post", d).Elsewhere)
 	require.Empty(t, q.unavailableReason(t, 1))
-	reply := announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Data: []contract.PostData{d}})
+	reply := announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Copies: copiesOf(d)})
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
 }
 
 func TestAnnounce_PendingDataIsNotMissing(t *testing.T) {
 	q := queue(t, Config{})
 	for _, r := range []contract.AnnounceRequest{
-		{Disk: "disk", Place: "a:/post", Data: []contract.PostData{data(1), data(2)}},
+		{Disk: "disk", Place: "a:/post", Copies: copiesOf(data(1), data(2))},
 		{Disk: "disk", Place: "a:/post", Pending: []wire.NodeID{node(1)}},
 	} {
 		_, err := q.Announce(t.Context(), r)
@@ -182,8 +180,8 @@ func TestReinitialize_UsesCommitmentOfATXs(t *testing.T) {
 		VALUES (1, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, 0, 0, 1, $1)`,
 		bound[:], id[:], make([]byte, 24))
 	require.NoError(t, err)
-	r := contract.AnnounceRequest{Disk: "disk", Place: "host:/post", Data: []contract.PostData{data(1)}}
-	r.Data[0].Complete = false
+	r := contract.AnnounceRequest{Disk: "disk", Place: "host:/post", Copies: copiesOf(data(1))}
+	r.Copies[0].Data.Complete = false
 	_, err = q.Announce(t.Context(), r)
 	require.NoError(t, err)
 	require.ErrorIs(t, q.Reinitialize(t.Context(), id), ErrCommitment)
@@ -197,7 +195,7 @@ func TestReinitialize_UsesCommitmentOfATXs(t *testing.T) {
 		running.ID).Scan(&reason))
 	require.Contains(t, reason, "contradicts")
 
-	r.Data = nil // its operator has removed it
+	r.Copies = nil // its operator has removed it
 	_, err = q.Announce(t.Context(), r)
 	require.NoError(t, err)
 	require.NoError(t, q.Reinitialize(t.Context(), id))

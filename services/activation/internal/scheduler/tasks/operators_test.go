@@ -34,7 +34,7 @@ func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {
 	require.Zero(t, speedAnHourLater(1), "another pass")
 }
 
-func TestReportWorker_RetainsOnlyLostWorkers(t *testing.T) {
+func TestReportWorker_KeepsOnlyLostWorkers(t *testing.T) {
 	q := queue(t, Config{})
 	report := func(r contract.WorkerReport) []string {
 		q.clock.Advance(time.Minute)
@@ -50,7 +50,7 @@ func TestReportWorker_RetainsOnlyLostWorkers(t *testing.T) {
 	require.Equal(t, []string{"lost"}, report(contract.WorkerReport{Name: "restarted", Place: "b", Stopped: true}))
 }
 
-func TestStepHistory_RetainsFailureAfterRetry(t *testing.T) {
+func TestStepHistory_KeepsFailureAfterRetry(t *testing.T) {
 	q, id := queue(t, Config{}), node(1)
 	_, err := q.db.Exec(t.Context(),
 		"INSERT INTO steps (node_id, name, step, publish_epoch) VALUES ($1, 'a.key', 'registering', 3)", id[:])

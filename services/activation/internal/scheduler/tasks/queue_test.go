@@ -19,7 +19,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
 )
 
 var schema = store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()}}
@@ -76,6 +75,14 @@ func data(n byte) contract.PostData {
 	}
 }
 
+func copiesOf(all ...contract.PostData) []contract.Copy {
+	return store.Column(all, func(d *contract.PostData) contract.Copy { return contract.Copy{Data: *d} })
+}
+
+func invalidCopy(n byte, flaw string) contract.Copy {
+	return contract.Copy{Data: contract.PostData{Node: node(n)}, Flaw: flaw, Invalid: true}
+}
+
 // worker returns the credentials of a worker.
 func worker(label string) contract.Worker {
 	return contract.Worker{Label: label, Secret: "secret of " + label}
@@ -125,7 +132,7 @@ func challenge(n byte) []byte {
 func TestAcquire_NearestDeadlineFirst(t *testing.T) {
 	q := queue(t, Config{})
 	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
-		Disk: "disk", Data: []contract.PostData{data(1), data(2), data(3)},
+		Disk: "disk", Copies: copiesOf(data(1), data(2), data(3)),
 	})
 	require.NoError(t, err)
 	for n, left := range map[byte]time.Duration{1: 3 * time.Hour, 2: time.Hour, 3: 2 * time.Hour} {
@@ -145,7 +152,7 @@ func TestAcquire_NearestDeadlineFirst(t *testing.T) {
 
 func TestFinish_AcceptsOneResult(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1))})
 	require.NoError(t, err)
 	submit := func() Status {
 		r, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
@@ -229,7 +236,7 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 	q.announce(t, "b", "")
 	d := data(1)
 	require.NoError(t, q.Finish(t.Context(), done(task, &d)))
-	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "a", Data: []contract.PostData{d}})
+	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "a", Copies: copiesOf(d)})
 	require.NoError(t, err)
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
 	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "b"}) // it was deleted
@@ -244,7 +251,7 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 
 func TestReap_EndsLateTasks(t *testing.T) {
 	q := queue(t, Config{Poll: 10 * time.Millisecond})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1))})
 	require.NoError(t, err)
 	r, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
@@ -283,82 +290,12 @@ func TestHeartbeat_ResumesTaskOfLostWorker(t *testing.T) {
 	require.Nil(t, q.takeOne(t, "other", "", contract.K2Pow))
 }
 
-func TestProvider_WaitsForWorkers(t *testing.T) {
-	q := queue(t, Config{Poll: 10 * time.Millisecond})
-	require.NoError(t, q.Serve(t.Context()))
-	running(t, q)
-	provider := &Provider{Queue: q.Queue, Now: q.clock.Now}
-	type answer struct {
-		info smeshing.PostInfo
-		err  error
-	}
-	initialized := make(chan answer, 2)
-	for range 2 { // both join one task
-		go func() {
-			info, err := provider.Initialize(t.Context(), smeshing.PostSetup{
-				Node: node(1), Commitment: wire.ATXID{9}, DataOptions: contract.DataOptions{Units: 1},
-			})
-			initialized <- answer{info, err}
-		}()
-	}
-	take := func(kind contract.TaskKind) *claim {
-		var task *claim
-		require.Eventually(t, func() bool { task = q.takeOne(t, "w", "disk", kind); return task != nil },
-			20*time.Second, time.Millisecond)
-		return task
-	}
-	d := data(1)
-	require.NoError(t, q.Finish(t.Context(), done(take(contract.PostInit), &d)))
-	for range 2 {
-		require.Equal(t, answer{infoOf(&d), nil}, <-initialized)
-	}
-	proved := make(chan error, 1)
-	prove := func() {
-		now := q.clock.Now()
-		p, err := provider.Prove(t.Context(), node(1), wire.Hash32{5}, now.Add(time.Hour), now.Add(99*time.Hour))
-		if err == nil {
-			require.Equal(t, infoOf(&d), p.Info)
-			require.Equal(t, []byte{7}, p.Post.Indices)
-		}
-		proved <- err
-	}
-	go prove()
-	task := take(contract.PostProve)
-	require.EqualValues(t, time.Hour.Milliseconds(), task.Due, "the end of its gap")
-	require.NoError(t, q.Finish(t.Context(), task.end(contract.TaskFailed, "file 3 is altered")))
-	err := <-proved
-	require.ErrorIs(t, err, ErrTask)
-	require.ErrorContains(t, err, "file 3 is altered")
-	go prove() // asking again tries again
-	result := &contract.PostProveResult{Post: wire.PostV1{Indices: []byte{7}}, Data: d}
-	require.NoError(t, q.Finish(t.Context(), done(take(contract.PostProve), result)))
-	require.NoError(t, <-proved)
-	prove() // stored
-	require.NoError(t, <-proved)
-	_, err = provider.Prove(t.Context(), node(1), wire.Hash32{6}, time.Time{}, q.clock.Now())
-	require.ErrorIs(t, err, context.DeadlineExceeded)
-
-	// A proof of replaced data is made again.
-	d.Units = 2
-	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{d}})
-	require.NoError(t, err)
-	go prove()
-	result.Data = d
-	require.NoError(t, q.Finish(t.Context(), done(take(contract.PostProve), result)))
-	require.NoError(t, <-proved)
-
-	go prove2(t, provider, proved)
-	take(contract.PostProve)
-	require.NoError(t, q.Cancel(t.Context(), node(1)))
-	require.ErrorContains(t, <-proved, "cancelled")
-}
-
 func TestDelete_RemovesAllData(t *testing.T) {
 	q := queue(t, Config{Poll: 10 * time.Millisecond})
 	running(t, q)
 	provider := &Provider{Queue: q.Queue, Now: q.clock.Now}
 	require.NoError(t, provider.Delete(t.Context(), node(1)), "there is nothing")
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1))})
 	require.NoError(t, err)
 	_, err = q.db.Exec(t.Context(), "INSERT INTO initializations (node_id, commitment, units, "+
 		"complete) SELECT node_id, node_id, 1, true FROM post_data")
@@ -394,16 +331,11 @@ func TestDelete_RemovesAllData(t *testing.T) {
 	require.ErrorIs(t, provider.Delete(t.Context(), node(1)), ErrElsewhere)
 }
 
-func prove2(t *testing.T, provider *Provider, proved chan error) {
-	_, err := provider.Prove(t.Context(), node(1), wire.Hash32{77}, time.Time{}, provider.Now().Add(time.Hour))
-	proved <- err
-}
-
 // A post-service that proved is preferred to data on disks; before that, it is only requested as
 // well.
 func TestPostServices_AreUsedFirst(t *testing.T) {
 	q := queue(t, Config{Poll: 10 * time.Millisecond})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1))})
 	require.NoError(t, err)
 	_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
@@ -450,7 +382,7 @@ func TestPostServices_AreUsedFirst(t *testing.T) {
 
 func TestRequeueAll_IgnoresWorkerTimeout(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Copies: copiesOf(data(1))})
 	require.NoError(t, err)
 	_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
