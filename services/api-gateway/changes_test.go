@@ -45,33 +45,42 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 		})
 	require.NoError(t, err)
 
-	client, r := pb.NewActionServiceClient(g.conn), &pb.SetUnitsRequest{Identities: []string{"a"}, Units: 4}
-	_, err = client.SetUnits(ctx, r)
-	require.Equal(t, codes.FailedPrecondition, status.Code(err), err)
-	require.Nil(t, options.Load())
-	r.Shrink = true
-	_, err = client.SetUnits(ctx, r)
-	require.Equal(t, codes.FailedPrecondition, status.Code(err), "the disk has more than four units beyond")
-	plan, err := client.SetUnits(ctx, &pb.SetUnitsRequest{Identities: r.Identities, Units: 4, DryRun: true})
-	require.NoError(t, err)
-	r.Deletable = plan.Changes[0].Deletable
-	_, err = client.SetUnits(ctx, r)
-	require.NoError(t, err)
-	require.Equal(t, &contract.IdentityOptions{Units: 4, Shrink: true, Deletable: r.Deletable}, options.Load())
-
-	reply, err := client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "d1", DryRun: true})
-	require.NoError(t, err)
-	require.EqualValues(t, 1, reply.WithoutRoom)
-	require.Nil(t, drain.Load())
-	_, err = client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "rack1:d1"})
-	require.NoError(t, err)
-	require.Equal(t, &contract.DrainRequest{Disk: "d"}, drain.Load())
-
-	g.audit.mu.Lock()
-	defer g.audit.mu.Unlock()
-	require.Equal(t, []string{
-		"Set the units of a.key (ca978112ca) to 4, deleting up to " + humanize.IBytes(r.Deletable) +
-			" of labels beyond them",
-		`Drain disk "rack1:d1"`,
-	}, g.audit.descriptions)
+	client := pb.NewActionServiceClient(g.conn)
+	r := &pb.SetUnitsRequest{Identities: []string{"a"}, Units: 4}
+	t.Run("a shrink needs a confirmation", func(t *testing.T) {
+		_, err := client.SetUnits(ctx, r)
+		require.Equal(t, codes.FailedPrecondition, status.Code(err), err)
+		require.Nil(t, options.Load())
+	})
+	t.Run("the confirmation must cover all bytes", func(t *testing.T) {
+		r.Shrink = true
+		_, err = client.SetUnits(ctx, r)
+		require.Equal(t, codes.FailedPrecondition, status.Code(err), "the disk has more than four units beyond")
+	})
+	t.Run("the bytes of a dry run confirm it", func(t *testing.T) {
+		plan, err := client.SetUnits(ctx, &pb.SetUnitsRequest{Identities: r.Identities, Units: 4, DryRun: true})
+		require.NoError(t, err)
+		r.Deletable = plan.Changes[0].Deletable
+		_, err = client.SetUnits(ctx, r)
+		require.NoError(t, err)
+		require.Equal(t, &contract.IdentityOptions{Units: 4, Shrink: true, Deletable: r.Deletable}, options.Load())
+	})
+	t.Run("a drain begins only without a dry run", func(t *testing.T) {
+		reply, err := client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "d1", DryRun: true})
+		require.NoError(t, err)
+		require.EqualValues(t, 1, reply.WithoutRoom)
+		require.Nil(t, drain.Load())
+		_, err = client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "rack1:d1"})
+		require.NoError(t, err)
+		require.Equal(t, &contract.DrainRequest{Disk: "d"}, drain.Load())
+	})
+	t.Run("only the changes are audited", func(t *testing.T) {
+		g.audit.mu.Lock()
+		defer g.audit.mu.Unlock()
+		require.Equal(t, []string{
+			"Set the units of a.key (ca978112ca) to 4, deleting up to " + humanize.IBytes(r.Deletable) +
+				" of labels beyond them",
+			`Drain disk "rack1:d1"`,
+		}, g.audit.descriptions)
+	})
 }

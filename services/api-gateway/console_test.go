@@ -313,6 +313,22 @@ func (v *visitor) addIdentity(name string) {
 	}, timeout, 50*time.Millisecond)
 }
 
+func TestConsole_SpellsOutTheStateOfAnIdentity(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, settings.Console{Auth: "local"})
+	v.addIdentity("known.key")
+	_, err := storetest.Open(t, v.URL, "activation").Exec(t.Context(), "UPDATE steps SET step = 'waiting_for_poet'")
+	require.NoError(t, err)
+	history, err := pb.NewNodeServiceClient(v.conn).GetIdentity(t.Context(), &pb.GetIdentityRequest{Identity: "known"})
+	require.NoError(t, err)
+	require.Equal(t, pb.IdentityState_waiting_for_poet, history.Identity.State)
+
+	v.expect(200, "state=waiting_for_poet", "GET /")
+	v.expect(200, "known.key", "GET /identities?state=waiting_for_poet")
+	v.expect(200, "waiting for PoET", "GET /identities/known")
+	v.expect(200, ",waiting_for_poet,", "GET /identities.csv")
+}
+
 func TestConsole_DatabaseUnavailable(t *testing.T) {
 	t.Parallel()
 	v := visit(t, nil, settings.Console{Auth: "local"})

@@ -184,85 +184,103 @@ func TestSmesherService_RequestsActivation_Integration(t *testing.T) {
 		"4, true)", node[:], make([]byte, 32))
 	smesher := v1.NewSmesherServiceClient(g.conn)
 	ctx := within(t)
-	is := func(expected bool) {
+	requireSmeshing := func(t *testing.T, expected bool) {
 		t.Helper()
 		r, err := smesher.IsSmeshing(ctx, &emptypb.Empty{})
 		require.NoError(t, err)
 		require.Equal(t, expected, r.IsSmeshing)
 	}
-	is(false)
-	_, err := smesher.StartSmeshing(ctx, &v1.StartSmeshingRequest{
-		Coinbase: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}, Opts: &v1.PostSetupOpts{
-			DataDir: "/disk", NumUnits: 4, MaxFileSize: 1 << 20,
-		},
+	t.Run("a start sends its options", func(t *testing.T) {
+		requireSmeshing(t, false)
+		_, err := smesher.StartSmeshing(ctx, &v1.StartSmeshingRequest{
+			Coinbase: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}, Opts: &v1.PostSetupOpts{
+				DataDir: "/disk", NumUnits: 4, MaxFileSize: 1 << 20,
+			},
+		})
+		require.NoError(t, err)
+		require.Equal(t, &contract.DataOptions{Units: 4, Dir: "/disk", MaxFileSize: 1 << 20}, requested.Load().Data)
+		requireSmeshing(t, true)
 	})
-	require.NoError(t, err)
-	require.Equal(t, &contract.DataOptions{Units: 4, Dir: "/disk", MaxFileSize: 1 << 20}, requested.Load().Data)
-	is(true)
-	_, err = smesher.StartSmeshing(ctx, &v1.StartSmeshingRequest{
-		Coinbase: &v1.AccountId{Address: g.Seed.Smesher.Coinbase},
+	t.Run("a second start fails", func(t *testing.T) {
+		_, err := smesher.StartSmeshing(ctx, &v1.StartSmeshingRequest{
+			Coinbase: &v1.AccountId{Address: g.Seed.Smesher.Coinbase},
+		})
+		require.Equal(t, codes.Internal, status.Code(err))
+		require.Equal(t, "failed to start smeshing: already started", status.Convert(err).Message())
 	})
-	require.Equal(t, codes.Internal, status.Code(err))
-	require.Equal(t, "failed to start smeshing: already started", status.Convert(err).Message())
-	coinbase, err := smesher.Coinbase(ctx, &emptypb.Empty{})
-	require.NoError(t, err)
-	require.Equal(t, g.Seed.Smesher.Coinbase, coinbase.AccountId.Address)
-	setup, err := smesher.PostSetupStatus(ctx, &emptypb.Empty{})
-	require.NoError(t, err)
-	require.Equal(t, v1.PostSetupStatus_STATE_COMPLETE, setup.Status.State)
-	require.Equal(t, 4*uint64(g.Seed.LabelsPerUnit), setup.Status.NumLabelsWritten)
-	_, err = smesher.StopSmeshing(ctx, &v1.StopSmeshingRequest{})
-	require.NoError(t, err)
-	is(false)
-	_, err = smesher.StopSmeshing(ctx, &v1.StopSmeshingRequest{DeleteFiles: true})
-	require.NoError(t, err)
-	require.Equal(t, &node, requested.Load().Delete)
-	for _, c := range []struct {
-		sql    string
-		state  v1.PostSetupStatus_State
-		labels uint64
-	}{
-		{
-			"INSERT INTO tasks (kind, node_id, key, input, worker, heartbeat, state, attempts, done) " +
-				"SELECT 'PostInit', node_id, '', '\\x0a20' || commitment || '\\x1004', 'w', now(), 'running', 1, 77 " +
-				"FROM initializations",
-			v1.PostSetupStatus_STATE_IN_PROGRESS, 77,
-		},
-		{
-			"UPDATE tasks SET state = 'cancelled', worker = NULL, heartbeat = NULL, ended_at = now(), error = ''",
-			v1.PostSetupStatus_STATE_PAUSED, 77,
-		},
-		{"UPDATE tasks SET state = 'failed', error = 'no room'", v1.PostSetupStatus_STATE_ERROR, 77},
-		{"DELETE FROM tasks", v1.PostSetupStatus_STATE_PREPARED, 0},
-		{"DELETE FROM initializations", v1.PostSetupStatus_STATE_NOT_STARTED, 0},
-	} {
-		g.write(t, "activation", "UPDATE initializations SET complete = false")
-		g.write(t, "activation", c.sql)
+	t.Run("the coinbase and the setup are reported", func(t *testing.T) {
+		coinbase, err := smesher.Coinbase(ctx, &emptypb.Empty{})
+		require.NoError(t, err)
+		require.Equal(t, g.Seed.Smesher.Coinbase, coinbase.AccountId.Address)
 		setup, err := smesher.PostSetupStatus(ctx, &emptypb.Empty{})
 		require.NoError(t, err)
-		require.Equal(t, c.state, setup.Status.State)
-		require.Equal(t, c.labels, setup.Status.NumLabelsWritten)
-	}
+		require.Equal(t, v1.PostSetupStatus_STATE_COMPLETE, setup.Status.State)
+		require.Equal(t, 4*uint64(g.Seed.LabelsPerUnit), setup.Status.NumLabelsWritten)
+	})
+	t.Run("a stop can delete the data", func(t *testing.T) {
+		_, err := smesher.StopSmeshing(ctx, &v1.StopSmeshingRequest{})
+		require.NoError(t, err)
+		requireSmeshing(t, false)
+		_, err = smesher.StopSmeshing(ctx, &v1.StopSmeshingRequest{DeleteFiles: true})
+		require.NoError(t, err)
+		require.Equal(t, &node, requested.Load().Delete)
+	})
+	t.Run("the setup follows its task", func(t *testing.T) {
+		for _, c := range []struct {
+			sql    string
+			state  v1.PostSetupStatus_State
+			labels uint64
+		}{
+			{
+				"INSERT INTO tasks (kind, node_id, key, input, worker, heartbeat, state, attempts, done) " +
+					"SELECT 'PostInit', node_id, '', '\\x0a20' || commitment || '\\x1004', 'w', now(), " +
+					"'running', 1, 77 FROM initializations",
+				v1.PostSetupStatus_STATE_IN_PROGRESS, 77,
+			},
+			{
+				"UPDATE tasks SET state = 'cancelled', worker = NULL, heartbeat = NULL, ended_at = now(), error = ''",
+				v1.PostSetupStatus_STATE_PAUSED, 77,
+			},
+			{"UPDATE tasks SET state = 'failed', error = 'no room'", v1.PostSetupStatus_STATE_ERROR, 77},
+			{"DELETE FROM tasks", v1.PostSetupStatus_STATE_PREPARED, 0},
+			{"DELETE FROM initializations", v1.PostSetupStatus_STATE_NOT_STARTED, 0},
+		} {
+			g.write(t, "activation", "UPDATE initializations SET complete = false")
+			g.write(t, "activation", c.sql)
+			setup, err := smesher.PostSetupStatus(ctx, &emptypb.Empty{})
+			require.NoError(t, err)
+			require.Equal(t, c.state, setup.Status.State)
+			require.Equal(t, c.labels, setup.Status.NumLabelsWritten)
+		}
+	})
 	g.write(t, "activation", "INSERT INTO initializations (node_id, commitment, units, complete) VALUES ($1, $2, "+
 		"4, true)", node[:], make([]byte, 32))
-	ids, err := smesher.SmesherIDs(ctx, &emptypb.Empty{})
-	require.NoError(t, err)
-	require.Equal(t, [][]byte{node[:]}, ids.PublicKeys)
-	for _, benchmark := range []bool{false, true} {
-		r, err := smesher.PostSetupProviders(ctx, &v1.PostSetupProvidersRequest{Benchmark: benchmark})
+	t.Run("identities", func(t *testing.T) {
+		ids, err := smesher.SmesherIDs(ctx, &emptypb.Empty{})
 		require.NoError(t, err)
-		require.Len(t, r.Providers, 1)
-		require.Equal(t, uint32(math.MaxUint32), r.Providers[0].Id)
-		require.Equal(t, benchmark, r.Providers[0].Performance > 0)
-	}
-	states, err := v1.NewPostInfoServiceClient(g.conn).PostStates(ctx, &v1.PostStatesRequest{})
-	require.NoError(t, err)
-	require.Len(t, states.States, 1)
-	require.Equal(t, v1.PostState_PROVING, states.States[0].State)
-	require.Equal(t, "local.key", states.States[0].Name)
-	stream, err := smesher.PostSetupStatusStream(ctx, &emptypb.Empty{})
-	require.NoError(t, err)
-	require.Equal(t, v1.PostSetupStatus_STATE_COMPLETE, receive(t, stream).GetStatus().GetState())
+		require.Equal(t, [][]byte{node[:]}, ids.PublicKeys)
+	})
+	t.Run("providers", func(t *testing.T) {
+		for _, benchmark := range []bool{false, true} {
+			r, err := smesher.PostSetupProviders(ctx, &v1.PostSetupProvidersRequest{Benchmark: benchmark})
+			require.NoError(t, err)
+			require.Len(t, r.Providers, 1)
+			require.Equal(t, uint32(math.MaxUint32), r.Providers[0].Id)
+			require.Equal(t, benchmark, r.Providers[0].Performance > 0)
+		}
+	})
+	t.Run("PoST states", func(t *testing.T) {
+		states, err := v1.NewPostInfoServiceClient(g.conn).PostStates(ctx, &v1.PostStatesRequest{})
+		require.NoError(t, err)
+		require.Len(t, states.States, 1)
+		require.Equal(t, v1.PostState_PROVING, states.States[0].State)
+		require.Equal(t, "local.key", states.States[0].Name)
+	})
+	t.Run("the stream of the setup", func(t *testing.T) {
+		stream, err := smesher.PostSetupStatusStream(ctx, &emptypb.Empty{})
+		require.NoError(t, err)
+		require.Equal(t, v1.PostSetupStatus_STATE_COMPLETE, receive(t, stream).GetStatus().GetState())
+	})
 }
 
 func TestRecover_StopsTheProcess(t *testing.T) {

@@ -26,8 +26,8 @@ const numberedTasks = `
 		(8, 1, '', NULL, NULL, NULL, NULL)) AS old;
 	INSERT INTO post_data (node_id, trouble, reported) VALUES (sha256(''), 'gone', 'damaged')`
 
-// upgradeNumberedTasks returns a database that had numberedTasks before it got the present schema.
-func upgradeNumberedTasks(t *testing.T) (*pgx.Conn, store.Schema) {
+// upgradeWith returns a database of release 0.2.0 into which rows were inserted before it got the present schema.
+func upgradeWith(t *testing.T, rows string) (*pgx.Conn, store.Schema) {
 	names, err := fs.Glob(Part().Files, "000[1-6]_*")
 	require.NoError(t, err)
 	released := make(fstest.MapFS)
@@ -40,7 +40,7 @@ func upgradeNumberedTasks(t *testing.T) (*pgx.Conn, store.Schema) {
 	conn, err := store.Connect(t.Context(), url)
 	require.NoError(t, err)
 	t.Cleanup(func() { conn.Close(t.Context()) })
-	require.NoError(t, store.Exec(t.Context(), conn, "SET search_path = activation;"+numberedTasks))
+	require.NoError(t, store.Exec(t.Context(), conn, "SET search_path = activation;"+rows))
 
 	schema := store.Schema{Name: "activation", Parts: []store.Part{Part()}}
 	require.NoError(t, store.Migrate(t.Context(), url, schema))
@@ -68,7 +68,7 @@ func requireNamedTasks(t *testing.T, conn *pgx.Conn) {
 }
 
 func TestTaskNames_MigrationKeepsEveryRow(t *testing.T) {
-	conn, _ := upgradeNumberedTasks(t)
+	conn, _ := upgradeWith(t, numberedTasks)
 	requireNamedTasks(t, conn)
 	reasons, err := store.Query[[]string](t.Context(), conn,
 		"SELECT ARRAY[unavailable_reason, reported_reason] FROM post_data").One()
@@ -78,7 +78,7 @@ func TestTaskNames_MigrationKeepsEveryRow(t *testing.T) {
 
 // A restore from a checkpoint archives the schema, keeps the tasks, and drops the archive.
 func TestTaskNames_SurviveARestore(t *testing.T) {
-	conn, schema := upgradeNumberedTasks(t)
+	conn, schema := upgradeWith(t, numberedTasks)
 	require.NoError(t, pgx.BeginFunc(t.Context(), conn, func(tx pgx.Tx) error {
 		return schema.ArchiveTx(t.Context(), tx, "aside", func(table string) bool { return table == "tasks" })
 	}))
