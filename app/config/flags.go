@@ -61,6 +61,7 @@ func (c *Config) flags(file *string) *pflag.FlagSet {
 	return set
 }
 
+// declare adds a flag that writes to a field. The type of the field chooses the kind of flag.
 func declare(set *pflag.FlagSet, name, short string, to any) {
 	switch to := to.(type) {
 	case *string:

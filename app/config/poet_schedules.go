@@ -77,6 +77,7 @@ func (c *Config) Schedules() schedule.Set {
 	return set
 }
 
+// schedules checks the names, the times and the PoETs of the schedules beside the default one.
 func (c *checker) schedules() {
 	set := c.Schedules()
 	if n := len(c.Smeshery.PoetSchedules); n > maxSchedules {

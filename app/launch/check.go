@@ -142,6 +142,8 @@ func provable(p *network.PostParams, gap time.Duration) float64 {
 	return (gap - forecast.Schedule{Gap: gap}.Overhead()).Seconds() / proofSeconds(p)
 }
 
+// schedule checks that the smallest identity proves within the gap, that its ATX is early enough to count, and that a
+// PoET round makes at least one tick.
 func (c *checker) schedule(s schedule.Schedule) {
 	gapPath := "poet.cycle-gap"
 	shiftPath := "poet.phase-shift"

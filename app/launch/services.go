@@ -174,6 +174,7 @@ func (s *services) servesCheckpoint() bool {
 
 func bootnodeName(i int) string { return "bootnode-" + strconv.Itoa(i) }
 
+// completeBootnodes gives each bootnode an address and a key, and finds out whether the network is public.
 func (s *services) completeBootnodes() error {
 	s.Bootnodes = slices.Clone(s.Bootnodes)
 	if len(s.Bootnodes) == 0 {

@@ -132,6 +132,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	return start(ctx, cfg, modules)
 }
 
+// start opens the database, then NATS, and then starts the modules. After an error it stops what it has started.
 func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err error) {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)

@@ -109,6 +109,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	return &r.report, err
 }
 
+// run submits and processes one layer after the other, and then compares what is left.
 func (r *run) run(ctx context.Context, stopAt wire.LayerID) error {
 	if err := r.bounds(ctx, stopAt); err != nil {
 		return err

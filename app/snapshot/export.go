@@ -68,6 +68,7 @@ func ExportForGoSpacemesh(ctx context.Context, url, path string, progress Progre
 // writeFunc writes a history to a file of one format.
 type writeFunc func(ctx context.Context, path string, src history.Rows, progress history.Progress) error
 
+// export writes the history as one read-only transaction sees it, if the disk has room for it.
 func export(ctx context.Context, url, path string, write writeFunc, progress Progress) (map[history.Kind]int, error) {
 	conn, err := store.Connect(ctx, store.WithUser(url, store.ReaderRole))
 	if err != nil {
@@ -98,6 +99,7 @@ func export(ctx context.Context, url, path string, write writeFunc, progress Pro
 	})
 }
 
+// openHistory counts the rows of a database. It refuses a history that is missing, pruned or partly imported.
 func openHistory(ctx context.Context, tx pgx.Tx) (*storedHistory, error) {
 	if _, err := store.Newer(ctx, tx, node.Schemas()...); err != nil {
 		return nil, err

@@ -83,6 +83,7 @@ func (s *session) fail(ctx context.Context, cause error) error {
 	return fmt.Errorf("%w\nthe node does not start: %w", cause, bulk.ErrIncomplete)
 }
 
+// importFile checks the network of a SQLite file, a sample of its objects, and the free space. Then it loads it.
 func (s *session) importFile(ctx context.Context, path string, o *Options) (*Report, error) {
 	o.Progress.report("counting rows", 0, 0)
 	src, err := historyfile.OpenSnapshot(ctx, path, o.Network)

@@ -35,6 +35,7 @@ type loader struct {
 	report *Report
 }
 
+// load checks the chain of layers, claims the database, and fills it.  It resumes an earlier run.
 func (s *session) load(ctx context.Context, src history.Rows) (*Report, error) {
 	report, err := checkChain(ctx, src, s.progress)
 	if err != nil {
@@ -108,6 +109,7 @@ func (l *loader) begin(ctx context.Context) error {
 	})
 }
 
+// buildIndexes builds the indexes that begin has dropped. Each commits with the record that it is built.
 func (l *loader) buildIndexes(ctx context.Context) error {
 	type index struct {
 		place int64

@@ -198,6 +198,7 @@ func (w *workspace) download(ctx context.Context, url string) error {
 // maxWindow is the largest window of zstd --long.
 const maxWindow = 1 << 31
 
+// decompress writes the content of a zstd file to databaseFile.
 func (w *workspace) decompress(ctx context.Context, path string) error {
 	f, err := os.Open(path)
 	if err != nil {

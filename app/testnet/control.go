@@ -59,6 +59,7 @@ func (n *Network) Serve(ctx context.Context) error {
 	return nil
 }
 
+// handler serves the commands of the control socket. An attached network can only be observed.
 func (n *Network) handler(ctx context.Context, end func()) http.Handler {
 	mux := http.NewServeMux()
 	reply := func(w http.ResponseWriter, value any, err error) {

@@ -133,6 +133,7 @@ func (p *Plan) configure(o *Options) (err error) {
 	return err
 }
 
+// newPlan creates a network with its ports, its keys and a funded wallet, and saves its plan.
 func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 	now := time.Now()
 	p := &Plan{dir: dir, GoSpacemesh: o.GoSpacemesh}

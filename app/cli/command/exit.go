@@ -22,7 +22,7 @@ func (c ExitCode) Error() string { return fmt.Sprint("exit code ", int(c)) }
 // ErrCheckFailed ends a command that has printed what its check has found.
 var ErrCheckFailed error = ExitCode(ExitCheckFailed)
 
-// Verdict returns the result of a command that has checked something, and has printed that with the error err.
+// Verdict returns the result of a command that has printed the outcome of a check. err is the error of that printing.
 func Verdict(passed bool, err error) error {
 	if err == nil && !passed {
 		return ErrCheckFailed

@@ -172,6 +172,8 @@ func (f *identityFlags) newNames(count int, total bool) ([]string, error) {
 	return f.args, nil
 }
 
+// createKeyFiles generates keys in the directory of a stopped node. It first records that they are new, so that the
+// node knows that they have signed nothing.
 func (f *identityFlags) createKeyFiles(ctx context.Context, ui *terminal.UI, count int, total bool) error {
 	if err := datadir.Check(*f.dir); err != nil {
 		return err

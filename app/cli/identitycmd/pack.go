@@ -98,6 +98,8 @@ func (p *packFlags) check() error {
 	return command.CheckOutputPath(p.output)
 }
 
+// run reads the old nodes, finds their disks, and shows what it has found. Then it writes the file, unless this is a
+// dry run or an old node still runs.
 func (p *packFlags) run(ctx context.Context, ui *terminal.UI, dirs []string) error {
 	cfg, _, err := config.Resolve(config.Input{Path: p.config, Optional: true, Environ: os.Environ(), Args: p.runFlags})
 	if err != nil {

@@ -29,6 +29,7 @@ type arrival struct {
 	ticket  string
 }
 
+// run transfers the identities that the node lacks, one by one, after one confirmation for all.
 func (u *unpacker) run(ctx context.Context, all []importer.Packed, yes bool) error {
 	arrivals, err := u.prepare(ctx, all)
 	if errors.Is(err, nodeapi.ErrNoNode) {

@@ -75,6 +75,7 @@ func (f *flags) findPrivate() error {
 	return nil
 }
 
+// migrate migrates the schemas, restores a configured checkpoint, and then sets the services' passwords.
 func (f *flags) migrate(ctx context.Context, ui *terminal.UI) error {
 	if err := f.findPrivate(); err != nil {
 		return err

@@ -156,6 +156,7 @@ func (f *planFlags) plan(set *pflag.FlagSet) (*Report, error) {
 	return f.report(set, h, []outlook.Plan{outlook.PlanWith(&n, h, schedules)}), nil
 }
 
+// hardware returns the farm that the flags describe, if its identities are valid and fit on its disks.
 func (f *planFlags) hardware(rules *network.PostParams) (*outlook.Hardware, error) {
 	farm := &outlook.Hardware{
 		Servers: int(f.servers.value), Disks: int(f.disks.value), Identities: int(f.identities.value),
@@ -191,6 +192,7 @@ func (f *planFlags) hardware(rules *network.PostParams) (*outlook.Hardware, erro
 	return farm, nil
 }
 
+// parseSchedules parses the values of --schedule, each [NAME=]PHASE/GAP.
 func parseSchedules(n *network.Params, texts []string) (all []schedule.Schedule, _ error) {
 	if len(texts) > outlook.MaxPlannedSchedules {
 		return nil, fmt.Errorf("--schedule: expected at most %d", outlook.MaxPlannedSchedules)

@@ -57,6 +57,7 @@ func (f *postFlags) printInfo(ui *terminal.UI, params *post.Params) (*DataInfo, 
 	return info, nil
 }
 
+// describe measures the data in the directory. It fails if the key file there belongs to another identity.
 func describe(f *postFlags, params *post.Params) (*DataInfo, error) {
 	meta, err := postdata.LoadMetadata(postdata.At(*f.dir))
 	if err != nil {

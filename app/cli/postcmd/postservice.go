@@ -120,6 +120,7 @@ func (f *serviceFlags) run(ctx context.Context, ui *terminal.UI) (err error) {
 	return f.serve(ctx, telemetry.NewLogger(ui.Stderr, logs))
 }
 
+// serve runs the post-service until ctx ends, or until the process of --watch-pid has exited.
 func (f *serviceFlags) serve(ctx context.Context, log *slog.Logger) error {
 	service, err := postservice.New(f.cfg, log)
 	if err != nil {

@@ -105,6 +105,7 @@ func New(ui *terminal.UI) *cobra.Command {
 	})
 }
 
+// runReplay opens the source, replays it, and prints the report. Differences fail the command.
 func runReplay(ctx context.Context, ui *terminal.UI, f *replayFlags) error {
 	line := newProgress(ui)
 	defer line.close()

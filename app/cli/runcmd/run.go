@@ -70,6 +70,8 @@ func checkServers(cfg *config.Config) error {
 	return nil
 }
 
+// runServices runs a whole node, or the services of --target, until it is stopped. given has the flags of the command,
+// for the advice about a directory of go-spacemesh.
 func runServices(ctx context.Context, ui *terminal.UI, cfg *config.Config, given []string) error {
 	if err := refuseGoSpacemesh(cfg, given); err != nil {
 		return err

@@ -72,6 +72,7 @@ func snapshotImportCommand(ui *terminal.UI) *cobra.Command {
 	})
 }
 
+// importSnapshot loads the snapshot at a path or URL into the node's database, and prints the report.
 func importSnapshot(
 	ctx context.Context, ui *terminal.UI, cfg *config.Config, from string, options snapshot.Options, asJSON bool,
 ) (err error) {

@@ -39,6 +39,7 @@ func walletDrain(ui *terminal.UI) *cobra.Command {
 		func(ctx context.Context, args []string) error { return f.run(ctx, ui, args) })
 }
 
+// run builds the transactions of the drain and signs them. It submits them if no signature is missing.
 func (f *drainFlags) run(ctx context.Context, ui *terminal.UI, args []string) (err error) {
 	var payment vm.SpendArgs
 	if payment.Amount, err = coins.ParseAmount(args[2]); err != nil {

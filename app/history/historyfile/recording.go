@@ -25,6 +25,7 @@ type recording struct {
 	unsorted map[history.Kind]bool
 }
 
+// openRecording reads the manifest of a directory, and validates every row of its files.
 func openRecording(ctx context.Context, dir string) (history.Source, error) {
 	m, err := ReadManifest(filepath.Join(dir, manifestFile))
 	if err != nil {

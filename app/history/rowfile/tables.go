@@ -23,7 +23,7 @@ type Table struct {
 	Key, Body string
 	// Order has the columns to sort by.
 	Order []string
-	// StoredBy is a column by which the rows are sorted in the file already, instead of order. The reader checks that.
+	// StoredBy is a column by which the rows are sorted in the file already, instead of Order. The reader checks that.
 	StoredBy string
 	// Derive adds the values that the table does not store, because they follow from the others. It may be nil.
 	Derive func(*Fields)
@@ -64,8 +64,12 @@ func InJoined(c Column) Column {
 
 // Query has the SQL for a kind in one database.
 type Query struct {
-	names             []string
-	rows, Count, body string
+	// names are the selected columns.
+	names []string
+	// rows selects all rows in their order, and body selects one encoded object by its key.
+	rows, body string
+	// Count selects the number of rows.
+	Count string
 	// Unordered is rows without an order, and including rows that are missing in the joined
 	// table. Exprs are the SQL expressions of columns.
 	Unordered string
