@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 )
 
@@ -31,7 +32,7 @@ func (c *conn) await() {
 	requested := false
 	for len(b) < early {
 		if len(b) == cap(b) {
-			b = append(b, 0)[:len(b)]
+			b = slices.Grow(b, 1)
 		}
 		n, err := c.Conn.Read(b[len(b):cap(b)])
 		if err != nil {

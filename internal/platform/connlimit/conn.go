@@ -50,20 +50,7 @@ type conn struct {
 
 // Read implements net.Conn. It counts the received bytes and frames.
 func (c *conn) Read(b []byte) (int, error) {
-	var n int
-	var err error
-	if len(c.early) > 0 {
-		beginsPlainHTTP2 := c.frames == nil && c.l.http2.Load() && c.early[0] != tlsHandshake
-		if beginsPlainHTTP2 {
-			c.frames = newFrames(c)
-		}
-		n = copy(b, c.early)
-		if c.early = c.early[n:]; len(c.early) == 0 {
-			c.early = nil
-		}
-	} else {
-		n, err = c.Conn.Read(b)
-	}
+	n, err := c.receive(b)
 	if c.frames == nil {
 		if !c.l.http2.Load() {
 			c.hold(n) // until the request is complete
@@ -85,6 +72,23 @@ func (c *conn) Read(b []byte) (int, error) {
 	default:
 		return n, err
 	}
+}
+
+// receive returns the early bytes that await has read, and after them reads from the network.
+func (c *conn) receive(b []byte) (int, error) {
+	if len(c.early) == 0 {
+		return c.Conn.Read(b)
+	}
+	beginsPlainHTTP2 := c.frames == nil && c.l.http2.Load() && c.early[0] != tlsHandshake
+	if beginsPlainHTTP2 {
+		c.frames = newFrames(c)
+	}
+	n := copy(b, c.early)
+	c.early = c.early[n:]
+	if len(c.early) == 0 {
+		c.early = nil // frees the buffer
+	}
+	return n, nil
 }
 
 // Write implements net.Conn.

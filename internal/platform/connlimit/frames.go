@@ -88,51 +88,73 @@ func newFrames(c *conn) *frames {
 // conn.held; with false the connection must be closed.
 func (f *frames) read(b []byte) (pause time.Duration, held int, ok bool) {
 	now := time.Now()
+	f.beginRead()
+	openBefore := len(f.open)
+	held = f.parse(b)
+	newlyOpen := max(1, len(f.open)) - max(1, openBefore) // the first open stream is free
+	held += openCost * newlyOpen
+
+	overRate := spend(f.control, now, f.cost.control) > 0 || spend(f.resets, now, f.cost.resets) > 0
+	if overRate || len(f.open) > maxOpen {
+		return 0, 0, false
+	}
+	pause = spend(f.streams, now, f.cost.streams)
+	if newlyOpen > 0 {
+		pause = max(pause, f.c.l.left.charge(f.c.remote, 0))
+	}
+	return max(pause, f.chargeAddress(now)), held, true
+}
+
+// beginRead begins to count the cost of a read. A client must acknowledge what the server has sent, so those bytes
+// earn it a credit of control frames.
+func (f *frames) beginRead() {
 	earned := (f.c.sent.Load() - f.sent) / sentPerFrame
 	f.sent += earned * sentPerFrame
 	f.cost.control = -int(earned)
 	f.cost.resets = 0
 	f.cost.streams = 0
+}
+
+// parse follows the frames through received bytes, which may begin and end anywhere. It adds up their cost, and returns
+// the change of conn.held.
+func (f *frames) parse(b []byte) (held int) {
 	skip := min(f.preface, len(b))
-	f.preface = f.preface - skip
+	f.preface -= skip
 	b = b[skip:]
-	open := len(f.open)
 	for len(b) > 0 {
-		if f.left > 0 {
+		inPayload := f.left > 0
+		if inPayload {
 			n := min(f.left, len(b))
 			if f.data != nil {
 				held += f.data.read(b[:n])
 			}
-			f.left = f.left - n
+			f.left -= n
 			b = b[n:]
 			continue
 		}
 		n := copy(f.header[f.have:], b)
-		f.have = f.have + n
+		f.have += n
 		b = b[n:]
 		if f.have == frameHeaderLen {
 			f.have = 0
 			held += f.begin()
 		}
 	}
-	more := max(1, len(f.open)) - max(1, open)
-	held += openCost * more
-	overRate := spend(f.control, now, f.cost.control) > 0 || spend(f.resets, now, f.cost.resets) > 0
-	if overRate || len(f.open) > maxOpen {
-		return 0, 0, false
+	return held
+}
+
+// chargeAddress charges the client's address for the resets of a read, and for the control frames beyond the free
+// allowance of the connection. It returns for how long to delay reads.
+func (f *frames) chargeAddress(now time.Time) time.Duration {
+	control := max(0, f.cost.control)
+	free := min(control, int(f.free.TokensAt(now)))
+	spend(f.free, now, free)
+	resets := resetCost * max(0, f.cost.resets) / streamsPerReset
+	cost := control - free + resets
+	if cost <= 0 {
+		return 0
 	}
-	pause = spend(f.streams, now, f.cost.streams)
-	if more > 0 {
-		pause = max(pause, f.c.l.left.charge(f.c.remote, 0))
-	}
-	spent := max(0, f.cost.control)
-	paid := min(spent, int(f.free.TokensAt(now)))
-	spend(f.free, now, paid)
-	spent += resetCost*max(0, f.cost.resets)/streamsPerReset - paid
-	if spent > 0 {
-		pause = max(pause, f.c.l.floods.charge(f.c.remote, spent))
-	}
-	return pause, held, true
+	return f.c.l.floods.charge(f.c.remote, cost)
 }
 
 // header is the header of a frame.

@@ -32,7 +32,8 @@
 // creates. They are the functions of Postgres under other names, and only storetest replaces them (ADR 0085).
 //
 // Rows. Statements are in the files sql/*.sql of the package that runs them, and Query, Map and Set read their rows.
-// A single row for variables that exist already is read with QueryRow.
+// A single row for variables that exist already is read with QueryRow. More than four arguments have names
+// (pgx.StrictNamedArgs), and more than four columns are read by their names.
 //
 // Types. All connections of this package know the protocol's types in arguments, arrays, COPY and results. An id
 // is a bytea, and one of another length is an error. A bigint has the bits of an unsigned number. In both, NULL is read

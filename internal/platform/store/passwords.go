@@ -46,19 +46,9 @@ func readPasswords(path string, roles []string) (map[string]string, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("passwords of services: %w", err)
 	}
-	found := make(map[string]string)
-	lines := bufio.NewScanner(bytes.NewReader(raw))
-	for n := 1; lines.Scan(); n++ {
-		fields := strings.Split(lines.Text(), ":")
-		if strings.HasPrefix(lines.Text(), "#") || len(fields) != 5 {
-			continue
-		}
-		if strings.ContainsAny(fields[4], `'\`) {
-			return nil, fmt.Errorf("%s:%d: a password of a service must not contain quotes or backslashes", path, n)
-		}
-		if _, ok := found[fields[3]]; !ok { // the first line counts, as in libpq
-			found[fields[3]] = fields[4]
-		}
+	found, err := parsePasswords(path, raw)
+	if err != nil {
+		return nil, err
 	}
 	var added strings.Builder
 	if len(raw) > 0 && raw[len(raw)-1] != '\n' {
@@ -71,6 +61,29 @@ func readPasswords(path string, roles []string) (map[string]string, error) {
 		}
 	}
 	return found, appendTo(path, added.String())
+}
+
+// parsePasswords returns the password of each role in a file of libpq, whose lines are
+// HOST:PORT:DATABASE:ROLE:PASSWORD.
+func parsePasswords(path string, raw []byte) (map[string]string, error) {
+	const fieldsPerLine = 5
+	found := make(map[string]string)
+	lines := bufio.NewScanner(bytes.NewReader(raw))
+	for n := 1; lines.Scan(); n++ {
+		fields := strings.Split(lines.Text(), ":")
+		if strings.HasPrefix(lines.Text(), "#") || len(fields) != fieldsPerLine {
+			continue
+		}
+		role := fields[3]
+		password := fields[4]
+		if strings.ContainsAny(password, `'\`) {
+			return nil, fmt.Errorf("%s:%d: a password of a service must not contain quotes or backslashes", path, n)
+		}
+		if _, ok := found[role]; !ok { // the first line counts, as in libpq
+			found[role] = password
+		}
+	}
+	return found, nil
 }
 
 func appendTo(path, text string) error {

@@ -136,23 +136,29 @@ func (r Rows[T]) OrNil() (*T, error) {
 // Stream yields the rows as they arrive, and ends after an error. The connection is busy meanwhile.
 func (r Rows[T]) Stream() iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		rows, err := r.run()
-		if err == nil {
-			defer rows.Close()
-			for err == nil && rows.Next() {
-				var row T
-				if row, err = r.scan(rows); err == nil && !yield(row, nil) {
-					return
-				}
-			}
-		}
-		if err == nil {
-			err = rows.Err()
-		}
-		if err != nil {
+		if err := r.yieldRows(yield); err != nil {
 			yield(*new(T), named(r.sql, err))
 		}
 	}
+}
+
+// yieldRows runs the statement, and yields its rows until the caller stops or an error occurs.
+func (r Rows[T]) yieldRows(yield func(T, error) bool) error {
+	rows, err := r.run()
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		row, err := r.scan(rows)
+		if err != nil {
+			return err
+		}
+		if !yield(row, nil) {
+			return nil
+		}
+	}
+	return rows.Err()
 }
 
 // Each visits the rows as they arrive. The connection is busy meanwhile.

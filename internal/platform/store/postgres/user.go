@@ -60,37 +60,46 @@ func (r runner) mkdir(dir string) error {
 	return nil
 }
 
-// hasAccess reports whether the runner has access to the path of dir.
+// hasAccess reports whether the runner may enter dir and all directories above it, also behind symbolic links.
 func (r runner) hasAccess(dir string) bool {
 	if !r.drop {
 		return true
 	}
 	target, err := filepath.EvalSymlinks(dir)
-	targetIsInaccessible := err != nil || target != dir && !r.hasAccess(target)
-	if targetIsInaccessible {
+	if err != nil {
 		return false
 	}
-	for ; ; dir = filepath.Dir(dir) {
-		st, err := os.Stat(dir)
-		if err != nil {
-			return false
-		}
-		sys, ok := hostos.InodeOf(st)
-		if !ok {
-			return false
-		}
-		bit := os.FileMode(0o001)
-		switch {
-		case sys.UID == r.uid:
-			bit = 0o100
-		case sys.GID == r.gid:
-			bit = 0o010
-		}
-		if st.Mode().Perm()&bit == 0 {
-			return false
-		}
+	if target != dir && !r.hasAccess(target) {
+		return false
+	}
+	for ; r.mayEnter(dir); dir = filepath.Dir(dir) {
 		if dir == "/" {
 			return true
 		}
+	}
+	return false
+}
+
+// mayEnter reports whether the mode of one directory lets the runner enter it.
+func (r runner) mayEnter(dir string) bool {
+	const (
+		ownerMayEnter  = 0o100
+		groupMayEnter  = 0o010
+		othersMayEnter = 0o001
+	)
+	info, err := os.Stat(dir)
+	if err != nil {
+		return false
+	}
+	inode, ok := hostos.InodeOf(info)
+	switch {
+	case !ok:
+		return false
+	case inode.UID == r.uid:
+		return info.Mode()&ownerMayEnter != 0
+	case inode.GID == r.gid:
+		return info.Mode()&groupMayEnter != 0
+	default:
+		return info.Mode()&othersMayEnter != 0
 	}
 }
