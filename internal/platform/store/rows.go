@@ -33,11 +33,9 @@ func rowTo[T any](row pgx.CollectableRow) (T, error) {
 		return pgx.RowTo[T](row)
 	case columns <= maxPositional:
 		return pgx.RowToStructByPos[T](row)
+	default:
+		return pgx.RowToStructByName[T](row)
 	}
-	if value, err := pgx.RowToStructByName[T](row); err == nil {
-		return value, nil
-	}
-	return pgx.RowToStructByPos[T](row) // for the statements whose columns have no names yet
 }
 
 // Into lists the targets of up to four columns, in their order. It is for a T that is more than a row, or that another
