@@ -16,11 +16,14 @@ linters:
     - durationcheck
     - errcheck
     - errorlint
+    - exhaustive
     - gocheckcompilerdirectives
+    - gocognit
     - gocritic
     - govet
     - ineffassign
     - misspell
+    - nestif
     - nilerr
     - noctx
     - nolintlint
@@ -37,6 +40,12 @@ linters:
   settings:
     errcheck:
       check-type-assertions: false
+    exhaustive:
+      default-signifies-exhaustive: true
+    gocognit:
+      min-complexity: 15
+    nestif:
+      min-complexity: 4
     gocritic:
       # The default set of diagnostics; style is the formatter's and the reader's.
       disabled-checks:
@@ -94,6 +103,9 @@ linters:
       # A test may drop what its assertions do not need.
       - path: _test\.go
         linters: [bodyclose, durationcheck, errcheck, noctx]
+      # Each subtest counts as a level of nesting, so these measures would punish tests for naming their cases.
+      - path: _test\.go
+        linters: [gocognit, nestif]
       # The harness runs only in tests, whose time limit ends its calls.
       - path: test/harness/
         linters: [noctx]

@@ -82,3 +82,32 @@ func BenchmarkQuery_Rewards(b *testing.B) {
 		}
 	})
 }
+
+func TestQuery_ReadsWideRowsByName(t *testing.T) {
+	t.Parallel()
+	db := storetest.Open(t, storetest.URL(t), "")
+	type row struct{ A, B, C, D, LastOne int }
+	columns := func(r *row) store.Columns {
+		return store.Columns{"a": &r.A, "b": &r.B, "c": &r.C, "d": &r.D, "last_one": &r.LastOne}
+	}
+	const fourColumns = "SELECT 4 AS d, 3 AS c, 2 AS b, 1 AS a"
+	for name, test := range map[string]struct{ sql, problem string }{
+		"in another order":       {sql: fourColumns + ", 5 AS last_one"},
+		"with a misnamed column": {sql: fourColumns + ", 5 AS other", problem: "other|LastOne"},
+		"with a further column":  {sql: fourColumns + ", 5 AS last_one, 6 AS other", problem: "other"},
+		"with a missing column":  {sql: fourColumns, problem: "last_one|4 values"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			byField := store.Query[row](t.Context(), db, test.sql)
+			for _, rows := range []store.Rows[row]{byField, byField.IntoNamed(columns)} {
+				got, err := rows.One()
+				if test.problem != "" {
+					require.Regexp(t, test.problem, err)
+					continue
+				}
+				require.NoError(t, err)
+				require.Equal(t, row{1, 2, 3, 4, 5}, got)
+			}
+		})
+	}
+}

@@ -33,6 +33,12 @@ func (f goFile) isProgram() bool {
 	return !f.isTest() && !under(f.dir(), outside) && !strings.HasSuffix(f.dir(), "test")
 }
 
+// position returns the file and the line of a node, for messages.
+func (f goFile) position(node ast.Node) string {
+	before := f.text[:node.Pos()-f.ast.FileStart]
+	return f.path + ":" + strconv.Itoa(1+strings.Count(before, "\n"))
+}
+
 // imports returns the import paths of the file.
 func (f goFile) imports() []string {
 	out := make([]string, 0, len(f.ast.Imports))
