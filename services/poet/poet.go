@@ -269,7 +269,8 @@ func (s *Service) Run(ctx context.Context) error {
 	}
 	if s.cfg.Dir != "" {
 		if err := s.work(ctx, group, identity, proved); err != nil {
-			return errors.Join(fmt.Errorf("poet: %w", err), group.Wait())
+			group.Stop()
+			return fmt.Errorf("poet: %w", err)
 		}
 	}
 	s.lifecycle.Advance(telemetry.Serving)

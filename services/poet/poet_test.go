@@ -441,3 +441,23 @@ func TestTrustedKeys_Reload(t *testing.T) {
 	plain, _ := newWorld(t).start(nil)
 	require.ErrorIs(t, plain.reloadTrusted(), errNoCertificates)
 }
+
+// Otherwise the front end would accept registrations for rounds on which nothing works.
+func TestRun_FailsAtOnceWithoutItsWorkDirectory(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.cfg.Dir = filepath.Join(w.dir, "file")
+	require.NoError(t, os.WriteFile(w.cfg.Dir, nil, 0o600))
+	s, err := New(w.cfg, Deps{
+		DB:       storetest.Open(t, w.url, "poet"),
+		Log:      telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig()),
+		Registry: prometheus.NewPedanticRegistry(),
+		Now:      w.clock.Now,
+	})
+	require.NoError(t, err)
+
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	require.ErrorContains(t, s.Run(ctx), "work directory")
+	require.NoError(t, ctx.Err(), "Run has kept the error until it was stopped")
+}
