@@ -42,6 +42,8 @@ linters:
       check-type-assertions: false
     exhaustive:
       default-signifies-exhaustive: true
+      # We handle only a few values of these enums of libraries.
+      ignore-enum-types: '(codes\.Code|protowire\.Type)$'
     gocognit:
       min-complexity: 15
     nestif:
@@ -104,8 +106,9 @@ linters:
       - path: _test\.go
         linters: [bodyclose, durationcheck, errcheck, noctx]
       # Each subtest counts as a level of nesting, so these measures would punish tests for naming their cases.
+      # A test also handles only the values of an enum that it produces.
       - path: _test\.go
-        linters: [gocognit, nestif]
+        linters: [exhaustive, gocognit, nestif]
       # The harness runs only in tests, whose time limit ends its calls.
       - path: test/harness/
         linters: [noctx]

@@ -173,7 +173,8 @@ func (c *checker) peers() {
 		c.add(section+"batchsize", "%d, expected 1 to %d", n, wire.MaxBatchRequests)
 	}
 	for protocol, s := range c.Fetch.Servers {
-		if s.Interval <= 0 || s.Queue <= 0 || s.Requests <= 0 {
+		lacksLimit := s.Interval <= 0 || s.Queue <= 0 || s.Requests <= 0
+		if lacksLimit {
 			c.add(section+"servers", "%s: expected an interval, a queue and requests of more than 0", protocol)
 		}
 	}

@@ -72,7 +72,8 @@ func (c *checker) hare() {
 func (c *checker) beacon() {
 	layer := c.Main.LayerDuration
 	layers := c.Main.LayersPerEpoch
-	if layer <= 0 || layers == 0 || layers >= 1<<24 {
+	invalidEpoch := layer <= 0 || layers == 0 || layers >= 1<<24
+	if invalidEpoch {
 		return // reported by epochs
 	}
 	b := &c.Beacon

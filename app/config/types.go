@@ -138,7 +138,9 @@ func (r *Ratio) UnmarshalText(text []byte) (err error) {
 }
 
 func (r *Ratio) read(raw any) error {
-	if f, ok := raw.(float64); ok && !math.IsNaN(f) && !math.IsInf(f, 0) {
+	f, ok := raw.(float64)
+	isFinite := ok && !math.IsNaN(f) && !math.IsInf(f, 0)
+	if isFinite {
 		r.Rat = new(big.Rat).SetFloat64(f)
 		return nil
 	}

@@ -114,7 +114,9 @@ func (s *services) checkPorts() error {
 		urls = append(urls, p.URL)
 	}
 	for _, text := range urls {
-		if u, err := url.Parse(text); err == nil && u.Port() != "" && u.Path == "" {
+		u, err := url.Parse(text)
+		isHostAndPort := err == nil && u.Port() != "" && u.Path == ""
+		if isHostAndPort {
 			if slices.Contains(used, u.Host) {
 				return fmt.Errorf("two services have the address %s", u.Host)
 			}

@@ -23,7 +23,8 @@ func Attach(dir, file, prometheus string, nodes []string) (*Network, error) {
 	n.prometheus = strings.TrimSuffix(prometheus, "/")
 	for _, text := range nodes {
 		name, address, ok := strings.Cut(text, "=")
-		if !ok || name == "" || address == "" {
+		incomplete := !ok || name == "" || address == ""
+		if incomplete {
 			return nil, fmt.Errorf("--node: %q, expected NAME=HOST:PORT", text)
 		}
 		// It counts as running, without a process here.

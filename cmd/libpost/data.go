@@ -70,7 +70,8 @@ func generate_proof(
 ) (result *C.Proof) {
 	defer recovered("generate_proof", &result, nil)
 	dir, ok := directory(name)
-	if !ok || challenge == nil || nonces == 0 {
+	invalid := !ok || challenge == nil || nonces == 0
+	if invalid {
 		report(levelError, "generate_proof: invalid argument")
 		return nil
 	}

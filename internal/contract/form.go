@@ -8,7 +8,7 @@ import (
 // Form encodes a Go type as a message of api/bus/v1, and decodes it.
 type Form[T any] struct {
 	Encode func(v *T) ([]byte, error)
-	// Decode may retain b.
+	// Decode may keep b.
 	Decode func(b []byte, v *T) error
 }
 

@@ -59,8 +59,9 @@ func (t GossipTopic) Owner() string {
 		return ActivationService
 	case TopicTransaction:
 		return StateService
+	default:
+		return ConsensusService
 	}
-	return ConsensusService
 }
 
 // Hints returns the kinds of objects that peers serve by hash (spec 08 §6.3).
@@ -78,8 +79,9 @@ func ownerOf(h wire.Hint) string {
 		return ActivationService
 	case wire.HintTX, wire.HintBlock:
 		return StateService
+	default:
+		return ConsensusService
 	}
-	return ConsensusService
 }
 
 // GossipIn has the owner of a topic validate and store a message. A repeat returns the same
@@ -141,8 +143,9 @@ func (o FetchOutcome) String() string {
 		return "stored"
 	case FetchRejected:
 		return "rejected"
+	default:
+		return "failed"
 	}
-	return "failed"
 }
 
 // Fetch has gossip fetch objects from peers and submit them to their owner. It replies when

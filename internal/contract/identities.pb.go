@@ -58,7 +58,7 @@ func (m *IdentityDocument) Fields(c *protobuf.Coder) {
 // SmeshingRequest changes settings, until they or the configuration are changed again. A request
 // without any field reads only.
 type SmeshingRequest struct {
-	// Smeshing starts or stops the identity workers; their progress is retained.
+	// Smeshing starts or stops the identity workers; their progress is kept.
 	Smeshing *bool `json:"smeshing,omitzero"`
 	// Coinbase is for ATXs whose PoST proof is not stored yet.
 	Coinbase *wire.Address `json:"coinbase,omitzero"`

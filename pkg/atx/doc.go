@@ -19,7 +19,7 @@
 //
 // Invariants:
 //   - The received blob is stored; IDs are computed from the decoded value (spec 01
-//     §2.9). The first blob with an ID is retained.
+//     §2.9). The first blob with an ID is kept.
 //   - No message of a peer causes a division by zero, an index out of range or a nil
 //     dereference (spec 04 §22.6–22.9).
 //   - Only a RuleError leads to Reject. Missing dependencies and internal errors never

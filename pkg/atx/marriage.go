@@ -92,7 +92,7 @@ type MarriageChange struct {
 }
 
 // Marry computes the changes for an ATX with certificates of the given identities (spec
-// 04 §14.2). The first marriage of an identity is retained. The error is ErrState.
+// 04 §14.2). The first marriage of an identity is kept. The error is ErrState.
 func Marry(s MarriageReader, m *Message, spouses []wire.NodeID) (*MarriageChange, error) {
 	last, err := s.LastMarriageID()
 	if err != nil {

@@ -31,7 +31,7 @@ type Message struct {
 }
 
 // Decode reads an ATX of the version in force for its publish epoch and computes its ID
-// (spec 04 §8.1). The message retains blob. The error is RuleMalformed.
+// (spec 04 §8.1). The message keeps blob. The error is RuleMalformed.
 func Decode(blob []byte, versions Versions) (*Message, error) {
 	publish, err := wire.PublishEpochOf(blob)
 	if err != nil {

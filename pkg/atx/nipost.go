@@ -12,7 +12,7 @@ import (
 var (
 	// ErrChallengeExpired: the identity must drop the challenge and build a new one.
 	ErrChallengeExpired = errors.New("nipost challenge expired")
-	// ErrPoetUnstable: the identity retains its progress and retries later.
+	// ErrPoetUnstable: the identity keeps its progress and retries later.
 	ErrPoetUnstable = errors.New("poet is unstable")
 	// ErrPoetMismatch: the identity is registered only with PoETs that are not
 	// configured.

@@ -23,7 +23,7 @@ type Effects struct {
 type Record struct {
 	Epoch  wire.EpochID
 	Beacon wire.Beacon
-	// Overwrite replaces a stored row; otherwise an existing row is retained, which is
+	// Overwrite replaces a stored row; otherwise an existing row is kept, which is
 	// not an error (spec 05 §18.3, §18.4).
 	Overwrite bool
 }

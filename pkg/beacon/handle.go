@@ -86,6 +86,7 @@ func (p *Protocol) handleProposal(now time.Time, raw []byte) Outcome {
 		s.addValid(m.Proposal())
 	case PotentiallyValid:
 		s.addPotential(m.Proposal())
+	case Invalid: // its proposal is not counted
 	}
 	return accepted()
 }

@@ -93,6 +93,7 @@ func (p *Protocol) endPhase(now time.Time) error {
 		}
 		p.opinion = p.opinion.decide(coin)
 		return p.nextRound(now)
+	case Idle: // no phase is running
 	}
 	return nil
 }
@@ -216,6 +217,7 @@ func (p *Protocol) assemble(now time.Time, r Request, signatures [][]byte) (Mess
 		return Message{TopicFirstVote, slices.Concat(r.Messages[0], r.Node[:], signatures[0])}, nil
 	case SignVote:
 		return Message{TopicVote, slices.Concat(r.Messages[0], r.Node[:], signatures[0])}, nil
+	case SignToss: // its message is made of all proofs, as follows
 	}
 	proofs := make([]wire.VrfSignature, len(signatures))
 	for i, sig := range signatures {

@@ -53,6 +53,7 @@ func coinOutcome(class weakcoin.Class) Outcome {
 		return accepted()
 	case weakcoin.Malformed:
 		return Outcome{Action: validation.Reject, Err: &RuleError{Rule: RuleMalformed, Detail: string(class)}}
+	default:
+		return Outcome{Action: validation.Ignore, Err: &RuleError{Rule: RuleWeakCoin, Detail: string(class)}}
 	}
-	return Outcome{Action: validation.Ignore, Err: &RuleError{Rule: RuleWeakCoin, Detail: string(class)}}
 }

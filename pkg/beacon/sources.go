@@ -20,7 +20,7 @@ func (p *Protocol) Beacon(epoch wire.EpochID) (wire.Beacon, bool, error) {
 	return b, ok, nil
 }
 
-// ConflictError means that an epoch already has another beacon, which is retained.
+// ConflictError means that an epoch already has another beacon, which is kept.
 type ConflictError struct {
 	Epoch      wire.EpochID
 	Known, New wire.Beacon

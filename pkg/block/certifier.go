@@ -22,7 +22,7 @@ type CertifierParams struct {
 	Threshold int
 	// LayerBuffer is how many layers after the current one messages may be for.
 	LayerBuffer uint32
-	// LayersToKeep is the number of layers for which messages are retained.
+	// LayersToKeep is the number of layers for which messages are kept.
 	LayersToKeep uint32
 }
 

@@ -322,7 +322,7 @@ func TestLocalOutput_Vectors(t *testing.T) {
 				row.Certificate = &wire.Certificate{BlockID: row.Block}
 			}
 			// The table has one row per block: a certificate replaces the row, otherwise the first
-			// is retained.
+			// is kept.
 			at := slices.IndexFunc(rows, func(r block.Row) bool { return r.Block == row.Block })
 			switch {
 			case at < 0:

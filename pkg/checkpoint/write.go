@@ -80,7 +80,7 @@ func command(layer wire.LayerID, atxs int) string {
 	return "grpcurl -plaintext -d '" + string(request) + "' 0.0.0.0:9093 spacemesh.v1.AdminService.CheckpointStream"
 }
 
-// writer writes elements and retains the first error.
+// writer writes elements and keeps the first error.
 type writer struct {
 	out *bufio.Writer
 	err error

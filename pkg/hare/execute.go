@@ -40,6 +40,7 @@ func (p *Protocol) Execute() Output {
 			ref, _ = p.pick(wire.IterRound{Iter: iter, Round: wire.Commit}, 5)
 		}
 		out.Value = referring(ref)
+	case wire.Wait1, wire.Wait2: // these rounds only wait for messages
 	}
 	coinIsPending := p.coin != nil && !p.coinOut
 	if p.at.Round >= wire.Softlock && coinIsPending {

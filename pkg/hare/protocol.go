@@ -132,8 +132,9 @@ func (p *Protocol) reads(key wire.IterRound) bool {
 		return key.Iter == 0
 	case wire.Commit:
 		return key.Iter < p.iterations || key == beforeFirstCommit()
+	default:
+		return canSend(key.Round) && key.Iter < p.iterations
 	}
-	return canSend(key.Round) && key.Iter < p.iterations
 }
 
 // beforeFirstCommit is the round in which the first iteration reads the commits of the
@@ -169,7 +170,7 @@ func (p *Protocol) newEntry(in Input) entry {
 	return e
 }
 
-// equivocation retains the better of two different messages and marks the sender.
+// equivocation keeps the better of two different messages and marks the sender.
 func (p *Protocol) equivocation(held *entry, in Input) *wire.HareProof {
 	key := in.Message.Body.IterRound
 	layer := in.Message.Body.Layer
@@ -196,7 +197,7 @@ func (e *entry) summary(layer wire.LayerID, key wire.IterRound) wire.HareProofMs
 	}
 }
 
-// draw retains the smallest proof of a preround message for the coin.
+// draw keeps the smallest proof of a preround message for the coin.
 func (p *Protocol) draw(round wire.HareRound, proof *wire.VrfSignature) {
 	if round != wire.Preround {
 		return

@@ -39,8 +39,9 @@ func (r Rule) action() validation.Action {
 	switch r {
 	case Decoding, Form, InvalidSignature:
 		return validation.Reject
+	default:
+		return validation.Ignore
 	}
-	return validation.Ignore
 }
 
 func broken(r Rule, format string, args ...any) *RuleError {

@@ -9,7 +9,7 @@
 // proofs of double marriages, for their vectors (marry_test.go).
 //
 // Invariants:
-//   - The first proof against an identity is retained; a later valid one is accepted
+//   - The first proof against an identity is kept; a later valid one is accepted
 //     but not stored.
 //   - A proof is validated first, and only then checked against the known malicious
 //     identities.

@@ -33,7 +33,7 @@ func (d *database) Account(a wire.Address) (wire.Account, error) {
 	return account, nil
 }
 
-// store is idempotent; the first time of reception is retained.
+// store is idempotent; the first time of reception is kept.
 func (d *database) store(tx Tx, as Stored) {
 	if r := d.rows[tx.ID]; r == nil {
 		d.rows[tx.ID] = &row{tx: tx, stored: as}

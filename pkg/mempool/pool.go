@@ -46,7 +46,7 @@ func (p *Pool) Projection(a wire.Address, state vm.AccountReader) (nonce, balanc
 }
 
 // Add adds a verified transaction (spec 07 §13.2). Without an error the caller must
-// store it, even if the pool does not retain it. Errors are a RuleError with RuleNonce
+// store it, even if the pool does not keep it. Errors are a RuleError with RuleNonce
 // or RuleBalance, or the errors of state.
 func (p *Pool) Add(tx Tx, state vm.AccountReader) error {
 	principal := tx.Header.Principal

@@ -62,7 +62,7 @@ func TestLink_StopsAtMissingTransaction(t *testing.T) {
 	require.Len(t, pool.Candidates()[0], MaxNonces-2)
 }
 
-// An account that only received coins retains its old balance, so affordable
+// An account that only received coins keeps its old balance, so affordable
 // transactions are rejected until the account is reloaded.
 func TestReload_CorrectsStaleBalance(t *testing.T) {
 	pool, db, _ := full(t)

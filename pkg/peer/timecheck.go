@@ -94,7 +94,7 @@ func (c *TimeCheck) Check(r *TimeRound) (next time.Duration, stop bool) {
 		c.confirmed = false
 		c.offset = time.Duration(wrong[against/2]) // a mean could be zero
 		if r.Ready(c.Params.Required) && r.started >= c.countAt {
-			c.failures = c.failures + 1
+			c.failures++
 			c.countAt = r.started + int64(c.Params.Interval)
 			stop = c.failures >= c.Params.MaxOffsetErrors
 		}

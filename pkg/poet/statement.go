@@ -1,6 +1,6 @@
 package poet
 
-// Statement computes the root over a round's members from a stream, and retains none of them. The zero value has
+// Statement computes the root over a round's members from a stream, and keeps none of them. The zero value has
 // no members.
 type Statement struct {
 	parked forest

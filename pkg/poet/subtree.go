@@ -23,7 +23,7 @@ func (s *Subtree) eachAncestor(visit func(layer int, index uint64)) {
 	}
 }
 
-// Recompute computes the leaves again and retains the values that the proof needs. It
+// Recompute computes the leaves again and keeps the values that the proof needs. It
 // fails with ErrStoredNodes if the result differs from the stored node.
 func (s *Subtree) Recompute() error {
 	stored := s.end.StoredLayer

@@ -19,7 +19,7 @@ type sponge struct {
 func (s *sponge) write(p []byte) {
 	for len(p) > 0 {
 		k := copy(s.buf[s.n:], p)
-		s.n = s.n + k
+		s.n += k
 		p = p[k:]
 		if s.n == keccakRate {
 			s.absorb()

@@ -29,7 +29,7 @@ type Place struct {
 	Index      uint64
 }
 
-// Labeler computes labels of one cost. It retains its scratch memory (128·N bytes a
+// Labeler computes labels of one cost. It keeps its scratch memory (128·N bytes a
 // lane, 1 MiB on mainnet) and must be used by one goroutine at a time.
 type Labeler struct {
 	cost    Scrypt
@@ -125,7 +125,7 @@ func (l *Labeler) Range(commitment [32]byte, start uint64, out []byte, search *N
 			copy(out[LabelSize*i:], l.labels[i][:LabelSize])
 			search.Offer(start+uint64(i), &l.labels[i])
 		}
-		start = start + uint64(n)
+		start += uint64(n)
 		out = out[LabelSize*n:]
 	}
 }

@@ -40,7 +40,7 @@ func All() Selection { return Selection{} }
 func One(ordinal int) Selection { return Selection{mode: selectOne, ordinal: ordinal} }
 
 // Subset checks k3 indices that the seed selects: for proofs in received ATXs, with the
-// node's peer ID as seed. The seed is retained, not copied.
+// node's peer ID as seed. The seed is kept, not copied.
 func Subset(k3 uint32, seed []byte) Selection {
 	return Selection{mode: selectSubset, k3: k3, seed: seed}
 }

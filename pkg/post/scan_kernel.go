@@ -15,7 +15,7 @@ type scanKernel struct {
 	// writes the places of all zero bytes to found and returns their number. found must have
 	// room for 16·count+1.
 	zeros func(labels *byte, count uint64, key *byte, found *uint16) uint64
-	// lazy retains the places whose label, encrypted under the expanded key of their nonce, is
+	// lazy keeps the places whose label, encrypted under the expanded key of their nonce, is
 	// below limit, and returns their number. Compared are the low 56 of 64 bits; limit has
 	// them as its high ones.
 	lazy func(labels, keys *byte, found *uint16, count, limit uint64) uint64

@@ -51,7 +51,7 @@ type World interface {
 	Obtain(b *wire.Ballot) error
 	// ActiveSetWeight returns the weight of the active set that a first ballot names (spec 06 §7.4).
 	ActiveSetWeight(b *wire.Ballot) (uint64, error)
-	// DecodeVotes decodes the ballot's opinion in the tortoise, and retains the result
+	// DecodeVotes decodes the ballot's opinion in the tortoise, and keeps the result
 	// for StoreBallot (spec 06 §7.3 step 4).
 	DecodeVotes(b *wire.Ballot) error
 	// VerifyVRF verifies a slot's proof.

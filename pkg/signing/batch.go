@@ -48,7 +48,7 @@ func (b *Batch) AddTransaction(key [32]byte, tx []byte, sig wire.EdSignature) {
 	b.AddRaw(key, b.scratch, sig)
 }
 
-// AddRaw appends a signature over a whole message, which is not retained.
+// AddRaw appends a signature over a whole message, which is not kept.
 func (b *Batch) AddRaw(key [32]byte, message []byte, sig wire.EdSignature) {
 	hash := wire.Sum(message)
 	_, _ = b.digest.Write(key[:])

@@ -30,6 +30,7 @@ func RequestOf(domain Domain, body []byte) Request {
 	case BeaconFollowup:
 		var r SignBeaconFollowup
 		return exactly(body, &r.Body, func() Request { return r })
+	case ATX, Poet, Marriage: // these are not signed on request
 	}
 	return nil
 }

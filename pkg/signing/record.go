@@ -7,7 +7,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Record is all that a node must retain of an identity so that it is never cancelled: its highest slots, its
+// Record is all that a node must keep of an identity so that it is never cancelled: its highest slots, its
 // last ATX, and why it signs or not. Its size does not grow with time. The zero Record stands for an unknown key.
 //
 // A node stores each Record in two places. Merge of the two is as good as the newer one, in any order and however

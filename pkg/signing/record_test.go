@@ -87,7 +87,7 @@ func TestRecord_MergePermitsOnlyWhatBothDo(t *testing.T) {
 	})
 }
 
-// The model retains every signature. An older copy of the record changes nothing.
+// The model keeps every signature. An older copy of the record changes nothing.
 func TestRecord_OneMessageForEachSlot(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var r, older Record

@@ -68,6 +68,7 @@ func RuleOf(k SlotKind) (rule SlotRule, ok bool) {
 	case SlotVRF:
 		return SlotRule{"vrf", 0, false, "a proof is determined by key and input, so two proofs " +
 			"of one input made by rule are equal"}, true
+	case SlotUnknown: // has no rule
 	}
 	return SlotRule{}, false
 }

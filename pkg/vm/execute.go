@@ -99,7 +99,7 @@ func (e *execution) run() (failure, error) {
 	}
 }
 
-// spawn implements spec 07 §6.5. The target retains its balance.
+// spawn implements spec 07 §6.5. The target keeps its balance.
 func (e *execution) spawn() (failure, error) {
 	encoded := codec.MustEncode(&e.tx.spawned)
 	template := e.tx.Header.TemplateAddress

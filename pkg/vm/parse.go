@@ -9,7 +9,7 @@ import (
 )
 
 // Parse decodes raw into tx, with the current state of its accounts (spec 07 §6.1). tx
-// retains raw. Errors are a RuleError, or ErrState for an invalid account. Nonce,
+// keeps raw. Errors are a RuleError, or ErrState for an invalid account. Nonce,
 // balance and gas price are not checked.
 func (m *Machine) Parse(tx *Transaction, raw []byte, accounts AccountReader) error {
 	if err := tx.readHead(raw); err != nil {

@@ -33,8 +33,9 @@ func (tx *Transaction) Signatures(dst []Signature) ([]Signature, bool) {
 		return tx.walletSignature(dst, part)
 	case Multisig, Vesting:
 		return tx.multisigSignatures(dst, part)
+	default:
+		return dst, false // a vault has no signatures
 	}
-	return dst, false // a vault has no signatures
 }
 
 func (tx *Transaction) walletSignature(dst []Signature, part []byte) ([]Signature, bool) {
@@ -73,7 +74,7 @@ func (tx *Transaction) multisigSignatures(dst []Signature, part []byte) ([]Signa
 		if err != nil || badKeyIndex {
 			return dst[:start], false
 		}
-		size = size + n
+		size += n
 		last = int(s.key)
 		dst = append(dst, Signature{Key: args.Keys[s.key], Signature: s.signature})
 	}

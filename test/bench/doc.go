@@ -7,7 +7,7 @@
 // peer, which plays each layer while they run. Rows with the same settings share a session.
 //
 // The genesis time is fixed with the history. Each session stretches the layers so that the clock is at the last layer
-// that was played. So no layer passes between two sessions, and a retained history can be used on any later day.
+// that was played. So no layer passes between two sessions, and a kept history can be used on any later day.
 //
 // Sync is a benchmark of its own, in which whole nodes of both programs sync a history of package signedhistory.
 //

@@ -81,7 +81,7 @@ func (s *session) splitText(times processorTimes) (text string) {
 	for _, p := range s.programs {
 		if used, ok := times[p.PID()]; ok {
 			text = text + p.Name + " " + durationText(used) + ", "
-			rest = rest - used
+			rest -= used
 		}
 	}
 	return text + "Postgres " + durationText(rest)

@@ -176,7 +176,8 @@ func (p *peer) Parts(hint wire.Hint, keys []wire.Hash32, offset, length int) (ma
 			}
 		}
 	}
-	if hint == wire.HintATX && len(parts) > 0 && p.firstATX.IsZero() {
+	servesATX := hint == wire.HintATX && len(parts) > 0
+	if servesATX && p.firstATX.IsZero() {
 		p.firstATX = time.Now()
 	}
 	return parts, p.history.Err()

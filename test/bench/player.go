@@ -104,7 +104,8 @@ func (p *player) next(ctx, waiting context.Context, id wire.LayerID) error {
 		return p.change(func(plan *plan) { plan.Played = id })
 	}
 	committees, err := p.run.history.Committees(id) // while the node is idle
-	if err == nil && actor.Sleep(waiting, time.Until(p.params.Clock().Start(id))) == nil && waiting.Err() == nil {
+	layerHasBegun := err == nil && actor.Sleep(waiting, time.Until(p.params.Clock().Start(id))) == nil && waiting.Err() == nil
+	if layerHasBegun {
 		err = p.play(ctx, id, committees)
 	}
 	return err
@@ -157,8 +158,9 @@ func (p *player) propose(ctx context.Context, l *layer) ([]wire.ProposalID, erro
 	if err != nil {
 		return nil, err
 	}
-	if l.set != nil && len(proposals) > 0 && proposals[0].EpochData != nil &&
-		proposals[0].EpochData.ActiveSetHash == l.set.Hash {
+	namesTheSet := l.set != nil && len(proposals) > 0 && proposals[0].EpochData != nil &&
+		proposals[0].EpochData.ActiveSetHash == l.set.Hash
+	if namesTheSet {
 		l.ballot = proposals[0].Ballot.ID()
 		p.foreign.Store(false)
 	}

@@ -152,10 +152,10 @@ func (r *run) openDatabase(ctx context.Context) (err error) {
 
 func (r *run) adminURL() string { return r.server.URL(r.server.Database()) }
 
-// stopLimit is the time in which Postgres writes a retained database.
+// stopLimit is the time in which Postgres writes a kept database.
 const stopLimit = 5 * time.Minute
 
-// close stops all processes, and removes the directory unless it is retained.
+// close stops all processes, and removes the directory unless it is kept.
 func (r *run) close(ctx context.Context) (err error) {
 	r.endSession()
 	if r.db != nil {

@@ -58,7 +58,9 @@ type variant func(*network.Params) settings
 
 // session returns a session whose node follows the clock. Without a variant it may be the session of earlier rows.
 func (r *run) session(ctx context.Context, v variant) (*session, error) {
-	if s := r.current; s != nil && !s.special && v == nil && s.err() == nil {
+	s := r.current
+	reusable := s != nil && !s.special && v == nil && s.err() == nil
+	if reusable {
 		return s, nil
 	}
 	r.endSession()

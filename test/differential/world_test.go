@@ -67,7 +67,7 @@ type world struct {
 	weight uint64
 	joined atomic.Uint64
 
-	// prunable has the hashes of the sets of old epochs, which no node has to retain (spec 06 §14).
+	// prunable has the hashes of the sets of old epochs, which no node has to keep (spec 06 §14).
 	prunable sync.Map
 
 	mu sync.Mutex

@@ -21,7 +21,7 @@ import (
 	"github.com/smeshery/smeshery/test/peerhost"
 )
 
-// Observer is a peer that retains all that identities send, also over restarts of the network, and looks for each kind
+// Observer is a peer that keeps all that identities send, also over restarts of the network, and looks for each kind
 // of proof of malfeasance in it (spec 04 §15). It knows nothing of signing records. The zero Observer is ready.
 type Observer struct {
 	mu sync.Mutex
@@ -87,6 +87,7 @@ func (o *Observer) examine(topic contract.GossipTopic, body []byte) error {
 		o.note(m.Sender, m.SignedBytes(), "hare messages in round %d of layer %d", meta.Round, meta.Layer)
 	case contract.TopicMalfeasance:
 		o.proofs = append(o.proofs, "a node has published a proof")
+	default: // the observer builds no proofs from other messages
 	}
 	return nil
 }

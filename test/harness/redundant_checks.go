@@ -84,7 +84,8 @@ func (r *Redundant) WorksWithout(failed string) error {
 	}
 	status, err := r.StatusWithout(failed)
 	for _, s := range status.GetServices() {
-		if s.UnavailableSince != nil || failed == "" && s.Error != "" {
+		unexpectedError := failed == "" && s.Error != ""
+		if s.UnavailableSince != nil || unexpectedError {
 			return fmt.Errorf("the status has %v", s)
 		}
 	}

@@ -23,7 +23,8 @@ func (n *checker) validated(ctx context.Context) (string, error) {
 		page, err := m.metrics(ctx)
 		v := validationsOf(m.Node, page)
 		// Without accepted messages, a renamed metric would pass.
-		if err == nil && (v.rejected > 0 || v.accepted == 0) {
+		unhealthy := v.rejected > 0 || v.accepted == 0
+		if err == nil && unhealthy {
 			err = fmt.Errorf("%d messages rejected, %d accepted; see %s", v.rejected, v.accepted, m.Process.Log)
 		}
 		if err != nil {

@@ -90,8 +90,10 @@ func (m member) has(ctx context.Context, hrp string, a wire.Account) error {
 	if len(list.Accounts) == 0 {
 		return fmt.Errorf("account %s is missing", text)
 	}
-	if got := list.Accounts[0].GetCurrent(); got.GetBalance() != a.Balance || got.GetCounter() != a.NextNonce ||
-		got.GetLayer() != uint32(a.Layer) {
+	got := list.Accounts[0].GetCurrent()
+	differs := got.GetBalance() != a.Balance || got.GetCounter() != a.NextNonce ||
+		got.GetLayer() != uint32(a.Layer)
+	if differs {
 		return fmt.Errorf("account %s is {%v}, expected %d smidge and nonce %d in layer %d",
 			text, got, a.Balance, a.NextNonce, a.Layer)
 	}

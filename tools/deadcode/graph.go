@@ -28,7 +28,9 @@ func newGraph() *graph {
 // addInterfaces adds the interfaces of a package. A library may call every method of its interfaces.
 func (g *graph) addInterfaces(info *types.Info, local bool) {
 	for _, o := range info.Defs {
-		if f, ok := o.(*types.Func); ok && f.Signature().Recv() != nil && types.IsInterface(receiver(f)) {
+		f, ok := o.(*types.Func)
+		isInterfaceMethod := ok && f.Signature().Recv() != nil && types.IsInterface(receiver(f))
+		if isInterfaceMethod {
 			g.abstract[f.Name()] = append(g.abstract[f.Name()], f)
 			g.live[f] = !local
 		}

@@ -60,7 +60,8 @@ func load(ctx context.Context, dir string) (*graph, error) {
 
 func (p *listed) addTo(g *graph, positions *token.FileSet) error {
 	path, local := strings.CutPrefix(p.ImportPath, module)
-	if path == "unsafe" || local && unshipped.MatchString(path) {
+	isUnshipped := local && unshipped.MatchString(path)
+	if path == "unsafe" || isUnshipped {
 		return nil
 	}
 	mode := parser.SkipObjectResolution

@@ -62,7 +62,7 @@ func main() {
 // check returns a line for each function that no program calls, and for each exemption that is not needed.
 func check(ctx context.Context, workspaces, exemptions []string) (problems []string, _ error) {
 	called := make(map[string]bool)
-	needed := make(map[string]bool)
+	matches := make(map[string]int)
 	for _, dir := range workspaces {
 		g, err := load(ctx, dir)
 		if err != nil {
@@ -70,9 +70,7 @@ func check(ctx context.Context, workspaces, exemptions []string) (problems []str
 		}
 		g.spread()
 		for _, exemption := range exemptions {
-			if g.exempt(exemption) {
-				needed[exemption] = true
-			}
+			matches[exemption] += g.exempt(exemption)
 		}
 		g.spread()
 		for f, name := range g.functions {
@@ -85,20 +83,20 @@ func check(ctx context.Context, workspaces, exemptions []string) (problems []str
 		}
 	}
 	for _, exemption := range exemptions {
-		if !needed[exemption] {
+		if matches[exemption] == 0 {
 			problems = append(problems, exemption+" is not needed: delete this exemption")
 		}
 	}
 	return problems, nil
 }
 
-// exempt treats the uncalled functions that match an exemption as called, and reports whether there were any.
-func (g *graph) exempt(exemption string) (matched bool) {
+// exempt treats the uncalled functions that match an exemption as called, and returns their number.
+func (g *graph) exempt(exemption string) (matched int) {
 	pattern := regexp.MustCompile("^(" + exemption + ")$")
 	for f, name := range g.functions {
 		if !g.live[f] && pattern.MatchString(name) {
 			g.roots = append(g.roots, f)
-			matched = true
+			matched++
 		}
 	}
 	return matched

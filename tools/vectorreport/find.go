@@ -59,7 +59,9 @@ func (s *suite) addFile(path string) error {
 		return nil
 	}
 	for _, decl := range file.Decls {
-		if fn, ok := decl.(*ast.FuncDecl); ok && fn.Recv == nil && strings.HasPrefix(fn.Name.Name, "Test") {
+		fn, ok := decl.(*ast.FuncDecl)
+		isTest := ok && fn.Recv == nil && strings.HasPrefix(fn.Name.Name, "Test")
+		if isTest {
 			s.tests = append(s.tests, fn.Name.Name)
 			s.packages = append(s.packages, "./"+filepath.ToSlash(filepath.Dir(path)))
 		}

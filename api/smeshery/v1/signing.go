@@ -17,6 +17,7 @@ func (s *Signing) Text() string {
 		return ""
 	case SigningState_SIGNING_STATE_ACTIVE:
 		return name
+	default:
+		return name + " (" + s.Reason + ")"
 	}
-	return name + " (" + s.Reason + ")"
 }

@@ -38,7 +38,8 @@ func (v *Vault) arguments(hrp string) (*vm.MultisigArgs, *vm.VaultArgs, error) {
 	owner := &vm.MultisigArgs{Required: v.Required}
 	for _, text := range v.Keys {
 		key, err := hex.DecodeString(text)
-		if err != nil || len(key) != len(wire.NodeID{}) || len(v.Keys) > vm.MaxKeys {
+		malformed := err != nil || len(key) != len(wire.NodeID{})
+		if malformed || len(v.Keys) > vm.MaxKeys {
 			return nil, nil, ErrVault
 		}
 		owner.Keys = append(owner.Keys, wire.NodeID(key))

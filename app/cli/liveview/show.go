@@ -26,7 +26,8 @@ type Screen struct {
 // size returns the size of the terminal, 80x24 if it is unknown.
 func (s *Screen) size() (width, height int) {
 	width, height, err := term.GetSize(s.Terminal)
-	if err != nil || width == 0 || height == 0 {
+	sizeIsUnknown := err != nil || width == 0 || height == 0
+	if sizeIsUnknown {
 		return 80, 24
 	}
 	return width, height

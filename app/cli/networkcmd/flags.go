@@ -160,7 +160,8 @@ func (f *launchFlags) setStart(text string) error {
 
 func (f *launchFlags) setUnitSize(text string) error {
 	size, err := humanize.ParseBytes(text)
-	if err != nil || size == 0 || size%post.LabelSize != 0 {
+	badSize := size == 0 || size%post.LabelSize != 0
+	if err != nil || badSize {
 		return fmt.Errorf("expected a size such as 64GiB that is a multiple of %d bytes", post.LabelSize)
 	}
 	return f.setting("post-labels-per-unit")(strconv.FormatUint(size/post.LabelSize, 10))

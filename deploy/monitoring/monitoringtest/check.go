@@ -77,7 +77,8 @@ func get(ctx context.Context, address string) ([]byte, error) {
 	}
 	defer func() { _ = reply.Body.Close() }()
 	body, err := io.ReadAll(io.LimitReader(reply.Body, 64<<20))
-	if err == nil && reply.StatusCode != http.StatusOK && len(body) == 0 {
+	failedSilently := reply.StatusCode != http.StatusOK && len(body) == 0
+	if err == nil && failedSilently {
 		err = errors.New(reply.Status)
 	}
 	if err == nil && reply.StatusCode == http.StatusServiceUnavailable {

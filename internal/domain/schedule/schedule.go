@@ -27,7 +27,7 @@ var validName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,39}$`)
 // ValidName reports whether a text has the form of a schedule's name.
 func ValidName(name string) bool { return validName.MatchString(name) }
 
-// Imported returns an identity's option after the import of its key. The empty request retains the stored option: it
+// Imported returns an identity's option after the import of its key. The empty request keeps the stored option: it
 // may have come with the identity's records, of which the client knows nothing.
 func Imported(requested, stored string) string {
 	if requested == Unset {
@@ -80,7 +80,7 @@ func (s Set) Named(name string) (Schedule, bool) {
 	return first(s.Usable(), func(s Schedule) bool { return PhaseName(s.PhaseShift) == name })
 }
 
-// PhaseName returns a name such as phase-288h. With it an identity retains its phase on a node whose names of
+// PhaseName returns a name such as phase-288h. With it an identity keeps its phase on a node whose names of
 // schedules are not known.
 func PhaseName(shift time.Duration) string {
 	switch {
@@ -157,7 +157,7 @@ func (s Set) Next(st *State) Schedule {
 }
 
 // Present returns the schedule that an identity follows now: the schedule of its stored challenge, whose publish epoch
-// is pending, or else Next. A challenge retains its times. If no configured schedule has its phase shift any more, the
+// is pending, or else Next. A challenge keeps its times. If no configured schedule has its phase shift any more, the
 // result has no PoETs.
 func (s Set) Present(st *State, pending wire.EpochID) Schedule {
 	last := &st.Last

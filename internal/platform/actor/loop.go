@@ -10,7 +10,7 @@ import (
 // Never is the interval of a loop that only notifications wake.
 const Never time.Duration = math.MaxInt64
 
-// Signal wakes one goroutine. It retains one notification, so none is lost while that goroutine works, and many count
+// Signal wakes one goroutine. It keeps one notification, so none is lost while that goroutine works, and many count
 // as one. The zero value is ready for use.
 type Signal struct {
 	once sync.Once

@@ -88,7 +88,7 @@ func writable(dir string) bool {
 
 // dropConsumers removes the consumers of an embedded server that is stopped, because one damaged file of a consumer
 // prevents its creation for good. Nothing is lost: a work queue has only the messages that are not acknowledged, and
-// followers have their own cursors. Other servers retain theirs, since running clients would take seconds to notice.
+// followers have their own cursors. Other servers keep theirs, since running clients would take seconds to notice.
 func dropConsumers(storeDir string) (err error) {
 	for _, stream := range contract.Streams(1) {
 		err = errors.Join(err, os.RemoveAll(filepath.Join(streamDir(storeDir, stream.Name), "obs")))

@@ -32,7 +32,7 @@ type Handler[Req, Rep any] func(ctx context.Context, req Req) (Rep, error)
 
 // BatchHandler handles a batch of requests. It must call Reply or Fail for each before it
 // returns; otherwise the caller receives Internal. ctx ends at the last of their deadlines.
-// The slice is reused: the handler must not retain it.
+// The slice is reused: the handler must not keep it.
 type BatchHandler[Req, Rep any] func(ctx context.Context, calls []*Call[Req, Rep])
 
 // Call is one request of a batch.

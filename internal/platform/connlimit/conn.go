@@ -128,7 +128,7 @@ func (c *conn) release() {
 // evict closes a connection because of a limit.
 func (c *conn) evict(reason string) {
 	if tcp, ok := c.Conn.(*net.TCPConn); ok {
-		_ = tcp.SetLinger(0) // the kernel retains no data
+		_ = tcp.SetLinger(0) // the kernel keeps no data
 	}
 	if c.Close() == nil {
 		c.l.metrics.closed.WithLabelValues(c.l.name, reason).Inc()

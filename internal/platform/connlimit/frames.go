@@ -230,7 +230,7 @@ func (m *message) read(b []byte) (change int) {
 		}
 		if m.left == 0 {
 			n := copy(m.prefix[m.have:], b)
-			m.have = m.have + n
+			m.have += n
 			b = b[n:]
 			if m.have < len(m.prefix) {
 				break
@@ -240,8 +240,8 @@ func (m *message) read(b []byte) (change int) {
 			continue
 		}
 		n := min(m.left, len(b))
-		m.left = m.left - n
-		m.held = m.held + n
+		m.left -= n
+		m.held += n
 		b = b[n:]
 		if m.left == 0 {
 			m.held = 0

@@ -36,7 +36,7 @@
 // the next renewal; one that jumps back has no effect. A test replaces both clocks and the timers with
 // Process.LeaseClock. The clock of the protocol, which services receive, is never used here.
 //
-// A lease means that its holder can work. A process that is not Config.Able lets its leases expire, and retains their
+// A lease means that its holder can work. A process that is not Config.Able lets its leases expire, and keeps their
 // terms if no other process is able either. A leader that fails repeatedly releases its lease for a moment.
 // A holder that is Config.Impaired has no trust window, because any process that is not may take its leases at once.
 //

@@ -17,7 +17,7 @@ const (
 	Output = 16
 )
 
-// backups is the number of rotated files that are retained. Their names have the time of their rotation.
+// backups is the number of rotated files that are kept. Their names have the time of their rotation.
 const backups = 3
 
 // Open opens a log for appending, which is rotated when it reaches size MiB. Devices and pipes are not rotated.

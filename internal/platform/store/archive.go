@@ -25,7 +25,7 @@ func (s Schema) archiveTx(ctx context.Context, tx pgx.Tx, archive string, keep f
 	if _, err := tx.Exec(ctx, "SET LOCAL search_path = "+s.Name); err != nil {
 		return err
 	}
-	// The retained tables must have the same version as the new ones.
+	// The kept tables must have the same version as the new ones.
 	newer, err := s.check(ctx, tx)
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ func (s Schema) moveEnumsTx(ctx context.Context, tx pgx.Tx, archive string) erro
 	return nil
 }
 
-// moveTriggersTx moves the functions of the retained tables' triggers: otherwise dropping the
+// moveTriggersTx moves the functions of the kept tables' triggers: otherwise dropping the
 // archive would drop the triggers.
 func (s Schema) moveTriggersTx(ctx context.Context, tx pgx.Tx, archive string) error {
 	functions, err := Query[string](ctx, tx, statement("trigger_functions"), s.Name, archive).All()

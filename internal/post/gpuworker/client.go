@@ -74,7 +74,9 @@ func WithPort(name string) (string, error) {
 	}
 	_, notIP := netip.ParseAddr(host)
 	number, err := strconv.ParseUint(port, 10, 16)
-	if err != nil || number == 0 || host == "" || notIP != nil && strings.ContainsAny(host, ":/ ") {
+	badPort := err != nil || number == 0
+	badHost := host == "" || notIP != nil && strings.ContainsAny(host, ":/ ")
+	if badPort || badHost {
 		return "", fmt.Errorf("%q, expected HOST or HOST:PORT", name)
 	}
 	return net.JoinHostPort(host, port), nil

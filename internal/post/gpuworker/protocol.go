@@ -119,7 +119,8 @@ func receiveReply(r io.Reader) (reply, error) {
 
 // expect fails for a reply of another kind, or with a count outside of the limits.
 func (m reply) expect(kind uint8, least, most uint32) error {
-	if m.Kind != kind || m.Count < least || m.Count > most {
+	badCount := m.Count < least || m.Count > most
+	if m.Kind != kind || badCount {
 		return fmt.Errorf("%w: kind %d with count %d, expected kind %d with %d to %d",
 			errProtocol, m.Kind, m.Count, kind, least, most)
 	}

@@ -110,7 +110,8 @@ func status(call string, code int32) error {
 	if !ok {
 		name = "failed"
 	}
-	if code == -4 || code == -5 || code == -6 || code == -61 {
+	outOfMemory := code == -4 || code == -5 || code == -6 || code == -61
+	if outOfMemory {
 		return fmt.Errorf("%s: %w: %s (%d)", call, errMemory, name, code)
 	}
 	return fmt.Errorf("%s: %s (%d)", call, name, code)

@@ -86,7 +86,8 @@ func (j *job) due(now time.Time) time.Time {
 // first returns the most urgent of the disk's parts that match; nil if there is none.
 func (d *disk) first(now time.Time, matches func(*part) bool) (first *part) {
 	for _, p := range d.parts {
-		if matches(p) && (first == nil || p.job.due(now).Before(first.job.due(now))) {
+		isEarliestMatch := matches(p) && (first == nil || p.job.due(now).Before(first.job.due(now)))
+		if isEarliestMatch {
 			first = p
 		}
 	}

@@ -40,7 +40,9 @@ func (s *Session) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if cost := s.opts.Params.Scrypt; cost.R != 1 || cost.P != 1 || !cost.Valid() {
+	cost := s.opts.Params.Scrypt
+	unsupported := cost.R != 1 || cost.P != 1 || !cost.Valid()
+	if unsupported {
 		return fmt.Errorf("%w: N %d, r %d, p %d; N must be a power of two, r = p = 1",
 			ErrConfig, cost.N, cost.R, cost.P)
 	}
@@ -244,7 +246,8 @@ func (s *Session) compute(
 	job := post.LabelJob{Commitment: s.commitment, N: s.opts.Params.Scrypt.N, Start: start, Difficulty: &difficulty}
 	for try := 0; ; try++ {
 		found, err := s.opts.Engine.Labels(job, out)
-		if err == nil || errors.Is(err, post.ErrScryptParams) || try == engineTries {
+		retryIsUseless := errors.Is(err, post.ErrScryptParams) || try == engineTries
+		if err == nil || retryIsUseless {
 			return found, err
 		}
 		if actor.Sleep(ctx, cmp.Or(s.opts.RetryDelay, time.Second)) != nil {

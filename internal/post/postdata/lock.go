@@ -78,7 +78,8 @@ func (f *folder) tryLockMetadata() (unlock func(), err error) {
 		// The last holder may have removed this file before it was locked here.
 		locked, lockedErr := file.Stat()
 		named, namedErr := f.root.Lstat(metadataLock)
-		if lockedErr != nil || namedErr != nil || !os.SameFile(locked, named) {
+		replaced := lockedErr != nil || namedErr != nil || !os.SameFile(locked, named)
+		if replaced {
 			err = errReplaced
 		}
 	}

@@ -88,7 +88,8 @@ func (o *Options) validate() error {
 	if overflows || labels == 0 {
 		return fmt.Errorf("%w: %d units of %d labels", ErrConfig, o.NumUnits, p.LabelsPerUnit)
 	}
-	if p.Scrypt.N == 0 || p.Scrypt.R == 0 || p.Scrypt.P == 0 {
+	hasZero := p.Scrypt.N == 0 || p.Scrypt.R == 0 || p.Scrypt.P == 0
+	if hasZero {
 		return fmt.Errorf("%w: scrypt parameter is zero", ErrConfig)
 	}
 	return nil

@@ -75,7 +75,8 @@ func parseWork(content []byte) *provingWork {
 	first, raw, _ := bytes.Cut(content, []byte("\n"))
 	sum := blake3.Sum256(raw)
 	w := new(provingWork)
-	if string(first) != hex.EncodeToString(sum[:]) || json.Unmarshal(raw, w) != nil || !w.valid() {
+	damaged := string(first) != hex.EncodeToString(sum[:]) || json.Unmarshal(raw, w) != nil
+	if damaged || !w.valid() {
 		return nil
 	}
 	return w
@@ -90,7 +91,8 @@ func (w *provingWork) valid() bool {
 	}
 	wholeGroups := w.Start%post.NoncesPerGroup == 0 && w.End%post.NoncesPerGroup == 0
 	inRange := w.Start <= w.End && w.End <= post.NumNonces
-	if !wholeGroups || !inRange || w.Pows == nil {
+	validNonces := wholeGroups && inRange
+	if !validNonces || w.Pows == nil {
 		return false
 	}
 	if w.Scanned == nil {

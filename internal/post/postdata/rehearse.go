@@ -44,7 +44,8 @@ type Rehearsal struct {
 // rates.
 func Rehearse(ctx context.Context, of Rehearsal, cfg ProveConfig) (Rates, error) {
 	dirs := of.Dirs
-	if len(dirs) == 0 || cfg.Solver != nil && cfg.Pow == nil {
+	lacksPow := cfg.Solver != nil && cfg.Pow == nil
+	if len(dirs) == 0 || lacksPow {
 		return Rates{}, errNoRehearsal
 	}
 	cfg.setDefaults()

@@ -35,7 +35,8 @@ func (f *folder) larger(m *post.Metadata) *post.Metadata {
 		return nil
 	}
 	larger, err := post.ParseMetadata(raw)
-	if err != nil || larger.NumUnits <= m.NumUnits || mismatch(larger, m) != nil {
+	isGrowth := err == nil && larger.NumUnits > m.NumUnits && mismatch(larger, m) == nil
+	if !isGrowth {
 		return nil
 	}
 	return larger

@@ -30,7 +30,8 @@ type Device struct {
 func defaults(all []Provider) (ids []uint32) {
 	discrete := slices.ContainsFunc(all, func(p Provider) bool { return p.GPU && !p.Integrated })
 	for _, p := range all {
-		if p.ID != CPU && p.GPU == all[0].GPU && (!discrete || !p.Integrated) { // GPUs are first
+		isOfBestKind := p.GPU == all[0].GPU && (!discrete || !p.Integrated)
+		if p.ID != CPU && isOfBestKind { // GPUs are first
 			ids = append(ids, p.ID)
 		}
 	}

@@ -89,7 +89,10 @@ func (l *Lazy) finish(h *Hasher, err error, took time.Duration) {
 
 // scheduleReview calls free regularly while memory is in use. The caller holds l.mu.
 func (l *Lazy) scheduleReview() {
-	if l.review != nil || l.idle == 0 || l.closed || l.light == nil && l.fast == nil {
+	holdsNothing := l.light == nil && l.fast == nil
+	neverExpires := l.idle == 0 || l.closed
+	needsNoReview := holdsNothing || neverExpires
+	if l.review != nil || needsNoReview {
 		return
 	}
 	l.review = time.AfterFunc(min(l.idle, reviewInterval), func() {

@@ -58,7 +58,8 @@ func (l *Lazy) SelfTest() error {
 	if _, err := l.hasher(); err != nil {
 		return err
 	}
-	if l.cfg.usesDataset() && l.light != nil && l.solvers == 0 {
+	cacheIsIdle := l.light != nil && l.solvers == 0
+	if l.cfg.usesDataset() && cacheIsIdle {
 		l.light.Close()
 		l.light = nil
 	}

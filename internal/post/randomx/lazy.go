@@ -63,7 +63,8 @@ func (l *Lazy) beginHash() (*Hasher, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	pays := l.demand.add(time.Now())
-	if l.cfg.Verifying == DatasetAlways || l.cfg.Verifying == DatasetOnDemand && pays {
+	needsDataset := l.cfg.Verifying == DatasetAlways || l.cfg.Verifying == DatasetOnDemand && pays
+	if needsDataset {
 		l.build()
 	}
 	return l.hasher()

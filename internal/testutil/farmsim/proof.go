@@ -26,7 +26,7 @@ type Proof struct {
 	Nonces   uint32
 }
 
-// Prove makes a proof with the server's scheduler. It retains nothing for a later attempt, like a read-only disk.
+// Prove makes a proof with the server's scheduler. It keeps nothing for a later attempt, like a read-only disk.
 func (d *Disk) Prove(ctx context.Context, p Proof) (postdata.Cost, error) {
 	s := d.server
 	w := &work{
@@ -140,13 +140,13 @@ func (w *work) Read(ctx context.Context, turn *postdata.Turn) (found bool, err e
 	s := w.server
 	end := min(w.proofAt(), w.size)
 	s.locked(func() {
-		w.readers = w.readers + 1
-		s.threads = s.threads + turn.Threads
+		w.readers++
+		s.threads += turn.Threads
 		w.stats.Readers = max(w.stats.Readers, w.readers)
 	})
 	defer s.locked(func() {
-		w.readers = w.readers - 1
-		s.threads = s.threads - turn.Threads
+		w.readers--
+		s.threads -= turn.Threads
 	})
 	for w.read < end {
 		if err := w.readStep(ctx, turn, end); err != nil {

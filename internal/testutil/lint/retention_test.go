@@ -14,7 +14,7 @@ import (
 // Epochs of a minute hide a deletion that comes days too early. So each deletion of what is old is in one of these two
 // lists, as DIRECTORY:NAME. The name belongs to a table, a function or a constant.
 
-// testedRetention is by the test that shows with mainnet's times that enough is retained.
+// testedRetention is by the test that shows with mainnet's times that enough is kept.
 var testedRetention = map[string][]string{
 	"TestStreams_RetainEnoughWithMainnetsTimes": {
 		"internal/contract:eventTTL", "internal/contract:roundTTL",

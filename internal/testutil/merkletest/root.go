@@ -4,7 +4,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Join is a node function. It must not retain or change its arguments.
+// Join is a node function. It must not keep or change its arguments.
 type Join func(left, right []byte) [32]byte
 
 // Blake3 is the node function of ATX IDs and PoET membership: it hashes a byte 1 and
@@ -39,7 +39,7 @@ func NewTree(join Join, proven ...uint64) *Tree {
 	return &Tree{join: join, proven: proven}
 }
 
-// Add appends a leaf. The tree may retain the slice.
+// Add appends a leaf. The tree may keep the slice.
 func (t *Tree) Add(leaf []byte) {
 	n := node{value: leaf}
 	if len(t.proven) > 0 && t.proven[0] == t.leaves {

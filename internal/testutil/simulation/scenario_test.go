@@ -147,7 +147,10 @@ func (w *network) heal(length int) {
 		}
 		if w.verified() < w.faulty || w.dispute() != nil {
 			agreed = 0
-		} else if agreed++; agreed == steady {
+			continue
+		}
+		agreed++
+		if agreed == steady {
 			w.t.Logf("agreement %d layers after a fault of %d", n+1, length)
 			return
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// A standalone network retains what it has applied (ADR 0015), also if its votes stop for 20 layers, and
+// A standalone network keeps what it has applied (ADR 0015), also if its votes stop for 20 layers, and
 // the weight that the tortoise expects then grows so much that no margin counts any more.
 func TestStandalone_RetainsBlocksWhenManyIdentitiesJoinAfterAPause_Integration(t *testing.T) {
 	for name, c := range map[string]struct {

@@ -81,10 +81,12 @@ func (b *BadSector) reply(operation uint32, in []byte) ([]byte, unix.Errno) {
 	case read, write:
 		from := int(binary.LittleEndian.Uint64(in[8:]))
 		to := min(from+int(binary.LittleEndian.Uint32(in[16:])), len(b.content))
-		if operation == write && from <= 4096 && to >= 8192 {
+		coversSector := from <= 4096 && to >= 8192
+		if operation == write && coversSector {
 			b.Replaced.Store(true)
 		}
-		if from < 8192 && to > 4096 && !b.Replaced.Load() {
+		touchesSector := from < 8192 && to > 4096
+		if touchesSector && !b.Replaced.Load() {
 			b.Failures.Add(1)
 			time.Sleep(b.delay)
 			return nil, unix.EIO

@@ -7,7 +7,7 @@
 // pointers in them, so the garbage collector does not read them.
 //
 // Invariants:
-//   - The first entry for an ATX is retained. An entry never changes or moves.
+//   - The first entry for an ATX is kept. An entry never changes or moves.
 //   - Numbers are valid only for their table: they are never stored or sent.
 //   - Only open epochs accept entries.
 //

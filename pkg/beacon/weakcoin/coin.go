@@ -152,7 +152,7 @@ func (c *Coin) next(m *wire.WeakCoinMessage) bool {
 	return c.round == c.params.MaxRound || !c.roundOpen && !c.epochOpen
 }
 
-// update verifies a message of the open round and retains the proof if it is the
+// update verifies a message of the open round and keeps the proof if it is the
 // smallest. It also accepts a unit equal to the number of units, one more than honest
 // nodes send, as in the whole network.
 func (c *Coin) update(m *wire.WeakCoinMessage) Class {

@@ -26,7 +26,7 @@ type Document struct {
 	signature []byte
 }
 
-// Read validates and decodes a document with the expected version, of which it retains 40 bytes for each id. Errors
+// Read validates and decodes a document with the expected version, of which it keeps 40 bytes for each id. Errors
 // come from this package and from r.
 //
 // A node that lacks the beacon loses the epoch. So Read calls beacon as soon as it has a valid one, with a document

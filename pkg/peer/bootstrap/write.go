@@ -46,7 +46,7 @@ func (d *Writer) Length(ids int) int {
 func (d *Writer) Write(w io.Writer, set iter.Seq2[wire.ATXID, error]) error {
 	out := bufio.NewWriterSize(w, 16<<10)
 	hasher := setstream.NewHasher()
-	_, _ = out.WriteString(d.head()) // the writer retains its first error
+	_, _ = out.WriteString(d.head()) // the writer keeps its first error
 	before := `"`
 	text := make([]byte, 0, 80)
 	one := make([]wire.ATXID, 1)

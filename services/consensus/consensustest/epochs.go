@@ -163,7 +163,8 @@ func (t *Tables) InsertDocument(_ context.Context, d *db.Document) error {
 	defer t.lock()()
 	stored := *d
 	for _, first := range t.documents {
-		if first.Epoch == d.Epoch && first.ActiveSet != nil && d.ActiveSet != nil {
+		bothHaveSets := first.ActiveSet != nil && d.ActiveSet != nil
+		if first.Epoch == d.Epoch && bothHaveSets {
 			stored.ActiveSet = first.ActiveSet
 		}
 	}

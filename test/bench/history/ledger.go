@@ -43,7 +43,7 @@ func (h *History) summarize(ctx context.Context) *summary {
 	for i := 0; i < len(s.roots) && s.err == nil; i++ {
 		effects, err := l.execute(h.params.EffectiveGenesis() + wire.LayerID(i))
 		s.roots[i] = effects.StateRoot
-		s.versions = s.versions + len(effects.Accounts)
+		s.versions += len(effects.Accounts)
 		s.err = cmp.Or(err, ctx.Err())
 	}
 	return s

@@ -39,7 +39,8 @@ func (n *Network) opinion(layer wire.LayerID, blocks map[wire.LayerID]wire.Block
 	o := wire.Opinion{Hash: last.opinion}
 	o.Votes = wire.Votes{Base: last.base, Support: []wire.Vote{h.support(h.Last(), last.block)}}
 	for l := h.Last() + 1; l < layer; l++ {
-		if n.base != nil && n.base.Layer == l && n.base.OpinionHash == o.Hash {
+		agreesWithBase := n.base != nil && n.base.Layer == l && n.base.OpinionHash == o.Hash
+		if agreesWithBase {
 			o.Votes = wire.Votes{Base: n.base.ID()}
 		}
 		o.Hash = h.follow(o.Hash, l, blocks[l])

@@ -43,6 +43,7 @@ func (h *History) Count(k history.Kind) (n int) {
 		}
 	case history.Accounts:
 		return h.summary().versions
+	case history.Transactions, history.Identities, history.Marriages: // the history has none
 	}
 	return n
 }

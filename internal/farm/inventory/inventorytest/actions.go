@@ -120,7 +120,8 @@ func (s *sequence) resize() {
 // setUnits also checks that the question names the bytes on the disk.
 func (s *sequence) setUnits(p *inventory.Plan, units uint32, confirm bool) {
 	o := contract.IdentityOptions{Units: units}
-	if confirm && p.Complete && p.Used.Reachable {
+	confirmsShrinking := confirm && p.Complete && p.Used.Reachable
+	if confirmsShrinking {
 		f := find(s.Folders(), p.Location)
 		bytes, deletable := p.Resizing(units)
 		o.Shrink = deletable > 0
@@ -152,7 +153,9 @@ func (s *sequence) followAdvice() {
 		s.followAdviceFor(p, before)
 	}
 	for i := range farm.Disks {
-		if d := &farm.Disks[i]; d.Draining && d.Mounted && farm.Removal(d, plans).Left == 0 {
+		d := &farm.Disks[i]
+		removable := d.Draining && d.Mounted && farm.Removal(d, plans).Left == 0
+		if removable {
 			s.wipe(DiskOf(d.Place.String()))
 		}
 	}

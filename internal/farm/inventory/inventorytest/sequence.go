@@ -157,7 +157,8 @@ func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before,
 			hasTheLabels := f.Node == made.Node && f.good() && f.Units >= size
 			knownGood := c.Verified != nil && c.Reachable
 			usable := !c.On.Draining || WorkerOf(f.Disk) == made.Worker
-			if hasTheLabels && knownGood && usable {
+			isVerified := hasTheLabels && knownGood
+			if isVerified && usable {
 				s.fail("%+v was computed, although %v is verified", made, f)
 			}
 		}
@@ -189,7 +190,8 @@ func (s *sequence) checkIdle() {
 	farm, plans := s.plans()
 	room := slices.ContainsFunc(farm.Disks, func(d activation.Disk) bool { return d.Writable() })
 	for _, p := range plans {
-		if p.Complete && p.Work.Kind != 0 && room {
+		hasWorkLeft := p.Complete && p.Work.Kind != 0
+		if hasWorkLeft && room {
 			s.fail("the work of %s does not end", p.Observed.Node)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // clockStart is far from the present, so that a comparison with the machine's time gives a wrong result at once.
 var clockStart = time.Date(2040, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// replaceClock has the functions of the schema clock read a table. It retains all moves with their real times, so that
+// replaceClock has the functions of the schema clock read a table. It keeps all moves with their real times, so that
 // a transaction or a statement that has begun before a move continues with the time at which it began.
 const replaceClock = `
 CREATE TABLE clock.moves (

@@ -100,8 +100,9 @@ func stateIn(status events.LayerStatus) pb.TransactionState_TransactionState {
 		return pb.TransactionState_TRANSACTION_STATE_MESH
 	case layerConfirmed:
 		return pb.TransactionState_TRANSACTION_STATE_PROCESSED
+	default:
+		return pb.TransactionState_TRANSACTION_STATE_UNSPECIFIED
 	}
-	return pb.TransactionState_TRANSACTION_STATE_UNSPECIFIED
 }
 
 // resultFilter is the filter of StreamResults.

@@ -62,7 +62,10 @@ func (w *world) RoundTrip(r *http.Request) (*http.Response, error) {
 	reply := &http.Response{StatusCode: http.StatusNoContent, Body: http.NoBody}
 	if r.URL.Host == "switch" {
 		w.pings++
-	} else if w.requests++; w.refusing {
+		return reply, err
+	}
+	w.requests++
+	if w.refusing {
 		reply.StatusCode = http.StatusTooManyRequests
 	} else {
 		w.messages = append(w.messages, m)

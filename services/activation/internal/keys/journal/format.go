@@ -63,7 +63,8 @@ func cutFrame(b []byte) (payload, rest []byte) {
 	}
 	size := int64(binary.BigEndian.Uint32(b))
 	body := b[frameStart:]
-	if size == 0 || size > int64(len(body)) || checksum(body[:size]) != binary.BigEndian.Uint32(b[4:]) {
+	badSize := size == 0 || size > int64(len(body))
+	if badSize || checksum(body[:size]) != binary.BigEndian.Uint32(b[4:]) {
 		return nil, b
 	}
 	return body[:size], body[size:]
