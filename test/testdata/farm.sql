@@ -36,7 +36,8 @@ INSERT INTO activation.tasks (kind, node_id, key, input, deadline)
 SELECT CASE step WHEN 'proving' THEN 'PostProve' ELSE 'PostInit' END::activation.task_kind, id, '', '', CASE step WHEN 'proving' THEN now() + '4 days' ELSE 'infinity' END
 FROM farm WHERE step <> 'waiting_for_window' ORDER BY n;
 UPDATE activation.tasks SET state = 'running', worker = 'worker-' || rack, heartbeat = now() + '1 day', advanced_at = now() + '1 day',
-	total = farm.units::bigint << 28 + 4 * kind, done = (farm.units::bigint << 28 + 4 * kind) / 17 * (3 + n % 13), measured_done = 1
+	total = farm.units::bigint << CASE kind WHEN 'PostInit' THEN 32 ELSE 36 END,
+	done = (farm.units::bigint << CASE kind WHEN 'PostInit' THEN 32 ELSE 36 END) / 17 * (3 + n % 13), measured_done = 1
 FROM farm WHERE node_id = farm.id AND n % 1250 < 14;
 UPDATE activation.tasks SET measured_at = heartbeat - done / CASE kind WHEN 'PostInit' THEN 2.1e5 + id ELSE 2e10 END * interval '1 s' WHERE state = 'running';
 -- The running proofs of a disk share its speed.
