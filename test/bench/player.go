@@ -104,7 +104,8 @@ func (p *player) next(ctx, waiting context.Context, id wire.LayerID) error {
 		return p.change(func(plan *plan) { plan.Played = id })
 	}
 	committees, err := p.run.history.Committees(id) // while the node is idle
-	layerHasBegun := err == nil && actor.Sleep(waiting, time.Until(p.params.Clock().Start(id))) == nil && waiting.Err() == nil
+	layerHasBegun := err == nil && actor.Sleep(waiting, time.Until(p.params.Clock().Start(id))) == nil &&
+		waiting.Err() == nil
 	if layerHasBegun {
 		err = p.play(ctx, id, committees)
 	}
