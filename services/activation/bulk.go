@@ -52,8 +52,8 @@ func isHistory(table string) bool {
 	return false
 }
 
-// ClearTx archives the history in a schema named aside, and keeps all that local identities need. No activation
+// ClearTx archives the history in a schema named archive, and keeps all that local identities need. No activation
 // may run.
-func ClearTx(ctx context.Context, tx pgx.Tx, aside string) error {
-	return Schema().ArchiveTx(ctx, tx, aside, func(table string) bool { return !isHistory(table) })
+func ClearTx(ctx context.Context, tx pgx.Tx, archive string) error {
+	return Schema().ArchiveTx(ctx, tx, archive, func(table string) bool { return !isHistory(table) })
 }

@@ -18,7 +18,7 @@ import (
 type Restore struct {
 	tx      pgx.Tx
 	network *network.Params
-	aside   string
+	archive string
 	// local is empty unless the ATXs of local identities are preserved.
 	local []checkpoint.Local
 	// createIndexes has the statements that build the indexes again; seq is the last place in the feed.
@@ -26,12 +26,12 @@ type Restore struct {
 	seq           int64
 }
 
-// BeginRestoreTx archives the replaced tables in a schema named aside. With preserve, the ATXs that local identities
+// BeginRestoreTx archives the replaced tables in a schema named archive. With preserve, the ATXs that local identities
 // build on are kept.
 func BeginRestoreTx(
-	ctx context.Context, tx pgx.Tx, n *network.Params, aside string, preserve bool,
+	ctx context.Context, tx pgx.Tx, n *network.Params, archive string, preserve bool,
 ) (r *Restore, err error) {
-	r = &Restore{tx: tx, network: n, aside: aside}
+	r = &Restore{tx: tx, network: n, archive: archive}
 	if err := bulk.UseTx(ctx, tx, Schema().Name); err != nil {
 		return nil, err
 	}
@@ -41,7 +41,7 @@ func BeginRestoreTx(
 		}
 	}
 	isKept := func(table string) bool { return !isHistory(table) && table != "poet_proofs" && table != "preserved" }
-	if err := Schema().ArchiveTx(ctx, tx, aside, isKept); err != nil {
+	if err := Schema().ArchiveTx(ctx, tx, archive, isKept); err != nil {
 		return nil, err
 	}
 	r.createIndexes, err = bulk.DropIndexesTx(ctx, tx, "activation.atxs", "activation.merged_posts")
@@ -64,7 +64,7 @@ func (r *Restore) Finish(ctx context.Context) (*checkpoint.Preserved, error) {
 	if err := bulk.UseTx(ctx, r.tx, Schema().Name); err != nil {
 		return nil, err
 	}
-	repeated, err := r.repeated(ctx)
+	repeated, err := r.repeatedATXs(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -79,9 +79,9 @@ func (r *Restore) Finish(ctx context.Context) (*checkpoint.Preserved, error) {
 	return r.preserve(ctx)
 }
 
-// repeated returns the ATXs that the checkpoint has more than once; only their first row is kept. It fails if the rules
-// of checkpoints do not allow such a repetition. The rows of an ATX arrive one after another.
-func (r *Restore) repeated(ctx context.Context) (ids []wire.ATXID, err error) {
+// repeatedATXs returns the ATXs that the checkpoint has more than once; only their first row is kept. It fails if the
+// rules of checkpoints do not allow such a repetition. The rows of an ATX arrive one after another.
+func (r *Restore) repeatedATXs(ctx context.Context) (ids []wire.ATXID, err error) {
 	var first *checkpoint.ATX
 	for a, err := range read.RepeatedATXs(ctx, r.tx) {
 		if err != nil {
@@ -108,11 +108,11 @@ func (r *Restore) preserve(ctx context.Context) (*checkpoint.Preserved, error) {
 		return restored
 	}
 	archivedLinks := func(id wire.ATXID) (checkpoint.Links, error) {
-		return db.LinksTx(ctx, r.tx, r.aside, id, golden, r.network.ATXVersions)
+		return db.LinksTx(ctx, r.tx, r.archive, id, golden, r.network.ATXVersions)
 	}
 	preserved := checkpoint.Preserve(r.local, golden, isRestored, archivedLinks)
 	if queryErr != nil {
 		return nil, queryErr
 	}
-	return &preserved, db.PreserveTx(ctx, r.tx, r.aside, &preserved)
+	return &preserved, db.PreserveTx(ctx, r.tx, r.archive, &preserved)
 }

@@ -70,9 +70,9 @@ func restoreRecording(t *testing.T, name string) {
 
 	var local *checkpoint.Preserved
 	// The second recovery finds ATXs that wait for a start, as after an import.
-	for _, aside := range []string{"first", "second"} {
+	for _, archive := range []string{"first", "second"} {
 		require.NoError(t, store.InTx(t.Context(), storetest.Open(t, w.url, ""), func(tx pgx.Tx) (err error) {
-			restore, err := BeginRestoreTx(t.Context(), tx, &params, aside, true)
+			restore, err := BeginRestoreTx(t.Context(), tx, &params, archive, true)
 			require.NoError(t, err)
 			require.NoError(t, restore.Write(t.Context(), snapshot))
 			local, err = restore.Finish(t.Context())

@@ -20,7 +20,7 @@ func (s *Service) compose() (err error) {
 	deps := &s.deps
 	shared := metrics.New(deps.Registry)
 	s.viewGossip()
-	s.outbox = outbox.New(deps.DB, deps.Bus, othersInterval(cfg), deps.Log, deps.Registry)
+	s.outbox = outbox.New(deps.DB, deps.Bus, outboxPollInterval(cfg), deps.Log, deps.Registry)
 	s.keyring, err = keys.NewKeyring(cfg, keys.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry, Metrics: shared, Now: deps.Now,
 		HasCurrentATXs: s.hasCurrentATXs, NotifyOutbox: s.outbox.Notify,
@@ -62,8 +62,8 @@ func (s *Service) viewGossip() {
 		func() float64 { return s.gossip.Offset().Seconds() })
 }
 
-// othersInterval is how often to look for rows in the outbox that another replica has left.
-func othersInterval(c *Config) time.Duration {
+// outboxPollInterval is how often to look for rows in the outbox that another replica has left.
+func outboxPollInterval(c *Config) time.Duration {
 	if c.ExclusiveID != "" {
 		return contract.RepairInterval(c.Network.LayerDuration)
 	}

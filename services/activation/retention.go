@@ -17,6 +17,7 @@ func (s *Service) prune(ctx context.Context) {
 	}
 	params := &s.cfg.Network
 	for pause := time.Duration(0); actor.Sleep(ctx, pause) == nil; pause = s.cfg.PruneInterval {
+		// A clock that is ahead would delete bodies that are still needed.
 		now, err := s.gossip.AwaitClock(ctx)
 		if err != nil {
 			return

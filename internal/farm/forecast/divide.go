@@ -70,11 +70,11 @@ func (m *Model) Divide(d Division) Assignment {
 	v := &divider{
 		Division: d, model: m, proof: m.Proof(cmp.Or(d.Nonces, AssumedNonces)), loads: make([]load, len(d.Schedules)),
 	}
-	v.place()
+	v.assignAll()
 	freeMoves := policy{deviations: safeDeviations}
 	costlyMoves := policy{deviations: 1, mayCostEpoch: true}
 	for moved := true; moved; {
-		moved = v.relieve(freeMoves) || v.relieve(costlyMoves)
+		moved = v.moveOneOut(freeMoves) || v.moveOneOut(costlyMoves)
 	}
 	var out Assignment
 	for _, id := range v.Identities {
@@ -108,8 +108,8 @@ func (v *divider) assign(i, to int) {
 	}
 }
 
-// try calls f while an identity has another schedule.
-func (v *divider) try(i, to int, f func()) {
+// whileAssigned calls f while an identity has another schedule.
+func (v *divider) whileAssigned(i, to int, f func()) {
 	from := v.Identities[i].Schedule
 	loads := slices.Clone(v.loads)
 	v.assign(i, to)
@@ -118,12 +118,12 @@ func (v *divider) try(i, to int, f func()) {
 	v.loads = loads
 }
 
-// place counts the identities that have a schedule, and gives each of the others the schedule that then has the most
-// room, the largest identity first.
-func (v *divider) place() {
+// assignAll counts the identities that have a schedule, and gives each of the others the schedule that then has the
+// most room, the largest identity first.
+func (v *divider) assignAll() {
 	var unassigned []int
 	for i, id := range v.Identities {
-		v.Identities[i].Schedule = Unassigned
+		v.Identities[i].Schedule = Unassigned // so that assign subtracts no load that was never added
 		if id.Schedule >= 0 && id.Schedule < len(v.Schedules) {
 			v.assign(i, id.Schedule)
 		} else {
@@ -137,7 +137,7 @@ func (v *divider) place() {
 		best := Unassigned
 		mostRoom := 0.0
 		for s := range v.Schedules {
-			v.try(i, s, func() {
+			v.whileAssigned(i, s, func() {
 				if room := v.room(s); best == Unassigned || room > mostRoom+tolerance {
 					best = s
 					mostRoom = room
@@ -166,9 +166,9 @@ type policy struct {
 	mayCostEpoch bool
 }
 
-// relieve moves one identity out of a gap that does not fit, and reports whether it could. It takes the identity that
-// relieves the gap most, or the smallest one that is enough.
-func (v *divider) relieve(p policy) bool {
+// moveOneOut moves one identity out of a gap that does not fit, and reports whether it could. It takes the identity
+// that relieves the gap most, or the smallest one that is enough.
+func (v *divider) moveOneOut(p policy) bool {
 	var moves []move
 	tried := make(map[Identity]bool) // equal identities have equal moves
 	for i, id := range v.Identities {
@@ -200,7 +200,7 @@ func (v *divider) helpfulMoves(identity int, p policy) (moves []move) {
 		if !p.mayCostEpoch && v.Schedules[from].CostsEpoch(v.Schedules[to]) {
 			continue
 		}
-		v.try(identity, to, func() {
+		v.whileAssigned(identity, to, func() {
 			marginAfter := v.margin(from, p.deviations)
 			room := v.room(to)
 			if marginAfter > marginBefore+tolerance && room >= 0 {
@@ -240,7 +240,7 @@ func (v *divider) leastSlack(s, last int, deviations float64) float64 {
 			}
 		}
 		available := period - v.Schedules[last].reserve()
-		least = min(least, available.Seconds()-reading.at(deviations))
+		least = min(least, available.Seconds()-reading.plusDeviations(deviations))
 	}
 	return least
 }

@@ -12,4 +12,8 @@
 // that is left after its proofs, and the gap fits unless that is negative. Schedules and identities are indices here.
 //
 // The package is pure: it has no I/O, clock or goroutine, and equal inputs give equal results.
+//
+// A proof's Share is the part of the data that it reads. An identity's slowness is its time for a byte, relative to the
+// mean of its disk, and weighted bytes are bytes times slowness. The room of a schedule is the reading that it can take
+// without making any gap too short. The reserve of a gap is the part in which no disk reads.
 package forecast

@@ -14,8 +14,8 @@ const steps = 128
 // Model has what follows from a network's PoST parameters. It does not change, so it is safe for concurrent use.
 type Model struct {
 	unitBytes, unitHashes float64
-	// short has the logarithm of the chance that a nonce has fewer than K2 labels, after 0, 1, … steps.
-	short [steps + 1]float64
+	// logChanceTooFew has the logarithm of the chance that a nonce has fewer than K2 labels, after 0, 1, … steps.
+	logChanceTooFew [steps + 1]float64
 }
 
 // New returns the model of a network. It uses K1, K2, LabelsPerUnit and PowDifficulty.
@@ -24,11 +24,11 @@ func New(p network.PostParams) *Model {
 	for i := 1; i <= steps; i++ {
 		mean := float64(p.K1) * float64(i) / steps
 		chance := 0.0
-		for k, term := uint32(0), -mean; k < p.K2; k++ { // term is a logarithm
+		for k, term := uint32(0), -mean; k < p.K2; k++ { // term is the logarithm of the Poisson chance of k labels
 			chance += math.Exp(term)
 			term += math.Log(mean / float64(k+1))
 		}
-		m.short[i] = math.Log(min(chance, 1))
+		m.logChanceTooFew[i] = math.Log(min(chance, 1))
 	}
 	return m
 }
@@ -65,21 +65,23 @@ func (m *Model) Proof(nonces uint32) Proof {
 	// A pass reads a part of the data if no nonce has succeeded before it. Integrating that chance by the trapezoidal
 	// rule gives the share that one pass reads, and its moment for the variance.
 	var sharePerPass, moment float64
-	for i, short := range m.short {
-		part := math.Exp(float64(p.Nonces)*short) / steps
+	for i, logChanceTooFew := range m.logChanceTooFew {
+		part := math.Exp(float64(p.Nonces)*logChanceTooFew) / steps
 		if i == 0 || i == steps {
 			part /= 2
 		}
 		sharePerPass += part
 		moment += part * float64(i) / steps
 	}
-	p.FurtherPass = math.Exp(float64(p.Nonces) * m.short[steps])
+	p.FurtherPass = math.Exp(float64(p.Nonces) * m.logChanceTooFew[steps])
 
 	// Each pass counts with the chance that all passes before it have failed.
 	meanSquare := 0.0
 	chanceOfPass := 1.0
 	for pass := range post.NumNonces / p.Nonces {
 		p.Passes += chanceOfPass
+		// The mean square of the share is the integral of 2x times the chance of reading beyond x. Here x starts at
+		// pass.
 		meanSquare += 2 * chanceOfPass * (float64(pass)*sharePerPass + moment)
 		chanceOfPass *= p.FurtherPass
 	}

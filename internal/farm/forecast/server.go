@@ -95,7 +95,9 @@ func (l *load) add(mean, deviation float64) {
 	l.variance += deviation * deviation
 }
 
-func (l load) at(deviations float64) float64 { return l.mean + deviations*math.Sqrt(l.variance) }
+func (l load) plusDeviations(deviations float64) float64 {
+	return l.mean + deviations*math.Sqrt(l.variance)
+}
 
 // demand is the work that the proofs of a disk still need.
 type demand struct {
@@ -107,9 +109,11 @@ type demand struct {
 	reading, hashing, scanning float64
 }
 
-// alone returns the seconds of a disk that has all cores for its scanning.
-func (d *demand) alone(deviations, readRate, scanRate float64) float64 {
-	return max(secondsFor(d.weighted.at(deviations), readRate), secondsFor(d.bytes.at(deviations), scanRate))
+// secondsWithAllCores returns the seconds of a disk that has all cores for its scanning.
+func (d *demand) secondsWithAllCores(deviations, readRate, scanRate float64) float64 {
+	return max(
+		secondsFor(d.weighted.plusDeviations(deviations), readRate),
+		secondsFor(d.bytes.plusDeviations(deviations), scanRate))
 }
 
 // demandOf returns the bytes and the hashes that the proofs of a disk still need, without their times.
@@ -118,12 +122,13 @@ func (m *Model) demandOf(disk *Disk, proof *Proof) (d demand) {
 		mean := m.Bytes(units) * proof.Share
 		deviation := m.Bytes(units) * proof.Deviation
 		if hasBegun := i < len(disk.Read); hasBegun {
-			mean = max(mean-disk.Read[i], min(mean, deviation)) // even beyond the mean, the proof is not done
+			// Its k2pow is solved. A proof that has read more than expected still counts with one deviation.
+			mean = max(mean-disk.Read[i], min(mean, deviation))
 		} else {
 			d.hashes += float64(units) * proof.Hashes
 		}
 		if i == 0 {
-			d.firstHashes = d.hashes
+			d.firstHashes = d.hashes // the disk cannot begin to read before this k2pow is solved
 		}
 		d.bytes.add(mean, deviation)
 		if i < len(disk.Slowness) && disk.Slowness[i] > 0 {
@@ -191,8 +196,10 @@ func (w *workload) timesOf(disk *Disk, d *demand) (_ DiskTimes, cpuBound bool) {
 	coresBusy := hashing + scanning
 	lastRead := max(d.reading-scanning, 0) / float64(len(disk.Units)) // the last identity is read after the last k2pow
 
-	expected := max(startDelay+d.alone(0, disk.Rate, w.scanRate), coresBusy+lastRead)
-	safe := max(startDelay+d.alone(safeDeviations, disk.Rate, w.scanRate), coresBusy/safeLoad+lastRead)
+	const noDeviations = 0
+	expected := max(startDelay+d.secondsWithAllCores(noDeviations, disk.Rate, w.scanRate), coresBusy+lastRead)
+	// The safe estimate counts on only a share (safeLoad) of the cores.
+	safe := max(startDelay+d.secondsWithAllCores(safeDeviations, disk.Rate, w.scanRate), coresBusy/safeLoad+lastRead)
 	times := Times{Expected: duration(expected), Safe: duration(safe)}
 	return DiskTimes{Times: times, Reading: duration(d.reading)}, coresBusy > d.reading
 }
@@ -218,7 +225,7 @@ func (m *Model) Best(s Server) Forecast {
 	var means []float64
 	shortest := math.Inf(1)
 	for nonces := uint32(post.NoncesPerGroup); nonces <= post.NumNonces && shortest > 1; nonces += post.NoncesPerGroup {
-		mean := m.Forecast(s, nonces).mean(s)
+		mean := m.Forecast(s, nonces).meanSafeSeconds(s)
 		means = append(means, mean)
 		shortest = min(shortest, mean)
 		if mean > 2*shortest {
@@ -229,9 +236,9 @@ func (m *Model) Best(s Server) Forecast {
 	return m.Forecast(s, uint32(best+1)*post.NoncesPerGroup)
 }
 
-// mean returns the harmonic mean of the safe times of all units in seconds, which a disk that is nearly dead does not
-// decide.
-func (f Forecast) mean(s Server) float64 {
+// meanSafeSeconds returns the harmonic mean of the safe times of all units in seconds, which a disk that is nearly dead
+// does not decide.
+func (f Forecast) meanSafeSeconds(s Server) float64 {
 	var units, rate float64
 	for i, d := range s.Disks {
 		for _, n := range d.Units {

@@ -31,13 +31,15 @@ func (p *Plan) bestCompleteCopy(current *Copy) *Copy {
 }
 
 // provingPreferences returns what makes a complete copy better than another, the most important property first.
+// Each preference only breaks the ties of the preferences before it.
 func (p *Plan) provingPreferences(current *Copy) []preference {
 	// A worker can claim any size. More units than the identity is known to have count only after a trial proof.
 	knownUnits := cmp.Or(p.FullUnits, p.Observed.ATXUnits, math.MaxUint32)
 	return []preference{
-		// The copy can prove now. If no copy is reachable, a switch gains nothing.
+		// The copy can prove now.
 		prefer(p.hasRightCommitment),
 		prefer(isReachable),
+		// This decides only between two unreachable copies. A switch would gain nothing, so the current copy stays.
 		prefer(func(c *Copy) bool { return c == current && !c.Reachable }),
 		prefer(func(c *Copy) bool { return !c.Unprovable }),
 
@@ -49,9 +51,10 @@ func (p *Plan) provingPreferences(current *Copy) []preference {
 		// The identity leaves a draining disk, but not for a copy that only its worker vouches for.
 		prefer(func(c *Copy) bool { return !c.On.Draining && c.wasTested() }),
 
-		// The copy has evidence for it. If no copy has any, a switch gains nothing.
+		// A proof or a sample has succeeded on the copy.
 		prefer(func(c *Copy) bool { return c.Preferred }),
 		prefer((*Copy).isVerified),
+		// This decides only between two unverified copies. Again, the current copy stays.
 		prefer(func(c *Copy) bool { return c == current && !c.isVerified() }),
 	}
 }
@@ -89,24 +92,25 @@ func (p *Plan) bestPartialCopy(current *Copy) *Copy {
 func (p *Plan) canResumeOn(c *Copy) bool {
 	hasLabels := !c.Invalid && c.Bytes > 0
 	writable := c.Reachable && !c.On.Status.ReadOnly
-	sameData := c.Units == p.Units && c.Commitment == p.Commitment
+	matchesBegunData := c.Units == p.Units && c.Commitment == p.Commitment
 	switch {
 	case !hasLabels, !writable:
 		return false
-	case p.hasCommitment() && !sameData:
-		return false
-	case p.isPlaced() && !p.hasRightCommitment(c):
-		return false
+	case p.hasCommitment() && !matchesBegunData:
+		return false // the initialization must keep the size and the commitment with which it began
+	case p.hasChosenDisk() && !p.hasRightCommitment(c):
+		return false // the identity's ATXs or proofs require another commitment, whatever was begun
 	case p.isHomeDraining() && c.Disk != p.Disk:
 		return false // it is the target of the move, and is used only when it is complete
 	default:
-		return !p.isSecondViewOfRunningInit(c)
+		// Another worker that shares the home reports the files of the running initialization as a further copy.
+		return !p.mayBeWrittenByRunningInit(c)
 	}
 }
 
-// isSecondViewOfRunningInit reports whether a copy may be the very files that are being written. Two workers that share
+// mayBeWrittenByRunningInit reports whether a copy may be the very files that are being written. Two workers that share
 // a disk scan it at different times, so each of them seems to be ahead in turn.
-func (p *Plan) isSecondViewOfRunningInit(c *Copy) bool {
+func (p *Plan) mayBeWrittenByRunningInit(c *Copy) bool {
 	homeAtOtherPlace := c.Disk == p.Disk && c.On != p.Home
 	beingWritten := p.farm.isReachable(p.Home) && p.OpenInit().Running
 	return homeAtOtherPlace && beingWritten

@@ -75,7 +75,7 @@ func (p *Plan) isConfirmationSpent(current *Copy) bool {
 	if !options.Shrink {
 		return false
 	}
-	copyChanged := p.Used != current || !p.isPlaced()
+	copyChanged := p.Used != current || !p.hasChosenDisk()
 	nothingToDelete := max(p.Units, p.Growing) <= options.Units
 	return copyChanged || nothingToDelete
 }
@@ -104,7 +104,7 @@ func (p *Plan) releaseUnusedHome() {
 func (p *Plan) whyUnavailable() string {
 	const remedy = `: mount or restore it, or run "smeshery identity initialize"`
 	isFirstInit := !p.Finished && (p.OpenInit().Running || !p.hasBegun())
-	awaitsInit := isFirstInit || p.Reinitialize || !p.isPlaced()
+	awaitsInit := isFirstInit || p.Reinitialize || !p.hasChosenDisk()
 	switch {
 	case p.Complete, awaitsInit:
 		return ""

@@ -44,9 +44,9 @@ type Plan struct {
 	ConfirmationSpent bool
 
 	farm *Farm
-	// keepOnly is set if Work keeps an open initialization going, but must not start a new task. The identity submits
-	// that initialization itself.
-	keepOnly bool
+	// submitsNoNewTask is set if Work keeps an open initialization going, but must not start a new task. The identity
+	// submits that initialization itself.
+	submitsNoNewTask bool
 	// awaitsScan is set while no scan has listed the copies on the home, so that the last choice stands.
 	awaitsScan bool
 }
@@ -103,8 +103,8 @@ func (p *Plan) hasCommitment() bool { return !wire.IsZero(p.Commitment) }
 // hasBegun reports whether any labels of the identity were ever written.
 func (p *Plan) hasBegun() bool { return p.hasCommitment() || p.OpenInit().Done > 0 }
 
-// isPlaced reports whether a disk has been chosen for the data.
-func (p *Plan) isPlaced() bool { return p.Disk != "" }
+// hasChosenDisk reports whether a disk has been chosen for the data.
+func (p *Plan) hasChosenDisk() bool { return p.Disk != "" }
 
 func (p *Plan) isHomeDraining() bool { return p.Home != nil && p.Home.Draining }
 

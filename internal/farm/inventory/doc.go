@@ -29,4 +29,16 @@
 //   - Labels are not computed if the same worker can copy them. Lost labels are computed only on an operator's request.
 //   - No work deletes more bytes than an operator has confirmed for that copy.
 //   - A copy is spare only if the used copy has all its labels in other files, is verified, and is not drained.
+//
+// A Plan embeds its choice, so p.Units, p.Disk and p.Commitment describe the used data. Other fields and words:
+//   - FullUnits is the largest size that was proved or initialized since the last shrink. Growing is a larger size for
+//     which labels are being added. A copy's Bytes are the size of its files, and its Extent is the end of its last
+//     label.
+//   - Finished means that the data was complete once. Bound is the commitment that an ATX or the initial proof has
+//     fixed.
+//   - A place is where a disk is mounted (WORKER:DISK). A shared or cloned disk has several. A copy's On is its disk.
+//   - A location is a disk, a place and a directory. It covers another location that matches all parts that it has.
+//   - A sample checks a few labels of a copy. Due is set while a sample is pending, and Wrong lists the damage found. A
+//     copy is Unprovable after a failed proof, and Invalid if its metadata is unreadable or does not match its labels.
+//   - Work is the task that the data needs. It writes to Target, may copy from Source, and may delete Deletable bytes.
 package inventory

@@ -20,7 +20,7 @@ type route struct {
 
 // planMove sets the work that moves the data off its draining home.
 func (p *Plan) planMove() {
-	arrived := p.largest(func(c *Copy) bool { return p.isFullReplica(c) && p.outlastsDrain(c) })
+	arrived := p.largest(func(c *Copy) bool { return p.isFullReplica(c) && p.isOnRemainingDisk(c) })
 	if arrived != nil {
 		p.Change = "moving to " + arrived.Place + ", once its copy there is verified and no proof is running"
 		p.ByCopying = true
@@ -37,7 +37,7 @@ func (p *Plan) planMove() {
 	p.Work = route.work
 	p.Work.Source = p.sourceLocation(route)
 	p.ByCopying = route.source != nil
-	p.keepOnly = !p.hasCommitment() // a new task would need the commitment
+	p.submitsNoNewTask = !p.hasCommitment() // a new task would need the commitment
 	if p.Work.Target.Disk == "" {
 		p.Change = "its disk is drained; it waits for its turn to move"
 	} else {
@@ -45,8 +45,8 @@ func (p *Plan) planMove() {
 	}
 }
 
-// outlastsDrain reports whether a copy is on a disk that stays in the farm.
-func (p *Plan) outlastsDrain(c *Copy) bool { return !c.On.Draining && c.On.Expected(p.farm.Now) }
+// isOnRemainingDisk reports whether a copy is on a disk that stays in the farm.
+func (p *Plan) isOnRemainingDisk(c *Copy) bool { return !c.On.Draining && c.On.Expected(p.farm.Now) }
 
 // bestRoute prefers copying to computing. After that, it prefers finishing a replica to starting a new replica.
 func (p *Plan) bestRoute() route {
@@ -66,7 +66,7 @@ func (p *Plan) bestRoute() route {
 // routeToBegunReplica finishes a partial or damaged replica on a disk that stays, if there is such a replica.
 func (p *Plan) routeToBegunReplica() (_ route, found bool) {
 	canBeFinished := func(c *Copy) bool {
-		return p.isReplica(c) && p.outlastsDrain(c) && p.farm.canRestore(c, p.Units)
+		return p.isReplica(c) && p.isOnRemainingDisk(c) && p.farm.canRestore(c, p.Units)
 	}
 	hasSource := func(c *Copy) bool { return p.sourceFor(c.On) != nil }
 	if replica := p.best(canBeFinished, prefer(hasSource), preferMost(p.storedBytes)); replica != nil {

@@ -81,6 +81,7 @@ func (p *Plan) resizeTo(units uint32) read.Work {
 // restored, so that a later decision can use it. The result is false if there is no such replica.
 func (p *Plan) planSwitchToLargerReplica(requested uint32) (planned bool) {
 	if c := p.largerReachableReplica(); c != nil {
+		// The size is only the worker's claim. After a right sample, a trial proof must confirm it.
 		if c.isVerified() {
 			p.Work = read.Work{Kind: contract.PostProve, Target: c.Location}
 		}

@@ -29,9 +29,9 @@ func (p *Plan) Tasks(gracePeriod time.Duration) Tasks {
 	changes := Tasks{Submit: p.shouldSubmit(gracePeriod)}
 	for _, task := range p.Observed.Tasks {
 		switch {
-		case task.Ended != nil, p.mayFinish(&task):
+		case task.Ended != nil, p.isLeftToFinish(&task): // such a task is neither cancelled nor updated
 			continue
-		case !p.canAdopt(&task):
+		case !p.canReuseTask(&task):
 			changes.Cancel = append(changes.Cancel, task.ID)
 		case task.Work != p.Work:
 			changes.Update = task.ID
@@ -44,7 +44,7 @@ func (p *Plan) Tasks(gracePeriod time.Duration) Tasks {
 // shouldSubmit reports whether the work needs a new task now. A task of the same kind prevents that while it is open,
 // and for a while after it has ended.
 func (p *Plan) shouldSubmit(gracePeriod time.Duration) bool {
-	if !p.hasWork() || p.keepOnly {
+	if !p.hasWork() || p.submitsNoNewTask {
 		return false
 	}
 	for _, task := range p.Observed.Tasks {
@@ -70,9 +70,9 @@ func (p *Plan) wouldRepeat(task *read.CopyTask) bool {
 	return sameSize && sameTarget && task.Source == p.Work.Source
 }
 
-// mayFinish reports whether an open task is left alone, whatever the plan is. That holds for the sample of a complete
-// copy, and for an initialization whose result a scan has found before the worker could report it.
-func (p *Plan) mayFinish(task *read.CopyTask) bool {
+// isLeftToFinish reports whether an open task is left alone, whatever the plan is. That holds for the sample of a
+// complete copy, and for an initialization whose result a scan has found before the worker could report it.
+func (p *Plan) isLeftToFinish(task *read.CopyTask) bool {
 	return slices.ContainsFunc(p.Copies, func(c *Copy) bool {
 		isCompleteTarget := task.Target.Covers(c.Location) && c.Reachable && c.Complete
 		if !isCompleteTarget {
@@ -86,15 +86,15 @@ func (p *Plan) mayFinish(task *read.CopyTask) bool {
 	})
 }
 
-// canAdopt reports whether an open task can become the plan's work. Only an initialization can change its target.
-func (p *Plan) canAdopt(task *read.CopyTask) bool {
+// canReuseTask reports whether an open task can become the plan's work. Only an initialization can change its target.
+func (p *Plan) canReuseTask(task *read.CopyTask) bool {
 	if task.Kind != p.Work.Kind || task.Units != p.Work.Units {
 		return false
 	}
 	return task.Kind == contract.PostInit || task.Target == p.Work.Target
 }
 
-// needsRestart reports whether the worker of an adopted task would do the wrong thing if it continued.
+// needsRestart reports whether the worker of a reused task would do the wrong thing if it continued.
 func (p *Plan) needsRestart(task *read.CopyTask) bool {
 	otherTarget := !task.Target.Covers(p.Work.Target)
 	otherConfirmation := task.Deletable != p.Work.Deletable

@@ -11,8 +11,9 @@ func (p *Plan) chooseWork() {
 	homeAbandoned := p.isHomeDraining() && !p.farm.isReachable(p.Home)
 	switch {
 	case p.awaitsScan && !homeAbandoned:
+		// Nothing is known before the scan, so an open initialization continues unchanged.
 		p.Work = p.OpenInit().Work
-		p.keepOnly = true
+		p.submitsNoNewTask = true
 	case p.isHomeDraining():
 		p.planMove()
 	case p.canReinitializeInPlace():
@@ -20,8 +21,9 @@ func (p *Plan) chooseWork() {
 	case p.isLost():
 		// Lost labels are computed again only on an operator's request.
 	case !p.Complete:
+		// The identity submits this initialization itself. The plan only directs it to the chosen copy.
 		p.Work = read.Work{Kind: contract.PostInit, Units: p.OpenInit().Units, Target: p.Location}
-		p.keepOnly = true
+		p.submitsNoNewTask = true
 	case len(p.Used.Wrong) > 0:
 		p.Work = read.Work{Kind: contract.PostRepair, Target: p.Location}
 		p.copyFromReplica((*Copy).isVerified)
@@ -41,7 +43,7 @@ func (p *Plan) canReinitializeInPlace() bool {
 // planReinitialization completes the used copy. That copy may be larger than the lost data, and must not shrink.
 func (p *Plan) planReinitialization() {
 	p.Work = read.Work{Kind: contract.PostInit, Units: max(p.OpenInit().Units, p.Units), Target: p.Location}
-	p.keepOnly = !p.isActive() || !p.hasRightCommitment(p.Used)
+	p.submitsNoNewTask = !p.isActive() || !p.hasRightCommitment(p.Used)
 }
 
 // isLocal reports whether the identity works on this node, or may do so again.

@@ -52,7 +52,7 @@ func newAdviser(g *gap, proofs []proof, present estimate) *adviser {
 // advise returns the changes that would each make the gap of a device fit: other nonces, more cores, or a move of
 // identities, if possible to a schedule that costs them no epoch.
 func (a *adviser) advise(device int) (advice Advice) {
-	fits := func(c change) bool { return a.try(c).margins[device] >= 0 }
+	fits := func(c change) bool { return a.estimateWith(c).margins[device] >= 0 }
 	if cpuIsMeasured := a.cpu.Cores > 0; cpuIsMeasured {
 		advice = a.adviseCPU(fits)
 	}
@@ -76,7 +76,7 @@ func (a *adviser) advise(device int) (advice Advice) {
 func (a *adviser) adviseCPU(fits func(change) bool) (advice Advice) {
 	noncesAreFixed := a.nonces > 0
 	if unfixed := (change{chooseNonces: true}); noncesAreFixed && fits(unfixed) {
-		advice.Nonces = a.try(unfixed).nonces
+		advice.Nonces = a.estimateWith(unfixed).nonces
 	}
 	for _, eighths := range moreCores {
 		cores := (a.cpu.Cores*eighths + 7) / 8 // rounded up
@@ -89,8 +89,8 @@ func (a *adviser) adviseCPU(fits func(change) bool) (advice Advice) {
 	return advice
 }
 
-// try returns the estimate for the gap after a change, and caches it.
-func (a *adviser) try(c change) estimate {
+// estimateWith returns the estimate for the gap after a change, and caches it.
+func (a *adviser) estimateWith(c change) estimate {
 	e, ok := a.tried[c]
 	if ok {
 		return e
@@ -102,7 +102,7 @@ func (a *adviser) try(c change) estimate {
 	cpu.RemoteHashRate += float64(c.remoteCores) * cmp.Or(cpu.HashRate, forecast.AssumedHashRate)
 	switch {
 	case c.chooseNonces:
-		nonces = 0
+		nonces = 0 // the storage worker chooses
 	case c.move > 0:
 		g = a.gapAfterMove(c.move, c.to)
 	}
@@ -116,7 +116,7 @@ func (a *adviser) takeLargest(count int) (taken, rest []proof) {
 	largestFirst := func(a, b proof) int {
 		return cmp.Or(cmp.Compare(b.Units, a.Units), cmp.Compare(a.Read, b.Read), cmp.Compare(a.slowness, b.slowness))
 	}
-	rest = slices.DeleteFunc(slices.Clone(a.proofs), func(p proof) bool { return p.in(&a.Window) })
+	rest = slices.DeleteFunc(slices.Clone(a.proofs), func(p proof) bool { return p.belongsTo(&a.Window) })
 	for device, own := range a.own {
 		if a.present.margins[device] >= 0 {
 			rest = append(rest, own...)
@@ -144,8 +144,9 @@ func (a *adviser) gapAfterMove(count int, target string) *gap {
 		window = a.Schedules.Window(a.Network, state, publish+1)
 	}
 	for _, p := range moved {
+		// In its new gap the proof starts from the beginning, so it keeps only its size and its slowness.
 		p.Identity = &Identity{Units: p.Units, slowness: p.slowness}
-		rest = append(rest, a.within(p, window))
+		rest = append(rest, a.placeInWindow(p, window))
 	}
 	return a.newGap(rest, window)
 }

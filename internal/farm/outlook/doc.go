@@ -15,4 +15,15 @@
 // measurements affect the disks of another one.
 //
 // The package is pure: it has no I/O, clock or goroutine, and equal inputs give equal results.
+//
+// Further terms:
+//   - A window has the times at which a gap opens and closes for one identity. A gap's own proofs belong to it; its
+//     rivals are all proofs that may be made before it is done.
+//   - A device's baseline rate comes from its rehearsals, if it has any. Its Rate also follows recent and running
+//     proofs.
+//   - An identity's Read is the bytes that its running proof has read, and Speed their rate. A disk's Provers has the
+//     identity behind each of its Costs.
+//   - More nonces shorten a proof's reading, and cost more k2pow (proof of work). With 0 nonces the worker chooses.
+//     Remote cores and hash rates belong to k2pow workers on other machines.
+//   - A lane is a group of tasks that wait for each other. Auto is the option by which the node chooses a schedule.
 package outlook

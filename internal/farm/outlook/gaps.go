@@ -20,21 +20,21 @@ type proof struct {
 	start time.Time
 }
 
-// in reports whether the proof belongs to the gap of a window. The windows of a gap may open at different times.
-func (p *proof) in(w *schedule.Window) bool {
+// belongsTo reports whether the proof belongs to the gap of a window. The windows of a gap may open at different times.
+func (p *proof) belongsTo(w *schedule.Window) bool {
 	return p.Schedule.Name == w.Schedule.Name && p.Closes.Equal(w.Closes)
 }
 
-func (s *server) next(id *Identity, device int) proof {
+func (s *server) nextProof(id *Identity, device int) proof {
 	p := proof{Identity: id, device: device, publish: id.Pending}
 	next := s.Schedules.Next(&id.State).Calendar(s.Network)
 	if p.publish == 0 || !s.now.Before(next.PublishEnds(p.publish)) {
 		p.publish = id.State.Plan(next, s.now, id.Proved).Publish
 	}
-	return s.within(p, s.Schedules.Window(s.Network, &id.State, p.publish))
+	return s.placeInWindow(p, s.Schedules.Window(s.Network, &id.State, p.publish))
 }
 
-func (s *server) within(p proof, w schedule.Window) proof {
+func (s *server) placeInWindow(p proof, w schedule.Window) proof {
 	p.Window = w
 	p.start = later(w.Opens, s.now)
 	return p
@@ -47,9 +47,9 @@ func (s *server) forecast() {
 	var windows []schedule.Window
 	for n, d := range s.devices {
 		for i := range d.identities {
-			p := s.next(&d.identities[i], n)
+			p := s.nextProof(&d.identities[i], n)
 			proofs = append(proofs, p)
-			if !slices.ContainsFunc(windows, func(w schedule.Window) bool { return p.in(&w) }) {
+			if !slices.ContainsFunc(windows, func(w schedule.Window) bool { return p.belongsTo(&w) }) {
 				windows = append(windows, p.Window)
 			}
 		}
@@ -92,7 +92,7 @@ func (s *server) newGap(proofs []proof, window schedule.Window) *gap {
 	g := &gap{server: s, Window: window, own: make([][]proof, len(s.devices)), rivals: s.rivalsOf(proofs, &window)}
 	lastStart := s.now
 	for _, p := range proofs {
-		if p.in(&window) {
+		if p.belongsTo(&window) {
 			g.own[p.device] = append(g.own[p.device], p)
 			lastStart = later(lastStart, p.start)
 		}
@@ -155,16 +155,18 @@ type estimate struct {
 	margins  []time.Duration
 }
 
-// estimate takes the worst of all periods that end with the gap: all proofs that begin in a period must fit into it.
+// estimate returns when each device is expected to be done, and its margin. Rivals can begin at different times. For
+// each such time, all proofs that begin then or later must be done by the end of the gap. The worst result counts.
 func (g *gap) estimate(cpu forecast.CPU, fixedNonces uint32) estimate {
+	const ignoreProgress, countProgress = false, true
 	e := estimate{
-		nonces:   g.chooseNonces(g.load(cpu, g.now, false), fixedNonces),
+		nonces:   g.chooseNonces(g.load(cpu, g.now, ignoreProgress), fixedNonces),
 		expected: make([]time.Time, len(g.devices)),
 		margins:  slices.Repeat([]time.Duration{forecast.Never}, len(g.devices)),
 	}
 	end := g.Closes.Add(-timing(g.Schedule).Overhead())
 	for _, start := range g.starts {
-		load := g.load(cpu, start, true)
+		load := g.load(cpu, start, countProgress)
 		for n, t := range g.model.Forecast(load, e.nonces).Disks {
 			if len(load.Disks[n].Units) > 0 && len(g.own[n]) > 0 {
 				e.expected[n] = later(e.expected[n], start.Add(t.Expected))

@@ -106,7 +106,8 @@ func (n *Node) Paces(disks []Disk) []Pace {
 			if !d.measured || times.Reading <= 0 {
 				continue
 			}
-			effectiveRate := d.steady * times.Reading.Seconds() / times.Expected.Seconds()
+			// The disk reads only for a part of the expected time, and waits for the cores during the rest.
+			effectiveRate := d.baselineRate * times.Reading.Seconds() / times.Expected.Seconds()
 			for _, disk := range d.disks {
 				out[disk] = Pace{Rate: effectiveRate, Nonces: f.Proof.Nonces}
 			}
@@ -115,11 +116,11 @@ func (n *Node) Paces(disks []Disk) []Pace {
 	return out
 }
 
-// forecastAllAtOnce returns the forecast if all identities proved in one gap, at the steady rates of their devices.
+// forecastAllAtOnce returns the forecast if all identities proved in one gap, at the baseline rates of their devices.
 func (s *server) forecastAllAtOnce() forecast.Forecast {
 	load := forecast.Server{CPU: s.cpu}
 	for _, d := range s.devices {
-		disk := forecast.Disk{Rate: d.steady}
+		disk := forecast.Disk{Rate: d.baselineRate}
 		for _, id := range d.identities {
 			disk.Units = append(disk.Units, id.Units)
 		}

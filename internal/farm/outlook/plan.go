@@ -47,11 +47,13 @@ func (p *Plan) Fits() bool {
 func PlanWith(params *network.Params, h *Hardware, schedules []schedule.Schedule) Plan {
 	node := &Node{Network: params, Schedules: schedule.Set{All: slices.Clone(schedules)}}
 	node.Schedules.All[0].PoETs = []string{"any"} // otherwise it is not usable
-	identities := slices.Repeat([]Identity{{Units: h.Units, Pending: 3}}, h.Identities)
+	const anyFutureEpoch = 3
+	identities := slices.Repeat([]Identity{{Units: h.Units, Pending: anyFutureEpoch}}, h.Identities)
 	rehearsal := contract.ProofCost{
 		ReadRate: uint64(h.DiskRate), Nonces: h.Nonces,
 		Cores: uint32(h.CPU.Cores), HashRate: uint64(h.CPU.HashRate), ScanRate: uint64(h.CPU.ScanRate),
 	}
+	// The rate of k2pow workers is taken only from proofs, so one proof is made up, too.
 	earlierProof := contract.ProofCost{Passes: 1, RemoteHashRate: uint64(h.CPU.RemoteHashRate)}
 	disk := Disk{Identities: identities, Costs: []contract.ProofCost{rehearsal, earlierProof}}
 	disks := slices.Repeat([]Disk{disk}, h.Disks)

@@ -45,9 +45,9 @@ type device struct {
 	identities []Identity
 	// costs are by disk.
 	costs []measurements
-	// steady is the rate without what a running gap shows. Both rates are assumed unless measured is set.
-	steady   float64
-	measured bool
+	// baselineRate ignores proofs if there are rehearsals. It and Rate are only assumed unless measured is set.
+	baselineRate float64
+	measured     bool
 }
 
 // servers groups disks by storage worker and physical device, and derives their speeds.
@@ -143,7 +143,7 @@ func (d *Disk) meanRate(rates map[wire.NodeID]float64, proofs map[wire.NodeID]in
 	}
 	for _, id := range d.Identities {
 		if rate := rates[id.Node]; rate > 0 {
-			if proofs[id.Node] == 1 { // no track explains a lower rate
+			if proofs[id.Node] == 1 { // a single proof may have been disturbed, so it counts at least as an inner track
 				rate = max(rate, fastest*minSlowness/innerSlowness)
 			}
 			provedUnits += float64(id.Units)
@@ -155,7 +155,8 @@ func (d *Disk) meanRate(rates map[wire.NodeID]float64, proofs map[wire.NodeID]in
 	}
 	mean := provedUnits / seconds
 	unprovedShare := 1 - provedUnits/allUnits
-	rehearsed := cmp.Or(measurementsOf(d.Costs).rehearsed(), mean)
+	rehearsed := cmp.Or(measurementsOf(d.Costs).rehearsedRate(), mean)
+	// The bounds are for the cases that the identities without proofs are all slow, or all fast.
 	lowest := mean * (1 + unprovedShare*(minSlowness-1))
 	highest := mean * (1 + unprovedShare*(innerSlowness-1))
 	return min(max(rehearsed, lowest), highest)
@@ -186,8 +187,8 @@ func measurementsOf(costs []contract.ProofCost) (m measurements) {
 	return m
 }
 
-// rehearsed returns the rate of the best rehearsal; 0 if there is none.
-func (m measurements) rehearsed() (best float64) {
+// rehearsedRate returns the rate of the best rehearsal; 0 if there is none.
+func (m measurements) rehearsedRate() (best float64) {
 	for _, c := range m.rehearsals {
 		best = max(best, float64(c.ReadRate))
 	}
@@ -210,10 +211,10 @@ func (s *server) measure() {
 		if !rehearsed {
 			costs = m.proofs
 		} else if len(costs) > 0 {
-			s.nonces = costs[0].Nonces
+			s.nonces = costs[0].Nonces // the newest rehearsal states the worker's setting
 		}
 		for _, c := range costs {
-			s.cpu.Cores = max(s.cpu.Cores, int(costs[0].Cores))
+			s.cpu.Cores = max(s.cpu.Cores, int(costs[0].Cores)) // only a disk's newest count of cores is current
 			s.cpu.HashRate = max(s.cpu.HashRate, float64(c.HashRate))
 			s.cpu.ScanRate = max(s.cpu.ScanRate, float64(c.ScanRate))
 		}
@@ -228,13 +229,14 @@ func (s *server) measure() {
 	}
 }
 
-// measure sets the rates of a device. The rehearsals count as much as an hour of proofs does on mainnet, so a gap shows
-// soon that a disk has become slow, but the slow end of a hard disk does not decide at once.
+// measure sets the two read rates of a device. baselineRate is the rehearsed rate of its slowest disk. Rate is all
+// bytes divided by all seconds of recent proofs, of running proofs, and of one hour (on mainnet) at the baseline rate.
+// So a gap soon shows that a disk has become slow, but one slow proof does not decide.
 func (d *device) measure(epoch time.Duration) {
 	var bytes, seconds float64
 	for _, m := range d.costs {
-		if best := m.rehearsed(); best > 0 {
-			d.steady = min(cmp.Or(d.steady, best), best)
+		if diskRate := m.rehearsedRate(); diskRate > 0 {
+			d.baselineRate = min(cmp.Or(d.baselineRate, diskRate), diskRate)
 		}
 		for _, c := range m.proofs {
 			bytes += float64(c.Bytes)
@@ -244,21 +246,23 @@ func (d *device) measure(epoch time.Duration) {
 	for _, id := range d.identities {
 		if id.Speed > 0 {
 			bytes += id.Read
+			// The running proof has taken Read / Speed seconds. Dividing by its slowness gives the time on an average
+			// track.
 			seconds += id.Read / id.Speed / id.slowness
 		}
 	}
-	if d.steady > 0 {
+	if d.baselineRate > 0 {
 		const hoursInMainnetEpoch = 14 * 24
-		weight := epoch.Seconds() / hoursInMainnetEpoch
-		bytes += d.steady * weight
-		seconds += weight
+		baselineSeconds := epoch.Seconds() / hoursInMainnetEpoch
+		bytes += d.baselineRate * baselineSeconds
+		seconds += baselineSeconds
 	}
 	d.Rate = forecast.AssumedReadRate
 	d.measured = seconds > 0
 	if d.measured {
 		d.Rate = bytes / seconds
 	}
-	d.steady = cmp.Or(d.steady, d.Rate)
+	d.baselineRate = cmp.Or(d.baselineRate, d.Rate)
 }
 
 // chooseNonces returns a fixed number of nonces, or for 0 the one that the storage worker would choose.

@@ -9,15 +9,15 @@ import (
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
-// writable returns a disk on which an operator can make copies; -1 if the drawn one is none.
-func (s *sequence) writable() int {
+// drawWritableDisk returns a disk on which an operator can make copies; -1 if the drawn one is none.
+func (s *sequence) drawWritableDisk() int {
 	if disk := s.IntN(Disks); !s.hardware.Unplugged[disk] && !s.hardware.Full[disk] {
 		return disk
 	}
 	return -1
 }
 
-func (s *sequence) folder() Folder {
+func (s *sequence) drawFolder() Folder {
 	all := s.Folders()
 	return all[s.IntN(len(all))]
 }
@@ -25,7 +25,7 @@ func (s *sequence) folder() Folder {
 // copyTo copies a directory: whole, up to some file, or with zeros from there on.
 func (s *sequence) copyTo(f Folder, disk int) {
 	f.Disk = disk
-	f.Name = s.name()
+	f.Name = s.uniqueName()
 	rest := []File{Good, Good, Absent, Wrong}[s.IntN(4)]
 	for k := s.IntN(int(f.Units * FilesPerUnit)); k < len(f.Files) && rest != Good; k++ {
 		if f.Files[k] != Absent {
@@ -33,19 +33,19 @@ func (s *sequence) copyTo(f Folder, disk int) {
 		}
 	}
 	s.note([]string{Absent: "partial copy", Good: "copy", Wrong: "holed copy"}[rest], f)
-	s.Write(f, false)
+	s.Write(f, withoutRot)
 }
 
 func (s *sequence) copy() {
-	if disk := s.writable(); disk >= 0 {
-		s.copyTo(s.folder(), disk)
+	if disk := s.drawWritableDisk(); disk >= 0 {
+		s.copyTo(s.drawFolder(), disk)
 	}
 }
 
 // clone copies a disk with its secret.
 func (s *sequence) clone() {
-	from := s.folder().Disk
-	to := s.writable()
+	from := s.drawFolder().Disk
+	to := s.drawWritableDisk()
 	if to < 0 || to == from {
 		return
 	}
@@ -60,7 +60,7 @@ func (s *sequence) clone() {
 }
 
 func (s *sequence) corrupt() {
-	f := s.folder()
+	f := s.drawFolder()
 	k := s.IntN(int(f.Units * FilesPerUnit))
 	if f.Files[k] == Absent {
 		return
@@ -117,7 +117,8 @@ func (s *sequence) resize() {
 	}
 }
 
-// setUnits also checks that the question names the bytes on the disk.
+// setUnits requests a size. With confirm, it allows the deletion that the node announces, and checks that the announced
+// bytes are really on the disk.
 func (s *sequence) setUnits(p *inventory.Plan, units uint32, confirm bool) {
 	o := contract.IdentityOptions{Units: units}
 	confirmsShrinking := confirm && p.Complete && p.Used.Reachable
@@ -159,10 +160,11 @@ func (s *sequence) followAdvice() {
 			s.wipe(DiskOf(d.Place.String()))
 		}
 	}
+	// A disk with the secret of an earlier disk is a clone. Half of the time, the operator gives it a new secret.
 	for disk, secret := range s.hardware.Secret {
 		if slices.Index(s.hardware.Secret[:], secret) != disk && s.IntN(2) == 0 {
 			s.note("rename clone", disk)
-			s.hardware.Secret[disk] = s.name()
+			s.hardware.Secret[disk] = s.uniqueName()
 		}
 	}
 	s.Set(s.hardware)
@@ -177,7 +179,8 @@ func (s *sequence) followAdviceFor(p *inventory.Plan, before []Folder) {
 		s.Initialize(p.Observed.Node)
 	}
 	if strings.Contains(p.Change, "identity units") {
-		s.setUnits(p, 1+s.Uint32N(MaxUnits), true)
+		const confirmShrink = true
+		s.setUnits(p, 1+s.Uint32N(MaxUnits), confirmShrink)
 	}
 	for _, c := range p.Copies {
 		if c.NeededBecause == "" && c.Reachable {
@@ -199,7 +202,7 @@ func (s *sequence) wipe(disk int) {
 			s.Delete(f)
 		}
 	}
-	s.hardware.Secret[disk] = s.name()
+	s.hardware.Secret[disk] = s.uniqueName()
 }
 
 func (s *sequence) checkNoLabelLost(before []Folder) {

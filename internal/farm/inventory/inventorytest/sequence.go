@@ -17,6 +17,9 @@ import (
 // plenty is more tasks and files than a farm can need.
 const plenty = 200
 
+// withoutRot is the argument of World.Write for a change that a scan can notice.
+const withoutRot = false
+
 // Events counts what has happened in sequences, so that a test can show that it has checked something.
 type Events map[string]int
 
@@ -40,7 +43,7 @@ func Run(tb testing.TB, w World, seed uint64, events Events) {
 		confirmed: make(map[string]contract.IdentityOptions),
 	}
 	for disk := range Disks {
-		s.hardware.Secret[disk] = s.name()
+		s.hardware.Secret[disk] = s.uniqueName()
 	}
 	s.Set(s.hardware)
 	for n := range Identities {
@@ -48,9 +51,10 @@ func Run(tb testing.TB, w World, seed uint64, events Events) {
 		for k := range f.Units * FilesPerUnit {
 			f.Files[k] = Good
 		}
-		s.Write(f, false)
+		s.Write(f, withoutRot)
 	}
 	s.settle()
+	// An action that is listed several times is drawn more often.
 	actions := []func(){
 		s.copy, s.copy, s.clone, s.corrupt, s.corrupt, s.unplug, s.unplug, s.fill, s.kill, s.mend,
 		s.resize, s.resize, s.resize, s.setDefault, s.drain, s.drain, s.drain, s.restore, s.export,
@@ -73,7 +77,7 @@ func Run(tb testing.TB, w World, seed uint64, events Events) {
 	s.checkIdle()
 }
 
-func (s *sequence) name() string {
+func (s *sequence) uniqueName() string {
 	s.names++
 	return fmt.Sprintf("name-%012d", s.names)
 }
@@ -142,8 +146,8 @@ func (s *sequence) run(tasks, files int) {
 	}
 }
 
-// checkComputed looks for a verified copy with all labels that the worker was after. Labels do not travel between
-// machines, so a drained disk of another worker does not count.
+// checkComputed fails if a worker has computed a file although a verified copy had all labels. Labels do not travel
+// between machines, so a copy on a drained disk of another worker does not count.
 func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before, after []Folder) {
 	var size uint32
 	for _, f := range slices.Concat(before, after) {

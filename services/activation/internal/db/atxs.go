@@ -103,9 +103,9 @@ func (l *Loader) Candidates(last wire.EpochID, limit int, onlyValid bool, each f
 	visit := func() { each(atx.Candidate{ID: r.ID, Height: r.Height()}, valid) }
 	args := pgx.StrictNamedArgs{"last_epoch": last, "limit": limit, "valid": int16(atx.ValidityValid)}
 	if onlyValid {
-		l.query("valid_candidates", 1, columns, visit, args)
+		l.query("valid_candidates", always, columns, visit, args)
 		return
 	}
 	args["unverified"] = int16(atx.ValidityUnknown)
-	l.query("candidates", 1, columns, visit, args)
+	l.query("candidates", always, columns, visit, args)
 }

@@ -16,4 +16,7 @@
 //
 // Unsigned values of 64 bits are stored as the same bits in a bigint and never compared
 // in SQL.
+//
+// Married identities form a set, and may publish one merged ATX together. A Suspect names identities that an ATX of
+// version 2 has shown to be malicious. An ATX from a checkpoint has no blob (its encoded bytes).
 package db

@@ -43,6 +43,9 @@ func (l *Loader) Run(ctx context.Context, db Batcher) (Heads, error) {
 	return *l.heads, nil
 }
 
+// always is the number of keys for a statement that has no list of keys, so that query never skips it.
+const always = 1
+
 // query queues a statement about n keys, unless there are none. It reads each row into the same targets.
 func (l *Loader) query(name string, n int, into []any, each func(), args ...any) {
 	if n == 0 {

@@ -59,5 +59,5 @@ func (l *Loader) MarriageSets(sets []atx.MarriageID, each func(atx.MarriageID, w
 // LastMarriage reads the greatest id of a set, 0 if there is none.
 func (l *Loader) LastMarriage(each func(atx.MarriageID)) {
 	var last atx.MarriageID
-	l.query("last_marriage", 1, []any{&last}, func() { each(last) })
+	l.query("last_marriage", always, []any{&last}, func() { each(last) })
 }

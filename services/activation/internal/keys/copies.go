@@ -125,7 +125,7 @@ func (h *Holder) storeCopy(file keyfile.Identity) error {
 	if err := h.checkKeyName(file.Name); err != nil {
 		return err
 	}
-	stored, err := h.keyFile(contract.NamedIdentity{Node: file.Key.NodeID(), Name: file.Name})
+	stored, err := h.readKeyFile(contract.NamedIdentity{Node: file.Key.NodeID(), Name: file.Name})
 	if err != nil || stored != nil {
 		return err
 	}

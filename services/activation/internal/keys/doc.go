@@ -18,4 +18,8 @@
 //
 // Failure: while Postgres is unavailable, the trust windows of the leases end, and with them signing. Without NATS
 // or a writable journal, the Holder leaves its identities to other replicas.
+//
+// The shard is the identities that this process should hold. The journal is the file with the signing records, and its
+// stamp is a random text that no copy of it has. A signing state works unless it is halted or retired. A recipient is
+// this replica's key pair, for which other replicas seal the key files that it lacks.
 package keys

@@ -90,13 +90,13 @@ func (h *Holder) exportIdentity(
 	}
 	doc, _, err := h.transfer.Export(ctx, r.Node)
 	if err != nil {
-		return contract.IdentityDocument{}, refusal(err)
+		return contract.IdentityDocument{}, asBusError(err)
 	}
 	return contract.IdentityDocument{Document: doc}, h.rebalance(ctx)
 }
 
-// refusal marks the errors that are decisions of the guard.
-func refusal(err error) error {
+// asBusError marks the errors that are decisions of the guard.
+func asBusError(err error) error {
 	switch {
 	case errors.Is(err, guard.ErrIncomplete), errors.Is(err, guard.ErrOutdated), errors.Is(err, guard.ErrMalicious):
 		return bus.Errorf(bus.Conflict, "%v", err)

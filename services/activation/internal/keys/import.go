@@ -37,11 +37,12 @@ func (h *Holder) importKey(
 	ctx context.Context, r contract.ImportKeyRequest,
 ) (reply contract.ImportKeyReply, err error) {
 	options := r.Options
-	options.Schedule = schedule.Imported(options.Schedule, "")
+	const noStoredOption = "" // only the requested schedule is checked here
+	options.Schedule = schedule.Imported(options.Schedule, noStoredOption)
 	if err := cmp.Or(h.checkKeyName(r.Name), h.scheduler.CheckOptions(&options)); err != nil {
 		return reply, err
 	}
-	file, err := h.keyFile(r.NamedIdentity)
+	file, err := h.readKeyFile(r.NamedIdentity)
 	if err != nil {
 		return reply, err
 	}
@@ -51,7 +52,7 @@ func (h *Holder) importKey(
 	}
 	switch {
 	case record.Reason == signing.Malicious:
-		return reply, refusal(guard.ErrMalicious)
+		return reply, asBusError(guard.ErrMalicious)
 	case file != nil && record.State().Works():
 		reply.Imported = true
 	case record != signing.Record{} && record.State().Works(): // only the file is lost, so the ticket is empty
@@ -69,7 +70,7 @@ func (h *Holder) importKey(
 		}
 		h.add(*file)
 	case r.KeyTransfer != nil && r.KeyTransfer.Ticket == reply.Ticket:
-		return contract.ImportKeyReply{Imported: true}, h.accept(ctx, &r, &record, file != nil)
+		return contract.ImportKeyReply{Imported: true}, h.importSealedKey(ctx, &r, &record, file != nil)
 	}
 	return reply, nil
 }
@@ -91,8 +92,8 @@ func ticketOf(stamp string, r *signing.Record) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// keyFile reads the key file of an identity, or returns nil. It fails if the name or the key is in another file.
-func (h *Holder) keyFile(id contract.NamedIdentity) (*keyfile.Identity, error) {
+// readKeyFile reads the key file of an identity, or returns nil. It fails if the name or the key is in another file.
+func (h *Holder) readKeyFile(id contract.NamedIdentity) (*keyfile.Identity, error) {
 	if name := cmp.Or(h.Name(id.Node), id.Name); name != id.Name {
 		return nil, bus.Errorf(bus.Conflict, "the node has this key as %s, not %s; use that name", name, id.Name)
 	}
@@ -109,8 +110,11 @@ func (h *Holder) keyFile(id contract.NamedIdentity) (*keyfile.Identity, error) {
 	}
 }
 
-// accept opens a sealed key, updates the identity's signing record and options, and then stores and loads the key.
-func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, record *signing.Record, hasFile bool) error {
+// importSealedKey opens a sealed key, updates the identity's signing record and options, and then stores and loads the
+// key.
+func (h *Holder) importSealedKey(
+	ctx context.Context, r *contract.ImportKeyRequest, record *signing.Record, hasFile bool,
+) error {
 	sent := r.KeyTransfer
 	statement := keyfile.Statement{Ticket: sent.Ticket, Records: sent.Records, Generated: sent.Generated}
 	key, err := cmp.Or(h.cfg.TransferSecret, keyfile.SecretIn(h.cfg.Identities)).Open(sent.Key, statement)
@@ -121,7 +125,7 @@ func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, recor
 		return bus.Errorf(bus.BadRequest, "expected the key of %s, got the key of %s", r.Node, key.NodeID())
 	}
 	if err := h.applyStatement(ctx, r.Node, statement, record); err != nil {
-		return refusal(err)
+		return asBusError(err)
 	}
 	if err := h.saveOptions(ctx, r); err != nil {
 		return err

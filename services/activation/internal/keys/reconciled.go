@@ -16,8 +16,8 @@ const hangAfter = 10 * time.Second
 // reconciled is what the comparisons of the signing records have shown. Each opens the journal for writing, and
 // repeats a write that has failed, so it fails or hangs whenever signing would.
 type reconciled struct {
-	// turn is held during a comparison.
-	turn sync.Mutex
+	// comparing is held during a comparison.
+	comparing sync.Mutex
 
 	mu sync.Mutex
 	// keys are the identities that the last successful comparison has covered.
@@ -25,11 +25,11 @@ type reconciled struct {
 	err  error
 }
 
-// reconcile has the guard compare both copies of the signing records, and keeps the result for usable.
+// reconcile has the guard compare both copies of the signing records, and keeps the result for reconciledKeys.
 func (h *Holder) reconcile(ctx context.Context) (err error) {
 	result := &h.reconciled
-	result.turn.Lock()
-	defer result.turn.Unlock()
+	result.comparing.Lock()
+	defer result.comparing.Unlock()
 	keys := h.All()
 	if h.cfg.Identities != "" {
 		err = h.guard.Reconcile(ctx, h.deps.HasCurrentATXs())
@@ -47,8 +47,8 @@ func (h *Holder) reconcile(ctx context.Context) (err error) {
 	return err
 }
 
-// usable returns the keys whose records were compared, and why this process cannot sign with them.
-func (h *Holder) usable() ([]wire.NodeID, error) {
+// reconciledKeys returns the keys whose records were compared, and why this process cannot sign with them.
+func (h *Holder) reconciledKeys() ([]wire.NodeID, error) {
 	r := &h.reconciled
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -60,6 +60,6 @@ func (h *Holder) usable() ([]wire.NodeID, error) {
 
 // Writable returns nil while this process can write the signing records.
 func (h *Holder) Writable() error {
-	_, err := h.usable()
+	_, err := h.reconciledKeys()
 	return err
 }

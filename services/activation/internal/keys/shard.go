@@ -45,13 +45,14 @@ func (h *Holder) rebalance(ctx context.Context) error {
 func (h *Holder) moveLeases(ctx context.Context) error {
 	h.moving.Lock()
 	defer h.moving.Unlock()
-	keys, journalErr := h.usable()
+	keys, journalErr := h.reconciledKeys()
 	canWork := journalErr == nil && h.deps.Bus.Ready() == nil
 	assigned, err := h.member.Heartbeat(ctx, keys, canWork)
 	if err != nil {
 		return err
 	}
-	// A replica with a broken journal leaves shared requests to its successors, whose rows it would lock meanwhile.
+	// A replica with a broken journal stops taking the requests that any replica can serve. It would otherwise lock the
+	// signing records that its successors need.
 	othersTookOver := len(keys) > 0 && len(assigned) == 0
 	h.deps.Bus.Withdraw(journalErr != nil && othersTookOver)
 
@@ -71,7 +72,8 @@ func (h *Holder) moveLeases(ctx context.Context) error {
 // resign stops the workers of identities, and releases their leases.
 func (h *Holder) resign(ctx context.Context, ids []wire.NodeID, journalErr error) error {
 	if errors.Is(journalErr, diskwatch.ErrHung) {
-		// Transactions that wait for the disk have locked the leases. Workers end as after a lost lease.
+		// Transactions that wait for the disk have locked the leases, and only closing their connections frees these.
+		// The workers are not awaited, because they may hang, too.
 		h.deps.DB.Disconnect()
 	} else {
 		stopCtx, cancel := context.WithTimeout(ctx, hangAfter) // the disk may hang from now on

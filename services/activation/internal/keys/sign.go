@@ -72,7 +72,8 @@ func (h *Holder) prove(ctx context.Context, calls []*bus.Call[contract.VRFReques
 	for _, call := range calls {
 		items := call.Request.Items
 		reply := contract.VRFReply{Results: make([]contract.VRFResult, len(items))}
-		err := parallel.Spread(ctx, len(items), 16, func(from, to int) {
+		const pieceSize = 16
+		err := parallel.Spread(ctx, len(items), pieceSize, func(from, to int) {
 			for i := from; i < to; i++ {
 				reply.Results[i].Outcome = contract.SignNotHeld
 				if proof, ok := h.guard.Prove(items[i].NodeID, items[i].Message, items[i].Draw); ok {

@@ -16,4 +16,7 @@
 // the queue.
 //
 // Failure: all progress is in rows, from which an identity resumes in any process.
+//
+// In the configuration, Off makes the supervised identity wait, InitKeys selects the identities whose data this node
+// initializes, and ExclusiveID is set if no other activation can run. The smesher is nil if only the queue runs.
 package scheduler

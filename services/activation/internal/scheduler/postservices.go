@@ -16,13 +16,13 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
 )
 
-func (s *Scheduler) listens() bool {
+func (s *Scheduler) hasPostListener() bool {
 	return s.cfg.PostServices.Plain != "" || s.cfg.PostServices.TLS != ""
 }
 
 // listen opens the listeners for post-services.
 func (s *Scheduler) listen() (err error) {
-	if !s.listens() {
+	if !s.hasPostListener() {
 		return nil
 	}
 	s.listeners, err = postservice.New(s.cfg.PostServices, postservice.Deps{

@@ -73,8 +73,8 @@ type Scheduler struct {
 	smesher *smeshing.Smesher
 	// listeners serve post-services; nil if none is configured, and before Start.
 	listeners *postservice.Server
-	// settingsTurn is held from reading or writing the settings until identities follow them.
-	settingsTurn sync.Mutex
+	// settingsMu is held from reading or writing the settings until identities follow them.
+	settingsMu sync.Mutex
 	// changes wakes followChanges.
 	changes actor.Signal
 }
@@ -103,7 +103,7 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 	if err != nil {
 		return nil, err
 	}
-	if hasPostProvider := len(cfg.InitKeys) > 0 || s.listens(); !hasPostProvider {
+	if hasPostProvider := len(cfg.InitKeys) > 0 || s.hasPostListener(); !hasPostProvider {
 		return s, nil
 	}
 	return s, s.newSmesher()
@@ -112,6 +112,7 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 func (s *Scheduler) newSmesher() (err error) {
 	cfg := s.cfg
 	deps := &s.deps
+	// This is the pause after all PoETs have failed. Only networks with short layers retry each second.
 	retry := time.Second
 	if cfg.Network.LayerDuration >= time.Minute {
 		retry = cfg.Network.Hare3.PreroundDelay

@@ -11,8 +11,8 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
 )
 
-// configured returns the settings that hold unless an operator sets others.
-func (s *Scheduler) configured() contract.SmeshingRequest {
+// configuredSettings returns the settings that hold unless an operator sets others.
+func (s *Scheduler) configuredSettings() contract.SmeshingRequest {
 	on := !s.cfg.Off || s.supervised() == nil
 	return contract.SmeshingRequest{
 		Smeshing: &on, Coinbase: &s.cfg.Coinbase, Data: &contract.DataOptions{Units: s.cfg.Units},
@@ -25,9 +25,11 @@ func (s *Scheduler) restoreSettings(ctx context.Context) error {
 	if s.smesher == nil {
 		return nil
 	}
-	configured := s.configured()
+	configured := s.configuredSettings()
 	if s.cfg.Off && s.supervised() == nil {
-		configured.Smeshing = nil // it is not known: this replica may yet copy local.key
+		// The configured value depends on local.key, which this replica may yet copy from another replica. So it is
+		// left out of the comparison.
+		configured.Smeshing = nil
 	}
 	old, err := settings.Expire(ctx, s.deps.DB, configured)
 	if err != nil {
@@ -65,8 +67,8 @@ func (s *Scheduler) followSettings(ctx context.Context) error {
 }
 
 func (s *Scheduler) applySettings(ctx context.Context) error {
-	s.settingsTurn.Lock()
-	defer s.settingsTurn.Unlock()
+	s.settingsMu.Lock()
+	defer s.settingsMu.Unlock()
 	return s.applySettingsLocked(ctx)
 }
 
@@ -76,7 +78,7 @@ func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	configured := s.configured()
+	configured := s.configuredSettings()
 	s.smesher.SetCoinbase(*cmp.Or(stored.Coinbase, configured.Coinbase))
 	s.smesher.SetDataOptions(*cmp.Or(stored.Data, new(contract.DataOptions)))
 
@@ -87,7 +89,7 @@ func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
 	if needsOperator && stored.Smeshing == nil {
 		return nil
 	}
-	if paused || on != s.smesher.Smeshing() {
+	if paused || on != s.smesher.Smeshing() { // either choice of the operator ends the pause
 		return s.setSmeshing(ctx, on)
 	}
 	return nil
@@ -130,9 +132,9 @@ func (s *Scheduler) setSettings(ctx context.Context, r contract.SmeshingRequest)
 			return err
 		}
 	}
-	s.settingsTurn.Lock()
-	defer s.settingsTurn.Unlock()
-	if err := settings.Save(ctx, s.deps.DB, s.configured(), r); err != nil {
+	s.settingsMu.Lock()
+	defer s.settingsMu.Unlock()
+	if err := settings.Save(ctx, s.deps.DB, s.configuredSettings(), r); err != nil {
 		return err
 	}
 	return s.applySettingsLocked(ctx)

@@ -9,4 +9,8 @@
 // node may have signed them.
 //
 // Failure: an internal error fails the requests of its batch, and is never a validation result.
+//
+// Gossip is validated only while the node is listening, which means that it has what new ATXs build on. A preserved ATX
+// was kept through a checkpoint or an import, and is validated again at the start. An outcome's Effects are what it
+// stores. A weak PoST proof repeats a label, or names a label beyond its data.
 package validator

@@ -69,6 +69,7 @@ func validateATXs[Req any](
 		for i, call := range calls {
 			items[i] = item(call.Request, now)
 		}
+		// All items of a batch have the same source, so the first item shows whether they are gossip.
 		if !items[0].Source.Sync && !v.deps.Listening() {
 			replyAll(calls, notSynced)
 			return
@@ -78,7 +79,7 @@ func validateATXs[Req any](
 		defer cancel()
 		outcomes, err := pipeline.Handle(ctx, items, v.calendar.EpochAt(now))
 		if err == nil {
-			err = v.witness(ctx, items, outcomes)
+			err = v.showLocalATXsToGuard(ctx, items, outcomes)
 		}
 		if err != nil {
 			failAll(v, calls, "ATXs", err)

@@ -61,9 +61,10 @@ func New(cfg *config.Config, deps Deps) (*Validator, error) {
 	v := &Validator{cfg: cfg, deps: deps, calendar: atx.CalendarOf(&cfg.Network)}
 	pow := deps.Pow
 	if pow == nil {
+		const freeMemoryAfter = time.Minute
 		v.pow = randomx.NewLazy(randomx.Config{
 			Key: []byte(post.PowKey), VMs: cfg.Workers, InitCores: cfg.Workers, LargePages: true, Log: deps.Log,
-		}, time.Minute)
+		}, freeMemoryAfter)
 		pow = v.pow
 	}
 	verifier, err := post.NewVerifier(atx.PostParams(&cfg.Network), pow, cfg.Workers)

@@ -10,8 +10,9 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
-// witness shows the guard the ATXs of local identities that came from the network. A repeat changes nothing.
-func (v *Validator) witness(ctx context.Context, items []intake.Item, outcomes []atx.Outcome) error {
+// showLocalATXsToGuard shows the guard the ATXs of local identities that came from the network. A repeat changes
+// nothing.
+func (v *Validator) showLocalATXsToGuard(ctx context.Context, items []intake.Item, outcomes []atx.Outcome) error {
 	genesis := v.cfg.Network.Genesis.ID()
 	var seen []guard.Sighting
 	for i := range outcomes {

@@ -73,7 +73,8 @@ func (m *Monitor) alerts(now time.Time, services []*pb.Service) []Alert {
 		duplicate := slices.ContainsFunc(own, func(p problem) bool { return p.Problem == reported.Problem })
 		if !duplicate {
 			// Its process has waited for the delay. Its service is only an example, and so no part of the key.
-			alerts = append(alerts, reported.alert("", true))
+			const noService, alreadyDue = "", true
+			alerts = append(alerts, reported.alert(noService, alreadyDue))
 		}
 	}
 	slices.SortStableFunc(alerts, func(a, b Alert) int { return trueFirst(a.Critical, b.Critical) })

@@ -72,6 +72,8 @@ func (v *FarmView) planResize(
 
 	change.From = plan.Units
 	change.Location = withWorker(workerName(disk.Place.Worker), plan.Dir)
+	// An identity without an ATX must keep the size of its initial proof, so the change waits until after its first
+	// ATX.
 	change.AfterFirstAtx = plan.Observed.ATXUnits == 0 && change.From != change.To
 	change.Bytes, change.Deletable = plan.Resizing(units)
 	if refusal := v.reserveRoom(plan, units); refusal != "" {
@@ -117,7 +119,9 @@ func (v *FarmView) PlanDrain(disk *activation.Disk, datasets []activation.Datase
 	for i := range datasets {
 		plan := farm.Decide(&datasets[i])
 		plans = append(plans, plan)
-		moves := plan.Home == source && (hasWork(plan) || plan.ByCopying)
+		// On a draining disk, a plan's task is the move. If another disk has a full copy already, the move needs no
+		// task, and only ByCopying is set.
+		moves := plan.Home == source && (needsTask(plan) || plan.ByCopying)
 		if !moves {
 			continue
 		}
@@ -125,7 +129,7 @@ func (v *FarmView) PlanDrain(disk *activation.Disk, datasets []activation.Datase
 		switch {
 		case !hasTarget:
 			out.WithoutRoom++
-		case plan.ByCopying && plan.Complete:
+		case plan.ByCopying && plan.Complete: // incomplete data needs computing, even if a part is copied
 			out.Copied++
 		default:
 			out.Initialized++
@@ -135,12 +139,12 @@ func (v *FarmView) PlanDrain(disk *activation.Disk, datasets []activation.Datase
 	return out, nil
 }
 
-func hasWork(plan *inventory.Plan) bool { return plan.Work.Kind != 0 }
+func needsTask(plan *inventory.Plan) bool { return plan.Work.Kind != 0 }
 
 // reserveTarget chooses a disk for a move that has none yet, and counts the data there. It returns false if no disk has
 // room.
 func reserveTarget(farm *inventory.Farm, plan *inventory.Plan) bool {
-	if !hasWork(plan) || plan.Work.Target.Disk != "" {
+	if !needsTask(plan) || plan.Work.Target.Disk != "" {
 		return true
 	}
 	target := plan.Demand().Target(farm.Disks, farm.Disks, farm.Unit, farm.Now)

@@ -77,11 +77,11 @@ func (c *identityCheck) checkWhyItCannotWork() {
 	step := c.step.Step
 	reason := c.identity.Signing.GetReason()
 	switch {
-	case step == activation.StepNoKey && c.identity.Weight == 0:
+	case step == activation.StepNoKey && c.identity.Weight == 0: // it has no rewards to lose in this epoch
 		c.raise(problems.IdleKeyMissing, noKey)
 	case step == activation.StepNoKey:
 		c.raise(problems.KeyMissing, noKey)
-	case step == activation.StepHalted && c.identity.Failure != "": // see failureOf
+	case step == activation.StepHalted && c.identity.Failure != "": // only a broken chain of ATXs sets both
 		c.raise(problems.ChainBroken, c.step.Message)
 	case step == activation.StepHalted:
 		c.findings.add(problems.SigningHalted, finding{identity: c.identity, note: c.step.Message, subject: reason})

@@ -64,7 +64,7 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool) *problem
 	if h.peers.Synced {
 		return nil
 	}
-	found := layerProblem(problems.NotSynced, 0)
+	found := layerProblem(problems.NotSynced, noLayerCount)
 	found.detail = fmt.Sprintf("layer %d of %d, %d peers", h.layers.Processed, h.layers.Current, h.peers.Peers)
 	if h.peers.ClockDoubted {
 		found.detail += ", which have not confirmed the clock"
@@ -84,7 +84,7 @@ func (h *nodeHealth) checkLayers(params *network.Params) *problem {
 	case appliedLag > problems.StateLag:
 		return layerProblem(problems.StateBehind, appliedLag)
 	case !h.signs.Beacon && h.layers.Current > params.EffectiveGenesis():
-		return layerProblem(problems.BeaconMissing, 0)
+		return layerProblem(problems.BeaconMissing, noLayerCount)
 	case h.lastBlock > 0 && blockLag > problems.BlockLag:
 		return layerProblem(problems.NoBlocks, blockLag)
 	case appliedLag > problems.AppliedLag:
@@ -95,6 +95,9 @@ func (h *nodeHealth) checkLayers(params *network.Params) *problem {
 		return nil
 	}
 }
+
+// noLayerCount is the argument of layerProblem for a summary that shows no number.
+const noLayerCount = 0
 
 // layerProblem returns a problem that links to the page of the layers. Its summary may show a number of layers.
 func layerProblem(cause *problems.Problem, layers float64) *problem {

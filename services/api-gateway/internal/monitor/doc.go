@@ -30,4 +30,15 @@
 // As in Ceph, health checks raise problems from a catalogue, which is in package problems (ADR 0030). A finding is the
 // problem of one identity, and all findings with the same cause become one problem. Other processes report their own
 // problems over the bus. A problem is due for an alert when it has lasted for its delay.
+//
+// # Fields of the rows
+//
+//   - Of a step: Remote means that a post-service must bring the data, and Connected that it is there. Message is why
+//     the identity does not advance. Publish is the epoch of the ATX that it works on. Silent means halted or retired.
+//   - Of a task: Advanced is when its progress last changed, and Reserved are the units that count on its disk already.
+//   - Of a disk: its place is WORKER:DISK, and its room is the space that is free once all its data is complete. A
+//     clone is a second disk with the same name. A placement is an identity's option that restricts its disks.
+//   - Of a plan: Home is the disk with the data, Work the task that the data needs, and Growing a size that it grows
+//     to.
+//   - Of the health: signs are the heartbeats of the services, peers is gossip's status, and tip has the newest layers.
 package monitor

@@ -32,7 +32,7 @@ func (e *earnings) readEligibilities(ctx context.Context, n *node.Node, now wire
 			e.eligibilities[epoch] = old
 			continue
 		}
-		rows, err := readEligibilityRows(ctx, n, epoch, nil)
+		rows, err := readEligibilityRows(ctx, n, epoch, nil) // nil selects all identities
 		if err != nil {
 			return err
 		}

@@ -17,11 +17,12 @@ import (
 )
 
 // forecastTasks sets the ETA of each task, and whether it is late. The tasks are in the order of rows.tasks. The proof
-// for an ATX follows the forecast of its disk. Any other task follows the present speed of its lane.
+// for an ATX follows the forecast of its disk. Any other task ends when it and the tasks that it waits for are done, at
+// their present speed.
 func (v *FarmView) forecastTasks(tasks []*pb.Task) {
 	rows := v.rows
 	proofEnds := v.forecastDisks()
-	laneEnds := outlook.Ends(rows.lanes(tasks), rows.now)
+	queueEnds := outlook.Ends(rows.groupIntoQueues(tasks), rows.now)
 	for i, task := range tasks {
 		row := &rows.tasks[i]
 		step := v.stepOf(row.Node)
@@ -33,7 +34,7 @@ func (v *FarmView) forecastTasks(tasks []*pb.Task) {
 			// A proof without a forecast, as at a post-service, is late only when its gap has closed.
 			task.Late = cmp.Or(end, rows.now).After(rows.gapCloses(step))
 		} else {
-			end = laneEnds[i]
+			end = queueEnds[i]
 			task.Late = task.Deadline != nil && end.After(task.Deadline.AsTime())
 		}
 		if !end.IsZero() {
@@ -48,20 +49,21 @@ func (r *farmRows) gapCloses(step *activation.IdentityStep) time.Time {
 	return r.schedules.Window(r.network, &stored.State, step.Publish).Closes
 }
 
-// lanes describes the tasks for package outlook, in the same order. Tasks in one lane wait for each other. Each kind
-// has a lane on each disk, except that all PostInit tasks have one lane, because they share the GPU workers.
-func (r *farmRows) lanes(tasks []*pb.Task) []outlook.Task {
+// groupIntoQueues describes the tasks for package outlook, in the same order. Tasks that wait for each other get the
+// same queue name as their Lane. Each kind has a queue on each disk, except that all PostInit tasks have one queue,
+// because they share the GPU workers.
+func (r *farmRows) groupIntoQueues(tasks []*pb.Task) []outlook.Task {
 	queue := make([]outlook.Task, len(tasks))
 	for i, task := range tasks {
 		if task.Ended != nil {
 			continue
 		}
-		lane := task.Kind
+		queueName := task.Kind
 		if r.tasks[i].Kind != contract.PostInit {
-			lane += " " + r.tasks[i].Disk
+			queueName += " " + r.tasks[i].Disk
 		}
 		left := saturatingSub(task.Progress.Total, task.Progress.Done)
-		queue[i] = outlook.Task{Lane: lane, Left: float64(left), Speed: task.Progress.PerSecond}
+		queue[i] = outlook.Task{Lane: queueName, Left: float64(left), Speed: task.Progress.PerSecond}
 	}
 	return queue
 }

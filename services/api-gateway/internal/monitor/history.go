@@ -117,7 +117,8 @@ func (h *historyReader) targetEntry(publish wire.EpochID) *pb.IdentityEpoch {
 
 func (h *historyReader) readATXs(ctx context.Context) error {
 	filter := activation.ATXFilter{From: h.first - 1, To: h.last - 1, Nodes: [][]byte{h.id[:]}}
-	rows, err := activation.ListATXs(ctx, h.node.DB, filter, nil, 2*historyEpochs, 0)
+	const limit, offset = 2 * historyEpochs, 0
+	rows, err := activation.ListATXs(ctx, h.node.DB, filter, nil, limit, offset)
 	for _, row := range rows {
 		entry := h.targetEntry(row.PublishEpoch)
 		entry.Atx = hex.EncodeToString(row.ID[:])

@@ -80,7 +80,8 @@ func subsidyOf(n *network.Params, epoch wire.EpochID, after wire.LayerID) float6
 // incomesIn returns the income of each identity in a target epoch, in the order of weights. An ATX is worth its share
 // of the epoch's subsidy. Lost weight is worth the share that it would have had.
 func (r *incomeRows) incomesIn(target wire.EpochID, weights []identityWeight) []*pb.Income {
-	subsidy := subsidyOf(r.network, target, 0)
+	const wholeEpoch = 0
+	subsidy := subsidyOf(r.network, target, wholeEpoch)
 	totalWeight, totalWithLost := r.totalWeights(target, weights)
 	paid := r.earned.paidIn(target).byIdentity
 

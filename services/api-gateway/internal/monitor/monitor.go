@@ -19,8 +19,8 @@ import (
 const (
 	// interval is how often the status is read while it has clients.
 	interval = time.Second
-	// maxIdleStretch is how many times longer the intervals may be while no client uses the snapshots.
-	maxIdleStretch = 10
+	// maxIdleTTLFactor is how many times longer the intervals may be while no client uses the snapshots.
+	maxIdleTTLFactor = 10
 	// heartbeat is how long Next waits at most.
 	heartbeat = 3 * time.Second
 )
@@ -75,7 +75,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 	for {
 		earliestNext := time.Now().Add(interval)
 		snapshot := m.refresh(ctx, policy)
-		if snapshot.starting > 0 { // notice at once when these services are ready
+		if snapshot.starting > 0 { // while services start, refresh as often as for a client
 			m.used.Notify()
 		}
 		_ = actor.Sleep(ctx, time.Until(earliestNext)) // select checks ctx
@@ -96,14 +96,14 @@ func (m *Monitor) Run(ctx context.Context) error {
 func (m *Monitor) idlePolicy(last *Snapshot) (cachePolicy, time.Duration) {
 	layer := m.node.Network.LayerDuration
 	twiceInALayer := int(layer / 2 / interval)
-	policy := cachePolicy{stretch: clamp(twiceInALayer, 1, maxIdleStretch)}
+	policy := cachePolicy{ttlFactor: clamp(twiceInALayer, 1, maxIdleTTLFactor)}
 
 	// A problem must not become due because of old rows, so they are kept for longer only while no alert is pending.
 	alertPending := slices.ContainsFunc(last.Alerts, func(a Alert) bool { return !a.Due })
 	if !alertPending {
 		policy.minTTL = contract.RepairInterval(layer) / 2
 	}
-	stretched := time.Duration(policy.stretch) * interval
+	stretched := time.Duration(policy.ttlFactor) * interval
 	return policy, max(stretched, min(policy.minTTL, layer))
 }
 
@@ -116,7 +116,7 @@ func (m *Monitor) Current(ctx context.Context) *Snapshot {
 	m.used.Notify()
 	snapshot := m.lastOrFresh(ctx)
 	age := m.node.Now().Sub(snapshot.Status.Time.AsTime())
-	if age > maxIdleStretch*interval {
+	if age > maxIdleTTLFactor*interval {
 		return m.awaitNewer(ctx, snapshot)
 	}
 	return snapshot

@@ -71,7 +71,7 @@ func (r *reports) add(now time.Time, service string, received contract.ProblemRe
 func problemsIn(received contract.ProblemReport, service string) (found []problem) {
 	for _, reported := range received.Findings {
 		cause := problems.Named(reported.Problem)
-		if cause == nil || cause.Check == nil {
+		if cause == nil || cause.Check == nil { // a process can find only problems that have a check of metrics
 			continue
 		}
 		p := newProblem(cause, service, "on "+received.Replica)

@@ -55,19 +55,19 @@ func requireDatabase(s *Snapshot) (*Snapshot, error) {
 
 // cachePolicy says for how long a refresh may reuse the farm and the earnings of the last snapshot.
 type cachePolicy struct {
-	// stretch multiplies the usual TTL of a part.
-	stretch int
-	minTTL  time.Duration
+	// ttlFactor multiplies the usual TTL of a part.
+	ttlFactor int
+	minTTL    time.Duration
 }
 
 var (
 	noCache   = cachePolicy{}
-	whileUsed = cachePolicy{stretch: 1}
+	whileUsed = cachePolicy{ttlFactor: 1}
 )
 
 // expired reports whether a part must be read again. The TTL is rounded to the nearest refresh.
 func (p cachePolicy) expired(readAt time.Time, usualTTL time.Duration) bool {
-	ttl := max(time.Duration(p.stretch)*usualTTL, p.minTTL)
+	ttl := max(time.Duration(p.ttlFactor)*usualTTL, p.minTTL)
 	return time.Since(readAt) >= ttl-interval/2
 }
 

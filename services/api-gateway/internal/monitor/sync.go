@@ -30,7 +30,7 @@ func (h *nodeHealth) countATXs(ctx context.Context, q store.Querier) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	all, err := activation.CountATXs(ctx, q, nil)
+	all, err := activation.CountATXs(ctx, q, nil) // nil selects all epochs
 	if err != nil {
 		return err
 	}

@@ -135,6 +135,7 @@ func (r *incomeRows) whyMissed(missed *activation.MissedATX, history *activation
 		cause = cmp.Or(whyStuckAfterRegistration(history.Earlier), registrationMissed)
 		missedDeadline = missed.Closes
 	}
+	// An interruption counts if it overlaps the last cycle gap before the missed deadline.
 	for _, interruption := range []outcome{halted, stopped, dataMissing} {
 		if r.wasInterrupted(missed.Node, interruption, missedDeadline.Add(-calendar.Poet.CycleGap), missedDeadline) {
 			return interruption

@@ -78,8 +78,8 @@ func auditArgs(events []event) pgx.StrictNamedArgs {
 	}
 }
 
-// announce adds an event to the outbox for each identity that has just halted, because another node signs for it.
-func (g *Guard) announce(ctx context.Context, tx pgx.Tx, c *change) error {
+// announceHalts adds an event to the outbox for each identity that has just halted, because another node signs for it.
+func (g *Guard) announceHalts(ctx context.Context, tx pgx.Tx, c *change) error {
 	var out []contract.Outgoing
 	for i := range c.entries {
 		if e := &c.entries[i]; e.entered(signing.OtherSigner) {

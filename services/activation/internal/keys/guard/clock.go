@@ -38,36 +38,36 @@ func (g *Guard) awaitSlots(ctx context.Context, items []Item) error {
 	return nil
 }
 
-// doubtUntilNow closes the present layer for this process: it may have been signed in records that are lost. No later
-// layer can have been, since nothing is signed ahead of the clock.
-func (g *Guard) doubtUntilNow() {
+// refuseVotesUntilNow closes the present layer for this process: it may have been signed in records that are lost. No
+// later layer can have been, since nothing is signed ahead of the clock.
+func (g *Guard) refuseVotesUntilNow() {
 	layer, _ := g.currentLayer()
 	g.doubtedLayer.Store(max(g.doubtedLayer.Load(), uint32(layer))) // the clock may have been set back
 }
 
-// trustClock ends the doubt about layers that have not begun. A clock that was ahead has caused it.
-func (g *Guard) trustClock() {
+// reopenFutureLayers ends the doubt about layers that have not begun. A clock that was ahead has caused it.
+func (g *Guard) reopenFutureLayers() {
 	doubted := g.doubtedLayer.Load()
 	if layer, _ := g.currentLayer(); doubted > uint32(layer) {
 		g.doubtedLayer.CompareAndSwap(doubted, uint32(layer))
 	}
 }
 
-// doubts reports whether a vote may have been signed in records that are lost. An ATX is worth an epoch, so its worker
-// asks the network instead.
-func (g *Guard) doubts(s signing.Slot) bool {
+// mayBeLostVote reports whether a vote may have been signed in records that are lost. An ATX is worth an epoch, so its
+// worker asks the network instead.
+func (g *Guard) mayBeLostVote(s signing.Slot) bool {
 	layer := wire.LayerID(g.doubtedLayer.Load())
 	isVote := s.Kind != signing.SlotATX && s.Kind != signing.SlotMarriage
 	return isVote && !s.After(layer, g.cfg.Network.Epoch(layer))
 }
 
-// confirms reports whether an operator's confirmation at a time in microseconds covers a signature.
-func (g *Guard) confirms(since int64, s *Sighting) bool {
+// confirmationCovers reports whether an operator's confirmation at a time in microseconds covers a signature.
+func (g *Guard) confirmationCovers(since int64, s *Sighting) bool {
 	switch at := time.UnixMicro(since); {
 	case s.Slot.Kind == signing.SlotATX:
 		return !s.Gossiped
 	case at.After(g.deps.Now()): // the command's clock was ahead
-		return g.doubts(s.Slot)
+		return g.mayBeLostVote(s.Slot)
 	default:
 		return !s.Slot.After(g.layerAt(at))
 	}

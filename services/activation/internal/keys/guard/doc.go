@@ -34,4 +34,12 @@
 //
 // Failure: after any error nothing is signed, and a retry is harmless. After a crash the slot may be recorded, and
 // then a retry signs the same bytes only.
+//
+// Further terms:
+//   - The reasons: Guarded is active. NoHistory, Imported and Confirmed (by an operator) listen. Copied and OtherSigner
+//     are halted. Exported, Superseded and Malicious are retired. Since is when a record got its reason.
+//   - A slot's Major is its epoch or layer. A closed slot can no longer be signed. A link is an ATX's epoch and ID.
+//   - A claim is a request for a signature with its decision, and a sighting is a signature that came from the network.
+//   - The incarnation of Postgres changes whenever it may have lost rows. The stamp is a random name of the journal.
+//     Adopting the journal accepts its present place. A node is replicated if other processes may share its database.
 package guard

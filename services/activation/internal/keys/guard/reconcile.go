@@ -19,7 +19,7 @@ func (g *Guard) Reconcile(ctx context.Context, synced bool) error {
 	g.reconciling.Lock()
 	defer g.reconciling.Unlock()
 	if synced {
-		g.trustClock()
+		g.reopenFutureLayers()
 	}
 	err := g.verifyIfDatabaseChanged(ctx)
 	if err == nil {
@@ -76,7 +76,7 @@ func (g *Guard) repair(ctx context.Context, synced bool) error {
 		return err
 	}
 	if len(differ) > 0 && g.cfg.replicated() {
-		if differ, err = g.follow(ctx, differ); err != nil {
+		if differ, err = g.copyRowsToJournal(ctx, differ); err != nil {
 			return err
 		}
 	}
@@ -89,9 +89,9 @@ func (g *Guard) repair(ctx context.Context, synced bool) error {
 	return g.listen(ctx, listening, synced)
 }
 
-// follow copies to the journal what other replicas have signed, and returns the identities whose rows need a repair.
-// It locks no row, so that a replica whose disk is slow delays no other one.
-func (g *Guard) follow(ctx context.Context, ids []wire.NodeID) (behind []wire.NodeID, err error) {
+// copyRowsToJournal copies to the journal what other replicas have signed, and returns the identities whose rows need a
+// repair. It locks no row, so that a replica whose disk is slow delays no other one.
+func (g *Guard) copyRowsToJournal(ctx context.Context, ids []wire.NodeID) (behind []wire.NodeID, err error) {
 	c, err := readRows(ctx, g.deps.DB, "read_records", ids)
 	if err != nil {
 		return nil, err

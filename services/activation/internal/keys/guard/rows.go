@@ -98,7 +98,7 @@ func (g *Guard) writeRows(ctx context.Context, tx pgx.Tx, c *change) error {
 	if _, err := tx.Exec(ctx, statement("update_records"), args); err != nil {
 		return fmt.Errorf("store signing records: %w", err)
 	}
-	return g.announce(ctx, tx, c)
+	return g.announceHalts(ctx, tx, c)
 }
 
 // CancelTx retires identities that are proven malicious. Reconcile copies that to the journal.

@@ -72,13 +72,14 @@ func (g *Guard) Sign(ctx context.Context, items []Item) ([]SignResult, error) {
 	}
 	start := time.Now()
 	claims := g.claims(items)
-	if err := g.record(ctx, claims); err != nil {
+	if err := g.decideClaims(ctx, claims); err != nil {
 		return nil, fmt.Errorf("guard %d signatures: %w", len(items), err)
 	}
 	g.deps.Metrics.GuardRun.Observe(time.Since(start).Seconds())
 	results := make([]SignResult, len(items))
+	const pieceSize = 64
 	// The decisions are committed, so the signatures are computed even if ctx has ended.
-	_ = parallel.Spread(context.Background(), len(items), 64, func(from, to int) {
+	_ = parallel.Spread(context.Background(), len(items), pieceSize, func(from, to int) {
 		for i := from; i < to; i++ {
 			results[i] = g.sign(&items[i], &claims[i])
 			rule, _ := signing.RuleOf(claims[i].slot.Kind)
@@ -135,8 +136,8 @@ func (g *Guard) claims(items []Item) []claim {
 	return claims
 }
 
-// record decides the claims, and stores the decisions.
-func (g *Guard) record(ctx context.Context, claims []claim) error {
+// decideClaims decides the claims, and stores the decisions.
+func (g *Guard) decideClaims(ctx context.Context, claims []claim) error {
 	var ids, publishing []wire.NodeID
 	for i := range claims {
 		if c := &claims[i]; c.needsRecord() {
@@ -191,17 +192,17 @@ func (g *Guard) permit(r *signing.Record, c *claim, stored signing.Link) (Outcom
 		return Closed, ReasonClosed
 	case verdict == signing.Repeat:
 		// The same bytes may always be signed again.
-	case g.doubts(c.slot):
+	case g.mayBeLostVote(c.slot):
 		return Closed, ReasonStarted
-	case c.slot.Kind == signing.SlotATX && !g.continues(r, c.request, stored):
+	case c.slot.Kind == signing.SlotATX && !g.buildsOnLastATX(r, c.request, stored):
 		return Refused, ReasonPrevious
 	}
 	r.Add(c.slot, c.hash)
 	return Signed, ""
 }
 
-// continues reports whether an ATX builds on the last one of a record.
-func (g *Guard) continues(r *signing.Record, atx signing.Request, stored signing.Link) bool {
+// buildsOnLastATX reports whether an ATX builds on the last one of a record.
+func (g *Guard) buildsOnLastATX(r *signing.Record, atx signing.Request, stored signing.Link) bool {
 	previous, ok := signing.Predecessor(atx)
 	if previous != stored.ID {
 		stored = signing.Link{ID: previous, Publish: math.MaxUint32} // its epoch is not known

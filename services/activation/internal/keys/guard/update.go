@@ -126,7 +126,7 @@ func (g *Guard) beginChange(ctx context.Context, tx pgx.Tx, ids []wire.NodeID, o
 // is not used meanwhile, so that a database that hangs blocks no process with another database.
 func (g *Guard) decide(ctx context.Context, c *change, op operation) error {
 	c.now = g.deps.Now().UnixMicro()
-	if len(c.entries) == 0 && !op.verifies {
+	if len(c.entries) == 0 && !op.verifies { // without records, the journal is not needed
 		return op.decide(c)
 	}
 	err := g.journal.Update(ctx, func(tx *journal.Tx) error {
@@ -135,6 +135,8 @@ func (g *Guard) decide(ctx context.Context, c *change, op operation) error {
 		if !verified && !op.verifies {
 			return errUnverified
 		}
+		// A journal without a stamp is new. It is no accident if such a journal, or one in place, lacks what other
+		// replicas have signed.
 		inPlaceOrNew := tx.InPlace() || tx.Stamp() == ""
 		c.journalMayLag = g.cfg.replicated() && inPlaceOrNew
 		for i := range c.entries {

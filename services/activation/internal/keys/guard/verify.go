@@ -28,7 +28,7 @@ func (g *Guard) databasePlace(ctx context.Context, q store.Querier) (place, veri
 // verify merges all records, halts the identities of which neither copy is in its place, and then accepts both
 // places. It runs before a process's first operation, and when a copy has been replaced.
 func (g *Guard) verify(ctx context.Context) error {
-	ids, err := g.recorded(ctx)
+	ids, err := g.recordedIdentities(ctx)
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,9 @@ func (g *Guard) verify(ctx context.Context) error {
 				}
 			}
 			if !c.journal.InPlace() || !g.hasVerified(c.incarnation) {
-				g.doubtUntilNow()
+				// The process has just started, or a copy was replaced, so the latest votes may be missing in both
+				// copies.
+				g.refuseVotesUntilNow()
 				g.verified.Store(new(c.incarnation))
 			}
 			c.journal.Adopt()
@@ -79,8 +81,8 @@ func (g *Guard) hasVerified(incarnation string) bool {
 	return verified != nil && *verified == incarnation
 }
 
-// recorded returns the identities with a record in either copy.
-func (g *Guard) recorded(ctx context.Context) ([]wire.NodeID, error) {
+// recordedIdentities returns the identities with a record in either copy.
+func (g *Guard) recordedIdentities(ctx context.Context) ([]wire.NodeID, error) {
 	rows, err := g.summaries(ctx)
 	if err != nil {
 		return nil, err

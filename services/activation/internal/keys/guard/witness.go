@@ -34,7 +34,7 @@ func (g *Guard) Witness(ctx context.Context, seen ...Sighting) error {
 			record := c.record(s.NodeID)
 			if !record.Explains(s.Slot, s.Hash) {
 				record.Add(s.Slot, s.Hash)
-				record.Enter(g.afterSighting(record, &s, epoch), c.now)
+				record.Enter(g.reasonAfterSighting(record, &s, epoch), c.now)
 				c.events = append(c.events, event{id: s.NodeID, name: "witnessed", slot: s.Slot, hash: s.Hash})
 			} else if s.Slot.Kind == signing.SlotATX {
 				record.Extend(wire.EpochID(s.Slot.Major), s.Hash) // the next ATX must build on the latest one
@@ -48,8 +48,8 @@ func (g *Guard) Witness(ctx context.Context, seen ...Sighting) error {
 	return nil
 }
 
-// afterSighting returns the reason of an identity after a signature that it cannot explain.
-func (g *Guard) afterSighting(r *signing.Record, s *Sighting, current wire.EpochID) signing.Reason {
+// reasonAfterSighting returns the reason of an identity after a signature that it cannot explain.
+func (g *Guard) reasonAfterSighting(r *signing.Record, s *Sighting, current wire.EpochID) signing.Reason {
 	signedIn := wire.EpochID(s.Slot.Major)
 	if s.Slot.Kind != signing.SlotATX {
 		signedIn = g.cfg.Network.Epoch(wire.LayerID(s.Slot.Major))
@@ -61,7 +61,7 @@ func (g *Guard) afterSighting(r *signing.Record, s *Sighting, current wire.Epoch
 		return before
 	case signedIn+1 < current: // the signature is old: a node that still ran would have signed since
 		return before
-	case before == signing.Confirmed && g.confirms(r.Since, s): // the operator has stopped that node since
+	case before == signing.Confirmed && g.confirmationCovers(r.Since, s): // the operator has stopped that node since
 		return before
 	}
 	return signing.OtherSigner

@@ -17,4 +17,9 @@
 //   - Only Adopt turns a file that is not in place into one that is.
 //   - A file with an unknown version, field of the header, reason or kind of slot is refused, and stays as it is.
 //   - Each write leaves the file with this release's version, which release 0.2.0 refuses (ADR 0087).
+//
+// A place is such an inode with its birth time. To adopt a file is to accept it as the original; a file that was not in
+// place then gets a new random stamp. An entry is one identity's record in a frame, and its marks are the slots that it
+// has signed. A Journal's known records are all that it has read or written. Its field read is its position in the
+// file: resetting that makes the next access read the whole file, and a write before then replaces the file.
 package journal

@@ -29,9 +29,9 @@ func (p *position) advance(b []byte) {
 	p.last = p.last[max(0, len(p.last)-lastSize):]
 }
 
-// full reports whether the file is to be replaced. A record has less than 1 KiB, so at least three quarters of a
-// full file are outdated.
-func (p *position) full(records int) bool {
+// needsNewFile reports whether the file is to be replaced. A record has less than 1 KiB, so at least three quarters of
+// a needsNewFile file are outdated.
+func (p *position) needsNewFile(records int) bool {
 	return p.offset == 0 || p.offset > 1<<20+int64(records)<<12
 }
 
@@ -53,12 +53,13 @@ func (j *Journal) catchUp() error {
 	if err != nil {
 		return err
 	}
+	// The last bytes that were read are read again. If they are unchanged, the file has only grown since.
 	if j.read.offset > 0 && place == j.read.place {
 		b, err := readFrom(f, j.read.offset-int64(len(j.read.last)))
 		if err != nil {
 			return err
 		}
-		if added, ok := bytes.CutPrefix(b, j.read.last); ok && !hasGap(added) {
+		if added, ok := bytes.CutPrefix(b, j.read.last); ok && !hasFrameAfterDamage(added) {
 			return j.readFrames(j.known, added)
 		}
 	}
@@ -104,7 +105,7 @@ func (j *Journal) reload(f *os.File, place string) error {
 		return err
 	}
 	isOriginal := place != "" && place == j.header.Place
-	j.inPlace = isOriginal && !hasGap(frames)
+	j.inPlace = isOriginal && !hasFrameAfterDamage(frames)
 	// Keep what this process has read before. A file that lacks any of it was set back.
 	for id, r := range j.known {
 		onDisk := found[id]

@@ -70,33 +70,35 @@ func cutFrame(b []byte) (payload, rest []byte) {
 	return body[:size], body[size:]
 }
 
-// searchLimit bounds the bytes of which hasGap computes checksums in vain.
+// searchLimit bounds the bytes of which hasFrameAfterDamage computes checksums in vain.
 const searchLimit = 1 << 32
 
-// hasGap reports whether any valid frame follows a damaged one. Unlike a frame that a crash has cut off, that one was
-// complete, so its signatures may have been sent.
-func hasGap(frames []byte) bool {
+// hasFrameAfterDamage reports whether any valid frame follows a damaged one. Unlike a frame that a crash has cut off,
+// that one was complete, so its signatures may have been sent.
+func hasFrameAfterDamage(frames []byte) bool {
 	// Skip the valid frames, and then try each later byte as the start of a frame.
 	for payload := frames; payload != nil; {
 		payload, frames = cutFrame(frames)
 	}
-	for left := int64(searchLimit); len(frames) > frameStart; frames = frames[1:] {
+	for checksumBudget := int64(searchLimit); len(frames) > frameStart; frames = frames[1:] {
 		size := int64(binary.BigEndian.Uint32(frames))
 		body := frames[frameStart:]
-		if size > min(left, int64(len(body))) || !startsWithEntries(body[:size]) {
+		if size > min(checksumBudget, int64(len(body))) || !startsWithEntries(body[:size]) {
 			continue
 		}
 		if payload, _ := cutFrame(frames); payload != nil {
 			return true
 		}
-		left -= size
+		checksumBudget -= size
 	}
 	return false
 }
 
-// startsWithEntries spares hasGap the checksums for the many numbers in a record that look like a frame's length.
+// startsWithEntries spares hasFrameAfterDamage the checksums for the many numbers in a record that look like a frame's
+// length.
 func startsWithEntries(b []byte) bool {
-	for range 4 {
+	const entriesToCheck = 4
+	for range entriesToCheck {
 		if len(b) < entryStart {
 			return false
 		}

@@ -28,9 +28,9 @@ const (
 // Journal is one process's access to the file. It is safe for concurrent use.
 type Journal struct {
 	dir string
-	// turn is held together with the lock on the directory.
-	turn chan struct{}
-	// began is when the present turn did; nil between turns.
+	// processLock is held together with the lock on the directory.
+	processLock chan struct{}
+	// began is when processLock was taken; nil while it is free.
 	began atomic.Pointer[time.Time]
 
 	known   records
@@ -42,15 +42,15 @@ type Journal struct {
 
 // New returns the journal of a directory of keys; it does no I/O.
 func New(keys string) *Journal {
-	return &Journal{dir: filepath.Join(keys, Dir), turn: make(chan struct{}, 1), known: records{}}
+	return &Journal{dir: filepath.Join(keys, Dir), processLock: make(chan struct{}, 1), known: records{}}
 }
 
 // Tx is the journal while it is locked.
 type Tx struct {
 	j       *Journal
 	changed records
-	// durable is set after Put, and adopted after Adopt.
-	durable, adopted bool
+	// mustSync is set after Put, and adopted after Adopt.
+	mustSync, adopted bool
 }
 
 // Update locks the journal, reads what has been added, and calls f. Unless f fails, it then stores what f has put.
@@ -89,23 +89,23 @@ func (j *Journal) failed(err error) error {
 // lock excludes the other goroutines of this process, and then the other processes.
 func (j *Journal) lock(ctx context.Context) (unlock func(), err error) {
 	select {
-	case j.turn <- struct{}{}:
+	case j.processLock <- struct{}{}:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 	j.began.Store(new(time.Now()))
-	endTurn := func() {
+	unlockProcess := func() {
 		j.began.Store(nil)
-		<-j.turn
+		<-j.processLock
 	}
 	lockFile, err := j.lockDirectory(ctx)
 	if err != nil {
-		endTurn()
+		unlockProcess()
 		return nil, err
 	}
 	return func() {
 		_ = lockFile.Close()
-		endTurn()
+		unlockProcess()
 	}, nil
 }
 
@@ -157,7 +157,7 @@ func (tx *Tx) Identities() iter.Seq[wire.NodeID] { return maps.Keys(tx.j.known) 
 // Put merges a record into the journal. Also if that changes nothing, the record is on disk afterwards: a process
 // that was killed may have written it without a sync.
 func (tx *Tx) Put(id wire.NodeID, r *signing.Record) {
-	tx.durable = true
+	tx.mustSync = true
 	if tx.Get(id) != *r {
 		tx.changed[id] = r
 	}
@@ -172,15 +172,16 @@ func (tx *Tx) commit() error {
 	for id, r := range tx.changed {
 		j.known.merge(id, r)
 	}
-	appendable := j.header.Version == version && !j.read.full(len(j.known))
+	const markInPlace = true
+	appendable := j.header.Version == version && !j.read.needsNewFile(len(j.known))
 	switch {
 	case tx.adopted && !j.inPlace:
-		return j.replace(header{Stamp: rand.Text(), Machine: Machine()}, true)
+		return j.replace(header{Stamp: rand.Text(), Machine: Machine()}, markInPlace)
 	case tx.adopted:
-		return j.replace(header{Stamp: j.header.Stamp, Machine: Machine()}, true)
-	case tx.durable && !appendable:
+		return j.replace(header{Stamp: j.header.Stamp, Machine: Machine()}, markInPlace)
+	case tx.mustSync && !appendable:
 		return j.replace(j.header, j.inPlace)
-	case tx.durable:
+	case tx.mustSync:
 		return j.append(tx.changed)
 	}
 	return nil

@@ -99,8 +99,8 @@ func TestHasGap_SearchesTheFrameOfALargeFarm(t *testing.T) {
 	}
 	frame := all.appendTo(nil)
 	torn := frame[:len(frame)-9]
-	require.False(t, hasGap(torn))
-	require.True(t, hasGap(slices.Concat(torn, frame, torn)))
+	require.False(t, hasFrameAfterDamage(torn))
+	require.True(t, hasFrameAfterDamage(slices.Concat(torn, frame, torn)))
 }
 
 func TestJournal_NoticesThatItWasSetBack(t *testing.T) {

@@ -11,4 +11,7 @@
 //
 // A shard decides only which leases a process tries to acquire or resigns. Only the holder
 // of the lease may sign, so temporary disagreement about shards is harmless.
+//
+// A member's rank says whether it is working, waiting after it has joined, or unable to work. The best rank wins, and
+// the hash (weight) decides among equal ranks.
 package sharding

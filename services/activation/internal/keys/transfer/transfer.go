@@ -169,7 +169,8 @@ func poetProofs(docs []*records.Document) ([]db.PoetProof, error) {
 				continue
 			}
 			seen[proof.Ref] = true
-			decoded, _, err := poet.ValidateFetched(proof.Ref, proof.Bytes, false)
+			const alreadyStored = false
+			decoded, _, err := poet.ValidateFetched(proof.Ref, proof.Bytes, alreadyStored)
 			if err != nil {
 				return nil, fmt.Errorf("%w: PoET proof %v: %w", records.ErrDocument, proof.Ref, err)
 			}

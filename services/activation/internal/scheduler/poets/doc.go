@@ -15,4 +15,7 @@
 // Servers are not trusted (ADR 0039). Each has its own connections, slots for requests and cache of
 // rounds, an equal part of the cores for proofs of work, and one row for each identity's certificate.
 // What a server returns is validated before it is used or stored.
+//
+// A statement is the root of a membership tree. The key of a member has the first bits of its challenge, followed by
+// its index. A search is a proof of work in progress, and a step tries a few of its nonces.
 package poets

@@ -19,8 +19,8 @@ var (
 	ErrCycleGap = errors.New("PoET has another cycle gap than its schedule")
 )
 
-// compare notes and returns how a description differs from the server's schedule.
-func (s *Server) compare(info *rest.Info) (mismatch error) {
+// compareWithSchedule notes and returns how a description differs from the server's schedule.
+func (s *Server) compareWithSchedule(info *rest.Info) (mismatch error) {
 	const format = "%w: %s states %v, but schedule %s has %v"
 	switch own := &s.schedule; {
 	case info.PhaseShift != own.PhaseShift:

@@ -61,7 +61,7 @@ func (a *Attempt) Try(ctx context.Context) (Registered, error) {
 	if err != nil {
 		return Registered{}, err
 	}
-	got, err := a.authorize(ctx, info.Certifier)
+	got, err := a.submitAuthorized(ctx, info.Certifier)
 	if err == nil {
 		err = s.acceptRound(a.registration.Publish, got.RoundID)
 	}
@@ -71,11 +71,11 @@ func (a *Attempt) Try(ctx context.Context) (Registered, error) {
 	return Registered{Round: got.RoundID, End: s.deps.Now().Add(got.Remaining), Key: info.ServicePubkey}, nil
 }
 
-// authorize submits with the stored certificate. Without one that the PoET accepts, it tries a new certificate
+// submitAuthorized submits with the stored certificate. Without one that the PoET accepts, it tries a new certificate
 // and a proof of work side by side: the certifier may hang, and the proof of work may take too long.
-func (a *Attempt) authorize(ctx context.Context, certifier *rest.CertifierInfo) (rest.Registered, error) {
+func (a *Attempt) submitAuthorized(ctx context.Context, certifier *rest.CertifierInfo) (rest.Registered, error) {
 	if certifier == nil {
-		return a.withPow(ctx)
+		return a.submitWithPow(ctx)
 	}
 	if !bytes.Equal(a.certifier, certifier.Pubkey) {
 		// This is the first try, or the PoET has changed its certifier.
@@ -84,7 +84,7 @@ func (a *Attempt) authorize(ctx context.Context, certifier *rest.CertifierInfo) 
 		a.refused = false
 	}
 	if a.certificate != nil && !a.refused {
-		got, err := a.withCertificate(ctx, certifier)
+		got, err := a.submitWithCertificate(ctx, certifier)
 		if !errors.Is(err, rest.ErrUnauthorized) {
 			return got, err
 		}
@@ -92,12 +92,12 @@ func (a *Attempt) authorize(ctx context.Context, certifier *rest.CertifierInfo) 
 		a.certificate = nil
 		a.refused = true
 	}
-	return shared.First(ctx, a.withPow, func(ctx context.Context) (rest.Registered, error) {
-		return a.withCertificate(ctx, certifier)
+	return shared.First(ctx, a.submitWithPow, func(ctx context.Context) (rest.Registered, error) {
+		return a.submitWithCertificate(ctx, certifier)
 	})
 }
 
-func (a *Attempt) withCertificate(ctx context.Context, at *rest.CertifierInfo) (_ rest.Registered, err error) {
+func (a *Attempt) submitWithCertificate(ctx context.Context, at *rest.CertifierInfo) (_ rest.Registered, err error) {
 	if a.certificate == nil {
 		a.certificate, err = a.server.certify(ctx, a.registration.Node, a.registration.CertifyRequest, at)
 		if a.certificate == nil { // a certificate that could not be stored is still good for this registration
@@ -107,8 +107,9 @@ func (a *Attempt) withCertificate(ctx context.Context, at *rest.CertifierInfo) (
 	return a.submit(ctx, rest.SubmitRequest{Certificate: a.certificate})
 }
 
-// withPow solves a proof of work, and submits with it. If the PoET rejects that, it tries once with fresh parameters.
-func (a *Attempt) withPow(ctx context.Context) (rest.Registered, error) {
+// submitWithPow solves a proof of work, and submits with it. If the PoET rejects that, it tries once with fresh
+// parameters.
+func (a *Attempt) submitWithPow(ctx context.Context) (rest.Registered, error) {
 	server := a.server
 	for isRetry := false; ; isRetry = true {
 		params, err := server.powParams(ctx)
@@ -160,7 +161,7 @@ func (s *Server) acceptRound(publish wire.EpochID, round string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch known := s.accepted[publish]; {
-	case slices.Contains(known, round):
+	case slices.Contains(known, round): // it was accepted before
 	case len(known) >= maxRounds:
 		return fmt.Errorf("%w: round %q, after %q for the same epoch", rest.ErrMalformed, round, known)
 	default:

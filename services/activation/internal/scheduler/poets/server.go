@@ -87,7 +87,7 @@ func (s *Server) Info(ctx context.Context) (rest.Info, error) {
 		if err != nil {
 			return info, fmt.Errorf("info: %w", err)
 		}
-		if err := s.compare(&info); errors.Is(err, ErrPhaseShift) {
+		if err := s.compareWithSchedule(&info); errors.Is(err, ErrPhaseShift) {
 			return info, err
 		}
 		if len(info.ServicePubkey) != ed25519.PublicKeySize {

@@ -23,13 +23,13 @@ var errUnasked = errors.New("response without a request")
 type client struct {
 	stream pb.PostService_RegisterServer
 	number int64
-	// slot is held by the request in progress.
-	slot chan struct{}
+	// requestLock is held by the request in progress.
+	requestLock chan struct{}
 	// responses has room for the response of the request in progress.
 	responses chan *pb.ServiceResponse
 	closed    chan struct{}
-	// link is the registration; nil before that.
-	link *tasks.Connection
+	// registration is nil until the connection has sent its metadata.
+	registration *tasks.Connection
 	// proved is set once a proof was verified, provingSince when the first one is requested.
 	proved       atomic.Bool
 	provingSince atomic.Pointer[time.Time]
@@ -42,8 +42,9 @@ type client struct {
 
 func newClient(stream pb.PostService_RegisterServer, number int64) *client {
 	return &client{
-		stream: stream, number: number, slot: make(chan struct{}, 1), responses: make(chan *pb.ServiceResponse, 1),
-		closed: make(chan struct{}),
+		stream: stream, number: number, requestLock: make(chan struct{}, 1),
+		responses: make(chan *pb.ServiceResponse, 1),
+		closed:    make(chan struct{}),
 	}
 }
 
@@ -107,8 +108,8 @@ func (c *client) closedError() error {
 // when it arrives, before the next request is sent.
 func (c *client) request(ctx context.Context, r *pb.NodeRequest) (*pb.ServiceResponse, error) {
 	select {
-	case c.slot <- struct{}{}:
-		defer func() { <-c.slot }()
+	case c.requestLock <- struct{}{}:
+		defer func() { <-c.requestLock }()
 	case <-c.closed:
 		return nil, c.closedError()
 	case <-ctx.Done():
@@ -135,7 +136,7 @@ func (c *client) drainPending(ctx context.Context) error {
 		return err
 	}
 	select {
-	case <-c.responses:
+	case <-c.responses: // the abandoned response has arrived already
 	default:
 	}
 	return nil

@@ -22,4 +22,8 @@
 //
 // The plain listener is for this machine and trusted networks; the other one requires
 // client certificates. Neither restricts which identities a client may register.
+//
+// A client is one connection, and its registration is its row in the queue. The holder is this process's name as a
+// worker of the queue. A connection is unidentified until it has sent its metadata, and unknown if no activation has
+// the key of its identity.
 package postservice

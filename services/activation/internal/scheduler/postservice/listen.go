@@ -120,7 +120,7 @@ func (s *Server) Run(ctx context.Context) error {
 		})
 	}
 	group.Go(func() error {
-		if err := s.deps.Queue.OnWork(ctx, contract.PostProve, s.notified.Notify); err != nil && ctx.Err() == nil {
+		if err := s.deps.Queue.OnWork(ctx, contract.PostProve, s.mayHaveWork.Notify); err != nil && ctx.Err() == nil {
 			return err
 		}
 		s.work(ctx, time.Second)

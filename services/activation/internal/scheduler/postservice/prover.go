@@ -31,7 +31,7 @@ func (s *Server) work(ctx context.Context, poll time.Duration) {
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	group.Spawn(func() { s.heartbeat(ctx, running) })
-	for range s.notified.Every(ctx, poll) {
+	for range s.mayHaveWork.Every(ctx, poll) {
 		for _, task := range s.pollTasks(ctx, running) {
 			taskCtx, cancel := context.WithCancelCause(ctx)
 			if !running.add(&task, cancel) {
@@ -127,7 +127,7 @@ func (s *Server) runTask(ctx context.Context, task *contract.Task) {
 // the next poll starts the race again while the task is open.
 func (s *Server) raceFailed(ctx context.Context, t *contract.Task, err error) {
 	if errors.Is(context.Cause(ctx), errProved) {
-		s.fallBack(context.WithoutCancel(ctx), t.Node, "disk")
+		s.reportFallback(context.WithoutCancel(ctx), t.Node, "disk")
 		return
 	}
 	if errors.Is(err, errClosed) {
@@ -201,7 +201,7 @@ func (s *Server) prove(ctx context.Context, t *contract.Task) (*contract.PostPro
 func (s *Server) markProved(ctx context.Context, c *client) {
 	c.proved.Store(true)
 	connlimit.Trust(c.stream.Context())
-	if err := s.deps.Queue.MarkProved(ctx, c.link); err != nil {
-		s.deps.Log.Warn("storing that the post-service proved failed", "smesher", c.link.Data.Node, "err", err)
+	if err := s.deps.Queue.MarkProved(ctx, c.registration); err != nil {
+		s.deps.Log.Warn("storing that the post-service proved failed", "smesher", c.registration.Data.Node, "err", err)
 	}
 }

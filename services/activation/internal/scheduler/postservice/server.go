@@ -91,7 +91,7 @@ type Server struct {
 	numbers   atomic.Int64
 	// unidentified have not sent their metadata yet.
 	unidentified connectionLimit
-	notified     actor.Signal
+	mayHaveWork  actor.Signal
 	metrics      *metrics
 	unknown      unknown
 
@@ -169,18 +169,18 @@ func (s *Server) serve(ctx context.Context, c *client) error {
 		return status.Error(codes.Unknown, err.Error())
 	}
 	log := s.deps.Log.With("smesher", data.Node)
-	c.link = &tasks.Connection{Holder: s.holder, Number: c.number, Data: data}
-	if err := s.requireKey(ctx, c.link); err != nil {
+	c.registration = &tasks.Connection{Holder: s.holder, Number: c.number, Data: data}
+	if err := s.requireKey(ctx, c.registration); err != nil {
 		log.Debug("post-service refused", "err", err)
 		return status.Error(codes.Unknown, err.Error())
 	}
-	if err := s.register(ctx, c, c.link); err != nil {
+	if err := s.register(ctx, c, c.registration); err != nil {
 		log.Warn("post-service refused", "err", err)
 		return status.Error(codes.Unknown, err.Error())
 	}
-	defer s.disconnect(c, c.link)
+	defer s.disconnect(c, c.registration)
 	log.Info("post-service connected", "units", data.Units)
-	s.notified.Notify()
+	s.mayHaveWork.Notify()
 	select {
 	case <-ctx.Done():
 		log.Info("post-service disconnected")
@@ -242,10 +242,10 @@ func (s *Server) claim(ctx context.Context, c *client, id wire.NodeID) error {
 		if old == nil {
 			return nil
 		}
-		left := s.graceLeft(old)
+		left := s.timeLeftToProve(old)
 		if left <= 0 {
 			old.close(errUnproven)
-			s.fallBack(ctx, id, "post_service")
+			s.reportFallback(ctx, id, "post_service")
 			continue
 		}
 		probeCtx, cancel := context.WithTimeout(ctx, min(left, s.cfg.HangTimeout))
@@ -256,22 +256,23 @@ func (s *Server) claim(ctx context.Context, c *client, id wire.NodeID) error {
 			return errRegistered
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case !errors.Is(err, errClosed) && s.graceLeft(old) > 0:
+		case !errors.Is(err, errClosed) && s.timeLeftToProve(old) > 0:
+			// The probe has timed out. In all remaining cases, too, the next iteration replaces the old connection.
 			old.close(errHung)
 		}
 	}
 }
 
-// graceLeft returns how long a connection is kept when another one connects.
-func (s *Server) graceLeft(c *client) time.Duration {
+// timeLeftToProve returns how long a connection is kept when another one connects.
+func (s *Server) timeLeftToProve(c *client) time.Duration {
 	if since := c.provingSince.Load(); since != nil && !c.proved.Load() {
 		return s.cfg.UnprovenTimeout - time.Since(*since)
 	}
 	return math.MaxInt64
 }
 
-// fallBack reports that a post-service did not prove, and what is used instead.
-func (s *Server) fallBack(ctx context.Context, id wire.NodeID, to string) {
+// reportFallback reports that a post-service did not prove, and what is used instead.
+func (s *Server) reportFallback(ctx context.Context, id wire.NodeID, to string) {
 	s.deps.Log.Warn("post-service did not prove; falling back to other PoST data", "smesher", id, "to", to)
 	s.metrics.fallbacks.WithLabelValues(to).Inc()
 	if s.deps.ReportUnproven != nil {
@@ -291,44 +292,44 @@ func (s *Server) setClientIfAbsent(id wire.NodeID, c *client) *client {
 }
 
 // register makes a connection the identity's only one: first in this process, and then among all replicas.
-func (s *Server) register(ctx context.Context, c *client, link *tasks.Connection) error {
-	if err := s.claim(ctx, c, link.Data.Node); err != nil {
+func (s *Server) register(ctx context.Context, c *client, registration *tasks.Connection) error {
+	if err := s.claim(ctx, c, registration.Data.Node); err != nil {
 		return err
 	}
-	accepted, err := s.deps.Queue.Connect(ctx, link)
+	accepted, err := s.deps.Queue.Connect(ctx, registration)
 	if err != nil {
-		s.removeClient(c, link)
+		s.removeClient(c, registration)
 		s.deps.Log.Error("registering post-service failed", "err", err)
 		return errors.New("the node cannot register post services now")
 	}
 	if !accepted {
-		s.removeClient(c, link)
+		s.removeClient(c, registration)
 		return errRegistered
 	}
 	s.metrics.connected.Inc()
 	return nil
 }
 
-func (s *Server) removeClient(c *client, link *tasks.Connection) {
+func (s *Server) removeClient(c *client, registration *tasks.Connection) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.clients[link.Data.Node] == c {
-		delete(s.clients, link.Data.Node)
+	if s.clients[registration.Data.Node] == c {
+		delete(s.clients, registration.Data.Node)
 	}
 }
 
 // disconnect ends a registration, so that the identity's next connection is accepted.
-func (s *Server) disconnect(c *client, link *tasks.Connection) {
+func (s *Server) disconnect(c *client, registration *tasks.Connection) {
 	s.metrics.connected.Dec()
 	c.close(errClosed)
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	s.unregister(ctx, link)
-	s.removeClient(c, link)
+	s.unregister(ctx, registration)
+	s.removeClient(c, registration)
 }
 
-func (s *Server) unregister(ctx context.Context, link *tasks.Connection) {
-	if err := s.deps.Queue.Disconnect(ctx, link); err != nil {
+func (s *Server) unregister(ctx context.Context, registration *tasks.Connection) {
+	if err := s.deps.Queue.Disconnect(ctx, registration); err != nil {
 		s.deps.Log.Warn("deleting registration of post-service failed; it expires", "err", err)
 	}
 }

@@ -415,9 +415,9 @@ func TestUnknownIdentities_AreRefused(t *testing.T) {
 func TestUnknownIdentities_AreBounded(t *testing.T) {
 	u, now := unknown{refused: make(map[wire.NodeID]refusal)}, time.Now()
 	refuse := func(i int, at time.Time) bool {
-		link := new(tasks.Connection)
-		link.Data.Node = wire.NodeID{byte(i), byte(i >> 8)}
-		return u.add(refusal{link, at})
+		registration := new(tasks.Connection)
+		registration.Data.Node = wire.NodeID{byte(i), byte(i >> 8)}
+		return u.add(refusal{registration, at})
 	}
 	for i := range maxRefused + 1 {
 		require.Equal(t, i < maxRefused, refuse(i, now))

@@ -29,8 +29,8 @@ type unknown struct {
 }
 
 type refusal struct {
-	link *tasks.Connection
-	at   time.Time
+	registration *tasks.Connection
+	at           time.Time
 }
 
 const (
@@ -43,10 +43,10 @@ const (
 func (u *unknown) add(r refusal) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if _, ok := u.refused[r.link.Data.Node]; !ok && len(u.refused) >= maxRefused {
+	if _, ok := u.refused[r.registration.Data.Node]; !ok && len(u.refused) >= maxRefused {
 		return false
 	}
-	u.refused[r.link.Data.Node] = r
+	u.refused[r.registration.Data.Node] = r
 	return true
 }
 
@@ -59,14 +59,14 @@ func (u *unknown) expire(now time.Time) (old []*tasks.Connection, recent []wire.
 			recent = append(recent, id)
 			continue
 		}
-		old = append(old, r.link)
+		old = append(old, r.registration)
 		delete(u.refused, id)
 	}
 	return old, recent
 }
 
-// due reports whether an identity is to be reported now.
-func (u *unknown) due(id wire.NodeID, now time.Time) bool {
+// shouldReport reports whether an identity is to be reported now.
+func (u *unknown) shouldReport(id wire.NodeID, now time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if at, ok := u.reported[id]; ok && now.Sub(at) < reportInterval {
@@ -80,8 +80,8 @@ func (u *unknown) due(id wire.NodeID, now time.Time) bool {
 }
 
 // requireKey reports a post-service whose identity has no key, and fails with errNoKey.
-func (s *Server) requireKey(ctx context.Context, link *tasks.Connection) error {
-	data := &link.Data
+func (s *Server) requireKey(ctx context.Context, registration *tasks.Connection) error {
+	data := &registration.Data
 	if s.deps.Unknown == nil {
 		return nil
 	}
@@ -92,7 +92,7 @@ func (s *Server) requireKey(ctx context.Context, link *tasks.Connection) error {
 	if len(found) == 0 {
 		return nil
 	}
-	if s.unknown.due(data.Node, time.Now()) {
+	if s.unknown.shouldReport(data.Node, time.Now()) {
 		s.deps.Log.Warn("post-service refused for an identity without a key; add the key file to the node's identities",
 			"smesher", data.Node, "units", data.Units)
 		if s.deps.ReportUnknown != nil {
@@ -100,8 +100,8 @@ func (s *Server) requireKey(ctx context.Context, link *tasks.Connection) error {
 		}
 	}
 	// A refused post-service gets a row for a while, so that operators can list it.
-	if hasRoom := s.unknown.add(refusal{link, time.Now()}); hasRoom {
-		if _, err := s.deps.Queue.Connect(ctx, link); err != nil {
+	if hasRoom := s.unknown.add(refusal{registration, time.Now()}); hasRoom {
+		if _, err := s.deps.Queue.Connect(ctx, registration); err != nil {
 			s.deps.Log.Debug("listing a refused post-service failed", "err", err)
 		}
 	}
@@ -115,8 +115,8 @@ func (s *Server) countUnknown(ctx context.Context, connected []wire.NodeID) {
 		return
 	}
 	old, recent := s.unknown.expire(time.Now())
-	for _, link := range old {
-		s.unregister(ctx, link)
+	for _, registration := range old {
+		s.unregister(ctx, registration)
 	}
 	found, err := s.deps.Unknown(ctx, slices.Concat(connected, recent))
 	if err != nil {

@@ -75,7 +75,7 @@ func (s *Server) verify(
 			LabelsPerUnit: data.LabelsPerUnit, Nonce: *data.Nonce,
 		})
 	}
-	if post.RuleOf(err) != "" {
+	if post.RuleOf(err) != "" { // only an invalid proof or nonce breaks a rule
 		return nil, wrong("invalid proof: %w", err)
 	}
 	if err != nil {

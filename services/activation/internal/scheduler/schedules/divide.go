@@ -117,7 +117,7 @@ func (d *divider) division(ids []*identity) forecast.Division {
 	for _, i := range ids {
 		present, fixed := d.Set.Chosen(&i.state)
 		if !fixed {
-			present, _ = d.Set.Settled(&i.state)
+			present, _ = d.Set.Settled(&i.state) // a new identity has none, and gets the index -1 (Unassigned)
 		}
 		in.Identities = append(in.Identities, forecast.Identity{
 			Units: max(i.units, d.Network.Post.MinNumUnits), Fixed: fixed, Slowness: d.slowness[i.node],
@@ -138,7 +138,7 @@ func (d *divider) avoidSkips(ids []*identity, in forecast.Division, divided fore
 		if in.Identities[n].Fixed || i.stored.Pending > 0 {
 			continue
 		}
-		if soonest := d.soonest(i, divided.Schedules[n]); soonest != divided.Schedules[n] {
+		if soonest := d.soonestSchedule(i, divided.Schedules[n]); soonest != divided.Schedules[n] {
 			moves = append(moves, move{identity: n, schedule: soonest})
 		}
 	}
@@ -175,10 +175,13 @@ func overloadsGap(before, after forecast.Assignment) bool {
 	return false
 }
 
-// soonest returns the schedule on which an identity publishes first: its present one, or else the one whose
+// soonestSchedule returns the schedule on which an identity publishes first: its present one, or else the one whose
 // registration closes next.
-func (d *divider) soonest(i *identity, present int) int {
-	publish := func(s int) wire.EpochID { return i.state.Plan(d.usable[s].Calendar(d.Network), d.now, 0).Publish }
+func (d *divider) soonestSchedule(i *identity, present int) int {
+	const noPreviousATX = 0
+	publish := func(s int) wire.EpochID {
+		return i.state.Plan(d.usable[s].Calendar(d.Network), d.now, noPreviousATX).Publish
+	}
 	presentEpoch := publish(present)
 	best := present
 	for s := range d.usable {

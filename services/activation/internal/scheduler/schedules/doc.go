@@ -8,4 +8,8 @@
 // Each change is one transaction under one lock, in any replica: it reads all identities, decides without I/O, and
 // writes the rows that differ. The holders of the identities find those rows with Store.ChangedAfter. No change touches
 // a stored challenge.
+//
+// An identity's Option is the operator's choice, and Assigned the node's. stored is its row before the change, and
+// state the row afterwards. Pending is the publish epoch of its challenge, or 0. It is ready if it can register. A
+// device's pace is its effective read rate, and an identity's slowness is its time for a byte, relative to its disk.
 package schedules

@@ -10,7 +10,7 @@ import (
 
 // byName returns the settings of a request by their names in JSON, which also name their rows.
 func byName(r contract.SmeshingRequest) (names, values []string, err error) {
-	r.Delete = nil
+	r.Delete = nil // a deletion is an action, and no setting
 	raw, err := json.Marshal(r)
 	if err != nil {
 		return nil, nil, err

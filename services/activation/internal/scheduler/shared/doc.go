@@ -5,4 +5,6 @@
 // The work runs in the goroutine of one caller, under that caller's context. So no goroutine
 // outlives its callers, the deadline of a caller ends work that hangs, and a panic reaches the
 // supervisor of exactly one identity. If the caller's context ends, a waiting caller takes over.
+//
+// A flight is one fetch of a Value, whose result all concurrent callers share. The caller that fetches holds its lock.
 package shared

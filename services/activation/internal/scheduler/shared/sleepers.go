@@ -19,7 +19,8 @@ func (s *Sleepers) Sleep(ctx context.Context, c clock.Clock, at time.Time) error
 	entry, _ := s.waits.LoadOrStore(at.UnixNano(), new(Value[struct{}]))
 	defer s.waits.Delete(at.UnixNano()) // at worst a later caller has its own timer
 	wait, _ := entry.(*Value[struct{}])
-	_, err := wait.Get(ctx, c.Now, 0, func(ctx context.Context) (struct{}, error) {
+	const noCaching = 0
+	_, err := wait.Get(ctx, c.Now, noCaching, func(ctx context.Context) (struct{}, error) {
 		return struct{}{}, c.Sleep(ctx, at)
 	})
 	return err

@@ -20,11 +20,11 @@ type Value[T any] struct {
 	last, running *flight[T]
 }
 
-// flight is one fetch of the value, whose result concurrent callers share.
+// freshOrNextFlight is one fetch of the value, whose result concurrent callers share.
 type flight[T any] struct {
-	// turn is held by the caller that fetches. If that caller leaves, only its successor wakes up.
-	turn chan struct{}
-	done chan struct{}
+	// fetchLock is held by the caller that fetches. If that caller leaves, only its successor wakes up.
+	fetchLock chan struct{}
+	done      chan struct{}
 
 	value T
 	err   error
@@ -40,19 +40,19 @@ func (v *Value[T]) Get(
 	if ctx.Err() != nil {
 		return none, context.Cause(ctx)
 	}
-	f := v.flight(now(), ttl)
+	f := v.freshOrNextFlight(now(), ttl)
 	select {
 	case <-ctx.Done():
 		return none, context.Cause(ctx)
 	case <-f.done:
 		return f.value, f.err
-	case f.turn <- struct{}{}:
+	case f.fetchLock <- struct{}{}:
 		return v.run(ctx, f, now, fetch)
 	}
 }
 
-// flight returns the last one if its result is fresh, and otherwise the next one.
-func (v *Value[T]) flight(now time.Time, ttl time.Duration) *flight[T] {
+// freshOrNextFlight returns the last one if its result is fresh, and otherwise the next one.
+func (v *Value[T]) freshOrNextFlight(now time.Time, ttl time.Duration) *flight[T] {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if f := v.last; f != nil {
@@ -65,7 +65,7 @@ func (v *Value[T]) flight(now time.Time, ttl time.Duration) *flight[T] {
 		}
 	}
 	if v.running == nil {
-		v.running = &flight[T]{turn: make(chan struct{}, 1), done: make(chan struct{})}
+		v.running = &flight[T]{fetchLock: make(chan struct{}, 1), done: make(chan struct{})}
 	}
 	return v.running
 }
@@ -77,7 +77,7 @@ func (v *Value[T]) run(
 ) (T, error) {
 	defer func() {
 		if !closed(f.done) {
-			<-f.turn // a waiting caller takes over
+			<-f.fetchLock // a waiting caller takes over
 		}
 	}()
 	value, err := fetch(ctx)

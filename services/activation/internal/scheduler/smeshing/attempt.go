@@ -124,6 +124,8 @@ func (w *worker) doMissingSteps(ctx context.Context, progress *progress) error {
 			Registered:  w.registeredAt(challenge, progress.registrations),
 			ProofChosen: challenge.hasPoetProof(),
 		}
+		// A step lists the PoETs to register with or to fetch from. Without any, it is the PoST proof, which ends at
+		// Abort.
 		step, err := w.times().NextStep(challenge.Publish, w.now(), w.poetNames(progress.registrations), done)
 		if err != nil {
 			return err

@@ -23,6 +23,7 @@ func (s *progressStore) previousATX(ctx context.Context) (*atx.Row, error) {
 		return nil, err
 	}
 	signedEpoch, hasSigned := record.LastATX()
+	// The guard's record matters only if it has an ATX that is at least as new as the stored ATX.
 	if !hasSigned || signedEpoch < epochOf(lastStored) {
 		return lastStored, nil
 	}

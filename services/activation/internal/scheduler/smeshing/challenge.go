@@ -44,7 +44,7 @@ func (w *worker) nextChallenge(ctx context.Context) (*challenge, error) {
 		case err != nil:
 			return nil, err
 		case built != nil:
-			return built, w.backup.saveScheduleAndChallenge(&state, built, nil)
+			return built, w.backup.saveScheduleAndChallenge(&state, built, nil) // it has no registrations yet
 		case planning.plan.Wait:
 			if err := w.waitForWindow(ctx, &planning.plan); err != nil {
 				return nil, err
@@ -79,7 +79,7 @@ func (w *worker) buildChallengeIfDue(
 		if plan.Wait || mustWaitUntilReady {
 			return nil
 		}
-		built, err = w.buildChallenge(ctx, plan.Publish, previous, nil, state)
+		built, err = w.buildChallenge(ctx, plan.Publish, previous, nil, state) // nil: no ATX is withheld
 		return err
 	})
 	return built, err

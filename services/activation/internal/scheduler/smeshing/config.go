@@ -48,7 +48,7 @@ type Config struct {
 type Intake interface {
 	Check(ctx context.Context, items []intake.Item, current wire.EpochID) ([]atx.Outcome, error)
 	Handle(ctx context.Context, items []intake.Item, current wire.EpochID) ([]atx.Outcome, error)
-	VerifyChains(ctx context.Context, ids []wire.ATXID, trust intake.Trust, first bool) ([]bool, error)
+	VerifyChains(ctx context.Context, ids []wire.ATXID, trust intake.Trust, stopAtValid bool) ([]bool, error)
 }
 
 // Deps are the dependencies of a Smesher. Registry, Name, Synced, HasCurrentATXs and ClockDoubted are optional.

@@ -28,4 +28,15 @@
 // A worker has three parts: its store (progressStore), its backup (backupFile), and its status (reporter), which shows
 // operators the current step. All embed the identity, which embeds the Smesher. The Smesher has what workers share: the
 // clock, the search for a positioning ATX, and batchers, which merge the calls of many workers into one.
+//
+// Further terms:
+//   - A nipost is the PoST proof for a challenge. A challenge's Ref names its chosen PoET proof. Ticks measure the work
+//     in a PoET proof, and the highest ATX is the ATX with the most ticks in its chain.
+//   - The commitment is the ATX to which PoST data is bound. A certifier exchanges a PoST proof for a certificate,
+//     which a PoET accepts in place of a proof of work.
+//   - A term numbers the holders of a lease. A fenced transaction fails if the term has changed.
+//   - throttled runs database work for a few identities at a time, and repeats it if it hangs. Its text argument, like
+//     the text argument of fencedTx, only names the step. The text argument of emit gives a repeated event the same ID.
+//   - Urgent work is what must be done before a challenge can be registered. Requests to PoETs wait briefly for it.
+//   - A failpoint does nothing, except in tests, which simulate a crash there.
 package smeshing

@@ -37,11 +37,12 @@ func (w *worker) fetchPoetProof(ctx context.Context, challenge *challenge, regis
 	hash := challenge.hash(&w.cfg.Network)
 	registered = slices.DeleteFunc(slices.Clone(registered), func(r registration) bool { return r.Challenge != hash })
 
+	// Nothing can be fetched before the first PoET is due, so the worker sleeps until then.
 	firstDue := w.times().RoundEnds(challenge.Publish)
 	for _, r := range registered {
 		firstDue = earliest(firstDue, w.times().ProofDue(challenge.Publish, r.End))
 	}
-	if err := w.sleepers.Sleep(ctx, w.deps.Clock, firstDue); err != nil {
+	if err := w.sharedTimers.Sleep(ctx, w.deps.Clock, firstDue); err != nil {
 		return err
 	}
 

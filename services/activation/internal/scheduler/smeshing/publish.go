@@ -26,7 +26,7 @@ func (w *worker) publish(ctx context.Context, local *localATX, progress *progres
 	epochStart := w.times().EpochStart(local.Publish)
 	if w.now().Before(epochStart) {
 		w.status.setStep(ctx, read.StepWaitPublish, local.Publish, epochStart)
-		if err := w.sleepers.Sleep(ctx, w.deps.Clock, epochStart); err != nil {
+		if err := w.sharedTimers.Sleep(ctx, w.deps.Clock, epochStart); err != nil {
 			return err
 		}
 	}
@@ -68,7 +68,7 @@ func (w *worker) signAndSubmit(ctx context.Context, local *localATX, stored *cha
 		return err
 	}
 
-	w.status.setStep(ctx, read.StepPublish, local.Publish, time.Time{})
+	w.status.setStep(ctx, read.StepPublish, local.Publish, time.Time{}) // the step has no known end
 	if record.State() != signing.Active {
 		return fmt.Errorf("%w: %s", errSigningInactive, record.Reason.Message())
 	}
@@ -108,6 +108,7 @@ func (w *worker) checkUnsignedATX(ctx context.Context, local *localATX, stored *
 // nil if the ATX is stored already.
 func (w *worker) validateATX(ctx context.Context, local *localATX) (*atx.Row, error) {
 	outcome, err := w.atxValidator.Do(ctx, w.intakeItem(local))
+	// An imported challenge may refer to a PoET proof that this node has never downloaded.
 	if err == nil && len(outcome.Missing.Poets) > 0 {
 		if downloaded := w.downloadChosenProof(ctx); downloaded {
 			outcome, err = w.atxValidator.Do(ctx, w.intakeItem(local))
@@ -122,6 +123,7 @@ func (w *worker) validateATX(ctx context.Context, local *localATX) (*atx.Row, er
 		return nil, fmt.Errorf("%w: ATX %v is invalid: %w", errPermanent, local.ID, outcome.Err)
 	case outcome.Effects == nil: // it is stored already
 		return nil, nil
+	// Storing the ATX would mark its signer as malicious.
 	case outcome.Effects.CacheMalicious:
 		return nil, fmt.Errorf("%w: ATX %v would be malfeasance", errPermanent, local.ID)
 	}

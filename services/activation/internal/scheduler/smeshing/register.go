@@ -28,6 +28,7 @@ const resultsPerPoet = 2
 // (spec 04 §5.8). One PoET is not enough, because it may never publish a proof. It returns old and new registrations.
 func (w *worker) register(ctx context.Context, progress *progress, step *atx.Step) ([]registration, error) {
 	publish := progress.challenge.Publish
+	// The wait for other identities below lasts a minute at most, and less if the round starts soon.
 	yieldUntil := w.retryAt(time.Minute)
 	if len(progress.registrations) > 0 {
 		w.status.showRegistered(ctx, publish)

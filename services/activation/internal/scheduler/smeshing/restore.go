@@ -20,6 +20,7 @@ func (w *worker) loadProgress(ctx context.Context) (*progress, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The backup states the PoST rules under which its ATX was built, and the network's rules must agree with them.
 	if err := saved.Check(&w.cfg.Network); err != nil {
 		return nil, fmt.Errorf("%s: %w", w.backup.path(), err)
 	}
@@ -107,6 +108,7 @@ func (b *backup) hasNewerChallenge(stored *progress, lastStored *atx.Row) bool {
 	if b.isAheadOf(lastStored) {
 		lastID = b.ATX.ID
 	}
+	// A challenge with a withheld ATX carries its own predecessor.
 	continuesChain := b.Challenge.Withheld != nil || b.Challenge.previousID() == lastID
 	if !continuesChain {
 		return false

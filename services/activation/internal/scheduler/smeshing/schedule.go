@@ -119,7 +119,8 @@ func (w *worker) maxRebalanceAge(state *schedule.State) time.Duration {
 		return 0
 	}
 	now := w.now()
-	plan := state.Plan(assigned.Calendar(&w.cfg.Network), now, 0)
+	const noPreviousATX = 0
+	plan := state.Plan(assigned.Calendar(&w.cfg.Network), now, noPreviousATX)
 	if skipsEpoch := plan.Registration > w.calendar.EpochAt(now); skipsEpoch {
 		return 0
 	}

@@ -68,7 +68,8 @@ func (i *identity) searchPositioningATX(ctx context.Context, publish wire.EpochI
 // identity, and has no deadline. Only concurrent callers share its result.
 func (s *Smesher) searchCommitmentATX(ctx context.Context) (*atx.Candidate, error) {
 	key := searchKey{maxEpoch: s.currentEpoch(), forCommitment: true}
-	return s.searches.entry(key).Get(ctx, s.now, 0, func(ctx context.Context) (*atx.Candidate, error) {
+	const noCaching = 0
+	return s.searches.entry(key).Get(ctx, s.now, noCaching, func(ctx context.Context) (*atx.Candidate, error) {
 		return s.bestCandidate(ctx, key, wire.NodeID{}, time.Time{})
 	})
 }
@@ -127,7 +128,8 @@ func (s *Smesher) firstValidCandidate(
 		if page.knownValid[id] {
 			return true, nil
 		}
-		valid, err := s.deps.Intake.VerifyChains(ctx, []wire.ATXID{id}, trust, true)
+		const stopAtValid = true
+		valid, err := s.deps.Intake.VerifyChains(ctx, []wire.ATXID{id}, trust, stopAtValid)
 		lastErr = err
 		return err == nil && valid[0], err
 	})

@@ -42,7 +42,7 @@ type Smesher struct {
 	// One worker does this work for all.
 	lastRebalance shared.Value[struct{}]
 	searches      searchCache
-	sleepers      shared.Sleepers
+	sharedTimers  shared.Sleepers
 
 	// Each batcher merges the concurrent calls of many workers.
 	signer              *batcher.Batcher[guard.Item, guard.SignResult]

@@ -61,7 +61,7 @@ func (w *worker) waitForWindow(ctx context.Context, plan *atx.Plan) error {
 	w.prefetchCertificates(waitCtx, group)
 	w.status.showWaitingForWindow(ctx, plan)
 
-	err := w.sleepers.Sleep(waitCtx, w.deps.Clock, plan.WaitUntil)
+	err := w.sharedTimers.Sleep(waitCtx, w.deps.Clock, plan.WaitUntil)
 	if errors.Is(err, errReplan) {
 		return nil
 	}
@@ -69,7 +69,8 @@ func (w *worker) waitForWindow(ctx context.Context, plan *atx.Plan) error {
 		return err
 	}
 
-	// The window is open, so there is no more time for certificates.
+	// The window is open, so there is no more time for certificates. From here the work is urgent: the registrations
+	// of other identities wait for it.
 	endUrgentWork := w.urgentWork.Begin()
 	defer endUrgentWork()
 	group.Stop()

@@ -61,6 +61,7 @@ func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contr
 	if err != nil {
 		return nil, err
 	}
+	// Periodic tasks and initializations need a free slot and a disk.
 	if len(tasks) == worker.limit || len(worker.disks) == 0 {
 		return tasks, nil
 	}

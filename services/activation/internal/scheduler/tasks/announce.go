@@ -105,6 +105,8 @@ func (r *reconciliation) storeAnnouncement(
 	if err != nil {
 		return reply, err
 	}
+	// If another worker claims the same place, this worker announces again soon, when the other may be lost. Lost
+	// counts the identities whose disk was at this place, and is no longer mounted there.
 	reply = contract.AnnounceReply{Repeat: placeContested, Lost: awaitingOtherDisk}
 	return reply, store.Exec(ctx, r, statement("forget_disks"), announced.Disk, announced.Place)
 }

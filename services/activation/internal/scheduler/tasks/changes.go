@@ -26,6 +26,7 @@ type Requests struct {
 // Reconcile replans all data that may have to change. Announcements and results do that at once, so this is for changed
 // options, first ATXs, and workers that have fallen silent. It also counts the identities whose size needs an operator.
 func (q *Queue) Reconcile(ctx context.Context, r *Requests) error {
+	// The supervised identity (key file local.key) has a requested size of its own.
 	supervisedTooLarge, err := store.Query[bool](ctx, q.db, statement("store_default_units"), pgx.StrictNamedArgs{
 		"node_ids": r.Held, "units": r.Units, "supervised": r.Supervised, "supervised_units": r.SupervisedUnits,
 	}).One()

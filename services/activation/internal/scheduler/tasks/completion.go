@@ -75,7 +75,7 @@ func (c *completion) retry(ctx context.Context) error {
 	c.event = eventRetry
 	args := pgx.StrictNamedArgs{
 		"error":    sanitize(c.report.reason()),
-		"delay_ms": min(bounded(c.report.Delay), maxDelay.Milliseconds()),
+		"delay_ms": min(boundedCount(c.report.Delay), maxDelay.Milliseconds()),
 	}
 	return c.transition(ctx, statement("retry"), args, specOf(c.task.kind).onRetry)
 }

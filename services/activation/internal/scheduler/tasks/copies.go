@@ -42,8 +42,8 @@ func (q *Queue) rowOf(reported *contract.Copy) copyRow {
 		Complete:   data.Complete,
 		Invalid:    reported.Invalid,
 		Flaw:       sanitize(reported.Flaw),
-		Bytes:      bounded(files.Bytes),
-		Extent:     bounded(files.Extent),
+		Bytes:      boundedCount(files.Bytes),
+		Extent:     boundedCount(files.Extent),
 		Stamp:      int64(files.Stamp),
 		Origin:     int64(files.Origin),
 	}

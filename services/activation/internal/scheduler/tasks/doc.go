@@ -33,4 +33,15 @@
 // Workers are not trusted (ADR 0037). The names of workers and disks are hashes of secrets in their requests, and
 // proofs, proofs of work and VRF nonces are verified before they are stored. Notifications are best-effort, so workers
 // and waiters also poll. Provider implements smeshing.PostProvider with the queue.
+//
+// Further terms:
+//   - A submission is the request for a task. Its input is the encoded message that tells the worker what to compute.
+//     Its work (read.Work) says where: the target copy, a source to copy labels from, and the bytes that it may delete.
+//     A task without work uses the identity's used copy.
+//   - A completion stores the end of an attempt, from the worker's report. A remote report comes from a post-service.
+//   - The home is the disk with an identity's data. The data on a draining disk moves to other disks.
+//   - A trial proof is a targeted proof, by which a larger copy shows that it exists. A K2Pow is a proof of work, of
+//     which a PoST proof needs one for each group of nonces.
+//   - A phase is the time within each epoch at which an identity's PoET registration closes.
+//   - A stamp changes whenever the files of a copy are written.
 package tasks

@@ -165,6 +165,7 @@ func (i *initialization) inputForWorker(task *contract.Task) ([]byte, error) {
 	case input.Dir == "" && i.disk.Has(task.Dir):
 		input.Dir = task.Dir // the worker cannot find the directory by itself if its metadata is lost
 	}
+	// The rank sorts initializations by their registration, and then by their id.
 	input.Rank = uint64(i.registration)<<rankIDBits | i.id%(1<<rankIDBits)
 	return protobuf.MustMarshal(&input), nil
 }

@@ -125,7 +125,7 @@ func (q *Queue) fitOnDisks(
 
 	// A move may start on the disk of any worker, and prefers to stay on that worker.
 	if slices.ContainsFunc(candidates, func(i initialization) bool { return i.draining }) {
-		known, err = read.Disks(ctx, q.db, nil)
+		known, err = read.Disks(ctx, q.db, nil) // nil selects all disks
 		if err != nil {
 			return nil, err
 		}

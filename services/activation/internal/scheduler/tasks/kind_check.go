@@ -24,7 +24,7 @@ const sampleLabels = 4096
 var sampleInput = protobuf.MustMarshal(&contract.PostCheckInput{Labels: sampleLabels})
 
 func newSample(node wire.NodeID) *submission {
-	return &submission{kind: contract.PostCheck, node: node, input: sampleInput, again: true}
+	return &submission{kind: contract.PostCheck, node: node, input: sampleInput, repeatCompleted: true}
 }
 
 // checkKey gives an identity one sample for each copy, and beside them one check of an operator, which has no key.
@@ -55,7 +55,8 @@ func (q *Queue) CheckData(ctx context.Context, id wire.NodeID, input *contract.P
 	case data.remote:
 		return bus.Errorf(bus.Conflict, "a post-service has the identity's PoST data; run smeshery post verify there")
 	}
-	_, err = q.Submit(ctx, contract.PostCheck, id, protobuf.MustMarshal(input), 0, true)
+	const noTimeout, repeatCompleted = 0, true
+	_, err = q.Submit(ctx, contract.PostCheck, id, protobuf.MustMarshal(input), noTimeout, repeatCompleted)
 	return err
 }
 
@@ -121,7 +122,7 @@ func (c *completion) storeFailedCheck(ctx context.Context) error {
 	}
 	args := c.task.copyArgs()
 	args["failure"] = cmp.Or(sanitize(c.report.Text), "its sample has failed")
-	args["wrong"] = store.Column(damage.Wrong, func(index *uint64) int64 { return bounded(*index) })
+	args["wrong"] = store.Column(damage.Wrong, func(index *uint64) int64 { return boundedCount(*index) })
 	if err := store.Exec(ctx, c.tx, statement("copy_failed_check"), args); err != nil {
 		return err
 	}

@@ -41,7 +41,9 @@ func (p *Provider) Delete(ctx context.Context, id wire.NodeID) error {
 	case !home.Mounted:
 		return ErrAbsent // a task that waited for the disk would delete the data long after this request
 	}
-	deletion := &submission{kind: contract.PostDelete, node: id, again: true, work: &read.Work{Target: home.Location}}
+	deletion := &submission{
+		kind: contract.PostDelete, node: id, repeatCompleted: true, work: &read.Work{Target: home.Location},
+	}
 	_, _, err = p.submitAndWait(ctx, deletion)
 	return err
 }

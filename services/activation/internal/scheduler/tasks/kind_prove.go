@@ -73,7 +73,7 @@ func (c *completion) creditCopy(ctx context.Context) error {
 	if err := store.Exec(ctx, c.tx, statement("copy_proved"), args); err != nil {
 		return err
 	}
-	metDamage := c.report.Text != ""
+	metDamage := c.report.Text != "" // a successful proof has a text only to report damage
 	if metDamage {
 		return c.sampleDamagedCopy(ctx)
 	}
@@ -101,6 +101,7 @@ func (c *completion) sampleDamagedCopy(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// The statement skips a copy whose wrong labels are known already, because that copy is repaired first.
 	awaitsRepair := doubted.RowsAffected() == 0
 	if awaitsRepair || c.task.targeted {
 		return nil

@@ -28,7 +28,9 @@ func (q *Queue) submitRehearsals(ctx context.Context, worker *requester) (submit
 		return false, err
 	}
 	for _, node := range onePerDisk {
-		rehearsal := &submission{kind: contract.PostRehearse, node: node, timeout: rehearsalTimeout, again: true}
+		rehearsal := &submission{
+			kind: contract.PostRehearse, node: node, timeout: rehearsalTimeout, repeatCompleted: true,
+		}
 		if _, err := q.storeSubmission(ctx, rehearsal); err != nil {
 			return false, err
 		}

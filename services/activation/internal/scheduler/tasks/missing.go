@@ -73,7 +73,7 @@ func requestReinitialization(ctx context.Context, tx pgx.Tx, id wire.NodeID) err
 	if err := store.Exec(ctx, tx, statement("reopen_initialization"), id, lost.Commitment, lost.Units); err != nil {
 		return err
 	}
-	task := &submission{kind: contract.PostInit, node: id, input: protobuf.MustMarshal(&lost), again: true}
+	task := &submission{kind: contract.PostInit, node: id, input: protobuf.MustMarshal(&lost), repeatCompleted: true}
 	_, err = task.store(ctx, tx)
 	if errors.Is(err, bus.Conflict) {
 		return nil // an initialization is running already

@@ -59,7 +59,7 @@ func (p *Provider) Initialize(ctx context.Context, setup smeshing.PostSetup) (sm
 		if err != nil || found {
 			return data.PostInfo, err
 		}
-		task.again = true // the task had completed, but its data is gone
+		task.repeatCompleted = true // the task had completed, but its data is gone
 	}
 }
 
@@ -126,7 +126,7 @@ func (p *Provider) proveCurrentData(ctx context.Context, task *submission) (smes
 	if current.Commitment == proof.Info.Commitment && current.Units == proof.Info.Units {
 		return proof, nil
 	}
-	task.again = true
+	task.repeatCompleted = true
 	proof, _, err = p.awaitProof(ctx, task)
 	return proof, err
 }

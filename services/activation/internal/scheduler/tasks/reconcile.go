@@ -133,7 +133,7 @@ func (r *reconciliation) storeTasks(ctx context.Context, plan *inventory.Plan, t
 }
 
 func (r *reconciliation) submitWork(ctx context.Context, plan *inventory.Plan) error {
-	s := &submission{kind: plan.Work.Kind, node: plan.Observed.Node, again: true, work: &plan.Work}
+	s := &submission{kind: plan.Work.Kind, node: plan.Observed.Node, repeatCompleted: true, work: &plan.Work}
 	if fill := specOf(s.kind).fillFromPlan; fill != nil {
 		if err := fill(r, ctx, plan, s); err != nil {
 			return err

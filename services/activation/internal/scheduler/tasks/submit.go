@@ -24,8 +24,8 @@ type submission struct {
 	input []byte
 	// timeout is how long the result is needed; 0 is for ever.
 	timeout time.Duration
-	// again repeats a task that has completed with the same input.
-	again bool
+	// repeatCompleted repeats a task that has completed with the same input.
+	repeatCompleted bool
 	// phase places an initialization's PoET registrations in the epoch; nil keeps the last phase. See phaseOf.
 	phase *int64
 	// due is the time until the cycle gap of a proof ends; 0 is none.
@@ -46,11 +46,14 @@ type submitted struct {
 }
 
 // Submit adds a task, or returns the existing task. timeout is how long its result is needed, 0 for ever. A failed or
-// cancelled task is repeated. With again, a completed task is repeated too.
+// cancelled task is repeated. With repeatCompleted, a completed task is repeated too.
 func (q *Queue) Submit(
-	ctx context.Context, kind contract.TaskKind, node wire.NodeID, input []byte, timeout time.Duration, again bool,
+	ctx context.Context, kind contract.TaskKind, node wire.NodeID, input []byte, timeout time.Duration,
+	repeatCompleted bool,
 ) (Status, error) {
-	return q.enqueue(ctx, &submission{kind: kind, node: node, input: input, timeout: timeout, again: again})
+	return q.enqueue(ctx, &submission{
+		kind: kind, node: node, input: input, timeout: timeout, repeatCompleted: repeatCompleted,
+	})
 }
 
 // enqueue stores a submission, and notifies the workers.
@@ -84,7 +87,7 @@ func (s *submission) store(ctx context.Context, tx pgx.Tx) (Status, error) {
 		return Status{}, fmt.Errorf("submit task: %w", err)
 	}
 	running := row.State == contract.TaskStateRunning
-	hasResult := row.State == contract.TaskStateCompleted && row.SameInput && !s.again
+	hasResult := row.State == contract.TaskStateCompleted && row.SameInput && !s.repeatCompleted
 	switch {
 	case running && !row.SameInput:
 		return row.Status, bus.Errorf(bus.Conflict, "%s of identity %s is running with other settings", s.kind, s.node)
@@ -117,7 +120,7 @@ func (s *submission) insertOrLock(ctx context.Context, tx pgx.Tx) (submitted, er
 // that is repeated starts from the beginning. A completed task that only gets another input keeps its age and progress.
 func (s *submission) resubmit(ctx context.Context, tx pgx.Tx, row *submitted) error {
 	resumes := row.State != contract.TaskStateCompleted
-	repeats := !resumes && s.again
+	repeats := !resumes && s.repeatCompleted
 	if resumes {
 		row.Deadline = s.deadline(row.Now)
 	}
@@ -133,9 +136,9 @@ func (s *submission) resubmit(ctx context.Context, tx pgx.Tx, row *submitted) er
 	})
 }
 
-// updateWaiting gives a waiting task the submission's input and work. An earlier permission to delete labels never
-// carries over.
+// updateWaiting gives a waiting task the submission's input (what to compute) and its work (on which copy).
 func (s *submission) updateWaiting(ctx context.Context, tx pgx.Tx, row *submitted) error {
+	// set_input also clears the permission to delete labels, which must not carry over from an earlier submission.
 	if !row.SameInput || row.Deletable > 0 {
 		args, err := s.inputArgs()
 		if err != nil {
@@ -146,7 +149,7 @@ func (s *submission) updateWaiting(ctx context.Context, tx pgx.Tx, row *submitte
 			return err
 		}
 	}
-	if s.work == nil {
+	if s.work == nil { // the submission names no copy, so there is no target to store
 		return nil
 	}
 	return restartWithWork(ctx, tx, int64(row.ID), s.work)

@@ -25,8 +25,8 @@ func (q *Queue) Heartbeat(ctx context.Context, worker string, heartbeats []contr
 		"worker":   worker,
 		"ids":      store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return int64(h.ID) }),
 		"attempts": store.Column(heartbeats, func(h *contract.Heartbeat) int32 { return int32(h.Attempt) }),
-		"done":     store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return bounded(h.Done) }),
-		"total":    store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return bounded(h.Total) }),
+		"done":     store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return boundedCount(h.Done) }),
+		"total":    store.Column(heartbeats, func(h *contract.Heartbeat) int64 { return boundedCount(h.Total) }),
 	}).All()
 }
 
@@ -55,8 +55,8 @@ func (q *Queue) notifyWorkers(kind contract.TaskKind) {
 	}
 }
 
-// bounded limits a worker's count of labels or bytes.
-func bounded(count uint64) int64 { return int64(min(count, maxProgress)) }
+// boundedCount limits a worker's count of labels or bytes.
+func boundedCount(count uint64) int64 { return int64(min(count, maxProgress)) }
 
 // sanitize limits a worker's text to what rows and replies allow.
 func sanitize(text string) string {

@@ -65,7 +65,7 @@ func (p *inline) Post(c atx.PostCheck) (atx.PostFinding, error) {
 
 // Nonce implements atx.Proofs.
 func (p *inline) Nonce(c post.NonceClaim) (bool, error) {
-	a := p.nonce(&c)
+	a := p.verifyNonce(&c)
 	return a.post.Valid, a.err
 }
 

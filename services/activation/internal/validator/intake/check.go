@@ -17,7 +17,7 @@ func (in *Intake) Check(ctx context.Context, items []Item, current wire.EpochID)
 	}
 	pending := dependencyOrder(entries, in.rules.Params.Golden)
 	for _, e := range pending {
-		e.signed = true
+		e.signed = true // the missing signature counts as valid
 		e.msg.SetSignature(true)
 	}
 	view, err := in.load(ctx, in.db, pending)
@@ -25,7 +25,7 @@ func (in *Intake) Check(ctx context.Context, items []Item, current wire.EpochID)
 		return nil, err
 	}
 	_, err = in.validate(view, pending, current, func(deferred *deferredProofs) (bool, error) {
-		deferred.unsigned = true
+		deferred.unsigned = true // the setting SkipPosts does not apply to these proofs
 		for i := range deferred.posts {
 			// The cache key still says "some labels", so Handle finds the result, and verifies nothing again.
 			deferred.posts[i].All = true

@@ -15,13 +15,14 @@ type key wire.Hash32
 // postKey returns the key under which the result of a PoST verification is cached.
 func postKey(c *atx.PostCheck) key {
 	b := make([]byte, 0, 128+len(c.Post.Indices))
-	b = append(b, 'p')
+	b = append(b, 'p') // the keys of VRF nonces in the same cache begin with another letter
 	b = append(b, c.Statement.NodeID[:]...)
 	b = append(b, c.Statement.CommitmentATX[:]...)
 	b = append(b, c.Statement.Challenge[:]...)
 	b = binary.LittleEndian.AppendUint32(b, c.Statement.NumUnits)
 	b = binary.LittleEndian.AppendUint32(b, c.Post.Nonce)
 	b = binary.LittleEndian.AppendUint64(b, c.Post.Pow)
+	// A check of all labels has another key than a check of some. The zero separates that flag from the indices.
 	if c.All {
 		b = append(b, 1)
 	}

@@ -23,4 +23,9 @@
 //
 // An internal error is the outcome's Err with an unknown action, or the error of Handle;
 // then nothing of the failed part is stored.
+//
+// Deferred proofs are the proofs that a pass has assumed to be valid; the memo caches their results across batches. An
+// outcome's Effects are what it stores. A post is one identity's share in an ATX. Married identities form a set, and
+// may publish one merged ATX together. Of a view's rows, signed has the ATX that an identity has signed in an epoch,
+// posted the ATX with its post in an epoch, and postedOn the ATX with its post on a previous ATX.
 package intake

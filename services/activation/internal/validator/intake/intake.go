@@ -35,16 +35,16 @@ type Config struct {
 // Intake validates and stores ATXs, PoET proofs and malfeasance proofs. It is safe for concurrent
 // use; batches of ATXs take turns where they need state.
 type Intake struct {
-	db        *store.DB
-	rules     *atx.Rules
-	verifier  PostVerifier
-	skipPosts bool
-	isLocal   func(wire.NodeID) bool
-	validity  atx.Validity
-	metrics   *metrics.Metrics
-	received  func(wire.ATXID) (time.Time, bool)
-	stored    func(atxs, malicious bool)
-	memo      memo
+	db           *store.DB
+	rules        *atx.Rules
+	verifier     PostVerifier
+	skipPosts    bool
+	isLocal      func(wire.NodeID) bool
+	validity     atx.Validity
+	metrics      *metrics.Metrics
+	received     func(wire.ATXID) (time.Time, bool)
+	notifyStored func(atxs, malicious bool)
+	memo         memo
 
 	mu sync.Mutex
 }
@@ -56,11 +56,11 @@ func New(db *store.DB, cfg Config) *Intake {
 	in := &Intake{
 		db: db, rules: cfg.Rules, verifier: cfg.PostVerifier, skipPosts: cfg.SkipPosts,
 		isLocal: cfg.IsLocal, validity: cfg.Validity,
-		metrics: cfg.Metrics, received: cfg.Received, stored: cfg.Stored,
+		metrics: cfg.Metrics, received: cfg.Received, notifyStored: cfg.Stored,
 		memo: cache.New[key, checkResult](memoSize),
 	}
-	if in.stored == nil {
-		in.stored = func(bool, bool) {}
+	if in.notifyStored == nil {
+		in.notifyStored = func(bool, bool) {}
 	}
 	return in
 }
@@ -87,7 +87,7 @@ type entry struct {
 // an outcome for each item, in their order. After an error the outcomes are void, though part of
 // the batch may be stored.
 func (in *Intake) Handle(ctx context.Context, items []Item, current wire.EpochID) ([]atx.Outcome, error) {
-	entries, err := in.prepare(ctx, items)
+	entries, err := in.decodeAndVerifySignatures(ctx, items)
 	if err != nil {
 		return nil, err
 	}
@@ -98,8 +98,8 @@ func (in *Intake) Handle(ctx context.Context, items []Item, current wire.EpochID
 	return outcomesOf(entries), nil
 }
 
-// prepare does the work that needs no state.
-func (in *Intake) prepare(ctx context.Context, items []Item) ([]entry, error) {
+// decodeAndVerifySignatures does the work that needs no state.
+func (in *Intake) decodeAndVerifySignatures(ctx context.Context, items []Item) ([]entry, error) {
 	entries := make([]entry, len(items))
 	if err := in.decode(ctx, items, entries); err != nil {
 		return nil, err
@@ -139,7 +139,8 @@ func (in *Intake) handle(ctx context.Context, preloaded *View, pending []*entry,
 }
 
 func (in *Intake) decode(ctx context.Context, items []Item, entries []entry) error {
-	return parallel.Spread(ctx, len(items), 32, func(from, to int) {
+	const pieceSize = 32
+	return parallel.Spread(ctx, len(items), pieceSize, func(from, to int) {
 		for i := from; i < to; i++ {
 			e := &entries[i]
 			e.Item = &items[i]
@@ -175,8 +176,8 @@ func (in *Intake) verifySignatures(ctx context.Context, entries []entry) error {
 // signatureBatch is how many signatures are verified in one equation.
 const signatureBatch = 128
 
-// refresh decodes the message again if a validation has changed it.
-func (e *entry) refresh(versions atx.Versions) {
+// resetMessage decodes the message again if a validation has changed it.
+func (e *entry) resetMessage(versions atx.Versions) {
 	if e.validated {
 		e.msg, _ = atx.Decode(e.Blob, versions) // it could be decoded before
 		e.msg.SetSignature(e.signed)

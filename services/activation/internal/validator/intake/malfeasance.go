@@ -47,11 +47,13 @@ func (in *Intake) Malfeasance(
 		Verifier: in.rules.Verifier, Reader: reader, Posts: timedPosts{posts, in.metrics},
 	}
 	outcomes := make([]malfeasance.Outcome, len(items))
-	err := parallel.Spread(ctx, len(items), 1, func(i, _ int) {
+	const pieceSize = 1
+	err := parallel.Spread(ctx, len(items), pieceSize, func(i, _ int) {
 		if item := &items[i]; item.Sync {
 			outcomes[i] = validator.ValidateSync(item.Body, item.Expected)
 		} else {
-			outcomes[i] = validator.ValidateGossip(item.Body, false)
+			const publishedByThisNode = false
+			outcomes[i] = validator.ValidateGossip(item.Body, publishedByThisNode)
 		}
 	})
 	if err == nil {
@@ -105,7 +107,8 @@ func (in *Intake) storeProofs(ctx context.Context, items []ProofItem, outcomes [
 		}
 	}
 	if anyAccepted {
-		in.stored(false, true)
+		const newATXs, newMalicious = false, true
+		in.notifyStored(newATXs, newMalicious)
 	}
 	return nil
 }
@@ -126,7 +129,8 @@ func (in *Intake) commitProofs(
 		if err != nil {
 			return err
 		}
-		return in.recordTx(ctx, tx, changes, newlyMalicious, 0, gossip)
+		const anyEpoch = 0 // the epoch only selects the events of ATXs, and there are none
+		return in.recordTx(ctx, tx, changes, newlyMalicious, anyEpoch, gossip)
 	})
 }
 

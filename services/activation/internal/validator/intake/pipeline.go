@@ -40,7 +40,7 @@ func (p *Pipeline) Handle(ctx context.Context, items []Item, current wire.EpochI
 	p.last = done
 	p.mu.Unlock()
 
-	entries, err := p.intake.prepare(ctx, items)
+	entries, err := p.intake.decodeAndVerifySignatures(ctx, items)
 	pending := dependencyOrder(entries, p.intake.rules.Params.Golden)
 	// Only for version 1 can loadUnlessFresh tell later whether the preloaded rows are still current.
 	onlyVersion1 := !slices.ContainsFunc(pending, func(e *entry) bool { return e.msg.V1 == nil })

@@ -45,7 +45,7 @@ func TestPipeline_ReadsAgainWhatWasChanged(t *testing.T) {
 	in, first := c.intake(t, database, anything{}), epochs(t, database, c, 1)
 	second, third := epochs(t, database, c, 1), epochs(t, database, c, 1)
 	reused := func(early, meanwhile []Item) bool {
-		entries, err := in.prepare(t.Context(), early)
+		entries, err := in.decodeAndVerifySignatures(t.Context(), early)
 		require.NoError(t, err)
 		pending := dependencyOrder(entries, in.rules.Params.Golden)
 		view, err := in.load(t.Context(), database, pending)

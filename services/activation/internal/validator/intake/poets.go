@@ -29,7 +29,8 @@ func (in *Intake) Poets(ctx context.Context, items []PoetItem) ([]error, error) 
 	results := make([]error, len(items))
 	newProofs := make([]*wire.PoetProofMessage, len(items))
 	start := time.Now()
-	err = parallel.Spread(ctx, len(items), 1, func(i, _ int) {
+	const pieceSize = 1
+	err = parallel.Spread(ctx, len(items), pieceSize, func(i, _ int) {
 		began := time.Now()
 		_, known := stored[items[i].Ref]
 		msg, isNew, err := poet.ValidateFetched(items[i].Ref, items[i].Blob, known)

@@ -108,6 +108,7 @@ func (p *prefetcher) v2(a *wire.ActivationTxV2, node wire.NodeID, publish wire.E
 		listOnce(p.rows.merged, &p.merged, db.ATXEpoch{ATX: *a.MarriageATX, Epoch: publish})
 	}
 	if len(a.Marriages) > 0 {
+		// A new marriage set needs the highest id so far, unless that was read already.
 		p.lastSet = !p.rows.lastSet.found
 	}
 }

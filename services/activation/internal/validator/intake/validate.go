@@ -70,7 +70,7 @@ func (in *Intake) handleSegment(
 	if err != nil {
 		return 0, fmt.Errorf("store ATXs: %w", err)
 	}
-	in.stored(len(validated.changes.ATXs) > 0, len(validated.changes.Malicious) > 0)
+	in.notifyStored(len(validated.changes.ATXs) > 0, len(validated.changes.Malicious) > 0)
 	return validated.length, nil
 }
 
@@ -160,7 +160,7 @@ func (in *Intake) validate(
 // applyRules validates entries up to the first one that marries identities, and returns their number.
 func (in *Intake) applyRules(view *View, deferred *deferredProofs, pending []*entry, current wire.EpochID) int {
 	for i, e := range pending {
-		e.refresh(in.rules.Params.Versions)
+		e.resetMessage(in.rules.Params.Versions)
 		e.outcome = in.rules.Process(e.msg, e.Source, current, view, deferred)
 		view.added.apply(e.outcome.Effects)
 		if e.outcome.Effects != nil && e.outcome.Effects.Marriage != nil {
@@ -213,6 +213,7 @@ func (in *Intake) collectRow(changes *db.Changes, e *atx.Effects, received int64
 			})
 		}
 	}
+	// The signer is malicious without a marriage set, so only the cache of active ATXs must learn of it.
 	if e.CacheMalicious {
 		changes.Suspects = append(changes.Suspects, db.Suspect{
 			Nodes: []wire.NodeID{e.Row.NodeID}, ATX: e.Row.ID, Received: received,

@@ -58,22 +58,23 @@ func (in *Intake) verifyDeferred(
 	ctx context.Context, priority verifying.Priority, deferred *deferredProofs,
 ) (bool, error) {
 	start := time.Now()
-	posts := in.posts(ctx, priority, deferred)
+	posts := in.verifyPosts(ctx, priority, deferred)
 	postsDone := time.Now()
 	in.metrics.Waited(metrics.Post, postsDone.Sub(start))
 	nonces := make([]checkResult, len(deferred.nonces))
-	if err := parallel.Spread(ctx, len(deferred.nonces), 1, func(i, _ int) {
-		nonces[i] = in.nonce(&deferred.nonces[i])
+	const pieceSize = 1
+	if err := parallel.Spread(ctx, len(deferred.nonces), pieceSize, func(i, _ int) {
+		nonces[i] = in.verifyNonce(&deferred.nonces[i])
 	}); err != nil {
 		return false, err
 	}
 	in.metrics.Waited(metrics.VRFNonce, time.Since(postsDone))
-	postsValid := deferred.store(deferred.postKeys, posts)
-	noncesValid := deferred.store(deferred.nonceKeys, nonces)
+	postsValid := deferred.cacheResults(deferred.postKeys, posts)
+	noncesValid := deferred.cacheResults(deferred.nonceKeys, nonces)
 	return postsValid && noncesValid, nil
 }
 
-func (in *Intake) posts(ctx context.Context, priority verifying.Priority, q *deferredProofs) []checkResult {
+func (in *Intake) verifyPosts(ctx context.Context, priority verifying.Priority, q *deferredProofs) []checkResult {
 	checks := q.posts
 	if in.skipPosts && !q.unsigned {
 		return slices.Repeat([]checkResult{assumedValid}, len(checks))
@@ -88,15 +89,15 @@ func (in *Intake) posts(ctx context.Context, priority verifying.Priority, q *def
 	return results
 }
 
-func (in *Intake) nonce(claim *post.NonceClaim) checkResult {
+func (in *Intake) verifyNonce(claim *post.NonceClaim) checkResult {
 	start := time.Now()
 	valid, err := in.verifier.Nonce(claim)
 	in.metrics.Verified(metrics.VRFNonce, 1, time.Since(start))
 	return checkResult{post: atx.PostFinding{Valid: valid}, err: err}
 }
 
-// store caches results, and reports whether all are valid.
-func (q *deferredProofs) store(keys []key, results []checkResult) bool {
+// cacheResults caches results, and reports whether all are valid.
+func (q *deferredProofs) cacheResults(keys []key, results []checkResult) bool {
 	allValid := true
 	for i, result := range results {
 		q.results[keys[i]] = result

@@ -72,7 +72,7 @@ func (p *Pool) Verify(ctx context.Context, priority Priority, tasks []post.Task)
 		results[i] = make(chan error, 1)
 		select {
 		case p.queues[priority] <- job{ctx, tasks[i], results[i]}:
-			p.grow()
+			p.startWorkerIfAllowed()
 		case <-ctx.Done():
 		}
 	}
@@ -98,8 +98,8 @@ func (p *Pool) limit() int {
 	return max(p.cfg.Workers, 1)
 }
 
-// grow starts a worker if the limit allows it.
-func (p *Pool) grow() {
+// startWorkerIfAllowed starts a worker if the limit allows it.
+func (p *Pool) startWorkerIfAllowed() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.workers < p.limit() {
@@ -110,7 +110,7 @@ func (p *Pool) grow() {
 
 func (p *Pool) work() {
 	for jobs := p.next(); jobs != nil; jobs = p.next() {
-		p.grow() // proving may have ended
+		p.startWorkerIfAllowed() // proving may have ended
 		p.verify(slices.DeleteFunc(jobs, func(j job) bool { return j.ctx.Err() != nil }))
 	}
 }
@@ -121,6 +121,7 @@ func (p *Pool) next() []job {
 	defer p.mu.Unlock()
 	limit := p.limit()
 	for _, queue := range p.queues {
+		// A worker beyond the limit gets no jobs, and so ends.
 		if waiting := len(queue); waiting > 0 && p.workers <= limit {
 			share := (waiting + limit - 1) / limit // rounded up
 			jobs := make([]job, min(share, maxBatch))
