@@ -40,7 +40,7 @@ func Check(ctx context.Context, dir Dir, cfg CheckConfig) error {
 		return fmt.Errorf("check labels: %w", err)
 	}
 	defer f.close()
-	meta, layout, err := f.described()
+	meta, layout, err := f.metadataAndLayout()
 	if err != nil {
 		return err
 	}
@@ -90,24 +90,24 @@ func (c *fileCheck) checkSample(
 // sampleBatch is the largest number of positions in memory.
 const sampleBatch = 1 << 20
 
-// sample draws distinct positions and yields them sorted, in one or more batches. Of many positions, it
-// decides for each label.
+// sample draws distinct positions and yields them sorted, in one or more batches. A small sample is drawn directly. For
+// a large one it walks over all labels and decides for each, which bounds the memory.
 func sample(r *rand.Rand, labels uint64, percent float64) iter.Seq[[]uint64] {
 	return func(yield func([]uint64) bool) {
-		left := uint64(float64(labels) * min(max(percent, 0), 100) / 100)
-		if left <= min(labels/8, sampleBatch) {
-			yield(draw(r, labels, left))
+		stillToDraw := uint64(float64(labels) * min(max(percent, 0), 100) / 100)
+		if stillToDraw <= min(labels/8, sampleBatch) {
+			yield(draw(r, labels, stillToDraw))
 			return
 		}
-		batch := make([]uint64, 0, min(left, sampleBatch))
-		for pos := uint64(0); left > 0; pos++ {
+		batch := make([]uint64, 0, min(stillToDraw, sampleBatch))
+		for pos := uint64(0); stillToDraw > 0; pos++ {
 			// A label is chosen with the probability left/remaining, which gives exactly the requested number.
-			if r.Uint64N(labels-pos) >= left {
+			if r.Uint64N(labels-pos) >= stillToDraw {
 				continue
 			}
 			batch = append(batch, pos)
-			left--
-			if left == 0 || len(batch) == sampleBatch {
+			stillToDraw--
+			if stillToDraw == 0 || len(batch) == sampleBatch {
 				if !yield(batch) {
 					return
 				}
@@ -143,8 +143,8 @@ func newFileCheck(m *post.Metadata, layout post.Layout, k uint64) fileCheck {
 	}
 }
 
-// proceed returns an error if ctx has ended, after it has waited for more urgent work.
-func (c *fileCheck) proceed(ctx context.Context) error {
+// yieldOrCancel returns an error if ctx has ended, after it has waited for more urgent work.
+func (c *fileCheck) yieldOrCancel(ctx context.Context) error {
 	if c.yield != nil {
 		c.yield(ctx)
 	}
@@ -161,7 +161,7 @@ func CheckLabel(ctx context.Context, dir Dir, scrypt post.Scrypt, index uint64) 
 		return fmt.Errorf("check labels: %w", err)
 	}
 	defer f.close()
-	meta, layout, err := f.described()
+	meta, layout, err := f.metadataAndLayout()
 	if err != nil || index >= layout.Labels {
 		return err
 	}
@@ -210,7 +210,7 @@ func (c *fileCheck) compute(
 	ctx context.Context, positions []uint64, visit func(pos uint64, want [post.LabelSize]byte) error,
 ) error {
 	for group := range slices.Chunk(positions, c.labeler.Lanes()) {
-		if err := c.proceed(ctx); err != nil {
+		if err := c.yieldOrCancel(ctx); err != nil {
 			return err
 		}
 		places := make([]post.Place, len(group))

@@ -42,7 +42,7 @@ func Copy(ctx context.Context, from, to Dir, cfg CopyConfig) (err error) {
 		return err
 	}
 	defer c.source.close()
-	m, layout, err := c.source.described()
+	m, layout, err := c.source.metadataAndLayout()
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func Copy(ctx context.Context, from, to Dir, cfg CopyConfig) (err error) {
 		return err
 	}
 	defer unlock()
-	if err := c.describe(m); err != nil {
+	if err := c.prepareTargetMetadata(m); err != nil {
 		return err
 	}
 	c.commitment = post.Commitment(m.NodeID, m.CommitmentATX)
@@ -63,10 +63,10 @@ func Copy(ctx context.Context, from, to Dir, cfg CopyConfig) (err error) {
 		c.first = layout.FirstOf(k)
 		c.computed = 0
 		if err := c.file(ctx, FileName(k), layout.InFile(k)*post.LabelSize); err != nil {
-			return fmt.Errorf("copy %s to %s: %w", FileName(k), to, errors.Join(err, c.discard()))
+			return fmt.Errorf("copy %s to %s: %w", FileName(k), to, errors.Join(err, c.removeTemporaryFile()))
 		}
 	}
-	return c.discard()
+	return c.removeTemporaryFile()
 }
 
 type copier struct {
@@ -78,9 +78,9 @@ type copier struct {
 	first, computed uint64
 }
 
-// describe gives the target the metadata, unless it has labels of other data.
-func (c *copier) describe(m *post.Metadata) error {
-	labels, err := c.target.labels()
+// prepareTargetMetadata gives the target the metadata, unless it has labels of other data.
+func (c *copier) prepareTargetMetadata(m *post.Metadata) error {
+	labels, err := c.target.countLabels()
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func (c *copier) describe(m *post.Metadata) error {
 	return sameData(has, m)
 }
 
-func (c *copier) discard() error {
+func (c *copier) removeTemporaryFile() error {
 	if err := c.target.remove(copyFile); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -108,7 +108,7 @@ func (c *copier) file(ctx context.Context, name string, size uint64) error {
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := c.discard(); err != nil {
+	if err := c.removeTemporaryFile(); err != nil {
 		return err
 	}
 	out, err := c.target.openLabels(copyFile)
@@ -125,6 +125,7 @@ func (c *copier) file(ctx context.Context, name string, size uint64) error {
 		return buffer != nil
 	})
 	err = w.close()
+	// The file leaves the kernel's cache, so that the verification reads what the disk has stored.
 	c.evict(out)
 	switch {
 	case ctx.Err() != nil:
@@ -135,18 +136,18 @@ func (c *copier) file(ctx context.Context, name string, size uint64) error {
 		c.Skipped(unreadable)
 		return nil
 	}
-	return c.accept(ctx, name, size, written)
+	return c.verifyAndRename(ctx, name, size, written)
 }
 
 // evict closes a written file, so that the next read comes from the disk.
 func (c *copier) evict(file *os.File) {
-	defer c.target.call()()
+	defer c.target.watchCall()()
 	dropCache(file, 0, 0)
 	_ = file.Close() // it is synced
 }
 
-// accept gives the copy its name if the disk returns what was written.
-func (c *copier) accept(ctx context.Context, name string, size uint64, written []byte) error {
+// verifyAndRename gives the copy its name if the disk returns what was written.
+func (c *copier) verifyAndRename(ctx context.Context, name string, size uint64, written []byte) error {
 	stored, err := c.read(ctx, c.target, copyFile, size, func(uint64, []byte) bool { return true })
 	if err != nil {
 		return err
@@ -154,7 +155,7 @@ func (c *copier) accept(ctx context.Context, name string, size uint64, written [
 	if string(stored) != string(written) {
 		return ErrCopy
 	}
-	defer c.target.call()()
+	defer c.target.watchCall()()
 	if err := c.target.root.Rename(copyFile, name); err != nil {
 		return err
 	}
@@ -194,7 +195,7 @@ func (c *copier) read(
 
 // mayCompute reports whether an unreadable part is one of few in a source whose disk still works.
 func (c *copier) mayCompute(in *folder) bool {
-	return in == c.source && c.computed < maxComputed && in.outage() == nil
+	return in == c.source && c.computed < maxComputed && in.checkDiskReadable() == nil
 }
 
 // compute replaces an unreadable part of the present file.

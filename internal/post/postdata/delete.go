@@ -51,8 +51,8 @@ func keptSize(file labelFile, layout post.Layout) uint64 {
 	return layout.InFile(file.number) * post.LabelSize
 }
 
-// confirmed returns the label files, or ErrUnconfirmed if they have more than some bytes beyond a layout.
-func (f *folder) confirmed(layout post.Layout, bytes uint64) ([]labelFile, error) {
+// listIfDeletionConfirmed returns the label files, or ErrUnconfirmed if they have more than some bytes beyond a layout.
+func (f *folder) listIfDeletionConfirmed(layout post.Layout, bytes uint64) ([]labelFile, error) {
 	files, err := f.list()
 	if e := excess(files, layout); e.Bytes > bytes {
 		return nil, fmt.Errorf("%w: %d bytes would be deleted in %s, from %s on, and %d are confirmed",
@@ -64,7 +64,7 @@ func (f *folder) confirmed(layout post.Layout, bytes uint64) ([]labelFile, error
 // deleteLabels is the only function that deletes labels: those beyond a layout. If the disk has more of them than the
 // confirmed bytes, it fails with ErrUnconfirmed and changes nothing. Otherwise it calls prepare first, if that is set.
 func (f *folder) deleteLabels(layout post.Layout, confirmed uint64, prepare func() error) error {
-	files, err := f.confirmed(layout, confirmed)
+	files, err := f.listIfDeletionConfirmed(layout, confirmed)
 	if err != nil {
 		return err
 	}
@@ -93,8 +93,8 @@ func (f *folder) truncate(name string, size uint64) error {
 		return err
 	}
 	defer f.closeFile(file)
-	defer f.call()()
-	if err := writable(file); err != nil {
+	defer f.watchCall()()
+	if err := checkNoHardLinks(file); err != nil {
 		return err
 	}
 	return errors.Join(file.Truncate(int64(size)), file.Sync())

@@ -31,7 +31,7 @@ func At(path string) Dir { return Dir{root: path} }
 // String returns the path.
 func (d Dir) String() string { return filepath.Join(d.root, d.below) }
 
-// SavingIn returns the directory with another one, in which proofs save their work if it cannot be changed.
+// SavingIn returns a copy of d whose proofs save their work in spare if d itself cannot be changed.
 func (d Dir) SavingIn(spare string) Dir {
 	d.spare = spare
 	return d

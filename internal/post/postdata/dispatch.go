@@ -25,8 +25,8 @@ func (c *claim) hasTurn() bool { return c.end != nil }
 
 func (c *claim) wanted() bool { return c.grant != nil }
 
-// allow begins a turn, or interrupts it. A turn lasts until its holder has noticed that.
-func (c *claim) allow(allowed bool) {
+// grantOrInterrupt begins a turn, or interrupts it. A turn lasts until its holder has noticed that.
+func (c *claim) grantOrInterrupt(allowed bool) {
 	switch {
 	case allowed && c.end == nil:
 		c.end = c.grant()
@@ -36,21 +36,21 @@ func (c *claim) allow(allowed bool) {
 }
 
 func (c *claim) release() {
-	c.allow(false)
+	c.grantOrInterrupt(false)
 	c.end = nil
 }
 
-// hold calls step in each turn of a claim, until it is done or fails. Its context ends when the turn is interrupted.
-func (s *Scheduler) hold(ctx context.Context, c *claim, step func(context.Context) (done bool, err error)) error {
+// runInTurns calls step in each turn of a claim, until it is done or fails. Its context ends when the turn is interrupted.
+func (s *Scheduler) runInTurns(ctx context.Context, c *claim, step func(context.Context) (done bool, err error)) error {
 	turns := make(chan context.Context, 1)
-	s.change(func() {
+	s.changeAndDispatch(func() {
 		c.grant = func() context.CancelFunc {
 			turn, end := context.WithCancel(ctx)
 			turns <- turn
 			return end
 		}
 	})
-	defer s.change(func() {
+	defer s.changeAndDispatch(func() {
 		c.release()
 		c.grant = nil
 	})
@@ -65,7 +65,7 @@ func (s *Scheduler) hold(ctx context.Context, c *claim, step func(context.Contex
 			if done || failed {
 				return err
 			}
-			s.change(c.release)
+			s.changeAndDispatch(c.release)
 		}
 	}
 	return canceled(ctx)
@@ -83,8 +83,8 @@ func (j *job) due(now time.Time) time.Time {
 	return j.Deadline
 }
 
-// first returns the most urgent of the disk's parts that match; nil if there is none.
-func (d *disk) first(now time.Time, matches func(*part) bool) (first *part) {
+// mostUrgentPart returns the most urgent of the disk's parts that match; nil if there is none.
+func (d *disk) mostUrgentPart(now time.Time, matches func(*part) bool) (first *part) {
 	for _, p := range d.parts {
 		isEarliestMatch := matches(p) && (first == nil || p.job.due(now).Before(first.job.due(now)))
 		if isEarliestMatch {
@@ -106,13 +106,13 @@ func (s *Scheduler) dispatch() {
 
 // dispatchDisk gives a free disk to its most urgent job, or interrupts its reader for a more urgent one.
 func (s *Scheduler) dispatchDisk(d *disk, now time.Time) {
-	reader := d.first(now, (*part).hasTurn)
-	next := d.first(now, (*part).wanted)
+	reader := d.mostUrgentPart(now, (*part).hasTurn)
+	next := d.mostUrgentPart(now, (*part).wanted)
 	switch {
 	case reader != nil:
-		reader.allow(!s.paused && !next.job.due(now).Before(reader.job.due(now)))
+		reader.grantOrInterrupt(!s.paused && !next.job.due(now).Before(reader.job.due(now)))
 	case next != nil:
-		next.allow(!s.paused)
+		next.grantOrInterrupt(!s.paused)
 	}
 }
 
@@ -140,16 +140,17 @@ func (d *disk) needOf(j *job, now time.Time) need {
 // next, and the one with the most to read is first.
 func (s *Scheduler) dispatchLocal(now time.Time) {
 	if i := slices.IndexFunc(s.jobs, func(j *job) bool { return j.local.hasTurn() }); i >= 0 {
-		s.jobs[i].local.allow(!s.paused)
+		s.jobs[i].local.grantOrInterrupt(!s.paused)
 		return
 	}
 	var needs []need
 	for _, d := range s.disks {
-		if p := d.first(now, func(p *part) bool { return p.job.needsPow && p.job.local.wanted() }); p != nil {
+		if p := d.mostUrgentPart(now, func(p *part) bool { return p.job.needsPow && p.job.local.wanted() }); p != nil {
 			needs = append(needs, d.needOf(p.job, now))
 		}
 	}
 	isHealthyAndSoonIdle := func(n need) bool { return !n.failed && n.idle < reserve.Seconds() }
+	// A disk that has failed gets no k2pow while a healthy disk is about to run out of work.
 	if slices.ContainsFunc(needs, isHealthyAndSoonIdle) {
 		needs = slices.DeleteFunc(needs, func(n need) bool { return n.failed })
 	}
@@ -163,7 +164,7 @@ func (s *Scheduler) dispatchLocal(now time.Time) {
 		mostToRead := cmp.Compare(b.all, a.all)
 		return cmp.Or(dueFirst, idleFirst, mostSolved, mostToRead)
 	})
-	mostUrgent.job.local.allow(!s.paused)
+	mostUrgent.job.local.grantOrInterrupt(!s.paused)
 }
 
 // dispatchRemote lets one job of each disk use other machines. These work in the order of arrival, so more jobs would
@@ -171,13 +172,13 @@ func (s *Scheduler) dispatchLocal(now time.Time) {
 func (s *Scheduler) dispatchRemote(now time.Time) {
 	var next []*job
 	for _, d := range s.disks {
-		p := d.first(now, func(p *part) bool { return p.job.needsPow && p.job.remote.wanted() })
+		p := d.mostUrgentPart(now, func(p *part) bool { return p.job.needsPow && p.job.remote.wanted() })
 		if p != nil && !s.paused {
 			next = append(next, p.job)
 		}
 	}
 	for _, j := range s.jobs {
-		j.remote.allow(j.remote.wanted() && slices.Contains(next, j))
+		j.remote.grantOrInterrupt(j.remote.wanted() && slices.Contains(next, j))
 	}
-	s.speeds.askRemote(now, len(next) > 0)
+	s.speeds.setRemoteBusy(now, len(next) > 0)
 }

@@ -36,4 +36,14 @@
 // Differences from older tools, for safety: a file that ends inside a label is repaired
 // (§5.4 quirk a), a missing or short file aborts proving instead of giving an invalid
 // proof (§7.4), and free disk space is checked before a run.
+//
+// Other terms:
+//   - The work of a proof is what it has found so far: k2pow solutions, scanned bytes, and hits (good labels). It is
+//     saved in a file. The tally counts hits by nonce until one nonce has K2. The gap is the time for proving.
+//   - A labeler computes labels on one core, and is the reference. An engine computes them in bulk, often on a GPU.
+//   - Surplus labels lie beyond the layout. The resize metadata describes the larger size while the size changes.
+//   - A blank label repeats one byte. A torn file has an end that a power cut has spoiled. A survey counts the right,
+//     wrong, blank and unreadable labels of a sample.
+//   - A slow range is a part of a file whose reading has stalled the disk. Reads of it fail at once with EIO.
+//   - A meter is an amount and the seconds that it took, which give a rate.
 package postdata

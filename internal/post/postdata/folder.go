@@ -42,18 +42,18 @@ type folder struct {
 
 func (f *folder) close() { _ = f.root.Close() }
 
-// call marks system calls on the directory or its files, until done is called.
-func (f *folder) call() (done func()) { return diskwatch.Call(f.path) }
+// watchCall marks system calls on the directory or its files, until done is called.
+func (f *folder) watchCall() (done func()) { return diskwatch.Call(f.path) }
 
 // closeFile closes a file that was only read. On FUSE and NFS even that waits for the server.
 func (f *folder) closeFile(file *os.File) {
-	defer f.call()()
+	defer f.watchCall()()
 	_ = file.Close()
 }
 
 // names returns the names in the directory. It does not use the entries: another disk may be mounted on one.
 func (f *folder) names() ([]string, error) {
-	defer f.call()()
+	defer f.watchCall()()
 	dir, err := f.root.Open(".")
 	if err != nil {
 		return nil, err
@@ -96,8 +96,8 @@ func (f *folder) list() ([]labelFile, error) {
 	return files, nil
 }
 
-// labels returns the number of complete labels in all label files.
-func (f *folder) labels() (uint64, error) {
+// countLabels returns the number of complete labels in all label files.
+func (f *folder) countLabels() (uint64, error) {
 	files, err := f.list()
 	var total uint64
 	for _, file := range files {
@@ -108,7 +108,7 @@ func (f *folder) labels() (uint64, error) {
 
 // stat returns the file's info. It fails with ErrRefused for links, and files that are not regular.
 func (f *folder) stat(name string) (fs.FileInfo, error) {
-	defer f.call()()
+	defer f.watchCall()()
 	info, err := f.root.Lstat(name)
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func (f *folder) open(name string) (*os.File, error) { return f.openFile(name, o
 
 // openFile opens an existing regular file. For writing, the file must not belong to another user.
 func (f *folder) openFile(name string, flag int) (*os.File, error) {
-	defer f.call()()
+	defer f.watchCall()()
 	seen, err := f.stat(name)
 	if err == nil && flag != os.O_RDONLY {
 		err = f.checkOwner(seen)
@@ -155,18 +155,18 @@ func (f *folder) openFile(name string, flag int) (*os.File, error) {
 
 // openLabels opens a label file for writing and creates it if it is missing.
 func (f *folder) openLabels(name string) (*os.File, error) {
-	defer f.call()()
+	defer f.watchCall()()
 	file, err := f.root.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_EXCL, fileMode) // never follows a link
 	if errors.Is(err, fs.ErrExist) {
 		return f.openFile(name, os.O_RDWR)
 	}
-	f.rewritten(name)
+	f.forgetSlowRanges(name)
 	return file, err
 }
 
 // remove deletes a label file or the metadata.
 func (f *folder) remove(name string) error {
-	defer f.call()()
+	defer f.watchCall()()
 	info, err := f.stat(name)
 	if err == nil {
 		err = f.checkOwner(info)
@@ -192,8 +192,8 @@ func (f *folder) metadata() (*post.Metadata, error) {
 	return m, nil
 }
 
-// described returns the metadata, and the layout that follows from it.
-func (f *folder) described() (*post.Metadata, post.Layout, error) {
+// metadataAndLayout returns the metadata, and the layout that follows from it.
+func (f *folder) metadataAndLayout() (*post.Metadata, post.Layout, error) {
 	m, err := f.metadata()
 	if err != nil {
 		return nil, post.Layout{}, err
@@ -204,7 +204,7 @@ func (f *folder) described() (*post.Metadata, post.Layout, error) {
 
 // read returns the content of a small file.
 func (f *folder) read(name string) ([]byte, error) {
-	defer f.call()()
+	defer f.watchCall()()
 	file, err := f.open(name)
 	for try := 0; errors.Is(err, errReplaced) && try < 10; try++ { // other runs replace the metadata
 		file, err = f.open(name)
@@ -220,22 +220,22 @@ func (f *folder) read(name string) ([]byte, error) {
 const maxSmall = 4 << 20
 
 func (f *folder) saveMetadata(m *post.Metadata) error {
-	defer f.call()()
+	defer f.watchCall()()
 	if err := atomicfile.ReplaceIn(f.root, post.MetadataFile, m.Encode(), fileMode); err != nil {
 		return fmt.Errorf("save metadata in %s: %w", f.path, diskError(err))
 	}
 	return nil
 }
 
-// free returns the free space in bytes; ok is false if the filesystem does not report it.
-func (f *folder) free() (bytes uint64, ok bool) {
-	defer f.call()()
+// freeSpace returns the free space in bytes; ok is false if the filesystem does not report it.
+func (f *folder) freeSpace() (bytes uint64, ok bool) {
+	defer f.watchCall()()
 	bytes, _, err := hostos.Space(f.path)
 	return bytes, err == nil
 }
 
-// writable fails with ErrRefused for a file with other hard links, which would be changed, too.
-func writable(file *os.File) error {
+// checkNoHardLinks fails with ErrRefused for a file with other hard links, which would be changed, too.
+func checkNoHardLinks(file *os.File) error {
 	info, err := file.Stat()
 	if err != nil {
 		return err

@@ -57,9 +57,9 @@ func (s *Session) Run(ctx context.Context) error {
 	return s.fill(ctx, from, to)
 }
 
-// fill fills files, and finds the nonce if they are all files.
+// fill fills the files from…to. If that range is the whole data, it also makes sure that there is a VRF nonce.
 func (s *Session) fill(ctx context.Context, from, to uint64) error {
-	before, err := s.folder.labels()
+	before, err := s.folder.countLabels()
 	if err != nil {
 		return err
 	}
@@ -87,6 +87,7 @@ func (s *Session) fill(ctx context.Context, from, to uint64) error {
 // that, and then beyond the end of the data.
 func (s *Session) findNonce(ctx context.Context, resumed bool) error {
 	hasUnsearchedLabels := resumed && s.meta.LastPosition == nil
+	// LastPosition is set once the search has gone beyond the data. The nil bounds select all files.
 	if s.opts.ReadForNonce && hasUnsearchedLabels {
 		if err := s.folder.searchNonce(ctx, &s.meta, nil, nil, s.save); !errors.Is(err, ErrNonceNotFound) {
 			return err
@@ -110,20 +111,20 @@ func (s *Session) checkSpace(from, to uint64) error {
 			have += min(f.size, s.layout.InFile(f.number)*post.LabelSize)
 		}
 	}
-	if free, ok := s.folder.free(); ok && need-have > free {
+	if free, ok := s.folder.freeSpace(); ok && need-have > free {
 		return fmt.Errorf("%w: %d bytes to write, %d free", ErrDiskFull, need-have, free)
 	}
 	return nil
 }
 
 // fillFile writes the missing labels of one file.
-func (s *Session) fillFile(ctx context.Context, k uint64, last bool) (err error) {
+func (s *Session) fillFile(ctx context.Context, k uint64, isLastOfRun bool) (err error) {
 	f, err := s.folder.openLabels(FileName(k))
 	if err != nil {
 		return diskError(err)
 	}
 	defer func() {
-		defer s.folder.call()()
+		defer s.folder.watchCall()()
 		if closeErr := f.Close(); closeErr != nil {
 			err = errors.Join(err, diskError(closeErr))
 		}
@@ -133,13 +134,13 @@ func (s *Session) fillFile(ctx context.Context, k uint64, last bool) (err error)
 			return lockError("the ranges of two runs overlap", err)
 		}
 	}
-	have, err := s.resume(ctx, f, k, last)
+	have, err := s.resume(ctx, f, k, isLastOfRun)
 	if err != nil {
 		return err
 	}
 	total := s.layout.InFile(k)
 	if have >= total {
-		s.reached(s.layout.FirstOf(k) + total)
+		s.reportProgress(s.layout.FirstOf(k) + total)
 		return nil
 	}
 	if s.opts.Engine == nil {
@@ -156,7 +157,7 @@ func (s *Session) fillFile(ctx context.Context, k uint64, last bool) (err error)
 
 // resume returns the position from which a run writes file k. What a crash has damaged is overwritten, also a part of a
 // label, so no file becomes shorter.
-func (s *Session) resume(ctx context.Context, f *os.File, k uint64, last bool) (have uint64, err error) {
+func (s *Session) resume(ctx context.Context, f *os.File, k uint64, isLastOfRun bool) (have uint64, err error) {
 	info, err := s.folder.stat(FileName(k))
 	if err != nil {
 		return 0, err
@@ -164,15 +165,15 @@ func (s *Session) resume(ctx context.Context, f *os.File, k uint64, last bool) (
 	size := uint64(info.Size())
 	total := s.layout.InFile(k)
 	labels := min(size/post.LabelSize, total)
-	if have, err = s.intact(ctx, f, k, labels, last); err != nil {
+	if have, err = s.countIntactLabels(ctx, f, k, labels, isLastOfRun); err != nil {
 		return 0, err
 	}
-	defer s.folder.call()()
+	defer s.folder.watchCall()()
 	if have == total {
 		return have, nil
 	}
-	s.folder.rewritten(FileName(k))
-	return have, writable(f)
+	s.folder.forgetSlowRanges(FileName(k))
+	return have, checkNoHardLinks(f)
 }
 
 // appendLabels writes the labels have…total-1 of a file whose first is base.
@@ -192,31 +193,31 @@ func (s *Session) appendLabels(ctx context.Context, w *writer, base, have, total
 		if out == nil {
 			return nil // closing the writer returns why
 		}
-		if err := s.batch(ctx, base+have, out, difficulty); err != nil {
+		if err := s.computeBatch(ctx, base+have, out, difficulty); err != nil {
 			return err
 		}
 		w.full <- out
 		have += uint64(len(out)) / post.LabelSize
-		s.reached(base + have)
+		s.reportProgress(base + have)
 	}
 	return nil
 }
 
-func (s *Session) reached(position uint64) {
+func (s *Session) reportProgress(position uint64) {
 	s.position.Store(position)
 	if s.opts.Progress != nil {
 		s.opts.Progress(position)
 	}
 }
 
-// batch computes labels, checks the last one and stores a better nonce.
-func (s *Session) batch(ctx context.Context, start uint64, out []byte, difficulty [32]byte) error {
+// computeBatch computes labels, checks the last one and stores a better nonce.
+func (s *Session) computeBatch(ctx context.Context, start uint64, out []byte, difficulty [32]byte) error {
 	found, err := s.compute(ctx, start, out, difficulty)
 	if err != nil {
 		return err
 	}
 	last := start + uint64(len(out))/post.LabelSize - 1
-	expected, err := s.reference(last)
+	expected, err := s.referenceLabel(last)
 	if err != nil {
 		return err
 	}
@@ -224,7 +225,8 @@ func (s *Session) batch(ctx context.Context, start uint64, out []byte, difficult
 		return fmt.Errorf("%w: label %d of commitment %x is %x, but the provider returned %x",
 			ErrReferenceLabel, last, s.commitment, expected.Short(), got)
 	}
-	if !found.Found || !better(found.Limit[:post.LabelSize], s.meta.NonceValue) {
+	// After a find, Limit is the smallest label of the batch.
+	if !found.Found || !isBetterNonce(found.Limit[:post.LabelSize], s.meta.NonceValue) {
 		return nil
 	}
 	nonce := found.Nonce
@@ -233,9 +235,9 @@ func (s *Session) batch(ctx context.Context, start uint64, out []byte, difficult
 	return s.save()
 }
 
-// better compares only the first 16 bytes; of equal ones the earlier is kept (spec
+// isBetterNonce compares only the first 16 bytes; of equal ones the earlier is kept (spec
 // 02 §2.3).
-func better(candidate, best []byte) bool {
+func isBetterNonce(candidate, best []byte) bool {
 	return best == nil || string(candidate) < string(best)
 }
 

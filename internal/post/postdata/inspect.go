@@ -26,7 +26,7 @@ func Inspect(dir Dir, m *post.Metadata) error {
 		return err
 	}
 	defer f.close()
-	if err := f.surplus(layout); err != nil {
+	if err := f.checkNoSurplus(layout); err != nil {
 		return err
 	}
 	if err := f.checkSizes(layout); err != nil {
@@ -54,16 +54,16 @@ func Surplus(dir Dir, m *post.Metadata) error {
 		return err
 	}
 	defer f.close()
-	return f.surplus(layout)
+	return f.checkNoSurplus(layout)
 }
 
-// surplus fails if a file is longer than both the layout and an unfinished Grow explain.
-func (f *folder) surplus(layout post.Layout) error {
+// checkNoSurplus fails if a file is longer than both the layout and an unfinished Grow explain.
+func (f *folder) checkNoSurplus(layout post.Layout) error {
 	files, err := f.list()
 	if err != nil {
 		return err
 	}
-	limit := sync.OnceValue(func() post.Layout { return f.limit(layout) })
+	limit := sync.OnceValue(func() post.Layout { return f.largestAllowedLayout(layout) })
 	for _, file := range files {
 		want := layout.InFile(file.number) * post.LabelSize
 		if file.size > want && file.size > limit().InFile(file.number)*post.LabelSize {
@@ -87,7 +87,7 @@ func (f *folder) checkSizes(layout post.Layout) error {
 		if k >= uint64(len(files)) || files[k].number != k {
 			return &AlteredError{File: FileName(k), Reason: "file is missing"}
 		}
-		tooLong := files[k].size > want && files[k].size > f.limit(layout).InFile(k)*post.LabelSize
+		tooLong := files[k].size > want && files[k].size > f.largestAllowedLayout(layout).InFile(k)*post.LabelSize
 		if files[k].size < want || tooLong {
 			return &AlteredError{
 				File: files[k].name, Offset: min(files[k].size, want),
@@ -130,6 +130,7 @@ func Belongs(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 			labeler: labeler,
 		}
 		err := c.run(context.Background(), f, []uint64{0, labels - 1})
+		// In unfinished data, a wrong label is acceptable if the next run may overwrite it.
 		if err != nil && f.isUnfinished(m, layout) {
 			err = c.checkOverwritable(f, layout, file.number, labels)
 		}
@@ -193,7 +194,7 @@ func HasLabels(dir Dir) (bool, error) {
 		return false, err
 	}
 	defer f.close()
-	labels, err := f.labels()
+	labels, err := f.countLabels()
 	return labels > 0, err
 }
 

@@ -61,7 +61,7 @@ var errFound = errors.New("proof found")
 
 // Run does the work of a proof, pass by pass. It fails with the work's error, or with ErrCanceled.
 func (s *Scheduler) Run(ctx context.Context, of Job, w Work) (Cost, error) {
-	j, leave := s.enter(ctx, of)
+	j, leave := s.addJob(ctx, of)
 	defer leave()
 	for passes := uint32(1); ; passes++ {
 		if err := s.solve(ctx, j, w); err != nil {
@@ -90,9 +90,9 @@ func (s *Scheduler) read(ctx context.Context, j *job, w Work) (found bool, err e
 	disks, reading := actor.NewGroup(ctx)
 	for _, p := range j.parts {
 		disks.Go(func() error {
-			return s.hold(reading, &p.claim, func(ctx context.Context) (bool, error) {
+			return s.runInTurns(reading, &p.claim, func(ctx context.Context) (bool, error) {
 				found, err := w.Read(ctx, s.turn(p))
-				s.locked(func() { p.ended(err != nil && ctx.Err() == nil) })
+				s.locked(func() { p.recordOutcome(err != nil && ctx.Err() == nil) })
 				if found {
 					return true, errFound
 				}
@@ -106,9 +106,9 @@ func (s *Scheduler) read(ctx context.Context, j *job, w Work) (found bool, err e
 	return false, err
 }
 
-// ended notes how a turn on the disk has ended. A failure counts until the job's deadline, or for a while if it has
+// recordOutcome notes how a turn on the disk has ended. A failure counts until the job's deadline, or for a while if it has
 // none ahead. The caller holds the mutex.
-func (p *part) ended(failed bool) {
+func (p *part) recordOutcome(failed bool) {
 	switch now := time.Now(); {
 	case !failed:
 		p.disk.failedUntil = time.Time{}

@@ -15,17 +15,17 @@ import (
 // lock locks the directory until unlock is called. The kernel releases the lock when
 // the process ends. The lock is for changes, so it fails with ErrForeign for data of another user.
 func (f *folder) lock() (unlock func(), err error) {
-	if err := f.changeable(); err != nil {
+	if err := f.checkChangeable(); err != nil {
 		return nil, err
 	}
 	return f.lockWith(hostos.Lock)
 }
 
-// share is lock for proofs, and for runs on a part of the files, which do not exclude each other.
-func (f *folder) share() (unlock func(), err error) { return f.lockWith(hostos.LockShared) }
+// lockShared takes the lock that proofs, and runs on a part of the files, can hold at the same time.
+func (f *folder) lockShared() (unlock func(), err error) { return f.lockWith(hostos.LockShared) }
 
 func (f *folder) lockWith(lock func(*os.File) error) (unlock func(), err error) {
-	defer f.call()()
+	defer f.watchCall()()
 	dir, err := hostos.OpenLock(f.root)
 	if err != nil {
 		return nil, fmt.Errorf("lock: %w", err)
@@ -69,7 +69,7 @@ func (f *folder) lockMetadata() (unlock func(), err error) {
 
 // tryLockMetadata locks a file that exists only for the time of the lock. It does not wait for another holder.
 func (f *folder) tryLockMetadata() (unlock func(), err error) {
-	defer f.call()()
+	defer f.watchCall()()
 	file, err := f.openLabels(metadataLock)
 	if err != nil {
 		return nil, err

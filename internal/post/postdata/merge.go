@@ -20,10 +20,11 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 		return 0, fmt.Errorf("merge: %w", err)
 	}
 	defer source.close()
-	theirs, layout, err := source.described()
+	theirs, layout, err := source.metadataAndLayout()
 	if err != nil {
 		return 0, err
 	}
+	// A wrong nonce must not spread to the target, but the labels are still of use.
 	if CheckNonce(theirs, cfg.Scrypt) != nil {
 		theirs.Nonce = nil
 		theirs.NonceValue = nil
@@ -45,7 +46,7 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 	if err != nil {
 		return 0, err
 	}
-	for _, file := range target.lacking(files, layout) {
+	for _, file := range target.filesToMerge(files, layout) {
 		cfg.From = &file.number
 		cfg.To = &file.number
 		if err := Check(ctx, from, cfg); err != nil {
@@ -63,8 +64,8 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 	return added, nil
 }
 
-// lacking returns the files of another directory that are complete there, but not here.
-func (f *folder) lacking(theirs []labelFile, layout post.Layout) (files []labelFile) {
+// filesToMerge returns the files of another directory that are complete there, but not here.
+func (f *folder) filesToMerge(theirs []labelFile, layout post.Layout) (files []labelFile) {
 	for _, file := range theirs {
 		size := layout.InFile(file.number) * post.LabelSize
 		ours, err := f.stat(file.name)
@@ -93,7 +94,7 @@ func (f *folder) adopt(theirs *post.Metadata, belong func() error) error {
 	if err := belong(); err != nil {
 		return fmt.Errorf("%s: %w; move that file away, or run post repair", f.path, err)
 	}
-	if theirs.Nonce != nil && better(theirs.NonceValue, ours.NonceValue) {
+	if theirs.Nonce != nil && isBetterNonce(theirs.NonceValue, ours.NonceValue) {
 		ours.Nonce = theirs.Nonce
 		ours.NonceValue = theirs.NonceValue
 	}
@@ -124,7 +125,7 @@ func (f *folder) reusableLabels(
 		return 0, err
 	}
 	defer f.closeFile(part)
-	return c.untorn(ctx, f, part, min(labels, layout.InFile(k)))
+	return c.countUntornLabels(ctx, f, part, min(labels, layout.InFile(k)))
 }
 
 // copy copies a label file from an offset on.
@@ -141,7 +142,7 @@ func (f *folder) copy(ctx context.Context, source *folder, name string, offset i
 	defer func() { err = errors.Join(err, diskError(out.Close())) }()
 	_, e1 := in.Seek(offset, io.SeekStart)
 	_, e2 := out.Seek(offset, io.SeekStart)
-	if err := errors.Join(writable(out), e1, e2); err != nil {
+	if err := errors.Join(checkNoHardLinks(out), e1, e2); err != nil {
 		return err
 	}
 	for {

@@ -47,7 +47,7 @@ func Reset(dir Dir, deletable uint64) error {
 	if err := f.remove(post.MetadataFile); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("reset: %w", err)
 	}
-	if err := errors.Join(f.removeWork(), f.removeLarger()); err != nil {
+	if err := errors.Join(f.removeWork(), f.removeResizeMetadata()); err != nil {
 		return fmt.Errorf("reset: %w", err)
 	}
 	return nil

@@ -181,7 +181,7 @@ func (f *folder) search(ctx context.Context, file labelFile, best []byte) (place
 			return 0, nil, err
 		}
 		for i := 0; i < len(part); i += post.LabelSize {
-			if label := part[i:][:post.LabelSize]; bytes.Compare(label, best) < 0 && !blank(label) {
+			if label := part[i:][:post.LabelSize]; bytes.Compare(label, best) < 0 && !isBlank(label) {
 				place = (at + uint64(i)) / post.LabelSize
 				value = bytes.Clone(label)
 				best = value
@@ -193,12 +193,12 @@ func (f *folder) search(ctx context.Context, file labelFile, best []byte) (place
 
 // readUnlessDamaged returns the filled buffer, or nothing if that part is unreadable. It fails if the disk is lost.
 func (f *folder) readUnlessDamaged(name string, file io.ReaderAt, buffer []byte, offset uint64) ([]byte, error) {
-	if f.avoids(name, offset, len(buffer)) {
+	if f.overlapsSlowRange(name, offset, len(buffer)) {
 		return nil, nil
 	}
 	_, err := f.readLabels(name, file, buffer, offset)
 	if errors.Is(err, syscall.EIO) {
-		return nil, f.outage()
+		return nil, f.checkDiskReadable()
 	}
 	return buffer, err
 }

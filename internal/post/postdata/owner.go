@@ -23,11 +23,11 @@ func Changeable(dir Dir) error {
 		return err
 	}
 	defer f.close()
-	return f.changeable()
+	return f.checkChangeable()
 }
 
-// changeable fails if the directory, or one of its files of PoST data, belongs to a user whose data is only read.
-func (f *folder) changeable() error {
+// checkChangeable fails if the directory, or one of its files of PoST data, belongs to a user whose data is only read.
+func (f *folder) checkChangeable() error {
 	if f.dir.owned && f.owner != os.Geteuid() {
 		return foreign(f.path, f.owner)
 	}
@@ -60,8 +60,8 @@ func (f *folder) checkOwner(info fs.FileInfo) error {
 // withWork calls use with the directory for the work of proofs: this one, or its spare one if it cannot be changed.
 func (f *folder) withWork(use func(*folder) error) error {
 	f.decide.Do(func() {
-		err := f.changeable()
-		defer f.call()()
+		err := f.checkChangeable()
+		defer f.watchCall()()
 		f.readOnly = cmp.Or(err, hostos.Writable(f.path))
 	})
 	switch {
@@ -90,7 +90,7 @@ func (f *folder) readWork() (content []byte, err error) {
 // saveWork replaces the saved work of a proof.
 func (f *folder) saveWork(content []byte) error {
 	return f.withWork(func(in *folder) error {
-		defer in.call()()
+		defer in.watchCall()()
 		return atomicfile.ReplaceIn(in.root, provingFile, content, fileMode)
 	})
 }

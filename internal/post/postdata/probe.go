@@ -41,7 +41,7 @@ func Probe(dir Dir, name string) error {
 	buffer := sectors.Get().(*[sector]byte)
 	defer sectors.Put(buffer)
 	for range draws {
-		if off := rand.Int64N(max(1, info.Size()/sector)) * sector; !f.avoids(name, uint64(off), sector) {
+		if off := rand.Int64N(max(1, info.Size()/sector)) * sector; !f.overlapsSlowRange(name, uint64(off), sector) {
 			_, err = uncached(file).ReadAt(buffer[:], off)
 			break
 		}
@@ -52,9 +52,9 @@ func Probe(dir Dir, name string) error {
 	return err
 }
 
-// alive reports whether one of a few random sectors of some files can be read. If not, the slow ranges that were
+// isDiskAlive reports whether one of a few random sectors of some files can be read. If not, the slow ranges that were
 // recorded show only an outage.
-func alive(dir Dir, names ...string) bool {
+func isDiskAlive(dir Dir, names ...string) bool {
 	for range probes {
 		if Probe(dir, names[rand.IntN(len(names))]) == nil {
 			return true
@@ -64,14 +64,14 @@ func alive(dir Dir, names ...string) bool {
 	return false
 }
 
-// outage fails if the label files cannot be read at all.
-func (f *folder) outage() error {
+// checkDiskReadable fails if the label files cannot be read at all.
+func (f *folder) checkDiskReadable() error {
 	files, err := f.list()
 	var names []string
 	for _, file := range files {
 		names = append(names, file.name)
 	}
-	if len(names) > 0 && !alive(f.dir, names...) {
+	if len(names) > 0 && !isDiskAlive(f.dir, names...) {
 		return fmt.Errorf("%s: the disk cannot be read: %w", f.path, syscall.EIO)
 	}
 	return err

@@ -119,7 +119,7 @@ func (p *prover) prepare(f *folder) (err error) {
 	if p.limit, err = post.ProvingDifficulty(p.cfg.Params.K1, p.layout.Labels); err != nil {
 		return err
 	}
-	if p.scaled, err = post.ScalePowDifficulty(p.cfg.Params.PowDifficulty, p.meta.NumUnits); err != nil {
+	if p.powDifficulty, err = post.ScalePowDifficulty(p.cfg.Params.PowDifficulty, p.meta.NumUnits); err != nil {
 		return err
 	}
 	if err = f.checkSizes(p.layout); err != nil {
@@ -134,7 +134,7 @@ func (p *prover) job() Job {
 	params := &p.cfg.Params
 	j := Job{
 		Devices: make(map[string]uint64), Deadline: p.cfg.Deadline, Nonces: p.cfg.Nonces,
-		Hashes: forecast.Hashes(p.scaled), Local: p.cfg.Solver != nil,
+		Hashes: forecast.Hashes(p.powDifficulty), Local: p.cfg.Solver != nil,
 		Model: forecast.New(network.PostParams{
 			K1: params.K1, K2: params.K2, LabelsPerUnit: params.LabelsPerUnit, PowDifficulty: params.PowDifficulty,
 		}),
@@ -162,7 +162,7 @@ func (p *prover) prove(ctx context.Context) (*post.Proof, error) {
 	}
 	if err == nil {
 		if err := p.verify(p.work.Proof); err != nil {
-			return nil, errors.Join(err, p.inFolder((*folder).removeWork)) // good labels depend on those on disk
+			return nil, errors.Join(err, p.inFolder((*folder).removeWork)) // the saved hits are wrong as well
 		}
 	}
 	// The work is saved after an error too, so that the next call resumes it.
@@ -172,6 +172,7 @@ func (p *prover) prove(ctx context.Context) (*post.Proof, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A proof that was loaded from saved work has no passes, and so no cost to report.
 	if cost.Passes > 0 && p.cfg.Finished != nil {
 		p.cfg.Finished(cost)
 	}
@@ -199,6 +200,7 @@ func (p *prover) inFolder(f func(*folder) error) error {
 // verify verifies all indices, and the proof of work unless it was solved in this process.
 func (p *prover) verify(proof *post.Proof) error {
 	params := p.cfg.Params
+	// Only the proof is in question here, so the verifier accepts the size that the data has.
 	params.MinNumUnits = p.meta.NumUnits
 	params.MaxNumUnits = p.meta.NumUnits
 	v, err := post.NewVerifier(params, p.cfg.Pow, 1)
@@ -212,6 +214,7 @@ func (p *prover) verify(proof *post.Proof) error {
 			Challenge: p.challenge, NumUnits: p.meta.NumUnits,
 		},
 	})
+	// An error that names a rule means an invalid proof. Any other error is a failure of the verifier.
 	if post.RuleOf(err) != "" {
 		return fmt.Errorf("%w: %w", ErrInvalidProof, err)
 	}

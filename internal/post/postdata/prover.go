@@ -21,7 +21,7 @@ type prover struct {
 	layout    post.Layout
 	disks     map[string][]uint64 // numbers of files by device
 	limit     post.Difficulty
-	scaled    [32]byte
+	powDifficulty    [32]byte
 	// unreadable counts the sectors of the pass.
 	unreadable atomic.Int64
 	// changed notifies of work that is not saved.
@@ -60,7 +60,7 @@ func (p *prover) Missing(nonces uint32) (groups []uint32) {
 // Solve implements Work.
 func (p *prover) Solve(ctx context.Context, group uint32, remote bool) error {
 	task := post.PowTask{
-		Group: uint8(group), Challenge: [8]byte(p.challenge[:8]), NodeID: p.meta.NodeID, Difficulty: p.scaled,
+		Group: uint8(group), Challenge: [8]byte(p.challenge[:8]), NodeID: p.meta.NodeID, Difficulty: p.powDifficulty,
 	}
 	solver := p.cfg.Solver
 	if remote {
@@ -92,7 +92,7 @@ func (p *prover) Read(ctx context.Context, turn *Turn) (found bool, err error) {
 	defer f.close()
 	// The lock keeps others from deleting labels. A proof does not depend on it: a repair of many hours
 	// must not cost an epoch.
-	if unlock, err := f.share(); err == nil {
+	if unlock, err := f.lockShared(); err == nil {
 		defer unlock()
 	}
 	scanner, err := p.beginReading()

@@ -50,7 +50,7 @@ func (f *folder) filesByDisk(layout post.Layout) (map[string][]uint64, error) {
 		inode, _ := hostos.InodeOf(info) // without one, all files are on one drive
 		device, ok := devices[inode.Device]
 		if !ok {
-			done := f.call()
+			done := f.watchCall()
 			device, err = hostos.Device(filepath.Join(f.path, FileName(k)))
 			done()
 			if err != nil {
@@ -129,12 +129,13 @@ func (s *scan) readFile(ctx context.Context, k uint64) {
 // fill reads a batch, or skips it if it has more damage than can be computed in time. That makes a proof less likely
 // only by the share of its labels. It fails if the whole disk is lost.
 func (s *scan) fill(ctx context.Context, f io.ReaderAt, b *batch) error {
-	knownSlow := s.folder.avoids(FileName(b.file), b.off, len(b.data))
+	knownSlow := s.folder.overlapsSlowRange(FileName(b.file), b.off, len(b.data))
 	err := s.read(ctx, f, *b)
 	if !errors.Is(err, syscall.EIO) {
 		return err
 	}
-	b.skipped = knownSlow || alive(s.dir, s.filesBeside(b.file)...)
+	// The damage is only local if the range was known to be slow, or if other sectors of the disk can be read.
+	b.skipped = knownSlow || isDiskAlive(s.dir, s.filesBeside(b.file)...)
 	if b.skipped {
 		return nil
 	}

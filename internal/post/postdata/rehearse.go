@@ -56,10 +56,11 @@ func Rehearse(ctx context.Context, of Rehearsal, cfg ProveConfig) (Rates, error)
 	if err := r.readPlaces(ctx, dirs, of.Reading); err != nil {
 		return Rates{}, err
 	}
-	j, leave := r.enter(ctx, Job{Devices: r.devices})
+	// This job reads nothing. It waits for the cores, and its parts lead to the disks whose rates are set below.
+	j, leave := r.addJob(ctx, Job{Devices: r.devices})
 	defer leave()
 	if cfg.Solver != nil {
-		err := r.hold(ctx, &j.local, func(ctx context.Context) (bool, error) {
+		err := r.runInTurns(ctx, &j.local, func(ctx context.Context) (bool, error) {
 			err := r.hashUnlessKnown(ctx, &of)
 			return err == nil, err
 		})
@@ -123,8 +124,9 @@ func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, durat
 			device = name
 		}
 	}
+	// Only the device's name matters: a rehearsal has no number of bytes that it must read.
 	r.devices[device] = 0
-	j, leave := r.enter(ctx, Job{Devices: map[string]uint64{device: 0}})
+	j, leave := r.addJob(ctx, Job{Devices: map[string]uint64{device: 0}})
 	defer leave()
 	var here meter
 	// Times are added, and not rates: proofs spend longer at the slow places.
@@ -133,7 +135,7 @@ func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, durat
 			r.reading = meter{r.reading.amount + size, r.reading.seconds + size/here.rate()}
 		}
 	}()
-	return r.hold(ctx, &j.parts[0].claim, func(ctx context.Context) (bool, error) {
+	return r.runInTurns(ctx, &j.parts[0].claim, func(ctx context.Context) (bool, error) {
 		reading, stop := context.WithTimeout(ctx, duration)
 		defer stop()
 		turn := r.turn(j.parts[0])
@@ -162,7 +164,7 @@ func (r *rehearsal) hashUnlessKnown(ctx context.Context, of *Rehearsal) error {
 	}
 	r.locked(func() {
 		r.speeds.hash = r.hashing
-		r.speeds.shared = meter{0, r.hashing.seconds}
+		r.speeds.shared = meter{amount: 0, seconds: r.hashing.seconds} // scanning counts as having taken no core
 		r.speeds.rehearsed = r.hashing
 		r.speeds.rehearsedAt = time.Now()
 	})

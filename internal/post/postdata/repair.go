@@ -58,7 +58,7 @@ func Repair(ctx context.Context, dir Dir, cfg RepairConfig) error {
 		return fmt.Errorf("repair labels: %w", err)
 	}
 	defer f.close()
-	meta, layout, err := f.described()
+	meta, layout, err := f.metadataAndLayout()
 	if err != nil {
 		return err
 	}
@@ -179,7 +179,7 @@ func (r *repair) positionsToCheck(start, end uint64) []uint64 {
 
 // rewrite repairs the damage that find has noted. It uses the engine if a core would need longer than find did.
 func (r *repair) rewrite(ctx context.Context, f *os.File) (err error) {
-	if err := writable(f); err != nil {
+	if err := checkNoHardLinks(f); err != nil {
 		return err
 	}
 	muchDamage := r.found.bad()*r.cfg.Block > max(r.labels/SectorLabels, SectorLabels)
@@ -195,12 +195,12 @@ func (r *repair) rewrite(ctx context.Context, f *os.File) (err error) {
 		if start < next {
 			continue // it was repaired together with the damage before it
 		}
-		if next, err = r.around(ctx, f, next, start); err != nil {
+		if next, err = r.repairAround(ctx, f, next, start); err != nil {
 			break
 		}
 	}
 	if err = errors.Join(err, diskError(f.Sync())); err == nil {
-		r.dir.rewritten(r.name)
+		r.dir.forgetSlowRanges(r.name)
 	}
 	return err
 }
@@ -213,9 +213,9 @@ func onePerBlock(first, end, block uint64) (out []uint64) {
 	return out
 }
 
-// around repairs the batch of a wrong label, and goes backwards and forwards from there until a batch is right. The
+// repairAround repairs the batch of a wrong label, and goes backwards and forwards from there until a batch is right. The
 // labels before done are right already. It returns the position after the last batch that it has compared.
-func (r *repair) around(ctx context.Context, f *os.File, done, position uint64) (next uint64, err error) {
+func (r *repair) repairAround(ctx context.Context, f *os.File, done, position uint64) (next uint64, err error) {
 	size := max(r.batch/SectorLabels, 1) * SectorLabels
 	next = position - position%size
 	for at, wrong := next, true; wrong && at > done; at -= size {
@@ -233,7 +233,7 @@ func (r *repair) around(ctx context.Context, f *os.File, done, position uint64) 
 
 // replace computes count labels from a position on, and writes the sectors that differ. It reports whether any did.
 func (r *repair) replace(ctx context.Context, f *os.File, start, count uint64) (wrong bool, err error) {
-	if err := r.proceed(ctx); err != nil {
+	if err := r.yieldOrCancel(ctx); err != nil {
 		return false, err
 	}
 	labels := make([]byte, count*post.LabelSize)
@@ -262,28 +262,28 @@ func (r *repair) replaceSector(f *os.File, offset uint64, want []byte) (written 
 	_, err = r.dir.readLabels(r.name, f, have, offset)
 	readable := err == nil
 	if readable && r.engine != nil {
-		r.arbitrate(r.first+offset/post.LabelSize, have, want)
+		r.correctEngineError(r.first+offset/post.LabelSize, have, want)
 	}
 	if readable && bytes.Equal(have, want) {
 		return false, nil
 	}
-	done := r.dir.call()
+	done := r.dir.watchCall()
 	_, err = f.WriteAt(want, int64(offset))
 	done()
 	if err != nil {
 		return false, diskError(err)
 	}
 	if r.cfg.Repaired != nil {
-		r.cfg.Repaired(r.name, offset, different(have, want))
+		r.cfg.Repaired(r.name, offset, countDifferentLabels(have, want))
 	}
 	return true, nil
 }
 
-// arbitrate checks the first label of a sector in which the engine contradicts the disk. If the engine is wrong, this
+// correctEngineError checks the first label of a sector in which the engine contradicts the disk. If the engine is wrong, this
 // core computes want again.
-func (r *repair) arbitrate(first uint64, have, want []byte) {
+func (r *repair) correctEngineError(first uint64, have, want []byte) {
 	for i := 0; i < len(have); i += post.LabelSize {
-		if stored := have[i:][:post.LabelSize]; blank(stored) || bytes.HasPrefix(want[i:], stored) {
+		if stored := have[i:][:post.LabelSize]; isBlank(stored) || bytes.HasPrefix(want[i:], stored) {
 			continue
 		}
 		right := r.labeler.Label(post.Place{Commitment: r.commitment, Index: first + uint64(i/post.LabelSize)})
@@ -294,8 +294,8 @@ func (r *repair) arbitrate(first uint64, have, want []byte) {
 	}
 }
 
-// different counts the labels that differ.
-func different(a, b []byte) (n uint64) {
+// countDifferentLabels counts the labels that differ.
+func countDifferentLabels(a, b []byte) (n uint64) {
 	for i := 0; i < len(a); i += post.LabelSize {
 		if !bytes.Equal(a[i:i+post.LabelSize], b[i:i+post.LabelSize]) {
 			n++

@@ -22,14 +22,14 @@ func Growing(dir Dir, m *post.Metadata) uint32 {
 		return 0
 	}
 	defer f.close()
-	if larger := f.larger(m); larger != nil {
+	if larger := f.loadResizeMetadata(m); larger != nil {
 		return larger.NumUnits
 	}
 	return 0
 }
 
-// larger returns the content of resizeFile if it describes more units of the same data; otherwise nil.
-func (f *folder) larger(m *post.Metadata) *post.Metadata {
+// loadResizeMetadata returns the content of resizeFile if it describes more units of the same data; otherwise nil.
+func (f *folder) loadResizeMetadata(m *post.Metadata) *post.Metadata {
 	raw, err := f.read(resizeFile)
 	if err != nil {
 		return nil
@@ -42,8 +42,8 @@ func (f *folder) larger(m *post.Metadata) *post.Metadata {
 	return larger
 }
 
-// limit returns the layout that the files of a directory must not exceed.
-func (f *folder) limit(layout post.Layout) post.Layout {
+// largestAllowedLayout returns the layout of the larger size during a change of size, and otherwise the given one.
+func (f *folder) largestAllowedLayout(layout post.Layout) post.Layout {
 	m, err := f.metadata()
 	if err != nil {
 		return layout
@@ -51,7 +51,7 @@ func (f *folder) limit(layout post.Layout) post.Layout {
 	if stored, _ := m.Layout(); stored != layout { // the caller asks about other data
 		return layout
 	}
-	if larger := f.larger(m); larger != nil {
+	if larger := f.loadResizeMetadata(m); larger != nil {
 		if wider, err := larger.Layout(); err == nil {
 			return wider
 		}
@@ -59,15 +59,15 @@ func (f *folder) limit(layout post.Layout) post.Layout {
 	return layout
 }
 
-func (f *folder) saveLarger(m *post.Metadata) error {
-	defer f.call()()
+func (f *folder) saveResizeMetadata(m *post.Metadata) error {
+	defer f.watchCall()()
 	if err := atomicfile.ReplaceIn(f.root, resizeFile, m.Encode(), fileMode); err != nil {
 		return fmt.Errorf("save %s in %s: %w", resizeFile, f.path, diskError(err))
 	}
 	return nil
 }
 
-func (f *folder) removeLarger() error {
+func (f *folder) removeResizeMetadata() error {
 	if err := f.remove(resizeFile); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -85,10 +85,10 @@ func Grow(ctx context.Context, opts Options) error {
 		return err
 	}
 	defer s.folder.close()
-	if err := s.folder.changeable(); err != nil {
+	if err := s.folder.checkChangeable(); err != nil {
 		return err
 	}
-	unshare, err := s.folder.share()
+	unshare, err := s.folder.lockShared()
 	if err != nil {
 		return err
 	}
@@ -108,24 +108,24 @@ func Grow(ctx context.Context, opts Options) error {
 // beginGrowth stores the metadata of the new size. It keeps the best known nonce only if that is still valid, because
 // the difficulty falls with the number of labels (spec 02 §2.3).
 func (s *Session) beginGrowth() error {
-	old, layout, err := s.folder.described()
+	old, layout, err := s.folder.metadataAndLayout()
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(mismatch(&s.meta, old), s.folder.surplus(layout)); err != nil {
+	if err := errors.Join(mismatch(&s.meta, old), s.folder.checkNoSurplus(layout)); err != nil {
 		return err
 	}
-	for _, known := range []*post.Metadata{old, s.folder.larger(old)} {
+	for _, known := range []*post.Metadata{old, s.folder.loadResizeMetadata(old)} {
 		if known == nil || known.Nonce == nil {
 			continue
 		}
-		with := s.meta
-		with.Nonce = known.Nonce
-		label, err := s.reference(*known.Nonce)
+		candidate := s.meta
+		candidate.Nonce = known.Nonce
+		label, err := s.referenceLabel(*known.Nonce)
 		if err != nil {
 			return err
 		}
-		if CheckNonce(&with, s.opts.Params.Scrypt) == nil && better(label[:post.LabelSize], s.meta.NonceValue) {
+		if CheckNonce(&candidate, s.opts.Params.Scrypt) == nil && isBetterNonce(label[:post.LabelSize], s.meta.NonceValue) {
 			s.meta.Nonce = known.Nonce
 			s.meta.NonceValue = label[:post.LabelSize]
 		}
@@ -159,7 +159,7 @@ func SetUnits(dir Dir, units uint32, deletable uint64) error {
 		return err
 	}
 	err = f.deleteLabels(layout, deletable, func() error {
-		if err := errors.Join(f.saveLarger(larger), f.removeWork()); err != nil { // saved proofs are void now
+		if err := errors.Join(f.saveResizeMetadata(larger), f.removeWork()); err != nil { // saved proofs are void now
 			return err
 		}
 		return f.saveMetadata(next)
@@ -167,24 +167,27 @@ func SetUnits(dir Dir, units uint32, deletable uint64) error {
 	if err != nil {
 		return err
 	}
-	return f.removeLarger()
+	return f.removeResizeMetadata()
 }
 
-// prepareUnits returns the metadata for a size, and the metadata that covers all labels until then. A nonce stays
-// valid for smaller sizes (spec 02 §5.7).
+// prepareUnits returns two versions of the metadata for a change of size. next describes the new size. larger describes
+// all labels that are on disk now: the caller keeps it in resizeFile while it deletes, so that after a crash the
+// remaining labels do not count as surplus.
 func (f *folder) prepareUnits(units uint32) (next, larger *post.Metadata, _ error) {
-	m, layout, err := f.described()
+	m, layout, err := f.metadataAndLayout()
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := f.surplus(layout); err != nil {
+	if err := f.checkNoSurplus(layout); err != nil {
 		return nil, nil, err
 	}
-	larger = cmp.Or(f.larger(m), new(*m))
+	larger = cmp.Or(f.loadResizeMetadata(m), new(*m))
+	// Shrinking needs no new nonce, because a nonce stays valid for smaller sizes (spec 02 §5.7).
 	if units <= m.NumUnits {
 		m.NumUnits = units
 		return m, larger, nil
 	}
+	// Growing requires that Grow has finished for exactly this size.
 	if larger.NumUnits != units || larger.Nonce == nil {
 		return nil, nil, &MismatchError{Param: "NumUnits", Have: fmt.Sprint(m.NumUnits), Expected: fmt.Sprint(units)}
 	}

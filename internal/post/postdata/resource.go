@@ -54,11 +54,11 @@ func (t *turn) enqueue() {
 		at = len(r.waiting)
 	}
 	r.waiting = slices.Insert(r.waiting, at, t)
-	t.pass()
+	t.handOver()
 }
 
-// until has the claim end with ctx, also if its holder is in a system call that never returns. end ends it earlier.
-func (t *turn) until(ctx context.Context) (end func()) { return atEnd(ctx, t.release) }
+// releaseAtEnd has the claim end with ctx, also if its holder is in a system call that never returns. end ends it earlier.
+func (t *turn) releaseAtEnd(ctx context.Context) (end func()) { return atEnd(ctx, t.release) }
 
 // atEnd calls f once: when ctx ends, or when end is called.
 func atEnd(ctx context.Context, f func()) (end func()) {
@@ -80,11 +80,11 @@ func (t *turn) release() {
 	case <-t.granted: // while its context ended
 	default:
 	}
-	t.pass()
+	t.handOver()
 }
 
-// pass frees what t holds, and grants the resource to the first that waits. The caller holds the lock.
-func (t *turn) pass() {
+// handOver frees what t holds, and grants the resource to the first that waits. The caller holds the lock.
+func (t *turn) handOver() {
 	r := t.of
 	if t.held {
 		t.held = false

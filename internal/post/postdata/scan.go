@@ -83,17 +83,17 @@ func (s *scan) scanAll(ctx context.Context, scanner *post.Scanner) {
 	cpu.Nice(s.cfg.Nice)
 	s.cfg.Cores.Pin(int(s.turn.s.started.Add(1))) // the threads of several disks must not begin with the same core
 	core := s.turn.s.cores.turn(s.turn.due)
-	defer core.until(ctx)()
+	defer core.releaseAtEnd(ctx)()
 	start, end := scanner.Nonces()
 	var hits []post.Hit
 	for b, ok := s.next(core); ok; b, ok = s.next(core) {
 		if b.skipped {
-			s.done(b, nil)
+			s.countBatch(b, nil)
 		} else if core.acquire(ctx) {
 			began := time.Now()
 			hits = scanner.Scan(b.data, s.firstLabel(b), hits[:0])
 			s.turn.Scanned(uint64(len(b.data)), post.NonceGroup(end-start), time.Since(began))
-			s.done(b, hits)
+			s.countBatch(b, hits)
 		}
 		s.free <- b.data
 	}
@@ -112,13 +112,14 @@ func (s *scan) next(core *turn) (b batch, ok bool) {
 
 func (s *scan) firstLabel(b batch) uint64 { return s.layout.FirstOf(b.file) + b.off/post.LabelSize }
 
-// done counts a batch and its hits, once all earlier batches of its file are counted. A proof ends the scan.
-func (s *scan) done(b batch, hits []post.Hit) {
+// countBatch counts a batch and its hits, once all earlier batches of its file are counted. A proof ends the scan.
+func (s *scan) countBatch(b batch, hits []post.Hit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w := &s.work
 	s.ahead[[2]uint64{b.file, b.off}] = scannedBatch{uint64(len(b.data)), slices.Clone(hits)}
-	s.tally.Sound = s.sound // with this scan's directory
+	// The tally outlives a scan, but it must check labels through a folder that is still open.
+s.tally.Sound = s.rightIndices
 	for w.Proof == nil {
 		at := [2]uint64{b.file, w.Scanned[b.file]}
 		next, ok := s.ahead[at]

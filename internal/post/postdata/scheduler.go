@@ -75,7 +75,7 @@ func (s *Scheduler) Proving() bool {
 }
 
 // SetPaused pauses or resumes all proofs, also those that begin later. They release cores, disks and buffers.
-func (s *Scheduler) SetPaused(paused bool) { s.change(func() { s.paused = paused }) }
+func (s *Scheduler) SetPaused(paused bool) { s.changeAndDispatch(func() { s.paused = paused }) }
 
 // locked calls f with the mutex.
 func (s *Scheduler) locked(f func()) {
@@ -84,17 +84,17 @@ func (s *Scheduler) locked(f func()) {
 	f()
 }
 
-// change is locked for what may change who is next.
-func (s *Scheduler) change(f func()) {
+// changeAndDispatch calls f with the mutex, and then decides again whose turn it is.
+func (s *Scheduler) changeAndDispatch(f func()) {
 	s.locked(func() {
 		f()
 		s.dispatch()
 	})
 }
 
-// enter adds a job. It is removed by leave, or when ctx ends: that frees all that it holds, also if it hangs in a
+// addJob adds a job. It is removed by leave, or when ctx ends: that frees all that it holds, also if it hangs in a
 // system call.
-func (s *Scheduler) enter(ctx context.Context, of Job) (j *job, leave func()) {
+func (s *Scheduler) addJob(ctx context.Context, of Job) (j *job, leave func()) {
 	j = &job{Job: of, needsPow: true}
 	s.locked(func() {
 		j.Deadline = s.commonDeadline(j.Deadline)
@@ -106,7 +106,7 @@ func (s *Scheduler) enter(ctx context.Context, of Job) (j *job, leave func()) {
 		s.jobs = append(s.jobs, j)
 	})
 	return j, atEnd(ctx, func() {
-		s.change(func() {
+		s.changeAndDispatch(func() {
 			s.jobs = slices.DeleteFunc(s.jobs, func(other *job) bool { return other == j })
 			for _, p := range j.parts {
 				p.disk.parts = slices.DeleteFunc(p.disk.parts, func(other *part) bool { return other == p })

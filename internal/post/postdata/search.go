@@ -73,10 +73,10 @@ func (s *Search) Run(ctx context.Context) (found Candidates, _ error) {
 		case i == 0:
 			found.Named = l.named
 		case err != nil && !errors.Is(err, fs.ErrNotExist):
-			found.miss(err)
+			found.noteMissed(err)
 		}
 		if l.truncated {
-			found.miss(fmt.Errorf("%s has more than %d entries", dir, searchEntries))
+			found.noteMissed(fmt.Errorf("%s has more than %d entries", dir, searchEntries))
 		}
 		if l.key != "" && found.KeyFile == "" {
 			found.KeyFile = filepath.Join(dir.String(), l.key)
@@ -92,13 +92,13 @@ func (s *Search) Run(ctx context.Context) (found Candidates, _ error) {
 // descend adds subdirectories to the queue.
 func (s *Search) descend(queue []Dir, parent Dir, names []string, found *Candidates) []Dir {
 	if len(names) > 0 && len(parent.steps()) == searchDepth {
-		found.miss(fmt.Errorf("%s has directories more than %d levels deep", parent, searchDepth))
+		found.noteMissed(fmt.Errorf("%s has directories more than %d levels deep", parent, searchDepth))
 		return queue
 	}
 	for _, name := range names {
 		dir := Dir{root: s.Root, below: filepath.Join(parent.below, name), owned: true}
 		if len(queue) == searchDirectories {
-			found.miss(fmt.Errorf("%s has more than %d directories", s.Root, searchDirectories))
+			found.noteMissed(fmt.Errorf("%s has more than %d directories", s.Root, searchDirectories))
 			break
 		}
 		if !slices.Contains(s.Skip, dir.String()) {
@@ -108,7 +108,7 @@ func (s *Search) descend(queue []Dir, parent Dir, names []string, found *Candida
 	return queue
 }
 
-func (c *Candidates) miss(err error) {
+func (c *Candidates) noteMissed(err error) {
 	if c.Missed == nil {
 		c.Missed = err
 	}

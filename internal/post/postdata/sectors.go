@@ -30,7 +30,7 @@ var errSlow = fmt.Errorf("the disk needs too long for this range: %w", syscall.E
 type slowRanges struct {
 	mu    sync.Mutex
 	files map[string][]slowRange
-	added atomic.Uint64
+	addedCount atomic.Uint64
 }
 
 type slowRange struct {
@@ -46,15 +46,15 @@ var slow = slowRanges{files: make(map[string][]slowRange)}
 func (s *slowRanges) add(path string, off, size int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.added.Add(1)
+	s.addedCount.Add(1)
 	known := slices.DeleteFunc(s.files[path], func(r slowRange) bool { return time.Since(r.found) >= slowTTL })
 	off -= off % sectorSize
 	reach := max(size, sectorSize) << min(2*len(known), 20)
 	s.files[path] = append(known, slowRange{from: off, to: off + reach, found: time.Now()})
 }
 
-// avoids reports whether a part of a file overlaps a slow range.
-func (f *folder) avoids(name string, offset uint64, length int) bool {
+// overlapsSlowRange reports whether a part of a file overlaps a slow range.
+func (f *folder) overlapsSlowRange(name string, offset uint64, length int) bool {
 	slow.mu.Lock()
 	defer slow.mu.Unlock()
 	off := int64(offset)
@@ -64,8 +64,8 @@ func (f *folder) avoids(name string, offset uint64, length int) bool {
 	})
 }
 
-// rewritten lets all of a file be read again. A drive replaces a bad sector when it is written.
-func (f *folder) rewritten(name string) {
+// forgetSlowRanges lets all of a file be read again. A drive replaces a bad sector when it is written.
+func (f *folder) forgetSlowRanges(name string) {
 	slow.mu.Lock()
 	defer slow.mu.Unlock()
 	delete(slow.files, filepath.Join(f.path, name))
@@ -86,18 +86,18 @@ func (f *folder) readLabels(name string, file io.ReaderAt, data []byte, offset u
 	path := filepath.Join(f.path, name)
 	off := int64(offset)
 	size := int64(len(data))
-	for again := false; !f.avoids(name, offset, len(data)); again = true {
+	for isRetry := false; !f.overlapsSlowRange(name, offset, len(data)); isRetry = true {
 		began := time.Now()
-		added := slow.added.Load()
+		addedCount := slow.addedCount.Load()
 		done := diskwatch.Read(f.path)
 		n, err := file.ReadAt(data, off)
 		overdue := done()
-		waitedBehindSlowRange := added != slow.added.Load()
+		waitedBehindSlowRange := addedCount != slow.addedCount.Load()
 		late := overdue && err == nil && !waitedBehindSlowRange
 		if errors.Is(err, syscall.ENODATA) || errors.Is(err, syscall.EILSEQ) { // direct reads name a medium error
 			err = fmt.Errorf("%w: %w", syscall.EIO, err)
 		}
-		lateTwice := late && again
+		lateTwice := late && isRetry
 		failedSlowly := errors.Is(err, syscall.EIO) && time.Since(began) >= slowFailure
 		if lateTwice || failedSlowly {
 			slow.add(path, off, size) // this ends the loop

@@ -108,7 +108,7 @@ func TestSlowRange_IsSkippedWithoutProbesUntilAnOutage(t *testing.T) {
 	require.NoError(t, os.RemoveAll(dir)) // probes fail
 	require.NoError(t, s.fill(t.Context(), dead, &batch{file: 1, data: mebibyte[:]}))
 	require.ErrorIs(t, s.fill(t.Context(), dead, &batch{file: 2, data: mebibyte[:]}), syscall.EIO)
-	require.False(t, s.folder.avoids(FileName(1), 0, 1))
+	require.False(t, s.folder.overlapsSlowRange(FileName(1), 0, 1))
 }
 
 type deadDrive struct{}

@@ -38,7 +38,7 @@ func Open(opts Options) (*Session, error) {
 		return nil, err
 	}
 	defer unlock()
-	labels, err := s.folder.labels()
+	labels, err := s.folder.countLabels()
 	if err != nil {
 		return nil, err
 	}
@@ -47,17 +47,17 @@ func Open(opts Options) (*Session, error) {
 			return nil, err
 		}
 	}
-	if _, err := s.folder.confirmed(s.keptLayout(), opts.Deletable); err != nil {
+	if _, err := s.folder.listIfDeletionConfirmed(s.keptLayout(), opts.Deletable); err != nil {
 		return nil, err
 	}
 	return s, s.save()
 }
 
-// keptLayout returns the labels that a run does not delete. The labels of an unfinished Grow stay,
-// unless a deletion is confirmed.
+// keptLayout returns the labels that a run does not delete. The labels of an unfinished Grow stay, unless a deletion is
+// confirmed.
 func (s *Session) keptLayout() post.Layout {
 	if s.opts.Deletable == 0 {
-		return s.folder.limit(s.layout)
+		return s.folder.largestAllowedLayout(s.layout)
 	}
 	return s.layout
 }
@@ -89,7 +89,7 @@ func (s *Session) adopt() error {
 	if old.Nonce == nil || old.NonceValue != nil {
 		return nil
 	}
-	label, err := s.reference(*old.Nonce)
+	label, err := s.referenceLabel(*old.Nonce)
 	if err != nil {
 		return err
 	}
@@ -117,8 +117,8 @@ func mismatch(have, want *post.Metadata) error {
 	return nil
 }
 
-// reference computes a label without the engine.
-func (s *Session) reference(index uint64) (post.FullLabel, error) {
+// referenceLabel computes a label without the engine.
+func (s *Session) referenceLabel(index uint64) (post.FullLabel, error) {
 	if s.labeler == nil {
 		labeler, err := post.NewLabeler(s.opts.Params.Scrypt)
 		if err != nil {

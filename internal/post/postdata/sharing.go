@@ -12,14 +12,14 @@ import (
 func (s *Session) lock() (unlock func(), err error) {
 	s.shared = s.mayShare()
 	if s.shared {
-		return s.folder.share()
+		return s.folder.lockShared()
 	}
 	return s.folder.lock()
 }
 
 func (s *Session) mayShare() bool {
 	fillsPart := s.opts.FromFile > 0 || s.opts.ToFile != nil
-	if !fillsPart || s.folder.surplus(s.layout) != nil {
+	if !fillsPart || s.folder.checkNoSurplus(s.layout) != nil {
 		return false
 	}
 	stored, err := s.folder.metadata()
@@ -33,7 +33,7 @@ func (s *Session) mayShare() bool {
 // *MismatchError if another run has begun other data.
 func (s *Session) save() error {
 	if s.growing {
-		return s.folder.saveLarger(&s.meta)
+		return s.folder.saveResizeMetadata(&s.meta)
 	}
 	if !s.shared {
 		return s.folder.saveMetadata(&s.meta)
@@ -67,7 +67,7 @@ func hasBetterNonce(m, than *post.Metadata) bool {
 	if than.Nonce == nil {
 		return true
 	}
-	return m.NonceValue != nil && better(m.NonceValue, than.NonceValue)
+	return m.NonceValue != nil && isBetterNonce(m.NonceValue, than.NonceValue)
 }
 
 // sameData fails with a *MismatchError unless both describe the same labels in the same files.

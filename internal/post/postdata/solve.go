@@ -9,6 +9,12 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
+// The values of the argument remote, which says where a nonce group is solved.
+const (
+onThisMachine = false
+onOtherMachines = true
+)
+
 // errSolved ends the other solver of a pass that has all its k2pow.
 var errSolved = errors.New("k2pow solved")
 
@@ -31,13 +37,15 @@ func (s *Scheduler) solve(ctx context.Context, j *job, w Work) error {
 	p := &passPow{
 		Scheduler: s, job: j, work: w, solved: make(map[uint32]bool), stops: make(map[uint32][]context.CancelFunc),
 	}
-	if j.Nonces > 0 && len(p.missing()) == 0 { // a choice of nonces waits for its turn, when more is known
+	// A resumed pass may have all its k2pow. If the scheduler chooses the number of nonces, we ask only in the job's
+	// turn, because asking may fix that number, and more is known about the other proofs by then.
+	if j.Nonces > 0 && len(p.missing()) == 0 {
 		return nil
 	}
 	solvers, ctx := actor.NewGroup(ctx)
 	start := func(c *claim, step func(context.Context) error) {
 		solvers.Go(func() error {
-			return s.hold(ctx, c, func(ctx context.Context) (bool, error) {
+			return s.runInTurns(ctx, c, func(ctx context.Context) (bool, error) {
 				if err := step(ctx); err != nil || len(p.missing()) > 0 {
 					return false, err
 				}
@@ -86,11 +94,12 @@ func (p *passPow) locally(ctx context.Context) error {
 	var scanning time.Duration
 	p.locked(func() { scanning = p.speeds.scanning })
 	began := time.Now()
-	hashes, err := p.attempt(ctx, group, false)
+	hashes, err := p.attempt(ctx, group, onThisMachine)
 	p.locked(func() {
 		took := time.Since(began)
 		threads := float64(p.threads)
 		p.speeds.hash.add(hashes/threads, took)
+		// Scans of other proofs have used the cores meanwhile. Their share is recorded to correct the hash rate.
 		p.speeds.shared.add((p.speeds.scanning-scanning).Seconds()/threads, took)
 	})
 	return err
@@ -102,8 +111,8 @@ func (p *passPow) remotely(ctx context.Context) error {
 	requests.SetLimit(p.job.Remote)
 	for _, group := range p.missing() {
 		requests.Go(func() error {
-			hashes, err := p.attempt(ctx, group, true)
-			p.locked(func() { p.speeds.remote.add(hashes, 0) })
+			hashes, err := p.attempt(ctx, group, onOtherMachines)
+			p.locked(func() { p.speeds.remote.add(hashes, 0) }) // setRemoteBusy adds the time
 			return err
 		})
 	}

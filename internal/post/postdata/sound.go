@@ -6,10 +6,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// sound returns the indices whose labels are right, so that the scan continues: some rotten
+// rightIndices returns the indices whose labels are right, so that the scan continues: some rotten
 // labels must not cost an epoch. If most of the data is wrong, no proof is in reach; then it returns all, and
 // verifying the proof ends the work.
-func (s *scan) sound(indices []uint64) []uint64 {
+func (s *scan) rightIndices(indices []uint64) []uint64 {
 	labeler, err := post.NewLabeler(s.cfg.Params.Scrypt)
 	if err != nil {
 		return indices
@@ -21,18 +21,19 @@ func (s *scan) sound(indices []uint64) []uint64 {
 		places[i] = post.Place{Commitment: commitment, Index: index}
 	}
 	labeler.Fill(places, labels)
-	var sound []uint64
+	var right []uint64
 	for i, index := range indices {
 		altered, wrong := errors.AsType[*AlteredError](s.compare(index, &labels[i]))
 		switch {
-		case !wrong: // or unreadable, and computed by the scan
-			sound = append(sound, index)
+		case !wrong: // an unreadable label counts as right, because the scan has computed it
+			right = append(right, index)
 		case s.cfg.Damaged != nil:
 			s.cfg.Damaged(index, altered)
 		}
 	}
-	if 2*len(sound) >= len(indices) {
-		return sound
+	// If most hits are wrong, a sample of all files decides whether the damage is local.
+	if 2*len(right) >= len(indices) {
+		return right
 	}
 	if all, err := s.folder.survey(s.meta, s.cfg.Params.Scrypt); err != nil || !all.mostlyRight() {
 		return indices

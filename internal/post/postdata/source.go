@@ -32,7 +32,7 @@ func (s *Source) read(job post.LabelJob, count uint64) ([]byte, error) {
 		return nil, err
 	}
 	defer f.close()
-	_, layout, err := f.described()
+	_, layout, err := f.metadataAndLayout()
 	if err != nil {
 		return nil, err
 	}

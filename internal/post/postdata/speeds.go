@@ -53,8 +53,8 @@ func assumedSpeeds() speeds {
 	}
 }
 
-// askRemote records whether other machines have work from now on.
-func (s *speeds) askRemote(now time.Time, asking bool) {
+// setRemoteBusy records whether other machines have work from now on.
+func (s *speeds) setRemoteBusy(now time.Time, asking bool) {
 	if !s.asked.IsZero() {
 		s.remote.add(0, now.Sub(s.asked))
 	}
@@ -74,6 +74,7 @@ type Rates struct {
 // cpu returns what computes for a job. The caller holds the mutex.
 func (s *Scheduler) cpu(j *job) forecast.CPU {
 	c := forecast.CPU{Cores: s.threads, ScanRate: s.speeds.scan.rate()}
+	// The measured rate is scaled up to cores that do not scan at the same time, by a factor of at most 4.
 	c.HashRate = s.speeds.hash.rate() / max(1-s.speeds.shared.rate(), 0.25)
 	if j.Remote > 0 {
 		c.RemoteHashRate = s.speeds.remote.rate()

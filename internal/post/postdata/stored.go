@@ -45,7 +45,7 @@ func Measure(dir Dir, m *post.Metadata) (Stored, error) {
 		s.Labels += min(uint64(st.Size())/post.LabelSize, layout.InFile(k))
 		size := uint64(st.Size())
 		want := layout.InFile(k) * post.LabelSize
-		growing := size > want && size <= f.limit(layout).InFile(k)*post.LabelSize
+		growing := size > want && size <= f.largestAllowedLayout(layout).InFile(k)*post.LabelSize
 		if size != want && !growing {
 			s.Complete = false
 		}
@@ -63,14 +63,16 @@ func ListFiles(dir Dir) (all Files, _ error) {
 		return all, err
 	}
 	defer f.close()
-	_, layout, undescribed := f.described()
+	_, layout, metadataErr := f.metadataAndLayout()
 	files, err := f.list()
 	stamp := fnv.New64()
 	for _, file := range files {
 		all.Bytes += file.size
-		if undescribed != nil || file.size == 0 {
+		if metadataErr != nil || file.size == 0 {
 			continue
 		}
+		// Extent is where the last file ends in the whole data. Origin identifies the first file on its disk, and Stamp
+		// changes whenever a file of the layout does.
 		all.Extent = file.number*layout.LabelsPerFile*post.LabelSize + file.size
 		all.Origin = cmp.Or(all.Origin, hostos.Origin(file.info))
 		if file.number < layout.Files {

@@ -36,7 +36,7 @@ func (s *survey) count(
 	right := make(map[uint64]bool)
 	labels := make(map[uint64][]byte)
 	for _, pos := range positions {
-		if err := c.proceed(ctx); err != nil {
+		if err := c.yieldOrCancel(ctx); err != nil {
 			return nil, err
 		}
 		label, err := s.read(dir, c.name, f, pos)
@@ -60,7 +60,7 @@ func (s *survey) count(
 // read returns a label, or counts it as blank or unreadable. It fails if the whole disk is lost.
 func (s *survey) read(dir *folder, name string, f *os.File, pos uint64) ([]byte, error) {
 	got := make([]byte, post.LabelSize)
-	knownSlow := dir.avoids(name, pos*post.LabelSize, post.LabelSize)
+	knownSlow := dir.overlapsSlowRange(name, pos*post.LabelSize, post.LabelSize)
 	switch _, err := dir.readLabels(name, f, got, pos*post.LabelSize); {
 	case knownSlow:
 		s.unreadable++
@@ -69,9 +69,9 @@ func (s *survey) read(dir *folder, name string, f *os.File, pos uint64) ([]byte,
 		s.failed++
 		// A file has a million sectors, so the disk is probed only after 1, 2, 4, 8 and so on failures.
 		if bits.OnesCount64(s.failed) == 1 {
-			return nil, dir.outage()
+			return nil, dir.checkDiskReadable()
 		}
-	case blank(got):
+	case isBlank(got):
 		s.blank++
 	default:
 		return got, nil
@@ -79,7 +79,7 @@ func (s *survey) read(dir *folder, name string, f *os.File, pos uint64) ([]byte,
 	return nil, nil
 }
 
-func blank(label []byte) bool { return bytes.Count(label, label[:1]) == len(label) }
+func isBlank(label []byte) bool { return bytes.Count(label, label[:1]) == len(label) }
 
 // Foreign fails if the directory has labels, but none of a sample matches the metadata. Then
 // the metadata is more likely wrong than the labels, and they must not be replaced or continued.

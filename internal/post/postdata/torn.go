@@ -52,17 +52,17 @@ func (f *folder) complete(layout post.Layout, k uint64) bool {
 	return err == nil && uint64(info.Size()) >= layout.InFile(k)*post.LabelSize
 }
 
-// intact returns how many of the labels of file k a run may build on. After a power cut, a file can have its new size,
+// countIntactLabels returns how many of the labels of file k a run may build on. After a power cut, a file can have its new size,
 // and zeros or old blocks in place of what was not synced. Some drives also lose what was synced, so the search goes
 // back until it finds no more damage.
-func (s *Session) intact(ctx context.Context, f *os.File, k, labels uint64, last bool) (good uint64, _ error) {
-	if _, err := s.reference(0); err != nil || labels == 0 { // it creates the labeler
+func (s *Session) countIntactLabels(ctx context.Context, f *os.File, k, labels uint64, isLastOfRun bool) (good uint64, _ error) {
+	if _, err := s.referenceLabel(0); err != nil || labels == 0 { // it creates the labeler
 		return 0, err
 	}
 	c := &fileCheck{name: FileName(k), first: s.layout.FirstOf(k), commitment: s.commitment, labeler: s.labeler}
 	whole := labels == s.layout.InFile(k)
 	// A complete next file shows that this one was synced, unless the next one belongs to another run.
-	synced := whole && !last && s.folder.complete(s.layout, k+1)
+	synced := whole && !isLastOfRun && s.folder.complete(s.layout, k+1)
 	if synced && c.run(ctx, s.folder, []uint64{labels - 1}) == nil {
 		return labels, nil
 	}
@@ -72,11 +72,11 @@ func (s *Session) intact(ctx context.Context, f *os.File, k, labels uint64, last
 		}
 		return labels, err
 	}
-	return c.untorn(ctx, s.folder, f, labels)
+	return c.countUntornLabels(ctx, s.folder, f, labels)
 }
 
-// untorn returns the number of labels before the damage at the end of a file.
-func (c *fileCheck) untorn(ctx context.Context, dir *folder, f *os.File, labels uint64) (uint64, error) {
+// countUntornLabels returns the number of labels before the damage at the end of a file.
+func (c *fileCheck) countUntornLabels(ctx context.Context, dir *folder, f *os.File, labels uint64) (uint64, error) {
 	for good := labels; good > 0; {
 		first, err := c.firstTorn(ctx, dir, f, good)
 		if err != nil || first == good {
@@ -99,7 +99,7 @@ func (c *fileCheck) firstTorn(ctx context.Context, dir *folder, f *os.File, end 
 	label := func(pos uint64) []byte { return tail[(pos-from)*post.LabelSize:][:post.LabelSize] }
 	// A blank label is spoiled for certain. Before it, the last label of each block is compared with the computed one.
 	var positions []uint64
-	for first = from; first < end && !blank(label(first)); first++ {
+	for first = from; first < end && !isBlank(label(first)); first++ {
 		if (first+1)%tornLabels == 0 || first+1 == end {
 			positions = append(positions, first)
 		}
