@@ -184,7 +184,7 @@ func (c *checker) peers() {
 func (c *checker) counts() {
 	for _, l := range c.leaves() {
 		reported := slices.ContainsFunc(c.found, func(p Problem) bool { return p.Path == l.path })
-		isNegative := used(l) && l.value.CanInt() && l.value.Int() < 0
+		isNegative := hasEffect(l) && l.value.CanInt() && l.value.Int() < 0
 		if isNegative && !reported {
 			c.add(l.path, "%s, expected 0 or more", l)
 		}

@@ -39,7 +39,7 @@ func (c *Config) complete() error {
 	if !c.set["smeshing.smeshing-proving-opts.smeshing-opts-proving-nonces"] {
 		c.Smeshing.ProvingOpts.Nonces = 0 // the worker chooses them
 	}
-	// These ask for a value to be chosen, also where a printed configuration has them.
+	// An empty genesis time or coinbase asks the node to choose one, so it does not count as set even if a file has it.
 	if c.Genesis.Time.IsZero() {
 		delete(c.set, "genesis.genesis-time")
 	}

@@ -43,8 +43,8 @@ func (c *Config) Notes() []string {
 		out = append(out, n.Path+": "+n.Text)
 	}
 	for _, l := range c.leaves() {
-		changesSchedule := setting(l.path).Kind == Scheduled && c.changed(l)
-		if changesSchedule && c.isPreset(&c.Settings) {
+		changesSchedule := setting(l.path).Kind == Scheduled && c.differsFromDefault(l)
+		if changesSchedule && c.isPresetNetwork(&c.Settings) {
 			out = append(out, l.path+" overrides the network's schedule in this release")
 		}
 	}
@@ -54,17 +54,17 @@ func (c *Config) Notes() []string {
 	return out
 }
 
-// isPreset reports whether settings describe the very network of the preset, and not a private one
+// isPresetNetwork reports whether settings describe the very network of the preset, and not a private one
 // that is based on it.
-func (c *Config) isPreset(s *Settings) bool {
+func (c *Config) isPresetNetwork(s *Settings) bool {
 	return !c.preset.Genesis.Time.IsZero() && c.preset.genesis().ID() == s.genesis().ID()
 }
 
 // Export returns a configuration file with all settings that are not Unused. It resolves to the
 // same configuration.
-func (c *Config) Export() ([]byte, error) { return c.file(used) }
+func (c *Config) Export() ([]byte, error) { return c.file(hasEffect) }
 
-func used(l leaf) bool { return setting(l.path).Kind != Unused }
+func hasEffect(l leaf) bool { return setting(l.path).Kind != Unused }
 
 // file returns a configuration file with some of the settings.
 func (s *Settings) file(include func(leaf) bool) ([]byte, error) {
@@ -118,10 +118,11 @@ func encoded(flat map[string]any) map[string]any {
 	if err := d.Decode(&out); err != nil {
 		panic(err)
 	}
-	return quoteLong(out).(map[string]any)
+	return quoteLargeNumbers(out).(map[string]any)
 }
 
-func quoteLong(v any) any {
+// quoteLargeNumbers turns each number that a float64 may not hold exactly into a string, at any depth of a JSON value.
+func quoteLargeNumbers(v any) any {
 	switch v := v.(type) {
 	case json.Number:
 		if n, err := strconv.ParseFloat(string(v), 64); err != nil || math.Abs(n) >= 1<<53 {
@@ -129,11 +130,11 @@ func quoteLong(v any) any {
 		}
 	case []any:
 		for i := range v {
-			v[i] = quoteLong(v[i])
+			v[i] = quoteLargeNumbers(v[i])
 		}
 	case map[string]any:
 		for key := range v {
-			v[key] = quoteLong(v[key])
+			v[key] = quoteLargeNumbers(v[key])
 		}
 	}
 	return v
@@ -166,7 +167,7 @@ func (c *Config) Changes() ([]Change, error) {
 	}
 	var out []Change
 	for _, l := range c.leaves() {
-		if before, after := base.leaf(l.path).String(), l.String(); used(l) && before != after {
+		if before, after := base.leaf(l.path).String(), l.String(); hasEffect(l) && before != after {
 			out = append(out, Change{l.path, before, after})
 		}
 	}

@@ -20,4 +20,8 @@
 //     whether one was set. So the file of Export resolves to the same configuration.
 //   - A setting has an effect, or Ignored reports it.
 //   - Resume refuses what would reinterpret the history in a data directory, and nothing else.
+//
+// In a Config, set has the paths that the user has given, named is the name of the preset that the user has chosen, and
+// preset has the defaults. A network is public if it has the genesis of its preset, and otherwise private. A schedule
+// diverges if it gives a layer or an epoch that has passed another rule than the saved schedule does.
 package config

@@ -29,11 +29,11 @@ func isURL(path string) bool {
 }
 
 // readFile reads the file, unless the input has its content. dirFlag reports that --data-dir was given.
-func (c *Config) readFile(dirFlag bool) (err error) {
+func (c *Config) readFile(dataDirIsFlag bool) (err error) {
 	switch {
 	case c.in.File != nil, c.in.Path == "" && c.in.Optional:
 	case isURL(c.in.Path):
-		c.in.File, err = c.readURL(dirFlag)
+		c.in.File, err = c.readURL(dataDirIsFlag)
 	default:
 		c.in.File, err = os.ReadFile(c.in.Path)
 	}
@@ -43,15 +43,16 @@ func (c *Config) readFile(dirFlag bool) (err error) {
 	return nil
 }
 
-// readURL prefers the copy of SaveDownload, so that a server can neither stop nor change a node later (ADR 0078).
-func (c *Config) readURL(dirFlag bool) ([]byte, error) {
+// readURL returns the configuration file at a URL. It prefers the copy that SaveDownload has left in the data
+// directory, so that a server can neither stop nor change a node later (ADR 0078).
+func (c *Config) readURL(dataDirIsFlag bool) ([]byte, error) {
 	dirs := c.in.Place.defaultDirs() // the file's preset selects one of them
 	for _, entry := range c.in.Environ {
 		if dir, ok := strings.CutPrefix(entry, setting("main.data-folder").Variable()+"="); ok && dir != "" {
 			dirs = []string{dir}
 		}
 	}
-	if dirFlag {
+	if dataDirIsFlag {
 		dirs = []string{c.Main.DataFolder}
 	}
 	for _, dir := range dirs {
@@ -123,8 +124,8 @@ func checkPublic(in Input) error {
 		return err
 	}
 	for _, l := range c.leaves() {
-		isLocal := used(l) && !public(setting(l.path))
-		isGiven := c.set[l.path] || c.changed(l)
+		isLocal := hasEffect(l) && !public(setting(l.path))
+		isGiven := c.set[l.path] || c.differsFromDefault(l)
 		if isLocal && isGiven {
 			return fmt.Errorf("%w, but this one sets %s; download it, read it, and give its path", errLocal, l.path)
 		}

@@ -13,23 +13,23 @@ func (c *Config) Ignored() []string {
 		if !c.set[l.path] {
 			continue
 		}
-		changesWhatIsOff := c.disabled(setting(l.path)) && c.changed(l)
-		if !used(l) || changesWhatIsOff {
+		changesWhatIsOff := c.disabled(setting(l.path)) && c.differsFromDefault(l)
+		if !hasEffect(l) || changesWhatIsOff {
 			out = append(out, l.path)
 		}
 	}
 	// A PoET's key is taken from its proofs.
 	hasKey := func(p PoetServer) bool { return len(p.Pubkey) > 0 }
-	if l := c.leaf("main.poet-servers"); c.changed(l) && slices.ContainsFunc(c.Main.PoetServers, hasKey) {
+	if l := c.leaf("main.poet-servers"); c.differsFromDefault(l) && slices.ContainsFunc(c.Main.PoetServers, hasKey) {
 		out = append(out, l.path+"[].pubkey")
 	}
 	slices.Sort(out)
 	return out
 }
 
-// dropLater removes what go-spacemesh v1.8 is known to have added from the values of a file. The table cannot list
-// these settings, because not all keys of that section are known.
-func (c *Config) dropLater(values map[string]any) {
+// dropNewerSettings removes what go-spacemesh v1.8 is known to have added from the values of a file. The table cannot
+// list these settings, because not all keys of that section are known.
+func (c *Config) dropNewerSettings(values map[string]any) {
 	for name, key := range map[string]string{"main": "db-conn-idle-timeout", "syncer": "reconc-sync"} {
 		if section, _ := values[name].(map[string]any); section[key] != nil {
 			delete(section, key)
@@ -38,8 +38,8 @@ func (c *Config) dropLater(values map[string]any) {
 	}
 }
 
-// changed reports whether a setting differs from its default.
-func (c *Config) changed(l leaf) bool { return l.String() != c.preset.leaf(l.path).String() }
+// differsFromDefault reports whether a setting differs from its default.
+func (c *Config) differsFromDefault(l leaf) bool { return l.String() != c.preset.leaf(l.path).String() }
 
 // disabled reports whether other settings turn off what a setting configures.
 func (c *Config) disabled(s Setting) bool {

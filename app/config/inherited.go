@@ -8,7 +8,7 @@ const publicDomain = ".spacemesh.network"
 // CheckInherited returns Problems if a node without a file would use the servers of a public network for another one.
 // A data directory has only the rules of its network.
 func (c *Config) CheckInherited() error {
-	hasOwnServers := c.in.File != nil || c.Main.Standalone || c.isPreset(&c.Settings)
+	hasOwnServers := c.in.File != nil || c.Main.Standalone || c.isPresetNetwork(&c.Settings)
 	if hasOwnServers {
 		return nil
 	}

@@ -38,12 +38,12 @@ func (c *Config) Public() (file []byte, omitted []string, err error) {
 	file, err = c.file(func(l leaf) bool {
 		switch s := setting(l.path); {
 		case !public(s):
-			if c.set[l.path] && used(l) {
+			if c.set[l.path] && hasEffect(l) {
 				omitted = append(omitted, l.path)
 			}
 			return false
 		case s.Kind == Local || s.Section() == "smeshing" || s.Section() == "smeshery":
-			return c.changed(l)
+			return c.differsFromDefault(l)
 		}
 		isEmptyPreset := l.path == "preset" && c.Preset == ""
 		return l.String() != "null" && !isEmptyPreset

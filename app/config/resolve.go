@@ -148,7 +148,7 @@ func (c *Config) load(rows []Setting, presets []string, presetIsFlag bool) (err 
 	if err := c.apply(values.AllSettings()); err != nil {
 		return err
 	}
-	c.findInexact("", exact(c.in.File, values), c.nested(func(leaf) bool { return true }))
+	c.findInexact("", valuesAsWritten(c.in.File, values), c.nested(func(leaf) bool { return true }))
 	return nil
 }
 
@@ -178,7 +178,7 @@ func withoutBOM(raw []byte) *bytes.Reader {
 
 // apply applies the values of a file.
 func (c *Config) apply(values map[string]any) error {
-	c.dropLater(values)
+	c.dropNewerSettings(values)
 	paths, err := decode(values, &c.Settings)
 	var problems *mapstructure.Error
 	if errors.As(err, &problems) {
@@ -213,8 +213,8 @@ func (c *Config) environ(v *viper.Viper) {
 	}
 }
 
-// exact returns the values of a file, with JSON's numbers as they are written.
-func exact(raw []byte, v *viper.Viper) map[string]any {
+// valuesAsWritten returns the values of a file, with JSON's numbers as they are written.
+func valuesAsWritten(raw []byte, v *viper.Viper) map[string]any {
 	d := json.NewDecoder(withoutBOM(raw))
 	d.UseNumber()
 	var values map[string]any

@@ -22,7 +22,7 @@ func (c *Config) SaveNetwork() ([]byte, error) {
 	return c.file(func(l leaf) bool {
 		kind := setting(l.path).Kind
 		always := kind == Pinned || kind == Scheduled || l.path == coinbasePath || l.path == standalonePath
-		return always || kind == Network && c.changed(l)
+		return always || kind == Network && c.differsFromDefault(l)
 	})
 }
 
@@ -48,7 +48,9 @@ func (c *Config) Resume(file []byte, reached time.Time) (*Config, error) {
 	resumed.Main.DataFolder = c.Main.DataFolder
 	resumed.set["main.data-folder"] = true
 	resumed.Preset = saved.Preset
-	merge := resumption{checker: checker{Config: resumed}, saved: saved, public: resumed.isPreset(&saved.Settings)}
+	merge := resumption{
+		checker: checker{Config: resumed}, saved: saved, public: resumed.isPresetNetwork(&saved.Settings),
+	}
 	merge.pinned()
 	if len(merge.found) > 0 {
 		return nil, merge.found

@@ -27,7 +27,7 @@ func (c *Config) CheckRules(rules string, reached time.Time) error {
 			return fmt.Errorf("%s is %s, but the history was validated with %s; set that value", l.path, l, was)
 		}
 	}
-	last := saved.unitsAt(reached)
+	last := saved.layerAndEpochAt(reached)
 	for _, s := range schedules() {
 		if at, diverges := s.divergence(&c.Settings, &saved.Settings, last[s.unit]); diverges {
 			return fmt.Errorf("%[1]s %[2]d has already passed with %[3]s, and cannot change to %[4]s; schedule "+

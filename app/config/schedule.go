@@ -88,8 +88,8 @@ func (s *upgradeSchedule) divergence(a, b *Settings, last uint32) (at uint32, fo
 	return 0, false
 }
 
-// unitsAt returns the layer and the epoch of a time, by the unit of an upgradeSchedule.
-func (s *Settings) unitsAt(t time.Time) map[string]uint32 {
+// layerAndEpochAt returns the layer and the epoch of a time, by the unit of an upgradeSchedule.
+func (s *Settings) layerAndEpochAt(t time.Time) map[string]uint32 {
 	layer := uint32(min(max(0, t.Sub(s.Genesis.Time))/s.Main.LayerDuration, 1<<32-1))
 	return map[string]uint32{"layer": layer, "epoch": layer / s.Main.LayersPerEpoch}
 }
@@ -99,7 +99,7 @@ func (s *Settings) unitsAt(t time.Time) map[string]uint32 {
 func (r *resumption) scheduled(reached time.Time) {
 	configured := &r.Settings
 	saved := &r.saved.Settings
-	passed := r.unitsAt(reached)
+	passed := r.layerAndEpochAt(reached)
 	for _, upgrade := range schedules() {
 		at, diverges := upgrade.divergence(configured, saved, passed[upgrade.unit])
 		// No preset knows the past of a private network. Restore only as much as that needs.

@@ -8,4 +8,7 @@
 // go-spacemesh v1.8 gives ATXs of version 2 other ids than the draft that Smeshery has. Such an ATX is called final.
 //
 // Invariants: a Node only reads. FillState never replaces a history, and leaves the file either empty or complete.
+//
+// In the descriptions of tables, col has the name of a column in recordings, and then its other names in the file.
+// Maybe has the SQL value that stands for a column which the file lacks.
 package gospacemesh

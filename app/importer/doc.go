@@ -21,4 +21,7 @@
 // A node does not record everything that it signs (hare messages, beacon votes, proposals and
 // certify messages of the current layer). Therefore these slots are closed up to the
 // current layer and the current epoch. Nothing later can have been signed.
+//
+// An older copy (Options.Older) is a directory whose node ran on after the copy was made. A final ATX has version 2 as
+// go-spacemesh v1.8 defines it, which Smeshery cannot validate.
 package importer

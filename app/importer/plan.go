@@ -99,10 +99,10 @@ const maxUnrecorded = 36
 var ErrFuture = errors.New("its identities could not vote until then; correct this machine's clock, or, if the " +
 	"clock of the old node was ahead, back up its state.sql, and delete the future rows of the table layers there")
 
-// lastVote returns the last layer in which the old node may have voted. Nothing opens a closed layer again, and no
-// peer has confirmed either clock, so neither of them closes the distant future alone. The exception is an older copy,
-// for which only this machine's clock bounds what was signed.
-func (o *Options) lastVote(recorded wire.LayerID) (wire.LayerID, error) {
+// lastPossibleVote returns the last layer in which the old node may have voted. Nothing opens a closed layer again, and
+// no peer has confirmed either clock, so neither of them closes the distant future alone. The exception is an older
+// copy, for which only this machine's clock bounds what was signed.
+func (o *Options) lastPossibleVote(recorded wire.LayerID) (wire.LayerID, error) {
 	clock := o.Network.Clock()
 	if recorded > max(clock.LayerAt(o.Now.Add(24*time.Hour)), o.Network.EffectiveGenesis()) {
 		return 0, fmt.Errorf("%s has layer %d of %s: %w", o.Dir, recorded, clock.Start(recorded).Format(time.DateOnly),
@@ -153,7 +153,7 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	if plan.Recorded, err = old.LastLayer(ctx); err != nil {
 		return nil, err
 	}
-	if plan.Layer, err = o.lastVote(plan.Recorded); err != nil {
+	if plan.Layer, err = o.lastPossibleVote(plan.Recorded); err != nil {
 		return nil, err
 	}
 	plan.Epoch = o.Network.Epoch(plan.Layer)
@@ -177,7 +177,8 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 		plan.Identities = append(plan.Identities, identity)
 		slotsOf[file.Key.NodeID()] = slots
 	}
-	if plan.CheckRestart(0) != nil {
+	const neverRestarted = 0
+	if plan.CheckRestart(neverRestarted) != nil {
 		plan.Notes = append(plan.Notes,
 			"identities have ATXs of go-spacemesh v1.8, so they continue only in a network "+
 				"that was restarted from a checkpoint with their last ATXs")

@@ -33,7 +33,7 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 		p.NIPoST = nil
 		return r.registrations(i)
 	default:
-		return cmp.Or(r.registrations(i), r.proved(ctx, i))
+		return cmp.Or(r.registrations(i), r.addProofs(ctx, i))
 	}
 	return nil
 }
@@ -73,9 +73,9 @@ func (r *reader) registrations(i *Identity) error {
 	return nil
 }
 
-// proved adds the selected PoET proof, and the PoST proof for it. If the database lacks the
+// addProofs adds the selected PoET proof, and the PoST proof for it. If the database lacks the
 // PoET proof, this node selects one again, unless there is a PoST proof.
-func (r *reader) proved(ctx context.Context, identity *Identity) error {
+func (r *reader) addProofs(ctx context.Context, identity *Identity) error {
 	progress := identity.Records.Progress
 	nipost := progress.NIPoST
 	ref := wire.PoetProofRef(progress.Challenge.PoetRef)

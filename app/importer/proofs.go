@@ -10,6 +10,7 @@ import (
 
 // VerifyProofs fails if the identities have made their ATXs with other PoST parameters than the configured ones.
 func (p *Plan) VerifyProofs(ctx context.Context, pow post.PowHasher) error {
+	// The parameters of a public network are known, so they need no proofs.
 	if published, err := oldproofs.Published(&p.network); published {
 		return err
 	}

@@ -27,8 +27,8 @@ const (
 	memberNonces = 128
 	// maxNoProof is the highest chance that none of all nonces has a proof.
 	maxNoProof = 0.01
-	// slowPoET is the leaves in a second of a slow core; the fastest make 78,000 (spec 03 §20).
-	slowPoET = 10_000
+	// slowPoETLeafRate is the leaves in a second of a slow core; the fastest make 78,000 (spec 03 §20).
+	slowPoETLeafRate = 10_000
 )
 
 // checker finds parameters with which nodes start, but the network would not work.
@@ -137,8 +137,8 @@ func proofSeconds(p *network.PostParams) float64 {
 		hashes/(forecast.AssumedHashRate*memberCores)
 }
 
-// provable returns how many units the smallest member proves in a gap.
-func provable(p *network.PostParams, gap time.Duration) float64 {
+// provableUnits returns how many units the smallest member proves in a gap.
+func provableUnits(p *network.PostParams, gap time.Duration) float64 {
 	return (gap - forecast.Schedule{Gap: gap}.Overhead()).Seconds() / proofSeconds(p)
 }
 
@@ -155,7 +155,7 @@ func (c *checker) schedule(s schedule.Schedule) {
 	}
 	units := c.Post.MinNumUnits
 	proof := time.Duration(min(proofSeconds(&c.Post)*float64(units), 1e9) * float64(time.Second))
-	if provable(&c.Post, s.CycleGap) < float64(units) {
+	if provableUnits(&c.Post, s.CycleGap) < float64(units) {
 		c.add(gapPath, "%sproofs do not fit the gap of %v: the smallest identity has %d units of %s, and a disk "+
 			"with %s/s and %d cores need %v to prove them, so that it would earn only in every second epoch; "+
 			"make the gap or the epoch longer, or set --unit-size or --min-units lower",
@@ -171,7 +171,7 @@ func (c *checker) schedule(s schedule.Schedule) {
 			"%v; lower the phase shift or main.atx-grade-delay, or add layers to the epoch",
 			which, published.Round(time.Second), due)
 	}
-	if round := c.epoch() - s.CycleGap; round.Seconds()*slowPoET < float64(c.TickSize) {
+	if round := c.epoch() - s.CycleGap; round.Seconds()*slowPoETLeafRate < float64(c.TickSize) {
 		c.add("main.tick-size", "%sa PoET round of %v may make less than one tick of %d leaves, and ATXs without "+
 			"ticks have no weight; lower it, or make the gap shorter", which, round, c.TickSize)
 	}

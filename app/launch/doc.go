@@ -12,4 +12,8 @@
 //     knows. It pins the checkpoint and the key of the bootstrap server (ADR 0077).
 //   - Only the directory keys has secrets.
 //   - No file is ever replaced, and nothing is left behind after an error.
+//
+// In a restart, old describes the stopped network. Its layer is 0 if the source is a checkpoint and not a database. It
+// is golden if an ATX commits to the golden ATX, which proves the genesis. A final ATX has version 2 as go-spacemesh
+// v1.8 defines it. PostDistinctFrom is the epoch from which a proof must not repeat a label, or 0 for never.
 package launch

@@ -39,7 +39,7 @@ func (n *Network) Summary() string {
 	}
 	fmt.Fprintf(w, "PoST data\tunits of %s, at least %d; one hard disk and %d cores prove about %s in the gap\n",
 		humanize.IBytes(unit), p.Post.MinNumUnits, memberCores,
-		humanize.IBytes(uint64(math.Floor(provable(&p.Post, p.Poet.CycleGap)))*unit))
+		humanize.IBytes(uint64(math.Floor(provableUnits(&p.Post, p.Poet.CycleGap)))*unit))
 	members := "Smeshery and go-spacemesh"
 	if p.Post.DistinctFrom > 0 {
 		members = "Smeshery 0.2.0 or later, which refuses weak PoST proofs; see --allow-go-spacemesh"
@@ -171,9 +171,11 @@ func (g *guide) machine() {
 			"--p2p-bootnode --p2p-key-file "+quote(BootnodeKey(g.from, i)),
 			"--grpc-public-listener 127.0.0.1:0 --grpc-private-listener 127.0.0.1:0 --metrics-listener 127.0.0.1:0")
 	}
+	const noBootnode = -1
 	for i := 1; i < len(s.PoETs); i++ {
 		p := &s.PoETs[i]
-		g.step("Start the PoET "+p.Name+":", g.run("poet-"+p.Name, -1)+" --target poet --metrics-listener 127.0.0.1:0",
+		g.step("Start the PoET "+p.Name+":",
+			g.run("poet-"+p.Name, noBootnode)+" --target poet --metrics-listener 127.0.0.1:0",
 			fmt.Sprintf("--phase-shift %v --cycle-gap %v --grace-period %v", p.PhaseShift, p.CycleGap, s.grace(p)),
 			g.poetFlags(i))
 	}

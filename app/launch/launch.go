@@ -117,7 +117,7 @@ func Create(ctx context.Context, dir string, o Options) (_ *Network, err error) 
 	if err := n.checkStrength(&o); err != nil {
 		return nil, err
 	}
-	undo, err := claim(dir)
+	undo, err := claimDir(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -162,8 +162,8 @@ func (n *Network) resolve() (err error) {
 	return check(member, &n.Params)
 }
 
-// claim creates a directory, or accepts an empty one. undo removes what was written to it.
-func claim(dir string) (undo func() error, _ error) {
+// claimDir creates a directory, or accepts an empty one. undo removes what was written to it.
+func claimDir(dir string) (undo func() error, _ error) {
 	found, err := os.ReadDir(dir)
 	created := errors.Is(err, fs.ErrNotExist)
 	if created {

@@ -16,6 +16,7 @@ var errUnverifiable = errors.New("the PoST parameters cannot be verified, and wi
 
 // verifyProofs fails unless the PoST parameters are known to be the same as in the old network.
 func (n *Network) verifyProofs(ctx context.Context, o *Options) error {
+	// The parameters of a public network are known, so they need no proofs.
 	if published, err := oldproofs.Published(&n.Params); published {
 		return err
 	}

@@ -35,8 +35,8 @@ type oldNetwork struct {
 	coins                        uint64
 	// golden: an ATX commits to the golden ATX, which shows that the genesis is the right one.
 	golden bool
-	// final: its last ATXs are from go-spacemesh v1.8. A checkpoint does not show that.
-	final bool
+	// hasFinalATXs: its last ATXs are from go-spacemesh v1.8. A checkpoint does not show that.
+	hasFinalATXs bool
 }
 
 // maxAge keeps the times of a restarted network far from the overflow of a duration.
@@ -202,7 +202,8 @@ func (h *oldNetwork) read(ctx context.Context, path string, golden wire.ATXID) e
 			return err
 		}
 		defer f.Close()
-		return checkpoint.Read(f, 1, func(b *checkpoint.Batch) error { return errors.Join(visit(b), ctx.Err()) })
+		const anyLayer = 1 // nothing is restored here, but Read requires a layer
+		return checkpoint.Read(f, anyLayer, func(b *checkpoint.Batch) error { return errors.Join(visit(b), ctx.Err()) })
 	}
 	var identity wire.NodeID
 	repeated := newDuplicates()

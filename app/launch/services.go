@@ -195,7 +195,7 @@ func (s *services) completeBootnodes() error {
 			return fmt.Errorf("two bootnodes have the address %s", text)
 		}
 		ip, _ := netip.ParseAddr(host) // it is invalid for a name
-		hasPrivateIP := ip.IsLoopback() || ip.IsPrivate() || carrier.Contains(ip)
+		hasPrivateIP := ip.IsLoopback() || ip.IsPrivate() || carrierNAT.Contains(ip)
 		inCluster := s.Release != "" && s.Bootnodes[i] == ""
 		private := host == "localhost" || hasPrivateIP || inCluster
 		s.Private = s.Private || private
@@ -206,8 +206,8 @@ func (s *services) completeBootnodes() error {
 	return nil
 }
 
-// carrier has the addresses of carrier-grade NAT and of many VPNs, which nodes treat as private.
-var carrier = netip.MustParsePrefix("100.64.0.0/10")
+// carrierNAT has the addresses of carrier-grade NAT and of many VPNs, which nodes treat as private.
+var carrierNAT = netip.MustParsePrefix("100.64.0.0/10")
 
 func (s *services) loopback() bool { return strings.HasPrefix(s.Bootnodes[0], DefaultHost+":") }
 

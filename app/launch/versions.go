@@ -36,10 +36,10 @@ func (n *Network) useVersion1() (replaced bool) {
 // continueVersions chooses the version of ATXs after a restart. A network that has used the draft of version 2 keeps
 // it, because the data directories of its members have such ATXs.
 func (n *Network) continueVersions() error {
-	if !n.old.final && n.Params.ATXVersionAt(n.old.epoch) != atx.Version1 {
+	if !n.old.hasFinalATXs && n.Params.ATXVersionAt(n.old.epoch) != atx.Version1 {
 		n.notef("The network keeps the draft of ATX version 2, so go-spacemesh v1.8 cannot join it. If the old " +
 			"nodes ran v1.8, remove main.atx-versions from their configuration, and repeat the command.")
-	} else if n.useVersion1() || n.old.final {
+	} else if n.useVersion1() || n.old.hasFinalATXs {
 		n.notef("The network continues with ATXs of version 1, because Smeshery has only a draft of version 2.")
 	}
 	return n.resolve()
@@ -51,8 +51,8 @@ func (h *oldNetwork) readVersion(ctx context.Context, db *historyfile.Snapshot) 
 	if err != nil || newest == nil {
 		return err
 	}
-	h.final = gospacemesh.IsFinal(newest)
-	if h.final || newest.Blob == nil {
+	h.hasFinalATXs = gospacemesh.IsFinal(newest)
+	if h.hasFinalATXs || newest.Blob == nil {
 		return nil
 	}
 	if message, _, err := newest.Decode(); err != nil || message.ID != newest.ID {

@@ -26,7 +26,7 @@ func (n *Node) prepareDatabase(ctx context.Context) (err error) {
 		return err
 	}
 	// A process with some services may start beside others of an older release.
-	if whole := n.database != nil || len(n.cfg.Targets) == 0; whole && n.cfg.AdminURL != "" {
+	if ownsDatabase := n.database != nil || len(n.cfg.Targets) == 0; ownsDatabase && n.cfg.AdminURL != "" {
 		if err := store.Migrate(starting, n.cfg.AdminURL, Schemas()...); err != nil {
 			return n.cfg.flagError("--database-admin", n.cfg.DatabaseURL, err)
 		}
@@ -73,6 +73,7 @@ func (n *Node) openDatabase(ctx context.Context) (err error) {
 		}
 		return err
 	}
+	// Services use the URL without its user, because each logs in with its own role.
 	n.cfg.AdminURL = n.database.URL()
 	if n.url, err = store.WithoutUser(n.cfg.AdminURL); err != nil {
 		return err

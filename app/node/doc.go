@@ -26,4 +26,8 @@
 // Errors that a restart cannot fix (a schema of another release, a service other
 // than poet and post-worker that fails before it was ever ready) stop the node: Failed is
 // closed and Err returns the reason. A data directory is used by one process at a time.
+//
+// A process is cut off while Postgres does not reply to it, and then leaves requests to other replicas. The wiring is
+// the dependencies of one start of a service. Where a function has two contexts, ctx limits the start, and running
+// lasts until Stop.
 package node

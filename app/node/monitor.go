@@ -89,7 +89,7 @@ func (w *databaseWatch) check(ctx context.Context, db store.Querier) (replaced b
 func (n *Node) monitorDatabase(ctx context.Context) {
 	var failingSince time.Time
 	interval := pingInterval
-	if n.cfg.DatabaseURL == "" { // no replica waits for this process to step aside
+	if n.cfg.DatabaseURL == "" { // a private Postgres has no other replicas, so an outage may be noticed later
 		interval = pingTimeout
 	}
 	for range actor.Every(ctx, interval) {

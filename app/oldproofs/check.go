@@ -70,7 +70,7 @@ func Check(
 		if err != nil {
 			return Result{}, err
 		}
-		isDecided := c.Verified >= evidence && c.tooManyInvalid()
+		isDecided := c.Verified >= decisiveProofs && c.tooManyInvalid()
 		if running.Err() != nil || isDecided {
 			break
 		}
@@ -85,15 +85,15 @@ func Check(
 	return c.Result, c.conclude()
 }
 
-// evidence is the number of proofs from which on their statistics count.
-const evidence = 10_000
+// decisiveProofs is the number of proofs from which on their statistics count.
+const decisiveProofs = 10_000
 
 type checker struct {
 	Result
 	network     *network.Params
 	pow         post.PowHasher
 	commitments map[wire.NodeID]wire.ATXID
-	// first has the first proofs, up to evidence.
+	// first has the first proofs, up to decisiveProofs.
 	first []post.Task
 	// labels is the smallest unit that an ATX states. It may state a larger one than the network's.
 	labels  uint64
@@ -126,7 +126,7 @@ func (c *checker) add(a *history.ATX) (post.Task, bool) {
 	}
 	c.labels = min(cmp.Or(c.labels, math.MaxUint64), metadata.LabelsPerUnit)
 	c.Verified++
-	if c.Verified <= evidence {
+	if c.Verified <= decisiveProofs {
 		c.first = append(c.first, task)
 	}
 	return task, true

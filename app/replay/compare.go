@@ -70,7 +70,7 @@ func (t table[T]) compare(ctx context.Context, r *run, inSource []T, args ...any
 	}
 	if t.complete {
 		for name := range inTarget { // what is left is only in the target
-			r.differ(t.kind, Difference{name, presence, string(t.kind), "true", "false"})
+			r.reportDifference(t.kind, Difference{name, presence, string(t.kind), "true", "false"})
 		}
 	}
 	return nil
@@ -96,7 +96,7 @@ func (r *run) compareRow(ctx context.Context, k history.Kind, there row, here fi
 			}
 		}
 		if !same {
-			r.differ(k, d)
+			r.reportDifference(k, d)
 		}
 	}
 	return nil

@@ -75,7 +75,7 @@ func (r *run) compareRest(ctx context.Context) error {
 	all = slices.DeleteFunc(all, func(b history.Beacon) bool {
 		return b.Epoch > r.params.Epoch(r.last) || b.Epoch < r.params.Epoch(r.from)
 	})
-	if err := cmp.Or(r.compareUpTo(ctx, r.settled), beacons.compare(ctx, r, all)); err != nil || !r.whole {
+	if err := cmp.Or(r.compareUpTo(ctx, r.settled), beacons.compare(ctx, r, all)); err != nil || !r.reachesEnd {
 		return err
 	}
 	err = open(r, r.src.Transactions(ctx)).batches(batchSize, pending, func(batch []history.Transaction) error {

@@ -7,11 +7,11 @@ import (
 
 // cursor reads rows one by one, and can peek at the next one.
 type cursor[T any] struct {
-	next func() (T, error, bool)
-	stop func()
-	head T
-	full bool
-	done bool
+	next    func() (T, error, bool)
+	stop    func()
+	head    T
+	hasHead bool
+	done    bool
 }
 
 func newCursor[T any](rows iter.Seq2[T, error]) *cursor[T] {
@@ -24,14 +24,14 @@ func (c *cursor[T]) peek() (*T, error) {
 	if c.done {
 		return nil, nil
 	}
-	if !c.full {
+	if !c.hasHead {
 		row, err, ok := c.next()
 		if !ok || err != nil {
 			c.done = true
 			return nil, err
 		}
 		c.head = row
-		c.full = true
+		c.hasHead = true
 	}
 	return &c.head, nil
 }
@@ -48,7 +48,7 @@ func (c *cursor[T]) read(limit int, match func(*T) bool) ([]T, error) {
 			break
 		}
 		out = append(out, *row)
-		c.full = false
+		c.hasHead = false
 	}
 	return out, nil
 }

@@ -25,8 +25,8 @@ func (d Difference) String() string {
 // maxListed is the most differences that are listed; all are counted.
 const maxListed = 20
 
-// differ counts a difference, and reports the first ones.
-func (r *run) differ(k history.Kind, d Difference) {
+// reportDifference counts a difference, and reports the first ones.
+func (r *run) reportDifference(k history.Kind, d Difference) {
 	r.report.Differences++
 	r.report.ByField[string(k)+"."+d.Field]++
 	if len(r.report.First) < maxListed {

@@ -30,4 +30,8 @@
 // was killed skips it, and resumes after the last processed layer. Requests are retried while a
 // service or the database is unavailable, which is reported to the user. Only validation
 // results count as differences; internal errors end the replay.
+//
+// Of the layers of a run, last is the last one to process, and settled is the last one to compare. processed and
+// verified are the progress of the target. A follower compares the rows of one kind, range by range. An excuse decides
+// that a difference does not count. The depth counts the levels of dependencies, from 0.
 package replay

@@ -21,8 +21,8 @@ func keys(objects []object) [][]byte {
 	return store.Column(objects, func(o *object) []byte { return history.Key(o.kind, o.hash) })
 }
 
-// unknown returns the objects that their owner does not have. All must be of one kind.
-func (r *run) unknown(ctx context.Context, objects []object) ([]object, error) {
+// missingInTarget returns the objects that their owner does not have. All must be of one kind.
+func (r *run) missingInTarget(ctx context.Context, objects []object) ([]object, error) {
 	kind := objects[0].kind
 	found := make(map[wire.Hash32]bool)
 	err := r.query(ctx, fmt.Sprintf("look up %s", kind), func(ctx context.Context) error {

@@ -62,8 +62,9 @@ func feed[T any](
 			return err
 		}
 		if k == history.ATXs {
+			// The batch is submitted, so the times at which the source received its ATXs are no longer needed.
 			r.arrivals.at.Clear()
-			return compared.compare(ctx, r, batch, keys(objects), invalid)
+			return compared.compare(ctx, r, batch, keys(objects), invalidValidity)
 		}
 		return compared.compare(ctx, r, batch, keys(objects))
 	})
@@ -157,7 +158,7 @@ func poetProof(p *history.PoetProof) object {
 func atx(a *history.ATX) object {
 	return object{
 		kind: wire.HintATX, hash: wire.Hash32(a.ID), body: a.Blob, name: "atx " + text(a.ID), place: a.Place,
-		mayBeInvalid: a.Validity == invalid,
+		mayBeInvalid: a.Validity == invalidValidity,
 	}
 }
 

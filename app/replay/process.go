@@ -53,7 +53,7 @@ func (r *run) feedOutput(ctx context.Context, c *history.Certificate) error {
 			return err
 		}
 		if !committeeUnknown(&result) {
-			r.accepted(history.Certificates, name, c.Place, &result)
+			r.reportUnlessAccepted(history.Certificates, name, c.Place, &result)
 			return nil
 		}
 	}
@@ -69,7 +69,7 @@ func (r *run) submitLayer(
 ) error {
 	result, err := r.importLayer(ctx, k, name, data)
 	if err == nil {
-		r.accepted(k, name, place, &result)
+		r.reportUnlessAccepted(k, name, place, &result)
 	}
 	return err
 }
@@ -86,9 +86,9 @@ func (r *run) importLayer(
 	return result, err
 }
 
-func (r *run) accepted(k history.Kind, name string, place history.Place, result *validation.Result) {
+func (r *run) reportUnlessAccepted(k history.Kind, name string, place history.Place, result *validation.Result) {
 	if result.Action != validation.Accept {
-		r.differ(k, Difference{name, "validation", place.String(), resultText(result), "accepted"})
+		r.reportDifference(k, Difference{name, "validation", place.String(), resultText(result), "accepted"})
 	}
 }
 

@@ -70,8 +70,8 @@ type run struct {
 	// supplied has the dependencies that were requested from the source, and whether it has
 	// them; rejected the objects that their owner did not accept.
 	supplied, rejected map[validation.Missing]bool
-	// whole: the replay includes the end of the source.
-	whole bool
+	// reachesEnd: the replay includes the end of the source.
+	reachesEnd bool
 	// compared is the last layer that the followers have compared.
 	compared  wire.LayerID
 	followers []follower
@@ -133,7 +133,7 @@ func (r *run) run(ctx context.Context, stopAt wire.LayerID) error {
 			return err
 		}
 	}
-	if !r.whole {
+	if !r.reachesEnd {
 		// The target may not have verified its last layers yet.
 		r.settled = min(r.settled, r.verified)
 		return r.compareRest(ctx)
@@ -163,7 +163,7 @@ func (r *run) bounds(ctx context.Context, stopAt wire.LayerID) error {
 		}
 	}
 	r.present = max(r.last, r.times.LayerAt(time.Now()))
-	r.whole = stopAt == 0 || stopAt >= r.last
+	r.reachesEnd = stopAt == 0 || stopAt >= r.last
 	if stopAt > 0 {
 		if stopAt <= r.genesis {
 			return fmt.Errorf("last layer %d is before the first layer after genesis, %d", stopAt, r.genesis+1)

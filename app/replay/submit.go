@@ -52,7 +52,7 @@ func (r *run) submit(ctx context.Context, k history.Kind, objects []object) erro
 	t := r.tally(k)
 	began := time.Now()
 	defer func() { t.Seconds += time.Since(began).Seconds() }()
-	fresh, err := r.unknown(ctx, objects)
+	fresh, err := r.missingInTarget(ctx, objects)
 	if err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (r *run) submit(ctx context.Context, k history.Kind, objects []object) erro
 // the source.
 //
 // It terminates: each round accepts or rejects an object, or is followed by the first submission
-// of a dependency, or by a ballot that becomes history.
+// of a dependency, or by a ballot that is retried as an old one.
 func (r *run) deliver(ctx context.Context, k history.Kind, objects []object, depth int) error {
 	for len(objects) > 0 {
 		waiting, err := r.round(ctx, k, objects)
@@ -87,7 +87,7 @@ func (r *run) deliver(ctx context.Context, k history.Kind, objects []object, dep
 		if err != nil {
 			return err
 		}
-		if supplied || r.becomeHistory(waiting) {
+		if supplied || r.retryAsOldBallots(waiting) {
 			continue
 		}
 		for i := range waiting {
@@ -154,15 +154,15 @@ func (r *run) reject(k history.Kind, o *object, reason string) {
 	r.rejected[o.id()] = true
 	r.tally(k).Refused++
 	if !o.mayBeInvalid {
-		r.differ(k, Difference{o.name, "validation", o.place.String(), reason, "accepted"})
+		r.reportDifference(k, Difference{o.name, "validation", o.place.String(), reason, "accepted"})
 	}
 }
 
-// becomeHistory has ballots validated with the network's real current layer if they depend on
+// retryAsOldBallots has ballots validated with the network's real current layer if they depend on
 // an active set that the source does not have. Nodes prune the sets of old epochs, and a node
 // that syncs does not need them (spec 06 §7.3), except the sets of the last two epochs. It
 // reports whether that changed any ballot.
-func (r *run) becomeHistory(waiting []object) (changed bool) {
+func (r *run) retryAsOldBallots(waiting []object) (changed bool) {
 	for i := range waiting {
 		o := &waiting[i]
 		set := func(m validation.Missing) bool { return m.Hint == wire.HintActiveSet }
@@ -190,7 +190,7 @@ func (r *run) supply(ctx context.Context, waiting []object, depth int) (supplied
 			continue
 		}
 		supplied = true
-		fresh, err := r.unknown(ctx, byKind[kind])
+		fresh, err := r.missingInTarget(ctx, byKind[kind])
 		if err != nil {
 			return false, err
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 )
 
-// invalid is the validity of an ATX whose PoST is invalid.
-const invalid = 2
+// invalidValidity is the validity of an ATX whose PoST is invalid.
+const invalidValidity = 2
 
 var (
 	poets   = table[history.PoetProof]{kind: history.PoetProofs, statement: "compare_poets", describe: poetRow}
@@ -68,7 +68,7 @@ func atxRow(a *history.ATX) row {
 		"base_tick_height": a.BaseHeight, "tick_count": a.Ticks, "sequence": a.Sequence, "vrf_nonce": a.VRFNonce,
 		"coinbase": a.Coinbase, "commitment_atx": a.Commitment, "marriage_atx": a.Marriage, "version": a.Version,
 		"received": a.Received.UnixNano(),
-		"invalid":  a.Validity == invalid, // nodes verify different labels, so only that must be the same
+		"invalid":  a.Validity == invalidValidity, // nodes verify different labels, so only that must be the same
 	})
 }
 

@@ -16,4 +16,7 @@
 //     the import of another snapshot starts again.
 //   - Tables about local identities are neither read by Export nor changed by Load.
 //   - The id of each loaded object is the hash of its bytes.
+//
+// To claim a database is to migrate and mark it. Progress is reported as a step, the amount that is done, and the
+// total, which is 0 if it is unknown. A meter is a reader that reports it.
 package snapshot

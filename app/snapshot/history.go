@@ -139,6 +139,7 @@ func (h *storedHistory) ActiveSets(ctx context.Context) iter.Seq2[history.Active
 			yield(history.ActiveSet{}, err)
 		}
 		for _, s := range sets {
+			// An encoded set is its epoch, the number of its ids, and the ids.
 			s.Blob = codec.AppendCompact(codec.AppendCompact(make([]byte, 0, 16+32*s.size), uint64(s.Epoch)), s.size)
 			err := consensus.ActiveSetIDs(ctx, h.tx, s.ID, func(ids []wire.ATXID) error {
 				for i := range ids {

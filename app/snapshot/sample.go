@@ -51,6 +51,7 @@ const proofCost = 10
 // checkProofs fails if the first n ATXs were made with other PoST parameters. The node would take them for malfeasance.
 func checkProofs(ctx context.Context, src *historyfile.Snapshot, pow post.PowHasher, n int) error {
 	params := src.Params()
+	// The parameters of a public network are known, so they need no proofs.
 	if published, err := oldproofs.Published(&params); published || n == 0 {
 		return err
 	}

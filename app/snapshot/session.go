@@ -94,7 +94,8 @@ func (s *session) claim(ctx context.Context, genesis network.Genesis) error {
 	if _, err := s.inspect(ctx); err != nil {
 		return err
 	}
-	if err := bulk.AwaitIdle(ctx, s.Conn, sessionTimeout, true); err != nil {
+	const alsoReaders = true // a node that is starting only reads at first
+	if err := bulk.AwaitIdle(ctx, s.Conn, sessionTimeout, alsoReaders); err != nil {
 		return err
 	}
 	if err := store.Migrate(ctx, s.url, node.Schemas()...); err != nil {
@@ -113,7 +114,7 @@ func (s *session) claim(ctx context.Context, genesis network.Genesis) error {
 			return err
 		}
 	}
-	return bulk.AwaitIdle(ctx, s.Conn, sessionTimeout, true) // a node may have started before the mark
+	return bulk.AwaitIdle(ctx, s.Conn, sessionTimeout, alsoReaders) // a node may have started before the mark
 }
 
 // clearTx replaces the tables of the history with empty ones.

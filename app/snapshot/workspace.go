@@ -150,7 +150,7 @@ func isCompressed(path string) (bool, error) {
 	start := make([]byte, zstd.HeaderMaxSize)
 	n, err := io.ReadFull(f, start)
 	if errors.As(err, new(*os.PathError)) {
-		return false, err // a damaged download would be removed
+		return false, err // a read error must not count as damage, for which a download is removed
 	}
 	if bytes.HasPrefix(start, []byte("SQLite format 3")) {
 		return false, nil

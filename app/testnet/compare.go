@@ -54,6 +54,7 @@ type history struct {
 func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
 	found := make(map[string]*history)
 	params := n.Params()
+	// After a restart, the comparison begins with the epoch before the restored layer, whose ATXs vote in it.
 	firstEpoch := uint32(max(params.Epoch(params.Restored), 1) - 1)
 	var all actor.Group
 	var lock sync.Mutex

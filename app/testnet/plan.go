@@ -158,6 +158,7 @@ func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 	p.PoET = ports[0]
 	p.Bootstrap = ports[1]
 	for i := range o.Nodes {
+		// If there is a go-spacemesh program, it runs every second node.
 		n := Node{Identities: o.Identities, GoSpacemesh: o.GoSpacemesh != "" && i%2 == 1}
 		if err := p.add(ctx, n); err != nil {
 			return nil, err

@@ -24,4 +24,14 @@
 //     dereference (spec 04 §22.6–22.9).
 //   - Only a RuleError leads to Reject. Missing dependencies and internal errors never
 //     count against a peer.
+//
+// Terms:
+//   - An ATX is published in its publish epoch, and makes its identity eligible in the next one, the target epoch.
+//   - A NIPoST is the membership of a challenge in a PoET proof, with a PoST proof for that PoET proof.
+//   - Ticks measure the work of the PoET. The weight is the effective units times the ticks, and the height is the
+//     height of the positioning ATX plus the ticks. Added units become effective one ATX later.
+//   - An initial ATX has no previous ATX, and names the commitment ATX to which the PoST data is bound. The golden ATX
+//     is an id from the genesis that stands in where no real ATX exists yet.
+//   - In version 2, a marriage joins identities, and a merged ATX has a Post for several of them.
+//   - A notice is a reason not to accept an ATX that breaks no rule.
 package atx

@@ -19,4 +19,12 @@
 //     until the next epoch, so that it cannot vote twice (spec 05 §20.1).
 //   - With Rounds = 0 the protocol does not run and rejects all messages; beacons then
 //     come only from ballots and bootstrap updates.
+//
+// Terms:
+//   - A member is an identity with an ATX for the epoch, and a participant is a local member.
+//   - A proposal is valid if it and its ATX are in time and its proof passes the strict threshold. It is potentially
+//     valid if they are late by at most the grace period and the proof passes the loose threshold.
+//   - A first vote lists proposals. Each later vote of that voter has one bit for each proposal in the list.
+//   - A margin is the weight for a proposal minus the weight against it. The weak coin decides if it is too small.
+//   - A side is all reported ballots of an epoch that have the same beacon.
 package beacon

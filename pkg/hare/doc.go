@@ -16,4 +16,17 @@
 //   - No message of a peer can stop a session or cause a panic.
 //
 // Values of this package must be used by one goroutine at a time.
+//
+// Terms:
+//   - A session is the agreement of one layer. After the preround it runs iterations of the rounds hardlock, softlock,
+//     propose, two waits, commit and notify.
+//   - Seats are an identity's votes in one round, won with a VRF proof. The threshold is the seats that a value needs.
+//   - A value is a list of proposals, or a reference, which is the hash of such a list. The locked reference is the one
+//     that the node carries over from an earlier iteration.
+//   - A grade says how early a message has arrived, or how certain its sender's eligibility is. Higher is better.
+//   - An entry is what one sender has sent in a round. A sender with two different messages is an equivocator.
+//   - A cast is a proposed list with its grade. The leader is the proposer with the smallest VRF proof.
+//   - A compact message of hare4 has shortened ids. If they cannot be resolved, it waits under a Ticket while the full
+//     list is fetched from the peer.
+//   - An effect is an action that the caller must execute.
 package hare

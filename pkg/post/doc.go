@@ -2,7 +2,7 @@
 // verification (spec 02 §2–§9).
 //
 // The package has no I/O. PowHasher provides RandomX; files, threads and libraries are
-// in sub-packages: postdata (directories), postdata/cpu and postdata/opencl (Engines) and
+// below internal/post: postdata (directories), cpu and opencl (Engines) and
 // randomx (the proof of work).
 //
 // Invariants:
@@ -14,4 +14,12 @@
 //   - Verifier is safe for concurrent use. Its memory is bounded by its number of
 //     workers; other callers wait. Labeler, Scanner and Tally must be used by one
 //     goroutine at a time.
+//
+// Terms:
+//   - A label is an scrypt hash, of which 16 bytes are stored. The commitment binds it to an identity and an ATX.
+//   - A kernel is an implementation for one kind of processor. Its lanes are the labels that it computes at once.
+//   - A hit, or good label, is below the difficulty when it is encrypted for a nonce. A nonce has about K1 hits, a
+//     proof is the indices of K2 hits, and a verifier may check only K3 of them.
+//   - Nonces come in groups of 16, and each group needs a proof of work (pow, or k2pow).
+//   - The VRF nonce is unrelated to these nonces: it is the index of a very small label.
 package post

@@ -10,4 +10,8 @@
 //   - There are three kinds of errors: a broken rule (RuleError), a missing object, or
 //     an internal error. Only the first can lead to Reject.
 //   - A ballot without slots is rejected before a division by their number.
+//
+// A slot, or eligibility, is the right to one vote in an epoch, and its VRF proof selects the layer. The active set
+// lists the ATXs whose weight shares the slots of an epoch. An identity's first ballot in an epoch is its reference
+// ballot: it declares the beacon, the active set and the number of slots, and later ballots refer to it.
 package proposal

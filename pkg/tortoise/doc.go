@@ -31,4 +31,18 @@
 // place of the ballots (EncodeDigest).
 //
 // A Tortoise is not safe for concurrent use.
+//
+// Terms:
+//   - A vote or a validity is for a block, against it, or abstains. An exception is a vote that differs from the base.
+//   - An opinion is all votes up to a layer. Its hash includes the hash of the layer before.
+//   - A margin is the weight for a block minus the weight against it. Beyond the global threshold it decides.
+//   - A layer is terminated once hare's output is known or no longer awaited (Zdist layers). That output stands in for
+//     votes in the last Hdist layers. The window is the number of verified layers that are kept.
+//   - A height is counted in PoET ticks. A ballot counts only for blocks up to the height of its ATX.
+//   - A good ballot has the right beacon, the local opinion, and at least the reference height (refHeight) of the layer
+//     before it. totalGood minus a layer's goodUncounted is the good weight that has voted on that layer.
+//   - A ballot with a bad beacon is delayed: it counts only some layers later.
+//   - A segment is a part of a chain, and a walker carries the weight of all ballots that share a segment.
+//   - A row is a stored ballot, its kind has the values that it shares with others, and its place says where it is.
+//   - A Trial decodes ballots as if earlier ones were stored, without changing the Tortoise.
 package tortoise

@@ -20,4 +20,8 @@
 //
 // Errors of a transaction are a RuleError. A read error or an invalid stored account is
 // ErrState, which aborts a layer.
+//
+// The principal is the account that signs a transaction and pays its fee. A template is the kind of an account: wallet,
+// multisig, vesting or vault. A spawn gives an account its template. An ineffective transaction is skipped, and pays no
+// fee.
 package vm

@@ -4,4 +4,7 @@
 // Amounts are in smidge. An account is spawned once, and each of its transactions then has the next nonce. A Vault
 // belongs to an owner, an account of which several keys must sign. A Drain has the steps that take coins from a vault,
 // and collects the signatures for them.
+//
+// An Account has its Balance and its Executed nonce as of the last applied layer. Pending and Nonce are the same two
+// after the transactions that still wait for a block.
 package coins

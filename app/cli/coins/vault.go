@@ -134,7 +134,9 @@ func (d *Drain) Signatures() (text []byte) {
 // ignored.
 func (d *Drain) Add(text []byte) error {
 	lines := strings.Fields(string(text))
-	for _, line := range lines[:min(len(lines), 3*vm.MaxKeys)] {
+	const maxSteps = 3 // two spawns and the drain
+	// A line does not say whose signature it is, so it is tried with each step and each key.
+	for _, line := range lines[:min(len(lines), maxSteps*vm.MaxKeys)] {
 		signature, _ := hex.DecodeString(line) // what is damaged does not verify
 		for _, s := range d.Steps {
 			for i, key := range d.owner.Keys {

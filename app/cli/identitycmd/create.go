@@ -34,6 +34,12 @@ import (
 // maxCreated is the most key files that one command writes.
 const maxCreated = 100_000
 
+// The values of the argument total, which says whether existing key files are part of a count.
+const (
+	countIsTotal      = true
+	countIsAdditional = false
+)
+
 func identityCreate(ui *terminal.UI) *cobra.Command {
 	f := newIdentityFlags("create [NAME.key …] [flags]", "create identities",
 		`Creates key files in go-spacemesh's format, with the given names or the next unused ones.
@@ -66,8 +72,9 @@ written to the data directory for the next start.`)
 		request.Names = args
 		request.Prefix = cmp.Or(request.Prefix, "identity")
 		err := addIdentities(ctx, client, request)
+		// No node is running, so we write the files here. withArgs has stored their names in f.args.
 		if errors.Is(err, nodeapi.ErrNoNode) && !needsNode {
-			return f.createKeyFiles(ctx, ui, int(request.Count), false)
+			return f.createKeyFiles(ctx, ui, int(request.Count), countIsAdditional)
 		}
 		return err
 	})
@@ -86,7 +93,7 @@ func (f *identityFlags) createMissing(ctx context.Context, ui *terminal.UI, url 
 			return nil
 		}
 	}
-	return f.createKeyFiles(ctx, ui, count, true)
+	return f.createKeyFiles(ctx, ui, count, countIsTotal)
 }
 
 // addIdentities has a running node create identities. It prints the ids of named ones, which post-services need.
@@ -123,7 +130,7 @@ func awaitListed(ctx context.Context, client pb.NodeServiceClient, name string) 
 // lostKey returns a name that --total would give to a new key although an identity of the node has it, as after the
 // loss of a volume. The real key could then not be copied back, and a backup would replace it.
 func (f *identityFlags) lostKey(ctx context.Context, url string, count int) (string, error) {
-	names, err := f.newNames(count, true)
+	names, err := f.newNames(count, countIsTotal)
 	if err != nil || len(names) == 0 {
 		return "", err
 	}

@@ -9,4 +9,7 @@
 //
 // A plan is what package importer has read from one old node. It is shown before anything changes.
 // Commands call the API of a running node. For a stopped node they open its files and its database.
+//
+// withArgs takes the least and the greatest number of arguments, and stores the arguments in identityFlags.args. An
+// arrival is a packed identity that the running node lacks.
 package identitycmd

@@ -113,7 +113,8 @@ func (m *importFlags) run(ctx context.Context, ui *terminal.UI) error {
 	if err != nil {
 		return err
 	}
-	options.Renamed = func(id wire.NodeID) bool { return m.rename && keys.Has(id) } // a repeat brings a lost ATX back
+	// Keys that an earlier run has imported and renamed are read again, so that a repeat can bring a lost ATX back.
+	options.Renamed = func(id wire.NodeID) bool { return m.rename && keys.Has(id) }
 	plans, err := readPlans(ctx, m.args, func(dir string) (*importer.Plan, error) {
 		return m.read(ctx, dir, cfg, options)
 	})

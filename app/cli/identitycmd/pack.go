@@ -109,6 +109,7 @@ func (p *packFlags) run(ctx context.Context, ui *terminal.UI, dirs []string) err
 	if err != nil {
 		return err
 	}
+	// Packing renames the keys, so a repeat must read the renamed ones too.
 	options.Renamed = func(wire.NodeID) bool { return true }
 	plans, err := readPlans(ctx, dirs, func(dir string) (*importer.Plan, error) {
 		options.Dir = dir

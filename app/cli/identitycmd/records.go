@@ -185,7 +185,7 @@ func (m *importFlags) importExported(ctx context.Context, ui *terminal.UI, raw [
 		return err
 	}
 	return m.importStopped(ctx, ui, params, description, []*records.Document{doc}, nil, func([]wire.NodeID) error {
-		fmt.Fprintf(ui.Stdout, "imported the records of %s; %s\n", doc.Identity, listensFirst)
+		fmt.Fprintf(ui.Stdout, "imported the records of %s; %s\n", doc.Identity, listensFirstNote)
 		return nil
 	})
 }

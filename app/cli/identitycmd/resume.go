@@ -17,7 +17,7 @@ const soleSigner = `Confirm that no other node signs with these keys, and that n
 node, no copy, no backup that may be started, and no go-spacemesh node. If that is wrong, two
 nodes sign for one slot, and the network cancels the identities for ever.`
 
-const listensFirst = "signing begins when the node has been synced for two layers without a sign of another node"
+const listensFirstNote = "signing begins when the node has been synced for two layers without a sign of another node"
 
 func (f *identityFlags) yesFlag() *bool {
 	return f.set.Bool("yes", false, "confirm that no other node signs with the keys, or ever will")
@@ -70,7 +70,7 @@ func (f *identityFlags) resume(ctx context.Context, ui *terminal.UI, names []str
 		if resumed == 0 {
 			fmt.Fprintln(ui.Stdout, "no identity was waiting for a confirmation; nothing was changed")
 		} else {
-			fmt.Fprintf(ui.Stdout, "confirmed for %d identities; %s\n", resumed, listensFirst)
+			fmt.Fprintf(ui.Stdout, "confirmed for %d identities; %s\n", resumed, listensFirstNote)
 		}
 		return nil
 	})

@@ -36,8 +36,8 @@ func (f *identityFlags) changeStopped(ctx context.Context, description string, d
 	if err = do(db); err != nil {
 		result.Error = fmt.Sprintf("%.1000s", err)
 	}
-	_, unaudited := activation.Audit(context.WithoutCancel(ctx), db, result)
-	return cmp.Or(err, unaudited)
+	_, auditErr := activation.Audit(context.WithoutCancel(ctx), db, result)
+	return cmp.Or(err, auditErr)
 }
 
 // openStopped connects as activation, if the schemas are the schemas of this release and no activation runs.
@@ -48,7 +48,8 @@ func openStopped(ctx context.Context, url string, private bool) (*store.DB, erro
 	return store.Open(ctx, store.Config{URL: url, Schema: activation.Schema().Name, MaxConns: 2, AllowSuperuser: true})
 }
 
-// checkStopped uses the login of url: the roles of services do not exist before the first migration.
+// checkStopped fails if the schemas do not fit this release, or if activation runs on the database. It uses the login
+// of url, because the roles of services do not exist before the first migration.
 func checkStopped(ctx context.Context, url string, private bool) error {
 	conn, err := store.Connect(ctx, url)
 	if err != nil {

@@ -78,6 +78,7 @@ func (f *launchFlags) declareSettings() {
 		"cycle-gap":    "`DURATION` between two PoET rounds, in which identities prove their data",
 		"grace-period": "`DURATION` before a PoET round in which identities register",
 	}
+	// These settings have no flag, or this command sets them in its own way.
 	replaced := []string{
 		"", "preset", "genesis-time", "genesis-extra-data", "accounts", "poet-servers", "poet-schedules",
 		"post-distinct-from",

@@ -78,6 +78,7 @@ func CommandOrStopped[T proto.Message](
 	c := &cobra.Command{Use: use, Short: summary}
 	n := NewClient(ui, c.Flags(), nodeconfig.DataDirFlag(c.Flags()))
 	c.Flags().BoolVar(&n.AsJSON, "json", false, "print the reply as JSON")
+	// Each word of the usage after the command's name is an argument, and brackets mark the optional ones.
 	most := strings.Count(use, " ")
 	optional := strings.Count(use, "[")
 	return command.WithArgs(c, most-optional, most, func(ctx context.Context, args []string) error {

@@ -77,6 +77,7 @@ func (f *planFlags) report(set *pflag.FlagSet, h *outlook.Hardware, tried []outl
 			r.Inputs = append(r.Inputs, Input{q.name, q.value, !set.Changed(q.name), q.String()})
 		}
 	}
+	// The earlier plans had fewer schedules. Of each, the report has the gap with the smallest margin.
 	for i := range len(tried) - 1 {
 		r.Fewer = append(r.Fewer, slices.MinFunc(gapsOf(&tried[i]), func(a, b plannedGap) int {
 			return cmp.Compare(a.Margin, b.Margin)

@@ -6,4 +6,7 @@
 // of work (k2pow) with RandomX, and then reads all labels; that is one pass.
 //
 // Labels take days to compute, so each command asks before it deletes or overwrites any.
+//
+// Surplus labels lie beyond the size that the metadata describes. A part is a range of label files, which one machine
+// can initialize or check alone.
 package postcmd

@@ -82,15 +82,15 @@ func describe(f *postFlags, params *post.Params) (*DataInfo, error) {
 		return nil, fmt.Errorf("%s is the key of %s, but the data belongs to %s", postKeyFile, key, meta.NodeID)
 	}
 	info.Key = ok
-	if err := f.flaw(meta, &stored, params); err != nil {
+	if err := f.findFlaw(meta, &stored, params); err != nil {
 		info.Complete = false
 		info.Problem = err.Error()
 	}
 	return info, nil
 }
 
-// flaw returns what is wrong with data, apart from missing labels.
-func (f *postFlags) flaw(meta *post.Metadata, stored *postdata.Stored, params *post.Params) error {
+// findFlaw returns what is wrong with data, apart from missing labels.
+func (f *postFlags) findFlaw(meta *post.Metadata, stored *postdata.Stored, params *post.Params) error {
 	if err := postdata.Surplus(postdata.At(*f.dir), meta); err != nil {
 		return fmt.Errorf("%w; the metadata may be from other data", err)
 	}

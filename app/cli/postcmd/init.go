@@ -132,7 +132,7 @@ func (f *initFlags) prepare(ctx context.Context, ui *terminal.UI, opts *postdata
 	if err != nil {
 		return err
 	}
-	if err := f.guard(ui, opts); err != nil {
+	if err := f.confirmRisks(ui, opts); err != nil {
 		return err
 	}
 	if !known {

@@ -11,10 +11,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// guard asks before a run deletes labels, or begins data that the network rejects (spec 02 §17.1). It
+// confirmRisks asks before a run deletes labels, or begins data that the network rejects (spec 02 §17.1). It
 // writes nothing. A confirmed number of units widens the limits of o.
-func (f *initFlags) guard(ui *terminal.UI, o *postdata.Options) error {
-	unusual := f.unusual(o)
+func (f *initFlags) confirmRisks(ui *terminal.UI, o *postdata.Options) error {
+	unusual := f.unusualParameters(o)
 	o.Params.MinNumUnits = min(o.Params.MinNumUnits, o.NumUnits)
 	o.Params.MaxNumUnits = max(o.Params.MaxNumUnits, o.NumUnits)
 	if err := o.Validate(); err != nil {
@@ -52,8 +52,8 @@ func (f *initFlags) concerns(o *postdata.Options, unusual []string) ([]string, e
 	return append(unusual, loss), nil
 }
 
-// unusual describes the parameters that are not the parameters of the network.
-func (f *initFlags) unusual(o *postdata.Options) (out []string) {
+// unusualParameters describes the parameters that are not the parameters of the network.
+func (f *initFlags) unusualParameters(o *postdata.Options) (out []string) {
 	n, _ := network.Preset(*f.preset) // parse has checked it
 	add := func(format string, args ...any) {
 		out = append(out, fmt.Sprintf("The network %s rejects this data: it requires %s.", *f.preset,

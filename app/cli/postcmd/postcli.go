@@ -40,7 +40,8 @@ func Postcli(ui *terminal.UI, runLine Runner) *cobra.Command {
 			"one of postcli's other flags the command of post that does the same. Flags have one dash or two, and\n"+
 			"also postcli's names: -datadir, -numUnits, -commitmentAtxId, -labelsPerUnit, -scryptN, -maxFileSize,\n"+
 			"-fromFile, -toFile, -fraction. The default directory is ~/post/data, and -provider is required.")
-	p := newPostcliFlags(f, runLine, false)
+	const hideFlags = false
+	p := newPostcliFlags(f, runLine, hideFlags)
 	return command.WithRun(f.command, func(ctx context.Context) error {
 		if home, err := os.UserHomeDir(); err == nil && !f.isSet("dir") {
 			*f.dir = filepath.Join(home, "post", "data")
@@ -123,6 +124,7 @@ func (p *postcliFlags) run(ctx context.Context, ui *terminal.UI) error {
 	if err := p.initialize(ctx, ui, params); err != nil || !*p.prove {
 		return err
 	}
+	// This runs post prove, and passes on the four named flags.
 	return p.delegate(ctx, ui, "dir preset scrypt-n threads", "prove", "--nonces=16")
 }
 

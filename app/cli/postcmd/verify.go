@@ -64,7 +64,7 @@ func verifyData(
 		return err
 	}
 	if ok && key != meta.NodeID {
-		return f.verified(ui, fmt.Errorf("%s is the key of %s, but the data belongs to %s",
+		return f.printVerdict(ui, fmt.Errorf("%s is the key of %s, but the data belongs to %s",
 			postKeyFile, key, meta.NodeID), "")
 	}
 	if err := checkCost(*f.dir, &params); err != nil {
@@ -74,18 +74,18 @@ func verifyData(
 		Scrypt: params.Scrypt, Percent: percent, Last: true, Threads: hardware.DefaultThreads(),
 	})
 	if altered, bad := errors.AsType[*postdata.AlteredError](err); bad {
-		return f.verified(ui, altered, "")
+		return f.printVerdict(ui, altered, "")
 	}
 	if err != nil {
 		return err
 	}
 	if !part.all() {
-		return f.verified(ui, nil, fmt.Sprintf("valid: checked %g %% of the labels of the selected files", percent))
+		return f.printVerdict(ui, nil, fmt.Sprintf("valid: checked %g %% of the labels of the selected files", percent))
 	}
 	if meta.Nonce == nil {
-		return f.verified(ui, errNoNonce, "")
+		return f.printVerdict(ui, errNoNonce, "")
 	}
-	return f.verified(ui, postdata.CheckNonce(meta, params.Scrypt),
+	return f.printVerdict(ui, postdata.CheckNonce(meta, params.Scrypt),
 		fmt.Sprintf("valid: checked %g %% of the labels of each file", percent))
 }
 
@@ -127,7 +127,7 @@ func verifyProof(ui *terminal.UI, f *postFlags, path string, params post.Params,
 		return fmt.Errorf("proof: %w", err)
 	}
 	if data != nil && data.NodeID != in.Metadata.NodeID {
-		return f.verified(ui, fmt.Errorf("the proof is of %s, but the data belongs to %s",
+		return f.printVerdict(ui, fmt.Errorf("the proof is of %s, but the data belongs to %s",
 			in.Metadata.NodeID, data.NodeID), "")
 	}
 	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey)})
@@ -139,7 +139,7 @@ func verifyProof(ui *terminal.UI, f *postFlags, path string, params post.Params,
 	if err != nil && post.RuleOf(err) == "" { // an internal error says nothing about the proof
 		return err
 	}
-	return f.verified(ui, err, "valid")
+	return f.printVerdict(ui, err, "valid")
 }
 
 func verifyPost(f *ProofFile, params post.Params, pow post.PowHasher) error {
@@ -152,8 +152,8 @@ func verifyPost(f *ProofFile, params post.Params, pow post.PowHasher) error {
 	return v.Verify(&post.Task{Proof: f.Proof, Statement: f.Metadata, Select: post.All()})
 }
 
-// verified prints the result of post verify: what is invalid, or else a text.
-func (f *postFlags) verified(ui *terminal.UI, invalid error, text string) error {
+// printVerdict prints the result of post verify: what is invalid, or else a text.
+func (f *postFlags) printVerdict(ui *terminal.UI, invalid error, text string) error {
 	result := map[string]any{"valid": invalid == nil}
 	if invalid != nil {
 		text = "invalid: " + invalid.Error()

@@ -108,6 +108,7 @@ func runWhole(ctx context.Context, ui *terminal.UI, dir *datadir.Dir, warnings [
 	view := liveview.New(screen)
 	err = runNode(ctx, n, func(ctx context.Context) error {
 		defer view.Close()
+		// Terminal is a file descriptor, or negative without a terminal. Only a terminal gets a status every second.
 		return n.WatchStatus(ctx, screen.Terminal >= 0, view.Show)
 	})
 	return command.Finished(ui, err)

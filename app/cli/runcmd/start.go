@@ -50,6 +50,7 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 	if !cfg.DefaultConsole() {
 		listeners = append(listeners, listener{"smeshery.console-listener", cfg.Smeshery.Console.Listener})
 	}
+	// The listeners stay open until the end, so that two settings with the same address are noticed too.
 	var open []net.Listener
 	defer func() {
 		for _, l := range open {

@@ -38,10 +38,11 @@ func K2pow(ui *terminal.UI) *cobra.Command {
 		if threads == 0 {
 			threads = runtime.GOMAXPROCS(0)
 		}
+		const neverFreeWhenIdle = 0
 		solver, err := hardware.TestedPow(ui, randomx.Config{
 			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads,
 			LargePages: *large, Log: ui.Logger(slog.LevelWarn),
-		}, 0)
+		}, neverFreeWhenIdle)
 		if err != nil {
 			return err
 		}

@@ -43,6 +43,7 @@ func snapshotExportCommand(ui *terminal.UI) *cobra.Command {
 		}
 		url, stop, err := database.ReachExisting(ctx, cmp.Or(cfg.Smeshery.Database, nodeconfig.OwnerURL(cfg)),
 			cfg.Main.DataFolder)
+		// The node is running. An export only reads, so it uses the node's Postgres.
 		if errors.Is(err, postgres.ErrInUse) {
 			stop = func() {}
 			url, err = postgres.Running(postgres.Config{Dir: filepath.Join(cfg.Main.DataFolder, postgres.Dir)})

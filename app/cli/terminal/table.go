@@ -19,8 +19,8 @@ var minorColumns = []string{
 
 const (
 	columnGap = 2
-	// unwrapped is the width up to which a cell stays in one line, such as a time or an amount.
-	unwrapped = 20
+	// minWrapWidth is the width up to which a cell stays in one line, such as a time or an amount.
+	minWrapWidth = 20
 )
 
 // Align aligns the cells of lines, which tabs separate. If width is positive, it fits them into that many columns.
@@ -60,6 +60,7 @@ func (g grid) fit(width int) string {
 		return ""
 	}
 	widths, fits := g.widths(width)
+	// Rows with few columns, or with an empty first cell, are taken for labelled values and not for a table.
 	hasHeader := len(g[0]) > 3 && g[0][0] != ""
 	if fits || !hasHeader {
 		return g.wrap(widths)
@@ -105,7 +106,7 @@ func (g grid) widths(width int) (widths []int, fits bool) {
 	for _, row := range g {
 		for i, cell := range row {
 			longestCell[i] = max(longestCell[i], utf8.RuneCountInString(cell))
-			narrowest[i] = max(narrowest[i], unwrapped, LongestWord(cell))
+			narrowest[i] = max(narrowest[i], minWrapWidth, LongestWord(cell))
 		}
 	}
 	widths = make([]int, columns)

@@ -15,4 +15,7 @@
 //   - A snapshot with an unknown version is a *history.VersionError.
 //   - A recording has the parameters of a preset, with the overrides of its manifest (spec 09 §11). An unknown key
 //     that could matter to the protocol is an error.
+//
+// In the tables of a format, col names a column, and stored gives its name in recordings and then its name in the file.
+// A wedding is the ATX in which identities have married.
 package historyfile

@@ -241,7 +241,7 @@ func (d *Database) rows(ctx context.Context, k history.Kind, text string, args .
 			return &history.Error{Path: d.Path, Err: fmt.Errorf("%s: %w", k, err)}
 		}
 		defer rows.Close()
-		row := &Fields{plain: true, Place: history.Place{File: string(k)}, Values: make(map[string]any)}
+		row := &Fields{textIsRaw: true, Place: history.Place{File: string(k)}, Values: make(map[string]any)}
 		if err := d.Queries[k].visitRows(rows, row, visit); err != nil {
 			return &history.Error{Path: d.Path, Err: fmt.Errorf("%s, row %d: %w", k, row.Place.Line, err)}
 		}

@@ -18,8 +18,8 @@ type Fields struct {
 	Place  history.Place
 	Values map[string]any
 	// plain: strings are bytes, not hex.
-	plain bool
-	Err   error
+	textIsRaw bool
+	Err       error
 }
 
 // AnyLength is the length of values without a fixed length.
@@ -68,7 +68,7 @@ func (f *Fields) OptionalBytes(names ...string) []byte {
 	case []byte:
 		return v
 	case string:
-		if f.plain {
+		if f.textIsRaw {
 			return []byte(v)
 		}
 		b, err := hex.DecodeString(v)
@@ -96,9 +96,9 @@ func OptionalID[T ~[24]byte | ~[32]byte](f *Fields, name string) *T {
 }
 
 // id20 returns a 20-byte id, which may be padded to 32 bytes.
-func (f *Fields) id20(name string) [20]byte { return f.cut20(name, f.OptionalBytes(name)) }
+func (f *Fields) id20(name string) [20]byte { return f.unpaddedID(name, f.OptionalBytes(name)) }
 
-func (f *Fields) cut20(name string, b []byte) (id [20]byte) {
+func (f *Fields) unpaddedID(name string, b []byte) (id [20]byte) {
 	isPadded := len(b) == 32 && [12]byte(b[20:]) == [12]byte{}
 	if len(b) != 20 && !isPadded {
 		f.Fail(name, "is not an id of 20 bytes")

@@ -97,7 +97,7 @@ func ReadTransaction(f *Fields) history.Transaction {
 		t.Layer = new(wire.LayerID(f.U32("layer")))
 	}
 	if b := f.OptionalBytes("block"); b != nil {
-		t.Block = new(wire.BlockID(f.cut20("block", b)))
+		t.Block = new(wire.BlockID(f.unpaddedID("block", b)))
 	}
 	switch n := f.OptionalBytes("nonce"); {
 	case len(n) == 8:
@@ -124,7 +124,7 @@ func ReadLayer(f *Fields) history.Layer {
 		l.Processed = p != 0
 	}
 	if b := f.OptionalBytes("applied_block"); b != nil {
-		l.Applied = new(wire.BlockID(f.cut20("applied_block", b)))
+		l.Applied = new(wire.BlockID(f.unpaddedID("applied_block", b)))
 	}
 	return l
 }

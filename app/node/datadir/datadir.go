@@ -130,7 +130,7 @@ func (p *preparation) network() error {
 	}
 	p.New = true
 	if !p.Config.Main.Standalone {
-		return p.joined()
+		return p.checkNetworkWithPeers()
 	}
 	if _, err := os.Stat(p.In(genesisFile)); err == nil {
 		return fmt.Errorf("--data-dir %s: it has a %s but no %s, so it belongs to another node or to a replay; "+
@@ -150,8 +150,8 @@ func (p *preparation) network() error {
 	return nil
 }
 
-// joined checks the parameters of a network that has other nodes.
-func (p *preparation) joined() error {
+// checkNetworkWithPeers checks the parameters of a network that has other nodes.
+func (p *preparation) checkNetworkWithPeers() error {
 	if p.Config.Genesis.Time.IsZero() {
 		return config.Problems{
 			{Path: "genesis.genesis-time", Text: "missing: it identifies the network, so all its nodes have the same"},

@@ -74,7 +74,7 @@ func Recover(ctx context.Context, cfg Config, deps Deps) (wire.LayerID, error) {
 	}
 	restored, err := recoverTx(ctx, tx, &cfg, &deps)
 	switch store.Code(err) {
-	case "42501":
+	case "42501": // insufficient privilege
 		err = fmt.Errorf("%w: %w", ErrRole, err)
 	case "23505": // an account or a married identity has the key of another
 		err = fmt.Errorf("%w: %w", checkpoint.ErrStore, err)

@@ -34,8 +34,9 @@ const logEvery = 30 * time.Second
 
 // restoreTx replaces the history while it reads the file, and commits.
 func restoreTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps, file io.Reader) error {
+	const alsoReaders = false
 	// Services cache the old history. Those that connect later check the restored layer.
-	if err := bulk.AwaitIdle(ctx, tx.Conn(), cmp.Or(deps.SessionTimeout, sessionTimeout), false); err != nil {
+	if err := bulk.AwaitIdle(ctx, tx.Conn(), cmp.Or(deps.SessionTimeout, sessionTimeout), alsoReaders); err != nil {
 		return err
 	}
 	backup := fmt.Sprintf("backup_%d_", deps.Now().Unix())

@@ -66,7 +66,7 @@ func Load(dir string) ([]Identity, error) {
 
 // Read reads one key file. It fails with fs.ErrNotExist if there is none.
 func Read(dir, name string) (Identity, error) {
-	if err := private(filepath.Join(dir, name)); err != nil {
+	if err := checkPrivate(filepath.Join(dir, name)); err != nil {
 		return Identity{}, err
 	}
 	content, err := os.ReadFile(filepath.Join(dir, name))
@@ -88,8 +88,8 @@ func Read(dir, name string) (Identity, error) {
 	return Identity{Name: name, Key: key}, nil
 }
 
-// private returns ErrExposed for a file that other users may read or change.
-func private(path string) error {
+// checkPrivate returns ErrExposed for a file that other users may read or change.
+func checkPrivate(path string) error {
 	info, err := os.Stat(path)
 	if err != nil {
 		return fmt.Errorf("read identity: %w", err)

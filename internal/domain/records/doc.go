@@ -22,4 +22,7 @@
 //
 // Kinds are the names of pkg/signing; major and minor are epoch or layer, and round. The
 // document does not contain the key.
+//
+// A slot is one occasion to sign, and a mark is a signed slot with its hash. In a closed slot the identity signs
+// nothing.
 package records

@@ -105,6 +105,7 @@ type Outlook struct {
 // Outlook returns what follows if an identity's next schedule becomes another one. pending is the publish epoch of its
 // stored challenge, or 0.
 func (s Set) Outlook(n *network.Params, st *State, pending wire.EpochID, to Schedule, now time.Time) Outlook {
+	// The identity can build its next challenge between ready and latest, because a pending ATX comes first.
 	ready := now
 	latest := now
 	if pending > 0 {
@@ -117,6 +118,8 @@ func (s Set) Outlook(n *network.Params, st *State, pending wire.EpochID, to Sche
 		publish := st.Plan(c, ready, pending).Publish
 		return Outlook{Publish: publish, Closes: c.RoundStart(publish)}
 	}
+	// A change loses an epoch if it delays the next ATX. It is tight if it keeps the epoch, but the registration closes
+	// earlier, and possibly before the pending ATX is done.
 	before := next(s.Next(st))
 	after := next(to)
 	switch {

@@ -59,11 +59,11 @@ func renameNew(dir *os.Root, from, to string) error {
 			err = hostos.Lock(lock)
 		}
 	}
-	switch _, missing := dir.Lstat(to); {
-	case missing == nil:
+	switch _, statErr := dir.Lstat(to); {
+	case statErr == nil:
 		err = fs.ErrExist
-	case err != nil || !errors.Is(missing, fs.ErrNotExist):
-		return cmp.Or(err, missing)
+	case err != nil || !errors.Is(statErr, fs.ErrNotExist):
+		return cmp.Or(err, statErr)
 	default:
 		if err := dir.Rename(from, to); err != nil {
 			return err

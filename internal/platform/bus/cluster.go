@@ -20,9 +20,9 @@ const (
 	codeStreamOffline = 10118
 )
 
-// leaderless adds errNoLeader to the errors of a cluster that elects a leader, or lacks the servers
+// markIfLeaderless adds errNoLeader to the errors of a cluster that elects a leader, or lacks the servers
 // for that. Often it does not reply at all.
-func leaderless(err error) error {
+func markIfLeaderless(err error) error {
 	e, ok := errors.AsType[*jetstream.APIError](err)
 	leaderless := ok && (e.ErrorCode == codeNoPeers || e.ErrorCode == codeNoLeader || e.ErrorCode == codeStreamOffline)
 	if errors.Is(err, context.DeadlineExceeded) || leaderless {
@@ -44,7 +44,7 @@ func (c *Conn) Replicated(ctx context.Context) error {
 	defer cancel()
 	stream, err := c.js.Stream(ctx, contract.EventsStream)
 	if err != nil {
-		return fmt.Errorf("stream %s: %w", contract.EventsStream, leaderless(err))
+		return fmt.Errorf("stream %s: %w", contract.EventsStream, markIfLeaderless(err))
 	}
 	info := stream.CachedInfo()
 	if info.Config.Replicas == 1 || info.Cluster == nil {
@@ -55,7 +55,8 @@ func (c *Conn) Replicated(ctx context.Context) error {
 	}
 	var lost []string
 	for _, server := range info.Cluster.Replicas {
-		// One that freezes is offline only minutes later, and a new leader has never heard of it.
+		// A frozen server is reported as offline only minutes later, so we also look at Active, the time since its
+		// last message. Active is 0 if a new leader has never heard from the server.
 		neverSeen := server.Active == 0 && !server.Current
 		silent := server.Active > silence || neverSeen
 		if server.Offline || silent {

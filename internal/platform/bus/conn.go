@@ -180,6 +180,7 @@ func (c *Conn) options(cfg Config) []nats.Option {
 		}),
 		nats.ReconnectHandler(c.onReconnect),
 	}
+	// The metrics report when these certificates expire.
 	mtls.Files{CA: cfg.RootCAs, Cert: cfg.CertFile}.Watch()
 	if strings.HasPrefix(cfg.URL, NodeScheme) {
 		opts = append(opts, dialNode(cfg.Credentials))

@@ -33,4 +33,8 @@
 //
 // Failure: without a server, requests return Unavailable, and the connection reconnects
 // without a limit of attempts. A panic of a handler is counted and returned as Internal.
+//
+// Terms: a link is the transport of a connection, NATS or Memory. An account lists the subjects that a service may use.
+// An interest is a subscription as the transport knows it, and a mailbox (box) is its queue. The budget of a request is
+// its remaining time. A poison message can never be handled, so it is dropped.
 package bus

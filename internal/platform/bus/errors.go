@@ -114,19 +114,19 @@ func putError(m *nats.Msg, err *Error) {
 
 // getError reads the headers of putError; nil if the message is not an error reply.
 func getError(m *nats.Msg) *Error {
-	code := first(m.Header, micro.ErrorCodeHeader)
+	code := firstHeader(m.Header, micro.ErrorCodeHeader)
 	if code == "" {
 		return nil
 	}
-	text := first(m.Header, micro.ErrorHeader)
+	text := firstHeader(m.Header, micro.ErrorHeader)
 	if plain, err := strconv.Unquote(text); err == nil {
 		text = plain
 	}
 	return &Error{Code(code), text}
 }
 
-// first returns the first value of a header, without canonicalising its name.
-func first(h nats.Header, key string) string {
+// firstHeader returns the first value of a header, without canonicalising its name.
+func firstHeader(h nats.Header, key string) string {
 	if v := h[key]; len(v) > 0 {
 		return v[0]
 	}

@@ -62,4 +62,4 @@ func (k slowKey) Sign(nonce []byte) ([]byte, error) {
 }
 
 // Survives lets a test script the replies during an election.
-var Survives = survives
+var Survives = consumerSurvives

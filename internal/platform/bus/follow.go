@@ -20,7 +20,7 @@ type Span struct{ First, Last uint64 }
 
 // SpanOf returns the present span of the topic's stream, for all subjects of that.
 func SpanOf[M any](ctx context.Context, c *Conn, t contract.Topic[M]) (Span, error) {
-	if err := c.reads(t.Stream()); err != nil {
+	if err := c.checkMayRead(t.Stream()); err != nil {
 		return Span{}, err
 	}
 	ctx, cancel := c.deadline(ctx)
@@ -33,8 +33,8 @@ func SpanOf[M any](ctx context.Context, c *Conn, t contract.Topic[M]) (Span, err
 	return Span{First: state.FirstSeq, Last: state.LastSeq}, nil
 }
 
-// reads returns an error unless this service may read the stream.
-func (c *Conn) reads(stream string) error {
+// checkMayRead returns an error unless this service may read the stream.
+func (c *Conn) checkMayRead(stream string) error {
 	return c.account.Publishes(contract.ConsumerRequests(stream)[1])
 }
 
@@ -48,7 +48,7 @@ func Follow[M any](
 	if t.Stream() == "" {
 		return fmt.Errorf("follow %s: the topic has no stream", t.Subject())
 	}
-	if err := c.reads(t.Stream()); err != nil {
+	if err := c.checkMayRead(t.Stream()); err != nil {
 		return err
 	}
 	for {
@@ -108,6 +108,7 @@ func follow[M any](
 		return err
 	}
 	defer messages.Stop()
+	// Next blocks, so it is stopped when the embedded server restarts its streams, or when ctx ends.
 	defer c.server.afterRestart(messages.Stop)()
 	defer context.AfterFunc(ctx, messages.Stop)()
 	for {

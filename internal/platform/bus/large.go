@@ -40,7 +40,7 @@ func (c *Conn) offerBody(reader string, m *nats.Msg, sent func()) (withdraw func
 
 // openBody returns the body that a message has by reference.
 func (c *Conn) openBody(ctx context.Context, m *nats.Msg) (Content, error) {
-	body, err := c.Open(ctx, first(m.Header, referenceHeader))
+	body, err := c.Open(ctx, firstHeader(m.Header, referenceHeader))
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func (c *Conn) openBody(ctx context.Context, m *nats.Msg) (Content, error) {
 	return body, checkSize(body.Size())
 }
 
-func byReference(m *nats.Msg) bool { return first(m.Header, referenceHeader) != "" }
+func byReference(m *nats.Msg) bool { return firstHeader(m.Header, referenceHeader) != "" }
 
 // readReply returns the body of a reply.
 func (c *Conn) readReply(ctx context.Context, m *nats.Msg) ([]byte, error) {

@@ -59,11 +59,12 @@ func (c *Conn) Offer(reader string, content Content) (_ string, withdraw func(),
 	return c.offer(reader, content, func() {})
 }
 
-// offer is Offer that calls sent whenever it has sent the last piece.
+// offer makes content readable for a service until withdraw is called, and returns its reference. It calls sent
+// whenever it has sent the last piece.
 func (c *Conn) offer(reader string, content Content, sent func()) (_ string, withdraw func(), _ error) {
 	r := reference{holder: c.service, reader: reader, secret: rand.Text(), size: content.Size()}
 	withdraw, err := c.link.listen(r.requests(), func(request *nats.Msg) {
-		span := first(request.Header, rangeHeader)
+		span := firstHeader(request.Header, rangeHeader)
 		var offset int64
 		var length uint32
 		if _, err := fmt.Sscan(span, &offset, &length); err != nil || length > pieceSize {
@@ -116,7 +117,7 @@ func (r remote) piece(offset int64, length int) ([]byte, error) {
 	span := fmt.Sprint(offset, length)
 	arrived := make(chan []byte, 1)
 	stop, err := r.conn.link.listen(r.pieces(), func(m *nats.Msg) {
-		if first(m.Header, rangeHeader) == span && len(arrived) == 0 {
+		if firstHeader(m.Header, rangeHeader) == span && len(arrived) == 0 {
 			arrived <- m.Data
 		}
 	})

@@ -82,6 +82,8 @@ func (p *Polled[Rep]) start(
 				replied(rep)
 				p.latest.Store(&rep)
 			}
+			// Polls are more frequent until the first reply, and after an error. The first reply wakes those who wait
+			// for it.
 			wait := interval
 			switch {
 			case !known && err == nil:

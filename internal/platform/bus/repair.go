@@ -39,6 +39,7 @@ func (s *Server) repair(ctx context.Context) error {
 		}
 		err := s.restartStreams()
 		s.log.Warn("streams restarted after a failed write", "cause", cause, telemetry.KeyErr, err)
+		// The restart has invalidated the running consumers and followers. Once stopped, they subscribe again.
 		for _, stop := range s.readers.Range {
 			stop.(func())()
 		}

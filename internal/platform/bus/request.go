@@ -56,7 +56,7 @@ func (c *Conn) exchange(ctx context.Context, owner string, m *nats.Msg, urgent b
 	}
 	request := c.request
 	if urgent {
-		request = c.insist
+		request = c.requestUrgently
 	}
 	reply, err := request(ctx, m)
 	if err != nil {

@@ -95,7 +95,7 @@ func ServeBatch[Req, Rep any](
 	s.urgent = e.Urgent()
 	s.process = func(ctx context.Context, batch []*inbound) {
 		calls := decodeCalls(s, e, batch)
-		defer settle(s, calls)
+		defer failUnanswered(s, calls)
 		if len(calls) > 0 {
 			h(ctx, calls)
 		}
@@ -126,8 +126,8 @@ func decodeCalls[Req, Rep any](s *Subscription, e contract.Endpoint[Req, Rep], b
 
 var errNoReply = errors.New("handler returned without a reply")
 
-// settle sends error replies for requests without a reply, also after a panic.
-func settle[Req, Rep any](s *Subscription, calls []*Call[Req, Rep]) {
+// failUnanswered sends error replies for requests without a reply, also after a panic.
+func failUnanswered[Req, Rep any](s *Subscription, calls []*Call[Req, Rep]) {
 	err := errNoReply
 	if p := recover(); p != nil {
 		err = errors.New("handler panicked")

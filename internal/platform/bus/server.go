@@ -106,7 +106,8 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 		return nil, fmt.Errorf("start nats: %w", err)
 	}
 	if cfg.Log != nil {
-		ns.SetLoggerV2(serverLog{cfg.Log}, false, false, false)
+		const debug, trace, systemTrace = false, false, false
+		ns.SetLoggerV2(serverLog{cfg.Log}, debug, trace, systemTrace)
 	}
 	s.ns = ns
 	if err := s.start(running, cfg); err != nil {

@@ -85,6 +85,7 @@ func (c *Conn) storedPiece(ctx context.Context, subject string) ([]byte, error) 
 		if err != nil {
 			return nil, err
 		}
+		// The subject ends with the hash of the piece, so any other reply means that this replica lacks it.
 		if strings.HasSuffix(subject, "."+hashText(reply.Data)) {
 			return reply.Data, nil
 		}

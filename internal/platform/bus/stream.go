@@ -37,7 +37,7 @@ func EnsureStreams(ctx context.Context, c *Conn) error {
 func (c *Conn) createStreams(ctx context.Context) error {
 	for _, cfg := range contract.Streams(c.replicas) {
 		if _, err := c.js.CreateOrUpdateStream(ctx, cfg); err != nil {
-			return fmt.Errorf("stream %s: %w", cfg.Name, leaderless(err))
+			return fmt.Errorf("stream %s: %w", cfg.Name, markIfLeaderless(err))
 		}
 	}
 	return nil

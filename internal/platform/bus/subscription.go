@@ -99,7 +99,7 @@ func (s *Subscription) receive(m *nats.Msg) {
 	}
 	in := &inbound{msg: m, arrived: time.Now()}
 	budget := s.conn.timeout
-	if us, err := strconv.ParseInt(first(m.Header, budgetHeader), 10, 64); err == nil {
+	if us, err := strconv.ParseInt(firstHeader(m.Header, budgetHeader), 10, 64); err == nil {
 		budget = min(time.Duration(us)*time.Microsecond, time.Hour)
 	}
 	in.deadline = in.arrived.Add(budget)
@@ -156,21 +156,21 @@ func (s *Subscription) handle(batch []*inbound) {
 	}
 	now := time.Now()
 	pending := batch[:0:0]
-	last := now
+	latestDeadline := now
 	for _, in := range batch {
 		if !in.deadline.After(now) {
 			s.fail(in, &Error{DeadlineExceeded, "expired in the queue"})
 			continue
 		}
-		if in.deadline.After(last) {
-			last = in.deadline
+		if in.deadline.After(latestDeadline) {
+			latestDeadline = in.deadline
 		}
 		pending = append(pending, in)
 	}
 	if len(pending) == 0 {
 		return
 	}
-	ctx, cancel := context.WithDeadline(s.ctx, last)
+	ctx, cancel := context.WithDeadline(s.ctx, latestDeadline)
 	defer cancel()
 	s.process(ctx, pending)
 }
@@ -211,7 +211,7 @@ func (s *Subscription) reply(in *inbound, m *nats.Msg) {
 
 func (s *Subscription) send(in *inbound, m *nats.Msg, code Code) {
 	if s.urgent {
-		defer s.unanswered.Delete(first(in.msg.Header, idHeader))
+		defer s.unanswered.Delete(firstHeader(in.msg.Header, idHeader))
 	}
 	s.conn.metrics.handled(s.subject, code, time.Since(in.arrived))
 	if strings.HasSuffix(m.Subject, noReply) {

@@ -29,7 +29,8 @@ func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
 		return err
 	}
 	msg := &nats.Msg{Subject: out.Subject, Reply: contract.InboxOf(c.service) + noReply, Data: out.Body}
-	if _, wakes := any(m).(contract.None); wakes {
+	// A notification without content only wakes its subscribers, so it is safe to send it again after a reconnect.
+	if _, isWakeUp := any(m).(contract.None); isWakeUp {
 		c.repeats.Store(out.Subject, func() { _ = c.link.send(msg) })
 	}
 	if err := c.link.send(msg); err != nil {
@@ -68,7 +69,8 @@ func Subscribe[M any](
 			})
 		}
 	}
-	if err := s.start(""); err != nil {
+	const noQueueGroup = "" // so every subscriber gets each notification
+	if err := s.start(noQueueGroup); err != nil {
 		return nil, err
 	}
 	return s, nil
@@ -144,7 +146,7 @@ func Consume[M any](
 			}
 		}
 		_ = actor.Sleep(ctx, followRetry)
-		if consumer == nil || !survives(ctx, consumer) {
+		if consumer == nil || !consumerSurvives(ctx, consumer) {
 			consumer, err = c.consumer(ctx, t.Subject(), t.Stream(), &o)
 		} else {
 			err = nil
@@ -153,15 +155,16 @@ func Consume[M any](
 	return nil
 }
 
-// survives waits for the election of a consumer's leader, and reports whether the consumer still exists. To create it
-// again would also wait for the leader of the whole cluster, and each request without a reply would cost five seconds.
-func survives(ctx context.Context, consumer jetstream.Consumer) bool {
+// consumerSurvives waits for the election of a consumer's leader, and reports whether the consumer still exists. To
+// create it again would also wait for the leader of the whole cluster, and each request without a reply would cost five
+// seconds.
+func consumerSurvives(ctx context.Context, consumer jetstream.Consumer) bool {
 	const attempts = 20 // 5 to 15 s, after which the caller creates it, with a longer timeout
 	for range attempts {
 		attempt, cancel := context.WithTimeout(ctx, 2*followRetry)
 		info, err := consumer.Info(attempt)
 		cancel()
-		electing := errors.Is(leaderless(err), errNoLeader) ||
+		electing := errors.Is(markIfLeaderless(err), errNoLeader) ||
 			err == nil && info.Cluster != nil && info.Cluster.Leader == ""
 		if !electing || actor.Sleep(ctx, followRetry) != nil {
 			return err == nil
@@ -176,7 +179,7 @@ var errNoID = errors.New("message has no id: it was not published by a service")
 // read decodes a message of a stream. Replies of JetStream, which any service can direct to a
 // subject of the stream, have no id. The error wraps ErrPoison unless another attempt may succeed.
 func read[M any](ctx context.Context, c *Conn, t contract.Topic[M], m jetstream.Msg, v *M) error {
-	if first(m.Headers(), jetstream.MsgIDHeader) == "" {
+	if firstHeader(m.Headers(), jetstream.MsgIDHeader) == "" {
 		return fmt.Errorf("%w: %w", ErrPoison, errNoID)
 	}
 	body, err := c.storedBody(ctx, m)
@@ -211,7 +214,7 @@ func (c *Conn) consumer(ctx context.Context, subject, stream string, o *Consumer
 	if stream == "" {
 		return nil, fmt.Errorf("consume %s: the topic has no stream", subject)
 	}
-	if err := c.reads(stream); err != nil {
+	if err := c.checkMayRead(stream); err != nil {
 		return nil, err
 	}
 	o.subject = subject
@@ -227,7 +230,7 @@ func (c *Conn) consumer(ctx context.Context, subject, stream string, o *Consumer
 		FilterSubject: o.subject,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("consume %s: %w", subject, leaderless(err))
+		return nil, fmt.Errorf("consume %s: %w", subject, markIfLeaderless(err))
 	}
 	return consumer, nil
 }
@@ -245,6 +248,7 @@ func (c *Conn) pull(
 	defer workers.Join()
 	workers.SetLimit(o.Workers)
 	defer iter.Stop()
+	// Next blocks, so it is stopped when ctx ends, or when the embedded server restarts its streams.
 	defer context.AfterFunc(ctx, iter.Stop)()
 	defer c.server.afterRestart(iter.Stop)()
 	for {

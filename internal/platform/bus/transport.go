@@ -98,21 +98,21 @@ func (i *natsInterest) withdraw(withdrawn bool) {
 	}
 }
 
-// last returns the subscription, which no other will follow.
-func (i *natsInterest) last() *nats.Subscription {
+// finalSubscription returns the subscription, which no other will follow.
+func (i *natsInterest) finalSubscription() *nats.Subscription {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.final = true
 	return i.sub
 }
 
-func (i *natsInterest) end() { _ = i.last().Unsubscribe() }
+func (i *natsInterest) end() { _ = i.finalSubscription().Unsubscribe() }
 
-// leave reconnects if the client did so during the drain. Such a client subscribes again, and then
-// forgets the subscription: the server would send it requests for ever.
+// leave drains the subscription. If the client has reconnected during the drain, leave forces another reconnect: such a
+// client subscribes again and then forgets the subscription, so the server would send it requests for ever.
 func (i *natsInterest) leave(ctx context.Context) {
 	reconnects := i.nc.Stats().Reconnects
-	if !i.nc.IsConnected() || i.last().Drain() != nil {
+	if !i.nc.IsConnected() || i.finalSubscription().Drain() != nil {
 		i.end()
 		return
 	}

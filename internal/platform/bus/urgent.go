@@ -20,10 +20,10 @@ const (
 	maxCopies    = 30
 )
 
-// insist sends copies of a request until one has a result, because a frozen replica or server loses requests
+// requestUrgently sends copies of a request until one has a result, because a frozen replica or server loses requests
 // silently. No copy is cancelled before that, and a replica ignores the copies of a request that it is handling. So
 // a slow handler has all its time, and no further work.
-func (c *Conn) insist(ctx context.Context, m *nats.Msg) (reply *nats.Msg, err error) {
+func (c *Conn) requestUrgently(ctx context.Context, m *nats.Msg) (reply *nats.Msg, err error) {
 	m.Header[idHeader] = []string{rand.Text()}
 	copies, ctx := actor.NewGroup(ctx)
 	ctx, answered := context.WithCancel(ctx)
@@ -48,7 +48,7 @@ func (c *Conn) insist(ctx context.Context, m *nats.Msg) (reply *nats.Msg, err er
 
 // isCopy reports whether another copy of a request waits for its reply here.
 func (s *Subscription) isCopy(m *nats.Msg) (found bool) {
-	if id := first(m.Header, idHeader); id != "" && s.urgent {
+	if id := firstHeader(m.Header, idHeader); id != "" && s.urgent {
 		_, found = s.unanswered.LoadOrStore(id, nil)
 	}
 	return found

@@ -42,6 +42,7 @@ func limitWorkers(ctx context.Context, ns natsServer, login string) {
 		slices.SortStableFunc(workers.Conns, func(a, b *natsd.ConnInfo) int { return int(a.NumSubs) - int(b.NumSubs) })
 		var used uint32
 		for _, c := range workers.Conns {
+			// The share counts connections and subscriptions together.
 			used += 1 + c.NumSubs
 			if used > workersShare && ns.DisconnectClientByID(c.Cid) == nil {
 				ns.RateLimitWarnf("Post-worker at %s disconnected: the workers have too many subscriptions", c.IP)

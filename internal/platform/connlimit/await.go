@@ -16,21 +16,21 @@ const preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 // server sends another one after it has accepted the connection.
 var greeting = []byte{0, 0, 0, frameSettings, 0, 0, 0, 0, 0}
 
-// early is how many bytes of the first request are read before the server accepts the
+// maxEarlyBytes is how many bytes of the first request are read before the server accepts the
 // connection. Most requests are shorter.
-const early = 4 << 10
+const maxEarlyBytes = 4 << 10
 
 // tlsHandshake is the first byte of clients that use TLS.
 const tlsHandshake = 0x16
 
-// await reads the first request, or early bytes of it, and then enqueues the connection for
+// await reads the first request, or maxEarlyBytes of it, and then enqueues the connection for
 // Accept. Clients of HTTP, gRPC and TLS always send first. So silent clients, and those with
 // incomplete requests, use no resources of the server.
 func (c *conn) await() {
-	b := make([]byte, 0, early/8)
+	b := make([]byte, 0, maxEarlyBytes/8)
 	greeted := false
 	requested := false
-	for len(b) < early {
+	for len(b) < maxEarlyBytes {
 		if len(b) == cap(b) {
 			b = slices.Grow(b, 1)
 		}
@@ -43,6 +43,7 @@ func (c *conn) await() {
 		if requested = hasRequest(b, c.l.limits.ServerFirst); requested {
 			break
 		}
+		// An HTTP/2 client may wait for the server's settings before it sends a request, so we send a greeting.
 		if !greeted && bytes.HasPrefix(b, []byte(preface)) {
 			if _, err := c.Conn.Write(greeting); err != nil {
 				_ = c.Close()
@@ -80,8 +81,9 @@ func completeHTTP1(b []byte) bool {
 	return err == nil
 }
 
-// completeHTTP2 reports whether there is a complete message, or a frame that the server replies
-// to.
+// completeHTTP2 reports whether the frames in b need the server: they have a complete message, or a frame that is
+// padded or is not part of a request. Settings and window updates are skipped. With headersOnly, any other frame is
+// enough.
 func completeHTTP2(b []byte, headersOnly bool) bool {
 	var first message
 	for len(b) >= frameHeaderLen {
@@ -98,7 +100,7 @@ func completeHTTP2(b []byte, headersOnly bool) bool {
 			return true
 		case h.kind == frameData:
 			first.read(rest[:n])
-			if n > 0 && first.between() {
+			if n > 0 && first.isBetweenMessages() {
 				return true
 			}
 		}

@@ -53,7 +53,7 @@ func (c *conn) Read(b []byte) (int, error) {
 	n, err := c.receive(b)
 	if c.frames == nil {
 		if !c.l.http2.Load() {
-			c.hold(n) // until the request is complete
+			c.addHeldBytes(n) // until the request is complete
 		}
 		return n, err
 	}
@@ -64,7 +64,7 @@ func (c *conn) Read(b []byte) (int, error) {
 	}
 	pause(tooFast, c.closed)
 	if held != 0 {
-		c.hold(held)
+		c.addHeldBytes(held)
 	}
 	select {
 	case <-c.closed: // the server must not handle requests of evicted connections
@@ -121,7 +121,7 @@ func (c *conn) release() {
 	held := c.held.Swap(0)
 	c.l.incomplete.Add(-held)
 	if held > 0 {
-		c.l.left.charge(c.remote, int(held))
+		c.l.abandonedBytes.charge(c.remote, int(held))
 	}
 }
 
@@ -135,9 +135,9 @@ func (c *conn) evict(reason string) {
 	}
 }
 
-// hold adds n bytes, which may be negative, to the incomplete requests. If all connections
+// addHeldBytes adds n bytes, which may be negative, to the incomplete requests. If all connections
 // together exceed the limit, the one with the most is closed.
-func (c *conn) hold(n int) {
+func (c *conn) addHeldBytes(n int) {
 	if c.released.Load() {
 		return
 	}
@@ -166,7 +166,7 @@ func Authenticated(accepted net.Conn) {
 	if c, ok := accepted.(*conn); ok {
 		c.trusted.Store(true)
 		c.complete()
-		c.hold(-int(c.held.Load()))
+		c.addHeldBytes(-int(c.held.Load()))
 		c.release()
 	}
 }

@@ -154,7 +154,7 @@ func TestListener_EvictsSilentConnections(t *testing.T) {
 // While the server was busy, many connections of one address arrived after the connection of a new client.
 func TestListener_ANewClientIsNext(t *testing.T) {
 	limits := small()
-	limits.Connections, limits.PerAddress = 4*sample, 4*sample
+	limits.Connections, limits.PerAddress = 4*sampleSize, 4*sampleSize
 	l := listen(t, limits)
 	request := func(from string) {
 		_, err := dial(t, l, from).Write([]byte("GET / HTTP/1.1\r\nHost: x\r\n\r\n"))
@@ -169,10 +169,10 @@ func TestListener_ANewClientIsNext(t *testing.T) {
 	}
 	request("127.0.0.9")
 	waiting(1)
-	for range 2 * sample {
+	for range 2 * sampleSize {
 		request("127.0.0.2")
 	}
-	waiting(2*sample + 1)
+	waiting(2*sampleSize + 1)
 	c, err := l.Accept()
 	require.NoError(t, err)
 	if c.RemoteAddr().(*net.TCPAddr).IP.String() == "127.0.0.2" { // the first one of its address

@@ -17,4 +17,13 @@
 //   - The rate of HTTP/2 frames without a request is limited, and connections that exceed it
 //     are closed before the server parses the frames. Fast clients do not reach the limit,
 //     because each call, and each response, allows for more frames.
+//
+// Terms:
+//   - A connection is waiting until Accept returns it, and served afterwards. Both sets are slots, which have a limit.
+//     The victim is the connection that is evicted to make room. A trusted connection is never evicted for another.
+//   - A waiting connection is ready once it has sent a complete request, or a part of a long one (partial). It is
+//     single if its request is complete and its address had no other waiting connection.
+//   - Early bytes were read before Accept. Held bytes belong to incomplete requests, whose streams are called open.
+//   - The cost of a read is the tokens that its frames take from the rate limits. spend and charge take tokens, and
+//     return how long the client must wait for them.
 package connlimit

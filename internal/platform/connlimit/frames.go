@@ -99,8 +99,9 @@ func (f *frames) read(b []byte) (pause time.Duration, held int, ok bool) {
 		return 0, 0, false
 	}
 	pause = spend(f.streams, now, f.cost.streams)
+	// An address that has abandoned many incomplete requests must wait when it opens further ones.
 	if newlyOpen > 0 {
-		pause = max(pause, f.c.l.left.charge(f.c.remote, 0))
+		pause = max(pause, f.c.l.abandonedBytes.charge(f.c.remote, 0))
 	}
 	return max(pause, f.chargeAddress(now)), held, true
 }
@@ -188,6 +189,7 @@ func (f *frames) begin() (held int) {
 		}
 	case frameHeaders:
 		f.cost.streams++
+		// Each new call earns the client some control frames, and a part of a reset.
 		f.cost.control -= controlPerStream
 		f.cost.resets--
 		if !ends && f.open[h.stream] == nil {
@@ -217,8 +219,8 @@ type message struct {
 	padded bool
 }
 
-// between reports whether no part of the next message was received.
-func (m *message) between() bool { return m.have == 0 && m.left == 0 }
+// isBetweenMessages reports whether no part of the next message was received.
+func (m *message) isBetweenMessages() bool { return m.have == 0 && m.left == 0 }
 
 // read parses a part of the stream, and returns the change of conn.held.
 func (m *message) read(b []byte) (change int) {

@@ -42,7 +42,7 @@ func FuzzFrames(f *testing.F) {
 
 // heldAfter returns the size of incomplete requests, and whether the connection stays open.
 func heldAfter(t *testing.T, sent []byte, piece int) (held int, open bool) {
-	l := &Listener{floods: NewRates(1, 1), left: NewRates(1, 1)}
+	l := &Listener{floods: NewRates(1, 1), abandonedBytes: NewRates(1, 1)}
 	frames := newFrames(&conn{l: l, remote: &net.TCPAddr{}})
 	for b := range slices.Chunk(sent, piece) {
 		_, change, ok := frames.read(b)

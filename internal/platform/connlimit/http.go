@@ -19,7 +19,7 @@ func (l *Listener) HTTP(server *http.Server) *http.Server {
 	}
 	server.ConnState = func(raw net.Conn, state http.ConnState) {
 		if c, ok := raw.(*conn); ok && state == http.StateIdle {
-			c.hold(-int(c.held.Load()))
+			c.addHeldBytes(-int(c.held.Load()))
 		}
 	}
 	next := server.Handler
@@ -66,7 +66,7 @@ func (b *body) complete() {
 	if !b.all {
 		b.all = true
 		b.conn.complete()
-		b.conn.hold(-int(b.conn.held.Load()))
+		b.conn.addHeldBytes(-int(b.conn.held.Load()))
 	}
 }
 

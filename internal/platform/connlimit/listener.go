@@ -30,9 +30,9 @@ type Listener struct {
 	incomplete atomic.Int64
 	// floods limits HTTP/2 frames without a request, by address.
 	floods *Rates
-	// left limits the bytes of requests that were incomplete when their connections closed, by
+	// abandonedBytes limits the bytes of requests that were incomplete when their connections closed, by
 	// address.
-	left *Rates
+	abandonedBytes *Rates
 	// acceptRate limits Accept, which is its only user.
 	acceptRate *rate.Limiter
 
@@ -75,7 +75,7 @@ func ListenWith(ctx context.Context, address, name string, limits Options, metri
 	l := &Listener{
 		Listener: raw, name: name, limits: limits,
 		metrics: metrics, acceptRate: rate.NewLimiter(acceptedPerSecond, acceptedBurst),
-		floods: NewRates(floodPerSecond, floodBurst), left: NewRates(leftPerSecond, leftBurst),
+		floods: NewRates(floodPerSecond, floodBurst), abandonedBytes: NewRates(leftPerSecond, leftBurst),
 		closed:  make(chan struct{}),
 		waiting: newSlots(waiting, waiting), served: newSlots(limits.Connections, limits.PerAddress),
 	}
@@ -105,6 +105,7 @@ func (l *Listener) run() error {
 // admit adds a new connection to waiting.
 func (l *Listener) admit(raw net.Conn) {
 	c := &conn{Conn: raw, l: l, remote: raw.RemoteAddr(), since: time.Now(), closed: make(chan struct{})}
+	// The timer gets its real duration below, so that it cannot fire before the connection is registered.
 	c.first = time.AfterFunc(math.MaxInt64, func() {
 		if !c.completed.Load() {
 			c.evict(reasonSilent)
@@ -161,7 +162,7 @@ func (r *ready) add(c *conn, most int) {
 func (r *ready) take() *conn {
 	for len(*r) > 0 {
 		at := -1
-		latest := max(0, len(*r)-sample)
+		latest := max(0, len(*r)-sampleSize)
 		for i := len(*r) - 1; i >= latest; i-- {
 			c := (*r)[i]
 			isBestSoFar := c.slots != nil && (at < 0 || c.from.connections < (*r)[at].from.connections)
@@ -169,6 +170,7 @@ func (r *ready) take() *conn {
 				at = i
 			}
 		}
+		// A connection without slots is closed. If that holds for the whole sample, it is dropped.
 		if at < 0 {
 			*r = slices.Delete(*r, latest, len(*r))
 			continue
@@ -200,6 +202,7 @@ func (l *Listener) enqueue(c *conn, requested bool) {
 // so that setting them up does not delay other work.
 func (l *Listener) Accept() (net.Conn, error) {
 	for {
+		// Spending nothing returns how long it takes to pay for the connections that were accepted before.
 		pause(spend(l.acceptRate, time.Now(), 0), l.closed)
 		if c, victim, reason := l.next(); c != nil {
 			l.acceptRate.Reserve()

@@ -79,9 +79,9 @@ func (p *slots) remove(c *conn) {
 	}
 }
 
-// sample is how many connections are compared to choose one, so that the costs do not depend on
+// sampleSize is how many connections are compared to choose one, so that the costs do not depend on
 // their number.
-const sample = 64
+const sampleSize = 64
 
 // worst returns the connection with the lowest priority in a sample, of one source or of all; nil
 // if there is none, or all are trusted.
@@ -93,7 +93,7 @@ func (p *slots) worst(from *source) *conn {
 	var least priority
 	now := time.Now()
 	start := rand.IntN(len(p.all))
-	for i, seen := 0, 0; i < len(p.all) && seen < sample; i++ {
+	for i, seen := 0, 0; i < len(p.all) && seen < sampleSize; i++ {
 		c := p.all[(start+i)%len(p.all)]
 		ofOtherAddress := from != nil && c.from != from
 		if ofOtherAddress || c.trusted.Load() {

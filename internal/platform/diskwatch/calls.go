@@ -51,9 +51,9 @@ func begin(dir string, read bool) *call {
 	return c
 }
 
-// timeouts returns how many of them a slow call may take. A drive does nothing else while it retries a sector, so
-// calls that began behind a read of their file system may take as long as that.
-func (c *call) timeouts() int {
+// allowedTimeouts returns how many timeouts a slow call may take. A drive does nothing else while it retries a sector,
+// so calls that began behind a read of their file system may take as long as that.
+func (c *call) allowedTimeouts() int {
 	ahead := slowCalls(func(other *call) bool { return other.read && other.began.Sub(c.began) < poll })
 	if slices.ContainsFunc(ahead, func(other *call) bool { return other.mounts() == c.mounts() }) {
 		c.queued.Store(true)

@@ -87,7 +87,7 @@ func (w *watch) check(ctx context.Context) error {
 		if w.stopped.IsZero() {
 			w.stopped = time.Now()
 		}
-		if time.Since(w.stopped) >= w.timeout { // in a call that is not marked
+		if time.Since(w.stopped) >= w.timeout { // the work ignores the stop, so it hangs in an unmarked call
 			return hung(w.dir)
 		}
 	}
@@ -96,7 +96,7 @@ func (w *watch) check(ctx context.Context) error {
 		if took >= w.timeout {
 			c.late.Store(true)
 		}
-		timedOut := took >= time.Duration(c.timeouts())*w.timeout
+		timedOut := took >= time.Duration(c.allowedTimeouts())*w.timeout
 		delaysStop := ctx.Err() != nil && took >= stopTimeout
 		if timedOut || delaysStop {
 			return hung(c.dir)

@@ -181,6 +181,7 @@ func (r *Reader) readBody(p []byte) (int, error) {
 	for ; ; stalled.Reset(stallTimeout) {
 		n, err := r.body.Read(p)
 		r.at += int64(n)
+		// A response may begin with bytes that the caller has already, so only the part beyond offset is returned.
 		if r.at > r.offset {
 			fresh := int(r.at - r.offset)
 			r.offset = r.at

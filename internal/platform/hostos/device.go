@@ -39,6 +39,7 @@ func (k kernel) path(names ...string) string {
 }
 
 func (k kernel) device(number uint64, path string) string {
+	// sysfs names a device MAJOR:MINOR. Linux spreads the bits of both over the device number.
 	id := fmt.Sprintf("%d:%d", number>>8&0xfff|number>>32&0xfffff000, number&0xff|number>>12&0xffffff00)
 	disks := disksOf(k.path("sys/dev/block", id))
 	if len(disks) == 0 { // btrfs, ZFS and NFS have numbers that belong to no block device
@@ -115,6 +116,7 @@ var unescape = strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\13
 func (k kernel) mountsOf(path string) (mounts []Mount) {
 	table, _ := os.ReadFile(k.path("proc/self/mountinfo")) // only Linux has it
 	for line := range strings.Lines(string(table)) {
+		// A line is "ID PARENT DEVICE ROOT MOUNTPOINT ... - TYPE SOURCE OPTIONS".
 		before, after, _ := strings.Cut(line, " - ")
 		mount := strings.Fields(before)
 		system := strings.Fields(after)

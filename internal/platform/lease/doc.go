@@ -44,4 +44,7 @@
 // lease is renewed under the same term, or, if another process acquired it, reported as lost
 // and requested again. If the reply to an acquisition was lost, the next attempt of the same
 // process acquires the lease under a new term.
+//
+// A lease is contested if another process held it at the last attempt. The lag is 0 for a healthy holder, and a whole
+// TTL for an impaired one, whose leases are therefore written as already expired.
 package lease

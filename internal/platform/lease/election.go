@@ -35,11 +35,11 @@ type Election struct {
 // because Run renews and releases all leases of it.
 func NewElection(h *Holder, name string) *Election {
 	e := &Election{holder: h, name: name, log: h.log}
-	e.set("starting")
+	e.setStatus("starting")
 	return e
 }
 
-func (e *Election) set(status string) { e.status.Store(&status) }
+func (e *Election) setStatus(status string) { e.status.Store(&status) }
 
 // Ready returns nil while the process is a serving leader or a standby, and otherwise an
 // error with its status.
@@ -114,8 +114,8 @@ func (e *Election) Run(ctx context.Context, lead func(context.Context, Leadershi
 	group.Go(func() error { return e.holder.Run(renewing) })
 	group.Go(func() error {
 		defer end()
-		err := e.terms(ctx, lead)
-		e.set("stopped")
+		err := e.leadEachTerm(ctx, lead)
+		e.setStatus("stopped")
 		resign, cancel := context.WithTimeout(renewing, 5*time.Second)
 		defer cancel()
 		if failed := e.holder.Resign(resign); failed != nil {
@@ -127,20 +127,21 @@ func (e *Election) Run(ctx context.Context, lead func(context.Context, Leadershi
 	return group.Wait()
 }
 
-// terms runs a leader whenever the lease is held.
-func (e *Election) terms(ctx context.Context, lead func(context.Context, Leadership) error) error {
+// leadEachTerm runs a leader whenever the lease is held.
+func (e *Election) leadEachTerm(ctx context.Context, lead func(context.Context, Leadership) error) error {
 	var streak failureStreak
 	for ctx.Err() == nil {
 		changed := e.holder.changed()
 		term, contested := e.holder.holds(e.name)
 		if term == 0 {
+			// Another process leads, so this one is a healthy standby and has no status to report.
 			if contested {
 				e.status.Store(nil)
 			}
 			wait(ctx, changed)
 			continue
 		}
-		err := e.term(ctx, term, lead)
+		err := e.leadTerm(ctx, term, lead)
 		if p, ok := errors.AsType[permanent](err); ok {
 			return p.error
 		}
@@ -161,7 +162,7 @@ type failureStreak struct {
 // because another replica may be able to work.
 func (e *Election) backOff(ctx context.Context, term Term, err error, streak *failureStreak) {
 	e.log.Warn("leader failed; retrying", telemetry.KeyLease, e.name, telemetry.KeyTerm, term, telemetry.KeyErr, err)
-	e.set("recovering: " + err.Error())
+	e.setStatus("recovering: " + err.Error())
 	// Without Postgres every leader fails, and its lease expires anyway.
 	now := e.holder.cfg.now()
 	_, trusted := e.holder.Term(e.name)
@@ -186,9 +187,9 @@ func (e *Election) yield(ctx context.Context) {
 	e.holder.Request(e.name)
 }
 
-// term runs one leader until the lease is lost. The end of the trust window does not end it:
+// leadTerm runs one leader until the lease is lost. The end of the trust window does not end it:
 // the term may still be renewed, and writes are fenced.
-func (e *Election) term(ctx context.Context, term Term, lead func(context.Context, Leadership) error) error {
+func (e *Election) leadTerm(ctx context.Context, term Term, lead func(context.Context, Leadership) error) error {
 	recovering := "recovering"
 	e.status.Store(&recovering)
 	watch, ctx := actor.NewGroup(ctx)
@@ -203,7 +204,7 @@ func (e *Election) term(ctx context.Context, term Term, lead func(context.Contex
 			}
 			wait(ctx, changed)
 		}
-		e.set("draining")
+		e.setStatus("draining")
 	})
 	return actor.Safely(func() error {
 		return lead(ctx, Leadership{Term: term, election: e, recovering: &recovering})

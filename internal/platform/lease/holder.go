@@ -227,9 +227,9 @@ func (h *Holder) Renew(ctx context.Context) error {
 	return errors.Join(h.renewHeld(ctx), h.acquireRequested(ctx))
 }
 
-// begin returns the start of a trust window, and by how much the holder lags behind the database's clock. So the leases
-// of an impaired holder have expired for all others, except for those that lag too.
-func (h *Holder) begin() (start instant, lag time.Duration) {
+// trustStartAndLag returns the start of a trust window, and by how much the holder lags behind the database's clock. So
+// the leases of an impaired holder have expired for all others, except for those that lag too.
+func (h *Holder) trustStartAndLag() (start instant, lag time.Duration) {
 	if h.cfg.Impaired != nil && h.cfg.Impaired() {
 		return instant{}, h.cfg.TTL()
 	}
@@ -241,7 +241,7 @@ func (h *Holder) renewHeld(ctx context.Context) error {
 	if len(held) == 0 {
 		return nil
 	}
-	start, lag := h.begin()
+	start, lag := h.trustStartAndLag()
 	renewed, err := renew(ctx, h.db, held, h.id, h.cfg.TTL()-lag)
 	if err != nil {
 		return fmt.Errorf("renew leases: %w", err)
@@ -266,7 +266,7 @@ func (h *Holder) acquireRequested(ctx context.Context) error {
 	if len(names) == 0 {
 		return nil
 	}
-	start, lag := h.begin()
+	start, lag := h.trustStartAndLag()
 	acquired, err := acquire(ctx, h.db, names, h.id, h.cfg.TTL()-lag, lag)
 	if err != nil {
 		return fmt.Errorf("acquire leases: %w", err)
@@ -351,7 +351,7 @@ func (h *Holder) report(changes []Change) {
 		}
 		return 1
 	})
-	if len(changes) > 0 { // one takeover of many identities is no flapping
+	if len(changes) > 0 { // counted once, so that a takeover of many identities does not look like flapping
 		h.metrics.changes.WithLabelValues(string(changes[0].Event)).Inc()
 	}
 	for _, c := range changes {

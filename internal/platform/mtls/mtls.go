@@ -30,7 +30,8 @@ func (f Files) Load() (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.watch(false)
+	const rereadsCA = false // a server keeps the authority that it has read at its start
+	f.watch(rereadsCA)
 	var last atomic.Pointer[tls.Certificate]
 	last.Store(&c.Certificates[0])
 	c.Certificates = nil

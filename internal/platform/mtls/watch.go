@@ -77,6 +77,8 @@ func (l *watchlist) put(name string, w watched) {
 	w.shown = time.Now()
 	old := l.all[name]
 	recentlyShown := old.peer && time.Since(old.shown) < peerMemory
+	// Several peers may share a name. The certificate that expires first counts as long as it is still being shown, and
+	// the later one is only remembered as its renewal.
 	if recentlyShown && byExpiry(old.cert, w.cert) < 0 {
 		old.renewed = w.cert
 		w = old

@@ -63,7 +63,7 @@ func (p *Process) run(ctx context.Context) error {
 	cmd := exec.CommandContext(ctx, p.Path, p.Args...)
 	cmd.Stdout = log
 	cmd.Stderr = log
-	bind(cmd)
+	killWithParent(cmd)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = stopTimeout
 	if err := cmd.Start(); err != nil {

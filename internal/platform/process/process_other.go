@@ -8,4 +8,4 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
-func bind(cmd *exec.Cmd) { cmd.Err = hostos.RequireLinux("running nodes") }
+func killWithParent(cmd *exec.Cmd) { cmd.Err = hostos.RequireLinux("running nodes") }

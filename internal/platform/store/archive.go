@@ -21,6 +21,7 @@ func (s Schema) ArchiveTx(ctx context.Context, tx pgx.Tx, archive string, keep f
 	return nil
 }
 
+// archiveTx renames the schema to archive, creates it anew, and moves the tables that keep selects back into it.
 func (s Schema) archiveTx(ctx context.Context, tx pgx.Tx, archive string, keep func(table string) bool) error {
 	if _, err := tx.Exec(ctx, "SET LOCAL search_path = "+s.Name); err != nil {
 		return err

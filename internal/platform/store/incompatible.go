@@ -54,6 +54,7 @@ func (s Schema) needsStop(ctx context.Context, db Querier) (bool, error) {
 			continue
 		}
 		applied := c.pending[0].version - 1
+		// A program must know this version to run after the last pending migration.
 		required := c.pending[len(c.pending)-1].oldest
 		if applied > 0 && applied < required { // no running release uses a part that is new
 			return true, nil

@@ -137,6 +137,7 @@ func (m *metrics) readServer() server {
 	now := time.Now()
 	age := now.Sub(m.read)
 	stale := age >= serverTTL
+	// The cache expires earlier if the server was down, or if a query has lost its connection since.
 	if !stale && age >= serverTTL/5 {
 		stale = m.suspect.Swap(false) || !m.cached.up
 	}

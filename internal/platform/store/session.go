@@ -25,8 +25,9 @@ type session struct {
 
 func newSession(settings map[string]string) *session { return &session{settings: settings} }
 
-// start also has the server end connections to dead machines within half a minute, unless the URL has other values.
-// With the defaults, their locks would last for hours.
+// start registers the protocol's types on a new connection, applies the settings, and refuses a pooler that is not in
+// session mode. It has the server end connections to dead machines within half a minute, unless the URL has other
+// values. With the defaults, their locks would last for hours.
 func (s *session) start(ctx context.Context, conn *pgx.Conn) error {
 	registerTypes(conn.TypeMap())
 	settings := map[string]string{

@@ -92,6 +92,7 @@ func preferLastHost(cfg *pgconn.Config) {
 		cfg.TLSConfig = hosts[i].TLSConfig
 		cfg.Fallbacks = slices.Concat(hosts[i+1:], hosts[:i])
 	}
+	// A connection knows only its IP address, so we record the lookups to learn which host has accepted it.
 	lookup := cfg.LookupFunc
 	names := make(map[string]string)
 	cfg.LookupFunc = func(ctx context.Context, name string) ([]string, error) {

@@ -59,6 +59,8 @@ func resolve(release, commit, archive string, stamp *debug.BuildInfo) Info {
 	if revision != "" && settings["vcs.modified"] == "true" {
 		revision += "+modified"
 	}
+	// The empty strings make the indexes valid without a match. Group 1 is the commit, and group 2 of an archive is its
+	// tag.
 	export := append(archived.FindStringSubmatch(archive), "", "", "")
 	module := append(pseudo.FindStringSubmatch(stamp.Main.Version), "", "")
 	return Info{

@@ -116,7 +116,7 @@ func (c *Client) connect(ctx context.Context, address string) (_ net.Conn, devic
 		return nil, 0, err
 	}
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	allow(conn, timeout)
+	setTimeout(conn, timeout)
 	hello, err := receiveReply(conn)
 	if err == nil {
 		err = hello.expect(kindHello, 1, maxDevices)

@@ -87,14 +87,14 @@ func (d *device) state() (n uint64, speed float64) {
 func (d *device) prepare(n uint64, reference func(n uint64) (labeler, error)) error {
 	d.preparing <- struct{}{}
 	defer func() { <-d.preparing }()
-	prepared, _ := d.state()
-	if err := d.failure(); err != nil || prepared == n {
+	preparedCost, _ := d.state()
+	if err := d.failure(); err != nil || preparedCost == n {
 		return err
 	}
 	d.busy <- struct{}{}
 	defer func() { <-d.busy }()
 	_, err := d.compute(post.LabelJob{N: n}, 1)
-	needsTest := prepared == 0 && reference != nil
+	needsTest := preparedCost == 0 && reference != nil
 	if err == nil && needsTest {
 		err = d.test(n, reference)
 	}

@@ -111,7 +111,7 @@ func (q *deviceQueue) change(f func()) {
 	defer q.mu.Unlock()
 	f()
 	broken := q.ready()
-	free := q.free()
+	free := q.freeDevice()
 	q.waiting = slices.DeleteFunc(q.waiting, func(t *turn) bool {
 		switch {
 		case broken != nil:
@@ -122,7 +122,7 @@ func (q *deviceQueue) change(f func()) {
 			t.device = free
 			q.granted[t.client]++
 			q.assigned[free]++
-			free = q.free()
+			free = q.freeDevice()
 		}
 		close(t.decided)
 		return true
@@ -130,8 +130,8 @@ func (q *deviceQueue) change(f func()) {
 	q.metrics.waiting.Set(float64(len(q.waiting)))
 }
 
-// free returns the working device with the fewest turns; nil if all are busy.
-func (q *deviceQueue) free() (best *device) {
+// freeDevice returns the working device with the fewest turns; nil if all are busy.
+func (q *deviceQueue) freeDevice() (best *device) {
 	least := deviceTurns
 	for _, d := range q.devices {
 		if q.assigned[d] < least && d.failure() == nil {

@@ -23,4 +23,7 @@
 //   - It finds the VRF nonce in the received labels, and recomputes each candidate.
 //   - A server that fails, stalls, trickles or returns a wrong label is dropped, and others get its ranges.
 //   - A stream buffers about 256 MiB at most, and one server has no more than half of that assigned.
+//
+// n is the scrypt cost. To drop a server or a device is to leave it unused for a penalty time. To settle a piece is to
+// store its labels, or with nil to make it missing again. A session is the connections of a stream to one server.
 package gpuworker

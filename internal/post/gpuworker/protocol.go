@@ -83,8 +83,8 @@ func receive[T any](r io.Reader) (message T, err error) {
 	return message, err
 }
 
-// allow sets the time for what follows on a connection.
-func allow(conn net.Conn, d time.Duration) {
+// setTimeout sets the time for what follows on a connection.
+func setTimeout(conn net.Conn, d time.Duration) {
 	_ = conn.SetDeadline(time.Now().Add(d)) // it fails only on a closed connection, like what follows
 }
 
@@ -96,7 +96,7 @@ func (e failureError) Error() string { return fmt.Sprintf("the worker reports %q
 func sendFailure(conn net.Conn, cause error) error {
 	text := cause.Error()
 	text = text[:min(len(text), maxText)]
-	allow(conn, timeout)
+	setTimeout(conn, timeout)
 	if err := send(conn, reply{kindFailure, uint32(len(text))}); err != nil {
 		return err
 	}

@@ -103,7 +103,7 @@ func (s *Server) Run(ctx context.Context) error {
 func (s *Server) accept(ctx context.Context, raw net.Conn) error {
 	conn := tls.Server(raw, s.tls)
 	defer conn.Close()
-	allow(conn, timeout)
+	setTimeout(conn, timeout)
 	if err := conn.HandshakeContext(ctx); err != nil {
 		return err
 	}
@@ -124,7 +124,7 @@ func (s *Server) serve(ctx context.Context, conn net.Conn, client netip.Prefix) 
 func (s *Server) exchange(ctx context.Context, conn net.Conn, client netip.Prefix) error {
 	disarm := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer disarm()
-	allow(conn, idleTimeout)
+	setTimeout(conn, idleTimeout)
 	r, err := receive[request](conn)
 	if err != nil {
 		return err
@@ -155,7 +155,7 @@ func (s *Server) await(ctx context.Context, conn net.Conn, client netip.Prefix, 
 			if err := actor.Sleep(ctx, heartbeat); err != nil {
 				return err
 			}
-			allow(conn, timeout)
+			setTimeout(conn, timeout)
 			if err := send(conn, reply{Kind: kindWaiting}); err != nil {
 				return err
 			}
@@ -166,7 +166,7 @@ func (s *Server) await(ctx context.Context, conn net.Conn, client netip.Prefix, 
 
 // deliver offers a turn to the client, and sends the labels that it orders.
 func deliver(conn net.Conn, t *turn) error {
-	allow(conn, orderTimeout)
+	setTimeout(conn, orderTimeout)
 	offer := t.device.offer()
 	if err := send(conn, reply{kindOffer, offer}); err != nil {
 		return err
@@ -183,7 +183,7 @@ func deliver(conn net.Conn, t *turn) error {
 	if err != nil {
 		return errors.Join(err, sendFailure(conn, err))
 	}
-	allow(conn, timeout)
+	setTimeout(conn, timeout)
 	if err := send(conn, reply{kindLabels, o.Count}); err != nil {
 		return err
 	}

@@ -114,12 +114,12 @@ func disconnected(err error) bool {
 
 // awaitOffer returns the number of labels that the server offers.
 func awaitOffer(conn net.Conn, r request) (uint32, error) {
-	allow(conn, timeout)
+	setTimeout(conn, timeout)
 	if err := send(conn, r); err != nil {
 		return 0, err
 	}
 	for began, heartbeats := time.Now(), 0; ; heartbeats++ {
-		allow(conn, timeout)
+		setTimeout(conn, timeout)
 		m, err := receiveReply(conn)
 		switch {
 		case err != nil:
@@ -135,7 +135,7 @@ func awaitOffer(conn net.Conn, r request) (uint32, error) {
 // fetch replies to an offer, and adds the labels to the window if their samples are right. It reports whether the
 // connection can be used again.
 func (s session) fetch(conn net.Conn, offer uint32) bool {
-	allow(conn, timeout) // for all of it, so that a trickle does not extend it
+	setTimeout(conn, timeout) // for all of it, so that a trickle does not extend it
 	p := s.window.assign(s.address, offer)
 	if p == nil {
 		return send(conn, order{}) == nil

@@ -140,9 +140,9 @@ func (s *Stream) next() (*piece, error) {
 	}
 }
 
-// maxOverdue is the number of VRF nonces that a server may fail to deliver in a row. An honest one exceeds it once
-// in e^24 nonces.
-const maxOverdue = 24
+// maxMissingNonces is the number of VRF nonces that a server may fail to deliver in a row. An honest one exceeds it
+// once in e^24 nonces.
+const maxMissingNonces = 24
 
 // inspect checks the first labels of a piece for what samples do not cover, and passes their nonces to found.
 func (s *Stream) inspect(p *piece, labels []byte, difficulty *[32]byte, found *post.NonceSearch) error {
@@ -155,15 +155,17 @@ func (s *Stream) inspect(p *piece, labels []byte, difficulty *[32]byte, found *p
 	if err != nil {
 		return err
 	}
+	// A server could hide VRF nonces by spoiling only those labels, which samples would miss. So it fails once its
+	// labels lack far more nonces than chance explains.
 	s.client.workers.with(p.worker, func(w *worker) {
 		if nonces > 0 {
-			w.overdue = 0
+			w.missingNonces = 0
 			return
 		}
-		w.overdue += expectedNonces(count, difficulty)
-		if w.overdue > maxOverdue {
-			err = fmt.Errorf("%w: no VRF nonce in labels that should have %.0f", errWrong, w.overdue)
-			w.overdue = 0
+		w.missingNonces += expectedNonces(count, difficulty)
+		if w.missingNonces > maxMissingNonces {
+			err = fmt.Errorf("%w: no VRF nonce in labels that should have %.0f", errWrong, w.missingNonces)
+			w.missingNonces = 0
 		}
 	})
 	return err

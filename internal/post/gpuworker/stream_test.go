@@ -209,11 +209,11 @@ func TestStream_DetectsHiddenNonces(t *testing.T) {
 		return s.inspect(&piece{worker: "liar"}, labels, &difficulty, new(post.NonceSearch))
 	}
 	one := [32]byte{1: 0x40} // in 1,024
-	for range maxOverdue {
+	for range maxMissingNonces {
 		require.NoError(t, inspect(hiding, one))
 	}
 	require.NoError(t, inspect(honest, [32]byte{8}), "a nonce resets the count")
-	for range maxOverdue {
+	for range maxMissingNonces {
 		require.NoError(t, inspect(hiding, one))
 	}
 	require.ErrorIs(t, inspect(hiding, one), errWrong)

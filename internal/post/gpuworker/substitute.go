@@ -22,15 +22,16 @@ func (q *deviceQueue) compute(d *device, job post.LabelJob, count uint32) (label
 		if labels, err = q.attempt(d, job, count); err == nil {
 			break
 		}
-		if d, _ = q.substitute(d, job.N); d == nil {
+		if d, _ = q.fastestSubstitute(d, job.N); d == nil {
 			break
 		}
 	}
 	return labels, err
 }
 
-// substitute returns the fastest other device that is prepared, and its seconds for a range; nil if there is none.
-func (q *deviceQueue) substitute(of *device, n uint64) (best *device, seconds float64) {
+// fastestSubstitute returns the fastest other device that is prepared, and its seconds for a range; nil if there is
+// none.
+func (q *deviceQueue) fastestSubstitute(of *device, n uint64) (best *device, seconds float64) {
 	var fastest float64
 	for _, d := range q.devices {
 		prepared, speed := d.state()
@@ -48,6 +49,7 @@ func (q *deviceQueue) substitute(of *device, n uint64) (best *device, seconds fl
 func (q *deviceQueue) attempt(d *device, job post.LabelJob, count uint32) ([]byte, error) {
 	check := time.NewTicker(rangeTime / 5)
 	defer check.Stop()
+	// The range may have been sized for a faster device, so it counts as several of this device's own.
 	ranges := max(float64(count)/float64(d.offer()), 1)
 	done := make(chan error, 1)
 	var labels []byte
@@ -85,7 +87,7 @@ func (q *deviceQueue) attempt(d *device, job post.LabelJob, count uint32) ([]byt
 func (q *deviceQueue) dropIfSlow(d *device, n uint64, began time.Time, ranges float64) {
 	q.mu.Lock() // the last two must not drop each other
 	defer q.mu.Unlock()
-	_, seconds := q.substitute(d, n)
+	_, seconds := q.fastestSubstitute(d, n)
 	late := seconds > 0 && time.Since(began).Seconds() > slowFactor*seconds*ranges
 	if !late || d.failure() != nil {
 		return

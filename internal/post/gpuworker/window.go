@@ -151,11 +151,11 @@ func (w *window) first() (complete *piece, changed <-chan struct{}, overtaken st
 	if first.labels != nil {
 		return first, nil, ""
 	}
-	var behind uint64
+	var completeLabels uint64
 	for _, p := range w.pieces {
-		behind += uint64(len(p.labels)) / post.LabelSize
+		completeLabels += uint64(len(p.labels)) / post.LabelSize
 	}
-	if behind >= w.size/4 && time.Since(first.assigned) > overtakenAfter {
+	if completeLabels >= w.size/4 && time.Since(first.assigned) > overtakenAfter {
 		overtaken = first.worker
 	}
 	return nil, w.changed, overtaken

@@ -79,8 +79,8 @@ type worker struct {
 	dropped  chan struct{}
 	sessions int
 	used     time.Time
-	// overdue is the number of VRF nonces that its labels since the last nonce should have had.
-	overdue float64
+	// missingNonces is the number of VRF nonces that its labels since the last nonce should have had.
+	missingNonces float64
 }
 
 func newWorkers(log *slog.Logger) *workers { return &workers{log: log, all: make(map[string]*worker)} }

@@ -40,8 +40,8 @@ func (c *call) progress() int {
 	return c.delivered
 }
 
-// advance reports that the device works. It returns false if the call was abandoned.
-func (c *call) advance() bool {
+// reportAlive reports that the device works. It returns false if the call was abandoned.
+func (c *call) reportAlive() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.delivered++

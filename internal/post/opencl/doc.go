@@ -14,4 +14,11 @@
 //   - The driver is only called on goroutines that Labels does not wait for without a time
 //     limit: a device that hangs gives ErrHung.
 //   - After an error the device is closed and opened again.
+//
+// Terms:
+//   - A work item computes one label, and local is the number of work items in a group.
+//   - scrypt stores states of 128 bytes, which are a label's scratch memory. With a gap, only every gap-th state is
+//     stored. With teams, eight work items move each state together.
+//   - The width of a launch is its number of labels, and the share is how many of them use one scratch buffer.
+//   - A call is abandoned when Labels no longer waits for it. own records an OpenCL object for its later release.
 package opencl

@@ -139,8 +139,8 @@ func buildLog(l *library, program, device handle) string {
 	})
 }
 
-// states returns the size in bytes of the stored states of a label.
-func (d *driver) states(n uint64) uint64 { return (n + d.variant.Gap - 1) / d.variant.Gap * 128 }
+// scratchBytes returns the size in bytes of the stored states of a label.
+func (d *driver) scratchBytes(n uint64) uint64 { return (n + d.variant.Gap - 1) / d.variant.Gap * 128 }
 
 // prepare opens the device, if it is closed, with memory for the labels of a call.
 func (d *driver) prepare(c *call) error {
@@ -154,21 +154,21 @@ func (d *driver) prepare(c *call) error {
 			return err
 		}
 	}
-	return d.describe(&c.job)
+	return d.setJobArguments(&c.job)
 }
 
 // allocate provides memory. Other programs may use a part of the device's, so that it tries
 // less and less.
 func (d *driver) allocate(c *call) (err error) {
 	d.release()
-	d.scratch = d.states(c.job.N)
+	d.scratch = d.scratchBytes(c.job.N)
 	if d.size, err = d.device.fit(d.scratch, d.local); err != nil {
 		return err
 	}
 	for {
 		if err = d.reserve(c); err == nil {
 			d.n = c.job.N
-			return d.bound(c)
+			return d.limitLaunchTime(c)
 		}
 		d.release()
 		d.size = d.device.sized(roundDown(d.size.share*3/4, d.local), d.size.buffers, d.local)
@@ -197,7 +197,8 @@ func (d *driver) reserve(c *call) (err error) {
 			return err
 		}
 	}
-	if err := d.describe(&post.LabelJob{N: 2}); err != nil {
+	// One label at the lowest cost is enough to make the driver allocate the buffers.
+	if err := d.setJobArguments(&post.LabelJob{N: 2}); err != nil {
 		return err
 	}
 	var out [post.LabelSize]byte

@@ -74,7 +74,7 @@ func (e *Engine) Close() { e.driver.close() }
 // BatchSize returns how many labels of cost n a call should have: several launches, so that
 // the device has no pause between most of them.
 func (e *Engine) BatchSize(n uint64) uint64 {
-	s, err := e.device.fit(e.driver.states(n), 64)
+	s, err := e.device.fit(e.driver.scratchBytes(n), 64)
 	if err != nil {
 		return 0 // Labels fails, too
 	}

@@ -81,7 +81,7 @@ func TestKernel_RunsLikeOnAGPU(t *testing.T) {
 		}
 		job := post.LabelJob{Commitment: [32]byte{1, 2, 31: 3}, N: 2 * maxGap, Start: 1<<32 - 20}
 		d := &e.device
-		d.Kind, d.ComputeUnits, d.MaxAlloc = GPU, 2, 2*group*e.driver.states(job.N)
+		d.Kind, d.ComputeUnits, d.MaxAlloc = GPU, 2, 2*group*e.driver.scratchBytes(job.N)
 		d.Memory = 5 * d.MaxAlloc
 		got := make([]byte, (8*group-3)*post.LabelSize)
 		_, err := e.Labels(job, got)

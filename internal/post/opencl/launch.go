@@ -86,8 +86,8 @@ const (
 	argFirstStates
 )
 
-// describe sets the arguments that all launches of a call have in common.
-func (d *driver) describe(job *post.LabelJob) error {
+// setJobArguments sets the arguments that all launches of a call have in common.
+func (d *driver) setJobArguments(job *post.LabelJob) error {
 	var commitment [4]uint64
 	for i := range commitment {
 		commitment[i] = binary.LittleEndian.Uint64(job.Commitment[8*i:])
@@ -101,8 +101,9 @@ func (d *driver) describe(job *post.LabelJob) error {
 	if err := argument(d, argShare, uint32(d.size.share)); err != nil {
 		return err
 	}
-	// On GPUs the same state of neighbours is side by side, so that they write it at once. A core
-	// computes one label after another, each in memory of its own.
+	// place is the distance between the memory of two labels, and step between two states of one label, both in units
+	// of 16 bytes. On GPUs the same state of neighbours is side by side, so that they write it at once. A core computes
+	// one label after another, each in memory of its own.
 	place := uint64(8)
 	step := d.size.share * 8
 	if d.device.Kind == CPU {
@@ -151,14 +152,14 @@ func (d *driver) time(c *call, out []byte) (time.Duration, error) {
 			return 0, err
 		}
 		took[i] = time.Since(began)
-		c.advance()
+		c.reportAlive()
 	}
 	return min(took[0], took[1]), nil
 }
 
-// bound reduces a launch to what the device computes in launchTime.
-func (d *driver) bound(c *call) (err error) {
-	if err := d.describe(&c.job); err != nil || c.job.N < minCost {
+// limitLaunchTime reduces a launch to what the device computes in launchTime.
+func (d *driver) limitLaunchTime(c *call) (err error) {
+	if err := d.setJobArguments(&c.job); err != nil || c.job.N < minCost {
 		return err
 	}
 	wave := d.device.wave(d.size.width, d.local)
@@ -188,7 +189,7 @@ func (d *driver) collect(l launch, out []byte, c *call) error {
 		if state < 0 {
 			return fmt.Errorf("kernel: %w", status("labels", state))
 		}
-		if state == 0 {
+		if state == 0 { // CL_COMPLETE
 			return status("clEnqueueReadBuffer",
 				d.lib.read(d.reads, l.result, 1, 0, uintptr(len(out)), unsafe.Pointer(&out[0]), 0, nil, nil))
 		}

@@ -134,7 +134,7 @@ func (d *driver) measure(c *call) (best Variant, final bool, failure error) {
 		for gap := uint64(1); gap <= maxGap; gap *= 2 {
 			v := Variant{Gap: gap, Teams: teams}
 			speed, err := d.try(c, v)
-			if !c.advance() {
+			if !c.reportAlive() {
 				return best, false, ErrHung
 			}
 			final = final && isConclusive(speed, err)

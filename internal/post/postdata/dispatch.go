@@ -40,7 +40,8 @@ func (c *claim) release() {
 	c.end = nil
 }
 
-// runInTurns calls step in each turn of a claim, until it is done or fails. Its context ends when the turn is interrupted.
+// runInTurns calls step in each turn of a claim, until it is done or fails. Its context ends when the turn is
+// interrupted.
 func (s *Scheduler) runInTurns(ctx context.Context, c *claim, step func(context.Context) (done bool, err error)) error {
 	turns := make(chan context.Context, 1)
 	s.changeAndDispatch(func() {

@@ -22,7 +22,7 @@ func (s *Session) Status() Status {
 		return StatusError
 	}
 	defer f.close()
-	switch labels, err := f.labels(); {
+	switch labels, err := f.countLabels(); {
 	case err != nil:
 		return StatusError
 	case labels == 0:

@@ -106,8 +106,8 @@ func (s *Scheduler) read(ctx context.Context, j *job, w Work) (found bool, err e
 	return false, err
 }
 
-// recordOutcome notes how a turn on the disk has ended. A failure counts until the job's deadline, or for a while if it has
-// none ahead. The caller holds the mutex.
+// recordOutcome notes how a turn on the disk has ended. A failure counts until the job's deadline, or for a while if it
+// has none ahead. The caller holds the mutex.
 func (p *part) recordOutcome(failed bool) {
 	switch now := time.Now(); {
 	case !failed:

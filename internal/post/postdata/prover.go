@@ -14,14 +14,14 @@ import (
 
 // prover is the Work of a proof of files. While it waits for its turn, it has no open file, buffer or thread.
 type prover struct {
-	cfg       ProveConfig
-	dir       Dir
-	challenge wire.Hash32
-	meta      *post.Metadata
-	layout    post.Layout
-	disks     map[string][]uint64 // numbers of files by device
-	limit     post.Difficulty
-	powDifficulty    [32]byte
+	cfg           ProveConfig
+	dir           Dir
+	challenge     wire.Hash32
+	meta          *post.Metadata
+	layout        post.Layout
+	disks         map[string][]uint64 // numbers of files by device
+	limit         post.Difficulty
+	powDifficulty [32]byte
 	// unreadable counts the sectors of the pass.
 	unreadable atomic.Int64
 	// changed notifies of work that is not saved.

@@ -106,8 +106,9 @@ func (w *provingWork) valid() bool {
 func (p *prover) load(f *folder) {
 	p.saved = time.Now()
 	task := provingTask{
-		NodeID: p.meta.NodeID, CommitmentATX: p.meta.CommitmentATX, Challenge: p.challenge, PowDifficulty: p.powDifficulty,
-		NumUnits: p.meta.NumUnits, LabelsPerUnit: p.meta.LabelsPerUnit, MaxFileSize: p.meta.MaxFileSize,
+		NodeID: p.meta.NodeID, CommitmentATX: p.meta.CommitmentATX, Challenge: p.challenge,
+		PowDifficulty: p.powDifficulty,
+		NumUnits:      p.meta.NumUnits, LabelsPerUnit: p.meta.LabelsPerUnit, MaxFileSize: p.meta.MaxFileSize,
 		K1: p.cfg.Params.K1, K2: p.cfg.Params.K2,
 	}
 	if content, err := f.readWork(); err == nil {

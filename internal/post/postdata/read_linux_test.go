@@ -34,7 +34,7 @@ func TestProve_ReadsDisksIndependently_AsRoot(t *testing.T) {
 	require.NoError(t, err)
 	synctest.Test(t, func(t *testing.T) {
 		r.cfg.Scheduler, r.cfg.Params.K2 = NewScheduler(1), 1000
-		other, leave := r.cfg.Scheduler.enter(t.Context(), Job{Devices: map[string]uint64{device: 1}})
+		other, leave := r.cfg.Scheduler.addJob(t.Context(), Job{Devices: map[string]uint64{device: 1}})
 		defer leave()
 		other.parts[0].grant = func() context.CancelFunc { return func() {} } // it has the first disk for ever
 		var scanned, read uint64

@@ -213,8 +213,8 @@ func onePerBlock(first, end, block uint64) (out []uint64) {
 	return out
 }
 
-// repairAround repairs the batch of a wrong label, and goes backwards and forwards from there until a batch is right. The
-// labels before done are right already. It returns the position after the last batch that it has compared.
+// repairAround repairs the batch of a wrong label, and goes backwards and forwards from there until a batch is right.
+// The labels before done are right already. It returns the position after the last batch that it has compared.
 func (r *repair) repairAround(ctx context.Context, f *os.File, done, position uint64) (next uint64, err error) {
 	size := max(r.batch/SectorLabels, 1) * SectorLabels
 	next = position - position%size
@@ -279,8 +279,8 @@ func (r *repair) replaceSector(f *os.File, offset uint64, want []byte) (written 
 	return true, nil
 }
 
-// correctEngineError checks the first label of a sector in which the engine contradicts the disk. If the engine is wrong, this
-// core computes want again.
+// correctEngineError checks the first label of a sector in which the engine contradicts the disk. If the engine is
+// wrong, this core computes want again.
 func (r *repair) correctEngineError(first uint64, have, want []byte) {
 	for i := 0; i < len(have); i += post.LabelSize {
 		if stored := have[i:][:post.LabelSize]; isBlank(stored) || bytes.HasPrefix(want[i:], stored) {

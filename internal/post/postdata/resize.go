@@ -125,7 +125,8 @@ func (s *Session) beginGrowth() error {
 		if err != nil {
 			return err
 		}
-		if CheckNonce(&candidate, s.opts.Params.Scrypt) == nil && isBetterNonce(label[:post.LabelSize], s.meta.NonceValue) {
+		if CheckNonce(&candidate, s.opts.Params.Scrypt) == nil &&
+			isBetterNonce(label[:post.LabelSize], s.meta.NonceValue) {
 			s.meta.Nonce = known.Nonce
 			s.meta.NonceValue = label[:post.LabelSize]
 		}

@@ -57,7 +57,8 @@ func (t *turn) enqueue() {
 	t.handOver()
 }
 
-// releaseAtEnd has the claim end with ctx, also if its holder is in a system call that never returns. end ends it earlier.
+// releaseAtEnd has the claim end with ctx, also if its holder is in a system call that never returns. end ends it
+// earlier.
 func (t *turn) releaseAtEnd(ctx context.Context) (end func()) { return atEnd(ctx, t.release) }
 
 // atEnd calls f once: when ctx ends, or when end is called.

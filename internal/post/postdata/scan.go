@@ -119,7 +119,7 @@ func (s *scan) countBatch(b batch, hits []post.Hit) {
 	w := &s.work
 	s.ahead[[2]uint64{b.file, b.off}] = scannedBatch{uint64(len(b.data)), slices.Clone(hits)}
 	// The tally outlives a scan, but it must check labels through a folder that is still open.
-s.tally.Sound = s.rightIndices
+	s.tally.Sound = s.rightIndices
 	for w.Proof == nil {
 		at := [2]uint64{b.file, w.Scanned[b.file]}
 		next, ok := s.ahead[at]

@@ -28,8 +28,8 @@ var errSlow = fmt.Errorf("the disk needs too long for this range: %w", syscall.E
 
 // slowRanges are parts of files whose reading has stopped their disk, by path (ADR 0073).
 type slowRanges struct {
-	mu    sync.Mutex
-	files map[string][]slowRange
+	mu         sync.Mutex
+	files      map[string][]slowRange
 	addedCount atomic.Uint64
 }
 

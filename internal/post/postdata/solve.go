@@ -11,8 +11,8 @@ import (
 
 // The values of the argument remote, which says where a nonce group is solved.
 const (
-onThisMachine = false
-onOtherMachines = true
+	onThisMachine   = false
+	onOtherMachines = true
 )
 
 // errSolved ends the other solver of a pass that has all its k2pow.

@@ -52,10 +52,12 @@ func (f *folder) complete(layout post.Layout, k uint64) bool {
 	return err == nil && uint64(info.Size()) >= layout.InFile(k)*post.LabelSize
 }
 
-// countIntactLabels returns how many of the labels of file k a run may build on. After a power cut, a file can have its new size,
-// and zeros or old blocks in place of what was not synced. Some drives also lose what was synced, so the search goes
-// back until it finds no more damage.
-func (s *Session) countIntactLabels(ctx context.Context, f *os.File, k, labels uint64, isLastOfRun bool) (good uint64, _ error) {
+// countIntactLabels returns how many of the labels of file k a run may build on. After a power cut, a file can have its
+// new size, and zeros or old blocks in place of what was not synced. Some drives also lose what was synced, so the
+// search goes back until it finds no more damage.
+func (s *Session) countIntactLabels(
+	ctx context.Context, f *os.File, k, labels uint64, isLastOfRun bool,
+) (good uint64, _ error) {
 	if _, err := s.referenceLabel(0); err != nil || labels == 0 { // it creates the labeler
 		return 0, err
 	}

@@ -48,7 +48,7 @@ func Devices(ids []uint32, threads int) (devices []Device, err error) {
 		return nil, fmt.Errorf("no OpenCL device: %w", cmp.Or(missing, errors.New("the drivers list none")))
 	}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
-		if id == CPU {
+		if id == CPU { // List returns the cores last
 			devices = append(devices, Device{all[len(all)-1], cores{cpu.New(threads)}})
 			continue
 		}

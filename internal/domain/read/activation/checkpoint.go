@@ -63,6 +63,7 @@ func checkpointATXs(ctx context.Context, q store.Querier, sql string, args ...an
 			if units.Valid {
 				a.Units[a.Smesher] = uint32(units.Int64)
 			}
+			// Each post of a merged ATX is an identity of 32 bytes, and its units in 8 bytes.
 			for post := range slices.Chunk(merged, 32+8) {
 				a.Units[wire.NodeID(post)] = uint32(binary.BigEndian.Uint64(post[32:]))
 			}

@@ -49,6 +49,7 @@ func Measurements(ctx context.Context, q store.Querier) (map[string]Measured, er
 	all := make(map[string]Measured)
 	for _, c := range rows {
 		disk, ok := all[c.Disk]
+		// The newest cost of a disk comes first.
 		if !ok {
 			disk.At = c.Ended
 		}

@@ -17,13 +17,13 @@ type Demand struct {
 
 // Target returns the disk to which the labels are written; nil if no disk has room. all are the disks of all workers.
 // own are the disks of the worker that asks, which get the data that is new or cannot be copied.
-func (n *Demand) Target(own, all []Disk, unit uint64, now time.Time) *Disk {
+func (n *Demand) Target(own, all []Disk, unitBytes uint64, now time.Time) *Disk {
 	if n.At.Disk == "" {
-		return n.Choose(own, unit)
+		return n.Choose(own, unitBytes)
 	}
 	home := DiskAt(all, n.At)
 	if home != nil && home.Draining {
-		return n.targetOfMove(home, own, all, unit, now)
+		return n.targetOfMove(home, own, all, unitBytes, now)
 	}
 	destination := DiskAt(all, n.MovingTo)
 	completesReplica := n.MovingTo.Disk != "" && destination != home
@@ -31,14 +31,14 @@ func (n *Demand) Target(own, all []Disk, unit uint64, now time.Time) *Disk {
 		return destination
 	}
 	growth := n.Units - min(n.Units, n.Reserved)
-	if !home.hasRoomFor(growth, unit) {
+	if !home.hasRoomFor(growth, unitBytes) {
 		return nil
 	}
 	return home
 }
 
 // targetOfMove prefers the disk on which the move has begun, and then the disks to which the labels can be copied.
-func (n *Demand) targetOfMove(from *Disk, own, all []Disk, unit uint64, now time.Time) *Disk {
+func (n *Demand) targetOfMove(from *Disk, own, all []Disk, unitBytes uint64, now time.Time) *Disk {
 	if begun := DiskAt(all, n.MovingTo); begun.Writable() && begun.Expected(now) {
 		return begun
 	}
@@ -48,21 +48,21 @@ func (n *Demand) targetOfMove(from *Disk, own, all []Disk, unit uint64, now time
 		newCopy.Placement = "" // otherwise the data could never leave
 	}
 	neighbours := slices.DeleteFunc(slices.Clone(all), func(disk Disk) bool { return !from.CopiesTo(&disk, now) })
-	if neighbour := newCopy.Choose(neighbours, unit); neighbour != nil {
+	if neighbour := newCopy.Choose(neighbours, unitBytes); neighbour != nil {
 		return DiskAt(all, neighbour.Location()) // callers need the element of all, and not of its clone
 	}
-	return newCopy.Choose(own, unit)
+	return newCopy.Choose(own, unitBytes)
 }
 
 // Choose returns the disk for new data; nil if no disk has room. It is the disk with the least data, because the time
 // of a disk's proofs grows with its data.
-func (n *Demand) Choose(disks []Disk, unit uint64) (best *Disk) {
+func (n *Demand) Choose(disks []Disk, unitBytes uint64) (best *Disk) {
 	innermost := longestPathAbove(disks, n.Dir)
 	for i := range disks {
 		disk := &disks[i]
 		ownsDir := len(disk.Status.Path) == innermost && disk.Has(n.Dir)
 		allowed := disk.Place.Matches(n.Placement) && (n.Dir == "" || ownsDir)
-		if !allowed || !disk.hasRoomFor(max(1, n.Units), unit) {
+		if !allowed || !disk.hasRoomFor(max(1, n.Units), unitBytes) {
 			continue
 		}
 		if best == nil || disk.Units < best.Units {
@@ -82,4 +82,6 @@ func longestPathAbove(disks []Disk, dir string) (length int) {
 	return length
 }
 
-func (d *Disk) hasRoomFor(units uint32, unit uint64) bool { return d.Room(unit)/unit >= uint64(units) }
+func (d *Disk) hasRoomFor(units uint32, unitBytes uint64) bool {
+	return d.Room(unitBytes)/unitBytes >= uint64(units)
+}

@@ -108,7 +108,7 @@ func Steps(ctx context.Context, q store.Querier) ([]IdentityStep, error) {
 	}
 	var steps []IdentityStep
 	for i := range rows {
-		step, err := rows[i].present()
+		step, err := rows[i].forClients()
 		if err != nil {
 			return nil, err
 		}
@@ -140,8 +140,8 @@ func (r *stepRow) columns() store.Columns {
 	}
 }
 
-// present returns the step that clients see for a stored step.
-func (r *stepRow) present() (IdentityStep, error) {
+// forClients returns the step that clients see for a stored step.
+func (r *stepRow) forClients() (IdentityStep, error) {
 	step := r.IdentityStep
 	if r.untilNanos != 0 {
 		step.Until = time.Unix(0, r.untilNanos)

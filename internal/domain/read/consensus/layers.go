@@ -61,6 +61,8 @@ func Layers(ctx context.Context, q store.Querier, from, to wire.LayerID, p Page)
 	if err != nil {
 		return nil, err
 	}
+	// A cursor must not lie between two rows of one layer. One row beyond the limit shows whether the last layer goes
+	// on.
 	key := func(l *Layer) wire.LayerID { return l.ID }
 	found, err := pagecache.ReadRuns(p.Cursors, list, version, p.Offset, key,
 		func(after *wire.LayerID, skip int64) ([]Layer, error) {

@@ -36,6 +36,7 @@ func DropIndexesTx(ctx context.Context, tx pgx.Tx, tables ...string) (build []st
 	if err := UseTx(ctx, tx, "pg_catalog"); err != nil {
 		return nil, err
 	}
+	// Each row has the statement that drops an index, and the statement that builds it.
 	indexes, err := store.Query[[2]string](ctx, tx, statement("indexes"), tables).Into(func(s *[2]string) []any {
 		return []any{&s[0], &s[1]}
 	}).All()

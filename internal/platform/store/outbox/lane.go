@@ -44,7 +44,7 @@ func (l *lane) relays(m contract.Outgoing) bool {
 func (l *lane) run(ctx context.Context) {
 	for range l.notify.Every(ctx, actor.Never) {
 		if _, err := l.flush(ctx); err != nil && ctx.Err() == nil {
-			l.left.Notify()
+			l.mayHaveRows.Notify()
 			l.log.Warn("publishing the outbox failed; retrying", telemetry.KeySchema, l.db.Schema(),
 				telemetry.KeyErr, err)
 		}
@@ -112,7 +112,7 @@ func (l *lane) publish(ctx context.Context, rows []row) (int, error) {
 		return 0, errs[0] // later rows would fail, too
 	}
 	if err := errors.Join(errs...); err != nil {
-		l.left.Notify()
+		l.mayHaveRows.Notify()
 		l.log.Warn("outbox messages rejected; they stay", telemetry.KeySchema, l.db.Schema(),
 			"count", len(rows)-len(sent), telemetry.KeyErr, err)
 	}

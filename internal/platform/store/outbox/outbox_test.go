@@ -64,9 +64,9 @@ func add(t *testing.T, db *store.DB, bodies ...string) {
 	}))
 }
 
-func relay(t *testing.T, db *store.DB, to outbox.Publisher, repair time.Duration) *outbox.Relay {
+func relay(t *testing.T, db *store.DB, to outbox.Publisher, pollInterval time.Duration) *outbox.Relay {
 	t.Helper()
-	r := outbox.New(db, to, repair, nil, prometheus.NewRegistry())
+	r := outbox.New(db, to, pollInterval, nil, prometheus.NewRegistry())
 	return r
 }
 

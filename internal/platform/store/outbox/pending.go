@@ -25,7 +25,7 @@ const (
 // poll counts the pending rows until ctx ends, and notifies the lanes if there are any. So an empty
 // outbox costs one statement. If Postgres is unavailable, the last values stay.
 func (r *Relay) poll(ctx context.Context) {
-	for range r.left.Every(ctx, r.repair) {
+	for range r.mayHaveRows.Every(ctx, r.pollInterval) {
 		began := time.Now()
 		err := r.pending.count(ctx, r.db)
 		if err == nil && r.pending.rows.Load() == 0 {
@@ -34,12 +34,13 @@ func (r *Relay) poll(ctx context.Context) {
 		if err == nil {
 			r.Notify()
 		}
-		pause := min(retryPause, r.repair)
+		pause := min(retryPause, r.pollInterval)
+		// Counting a large backlog is expensive, so the pause grows with the time that the count took.
 		if r.pending.rows.Load() > int64(r.batch) {
 			pause = min(max(pause, pollShare*time.Since(began)), maxPause)
 		}
 		_ = actor.Sleep(ctx, pause) // the loop checks ctx
-		r.left.Notify()
+		r.mayHaveRows.Notify()
 	}
 }
 

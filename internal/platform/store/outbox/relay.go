@@ -35,10 +35,10 @@ type Relay struct {
 	lanes []*lane
 	// batch is how many rows are published at a time.
 	batch int
-	// repair is the interval of checks for rows that no Notify announced.
-	repair time.Duration
-	// left is notified when a lane may have left rows.
-	left actor.Signal
+	// pollInterval is the interval of checks for rows that no Notify announced.
+	pollInterval time.Duration
+	// mayHaveRows is notified when a lane may have left rows.
+	mayHaveRows actor.Signal
 
 	published prometheus.Counter
 	failed    prometheus.Counter
@@ -47,12 +47,12 @@ type Relay struct {
 
 // New returns a relay for the schema that db writes. log and registry may be nil.
 func New(
-	db *store.DB, to Publisher, repair time.Duration, log *slog.Logger, registry prometheus.Registerer,
+	db *store.DB, to Publisher, pollInterval time.Duration, log *slog.Logger, registry prometheus.Registerer,
 ) *Relay {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	r := &Relay{db: db, to: to, batch: 256, repair: repair, log: log}
+	r := &Relay{db: db, to: to, batch: 256, pollInterval: pollInterval, log: log}
 	r.lanes = r.newLanes()
 	r.register(registry)
 	return r

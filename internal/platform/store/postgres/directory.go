@@ -184,7 +184,7 @@ func stopOld(ctx context.Context, dataDir string, log *slog.Logger) error {
 		{syscall.SIGINT, 30 * time.Second}, {syscall.SIGQUIT, 10 * time.Second}, {syscall.SIGKILL, 10 * time.Second},
 	}
 	for _, step := range escalation {
-		pids := inside(dataDir)
+		pids := serverProcesses(dataDir)
 		if len(pids) == 0 {
 			return nil
 		}
@@ -203,7 +203,7 @@ func stopOld(ctx context.Context, dataDir string, log *slog.Logger) error {
 			return err
 		}
 	}
-	if pids := inside(dataDir); len(pids) > 0 {
+	if pids := serverProcesses(dataDir); len(pids) > 0 {
 		return fmt.Errorf("orphaned postgres processes %v do not stop", pids)
 	}
 	return nil
@@ -211,7 +211,7 @@ func stopOld(ctx context.Context, dataDir string, log *slog.Logger) error {
 
 func waitGone(ctx context.Context, dataDir string, limit time.Duration) error {
 	deadline := time.Now().Add(limit)
-	for len(inside(dataDir)) > 0 && time.Now().Before(deadline) {
+	for len(serverProcesses(dataDir)) > 0 && time.Now().Before(deadline) {
 		if actor.Sleep(ctx, 20*time.Millisecond) != nil {
 			return context.Cause(ctx)
 		}

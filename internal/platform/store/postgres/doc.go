@@ -29,4 +29,7 @@
 //     whose working directory is data/, and sends stronger signals after some time, before it
 //     deletes the old postmaster.pid.
 //   - synchronous_commit and fsync are on, unless Config.Settings differ.
+//
+// The runner is the user of the server's programs. The layout has the paths above, and calls data.new/ fresh. A
+// detached server outlives this process, and runs while the file Config.WhileLocked is locked.
 package postgres

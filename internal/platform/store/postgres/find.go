@@ -35,7 +35,7 @@ func installed() []string {
 			dirs = append(dirs, filepath.Dir(real))
 		}
 	}
-	return slices.DeleteFunc(dirs, func(d string) bool { return !complete(d) })
+	return slices.DeleteFunc(dirs, func(d string) bool { return !hasAllPrograms(d) })
 }
 
 // FindBinDir returns the directory of the server programs with a major version, which must be
@@ -59,7 +59,7 @@ func FindBinDir(ctx context.Context, major int) (string, error) {
 		major, strings.Join(dirs, ", "))
 }
 
-func complete(dir string) bool {
+func hasAllPrograms(dir string) bool {
 	for _, p := range programs {
 		if st, err := os.Stat(filepath.Join(dir, p)); err != nil || st.IsDir() {
 			return false

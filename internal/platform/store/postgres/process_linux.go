@@ -16,14 +16,14 @@ func prepare(cmd *exec.Cmd, r runner, detached bool) {
 	if !detached {
 		attr.Pdeathsig = syscall.SIGINT
 	}
-	if r.drop {
+	if r.dropsRoot {
 		attr.Credential = &syscall.Credential{Uid: r.uid, Gid: r.gid, Groups: []uint32{r.gid}}
 	}
 	cmd.SysProcAttr = attr
 }
 
-// inside returns the processes of a server with dataDir, which is their working directory.
-func inside(dataDir string) []int {
+// serverProcesses returns the processes of a server with dataDir, which is their working directory.
+func serverProcesses(dataDir string) []int {
 	dir, err := filepath.EvalSymlinks(dataDir)
 	if err != nil {
 		return nil

@@ -10,6 +10,6 @@ import (
 
 func prepare(cmd *exec.Cmd, _ runner, _ bool) { cmd.Err = hostos.RequireLinux("a private Postgres") }
 
-func inside(string) []int { return nil }
+func serverProcesses(string) []int { return nil }
 
 func ownGroup(*exec.Cmd) {}

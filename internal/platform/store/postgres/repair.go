@@ -81,7 +81,7 @@ func (s *Server) repair(major int) error {
 		data.RemoveAll("pg_logical/replorigin_checkpoint"), // only subscribers of logical replication need it
 	)
 	for _, name := range emptyDirs {
-		if data.Mkdir(name, 0o700) == nil && s.runner.drop {
+		if data.Mkdir(name, 0o700) == nil && s.runner.dropsRoot {
 			err = errors.Join(err, data.Lchown(name, int(s.runner.uid), int(s.runner.gid)))
 		}
 	}
@@ -122,7 +122,7 @@ func checkLocks(proc string, locks ...string) error {
 // replace writes a file of the runner in data/.
 func (s *Server) replace(name, content string) error {
 	return atomicfile.ReplaceWith(filepath.Join(s.layout.data, name), 0o600, func(f *os.File) (_ []byte, err error) {
-		if s.runner.drop {
+		if s.runner.dropsRoot {
 			err = f.Chown(int(s.runner.uid), int(s.runner.gid))
 		}
 		return []byte(content), err

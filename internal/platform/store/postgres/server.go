@@ -88,7 +88,7 @@ func open(cfg Config) (*Server, error) {
 }
 
 func (s *Server) start(ctx context.Context) (err error) {
-	if s.runner.drop {
+	if s.runner.dropsRoot {
 		if err := os.Chmod(s.layout.dir, 0o711); err != nil {
 			return err
 		}
@@ -127,7 +127,7 @@ func (s *Server) prepareData(ctx context.Context) (bin string, err error) {
 		if bin, err = FindBinDir(ctx, major); err != nil {
 			return "", err
 		}
-	} else if !complete(bin) {
+	} else if !hasAllPrograms(bin) {
 		return "", fmt.Errorf("%s: %w", bin, ErrNotInstalled)
 	}
 	if major != 0 {

@@ -81,6 +81,7 @@ func (s *Server) watch(ctx context.Context, interval time.Duration) (err error) 
 			return fmt.Errorf("database exited unexpectedly: %w", s.Err())
 		case <-time.After(actor.OnBeat(time.Now(), interval)):
 		}
+		// A probe opens a connection, so while all is well only one check in probeShare makes one.
 		maySkipProbe := refused == 0 && n%probeShare != 0
 		if maySkipProbe && s.looksReady() {
 			continue

@@ -77,7 +77,7 @@ func (s *Server) convert(ctx context.Context, from, to, before string) error {
 	if err := s.resetCompression(); err != nil {
 		return err
 	}
-	if err := s.session(ctx, before); err != nil { // pg_upgrade also requires a clean shutdown
+	if err := s.runForStatement(ctx, before); err != nil { // pg_upgrade also requires a clean shutdown
 		return err
 	}
 	if err := s.initialize(ctx, to); err != nil {
@@ -88,11 +88,11 @@ func (s *Server) convert(ctx context.Context, from, to, before string) error {
 	}
 	converted := *s
 	converted.layout.data = s.layout.fresh
-	return converted.session(ctx, "ANALYZE") // pg_upgrade omits the planner's statistics
+	return converted.runForStatement(ctx, "ANALYZE") // pg_upgrade omits the planner's statistics
 }
 
-// session runs the server for one statement.
-func (s *Server) session(ctx context.Context, sql string) error {
+// runForStatement runs the server for one statement.
+func (s *Server) runForStatement(ctx context.Context, sql string) error {
 	defer s.terminate(ctx)
 	if err := s.start(ctx); err != nil {
 		return err

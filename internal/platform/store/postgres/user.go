@@ -13,8 +13,8 @@ import (
 
 // runner is the user of the server programs. The zero value is the user of this process.
 type runner struct {
-	drop     bool // this process runs as root, and the programs as uid:gid
-	uid, gid uint32
+	dropsRoot bool // this process runs as root, and the programs as uid:gid
+	uid, gid  uint32
 }
 
 // chooseRunner returns an unprivileged user if this process runs as root.
@@ -24,7 +24,7 @@ func chooseRunner(dataDir string) (runner, error) {
 	}
 	if st, err := os.Stat(dataDir); err == nil {
 		if sys, ok := hostos.InodeOf(st); ok && sys.UID != 0 {
-			return runner{true, sys.UID, sys.GID}, nil
+			return runner{dropsRoot: true, uid: sys.UID, gid: sys.GID}, nil
 		}
 	}
 	names := []string{"postgres", "nobody"}
@@ -41,7 +41,7 @@ func chooseRunner(dataDir string) (runner, error) {
 		if uid == 0 {
 			return runner{}, fmt.Errorf("user %s is root; PostgreSQL requires another user", name)
 		}
-		return runner{true, uint32(uid), uint32(gid)}, nil
+		return runner{dropsRoot: true, uid: uint32(uid), gid: uint32(gid)}, nil
 	}
 	return runner{}, fmt.Errorf("PostgreSQL does not run as root; none of the users %v exists", names)
 }
@@ -54,7 +54,7 @@ func (r runner) mkdir(dir string) error {
 	if err := os.Chmod(dir, 0o700); err != nil {
 		return err
 	}
-	if r.drop {
+	if r.dropsRoot {
 		return os.Chown(dir, int(r.uid), int(r.gid))
 	}
 	return nil
@@ -62,7 +62,7 @@ func (r runner) mkdir(dir string) error {
 
 // hasAccess reports whether the runner may enter dir and all directories above it, also behind symbolic links.
 func (r runner) hasAccess(dir string) bool {
-	if !r.drop {
+	if !r.dropsRoot {
 		return true
 	}
 	target, err := filepath.EvalSymlinks(dir)
