@@ -16,6 +16,9 @@
 //	internal/console   the operator's web page
 //	internal/live      subscriptions fed from the stream of events
 //
+// The hub passes events to the subscriptions of streams. The catalogue has all gRPC services, from which each listener
+// selects some by name. A budget limits the processor time and the memory of all calls of its listeners.
+//
 // Invariants:
 //   - It changes state only by requests over the bus, so any number of gateways may run.
 //   - The rows, bytes and goroutines of a request are limited.

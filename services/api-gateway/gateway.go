@@ -270,7 +270,7 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 // newTrustedBudget returns the budget for one listener of operators. It does not limit the cores.
 func (s *Service) newTrustedBudget() *budget.Budget {
 	limits := budget.Limits(s.cfg.Budget)
-	limits.Cores = 0
+	limits.Cores = 0 // no limit
 	return budget.New(limits, s.metrics.CountRejection)
 }
 

@@ -34,7 +34,7 @@ func (c *Config) validatePrivate() (errs []error) {
 	default:
 		return []error{fmt.Errorf("private-api-auth is token, mtls or none, not %q", c.PrivateAuth)}
 	}
-	if c.NeedsToken() && !loopback(c.PrivateListener) {
+	if c.NeedsToken() && !isLoopback(c.PrivateListener) {
 		errs = append(errs, fmt.Errorf("grpc-private-listener: a token would be sent to %s in the clear; "+
 			"use a loopback address such as 127.0.0.1:9093, "+
 			"--private-api-auth=mtls with certificates, or --private-api-auth=none where the network keeps others out",
@@ -47,7 +47,7 @@ func (c *Config) validatePrivate() (errs []error) {
 			errors.New("private-api-auth=mtls needs grpc-tls-cert, grpc-tls-key and private-api-ca-cert"))
 	}
 	for _, name := range c.PublicServices {
-		if ofOperator(name) {
+		if isOperatorService(name) {
 			errs = append(errs, fmt.Errorf("publicservices: everyone could use %q, which is the operator's; "+
 				"leave it to the private listener, or open it to all with --private-api-auth=none", name))
 		}
@@ -55,14 +55,14 @@ func (c *Config) validatePrivate() (errs []error) {
 	return errs
 }
 
-// ofOperator reports whether a service changes the node or shows its internals. The
+// isOperatorService reports whether a service changes the node or shows its internals. The
 // private streams do neither; they are private because of their cost.
-func ofOperator(name string) bool {
+func isOperatorService(name string) bool {
 	return slices.Contains([]string{"admin", "smesher", "debug", ownAPI}, name)
 }
 
-// loopback reports whether an address is reachable only from this machine.
-func loopback(address string) bool {
+// isLoopback reports whether an address is reachable only from this machine.
+func isLoopback(address string) bool {
 	a, err := net.ResolveTCPAddr("tcp", address)
 	return err == nil && a.IP.IsLoopback()
 }

@@ -3,6 +3,10 @@
 //
 //	the node's tables ─► publisher ─► Postgres ─► HTTP ─► all nodes of the network
 //
+// The timetable says when a document is due. A document is planned if no protocol could have produced its content, as
+// in the first epoch, and is otherwise a fallback. A computed beacon is the protocol's result at this node. It is not
+// published, and is only served to nodes that say that they have missed it.
+//
 // Invariants:
 //   - A document never changes, and all replicas serve the same one: the first replica that commits it wins.
 //   - A document is published only if it is needed, because it overrides what the nodes have agreed on.

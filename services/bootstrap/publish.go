@@ -69,10 +69,11 @@ func (s *Service) poll(ctx context.Context) error {
 	now := s.deps.Now()
 	current := t.Epoch(t.Clock().LayerAt(now))
 	errs := []error{s.refresh(ctx)}
-	_ = s.synced(ctx) // while gossip is unavailable, its last status still applies to the clock
+	// This call only refreshes gossip's status. If it fails, the last status still says whether the clock is doubted.
+	_ = s.checkSynced(ctx)
 	for _, kind := range kinds {
 		var overdue time.Duration
-		for epoch := max(current, t.first()); epoch <= current+1; epoch++ {
+		for epoch := max(current, t.firstEpoch()); epoch <= current+1; epoch++ {
 			late := now.Sub(t.due(epoch, kind))
 			if _, exists := (*s.documents.Load())[bootstrap.Name(epoch, kind)]; exists || late < 0 {
 				continue
@@ -113,7 +114,7 @@ func (s *Service) publish(ctx context.Context, d db.Document, now time.Time) (er
 		planned = !t.hasProtocol(d.Epoch)
 	} else {
 		needed, err = s.needsActiveSet(ctx, d.Epoch)
-		planned = d.Epoch == t.first()
+		planned = d.Epoch == t.firstEpoch()
 	}
 	if err != nil || !needed {
 		return err
@@ -154,7 +155,7 @@ func (s *Service) beacon(ctx context.Context, epoch wire.EpochID, now time.Time)
 	voting := max(t.FirstLayer(epoch), t.EffectiveGenesis()+1)
 	sinceVoting := now.Sub(t.Clock().Start(voting))
 	if sinceVoting >= 0 || t.hasProtocol(epoch) {
-		if err := s.synced(ctx); err != nil {
+		if err := s.checkSynced(ctx); err != nil {
 			return none, err
 		}
 	}
@@ -163,7 +164,7 @@ func (s *Service) beacon(ctx context.Context, epoch wire.EpochID, now time.Time)
 		if err != nil {
 			return none, err
 		}
-		if sinceVoting < t.patience(voted) {
+		if sinceVoting < t.beaconDelay(voted) {
 			return none, errTooEarly
 		}
 	}
@@ -181,11 +182,11 @@ func (s *Service) needsActiveSet(ctx context.Context, epoch wire.EpochID) (bool,
 	if err != nil || last >= s.cfg.Network.FirstLayer(max(epoch, 2)-1) {
 		return false, err
 	}
-	return true, s.synced(ctx)
+	return true, s.checkSynced(ctx)
 }
 
-// synced returns nil if what the node lacks is also unknown to the network.
-func (s *Service) synced(ctx context.Context) error {
+// checkSynced returns nil if what the node lacks is also unknown to the network.
+func (s *Service) checkSynced(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	status, err := bus.Request(ctx, s.deps.Bus, contract.GossipStatus(), contract.None{})

@@ -11,8 +11,8 @@ import (
 // timetable has the epochs and the times of documents.
 type timetable struct{ *network.Params }
 
-// first is the epoch of the first ballots.
-func (t timetable) first() wire.EpochID { return t.Epoch(t.EffectiveGenesis() + 1) }
+// firstEpoch is the epoch of the first ballots.
+func (t timetable) firstEpoch() wire.EpochID { return t.Epoch(t.EffectiveGenesis() + 1) }
 
 func (t timetable) start(epoch wire.EpochID) time.Time { return t.Clock().Start(t.FirstLayer(epoch)) }
 
@@ -35,10 +35,10 @@ func (t timetable) due(epoch wire.EpochID, kind bootstrap.Suffix) time.Time {
 	return due
 }
 
-// patience returns how long a beacon waits in an epoch that has begun. Ballots show that others have a beacon, and
+// beaconDelay returns how long a beacon waits in an epoch that has begun. Ballots show that others have a beacon, and
 // another one would devalue them. But if they are too few for nodes to adopt their beacon (spec 05 §18.2), they must
 // not cost the network an epoch.
-func (t timetable) patience(ballots bool) time.Duration {
+func (t timetable) beaconDelay(ballots bool) time.Duration {
 	if !ballots {
 		return t.LayerDuration
 	}

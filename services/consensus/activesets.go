@@ -18,5 +18,5 @@ func StoreActiveSetTx(ctx context.Context, tx pgx.Tx, hash wire.Hash32, encoded 
 	if err != nil {
 		return err
 	}
-	return db.On(tx).InsertActiveSet(ctx, db.ActiveSet{ID: hash, Epoch: r.Epoch, Size: int(r.Size)}, "", r.All)
+	return db.On(tx).InsertActiveSet(ctx, db.ActiveSet{ID: hash, Epoch: r.Epoch, Size: int(r.Size)}, db.NoPeer, r.All)
 }

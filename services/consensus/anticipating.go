@@ -9,9 +9,9 @@ import (
 // runAnticipation does the slow work of later layers after the duties of each layer, until ctx ends.
 // What it has not done in time is done by the duty that needs it.
 func (t *leadership) runAnticipation(ctx context.Context) {
-	for t.idle.Sleep(ctx, actor.Never) == nil {
+	for t.dutiesDone.Sleep(ctx, actor.Never) == nil {
 		if t.synced.Load() {
-			t.duty(ctx, t.calendar.LayerAt(t.clock.Now()), "anticipating", t.engine.Anticipate)
+			t.runDuty(ctx, t.calendar.LayerAt(t.clock.Now()), "anticipating", t.engine.Anticipate)
 		}
 	}
 }

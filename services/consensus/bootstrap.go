@@ -21,7 +21,7 @@ var errATXsNotSynced = errors.New("the node is still syncing ATXs")
 func (t *leadership) updater() *bootstrap.Updater {
 	return bootstrap.New(t.cfg.Bootstrap, t.cfg.Network, bootstrap.Deps{
 		DB: t.term.Tables, Beacon: t.beacons.Beacon, SetBeacon: t.beacons.Fallback, Clock: t.clock, Log: t.deps.Log,
-		Unknown: t.unknownATXs, Fetch: t.fetchATXs, Doubted: func() bool { return t.view.Status().ClockDoubted },
+		Unknown: t.unknownATXs, Fetch: t.fetchATXs, Doubted: func() bool { return t.syncView.Status().ClockDoubted },
 		FailedPolls: t.costs.FailedPolls,
 		Received:    func(took time.Duration) { t.costs.Bootstrap.Observe(took.Seconds()) },
 	})

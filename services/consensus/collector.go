@@ -84,7 +84,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	put(c.genesis, float64(n.EffectiveGenesis()))
 	e := c.s.engine.Load()
 	if c.s.candidate != nil {
-		put(c.leading, number(e != nil))
+		put(c.leading, oneIf(e != nil))
 	}
 	if e == nil {
 		return
@@ -96,7 +96,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	put(c.lastBlock, float64(st.LastBlock))
 	put(c.waiting, float64(st.Waiting))
 	votes := e.TortoiseStatus()
-	put(tortoiseMode, number(votes.Mode == tortoise.Full))
+	put(tortoiseMode, oneIf(votes.Mode == tortoise.Full))
 	for kind, layer := range map[string]wire.LayerID{
 		"last": votes.Last, "processed": votes.Processed, "verified": votes.Verified, "evicted": votes.Evicted,
 	} {
@@ -104,18 +104,18 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	}
 	for name, of := range map[string]wire.EpochID{"current": epoch, "next": epoch + 1} {
 		_, ok := e.BeaconOf(of)
-		put(c.beacon, number(ok), name)
+		put(c.beacon, oneIf(ok), name)
 	}
 	if c.s.candidate == nil {
 		return
 	}
 	if t := c.s.candidate.leadership.Load(); t != nil {
 		put(c.identities, float64(len(t.signer.Identities())))
-		put(clockOffset, t.view.Offset().Seconds())
+		put(clockOffset, t.syncView.Offset().Seconds())
 	}
 }
 
-func number(b bool) float64 {
+func oneIf(b bool) float64 {
 	if b {
 		return 1
 	}

@@ -73,8 +73,8 @@ type Service struct {
 	deps   Deps
 	costs  *engine.Costs
 	engine atomic.Pointer[engine.Engine]
-	// rows notifies follow of new rows in the feeds.
-	rows actor.Signal
+	// newRows notifies follow of new rows in the feeds.
+	newRows actor.Signal
 	// candidate is nil unless Config.Live is set.
 	candidate *candidate
 }
@@ -103,7 +103,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		return s, nil
 	}
 	s.candidate = newCandidate(s)
-	if err := s.candidate.nominate(); err != nil {
+	if err := s.candidate.setUpElection(); err != nil {
 		return nil, fmt.Errorf("consensus: %w", err)
 	}
 	return s, nil
@@ -171,6 +171,7 @@ func (s *Service) Run(ctx context.Context) error {
 
 // runFollower serves what syncing needs, and takes no part in the network.
 func (s *Service) runFollower(ctx context.Context) error {
+	// A follower has no lease and publishes nothing, so it needs neither a fence nor an outbox.
 	e, err := s.open(ctx, engine.Deps{DB: db.Postgres(s.deps.DB, nil, nil), Now: s.deps.Now})
 	if err != nil {
 		return err
@@ -208,7 +209,7 @@ func (s *Service) open(ctx context.Context, deps engine.Deps) (*engine.Engine, e
 
 // follow reads new rows of the other services' feeds, until ctx ends.
 func (s *Service) follow(ctx context.Context, e *engine.Engine) error {
-	for range s.rows.Every(ctx, s.cfg.FollowEvery) {
+	for range s.newRows.Every(ctx, s.cfg.FollowEvery) {
 		if err := e.Follow(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("reading feeds failed", telemetry.KeyErr, err)
 		}

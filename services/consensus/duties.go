@@ -47,33 +47,34 @@ func newDuties(r prometheus.Registerer) *duties {
 	return d
 }
 
-// begin does the duties with which a term can start in the middle of a layer. Hare and
+// runStartupDuties does the duties with which a term can start in the middle of a layer. Hare and
 // proposals start with the next one, unless its preround is still to come.
-func (t *leadership) begin(ctx context.Context) {
+func (t *leadership) runStartupDuties(ctx context.Context) {
 	current := t.calendar.LayerAt(t.clock.Now())
-	t.duty(ctx, current, "identities", t.refresh)
-	t.duty(ctx, current, "follow", t.engine.Follow)
-	t.duty(ctx, current, "beacon", func(ctx context.Context) error { return t.fallbacks(ctx, current) })
-	if current == t.first {
-		t.duty(ctx, current, "stored_proposals", func(ctx context.Context) error {
+	t.runDuty(ctx, current, "identities", t.refreshIdentities)
+	t.runDuty(ctx, current, "follow", t.engine.Follow)
+	t.runDuty(ctx, current, "beacon", func(ctx context.Context) error { return t.makeStandaloneBeacons(ctx, current) })
+	// This term takes part in the current layer, so it needs the proposals that the last leader has stored.
+	if current == t.firstLayer {
+		t.runDuty(ctx, current, "stored_proposals", func(ctx context.Context) error {
 			return errors.Join(t.builder.Resume(ctx, current), t.engine.RestoreProposals(ctx, t.proposals, current))
 		})
 	}
-	t.due.Notify()
-	t.idle.Notify()
+	t.processingDue.Notify()
+	t.dutiesDone.Notify()
 }
 
 // runLayers does the duties of each layer at its start, and prepares epochs before they
 // begin.
 func (t *leadership) runLayers(ctx context.Context, next wire.LayerID) error {
 	for ctx.Err() == nil {
-		if at, epoch := t.preparation(next); at.Before(t.calendar.Start(next)) {
-			if !t.await(ctx, at) {
+		if at, epoch := t.preparationTime(next); at.Before(t.calendar.Start(next)) {
+			if !t.sleepOrJoin(ctx, at) {
 				continue
 			}
 			t.prepare(ctx, epoch)
 		}
-		if !t.await(ctx, t.calendar.Start(next)) {
+		if !t.sleepOrJoin(ctx, t.calendar.Start(next)) {
 			continue
 		}
 		current := t.calendar.LayerAt(t.clock.Now())
@@ -87,17 +88,17 @@ func (t *leadership) runLayers(ctx context.Context, next wire.LayerID) error {
 	return nil
 }
 
-// next is the first layer with duties.
-func (t *leadership) next() wire.LayerID {
+// firstDutyLayer is the first layer with duties.
+func (t *leadership) firstDutyLayer() wire.LayerID {
 	if t.clock.Now().Before(t.calendar.Genesis) {
 		return 0
 	}
-	return t.first
+	return t.firstLayer
 }
 
-// preparation returns when to prepare the epoch that begins with layer next; the start of
+// preparationTime returns when to prepare the epoch that begins with layer next; the start of
 // the layer if none does.
-func (t *leadership) preparation(next wire.LayerID) (time.Time, wire.EpochID) {
+func (t *leadership) preparationTime(next wire.LayerID) (time.Time, wire.EpochID) {
 	epoch := t.cfg.Network.Epoch(next)
 	start := t.calendar.Start(next)
 	if next != t.cfg.Network.FirstLayer(epoch) || t.cfg.Network.ActiveSet.Tries == 0 {
@@ -155,30 +156,31 @@ func (t *leadership) doLayerDuties(ctx context.Context, layer wire.LayerID) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*t.cfg.Network.LayerDuration)
 	defer cancel()
-	t.duty(ctx, layer, "identities", t.refresh)
-	t.duty(ctx, layer, "follow", t.engine.Follow)
+	t.runDuty(ctx, layer, "identities", t.refreshIdentities)
+	t.runDuty(ctx, layer, "follow", t.engine.Follow)
 	t.engine.Certificates.OnLayer(layer)
-	t.started = layer
-	t.ended.Notify()
-	t.duty(ctx, layer, "beacon", func(ctx context.Context) error { return t.fallbacks(ctx, layer) })
+	t.lastDutyLayer = layer
+	t.layerEnded.Notify()
+	t.runDuty(ctx, layer, "beacon", func(ctx context.Context) error { return t.makeStandaloneBeacons(ctx, layer) })
 	if t.cfg.Standalone && layer > t.cfg.Network.EffectiveGenesis() {
 		// Hare takes the committee from this node's own active set. An error occurs
 		// again in the duty "proposals", which reports it.
 		_ = t.builder.Prepare(ctx, t.cfg.Network.FirstLayer(t.cfg.Network.Epoch(layer)))
 	}
-	t.duty(ctx, layer, "hare", func(ctx context.Context) error { return t.startHare(ctx, layer) })
-	t.duty(ctx, layer, "proposals", func(ctx context.Context) error { return t.propose(ctx, layer) })
-	if !t.view.Status().ClockDoubted {
-		t.duty(ctx, layer, "old_proposals", func(ctx context.Context) error {
+	t.runDuty(ctx, layer, "hare", func(ctx context.Context) error { return t.startHare(ctx, layer) })
+	t.runDuty(ctx, layer, "proposals", func(ctx context.Context) error { return t.propose(ctx, layer) })
+	// A clock that is ahead would delete proposals that are still needed.
+	if !t.syncView.Status().ClockDoubted {
+		t.runDuty(ctx, layer, "old_proposals", func(ctx context.Context) error {
 			return t.engine.DeleteProposals(ctx, layer)
 		})
 	}
-	t.due.Notify()
-	t.idle.Notify()
+	t.processingDue.Notify()
+	t.dutiesDone.Notify()
 }
 
-// duty runs and times one duty. A failure is only counted and logged, so that the other duties still run.
-func (t *leadership) duty(ctx context.Context, layer wire.LayerID, name string, f func(context.Context) error) {
+// runDuty runs and times one duty. A failure is only counted and logged, so that the other duties still run.
+func (t *leadership) runDuty(ctx context.Context, layer wire.LayerID, name string, f func(context.Context) error) {
 	began := time.Now()
 	err := f(ctx)
 	t.metrics.duties.seconds.WithLabelValues(name).Observe(time.Since(began).Seconds())
@@ -188,16 +190,16 @@ func (t *leadership) duty(ctx context.Context, layer wire.LayerID, name string, 
 	}
 }
 
-// refresh reads which identities are leased, and by which holder. If that fails the last
+// refreshIdentities reads which identities are leased, and by which holder. If that fails the last
 // answer stays in use.
-func (t *leadership) refresh(ctx context.Context) error {
+func (t *leadership) refreshIdentities(ctx context.Context) error {
 	err := t.signer.Refresh(ctx)
 	t.beacons.Identities(t.signer.Identities())
 	return err
 }
 
-// fallbacks makes the beacons that the protocol does not make in a standalone network.
-func (t *leadership) fallbacks(ctx context.Context, layer wire.LayerID) error {
+// makeStandaloneBeacons makes the beacons that the protocol does not make in a standalone network.
+func (t *leadership) makeStandaloneBeacons(ctx context.Context, layer wire.LayerID) error {
 	if !t.cfg.Standalone {
 		return nil
 	}
@@ -215,7 +217,7 @@ func (t *leadership) startHare(ctx context.Context, layer wire.LayerID) error {
 		from = layer - maxMissed
 	}
 	for l := from; l <= layer; l++ {
-		if err := t.driver.OnLayer(ctx, l, t.synced.Load()); err != nil {
+		if err := t.hareDriver.OnLayer(ctx, l, t.synced.Load()); err != nil {
 			return err
 		}
 		t.hareLayer = l

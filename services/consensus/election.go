@@ -47,8 +47,8 @@ func newCandidate(s *Service) *candidate {
 	}}
 }
 
-// nominate makes the lease and the relay of the outbox, which are in Postgres.
-func (l *candidate) nominate() error {
+// setUpElection makes the lease and the relay of the outbox, which are in Postgres.
+func (l *candidate) setUpElection() error {
 	s := l.Service
 	cfg := lease.Config{
 		Process: s.cfg.Process, Registry: s.deps.Registry,
@@ -72,10 +72,11 @@ func (l *candidate) runElection(ctx context.Context) error {
 	warm.start(ctx)
 	defer warm.stop()
 	return l.election.Run(ctx, func(leading context.Context, term lease.Leadership) error {
+		// The leader takes over the standby's index of ATXs. After the term, the process is a standby again.
 		index := warm.stop()
 		defer warm.start(ctx)
 		err := l.leadAndRelay(leading, term, index)
-		if fatal(err) {
+		if isPermanent(err) {
 			return lease.Permanent(err)
 		}
 		return err

@@ -40,12 +40,13 @@ func (t *leadership) subscribe(ctx context.Context) (subs []*bus.Subscription, e
 	for _, topic := range []contract.GossipTopic{contract.TopicHare3, contract.TopicHare4} {
 		add(bus.Serve(ctx, c, contract.GossipIn(topic), sessions,
 			func(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
+				// The witness looks for signatures of local identities, to detect another node with the same keys.
 				t.witness.Hare(m.Body, topic == contract.TopicHare4)
-				return t.driver.Handle(ctx, topic, m)
+				return t.hareDriver.Handle(ctx, topic, m)
 			}))
 	}
-	add(bus.Serve(ctx, c, contract.ServeFullList(), votes, t.driver.Serve))
-	add(bus.Serve(ctx, c, contract.GossipIn(contract.TopicCertify), votes, t.worker.Handle))
+	add(bus.Serve(ctx, c, contract.ServeFullList(), votes, t.hareDriver.Serve))
+	add(bus.Serve(ctx, c, contract.GossipIn(contract.TopicCertify), votes, t.blockWorker.Handle))
 	for _, topic := range beacons.Topics() {
 		add(bus.Serve(ctx, c, contract.GossipIn(topic), votes, t.beacons.Handle(topic)))
 	}

@@ -9,28 +9,28 @@ import (
 
 // setSync applies gossip's status. What is validated changes at once, and join does the rest.
 func (t *leadership) setSync(status contract.GossipReply) {
-	t.view.Set(status)
-	t.polled.Notify()
-	status = t.view.Status()
+	t.syncView.Set(status)
+	t.statusArrived.Notify()
+	status = t.syncView.Status()
 	synced := status.Synced
 	listening := status.Synced || status.Listening
 	t.listening.Store(listening)
 	t.beacons.SetSync(synced, listening)
-	t.metrics.duties.synced.Set(number(synced))
+	t.metrics.duties.synced.Set(oneIf(synced))
 	if t.synced.Load() == synced {
 		return
 	}
 	t.engine.Oracle.SetSynced(synced)
 	t.synced.Store(synced)
 	if synced {
-		t.joined.Notify()
+		t.becameSynced.Notify()
 	}
 }
 
-// await reports whether the time has come. It returns earlier if ctx ends, or after it has joined
+// sleepOrJoin reports whether the time has come. It returns earlier if ctx ends, or after it has joined
 // the current layer.
-func (t *leadership) await(ctx context.Context, at time.Time) bool {
-	if t.clock.Until(ctx, at, t.joined.C()) != nil {
+func (t *leadership) sleepOrJoin(ctx context.Context, at time.Time) bool {
+	if t.clock.Until(ctx, at, t.becameSynced.C()) != nil {
 		return false
 	}
 	if !t.clock.Now().Before(at) {
@@ -43,8 +43,8 @@ func (t *leadership) await(ctx context.Context, at time.Time) bool {
 // join does what is still possible in the current layer and epoch when the node has become synced.
 // After hare's preround a session would lack its first messages, and a proposal would earn nothing.
 func (t *leadership) join(ctx context.Context) {
-	defer t.idle.Notify()
-	defer t.due.Notify()
+	defer t.dutiesDone.Notify()
+	defer t.processingDue.Notify()
 	layer := t.calendar.LayerAt(t.clock.Now())
 	takesPart := t.synced.Load() && t.term.Trusted()
 	if layer <= t.cfg.Network.EffectiveGenesis() || !takesPart {
@@ -53,12 +53,12 @@ func (t *leadership) join(ctx context.Context) {
 	// The next layer has its own duties.
 	ctx, cancel := context.WithTimeout(ctx, t.calendar.Start(layer+1).Sub(t.clock.Now()))
 	defer cancel()
-	t.duty(ctx, layer, "identities", t.refresh)
-	t.duty(ctx, layer, "follow", t.engine.Follow)
-	if layer == t.started && t.beforePreround(layer) {
-		t.duty(ctx, layer, "hare", func(ctx context.Context) error { return t.startHare(ctx, layer) })
-		t.duty(ctx, layer, "proposals", func(ctx context.Context) error { return t.propose(ctx, layer) })
+	t.runDuty(ctx, layer, "identities", t.refreshIdentities)
+	t.runDuty(ctx, layer, "follow", t.engine.Follow)
+	if layer == t.lastDutyLayer && t.beforePreround(layer) {
+		t.runDuty(ctx, layer, "hare", func(ctx context.Context) error { return t.startHare(ctx, layer) })
+		t.runDuty(ctx, layer, "proposals", func(ctx context.Context) error { return t.propose(ctx, layer) })
 	} else if _, known := t.engine.BeaconOf(t.cfg.Network.Epoch(layer)); known {
-		t.duty(ctx, layer, "eligibilities", func(ctx context.Context) error { return t.builder.Prepare(ctx, layer) })
+		t.runDuty(ctx, layer, "eligibilities", func(ctx context.Context) error { return t.builder.Prepare(ctx, layer) })
 	}
 }

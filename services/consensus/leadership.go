@@ -27,8 +27,8 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/witness"
 )
 
-// fatal reports whether a retry cannot help.
-func fatal(err error) bool {
+// isPermanent reports whether a retry cannot help.
+func isPermanent(err error) bool {
 	return errors.Is(err, engine.ErrForeignNetwork) || errors.Is(err, engine.ErrRestored)
 }
 
@@ -54,39 +54,39 @@ type leadership struct {
 	clock    clock.Clock
 	calendar layerclock.Clock
 
-	engine     *engine.Engine
-	signer     *signer.Signer
-	witness    *witness.Witness
-	beacons    *beacons.Service
-	proposals  *hare.Proposals
-	hareLayers *hare.Layers
-	driver     *hare.Driver
-	worker     *blocks.Worker
-	builder    *proposing.Builder
+	engine      *engine.Engine
+	signer      *signer.Signer
+	witness     *witness.Witness
+	beacons     *beacons.Service
+	proposals   *hare.Proposals
+	hareLayers  *hare.Layers
+	hareDriver  *hare.Driver
+	blockWorker *blocks.Worker
+	builder     *proposing.Builder
 
-	gossip *bus.Polled[contract.GossipReply]
-	view   *syncview.View
-	// polled notifies awaitRewind of a status of gossip.
-	polled actor.Signal
-	synced atomic.Bool
+	gossip   *bus.Polled[contract.GossipReply]
+	syncView *syncview.View
+	// statusArrived notifies awaitRewind of a status of gossip.
+	statusArrived actor.Signal
+	synced        atomic.Bool
 	// listening: gossip is validated.
 	listening atomic.Bool
-	// joined notifies the duties that the node has become synced.
-	joined actor.Signal
-	// first is the first layer in which this term takes part.
-	first wire.LayerID
-	// started is the last layer whose duties were done in this term; 0 if there is none.
-	started wire.LayerID
+	// becameSynced notifies the duties that the node has become synced.
+	becameSynced actor.Signal
+	// firstLayer is the first layer in which this term takes part.
+	firstLayer wire.LayerID
+	// lastDutyLayer is the last layer whose duties were done in this term; 0 if there is none.
+	lastDutyLayer wire.LayerID
 	// hareLayer is the last layer that hare was started for.
 	hareLayer wire.LayerID
-	// due notifies runProcessing of layers that may be processed.
-	due actor.Signal
-	// idle notifies runAnticipation that the duties of a layer are done.
-	idle actor.Signal
-	// ended notifies runReviews that a layer has ended.
-	ended actor.Signal
-	// missing has blocks to fetch.
-	missing chan []wire.BlockID
+	// processingDue notifies runProcessing of layers that may be processed.
+	processingDue actor.Signal
+	// dutiesDone notifies runAnticipation that the duties of a layer are done.
+	dutiesDone actor.Signal
+	// layerEnded notifies runReviews that a layer has ended.
+	layerEnded actor.Signal
+	// blocksToFetch has blocks to fetch.
+	blocksToFetch chan []wire.BlockID
 }
 
 // assemble recovers the engine, connects the parts of a leader to it, and starts to watch gossip's status.
@@ -99,24 +99,24 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 		return nil, err
 	}
 	t := &leadership{
-		candidate: l, term: term, engine: e, beacons: e.Beacons, view: view,
-		clock:    clock.Clock{Now: view.Now, Timer: l.deps.Timer},
-		calendar: l.cfg.Network.Clock(),
-		signer:   signer.New(term.Tables, l.deps.Bus, l.deps.Log),
-		missing:  make(chan []wire.BlockID, 32),
+		candidate: l, term: term, engine: e, beacons: e.Beacons, syncView: view,
+		clock:         clock.Clock{Now: view.Now, Timer: l.deps.Timer},
+		calendar:      l.cfg.Network.Clock(),
+		signer:        signer.New(term.Tables, l.deps.Bus, l.deps.Log),
+		blocksToFetch: make(chan []wire.BlockID, 32),
 	}
-	t.hareLayers = &hare.Layers{Removed: t.due.Notify}
+	t.hareLayers = &hare.Layers{Removed: t.processingDue.Notify}
 	t.witness = witness.New(l.cfg.Network,
 		witness.Deps{DB: term.Tables, Bus: l.deps.Bus, Log: l.deps.Log, Now: t.clock.Now})
-	t.first = hare.FirstLayer(&l.cfg.Network, t.clock.Now())
-	t.hareLayer = t.first - 1
-	t.proposals = hare.NewProposals(l.cfg.Network.Tortoise.Zdist, t.first-1)
-	t.worker = blocks.New(l.cfg.Network, blocks.Deps{
+	t.firstLayer = hare.FirstLayer(&l.cfg.Network, t.clock.Now())
+	t.hareLayer = t.firstLayer - 1
+	t.proposals = hare.NewProposals(l.cfg.Network.Tortoise.Zdist, t.firstLayer-1)
+	t.blockWorker = blocks.New(l.cfg.Network, blocks.Deps{
 		DB: term.Tables, Bus: l.deps.Bus, Engine: e, Keys: t.signer, Proposals: t.proposals, HareLayers: t.hareLayers,
 		Log: l.deps.Log, Listening: t.listening.Load, Missing: t.requestBlocks, Metrics: l.metrics.blocks,
 	})
-	t.driver, err = hare.New(l.cfg.Network, hare.Deps{
-		Node: e, Oracle: e.Oracle, Keys: t.signer, Publisher: l.deps.Bus, Results: t.worker,
+	t.hareDriver, err = hare.New(l.cfg.Network, hare.Deps{
+		Node: e, Oracle: e.Oracle, Keys: t.signer, Publisher: l.deps.Bus, Results: t.blockWorker,
 		Proposals: t.proposals, HareLayers: t.hareLayers, Log: l.deps.Log, Now: t.clock.Now, Timer: t.clock.Timer,
 		Metrics:  l.metrics.hare,
 		Exchange: t.requestFullList,
@@ -167,19 +167,19 @@ func (l *candidate) leadOnce(leading context.Context, term Term) error {
 	return err
 }
 
-// gossipPatience is for how long a new leader waits for gossip's status before it begins.
-const gossipPatience = 2 * time.Second
+// gossipStatusTimeout is for how long a new leader waits for gossip's status before it begins.
+const gossipStatusTimeout = 2 * time.Second
 
 // runDuties runs the duties until ctx ends.
 func (t *leadership) runDuties(ctx context.Context) error {
 	duties, ctx := actor.NewGroup(ctx)
 	defer duties.Stop()
-	patience, cancel := context.WithTimeout(ctx, gossipPatience)
-	t.gossip.Wait(patience)
+	waiting, cancel := context.WithTimeout(ctx, gossipStatusTimeout)
+	t.gossip.Wait(waiting)
 	cancel()
-	t.begin(ctx)
-	duties.Go(func() error { return t.driver.Run(ctx) })
-	duties.Go(func() error { return t.worker.Run(ctx) })
+	t.runStartupDuties(ctx)
+	duties.Go(func() error { return t.hareDriver.Run(ctx) })
+	duties.Go(func() error { return t.blockWorker.Run(ctx) })
 	duties.Go(func() error {
 		return t.beacons.Run(ctx, beacons.Participant{
 			Signer: t.signer, Publisher: t.deps.Bus, Metrics: t.metrics.beacon,
@@ -188,7 +188,7 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	updates := t.updater()
 	duties.Spawn(func() { updates.Run(ctx) })
 	duties.Go(func() error { return t.awaitRewind(ctx) })
-	next := t.next()
+	next := t.firstDutyLayer()
 	duties.Go(func() error { return t.runLayers(ctx, next) })
 	duties.Go(func() error { return t.runProcessing(ctx) })
 	duties.Go(func() error { return t.runBlockFetching(ctx) })
@@ -210,7 +210,7 @@ func (s *Service) Notify() {
 		return
 	}
 	if t := s.candidate.leadership.Load(); t != nil {
-		t.driver.Notify()
-		t.worker.Notify()
+		t.hareDriver.Notify()
+		t.blockWorker.Notify()
 	}
 }

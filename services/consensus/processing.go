@@ -15,7 +15,7 @@ import (
 // runProcessing processes the layers that hare did not: once it is done with a layer, or
 // after zdist layers (spec 06 §14).
 func (t *leadership) runProcessing(ctx context.Context) error {
-	for t.due.Sleep(ctx, actor.Never) == nil {
+	for t.processingDue.Sleep(ctx, actor.Never) == nil {
 		if err := t.process(ctx); err != nil && ctx.Err() == nil {
 			t.metrics.duties.failed.WithLabelValues("processing").Inc()
 			t.deps.Log.Warn("processing layers failed", telemetry.KeyErr, err)
@@ -70,7 +70,7 @@ func (t *leadership) requestBlocks(blocks []wire.BlockID) {
 		return
 	}
 	select {
-	case t.missing <- blocks:
+	case t.blocksToFetch <- blocks:
 	default:
 	}
 }
@@ -82,7 +82,7 @@ func (t *leadership) runBlockFetching(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case blocks := <-t.missing:
+		case blocks := <-t.blocksToFetch:
 			stored, err := t.fetchBlocks(ctx, blocks)
 			if err == nil && stored {
 				_, err = t.engine.Process(ctx, t.engine.Status().Processed)

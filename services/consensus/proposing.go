@@ -16,13 +16,13 @@ func (t *leadership) propose(ctx context.Context, layer wire.LayerID) error {
 	if layer <= t.cfg.Network.EffectiveGenesis() {
 		return nil
 	}
-	outcome, err := t.attempt(ctx, layer)
+	outcome, err := t.attemptProposals(ctx, layer)
 	return errors.Join(err, t.term.Tables.InsertAttempt(ctx, layer, outcome))
 }
 
-// attempt publishes a layer's proposals, and classifies how that went. If activation has signed none, the attempt does
-// not count as failed, but the error is still returned.
-func (t *leadership) attempt(ctx context.Context, layer wire.LayerID) (consensus.Attempt, error) {
+// attemptProposals publishes a layer's proposals, and classifies how that went. If activation has signed none, the
+// attempt does not count as failed, but the error is still returned.
+func (t *leadership) attemptProposals(ctx context.Context, layer wire.LayerID) (consensus.Attempt, error) {
 	if !t.synced.Load() {
 		return consensus.AttemptNotSynced, nil
 	}

@@ -15,12 +15,12 @@ func (t *leadership) runPruning(ctx context.Context) {
 		return
 	}
 	for {
-		now, err := t.view.AwaitClock(ctx)
+		now, err := t.syncView.AwaitClock(ctx)
 		if err != nil {
 			return
 		}
 		current := t.calendar.LayerAt(now)
-		t.duty(ctx, current, "pruning", func(ctx context.Context) error { return t.prune(ctx, current) })
+		t.runDuty(ctx, current, "pruning", func(ctx context.Context) error { return t.prune(ctx, current) })
 		if t.clock.Sleep(ctx, now.Add(t.cfg.PruneInterval)) != nil {
 			return
 		}

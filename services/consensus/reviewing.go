@@ -18,7 +18,7 @@ const reviewedLayers = 6
 func (t *leadership) runReviews(ctx context.Context) {
 	var refused [reviewedLayers]map[proposal.Rule]float64
 	defer t.metrics.duties.refused.Reset()
-	for n := 0; t.ended.Sleep(ctx, actor.Never) == nil; n++ {
+	for n := 0; t.layerEnded.Sleep(ctx, actor.Never) == nil; n++ {
 		review := t.engine.Review(t.calendar.LayerAt(t.clock.Now()) - 1)
 		refused[n%reviewedLayers] = review.Refused
 		rule, share := meanRefused(refused[:])

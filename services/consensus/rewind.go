@@ -25,11 +25,11 @@ func (l *candidate) lead(ctx context.Context, term Term) error {
 // awaitRewind returns errRewound when a clock that is not doubted is behind what this leader has seen, or behind the
 // stored progress.
 func (t *leadership) awaitRewind(ctx context.Context) error {
-	seen := t.first - 1
-	for t.polled.Sleep(ctx, actor.Never) == nil {
+	seen := t.firstLayer - 1
+	for t.statusArrived.Sleep(ctx, actor.Never) == nil {
 		current := t.calendar.LayerAt(t.clock.Now())
 		seen = max(seen, current)
-		if t.view.Status().ClockDoubted {
+		if t.syncView.Status().ClockDoubted {
 			continue
 		}
 		if seen > current+1 || t.engine.Ahead() {

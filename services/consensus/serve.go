@@ -33,8 +33,8 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 	single := bus.Queue{Length: 64, Workers: 1}
 	sets := bus.Queue{Length: 256, Workers: 2}
 	c := s.deps.Bus
-	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintBallot), objects, s.ballot(e)))
-	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintActiveSet), sets, s.activeSet(e)))
+	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintBallot), objects, s.ballotHandler(e)))
+	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintActiveSet), sets, s.activeSetHandler(e)))
 	add(bus.Serve(ctx, c, contract.ImportBallots(), bus.Queue{Length: 4, Workers: 1},
 		e.ImportBallots))
 	add(bus.Serve(ctx, c, contract.ImportLayer(), single, e.ImportLayer))
@@ -52,14 +52,14 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 		contract.NewRows(contract.ActivationService, contract.FeedMalicious),
 		contract.NewRows(contract.StateService, contract.FeedBlocks),
 	} {
-		add(bus.Wake(ctx, c, rows, s.rows.Notify))
+		add(bus.Wake(ctx, c, rows, s.newRows.Notify))
 	}
 	return subs, err
 }
 
-// ballot validates and stores one fetched ballot. A repeat is harmless: a known ballot is
+// ballotHandler validates and stores one fetched ballot. A repeat is harmless: a known ballot is
 // accepted.
-func (s *Service) ballot(e *engine.Engine) bus.Handler[contract.FetchedObject, validation.Result] {
+func (s *Service) ballotHandler(e *engine.Engine) bus.Handler[contract.FetchedObject, validation.Result] {
 	return func(ctx context.Context, o contract.FetchedObject) (validation.Result, error) {
 		defer s.costs.Ballots.Inc()
 		id := wire.BallotID(o.Hash[:20])
@@ -72,8 +72,8 @@ func (s *Service) ballot(e *engine.Engine) bus.Handler[contract.FetchedObject, v
 	}
 }
 
-// activeSet validates and stores a fetched set. A repeat is harmless: a known set stays.
-func (s *Service) activeSet(e *engine.Engine) bus.Handler[contract.FetchedObject, validation.Result] {
+// activeSetHandler validates and stores a fetched set. A repeat is harmless: a known set stays.
+func (s *Service) activeSetHandler(e *engine.Engine) bus.Handler[contract.FetchedObject, validation.Result] {
 	return func(ctx context.Context, o contract.FetchedObject) (validation.Result, error) {
 		set, err := bus.SubmittedActiveSet(ctx, s.deps.Bus, &o)
 		if err != nil {

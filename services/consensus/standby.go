@@ -38,6 +38,7 @@ func (s *standby) start(ctx context.Context) {
 }
 
 func (s *standby) update(ctx context.Context) error {
+	// A standby only reads, so it needs neither a fence nor an outbox.
 	tables := db.Postgres(s.deps.DB, nil, nil)
 	if s.index == nil {
 		index, err := engine.NewIndex(ctx, tables, hashSeed(), s.costs)

@@ -6,6 +6,9 @@
 // Services validate and store local messages before they publish them. Gossip sends these only to
 // peers, and never back to the service.
 //
+// The owner of a topic is the service that validates and stores its messages. All replicas of gossip serve peers. One
+// of them, the leader, also runs the syncer, which fetches what the node has missed. The others are standbys.
+//
 // Invariants:
 //   - Messages that the network does not accept are redelivered, as long as their stream stores them.
 //   - Votes are useless after their round: those older than VoteTTL are dropped.

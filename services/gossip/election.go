@@ -104,7 +104,7 @@ func (s *Service) notifyChange() {
 
 // serveStatus serves the status that synced returns, with the number of peers, until ctx ends.
 func (s *Service) serveStatus(ctx context.Context, synced func() contract.GossipReply) error {
-	_, err := bus.Serve(ctx, s.deps.Bus, contract.GossipStatus(), requests,
+	_, err := bus.Serve(ctx, s.deps.Bus, contract.GossipStatus(), requestQueue,
 		func(context.Context, contract.None) (contract.GossipReply, error) {
 			reply := synced()
 			reply.Peers = uint32(len(s.deps.Network.Peers()))

@@ -116,11 +116,11 @@ func (s *Service) Ready() error {
 	return s.deps.Bus.Ready()
 }
 
-// requests is the queue for requests of other services, except Fetch.
-var requests = bus.Queue{Length: 256}
+// requestQueue is the queue for requests of other services, except Fetch.
+var requestQueue = bus.Queue{Length: 256}
 
-// fullLists has a worker for each of hare's, so that a request to a slow peer delays no other.
-var fullLists = bus.Queue{Length: 256, Workers: 64}
+// fullListQueue has a worker for each of hare's, so that a request to a slow peer delays no other.
+var fullListQueue = bus.Queue{Length: 256, Workers: 64}
 
 // Run serves until ctx ends. It returns after all its goroutines.
 func (s *Service) Run(ctx context.Context) error {
@@ -142,14 +142,14 @@ func (s *Service) run(ctx context.Context, sync task, relayed []contract.GossipT
 	defer group.Stop()
 	for _, kind := range contract.Hints() {
 		q := bus.Queue{Length: 256, Workers: 64}
-		if _, err := bus.Serve(ctx, s.deps.Bus, contract.Fetch(kind), q, s.fetch(kind)); err != nil {
+		if _, err := bus.Serve(ctx, s.deps.Bus, contract.Fetch(kind), q, s.fetchHandler(kind)); err != nil {
 			return fmt.Errorf("gossip: %w", err)
 		}
 	}
-	if _, err := bus.Serve(ctx, s.deps.Bus, contract.Host(), requests, s.host); err != nil {
+	if _, err := bus.Serve(ctx, s.deps.Bus, contract.Host(), requestQueue, s.host); err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
-	if _, err := bus.Serve(ctx, s.deps.Bus, contract.RequestFullList(), fullLists, s.requestFullList); err != nil {
+	if _, err := bus.Serve(ctx, s.deps.Bus, contract.RequestFullList(), fullListQueue, s.requestFullList); err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
 	group.Go(func() error { return s.fetcher.Run(ctx) })
@@ -175,8 +175,8 @@ func (s *Service) run(ctx context.Context, sync task, relayed []contract.GossipT
 	return err
 }
 
-// fetch fetches objects of one kind. A repeat has them stored again, which is harmless.
-func (s *Service) fetch(kind wire.Hint) bus.Handler[contract.FetchRequest, contract.FetchReply] {
+// fetchHandler fetches objects of one kind. A repeat has them stored again, which is harmless.
+func (s *Service) fetchHandler(kind wire.Hint) bus.Handler[contract.FetchRequest, contract.FetchReply] {
 	return func(ctx context.Context, r contract.FetchRequest) (contract.FetchReply, error) {
 		return s.fetcher.Fetch(ctx, kind, r), nil
 	}

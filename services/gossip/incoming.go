@@ -20,7 +20,7 @@ const completeTimeout = 30 * time.Second
 func (s *Service) validate(
 	ctx context.Context, peer string, topic contract.GossipTopic, body []byte,
 ) (r validation.Result) {
-	defer func(arrived time.Time) { s.metrics.spacemesh.validated(topic, body, arrived, r.Action) }(time.Now())
+	defer func(arrived time.Time) { s.metrics.spacemesh.countValidated(topic, body, arrived, r.Action) }(time.Now())
 	// State would validate it by old accounts (spec 08 §4.2). The other owners know whether the node is synced.
 	if topic == contract.TopicTransaction && s.catchingUp() {
 		return validation.Result{Action: validation.Ignore, Rule: "not_listening"}

@@ -54,8 +54,10 @@ func newSpacemeshMetrics(r prometheus.Registerer, params *network.Params, n Netw
 	return m
 }
 
-// validated counts a message of a peer.
-func (m *spacemeshMetrics) validated(topic contract.GossipTopic, body []byte, arrived time.Time, a validation.Action) {
+// countValidated counts a message of a peer.
+func (m *spacemeshMetrics) countValidated(
+	topic contract.GossipTopic, body []byte, arrived time.Time, a validation.Action,
+) {
 	name := m.names[topic]
 	m.processed.WithLabelValues(name, cmp.Or(a, validation.Ignore).String()).Observe(float64(time.Since(arrived)))
 	m.received.WithLabelValues(name).Inc()
@@ -75,6 +77,7 @@ func (m *spacemeshMetrics) observeLatency(topic contract.GossipTopic, body []byt
 	}
 	protocol := m.names[topic]
 	sign := "pos"
+	// Only hare's messages have a named round, so what remains belongs to the beacon.
 	if round == "" && topic != contract.TopicProposal {
 		protocol = "b1" // for all topics of the beacon
 	}

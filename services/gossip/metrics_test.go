@@ -48,7 +48,7 @@ func TestSpacemeshMetrics_LatencyOfValidMessages(t *testing.T) {
 		time.Sleep(time.Second)
 		proposal, vote := codec.MustEncode(new(wire.LayerID)), codec.MustEncode(new(wire.HareBody))
 		for _, a := range []validation.Action{validation.Accept, validation.Reject, validation.Unknown} {
-			m.validated(contract.TopicProposal, proposal, time.Now(), a)
+			m.countValidated(contract.TopicProposal, proposal, time.Now(), a)
 		}
 		m.observeLatency(contract.TopicHare3, vote, time.Now())
 		m.observeLatency(contract.TopicBeaconProposal, codec.MustEncode(new(wire.BeaconProposalMessage)), time.Now())

@@ -7,6 +7,10 @@
 // An identity registers a challenge, and so becomes a member of the open round. The statement is the Merkle root of a
 // closed round's members. The worker hashes leaves on it, one after another, and the proof shows how many.
 //
+// The front end is the registry with its listeners. A large response is read and sent in pieces. The cycle gap is the
+// time between the end of a round and the start of the next one. A certifier issues certificates, with which identities
+// register in place of a proof of work.
+//
 // Invariants:
 //   - An acknowledged registration is in the statement of its round
 //     (services/poet/internal/db).

@@ -256,7 +256,7 @@ func (s *Service) Run(ctx context.Context) error {
 	if err := store.Check(ctx, s.deps.DB, Schema()); err != nil {
 		return fmt.Errorf("poet: %w", err)
 	}
-	identity, err := s.claim(ctx)
+	identity, err := s.loadIdentity(ctx)
 	if err != nil {
 		return fmt.Errorf("poet: %w", err)
 	}
@@ -268,7 +268,7 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 	}
 	if s.cfg.Dir != "" {
-		if err := s.work(ctx, group, identity, proved); err != nil {
+		if err := s.startWorker(ctx, group, identity, proved); err != nil {
 			group.Stop()
 			return fmt.Errorf("poet: %w", err)
 		}
@@ -279,9 +279,9 @@ func (s *Service) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// claim returns the PoET's identity. The first start stores a random one, and a key file overrides the stored key. It
-// fails if the database belongs to another calendar.
-func (s *Service) claim(ctx context.Context) (db.Server, error) {
+// loadIdentity returns the PoET's identity. The first start stores a random one, and a key file overrides the stored
+// key. It fails if the database belongs to another calendar.
+func (s *Service) loadIdentity(ctx context.Context) (db.Server, error) {
 	_, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		return db.Server{}, err
@@ -298,8 +298,8 @@ func (s *Service) claim(ctx context.Context) (db.Server, error) {
 	return stored, err
 }
 
-// work starts the worker, which works on rounds whenever this replica holds the lease.
-func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Server, proved *actor.Signal) error {
+// startWorker starts the worker, which works on rounds whenever this replica holds the lease.
+func (s *Service) startWorker(ctx context.Context, group *actor.Group, identity db.Server, proved *actor.Signal) error {
 	if err := os.MkdirAll(s.cfg.Dir, 0o700); err != nil {
 		return fmt.Errorf("work directory: %w", err)
 	}

@@ -376,14 +376,14 @@ func TestRun_RefusesAnotherCalendar(t *testing.T) {
 func TestClaim_KeyFileReplacesTheGeneratedKey(t *testing.T) {
 	w := newWorld(t)
 	s := &Service{cfg: w.cfg, deps: Deps{DB: storetest.Open(t, w.url, "poet")}}
-	generated, err := s.claim(t.Context())
+	generated, err := s.loadIdentity(t.Context())
 	require.NoError(t, err)
 	s.cfg.KeyFile = filepath.Join(t.TempDir(), "poet.key")
-	_, err = s.claim(t.Context())
+	_, err = s.loadIdentity(t.Context())
 	require.ErrorIs(t, err, os.ErrNotExist)
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	require.NoError(t, os.WriteFile(s.cfg.KeyFile, append(keyfile.FormatSeed(key), '\n'), 0o600))
-	given, err := s.claim(t.Context())
+	given, err := s.loadIdentity(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, key, given.Key)
 	require.Equal(t, generated.PowChallenge, given.PowChallenge)

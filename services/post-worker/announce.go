@@ -26,12 +26,12 @@ type watcher struct {
 	// scanCost is the duration of the shorter of the last two scans: a scan that compares new labels with their
 	// metadata takes long only once.
 	scanCost, lastScanTook time.Duration
-	// announced is what the queue has received; due is when it is repeated.
+	// announced is what the queue has received; repeatAt is when it is repeated.
 	announced contract.AnnounceRequest
-	due       time.Time
-	// mounted is set once a disk was seen here.
-	mounted bool
-	logged  map[string]bool
+	repeatAt  time.Time
+	// everMounted is set once a disk was seen here.
+	everMounted bool
+	logged      map[string]bool
 }
 
 // watch scans a disk and announces it until ctx ends: disks are mounted, unmounted and repaired while the worker runs.
@@ -40,7 +40,7 @@ func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 	failures := 0
 	var pause time.Duration
 	for {
-		scanRequests := w.await(ctx, time.After(pause))
+		scanRequests := w.awaitScanRequests(ctx, time.After(pause))
 		secretBefore := d.offeredSecret()
 		err := w.update(ctx, len(scanRequests) > 0)
 		if ctx.Err() != nil {
@@ -66,8 +66,8 @@ func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 	}
 }
 
-// await waits for the timer or for requests for a scan. One scan serves all that are waiting.
-func (w *watcher) await(ctx context.Context, timer <-chan time.Time) (requests []chan struct{}) {
+// awaitScanRequests waits for the timer or for requests for a scan. One scan serves all that are waiting.
+func (w *watcher) awaitScanRequests(ctx context.Context, timer <-chan time.Time) (requests []chan struct{}) {
 	select {
 	case <-ctx.Done():
 	case <-timer:
@@ -100,14 +100,14 @@ func (w *watcher) update(ctx context.Context, requested bool) error {
 		w.rescan(ctx)
 	}
 	if requested {
-		w.due = time.Time{} // announce even if nothing has changed
+		w.repeatAt = time.Time{} // announce even if nothing has changed
 	}
 	reply, err := w.announce(ctx, mustScan)
 	if reply != nil && w.isNewDisk(reply) {
 		reply, err = w.setUpNewDisk(ctx)
 	}
 	if reply != nil {
-		w.accept(ctx, reply)
+		w.offerDisk(ctx, reply)
 	}
 	if err == nil || errors.Is(err, bus.BadRequest) { // a disk that is refused must not block the others
 		w.disk.markKnown()
@@ -116,7 +116,7 @@ func (w *watcher) update(ctx context.Context, requested bool) error {
 }
 
 func (w *watcher) isScanDue() bool {
-	pause := scanPause(w.cfg.Scan, w.scanCost, w.running.proving(w.disk))
+	pause := scanPause(w.cfg.Scan, w.scanCost, w.running.isProving(w.disk))
 	if w.announced.Status.Error != "" { // an unavailable disk should be used again as soon as possible
 		pause = 20 * w.scanCost
 	}
@@ -125,14 +125,15 @@ func (w *watcher) isScanDue() bool {
 
 // setUpNewDisk writes a secret to the disk, and scans and announces it again.
 func (w *watcher) setUpNewDisk(ctx context.Context) (*contract.AnnounceReply, error) {
-	err := w.disk.call(ctx, func() error { return createSecret(w.disk.Path) })
-	if err != nil && w.disk.unwritable == nil {
+	err := w.disk.withHangTimeout(ctx, func() error { return createSecret(w.disk.Path) })
+	if err != nil && w.disk.secretWriteErr == nil {
 		w.log.Error("new disk cannot be written", "err", err)
 	}
-	w.disk.unwritable = err
+	w.disk.secretWriteErr = err
 	w.rescan(ctx)
-	w.due = time.Time{} // the reply is needed even if nothing has changed
-	return w.announce(ctx, true)
+	w.repeatAt = time.Time{} // the reply is needed even if nothing has changed
+	const justScanned = true
+	return w.announce(ctx, justScanned)
 }
 
 func (w *watcher) rescan(ctx context.Context) {
@@ -154,7 +155,7 @@ func (w *watcher) isNewDisk(reply *contract.AnnounceReply) bool {
 	case reply.Lost > 0: // the queue misses data that was here
 		return false
 	}
-	return w.disk.Create || !w.mounted
+	return w.disk.Create || !w.everMounted
 }
 
 // announce sends the last scan to the queue. If there is nothing new to send, the reply is nil.
@@ -164,23 +165,24 @@ func (w *watcher) announce(ctx context.Context, justScanned bool) (*contract.Ann
 	}
 	w.disk.announcing.Lock()
 	defer w.disk.announcing.Unlock()
-	request := w.disk.request(w.scan)
+	request := w.disk.announcementOf(w.scan)
 	request.Worker = w.worker
 	scanIsOutdated := !justScanned && len(request.Pending) > 0 // a task has changed data since the scan
-	queueKnowsIt := time.Now().Before(w.due) && similar(request, w.announced)
+	queueKnowsIt := time.Now().Before(w.repeatAt) && similar(request, w.announced)
 	if scanIsOutdated || queueKnowsIt {
 		return nil, nil
 	}
-	w.due = time.Time{}
+	w.repeatAt = time.Time{}
 	reply, err := bus.Request(ctx, w.deps.Bus, contract.AnnouncePostData(), request)
 	if err != nil {
 		return nil, err
 	}
 	if !reply.Repeat {
-		w.due = time.Now().Add(announceInterval)
+		w.repeatAt = time.Now().Add(announceInterval)
 	}
-	w.addToMetrics(&w.announced, -1)
-	w.addToMetrics(&request, 1)
+	const subtract, add = -1, 1
+	w.addToMetrics(&w.announced, subtract)
+	w.addToMetrics(&request, add)
 	w.announced = request
 	return &reply, nil
 }
@@ -206,8 +208,8 @@ func (w *watcher) addToMetrics(r *contract.AnnounceRequest, sign float64) {
 	}
 }
 
-// accept offers the announced disk for tasks, and logs what is new about it.
-func (w *watcher) accept(ctx context.Context, reply *contract.AnnounceReply) {
+// offerDisk offers the announced disk for tasks, and logs what is new about it.
+func (w *watcher) offerDisk(ctx context.Context, reply *contract.AnnounceReply) {
 	announced := &w.announced
 	d := w.disk
 	available := announced.Disk != "" && announced.Status.Error == ""
@@ -222,15 +224,15 @@ func (w *watcher) accept(ctx context.Context, reply *contract.AnnounceReply) {
 		d.secret = ""
 	}
 	d.mu.Unlock()
-	w.mounted = w.mounted || announced.Disk != ""
+	w.everMounted = w.everMounted || announced.Disk != ""
 	w.logChanges(reply)
 }
 
 func (d *disk) markKnown() {
 	select {
-	case <-d.known:
+	case <-d.firstAnnounced:
 	default:
-		close(d.known)
+		close(d.firstAnnounced)
 	}
 }
 

@@ -62,7 +62,7 @@ func (s *Service) switchSize(ctx context.Context, j *job, opts *postdata.Options
 	}
 	isReader := func(other *job) bool { return isProof(other) || other.is(contract.PostCheck, opts.NodeID) }
 	s.running.stopMatching(isReader, errResized)
-	j.disk.outdate(opts.NodeID) // a scan could compare the old metadata with the new files
+	j.disk.markOutdated(opts.NodeID) // a scan could compare the old metadata with the new files
 	if err := postdata.SetUnits(opts.Dir, opts.NumUnits, opts.Deletable); err != nil {
 		return err
 	}

@@ -14,14 +14,14 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// rotError is the failure of a check that has found wrong labels. It wraps the error of the first one.
-type rotError struct {
+// wrongLabelsError is the failure of a check that has found wrong labels. It wraps the error of the first one.
+type wrongLabelsError struct {
 	error
 	// wrong has the index of one label for each damaged file.
 	wrong []uint64
 }
 
-func (e *rotError) Unwrap() error { return e.error }
+func (e *wrongLabelsError) Unwrap() error { return e.error }
 
 // check compares a sample of an identity's labels with computed ones. It changes no file.
 func (s *Service) check(ctx context.Context, j *job) (protobuf.Message, error) {
@@ -37,7 +37,7 @@ func (s *Service) check(ctx context.Context, j *job) (protobuf.Message, error) {
 }
 
 // checkIn checks the suspect labels and a sample of each file in a directory. If labels are wrong, it returns a
-// rotError with one wrong label for each damaged file.
+// wrongLabelsError with one wrong label for each damaged file.
 func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 	var in contract.PostCheckInput
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
@@ -54,8 +54,8 @@ func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 		Scrypt: s.params.Scrypt, Last: true, Nice: s.nice(cpu.InitializingNice), Yield: s.yieldFunc(j.disk),
 		Percent: max(float64(in.PerMillion)/1e4, 100*float64(in.Labels)/float64(layout.Labels)),
 	}
-	rot := new(rotError)
-	for file := uint64(0); file < layout.Files && len(rot.wrong) < contract.MaxRepairs; file++ {
+	damage := new(wrongLabelsError)
+	for file := uint64(0); file < layout.Files && len(damage.wrong) < contract.MaxRepairs; file++ {
 		sample.From = &file
 		sample.To = &file
 		err := s.checkSuspects(ctx, j, dir, layout, file)
@@ -63,17 +63,17 @@ func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 			err = postdata.Check(ctx, dir, sample)
 		}
 		if altered, ok := errors.AsType[*postdata.AlteredError](err); ok {
-			rot.wrong = append(rot.wrong, layout.FirstOf(file)+altered.Offset/post.LabelSize)
-			if rot.error == nil {
-				rot.error = err
+			damage.wrong = append(damage.wrong, layout.FirstOf(file)+altered.Offset/post.LabelSize)
+			if damage.error == nil {
+				damage.error = err
 			}
 		} else if err != nil {
 			return nil, err
 		}
 		j.done.Store(layout.FirstOf(file) + layout.InFile(file))
 	}
-	if rot.error != nil {
-		return nil, rot
+	if damage.error != nil {
+		return nil, damage
 	}
 	return data, nil
 }
@@ -95,7 +95,7 @@ func (s *Service) checkSuspects(ctx context.Context, j *job, dir postdata.Dir, l
 
 // waitForProofs waits while a disk has proofs, which must not be slowed by the seeks of other work.
 func (s *Service) waitForProofs(ctx context.Context, d *disk) {
-	for s.running.proving(d) && ctx.Err() == nil {
+	for s.running.isProving(d) && ctx.Err() == nil {
 		_ = actor.Sleep(ctx, min(s.cfg.Poll, time.Second))
 	}
 }

@@ -25,33 +25,33 @@ type disk struct {
 	settings.Disk
 	at     contract.Place
 	params *post.Params
-	// others are the paths of the worker's other disks.
-	others postdata.Roots
-	// state is the directory for what cannot be written to the disk; empty if there is none.
-	state string
+	// otherDisks are the paths of the worker's other disks.
+	otherDisks postdata.Roots
+	// stateDir is the directory for what cannot be written to the disk; empty if there is none.
+	stateDir string
 	// timeout is for each system call.
 	timeout time.Duration
 
 	// rescans has requests for a scan. Each is closed when its scan is announced.
 	rescans chan chan struct{}
-	// known is closed when the disk was announced for the first time.
-	known chan struct{}
+	// firstAnnounced is closed when the disk was announced for the first time.
+	firstAnnounced chan struct{}
 	// announcing orders announcements and ends of tasks that change data, so that an outdated scan is not announced
 	// after a result.
 	announcing sync.Mutex
-	// unwritable is why the secret could not be created. Only the watcher uses it.
-	unwritable error
-	suspects   suspects
+	// secretWriteErr is why the secret could not be created. Only the watcher uses it.
+	secretWriteErr error
+	suspects       suspects
 
 	mu sync.Mutex
 	// secret is the secret in the last announcement; empty while the disk cannot be used.
 	secret string
 	// surrogate is the secret for a disk that cannot have its own, once one was needed.
 	surrogate string
-	// scanned is the last scan that could read the disk; failure is the error of the last probe.
-	scanned *scan
-	failure error
-	checked map[string]string // metadata that matches the labels, by directory
+	// lastScan is the last scan that could read the disk; probeErr is the error of the last probe.
+	lastScan        *scan
+	probeErr        error
+	checkedMetadata map[string]string // metadata that matches the labels, by directory
 	// located has the directory in which each identity was last found or placed.
 	located map[wire.NodeID]postdata.Dir
 	// outdated are the identities whose data a task has changed since the last scan began.
@@ -68,8 +68,8 @@ type mount struct {
 func newDisk(cfg *Config, i int, params *post.Params) *disk {
 	d := &disk{
 		Disk: cfg.Disks[i], params: params, timeout: cfg.DiskTimeout,
-		rescans: make(chan chan struct{}, 1), known: make(chan struct{}), scanned: new(scan),
-		checked: make(map[string]string), located: make(map[wire.NodeID]postdata.Dir),
+		rescans: make(chan chan struct{}, 1), firstAnnounced: make(chan struct{}), lastScan: new(scan),
+		checkedMetadata: make(map[string]string), located: make(map[wire.NodeID]postdata.Dir),
 		outdated: make(map[wire.NodeID]bool),
 	}
 	for k, other := range cfg.Disks {
@@ -77,12 +77,12 @@ func newDisk(cfg *Config, i int, params *post.Params) *disk {
 		if k == i {
 			d.Path = path
 		} else {
-			d.others = append(d.others, path)
+			d.otherDisks = append(d.otherDisks, path)
 		}
 	}
 	d.at = contract.Place{Worker: cfg.Place, Disk: cmp.Or(d.Name, d.Path)}
 	if cfg.StateDir != "" {
-		d.state = filepath.Join(cfg.StateDir, contract.DiskName(d.at.Disk))
+		d.stateDir = filepath.Join(cfg.StateDir, contract.DiskName(d.at.Disk))
 	}
 	return d
 }
@@ -94,8 +94,8 @@ func (d *disk) offeredSecret() string {
 	return d.secret
 }
 
-// call runs a few system calls on the disk. If they hang, all work on the disk is abandoned.
-func (d *disk) call(ctx context.Context, calls func() error) error {
+// withHangTimeout runs a few system calls on the disk. If they hang, all work on the disk is abandoned.
+func (d *disk) withHangTimeout(ctx context.Context, calls func() error) error {
 	_, err := diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (contract.None, error) {
 		defer diskwatch.Call(d.Path)()
 		return contract.None{}, calls()
@@ -121,8 +121,8 @@ func (d *disk) dirOf(ctx context.Context, id wire.NodeID, path string) (dir post
 	default:
 		dir, err = d.entryOf(ctx, id)
 	}
-	if d.state != "" { // the work of a proof is saved there if the disk is read-only
-		dir = dir.SavingIn(filepath.Join(d.state, id.String()))
+	if d.stateDir != "" { // the work of a proof is saved there if the disk is read-only
+		dir = dir.SavingIn(filepath.Join(d.stateDir, id.String()))
 	}
 	return dir, err
 }
@@ -131,7 +131,7 @@ func (d *disk) dirOf(ctx context.Context, id wire.NodeID, path string) (dir post
 func (d *disk) findingAt(name string) *finding {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.scanned.all[name]
+	return d.lastScan.all[name]
 }
 
 // entryOf returns the directory that the root of the disk has for an identity.
@@ -142,8 +142,9 @@ func (d *disk) entryOf(ctx context.Context, id wire.NodeID) (postdata.Dir, error
 	})
 }
 
-// outdate discards what a scan has found of an identity, or has not found, because a task has changed its data since.
-func (d *disk) outdate(id wire.NodeID) {
+// markOutdated discards what a scan has found of an identity, or has not found, because a task has changed its data
+// since.
+func (d *disk) markOutdated(id wire.NodeID) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.outdated[id] = true
@@ -174,7 +175,7 @@ func (d *disk) rescan(ctx context.Context) {
 func (s *Service) awaitDisks(ctx context.Context) {
 	for _, d := range s.disks {
 		select {
-		case <-d.known:
+		case <-d.firstAnnounced:
 		case <-ctx.Done():
 		}
 	}

@@ -17,6 +17,15 @@
 // cheap probes notice that the disk has died or was replaced. A disk that cannot be written gets a surrogate secret,
 // which the worker keeps elsewhere. A rehearsal measures the speed of a disk and of the cores.
 //
+// Further terms:
+//   - An identity's entry is DISK/<node id>: its directory, or after an import a file with the path of its data.
+//   - A directory is blank if it has no secret and may get one. Files are foreign if another user owns them.
+//   - A task's source is another copy of the data, from which labels are read instead of computed.
+//   - Data is growing while labels for a larger size are written; its metadata keeps the old size until they are done.
+//   - Suspects are labels that a proof has found wrong or unreadable. The next check compares them first.
+//   - K2pow is the proof of work for one group of nonces. A worker that delegates also has other workers solve it.
+//   - An engine computes labels: on the cores, on a local device, or on GPU workers.
+//
 // Invariants:
 //   - All progress is in files: a run resumes where they end, whichever tool made them.
 //   - Data of another identity is never changed, and no more labels are deleted than a task confirms.

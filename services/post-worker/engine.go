@@ -54,10 +54,10 @@ func (s *Service) repairEngine(ctx context.Context, end uint64) (post.Engine, ui
 	return withFallback, batch, releaseCurrent, err
 }
 
-// gpuPatience is how long a repair waits for a batch. A GPU worker may need minutes to measure its kernels.
-const gpuPatience = 10 * time.Minute
+// gpuBatchTimeout is how long a repair waits for a batch. A GPU worker may need minutes to measure its kernels.
+const gpuBatchTimeout = 10 * time.Minute
 
-// fallback is an engine that is stopped, and replaced by the next, once a call takes gpuPatience.
+// fallback is an engine that is stopped, and replaced by the next, once a call takes gpuBatchTimeout.
 type fallback struct {
 	engine        post.Engine
 	stop, release func()
@@ -67,7 +67,7 @@ type fallback struct {
 // Labels implements post.Engine.
 func (f *fallback) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
 	if f.next != nil {
-		limit := time.AfterFunc(gpuPatience, f.stop)
+		limit := time.AfterFunc(gpuBatchTimeout, f.stop)
 		found, err := f.engine.Labels(job, out)
 		if inTime := limit.Stop(); inTime {
 			return found, err

@@ -134,7 +134,7 @@ func TestRepair_OutlivesItsGPUWorkers(t *testing.T) {
 		for range 2 {
 			_, err := f.Labels(post.LabelJob{N: 2}, make([]byte, post.LabelSize))
 			require.NoError(t, err)
-			require.Equal(t, gpuPatience, time.Since(began))
+			require.Equal(t, gpuBatchTimeout, time.Since(began))
 		}
 	})
 }

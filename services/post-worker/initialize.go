@@ -21,7 +21,7 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	dir, err := j.disk.place(ctx, j.task, in.Dir)
+	dir, err := j.disk.chooseDir(ctx, j.task, in.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (s *Service) fill(ctx context.Context, j *job, opts *postdata.Options) erro
 	if err := s.copyLabels(ctx, j, opts); err != nil {
 		return err
 	}
-	if err := s.adopt(ctx, j.disk, opts); err != nil {
+	if err := s.adoptExistingOptions(ctx, j.disk, opts); err != nil {
 		return err
 	}
 	if complete, err := s.resize(ctx, j, opts); err != nil || complete {
@@ -121,9 +121,9 @@ func (s *Service) fill(ctx context.Context, j *job, opts *postdata.Options) erro
 	return session.Run(ctx)
 }
 
-// adopt sets the options that existing data was initialized with: its commitment and file size. Lost
+// adoptExistingOptions sets the options that existing data was initialized with: its commitment and file size. Lost
 // metadata is restored if the labels match the task.
-func (s *Service) adopt(ctx context.Context, d *disk, opts *postdata.Options) error {
+func (s *Service) adoptExistingOptions(ctx context.Context, d *disk, opts *postdata.Options) error {
 	hasLabels, err := postdata.HasLabels(opts.Dir)
 	if err != nil {
 		return err
@@ -177,9 +177,11 @@ func (s *Service) classifyInit(ctx context.Context, j *job, o *postdata.Options,
 	hasLabels, listErr := postdata.HasLabels(o.Dir)
 	looksEmpty := listErr == nil && !hasLabels
 	if errors.Is(err, postdata.ErrDiskFull) && looksEmpty {
-		_ = postdata.Reset(o.Dir, 0) // its metadata would claim the identity for this disk again
+		// Delete the metadata, which would claim the identity for this disk again.
+		const noDeletableLabels = 0
+		_ = postdata.Reset(o.Dir, noDeletableLabels)
 	}
 	// A disk that has failed or is unmounted looks empty, too, and may return with the labels of many days.
 	isEmpty := looksEmpty && j.done.Load() == 0 && s.checkWritable(ctx, j) == nil
-	return &retryError{error: err, after: s.cfg.Retry, release: isDiskError && isEmpty}
+	return &retryError{error: err, after: s.cfg.Retry, anyDisk: isDiskError && isEmpty}
 }

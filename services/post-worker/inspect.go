@@ -62,7 +62,7 @@ func (d *disk) checkMetadata(dir postdata.Dir, meta *post.Metadata, complete boo
 	stable.LastPosition = nil
 	fingerprint := string(stable.Encode())
 	d.mu.Lock()
-	checkedBefore := d.checked[dir.String()] == fingerprint
+	checkedBefore := d.checkedMetadata[dir.String()] == fingerprint
 	d.mu.Unlock()
 	if checkedBefore {
 		return nil
@@ -76,7 +76,7 @@ func (d *disk) checkMetadata(dir postdata.Dir, meta *post.Metadata, complete boo
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.checked[dir.String()] = fingerprint
+	d.checkedMetadata[dir.String()] = fingerprint
 	return nil
 }
 

@@ -37,9 +37,9 @@ func (l *lane) notify() {
 	l.notified.Notify()
 }
 
-// pause returns the time until a lane asks for tasks without a notification. An announced task may have to wait for its
-// retry, or for room on a disk, so the lane asks often for a while.
-func (s *Service) pause(l *lane) time.Duration {
+// pollPause returns the time until a lane asks for tasks without a notification. An announced task may have to wait for
+// its retry, or for room on a disk, so the lane asks often for a while.
+func (s *Service) pollPause(l *lane) time.Duration {
 	repair := contract.RepairInterval(s.cfg.Network.LayerDuration)
 	switch {
 	case l.kind == contract.K2Pow:
@@ -61,10 +61,10 @@ func (s *Service) lanes() []*lane {
 	add(s.cfg.Inits, contract.PostInit)
 	add(1, contract.PostDelete)
 	add(maxProofs, contract.PostProve)
-	add(1, contract.K2Pow) // one uses all threads
+	add(1, contract.K2Pow) // one task uses all threads
 	add(1, contract.PostCheck)
 	add(1, contract.PostRepair)
-	add(contract.MaxDisks, contract.PostRehearse) // all disks at once, as in a gap: they may share a link
+	add(contract.MaxDisks, contract.PostRehearse) // all at once, as for real proofs: disks may share a bus
 	return lanes
 }
 
@@ -106,7 +106,7 @@ func (s *Service) runLane(ctx, background context.Context, l *lane) {
 				l.notify()
 			})
 		}
-		_ = l.notified.Sleep(ctx, s.pause(l)) // the loop checks ctx
+		_ = l.notified.Sleep(ctx, s.pollPause(l)) // the loop checks ctx
 	}
 }
 
@@ -114,7 +114,7 @@ func (s *Service) runLane(ctx, background context.Context, l *lane) {
 func (s *Service) poll(ctx context.Context, l *lane, freeSlots int) []*job {
 	// A request without a free slot lets the queue stop an initialization for a more urgent one.
 	worthAsking := freeSlots > 0 || l.kind == contract.PostInit
-	if !worthAsking || s.yields(l) {
+	if !worthAsking || s.mustYield(l) {
 		l.idle.Store(false)
 		return nil
 	}
@@ -123,9 +123,9 @@ func (s *Service) poll(ctx context.Context, l *lane, freeSlots int) []*job {
 	return jobs
 }
 
-// yields reports whether a lane takes no tasks now. A worker solves for others only while it has no proof of its own,
-// and rehearses only while it does neither.
-func (s *Service) yields(l *lane) bool {
+// mustYield reports whether a lane takes no tasks now. A worker solves for others only while it has no proof of its
+// own, and rehearses only while it does neither.
+func (s *Service) mustYield(l *lane) bool {
 	switch l.kind {
 	case contract.K2Pow:
 		return s.deps.Scheduler.Proving()

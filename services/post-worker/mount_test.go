@@ -72,7 +72,7 @@ func TestDisk_MountedOrUnmountedDuringAScan(t *testing.T) {
 		time.AfterFunc(time.Duration(i)*time.Microsecond, func() { mounted <- os.Rename(dir+".new", dir) })
 		s := d.scan(t.Context())
 		require.NoError(t, <-mounted)
-		require.Equal(t, s.secret == knownDisk, len(s.found) == 1, "scan %d: %+v", i, s)
+		require.Equal(t, s.secret == knownDisk, len(s.bestOf) == 1, "scan %d: %+v", i, s)
 	}
 }
 
@@ -118,7 +118,7 @@ func TestInitialize_ReleasesOnlyDataThatIsKnownToBeEmpty(t *testing.T) {
 		var retry *retryError
 		err := w.classifyInit(t.Context(), j, &postdata.Options{Dir: postdata.At(dir)}, syscall.EIO)
 		require.ErrorAs(t, err, &retry)
-		return retry.release
+		return retry.anyDisk
 	}
 	j, missing := &job{mount: mount{w.disks[0], w.disks[0].offeredSecret()}}, filepath.Join(w.dir, "missing")
 	require.True(t, released(j, missing))

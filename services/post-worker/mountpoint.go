@@ -38,28 +38,28 @@ func within(dir, path string) bool {
 
 // rememberMount stores the mount point of an available disk.
 func (d *disk) rememberMount(ctx context.Context) error {
-	if d.state == "" {
+	if d.stateDir == "" {
 		return nil
 	}
-	return d.call(ctx, func() error {
+	return d.withHangTimeout(ctx, func() error {
 		point, err := mountPoint(d.Path)
-		if err != nil || within(point, d.state) { // the file would be missing with the disk
+		if err != nil || within(point, d.stateDir) { // a record on the disk itself would vanish with it
 			return err
 		}
-		if err := os.MkdirAll(d.state, 0o700); err != nil {
+		if err := os.MkdirAll(d.stateDir, 0o700); err != nil {
 			return err
 		}
-		return atomicfile.Replace(filepath.Join(d.state, mountFile), []byte(point), 0o600)
+		return atomicfile.Replace(filepath.Join(d.stateDir, mountFile), []byte(point), 0o600)
 	})
 }
 
-// unmounted reports whether the disk was on a file system that is not mounted now. In doubt it is true.
-func (d *disk) unmounted(ctx context.Context) bool {
-	if d.state == "" {
+// isUnmounted reports whether the disk was on a file system that is not mounted now. In doubt it is true.
+func (d *disk) isUnmounted(ctx context.Context) bool {
+	if d.stateDir == "" {
 		return false
 	}
 	isGone, err := diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (bool, error) {
-		oldMount, err := postdata.ReadFile(postdata.At(d.state), mountFile)
+		oldMount, err := postdata.ReadFile(postdata.At(d.stateDir), mountFile)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // a new disk has none
 			return true, err
 		}

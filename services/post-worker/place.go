@@ -17,8 +17,8 @@ import (
 // errPlace: the requested directory is not allowed or not free.
 var errPlace = errors.New("the data cannot be placed there")
 
-// place returns the directory for an identity's data: where it was found, or else the requested or the default one.
-func (d *disk) place(ctx context.Context, task *contract.Task, requested string) (postdata.Dir, error) {
+// chooseDir returns the directory for an identity's data: where it was found, or else the requested or the default one.
+func (d *disk) chooseDir(ctx context.Context, task *contract.Task, requested string) (postdata.Dir, error) {
 	if task.SourceDir != "" && task.Dir == "" { // the queue has found no copy here that a move can complete
 		return d.unusedDir(ctx, task.Node)
 	}

@@ -23,8 +23,8 @@ func (d *disk) monitor(ctx context.Context, interval time.Duration) {
 	hadOutage := false
 	for actor.Sleep(ctx, interval) == nil {
 		d.mu.Lock()
-		lastScan := d.scanned
-		wasFailing := d.failure != nil
+		lastScan := d.lastScan
+		wasFailing := d.probeErr != nil
 		d.mu.Unlock()
 
 		changed, err := d.probe(ctx, lastScan)
@@ -36,7 +36,7 @@ func (d *disk) monitor(ctx context.Context, interval time.Duration) {
 		hadOutage = changed || isDead
 
 		d.mu.Lock()
-		d.failure = err
+		d.probeErr = err
 		d.mu.Unlock()
 		if changed || wasFailing != isFailing {
 			d.rescan(ctx)
@@ -51,7 +51,7 @@ func (d *disk) probe(ctx context.Context, last *scan) (changed bool, err error) 
 	if errors.Is(err, diskwatch.ErrHung) {
 		return false, err
 	}
-	if own != last.own {
+	if own != last.secretOnDisk {
 		return true, nil
 	}
 	for range probeTries {

@@ -69,7 +69,7 @@ func (s *Service) measure(ctx context.Context, j *job) (postdata.Rates, error) {
 func (d *disk) dirs() (dirs []postdata.Dir) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, f := range d.scanned.readable {
+	for _, f := range d.lastScan.readable {
 		if f.flaw == nil && !d.outdated[f.node] {
 			dirs = append(dirs, f.dir)
 		}

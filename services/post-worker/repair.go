@@ -79,7 +79,7 @@ func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 	for _, index := range in.Wrong {
 		file := index / layout.LabelsPerFile
 		cfg.Files = [2]uint64{file, file} // the first and the last
-		cfg.Yield(ctx)                    // a proof has the lock of the directory
+		cfg.Yield(ctx)                    // wait for proofs, which hold the lock of the directory
 		if err := postdata.Repair(ctx, dir, cfg); errors.Is(err, errForeignFile) {
 			refused = errors.Join(refused, err)
 		} else if err != nil {

@@ -41,7 +41,8 @@ func (s *Service) Run(ctx context.Context) error {
 	}
 	for _, l := range lanes {
 		work.Spawn(func() {
-			if l.kind == contract.PostInit || l.kind == contract.PostDelete { // the last disk may have the data
+			if l.kind == contract.PostInit || l.kind == contract.PostDelete {
+				// These tasks wait until all disks are announced, because any of them may have the identity's data.
 				s.awaitDisks(ctx)
 			}
 			s.runLane(ctx, background, l)

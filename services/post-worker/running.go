@@ -122,8 +122,8 @@ func (r *running) has(match func(*job) bool) bool {
 	return false
 }
 
-// proving reports whether a disk has an open proof, or rehearses one.
-func (r *running) proving(d *disk) bool {
+// isProving reports whether a disk has an open proof, or rehearses one.
+func (r *running) isProving(d *disk) bool {
 	return r.has(func(j *job) bool {
 		return j.disk == d && (j.task.Kind == contract.PostProve || j.task.Kind == contract.PostRehearse)
 	})

@@ -23,14 +23,14 @@ const maxReserve = 1 << 30
 
 // scan is what was found on a disk. It does not change once it is complete.
 type scan struct {
-	// own is the secret on the disk. secret is that, or the surrogate; empty if no disk is mounted.
-	own, secret string
+	// secretOnDisk is the secret on the disk. secret is that, or the surrogate; empty if no disk is mounted.
+	secretOnDisk, secret string
 	// blank is set for a directory that has no secret, and may get one.
 	blank  bool
 	status contract.DiskStatus
-	// all has each directory with data by its name, and found the best one of each identity.
-	all   map[string]*finding
-	found map[wire.NodeID]*finding
+	// all has each directory with data by its name, and bestOf the best one of each identity.
+	all    map[string]*finding
+	bestOf map[wire.NodeID]*finding
 	// readable are those that have complete data on the file system of the root.
 	readable []*finding
 }
@@ -39,15 +39,15 @@ type scan struct {
 func (d *disk) scan(ctx context.Context) *scan {
 	d.mu.Lock()
 	clear(d.outdated)
-	last := d.scanned
-	err := d.failure
+	last := d.lastScan
+	err := d.probeErr
 	d.mu.Unlock()
 	s := new(scan)
 	if err == nil {
 		err = d.read(ctx, s, last)
 	}
 	if errors.Is(err, errDiskChanged) {
-		d.forget()
+		d.forgetDirs()
 		err = d.read(ctx, s, last)
 	}
 	if err != nil {
@@ -55,14 +55,14 @@ func (d *disk) scan(ctx context.Context) *scan {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.scanned = s
-	d.relocate(s)
+	d.lastScan = s
+	d.updateLocations(s)
 	return s
 }
 
 // failed returns the scan of a disk that is still mounted, as far as is known, but cannot be read.
 func (s *scan) failed(path string, err error) *scan {
-	out := &scan{own: s.own, secret: s.secret, status: s.status, all: make(map[string]*finding)}
+	out := &scan{secretOnDisk: s.secretOnDisk, secret: s.secret, status: s.status, all: make(map[string]*finding)}
 	out.status.Path = truncate(path, contract.MaxDataDir)
 	out.status.Error = reason(withPermissionHint(err))
 	for name, f := range s.all {
@@ -74,17 +74,17 @@ func (s *scan) failed(path string, err error) *scan {
 // read fills in a scan. The error is errDiskChanged if a disk was mounted or unmounted meanwhile.
 func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	*s = scan{status: contract.DiskStatus{Path: truncate(d.Path, contract.MaxDataDir)}}
-	s.own, err = d.ownSecret(ctx)
+	s.secretOnDisk, err = d.ownSecret(ctx)
 	secretIsForeign := errors.Is(err, fs.ErrPermission) || errors.Is(err, postdata.ErrRefused)
 	if err != nil && !secretIsForeign {
 		return err
 	}
-	if s.own != last.own {
-		d.forget()
+	if s.secretOnDisk != last.secretOnDisk {
+		d.forgetDirs()
 	}
 	root, err := d.measure(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
-		s.blank = d.Create && !d.unmounted(ctx)
+		s.blank = d.Create && !d.isUnmounted(ctx)
 		s.status.Error = reason(fmt.Errorf("%s: there is no such directory", d.Path))
 		return nil
 	}
@@ -95,12 +95,12 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	if err := d.search(ctx, s); err != nil {
 		return err
 	}
-	if secretNow, err := d.ownSecret(ctx); secretNow != s.own {
+	if secretNow, err := d.ownSecret(ctx); secretNow != s.secretOnDisk {
 		return cmp.Or(err, errDiskChanged)
 	}
 	s.summarize(root.device)
-	s.secret = s.own
-	if s.own == "" {
+	s.secret = s.secretOnDisk
+	if s.secretOnDisk == "" {
 		d.classifyWithoutSecret(ctx, s, secretIsForeign || d.hasForeignData(ctx, s))
 	}
 	return nil
@@ -122,18 +122,18 @@ func (s *scan) summarize(rootDevice uint64) {
 // foreign is set if files there belong to another user.
 func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool) {
 	mustNotWrite := foreign || s.status.ReadOnly
-	writeHasFailed := d.unwritable != nil
-	s.blank = !mustNotWrite && !d.unmounted(ctx) // after a failed write, each announcement tries again
+	writeHasFailed := d.secretWriteErr != nil
+	s.blank = !mustNotWrite && !d.isUnmounted(ctx) // after a failed write, each announcement tries again
 	cannotGetSecret := mustNotWrite || writeHasFailed
 	switch {
-	case len(s.found) > 0 && cannotGetSecret:
+	case len(s.bestOf) > 0 && cannotGetSecret:
 		s.secret = d.surrogateSecret(ctx)
 		s.status.ReadOnly = true
 	case mustNotWrite:
 		s.status.Error = reason(fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
 			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid()))
 	case s.blank && writeHasFailed:
-		s.status.Error = reason(fmt.Errorf("%s cannot be written: %w", d.Path, d.unwritable))
+		s.status.Error = reason(fmt.Errorf("%s cannot be written: %w", d.Path, d.secretWriteErr))
 	default:
 		s.status.Error = reason(fmt.Errorf("%s: no disk is mounted; to use the directory as a new disk, write a "+
 			"random UUID to the file %q there", d.Path, secretFile))
@@ -198,34 +198,35 @@ func (d *disk) isForeign(ctx context.Context, f *finding) bool {
 	return errors.Is(err, postdata.ErrForeign) || errors.Is(err, fs.ErrPermission)
 }
 
-// forget discards what is known of the directories of another disk.
-func (d *disk) forget() {
+// forgetDirs discards what is known of the directories of another disk.
+func (d *disk) forgetDirs() {
 	postdata.ForgetSlow(d.Path)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	clear(d.located)
-	clear(d.checked)
+	clear(d.checkedMetadata)
 }
 
-// relocate stores where a scan has found the identities. The caller holds d.mu.
-func (d *disk) relocate(s *scan) {
-	taken := make(map[string]bool, len(s.found))
-	for _, f := range s.found {
+// updateLocations stores where a scan has found the identities. The caller holds d.mu.
+func (d *disk) updateLocations(s *scan) {
+	taken := make(map[string]bool, len(s.bestOf))
+	for _, f := range s.bestOf {
 		taken[f.dir.String()] = true
 	}
 	// Only a directory that the scan has assigned is forgotten: an initialization may not have created its own.
 	maps.DeleteFunc(d.located, func(id wire.NodeID, dir postdata.Dir) bool {
 		return !d.outdated[id] && taken[dir.String()]
 	})
-	for id, f := range s.found {
+	for id, f := range s.bestOf {
 		if !d.outdated[id] && f.dir != (postdata.Dir{}) {
 			d.located[id] = f.dir
 		}
 	}
 }
 
-// request returns the announcement of a scan. Identities whose data has changed since are only listed as pending.
-func (d *disk) request(s *scan) contract.AnnounceRequest {
+// announcementOf returns the announcement of a scan. Identities whose data has changed since are only listed as
+// pending.
+func (d *disk) announcementOf(s *scan) contract.AnnounceRequest {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	r := contract.AnnounceRequest{

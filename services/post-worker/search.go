@@ -63,15 +63,15 @@ func (f *finding) quality() int {
 // search inspects the directories that may have data, one after another. It also inspects those in which identities
 // are expected: they may hang, or lie beyond the bounds of the search.
 func (d *disk) search(ctx context.Context, s *scan) error {
-	search := postdata.Search{Root: d.Path, Skip: d.others, Timeout: d.timeout}
+	search := postdata.Search{Root: d.Path, Skip: d.otherDisks, Timeout: d.timeout}
 	candidates, err := search.Run(ctx)
 	if err != nil {
 		return err
 	}
 	s.status.KeyFile = truncate(candidates.KeyFile, contract.MaxReason)
 	s.all = make(map[string]*finding)
-	s.found = make(map[wire.NodeID]*finding)
-	expected := d.expected(ctx, s, candidates.Named)
+	s.bestOf = make(map[wire.NodeID]*finding)
+	expected := d.expectedDirs(ctx, s, candidates.Named)
 	known := slices.SortedFunc(maps.Keys(expected), func(a, b postdata.Dir) int {
 		return cmp.Compare(a.String(), b.String())
 	})
@@ -89,8 +89,8 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 		switch {
 		case f.node == wire.NodeID{}:
 			missed = cmp.Or(missed, f.flaw)
-		case f.quality() > s.found[f.node].quality():
-			s.found[f.node] = f
+		case f.quality() > s.bestOf[f.node].quality():
+			s.bestOf[f.node] = f
 		}
 	}
 	if missed != nil {
@@ -99,16 +99,16 @@ func (d *disk) search(ctx context.Context, s *scan) error {
 	return context.Cause(ctx)
 }
 
-// expected returns the directories in which identities were found before, or that the root has for them. An entry of
-// the root that cannot be resolved is added to the scan as a flaw.
-func (d *disk) expected(ctx context.Context, s *scan, named []wire.NodeID) map[postdata.Dir]wire.NodeID {
+// expectedDirs returns the directories in which identities were found before, or that the root has for them. An entry
+// of the root that cannot be resolved is added to the scan as a flaw.
+func (d *disk) expectedDirs(ctx context.Context, s *scan, named []wire.NodeID) map[postdata.Dir]wire.NodeID {
 	expected := make(map[postdata.Dir]wire.NodeID)
 	for _, id := range named {
 		dir, err := d.entryOf(ctx, id)
 		if err != nil {
-			s.found[id] = &finding{node: id, flaw: flawAt(filepath.Join(d.Path, id.String()), err)}
-			s.all[id.String()] = s.found[id]
-		} else if !d.elsewhere(dir) {
+			s.bestOf[id] = &finding{node: id, flaw: flawAt(filepath.Join(d.Path, id.String()), err)}
+			s.all[id.String()] = s.bestOf[id]
+		} else if !d.isOnOtherDisk(dir) {
 			expected[dir] = id
 		}
 	}
@@ -126,9 +126,9 @@ func (d *disk) has(dir postdata.Dir) bool {
 	return err == nil
 }
 
-// elsewhere reports whether a directory is on another disk of the worker, which finds it by itself.
-func (d *disk) elsewhere(dir postdata.Dir) bool {
-	nearest, err := append(postdata.Roots{d.Path}, d.others...).Dir(dir.String())
+// isOnOtherDisk reports whether a directory is on another disk of the worker, which finds it by itself.
+func (d *disk) isOnOtherDisk(dir postdata.Dir) bool {
+	nearest, err := append(postdata.Roots{d.Path}, d.otherDisks...).Dir(dir.String())
 	here, _ := postdata.Roots{d.Path}.Dir(dir.String())
 	return err == nil && nearest != here
 }
@@ -139,7 +139,7 @@ func (d *disk) inspect(ctx context.Context, dir postdata.Dir, expected wire.Node
 	// Corrupt files of one identity must not restart the worker of all.
 	err := actor.Safely(func() (err error) {
 		f, err = diskwatch.Run(ctx, dir.String(), d.timeout, func(context.Context) (finding, error) {
-			// First, so that files which change meanwhile get another stamp in the next scan.
+			// List the files before reading them, so that a change during the reading shows in the next scan.
 			files, listErr := postdata.ListFiles(dir)
 			f, err := d.describe(dir)
 			f.labels = contract.LabelFiles(files)

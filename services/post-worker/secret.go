@@ -83,13 +83,13 @@ func (d *disk) surrogateSecret(ctx context.Context) string {
 	d.mu.Lock()
 	secret := d.surrogate
 	d.mu.Unlock()
-	if secret == "" && d.state != "" {
-		secret, _ = diskwatch.Run(ctx, d.state, d.timeout, func(context.Context) (string, error) {
-			defer diskwatch.Call(d.state)()
-			if err := createSecret(d.state); err != nil {
+	if secret == "" && d.stateDir != "" {
+		secret, _ = diskwatch.Run(ctx, d.stateDir, d.timeout, func(context.Context) (string, error) {
+			defer diskwatch.Call(d.stateDir)()
+			if err := createSecret(d.stateDir); err != nil {
 				return "", err
 			}
-			return readSecret(d.state)
+			return readSecret(d.stateDir)
 		})
 	}
 	if secret == "" {

@@ -39,12 +39,12 @@ func (s *Service) heartbeat(ctx context.Context) {
 	}
 }
 
-// retryError is an error after which the task is retried: after a delay, and with release also on
+// retryError is an error after which the task is retried: after a delay, and with anyDisk also on
 // other disks.
 type retryError struct {
 	error
 	after   time.Duration
-	release bool
+	anyDisk bool
 }
 
 func (b *retryError) Unwrap() error { return b.error }
@@ -73,7 +73,7 @@ func (s *Service) runJob(ctx context.Context, j *job) {
 		j.disk.announcing.Lock() // no older scan of the disk may be announced after the result
 		defer j.disk.announcing.Unlock()
 		if end.Outcome == contract.TaskDone {
-			j.disk.outdate(j.task.Node)
+			j.disk.markOutdated(j.task.Node)
 		}
 	}
 	s.finish(ctx, j, end)
@@ -138,10 +138,10 @@ func finishRequest(t *contract.Task, result protobuf.Message, err, cause error) 
 	case isRetry:
 		end.Outcome = contract.TaskRetry
 		end.Delay = uint64(retry.after.Milliseconds())
-		end.Release = retry.release
+		end.Release = retry.anyDisk
 	}
-	if rot, ok := errors.AsType[*rotError](err); ok {
-		end.Result = protobuf.MustMarshal(&contract.PostRepairInput{Wrong: rot.wrong})
+	if damage, ok := errors.AsType[*wrongLabelsError](err); ok {
+		end.Result = protobuf.MustMarshal(&contract.PostRepairInput{Wrong: damage.wrong})
 	}
 	end.Text = truncate(err.Error(), 1000)
 	return end
@@ -204,7 +204,7 @@ func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishReques
 	end.Disk = j.secret
 	hasProved := j.task.Kind == contract.PostProve && end.Outcome == contract.TaskDone
 	if hasProved && len(j.disk.suspects.of(j.task.Node)) > 0 {
-		end.Text = "the data is damaged" // the queue submits a sample
+		end.Text = "the data is damaged" // this makes the queue schedule a check of the data
 	}
 	for failures := 1; ; failures++ {
 		end.Attempt = j.attempt.Load()

@@ -17,4 +17,8 @@
 // stored, and nothing is stored in part. Requests are idempotent, so callers retry them.
 // Without Postgres requests fail, without NATS none arrive; the service resumes when they
 // return.
+//
+// The lists are tables that only the API's paged queries need; they follow the applied layers a little later. The relay
+// publishes the messages of the outbox table. A layer is executed optimistically if its block is made from the result.
+// The origin is the first state: the genesis accounts, or a checkpoint.
 package state

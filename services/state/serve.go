@@ -83,14 +83,14 @@ const listedTogether = 3
 // updateLists adds applied layers to the tables for lists, a few at a time. After a failure it pauses for
 // Config.Repair, and tries again. Readers query the layers that are not in them yet.
 func (s *Service) updateLists(ctx context.Context) {
-	for range s.applications.Every(ctx, contract.RepairInterval(s.cfg.Network.LayerDuration)) {
+	for range s.listsDue.Every(ctx, contract.RepairInterval(s.cfg.Network.LayerDuration)) {
 		more, err := db.UpdateLists(ctx, s.deps.DB, db.ListedLive)
 		if err != nil && ctx.Err() == nil {
 			s.log.Warn("updating the tables for lists failed", "err", err)
 			more = actor.Sleep(ctx, s.cfg.Repair) == nil
 		}
 		if more {
-			s.applications.Notify()
+			s.listsDue.Notify()
 		}
 	}
 }
@@ -243,7 +243,7 @@ func (s *Service) applied(e *vm.Effects) {
 	s.metrics.countBlock(e)
 	s.relay.NotifyOf(contract.Outgoing{Subject: contract.AllEvents().Subject()})
 	if s.writes.Add(1)%listedTogether == 0 {
-		s.applications.Notify()
+		s.listsDue.Notify()
 	}
 }
 

@@ -26,8 +26,8 @@ import (
 	"github.com/smeshery/smeshery/services/state/internal/pool"
 )
 
-// writer is the name of the leader's lease.
-const writer = "writer"
+// leaseName is the name of the leader's lease.
+const leaseName = "writer"
 
 // Service is the state service.
 type Service struct {
@@ -43,10 +43,10 @@ type Service struct {
 	relay    *outbox.Relay
 	election *lease.Election
 	// term is the current leadership; nil in a standby.
-	term         atomic.Pointer[lease.Leadership]
-	applications actor.Signal // notified of applied layers
-	writes       atomic.Uint64
-	metrics      *metrics
+	term     atomic.Pointer[lease.Leadership]
+	listsDue actor.Signal // notified of applied layers
+	writes   atomic.Uint64
+	metrics  *metrics
 }
 
 // New returns a service. It validates the configuration and does no I/O.
@@ -84,7 +84,7 @@ func (s *Service) build() (err error) {
 	if err != nil {
 		return err
 	}
-	s.election = lease.NewElection(holder, writer)
+	s.election = lease.NewElection(holder, leaseName)
 	repair := contract.RepairInterval(s.cfg.Network.LayerDuration)
 	s.relay = outbox.New(s.deps.DB, s.deps.Bus, repair, s.log, s.deps.Registry)
 	s.ledger = ledger.New(ledger.Config{

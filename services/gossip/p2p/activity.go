@@ -49,8 +49,8 @@ type counter struct {
 // ratePeriods are the periods over which the API averages rates, in seconds.
 var ratePeriods = [...]float64{10, 300}
 
-// second updates the averages. It is called once a second.
-func (c *counter) second() {
+// updateRates updates the averages. It is called once a second.
+func (c *counter) updateRates() {
 	for i, period := range ratePeriods {
 		c.rates[i] += (float64(c.total-c.last) - c.rates[i]) / period
 	}
@@ -67,8 +67,8 @@ func (c *counter) describe() contract.Rates {
 	return contract.Rates{Short: uint64(c.rates[0]), Long: uint64(c.rates[1])}
 }
 
-// of returns the traffic of a protocol. The caller holds the lock.
-func (a *activity) of(id protocol.ID) *traffic {
+// ofProtocol returns the traffic of a protocol. The caller holds the lock.
+func (a *activity) ofProtocol(id protocol.ID) *traffic {
 	if id == "" { // it is being negotiated
 		id = contract.OtherTraffic
 	}
@@ -78,8 +78,8 @@ func (a *activity) of(id protocol.ID) *traffic {
 	return a.protocols[id]
 }
 
-// with returns the activity of a peer. The caller holds the lock.
-func (a *activity) with(p libpeer.ID) *peerActivity {
+// ofPeer returns the activity of a peer. The caller holds the lock.
+func (a *activity) ofPeer(p libpeer.ID) *peerActivity {
 	if a.peers[p] == nil {
 		a.peers[p] = new(peerActivity)
 	}
@@ -90,43 +90,43 @@ func (a *activity) with(p libpeer.ID) *peerActivity {
 func (a *activity) LogSentMessage(size int64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.of(contract.TotalTraffic).sent.total += uint64(size)
+	a.ofProtocol(contract.TotalTraffic).sent.total += uint64(size)
 }
 
 // LogRecvMessage implements metrics.Reporter. It counts all messages.
 func (a *activity) LogRecvMessage(size int64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.of(contract.TotalTraffic).received.total += uint64(size)
+	a.ofProtocol(contract.TotalTraffic).received.total += uint64(size)
 }
 
 // LogSentMessageStream implements metrics.Reporter.
 func (a *activity) LogSentMessageStream(size int64, id protocol.ID, p libpeer.ID) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.of(id).sent.total += uint64(size)
-	a.with(p).sent.total += uint64(size)
+	a.ofProtocol(id).sent.total += uint64(size)
+	a.ofPeer(p).sent.total += uint64(size)
 }
 
 // LogRecvMessageStream implements metrics.Reporter.
 func (a *activity) LogRecvMessageStream(size int64, id protocol.ID, p libpeer.ID) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.of(id).received.total += uint64(size)
-	a.with(p).received.total += uint64(size)
+	a.ofProtocol(id).received.total += uint64(size)
+	a.ofPeer(p).received.total += uint64(size)
 }
 
 // requested counts a request to a peer, served one that it sent.
 func (a *activity) requested(p libpeer.ID, since time.Time, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	count(&a.with(p).client, since, err)
+	count(&a.ofPeer(p).client, since, err)
 }
 
 func (a *activity) served(p libpeer.ID, since time.Time, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	count(&a.with(p).server, since, err)
+	count(&a.ofPeer(p).server, since, err)
 }
 
 func count(s *contract.RequestStats, since time.Time, err error) {
@@ -146,7 +146,7 @@ func (a *activity) Trace(e *holepunch.Event) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.with(e.Remote).punched = true
+	a.ofPeer(e.Remote).punched = true
 }
 
 // measure updates rates until ctx ends, and forgets lost peers.
@@ -156,12 +156,12 @@ func (a *activity) measure(ctx context.Context, n network.Network) {
 		defer a.mu.Unlock()
 		maps.DeleteFunc(a.peers, func(p libpeer.ID, _ *peerActivity) bool { return len(n.ConnsToPeer(p)) == 0 })
 		for _, p := range a.peers {
-			p.sent.second()
-			p.received.second()
+			p.sent.updateRates()
+			p.received.updateRates()
 		}
 		for _, t := range a.protocols {
-			t.sent.second()
-			t.received.second()
+			t.sent.updateRates()
+			t.received.updateRates()
 		}
 	})
 }

@@ -131,7 +131,8 @@ func (h *Host) reloadBlocked() (allowed []libpeer.AddrInfo) {
 func (h *Host) enforceBlocked(ctx context.Context, start func(func(context.Context))) {
 	every(ctx, blockInterval, func() {
 		if allowed := h.reloadBlocked(); len(allowed) > 0 {
-			start(func(ctx context.Context) { h.dial(ctx, 1, allowed...) })
+			const firstAttempt = 1
+			start(func(ctx context.Context) { h.dial(ctx, firstAttempt, allowed...) })
 		}
 		for _, p := range h.libp2p.Network().Peers() { // also one that connected during the change
 			if h.gate.blocked.contains(p) {

@@ -54,8 +54,8 @@ func (l *location) get() (udp, tcp contract.NATType, r contract.Reachability) {
 	return l.udp, l.tcp, l.reachability
 }
 
-// locate returns a function that follows the events about the host's location until ctx ends.
-func (h *Host) locate() (follow func(context.Context), err error) {
+// subscribeToLocation returns a function that follows the events about the host's location until ctx ends.
+func (h *Host) subscribeToLocation() (follow func(context.Context), err error) {
 	events, err := h.libp2p.EventBus().Subscribe([]any{
 		new(event.EvtNATDeviceTypeChanged), new(event.EvtLocalReachabilityChanged),
 	})

@@ -22,8 +22,8 @@ const (
 	relayPeers    = "spacemesh-disc-relay"
 )
 
-// strategy returns a random delay of up to 5^n seconds after n attempts.
-func strategy(least, most time.Duration) backoff.BackoffFactory {
+// newBackoff returns a random delay of up to 5^n seconds after n attempts.
+func newBackoff(least, most time.Duration) backoff.BackoffFactory {
 	return backoff.NewExponentialBackoff(least, most, backoff.FullJitter, time.Second, 5, 0,
 		oldrand.NewSource(rand.Int64()))
 }
@@ -69,9 +69,9 @@ func always() bool { return true }
 // search connects to peers that advertise themselves, while there are too few.
 func (h *Host) search(ctx context.Context) {
 	c := h.cfg.Discovery
-	found, e1 := backoff.NewBackoffDiscovery(routing.NewRoutingDiscovery(h.dht), strategy(c.MinBackoff, c.MaxBackoff))
+	found, e1 := backoff.NewBackoffDiscovery(routing.NewRoutingDiscovery(h.dht), newBackoff(c.MinBackoff, c.MaxBackoff))
 	connector, e2 := backoff.NewBackoffConnector(h.libp2p, dialCache, c.DialTimeout,
-		strategy(c.MinConnBackoff, c.MaxConnBackoff))
+		newBackoff(c.MinConnBackoff, c.MaxConnBackoff))
 	if err := errors.Join(e1, e2); err != nil {
 		h.log.Error("search for peers disabled", "err", err)
 		return

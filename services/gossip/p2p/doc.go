@@ -7,6 +7,15 @@
 //
 // The pure parts of the protocol are in pkg/peer: parameters, framing, rates, files.
 //
+// Terms:
+//   - The owner of a topic is the service that validates its messages.
+//   - A lane has the messages of one topic and one peer that are in validation or wait for it. Its width is the number
+//     of places, of which a message takes one, or more if it is large.
+//   - An excess is a penalty point for exceeding a limit. A peer with too many is excluded for a minute.
+//   - A peer is banned for lying, and blocked if the operator lists it in a file. The gater refuses both.
+//   - Direct peers are configured by the operator, and are always kept connected.
+//   - To punch a hole is to turn a relayed connection into a direct one through NATs.
+//
 // Invariants:
 //   - Blocked peers have no connections, whoever dials.
 //   - Peers of another network are refused in the handshake.

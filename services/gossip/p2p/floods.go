@@ -39,8 +39,8 @@ func newFloods() *floods {
 	return &floods{now: time.Now, counts: make(map[libpeer.ID]int), excluded: make(map[libpeer.ID]time.Time)}
 }
 
-// exceed counts n excesses at a time. It returns true if the peer is excluded from now on.
-func (f *floods) exceed(p libpeer.ID, n int, now time.Time) bool {
+// addExcess counts n excesses at a time. It returns true if the peer is excluded from now on.
+func (f *floods) addExcess(p libpeer.ID, n int, now time.Time) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if now.Sub(f.since) > excessWindow {
@@ -67,9 +67,9 @@ func (f *floods) excludes(p libpeer.ID, now time.Time) bool {
 	return now.Before(f.excluded[p])
 }
 
-// exceed counts that a peer exceeded a limit n times, and disconnects it if it does so all the time.
-func (h *Host) exceed(p libpeer.ID, n int) {
-	if h.gate.floods.exceed(p, n, h.gate.floods.now()) {
+// addExcess counts that a peer exceeded a limit n times, and disconnects it if it does so all the time.
+func (h *Host) addExcess(p libpeer.ID, n int) {
+	if h.gate.floods.addExcess(p, n, h.gate.floods.now()) {
 		h.disconnect(p, "it exceeds limits all the time")
 	}
 }
@@ -83,7 +83,7 @@ func (h *Host) countStreams() {
 			return nil
 		})
 		if streams > maxPeerStreams/2 {
-			h.exceed(p, maxExcess/2)
+			h.addExcess(p, maxExcess/2)
 		}
 	}
 }

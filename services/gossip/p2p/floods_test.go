@@ -11,12 +11,12 @@ import (
 func TestFloods_ExcludeForAWhile(t *testing.T) {
 	f, now := newFloods(), time.Now()
 	for range 10 {
-		require.False(t, f.exceed("busy", maxExcess, now))
+		require.False(t, f.addExcess("busy", maxExcess, now))
 		now = now.Add(excessWindow + 1)
 	}
-	require.False(t, f.exceed("hostile", maxExcess, now))
+	require.False(t, f.addExcess("hostile", maxExcess, now))
 	require.False(t, f.excludes("hostile", now))
-	require.True(t, f.exceed("hostile", 1, now))
+	require.True(t, f.addExcess("hostile", 1, now))
 	require.True(t, f.excludes("hostile", now.Add(exclusion-1)))
 	require.False(t, f.excludes("hostile", now.Add(exclusion)))
 	require.False(t, f.excludes("busy", now))

@@ -20,8 +20,8 @@ type gater struct {
 	blocked *blocklist
 	floods  *floods
 	bans    bans
-	// networks are not dialled.
-	networks []netip.Prefix
+	// blockedNetworks are not dialled.
+	blockedNetworks []netip.Prefix
 	// listening is closed when the host has opened its ports, or has failed to.
 	listening chan struct{}
 	// ready is closed when the host serves its peers. Connections are accepted then.
@@ -48,7 +48,7 @@ func (g *gater) InterceptPeerDial(p libpeer.ID) bool {
 }
 
 func (g *gater) InterceptAddrDial(p libpeer.ID, address multiaddr.Multiaddr) bool {
-	return g.InterceptPeerDial(p) && (g.direct[p] || peer.Dialable(address.String(), g.networks))
+	return g.InterceptPeerDial(p) && (g.direct[p] || peer.Dialable(address.String(), g.blockedNetworks))
 }
 
 func (g *gater) open() { g.opened.Do(func() { close(g.ready) }) }

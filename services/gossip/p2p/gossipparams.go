@@ -20,7 +20,8 @@ const inspectScores = 10 * time.Second
 func (h *Host) gossipOptions() []pubsub.Option {
 	c := &h.cfg
 	strategy := timecache.Strategy_FirstSeen
-	if c.GossipEvictionStrategy == 1 { // a message is known from its last repeat on
+	const byLastSeen = 1
+	if c.GossipEvictionStrategy == byLastSeen { // a message is known from its last repeat on
 		strategy = timecache.Strategy_LastSeen
 	}
 	options := []pubsub.Option{

@@ -37,16 +37,16 @@ var errElements = errors.New("too many elements in an RPC of gossip")
 // occupy the thread that handles the gossip of all.
 type guarded struct {
 	host.Host
-	ctx     context.Context //nolint:containedctx // of Run, for handlers
-	maxSize int
-	now     func() time.Time
-	exceed  func(p libpeer.ID, n int)
+	ctx       context.Context //nolint:containedctx // of Run, for handlers
+	maxSize   int
+	now       func() time.Time
+	addExcess func(p libpeer.ID, n int)
 }
 
 // SetStreamHandler implements host.Host.
 func (g guarded) SetStreamHandler(id protocol.ID, handler network.StreamHandler) {
 	g.Host.SetStreamHandler(id, func(s network.Stream) {
-		g.exceed(s.Conn().RemotePeer(), streamExcess)
+		g.addExcess(s.Conn().RemotePeer(), streamExcess)
 		handler(g.guard(s))
 	})
 }
@@ -87,7 +87,7 @@ func (s *guardedStream) next() error {
 			return err
 		}
 		if size > uint64(s.maxSize) {
-			s.exceed(s.Conn().RemotePeer(), largeExcess)
+			s.addExcess(s.Conn().RemotePeer(), largeExcess)
 			s.part.Write(binary.AppendUvarint(nil, size))
 			return nil // gossip refuses it
 		}
@@ -109,7 +109,7 @@ func (s *guardedStream) wait(messages, size int) error {
 	if delay == 0 {
 		return context.Cause(s.ctx)
 	}
-	s.exceed(s.Conn().RemotePeer(), int(delay.Milliseconds()))
+	s.addExcess(s.Conn().RemotePeer(), int(delay.Milliseconds()))
 	return actor.Sleep(s.ctx, delay)
 }
 
@@ -123,8 +123,9 @@ func (s *guardedStream) receive(size int64) error {
 	if _, err := io.CopyN(&s.rpc, s.in, size); err != nil {
 		return err
 	}
-	if countElements(s.rpc.Bytes(), 0) > maxElements {
-		s.exceed(s.Conn().RemotePeer(), maxExcess+1)
+	const topLevel = 0
+	if countElements(s.rpc.Bytes(), topLevel) > maxElements {
+		s.addExcess(s.Conn().RemotePeer(), maxExcess+1)
 		return errElements
 	}
 	return nil

@@ -34,7 +34,7 @@ func TestGuardedStream_ExcessIsTheDelay(t *testing.T) {
 	now := time.Now()
 	g := guarded{
 		ctx: t.Context(), maxSize: 1 << 20, now: func() time.Time { return now },
-		exceed: func(_ libpeer.ID, n int) { excesses = append(excesses, n) },
+		addExcess: func(_ libpeer.ID, n int) { excesses = append(excesses, n) },
 	}
 	in := framed(bytes.Repeat(publish(peer.TopicATX, nil), 12*maxPart)) // two parts above the burst
 	_, err := io.ReadAll(g.guard(script{in: bytes.NewReader(in)}))

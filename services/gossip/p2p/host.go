@@ -101,7 +101,7 @@ func (h *Host) listen() error {
 		ready:     make(chan struct{}),
 	}
 	if !h.cfg.PrivateNetwork {
-		h.gate.networks = slices.Concat(h.cfg.IP4Blocklist, h.cfg.IP6Blocklist)
+		h.gate.blockedNetworks = slices.Concat(h.cfg.IP4Blocklist, h.cfg.IP6Blocklist)
 	}
 	for _, p := range h.direct {
 		h.gate.direct[p.ID] = true

@@ -15,8 +15,8 @@ import (
 
 const (
 	peersFile = "connected.txt"
-	// savePeers is the time between writes of the connected peers.
-	savePeers = 30 * time.Minute
+	// savePeersInterval is the time between writes of the connected peers.
+	savePeersInterval = 30 * time.Minute
 )
 
 // loadPeers returns the peers that were connected in the last run (spec 08 §2.9). They are

@@ -54,10 +54,10 @@ type lane struct {
 type waiter struct {
 	places  int
 	senders []libpeer.ID
-	// lanes is the number of lanes in which it waits; 0 once it has left.
-	lanes int
-	// turn receives the peer whose lane has room, and is closed if all senders are disconnected.
-	turn chan libpeer.ID
+	// queuedIn is the number of lanes in which it waits; 0 once it has left.
+	queuedIn int
+	// admitted receives the peer whose lane has room, and is closed if all senders are disconnected.
+	admitted chan libpeer.ID
 }
 
 func newLanes(width int, connected func(libpeer.ID) bool) *lanes {
@@ -69,7 +69,7 @@ func newLanes(width int, connected func(libpeer.ID) bool) *lanes {
 // do calls validate with the first sender of a message whose lane has room. It does not if the message waits
 // too long, or its senders disconnect meanwhile: what they leave behind must not occupy the owner.
 func (l *lanes) do(ctx context.Context, from libpeer.ID, id string, size int, validate func(sender libpeer.ID)) {
-	w := &waiter{places: 1 + size/placeBytes, turn: make(chan libpeer.ID, 1)}
+	w := &waiter{places: 1 + size/placeBytes, admitted: make(chan libpeer.ID, 1)}
 	l.mu.Lock()
 	l.waiting[id] = w
 	l.enqueue(from, w)
@@ -78,7 +78,7 @@ func (l *lanes) do(ctx context.Context, from libpeer.ID, id string, size int, va
 	ctx, cancel := context.WithTimeout(ctx, maxWait)
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() { l.expire(w) })
-	sender, ok := <-w.turn
+	sender, ok := <-w.admitted
 	stop()
 	l.mu.Lock()
 	delete(l.waiting, id)
@@ -94,7 +94,7 @@ func (l *lanes) duplicate(from libpeer.ID, id string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	w := l.waiting[id]
-	stillWaits := w != nil && w.lanes > 0
+	stillWaits := w != nil && w.queuedIn > 0
 	if stillWaits && !slices.Contains(w.senders, from) {
 		l.enqueue(from, w)
 	}
@@ -113,22 +113,22 @@ func (l *lanes) enqueue(p libpeer.ID, w *waiter) {
 		return
 	}
 	w.senders = append(w.senders, p)
-	w.lanes++
+	w.queuedIn++
 	own.queue = append(own.queue, w)
 }
 
 func (own *lane) admit(p libpeer.ID, w *waiter) {
 	own.used += w.places
-	w.lanes = 0
-	w.turn <- p
+	w.queuedIn = 0
+	w.admitted <- p
 }
 
 func (l *lanes) expire(w *waiter) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if w.lanes > 0 {
-		w.lanes = 0
-		close(w.turn)
+	if w.queuedIn > 0 {
+		w.queuedIn = 0
+		close(w.admitted)
 	}
 }
 
@@ -143,13 +143,13 @@ func (l *lanes) release(p libpeer.ID, places int) {
 		w := own.queue[0]
 		own.queue = own.queue[1:]
 		switch {
-		case w.lanes == 0: // it has expired, or another lane has admitted it
+		case w.queuedIn == 0: // it has expired, or another lane has admitted it
 		case connected:
 			own.admit(p, w)
 		default: // the peer has left, so the message only waits in the lanes of its other senders
-			w.lanes--
-			if w.lanes == 0 {
-				close(w.turn)
+			w.queuedIn--
+			if w.queuedIn == 0 {
+				close(w.admitted)
 			}
 		}
 	}

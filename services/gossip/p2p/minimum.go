@@ -43,23 +43,23 @@ func (h *Host) keepPeers(start func(func(context.Context))) {
 		redial(p, always)
 	}
 	for _, p := range h.bootnodes {
-		redial(p, h.tooFew)
+		redial(p, h.hasTooFewPeers)
 	}
 	// The peers of the last run are only dialled until the node has had enough peers once.
 	known := h.loadPeers()
 	repeat(searchBackoff, func() bool {
-		if !h.tooFew() {
+		if !h.hasTooFewPeers() {
 			known = nil
 		}
 		return len(known) > 0
 	}, func(ctx context.Context, n int) { h.dial(ctx, n, known...) })
 	if h.dht != nil {
-		repeat(searchBackoff, func() bool { return h.tooFew() && h.dht.RoutingTable().Size() > 0 },
+		repeat(searchBackoff, func() bool { return h.hasTooFewPeers() && h.dht.RoutingTable().Size() > 0 },
 			func(ctx context.Context, _ int) { h.searchDHT(ctx) })
 	}
 }
 
-func (h *Host) tooFew() bool { return len(h.Peers()) < h.cfg.MinPeers }
+func (h *Host) hasTooFewPeers() bool { return len(h.Peers()) < h.cfg.MinPeers }
 
 // retry makes an attempt whenever one is needed, until ctx ends. n counts consecutive attempts, from 1. Each is
 // followed by a pause, also for a peer that accepts a connection and closes it at once.
@@ -108,7 +108,7 @@ func (h *Host) connect(ctx context.Context, p libpeer.AddrInfo) error {
 		}
 	}
 	if s, ok := h.libp2p.Network().(*swarm.Swarm); ok {
-		s.Backoff().Clear(p.ID) // libp2p's own grows to five minutes
+		s.Backoff().Clear(p.ID) // we pace the dials ourselves; libp2p's backoff grows to five minutes
 	}
 	ctx, cancel := context.WithTimeout(network.WithAllowLimitedConn(ctx, "a hole is being punched"), searchTime)
 	defer cancel()

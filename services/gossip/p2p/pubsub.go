@@ -20,8 +20,8 @@ var (
 	errNoMesh     = errors.New("no peer relays the topic yet")
 )
 
-// envelope is the room for what surrounds a message's data on the wire.
-const envelope = 64
+// envelopeBytes is the room for what surrounds a message's data on the wire.
+const envelopeBytes = 64
 
 // pubsubs is gossip while Run runs.
 type pubsubs struct {
@@ -38,7 +38,7 @@ func (h *Host) startPubSub(ctx context.Context, validate validateFunc) (*pubsubs
 	if h.cfg.DisablePubSub {
 		return p, nil
 	}
-	host := guarded{h.libp2p, ctx, h.cfg.MaxMessageSize, h.gate.floods.now, h.exceed}
+	host := guarded{h.libp2p, ctx, h.cfg.MaxMessageSize, h.gate.floods.now, h.addExcess}
 	router := newRouter(host)
 	options := append(h.gossipOptions(), router.WithDefaultTagTracer(), pubsub.WithRawTracer(p.mesh), onlyTopics(names),
 		pubsub.WithAppSpecificRpcInspector(v.inspect))
@@ -76,7 +76,7 @@ func (h *Host) Publish(topic contract.GossipTopic, body []byte) error {
 		return nil
 	case joined == nil:
 		return fmt.Errorf("%w: %s", errNoTopic, topic)
-	case len(body) > h.cfg.MaxMessageSize-envelope:
+	case len(body) > h.cfg.MaxMessageSize-envelopeBytes:
 		return fmt.Errorf("%w: %d bytes on %s", errTooLong, len(body), topic)
 	case h.cfg.MinPeers > 0 && !h.reachesAnyPeer(p.mesh, joined):
 		return fmt.Errorf("%w: %s", errNoMesh, topic)

@@ -115,7 +115,7 @@ func TestGossip_CanBeDisabled(t *testing.T) {
 // The largest message that Publish allows reaches peers.
 func TestGossip_SizeLimit(t *testing.T) {
 	hosts, messages := line(t, network.Fastnet(), accept)
-	body := make([]byte, hosts[0].cfg.MaxMessageSize-envelope)
+	body := make([]byte, hosts[0].cfg.MaxMessageSize-envelopeBytes)
 	require.NoError(t, hosts[0].Publish(contract.TopicProposal, body))
 	require.Len(t, (<-messages).body, len(body))
 	require.Len(t, (<-messages).body, len(body))
@@ -126,7 +126,7 @@ func TestGossip_DropsMessagesAboveAPeersMemory(t *testing.T) {
 	c.MaxBytes = 6
 	v := listen(t, c).newValidator(topics.Names(&c.Network), nil)
 	m := &pb.Message{Topic: new(peer.TopicATX), Data: []byte("abc")}
-	v.count(v.topics[peer.TopicProposal], "full", &pubsub.Message{Message: m}, 1)
+	v.changeShares(v.topics[peer.TopicProposal], "full", &pubsub.Message{Message: m}, 1)
 	for from, remaining := range map[libpeer.ID]int{"full": 0, "other": 1} {
 		rpc := &pubsub.RPC{RPC: pb.RPC{Publish: []*pb.Message{m}}}
 		require.NoError(t, v.inspect(from, rpc))

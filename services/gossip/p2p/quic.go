@@ -63,9 +63,9 @@ func (t *cookieTransport) Dial(
 		return nil, err
 	}
 	if punched, dialled, _ := network.GetSimultaneousConnect(ctx); punched && !dialled {
-		err = t.expect(c) // both hosts dial to punch a hole, but one of them accepts the connection
+		err = t.exchangeAsListener(c) // both hosts dial to punch a hole, but one of them accepts the connection
 	} else {
-		err = t.offer(ctx, c)
+		err = t.exchangeAsDialler(ctx, c)
 	}
 	if err != nil {
 		_ = c.Close()
@@ -74,12 +74,12 @@ func (t *cookieTransport) Dial(
 	return c, nil
 }
 
-// offer exchanges cookies as the dialler, on a stream of its own for each attempt.
-func (t *cookieTransport) offer(ctx context.Context, c transport.CapableConn) (err error) {
+// exchangeAsDialler exchanges cookies as the dialler, on a stream of its own for each attempt.
+func (t *cookieTransport) exchangeAsDialler(ctx context.Context, c transport.CapableConn) (err error) {
 	for range cookieAttempts {
 		var s network.MuxedStream
 		if s, err = c.OpenStream(ctx); err == nil {
-			err = t.exchange(s, true)
+			err = t.exchange(s, sendCookieFirst)
 		}
 		if err == nil || !peer.Retryable(err) {
 			return err
@@ -91,8 +91,8 @@ func (t *cookieTransport) offer(ctx context.Context, c transport.CapableConn) (e
 	return err
 }
 
-// expect exchanges cookies as the listener.
-func (t *cookieTransport) expect(c transport.CapableConn) (err error) {
+// exchangeAsListener exchanges cookies as the listener.
+func (t *cookieTransport) exchangeAsListener(c transport.CapableConn) (err error) {
 	late := time.AfterFunc(cookieAttempts*(cookieTimeout+cookiePause), func() { _ = c.Close() })
 	defer late.Stop()
 	for range cookieAttempts {
@@ -100,12 +100,15 @@ func (t *cookieTransport) expect(c transport.CapableConn) (err error) {
 		if s, err = c.AcceptStream(); err != nil {
 			return err
 		}
-		if err = t.exchange(s, false); err == nil || !peer.Retryable(err) {
+		if err = t.exchange(s, readCookieFirst); err == nil || !peer.Retryable(err) {
 			return err
 		}
 	}
 	return err
 }
+
+// The dialler sends its cookie first, and the listener reads first.
+const sendCookieFirst, readCookieFirst = true, false
 
 // exchange sends and receives one cookie; the listener answers even another network's.
 func (t *cookieTransport) exchange(s network.MuxedStream, sendFirst bool) error {
@@ -186,7 +189,7 @@ func (l *cookieListener) run() error {
 
 // check accepts the connection, or closes it.
 func (l *cookieListener) check(c transport.CapableConn) {
-	err := l.transport.expect(c)
+	err := l.transport.exchangeAsListener(c)
 	if err == nil {
 		select {
 		case l.accepted <- c:

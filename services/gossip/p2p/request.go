@@ -44,7 +44,8 @@ func (h *Host) Request(
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
 	defer stop()
 	timed := h.newTimedStream(s)
-	// A request that is abandoned in the queue of go-spacemesh still uses its turn, so that its repeat waits longer.
+	// Allow for the time in the peer's queue. go-spacemesh still serves a request that we abandon there, so a repeat
+	// would only wait longer.
 	timed.deadline.Idle += peer.QueueTime
 	if _, err = timed.Write(frame); err == nil {
 		err = read(bufio.NewReaderSize(timed, piece))

@@ -23,22 +23,22 @@ func (h *Host) Run(ctx context.Context, handlers gossip.Handlers) (err error) {
 	}
 	if !h.cfg.DisableDHT {
 		if h.dht, err = h.startDHT(ctx); err != nil {
-			return stopped(ctx, err)
+			return startError(ctx, err)
 		}
 		defer func() { err = errors.Join(err, h.dht.Close()) }()
 	}
 	pubsub, err := h.startPubSub(ctx, handlers.Validate)
 	if err != nil {
-		return stopped(ctx, err)
+		return startError(ctx, err)
 	}
 	stopRelay, err := h.startRelay()
 	if err != nil {
-		return stopped(ctx, err)
+		return startError(ctx, err)
 	}
 	defer func() { err = errors.Join(err, stopRelay()) }()
-	locate, err := h.locate()
+	followLocation, err := h.subscribeToLocation()
 	if err != nil {
-		return stopped(ctx, err)
+		return startError(ctx, err)
 	}
 	if !h.cfg.Time.Disable {
 		h.serveTime()
@@ -46,20 +46,20 @@ func (h *Host) Run(ctx context.Context, handlers gossip.Handlers) (err error) {
 	h.pubsub.Store(pubsub)
 	defer h.pubsub.Store(nil)
 	h.gate.open()
-	return h.work(ctx, locate)
+	return h.runBackgroundTasks(ctx, followLocation)
 }
 
-// stopped returns no error if the start failed because ctx ended.
-func stopped(ctx context.Context, err error) error {
+// startError returns no error if the start failed because ctx ended.
+func startError(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return nil //nolint:nilerr // an orderly stop
 	}
 	return fmt.Errorf("p2p: %w", err)
 }
 
-// work does what the host does by itself, and the given task, until ctx ends or the clock is found
+// runBackgroundTasks does what the host does by itself, and the given task, until ctx ends or the clock is found
 // wrong.
-func (h *Host) work(ctx context.Context, task func(context.Context)) error {
+func (h *Host) runBackgroundTasks(ctx context.Context, task func(context.Context)) error {
 	tasks, ctx := actor.NewGroup(ctx)
 	start := func(task func(context.Context)) {
 		tasks.Spawn(func() { task(ctx) })
@@ -69,7 +69,7 @@ func (h *Host) work(ctx context.Context, task func(context.Context)) error {
 	start(task)
 	h.keepPeers(start)
 	start(func(ctx context.Context) {
-		every(ctx, savePeers, h.storePeers)
+		every(ctx, savePeersInterval, h.storePeers)
 		h.storePeers()
 	})
 	for _, p := range h.pingPeers() {

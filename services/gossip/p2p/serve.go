@@ -75,23 +75,24 @@ func (s *server) handle(ctx context.Context, stream network.Stream) {
 		s.host.disconnect(from, err.Error())
 	}
 	if err != nil {
-		s.host.exceed(from, 1)
+		s.host.addExcess(from, 1)
 		return
 	}
-	// Only waiting ends when the peer abandons its request: a cancelled query costs its connection.
-	wanted, abandon := context.WithCancel(ctx)
+	// If the peer abandons its request, we stop waiting for its turn and for bandwidth. The handler keeps ctx, because
+	// to cancel its query would close a connection to the database.
+	untilAbandoned, abandon := context.WithCancel(ctx)
 	defer abandon()
-	watcher.Spawn(func() { watch(stream, abandon) })
-	err = s.inTurn(wanted, from, func() { s.reply(ctx, wanted, stream, request) })
+	watcher.Spawn(func() { watchForAbandon(stream, abandon) })
+	err = s.inTurn(untilAbandoned, from, func() { s.reply(ctx, untilAbandoned, stream, request) })
 	if err != nil {
 		s.host.metrics.dropped.WithLabelValues(s.protocol).Inc()
-		s.host.exceed(from, 1)
+		s.host.addExcess(from, 1)
 	}
 }
 
-// watch reads what follows a request, which would otherwise stay in memory, until the stream is closed. It
+// watchForAbandon reads what follows a request, which would otherwise stay in memory, until the stream is closed. It
 // calls abandon unless the peer only ends its side in order.
-func watch(stream network.Stream, abandon func()) {
+func watchForAbandon(stream network.Stream, abandon func()) {
 	_ = stream.SetReadDeadline(time.Time{})
 	_, err := io.CopyN(io.Discard, stream, peer.MaxRequest)
 	if err == nil {
@@ -134,14 +135,14 @@ func (s *server) dequeue(from libpeer.ID) {
 }
 
 // reply runs the handler, and resets the stream if the peer does not receive the response in time.
-func (s *server) reply(ctx, wanted context.Context, stream network.Stream, request []byte) {
+func (s *server) reply(ctx, untilAbandoned context.Context, stream network.Stream, request []byte) {
 	h := s.host
 	from := stream.Conn().RemotePeer()
 	start := time.Now()
 	s.tag(from)
 	w := &responseWriter{
 		stream: stream, maxLag: h.cfg.Requests.Timeout,
-		await: func(bytes int) error { return h.bandwidth.wait(wanted, from, bytes) },
+		await: func(bytes int) error { return h.bandwidth.wait(untilAbandoned, from, bytes) },
 	}
 	err := s.respond(ctx, w, from.String(), request)
 	if err != nil {

@@ -46,8 +46,8 @@ func newSlots(each int) *slots { return &slots{each: each, peers: make(map[libpe
 
 // do calls f in one of the peer's slots, unless ctx ends before one is free.
 func (s *slots) do(ctx context.Context, p libpeer.ID, f func() error) error {
-	used := s.count(p, 1)
-	defer s.count(p, -1)
+	used := s.addCallers(p, 1)
+	defer s.addCallers(p, -1)
 	select {
 	case used <- struct{}{}:
 		defer func() { <-used }()
@@ -57,8 +57,9 @@ func (s *slots) do(ctx context.Context, p libpeer.ID, f func() error) error {
 	}
 }
 
-// count changes the number of a peer's callers by n, and returns its semaphore. A peer without callers is forgotten.
-func (s *slots) count(p libpeer.ID, n int) chan struct{} {
+// addCallers changes the number of a peer's callers by n, and returns its semaphore. A peer without callers is
+// forgotten.
+func (s *slots) addCallers(p libpeer.ID, n int) chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	own := s.peers[p]

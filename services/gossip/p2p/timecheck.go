@@ -24,12 +24,16 @@ import (
 // ErrClock is returned by Run if the local clock differs from the peers'.
 var ErrClock = errors.New("local clock differs from the peers' clocks: synchronise it, for example with NTP")
 
+// A request for the time has an id, and its response also has a timestamp.
+const requestFields, responseFields = 1, 2
+
 // serveTime tells peers the local time (spec 08 §11.2).
 func (h *Host) serveTime() {
 	h.libp2p.SetStreamHandler(peer.TimeProtocol, func(s network.Stream) {
 		defer func() { _ = s.Close() }()
 		var request wire.PeerTimeRequest
-		if s.SetDeadline(time.Now().Add(h.cfg.Time.RoundTimeout)) != nil || readCompacts(s, &request, 1) != nil {
+		if s.SetDeadline(time.Now().Add(h.cfg.Time.RoundTimeout)) != nil ||
+			readCompacts(s, &request, requestFields) != nil {
 			return
 		}
 		_, _ = s.Write(codec.MustEncode(&wire.PeerTimeResponse{ID: request.ID, Timestamp: uint64(h.now().UnixNano())}))
@@ -134,6 +138,7 @@ func (h *Host) askTime(ctx context.Context, id uint64) *peer.TimeRound {
 		round = peer.NewTimeRound(id, h.now())
 	)
 	peers := slices.DeleteFunc(h.libp2p.Network().Peers(), func(p libpeer.ID) bool { return !h.connected(p) })
+	// Each peer counts as silent until it answers, or turns out not to support the protocol.
 	round.Silent = max(len(peers), 1) // the last peer may have just left, which confirms nothing
 	for _, p := range peers {
 		asked.Spawn(func() {
@@ -165,7 +170,7 @@ func (h *Host) timeOf(ctx context.Context, p libpeer.ID, id uint64) (response wi
 	if _, err := s.Write(codec.MustEncode(&wire.PeerTimeRequest{ID: id})); err != nil {
 		return response, err
 	}
-	return response, readCompacts(s, &response, 2)
+	return response, readCompacts(s, &response, responseFields)
 }
 
 // readCompacts reads a message of n compact integers of at most 64 bits, which has no

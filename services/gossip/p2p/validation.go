@@ -84,8 +84,9 @@ func (v *validator) run(ctx context.Context, from libpeer.ID, m *pubsub.Message)
 	if from == h.libp2p.ID() {
 		return pubsub.ValidationAccept // its owner validated it
 	}
-	v.count(p, from, m, 1)
-	defer v.count(p, from, m, -1)
+	const add, remove = 1, -1
+	v.changeShares(p, from, m, add)
+	defer v.changeShares(p, from, m, remove)
 	defer func(start time.Time) {
 		h.metrics.validate.WithLabelValues(string(p.topic)).Observe(time.Since(start).Seconds())
 	}(time.Now())
@@ -104,8 +105,8 @@ func (v *validator) run(ctx context.Context, from libpeer.ID, m *pubsub.Message)
 	}
 }
 
-// count adds a message to a peer's shares, or removes it if sign is -1.
-func (v *validator) count(p *pending, from libpeer.ID, m *pubsub.Message, sign int64) {
+// changeShares adds a message to a peer's shares, or removes it if sign is -1.
+func (v *validator) changeShares(p *pending, from libpeer.ID, m *pubsub.Message, sign int64) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	p.messages.add(from, sign)

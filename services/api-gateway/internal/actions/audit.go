@@ -73,17 +73,22 @@ func actorOf(ctx context.Context) string {
 	return fmt.Sprintf("%s (API, %s)", name, host)
 }
 
-// audited is record for an action that the next page must show. It reads all identities.
-func (s *Server) audited(ctx context.Context, description string, do func(context.Context) error) (*pb.Action, error) {
-	action, err := s.record(ctx, description, do)
+// runAndRefresh is runAudited, and then refreshes the snapshot, so that the next page shows the change. That reads all
+// identities.
+func (s *Server) runAndRefresh(
+	ctx context.Context, description string, do func(context.Context) error,
+) (*pb.Action, error) {
+	action, err := s.runAudited(ctx, description, do)
 	if action != nil {
 		s.Monitor.Fresh(ctx)
 	}
 	return action, err
 }
 
-// record does an action between its two entries in the audit.
-func (s *Server) record(ctx context.Context, description string, do func(context.Context) error) (*pb.Action, error) {
+// runAudited does an action between its two entries in the audit.
+func (s *Server) runAudited(
+	ctx context.Context, description string, do func(context.Context) error,
+) (*pb.Action, error) {
 	ctx = context.WithoutCancel(ctx)
 	action := &pb.Action{
 		Time: timestamppb.New(s.Node.Now()), Actor: fmt.Sprintf("%.500s", actorOf(ctx)),
@@ -111,7 +116,7 @@ func (s *Server) record(ctx context.Context, description string, do func(context
 
 // Audit does a change that was requested over another API as an action. The errors of do must have codes.
 func (s *Server) Audit(ctx context.Context, description string, do func(context.Context) error) error {
-	_, err := s.audited(ctx, description, do)
+	_, err := s.runAndRefresh(ctx, description, do)
 	return err
 }
 

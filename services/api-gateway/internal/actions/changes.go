@@ -36,7 +36,8 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 		return nil, err
 	}
 	ids := store.Column(identities, func(s **activation.IdentityStep) wire.NodeID { return (*s).Node })
-	datasets, err := s.Monitor.Datasets(ctx, "", ids...)
+	const anyDisk = ""
+	datasets, err := s.Monitor.Datasets(ctx, anyDisk, ids...)
 	if err != nil {
 		return nil, err
 	}
@@ -44,15 +45,15 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 	if out.Changes, err = snapshot.PlanUnits(identities, datasets, r.Units); err != nil || r.DryRun {
 		return out, err
 	}
-	description := fmt.Sprintf("Set the units of %s to %d", whose(identities, r.Identities), r.Units)
-	deleted, err := s.confirmed(r, out.Changes)
+	description := fmt.Sprintf("Set the units of %s to %d", describeSelection(identities, r.Identities), r.Units)
+	deleted, err := s.checkDeletionConfirmed(r, out.Changes)
 	if err != nil {
 		return nil, err
 	}
 	if deleted > 0 {
 		description += fmt.Sprintf(", deleting up to %s of labels beyond them", humanize.IBytes(deleted))
 	}
-	out.Action, err = s.audited(ctx, description, func(ctx context.Context) error {
+	out.Action, err = s.runAndRefresh(ctx, description, func(ctx context.Context) error {
 		return s.resize(ctx, identities, out.Changes)
 	})
 	return out, err
@@ -74,8 +75,8 @@ func (s *Server) resize(ctx context.Context, identities []*activation.IdentitySt
 	return nil
 }
 
-// confirmed returns the most bytes that changes delete, or an error if the request confirms fewer.
-func (s *Server) confirmed(r *pb.SetUnitsRequest, changes []*pb.SizeChange) (deleted uint64, _ error) {
+// checkDeletionConfirmed returns the most bytes that changes delete, or an error if the request confirms fewer.
+func (s *Server) checkDeletionConfirmed(r *pb.SetUnitsRequest, changes []*pb.SizeChange) (deleted uint64, _ error) {
 	var lostUnits uint64
 	for _, c := range changes {
 		deleted += c.Deletable
@@ -117,7 +118,7 @@ func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.Dra
 	if r.DryRun {
 		return out, nil
 	}
-	out.Action, err = s.audited(ctx, description, func(ctx context.Context) error {
+	out.Action, err = s.runAndRefresh(ctx, description, func(ctx context.Context) error {
 		_, err := request(ctx, s.Node, contract.DrainDisk(), contract.DrainRequest{Disk: disk.Name, Cancel: r.Cancel})
 		return err
 	})

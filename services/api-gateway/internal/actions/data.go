@@ -13,7 +13,7 @@ import (
 // InitializeData implements ActionService. An identity that has only waited for a post-service so far needs units,
 // which make post-workers initialize its data. Any other identity keeps its size, and gets its missing labels again.
 func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest) (*pb.Action, error) {
-	identity, err := s.find(ctx, r.Identity)
+	identity, err := s.findIdentity(ctx, r.Identity)
 	if err = cmp.Or(s.checkUnits(r.Units), err); err != nil {
 		return nil, err
 	}
@@ -23,7 +23,8 @@ func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest
 	case isNew && r.Units == 0:
 		return nil, invalid("units is missing: %s has no data on this node so far", identity.Name)
 	case isNew:
-		return s.audited(ctx, fmt.Sprintf("%s, units: %d", description, r.Units), func(ctx context.Context) error {
+		withUnits := fmt.Sprintf("%s, units: %d", description, r.Units)
+		return s.runAndRefresh(ctx, withUnits, func(ctx context.Context) error {
 			return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Units = r.Units })
 		})
 	case r.Units != 0:
@@ -37,7 +38,7 @@ func (s *Server) CheckData(ctx context.Context, r *pb.CheckDataRequest) (*pb.Act
 	if !(r.Percent >= 0.0001 && r.Percent <= 100) { // also NaN
 		return nil, invalid("percent is %v, expected 0.0001 to 100", r.Percent)
 	}
-	identity, err := s.find(ctx, r.Identity)
+	identity, err := s.findIdentity(ctx, r.Identity)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +48,7 @@ func (s *Server) CheckData(ctx context.Context, r *pb.CheckDataRequest) (*pb.Act
 }
 
 func (s *Server) requestData(ctx context.Context, description string, r contract.DataRequest) (*pb.Action, error) {
-	return s.audited(ctx, description, func(ctx context.Context) error {
+	return s.runAndRefresh(ctx, description, func(ctx context.Context) error {
 		_, err := request(ctx, s.Node, contract.RequestData(), r)
 		return err
 	})

@@ -9,7 +9,7 @@ import (
 
 // ExportIdentity implements ActionService. Any activation can export, since all share the signing records.
 func (s *Server) ExportIdentity(ctx context.Context, r *pb.ExportIdentityRequest) (*pb.ExportIdentityResponse, error) {
-	identity, err := s.find(ctx, r.Identity)
+	identity, err := s.findIdentity(ctx, r.Identity)
 	if err != nil {
 		return nil, err
 	}

@@ -28,7 +28,7 @@ var validPrefix = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$`)
 
 // AddIdentities implements ActionService. It stops at the first failure, and keeps the identities that it has added.
 func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) (*pb.Action, error) {
-	coinbase, err := s.coinbase(r.Coinbase)
+	coinbase, err := s.parseCoinbase(r.Coinbase)
 	err = cmp.Or(err, s.checkUnits(r.Units), s.checkSchedule(r.Schedule), s.checkPlacement(ctx, r.Placement))
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 	options := &contract.IdentityOptions{
 		Units: r.Units, Coinbase: coinbase, Placement: r.Placement, Schedule: r.Schedule,
 	}
-	return s.audited(ctx, describeAddition(r, names), func(ctx context.Context) error {
+	return s.runAndRefresh(ctx, describeAddition(r, names), func(ctx context.Context) error {
 		for i, name := range names {
 			if failure := statusOf(s.add(ctx, name, options)); failure != nil {
 				return status.Errorf(failure.Code(), "%d of %d identities were added; %s: %s",
@@ -122,7 +122,7 @@ func (s *Server) add(ctx context.Context, name string, options *contract.Identit
 	for _, replica := range replicas[1:] {
 		if _, err := request(ctx, s.Node, contract.AddIdentity(replica),
 			contract.AddIdentityRequest{Name: name}); err != nil {
-			// it may have another directory
+			// This is no failure, because the replica may have another directory of keys.
 			s.Log.Warn("new key not loaded by replica", "replica", replica, "file", name, telemetry.KeyErr, err)
 		}
 	}
@@ -153,7 +153,7 @@ func (s *Server) checkPlacement(ctx context.Context, text string) error {
 	return nil
 }
 
-func (s *Server) find(ctx context.Context, text string) (*activation.IdentityStep, error) {
+func (s *Server) findIdentity(ctx context.Context, text string) (*activation.IdentityStep, error) {
 	snapshot, err := s.Monitor.Complete(ctx)
 	if err != nil {
 		return nil, err

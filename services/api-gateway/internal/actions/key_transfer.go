@@ -27,7 +27,7 @@ const maxKeyName = 100
 // a call that changes nothing is not audited.
 func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.ImportKeyResponse, error) {
 	id, idErr := namedIdentity(r.Id, r.Name)
-	coinbase, coinbaseErr := s.coinbase(r.Options.GetCoinbase())
+	coinbase, coinbaseErr := s.parseCoinbase(r.Options.GetCoinbase())
 	replicas, replicasErr := s.replicas(ctx)
 	if err := cmp.Or(idErr, coinbaseErr, replicasErr); err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 		}
 		description := fmt.Sprintf("Import the key of %s with ticket %.40q, records: %d bytes, %s",
 			describe(id), t.Ticket, len(t.Records), describeOptions(r.Options))
-		_, err := s.record(ctx, description, call.run)
+		_, err := s.runAudited(ctx, description, call.run)
 		return imported, err
 	}
 
@@ -59,7 +59,7 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 		return imported, statusOf(call.run(ctx)).Err()
 	}
 	description := fmt.Sprintf("Set the options of %s to %s", describe(id), describeOptions(r.Options))
-	_, err = s.record(ctx, description, call.run)
+	_, err = s.runAudited(ctx, description, call.run)
 	return imported, err
 }
 
@@ -136,7 +136,7 @@ func (s *Server) RetireIdentity(ctx context.Context, r *pb.RetireIdentityRequest
 		return nil, err
 	}
 	var reply contract.RetireReply
-	_, err := s.record(ctx, "Retire "+describe(id), func(ctx context.Context) (err error) {
+	_, err := s.runAudited(ctx, "Retire "+describe(id), func(ctx context.Context) (err error) {
 		reply, err = request(ctx, s.Node, contract.RetireIdentity(replicas[0]), id)
 		if errors.Is(err, bus.NotFound) {
 			return status.Errorf(codes.NotFound, "the node has no key file %s for this identity", id.Name)

@@ -44,7 +44,7 @@ func (s *Server) SetSchedule(ctx context.Context, r *pb.SetScheduleRequest) (*pb
 	if r.DryRun {
 		return out, statusOf(change(ctx)).Err()
 	}
-	out.Action, err = s.audited(ctx, describeSchedule(r, identities), change)
+	out.Action, err = s.runAndRefresh(ctx, describeSchedule(r, identities), change)
 	return out, err
 }
 
@@ -55,8 +55,8 @@ func (s *Server) checkSchedule(option string) error {
 	return nil
 }
 
-// whose names the identities that some texts have selected.
-func whose(identities []*activation.IdentityStep, texts []string) string {
+// describeSelection names the identities that some texts have selected.
+func describeSelection(identities []*activation.IdentityStep, texts []string) string {
 	if len(identities) == 1 {
 		return nameOf(identities[0])
 	}
@@ -64,7 +64,7 @@ func whose(identities []*activation.IdentityStep, texts []string) string {
 }
 
 func describeSchedule(r *pb.SetScheduleRequest, identities []*activation.IdentityStep) string {
-	text := fmt.Sprintf("Set the schedule of %s to %s", whose(identities, r.Identities),
+	text := fmt.Sprintf("Set the schedule of %s to %s", describeSelection(identities, r.Identities),
 		cmp.Or(r.Schedule, "the node's"))
 	if r.AcceptLostEpoch {
 		text += ", even if that costs an epoch"

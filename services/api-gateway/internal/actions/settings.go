@@ -21,20 +21,20 @@ import (
 
 // StartSmeshing implements ActionService.
 func (s *Server) StartSmeshing(ctx context.Context, _ *pb.StartSmeshingRequest) (*pb.Action, error) {
-	if _, err := s.coinbase(s.Monitor.Fresh(ctx).Status.Coinbase); err != nil {
+	if _, err := s.parseCoinbase(s.Monitor.Fresh(ctx).Status.Coinbase); err != nil {
 		return nil, status.Error(codes.FailedPrecondition,
 			"the node has no coinbase, so rewards would be lost; set one first")
 	}
-	return s.set(ctx, "Start smeshing", contract.SmeshingRequest{Smeshing: new(true)})
+	return s.setSmeshing(ctx, "Start smeshing", contract.SmeshingRequest{Smeshing: new(true)})
 }
 
 // StopSmeshing implements ActionService.
 func (s *Server) StopSmeshing(ctx context.Context, _ *pb.StopSmeshingRequest) (*pb.Action, error) {
-	return s.set(ctx, "Stop smeshing", contract.SmeshingRequest{Smeshing: new(false)})
+	return s.setSmeshing(ctx, "Stop smeshing", contract.SmeshingRequest{Smeshing: new(false)})
 }
 
-func (s *Server) set(ctx context.Context, description string, r contract.SmeshingRequest) (*pb.Action, error) {
-	return s.audited(ctx, description, func(ctx context.Context) error {
+func (s *Server) setSmeshing(ctx context.Context, description string, r contract.SmeshingRequest) (*pb.Action, error) {
+	return s.runAndRefresh(ctx, description, func(ctx context.Context) error {
 		ctx, cancel := s.Node.Bound(ctx)
 		defer cancel()
 		return s.Node.Smeshing(ctx, r, func(contract.SmeshingReply) {})
@@ -43,27 +43,28 @@ func (s *Server) set(ctx context.Context, description string, r contract.Smeshin
 
 // SetCoinbase implements ActionService.
 func (s *Server) SetCoinbase(ctx context.Context, r *pb.SetCoinbaseRequest) (*pb.Action, error) {
-	coinbase, err := s.coinbase(r.Coinbase)
+	coinbase, err := s.parseCoinbase(r.Coinbase)
 	switch {
 	case err != nil:
 		return nil, err
 	case r.Identity == "" && coinbase == nil:
 		return nil, invalid("coinbase is missing")
 	case r.Identity == "":
-		return s.set(ctx, "Set the node's coinbase to "+r.Coinbase, contract.SmeshingRequest{Coinbase: coinbase})
+		return s.setSmeshing(ctx, "Set the node's coinbase to "+r.Coinbase,
+			contract.SmeshingRequest{Coinbase: coinbase})
 	}
-	identity, err := s.find(ctx, r.Identity)
+	identity, err := s.findIdentity(ctx, r.Identity)
 	if err != nil {
 		return nil, err
 	}
 	description := fmt.Sprintf("Set the coinbase of %s to %s", nameOf(identity), cmp.Or(r.Coinbase, "the node's"))
-	return s.audited(ctx, description, func(ctx context.Context) error {
+	return s.runAndRefresh(ctx, description, func(ctx context.Context) error {
 		return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Coinbase = coinbase })
 	})
 }
 
-// coinbase returns nil for the empty text.
-func (s *Server) coinbase(text string) (*wire.Address, error) {
+// parseCoinbase returns nil for the empty text.
+func (s *Server) parseCoinbase(text string) (*wire.Address, error) {
 	if text == "" {
 		return nil, nil
 	}
@@ -89,7 +90,8 @@ func (s *Server) SetLogLevel(ctx context.Context, r *pb.SetLogLevelRequest) (*pb
 	if !slices.Contains(LogLevels(), r.Level) {
 		return nil, invalid("level is %.40q, expected one of %s", r.Level, strings.Join(LogLevels(), ", "))
 	}
-	return s.audited(ctx, fmt.Sprintf("Set the log level of %s to %s", r.Module, r.Level), func(context.Context) error {
+	description := fmt.Sprintf("Set the log level of %s to %s", r.Module, r.Level)
+	return s.runAndRefresh(ctx, description, func(context.Context) error {
 		return errors.Join(s.Levels.Set(r.Module, r.Level),
 			bus.Notify(s.Node.Bus, contract.LogLevels(), contract.LogLevel{Module: r.Module, Level: r.Level}))
 	})
@@ -102,7 +104,7 @@ func (s *Server) LogModules() []string {
 
 // TestWebhook implements ActionService.
 func (s *Server) TestWebhook(ctx context.Context, _ *pb.TestWebhookRequest) (*pb.Action, error) {
-	return s.record(ctx, "Send a test message to the webhook", func(ctx context.Context) error {
+	return s.runAudited(ctx, "Send a test message to the webhook", func(ctx context.Context) error {
 		if err := s.Webhook.Test(ctx, s.Monitor.Current(ctx)); err != nil {
 			return status.Error(codes.FailedPrecondition, err.Error())
 		}

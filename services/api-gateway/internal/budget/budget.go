@@ -85,7 +85,7 @@ func (b *Budget) Unary(ctx context.Context, from net.Addr, method string, reques
 	}
 	wait, cancel := context.WithTimeout(ctx, maxWait)
 	defer cancel()
-	if !c.begin(wait) {
+	if !c.awaitTurn(wait) {
 		c.End()
 		return nil, nil, b.reject(reasonWait)
 	}
@@ -127,8 +127,8 @@ func (c *Call) Send(n int) (release func(), err error) {
 	return func() { answers.Release(c.client, int64(n)) }, nil
 }
 
-// begin waits for a turn. It returns false if ctx ended first.
-func (c *Call) begin(ctx context.Context) bool {
+// awaitTurn waits for a turn. It returns false if ctx ended first.
+func (c *Call) awaitTurn(ctx context.Context) bool {
 	if c.turn || c.budget.turns == nil {
 		return true
 	}
@@ -137,7 +137,7 @@ func (c *Call) begin(ctx context.Context) bool {
 	}
 	c.turn = true
 	c.since = time.Now()
-	c.begun = true
+	c.hadTurn = true
 	return true
 }
 
@@ -168,8 +168,8 @@ func Turn(ctx context.Context) (end func()) {
 		return func() {}
 	}
 	c.arrived = time.Now()
-	c.begun = false
-	if !c.begin(ctx) {
+	c.hadTurn = false
+	if !c.awaitTurn(ctx) {
 		return func() {}
 	}
 	return func() { c.Rest() }
@@ -182,7 +182,7 @@ func Pause(ctx context.Context) (resume func()) {
 	if !ok || !c.Rest() {
 		return func() {}
 	}
-	return func() { c.begin(ctx) }
+	return func() { c.awaitTurn(ctx) }
 }
 
 // QueryTimeout is the longest duration of a query. The listeners apply it to all unary calls of Spacemesh's API.

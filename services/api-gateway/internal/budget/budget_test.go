@@ -110,17 +110,17 @@ func TestScheduler_IgnoreOccasionalDelays(t *testing.T) {
 		if i%50 == 0 {
 			took = 5 * time.Second
 		}
-		turns.count(small, took)
-		turns.count(large, time.Duration(i%4)*100*time.Millisecond)
+		turns.chargeTurn(small, took)
+		turns.chargeTurn(large, time.Duration(i%4)*100*time.Millisecond)
 	}
-	require.Less(t, turns.usual["small"], 2*light)
-	require.Greater(t, turns.usual["large"], 100*time.Millisecond)
+	require.Less(t, turns.usualDuration["small"], 2*lightTurn)
+	require.Greater(t, turns.usualDuration["large"], 100*time.Millisecond)
 }
 
 func TestScheduler_ForgetsInventedMethods(t *testing.T) {
 	turns := newScheduler(1)
 	for i := range 3 * maxMethods {
-		turns.count(kind{method: strconv.Itoa(i)}, time.Second)
+		turns.chargeTurn(kind{method: strconv.Itoa(i)}, time.Second)
 	}
-	require.LessOrEqual(t, len(turns.usual), maxMethods)
+	require.LessOrEqual(t, len(turns.usualDuration), maxMethods)
 }

@@ -17,12 +17,12 @@ const methodWeight = 1000
 // maxMethods is far above the number of real ones. Clients can invent others.
 const maxMethods = 1024
 
-// light is the longest turn that counts as small, whatever its method.
-const light = 10 * time.Millisecond
+// lightTurn is the longest turn that counts as small, whatever its method.
+const lightTurn = 10 * time.Millisecond
 
-// small is the usual duration up to which a method's calls may have the last turn. They would
+// smallCall is the usual duration up to which a method's calls may have the last turn. They would
 // otherwise wait for a large call, which takes seconds while the processor has other work.
-const small = 5 * light
+const smallCall = 5 * lightTurn
 
 // scheduler gives fair turns to the calls that compute: the client that waits longest
 // since its last turn is next. A call is delayed by the recent processor time of its
@@ -38,8 +38,8 @@ type scheduler struct {
 	// before it.
 	recent, before map[Client]usage
 	since          time.Time
-	// usual is the usual duration of a method's turns, if they are not light.
-	usual map[string]time.Duration
+	// usualDuration is the usual duration of a method's turns, if they are not light.
+	usualDuration map[string]time.Duration
 }
 
 // usage is the processor time of a client until its last turn.
@@ -52,8 +52,8 @@ type usage struct {
 type kind struct {
 	client Client
 	method string
-	// begun reports whether it has had a turn.
-	begun bool
+	// hadTurn reports whether it has had a turn.
+	hadTurn bool
 }
 
 type waiter struct {
@@ -65,7 +65,7 @@ type waiter struct {
 func newScheduler(n int) *scheduler {
 	return &scheduler{
 		free: n + 1, waiting: make(map[kind][]*waiter), recent: make(map[Client]usage), since: time.Now(),
-		usual: make(map[string]time.Duration),
+		usualDuration: make(map[string]time.Duration),
 	}
 }
 
@@ -88,7 +88,7 @@ func (s *scheduler) acquire(ctx context.Context, k kind, since time.Time) bool {
 func (s *scheduler) enter(k kind, since time.Time) *waiter {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.may(k) {
+	if s.hasFreeTurn(k) {
 		s.free--
 		return nil
 	}
@@ -97,10 +97,10 @@ func (s *scheduler) enter(k kind, since time.Time) *waiter {
 	return w
 }
 
-// may reports whether a turn is free for the call. The last turn is reserved for small calls.
-func (s *scheduler) may(k kind) bool {
+// hasFreeTurn reports whether a turn is free for the call. The last turn is reserved for small calls.
+func (s *scheduler) hasFreeTurn(k kind) bool {
 	if s.free == 1 {
-		return s.usual[k.method] <= small
+		return s.usualDuration[k.method] <= smallCall
 	}
 	return s.free > 1
 }
@@ -127,7 +127,7 @@ func (s *scheduler) remove(k kind, i int) {
 func (s *scheduler) release(k kind, used time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.count(k, used)
+	s.chargeTurn(k, used)
 	s.free++
 	for next, ok := s.next(); ok; next, ok = s.next() {
 		s.free--
@@ -136,8 +136,8 @@ func (s *scheduler) release(k kind, used time.Duration) {
 	}
 }
 
-// count charges the duration of a turn to its client and to its method.
-func (s *scheduler) count(k kind, used time.Duration) {
+// chargeTurn charges the duration of a turn to its client and to its method.
+func (s *scheduler) chargeTurn(k kind, used time.Duration) {
 	now := time.Now()
 	if now.Sub(s.since) > usageWindow {
 		s.before = s.recent
@@ -152,17 +152,17 @@ func (s *scheduler) count(k kind, used time.Duration) {
 // turn lowers it by a twentieth, so it settles where one turn in nine exceeds it. Many small calls therefore do not
 // hide a few large calls, and a small call that the machine delays now and then does not count as large.
 func (s *scheduler) adjustUsual(method string, used time.Duration) {
-	if len(s.usual) >= maxMethods {
-		clear(s.usual)
+	if len(s.usualDuration) >= maxMethods {
+		clear(s.usualDuration)
 	}
-	usual := max(s.usual[method], light)
+	usual := max(s.usualDuration[method], lightTurn)
 	switch {
 	case used > usual:
-		s.usual[method] = usual * 3 / 2
-	case usual > light:
-		s.usual[method] = usual * 19 / 20
+		s.usualDuration[method] = usual * 3 / 2
+	case usual > lightTurn:
+		s.usualDuration[method] = usual * 19 / 20
 	default: // light methods have no entry
-		delete(s.usual, method)
+		delete(s.usualDuration, method)
 	}
 }
 
@@ -170,7 +170,7 @@ func (s *scheduler) adjustUsual(method string, used time.Duration) {
 func (s *scheduler) next() (next kind, found bool) {
 	var earliest time.Time
 	for k, calls := range s.waiting {
-		if !s.may(k) {
+		if !s.hasFreeTurn(k) {
 			continue
 		}
 		if arrival := s.virtualArrival(k, calls[0]); !found || arrival.Before(earliest) {
@@ -186,10 +186,10 @@ func (s *scheduler) next() (next kind, found bool) {
 // recent processor time and for the cost of its method. A new call has not arrived before its client's last turn.
 func (s *scheduler) virtualArrival(k kind, call *waiter) time.Time {
 	arrival := call.since
-	if lastTurn := s.recent[k.client].last; !k.begun && lastTurn.After(arrival) {
+	if lastTurn := s.recent[k.client].last; !k.hadTurn && lastTurn.After(arrival) {
 		arrival = lastTurn
 	}
 	clientPenalty := s.recent[k.client].time + s.before[k.client].time
-	methodPenalty := methodWeight * s.usual[k.method]
+	methodPenalty := methodWeight * s.usualDuration[k.method]
 	return arrival.Add(clientPenalty + methodPenalty)
 }

@@ -14,6 +14,9 @@ import (
 // listRows is the length of the explorer's lists.
 const listRows = 20
 
+// firstPage is the offset of a list's first page.
+const firstPage = 0
+
 // list is a page of rows.
 type list[T any] struct {
 	pager
@@ -25,8 +28,8 @@ func listOf[T any](offset uint32, rows []T) list[T] {
 	return list[T]{pagerOf(offset, listRows, len(rows) > listRows), rows[:min(len(rows), listRows)]}
 }
 
-// newest selects the rows for listOf.
-func newest(offset uint32) state.Page {
+// newestPage selects the rows for listOf.
+func newestPage(offset uint32) state.Page {
 	return state.Page{Limit: listRows + 1, Offset: int64(offset), Descending: true}
 }
 
@@ -38,7 +41,7 @@ type walletView struct {
 }
 
 func (c *Console) wallet(ctx context.Context, r *request) (any, error) {
-	all, err := c.Monitor.Coinbases(ctx, r.now, r.offset())
+	all, err := c.Monitor.Coinbases(ctx, r.snapshot, r.offset())
 	if err != nil || len(all.Coinbases) == 0 {
 		return walletView{}, err
 	}
@@ -46,7 +49,7 @@ func (c *Console) wallet(ctx context.Context, r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	account, err := c.readAccount(ctx, first, 0)
+	account, err := c.readAccount(ctx, first, firstPage)
 	return walletView{
 		pagerOf(r.offset(), monitor.PageSize, r.offset()+monitor.PageSize < all.Total), all.Coinbases, account,
 	}, err
@@ -71,8 +74,8 @@ type history struct {
 func (c *Console) readHistory(
 	ctx context.Context, paid state.RewardFilter, sent state.TransactionFilter, offset uint32,
 ) (history, error) {
-	rows, e1 := state.ListRewards(ctx, c.Node.DB, paid, newest(offset))
-	transactions, e2 := c.readTransactions(ctx, sent, newest(offset))
+	rows, e1 := state.ListRewards(ctx, c.Node.DB, paid, newestPage(offset))
+	transactions, e2 := c.readTransactions(ctx, sent, newestPage(offset))
 	return history{
 		pagerOf(offset, listRows, len(rows) > listRows || transactions.Next > 0),
 		listOf(offset, rows).Rows, transactions.Rows,
@@ -105,7 +108,7 @@ func (c *Console) readAccount(ctx context.Context, a wire.Address, offset uint32
 	if err != nil || len(ids) == 0 {
 		return view, err
 	}
-	pending, err := c.readTransactions(ctx, state.TransactionFilter{IDs: ids}, newest(0))
+	pending, err := c.readTransactions(ctx, state.TransactionFilter{IDs: ids}, newestPage(firstPage))
 	view.Transactions = append(pending.Rows, view.Transactions...)
 	return view, err
 }

@@ -21,9 +21,12 @@ type auditView struct {
 }
 
 func (c *Console) audit(ctx context.Context, r *request) (any, error) {
-	found, err := c.Actions.ListActions(ctx, &pb.ListActionsRequest{Before: int64(r.upTo("before", math.MaxInt64))})
+	found, err := c.Actions.ListActions(ctx, &pb.ListActionsRequest{
+		Before: int64(r.numberUpTo("before", math.MaxInt64)),
+	})
 	v := auditView{
-		Forms: c.forms(r.now.Status), Actions: found.GetActions(), Done: int64(r.upTo("done", math.MaxInt64)),
+		Forms: c.forms(r.snapshot.Status), Actions: found.GetActions(),
+		Done: int64(r.numberUpTo("done", math.MaxInt64)),
 	}
 	if len(v.Actions) == actions.PageSize {
 		v.Older = v.Actions[len(v.Actions)-1].Id
@@ -34,7 +37,7 @@ func (c *Console) audit(ctx context.Context, r *request) (any, error) {
 // formOf returns the form of an address, with what the user has entered. A link can fill in only
 // the identity: it must not suggest a coinbase.
 func (c *Console) formOf(r *request) (form, error) {
-	for _, f := range c.forms(r.now.Status) {
+	for _, f := range c.forms(r.snapshot.Status) {
 		if f.Name != r.text("id") {
 			continue
 		}
@@ -69,7 +72,7 @@ func (c *Console) action(w http.ResponseWriter, r *request) {
 		http.Redirect(w, r.Request, fmt.Sprintf("/actions?done=%d", done.Id), http.StatusSeeOther)
 		return
 	}
-	r.invalid = nil
+	r.parseErr = nil // the form is shown again with the error, and not replaced by an error page
 	f := c.load(r, c.actionPage(err))
 	f.code, _ = describe(err)
 	c.write(w, f)
@@ -89,5 +92,6 @@ func (c *Console) perform(r *request) (*pb.Action, error) {
 	if err != nil {
 		return nil, err
 	}
-	return f.do(actions.WithActor(r.Context(), fmt.Sprintf("%.200s (console, %s)", r.user.Name, remote(r.Request))), r)
+	who := fmt.Sprintf("%.200s (console, %s)", r.user.Name, remoteAddr(r.Request))
+	return f.do(actions.WithActor(r.Context(), who), r)
 }

@@ -90,7 +90,7 @@ func (g *gate) roleOfToken(token string) string {
 
 func (c *Console) userOf(r *http.Request) user {
 	if c.Config.Auth == AuthProxy {
-		return c.gate.proxied(r)
+		return c.gate.proxiedUser(r)
 	}
 	if s, ok := c.gate.sessionOf(r); ok && !c.endedSessions(r.Context()).Contains(s.id, s.role == operator, s.expires) {
 		return user{Name: s.role, Role: s.role, Session: true}
@@ -101,9 +101,10 @@ func (c *Console) userOf(r *http.Request) user {
 	return user{}
 }
 
-// proxied returns the user whom a trusted proxy names in its header. For any other request it returns the zero user.
-func (g *gate) proxied(r *http.Request) user {
-	from := remote(r)
+// proxiedUser returns the user whom a trusted proxy names in its header. For any other request it returns the zero
+// user.
+func (g *gate) proxiedUser(r *http.Request) user {
+	from := remoteAddr(r)
 	if !slices.ContainsFunc(g.proxies, func(trusted netip.Prefix) bool { return trusted.Contains(from) }) {
 		return user{}
 	}
@@ -130,7 +131,7 @@ func namesUser(entry, name string, groups []string) bool {
 	return group != "" && slices.ContainsFunc(groups, func(g string) bool { return strings.TrimSpace(g) == group })
 }
 
-func remote(r *http.Request) netip.Addr {
+func remoteAddr(r *http.Request) netip.Addr {
 	from, _ := netip.ParseAddrPort(r.RemoteAddr) // the zero address is in no network
 	return from.Addr().Unmap()
 }

@@ -11,4 +11,11 @@
 //
 // Texts of rows and requests are escaped by html/template. Functions that return template.HTML format
 // numbers and times only. static/lib is written by scripts/console-assets.
+//
+// Terms:
+//   - A snapshot is package monitor's view of the node. Each request carries one.
+//   - A frame is the argument of all templates: a page's data, with its title, its user and the snapshot.
+//   - A pager has the offsets of the previous and the next page of a list.
+//   - The gate authenticates users. A sheet is a CSV download. A lane is one row of the overview's timeline.
+//   - A request's parsers do not return errors. They keep the first one, which is shown in place of the page.
 package console

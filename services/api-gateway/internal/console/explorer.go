@@ -48,7 +48,7 @@ func (c *Console) layers(ctx context.Context, r *request) (any, error) {
 	if !c.hasBegun() {
 		return listOf[layerRow](0, nil), nil
 	}
-	to := r.now.Status.Layer - min(r.now.Status.Layer, r.offset())
+	to := r.snapshot.Status.Layer - min(r.snapshot.Status.Layer, r.offset())
 	rows, err := c.readLayers(ctx, wire.LayerID(to-min(to, listRows)), wire.LayerID(to))
 	return listOf(r.offset(), rows), err
 }
@@ -110,7 +110,7 @@ func (c *Console) block(ctx context.Context, r *request) (any, error) {
 
 // atxs lists the ATXs of an identity, or all that were published since the last epoch began.
 func (c *Console) atxs(ctx context.Context, r *request) (any, error) {
-	f := activation.ATXFilter{From: wire.EpochID(max(r.now.Status.Epoch, 1) - 1)}
+	f := activation.ATXFilter{From: wire.EpochID(max(r.snapshot.Status.Epoch, 1) - 1)}
 	if r.text("identity") != "" {
 		f = activation.ATXFilter{Nodes: [][]byte{r.id("identity", len(wire.NodeID{}))}}
 	}

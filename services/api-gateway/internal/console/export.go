@@ -81,7 +81,7 @@ func (c *Console) showExportError(w http.ResponseWriter, r *request, err error) 
 
 // exportIdentities writes a row for each identity that matches the request's filter.
 func exportIdentities(r *request, s *sheet) error {
-	all, err := r.now.Matching(r.identityFilter())
+	all, err := r.snapshot.Matching(r.identityFilter())
 	if err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func exportIdentities(r *request, s *sheet) error {
 		"lost", "lost_for", "last_reward_layer", "last_reward_smh", "note",
 		"expected_smh", "next_expected_smh", "lost_smh",
 	}
-	epoch := r.now.Status.Epoch
+	epoch := r.snapshot.Status.Epoch
 	return s.write(store.Column(all, func(row **pb.Identity) []string {
 		i := *row
 		e := (*row).Eligibilities
@@ -117,8 +117,8 @@ func (c *Console) exportRewards(r *request, s *sheet) error {
 		f.Coinbase = r.address("account", c.Node)[:]
 	}
 	s.header = []string{"time", "layer", "epoch", "identity", "coinbase", "total_smh", "subsidy_smh"}
-	if r.invalid != nil {
-		return r.invalid
+	if r.parseErr != nil {
+		return r.parseErr
 	}
 	for {
 		rows, err := state.ListRewards(r.Context(), c.Node.DB, f, state.Page{Limit: exportRows})
@@ -142,8 +142,8 @@ func (c *Console) exportTransactions(r *request, s *sheet) error {
 	ctx := r.Context()
 	account := r.address("account", c.Node)
 	s.header = []string{"time", "layer", "id", "kind", "state", "from", "to", "amount_smh", "fee_smh", "message"}
-	if r.invalid != nil {
-		return r.invalid
+	if r.parseErr != nil {
+		return r.parseErr
 	}
 	last := state.Transaction{Result: new(wire.TransactionResult)} // each page begins after it
 	for {
@@ -156,7 +156,8 @@ func (c *Console) exportTransactions(r *request, s *sheet) error {
 			return err
 		}
 		err = s.write(store.Column(rows, func(t *state.Transaction) []string {
-			v := c.describeTransaction(t, false)
+			const overtaken = false // the transaction was executed, so no other has used its nonce
+			v := c.describeTransaction(t, overtaken)
 			return cells(c.startOf(t.Result.Layer), t.Result.Layer, hexOf(t.ID), v.Kind, v.State, v.From, v.To,
 				decimal(v.Amount), decimal(t.Result.Fee), t.Result.Message)
 		}))

@@ -41,8 +41,8 @@ func submit[T any](
 		if parse != nil {
 			parse(r, in)
 		}
-		if r.invalid != nil {
-			return nil, r.invalid
+		if r.parseErr != nil {
+			return nil, r.parseErr
 		}
 		return call(ctx, in)
 	}

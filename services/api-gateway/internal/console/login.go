@@ -25,7 +25,7 @@ func (c *Console) authenticated(next func(http.ResponseWriter, *request)) http.H
 			c.showLogin(w, r, http.StatusUnauthorized, loginView{Next: r.URL.RequestURI()})
 			return
 		}
-		next(w, &request{Request: r, user: u, now: c.Monitor.Current(r.Context())})
+		next(w, &request{Request: r, user: u, snapshot: c.Monitor.Current(r.Context())})
 	}
 }
 

@@ -18,9 +18,9 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
 
-// bound limits the queries of a page. It does not wait long for a database that is known to hang.
-func (c *Console) bound(r *request) (context.Context, context.CancelFunc) {
-	if !r.now.Available(monitor.Postgres) {
+// withQueryTimeout limits the queries of a page. It does not wait long for a database that is known to hang.
+func (c *Console) withQueryTimeout(r *request) (context.Context, context.CancelFunc) {
+	if !r.snapshot.Available(monitor.Postgres) {
 		return context.WithTimeout(r.Context(), 3*time.Second)
 	}
 	return c.Node.Bound(r.Context())
@@ -78,15 +78,15 @@ func (f *frame) Verdict() string {
 
 // load returns a frame with the page's data, or with what is wrong.
 func (c *Console) load(r *request, p page) *frame {
-	ctx, cancel := c.bound(r)
+	ctx, cancel := c.withQueryTimeout(r)
 	defer cancel()
 	f := &frame{
 		template: p.template, code: http.StatusOK, Title: p.title, Section: p.section, URL: r.URL,
-		User: r.user, Snapshot: r.now,
+		User: r.user, Snapshot: r.snapshot,
 	}
 	data, err := p.load(ctx, r)
 	f.Data = data
-	err = cmp.Or(r.invalid, err)
+	err = cmp.Or(r.parseErr, err)
 	if err != nil {
 		f.template = "error"
 		f.Data = status.Convert(err).Message()

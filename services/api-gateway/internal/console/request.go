@@ -24,9 +24,9 @@ const maxOffset = 200_000
 // the first error, which replaces the page.
 type request struct {
 	*http.Request
-	user    user
-	now     *monitor.Snapshot
-	invalid error
+	user     user
+	snapshot *monitor.Snapshot
+	parseErr error
 }
 
 func notFound(format string, args ...any) error {
@@ -39,12 +39,12 @@ func (r *request) text(name string) string {
 }
 
 func (r *request) reject(name, expected string) {
-	r.invalid = cmp.Or(r.invalid, status.Errorf(codes.InvalidArgument, "%s is %.100q, expected %s",
+	r.parseErr = cmp.Or(r.parseErr, status.Errorf(codes.InvalidArgument, "%s is %.100q, expected %s",
 		name, r.text(name), expected))
 }
 
-// upTo returns 0 for a missing number.
-func (r *request) upTo(name string, most uint64) uint64 {
+// numberUpTo returns 0 for a missing number.
+func (r *request) numberUpTo(name string, most uint64) uint64 {
 	n, err := strconv.ParseUint(cmp.Or(r.text(name), "0"), 10, 64)
 	if err != nil || n > most {
 		r.reject(name, fmt.Sprintf("a number from 0 to %d", most))
@@ -53,9 +53,9 @@ func (r *request) upTo(name string, most uint64) uint64 {
 	return n
 }
 
-func (r *request) number(name string) uint32 { return uint32(r.upTo(name, math.MaxUint32)) }
+func (r *request) number(name string) uint32 { return uint32(r.numberUpTo(name, math.MaxUint32)) }
 
-func (r *request) offset() uint32 { return uint32(r.upTo("offset", maxOffset)) }
+func (r *request) offset() uint32 { return uint32(r.numberUpTo("offset", maxOffset)) }
 
 func (r *request) decimal(name string) float64 {
 	n, err := strconv.ParseFloat(r.text(name), 64)

@@ -19,9 +19,9 @@ import (
 
 // search redirects to the page of whatever a text names.
 func (c *Console) search(w http.ResponseWriter, r *request) {
-	ctx, cancel := c.bound(r)
+	ctx, cancel := c.withQueryTimeout(r)
 	defer cancel()
-	to, err := c.resolve(ctx, r.now, r.text("q"))
+	to, err := c.resolve(ctx, r.snapshot, r.text("q"))
 	if to == "" {
 		c.serve(w, r, failedPage(cmp.Or(err, notFound("Nothing on this node matches %.100q.", r.text("q")))))
 		return
@@ -35,6 +35,7 @@ func (c *Console) resolve(ctx context.Context, now *monitor.Snapshot, text strin
 	if identity, err := now.Find(text); err == nil {
 		return "/identities/" + hexOf(identity.Node), nil
 	}
+	// A layer has at most 13 characters with its commas. A longer text may be an id with leading zeros.
 	if layer, err := strconv.ParseUint(strings.ReplaceAll(text, ",", ""), 10, 32); err == nil && len(text) < 14 {
 		return fmt.Sprintf("/layers/%d", layer), nil
 	}

@@ -24,10 +24,12 @@ type overviewView struct {
 }
 
 func (c *Console) overview(_ context.Context, r *request) (any, error) {
-	v := overviewView{Timeline: newTimeline(&c.Node.Network, r.now.SchedulesInUse(), r.now.Status.Time.AsTime())}
+	v := overviewView{
+		Timeline: newTimeline(&c.Node.Network, r.snapshot.SchedulesInUse(), r.snapshot.Status.Time.AsTime()),
+	}
 	v.Begun = c.hasBegun()
 	series := [2][]float64{{}, {}}
-	for _, e := range r.now.Status.Rewards {
+	for _, e := range r.snapshot.Status.Rewards {
 		series[0] = append(series[0], float64(e.Epoch))
 		series[1] = append(series[1], float64(e.Amount)/rewards.SMH)
 		v.Previous = v.Present
@@ -79,7 +81,7 @@ func (r *request) identityFilter() *pb.ListIdentitiesRequest {
 
 func identities(_ context.Context, r *request) (any, error) {
 	filter := r.identityFilter()
-	all, err := r.now.Matching(filter)
+	all, err := r.snapshot.Matching(filter)
 	total := uint32(len(all))
 	from := min(r.offset(), total-min(total, windowRows)) // the list may have become shorter
 	to := min(total, from+windowRows)
@@ -99,7 +101,8 @@ type identityView struct {
 }
 
 func (c *Console) identity(ctx context.Context, r *request) (any, error) {
-	h, err := c.Monitor.History(ctx, r.now, &pb.GetIdentityRequest{Identity: r.text("id"), Epoch: r.number("epoch")})
+	h, err := c.Monitor.History(ctx, r.snapshot,
+		&pb.GetIdentityRequest{Identity: r.text("id"), Epoch: r.number("epoch")})
 	if h == nil {
 		return nil, err
 	}
@@ -116,6 +119,6 @@ type workView struct {
 }
 
 func work(_ context.Context, r *request) (any, error) {
-	w := r.now.Work(r.offset())
+	w := r.snapshot.Work(r.offset())
 	return workView{pagerOf(r.offset(), monitor.PageSize, r.offset()+monitor.PageSize < w.Running+w.Waiting), w}, nil
 }

@@ -54,7 +54,7 @@ func (c *Console) stream(w http.ResponseWriter, r *request, p page) {
 		if actor.Sleep(r.Context(), pause) != nil {
 			return
 		}
-		r.now = c.Monitor.Current(r.Context())
+		r.snapshot = c.Monitor.Current(r.Context())
 	}
 }
 

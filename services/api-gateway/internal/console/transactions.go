@@ -23,7 +23,7 @@ type transactionView struct {
 func (c *Console) describeTransaction(t *state.Transaction, overtaken bool) transactionView {
 	v := transactionView{Transaction: t, Kind: "unknown"}
 	switch {
-	case t.Result != nil && t.Result.Status == 0:
+	case t.Result != nil && t.Result.Status == 0: // 0 is success
 		v.State = "executed"
 	case t.Result != nil:
 		v.State = "failed"
@@ -74,7 +74,7 @@ func (c *Console) transactions(ctx context.Context, r *request) (any, error) {
 	first, e1 := c.readTransactions(ctx, state.TransactionFilter{}, state.Page{
 		Limit: listRows, Offset: int64(r.offset()),
 	})
-	last, e2 := c.readTransactions(ctx, state.TransactionFilter{From: new(wire.LayerID)}, newest(r.offset()))
+	last, e2 := c.readTransactions(ctx, state.TransactionFilter{From: new(wire.LayerID)}, newestPage(r.offset()))
 	waiting := slices.DeleteFunc(first.Rows, func(t transactionView) bool { return t.Result != nil })
 	return transactionsView{
 		pagerOf(r.offset(), listRows, last.Next > 0 || len(waiting) == listRows), waiting, last.Rows,
@@ -83,7 +83,7 @@ func (c *Console) transactions(ctx context.Context, r *request) (any, error) {
 
 func (c *Console) transaction(ctx context.Context, r *request) (any, error) {
 	found, err := c.readTransactions(ctx, state.TransactionFilter{IDs: [][]byte{r.id("id", len(wire.TransactionID{}))}},
-		newest(0))
+		newestPage(firstPage))
 	if err != nil || len(found.Rows) == 0 {
 		return nil, cmp.Or(err, unknown("transaction"))
 	}

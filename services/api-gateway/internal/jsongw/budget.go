@@ -74,7 +74,7 @@ func (w *writer) Write(b []byte) (int, error) {
 		return 0, err
 	}
 	defer release()
-	w.call.Rest()
+	w.call.Rest() // give up the turn, because the write waits for the client
 	return w.ResponseWriter.Write(b)
 }
 

@@ -8,6 +8,9 @@
 //	log records ≥ error ──────────────────────────────────► Errors
 //	user events ──► ring of the last 100 ─────────────────► Users
 //
+// User events are those for the operator, which AdminService.EventsStream sends. The members of a layer are the
+// transactions in its blocks. A buffer is counted in items: an event with ten rewards has ten.
+//
 // Invariants:
 //   - Emit never blocks. A subscription whose reader is slow overflows, and its stream
 //     ends; others are not affected.

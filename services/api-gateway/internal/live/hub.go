@@ -116,8 +116,8 @@ func (h *Hub) Emit(e Event) {
 	}
 }
 
-// subscribed reports whether any of the kinds has a subscription.
-func (h *Hub) subscribed(of ...Kind) bool {
+// hasSubscribers reports whether any of the kinds has a subscription.
+func (h *Hub) hasSubscribers(of ...Kind) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return slices.ContainsFunc(of, func(k Kind) bool { return len(h.subs[k]) > 0 })

@@ -24,7 +24,7 @@ func (e *errorHandler) Enabled(ctx context.Context, level slog.Level) bool {
 
 // Handle implements slog.Handler.
 func (e *errorHandler) Handle(ctx context.Context, r slog.Record) error {
-	if r.Level >= slog.LevelError && e.hub.subscribed(KindErrors) {
+	if r.Level >= slog.LevelError && e.hub.hasSubscribers(KindErrors) {
 		e.hub.Emit(Error{Level: pb.LogLevel_LOG_LEVEL_ERROR, Text: r.Message, Stack: string(debug.Stack())})
 	}
 	if !e.Handler.Enabled(ctx, r.Level) {

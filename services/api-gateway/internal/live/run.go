@@ -127,26 +127,26 @@ func (h *Hub) Handle(ctx context.Context, d bus.Delivery[contract.Event], replay
 func (h *Hub) emitRows(ctx context.Context, body events.Body) error {
 	switch e := body.(type) {
 	case *events.Transactions:
-		return h.transactions(ctx, e)
+		return h.emitTransactions(ctx, e)
 	case *events.LayerExecuted:
-		return h.executed(ctx, e.Layer)
+		return h.emitExecuted(ctx, e.Layer)
 	case *events.LayerUpdate:
-		return h.layer(ctx, e)
+		return h.emitLayer(ctx, e)
 	case *events.ActivationStored:
-		return h.activation(ctx, e)
+		return h.emitActivations(ctx, e)
 	case *events.MalfeasanceStored:
-		return h.malfeasance(ctx, e)
+		return h.emitMalfeasance(ctx, e)
 	case *events.Proposal:
 		h.Emit(Proposal{e})
 	}
 	return nil
 }
 
-// layer emits the new status of a layer. If streams watch transactions, it also emits the transactions of the layer's
-// blocks, which it reads once for all these streams.
-func (h *Hub) layer(ctx context.Context, e *events.LayerUpdate) error {
+// emitLayer emits the new status of a layer. If streams watch transactions, it also emits the transactions of the
+// layer's blocks, which it reads once for all these streams.
+func (h *Hub) emitLayer(ctx context.Context, e *events.LayerUpdate) error {
 	members := Members{Status: e.Status}
-	if h.subscribed(KindMembers) {
+	if h.hasSubscribers(KindMembers) {
 		var err error
 		if members.Transactions, err = state.BlockMembers(ctx, h.deps.DB, e.Layer); err != nil {
 			return err
@@ -160,9 +160,9 @@ func (h *Hub) layer(ctx context.Context, e *events.LayerUpdate) error {
 	return nil
 }
 
-// transactions emits new transactions, and then their principals as accounts that have changed.
-func (h *Hub) transactions(ctx context.Context, e *events.Transactions) error {
-	if !h.subscribed(KindTransactions, KindAccounts) || len(e.IDs) == 0 {
+// emitTransactions emits new transactions, and then their principals as accounts that have changed.
+func (h *Hub) emitTransactions(ctx context.Context, e *events.Transactions) error {
+	if !h.hasSubscribers(KindTransactions, KindAccounts) || len(e.IDs) == 0 {
 		return nil
 	}
 	txs, err := state.TransactionsByID(ctx, h.deps.DB, e.IDs)
@@ -182,25 +182,25 @@ func (h *Hub) transactions(ctx context.Context, e *events.Transactions) error {
 	return nil
 }
 
-// executed emits the rewards, the results and the changed accounts of a layer, as far as they have subscriptions, and
-// then a change of the status.
-func (h *Hub) executed(ctx context.Context, layer wire.LayerID) error {
+// emitExecuted emits the rewards, the results and the changed accounts of a layer, as far as they have subscriptions,
+// and then a change of the status.
+func (h *Hub) emitExecuted(ctx context.Context, layer wire.LayerID) error {
 	var out []Event
-	if h.subscribed(KindRewards) {
+	if h.hasSubscribers(KindRewards) {
 		rewards, err := state.RewardsBetween(ctx, h.deps.DB, layer, layer)
 		if err != nil {
 			return err
 		}
 		out = append(out, Rewards{rewards})
 	}
-	if h.subscribed(KindResults) {
+	if h.hasSubscribers(KindResults) {
 		results, err := state.ResultsBetween(ctx, h.deps.DB, layer, layer)
 		if err != nil {
 			return err
 		}
 		out = append(out, Results{results})
 	}
-	if h.subscribed(KindAccounts) {
+	if h.hasSubscribers(KindAccounts) {
 		versions, err := state.AccountVersions(ctx, h.deps.DB, layer, layer)
 		if err != nil {
 			return err
@@ -219,8 +219,8 @@ func (h *Hub) executed(ctx context.Context, layer wire.LayerID) error {
 	return nil
 }
 
-func (h *Hub) activation(ctx context.Context, e *events.ActivationStored) error {
-	if !h.subscribed(KindActivations) {
+func (h *Hub) emitActivations(ctx context.Context, e *events.ActivationStored) error {
+	if !h.hasSubscribers(KindActivations) {
 		return nil
 	}
 	atxs, err := activation.DetailsByID(ctx, h.deps.DB, e.IDs)
@@ -234,8 +234,8 @@ func (h *Hub) activation(ctx context.Context, e *events.ActivationStored) error 
 	return nil
 }
 
-func (h *Hub) malfeasance(ctx context.Context, e *events.MalfeasanceStored) error {
-	if !h.subscribed(KindMalfeasance) {
+func (h *Hub) emitMalfeasance(ctx context.Context, e *events.MalfeasanceStored) error {
+	if !h.hasSubscribers(KindMalfeasance) {
 		return nil
 	}
 	proofs, err := activation.ProofsOf(ctx, h.deps.DB, []wire.NodeID{e.Node})

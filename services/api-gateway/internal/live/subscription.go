@@ -27,11 +27,11 @@ type Subscription struct {
 	match func(Event) bool
 	ready actor.Signal
 
-	mu    sync.Mutex
-	queue []Event
-	head  int
-	held  [kinds]int
-	full  *Overflow
+	mu          sync.Mutex
+	queue       []Event
+	head        int
+	queuedItems [kinds]int
+	overflow    *Overflow
 }
 
 // Close ends the subscription. It may be called more than once.
@@ -45,17 +45,17 @@ func (s *Subscription) push(e Event) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.full != nil {
+	if s.overflow != nil {
 		return
 	}
 	kind := e.Kind()
 	items := e.Items()
-	if s.held[kind] > 0 && s.held[kind]+items > s.limit[kind] {
-		s.full = &Overflow{kind}
+	if s.queuedItems[kind] > 0 && s.queuedItems[kind]+items > s.limit[kind] {
+		s.overflow = &Overflow{kind}
 		s.queue = nil
 		s.head = 0
 	} else {
-		s.held[kind] += items
+		s.queuedItems[kind] += items
 		s.queue = append(s.queue, e)
 	}
 	s.ready.Notify()
@@ -65,15 +65,15 @@ func (s *Subscription) push(e Event) {
 func (s *Subscription) Poll() (Event, bool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.full != nil {
-		return nil, false, s.full
+	if s.overflow != nil {
+		return nil, false, s.overflow
 	}
 	if s.head == len(s.queue) {
 		return nil, false, nil
 	}
 	e := s.queue[s.head]
 	s.queue[s.head] = nil
-	s.held[e.Kind()] -= e.Items()
+	s.queuedItems[e.Kind()] -= e.Items()
 	s.head++
 	switch {
 	case s.head == len(s.queue):

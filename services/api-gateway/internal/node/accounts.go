@@ -25,6 +25,7 @@ func (n *Node) Projected(ctx context.Context, accounts []wire.Account) []contrac
 	for i, a := range accounts {
 		request.Addresses[i] = a.Address
 	}
+	// Let another API call use the processor while this one waits for the reply.
 	defer budget.Pause(ctx)()
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

@@ -3,4 +3,9 @@
 //
 // Rows are read from Postgres; the state of other services in memory is requested over
 // the bus.
+//
+// Package budget lets only a few API calls compute at a time; such a call has a turn. A call that waits for another
+// service gives up its turn with budget.Pause, and the returned function waits for a new one.
+//
+// An account's projection is its nonce and balance after its transactions in the mempool.
 package node

@@ -120,7 +120,7 @@ type Status struct {
 // Status returns the progress from rows, and the rest from the services.
 func (n *Node) Status(ctx context.Context) (Status, error) {
 	s, err := n.Progress(ctx)
-	gossip := n.gossip(ctx)
+	gossip := n.gossipStatus(ctx)
 	s.Synced = gossip.Synced
 	s.Peers = uint64(gossip.Peers)
 	return s, err
@@ -149,16 +149,18 @@ const requestTimeout = 2 * time.Second
 
 // Synced reports whether the node takes part in the network; false while gossip is
 // unavailable.
-func (n *Node) Synced(ctx context.Context) bool { return n.gossip(ctx).Synced }
+func (n *Node) Synced(ctx context.Context) bool { return n.gossipStatus(ctx).Synced }
 
-// gossip returns gossip's status. Concurrent calls share one request, so that its queue has
+// gossipStatus returns gossip's status. Concurrent calls share one request, so that its queue has
 // at most one of each gateway, however many clients submit.
-func (n *Node) gossip(ctx context.Context) contract.GossipReply {
-	reply := n.status.DoChan("", func() (any, error) {
+func (n *Node) gossipStatus(ctx context.Context) contract.GossipReply {
+	const onlyKey = "" // all callers ask the same
+	reply := n.status.DoChan(onlyKey, func() (any, error) {
 		requestCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 		defer cancel()
 		return bus.Request(requestCtx, n.Bus, contract.GossipStatus(), contract.None{})
 	})
+	// Let another API call use the processor while this one waits for the reply.
 	defer budget.Pause(ctx)()
 	select {
 	case r := <-reply:

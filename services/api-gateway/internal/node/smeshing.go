@@ -26,6 +26,7 @@ func (n *Node) Smeshing(
 	replied := false
 	failed := ErrNoActivation
 	for _, replica := range replicas {
+		// Let another API call use the processor while this one waits for the reply.
 		resume := budget.Pause(ctx)
 		reply, err := bus.Request(ctx, n.Bus, contract.Smeshing(replica), request)
 		resume()

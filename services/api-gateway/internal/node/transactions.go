@@ -110,6 +110,7 @@ func (n *Node) Submit(ctx context.Context, raw []byte) (wire.TransactionID, erro
 	if len(known) > 0 && known[0].Header != nil {
 		return id, status.Error(codes.InvalidArgument, "Failed to verify transaction: "+alreadyExists)
 	}
+	// Let another API call use the processor while this one waits for the reply.
 	resume := budget.Pause(ctx)
 	result, err := bus.Request(ctx, n.Bus, contract.SubmitTransaction(), raw)
 	resume()
@@ -117,13 +118,14 @@ func (n *Node) Submit(ctx context.Context, raw []byte) (wire.TransactionID, erro
 		return id, status.Error(codes.Internal, "Failed to publish transaction: "+err.Error())
 	}
 	if result.Action != validation.Accept || result.Rule == string(mempool.RuleDuplicate) {
-		return id, status.Error(codes.InvalidArgument, "Failed to verify transaction: "+n.reason(id, raw, result))
+		return id, status.Error(codes.InvalidArgument,
+			"Failed to verify transaction: "+n.refusalReason(id, raw, result))
 	}
 	return id, nil
 }
 
-// reason returns why the mempool refused a transaction, in the words of spec 09 §3.8.
-func (n *Node) reason(id wire.TransactionID, raw []byte, result validation.Result) string {
+// refusalReason returns why the mempool refused a transaction, in the words of spec 09 §3.8.
+func (n *Node) refusalReason(id wire.TransactionID, raw []byte, result validation.Result) string {
 	switch mempool.Rule(result.Rule) {
 	case mempool.RuleDuplicate:
 		return alreadyExists

@@ -23,18 +23,18 @@ type answer struct{ data mem.BufferSlice }
 
 // encode marshals a response into a pooled buffer. The buffer counts against the call's budget until gRPC has sent it
 // and returns it to the pool.
-func encode(call *budget.Call, m any, largest int) (any, error) {
+func encode(call *budget.Call, m any, maxSize int) (any, error) {
 	message, ok := m.(proto.Message)
 	if !ok {
 		return m, nil
 	}
 	size := proto.Size(message)
-	if size > largest {
+	if size > maxSize {
 		return nil, status.Errorf(codes.ResourceExhausted, "trying to send message larger than max (%d vs. %d)",
-			size, largest)
+			size, maxSize)
 	}
 	pool := mem.DefaultBufferPool()
-	buffer := pool.Get(max(size, smallest))
+	buffer := pool.Get(max(size, minPooledBuffer))
 	release, err := call.Send(cap(*buffer))
 	if err != nil {
 		pool.Put(buffer)
@@ -53,9 +53,9 @@ func encode(call *budget.Call, m any, largest int) (any, error) {
 	return answer{mem.BufferSlice{mem.NewBuffer(buffer, counted)}}, nil
 }
 
-// smallest is the smallest buffer that gRPC returns to its pool; it drops those up to 1
+// minPooledBuffer is the smallest buffer that gRPC returns to its pool; it drops those up to 1
 // KiB.
-const smallest = 2 << 10
+const minPooledBuffer = 2 << 10
 
 type countedPool struct {
 	mem.BufferPool
@@ -86,7 +86,7 @@ type counted struct {
 	grpc.ServerStream
 	ctx     context.Context //nolint:containedctx // as every stream has one
 	call    *budget.Call
-	largest int
+	maxSize int
 }
 
 // Context implements grpc.ServerStream.
@@ -94,7 +94,7 @@ func (s *counted) Context() context.Context { return s.ctx }
 
 // SendMsg implements grpc.ServerStream.
 func (s *counted) SendMsg(m any) error {
-	a, err := encode(s.call, m, s.largest)
+	a, err := encode(s.call, m, s.maxSize)
 	if err != nil {
 		return err
 	}

@@ -26,8 +26,8 @@ func observe(o Options) []grpc.ServerOption {
 	}
 }
 
-// from returns the address of a call's client.
-func from(ctx context.Context) net.Addr {
+// clientAddr returns the address of a call's client.
+func clientAddr(ctx context.Context) net.Addr {
 	if p, ok := peer.FromContext(ctx); ok {
 		return p.Addr
 	}
@@ -39,10 +39,10 @@ func observeUnary(o Options) grpc.UnaryServerInterceptor {
 	return func(
 		ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler,
 	) (resp any, err error) {
-		done := begin(ctx, o, info.FullMethod)
+		done := beginCall(ctx, o, info.FullMethod)
 		defer func() { err = done(recover(), err) }()
 		request, _ := req.(proto.Message)
-		ctx, call, err := o.Budget.Unary(ctx, from(ctx), info.FullMethod, proto.Size(request))
+		ctx, call, err := o.Budget.Unary(ctx, clientAddr(ctx), info.FullMethod, proto.Size(request))
 		if err != nil {
 			return nil, err
 		}
@@ -64,11 +64,11 @@ func observeStream(o Options) grpc.StreamServerInterceptor {
 	return func(
 		srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler,
 	) (err error) {
-		done := begin(stream.Context(), o, info.FullMethod)
+		done := beginCall(stream.Context(), o, info.FullMethod)
 		o.Metrics.streams.Inc()
 		defer o.Metrics.streams.Dec()
 		defer func() { err = done(recover(), err) }()
-		ctx, call, err := o.Budget.Stream(stream.Context(), from(stream.Context()), info.FullMethod)
+		ctx, call, err := o.Budget.Stream(stream.Context(), clientAddr(stream.Context()), info.FullMethod)
 		if err != nil {
 			return err
 		}
@@ -77,9 +77,9 @@ func observeStream(o Options) grpc.StreamServerInterceptor {
 	}
 }
 
-// begin logs the start of a call; the returned function logs and counts its end, and
+// beginCall logs the start of a call; the returned function logs and counts its end, and
 // converts a panic to an error.
-func begin(ctx context.Context, o Options, method string) func(panicked any, err error) error {
+func beginCall(ctx context.Context, o Options, method string) func(panicked any, err error) error {
 	at := time.Now()
 	o.Log.DebugContext(ctx, "call started", "method", method, "listener", o.Name)
 	return func(panicked any, err error) error {

@@ -19,16 +19,16 @@ type Token struct {
 	Missing string
 }
 
-// open has the services that need no token: they neither return information about the
+// servicesWithoutToken has the services that need no token: they neither return information about the
 // node nor change it.
-var open = []string{
+var servicesWithoutToken = []string{
 	"/grpc.health.v1.Health/", "/grpc.reflection.v1.ServerReflection/", "/grpc.reflection.v1alpha.ServerReflection/",
 }
 
 // requireToken rejects calls by their headers, before any of their messages is read.
 func requireToken(o Options) tap.ServerInHandle {
 	return func(ctx context.Context, call *tap.Info) (context.Context, error) {
-		for _, service := range open {
+		for _, service := range servicesWithoutToken {
 			if strings.HasPrefix(call.FullMethodName, service) {
 				return ctx, nil
 			}

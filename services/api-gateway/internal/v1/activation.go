@@ -38,7 +38,7 @@ func (s *activationService) Get(ctx context.Context, in *pb.GetRequest) (*pb.Get
 		return nil, node.Failed(err)
 	}
 	if len(proofs) > 0 {
-		out.MalfeasanceProof = evidence(proofs[0].Node, proofs[0].Proof, false)
+		out.MalfeasanceProof = evidence(proofs[0].Node, proofs[0].Proof, withoutProofBytes)
 	}
 	return out, nil
 }

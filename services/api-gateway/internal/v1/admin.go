@@ -70,7 +70,7 @@ func (s *adminService) Recover(ctx context.Context, _ *pb.RecoverRequest) (*empt
 		return nil, status.Error(codes.FailedPrecondition,
 			"this process does not stop by request: start the node again with the recovery configured")
 	}
-	return &emptypb.Empty{}, s.change(ctx, "Stop the process for a recovery", func(context.Context) error {
+	return &emptypb.Empty{}, s.auditedChange(ctx, "Stop the process for a recovery", func(context.Context) error {
 		time.AfterFunc(recoverDelay, s.Stop)
 		return nil
 	})
@@ -105,7 +105,7 @@ func (s *adminService) EventsStream(_ *pb.EventStreamRequest, stream grpc.Server
 	ring, sub := s.Live.SubscribeUsers()
 	send := func(u live.User) error { return stream.Send(u.Event) }
 	past := func() error { return each(ring, send) }
-	return feed[live.User]{Subscription: sub, header: true, past: past}.follow(stream, send)
+	return feed[live.User]{Subscription: sub, sendHeader: true, sendPast: past}.follow(stream, send)
 }
 
 // fromSequence returns the sequence in the request's metadata; false if there is none.
@@ -142,12 +142,12 @@ func (s *adminService) replay(from uint64, stream grpc.ServerStreamingServer[pb.
 			if err != nil {
 				return node.Failed(err)
 			}
-			return each(userEvents, func(e *pb.Event) error { return stream.Send(numbered(e, d.Sequence)) })
+			return each(userEvents, func(e *pb.Event) error { return stream.Send(withSequence(e, d.Sequence)) })
 		})
 }
 
-// numbered adds the sequence to an event, in a field that ordinary clients skip.
-func numbered(e *pb.Event, sequence uint64) *pb.Event {
+// withSequence adds the sequence to an event, in a field that ordinary clients skip.
+func withSequence(e *pb.Event, sequence uint64) *pb.Event {
 	raw := protowire.AppendTag(nil, SequenceField, protowire.VarintType)
 	e.ProtoReflect().SetUnknown(protowire.AppendVarint(raw, sequence))
 	return e

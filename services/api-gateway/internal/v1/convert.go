@@ -18,9 +18,9 @@ func (a *api) account(address wire.Address) *pb.AccountId {
 
 func (a *api) text(x wire.Address) string { return address.Text(a.Node.Network.HRP, x) }
 
-// parse parses an address of a request's field. Its error has no gRPC code, so clients of
+// parseAddress parses an address of a request's field. Its error has no gRPC code, so clients of
 // v1 get Unknown (spec 09 §1.2).
-func (a *api) parse(field, text string) (wire.Address, error) {
+func (a *api) parseAddress(field, text string) (wire.Address, error) {
 	x, err := a.Node.Address(text)
 	if err != nil {
 		return x, fmt.Errorf("failed to parse %s `%s`: %w", field, text, err)
@@ -28,7 +28,7 @@ func (a *api) parse(field, text string) (wire.Address, error) {
 	return x, nil
 }
 
-func number[T ~uint32](l T) *pb.LayerNumber { return &pb.LayerNumber{Number: uint32(l)} }
+func layerNumber[T ~uint32](l T) *pb.LayerNumber { return &pb.LayerNumber{Number: uint32(l)} }
 
 func amount(v uint64) *pb.Amount { return &pb.Amount{Value: v} }
 
@@ -87,7 +87,7 @@ func resultStatus(s uint8) pb.TransactionResult_Status {
 
 func (a *api) reward(r *wire.Reward) *pb.Reward {
 	return &pb.Reward{
-		Layer: number(r.Layer), Total: amount(r.TotalReward), LayerReward: amount(r.LayerReward),
+		Layer: layerNumber(r.Layer), Total: amount(r.TotalReward), LayerReward: amount(r.LayerReward),
 		Coinbase: a.account(r.Coinbase), Smesher: &pb.SmesherId{Id: r.SmesherID[:]},
 	}
 }
@@ -99,7 +99,7 @@ func (a *api) activation(x *activation.ATXDetails) *pb.Activation {
 		previous = []wire.ATXID{{}}
 	}
 	out := &pb.Activation{
-		Id: &pb.ActivationId{Id: x.ID[:]}, Layer: number(x.PublishEpoch), SmesherId: &pb.SmesherId{Id: x.Node[:]},
+		Id: &pb.ActivationId{Id: x.ID[:]}, Layer: layerNumber(x.PublishEpoch), SmesherId: &pb.SmesherId{Id: x.Node[:]},
 		Coinbase: a.account(x.Coinbase), NumUnits: x.Units, Sequence: x.Sequence,
 		PrevAtx: &pb.ActivationId{Id: previous[0][:]}, //nolint:staticcheck // old clients read it
 	}

@@ -85,7 +85,7 @@ func (s *debugService) ActiveSet(ctx context.Context, in *pb.ActiveSetRequest) (
 // ProposalsStream sends the proposals of local identities.
 func (s *debugService) ProposalsStream(_ *emptypb.Empty, stream grpc.ServerStreamingServer[pb.Proposal]) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindProposals)
-	return feed[live.Proposal]{Subscription: sub, header: true}.follow(stream, func(e live.Proposal) error {
+	return feed[live.Proposal]{Subscription: sub, sendHeader: true}.follow(stream, func(e live.Proposal) error {
 		return stream.Send(s.proposal(e))
 	})
 }
@@ -95,7 +95,7 @@ func (s *debugService) ProposalsStream(_ *emptypb.Empty, stream grpc.ServerStrea
 func (s *debugService) proposal(e live.Proposal) *pb.Proposal {
 	id := wire.Pad32(e.ID)
 	out := &pb.Proposal{
-		Id: id[:], Epoch: &pb.EpochNumber{Number: uint32(s.Node.Network.Epoch(e.Layer))}, Layer: number(e.Layer),
+		Id: id[:], Epoch: &pb.EpochNumber{Number: uint32(s.Node.Network.Epoch(e.Layer))}, Layer: layerNumber(e.Layer),
 		Smesher: &pb.SmesherId{Id: e.Node[:]}, Status: pb.Proposal_Status(e.Status),
 	}
 	var p wire.Proposal
@@ -120,7 +120,7 @@ func (s *debugService) proposal(e live.Proposal) *pb.Proposal {
 // ChangeLogLevel changes the log level of a module. Its errors have no gRPC code.
 func (s *debugService) ChangeLogLevel(ctx context.Context, in *pb.ChangeLogLevelRequest) (*emptypb.Empty, error) {
 	description := fmt.Sprintf("Set the log level of %.40q to %.40q in the gateway's process", in.Module, in.Level)
-	return &emptypb.Empty{}, s.change(ctx, description, func(context.Context) error {
+	return &emptypb.Empty{}, s.auditedChange(ctx, description, func(context.Context) error {
 		return status.Convert(s.Logs.Set(in.GetModule(), in.GetLevel())).Err()
 	})
 }

@@ -3,9 +3,10 @@
 //
 // A handler computes only while it has a turn of package budget, which shares the processor among clients.
 // "defer budget.Turn(ctx)()" holds a turn for the rest of a function.
-//
-// A stream subscribes before it sends its header, so that a client that has the header
-// misses no event. Streams of slow clients end as Canceled with the text of spec 09 §7.1.
+// A feed is a stream's subscription to events, with what is sent before them. The supervised identity is the one whose
+// PoST data SmesherService creates and deletes. The audit is the log of the changes that operators make. A subscription
+// with a nil filter gets all events of its kinds. A stream subscribes before it sends its header, so that a client that
+// has the header misses no event. Streams of slow clients end as Canceled with the text of spec 09 §7.1.
 //
 // AdminService.EventsStream can be replayed, unlike in go-spacemesh: a client that sends
 // the metadata key "smeshery-from-sequence" gets every user event from that sequence on,

@@ -10,6 +10,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// withoutProofBytes makes evidence leave out the encoded proof.
+const withoutProofBytes = false
+
 // evidence converts a stored proof (spec 09 §5.4). Unreadable proofs become an empty
 // message.
 func evidence(node wire.NodeID, stored []byte, withProof bool) *pb.MalfeasanceProof {
@@ -18,7 +21,7 @@ func evidence(node wire.NodeID, stored []byte, withProof bool) *pb.MalfeasancePr
 		return &pb.MalfeasanceProof{}
 	}
 	out := &pb.MalfeasanceProof{
-		SmesherId: &pb.SmesherId{Id: node[:]}, Layer: number(p.Layer),
+		SmesherId: &pb.SmesherId{Id: node[:]}, Layer: layerNumber(p.Layer),
 		Kind: pb.MalfeasanceProof_MalfeasanceType(p.Type), DebugInfo: describe(node, &p),
 	}
 	if withProof {

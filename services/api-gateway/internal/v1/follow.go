@@ -28,10 +28,10 @@ var overflows = map[live.Kind]string{
 // feed is a subscription to events of the type E.
 type feed[E live.Event] struct {
 	*live.Subscription
-	// header tells the client that it has subscribed. go-spacemesh does that only for some streams.
-	header bool
-	// past sends what precedes the events; may be nil.
-	past func() error
+	// sendHeader tells the client that it has subscribed. go-spacemesh does that only for some streams.
+	sendHeader bool
+	// sendPast sends what precedes the events; may be nil.
+	sendPast func() error
 	// overflow replaces the usual text.
 	overflow string
 }
@@ -55,15 +55,15 @@ func (f feed[E]) follow(stream grpc.ServerStream, send func(E) error) error {
 
 // begin sends what precedes the events.
 func (f feed[E]) begin(stream grpc.ServerStream) error {
-	if f.header {
+	if f.sendHeader {
 		if err := stream.SendHeader(metadata.MD{}); err != nil {
 			return err
 		}
 	}
-	if f.past == nil {
+	if f.sendPast == nil {
 		return nil
 	}
-	return f.past()
+	return f.sendPast()
 }
 
 // finalStatus returns the gRPC error for a client that was too slow, and nil for a client that has left.

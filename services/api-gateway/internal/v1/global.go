@@ -51,7 +51,7 @@ func (a *api) stateHash(ctx context.Context, layer wire.LayerID) (*pb.GlobalStat
 	if len(applied) > 0 {
 		root = applied[0].Root
 	}
-	return &pb.GlobalStateHash{RootHash: root[:], Layer: number(layer)}, nil
+	return &pb.GlobalStateHash{RootHash: root[:], Layer: layerNumber(layer)}, nil
 }
 
 // Account returns the current and the projected state of an account.
@@ -59,7 +59,7 @@ func (s *globalService) Account(ctx context.Context, in *pb.AccountRequest) (*pb
 	if in.GetAccountId() == nil {
 		return nil, invalid("`AccountId` must be provided")
 	}
-	address, err := s.parse("in.AccountId.Address", in.GetAccountId().GetAddress())
+	address, err := s.parseAddress("in.AccountId.Address", in.GetAccountId().GetAddress())
 	if err != nil {
 		return nil, err
 	}
@@ -118,7 +118,7 @@ func (s *globalService) AccountDataQuery(
 	if flags&flagAccount != 0 {
 		total++
 	}
-	from, to, ok := page(int(total), in.GetOffset(), in.GetMaxResults())
+	from, to, ok := pageBounds(int(total), in.GetOffset(), in.GetMaxResults())
 	if !ok {
 		return &pb.AccountDataQueryResponse{}, nil
 	}
@@ -174,6 +174,6 @@ func (a *api) dataFilter(f *pb.AccountDataFilter, field, flags string) (wire.Add
 	case f.GetAccountDataFlags() == 0:
 		return wire.Address{}, 0, invalid(flags)
 	}
-	address, err := a.parse(field, f.GetAccountId().GetAddress())
+	address, err := a.parseAddress(field, f.GetAccountId().GetAddress())
 	return address, f.GetAccountDataFlags(), err
 }

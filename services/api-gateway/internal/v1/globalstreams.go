@@ -21,9 +21,10 @@ func (s *globalService) AccountDataStream(
 	if err != nil {
 		return err
 	}
+	// State hashes belong to no account, so their flag is ignored.
 	sub := s.Live.Subscribe(live.BufferV1, accountMatch(account), kindsOf(flags&^flagHash)...)
 	send := func(d *pb.AccountData) error { return stream.Send(&pb.AccountDataStreamResponse{Datum: d}) }
-	return feed[live.Event]{Subscription: sub, header: true}.follow(stream, func(e live.Event) error {
+	return feed[live.Event]{Subscription: sub, sendHeader: true}.follow(stream, func(e live.Event) error {
 		if paid, ok := e.(live.Rewards); ok {
 			return each(paid.Rewards, func(r wire.Reward) error {
 				if r.Coinbase != account {

@@ -18,14 +18,14 @@ import (
 func numberedLayers(from, to wire.LayerID) []*pb.Layer {
 	out := make([]*pb.Layer, 0, to-from+1)
 	for l := uint64(from); l <= uint64(to); l++ {
-		out = append(out, &pb.Layer{Number: number(wire.LayerID(l))})
+		out = append(out, &pb.Layer{Number: layerNumber(wire.LayerID(l))})
 	}
 	return out
 }
 
-// fill adds the hashes and blocks of successive layers, but not their status (spec 09
+// addHashesAndBlocks adds the hashes and blocks of successive layers, but not their status (spec 09
 // §5.2).
-func (a *api) fill(ctx context.Context, out []*pb.Layer) error {
+func (a *api) addHashesAndBlocks(ctx context.Context, out []*pb.Layer) error {
 	defer budget.Turn(ctx)()
 	from := wire.LayerID(out[0].Number.Number)
 	to := wire.LayerID(out[len(out)-1].Number.Number)

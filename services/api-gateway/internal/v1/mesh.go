@@ -34,7 +34,7 @@ func (s *meshService) GenesisTime(context.Context, *pb.GenesisTimeRequest) (*pb.
 
 // CurrentLayer returns the layer of the clock.
 func (s *meshService) CurrentLayer(context.Context, *pb.CurrentLayerRequest) (*pb.CurrentLayerResponse, error) {
-	return &pb.CurrentLayerResponse{Layernum: number(s.Node.CurrentLayer())}, nil
+	return &pb.CurrentLayerResponse{Layernum: layerNumber(s.Node.CurrentLayer())}, nil
 }
 
 // CurrentEpoch returns the epoch of the clock.
@@ -51,7 +51,7 @@ func (s *meshService) GenesisID(context.Context, *pb.GenesisIDRequest) (*pb.Gene
 
 // EpochNumLayers returns the number of layers per epoch.
 func (s *meshService) EpochNumLayers(context.Context, *pb.EpochNumLayersRequest) (*pb.EpochNumLayersResponse, error) {
-	return &pb.EpochNumLayersResponse{Numlayers: number(s.Node.Network.LayersPerEpoch)}, nil
+	return &pb.EpochNumLayersResponse{Numlayers: layerNumber(s.Node.Network.LayersPerEpoch)}, nil
 }
 
 // LayerDuration returns the duration of a layer in whole seconds.
@@ -103,7 +103,7 @@ func (s *meshService) AccountMeshDataQuery(
 	}); err != nil {
 		return nil, node.Failed(err)
 	}
-	from, to, ok := page(len(all), in.GetOffset(), in.GetMaxResults())
+	from, to, ok := pageBounds(len(all), in.GetOffset(), in.GetMaxResults())
 	if !ok {
 		return &pb.AccountMeshDataQueryResponse{}, nil
 	}
@@ -124,12 +124,12 @@ func (a *api) meshFilter(f *pb.AccountMeshDataFilter, field string) (wire.Addres
 	case f.GetAccountMeshDataFlags() == 0:
 		return wire.Address{}, invalid("`Filter.AccountMeshDataFlags` must set at least one bitfield")
 	}
-	return a.parse(field, f.GetAccountId().GetAddress())
+	return a.parseAddress(field, f.GetAccountId().GetAddress())
 }
 
-// page returns the bounds of [offset, offset+limit) in n results; a limit of 0 is none.
+// pageBounds returns the bounds of [offset, offset+limit) in n results; a limit of 0 is none.
 // It returns false if offset is greater than n.
-func page(n int, offset, limit uint32) (from, to int, ok bool) {
+func pageBounds(n int, offset, limit uint32) (from, to int, ok bool) {
 	if uint64(offset) > uint64(n) {
 		return 0, 0, false
 	}
@@ -159,7 +159,7 @@ func (s *meshService) meshTransactions(
 				return nil, internal("error retrieving tx data")
 			}
 			d := &pb.AccountMeshData{Datum: &pb.AccountMeshData_MeshTransaction{MeshTransaction: &pb.MeshTransaction{
-				Transaction: s.transaction(tx), LayerId: number(chunk[i].Layer),
+				Transaction: s.transaction(tx), LayerId: layerNumber(chunk[i].Layer),
 			}}}
 			size += proto.Size(d)
 			if size > s.SendSize {
@@ -237,7 +237,7 @@ func (s *meshService) LayersQuery(ctx context.Context, in *pb.LayersQueryRequest
 		last := wire.LayerID(min(uint64(to), first+layerChunk-1, math.MaxUint32))
 		layers := numberedLayers(wire.LayerID(first), last)
 		if first <= uint64(now.Latest) { // future layers have no rows
-			if err := s.fill(ctx, layers); err != nil {
+			if err := s.addHashesAndBlocks(ctx, layers); err != nil {
 				return nil, err
 			}
 		}

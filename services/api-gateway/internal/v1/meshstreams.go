@@ -18,11 +18,11 @@ func (s *meshService) LayerStream(
 	_ *pb.LayerStreamRequest, stream grpc.ServerStreamingServer[pb.LayerStreamResponse],
 ) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindLayers)
-	// go-spacemesh has this text.
+	// go-spacemesh ends a slow client of this stream with the text for accounts, so we do too.
 	events := feed[live.Layer]{Subscription: sub, overflow: overflows[live.KindAccounts]}
 	return events.follow(stream, func(e live.Layer) error {
 		layers := numberedLayers(e.Layer, e.Layer)
-		if err := s.fill(stream.Context(), layers); err != nil {
+		if err := s.addHashesAndBlocks(stream.Context(), layers); err != nil {
 			return err
 		}
 		layers[0].Status = pb.Layer_LayerStatus(e.Status)
@@ -69,7 +69,7 @@ func (s *meshService) MalfeasanceStream(
 		return stream.Send(&pb.MalfeasanceStreamResponse{Proof: evidence(id, proof, in.GetIncludeProof())})
 	}
 	past := func() error { return s.eachProof(stream.Context(), send) }
-	events := feed[live.Malfeasance]{Subscription: sub, header: true, past: past}
+	events := feed[live.Malfeasance]{Subscription: sub, sendHeader: true, sendPast: past}
 	return events.follow(stream, func(e live.Malfeasance) error {
 		return send(e.Node, e.Proof)
 	})

@@ -57,7 +57,7 @@ func (a *api) status(ctx context.Context) (*pb.NodeStatus, error) {
 	}
 	return &pb.NodeStatus{
 		ConnectedPeers: now.Peers, IsSynced: now.Synced,
-		SyncedLayer: number(now.Latest), TopLayer: number(now.Current), VerifiedLayer: number(verified),
+		SyncedLayer: layerNumber(now.Latest), TopLayer: layerNumber(now.Current), VerifiedLayer: layerNumber(verified),
 	}, nil
 }
 
@@ -89,7 +89,7 @@ func (s *nodeService) ErrorStream(
 	_ *pb.ErrorStreamRequest, stream grpc.ServerStreamingServer[pb.ErrorStreamResponse],
 ) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindErrors)
-	return feed[live.Error]{Subscription: sub, header: true}.follow(stream, func(e live.Error) error {
+	return feed[live.Error]{Subscription: sub, sendHeader: true}.follow(stream, func(e live.Error) error {
 		logged := &pb.NodeError{Level: e.Level, Msg: e.Text, StackTrace: e.Stack}
 		return stream.Send(&pb.ErrorStreamResponse{Error: logged})
 	})

@@ -34,10 +34,10 @@ func (s *transactionService) TransactionsStateStream(
 		w[id] = i
 	}
 	include := in.GetIncludeTransactions()
-	in.TransactionId = nil // the stream may last for hours
+	in.TransactionId = nil // free the request's ids, because the stream may last for hours
 	sub := s.Live.Subscribe(live.BufferV1, func(e live.Event) bool { return len(w.among(e)) > 0 },
 		live.KindTransactions, live.KindMembers)
-	return feed[live.Event]{Subscription: sub, header: true}.follow(stream, func(e live.Event) error {
+	return feed[live.Event]{Subscription: sub, sendHeader: true}.follow(stream, func(e live.Event) error {
 		ids := w.among(e)
 		txs, err := s.transactions(stream.Context(), ids)
 		if err != nil {
@@ -51,7 +51,7 @@ func (s *transactionService) TransactionsStateStream(
 				out.TransactionState.State = stateIn(m.Status)
 			}
 			if include {
-				out.Transaction = s.included(txs[id])
+				out.Transaction = s.transactionOrEmpty(txs[id])
 			}
 			return stream.Send(out)
 		})
@@ -131,7 +131,7 @@ func (s *transactionService) resultFilter(in *pb.TransactionResultsRequest) (*re
 		copy(f.id[:], in.GetId())
 	}
 	if in.GetAddress() != "" {
-		account, err := s.parse("in.Address", in.GetAddress())
+		account, err := s.parseAddress("in.Address", in.GetAddress())
 		if err != nil {
 			return nil, err
 		}
@@ -160,7 +160,8 @@ func (s *transactionService) StreamResults(
 		return past()
 	}
 	sub := s.Live.Subscribe(live.BufferV2, filter.matchAny, live.KindResults)
-	return feed[live.Results]{Subscription: sub, header: true, past: past}.follow(stream, func(e live.Results) error {
+	results := feed[live.Results]{Subscription: sub, sendHeader: true, sendPast: past}
+	return results.follow(stream, func(e live.Results) error {
 		return s.newResults(stream.Context(), e, filter, last, stream.Send)
 	})
 }

@@ -90,8 +90,8 @@ func service[S any](
 	}
 }
 
-// change is Audit with the timeout of a unary call.
-func (a *api) change(ctx context.Context, description string, do func(context.Context) error) error {
+// auditedChange is Audit with the timeout of a unary call.
+func (a *api) auditedChange(ctx context.Context, description string, do func(context.Context) error) error {
 	return a.Audit(ctx, description, func(ctx context.Context) error {
 		ctx, cancel := a.Node.Bound(ctx)
 		defer cancel()

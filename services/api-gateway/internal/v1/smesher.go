@@ -29,15 +29,15 @@ var (
 	errNoSupervisor  = status.Error(codes.FailedPrecondition, "post supervisor config is not set")
 )
 
-// unserved returns the gRPC error of requests to the activation service.
-func unserved(err error) error {
+// activationError returns the gRPC error of requests to the activation service.
+func activationError(err error) error {
 	if errors.Is(err, node.ErrNoActivation) {
 		return errNotSupervised
 	}
 	return node.Failed(err)
 }
 
-func (s *smesherService) supervised(ctx context.Context) (SmeshingStatus, error) {
+func (s *smesherService) supervisedStatus(ctx context.Context) (SmeshingStatus, error) {
 	now, err := s.Smeshing.Status(ctx)
 	if err != nil {
 		return now, node.Failed(err)
@@ -50,7 +50,7 @@ func (s *smesherService) supervised(ctx context.Context) (SmeshingStatus, error)
 
 // IsSmeshing reports whether the node builds ATXs.
 func (s *smesherService) IsSmeshing(ctx context.Context, _ *emptypb.Empty) (*pb.IsSmeshingResponse, error) {
-	now, err := s.supervised(ctx)
+	now, err := s.supervisedStatus(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (s *smesherService) IsSmeshing(ctx context.Context, _ *emptypb.Empty) (*pb.
 func (s *smesherService) StartSmeshing(
 	ctx context.Context, in *pb.StartSmeshingRequest,
 ) (*pb.StartSmeshingResponse, error) {
-	now, err := s.supervised(ctx)
+	now, err := s.supervisedStatus(ctx)
 	// StopSmeshing works without a supervised identity, and persists. So it must be possible to undo it without one.
 	resumesUnsupervised := now.Stopped && errors.Is(err, errNotSupervised)
 	if err != nil && !resumesUnsupervised {
@@ -74,14 +74,14 @@ func (s *smesherService) StartSmeshing(
 	if in.GetCoinbase() == nil {
 		return nil, invalid("`Coinbase` must be provided")
 	}
-	coinbase, err := s.parse("in.Coinbase.Address", in.GetCoinbase().GetAddress())
+	coinbase, err := s.parseAddress("in.Coinbase.Address", in.GetCoinbase().GetAddress())
 	if err != nil {
 		return nil, err
 	}
 	if now.Smeshing {
 		return nil, internal("failed to start smeshing: already started")
 	}
-	o := options(in.GetOpts())
+	o := dataOptions(in.GetOpts())
 	description := "Start smeshing, coinbase: " + s.Node.Text(coinbase)
 	given := in.GetOpts()
 	hasAnyOption := given.GetDataDir() != "" || given.GetNumUnits() > 0 || given.GetMaxFileSize() > 0
@@ -91,7 +91,7 @@ func (s *smesherService) StartSmeshing(
 		// go-spacemesh drops them, too (spec 09).
 		description += ", options ignored: they need data_dir, num_units and max_file_size"
 	}
-	return &pb.StartSmeshingResponse{Status: &rpc.Status{}}, s.change(ctx, description,
+	return &pb.StartSmeshingResponse{Status: &rpc.Status{}}, s.auditedChange(ctx, description,
 		func(ctx context.Context) error {
 			if err := s.Smeshing.Start(ctx, coinbase, o); err != nil {
 				return internal("failed to start smeshing: " + err.Error())
@@ -100,7 +100,7 @@ func (s *smesherService) StartSmeshing(
 		})
 }
 
-func options(o *pb.PostSetupOpts) contract.DataOptions {
+func dataOptions(o *pb.PostSetupOpts) contract.DataOptions {
 	incomplete := o.GetDataDir() == "" || o.GetNumUnits() == 0 || o.GetMaxFileSize() == 0
 	if incomplete {
 		return contract.DataOptions{}
@@ -118,17 +118,18 @@ func (s *smesherService) StopSmeshing(
 	if in.GetDeleteFiles() {
 		description += ", and delete the PoST data"
 	}
-	return &pb.StopSmeshingResponse{Status: &rpc.Status{}}, s.change(ctx, description, func(ctx context.Context) error {
-		switch err := s.Smeshing.Stop(ctx, in.GetDeleteFiles()); {
-		case errors.Is(err, node.ErrNoActivation):
-			return errNotSupervised
-		case errors.Is(err, errFilesKept):
-			return status.Error(codes.FailedPrecondition, err.Error())
-		case err != nil:
-			return internal("failed to stop smeshing: " + err.Error())
-		}
-		return nil
-	})
+	return &pb.StopSmeshingResponse{Status: &rpc.Status{}}, s.auditedChange(ctx, description,
+		func(ctx context.Context) error {
+			switch err := s.Smeshing.Stop(ctx, in.GetDeleteFiles()); {
+			case errors.Is(err, node.ErrNoActivation):
+				return errNotSupervised
+			case errors.Is(err, errFilesKept):
+				return status.Error(codes.FailedPrecondition, err.Error())
+			case err != nil:
+				return internal("failed to stop smeshing: " + err.Error())
+			}
+			return nil
+		})
 }
 
 // SmesherIDs returns all identities whose keys this node has.
@@ -158,14 +159,15 @@ func (s *smesherService) SetCoinbase(ctx context.Context, in *pb.SetCoinbaseRequ
 	if in.GetId() == nil {
 		return nil, invalid("`Id` must be provided")
 	}
-	coinbase, err := s.parse("in.Id.Address", in.GetId().GetAddress())
+	coinbase, err := s.parseAddress("in.Id.Address", in.GetId().GetAddress())
 	if err != nil {
 		return nil, err
 	}
 	description := "Set the node's coinbase to " + s.Node.Text(coinbase)
-	return &pb.SetCoinbaseResponse{Status: &rpc.Status{}}, s.change(ctx, description, func(ctx context.Context) error {
-		return unserved(s.Smeshing.SetCoinbase(ctx, coinbase))
-	})
+	return &pb.SetCoinbaseResponse{Status: &rpc.Status{}}, s.auditedChange(ctx, description,
+		func(ctx context.Context) error {
+			return activationError(s.Smeshing.SetCoinbase(ctx, coinbase))
+		})
 }
 
 // PostSetupStatus returns the progress of the PoST data.
@@ -214,7 +216,7 @@ func (s *smesherService) PostSetupProviders(
 ) (*pb.PostSetupProvidersResponse, error) {
 	providers, err := s.Smeshing.Providers(ctx, in.GetBenchmark())
 	if err != nil {
-		return nil, unserved(err)
+		return nil, activationError(err)
 	}
 	return &pb.PostSetupProvidersResponse{Providers: providers}, nil
 }

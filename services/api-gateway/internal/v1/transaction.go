@@ -73,7 +73,7 @@ func (s *transactionService) TransactionsState(
 				Id: in.GetTransactionId()[first+i], State: stateOf(tx),
 			})
 			if in.GetIncludeTransactions() {
-				included := s.included(tx)
+				included := s.transactionOrEmpty(tx)
 				out.Transactions = append(out.Transactions, included)
 				size += len(included.GetRaw())
 			}
@@ -85,8 +85,8 @@ func (s *transactionService) TransactionsState(
 	return out, nil
 }
 
-// included returns an empty message for an unknown transaction.
-func (a *api) included(tx *state.Transaction) *pb.Transaction {
+// transactionOrEmpty returns an empty message for an unknown transaction.
+func (a *api) transactionOrEmpty(tx *state.Transaction) *pb.Transaction {
 	if tx == nil {
 		return &pb.Transaction{}
 	}

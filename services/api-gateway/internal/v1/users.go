@@ -81,7 +81,7 @@ func UserEvents(db store.Querier) live.Translate {
 			}
 			out = proof
 		case *events.IdentityCopied:
-			out = failure(fmt.Sprintf(helpCopied, b.Node), nil)
+			out = failureEvent(fmt.Sprintf(helpCopied, b.Node), nil)
 		case *events.PoetWaitRound, *events.PoetRegistered, *events.PoetWaitProof, *events.PoetProofDownloaded,
 			*events.PoetBestProof:
 			out = poetEvents(b)
@@ -106,7 +106,7 @@ func ownMalfeasance(ctx context.Context, db store.Querier, node wire.NodeID) ([]
 	}
 	proof := &pb.MalfeasanceProof{}
 	if len(proofs) > 0 {
-		proof = evidence(node, proofs[0].Proof, false)
+		proof = evidence(node, proofs[0].Proof, withoutProofBytes)
 	}
 	return one(helpMalfeasance, &pb.Event_Malfeasance{Malfeasance: &pb.EventMalfeasance{Proof: proof}}), nil
 }
@@ -115,7 +115,7 @@ func one(help string, details pb.IsEventDetails) []*pb.Event {
 	return []*pb.Event{{Help: help, Details: details}}
 }
 
-func failure(help string, details pb.IsEventDetails) []*pb.Event {
+func failureEvent(help string, details pb.IsEventDetails) []*pb.Event {
 	return []*pb.Event{{Failure: true, Help: help, Details: details}}
 }
 
@@ -130,7 +130,7 @@ func postEvents(body events.Body) []*pb.Event {
 	case *events.InitComplete:
 		return one(helpInitComplete, &pb.Event_InitComplete{InitComplete: &pb.EventInitComplete{Smesher: b.Node[:]}})
 	case *events.InitFailed:
-		return failure(helpInitFailed, &pb.Event_InitFailed{InitFailed: &pb.EventInitFailed{
+		return failureEvent(helpInitFailed, &pb.Event_InitFailed{InitFailed: &pb.EventInitFailed{
 			Smesher: b.Node[:], Commitment: b.Commitment[:], Error: b.Error,
 		}})
 	case *events.PostServiceStarted:
@@ -138,9 +138,9 @@ func postEvents(body events.Body) []*pb.Event {
 	case *events.PostServiceStopped:
 		return one(helpServiceStopped, &pb.Event_PostServiceStopped{PostServiceStopped: &pb.EventPostServiceStopped{}})
 	case *events.PostServiceUnknown: // the API has no type for it, so clients see a help text alone
-		return failure(fmt.Sprintf(helpServiceUnknown, b.Node), nil)
+		return failureEvent(fmt.Sprintf(helpServiceUnknown, b.Node), nil)
 	case *events.PostServiceUnproven:
-		return failure(fmt.Sprintf(helpServiceUnproven, b.Node), nil)
+		return failureEvent(fmt.Sprintf(helpServiceUnproven, b.Node), nil)
 	case *events.PostStart:
 		return one(helpPostStart, &pb.Event_PostStart{
 			PostStart: &pb.EventPostStart{Smesher: b.Node[:], Challenge: b.Challenge[:]},
@@ -155,9 +155,9 @@ func postComplete(b *events.PostComplete) []*pb.Event {
 	details := &pb.EventPostComplete{Smesher: b.Node[:]}
 	switch {
 	case b.Invalid:
-		return failure(helpPostInvalid, &pb.Event_PostComplete{PostComplete: details})
+		return failureEvent(helpPostInvalid, &pb.Event_PostComplete{PostComplete: details})
 	case b.Failed:
-		return failure(helpPostFailed, &pb.Event_PostComplete{PostComplete: details})
+		return failureEvent(helpPostFailed, &pb.Event_PostComplete{PostComplete: details})
 	}
 	details.Challenge = b.Challenge[:]
 	return one(helpPostComplete, &pb.Event_PostComplete{PostComplete: details})

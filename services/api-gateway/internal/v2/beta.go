@@ -73,7 +73,7 @@ func streaming[In, Out, AlphaOut any, PI message[In], PO message[Out], PA messag
 
 func (h *handlers) beta() []serve.Service {
 	transactions := *h.transaction
-	transactions.ineffectual = true
+	transactions.marksIneffectual = true
 	return []serve.Service{
 		service[pb.AccountServiceServer]("account_v2beta1", betaAccount{h.account}, pb.RegisterAccountServiceServer,
 			pb.RegisterAccountServiceHandlerServer),

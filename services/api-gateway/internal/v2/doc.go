@@ -6,4 +6,7 @@
 // cached cursors. Streams read past rows by key, a page at a time, and never hold a
 // database connection while a client is slow. Each stream fills in a flow, which sends the stored rows. If the client
 // watches, the flow also sends the matching events of package live.
+//
+// A stream reads and computes only while it has a turn of package budget, which shares the processor among clients. A
+// cursor remembers where a page has ended, so that the next page need not skip all rows before it.
 package v2

@@ -26,7 +26,7 @@ func (s *layerService) List(ctx context.Context, r *pb.LayerRequest) (*pb.LayerL
 	}
 	var found []consensus.Layer
 	if err := s.n.Snapshot(ctx, func(q store.Querier) (err error) {
-		found, err = consensus.Layers(ctx, q, wire.LayerID(r.StartLayer), last(r.EndLayer), p)
+		found, err = consensus.Layers(ctx, q, wire.LayerID(r.StartLayer), lastLayer(r.EndLayer), p)
 		return err
 	}); err != nil {
 		return nil, node.Failed(err)

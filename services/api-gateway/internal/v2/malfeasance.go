@@ -46,7 +46,7 @@ func short[T ~[32]byte](id T) string {
 	return hex.EncodeToString(b[:5])
 }
 
-func full[T ~[32]byte](id T) string {
+func fullHex[T ~[32]byte](id T) string {
 	b := [32]byte(id)
 	return hex.EncodeToString(b[:])
 }
@@ -63,7 +63,7 @@ func proofOf(id wire.NodeID, blob []byte) *pb.MalfeasanceProof {
 	if p == nil {
 		return nil
 	}
-	p["smesher_id"] = full(proof.Data.MaliciousID())
+	p["smesher_id"] = fullHex(proof.Data.MaliciousID())
 	return &pb.MalfeasanceProof{Smesher: id[:], Type: uint32(proof.Type), Properties: p}
 }
 
@@ -74,17 +74,19 @@ func properties(data wire.MalfeasanceData) map[string]string {
 		a := &p.Messages[0].InnerMsg
 		b := &p.Messages[1].InnerMsg
 		return map[string]string{
-			"atx1": full(a.MsgHash), "atx2": full(b.MsgHash), "publish_epoch": decimal(uint32(a.PublishEpoch)),
+			"atx1": fullHex(a.MsgHash), "atx2": fullHex(b.MsgHash), "publish_epoch": decimal(uint32(a.PublishEpoch)),
 		}
 	case *wire.BallotProof:
 		a := &p.Messages[0].InnerMsg
 		b := &p.Messages[1].InnerMsg
-		return map[string]string{"msg1": full(a.MsgHash), "msg2": full(b.MsgHash), "layer": decimal(uint32(a.Layer))}
+		return map[string]string{
+			"msg1": fullHex(a.MsgHash), "msg2": fullHex(b.MsgHash), "layer": decimal(uint32(a.Layer)),
+		}
 	case *wire.HareProof:
 		a := &p.Messages[0].InnerMsg
 		b := &p.Messages[1].InnerMsg
 		return map[string]string{
-			"msg1": full(a.MsgHash), "msg2": full(b.MsgHash),
+			"msg1": fullHex(a.MsgHash), "msg2": fullHex(b.MsgHash),
 			"layer": decimal(uint32(a.Layer)), "round": decimal(a.Round),
 		}
 	case *wire.InvalidPostIndexProof:

@@ -36,8 +36,8 @@ func offset(v uint64) int64 {
 	return int64(v)
 }
 
-// last returns the last layer of a range; 0 is no limit.
-func last(end uint32) wire.LayerID {
+// lastLayer returns the last layer of a range; 0 is no limit.
+func lastLayer(end uint32) wire.LayerID {
 	if end == 0 {
 		return math.MaxUint32
 	}

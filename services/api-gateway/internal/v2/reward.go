@@ -36,7 +36,7 @@ func (s *rewardService) List(ctx context.Context, r *pb.RewardRequest) (*pb.Rewa
 
 // rewardFilter returns a filter by the fields that are not empty.
 func rewardFilter(n *node.Node, start, end uint32, coinbase string, smesher []byte) (state.RewardFilter, error) {
-	f := state.RewardFilter{Layers: state.Range{From: wire.LayerID(start), To: last(end)}}
+	f := state.RewardFilter{Layers: state.Range{From: wire.LayerID(start), To: lastLayer(end)}}
 	if coinbase != "" {
 		a, err := n.Address(coinbase)
 		if err != nil {

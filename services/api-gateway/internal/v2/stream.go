@@ -18,6 +18,9 @@ import (
 // historyPage is how many past rows are read at a time.
 const historyPage = 512
 
+// noOffset is the offset of a stream's pages. They continue after the key of the last row, and so need no cursors.
+const noOffset = 0
+
 var (
 	errOverflow = status.Error(codes.Canceled, "buffer overflow")
 	errHeader   = status.Error(codes.Unavailable, "can't send header")
@@ -52,14 +55,14 @@ func (f *flow[T]) run(stream grpc.ServerStreamingServer[T], watch bool) error {
 	if err := f.validate(); err != nil {
 		return err
 	}
-	if err := f.past(stream, sub); err != nil || sub == nil {
-		return ended(stream.Context(), err)
+	if err := f.sendStored(stream, sub); err != nil || sub == nil {
+		return finalStatus(stream.Context(), err)
 	}
-	return ended(stream.Context(), f.future(stream, sub))
+	return finalStatus(stream.Context(), f.sendLive(stream, sub))
 }
 
-// past sends past rows, and before each of them the pending events.
-func (f *flow[T]) past(stream grpc.ServerStreamingServer[T], sub *live.Subscription) error {
+// sendStored sends past rows, and before each of them the pending events.
+func (f *flow[T]) sendStored(stream grpc.ServerStreamingServer[T], sub *live.Subscription) error {
 	ctx := stream.Context()
 	for {
 		end := budget.Turn(ctx)
@@ -69,7 +72,7 @@ func (f *flow[T]) past(stream grpc.ServerStreamingServer[T], sub *live.Subscript
 			return err
 		}
 		for _, row := range rows {
-			if err := f.pending(stream, sub); err != nil {
+			if err := f.sendBuffered(stream, sub); err != nil {
 				return err
 			}
 			if err := stream.Send(row); err != nil {
@@ -79,8 +82,8 @@ func (f *flow[T]) past(stream grpc.ServerStreamingServer[T], sub *live.Subscript
 	}
 }
 
-// pending sends the events in the buffer.
-func (f *flow[T]) pending(stream grpc.ServerStreamingServer[T], sub *live.Subscription) error {
+// sendBuffered sends the events in the buffer.
+func (f *flow[T]) sendBuffered(stream grpc.ServerStreamingServer[T], sub *live.Subscription) error {
 	if sub == nil {
 		return nil
 	}
@@ -95,7 +98,7 @@ func (f *flow[T]) pending(stream grpc.ServerStreamingServer[T], sub *live.Subscr
 	}
 }
 
-func (f *flow[T]) future(stream grpc.ServerStreamingServer[T], sub *live.Subscription) error {
+func (f *flow[T]) sendLive(stream grpc.ServerStreamingServer[T], sub *live.Subscription) error {
 	for {
 		e, err := sub.Next(stream.Context())
 		if err != nil {
@@ -122,8 +125,8 @@ func (f *flow[T]) send(stream grpc.ServerStreamingServer[T], e live.Event) error
 	return nil
 }
 
-// ended returns the gRPC error of a stream; nil if its client disconnected.
-func ended(ctx context.Context, err error) error {
+// finalStatus returns the gRPC error of a stream; nil if its client disconnected.
+func finalStatus(ctx context.Context, err error) error {
 	var overflow *live.Overflow
 	if ctx.Err() != nil {
 		err = nil

@@ -19,8 +19,8 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// among reports whether ids contains id; an empty list contains all.
-func among(ids [][]byte, id []byte) bool {
+// passesFilter reports whether ids contains id; an empty list contains all.
+func passesFilter(ids [][]byte, id []byte) bool {
 	return len(ids) == 0 || slices.ContainsFunc(ids, func(expected []byte) bool { return bytes.Equal(expected, id) })
 }
 
@@ -45,7 +45,7 @@ func (s *activationService) Stream(
 		return ok && s.matches(r, &a.ATX)
 	}
 	flow.nextPage = func(ctx context.Context) ([]*pb.Activation, error) {
-		found, err := activation.ListATXs(ctx, s.n.DB, f, nil, historyPage, 0)
+		found, err := activation.ListATXs(ctx, s.n.DB, f, nil, historyPage, noOffset)
 		if err != nil || len(found) == 0 {
 			return nil, err
 		}
@@ -62,7 +62,7 @@ func (s *activationService) Stream(
 func (s *activationService) matches(r *pb.ActivationStreamRequest, a *activation.ATXDetails) bool {
 	epoch := uint32(a.PublishEpoch)
 	inRange := epoch >= r.StartEpoch && (r.EndEpoch == 0 || epoch <= r.EndEpoch)
-	listed := among(r.Id, a.ID[:]) && among(r.SmesherId, a.Node[:])
+	listed := passesFilter(r.Id, a.ID[:]) && passesFilter(r.SmesherId, a.Node[:])
 	if !inRange || !listed {
 		return false
 	}
@@ -75,7 +75,7 @@ func (s *rewardService) Stream(r *pb.RewardStreamRequest, stream grpc.ServerStre
 	coinbase := r.GetCoinbase()
 	smesher := r.GetSmesher()
 	match := func(w *wire.Reward) bool {
-		inRange := uint32(w.Layer) >= r.StartLayer && w.Layer <= last(r.EndLayer)
+		inRange := uint32(w.Layer) >= r.StartLayer && w.Layer <= lastLayer(r.EndLayer)
 		ofSmesher := len(smesher) == 0 || bytes.Equal(smesher, w.SmesherID[:])
 		if !inRange || !ofSmesher {
 			return false
@@ -119,7 +119,7 @@ func (s *malfeasanceService) Stream(
 	flow.validate = func() error { return nil }
 	flow.matches = func(e live.Event) bool {
 		m, ok := e.(live.Malfeasance)
-		return ok && among(r.SmesherId, m.Node[:])
+		return ok && passesFilter(r.SmesherId, m.Node[:])
 	}
 	flow.nextPage = func(ctx context.Context) ([]*pb.MalfeasanceProof, error) { return s.nextPage(ctx, &f) }
 	flow.messagesOf = func(_ context.Context, e live.Event) ([]*pb.MalfeasanceProof, error) {
@@ -139,7 +139,7 @@ func (s *malfeasanceService) nextPage(
 ) ([]*pb.MalfeasanceProof, error) {
 	var page []*pb.MalfeasanceProof
 	for len(page) == 0 {
-		rows, err := activation.ListProofs(ctx, s.n.DB, *filter, nil, historyPage, 0)
+		rows, err := activation.ListProofs(ctx, s.n.DB, *filter, nil, historyPage, noOffset)
 		if err != nil || len(rows) == 0 {
 			return nil, err
 		}
@@ -156,7 +156,7 @@ func (s *malfeasanceService) nextPage(
 // Stream sends layers, and each again when its status changes.
 func (s *layerService) Stream(r *pb.LayerStreamRequest, stream grpc.ServerStreamingServer[pb.Layer]) error {
 	from := wire.LayerID(r.StartLayer)
-	to := last(r.EndLayer)
+	to := lastLayer(r.EndLayer)
 	next := uint64(from)
 	end := false
 	flow := flow[pb.Layer]{hub: s.hub, kind: live.KindLayers}
@@ -212,6 +212,7 @@ func (s *layerService) update(ctx context.Context, l live.Layer) ([]*pb.Layer, e
 	if len(found) > 0 {
 		out = layerOf(&found[0])
 	}
+	// The API's names are one step ahead of ours: it calls an approved layer applied, and an applied one verified.
 	switch l.Status {
 	case events.LayerApproved:
 		out.Status = pb.Layer_LAYER_STATUS_APPLIED

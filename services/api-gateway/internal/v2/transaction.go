@@ -18,9 +18,9 @@ import (
 // transactionService implements spec 09 §3.8.
 type transactionService struct {
 	n *node.Node
-	// ineffectual enables the state of transactions that can never be executed. The first
+	// marksIneffectual enables the state of transactions that can never be executed. The first
 	// clients of v2alpha1 do not know it.
-	ineffectual bool
+	marksIneffectual bool
 }
 
 // List returns a page of transactions by layer.
@@ -38,14 +38,14 @@ func (s *transactionService) List(ctx context.Context, r *pb.TransactionRequest)
 		}
 		f.Address = &a
 	}
-	found, stale, err := s.read(ctx, r, f)
+	found, overtaken, err := s.read(ctx, r, f)
 	if err != nil {
 		return nil, node.Failed(err)
 	}
 	out := &pb.TransactionList{Transactions: make([]*pb.TransactionResponse, len(found))}
 	for i := range found {
 		out.Transactions[i] = responseOf(s.n.Text, &found[i], r.IncludeState, r.IncludeResult)
-		if stale[found[i].ID] {
+		if overtaken[found[i].ID] {
 			out.Transactions[i].TxState = pb.TransactionState_TRANSACTION_STATE_INEFFECTUAL.Enum()
 		}
 	}
@@ -56,7 +56,7 @@ func (s *transactionService) List(ctx context.Context, r *pb.TransactionRequest)
 // transactions can never be executed.
 func (s *transactionService) read(
 	ctx context.Context, r *pb.TransactionRequest, f state.TransactionFilter,
-) (found []state.Transaction, stale map[wire.TransactionID]bool, err error) {
+) (found []state.Transaction, overtaken map[wire.TransactionID]bool, err error) {
 	err = s.n.Snapshot(ctx, func(q store.Querier) error {
 		page := state.Page{
 			Limit: int64(r.Limit), Offset: offset(r.Offset),
@@ -65,12 +65,12 @@ func (s *transactionService) read(
 		if found, err = state.ListTransactions(ctx, q, f, page); err != nil {
 			return err
 		}
-		if s.ineffectual && r.IncludeState {
-			stale, err = Overtaken(ctx, q, found)
+		if s.marksIneffectual && r.IncludeState {
+			overtaken, err = Overtaken(ctx, q, found)
 		}
 		return err
 	})
-	return found, stale, err
+	return found, overtaken, err
 }
 
 // Overtaken returns the pending transactions whose nonce is lower than the next nonce of their
@@ -196,7 +196,8 @@ func (s *transactionService) SubmitTransaction(
 func (s *transactionService) EstimateGas(
 	ctx context.Context, r *pb.EstimateGasRequest,
 ) (*pb.EstimateGasResponse, error) {
-	parsed, err := s.n.Parse(ctx, r.Transaction, false)
+	const verifySignatures = false
+	parsed, err := s.n.Parse(ctx, r.Transaction, verifySignatures)
 	if err != nil {
 		return nil, err
 	}

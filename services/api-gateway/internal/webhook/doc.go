@@ -8,4 +8,8 @@
 // notifications end. Without NATS all gateways send, since a message twice is better than none.
 //
 // The URLs are secrets. They are in files, which are read for each request, and no error or log has a part of them.
+//
+// An alert is a problem in the monitor's snapshot, and is due once it has lasted long enough. Its size is the number of
+// things that it affects. It is raised when it is sent, open afterwards, and resolved when it has been absent for a
+// minute. The dead man's switch is a second URL, whose owner raises an alarm when the calls stop.
 package webhook

@@ -18,10 +18,10 @@ const resolveAfter = time.Minute
 // entry is a problem that has become an alert.
 type entry struct {
 	monitor.Alert
-	// seen is when it was last present, or may have been.
-	seen time.Time
-	// sent is the smallest size since the receiver was notified; 0 if it does not know the problem.
-	sent int
+	// lastSeen is when it was last present, or may have been.
+	lastSeen time.Time
+	// sentSize is the smallest size since the receiver was notified; 0 if it does not know the problem.
+	sentSize int
 }
 
 // ledger has the entries by key.
@@ -40,16 +40,16 @@ func (l ledger) observe(now time.Time, s *monitor.Snapshot) {
 			continue
 		}
 		known.Alert = alert
-		known.seen = now
+		known.lastSeen = now
 		// A problem is sent again when its size doubles. That counts from its smallest size, so that the next failed
 		// disk is reported after a whole machine has recovered.
 		if !s.Partial() {
-			known.sent = min(known.sent, max(alert.Size, 1))
+			known.sentSize = min(known.sentSize, max(alert.Size, 1))
 		}
 	}
 	if s.Partial() {
 		for _, known := range l {
-			known.seen = now
+			known.lastSeen = now
 		}
 	}
 }
@@ -62,9 +62,9 @@ type changes struct{ raised, resolved, open []*entry }
 func (l ledger) changes(now time.Time) (c changes) {
 	for _, e := range slices.SortedFunc(maps.Values(l), criticalFirst) {
 		switch {
-		case e.Size >= 2*e.sent:
+		case e.Size >= 2*e.sentSize: // always true for a problem that was never sent
 			c.raised = append(c.raised, e)
-		case now.Sub(e.seen) >= resolveAfter:
+		case now.Sub(e.lastSeen) >= resolveAfter:
 			c.resolved = append(c.resolved, e)
 		default:
 			c.open = append(c.open, e)
@@ -80,7 +80,7 @@ func criticalFirst(a, b *entry) int {
 // commit notes that the receiver has accepted the changes.
 func (l ledger) commit(c changes) {
 	for _, e := range c.raised {
-		e.sent = max(e.Size, 1)
+		e.sentSize = max(e.Size, 1)
 	}
 	for _, e := range c.resolved {
 		delete(l, e.Key)
@@ -90,9 +90,9 @@ func (l ledger) commit(c changes) {
 // sent returns what the receiver knows.
 func (l ledger) sent() (out []contract.SentProblem) {
 	for _, e := range l {
-		if e.sent > 0 {
+		if e.sentSize > 0 {
 			out = append(out, contract.SentProblem{
-				Key: e.Key, Summary: cut(e.Summary, maxLine), Critical: e.Critical, Size: uint32(e.sent),
+				Key: e.Key, Summary: cut(e.Summary, maxLine), Critical: e.Critical, Size: uint32(e.sentSize),
 			})
 		}
 	}
@@ -104,7 +104,7 @@ func ledgerOf(now time.Time, sent []contract.SentProblem) ledger {
 	l := make(ledger, len(sent))
 	for _, p := range sent {
 		name, _, _ := strings.Cut(p.Key, "/")
-		l[p.Key] = &entry{seen: now, sent: int(p.Size), Alert: monitor.Alert{
+		l[p.Key] = &entry{lastSeen: now, sentSize: int(p.Size), Alert: monitor.Alert{
 			Key: p.Key, Size: int(p.Size), Problem: &pb.Problem{Alert: name, Summary: p.Summary, Critical: p.Critical},
 		}}
 	}

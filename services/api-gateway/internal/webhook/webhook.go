@@ -139,7 +139,7 @@ func (s *Sender) Run(ctx context.Context) {
 	for actor.Sleep(ctx, interval) == nil {
 		other := s.other.Swap(nil)
 		if other != nil && s.yieldsTo(other) {
-			s.follow(other) // this postpones sendAt
+			s.adoptLedger(other) // this postpones sendAt
 		}
 		snapshot := s.deps.Snapshot()
 		if snapshot == nil || s.deps.Now().Sub(snapshot.Status.Time.AsTime()) > staleAfter {
@@ -149,9 +149,9 @@ func (s *Sender) Run(ctx context.Context) {
 		if time.Now().Before(s.sendAt) {
 			continue
 		}
-		s.notify() // so that no other gateway takes over during the request
+		s.shareLedger() // so that no other gateway takes over during the request
 		s.send(ctx, snapshot)
-		s.notify() // so that the other gateways know what was sent
+		s.shareLedger() // so that the other gateways know what was sent
 		s.ping(ctx, snapshot)
 	}
 }
@@ -161,14 +161,14 @@ func (s *Sender) yieldsTo(other *contract.WebhookState) bool {
 	return !s.sending || other.Rank < s.rank
 }
 
-func (s *Sender) notify() {
+func (s *Sender) shareLedger() {
 	s.sending = true
 	s.deps.Notify(contract.WebhookState{
 		Rank: s.rank, LastMessage: uint64(max(s.lastMessage.Unix(), 0)), Problems: s.ledger.sent(),
 	})
 }
 
-func (s *Sender) follow(state *contract.WebhookState) {
+func (s *Sender) adoptLedger(state *contract.WebhookState) {
 	now := time.Now()
 	s.ledger = ledgerOf(now, state.Problems)
 	s.lastMessage = time.Unix(int64(state.LastMessage), 0)
@@ -217,7 +217,7 @@ func (s *Sender) isHeartbeatDue(now time.Time) bool {
 // ping calls the dead man's switch, unless there is a critical problem that the operator does not know of.
 func (s *Sender) ping(ctx context.Context, snapshot *monitor.Snapshot) {
 	now := time.Now()
-	unreported := func(e *entry) bool { return e.Critical && now.Sub(e.seen) < resolveAfter }
+	unreported := func(e *entry) bool { return e.Critical && now.Sub(e.lastSeen) < resolveAfter }
 	c := s.ledger.changes(now)
 	due := s.cfg.HeartbeatURLFile != "" && !now.Before(s.pingAt)
 	if !due || slices.ContainsFunc(c.raised, unreported) {

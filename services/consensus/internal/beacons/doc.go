@@ -7,6 +7,9 @@
 //	clock ─── Run ─────┘         ▲          └─► signatures and proofs, in one batch
 //	                             └── signed ───────────┘
 //
+// A step is one call of the protocol. Its effects say what to store, sign and publish, and when to call it again. A
+// fallback is a beacon from another source than the protocol. A toss is a message of the weak coin.
+//
 // Invariants:
 //   - Beacon returns what the protocol decided and what is stored or will be: storing
 //     a beacon is retried with every wake-up.

@@ -68,6 +68,7 @@ func (w *Worker) certifyOne(ctx context.Context, c engine.Uncertified) error {
 	if !ok {
 		return fmt.Errorf("epoch %d has no beacon", w.params.Epoch(c.Layer))
 	}
+	// Leave out the identities that are known to win no seat. The empty seat only describes the committee.
 	identities = hare.Candidates(ctx, w.deps.Keys, w.deps.Engine.Oracle, beacon,
 		w.deps.Engine.Certificates.Seat(c.Layer, wire.NodeID{}, wire.VrfSignature{}), identities)
 	message := eligibility.Message(beacon, block.Round, c.Layer)

@@ -6,6 +6,9 @@
 //	                 └─ else ─▶ store ────────────────────────────────────┴─▶ adopt ─▶ process
 //	                                                                          └─▶ certify
 //
+// An output is the set of proposals that hare has agreed on, and the parts of a block are these proposals. A plan has
+// the rewards and transactions that they give. An optimistic plan is executed first, and its block results from that.
+//
 // Invariants:
 //   - One worker handles outputs in the order of their arrival, and waiting layers in
 //     the order of layers.

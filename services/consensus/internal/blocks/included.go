@@ -7,8 +7,8 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 )
 
-// included returns events for the local proposals in a block (spec 06 §6.7).
-func (w *Worker) included(parts []hare.Accepted) (out []*events.Proposal) {
+// inclusionEvents returns events for the local proposals in a block (spec 06 §6.7).
+func (w *Worker) inclusionEvents(parts []hare.Accepted) (out []*events.Proposal) {
 	local := make(map[wire.NodeID]bool)
 	for _, id := range w.deps.Keys.Identities() {
 		local[id] = true

@@ -38,7 +38,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	return m
 }
 
-func (m *Metrics) made(how string) {
+func (m *Metrics) countOutput(how string) {
 	if m != nil {
 		m.layers.WithLabelValues(how).Inc()
 	}
@@ -50,7 +50,7 @@ func (m *Metrics) published(messages int) {
 	}
 }
 
-func (m *Metrics) proposed(accepted bool) {
+func (m *Metrics) recordAcceptance(accepted bool) {
 	switch {
 	case m == nil:
 	case accepted:

@@ -10,17 +10,17 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// wait stores a plan until the state has the layer below it. If there are too many, the
+// addWaiting stores a plan until the state has the layer below it. If there are too many, the
 // lowest layer is released: the state is past it, or will not reach it.
-func (w *Worker) wait(p waiting) {
+func (w *Worker) addWaiting(p waiting) {
 	w.waiting[p.plan.Layer] = p
 	if len(w.waiting) > maxWaiting {
-		w.release(slices.Min(slices.Collect(maps.Keys(w.waiting))))
+		w.dropPlan(slices.Min(slices.Collect(maps.Keys(w.waiting))))
 	}
 }
 
-// release drops a layer's plan; hare is done with the layer.
-func (w *Worker) release(layer wire.LayerID) {
+// dropPlan drops a layer's plan; hare is done with the layer.
+func (w *Worker) dropPlan(layer wire.LayerID) {
 	delete(w.waiting, layer)
 	w.deps.HareLayers.Remove(layer)
 }
@@ -36,7 +36,7 @@ func (w *Worker) executeWaiting(ctx context.Context) error {
 		if !ok {
 			last = w.params.EffectiveGenesis()
 		}
-		next, ok := w.next(last)
+		next, ok := w.nextPlan(last)
 		if !ok {
 			return nil
 		}
@@ -47,14 +47,14 @@ func (w *Worker) executeWaiting(ctx context.Context) error {
 	return nil
 }
 
-// next returns the plan of the layer after the last applied one, or of that one itself if
+// nextPlan returns the plan of the layer after the last applied one, or of that one itself if
 // it was executed here and not adopted. It releases other layers that the state has
 // reached: votes or a certificate decided them.
-func (w *Worker) next(last wire.LayerID) (waiting, bool) {
+func (w *Worker) nextPlan(last wire.LayerID) (waiting, bool) {
 	for layer, p := range w.waiting {
 		executedHere := layer == last && p.started
 		if layer <= last && !executedHere {
-			w.release(layer)
+			w.dropPlan(layer)
 		}
 	}
 	if p, ok := w.waiting[last]; ok {
@@ -72,19 +72,19 @@ func (w *Worker) execute(ctx context.Context, p waiting) error {
 	layer := p.plan.Layer
 	p.started = true
 	w.waiting[layer] = p
-	reply, err := w.deps.Engine.AdoptOptimistic(ctx, p.plan.Block().InnerBlock, w.included(p.parts))
+	reply, err := w.deps.Engine.AdoptOptimistic(ctx, p.plan.Block().InnerBlock, w.inclusionEvents(p.parts))
 	if err != nil {
-		if refused(err) {
-			w.release(layer)
-			w.deps.Metrics.made(asNoOutput)
+		if isRefusal(err) {
+			w.dropPlan(layer)
+			w.deps.Metrics.countOutput(asNoOutput)
 		}
 		return err
 	}
-	w.deps.Metrics.made(asExecuted)
-	defer w.release(layer)
+	w.deps.Metrics.countOutput(asExecuted)
+	defer w.dropPlan(layer)
 	return w.finish(ctx, layer, reply.ID, p.parts)
 }
 
-func refused(err error) bool {
+func isRefusal(err error) bool {
 	return errors.Is(err, bus.Conflict) || errors.Is(err, bus.BadRequest)
 }

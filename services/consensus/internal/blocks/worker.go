@@ -106,7 +106,8 @@ func (w *Worker) Notify() {
 func (w *Worker) Run(ctx context.Context) error {
 	certifying, ctx := actor.NewGroup(ctx)
 	defer certifying.Stop()
-	defer w.deps.Metrics.proposed(true) // resets the count of refused layers for the next leader
+	const accepted = true // resets the count of refused layers for the next leader
+	defer w.deps.Metrics.recordAcceptance(accepted)
 	certifying.Spawn(func() { w.certifyAll(ctx) })
 	for {
 		var poll <-chan time.Time
@@ -138,15 +139,15 @@ func (w *Worker) handle(ctx context.Context, out output) error {
 	var plan *block.Plan
 	var parts []hare.Accepted
 	if len(out.proposals) > 0 {
-		w.countLocal(out)
+		w.recordLocalAcceptance(out)
 		var err error
 		if plan, parts, err = w.plan(ctx, out); err != nil {
 			w.deps.HareLayers.Remove(out.layer)
-			w.deps.Metrics.made(asNoOutput)
+			w.deps.Metrics.countOutput(asNoOutput)
 			return err
 		}
 		if plan.Optimistic {
-			w.wait(waiting{plan: plan, parts: parts})
+			w.addWaiting(waiting{plan: plan, parts: parts})
 			return nil
 		}
 	}
@@ -157,17 +158,17 @@ func (w *Worker) handle(ctx context.Context, out output) error {
 		made = plan.Block()
 		how = asBlock
 	}
-	id, err := w.deps.Engine.AdoptOutput(ctx, out.layer, made, w.included(parts))
+	id, err := w.deps.Engine.AdoptOutput(ctx, out.layer, made, w.inclusionEvents(parts))
 	if err != nil {
-		w.deps.Metrics.made(asNoOutput)
+		w.deps.Metrics.countOutput(asNoOutput)
 		return err
 	}
-	w.deps.Metrics.made(how)
+	w.deps.Metrics.countOutput(how)
 	return w.finish(ctx, out.layer, id, parts)
 }
 
-// countLocal records whether the network has accepted any of the local proposals of a layer.
-func (w *Worker) countLocal(out output) {
+// recordLocalAcceptance records whether the network has accepted any of the local proposals of a layer.
+func (w *Worker) recordLocalAcceptance(out output) {
 	identities := make(map[wire.NodeID]bool)
 	for _, id := range w.deps.Keys.Identities() {
 		identities[id] = true
@@ -176,7 +177,7 @@ func (w *Worker) countLocal(out output) {
 		return identities[id] && !w.deps.Engine.IsMalicious(id)
 	})
 	if len(local) > 0 {
-		w.deps.Metrics.proposed(slices.ContainsFunc(local, func(id wire.ProposalID) bool {
+		w.deps.Metrics.recordAcceptance(slices.ContainsFunc(local, func(id wire.ProposalID) bool {
 			return slices.Contains(out.proposals, id)
 		}))
 	}

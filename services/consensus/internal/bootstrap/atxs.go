@@ -17,16 +17,16 @@ const (
 	maxLacking = 1 << 18
 )
 
-// lack has all ATXs of a set that may still be unknown.
-type lack struct {
+// lackingATXs has all ATXs of a set that may still be unknown.
+type lackingATXs struct {
 	set wire.Hash32
 	ids []wire.ATXID
 }
 
 var errUnavailable = errors.New("some ATXs are not available")
 
-// fetch gets the unknown ATXs of active sets. What fails is repeated at the next poll.
-func (u *Updater) fetch(ctx context.Context) {
+// fetchMissingATXs gets the unknown ATXs of active sets. What fails is repeated at the next poll.
+func (u *Updater) fetchMissingATXs(ctx context.Context) {
 	u.mu.Lock()
 	epochs := slices.Sorted(maps.Keys(u.missing))
 	u.mu.Unlock()
@@ -70,7 +70,7 @@ func (u *Updater) fetchEpoch(ctx context.Context, epoch wire.EpochID) error {
 		return nil
 	}
 	if len(lacking) <= maxLacking {
-		u.lacking[epoch] = lack{set.ID, lacking}
+		u.lacking[epoch] = lackingATXs{set.ID, lacking}
 	}
 	return errUnavailable
 }

@@ -6,4 +6,7 @@
 //
 // A document has up to 800 MB, and is read as a stream (ADR 0047). An unsigned beacon is used when it arrives. A
 // document that fails or is slow hides no other, and a download ends only if it makes too little progress.
+//
+// A poll starts a job for the documents of each epoch, and one that fetches the ATXs which their active sets name. A
+// slow job continues in the background, and a later poll collects its result.
 package bootstrap

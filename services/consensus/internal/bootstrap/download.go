@@ -27,9 +27,9 @@ var (
 
 // failure is the last of some failures of a document in a row.
 type failure struct {
-	err   error
-	count int
-	retry time.Time
+	err     error
+	count   int
+	retryAt time.Time
 }
 
 // obtain applies a document, if the server has it. After a large download has failed, it repeats that error for a pause
@@ -45,7 +45,7 @@ func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap
 	if applied {
 		return true, nil
 	}
-	if u.deps.Clock.Now().Before(last.retry) {
+	if u.deps.Clock.Now().Before(last.retryAt) {
 		return false, last.err
 	}
 	_, known := u.deps.Beacon(epoch)
@@ -101,6 +101,7 @@ func (u *Updater) download(ctx context.Context, url, name string) (_ *bootstrap.
 	document, err := bootstrap.Read(body, u.cfg.Version, func(d *bootstrap.Document) {
 		u.mu.Lock()
 		defer u.mu.Unlock()
+		// This callback runs as soon as the beacon is read. A signed one has to wait for the verification.
 		if key == nil {
 			earlyErr = u.setBeacon(ctx, d.Epoch, d.Beacon)
 		}
@@ -110,7 +111,7 @@ func (u *Updater) download(ctx context.Context, url, name string) (_ *bootstrap.
 	}
 	switch {
 	case err == nil:
-		return document, body.size, nil // after an earlyErr, use sets the beacon again
+		return document, body.size, nil // after an earlyErr, applyDocument sets the beacon again
 	case reply.StatusCode >= http.StatusBadRequest: // a proxy may report a dead server without a body
 		err = fmt.Errorf("status %d: %w", reply.StatusCode, err)
 	case body.size == 0 && errors.Is(err, bootstrap.ErrNotJSON): // an empty response means no document

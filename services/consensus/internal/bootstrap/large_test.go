@@ -78,7 +78,7 @@ func TestUpdater_SlowDocumentHidesNoOther(t *testing.T) {
 	w.serve["epoch-2-update-bs"] = func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 	w.documents["epoch-3-update-bs"] = document(3, "03030303", "0b")
 	u, set := w.updater(), make(chan wire.EpochID, 1)
-	u.patience = time.Millisecond
+	u.jobWait = time.Millisecond
 	u.deps.SetBeacon = func(_ context.Context, epoch wire.EpochID, _ wire.Beacon) error { set <- epoch; return nil }
 	ctx, cancel := context.WithCancel(t.Context())
 	defer u.working.Join()

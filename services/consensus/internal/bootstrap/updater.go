@@ -47,17 +47,17 @@ type Updater struct {
 	cfg    settings.Bootstrap
 	params network.Params
 	deps   Deps
-	// patience is how long a poll waits for a job before it begins the next one beside it. Documents are
+	// jobWait is how long a poll waits for a job before it begins the next one beside it. Documents are
 	// usually read one after the other, because each needs hundreds of MB.
-	patience time.Duration
-	// pruned is the epoch before which documents were deleted last.
-	pruned  wire.EpochID
-	working actor.Group
+	jobWait time.Duration
+	// prunedBefore is the epoch before which documents were deleted last.
+	prunedBefore wire.EpochID
+	working      actor.Group
 	// jobs has the results of the jobs that a poll has left running, by name, and results their last ones.
 	jobs    map[string]chan error
 	results map[string]error
 	// lacking has, by epoch, what the last pass over a set could not fetch. Only the job for ATXs uses it.
-	lacking map[wire.EpochID]lack
+	lacking map[wire.EpochID]lackingATXs
 
 	mu sync.Mutex
 	// applied are the documents that this updater has applied, and beacons what it has set.
@@ -73,10 +73,10 @@ type Updater struct {
 func New(cfg settings.Bootstrap, params network.Params, deps Deps) *Updater {
 	cfg.Version = cmp.Or(cfg.Version, bootstrap.Version)
 	return &Updater{
-		cfg: cfg, params: params, deps: deps, patience: min(15*time.Second, params.LayerDuration),
+		cfg: cfg, params: params, deps: deps, jobWait: min(15*time.Second, params.LayerDuration),
 		jobs: make(map[string]chan error), results: make(map[string]error), applied: make(map[string]bool),
 		beacons: make(map[wire.EpochID]wire.Beacon), failures: make(map[string]failure),
-		missing: make(map[wire.EpochID]bool), lacking: make(map[wire.EpochID]lack),
+		missing: make(map[wire.EpochID]bool), lacking: make(map[wire.EpochID]lackingATXs),
 	}
 }
 
@@ -127,44 +127,45 @@ func (u *Updater) Poll(ctx context.Context) error {
 	}
 	var errs []error
 	for i := range stored {
-		errs = append(errs, u.use(ctx, &stored[i]))
+		errs = append(errs, u.applyDocument(ctx, &stored[i]))
 	}
 	if oldest < current { // it is the least urgent
 		epochs = append(epochs[1:], oldest)
 	}
 	for _, epoch := range epochs {
-		errs = append(errs, u.job(fmt.Sprint("epoch ", epoch), func() error { return u.update(ctx, epoch) }))
+		errs = append(errs, u.runJob(fmt.Sprint("epoch ", epoch), func() error { return u.update(ctx, epoch) }))
 	}
-	errs = append(errs, u.job("ATXs", func() error { u.fetch(ctx); return nil }))
-	if doubted || oldest == u.pruned {
+	errs = append(errs, u.runJob("ATXs", func() error { u.fetchMissingATXs(ctx); return nil }))
+	// A clock that may be wrong must not delete documents.
+	if doubted || oldest == u.prunedBefore {
 		return errors.Join(errs...)
 	}
 	if err = u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.DeleteDocuments(ctx, oldest) }); err == nil {
-		u.pruned = oldest
+		u.prunedBefore = oldest
 	}
 	return errors.Join(append(errs, err)...)
 }
 
-// job starts work, unless an earlier poll has started it and its result was not returned yet. A later poll returns the
-// error of work that takes longer than the patience. Until then the last result stands, or a server that hangs would
+// runJob starts work, unless an earlier poll has started it and its result was not returned yet. A later poll returns
+// the error of work that takes longer than jobWait. Until then the last result stands, or a server that hangs would
 // seem to recover.
-func (u *Updater) job(name string, work func() error) error {
+func (u *Updater) runJob(name string, work func() error) error {
 	done := u.jobs[name]
-	patience := time.Duration(0)
+	wait := time.Duration(0)
 	if done == nil {
 		done = make(chan error, 1)
-		patience = u.patience
+		wait = u.jobWait
 		u.jobs[name] = done
 		u.working.Spawn(func() { done <- actor.Safely(work) })
 	}
 	if len(done) > 0 { // a result that is ready must not lose the select to a timeout of zero
-		patience = u.patience
+		wait = u.jobWait
 	}
 	select {
 	case err := <-done:
 		delete(u.jobs, name)
 		u.results[name] = err
-	case <-time.After(patience):
+	case <-time.After(wait):
 	}
 	return u.results[name]
 }
@@ -186,7 +187,7 @@ func (u *Updater) store(ctx context.Context, name string, document *bootstrap.Do
 	if document.Size > 0 { // peers request it by its hash
 		d.ActiveSet = new(document.Hash())
 		set := db.ActiveSet{ID: *d.ActiveSet, Epoch: d.Epoch, Size: document.Size}
-		if err := u.deps.DB.InsertActiveSet(ctx, set, "", document.Set); err != nil {
+		if err := u.deps.DB.InsertActiveSet(ctx, set, db.NoPeer, document.Set); err != nil {
 			return err
 		}
 	}
@@ -195,11 +196,11 @@ func (u *Updater) store(ctx context.Context, name string, document *bootstrap.Do
 	}
 	u.deps.Log.Info("bootstrap document received", telemetry.KeyEpoch, d.Epoch, "beacon", d.Beacon,
 		"activations", document.Size)
-	return u.use(ctx, d)
+	return u.applyDocument(ctx, d)
 }
 
-// use sets the beacon of a stored document, and marks its ATXs to be fetched. A repeat does nothing.
-func (u *Updater) use(ctx context.Context, d *db.Document) error {
+// applyDocument sets the beacon of a stored document, and marks its ATXs to be fetched. A repeat does nothing.
+func (u *Updater) applyDocument(ctx context.Context, d *db.Document) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.applied[d.Name] {

@@ -83,7 +83,7 @@ func (w *world) updater() *Updater {
 		Received: func(time.Duration) {}, FailedPolls: metric.Gauge(nil, "failed_polls", "For the test."),
 		Clock: w.clock.Clock(), Log: slog.New(slog.DiscardHandler),
 	})
-	u.patience = time.Hour
+	u.jobWait = time.Hour
 	return u
 }
 
@@ -208,9 +208,9 @@ func TestUpdater_CountsFailedPollsUntilOneSucceeds(t *testing.T) {
 		counts = append(counts, testutil.ToFloat64(u.deps.FailedPolls))
 		switch len(counts) {
 		case 1:
-			u.patience = 0
+			u.jobWait = 0
 		case 3:
-			u.patience = time.Hour
+			u.jobWait = time.Hour
 			statuses <- http.StatusNotFound
 			require.Eventually(t, func() bool { return len(u.jobs["epoch 2"]) > 0 }, time.Minute, time.Millisecond)
 		case 4:

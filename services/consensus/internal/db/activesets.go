@@ -22,6 +22,9 @@ const (
 	minUnused = unusedOfPeer / 256
 )
 
+// NoPeer is the peer of an active set that comes from this node or from a trusted source.
+const NoPeer = ""
+
 // ErrOtherIDs means that a stream does not have the ids of the set, for example because it ended early.
 var ErrOtherIDs = errors.New("the ids do not match the active set")
 
@@ -48,7 +51,7 @@ func (q queries) InsertActiveSet(ctx context.Context, set ActiveSet, peer string
 	switch {
 	case err != nil:
 		return fmt.Errorf("store active set %s: %w", set.ID, err)
-	case peer == "":
+	case peer == NoPeer:
 		_, err = q.RetainActiveSets(ctx, []wire.Hash32{set.ID}, set.Epoch)
 		return err
 	}

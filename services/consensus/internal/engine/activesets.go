@@ -48,7 +48,7 @@ func (s *ActiveSets) checkEpoch(ctx context.Context, set *setstream.Reader) (val
 		}
 		if len(found) == 0 {
 			reason := &proposal.RuleError{Rule: proposal.RuleDependencyMissing, Detail: "the first ATX of the set"}
-			return validation.Of(validation.Ignore, reason, missing(wire.HintATX, ids[0])...)
+			return validation.Of(validation.Ignore, reason, missingObjects(wire.HintATX, ids[0])...)
 		}
 		if err := proposal.CheckSetEpoch(set.Epoch, found[0].TargetEpoch()); err != nil {
 			return validation.Of(validation.Ignore, err)

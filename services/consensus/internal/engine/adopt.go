@@ -71,8 +71,9 @@ func (e *Engine) adoptInterrupted(ctx context.Context, stored *storedHistory) er
 	if err != nil {
 		return err
 	}
+	// One layer ahead is normal after an optimistic execution, and Executing lists that one.
 	if stored.applied > stored.processed+1 {
-		if stored.applied > stored.processed+maxSteps { // a crash leaves no more
+		if stored.applied > stored.processed+maxSteps { // a crash leaves at most maxSteps layers unmarked
 			e.deps.Log.Error("state is ahead of consensus; its blocks count as hare's output until votes decide",
 				"processed", stored.processed, "in_state", stored.applied)
 		}

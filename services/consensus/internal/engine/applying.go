@@ -41,28 +41,28 @@ func (e *Engine) updateState(ctx context.Context, updates []mesh.Update) ([]wire
 	return plan.Missing, plan.Err
 }
 
-// markers are the state's applied layers (mesh.Applied).
-type markers struct {
+// appliedLayers are the state's applied layers (mesh.Applied).
+type appliedLayers struct {
 	blocks map[wire.LayerID]wire.BlockID
 	last   wire.LayerID
 }
 
 // Block implements mesh.Applied.
-func (m markers) Block(l wire.LayerID) (wire.BlockID, bool) {
+func (m appliedLayers) Block(l wire.LayerID) (wire.BlockID, bool) {
 	id, ok := m.blocks[l]
 	return id, ok
 }
 
 // Last implements mesh.Applied.
-func (m markers) Last() wire.LayerID { return m.last }
+func (m appliedLayers) Last() wire.LayerID { return m.last }
 
 // readApplied reads which blocks the state has applied from a layer on, and its last layer.
-func (e *Engine) readApplied(ctx context.Context, from wire.LayerID) (markers, error) {
+func (e *Engine) readApplied(ctx context.Context, from wire.LayerID) (appliedLayers, error) {
 	rows, err := e.deps.DB.AppliedFrom(ctx, from)
 	if err != nil {
-		return markers{}, err
+		return appliedLayers{}, err
 	}
-	applied := markers{blocks: make(map[wire.LayerID]wire.BlockID, len(rows)), last: e.genesis}
+	applied := appliedLayers{blocks: make(map[wire.LayerID]wire.BlockID, len(rows)), last: e.genesis}
 	for _, row := range rows {
 		applied.blocks[row.Layer] = row.Block
 	}
@@ -84,7 +84,7 @@ func (e *Engine) revert(ctx context.Context, to wire.LayerID) error {
 	}
 	e.mu.Lock()
 	e.mesh.Reverted(to)
-	e.lastBlock = min(e.lastBlock, to)
+	e.lastBlockLayer = min(e.lastBlockLayer, to)
 	e.mu.Unlock()
 	e.deps.Log.Warn("layers reverted", "to", to)
 	return nil
@@ -173,6 +173,6 @@ func (e *Engine) markTx(ctx context.Context, tx db.Queries, steps []mesh.Step) e
 func (e *Engine) recordApplied(layer wire.LayerID, id wire.BlockID) {
 	e.mesh.Applied(layer)
 	if !wire.IsZero(id) {
-		e.lastBlock = max(e.lastBlock, layer)
+		e.lastBlockLayer = max(e.lastBlockLayer, layer)
 	}
 }

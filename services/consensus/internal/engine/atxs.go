@@ -30,7 +30,7 @@ func (e *Engine) coverIndex(ctx context.Context, first, last wire.LayerID) (err 
 func (e *Engine) attachIndex() {
 	e.index.guard = &e.mu
 	e.index.observer = e
-	e.index.drop(e.params.Epoch(e.tortoise.Status().Evicted + 1))
+	e.index.dropBefore(e.params.Epoch(e.tortoise.Status().Evicted + 1))
 }
 
 // onATX implements observer.
@@ -53,12 +53,12 @@ const minReach = 256
 // loadIfNear loads the ATXs up to an epoch that a peer names. It refuses epochs that are far ahead, or
 // the peers of a node that syncs could make it load the whole history at once.
 func (e *Engine) loadIfNear(ctx context.Context, epoch wire.EpochID) error {
-	if epoch < e.index.end() {
+	if epoch < e.index.firstUnloaded() {
 		return nil
 	}
 	layersAhead := max(e.params.Tortoise.WindowSize, e.params.LayersPerEpoch, minReach)
 	lastAllowed := (uint64(e.processed.Load()) + uint64(layersAhead)) / uint64(e.params.LayersPerEpoch)
-	present := uint64(e.params.Epoch(e.current()))
+	present := uint64(e.params.Epoch(e.currentLayer()))
 	if lastAllowed+1 >= present { // the node is nearly synced, and ballots need their sets from here on
 		lastAllowed = max(lastAllowed, present+2) // an ATX may be published one epoch early (spec 04 §9)
 	}

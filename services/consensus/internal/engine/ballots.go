@@ -32,29 +32,29 @@ func (e *Engine) SyncedBallot(
 // ballotValidation provides what the validation of one ballot reads and stores
 // (proposal.World).
 type ballotValidation struct {
-	engine  *Engine
-	ctx     context.Context //nolint:containedctx // of the request that brought the ballot; it ends with it
-	blob    []byte
-	decoded *tortoise.Decoded
-	known   knownBallots
+	engine *Engine
+	ctx    context.Context //nolint:containedctx // of the request that brought the ballot; it ends with it
+	blob   []byte
+	votes  *tortoise.Decoded
+	known  knownBallots
 	// missing is for gossip to fetch. Nothing here waits for a peer, so that no peer can occupy a worker.
 	missing []validation.Missing
-	// signed is the ballot, once it is known that the owner of its ATX has signed it.
-	signed *wire.Ballot
+	// signedBallot is the ballot, once it is known that the owner of its ATX has signed it.
+	signedBallot *wire.Ballot
 	// current is the layer to validate by if it is later than the clock's.
 	current wire.LayerID
 	// setWeight is the weight of the ballot's active set. It is nil if no set was needed, or the weight was cached.
 	setWeight *uint64
-	// failure is internal, and does not count against the peer.
-	failure error
+	// internalErr is internal, and does not count against the peer.
+	internalErr error
 }
 
 // result converts the error of the validation to a result for gossip, and records a refused ballot for Review.
 func (v *ballotValidation) result(err error) (validation.Result, error) {
 	rule, ok := proposal.RuleOf(err)
 	switch {
-	case v.failure != nil:
-		return validation.Result{}, v.failure
+	case v.internalErr != nil:
+		return validation.Result{}, v.internalErr
 	case err == nil:
 		return validation.Result{Action: validation.Accept}, nil
 	case !ok:
@@ -62,13 +62,13 @@ func (v *ballotValidation) result(err error) (validation.Result, error) {
 	case rule.Action == validation.Reject:
 		v.missing = nil // nothing is fetched for an invalid ballot
 	}
-	if v.signed != nil {
-		v.engine.refusals.add(v.signed, rule.Rule, v.missing)
+	if v.signedBallot != nil {
+		v.engine.refusals.add(v.signedBallot, rule.Rule, v.missing)
 	}
 	return validation.Of(rule.Action, err, v.missing...)
 }
 
-func missing[T ~[32]byte](hint wire.Hint, ids ...T) []validation.Missing {
+func missingObjects[T ~[32]byte](hint wire.Hint, ids ...T) []validation.Missing {
 	return store.Column(ids, func(id *T) validation.Missing {
 		return validation.Missing{Hint: hint, Hash: wire.Hash32(*id)}
 	})
@@ -76,7 +76,7 @@ func missing[T ~[32]byte](hint wire.Hint, ids ...T) []validation.Missing {
 
 // Layers implements proposal.World.
 func (v *ballotValidation) Layers() (processed, current wire.LayerID) {
-	return wire.LayerID(v.engine.processed.Load()), max(v.current, v.engine.current())
+	return wire.LayerID(v.engine.processed.Load()), max(v.current, v.engine.currentLayer())
 }
 
 // BallotKnown implements proposal.World.
@@ -118,8 +118,8 @@ func (v *ballotValidation) Obtain(b *wire.Ballot) error {
 		if wire.IsZero(id) || v.BallotKnown(id) {
 			continue
 		}
-		v.missing = append(v.missing, missing(wire.HintBallot, wire.Pad32(id))...)
-		v.engine.budget.sponsor(v.engine.current(), b, id)
+		v.missing = append(v.missing, missingObjects(wire.HintBallot, wire.Pad32(id))...)
+		v.engine.budget.addSponsors(v.engine.currentLayer(), b, id)
 	}
 	if len(v.missing) > 0 {
 		return fmt.Errorf("ballot %s is missing", v.missing[0].Hash)
@@ -144,7 +144,7 @@ func (v *ballotValidation) obtainATX(b *wire.Ballot) error {
 	if err := proposal.CheckOwner(b, atx); err != nil {
 		return err
 	}
-	v.signed = b
+	v.signedBallot = b
 	return nil
 }
 
@@ -152,11 +152,11 @@ func (v *ballotValidation) obtainATX(b *wire.Ballot) error {
 func (v *ballotValidation) loadATX(b *wire.Ballot, epoch wire.EpochID) error {
 	found, err := v.engine.deps.DB.ATXsByID(v.ctx, []wire.ATXID{b.AtxID})
 	if err != nil {
-		v.failure = err
+		v.internalErr = err
 		return err
 	}
 	if len(found) == 0 {
-		v.missing = missing(wire.HintATX, b.AtxID)
+		v.missing = missingObjects(wire.HintATX, b.AtxID)
 		return fmt.Errorf("ATX %s is missing", b.AtxID)
 	}
 	if found[0].TargetEpoch() == epoch && found[0].Node == b.SmesherID {
@@ -165,12 +165,12 @@ func (v *ballotValidation) loadATX(b *wire.Ballot, epoch wire.EpochID) error {
 			return err // the ballot is too early, which is no internal failure
 		}
 		if err != nil {
-			v.failure = err
+			v.internalErr = err
 			return err
 		}
 	}
-	v.failure = v.engine.index.follow(v.ctx)
-	return v.failure
+	v.internalErr = v.engine.index.follow(v.ctx)
+	return v.internalErr
 }
 
 // DecodeVotes implements proposal.World.
@@ -183,7 +183,7 @@ func (v *ballotValidation) DecodeVotes(b *wire.Ballot) error {
 	if err != nil {
 		return fmt.Errorf("decode votes: %w", err)
 	}
-	v.decoded = decoded
+	v.votes = decoded
 	return nil
 }
 
@@ -194,10 +194,10 @@ func (v *ballotValidation) VerifyVRF(node wire.NodeID, message []byte, proof *wi
 
 // StoreBallot implements proposal.World: the ballot is counted after it is stored.
 func (v *ballotValidation) StoreBallot(valid *proposal.Valid) (proposal.Stored, error) {
-	pending := v.pending(valid)
+	pending := v.newPending(valid)
 	err := v.engine.writer.put(v.ctx, pending)
 	if errors.Is(err, errSetEvicted) {
-		v.missing = missing(wire.HintActiveSet, valid.Ballot.EpochData.ActiveSetHash)
+		v.missing = missingObjects(wire.HintActiveSet, valid.Ballot.EpochData.ActiveSetHash)
 		return proposal.Stored{}, &proposal.RuleError{
 			Rule: proposal.RuleDependencyMissing, Action: validation.Ignore, Detail: err.Error(),
 		}
@@ -206,16 +206,16 @@ func (v *ballotValidation) StoreBallot(valid *proposal.Valid) (proposal.Stored, 
 		err = pending.err
 	}
 	if err != nil {
-		v.failure = fmt.Errorf("store ballot %s: %w", valid.ID, err)
+		v.internalErr = fmt.Errorf("store ballot %s: %w", valid.ID, err)
 		return proposal.Stored{}, err
 	}
 	return proposal.Stored{Known: pending.known, Malicious: pending.proof != nil}, nil
 }
 
-func (v *ballotValidation) pending(valid *proposal.Valid) *pendingBallot {
+func (v *ballotValidation) newPending(valid *proposal.Valid) *pendingBallot {
 	row := db.Ballot{ID: valid.ID, Decoded: valid.Ballot, Blob: v.blob}
 	if row.Blob == nil {
 		row.Blob = codec.MustEncode(valid.Ballot)
 	}
-	return &pendingBallot{row: row, valid: valid, decoded: v.decoded, setWeight: v.setWeight, proposed: v.blob == nil}
+	return &pendingBallot{row: row, valid: valid, votes: v.votes, setWeight: v.setWeight, inProposal: v.blob == nil}
 }

@@ -114,7 +114,8 @@ func (s beaconSource) LoadNonce(ctx context.Context, id wire.NodeID, epoch wire.
 	if _, ok := s.Nonce(id, epoch); ok {
 		return nil
 	}
-	ids, err := s.engine.deps.DB.RecentATXs(ctx, []wire.NodeID{id}, 0)
+	const sinceFirstEpoch = 0
+	ids, err := s.engine.deps.DB.RecentATXs(ctx, []wire.NodeID{id}, sinceFirstEpoch)
 	if len(ids) == 0 {
 		return err
 	}

@@ -35,8 +35,8 @@ type budget struct {
 	sponsors recent[[]wire.ATXID]
 }
 
-// advance renews the budget in a new layer. The caller holds mu.
-func (b *budget) advance(now wire.LayerID) {
+// renewIfNewLayer renews the budget in a new layer. The caller holds mu.
+func (b *budget) renewIfNewLayer(now wire.LayerID) {
 	if b.spent == nil || now > b.layer {
 		b.layer = now
 		b.spent = make(map[wire.ATXID][]wire.Hash32)
@@ -51,7 +51,7 @@ func (b *budget) spend(now wire.LayerID, ballot *wire.Ballot) bool {
 	set := ballot.EpochData.ActiveSetHash
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.advance(now)
+	b.renewIfNewLayer(now)
 	if b.charge(ballot.AtxID, set) {
 		return true
 	}
@@ -79,30 +79,30 @@ func (b *budget) hasRoom(atx wire.ATXID) bool {
 	return left >= wire.MaxActiveSet
 }
 
-// refund records the size of a set that was paid for.
-func (b *budget) refund(set wire.Hash32, size int) {
+// recordSize records the size of a set that was paid for.
+func (b *budget) recordSize(set wire.Hash32, size int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.sizes[set] = max(size, minSetSize)
 }
 
-// grant gives a ballot a budget of its own, for its set and for those that it depends on.
-func (b *budget) grant(now wire.LayerID, id wire.BallotID) {
+// grantOwnBudget gives a ballot a budget of its own, for its set and for those that it depends on.
+func (b *budget) grantOwnBudget(now wire.LayerID, id wire.BallotID) {
 	key := wire.Pad32(id)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.advance(now)
+	b.renewIfNewLayer(now)
 	b.sponsors.Add(key, []wire.ATXID{wire.ATXID(key)})
 }
 
-// sponsor offers the rest of the budgets of a ballot's ATX, and of its sponsors, for the set of a ballot that it lacks.
-// The latest sponsors that have some budget left are kept.
-func (b *budget) sponsor(now wire.LayerID, ballot *wire.Ballot, missing wire.BallotID) {
+// addSponsors offers the rest of the budgets of a ballot's ATX, and of its sponsors, for the set of a ballot that it
+// lacks. The latest sponsors that have some budget left are kept.
+func (b *budget) addSponsors(now wire.LayerID, ballot *wire.Ballot, missing wire.BallotID) {
 	id := wire.Pad32(ballot.ID())
 	missingID := wire.Pad32(missing)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.advance(now)
+	b.renewIfNewLayer(now)
 	var sponsors []wire.ATXID
 	inherited := peek(b.sponsors, id)
 	earlier := peek(b.sponsors, missingID)

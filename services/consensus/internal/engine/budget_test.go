@@ -26,13 +26,13 @@ func TestBudget_HonestBallotPaysForAllThatItDependsOn(t *testing.T) {
 	exhaust(liar)
 	hidden, second, honest := first(liar, 9), new(wire.Ballot), first(wire.ATXID{3}, 0)
 	second.AtxID, second.RefBallot = liar, hidden.ID()
-	b.sponsor(now, second, hidden.ID())
+	b.addSponsors(now, second, hidden.ID())
 	require.False(t, b.spend(now, hidden))
 
-	b.sponsor(now, honest, second.ID())
-	b.sponsor(now, first(accomplice, 0), second.ID())
+	b.addSponsors(now, honest, second.ID())
+	b.addSponsors(now, first(accomplice, 0), second.ID())
 	exhaust(accomplice)
-	b.sponsor(now, second, hidden.ID())
+	b.addSponsors(now, second, hidden.ID())
 	require.True(t, b.spend(now, hidden))
 }
 
@@ -41,10 +41,10 @@ func TestBudget_CountsSizesAndGrantsWhatHareNeeds(t *testing.T) {
 	const small = wire.MaxActiveSet / minSetSize
 	for set := range byte(small + 1) {
 		require.True(t, b.spend(1, naming(1, 1, set)))
-		b.refund(wire.Hash32{set}, 1)
+		b.recordSize(wire.Hash32{set}, 1)
 	}
 	agreed := naming(1, 1, 255)
 	require.False(t, b.spend(1, agreed))
-	b.grant(1, agreed.ID())
+	b.grantOwnBudget(1, agreed.ID())
 	require.True(t, b.spend(1, agreed))
 }

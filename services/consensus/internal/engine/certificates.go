@@ -45,7 +45,7 @@ func newCertificates(e *Engine) *Certificates {
 func (c *Certificates) Certify(ctx context.Context, raw []byte) (validation.Result, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	action, save, err := c.certifier.OnMessage(raw, c.engine.current(), c.outputRows(ctx))
+	action, save, err := c.certifier.OnMessage(raw, c.engine.currentLayer(), c.outputRows(ctx))
 	var rule *block.RuleError
 	if err != nil && !errors.As(err, &rule) {
 		return validation.Result{}, err
@@ -83,7 +83,7 @@ type Uncertified struct {
 // long as certify messages for them are accepted. It registers them again, since the
 // messages that were collected before a restart are lost.
 func (c *Certificates) Uncertified(ctx context.Context) (out []Uncertified, err error) {
-	current := c.engine.current()
+	current := c.engine.currentLayer()
 	zdist := wire.LayerID(c.engine.params.Tortoise.Zdist)
 	first := max(c.engine.genesis+1, current-min(current, zdist))
 	for layer := first; layer <= current; layer++ {

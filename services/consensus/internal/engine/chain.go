@@ -34,7 +34,7 @@ func (e *Engine) ImportBallots(ctx context.Context, r contract.BallotChain) (rep
 		ballots[i] = l.accepted
 	}
 	switch err := e.writer.put(ctx, ballots...); {
-	case errors.Is(err, errSetEvicted): // the ballots report it when they come one by one
+	case errors.Is(err, errSetEvicted): // gossip then submits each ballot alone, and learns which set is missing
 		return reply, nil
 	case err != nil:
 		return reply, fmt.Errorf("store %d ballots: %w", len(ballots), err)
@@ -85,7 +85,7 @@ func (e *Engine) verifySignatures(ballots []contract.FetchedBallot) []verdict {
 			for _, fetched := range ballots[first:min(first+size, len(ballots))] {
 				var b wire.Ballot
 				if codec.Decode(fetched.Body, &b) != nil {
-					b = wire.Ballot{} // it keeps its place, and the rules reject it
+					b = wire.Ballot{} // a placeholder keeps the indices aligned; validation rejects the ballot
 				}
 				batch.Add(signing.Ballot, b.SmesherID, b.SignedBytes(), b.Signature)
 			}
@@ -153,10 +153,10 @@ func (l *link) VerifyVRF(_ wire.NodeID, message []byte, proof *wire.VrfSignature
 // StoreBallot implements proposal.World.
 func (l *link) StoreBallot(v *proposal.Valid) (proposal.Stored, error) {
 	l.engine.mu.RLock()
-	l.trial.Add(l.decoded)
+	l.trial.Add(l.votes)
 	l.engine.mu.RUnlock()
-	l.decoded = nil // only valid in the trial
-	l.accepted = l.pending(v)
+	l.votes = nil // only valid in the trial
+	l.accepted = l.newPending(v)
 	return proposal.Stored{}, nil
 }
 

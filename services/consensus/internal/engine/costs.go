@@ -30,8 +30,8 @@ const (
 	workBuildOracle = "build_oracle"
 )
 
-// time starts a measurement of work; calling the result ends it.
-func (c *Costs) time(work string) func() {
+// startTimer starts a measurement of work; calling the result ends it.
+func (c *Costs) startTimer(work string) func() {
 	began := time.Now()
 	return func() { c.work.WithLabelValues(work).Observe(time.Since(began).Seconds()) }
 }

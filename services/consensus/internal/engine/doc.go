@@ -13,6 +13,17 @@
 //   - A feed is a table of another service that is read in the order of its rows (docs/data.md). The feeds are read to
 //     their ends before a layer is processed, and whenever a ballot refers to an unknown ATX.
 //
+// # Further terms
+//
+//   - A ballot's sponsors are the ATXs whose ballots depend on it. Their budgets can pay for its active set.
+//   - A ballot is unservable while a new node cannot validate it, because it depends on a pruned active set.
+//   - A chain is a list of fetched ballots that build on each other, and a link is the validation of one of them. They
+//     are validated in a trial, a view of the tortoise that also has the earlier links.
+//   - To resolve an active set is to look up its ATXs in the Index. Sets are stored in pieces, which they share.
+//   - A certified block is awaited until it is stored. A layer is lost if the state had applied it, and now lacks it.
+//   - A digest has what the tortoise needs of some ballots of a layer.
+//   - The Oracle counts an identity's seats in the committees of hare and of the certifiers.
+//
 // # The way of a ballot
 //
 // Handlers validate ballots in parallel. They never wait for a peer, but report what is missing, which gossip fetches.

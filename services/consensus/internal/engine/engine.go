@@ -77,10 +77,10 @@ type Engine struct {
 	tortoise *tortoise.Tortoise
 	index    *Index
 	mesh     *mesh.Mesh
-	// lastBlock is the highest layer with an applied block, or 0.
-	lastBlock wire.LayerID
-	// lastSeen is the highest layer for which an event has announced that it has ballots.
-	lastSeen wire.LayerID
+	// lastBlockLayer is the highest layer with an applied block, or 0.
+	lastBlockLayer wire.LayerID
+	// lastAnnounced is the highest layer for which an event has announced that it has ballots.
+	lastAnnounced wire.LayerID
 	// awaited are the certified blocks that are not stored yet. Only a committee can add one.
 	awaited map[wire.LayerID]wire.BlockID
 	// bases are ballots of the last outputs of hare, on which local ballots prefer to build.
@@ -90,13 +90,13 @@ type Engine struct {
 	// oldNonces has the VRF nonces of identities without an ATX in an epoch, by nonceKey.
 	oldNonces recent[uint64]
 
-	// processing serialises the processing and the import of layers. It guards incomplete, which is set while the state
-	// lacks layers that it had applied.
-	processing sync.Mutex
-	incomplete bool
+	// processing serialises the processing and the import of layers. It guards hasLostLayers, which is set while the
+	// state lacks layers that it had applied.
+	processing    sync.Mutex
+	hasLostLayers bool
 
-	// feeding serialises the reading of the feed of blocks. It guards blocksRead, the position in that feed.
-	feeding    sync.Mutex
+	// feedMu serialises the reading of the feed of blocks. It guards blocksRead, the position in that feed.
+	feedMu     sync.Mutex
 	blocksRead int64
 
 	// processed is the last processed layer, for readers without a lock.
@@ -107,7 +107,7 @@ type Engine struct {
 
 // Open rebuilds the state from the database. Ballots are stored only while Run runs.
 func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error) {
-	defer deps.Costs.time(workRecover)()
+	defer deps.Costs.startTimer(workRecover)()
 	if deps.Verifier == nil {
 		id := params.Genesis.ID()
 		deps.Verifier = keys{signing.NewVerifier(id[:])}
@@ -122,7 +122,7 @@ func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error
 		unservable: newRecent[wire.EpochID](maxUnservable),
 		oldNonces:  newRecent[uint64](maxOldNonces),
 	}
-	if err := e.claim(ctx); err != nil {
+	if err := e.claimTables(ctx); err != nil {
 		return nil, err
 	}
 	e.validator = proposal.Validator{Params: e.proposalParams()}
@@ -137,9 +137,9 @@ func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error
 	return e, nil
 }
 
-// claim fails for tables of another network, and for tables that were restored from a
+// claimTables fails for tables of another network, and for tables that were restored from a
 // checkpoint while this process ran.
-func (e *Engine) claim(ctx context.Context) error {
+func (e *Engine) claimTables(ctx context.Context) error {
 	expected := db.History{Genesis: e.params.Genesis.ID(), Restored: e.params.Restored}
 	stored, err := e.deps.DB.Claim(ctx, expected)
 	switch {
@@ -175,13 +175,13 @@ func (e *Engine) proposalParams() proposal.Params {
 // Run stores the ballots of handlers, until ctx ends.
 func (e *Engine) Run(ctx context.Context) error { return e.writer.run(ctx) }
 
-// current is the clock's layer.
-func (e *Engine) current() wire.LayerID { return e.clock.LayerAt(e.deps.Now()) }
+// currentLayer is the clock's layer.
+func (e *Engine) currentLayer() wire.LayerID { return e.clock.LayerAt(e.deps.Now()) }
 
 // checkStarted fails for layers of the future: the tortoise allocates memory for every layer up
 // to the highest one.
 func (e *Engine) checkStarted(layer wire.LayerID) error {
-	if current := e.current(); layer > current {
+	if current := e.currentLayer(); layer > current {
 		return bus.Errorf(bus.BadRequest, "layer %d has not started, the current layer is %d", layer, current)
 	}
 	return nil

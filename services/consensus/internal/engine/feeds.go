@@ -19,7 +19,7 @@ func (e *Engine) Follow(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if e.index.lacks(ends) {
+	if e.index.isBehind(ends) {
 		if err := e.index.follow(ctx); err != nil {
 			return err
 		}
@@ -27,16 +27,16 @@ func (e *Engine) Follow(ctx context.Context) error {
 	return cmp.Or(e.followSuspects(ctx), e.followBlocks(ctx, ends.Blocks))
 }
 
-// lacks reports whether the index has yet to read its feeds to these ends.
-func (x *Index) lacks(ends db.FeedEnds) bool {
-	x.feeding.Lock()
-	defer x.feeding.Unlock()
-	return x.atxs < ends.ATXs || x.malicious < ends.Malicious
+// isBehind reports whether the index has yet to read its feeds to these ends.
+func (x *Index) isBehind(ends db.FeedEnds) bool {
+	x.feedMu.Lock()
+	defer x.feedMu.Unlock()
+	return x.atxsRead < ends.ATXs || x.maliciousRead < ends.Malicious
 }
 
 // followSuspects marks all identities in the index that activation suspects. Only ATXs of version 2 cause any.
 func (e *Engine) followSuspects(ctx context.Context) error {
-	if e.params.ATXVersionAt(e.params.Epoch(e.current())+1) == atx.Version1 {
+	if e.params.ATXVersionAt(e.params.Epoch(e.currentLayer())+1) == atx.Version1 {
 		return nil
 	}
 	ids, err := e.deps.DB.Suspects(ctx)
@@ -50,8 +50,8 @@ func (e *Engine) followSuspects(ctx context.Context) error {
 
 // followBlocks gives new blocks to the tortoise, until their feed is read to the position end.
 func (e *Engine) followBlocks(ctx context.Context, end int64) error {
-	e.feeding.Lock()
-	defer e.feeding.Unlock()
+	e.feedMu.Lock()
+	defer e.feedMu.Unlock()
 	for e.blocksRead < end {
 		rows, err := e.deps.DB.BlocksAfter(ctx, e.blocksRead, feedBatch)
 		if err != nil {
@@ -85,7 +85,7 @@ func (e *Engine) skipBlocks(ctx context.Context) error {
 // rereadBlocks resets the position in the feed of blocks: positions in an older backup
 // are lower than those that were read.
 func (e *Engine) rereadBlocks() {
-	e.feeding.Lock()
-	defer e.feeding.Unlock()
+	e.feedMu.Lock()
+	defer e.feedMu.Unlock()
 	e.blocksRead = 0
 }

@@ -129,7 +129,7 @@ func declaration(b *wire.Ballot) eligibility.Declaration {
 
 // ActiveSet implements eligibility.History.
 func (h history) ActiveSet(epoch wire.EpochID, hash wire.Hash32) (*atxcache.Set, error) {
-	set, err := h.stored(epoch, hash)
+	set, err := h.completeSet(epoch, hash)
 	if err != nil {
 		return nil, err
 	}
@@ -138,13 +138,13 @@ func (h history) ActiveSet(epoch wire.EpochID, hash wire.Hash32) (*atxcache.Set,
 
 // Union implements eligibility.History.
 func (h history) Union(epoch wire.EpochID, use func(*eligibility.Union)) {
-	h.engine.Sets.joining.Lock()
-	defer h.engine.Sets.joining.Unlock()
+	h.engine.Sets.unionsMu.Lock()
+	defer h.engine.Sets.unionsMu.Unlock()
 	use(&h.engine.Sets.unions[epoch%2])
 }
 
-// stored returns a stored set whose ATXs are all in the epoch, with the errors of eligibility.History.
-func (h history) stored(epoch wire.EpochID, hash wire.Hash32) (*atxcache.List, error) {
+// completeSet returns a stored set whose ATXs are all in the epoch, with the errors of eligibility.History.
+func (h history) completeSet(epoch wire.EpochID, hash wire.Hash32) (*atxcache.List, error) {
 	ctx, cancel := context.WithTimeout(h.ctx, bulkTimeout)
 	defer cancel()
 	set, err := h.engine.Sets.resolve(ctx, hash)
@@ -153,7 +153,7 @@ func (h history) stored(epoch wire.EpochID, hash wire.Hash32) (*atxcache.List, e
 		return nil, eligibility.ErrNotFound
 	case err != nil:
 		return nil, &unreadError{err}
-	case !set.complete():
+	case !set.isComplete():
 		return nil, &eligibility.MissingATXError{Epoch: epoch, ATX: set.Missing[0]}
 	case set.Found > 0 && set.Epoch != epoch:
 		return nil, fmt.Errorf("set %s is for epoch %d: %w", hash, set.Epoch,
@@ -191,7 +191,7 @@ func (h history) ReadATXs(target wire.EpochID, read func(*atxcache.Epoch)) {
 
 // SetWeight returns the weight of a stored set of a loaded target epoch. It fails if an ATX is missing.
 func (e *Engine) SetWeight(ctx context.Context, target wire.EpochID, hash wire.Hash32) (uint64, error) {
-	set, err := history{e, ctx}.stored(target, hash)
+	set, err := history{e, ctx}.completeSet(target, hash)
 	if err != nil {
 		return 0, fmt.Errorf("active set %s: %w", hash, err)
 	}

@@ -37,9 +37,9 @@ type Index struct {
 	// short deadline does not lose its work.
 	loaded [epochsAtOnce]int64
 
-	// feeding serialises the reading of the feeds and guards the positions in them.
-	feeding         sync.Mutex
-	atxs, malicious int64
+	// feedMu serialises the reading of the feeds and guards the positions in them.
+	feedMu                  sync.Mutex
+	atxsRead, maliciousRead int64
 }
 
 // observer is notified of the changes of an index.
@@ -63,7 +63,7 @@ func NewIndex(ctx context.Context, tables db.Activation, seed uint64, costs *Cos
 	}
 	return &Index{
 		Cache: atxcache.New(seed), db: tables, costs: costs, guard: new(sync.Mutex), observer: unobserved{},
-		loading: make(chan struct{}, 1), atxs: end,
+		loading: make(chan struct{}, 1), atxsRead: end,
 	}, nil
 }
 
@@ -75,25 +75,25 @@ func (x *Index) Cover(ctx context.Context, first, last wire.EpochID) error {
 		x.first.Store(0)
 		x.next.Store(0)
 	}
-	x.drop(first)
+	x.dropBefore(first)
 	if err := x.load(ctx, last); err != nil {
 		return err
 	}
 	return x.follow(ctx)
 }
 
-// drop drops the epochs before first. The guard is held.
-func (x *Index) drop(first wire.EpochID) {
+// dropBefore drops the epochs before first. The guard is held.
+func (x *Index) dropBefore(first wire.EpochID) {
 	x.first.Store(max(x.first.Load(), uint32(first)))
 	x.Evict(first)
 }
 
-// end returns the first epoch that is yet to be loaded.
-func (x *Index) end() wire.EpochID { return wire.EpochID(max(x.first.Load(), x.next.Load())) }
+// firstUnloaded returns the first epoch that is yet to be loaded.
+func (x *Index) firstUnloaded() wire.EpochID { return wire.EpochID(max(x.first.Load(), x.next.Load())) }
 
 // load returns when the epochs up to last are loaded. The guard is not held.
 func (x *Index) load(ctx context.Context, last wire.EpochID) error {
-	if last < x.end() {
+	if last < x.firstUnloaded() {
 		return nil
 	}
 	select {
@@ -102,7 +102,7 @@ func (x *Index) load(ctx context.Context, last wire.EpochID) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	for from := x.end(); from <= last; from = x.end() {
+	for from := x.firstUnloaded(); from <= last; from = x.firstUnloaded() {
 		var group actor.Group
 		to := min(last, from+epochsAtOnce-1)
 		for target := from; target <= to; target++ {
@@ -119,14 +119,14 @@ func (x *Index) load(ctx context.Context, last wire.EpochID) error {
 // loadEpoch reads the ATXs of a target epoch after the position loaded, which it advances. It opens the epoch before it
 // reads it: so each row arrives here, or by the feed, or by both.
 func (x *Index) loadEpoch(ctx context.Context, target wire.EpochID, loaded *int64) error {
-	defer x.costs.time(workLoadATXs)()
+	defer x.costs.startTimer(workLoadATXs)()
 	x.guard.Lock()
 	if x.Epoch(target) == nil && uint32(target) >= x.first.Load() {
 		x.Open(target)
 		*loaded = 0
 	}
 	x.guard.Unlock()
-	if target == 0 {
+	if target == 0 { // an ATX targets the epoch after its publication, so none targets epoch 0
 		return nil
 	}
 	return x.db.EpochATXs(ctx, target-1, *loaded, func(rows []activation.Indexed) {
@@ -140,6 +140,7 @@ func (x *Index) add(rows []activation.Indexed) {
 	x.guard.Lock()
 	defer x.guard.Unlock()
 	for i := range rows {
+		// This only warms the processor's cache for the next loop.
 		x.Epoch(rows[i].Target).Prefetch(&rows[i].Entry)
 	}
 	for i := range rows {
@@ -151,35 +152,35 @@ func (x *Index) add(rows []activation.Indexed) {
 
 // follow reads the feeds to their ends. The guard is not held.
 func (x *Index) follow(ctx context.Context) error {
-	x.feeding.Lock()
-	defer x.feeding.Unlock()
+	x.feedMu.Lock()
+	defer x.feedMu.Unlock()
 	if err := x.followMalicious(ctx); err != nil {
 		return err
 	}
 	for {
-		rows, err := x.db.ATXsAfter(ctx, x.atxs, feedBatch)
+		rows, err := x.db.ATXsAfter(ctx, x.atxsRead, feedBatch)
 		if err != nil || len(rows) == 0 {
 			return err
 		}
 		x.add(rows)
-		x.atxs = rows[len(rows)-1].Seq
+		x.atxsRead = rows[len(rows)-1].Seq
 		if len(rows) < feedBatch {
 			return nil
 		}
 	}
 }
 
-// followMalicious reads the feed of malicious identities to its end. The caller holds feeding.
+// followMalicious reads the feed of malicious identities to its end. The caller holds feedMu.
 func (x *Index) followMalicious(ctx context.Context) error {
 	for {
-		rows, err := x.db.MaliciousAfter(ctx, x.malicious, feedBatch)
+		rows, err := x.db.MaliciousAfter(ctx, x.maliciousRead, feedBatch)
 		if err != nil || len(rows) == 0 {
 			return err
 		}
 		x.guard.Lock()
 		for _, m := range rows {
-			x.malicious = m.Seq
-			if !x.Malicious(m.Node) { // otherwise this process has found it, and the tortoise knows what it should
+			x.maliciousRead = m.Seq
+			if !x.Malicious(m.Node) { // if this process has found the malfeasance, it has handled it already
 				x.observer.onMalicious(m.Node)
 			}
 			x.SetProof(m.Node, m.Received)

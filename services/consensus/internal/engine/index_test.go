@@ -192,7 +192,7 @@ func TestSetWeight_IgnoresPiecesOfOtherEpochs(t *testing.T) {
 	require.NoError(t, e.Sets.readSet(t.Context(), wire.Hash32{2}, &set))
 	require.Len(t, set.Missing, 2000-256)
 
-	e.index.drop(testEpoch + 2)
+	e.index.dropBefore(testEpoch + 2)
 	set, err = e.Sets.resolve(t.Context(), wire.Hash32{3})
 	require.NoError(t, err)
 	require.Zero(t, set.Found)
@@ -251,7 +251,7 @@ func TestOracle_AnswersWhileAnotherSetIsComputed(t *testing.T) {
 func TestOracle_EvictedEpochIsUnknown(t *testing.T) {
 	e := indexOnly(t, &generated{atxs: 2000})
 	require.NoError(t, e.Oracle.Known(e.lastLayerOfTestEpoch()))
-	e.index.drop(testEpoch + 1)
+	e.index.dropBefore(testEpoch + 1)
 	require.ErrorIs(t, e.Oracle.Known(e.lastLayerOfTestEpoch()), eligibility.ErrEvicted)
 }
 

@@ -103,7 +103,7 @@ func (e *Engine) UnknownATXs(epoch wire.EpochID, ids []wire.ATXID) ([]wire.ATXID
 	e.mu.RLock()
 	defer e.mu.RUnlock()
 	known := e.index.Epoch(epoch)
-	if known == nil || epoch >= e.index.end() { // it may be loading
+	if known == nil || epoch >= e.index.firstUnloaded() { // it may be loading
 		return nil, fmt.Errorf("the ATXs for epoch %d are not in memory", epoch)
 	}
 	return known.Missing(ids), nil

@@ -20,7 +20,7 @@ import (
 // reverts, so that a mark above the state's last layer has no other cause.
 type lost struct{ first, last wire.LayerID }
 
-func (l lost) none() bool { return l.first > l.last }
+func (l lost) isEmpty() bool { return l.first > l.last }
 
 // maxMissing limits the blocks that are fetched at a time.
 const maxMissing = 256
@@ -29,12 +29,12 @@ const maxMissing = 256
 // applies them again.
 func (e *Engine) StateLost(ctx context.Context) (bool, error) {
 	l, err := e.readLost(ctx)
-	return !l.none(), err
+	return !l.isEmpty(), err
 }
 
 func (e *Engine) readLost(ctx context.Context) (lost, error) {
-	// The mark first: a revert by consensus in between then looks like a loss, which
-	// applyLost does not confirm.
+	// Read the mark first, or a layer that is applied between the two reads would look lost. A revert between them
+	// still does, but applyLost reads again under the processing lock.
 	marked, err := e.deps.DB.LastFollowed(ctx)
 	if err != nil {
 		return lost{first: 1}, err
@@ -50,15 +50,15 @@ func (e *Engine) readLost(ctx context.Context) (lost, error) {
 // returns the blocks whose bodies were lost too. The processing lock is held.
 func (e *Engine) applyLost(ctx context.Context) (missing []wire.BlockID, err error) {
 	layers, err := e.readLost(ctx)
-	e.incomplete = err == nil && !layers.none()
-	if !e.incomplete {
+	e.hasLostLayers = err == nil && !layers.isEmpty()
+	if !e.hasLostLayers {
 		return nil, err
 	}
 	e.deps.Log.Error("state lost layers that it had applied; applying them again",
 		"applied", layers.last, "in_state", layers.first-1, "missing", layers.last-layers.first+1)
 	e.mu.Lock()
 	e.mesh.Reverted(layers.first - 1)
-	e.lastBlock = min(e.lastBlock, layers.first-1)
+	e.lastBlockLayer = min(e.lastBlockLayer, layers.first-1)
 	e.mu.Unlock()
 	e.rereadBlocks()
 	rows, err := e.deps.DB.ValidityFrom(ctx, layers.first)
@@ -70,7 +70,7 @@ func (e *Engine) applyLost(ctx context.Context) (missing []wire.BlockID, err err
 		decisions[d.Layer] = append(decisions[d.Layer], d)
 	}
 	for layer := layers.first; layer <= layers.last && len(missing) < maxMissing; layer++ {
-		update, err := e.decided(ctx, layer, decisions[layer])
+		update, err := e.readDecided(ctx, layer, decisions[layer])
 		if err != nil {
 			return nil, err
 		}
@@ -87,13 +87,13 @@ func (e *Engine) applyLost(ctx context.Context) (missing []wire.BlockID, err err
 			telemetry.KeyBlock, missing[0])
 		return missing, nil
 	}
-	e.incomplete = false
+	e.hasLostLayers = false
 	e.deps.Log.Warn("lost layers applied again", telemetry.KeyLayer, layers.last)
 	return nil, nil
 }
 
-// decided returns what is stored about a layer's blocks, with the tortoise's decisions.
-func (e *Engine) decided(
+// readDecided returns what is stored about a layer's blocks, with the tortoise's decisions.
+func (e *Engine) readDecided(
 	ctx context.Context, layer wire.LayerID, decisions []db.Validity,
 ) (update mesh.Update, err error) {
 	update.Layer = layer
@@ -135,7 +135,7 @@ func (e *Engine) applyAgain(ctx context.Context, layer wire.LayerID, id wire.Blo
 	if !verified {
 		return nil
 	}
-	// Users were notified of the revert.
+	// Users were told that the layer was reverted, so tell them that it is applied again.
 	return e.deps.DB.Write(ctx, func(tx db.Queries) error {
 		return e.emitTx(ctx, tx, &events.LayerUpdate{Layer: layer, Status: events.LayerApplied})
 	})

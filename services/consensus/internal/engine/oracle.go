@@ -53,7 +53,7 @@ func (e *Engine) newOracle() *Oracle {
 
 // Count returns how many seats a proof wins (spec 05 §2.5).
 func (o *Oracle) Count(s eligibility.Seat) (uint16, error) {
-	if err := o.lock(s.Layer); err != nil {
+	if err := o.lockWithActiveSet(s.Layer); err != nil {
 		return 0, err
 	}
 	defer o.mu.Unlock()
@@ -71,7 +71,7 @@ func (o *Oracle) Loses(s eligibility.Seat) bool {
 
 // Validate reports whether a proof wins the claimed number of seats.
 func (o *Oracle) Validate(s eligibility.Seat, claimed uint16) (bool, error) {
-	if err := o.lock(s.Layer); err != nil {
+	if err := o.lockWithActiveSet(s.Layer); err != nil {
 		return false, err
 	}
 	defer o.mu.Unlock()
@@ -80,7 +80,7 @@ func (o *Oracle) Validate(s eligibility.Seat, claimed uint16) (bool, error) {
 
 // Known returns why the committees of a layer are not known; nil if they are.
 func (o *Oracle) Known(layer wire.LayerID) error {
-	if err := o.lock(layer); err != nil {
+	if err := o.lockWithActiveSet(layer); err != nil {
 		return err
 	}
 	defer o.mu.Unlock()
@@ -98,8 +98,9 @@ func (o *Oracle) SetSynced(synced bool) {
 	o.oracle.SetSynced(synced)
 }
 
-// lock builds a layer's active set unless it is cached, and returns with mu locked. After an error mu is not locked.
-func (o *Oracle) lock(layer wire.LayerID) error {
+// lockWithActiveSet builds a layer's active set unless it is cached, and returns with mu locked. After an error mu is
+// not locked.
+func (o *Oracle) lockWithActiveSet(layer wire.LayerID) error {
 	epoch, err := o.params.TargetEpoch(layer)
 	if err != nil {
 		return err
@@ -138,7 +139,7 @@ func (o *Oracle) build(epoch wire.EpochID) error {
 	if err := h.loadIfNear(epoch); err != nil {
 		return err
 	}
-	done := o.engine.deps.Costs.time(workBuildOracle)
+	done := o.engine.deps.Costs.startTimer(workBuildOracle)
 	set, err := eligibility.BuildActiveSet(h, epoch)
 	if err != nil {
 		err = fmt.Errorf("active set of epoch %d: %w", epoch, err)
@@ -163,7 +164,7 @@ func (o *Oracle) anticipate(ctx context.Context, layer wire.LayerID) {
 	if err != nil {
 		return
 	}
-	loaded := epoch < o.engine.index.end()
+	loaded := epoch < o.engine.index.firstUnloaded()
 	if loaded && !o.has(epoch) {
 		_, _ = eligibility.SettledATXs(history{o.engine, ctx}, epoch) // the layer reports an error
 	}
@@ -195,11 +196,11 @@ func (m *proofCache) verify(node wire.NodeID, message []byte, proof wire.VrfSign
 // Anticipate does the slow work of later layers in advance: it loads the next epoch's ATXs shortly
 // before they are needed, and reads the active sets of the committees up to the end of the epoch.
 func (e *Engine) Anticipate(ctx context.Context) error {
-	e.Oracle.anticipate(ctx, e.current()+1) // after a start, the next layer cannot wait for another epoch
+	e.Oracle.anticipate(ctx, e.currentLayer()+1) // after a start, the next layer cannot wait for another epoch
 	err := e.loadIfNear(ctx, upcomingAt(&e.params, e.deps.Now()))
 	if err != nil && !errors.Is(err, errTooFarAhead) {
 		return err
 	}
-	e.Oracle.anticipate(ctx, e.params.FirstLayer(e.params.Epoch(e.current())+1)-1)
+	e.Oracle.anticipate(ctx, e.params.FirstLayer(e.params.Epoch(e.currentLayer())+1)-1)
 	return nil
 }

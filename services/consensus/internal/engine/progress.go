@@ -25,7 +25,7 @@ func (e *Engine) ProcessAll(ctx context.Context, first, last wire.LayerID) (cont
 	e.processing.Lock()
 	defer e.processing.Unlock()
 	reply, err := e.process(ctx, first, last)
-	e.behind.Store(err != nil || e.incomplete)
+	e.behind.Store(err != nil || e.hasLostLayers)
 	return reply, err
 }
 
@@ -103,8 +103,8 @@ func (e *Engine) Status() Status {
 	e.mu.RLock()
 	defer e.mu.RUnlock()
 	status := Status{
-		Current: e.current(), Processed: e.mesh.Processed(),
-		Verified: e.tortoise.Verified(), InState: e.mesh.InState(), LastBlock: e.lastBlock,
+		Current: e.currentLayer(), Processed: e.mesh.Processed(),
+		Verified: e.tortoise.Verified(), InState: e.mesh.InState(), LastBlock: e.lastBlockLayer,
 	}
 	if counting := e.tortoise.Status(); counting.Retriable > 0 {
 		status.Waiting = uint32(max(status.Current, counting.RetriableSince)-counting.RetriableSince) + 1

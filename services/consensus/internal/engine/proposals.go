@@ -44,7 +44,7 @@ func (e *Engine) SyncedProposal(
 	v := newProposalValidation(ctx, e, proposals, o.Body)
 	var ballot wire.InnerBallot // the first fields
 	if _, err := codec.DecodePrefix(o.Body, &ballot); err == nil {
-		e.budget.grant(e.current(), (&wire.Ballot{InnerBallot: ballot}).ID())
+		e.budget.grantOwnBudget(e.currentLayer(), (&wire.Ballot{InnerBallot: ballot}).ID())
 	}
 	_, err := e.validator.Synced(v, o.Body, o.Hash)
 	return v.result(err)
@@ -95,10 +95,10 @@ func (v *proposalValidation) ObtainTxs(ids []wire.TransactionID) error {
 	reply, err := bus.Request(v.ctx, v.engine.deps.Bus, contract.LinkProposal(),
 		contract.ProposedTransactions{Layer: v.layer, Transactions: ids})
 	if err != nil {
-		v.failure = fmt.Errorf("link transactions: %w", err)
-		return v.failure
+		v.internalErr = fmt.Errorf("link transactions: %w", err)
+		return v.internalErr
 	}
-	if v.missing = missing(wire.HintTX, reply.Transactions...); len(v.missing) > 0 {
+	if v.missing = missingObjects(wire.HintTX, reply.Transactions...); len(v.missing) > 0 {
 		return fmt.Errorf("%d transactions are missing, first %s", len(v.missing), v.missing[0].Hash)
 	}
 	return nil
@@ -113,7 +113,7 @@ func (v *proposalValidation) StoreProposal(a *proposal.Arrival) error {
 	case errors.Is(err, protocol.ErrProposalKnown):
 		return &proposal.RuleError{Rule: proposal.RuleKnown, Action: validation.Ignore, Detail: a.ID.String()}
 	case err != nil:
-		v.failure = err
+		v.internalErr = err
 		return err
 	}
 	row := db.Proposal{ID: a.ID, Layer: a.Proposal.Layer, Blob: v.raw}

@@ -58,9 +58,9 @@ type storedHistory struct {
 	// start is the first layer that is read.
 	start wire.LayerID
 
-	lastBallot, lastLayer, processed, applied, lastBlock, lastValid wire.LayerID
-	// followed is the last layer that the state had applied, which it may have lost.
-	followed wire.LayerID
+	lastBallot, lastLayer, processed, applied, lastBlockLayer, lastValid wire.LayerID
+	// lastMarked is the last layer that the state had applied, which it may have lost.
+	lastMarked wire.LayerID
 
 	layers  map[wire.LayerID]db.Layer
 	blocks  map[wire.LayerID][]tortoise.RecoveredBlock
@@ -87,13 +87,13 @@ func (e *Engine) readStored(ctx context.Context, params *tortoise.Params) (_ *st
 	if ok {
 		stored.applied = last
 	}
-	if stored.lastBlock, err = e.deps.DB.LastAppliedBlock(ctx); err != nil {
+	if stored.lastBlockLayer, err = e.deps.DB.LastAppliedBlock(ctx); err != nil {
 		return nil, err
 	}
-	if stored.followed, err = e.deps.DB.LastFollowed(ctx); err != nil {
+	if stored.lastMarked, err = e.deps.DB.LastFollowed(ctx); err != nil {
 		return nil, err
 	}
-	return stored, stored.readFrom(params.RecoveryStart(stored.followed))
+	return stored, stored.readFrom(params.RecoveryStart(stored.lastMarked))
 }
 
 // readFrom reads all but ballots from a layer on. Without the opinions there, the tortoise starts at
@@ -164,7 +164,7 @@ func (r *storedHistory) readBlocks(start wire.LayerID) error {
 			tortoise.RecoveredBlock{Header: b.Vote(), Valid: valid, Invalid: decided && !valid})
 	}
 	r.outputs, err = tables.OutputsFrom(r.ctx, start)
-	r.lastLayer = max(r.lastLayer, min(end.Layer, r.engine.current())) // a block may name any layer
+	r.lastLayer = max(r.lastLayer, min(end.Layer, r.engine.currentLayer())) // a block may name any layer
 	for layer := range r.outputs {
 		r.lastLayer = max(r.lastLayer, layer)
 	}
@@ -173,11 +173,11 @@ func (r *storedHistory) readBlocks(start wire.LayerID) error {
 
 // LastCounted implements tortoise.Reader. A ballot of a later layer does not show that those before it are complete.
 func (r *storedHistory) LastCounted() wire.LayerID {
-	return max(min(r.lastBallot, r.engine.current(), r.processed+1), r.processed)
+	return max(min(r.lastBallot, r.engine.currentLayer(), r.processed+1), r.processed)
 }
 
 // LastApplied implements tortoise.Reader.
-func (r *storedHistory) LastApplied() wire.LayerID { return r.followed }
+func (r *storedHistory) LastApplied() wire.LayerID { return r.lastMarked }
 
 // LastValid implements tortoise.Reader.
 func (r *storedHistory) LastValid() wire.LayerID { return r.lastValid }
@@ -188,7 +188,7 @@ func (r *storedHistory) LastLayer() wire.LayerID { return r.lastLayer }
 // LastEpoch implements tortoise.Reader. Epochs without any data may lie in between, if
 // the network paused.
 func (r *storedHistory) LastEpoch() wire.EpochID {
-	last := r.engine.index.end() + epochsAtOnce - 1 // a standby may have loaded a part of these epochs
+	last := r.engine.index.firstUnloaded() + epochsAtOnce - 1 // a standby may have loaded a part of these epochs
 	for epoch := range r.beacons {
 		last = max(last, epoch)
 	}
@@ -247,7 +247,7 @@ func (r *storedHistory) HareOutput(layer wire.LayerID) (wire.BlockID, bool) {
 // Ballots implements tortoise.Reader.
 func (r *storedHistory) Ballots(layer wire.LayerID) []tortoise.Ballot {
 	ballots, err := r.digests.Layer(r.ctx, layer)
-	r.fail(err)
+	r.keepFirstError(err)
 	// Looked up together, the ATXs reach the processor's cache in a fraction of the time.
 	atxs := store.Column(ballots, func(b *tortoise.Ballot) wire.ATXID { return b.ATX })
 	r.engine.index.Epoch(r.engine.params.Epoch(layer)).Missing(atxs)
@@ -257,7 +257,7 @@ func (r *storedHistory) Ballots(layer wire.LayerID) []tortoise.Ballot {
 // Ballot implements tortoise.Reader.
 func (r *storedHistory) Ballot(id wire.BallotID) (tortoise.Ballot, bool) {
 	b, err := r.engine.deps.DB.Ballot(r.ctx, id)
-	r.fail(err)
+	r.keepFirstError(err)
 	if b == nil {
 		return tortoise.Ballot{}, false
 	}
@@ -275,7 +275,7 @@ func (r *storedHistory) Coin(layer wire.LayerID) (coin, known bool) {
 // Err implements tortoise.Reader.
 func (r *storedHistory) Err() error { return r.err }
 
-func (r *storedHistory) fail(err error) {
+func (r *storedHistory) keepFirstError(err error) {
 	if r.err == nil {
 		r.err = err
 	}

@@ -24,8 +24,8 @@ type refusal struct {
 	slot
 	proofs []wire.VotingEligibility
 	rule   proposal.Rule
-	// lacks is a ballot on which it depends; zero if it lacks none.
-	lacks wire.Hash32
+	// missingBallot is a ballot on which it depends; zero if it lacks none.
+	missingBallot wire.Hash32
 }
 
 // refusals has the refused ballots since the last review. The zero value has none.
@@ -41,7 +41,7 @@ func (r *refusals) add(b *wire.Ballot, rule proposal.Rule, missing []validation.
 	id := wire.Pad32(b.ID())
 	added := refusal{slot: slotOf(b), rule: rule}
 	if len(missing) > 0 && missing[0].Hint == wire.HintBallot {
-		added.lacks = missing[0].Hash
+		added.missingBallot = missing[0].Hash
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -97,7 +97,7 @@ func (e *Engine) Review(layer wire.LayerID) Review {
 			continue
 		}
 		anyDelayed = anyDelayed || refused.rule == ruleDelayed
-		if refused.rule == ruleDelayed || !wire.IsZero(refused.lacks) {
+		if refused.rule == ruleDelayed || !wire.IsZero(refused.missingBallot) {
 			out.Delayed = append(out.Delayed, id)
 		}
 		if refused.layer != layer || weighed[refused.slot] {
@@ -105,7 +105,7 @@ func (e *Engine) Review(layer wire.LayerID) Review {
 		}
 		if atx, ok := known.ATX(e.params.Epoch(layer), refused.atx); ok {
 			weighed[refused.slot] = true
-			out.Refused[cause(all, refused)] += e.share(&refused, atx)
+			out.Refused[rootCause(all, refused)] += e.weightShare(&refused, atx)
 		}
 	}
 	if !anyDelayed {
@@ -114,10 +114,10 @@ func (e *Engine) Review(layer wire.LayerID) Review {
 	return out
 }
 
-// cause returns the rule of the first ballot in a chain of refused ones.
-func cause(all recent[refusal], r refusal) proposal.Rule {
+// rootCause returns the rule of the first ballot in a chain of refused ones.
+func rootCause(all recent[refusal], r refusal) proposal.Rule {
 	for range maxCauses {
-		earlier, ok := all.Peek(r.lacks)
+		earlier, ok := all.Peek(r.missingBallot)
 		if !ok {
 			break
 		}
@@ -126,9 +126,9 @@ func cause(all recent[refusal], r refusal) proposal.Rule {
 	return r.rule
 }
 
-// share returns the part of its layer's expected weight that a ballot would have. Only those slots count that an
+// weightShare returns the part of its layer's expected weight that a ballot would have. Only those slots count that an
 // honest identity would have, so that a small one cannot raise an alarm.
-func (e *Engine) share(refused *refusal, atx proposal.ATX) (share float64) {
+func (e *Engine) weightShare(refused *refusal, atx proposal.ATX) (share float64) {
 	params := &e.params
 	epoch := e.params.Epoch(refused.layer)
 	beacon, _ := e.BeaconOf(epoch)

@@ -29,9 +29,9 @@ func (e *Engine) restore(ctx context.Context) error {
 		e.Sets.weights.Add(w.Set, w.Weight)
 	}
 	e.mesh = mesh.Restore(stored.processed, stored.applied)
-	e.lastBlock = stored.lastBlock
-	seen := min(stored.lastBallot, e.current())
-	e.lastSeen = seen
+	e.lastBlockLayer = stored.lastBlockLayer
+	seen := min(stored.lastBallot, e.currentLayer())
+	e.lastAnnounced = seen
 	if err := e.adoptInterrupted(ctx, stored); err != nil {
 		return err
 	}

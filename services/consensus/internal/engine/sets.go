@@ -18,9 +18,9 @@ const (
 	maxResolved = 64
 	// maxPieces is the number of pieces whose ATXs are cached, in 4 bytes each. The largest set has about 800.
 	maxPieces = 1024
-	// setPiece is how many IDs of a set are looked up under the lock at a time. Reading stops at as
+	// lookupBatch is how many IDs of a set are looked up under the lock at a time. Reading stops at as
 	// many missing ones, which are fetched together.
-	setPiece = 4096
+	lookupBatch = 4096
 )
 
 // resolved is what the index has of a stored active set. Reading it resumes where it stopped, so
@@ -30,8 +30,8 @@ type resolved struct {
 	db.ActiveSet
 }
 
-// complete reports whether all ATXs were found. The list does not change afterwards.
-func (r *resolved) complete() bool { return r.Found == r.Size }
+// isComplete reports whether all ATXs were found. The list does not change afterwards.
+func (r *resolved) isComplete() bool { return r.Found == r.Size }
 
 // resolvedPiece is a piece of stored sets whose ATXs are all in one epoch of the index. The sets of an epoch
 // differ in few ATXs, so only the first one costs a pass.
@@ -50,10 +50,10 @@ type ActiveSets struct {
 	resolved *exclusive[resolved]
 	pieces   *exclusive[resolvedPiece]
 
-	// joining guards unions. A union joins the sets behind an epoch's first block; one is for even epochs, and one for
+	// unionsMu guards unions. A union joins the sets behind an epoch's first block; one is for even epochs, and one for
 	// odd ones.
-	joining sync.Mutex
-	unions  [2]eligibility.Union
+	unionsMu sync.Mutex
+	unions   [2]eligibility.Union
 }
 
 func newActiveSets(e *Engine) *ActiveSets {
@@ -85,7 +85,7 @@ func (s *ActiveSets) resolve(ctx context.Context, hash wire.Hash32) (set resolve
 
 // resume goes on looking up the ATXs of a set, until all are found or some are still missing after a retry.
 func (s *ActiveSets) resume(ctx context.Context, hash wire.Hash32, set *resolved) error {
-	for !set.complete() {
+	for !set.isComplete() {
 		if err := s.engine.loadIfNear(ctx, set.Epoch); err != nil && !errors.Is(err, errTooFarAhead) {
 			return err
 		}
@@ -105,10 +105,10 @@ func (s *ActiveSets) resume(ctx context.Context, hash wire.Hash32, set *resolved
 	return nil
 }
 
-// readSet looks up the IDs after the first set.Found ones, piece by piece, until setPiece of them are missing. None may
-// be missing when it is called.
+// readSet looks up the IDs after the first set.Found ones, piece by piece, until lookupBatch of them are missing. None
+// may be missing when it is called.
 func (s *ActiveSets) readSet(ctx context.Context, hash wire.Hash32, set *resolved) error {
-	defer s.engine.deps.Costs.time(workWeighSet)()
+	defer s.engine.deps.Costs.startTimer(workWeighSet)()
 	pieces, err := s.engine.deps.DB.Pieces(ctx, hash)
 	if err != nil {
 		return err
@@ -121,7 +121,7 @@ func (s *ActiveSets) readSet(ctx context.Context, hash wire.Hash32, set *resolve
 		if err := s.readPiece(ctx, hash, piece, max(before-piece.Start, 0), set); err != nil {
 			return err
 		}
-		if len(set.Missing) >= setPiece {
+		if len(set.Missing) >= lookupBatch {
 			break
 		}
 	}
@@ -148,9 +148,9 @@ func (s *ActiveSets) readPiece(ctx context.Context, hash wire.Hash32, piece db.P
 	}
 	numbers := make([]uint32, 0, len(ids))
 	weightBefore := set.Weight
-	for part := range slices.Chunk(ids[skip:], setPiece) {
+	for part := range slices.Chunk(ids[skip:], lookupBatch) {
 		numbers = s.engine.lookUp(part, set, numbers)
-		if len(set.Missing) >= setPiece {
+		if len(set.Missing) >= lookupBatch {
 			break
 		}
 	}

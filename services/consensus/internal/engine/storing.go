@@ -54,7 +54,7 @@ func (e *Engine) countBallots(ctx context.Context, batch []*pendingBallot) error
 		pending.err = e.countBallot(ctx, pending)
 		epoch := e.params.Epoch(pending.row.Decoded.Layer)
 		// Before an epoch only a liar has ballots, with any number of slots, and so would decide the beacon.
-		early := epoch > e.params.Epoch(e.current())
+		early := epoch > e.params.Epoch(e.currentLayer())
 		if pending.err != nil || early {
 			continue
 		}
@@ -165,6 +165,7 @@ func (e *Engine) keepSetsTx(
 	for _, pending := range batch {
 		data := pending.row.Decoded.EpochData
 		pending.setAbsent = data != nil && slices.Contains(absent, data.ActiveSetHash)
+		// The validation has weighed this set, so it was stored then, and has been evicted since.
 		if pending.setAbsent && pending.setWeight != nil {
 			return nil, errSetEvicted
 		}
@@ -177,15 +178,15 @@ func (e *Engine) keepSetsTx(
 	return weights, nil
 }
 
-// markUnservable records a ballot that names a pruned set, or depends on one that does. Only nodes that remember the
-// set's weight accept it, until the set is no longer required (spec 06 §7.3). The caller holds mu.
-func (e *Engine) markUnservable(pending *pendingBallot) {
+// recordIfUnservable records a ballot that names a pruned set, or depends on one that does. Only nodes that remember
+// the set's weight accept it, until the set is no longer required (spec 06 §7.3). The caller holds mu.
+func (e *Engine) recordIfUnservable(pending *pendingBallot) {
 	b := pending.row.Decoded
 	until := max(peek(e.unservable, wire.Pad32(b.Votes.Base)), peek(e.unservable, wire.Pad32(b.RefBallot)))
 	if pending.setAbsent {
 		until = max(until, e.params.Epoch(b.Layer)+2)
 	}
-	if until > e.params.Epoch(e.current()) {
+	if until > e.params.Epoch(e.currentLayer()) {
 		e.unservable.Add(wire.Pad32(pending.row.ID), until)
 	}
 }
@@ -193,10 +194,10 @@ func (e *Engine) markUnservable(pending *pendingBallot) {
 // newLayerEvents returns an event for each ballot of a higher layer than all before it.
 func (e *Engine) newLayerEvents(batch []*pendingBallot) (out []events.Body) {
 	e.mu.RLock()
-	seen := e.lastSeen
+	seen := e.lastAnnounced
 	e.mu.RUnlock()
 	for _, pending := range batch {
-		if pending.row.Decoded.Layer > seen && pending.row.Decoded.Layer <= e.current() {
+		if pending.row.Decoded.Layer > seen && pending.row.Decoded.Layer <= e.currentLayer() {
 			seen = pending.row.Decoded.Layer
 			out = append(out, &events.LayerUpdate{Layer: seen, Status: events.LayerSeen})
 		}
@@ -214,20 +215,21 @@ func (e *Engine) countBallot(ctx context.Context, pending *pendingBallot) error 
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if ballot.Layer <= e.current() {
-		e.lastSeen = max(e.lastSeen, ballot.Layer)
+	if ballot.Layer <= e.currentLayer() {
+		e.lastAnnounced = max(e.lastAnnounced, ballot.Layer)
 	}
-	e.markUnservable(pending)
+	// Local ballots avoid a base that new nodes cannot validate, so we remember which ballots those are.
+	e.recordIfUnservable(pending)
 	var err error
-	if pending.decoded == nil {
-		pending.decoded, err = e.tortoise.Decode(new(tortoise.BallotOf(pending.valid.Ballot)))
+	if pending.votes == nil { // in a chain, votes can only be decoded now that the earlier ballots are counted
+		pending.votes, err = e.tortoise.Decode(new(tortoise.BallotOf(pending.valid.Ballot)))
 	}
 	if malicious { // also if the votes could not be decoded
 		e.index.SetMalicious(ballot.SmesherID)
 		e.tortoise.OnMalfeasance(ballot.SmesherID)
 	}
 	if err == nil {
-		err = e.tortoise.Store(pending.decoded, malicious)
+		err = e.tortoise.Store(pending.votes, malicious)
 	}
 	switch {
 	case errors.Is(err, &tortoise.RuleError{Rule: tortoise.RuleBallotExists}):

@@ -17,7 +17,7 @@ func (e *Engine) TortoiseStatus() tortoise.Status {
 // evict drops the ATXs of epochs that the tortoise dropped. The caller holds mu.
 func (e *Engine) evict(effects tortoise.Effects) {
 	for _, epoch := range effects.DroppedEpochs {
-		e.index.drop(epoch + 1)
+		e.index.dropBefore(epoch + 1)
 	}
 }
 
@@ -58,7 +58,7 @@ func (e *Engine) blocksToFetch(missing []wire.BlockID) []wire.BlockID {
 	defer e.mu.RUnlock()
 	all := slices.Concat(missing, e.tortoise.Unknown(maxMissing))
 	for layer, id := range e.awaited {
-		if layer+wire.LayerID(e.params.Tortoise.Hdist) > e.current() {
+		if layer+wire.LayerID(e.params.Tortoise.Hdist) > e.currentLayer() {
 			all = append(all, id)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ActiveSetWeight implements proposal.World (spec 06 §7.4). A set may have 256 MB. So it comes after all else that
-// the ballot lacks, and each set of a chain leads to a stored ballot.
+// ActiveSetWeight implements proposal.World (spec 06 §7.4). A set may have 256 MB. So we ask for it only when the
+// ballot lacks nothing else, and a chain of ballots cannot have many sets fetched before any ballot is stored.
 func (v *ballotValidation) ActiveSetWeight(b *wire.Ballot) (uint64, error) {
 	if weight, ok := v.engine.Sets.weights.Peek(b.EpochData.ActiveSetHash); ok {
 		return weight, nil
@@ -19,7 +19,7 @@ func (v *ballotValidation) ActiveSetWeight(b *wire.Ballot) (uint64, error) {
 	if err := v.Obtain(b); err != nil {
 		return 0, err
 	}
-	if !v.engine.budget.spend(v.engine.current(), b) {
+	if !v.engine.budget.spend(v.engine.currentLayer(), b) {
 		return 0, &proposal.RuleError{
 			Rule: ruleDelayed, Action: validation.Ignore, Detail: "the ATX has named too many new sets in this layer",
 		}
@@ -35,16 +35,16 @@ func (v *ballotValidation) weigh(b *wire.Ballot, hash wire.Hash32) (uint64, erro
 		if err := v.engine.validator.CheckFirstProof(v, b); err != nil {
 			return 0, err
 		}
-		v.missing = missing(wire.HintActiveSet, hash)
+		v.missing = missingObjects(wire.HintActiveSet, hash)
 		return 0, fmt.Errorf("active set %s: %w", hash, err)
 	}
-	v.failure = err
+	v.internalErr = err
 	if err != nil {
 		return 0, err
 	}
-	v.engine.budget.refund(hash, set.Size)
-	if !set.complete() {
-		v.missing = missing(wire.HintATX, set.Missing...)
+	v.engine.budget.recordSize(hash, set.Size)
+	if !set.isComplete() {
+		v.missing = missingObjects(wire.HintATX, set.Missing...)
 		return 0, fmt.Errorf("at least %d ATXs of active set %s are missing", len(v.missing), hash)
 	}
 	v.setWeight = new(set.Weight)

@@ -33,8 +33,8 @@ var errStopped = errors.New("consensus is stopping")
 type pendingBallot struct {
 	row   db.Ballot
 	valid *proposal.Valid
-	// decoded is nil if the ballot builds on others of its batch.
-	decoded *tortoise.Decoded
+	// votes is nil if the ballot builds on others of its batch.
+	votes *tortoise.Decoded
 	// setWeight is the weight of the ballot's active set, if the ballot requires that set to be stored. The set may
 	// have been evicted since it was weighed.
 	setWeight *uint64
@@ -44,8 +44,8 @@ type pendingBallot struct {
 	proof *wire.MalfeasanceProof
 	// known is set when the ballot was stored before.
 	known bool
-	// proposed: the ballot is part of a proposal.
-	proposed bool
+	// inProposal: the ballot is part of a proposal.
+	inProposal bool
 	// err is set if the ballot is stored and could not be counted.
 	err error
 }
@@ -109,7 +109,7 @@ func (w *writer) run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case first := <-w.queue:
-			if first.ballots[0].proposed {
+			if first.ballots[0].inProposal {
 				_ = actor.Sleep(ctx, w.proposalPause-time.Since(last)) // the transaction fails if ctx has ended
 			}
 			last = time.Now()

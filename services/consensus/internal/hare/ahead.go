@@ -25,19 +25,19 @@ type preparation struct {
 	identities []wire.NodeID
 	stop       context.CancelFunc
 
-	// started is closed once seats may be counted.
-	started chan struct{}
-	// reach is the last iteration to prepare; more notifies that it grew.
-	reach atomic.Uint32
-	more  actor.Signal
-	// at is the absolute number of the next round in which the session sends.
-	at atomic.Uint32
+	// mayCount is closed once seats may be counted.
+	mayCount chan struct{}
+	// lastIteration is the last iteration to prepare; extended notifies that it grew.
+	lastIteration atomic.Uint32
+	extended      actor.Signal
+	// nextSendRound is the absolute number of the next round in which the session sends.
+	nextSendRound atomic.Uint32
 
 	// What follows belongs to the driver's goroutine.
-	open      bool // started is closed
-	decided   bool // the session ends with its iteration
-	ready     map[wire.IterRound]*prepared
-	requested map[wire.IterRound]bool
+	mayCountClosed bool // mayCount is closed
+	decided        bool // the session ends with its iteration
+	ready          map[wire.IterRound]*prepared
+	requested      map[wire.IterRound]bool
 }
 
 // prepared has the seats of a round.
@@ -62,15 +62,15 @@ const (
 
 // prepare starts the preparation of a layer, and cancels an earlier one.
 func (d *Driver) prepare(v *version, layer wire.LayerID, beacon wire.Beacon, identities []wire.NodeID) *preparation {
-	v.cancel(layer)
+	v.cancelPreparation(layer)
 	ctx, stop := context.WithCancel(d.ctx)
 	prep := &preparation{
 		version: v, layer: layer, beacon: beacon, identities: slices.Clone(identities), stop: stop,
-		started: make(chan struct{}),
-		ready:   make(map[wire.IterRound]*prepared), requested: make(map[wire.IterRound]bool),
+		mayCount: make(chan struct{}),
+		ready:    make(map[wire.IterRound]*prepared), requested: make(map[wire.IterRound]bool),
 	}
-	prep.reach.Store(1)
-	v.ahead[layer] = prep
+	prep.lastIteration.Store(1) // one ahead of the session, which begins with iteration 0
+	v.preparations[layer] = prep
 	chunks := make(chan chunk, proofChunks)
 	d.tasks.Spawn(func() {
 		defer close(chunks)
@@ -80,11 +80,11 @@ func (d *Driver) prepare(v *version, layer wire.LayerID, beacon wire.Beacon, ide
 	return prep
 }
 
-// cancel ends the preparation of a layer.
-func (v *version) cancel(layer wire.LayerID) {
-	if a := v.ahead[layer]; a != nil {
+// cancelPreparation ends the preparation of a layer.
+func (v *version) cancelPreparation(layer wire.LayerID) {
+	if a := v.preparations[layer]; a != nil {
 		a.stop()
-		delete(v.ahead, layer)
+		delete(v.preparations, layer)
 	}
 }
 
@@ -102,10 +102,10 @@ func (d *Driver) prepareNext(over wire.LayerID) {
 		return
 	}
 	for _, v := range d.versions {
-		if v.core.Params().Runs(layer) && v.ahead[layer] == nil {
+		if v.core.Params().Runs(layer) && v.preparations[layer] == nil {
 			a := d.prepare(v, layer, beacon, identities)
 			if d.sameActiveSet(over, layer) {
-				a.begin()
+				a.allowCounting()
 			}
 		}
 	}
@@ -119,64 +119,64 @@ func (d *Driver) sameActiveSet(a, b wire.LayerID) bool {
 	return err == nil && e == nil && one == other
 }
 
-// begin allows the counting of seats.
-func (a *preparation) begin() {
-	if !a.open {
-		a.open = true
-		close(a.started)
+// allowCounting allows the counting of seats.
+func (a *preparation) allowCounting() {
+	if !a.mayCountClosed {
+		a.mayCountClosed = true
+		close(a.mayCount)
 	}
 }
 
 // extend continues the preparation up to an iteration.
 func (a *preparation) extend(iteration uint32) {
-	if iteration > a.reach.Load() {
-		a.reach.Store(iteration)
-		a.more.Notify()
+	if iteration > a.lastIteration.Load() {
+		a.lastIteration.Store(iteration)
+		a.extended.Notify()
 	}
 }
 
-// prove provides the seats of a session's next round: at once if they are prepared, and otherwise when they have been
-// counted.
-func (d *Driver) prove(v *version, request protocol.Prove) {
-	prep := v.ahead[request.Layer]
+// provideSeats provides the seats of a session's next round: at once if they are prepared, and otherwise when they have
+// been counted.
+func (d *Driver) provideSeats(v *version, request protocol.Prove) {
+	prep := v.preparations[request.Layer]
 	usable := prep != nil && prep.beacon == request.Beacon && slices.Equal(prep.identities, request.Identities)
 	if !usable {
 		prep = d.prepare(v, request.Layer, request.Beacon, request.Identities)
 	}
-	prep.begin()
-	prep.at.Store(request.At.Absolute())
+	prep.allowCounting()
+	prep.nextSendRound.Store(request.At.Absolute())
 	if !prep.decided {
 		prep.extend(uint32(request.At.Iter) + 1)
 	}
 	if round := prep.ready[request.At]; round != nil {
 		delete(prep.ready, request.At)
-		d.seat(prep, request.At, round)
+		d.deliverSeats(prep, request.At, round)
 	} else {
 		prep.requested[request.At] = true
 	}
 }
 
-// counted receives a prepared round.
-func (d *Driver) counted(a *preparation, at wire.IterRound, p *prepared) {
+// onRoundCounted receives a prepared round.
+func (d *Driver) onRoundCounted(a *preparation, at wire.IterRound, p *prepared) {
 	switch {
-	case a.version.ahead[a.layer] != a: // the preparation was cancelled meanwhile
+	case a.version.preparations[a.layer] != a: // the preparation was cancelled meanwhile
 	case a.requested[at]:
 		delete(a.requested, at)
-		d.seat(a, at, p)
+		d.deliverSeats(a, at, p)
 	default:
 		a.ready[at] = p
 	}
 }
 
-// seat gives the seats of a round to the session, after a retry of those that are
+// deliverSeats gives the seats of a round to the session, after a retry of those that are
 // incomplete.
-func (d *Driver) seat(prep *preparation, at wire.IterRound, round *prepared) {
+func (d *Driver) deliverSeats(prep *preparation, at wire.IterRound, round *prepared) {
 	if round.complete() {
-		d.do(prep.version, prep.version.core.Seats(prep.layer, at, round.seats))
+		d.applyEffects(prep.version, prep.version.core.Seats(prep.layer, at, round.seats))
 		return
 	}
 	d.spawn(func(ctx context.Context) {
-		proofs, _ := d.proofs(ctx, prep, at, round.missing)
+		proofs, _ := d.requestProofs(ctx, prep, at, round.missing)
 		proofs = append(round.uncounted, proofs...)
 		isPreround := at == wire.IterRound{}
 		if isPreround && len(proofs) > 0 {
@@ -184,11 +184,11 @@ func (d *Driver) seat(prep *preparation, at wire.IterRound, round *prepared) {
 		}
 		seats := round.seats
 		for _, proof := range proofs {
-			if seat, err := d.count(prep, at, proof); err == nil && seat.Eligibility.Count > 0 {
+			if seat, err := d.countSeats(prep, at, proof); err == nil && seat.Eligibility.Count > 0 {
 				seats = append(seats, seat)
 			}
 		}
-		_ = d.post(ctx, func() { d.do(prep.version, prep.version.core.Seats(prep.layer, at, seats)) })
+		_ = d.runInDriver(ctx, func() { d.applyEffects(prep.version, prep.version.core.Seats(prep.layer, at, seats)) })
 	})
 }
 
@@ -203,15 +203,15 @@ type chunk struct {
 // proveAhead requests proofs in the order of the rounds.
 func (d *Driver) proveAhead(ctx context.Context, prep *preparation, out chan<- chunk) {
 	limit := prep.version.core.Params().IterationsLimit
-	for at := (wire.IterRound{}); at.Iter < limit && prep.await(ctx, at.Iter); at = protocol.NextSendRound(at) {
+	for at := (wire.IterRound{}); at.Iter < limit && prep.awaitIter(ctx, at.Iter); at = protocol.NextSendRound(at) {
 		left := len(prep.identities)
 		for ids := range slices.Chunk(prep.identities, proveChunk) {
-			if prep.passed(at) {
+			if prep.isObsolete(at) {
 				break
 			}
 			left -= len(ids)
 			c := chunk{at: at, last: left == 0}
-			c.proofs, c.missing = d.proofs(ctx, prep, at, d.candidates(ctx, prep, at, ids))
+			c.proofs, c.missing = d.requestProofs(ctx, prep, at, d.candidates(ctx, prep, at, ids))
 			select {
 			case out <- c:
 			case <-ctx.Done():
@@ -221,24 +221,24 @@ func (d *Driver) proveAhead(ctx context.Context, prep *preparation, out chan<- c
 	}
 }
 
-// await waits until an iteration is to be prepared. It returns false once ctx has ended.
-func (a *preparation) await(ctx context.Context, iteration uint8) bool {
-	for range a.more.Every(ctx, actor.Never) {
-		if uint32(iteration) <= a.reach.Load() {
+// awaitIter waits until an iteration is to be prepared. It returns false once ctx has ended.
+func (a *preparation) awaitIter(ctx context.Context, iteration uint8) bool {
+	for range a.extended.Every(ctx, actor.Never) {
+		if uint32(iteration) <= a.lastIteration.Load() {
 			return true
 		}
 	}
 	return false
 }
 
-// passed reports whether the session does not need the round any more: proofs may arrive
+// isObsolete reports whether the session does not need the round any more: proofs may arrive
 // one round late.
-func (a *preparation) passed(at wire.IterRound) bool {
-	return protocol.NextSendRound(at).Absolute() < a.at.Load()
+func (a *preparation) isObsolete(at wire.IterRound) bool {
+	return protocol.NextSendRound(at).Absolute() < a.nextSendRound.Load()
 }
 
-// proofs requests the identities' proofs of a round.
-func (d *Driver) proofs(
+// requestProofs requests the identities' proofs of a round.
+func (d *Driver) requestProofs(
 	ctx context.Context, prep *preparation, at wire.IterRound, ids []wire.NodeID,
 ) (proofs []protocol.Proof, missing []wire.NodeID) {
 	if len(ids) == 0 {
@@ -265,7 +265,7 @@ func (d *Driver) countAhead(ctx context.Context, prep *preparation, in <-chan ch
 	var roundAt wire.IterRound
 	for c := range in {
 		select {
-		case <-prep.started:
+		case <-prep.mayCount:
 		case <-ctx.Done():
 			return
 		}
@@ -276,7 +276,7 @@ func (d *Driver) countAhead(ctx context.Context, prep *preparation, in <-chan ch
 		d.countChunk(ctx, prep, c, round)
 		if c.last {
 			done := round
-			_ = d.post(ctx, func() { d.counted(prep, c.at, done) })
+			_ = d.runInDriver(ctx, func() { d.onRoundCounted(prep, c.at, done) })
 			round = nil
 		}
 	}
@@ -289,7 +289,7 @@ func (d *Driver) countChunk(ctx context.Context, prep *preparation, c chunk, rou
 	}
 	round.missing = append(round.missing, c.missing...)
 	for _, proof := range c.proofs {
-		seat, err := d.count(prep, c.at, proof)
+		seat, err := d.countSeats(prep, c.at, proof)
 		switch {
 		case activeSetUnknown(err):
 			round.uncounted = append(round.uncounted, proof)
@@ -299,7 +299,7 @@ func (d *Driver) countChunk(ctx context.Context, prep *preparation, c chunk, rou
 	}
 }
 
-func (d *Driver) count(a *preparation, at wire.IterRound, p protocol.Proof) (protocol.Seated, error) {
+func (d *Driver) countSeats(a *preparation, at wire.IterRound, p protocol.Proof) (protocol.Seated, error) {
 	count, err := d.deps.Oracle.Count(a.version.core.Params().Seat(a.layer, at, p.Node, p.Proof))
 	return protocol.Seated{Node: p.Node, Eligibility: wire.HareEligibility{Proof: p.Proof, Count: count}}, err
 }
@@ -318,7 +318,7 @@ func (d *Driver) awaitActiveSet(ctx context.Context, a *preparation, p protocol.
 	if !d.deps.Now().Before(due) {
 		return
 	}
-	if _, err := d.count(a, wire.IterRound{}, p); activeSetUnknown(err) {
+	if _, err := d.countSeats(a, wire.IterRound{}, p); activeSetUnknown(err) {
 		d.deps.Log.Debug("active set unknown at the start of the layer", telemetry.KeyLayer, a.layer,
 			telemetry.KeyErr, err)
 		_ = clock.Clock{Now: d.deps.Now, Timer: d.deps.Timer}.Until(ctx, due, nil)

@@ -12,6 +12,10 @@
 // several rounds. An identity speaks in a round if its VRF proof wins seats in that round's committee. A preparation
 // gets these proofs, and counts their seats, before the session asks for them.
 //
+// A draw is the first part of a VRF proof. It is cheaper to make, and shows whether the proof can win a seat. A holder
+// is the replica of activation that signs for an identity. A compact message of hare4 has shortened ids of proposals.
+// An exchange gets their full list from the sender, and a ticket names the message that waits for it.
+//
 // Invariants:
 //   - Only Run's goroutine calls the cores. It never waits for I/O.
 //   - Proofs and seats are prepared ahead of their rounds, from the end of the

@@ -125,8 +125,8 @@ type version struct {
 	topic contract.GossipTopic
 	// pending are messages whose validation waits for an exchange.
 	pending map[protocol.Ticket]*delivery
-	// ahead are the layers whose proofs are prepared.
-	ahead map[wire.LayerID]*preparation
+	// preparations are the layers whose proofs are prepared.
+	preparations map[wire.LayerID]*preparation
 }
 
 // delivery is a gossip message that waits for its validation.
@@ -168,7 +168,10 @@ func New(params network.Params, deps Deps) (*Driver, error) {
 		params network.HareParams
 		hare4  bool
 		topic  contract.GossipTopic
-	}{{params.Hare3, false, contract.TopicHare3}, {params.Hare4, true, contract.TopicHare4}} {
+	}{
+		{params: params.Hare3, hare4: false, topic: contract.TopicHare3},
+		{params: params.Hare4, hare4: true, topic: contract.TopicHare4},
+	} {
 		core, err := protocol.New(protocol.Params{
 			HareParams: v.params, Hare4: v.hare4, LayersPerEpoch: params.LayersPerEpoch,
 			EffectiveGenesis: params.EffectiveGenesis(),
@@ -179,7 +182,7 @@ func New(params network.Params, deps Deps) (*Driver, error) {
 		}
 		d.versions = append(d.versions, &version{
 			core: core, topic: v.topic,
-			pending: make(map[protocol.Ticket]*delivery), ahead: make(map[wire.LayerID]*preparation),
+			pending: make(map[protocol.Ticket]*delivery), preparations: make(map[wire.LayerID]*preparation),
 		})
 	}
 	return d, nil
@@ -216,7 +219,7 @@ func (d *Driver) Run(ctx context.Context) error {
 // there is none.
 func (d *Driver) advance() (next time.Time) {
 	for _, v := range d.versions {
-		d.do(v, v.core.Tick(d.deps.Now()))
+		d.applyEffects(v, v.core.Tick(d.deps.Now()))
 		at, ok := v.core.NextTick()
 		earliest := next.IsZero() || at.Before(next)
 		if ok && earliest {
@@ -267,7 +270,7 @@ func (d *Driver) Notify() {
 // It blocks until the driver accepts the call or ctx ends.
 func (d *Driver) OnLayer(ctx context.Context, layer wire.LayerID, synced bool) error {
 	d.deps.Proposals.OnLayer(layer)
-	return d.post(ctx, func() { d.startLayer(layer, synced) })
+	return d.runInDriver(ctx, func() { d.startLayer(layer, synced) })
 }
 
 // startLayer gives a new layer to both cores, and cancels the preparations of earlier layers that have no session.
@@ -282,24 +285,24 @@ func (d *Driver) startLayer(layer wire.LayerID, synced bool) {
 		in.Beacon = &beacon
 	}
 	for _, v := range d.versions {
-		for old := range v.ahead {
+		for old := range v.preparations {
 			if old < layer && !slices.Contains(v.core.Layers(), old) {
-				v.cancel(old)
+				v.cancelPreparation(old)
 			}
 		}
 		if v.core.Params().Runs(layer) {
 			d.deps.Log.Debug("hare layer started", telemetry.KeyLayer, layer, "synced", synced, "beacon", in.Beacon,
 				"identities", len(in.Identities))
-			d.warm(v, layer)
+			d.preloadActiveSet(v, layer)
 		}
-		d.do(v, v.core.StartLayer(in))
+		d.applyEffects(v, v.core.StartLayer(in))
 	}
 }
 
-// warm makes the oracle read the active set outside of the driver's goroutine, since that
+// preloadActiveSet makes the oracle read the active set outside of the driver's goroutine, since that
 // takes seconds in a large network. In the network's first layer the set is not complete
 // yet.
-func (d *Driver) warm(v *version, layer wire.LayerID) {
+func (d *Driver) preloadActiveSet(v *version, layer wire.LayerID) {
 	if params := v.core.Params(); layer > params.EffectiveGenesis+1 {
 		d.spawn(func(context.Context) {
 			_, err := d.deps.Oracle.Count(eligibility.Seat{Layer: layer, Committee: int(params.CommitteeFor(layer))})
@@ -313,8 +316,8 @@ func (d *Driver) warm(v *version, layer wire.LayerID) {
 // ErrStopped is returned to callers that wait when the driver ends.
 var ErrStopped = errors.New("hare is stopping")
 
-// post runs a step in the driver's goroutine.
-func (d *Driver) post(ctx context.Context, step func()) error {
+// runInDriver runs a step in the driver's goroutine.
+func (d *Driver) runInDriver(ctx context.Context, step func()) error {
 	select {
 	case d.steps <- step:
 		return nil

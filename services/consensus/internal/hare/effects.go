@@ -13,24 +13,24 @@ import (
 // spawn runs slow work outside of the driver's goroutine.
 func (d *Driver) spawn(f func(context.Context)) { d.tasks.Spawn(func() { f(d.ctx) }) }
 
-// do carries out the effects of a core, except Publish, which only signed messages have.
-func (d *Driver) do(v *version, effects []protocol.Effect) {
+// applyEffects carries out the effects of a core, except Publish, which only signed messages have.
+func (d *Driver) applyEffects(v *version, effects []protocol.Effect) {
 	for _, effect := range effects {
 		switch e := effect.(type) {
 		case protocol.Prove:
-			d.prove(v, e)
+			d.provideSeats(v, e)
 		case protocol.Sign:
 			d.sign(v, e)
 		case protocol.Fetch:
 			d.fetch(v, e)
 		case protocol.WeakCoin:
 			d.deps.Metrics.reached(stageCoin)
-			d.coin(e)
+			d.enqueueCoin(e)
 		case protocol.Result:
 			d.deps.Metrics.reached(stageResult)
 			d.deps.Log.Info("hare output agreed", telemetry.KeyLayer, e.Layer, "proposals", len(e.Proposals))
 			d.deps.Results.Enqueue(e.Layer, e.Proposals)
-			if a := v.ahead[e.Layer]; a != nil {
+			if a := v.preparations[e.Layer]; a != nil {
 				a.decided = true
 			}
 		case protocol.Equivocation:
@@ -46,13 +46,13 @@ func (d *Driver) do(v *version, effects []protocol.Effect) {
 			if e.Err != nil {
 				d.deps.Log.Warn("hare failed", telemetry.KeyLayer, e.Layer, telemetry.KeyErr, e.Err)
 			}
-			v.cancel(e.Layer)
+			v.cancelPreparation(e.Layer)
 			d.prepareNext(e.Layer)
 		}
 	}
 }
 
-func (d *Driver) coin(e protocol.WeakCoin) {
+func (d *Driver) enqueueCoin(e protocol.WeakCoin) {
 	select {
 	case d.coins <- e:
 	default:

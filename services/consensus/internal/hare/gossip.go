@@ -50,7 +50,7 @@ func (d *Driver) validate(in *delivery) {
 	} else {
 		in.reply(step)
 	}
-	d.do(in.version, step.Effects)
+	d.applyEffects(in.version, step.Effects)
 }
 
 // reply never blocks, even if the caller has gone. Hare has no internal errors.
@@ -63,7 +63,7 @@ func (in *delivery) reply(step protocol.Step) {
 // §10.5).
 func (d *Driver) Serve(ctx context.Context, request []byte) ([]byte, error) {
 	found := make(chan []byte, 1)
-	err := d.post(ctx, func() {
+	err := d.runInDriver(ctx, func() {
 		var list []byte
 		for _, v := range d.versions {
 			if v.core.Params().Hare4 {
@@ -91,14 +91,14 @@ func (d *Driver) fetch(v *version, e protocol.Fetch) {
 		ctx, cancel := context.WithTimeout(ctx, exchangeTimeout)
 		defer cancel()
 		raw, err := d.deps.Exchange(ctx, string(e.Peer), e.Request)
-		_ = d.post(d.ctx, func() {
+		_ = d.runInDriver(d.ctx, func() {
 			in := v.pending[e.Ticket]
 			delete(v.pending, e.Ticket)
 			step := v.core.Fetched(e.Ticket, raw, err)
 			if in != nil {
 				in.reply(step)
 			}
-			d.do(v, step.Effects)
+			d.applyEffects(v, step.Effects)
 		})
 	})
 }

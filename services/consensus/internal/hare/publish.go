@@ -32,7 +32,7 @@ type localMessage struct {
 // goroutine.
 type roundResult struct {
 	protocol.Sign
-	chunks         int // requests that are running
+	openRequests   int // requests that are running
 	published      int
 	unsigned, late int
 	refusal        string // the last one
@@ -49,17 +49,19 @@ func (d *Driver) sign(v *version, e protocol.Sign) {
 	}
 	for _, held := range byHolder {
 		for messages := range slices.Chunk(held, signChunk) {
-			round.chunks++
+			round.openRequests++
 			d.spawn(func(ctx context.Context) {
-				signed, refusal := d.signatures(ctx, messages)
-				_ = d.post(ctx, func() { d.signed(v, round, signed, len(messages)-len(signed), refusal) })
+				signed, refusal := d.requestSignatures(ctx, messages)
+				_ = d.runInDriver(ctx, func() { d.onSigned(v, round, signed, len(messages)-len(signed), refusal) })
 			})
 		}
 	}
 }
 
-// signatures has messages signed. It returns those that were, and the reason for the last one that was not.
-func (d *Driver) signatures(ctx context.Context, messages []*wire.HareMessage) (signed []localMessage, refusal string) {
+// requestSignatures has messages signed. It returns those that were, and the reason for the last one that was not.
+func (d *Driver) requestSignatures(
+	ctx context.Context, messages []*wire.HareMessage,
+) (signed []localMessage, refusal string) {
 	items := make([]contract.SignItem, len(messages))
 	for i, m := range messages {
 		items[i] = contract.SignItem{NodeID: m.Sender, Domain: uint8(signing.Hare), Body: m.SignedBytes()}
@@ -76,11 +78,12 @@ func (d *Driver) signatures(ctx context.Context, messages []*wire.HareMessage) (
 	return signed, refusal
 }
 
-// signed validates local messages and publishes those that hare accepts. It drops those
+// onSigned validates local messages and publishes those that hare accepts. It drops those
 // that are too late for their session.
-func (d *Driver) signed(v *version, round *roundResult, messages []localMessage, unsigned int, refusal string) {
+func (d *Driver) onSigned(v *version, round *roundResult, messages []localMessage, unsigned int, refusal string) {
 	accepted := make([]outgoing, 0, len(messages))
 	for i := range messages {
+		// While validating is set, the core's callbacks trust this message's signature and seats.
 		d.validating = &messages[i]
 		step := v.core.Signed(messages[i].HareMessage)
 		d.validating = nil
@@ -92,7 +95,7 @@ func (d *Driver) signed(v *version, round *roundResult, messages []localMessage,
 			if e, ok := effect.(protocol.Publish); ok {
 				accepted = append(accepted, outgoing{messages[i], v.topic, e.Message})
 			} else {
-				d.do(v, []protocol.Effect{effect})
+				d.applyEffects(v, []protocol.Effect{effect})
 			}
 		}
 	}
@@ -102,8 +105,8 @@ func (d *Driver) signed(v *version, round *roundResult, messages []localMessage,
 	if unsigned > 0 {
 		round.refusal = refusal
 	}
-	round.chunks--
-	if round.chunks == 0 {
+	round.openRequests--
+	if round.openRequests == 0 {
 		d.summarise(v, round)
 	}
 }
@@ -185,8 +188,8 @@ func (m *localMessage) signedAs(id wire.NodeID, body []byte, sig wire.EdSignatur
 	return m != nil && m.Sender == id && m.Signature == sig && bytes.Equal(m.body, body)
 }
 
-// holds reports whether a seat belongs to the message, which was counted here.
-func (m *localMessage) holds(s *eligibility.Seat, claimed uint16) bool {
+// hasSeat reports whether a seat belongs to the message, which was counted here.
+func (m *localMessage) hasSeat(s *eligibility.Seat, claimed uint16) bool {
 	return m != nil && m.Sender == s.Node && m.Body.Layer == s.Layer && m.Body.Absolute() == s.Round &&
 		m.Body.Eligibility == wire.HareEligibility{Proof: s.Proof, Count: claimed}
 }
@@ -199,7 +202,7 @@ type localOracle struct {
 
 // Validate implements protocol.Oracle.
 func (s localOracle) Validate(seat eligibility.Seat, claimed uint16) (bool, error) {
-	if s.validating.holds(&seat, claimed) {
+	if s.validating.hasSeat(&seat, claimed) {
 		return true, nil
 	}
 	return s.Oracle.Validate(seat, claimed)

@@ -24,9 +24,9 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 	if err != nil {
 		return nil, fmt.Errorf("active set of epoch %d: %w", id, err)
 	}
-	if set.IDs != nil {
+	if set.IDs != nil { // the set of a bootstrap document comes without ids, because it is stored already
 		stored := db.ActiveSet{ID: set.Hash, Epoch: id, Size: set.Size}
-		if err := b.deps.DB.InsertActiveSet(ctx, stored, "", set.IDs); err != nil {
+		if err := b.deps.DB.InsertActiveSet(ctx, stored, db.NoPeer, set.IDs); err != nil {
 			return nil, err
 		}
 	}
@@ -44,7 +44,7 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 // time, the set of the epoch's first block, and in a standalone network all ATXs. The first block is read only if
 // necessary, because that may take many stored sets.
 func (b *Builder) choose(ctx context.Context, id wire.EpochID, layer wire.LayerID) (*proposal.ActiveSet, error) {
-	trusted, err := b.trusted(ctx, id)
+	trusted, err := b.bootstrapSet(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +63,7 @@ func (b *Builder) choose(ctx context.Context, id wire.EpochID, layer wire.LayerI
 		in.Candidates, in.Proofs = b.deps.Node.Candidates(id) // the set may have newer ATXs
 		set, err = proposal.ChooseActiveSet(in)
 	}
-	mayCountAll := b.deps.Standalone && in.Candidates.Len() > 0 && b.started(id)
+	mayCountAll := b.deps.Standalone && in.Candidates.Len() > 0 && b.hasEpochStarted(id)
 	if errors.Is(err, proposal.ErrNoActiveSet) && mayCountAll {
 		b.deps.Log.Warn("too few ATXs arrived in time; the standalone network counts all of them",
 			telemetry.KeyEpoch, id, "activations", in.Candidates.Len())
@@ -72,8 +72,8 @@ func (b *Builder) choose(ctx context.Context, id wire.EpochID, layer wire.LayerI
 	return set, err
 }
 
-// trusted returns the set of the epoch's bootstrap document, or nil.
-func (b *Builder) trusted(ctx context.Context, id wire.EpochID) (*proposal.ActiveSet, error) {
+// bootstrapSet returns the set of the epoch's bootstrap document, or nil.
+func (b *Builder) bootstrapSet(ctx context.Context, id wire.EpochID) (*proposal.ActiveSet, error) {
 	stored, err := b.deps.DB.BootstrapSet(ctx, id)
 	if stored == nil {
 		return nil, err
@@ -85,6 +85,6 @@ func (b *Builder) trusted(ctx context.Context, id wire.EpochID) (*proposal.Activ
 	return &proposal.ActiveSet{Hash: stored.ID, Weight: weight, Size: stored.Size}, nil
 }
 
-func (b *Builder) started(id wire.EpochID) bool {
+func (b *Builder) hasEpochStarted(id wire.EpochID) bool {
 	return !b.deps.Now().Before(b.clock.Start(b.params.FirstLayer(id)))
 }

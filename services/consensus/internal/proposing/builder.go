@@ -108,13 +108,13 @@ type member struct {
 	beacon    wire.Beacon
 	slots     uint32
 	schedule  map[wire.LayerID][]wire.VotingEligibility
-	// last is the layer of the last ballot.
-	last wire.LayerID
+	// lastBallotLayer is the layer of the last ballot.
+	lastBallotLayer wire.LayerID
 }
 
 // Prepare makes the active set and the schedules of a layer's epoch, unless they exist.
 func (b *Builder) Prepare(ctx context.Context, layer wire.LayerID) error {
-	_, err := b.open(ctx, b.params.Epoch(layer), layer)
+	_, err := b.prepareEpoch(ctx, b.params.Epoch(layer), layer)
 	return err
 }
 
@@ -125,23 +125,23 @@ func (b *Builder) Build(ctx context.Context, layer wire.LayerID) (int, error) {
 	if len(ids) == 0 {
 		return 0, nil
 	}
-	e, err := b.open(ctx, b.params.Epoch(layer), layer)
+	e, err := b.prepareEpoch(ctx, b.params.Epoch(layer), layer)
 	if err != nil || e == nil {
 		return 0, err
 	}
 	if err := b.findReferences(ctx, e); err != nil {
 		return 0, err
 	}
-	due := e.due(layer, ids)
+	due := e.takeDueMembers(layer, ids)
 	if len(due) == 0 {
 		return 0, nil
 	}
 	return b.propose(ctx, e, layer, due)
 }
 
-// open returns the epoch with schedules for all identities that can have one; nil if none
+// prepareEpoch returns the epoch with schedules for all identities that can have one; nil if none
 // has an ATX.
-func (b *Builder) open(ctx context.Context, id wire.EpochID, layer wire.LayerID) (*epoch, error) {
+func (b *Builder) prepareEpoch(ctx context.Context, id wire.EpochID, layer wire.LayerID) (*epoch, error) {
 	for old := range b.epochs {
 		if old+1 < id {
 			delete(b.epochs, old)
@@ -169,15 +169,15 @@ func (b *Builder) open(ctx context.Context, id wire.EpochID, layer wire.LayerID)
 	return e, b.addMembers(ctx, e, fresh)
 }
 
-// due returns the members with slots in the layer that have no ballot in it or above, in
+// takeDueMembers returns the members with slots in the layer that have no ballot in it or above, in
 // the order of ids. It marks the layer as built for all members.
-func (e *epoch) due(layer wire.LayerID, ids []wire.NodeID) (out []*member) {
+func (e *epoch) takeDueMembers(layer wire.LayerID, ids []wire.NodeID) (out []*member) {
 	for _, id := range ids {
 		m := e.members[id]
-		if m == nil || m.last >= layer {
+		if m == nil || m.lastBallotLayer >= layer {
 			continue
 		}
-		m.last = layer
+		m.lastBallotLayer = layer
 		if len(m.schedule[layer]) > 0 {
 			out = append(out, m)
 		}

@@ -18,8 +18,7 @@
 //     guard refuses a second signature.
 //   - A first ballot is built only after its active set is stored.
 //   - Once an identity has a first ballot in the epoch, its beacon and slots come from that ballot, even if others
-//
-// become known.
+//     become known.
 //
 // Failure: whatever is missing in a layer (beacon, active set, a proof, a signature)
 // costs the affected identities that layer's reward and is retried in the next one. A

@@ -22,14 +22,14 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// selectors limits parallel requests for transactions.
-const selectors = 8
+// maxParallelSelects limits parallel requests for transactions.
+const maxParallelSelects = 8
 
-// acceptors limits parallel validations of local proposals, which share their transactions.
-const acceptors = 64
+// maxParallelAccepts limits parallel validations of local proposals, which share their transactions.
+const maxParallelAccepts = 64
 
-// work is a proposal that is being built.
-type work struct {
+// pendingProposal is a proposal that is being built.
+type pendingProposal struct {
 	member   *member
 	build    *proposal.Build
 	body     []byte // the bytes to sign next
@@ -48,7 +48,7 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 		return 0, err
 	}
 	txs := b.transactions(ctx, layer, due)
-	byHolder := make(map[string][]*work)
+	byHolder := make(map[string][]*pendingProposal)
 	for i, m := range due {
 		draft := proposal.Draft{
 			Layer: layer, Atx: m.atx, Smesher: m.node, Opinion: *opinion,
@@ -59,16 +59,16 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 		} else {
 			draft.Reference = m.reference
 		}
-		w := &work{member: m, build: proposal.NewBuild(draft)}
+		w := &pendingProposal{member: m, build: proposal.NewBuild(draft)}
 		w.body = w.build.BallotBytes()
 		holder := b.deps.Signer.Holder(m.node)
 		byHolder[holder] = append(byHolder[holder], w)
 	}
 	var holders actor.Group
 	var published atomic.Int64
-	for _, works := range byHolder {
+	for _, proposals := range byHolder {
 		holders.Go(func() error {
-			n, err := b.complete(ctx, layer, works)
+			n, err := b.signAndPublish(ctx, layer, proposals)
 			published.Add(int64(n))
 			return err
 		})
@@ -80,26 +80,26 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 	return int(published.Load()), err
 }
 
-// complete signs and publishes the proposals of one holder, so that none waits for a frozen one.
-func (b *Builder) complete(ctx context.Context, layer wire.LayerID, due []*work) (int, error) {
+// signAndPublish signs and publishes the proposals of one holder, so that none waits for a frozen one.
+func (b *Builder) signAndPublish(ctx context.Context, layer wire.LayerID, due []*pendingProposal) (int, error) {
 	// The rest of the time until the preround is for gossip.
 	latest := b.clock.Start(layer).Add(b.params.Preround(layer) * 4 / 5)
 	until := time.Now().Add(latest.Sub(b.deps.Now())) // the same moment on the machine's clock
-	works := b.sign(ctx, until, signing.Ballot, due,
-		func(w *work, sig wire.EdSignature) { w.body = w.build.SignBallot(sig) })
-	works = b.sign(ctx, until, signing.Proposal, works,
-		func(w *work, sig wire.EdSignature) { w.proposal = w.build.Sign(sig) })
-	if len(works) == 0 {
+	proposals := b.sign(ctx, until, signing.Ballot, due,
+		func(w *pendingProposal, sig wire.EdSignature) { w.body = w.build.SignBallot(sig) })
+	proposals = b.sign(ctx, until, signing.Proposal, proposals,
+		func(w *pendingProposal, sig wire.EdSignature) { w.proposal = w.build.Sign(sig) })
+	if len(proposals) == 0 {
 		return 0, fmt.Errorf("%w, of %d", ErrNotSigned, len(due))
 	}
-	if works = b.accept(ctx, works); len(works) == 0 {
+	if proposals = b.accept(ctx, proposals); len(proposals) == 0 {
 		return 0, errors.New("this node accepted none of its proposals")
 	}
-	if err := b.publish(ctx, layer, works); err != nil {
+	if err := b.publish(ctx, layer, proposals); err != nil {
 		return 0, err
 	}
-	b.observe(layer, len(works))
-	return len(works), nil
+	b.recordPublished(layer, len(proposals))
+	return len(proposals), nil
 }
 
 // reserve records that the members' ballots for the layer are about to be signed, and returns those
@@ -119,16 +119,17 @@ func (b *Builder) reserve(ctx context.Context, layer wire.LayerID, due []*member
 // signPause is the pause before signatures are requested again.
 const signPause = 500 * time.Millisecond
 
-// sign requests all signatures in one batch, and returns the works that were signed. If it gets neither a signature
+// sign requests all signatures in one batch, and returns the proposals that were signed. If it gets neither a signature
 // nor a refusal, the holder may soon have a successor, so it retries until a time.
 func (b *Builder) sign(
-	ctx context.Context, until time.Time, domain signing.Domain, works []*work, apply func(*work, wire.EdSignature),
-) []*work {
-	if len(works) == 0 {
+	ctx context.Context, until time.Time, domain signing.Domain, proposals []*pendingProposal,
+	apply func(*pendingProposal, wire.EdSignature),
+) []*pendingProposal {
+	if len(proposals) == 0 {
 		return nil
 	}
-	items := make([]contract.SignItem, len(works))
-	for i, w := range works {
+	items := make([]contract.SignItem, len(proposals))
+	for i, w := range proposals {
 		items[i] = contract.SignItem{NodeID: w.member.node, Domain: uint8(domain), Body: w.body}
 	}
 	decided := func(r contract.SignResult) bool {
@@ -141,16 +142,16 @@ func (b *Builder) sign(
 		}
 		results = b.deps.Signer.Sign(ctx, items)
 	}
-	var signed []*work
+	var signed []*pendingProposal
 	for i, r := range results {
 		if r.Outcome != contract.Signed {
-			b.deps.Log.Warn("proposal not signed", "domain", domain, telemetry.KeySmesher, works[i].member.node,
+			b.deps.Log.Warn("proposal not signed", "domain", domain, telemetry.KeySmesher, proposals[i].member.node,
 				"outcome", r.Outcome, telemetry.KeyReason, r.Reason)
 			b.deps.Metrics.unsigned.WithLabelValues(domain.String()).Inc()
 			continue
 		}
-		apply(works[i], r.Signature)
-		signed = append(signed, works[i])
+		apply(proposals[i], r.Signature)
+		signed = append(signed, proposals[i])
 	}
 	return signed
 }
@@ -158,14 +159,14 @@ func (b *Builder) sign(
 // acceptLimit limits the validation of a layer's local proposals.
 const acceptLimit = 10 * time.Second
 
-// accept returns the works whose proposals this node accepted.
-func (b *Builder) accept(ctx context.Context, works []*work) []*work {
+// accept returns the proposals that this node accepted.
+func (b *Builder) accept(ctx context.Context, proposals []*pendingProposal) []*pendingProposal {
 	ctx, cancel := context.WithTimeout(ctx, acceptLimit)
 	defer cancel()
-	accepted := make([]bool, len(works))
+	accepted := make([]bool, len(proposals))
 	var group actor.Group
-	group.SetLimit(acceptors)
-	for i, w := range works {
+	group.SetLimit(maxParallelAccepts)
+	for i, w := range proposals {
 		group.Spawn(func() {
 			err := b.acceptOne(ctx, w)
 			accepted[i] = err == nil
@@ -176,8 +177,8 @@ func (b *Builder) accept(ctx context.Context, works []*work) []*work {
 		})
 	}
 	group.Join()
-	var out []*work
-	for i, w := range works {
+	var out []*pendingProposal
+	for i, w := range proposals {
 		if accepted[i] {
 			out = append(out, w)
 		}
@@ -187,7 +188,7 @@ func (b *Builder) accept(ctx context.Context, works []*work) []*work {
 
 // acceptOne has this node validate and store a local proposal. It retries while dependencies of the proposal are
 // missing or a service is unavailable. After a crash the proposal may be known.
-func (b *Builder) acceptOne(ctx context.Context, w *work) (err error) {
+func (b *Builder) acceptOne(ctx context.Context, w *pendingProposal) (err error) {
 	if w.raw, err = codec.Encode(w.proposal); err != nil {
 		return fmt.Errorf("encode proposal: %w", err)
 	}
@@ -209,9 +210,9 @@ func (b *Builder) acceptOne(ctx context.Context, w *work) (err error) {
 }
 
 // publish adds proposals to the outbox, and then their events.
-func (b *Builder) publish(ctx context.Context, layer wire.LayerID, works []*work) error {
+func (b *Builder) publish(ctx context.Context, layer wire.LayerID, proposals []*pendingProposal) error {
 	var gossip, created []contract.Outgoing
-	for _, w := range works {
+	for _, w := range proposals {
 		message, err := contract.GossipOut(contract.TopicProposal).Outgoing(w.raw)
 		if err != nil {
 			return err
@@ -260,7 +261,7 @@ func (b *Builder) transactions(ctx context.Context, layer wire.LayerID, due []*m
 		return out
 	}
 	var group actor.Group
-	group.SetLimit(selectors)
+	group.SetLimit(maxParallelSelects)
 	for i, m := range due {
 		group.Spawn(func() {
 			reply, err := b.deps.Select(ctx, contract.SelectRequest{
@@ -285,7 +286,7 @@ func (b *Builder) seed(layer wire.LayerID, node wire.NodeID) [32]byte {
 	return wire.Sum(node[:], number[:])
 }
 
-func (b *Builder) observe(layer wire.LayerID, n int) {
+func (b *Builder) recordPublished(layer wire.LayerID, n int) {
 	after := b.deps.Now().Sub(b.clock.Start(layer))
 	b.deps.Metrics.built.Add(float64(n))
 	b.deps.Metrics.delay.Observe(after.Seconds())

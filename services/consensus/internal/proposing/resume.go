@@ -18,14 +18,14 @@ func (b *Builder) Resume(ctx context.Context, layer wire.LayerID) error {
 	for _, id := range b.deps.Signer.Identities() {
 		local[id] = true
 	}
-	var works []*work
+	var proposals []*pendingProposal
 	for _, raw := range blobs {
 		if p := new(wire.Proposal); codec.Decode(raw, p) == nil && local[p.SmesherID] {
-			works = append(works, &work{proposal: p, raw: raw})
+			proposals = append(proposals, &pendingProposal{proposal: p, raw: raw})
 		}
 	}
-	if len(works) == 0 {
+	if len(proposals) == 0 {
 		return nil
 	}
-	return b.publish(ctx, layer, works)
+	return b.publish(ctx, layer, proposals)
 }

@@ -35,7 +35,7 @@ func (b *Builder) addMembers(ctx context.Context, e *epoch, fresh []*member) err
 		return err
 	}
 	for _, m := range fresh {
-		m.last = last[m.node]
+		m.lastBallotLayer = last[m.node]
 		if err := b.setSlots(e, m, references[m.atx]); err != nil {
 			b.deps.Log.Error("smesher cannot propose in this epoch", telemetry.KeySmesher, m.node,
 				telemetry.KeyEpoch, e.id, telemetry.KeyErr, err)
@@ -218,7 +218,7 @@ func (b *Builder) storeSchedules(ctx context.Context, e *epoch, proved []*member
 	for i := range rows {
 		schedules[i] = proposal.Schedule(rows[i].Proofs, e.id, b.params.LayersPerEpoch)
 		var err error
-		if published[i], err = b.eligibilities(e, &rows[i], schedules[i]); err != nil {
+		if published[i], err = b.eligibilitiesEvent(e, &rows[i], schedules[i]); err != nil {
 			return err
 		}
 	}
@@ -238,8 +238,8 @@ func (b *Builder) storeSchedules(ctx context.Context, e *epoch, proved []*member
 	return nil
 }
 
-// eligibilities returns the event for an identity's schedule.
-func (b *Builder) eligibilities(
+// eligibilitiesEvent returns the event for an identity's schedule.
+func (b *Builder) eligibilitiesEvent(
 	e *epoch, row *db.Schedule, schedule map[wire.LayerID][]wire.VotingEligibility,
 ) (contract.Outgoing, error) {
 	body := &events.Eligibilities{

@@ -13,18 +13,18 @@ const (
 )
 
 // request sends the items with some indices to their holder.
-type request func(ctx context.Context, holder string, at []int)
+type request func(ctx context.Context, holder string, indices []int)
 
 // inParts returns a function that calls request with as many items at a time as fit into a message.
 func inParts(size func(item int) int, request request) request {
-	return func(ctx context.Context, holder string, at []int) {
-		for len(at) > 0 {
+	return func(ctx context.Context, holder string, indices []int) {
+		for len(indices) > 0 {
 			n := 0
-			for bytes := 0; n < min(len(at), maxItems) && bytes < maxBytes; n++ {
-				bytes += size(at[n])
+			for bytes := 0; n < min(len(indices), maxItems) && bytes < maxBytes; n++ {
+				bytes += size(indices[n])
 			}
-			request(ctx, holder, at[:n])
-			at = at[n:]
+			request(ctx, holder, indices[:n])
+			indices = indices[n:]
 		}
 	}
 }

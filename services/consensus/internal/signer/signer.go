@@ -64,16 +64,16 @@ func (s *Signer) Identities() []wire.NodeID {
 // Sign requests signatures. The result of an item has its index.
 func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract.SignResult {
 	results := make([]contract.SignResult, len(items))
-	send := func(ctx context.Context, holder string, at []int) {
-		reply, err := bus.Request(ctx, s.bus, contract.Sign(holder), contract.SignRequest{Items: pick(items, at)})
+	send := func(ctx context.Context, holder string, indices []int) {
+		reply, err := bus.Request(ctx, s.bus, contract.Sign(holder), contract.SignRequest{Items: pick(items, indices)})
 		if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 			return // the caller stopped waiting
 		}
-		if err != nil || len(reply.Results) != len(at) {
-			s.log.Warn("signing failed", "holder", holder, "items", len(at), telemetry.KeyErr, err)
+		if err != nil || len(reply.Results) != len(indices) {
+			s.log.Warn("signing failed", "holder", holder, "items", len(indices), telemetry.KeyErr, err)
 			return
 		}
-		for i, index := range at {
+		for i, index := range indices {
 			results[index] = reply.Results[i]
 		}
 	}
@@ -87,17 +87,17 @@ func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract
 // Prove requests VRF proofs. The result of an item has its index.
 func (s *Signer) Prove(ctx context.Context, items []contract.VRFItem) []contract.VRFResult {
 	results := make([]contract.VRFResult, len(items))
-	send := func(ctx context.Context, holder string, at []int) {
+	send := func(ctx context.Context, holder string, indices []int) {
 		reply, err := bus.Request(ctx, s.bus, contract.ProveVRF(holder),
-			contract.VRFRequest{Items: pick(items, at)})
+			contract.VRFRequest{Items: pick(items, indices)})
 		if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 			return // the caller stopped waiting
 		}
-		if err != nil || len(reply.Results) != len(at) {
-			s.log.Warn("VRF request failed", "holder", holder, "items", len(at), telemetry.KeyErr, err)
+		if err != nil || len(reply.Results) != len(indices) {
+			s.log.Warn("VRF request failed", "holder", holder, "items", len(indices), telemetry.KeyErr, err)
 			return
 		}
-		for i, index := range at {
+		for i, index := range indices {
 			results[index] = reply.Results[i]
 		}
 	}
@@ -159,15 +159,15 @@ func (s *Signer) snapshot() map[wire.NodeID]string {
 // other replicas hold all its identities.
 func (s *Signer) forEachHolder(ctx context.Context, nodes []wire.NodeID, by map[string][]int, request request) {
 	var group actor.Group
-	for holder, at := range by {
+	for holder, indices := range by {
 		ctx, cancel := context.WithCancel(ctx)
 		group.Spawn(func() {
 			defer cancel()
-			request(ctx, holder, at)
+			request(ctx, holder, indices)
 		})
 		group.Spawn(func() {
 			defer cancel()
-			s.awaitSuccessors(ctx, holder, pick(nodes, at))
+			s.awaitSuccessors(ctx, holder, pick(nodes, indices))
 		})
 	}
 	group.Join()
@@ -194,12 +194,12 @@ func (s *Signer) awaitSuccessors(ctx context.Context, holder string, nodes []wir
 // Holder returns the replica that signs for an identity; empty if none does.
 func (s *Signer) Holder(id wire.NodeID) string { return s.snapshot()[id] }
 
-func pick[T any](items []T, at []int) []T {
-	if len(at) == len(items) {
+func pick[T any](items []T, indices []int) []T {
+	if len(indices) == len(items) {
 		return items
 	}
-	out := make([]T, len(at))
-	for i, index := range at {
+	out := make([]T, len(indices))
+	for i, index := range indices {
 		out[i] = items[index]
 	}
 	return out

@@ -6,4 +6,7 @@
 //
 // Peers may replay messages of local identities. So only the highest slot is verified and shown, and at most
 // two messages wait for each identity and domain. A request that fails is repeated.
+//
+// The guard is the part of activation that records what each identity signs. A slot is where an identity may sign only
+// one message, such as the layer of a ballot. A sighting has the signatures that were seen in one slot.
 package witness

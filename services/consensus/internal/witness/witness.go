@@ -81,11 +81,11 @@ func (w *Witness) Hare(raw []byte, hare4 bool) {
 func (w *Witness) Proposal(raw []byte) {
 	var b wire.Ballot // a proposal begins with it
 	if _, err := codec.DecodePrefix(raw, &b); err == nil && w.isLocal(b.SmesherID) {
-		w.ballot(b.SmesherID, wire.BallotMetadata{Layer: b.Layer, MsgHash: b.Hash()}, b.Signature)
+		w.addBallot(b.SmesherID, wire.BallotMetadata{Layer: b.Layer, MsgHash: b.Hash()}, b.Signature)
 	}
 }
 
-func (w *Witness) ballot(id wire.NodeID, meta wire.BallotMetadata, signature wire.EdSignature) {
+func (w *Witness) addBallot(id wire.NodeID, meta wire.BallotMetadata, signature wire.EdSignature) {
 	w.add(source{id, signing.Ballot}, signing.SignBallot{Meta: meta}.Slot(), codec.MustEncode(&meta), signature)
 }
 
@@ -101,7 +101,7 @@ func (w *Witness) add(from source, slot signing.Slot, body []byte, signature wir
 	w.mu.Lock()
 	known := w.highest[from].covers(slot.Number(), signature)
 	w.mu.Unlock()
-	// Without the lock, for which every message of hare waits.
+	// Verify without the lock, because every hare message needs it. So the sighting is checked again afterwards.
 	if known || !w.verifier.Verify(from.domain, from.id, body, signature) {
 		return
 	}
@@ -154,13 +154,14 @@ func (w *Witness) scan(ctx context.Context) error {
 	w.local = local
 	w.mu.Unlock()
 	epoch := w.params.Epoch(w.params.Clock().LayerAt(w.deps.Now()))
+	// The ATXs for the previous epoch were published two epochs ago.
 	atxs, err := w.deps.DB.RecentATXs(ctx, slices.Collect(maps.Keys(local)), max(epoch, 2)-2)
 	if err != nil {
 		return err
 	}
 	ballots, err := w.deps.DB.SignedBallots(ctx, atxs)
 	for _, b := range ballots {
-		w.ballot(b.SmesherID, wire.BallotMetadata{Layer: b.Layer, MsgHash: b.Hash()}, b.Signature)
+		w.addBallot(b.SmesherID, wire.BallotMetadata{Layer: b.Layer, MsgHash: b.Hash()}, b.Signature)
 	}
 	return err
 }

@@ -16,7 +16,7 @@ import (
 // objects only by their hashes.
 type queue struct {
 	waiting []*search
-	enough  actor.Signal // notified when so many wait that the batch is sent at once
+	full    actor.Signal // notified when so many wait that the batch is sent at once
 }
 
 // enqueue has a peer asked for an object. The search gets one delivery for it. The caller holds the lock.
@@ -31,17 +31,17 @@ func (f *Fetcher) enqueue(l *link, s *search) {
 	}
 	q.waiting = append(q.waiting, s)
 	if len(q.waiting) >= f.cfg.QueueSize {
-		q.enough.Notify()
+		q.full.Notify()
 	}
 }
 
 // dispatch sends the requests of a queue as its lane has room for them, and removes it when it is empty.
 func (f *Fetcher) dispatch(l *link, n *lane, kind wire.Hint, q *queue) {
-	_ = q.enough.Sleep(l.ctx, f.cfg.BatchTimeout) // acquire fails if the peer is gone
+	_ = q.full.Sleep(l.ctx, f.cfg.BatchTimeout) // acquire fails if the peer is gone
 	for more := true; more; {
 		err := n.acquire(l.ctx)
 		var batch []*search
-		batch, more = f.take(l, kind, q)
+		batch, more = f.takeBatch(l, kind, q)
 		if err != nil {
 			f.distribute(l, batch, nil, errGone)
 			continue
@@ -59,8 +59,8 @@ func (f *Fetcher) dispatch(l *link, n *lane, kind wire.Hint, q *queue) {
 	}
 }
 
-// take removes the searches of one request from a queue, and the queue from its link if that was the last.
-func (f *Fetcher) take(l *link, kind wire.Hint, q *queue) (batch []*search, more bool) {
+// takeBatch removes the searches of one request from a queue, and the queue from its link if that was the last.
+func (f *Fetcher) takeBatch(l *link, kind wire.Hint, q *queue) (batch []*search, more bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	size := f.cfg.BatchSize
@@ -118,7 +118,7 @@ func (f *Fetcher) request(l *link, batch []*search) {
 	}
 	l.memory.release(size)
 	f.mu.Lock()
-	l.lane(protocol).measure(time.Since(start), len(items) > 0, err)
+	l.lane(protocol).recordResult(time.Since(start), len(items) > 0, err)
 	wanted := slices.ContainsFunc(batch, func(s *search) bool { return !s.ended })
 	f.mu.Unlock()
 	tooLargeTogether := len(batch) > 1 && neverFits(err)
@@ -131,8 +131,8 @@ func (f *Fetcher) request(l *link, batch []*search) {
 	f.distribute(l, batch, items, err)
 }
 
-// measure records how a request for objects went. The caller holds the lock.
-func (n *lane) measure(took time.Duration, delivered bool, err error) {
+// recordResult records how a request for objects went. The caller holds the lock.
+func (n *lane) recordResult(took time.Duration, delivered bool, err error) {
 	if err != nil {
 		n.failed = time.Now()
 	} else if delivered { // an empty response is quick, and says nothing about the peer's speed
@@ -152,8 +152,8 @@ func (f *Fetcher) distribute(l *link, batch []*search, items []wire.ResponseMess
 			d.data = items[i].Data
 		} else if err == nil {
 			d.err = errAbsent
-			if f.holds(l, s) {
-				f.withheld(l, s.key)
+			if f.isHolder(l, s) {
+				f.reportWithheld(l, s.key)
 			}
 		}
 		f.deliver(s, d)

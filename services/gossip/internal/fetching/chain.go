@@ -32,8 +32,9 @@ func (f *Fetcher) FetchBallots(
 // ballot that no peer has delivered has failed.
 func (f *Fetcher) submitChain(ctx context.Context, all []need) []contract.FetchOutcome {
 	outcomes := make([]contract.FetchOutcome, len(all))
+	// An outcome that is not set below stays FetchFailed, the zero value.
 	var rest []need
-	var places []int // of rest in all
+	var places []int // the index in all of each need in rest
 	stored := f.importChain(ctx, all)
 	for i, n := range all {
 		switch {
@@ -44,7 +45,8 @@ func (f *Fetcher) submitChain(ctx context.Context, all []need) []contract.FetchO
 			places = append(places, i)
 			continue
 		}
-		f.deps.Finished(wire.HintBallot, outcomes[i], 0)
+		const notTimed = 0
+		f.deps.Finished(wire.HintBallot, outcomes[i], notTimed)
 	}
 	for i, outcome := range f.fetch(ctx, rest) {
 		outcomes[places[i]] = outcome
@@ -54,8 +56,8 @@ func (f *Fetcher) submitChain(ctx context.Context, all []need) []contract.FetchO
 
 // download sets the copy of each need for which a peer has one. One that has no bytes was too large for a chain.
 func (f *Fetcher) download(ctx context.Context, all []need) {
-	f.refresh()
-	room := &memory{limit: contract.MaxChainBytes}
+	f.refreshLinks()
+	room := &byteQuota{limit: contract.MaxChainBytes}
 	var searches actor.Group
 	for i := range all {
 		searches.Spawn(func() {
@@ -64,7 +66,7 @@ func (f *Fetcher) download(ctx context.Context, all []need) {
 			defer f.endSearch(s)
 			if d, ok := f.nextCopy(ctx, s); ok {
 				d.release() // from here on the copy counts against room, and not against its peer
-				if room.grow(0, int64(len(d.data))) != nil {
+				if room.grow(nothingHeld, int64(len(d.data))) != nil {
 					d.data = nil
 				}
 				all[i].copy = &d

@@ -20,15 +20,15 @@ const (
 	maxExcused = 256
 	// maxEvictions is how often an active set is fetched again for one copy.
 	maxEvictions = 2
-	// dependencyTime is how many times longer than a request a copy may wait for its dependencies before another
+	// dependencyWaitFactor is how many times longer than a request a copy may wait for its dependencies before another
 	// copy is requested. A peer can change what a ballot builds on without changing its hash.
-	dependencyTime = 8
+	dependencyWaitFactor = 8
 )
 
 // validCopy requests copies of the object from peers until its owner has stored one.
 func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.FetchOutcome) {
-	f.offer(o)
-	var spoilers []*link // their copies were not accepted
+	f.deliverKnownCopy(o)
+	var rejectedSenders []*link // their copies were not accepted
 	for {
 		delivered, checksum, ok := f.nextUntried(ctx, o)
 		if !ok {
@@ -41,11 +41,12 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 		outcome, final = f.tryCopy(ctx, o, delivered, checksum)
 		switch {
 		case outcome == contract.FetchStored:
-			for _, spoiler := range spoilers { // they have changed a part that the hash does not cover
-				f.fault(spoiler, ruleSpoiled)
+			for _, sender := range rejectedSenders { // they have changed a part that the hash does not cover
+				f.countFault(sender, ruleSpoiled)
 			}
-		case outcome == contract.FetchRejected && o.kind != wire.HintActiveSet: // go-spacemesh serves false epochs
-			spoilers = append(spoilers, delivered.from)
+		case outcome == contract.FetchRejected && o.kind != wire.HintActiveSet:
+			// Sets are exempt, because honest go-spacemesh nodes serve some with a false epoch.
+			rejectedSenders = append(rejectedSenders, delivered.from)
 		}
 		if final {
 			return outcome
@@ -65,7 +66,7 @@ func (f *Fetcher) nextUntried(ctx context.Context, o *object) (delivery, uint64,
 		if len(delivered.lacked) > 0 { // it comes back after its dependencies were fetched
 			return delivered, checksum, true
 		}
-		hasRoom := len(o.tried) < maxCopies || f.holds(delivered.from, o.search)
+		hasRoom := len(o.tried) < maxCopies || f.isHolder(delivered.from, o.search)
 		if hasRoom && !slices.Contains(o.tried, checksum) {
 			o.tried = append(o.tried, checksum)
 			return delivered, checksum, true
@@ -76,13 +77,13 @@ func (f *Fetcher) nextUntried(ctx context.Context, o *object) (delivery, uint64,
 	}
 }
 
-// progress has the first object that each validation of a copy has lacked. An active set can lack millions of ATXs, of
-// which a result has some thousand, so that the validations are not counted.
-type progress []validation.Missing
+// lackHistory has the first object that each validation of a copy has lacked. An active set can lack millions of ATXs,
+// of which a result has some thousand, so that the validations are not counted.
+type lackHistory []validation.Missing
 
-// advances records what a validation lacks, and reports whether that is new. What it lacks again is of no use to it,
+// recordIfNew records what a validation lacks, and reports whether that is new. What it lacks again is of no use to it,
 // unless that is an active set: consensus may evict one until the ballot is stored.
-func (p *progress) advances(missing []validation.Missing) bool {
+func (p *lackHistory) recordIfNew(missing []validation.Missing) bool {
 	if len(missing) == 0 {
 		return false
 	}
@@ -104,18 +105,18 @@ func lacksSet(missing []validation.Missing) bool {
 	return len(missing) > 0 && missing[0].Hint == wire.HintActiveSet
 }
 
-// offer makes the copy that came with a need the first delivery, if it fits into its sender's memory.
-func (f *Fetcher) offer(o *object) {
+// deliverKnownCopy makes the copy that came with a need the first delivery, if it fits into its sender's memory.
+func (f *Fetcher) deliverKnownCopy(o *object) {
 	offered := o.need.copy
 	if offered == nil || len(offered.data) == 0 {
 		return
 	}
-	if err := offered.from.memory.grow(0, int64(len(offered.data))); err != nil {
+	if err := offered.from.memory.grow(nothingHeld, int64(len(offered.data))); err != nil {
 		return
 	}
 	o.open = 1
 	o.asked = append(o.asked, offered.from.id)
-	o.delay = overdue * firstGuess
+	o.overdueAfter = overdueFactor * assumedDuration
 	o.deliveries <- *offered
 }
 
@@ -124,18 +125,19 @@ func (f *Fetcher) offer(o *object) {
 func (f *Fetcher) tryCopy(
 	ctx context.Context, o *object, delivered delivery, checksum uint64,
 ) (outcome contract.FetchOutcome, final bool) {
-	dependenciesFailed := len(delivered.lacked) > 0 && delivered.dependencies != contract.FetchStored
+	dependenciesFailed := len(delivered.lacked) > 0 && delivered.dependencyOutcome != contract.FetchStored
 	if dependenciesFailed {
 		delivered.release()
-		return delivered.dependencies, false
+		return delivered.dependencyOutcome, false
 	}
 	result, err := f.submit(ctx, o.key, delivered)
-	if err == nil && delivered.lacked.advances(result.Missing) {
+	if err == nil && delivered.lacked.recordIfNew(result.Missing) {
 		o.open++ // the search waits for this copy as for another response
-		o.delay = min(o.delay*dependencyTime, maxDuration)
+		o.overdueAfter = min(o.overdueAfter*dependencyWaitFactor, maxDuration)
 		f.working.Spawn(func() {
 			delivered.from.memory.pin(int64(len(delivered.data)))
-			delivered.dependencies = f.dependencies(ctx, delivered.from, o.kind, o.need.depth+1, result.Missing)
+			delivered.dependencyOutcome = f.fetchDependencies(ctx, delivered.from, o.kind, o.need.depth+1,
+				result.Missing)
 			delivered.from.memory.pin(-int64(len(delivered.data)))
 			f.deliver(o.search, delivered)
 		})
@@ -145,18 +147,18 @@ func (f *Fetcher) tryCopy(
 	if err != nil {
 		return contract.FetchFailed, true
 	}
-	outcome = f.conclude(delivered.from, offence{o.key, checksum}, result)
+	outcome = f.judgeCopy(delivered.from, offence{o.key, checksum}, result)
 	return outcome, outcome != contract.FetchRejected
 }
 
-// conclude returns the outcome of a copy's last validation, and bans the peer for an invalid one.
-func (f *Fetcher) conclude(from *link, sent offence, result validation.Result) contract.FetchOutcome {
+// judgeCopy returns the outcome of a copy's last validation, and bans the peer for an invalid one.
+func (f *Fetcher) judgeCopy(from *link, sent offence, result validation.Result) contract.FetchOutcome {
 	switch {
 	case result.Action == validation.Accept:
 		return contract.FetchStored
-	case lacksSet(result.Missing): // an eviction is no verdict, and all copies name the same set
+	case lacksSet(result.Missing): // consensus has evicted the set, which does not make the copy invalid
 		return contract.FetchFailed
-	case result.Action == validation.Reject && f.blame(from, sent):
+	case result.Action == validation.Reject && f.blameIfFirst(from, sent):
 		excused := excusable(result.Rule) && from.excused.Add(1) <= maxExcused
 		if !excused {
 			f.Ban(from.id, result.Rule)

@@ -13,6 +13,9 @@ import (
 // maxChain limits the hashes of a descent. A longer chain takes several, each of which stores its lowest part.
 const maxChain = 1 << 16
 
+// firstDepth is the depth of the direct dependencies of a message or an object.
+const firstDepth = 1
+
 // maxDepth returns the length up to which a chain of dependencies waits in memory. Honest ATXs form chains of one for
 // each epoch, thousands at a time. A ballot can have megabytes.
 func maxDepth(kind wire.Hint) int {
@@ -25,15 +28,16 @@ func maxDepth(kind wire.Hint) int {
 // descend fetches the rest of a long chain. That continues after ctx has ended, or each attempt would begin at the top
 // and store nothing. A peer causes one descent of a kind at a time.
 func (f *Fetcher) descend(ctx context.Context, sender *link, top key) contract.FetchOutcome {
-	turn := sender.descending[top.kind == wire.HintBallot]
+	// Ballots have a lock of their own, because their descent may wait for a descent of ATXs.
+	lock := sender.descending[top.kind == wire.HintBallot]
 	select {
-	case turn <- struct{}{}:
+	case lock <- struct{}{}:
 	case <-ctx.Done():
 		return contract.FetchFailed
 	}
 	outcome := make(chan contract.FetchOutcome, 1)
 	f.working.Spawn(func() {
-		defer func() { <-turn }()
+		defer func() { <-lock }()
 		outcome <- f.walk(sender, top)
 	})
 	select {
@@ -47,7 +51,7 @@ func (f *Fetcher) descend(ctx context.Context, sender *link, top key) contract.F
 // step is an object of a chain that waits for those below it.
 type step struct {
 	key
-	lacked progress
+	lacked lackHistory
 }
 
 // walk fetches a chain of objects of one kind, depth first: it goes down until an object can be stored, and then stores
@@ -59,20 +63,21 @@ func (f *Fetcher) walk(sender *link, top key) (outcome contract.FetchOutcome) {
 	for len(chain) > 0 {
 		lowest := &chain[len(chain)-1]
 		var missing []validation.Missing
-		outcome, missing = f.try(sender, lowest.key)
+		outcome, missing = f.trySendersCopy(sender, lowest.key)
 		if outcome == contract.FetchStored {
 			delete(waiting, lowest.key)
 			chain = chain[:len(chain)-1]
 			continue
 		}
-		if !lowest.lacked.advances(missing) {
+		if !lowest.lacked.recordIfNew(missing) {
 			return outcome
 		}
 		next := key{kind: missing[0].Hint, hash: missing[0].Hash}
 		switch {
 		case next.kind != top.kind: // no part of the chain, so it is fetched in the usual way
 			others := slices.DeleteFunc(missing, func(m validation.Missing) bool { return m.Hint == top.kind })
-			if outcome = f.dependencies(sender.ctx, sender, top.kind, 1, others); outcome != contract.FetchStored {
+			outcome = f.fetchDependencies(sender.ctx, sender, top.kind, firstDepth, others)
+			if outcome != contract.FetchStored {
 				return outcome
 			}
 		case waiting[next]: // the chain is a cycle
@@ -89,9 +94,9 @@ func (f *Fetcher) walk(sender *link, top key) (outcome contract.FetchOutcome) {
 	return outcome
 }
 
-// try has the sender's copy of an object validated. No other peer is asked, because its copy might lead to a chain that
-// it invents.
-func (f *Fetcher) try(sender *link, k key) (contract.FetchOutcome, []validation.Missing) {
+// trySendersCopy has the sender's copy of an object validated. No other peer is asked, because its copy might lead to a
+// chain that it invents.
+func (f *Fetcher) trySendersCopy(sender *link, k key) (contract.FetchOutcome, []validation.Missing) {
 	ctx, cancel := context.WithTimeout(sender.ctx, maxDuration)
 	defer cancel()
 	s := newSearch(k)
@@ -107,5 +112,5 @@ func (f *Fetcher) try(sender *link, k key) (contract.FetchOutcome, []validation.
 	if err != nil {
 		return contract.FetchFailed, nil
 	}
-	return f.conclude(delivered.from, offence{k, delivered.checksum(f.seed)}, result), result.Missing
+	return f.judgeCopy(delivered.from, offence{k, delivered.checksum(f.seed)}, result), result.Missing
 }

@@ -25,6 +25,15 @@
 // if it repeatedly withholds what it has claimed to have or breaks
 // the protocol, and if it fails to answer the same request three times while another peer answers.
 //
+// Further terms:
+//   - A delivery is one peer's answer to a search: its copy of the object, or an error.
+//   - A round of a search ends when no peer is left to ask. The next round asks those again whose requests failed.
+//   - A set is an active set, and a transfer is one response that carries a set. Two transfers of one set are rivals.
+//   - A fault is something that an honest peer rarely does. Several faults lead to a ban.
+//   - A peer is suspect while a request that timed out is repeated to test it.
+//   - A byteQuota counts the memory or disk that copies hold. A copy's bytes are pinned while it waits for
+//     dependencies.
+//
 // Invariants:
 //   - All callers that need an object share the work for it, which ends when the last one leaves, unless
 //     a large set is arriving or the object is a ballot on which another depends.

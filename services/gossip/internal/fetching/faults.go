@@ -47,18 +47,18 @@ func (f *Fetcher) Ban(id peer.ID, rule string) {
 // Fault counts something against a peer that an honest one rarely does, and bans it if that happens repeatedly.
 func (f *Fetcher) Fault(id peer.ID, rule string) {
 	if l := f.linkTo(id); l != nil {
-		f.fault(l, rule)
+		f.countFault(l, rule)
 	}
 }
 
-// fault counts a fault of a peer, and bans the peer at maxFaults recent ones.
-func (f *Fetcher) fault(l *link, rule string) {
+// countFault counts a fault of a peer, and bans the peer at maxFaults recent ones.
+func (f *Fetcher) countFault(l *link, rule string) {
 	f.mu.Lock()
-	if time.Since(l.faulted) > faultMemory {
+	if time.Since(l.lastFault) > faultMemory {
 		l.faults = 0
 	}
 	l.faults++
-	l.faulted = time.Now()
+	l.lastFault = time.Now()
 	enough := l.faults == maxFaults
 	f.mu.Unlock()
 	f.deps.Log.Debug("peer is at fault", telemetry.KeyPeer, l.id, "rule", rule)
@@ -73,10 +73,10 @@ type offence struct {
 	checksum uint64
 }
 
-// blame reports whether an offence counts against a peer, which it does only for the first. If several peers withhold
-// the same object or send the same invalid copy, they may have accepted what this node does not, and one object must
-// not cost the node all its peers. It counts once for each connection, however often the node asks.
-func (f *Fetcher) blame(l *link, o offence) bool {
+// blameIfFirst reports whether an offence counts against a peer, which it does only for the first. If several peers
+// withhold the same object or send the same invalid copy, they may have accepted what this node does not, and one
+// object must not cost the node all its peers. It counts once for each connection, however often the node asks.
+func (f *Fetcher) blameIfFirst(l *link, o offence) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if first, ok := f.blamed[o]; ok {
@@ -85,6 +85,7 @@ func (f *Fetcher) blame(l *link, o offence) bool {
 			return false
 		}
 	}
+	// Forgetting all offences at once bounds the memory.
 	if len(f.blamed) == maxBlamed {
 		clear(f.blamed)
 	}
@@ -92,20 +93,21 @@ func (f *Fetcher) blame(l *link, o offence) bool {
 	return true
 }
 
-// withheld counts against a holder that it did not deliver an object. Honest peers delete objects of the other kinds.
-func (f *Fetcher) withheld(l *link, k key) {
+// reportWithheld counts against a holder that it did not deliver an object. Honest peers delete objects of the other
+// kinds.
+func (f *Fetcher) reportWithheld(l *link, k key) {
 	switch k.kind {
 	case wire.HintATX, wire.HintPoet, wire.HintBallot, wire.HintMalfeasance:
-		if f.blame(l, offence{key: k}) {
-			f.fault(l, ruleWithheld)
+		if f.blameIfFirst(l, offence{key: k}) {
+			f.countFault(l, ruleWithheld)
 		}
 	default:
 	}
 }
 
-// doubt has a request that took too long repeated, to find out whether to ban the peer. Other work avoids the peer
-// meanwhile, and so would never find out. The caller holds the lock.
-func (f *Fetcher) doubt(l *link, c call) {
+// retestSlowPeer has a request that took too long repeated, to find out whether to ban the peer. Other work avoids the
+// peer meanwhile, and so would never find out. The caller holds the lock.
+func (f *Fetcher) retestSlowPeer(l *link, c call) {
 	if l.suspect || f.ctx.Err() != nil {
 		return
 	}

@@ -17,8 +17,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// window is the number of hashes of one call that are fetched at a time.
-const window = 1024
+// fetchWindow is the number of hashes of one call that are fetched at a time.
+const fetchWindow = 1024
 
 // Network is the part of gossip.Network that sends requests.
 type Network interface {
@@ -47,15 +47,15 @@ type Deps struct {
 type Fetcher struct {
 	cfg    settings.Fetch
 	deps   Deps
-	memory *memory
-	disk   *memory
+	memory *byteQuota
+	disk   *byteQuota
 	seed   maphash.Seed // of checksums
 
 	ctx     context.Context //nolint:containedctx // of work that callers share; ends with Run
 	stop    context.CancelFunc
 	working *actor.Group
 
-	overdue, missed atomic.Int64 // see Backlog
+	overdue, gossipGaps atomic.Int64 // see Backlog
 
 	// mu guards the fields below, and the shared fields of links and objects. It is never held while waiting.
 	mu      sync.Mutex
@@ -70,8 +70,8 @@ type Fetcher struct {
 // New returns a Fetcher. It does no I/O.
 func New(cfg settings.Fetch, deps Deps) *Fetcher {
 	f := &Fetcher{
-		cfg: cfg, deps: deps, memory: &memory{limit: maxMemory}, seed: maphash.MakeSeed(),
-		disk:  &memory{limit: memoryShares * diskShare},
+		cfg: cfg, deps: deps, memory: &byteQuota{limit: maxMemory}, seed: maphash.MakeSeed(),
+		disk:  &byteQuota{limit: memoryShares * diskShare},
 		links: make(map[peer.ID]*link), ranking: peer.NewRanking(),
 		objects: make(map[key]*object), blamed: make(map[offence]*link),
 	}
@@ -121,14 +121,14 @@ func needs(kind wire.Hint, hashes []wire.Hash32, like need) []need {
 	return all
 }
 
-// fetch returns the outcomes of objects, which are requested in order, at most a window at a time. An object that was
-// not started has failed.
+// fetch returns the outcomes of objects, which are requested in order, at most fetchWindow at a time. An object that
+// was not started has failed.
 func (f *Fetcher) fetch(ctx context.Context, all []need) []contract.FetchOutcome {
-	f.refresh()
+	f.refreshLinks()
 	outcomes := make([]contract.FetchOutcome, len(all))
 	objects := make([]*object, 0, len(all))
 	for i := range all {
-		for len(objects) < min(i+window, len(all)) && ctx.Err() == nil {
+		for len(objects) < min(i+fetchWindow, len(all)) && ctx.Err() == nil {
 			objects = append(objects, f.join(&all[len(objects)]))
 		}
 		if i < len(objects) && objects[i] != nil {

@@ -21,7 +21,7 @@ type link struct {
 	ctx    context.Context //nolint:containedctx // ends when the peer is gone
 	cancel context.CancelFunc
 	// memory and disk are held by what it has sent, until that is validated.
-	memory, disk *memory
+	memory, disk *byteQuota
 
 	// descending has a lock for long chains of ballots (true), and one for the others, on which those may depend.
 	descending map[bool]chan struct{}
@@ -34,7 +34,7 @@ type link struct {
 	answered     bool // its last request succeeded
 	suspect      bool // a request took too long, and is being repeated
 	faults       int
-	faulted      time.Time
+	lastFault    time.Time
 }
 
 // lane has the requests of one protocol to one peer.
@@ -73,8 +73,8 @@ func (n *lane) acquire(ctx context.Context) error {
 
 func (n *lane) release() { <-n.slots }
 
-// closed removes an open request. The caller holds the lock.
-func (n *lane) closed(sent time.Time) {
+// removeOpen removes an open request. The caller holds the lock.
+func (n *lane) removeOpen(sent time.Time) {
 	i := slices.Index(n.open, sent)
 	n.open = slices.Delete(n.open, i, i+1)
 }
@@ -88,9 +88,9 @@ func (n *lane) sample(took time.Duration) {
 	n.sampled = time.Now()
 }
 
-// slower reports whether a request would take longer than limit. Past durations count only for some time, so that
+// isSlowerThan reports whether a request would take longer than limit. Past durations count only for some time, so that
 // a peer that was slow is tried again. The caller holds the lock.
-func (n *lane) slower(limit time.Duration, now time.Time) bool {
+func (n *lane) isSlowerThan(limit time.Duration, now time.Time) bool {
 	taken := cap(n.slots) == 1 && now.Sub(n.asked) < time.Second // its one turn of this second
 	recently := 100 * limit
 	failedRecently := now.Sub(n.failed) < recently

@@ -23,19 +23,22 @@ func neverFits(err error) bool {
 	return aboveShare || errors.Is(err, fetch.ErrTooLarge)
 }
 
-// memory is held by received objects until they are validated. The memory of each peer is a part of the memory of all
-// peers.
-type memory struct {
+// byteQuota limits the memory or disk that received objects hold until they are validated. The quota of each peer is a
+// part of the quota of all peers.
+type byteQuota struct {
 	limit int64
-	all   *memory
+	all   *byteQuota
 	used  atomic.Int64
 	// pinned is held by objects that wait for their dependencies. Those must not wait for it in turn.
 	pinned atomic.Int64
 }
 
+// nothingHeld is the size of a response that has acquired no bytes yet.
+const nothingHeld = 0
+
 // grow acquires n more bytes for a response that has size bytes. Above the limit it fails with errCrowded if the
 // response can fit later, and with errMemory if it cannot even fit beside the pinned bytes.
-func (m *memory) grow(size, n int64) (err error) {
+func (m *byteQuota) grow(size, n int64) (err error) {
 	used := m.used.Add(n)
 	switch {
 	case used > m.limit && size+n+m.pinned.Load() > m.limit:
@@ -51,14 +54,14 @@ func (m *memory) grow(size, n int64) (err error) {
 	return err
 }
 
-func (m *memory) release(n int64) {
+func (m *byteQuota) release(n int64) {
 	for ; m != nil; m = m.all {
 		m.used.Add(-n)
 	}
 }
 
 // pin changes the pinned bytes by n.
-func (m *memory) pin(n int64) {
+func (m *byteQuota) pin(n int64) {
 	for ; m != nil; m = m.all {
 		m.pinned.Add(n)
 	}

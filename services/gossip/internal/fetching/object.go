@@ -55,7 +55,7 @@ func (f *Fetcher) join(n *need) *object {
 		if f.ctx.Err() != nil {
 			return nil
 		}
-		if n.sender != nil && !f.admit(n) {
+		if n.sender != nil && !f.admitDependency(n) {
 			return nil
 		}
 		ctx, cancel := context.WithTimeout(f.ctx, maxDuration)
@@ -69,8 +69,9 @@ func (f *Fetcher) join(n *need) *object {
 	return o
 }
 
-// admit counts a dependency against the share of its sender, unless that is used up. The caller holds the lock.
-func (f *Fetcher) admit(n *need) bool {
+// admitDependency counts a dependency against the share of its sender, unless that is used up. The caller holds the
+// lock.
+func (f *Fetcher) admitDependency(n *need) bool {
 	share := maxDependencies
 	if len(f.objects) >= maxObjects {
 		share = minDependencies
@@ -104,7 +105,7 @@ func (f *Fetcher) leave(o *object) {
 	o.callers--
 	o.unwanted = o.callers == 0
 	mayLeadChain := o.kind == wire.HintBallot && o.need.sender != nil
-	lengthy := o.large || mayLeadChain
+	lengthy := o.isLargeSet || mayLeadChain
 	if o.unwanted && !lengthy {
 		f.remove(o)
 	}
@@ -122,9 +123,9 @@ func (f *Fetcher) remove(o *object) {
 	}
 }
 
-// validated returns the result of validate. If that lacks a set which was stored before it began, the set was evicted,
-// and its lingering outcome is removed.
-func (f *Fetcher) validated(validate func() (validation.Result, error)) (validation.Result, error) {
+// validateNoticingEviction returns the result of validate. If that lacks a set which was stored before it began, the
+// set was evicted, and its lingering outcome is removed.
+func (f *Fetcher) validateNoticingEviction(validate func() (validation.Result, error)) (validation.Result, error) {
 	began := time.Now()
 	r, err := validate()
 	if lacksSet(r.Missing) {
@@ -150,7 +151,7 @@ func (f *Fetcher) obtain(ctx context.Context, o *object) {
 		defer f.mu.Unlock()
 		f.remove(o)
 	}
-	if o.large && o.outcome == contract.FetchStored {
+	if o.isLargeSet && o.outcome == contract.FetchStored {
 		// Ballots that were validated before the set was stored are about to request it.
 		f.mu.Lock()
 		o.stored = time.Now()

@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	// firstGuess is taken for the duration of a request until one was measured.
-	firstGuess = 50 * time.Millisecond
+	// assumedDuration is taken for the duration of a request until one was measured.
+	assumedDuration = 50 * time.Millisecond
 	// jitter is a difference between the durations of requests that says nothing about the peers.
 	jitter = 10 * time.Millisecond
 )
 
-// refresh drops the links of peers that have left, and adds a link for each new peer.
-func (f *Fetcher) refresh() {
+// refreshLinks drops the links of peers that have left, and adds a link for each new peer.
+func (f *Fetcher) refreshLinks() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	connected := make(map[string]bool, len(f.links))
@@ -35,8 +35,8 @@ func (f *Fetcher) refresh() {
 	for name := range connected {
 		if id, err := peer.ParseID(name); err == nil {
 			l := &link{
-				id: id, name: name, memory: &memory{limit: f.memory.limit / memoryShares, all: f.memory},
-				disk:  &memory{limit: diskShare, all: f.disk},
+				id: id, name: name, memory: &byteQuota{limit: f.memory.limit / memoryShares, all: f.memory},
+				disk:  &byteQuota{limit: diskShare, all: f.disk},
 				lanes: make(map[string]*lane), queues: make(map[wire.Hint]*queue),
 				descending: map[bool]chan struct{}{true: make(chan struct{}, 1), false: make(chan struct{}, 1)},
 			}
@@ -53,8 +53,8 @@ func (f *Fetcher) drop(l *link) {
 	if f.links[l.id] == l {
 		delete(f.links, l.id)
 		f.ranking.Disconnect(l.id)
-		if len(f.links) == 0 { // new peers may follow before anyone looks
-			f.missed.Add(1)
+		if len(f.links) == 0 { // counted here, because a poll for peers could miss a short time without any
+			f.gossipGaps.Add(1)
 		}
 	}
 }
@@ -68,7 +68,7 @@ func (f *Fetcher) linkTo(id peer.ID) *link {
 
 // Connected returns all connected peers, the best first.
 func (f *Fetcher) Connected() []peer.ID {
-	f.refresh()
+	f.refreshLinks()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.ranking.Order()
@@ -77,7 +77,7 @@ func (f *Fetcher) Connected() []peer.ID {
 // Ranked returns the connected peers, the best first. The n best are in random order, so that nodes do not all ask
 // the same one first. Peers that have just failed to answer are left out, unless there are no others.
 func (f *Fetcher) Ranked(n int) []peer.ID {
-	f.refresh()
+	f.refreshLinks()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	all := f.ranking.Order()
@@ -91,10 +91,10 @@ func (f *Fetcher) Ranked(n int) []peer.ID {
 
 // While returns a context that also ends when a peer is banned or found to be disconnected.
 func (f *Fetcher) While(ctx context.Context, id peer.ID) (context.Context, context.CancelFunc) {
-	return f.linkTo(id).while(ctx)
+	return f.linkTo(id).whileConnected(ctx)
 }
 
-func (l *link) while(ctx context.Context) (context.Context, context.CancelFunc) {
+func (l *link) whileConnected(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	if l == nil {
 		cancel(errGone)
@@ -115,22 +115,23 @@ func (f *Fetcher) usualDuration(protocol string) (took time.Duration) {
 			took = n.took + jitter
 		}
 	}
-	return cmp.Or(took, firstGuess)
+	return cmp.Or(took, assumedDuration)
 }
 
-// target returns the peer to ask next; nil if there is none. It prefers holders, but for the first request only
+// nextPeer returns the peer to ask next; nil if there is none. It prefers holders, but for the first request only
 // those that are about as fast as the fastest peer. The caller holds the lock.
-func (f *Fetcher) target(s *search) *link {
-	// The state waits for these, and the best peers may be those that have nothing.
-	everywhere := s.kind == wire.HintBlock || s.kind == wire.HintProposal
-	if len(s.asked) > f.cfg.MaxRetriesForRequest && !everywhere {
+func (f *Fetcher) nextPeer(s *search) *link {
+	// Layers cannot be applied without their blocks and proposals, and the best peers may lack them, so the limit of
+	// retries does not hold for these.
+	askAllPeers := s.kind == wire.HintBlock || s.kind == wire.HintProposal
+	if len(s.asked) > f.cfg.MaxRetriesForRequest && !askAllPeers {
 		return nil
 	}
 	if len(s.asked) == 0 && !s.holdersOnly {
 		limit := 2 * f.usualDuration(s.protocol)
 		now := time.Now()
 		id, ok := f.ranking.Target(s.holders, func(id peer.ID) bool {
-			return !f.links[id].holdsUp(s.protocol, limit, now)
+			return !f.links[id].isGoneOrSlow(s.protocol, limit, now)
 		}, rand.Uint64())
 		if ok {
 			return f.links[id]
@@ -142,9 +143,9 @@ func (f *Fetcher) target(s *search) *link {
 	return f.links[id]
 }
 
-// holdsUp reports whether the peer is gone, or would take longer than limit for a request.
-func (l *link) holdsUp(protocol string, limit time.Duration, now time.Time) bool {
-	return l == nil || l.suspect || l.lane(protocol).slower(limit, now)
+// isGoneOrSlow reports whether the peer is gone, or would take longer than limit for a request.
+func (l *link) isGoneOrSlow(protocol string, limit time.Duration, now time.Time) bool {
+	return l == nil || l.suspect || l.lane(protocol).isSlowerThan(limit, now)
 }
 
 // mayAsk reports whether a peer, whose link may be nil, can be asked next. The caller holds the lock.

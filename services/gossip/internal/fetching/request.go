@@ -27,13 +27,13 @@ type call struct {
 	limit int64
 	read  func(io.Reader) error
 	// memory, if set, is acquired for the bytes of the response. It stays acquired, also after an error.
-	memory *memory
+	memory *byteQuota
 }
 
 // ask sends a request when the peer's lane has room for it. It repeats a request that a busy server has dropped.
 func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
 	l := f.linkTo(id)
-	ctx, cancel := l.while(ctx)
+	ctx, cancel := l.whileConnected(ctx)
 	defer cancel()
 	if l == nil {
 		return errGone
@@ -50,6 +50,7 @@ func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
 		size, err := f.send(ctx, l, c)
 		// A server whose queue is full closes the stream at once. The short queues are full much of the time.
 		closedAtOnce := err != nil && size == 0 && time.Since(start) < f.cfg.Timeout
+		// A lane has a single slot if servers answer only one request of its protocol in an interval.
 		shortQueue := cap(lane.slots) == 1
 		dropped := closedAtOnce && shortQueue && !errors.Is(err, peer.ErrUnsupported)
 		if !dropped || round == maxRounds {
@@ -75,12 +76,12 @@ func (f *Fetcher) send(ctx context.Context, l *link, c call) (size int64, err er
 	f.ranking.Requested(l.id, took, int(reply.size), err == nil)
 	l.answered = err == nil
 	if err != nil && took >= f.cfg.Timeout {
-		f.doubt(l, c)
+		f.retestSlowPeer(l, c)
 	}
 	f.mu.Unlock()
 	malformed := errors.Is(err, fetch.ErrMalformedResponse) || errors.Is(err, fetch.ErrBatchID)
 	if malformed && !reply.ended { // a stream that broke off looks malformed too
-		f.fault(l, ruleMalformed)
+		f.countFault(l, ruleMalformed)
 	}
 	return reply.size, err
 }
@@ -105,7 +106,7 @@ func (f *Fetcher) exchange(ctx context.Context, l *link, c call) (*response, err
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	lane.closed(reply.sent)
+	lane.removeOpen(reply.sent)
 	return reply, err
 }
 

@@ -16,7 +16,7 @@ func (t *transfer) grow(n int64) error {
 		if err == nil {
 			return nil
 		}
-		late := t.displaces(n)
+		late := t.transferToDisplace(n)
 		if late == nil {
 			return err
 		}
@@ -29,16 +29,18 @@ func (t *transfer) grow(n int64) error {
 	}
 }
 
-// displaces returns the transfer that has been late for the longest time. It is nil if that is this one, or if n more
-// bytes exceed the peer's own share.
-func (t *transfer) displaces(n int64) *transfer {
+// transferToDisplace returns the transfer that has been late for the longest time. It is nil if that is this one, or if
+// n more bytes exceed the peer's own share.
+func (t *transfer) transferToDisplace(n int64) *transfer {
 	t.fetcher.mu.Lock()
 	defer t.fetcher.mu.Unlock()
 	if len(t.fetcher.transfers) == 0 || t.from.disk.used.Load()+n > t.from.disk.limit {
 		return nil
 	}
-	late := slices.MinFunc(t.fetcher.transfers, func(a, b *transfer) int { return a.due.Compare(b.due) })
-	if late == t || time.Now().Before(late.due) {
+	late := slices.MinFunc(t.fetcher.transfers, func(a, b *transfer) int {
+		return a.onTimeUntil.Compare(b.onTimeUntil)
+	})
+	if late == t || time.Now().Before(late.onTimeUntil) {
 		return nil
 	}
 	return late
@@ -55,17 +57,17 @@ func (t *transfer) rival() *transfer {
 	return nil
 }
 
-// compete ends one of two late transfers of a set, because the node's own connection may be what delays both. The one
-// that would end first is on time until then. It wins only once, so that a liar cannot make an honest peer restart
-// again and again, and not by claiming a smaller size. The caller holds the lock.
-func (t *transfer) compete(now time.Time) {
+// endSlowerRival ends one of two late transfers of a set, because the node's own connection may be what delays both.
+// The one that would end first is on time until then. It wins only once, so that a liar cannot make an honest peer
+// restart again and again, and not by claiming a smaller size. The caller holds the lock.
+func (t *transfer) endSlowerRival(now time.Time) {
 	rival := t.rival()
 	if rival == nil || t.ctx.Err() != nil {
 		return
 	}
-	bothLate := !now.Before(t.search.due)
-	equals := !t.won && !rival.won && t.size == rival.size
-	if !bothLate || !equals {
+	bothLate := !now.Before(t.search.onTimeUntil)
+	canCompare := !t.beatRival && !rival.beatRival && t.size == rival.size
+	if !bothLate || !canCompare {
 		return
 	}
 	shared := min(now.Sub(t.began), now.Sub(rival.began))
@@ -74,17 +76,17 @@ func (t *transfer) compete(now time.Time) {
 	}
 	winner := t
 	loser := rival
-	if rival.left(shared) < t.left(shared) {
+	if rival.timeLeft(shared) < t.timeLeft(shared) {
 		winner = rival
 		loser = t
 	}
-	winner.won = true
-	t.search.due = now.Add(winner.left(shared))
+	winner.beatRival = true
+	t.search.onTimeUntil = now.Add(winner.timeLeft(shared))
 	loser.cancel(errSuperseded)
 }
 
-// left returns how long the rest takes, at the rate of the time that it has shared with its rival.
-func (t *transfer) left(shared time.Duration) time.Duration {
-	left := float64(shared) * float64(t.size-t.received) / float64(max(t.received-t.alone, 1))
+// timeLeft returns how long the rest takes, at the rate of the time that it has shared with its rival.
+func (t *transfer) timeLeft(shared time.Duration) time.Duration {
+	left := float64(shared) * float64(t.size-t.received) / float64(max(t.received-t.receivedAlone, 1))
 	return time.Duration(min(left, float64(24*time.Hour)))
 }

@@ -17,8 +17,8 @@ import (
 const (
 	// maxOpen is the number of peers for which a search waits at a time. One of two is honest.
 	maxOpen = 2
-	// overdue is the multiple of the usual duration of a request after which a second peer is asked.
-	overdue = 4
+	// overdueFactor is the multiple of the usual duration of a request after which a second peer is asked.
+	overdueFactor = 4
 	// maxRounds is how often peers are asked whose requests fail.
 	maxRounds = 5
 	// maxHolders is the number of holders that a search remembers.
@@ -43,9 +43,9 @@ type delivery struct {
 	data []byte
 	file *setFile
 	err  error
-	// dependencies is the worst outcome of those that the copy has lacked.
-	dependencies contract.FetchOutcome
-	lacked       progress
+	// dependencyOutcome is the worst outcome of those that the copy has lacked.
+	dependencyOutcome contract.FetchOutcome
+	lacked            lackHistory
 }
 
 func (d *delivery) release() {
@@ -67,9 +67,9 @@ func (d *delivery) checksum(seed maphash.Seed) uint64 {
 type search struct {
 	key
 	protocol string
-	// open is the number of deliveries that will arrive, and delay the time after which one is overdue.
+	// open is the number of deliveries that will arrive, and overdueAfter the time after which one is overdue.
 	open         int
-	delay        time.Duration
+	overdueAfter time.Duration
 	deliveries   chan delivery
 	asked        []peer.ID
 	failed       []*link // in this round
@@ -82,9 +82,9 @@ type search struct {
 	// The lock of the Fetcher guards the fields below.
 	holders []peer.ID // have claimed to have the object
 	ended   bool
-	// large is set when a large active set has begun to arrive. Until due, a transfer of it is on time.
-	large bool
-	due   time.Time
+	// isLargeSet is set when a large active set has begun to arrive. Before onTimeUntil, a transfer of it is on time.
+	isLargeSet  bool
+	onTimeUntil time.Time
 	// unwanted is set while no caller waits for the object. Its transfers continue, but no further one begins.
 	unwanted bool
 }
@@ -106,7 +106,7 @@ func (s *search) addHolders(holders []peer.ID) {
 	}
 }
 
-func (f *Fetcher) holds(l *link, s *search) bool {
+func (f *Fetcher) isHolder(l *link, s *search) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.Contains(s.holders, l.id)
@@ -116,17 +116,17 @@ func (f *Fetcher) holds(l *link, s *search) bool {
 func (f *Fetcher) askNext(s *search) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	l := f.target(s)
+	l := f.nextPeer(s)
 	if l == nil || f.ctx.Err() != nil {
 		return false
 	}
-	transferOnTime := time.Now().Before(s.due)
+	transferOnTime := time.Now().Before(s.onTimeUntil)
 	if s.unwanted || transferOnTime {
 		return false
 	}
 	s.open++
 	s.asked = append(s.asked, l.id)
-	s.delay = overdue * f.usualDuration(s.protocol)
+	s.overdueAfter = overdueFactor * f.usualDuration(s.protocol)
 	f.enqueue(l, s)
 	return true
 }
@@ -135,27 +135,27 @@ func (f *Fetcher) askNext(s *search) bool {
 // no further peer has one.
 func (f *Fetcher) nextCopy(ctx context.Context, s *search) (d delivery, ok bool) {
 	f.mu.Lock()
-	s.due = time.Time{} // an earlier copy was not valid
+	s.onTimeUntil = time.Time{} // an earlier copy was not valid
 	f.mu.Unlock()
 	for f.keepAsking(ctx, s) {
 		var late <-chan time.Time
 		if s.open < maxOpen {
-			late = time.After(s.delay)
+			late = time.After(s.overdueAfter)
 		}
 		select {
 		case <-ctx.Done():
 			return delivery{}, false
 		case <-late:
 			if !f.askNext(s) {
-				s.delay = retryDelay // a peer may connect
+				s.overdueAfter = retryDelay // a peer may connect
 			}
 		case d := <-s.deliveries:
 			s.open--
 			if d.err == nil {
 				return d, true
 			}
-			s.record(d)
-			f.askNext(s) // in its place; a request that is still open is overdue
+			s.recordFailure(d)
+			f.askNext(s) // replace the failed peer at once: any other open request is already overdue
 		}
 	}
 	return delivery{}, false
@@ -169,8 +169,8 @@ func (f *Fetcher) keepAsking(ctx context.Context, s *search) bool {
 	return f.askNext(s) || f.nextRound(ctx, s)
 }
 
-// record notes why a peer sent no copy.
-func (s *search) record(d delivery) {
+// recordFailure notes why a peer sent no copy.
+func (s *search) recordFailure(d delivery) {
 	switch {
 	case errors.Is(d.err, errAbsent):
 		s.deniedByPeer = true
@@ -188,7 +188,7 @@ func (s *search) record(d delivery) {
 func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
 	// A peer that has left may come back, but that is only worth the wait while no other peer has replied.
 	failed := slices.DeleteFunc(s.failed, func(l *link) bool { return l.ctx.Err() != nil && s.deniedByPeer })
-	if !s.crowded { // a slow owner is no reason to abort
+	if !s.crowded { // a round that failed because our own memory was full does not count
 		s.rounds++
 	}
 	s.failed = nil
@@ -203,7 +203,7 @@ func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
 	s.asked = slices.DeleteFunc(s.asked, func(id peer.ID) bool {
 		return slices.ContainsFunc(failed, func(l *link) bool { return l.id == id })
 	})
-	f.refresh()
+	f.refreshLinks()
 	return f.askNext(s)
 }
 
@@ -211,12 +211,12 @@ func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
 // another peer's reply shows that the node's own connection works.
 func (f *Fetcher) blameHolders(s *search, failed []*link) {
 	for _, l := range failed {
-		if !f.holds(l, s) {
+		if !f.isHolder(l, s) {
 			continue
 		}
 		s.holderFailed = true
 		if s.deniedByPeer {
-			f.withheld(l, s.key)
+			f.reportWithheld(l, s.key)
 		}
 	}
 }

@@ -46,12 +46,12 @@ type transfer struct {
 
 	// The lock of the Fetcher is for the fields below.
 	size, received int64
-	// due is when the file must have grown to the next multiple of paceBytes.
-	due time.Time
-	// alone is what it had received when another transfer of the set began.
-	alone int64
-	// won is set when such a rival was ended in favour of this transfer.
-	won bool
+	// onTimeUntil is when the file must have grown to the next multiple of paceBytes.
+	onTimeUntil time.Time
+	// receivedAlone is what it had received when another transfer of the set began.
+	receivedAlone int64
+	// beatRival is set when such a rival was ended in favour of this transfer.
+	beatRival bool
 }
 
 // requestSet requests one active set, and passes on what the peer sent.
@@ -76,7 +76,7 @@ func (f *Fetcher) requestSet(l *link, s *search) {
 	}
 	endedByPeer := t.ctx.Err() == nil && !errors.Is(err, errMemory)
 	if t.file != nil && endedByPeer {
-		f.fault(l, ruleUnfinished)
+		f.countFault(l, ruleUnfinished)
 	}
 	t.release()
 	f.distribute(l, []*search{s}, nil, err)
@@ -88,13 +88,13 @@ func (t *transfer) finish(requested time.Time, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.transfers = slices.DeleteFunc(f.transfers, func(other *transfer) bool { return other == t })
-	t.from.lane(t.search.protocol).measure(t.began.Sub(requested), !t.began.IsZero(), err)
+	t.from.lane(t.search.protocol).recordResult(t.began.Sub(requested), !t.began.IsZero(), err)
 	switch {
 	case t.file == nil: // only a large set makes the search wait
 	case err == nil:
-		t.search.due = time.Now().Add(validationTimeout) // nextCopy ends the wait if the copy is not valid
+		t.search.onTimeUntil = time.Now().Add(validationTimeout) // nextCopy ends the wait if the copy is not valid
 	case !errors.Is(err, errSuperseded):
-		t.search.due = time.Time{}
+		t.search.onTimeUntil = time.Time{}
 	}
 }
 
@@ -108,7 +108,7 @@ func (t *transfer) receive(o fetch.Object) error {
 	if err != nil {
 		return err
 	}
-	if err := t.from.memory.grow(0, int64(len(data))); err != nil {
+	if err := t.from.memory.grow(nothingHeld, int64(len(data))); err != nil {
 		return err
 	}
 	t.data = data
@@ -119,9 +119,9 @@ func (t *transfer) receive(o fetch.Object) error {
 func (t *transfer) receiveLarge(o fetch.Object) error {
 	// The space is only tried here. If it was acquired, a few peers could hold all of it by announcing sets.
 	size := int64(o.Size)
-	if err := t.from.disk.grow(0, size); err == nil {
+	if err := t.from.disk.grow(nothingHeld, size); err == nil {
 		t.from.disk.release(size)
-	} else if t.displaces(size) == nil {
+	} else if t.transferToDisplace(size) == nil {
 		return err
 	}
 	if err := t.begin(size); err != nil {
@@ -146,15 +146,15 @@ func (t *transfer) receiveLarge(o fetch.Object) error {
 func (t *transfer) begin(size int64) error {
 	t.fetcher.mu.Lock()
 	defer t.fetcher.mu.Unlock()
-	if t.search.ended || t.began.Before(t.search.due) {
+	if t.search.ended || t.began.Before(t.search.onTimeUntil) {
 		return errSuperseded
 	}
 	t.size = size
-	t.due = t.began.Add(paceTime)
-	t.search.due = t.due
-	t.search.large = true
+	t.onTimeUntil = t.began.Add(paceTime)
+	t.search.onTimeUntil = t.onTimeUntil
+	t.search.isLargeSet = true
 	if rival := t.rival(); rival != nil {
-		rival.alone = rival.received
+		rival.receivedAlone = rival.received
 	}
 	t.fetcher.transfers = append(t.fetcher.transfers, t)
 	return nil
@@ -179,12 +179,12 @@ func (t *transfer) write(p []byte) error {
 	now := time.Now()
 	t.received = t.file.Size()
 	if t.received%paceBytes == 0 {
-		onTime := now.Before(t.due)
-		t.due = now.Add(paceTime)
-		if onTime && t.due.After(t.search.due) {
-			t.search.due = t.due
+		onTime := now.Before(t.onTimeUntil)
+		t.onTimeUntil = now.Add(paceTime)
+		if onTime && t.onTimeUntil.After(t.search.onTimeUntil) {
+			t.search.onTimeUntil = t.onTimeUntil
 		}
 	}
-	t.compete(now)
+	t.endSlowerRival(now)
 	return nil
 }

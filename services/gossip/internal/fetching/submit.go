@@ -24,7 +24,7 @@ const (
 
 // Backlog returns how many fetched objects have been waiting for activation for more than a second, and how often
 // the node has missed gossip so far: because no replica of activation was running, or because its last peer had left.
-func (f *Fetcher) Backlog() (overdue, missed int64) { return f.overdue.Load(), f.missed.Load() }
+func (f *Fetcher) Backlog() (overdue, missed int64) { return f.overdue.Load(), f.gossipGaps.Load() }
 
 // submit has the owner validate and store a copy. It repeats the request while the owner is busy or restarts.
 // After a timeout it repeats it with twice the time: a large set is too costly to be fetched again, and so is the
@@ -61,7 +61,7 @@ func (f *Fetcher) submitOnce(ctx context.Context, k key, d delivery, timeout tim
 	if d.file != nil {
 		return bus.SubmitActiveSet(ctx, f.deps.Bus, object, d.file)
 	}
-	return f.validated(func() (validation.Result, error) {
+	return f.validateNoticingEviction(func() (validation.Result, error) {
 		return bus.Request(ctx, f.deps.Bus, contract.SyncIn(k.kind), object)
 	})
 }
@@ -86,24 +86,24 @@ func (f *Fetcher) Complete(
 	if topic == contract.TopicProposal {
 		kind = wire.HintProposal
 	}
-	var lacked progress
+	var lacked lackHistory
 	for {
-		result, err = f.validated(validate)
+		result, err = f.validateNoticingEviction(validate)
 		if errors.Is(err, bus.Unavailable) && kind == wire.HintATX {
-			f.missed.Add(1)
+			f.gossipGaps.Add(1)
 		}
-		if err != nil || !lacked.advances(result.Missing) {
+		if err != nil || !lacked.recordIfNew(result.Missing) {
 			return result, err
 		}
-		f.refresh()
+		f.refreshLinks()
 		id, _ := peer.ParseID(sender)
 		from := f.linkTo(id)
-		connected, cancel := from.while(ctx)
+		connected, cancel := from.whileConnected(ctx)
 		if kind == wire.HintProposal {
 			connected = ctx
 		}
 		stored := connected.Err() == nil &&
-			f.dependencies(connected, from, kind, 1, result.Missing) == contract.FetchStored
+			f.fetchDependencies(connected, from, kind, firstDepth, result.Missing) == contract.FetchStored
 		cancel()
 		if !stored {
 			return result, nil
@@ -111,9 +111,9 @@ func (f *Fetcher) Complete(
 	}
 }
 
-// dependencies fetches what an object of a kind lacks, kind by kind in the order of the list, and returns the worst
-// outcome. An invalid one says nothing about the sender: another peer may have sent it.
-func (f *Fetcher) dependencies(
+// fetchDependencies fetches what an object of a kind lacks, kind by kind in the order of the list, and returns the
+// worst outcome. An invalid one says nothing about the sender: another peer may have sent it.
+func (f *Fetcher) fetchDependencies(
 	ctx context.Context, sender *link, dependent wire.Hint, depth int, missing []validation.Missing,
 ) contract.FetchOutcome {
 	for len(missing) > 0 {

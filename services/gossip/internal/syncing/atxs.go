@@ -30,27 +30,27 @@ func (s *Syncer) atxWidth() int { return max(s.cfg.ATXPeers+1, catchup.Panel) }
 // atxRound returns the round that fetches the ATXs of some epochs.
 func (s *Syncer) atxRound(epochs []epoch) round {
 	return s.newRound(s.atxWidth(), &s.atxTurns,
-		func(ctx context.Context, from peer.ID) (bool, error) { return s.takeATXs(ctx, from, epochs) })
+		func(ctx context.Context, from peer.ID) (bool, error) { return s.fetchListedATXs(ctx, from, epochs) })
 }
 
-// takeATXs is the task that fetches the ATXs which a peer lists for some epochs (spec 08 §8.4). It records the peer as
-// a source of each past epoch that it has delivered. listed is false if the last list was empty.
-func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (listed bool, _ error) {
+// fetchListedATXs is the task that fetches the ATXs which a peer lists for some epochs (spec 08 §8.4). It records the
+// peer as a source of each past epoch that it has delivered. listed is false if the last list was empty.
+func (s *Syncer) fetchListedATXs(ctx context.Context, from peer.ID, epochs []epoch) (listed bool, _ error) {
 	claimed := &claim{from: from, kind: wire.HintATX}
 	current := s.presentEpoch()
 	if s.deps.Clock().Doubted { // the present epoch would be recorded as a past one
 		return false, errClock
 	}
-	for len(epochs) > 0 && !claimed.dubious() {
+	for len(epochs) > 0 && !claimed.isDubious() {
 		lists, err := s.obtainATXs(ctx, claimed, epochs)
 		if err != nil {
 			return listed, err
 		}
 		for _, list := range lists {
 			listed = !list.empty()
-			s.atxTurns.stock(from, listed)
+			s.atxTurns.recordListed(from, listed)
 			if claimed.err() == nil && epochs[0].publish < current {
-				s.recordSource(ctx, epochs[0].publish, from, list.whole())
+				s.recordSource(ctx, epochs[0].publish, from, list.isWhole())
 			}
 			epochs = epochs[1:]
 		}
@@ -82,14 +82,15 @@ func (s *Syncer) listATXs(ctx context.Context, c *claim, epochs []epoch) (lists 
 			return append(lists, list), fmt.Errorf("list ATXs of epoch %s: %w", e.publish, err)
 		}
 		s.recordLength(e.publish, c.from, list.length)
-		c.good.Add(int64(min(list.matched, len(list.known)))) // known ATXs count as delivered
+		c.stored.Add(int64(min(list.matched, len(list.known)))) // known ATXs count as delivered
 		lists = append(lists, list)
 		room -= len(list.unknown)
 	}
 	return lists, nil
 }
 
-// interleave orders the unknown ATXs by epoch, with a sample of each one epoch early.
+// interleave orders the unknown ATXs by epoch, but puts the sample of each epoch before the rest of the previous one.
+// The PoET proofs that the sample brings are then stored before the other ATXs of its epoch need them.
 func interleave(lists []*listing) []wire.Hash32 {
 	if len(lists) == 1 {
 		return lists[0].sorted()
@@ -98,7 +99,7 @@ func interleave(lists []*listing) []wire.Hash32 {
 	var rest []wire.Hash32 // what is left of the epoch before
 	for _, list := range lists {
 		unknown := list.sorted()
-		first := min(len(unknown), sample)
+		first := min(len(unknown), sampleSize)
 		parts = append(parts, unknown[:first], rest)
 		rest = unknown[first:]
 	}
@@ -109,11 +110,11 @@ func interleave(lists []*listing) []wire.Hash32 {
 // followATXs completes the ATXs of the current epoch while they are published, and before that the ATXs of the last
 // epoch, until ctx ends (spec 08 §8.3 step 2). The first lists after a start are left to the survey.
 func (s *Syncer) followATXs(ctx context.Context) {
-	_, begin := s.published(s.current())
+	_, begin := s.followedEpoch(s.current())
 	pause := min(s.cfg.ATXInterval, s.cfg.Network.Clock().Until(s.deps.Now(), begin))
 	failures := 0
 	for actor.Sleep(ctx, pause) == nil {
-		publish, next := s.published(s.current())
+		publish, next := s.followedEpoch(s.current())
 		pause = s.cfg.ATXInterval
 		if err := s.followEpoch(ctx, publish); err != nil && ctx.Err() == nil {
 			s.deps.Log.Debug("fetching ATXs failed; retrying", telemetry.KeyEpoch, publish, telemetry.KeyErr, err)
@@ -122,7 +123,7 @@ func (s *Syncer) followATXs(ctx context.Context) {
 		} else {
 			failures = 0
 		}
-		pause = min(vary(pause), s.cfg.Network.Clock().Until(s.deps.Now(), next))
+		pause = min(withJitter(pause), s.cfg.Network.Clock().Until(s.deps.Now(), next))
 	}
 }
 
@@ -140,12 +141,12 @@ func (s *Syncer) followEpoch(ctx context.Context, publish wire.EpochID) error {
 	if err != nil {
 		return err
 	}
-	return s.gather(ctx, s.atxRound([]epoch{e}))
+	return s.runRound(ctx, s.atxRound([]epoch{e}))
 }
 
-// published returns the epoch whose ATXs are followed in a layer, and the layer in which the next
+// followedEpoch returns the epoch whose ATXs are followed in a layer, and the layer in which the next
 // epoch's are.
-func (s *Syncer) published(layer wire.LayerID) (publish wire.EpochID, next wire.LayerID) {
+func (s *Syncer) followedEpoch(layer wire.LayerID) (publish wire.EpochID, next wire.LayerID) {
 	params := &s.cfg.Network
 	publish = params.Epoch(layer)
 	offset := wire.LayerID(float64(params.LayersPerEpoch)*s.cfg.EpochEndFraction) + 1

@@ -43,17 +43,18 @@ func (s *Syncer) listWindow(ctx context.Context, after, end wire.LayerID) (*wind
 		w.lists[from] = l
 		w.mu.Unlock()
 		l.layers, l.err = s.listBallots(ctx, from, w.span)
-		s.listTurns.stock(from, hasBallots(l.layers))
-		return l.listed(), l.err
+		s.listTurns.recordListed(from, hasBallots(l.layers))
+		return l.hasRecentBallots(), l.err
 	}
-	if err := s.gather(ctx, s.newRound(peer.RedundantPeers, &s.listTurns, list)); err != nil {
+	if err := s.runRound(ctx, s.newRound(peer.RedundantPeers, &s.listTurns, list)); err != nil {
 		return nil, fmt.Errorf("list ballots of %s: %w", w.span, err)
 	}
 	return w, nil
 }
 
-// listed reports whether the peer has ballots in the last layers, which one that is still syncing them does not.
-func (l *ballotLists) listed() bool {
+// hasRecentBallots reports whether the peer has ballots in the last layers, which one that is still syncing them does
+// not.
+func (l *ballotLists) hasRecentBallots() bool {
 	const last = 4
 	return hasBallots(l.layers[max(len(l.layers)-last, 0):])
 }
@@ -83,13 +84,13 @@ func (s *Syncer) listBallots(ctx context.Context, from peer.ID, layers span) ([]
 	return lists, nil
 }
 
-// fill fetches the ballots of a window. Those that several peers list exist, and are fetched together. Each of the
-// others is the task of the peer that lists it.
-func (s *Syncer) fill(ctx context.Context, w *window) error {
+// fetchWindow fetches the ballots of a window. Those that several peers list exist, and are fetched together. Each of
+// the others is the task of the peer that lists it.
+func (s *Syncer) fetchWindow(ctx context.Context, w *window) error {
 	w.mu.Lock()
 	lists := maps.Clone(w.lists)
 	w.mu.Unlock()
-	agreed, holders := tally(lists, int(w.last-w.after))
+	agreed, holders := agreedBallots(lists, int(w.last-w.after))
 	if err := s.fetchAgreed(ctx, agreed, holders); err != nil {
 		return fmt.Errorf("fetch ballots of %s: %w", w.span, err)
 	}
@@ -99,20 +100,22 @@ func (s *Syncer) fill(ctx context.Context, w *window) error {
 		if ofPeer.err != nil {
 			return false, ofPeer.err
 		}
-		s.ballotTurns.stock(from, hasBallots(ofPeer.layers))
+		s.ballotTurns.recordListed(from, hasBallots(ofPeer.layers))
 		isAgreed := func(id wire.Hash32) bool { return len(holders[id]) > 0 }
 		others := slices.DeleteFunc(slices.Concat(ofPeer.layers...), isAgreed)
-		return ofPeer.listed(), s.takeBallots(ctx, from, others)
+		return ofPeer.hasRecentBallots(), s.fetchListedBallots(ctx, from, others)
 	}
 	peers := slices.Sorted(maps.Keys(lists))
-	if err := s.gather(ctx, round{peers: peers, width: len(peers), turns: &s.ballotTurns, task: rest}); err != nil {
+	if err := s.runRound(ctx, round{peers: peers, width: len(peers), turns: &s.ballotTurns, task: rest}); err != nil {
 		return fmt.Errorf("fetch ballots of %s: %w", w.span, err)
 	}
 	return nil
 }
 
-// tally returns the ballots that are in enough of the lists that have arrived, by layer, and the peers of each.
-func tally(lists map[peer.ID]*ballotLists, layers int) (agreed []wire.Hash32, holders map[wire.Hash32][]peer.ID) {
+// agreedBallots returns the ballots that are in enough of the lists that have arrived, by layer, and the peers of each.
+func agreedBallots(
+	lists map[peer.ID]*ballotLists, layers int,
+) (agreed []wire.Hash32, holders map[wire.Hash32][]peer.ID) {
 	arrived, pending := arrivedLists(lists)
 	required := catchup.Required(len(arrived) + pending)
 	holders = make(map[wire.Hash32][]peer.ID)
@@ -159,7 +162,7 @@ func (s *Syncer) fetchAgreed(ctx context.Context, agreed []wire.Hash32, holders 
 	for _, id := range failed {
 		delete(holders, id)
 	}
-	if good, refused := c.good.Load(), c.refused.Load(); good+refused > 0 {
+	if good, refused := c.stored.Load(), c.refused.Load(); good+refused > 0 {
 		s.deps.Log.Info("missed ballots fetched", "count", good, "refused", refused)
 	}
 	return err
@@ -173,18 +176,18 @@ func (s *Syncer) fetchChain(
 	var failed []wire.Hash32
 	var submitting actor.Group
 	defer submitting.Join()
-	for len(ids) > 0 && !claimed.dubious() {
+	for len(ids) > 0 && !claimed.isDubious() {
 		part := ids[:min(len(ids), contract.MaxChainBallots)]
 		lacking, err := s.lacking(ctx, wire.HintBallot, part)
 		if err != nil {
 			return nil, err
 		}
 		if claimed.from != "" { // the stored ones count as delivered
-			claimed.good.Add(int64(len(part) - len(lacking)))
+			claimed.stored.Add(int64(len(part) - len(lacking)))
 		}
 		submit := s.deps.Peers.FetchBallots(ctx, lacking, holders)
 		submitting.Join()
-		if claimed.dubious() {
+		if claimed.isDubious() {
 			break
 		}
 		ids = ids[len(part):]
@@ -203,11 +206,11 @@ func (s *Syncer) fetchChain(
 	return append(failed, ids...), context.Cause(ctx)
 }
 
-// takeBallots fetches the ballots that one peer lists, as far as the node lacks them. A sample goes first, so that a
-// false list costs little.
-func (s *Syncer) takeBallots(ctx context.Context, from peer.ID, ids []wire.Hash32) error {
+// fetchListedBallots fetches the ballots that one peer lists, as far as the node lacks them. A sample goes first, so
+// that a false list costs little.
+func (s *Syncer) fetchListedBallots(ctx context.Context, from peer.ID, ids []wire.Hash32) error {
 	c := &claim{from: from, kind: wire.HintBallot}
-	first := min(len(ids), sample)
+	first := min(len(ids), sampleSize)
 	for _, part := range [][]wire.Hash32{ids[:first], ids[first:]} {
 		if _, err := s.fetchChain(ctx, c, part, func(wire.Hash32) []peer.ID { return []peer.ID{from} }); err != nil {
 			return err

@@ -20,12 +20,12 @@ func TestTally_CountsNoPeerWithoutAList(t *testing.T) {
 		peertest.ID(3): {done: done, err: peer.ErrUnsupported},
 		peertest.ID(4): {done: done, err: new(fetch.PeerError)},
 	}
-	agreed, holders := tally(lists, 1)
+	agreed, holders := agreedBallots(lists, 1)
 	require.Equal(t, []wire.Hash32{both}, agreed)
 	require.Len(t, holders, 1, "the other ballot is the task of its peer")
 
 	lists[peertest.ID(5)], lists[peertest.ID(6)] = new(ballotLists), new(ballotLists)
-	agreed, holders = tally(lists, 1)
+	agreed, holders = agreedBallots(lists, 1)
 	require.Empty(t, agreed, "slow peers count")
 	require.Empty(t, holders)
 }

@@ -65,9 +65,9 @@ func (c *certification) add(from peer.ID, o wire.LayerOpinion, valid bool) (liar
 	return liars
 }
 
-// certify imports the certificates of the recent layers for which the node has neither a certificate nor an output of
-// hare, with their blocks, and raises s.certified. Where peers have none, the votes of later layers decide.
-func (s *Syncer) certify(ctx context.Context, layers span) error {
+// fetchCertificates imports the certificates of the recent layers for which the node has neither a certificate nor an
+// output of hare, with their blocks, and raises s.certified. Where peers have none, the votes of later layers decide.
+func (s *Syncer) fetchCertificates(ctx context.Context, layers span) error {
 	var open []*certification
 	for layer := layers.after + 1; layer <= layers.last; layer++ {
 		rows, err := s.deps.Store(ctx).Certificates(layer)
@@ -82,10 +82,10 @@ func (s *Syncer) certify(ctx context.Context, layers span) error {
 		return nil
 	}
 	// A failed round is no error, because votes can decide the layers too.
-	_ = s.gather(ctx, s.newRound(peer.RedundantPeers, &s.certificateTurns,
+	_ = s.runRound(ctx, s.newRound(peer.RedundantPeers, &s.certificateTurns,
 		func(ctx context.Context, from peer.ID) (bool, error) {
 			for _, c := range open {
-				if err := s.takeCertificate(ctx, from, c); err != nil {
+				if err := s.fetchCertificate(ctx, from, c); err != nil {
 					return false, fmt.Errorf("certificate of layer %s: %w", c.layer, err)
 				}
 			}
@@ -94,8 +94,8 @@ func (s *Syncer) certify(ctx context.Context, layers span) error {
 	return ctx.Err()
 }
 
-// takeCertificate imports a peer's certificate, if it has one, and fetches the certified block (spec 08 §8.6).
-func (s *Syncer) takeCertificate(ctx context.Context, from peer.ID, c *certification) error {
+// fetchCertificate imports a peer's certificate, if it has one, and fetches the certified block (spec 08 §8.6).
+func (s *Syncer) fetchCertificate(ctx context.Context, from peer.ID, c *certification) error {
 	opinion, err := s.deps.Peers.Opinion(ctx, from, c.layer)
 	if err != nil || opinion.Certified == nil {
 		return err
@@ -116,8 +116,9 @@ func (s *Syncer) takeCertificate(ctx context.Context, from peer.ID, c *certifica
 	return err
 }
 
-// signed reports whether one message of a certificate has a valid signature. No honest node makes one without that.
-func (s *Syncer) signed(c *wire.Certificate) bool {
+// hasValidSignature reports whether one message of a certificate has a valid signature. No honest node makes one
+// without that.
+func (s *Syncer) hasValidSignature(c *wire.Certificate) bool {
 	genesis := s.cfg.Network.Genesis.ID()
 	verifier := signing.NewVerifier(genesis[:])
 	return slices.ContainsFunc(c.Signatures, func(m wire.CertifyMessage) bool {
@@ -140,7 +141,7 @@ func (s *Syncer) importCertificate(
 		}
 	}
 	accepted = result.Action == validation.Accept
-	if !accepted && !s.signed(certificate) {
+	if !accepted && !s.hasValidSignature(certificate) {
 		s.deps.Peers.Ban(from, ruleCertificate)
 		return false, errUnavailable
 	}

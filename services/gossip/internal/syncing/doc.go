@@ -22,6 +22,14 @@
 // stored: it lists the last two epochs whenever the node may have missed ATXs, and identities sign none until it has
 // ended.
 //
+// Further terms:
+//   - A turn is a peer's lock for one kind of task. The width of a round is the number of peers that it asks at once.
+//   - A sample is the first few objects of a list. They are fetched first, so that a false list fails cheaply.
+//   - The overflow of a listing is a file with the unknown ids that do not fit into memory.
+//   - The holders of a ballot are the peers that list it. It is agreed if it has enough of them.
+//   - A peer's opinion of a layer names the certified block, and the hash of all layers before.
+//   - A gap is a time in which the node may have missed gossip.
+//
 // Invariants:
 //   - Only the lists of peers complete a layer, also while the node participates; its own progress never does.
 //   - No layer and no epoch is completed by a clock that peers have not confirmed.

@@ -23,11 +23,11 @@ const (
 type sources map[peer.ID]bool
 
 func (s sources) enough() bool {
-	return count(s) >= catchup.Required(catchup.Panel) || len(s) >= maxAsked
+	return countTrue(s) >= catchup.Required(catchup.Panel) || len(s) >= maxAsked
 }
 
-// count returns the number of peers with true.
-func count(peers map[peer.ID]bool) (n int) {
+// countTrue returns the number of peers with true.
+func countTrue(peers map[peer.ID]bool) (n int) {
 	for _, ok := range peers {
 		if ok {
 			n++
@@ -38,7 +38,7 @@ func count(peers map[peer.ID]bool) (n int) {
 
 // loadSources reads what earlier processes have completed, once.
 func (s *Syncer) loadSources(ctx context.Context) error {
-	if s.epoch != 0 {
+	if s.nextEpoch != 0 { // already loaded
 		return nil
 	}
 	recorded, err := s.deps.Epochs.Sources(ctx, s.presentEpoch())
@@ -47,7 +47,7 @@ func (s *Syncer) loadSources(ctx context.Context) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.epoch = s.firstEpoch()
+	s.nextEpoch = s.firstEpoch()
 	clear(s.sources)
 	for publish, ids := range recorded {
 		s.sources[publish] = make(sources)
@@ -84,19 +84,19 @@ func (s *Syncer) recordSource(ctx context.Context, publish wire.EpochID, from pe
 
 // completeEpochs fetches the ATXs of the past epochs before end that need further sources (spec 08 §8.3 step 1).
 func (s *Syncer) completeEpochs(ctx context.Context, end wire.EpochID) error {
-	for s.epoch < end {
-		next, err := s.takeEpochs(ctx, s.epoch, end, catchup.Witnesses) // confirmEpochs finds further ones
-		if err = s.persevere(err); err != nil {
+	for s.nextEpoch < end {
+		next, err := s.runEpochsRound(ctx, s.nextEpoch, end, catchup.Witnesses) // confirmEpochs finds further ones
+		if err = s.forgiveAfterRetries(err); err != nil {
 			return err
 		}
-		s.epoch = next
+		s.nextEpoch = next
 	}
 	return nil
 }
 
-// persevere returns the error of a step, so that the step is repeated. After Config.ATXAttempts that have lacked
-// objects it returns nil, so that syncing continues without them.
-func (s *Syncer) persevere(err error) error {
+// forgiveAfterRetries returns the error of a step, so that the step is repeated. After Config.ATXAttempts that have
+// lacked objects it returns nil, so that syncing continues without them.
+func (s *Syncer) forgiveAfterRetries(err error) error {
 	if errors.Is(err, errUnavailable) {
 		s.attempts++
 		if s.attempts >= s.cfg.ATXAttempts {
@@ -111,10 +111,10 @@ func (s *Syncer) persevere(err error) error {
 	return err
 }
 
-// takeEpochs runs one round for the first epochs before end that are to be listed at one of the best peers, and
+// runEpochsRound runs one round for the first epochs before end that are to be listed at one of the best peers, and
 // returns the epoch after them. It skips the epochs that have minSources already.
-func (s *Syncer) takeEpochs(ctx context.Context, first, end wire.EpochID, minSources int) (wire.EpochID, error) {
-	r := s.atxRound(nil)
+func (s *Syncer) runEpochsRound(ctx context.Context, first, end wire.EpochID, minSources int) (wire.EpochID, error) {
+	r := s.atxRound(nil) // the task is set below, because the epochs depend on the round's peers
 	if len(r.peers) == 0 {
 		return end, errNoPeers
 	}
@@ -128,20 +128,20 @@ func (s *Syncer) takeEpochs(ctx context.Context, first, end wire.EpochID, minSou
 	last := epochs[len(epochs)-1].publish
 	r.task = func(ctx context.Context, from peer.ID) (bool, error) {
 		ofPeer := slices.DeleteFunc(slices.Clone(epochs), func(e epoch) bool {
-			wanted, _ := s.wants(e.publish, from)
+			wanted, _ := s.listingState(e.publish, from)
 			return !wanted
 		})
-		listed, err := s.takeATXs(ctx, from, ofPeer)
+		listed, err := s.fetchListedATXs(ctx, from, ofPeer)
 		if err != nil {
-			s.unconfirmed.Store(true)
+			s.pastEpochFailed.Store(true)
 		}
 		// If the peer is done with the last epoch, possibly since an earlier round, the record says how its list was.
-		if wanted, whole := s.wants(last, from); !wanted {
+		if wanted, whole := s.listingState(last, from); !wanted {
 			listed = whole
 		}
 		return listed, err
 	}
-	return last + 1, s.gather(ctx, r)
+	return last + 1, s.runRound(ctx, r)
 }
 
 // readEpochs returns the first of the wanted epochs before end, as many as one round takes.
@@ -171,13 +171,13 @@ func (s *Syncer) readEpochs(
 func (s *Syncer) confirmEpochs(ctx context.Context) {
 	pause := s.cfg.Interval
 	failures := 0
-	for actor.Sleep(ctx, vary(pause)) == nil {
+	for actor.Sleep(ctx, withJitter(pause)) == nil {
 		if !s.Status().Listening {
 			continue // completeEpochs is at work
 		}
 		pause = s.cfg.Interval
-		err := s.confirm(ctx)
-		failed := s.unconfirmed.Swap(false) || err != nil
+		err := s.confirmEpochsOnce(ctx)
+		failed := s.pastEpochFailed.Swap(false) || err != nil
 		if failed && ctx.Err() == nil {
 			s.deps.Log.Debug("listing past epochs failed; retrying", telemetry.KeyErr, err)
 			failures++
@@ -188,19 +188,20 @@ func (s *Syncer) confirmEpochs(ctx context.Context) {
 	}
 }
 
-func (s *Syncer) confirm(ctx context.Context) (failure error) {
+func (s *Syncer) confirmEpochsOnce(ctx context.Context) (failure error) {
 	end := s.presentEpoch()
 	for next := s.firstEpoch(); next < end; {
 		var err error
-		if next, err = s.takeEpochs(ctx, next, end, catchup.Panel); err != nil {
+		if next, err = s.runEpochsRound(ctx, next, end, catchup.Panel); err != nil {
 			failure = err
 		}
 	}
 	return failure
 }
 
-// wants reports whether an epoch is to be listed at a peer, and if not, whether the peer counts as one of its sources.
-func (s *Syncer) wants(publish wire.EpochID, id peer.ID) (wanted, whole bool) {
+// listingState reports whether an epoch is to be listed at a peer, and if not, whether the peer counts as one of its
+// sources.
+func (s *Syncer) listingState(publish wire.EpochID, id peer.ID) (wanted, whole bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	whole, asked := s.sources[publish][id]
@@ -211,10 +212,10 @@ func (s *Syncer) wants(publish wire.EpochID, id peer.ID) (wanted, whole bool) {
 // needsListing reports whether an epoch has fewer than minSources, and is still to be listed at one of the peers.
 func (s *Syncer) needsListing(publish wire.EpochID, peers []peer.ID, minSources int) bool {
 	s.mu.Lock()
-	known := count(s.sources[publish])
+	known := countTrue(s.sources[publish])
 	s.mu.Unlock()
 	return known < minSources && slices.ContainsFunc(peers, func(id peer.ID) bool {
-		wanted, _ := s.wants(publish, id)
+		wanted, _ := s.listingState(publish, id)
 		return wanted
 	})
 }

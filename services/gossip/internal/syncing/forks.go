@@ -22,9 +22,9 @@ const (
 	restFactor = 4
 )
 
-// compare starts to compare the mesh of a node that participates with the meshes of its peers (spec 08 §9). From
+// compareMeshes starts to compare the mesh of a node that participates with the meshes of its peers (spec 08 §9). From
 // a peer that differs it fetches what it lacks since they agreed; consensus then counts all votes.
-func (s *Syncer) compare(ctx context.Context, p catchup.Progress) {
+func (s *Syncer) compareMeshes(ctx context.Context, p catchup.Progress) {
 	if s.cfg.DisableMeshAgreement || p.Processed <= s.cfg.Network.EffectiveGenesis()+1 {
 		return
 	}
@@ -36,7 +36,7 @@ func (s *Syncer) compare(ctx context.Context, p catchup.Progress) {
 	s.update(func() { s.forks.Purge(s.deps.Now().Add(-s.cfg.MaxStale), nil) })
 	peers := s.deps.Peers.Ranked(peer.RedundantPeers)
 	for _, id := range peers[:min(len(peers), peer.RedundantPeers)] {
-		if s.forkTurns.try(id) != nil {
+		if s.forkTurns.tryAcquire(id) != nil {
 			continue // the last comparison with this peer has not ended
 		}
 		s.tasks.Spawn(func() {
@@ -56,9 +56,9 @@ func (s *Syncer) compareWith(ctx context.Context, from peer.ID, layer wire.Layer
 		return err
 	}
 	theirs := catchup.Opinion{Peer: from, Hash: opinion.PrevAggHash}
-	worth := false
-	s.update(func() { worth = s.forks.Worth(s.deps.Now(), layer, own, theirs, nil) })
-	if !worth {
+	worthImporting := false
+	s.update(func() { worthImporting = s.forks.Worth(s.deps.Now(), layer, own, theirs, nil) })
+	if !worthImporting {
 		return nil
 	}
 	fork, err := s.findFork(ctx, layer, theirs)
@@ -101,7 +101,7 @@ func (s *Syncer) importFork(ctx context.Context, from peer.ID, disputed span) er
 	if err != nil {
 		return err
 	}
-	if _, err := s.takeATXs(ctx, from, []epoch{e}); err != nil {
+	if _, err := s.fetchListedATXs(ctx, from, []epoch{e}); err != nil {
 		return err
 	}
 	end := s.current() - 1
@@ -109,7 +109,7 @@ func (s *Syncer) importFork(ctx context.Context, from peer.ID, disputed span) er
 		layers := spanOf(after, end)
 		lists, err := s.listBallots(ctx, from, layers)
 		if err == nil {
-			err = s.takeBallots(ctx, from, slices.Concat(lists...))
+			err = s.fetchListedBallots(ctx, from, slices.Concat(lists...))
 		}
 		if err != nil && !errors.Is(err, errUnavailable) { // later ballots may build on others
 			return fmt.Errorf("fetch ballots of %s: %w", layers, err)

@@ -11,8 +11,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ahead is the number of layers that are fetched, and then processed, together.
-const ahead = 64
+// windowLayers is the number of layers that are fetched, and then processed, together.
+const windowLayers = 64
 
 // completeLayers fetches the ballots of all layers before the current one. While some layers are
 // fetched, those after them are listed and those before them are processed, so that consensus does not
@@ -51,7 +51,7 @@ func (s *Syncer) advance(ctx context.Context, line *pipeline, p *catchup.Progres
 		stages.Spawn(func() { next, errList = s.listWindow(ctx, line.listed, line.end) })
 	}
 	if line.toFetch != nil {
-		stages.Spawn(func() { errFetch = s.fill(ctx, line.toFetch) })
+		stages.Spawn(func() { errFetch = s.fetchWindow(ctx, line.toFetch) })
 	}
 	if line.toProcess {
 		errProcess = s.process(ctx, p)
@@ -74,25 +74,25 @@ func (s *Syncer) advance(ctx context.Context, line *pipeline, p *catchup.Progres
 // that these depend on.
 func (s *Syncer) markComplete(p *catchup.Progress, last wire.LayerID, failure error) error {
 	if s.cfg.Network.Epoch(last)+1 < s.cfg.Network.Epoch(p.Current) {
-		failure = s.persevere(failure)
+		failure = s.forgiveAfterRetries(failure)
 	}
 	if failure != nil {
 		return failure
 	}
 	p.LastSynced = last
-	s.update(func() { s.complete = last })
+	s.update(func() { s.lastComplete = last })
 	return nil
 }
 
-// review fetches the ballots that a participating node lacks in layers that votes do not decide.
-func (s *Syncer) review(ctx context.Context, p catchup.Progress) {
+// refetchUndecided fetches the ballots that a participating node lacks in layers that votes do not decide.
+func (s *Syncer) refetchUndecided(ctx context.Context, p catchup.Progress) {
 	after, last := s.undecided.Next(p)
 	if after >= last {
 		return
 	}
 	w, err := s.listWindow(ctx, after, last)
 	if err == nil {
-		err = s.fill(ctx, w)
+		err = s.fetchWindow(ctx, w)
 	}
 	if err != nil {
 		s.deps.Log.Debug("listing undecided layers failed", telemetry.KeyErr, err)
@@ -103,6 +103,6 @@ func (s *Syncer) review(ctx context.Context, p catchup.Progress) {
 type span struct{ after, last wire.LayerID }
 
 // spanOf returns the layers after one that are fetched together, at most to end.
-func spanOf(after, end wire.LayerID) span { return span{after, min(after+ahead, end)} }
+func spanOf(after, end wire.LayerID) span { return span{after, min(after+windowLayers, end)} }
 
 func (s span) String() string { return fmt.Sprintf("layers %s to %s", s.after+1, s.last) }

@@ -115,7 +115,7 @@ func (s *Syncer) obtainOverflow(ctx context.Context, c *claim, l *listing) error
 		return l.err
 	}
 	ids := bufio.NewReaderSize(io.NewSectionReader(&l.overflow, 0, l.overflow.Size()), 64<<10)
-	for left := int(l.overflow.Size()) / len(wire.Hash32{}); left > 0 && !c.dubious(); left -= maxUnknown {
+	for left := int(l.overflow.Size()) / len(wire.Hash32{}); left > 0 && !c.isDubious(); left -= maxUnknown {
 		n := min(left, maxUnknown)
 		l.unknown = slices.Grow(l.unknown[:0], n)[:n]
 		for i := range l.unknown {
@@ -139,5 +139,5 @@ func (l *listing) sorted() []wire.Hash32 {
 
 func (l *listing) empty() bool { return l.matched+len(l.unknown) == 0 }
 
-// whole reports whether the list can come from a node which has synced it: it has nearly all that is known.
-func (l *listing) whole() bool { return !l.empty() && 10*l.matched >= 9*len(l.known) }
+// isWhole reports whether the list can come from a node which has synced it: it has nearly all that is known.
+func (l *listing) isWhole() bool { return !l.empty() && 10*l.matched >= 9*len(l.known) }

@@ -12,7 +12,7 @@ import (
 
 // followMalfeasance fetches malfeasance proofs in intervals, until ctx ends (spec 08 §8.7).
 func (s *Syncer) followMalfeasance(ctx context.Context) {
-	for actor.Sleep(ctx, vary(s.cfg.MalfeasanceInterval)) == nil {
+	for actor.Sleep(ctx, withJitter(s.cfg.MalfeasanceInterval)) == nil {
 		if err := s.fetchProofs(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("fetching malfeasance proofs failed; retrying", telemetry.KeyErr, err)
 		}
@@ -40,7 +40,7 @@ func (s *Syncer) fetchProofs(ctx context.Context) error {
 		}
 		return true, c.err() // most networks have none, so an empty list counts
 	}
-	if err := s.gather(ctx, s.newRound(max(s.cfg.MalfeasancePeers, 1), &s.proofTurns, take)); err != nil {
+	if err := s.runRound(ctx, s.newRound(max(s.cfg.MalfeasancePeers, 1), &s.proofTurns, take)); err != nil {
 		s.deps.Log.Debug("malfeasance proofs are not complete", telemetry.KeyErr, err)
 	}
 	return ctx.Err()

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// sample is the number of objects that are fetched before the others of a list. A false list fails with them. The
-	// sample of a true list brings the PoET proofs that the others would lack too, and be validated twice for.
-	sample = 8
+	// sampleSize is the number of objects that are fetched before the others of a list. A false list fails with them.
+	// The sampleSize of a true list brings the PoET proofs that the others would lack too, and be validated twice for.
+	sampleSize = 8
 	// A list is dropped when more than one in badShare of its objects, and more than a sample, are not available.
 	badShare = 8
 	// refusalsPerFailure is how many refused objects count as one of those. An honest peer can have some.
@@ -30,8 +30,8 @@ var errUnavailable = errors.New("listed objects, or what they depend on, are not
 type claim struct {
 	from peer.ID
 	kind wire.Hint
-	// good counts the listed objects that are stored, failed those that may be later, and refused the others.
-	good, failed, refused atomic.Int64
+	// stored counts the listed objects that are stored, failed those that may be later, and refused the others.
+	stored, failed, refused atomic.Int64
 	// fetched, unless it is nil, is set whenever an object that the node lacked is stored.
 	fetched *atomic.Bool
 }
@@ -40,7 +40,7 @@ func (c *claim) count(outcomes []contract.FetchOutcome) {
 	for _, outcome := range outcomes {
 		switch outcome {
 		case contract.FetchStored:
-			c.good.Add(1)
+			c.stored.Add(1)
 			if c.fetched != nil {
 				c.fetched.Store(true)
 			}
@@ -52,15 +52,15 @@ func (c *claim) count(outcomes []contract.FetchOutcome) {
 	}
 }
 
-// dubious reports whether so many objects were not delivered that the rest of the list is not worth fetching.
-func (c *claim) dubious() bool {
+// isDubious reports whether so many objects were not delivered that the rest of the list is not worth fetching.
+func (c *claim) isDubious() bool {
 	bad := c.failed.Load() + c.refused.Load()/refusalsPerFailure
-	tolerated := sample + c.good.Load()/badShare
+	tolerated := sampleSize + c.stored.Load()/badShare
 	return bad > tolerated
 }
 
 func (c *claim) err() error {
-	if failed := c.failed.Load(); failed > 0 || c.dubious() {
+	if failed := c.failed.Load(); failed > 0 || c.isDubious() {
 		return fmt.Errorf("%w: %d of kind %s", errUnavailable, failed+c.refused.Load(), c.kind)
 	}
 	return nil
@@ -69,14 +69,14 @@ func (c *claim) err() error {
 // obtain fetches, in order, the objects that a peer lists and the node lacks, until the claim is dubious. What is
 // not stored shows in the claim.
 func (s *Syncer) obtain(ctx context.Context, c *claim, hashes []wire.Hash32) error {
-	first := min(len(hashes), sample)
+	first := min(len(hashes), sampleSize)
 	if err := s.obtainPart(ctx, c, hashes[:first]); err != nil {
 		return err
 	}
 	parts, running := actor.NewGroup(ctx)
 	parts.SetLimit(2) // one part is requested while the last of the other are validated
 	for part := range slices.Chunk(hashes[first:], max(s.cfg.ATXBatch, 1)) {
-		if running.Err() != nil || c.dubious() {
+		if running.Err() != nil || c.isDubious() {
 			break
 		}
 		parts.Go(func() error { return s.obtainPart(running, c, part) })
@@ -86,14 +86,14 @@ func (s *Syncer) obtain(ctx context.Context, c *claim, hashes []wire.Hash32) err
 
 // obtainPart fetches the objects that are not stored yet, and counts all of them in the claim.
 func (s *Syncer) obtainPart(ctx context.Context, c *claim, hashes []wire.Hash32) error {
-	if c.dubious() {
+	if c.isDubious() {
 		return nil
 	}
 	lacking, err := s.lacking(ctx, c.kind, hashes)
 	if err != nil {
 		return err
 	}
-	c.good.Add(int64(len(hashes) - len(lacking)))
+	c.stored.Add(int64(len(hashes) - len(lacking)))
 	if len(lacking) > 0 {
 		request := contract.FetchRequest{Hashes: lacking, Peers: []string{c.from.String()}}
 		c.count(s.deps.Peers.Fetch(ctx, c.kind, request).Outcomes)
@@ -106,6 +106,7 @@ func (s *Syncer) lacking(ctx context.Context, kind wire.Hint, hashes []wire.Hash
 	if len(hashes) == 0 {
 		return nil, nil
 	}
-	stored, err := s.deps.Store(ctx).Parts(kind, hashes, 0, 1)
+	const offset, length = 0, 1 // one byte shows that an object exists
+	stored, err := s.deps.Store(ctx).Parts(kind, hashes, offset, length)
 	return slices.DeleteFunc(slices.Clone(hashes), func(hash wire.Hash32) bool { return stored[hash].Size > 0 }), err
 }

@@ -42,7 +42,7 @@ type Position struct {
 func (s *Syncer) Position() Position {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p := Position{s.state.Sync(), s.state.ATXSynced(), s.complete, s.processed}
+	p := Position{s.state.Sync(), s.state.ATXSynced(), s.lastComplete, s.processed}
 	if p.Sync == catchup.Synced && !s.status().Synced {
 		p.Sync = catchup.NotSynced
 	}

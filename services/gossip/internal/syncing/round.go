@@ -47,31 +47,31 @@ func (s *Syncer) newRound(width int, t *turns, do task) round {
 type turns struct {
 	mu    sync.Mutex
 	taken map[peer.ID]chan struct{} // closed when the task ends
-	// stocked has the peers that have listed something of this kind.
-	stocked map[peer.ID]bool
+	// listedBefore has the peers that have listed something of this kind.
+	listedBefore map[peer.ID]bool
 }
 
-// maxStocked limits the remembered peers.
-const maxStocked = 1024
+// maxRemembered limits the remembered peers.
+const maxRemembered = 1024
 
-// stock records that a peer has listed something, if it has.
-func (t *turns) stock(id peer.ID, listed bool) {
+// recordListed records that a peer has listed something, if it has.
+func (t *turns) recordListed(id peer.ID, listed bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.stocked == nil || len(t.stocked) == maxStocked {
-		t.stocked = make(map[peer.ID]bool)
+	if t.listedBefore == nil || len(t.listedBefore) == maxRemembered {
+		t.listedBefore = make(map[peer.ID]bool)
 	}
-	t.stocked[id] = t.stocked[id] || listed
+	t.listedBefore[id] = t.listedBefore[id] || listed
 }
 
-func (t *turns) isStocked(id peer.ID) bool {
+func (t *turns) hasListedBefore(id peer.ID) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.stocked[id]
+	return t.listedBefore[id]
 }
 
-// try takes a peer's turn and returns nil, or returns a channel that is closed when it may be free.
-func (t *turns) try(id peer.ID) <-chan struct{} {
+// tryAcquire takes a peer's turn and returns nil, or returns a channel that is closed when it may be free.
+func (t *turns) tryAcquire(id peer.ID) <-chan struct{} {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if busy, ok := t.taken[id]; ok {
@@ -98,9 +98,9 @@ type report struct {
 	err    error
 }
 
-// result classifies a report for the quorum. stocked is set if the peer has listed something before, so that an empty
-// list means that its data ends here.
-func (r report) result(stocked bool) catchup.Result {
+// result classifies a report for the quorum. listedBefore is set if the peer has listed something before, so that an
+// empty list means that its data ends here.
+func (r report) result(listedBefore bool) catchup.Result {
 	switch {
 	case errors.Is(r.err, errUnavailable):
 		return catchup.Unavailable
@@ -110,7 +110,7 @@ func (r report) result(stocked bool) catchup.Result {
 		return catchup.Unanswered
 	case r.listed:
 		return catchup.Complete
-	case stocked:
+	case listedBefore:
 		return catchup.Ended
 	}
 	return catchup.Empty
@@ -127,9 +127,9 @@ type openRound struct {
 	failures []error
 }
 
-// gather runs a round until enough peers have finished their tasks. The others go on until ctx ends, which therefore
+// runRound runs a round until enough peers have finished their tasks. The others go on until ctx ends, which therefore
 // must be the context of Run.
-func (s *Syncer) gather(ctx context.Context, r round) error {
+func (s *Syncer) runRound(ctx context.Context, r round) error {
 	if len(r.peers) == 0 {
 		return errNoPeers
 	}
@@ -138,7 +138,7 @@ func (s *Syncer) gather(ctx context.Context, r round) error {
 	}
 	defer close(open.over)
 	for range r.width {
-		s.assign(ctx, open)
+		s.askNextPeer(ctx, open)
 	}
 	start := time.Now()
 	if err := s.awaitQuorum(ctx, open); err != nil {
@@ -153,27 +153,28 @@ func (s *Syncer) gather(ctx context.Context, r round) error {
 // awaitQuorum collects reports until enough peers have finished, or none is pending. It asks one more peer for each
 // that fails, and one after spareDelay. It only fails if ctx ends.
 func (s *Syncer) awaitQuorum(ctx context.Context, open *openRound) error {
-	spare := time.After(spareDelay)
-	var limit <-chan time.Time
-	if s.nearClock() { // it must keep up with the layers, whatever its peers do
-		limit = time.After(s.cfg.Network.LayerDuration / 4)
+	askSpare := time.After(spareDelay)
+	var deadline <-chan time.Time
+	if s.isNearlyCaughtUp() { // the node must keep up with the layers, whatever its peers do
+		deadline = time.After(s.cfg.Network.LayerDuration / 4)
 	}
 	late := false
 	for len(open.pending) > 0 && !open.quorum.Reached(len(open.pending)) {
-		if late && open.quorum.Holds() { // the reports so far have to do
+		// After the deadline, a usable result is enough, although pending peers could still improve it.
+		if late && open.quorum.Holds() {
 			break
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-spare:
-			s.assign(ctx, open)
-		case <-limit:
+		case <-askSpare:
+			s.askNextPeer(ctx, open)
+		case <-deadline:
 			late = true
 		case r := <-open.reports:
 			open.add(r)
 			if r.err != nil {
-				s.assign(ctx, open)
+				s.askNextPeer(ctx, open)
 			}
 		}
 	}
@@ -181,9 +182,9 @@ func (s *Syncer) awaitQuorum(ctx context.Context, open *openRound) error {
 }
 
 // awaitStragglers gives the peers that have not reported yet some more time. It only fails if ctx ends.
-func (g *openRound) awaitStragglers(ctx context.Context, patience time.Duration) error {
-	grace := time.After(patience)
-	for g.awaits() {
+func (g *openRound) awaitStragglers(ctx context.Context, timeout time.Duration) error {
+	grace := time.After(timeout)
+	for g.hasAwaitedPeer() {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -196,35 +197,36 @@ func (g *openRound) awaitStragglers(ctx context.Context, patience time.Duration)
 	return nil
 }
 
-// nearClock reports whether the node has only the last layers left to complete.
-func (s *Syncer) nearClock() bool {
+// isNearlyCaughtUp reports whether the node has only the last layers left to complete.
+func (s *Syncer) isNearlyCaughtUp() bool {
 	current := s.current()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.state.ATXSynced() && s.complete+wire.LayerID(s.cfg.Threshold) >= current
+	return s.state.ATXSynced() && s.lastComplete+wire.LayerID(s.cfg.Threshold) >= current
 }
 
 func (g *openRound) add(r report) {
 	delete(g.pending, r.from)
-	if !errors.Is(r.err, peer.ErrUnsupported) { // a relay has no say
-		g.quorum.Add(r.result(g.turns.isStocked(r.from)))
+	if !errors.Is(r.err, peer.ErrUnsupported) { // a peer that does not serve the protocol does not count
+		g.quorum.Add(r.result(g.turns.hasListedBefore(r.from)))
 	}
 	if r.err != nil {
 		g.failures = append(g.failures, fmt.Errorf("peer %s: %w", r.from, r.err))
 	}
 }
 
-// assign starts the task of the next peer when it is its turn, unless the round is over by then.
-func (s *Syncer) assign(ctx context.Context, open *openRound) {
+// askNextPeer starts the task of the next peer when it is its turn, unless the round is over by then.
+func (s *Syncer) askNextPeer(ctx context.Context, open *openRound) {
 	if len(open.peers) == 0 {
 		return
 	}
 	id := open.peers[0]
-	busy := open.turns.try(id)
+	busy := open.turns.tryAcquire(id)
 	open.peers = open.peers[1:]
+	// A peer that is still busy with an earlier round gets no extra time once the quorum is reached.
 	open.pending[id] = busy == nil
 	s.tasks.Spawn(func() {
-		for ; busy != nil; busy = open.turns.try(id) {
+		for ; busy != nil; busy = open.turns.tryAcquire(id) {
 			select {
 			case <-busy:
 			case <-open.over:
@@ -248,8 +250,8 @@ func (s *Syncer) perform(ctx context.Context, from peer.ID, do task) report {
 	return report{from, listed, err}
 }
 
-// awaits reports whether a pending peer is worth waiting for.
-func (g *openRound) awaits() bool {
+// hasAwaitedPeer reports whether a pending peer is worth waiting for.
+func (g *openRound) hasAwaitedPeer() bool {
 	for _, awaited := range g.pending {
 		if awaited {
 			return true

@@ -31,15 +31,17 @@ func (s *Syncer) process(ctx context.Context, p *catchup.Progress) error {
 		return err
 	}
 	params := &s.cfg.Network
+	// Certificates are only adopted for the layers after recent.
 	recent := block.AdoptsAfter(p.Current, params.EffectiveGenesis(), params.Tortoise.Hdist)
 	open := span{max(min(p.Processed, applied), recent), p.LastSynced}
-	if err := s.certify(ctx, open); err != nil {
+	if err := s.fetchCertificates(ctx, open); err != nil {
 		return err
 	}
 	last := p.LastSynced
-	if s.Status().Synced { // hare may still decide the others
+	if s.Status().Synced { // hare may still decide the last zdist layers
 		last = min(last, p.Current-min(p.Current, wire.LayerID(params.Tortoise.Zdist)+1))
 	}
+	// A newly imported certificate needs processing, even if its layer was processed before.
 	var certified wire.LayerID
 	s.update(func() {
 		certified = s.certified

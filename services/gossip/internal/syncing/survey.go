@@ -21,26 +21,26 @@ type survey struct {
 	epochs []epoch
 	// open has the peers that were asked, and have neither finished nor left; with true until an attempt has failed.
 	open map[peer.ID]bool
-	// done has the peers of which the node has all ATXs, and relays those that serve no lists.
-	done   sources
-	relays map[peer.ID]bool
-	// heard: the node has all or nearly all that some peer lists.
-	heard bool
-	// advanced is when a peer last finished, or ATXs arrived. Tasks set fetched for that.
-	began, advanced time.Time
-	fetched         atomic.Bool
+	// done has the peers of which the node has all ATXs, and withoutLists those that serve no lists.
+	done         sources
+	withoutLists map[peer.ID]bool
+	// hasUsableList: the node has all or nearly all that some peer lists.
+	hasUsableList bool
+	// lastProgress is when a peer last finished, or ATXs arrived. Tasks set fetched for that.
+	began, lastProgress time.Time
+	fetched             atomic.Bool
 }
 
 // answer is the result of one attempt at a peer.
 type answer struct {
 	from peer.ID
-	// nearly: at most a few of the ATXs were not available.
-	whole, nearly, gone bool
-	err                 error
+	// nearlyDelivered: at most a few of the ATXs were not available.
+	whole, nearlyDelivered, gone bool
+	err                          error
 }
 
-// interrupt records that the node may have missed ATXs. The caller holds the lock.
-func (s *Syncer) interrupt() {
+// recordGap records that the node may have missed ATXs. The caller holds the lock.
+func (s *Syncer) recordGap() {
 	s.surveyed = false
 	s.gaps++
 }
@@ -49,7 +49,7 @@ func (s *Syncer) interrupt() {
 // validates gossip, which brings the ATXs that are published after the lists.
 func (s *Syncer) followGaps(ctx context.Context) {
 	for pause := time.Duration(0); actor.Sleep(ctx, pause) == nil; {
-		pause = s.tick()
+		pause = s.pollPause()
 		status := s.Status()
 		receivesGossip := status.Listening && status.ATXSynced && !status.ClockDoubted
 		due := status.Unlisted && receivesGossip
@@ -70,18 +70,19 @@ var errInterrupted = errors.New("the node has missed gossip meanwhile")
 func (s *Syncer) runSurvey(ctx context.Context) error {
 	var gaps int
 	s.update(func() { gaps = s.gaps })
-	intact := func() (ok bool) {
+	noGapSinceStart := func() (ok bool) {
 		s.update(func() { ok = gaps == s.gaps })
 		return ok
 	}
 	v := &survey{Syncer: s, began: time.Now()}
 	present := s.presentEpoch()
-	if err := v.run(ctx, max(present, 2)-1, present, intact); err != nil {
+	// Epoch 0 has no ATXs, so the lists begin with epoch 1 at the earliest.
+	if err := v.run(ctx, max(present, 2)-1, present, noGapSinceStart); err != nil {
 		return err
 	}
-	// Only once: where epochs are shorter than the patience, a peer that stalls would make each survey too late.
+	// Repeat only once. With short epochs, another one could begin during each wait for a peer that stalls.
 	if next := s.presentEpoch(); next > present {
-		if err := v.run(ctx, max(present, 1), next, intact); err != nil {
+		if err := v.run(ctx, max(present, 1), next, noGapSinceStart); err != nil {
 			return err
 		}
 	}
@@ -93,14 +94,14 @@ func (s *Syncer) runSurvey(ctx context.Context) error {
 
 func (s *Syncer) presentEpoch() wire.EpochID { return s.cfg.Network.Epoch(s.current()) }
 
-// run asks peers for the epochs from first to last, until waiting longer is useless. It fails as soon as intact reports
-// that the node has missed gossip.
-func (v *survey) run(ctx context.Context, first, last wire.EpochID, intact func() bool) error {
+// run asks peers for the epochs from first to last, until waiting longer is useless. It fails as soon as
+// noGapSinceStart reports that the node has missed gossip.
+func (v *survey) run(ctx context.Context, first, last wire.EpochID, noGapSinceStart func() bool) error {
 	v.epochs = nil
-	v.heard = false
+	v.hasUsableList = false
 	v.open = make(map[peer.ID]bool)
 	v.done = make(sources)
-	v.relays = make(map[peer.ID]bool)
+	v.withoutLists = make(map[peer.ID]bool)
 	for publish := first; publish <= last; publish++ {
 		e, err := v.readEpoch(ctx, publish)
 		if err != nil {
@@ -111,16 +112,17 @@ func (v *survey) run(ctx context.Context, first, last wire.EpochID, intact func(
 	tasks, ctx := actor.NewGroup(ctx)
 	defer tasks.Stop()
 	answers := make(chan answer)
-	for intact() {
-		for _, id := range v.next() {
-			v.open[id] = true
-			// A peer that connects in time gets the whole patience. Later ones could renew it for ever.
+	for noGapSinceStart() {
+		for _, id := range v.peersToAsk() {
+			v.open[id] = true // until an attempt fails
+			// The survey ends after some time without progress. A peer that is asked early restarts that time. Later
+			// ones do not, or a stream of new peers could keep the survey open for ever.
 			if time.Since(v.began) < v.cfg.Network.LayerDuration/4 {
-				v.advanced = time.Now()
+				v.lastProgress = time.Now()
 			}
 			tasks.Spawn(func() { v.ask(ctx, id, answers) })
 		}
-		if v.over() {
+		if v.shouldEnd() {
 			return nil
 		}
 		select {
@@ -128,42 +130,44 @@ func (v *survey) run(ctx context.Context, first, last wire.EpochID, intact func(
 			return ctx.Err()
 		case a := <-answers:
 			v.add(a)
-		case <-time.After(v.tick()):
+		case <-time.After(v.pollPause()):
 		}
 	}
 	return errInterrupted
 }
 
-// next returns the peers to ask now: as many as a round asks, and another for each that fails or lists too little.
-func (v *survey) next() []peer.ID {
+// peersToAsk returns the peers to ask now: as many as a round asks, and another for each that fails or lists too
+// little.
+func (v *survey) peersToAsk() []peer.ID {
 	if v.done.enough() {
 		return nil
 	}
-	room := v.atxWidth() - count(v.open) - count(v.done)
+	room := v.atxWidth() - countTrue(v.open) - countTrue(v.done)
 	peers := slices.DeleteFunc(v.deps.Peers.Connected(), func(id peer.ID) bool {
 		_, open := v.open[id]
 		_, done := v.done[id]
-		return open || done || v.relays[id]
+		return open || done || v.withoutLists[id]
 	})
 	return peers[:min(len(peers), max(room, 0))]
 }
 
-// over reports whether waiting longer is useless. A peer that stalls looks like an honest one that is busy, so the
+// shouldEnd reports whether waiting longer is useless. A peer that stalls looks like an honest one that is busy, so the
 // survey ends without it only after a time in which nothing has arrived, and the node itself was not the cause.
-func (v *survey) over() bool {
+func (v *survey) shouldEnd() bool {
+	// Overdue objects wait for the node's own validation, so that delay is not the peers' fault.
 	overdue, _ := v.deps.Peers.Backlog()
 	working := v.fetched.Swap(false) || overdue > 0
-	if working || !v.heard {
-		v.advanced = time.Now()
+	if working || !v.hasUsableList {
+		v.lastProgress = time.Now()
 	}
 	layer := v.cfg.Network.LayerDuration
-	idle := time.Since(v.advanced)
+	idle := time.Since(v.lastProgress)
 	switch {
-	case !v.heard:
+	case !v.hasUsableList:
 		return false
 	case len(v.open) == 0: // after a start, the first peers to connect must not be the only ones that count
-		return count(v.done) >= catchup.Required(catchup.Panel) || time.Since(v.began) >= layer/4
-	case count(v.done) >= catchup.Required(len(v.open)+count(v.done)): // a quorum has finished
+		return countTrue(v.done) >= catchup.Required(catchup.Panel) || time.Since(v.began) >= layer/4
+	case countTrue(v.done) >= catchup.Required(len(v.open)+countTrue(v.done)): // a quorum has finished
 		return idle >= layer/4
 	}
 	return idle >= max(2*layer, 3*peer.QueueTime)
@@ -171,13 +175,13 @@ func (v *survey) over() bool {
 
 func (v *survey) add(a answer) {
 	delete(v.open, a.from)
-	v.heard = v.heard || a.nearly
+	v.hasUsableList = v.hasUsableList || a.nearlyDelivered
 	switch {
 	case a.err == nil:
 		v.done[a.from] = a.whole
-		v.advanced = time.Now()
+		v.lastProgress = time.Now()
 	case errors.Is(a.err, peer.ErrUnsupported):
-		v.relays[a.from] = true
+		v.withoutLists[a.from] = true
 	case !a.gone:
 		v.open[a.from] = false
 	}
@@ -199,7 +203,7 @@ func (v *survey) ask(ctx context.Context, from peer.ID, answers chan<- answer) {
 			return
 		}
 		v.deps.Log.Debug("syncing from a peer failed", telemetry.KeyPeer, from, telemetry.KeyErr, a.err)
-		_ = actor.Sleep(connected, vary(v.cfg.Interval)) // the next attempt finds that the peer is gone
+		_ = actor.Sleep(connected, withJitter(v.cfg.Interval)) // the next attempt finds that the peer is gone
 	}
 }
 
@@ -208,7 +212,7 @@ func (v *survey) attempt(ctx context.Context, from peer.ID) answer {
 	claimed := &claim{from: from, kind: wire.HintATX, fetched: &v.fetched}
 	listsAny := false
 	listsTooFew := false
-	for epochs := v.epochs; len(epochs) > 0 && !claimed.dubious(); {
+	for epochs := v.epochs; len(epochs) > 0 && !claimed.isDubious(); {
 		lists, err := v.obtainATXs(ctx, claimed, epochs)
 		if err != nil {
 			return answer{from: from, err: err}
@@ -217,11 +221,13 @@ func (v *survey) attempt(ctx context.Context, from peer.ID) answer {
 			if !list.empty() {
 				listsAny = true
 			}
-			if len(list.known) > 0 && !list.whole() {
+			if len(list.known) > 0 && !list.isWhole() {
 				listsTooFew = true
 			}
 		}
 		epochs = epochs[len(lists):]
 	}
-	return answer{from: from, whole: listsAny && !listsTooFew, nearly: !claimed.dubious(), err: claimed.err()}
+	return answer{
+		from: from, whole: listsAny && !listsTooFew, nearlyDelivered: !claimed.isDubious(), err: claimed.err(),
+	}
 }

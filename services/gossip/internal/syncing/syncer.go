@@ -84,18 +84,18 @@ type Syncer struct {
 	tasks                                                                     *actor.Group
 	atxTurns, proofTurns, listTurns, ballotTurns, certificateTurns, forkTurns turns
 
-	// epoch is the next whose ATXs are to be completed before any layer, 0 until the first run, and attempts is how
+	// nextEpoch is the next whose ATXs are to be completed before any layer, 0 until the first run, and attempts is how
 	// often it, or the next layer, lacked objects.
-	epoch     wire.EpochID
+	nextEpoch wire.EpochID
 	attempts  int
 	undecided catchup.Review
-	// unconfirmed is set when a peer fails to deliver a past epoch, as a relay or one that prunes always does.
-	unconfirmed atomic.Bool
+	// pastEpochFailed is set when a peer fails to deliver a past epoch, as a relay or one that prunes always does.
+	pastEpochFailed atomic.Bool
 
 	mu    sync.Mutex
 	state *catchup.State
-	// complete is the last layer of which the node has the ballots that its peers list; 0 until the state is known.
-	complete wire.LayerID
+	// lastComplete is the last layer of which the node has the ballots that its peers list; 0 until the state is known.
+	lastComplete wire.LayerID
 	// processed is the last layer that consensus is known to have processed.
 	processed wire.LayerID
 	// certified is the last layer with a certificate that consensus has not followed yet; 0 if there is none.
@@ -106,8 +106,8 @@ type Syncer struct {
 	// gaps counts the times at which the node may have missed ATXs. surveyed: peers have listed them since the last.
 	gaps     int
 	surveyed bool
-	// future is by how much the processed layers are ahead of the clock, until consensus has rewound them.
-	future time.Duration
+	// aheadOfClock is by how much the processed layers are ahead of the clock, until consensus has rewound them.
+	aheadOfClock time.Duration
 	// notified is the status at the last call of Deps.Changed.
 	notified contract.GossipReply
 }
@@ -119,7 +119,7 @@ func New(cfg Config, deps Deps) *Syncer {
 	return &Syncer{
 		cfg: cfg, deps: deps, sources: make(map[wire.EpochID]sources), forks: catchup.NewForkFinder(genesis),
 		disk:      quota.New[peer.ID](listDisk),
-		undecided: catchup.Review{Hdist: params.Tortoise.Hdist, Zdist: params.Tortoise.Zdist, Layers: ahead},
+		undecided: catchup.Review{Hdist: params.Tortoise.Hdist, Zdist: params.Tortoise.Zdist, Layers: windowLayers},
 		state: catchup.NewState(catchup.Params{
 			EffectiveGenesis: genesis, LayersPerEpoch: params.LayersPerEpoch,
 			Threshold: cfg.Threshold, GossipDuration: cfg.GossipDuration,
@@ -138,9 +138,9 @@ func (s *Syncer) Status() contract.GossipReply {
 // has a peer to confirm its clock.
 func (s *Syncer) status() contract.GossipReply {
 	c := s.deps.Clock()
-	founder := c.Alone && s.current() <= s.cfg.Network.EffectiveGenesis()
-	offset := cmp.Or(c.Offset, s.future)
-	clockTrusted := offset == 0 && (!c.Doubted || founder)
+	mayBeFirstNode := c.Alone && s.current() <= s.cfg.Network.EffectiveGenesis()
+	offset := cmp.Or(c.Offset, s.aheadOfClock)
+	clockTrusted := offset == 0 && (!c.Doubted || mayBeFirstNode)
 	return contract.GossipReply{
 		Synced:         s.state.Sync() == catchup.Synced && clockTrusted,
 		Listening:      s.state.Listens() && offset == 0,
@@ -202,8 +202,8 @@ func (s *Syncer) Run(ctx context.Context) error {
 	}
 }
 
-// tick is the interval in which conditions without a notification are checked.
-func (s *Syncer) tick() time.Duration {
+// pollPause is the interval in which conditions without a notification are checked.
+func (s *Syncer) pollPause() time.Duration {
 	return actor.OnBeat(time.Now(), min(s.cfg.Network.LayerDuration/15, time.Second))
 }
 
@@ -212,7 +212,7 @@ func (s *Syncer) tick() time.Duration {
 func (s *Syncer) watch(ctx context.Context) {
 	lastWithPeers := s.deps.Now()
 	_, missedBefore := s.deps.Peers.Backlog()
-	for actor.Sleep(ctx, s.tick()) == nil {
+	for actor.Sleep(ctx, s.pollPause()) == nil {
 		now := s.deps.Now()
 		current := s.current()
 		_, missed := s.deps.Peers.Backlog()
@@ -226,11 +226,11 @@ func (s *Syncer) watch(ctx context.Context) {
 			if s.cfg.Network.Epoch(current) == 0 { // it has no ATXs
 				s.surveyed = true
 			} else if mayMissATXs {
-				s.interrupt()
+				s.recordGap()
 			}
 			missedBefore = missed
-			if s.complete > 0 {
-				s.state.BeforeRun(catchup.Progress{Current: current, LastSynced: s.complete})
+			if s.lastComplete > 0 {
+				s.state.BeforeRun(catchup.Progress{Current: current, LastSynced: s.lastComplete})
 			}
 			if now.Sub(lastWithPeers) >= s.cfg.Network.LayerDuration {
 				s.state.Isolate(current)
@@ -271,17 +271,17 @@ func (s *Syncer) progress(ctx context.Context) (p catchup.Progress, _ error) {
 	p = catchup.Progress{Current: current, Processed: reply.Processed, Verified: max(reply.Verified, genesis)}
 	s.update(func() {
 		s.rewind(p)
-		if s.future > 0 {
+		if s.aheadOfClock > 0 {
 			err = errClock
 			return
 		}
-		if s.complete == 0 {
-			s.complete = max(p.Processed, genesis)
+		if s.lastComplete == 0 {
+			s.lastComplete = max(p.Processed, genesis)
 			if p.Processed > genesis && p.Processed+2 >= p.Current {
 				s.state.Resume()
 			}
 		}
-		p.LastSynced = s.complete
+		p.LastSynced = s.lastComplete
 		s.processed = p.Processed
 	})
 	return p, err
@@ -291,10 +291,10 @@ func (s *Syncer) progress(ctx context.Context) (p catchup.Progress, _ error) {
 // the lock.
 func (s *Syncer) rewind(p catchup.Progress) {
 	last := max(p.Current, s.cfg.Network.EffectiveGenesis())
-	s.future = time.Duration(max(p.Processed, last)-last) * s.cfg.Network.LayerDuration
-	if max(p.Processed, s.complete) > last {
-		s.complete = 0
-		s.epoch = 0
+	s.aheadOfClock = time.Duration(max(p.Processed, last)-last) * s.cfg.Network.LayerDuration
+	if max(p.Processed, s.lastComplete) > last {
+		s.lastComplete = 0
+		s.nextEpoch = 0
 		s.state.Isolate(p.Current)
 	}
 }
@@ -313,7 +313,7 @@ func (s *Syncer) update(change func()) {
 	change()
 	if now := s.state.Sync(); now != before {
 		if now == catchup.NotSynced {
-			s.interrupt()
+			s.recordGap()
 		}
 		s.deps.Log.Info("sync state changed", "from", before.String(), "to", now.String())
 	}
@@ -324,10 +324,11 @@ func (s *Syncer) update(change func()) {
 
 // run completes the data: ATXs, layers, state (spec 08 §8.2).
 func (s *Syncer) run(ctx context.Context, p catchup.Progress) error {
-	if len(s.deps.Peers.Ranked(0)) == 0 {
+	const noShuffle = 0
+	if len(s.deps.Peers.Ranked(noShuffle)) == 0 {
 		return errNoPeers
 	}
-	if s.deps.Clock().Doubted { // they would list the layers of the future as empty
+	if s.deps.Clock().Doubted { // peers would list the layers of the future as empty
 		return errClock
 	}
 	if err := s.loadSources(ctx); err != nil {
@@ -349,14 +350,14 @@ func (s *Syncer) run(ctx context.Context, p catchup.Progress) error {
 		return err
 	}
 	if s.Status().Synced {
-		s.compare(ctx, p)
-		s.review(ctx, p)
+		s.compareMeshes(ctx, p)
+		s.refetchUndecided(ctx, p)
 	}
 	return nil
 }
 
-// vary returns a duration that differs from d by at most 10 %, so that nodes do not send their
+// withJitter returns a duration that differs from d by at most 10 %, so that nodes do not send their
 // requests at the same time.
-func vary(d time.Duration) time.Duration {
+func withJitter(d time.Duration) time.Duration {
 	return time.Duration(float64(d) * (0.9 + 0.2*rand.Float64()))
 }

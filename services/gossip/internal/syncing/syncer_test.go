@@ -315,7 +315,7 @@ func TestInterleave_OrdersATXsByEpoch(t *testing.T) {
 	lists := []*listing{{}, {}, {}}
 	var expected []wire.Hash32
 	for _, epoch := range []byte{0, 1, 0, 0, 2, 1, 1, 2, 2} { // a sample of the later ones comes early
-		for range sample {
+		for range sampleSize {
 			id := wire.Hash32{byte(len(lists[epoch].unknown)), epoch}
 			lists[epoch].unknown, expected = append(lists[epoch].unknown, id), append(expected, id)
 		}
@@ -332,7 +332,7 @@ func TestPublished_ChangesLateInTheEpoch(t *testing.T) {
 	for _, c := range []struct{ layer, publish, next wire.LayerID }{
 		{0, 0, 9}, {8, 0, 9}, {9, 0, 19}, {10, 0, 19}, {19, 1, 29}, {28, 1, 29},
 	} {
-		publish, next := s.published(c.layer)
+		publish, next := s.followedEpoch(c.layer)
 		require.EqualValues(t, c.publish, publish, "layer %d", c.layer)
 		require.Equal(t, c.next, next, "layer %d", c.layer)
 	}

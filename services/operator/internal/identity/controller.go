@@ -80,7 +80,7 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return r.finalize(ctx, identity, snapshot)
 	}
 	// Storage workers and pools report an outage of the node, so that thousands of identities need not.
-	ignoresOutage := snapshot.Err != nil && imported(identity)
+	ignoresOutage := snapshot.Err != nil && isImported(identity)
 	if ignoresOutage || errors.Is(snapshot.Err, node.ErrStarting) {
 		return reconcile.Result{RequeueAfter: r.node.Interval}, nil
 	}
@@ -106,7 +106,7 @@ func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snap
 	problem := r.importKey(ctx, i, s, &change)
 	cluster.Set(i, &i.Status.Conditions, api.KeyImported, problem)
 	row = s.Identities[i.Status.ID] // the import may have set the id
-	describe(&i.Status, &row)
+	copyNodeStatus(&i.Status, &row)
 	if problem == nil {
 		problem = cmp.Or(nodeProblem(&row), change.problem(i), r.labelKeySecret(ctx, i))
 	}

@@ -25,8 +25,8 @@ import (
 // actionTimeout bounds a call of the node. All calls are idempotent, so they are repeated after it.
 const actionTimeout = time.Minute
 
-// imported reports whether the node accepted the present spec.
-func imported(i *api.Identity) bool {
+// isImported reports whether the node accepted the present spec.
+func isImported(i *api.Identity) bool {
 	c := meta.FindStatusCondition(i.Status.Conditions, api.KeyImported)
 	return c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration == i.Generation
 }
@@ -34,7 +34,7 @@ func imported(i *api.Identity) bool {
 // importKey makes every activation have the key and the options, and sets the status' ID and Ticket.
 func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Snapshot, c *change) error {
 	row := s.Identities[i.Status.ID]
-	keyInUse := imported(i) && row.Loaded && !row.Signing.Stopped()
+	keyInUse := isImported(i) && row.Loaded && !row.Signing.Stopped()
 	if keyInUse && proto.Equal(row.Options, c.options) {
 		return nil
 	}
@@ -79,7 +79,7 @@ func (k *keyImport) run(ctx context.Context) (err error) {
 	if err != nil || reply.Imported {
 		return err
 	}
-	return k.bring(ctx, reply)
+	return k.transferExistingKey(ctx, reply)
 }
 
 // generate creates a key, stores it in a new Secret, and only then transfers it. It asks the node first, which refuses
@@ -93,7 +93,7 @@ func (k *keyImport) generate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if k.known != "" { // only the node's database is restored so far
+	if k.known != "" { // as after a restore of the node's database without the Secrets
 		return cluster.Problem("KeyMissing", "the node knows this name as the identity %s; restore the Secret %s, "+
 			"or use another name", k.known, k.SecretKey(k.identity.KeySecret()))
 	}
@@ -108,8 +108,9 @@ func (k *keyImport) generate(ctx context.Context) error {
 	return k.transfer(ctx, key, keyfile.Statement{Ticket: reply.Ticket, Generated: true})
 }
 
-// bring transfers the key of an existing Secret, if the node has only lost its file, or if the Secret has the ticket.
-func (k *keyImport) bring(ctx context.Context, reply *pb.ImportKeyResponse) error {
+// transferExistingKey transfers the key of an existing Secret, if the node has only lost its file, or if the Secret has
+// the ticket.
+func (k *keyImport) transferExistingKey(ctx context.Context, reply *pb.ImportKeyResponse) error {
 	i := k.identity
 	ticket := reply.Ticket
 	key, annotations, err := k.readKey(ctx, i)

@@ -25,7 +25,7 @@ func TestLabelKeySecret_ReadsOnlyAChangedSecret(t *testing.T) {
 	require.NoError(t, c.Create(t.Context(), secret))
 	require.NoError(t, r.labelKeySecret(t.Context(), i))
 
-	describe(&i.Status, new(node.Identity))
+	copyNodeStatus(&i.Status, new(node.Identity))
 	onlyCache := &reconciler{Client: new(cluster.Client), cache: c}
 	require.NoError(t, onlyCache.labelKeySecret(t.Context(), i))
 

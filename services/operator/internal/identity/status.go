@@ -14,8 +14,9 @@ import (
 	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
-// describe sets the fields of a status that come from the node. row is zero if the node does not know the identity.
-func describe(s *api.IdentityStatus, row *node.Identity) {
+// copyNodeStatus sets the fields of a status that come from the node. row is zero if the node does not know the
+// identity.
+func copyNodeStatus(s *api.IdentityStatus, row *node.Identity) {
 	state := cmp.Or(row.State, pb.IdentityState_pending)
 	progress := row.Progress
 	*s = api.IdentityStatus{
@@ -57,7 +58,7 @@ func seconds(t time.Time) *metav1.Time { return new(metav1.Unix(t.Unix(), 0)) }
 // nodeProblem returns the worst problem that the node reports for an imported identity, or nil.
 func nodeProblem(row *node.Identity) error {
 	switch {
-	case row.Signing.Stopped(): // until then importKey has the problem
+	case row.Signing.Stopped(): // the import has succeeded, but the snapshot does not show that yet
 		return cluster.Progress("Resuming", "the node has accepted the key transfer")
 	case row.DataError != "":
 		return cluster.Problem("DataUnavailable", "%s", row.DataError)

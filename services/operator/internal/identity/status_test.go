@@ -31,7 +31,7 @@ func TestDescribe(t *testing.T) {
 		},
 	} {
 		status := api.IdentityStatus{ETA: "outdated", Phase: "Registered"} // as release 0.2.0 has stored it
-		describe(&status, &row)
+		copyNodeStatus(&status, &row)
 		require.Equal(t, expected, status)
 	}
 }

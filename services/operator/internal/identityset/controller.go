@@ -47,7 +47,7 @@ func (r *reconciler) Reconcile(ctx context.Context, set *api.IdentitySet) (recon
 		}
 	}
 	old := set.DeepCopy()
-	notReady := sum(set, members)
+	notReady := summarizeMembers(set, members)
 	scaleErr := r.scale(ctx, set, members)
 	if _, err := r.Save(ctx, old, set, &set.Status.Conditions, cmp.Or(scaleErr, notReady)); err != nil {
 		return reconcile.Result{}, err
@@ -106,9 +106,9 @@ func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name stri
 	return client.IgnoreAlreadyExists(r.Create(ctx, i))
 }
 
-// sum sets the set's status from its members, and returns why the set is not ready. Among the members that are not
-// ready, it quotes the first by name.
-func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
+// summarizeMembers sets the set's status from its members, and returns why the set is not ready. Among the members that
+// are not ready, it quotes the first by name.
+func summarizeMembers(set *api.IdentitySet, members map[string]*api.Identity) error {
 	s := &set.Status
 	*s = api.IdentitySetStatus{Replicas: int32(len(members)), Conditions: s.Conditions}
 	var first string
@@ -128,7 +128,7 @@ func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
 		}
 	}
 	switch {
-	case why != nil: // the identity has the event
+	case why != nil: // Progress causes no event: the identity has reported its own
 		return cluster.Progress(why.Reason, "%d of %d identities are not ready; %s: %s",
 			s.Replicas-s.Ready, s.Replicas, first, why.Message)
 	case s.Ready != set.Spec.Replicas || s.Replicas != set.Spec.Replicas:

@@ -20,5 +20,6 @@ func TestSum_NamesTheFirstProblem(t *testing.T) {
 			},
 		}
 	}
-	require.EqualError(t, sum(new(api.IdentitySet), members), "3 of 3 identities are not ready; b: DataUnavailable")
+	require.EqualError(t, summarizeMembers(new(api.IdentitySet), members),
+		"3 of 3 identities are not ready; b: DataUnavailable")
 }

@@ -16,10 +16,10 @@ import (
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-// silence is how long a gateway may send no status. That is longer than it waits for Postgres.
-const silence = 75 * time.Second
+// maxSilence is how long a gateway may send no status. That is longer than it waits for Postgres.
+const maxSilence = 75 * time.Second
 
-var errSilent = fmt.Errorf("the API gateway sent no status for %s", silence)
+var errSilent = fmt.Errorf("the API gateway sent no status for %s", maxSilence)
 
 // session is what one connection has received.
 type session struct {
@@ -31,8 +31,8 @@ type session struct {
 	work   *pb.Work
 	// update collects the messages of one update. Before the first is complete, no snapshot is published: it would
 	// lack identities.
-	update   pb.IdentityChanges
-	complete bool
+	update         pb.IdentityChanges
+	hasFirstUpdate bool
 }
 
 // follow publishes snapshots from one connection, and returns why that has ended. It starts its three sources in order,
@@ -50,7 +50,7 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 	statuses := receive(ctx, streams, client.WatchStatus)
 	var changes <-chan *pb.IdentityChanges
 	var work <-chan *pb.Work
-	silent := time.NewTimer(silence)
+	silent := time.NewTimer(maxSilence)
 	for {
 		select {
 		case <-ctx.Done():
@@ -65,7 +65,7 @@ func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 			}
 			s.refresh()
 		case s.status = <-statuses:
-			silent.Reset(silence)
+			silent.Reset(maxSilence)
 			if err := unavailable(s.status, postgres); err != nil {
 				return err
 			}
@@ -82,7 +82,7 @@ func (n *Node) pollWork(ctx context.Context, g *actor.Group, client pb.NodeServi
 	out := make(chan *pb.Work)
 	g.Go(func() error {
 		for {
-			call, cancel := context.WithTimeout(ctx, silence)
+			call, cancel := context.WithTimeout(ctx, maxSilence)
 			work, err := client.GetWork(call, new(pb.GetWorkRequest))
 			cancel()
 			if err == nil {
@@ -134,7 +134,7 @@ func (s *session) add(c *pb.IdentityChanges) {
 	old := s.node.Latest().Identities
 	next := s.applyUpdate(old)
 	s.update.Reset()
-	s.complete = true
+	s.hasFirstUpdate = true
 	s.publish(Snapshot{Identities: next, Named: byName(next)})
 	s.reportChanges(old, next)
 }
@@ -142,7 +142,7 @@ func (s *session) add(c *pb.IdentityChanges) {
 // applyUpdate returns the identities after the collected update. It leaves out identities that belong to no resource.
 func (s *session) applyUpdate(old map[string]Identity) map[string]Identity {
 	next := make(map[string]Identity)
-	if s.complete { // the first update replaces what an earlier connection has received
+	if s.hasFirstUpdate { // the first update replaces what an earlier connection has received
 		maps.Copy(next, old)
 	}
 	for _, id := range s.update.Removed {
@@ -173,7 +173,7 @@ func (s *session) reportChanges(old, next map[string]Identity) {
 
 // refresh publishes a new status or new work.
 func (s *session) refresh() {
-	if s.complete {
+	if s.hasFirstUpdate {
 		s.publish(*s.node.Latest())
 	}
 }

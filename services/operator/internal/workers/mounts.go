@@ -96,10 +96,10 @@ func (p *storagePass) tryMount(ctx context.Context, base *corev1.Pod, d *disk) (
 	name := p.name + "-mount-" + hash(p.name, d.Claim, d.ReadOnly)
 	existing := p.unneeded[name]
 	if existing == nil {
-		if !p.suspects(d) {
+		if !p.mayBlockStart(d) {
 			return true
 		}
-		p.create(ctx, trial(base, name, &d.Disk))
+		p.create(ctx, trialPod(base, name, &d.Disk))
 		return false
 	}
 	age := p.now.Sub(existing.CreationTimestamp.Time)
@@ -116,8 +116,8 @@ func (p *storagePass) tryMount(ctx context.Context, base *corev1.Pod, d *disk) (
 	return age > trialTime
 }
 
-// suspects reports whether the pod has waited too long for something that may be this disk.
-func (p *storagePass) suspects(d *disk) bool {
+// mayBlockStart reports whether the pod has waited too long for something that may be this disk.
+func (p *storagePass) mayBlockStart(d *disk) bool {
 	switch {
 	case len(p.disks) == 1, !p.mounts(d):
 		return false
@@ -127,8 +127,8 @@ func (p *storagePass) suspects(d *disk) bool {
 	return p.overdue(p.pod, corev1.PodReadyToStartContainers)
 }
 
-func trial(worker *corev1.Pod, name string, d *api.Disk) *corev1.Pod {
-	pod := once(worker, name, roleMount, "smeshery", "version")
+func trialPod(worker *corev1.Pod, name string, d *api.Disk) *corev1.Pod {
+	pod := oneShotPod(worker, name, roleMount, "smeshery", "version")
 	mount(pod, d)
 	// Otherwise an unbound claim might get a volume on another machine.
 	pod.Spec.Affinity.PodAffinity = &corev1.PodAffinity{

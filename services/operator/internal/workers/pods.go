@@ -67,9 +67,9 @@ func withRevision(pod *corev1.Pod) *corev1.Pod {
 	return pod
 }
 
-// once returns a pod that runs one command where a worker would run, and then ends. Its volumes are empty, so it has
-// none of the worker's credentials.
-func once(worker *corev1.Pod, name, role string, command ...string) *corev1.Pod {
+// oneShotPod returns a pod that runs one command where a worker would run, and then ends. Its volumes are empty, so it
+// has none of the worker's credentials.
+func oneShotPod(worker *corev1.Pod, name, role string, command ...string) *corev1.Pod {
 	pod := worker.DeepCopy()
 	pod.Name = name
 	pod.Labels[api.LabelRole] = role
@@ -80,7 +80,7 @@ func once(worker *corev1.Pod, name, role string, command ...string) *corev1.Pod 
 	c := &pod.Spec.Containers[0]
 	c.Command = command
 	c.Args = nil
-	c.Resources = corev1.ResourceRequirements{Limits: extended(pod)}
+	c.Resources = corev1.ResourceRequirements{Limits: deviceResources(pod)}
 	c.Ports = nil
 	c.StartupProbe = nil
 	c.LivenessProbe = nil
@@ -122,8 +122,8 @@ func (p *pass) overdue(pod *corev1.Pod, kind corev1.PodConditionType) bool {
 	return c.Status == corev1.ConditionFalse && p.now.Sub(c.LastTransitionTime.Time) > startTimeout
 }
 
-// failing describes why a pod's container does not start, or crashes; empty if it does neither.
-func failing(pod *corev1.Pod) string {
+// failureReason describes why a pod's container does not start, or crashes; empty if it does neither.
+func failureReason(pod *corev1.Pod) string {
 	normalStart := []string{"ContainerCreating", "PodInitializing"}
 	for _, c := range pod.Status.ContainerStatuses {
 		if w := c.State.Waiting; w != nil && !slices.Contains(normalStart, w.Reason) {
@@ -135,7 +135,7 @@ func failing(pod *corev1.Pod) string {
 
 // failure returns the problem of a worker that has a Kubernetes node, and does not work.
 func (p *pass) failure(pod *corev1.Pod) error {
-	if why := failing(pod); why != "" {
+	if why := failureReason(pod); why != "" {
 		return cluster.Problem("WorkerFailed", "%s", why)
 	}
 	if p.overdue(pod, corev1.PodReady) {

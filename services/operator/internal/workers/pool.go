@@ -59,7 +59,7 @@ func (p *poolPass) runGPUWorkers(ctx context.Context) error {
 	c := &base.Spec.Containers[0]
 	c.Image = cmp.Or(spec.Image, c.Image)
 	base.Spec.Affinity.NodeAffinity = p.withDevice()
-	base = withRevision(separated(base))
+	base = withRevision(onePerKubernetesNode(base))
 	room, noDevices := p.findDevices(ctx, base)
 	labels := p.snapshot.Work.GetLabelsToInitialize()
 	needed := int(min((labels+labelsPerWorker-1)/labelsPerWorker, uint64(spec.MaxWorkers)))
@@ -88,7 +88,7 @@ func (p *poolPass) runK2PowWorkers(ctx context.Context) error {
 	}
 	n := int(spec.Workers)
 	workers := demand{needed: n, room: n, most: n}
-	return p.scale(ctx, withRevision(separated(base)), workers, &p.pool.Status.K2PowWorkers)
+	return p.scale(ctx, withRevision(onePerKubernetesNode(base)), workers, &p.pool.Status.K2PowWorkers)
 }
 
 // nextGap returns the start of the first gap, of any schedule, that is not over and still has a proof to make; zero if
@@ -104,9 +104,10 @@ func (p *poolPass) nextGap() (opens time.Time) {
 	return opens
 }
 
-// separated allows one such pod on a Kubernetes node, unless a device plugin prevents that two share a device.
-func separated(pod *corev1.Pod) *corev1.Pod {
-	if len(extended(pod)) == 0 {
+// onePerKubernetesNode allows one such pod on a Kubernetes node, unless a device plugin prevents that two share a
+// device.
+func onePerKubernetesNode(pod *corev1.Pod) *corev1.Pod {
+	if len(deviceResources(pod)) == 0 {
 		pod.Spec.Affinity.PodAntiAffinity = &corev1.PodAntiAffinity{
 			RequiredDuringSchedulingIgnoredDuringExecution: sameKubernetesNode(pod),
 		}
@@ -114,8 +115,8 @@ func separated(pod *corev1.Pod) *corev1.Pod {
 	return pod
 }
 
-// extended returns the resources of device plugins that a pod needs.
-func extended(pod *corev1.Pod) corev1.ResourceList {
+// deviceResources returns the resources of device plugins that a pod needs.
+func deviceResources(pod *corev1.Pod) corev1.ResourceList {
 	found := make(corev1.ResourceList)
 	for name, amount := range pod.Spec.Containers[0].Resources.Limits {
 		if strings.Contains(string(name), "/") {
@@ -153,7 +154,7 @@ func (p *poolPass) scale(ctx context.Context, base *corev1.Pod, d demand, readyW
 	}
 	existing := maps.Clone(p.unneeded)
 	var have podCount
-	for i, pod := range p.current(base) {
+	for i, pod := range p.currentPods(base) {
 		if !d.keeps(pod, have) {
 			break
 		}
@@ -193,8 +194,8 @@ func (p *poolPass) createWorkers(
 	}
 }
 
-// current returns the pods that were made from base and have not ended, those with a Kubernetes node first.
-func (p *poolPass) current(base *corev1.Pod) (pods []*corev1.Pod) {
+// currentPods returns the pods that were made from base and have not ended, those with a Kubernetes node first.
+func (p *poolPass) currentPods(base *corev1.Pod) (pods []*corev1.Pod) {
 	for _, pod := range p.unneeded {
 		madeFromBase := pod.Labels[api.LabelRole] == base.Labels[api.LabelRole] &&
 			pod.Annotations[revision] == base.Annotations[revision]

@@ -37,7 +37,7 @@ func (p *poolPass) nodeLabel(name string) string {
 	return p.name + "." + p.Namespace + ".opencl.smeshery.io/" + name
 }
 
-func (p *poolPass) number(m *corev1.Node, label string) int64 {
+func (p *poolPass) numericLabel(m *corev1.Node, label string) int64 {
 	n, _ := strconv.ParseInt(m.Labels[p.nodeLabel(label)], 10, 64) // 0 if it is missing
 	return n
 }
@@ -76,9 +76,9 @@ func (p *poolPass) findDevices(ctx context.Context, base *corev1.Pod) (room int,
 			continue
 		}
 		candidates++
-		if p.number(kubeNode, labelMemory) >= p.minMemory() {
+		if p.numericLabel(kubeNode, labelMemory) >= p.minMemory() {
 			p.pool.Status.KubernetesNodes++
-			room += slots(base, kubeNode)
+			room += workerSlots(base, kubeNode)
 		}
 		probing = cmp.Or(probing, p.probeKubernetesNode(ctx, base, kubeNode))
 	}
@@ -94,10 +94,10 @@ func (p *poolPass) findDevices(ctx context.Context, base *corev1.Pod) (room int,
 			"To probe again at once: kubectl label nodes --all %s-", candidates, p.nodeLabel(labelRevision)))
 }
 
-// slots returns for how many such pods a Kubernetes node has devices.
-func slots(pod *corev1.Pod, m *corev1.Node) int {
+// workerSlots returns for how many such pods a Kubernetes node has devices.
+func workerSlots(pod *corev1.Pod, m *corev1.Node) int {
 	var counts []int64
-	for name, amount := range extended(pod) {
+	for name, amount := range deviceResources(pod) {
 		if has := m.Status.Allocatable[name]; amount.Value() > 0 {
 			counts = append(counts, has.Value()/amount.Value())
 		}
@@ -110,7 +110,7 @@ func slots(pod *corev1.Pod, m *corev1.Node) int {
 
 // fits reports whether the pod could run on the Kubernetes node, if that was idle and had the device.
 func fits(pod *corev1.Pod, kubeNode *corev1.Node) bool {
-	for _, needs := range []corev1.ResourceList{pod.Spec.Containers[0].Resources.Requests, extended(pod)} {
+	for _, needs := range []corev1.ResourceList{pod.Spec.Containers[0].Resources.Requests, deviceResources(pod)} {
 		for name, amount := range needs {
 			if amount.Cmp(kubeNode.Status.Allocatable[name]) > 0 {
 				return false
@@ -118,7 +118,8 @@ func fits(pod *corev1.Pod, kubeNode *corev1.Node) bool {
 		}
 	}
 	for _, taint := range kubeNode.Spec.Taints {
-		tolerates := func(t corev1.Toleration) bool { return t.ToleratesTaint(logr.Discard(), &taint, true) }
+		const withComparisons = true // allows the operators Lt and Gt
+		tolerates := func(t corev1.Toleration) bool { return t.ToleratesTaint(logr.Discard(), &taint, withComparisons) }
 		if taint.Effect != corev1.TaintEffectPreferNoSchedule && !slices.ContainsFunc(pod.Spec.Tolerations, tolerates) {
 			return false
 		}
@@ -131,9 +132,9 @@ func fits(pod *corev1.Pod, kubeNode *corev1.Node) bool {
 // probe is needed.
 func (p *poolPass) probeKubernetesNode(ctx context.Context, base *corev1.Pod, kubeNode *corev1.Node) error {
 	current := hash(base.Annotations[revision], kubeNode.Status.NodeInfo.BootID)
-	probed := p.number(kubeNode, labelProbed)
+	probed := p.numericLabel(kubeNode, labelProbed)
 	labelsAreCurrent := kubeNode.Labels[p.nodeLabel(labelRevision)] == current
-	retryWithoutDevice := p.number(kubeNode, labelMemory) <= 0 && p.now.Sub(time.Unix(probed, 0)) >= probeAgain
+	retryWithoutDevice := p.numericLabel(kubeNode, labelMemory) <= 0 && p.now.Sub(time.Unix(probed, 0)) >= probeAgain
 	if labelsAreCurrent && !retryWithoutDevice {
 		return nil
 	}
@@ -142,21 +143,21 @@ func (p *poolPass) probeKubernetesNode(ctx context.Context, base *corev1.Pod, ku
 	p.keep(name)
 	switch {
 	case pod == nil:
-		p.create(ctx, probe(base, name, kubeNode.Name))
+		p.create(ctx, probePod(base, name, kubeNode.Name))
 	case ended(pod):
-		found := p.result(pod)
+		found := p.probeLabels(pod)
 		found[labelRevision] = current
 		found[labelProbed] = strconv.FormatInt(p.now.Unix(), 10)
 		p.setLabels(ctx, kubeNode, found)
-	case failing(pod) != "":
-		return cluster.Problem("ProbeFailed", "%s", failing(pod))
+	case failureReason(pod) != "":
+		return cluster.Problem("ProbeFailed", "%s", failureReason(pod))
 	}
 	return cluster.Progress("Probing", "the pods %s-probe-* search for OpenCL devices", p.pool.Name)
 }
 
-// probe returns a pod that sees the devices of a GPU worker.
-func probe(worker *corev1.Pod, name, kubernetesNode string) *corev1.Pod {
-	pod := once(worker, name, roleProbe,
+// probePod returns a pod that sees the devices of a GPU worker.
+func probePod(worker *corev1.Pod, name, kubernetesNode string) *corev1.Pod {
+	pod := oneShotPod(worker, name, roleProbe,
 		"sh", "-c", "smeshery post providers --json >"+worker.Spec.Containers[0].TerminationMessagePath)
 	pod.Spec.ActiveDeadlineSeconds = new(int64(600)) // drivers can hang
 	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: affinity(
@@ -166,8 +167,8 @@ func probe(worker *corev1.Pod, name, kubernetesNode string) *corev1.Pod {
 	return pod
 }
 
-// result returns the labels for a probe that has ended; none if it failed.
-func (p *poolPass) result(pod *corev1.Pod) map[string]string {
+// probeLabels returns the labels for a probe that has ended; none if it failed.
+func (p *poolPass) probeLabels(pod *corev1.Pod) map[string]string {
 	output := pod.Status.Message
 	if s := pod.Status.ContainerStatuses; len(s) > 0 && s[0].State.Terminated != nil {
 		output = s[0].State.Terminated.Message

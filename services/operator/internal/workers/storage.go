@@ -55,7 +55,7 @@ func (p *storagePass) run(ctx context.Context) error {
 	case p.pod == nil:
 		p.create(ctx, next)
 	case ended(p.pod): // it is deleted, and a later pass creates it again
-	case !settled, p.suffices(next), p.protectsClaim():
+	case !settled, p.mayKeepPod(next), p.protectsClaim():
 		p.keep(p.pod.Name)
 	}
 	return cmp.Or(p.apply(ctx), p.describe(ctx), p.drain(ctx))
@@ -120,14 +120,14 @@ func mount(pod *corev1.Pod, d *api.Disk) string {
 	return m.MountPath
 }
 
-// suffices reports whether the pod need not be replaced by next now. A change of the resource's spec replaces it at
+// mayKeepPod reports whether the pod need not be replaced by next now. A change of the resource's spec replaces it at
 // once. An upgrade of the release waits for its proofs, because a proof on a read-only disk would lose all its work.
-func (p *storagePass) suffices(next *corev1.Pod) bool {
+func (p *storagePass) mayKeepPod(next *corev1.Pod) bool {
 	if p.pod.Annotations[revision] == next.Annotations[revision] {
 		return true
 	}
 	specChanged := p.pod.Annotations[specRevision] != next.Annotations[specRevision]
-	works := p.pod.Status.Phase == corev1.PodRunning && failing(p.pod) == ""
+	works := p.pod.Status.Phase == corev1.PodRunning && failureReason(p.pod) == ""
 	if specChanged || !works {
 		return false
 	}

@@ -34,6 +34,7 @@ func Register(
 			}
 			return nil
 		}
+		// Some identities were registered before, so we compare their stored challenges with these.
 		return readBack(ctx, tx, round, list, accepted)
 	})
 	if err != nil {

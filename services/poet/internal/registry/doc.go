@@ -8,4 +8,7 @@
 // Failure: without Postgres registrations fail with internal errors, and clients retry.
 // If the worker closes a round before this front end does, registrations are validated
 // again for the next round.
+//
+// A round's members are its registrations. A proof is read, cached and sent in pieces. The challenge for proofs of work
+// changes with the root of each new proof.
 package registry

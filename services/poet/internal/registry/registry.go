@@ -73,13 +73,13 @@ func (r *Registry) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case first := <-r.in:
-			r.write(ctx, r.more(first))
+			r.write(ctx, r.collectBatch(first))
 		}
 	}
 }
 
-// more adds queued registrations for the same round.
-func (r *Registry) more(first *entry) []*entry {
+// collectBatch adds queued registrations for the same round.
+func (r *Registry) collectBatch(first *entry) []*entry {
 	batch := []*entry{first}
 	for len(batch) < maxBatch {
 		select {
@@ -108,7 +108,7 @@ func (r *Registry) write(ctx context.Context, batch []*entry) {
 	accepted, fresh, err := db.Register(ctx, r.db, round,
 		store.Column(batch, func(e **entry) poet.Registration { return (*e).Registration }))
 	if errors.Is(err, db.ErrClosed) {
-		err = r.reopen(ctx, round)
+		err = r.openOrMarkClosed(ctx, round)
 	}
 	if err == nil { // before the replies, or the next request could find room in a full round
 		r.mu.Lock()
@@ -141,10 +141,10 @@ func awaitLeaving(ctx context.Context, batch []*entry) error {
 	return context.Canceled
 }
 
-// reopen handles a round that accepted nothing: it creates the round if it does not
+// openOrMarkClosed handles a round that accepted nothing: it creates the round if it does not
 // exist, or else records that it is closed. It returns db.ErrClosed either way, and the
 // requests are validated again.
-func (r *Registry) reopen(ctx context.Context, round uint32) error {
+func (r *Registry) openOrMarkClosed(ctx context.Context, round uint32) error {
 	closed, ok, err := db.Closed(ctx, r.db, round)
 	if err != nil {
 		return err
@@ -191,7 +191,7 @@ func (r *Registry) register(ctx context.Context, round uint32, reg poet.Registra
 
 // checkCapacity returns an error if the round is full (spec 03 §8.2 check 6).
 func (r *Registry) checkCapacity(ctx context.Context, round uint32) error {
-	if err := r.count(ctx, round); err != nil {
+	if err := r.loadMemberCount(ctx, round); err != nil {
 		return err
 	}
 	r.mu.Lock()
@@ -202,8 +202,8 @@ func (r *Registry) checkCapacity(ctx context.Context, round uint32) error {
 	return nil
 }
 
-// count reads the number of a round's members, once.
-func (r *Registry) count(ctx context.Context, round uint32) error {
+// loadMemberCount reads the number of a round's members, once.
+func (r *Registry) loadMemberCount(ctx context.Context, round uint32) error {
 	r.counting.Lock()
 	defer r.counting.Unlock()
 	if r.counted == round+1 {
@@ -254,7 +254,8 @@ func (r *Registry) Handle(ctx context.Context, request rest.Request) Response {
 		}
 	}
 	var response rest.Response
-	for range 3 {
+	const maxAttempts = 3
+	for range maxAttempts {
 		now := r.now()
 		round := r.Open(now)
 		rounds := &attempt{ctx: ctx, registry: r, round: round, failed: failed}

@@ -9,4 +9,7 @@
 // Another replica that takes over has no files and restarts the round with the remaining
 // time: fewer leaves, the same deadline. Without Postgres the work continues, and the
 // proof is saved once Postgres is available.
+//
+// A round's statement is the Merkle root of its members, the registered challenges. The work is to hash leaves on it,
+// one after another, until the round ends. The worker is paused while the clock may be wrong.
 package worker

@@ -135,7 +135,7 @@ func (w *Worker) followCalendar(ctx context.Context, state *agenda, open uint32,
 	if state.working != nil || state.idle {
 		return nil
 	}
-	next, err := w.next(ctx, state.term, now)
+	next, err := w.nextRound(ctx, state.term, now)
 	if err != nil {
 		return err
 	}
@@ -159,8 +159,8 @@ func (w *Worker) stopWork(state *agenda) {
 	}
 }
 
-// next returns the round to work on. It skips rounds that ended before their work began.
-func (w *Worker) next(ctx context.Context, term lease.Leadership, now time.Time) (*uint32, error) {
+// nextRound returns the round to work on. It skips rounds that ended before their work began.
+func (w *Worker) nextRound(ctx context.Context, term lease.Leadership, now time.Time) (*uint32, error) {
 	list, err := db.Unproved(ctx, w.db)
 	if err != nil {
 		return nil, err

@@ -52,7 +52,7 @@ func linkTx(ctx context.Context, tx pgx.Tx, blocks []Block) error {
 	}
 	return copyTx(ctx, tx, copyLinksSQL, slices.Values(blocks), func(r *rowBuffer, b Block) error {
 		for i := range b.Body.TxIDs {
-			r.row(3)
+			r.beginRow(3) // the number of columns
 			r.bytes(b.Body.TxIDs[i][:])
 			r.bigint(uint64(b.Body.LayerIndex))
 			r.bytes(b.ID[:])

@@ -21,7 +21,7 @@ const copyHeader = "PGCOPY\n\xff\r\n\x00\x00\x00\x00\x00\x00\x00\x00\x00"
 // byteaOID is the type of bytea in the catalogue of every server.
 const byteaOID = 17
 
-func (r *rowBuffer) row(columns int) { r.b = binary.BigEndian.AppendUint16(r.b, uint16(columns)) }
+func (r *rowBuffer) beginRow(columns int) { r.b = binary.BigEndian.AppendUint16(r.b, uint16(columns)) }
 
 func (r *rowBuffer) size(n int) { r.b = binary.BigEndian.AppendUint32(r.b, uint32(n)) }
 
@@ -45,7 +45,7 @@ func (r *rowBuffer) bigint(v uint64) {
 // encoded appends a bytea column whose value put appends.
 func (r *rowBuffer) encoded(put func([]byte) ([]byte, error)) error {
 	at := len(r.b)
-	r.size(0)
+	r.size(0) // a placeholder for the length, which is set at the end
 	var err error
 	if r.b, err = put(r.b); err != nil {
 		return err
@@ -57,7 +57,7 @@ func (r *rowBuffer) encoded(put func([]byte) ([]byte, error)) error {
 // array appends a bytea[] column of n elements.
 func (r *rowBuffer) array(n int, element func(i int) []byte) {
 	at := len(r.b)
-	r.size(0)
+	r.size(0) // a placeholder for the length, which is set at the end
 	dimensions := min(n, 1)
 	r.size(dimensions)
 	r.size(0) // no nulls
@@ -105,7 +105,7 @@ func (s *copySource[T]) fill() error {
 		row, ok := s.next()
 		if !ok {
 			s.done = true
-			s.row(-1) // the end
+			s.beginRow(-1) // the end
 			return nil
 		}
 		if err := s.put(&s.rowBuffer, row); err != nil {

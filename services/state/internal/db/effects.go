@@ -27,10 +27,11 @@ func WriteAccountsTx(ctx context.Context, tx pgx.Tx, accounts []wire.Account) er
 	if len(accounts) == 0 {
 		return nil
 	}
-	return copyTx(ctx, tx, copyAccountsSQL, ascending(accounts, func(a *wire.Account) []byte { return a.Address[:] }),
+	return copyTx(ctx, tx, copyAccountsSQL,
+		indicesByKey(accounts, func(a *wire.Account) []byte { return a.Address[:] }),
 		func(r *rowBuffer, i int) error {
 			a := &accounts[i]
-			r.row(6)
+			r.beginRow(6) // the number of columns
 			r.bytes(a.Address[:])
 			r.integer(uint32(a.Layer))
 			r.bigint(a.Balance)
@@ -57,7 +58,7 @@ func WriteEffectsTx(ctx context.Context, tx pgx.Tx, e *vm.Effects) error {
 		return nil
 	}
 	return copyTx(ctx, tx, copyRewardsSQL, slices.Values(e.Rewards), func(r *rowBuffer, w wire.Reward) error {
-		r.row(5)
+		r.beginRow(5) // the number of columns
 		r.bytes(w.SmesherID[:])
 		r.integer(uint32(w.Layer))
 		r.bytes(w.Coinbase[:])
@@ -71,10 +72,10 @@ func writeResultsTx(ctx context.Context, tx pgx.Tx, executed []vm.Executed) erro
 	if len(executed) == 0 {
 		return nil
 	}
-	return copyTx(ctx, tx, copyResultsSQL, ascending(executed, func(x *vm.Executed) []byte { return x.ID[:] }),
+	return copyTx(ctx, tx, copyResultsSQL, indicesByKey(executed, func(x *vm.Executed) []byte { return x.ID[:] }),
 		func(r *rowBuffer, i int) error {
 			x := &executed[i]
-			r.row(6)
+			r.beginRow(6) // the number of columns
 			r.bytes(x.ID[:])
 			r.bigint(uint64(x.Result.Layer))
 			r.bytes(x.Result.Block[:])
@@ -89,9 +90,9 @@ func writeResultsTx(ctx context.Context, tx pgx.Tx, executed []vm.Executed) erro
 		})
 }
 
-// ascending returns the indices of rows in the order of their keys: inserting into an
+// indicesByKey returns the indices of rows in the order of their keys: inserting into an
 // index in its order is several times faster than at random.
-func ascending[T any](rows []T, key func(*T) []byte) iter.Seq[int] {
+func indicesByKey[T any](rows []T, key func(*T) []byte) iter.Seq[int] {
 	order := make([]int, len(rows))
 	for i := range order {
 		order[i] = i

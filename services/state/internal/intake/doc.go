@@ -8,4 +8,7 @@
 // Repeats are idempotent: objects are stored by their hash, and looked up before they are
 // validated. Only a broken rule counts against a peer; internal failures are returned as
 // errors.
+//
+// A transaction's principal is the account that pays for it. A transaction is stored with a header once it is verified,
+// and otherwise as raw bytes; mempool.Stored orders these states. The pool is the mempool.
 package intake

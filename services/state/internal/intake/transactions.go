@@ -165,15 +165,15 @@ func (t *Transactions) validate(ctx context.Context, b *batch) error {
 // verify reads the principals' accounts and verifies the signatures of new transactions.
 func (t *Transactions) verify(ctx context.Context, b *batch) error {
 	b.verified = make([]vm.Tx, len(b.ids))
-	var room [4]wire.Address
+	var scratch [4]wire.Address
 	principals := make([]wire.Address, 0, len(b.ids))
 	for i, id := range b.ids {
 		b.verified[i] = vm.Tx{ID: id, Raw: b.in[i].Raw, Verified: b.known[id].Stored >= mempool.WithHeader}
 		if b.verified[i].Verified {
 			continue
 		}
-		if reads := vm.AppendReads(room[:0], b.in[i].Raw); len(reads) > 0 {
-			principals = append(principals, reads[0])
+		if reads := vm.AppendReads(scratch[:0], b.in[i].Raw); len(reads) > 0 {
+			principals = append(principals, reads[0]) // the first account that a transaction reads is its principal
 		}
 	}
 	var err error
@@ -200,7 +200,7 @@ func (t *Transactions) store(ctx context.Context, b *batch) error {
 		return outbox.AddTx(ctx, tx, messages...)
 	})
 	if err != nil {
-		t.Pool.Invalidate() // it already has the transactions
+		t.Pool.Invalidate() // the pool already has these transactions, which may not be stored
 		return fmt.Errorf("transactions: %w", err)
 	}
 	t.Notify()

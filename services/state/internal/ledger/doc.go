@@ -6,6 +6,10 @@
 //	apply (pure):     vm.Machine.Apply
 //	write (one database transaction): accounts, results, rewards, marker, event
 //
+// The effects of a layer are its changed accounts, results and rewards. A transaction of a block is ineffective if it
+// could not be executed. The hooks keep the mempool in step with the ledger. A marker's Seq differs each time that a
+// layer is applied, so it identifies a tip.
+//
 // Invariants:
 //   - A layer is in the database entirely or not at all. Its marker is a row of
 //     state.layers, which has no gaps.

@@ -25,10 +25,10 @@ import (
 func (l *Ledger) Execute(
 	ctx context.Context, layer wire.LayerID, block wire.BlockID, next ...wire.BlockID,
 ) (db.Layer, error) {
-	return l.change(ctx, func(tip db.Layer) (db.Layer, error) {
+	return l.changeAtTip(ctx, func(tip db.Layer) (db.Layer, error) {
 		orderErr := executor.Order(tip.ID, layer)
 		if errors.Is(orderErr, executor.ErrApplied) {
-			return l.repeated(ctx, layer, block)
+			return l.markerOfRepeat(ctx, layer, block)
 		}
 		if orderErr != nil {
 			return db.Layer{}, orderErr
@@ -41,8 +41,8 @@ func (l *Ledger) Execute(
 	})
 }
 
-// repeated returns the marker of a layer that is applied already, unless it has another block.
-func (l *Ledger) repeated(ctx context.Context, layer wire.LayerID, block wire.BlockID) (db.Layer, error) {
+// markerOfRepeat returns the marker of a layer that is applied already, unless it has another block.
+func (l *Ledger) markerOfRepeat(ctx context.Context, layer wire.LayerID, block wire.BlockID) (db.Layer, error) {
 	applied, err := l.marker(ctx, layer)
 	if err != nil {
 		return db.Layer{}, err
@@ -71,7 +71,7 @@ func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pg
 	started := time.Now()
 	effects := &r.effects
 	last := &r.layers[len(r.layers)-1]
-	headers, settle, err := l.hooks.Applying(ctx, Application{
+	headers, updateMempool, err := l.hooks.Applying(ctx, Application{
 		Last: last.ID - 1, Empty: wire.IsZero(last.Block), Effects: effects, Txs: r.txs,
 		After: func(ctx context.Context, addresses []wire.Address) ([]wire.Account, error) {
 			return l.accountsAfter(ctx, effects, addresses)
@@ -80,7 +80,8 @@ func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pg
 	if err != nil {
 		return db.Layer{}, err
 	}
-	settled := time.Now()
+	const committed = true
+	prepared := time.Now()
 	err = l.write(ctx, tip, func(tx pgx.Tx) error {
 		if also != nil {
 			if err := also(tx); err != nil {
@@ -96,15 +97,15 @@ func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pg
 		return l.markTx(ctx, tx, r.layers)
 	})
 	if err != nil {
-		settle(false)
+		updateMempool(!committed)
 		return db.Layer{}, err
 	}
 	l.cache.commit(effects.Accounts)
 	l.tip.Store(last)
 	written := time.Now()
-	settle(true)
-	l.observe("settle", settled.Sub(started)+time.Since(written))
-	l.observe("write", written.Sub(settled))
+	updateMempool(committed)
+	l.observe("settle", prepared.Sub(started)+time.Since(written))
+	l.observe("write", written.Sub(prepared))
 	l.written(effects)
 	return *last, nil
 }

@@ -197,9 +197,9 @@ var errTipChanged = errors.New("another process changed the state")
 // attempts is how often a change is tried while other processes change the tip.
 const attempts = 3
 
-// change runs f under the lock, and again if the tip in the database is not the one that
+// changeAtTip runs f under the lock, and again if the tip in the database is not the one that
 // f built on.
-func (l *Ledger) change(ctx context.Context, f func(tip db.Layer) (db.Layer, error)) (db.Layer, error) {
+func (l *Ledger) changeAtTip(ctx context.Context, f func(tip db.Layer) (db.Layer, error)) (db.Layer, error) {
 	if err := l.acquire(ctx); err != nil {
 		return db.Layer{}, err
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/smeshery/smeshery/services/state/internal/db"
 )
 
-// chunk is how many transactions are loaded and verified together.
-const chunk = 4096
+// chunkSize is how many transactions are loaded and verified together.
+const chunkSize = 4096
 
 // input is an executor.Reader of everything that some blocks refer to, for one block after another.
 type input struct {
@@ -68,8 +68,8 @@ func (l *Ledger) load(ctx context.Context, blocks []*wire.Block) (*input, error)
 	var mu sync.Mutex                     // of in.known
 	group, loading := actor.NewGroup(ctx) // in.read uses ctx after the group has ended
 	group.SetLimit(2 * l.cores)           // half of them wait for the database
-	for start := 0; start < len(in.ids); start += chunk {
-		end := min(start+chunk, len(in.ids))
+	for start := 0; start < len(in.ids); start += chunkSize {
+		end := min(start+chunkSize, len(in.ids))
 		group.Go(func() error {
 			accounts, err := l.loadChunk(loading, in, start, end)
 			if err != nil {

@@ -18,7 +18,7 @@ import (
 func (l *Ledger) ExecuteOptimistic(
 	ctx context.Context, proposed wire.InnerBlock,
 ) (done db.Layer, block *wire.Block, err error) {
-	done, err = l.change(ctx, func(tip db.Layer) (db.Layer, error) {
+	done, err = l.changeAtTip(ctx, func(tip db.Layer) (db.Layer, error) {
 		layer := proposed.LayerIndex
 		orderErr := executor.Order(tip.ID, layer)
 		if errors.Is(orderErr, executor.ErrApplied) {

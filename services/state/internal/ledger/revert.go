@@ -14,7 +14,7 @@ import (
 // Revert undoes the layers above to and returns the marker of the new tip. It is no error
 // if there are none.
 func (l *Ledger) Revert(ctx context.Context, to wire.LayerID) (db.Layer, error) {
-	return l.change(ctx, func(tip db.Layer) (db.Layer, error) {
+	return l.changeAtTip(ctx, func(tip db.Layer) (db.Layer, error) {
 		if to >= tip.ID {
 			return tip, nil
 		}

@@ -46,6 +46,7 @@ func (r *run) add(block wire.BlockID, e *vm.Effects) {
 func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.BlockID) (*run, error) {
 	r := new(run)
 	if wire.IsZero(ids[0]) {
+		// An empty layer has no block, and so needs no reader.
 		effects, err := l.executor.Execute(first-1, first, nil, nil)
 		r.add(ids[0], &effects)
 		return r, err

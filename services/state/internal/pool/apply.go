@@ -19,7 +19,7 @@ var _ ledger.Hooks = (*Pool)(nil)
 // committed.
 func (p *Pool) Applying(ctx context.Context, layer ledger.Application) ([]db.Header, func(committed bool), error) {
 	if layer.Empty {
-		settle, err := p.unpack(ctx, layer)
+		settle, err := p.prepareEmptyLayer(ctx, layer)
 		return nil, settle, err
 	}
 	executed, ineffective, headers := settled(layer)
@@ -29,7 +29,7 @@ func (p *Pool) Applying(ctx context.Context, layer ledger.Application) ([]db.Hea
 	if err != nil {
 		return nil, nil, err
 	}
-	p.reload.Lock()
+	p.reloadMu.Lock()
 	p.beginReload()
 	// Read in parallel to the layer's commit: executed transactions are left out either
 	// way.
@@ -40,7 +40,7 @@ func (p *Pool) Applying(ctx context.Context, layer ledger.Application) ([]db.Hea
 		return err
 	})
 	return headers, func(committed bool) {
-		defer p.reload.Unlock()
+		defer p.reloadMu.Unlock()
 		if !committed {
 			read.Stop()
 			p.endReload(nil)
@@ -57,7 +57,7 @@ func (p *Pool) Applying(ctx context.Context, layer ledger.Application) ([]db.Hea
 				p.stale = true // Repair reloads it
 				return
 			}
-			p.proposed.pack(snapshots)
+			p.proposed.markPacked(snapshots)
 			p.pool.Reload(snapshots)
 		})
 	}, nil
@@ -110,12 +110,12 @@ func (p *Pool) snapshots(ctx context.Context, a ledger.Application, reload []wir
 		executed[a.Effects.Executed[i].ID] = true
 	}
 	pending = executable(accounts, pending, executed)
-	return db.Snapshots(p.affected(accounts, pending), pending), nil
+	return db.Snapshots(p.withTransactions(accounts, pending), pending), nil
 }
 
-// affected returns the accounts that have transactions in the pool or pending. Most
+// withTransactions returns the accounts that have transactions in the pool or pending. Most
 // accounts of a large block have none.
-func (p *Pool) affected(accounts []wire.Account, pending []mempool.Tx) []wire.Account {
+func (p *Pool) withTransactions(accounts []wire.Account, pending []mempool.Tx) []wire.Account {
 	waiting := make(map[wire.Address]bool)
 	for i := range pending {
 		waiting[pending[i].Header.Principal] = true
@@ -128,9 +128,9 @@ func (p *Pool) affected(accounts []wire.Account, pending []mempool.Tx) []wire.Ac
 	})
 }
 
-// unpack handles an empty layer: transactions that were packed in it move to the next
+// prepareEmptyLayer handles an empty layer: transactions that were packed in it move to the next
 // block that includes them, or else to the next proposal.
-func (p *Pool) unpack(ctx context.Context, a ledger.Application) (func(committed bool), error) {
+func (p *Pool) prepareEmptyLayer(ctx context.Context, a ledger.Application) (func(committed bool), error) {
 	p.mu.Lock()
 	packed := p.pool.PackedIn(a.Effects.Layer)
 	p.mu.Unlock()
@@ -150,7 +150,7 @@ func (p *Pool) unpack(ctx context.Context, a ledger.Application) (func(committed
 		p.setApplied(a.Effects.Layer)
 		for i := range next {
 			if next[i].Layer == 0 {
-				next[i].Layer = p.proposed.next(next[i].ID)
+				next[i].Layer = p.proposed.firstLayerOf(next[i].ID)
 			}
 		}
 		p.pool.Unpack(next)

@@ -4,6 +4,8 @@
 // layer lists it, and is then not proposed again. A snapshot is an account with its pending transactions. A reload
 // replaces accounts of the pool by their snapshots.
 //
+// The journal has the transactions that arrive during a reload. endReload(nil) ends a reload without changing the pool.
+//
 // Invariants:
 //   - Transactions of the pool are stored, or are being stored by the caller that added
 //     them. If storing fails the caller must call Invalidate, and the pool is reloaded.

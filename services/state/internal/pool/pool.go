@@ -18,8 +18,8 @@ type Pool struct {
 	db       *store.DB
 	gasLimit uint64
 
-	// reload is held during a reload.
-	reload sync.Mutex
+	// reloadMu is held during a reload.
+	reloadMu sync.Mutex
 
 	mu       sync.Mutex
 	pool     *mempool.Pool
@@ -34,15 +34,15 @@ type Pool struct {
 	changed map[wire.Address]*wire.Account
 }
 
-// current corrects accounts that were read before the last layer was applied. With an old nonce, the pool would
+// latestAccounts corrects accounts that were read before the last layer was applied. With an old nonce, the pool would
 // propose transactions that peers refuse.
-type current struct {
+type latestAccounts struct {
 	vm.AccountReader
 	changed map[wire.Address]*wire.Account
 }
 
 // Account implements vm.AccountReader.
-func (c current) Account(address wire.Address) (wire.Account, error) {
+func (c latestAccounts) Account(address wire.Address) (wire.Account, error) {
 	if account, ok := c.changed[address]; ok {
 		return *account, nil
 	}
@@ -80,7 +80,7 @@ func (p *Pool) Receive(outcomes []mempool.Outcome, accounts vm.AccountReader) []
 	defer p.mu.Unlock()
 	errs := make([]error, len(outcomes))
 	for i := range outcomes {
-		outcomes[i], errs[i] = p.pool.Receive(outcomes[i], current{accounts, p.changed})
+		outcomes[i], errs[i] = p.pool.Receive(outcomes[i], latestAccounts{accounts, p.changed})
 		entered := errs[i] == nil && outcomes[i].Store == mempool.WithHeader
 		reloading := p.journal != nil
 		if entered && reloading {
@@ -156,8 +156,8 @@ func (p *Pool) Repair(ctx context.Context) error {
 
 // Changed reloads the pool from the database (spec 07 §13.7).
 func (p *Pool) Changed(ctx context.Context, applied wire.LayerID) error {
-	p.reload.Lock()
-	defer p.reload.Unlock()
+	p.reloadMu.Lock()
+	defer p.reloadMu.Unlock()
 	p.beginReload()
 	p.mu.Lock()
 	p.stale = true // until the reload has succeeded
@@ -186,7 +186,7 @@ func (p *Pool) Changed(ctx context.Context, applied wire.LayerID) error {
 	p.endReload(func() {
 		p.setApplied(applied)
 		p.stale = false
-		p.proposed.pack(snapshots)
+		p.proposed.markPacked(snapshots)
 		p.pool.Rebuild(snapshots)
 	})
 	return nil
@@ -229,7 +229,7 @@ func (p *Pool) endReload(change func()) {
 	change()
 	for _, a := range journal {
 		// A transaction that is no longer valid stays stored.
-		_ = p.pool.Add(a.tx, current{a.state, p.changed})
+		_ = p.pool.Add(a.tx, latestAccounts{a.state, p.changed})
 	}
 }
 
@@ -237,5 +237,5 @@ func (p *Pool) endReload(change func()) {
 func (p *Pool) setApplied(layer wire.LayerID) {
 	p.applied = layer
 	p.selected = sequence{}
-	p.proposed.apply(layer)
+	p.proposed.dropThrough(layer)
 }

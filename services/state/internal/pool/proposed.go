@@ -27,9 +27,9 @@ func (p proposals) add(layer wire.LayerID, ids []wire.TransactionID) {
 	}
 }
 
-// next returns the first layer with a proposal that lists the transaction, 0 if there is
+// firstLayerOf returns the first layer with a proposal that lists the transaction, 0 if there is
 // none.
-func (p proposals) next(id wire.TransactionID) (first wire.LayerID) {
+func (p proposals) firstLayerOf(id wire.TransactionID) (first wire.LayerID) {
 	for layer, ids := range p {
 		_, listed := ids[id]
 		earliest := first == 0 || layer < first
@@ -40,18 +40,18 @@ func (p proposals) next(id wire.TransactionID) (first wire.LayerID) {
 	return first
 }
 
-// apply drops the proposals of applied layers.
-func (p proposals) apply(last wire.LayerID) {
+// dropThrough drops the proposals of applied layers.
+func (p proposals) dropThrough(last wire.LayerID) {
 	maps.DeleteFunc(p, func(layer wire.LayerID, _ map[wire.TransactionID]struct{}) bool { return layer <= last })
 }
 
-// pack sets the layer of pending transactions that a proposal lists and no block includes
+// markPacked sets the layer of pending transactions that a proposal lists and no block includes
 // (spec 07 §13.6).
-func (p proposals) pack(snapshots []mempool.Snapshot) {
+func (p proposals) markPacked(snapshots []mempool.Snapshot) {
 	for i := range snapshots {
 		for j := range snapshots[i].Pending {
 			if tx := &snapshots[i].Pending[j]; tx.Layer == 0 {
-				tx.Layer = p.next(tx.ID)
+				tx.Layer = p.firstLayerOf(tx.ID)
 			}
 		}
 	}

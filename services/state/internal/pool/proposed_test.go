@@ -15,8 +15,8 @@ func TestProposals_DropTheOldestLayers(t *testing.T) {
 		p.add(layer+1, []wire.TransactionID{{2}})
 	}
 	require.Len(t, p, maxProposed)
-	require.Equal(t, wire.LayerID(maxProposed+1), p.next(id))
-	require.Zero(t, p.next(wire.TransactionID{3}))
-	p.apply(2*maxProposed - 1)
-	require.Equal(t, wire.LayerID(2*maxProposed), p.next(wire.TransactionID{2}))
+	require.Equal(t, wire.LayerID(maxProposed+1), p.firstLayerOf(id))
+	require.Zero(t, p.firstLayerOf(wire.TransactionID{3}))
+	p.dropThrough(2*maxProposed - 1)
+	require.Equal(t, wire.LayerID(2*maxProposed), p.firstLayerOf(wire.TransactionID{2}))
 }
