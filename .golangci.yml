@@ -43,7 +43,7 @@ linters:
     exhaustive:
       default-signifies-exhaustive: true
       # We handle only a few values of these enums of libraries.
-      ignore-enum-types: '(codes\.Code|protowire\.Type)$'
+      ignore-types: '(codes\.Code|protowire\.Type)$'
     gocognit:
       min-complexity: 15
     nestif:

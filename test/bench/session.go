@@ -64,7 +64,7 @@ func (r *run) session(ctx context.Context, v variant) (*session, error) {
 		return s, nil
 	}
 	r.endSession()
-	s := &session{run: r, special: v != nil}
+	s = &session{run: r, special: v != nil}
 	ctx, s.fail = context.WithCancelCause(ctx)
 	s.err = func() error { return context.Cause(ctx) }
 	r.current = s
