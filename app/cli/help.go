@@ -20,7 +20,7 @@ func helpPage(c *cobra.Command) string {
 	usage := c.UseLine()
 	end := ""
 	if c.HasAvailableSubCommands() {
-		usage = usage + " COMMAND"
+		usage += " COMMAND"
 		end = "\n" + c.CommandPath() + " COMMAND --help explains a command.\n"
 	}
 	page := command.Reflow(cmp.Or(c.Long, command.Sentence(c.Short))) + "\n" + command.Hanging("Usage: ", usage)

@@ -118,11 +118,11 @@ func share(weight uint64, slots uint32, proofs int) wire.RatNum {
 	den := uint64(slots)
 	n := uint64(proofs)
 	common := gcd(num, den)
-	num = num / common
-	den = den / common
+	num /= common
+	den /= common
 	common = gcd(n, den)
-	n = n / common
-	den = den / common
+	n /= common
+	den /= common
 	if num == 0 || n == 0 {
 		return wire.RatNum{Denom: 1}
 	}

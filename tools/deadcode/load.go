@@ -67,7 +67,7 @@ func (p *listed) addTo(g *graph, positions *token.FileSet) error {
 	mode := parser.SkipObjectResolution
 	info := &types.Info{Defs: make(map[*ast.Ident]types.Object)}
 	if local {
-		mode = mode | parser.ParseComments
+		mode |= parser.ParseComments
 		info.Uses = make(map[*ast.Ident]types.Object)
 	}
 	var files []*ast.File

@@ -72,7 +72,7 @@ func (s *schema) describe(p *page, path string, required bool) {
 	}
 	if s.Items != nil {
 		s = s.Items
-		path = path + "[]"
+		path += "[]"
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 		s.Properties[name].describe(p, path+"."+name, slices.Contains(s.Required, name))

@@ -74,7 +74,7 @@ func (c *climber[N]) climb(stop int) []byte {
 			joined = c.join(value, sibling)
 		}
 		value = joined[:]
-		position = position >> 1
+		position >>= 1
 	}
 	return value
 }

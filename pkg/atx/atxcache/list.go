@@ -26,7 +26,7 @@ func (e *Epoch) Resolve(ids []wire.ATXID, l *List, numbers []uint32) []uint32 {
 	weight := uint64(0)
 	l.Missing = e.lookUp(ids, l.Missing, func(number, kind uint32) {
 		numbers = append(numbers, number)
-		weight = weight + e.view.kinds[kind].weight
+		weight += e.view.kinds[kind].weight
 	})
 	l.Add(numbers[before:], weight)
 	return numbers

@@ -29,22 +29,22 @@ func withData() *farmRows {
 }
 
 // copyOn returns a verified copy of four units.
-func (f *farmRows) copyOn(disk int) activation.Copy {
-	at, size := f.disks[disk].Location(), 4*f.unitBytes()
+func (r *farmRows) copyOn(disk int) activation.Copy {
+	at, size := r.disks[disk].Location(), 4*r.unitBytes()
 	at.Dir = "/data"
 	return activation.Copy{
 		Labels: activation.Labels{Location: at, Commitment: wire.ATXID{1}, Units: 4, Complete: true},
-		Bytes:  size, Extent: size, Verified: &f.now,
+		Bytes:  size, Extent: size, Verified: &r.now,
 	}
 }
 
 // change adds an initialization of the first identity.
-func (f *farmRows) change(units uint32) *activation.Task {
-	f.tasks = append(f.tasks, activation.Task{
+func (r *farmRows) change(units uint32) *activation.Task {
+	r.tasks = append(r.tasks, activation.Task{
 		ID: 1, Kind: contract.PostInit, State: contract.TaskStateWaiting, Disk: "a", Units: units, Reserved: 4,
-		Created: f.now, Node: f.steps[0].Node,
+		Created: r.now, Node: r.steps[0].Node,
 	})
-	return &f.tasks[len(f.tasks)-1]
+	return &r.tasks[len(r.tasks)-1]
 }
 
 func TestChanges_Growth(t *testing.T) {

@@ -188,7 +188,8 @@ func (c *Certificates) refuse(layer wire.LayerID, rule *block.RuleError) (valida
 	switch {
 	case errors.As(err, new(*unreadError)):
 		return validation.Result{}, err
-	case err != nil: // nodes drop the active sets of old epochs
+	case err != nil:
+		//nolint:nilerr // nodes drop the active sets of old epochs, so an unknown committee is no failure
 		return validation.Result{Action: validation.Ignore, Rule: "committee_unknown", Detail: err.Error()}, nil
 	}
 	return validation.Result{Action: validation.Reject, Rule: string(rule.Rule), Detail: rule.Detail}, nil
