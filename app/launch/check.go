@@ -22,6 +22,8 @@ const (
 	// across the internet.
 	minRound      = 100 * time.Millisecond
 	internetRound = 2 * time.Second
+	// minGracePeriod is the least time to register at a PoET, which also means to sign, send and validate a message.
+	minGracePeriod = minRound
 	// The smallest member has one hard disk and memberCores, and proves with memberNonces.
 	memberCores  = 4
 	memberNonces = 128
@@ -51,19 +53,22 @@ func check(member *config.Config, p *network.Params) error {
 			p.LayersPerEpoch, p.LayerDuration)
 		return c.found
 	}
-	if err := member.Check(); err != nil && !errors.As(err, &c.found) {
+	var refusedByNode config.Problems
+	if err := member.Check(); err != nil && !errors.As(err, &refusedByNode) {
 		return err
 	}
-	valid := len(c.found) == 0
+	c.found = refusedByNode
+	nodeStarts := len(refusedByNode) == 0
 	if p.LayerDuration > 0 {
 		c.hare()
 	}
 	c.tortoise()
-	if valid && c.Poet.GracePeriod < minRound {
+	if nodeStarts && c.Poet.GracePeriod < minGracePeriod {
 		c.add("poet.grace-period", "%v, so that a PoET round begins before identities have registered for it; "+
 			"set it to several seconds or more", c.Poet.GracePeriod)
 	}
-	if valid && c.units() {
+	canProve := nodeStarts && c.checkSmallestIdentity()
+	if canProve {
 		for _, s := range member.Schedules().All {
 			c.schedule(s)
 		}
@@ -108,8 +113,8 @@ func (c *checker) tortoise() {
 	}
 }
 
-// units reports whether the smallest identity can exist.
-func (c *checker) units() bool {
+// checkSmallestIdentity reports whether the smallest identity can exist and prove. If not, it adds the problem.
+func (c *checker) checkSmallestIdentity() bool {
 	high, labels := bits.Mul64(c.Post.LabelsPerUnit, uint64(c.Post.MinNumUnits))
 	// A proof selects K2 of the labels, and each has the chance K1 to their number.
 	switch least := 4 * uint64(max(c.Post.K1, c.Post.K2)); {

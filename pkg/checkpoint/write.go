@@ -84,7 +84,8 @@ func command(layer wire.LayerID, atxs int) string {
 type writer struct {
 	out *bufio.Writer
 	err error
-	n   int // elements of the current array
+	// elements counts what was written to the current JSON array.
+	elements int
 	// marriageATXs has the ATXs to which marriages refer, once they were read.
 	marriageATXs map[wire.ATXID]*ATX
 	// written has the marriage ATXs that are in the file.
@@ -109,10 +110,10 @@ func (w *writer) value(v any) {
 
 // element starts the next element of an array.
 func (w *writer) element() {
-	if w.n > 0 {
+	if w.elements > 0 {
 		w.text(",")
 	}
-	w.n++
+	w.elements++
 }
 
 func (w *writer) atx(a *ATX) {
@@ -122,9 +123,10 @@ func (w *writer) atx(a *ATX) {
 	}
 }
 
-// atxs writes the ATXs identity by identity.
-func (w *writer) atxs(n int, source *Source) error {
-	w.n = 0
+// atxs writes the newest perIdentity ATXs of each identity that is not malicious, and then the other ATXs to which
+// marriages refer.
+func (w *writer) atxs(perIdentity int, source *Source) error {
+	w.elements = 0
 	var identity []ATX
 	found := false
 	for atx, err := range source.ATXs {
@@ -133,7 +135,7 @@ func (w *writer) atxs(n int, source *Source) error {
 		}
 		found = true
 		if len(identity) > 0 && identity[0].Smesher != atx.Smesher {
-			if err := w.identity(identity, n, source); err != nil {
+			if err := w.identity(identity, perIdentity, source); err != nil {
 				return err
 			}
 			identity = identity[:0]
@@ -143,15 +145,15 @@ func (w *writer) atxs(n int, source *Source) error {
 	if !found {
 		return ErrNoATXs
 	}
-	if err := w.identity(identity, n, source); err != nil {
+	if err := w.identity(identity, perIdentity, source); err != nil {
 		return err
 	}
-	return w.marriages()
+	return w.remainingMarriageATXs()
 }
 
 // identity writes the newest ATXs of one identity, which are sorted with the newest
 // first, and stores those to which marriages refer.
-func (w *writer) identity(atxs []ATX, n int, source *Source) error {
+func (w *writer) identity(atxs []ATX, perIdentity int, source *Source) error {
 	newest := slices.IndexFunc(atxs, func(a ATX) bool { return !wire.IsZero(a.Commitment) })
 	if newest < 0 {
 		return fmt.Errorf("%w: %v", ErrNoCommitment, atxs[0].Smesher)
@@ -170,7 +172,7 @@ func (w *writer) identity(atxs []ATX, n int, source *Source) error {
 	if source.Malicious(atxs[0].Smesher) {
 		return nil
 	}
-	for i := range atxs[:min(n, len(atxs))] {
+	for i := range atxs[:min(perIdentity, len(atxs))] {
 		atxs[i].Commitment = commitment
 		if w.marriageATXs[atxs[i].ID] != nil {
 			w.written[atxs[i].ID] = true
@@ -180,8 +182,8 @@ func (w *writer) identity(atxs []ATX, n int, source *Source) error {
 	return w.err
 }
 
-// marriages appends the marriage ATXs that are not among the newest.
-func (w *writer) marriages() error {
+// remainingMarriageATXs appends the marriage ATXs that are not among the newest.
+func (w *writer) remainingMarriageATXs() error {
 	for _, id := range slices.SortedFunc(maps.Keys(w.marriageATXs), wire.Compare[wire.ATXID]) {
 		atx := w.marriageATXs[id]
 		if atx == nil {
@@ -195,7 +197,7 @@ func (w *writer) marriages() error {
 }
 
 func (w *writer) accounts(layer wire.LayerID, versions iter.Seq2[wire.Account, error]) error {
-	w.n = 0
+	w.elements = 0
 	var last wire.Account
 	have := false
 	flush := func() {
@@ -219,7 +221,7 @@ func (w *writer) accounts(layer wire.LayerID, versions iter.Seq2[wire.Account, e
 		have = true
 	}
 	flush()
-	if w.n == 0 {
+	if w.elements == 0 {
 		return ErrNoAccounts
 	}
 	return w.err

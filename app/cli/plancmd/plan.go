@@ -134,6 +134,8 @@ func New(ui *terminal.UI) *cobra.Command {
 	})
 }
 
+// plan reports whether the hardware proves in time with the given schedules. If none is given, it starts with the
+// network's schedule, adds schedules until a plan fits or the epoch is full, and reports each plan that it has tried.
 func (f *planFlags) plan(set *pflag.FlagSet) (*Report, error) {
 	n, err := network.Preset(f.preset)
 	if err != nil {

@@ -18,7 +18,7 @@ type route struct {
 	source *Copy
 }
 
-// planMove sets the work that moves the data off its draining home.
+// planMove sets the work that moves the data off its draining home, and describes it for operators in p.Change.
 func (p *Plan) planMove() {
 	arrived := p.largest(func(c *Copy) bool { return p.isFullReplica(c) && p.isOnRemainingDisk(c) })
 	if arrived != nil {
@@ -29,7 +29,7 @@ func (p *Plan) planMove() {
 
 	route := p.bestRoute()
 	mustCompute := route.source == nil || !route.source.Complete
-	if mustCompute && !p.isLocal() {
+	if mustCompute && !p.identityBelongsHere() { // it is retired, or has never worked on this node
 		p.Change = "it does not work on this node, so its labels are not computed on another disk"
 		return
 	}
@@ -37,7 +37,8 @@ func (p *Plan) planMove() {
 	p.Work = route.work
 	p.Work.Source = p.sourceLocation(route)
 	p.ByCopying = route.source != nil
-	p.submitsNoNewTask = !p.hasCommitment() // a new task would need the commitment
+	// A new task would need the commitment. Without it, the work only keeps an open initialization going.
+	p.submitsNoNewTask = !p.hasCommitment()
 	if p.Work.Target.Disk == "" {
 		p.Change = "its disk is drained; it waits for its turn to move"
 	} else {

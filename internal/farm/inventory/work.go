@@ -46,8 +46,8 @@ func (p *Plan) planReinitialization() {
 	p.submitsNoNewTask = !p.isActive() || !p.hasRightCommitment(p.Used)
 }
 
-// isLocal reports whether the identity works on this node, or may do so again.
-func (p *Plan) isLocal() bool {
+// identityBelongsHere reports whether the identity works on this node, or may do so again.
+func (p *Plan) identityBelongsHere() bool {
 	hasWorkedHere := p.Observed.Step != ""
 	retired := read.Step(p.Observed.Signing.State()) == read.StepRetired
 	return hasWorkedHere && !retired
@@ -55,7 +55,7 @@ func (p *Plan) isLocal() bool {
 
 // isActive reports whether the identity works on this node now.
 func (p *Plan) isActive() bool {
-	return p.isLocal() && p.Observed.Signing.State().Works() && p.Observed.Step != read.StepStopped
+	return p.identityBelongsHere() && p.Observed.Signing.State().Works() && p.Observed.Step != read.StepStopped
 }
 
 // copyFromReplica lets the work on the used copy take labels from the largest useful replica on the same worker.

@@ -163,9 +163,10 @@ func Restore(ctx context.Context, opts Options) (*post.Metadata, error) {
 		return nil, err
 	}
 	found, err := SearchNonce(ctx, opts.Dir, nil, nil)
-	var torn *AlteredError
-	if errors.Is(err, ErrNonceNotFound) || errors.As(err, &torn) {
-		return LoadMetadata(opts.Dir) // a run completes it
+	// Belongs has accepted the options, so this *AlteredError only means that a write was interrupted.
+	fileEndsInsideLabel := errors.As(err, new(*AlteredError))
+	if errors.Is(err, ErrNonceNotFound) || fileEndsInsideLabel {
+		return LoadMetadata(opts.Dir) // the next Session.Run completes the labels, and finds a nonce
 	}
 	return found, err
 }

@@ -69,10 +69,13 @@ var errUndecodable = errors.New("undecodable request")
 func (s *Server) Serve(w io.Writer, protocol string, request []byte) (Outcome, error) {
 	r := &response{w: w}
 	err := s.serve(r, protocol, request)
+	streaming := s.Streaming && streamed(protocol)
 	switch {
 	case err == nil:
 		return Answered, nil
-	case r.started, errors.Is(err, errUndecodable) && s.Streaming && streamed(protocol):
+	case r.started: // an error text cannot follow a part of the data
+		return Dropped, err
+	case streaming && errors.Is(err, errUndecodable): // go-spacemesh sends nothing either (spec 08 §5.3)
 		return Dropped, err
 	}
 	text := err

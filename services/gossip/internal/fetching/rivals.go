@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// overlap is how long two late transfers of a set share the node's connection before one is ended.
-const overlap = 20 * time.Second
+// minOverlap is how long two late transfers of a set share the node's connection before one is ended.
+const minOverlap = 20 * time.Second
 
 // grow acquires disk for n more bytes, if necessary from transfers that are later than this one.
 func (t *transfer) grow(n int64) error {
@@ -58,8 +58,9 @@ func (t *transfer) rival() *transfer {
 }
 
 // endSlowerRival ends one of two late transfers of a set, because the node's own connection may be what delays both.
-// The one that would end first is on time until then. It wins only once, so that a liar cannot make an honest peer
-// restart again and again, and not by claiming a smaller size. The caller holds the lock.
+// The transfer that would end first wins, and the search counts as on time until that estimated end. A transfer wins
+// only once, so that a liar cannot make an honest peer restart again and again. The sizes must be equal, so that a liar
+// cannot win by claiming a smaller one. The caller holds the lock.
 func (t *transfer) endSlowerRival(now time.Time) {
 	rival := t.rival()
 	if rival == nil || t.ctx.Err() != nil {
@@ -70,23 +71,24 @@ func (t *transfer) endSlowerRival(now time.Time) {
 	if !bothLate || !canCompare {
 		return
 	}
-	shared := min(now.Sub(t.began), now.Sub(rival.began))
-	if shared < overlap {
+	// Both speeds are measured over the time in which the transfers have run side by side.
+	overlap := min(now.Sub(t.began), now.Sub(rival.began))
+	if overlap < minOverlap {
 		return
 	}
 	winner := t
 	loser := rival
-	if rival.timeLeft(shared) < t.timeLeft(shared) {
+	if rival.timeLeft(overlap) < t.timeLeft(overlap) {
 		winner = rival
 		loser = t
 	}
 	winner.beatRival = true
-	t.search.onTimeUntil = now.Add(winner.timeLeft(shared))
+	t.search.onTimeUntil = now.Add(winner.timeLeft(overlap))
 	loser.cancel(errSuperseded)
 }
 
 // timeLeft returns how long the rest takes, at the rate of the time that it has shared with its rival.
-func (t *transfer) timeLeft(shared time.Duration) time.Duration {
-	left := float64(shared) * float64(t.size-t.received) / float64(max(t.received-t.receivedAlone, 1))
+func (t *transfer) timeLeft(overlap time.Duration) time.Duration {
+	left := float64(overlap) * float64(t.size-t.received) / float64(max(t.received-t.receivedAlone, 1))
 	return time.Duration(min(left, float64(24*time.Hour)))
 }

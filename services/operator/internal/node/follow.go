@@ -31,8 +31,8 @@ type session struct {
 	work   *pb.Work
 	// update collects the messages of one update. Before the first is complete, no snapshot is published: it would
 	// lack identities.
-	update         pb.IdentityChanges
-	hasFirstUpdate bool
+	update             pb.IdentityChanges
+	appliedFirstUpdate bool
 }
 
 // follow publishes snapshots from one connection, and returns why that has ended. It starts its three sources in order,
@@ -134,7 +134,7 @@ func (s *session) add(c *pb.IdentityChanges) {
 	old := s.node.Latest().Identities
 	next := s.applyUpdate(old)
 	s.update.Reset()
-	s.hasFirstUpdate = true
+	s.appliedFirstUpdate = true
 	s.publish(Snapshot{Identities: next, Named: byName(next)})
 	s.reportChanges(old, next)
 }
@@ -142,7 +142,8 @@ func (s *session) add(c *pb.IdentityChanges) {
 // applyUpdate returns the identities after the collected update. It leaves out identities that belong to no resource.
 func (s *session) applyUpdate(old map[string]Identity) map[string]Identity {
 	next := make(map[string]Identity)
-	if s.hasFirstUpdate { // the first update replaces what an earlier connection has received
+	// A connection's first update lists all identities, so it starts from nothing. Later updates have only changes.
+	if s.appliedFirstUpdate {
 		maps.Copy(next, old)
 	}
 	for _, id := range s.update.Removed {
@@ -173,7 +174,7 @@ func (s *session) reportChanges(old, next map[string]Identity) {
 
 // refresh publishes a new status or new work.
 func (s *session) refresh() {
-	if s.hasFirstUpdate {
+	if s.appliedFirstUpdate {
 		s.publish(*s.node.Latest())
 	}
 }
