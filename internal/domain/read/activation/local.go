@@ -65,7 +65,7 @@ func DataOf(ctx context.Context, q store.Querier, node wire.NodeID) (d Data, ok 
 // OptionsOf reads the options of an identity; they are zero if none were set.
 func OptionsOf(ctx context.Context, q store.Querier, id wire.NodeID) (contract.IdentityOptions, error) {
 	return store.Query[contract.IdentityOptions](ctx, q, statement("options"), id).
-		Into(func(o *contract.IdentityOptions) []any { return []any{o, &o.Coinbase, &o.Schedule} }).
+		Into(func(o *contract.IdentityOptions) []any { return []any{o, &o.Coinbase, &o.Deletable, &o.Schedule} }).
 		One()
 }
 

@@ -38,6 +38,7 @@ func (d *LocalDetails) columns() store.Columns {
 		"key_file":      &d.KeyFile,
 		"options":       &d.Options,
 		"coinbase":      &d.Options.Coinbase,
+		"deletable":     &d.Options.Deletable,
 		"signing":       &d.Signing,
 		"signing_since": &d.SigningSince,
 		"disk":          &d.Disk,

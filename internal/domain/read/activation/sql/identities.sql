@@ -3,8 +3,9 @@ SELECT DISTINCT coinbase FROM activation.identity_options WHERE coinbase IS NOT 
 
 -- name: options
 -- The options are read as JSON, so that a new column reaches the field with its name. JSON has no type for the bytes
--- of the coinbase. It must come after the options, because reading those resets all fields.
-SELECT coalesce(to_jsonb(o) - 'coinbase', '{}'), o.coinbase, coalesce(s.option, '')
+-- of the coinbase, and would show a very large deletable as negative. These two must come after the options, because
+-- reading the options resets all fields.
+SELECT coalesce(to_jsonb(o) - 'coinbase' - 'deletable', '{}'), o.coinbase, o.deletable, coalesce(s.option, '')
 FROM (SELECT $1::bytea AS node_id) AS n
 LEFT JOIN activation.identity_options AS o USING (node_id)
 LEFT JOIN activation.identity_schedules AS s USING (node_id)
@@ -15,8 +16,9 @@ WITH checks AS (
 )
 SELECT node_id,
 	coalesce(o.key_file, '') AS key_file,
-	coalesce(to_jsonb(o) - 'coinbase', '{}') AS options,
+	coalesce(to_jsonb(o) - 'coinbase' - 'deletable', '{}') AS options,
 	o.coinbase, -- after the options, as in the statement above
+	o.deletable,
 	coalesce(r.reason, 'no_history') AS signing,
 	to_timestamp(coalesce(r.since, 0) / 1e6) AS signing_since,
 	coalesce(d.disk, '') AS disk,
