@@ -38,7 +38,7 @@ func (n *Node) awaitDatabase(ctx context.Context) error {
 
 // tryDatabase returns why the database accepts no connection, or nil.
 func (n *Node) tryDatabase(ctx context.Context) error {
-	db, err := store.Open(ctx, store.Config{URL: n.url, ReadOnly: true, MaxConns: 1})
+	db, err := store.Open(ctx, store.Config{URL: n.url, ReadOnly: true, Probe: true, MaxConns: 1})
 	if err != nil {
 		return err
 	}
