@@ -30,6 +30,9 @@ func (r *reconciler) finalize(ctx context.Context, i *api.Identity, s *node.Snap
 	if problem := r.retire(ctx, i, s); problem != nil {
 		old := i.DeepCopy()
 		i.Status.State = "retiring"
+		if reported, found := s.Identities[i.Status.ID]; found {
+			i.Status.Phase = reported.State.String()
+		}
 		return r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	}
 	controllerutil.RemoveFinalizer(i, api.Finalizer)
