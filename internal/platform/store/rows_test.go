@@ -95,7 +95,7 @@ func TestQuery_ReadsWideRowsByName(t *testing.T) {
 		"in another order":       {sql: fourColumns + ", 5 AS last_one"},
 		"with a misnamed column": {sql: fourColumns + ", 5 AS other", problem: "other|LastOne"},
 		"with a further column":  {sql: fourColumns + ", 5 AS last_one, 6 AS other", problem: "other"},
-		"with a missing column":  {sql: fourColumns, problem: "last_one|4 values"},
+		"with a missing column":  {sql: fourColumns, problem: "last_one|got 4 and 5"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			byField := store.Query[row](t.Context(), db, test.sql)
