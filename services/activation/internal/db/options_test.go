@@ -18,8 +18,9 @@ func TestOptions_LargestDeletableIsReadBack(t *testing.T) {
 	pool := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{Part()}})
 	id := wire.NodeID{1}
 	const largest = uint64(math.MaxUint64)
-	require.NoError(t, store.Exec(t.Context(), pool,
-		"INSERT INTO identity_options (node_id, key_file, units, deletable) VALUES ($1, 'a.key', 4, $2)", id, largest))
+	require.NoError(t, store.Exec(t.Context(), pool, `
+		INSERT INTO identity_options (node_id, key_file, units, placement, shrink, deletable)
+		VALUES ($1, 'a.key', 4, '', true, $2)`, id, largest))
 
 	options, err := activation.OptionsOf(t.Context(), pool, id)
 	require.NoError(t, err)
