@@ -89,8 +89,9 @@ func (e *Epoch) Prefetch(entry *Entry) {
 }
 
 func (e *Epoch) grow() {
-	e.byID = make(index, 2*len(e.byID))
-	e.byNode = make(index, 2*len(e.byID))
+	size := 2 * len(e.byID)
+	e.byID = make(index, size)
+	e.byNode = make(index, size)
 	var ids, nodes [chunkEntries]uint64
 	for first := uint32(0); first < e.view.n; first += chunkEntries {
 		n := min(chunkEntries, e.view.n-first)
