@@ -28,6 +28,7 @@ func Main(args []string, stdout, stderr *os.File) int {
 // run runs the command that the arguments name.
 func run(ctx context.Context, ui *terminal.UI, args []string) int {
 	c, err := execute(ctx, ui, args)
+	ui.FlushLog()
 	var usage command.UsageError
 	var code command.ExitCode
 	name := c.CommandPath()

@@ -43,7 +43,7 @@ func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
 		unable:   telemetry.NewUnable(),
 		reported: make(map[string]bool),
 	}
-	c.process.MustRegister(c.tracker, c.unable, telemetry.NewDisks(dirs), mtls.Metrics())
+	c.process.MustRegister(c.tracker, c.unable, telemetry.NewDisks(dirs), telemetry.DroppedLines(), mtls.Metrics())
 	return c
 }
 

@@ -115,6 +115,9 @@ func databaseBoard() *dashboard.DashboardBuilder {
 		WithPanel(graph("Processes that cannot work", units.Short,
 			named("{{component}}: {{cause}}", "sum by (component, cause) (smeshery_process_unable)"),
 		)).
+		WithPanel(graph("Dropped lines of logs", units.Short,
+			query("sum(increase(smeshery_process_log_lines_dropped_total[5m]))"),
+		)).
 		WithPanel(graph("Certificates that expire within four weeks", units.Short,
 			query(orZero("count by (certificate) (smeshery_process_certificate_remaining_seconds < 28 * 86400)")),
 		)).

@@ -29,13 +29,15 @@ import (
 )
 
 func main() {
-	log := telemetry.ForService(telemetry.NewLogger(os.Stderr, telemetry.DefaultLogConfig()), "operator")
+	stderr := telemetry.NewOutput(os.Stderr)
+	log := telemetry.ForService(telemetry.NewLogger(stderr, telemetry.DefaultLogConfig()), "operator")
 	ctrl.SetLogger(logr.FromSlogHandler(log.Handler()))
 	klog.SetSlogLogger(log)
 	cfg, err := parseFlags()
 	if err == nil {
 		err = run(ctrl.SetupSignalHandler(), cfg)
 	}
+	stderr.Flush()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "smeshery-operator:", err)
 		os.Exit(1)

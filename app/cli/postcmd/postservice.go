@@ -117,7 +117,7 @@ func (f *serviceFlags) run(ctx context.Context, ui *terminal.UI) (err error) {
 	f.cfg.Reconnect = max(time.Duration(f.reconnect)*time.Second, time.Second/10)
 	logs := telemetry.DefaultLogConfig()
 	_ = logs.Level.UnmarshalText([]byte(os.Getenv("RUST_LOG"))) // filters other than a level leave the default
-	return f.serve(ctx, telemetry.NewLogger(ui.Stderr, logs))
+	return f.serve(ctx, telemetry.NewLogger(ui.Log(), logs))
 }
 
 // serve runs the post-service until ctx ends, or until the process of --watch-pid has exited.

@@ -97,7 +97,7 @@ func runServices(ctx context.Context, ui *terminal.UI, cfg *config.Config, given
 		return err
 	}
 	nodeconfig.NoteBootstrap(ui, cfg)
-	log := node.NewLog(ui.Stderr, cfg)
+	log := node.NewLog(ui.Log(), cfg)
 	logWarnings(log, warnings)
 	nodeCfg, err := node.Configure(cfg, log)
 	if err != nil {

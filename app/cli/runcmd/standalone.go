@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"io"
 	"net"
 	"strings"
 	"time"
@@ -19,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
@@ -84,38 +86,42 @@ func prepareNode(ctx context.Context, ui *terminal.UI, cfg *config.Config) error
 
 // runWhole runs the node of a data directory until it is interrupted. The warnings are for its log.
 func runWhole(ctx context.Context, ui *terminal.UI, dir *datadir.Dir, warnings []string) error {
-	log, logPath, file, err := openLog(dir.Config)
+	log, logPath, closeLog, err := openLog(dir.Config)
 	if err != nil {
 		return err
 	}
-	defer file.Close()
+	defer closeLog()
 	logWarnings(log, warnings)
+	// A pager or a stalled terminal must delay neither the start nor the stop of the node.
+	screen := liveview.ScreenOf(ui)
+	stdout := telemetry.NewOutput(ui.Stdout)
+	defer stdout.Flush()
+	screen.Out = stdout
 	nodeCfg, err := node.Configure(dir.Config, log)
 	if err != nil {
 		return err
 	}
-	printNetwork(ui, dir, &nodeCfg, logPath)
+	printNetwork(stdout, dir, &nodeCfg, logPath)
 	ctx, nodeCfg.Stop = context.WithCancel(ctx)
 	defer nodeCfg.Stop()
 	nodeCfg.DatabaseStopTimeout = databaseStopTimeout
-	nodeCfg.Waiting = waitingPrinter(ui)
+	nodeCfg.Waiting = waitingPrinter(stdout)
 	n, err := node.Start(ctx, nodeCfg)
 	if err != nil {
 		return startFailed(ctx, err)
 	}
-	printAddresses(ctx, ui, n, &nodeCfg)
-	screen := liveview.ScreenOf(ui)
+	printAddresses(ctx, stdout, n, &nodeCfg)
 	view := liveview.New(screen)
 	err = runNode(ctx, n, func(ctx context.Context) error {
 		defer view.Close()
 		// Terminal is a file descriptor, or negative without a terminal. Only a terminal gets a status every second.
 		return n.WatchStatus(ctx, screen.Terminal >= 0, view.Show)
 	})
-	return command.Finished(ui, err)
+	return command.Finished(&terminal.UI{Stdout: stdout}, err)
 }
 
 // waitingPrinter returns a function that prints the services of a slow start, whenever they change.
-func waitingPrinter(ui *terminal.UI) func([]string, net.Addr) {
+func waitingPrinter(out io.Writer) func([]string, net.Addr) {
 	var last string
 	return func(services []string, console net.Addr) {
 		line := "starting   " + strings.Join(services, ", ")
@@ -124,7 +130,7 @@ func waitingPrinter(ui *terminal.UI) func([]string, net.Addr) {
 		}
 		if line != last {
 			last = line
-			fmt.Fprintln(ui.Stdout, line)
+			fmt.Fprintln(out, line)
 		}
 	}
 }
@@ -140,31 +146,31 @@ func browserURL(listener net.Addr) string {
 }
 
 // printNetwork describes the network and its files.
-func printNetwork(ui *terminal.UI, dir *datadir.Dir, nodeCfg *node.Config, log string) {
+func printNetwork(out io.Writer, dir *datadir.Dir, nodeCfg *node.Config, log string) {
 	p := &nodeCfg.Network
 	id := p.Genesis.ID()
 	status := "resumed"
 	if dir.New {
 		status = "first start"
 	}
-	fmt.Fprintf(ui.Stdout, "network    %s %x, layers of %v, %d per epoch; %s, genesis %s\n",
+	fmt.Fprintf(out, "network    %s %x, layers of %v, %d per epoch; %s, genesis %s\n",
 		p.Name, id[:], p.LayerDuration, p.LayersPerEpoch, status, p.Genesis.Time.Local().Format(time.DateTime))
-	fmt.Fprintf(ui.Stdout, "directory  %s\n", dir.Path)
-	fmt.Fprintf(ui.Stdout, "identities %d\n", len(dir.Identities))
+	fmt.Fprintf(out, "directory  %s\n", dir.Path)
+	fmt.Fprintf(out, "identities %d\n", len(dir.Identities))
 	if dir.Wallet != "" {
-		fmt.Fprintf(ui.Stdout, "wallet     %s (no password)\n", dir.Wallet)
+		fmt.Fprintf(out, "wallet     %s (no password)\n", dir.Wallet)
 	}
 	if nodeCfg.StorageListener != "" {
-		fmt.Fprintf(ui.Stdout, "storage    %s; copy %s to each machine with disks\n", nodeCfg.StorageListener,
+		fmt.Fprintf(out, "storage    %s; copy %s to each machine with disks\n", nodeCfg.StorageListener,
 			dir.In(datadir.StorageLogin))
 	}
-	fmt.Fprintf(ui.Stdout, "logs       %s\n", log)
+	fmt.Fprintf(out, "logs       %s\n", log)
 }
 
 // printAddresses lists the addresses of the node's listeners.
-func printAddresses(ctx context.Context, ui *terminal.UI, n *node.Node, nodeCfg *node.Config) {
+func printAddresses(ctx context.Context, out io.Writer, n *node.Node, nodeCfg *node.Config) {
 	if a := n.APIAddr(apigateway.Console); a != nil {
-		fmt.Fprintf(ui.Stdout, "console    %s\n", browserURL(a))
+		fmt.Fprintf(out, "console    %s\n", browserURL(a))
 	}
 	var apis []string
 	for _, name := range []string{"public", "private", "tls", "json"} {
@@ -173,24 +179,24 @@ func printAddresses(ctx context.Context, ui *terminal.UI, n *node.Node, nodeCfg 
 		}
 	}
 	if len(apis) > 0 {
-		fmt.Fprintf(ui.Stdout, "API        %s\n", strings.Join(apis, ", "))
+		fmt.Fprintf(out, "API        %s\n", strings.Join(apis, ", "))
 	}
-	showToken(ui, nodeCfg)
-	fmt.Fprintf(ui.Stdout, "PoET       %s\n", strings.Join(nodeCfg.Settings.PoetURLs(), ", "))
+	showToken(out, nodeCfg)
+	fmt.Fprintf(out, "PoET       %s\n", strings.Join(nodeCfg.Settings.PoetURLs(), ", "))
 	if host, err := bus.Request(ctx, n.Bus(), contract.Host(), contract.None{}); err == nil && host.ID != "" {
 		for _, a := range host.Known {
-			fmt.Fprintf(ui.Stdout, "peers      %s/p2p/%s\n", a, host.ID)
+			fmt.Fprintf(out, "peers      %s/p2p/%s\n", a, host.ID)
 		}
 	}
 	if a := n.AdminAddr(); a != nil {
-		fmt.Fprintf(ui.Stdout, "metrics    http://%s/metrics\n", a)
+		fmt.Fprintf(out, "metrics    http://%s/metrics\n", a)
 	}
-	fmt.Fprintln(ui.Stdout)
+	fmt.Fprintln(out)
 }
 
 // showToken prints the path of the private API's token, if it has one.
-func showToken(ui *terminal.UI, nodeCfg *node.Config) {
+func showToken(out io.Writer, nodeCfg *node.Config) {
 	if path := nodeCfg.PrivateTokenFile(); path != "" {
-		fmt.Fprintf(ui.Stdout, "token      %s, for the private API\n", path)
+		fmt.Fprintf(out, "token      %s, for the private API\n", path)
 	}
 }

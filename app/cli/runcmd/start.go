@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"path/filepath"
@@ -16,19 +15,27 @@ import (
 	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/logfile"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 // databaseStopTimeout is how long the clean shutdown of a private Postgres may take.
 const databaseStopTimeout = 4 * time.Second
 
 // openLog opens the log file of a node and returns its logger.
-func openLog(cfg *config.Config) (log *slog.Logger, path string, file io.Closer, err error) {
+func openLog(cfg *config.Config) (log *slog.Logger, path string, closeLog func(), err error) {
 	path = cmp.Or(cfg.Smeshery.LogFile, filepath.Join(cfg.Main.DataFolder, datadir.LogFile))
 	f, err := logfile.Open(path, logfile.Node)
 	if err != nil {
 		return nil, "", nil, fmt.Errorf("--log-file: %w", err)
 	}
-	return node.NewLog(f, cfg), path, f, nil
+	out := telemetry.NewOutput(f)
+	closeLog = func() {
+		// A file whose disk hangs cannot be closed either. The end of the process closes it then.
+		if out.Flush() {
+			_ = f.Close()
+		}
+	}
+	return node.NewLog(out, cfg), path, closeLog, nil
 }
 
 // checkPorts returns Problems for addresses on which another process listens.

@@ -100,7 +100,7 @@ func serveCertifier(ctx context.Context, ui *terminal.UI, settings *certifier.Se
 	server := listener.HTTP(&http.Server{
 		ReadTimeout: 10 * time.Second, MaxHeaderBytes: 16 << 10,
 		Handler: certifier.New(cfg, certifier.Deps{
-			Verify: verifier.Verify, Params: params, Log: telemetry.NewLogger(ui.Stderr, telemetry.DefaultLogConfig()),
+			Verify: verifier.Verify, Params: params, Log: telemetry.NewLogger(ui.Log(), telemetry.DefaultLogConfig()),
 			Registry: registry, Now: time.Now,
 		}).Handler(),
 	})

@@ -71,9 +71,9 @@ func (f *gpuWorkerFlags) parse() error {
 
 // serve serves until ctx ends and the ranges in progress are sent.
 func (f *gpuWorkerFlags) serve(ctx context.Context, ui *terminal.UI) error {
-	log := telemetry.NewLogger(ui.Stderr, f.logs)
+	log := telemetry.NewLogger(ui.Log(), f.logs)
 	registry := telemetry.NewProcessRegistry(version.Get().Version, version.Get().Commit)
-	registry.MustRegister(mtls.Metrics())
+	registry.MustRegister(mtls.Metrics(), telemetry.DroppedLines())
 	f.server.Log = log
 	f.server.Registry = registry
 	var probes net.Listener

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/hardware"
 	"github.com/smeshery/smeshery/app/cli/terminal"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/post/powserver"
 	"github.com/smeshery/smeshery/internal/post/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -41,7 +42,7 @@ func K2pow(ui *terminal.UI) *cobra.Command {
 		const neverFreeWhenIdle = 0
 		solver, err := hardware.TestedPow(ui, randomx.Config{
 			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads,
-			LargePages: *large, Log: ui.Logger(slog.LevelWarn),
+			LargePages: *large, Log: telemetry.NewLogger(ui.Log(), telemetry.LogConfig{Level: slog.LevelWarn}),
 		}, neverFreeWhenIdle)
 		if err != nil {
 			return err

@@ -20,6 +20,9 @@ type UI struct {
 	Live bool
 	// Wide is set if tables have all columns, also on a terminal.
 	Wide bool
+
+	// log is nil until a command asks for it.
+	log *telemetry.Output
 }
 
 // New returns the UI of this process.
@@ -41,11 +44,26 @@ func IsTerminal(f *os.File) bool {
 	return kind != "" && kind != "dumb"
 }
 
-// Logger returns a logger to stderr.
+// Logger returns a logger to stderr, for a command that a person waits for.
 func (ui *UI) Logger(level slog.Level) *slog.Logger {
 	cfg := telemetry.DefaultLogConfig()
 	cfg.Level = level
 	return telemetry.NewLogger(ui.Stderr, cfg)
+}
+
+// Log returns Stderr for the logger of a server. Writing to it never blocks.
+func (ui *UI) Log() io.Writer {
+	if ui.log == nil {
+		ui.log = telemetry.NewOutput(ui.Stderr)
+	}
+	return ui.log
+}
+
+// FlushLog waits briefly for the lines that were written to Log.
+func (ui *UI) FlushLog() {
+	if ui.log != nil {
+		ui.log.Flush()
+	}
 }
 
 // Warn prints what a check of the machine has found.

@@ -18,6 +18,15 @@ var servicesProblems = []*Problem{
 		Resolution: "Make the volume writable, or restore the connection. The process then resumes without a restart.",
 	},
 	{
+		Name: "LogLinesDropped", Severity: Warning,
+		Check:   rises(metric("process_log_lines_dropped_total"), 0, 10*time.Minute),
+		Summary: "A process has dropped {count} lines of its log",
+		Meaning: "The reader of the log, or the disk with the log file, is too slow. The node works on, because " +
+			"logging never waits.",
+		Diagnosis:  "The log driver of the container, or the program that reads the output; `dmesg` for the disk.",
+		Resolution: "Restart that reader, or use a higher `--log-level`. The dropped lines are lost.",
+	},
+	{
 		Name: "LeaseFlapping", Severity: Critical,
 		Check:   rises(metric("*_lease_changes_total").where("event", "lost"), 2, 15*time.Minute),
 		Summary: "{service} lost leases {count} times in 15 minutes",

@@ -29,7 +29,7 @@ var (
 // steady has a healthy value of each metric that a check reads, unless the value depends on the time.
 var steady = strings.Join([]string{
 	`activation_lease_changes_total{event="acquired"} 1920`, "activation_lease_renewals_failed_total 0",
-	`process_unable{component="activation",cause="disk"} 0`,
+	`process_unable{component="activation",cause="disk"} 0`, "process_log_lines_dropped_total 0",
 	`process_certificate_remaining_seconds{certificate="a"} 2592000`,
 	"consensus_ballots_waiting_layers 1", "state_reverts_total 0", "consensus_layers_lost_total 0",
 	"consensus_layers_missed_total 0", `consensus_duties_failed_total{duty="hare"} 0`,

@@ -61,6 +61,7 @@ const (
 var checks = [][4]string{
 	{`state_lease_changes_total{event="acquired"} 9; state_lease_changes_total{event="lost"} %s`, "2", "3",
 		"LeaseFlapping: state lost leases 3 times in 15 minutes"},
+	{`process_log_lines_dropped_total %s`, "0", "2", "LogLinesDropped: A process has dropped 2 lines of its log"},
 	{`process_unable{component="poet",cause="disk"} %s`, "0", "1", "ProcessUnable: A process cannot work: poet: disk"},
 	{`process_certificate_remaining_seconds{certificate="a"} %s`, "2419200", "2415600",
 		"CertificateExpiring: The TLS certificate a expires in 671h"},

@@ -12,6 +12,8 @@
 //
 // The admin server has no authentication. By default it listens on the loopback address.
 //
+// A process that keeps running writes its log through an Output, so that logging never blocks.
+//
 // Keys of log attributes are constants of this package, so that they are the same in all
 // services. Metrics have the name smeshery_<service>_<thing>_<unit>[_total], with base units.
 // Their labels never have ids of identities, peers or objects.
