@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
 )
 
 // openDir returns a short path that the server's user can enter.
@@ -165,4 +166,22 @@ func TestUpgrade_MarksTheOldDatabase_Integration(t *testing.T) {
 	require.NoError(t, os.Symlink(t.TempDir(), linked+"/data"))
 	_, _, err = postgres.Upgrade(t.Context(), linked, "")
 	require.ErrorContains(t, err, "is a link")
+}
+
+// Root restores a backup with tar --no-same-owner, cp -r or pg_basebackup.
+func TestStart_TakesADirectoryThatRootHasRestored_AsRoot(t *testing.T) {
+	asroot.Require(t)
+	cfg := postgres.Config{Dir: openDir(t), Settings: fast}
+	server, err := postgres.Start(t.Context(), cfg)
+	require.NoError(t, err)
+	query[int](t, server.URL(server.Database()), "CREATE TABLE t AS SELECT 7 AS n", "SELECT n FROM t")
+	server.Stop(t.Context())
+	require.NoError(t, filepath.WalkDir(cfg.Dir, func(path string, _ os.DirEntry, err error) error {
+		return errors.Join(err, os.Lchown(path, 0, 0))
+	}))
+
+	server, err = postgres.Start(t.Context(), cfg)
+	require.NoError(t, err)
+	defer server.Stop(t.Context())
+	require.Equal(t, 7, query[int](t, server.URL(server.Database()), "SELECT 1", "SELECT n FROM t"))
 }

@@ -72,6 +72,9 @@ func (s *Server) repair(major int) error {
 	if st, err := data.Stat("."); err == nil && st.Mode()&0o027 != 0 {
 		_ = data.Chmod(".", 0o700) // otherwise the server reports the mode
 	}
+	if err := s.runner.takeFromRoot(data); err != nil {
+		return err
+	}
 	socket := filepath.Join(s.layout.run, socketName)
 	if err := checkLocks("/proc", socket+".lock", filepath.Join(s.layout.data, pidName)); err != nil {
 		return err

@@ -3,6 +3,7 @@ package postgres
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -58,6 +59,28 @@ func (r runner) mkdir(dir string) error {
 		return os.Chown(dir, int(r.uid), int(r.gid))
 	}
 	return nil
+}
+
+// takeFromRoot gives the runner a directory that belongs to root, with all that is in it. That is how root restores a
+// backup, and Postgres refuses such a directory.
+func (r runner) takeFromRoot(dir *os.Root) error {
+	info, err := dir.Stat(".")
+	if err != nil || !r.dropsRoot {
+		return err
+	}
+	if inode, ok := hostos.InodeOf(info); !ok || inode.UID != 0 {
+		return nil
+	}
+	err = fs.WalkDir(dir.FS(), ".", func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || path == "." {
+			return err
+		}
+		return dir.Lchown(path, int(r.uid), int(r.gid))
+	})
+	if err != nil {
+		return err
+	}
+	return dir.Lchown(".", int(r.uid), int(r.gid)) // last, so that the next start completes an interrupted change
 }
 
 // hasAccess reports whether the runner may enter dir and all directories above it, also behind symbolic links.
