@@ -2,6 +2,7 @@ package syncview
 
 import (
 	"context"
+	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -47,6 +48,16 @@ const OffsetHelp = "By how much the clock of gossip is ahead of the clock of thi
 
 // Offset returns by how much the clock of gossip is ahead of the service's; 0 within the tolerance.
 func (v *View) Offset() time.Duration { return v.offset(v.latest.Load()) }
+
+// CheckClock returns an error if the clock of this process differs from that of gossip, which peers have confirmed.
+// Then a replica on another machine would do better. The wrong clock may well have kept the node from being synced.
+func (v *View) CheckClock() error {
+	r := v.latest.Load()
+	if offset := v.offset(r); !r.ClockDoubted && offset != 0 {
+		return fmt.Errorf("the clock of this process differs from the peers' by %s", offset.Round(time.Second))
+	}
+	return nil
+}
 
 func (v *View) offset(r *report) time.Duration {
 	if r.ClockTolerance > 0 {

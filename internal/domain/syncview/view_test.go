@@ -45,3 +45,14 @@ func TestView_DoubtsAJumpBeforeGossipDoes(t *testing.T) {
 		require.Equal(t, now(), v.Now())
 	})
 }
+
+// Consensus with a clock that is behind keeps the node from being synced, so the check must not depend on that.
+func TestView_CheckClockBlamesOnlyAClockThatPeersContradict(t *testing.T) {
+	v := New(func() time.Time { return time.Now().Add(-time.Minute) })
+	v.Set(contract.GossipReply{Time: time.Now(), ClockTolerance: 10 * time.Second, ClockDoubted: true})
+	require.NoError(t, v.CheckClock(), "it may be the clock of gossip that is wrong")
+	v.Set(contract.GossipReply{Time: time.Now(), ClockTolerance: 10 * time.Second})
+	require.Error(t, v.CheckClock())
+	v.Set(contract.GossipReply{Time: time.Now().Add(-time.Minute), ClockTolerance: 10 * time.Second})
+	require.NoError(t, v.CheckClock())
+}

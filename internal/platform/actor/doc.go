@@ -14,6 +14,9 @@
 // Failure: after a panic or an error of an actor, a Supervisor waits for a backoff, and calls the function again, which
 // starts from stored data. The step that was in progress is lost, as in a crash, so steps must be idempotent.
 //
+// A step that hangs neither fails nor panics. So actors enter their steps into Deadlines, by which a replica learns
+// that it should step aside, and a process that it should be restarted.
+//
 // There is one policy for panics. Every goroutine starts through a Group, which continues a panic
 // in the goroutine that waits for it. So a panic rises to the nearest supervisor: the supervisor of an
 // identity's worker, a server that fails the request, or the node, which restarts the service.

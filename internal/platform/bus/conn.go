@@ -79,6 +79,7 @@ type Conn struct {
 	repeats sync.Map
 	// ensured is set once EnsureStreams has succeeded on this connection.
 	ensured atomic.Bool
+	work    actor.Deadlines
 
 	mu   sync.Mutex
 	subs map[*Subscription]struct{}
@@ -211,6 +212,10 @@ func (c *Conn) onReconnect(nc *nats.Conn) {
 
 // Service returns the name of the connection's service.
 func (c *Conn) Service() string { return c.service }
+
+// Work returns the deadlines of the service's work. The connection enters each call of a handler, with the deadline of
+// its request. The service may enter the steps of its actors.
+func (c *Conn) Work() *actor.Deadlines { return &c.work }
 
 // Ready returns nil while the connection is up.
 func (c *Conn) Ready() error { return c.link.ready() }

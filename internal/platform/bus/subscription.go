@@ -172,6 +172,8 @@ func (s *Subscription) handle(batch []*inbound) {
 	}
 	ctx, cancel := context.WithDeadline(s.ctx, latestDeadline)
 	defer cancel()
+	end := s.conn.work.Begin(s.subject, latestDeadline.Sub(now))
+	defer end()
 	s.process(ctx, pending)
 }
 

@@ -40,6 +40,10 @@
 // terms if no other process is able either. A leader that fails repeatedly releases its lease for a moment.
 // A holder that is Config.Impaired has no trust window, because any process that is not may take its leases at once.
 //
+// Those are causes, and no list of causes is complete. So a holder that has Config.Missed its duty, for whatever
+// reason, offers its leases: again and again it is impaired for a moment. Its term goes on unless another process
+// takes the offer. It is then reluctant for some time: it declines offers, but still succeeds a dead holder.
+//
 // Failure: without Postgres the trust window ends. When Postgres is available again, the
 // lease is renewed under the same term, or, if another process acquired it, reported as lost
 // and requested again. If the reply to an acquisition was lost, the next attempt of the same

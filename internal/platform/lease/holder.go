@@ -53,6 +53,11 @@ type Config struct {
 	// Impaired reports that this process should have its leases only if all others are impaired too. Any other one may
 	// take them at once, so they are not trusted meanwhile; optional.
 	Impaired func() bool
+	// Missed returns which duty this process is missing. Meanwhile it offers its leases to the others; optional.
+	Missed func() error
+	// Reluctance is for how long a process whose offer was taken declines the offers of others. It doubles each time,
+	// so that the lease moves ever more rarely if all replicas fail alike.
+	Reluctance time.Duration
 	// Changed is called for each change, from the goroutine of Run, Renew or Resign. It must
 	// not block; optional.
 	Changed func(Change)
@@ -89,6 +94,7 @@ type Holder struct {
 	metrics metrics
 
 	renewing sync.Mutex // one Renew or Resign at a time
+	record   record
 
 	mu        sync.Mutex
 	requested map[string]struct{}
@@ -222,18 +228,29 @@ func (h *Holder) Renew(ctx context.Context) error {
 			return fmt.Errorf("this process cannot work: %w", err)
 		}
 	}
+	h.checkDuty()
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.TTL()-h.cfg.Margin)
 	defer cancel()
 	return errors.Join(h.renewHeld(ctx), h.acquireRequested(ctx))
 }
 
 // trustStartAndLag returns the start of a trust window, and by how much the holder lags behind the database's clock. So
-// the leases of an impaired holder have expired for all others, except for those that lag too.
+// the leases of a holder that is impaired, or offers them, have expired for all others, except for those that lag too.
 func (h *Holder) trustStartAndLag() (start instant, lag time.Duration) {
-	if h.cfg.Impaired != nil && h.cfg.Impaired() {
+	isImpaired := h.cfg.Impaired != nil && h.cfg.Impaired()
+	if isImpaired || h.offers() {
 		return instant{}, h.cfg.TTL()
 	}
 	return h.cfg.now(), 0
+}
+
+// endTrust ends the trust windows of all leases.
+func (h *Holder) endTrust() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for name, held := range h.held {
+		h.held[name] = heldLease{term: held.term}
+	}
 }
 
 func (h *Holder) renewHeld(ctx context.Context) error {
@@ -242,6 +259,9 @@ func (h *Holder) renewHeld(ctx context.Context) error {
 		return nil
 	}
 	start, lag := h.trustStartAndLag()
+	if lag > 0 { // another process may have the leases before the reply arrives
+		h.endTrust()
+	}
 	renewed, err := renew(ctx, h.db, held, h.id, h.cfg.TTL()-lag)
 	if err != nil {
 		return fmt.Errorf("renew leases: %w", err)
@@ -257,6 +277,9 @@ func (h *Holder) renewHeld(ctx context.Context) error {
 		changes = append(changes, Change{name, term, Lost})
 	}
 	h.mu.Unlock()
+	if len(changes) > 0 {
+		h.recordLoss()
+	}
 	h.report(changes)
 	return nil
 }
@@ -267,7 +290,11 @@ func (h *Holder) acquireRequested(ctx context.Context) error {
 		return nil
 	}
 	start, lag := h.trustStartAndLag()
-	acquired, err := acquire(ctx, h.db, names, h.id, h.cfg.TTL()-lag, lag)
+	mustBeFreeFor := lag
+	if h.isReluctant() { // a lease that is only offered is never free for that long
+		mustBeFreeFor = h.cfg.TTL()
+	}
+	acquired, err := acquire(ctx, h.db, names, h.id, h.cfg.TTL()-lag, mustBeFreeFor)
 	if err != nil {
 		return fmt.Errorf("acquire leases: %w", err)
 	}
