@@ -64,7 +64,7 @@ func contracts() map[string]contract {
 		},
 		GossipService: {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
-				ConsensusStatus(), ImportBallots(), ImportLayer(), ProcessLayer(), ServeFullList(),
+				ConsensusStatus(), ImportBallots(), ImportLayer(), ProcessLayer(), ServeFullList(), Turnout(),
 			}),
 			publishes: []subject{Events(GossipService, "*"), GossipChanged()},
 			consumes:  each(GossipTopics(), GossipOut),
@@ -202,6 +202,10 @@ func (c contract) clientAccount(service string) Account {
 	}
 	if slices.Contains(Services(), service) {
 		a.Publish = append(a.Publish, Problems(service).Subject())
+	}
+	if slices.Contains(DatabaseWriters(), service) {
+		a.Publish = append(a.Publish, Databases().Subject())
+		a.Subscribe = append(a.Subscribe, Databases().Subject())
 	}
 	for _, s := range append(c.subscribes, LogLevels()) { // every process has log levels
 		a.Subscribe = append(a.Subscribe, s.Subject())

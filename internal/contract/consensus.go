@@ -8,6 +8,14 @@ func ConsensusStatus() Endpoint[None, ConsensusReply] {
 	}
 }
 
+// Turnout returns who has voted in a few layers. It only reads.
+func Turnout() Endpoint[TurnoutRequest, TurnoutReply] {
+	return Endpoint[TurnoutRequest, TurnoutReply]{
+		subject: "consensus.turnout", owner: ConsensusService,
+		Request: message[TurnoutRequest](), Reply: message[TurnoutReply](),
+	}
+}
+
 // LayerTick notifies of a new layer. It may be lost; a service that needs every layer
 // reads the clock.
 func LayerTick() Topic[Tick] {

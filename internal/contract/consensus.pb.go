@@ -23,6 +23,49 @@ func (m *ConsensusReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "verified"}, &m.Verified, protobuf.Uint)
 }
 
+// TurnoutRequest names the first and the last of a few layers.
+type TurnoutRequest struct {
+	First wire.LayerID `json:"first,omitzero"`
+	Last  wire.LayerID `json:"last,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *TurnoutRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "first"}, &m.First, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "last"}, &m.Last, protobuf.Uint)
+}
+
+// TurnoutReply has the weight that should have voted in some layers, and the ballots with which it has.
+type TurnoutReply struct {
+	// Local is the expected weight of the ballots of this node's identities, and Others that of all other identities.
+	Local  float64 `json:"local,omitzero"`
+	Others float64 `json:"others,omitzero"`
+	// Ballots are the valid ballots of the other identities.
+	Ballots []WeightedBallot `json:"ballots,omitzero"`
+}
+
+// MaxTurnoutBallots limits TurnoutReply.Ballots.
+const MaxTurnoutBallots = 16384
+
+// Fields implements protobuf.Message.
+func (m *TurnoutReply) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "local"}, &m.Local, protobuf.Double)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "others"}, &m.Others, protobuf.Double)
+	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "ballots", MaxCount: 16384}, &m.Ballots, protobuf.Nested)
+}
+
+// WeightedBallot is a ballot with its weight.
+type WeightedBallot struct {
+	ID     wire.BallotID `json:"id,omitzero"`
+	Weight float64       `json:"weight,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *WeightedBallot) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.ID)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "weight"}, &m.Weight, protobuf.Double)
+}
+
 // Tick is the start of a layer by consensus's clock.
 type Tick struct {
 	Layer wire.LayerID `json:"layer,omitzero"`

@@ -21,6 +21,20 @@ const (
 	FetchRejected FetchOutcome = 2
 )
 
+// Evidence is what shows that the node has the ATXs of the network, and not only those of a peer that is stale or new.
+type Evidence uint8
+
+// Values of Evidence.
+const (
+	// EvidenceFound: a peer that has the recent ballots of other nodes has listed the ATXs. A standalone network, and a
+	// network before its first ballots, needs no more than the lists of any peers.
+	EvidenceFound Evidence = 0
+	// EvidenceAwaited: other nodes should have voted in the recent layers, but no such peer has listed the ATXs yet.
+	EvidenceAwaited Evidence = 1
+	// EvidenceImpossible: as far as the node knows, no other node has any weight in the recent layers.
+	EvidenceImpossible Evidence = 2
+)
+
 // PeerMessage is a gossip message as it was received.
 type PeerMessage struct {
 	// Peer is the libp2p id of the sender; empty for local messages.
@@ -112,6 +126,10 @@ type GossipReply struct {
 	// if the node compares no clocks.
 	Time           time.Time     `json:"time,omitzero"`
 	ClockTolerance time.Duration `json:"clock_tolerance,omitzero"`
+	// Evidence is whether the peers that have listed the ATXs are in the network.
+	Evidence Evidence `json:"evidence,omitzero"`
+	// Silent: most of the weight belongs to other nodes, and the recent layers have hardly any ballots of theirs.
+	Silent bool `json:"silent,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -127,6 +145,8 @@ func (m *GossipReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "clock_offset"}, &m.ClockOffset, protobuf.Duration)
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "time"}, &m.Time, protobuf.Time)
 	protobuf.Single(c, protobuf.Field{Number: 11, Name: "clock_tolerance"}, &m.ClockTolerance, protobuf.Duration)
+	protobuf.Single(c, protobuf.Field{Number: 12, Name: "evidence"}, &m.Evidence, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 13, Name: "silent"}, &m.Silent, protobuf.Bool)
 }
 
 // HostReply describes the libp2p host of a replica of gossip (spec 08 §13). It is empty if the

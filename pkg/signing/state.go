@@ -34,6 +34,9 @@ const (
 	Exported
 	Superseded
 	Malicious
+	NetworkStopped
+	DatabaseMoved
+	SuspectedClone
 	reasons
 )
 
@@ -44,7 +47,7 @@ type reasonEntry struct {
 }
 
 func (r Reason) entry() reasonEntry {
-	const listens = "; it signs after the node has been synced for two layers without a sign of another node"
+	const listens = "; it signs after the node has been in the network for two layers without a sign of another node"
 	const resume = ". Then stop this node, and run smeshery identity resume --all --data-dir DATA_DIR"
 	return [reasons]reasonEntry{
 		NoHistory: {"no_history", Listening, "this node has no signing history of the key" + listens},
@@ -58,6 +61,11 @@ func (r Reason) entry() reasonEntry {
 		Exported:   {"exported", Retired, "it was exported"},
 		Superseded: {"superseded", Retired, "it has left this node, which lacks a part of its signing history"},
 		Malicious:  {"malicious", Retired, "it is proven malicious: nothing that it signs counts any more"},
+		NetworkStopped: {"network_stopped", Listening, "an operator confirmed that the whole network has stopped; " +
+			"it signs after the node has been synced for two layers without a sign of another node"},
+		DatabaseMoved: {"database_moved", Listening, "the node uses another database than before" + listens},
+		SuspectedClone: {"suspected_clone", Halted, "another node signs for an identity of this node, and may have " +
+			"all its keys; stop every copy of this node" + resume},
 	}[r]
 }
 

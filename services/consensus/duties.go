@@ -114,6 +114,8 @@ func (t *leadership) prepare(ctx context.Context, epoch wire.EpochID) {
 	if !t.synced.Load() || first <= t.cfg.Network.EffectiveGenesis() {
 		return
 	}
+	endStep := t.deps.Bus.Work().Begin("preparing an epoch", t.cfg.Network.LayerDuration)
+	defer endStep()
 	for range t.cfg.Network.ActiveSet.Tries {
 		err := t.engine.Follow(ctx)
 		if err == nil {
@@ -145,6 +147,8 @@ func (t *leadership) awaitTrust(ctx context.Context, layer wire.LayerID) bool {
 // doLayerDuties does a layer's duties in their order. The failure of one does not stop those
 // after it.
 func (t *leadership) doLayerDuties(ctx context.Context, layer wire.LayerID) {
+	endStep := t.beginStep("the duties of a layer")
+	defer endStep()
 	if err := bus.Notify(t.deps.Bus, contract.LayerTick(), contract.Tick{Layer: layer}); err != nil {
 		t.deps.Log.Warn("publishing layer tick failed", telemetry.KeyLayer, layer, telemetry.KeyErr, err)
 	}

@@ -52,7 +52,7 @@ func (l *candidate) setUpElection() error {
 	s := l.Service
 	cfg := lease.Config{
 		Process: s.cfg.Process, Registry: s.deps.Registry,
-		Able: s.deps.Bus.Ready,
+		Able: s.deps.Bus.Ready, Missed: l.missedDuty, Reluctance: 2 * s.cfg.Network.LayerDuration,
 	}
 	holder, err := lease.New(s.deps.DB, cfg, s.deps.Log)
 	if err != nil {

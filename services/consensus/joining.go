@@ -50,6 +50,8 @@ func (t *leadership) join(ctx context.Context) {
 	if layer <= t.cfg.Network.EffectiveGenesis() || !takesPart {
 		return
 	}
+	endStep := t.beginStep("joining a layer")
+	defer endStep()
 	// The next layer has its own duties.
 	ctx, cancel := context.WithTimeout(ctx, t.calendar.Start(layer+1).Sub(t.clock.Now()))
 	defer cancel()

@@ -114,12 +114,13 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 	t.blockWorker = blocks.New(l.cfg.Network, blocks.Deps{
 		DB: term.Tables, Bus: l.deps.Bus, Engine: e, Keys: t.signer, Proposals: t.proposals, HareLayers: t.hareLayers,
 		Log: l.deps.Log, Listening: t.listening.Load, Missing: t.requestBlocks, Metrics: l.metrics.blocks,
+		BeginStep: t.beginStep,
 	})
 	t.hareDriver, err = hare.New(l.cfg.Network, hare.Deps{
 		Node: e, Oracle: e.Oracle, Keys: t.signer, Publisher: l.deps.Bus, Results: t.blockWorker,
 		Proposals: t.proposals, HareLayers: t.hareLayers, Log: l.deps.Log, Now: t.clock.Now, Timer: t.clock.Timer,
 		Metrics:  l.metrics.hare,
-		Exchange: t.requestFullList,
+		Exchange: t.requestFullList, BeginStep: t.beginStep,
 	})
 	if err != nil {
 		return nil, err
@@ -153,6 +154,8 @@ func (l *candidate) leadOnce(leading context.Context, term Term) error {
 	background.Go(func() error { return t.engine.Run(work) })
 	background.Go(func() error { return l.follow(work, t.engine) })
 	subs, err := t.subscribe(work)
+	stopDraining := drainWhenSucceeded(leading, subs)
+	defer stopDraining()
 	if err == nil {
 		// The next leader must not find this one's subscriptions, also after a panic.
 		err = actor.Safely(func() error { return t.runDuties(ctx) })

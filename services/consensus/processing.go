@@ -58,6 +58,8 @@ func (t *leadership) process(ctx context.Context) error {
 }
 
 func (t *leadership) processOne(ctx context.Context, layer wire.LayerID) error {
+	endStep := t.beginStep("processing a layer")
+	defer endStep()
 	reply, err := t.engine.Process(ctx, layer)
 	t.requestBlocks(reply.Missing)
 	return err

@@ -38,6 +38,7 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 	add(bus.Serve(ctx, c, contract.ImportBallots(), bus.Queue{Length: 4, Workers: 1},
 		e.ImportBallots))
 	add(bus.Serve(ctx, c, contract.ImportLayer(), single, e.ImportLayer))
+	add(bus.Serve(ctx, c, contract.Turnout(), single, e.Turnout))
 	add(bus.Serve(ctx, c, contract.ProcessLayer(), single,
 		func(ctx context.Context, r contract.ProcessRequest) (contract.ProcessReply, error) {
 			return e.ProcessAll(ctx, cmp.Or(r.From, r.Layer), r.Layer)

@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/internal/db"
@@ -27,11 +28,20 @@ func (s *Service) newElection() (*lease.Election, error) {
 		Process: s.cfg.Process, Registry: s.deps.Registry,
 		Able:     s.deps.Bus.Ready,
 		Impaired: func() bool { return len(s.deps.Network.Peers()) == 0 || s.deps.Network.Clock().Doubted },
+		Missed:   s.missedDuty, Reluctance: 2 * s.cfg.Sync.Network.LayerDuration,
 	}, s.deps.Log)
 	if err != nil {
 		return nil, err
 	}
 	return lease.NewElection(holder, leaseName), nil
+}
+
+// missedDuty returns why another replica would probably sync better.
+func (s *Service) missedDuty() error {
+	if syncer := s.syncer.Load(); syncer != nil {
+		return syncer.MissedDuty()
+	}
+	return nil
 }
 
 // withdrawWhileAlone has a standby without peers leave all requests to the others, until ctx ends.
@@ -50,6 +60,8 @@ type Tables struct {
 	Store   func(ctx context.Context) fetch.Store
 	Epochs  syncing.Epochs
 	Applied func(ctx context.Context) (wire.LayerID, error)
+	// IsReplica may be nil.
+	IsReplica func(context.Context, peer.ID) (bool, error)
 }
 
 // Lead runs the service without Postgres, an election and JetStream, for the simulation, until ctx
@@ -69,6 +81,7 @@ func Lead(ctx context.Context, cfg Config, deps Deps, tables Tables) error {
 func (s *Service) lead(ctx context.Context, term lease.Leadership) error {
 	return s.sync(ctx, Tables{
 		Store: fetchstore.New(s.deps.DB).With, Epochs: db.Epochs{DB: s.deps.DB},
+		IsReplica: db.Replicas{DB: s.deps.DB}.Has,
 		Applied: func(ctx context.Context) (wire.LayerID, error) {
 			layer, _, err := state.LastApplied(ctx, s.deps.DB)
 			return layer, err
@@ -82,6 +95,7 @@ func (s *Service) sync(ctx context.Context, tables Tables, serving func()) error
 	syncer := syncing.New(*s.cfg.Sync, syncing.Deps{
 		Bus: s.deps.Bus, Log: s.deps.Log, Peers: s.fetcher, Now: s.deps.Now, Changed: s.notifyChange,
 		Store: tables.Store, Epochs: tables.Epochs, Applied: tables.Applied, Clock: s.deps.Network.Clock,
+		IsReplica: tables.IsReplica,
 	})
 	syncer.Resume(ctx)
 	s.syncer.Store(syncer)

@@ -70,7 +70,9 @@ type Service struct {
 	progress *bus.Polled[contract.ConsensusReply]
 	// syncer is nil unless this replica leads.
 	syncer atomic.Pointer[syncing.Syncer]
-	life   telemetry.Lifecycle
+	// replicas has the peer ids of the other replicas.
+	replicas atomic.Pointer[[]string]
+	life     telemetry.Lifecycle
 }
 
 // New returns a service. It does no I/O.
@@ -162,7 +164,7 @@ func (s *Service) run(ctx context.Context, sync task, relayed []contract.GossipT
 	} else if err := s.serveStatus(ctx, s.followConsensus(ctx)); err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
-	group.Go(func() error { return s.deps.Network.Run(ctx, Handlers{Validate: s.validate, Serve: s.handlers()}) })
+	group.Go(func() error { return s.runNetwork(ctx) })
 	for _, topic := range relayed {
 		group.Go(func() error { return s.relay(ctx, topic) })
 	}

@@ -45,6 +45,11 @@ func (s *Service) validate(
 		}
 		return validation.Result{}
 	}
+	// A replica passes on only what the node has accepted, so the owner knows the message and ignores it. But that
+	// replica may have lost its uplink, and then only this one can bring the message to the network.
+	if r.Action == validation.Ignore && s.isReplica(peer) {
+		return validation.Result{Action: validation.Accept}
+	}
 	if r.Action != validation.Accept {
 		s.deps.Log.Debug("message not accepted", telemetry.KeyTopic, topic, telemetry.KeyPeer, peer,
 			"rule", r.Rule, "detail", r.Detail)

@@ -27,6 +27,9 @@ type Network interface {
 	Request(ctx context.Context, peer, protocol string, request []byte, read func(response io.Reader) error) error
 	// Peers returns the connected peers, in no order.
 	Peers() []string
+	// SetReplicas names the other replicas of this node. They exchange gossip with this one, but count neither as its
+	// peers nor for its clock, because a node must not be its own witness.
+	SetReplicas(ids []string)
 	// PubSubPeers counts the peers by their version of gossip.
 	PubSubPeers() map[string]int
 	// Clock returns what peers say about the local clock.
@@ -66,6 +69,9 @@ func (NoPeers) Request(context.Context, string, string, []byte, func(io.Reader) 
 
 // Peers implements Network.
 func (NoPeers) Peers() []string { return nil }
+
+// SetReplicas implements Network.
+func (NoPeers) SetReplicas([]string) {}
 
 // PubSubPeers implements Network.
 func (NoPeers) PubSubPeers() map[string]int { return nil }

@@ -198,3 +198,31 @@ func TestValidate_AStandbyIgnoresTransactionsWhileConsensusIsBehind(t *testing.T
 	await(50, validation.Ignore)
 	await(99, validation.Accept)
 }
+
+func TestReplicas_DoNotCountEachOtherAndRelayForEachOther(t *testing.T) {
+	connect, hub := connections(t), new(gossiptest.Hub)
+	url := storetest.URL(t, append(seedtest.Schemas(), gossip.Schema())...)
+	_, err := bus.Serve(t.Context(), connect(contract.ActivationService), contract.GossipIn(contract.TopicATX),
+		bus.Queue{Length: 9}, func(context.Context, contract.PeerMessage) (validation.Result, error) {
+			return validation.Result{Action: validation.Ignore, Rule: "known"}, nil
+		})
+	require.NoError(t, err)
+	first := hub.Join("first")
+	second := &spy{Node: hub.Join("second"), results: make(chan validation.Result, 1)}
+	stranger := hub.Join("stranger")
+	(&listener{received: make(map[string]int)}).run(t, stranger)
+	for name, node := range map[string]gossip.Network{"first": first, "second": second} {
+		run(t, gossip.Config{
+			Sync:    &gossip.SyncConfig{Network: network.Fastnet(), Syncer: settings.Syncer{Interval: time.Hour}},
+			Process: lease.Process{Replica: name},
+		}, gossip.Deps{Bus: connect(contract.GossipService), Network: node, DB: storetest.Open(t, url, "gossip")})
+	}
+	require.Eventually(t, func() bool {
+		return len(stranger.Peers()) == 2 && len(first.Peers()) == 1 && len(second.Peers()) == 1
+	}, patience, tick)
+
+	require.NoError(t, first.Publish(contract.TopicATX, []byte("local")))
+	require.Equal(t, validation.Accept, (<-second.results).Action)
+	require.NoError(t, stranger.Publish(contract.TopicATX, []byte("known")))
+	require.Equal(t, validation.Ignore, (<-second.results).Action)
+}

@@ -79,7 +79,9 @@ func (s *Service) build() (err error) {
 	s.pool = pool.New(s.deps.DB, params.BlockGasLimit)
 	holder, err := lease.New(s.deps.DB, lease.Config{
 		Process: s.cfg.Process, Registry: s.deps.Registry,
-		Able: s.deps.Bus.Ready,
+		Able:       s.deps.Bus.Ready,
+		Missed:     func() error { return s.deps.Bus.Work().Overdue(lease.Overdue) },
+		Reluctance: 2 * s.cfg.Network.LayerDuration,
 	}, s.log)
 	if err != nil {
 		return err

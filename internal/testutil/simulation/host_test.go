@@ -32,6 +32,9 @@ func (h host) Publish(topic contract.GossipTopic, body []byte) error {
 	return nil
 }
 
+// SetReplicas implements gossip.Network. No node of a simulation has replicas.
+func (host) SetReplicas([]string) {}
+
 // Request implements gossip.Network.
 func (h host) Request(ctx context.Context, name, protocol string, request []byte, read func(io.Reader) error) error {
 	server, handlers := h.find(name)

@@ -26,6 +26,8 @@ type Hub struct {
 type Node struct {
 	hub *Hub
 	id  string
+	// replicas is guarded by the lock of the hub.
+	replicas []string
 
 	handlers gossip.Handlers
 	ctx      context.Context //nolint:containedctx // of Run, for handlers
@@ -65,6 +67,13 @@ func (n *Node) Publish(topic contract.GossipTopic, body []byte) error {
 	return nil
 }
 
+// SetReplicas implements gossip.Network.
+func (n *Node) SetReplicas(ids []string) {
+	n.hub.mu.Lock()
+	defer n.hub.mu.Unlock()
+	n.replicas = ids
+}
+
 // Request implements gossip.Network.
 func (n *Node) Request(ctx context.Context, id, protocol string, request []byte, read func(io.Reader) error) error {
 	n.hub.mu.Lock()
@@ -94,7 +103,9 @@ func (n *Node) Request(ctx context.Context, id, protocol string, request []byte,
 func (n *Node) Peers() []string {
 	n.hub.mu.Lock()
 	defer n.hub.mu.Unlock()
-	return slices.DeleteFunc(slices.Collect(maps.Keys(n.hub.nodes)), func(id string) bool { return !n.connected(id) })
+	return slices.DeleteFunc(slices.Collect(maps.Keys(n.hub.nodes)), func(id string) bool {
+		return !n.connected(id) || slices.Contains(n.replicas, id)
+	})
 }
 
 // Ban implements gossip.Network. The nodes stay disconnected.

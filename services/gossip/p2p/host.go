@@ -48,6 +48,8 @@ type Host struct {
 	location  location
 	metrics   *hostMetrics
 	bandwidth *fairRate // of all responses
+	// replicas has the ids of this node's other replicas. It is nil until they are set, and replaced for each change.
+	replicas atomic.Pointer[[]libpeer.ID]
 	// pubsub is nil unless Run runs.
 	pubsub atomic.Pointer[pubsubs]
 }
@@ -219,18 +221,36 @@ func (h *Host) Addrs() []string {
 	return out
 }
 
-// Peers implements gossip.Network: those with a connection that is not limited by a relay.
+// Peers implements gossip.Network.
 func (h *Host) Peers() []string {
 	if h.pubsub.Load() == nil {
 		return nil
 	}
 	var out []string
 	for _, p := range h.libp2p.Network().Peers() {
-		if h.connected(p) {
+		if h.isPeer(p) {
 			out = append(out, p.String())
 		}
 	}
 	return out
+}
+
+// SetReplicas implements gossip.Network.
+func (h *Host) SetReplicas(ids []string) {
+	var replicas []libpeer.ID
+	for _, text := range ids {
+		if id, err := libpeer.Decode(text); err == nil {
+			replicas = append(replicas, id)
+		}
+	}
+	h.replicas.Store(&replicas)
+}
+
+// isPeer reports whether a host belongs to another node, and has a connection that is not limited by a relay.
+func (h *Host) isPeer(p libpeer.ID) bool {
+	replicas := h.replicas.Load()
+	isReplica := replicas != nil && slices.Contains(*replicas, p)
+	return !isReplica && h.connected(p)
 }
 
 func (h *Host) connected(p libpeer.ID) bool {

@@ -86,6 +86,9 @@ func (h *Host) Publish(topic contract.GossipTopic, body []byte) error {
 
 // reachesAnyPeer reports whether a peer would receive a message of a topic, in the mesh or outside of it.
 func (h *Host) reachesAnyPeer(m *mesh, topic *pubsub.Topic) bool {
+	if !slices.ContainsFunc(h.libp2p.Network().Peers(), h.isPeer) { // the mesh may have only replicas
+		return false
+	}
 	if m.size(topic.String()) > 0 {
 		return true
 	}

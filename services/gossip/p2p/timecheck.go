@@ -77,7 +77,8 @@ func (h *Host) checkTime(ctx context.Context) (err error) {
 }
 
 // checkUntilJump asks the peers for their time in rounds, and publishes the clock's state, until the local clock jumps
-// or ctx ends. It also asks whenever the peers have doubled, so that the first ones do not decide for long.
+// or ctx ends. It also asks whenever the peers have doubled, so that the first ones do not decide for long. It returns
+// when the node's replicas change, too, because one of them may have passed for a peer.
 func (h *Host) checkUntilJump(ctx context.Context) error {
 	check := peer.TimeCheck{Params: h.cfg.Time.TimeParams}
 	mark := clock.MarkAt(h.now())
@@ -86,7 +87,9 @@ func (h *Host) checkUntilJump(ctx context.Context) error {
 	asked := 0 // the fewest peers since the last round
 	var rounds uint64
 	poll := timePoll
-	for actor.Sleep(ctx, min(poll, h.cfg.Time.RetryInterval)) == nil && !h.jumped(mark) {
+	replicas := h.replicas.Load()
+	resultsHold := func() bool { return !h.jumped(mark) && h.replicas.Load() == replicas }
+	for actor.Sleep(ctx, min(poll, h.cfg.Time.RetryInterval)) == nil && resultsHold() {
 		peers := len(h.Peers())
 		asked = min(asked, peers)
 		roundDue := peers >= 2*asked || !time.Now().Before(due)
@@ -137,7 +140,7 @@ func (h *Host) askTime(ctx context.Context, id uint64) *peer.TimeRound {
 		mu    sync.Mutex
 		round = peer.NewTimeRound(id, h.now())
 	)
-	peers := slices.DeleteFunc(h.libp2p.Network().Peers(), func(p libpeer.ID) bool { return !h.connected(p) })
+	peers := slices.DeleteFunc(h.libp2p.Network().Peers(), func(p libpeer.ID) bool { return !h.isPeer(p) })
 	// Each peer counts as silent until it answers, or turns out not to support the protocol.
 	round.Silent = max(len(peers), 1) // the last peer may have just left, which confirms nothing
 	for _, p := range peers {

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip"
@@ -108,4 +109,13 @@ func FuzzReadCompacts(f *testing.F) {
 			require.Equal(t, m, again)
 		}
 	})
+}
+
+func TestReplicas_AreNeitherPeersNorWitnessesOfTheClock(t *testing.T) {
+	host, replica := pair(t, unchanged, nil)
+	require.Eventually(t, func() bool { return !host.Clock().Doubted }, patience, tick)
+	host.SetReplicas([]string{replica.ID()})
+	require.Empty(t, host.Peers())
+	require.ErrorIs(t, host.Publish(contract.TopicATX, []byte("x")), errNoMesh)
+	require.Eventually(t, func() bool { return host.Clock().Doubted }, patience, tick)
 }

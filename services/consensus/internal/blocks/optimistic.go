@@ -28,6 +28,8 @@ func (w *Worker) dropPlan(layer wire.LayerID) {
 // executeWaiting executes the layers after the last applied one, as long as their plans
 // wait here. It stops at the first error.
 func (w *Worker) executeWaiting(ctx context.Context) error {
+	end := w.deps.BeginStep("executing blocks")
+	defer end()
 	for len(w.waiting) > 0 {
 		last, ok, err := w.deps.DB.LastApplied(ctx)
 		if err != nil {

@@ -34,6 +34,8 @@ type Deps struct {
 	Listening func() bool
 	// Missing receives blocks that the state needs. It must not block.
 	Missing func([]wire.BlockID)
+	// BeginStep, if set, watches each step of the worker until end is called.
+	BeginStep func(name string) (end func())
 	// Metrics may be nil.
 	Metrics *Metrics
 }
@@ -80,6 +82,9 @@ type Worker struct {
 
 // New makes a worker.
 func New(params network.Params, deps Deps) *Worker {
+	if deps.BeginStep == nil {
+		deps.BeginStep = func(string) func() { return func() {} }
+	}
 	return &Worker{
 		deps: deps, params: params,
 		queue: make(chan output, queueLength), certify: make(chan engine.Uncertified, queueLength),
@@ -134,6 +139,8 @@ func (w *Worker) Run(ctx context.Context) error {
 // handle plans a layer's block and adopts it. A plan that has to be executed first waits instead; in all other cases
 // hare is done with the layer afterwards.
 func (w *Worker) handle(ctx context.Context, out output) error {
+	end := w.deps.BeginStep("making a block")
+	defer end()
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	var plan *block.Plan

@@ -75,6 +75,8 @@ type Deps struct {
 	HareLayers *Layers
 	Exchange   Exchange
 	Log        *slog.Logger
+	// BeginStep, if set, watches each step of the driver until end is called.
+	BeginStep func(name string) (end func())
 	// Metrics may be nil.
 	Metrics *Metrics
 	Now     func() time.Time
@@ -151,6 +153,9 @@ func FirstLayer(params *network.Params, now time.Time) wire.LayerID {
 // New returns a driver. It takes part from FirstLayer on.
 func New(params network.Params, deps Deps) (*Driver, error) {
 	layers := params.Clock()
+	if deps.BeginStep == nil {
+		deps.BeginStep = func(string) func() { return func() {} }
+	}
 	d := &Driver{
 		deps: deps, layers: layers, epoch: params.Epoch,
 		first: FirstLayer(&params, deps.Now()),
@@ -199,20 +204,29 @@ func (d *Driver) Run(ctx context.Context) error {
 	d.tasks.Spawn(d.publish)
 	timer := roundTimer{clock: clock.Clock{Now: d.deps.Now, Timer: d.deps.Timer}}
 	defer timer.disarm()
-	for {
-		timer.arm(d.advance())
+	onlyAdvance := func() {}
+	for step := onlyAdvance; ; {
+		timer.arm(d.runStep(step))
+		step = onlyAdvance
 		select {
 		case <-ctx.Done():
 			return nil
-		case step := <-d.steps:
-			step()
+		case step = <-d.steps:
 		case in := <-d.inbox:
-			d.validate(in)
+			step = func() { d.validate(in) }
 		case <-timer.fired:
 			timer.disarm()
 		case <-d.notify.C():
 		}
 	}
+}
+
+// runStep runs a step and the rounds that are due afterwards, and returns when the next round is.
+func (d *Driver) runStep(step func()) (nextRound time.Time) {
+	end := d.deps.BeginStep("a step of hare")
+	defer end()
+	step()
+	return d.advance()
 }
 
 // advance executes the rounds that are due, and returns when the next one is; zero if

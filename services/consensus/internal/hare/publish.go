@@ -154,11 +154,17 @@ func (d *Driver) publish() {
 		case <-d.ctx.Done():
 			return
 		case messages := <-d.outbox:
-			batch := d.encode(messages)
-			if err := errors.Join(d.deps.Publisher.Publish(d.ctx, batch)...); err != nil {
-				d.deps.Log.Warn("publishing hare messages failed", "messages", len(batch), telemetry.KeyErr, err)
-			}
+			d.publishBatch(messages)
 		}
+	}
+}
+
+func (d *Driver) publishBatch(messages []outgoing) {
+	end := d.deps.BeginStep("publishing hare's messages")
+	defer end()
+	batch := d.encode(messages)
+	if err := errors.Join(d.deps.Publisher.Publish(d.ctx, batch)...); err != nil {
+		d.deps.Log.Warn("publishing hare messages failed", "messages", len(batch), telemetry.KeyErr, err)
 	}
 }
 

@@ -42,3 +42,16 @@ func (e Epochs) Sources(ctx context.Context, present wire.EpochID) (map[wire.Epo
 func (e Epochs) Record(ctx context.Context, epoch wire.EpochID, source peer.ID) error {
 	return store.Exec(ctx, e.DB, statement("insert_synced_epoch"), epoch, []byte(source))
 }
+
+// Replicas records the peer ids of the replicas that use this database.
+type Replicas struct{ DB *store.DB }
+
+// Announce records the id of this replica, and returns the ids of the others in ascending order.
+func (r Replicas) Announce(ctx context.Context, id string) ([]string, error) {
+	return store.Query[string](ctx, r.DB, statement("announce_replica"), id).All()
+}
+
+// Has reports whether an id is recorded.
+func (r Replicas) Has(ctx context.Context, id peer.ID) (bool, error) {
+	return store.Query[bool](ctx, r.DB, statement("is_replica"), id.String()).One()
+}

@@ -32,7 +32,9 @@ func TestSync_LayersOfTheFutureAreNoProgress(t *testing.T) {
 		n.connect(everything, nil)
 		n.start()
 		pass(time.Second)
-		require.Equal(t, contract.GossipReply{Unlisted: true, ClockOffset: time.Hour}, n.Status())
+		require.Equal(t, contract.GossipReply{
+			Unlisted: true, Evidence: contract.EvidenceAwaited, ClockOffset: time.Hour,
+		}, n.Status())
 		n.lock.Lock()
 		n.processed = now - 11
 		n.lock.Unlock()

@@ -20,7 +20,8 @@
 // The peers of which the node has all ATXs of a past epoch are recorded as its sources, so that old lists are not read
 // again after a restart. For everything else, what is stored shows where to continue. Only a survey relies on nothing
 // stored: it lists the last two epochs whenever the node may have missed ATXs, and identities sign none until it has
-// ended.
+// ended. Any peer can answer a survey, also a stale or a new one. So the status also says whether a witness has: a peer
+// that lists the ballots with which a large part of the weight of other nodes has voted in the last layers (ADR 0091).
 //
 // Further terms:
 //   - A turn is a peer's lock for one kind of task. The width of a round is the number of peers that it asks at once.

@@ -54,6 +54,7 @@ type node struct {
 	peers   []*peertest.Peer
 	cpu     chan struct{} // validation takes turns
 	doubted atomic.Bool   // the clock is
+	replica peer.ID       // a replica of the node that still passes for a peer
 
 	lock      sync.Mutex
 	processed wire.LayerID
@@ -120,6 +121,7 @@ func (n *node) start() {
 	}, Deps{
 		Bus: connect(contract.GossipService), Log: log, Peers: fetcher, Epochs: n, Applied: n.applied, Now: time.Now,
 		Store: func(context.Context) fetch.Store { return n.holdings }, Changed: func() {}, Clock: n.clock,
+		IsReplica: func(_ context.Context, id peer.ID) (bool, error) { return id == n.replica, nil },
 	})
 	var running actor.Group
 	running.Go(func() error { return fetcher.Run(ctx) })
@@ -149,7 +151,19 @@ func (n *node) serve(ctx context.Context, connect func(string) *bus.Conn) {
 	_, e2 := bus.Serve(ctx, consensus, contract.ImportLayer(), queue, n.importLayer)
 	_, e3 := bus.Serve(ctx, consensus, contract.ProcessLayer(), queue, n.process)
 	_, e4 := bus.Serve(ctx, consensus, contract.ImportBallots(), queue, n.importBallots)
-	require.NoError(n.t, errors.Join(e1, e2, e3, e4))
+	_, e5 := bus.Serve(ctx, consensus, contract.Turnout(), queue, n.turnoutOf)
+	require.NoError(n.t, errors.Join(e1, e2, e3, e4, e5))
+}
+
+// turnoutOf replies like a consensus without local identities, in whose network all ballots have the same weight.
+func (n *node) turnoutOf(_ context.Context, r contract.TurnoutRequest) (reply contract.TurnoutReply, _ error) {
+	for layer := r.First; layer <= r.Last; layer++ {
+		reply.Others += ballotsInLayer
+		for _, id := range n.list(wire.HintBallot, uint32(layer)) {
+			reply.Ballots = append(reply.Ballots, contract.WeightedBallot{ID: wire.BallotID(id[:]), Weight: 1})
+		}
+	}
+	return reply, nil
 }
 
 // submit validates an object. Only one that lacks nothing costs time, also if it is known.

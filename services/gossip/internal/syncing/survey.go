@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
@@ -18,17 +20,45 @@ import (
 // cancelled if the node overlooks one, so unlike a round it waits for every peer that it has asked.
 type survey struct {
 	*Syncer
-	epochs []epoch
+	// onlyWitnesses is set if other peers have listed the ATXs already, so that only a witness adds anything.
+	onlyWitnesses bool
+	// expectsWitness is set if, in addition, the node has received the ballots of the network from somewhere.
+	expectsWitness bool
+	// gapsBefore is the number of gaps when the survey began.
+	gapsBefore int
+	epochs     *surveyedEpochs
 	// open has the peers that were asked, and have neither finished nor left; with true until an attempt has failed.
 	open map[peer.ID]bool
-	// done has the peers of which the node has all ATXs, and withoutLists those that serve no lists.
-	done         sources
-	withoutLists map[peer.ID]bool
-	// hasUsableList: the node has all or nearly all that some peer lists.
-	hasUsableList bool
+	// done has the peers of which the node has all ATXs, and useless those that the survey does not ask again.
+	done    sources
+	useless map[peer.ID]bool
+	// hasUsableList: the node has all or nearly all that some peer lists. hasWitness: that peer is a witness.
+	hasUsableList, hasWitness bool
 	// lastProgress is when a peer last finished, or ATXs arrived. Tasks set fetched for that.
 	began, lastProgress time.Time
 	fetched             atomic.Bool
+}
+
+// surveyedEpochs are the epochs from first to last. They are read when the first peer is worth asking, because they
+// have millions of ATXs, and a survey that finds no witness is repeated often.
+type surveyedEpochs struct {
+	first, last wire.EpochID
+
+	mu   sync.Mutex
+	read []epoch
+}
+
+func (e *surveyedEpochs) get(ctx context.Context, s *Syncer) ([]epoch, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for publish := e.first + wire.EpochID(len(e.read)); publish <= e.last; publish++ {
+		next, err := s.readEpoch(ctx, publish)
+		if err != nil {
+			return nil, err
+		}
+		e.read = append(e.read, next)
+	}
+	return e.read, nil
 }
 
 // answer is the result of one attempt at a peer.
@@ -36,83 +66,125 @@ type answer struct {
 	from peer.ID
 	// nearlyDelivered: at most a few of the ATXs were not available.
 	whole, nearlyDelivered, gone bool
+	isWitness                    bool
 	err                          error
+}
+
+var (
+	errInterrupted = errors.New("the node has missed gossip meanwhile")
+	errStalePeer   = errors.New("the peer lacks the recent ballots of the network")
+)
+
+// isUseless reports whether the peer would give the same answer again.
+func (a *answer) isUseless() bool {
+	return errors.Is(a.err, peer.ErrUnsupported) || errors.Is(a.err, errOwnReplica) || errors.Is(a.err, errStalePeer)
 }
 
 // recordGap records that the node may have missed ATXs. The caller holds the lock.
 func (s *Syncer) recordGap() {
 	s.surveyed = false
+	s.witnessed = false
 	s.gaps++
 }
 
 // followGaps runs a survey after the start and after each interruption, until ctx ends. It begins when the node
-// validates gossip, which brings the ATXs that are published after the lists.
+// validates gossip, which brings the ATXs that are published after the lists. If no witness has taken part, the survey
+// is repeated for as long as there can be one.
 func (s *Syncer) followGaps(ctx context.Context) {
 	for pause := time.Duration(0); actor.Sleep(ctx, pause) == nil; {
 		pause = s.pollPause()
-		status := s.Status()
-		receivesGossip := status.Listening && status.ATXSynced && !status.ClockDoubted
-		due := status.Unlisted && receivesGossip
-		if !due || len(s.deps.Peers.Connected()) == 0 {
+		v := s.dueSurvey()
+		if v == nil || len(s.deps.Peers.Connected()) == 0 {
 			continue
 		}
-		if err := s.runSurvey(ctx); err != nil && ctx.Err() == nil {
+		if err := v.run(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Info("listing the present epoch failed; retrying", telemetry.KeyErr, err)
 			pause = s.cfg.Interval
 		}
 	}
 }
 
-var errInterrupted = errors.New("the node has missed gossip meanwhile")
-
-// runSurvey lists the previous and the present epoch, and again if a new epoch has begun meanwhile. The node then
-// counts as surveyed, unless it has missed gossip since the survey began.
-func (s *Syncer) runSurvey(ctx context.Context) error {
-	var gaps int
-	s.update(func() { gaps = s.gaps })
-	noGapSinceStart := func() (ok bool) {
-		s.update(func() { ok = gaps == s.gaps })
-		return ok
+// dueSurvey returns a new survey, or nil if none is due.
+func (s *Syncer) dueSurvey() *survey {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	status := s.status()
+	receivesGossip := status.Listening && status.ATXSynced && !status.ClockDoubted
+	mayFindWitness := s.evidence() == contract.EvidenceAwaited
+	isUseful := !s.surveyed || mayFindWitness
+	if !receivesGossip || !isUseful {
+		return nil
 	}
-	v := &survey{Syncer: s, began: time.Now()}
-	present := s.presentEpoch()
+	return &survey{
+		Syncer: s, began: time.Now(), gapsBefore: s.gaps,
+		onlyWitnesses: s.surveyed, expectsWitness: s.surveyed && s.turnout.inNetwork,
+	}
+}
+
+// run lists the previous and the present epoch, and again if a new epoch has begun meanwhile. The node then counts as
+// surveyed, unless it has missed gossip since the survey began.
+func (v *survey) run(ctx context.Context) error {
+	present := v.presentEpoch()
 	// Epoch 0 has no ATXs, so the lists begin with epoch 1 at the earliest.
-	if err := v.run(ctx, max(present, 2)-1, present, noGapSinceStart); err != nil {
+	if err := v.listEpochs(ctx, max(present, 2)-1, present); err != nil {
 		return err
 	}
 	// Repeat only once. With short epochs, another one could begin during each wait for a peer that stalls.
-	if next := s.presentEpoch(); next > present {
-		if err := v.run(ctx, max(present, 1), next, noGapSinceStart); err != nil {
+	if next := v.presentEpoch(); next > present && v.hasUsableList {
+		if err := v.listEpochs(ctx, max(present, 1), next); err != nil {
 			return err
 		}
 	}
-	s.update(func() { s.surveyed = gaps == s.gaps })
-	s.deps.Log.Info("present epoch listed", "peers", len(v.done), "unfinished", len(v.open),
+	// The lists may have brought the ATXs of identities that should have voted.
+	if err := v.updateTurnout(ctx); err != nil {
+		return err
+	}
+	v.update(func() {
+		v.surveyed = v.gapsBefore == v.gaps
+		v.witnessed = v.surveyed && v.hasWitness
+		v.lacksWitness = v.expectsWitness && !v.hasWitness
+	})
+	if v.onlyWitnesses && !v.hasWitness {
+		return actor.Sleep(ctx, v.cfg.Interval) // before all peers are asked again
+	}
+	v.deps.Log.Info("present epoch listed", "peers", len(v.done), "unfinished", len(v.open), "witness", v.hasWitness,
 		telemetry.KeyTook, time.Since(v.began))
+	if v.hasWitness {
+		v.askLatecomers(ctx)
+	}
 	return nil
 }
 
 func (s *Syncer) presentEpoch() wire.EpochID { return s.cfg.Network.Epoch(s.current()) }
 
-// run asks peers for the epochs from first to last, until waiting longer is useless. It fails as soon as
-// noGapSinceStart reports that the node has missed gossip.
-func (v *survey) run(ctx context.Context, first, last wire.EpochID, noGapSinceStart func() bool) error {
-	v.epochs = nil
+// listEpochs asks peers for the epochs from first to last, until waiting longer is useless.
+func (v *survey) listEpochs(ctx context.Context, first, last wire.EpochID) error {
+	v.epochs = &surveyedEpochs{first: first, last: last}
 	v.hasUsableList = false
-	v.open = make(map[peer.ID]bool)
+	v.hasWitness = false
 	v.done = make(sources)
-	v.withoutLists = make(map[peer.ID]bool)
-	for publish := first; publish <= last; publish++ {
-		e, err := v.readEpoch(ctx, publish)
-		if err != nil {
-			return err
-		}
-		v.epochs = append(v.epochs, e)
-	}
+	v.useless = make(map[peer.ID]bool)
+	return v.askUntil(ctx, v.shouldEnd)
+}
+
+// latecomerLayers is as long as an identity listens.
+const latecomerLayers = 2
+
+// askLatecomers goes on asking the peers that connect, if few peers have listed the ATXs. That delays nothing, but an
+// identity that is listening meanwhile learns of an ATX that the first peers have left out.
+func (v *survey) askLatecomers(ctx context.Context) {
+	v.onlyWitnesses = true
+	end := time.Now().Add(latecomerLayers * v.cfg.Network.LayerDuration)
+	_ = v.askUntil(ctx, func() bool { return v.done.enough() || time.Now().After(end) }) // a gap starts a new survey
+}
+
+// askUntil asks peers until isOver reports true. It fails as soon as the node has missed gossip.
+func (v *survey) askUntil(ctx context.Context, isOver func() bool) error {
+	v.open = make(map[peer.ID]bool)
 	tasks, ctx := actor.NewGroup(ctx)
 	defer tasks.Stop()
 	answers := make(chan answer)
-	for noGapSinceStart() {
+	for !v.isInterrupted() {
 		for _, id := range v.peersToAsk() {
 			v.open[id] = true // until an attempt fails
 			// The survey ends after some time without progress. A peer that is asked early restarts that time. Later
@@ -122,7 +194,7 @@ func (v *survey) run(ctx context.Context, first, last wire.EpochID, noGapSinceSt
 			}
 			tasks.Spawn(func() { v.ask(ctx, id, answers) })
 		}
-		if v.shouldEnd() {
+		if isOver() {
 			return nil
 		}
 		select {
@@ -136,6 +208,12 @@ func (v *survey) run(ctx context.Context, first, last wire.EpochID, noGapSinceSt
 	return errInterrupted
 }
 
+func (v *survey) isInterrupted() bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.gaps != v.gapsBefore
+}
+
 // peersToAsk returns the peers to ask now: as many as a round asks, and another for each that fails or lists too
 // little.
 func (v *survey) peersToAsk() []peer.ID {
@@ -146,7 +224,7 @@ func (v *survey) peersToAsk() []peer.ID {
 	peers := slices.DeleteFunc(v.deps.Peers.Connected(), func(id peer.ID) bool {
 		_, open := v.open[id]
 		_, done := v.done[id]
-		return open || done || v.withoutLists[id]
+		return open || done || v.useless[id]
 	})
 	return peers[:min(len(peers), max(room, 0))]
 }
@@ -163,8 +241,8 @@ func (v *survey) shouldEnd() bool {
 	layer := v.cfg.Network.LayerDuration
 	idle := time.Since(v.lastProgress)
 	switch {
-	case !v.hasUsableList:
-		return false
+	case !v.hasUsableList: // the peers that are no witnesses get another chance in the next survey
+		return v.onlyWitnesses && countTrue(v.open) == 0
 	case len(v.open) == 0: // after a start, the first peers to connect must not be the only ones that count
 		return countTrue(v.done) >= catchup.Required(catchup.Panel) || time.Since(v.began) >= layer/4
 	case countTrue(v.done) >= catchup.Required(len(v.open)+countTrue(v.done)): // a quorum has finished
@@ -176,12 +254,13 @@ func (v *survey) shouldEnd() bool {
 func (v *survey) add(a answer) {
 	delete(v.open, a.from)
 	v.hasUsableList = v.hasUsableList || a.nearlyDelivered
+	v.hasWitness = v.hasWitness || a.nearlyDelivered && a.isWitness
 	switch {
 	case a.err == nil:
 		v.done[a.from] = a.whole
 		v.lastProgress = time.Now()
-	case errors.Is(a.err, peer.ErrUnsupported):
-		v.withoutLists[a.from] = true
+	case a.isUseless():
+		v.useless[a.from] = true
 	case !a.gone:
 		v.open[a.from] = false
 	}
@@ -198,7 +277,7 @@ func (v *survey) ask(ctx context.Context, from peer.ID, answers chan<- answer) {
 		case answers <- a:
 		case <-ctx.Done():
 		}
-		hopeless := a.gone || errors.Is(a.err, peer.ErrUnsupported)
+		hopeless := a.gone || a.isUseless()
 		if a.err == nil || hopeless {
 			return
 		}
@@ -207,12 +286,37 @@ func (v *survey) ask(ctx context.Context, from peer.ID, answers chan<- answer) {
 	}
 }
 
-// attempt fetches the ATXs that a peer lists for the epochs of the survey.
+// attempt finds out whether a peer is a witness, and then fetches its ATXs. In the other order, the peer might have
+// caught up with the network only after its lists.
 func (v *survey) attempt(ctx context.Context, from peer.ID) answer {
+	if err := v.checkNotReplica(ctx, from); err != nil {
+		return answer{from: from, err: err}
+	}
+	standing, err := v.standingOf(ctx, from)
+	if err != nil {
+		return answer{from: from, err: err}
+	}
+	if v.onlyWitnesses && standing != standingWitness {
+		return answer{from: from, err: errStalePeer}
+	}
+	a := v.fetchATXs(ctx, from)
+	a.isWitness = standing == standingWitness
+	if standing == standingStale { // stale peers must not make a quorum that ends the wait for a witness
+		a.whole = false
+	}
+	return a
+}
+
+// fetchATXs fetches the ATXs that a peer lists for the epochs of the survey.
+func (v *survey) fetchATXs(ctx context.Context, from peer.ID) answer {
 	claimed := &claim{from: from, kind: wire.HintATX, fetched: &v.fetched}
 	listsAny := false
 	listsTooFew := false
-	for epochs := v.epochs; len(epochs) > 0 && !claimed.isDubious(); {
+	epochs, err := v.epochs.get(ctx, v.Syncer)
+	if err != nil {
+		return answer{from: from, err: err}
+	}
+	for len(epochs) > 0 && !claimed.isDubious() {
 		lists, err := v.obtainATXs(ctx, claimed, epochs)
 		if err != nil {
 			return answer{from: from, err: err}

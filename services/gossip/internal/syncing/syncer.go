@@ -57,7 +57,7 @@ type Epochs interface {
 	Record(context.Context, wire.EpochID, peer.ID) error
 }
 
-// Deps has the dependencies of a Syncer. All are required.
+// Deps has the dependencies of a Syncer. All but IsReplica are required.
 type Deps struct {
 	Bus    *bus.Conn
 	Log    *slog.Logger
@@ -70,6 +70,8 @@ type Deps struct {
 	Now     func() time.Time
 	// Clock returns what peers say about Now.
 	Clock func() peer.ClockState
+	// IsReplica reports whether a peer is another replica of this node.
+	IsReplica func(context.Context, peer.ID) (bool, error)
 	// Changed is called after each change of Status.
 	Changed func()
 }
@@ -103,9 +105,13 @@ type Syncer struct {
 	sources   map[wire.EpochID]sources
 	listed    lengths
 	forks     *catchup.ForkFinder
-	// gaps counts the times at which the node may have missed ATXs. surveyed: peers have listed them since the last.
-	gaps     int
-	surveyed bool
+	// gaps counts the times at which the node may have missed ATXs.
+	gaps int
+	// surveyed is set if peers have listed the ATXs since the last gap, and witnessed if a witness was among them.
+	surveyed, witnessed bool
+	// lacksWitness is set if the last survey has looked for a witness in vain.
+	lacksWitness bool
+	turnout      turnoutSummary
 	// aheadOfClock is by how much the processed layers are ahead of the clock, until consensus has rewound them.
 	aheadOfClock time.Duration
 	// notified is the status at the last call of Deps.Changed.
@@ -141,8 +147,11 @@ func (s *Syncer) status() contract.GossipReply {
 	mayBeFirstNode := c.Alone && s.current() <= s.cfg.Network.EffectiveGenesis()
 	offset := cmp.Or(c.Offset, s.aheadOfClock)
 	clockTrusted := offset == 0 && (!c.Doubted || mayBeFirstNode)
+	synced := s.state.Sync() == catchup.Synced && clockTrusted
 	return contract.GossipReply{
-		Synced:         s.state.Sync() == catchup.Synced && clockTrusted,
+		Synced:         synced,
+		Evidence:       s.evidence(),
+		Silent:         synced && s.turnout.silent,
 		Listening:      s.state.Listens() && offset == 0,
 		ATXSynced:      s.state.ATXSynced(),
 		Unlisted:       !s.surveyed,
@@ -175,6 +184,7 @@ func (s *Syncer) Run(ctx context.Context) error {
 	defer s.tasks.Stop()
 	s.tasks.Spawn(func() { s.watch(ctx) })
 	s.tasks.Spawn(func() { s.followGaps(ctx) })
+	s.tasks.Spawn(func() { s.followTurnout(ctx) })
 	following := false // the periodic lists start after the first run that succeeds
 	for {
 		err := s.sync(ctx)
@@ -225,6 +235,7 @@ func (s *Syncer) watch(ctx context.Context) {
 		s.update(func() {
 			if s.cfg.Network.Epoch(current) == 0 { // it has no ATXs
 				s.surveyed = true
+				s.witnessed = true
 			} else if mayMissATXs {
 				s.recordGap()
 			}

@@ -32,7 +32,9 @@ func TestSync_NewNodeWithinLimitsOfReference(t *testing.T) {
 		p := n.connect(everything, nil)
 		n.start()
 		n.await("listening", time.Minute, n.listening)
-		require.Equal(t, contract.GossipReply{Listening: true, ATXSynced: true, Unlisted: true}, n.Status())
+		require.Equal(t, contract.GossipReply{
+			Listening: true, ATXSynced: true, Unlisted: true, Evidence: contract.EvidenceAwaited,
+		}, n.Status())
 		require.Zero(t, n.lacks(now))
 		require.Zero(t, n.lacked, "layers are processed with their ballots")
 		require.True(t, n.holds(hashOf(wire.HintBlock, 40, 0)), "a block that the state lacked")
@@ -113,10 +115,12 @@ func TestSync_SyncedNodeFetchesWhatGossipMissed(t *testing.T) {
 		}
 		slow := n.connect(everything, peertest.Named("sluggish"))
 		n.start()
-		pass(10 * layerTime)
+		pass(3 * layerTime)
+		afterSurvey := slow.Count(fetch.LayerBallots).Served
+		pass(7 * layerTime)
 		require.True(t, n.synced())
 		require.Zero(t, n.lacks(now+9), "also a ballot that only a slow peer has")
-		require.Equal(t, 9, slow.Count(fetch.LayerBallots).Served, "one request for each layer")
+		require.Equal(t, afterSurvey+7, slow.Count(fetch.LayerBallots).Served, "one request for each layer")
 		require.True(t, n.holds(hashOf(wire.HintATX, 10, 0)), "ATXs of the current epoch")
 	})
 }

@@ -1,0 +1,106 @@
+package syncing
+
+import (
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/gossip/peertest"
+)
+
+// outdated selects what a node has that left the network some layers ago, before the lost ATXs.
+func outdated(hash wire.Hash32, o object) bool {
+	return smallHistory().before(now-4)(hash, o) && without(lostATXs...)(hash, o)
+}
+
+func (n *node) hasEvidence() bool {
+	return n.isListed() && n.Status().Evidence == contract.EvidenceFound
+}
+
+func (n *node) requireEvidenceAndLostATXs() {
+	n.t.Helper()
+	n.await("evidence", 3*layerTime, n.hasEvidence)
+	for _, id := range lostATXs {
+		require.True(n.t, n.holds(id))
+	}
+}
+
+func TestEvidence_NoNumberOfPeersReplacesTheNetwork(t *testing.T) {
+	for name, has := range map[string]func(wire.Hash32, object) bool{"stale peers": outdated, "new peers": nothing} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := restored(t)
+				n.holdings = n.history.holdings(outdated)
+				for range 5 {
+					n.connect(has, nil).Unlimited = true
+				}
+				n.start()
+				pass(8 * layerTime)
+				status := n.Status()
+				require.True(t, n.isListed(), "identities with intact records go on")
+				require.Equal(t, contract.EvidenceAwaited, status.Evidence)
+				require.True(t, status.Silent)
+				require.NoError(t, n.MissedDuty(), "no other replica does better")
+
+				n.connect(everything, nil)
+				n.requireEvidenceAndLostATXs()
+				require.False(t, n.Status().Silent)
+			})
+		})
+	}
+}
+
+func TestEvidence_StalePeersDoNotOutvoteASlowWitness(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restored(t)
+		for range 3 {
+			n.connect(outdated, nil).Unlimited = true
+		}
+		n.connect(everything, busyFor(layerTime))
+		n.start()
+		n.requireListed(3 * layerTime)
+	})
+}
+
+// The replica has the node's own database, with the ballots that it has received.
+func TestEvidence_AReplicaIsNoWitness(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restored(t)
+		n.replica = peertest.ID(0)
+		n.connect(without(lostATXs...), nil)
+		n.start()
+		pass(4 * layerTime)
+		require.True(t, n.Status().Unlisted)
+		n.connect(everything, nil)
+		n.requireEvidenceAndLostATXs()
+	})
+}
+
+// The ballots arrive through another replica.
+func TestEvidence_ALeaderWithOnlyStalePeersMissesItsDuty(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restored(t)
+		n.connect(outdated, nil)
+		n.start()
+		n.await("a missed duty", layerTime, func() bool { return n.MissedDuty() != nil })
+		require.Equal(t, contract.EvidenceAwaited, n.Status().Evidence)
+		n.connect(everything, nil)
+		n.requireEvidenceAndLostATXs()
+		require.NoError(t, n.MissedDuty())
+	})
+}
+
+func TestEvidence_APeerThatConnectsWhileIdentitiesListenIsAsked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restored(t)
+		n.connect(without(lostATXs...), nil)
+		n.start()
+		n.await("evidence", layerTime, n.hasEvidence)
+		pass(layerTime)
+		n.connect(everything, nil)
+		n.await("the lost ATXs", layerTime/5, func() bool { return n.holds(lostATXs[2]) })
+	})
+}
