@@ -23,7 +23,8 @@ func (s *Service) compose() (err error) {
 	s.outbox = outbox.New(deps.DB, deps.Bus, outboxPollInterval(cfg), deps.Log, deps.Registry)
 	s.keyring, err = keys.NewKeyring(cfg, keys.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry, Metrics: shared, Now: deps.Now,
-		HasCurrentATXs: s.hasCurrentATXs, NotifyOutbox: s.outbox.Notify,
+		HasCurrentATXs: s.hasCurrentATXs, HasEvidence: s.hasEvidence, CannotWork: s.cannotWork,
+		NotifyOutbox: s.outbox.Notify,
 	})
 	if err != nil {
 		return err
@@ -41,6 +42,7 @@ func (s *Service) compose() (err error) {
 		Clock: clock.Clock{Now: deps.Now, Timer: deps.Timer},
 		Keys:  s.keyring, Intake: s.validator.Intake(), Posts: s.validator.Posts(),
 		Synced: s.synced, HasCurrentATXs: s.hasCurrentATXs, NotifyOutbox: s.outbox.Notify,
+		AwaitsEvidence: s.awaitsEvidence, IsAlone: s.isAlone,
 		ClockWrong:   func() bool { return s.gossip.Status().ClockOffset != 0 },
 		ClockDoubted: func() bool { return s.gossip.Status().ClockDoubted },
 	})

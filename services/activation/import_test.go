@@ -138,6 +138,7 @@ func TestKeyImport_OneLostRecordNeedsNoConfirmation_Integration(t *testing.T) {
 
 	o = newOwner(t, dir, newDatabase(t))
 	require.True(t, o.imported(nil))
+	o.listen(t, o.key.NodeID()) // a replica may still sign through the old database
 	require.True(t, o.signs(3))
 	_, err = o.retire()
 	require.NoError(t, err)

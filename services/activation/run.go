@@ -1,6 +1,7 @@
 package activation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,8 +10,10 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/signing"
 )
 
 // Run serves until ctx ends. Then it stops in order: Ready fails, queue groups are left, accepted
@@ -97,6 +100,29 @@ func (s *Service) synced() bool { return s.gossip.Status().Synced }
 func (s *Service) hasCurrentATXs() bool {
 	status := s.gossip.Status()
 	return status.Synced && !status.Unlisted
+}
+
+// hasEvidence reports whether the network has shown enough to an identity that listens for a reason.
+func (s *Service) hasEvidence(listening signing.Reason) bool {
+	status := s.gossip.Status()
+	return status.LetsSign(listening)
+}
+
+// awaitsEvidence reports whether a peer that is in the network could still list ATXs that the node lacks.
+func (s *Service) awaitsEvidence() bool {
+	return s.gossip.Status().Evidence == contract.EvidenceAwaited
+}
+
+// isAlone reports whether gossip has no peers, and nothing contradicts the clock.
+func (s *Service) isAlone() bool {
+	status := s.gossip.Status()
+	hasReplied := status.ClockTolerance > 0
+	return hasReplied && status.Peers == 0 && status.ClockOffset == 0
+}
+
+// cannotWork returns why this process should leave its identities to other replicas, apart from its disk.
+func (s *Service) cannotWork() error {
+	return cmp.Or(s.deps.Bus.Ready(), s.deps.Bus.Work().Overdue(lease.Overdue), s.gossip.CheckClock())
 }
 
 // listening reports whether gossip is validated: the node has what ATXs build on.

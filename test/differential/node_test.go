@@ -110,7 +110,7 @@ func (w *world) resume(t *testing.T, n *node) {
 	n.awaitSynced(t)
 	n.await(t, "halt its identity", func() bool { return strings.Contains(n.logged(), "halted") })
 	n.ours.Interrupt()
-	n.command(t, "identity", "resume", "--all", "--yes")
+	n.command(t, "identity", "resume", "--all", "--network-stopped", "--yes")
 	w.launch(t, n)
 }
 

@@ -2332,7 +2332,8 @@ func (x *IdentityOptions) GetDeletable() uint64 {
 type Signing struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	State SigningState           `protobuf:"varint,1,opt,name=state,proto3,enum=smeshery.v1.SigningState" json:"state,omitempty"`
-	// A code: guarded (active); no_history, imported or confirmed (listening); copied or other_signer (halted);
+	// A code: guarded (active); no_history, imported, confirmed, network_stopped or database_moved (listening);
+	// copied, other_signer or suspected_clone (halted);
 	// exported, superseded or malicious (retired).
 	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The reason for people, with what to do; empty if it is active.

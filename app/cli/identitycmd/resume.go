@@ -17,6 +17,11 @@ const soleSigner = `Confirm that no other node signs with these keys, and that n
 node, no copy, no backup that may be started, and no go-spacemesh node. If that is wrong, two
 nodes sign for one slot, and the network cancels the identities for ever.`
 
+// stoppedNetwork is asked where the evidence that a node waits for cannot exist.
+const stoppedNetwork = `Also confirm that the whole network has stopped, or has no identities of other nodes, and that
+this node's peers have all its ATXs. If this node is only cut off from the network, it may
+sign a second ATX for an epoch, and the network then cancels the identities for ever.`
+
 const listensFirstNote = "signing begins when the node has been synced for two layers without a sign of another node"
 
 func (f *identityFlags) yesFlag() *bool {
@@ -31,19 +36,24 @@ node, then run this command.
 It also brings back a retired identity whose last node is lost with its records.
 
 The identity first listens for two layers, and halts again at a sign of another node. It signs
-for no earlier layer. See docs/concepts/signing.md.`).withDatabase()
+for no earlier layer. Listening needs a peer that has recent ballots of other nodes. If the
+whole network has stopped, add --network-stopped. See docs/concepts/signing.md.`).withDatabase()
 	yes := f.yesFlag()
 	all := f.set.Bool("all", false, "resume all identities that are halted")
+	stopped := f.set.Bool("network-stopped", false,
+		"confirm that no other node votes; with --all, also resume the identities that are listening")
 	return f.withArgs(0, 1, func(ctx context.Context, args []string) error {
 		if *all == (len(args) > 0) {
 			return command.Usagef("expected either a name or --all")
 		}
-		return f.resume(ctx, ui, args, *yes)
+		return f.resume(ctx, ui, args, resumeOptions{yes: *yes, networkStopped: *stopped})
 	})
 }
 
+type resumeOptions struct{ yes, networkStopped bool }
+
 // resume resumes the named identity, or all halted ones.
-func (f *identityFlags) resume(ctx context.Context, ui *terminal.UI, names []string, yes bool) error {
+func (f *identityFlags) resume(ctx context.Context, ui *terminal.UI, names []string, options resumeOptions) error {
 	var ids []wire.NodeID
 	whom := "the halted identities"
 	for _, name := range names {
@@ -59,11 +69,19 @@ func (f *identityFlags) resume(ctx context.Context, ui *terminal.UI, names []str
 	if err != nil {
 		return err
 	}
-	return f.transfer(ctx, params, "Confirm that no other node signs for "+whom, func(t activation.Transfer) error {
-		if err := ui.Confirm(yes, soleSigner); err != nil {
+	action := "Confirm that no other node signs for " + whom
+	question := soleSigner
+	resume := activation.Transfer.Resume
+	if options.networkStopped {
+		action += ", and that the network has stopped"
+		question += "\n" + stoppedNetwork
+		resume = activation.Transfer.ResumeStoppedNetwork
+	}
+	return f.transfer(ctx, params, action, func(t activation.Transfer) error {
+		if err := ui.Confirm(options.yes, question); err != nil {
 			return err
 		}
-		resumed, err := t.Resume(ctx, ids...)
+		resumed, err := resume(t, ctx, ids...)
 		if err != nil {
 			return err
 		}

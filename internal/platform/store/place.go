@@ -10,6 +10,12 @@ func Place(ctx context.Context, q Querier) (string, error) {
 	return Query[string](ctx, q, statement("place")).One()
 }
 
+// Identity returns a text that differs between databases that were created apart, such as one and the restore of its
+// dump on another server. A standby has the identity of its primary.
+func Identity(ctx context.Context, q Querier) (string, error) {
+	return Query[string](ctx, q, statement("identity")).One()
+}
+
 // Incarnation returns a text that changes with Place, and also with each start of the server.
 func Incarnation(ctx context.Context, q Querier) (text string, err error) {
 	const started = " || ', started ' || extract(epoch FROM pg_postmaster_start_time())"

@@ -26,6 +26,11 @@ WHERE NOT EXISTS (SELECT FROM synchronous WHERE name IN ('*', lower(r.applicatio
 	AND application_name NOT IN ('pg_basebackup', 'pg_receivewal', 'barman_receive_wal', 'barman_streaming_backup')
 	AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE active_pid = r.pid AND slot_type = 'logical')
 
+-- name: identity
+SELECT format('system %s, database %s',
+	(SELECT system_identifier FROM pg_control_system()),
+	(SELECT oid FROM pg_database WHERE datname = current_database()))
+
 -- name: place
 -- A standby that is promoted has another timeline, and a dump that is restored has other tables.
 SELECT format('system %s, timeline %s, database %s, table %s',

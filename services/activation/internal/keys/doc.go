@@ -16,8 +16,9 @@
 //   - An identity's worker has ended before its lease is resigned, unless the disk hangs.
 //   - A key file is written after its record.
 //
-// Failure: while Postgres is unavailable, the trust windows of the leases end, and with them signing. Without NATS
-// or a writable journal, the Holder leaves its identities to other replicas.
+// Failure: while Postgres is unavailable, the trust windows of the leases end, and with them signing. Without NATS,
+// a writable journal or the right clock, the Holder leaves its identities to other replicas. It also does so if its
+// work hangs, or if its identities are stalled and those of another replica are not.
 //
 // The shard is the identities that this process should hold. The journal is the file with the signing records, and its
 // stamp is a random text that no copy of it has. A signing state works unless it is halted or retired. A recipient is

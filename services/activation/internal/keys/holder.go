@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/config"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/sharding"
 )
 
@@ -25,6 +26,8 @@ type Scheduler interface {
 	StopWorkers(context.Context, []wire.NodeID)
 	// CancelTasks cancels the PoST tasks of an identity that has left the node.
 	CancelTasks(context.Context, wire.NodeID) error
+	// StalledFor returns for how long identities have been trying to register, fetch or publish, without any success.
+	StalledFor() time.Duration
 }
 
 // Holder holds the leases of this process's shard of a Keyring, signs for other services, and adds
@@ -37,6 +40,7 @@ type Holder struct {
 
 	moving sync.Mutex
 	shard  shard
+	stall  sharding.Stall
 }
 
 // NewHolder returns the Holder of a Keyring; it does no I/O.
@@ -45,7 +49,19 @@ func NewHolder(k *Keyring, scheduler Scheduler) *Holder {
 	h.member = sharding.New(k.deps.DB, k.cfg.Replica, k.cfg.TTL(), func() time.Duration {
 		return k.cfg.Network.UntilGracefulShutdown(k.deps.Now())
 	})
+	h.stall = sharding.Stall{Patience: patience(k.cfg)}
 	return h
+}
+
+// patience is for how long a replica's identities may be stalled. It leaves a successor most of the window in which
+// they register, and lets the other replicas send a heartbeat meanwhile.
+func patience(cfg *config.Config) time.Duration {
+	window := cfg.Network.Poet.GracePeriod
+	for _, schedule := range cfg.Schedules.All {
+		window = min(window, schedule.GracePeriod)
+	}
+	heartbeat := cfg.TTL() / 5
+	return max(window/sharding.PatiencesInWindow, 2*heartbeat)
 }
 
 // Start acquires the leases of this process's shard. The Keyring must be loaded.

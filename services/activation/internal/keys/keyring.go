@@ -31,7 +31,11 @@ type Deps struct {
 	Now      func() time.Time
 	// HasCurrentATXs reports whether the node is synced, has the ATXs of the present epoch, and receives gossip.
 	HasCurrentATXs func() bool
-	NotifyOutbox   func()
+	// HasEvidence is guard.Deps.HasEvidence.
+	HasEvidence func(signing.Reason) bool
+	// CannotWork returns why another replica would probably do better with all identities.
+	CannotWork   func() error
+	NotifyOutbox func()
 }
 
 // Keyring has the keys of the local identities, and signs for those whose leases its Holder has
@@ -65,7 +69,7 @@ func NewKeyring(cfg *config.Config, deps Deps) (*Keyring, error) {
 	k.guard = guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Identities, DatabaseDir: cfg.DatabaseDir},
 		guard.Deps{
 			DB: deps.DB, Terms: k.leases, Log: deps.Log, Metrics: deps.Metrics, Now: deps.Now,
-			NotifyOutbox: deps.NotifyOutbox,
+			NotifyOutbox: deps.NotifyOutbox, HasEvidence: deps.HasEvidence,
 		})
 	k.transfer = transfer.Transfer{DB: deps.DB, Guard: k.guard, Network: &cfg.Network, Keys: cfg.Identities}
 	return k, nil

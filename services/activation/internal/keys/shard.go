@@ -1,13 +1,16 @@
 package keys
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/sharding"
 )
 
 // shard has the identities that this process should hold.
@@ -46,8 +49,7 @@ func (h *Holder) moveLeases(ctx context.Context) error {
 	h.moving.Lock()
 	defer h.moving.Unlock()
 	keys, journalErr := h.reconciledKeys()
-	canWork := journalErr == nil && h.deps.Bus.Ready() == nil
-	assigned, err := h.member.Heartbeat(ctx, keys, canWork)
+	assigned, err := h.heartbeat(ctx, keys, cmp.Or(journalErr, h.deps.CannotWork()))
 	if err != nil {
 		return err
 	}
@@ -67,6 +69,22 @@ func (h *Holder) moveLeases(ctx context.Context) error {
 		return h.leases.Renew(ctx) // it acquires the requested leases
 	}
 	return nil
+}
+
+// heartbeat tells the other replicas how well this one works, and returns the identities that it should hold.
+func (h *Holder) heartbeat(ctx context.Context, keys []wire.NodeID, cannotWork error) ([]wire.NodeID, error) {
+	condition := h.stall.Condition(time.Now(), h.scheduler.StalledFor())
+	if cannotWork != nil {
+		condition = sharding.Unable
+	}
+	assigned, err := h.member.Heartbeat(ctx, keys, condition)
+	if err != nil {
+		return nil, err
+	}
+	if yields := h.stall.Compare(time.Now(), condition, assigned.HasSuccessor); yields {
+		h.deps.Log.Warn("duty missed; leaving the identities to other replicas", "stalled", h.scheduler.StalledFor())
+	}
+	return assigned.Identities, nil
 }
 
 // resign stops the workers of identities, and releases their leases.

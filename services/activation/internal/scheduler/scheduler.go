@@ -54,6 +54,8 @@ type Deps struct {
 	HasCurrentATXs func() bool
 	// ClockDoubted reports whether the peers contradict the clock, or have yet to confirm it.
 	ClockDoubted func() bool
+	// AwaitsEvidence and IsAlone are as in smeshing.Deps.
+	AwaitsEvidence, IsAlone func() bool
 	// ClockWrong reports whether the peers contradict the clock.
 	ClockWrong func() bool
 	// NotifyOutbox wakes the outbox relay.
@@ -126,6 +128,7 @@ func (s *Scheduler) newSmesher() (err error) {
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,
 		Log: deps.Log, Registry: deps.Registry, NotifyOutbox: deps.NotifyOutbox, Synced: deps.Synced,
 		HasCurrentATXs: deps.HasCurrentATXs, ClockDoubted: deps.ClockDoubted,
+		AwaitsEvidence: deps.AwaitsEvidence, IsAlone: deps.IsAlone,
 	})
 	if err == nil && cfg.Off {
 		s.smesher.PauseSupervised()
@@ -200,6 +203,14 @@ func (s *Scheduler) StopWorkers(ctx context.Context, ids []wire.NodeID) {
 	if s.smesher != nil {
 		s.smesher.StopWorkers(ctx, ids)
 	}
+}
+
+// StalledFor implements keys.Scheduler.
+func (s *Scheduler) StalledFor() time.Duration {
+	if s.smesher == nil {
+		return 0
+	}
+	return s.smesher.StalledFor()
 }
 
 // CancelTasks implements keys.Scheduler.

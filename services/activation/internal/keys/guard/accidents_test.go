@@ -105,7 +105,7 @@ func TestRestore_OfBothHalts(t *testing.T) {
 	_, err := g.Export(t.Context(), a)
 	require.ErrorIs(t, err, ErrIncomplete)
 
-	halted, err := g.Halted(t.Context())
+	halted, err := g.InStates(t.Context(), signing.Halted)
 	require.NoError(t, err)
 	require.Equal(t, []wire.NodeID{a}, halted)
 	require.NoError(t, g.Resume(t.Context(), a)) // in layer 15

@@ -3,6 +3,7 @@ package guard
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -97,6 +98,9 @@ func (g *Guard) announceHalts(ctx context.Context, tx pgx.Tx, c *change) error {
 	return outbox.AddTx(ctx, tx, out...)
 }
 
+// haltsOfAll are the reasons for which all identities halt at once.
+var haltsOfAll = []signing.Reason{signing.Copied, signing.SuspectedClone}
+
 // report logs and counts a committed change. Only the rare change that needs a person is logged for each identity.
 func (g *Guard) report(c *change) {
 	counters := g.deps.Metrics
@@ -127,7 +131,7 @@ func (g *Guard) report(c *change) {
 	}
 	for reason, n := range entered {
 		counters.States.WithLabelValues(reason.String()).Add(float64(n))
-		if reason == signing.Copied {
+		if slices.Contains(haltsOfAll, reason) {
 			log.Error("identities halted", "identities", n, telemetry.KeyErr, reason.Message())
 		}
 		log.Info("signing state changed", "state", reason.State(), "reason", reason.String(), "identities", n)

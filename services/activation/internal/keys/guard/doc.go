@@ -18,7 +18,8 @@
 // halts, because the originals may still be in use.
 //
 // The network is the third witness. A signature that the record does not explain halts the identity (Witness), and an
-// identity without a complete history listens for such signatures before it signs.
+// identity without a complete history listens for such signatures before it signs. If the halted identity
+// was active, the other signer may be a clone of this node, so all active identities halt.
 //
 // Slots are not the only rule. An ATX must build on the last one in the record, which nothing removes. Nothing is
 // signed ahead of the clock, so no request can close the slots of the future.
@@ -36,8 +37,9 @@
 // then a retry signs the same bytes only.
 //
 // Further terms:
-//   - The reasons: Guarded is active. NoHistory, Imported and Confirmed (by an operator) listen. Copied and OtherSigner
-//     are halted. Exported, Superseded and Malicious are retired. Since is when a record got its reason.
+//   - The reasons: Guarded is active. NoHistory, Imported, DatabaseMoved, and an operator's Confirmed and
+//     NetworkStopped listen. Copied, OtherSigner and SuspectedClone are halted. Exported, Superseded and Malicious are
+//     retired. Since is when a record got its reason.
 //   - A slot's Major is its epoch or layer. A closed slot can no longer be signed. A link is an ATX's epoch and ID.
 //   - A claim is a request for a signature with its decision, and a sighting is a signature that came from the network.
 //   - The incarnation of Postgres changes whenever it may have lost rows. The stamp is a random name of the journal.

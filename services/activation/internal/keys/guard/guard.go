@@ -47,6 +47,9 @@ type Deps struct {
 	Now     func() time.Time
 	// NotifyOutbox is optional.
 	NotifyOutbox func()
+	// HasEvidence reports whether the network has shown enough to an identity that listens for a reason. Without it, no
+	// listening ends.
+	HasEvidence func(signing.Reason) bool
 }
 
 // Guard signs for the identities whose keys it has. It is safe for concurrent use.
@@ -82,6 +85,9 @@ const (
 // New returns a guard without keys; it does no I/O.
 func New(cfg Config, deps Deps) *Guard {
 	genesis := cfg.Network.Genesis.ID()
+	if deps.HasEvidence == nil {
+		deps.HasEvidence = func(signing.Reason) bool { return false }
+	}
 	g := &Guard{cfg: cfg, deps: deps, prefix: genesis[:], failpoint: func(step) error { return nil }}
 	g.journal = journal.New(cfg.Keys)
 	g.keys.Store(&map[wire.NodeID]signing.Key{})

@@ -117,8 +117,9 @@ func TestSign_ConcurrentProcesses(t *testing.T) {
 			other.terms = n.terms
 		}
 		guards := []*Guard{first, other.start()}
-		n.clock.layer.Store(10)
-		for layer := wire.LayerID(1); layer < 10; layer++ {
+		other.pass(guards[1], listenLayers) // a journal listens first when it meets another database
+		n.clock.layer.Store(listenLayers + 10)
+		for layer := wire.LayerID(listenLayers + 1); layer < listenLayers+10; layer++ {
 			var wg sync.WaitGroup
 			results, errs := make([][]SignResult, 6), make([]error, 6)
 			for i := range results {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
@@ -58,11 +59,14 @@ type node struct {
 	dir   string
 	clock *layerClock
 	terms *terms
+	// gossip has the evidence of the network.
+	gossip *contract.GossipReply
 }
 
 // newNode returns one that holds the leases of both keys, and knows nothing of them.
 func newNode(t testing.TB, database *store.DB, clock *layerClock) *node {
 	n := &node{t: t, db: database, dir: t.TempDir(), clock: clock, terms: new(terms)}
+	n.gossip = new(contract.GossipReply)
 	n.acquire(a, b)
 	return n
 }
@@ -90,6 +94,7 @@ func (n *node) process(keys ...signing.Key) *Guard {
 	unregistered := metrics.New(nil)
 	g := New(Config{Network: params, Keys: n.dir}, Deps{
 		DB: n.db, Terms: n.terms, Log: slog.New(slog.DiscardHandler), Metrics: unregistered, Now: n.clock.now,
+		HasEvidence: n.gossip.LetsSign,
 	})
 	g.Add(keys...)
 	return g

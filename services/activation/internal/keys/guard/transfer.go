@@ -118,6 +118,16 @@ func (g *Guard) Import(
 // will. It changes no active identity, and fails with ErrMalicious for a malicious one. The slots of the past are
 // closed when the listening ends, because no peer has checked the clock of a command.
 func (g *Guard) Resume(ctx context.Context, ids ...wire.NodeID) error {
+	return g.confirm(ctx, signing.Confirmed, ids)
+}
+
+// ResumeStoppedNetwork is Resume for identities that will find no evidence of the network: the operator has also
+// confirmed that the whole network has stopped.
+func (g *Guard) ResumeStoppedNetwork(ctx context.Context, ids ...wire.NodeID) error {
+	return g.confirm(ctx, signing.NetworkStopped, ids)
+}
+
+func (g *Guard) confirm(ctx context.Context, confirmation signing.Reason, ids []wire.NodeID) error {
 	return g.update(ctx, ids, operation{decide: func(c *change) error {
 		for _, id := range ids {
 			switch r := c.record(id); r.Reason {
@@ -126,7 +136,7 @@ func (g *Guard) Resume(ctx context.Context, ids ...wire.NodeID) error {
 			case signing.Guarded:
 				// It is active already.
 			default:
-				r.Reason = signing.Confirmed
+				r.Reason = confirmation
 				r.Since = max(c.now, r.Since+1) // a repeated confirmation also covers the time since the last one
 			}
 		}
@@ -134,14 +144,14 @@ func (g *Guard) Resume(ctx context.Context, ids ...wire.NodeID) error {
 	}})
 }
 
-// Halted returns the identities that wait for an operator.
-func (g *Guard) Halted(ctx context.Context) (ids []wire.NodeID, err error) {
+// InStates returns the identities that are in one of some states.
+func (g *Guard) InStates(ctx context.Context, states ...signing.State) (ids []wire.NodeID, err error) {
 	if err := g.verify(ctx); err != nil {
 		return nil, err
 	}
 	rows, err := g.summaries(ctx)
 	for _, row := range rows {
-		if row.reason.State() == signing.Halted {
+		if slices.Contains(states, row.reason.State()) {
 			ids = append(ids, row.id)
 		}
 	}

@@ -32,38 +32,74 @@ func (g *Guard) verify(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var databaseInPlace bool
+	var database foundDatabase
 	return g.transact(ctx, ids, operation{
 		verifies: true,
-		prepare: func(tx pgx.Tx) error {
-			place, verifiedPlace, err := g.databasePlace(ctx, tx)
-			if err != nil {
-				return err
-			}
-			databaseInPlace = place == verifiedPlace
-			if databaseInPlace {
-				return nil
-			}
-			return store.Exec(ctx, tx, statement("store_place"), place)
+		prepare: func(tx pgx.Tx) (err error) {
+			database, err = g.adoptDatabase(ctx, tx)
+			return err
 		},
 		decide: func(c *change) error {
-			// The volume of a replica may move between machines.
-			fileInPlace := c.journal.InPlace() && (g.cfg.replicated() || c.journal.OnThisMachine())
-			for i := range c.entries {
-				if e := &c.entries[i]; !e.hasTrustedCopy(databaseInPlace, fileInPlace, g.cfg.replicated()) {
-					e.distrust(c.now)
-				}
-			}
+			g.distrustOldRecords(c, database)
 			if !c.journal.InPlace() || !g.hasVerified(c.incarnation) {
 				// The process has just started, or a copy was replaced, so the latest votes may be missing in both
 				// copies.
 				g.refuseVotesUntilNow()
 				g.verified.Store(new(c.incarnation))
 			}
-			c.journal.Adopt()
+			c.journal.AdoptFor(database.identity)
 			return nil
 		},
 	})
+}
+
+// foundDatabase is the database as verify has found it.
+type foundDatabase struct {
+	// identity is its store.Identity.
+	identity string
+	inPlace  bool
+}
+
+// adoptDatabase accepts the present place of the database, and returns what it was before.
+func (g *Guard) adoptDatabase(ctx context.Context, tx pgx.Tx) (found foundDatabase, err error) {
+	place, verifiedPlace, err := g.databasePlace(ctx, tx)
+	if err != nil {
+		return found, err
+	}
+	found.inPlace = place == verifiedPlace
+	found.identity, err = store.Identity(ctx, tx)
+	if err != nil || found.inPlace {
+		return found, err
+	}
+	return found, store.Exec(ctx, tx, statement("store_place"), place)
+}
+
+// distrustOldRecords changes the state of the identities whose records may lack a signature.
+func (g *Guard) distrustOldRecords(c *change, database foundDatabase) {
+	replicated := g.cfg.replicated()
+	// The volume of a replica may move between machines.
+	fileInPlace := c.journal.InPlace() && (replicated || c.journal.OnThisMachine())
+	for i := range c.entries {
+		if e := &c.entries[i]; !e.hasTrustedCopy(database.inPlace, fileInPlace, replicated) {
+			e.distrust(c.now)
+		}
+	}
+	if replicated {
+		c.listenIfDatabaseMoved(database.identity)
+	}
+}
+
+// listenIfDatabaseMoved has the active identities listen if the journal belongs to another database. Other replicas may
+// have gone on signing with that one, and neither this journal nor this database would know.
+func (c *change) listenIfDatabaseMoved(database string) {
+	if named := c.journal.Database(); named == "" || named == database {
+		return
+	}
+	for i := range c.entries {
+		if record := &c.entries[i].record; record.State() == signing.Active {
+			record.Enter(signing.DatabaseMoved, c.now)
+		}
+	}
 }
 
 // incarnation returns a text that changes whenever Postgres may have lost rows that only another replica's journal

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -21,31 +22,71 @@ type Sighting struct {
 	Gossiped bool
 }
 
+// errCloneSuspected ends an operation that has found another signer, but has not locked all identities.
+var errCloneSuspected = errors.New("another node signs for an active identity")
+
 // Witness adds signatures to the records that do not explain them. If such a signature is recent, another node may
-// still be signing, and the identity halts. A repeat changes nothing.
+// still be signing, and the identity halts. If that identity was active, the other node may be a clone with all keys,
+// so all active identities halt in the same transaction. A repeat changes nothing.
 func (g *Guard) Witness(ctx context.Context, seen ...Sighting) error {
 	if len(seen) == 0 {
 		return nil
 	}
-	_, epoch := g.currentLayer()
 	ids := store.Column(seen, func(s *Sighting) wire.NodeID { return s.NodeID })
 	err := g.update(ctx, ids, operation{decide: func(c *change) error {
-		for _, s := range seen {
-			record := c.record(s.NodeID)
-			if !record.Explains(s.Slot, s.Hash) {
-				record.Add(s.Slot, s.Hash)
-				record.Enter(g.reasonAfterSighting(record, &s, epoch), c.now)
-				c.events = append(c.events, event{id: s.NodeID, name: "witnessed", slot: s.Slot, hash: s.Hash})
-			} else if s.Slot.Kind == signing.SlotATX {
-				record.Extend(wire.EpochID(s.Slot.Major), s.Hash) // the next ATX must build on the latest one
-			}
+		if cloneSuspected := g.addSightings(c, seen); cloneSuspected {
+			return errCloneSuspected
 		}
 		return nil
 	}})
+	if errors.Is(err, errCloneSuspected) {
+		err = g.witnessClone(ctx, ids, seen)
+	}
 	if err != nil {
 		return fmt.Errorf("record signatures from the network: %w", err)
 	}
 	return nil
+}
+
+// witnessClone is Witness with the records of all identities.
+func (g *Guard) witnessClone(ctx context.Context, ids []wire.NodeID, seen []Sighting) error {
+	recorded, err := g.recordedIdentities(ctx)
+	if err != nil {
+		return err
+	}
+	return g.update(ctx, slices.Concat(ids, recorded), operation{decide: func(c *change) error {
+		if cloneSuspected := g.addSightings(c, seen); !cloneSuspected { // another replica has come first
+			return nil
+		}
+		for i := range c.entries {
+			if record := &c.entries[i].record; record.State() == signing.Active {
+				record.Enter(signing.SuspectedClone, c.now)
+			}
+		}
+		return nil
+	}})
+}
+
+// addSightings changes the records of the signatures, and reports whether that has halted an active identity.
+func (g *Guard) addSightings(c *change, seen []Sighting) (cloneSuspected bool) {
+	_, epoch := g.currentLayer()
+	for _, s := range seen {
+		record := c.record(s.NodeID)
+		if record.Explains(s.Slot, s.Hash) {
+			if s.Slot.Kind == signing.SlotATX {
+				record.Extend(wire.EpochID(s.Slot.Major), s.Hash) // the next ATX must build on the latest one
+			}
+			continue
+		}
+		wasActive := record.State() == signing.Active
+		record.Add(s.Slot, s.Hash)
+		record.Enter(g.reasonAfterSighting(record, &s, epoch), c.now)
+		c.events = append(c.events, event{id: s.NodeID, name: "witnessed", slot: s.Slot, hash: s.Hash})
+		if wasActive && record.State() == signing.Halted {
+			cloneSuspected = true
+		}
+	}
+	return cloneSuspected
 }
 
 // reasonAfterSighting returns the reason of an identity after a signature that it cannot explain.
@@ -54,14 +95,17 @@ func (g *Guard) reasonAfterSighting(r *signing.Record, s *Sighting, current wire
 	if s.Slot.Kind != signing.SlotATX {
 		signedIn = g.cfg.Network.Epoch(wire.LayerID(s.Slot.Major))
 	}
+	isConfirmed := r.Reason == signing.Confirmed || r.Reason == signing.NetworkStopped
 	switch before := r.Reason; {
 	case before == signing.Exported: // its new node has signed, so the exported record is outdated
 		return signing.Superseded
+	case before == signing.SuspectedClone && signedIn+1 >= current: // the suspicion is confirmed
+		return signing.OtherSigner
 	case !before.State().Works(): // it is halted or retired already
 		return before
 	case signedIn+1 < current: // the signature is old: a node that still ran would have signed since
 		return before
-	case before == signing.Confirmed && g.confirmationCovers(r.Since, s): // the operator has stopped that node since
+	case isConfirmed && g.confirmationCovers(r.Since, s): // the operator has stopped that node since
 		return before
 	}
 	return signing.OtherSigner
@@ -120,7 +164,7 @@ func (g *Guard) witnessListeners(ctx context.Context, ids []wire.NodeID, synced 
 type listener struct {
 	// since is Record.Since. A new confirmation changes it, and the listening then starts again.
 	since int64
-	// until is the layer in which it signs; 0 while the node is not synced.
+	// until is the layer in which it signs; 0 while the node is not synced, or lacks evidence.
 	until wire.LayerID
 }
 
@@ -128,8 +172,8 @@ type listener struct {
 // mainnet an identity signs about one ballot in an epoch. What shows another node is the history that sync brings.
 const listenLayers = 2
 
-// listen activates the identities that have listened for listenLayers while the node was synced. At the start and at
-// the end of that time, it checks their stored ATXs for signs of another signer.
+// listen activates the identities that have listened for listenLayers while the node was synced, and had the
+// evidence that they need. At the start and at the end of that time, it checks their stored ATXs for another signer.
 func (g *Guard) listen(ctx context.Context, records []summary, synced bool) error {
 	layer, _ := g.currentLayer()
 	listeners := make(map[wire.NodeID]listener, len(records))
@@ -142,7 +186,7 @@ func (g *Guard) listen(ctx context.Context, records []summary, synced bool) erro
 		}
 		clockWasAhead := l.until > layer+listenLayers
 		switch {
-		case !synced:
+		case !synced, !g.deps.HasEvidence(record.reason):
 			l.until = 0
 		case l.until == 0, clockWasAhead:
 			l.until = layer + listenLayers

@@ -9,7 +9,8 @@
 // decides, so the file alone prevents two signatures for a slot, even for processes with different databases.
 //
 // The header names the inode and the birth time of the file itself. A file that was copied or restored has others,
-// and is then not in place: its records are true, but newer ones may exist.
+// and is then not in place: its records are true, but newer ones may exist. The header also names the database that
+// has the other copy of the records.
 //
 // Invariants:
 //   - When Update returns nil, all that was read and put is on disk.

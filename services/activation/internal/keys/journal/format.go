@@ -33,6 +33,8 @@ type header struct {
 	Place string `json:"place"`
 	// Machine is the id of the machine that adopted the file.
 	Machine string `json:"machine"`
+	// Database is the store.Identity of the database with which the records were verified last; empty before that.
+	Database string `json:"database,omitempty"`
 }
 
 // frameStart is the size of a frame's length and checksum.

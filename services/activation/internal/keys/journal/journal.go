@@ -51,6 +51,8 @@ type Tx struct {
 	changed records
 	// mustSync is set after Put, and adopted after Adopt.
 	mustSync, adopted bool
+	// database is for the header of an adopted file.
+	database string
 }
 
 // Update locks the journal, reads what has been added, and calls f. Unless f fails, it then stores what f has put.
@@ -63,7 +65,7 @@ func (j *Journal) Update(ctx context.Context, f func(*Tx) error) error {
 	if err := j.catchUp(); err != nil {
 		return j.failed(err)
 	}
-	tx := &Tx{j: j, changed: records{}}
+	tx := &Tx{j: j, changed: records{}, database: j.header.Database}
 	if err := f(tx); err != nil {
 		return err
 	}
@@ -143,6 +145,15 @@ func (tx *Tx) OnThisMachine() bool { return tx.j.header.Machine == Machine() }
 // Stamp returns a text that no copy of the file has after it was adopted.
 func (tx *Tx) Stamp() string { return tx.j.header.Stamp }
 
+// Database returns the database to which the file belongs; empty if it has met none.
+func (tx *Tx) Database() string { return tx.j.header.Database }
+
+// AdoptFor is Adopt, after which the file belongs to a database.
+func (tx *Tx) AdoptFor(database string) {
+	tx.database = database
+	tx.Adopt()
+}
+
 // Get returns an identity's record; the zero Record if there is none.
 func (tx *Tx) Get(id wire.NodeID) signing.Record {
 	if r := tx.j.known[id]; r != nil {
@@ -176,9 +187,9 @@ func (tx *Tx) commit() error {
 	appendable := j.header.Version == version && !j.read.needsNewFile(len(j.known))
 	switch {
 	case tx.adopted && !j.inPlace:
-		return j.replace(header{Stamp: rand.Text(), Machine: Machine()}, markInPlace)
+		return j.replace(header{Stamp: rand.Text(), Machine: Machine(), Database: tx.database}, markInPlace)
 	case tx.adopted:
-		return j.replace(header{Stamp: j.header.Stamp, Machine: Machine()}, markInPlace)
+		return j.replace(header{Stamp: j.header.Stamp, Machine: Machine(), Database: tx.database}, markInPlace)
 	case tx.mustSync && !appendable:
 		return j.replace(j.header, j.inPlace)
 	case tx.mustSync:

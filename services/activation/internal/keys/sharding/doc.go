@@ -7,7 +7,8 @@
 // waits for the next moment for a graceful shutdown (ADR 0027), except with identities that no earlier one has.
 //
 // A process that cannot work leaves its identities to those that can. It keeps them if there is none: without NATS
-// they still register with PoETs, and a slow disk is better than none.
+// they still register with PoETs, and a slow disk is better than none. A process whose identities make
+// no progress, for whatever reason, counts as one that cannot work if another process does better (Stall).
 //
 // A shard decides only which leases a process tries to acquire or resigns. Only the holder
 // of the lease may sign, so temporary disagreement about shards is harmless.

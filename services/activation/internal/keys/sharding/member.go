@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -27,9 +28,28 @@ func New(db *store.DB, instance string, ttl time.Duration, wait func() time.Dura
 	return &Member{db: db, instance: instance, ttl: ttl, wait: wait}
 }
 
-// Heartbeat renews the membership with the identities whose keys the process has, and returns those
-// that it should hold. A process that is not able to work gets only those that no able one has.
-func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID, able bool) ([]wire.NodeID, error) {
+// Condition is how well a member works.
+type Condition int
+
+// Conditions.
+const (
+	Able Condition = iota
+	// Stalled: its identities make no progress. That may be the fault of a PoET, so the member keeps them.
+	Stalled
+	// Unable: it gets only the identities that no other member has.
+	Unable
+)
+
+// Assignment is the result of a heartbeat.
+type Assignment struct {
+	// Identities are those that the member should hold.
+	Identities []wire.NodeID
+	// HasSuccessor is set if another member is Able.
+	HasSuccessor bool
+}
+
+// Heartbeat renews the membership with the identities whose keys the process has.
+func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID, condition Condition) (Assignment, error) {
 	joinedKeys := make([]byte, 0, idSize*len(keys))
 	for i := range keys {
 		joinedKeys = append(joinedKeys, keys[i][:]...)
@@ -43,16 +63,20 @@ func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID, able bool) (
 		"identities":   joinedKeys,
 		"ttl_seconds":  m.ttl.Seconds(),
 		"wait_seconds": m.wait().Seconds(),
-		"able":         able,
+		"able":         condition != Unable,
+		"stalled":      condition == Stalled,
 	}).QueryRow(func(row pgx.Row) error { return row.Scan(&waiting, &unable, &retired) })
 	batch.Queue(statement("others"), m.instance).Query(func(rows pgx.Rows) (err error) {
 		others, err = pgx.CollectRows(rows, scanOther)
 		return err
 	})
 	if err := m.db.SendBatch(ctx, batch).Close(); err != nil {
-		return nil, fmt.Errorf("share identities: %w", err)
+		return Assignment{}, fmt.Errorf("share identities: %w", err)
 	}
-	return m.shard(keys, rankOf(waiting, unable), others, retired), nil
+	return Assignment{
+		Identities:   m.shard(keys, rankOf(waiting, unable), others, retired),
+		HasSuccessor: slices.ContainsFunc(others, func(o other) bool { return o.rank != rankUnable && !o.stalled }),
+	}, nil
 }
 
 const idSize = len(wire.NodeID{})
@@ -81,16 +105,25 @@ func rankOf(waiting, unable bool) rank {
 type other struct {
 	instance string
 	rank     rank
+	stalled  bool
 	keys     map[wire.NodeID]struct{}
 }
 
-func scanOther(row pgx.CollectableRow) (member other, err error) {
-	var joinedKeys []byte
-	var waiting, unable bool
-	if err := row.Scan(&member.instance, &joinedKeys, &waiting, &unable); err != nil {
-		return member, err
+// memberRow is a row of the statement others.
+type memberRow struct {
+	Instance string
+	// Identities are joined without separators.
+	Identities               []byte
+	Waiting, Unable, Stalled bool
+}
+
+func scanOther(row pgx.CollectableRow) (other, error) {
+	stored, err := pgx.RowToStructByName[memberRow](row)
+	if err != nil {
+		return other{}, err
 	}
-	member.rank = rankOf(waiting, unable)
+	member := other{instance: stored.Instance, rank: rankOf(stored.Waiting, stored.Unable), stalled: stored.Stalled}
+	joinedKeys := stored.Identities
 	member.keys = make(map[wire.NodeID]struct{}, len(joinedKeys)/idSize)
 	for ; len(joinedKeys) >= idSize; joinedKeys = joinedKeys[idSize:] {
 		member.keys[wire.NodeID(joinedKeys)] = struct{}{}

@@ -33,13 +33,13 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	for i := range 4 {
 		members = append(members,
 			New(database, fmt.Sprint("process ", i), ttl, func() time.Duration { return 0 }))
-		_, err := members[i].Heartbeat(t.Context(), keys, true)
+		_, err := heartbeat(t, members[i], keys, true)
 		require.NoError(t, err)
 	}
 	owners := func(t *testing.T, of []*Member) map[wire.NodeID]*Member {
 		got := make(map[wire.NodeID]*Member)
 		for _, m := range of {
-			share, err := m.Heartbeat(t.Context(), keys, true)
+			share, err := heartbeat(t, m, keys, true)
 			require.NoError(t, err)
 			require.Greater(t, len(share), len(keys)/len(of)*3/4, "shares are about equal")
 			for _, id := range share {
@@ -61,18 +61,18 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	})
 	t.Run("a member without heartbeats loses its share", func(t *testing.T) {
 		clock.Advance(ttl)
-		share, err := members[0].Heartbeat(t.Context(), keys, true)
+		share, err := heartbeat(t, members[0], keys, true)
 		require.NoError(t, err)
 		require.Len(t, share, len(keys))
 	})
 	t.Run("no member gets a retired identity, or one whose key it lacks", func(t *testing.T) {
 		_, err := database.Exec(t.Context(), "INSERT INTO signing_records VALUES ($1, 'retired')", keys[7][:])
 		require.NoError(t, err)
-		_, err = members[1].Heartbeat(t.Context(), keys[:10], true)
+		_, err = heartbeat(t, members[1], keys[:10], true)
 		require.NoError(t, err)
-		first, err := members[0].Heartbeat(t.Context(), keys, true)
+		first, err := heartbeat(t, members[0], keys, true)
 		require.NoError(t, err)
-		second, err := members[1].Heartbeat(t.Context(), keys[:10], true)
+		second, err := heartbeat(t, members[1], keys[:10], true)
 		require.NoError(t, err)
 		require.Len(t, append(first, second...), len(keys)-1)
 		require.NotContains(t, append(first, second...), keys[7])
@@ -86,7 +86,7 @@ func TestMember_WaitsForGracefulShutdown(t *testing.T) {
 		keys[i][0] = byte(i)
 	}
 	share := func(m *Member) int {
-		ids, err := m.Heartbeat(t.Context(), keys, true)
+		ids, err := heartbeat(t, m, keys, true)
 		require.NoError(t, err)
 		return len(ids)
 	}
@@ -101,7 +101,7 @@ func TestMember_WaitsForGracefulShutdown(t *testing.T) {
 	require.Equal(t, 100, share(old)+share(next))
 
 	unable := func(m *Member) int {
-		ids, err := m.Heartbeat(t.Context(), keys, false)
+		ids, err := heartbeat(t, m, keys, false)
 		require.NoError(t, err)
 		return len(ids)
 	}

@@ -123,11 +123,25 @@ func (t Transfer) replaceBackup(doc *records.Document) error {
 // signs for them. Without identities it resumes all that are halted. It returns how many of them listen.
 func (t Transfer) Resume(ctx context.Context, ids ...wire.NodeID) (listening int, err error) {
 	if len(ids) == 0 {
-		if ids, err = t.Guard.Halted(ctx); err != nil {
+		if ids, err = t.Guard.InStates(ctx, signing.Halted); err != nil {
 			return 0, err
 		}
 	}
 	if err := t.Guard.Resume(ctx, ids...); err != nil {
+		return 0, err
+	}
+	return store.Query[int](ctx, t.DB, statement("count_listening"), ids).One()
+}
+
+// ResumeStoppedNetwork is Resume in a network that has stopped as a whole, so that no peer can show the identities what
+// it has seen. Without identities it resumes all that are halted or listening.
+func (t Transfer) ResumeStoppedNetwork(ctx context.Context, ids ...wire.NodeID) (listening int, err error) {
+	if len(ids) == 0 {
+		if ids, err = t.Guard.InStates(ctx, signing.Halted, signing.Listening); err != nil {
+			return 0, err
+		}
+	}
+	if err := t.Guard.ResumeStoppedNetwork(ctx, ids...); err != nil {
 		return 0, err
 	}
 	return store.Query[int](ctx, t.DB, statement("count_listening"), ids).One()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/signing"
 )
 
 // attempt continues from the stored progress to a published ATX (spec 04 §5.5). If it must first wait for the sync or
@@ -25,7 +26,7 @@ func (w *worker) attempt(ctx context.Context) error {
 		if err := w.followScheduleOfChallenge(ctx, progress); err != nil {
 			return err
 		}
-	case !synced:
+	case !synced && !w.knowsLastATX(ctx, progress):
 		return w.waitSynced(ctx)
 	}
 
@@ -41,6 +42,12 @@ func (w *worker) attempt(ctx context.Context) error {
 		return err
 	}
 	return w.publish(ctx, next, progress)
+}
+
+// knowsLastATX reports whether the identity can build a challenge without the sync. Only the sync can show that it has
+// no ATX, or that a record which was restored lacks one. A challenge on the wrong ATX would use up its PoET round.
+func (w *worker) knowsLastATX(ctx context.Context, progress *progress) bool {
+	return progress.hasATX && w.signingState(ctx) == signing.Active
 }
 
 // nextATX returns the ATX to publish next. A withheld ATX goes first. Otherwise it does the steps that the progress

@@ -24,10 +24,12 @@ import (
 // continue its chain if no peer has its last ATX.
 type backup struct {
 	records.Rules
-	// Restored is the layer of the network's last checkpoint. A checkpoint replaces all ATXs, so it voids the backup.
+	// Restored is the layer of the network's last checkpoint. A checkpoint voids the challenge.
 	Restored wire.LayerID `json:"restored,omitempty"`
 	// ATX is the last ATX that was given to the guard, and so may have been signed.
 	ATX *localATX `json:"atx,omitempty"`
+	// ATXPredatesCheckpoint is set if a checkpoint has replaced the history that ATX was built on.
+	ATXPredatesCheckpoint bool `json:"atx_predates_checkpoint,omitempty"`
 	// Challenge is without its PoET proof, which is fetched again.
 	Challenge     *challenge     `json:"challenge,omitempty"`
 	Registrations []registration `json:"registrations,omitempty"`
@@ -51,10 +53,15 @@ func (f *backupFile) read() (backup, error) {
 		return backup{}, fmt.Errorf("read backup of progress: %w", err)
 	}
 	var saved backup
-	err = json.Unmarshal(raw, &saved)
-	voidedByCheckpoint := saved.Restored != f.cfg.Network.Restored
-	if err != nil || voidedByCheckpoint {
+	if json.Unmarshal(raw, &saved) != nil {
 		saved = backup{Restored: f.cfg.Network.Restored, Rules: saved.Rules}
+	}
+	if saved.Restored != f.cfg.Network.Restored {
+		// The ATX stays. If the checkpoint lacks it, these may be the only bytes with which the identity can continue.
+		saved = backup{
+			Restored: f.cfg.Network.Restored, Rules: saved.Rules,
+			ATX: saved.ATX, ATXPredatesCheckpoint: saved.ATX != nil,
+		}
 	}
 	if saved.Schedule.Check() != nil {
 		saved.Schedule = schedule.State{}
@@ -104,7 +111,7 @@ func (f *backupFile) write(content []byte) error {
 // saveATX backs up an ATX, together with the PoST rules under which it is valid.
 func (f *backupFile) saveATX(local *localATX) error {
 	return f.update(func(b *backup) {
-		b.ATX = local
+		b.setATX(local)
 		b.PostRules = atx.PostRules(&f.cfg.Network)
 	})
 }
@@ -113,7 +120,7 @@ func (f *backupFile) saveATX(local *localATX) error {
 func (f *backupFile) deleteATX(id wire.ATXID) error {
 	return f.update(func(b *backup) {
 		if b.ATX != nil && b.ATX.ID == id {
-			b.ATX = nil
+			b.setATX(nil)
 		}
 	})
 }
@@ -133,6 +140,11 @@ func (f *backupFile) saveScheduleAndChallenge(state *schedule.State, c *challeng
 		b.setSchedule(state)
 		b.setChallenge(c, registered)
 	})
+}
+
+func (b *backup) setATX(local *localATX) {
+	b.ATX = local
+	b.ATXPredatesCheckpoint = false
 }
 
 // setChallenge keeps a copy of a challenge, without its PoET proof. The challenge may be nil.

@@ -90,7 +90,10 @@ func (w *worker) buildChallengeIfDue(
 func (w *worker) buildChallenge(
 	ctx context.Context, publish wire.EpochID, previous *atx.Row, withheld []byte, state *schedule.State,
 ) (*challenge, error) {
-	if w.deps.ClockDoubted() && !w.deps.Synced() {
+	// A PoET accepts one challenge for each round, so the clock should be right. But a node without peers cannot have
+	// it confirmed, and would lose the epoch by waiting.
+	mayGetConfirmation := !w.deps.Synced() && !w.deps.IsAlone()
+	if w.deps.ClockDoubted() && mayGetConfirmation {
 		return nil, errClockUnconfirmed
 	}
 	w.status.setStep(ctx, read.StepRegister, publish, w.times().RoundStart(publish))

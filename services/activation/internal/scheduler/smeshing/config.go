@@ -51,7 +51,7 @@ type Intake interface {
 	VerifyChains(ctx context.Context, ids []wire.ATXID, trust intake.Trust, stopAtValid bool) ([]bool, error)
 }
 
-// Deps are the dependencies of a Smesher. Registry, Name, Synced, HasCurrentATXs and ClockDoubted are optional.
+// Deps are the dependencies of a Smesher. Registry, Name and the reports about the network are optional.
 type Deps struct {
 	DB           *store.DB
 	PostProvider PostProvider
@@ -73,9 +73,13 @@ type Deps struct {
 	Synced func() bool
 	// HasCurrentATXs reports whether the node is synced, and has the ATXs of the present epoch; nil is Synced.
 	HasCurrentATXs func() bool
-	// ClockDoubted reports whether the clock may be wrong; nil is never. A PoET accepts one challenge for each round,
-	// so none is built then.
+	// AwaitsEvidence reports whether none of the peers that have listed those ATXs is in the network, although one
+	// could be; nil is never.
+	AwaitsEvidence func() bool
+	// ClockDoubted reports whether the clock may be wrong; nil is never.
 	ClockDoubted func() bool
+	// IsAlone reports whether the node has no peer, and nothing contradicts its clock; nil is never.
+	IsAlone func() bool
 }
 
 // check fails if a required dependency is missing.
@@ -98,8 +102,10 @@ func (d *Deps) setDefaults() {
 	if d.HasCurrentATXs == nil {
 		d.HasCurrentATXs = d.Synced
 	}
-	if d.ClockDoubted == nil {
-		d.ClockDoubted = func() bool { return false }
+	for _, optional := range []*func() bool{&d.AwaitsEvidence, &d.ClockDoubted, &d.IsAlone} {
+		if *optional == nil {
+			*optional = func() bool { return false }
+		}
 	}
 	if d.Name == nil {
 		d.Name = func(id wire.NodeID) string { return id.String() }

@@ -46,6 +46,8 @@ func (w *worker) fetchPoetProof(ctx context.Context, challenge *challenge, regis
 		return err
 	}
 
+	duty := w.duties.Begin()
+	defer duty.End()
 	group, fetchCtx := actor.NewGroup(ctx)
 	defer group.Stop()
 	servers := w.poets(registered)
@@ -54,7 +56,11 @@ func (w *worker) fetchPoetProof(ctx context.Context, challenge *challenge, regis
 		if w.shouldHaveProof(server, registered) {
 			collector.expect(server.Name())
 		}
-		group.Spawn(func() { w.pollForProof(fetchCtx, server, challenge.Publish, registered, collector.results) })
+		group.Spawn(func() {
+			if found := w.pollForProof(fetchCtx, server, challenge.Publish, registered, collector.results); found {
+				duty.Fulfil()
+			}
+		})
 	}
 	best, err := collector.waitForBest(fetchCtx, began)
 	if err != nil {
@@ -87,7 +93,7 @@ func (w *worker) shouldHaveProof(server *poets.Server, registered []registration
 func (w *worker) pollForProof(
 	ctx context.Context, server *poets.Server, publish wire.EpochID, registered []registration,
 	results chan<- poetResult[poetProof],
-) {
+) (found bool) {
 	due := w.times().RoundEnds(publish)
 	if r := registrationAt(server, registered); r != nil {
 		due = w.times().ProofDue(publish, r.End)
@@ -95,16 +101,16 @@ func (w *worker) pollForProof(
 	nextTry := due.Add(poets.Jitter(w.times().ProofJitter()))
 	for try := 1; ; try++ {
 		if err := w.deps.Clock.Sleep(ctx, nextTry); err != nil {
-			return
+			return false
 		}
 		proof, err := w.requestProof(ctx, server, publish, registered)
 		if ctx.Err() != nil {
-			return
+			return false
 		}
 		retryIsUseless := errors.Is(err, poets.ErrNotMember) || errors.Is(err, errOtherPoet)
 		if err == nil || retryIsUseless {
 			results <- poetResult[poetProof]{poet: server.Name(), value: proof, err: err, final: true}
-			return
+			return err == nil
 		}
 		if try == 1 {
 			results <- poetResult[poetProof]{poet: server.Name(), err: err}

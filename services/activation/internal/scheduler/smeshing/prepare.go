@@ -43,6 +43,9 @@ func (w *worker) ensureInitialPost(ctx context.Context) error {
 	if progress.initialPost != nil || progress.challenge != nil {
 		return nil
 	}
+	if last, err := w.store.lastStoredATX(ctx); err != nil || last != nil {
+		return err
+	}
 	if err := w.waitSynced(ctx); err != nil {
 		return err
 	}

@@ -19,6 +19,8 @@ type progress struct {
 
 	// The other fields depend on the backup, so only worker.loadProgress sets them.
 	schedule schedule.State
+	// hasATX is set if the database has an ATX of the identity.
+	hasATX bool
 	// unpublishedATX is the backup's ATX, if the database does not show that it was published.
 	unpublishedATX *localATX
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
@@ -31,7 +32,8 @@ func (w *worker) publish(ctx context.Context, local *localATX, progress *progres
 		}
 	}
 	// The identity may have an ATX in the current epoch that only the peers know.
-	for !w.deps.HasCurrentATXs() {
+	evidenceDue := w.evidenceDeadline(local.Publish)
+	for !w.deps.HasCurrentATXs() || w.deps.AwaitsEvidence() && w.now().Before(evidenceDue) {
 		if err := w.registerOnWithheld(ctx, local, progress); err != nil {
 			return err
 		}
@@ -49,6 +51,15 @@ func (w *worker) publish(ctx context.Context, local *localATX, progress *progres
 		return errors.Join(err, deleteErr)
 	}
 	return err
+}
+
+// evidenceDeadline returns until when an ATX that is ready now waits for a peer that is in the network. A node cannot
+// tell a restart from a snapshot of its machine, so it waits. But its records are probably intact, and others that fall
+// silent must not cost it the ATX. So it waits for only half of the time that is left.
+func (w *worker) evidenceDeadline(publish wire.EpochID) time.Time {
+	now := w.now()
+	timeLeft := w.times().PublishEnds(publish).Sub(now)
+	return now.Add(timeLeft/2 - pollInterval)
 }
 
 // signAndSubmit validates an ATX, signs it, stores it, and submits it to gossip. It is idempotent. The stored challenge
@@ -72,13 +83,19 @@ func (w *worker) signAndSubmit(ctx context.Context, local *localATX, stored *cha
 	if record.State() != signing.Active {
 		return fmt.Errorf("%w: %s", errSigningInactive, record.Reason.Message())
 	}
+	duty := w.duties.Begin()
+	defer duty.End()
 	if err := w.signATX(ctx, local); err != nil {
 		return err
 	}
 	if err := w.storeATX(ctx, local); err != nil {
 		return err
 	}
-	return w.submitToGossip(ctx, local, stored)
+	if err := w.submitToGossip(ctx, local, stored); err != nil {
+		return err
+	}
+	duty.Fulfil()
+	return nil
 }
 
 // checkSignedATX validates an ATX that the guard has signed. The next ATX can build only on this one, so it never

@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 )
 
 // poetResult is what the goroutine for one PoET sends to its worker. It sends its first failure, so that operators see
@@ -30,7 +31,10 @@ func (w *worker) register(ctx context.Context, progress *progress, step *atx.Ste
 	publish := progress.challenge.Publish
 	// The wait for other identities below lasts a minute at most, and less if the round starts soon.
 	yieldUntil := w.retryAt(time.Minute)
+	duty := w.duties.Begin()
+	defer duty.End()
 	if len(progress.registrations) > 0 {
+		duty.End() // further PoETs are only a reserve
 		w.status.showRegistered(ctx, publish)
 	} else {
 		w.status.setStep(ctx, read.StepRegister, publish, step.Abort)
@@ -60,7 +64,7 @@ func (w *worker) register(ctx context.Context, progress *progress, step *atx.Ste
 	for _, address := range step.Register {
 		group.Go(func() error { return w.registerWithPoet(ctx, w.deps.PoETs.Server(address), request, results) })
 	}
-	return w.collectRegistrations(ctx, progress, len(step.Register), results)
+	return w.collectRegistrations(ctx, progress, len(step.Register), results, duty)
 }
 
 // yieldToUrgentWork waits until the other identities have built their challenges, or until the deadline. The proofs of
@@ -79,7 +83,7 @@ func (w *worker) yieldToUrgentWork(ctx context.Context, deadline time.Time) erro
 // collectRegistrations waits for the final result of each PoET, and returns old and new registrations. Meanwhile it
 // shows operators the first success, or that all PoETs are failing.
 func (w *worker) collectRegistrations(
-	ctx context.Context, progress *progress, poetCount int, results <-chan poetResult[registration],
+	ctx context.Context, progress *progress, poetCount int, results <-chan poetResult[registration], duty *shared.Duty,
 ) ([]registration, error) {
 	registered := progress.registrations
 	var firstFailures []error
@@ -103,6 +107,7 @@ func (w *worker) collectRegistrations(
 			unfinished--
 			registered = append(registered, result.value)
 			if len(registered) == 1 {
+				duty.Fulfil()
 				w.status.showRegistered(ctx, progress.challenge.Publish)
 			}
 		}

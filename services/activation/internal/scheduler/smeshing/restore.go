@@ -7,6 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
 
 // loadProgress returns the identity's progress, after it has reconciled the database with the backup. A restored
@@ -24,6 +26,9 @@ func (w *worker) loadProgress(ctx context.Context) (*progress, error) {
 	if err := saved.Check(&w.cfg.Network); err != nil {
 		return nil, fmt.Errorf("%s: %w", w.backup.path(), err)
 	}
+	if err := w.ignoreVoidedATX(ctx, &saved); err != nil {
+		return nil, err
+	}
 	progress, lastATX, err := w.store.loadWithLastATX(ctx)
 	if err != nil {
 		return nil, err
@@ -39,6 +44,7 @@ func (w *worker) loadProgress(ctx context.Context) (*progress, error) {
 		}
 	}
 	progress.schedule = state
+	progress.hasATX = lastATX != nil
 
 	switch {
 	case saved.hasUnpublishedATX(progress.challenge, lastATX):
@@ -47,6 +53,21 @@ func (w *worker) loadProgress(ctx context.Context) (*progress, error) {
 		return progress, w.backUpStoredATX(ctx, lastATX)
 	}
 	return progress, nil
+}
+
+// ignoreVoidedATX removes an ATX from a copy of the backup if a checkpoint has voided it, and it was never signed.
+func (w *worker) ignoreVoidedATX(ctx context.Context, saved *backup) error {
+	if !saved.ATXPredatesCheckpoint {
+		return nil
+	}
+	record, err := guard.Stored(ctx, w.deps.DB, w.id)
+	if err != nil {
+		return err
+	}
+	if !record.EndsWith(w.genesisID[:], signing.Link{Publish: saved.ATX.Publish, ID: saved.ATX.ID}) {
+		saved.setATX(nil)
+	}
+	return nil
 }
 
 // loadWithLastATX returns the progress in the database, and the identity's last stored ATX or nil.
@@ -68,7 +89,7 @@ func (w *worker) backUpStoredATX(ctx context.Context, stored *atx.Row) error {
 		return err
 	}
 	return w.backup.update(func(b *backup) {
-		b.ATX = &localATX{Publish: stored.PublishEpoch, ID: stored.ID, Blob: blob}
+		b.setATX(&localATX{Publish: stored.PublishEpoch, ID: stored.ID, Blob: blob})
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/semaphore"
 
@@ -58,6 +59,8 @@ type Smesher struct {
 	backupSlots *semaphore.Weighted
 	// urgentWork is the work from the opening of a window to the signature of a challenge. Registrations yield to it.
 	urgentWork shared.Activity
+	// duties are the steps that cost an epoch if they fail for long: a first registration, a PoET proof, a publication.
+	duties shared.Duties
 
 	// Operators change these settings while the node runs.
 	coinbase         atomic.Pointer[wire.Address]
@@ -105,6 +108,9 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	s.supervisor = actor.Supervisor{Log: deps.Log, Restarts: s.metrics.restarts}
 	return s, nil
 }
+
+// StalledFor returns for how long identities have been trying to register, fetch or publish, without any success.
+func (s *Smesher) StalledFor() time.Duration { return s.duties.StalledFor() }
 
 func (s *Smesher) createBatchers() {
 	s.signer = batcher.New(signatureBatchSize, s.deps.Sign)

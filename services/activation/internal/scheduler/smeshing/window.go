@@ -15,16 +15,19 @@ import (
 // isReadyToRegister reports whether the node has the current ATXs, and the identity is not halted. A PoET accepts one
 // challenge of an identity for each round, so a halted identity lets the node that may sign for it register first.
 func (w *worker) isReadyToRegister(ctx context.Context) bool {
-	if !w.deps.HasCurrentATXs() {
-		return false
-	}
-	var halted bool
-	_ = w.throttled(ctx, "signing state", func(ctx context.Context) error { // the next query reports the error
+	return w.deps.HasCurrentATXs() && w.signingState(ctx) != signing.Halted
+}
+
+// signingState returns the identity's state in the database. It is empty after an error, which the next query reports.
+func (w *worker) signingState(ctx context.Context) (state signing.State) {
+	_ = w.throttled(ctx, "signing state", func(ctx context.Context) error {
 		record, err := guard.Stored(ctx, w.deps.DB, w.id)
-		halted = err == nil && record.State() == signing.Halted
+		if err == nil {
+			state = record.State()
+		}
 		return err
 	})
-	return !halted
+	return state
 }
 
 // waitUntilReady waits for isReadyToRegister, but for at most half of the time that is left to register. After that,

@@ -78,6 +78,8 @@ type site struct {
 	doubted atomic.Bool
 	// behind is set while the node is not synced.
 	behind atomic.Bool
+	// alone is set while the node has no peers, and unwitnessed while none of its peers is in the network.
+	alone, unwitnessed atomic.Bool
 	// slots are the registrations that a PoET gets at a time.
 	slots      int
 	retryDelay time.Duration
@@ -121,7 +123,10 @@ func (p *site) newGuard(t testing.TB, db *store.DB, terms guard.Terms) *guard.Gu
 	}
 	metrics := guardmetrics.New(nil)
 	g := guard.New(guard.Config{Network: p.network, Keys: p.homes[db]},
-		guard.Deps{DB: db, Terms: terms, Log: slog.New(slog.DiscardHandler), Metrics: metrics, Now: p.clock.Now})
+		guard.Deps{
+			DB: db, Terms: terms, Log: slog.New(slog.DiscardHandler), Metrics: metrics, Now: p.clock.Now,
+			HasEvidence: func(signing.Reason) bool { return true },
+		})
 	g.Add(p.keys...)
 	return g
 }
@@ -211,6 +216,8 @@ func (p *site) startWith(
 		Synced:         func() bool { return !p.behind.Load() },
 		Registry:       prometheus.NewPedanticRegistry(),
 		ClockDoubted:   p.doubted.Load,
+		IsAlone:        p.alone.Load,
+		AwaitsEvidence: p.unwitnessed.Load,
 		HasCurrentATXs: func() bool { return !p.behind.Load() && !p.unlisted.Load() },
 	})
 	require.NoError(t, err)
