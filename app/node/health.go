@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -41,11 +42,26 @@ func (n *Node) writable(r running) error {
 	return nil
 }
 
-// alive returns an error only if a restart may help: a system call that hangs can outlast the repair of its disk.
-// A restart brings back no server and makes no volume writable, and it would end the report of the problem.
+// hung returns which work of a service has hung for so long that it will probably never end. At mainnet's size, honest
+// work can take minutes. Work that waits for a server does not count.
+func (n *Node) hung(r running) error {
+	hasServers := !n.cutOff.Load() && r.bus.Ready() == nil
+	if !hasServers {
+		return nil
+	}
+	const hungLayers, minHung = 3, time.Minute
+	return r.bus.Work().Overdue(max(hungLayers*n.cfg.Network.LayerDuration, minHung))
+}
+
+// alive returns an error only if a restart may help: work hangs, or a system call does, which can outlast the repair
+// of its disk. A restart brings back no server and makes no volume writable, and it would end the report of the
+// problem.
 func (n *Node) alive() error {
 	for name, r := range n.services() {
 		if err := n.writable(r); errors.Is(err, diskwatch.ErrHung) {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		if err := n.hung(r); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
@@ -61,7 +77,7 @@ func (n *Node) measureHealth(unable *prometheus.GaugeVec) {
 		if isHarmless {
 			disconnected = nil
 		}
-		for cause, err := range map[string]error{"nats": disconnected, "disk": n.writable(r)} {
+		for cause, err := range map[string]error{"nats": disconnected, "disk": n.writable(r), "hung": n.hung(r)} {
 			gauge := unable.WithLabelValues(name, cause)
 			if err != nil && !n.cutOff.Load() {
 				gauge.Set(1)

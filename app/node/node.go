@@ -94,6 +94,8 @@ type Node struct {
 	cancel     context.CancelFunc
 	runs       actor.Group
 	supervisor actor.Supervisor
+	// watchdog runs from the beginning of the start to the end of the stop, both of which may take long.
+	watchdog *actor.Group
 	// stages run the services, in the order of their stop.
 	stages []stage
 
@@ -145,6 +147,9 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 		Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute,
 	}}
 	n.pow, n.proofs = sharedPost(&cfg)
+	watchdog, untilStopped := actor.NewGroup(context.WithoutCancel(ctx))
+	n.watchdog = watchdog
+	watchdog.Spawn(func() { n.feedWatchdog(untilStopped) })
 	defer func() {
 		if err != nil {
 			n.Stop(context.WithoutCancel(ctx))
@@ -263,6 +268,7 @@ func (n *Node) Gather() (prometheus.Gatherers, error) {
 // Stop stops the services, then NATS, then the database. If ctx ends first, the database is
 // stopped immediately and runs crash recovery at its next start.
 func (n *Node) Stop(ctx context.Context) {
+	defer n.watchdog.Stop()
 	for _, s := range n.stages {
 		s.stop()
 	}

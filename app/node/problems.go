@@ -1,11 +1,9 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
-	"os"
 	"slices"
 	"time"
 
@@ -35,9 +33,8 @@ type selfCheck struct {
 
 // newSelfCheck also watches the free space of dirs, whose keys name them in problems.
 func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
-	host, _ := os.Hostname() // only for messages
 	c := &selfCheck{
-		node: n, replica: cmp.Or(n.cfg.Settings.Smeshery.Name, host), process: prometheus.NewRegistry(),
+		node: n, replica: n.cfg.replicaName(), process: prometheus.NewRegistry(),
 		sampler:  problems.NewSampler(),
 		tracker:  problems.NewTracker(problems.ProcessMetric),
 		unable:   telemetry.NewUnable(),

@@ -29,7 +29,7 @@ var errExited = errors.New("service exited unexpectedly")
 
 // supervise runs a service until ctx ends, and restarts it when it fails or panics. An error before
 // it was ever ready stops the node, unless the service is optional, Postgres, NATS or another service is
-// unavailable, or the database was replaced.
+// unavailable, or the database was replaced or is not that of the other replicas.
 func (n *Node) supervise(ctx context.Context, m module) {
 	n.supervisor.Supervise(ctx, m.name, func(ctx context.Context) error {
 		err := n.run(ctx, m)
@@ -37,7 +37,7 @@ func (n *Node) supervise(ctx context.Context, m module) {
 			err = errExited
 		}
 		transient := unavailable(err) || bus.Unreachable(err) || errors.Is(err, bus.Unavailable) ||
-			errors.Is(err, errReplaced)
+			errors.Is(err, errReplaced) || errors.Is(err, ErrTwoDatabases)
 		neverReady := n.markFailed(m.name, err)
 		cannotStart := neverReady && !transient && !n.dispensable(m)
 		isFatal := permanent(err) || cannotStart
@@ -83,13 +83,20 @@ func (n *Node) run(ctx context.Context, m module) error {
 	if err := followLogLevels(serving, deps); err != nil {
 		return err
 	}
+	watch, watching := actor.NewGroup(ctx)
+	defer watch.Stop()
+	if n.mayHaveOtherDatabases(m) {
+		check := &databaseCheck{db: deps.db, bus: deps.bus, user: m.name + " of " + n.cfg.replicaName(), stop: stop}
+		if err := check.join(serving); err != nil {
+			return cmp.Or(context.Cause(serving), err)
+		}
+		watch.Spawn(func() { check.run(watching) })
+	}
 	instance, err := m.build(n.cfg, deps)
 	if err != nil {
 		return err
 	}
 	n.register(m.name, running{instance, deps.db, deps.bus, registry})
-	watch, watching := actor.NewGroup(ctx)
-	defer watch.Stop()
 	watch.Spawn(func() { n.markWhenReady(watching, m.name, instance) })
 	watch.Spawn(func() {
 		select {
