@@ -12,6 +12,7 @@ const (
 var identitiesProblems = []*Problem{
 	GuardRefusal,
 	SigningHalted,
+	EvidenceMissing,
 	ChainBroken,
 	IdentityMalicious,
 	{
@@ -92,11 +93,22 @@ var (
 		Name: "SigningHalted", Severity: Critical,
 		Summary: "{count} identities are halted, because another node may sign for them: {subject}",
 		Meaning: "`other_signer`: the network has a signature that this node has no record of. `copied`: keys and " +
-			"database were both copied, moved or restored. Two nodes with one key cancel the identity for ever.",
+			"database were both copied, moved or restored. `suspected_clone`: another node signs for some identity " +
+			"of this node, and may have all its keys. Two nodes with one key cancel the identity for ever.",
 		Diagnosis: "`smeshery identity list --state halted`; the rows `witnessed` of the table `activation.audit`; " +
 			"which other nodes have the keys.",
 		Resolution: "Stop every other node with these keys for ever. Then stop this node and run `smeshery identity " +
 			"resume --all`, or confirm the key transfer of an `Identity`. See `docs/concepts/signing.md`.",
+	}
+	EvidenceMissing = &Problem{
+		Name: "EvidenceMissing", For: 2 * time.Minute, Severity: Critical,
+		Summary: "{count} identities are listening, and wait for a peer that is in the network",
+		Meaning: "The records of these identities may lack an ATX, and a second one would cancel them. Only a peer " +
+			"with recent ballots of other nodes can show that the network has no such ATX. No peer of this node " +
+			"has any.",
+		Diagnosis: "`smeshery node peers`; whether another node of the network has blocks in the last layers.",
+		Resolution: "Connect the node to the network. Only if the whole network has stopped, or has no identities of " +
+			"other nodes: stop this node, and run `smeshery identity resume --all --network-stopped`.",
 	}
 	ChainBroken = &Problem{
 		Name: "ChainBroken", Severity: Critical,

@@ -20,6 +20,7 @@ const (
 var layersProblems = []*Problem{
 	NoPeers,
 	NotSynced,
+	NetworkSilent,
 	ClockBehindHistory,
 	LayerNotProcessed,
 	LayerNotApplied,
@@ -120,6 +121,15 @@ var (
 		Diagnosis: "Dashboard Network: layers by the clock, processed, applied. Logs of consensus for `processing " +
 			"layers failed`, `blocks missing`.",
 		Resolution: "If processed layers advance, wait until it has caught up. If not, see LayerNotProcessed.",
+	}
+	NetworkSilent = &Problem{
+		Name: "NetworkSilent", For: 2 * time.Minute, Severity: Critical,
+		Summary: "The node has peers, but receives hardly any ballots of other nodes",
+		Meaning: "Less than a quarter of the weight of the other identities has voted in the last two layers. Either " +
+			"the node's peers are cut off from the network too, or the network has stopped. The node goes on " +
+			"signing, but makes no blocks alone.",
+		Diagnosis:  "`smeshery node peers`; whether another node of the network has blocks in these layers.",
+		Resolution: "Restore the machine's connection, or add a peer that is in the network to `direct`.",
 	}
 	LayerNotProcessed = &Problem{
 		Name: "LayerNotProcessed", For: 30 * time.Second, Severity: Critical,

@@ -12,10 +12,12 @@ var servicesProblems = []*Problem{
 		Check:   exceeds(metric("process_unable").by("component", "cause"), 0),
 		Summary: "A process cannot work: {subject}",
 		Meaning: "`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. " +
-			"`nats`: the process reaches no NATS server. Another replica does the work if there is one. Otherwise " +
-			"each layer costs all rewards.",
-		Diagnosis:  "The log of the process has the error; `dmesg` on its machine.",
-		Resolution: "Make the volume writable, or restore the connection. The process then resumes without a restart.",
+			"`nats`: the process reaches no NATS server. `hung`: some work has not ended for three layers. Another " +
+			"replica does the work if there is one. Otherwise each layer costs all rewards.",
+		Diagnosis: "The log of the process has the error; `dmesg` on its machine. `/healthz` names the work that " +
+			"hangs.",
+		Resolution: "Make the volume writable, or restore the connection. The process then resumes without a " +
+			"restart. Restart a process that hangs; Kubernetes and systemd do that by themselves.",
 	},
 	{
 		Name: "LogLinesDropped", Severity: Warning,

@@ -86,6 +86,7 @@ func (m *Monitor) ownProblems(services []*pb.Service) []problem {
 	own := slices.Concat(m.health.checkServices(services), m.health.checkSmeshing(m.farm.totals))
 	if !m.health.isStarting(contract.ActivationService) { // until it has started, no identity has a key or a lease
 		own = append(own, m.farm.problems...)
+		own = append(own, m.health.checkEvidence(m.farm.rows.details)...)
 	}
 	if found := m.health.checkSync(&m.node.Network, m.node.Standalone); found != nil {
 		return append(own, *found) // it explains any lag of the layers

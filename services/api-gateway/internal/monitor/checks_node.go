@@ -6,7 +6,9 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
 )
 
 // checkServices returns a problem for each service that is unavailable.
@@ -61,6 +63,9 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool) *problem
 		found.page = "/peers"
 		return &found
 	}
+	if h.peers.Silent {
+		return layerProblem(problems.NetworkSilent, noLayerCount)
+	}
 	if h.peers.Synced {
 		return nil
 	}
@@ -70,6 +75,25 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool) *problem
 		found.detail += ", which have not confirmed the clock"
 	}
 	return found
+}
+
+// checkEvidence returns a problem if the node is synced, but its peers cannot end the listening of some identities.
+func (h *nodeHealth) checkEvidence(identities []activation.LocalDetails) []problem {
+	hasListedATXs := h.gossipReplied() && h.peers.Synced && !h.peers.Unlisted
+	if !hasListedATXs {
+		return nil
+	}
+	waiting := 0
+	for i := range identities {
+		if reason := identities[i].Signing; reason.State() == signing.Listening && !h.peers.LetsSign(reason) {
+			waiting++
+		}
+	}
+	if waiting == 0 {
+		return nil
+	}
+	finding := problems.Finding{Problem: problems.EvidenceMissing, Value: float64(waiting)}
+	return []problem{{Finding: finding, page: "/peers"}}
 }
 
 // checkLayers returns the first problem of the recent layers, or nil. Each problem would cause the problems after it.

@@ -167,6 +167,7 @@ func TestProblems_OfTheNode(t *testing.T) {
 		"BeaconMissing":      func(v *nodeHealth) { v.signs.Beacon = false },
 		"ClockBehindHistory": func(v *nodeHealth) { v.peers.Synced, v.layers.Processed = false, 9240 },
 		"NoPeers":            func(v *nodeHealth) { v.peers.Peers = 0 },
+		"NetworkSilent":      func(v *nodeHealth) { v.peers.Silent = true },
 		"LayersEmpty":        func(v *nodeHealth) { v.tip.emptyLayers = 2 },
 		"NoBlocks":           func(v *nodeHealth) { v.lastBlock -= 9 },
 	} {
@@ -193,6 +194,20 @@ func exported(m *Monitor) int {
 	series := make(chan prometheus.Metric, 100)
 	m.tracker.Collect(series)
 	return len(series)
+}
+
+func TestProblems_NameTheEvidenceThatListeningIdentitiesWaitFor(t *testing.T) {
+	identities := []activation.LocalDetails{
+		{Signing: signing.Guarded}, {Signing: signing.Imported}, {Signing: signing.Confirmed},
+		{Signing: signing.NetworkStopped},
+	}
+	for evidence, expected := range map[contract.Evidence][]float64{
+		contract.EvidenceFound: {}, contract.EvidenceImpossible: {1}, contract.EvidenceAwaited: {2},
+	} {
+		h := nodeHealth{peers: contract.GossipReply{Synced: true, Peers: 1, Evidence: evidence}}
+		waiting := store.Column(h.checkEvidence(identities), func(p *problem) float64 { return p.Value })
+		require.ElementsMatch(t, expected, waiting)
+	}
 }
 
 func TestProblems_NoneBecauseAnIdentityListens(t *testing.T) {
