@@ -138,6 +138,19 @@ func TestKnownFaults(t *testing.T) {
 	})
 }
 
+// This has cancelled identities in release 0.2.0.
+func TestKnownFaultOfAStalePeer(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 16)
+	f := w.newFarm(1, 1)
+	f.settle()
+	w.pass(w.period/2 + layer) // the identities have registered
+	f.backUp()
+	f.settle()
+	f.restoreBesideStalePeer()
+	f.settle()
+}
+
 // withHistory returns a network that has paid rewards, and its state.
 func withHistory(t *testing.T) (*world, *farm, string) {
 	w := newWorld(t, 8)

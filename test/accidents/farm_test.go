@@ -50,14 +50,19 @@ func (f *farm) command(args ...string) {
 	harness.Stdout(f.t, append(args, "--data-dir", f.dir, "--config", f.w.config)...)
 }
 
-// launch starts a node. Each start has another coinbase, so that an ATX which is built twice differs.
-func (f *farm) launch(dir string, args ...string) *harness.Node {
+// newCoinbase returns another one for each start, so that an ATX which is built twice differs.
+func (w *world) newCoinbase() string {
 	var coinbase wire.Address
-	copy(coinbase[4:], fmt.Sprint(f.rand.Uint64()))
+	copy(coinbase[4:], fmt.Sprint(rand.Uint64()))
+	return address.Text(w.params.HRP, coinbase)
+}
+
+// launch starts a node.
+func (f *farm) launch(config, dir string, args ...string) *harness.Node {
 	n := harness.NewNode(f.t, dir)
-	n.Args = append(f.w.run(dir, "127.0.0.1:0"), "--identities", "2", "--smeshing-opts-numunits", "1",
+	n.Args = append(f.w.run(config, dir, "127.0.0.1:0"), "--identities", "2", "--smeshing-opts-numunits", "1",
 		"--smeshing-opts-verifying-disable", // for the ATXs of others, which the founder and the observer verify
-		"--coinbase", address.Text(f.w.params.HRP, coinbase))
+		"--coinbase", f.w.newCoinbase())
 	n.Args = append(n.Args, args...)
 	n.Start()
 	return n
@@ -70,7 +75,7 @@ func (f *farm) start() {
 	}
 	if f.node == nil {
 		var err error
-		f.node = f.launch(f.dir)
+		f.node = f.launch(f.w.config, f.dir)
 		f.keys, err = keyfile.Load(filepath.Join(f.dir, keyfile.Dir))
 		require.NoError(f.t, err)
 	}

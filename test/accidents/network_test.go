@@ -96,17 +96,9 @@ func (w *world) start(args ...string) {
 	w.params.Restored = wire.LayerID(cfg.Recovery.Layer)
 	w.observer.VerifyPosts(w.t, &w.params.Post)
 
-	s := w.settings()
-	p2p := s["p2p"].(settings)
-	p2p["direct"], p2p["flood"], p2p["disable-dht"] = []string{w.observer.Listen(w.t, w.params)}, true, true
-	// The regular sync lists an epoch only near its end, as on mainnet. With four layers, it does so after the end.
-	s["syncer"] = settings{
-		"epochendfraction": 0.8, "gossipduration": "1s", "interval": "1400ms", "disable-mesh-agreement": true,
-		"atx-sync": settings{"epoch-info-request-interval": "4h"},
-	}
-	w.config = harness.ConfigFile(w.t, s)
+	w.config = harness.ConfigFile(w.t, w.memberSettings(w.observer.Listen(w.t, w.params)))
 	keys := filepath.Join(w.files, "keys")
-	w.founder.Args = slices.Concat(w.run(w.founder.Dir, w.bootnode), args, []string{
+	w.founder.Args = slices.Concat(w.run(w.config, w.founder.Dir, w.bootnode), args, []string{
 		"--p2p-key-file", filepath.Join(keys, "bootnode-0.key"), "--bootstrap-listener", w.bootstrap,
 		"--poet-key-file", filepath.Join(keys, "poet-main.key"), "--poet-listener", w.poet,
 		"--smeshing-opts-numunits", fmt.Sprint(founderUnits()),
@@ -116,11 +108,24 @@ func (w *world) start(args ...string) {
 	w.founder.Start()
 }
 
+// memberSettings returns the settings of a node that keeps connections to some peers.
+func (w *world) memberSettings(direct ...string) settings {
+	s := w.settings()
+	p2p := s["p2p"].(settings)
+	p2p["direct"], p2p["flood"], p2p["disable-dht"] = direct, true, true
+	// The regular sync lists an epoch only near its end, as on mainnet. With four layers, it does so after the end.
+	s["syncer"] = settings{
+		"epochendfraction": 0.8, "gossipduration": "1s", "interval": "1400ms", "disable-mesh-agreement": true,
+		"atx-sync": settings{"epoch-info-request-interval": "4h"},
+	}
+	return s
+}
+
 // run returns the command line of a member.
-func (w *world) run(dir, peer string) []string {
+func (w *world) run(config, dir, peer string) []string {
 	args := []string{
-		"run", "--config", w.config, "--data-dir", dir, "--smeshing-start", "--post-init-keys", "*",
-		"--listen", "/ip4/" + strings.Replace(peer, ":", "/tcp/", 1),
+		"run", "--config", config, "--data-dir", dir, "--smeshing-start", "--post-init-keys", "*",
+		"--listen", multiaddress(peer),
 	}
 	for _, listener := range []string{"grpc-public", "grpc-private", "grpc-json", "grpc-post", "metrics", "console"} {
 		args = append(args, "--"+listener+"-listener", "127.0.0.1:0")
@@ -137,6 +142,14 @@ func (w *world) pass(moment time.Duration) {
 		at = at.Add(w.period)
 	}
 	_ = clock.Clock{Now: time.Now}.Sleep(w.t.Context(), at) // it fails only after the test
+}
+
+// layersToSign is the time in which a node that has just started can sync, listen and sign.
+const layersToSign = 7
+
+// passLayers lets the network run for some layers.
+func (w *world) passLayers(n time.Duration) {
+	_ = clock.Clock{Now: time.Now}.Sleep(w.t.Context(), time.Now().Add(n*layer)) // it fails only after the test
 }
 
 // snapshot exports the founder's history.

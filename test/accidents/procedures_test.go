@@ -21,6 +21,7 @@ var accidents = []struct {
 	{"restore all", (*farm).restore},
 	{"restore a recent backup", func(f *farm) { f.backUp(); f.start(); f.w.pass(f.anyMoment()); f.restore() }},
 	{"restore all without a confirmation", func(f *farm) { f.restorePart("postgres", keyfile.Dir) }},
+	{"restore beside a stale peer, with a late uplink", (*farm).restoreBesideStalePeer},
 	{"restore the database", func(f *farm) { f.restorePart("postgres") }},
 	{"restore the keys", func(f *farm) { f.restorePart(keyfile.Dir) }},
 	{"lose the database", (*farm).loseDatabase},
@@ -58,6 +59,27 @@ func (f *farm) backUp() {
 func (f *farm) restore() {
 	f.restorePart("postgres", keyfile.Dir)
 	f.resume()
+}
+
+// restoreBesideStalePeer restores the node while its only peer is a node without identities from the same backup. The
+// uplink comes when the identities have had the time to listen, and to sign.
+func (f *farm) restoreBesideStalePeer() {
+	f.restore()
+	dir := f.newDir()
+	f.shell("cp", "-a", f.backup, dir)
+	require.NoError(f.t, os.RemoveAll(filepath.Join(dir, keyfile.Dir)))
+	listen, address := newHost(f.t, dir)
+	stale := harness.NewNode(f.t, dir)
+	stale.Args = append(f.w.run(f.w.configBehind(f.t, f.w.newUplink(f.t)), dir, listen), "--smeshing-start=false")
+	stale.Start()
+
+	late := f.w.newUplink(f.t)
+	f.remove("p2p") // it has the addresses of earlier peers
+	f.node = f.launch(f.w.configBehind(f.t, late, address), f.dir)
+	f.w.passLayers(layersToSign)
+	stale.Interrupt()
+	require.NoError(f.t, os.RemoveAll(dir))
+	late.up.Store(true)
 }
 
 func (f *farm) restorePart(parts ...string) {
@@ -100,7 +122,7 @@ func (f *farm) runCopy() {
 	dir := f.newDir()
 	f.shell("cp", "-a", f.backup, dir)
 	require.NoError(f.t, os.RemoveAll(filepath.Join(dir, "p2p")))
-	twin := f.launch(dir)
+	twin := f.launch(f.w.config, dir)
 	f.w.pass(0)
 	f.w.pass(f.w.period - layer) // it had its chance to publish, register and vote
 	twin.Interrupt()
@@ -110,5 +132,5 @@ func (f *farm) runCopy() {
 // prune restarts the node with the shortest history that it allows.
 func (f *farm) prune() {
 	f.stop()
-	f.node = f.launch(f.dir, "--retain-epochs", "2", "--db-prune-interval", layer.String())
+	f.node = f.launch(f.w.config, f.dir, "--retain-epochs", "2", "--db-prune-interval", layer.String())
 }

@@ -2,7 +2,6 @@ package harness
 
 import (
 	"cmp"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -107,7 +106,6 @@ func (s *Node) Wait() error { return s.process.Wait() }
 func (s *Node) Interrupt() time.Duration {
 	s.t.Helper()
 	began := time.Now()
-	require.NoError(s.t, s.process.end(os.Interrupt))
-	require.NoError(s.t, s.Wait())
+	require.NoError(s.t, s.process.Interrupt())
 	return time.Since(began)
 }

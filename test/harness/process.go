@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"runtime"
@@ -50,6 +51,9 @@ func (p *Process) Wait() error {
 
 // Kill sends SIGKILL, and waits for the exit. It returns an error if the process had exited before.
 func (p *Process) Kill() error { return p.end(os.Kill) }
+
+// Interrupt sends SIGINT, waits for the exit, and returns nil if its status is 0.
+func (p *Process) Interrupt() error { return cmp.Or(p.end(os.Interrupt), p.Wait()) }
 
 func (p *Process) end(signal os.Signal) error {
 	err := p.cmd.Process.Signal(signal)
