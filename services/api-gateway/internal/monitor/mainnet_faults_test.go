@@ -77,6 +77,7 @@ var mainnetFaults = []struct {
 
 	{problems.NoPeers, midRound, oneLayer, func(f *farm) { f.health.peers.Peers = 0 }},
 	{problems.NotSynced, midRound, oneLayer, func(f *farm) { f.health.peers.Synced = false }},
+	{problems.NetworkSilent, midRound, oneLayer, func(f *farm) { f.health.peers.Silent = true }},
 	{problems.ClockBehindHistory, midRound, oneLayer, func(f *farm) {
 		f.health.peers.Synced, f.health.layers.Processed = false, f.health.layers.Current+12
 	}},
@@ -98,6 +99,9 @@ var mainnetFaults = []struct {
 		f.steps[0].Step, f.steps[0].Message = activation.StepHalted, "the last ATX of the identity has not arrived"
 	}},
 	{problems.SigningHalted, midRound, oneLayer, stoppedFor(signing.Copied)},
+	{problems.EvidenceMissing, midRound, oneLayer, func(f *farm) {
+		f.details[0].Signing, f.health.peers.Evidence = signing.Confirmed, contract.EvidenceAwaited
+	}},
 	{problems.IdentityMalicious, midRound, oneLayer, stoppedFor(signing.Malicious)},
 	{problems.KeyMissing, midRound, oneLayer, func(f *farm) {
 		f.keys[wire.NodeID{}], f.earnings.weights = false, map[wire.NodeID]uint64{{}: 1}
