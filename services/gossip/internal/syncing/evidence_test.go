@@ -53,6 +53,31 @@ func TestEvidence_NoNumberOfPeersReplacesTheNetwork(t *testing.T) {
 	}
 }
 
+// The identity has published nothing since, so no ATX of the last two epochs leads to the lost one.
+func TestEvidence_AWitnessListsTheEpochsThatStalePeersHaveCompleted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const identity, lostIn = 39, 7
+		lost := hashOf(wire.HintATX, lostIn, identity)
+		isUnpublished := func(hash wire.Hash32, o object) bool {
+			return o.place > lostIn && hash == hashOf(wire.HintATX, o.place, identity)
+		}
+		backup := func(hash wire.Hash32, o object) bool {
+			return outdated(hash, o) && !isUnpublished(hash, o) && hash != lost
+		}
+		n := restored(t)
+		n.holdings = n.history.holdings(backup)
+		delete(n.recorded, lostIn)
+		for range 3 {
+			n.connect(backup, nil).Unlimited = true
+		}
+		n.start()
+		pass(4 * layerTime)
+		n.connect(func(hash wire.Hash32, o object) bool { return !isUnpublished(hash, o) }, nil)
+		n.await("evidence", 3*layerTime, n.hasEvidence)
+		require.True(t, n.holds(lost))
+	})
+}
+
 func TestEvidence_StalePeersDoNotOutvoteASlowWitness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := restored(t)

@@ -32,8 +32,9 @@ type survey struct {
 	// done has the peers of which the node has all ATXs, and useless those that the survey does not ask again.
 	done    sources
 	useless map[peer.ID]bool
-	// hasUsableList: the node has all or nearly all that some peer lists. hasWitness: that peer is a witness.
-	hasUsableList, hasWitness bool
+	// hasUsableList: the node has all or nearly all that some peer lists. witnesses has those peers that are witnesses.
+	hasUsableList bool
+	witnesses     map[peer.ID]bool
 	// lastProgress is when a peer last finished, or ATXs arrived. Tasks set fetched for that.
 	began, lastProgress time.Time
 	fetched             atomic.Bool
@@ -139,19 +140,29 @@ func (v *survey) run(ctx context.Context) error {
 	if err := v.updateTurnout(ctx); err != nil {
 		return err
 	}
+	hasWitness := len(v.witnesses) > 0
 	v.update(func() {
 		v.surveyed = v.gapsBefore == v.gaps
-		v.witnessed = v.surveyed && v.hasWitness
-		v.lacksWitness = v.expectsWitness && !v.hasWitness
+		v.lacksWitness = v.expectsWitness && !hasWitness
 	})
-	if v.onlyWitnesses && !v.hasWitness {
+	if v.onlyWitnesses && !hasWitness {
 		return actor.Sleep(ctx, v.cfg.Interval) // before all peers are asked again
 	}
-	v.deps.Log.Info("present epoch listed", "peers", len(v.done), "unfinished", len(v.open), "witness", v.hasWitness,
+	v.deps.Log.Info("present epoch listed", "peers", len(v.done), "unfinished", len(v.open), "witness", hasWitness,
 		telemetry.KeyTook, time.Since(v.began))
-	if v.hasWitness {
-		v.askLatecomers(ctx)
+	if !hasWitness {
+		return nil
 	}
+	if err := v.relistOlderEpochs(ctx); err != nil {
+		return err
+	}
+	v.update(func() {
+		v.witnessed = v.gapsBefore == v.gaps
+		if v.witnessed {
+			v.firstUnwitnessed = 0
+		}
+	})
+	v.askLatecomers(ctx)
 	return nil
 }
 
@@ -159,9 +170,10 @@ func (s *Syncer) presentEpoch() wire.EpochID { return s.cfg.Network.Epoch(s.curr
 
 // listEpochs asks peers for the epochs from first to last, until waiting longer is useless.
 func (v *survey) listEpochs(ctx context.Context, first, last wire.EpochID) error {
+	v.noteListing(first)
 	v.epochs = &surveyedEpochs{first: first, last: last}
 	v.hasUsableList = false
-	v.hasWitness = false
+	v.witnesses = make(map[peer.ID]bool)
 	v.done = make(sources)
 	v.useless = make(map[peer.ID]bool)
 	return v.askUntil(ctx, v.shouldEnd)
@@ -254,7 +266,9 @@ func (v *survey) shouldEnd() bool {
 func (v *survey) add(a answer) {
 	delete(v.open, a.from)
 	v.hasUsableList = v.hasUsableList || a.nearlyDelivered
-	v.hasWitness = v.hasWitness || a.nearlyDelivered && a.isWitness
+	if a.nearlyDelivered && a.isWitness {
+		v.witnesses[a.from] = true
+	}
 	switch {
 	case a.err == nil:
 		v.done[a.from] = a.whole

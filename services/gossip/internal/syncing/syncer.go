@@ -109,6 +109,8 @@ type Syncer struct {
 	gaps int
 	// surveyed is set if peers have listed the ATXs since the last gap, and witnessed if a witness was among them.
 	surveyed, witnessed bool
+	// firstUnwitnessed is the first epoch that was listed while witnessed was not set; 0 if there is none.
+	firstUnwitnessed wire.EpochID
 	// lacksWitness is set if the last survey has looked for a witness in vain.
 	lacksWitness bool
 	turnout      turnoutSummary
