@@ -2,6 +2,7 @@ package test
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -21,8 +22,8 @@ import (
 	"github.com/smeshery/smeshery/test/harness"
 )
 
-// equivocator is a peer with copied keys: when it receives a message of an identity, it
-// publishes another one for the same slot.
+// equivocator is a peer with copied keys: when it receives a message of an identity, it signs another one for the same
+// slot. The first of those halts all identities of their node, so it publishes none until it has signed them all.
 type equivocator struct {
 	t      *testing.T
 	host   *p2p.Host
@@ -31,8 +32,17 @@ type equivocator struct {
 	mu sync.Mutex
 	// first has the data of each identity's first ballot of the epoch.
 	first map[wire.NodeID]*wire.EpochData
-	// conflicts has functions that return the other message, or nil.
-	conflicts map[contract.GossipTopic]func(body []byte) (other []byte)
+	// conflicts are signed in their order, and then published together.
+	conflicts []conflict
+	signed    int
+}
+
+// conflict is a message that conflicts with one that is yet to arrive.
+type conflict struct {
+	topic contract.GossipTopic
+	// derive returns the other message, or nil if the body is not the one that it waits for.
+	derive func(body []byte) (other []byte)
+	other  []byte
 }
 
 func newEquivocator(t *testing.T, p *testnet.Plan) *equivocator {
@@ -48,7 +58,6 @@ func newEquivocator(t *testing.T, p *testnet.Plan) *equivocator {
 	}
 	e := &equivocator{
 		t: t, prefix: params.Genesis.ID(), first: make(map[wire.NodeID]*wire.EpochData),
-		conflicts: make(map[contract.GossipTopic]func([]byte) []byte),
 	}
 	var err error
 	e.host, err = p2p.Listen(cfg, p2p.Deps{})
@@ -60,15 +69,21 @@ func newEquivocator(t *testing.T, p *testnet.Plan) *equivocator {
 func (e *equivocator) validate(_ context.Context, _ string, topic contract.GossipTopic, body []byte) validation.Result {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if conflict := e.conflicts[topic]; conflict != nil {
-		if other := conflict(body); other != nil && e.host.Publish(topic, other) == nil {
-			delete(e.conflicts, topic)
-		}
+	if e.signed < len(e.conflicts) && e.conflicts[e.signed].topic == topic {
+		e.signNext(body)
 	}
 	if topic == contract.TopicProposal {
 		e.remember(body)
 	}
 	return validation.Result{Action: validation.Accept}
+}
+
+func (e *equivocator) signNext(body []byte) {
+	next := &e.conflicts[e.signed]
+	next.other = next.derive(body)
+	if next.other != nil {
+		e.signed++
+	}
 }
 
 func (e *equivocator) remember(body []byte) {
@@ -81,17 +96,20 @@ func (e *equivocator) remember(body []byte) {
 func (e *equivocator) equivocate(topic contract.GossipTopic, f func(body []byte) (other []byte)) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.conflicts[topic] = f
+	e.conflicts = append(e.conflicts, conflict{topic: topic, derive: f})
 }
 
-// wait waits until all conflicting messages are published.
-func (e *equivocator) wait() {
+// publish waits until all conflicting messages are signed, and publishes them.
+func (e *equivocator) publish() {
 	e.t.Helper()
 	require.Eventually(e.t, func() bool {
 		e.mu.Lock()
 		defer e.mu.Unlock()
-		return len(e.conflicts) == 0
+		return e.signed == len(e.conflicts)
 	}, 4*time.Minute, 10*time.Millisecond)
+	for _, c := range slices.Backward(e.conflicts) { // the latest expires first
+		require.NoError(e.t, e.host.Publish(c.topic, c.other))
+	}
 }
 
 func (e *equivocator) sign(key signing.Key, r signing.Request) wire.EdSignature {

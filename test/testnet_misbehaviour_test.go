@@ -45,10 +45,10 @@ func TestTestnet_Equivocation(t *testing.T) {
 	}, 3*time.Minute, 100*time.Millisecond)
 
 	c.KillNode("node-2")
-	thief.twoBallots(copied[0].Key)
-	thief.twoHareMessages(copied[1].Key)
-	thief.twoATXs(copied[2].Key)
-	thief.wait()
+	thief.twoATXs(copied[0].Key) // first, because nodes accept an ATX at any time
+	thief.twoBallots(copied[1].Key)
+	thief.twoHareMessages(copied[2].Key)
+	thief.publish()
 	apis[0].AwaitMalicious(culprits)
 	apis[2].AwaitMalicious(culprits)
 	c.StartNode("node-2")
