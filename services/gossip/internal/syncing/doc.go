@@ -22,6 +22,7 @@
 // stored: it lists the last two epochs whenever the node may have missed ATXs, and identities sign none until it has
 // ended. Any peer can answer a survey, also a stale or a new one. So the status also says whether a witness has: a peer
 // that lists the ballots with which a large part of the weight of other nodes has voted in the last layers (ADR 0091).
+// A witness also lists the older epochs that this process has listed without one.
 //
 // Further terms:
 //   - A turn is a peer's lock for one kind of task. The width of a round is the number of peers that it asks at once.
