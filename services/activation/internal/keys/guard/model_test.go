@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -73,6 +74,10 @@ type machine struct {
 	// synced is set once it has received the network's signatures up to received.
 	synced   bool
 	received int
+	// stale is set while its peers lack those signatures. The node is synced with them, but has no witness.
+	stale bool
+	// listens is set from a confirmation that has made the identity listen, until signatures are lost again.
+	listens bool
 
 	dumps    []backup[dump]
 	archives []backup[archive]
@@ -211,7 +216,9 @@ func (w *world) sign(m *machine) {
 		signing.SignBeaconFollowup{Body: wire.FollowingVotingMessageBody{EpochID: epoch, VotesBitVector: []byte{what}}},
 		next,
 	} {
-		if !w.chance(4) && !w.avoids(unsafeHidden, r.Slot().Kind == signing.SlotATX && !m.synced) {
+		// An active identity waits for a witness only for some time. A listening one relies on the guard.
+		isHidden := r.Slot().Kind == signing.SlotATX && !m.synced && !m.listens
+		if !w.chance(4) && !w.avoids(unsafeHidden, isHidden) {
 			items = append(items, Item{a, r})
 		}
 	}
@@ -241,6 +248,16 @@ func (w *world) publish(m *machine, r signing.Request) {
 	w.signed[s.Slot], w.network = s.Hash, append(w.network, r)
 }
 
+// staleLayers is for how long a node has only stale peers, on average.
+const staleLayers = 6
+
+// loseNetwork notes that a machine may lack signatures of the network. It may then have only stale peers for a while.
+func (w *world) loseNetwork(m *machine) {
+	m.synced = false
+	m.listens = false
+	m.stale = w.chance(2)
+}
+
 // tick starts the next layer. A machine that is synced receives ATXs and ballots; hare's messages may be missed.
 func (w *world) tick() {
 	w.latest = max(w.latest, w.clock.layer.Add(1))
@@ -248,6 +265,13 @@ func (w *world) tick() {
 		if !m.used || w.chance(8) || w.avoids(unsafeSilent, m.twin && w.isSilent()) {
 			continue
 		}
+		m.stale = m.stale && !w.chance(staleLayers)
+		if m.stale {
+			m.gossip.Evidence = contract.EvidenceAwaited
+			w.do(m, "sync with stale peers", func(g *Guard) error { return w.heal(m, g, true) })
+			continue
+		}
+		m.gossip.Evidence = contract.EvidenceFound
 		var seen []Sighting
 		for _, r := range w.network[m.received:] {
 			if kind := r.Slot().Kind; kind == signing.SlotATX || kind == signing.SlotBallot || w.chance(2) {
@@ -329,14 +353,16 @@ func (w *world) restore(m *machine, rows, journal bool) {
 		if w.avoids(unsafeReplica, missed && newRows.moves < w.moves) || !w.loses() {
 			return
 		}
-		m.synced, m.received = false, 0
+		w.loseNetwork(m)
+		m.received = 0
 	}
 	if newRows != nil && newJournal != nil {
 		undoes := (newRows.snapshot || newJournal.snapshot) && min(newRows.moves, newJournal.moves) < w.moves
 		if w.avoids(unsafeSnapshot, undoes) || !w.loses() {
 			return
 		}
-		m.synced, m.received, m.twin = false, 0, w.other(m).used
+		w.loseNetwork(m)
+		m.received, m.twin = 0, w.other(m).used
 		m.left = false // its operator cannot state any more that it will never sign
 	}
 	m.rows, m.journal = newRows, newJournal
@@ -364,6 +390,7 @@ func (w *world) copyTo(m *machine, rows, journal bool) {
 		return
 	}
 	to.used, to.twin = true, true
+	w.loseNetwork(to)
 	if rows {
 		to.load(m.dump(), false)
 	}
@@ -396,14 +423,16 @@ func (w *world) confirm(m *machine, imports bool) {
 		w.note("%s wiped", other.name)
 	}
 	w.moves++
-	m.used, m.left, m.twin, m.synced = true, false, false, false
-	w.do(m, fmt.Sprint("confirm, with an import: ", imports), func(g *Guard) error {
+	m.used, m.left, m.twin = true, false, false
+	w.loseNetwork(m)
+	confirmed := w.do(m, fmt.Sprint("confirm, with an import: ", imports), func(g *Guard) error {
 		if !imports {
 			return g.Resume(w.t.Context(), a)
 		}
 		r := w.exports[max(0, len(w.exports)-1-w.rand.IntN(3)/2)]
 		return g.Import(w.t.Context(), map[wire.NodeID]*signing.Record{a: &r}, nil)
 	})
+	m.listens = confirmed && m.reason().State() == signing.Listening
 }
 
 func (w *world) step() {
