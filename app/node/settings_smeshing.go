@@ -34,6 +34,8 @@ func (c *Config) activation() activation.Config {
 	out.RemoteWorkers = c.StorageListener != ""
 	if c.DatabaseURL == "" {
 		out.DatabaseDir = filepath.Join(c.DataDir, postgres.Dir)
+	} else {
+		out.Bus = cmp.Or(c.NATS.URL, "embedded")
 	}
 	if c.tlsForPost() {
 		p := &out.PostServices

@@ -25,6 +25,9 @@ type Config struct {
 	// DatabaseDir is the directory of a Postgres that belongs to this node alone; empty for an external one. By it
 	// the node notices that its data directory is a copy.
 	DatabaseDir string
+	// Bus names the NATS servers, usually by their address; empty for a node with a private Postgres. By it a replica
+	// notices that it has left the others behind.
+	Bus string
 	// Seed chooses which labels of others' PoST proofs are verified. Peers must not know it, or
 	// they could send proofs that are wrong elsewhere.
 	Seed []byte

@@ -66,7 +66,8 @@ func NewKeyring(cfg *config.Config, deps Deps) (*Keyring, error) {
 	if err != nil {
 		return nil, err
 	}
-	k.guard = guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Identities, DatabaseDir: cfg.DatabaseDir},
+	k.guard = guard.New(
+		guard.Config{Network: cfg.Network, Keys: cfg.Identities, DatabaseDir: cfg.DatabaseDir, Bus: cfg.Bus},
 		guard.Deps{
 			DB: deps.DB, Terms: k.leases, Log: deps.Log, Metrics: deps.Metrics, Now: deps.Now,
 			NotifyOutbox: deps.NotifyOutbox, HasEvidence: deps.HasEvidence,

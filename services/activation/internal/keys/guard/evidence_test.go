@@ -131,3 +131,34 @@ func TestVerify_AJournalListensWithAnotherDatabase(t *testing.T) {
 	n.start()
 	require.Equal(t, signing.Guarded, n.reasons()[1], "the journal now names the new database")
 }
+
+// Replicas that share neither server cannot notice each other, however long the moved one listens.
+func TestVerify_AJournalWithAnotherDatabaseAndAnotherBusIsACopy(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		movesDatabase bool
+		busURL        string
+		expected      signing.Reason
+	}{
+		"both":     {true, "nats://new", signing.Copied},
+		"database": {true, "nats://old", signing.DatabaseMoved},
+		"bus":      {false, "nats://new", signing.Guarded},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNode(t, storetest.DB(t, schema), new(layerClock))
+			n.busURL = "nats://old"
+			require.NoError(t, journal.New(n.dir).Generated(t.Context(), a, b))
+			n.start()
+			n.busURL = "" // a command, such as identity list
+			n.start()
+			if c.movesDatabase {
+				copied := n.dump()
+				n.db = storetest.DB(t, schema)
+				n.load(copied, false)
+			}
+			n.busURL = c.busURL
+			n.start()
+			require.Equal(t, [2]signing.Reason{c.expected, c.expected}, n.reasons())
+		})
+	}
+}

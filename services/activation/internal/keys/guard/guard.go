@@ -31,6 +31,8 @@ type Config struct {
 	Keys string
 	// DatabaseDir is the directory of a Postgres that belongs to this process's machine; empty for an external one.
 	DatabaseDir string
+	// Bus names the NATS servers of the replicas; empty with a private Postgres, and in a command.
+	Bus string
 }
 
 // replicated reports whether other processes may sign with the same database and journals of their own. Then it is

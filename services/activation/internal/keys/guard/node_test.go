@@ -61,6 +61,8 @@ type node struct {
 	terms *terms
 	// gossip has the evidence of the network.
 	gossip *contract.GossipReply
+	// busURL is the address of its NATS servers.
+	busURL string
 }
 
 // newNode returns one that holds the leases of both keys, and knows nothing of them.
@@ -92,7 +94,7 @@ func (n *node) acquire(ids ...wire.NodeID) {
 // process returns one that has done nothing yet.
 func (n *node) process(keys ...signing.Key) *Guard {
 	unregistered := metrics.New(nil)
-	g := New(Config{Network: params, Keys: n.dir}, Deps{
+	g := New(Config{Network: params, Keys: n.dir, Bus: n.busURL}, Deps{
 		DB: n.db, Terms: n.terms, Log: slog.New(slog.DiscardHandler), Metrics: unregistered, Now: n.clock.now,
 		HasEvidence: n.gossip.LetsSign,
 	})

@@ -40,14 +40,15 @@ func (g *Guard) verify(ctx context.Context) error {
 			return err
 		},
 		decide: func(c *change) error {
-			g.distrustOldRecords(c, database)
+			servers := g.presentServers(c, database)
+			g.distrustOldRecords(c, database.inPlace, servers)
 			if !c.journal.InPlace() || !g.hasVerified(c.incarnation) {
 				// The process has just started, or a copy was replaced, so the latest votes may be missing in both
 				// copies.
 				g.refuseVotesUntilNow()
 				g.verified.Store(new(c.incarnation))
 			}
-			c.journal.AdoptFor(database.identity)
+			c.journal.AdoptFor(servers)
 			return nil
 		},
 	})
@@ -74,27 +75,40 @@ func (g *Guard) adoptDatabase(ctx context.Context, tx pgx.Tx) (found foundDataba
 	return found, store.Exec(ctx, tx, statement("store_place"), place)
 }
 
+// presentServers returns the servers of this process. A command has no bus, and keeps the one in the journal.
+func (g *Guard) presentServers(c *change, database foundDatabase) journal.Servers {
+	servers := c.journal.Servers()
+	servers.Database = database.identity
+	if g.cfg.Bus != "" {
+		servers.Bus = wire.Sum([]byte(g.cfg.Bus)).String() // an address may contain a password
+	}
+	return servers
+}
+
 // distrustOldRecords changes the state of the identities whose records may lack a signature.
-func (g *Guard) distrustOldRecords(c *change, database foundDatabase) {
+func (g *Guard) distrustOldRecords(c *change, databaseInPlace bool, present journal.Servers) {
 	replicated := g.cfg.replicated()
+	named := c.journal.Servers()
+	hasOtherDatabase := replicated && named.Database != "" && named.Database != present.Database
+	hasOtherBus := named.Bus != "" && named.Bus != present.Bus
+	// The replicas that still use both old servers cannot notice this one, so it is a copy of their node.
+	hasLeftReplicas := hasOtherDatabase && hasOtherBus
 	// The volume of a replica may move between machines.
-	fileInPlace := c.journal.InPlace() && (replicated || c.journal.OnThisMachine())
+	onItsVolume := c.journal.InPlace() && (replicated || c.journal.OnThisMachine())
+	fileInPlace := onItsVolume && !hasLeftReplicas
 	for i := range c.entries {
-		if e := &c.entries[i]; !e.hasTrustedCopy(database.inPlace, fileInPlace, replicated) {
+		if e := &c.entries[i]; !e.hasTrustedCopy(databaseInPlace, fileInPlace, replicated) {
 			e.distrust(c.now)
 		}
 	}
-	if replicated {
-		c.listenIfDatabaseMoved(database.identity)
+	if hasOtherDatabase {
+		c.listenAfterMove()
 	}
 }
 
-// listenIfDatabaseMoved has the active identities listen if the journal belongs to another database. Other replicas may
-// have gone on signing with that one, and neither this journal nor this database would know.
-func (c *change) listenIfDatabaseMoved(database string) {
-	if named := c.journal.Database(); named == "" || named == database {
-		return
-	}
+// listenAfterMove has the active identities listen. Other replicas may have gone on signing with the old database, and
+// neither this journal nor this database would know.
+func (c *change) listenAfterMove() {
 	for i := range c.entries {
 		if record := &c.entries[i].record; record.State() == signing.Active {
 			record.Enter(signing.DatabaseMoved, c.now)

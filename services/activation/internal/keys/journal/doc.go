@@ -10,7 +10,7 @@
 //
 // The header names the inode and the birth time of the file itself. A file that was copied or restored has others,
 // and is then not in place: its records are true, but newer ones may exist. The header also names the database that
-// has the other copy of the records.
+// has the other copy of the records, and the NATS servers on which the other replicas are.
 //
 // Invariants:
 //   - When Update returns nil, all that was read and put is on disk.

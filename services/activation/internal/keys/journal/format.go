@@ -33,8 +33,15 @@ type header struct {
 	Place string `json:"place"`
 	// Machine is the id of the machine that adopted the file.
 	Machine string `json:"machine"`
-	// Database is the store.Identity of the database with which the records were verified last; empty before that.
+	Servers
+}
+
+// Servers are what a replica shares with the others. The header names those with which the records were verified last.
+type Servers struct {
+	// Database is the store.Identity of the database; empty if the file has met none.
 	Database string `json:"database,omitempty"`
+	// Bus is a hash of the name of the NATS servers; empty if no replica has used the file.
+	Bus string `json:"bus,omitempty"`
 }
 
 // frameStart is the size of a frame's length and checksum.

@@ -51,8 +51,8 @@ type Tx struct {
 	changed records
 	// mustSync is set after Put, and adopted after Adopt.
 	mustSync, adopted bool
-	// database is for the header of an adopted file.
-	database string
+	// servers are for the header of an adopted file.
+	servers Servers
 }
 
 // Update locks the journal, reads what has been added, and calls f. Unless f fails, it then stores what f has put.
@@ -65,7 +65,7 @@ func (j *Journal) Update(ctx context.Context, f func(*Tx) error) error {
 	if err := j.catchUp(); err != nil {
 		return j.failed(err)
 	}
-	tx := &Tx{j: j, changed: records{}, database: j.header.Database}
+	tx := &Tx{j: j, changed: records{}, servers: j.header.Servers}
 	if err := f(tx); err != nil {
 		return err
 	}
@@ -145,12 +145,12 @@ func (tx *Tx) OnThisMachine() bool { return tx.j.header.Machine == Machine() }
 // Stamp returns a text that no copy of the file has after it was adopted.
 func (tx *Tx) Stamp() string { return tx.j.header.Stamp }
 
-// Database returns the database to which the file belongs; empty if it has met none.
-func (tx *Tx) Database() string { return tx.j.header.Database }
+// Servers returns the servers to which the file belongs.
+func (tx *Tx) Servers() Servers { return tx.j.header.Servers }
 
-// AdoptFor is Adopt, after which the file belongs to a database.
-func (tx *Tx) AdoptFor(database string) {
-	tx.database = database
+// AdoptFor is Adopt, after which the file belongs to some servers.
+func (tx *Tx) AdoptFor(servers Servers) {
+	tx.servers = servers
 	tx.Adopt()
 }
 
@@ -187,9 +187,9 @@ func (tx *Tx) commit() error {
 	appendable := j.header.Version == version && !j.read.needsNewFile(len(j.known))
 	switch {
 	case tx.adopted && !j.inPlace:
-		return j.replace(header{Stamp: rand.Text(), Machine: Machine(), Database: tx.database}, markInPlace)
+		return j.replace(header{Stamp: rand.Text(), Machine: Machine(), Servers: tx.servers}, markInPlace)
 	case tx.adopted:
-		return j.replace(header{Stamp: j.header.Stamp, Machine: Machine(), Database: tx.database}, markInPlace)
+		return j.replace(header{Stamp: j.header.Stamp, Machine: Machine(), Servers: tx.servers}, markInPlace)
 	case tx.mustSync && !appendable:
 		return j.replace(j.header, j.inPlace)
 	case tx.mustSync:
