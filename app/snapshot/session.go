@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/activation"
 	"github.com/smeshery/smeshery/services/consensus"
+	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/state"
 )
 
@@ -129,6 +130,9 @@ func clearTx(ctx context.Context, tx pgx.Tx) error {
 		return err
 	}
 	if err := state.ClearTx(ctx, tx, "cleared_state"); err != nil {
+		return err
+	}
+	if err := gossip.ClearTx(ctx, tx); err != nil {
 		return err
 	}
 	return store.Exec(ctx, tx, statement("drop_archives"))

@@ -102,6 +102,16 @@ func TestImport_ExportOfRelease020(t *testing.T) {
 	require.Equal(t, []string{root}, w.texts("SELECT encode(state_root, 'hex') FROM state.layers WHERE layer = 11"))
 }
 
+// A node that has run before the import would otherwise wait for a witness of all epochs, which peers may have pruned.
+func TestImport_ForgetsWhatTheEmptyDatabaseCameWith(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.o.Sample = 10
+	require.NotEmpty(t, w.texts("INSERT INTO gossip.witnessed_epochs VALUES (0) RETURNING epoch::text"))
+	w.mustImport("testdata/export-0.2.0.sql.zst")
+	require.Empty(t, w.texts("SELECT epoch::text FROM gossip.witnessed_epochs"))
+}
+
 // The checks of an import are the same for both formats, so this repeats only one case of each check.
 func TestImport_RejectsDamagedExport(t *testing.T) {
 	t.Parallel()

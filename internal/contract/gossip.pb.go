@@ -31,7 +31,7 @@ const (
 	EvidenceFound Evidence = 0
 	// EvidenceAwaited: other nodes should have voted in the recent layers, but no such peer has listed the ATXs yet.
 	EvidenceAwaited Evidence = 1
-	// EvidenceImpossible: as far as the node knows, no other node has any weight in the recent layers.
+	// EvidenceImpossible: the node knows no recent weight of other nodes, or their peers have pruned a needed epoch.
 	EvidenceImpossible Evidence = 2
 )
 

@@ -3,6 +3,8 @@ package gossip
 import (
 	"context"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/state"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -19,6 +21,10 @@ import (
 
 // Schema returns the service's schema in Postgres.
 func Schema() store.Schema { return db.Schema() }
+
+// ClearTx prepares the database for another history, such as a snapshot. The service then records anew which epochs the
+// database has come with. No replica may be running.
+func ClearTx(ctx context.Context, tx pgx.Tx) error { return db.ForgetWitnessedEpochs(ctx, tx) }
 
 // leaseName is the lease of the replica that syncs.
 const leaseName = "syncer"
@@ -57,9 +63,10 @@ func (s *Service) withdrawWhileAlone(ctx context.Context) {
 
 // Tables are what the syncer reads and writes, as in syncing.Deps.
 type Tables struct {
-	Store   func(ctx context.Context) fetch.Store
-	Epochs  syncing.Epochs
-	Applied func(ctx context.Context) (wire.LayerID, error)
+	Store     func(ctx context.Context) fetch.Store
+	Epochs    syncing.Epochs
+	Witnesses syncing.Witnesses
+	Applied   func(ctx context.Context) (wire.LayerID, error)
 	// IsReplica may be nil.
 	IsReplica func(context.Context, peer.ID) (bool, error)
 }
@@ -81,7 +88,7 @@ func Lead(ctx context.Context, cfg Config, deps Deps, tables Tables) error {
 func (s *Service) lead(ctx context.Context, term lease.Leadership) error {
 	return s.sync(ctx, Tables{
 		Store: fetchstore.New(s.deps.DB).With, Epochs: db.Epochs{DB: s.deps.DB},
-		IsReplica: db.Replicas{DB: s.deps.DB}.Has,
+		Witnesses: db.Witnesses{DB: s.deps.DB}, IsReplica: db.Replicas{DB: s.deps.DB}.Has,
 		Applied: func(ctx context.Context) (wire.LayerID, error) {
 			layer, _, err := state.LastApplied(ctx, s.deps.DB)
 			return layer, err
@@ -95,7 +102,7 @@ func (s *Service) sync(ctx context.Context, tables Tables, serving func()) error
 	syncer := syncing.New(*s.cfg.Sync, syncing.Deps{
 		Bus: s.deps.Bus, Log: s.deps.Log, Peers: s.fetcher, Now: s.deps.Now, Changed: s.notifyChange,
 		Store: tables.Store, Epochs: tables.Epochs, Applied: tables.Applied, Clock: s.deps.Network.Clock,
-		IsReplica: tables.IsReplica,
+		Witnesses: tables.Witnesses, IsReplica: tables.IsReplica,
 	})
 	syncer.Resume(ctx)
 	s.syncer.Store(syncer)

@@ -18,9 +18,10 @@ node, no copy, no backup that may be started, and no go-spacemesh node. If that 
 nodes sign for one slot, and the network cancels the identities for ever.`
 
 // stoppedNetwork is asked where the evidence that a node waits for cannot exist.
-const stoppedNetwork = `Also confirm that the whole network has stopped, or has no identities of other nodes, and that
-this node's peers have all its ATXs. If this node is only cut off from the network, it may
-sign a second ATX for an epoch, and the network then cancels the identities for ever.`
+const stoppedNetwork = `Also confirm that the whole network has stopped, has no identities of other nodes, or has pruned
+an epoch that this node needs, and that this node's peers have the last ATXs of its identities.
+If this node is only cut off from the network, it may sign a second ATX for an epoch, and the
+network then cancels the identities for ever.`
 
 const listensFirstNote = "signing begins when the node has been synced for two layers without a sign of another node"
 

@@ -105,10 +105,12 @@ var (
 		Summary: "{count} identities are listening, and wait for a peer that is in the network",
 		Meaning: "The records of these identities may lack an ATX, and a second one would cancel them. Only a peer " +
 			"with recent ballots of other nodes can show that the network has no such ATX. No peer of this node " +
-			"has any.",
-		Diagnosis: "`smeshery node peers`; whether another node of the network has blocks in the last layers.",
-		Resolution: "Connect the node to the network. Only if the whole network has stopped, or has no identities of " +
-			"other nodes: stop this node, and run `smeshery identity resume --all --network-stopped`.",
+			"has any, or all such peers have pruned an epoch that the node has synced without them.",
+		Diagnosis: "`smeshery node peers`; whether another node of the network has blocks in the last layers; logs " +
+			"with `no witness has this epoch`.",
+		Resolution: "Connect the node to the network, and to a peer that keeps that epoch. Only if the whole network " +
+			"has stopped, has no identities of other nodes, or has no such peer: stop this node, and run " +
+			"`smeshery identity resume --all --network-stopped`.",
 	}
 	ChainBroken = &Problem{
 		Name: "ChainBroken", Severity: Critical,

@@ -47,6 +47,7 @@ var untimedRetention = map[string][]string{
 		"services/activation:prune", "services/activation/internal/db:PruneBodies",
 		"services/consensus/internal/db:bootstrap", "services/consensus/internal/db:proposals",
 		"services/bootstrap/internal/db:documents", "services/bootstrap/internal/db:pieces",
+		"services/gossip/internal/db:lagging_peers",
 	},
 	"It counts entries, as go-spacemesh does.": {"services/consensus/internal/db:set_weights"},
 	"It is a cache, and the value is read or computed again.": {

@@ -39,6 +39,7 @@ type node struct {
 	activations activations
 	state       state
 	sources     sources
+	witnesses   peertest.Witnesses
 	// server serves the tables to peers.
 	server peertest.Peer
 
@@ -165,6 +166,7 @@ func (p *process) runGossip() error {
 		},
 	}, gossip.Deps{Bus: p.connect(contract.GossipService), Log: p.log, Network: host{p}, Now: p.now}, gossip.Tables{
 		Store: func(context.Context) fetch.Store { return served{p.node} }, Epochs: &p.sources,
+		Witnesses: &p.witnesses,
 		Applied: func(ctx context.Context) (wire.LayerID, error) {
 			layer, _, err := p.state.LastApplied(ctx)
 			return layer, err

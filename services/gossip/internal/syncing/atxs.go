@@ -42,7 +42,6 @@ func (s *Syncer) fetchListedATXs(ctx context.Context, from peer.ID, epochs []epo
 		return false, errClock
 	}
 	for len(epochs) > 0 && !claimed.isDubious() {
-		s.noteListing(epochs[0].publish)
 		lists, err := s.obtainATXs(ctx, claimed, epochs)
 		if err != nil {
 			return listed, err

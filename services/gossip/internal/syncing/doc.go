@@ -18,11 +18,11 @@
 // then received gossip for some time, or if it has missed no more than the last layer.
 //
 // The peers of which the node has all ATXs of a past epoch are recorded as its sources, so that old lists are not read
-// again after a restart. For everything else, what is stored shows where to continue. Only a survey relies on nothing
-// stored: it lists the last two epochs whenever the node may have missed ATXs, and identities sign none until it has
+// again after a restart. For everything else, what is stored shows where to continue. Only a survey trusts no
+// source: it lists the last two epochs whenever the node may have missed ATXs, and identities sign none until it has
 // ended. Any peer can answer a survey, also a stale or a new one. So the status also says whether a witness has: a peer
 // that lists the ballots with which a large part of the weight of other nodes has voted in the last layers (ADR 0091).
-// A witness also lists the older epochs that this process has listed without one.
+// Witnesses also list the older epochs that the node has synced without one. The database records which they have.
 //
 // Further terms:
 //   - A turn is a peer's lock for one kind of task. The width of a round is the number of peers that it asks at once.

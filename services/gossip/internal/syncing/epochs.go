@@ -41,6 +41,9 @@ func (s *Syncer) loadSources(ctx context.Context) error {
 	if s.nextEpoch != 0 { // already loaded
 		return nil
 	}
+	if _, err := s.witnessedEpochs(ctx); err != nil { // the first ones must be recorded before peers add layers
+		return err
+	}
 	recorded, err := s.deps.Epochs.Sources(ctx, s.presentEpoch())
 	if err != nil {
 		return err

@@ -44,7 +44,8 @@ func (s *Syncer) readTurnout(ctx context.Context, layers contract.TurnoutRequest
 	return turnout, nil
 }
 
-// updateTurnout brings the turnout in the status up to date.
+// updateTurnout brings the turnout in the status up to date. A node that is in the network, and has missed no gossip
+// since a witness has listed the ATXs, also records that no witness must list the past epochs again.
 func (s *Syncer) updateTurnout(ctx context.Context) error {
 	layers, ok := s.recentLayers()
 	if !ok {
@@ -54,14 +55,19 @@ func (s *Syncer) updateTurnout(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	witnessed := false
 	s.update(func() {
+		witnessed = s.witnessed
 		s.turnout = turnoutSummary{
 			hasNoOthers: turnout.HasNoOthers(),
 			inNetwork:   turnout.InNetwork(),
 			silent:      turnout.Silent() && s.lastComplete >= layers.First, // otherwise it is this node that lags
 		}
 	})
-	return nil
+	if !witnessed || !turnout.InNetwork() {
+		return nil
+	}
+	return s.deps.Witnesses.RecordEpochs(ctx, 0, s.lastSettledEpoch(layers.First))
 }
 
 // followTurnout updates the turnout a few times in each layer in which the node receives gossip, until ctx ends.
@@ -71,7 +77,7 @@ func (s *Syncer) followTurnout(ctx context.Context) {
 			continue
 		}
 		if err := s.updateTurnout(ctx); err != nil && ctx.Err() == nil {
-			s.deps.Log.Debug("reading the turnout failed", telemetry.KeyErr, err)
+			s.deps.Log.Debug("updating the turnout failed", telemetry.KeyErr, err)
 		}
 	}
 }
@@ -82,14 +88,34 @@ type standing int
 const (
 	// standingUnknown: the node has no ballots by which it could tell.
 	standingUnknown standing = iota
-	// standingStale: the peer lacks ballots that the node has.
+	// standingStale: the peer lacks ballots that the node has, or has been no witness less than a layer ago.
 	standingStale
 	standingWitness
 )
 
-// standingOf has a peer list the recent ballots. It fetches those that the node lacks, because the rounds of the sync
-// ask only a few peers, and these may all be stale. Before the network's first ballots, any peer is a witness.
+// standingOf finds out whether a peer is a witness. A stale peer that returns to the network gets the ballots before
+// the ATXs of the present epoch, and it may get them from another replica of this node. So a peer that was no witness
+// becomes one only after a layer. In that time it catches up, or the replica with the better peers takes over.
 func (s *Syncer) standingOf(ctx context.Context, from peer.ID) (standing, error) {
+	if err := s.checkNotReplica(ctx, from); err != nil {
+		return standingUnknown, err
+	}
+	byBallots, err := s.compareBallots(ctx, from)
+	if err != nil {
+		return standingUnknown, err
+	}
+	if byBallots != standingWitness {
+		return byBallots, s.deps.Witnesses.RecordLag(ctx, from, s.cfg.Network.LayerDuration)
+	}
+	if isLagging, err := s.deps.Witnesses.IsLagging(ctx, from); isLagging || err != nil {
+		return standingStale, err
+	}
+	return standingWitness, nil
+}
+
+// compareBallots has a peer list the recent ballots. It fetches those that the node lacks, because the rounds of the
+// sync ask only a few peers, and these may all be stale. Before the network's first ballots, any peer is a witness.
+func (s *Syncer) compareBallots(ctx context.Context, from peer.ID) (standing, error) {
 	layers, ok := s.recentLayers()
 	if !ok {
 		return standingWitness, nil
@@ -129,7 +155,7 @@ func (s *Syncer) evidence() contract.Evidence {
 	switch {
 	case s.witnessed:
 		return contract.EvidenceFound
-	case s.turnout.hasNoOthers:
+	case s.turnout.hasNoOthers, s.lacksOlderEpoch:
 		return contract.EvidenceImpossible
 	}
 	return contract.EvidenceAwaited

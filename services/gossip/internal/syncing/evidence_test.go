@@ -53,31 +53,6 @@ func TestEvidence_NoNumberOfPeersReplacesTheNetwork(t *testing.T) {
 	}
 }
 
-// The identity has published nothing since, so no ATX of the last two epochs leads to the lost one.
-func TestEvidence_AWitnessListsTheEpochsThatStalePeersHaveCompleted(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const identity, lostIn = 39, 7
-		lost := hashOf(wire.HintATX, lostIn, identity)
-		isUnpublished := func(hash wire.Hash32, o object) bool {
-			return o.place > lostIn && hash == hashOf(wire.HintATX, o.place, identity)
-		}
-		backup := func(hash wire.Hash32, o object) bool {
-			return outdated(hash, o) && !isUnpublished(hash, o) && hash != lost
-		}
-		n := restored(t)
-		n.holdings = n.history.holdings(backup)
-		delete(n.recorded, lostIn)
-		for range 3 {
-			n.connect(backup, nil).Unlimited = true
-		}
-		n.start()
-		pass(4 * layerTime)
-		n.connect(func(hash wire.Hash32, o object) bool { return !isUnpublished(hash, o) }, nil)
-		n.await("evidence", 3*layerTime, n.hasEvidence)
-		require.True(t, n.holds(lost))
-	})
-}
-
 func TestEvidence_StalePeersDoNotOutvoteASlowWitness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := restored(t)
@@ -127,5 +102,58 @@ func TestEvidence_APeerThatConnectsWhileIdentitiesListenIsAsked(t *testing.T) {
 		pass(layerTime)
 		n.connect(everything, nil)
 		n.await("the lost ATXs", layerTime/5, func() bool { return n.holds(lostATXs[2]) })
+	})
+}
+
+// The peer relays no ATX that it fetches, so only another list shows it.
+func TestEvidence_AWitnessThatWasStillFetchingIsAskedAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restored(t)
+		witness := n.connect(without(lostATXs...), nil)
+		n.start()
+		n.await("evidence", layerTime, n.hasEvidence)
+		witness.Store.(*holdings).putAll(everything)
+		n.await("the lost ATXs", layerTime, func() bool { return n.holds(lostATXs[2]) })
+	})
+}
+
+func TestEvidence_StalePeersThatReturnToTheNetworkGetTimeToCatchUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restored(t)
+		n.holdings = n.history.holdings(outdated)
+		var peers []*holdings
+		for range 3 {
+			p := n.connect(outdated, nil)
+			p.Unlimited = true
+			peers = append(peers, p.Store.(*holdings))
+		}
+		n.start()
+		pass(4 * layerTime)
+		for _, p := range peers {
+			p.putAll(without(lostATXs...))
+		}
+		n.stop() // as when another replica takes over
+		n.start()
+		pass(layerTime / 2)
+		for _, p := range peers {
+			p.putAll(everything)
+		}
+		n.requireEvidenceAndLostATXs()
+	})
+}
+
+// The ballots arrive through another replica, which also passes them on to the stale peer.
+func TestEvidence_ALeaderMissesItsDutyBeforeAStalePeerCountsWithCopiedBallots(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restored(t)
+		n.holdings = n.history.holdings(outdated)
+		stale := n.connect(outdated, nil)
+		stale.Unlimited = true
+		n.start()
+		pass(4 * layerTime)
+		n.putAll(without(lostATXs...))
+		stale.Store.(*holdings).putAll(without(lostATXs...))
+		n.await("a missed duty", layerTime, func() bool { return n.MissedDuty() != nil })
+		require.Equal(t, contract.EvidenceAwaited, n.Status().Evidence)
 	})
 }

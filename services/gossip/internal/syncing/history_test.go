@@ -132,6 +132,15 @@ func (s *holdings) put(hash wire.Hash32) {
 	}
 }
 
+// putAll adds the objects that keep selects.
+func (s *holdings) putAll(keep func(wire.Hash32, object) bool) {
+	for _, hash := range s.order {
+		if keep(hash, s.objects[hash]) {
+			s.put(hash)
+		}
+	}
+}
+
 func (s *holdings) holds(hash wire.Hash32) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

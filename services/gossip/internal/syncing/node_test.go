@@ -49,12 +49,13 @@ var smallHistory = sync.OnceValue(func() *history {
 type node struct {
 	*holdings
 	*Syncer
-	t       *testing.T
-	network *peertest.Network
-	peers   []*peertest.Peer
-	cpu     chan struct{} // validation takes turns
-	doubted atomic.Bool   // the clock is
-	replica peer.ID       // a replica of the node that still passes for a peer
+	t         *testing.T
+	network   *peertest.Network
+	peers     []*peertest.Peer
+	cpu       chan struct{} // validation takes turns
+	doubted   atomic.Bool   // the clock is
+	witnesses peertest.Witnesses
+	replica   peer.ID // a replica of the node that still passes for a peer
 
 	lock      sync.Mutex
 	processed wire.LayerID
@@ -122,6 +123,7 @@ func (n *node) start() {
 		Bus: connect(contract.GossipService), Log: log, Peers: fetcher, Epochs: n, Applied: n.applied, Now: time.Now,
 		Store: func(context.Context) fetch.Store { return n.holdings }, Changed: func() {}, Clock: n.clock,
 		IsReplica: func(_ context.Context, id peer.ID) (bool, error) { return id == n.replica, nil },
+		Witnesses: &n.witnesses,
 	})
 	var running actor.Group
 	running.Go(func() error { return fetcher.Run(ctx) })

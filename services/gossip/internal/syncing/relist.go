@@ -2,7 +2,8 @@ package syncing
 
 import (
 	"context"
-	"errors"
+	"slices"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -10,84 +11,107 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// relistAttempts is how often each witness is asked for an older epoch, before that epoch counts as pruned.
-const relistAttempts = 3
+// refusalsUntilPruned is how often the witnesses refuse an older epoch, before they are assumed to have pruned it. A
+// peer that is busy refuses too.
+const refusalsUntilPruned = 3
 
-var errWitnessesGone = errors.New("the witnesses have disconnected")
-
-// noteListing records that a peer which may be stale is asked for the ATXs of an epoch.
-func (s *Syncer) noteListing(publish wire.EpochID) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	isFirst := s.firstUnwitnessed == 0 || publish < s.firstUnwitnessed
-	if !s.witnessed && isFirst {
-		s.firstUnwitnessed = publish
-	}
+// lastSettledEpoch returns the last epoch of which no more ATXs arrive in a layer, or else epoch 0, which has none.
+func (s *Syncer) lastSettledEpoch(layer wire.LayerID) wire.EpochID {
+	const openEpochs = 2 // the epoch of the layer, and the one before
+	return max(s.cfg.Network.Epoch(layer), openEpochs) - openEpochs
 }
 
-// relistOlderEpochs has a witness list the epochs before those of the survey, as far as the node has listed them
-// without evidence. Stale peers may have completed them, and the last ATX of an identity can be in any of them.
+// witnessedEpochs returns the epochs that no witness must list any more. A database that has never synced is empty, or
+// comes from a snapshot or an earlier release. So the first call records the epochs that it has come with.
+func (s *Syncer) witnessedEpochs(ctx context.Context) ([]wire.EpochID, error) {
+	if recorded, err := s.deps.Witnesses.Epochs(ctx); len(recorded) > 0 || err != nil {
+		return recorded, err
+	}
+	s.mu.Lock()
+	processed := s.processed
+	s.mu.Unlock()
+	if err := s.deps.Witnesses.RecordEpochs(ctx, 0, s.lastSettledEpoch(processed)); err != nil {
+		return nil, err
+	}
+	return s.deps.Witnesses.Epochs(ctx)
+}
+
+// relistOlderEpochs has witnesses list the unwitnessed epochs before those of the survey. Stale peers may have
+// completed them, and the last ATX of an identity can be in any of them. It begins with the newest, because peers prune
+// from the oldest on.
 func (v *survey) relistOlderEpochs(ctx context.Context) error {
-	v.mu.Lock()
-	oldest := v.firstUnwitnessed
-	v.mu.Unlock()
-	for after := v.epochs.first; after > max(oldest, 1); after-- {
-		publish := after - 1
-		delivered, err := v.relist(ctx, publish)
-		if err != nil {
+	witnessed, err := v.witnessedEpochs(ctx)
+	if err != nil {
+		return err
+	}
+	older := &survey{
+		Syncer: v.Syncer, onlyWitnesses: true, gapsBefore: v.gapsBefore, began: v.began,
+		witnesses: v.witnesses, useless: make(map[peer.ID]bool),
+	}
+	for publish := v.epochs.first - 1; publish >= v.firstEpoch(); publish-- { // both are at least 1
+		if slices.Contains(witnessed, publish) {
+			continue
+		}
+		if err := older.relist(ctx, publish); err != nil {
 			return err
 		}
-		if !delivered { // peers prune from the oldest epoch on
-			v.deps.Log.Warn("no witness has this epoch; earlier lists count", telemetry.KeyEpoch, publish)
-			break
+		if err := v.deps.Witnesses.RecordEpochs(ctx, publish, publish); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// relist asks the witnesses for an epoch in turn, and reports whether one has delivered it.
-func (v *survey) relist(ctx context.Context, publish wire.EpochID) (delivered bool, _ error) {
-	if v.hasWitnessAsSource(publish) {
-		return true, nil
-	}
-	stored, err := v.readEpoch(ctx, publish)
-	if err != nil {
-		return false, err
-	}
-	for range relistAttempts {
-		witnesses := v.connectedWitnesses()
-		if len(witnesses) == 0 {
-			return false, errWitnessesGone
+// relist returns nil when a witness has delivered an epoch, however long that takes. It fails as soon as the node has
+// missed gossip.
+func (v *survey) relist(ctx context.Context, publish wire.EpochID) error {
+	v.startLists(publish, publish)
+	for refusals := 0; ; {
+		v.wasRefused = false
+		if err := v.askUntil(ctx, v.shouldEnd); err != nil {
+			return err
 		}
-		for _, id := range witnesses {
-			if _, err := v.fetchListedATXs(ctx, id, []epoch{stored}); err == nil {
-				return true, nil
-			}
+		if v.hasWitness {
+			break
 		}
-		if err := actor.Sleep(ctx, v.cfg.Interval); err != nil {
-			return false, err
+		if v.wasRefused {
+			refusals++
+		}
+		pause := v.cfg.Interval
+		if refusals >= refusalsUntilPruned {
+			v.reportPruned(publish)
+			pause = v.cfg.Network.LayerDuration
+		}
+		clear(v.useless)
+		if err := v.sleepUnlessInterrupted(ctx, pause); err != nil {
+			return err
 		}
 	}
-	return false, nil
+	for id := range v.open { // a peer that stalls delays one epoch, and not each
+		v.useless[id] = true
+	}
+	return nil
 }
 
-// hasWitnessAsSource reports whether one of the witnesses has delivered an epoch already.
-func (v *survey) hasWitnessAsSource(publish wire.EpochID) bool {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	for id := range v.sources[publish] {
-		if v.witnesses[id] {
-			return true
-		}
+// reportPruned puts into the status that the evidence cannot exist.
+func (v *survey) reportPruned(publish wire.EpochID) {
+	isNew := false
+	v.update(func() {
+		isNew = !v.lacksOlderEpoch
+		v.lacksOlderEpoch = v.gapsBefore == v.gaps
+	})
+	if isNew {
+		v.deps.Log.Warn("no witness has this epoch; restored identities wait for one", telemetry.KeyEpoch, publish)
 	}
-	return false
 }
 
-func (v *survey) connectedWitnesses() (connected []peer.ID) {
-	for _, id := range v.deps.Peers.Connected() {
-		if v.witnesses[id] {
-			connected = append(connected, id)
+// sleepUnlessInterrupted ends early when the node has missed gossip.
+func (v *survey) sleepUnlessInterrupted(ctx context.Context, pause time.Duration) error {
+	end := time.Now().Add(pause)
+	for time.Now().Before(end) && !v.isInterrupted() {
+		if err := actor.Sleep(ctx, v.pollPause()); err != nil {
+			return err
 		}
 	}
-	return connected
+	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -32,9 +33,12 @@ type survey struct {
 	// done has the peers of which the node has all ATXs, and useless those that the survey does not ask again.
 	done    sources
 	useless map[peer.ID]bool
-	// hasUsableList: the node has all or nearly all that some peer lists. witnesses has those peers that are witnesses.
-	hasUsableList bool
-	witnesses     map[peer.ID]bool
+	// hasUsableList: the node has all or nearly all that some peer lists. hasWitness: one such peer is a witness.
+	hasUsableList, hasWitness bool
+	// wasRefused is set if a witness has answered a request for its list with an error.
+	wasRefused bool
+	// witnesses has the peers that have proven to be witnesses since the survey began.
+	witnesses map[peer.ID]bool
 	// lastProgress is when a peer last finished, or ATXs arrived. Tasks set fetched for that.
 	began, lastProgress time.Time
 	fetched             atomic.Bool
@@ -85,6 +89,7 @@ func (a *answer) isUseless() bool {
 func (s *Syncer) recordGap() {
 	s.surveyed = false
 	s.witnessed = false
+	s.lacksOlderEpoch = false
 	s.gaps++
 }
 
@@ -119,6 +124,7 @@ func (s *Syncer) dueSurvey() *survey {
 	return &survey{
 		Syncer: s, began: time.Now(), gapsBefore: s.gaps,
 		onlyWitnesses: s.surveyed, expectsWitness: s.surveyed && s.turnout.inNetwork,
+		witnesses: make(map[peer.ID]bool), useless: make(map[peer.ID]bool),
 	}
 }
 
@@ -140,29 +146,23 @@ func (v *survey) run(ctx context.Context) error {
 	if err := v.updateTurnout(ctx); err != nil {
 		return err
 	}
-	hasWitness := len(v.witnesses) > 0
 	v.update(func() {
 		v.surveyed = v.gapsBefore == v.gaps
-		v.lacksWitness = v.expectsWitness && !hasWitness
+		v.lacksWitness = v.expectsWitness && !v.hasWitness
 	})
-	if v.onlyWitnesses && !hasWitness {
+	if v.onlyWitnesses && !v.hasWitness {
 		return actor.Sleep(ctx, v.cfg.Interval) // before all peers are asked again
 	}
-	v.deps.Log.Info("present epoch listed", "peers", len(v.done), "unfinished", len(v.open), "witness", hasWitness,
+	v.deps.Log.Info("present epoch listed", "peers", len(v.done), "unfinished", len(v.open), "witness", v.hasWitness,
 		telemetry.KeyTook, time.Since(v.began))
-	if !hasWitness {
+	if !v.hasWitness {
 		return nil
 	}
 	if err := v.relistOlderEpochs(ctx); err != nil {
 		return err
 	}
-	v.update(func() {
-		v.witnessed = v.gapsBefore == v.gaps
-		if v.witnessed {
-			v.firstUnwitnessed = 0
-		}
-	})
-	v.askLatecomers(ctx)
+	v.update(func() { v.witnessed = v.gapsBefore == v.gaps })
+	v.askWhileIdentitiesListen(ctx)
 	return nil
 }
 
@@ -170,24 +170,38 @@ func (s *Syncer) presentEpoch() wire.EpochID { return s.cfg.Network.Epoch(s.curr
 
 // listEpochs asks peers for the epochs from first to last, until waiting longer is useless.
 func (v *survey) listEpochs(ctx context.Context, first, last wire.EpochID) error {
-	v.noteListing(first)
-	v.epochs = &surveyedEpochs{first: first, last: last}
-	v.hasUsableList = false
-	v.witnesses = make(map[peer.ID]bool)
-	v.done = make(sources)
-	v.useless = make(map[peer.ID]bool)
+	v.startLists(first, last)
 	return v.askUntil(ctx, v.shouldEnd)
 }
 
-// latecomerLayers is as long as an identity listens.
-const latecomerLayers = 2
+// startLists forgets the lists so far. The next ones are of the epochs from first to last.
+func (v *survey) startLists(first, last wire.EpochID) {
+	v.epochs = &surveyedEpochs{first: first, last: last}
+	v.hasUsableList = false
+	v.hasWitness = false
+	v.done = make(sources)
+}
 
-// askLatecomers goes on asking the peers that connect, if few peers have listed the ATXs. That delays nothing, but an
-// identity that is listening meanwhile learns of an ATX that the first peers have left out.
-func (v *survey) askLatecomers(ctx context.Context) {
+// askWhileIdentitiesListen goes on asking for two layers, if few peers have listed the ATXs. That delays nothing, but
+// an identity that is listening meanwhile learns of an ATX that the first lists have left out. Such an ATX comes from a
+// peer that connects late, or from a witness that was still fetching it. An identity listens for at least one layer, so
+// all peers are asked again after half a layer.
+func (v *survey) askWhileIdentitiesListen(ctx context.Context) {
 	v.onlyWitnesses = true
-	end := time.Now().Add(latecomerLayers * v.cfg.Network.LayerDuration)
-	_ = v.askUntil(ctx, func() bool { return v.done.enough() || time.Now().After(end) }) // a gap starts a new survey
+	halfLayer := v.cfg.Network.LayerDuration / 2
+	if finished := v.askFor(ctx, halfLayer); finished {
+		return
+	}
+	v.startLists(v.epochs.first, v.epochs.last)
+	clear(v.useless)
+	v.askFor(ctx, 3*halfLayer)
+}
+
+// askFor asks peers for at most some time. It reports whether enough have listed, or a gap needs a new survey.
+func (v *survey) askFor(ctx context.Context, limit time.Duration) (finished bool) {
+	end := time.Now().Add(limit)
+	err := v.askUntil(ctx, func() bool { return v.done.enough() || time.Now().After(end) })
+	return err != nil || v.done.enough()
 }
 
 // askUntil asks peers until isOver reports true. It fails as soon as the node has missed gossip.
@@ -204,7 +218,8 @@ func (v *survey) askUntil(ctx context.Context, isOver func() bool) error {
 			if time.Since(v.began) < v.cfg.Network.LayerDuration/4 {
 				v.lastProgress = time.Now()
 			}
-			tasks.Spawn(func() { v.ask(ctx, id, answers) })
+			isWitness := v.witnesses[id]
+			tasks.Spawn(func() { v.ask(ctx, id, isWitness, answers) })
 		}
 		if isOver() {
 			return nil
@@ -267,7 +282,11 @@ func (v *survey) add(a answer) {
 	delete(v.open, a.from)
 	v.hasUsableList = v.hasUsableList || a.nearlyDelivered
 	if a.nearlyDelivered && a.isWitness {
+		v.hasWitness = true
 		v.witnesses[a.from] = true
+	}
+	if a.isWitness && errors.As(a.err, new(*fetch.PeerError)) {
+		v.wasRefused = true
 	}
 	switch {
 	case a.err == nil:
@@ -280,12 +299,12 @@ func (v *survey) add(a answer) {
 	}
 }
 
-// ask repeats the task of a peer until it succeeds, or the peer is gone.
-func (v *survey) ask(ctx context.Context, from peer.ID, answers chan<- answer) {
+// ask repeats the task of a peer until it succeeds, or the peer is gone. isWitness is set if that is proven already.
+func (v *survey) ask(ctx context.Context, from peer.ID, isWitness bool, answers chan<- answer) {
 	connected, cancel := v.deps.Peers.While(ctx, from)
 	defer cancel()
 	for {
-		a := v.attempt(connected, from)
+		a := v.attempt(connected, from, isWitness)
 		a.gone = connected.Err() != nil
 		select {
 		case answers <- a:
@@ -302,13 +321,13 @@ func (v *survey) ask(ctx context.Context, from peer.ID, answers chan<- answer) {
 
 // attempt finds out whether a peer is a witness, and then fetches its ATXs. In the other order, the peer might have
 // caught up with the network only after its lists.
-func (v *survey) attempt(ctx context.Context, from peer.ID) answer {
-	if err := v.checkNotReplica(ctx, from); err != nil {
-		return answer{from: from, err: err}
-	}
-	standing, err := v.standingOf(ctx, from)
-	if err != nil {
-		return answer{from: from, err: err}
+func (v *survey) attempt(ctx context.Context, from peer.ID, isWitness bool) answer {
+	standing := standingWitness
+	if !isWitness {
+		var err error
+		if standing, err = v.standingOf(ctx, from); err != nil {
+			return answer{from: from, err: err}
+		}
 	}
 	if v.onlyWitnesses && standing != standingWitness {
 		return answer{from: from, err: errStalePeer}

@@ -57,12 +57,23 @@ type Epochs interface {
 	Record(context.Context, wire.EpochID, peer.ID) error
 }
 
+// Witnesses records what a restart or a new leader must not forget about witnesses; db.Witnesses implements it.
+type Witnesses interface {
+	// Epochs returns the epochs that no witness must list any more. RecordEpochs adds those from first to last.
+	Epochs(context.Context) ([]wire.EpochID, error)
+	RecordEpochs(ctx context.Context, first, last wire.EpochID) error
+	// RecordLag makes IsLagging report true for a peer, for some time from now on.
+	RecordLag(ctx context.Context, id peer.ID, catchUp time.Duration) error
+	IsLagging(context.Context, peer.ID) (bool, error)
+}
+
 // Deps has the dependencies of a Syncer. All but IsReplica are required.
 type Deps struct {
-	Bus    *bus.Conn
-	Log    *slog.Logger
-	Peers  Peers
-	Epochs Epochs
+	Bus       *bus.Conn
+	Log       *slog.Logger
+	Peers     Peers
+	Epochs    Epochs
+	Witnesses Witnesses
 	// Store returns what the node has stored, for queries that end with ctx.
 	Store func(ctx context.Context) fetch.Store
 	// Applied returns the last layer in the state.
@@ -109,11 +120,10 @@ type Syncer struct {
 	gaps int
 	// surveyed is set if peers have listed the ATXs since the last gap, and witnessed if a witness was among them.
 	surveyed, witnessed bool
-	// firstUnwitnessed is the first epoch that was listed while witnessed was not set; 0 if there is none.
-	firstUnwitnessed wire.EpochID
-	// lacksWitness is set if the last survey has looked for a witness in vain.
-	lacksWitness bool
-	turnout      turnoutSummary
+	// lacksWitness is set if the last survey has looked for a witness in vain, and lacksOlderEpoch if its witnesses
+	// refuse an older epoch.
+	lacksWitness, lacksOlderEpoch bool
+	turnout                       turnoutSummary
 	// aheadOfClock is by how much the processed layers are ahead of the clock, until consensus has rewound them.
 	aheadOfClock time.Duration
 	// notified is the status at the last call of Deps.Changed.

@@ -41,10 +41,11 @@ func TestSync_NewNodeWithinLimitsOfReference(t *testing.T) {
 		require.True(t, n.holdings.certified[now-1])
 		require.False(t, n.holdings.certified[now-5], "certificates of earlier layers are not needed")
 		n.await("synced", 20*time.Second, n.synced)
+		n.await("evidence", layerTime, n.hasEvidence)
 		for _, protocol := range fetch.Protocols() {
 			require.Equal(t, peertest.Count{Served: p.Count(protocol).Served}, p.Count(protocol), protocol)
 		}
-		require.LessOrEqual(t, p.Count(fetch.EpochInfo).Served, 9+2, "each past epoch once, and the survey")
+		require.Equal(t, 9+10, p.Count(fetch.EpochInfo).Served, "each past epoch, and then each epoch at a witness")
 		require.Empty(t, n.warned())
 	})
 }
@@ -95,14 +96,14 @@ func TestSync_RestartListsNoOldEpochAgain(t *testing.T) {
 		n := newNode(t, 0)
 		p := n.connect(everything, nil)
 		n.start()
-		n.await("synced", time.Minute, n.synced)
+		n.await("evidence", time.Minute, n.hasEvidence)
 		n.stop()
 		lists := p.Count(fetch.EpochInfo).Served
 		n.start()
 		synctest.Wait()
 		require.True(t, n.synced(), "the node has missed at most a layer")
 		pass(layerTime)
-		require.Equal(t, lists+2, p.Count(fetch.EpochInfo).Served, "only the epochs of the survey")
+		require.Equal(t, lists+2*2, p.Count(fetch.EpochInfo).Served, "only the survey, which asks a single peer twice")
 	})
 }
 
