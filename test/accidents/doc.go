@@ -12,7 +12,8 @@
 //	go test ./test/accidents -timeout 0 -rounds 100 -farms 4 -seed 1
 //
 // With -program and the program of release 0.1.0, TestKnownFaults finds its three faults. With that of release 0.2.0,
-// TestKnownFaultOfAStalePeer and TestKnownFaultsOfReplicas find theirs. The sequences draw no node with replicas yet.
+// TestKnownFaultOfAStalePeer and TestKnownFaultsOfReplicas find theirs.
+// TestSequencesOfReplicas draws accidents for a node on two machines, in a network that is not restarted.
 //
 // It has no files besides tests.
 package accidents

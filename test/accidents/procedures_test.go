@@ -27,6 +27,7 @@ var accidents = []struct {
 	{"lose the database", (*farm).loseDatabase},
 	{"lose all but the key files", func(f *farm) { f.remove("postgres", "nats", "identities/signing") }},
 	{"start from a snapshot", (*farm).importSnapshot},
+	{"run with a wrong clock", (*farm).runWithWrongClock},
 	{"prune", (*farm).prune},
 	{"move", func(f *farm) { f.awaitActive(); f.move() }},
 	{"start a copy beside the node", (*farm).runCopy},
@@ -133,4 +134,27 @@ func (f *farm) runCopy() {
 func (f *farm) prune() {
 	f.stop()
 	f.node = f.launch(f.w.config, f.dir, "--retain-epochs", "2", "--db-prune-interval", layer.String())
+}
+
+// anyClockShift returns by how much a clock is ahead or behind: by at least an epoch, and by at most six.
+func (f *farm) anyClockShift() time.Duration {
+	shift := f.w.period + time.Duration(f.rand.Int64N(int64(5*f.w.period)))
+	if f.rand.IntN(2) == 0 {
+		shift = -shift
+	}
+	shift = shift.Truncate(time.Second)
+	f.note("the clock is wrong by %s", shift)
+	return shift
+}
+
+// runWithWrongClock runs the node for some layers with a clock that is ahead or behind.
+func (f *farm) runWithWrongClock() {
+	f.stop()
+	f.node = f.newNode(f.w.config, f.dir)
+	shift := f.anyClockShift()
+	f.node.Env = []string{harness.WrongClock(f.t, shift)}
+	f.node.Start()
+	require.WithinDuration(f.t, time.Now().Add(shift), harness.ClockAt(f.t, f.node.Metrics), layer)
+	f.w.passLayers(layersToSign)
+	f.stop()
 }

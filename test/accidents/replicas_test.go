@@ -1,136 +1,137 @@
 package accidents
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
-	"github.com/smeshery/smeshery/internal/platform/store/postgres"
-	"github.com/smeshery/smeshery/internal/platform/store/storetest"
-	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/test/harness"
 )
 
-// cluster is a farm whose node runs on two machines, with external servers. Each machine is a process with all services
-// and a directory of its own, and the machines are each other's peers.
-type cluster struct {
-	*farm
-	server   *postgres.Server
-	nats     *harness.NATS
-	machines [2]machine
-	// database is the name of the database that the node should use.
-	database string
-	uplink   *uplink
+// accidentsOfReplicas are what the sequence of a cluster is drawn from. Each begins with running machines, and may
+// leave them stopped.
+var accidentsOfReplicas = []struct {
+	name   string
+	happen func(*cluster)
+}{
+	{"crash of one machine", func(c *cluster) { c.crash(c.anyMachine()) }},
+	{"crash of both machines", func(c *cluster) { c.crash(0); c.crash(1) }},
+	{"back up", (*cluster).backUp},
+	{"restore the database", func(c *cluster) { c.replaceDatabase(c.dump) }},
+	{"restore the keys of one machine", func(c *cluster) { c.restoreKeys(c.anyMachine()) }},
+	{"restore all, with a late uplink", (*cluster).restoreWithLateUplink},
+	{"move the database", (*cluster).moveDatabase},
+	{"move one machine to a copy of the database", func(c *cluster) { c.moveOneMachine(c.nats) }},
+	{"move one machine to a copy of the database, and to another NATS", (*cluster).moveOneMachineToOtherServers},
+	{"run one machine with a wrong clock", (*cluster).runWithWrongClock},
 }
 
-type machine struct {
-	dir, listen, address string
-	process              *harness.Process
+func (c *cluster) anyMachine() int { return c.rand.IntN(len(c.machines)) }
+
+func (c *cluster) crash(i int) {
+	require.NoError(c.t, c.machines[i].process.Kill())
+	c.machines[i].process = nil
 }
 
-func (w *world) newCluster() *cluster {
-	t := w.t
-	c := &cluster{farm: w.newFarm(1, 1), nats: harness.StartNATS(t, nil), uplink: w.newUplink(t)}
-	c.uplink.up.Store(true)
-	c.server = storetest.Server(t, t.TempDir(), map[string]string{"max_connections": "300", "fsync": "off"})
-	c.database = c.server.Database()
-	harness.Stdout(t, "migrate", "--database", c.server.URL(c.database))
-	for i := range c.machines {
-		m := &c.machines[i]
-		m.dir = c.newDir()
-		m.listen, m.address = newHost(t, m.dir)
+func (c *cluster) backUp() {
+	c.stopMachines()
+	if c.dump != "" {
+		c.dropDatabase(c.dump)
 	}
-	harness.Stdout(t, "identity", "create", "--count", "2", "--data-dir", c.machines[0].dir)
-	var err error
-	c.keys, err = keyfile.Load(filepath.Join(c.machines[0].dir, keyfile.Dir))
-	require.NoError(t, err)
-	for _, key := range c.keys {
-		require.NoError(t, keyfile.Store(filepath.Join(c.machines[1].dir, keyfile.Dir), key))
-	}
-	t.Cleanup(c.printLogsIfFailed)
-	c.startMachines()
-	return c
-}
-
-func (c *cluster) logFile(i int) string {
-	return filepath.Join(c.home, fmt.Sprint("machine", i, ".log"))
-}
-
-func (c *cluster) logOf(i int) string {
-	log, _ := os.ReadFile(c.logFile(i))
-	return string(log)
-}
-
-func (c *cluster) printLogsIfFailed() {
-	for i := range c.machines {
-		if log := c.logOf(i); c.t.Failed() {
-			c.t.Logf("machine %d:\n%s", i, log[max(0, len(log)-20_000):])
-		}
+	c.dump = c.copyDatabase(c.database)
+	for _, m := range c.machines {
+		require.NoError(c.t, os.RemoveAll(m.keysBackup()))
+		c.shell("cp", "-a", filepath.Join(m.dir, keyfile.Dir), m.keysBackup())
 	}
 }
 
-// startMachines starts the first machine first, because only its journal knows that the keys are new.
-func (c *cluster) startMachines() {
-	for i := range c.machines {
-		c.startMachine(i, c.database)
-		c.awaitLog(i, "services started")
-	}
-}
-
-func (c *cluster) startMachine(i int, database string) {
+func (c *cluster) restoreKeys(i int) {
+	c.stopMachine(i)
 	m := &c.machines[i]
-	targets := "gossip,activation,state,consensus"
-	if i == 0 {
-		targets += ",post-worker"
-	}
-	args := append(c.w.run(c.w.configBehind(c.t, c.uplink, c.machines[1-i].address), m.dir, m.listen),
-		"--target", targets, "--name", fmt.Sprint("machine", i), "--coinbase", c.w.newCoinbase(),
-		"--smeshing-opts-numunits", "1", "--database", storetest.Services(c.t, c.server.URL(database)))
-	log, err := os.Create(c.logFile(i))
-	require.NoError(c.t, err)
-	defer log.Close()
-	cmd := harness.Command(c.t, append(args, c.nats.Flags()...)...)
-	cmd.Stderr = log
-	m.process = harness.Start(c.t, cmd)
+	require.NoError(c.t, os.RemoveAll(filepath.Join(m.dir, keyfile.Dir)))
+	c.shell("cp", "-a", m.keysBackup(), filepath.Join(m.dir, keyfile.Dir))
 }
 
-func (c *cluster) awaitLog(i int, text string) {
-	c.t.Helper()
-	require.Eventually(c.t, func() bool { return strings.Contains(c.logOf(i), text) }, time.Minute,
-		100*time.Millisecond, text)
-}
-
-func (c *cluster) stopMachines() {
+// restoreWithLateUplink follows docs/operations/backups.md. The machines have only each other until the identities have
+// had the time to listen, and to sign.
+func (c *cluster) restoreWithLateUplink() {
+	c.replaceDatabase(c.dump)
 	for i := range c.machines {
-		require.NoError(c.t, c.machines[i].process.Interrupt())
+		c.restoreKeys(i)
 	}
-}
-
-// copyDatabase returns the name of a copy, which has other tables, as a restored dump has. The node must be stopped.
-func (c *cluster) copyDatabase() string {
-	name := fmt.Sprint("copy", c.rand.Uint32())
-	admin := storetest.Open(c.t, c.server.URL("postgres"), "")
-	_, err := admin.Exec(c.t.Context(), "CREATE DATABASE "+name+" TEMPLATE "+c.database)
-	require.NoError(c.t, err)
-	harness.Stdout(c.t, "migrate", "--database", c.server.URL(name))
-	return name
-}
-
-// awaitATXs waits until each identity has published in an epoch or later.
-func (c *cluster) awaitATXs(epoch wire.EpochID) {
-	c.t.Helper()
-	for _, key := range c.keys {
-		require.Eventually(c.t, func() bool {
-			return c.w.observer.Last(key.Key.NodeID()).PublishEpoch >= epoch || len(c.w.observer.Proofs()) > 0
-		}, 4*c.w.period, 100*time.Millisecond, "an ATX in epoch %d", epoch)
-	}
+	c.renewHosts()
+	c.resume()
+	c.uplink.up.Store(false)
+	c.startMachines()
+	c.w.passLayers(layersToSign + 2)
 	c.w.requireNoProof(c.t)
+	c.uplink.up.Store(true)
+}
+
+// moveDatabase follows docs/operations/external-servers.md.
+func (c *cluster) moveDatabase() { c.replaceDatabase(c.database) }
+
+// moveOneMachine begins a rolling restart onto a copy of the database by mistake. The operator gives up after the
+// second machine has had its chance to publish, register and vote.
+func (c *cluster) moveOneMachine(nats *harness.NATS) {
+	c.stopMachines()
+	moved := c.copyDatabase(c.database)
+	c.startMachines()
+	c.stopMachine(1)
+	c.startMachine(1, launch{database: moved, nats: nats})
+	c.w.pass(0)
+	c.w.pass(0)
+	c.w.pass(c.w.period - layer)
+	c.stopMachine(1)
+	c.dropDatabase(moved)
+}
+
+func (c *cluster) moveOneMachineToOtherServers() {
+	other := harness.StartNATS(c.t, nil)
+	defer other.Stop()
+	c.moveOneMachine(other)
+}
+
+func (c *cluster) runWithWrongClock() {
+	i := c.anyMachine()
+	c.stopMachine(i)
+	wrongClock := harness.WrongClock(c.t, c.anyClockShift())
+	c.startMachine(i, launch{database: c.database, nats: c.nats, env: []string{wrongClock}})
+	c.w.passLayers(layersToSign)
+	c.stopMachine(i)
+}
+
+// sequence draws up to three accidents.
+func (c *cluster) sequence() {
+	for range 1 + c.rand.IntN(3) {
+		c.startMachines()
+		c.w.pass(c.anyMoment())
+		accident := accidentsOfReplicas[c.rand.IntN(len(accidentsOfReplicas))]
+		c.note("%s", accident.name)
+		accident.happen(c)
+	}
+	c.settle()
+}
+
+// sequencesOfReplicas is their number for each of the rounds. They run one after the other.
+const sequencesOfReplicas = 2
+
+func TestSequencesOfReplicas(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 4)
+	c := w.newCluster()
+	c.settle()
+	w.pass(c.anyMoment())
+	c.backUp()
+	for range *rounds * sequencesOfReplicas {
+		c.sequence()
+		c.note("sequence passed")
+	}
+	w.founder.RequireNoneMalicious()
+	w.requireNoProof(t)
 }
 
 // Each of these has cancelled identities in release 0.2.0.
@@ -141,47 +142,22 @@ func TestKnownFaultsOfReplicas(t *testing.T) {
 		c := w.newCluster()
 		c.awaitATXs(1)
 		w.pass(w.period/2 + layer) // the identities have registered
-		c.stopMachines()
-		dump := c.copyDatabase()
-		for _, m := range c.machines {
-			c.shell("cp", "-a", filepath.Join(m.dir, keyfile.Dir), m.dir+".keys")
-		}
+		c.backUp()
 		c.startMachines()
 		lost := w.epoch() + 1
 		c.awaitATXs(lost)
-
-		c.stopMachines()
-		c.database = dump
-		for i := range c.machines {
-			m := &c.machines[i]
-			m.listen, m.address = newHost(t, m.dir) // the old one has the addresses of earlier peers
-			require.NoError(t, os.RemoveAll(filepath.Join(m.dir, keyfile.Dir)))
-			c.shell("mv", m.dir+".keys", filepath.Join(m.dir, keyfile.Dir))
-		}
-		harness.Stdout(t, "identity", "resume", "--all", "--yes", "--data-dir", c.machines[0].dir,
-			"--config", w.config, "--database", c.server.URL(dump))
-		c.uplink.up.Store(false)
-		c.startMachines()
-		w.passLayers(layersToSign + 2)
-		w.requireNoProof(t)
-		c.uplink.up.Store(true)
+		c.restoreWithLateUplink()
 		c.awaitATXs(lost + 1)
 	})
 	t.Run("the database moves, and one replica after the other", func(t *testing.T) {
 		w := newWorld(t, 8)
 		c := w.newCluster()
 		c.awaitATXs(1)
-		c.stopMachines()
-		moved := c.copyDatabase()
-		c.startMachines()
-		require.NoError(t, c.machines[1].process.Interrupt())
-		c.startMachine(1, moved)
-		c.awaitATXs(w.epoch() + 2)
+		c.moveOneMachine(c.nats)
+		w.requireNoProof(t)
 		require.Contains(t, c.logOf(1), "different databases")
 
-		// This is what docs/operations/external-servers.md says.
-		c.stopMachines()
-		c.database = c.copyDatabase()
+		c.moveDatabase()
 		c.startMachines()
 		c.awaitATXs(w.epoch() + 1)
 	})

@@ -22,6 +22,8 @@ type Node struct {
 	Program string
 	// Args is the command line of the next start.
 	Args []string
+	// Env has further entries of its environment.
+	Env []string
 	// Public and Metrics are the addresses of the gRPC API and of the metrics. Await sets them.
 	Public, Metrics string
 
@@ -66,6 +68,7 @@ func (s *Node) Start() {
 func (s *Node) Launch() {
 	s.t.Helper()
 	cmd := command(s.t, cmp.Or(s.Program, Program(s.t)), s.Args)
+	cmd.Env = append(cmd.Env, s.Env...)
 	cmd.Stdout = &s.out
 	cmd.Stderr = &s.out
 	s.launched = len(s.out.String())
