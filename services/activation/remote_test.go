@@ -197,8 +197,8 @@ func (f *farm) reach(step read.Step) {
 			case s.Message != "":
 				at = now.Add(100 * time.Millisecond) // it may be working again
 			case s.Step != read.StepWaitWindow && s.Step != read.StepWaitPoet && s.Step != read.StepWaitPublish:
-			case s.Step != read.StepWaitPoet && now.After(s.Until.Add(time.Second)):
-				// Its timer has fired, and it has not stored its next step yet.
+			case now.After(s.Until.Add(time.Second)):
+				// Its timer has fired. It is fetching the PoET proof, or has not stored its next step yet.
 			case s.Until.After(now):
 				at = s.Until
 			default:

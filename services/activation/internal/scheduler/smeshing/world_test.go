@@ -264,7 +264,7 @@ func (w *process) next(t testing.TB) (time.Time, bool) {
 			return now, false
 		case s.Step == read.StepWaitPoet && len(w.poets) > 1 && w.asksPoets(t, &s, now):
 			return now, false
-		case s.Step != read.StepWaitPoet && now.After(s.Until.Add(time.Second)):
+		case now.After(s.Until.Add(time.Second)) && !w.mayPollPoet(&s):
 			return now, false // its timer has fired, and it has not stored its next step yet
 		case s.Until.After(now):
 			at = s.Until
@@ -274,6 +274,12 @@ func (w *process) next(t testing.TB) (time.Time, bool) {
 		}
 	}
 	return next, len(steps) == len(w.keys)
+}
+
+// mayPollPoet reports whether an identity may need the clock between its requests for a proof. An honest PoET answers
+// the first request, so a clock that went on meanwhile would only cost the identity its epoch on a slow machine.
+func (w *process) mayPollPoet(s *read.IdentityStep) bool {
+	return s.Step == read.StepWaitPoet && slices.ContainsFunc(w.poets, (*poetstest.Server).IsTampered)
 }
 
 // asksPoets reports whether an identity has requests to PoETs open, for which it would wait only for some time.

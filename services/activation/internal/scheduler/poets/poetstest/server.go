@@ -92,6 +92,13 @@ func (p *Server) Tamper(f func(*http.Request, *rest.Response)) {
 	p.tamper = f
 }
 
+// IsTampered reports whether a function of Tamper changes the replies.
+func (p *Server) IsTampered() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.tamper != nil
+}
+
 // Register implements rest.Rounds.
 func (p *Server) Register(r poet.Registration) error {
 	open := p.Rest.Schedule.OpenRound(p.clock.Now())
