@@ -66,9 +66,10 @@ func contracts() map[string]contract {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
 				ConsensusStatus(), ImportBallots(), ImportLayer(), ProcessLayer(), ServeFullList(), Turnout(),
 			}),
-			publishes: []subject{Events(GossipService, "*"), GossipChanged()},
-			consumes:  each(GossipTopics(), GossipOut),
-			measures:  []subject{AllEvents()},
+			publishes:  []subject{Events(GossipService, "*"), GossipChanged(), GossipPublished("*")},
+			subscribes: []subject{GossipPublished("*")},
+			consumes:   each(GossipTopics(), GossipOut),
+			measures:   []subject{AllEvents()},
 		},
 		PostWorkerService: {
 			calls: []subject{

@@ -108,6 +108,12 @@ func GossipOut(t GossipTopic) Topic[[]byte] {
 	return Topic[[]byte]{subject: "gossip.round." + string(t), owner: t.Owner(), stream: GossipRoundStream, Form: raw()}
 }
 
+// GossipPublished returns the topic on which a replica of gossip passes a message of GossipOut to the other replicas,
+// after it has published it. It is best-effort.
+func GossipPublished(t GossipTopic) Topic[[]byte] {
+	return Topic[[]byte]{subject: "gossip.published." + string(t), owner: GossipService, Form: raw()}
+}
+
 // UrgentSubjects returns the subjects of GossipOut in two groups, which must not delay each
 // other: messages that are useful only in their layer, and all others. No other subject of
 // an outbox is urgent.

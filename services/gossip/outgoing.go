@@ -25,6 +25,9 @@ const publishers, redeliveryDelay = 64, 250 * time.Millisecond
 
 // relay publishes local messages of a topic until ctx ends.
 func (s *Service) relay(ctx context.Context, topic contract.GossipTopic) error {
+	if err := s.republish(ctx, topic); err != nil {
+		return fmt.Errorf("gossip %s: %w", topic, err)
+	}
 	err := bus.Consume(ctx, s.deps.Bus, contract.GossipOut(topic), bus.ConsumerConfig{
 		Durable: "gossip-" + string(topic), Workers: publishers,
 		MaxAckPending: 16 * publishers, RedeliveryDelay: redeliveryDelay, AckWait: s.ackWait,
@@ -48,5 +51,25 @@ func (s *Service) publish(topic contract.GossipTopic, d *bus.Delivery[[]byte]) e
 	}
 	s.metrics.spacemesh.observeLatency(topic, d.Message, time.Now())
 	s.metrics.count(topic, published)
+	if s.hasOtherReplicas() {
+		_ = bus.Notify(s.deps.Bus, contract.GossipPublished(topic), d.Message) // this replica has done its part
+	}
 	return nil
+}
+
+// republishQueue has room for a round of hare of a large node.
+var republishQueue = bus.Queue{Length: 1 << 14, Bytes: 16 << 20}
+
+// republish also publishes what any replica has published, until ctx ends. A replica cannot tell that its message has
+// arrived: when its uplink is cut, its peers stay connected for more than half a minute. The network drops the messages
+// that this replica has published already.
+func (s *Service) republish(ctx context.Context, topic contract.GossipTopic) error {
+	if !s.mayHaveReplicas() {
+		return nil
+	}
+	_, err := bus.Subscribe(ctx, s.deps.Bus, contract.GossipPublished(topic), republishQueue,
+		func(_ context.Context, message []byte) {
+			_ = s.deps.Network.Publish(topic, message) // it fails while this replica has no peers
+		})
+	return err
 }

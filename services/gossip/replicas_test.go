@@ -25,8 +25,9 @@ import (
 
 // listener is a peer that counts the messages it receives.
 type listener struct {
-	mu       sync.Mutex
-	received map[string]int
+	mu sync.Mutex
+	// received has the messages by their sender.
+	received map[string]map[string]bool
 }
 
 func (l *listener) run(t *testing.T, n gossip.Network) {
@@ -35,33 +36,33 @@ func (l *listener) run(t *testing.T, n gossip.Network) {
 	go func() {
 		ended <- n.Run(ctx,
 			gossip.Handlers{Validate: func(
-				_ context.Context, _ string, _ contract.GossipTopic, body []byte,
+				_ context.Context, from string, _ contract.GossipTopic, body []byte,
 			) validation.Result {
 				l.mu.Lock()
 				defer l.mu.Unlock()
-				l.received[string(body)]++
+				if l.received[from] == nil {
+					l.received[from] = make(map[string]bool)
+				}
+				l.received[from][string(body)] = true
 				return validation.Result{Action: validation.Accept}
 			}})
 	}()
 	t.Cleanup(func() { cancel(); require.NoError(t, <-ended) })
 }
 
-func (l *listener) count() (distinct, all int) {
+func (l *listener) countFrom(sender string) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, n := range l.received {
-		all += n
-	}
-	return len(l.received), all
+	return len(l.received[sender])
 }
 
-// Two replicas of a node publish each message once. One of them reports whether the node is synced; the
-// other takes over.
+// Both replicas of a node publish each message, because either may have lost its uplink without noticing. One of them
+// reports whether the node is synced; the other takes over.
 func TestReplicas(t *testing.T) {
 	connect, hub := connections(t), new(gossiptest.Hub)
 	url := storetest.URL(t, append(seedtest.Schemas(), gossip.Schema())...)
 	clock := storetest.Clock(t, url)
-	heard := &listener{received: make(map[string]int)}
+	heard := &listener{received: make(map[string]map[string]bool)}
 	peer := hub.Join("peer")
 	heard.run(t, peer)
 	params := network.Fastnet()
@@ -81,7 +82,7 @@ func TestReplicas(t *testing.T) {
 			Bus: connect(contract.GossipService), Network: hub.Join(name), DB: storetest.Open(t, url, "gossip"),
 		})
 		require.NoError(t, err)
-		s.SetAckWait(time.Hour) // a message whose acknowledgement is late is rightly published again
+		s.SetAckWait(time.Hour) // so that the stream gives each message to only one replica
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()
 		stops[name] = cancel
@@ -98,9 +99,9 @@ func TestReplicas(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, activation.Publish(t.Context(), []bus.StreamMessage{{ID: id, Outgoing: m}})[0])
 	}
-	require.Eventually(t, func() bool { distinct, _ := heard.count(); return distinct == messages }, patience, tick)
-	_, total := heard.count()
-	require.Equal(t, messages, total)
+	for _, replica := range []string{"one", "two"} {
+		require.Eventually(t, func() bool { return heard.countFrom(replica) == messages }, patience, tick, replica)
+	}
 
 	replies := func() bool {
 		_, err := bus.Request(t.Context(), activation, contract.GossipStatus(), contract.None{})
