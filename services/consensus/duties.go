@@ -162,6 +162,7 @@ func (t *leadership) doLayerDuties(ctx context.Context, layer wire.LayerID) {
 	defer cancel()
 	t.runDuty(ctx, layer, "identities", t.refreshIdentities)
 	t.runDuty(ctx, layer, "follow", t.engine.Follow)
+	t.noteMissingBeacon(layer)
 	t.engine.Certificates.OnLayer(layer)
 	t.lastDutyLayer = layer
 	t.layerEnded.Notify()

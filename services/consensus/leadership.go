@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 	"github.com/smeshery/smeshery/services/consensus/internal/blocks"
+	"github.com/smeshery/smeshery/services/consensus/internal/bootstrap"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
@@ -87,6 +88,10 @@ type leadership struct {
 	layerEnded actor.Signal
 	// blocksToFetch has blocks to fetch.
 	blocksToFetch chan []wire.BlockID
+	// updates polls the bootstrap server; nil until the duties begin.
+	updates atomic.Pointer[bootstrap.Updater]
+	// needsBeacon is set if, at the start of the present layer, the synced node lacked the beacon of the next layer.
+	needsBeacon atomic.Bool
 }
 
 // assemble recovers the engine, connects the parts of a leader to it, and starts to watch gossip's status.
@@ -189,6 +194,7 @@ func (t *leadership) runDuties(ctx context.Context) error {
 		})
 	})
 	updates := t.updater()
+	t.updates.Store(updates)
 	duties.Spawn(func() { updates.Run(ctx) })
 	duties.Go(func() error { return t.awaitRewind(ctx) })
 	next := t.firstDutyLayer()

@@ -1,23 +1,44 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// missedDuty returns why another replica would probably do better as the leader. A fault of the network is no reason:
+// missedDuty returns why another replica would probably do better as the leader. Peers that fail are no reason:
 // the steps of a leader then still end in time.
 func (l *candidate) missedDuty() error {
 	if err := l.deps.Bus.Work().Overdue(lease.Overdue); err != nil {
 		return err
 	}
 	if t := l.leadership.Load(); t != nil {
-		return t.syncView.CheckClock()
+		return cmp.Or(t.syncView.CheckClock(), t.checkBootstrap())
 	}
 	return nil
+}
+
+var errNoBootstrap = errors.New("the next layer has no beacon, and this replica cannot poll the bootstrap server")
+
+// checkBootstrap fails if the node is about to lose an epoch, for lack of a document that another replica may reach.
+func (t *leadership) checkBootstrap() error {
+	updates := t.updates.Load()
+	if updates != nil && updates.IsFailing() && t.needsBeacon.Load() {
+		return errNoBootstrap
+	}
+	return nil
+}
+
+// noteMissingBeacon prepares checkBootstrap, which must not wait for the engine.
+func (t *leadership) noteMissingBeacon(layer wire.LayerID) {
+	next := layer + 1
+	_, known := t.engine.BeaconOf(t.cfg.Network.Epoch(next))
+	votesNext := t.synced.Load() && next > t.cfg.Network.EffectiveGenesis()
+	t.needsBeacon.Store(votesNext && !known)
 }
 
 // beginStep watches one step of the leader's actors, until end is called. A step may wait for signatures until hare's

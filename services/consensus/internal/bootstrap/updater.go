@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -59,6 +60,8 @@ type Updater struct {
 	// lacking has, by epoch, what the last pass over a set could not fetch. Only the job for ATXs uses it.
 	lacking map[wire.EpochID]lackingATXs
 
+	failing atomic.Bool
+
 	mu sync.Mutex
 	// applied are the documents that this updater has applied, and beacons what it has set.
 	applied map[string]bool
@@ -81,6 +84,9 @@ func New(cfg settings.Bootstrap, params network.Params, deps Deps) *Updater {
 }
 
 func (u *Updater) interval() time.Duration { return u.params.LayerDuration / 5 }
+
+// IsFailing reports whether the last poll of Run has failed.
+func (u *Updater) IsFailing() bool { return u.failing.Load() }
 
 // Run polls five times a layer until ctx ends (spec 08 §12.1).
 func (u *Updater) Run(ctx context.Context) {
@@ -105,6 +111,7 @@ func (u *Updater) Run(ctx context.Context) {
 			u.deps.Log.Warn("bootstrap update failed; retrying", telemetry.KeyErr, err)
 		}
 		u.deps.FailedPolls.Set(float64(failed))
+		u.failing.Store(failed > 0)
 		if u.deps.Clock.Sleep(ctx, u.deps.Clock.Now().Add(u.interval())) != nil {
 			return
 		}
