@@ -112,7 +112,7 @@ func (c *cluster) startMachine(i int, with launch) {
 	if i == 0 {
 		targets += ",post-worker"
 	}
-	args := append(c.w.run(m.config, m.dir, m.listen),
+	args := append(harness.MemberArgs(m.config, m.dir, m.listen),
 		"--target", targets, "--name", fmt.Sprint("machine", i), "--coinbase", c.w.newCoinbase(),
 		"--smeshing-opts-numunits", "1", "--database", storetest.Services(c.t, c.server.URL(with.database)))
 	log, err := os.Create(c.logFile(i))

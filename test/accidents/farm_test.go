@@ -67,7 +67,8 @@ func (f *farm) launch(config, dir string, args ...string) *harness.Node {
 // newNode returns a node that is not started yet.
 func (f *farm) newNode(config, dir string, args ...string) *harness.Node {
 	n := harness.NewNode(f.t, dir)
-	n.Args = append(f.w.run(config, dir, "127.0.0.1:0"), "--identities", "2", "--smeshing-opts-numunits", "1",
+	n.Args = append(harness.MemberArgs(config, dir, "127.0.0.1:0"),
+		"--identities", "2", "--smeshing-opts-numunits", "1",
 		"--smeshing-opts-verifying-disable", // for the ATXs of others, which the founder and the observer verify
 		"--coinbase", f.w.newCoinbase())
 	n.Args = append(n.Args, args...)

@@ -98,7 +98,7 @@ func (w *world) start(args ...string) {
 
 	w.config = harness.ConfigFile(w.t, w.memberSettings(w.observer.Listen(w.t, w.params)))
 	keys := filepath.Join(w.files, "keys")
-	w.founder.Args = slices.Concat(w.run(w.config, w.founder.Dir, w.bootnode), args, []string{
+	w.founder.Args = slices.Concat(harness.MemberArgs(w.config, w.founder.Dir, w.bootnode), args, []string{
 		"--p2p-key-file", filepath.Join(keys, "bootnode-0.key"), "--bootstrap-listener", w.bootstrap,
 		"--poet-key-file", filepath.Join(keys, "poet-main.key"), "--poet-listener", w.poet,
 		"--smeshing-opts-numunits", fmt.Sprint(founderUnits()),
@@ -119,18 +119,6 @@ func (w *world) memberSettings(direct ...string) settings {
 		"atx-sync": settings{"epoch-info-request-interval": "4h"},
 	}
 	return s
-}
-
-// run returns the command line of a member.
-func (w *world) run(config, dir, peer string) []string {
-	args := []string{
-		"run", "--config", config, "--data-dir", dir, "--smeshing-start", "--post-init-keys", "*",
-		"--listen", multiaddress(peer),
-	}
-	for _, listener := range []string{"grpc-public", "grpc-private", "grpc-json", "grpc-post", "metrics", "console"} {
-		args = append(args, "--"+listener+"-listener", "127.0.0.1:0")
-	}
-	return args
 }
 
 func (w *world) epoch() wire.EpochID { return w.params.Epoch(w.params.Clock().LayerAt(time.Now())) }

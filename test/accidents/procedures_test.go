@@ -71,7 +71,8 @@ func (f *farm) restoreBesideStalePeer() {
 	require.NoError(f.t, os.RemoveAll(filepath.Join(dir, keyfile.Dir)))
 	listen, address := newHost(f.t, dir)
 	stale := harness.NewNode(f.t, dir)
-	stale.Args = append(f.w.run(f.w.configBehind(f.t, f.w.newUplink(f.t)), dir, listen), "--smeshing-start=false")
+	withoutUplink := f.w.configBehind(f.t, f.w.newUplink(f.t))
+	stale.Args = append(harness.MemberArgs(withoutUplink, dir, listen), "--smeshing-start=false")
 	stale.Start()
 
 	late := f.w.newUplink(f.t)
@@ -152,7 +153,9 @@ func (f *farm) runWithWrongClock() {
 	f.stop()
 	f.node = f.newNode(f.w.config, f.dir)
 	shift := f.anyClockShift()
-	f.node.Env = []string{harness.WrongClock(f.t, shift)}
+	clock := harness.NewClock(f.t)
+	clock.Shift(shift)
+	f.node.Env = []string{clock.Env}
 	f.node.Start()
 	require.WithinDuration(f.t, time.Now().Add(shift), harness.ClockAt(f.t, f.node.Metrics), layer)
 	f.w.passLayers(layersToSign)

@@ -98,8 +98,9 @@ func (c *cluster) moveOneMachineToOtherServers() {
 func (c *cluster) runWithWrongClock() {
 	i := c.anyMachine()
 	c.stopMachine(i)
-	wrongClock := harness.WrongClock(c.t, c.anyClockShift())
-	c.startMachine(i, launch{database: c.database, nats: c.nats, env: []string{wrongClock}})
+	clock := harness.NewClock(c.t)
+	clock.Shift(c.anyClockShift())
+	c.startMachine(i, launch{database: c.database, nats: c.nats, env: []string{clock.Env}})
 	c.w.passLayers(layersToSign)
 	c.stopMachine(i)
 }

@@ -24,15 +24,13 @@ type uplink struct {
 	founder string
 }
 
-func multiaddress(address string) string { return "/ip4/" + strings.Replace(address, ":", "/tcp/", 1) }
-
 // newUplink returns an uplink that lasts until the test ends.
 func (w *world) newUplink(t *testing.T) *uplink {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	bootnode := w.settings()["p2p"].(settings)["bootnodes"].([]any)[0].(string)
 	_, id, _ := strings.Cut(bootnode, "/p2p/")
-	u := &uplink{founder: multiaddress(listener.Addr().String()) + "/p2p/" + id}
+	u := &uplink{founder: harness.Multiaddress(listener.Addr().String()) + "/p2p/" + id}
 	var running sync.WaitGroup
 	t.Cleanup(func() {
 		_ = listener.Close()
@@ -84,5 +82,5 @@ func newHost(t *testing.T, dir string) (listen, address string) {
 	id, err := p2p.PeerID(filepath.Join(dir, "p2p"))
 	require.NoError(t, err)
 	listen = porttest.Reserve(t)
-	return listen, multiaddress(listen) + "/p2p/" + id
+	return listen, harness.Multiaddress(listen) + "/p2p/" + id
 }

@@ -3,8 +3,10 @@ package harness
 import (
 	"debug/elf"
 	_ "embed"
+	"encoding/binary"
 	"fmt"
 	"net/http"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -18,18 +20,38 @@ import (
 //go:embed testdata/wrongclock.c
 var wrongClockSource string
 
-// WrongClock returns an entry of the environment with which the wall clock of the program is ahead by some whole
-// seconds, or behind if shift is negative. Its Postgres keeps the right time. It needs a C compiler.
-func WrongClock(t *testing.T, shift time.Duration) string {
+// Clock is the wall clock of the processes of the program that have Env in their environment. Their Postgres keeps the
+// right time.
+type Clock struct {
+	Env   string
+	t     *testing.T
+	shift *os.File
+}
+
+// NewClock returns a clock that is right. It needs a C compiler.
+func NewClock(t *testing.T) *Clock {
 	t.Helper()
-	library := filepath.Join(t.TempDir(), "wrongclock.so")
+	dir := t.TempDir()
+	shift, err := os.Create(filepath.Join(dir, "shift"))
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = shift.Close() })
+	library := filepath.Join(dir, "wrongclock.so")
 	cc := exec.Command("cc", "-O2", "-shared", "-fPIC", "-Wl,-z,now", "-o", library,
-		fmt.Sprintf("-DSHIFT_SECONDS=%d", shift/time.Second),
+		fmt.Sprintf("-DSHIFT_FILE=%q", shift.Name()),
 		fmt.Sprintf("-DCLOCK_VARIABLE=%#x", addressOf(t, "runtime.vdsoClockgettimeSym")),
 		fmt.Sprintf("-DPROGRAM=%q", Program(t)), "-x", "c", "-")
 	cc.Stdin = strings.NewReader(wrongClockSource)
 	OutputOf(t, cc)
-	return "LD_PRELOAD=" + library
+	c := &Clock{Env: "LD_PRELOAD=" + library, t: t, shift: shift}
+	c.Shift(0)
+	return c
+}
+
+// Shift puts the clock ahead of the right time by some whole seconds, or behind it if they are negative.
+func (c *Clock) Shift(by time.Duration) {
+	c.t.Helper()
+	_, err := c.shift.WriteAt(binary.NativeEndian.AppendUint64(nil, uint64(by/time.Second)), 0)
+	require.NoError(c.t, err)
 }
 
 // ClockAt returns the time of the process with an HTTP listener at an address, in whole seconds.

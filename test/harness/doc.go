@@ -7,6 +7,8 @@
 //   - StartSplit runs a process for each replica of each service. The test can kill and freeze each process.
 //   - StartRedundant is a Split without a single point of failure. The test can also cut each process from the
 //     servers, and fail its disk.
+//   - StartMachines runs a node on two machines beside a real peer. The test can cut the uplink of a machine, shift its
+//     clock, stall its log, and hang one of its actors.
 //   - StartTestnet runs several nodes. The test can stop, kill, partition and add nodes.
 //
 // API has the checks of one node: that no identity is malicious, that ATXs and rewards are right, and that layers have

@@ -55,13 +55,7 @@ const (
 // for the network and the mounts. The layers of nodes with consecutive numbers begin a third of a layer apart.
 func StartRedundant(t *testing.T, number int) *Redundant {
 	t.Helper()
-	asroot.Require(t)
-	links, err := net.Interfaces()
-	require.NoError(t, err)
-	require.False(t, slices.ContainsFunc(links, func(l net.Interface) bool {
-		return l.Flags&net.FlagUp != 0 && l.Flags&net.FlagLoopback == 0
-	}), "run this test with -exec 'unshare --net --mount'")
-	OutputOf(t, exec.Command("ip", "link", "set", "lo", "up"))
+	requireOwnNetwork(t)
 	r := &Redundant{
 		Split: newSplit(t), number: number, replicas: make(map[string]*replica), databases: make(map[int]*database),
 	}
@@ -77,6 +71,18 @@ func StartRedundant(t *testing.T, number int) *Redundant {
 	r.startDatabases()
 	r.startReplicas()
 	return r
+}
+
+// requireOwnNetwork checks that the test may change the packet filter, and brings up the loopback interface.
+func requireOwnNetwork(t *testing.T) {
+	t.Helper()
+	asroot.Require(t)
+	links, err := net.Interfaces()
+	require.NoError(t, err)
+	require.False(t, slices.ContainsFunc(links, func(l net.Interface) bool {
+		return l.Flags&net.FlagUp != 0 && l.Flags&net.FlagLoopback == 0
+	}), "run this test with -exec 'unshare --net --mount'")
+	OutputOf(t, exec.Command("ip", "link", "set", "lo", "up"))
 }
 
 func (r *Redundant) dirOf(name string) string { return filepath.Join(r.Dir, name) }

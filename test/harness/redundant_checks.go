@@ -3,6 +3,7 @@ package harness
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -23,14 +24,23 @@ func (r *Redundant) Probe(name, path string) error {
 
 // Page is Probe that also returns the text.
 func (r *Redundant) Page(name, path string) (string, error) {
-	reply, err := (&http.Client{Timeout: 2 * time.Second}).Get("http://" + r.replicas[name].metrics + "/" + path)
+	text, err := readPage(r.replicas[name].metrics, path)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", name, err)
+	}
+	return text, nil
+}
+
+// readPage returns the text of a path of an HTTP listener, if its status is 200.
+func readPage(address, path string) (string, error) {
+	reply, err := (&http.Client{Timeout: 2 * time.Second}).Get("http://" + address + "/" + path)
 	if err != nil {
 		return "", err
 	}
 	defer reply.Body.Close()
 	text, err := io.ReadAll(reply.Body)
 	if reply.StatusCode != http.StatusOK {
-		return "", fmt.Errorf("%s: %s", name, bytes.TrimSpace(text))
+		return "", errors.New(string(bytes.TrimSpace(text)))
 	}
 	return string(text), err
 }

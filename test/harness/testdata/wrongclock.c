@@ -1,18 +1,25 @@
-// A library for LD_PRELOAD that shifts the wall clock of a Go program by SHIFT_SECONDS.
+// A library for LD_PRELOAD that shifts the wall clock of a Go program by the seconds in the file SHIFT_FILE. They are a
+// 64-bit integer, which may change at any time.
 //
 // Go does not read the time through libc. It calls the function of the kernel's vDSO whose address is in the variable at
 // CLOCK_VARIABLE. So this library stores its own function there, and hides the vDSO, whose function the runtime would
 // store there next.
 #include <elf.h>
+#include <fcntl.h>
 #include <stddef.h>
+#include <stdint.h>
+#include <sys/mman.h>
 #include <time.h>
+#include <unistd.h>
 
 typedef int (*clock_function)(clockid_t, struct timespec *);
+
+static const volatile int64_t *shift_seconds;
 
 static int shifted_clock(clockid_t clock, struct timespec *now) {
 	int failed = clock_gettime(clock, now);
 	if (!failed && clock == CLOCK_REALTIME) {
-		now->tv_sec += SHIFT_SECONDS;
+		now->tv_sec += *shift_seconds;
 	}
 	return failed;
 }
@@ -34,6 +41,9 @@ static int is_the_program(char **arguments) { return __builtin_strcmp(arguments[
 
 __attribute__((constructor)) static void replace_clock(int count, char **arguments, char **environment) {
 	if (count > 0 && is_the_program(arguments)) {
+		int file = open(SHIFT_FILE, O_RDONLY);
+		shift_seconds = mmap(NULL, sizeof *shift_seconds, PROT_READ, MAP_SHARED, file, 0);
+		close(file);
 		hide_vdso(environment);
 		*(clock_function *)CLOCK_VARIABLE = shifted_clock;
 	}
