@@ -51,7 +51,7 @@ func (s *Service) publish(topic contract.GossipTopic, d *bus.Delivery[[]byte]) e
 	}
 	s.metrics.spacemesh.observeLatency(topic, d.Message, time.Now())
 	s.metrics.count(topic, published)
-	if s.hasOtherReplicas() {
+	if s.mayHaveReplicas() {
 		_ = bus.Notify(s.deps.Bus, contract.GossipPublished(topic), d.Message) // this replica has done its part
 	}
 	return nil

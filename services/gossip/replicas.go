@@ -57,8 +57,3 @@ func (s *Service) isReplica(peer string) bool {
 	known := s.replicas.Load()
 	return known != nil && slices.Contains(*known, peer)
 }
-
-func (s *Service) hasOtherReplicas() bool {
-	known := s.replicas.Load()
-	return known != nil && len(*known) > 0
-}

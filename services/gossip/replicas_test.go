@@ -31,6 +31,7 @@ type listener struct {
 }
 
 func (l *listener) run(t *testing.T, n gossip.Network) {
+	l.received = make(map[string]map[string]bool)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() {
@@ -62,7 +63,7 @@ func TestReplicas(t *testing.T) {
 	connect, hub := connections(t), new(gossiptest.Hub)
 	url := storetest.URL(t, append(seedtest.Schemas(), gossip.Schema())...)
 	clock := storetest.Clock(t, url)
-	heard := &listener{received: make(map[string]map[string]bool)}
+	heard := new(listener)
 	peer := hub.Join("peer")
 	heard.run(t, peer)
 	params := network.Fastnet()

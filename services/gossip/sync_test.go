@@ -164,7 +164,7 @@ func TestValidate_AStandbyIgnoresTransactionsWhileConsensusIsBehind(t *testing.T
 	require.NoError(t, err)
 	sender, api := hub.Join("peer"), connect(contract.APIService)
 	leader := hub.Join("leader")
-	(&listener{received: make(map[string]int)}).run(t, sender) // a leader without peers would resign
+	new(listener).run(t, sender) // a leader without peers would resign
 	require.Eventually(t, func() bool { return len(leader.Peers()) == 1 }, patience, tick)
 	start := func(name string, node gossip.Network) {
 		cfg := gossip.SyncConfig{
@@ -210,7 +210,7 @@ func TestReplicas_DoNotCountEachOtherAndRelayForEachOther(t *testing.T) {
 	first := hub.Join("first")
 	second := &spy{Node: hub.Join("second"), results: make(chan validation.Result, 1)}
 	stranger := hub.Join("stranger")
-	(&listener{received: make(map[string]int)}).run(t, stranger)
+	new(listener).run(t, stranger)
 	for name, node := range map[string]gossip.Network{"first": first, "second": second} {
 		run(t, gossip.Config{
 			Sync:    &gossip.SyncConfig{Network: network.Fastnet(), Syncer: settings.Syncer{Interval: time.Hour}},
