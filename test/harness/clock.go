@@ -32,7 +32,7 @@ type Clock struct {
 func NewClock(t *testing.T) *Clock {
 	t.Helper()
 	dir := t.TempDir()
-	shift, err := os.Create(filepath.Join(dir, "shift"))
+	shift, err := os.CreateTemp(dir, "shift")
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = shift.Close() })
 	library := filepath.Join(dir, "wrongclock.so")

@@ -144,8 +144,7 @@ func (m *Machines) start(at *machine, database string, nats *NATS) {
 
 // openLog returns the pipe for the output of a machine. The end of the log is printed if the test fails.
 func (m *Machines) openLog(of *machine) *os.File {
-	path := filepath.Join(m.dir, of.name+".log")
-	log, err := os.Create(path)
+	log, err := os.CreateTemp(m.dir, of.name+"-*.log")
 	require.NoError(m.t, err)
 	var pipe *os.File
 	pipe, of.output, err = os.Pipe()
@@ -158,7 +157,7 @@ func (m *Machines) openLog(of *machine) *os.File {
 		copying.Wait()
 		_ = log.Close()
 		if m.t.Failed() {
-			logEnd(m.t, path, 40_000)
+			logEnd(m.t, log.Name(), 40_000)
 		}
 	})
 	return of.output
