@@ -15,7 +15,7 @@ import (
 // peer that is busy refuses too.
 const refusalsUntilPruned = 3
 
-// lastSettledEpoch returns the last epoch of which no more ATXs arrive in a layer, or else epoch 0, which has none.
+// lastSettledEpoch returns the epoch two before that of a layer, or at least epoch 0. No more of its ATXs are expected.
 func (s *Syncer) lastSettledEpoch(layer wire.LayerID) wire.EpochID {
 	const openEpochs = 2 // the epoch of the layer, and the one before
 	return max(s.cfg.Network.Epoch(layer), openEpochs) - openEpochs
@@ -65,6 +65,8 @@ func (v *survey) relistOlderEpochs(ctx context.Context) error {
 // relist returns nil when a witness has delivered an epoch, however long that takes. It fails as soon as the node has
 // missed gossip.
 func (v *survey) relist(ctx context.Context, publish wire.EpochID) error {
+	// While lacksOlderEpoch is set, no new survey is due. So it must not outlast the attempts at this epoch.
+	defer v.update(func() { v.lacksOlderEpoch = false })
 	v.startLists(publish, publish)
 	for refusals := 0; ; {
 		v.wasRefused = false

@@ -1,6 +1,8 @@
 package syncing
 
 import (
+	"context"
+	"io"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -82,6 +84,27 @@ func TestRelist_APrunedEpochIsNoEvidence(t *testing.T) {
 		n.connect(published, nil)
 		n.await("evidence", 6*layerTime, n.hasEvidence)
 		require.True(t, n.holds(oldLostATX))
+	})
+}
+
+// The peer delivers the pruned epoch, and then stalls at the one before.
+func TestRelist_ADeliveredEpochNoLongerCountsAsPruned(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restoredAmongStalePeers(t)
+		n.network.Connect(peertest.ID(99), &peertest.Peer{Store: prunedStore{n.history.holdings(published)}})
+		pass(6 * layerTime)
+		n.network.Disconnect(peertest.ID(99))
+		n.connect(published, &peertest.Lie{Tell: func(ctx context.Context, e peertest.Exchange, w io.Writer) error {
+			if e.Protocol == fetch.EpochInfo && n.holds(oldLostATX) {
+				<-ctx.Done()
+				return ctx.Err()
+			}
+			_, err := w.Write(e.Truth)
+			return err
+		}})
+		n.await("the wait for the next epoch", 6*layerTime, func() bool {
+			return n.holds(oldLostATX) && n.Status().Evidence == contract.EvidenceAwaited
+		})
 	})
 }
 
