@@ -149,13 +149,13 @@ func TestVerify_AJournalWithAnotherDatabaseAndAnotherBusIsACopy(t *testing.T) {
 			n.busURL = "nats://old"
 			require.NoError(t, journal.New(n.dir).Generated(t.Context(), a, b))
 			n.start()
-			n.busURL = "" // a command, such as identity list
-			n.start()
 			if c.movesDatabase {
 				copied := n.dump()
 				n.db = storetest.DB(t, schema)
 				n.load(copied, false)
 			}
+			n.busURL = "" // a command, such as identity import
+			n.start()
 			n.busURL = c.busURL
 			n.start()
 			require.Equal(t, [2]signing.Reason{c.expected, c.expected}, n.reasons())

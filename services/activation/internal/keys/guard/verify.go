@@ -48,7 +48,7 @@ func (g *Guard) verify(ctx context.Context) error {
 				g.refuseVotesUntilNow()
 				g.verified.Store(new(c.incarnation))
 			}
-			c.journal.AdoptFor(servers)
+			c.journal.AdoptFor(g.serversToName(c, servers))
 			return nil
 		},
 	})
@@ -83,6 +83,18 @@ func (g *Guard) presentServers(c *change, database foundDatabase) journal.Server
 		servers.Bus = wire.Sum([]byte(g.cfg.Bus)).String() // an address may contain a password
 	}
 	return servers
+}
+
+// serversToName returns the servers that the journal names from now on. A command cannot tell whether the bus has
+// changed with the database. So it leaves that comparison to the next start of the replica.
+func (g *Guard) serversToName(c *change, present journal.Servers) journal.Servers {
+	isCommand := g.cfg.replicated() && g.cfg.Bus == ""
+	named := c.journal.Servers()
+	belongsToReplica := c.journal.InPlace() && named.Bus != ""
+	if isCommand && belongsToReplica {
+		return named
+	}
+	return present
 }
 
 // distrustOldRecords changes the state of the identities whose records may lack a signature.
