@@ -51,3 +51,13 @@ func TestMigrate_RestoresACheckpointOnce(t *testing.T) {
 	require.Equal(t, layer+2, genesis.Restored)
 	require.EqualValues(t, 1, requests.Load())
 }
+
+// The accidents of whole nodes restore real dumps.
+func TestMigrate_ADumpReplacesNoDatabase(t *testing.T) {
+	dump := filepath.Join(t.TempDir(), "node.dump")
+	command := commandsOf(t, "--data-dir", t.TempDir(), "--restore-dump", dump)
+	require.Contains(t, command(exitError, "migrate"), "no such file")
+	require.NoError(t, os.WriteFile(dump, []byte("not a dump"), 0o600))
+	require.Contains(t, command(exitError, "migrate"), "not appear to be a valid archive")
+	require.Contains(t, command(exitError, "migrate"), "has a database")
+}

@@ -39,13 +39,16 @@ func New(ui *terminal.UI) *cobra.Command {
 			"With --config it also restores the checkpoint that the section recovery of that file names,\n" +
 			"unless the database has it already. All services must be stopped for that.\n\n" +
 			"--upgrade-postgres first converts a private Postgres to a newer major version. It needs the\n" +
-			"programs of both versions, and room for a copy. The old database remains in postgres/data.old.",
+			"programs of both versions, and room for a copy. The old database remains in postgres/data.old.\n\n" +
+			"--restore-dump first creates a private Postgres from a file of pg_dump --format=custom. The\n" +
+			"data directory must have no database.",
 	}
 	set := c.Flags()
 	f := &flags{set: set, dir: nodeconfig.DataDirFlag(set)}
 	set.StringVar(&f.database, "database", "", "`URL` of the Postgres database")
 	set.StringVar(&f.passfile, "passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
 	set.BoolVar(&f.upgrade, "upgrade-postgres", false, "convert the Postgres of --data-dir to a newer major version")
+	set.StringVar(&f.dump, "restore-dump", "", "create the Postgres of --data-dir from this `FILE` of pg_dump")
 	return command.WithRun(c, func(ctx context.Context) error { return f.migrate(ctx, ui) })
 }
 
@@ -54,6 +57,7 @@ type flags struct {
 	set                *pflag.FlagSet
 	dir                *string
 	database, passfile string
+	dump               string
 	upgrade            bool
 }
 
@@ -79,6 +83,11 @@ func (f *flags) findPrivate() error {
 func (f *flags) migrate(ctx context.Context, ui *terminal.UI) error {
 	if err := f.findPrivate(); err != nil {
 		return err
+	}
+	if f.dump != "" {
+		if err := f.restoreDump(ctx, ui.Stdout); err != nil {
+			return err
+		}
 	}
 	if f.upgrade {
 		if err := upgradePostgres(ctx, ui, f.database, *f.dir); err != nil {

@@ -1,0 +1,43 @@
+package migratecmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/database"
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+)
+
+// restoreDump creates the private Postgres from the file of --restore-dump. It never replaces a database.
+func (f *flags) restoreDump(ctx context.Context, out io.Writer) error {
+	if f.database != "" {
+		return command.Usagef("--restore-dump is only for --data-dir; restore an external Postgres with pg_restore")
+	}
+	dir := filepath.Join(*f.dir, postgres.Dir)
+	if postgres.HasDatabase(dir) {
+		return fmt.Errorf("--restore-dump: %s has a database; stop the node, and move that directory away", dir)
+	}
+	dump, err := os.Open(f.dump)
+	if err != nil {
+		return fmt.Errorf("--restore-dump: %w", err)
+	}
+	defer dump.Close()
+	url, stop, err := database.Reach(ctx, "", *f.dir)
+	if err != nil {
+		return err
+	}
+	defer stop()
+	if err := migrateWhenStopped(ctx, out, url); err != nil { // it creates the roles, which a dump lacks
+		return err
+	}
+	if err := postgres.RestoreDump(ctx, dir, url, dump); err != nil {
+		return fmt.Errorf("--restore-dump %s: %w; the new database in %s is empty, so delete it before you try again",
+			f.dump, err, dir)
+	}
+	fmt.Fprintf(out, "restored %s\n", f.dump)
+	return nil
+}
