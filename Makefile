@@ -285,8 +285,9 @@ verify: generate ## fail if generated files are stale
 test-all: ## run all slices, or those in SLICES, and print a table; again to resume; needs root and Docker
 	@scripts/checks all $(SLICES)
 
+NEEDS_MICROMAMBA = command -v micromamba >/dev/null || { echo "setup: install micromamba, which provides a newer Postgres" >&2; exit 1; }
 slice-extended: setup vectors ## tests of whole programs, all simulations, and tests with root, tools or the largest objects
-	@command -v micromamba >/dev/null || { echo "setup: install micromamba, which provides a newer Postgres" >&2; exit 1; }
+	@$(NEEDS_MICROMAMBA)
 	$(TEST) -count=1 ./cmd/... ./internal/testutil/simulation ./test/bench/... ./test/harness ./test/interop
 	$(TEST) -count=1 -run '_AsRoot|_WithTools' $(call with-tests,_AsRoot|_WithTools)
 	$(TEST) -count=1 -p 1 -run _Largest $(call with-tests,_Largest)
@@ -304,7 +305,8 @@ system-test-second:
 # Each commit draws other sequences.
 slice-accidents: SEED ?= 0x$(shell $(GIT) rev-parse --short=8 HEAD 2>/dev/null || echo 1)
 slice-accidents: run-setup ## draw accidents for whole nodes, and look for proofs of malfeasance; ROUNDS of ten sequences
-	$(TEST) -count=1 -timeout 0 -v ./test/accidents -rounds $(or $(ROUNDS),2) -seed $(SEED)
+	@$(NEEDS_MICROMAMBA)
+	$(TEST) -count=1 -timeout 0 -v -parallel 3 ./test/accidents -rounds $(or $(ROUNDS),2) -seed $(SEED)
 
 DIFFERENTIAL = rm -rf $(BUILD)/differential && mkdir -p $(BUILD)/differential && \
 	$(TEST) -count=1 -artifacts -outputdir $(BUILD)/differential ./test/differential

@@ -4,6 +4,8 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -20,6 +22,7 @@ var (
 	rounds = flag.Int("rounds", 2, "in how many rounds TestSequences draws; the network is restarted between them")
 	farms  = flag.Uint64("farms", 3, "how many farms run side by side")
 	each   = flag.Int64("sequences", 10, "how many sequences the farms share in a round")
+	only   = flag.String("only", "", "draw only the accidents of farms whose names match this regular expression")
 	seed   = flag.Uint64("seed", 1, "the seed of the sequences")
 )
 
@@ -54,11 +57,18 @@ func (f *farm) sequence() {
 	for range 1 + f.rand.IntN(3) {
 		f.start()
 		f.w.pass(f.anyMoment())
-		accident := accidents[f.rand.IntN(len(accidents))]
-		f.note("%s", accident.name)
-		accident.happen(f)
+		drawn := f.anyAccident()
+		f.note("%s", drawn.name)
+		drawn.happen(f)
 	}
 	f.settle()
+}
+
+func (f *farm) anyAccident() accident {
+	selected := regexp.MustCompile(*only)
+	candidates := slices.DeleteFunc(slices.Clone(accidents), func(a accident) bool { return !selected.MatchString(a.name) })
+	require.NotEmpty(f.t, candidates, "-only selects no accident")
+	return candidates[f.rand.IntN(len(candidates))]
 }
 
 // beforeRestart draws what an operator does with a stopped node of a network that has stopped.
@@ -77,6 +87,7 @@ func (f *farm) beforeRestart() {
 func TestSequences(t *testing.T) {
 	t.Parallel()
 	w, random := newWorld(t, 4), rand.New(rand.NewPCG(*seed, 0))
+	offerNewerPostgres(t)
 	var all []*farm
 	for i := range *farms {
 		all = append(all, w.newFarm(*seed, i+1))

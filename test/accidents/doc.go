@@ -11,6 +11,9 @@
 //
 //	go test ./test/accidents -timeout 0 -rounds 100 -farms 4 -seed 1
 //
+// -only selects accidents by their names. TestSequences needs micromamba, which provides a newer Postgres.
+// TestSilence checks that the wait for evidence stops no network whose other nodes have fallen silent.
+//
 // With -program and the program of release 0.1.0, TestKnownFaults finds its three faults. With that of release 0.2.0,
 // TestKnownFaultOfAStalePeer and TestKnownFaultsOfReplicas find theirs.
 // TestSequencesOfReplicas draws accidents for a node on two machines, in a network that is not restarted.

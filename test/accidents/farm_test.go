@@ -115,7 +115,7 @@ func (f *farm) await(what string, reached func(wire.NodeID, *pb.Identity) bool) 
 				api = pb.NewNodeServiceClient(f.node.Operator())
 				break
 			}
-			if reached(id, i) {
+			if i.State != pb.IdentityState_no_key && reached(id, i) {
 				done++
 			}
 		}

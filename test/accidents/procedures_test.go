@@ -11,17 +11,23 @@ import (
 	"github.com/smeshery/smeshery/test/harness"
 )
 
-// accidents are what a sequence is drawn from. Each begins with a running node, and may leave it stopped.
-var accidents = []struct {
+// accident begins with a running node, and may leave it stopped.
+type accident struct {
 	name   string
 	happen func(*farm)
-}{
+}
+
+// accidents are what a sequence is drawn from.
+var accidents = []accident{
 	{"crash", (*farm).crash},
 	{"back up", (*farm).backUp},
 	{"restore all", (*farm).restore},
 	{"restore a recent backup", func(f *farm) { f.backUp(); f.start(); f.w.pass(f.anyMoment()); f.restore() }},
 	{"restore all without a confirmation", func(f *farm) { f.restorePart("postgres", keyfile.Dir) }},
 	{"restore beside a stale peer, with a late uplink", (*farm).restoreBesideStalePeer},
+	{"restore all, and wrongly confirm that the network has stopped", (*farm).restoreInStoppedNetwork},
+	{"restore a base backup of the running node", (*farm).restoreBaseBackup},
+	{"restore a dump of the running node", (*farm).restoreDump},
 	{"restore the database", func(f *farm) { f.restorePart("postgres") }},
 	{"restore the keys", func(f *farm) { f.restorePart(keyfile.Dir) }},
 	{"lose the database", (*farm).loseDatabase},
@@ -30,6 +36,11 @@ var accidents = []struct {
 	{"run with a wrong clock", (*farm).runWithWrongClock},
 	{"prune", (*farm).prune},
 	{"move", func(f *farm) { f.awaitActive(); f.move() }},
+	{"rename the data directory", (*farm).renameDir},
+	{"move the data directory to another disk", (*farm).moveToOtherDisk},
+	{"upgrade Postgres", (*farm).upgradePostgres},
+	{"go back to go-spacemesh, and import its directory", (*farm).importDirectory},
+	{"go back to go-spacemesh, and import a pack", (*farm).importPack},
 	{"start a copy beside the node", (*farm).runCopy},
 }
 
@@ -60,6 +71,12 @@ func (f *farm) backUp() {
 func (f *farm) restore() {
 	f.restorePart("postgres", keyfile.Dir)
 	f.resume()
+}
+
+// restoreInStoppedNetwork follows docs/concepts/signing.md.
+func (f *farm) restoreInStoppedNetwork() {
+	f.restore()
+	f.command("identity", "resume", "--all", "--network-stopped", "--yes")
 }
 
 // restoreBesideStalePeer restores the node while its only peer is a node without identities from the same backup. The
@@ -102,21 +119,44 @@ func (f *farm) importSnapshot() {
 	f.command("snapshot", "import", f.w.snapshot(f.t))
 }
 
-// move follows docs/operations/identities.md.
-func (f *farm) move() {
+// replaceDir stops the node, has a new data directory created, and deletes the old one.
+func (f *farm) replaceDir(create func(dir string)) {
 	f.stop()
-	old, files := f.dir, f.t.TempDir()
+	dir := f.newDir()
+	create(dir)
+	require.NoError(f.t, os.RemoveAll(f.dir))
+	f.dir = dir
+}
+
+func (f *farm) renameDir() { f.replaceDir(func(dir string) { f.shell("mv", f.dir, dir) }) }
+
+// moveToOtherDisk follows docs/operations/backups.md.
+func (f *farm) moveToOtherDisk() {
+	f.replaceDir(func(dir string) { f.shell("cp", "-a", f.dir, dir) })
+	f.resume()
+}
+
+// exportIdentities retires all identities, and returns the directory that has a file with the name of each.
+func (f *farm) exportIdentities() string {
+	files := f.t.TempDir()
 	for _, key := range f.keys {
 		f.command("identity", "export", key.Name, filepath.Join(files, key.Name))
 	}
-	f.dir = f.newDir()
-	harness.Stdout(f.t, "migrate", "--data-dir", f.dir)
+	return files
+}
+
+// move follows docs/operations/identities.md.
+func (f *farm) move() {
+	f.stop()
+	files := f.exportIdentities()
+	f.replaceDir(func(dir string) {
+		harness.Stdout(f.t, "migrate", "--data-dir", dir)
+		f.shell("mv", filepath.Join(f.dir, "post"), dir)
+	})
 	for _, key := range f.keys {
 		require.NoError(f.t, keyfile.Store(filepath.Join(f.dir, keyfile.Dir), key))
 		f.command("identity", "import", filepath.Join(files, key.Name), "--yes")
 	}
-	f.shell("mv", filepath.Join(old, "post"), f.dir)
-	require.NoError(f.t, os.RemoveAll(old))
 }
 
 // runCopy starts the backup by mistake, while the node runs.
