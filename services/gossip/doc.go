@@ -11,7 +11,7 @@
 //
 // Invariants:
 //   - Messages that the network does not accept are redelivered, as long as their stream stores them.
-//   - Votes are useless after their round: those older than VoteTTL are dropped.
+//   - Votes are useless after their round: those that the network has refused for VoteTTL are dropped.
 //
 // Failure: after a crash between publishing and acknowledging, a message is published again. Peers
 // drop the duplicate by its gossip id (spec 08 §4.1).

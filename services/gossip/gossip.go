@@ -29,7 +29,7 @@ import (
 type Config struct {
 	// Network has the names and the times of topics. With hare4, full lists of its messages are served to peers.
 	Network network.Params
-	// VoteTTL is the age after which votes are dropped instead of published; 0 is 10 s.
+	// VoteTTL is how long a vote is offered to a network that refuses it; 0 is 10 s.
 	VoteTTL time.Duration
 	// Standalone: this node is the whole network, and always synced.
 	Standalone bool

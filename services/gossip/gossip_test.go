@@ -111,11 +111,20 @@ func TestRelay_RetriesAfterNetworkError(t *testing.T) {
 
 func TestRelay_DropsExpiredVotes(t *testing.T) {
 	w := start(t, Config{VoteTTL: time.Nanosecond})
+	w.peers.fail(1)
 	w.publish(contract.TopicHare3, "1", "a")
 	w.await(contract.TopicHare3, expired)
+	w.peers.fail(1)
 	w.publish(contract.TopicATX, "2", "b") // does not expire
 	require.Equal(t, "atx:b", <-w.peers.sent)
 	require.Len(t, w.peers.got, 1)
+}
+
+// With a clock that is ahead of the NATS server's, each vote looks old.
+func TestRelay_PublishesAVoteThatOnlyLooksOld(t *testing.T) {
+	w := start(t, Config{VoteTTL: time.Nanosecond})
+	w.publish(contract.TopicHare3, "1", "a")
+	w.await(contract.TopicHare3, published)
 }
 
 func TestFetch_WithoutPeers(t *testing.T) {

@@ -40,8 +40,10 @@ func (s *Service) relay(ctx context.Context, topic contract.GossipTopic) error {
 
 // publish publishes a message to the network. If it returns an error, the message is redelivered.
 func (s *Service) publish(topic contract.GossipTopic, d *bus.Delivery[[]byte]) error {
-	if age := time.Since(d.Stored); votes[topic] && age > s.cfg.VoteTTL {
-		s.deps.Log.Warn("vote expired before it was published", telemetry.KeyTopic, topic, "age", age)
+	// The attempts measure the time, because the clocks of this machine and of the NATS server may differ.
+	triedFor := time.Duration(d.Attempt-1) * redeliveryDelay
+	if votes[topic] && triedFor > s.cfg.VoteTTL {
+		s.deps.Log.Warn("vote expired before it was published", telemetry.KeyTopic, topic, "attempts", d.Attempt)
 		s.metrics.count(topic, expired)
 		return nil
 	}
