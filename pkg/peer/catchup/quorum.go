@@ -1,14 +1,14 @@
 package catchup
 
-// Witnesses is the number of peers whose lists it takes to know that one is honest.
-const Witnesses = 2
+// MinAgreeing is the number of peers whose lists it takes to know that one is honest.
+const MinAgreeing = 2
 
 // Panel is the number of peers that are asked at least. Two of them that collude complete nothing, and a slow one
 // delays nothing.
 const Panel = 4
 
 // Required returns how many of the peers that were asked must agree before the others are no longer awaited.
-func Required(asked int) int { return max(Witnesses, min(asked, Panel)-1) }
+func Required(asked int) int { return max(MinAgreeing, min(asked, Panel)-1) }
 
 // Result is how a peer's task ended. A task reads a list of the peer, and fetches what the node lacks of it.
 type Result uint8

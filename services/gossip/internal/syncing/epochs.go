@@ -88,7 +88,7 @@ func (s *Syncer) recordSource(ctx context.Context, publish wire.EpochID, from pe
 // completeEpochs fetches the ATXs of the past epochs before end that need further sources (spec 08 §8.3 step 1).
 func (s *Syncer) completeEpochs(ctx context.Context, end wire.EpochID) error {
 	for s.nextEpoch < end {
-		next, err := s.runEpochsRound(ctx, s.nextEpoch, end, catchup.Witnesses) // confirmEpochs finds further ones
+		next, err := s.runEpochsRound(ctx, s.nextEpoch, end, catchup.MinAgreeing) // confirmEpochs finds further ones
 		if err = s.forgiveAfterRetries(err); err != nil {
 			return err
 		}

@@ -57,12 +57,15 @@ func (s *Syncer) updateTurnout(ctx context.Context) error {
 	}
 	witnessed := false
 	s.update(func() {
-		witnessed = s.witnessed
 		s.turnout = turnoutSummary{
 			hasNoOthers: turnout.HasNoOthers(),
 			inNetwork:   turnout.InNetwork(),
 			silent:      turnout.Silent() && s.lastComplete >= layers.First, // otherwise it is this node that lags
 		}
+		if s.turnout.silent { // the node may be cut off together with its peers, and then misses ATXs
+			s.witnessed = false
+		}
+		witnessed = s.witnessed
 	})
 	if !witnessed || !turnout.InNetwork() {
 		return nil

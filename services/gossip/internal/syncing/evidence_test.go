@@ -157,3 +157,35 @@ func TestEvidence_ALeaderMissesItsDutyBeforeAStalePeerCountsWithCopiedBallots(t 
 		require.Equal(t, contract.EvidenceAwaited, n.Status().Evidence)
 	})
 }
+
+func TestEvidence_ManyStalePeersDoNotEndTheAsking(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restored(t)
+		witness := n.connect(without(lostATXs...), nil)
+		for range maxAsked - 1 {
+			n.connect(outdated, nil).Unlimited = true
+		}
+		n.start()
+		n.await("evidence", 3*layerTime, n.hasEvidence)
+		witness.Store.(*holdings).putAll(everything)
+		n.await("the lost ATXs", layerTime, func() bool { return n.holds(lostATXs[2]) })
+	})
+}
+
+// The node keeps its peer, so it notices no gap.
+func TestEvidence_EndsWhenTheNodeIsCutOffWithItsPeers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restored(t)
+		n.holdings = n.history.holdings(outdated)
+		cutOff := n.connect(n.history.before(now), nil)
+		cutOff.Unlimited = true
+		n.start()
+		n.await("evidence", layerTime, n.hasEvidence)
+		pass(6 * layerTime)
+		require.True(t, n.Status().Silent)
+		require.Equal(t, contract.EvidenceAwaited, n.Status().Evidence)
+
+		cutOff.Store.(*holdings).putAll(everything)
+		n.await("evidence", 4*layerTime, n.hasEvidence)
+	})
+}

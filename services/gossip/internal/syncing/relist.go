@@ -45,7 +45,7 @@ func (v *survey) relistOlderEpochs(ctx context.Context) error {
 		return err
 	}
 	older := &survey{
-		Syncer: v.Syncer, onlyWitnesses: true, gapsBefore: v.gapsBefore, began: v.began,
+		Syncer: v.Syncer, onlyWitnesses: true, isRelisting: true, gapsBefore: v.gapsBefore, began: v.began,
 		witnesses: v.witnesses, useless: make(map[peer.ID]bool),
 	}
 	for publish := v.epochs.first - 1; publish >= v.firstEpoch(); publish-- { // both are at least 1
@@ -82,7 +82,7 @@ func (v *survey) relist(ctx context.Context, publish wire.EpochID) error {
 		pause := v.cfg.Interval
 		if refusals >= refusalsUntilPruned {
 			v.reportPruned(publish)
-			pause = v.cfg.Network.LayerDuration
+			pause = v.cfg.Network.LayerDuration / 4 // much less than the time for which a stale peer counts as lagging
 		}
 		clear(v.useless)
 		if err := v.sleepUnlessInterrupted(ctx, pause); err != nil {

@@ -87,6 +87,18 @@ func TestRelist_APrunedEpochIsNoEvidence(t *testing.T) {
 	})
 }
 
+func TestRelist_AnEmptyListOfAKnownEpochIsNoEvidence(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := restoredAmongStalePeers(t)
+		n.connect(func(hash wire.Hash32, o object) bool {
+			isOfLostEpoch := o.kind == wire.HintATX && o.place == lastPublished
+			return published(hash, o) && !isOfLostEpoch
+		}, nil)
+		pass(6 * layerTime)
+		require.Equal(t, contract.EvidenceImpossible, n.Status().Evidence)
+	})
+}
+
 // The peer delivers the pruned epoch, and then stalls at the one before.
 func TestRelist_ADeliveredEpochNoLongerCountsAsPruned(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

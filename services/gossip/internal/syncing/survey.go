@@ -3,6 +3,7 @@ package syncing
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -25,6 +26,8 @@ type survey struct {
 	onlyWitnesses bool
 	// expectsWitness is set if, in addition, the node has received the ballots of the network from somewhere.
 	expectsWitness bool
+	// isRelisting is set for the survey of an older epoch, which a peer may never have had.
+	isRelisting bool
 	// gapsBefore is the number of gaps when the survey began.
 	gapsBefore int
 	epochs     *surveyedEpochs
@@ -72,7 +75,9 @@ type answer struct {
 	// nearlyDelivered: at most a few of the ATXs were not available.
 	whole, nearlyDelivered, gone bool
 	isWitness                    bool
-	err                          error
+	// omitsAll: the peer lists no ATX, although the node has some.
+	omitsAll bool
+	err      error
 }
 
 var (
@@ -188,6 +193,7 @@ func (v *survey) startLists(first, last wire.EpochID) {
 // all peers are asked again after half a layer.
 func (v *survey) askWhileIdentitiesListen(ctx context.Context) {
 	v.onlyWitnesses = true
+	maps.DeleteFunc(v.done, func(_ peer.ID, isWhole bool) bool { return !isWhole }) // stale peers are never enough
 	halfLayer := v.cfg.Network.LayerDuration / 2
 	if finished := v.askFor(ctx, halfLayer); finished {
 		return
@@ -280,6 +286,11 @@ func (v *survey) shouldEnd() bool {
 
 func (v *survey) add(a answer) {
 	delete(v.open, a.from)
+	if v.isRelisting && a.omitsAll { // it counts like a refusal
+		v.wasRefused = true
+		v.useless[a.from] = true
+		return
+	}
 	v.hasUsableList = v.hasUsableList || a.nearlyDelivered
 	if a.nearlyDelivered && a.isWitness {
 		v.hasWitness = true
@@ -365,6 +376,7 @@ func (v *survey) fetchATXs(ctx context.Context, from peer.ID) answer {
 		epochs = epochs[len(lists):]
 	}
 	return answer{
-		from: from, whole: listsAny && !listsTooFew, nearlyDelivered: !claimed.isDubious(), err: claimed.err(),
+		from: from, whole: listsAny && !listsTooFew, omitsAll: !listsAny && listsTooFew,
+		nearlyDelivered: !claimed.isDubious(), err: claimed.err(),
 	}
 }
