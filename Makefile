@@ -318,7 +318,7 @@ slice-farm: setup ## draw accidents for disks, follow all advice, and look for l
 
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
-	$(TEST) -count=1 -v -parallel 4 -exec 'unshare --net --mount' -run 'TestMachines/$(CELLS)' ./test/replicas
+	$(TEST) -count=1 -v -parallel 5 -exec 'unshare --net --mount' -run 'TestMachines/$(CELLS)' ./test/replicas
 
 slice-upgrade: run-setup ## earn with the program of the last release, upgrade, and try to go back
 	@tree=$$(scripts/last-release tree) && $(THRIFTY) $(MAKE) --no-print-directory -C "$$tree" build LDFLAGS="$(LAST_LDFLAGS)"

@@ -50,23 +50,29 @@ func (f *farm) sequence() {
 	for f.backup == "" || f.dir == "" {
 		f.settle()
 		if f.dir != "" {
-			f.w.pass(f.anyMoment())
+			f.w.awaitMoment(f.anyMoment())
 			f.backUp()
 		}
 	}
+	f.mustNotHalt = true
 	for range 1 + f.rand.IntN(3) {
 		f.start()
-		f.w.pass(f.anyMoment())
+		f.w.awaitMoment(f.anyMoment())
 		drawn := f.anyAccident()
 		f.note("%s", drawn.name)
+		if slices.ContainsFunc(graveAccidents, func(a accident) bool { return a.name == drawn.name }) {
+			f.mustNotHalt = false
+		}
 		drawn.happen(f)
 	}
 	f.settle()
+	f.mustNotHalt = false
 }
 
 func (f *farm) anyAccident() accident {
 	selected := regexp.MustCompile(*only)
-	candidates := slices.DeleteFunc(slices.Clone(accidents), func(a accident) bool { return !selected.MatchString(a.name) })
+	candidates := slices.Concat(ordinaryAccidents, graveAccidents)
+	candidates = slices.DeleteFunc(candidates, func(a accident) bool { return !selected.MatchString(a.name) })
 	require.NotEmpty(f.t, candidates, "-only selects no accident")
 	return candidates[f.rand.IntN(len(candidates))]
 }
@@ -130,7 +136,7 @@ func TestKnownFaults(t *testing.T) {
 		})
 		f.backUp()
 		f.await("publish", func(id wire.NodeID, _ *pb.Identity) bool { return w.observer.Last(id).PublishEpoch > 0 })
-		w.pass(9 * time.Second) // until peers no longer offer the ATXs by gossip
+		w.awaitMoment(9 * time.Second) // until peers no longer offer the ATXs by gossip
 		f.restore()
 		f.settle()
 	})
@@ -155,7 +161,7 @@ func TestKnownFaultOfAStalePeer(t *testing.T) {
 	w := newWorld(t, 16)
 	f := w.newFarm(1, 1)
 	f.settle()
-	w.pass(w.period/2 + layer) // the identities have registered
+	w.awaitMoment(w.period/2 + layer) // the identities have registered
 	f.backUp()
 	f.settle()
 	f.restoreBesideStalePeer()
@@ -167,6 +173,6 @@ func withHistory(t *testing.T) (*world, *farm, string) {
 	w := newWorld(t, 8)
 	f := w.newFarm(1, 1)
 	f.await("earn", func(_ wire.NodeID, i *pb.Identity) bool { return i.LastReward != nil })
-	w.pass(w.period - 4*time.Second)
+	w.awaitMoment(w.period - 4*time.Second)
 	return w, f, w.snapshot(t)
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/smeshery/smeshery/test/harness"
 )
 
-// cluster is a farm whose node runs on two machines, with external servers. Each machine is a process with all services
-// and a directory of its own, and the machines are each other's peers.
+// cluster is a farm whose node runs on two machines, with external servers. Each machine is one process with a
+// directory of its own, and the machines are each other's peers. Only the first has the PoST data and its worker.
 type cluster struct {
 	*farm
 	server   *postgres.Server
@@ -169,8 +169,8 @@ func (c *cluster) replaceDatabase(source string) {
 	c.dropDatabase(old)
 }
 
-func (c *cluster) hasHaltedIdentities() (halted bool) {
-	db := storetest.Open(c.t, c.server.URL(c.database), "")
+func (c *cluster) hasHaltedIdentities(database string) (halted bool) {
+	db := storetest.Open(c.t, c.server.URL(database), "")
 	defer db.Close()
 	const query = "SELECT EXISTS (SELECT FROM activation.signing_records WHERE state = 'halted')"
 	require.NoError(c.t, db.QueryRow(c.t.Context(), query).Scan(&halted))
@@ -196,7 +196,7 @@ func (c *cluster) settle() {
 		c.startMachines()
 		c.w.passLayers(1)
 		c.w.requireNoProof(c.t)
-		if c.hasHaltedIdentities() {
+		if c.hasHaltedIdentities(c.database) {
 			c.note("resume")
 			c.resume()
 		}

@@ -7,7 +7,7 @@
 // publish again, or the node must say truthfully that the network lacks its last ATX.
 //
 // The sequences leave out the cases that docs/concepts/signing.md lists as unsafe in any design. A seed determines
-// the accidents and their moments, but not the timing of the processes.
+// the order in which each farm draws. The timing of the processes decides how far each farm gets in a round.
 //
 //	go test ./test/accidents -timeout 0 -rounds 100 -farms 4 -seed 1
 //

@@ -29,6 +29,8 @@ type farm struct {
 	keys              []keyfile.Identity
 	// node is nil while it is stopped.
 	node *harness.Node
+	// mustNotHalt is set while the sequence has had only ordinary accidents.
+	mustNotHalt bool
 }
 
 func (w *world) newFarm(seed, number uint64) *farm {
@@ -109,6 +111,7 @@ func (f *farm) await(what string, reached func(wire.NodeID, *pb.Identity) bool) 
 			var id wire.NodeID
 			require.NoError(f.t, id.UnmarshalText([]byte(i.Id)))
 			if i.Signing.GetState() == pb.SigningState_SIGNING_STATE_HALTED {
+				require.False(f.t, f.mustNotHalt, "%s is halted without need: %s", i.Name, i.Signing.Reason)
 				f.note("resume after %s", i.Signing.Reason)
 				f.resume()
 				f.start()

@@ -123,8 +123,8 @@ func (w *world) memberSettings(direct ...string) settings {
 
 func (w *world) epoch() wire.EpochID { return w.params.Epoch(w.params.Clock().LayerAt(time.Now())) }
 
-// pass lets the network run until the next time that is so far into an epoch.
-func (w *world) pass(moment time.Duration) {
+// awaitMoment lets the network run until the next time that is so far into an epoch.
+func (w *world) awaitMoment(moment time.Duration) {
 	at := w.params.Clock().Start(w.params.FirstLayer(w.epoch())).Add(moment)
 	if at.Before(time.Now()) {
 		at = at.Add(w.period)
@@ -132,12 +132,15 @@ func (w *world) pass(moment time.Duration) {
 	_ = clock.Clock{Now: time.Now}.Sleep(w.t.Context(), at) // it fails only after the test
 }
 
+func (w *world) awaitNextEpoch() { w.awaitMoment(0) }
+
 // layersToSign is the time in which a node that has just started can sync, listen and sign.
 const layersToSign = 7
 
 // passLayers lets the network run for some layers.
-func (w *world) passLayers(n time.Duration) {
-	_ = clock.Clock{Now: time.Now}.Sleep(w.t.Context(), time.Now().Add(n*layer)) // it fails only after the test
+func (w *world) passLayers(n int) {
+	end := time.Now().Add(time.Duration(n) * layer)
+	_ = clock.Clock{Now: time.Now}.Sleep(w.t.Context(), end) // it fails only after the test
 }
 
 // snapshot exports the founder's history.
@@ -157,7 +160,14 @@ func (w *world) restart(state string, harder bool) {
 		args = append(args, "--trust-post-parameters")
 	}
 	w.restarted = w.epoch()
-	if !harder || w.create(changed, args...) != nil {
+	var refusal error
+	if harder {
+		refusal = w.create(changed, args...)
+	}
+	if refusal != nil {
+		require.ErrorContains(w.t, refusal, "PoST")
+	}
+	if !harder || refusal != nil {
 		require.NoError(w.t, w.create(old, args...))
 	}
 	w.founder.Dir += "+" // it has nothing but the state

@@ -17,28 +17,32 @@ type accident struct {
 	happen func(*farm)
 }
 
-// accidents are what a sequence is drawn from.
-var accidents = []accident{
+// ordinaryAccidents keep the keys with their signing records in place, so they must halt no identity.
+var ordinaryAccidents = []accident{
 	{"crash", (*farm).crash},
 	{"back up", (*farm).backUp},
+	{"restore the database", func(f *farm) { f.restorePart("postgres") }},
+	{"lose the database", (*farm).loseDatabase},
+	{"start from a snapshot", (*farm).importSnapshot},
+	{"prune", (*farm).prune},
+	{"rename the data directory", (*farm).renameDir},
+	{"upgrade Postgres", (*farm).upgradePostgres},
+}
+
+// graveAccidents may need a confirmation, alone or together with another accident.
+var graveAccidents = []accident{
 	{"restore all", (*farm).restore},
-	{"restore a recent backup", func(f *farm) { f.backUp(); f.start(); f.w.pass(f.anyMoment()); f.restore() }},
+	{"restore a recent backup", (*farm).restoreRecentBackup},
 	{"restore all without a confirmation", func(f *farm) { f.restorePart("postgres", keyfile.Dir) }},
 	{"restore beside a stale peer, with a late uplink", (*farm).restoreBesideStalePeer},
 	{"restore all, and wrongly confirm that the network has stopped", (*farm).restoreInStoppedNetwork},
 	{"restore a base backup of the running node", (*farm).restoreBaseBackup},
 	{"restore a dump of the running node", (*farm).restoreDump},
-	{"restore the database", func(f *farm) { f.restorePart("postgres") }},
 	{"restore the keys", func(f *farm) { f.restorePart(keyfile.Dir) }},
-	{"lose the database", (*farm).loseDatabase},
 	{"lose all but the key files", func(f *farm) { f.remove("postgres", "nats", "identities/signing") }},
-	{"start from a snapshot", (*farm).importSnapshot},
 	{"run with a wrong clock", (*farm).runWithWrongClock},
-	{"prune", (*farm).prune},
 	{"move", func(f *farm) { f.awaitActive(); f.move() }},
-	{"rename the data directory", (*farm).renameDir},
 	{"move the data directory to another disk", (*farm).moveToOtherDisk},
-	{"upgrade Postgres", (*farm).upgradePostgres},
 	{"go back to go-spacemesh, and import its directory", (*farm).importDirectory},
 	{"go back to go-spacemesh, and import a pack", (*farm).importPack},
 	{"start a copy beside the node", (*farm).runCopy},
@@ -71,6 +75,13 @@ func (f *farm) backUp() {
 func (f *farm) restore() {
 	f.restorePart("postgres", keyfile.Dir)
 	f.resume()
+}
+
+func (f *farm) restoreRecentBackup() {
+	f.backUp()
+	f.start()
+	f.w.awaitMoment(f.anyMoment())
+	f.restore()
 }
 
 // restoreInStoppedNetwork follows docs/concepts/signing.md.
@@ -165,8 +176,8 @@ func (f *farm) runCopy() {
 	f.shell("cp", "-a", f.backup, dir)
 	require.NoError(f.t, os.RemoveAll(filepath.Join(dir, "p2p")))
 	twin := f.launch(f.w.config, dir)
-	f.w.pass(0)
-	f.w.pass(f.w.period - layer) // it had its chance to publish, register and vote
+	f.w.awaitNextEpoch()
+	f.w.awaitMoment(f.w.period - layer) // it had its chance to publish, register and vote
 	twin.Interrupt()
 	require.NoError(f.t, os.RemoveAll(dir))
 }

@@ -82,10 +82,13 @@ func (c *cluster) moveOneMachine(nats *harness.NATS) {
 	c.startMachines()
 	c.stopMachine(1)
 	c.startMachine(1, launch{database: moved, nats: nats})
-	c.w.pass(0)
-	c.w.pass(0)
-	c.w.pass(c.w.period - layer)
+	c.w.awaitNextEpoch()
+	c.w.awaitNextEpoch()
+	c.w.awaitMoment(c.w.period - layer)
 	c.stopMachine(1)
+	if sharesNoServer := nats != c.nats; sharesNoServer {
+		require.True(c.t, c.hasHaltedIdentities(moved))
+	}
 	c.dropDatabase(moved)
 }
 
@@ -109,7 +112,7 @@ func (c *cluster) runWithWrongClock() {
 func (c *cluster) sequence() {
 	for range 1 + c.rand.IntN(3) {
 		c.startMachines()
-		c.w.pass(c.anyMoment())
+		c.w.awaitMoment(c.anyMoment())
 		accident := accidentsOfReplicas[c.rand.IntN(len(accidentsOfReplicas))]
 		c.note("%s", accident.name)
 		accident.happen(c)
@@ -125,7 +128,7 @@ func TestSequencesOfReplicas(t *testing.T) {
 	w := newWorld(t, 4)
 	c := w.newCluster()
 	c.settle()
-	w.pass(c.anyMoment())
+	w.awaitMoment(c.anyMoment())
 	c.backUp()
 	for range *rounds * sequencesOfReplicas {
 		c.sequence()
@@ -142,7 +145,7 @@ func TestKnownFaultsOfReplicas(t *testing.T) {
 		w := newWorld(t, 16) // long enough for a restore and a start
 		c := w.newCluster()
 		c.awaitATXs(1)
-		w.pass(w.period/2 + layer) // the identities have registered
+		w.awaitMoment(w.period/2 + layer) // the identities have registered
 		c.backUp()
 		c.startMachines()
 		lost := w.epoch() + 1

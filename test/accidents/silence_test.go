@@ -63,7 +63,7 @@ func withVotingFarm(t *testing.T) (*world, *farm) {
 	w := newWorld(t, 12)
 	f := w.newFarm(1, 1)
 	f.await("earn", func(_ wire.NodeID, i *pb.Identity) bool { return i.LastReward != nil })
-	w.pass(w.period/2 + layer)
+	w.awaitMoment(w.period/2 + layer)
 	return w, f
 }
 
@@ -79,11 +79,11 @@ func silence(t *testing.T, n *harness.Node) {
 // proposals in both. Nobody else signs.
 func (w *world) requireSigning(keys []keyfile.Identity) {
 	w.t.Helper()
-	w.pass(0)
+	w.awaitNextEpoch()
 	for range 2 {
 		epoch := w.epoch()
 		before := w.observer.Counts()[contract.TopicProposal]
-		w.pass(0)
+		w.awaitNextEpoch()
 		require.Greater(w.t, w.observer.Counts()[contract.TopicProposal], before, "proposals in epoch %d", epoch)
 		for _, key := range keys {
 			require.Equal(w.t, epoch, w.observer.Last(key.Key.NodeID()).PublishEpoch, "the last ATX of %s", key.Name)

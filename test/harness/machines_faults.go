@@ -17,6 +17,7 @@ import (
 const (
 	UplinkCut   Fault = "uplink-cut"
 	ClockBehind Fault = "clock-behind"
+	ClockAhead  Fault = "clock-ahead"
 	LogNotRead  Fault = "log-not-read"
 	HungActor   Fault = "hung-actor"
 )
@@ -30,9 +31,9 @@ func (m *Machines) Inject(fault Fault) (repair func()) {
 	case UplinkCut:
 		return m.cutUplink(victim)
 	case ClockBehind:
-		victim.clock.Shift(-time.Minute)
-		require.WithinDuration(m.t, time.Now().Add(-time.Minute), ClockAt(m.t, victim.metrics), 5*time.Second)
-		return func() { victim.clock.Shift(0) }
+		return m.shiftClock(victim, -time.Minute)
+	case ClockAhead:
+		return m.shiftClock(victim, time.Minute)
 	case LogNotRead:
 		return victim.stallLog()
 	default:
@@ -48,7 +49,14 @@ func (m *Machines) leader() *machine {
 	if name == m.machines[0].name {
 		return m.machines[0]
 	}
+	require.Equal(m.t, m.machines[1].name, name)
 	return m.machines[1]
+}
+
+func (m *Machines) shiftClock(of *machine, shift time.Duration) (repair func()) {
+	of.clock.Shift(shift)
+	require.WithinDuration(m.t, time.Now().Add(shift), ClockAt(m.t, of.metrics), 5*time.Second)
+	return func() { of.clock.Shift(0) }
 }
 
 // cutUplink drops the packets of a machine to the PoET, the bootstrap server, the peer and the other machine.
@@ -60,10 +68,13 @@ func (m *Machines) cutUplink(of *machine) (repair func()) {
 	}
 	table := fmt.Sprint("table ip machine", of.group)
 	OutputOf(m.t, exec.Command("nft", fmt.Sprintf(`%s { chain cut { type filter hook output priority 0;
-		meta skgid %d tcp dport {%s, %s, %s, %s, %s} drop; tcp sport %s drop; }; }`,
+		meta skgid %d tcp dport {%s, %s, %s, %s, %s} counter drop; tcp sport %s drop; }; }`,
 		table, of.group, port(m.uplink.p2p), port(m.uplink.poet), port(m.uplink.bootstrap),
 		port(m.machines[0].p2p), port(m.machines[1].p2p), port(of.p2p))))
-	return func() { OutputOf(m.t, exec.Command("nft", "delete "+table)) }
+	return func() {
+		require.Regexp(m.t, "counter packets [1-9]", OutputOf(m.t, exec.Command("nft", "list "+table)))
+		OutputOf(m.t, exec.Command("nft", "delete "+table))
+	}
 }
 
 // stallLog stops reading the log, and fills its pipe.
@@ -88,11 +99,18 @@ func (m *Machines) hangProposals(of *machine) (repair func()) {
 	execute(fmt.Sprintf(`
 		CREATE SCHEMA fault;
 		CREATE TABLE fault.lasting AS SELECT true;
+		CREATE SEQUENCE fault.hangs;
 		CREATE FUNCTION fault.hang() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS $$ BEGIN
+			PERFORM nextval('fault.hangs');
 			WHILE EXISTS (SELECT FROM fault.lasting) LOOP PERFORM pg_sleep(0.5); END LOOP;
 			RETURN NULL;
 		END $$;
 		CREATE TRIGGER hang BEFORE INSERT ON consensus.built
 			WHEN (starts_with(current_setting('application_name'), '%s')) EXECUTE FUNCTION fault.hang()`, of.name))
-	return func() { execute("DELETE FROM fault.lasting") }
+	return func() {
+		hasHung, err := store.Query[bool](m.t.Context(), m.admin, "SELECT is_called FROM fault.hangs").One()
+		require.NoError(m.t, err)
+		require.True(m.t, hasHung)
+		execute("DELETE FROM fault.lasting")
+	}
 }

@@ -15,7 +15,9 @@ import (
 // Each fault lasts for an epoch, and so for a whole window of the PoET. It has a network of its own, whose peer says
 // what the node has earned.
 func TestMachines_AsRoot(t *testing.T) {
-	faults := []harness.Fault{harness.UplinkCut, harness.ClockBehind, harness.LogNotRead, harness.HungActor}
+	faults := []harness.Fault{
+		harness.UplinkCut, harness.ClockBehind, harness.ClockAhead, harness.LogNotRead, harness.HungActor,
+	}
 	for i, fault := range faults {
 		t.Run(string(fault), func(t *testing.T) {
 			t.Parallel()
