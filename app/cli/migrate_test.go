@@ -53,11 +53,19 @@ func TestMigrate_RestoresACheckpointOnce(t *testing.T) {
 }
 
 // The accidents of whole nodes restore real dumps.
-func TestMigrate_ADumpReplacesNoDatabase(t *testing.T) {
-	dump := filepath.Join(t.TempDir(), "node.dump")
-	command := commandsOf(t, "--data-dir", t.TempDir(), "--restore-dump", dump)
-	require.Contains(t, command(exitError, "migrate"), "no such file")
+func TestMigrate_AMistakeInARestoreLeavesNoDatabaseAndReplacesNone(t *testing.T) {
+	dir, dump := t.TempDir(), filepath.Join(t.TempDir(), "node.dump")
+	command := commandsOf(t, "--data-dir", dir)
+	require.Contains(t, command(exitError, "migrate", "--restore-dump", dump), "no such file")
 	require.NoError(t, os.WriteFile(dump, []byte("not a dump"), 0o600))
-	require.Contains(t, command(exitError, "migrate"), "not appear to be a valid archive")
-	require.Contains(t, command(exitError, "migrate"), "has a database")
+	require.Contains(t, command(exitError, "migrate", "--restore-dump", dump), "not appear to be a valid archive")
+	command(exitOK, "identity", "create")
+	resume := []string{
+		"identity", "resume", "--all", "--yes", "--preset", "fastnet", "--genesis-time", "2026-01-01T00:00:00Z",
+	}
+	require.Contains(t, command(exitError, resume...), "has no database")
+	require.NoDirExists(t, filepath.Join(dir, "postgres"))
+
+	command(exitOK, "migrate")
+	require.Contains(t, command(exitError, "migrate", "--restore-dump", dump), "has a database")
 }

@@ -18,7 +18,7 @@ import (
 // changeStopped changes the tables of activation of a stopped node, between two entries in the audit. It is the only
 // way in which a command opens a node's database, apart from migrate.
 func (f *identityFlags) changeStopped(ctx context.Context, description string, do func(*store.DB) error) error {
-	url, stop, err := database.Reach(ctx, *f.database, *f.dir)
+	url, stop, err := database.ReachExisting(ctx, *f.database, *f.dir)
 	if err != nil {
 		return err
 	}

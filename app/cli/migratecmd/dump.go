@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 
 	"github.com/smeshery/smeshery/app/cli/command"
@@ -21,11 +20,9 @@ func (f *flags) restoreDump(ctx context.Context, out io.Writer) error {
 	if postgres.HasDatabase(dir) {
 		return fmt.Errorf("--restore-dump: %s has a database; stop the node, and move that directory away", dir)
 	}
-	dump, err := os.Open(f.dump)
-	if err != nil {
-		return fmt.Errorf("--restore-dump: %w", err)
+	if err := postgres.CheckDump(ctx, f.dump); err != nil {
+		return fmt.Errorf("--restore-dump %s: expected a file of pg_dump --format=custom: %w", f.dump, err)
 	}
-	defer dump.Close()
 	url, stop, err := database.Reach(ctx, "", *f.dir)
 	if err != nil {
 		return err
@@ -34,7 +31,7 @@ func (f *flags) restoreDump(ctx context.Context, out io.Writer) error {
 	if err := migrateWhenStopped(ctx, out, url); err != nil { // it creates the roles, which a dump lacks
 		return err
 	}
-	if err := postgres.RestoreDump(ctx, dir, url, dump); err != nil {
+	if err := postgres.RestoreDump(ctx, dir, url, f.dump); err != nil {
 		return fmt.Errorf("--restore-dump %s: %w; the new database in %s is empty, so delete it before you try again",
 			f.dump, err, dir)
 	}
