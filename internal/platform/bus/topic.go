@@ -100,8 +100,6 @@ type Delivery[M any] struct {
 	Sequence uint64
 	// Attempt is 1 for the first delivery.
 	Attempt uint64
-	// Stored is the time when the stream stored the message, by the server's clock.
-	Stored time.Time
 	// InProgress restarts ConsumerConfig.AckWait.
 	InProgress func() error
 }
@@ -201,7 +199,6 @@ func deliver[M any](
 		if meta, err := m.Metadata(); err == nil {
 			d.Sequence = meta.Sequence.Stream
 			d.Attempt = meta.NumDelivered
-			d.Stored = meta.Timestamp
 		}
 		if err := read(ctx, c, t, m, &d.Message); err != nil {
 			return err
