@@ -146,5 +146,5 @@ func (p *Plan) newReplicaOnAnyDisk() read.Work { return p.newReplicaAt(read.Loca
 
 // Demand returns what a new copy of the data requires of a disk.
 func (p *Plan) Demand() *read.Demand {
-	return &read.Demand{Units: p.Units, Placement: p.Observed.Options.Placement, At: p.Location}
+	return &read.Demand{Units: p.Units, At: p.Location}
 }

@@ -104,7 +104,7 @@ type Dataset struct {
 	// Bound is the commitment of its ATXs or of its initial proof, and ATXUnits the effective size of its last ATX.
 	Bound    wire.ATXID
 	ATXUnits uint32
-	// Options has only the options for the data. DefaultUnits is the size that the node's settings request.
+	// Options has only the options for the size. DefaultUnits is the size that the node's settings request.
 	Options      contract.IdentityOptions
 	DefaultUnits uint32
 	// Step is empty for an identity that has never worked on this node.
@@ -144,8 +144,8 @@ func (d *Dataset) columns() store.Columns {
 		"node_id": &d.Node, "finished": &d.Finished, "reinitialize": &d.Reinitialize,
 		"unavailable_reason": &d.UnavailableReason, "full_units": &d.FullUnits, "default_units": &d.DefaultUnits,
 		"bound": &d.Bound, "atx_units": &d.ATXUnits, "step": &d.Step, "signing": &d.Signing, "proving": &d.Proving,
-		"requested_units": &d.Options.Units, "placement": &d.Options.Placement,
-		"shrink": &d.Options.Shrink, "deletable": &d.Options.Deletable,
+		"requested_units": &d.Options.Units,
+		"shrink":          &d.Options.Shrink, "deletable": &d.Options.Deletable,
 	})
 }
 

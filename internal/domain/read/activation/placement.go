@@ -10,6 +10,9 @@ type Demand struct {
 	Units uint32
 	// Placement is the identity's option, and Dir a requested directory. Empty is any.
 	Placement, Dir string
+	// IsRecovery is set if the data replaces lost data. A placement chooses only the first disk, which may be the very
+	// disk that has died.
+	IsRecovery bool
 	// At is where the data is placed already, and Reserved the units that count there. MovingTo receives it.
 	At, MovingTo Location
 	Reserved     uint32
@@ -42,11 +45,7 @@ func (n *Demand) targetOfMove(from *Disk, own, all []Disk, unitBytes uint64, now
 	if begun := DiskAt(all, n.MovingTo); begun.Writable() && begun.Expected(now) {
 		return begun
 	}
-	newCopy := Demand{Units: n.Units, Placement: n.Placement}
-	placedOnDrainingDisk := from.Place.Matches(n.Placement) && n.Placement != from.Place.Worker
-	if placedOnDrainingDisk {
-		newCopy.Placement = "" // otherwise the data could never leave
-	}
+	newCopy := Demand{Units: n.Units} // with its placement, the data could never leave that disk or that machine
 	neighbours := slices.DeleteFunc(slices.Clone(all), func(disk Disk) bool { return !from.CopiesTo(&disk, now) })
 	if neighbour := newCopy.Choose(neighbours, unitBytes); neighbour != nil {
 		return DiskAt(all, neighbour.Location()) // callers need the element of all, and not of its clone
@@ -61,7 +60,8 @@ func (n *Demand) Choose(disks []Disk, unitBytes uint64) (best *Disk) {
 	for i := range disks {
 		disk := &disks[i]
 		ownsDir := len(disk.Status.Path) == innermost && disk.Has(n.Dir)
-		allowed := disk.Place.Matches(n.Placement) && (n.Dir == "" || ownsDir)
+		fitsPlacement := n.IsRecovery || disk.Place.Matches(n.Placement)
+		allowed := fitsPlacement && (n.Dir == "" || ownsDir)
 		if !allowed || !disk.hasRoomFor(max(1, n.Units), unitBytes) {
 			continue
 		}

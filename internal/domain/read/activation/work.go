@@ -20,9 +20,10 @@ type Task struct {
 	Units        uint32
 	// Dir is the directory that was requested for new data.
 	Dir string
-	// Reserved is as in Demand. MovingTo is the disk that has begun to receive the data.
-	Reserved uint32
-	MovingTo string
+	// Reserved and IsRecovery are as in Demand. MovingTo is the disk that has begun to receive the data.
+	Reserved   uint32
+	IsRecovery bool
+	MovingTo   string
 	// Done, Total and PerSecond are in a unit of the kind; 0 is unknown.
 	Done, Total uint64
 	PerSecond   float64

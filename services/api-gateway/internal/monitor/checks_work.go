@@ -45,7 +45,9 @@ func (v *FarmView) checkTasks(all findings) {
 }
 
 func (v *FarmView) whyUnschedulable(task *activation.Task) string {
-	if err := v.CheckPlacement(v.Identity(task.Node).GetOptions().GetPlacement()); err != nil {
+	needsFirstDisk := task.Disk == "" && !task.IsRecovery
+	placement := v.Identity(task.Node).GetOptions().GetPlacement()
+	if err := v.CheckPlacement(placement); err != nil && needsFirstDisk {
 		return err.Error()
 	}
 	return fmt.Sprintf("no disk that it may use has room for %d units", task.Units)

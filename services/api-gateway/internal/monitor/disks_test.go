@@ -86,6 +86,8 @@ func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
 		Node: f.steps[len(f.steps)-1].Node, Options: contract.IdentityOptions{Placement: "rakc1"},
 	})
 	require.Contains(t, newFarmView(f).problems[0].detail, `the placement "rakc1" names no`)
+	f.tasks[len(f.tasks)-1].IsRecovery = true
+	require.Contains(t, newFarmView(f).problems[0].detail, "has room for")
 }
 
 func TestDisks_ARunningInitializationKeepsGPUWorkers(t *testing.T) {

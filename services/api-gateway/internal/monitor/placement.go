@@ -83,12 +83,13 @@ func (v *FarmView) waitsForItsDisk(task *activation.Task) bool {
 // targetOf returns the planned disk to which a PostInit writes; nil if no disk has room.
 func (v *FarmView) targetOf(task *activation.Task) *activation.Disk {
 	demand := activation.Demand{
-		Units:     task.Units,
-		Dir:       task.Dir,
-		Placement: v.Identity(task.Node).GetOptions().GetPlacement(),
-		At:        activation.Location{Disk: task.Disk},
-		MovingTo:  activation.Location{Disk: task.MovingTo},
-		Reserved:  task.Reserved,
+		Units:      task.Units,
+		Dir:        task.Dir,
+		Placement:  v.Identity(task.Node).GetOptions().GetPlacement(),
+		At:         activation.Location{Disk: task.Disk},
+		MovingTo:   activation.Location{Disk: task.MovingTo},
+		Reserved:   task.Reserved,
+		IsRecovery: task.IsRecovery,
 	}
 	return demand.Target(v.plannedDisks, v.plannedDisks, v.rows.unitBytes(), v.rows.now)
 }

@@ -56,7 +56,6 @@ SELECT node_id,
 	coalesce((SELECT effective_units FROM activation.atxs_of(n.node_id) ORDER BY publish_epoch DESC LIMIT 1), 0)
 		AS atx_units,
 	coalesce(o.units, 0) AS requested_units,
-	coalesce(o.placement, '') AS placement,
 	o.shrink IS TRUE AS shrink,
 	coalesce(o.deletable, 0) AS deletable,
 	coalesce(p.step, '') AS step,

@@ -103,6 +103,7 @@ SELECT t.id, t.kind, t.state, t.dir, t.done, t.total, t.error,
 	coalesce(nullif(t.target_disk, s.disk), '') AS moving_to,
 	coalesce(nullif(t.units, 0), nullif(s.units, 0), i.units, 0) AS units,
 	coalesce(greatest(s.units, s.growing), 0) AS reserved,
+	s.reinitialize IS TRUE AND s.commitment IS NOT NULL AS is_recovery,
 	CASE WHEN t.state = 'running' AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at)
 		ELSE 0

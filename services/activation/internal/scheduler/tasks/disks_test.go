@@ -109,6 +109,31 @@ func TestPlacement_FollowsOptionsAndDirectories(t *testing.T) {
 	require.Equal(t, map[byte]string{0: "v:a"}, placesOf(q.takeAll(t, contract.PostInit, 9, "v:a")))
 }
 
+func TestPlacement_NeverKeepsDataOnItsFirstDisk(t *testing.T) {
+	id := node(1)
+	for name, leave := range map[string]func(*testQueue) error{
+		"the disk dies": func(q *testQueue) error {
+			q.mount(t, "w:a", contract.DiskStatus{Error: "dead"})
+			return q.Reinitialize(t.Context(), id)
+		},
+		"the disk is drained": func(q *testQueue) error {
+			return q.Drain(t.Context(), contract.DrainRequest{Disk: contract.DiskName("w:a")})
+		},
+	} {
+		for _, placement := range []string{"w", "w:a"} {
+			q := draining(t, 0)
+			cancel := contract.DrainRequest{Disk: contract.DiskName("w:a"), Cancel: true}
+			require.NoError(t, q.Drain(t.Context(), cancel))
+			q.advance(t, time.Minute, "w")
+			_, err := q.db.Exec(t.Context(), `INSERT INTO identity_options (node_id, key_file, units, placement)
+				VALUES ($1, '', 0, $2) ON CONFLICT (node_id) DO UPDATE SET placement = $2`, id[:], placement)
+			require.NoError(t, err)
+			require.NoError(t, leave(q))
+			require.Len(t, q.changes(t, 1, "v:c"), 1, "%s, with the placement %s", name, placement)
+		}
+	}
+}
+
 func TestPlacement_CompleteDataReplacesAnInitialization(t *testing.T) {
 	q := queue(t, Config{})
 	q.announce(t, "new", "a")

@@ -50,7 +50,7 @@ func (i *initialization) priorityColumns() store.Columns {
 func (i *initialization) columns() store.Columns {
 	columns := store.Columns{
 		"disk": &i.At.Disk, "place": &i.At.Place, "target_disk": &i.MovingTo.Disk, "target_place": &i.MovingTo.Place,
-		"placement": &i.Placement, "dir": &i.Dir, "reserved": &i.Reserved,
+		"placement": &i.Placement, "dir": &i.Dir, "reserved": &i.Reserved, "is_recovery": &i.IsRecovery,
 		"done": &i.done, "phase": &i.phase, "data_labels": &i.dataLabels, "draining": &i.draining,
 	}
 	maps.Copy(columns, i.priorityColumns())

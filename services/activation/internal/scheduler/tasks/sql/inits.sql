@@ -12,6 +12,7 @@ WITH candidates AS (
 		coalesce(data.units * data.labels_per_unit, 0) AS data_labels,
 		data.complete IS TRUE AS complete,
 		data.finished IS TRUE AS finished,
+		data.reinitialize IS TRUE AND data.commitment IS NOT NULL AS is_recovery,
 		drain.disk IS NOT NULL AS draining,
 		-- A task that completes a replica needs no more room, because the replica counts with its full size.
 		CASE WHEN t.target_dir NOT IN (data.dir, '') THEN t.units
@@ -47,10 +48,10 @@ WITH candidates AS (
 			OR t.suspected_at < clock.clock_timestamp() - interval '1 min')
 )
 SELECT min(id) AS id, units, dir, phase, done, target_disk, target_place, placement, disk, place,
-	data_units, data_labels, complete, finished, draining, reserved
+	data_units, data_labels, complete, finished, is_recovery, draining, reserved
 FROM candidates
 GROUP BY units, dir, phase, done, target_disk, target_place, placement, disk, place,
-	data_units, data_labels, complete, finished, draining, reserved
+	data_units, data_labels, complete, finished, is_recovery, draining, reserved
 
 -- name: running_inits
 SELECT registration, units, done
