@@ -19,10 +19,16 @@ func Reach(ctx context.Context, url, dir string) (_ string, stop func(), err err
 	if url != "" {
 		return url, func() {}, nil
 	}
+	const programsThatFit = ""
+	return StartPrivate(ctx, dir, programsThatFit)
+}
+
+// StartPrivate starts the private Postgres of a data directory, and returns its URL. binDir is as in postgres.Config.
+func StartPrivate(ctx context.Context, dir, binDir string) (_ string, stop func(), err error) {
 	if err := datadir.Check(dir); err != nil {
 		return "", nil, err
 	}
-	server, err := postgres.Start(ctx, postgres.Config{Dir: filepath.Join(dir, postgres.Dir)})
+	server, err := postgres.Start(ctx, postgres.Config{Dir: filepath.Join(dir, postgres.Dir), BinDir: binDir})
 	switch {
 	case errors.Is(err, postgres.ErrInUse):
 		return "", nil, fmt.Errorf("%w; stop the node first", err)

@@ -20,10 +20,12 @@ func (f *flags) restoreDump(ctx context.Context, out io.Writer) error {
 	if postgres.HasDatabase(dir) {
 		return fmt.Errorf("--restore-dump: %s has a database; stop the node, and move that directory away", dir)
 	}
-	if err := postgres.CheckDump(ctx, f.dump); err != nil {
-		return fmt.Errorf("--restore-dump %s: expected a file of pg_dump --format=custom: %w", f.dump, err)
+	programs, err := postgres.FindBinDirForDump(ctx, f.dump)
+	if err != nil {
+		return fmt.Errorf("--restore-dump %s: expected a file of pg_dump --format=custom, "+
+			"from an installed version of Postgres: %w", f.dump, err)
 	}
-	url, stop, err := database.Reach(ctx, "", *f.dir)
+	url, stop, err := database.StartPrivate(ctx, *f.dir, programs)
 	if err != nil {
 		return err
 	}

@@ -12,10 +12,16 @@ import (
 // HasDatabase reports whether dir, which is a Config.Dir, has anything in the place of the database.
 func HasDatabase(dir string) bool { return !absent(layoutOf(dir).data) }
 
-// CheckDump reads a whole file. It fails unless that is a dump in the custom format, which a new server can restore.
-func CheckDump(ctx context.Context, file string) error {
-	const versionOfNewServers = 0
-	return runRestore(ctx, versionOfNewServers, file, "--file", os.DevNull)
+// FindBinDirForDump returns the directory of the first installed programs that can read a whole file as a dump in the
+// custom format. New servers may get an older version than the one that an upgrade has chosen, and that wrote the dump.
+func FindBinDirForDump(ctx context.Context, file string) (string, error) {
+	err := ErrNotInstalled
+	for _, bin := range installed() {
+		if err = runRestore(ctx, bin, file, "--file", os.DevNull); err == nil {
+			return bin, nil
+		}
+	}
+	return "", err
 }
 
 // RestoreDump replaces the objects of a database by those of a dump. The server of dir must run, and url must be one of
@@ -25,14 +31,14 @@ func RestoreDump(ctx context.Context, dir, url, file string) error {
 	if err != nil {
 		return err
 	}
-	return runRestore(ctx, major, file, "--clean", "--if-exists", "--single-transaction", "--dbname", url)
-}
-
-func runRestore(ctx context.Context, major int, file string, args ...string) error {
 	bin, err := FindBinDir(ctx, major)
 	if err != nil {
 		return err
 	}
+	return runRestore(ctx, bin, file, "--clean", "--if-exists", "--single-transaction", "--dbname", url)
+}
+
+func runRestore(ctx context.Context, bin, file string, args ...string) error {
 	dump, err := os.Open(file)
 	if err != nil {
 		return err
