@@ -55,7 +55,8 @@ func (f *farm) upgradePostgres() {
 // backup. It keeps the PoST data.
 func (f *farm) archiveAndRestoreFiles() {
 	archive := filepath.Join(f.t.TempDir(), "files.tgz")
-	tar := exec.Command("tar", "-C", f.dir, "-czf", archive, "--exclude=postgres", "--exclude=nats", "--exclude=post", ".")
+	tar := exec.Command("tar", "-C", f.dir, "-czf", archive,
+		"--exclude=postgres", "--exclude=nats", "--exclude=post", ".")
 	out, _ := tar.CombinedOutput()
 	const filesChangedMeanwhile = 1
 	require.LessOrEqual(f.t, tar.ProcessState.ExitCode(), filesChangedMeanwhile, "%s", out)

@@ -1,13 +1,16 @@
 package accidents
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/test/harness"
 )
 
@@ -151,7 +154,8 @@ func (f *farm) moveToOtherDisk() {
 func (f *farm) exportIdentities() string {
 	files := f.t.TempDir()
 	for _, key := range f.keys {
-		f.command("identity", "export", key.Name, filepath.Join(files, key.Name))
+		// An import renames the key files, and a restore brings the old names back.
+		f.command("identity", "export", key.Key.NodeID().String(), filepath.Join(files, key.Name))
 	}
 	return files
 }
@@ -168,6 +172,27 @@ func (f *farm) move() {
 		require.NoError(f.t, keyfile.Store(filepath.Join(f.dir, keyfile.Dir), key))
 		f.command("identity", "import", filepath.Join(files, key.Name), "--yes")
 	}
+	// The guide keeps the old directory until the identities have published, because it may have an ATX that the stop
+	// has kept from the network. Without that directory, the next accident could destroy the only other copy.
+	if slices.ContainsFunc(f.keys, func(key keyfile.Identity) bool { return f.hasUnsentATX(files, key) }) {
+		f.start()
+		f.settle()
+	}
+}
+
+// hasUnsentATX reports whether the exported file of an identity has a newer ATX than the network.
+func (f *farm) hasUnsentATX(files string, key keyfile.Identity) bool {
+	raw, err := os.ReadFile(filepath.Join(files, key.Name))
+	require.NoError(f.t, err)
+	var exported struct {
+		Backup struct {
+			ATX struct {
+				PublishEpoch wire.EpochID `json:"publish_epoch"`
+			}
+		}
+	}
+	require.NoError(f.t, json.Unmarshal(raw, &exported))
+	return exported.Backup.ATX.PublishEpoch > f.w.observer.Last(key.Key.NodeID()).PublishEpoch
 }
 
 // runCopy starts the backup by mistake, while the node runs.

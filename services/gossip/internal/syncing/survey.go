@@ -366,12 +366,9 @@ func (v *survey) fetchATXs(ctx context.Context, from peer.ID) answer {
 			return answer{from: from, err: err}
 		}
 		for _, list := range lists {
-			if !list.empty() {
-				listsAny = true
-			}
-			if len(list.known) > 0 && !list.isWhole() {
-				listsTooFew = true
-			}
+			omitsKnownATXs := len(list.known) > 0 && !list.isWhole()
+			listsAny = listsAny || !list.empty()
+			listsTooFew = listsTooFew || omitsKnownATXs
 		}
 		epochs = epochs[len(lists):]
 	}
