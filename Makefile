@@ -212,7 +212,7 @@ WITH_IO := ./app/cli/... ./app/node ./services/... ./app/... ./internal/... ./de
 # The packages with I/O, except for some.
 except = $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(1))")
 # The packages that have a test with this in its name, except for those that have a target of their own.
-with-tests = $$(grep -rlE --include='*_test.go' --exclude-dir={operator,tutorials,replicas,farm} '^func Test.*($(1))' \
+with-tests = $$(grep -rlE --include='*_test.go' --exclude-dir={operator,tutorials,replicas,farm,storage} '^func Test.*($(1))' \
 	app deploy internal pkg services test tools | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 NO_DEADLINES := ./internal/testutil/... ./services/gossip/internal/syncing ./services/activation/internal/scheduler/schedules \
 	./app/config ./tools/... ./internal/poet/roundstore ./app/launch ./app/history/... ./app/gospacemesh ./pkg/...
@@ -313,8 +313,10 @@ DIFFERENTIAL = rm -rf $(BUILD)/differential && mkdir -p $(BUILD)/differential &&
 slice-differential: run-setup ## send unusual objects to whole nodes, and compare with the recorded verdicts of go-spacemesh
 	$(DIFFERENTIAL)
 
+slice-farm: SEED ?= 0x$(shell $(GIT) rev-parse --short=8 HEAD 2>/dev/null || echo 1)
 slice-farm: setup ## draw accidents for disks, follow all advice, and look for lost labels
 	$(TEST) -count=1 -v ./internal/farm/inventory ./test/farm
+	$(TEST) -count=1 -v -parallel 5 ./test/storage -seed $(SEED)
 
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas

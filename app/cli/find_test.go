@@ -1,15 +1,19 @@
 package cli
 
 import (
+	"encoding/pem"
 	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/cli/nodeconfig"
 	"github.com/smeshery/smeshery/app/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
 )
 
 // emptyMachine leaves no node in the usual places, and returns the home directory.
@@ -53,14 +57,39 @@ func TestSettings_AreThoseOfTheOnlyNode(t *testing.T) {
 	require.Contains(t, command(exitOK, "config", "print"), `"mine"`)
 }
 
+// joinedWorker returns the data directory of a storage worker that has joined a node, which no longer runs.
+func joinedWorker(t *testing.T) string {
+	dir := t.TempDir()
+	registry, err := enrollment.Open(t.TempDir(), time.Now)
+	require.NoError(t, err)
+	token, _, err := registry.Invite("rack1")
+	require.NoError(t, err)
+	key, err := mtls.NewKey()
+	require.NoError(t, err)
+	certificates, err := registry.Join(token, key.Public())
+	require.NoError(t, err)
+	var chain []byte
+	for _, certificate := range certificates {
+		chain = append(chain, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw})...)
+	}
+	_, err = enrollment.StoreLogin(dir, key, chain)
+	require.NoError(t, err)
+	require.NoError(t, os.Rename(member(t, t.TempDir(), "mainnet", "a"), filepath.Join(dir, "network.json")))
+	return dir
+}
+
 func TestStorageWorker_LeavesTheDirectoryOfGoSpacemesh(t *testing.T) {
-	old, login := emptyMachine(t)+"/spacemesh", filepath.Dir(member(t, t.TempDir(), "mainnet", "a"))
+	old := emptyMachine(t) + "/spacemesh"
 	require.NoError(t, os.Mkdir(old, 0o700))
 	require.NoError(t, os.WriteFile(old+"/local.sql", nil, 0o600))
-	text := commandsOf(t)(exitError, "storage-worker", "127.0.0.1:1", "--login", login, "--disk", t.TempDir(),
-		"--metrics-listener=")
-	require.Contains(t, text, login, "only its credentials are missing")
+	text := commandsOf(t)(exitError, "storage-worker", "127.0.0.1:1", "--disk", t.TempDir())
+	require.Contains(t, text, "smeshery/storage-worker has no certificate")
 	require.Equal(t, []string{"local.sql"}, filesIn(t, old))
+}
+
+func TestStorageWorker_ExplainsTheEndOfTheSharedLogin(t *testing.T) {
+	text := commandsOf(t)(exitError, "storage-worker", "127.0.0.1:1", "--login", t.TempDir())
+	require.Contains(t, text, "smeshery worker invite NAME")
 }
 
 func TestCommands_FindTheSameNode_Integration(t *testing.T) {

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,11 +19,10 @@ func withRandomX(t *testing.T, library []byte) []string {
 func TestCommands_RefuseToStartWithoutRandomX(t *testing.T) {
 	confinetest.Run(t, withRandomX(t, nil), func() {
 		dir := t.TempDir()
-		login := filepath.Dir(member(t, t.TempDir(), "mainnet", "a"))
 		for _, args := range [][]string{
 			{"standalone", "-d", dir},
 			{"run", "-d", dir, "-p", "fastnet", "--genesis-time=2026-01-01T00:00:00Z"},
-			{"storage-worker", "127.0.0.1:1", "--login", login, "--disk", t.TempDir(), "-d", t.TempDir()},
+			{"storage-worker", "127.0.0.1:1", "--disk", t.TempDir(), "-d", joinedWorker(t)},
 			{"post-service", "--dir", t.TempDir(), "--address", "http://127.0.0.1:1"},
 			{"k2pow", "--bind-address", "127.0.0.1:0"},
 		} {

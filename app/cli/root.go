@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/configcmd"
+	"github.com/smeshery/smeshery/app/cli/farmcmd"
 	"github.com/smeshery/smeshery/app/cli/identitycmd"
 	"github.com/smeshery/smeshery/app/cli/migratecmd"
 	"github.com/smeshery/smeshery/app/cli/networkcmd"
@@ -63,8 +64,8 @@ func rootCommand(ui *terminal.UI) *cobra.Command {
 		},
 		{
 			accounts, []*cobra.Command{
-				walletcmd.New(ui), identitycmd.New(ui), postcmd.New(ui, run), postcmd.Postcli(ui, run),
-				postcmd.Service(ui),
+				walletcmd.New(ui), identitycmd.New(ui), farmcmd.Disk(ui), farmcmd.Worker(ui),
+				postcmd.New(ui, run), postcmd.Postcli(ui, run), postcmd.Service(ui),
 				servercmd.K2pow(ui), runcmd.StorageWorker(ui), servercmd.GPUWorker(ui), servercmd.Certifier(ui),
 			},
 		},

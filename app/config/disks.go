@@ -1,6 +1,7 @@
 package config
 
 import (
+	"net"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ const noDisks = "none"
 func (s *Settings) Disks() []settings.Disk {
 	disks := s.listedDisks()
 	dir := s.Smeshing.Opts.DataDir
-	usesPostDir := dir != "" && !slices.Contains(s.Smeshery.Disks, noDisks)
+	usesPostDir := dir != "" && !s.HasNoDisks()
 	isListed := slices.ContainsFunc(disks, func(d settings.Disk) bool { return d.Path == dir })
 	if !usesPostDir || isListed {
 		return disks
@@ -41,12 +42,13 @@ func (s *Settings) listedDisks() (disks []settings.Disk) {
 // disks checks only the texts: a disk that fails or hangs must not prevent a start.
 func (c *checker) disks() {
 	const setting = "smeshery.disks"
-	if slices.Contains(c.Smeshery.Disks, noDisks) && len(c.Smeshery.Disks) > 1 {
+	if c.HasNoDisks() && len(c.Smeshery.Disks) > 1 {
 		c.add(setting, "%s is listed beside disks", noDisks)
 	}
 	if n := len(c.Disks()); n > contract.MaxDisks {
 		c.add(setting, "%d disks, expected at most %d; start another post-worker", n, contract.MaxDisks)
 	}
+	c.storage()
 	seen := make(map[string]bool)
 	for _, d := range c.listedDisks() {
 		switch {
@@ -63,3 +65,19 @@ func (c *checker) disks() {
 		seen[d.Name] = true
 	}
 }
+
+func (c *checker) storage() {
+	for _, root := range c.Smeshery.DiskRoots {
+		if !filepath.IsAbs(root) {
+			c.add("smeshery.disk-roots", "%q is not an absolute path", root)
+		}
+	}
+	for _, address := range c.Smeshery.CopyAddresses {
+		if host, port, _ := net.SplitHostPort(address); host == "" || port == "" {
+			c.add("smeshery.copy-addresses", "%q, expected HOST:PORT", address)
+		}
+	}
+}
+
+// HasNoDisks reports whether the post-worker of this process only solves proofs of work.
+func (s *Settings) HasNoDisks() bool { return slices.Contains(s.Smeshery.Disks, noDisks) }

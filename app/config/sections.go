@@ -344,7 +344,8 @@ type Smeshery struct {
 	Identities               int `mapstructure:"identities"`
 	settings.Activation      `mapstructure:",squash"`
 	Disks                    []string `mapstructure:"disks"`
-	PostDistinctFrom         uint32   `mapstructure:"post-distinct-from"`
+	settings.Storage         `mapstructure:",squash"`
+	PostDistinctFrom         uint32 `mapstructure:"post-distinct-from"`
 	settings.RemoteWork      `mapstructure:",squash"`
 	Targets                  []string      `mapstructure:"targets"`
 	Name                     string        `mapstructure:"name"`

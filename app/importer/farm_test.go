@@ -179,7 +179,7 @@ func (f *farm) drain() (place string) {
 	var disk string
 	const selectDisk = "SELECT name, disks.place FROM disks JOIN post_data ON disk = name WHERE node_id = $1"
 	require.NoError(f.t, f.db.QueryRow(f.t.Context(), selectDisk, f.id[:]).Scan(&disk, &place))
-	ask(f, f.api, contract.DrainDisk(), contract.DrainRequest{Disk: disk})
+	ask(f, f.api, contract.DrainDisk(), contract.DrainRequest{Disks: []string{disk}})
 	f.await("post_data WHERE node_id = $1 AND disk <> $2 AND complete", disk)
 	require.NoError(f.t, f.db.QueryRow(f.t.Context(), selectDisk, f.id[:]).Scan(&disk, &place))
 	return contract.ParsePlace(place).Disk

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/smeshery/smeshery/app/node/datadir"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/post/storageport"
 )
 
 // bus returns the NATS configuration of a service or the supervisor.
@@ -23,6 +23,22 @@ func (c *Config) bus(service string, embedded *bus.Server) bus.Config {
 		cfg.Startup = startup
 	}
 	return cfg
+}
+
+// nodeAddress returns the storage listener to which a storage worker connects in place of NATS.
+func (c *Config) nodeAddress() (_ string, isStorageWorker bool) {
+	return strings.CutPrefix(c.NATS.URL, storageport.Scheme)
+}
+
+// connect returns the connection of a service.
+func (n *Node) connect(service string, deps bus.Deps) (_ *bus.Conn, err error) {
+	cfg := n.cfg.bus(service, n.server)
+	if address, isStorageWorker := n.cfg.nodeAddress(); isStorageWorker {
+		if cfg.Proxy, err = storageport.NewClient(address, n.cfg.DataDir, deps.Log); err != nil {
+			return nil, err
+		}
+	}
+	return bus.Connect(cfg, deps)
 }
 
 func (n *Node) openBus(ctx context.Context) (err error) {
@@ -57,7 +73,6 @@ func (n *Node) startServer() (err error) {
 	}
 	n.server, err = bus.StartServer(bus.ServerConfig{
 		Name: "smeshery", StoreDir: streams, Log: n.log,
-		Listen: n.cfg.StorageListener, Credentials: filepath.Join(n.cfg.DataDir, datadir.StorageServer),
 	})
 	if err != nil && strings.Contains(err.Error(), "insufficient storage") {
 		err = fmt.Errorf("not enough disk space for streams in %s; at least 1.2 GiB must be free: %w",

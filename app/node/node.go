@@ -42,7 +42,7 @@ type Config struct {
 	// NATS configures connections to an external NATS server. Without a URL, an embedded one
 	// is started.
 	NATS bus.Config
-	// StorageListener is the address at which the embedded server admits storage workers; optional.
+	// StorageListener is the address at which activation admits storage workers; optional.
 	StorageListener string
 	// Targets are the services to run, by name; empty is all.
 	Targets []string
@@ -73,6 +73,8 @@ type Config struct {
 
 	// token is the token of the private API.
 	token string
+	// workerSettings are the network's settings, as storage workers get them.
+	workerSettings []byte
 }
 
 // Node runs services in this process.

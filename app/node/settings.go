@@ -64,7 +64,7 @@ func Configure(s *config.Config, log *slog.Logger) (Config, error) {
 		}
 	}
 	if cfg.StorageListener != "" {
-		if err := datadir.PrepareStorage(s, rand.Reader); err != nil {
+		if cfg.workerSettings, _, err = s.Public(); err != nil {
 			return cfg, fmt.Errorf("--storage-listener: %w", err)
 		}
 	}
@@ -97,7 +97,7 @@ func configOf(s *config.Config) (Config, error) {
 // the data directory's lock; empty if others can.
 func (c *Config) exclusiveID() string {
 	if c.NATS.URL == "" && c.DatabaseURL == "" {
-		return "sole"
+		return contract.SoleProcess
 	}
 	return ""
 }

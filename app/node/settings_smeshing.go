@@ -15,8 +15,13 @@ import (
 	postworker "github.com/smeshery/smeshery/services/post-worker"
 )
 
-// diskStateDir has what cannot be written to read-only disks.
-const diskStateDir = "disks"
+// Directories in the data directory.
+const (
+	// diskStateDir has what the post-worker knows of its disks.
+	diskStateDir = "disks"
+	// storageWorkersDir has the list of the storage workers, and the authority of their certificates.
+	storageWorkersDir = "storage-workers"
+)
 
 func (c *Config) activation() activation.Config {
 	s := c.Settings
@@ -31,7 +36,10 @@ func (c *Config) activation() activation.Config {
 		PostServices: activation.PostServices{Plain: s.API.PostListener, Connections: s.Smeshery.Limits},
 	}
 	out.LeaseTTL = c.identityLeaseTTL()
-	out.RemoteWorkers = c.StorageListener != ""
+	out.StorageListener = activation.StorageListener{
+		Address: c.StorageListener, Dir: filepath.Join(c.DataDir, storageWorkersDir),
+		Settings: c.workerSettings, OwnWorker: c.workerName(),
+	}
 	if c.DatabaseURL == "" {
 		out.DatabaseDir = filepath.Join(c.DataDir, postgres.Dir)
 	} else {
@@ -52,8 +60,17 @@ func (c *Config) worker() postworker.Config {
 	data := &c.Settings.Smeshing.Opts
 	out := postworker.Config{
 		Network: c.Network, Name: own.Name, Proving: c.Settings.Smeshing.ProvingOpts, RemoteWork: own.RemoteWork,
-		Place: cmp.Or(own.Name, c.exclusiveID()), // survives a change of the host name
+		Place: c.workerName(), Storage: own.Storage,
 		Disks: c.Settings.Disks(), StateDir: filepath.Join(c.DataDir, diskStateDir), MaxFileSize: data.MaxFileSize,
+	}
+	if c.Settings.HasNoDisks() {
+		out.DiskRoots = nil
+	}
+	if _, isStorageWorker := c.nodeAddress(); isStorageWorker && len(own.Disks) == 0 {
+		out.Disks = nil // the default directory would fill the disk of the system
+	}
+	if isOnlyWorker := c.NATS.URL == "" && c.StorageListener == ""; isOnlyWorker {
+		out.CopyListener = ""
 	}
 	if id, ok := data.Provider.ID(); ok && id != provider.CPU {
 		out.Providers = []uint32{id}
@@ -64,3 +81,7 @@ func (c *Config) worker() postworker.Config {
 	}
 	return out
 }
+
+// workerName returns the name of this process's storage worker; empty is the name of the host. That of a node in one
+// process survives a change of the host name.
+func (c *Config) workerName() string { return cmp.Or(c.Settings.Smeshery.Name, c.exclusiveID()) }

@@ -73,7 +73,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 			defer stopWatching()
 		}
 	}
-	deps.bus, err = bus.Connect(n.cfg.bus(m.name, n.server), bus.Deps{Log: deps.log, Registry: deps.registry})
+	deps.bus, err = n.connect(m.name, bus.Deps{Log: deps.log, Registry: deps.registry})
 	if err != nil {
 		return err
 	}

@@ -54,9 +54,10 @@ func contracts() map[string]contract {
 			subscribes: []subject{NewRows(ActivationService, "*"), NewRows(StateService, "*"), GossipChanged()},
 		},
 		ActivationService: {
-			calls: []subject{GossipStatus()},
+			// Its storage listener passes on the requests and the problems of storage workers.
+			calls: append(workerCalls(), GossipStatus()),
 			publishes: append(outgoing(ActivationService), NewRows(ActivationService, "*"), Work("*"),
-				Events(ActivationService, "*")),
+				Events(ActivationService, "*"), Problems(PostWorkerService)),
 			subscribes: []subject{NewRows(ActivationService, "*"), Work("*"), GossipChanged()},
 		},
 		StateService: {
@@ -72,16 +73,16 @@ func contracts() map[string]contract {
 			measures:   []subject{AllEvents()},
 		},
 		PostWorkerService: {
-			calls: []subject{
-				AcquireTasks(), HeartbeatTasks(), FinishTask(), AnnouncePostData(), RequestK2Pow(), ReportWorker(),
-			},
+			calls:      workerCalls(),
 			subscribes: []subject{Work("*")},
 		},
 		APIService: {
 			calls: []subject{
 				SubmitTransaction(), Projected(), GossipStatus(), Host(),
 				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(), EndSession(),
-				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(), DrainDisk(),
+				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(),
+				DrainDisk(), MoveData(), PruneData(), ConfigureDisk(), ForgetDisk(),
+				InviteWorker(), RevokeWorker(), ListEnrollments(),
 			},
 			publishes:  []subject{LogLevels(), WebhookStates()},
 			subscribes: append(each(Services(), Problems), LayerTick(), WebhookStates()),
@@ -98,6 +99,14 @@ func contracts() map[string]contract {
 			subscribes: []subject{LayerTick()},
 			consumes:   []subject{AllEvents()},
 		},
+	}
+}
+
+// workerCalls returns the endpoints that post-workers call.
+func workerCalls() []subject {
+	return []subject{
+		AcquireTasks(), HeartbeatTasks(), FinishTask(), AnnouncePostData(), RequestK2Pow(), ReportWorker(),
+		ReportHidden(), PermitCopy(),
 	}
 }
 

@@ -26,14 +26,6 @@ func RequestData() Endpoint[DataRequest, None] {
 	}
 }
 
-// DrainDisk replies when the request is stored. A repeat changes nothing.
-func DrainDisk() Endpoint[DrainRequest, None] {
-	return Endpoint[DrainRequest, None]{
-		subject: "activation.actions.drain", owner: ActivationService,
-		Request: message[DrainRequest](), Reply: message[None](),
-	}
-}
-
 // LogLevels notifies all processes that an operator changed a log level, best-effort.
 func LogLevels() Topic[LogLevel] {
 	return Topic[LogLevel]{subject: "gateway.log_level", owner: APIService, Form: message[LogLevel]()}

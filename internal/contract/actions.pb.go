@@ -63,18 +63,132 @@ func (m *DataRequest) Fields(c *protobuf.Coder) {
 	protobuf.Optional(c, protobuf.Field{Number: 2, Name: "check"}, &m.Check, protobuf.Nested)
 }
 
-// DrainRequest has all PoST data of a disk moved to other disks.
+// DrainRequest has all PoST data of some disks moved to other disks.
 type DrainRequest struct {
-	// Disk is its public name.
-	Disk string `json:"disk,omitzero"`
+	// Disks are their public names.
+	Disks []string `json:"disks,omitzero"`
 	// Cancel ends the drain. Data that has moved stays on its new disk.
 	Cancel bool `json:"cancel,omitzero"`
+	// Destination is a placement for the data; empty is any disk.
+	Destination string `json:"destination,omitzero"`
+	// Rate is the most bytes that are read from the disk in a second; 0 is no limit.
+	Rate uint64 `json:"rate,omitzero"`
+	// KeepDevice allows other disks on the same physical device, because that stays.
+	KeepDevice bool `json:"keep_device,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *DrainRequest) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "cancel"}, &m.Cancel, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "destination", MaxLen: 512}, &m.Destination, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "rate"}, &m.Rate, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "keep_device"}, &m.KeepDevice, protobuf.Bool)
+	protobuf.Repeated(c, protobuf.Field{Number: 6, Name: "disks", MaxCount: 1024}, &m.Disks, protobuf.String)
+}
+
+// MoveRequest has the PoST data of identities moved.
+type MoveRequest struct {
+	Nodes []wire.NodeID `json:"nodes,omitzero"`
+	// Destination is a placement. Empty ends their moves.
+	Destination string `json:"destination,omitzero"`
+	// Rate is as in DrainRequest.
+	Rate uint64 `json:"rate,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *MoveRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "nodes", MaxCount: 131072}, &m.Nodes, protobuf.IDs)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "destination", MaxLen: 512}, &m.Destination, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "rate"}, &m.Rate, protobuf.Uint)
+}
+
+// PruneRequest confirms that unused copies are deleted, once the used copies are verified without them.
+type PruneRequest struct {
+	Deletions []Deletion `json:"deletions,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *PruneRequest) Fields(c *protobuf.Coder) {
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "deletions", MaxCount: 131072}, &m.Deletions, protobuf.Nested)
+}
+
+// Deletion names a copy by its row in the inventory.
+type Deletion struct {
+	Node wire.NodeID `json:"node,omitzero"`
+	Copy int64       `json:"copy,omitzero"`
+	// Bytes is the size that the operator has confirmed. 0 withdraws the confirmation.
+	Bytes uint64 `json:"bytes,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *Deletion) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "node"}, &m.Node, protobuf.ID)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "copy"}, &m.Copy, protobuf.Int)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "bytes"}, &m.Bytes, protobuf.Uint)
+}
+
+// ForgetRequest removes a disk from the inventory.
+type ForgetRequest struct {
+	// Disk is its public name; empty for a place without a disk.
+	Disk string `json:"disk,omitzero"`
+	// Place is WORKER:DISK.
+	Place string `json:"place,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *ForgetRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
+}
+
+// WorkerName names a storage worker.
+type WorkerName struct {
+	Name string `json:"name,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *WorkerName) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "name", MaxLen: 256}, &m.Name, protobuf.String)
+}
+
+// Invitation lets a machine join as a storage worker, once.
+type Invitation struct {
+	// Address is the HOST:PORT of the node's storage listener.
+	Address string    `json:"address,omitzero"`
+	Token   string    `json:"token,omitzero"`
+	Expires time.Time `json:"expires,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *Invitation) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "address", MaxLen: 512}, &m.Address, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "token", MaxLen: 256}, &m.Token, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "expires"}, &m.Expires, protobuf.Time)
+}
+
+// Enrollments has the storage workers that have a certificate or an invitation, sorted by name.
+type Enrollments struct {
+	Workers []Enrollment `json:"workers,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *Enrollments) Fields(c *protobuf.Coder) {
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "workers", MaxCount: 65536}, &m.Workers, protobuf.Nested)
+}
+
+// Enrollment is the access of a storage worker to the storage listener.
+type Enrollment struct {
+	Name string `json:"name,omitzero"`
+	// Joined is when it got its certificate. InvitedUntil is when its open invitation expires. Either may be zero.
+	Joined       time.Time `json:"joined,omitzero"`
+	InvitedUntil time.Time `json:"invited_until,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *Enrollment) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "name", MaxLen: 256}, &m.Name, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "joined"}, &m.Joined, protobuf.Time)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "invited_until"}, &m.InvitedUntil, protobuf.Time)
 }
 
 // LogLevel has the arguments of telemetry.Levels.Set.

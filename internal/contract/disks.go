@@ -35,3 +35,6 @@ func ValidDiskName(name string) bool { return validDiskName.MatchString(name) }
 
 // ValidPlacement reports whether a text may be an IdentityOptions.Placement. Its disk need not exist yet.
 func ValidPlacement(text string) bool { return validPlacement.MatchString(text) }
+
+// SoleProcess is the name of a node in one process, and of its storage worker unless that is given another.
+const SoleProcess = "sole"

@@ -17,6 +17,8 @@ var taskKindNames = map[TaskKind]string{
 	PostCheck:    "PostCheck",
 	PostRepair:   "PostRepair",
 	PostRehearse: "PostRehearse",
+	PostHide:     "PostHide",
+	PostChecksum: "PostChecksum",
 }
 
 // TaskKinds returns all kinds.

@@ -32,7 +32,8 @@ func FinishTask() Endpoint[FinishRequest, None] {
 	}
 }
 
-// AnnouncePostData reports what data a worker has on its disk. A repeat is harmless.
+// AnnouncePostData reports what data a worker has on its disk. A repeat is harmless. Conflict: another running worker
+// has the same name, or the worker has too many disks.
 func AnnouncePostData() Endpoint[AnnounceRequest, AnnounceReply] {
 	return taskEndpoint[AnnounceRequest, AnnounceReply]("announce")
 }
@@ -46,6 +47,16 @@ func K2PowSolved() Topic[K2PowSolution] {
 // solutions whose notification was lost. Conflict: the proof is not assigned to the worker.
 func RequestK2Pow() Endpoint[K2PowRequest, K2PowReply] {
 	return taskEndpoint[K2PowRequest, K2PowReply]("k2pow")
+}
+
+// ReportHidden returns the next step of a PostHide. A repeat is harmless: after a lost reply, the files are put back.
+func ReportHidden() Endpoint[HiddenRequest, HiddenReply] {
+	return taskEndpoint[HiddenRequest, HiddenReply]("hidden")
+}
+
+// PermitCopy replies if the reader has a running task with that source. Otherwise the error is NotFound.
+func PermitCopy() Endpoint[CopyPermitRequest, CopyPermit] {
+	return taskEndpoint[CopyPermitRequest, CopyPermit]("permit")
 }
 
 func taskEndpoint[Req, Rep any, PReq protobuf.Pointer[Req], PRep protobuf.Pointer[Rep]](

@@ -29,6 +29,11 @@ const (
 	// PostRehearse measures the disk of an identity and the cores of its worker: no input, ProofCost. The result is
 	// empty if that was not possible.
 	PostRehearse TaskKind = 8
+	// PostHide hides the label files of an unused copy while the used copy is verified, and then puts them back or
+	// deletes them: PostHideInput, PostData. Its worker sends a HiddenRequest before each step.
+	PostHide TaskKind = 9
+	// PostChecksum reads all labels of a copy: PostChecksumInput, Checksums.
+	PostChecksum TaskKind = 10
 )
 
 // TaskOutcome is how an attempt ended.
@@ -44,8 +49,21 @@ const (
 	TaskRetry TaskOutcome = 3
 )
 
-// Worker identifies the sender of a request among the workers, which share one login. Only
-// activation receives requests, whereas all workers can read replies: those have no secrets.
+// HiddenStep is what a PostHide does next.
+type HiddenStep uint8
+
+// Values of HiddenStep.
+const (
+	// StayHidden: hide the files, or leave them hidden.
+	StayHidden HiddenStep = 1
+	// PutBack: give the files their names again.
+	PutBack HiddenStep = 2
+	// DeleteHidden: the used copy is verified, and an operator has confirmed the deletion.
+	DeleteHidden HiddenStep = 3
+)
+
+// Worker identifies the process that sends a request. Workers that log in at NATS share one account. Only activation
+// receives their requests, whereas each of them can read all replies: those have no secrets.
 type Worker struct {
 	// Label is for operators. It proves nothing.
 	Label string `json:"label,omitzero"`
@@ -101,11 +119,15 @@ type Task struct {
 	// Place and Dir name the copy on that disk. The worker chooses what is empty.
 	Place string `json:"place,omitzero"`
 	Dir   string `json:"dir,omitzero"`
-	// SourceDisk and SourceDir name another copy. A worker that has it copies labels instead of computing them.
+	// SourceDisk and SourceDir name another copy, whose labels are copied instead of computed.
 	SourceDisk string `json:"source_disk,omitzero"`
 	SourceDir  string `json:"source_dir,omitzero"`
 	// Deletable is the most bytes of labels that a PostInit may delete.
 	Deletable uint64 `json:"deletable,omitzero"`
+	// SourceWorker is set if another storage worker has the source.
+	SourceWorker *LabelServer `json:"source_worker,omitzero"`
+	// SourceRate is the most bytes that are read from the disk of the source in a second; 0 is no limit.
+	SourceRate uint64 `json:"source_rate,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -115,7 +137,7 @@ func (m *Task) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "kind"}, &m.Kind, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "node"}, &m.Node, protobuf.ID)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "timeout"}, &m.Timeout, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 6, Name: "input", MaxLen: 1048576}, &m.Input, protobuf.Bytes)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "input", MaxLen: 4194304}, &m.Input, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "due"}, &m.Due, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 11, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
@@ -123,6 +145,57 @@ func (m *Task) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 13, Name: "source_disk", MaxLen: 128}, &m.SourceDisk, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 14, Name: "source_dir", MaxLen: 4096}, &m.SourceDir, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 15, Name: "deletable"}, &m.Deletable, protobuf.Uint)
+	protobuf.Optional(c, protobuf.Field{Number: 16, Name: "source_worker"}, &m.SourceWorker, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 17, Name: "source_rate"}, &m.SourceRate, protobuf.Uint)
+}
+
+// LabelServer says how a storage worker serves its labels to other workers.
+type LabelServer struct {
+	// Worker is the name of the storage worker.
+	Worker string `json:"worker,omitzero"`
+	// Addresses are HOST:PORT. There are none if it does not run, or does not listen.
+	Addresses []string `json:"addresses,omitzero"`
+	// Key is the fingerprint of the TLS key with which its process serves and fetches labels.
+	Key string `json:"key,omitzero"`
+}
+
+// MaxLabelAddresses limits LabelServer.Addresses.
+const MaxLabelAddresses = 16
+
+// Fields implements protobuf.Message.
+func (m *LabelServer) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker", MaxLen: 256}, &m.Worker, protobuf.String)
+	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "addresses", MaxCount: 16}, &m.Addresses, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "key", MaxLen: 64}, &m.Key, protobuf.String)
+}
+
+// CopyPermitRequest asks whether the worker with a TLS key may read a copy.
+type CopyPermitRequest struct {
+	// Disk is the secret of the disk with the copy.
+	Disk string      `json:"disk,omitzero"`
+	Node wire.NodeID `json:"node,omitzero"`
+	Dir  string      `json:"dir,omitzero"`
+	// ReaderKey is as in LabelServer.
+	ReaderKey string `json:"reader_key,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *CopyPermitRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "node"}, &m.Node, protobuf.ID)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "dir", MaxLen: 4096}, &m.Dir, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "reader_key", MaxLen: 64}, &m.ReaderKey, protobuf.String)
+}
+
+// CopyPermit allows that.
+type CopyPermit struct {
+	// Rate is as Task.SourceRate.
+	Rate uint64 `json:"rate,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *CopyPermit) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "rate"}, &m.Rate, protobuf.Uint)
 }
 
 // AcquireReply has the most urgent task first.
@@ -196,7 +269,7 @@ func (m *FinishRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "attempt"}, &m.Attempt, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "outcome"}, &m.Outcome, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 4, Name: "result", MaxLen: 1048576}, &m.Result, protobuf.Bytes)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "result", MaxLen: 4194304}, &m.Result, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "text", MaxLen: 1024}, &m.Text, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "delay"}, &m.Delay, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "release"}, &m.Release, protobuf.Bool)
@@ -243,7 +316,12 @@ type LabelFiles struct {
 	Stamp uint64 `json:"stamp,omitzero"`
 	// Origin is the same for two paths that lead to the same files; 0 is unknown.
 	Origin uint64 `json:"origin,omitzero"`
+	// Borrowed are the other file systems than that of the disk on which files lie, because of bind mounts.
+	Borrowed []string `json:"borrowed,omitzero"`
 }
+
+// MaxBorrowed limits LabelFiles.Borrowed.
+const MaxBorrowed = 64
 
 // Fields implements protobuf.Message.
 func (m *LabelFiles) Fields(c *protobuf.Coder) {
@@ -251,6 +329,7 @@ func (m *LabelFiles) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "extent"}, &m.Extent, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "stamp"}, &m.Stamp, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "origin"}, &m.Origin, protobuf.Uint)
+	protobuf.Repeated(c, protobuf.Field{Number: 5, Name: "borrowed", MaxCount: 64}, &m.Borrowed, protobuf.String)
 }
 
 // Copy is a directory with PoST data.
@@ -291,7 +370,16 @@ type DiskStatus struct {
 	Warning string `json:"warning,omitzero"`
 	// KeyFile is the path of one file that may have a private key, which no drain copies.
 	KeyFile string `json:"key_file,omitzero"`
+	// Machine is the same for all workers whose Device names come from one kernel. Disks with the same FileSystem share
+	// their room. Both are valid until the machine restarts.
+	Machine    string `json:"machine,omitzero"`
+	FileSystem string `json:"file_system,omitzero"`
+	// Drives are the hardware of Device, as far as the system describes it.
+	Drives []Drive `json:"drives,omitzero"`
 }
+
+// MaxDrives limits DiskStatus.Drives.
+const MaxDrives = 16
 
 // Fields implements protobuf.Message.
 func (m *DiskStatus) Fields(c *protobuf.Coder) {
@@ -304,6 +392,36 @@ func (m *DiskStatus) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "error", MaxLen: 512}, &m.Error, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 8, Name: "warning", MaxLen: 512}, &m.Warning, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "key_file", MaxLen: 512}, &m.KeyFile, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 10, Name: "machine", MaxLen: 64}, &m.Machine, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 11, Name: "file_system", MaxLen: 64}, &m.FileSystem, protobuf.String)
+	protobuf.Repeated(c, protobuf.Field{Number: 12, Name: "drives", MaxCount: 16}, &m.Drives, protobuf.Nested)
+}
+
+// Drive describes a hard disk or an SSD, so that a person can find it.
+type Drive struct {
+	// Name is the kernel's, such as sda.
+	Name   string `json:"name,omitzero"`
+	Model  string `json:"model,omitzero"`
+	Serial string `json:"serial,omitzero"`
+	// ByPath is its name in /dev/disk/by-path, which tells the controller and the bay.
+	ByPath string `json:"by_path,omitzero"`
+	// Failing is set if its SMART health check has failed.
+	Failing bool `json:"failing,omitzero"`
+	// Attachment identifies a drive without a serial number, until it is detached or its machine restarts.
+	Attachment string `json:"attachment,omitzero"`
+}
+
+// MaxDriveText limits Drive.Name.
+const MaxDriveText = 128
+
+// Fields implements protobuf.Message.
+func (m *Drive) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "name", MaxLen: 128}, &m.Name, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "model", MaxLen: 128}, &m.Model, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "serial", MaxLen: 128}, &m.Serial, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "by_path", MaxLen: 128}, &m.ByPath, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "failing"}, &m.Failing, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "attachment", MaxLen: 128}, &m.Attachment, protobuf.String)
 }
 
 // AnnounceRequest describes all PoST data on a disk.
@@ -337,8 +455,8 @@ type AnnounceReply struct {
 	// Lost counts identities whose data is on a disk that was at this place and is not mounted
 	// there now.
 	Lost uint32 `json:"lost,omitzero"`
-	// Repeat asks for the same announcement soon: it conflicts with another worker's announcement, and that
-	// worker may be lost by then.
+	// Repeat asks for the same announcement soon. Either it conflicts with another worker's announcement, and that
+	// worker may be lost by then, or it has more copies than a worker may have, whose keys may have arrived by then.
 	Repeat bool `json:"repeat,omitzero"`
 }
 
@@ -510,6 +628,100 @@ func (m *PostRepairInput) Fields(c *protobuf.Coder) {
 	protobuf.Packed(c, protobuf.Field{Number: 1, Name: "wrong", MaxCount: 1024}, &m.Wrong)
 }
 
+// PostHideInput begins the verification of the used copy.
+type PostHideInput struct {
+	// Challenge is the key of the checksums. It is random, so that no checksum can be stored in place of the labels.
+	Challenge wire.Hash32 `json:"challenge,omitzero"`
+	// Suspects has the index of a label for each file that may be damaged. Such a file is left out if it is.
+	Suspects []uint64 `json:"suspects,omitzero"`
+	// OnlyCompares is set for a read-only disk. Its files keep their names, so the verification makes nothing spare.
+	OnlyCompares bool `json:"only_compares,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *PostHideInput) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "challenge"}, &m.Challenge, protobuf.ID)
+	protobuf.Packed(c, protobuf.Field{Number: 2, Name: "suspects", MaxCount: 2048}, &m.Suspects)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "only_compares"}, &m.OnlyCompares, protobuf.Bool)
+}
+
+// LabelRange is some consecutive bytes of an identity's labels.
+type LabelRange struct {
+	Offset uint64 `json:"offset,omitzero"`
+	Length uint64 `json:"length,omitzero"`
+	// Checksum is empty in a request.
+	Checksum []byte `json:"checksum,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *LabelRange) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "offset"}, &m.Offset, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "length"}, &m.Length, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "checksum", MaxLen: 16}, &m.Checksum, protobuf.Bytes)
+}
+
+// PostChecksumInput asks for the checksums of some ranges, in ascending order.
+type PostChecksumInput struct {
+	Challenge wire.Hash32  `json:"challenge,omitzero"`
+	Ranges    []LabelRange `json:"ranges,omitzero"`
+	// Suspects is as in PostHideInput. A wrong label fails the task like a PostCheck.
+	Suspects []uint64 `json:"suspects,omitzero"`
+}
+
+// MaxRanges limits PostChecksumInput.Ranges.
+const MaxRanges = 65536
+
+// Fields implements protobuf.Message.
+func (m *PostChecksumInput) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "challenge"}, &m.Challenge, protobuf.ID)
+	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "ranges", MaxCount: 65536}, &m.Ranges, protobuf.Nested)
+	protobuf.Packed(c, protobuf.Field{Number: 3, Name: "suspects", MaxCount: 2048}, &m.Suspects)
+}
+
+// Checksums is the result of a full read of a copy.
+type Checksums struct {
+	Ranges []LabelRange `json:"ranges,omitzero"`
+	// Files has numbers that identify the label files. Two paths to one file have a number in common.
+	Files []uint64 `json:"files,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *Checksums) Fields(c *protobuf.Coder) {
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "ranges", MaxCount: 65536}, &m.Ranges, protobuf.Nested)
+	protobuf.Packed(c, protobuf.Field{Number: 2, Name: "files", MaxCount: 131072}, &m.Files)
+}
+
+// HiddenRequest asks what a PostHide shall do next. It is sent before the files are hidden, and regularly while they
+// are.
+type HiddenRequest struct {
+	Worker  Worker `json:"worker,omitzero"`
+	Task    uint64 `json:"task,omitzero"`
+	Attempt uint32 `json:"attempt,omitzero"`
+	// Checksums is sent once the files are hidden and read, until a reply has arrived.
+	Checksums *Checksums `json:"checksums,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *HiddenRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "task"}, &m.Task, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "attempt"}, &m.Attempt, protobuf.Uint)
+	protobuf.Optional(c, protobuf.Field{Number: 4, Name: "checksums"}, &m.Checksums, protobuf.Nested)
+}
+
+// HiddenReply has the next step.
+type HiddenReply struct {
+	Step HiddenStep `json:"step,omitzero"`
+	// Deletable is the most bytes of labels that DeleteHidden may delete.
+	Deletable uint64 `json:"deletable,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *HiddenReply) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "step"}, &m.Step, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "deletable"}, &m.Deletable, protobuf.Uint)
+}
+
 // K2PowInput is the proof of work of a nonce group.
 type K2PowInput struct {
 	Group      uint8       `json:"group,omitzero"`
@@ -547,7 +759,10 @@ type WorkerReport struct {
 	// Delegates is set if its proofs submit K2Pow tasks.
 	Delegates bool `json:"delegates,omitzero"`
 	// Idle are the kinds whose tasks do not wait for this worker: it has asked for more in vain, or takes none.
-	Idle []TaskKind `json:"idle,omitzero"`
+	Idle        []TaskKind  `json:"idle,omitzero"`
+	LabelServer LabelServer `json:"label_server,omitzero"`
+	// Refusal is why the node does not accept one of its disks; empty if it accepts all.
+	Refusal string `json:"refusal,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -559,16 +774,72 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "stopped"}, &m.Stopped, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "delegates"}, &m.Delegates, protobuf.Bool)
 	protobuf.Packed(c, protobuf.Field{Number: 7, Name: "idle", MaxCount: 64}, &m.Idle)
+	protobuf.Single(c, protobuf.Field{Number: 8, Name: "label_server"}, &m.LabelServer, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 9, Name: "refusal", MaxLen: 512}, &m.Refusal, protobuf.String)
 }
 
 // ReportRequest shows that a worker is running.
 type ReportRequest struct {
 	Worker Worker       `json:"worker,omitzero"`
 	Report WorkerReport `json:"report,omitzero"`
+	// Results are for the requests of the last reply.
+	Results []DiskResult `json:"results,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *ReportRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "report"}, &m.Report, protobuf.Nested)
+	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "results", MaxCount: 64}, &m.Results, protobuf.Nested)
+}
+
+// ReportReply has what operators request of the worker.
+type ReportReply struct {
+	Requests []DiskRequest `json:"requests,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *ReportReply) Fields(c *protobuf.Coder) {
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "requests", MaxCount: 64}, &m.Requests, protobuf.Nested)
+}
+
+// DiskRequest adds a disk to a running worker, or takes it away. It changes no PoST data.
+type DiskRequest struct {
+	// ID is set by the queue.
+	ID int64 `json:"id,omitzero"`
+	// Place is WORKER:DISK.
+	Place string `json:"place,omitzero"`
+	// Path is the directory of the disk. Without it, the worker takes the directory that it has under that name.
+	Path string `json:"path,omitzero"`
+	// SystemDisk allows a new disk on the file system of the operating system.
+	SystemDisk bool `json:"system_disk,omitzero"`
+	// Forget takes the disk away.
+	Forget bool `json:"forget,omitzero"`
+	DryRun bool `json:"dry_run,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *DiskRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.Int)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "path", MaxLen: 4096}, &m.Path, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "system_disk"}, &m.SystemDisk, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "forget"}, &m.Forget, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "dry_run"}, &m.DryRun, protobuf.Bool)
+}
+
+// DiskResult is a worker's answer to a DiskRequest.
+type DiskResult struct {
+	ID int64 `json:"id,omitzero"`
+	// Error is why the worker has refused; empty if it has not.
+	Error string `json:"error,omitzero"`
+	// Status describes an added disk.
+	Status DiskStatus `json:"status,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *DiskResult) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.Int)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "error", MaxLen: 512}, &m.Error, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "status"}, &m.Status, protobuf.Nested)
 }

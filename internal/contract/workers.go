@@ -15,7 +15,12 @@ const WorkerReportInterval = 5 * time.Second
 const WorkerTimeout = 2*WorkerReportInterval + 2*time.Second
 
 // ReportWorker replaces a worker's report. A repeat is harmless.
-func ReportWorker() Endpoint[ReportRequest, None] { return taskEndpoint[ReportRequest, None]("report") }
+func ReportWorker() Endpoint[ReportRequest, ReportReply] {
+	return taskEndpoint[ReportRequest, ReportReply]("report")
+}
+
+// DiskRequested notifies workers that a reply to ReportWorker may have a request for them, best-effort.
+func DiskRequested() Topic[None] { return Work("disks") }
 
 // Name returns the public name of a worker. Another worker cannot have it without the secret.
 func (w Worker) Name() string { return w.Label + "-" + fingerprint(w.Secret) }

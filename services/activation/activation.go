@@ -54,6 +54,9 @@ type Deps struct {
 	Proving func() bool
 }
 
+// StorageListener configures the listener for storage workers on other machines.
+type StorageListener = config.StorageListener
+
 // PostServices configures the listeners for post-services on other machines.
 type PostServices = postservice.Config
 

@@ -72,7 +72,7 @@ func TestChanges_AreConfirmedAndAudited(t *testing.T) {
 		require.Nil(t, drain.Load())
 		_, err = client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "rack1:d1"})
 		require.NoError(t, err)
-		require.Equal(t, &contract.DrainRequest{Disk: "d"}, drain.Load())
+		require.Equal(t, &contract.DrainRequest{Disks: []string{"d"}}, drain.Load())
 	})
 	t.Run("only the changes are audited", func(t *testing.T) {
 		g.audit.mu.Lock()

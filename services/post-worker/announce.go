@@ -37,6 +37,7 @@ type watcher struct {
 // watch scans a disk and announces it until ctx ends: disks are mounted, unmounted and repaired while the worker runs.
 func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 	w := &watcher{Service: s, disk: d, log: s.deps.Log.With("dir", d.Path)}
+	defer func() { w.addToMetrics(&w.announced, subtract) }() // the disk may have been forgotten
 	failures := 0
 	var pause time.Duration
 	for {
@@ -54,16 +55,33 @@ func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
 				l.notify()
 			}
 		}
+		w.noteRefusal(err)
 		if err == nil {
 			failures = 0
 			pause = s.cfg.Scan
 			continue
 		}
 		failures++
-		w.log.Warn("announcing PoST data failed; retrying", "err", err)
+		if isLoggedElsewhere := errors.Is(err, bus.Conflict) || errors.Is(err, bus.Forbidden); !isLoggedElsewhere {
+			w.log.Warn("announcing PoST data failed; retrying", "err", err)
+		}
 		_ = requestBackoff.Sleep(ctx, failures)
 		pause = 0
 	}
+}
+
+// noteRefusal stores for the worker's report whether the queue has refused the disk, and logs that once.
+func (w *watcher) noteRefusal(err error) {
+	var refusal string
+	if failure, ok := errors.AsType[*bus.Error](err); ok && failure.Code == bus.Conflict {
+		refusal = truncate(failure.Text, contract.MaxReason)
+	}
+	w.disk.mu.Lock()
+	defer w.disk.mu.Unlock()
+	if refusal != "" && refusal != w.disk.refusal {
+		w.log.Error("the node refuses the disk", "err", refusal)
+	}
+	w.disk.refusal = refusal
 }
 
 // awaitScanRequests waits for the timer or for requests for a scan. One scan serves all that are waiting.
@@ -150,7 +168,7 @@ func (w *watcher) isNewDisk(reply *contract.AnnounceReply) bool {
 	switch {
 	case !w.scan.blank:
 		return false
-	case len(summarize(w.announced.Copies).readable) > 0:
+	case w.disk.beingAdded.Load(), len(summarize(w.announced.Copies).readable) > 0:
 		return true
 	case reply.Lost > 0: // the queue misses data that was here
 		return false
@@ -180,7 +198,6 @@ func (w *watcher) announce(ctx context.Context, justScanned bool) (*contract.Ann
 	if !reply.Repeat {
 		w.repeatAt = time.Now().Add(announceInterval)
 	}
-	const subtract, add = -1, 1
 	w.addToMetrics(&w.announced, subtract)
 	w.addToMetrics(&request, add)
 	w.announced = request
@@ -197,6 +214,9 @@ func similar(a, b contract.AnnounceRequest) bool {
 	}
 	return reflect.DeepEqual(a, b)
 }
+
+// The signs for addToMetrics.
+const subtract, add = -1, 1
 
 func (w *watcher) addToMetrics(r *contract.AnnounceRequest, sign float64) {
 	for _, data := range summarize(r.Copies).readable {

@@ -1,15 +1,12 @@
 package postworker
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/post/postdata"
-	"github.com/smeshery/smeshery/pkg/post"
 )
 
 // errResized stops a task that reads data whose size changes. It is repeated at once.
@@ -69,88 +66,3 @@ func (s *Service) switchSize(ctx context.Context, j *job, opts *postdata.Options
 	s.running.stopMatching(isReader, errResized) // a reader may have begun in between
 	return nil
 }
-
-// findSource returns the copy from which a task may read labels. The disk is nil if the task has no source, or if this
-// worker lacks its disk.
-func (s *Service) findSource(ctx context.Context, task *contract.Task) (*disk, postdata.Dir) {
-	if task.SourceDisk == "" {
-		return nil, postdata.Dir{}
-	}
-	path := task.SourceDir
-	for _, d := range s.disks {
-		if contract.DiskName(d.offeredSecret()) != task.SourceDisk {
-			continue
-		}
-		// Clones of a whole disk have the same name, so the path decides among them.
-		hasPath := path == "" || within(d.Path, path) || d.findingAt(path) != nil
-		if !hasPath {
-			continue
-		}
-		if dir, err := d.dirOf(ctx, task.Node, path); err == nil {
-			return d, dir
-		}
-	}
-	return nil, postdata.Dir{}
-}
-
-// withSource returns an engine that reads labels from the task's source, and has next compute only the missing ones.
-func (s *Service) withSource(ctx context.Context, j *job, next post.Engine) post.Engine {
-	sourceDisk, from := s.findSource(ctx, j.task)
-	if sourceDisk == nil {
-		return next
-	}
-	return &postdata.Source{Dir: from, Next: next, Watch: func(read func() ([]byte, error)) ([]byte, error) {
-		s.waitForProofs(ctx, sourceDisk)
-		return diskwatch.Run(ctx, from.String(), s.cfg.DiskTimeout, func(context.Context) ([]byte, error) {
-			return read()
-		})
-	}}
-}
-
-// copyLabels copies label files from the task's source, if this worker has it, and the target has no data of another
-// size. What it does not copy is left to the engine.
-func (s *Service) copyLabels(ctx context.Context, j *job, opts *postdata.Options) error {
-	sourceDisk, from := s.findSource(ctx, j.task)
-	if sourceDisk == nil {
-		return nil
-	}
-	if existing, _ := postdata.LoadMetadata(opts.Dir); existing != nil && existing.NumUnits != opts.NumUnits {
-		return nil
-	}
-	_, err := diskwatch.Run(ctx, from.String(), s.cfg.DiskTimeout, func(ctx context.Context) (contract.None, error) {
-		return contract.None{}, s.copyFrom(ctx, j, sourceDisk, from, opts)
-	})
-	return err
-}
-
-// copyFrom copies the label files of a directory, and yields to the proofs of both disks. Data that does not match the
-// task is no error: it is skipped with a warning.
-func (s *Service) copyFrom(
-	ctx context.Context, j *job, sourceDisk *disk, from postdata.Dir, opts *postdata.Options,
-) error {
-	logSkipped := func(err error) {
-		s.deps.Log.Warn("PoST data cannot be copied; computing the labels", "smesher", opts.NodeID, "err", err)
-	}
-	data, _, _, readErr := sourceDisk.readData(from)
-	matchesTask := data.Node == opts.NodeID && data.Commitment == opts.CommitmentATX && data.Units == opts.NumUnits
-	if usable := readErr == nil && matchesTask; !usable {
-		logSkipped(flawAt(from.String(), cmp.Or(readErr, errOtherData)))
-		return nil
-	}
-	err := postdata.Copy(ctx, from, opts.Dir, postdata.CopyConfig{
-		Scrypt:   s.params.Scrypt,
-		Progress: j.done.Store,
-		Skipped:  logSkipped,
-		Yield: func(ctx context.Context) {
-			s.waitForProofs(ctx, sourceDisk)
-			s.waitForProofs(ctx, j.disk)
-		},
-	})
-	if _, mismatch := errors.AsType[*postdata.MismatchError](err); mismatch {
-		logSkipped(err) // the target has other data, such as a copy that an earlier drain has left
-		return nil
-	}
-	return err
-}
-
-var errOtherData = errors.New("it has other data than the node knows")

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/post/gpuworker"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/internal/post/randomx"
+	"github.com/smeshery/smeshery/internal/post/transfer"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -29,10 +30,11 @@ import (
 type Config struct {
 	// Network has the network's parameters.
 	Network network.Params
-	// Disks have the PoST data. Without any the worker only solves proofs of work.
+	// Disks have the PoST data. Without any, and without DiskRoots, the worker only solves proofs of work.
 	Disks []settings.Disk
+	settings.Storage
 	// StateDir has what cannot be written to read-only disks: their secrets and the work of their proofs. It also
-	// has the mount points of all disks. Without it a restart loses these.
+	// has the mount points of all disks, and the disks that were added or forgotten. Without it a restart loses these.
 	StateDir string
 	// Name is for operators; the hash of a secret makes it unique. Default "post-worker".
 	Name string
@@ -98,7 +100,11 @@ type Service struct {
 	metrics   *metrics
 	lifecycle telemetry.Lifecycle
 	devices   devices
-	disks     []*disk
+	disks     *diskSet
+	health    driveHealth
+	// key is for copies between machines, and permits has those that the node has allowed.
+	key       *transfer.Key
+	permits   *permits
 	gpus      *gpuworker.Client // nil without GPU workers
 	running   *running
 	delegates delegates
@@ -117,9 +123,8 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		cfg: cfg, deps: deps, params: atx.PostParams(&cfg.Network), pow: deps.Pow, running: newRunning(),
 		worker: contract.Worker{Label: cfg.Name, Secret: rand.Text()},
 	}
-	for i := range cfg.Disks {
-		s.disks = append(s.disks, newDisk(&cfg, i, &s.params))
-	}
+	s.disks = new(diskSet)
+	s.permits = newPermits()
 	if s.pow == nil {
 		s.localPow = randomx.NewLazy(randomx.Config{
 			Key: []byte(post.PowKey), Mode: randomx.ModeFor(s.params.PowDifficulty),
@@ -130,6 +135,9 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	var err error
 	if s.gpus, err = newGPUs(&cfg, &deps); err != nil {
 		return nil, err
+	}
+	if s.key, err = transfer.NewKey(); err != nil {
+		return nil, fmt.Errorf("post-worker: %w", err)
 	}
 	s.metrics = newMetrics(deps.Registry)
 	return s, nil
@@ -153,7 +161,7 @@ func validate(cfg *Config, deps *Deps) error {
 		if !k.Known() {
 			problems = append(problems, fmt.Errorf("kinds: %d is unknown", k))
 		}
-		if len(cfg.Disks) == 0 && k.OnDisk() {
+		if !cfg.mayHaveDisks() && k.OnDisk() {
 			problems = append(problems, fmt.Errorf("kinds: %s needs a disk", k))
 		}
 	}
@@ -179,11 +187,13 @@ func (c *Config) setDefaults() {
 	}
 	if len(c.Kinds) == 0 {
 		c.Kinds = contract.TaskKinds()
-		if len(c.Disks) == 0 {
+		if !c.mayHaveDisks() {
 			c.Kinds = []contract.TaskKind{contract.K2Pow}
 		}
 	}
 }
+
+func (c *Config) mayHaveDisks() bool { return len(c.Disks) > 0 || len(c.DiskRoots) > 0 }
 
 func setDefault[T int | uint32 | uint64 | time.Duration](v *T, def T) {
 	if *v <= 0 {

@@ -6,10 +6,14 @@ import (
 	"errors"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"golang.org/x/time/rate"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/settings"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -25,8 +29,17 @@ type disk struct {
 	settings.Disk
 	at     contract.Place
 	params *post.Params
-	// otherDisks are the paths of the worker's other disks.
-	otherDisks postdata.Roots
+	// set has all disks of the worker, and health what smartctl says about their drives.
+	set    *diskSet
+	health *driveHealth
+	// mayBeOnSystemDisk is set if the directory may become a new disk on the file system of the operating system.
+	mayBeOnSystemDisk bool
+	// watching runs the goroutines of the disk.
+	watching *actor.Group
+	// copyRate limits the reads of all copies from this disk.
+	copyRate *rate.Limiter
+	// beingAdded is set while an operator adds the disk, and so has said that an empty directory is a new disk.
+	beingAdded atomic.Bool
 	// stateDir is the directory for what cannot be written to the disk; empty if there is none.
 	stateDir string
 	// timeout is for each system call.
@@ -56,6 +69,10 @@ type disk struct {
 	located map[wire.NodeID]postdata.Dir
 	// outdated are the identities whose data a task has changed since the last scan began.
 	outdated map[wire.NodeID]bool
+	// hiding counts the jobs that hide files, by identity. A scan must not take those files for lost.
+	hiding map[wire.NodeID]int
+	// refusal is why the queue has not accepted the last announcement; empty if it has.
+	refusal string
 }
 
 // mount is a disk with the secret that it had when a task was accepted. Tasks without a disk have the zero value.
@@ -64,27 +81,33 @@ type mount struct {
 	secret string
 }
 
-// newDisk returns disk i of the configuration.
-func newDisk(cfg *Config, i int, params *post.Params) *disk {
+func (s *Service) newDisk(configured settings.Disk) *disk {
 	d := &disk{
-		Disk: cfg.Disks[i], params: params, timeout: cfg.DiskTimeout,
-		rescans: make(chan chan struct{}, 1), firstAnnounced: make(chan struct{}), lastScan: new(scan),
+		Disk: configured, params: &s.params, timeout: s.cfg.DiskTimeout, set: s.disks, health: &s.health,
+		copyRate: rate.NewLimiter(rate.Inf, 0),
+		rescans:  make(chan chan struct{}, 1), firstAnnounced: make(chan struct{}), lastScan: new(scan),
 		checkedMetadata: make(map[string]string), located: make(map[wire.NodeID]postdata.Dir),
-		outdated: make(map[wire.NodeID]bool),
+		outdated: make(map[wire.NodeID]bool), hiding: make(map[wire.NodeID]int),
 	}
-	for k, other := range cfg.Disks {
-		path, _ := filepath.Abs(other.Path) // it fails only without a working directory
-		if k == i {
-			d.Path = path
-		} else {
-			d.otherDisks = append(d.otherDisks, path)
-		}
-	}
-	d.at = contract.Place{Worker: cfg.Place, Disk: cmp.Or(d.Name, d.Path)}
-	if cfg.StateDir != "" {
-		d.stateDir = filepath.Join(cfg.StateDir, contract.DiskName(d.at.Disk))
+	d.Path, _ = filepath.Abs(d.Path) // it fails only without a working directory
+	d.at = contract.Place{Worker: s.cfg.Place, Disk: cmp.Or(d.Name, d.Path)}
+	d.mayBeOnSystemDisk = d.Create || s.cfg.AllowSystemDisk
+	if s.cfg.StateDir != "" {
+		d.stateDir = filepath.Join(s.cfg.StateDir, contract.DiskName(d.at.Disk))
+		isInDataDir := within(filepath.Dir(s.cfg.StateDir), d.Path)
+		d.mayBeOnSystemDisk = d.mayBeOnSystemDisk || isInDataDir
 	}
 	return d
+}
+
+// otherDisks returns the paths of the worker's other disks.
+func (d *disk) otherDisks() (paths postdata.Roots) {
+	for _, other := range d.set.list() {
+		if other != d {
+			paths = append(paths, other.Path)
+		}
+	}
+	return paths
 }
 
 // offeredSecret returns the secret with which the worker requests tasks; empty if the disk cannot be used.
@@ -173,7 +196,7 @@ func (d *disk) rescan(ctx context.Context) {
 
 // awaitDisks returns when the queue knows all disks, or ctx ends.
 func (s *Service) awaitDisks(ctx context.Context) {
-	for _, d := range s.disks {
+	for _, d := range s.disks.list() {
 		select {
 		case <-d.firstAnnounced:
 		case <-ctx.Done():

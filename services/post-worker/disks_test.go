@@ -108,7 +108,7 @@ func TestDisks_NothingIsWrittenToThoseOfOthers_AsRoot(t *testing.T) {
 			before := tree(t, disk.Dir)
 			withState := func(c *Config, _ *Deps) { c.StateDir = state }
 			w := start(t, disk.Dir, withState)
-			require.NotEmpty(t, w.disks[0].offeredSecret())
+			require.NotEmpty(t, w.disks.list()[0].offeredSecret())
 			r := <-w.queue.announced
 			require.True(t, proves(&r) && r.Status.ReadOnly && r.Disk != "" && r.Status.Error == "", r)
 			w.mustEnd(t, proveTask(1, 1), contract.TaskDone)
@@ -135,7 +135,7 @@ func TestDisks_RoomAllowsForUnfinishedData_AsRoot(t *testing.T) {
 
 // BenchmarkScan scans a disk of the farm, with cached inodes: 16 identities with 256 files each.
 func BenchmarkScan(b *testing.B) {
-	cfg := Config{Network: small(), Disks: []settings.Disk{{Path: b.TempDir()}}, DiskTimeout: time.Minute}
+	cfg := Config{Network: small(), Disks: []settings.Disk{{Path: b.TempDir(), Create: true}}, DiskTimeout: time.Minute}
 	cfg.Network.Post.LabelsPerUnit = 8192
 	params := atx.PostParams(&cfg.Network)
 	for n := range byte(16) {
@@ -147,7 +147,7 @@ func BenchmarkScan(b *testing.B) {
 		require.NoError(b, session.Run(b.Context()))
 	}
 	require.NoError(b, createSecret(cfg.Disks[0].Path))
-	d := newDisk(&cfg, 0, &params)
+	d := (&Service{cfg: cfg, params: params, disks: new(diskSet)}).newDisk(cfg.Disks[0])
 	require.Len(b, d.scan(b.Context()).readable, 16)
 	for b.Loop() {
 		d.scan(b.Context())
@@ -193,7 +193,7 @@ func TestInitialize_PausesWhileItsDiskProves_Integration(t *testing.T) {
 			initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
 		}
 		w := start(t, dir, nil)
-		proof := &job{task: new(proveTask(9, 2)), mount: mount{disk: w.disks[0]}, cancel: func(error) {}}
+		proof := &job{task: new(proveTask(9, 2)), mount: mount{disk: w.disks.list()[0]}, cancel: func(error) {}}
 		w.running.add(proof)
 		late := initTask(1, 1, units)
 		late.Timeout = 200
@@ -239,8 +239,8 @@ func TestRot_ThatAProofHasMetIsRepaired_Integration(t *testing.T) {
 	labels := []byte(whole[postdata.FileName(1)])
 	labels[7*post.LabelSize]++
 	require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(1)), labels, 0o600))
-	w.disks[0].suspects.add(node(1), 128+7)
-	w.disks[0].suspects.add(node(1), 300) // it can be read again
+	w.disks.list()[0].suspects.add(node(1), 128+7)
+	w.disks.list()[0].suspects.add(node(1), 300) // it can be read again
 	require.NotEmpty(t, w.mustEnd(t, proveTask(2, 1), contract.TaskDone).Text)
 
 	sample := sampleTask(3, 1)

@@ -12,7 +12,8 @@
 // A lane acquires the tasks of one kind, up to its number of slots. A job is a task in progress. It ends as done or
 // failed, or with a retryError, after which the queue assigns the task again.
 //
-// A disk is a configured path, at which anything or nothing may be mounted. Its watcher scans it, and announces the
+// A disk is a path from the settings or from an operator's request,
+// at which anything or nothing may be mounted. Its watcher scans it, and announces the
 // scan to the queue. A scan has a finding for each directory; a flaw is why its data cannot be proved. Between scans,
 // cheap probes notice that the disk has died or was replaced. A disk that cannot be written gets a surrogate secret,
 // which the worker keeps elsewhere. A rehearsal measures the speed of a disk and of the cores.
@@ -20,7 +21,8 @@
 // Further terms:
 //   - An identity's entry is DISK/<node id>: its directory, or after an import a file with the path of its data.
 //   - A directory is blank if it has no secret and may get one. Files are foreign if another user owns them.
-//   - A task's source is another copy of the data, from which labels are read instead of computed.
+//   - A task's source is another copy of the data, on any worker, from which labels are read instead of computed.
+//   - Hidden files have other names while the used copy of their labels is verified (ADR 0095).
 //   - Data is growing while labels for a larger size are written; its metadata keeps the old size until they are done.
 //   - Suspects are labels that a proof has found wrong or unreadable. The next check compares them first.
 //   - K2pow is the proof of work for one group of nonces. A worker that delegates also has other workers solve it.
@@ -35,7 +37,9 @@
 //   - Files are used only below the directories that operators allow, and never through
 //     links (package postdata).
 //   - Nothing is written to a disk without a secret of its own, nor to files of another user.
-//   - Checks, repairs and scans yield to the proofs of their disk.
+//   - Files are hidden only while their job runs. Each scan puts back what a killed worker has left.
+//   - Labels are served only to a worker that has a task for them.
+//   - Checks, repairs, copies and scans yield to the proofs of their disk.
 //   - A rehearsal ends when any proof arrives.
 //   - Data is deleted only by a task that names the identity.
 //   - A proof is verified before it is returned.

@@ -36,11 +36,11 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 		if err != nil {
 			return nil, err
 		}
-		files, err := postdata.ListFiles(dir)
+		files, err := j.disk.listFiles(dir)
 		if err != nil {
 			return nil, &retryError{error: err, after: s.cfg.Retry}
 		}
-		data.Files = (*contract.LabelFiles)(&files)
+		data.Files = &files
 		return data, nil
 	})
 }
@@ -76,7 +76,9 @@ func (s *Service) initializeIn(
 		return nil, err
 	}
 	defer release()
-	opts.Engine = s.withSource(ctx, j, opts.Engine)
+	source, closeSource := s.openSource(ctx, j.task)
+	defer closeSource()
+	opts.Engine = withSource(ctx, source, opts.Engine)
 	total, _ := post.NumLabels(opts.NumUnits, s.params.LabelsPerUnit)
 	j.total.Store(total)
 	var last uint64
@@ -87,7 +89,7 @@ func (s *Service) initializeIn(
 		last = position
 		j.done.Store(min(position, total))
 	}
-	if err := s.fill(ctx, j, &opts); err != nil {
+	if err := s.fill(ctx, j, source, &opts); err != nil {
 		return nil, s.classifyInit(ctx, j, &opts, err)
 	}
 	if err := s.checkWritable(ctx, j); err != nil {
@@ -104,8 +106,8 @@ func (s *Service) initializeIn(
 }
 
 // fill copies what the task's source has, resizes existing data, and computes the labels that are still missing.
-func (s *Service) fill(ctx context.Context, j *job, opts *postdata.Options) error {
-	if err := s.copyLabels(ctx, j, opts); err != nil {
+func (s *Service) fill(ctx context.Context, j *job, source postdata.Supplier, opts *postdata.Options) error {
+	if err := s.copyLabels(ctx, j, source, opts); err != nil {
 		return err
 	}
 	if err := s.adoptExistingOptions(ctx, j.disk, opts); err != nil {
@@ -168,6 +170,8 @@ func (s *Service) classifyInit(ctx context.Context, j *job, o *postdata.Options,
 		return fmt.Errorf("initialize %s: %w", o.Dir, err)
 	case errors.Is(err, postdata.ErrLocked):
 		return &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
+	case errors.Is(err, postdata.ErrUnreachable):
+		return &retryError{error: err, after: s.cfg.Retry}
 	}
 	var errno syscall.Errno
 	isDiskError := errors.Is(err, postdata.ErrDiskFull) || errors.As(err, &errno)

@@ -64,6 +64,8 @@ func (s *Service) lanes() []*lane {
 	add(1, contract.K2Pow) // one task uses all threads
 	add(1, contract.PostCheck)
 	add(1, contract.PostRepair)
+	add(1, contract.PostHide)
+	add(1, contract.PostChecksum)
 	add(contract.MaxDisks, contract.PostRehearse) // all at once, as for real proofs: disks may share a bus
 	return lanes
 }
@@ -112,6 +114,10 @@ func (s *Service) runLane(ctx, background context.Context, l *lane) {
 
 // poll acquires tasks for a lane if it can take any, and notes whether the lane is idle.
 func (s *Service) poll(ctx context.Context, l *lane, freeSlots int) []*job {
+	if l.kind.OnDisk() && len(s.disks.list()) == 0 {
+		l.idle.Store(true)
+		return nil
+	}
 	// A request without a free slot lets the queue stop an initialization for a more urgent one.
 	worthAsking := freeSlots > 0 || l.kind == contract.PostInit
 	if !worthAsking || s.mustYield(l) {
@@ -143,7 +149,7 @@ func (s *Service) acquire(ctx context.Context, l *lane, freeSlots int) (jobs []*
 	}
 	type diskKey struct{ name, place string }
 	mounts := make(map[diskKey]mount)
-	for _, d := range s.disks {
+	for _, d := range s.disks.list() {
 		if secret := d.offeredSecret(); secret != "" {
 			name := contract.DiskName(secret)
 			request.Disks = append(request.Disks, secret)

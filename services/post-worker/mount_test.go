@@ -65,7 +65,8 @@ func TestDisk_MountedOrUnmountedDuringAScan(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(full, secretFile), []byte(knownDisk+"\n"), 0o600))
 	require.NoError(t, os.Symlink(empty, dir))
 	params := atx.PostParams(new(network.Fastnet()))
-	d := newDisk(&Config{Disks: []settings.Disk{{Path: dir}}, DiskTimeout: time.Minute}, 0, &params)
+	cfg := Config{Storage: settings.Storage{AllowSystemDisk: true}, DiskTimeout: time.Minute}
+	d := (&Service{cfg: cfg, params: params, disks: new(diskSet)}).newDisk(settings.Disk{Path: dir})
 	for i := range 400 {
 		require.NoError(t, os.Symlink([]string{full, empty}[i%2], dir+".new"))
 		mounted := make(chan error)
@@ -97,7 +98,7 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 	close(gate)
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskRetry, end.Outcome, end.Text)
-	accepted := &job{mount: mount{w.disks[0], end.Disk}} // before the disk was announced
+	accepted := &job{mount: mount{w.disks.list()[0], end.Disk}} // before the disk was announced
 	require.ErrorIs(t, w.checkWritable(t.Context(), accepted), errDiskChanged)
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)
@@ -120,10 +121,11 @@ func TestInitialize_ReleasesOnlyDataThatIsKnownToBeEmpty(t *testing.T) {
 		require.ErrorAs(t, err, &retry)
 		return retry.anyDisk
 	}
-	j, missing := &job{mount: mount{w.disks[0], w.disks[0].offeredSecret()}}, filepath.Join(w.dir, "missing")
+	first := w.disks.list()[0]
+	j, missing := &job{mount: mount{first, first.offeredSecret()}}, filepath.Join(w.dir, "missing")
 	require.True(t, released(j, missing))
 	require.False(t, released(j, file), "it cannot be listed")
-	require.False(t, released(&job{mount: mount{w.disks[0], knownDisk}}, missing), "its disk is gone")
+	require.False(t, released(&job{mount: mount{w.disks.list()[0], knownDisk}}, missing), "its disk is gone")
 	j.done.Store(1)
 	require.False(t, released(j, missing), "it had labels")
 }
@@ -136,7 +138,7 @@ func TestDisk_BareMountPointAfterARestart_AsRoot(t *testing.T) {
 		usable := func() bool {
 			w := start(t, "", func(c *Config, _ *Deps) { c.Disks, c.StateDir = []settings.Disk{disk}, state })
 			defer w.stop()
-			return w.disks[0].offeredSecret() != ""
+			return w.disks.list()[0].offeredSecret() != ""
 		}
 		unmount := smalldisk.New(t, 1).Bind(point)
 		require.True(t, usable())

@@ -39,6 +39,10 @@ func (s *Service) proveIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
+	// A verification may be hiding these very files under another path. It ends now that the proof is open.
+	if err := postdata.PutBack(dir); errors.Is(err, postdata.ErrLocked) {
+		return nil, s.classifyProve(dir, err)
+	}
 	data, _, flaw, err := j.disk.readData(dir)
 	switch {
 	case err != nil:

@@ -13,9 +13,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// smallFile is the number of labels up to which a repair checks all of a file, instead of one in each sector.
-const smallFile = 1 << 16
-
 var errForeignFile = errors.New(`it has no right label, and may belong to other data; move it out of the directory, ` +
 	`and run "smeshery identity initialize"`)
 
@@ -38,7 +35,7 @@ func (s *Service) repair(ctx context.Context, j *job) (protobuf.Message, error) 
 	}
 	result, err := s.inDir(ctx, j, dir, s.repairIn)
 	switch {
-	case errors.Is(err, postdata.ErrLocked):
+	case errors.Is(err, postdata.ErrLocked), errors.Is(err, postdata.ErrUnreachable):
 		return nil, &retryError{error: err, after: s.cfg.Retry}
 	case err != nil:
 		return nil, fmt.Errorf("repair %s: %w", dir, err)
@@ -58,20 +55,22 @@ func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 	if err != nil {
 		return nil, err
 	}
+	source, closeSource := s.openSource(ctx, j.task)
+	defer closeSource()
 	var repaired atomic.Uint64
 	cfg := postdata.RepairConfig{
 		Scrypt: s.params.Scrypt, Block: postdata.SectorLabels, Wrong: in.Wrong,
 		Nice: s.nice(cpu.InitializingNice), Yield: s.yieldFunc(j.disk), Confirm: refuseForeign,
 		Engine: func(end uint64) (post.Engine, uint64, func(), error) {
 			engine, batch, release, err := s.repairEngine(ctx, end)
-			return s.withSource(ctx, j, engine), batch, release, err
+			return withSource(ctx, source, engine), batch, release, err
 		},
 		Repaired: func(_ string, _, labels uint64) {
 			repaired.Add(labels)
 			s.metrics.repaired.Add(float64(labels))
 		},
 	}
-	if layout.LabelsPerFile <= smallFile {
+	if layout.LabelsPerFile <= postdata.SmallFile {
 		cfg.Block = 1
 	}
 	j.total.Store(uint64(len(in.Wrong)) * layout.LabelsPerFile)

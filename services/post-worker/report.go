@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
@@ -12,30 +13,44 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/post/provider"
 )
 
-// report describes the worker to the queue, for operators. When ctx ends, a last report says that it has stopped.
-func (s *Service) report(ctx context.Context, lanes []*lane) {
-	r := contract.WorkerReport{Place: s.cfg.Place, Devices: s.deviceNames()}
-	r.Delegates = s.cfg.delegates() && slices.Contains(s.cfg.Kinds, contract.PostProve)
+// report describes the worker to the queue, and fetches the requests of operators. When ctx ends, a last report says
+// that it has stopped.
+func (s *Service) report(ctx context.Context, lanes []*lane, server contract.LabelServer, requests *configurer) {
+	r := contract.WorkerReport{Place: s.cfg.Place, Devices: s.deviceNames(), LabelServer: server}
 	for !r.Stopped {
 		r.Stopped = ctx.Err() != nil
 		r.Temperatures = temperatures(os.DirFS("/sys/class/hwmon"))
+		r.Refusal = s.refusal()
+		mayProve := slices.Contains(s.cfg.Kinds, contract.PostProve) && len(s.disks.list()) > 0
+		r.Delegates = s.cfg.delegates() && mayProve
 		// A kind is idle unless its lane is busy.
 		r.Idle = slices.DeleteFunc(contract.TaskKinds(), func(kind contract.TaskKind) bool {
 			return slices.ContainsFunc(lanes, func(l *lane) bool { return l.kind == kind && !l.idle.Load() })
 		})
 		sending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-		request := contract.ReportRequest{Worker: s.worker, Report: r}
-		if _, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), request); err != nil {
+		request := contract.ReportRequest{Worker: s.worker, Report: r, Results: requests.unsentResults()}
+		if reply, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), request); err != nil {
 			s.deps.Log.Debug("worker report failed", "err", err)
+		} else {
+			requests.setOpen(reply.Requests)
 		}
 		cancel()
-		_ = actor.Sleep(ctx, contract.WorkerReportInterval)
+		_ = requests.reportNow.Sleep(ctx, contract.WorkerReportInterval)
 	}
+}
+
+// refusal returns why the queue refuses one of the disks; empty if it refuses none.
+func (s *Service) refusal() (text string) {
+	for _, d := range s.disks.list() {
+		d.mu.Lock()
+		text = cmp.Or(text, d.refusal)
+		d.mu.Unlock()
+	}
+	return text
 }
 
 // deviceNames returns what computes for this worker. It loads OpenCL only if devices are configured.

@@ -29,9 +29,9 @@ func TestReport_OnlyAFullLaneIsNotIdle(t *testing.T) {
 	w := start(t, t.TempDir(), nil)
 	reports := make(chan contract.WorkerReport, 16)
 	_, err := bus.Serve(t.Context(), w.owner, contract.ReportWorker(), bus.Queue{Length: 16},
-		func(_ context.Context, r contract.ReportRequest) (contract.None, error) {
+		func(_ context.Context, r contract.ReportRequest) (contract.ReportReply, error) {
 			reports <- r.Report
-			return contract.None{}, nil
+			return contract.ReportReply{}, nil
 		})
 	require.NoError(t, err)
 	free, full := &lane{kind: contract.PostCheck, slots: 1}, &lane{kind: contract.PostInit}
@@ -42,7 +42,7 @@ func TestReport_OnlyAFullLaneIsNotIdle(t *testing.T) {
 	group.Spawn(func() { w.runLane(ctx, ctx, full) })
 	require.Eventually(t, func() bool { return free.idle.Load() && !full.idle.Load() }, time.Minute, time.Millisecond)
 	group.Stop()
-	w.report(ctx, []*lane{free, full})
+	w.report(ctx, []*lane{free, full}, contract.LabelServer{}, newConfigurer(w.Service, group, nil))
 	last := <-reports
 	for !last.Stopped {
 		last = <-reports

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -34,10 +35,9 @@ func (s *Service) Run(ctx context.Context) error {
 	defer heartbeats.Stop()
 	work, ctx := actor.NewGroup(ctx)
 	heartbeats.Spawn(func() { s.heartbeat(background) })
-	work.Spawn(func() { s.report(ctx, lanes) })
-	for _, d := range s.disks {
-		work.Spawn(func() { d.monitor(ctx, s.cfg.Scan) })
-		work.Spawn(func() { s.watch(ctx, d, lanes) })
+	defer work.Stop()
+	if err := s.startDisks(ctx, work, lanes); err != nil {
+		return fmt.Errorf("post-worker: %w", err)
 	}
 	for _, l := range lanes {
 		work.Spawn(func() {
@@ -51,16 +51,41 @@ func (s *Service) Run(ctx context.Context) error {
 	s.awaitDisks(ctx)
 	if ctx.Err() == nil {
 		s.lifecycle.Advance(telemetry.Serving)
-		s.deps.Log.Info("post-worker ready", "worker", s.worker.Name(), "disks", len(s.disks),
+		s.deps.Log.Info("post-worker ready", "worker", s.worker.Name(), "disks", len(s.disks.list()),
 			"threads", s.cfg.Threads)
 	}
 	<-ctx.Done()
 	s.lifecycle.Advance(telemetry.Draining)
 	s.running.stopAll(errStopping)
-	work.Join()
+	err := work.Wait()
 	heartbeats.Stop()
 	drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
 	s.deps.Bus.Drain(drain)
+	return err
+}
+
+// startDisks begins to watch the disks, to serve their labels, and to report the worker.
+func (s *Service) startDisks(ctx context.Context, work *actor.Group, lanes []*lane) error {
+	changes, err := loadDiskChanges(s.cfg.StateDir)
+	if err != nil {
+		return err
+	}
+	requests := newConfigurer(s, work, lanes)
+	if _, err := bus.Wake(ctx, s.deps.Bus, contract.DiskRequested(), requests.reportNow.Notify); err != nil {
+		return err
+	}
+	server, err := s.serveLabels(ctx, work)
+	if err != nil {
+		return err
+	}
+	for _, configured := range changes.apply(s.cfg.Disks) {
+		s.disks.add(s.newDisk(configured))
+	}
+	for _, d := range s.disks.list() { // each search must know all other disks
+		s.startWatching(ctx, work, d, lanes)
+	}
+	work.Spawn(func() { requests.run(ctx) })
+	work.Spawn(func() { s.report(ctx, lanes, server, requests) })
 	return nil
 }

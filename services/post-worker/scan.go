@@ -123,7 +123,9 @@ func (s *scan) summarize(rootDevice uint64) {
 func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool) {
 	mustNotWrite := foreign || s.status.ReadOnly
 	writeHasFailed := d.secretWriteErr != nil
-	s.blank = !mustNotWrite && !d.isUnmounted(ctx) // after a failed write, each announcement tries again
+	mayBeNew := !mustNotWrite && (d.beingAdded.Load() || !d.isUnmounted(ctx))
+	wouldFillSystemDisk := mayBeNew && len(s.bestOf) == 0 && d.wouldFillSystemDisk(ctx)
+	s.blank = mayBeNew && !wouldFillSystemDisk // after a failed write, each announcement tries again
 	cannotGetSecret := mustNotWrite || writeHasFailed
 	switch {
 	case len(s.bestOf) > 0 && cannotGetSecret:
@@ -134,10 +136,31 @@ func (d *disk) classifyWithoutSecret(ctx context.Context, s *scan, foreign bool)
 			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid()))
 	case s.blank && writeHasFailed:
 		s.status.Error = reason(fmt.Errorf("%s cannot be written: %w", d.Path, d.secretWriteErr))
+	case wouldFillSystemDisk:
+		s.status.Error = reason(fmt.Errorf("%s: %w", d.Path, errSystemDisk))
 	default:
-		s.status.Error = reason(fmt.Errorf("%s: no disk is mounted; to use the directory as a new disk, write a "+
-			"random UUID to the file %q there", d.Path, secretFile))
+		s.status.Error = reason(fmt.Errorf(`%s: no disk is mounted; to use the directory as a new disk, `+
+			`run "smeshery disk add"`, d.Path))
 	}
+}
+
+var errSystemDisk = errors.New(`no disk is mounted there, so the data would fill the disk of the system; ` +
+	`mount the disk, or run "smeshery disk add" with --system-disk`)
+
+// wouldFillSystemDisk reports whether an empty directory is on the disk of the system, and nobody has allowed that.
+func (d *disk) wouldFillSystemDisk(ctx context.Context) bool {
+	if d.mayBeOnSystemDisk || d.beingAdded.Load() {
+		return false
+	}
+	onSystemDisk, err := d.isOnSystemDisk(ctx)
+	return onSystemDisk || err != nil
+}
+
+func (d *disk) isOnSystemDisk(ctx context.Context) (bool, error) {
+	return diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (bool, error) {
+		defer diskwatch.Call(d.Path)()
+		return hostos.OnSystemDisk(d.Path)
+	})
 }
 
 // hasForeignData reports whether another user owns the data of any identity on the disk.
@@ -167,6 +190,11 @@ func (d *disk) measure(ctx context.Context) (fileSystem, error) {
 		if err == nil {
 			status.Device, err = hostos.Device(d.Path)
 		}
+		if err == nil {
+			status.FileSystem, err = hostos.FileSystem(d.Path)
+		}
+		status.Machine = hostos.Machine()
+		status.Drives = d.health.describe(hostos.Drives(status.Device))
 		status.Path = truncate(d.Path, contract.MaxDataDir)
 		status.ReadOnly = hostos.Writable(d.Path) != nil
 		status.Device = truncate(status.Device, contract.MaxReason)
@@ -224,14 +252,18 @@ func (d *disk) updateLocations(s *scan) {
 	}
 }
 
-// announcementOf returns the announcement of a scan. Identities whose data has changed since are only listed as
-// pending.
+// announcementOf returns the announcement of a scan. Identities whose data has changed since, or is hidden, are only
+// listed as pending.
 func (d *disk) announcementOf(s *scan) contract.AnnounceRequest {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	pending := maps.Clone(d.outdated)
+	for id := range d.hiding {
+		pending[id] = true
+	}
 	r := contract.AnnounceRequest{
 		Disk: s.secret, Place: d.at.String(), Status: s.status,
-		Pending: slices.SortedFunc(maps.Keys(d.outdated), wire.Compare),
+		Pending: slices.SortedFunc(maps.Keys(pending), wire.Compare),
 	}
 	byIdentityBestFirst := func(a, b *finding) int {
 		if order := cmp.Or(wire.Compare(a.node, b.node), b.quality()-a.quality()); order != 0 {
@@ -240,7 +272,7 @@ func (d *disk) announcementOf(s *scan) contract.AnnounceRequest {
 		return cmp.Compare(a.dir.String(), b.dir.String())
 	}
 	for _, f := range slices.SortedFunc(maps.Values(s.all), byIdentityBestFirst) {
-		if !d.outdated[f.node] {
+		if !pending[f.node] {
 			r.Copies = append(r.Copies, f.copy())
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -63,7 +64,7 @@ func (f *finding) quality() int {
 // search inspects the directories that may have data, one after another. It also inspects those in which identities
 // are expected: they may hang, or lie beyond the bounds of the search.
 func (d *disk) search(ctx context.Context, s *scan) error {
-	search := postdata.Search{Root: d.Path, Skip: d.otherDisks, Timeout: d.timeout}
+	search := postdata.Search{Root: d.Path, Skip: d.otherDisks(), Timeout: d.timeout}
 	candidates, err := search.Run(ctx)
 	if err != nil {
 		return err
@@ -128,7 +129,7 @@ func (d *disk) has(dir postdata.Dir) bool {
 
 // isOnOtherDisk reports whether a directory is on another disk of the worker, which finds it by itself.
 func (d *disk) isOnOtherDisk(dir postdata.Dir) bool {
-	nearest, err := append(postdata.Roots{d.Path}, d.otherDisks...).Dir(dir.String())
+	nearest, err := append(postdata.Roots{d.Path}, d.otherDisks()...).Dir(dir.String())
 	here, _ := postdata.Roots{d.Path}.Dir(dir.String())
 	return err == nil && nearest != here
 }
@@ -139,14 +140,7 @@ func (d *disk) inspect(ctx context.Context, dir postdata.Dir, expected wire.Node
 	// Corrupt files of one identity must not restart the worker of all.
 	err := actor.Safely(func() (err error) {
 		f, err = diskwatch.Run(ctx, dir.String(), d.timeout, func(context.Context) (finding, error) {
-			// List the files before reading them, so that a change during the reading shows in the next scan.
-			files, listErr := postdata.ListFiles(dir)
-			f, err := d.describe(dir)
-			f.labels = contract.LabelFiles(files)
-			if f.data != nil {
-				err = cmp.Or(err, listErr)
-			}
-			return f, err
+			return d.inspectNow(dir)
 		})
 		return err
 	})
@@ -156,6 +150,46 @@ func (d *disk) inspect(ctx context.Context, dir postdata.Dir, expected wire.Node
 	f.dir = dir
 	f.flaw = flawAt(dir.String(), f.flaw)
 	return &f
+}
+
+// inspectNow is the part of inspect that may hang.
+func (d *disk) inspectNow(dir postdata.Dir) (finding, error) {
+	// A worker may have been killed during a verification. Files that another process still hides must not look absent.
+	hiddenErr := postdata.PutBack(dir)
+	// List the files before reading them, so that a change during the reading shows in the next scan.
+	files, listErr := d.listFiles(dir)
+	f, err := d.describe(dir)
+	f.labels = files
+	if f.data == nil {
+		return f, err
+	}
+	if !d.has(dir) {
+		_ = postdata.MarkInUse(dir) // nobody can reset data that this fails to mark, except its owner
+	}
+	return f, cmp.Or(err, hiddenErr, listErr)
+}
+
+// lowerDirectories stands for the file systems below an overlay, whose names it does not tell.
+const lowerDirectories = "overlay"
+
+// listFiles describes the label files of a directory for the inventory.
+func (d *disk) listFiles(dir postdata.Dir) (contract.LabelFiles, error) {
+	files, err := postdata.ListFiles(dir)
+	described := contract.LabelFiles{Bytes: files.Bytes, Extent: files.Extent, Stamp: files.Stamp, Origin: files.Origin}
+	if err != nil {
+		return described, err
+	}
+	defer diskwatch.Call(d.Path)()
+	if hostos.IsOverlay(dir.String()) {
+		described.Borrowed = []string{lowerDirectories}
+	}
+	own, err := hostos.FileSystem(d.Path)
+	for _, fileSystem := range files.FileSystems {
+		if fileSystem != own && len(described.Borrowed) < contract.MaxBorrowed {
+			described.Borrowed = append(described.Borrowed, fileSystem)
+		}
+	}
+	return described, err
 }
 
 // describe returns the finding for a directory, which is zero if the directory is empty or gone.

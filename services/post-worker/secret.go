@@ -18,7 +18,7 @@ import (
 )
 
 // secretFile has the secret that identifies the disk to the queue. Workers that share a directory share it.
-const secretFile = "disk"
+const secretFile = postdata.SecretFile
 
 // The length of a disk's secret. Another worker could guess a short one.
 const minSecret, maxSecret = 16, 64

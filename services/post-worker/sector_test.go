@@ -45,7 +45,10 @@ func TestSlowSector_IsProvedCopiedAndRepaired_AsRoot(t *testing.T) {
 	require.EqualValues(t, 1, bad.Failures.Load(), "the range is read once")
 
 	target := t.TempDir()
-	require.NoError(t, postdata.Copy(t.Context(), postdata.At(dir), postdata.At(target), postdata.CopyConfig{
+	source := postdata.Local{Dir: postdata.At(dir)}
+	metadata, err := source.Metadata(t.Context())
+	require.NoError(t, err)
+	require.NoError(t, postdata.Copy(t.Context(), source, metadata, postdata.At(target), postdata.CopyConfig{
 		Scrypt: w.params.Scrypt, Yield: func(context.Context) {}, Progress: func(uint64) {},
 		Skipped: func(err error) { t.Error(err) },
 	}))

@@ -176,6 +176,10 @@ func (s *Service) runTask(ctx context.Context, j *job) (result protobuf.Message,
 		return s.repair(ctx, j)
 	case contract.PostRehearse:
 		return s.rehearse(ctx, j), nil
+	case contract.PostHide:
+		return s.hide(ctx, j)
+	case contract.PostChecksum:
+		return s.checksum(ctx, j)
 	}
 	return nil, fmt.Errorf("unknown kind %d", j.task.Kind)
 }

@@ -106,6 +106,7 @@ func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Dep
 	cfg := Config{
 		Network: small(), Place: "host", Batch: 16, MaxFileSize: 1024, Proving: settings.Proving{Threads: 1},
 		Heartbeat: 10 * time.Millisecond, Poll: 10 * time.Millisecond, Retry: 7 * time.Second,
+		Storage: settings.Storage{AllowSystemDisk: true},
 	}
 	if dir != "" {
 		cfg.Disks = []settings.Disk{{Path: dir, Create: true}}
@@ -255,7 +256,7 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 	next := start(t, w.dir, nil)
 	announced := <-next.queue.announced
 	require.Equal(t, []contract.PostData{initialized}, summarize(announced.Copies).readable)
-	require.Equal(t, w.disks[0].offeredSecret(), announced.Disk)
+	require.Equal(t, w.disks.list()[0].offeredSecret(), announced.Disk)
 	require.NotEqual(t, w.worker.Name(), next.worker.Name())
 }
 
@@ -303,7 +304,7 @@ func TestResize_WaitsForTheProof(t *testing.T) {
 	proof := &job{task: new(proveTask(9, 1)), cancel: func(error) {}}
 	w.running.add(proof)
 	require.Contains(t, w.mustEnd(t, initTask(1, 1, 3), contract.TaskRetry).Text, "is being proved")
-	w.disks[0].rescan(t.Context())
+	w.disks.list()[0].rescan(t.Context())
 	announced := w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
 		return len(summarize(r.Copies).readable) == 1 && summarize(r.Copies).readable[0].Growing == 3
 	})

@@ -63,7 +63,7 @@ type farm struct {
 
 func newFarm(t *testing.T) *farm {
 	f := &farm{farmDisks: newFarmDisks(t), idle: make(map[string]bool)}
-	var errs [5]error
+	var errs [7]error
 	f.server, errs[0] = bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
 	verifier, err := post.NewVerifier(atx.PostParams(&f.network), pow, 1)
 	require.NoError(t, errors.Join(errs[0], err))
@@ -80,6 +80,8 @@ func newFarm(t *testing.T) *farm {
 		func(ctx context.Context, r contract.FinishRequest) (contract.None, error) {
 			return contract.None{}, f.Finish(ctx, r)
 		})
+	_, errs[5] = bus.Serve(t.Context(), f.bus, contract.ReportHidden(), inbox, f.ReportHidden)
+	_, errs[6] = bus.Serve(t.Context(), f.bus, contract.PermitCopy(), inbox, f.PermitCopy)
 	require.NoError(t, errors.Join(errs[:]...))
 	for _, id := range identities {
 		f.exec("INSERT INTO steps (node_id, name, step) VALUES ($1, '', 'proving')", id[:])
@@ -98,7 +100,7 @@ func (f *farm) exec(sql string, args ...any) {
 func (f *farm) acquire(ctx context.Context, r contract.AcquireRequest) (reply contract.AcquireReply, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.tasks > 0 && r.Max > 0 {
+	if r.Max > 0 && (f.tasks > 0 || f.continuesVerification(ctx, r.Kinds[0])) {
 		reply.Tasks, err = f.Acquire(ctx, r)
 	}
 	// A worker offers a disk only when it has the reply to its announcement.
@@ -107,6 +109,13 @@ func (f *farm) acquire(ctx context.Context, r contract.AcquireRequest) (reply co
 	}
 	f.tasks, f.assigned = f.tasks-len(reply.Tasks), f.assigned+len(reply.Tasks)
 	return reply, err
+}
+
+// continuesVerification reports whether hidden files may wait for a task of a kind. Run must not return before that.
+func (f *farm) continuesVerification(ctx context.Context, kind contract.TaskKind) bool {
+	isHiding, err := store.Query[bool](ctx, f.DB,
+		"SELECT EXISTS (SELECT FROM tasks WHERE kind = 'PostHide' AND state = 'running')").One()
+	return err == nil && isHiding && (kind == contract.PostChecksum || kind == contract.PostProve)
 }
 
 // rationed is an engine whose batches are files. It fails when Run allows no more.
@@ -133,7 +142,10 @@ func (e rationed) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error
 
 var identities = []wire.NodeID{it.Node(0), it.Node(1), it.Node(2)}
 
-var farmKinds = []contract.TaskKind{contract.PostInit, contract.PostProve, contract.PostCheck, contract.PostRepair}
+var farmKinds = []contract.TaskKind{
+	contract.PostInit, contract.PostProve, contract.PostCheck, contract.PostRepair, contract.PostHide,
+	contract.PostChecksum,
+}
 
 func (f *farm) start(worker int) (stop func()) {
 	conn, err := bus.Connect(bus.Config{Service: contract.PostWorkerService, Server: f.server}, bus.Deps{})
@@ -141,7 +153,8 @@ func (f *farm) start(worker int) (stop func()) {
 	cfg := postworker.Config{
 		Network: f.network, Place: it.Place(worker).Worker, Kinds: farmKinds, Batch: perFile, MaxFileSize: it.FileSize,
 		Proving: settings.Proving{Threads: 1, Nonces: 64}, Normal: true,
-		Poll: 200 * time.Millisecond, Scan: 3 * time.Millisecond,
+		Poll: 200 * time.Millisecond, Scan: 3 * time.Millisecond, Heartbeat: 20 * time.Millisecond,
+		Storage:  settings.Storage{CopyListener: "127.0.0.1:0"},
 		StateDir: filepath.Join(f.root, "state"),
 	}
 	for disk := worker; disk < it.Disks; disk += it.Workers {
@@ -213,7 +226,8 @@ func (f *farm) Run(tasks, files int) []it.Computed {
 	f.await("the inventory is wrong", f.informed)
 	f.exec(`UPDATE disks SET seen = least(seen, now() - interval '1 min')
 			WHERE worker NOT IN (SELECT name FROM workers);
-		UPDATE tasks SET not_before = '-infinity', ended_at = ended_at - interval '1 hour'`)
+		UPDATE tasks SET not_before = '-infinity', ended_at = ended_at - interval '1 hour';
+		UPDATE copies SET obstacle_at = obstacle_at - interval '1 hour'`)
 	f.reconcile()
 	f.mu.Lock()
 	f.tasks, f.files, f.computed = tasks, files, nil
@@ -281,6 +295,8 @@ func (f *farm) Configure(id wire.NodeID, o contract.IdentityOptions) { f.SaveOpt
 
 func (f *farm) SetDefault(units uint32)       { f.units = units }
 func (f *farm) Drain(r contract.DrainRequest) { require.NoError(f.t, f.Queue.Drain(f.t.Context(), r)) }
+func (f *farm) Move(r contract.MoveRequest)   { require.NoError(f.t, f.Queue.Move(f.t.Context(), r)) }
+func (f *farm) Prune(r contract.PruneRequest) { require.NoError(f.t, f.Queue.Prune(f.t.Context(), r)) }
 func (f *farm) Initialize(id wire.NodeID)     { require.NoError(f.t, f.Reinitialize(f.t.Context(), id)) }
 
 func (f *farm) SetSigning(id wire.NodeID, r signing.Reason) {
@@ -293,7 +309,7 @@ func (f *farm) Restore() {
 	was, off := f.hardware, f.hardware
 	off.Killed = [...]bool{true, true}
 	f.Set(off)
-	f.exec(`DELETE FROM tasks; DELETE FROM post_data; DELETE FROM disks; DELETE FROM drains;
+	f.exec(`DELETE FROM verifications; DELETE FROM tasks; DELETE FROM post_data; DELETE FROM disks; DELETE FROM drains;
 		DELETE FROM identity_options; DELETE FROM initializations`)
 	f.Set(was)
 }

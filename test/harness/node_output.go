@@ -34,6 +34,9 @@ func (o *output) String() string {
 // printed returns the output of the last run.
 func (s *Node) printed() string { return s.out.String()[s.launched:] }
 
+// Output returns what all runs have printed. A storage worker logs there.
+func (s *Node) Output() string { return s.out.String() }
+
 // Logged returns the node's log.
 func (s *Node) Logged() string {
 	s.t.Helper()

@@ -40,9 +40,9 @@ var settings = map[string]any{
 }
 
 // The node stops when its identities have registered with the PoET, so the next ATXs need the work of both releases.
-// The storage worker stays on the last release, as one on another machine does for a while.
+// The storage worker stays on the last release, as one on another machine does for a while, unless that is 0.2.0.
 func TestUpgrade_OfAnEarningNode(t *testing.T) {
-	node, disk := startLastRelease(t)
+	node, worker, disk := startLastRelease(t)
 	epoch := awaitEarning(t, node)
 	node.AwaitLayer((epoch+1)*perEpoch - 1)
 	node.Interrupt()
@@ -54,6 +54,9 @@ func TestUpgrade_OfAnEarningNode(t *testing.T) {
 
 	node.Program = harness.Program(t)
 	node.Start()
+	if isBreaking(t) {
+		inviteAgain(t, node, worker)
+	}
 	node.AwaitPublished(epoch+1, identities)
 	node.AwaitPublished(epoch+2, identities)
 	awaitRewards(t, node, (epoch+2)*perEpoch)
@@ -100,8 +103,8 @@ func TestMigrate_WaitsUntilTheLastReleaseHasStopped(t *testing.T) {
 	requireRefusal(t, "schema is too new", node.Args...)
 }
 
-// startLastRelease returns a running standalone network, and the disk of its storage worker.
-func startLastRelease(t *testing.T) (node *harness.Node, disk string) {
+// startLastRelease returns a running standalone network, its storage worker, and the disk of that worker.
+func startLastRelease(t *testing.T) (node, worker *harness.Node, disk string) {
 	program := lastRelease(t)
 	listener := porttest.Reserve(t)
 	node = harness.NewStandalone(t, "--config", harness.ConfigFile(t, settings),
@@ -110,16 +113,38 @@ func startLastRelease(t *testing.T) (node *harness.Node, disk string) {
 	node.Start()
 
 	disk = t.TempDir()
-	worker := harness.NewNode(t, filepath.Join(harness.DataDir(t), "worker"), "storage-worker", listener,
-		"--login", filepath.Join(node.Dir, "storage-workers/login"),
+	worker = harness.NewNode(t, filepath.Join(harness.DataDir(t), "worker"), "storage-worker", listener,
 		"--name", "rack", "--disk", "d1="+disk, "--metrics-listener", "127.0.0.1:0")
+	if isBreaking(t) { // all workers of 0.2.0 share a login
+		worker.Args = append(worker.Args, "--login", filepath.Join(node.Dir, "storage-workers/login"))
+	} else {
+		worker.Args = slices.Concat(worker.Args, invite(t, program, node), []string{"--allow-system-disk"})
+	}
 	worker.Program = program
 	worker.Launch()
 	require.Eventually(t, func() bool {
 		return strings.Contains(run(t, program, "node", "disks", "--data-dir", node.Dir), "rack")
 	}, time.Minute, time.Second)
 	run(t, program, "identity", "create", "far.key", "--units", "1", "--placement", "rack", "--data-dir", node.Dir)
-	return node, disk
+	return node, worker, disk
+}
+
+// invite returns the flags with which the storage worker joins a node.
+func invite(t *testing.T, program string, node *harness.Node) []string {
+	printed := run(t, program, "worker", "invite", "rack", "--data-dir", node.Dir)
+	_, token, found := strings.Cut(printed, "--token ")
+	require.True(t, found, printed)
+	return []string{"--token", strings.Fields(token)[0], "--copy-listener", "127.0.0.1:0"}
+}
+
+// inviteAgain upgrades a storage worker of 0.2.0, which a later node does not let in. Its disk needs no new flag,
+// although it is on the disk of the system.
+func inviteAgain(t *testing.T, node, worker *harness.Node) {
+	worker.Interrupt()
+	login := slices.Index(worker.Args, "--login")
+	worker.Program = harness.Program(t)
+	worker.Args = append(worker.Args[:login], invite(t, worker.Program, node)...)
+	worker.Launch()
 }
 
 // awaitEarning returns an epoch in which the node has earned, and all identities have published.

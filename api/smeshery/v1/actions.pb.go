@@ -669,10 +669,13 @@ func (x *InitializeDataRequest) GetUnits() uint32 {
 
 type CheckDataRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A name or an id.
+	// A name, an id, or a pattern of names such as rack7-*.
 	Identity string `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
 	// The share of the labels, 0.0001 to 100.
-	Percent       float64 `protobuf:"fixed64,2,opt,name=percent,proto3" json:"percent,omitempty"`
+	Percent float64 `protobuf:"fixed64,2,opt,name=percent,proto3" json:"percent,omitempty"`
+	// Instead of identity: all identities on a Disk.place, on the disks with a name, or on a storage worker.
+	Disk          string `protobuf:"bytes,3,opt,name=disk,proto3" json:"disk,omitempty"`
+	DryRun        bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -719,6 +722,20 @@ func (x *CheckDataRequest) GetPercent() float64 {
 		return x.Percent
 	}
 	return 0
+}
+
+func (x *CheckDataRequest) GetDisk() string {
+	if x != nil {
+		return x.Disk
+	}
+	return ""
+}
+
+func (x *CheckDataRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
 }
 
 type SetUnitsRequest struct {
@@ -960,7 +977,15 @@ type DrainDiskRequest struct {
 	// Ends the drain. Identities that have moved stay on their new disks.
 	Cancel bool `protobuf:"varint,2,opt,name=cancel,proto3" json:"cancel,omitempty"`
 	// Only returns the forecast, and is not audited.
-	DryRun        bool `protobuf:"varint,3,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	DryRun bool `protobuf:"varint,3,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// Instead of disk: all disks of this storage worker.
+	Worker string `protobuf:"bytes,4,opt,name=worker,proto3" json:"worker,omitempty"`
+	// A storage worker, the name of disks, or a Disk.place. Empty is any disk.
+	Destination string `protobuf:"bytes,5,opt,name=destination,proto3" json:"destination,omitempty"`
+	// The most bytes that are read from each disk in a second; 0 is no limit.
+	Rate uint64 `protobuf:"varint,6,opt,name=rate,proto3" json:"rate,omitempty"`
+	// The physical device stays, so the data may move to other disks on it.
+	KeepDevice    bool `protobuf:"varint,7,opt,name=keep_device,json=keepDevice,proto3" json:"keep_device,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1016,18 +1041,49 @@ func (x *DrainDiskRequest) GetDryRun() bool {
 	return false
 }
 
+func (x *DrainDiskRequest) GetWorker() string {
+	if x != nil {
+		return x.Worker
+	}
+	return ""
+}
+
+func (x *DrainDiskRequest) GetDestination() string {
+	if x != nil {
+		return x.Destination
+	}
+	return ""
+}
+
+func (x *DrainDiskRequest) GetRate() uint64 {
+	if x != nil {
+		return x.Rate
+	}
+	return 0
+}
+
+func (x *DrainDiskRequest) GetKeepDevice() bool {
+	if x != nil {
+		return x.KeepDevice
+	}
+	return false
+}
+
 type DrainDiskResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Not set for a dry run.
 	Action *Action `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
-	// The identities that will be copied within the machine, initialized again, or wait for a disk with room.
+	// The identities that will be copied, initialized again, or wait for a disk with room.
 	Copied      uint32 `protobuf:"varint,2,opt,name=copied,proto3" json:"copied,omitempty"`
 	Initialized uint32 `protobuf:"varint,3,opt,name=initialized,proto3" json:"initialized,omitempty"`
 	WithoutRoom uint32 `protobuf:"varint,4,opt,name=without_room,json=withoutRoom,proto3" json:"without_room,omitempty"`
 	// What the drain will not move, so that the disk cannot be removed; empty if there is nothing.
-	Obstacle      string `protobuf:"bytes,5,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Obstacle string `protobuf:"bytes,5,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
+	// As in Change.
+	Effects           []string `protobuf:"bytes,6,rep,name=effects,proto3" json:"effects,omitempty"`
+	NeedsConfirmation bool     `protobuf:"varint,7,opt,name=needs_confirmation,json=needsConfirmation,proto3" json:"needs_confirmation,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *DrainDiskResponse) Reset() {
@@ -1095,6 +1151,718 @@ func (x *DrainDiskResponse) GetObstacle() string {
 	return ""
 }
 
+func (x *DrainDiskResponse) GetEffects() []string {
+	if x != nil {
+		return x.Effects
+	}
+	return nil
+}
+
+func (x *DrainDiskResponse) GetNeedsConfirmation() bool {
+	if x != nil {
+		return x.NeedsConfirmation
+	}
+	return false
+}
+
+// Change is the reply of an action on disks or storage workers. A dry run returns it too, and is not audited.
+type Change struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Not set for a dry run.
+	Action *Action `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
+	// Sentences for people about what the action does.
+	Effects []string `protobuf:"bytes,2,rep,name=effects,proto3" json:"effects,omitempty"`
+	// The action can cost labels, days of computing or rewards, so a person should see its effects first.
+	NeedsConfirmation bool `protobuf:"varint,3,opt,name=needs_confirmation,json=needsConfirmation,proto3" json:"needs_confirmation,omitempty"`
+	// The bytes of labels that PruneData deletes.
+	Deletable uint64 `protobuf:"varint,4,opt,name=deletable,proto3" json:"deletable,omitempty"`
+	// The command line of InviteWorker. It has a secret, which is shown only this once.
+	Command       string `protobuf:"bytes,5,opt,name=command,proto3" json:"command,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Change) Reset() {
+	*x = Change{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Change) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Change) ProtoMessage() {}
+
+func (x *Change) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Change.ProtoReflect.Descriptor instead.
+func (*Change) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *Change) GetAction() *Action {
+	if x != nil {
+		return x.Action
+	}
+	return nil
+}
+
+func (x *Change) GetEffects() []string {
+	if x != nil {
+		return x.Effects
+	}
+	return nil
+}
+
+func (x *Change) GetNeedsConfirmation() bool {
+	if x != nil {
+		return x.NeedsConfirmation
+	}
+	return false
+}
+
+func (x *Change) GetDeletable() uint64 {
+	if x != nil {
+		return x.Deletable
+	}
+	return 0
+}
+
+func (x *Change) GetCommand() string {
+	if x != nil {
+		return x.Command
+	}
+	return ""
+}
+
+type MoveIdentitiesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Names, ids, or patterns of names such as rack7-*.
+	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
+	// As in DrainDiskRequest. Empty ends the moves of these identities, which stay where they are by then.
+	Destination   string `protobuf:"bytes,2,opt,name=destination,proto3" json:"destination,omitempty"`
+	Rate          uint64 `protobuf:"varint,3,opt,name=rate,proto3" json:"rate,omitempty"`
+	DryRun        bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MoveIdentitiesRequest) Reset() {
+	*x = MoveIdentitiesRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MoveIdentitiesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MoveIdentitiesRequest) ProtoMessage() {}
+
+func (x *MoveIdentitiesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MoveIdentitiesRequest.ProtoReflect.Descriptor instead.
+func (*MoveIdentitiesRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *MoveIdentitiesRequest) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
+func (x *MoveIdentitiesRequest) GetDestination() string {
+	if x != nil {
+		return x.Destination
+	}
+	return ""
+}
+
+func (x *MoveIdentitiesRequest) GetRate() uint64 {
+	if x != nil {
+		return x.Rate
+	}
+	return 0
+}
+
+func (x *MoveIdentitiesRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+type AddDiskRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// WORKER:NAME, or NAME for the node's own worker.
+	Disk string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
+	// The directory on the worker's machine. Empty is the one that the worker has under that name.
+	Path string `protobuf:"bytes,2,opt,name=path,proto3" json:"path,omitempty"`
+	// Allows an empty directory on the file system of the operating system.
+	SystemDisk    bool `protobuf:"varint,3,opt,name=system_disk,json=systemDisk,proto3" json:"system_disk,omitempty"`
+	DryRun        bool `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AddDiskRequest) Reset() {
+	*x = AddDiskRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AddDiskRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AddDiskRequest) ProtoMessage() {}
+
+func (x *AddDiskRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AddDiskRequest.ProtoReflect.Descriptor instead.
+func (*AddDiskRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *AddDiskRequest) GetDisk() string {
+	if x != nil {
+		return x.Disk
+	}
+	return ""
+}
+
+func (x *AddDiskRequest) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *AddDiskRequest) GetSystemDisk() bool {
+	if x != nil {
+		return x.SystemDisk
+	}
+	return false
+}
+
+func (x *AddDiskRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+type FillDiskRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A Disk.place, or a name that only one disk has.
+	Disk string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
+	// The size of each identity.
+	Units uint32 `protobuf:"varint,2,opt,name=units,proto3" json:"units,omitempty"`
+	// 0 is as many as fit.
+	Count uint32 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`
+	// These are as in AddIdentitiesRequest. Without a prefix, the key files are named after the disk.
+	Prefix        string `protobuf:"bytes,4,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Coinbase      string `protobuf:"bytes,5,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	Schedule      string `protobuf:"bytes,6,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	DryRun        bool   `protobuf:"varint,7,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FillDiskRequest) Reset() {
+	*x = FillDiskRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FillDiskRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FillDiskRequest) ProtoMessage() {}
+
+func (x *FillDiskRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FillDiskRequest.ProtoReflect.Descriptor instead.
+func (*FillDiskRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *FillDiskRequest) GetDisk() string {
+	if x != nil {
+		return x.Disk
+	}
+	return ""
+}
+
+func (x *FillDiskRequest) GetUnits() uint32 {
+	if x != nil {
+		return x.Units
+	}
+	return 0
+}
+
+func (x *FillDiskRequest) GetCount() uint32 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *FillDiskRequest) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+func (x *FillDiskRequest) GetCoinbase() string {
+	if x != nil {
+		return x.Coinbase
+	}
+	return ""
+}
+
+func (x *FillDiskRequest) GetSchedule() string {
+	if x != nil {
+		return x.Schedule
+	}
+	return ""
+}
+
+func (x *FillDiskRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+type ReplaceDiskRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// These are as in DrainDiskRequest. Without a destination, the successor is mounted in the same place.
+	Disk          string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
+	Destination   string `protobuf:"bytes,2,opt,name=destination,proto3" json:"destination,omitempty"`
+	Rate          uint64 `protobuf:"varint,3,opt,name=rate,proto3" json:"rate,omitempty"`
+	DryRun        bool   `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReplaceDiskRequest) Reset() {
+	*x = ReplaceDiskRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReplaceDiskRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReplaceDiskRequest) ProtoMessage() {}
+
+func (x *ReplaceDiskRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReplaceDiskRequest.ProtoReflect.Descriptor instead.
+func (*ReplaceDiskRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *ReplaceDiskRequest) GetDisk() string {
+	if x != nil {
+		return x.Disk
+	}
+	return ""
+}
+
+func (x *ReplaceDiskRequest) GetDestination() string {
+	if x != nil {
+		return x.Destination
+	}
+	return ""
+}
+
+func (x *ReplaceDiskRequest) GetRate() uint64 {
+	if x != nil {
+		return x.Rate
+	}
+	return 0
+}
+
+func (x *ReplaceDiskRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+type PruneDataRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A Disk.place, the name of disks, or a storage worker.
+	Disk string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
+	// Limits it to the copies of these identities: names, ids or patterns.
+	Identities []string `protobuf:"bytes,2,rep,name=identities,proto3" json:"identities,omitempty"`
+	// The most bytes that are confirmed: Change.deletable of a dry run.
+	Deletable uint64 `protobuf:"varint,3,opt,name=deletable,proto3" json:"deletable,omitempty"`
+	// Withdraws the confirmations of these copies.
+	Cancel        bool `protobuf:"varint,4,opt,name=cancel,proto3" json:"cancel,omitempty"`
+	DryRun        bool `protobuf:"varint,5,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PruneDataRequest) Reset() {
+	*x = PruneDataRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PruneDataRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PruneDataRequest) ProtoMessage() {}
+
+func (x *PruneDataRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PruneDataRequest.ProtoReflect.Descriptor instead.
+func (*PruneDataRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *PruneDataRequest) GetDisk() string {
+	if x != nil {
+		return x.Disk
+	}
+	return ""
+}
+
+func (x *PruneDataRequest) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
+func (x *PruneDataRequest) GetDeletable() uint64 {
+	if x != nil {
+		return x.Deletable
+	}
+	return 0
+}
+
+func (x *PruneDataRequest) GetCancel() bool {
+	if x != nil {
+		return x.Cancel
+	}
+	return false
+}
+
+func (x *PruneDataRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+type ForgetDiskRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As in DrainDiskRequest.
+	Disk          string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
+	DryRun        bool   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ForgetDiskRequest) Reset() {
+	*x = ForgetDiskRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ForgetDiskRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ForgetDiskRequest) ProtoMessage() {}
+
+func (x *ForgetDiskRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ForgetDiskRequest.ProtoReflect.Descriptor instead.
+func (*ForgetDiskRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *ForgetDiskRequest) GetDisk() string {
+	if x != nil {
+		return x.Disk
+	}
+	return ""
+}
+
+func (x *ForgetDiskRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+type InviteWorkerRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *InviteWorkerRequest) Reset() {
+	*x = InviteWorkerRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InviteWorkerRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InviteWorkerRequest) ProtoMessage() {}
+
+func (x *InviteWorkerRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InviteWorkerRequest.ProtoReflect.Descriptor instead.
+func (*InviteWorkerRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *InviteWorkerRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+type RevokeWorkerRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	DryRun        bool                   `protobuf:"varint,2,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RevokeWorkerRequest) Reset() {
+	*x = RevokeWorkerRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RevokeWorkerRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RevokeWorkerRequest) ProtoMessage() {}
+
+func (x *RevokeWorkerRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RevokeWorkerRequest.ProtoReflect.Descriptor instead.
+func (*RevokeWorkerRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *RevokeWorkerRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *RevokeWorkerRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+type ListWorkersRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListWorkersRequest) Reset() {
+	*x = ListWorkersRequest{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListWorkersRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListWorkersRequest) ProtoMessage() {}
+
+func (x *ListWorkersRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListWorkersRequest.ProtoReflect.Descriptor instead.
+func (*ListWorkersRequest) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
+}
+
+type ListWorkersResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Sorted by name.
+	Workers       []*StorageWorker `protobuf:"bytes,1,rep,name=workers,proto3" json:"workers,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListWorkersResponse) Reset() {
+	*x = ListWorkersResponse{}
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListWorkersResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListWorkersResponse) ProtoMessage() {}
+
+func (x *ListWorkersResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListWorkersResponse.ProtoReflect.Descriptor instead.
+func (*ListWorkersResponse) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *ListWorkersResponse) GetWorkers() []*StorageWorker {
+	if x != nil {
+		return x.Workers
+	}
+	return nil
+}
+
 type ImportKeyRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    string                 `protobuf:"bytes,7,opt,name=id,proto3" json:"id,omitempty"`
@@ -1110,7 +1878,7 @@ type ImportKeyRequest struct {
 
 func (x *ImportKeyRequest) Reset() {
 	*x = ImportKeyRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1122,7 +1890,7 @@ func (x *ImportKeyRequest) String() string {
 func (*ImportKeyRequest) ProtoMessage() {}
 
 func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1135,7 +1903,7 @@ func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
 func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ImportKeyRequest) GetId() string {
@@ -1182,7 +1950,7 @@ type KeyTransfer struct {
 
 func (x *KeyTransfer) Reset() {
 	*x = KeyTransfer{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1194,7 +1962,7 @@ func (x *KeyTransfer) String() string {
 func (*KeyTransfer) ProtoMessage() {}
 
 func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1207,7 +1975,7 @@ func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
 func (*KeyTransfer) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *KeyTransfer) GetTicket() string {
@@ -1252,7 +2020,7 @@ type ImportKeyResponse struct {
 
 func (x *ImportKeyResponse) Reset() {
 	*x = ImportKeyResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1264,7 +2032,7 @@ func (x *ImportKeyResponse) String() string {
 func (*ImportKeyResponse) ProtoMessage() {}
 
 func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1277,7 +2045,7 @@ func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
 func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ImportKeyResponse) GetImported() bool {
@@ -1312,7 +2080,7 @@ type RetireIdentityRequest struct {
 
 func (x *RetireIdentityRequest) Reset() {
 	*x = RetireIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1324,7 +2092,7 @@ func (x *RetireIdentityRequest) String() string {
 func (*RetireIdentityRequest) ProtoMessage() {}
 
 func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1337,7 +2105,7 @@ func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
 func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *RetireIdentityRequest) GetId() string {
@@ -1366,7 +2134,7 @@ type RetireIdentityResponse struct {
 
 func (x *RetireIdentityResponse) Reset() {
 	*x = RetireIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1378,7 +2146,7 @@ func (x *RetireIdentityResponse) String() string {
 func (*RetireIdentityResponse) ProtoMessage() {}
 
 func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1391,7 +2159,7 @@ func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
 func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RetireIdentityResponse) GetRecords() []byte {
@@ -1418,7 +2186,7 @@ type ExportIdentityRequest struct {
 
 func (x *ExportIdentityRequest) Reset() {
 	*x = ExportIdentityRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1430,7 +2198,7 @@ func (x *ExportIdentityRequest) String() string {
 func (*ExportIdentityRequest) ProtoMessage() {}
 
 func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[20]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1443,7 +2211,7 @@ func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
 func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ExportIdentityRequest) GetIdentity() string {
@@ -1463,7 +2231,7 @@ type ExportIdentityResponse struct {
 
 func (x *ExportIdentityResponse) Reset() {
 	*x = ExportIdentityResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1475,7 +2243,7 @@ func (x *ExportIdentityResponse) String() string {
 func (*ExportIdentityResponse) ProtoMessage() {}
 
 func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[21]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1488,7 +2256,7 @@ func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
 func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ExportIdentityResponse) GetRecords() []byte {
@@ -1510,7 +2278,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1522,7 +2290,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[22]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1535,7 +2303,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -1560,7 +2328,7 @@ type TestWebhookRequest struct {
 
 func (x *TestWebhookRequest) Reset() {
 	*x = TestWebhookRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1572,7 +2340,7 @@ func (x *TestWebhookRequest) String() string {
 func (*TestWebhookRequest) ProtoMessage() {}
 
 func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1585,7 +2353,7 @@ func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestWebhookRequest.ProtoReflect.Descriptor instead.
 func (*TestWebhookRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{34}
 }
 
 type ListActionsRequest struct {
@@ -1598,7 +2366,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1610,7 +2378,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1623,7 +2391,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -1643,7 +2411,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1655,7 +2423,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_actions_proto_msgTypes[25]
+	mi := &file_smeshery_v1_actions_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1668,7 +2436,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
+	return file_smeshery_v1_actions_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -1726,10 +2494,12 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"identities\"I\n" +
 	"\x15InitializeDataRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x14\n" +
-	"\x05units\x18\x02 \x01(\rR\x05units\"H\n" +
+	"\x05units\x18\x02 \x01(\rR\x05units\"u\n" +
 	"\x10CheckDataRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
-	"\apercent\x18\x02 \x01(\x01R\apercent\"\x96\x01\n" +
+	"\apercent\x18\x02 \x01(\x01R\apercent\x12\x12\n" +
+	"\x04disk\x18\x03 \x01(\tR\x04disk\x12\x17\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"\x96\x01\n" +
 	"\x0fSetUnitsRequest\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\tR\n" +
@@ -1749,17 +2519,75 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05bytes\x18\x04 \x01(\x04R\x05bytes\x12\x1a\n" +
 	"\blocation\x18\x05 \x01(\tR\blocation\x12&\n" +
 	"\x0fafter_first_atx\x18\x06 \x01(\bR\rafterFirstAtx\x12\x1c\n" +
-	"\tdeletable\x18\a \x01(\x04R\tdeletable\"W\n" +
+	"\tdeletable\x18\a \x01(\x04R\tdeletable\"\xc6\x01\n" +
 	"\x10DrainDiskRequest\x12\x12\n" +
 	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x16\n" +
 	"\x06cancel\x18\x02 \x01(\bR\x06cancel\x12\x17\n" +
-	"\adry_run\x18\x03 \x01(\bR\x06dryRun\"\xb9\x01\n" +
+	"\adry_run\x18\x03 \x01(\bR\x06dryRun\x12\x16\n" +
+	"\x06worker\x18\x04 \x01(\tR\x06worker\x12 \n" +
+	"\vdestination\x18\x05 \x01(\tR\vdestination\x12\x12\n" +
+	"\x04rate\x18\x06 \x01(\x04R\x04rate\x12\x1f\n" +
+	"\vkeep_device\x18\a \x01(\bR\n" +
+	"keepDevice\"\x82\x02\n" +
 	"\x11DrainDiskResponse\x12+\n" +
 	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x16\n" +
 	"\x06copied\x18\x02 \x01(\rR\x06copied\x12 \n" +
 	"\vinitialized\x18\x03 \x01(\rR\vinitialized\x12!\n" +
 	"\fwithout_room\x18\x04 \x01(\rR\vwithoutRoom\x12\x1a\n" +
-	"\bobstacle\x18\x05 \x01(\tR\bobstacle\"\xb6\x01\n" +
+	"\bobstacle\x18\x05 \x01(\tR\bobstacle\x12\x18\n" +
+	"\aeffects\x18\x06 \x03(\tR\aeffects\x12-\n" +
+	"\x12needs_confirmation\x18\a \x01(\bR\x11needsConfirmation\"\xb6\x01\n" +
+	"\x06Change\x12+\n" +
+	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x18\n" +
+	"\aeffects\x18\x02 \x03(\tR\aeffects\x12-\n" +
+	"\x12needs_confirmation\x18\x03 \x01(\bR\x11needsConfirmation\x12\x1c\n" +
+	"\tdeletable\x18\x04 \x01(\x04R\tdeletable\x12\x18\n" +
+	"\acommand\x18\x05 \x01(\tR\acommand\"\x86\x01\n" +
+	"\x15MoveIdentitiesRequest\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x01 \x03(\tR\n" +
+	"identities\x12 \n" +
+	"\vdestination\x18\x02 \x01(\tR\vdestination\x12\x12\n" +
+	"\x04rate\x18\x03 \x01(\x04R\x04rate\x12\x17\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"r\n" +
+	"\x0eAddDiskRequest\x12\x12\n" +
+	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x12\n" +
+	"\x04path\x18\x02 \x01(\tR\x04path\x12\x1f\n" +
+	"\vsystem_disk\x18\x03 \x01(\bR\n" +
+	"systemDisk\x12\x17\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"\xba\x01\n" +
+	"\x0fFillDiskRequest\x12\x12\n" +
+	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x14\n" +
+	"\x05units\x18\x02 \x01(\rR\x05units\x12\x14\n" +
+	"\x05count\x18\x03 \x01(\rR\x05count\x12\x16\n" +
+	"\x06prefix\x18\x04 \x01(\tR\x06prefix\x12\x1a\n" +
+	"\bcoinbase\x18\x05 \x01(\tR\bcoinbase\x12\x1a\n" +
+	"\bschedule\x18\x06 \x01(\tR\bschedule\x12\x17\n" +
+	"\adry_run\x18\a \x01(\bR\x06dryRun\"w\n" +
+	"\x12ReplaceDiskRequest\x12\x12\n" +
+	"\x04disk\x18\x01 \x01(\tR\x04disk\x12 \n" +
+	"\vdestination\x18\x02 \x01(\tR\vdestination\x12\x12\n" +
+	"\x04rate\x18\x03 \x01(\x04R\x04rate\x12\x17\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"\x95\x01\n" +
+	"\x10PruneDataRequest\x12\x12\n" +
+	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x02 \x03(\tR\n" +
+	"identities\x12\x1c\n" +
+	"\tdeletable\x18\x03 \x01(\x04R\tdeletable\x12\x16\n" +
+	"\x06cancel\x18\x04 \x01(\bR\x06cancel\x12\x17\n" +
+	"\adry_run\x18\x05 \x01(\bR\x06dryRun\"@\n" +
+	"\x11ForgetDiskRequest\x12\x12\n" +
+	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x17\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\")\n" +
+	"\x13InviteWorkerRequest\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\"B\n" +
+	"\x13RevokeWorkerRequest\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x17\n" +
+	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"\x14\n" +
+	"\x12ListWorkersRequest\"K\n" +
+	"\x13ListWorkersResponse\x124\n" +
+	"\aworkers\x18\x01 \x03(\v2\x1a.smeshery.v1.StorageWorkerR\aworkers\"\xb6\x01\n" +
 	"\x10ImportKeyRequest\x12\x0e\n" +
 	"\x02id\x18\a \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x124\n" +
@@ -1799,7 +2627,7 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x19SCHEDULE_COST_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12SCHEDULE_COST_FREE\x10\x01\x12\x17\n" +
 	"\x13SCHEDULE_COST_TIGHT\x10\x02\x12\x1d\n" +
-	"\x19SCHEDULE_COST_LOSES_EPOCH\x10\x032\xfe\b\n" +
+	"\x19SCHEDULE_COST_LOSES_EPOCH\x10\x032\xee\r\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
@@ -1809,7 +2637,17 @@ const file_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x0eInitializeData\x12\".smeshery.v1.InitializeDataRequest\x1a\x13.smeshery.v1.Action\x12?\n" +
 	"\tCheckData\x12\x1d.smeshery.v1.CheckDataRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
 	"\bSetUnits\x12\x1c.smeshery.v1.SetUnitsRequest\x1a\x1d.smeshery.v1.SetUnitsResponse\x12J\n" +
-	"\tDrainDisk\x12\x1d.smeshery.v1.DrainDiskRequest\x1a\x1e.smeshery.v1.DrainDiskResponse\x12J\n" +
+	"\tDrainDisk\x12\x1d.smeshery.v1.DrainDiskRequest\x1a\x1e.smeshery.v1.DrainDiskResponse\x12I\n" +
+	"\x0eMoveIdentities\x12\".smeshery.v1.MoveIdentitiesRequest\x1a\x13.smeshery.v1.Change\x12;\n" +
+	"\aAddDisk\x12\x1b.smeshery.v1.AddDiskRequest\x1a\x13.smeshery.v1.Change\x12=\n" +
+	"\bFillDisk\x12\x1c.smeshery.v1.FillDiskRequest\x1a\x13.smeshery.v1.Change\x12C\n" +
+	"\vReplaceDisk\x12\x1f.smeshery.v1.ReplaceDiskRequest\x1a\x13.smeshery.v1.Change\x12?\n" +
+	"\tPruneData\x12\x1d.smeshery.v1.PruneDataRequest\x1a\x13.smeshery.v1.Change\x12A\n" +
+	"\n" +
+	"ForgetDisk\x12\x1e.smeshery.v1.ForgetDiskRequest\x1a\x13.smeshery.v1.Change\x12E\n" +
+	"\fInviteWorker\x12 .smeshery.v1.InviteWorkerRequest\x1a\x13.smeshery.v1.Change\x12E\n" +
+	"\fRevokeWorker\x12 .smeshery.v1.RevokeWorkerRequest\x1a\x13.smeshery.v1.Change\x12P\n" +
+	"\vListWorkers\x12\x1f.smeshery.v1.ListWorkersRequest\x1a .smeshery.v1.ListWorkersResponse\x12J\n" +
 	"\tImportKey\x12\x1d.smeshery.v1.ImportKeyRequest\x1a\x1e.smeshery.v1.ImportKeyResponse\x12Y\n" +
 	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12Y\n" +
 	"\x0eExportIdentity\x12\".smeshery.v1.ExportIdentityRequest\x1a#.smeshery.v1.ExportIdentityResponse\x12C\n" +
@@ -1830,7 +2668,7 @@ func file_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
 var file_smeshery_v1_actions_proto_goTypes = []any{
 	(ScheduleCost)(0),              // 0: smeshery.v1.ScheduleCost
 	(*Action)(nil),                 // 1: smeshery.v1.Action
@@ -1848,68 +2686,100 @@ var file_smeshery_v1_actions_proto_goTypes = []any{
 	(*SizeChange)(nil),             // 13: smeshery.v1.SizeChange
 	(*DrainDiskRequest)(nil),       // 14: smeshery.v1.DrainDiskRequest
 	(*DrainDiskResponse)(nil),      // 15: smeshery.v1.DrainDiskResponse
-	(*ImportKeyRequest)(nil),       // 16: smeshery.v1.ImportKeyRequest
-	(*KeyTransfer)(nil),            // 17: smeshery.v1.KeyTransfer
-	(*ImportKeyResponse)(nil),      // 18: smeshery.v1.ImportKeyResponse
-	(*RetireIdentityRequest)(nil),  // 19: smeshery.v1.RetireIdentityRequest
-	(*RetireIdentityResponse)(nil), // 20: smeshery.v1.RetireIdentityResponse
-	(*ExportIdentityRequest)(nil),  // 21: smeshery.v1.ExportIdentityRequest
-	(*ExportIdentityResponse)(nil), // 22: smeshery.v1.ExportIdentityResponse
-	(*SetLogLevelRequest)(nil),     // 23: smeshery.v1.SetLogLevelRequest
-	(*TestWebhookRequest)(nil),     // 24: smeshery.v1.TestWebhookRequest
-	(*ListActionsRequest)(nil),     // 25: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),    // 26: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),  // 27: google.protobuf.Timestamp
-	(*IdentityOptions)(nil),        // 28: smeshery.v1.IdentityOptions
+	(*Change)(nil),                 // 16: smeshery.v1.Change
+	(*MoveIdentitiesRequest)(nil),  // 17: smeshery.v1.MoveIdentitiesRequest
+	(*AddDiskRequest)(nil),         // 18: smeshery.v1.AddDiskRequest
+	(*FillDiskRequest)(nil),        // 19: smeshery.v1.FillDiskRequest
+	(*ReplaceDiskRequest)(nil),     // 20: smeshery.v1.ReplaceDiskRequest
+	(*PruneDataRequest)(nil),       // 21: smeshery.v1.PruneDataRequest
+	(*ForgetDiskRequest)(nil),      // 22: smeshery.v1.ForgetDiskRequest
+	(*InviteWorkerRequest)(nil),    // 23: smeshery.v1.InviteWorkerRequest
+	(*RevokeWorkerRequest)(nil),    // 24: smeshery.v1.RevokeWorkerRequest
+	(*ListWorkersRequest)(nil),     // 25: smeshery.v1.ListWorkersRequest
+	(*ListWorkersResponse)(nil),    // 26: smeshery.v1.ListWorkersResponse
+	(*ImportKeyRequest)(nil),       // 27: smeshery.v1.ImportKeyRequest
+	(*KeyTransfer)(nil),            // 28: smeshery.v1.KeyTransfer
+	(*ImportKeyResponse)(nil),      // 29: smeshery.v1.ImportKeyResponse
+	(*RetireIdentityRequest)(nil),  // 30: smeshery.v1.RetireIdentityRequest
+	(*RetireIdentityResponse)(nil), // 31: smeshery.v1.RetireIdentityResponse
+	(*ExportIdentityRequest)(nil),  // 32: smeshery.v1.ExportIdentityRequest
+	(*ExportIdentityResponse)(nil), // 33: smeshery.v1.ExportIdentityResponse
+	(*SetLogLevelRequest)(nil),     // 34: smeshery.v1.SetLogLevelRequest
+	(*TestWebhookRequest)(nil),     // 35: smeshery.v1.TestWebhookRequest
+	(*ListActionsRequest)(nil),     // 36: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),    // 37: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),  // 38: google.protobuf.Timestamp
+	(*StorageWorker)(nil),          // 39: smeshery.v1.StorageWorker
+	(*IdentityOptions)(nil),        // 40: smeshery.v1.IdentityOptions
 }
 var file_smeshery_v1_actions_proto_depIdxs = []int32{
-	27, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	38, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
 	1,  // 1: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
 	8,  // 2: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
 	0,  // 3: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
-	27, // 4: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	38, // 4: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
 	1,  // 5: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
 	13, // 6: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
 	1,  // 7: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
-	17, // 8: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	28, // 9: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
-	27, // 10: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
-	1,  // 11: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	2,  // 12: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	3,  // 13: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	4,  // 14: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	5,  // 15: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	6,  // 16: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
-	9,  // 17: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	10, // 18: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	11, // 19: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
-	14, // 20: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
-	16, // 21: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	19, // 22: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	21, // 23: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
-	23, // 24: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	24, // 25: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
-	25, // 26: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	1,  // 27: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	1,  // 28: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	1,  // 29: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	1,  // 30: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	7,  // 31: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	1,  // 32: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	1,  // 33: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	12, // 34: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
-	15, // 35: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
-	18, // 36: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	20, // 37: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	22, // 38: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	1,  // 39: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	1,  // 40: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
-	26, // 41: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	27, // [27:42] is the sub-list for method output_type
-	12, // [12:27] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	1,  // 8: smeshery.v1.Change.action:type_name -> smeshery.v1.Action
+	39, // 9: smeshery.v1.ListWorkersResponse.workers:type_name -> smeshery.v1.StorageWorker
+	28, // 10: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	40, // 11: smeshery.v1.ImportKeyRequest.options:type_name -> smeshery.v1.IdentityOptions
+	38, // 12: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	1,  // 13: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	2,  // 14: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	3,  // 15: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	4,  // 16: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	5,  // 17: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	6,  // 18: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
+	9,  // 19: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	10, // 20: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	11, // 21: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
+	14, // 22: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
+	17, // 23: smeshery.v1.ActionService.MoveIdentities:input_type -> smeshery.v1.MoveIdentitiesRequest
+	18, // 24: smeshery.v1.ActionService.AddDisk:input_type -> smeshery.v1.AddDiskRequest
+	19, // 25: smeshery.v1.ActionService.FillDisk:input_type -> smeshery.v1.FillDiskRequest
+	20, // 26: smeshery.v1.ActionService.ReplaceDisk:input_type -> smeshery.v1.ReplaceDiskRequest
+	21, // 27: smeshery.v1.ActionService.PruneData:input_type -> smeshery.v1.PruneDataRequest
+	22, // 28: smeshery.v1.ActionService.ForgetDisk:input_type -> smeshery.v1.ForgetDiskRequest
+	23, // 29: smeshery.v1.ActionService.InviteWorker:input_type -> smeshery.v1.InviteWorkerRequest
+	24, // 30: smeshery.v1.ActionService.RevokeWorker:input_type -> smeshery.v1.RevokeWorkerRequest
+	25, // 31: smeshery.v1.ActionService.ListWorkers:input_type -> smeshery.v1.ListWorkersRequest
+	27, // 32: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	30, // 33: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	32, // 34: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	34, // 35: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	35, // 36: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
+	36, // 37: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	1,  // 38: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	1,  // 39: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	1,  // 40: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	1,  // 41: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	7,  // 42: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	1,  // 43: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	1,  // 44: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	12, // 45: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	15, // 46: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	16, // 47: smeshery.v1.ActionService.MoveIdentities:output_type -> smeshery.v1.Change
+	16, // 48: smeshery.v1.ActionService.AddDisk:output_type -> smeshery.v1.Change
+	16, // 49: smeshery.v1.ActionService.FillDisk:output_type -> smeshery.v1.Change
+	16, // 50: smeshery.v1.ActionService.ReplaceDisk:output_type -> smeshery.v1.Change
+	16, // 51: smeshery.v1.ActionService.PruneData:output_type -> smeshery.v1.Change
+	16, // 52: smeshery.v1.ActionService.ForgetDisk:output_type -> smeshery.v1.Change
+	16, // 53: smeshery.v1.ActionService.InviteWorker:output_type -> smeshery.v1.Change
+	16, // 54: smeshery.v1.ActionService.RevokeWorker:output_type -> smeshery.v1.Change
+	26, // 55: smeshery.v1.ActionService.ListWorkers:output_type -> smeshery.v1.ListWorkersResponse
+	29, // 56: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	31, // 57: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	33, // 58: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	1,  // 59: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	1,  // 60: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
+	37, // 61: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	38, // [38:62] is the sub-list for method output_type
+	14, // [14:38] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_actions_proto_init() }
@@ -1924,7 +2794,7 @@ func file_smeshery_v1_actions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_actions_proto_rawDesc), len(file_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   26,
+			NumMessages:   37,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

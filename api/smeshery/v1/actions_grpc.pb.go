@@ -28,6 +28,15 @@ const (
 	ActionService_CheckData_FullMethodName      = "/smeshery.v1.ActionService/CheckData"
 	ActionService_SetUnits_FullMethodName       = "/smeshery.v1.ActionService/SetUnits"
 	ActionService_DrainDisk_FullMethodName      = "/smeshery.v1.ActionService/DrainDisk"
+	ActionService_MoveIdentities_FullMethodName = "/smeshery.v1.ActionService/MoveIdentities"
+	ActionService_AddDisk_FullMethodName        = "/smeshery.v1.ActionService/AddDisk"
+	ActionService_FillDisk_FullMethodName       = "/smeshery.v1.ActionService/FillDisk"
+	ActionService_ReplaceDisk_FullMethodName    = "/smeshery.v1.ActionService/ReplaceDisk"
+	ActionService_PruneData_FullMethodName      = "/smeshery.v1.ActionService/PruneData"
+	ActionService_ForgetDisk_FullMethodName     = "/smeshery.v1.ActionService/ForgetDisk"
+	ActionService_InviteWorker_FullMethodName   = "/smeshery.v1.ActionService/InviteWorker"
+	ActionService_RevokeWorker_FullMethodName   = "/smeshery.v1.ActionService/RevokeWorker"
+	ActionService_ListWorkers_FullMethodName    = "/smeshery.v1.ActionService/ListWorkers"
 	ActionService_ImportKey_FullMethodName      = "/smeshery.v1.ActionService/ImportKey"
 	ActionService_RetireIdentity_FullMethodName = "/smeshery.v1.ActionService/RetireIdentity"
 	ActionService_ExportIdentity_FullMethodName = "/smeshery.v1.ActionService/ExportIdentity"
@@ -43,7 +52,7 @@ const (
 // ActionService changes a node. Each action is written to the audit before it begins, and its result after it.
 //
 // Errors: INVALID_ARGUMENT and NOT_FOUND (nothing was done), FAILED_PRECONDITION (a service refused),
-// UNAVAILABLE (the audit or a service is unavailable). All actions but AddIdentities are idempotent.
+// UNAVAILABLE (the audit or a service is unavailable). All actions but AddIdentities and FillDisk are idempotent.
 type ActionServiceClient interface {
 	// StartSmeshing resumes the work on ATXs, for all identities.
 	StartSmeshing(ctx context.Context, in *StartSmeshingRequest, opts ...grpc.CallOption) (*Action, error)
@@ -59,14 +68,35 @@ type ActionServiceClient interface {
 	SetSchedule(ctx context.Context, in *SetScheduleRequest, opts ...grpc.CallOption) (*SetScheduleResponse, error)
 	// InitializeData requests that the missing PoST data of an identity is initialized. Labels on disk are kept.
 	InitializeData(ctx context.Context, in *InitializeDataRequest, opts ...grpc.CallOption) (*Action, error)
-	// CheckData requests that a sample of an identity's labels is computed again and compared. The result is
-	// shown as a task in NodeService.GetIdentity.
+	// CheckData requests that a sample of the labels of some identities is computed again and compared. The result is
+	// shown as a task in NodeService.GetIdentity. A dry run returns an action that has only a description.
 	CheckData(ctx context.Context, in *CheckDataRequest, opts ...grpc.CallOption) (*Action, error)
 	// SetUnits changes the size of identities' PoST data. They prove with their old size until the change is complete.
 	// FAILED_PRECONDITION: a disk lacks room, or labels would be deleted without shrink; nothing was changed.
 	SetUnits(ctx context.Context, in *SetUnitsRequest, opts ...grpc.CallOption) (*SetUnitsResponse, error)
-	// DrainDisk moves all identities of a disk to other disks. Disk.drain in NodeService.GetWork has the progress.
+	// DrainDisk moves all identities of a disk, or of a storage worker, to other disks. Disk.drain in
+	// NodeService.GetWork has the progress.
 	DrainDisk(ctx context.Context, in *DrainDiskRequest, opts ...grpc.CallOption) (*DrainDiskResponse, error)
+	// MoveIdentities copies the PoST data of identities to a place. They prove from their old copies until the new ones
+	// are verified. FAILED_PRECONDITION: not all of them fit; nothing was changed.
+	MoveIdentities(ctx context.Context, in *MoveIdentitiesRequest, opts ...grpc.CallOption) (*Change, error)
+	// AddDisk gives a running storage worker another disk, within the directories that its settings allow.
+	AddDisk(ctx context.Context, in *AddDiskRequest, opts ...grpc.CallOption) (*Change, error)
+	// FillDisk creates identities for the room of a disk. FAILED_PRECONDITION: they do not fit; nothing was changed.
+	FillDisk(ctx context.Context, in *FillDiskRequest, opts ...grpc.CallOption) (*Change, error)
+	// ReplaceDisk drains a disk to its successor, which it adds if that is mounted in the same place.
+	ReplaceDisk(ctx context.Context, in *ReplaceDiskRequest, opts ...grpc.CallOption) (*Change, error)
+	// PruneData has unused copies deleted, each after the copy in use was verified without it.
+	PruneData(ctx context.Context, in *PruneDataRequest, opts ...grpc.CallOption) (*Change, error)
+	// ForgetDisk takes a disk from its worker and from the inventory, and changes none of its files.
+	// FAILED_PRECONDITION: an identity uses it.
+	ForgetDisk(ctx context.Context, in *ForgetDiskRequest, opts ...grpc.CallOption) (*Change, error)
+	// InviteWorker returns the command with which a machine joins as a storage worker. Its token works once.
+	InviteWorker(ctx context.Context, in *InviteWorkerRequest, opts ...grpc.CallOption) (*Change, error)
+	// RevokeWorker disconnects a storage worker at once, and refuses its certificate from then on.
+	RevokeWorker(ctx context.Context, in *RevokeWorkerRequest, opts ...grpc.CallOption) (*Change, error)
+	// ListWorkers returns the storage workers that are invited, have a certificate, or have disks.
+	ListWorkers(ctx context.Context, in *ListWorkersRequest, opts ...grpc.CallOption) (*ListWorkersResponse, error)
 	// ImportKey makes the node sign for an identity whose key is also stored elsewhere, and sets its options. Call it
 	// without a transfer first. Unless the node has the key and may use it, the reply has the ticket that a transfer
 	// needs. A call without a transfer is only audited if it changes options.
@@ -184,6 +214,96 @@ func (c *actionServiceClient) DrainDisk(ctx context.Context, in *DrainDiskReques
 	return out, nil
 }
 
+func (c *actionServiceClient) MoveIdentities(ctx context.Context, in *MoveIdentitiesRequest, opts ...grpc.CallOption) (*Change, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Change)
+	err := c.cc.Invoke(ctx, ActionService_MoveIdentities_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) AddDisk(ctx context.Context, in *AddDiskRequest, opts ...grpc.CallOption) (*Change, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Change)
+	err := c.cc.Invoke(ctx, ActionService_AddDisk_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) FillDisk(ctx context.Context, in *FillDiskRequest, opts ...grpc.CallOption) (*Change, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Change)
+	err := c.cc.Invoke(ctx, ActionService_FillDisk_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) ReplaceDisk(ctx context.Context, in *ReplaceDiskRequest, opts ...grpc.CallOption) (*Change, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Change)
+	err := c.cc.Invoke(ctx, ActionService_ReplaceDisk_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) PruneData(ctx context.Context, in *PruneDataRequest, opts ...grpc.CallOption) (*Change, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Change)
+	err := c.cc.Invoke(ctx, ActionService_PruneData_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) ForgetDisk(ctx context.Context, in *ForgetDiskRequest, opts ...grpc.CallOption) (*Change, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Change)
+	err := c.cc.Invoke(ctx, ActionService_ForgetDisk_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) InviteWorker(ctx context.Context, in *InviteWorkerRequest, opts ...grpc.CallOption) (*Change, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Change)
+	err := c.cc.Invoke(ctx, ActionService_InviteWorker_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) RevokeWorker(ctx context.Context, in *RevokeWorkerRequest, opts ...grpc.CallOption) (*Change, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Change)
+	err := c.cc.Invoke(ctx, ActionService_RevokeWorker_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) ListWorkers(ctx context.Context, in *ListWorkersRequest, opts ...grpc.CallOption) (*ListWorkersResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListWorkersResponse)
+	err := c.cc.Invoke(ctx, ActionService_ListWorkers_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *actionServiceClient) ImportKey(ctx context.Context, in *ImportKeyRequest, opts ...grpc.CallOption) (*ImportKeyResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ImportKeyResponse)
@@ -251,7 +371,7 @@ func (c *actionServiceClient) ListActions(ctx context.Context, in *ListActionsRe
 // ActionService changes a node. Each action is written to the audit before it begins, and its result after it.
 //
 // Errors: INVALID_ARGUMENT and NOT_FOUND (nothing was done), FAILED_PRECONDITION (a service refused),
-// UNAVAILABLE (the audit or a service is unavailable). All actions but AddIdentities are idempotent.
+// UNAVAILABLE (the audit or a service is unavailable). All actions but AddIdentities and FillDisk are idempotent.
 type ActionServiceServer interface {
 	// StartSmeshing resumes the work on ATXs, for all identities.
 	StartSmeshing(context.Context, *StartSmeshingRequest) (*Action, error)
@@ -267,14 +387,35 @@ type ActionServiceServer interface {
 	SetSchedule(context.Context, *SetScheduleRequest) (*SetScheduleResponse, error)
 	// InitializeData requests that the missing PoST data of an identity is initialized. Labels on disk are kept.
 	InitializeData(context.Context, *InitializeDataRequest) (*Action, error)
-	// CheckData requests that a sample of an identity's labels is computed again and compared. The result is
-	// shown as a task in NodeService.GetIdentity.
+	// CheckData requests that a sample of the labels of some identities is computed again and compared. The result is
+	// shown as a task in NodeService.GetIdentity. A dry run returns an action that has only a description.
 	CheckData(context.Context, *CheckDataRequest) (*Action, error)
 	// SetUnits changes the size of identities' PoST data. They prove with their old size until the change is complete.
 	// FAILED_PRECONDITION: a disk lacks room, or labels would be deleted without shrink; nothing was changed.
 	SetUnits(context.Context, *SetUnitsRequest) (*SetUnitsResponse, error)
-	// DrainDisk moves all identities of a disk to other disks. Disk.drain in NodeService.GetWork has the progress.
+	// DrainDisk moves all identities of a disk, or of a storage worker, to other disks. Disk.drain in
+	// NodeService.GetWork has the progress.
 	DrainDisk(context.Context, *DrainDiskRequest) (*DrainDiskResponse, error)
+	// MoveIdentities copies the PoST data of identities to a place. They prove from their old copies until the new ones
+	// are verified. FAILED_PRECONDITION: not all of them fit; nothing was changed.
+	MoveIdentities(context.Context, *MoveIdentitiesRequest) (*Change, error)
+	// AddDisk gives a running storage worker another disk, within the directories that its settings allow.
+	AddDisk(context.Context, *AddDiskRequest) (*Change, error)
+	// FillDisk creates identities for the room of a disk. FAILED_PRECONDITION: they do not fit; nothing was changed.
+	FillDisk(context.Context, *FillDiskRequest) (*Change, error)
+	// ReplaceDisk drains a disk to its successor, which it adds if that is mounted in the same place.
+	ReplaceDisk(context.Context, *ReplaceDiskRequest) (*Change, error)
+	// PruneData has unused copies deleted, each after the copy in use was verified without it.
+	PruneData(context.Context, *PruneDataRequest) (*Change, error)
+	// ForgetDisk takes a disk from its worker and from the inventory, and changes none of its files.
+	// FAILED_PRECONDITION: an identity uses it.
+	ForgetDisk(context.Context, *ForgetDiskRequest) (*Change, error)
+	// InviteWorker returns the command with which a machine joins as a storage worker. Its token works once.
+	InviteWorker(context.Context, *InviteWorkerRequest) (*Change, error)
+	// RevokeWorker disconnects a storage worker at once, and refuses its certificate from then on.
+	RevokeWorker(context.Context, *RevokeWorkerRequest) (*Change, error)
+	// ListWorkers returns the storage workers that are invited, have a certificate, or have disks.
+	ListWorkers(context.Context, *ListWorkersRequest) (*ListWorkersResponse, error)
 	// ImportKey makes the node sign for an identity whose key is also stored elsewhere, and sets its options. Call it
 	// without a transfer first. Unless the node has the key and may use it, the reply has the ticket that a transfer
 	// needs. A call without a transfer is only audited if it changes options.
@@ -328,6 +469,33 @@ func (UnimplementedActionServiceServer) SetUnits(context.Context, *SetUnitsReque
 }
 func (UnimplementedActionServiceServer) DrainDisk(context.Context, *DrainDiskRequest) (*DrainDiskResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method DrainDisk not implemented")
+}
+func (UnimplementedActionServiceServer) MoveIdentities(context.Context, *MoveIdentitiesRequest) (*Change, error) {
+	return nil, status.Error(codes.Unimplemented, "method MoveIdentities not implemented")
+}
+func (UnimplementedActionServiceServer) AddDisk(context.Context, *AddDiskRequest) (*Change, error) {
+	return nil, status.Error(codes.Unimplemented, "method AddDisk not implemented")
+}
+func (UnimplementedActionServiceServer) FillDisk(context.Context, *FillDiskRequest) (*Change, error) {
+	return nil, status.Error(codes.Unimplemented, "method FillDisk not implemented")
+}
+func (UnimplementedActionServiceServer) ReplaceDisk(context.Context, *ReplaceDiskRequest) (*Change, error) {
+	return nil, status.Error(codes.Unimplemented, "method ReplaceDisk not implemented")
+}
+func (UnimplementedActionServiceServer) PruneData(context.Context, *PruneDataRequest) (*Change, error) {
+	return nil, status.Error(codes.Unimplemented, "method PruneData not implemented")
+}
+func (UnimplementedActionServiceServer) ForgetDisk(context.Context, *ForgetDiskRequest) (*Change, error) {
+	return nil, status.Error(codes.Unimplemented, "method ForgetDisk not implemented")
+}
+func (UnimplementedActionServiceServer) InviteWorker(context.Context, *InviteWorkerRequest) (*Change, error) {
+	return nil, status.Error(codes.Unimplemented, "method InviteWorker not implemented")
+}
+func (UnimplementedActionServiceServer) RevokeWorker(context.Context, *RevokeWorkerRequest) (*Change, error) {
+	return nil, status.Error(codes.Unimplemented, "method RevokeWorker not implemented")
+}
+func (UnimplementedActionServiceServer) ListWorkers(context.Context, *ListWorkersRequest) (*ListWorkersResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListWorkers not implemented")
 }
 func (UnimplementedActionServiceServer) ImportKey(context.Context, *ImportKeyRequest) (*ImportKeyResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ImportKey not implemented")
@@ -530,6 +698,168 @@ func _ActionService_DrainDisk_Handler(srv interface{}, ctx context.Context, dec 
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ActionService_MoveIdentities_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(MoveIdentitiesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).MoveIdentities(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_MoveIdentities_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).MoveIdentities(ctx, req.(*MoveIdentitiesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_AddDisk_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(AddDiskRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).AddDisk(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_AddDisk_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).AddDisk(ctx, req.(*AddDiskRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_FillDisk_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(FillDiskRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).FillDisk(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_FillDisk_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).FillDisk(ctx, req.(*FillDiskRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_ReplaceDisk_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReplaceDiskRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).ReplaceDisk(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_ReplaceDisk_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).ReplaceDisk(ctx, req.(*ReplaceDiskRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_PruneData_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PruneDataRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).PruneData(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_PruneData_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).PruneData(ctx, req.(*PruneDataRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_ForgetDisk_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ForgetDiskRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).ForgetDisk(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_ForgetDisk_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).ForgetDisk(ctx, req.(*ForgetDiskRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_InviteWorker_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(InviteWorkerRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).InviteWorker(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_InviteWorker_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).InviteWorker(ctx, req.(*InviteWorkerRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_RevokeWorker_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RevokeWorkerRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).RevokeWorker(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_RevokeWorker_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).RevokeWorker(ctx, req.(*RevokeWorkerRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_ListWorkers_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListWorkersRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).ListWorkers(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_ListWorkers_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).ListWorkers(ctx, req.(*ListWorkersRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ActionService_ImportKey_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ImportKeyRequest)
 	if err := dec(in); err != nil {
@@ -680,6 +1010,42 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "DrainDisk",
 			Handler:    _ActionService_DrainDisk_Handler,
+		},
+		{
+			MethodName: "MoveIdentities",
+			Handler:    _ActionService_MoveIdentities_Handler,
+		},
+		{
+			MethodName: "AddDisk",
+			Handler:    _ActionService_AddDisk_Handler,
+		},
+		{
+			MethodName: "FillDisk",
+			Handler:    _ActionService_FillDisk_Handler,
+		},
+		{
+			MethodName: "ReplaceDisk",
+			Handler:    _ActionService_ReplaceDisk_Handler,
+		},
+		{
+			MethodName: "PruneData",
+			Handler:    _ActionService_PruneData_Handler,
+		},
+		{
+			MethodName: "ForgetDisk",
+			Handler:    _ActionService_ForgetDisk_Handler,
+		},
+		{
+			MethodName: "InviteWorker",
+			Handler:    _ActionService_InviteWorker_Handler,
+		},
+		{
+			MethodName: "RevokeWorker",
+			Handler:    _ActionService_RevokeWorker_Handler,
+		},
+		{
+			MethodName: "ListWorkers",
+			Handler:    _ActionService_ListWorkers_Handler,
 		},
 		{
 			MethodName: "ImportKey",

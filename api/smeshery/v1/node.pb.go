@@ -3334,10 +3334,12 @@ type Work struct {
 	// Not set unless a running storage worker has its k2pow solved by k2pow workers.
 	K2Pow *K2PowWork `protobuf:"bytes,10,opt,name=k2pow,proto3" json:"k2pow,omitempty"`
 	// At most 50 of the directories on available disks that no identity uses, or that are damaged; and their number.
-	Copies        []*Copy `protobuf:"bytes,11,rep,name=copies,proto3" json:"copies,omitempty"`
-	TotalCopies   uint32  `protobuf:"varint,12,opt,name=total_copies,json=totalCopies,proto3" json:"total_copies,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Copies      []*Copy `protobuf:"bytes,11,rep,name=copies,proto3" json:"copies,omitempty"`
+	TotalCopies uint32  `protobuf:"varint,12,opt,name=total_copies,json=totalCopies,proto3" json:"total_copies,omitempty"`
+	// The sums over the disks of each storage worker, sorted by name.
+	StorageWorkers []*StorageWorker `protobuf:"bytes,13,rep,name=storage_workers,json=storageWorkers,proto3" json:"storage_workers,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Work) Reset() {
@@ -3447,6 +3449,125 @@ func (x *Work) GetTotalCopies() uint32 {
 	return 0
 }
 
+func (x *Work) GetStorageWorkers() []*StorageWorker {
+	if x != nil {
+		return x.StorageWorkers
+	}
+	return nil
+}
+
+// StorageWorker is a machine with disks.
+type StorageWorker struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty for the worker of a node in one process.
+	Name    string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Running bool   `protobuf:"varint,2,opt,name=running,proto3" json:"running,omitempty"`
+	Disks   uint32 `protobuf:"varint,3,opt,name=disks,proto3" json:"disks,omitempty"`
+	// The sums of these fields of Disk.
+	Identities uint32  `protobuf:"varint,4,opt,name=identities,proto3" json:"identities,omitempty"`
+	Bytes      uint64  `protobuf:"varint,5,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	Room       uint64  `protobuf:"varint,6,opt,name=room,proto3" json:"room,omitempty"`
+	Income     *Income `protobuf:"bytes,7,opt,name=income,proto3" json:"income,omitempty"`
+	// Only ListWorkers sets these: when it got its certificate, and when its open invitation expires.
+	Joined        *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=joined,proto3" json:"joined,omitempty"`
+	InvitedUntil  *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=invited_until,json=invitedUntil,proto3" json:"invited_until,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StorageWorker) Reset() {
+	*x = StorageWorker{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StorageWorker) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StorageWorker) ProtoMessage() {}
+
+func (x *StorageWorker) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StorageWorker.ProtoReflect.Descriptor instead.
+func (*StorageWorker) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *StorageWorker) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *StorageWorker) GetRunning() bool {
+	if x != nil {
+		return x.Running
+	}
+	return false
+}
+
+func (x *StorageWorker) GetDisks() uint32 {
+	if x != nil {
+		return x.Disks
+	}
+	return 0
+}
+
+func (x *StorageWorker) GetIdentities() uint32 {
+	if x != nil {
+		return x.Identities
+	}
+	return 0
+}
+
+func (x *StorageWorker) GetBytes() uint64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
+func (x *StorageWorker) GetRoom() uint64 {
+	if x != nil {
+		return x.Room
+	}
+	return 0
+}
+
+func (x *StorageWorker) GetIncome() *Income {
+	if x != nil {
+		return x.Income
+	}
+	return nil
+}
+
+func (x *StorageWorker) GetJoined() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Joined
+	}
+	return nil
+}
+
+func (x *StorageWorker) GetInvitedUntil() *timestamppb.Timestamp {
+	if x != nil {
+		return x.InvitedUntil
+	}
+	return nil
+}
+
 // Copy is a directory with PoST data.
 type Copy struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3462,9 +3583,9 @@ type Copy struct {
 	Bytes uint64 `protobuf:"varint,6,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	// When a sample of these files was last right.
 	Verified *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=verified,proto3" json:"verified,omitempty"`
-	// Another verified copy has all its labels, so it can be deleted.
+	// The copy in use was verified while this one was out of reach. PruneData verifies it again before it deletes.
 	Spare bool `protobuf:"varint,8,opt,name=spare,proto3" json:"spare,omitempty"`
-	// What is wrong with it, and whether it can be deleted.
+	// What is wrong with it, and why it is kept or how it is deleted.
 	Note          string `protobuf:"bytes,9,opt,name=note,proto3" json:"note,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3472,7 +3593,7 @@ type Copy struct {
 
 func (x *Copy) Reset() {
 	*x = Copy{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_smeshery_v1_node_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3484,7 +3605,7 @@ func (x *Copy) String() string {
 func (*Copy) ProtoMessage() {}
 
 func (x *Copy) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_smeshery_v1_node_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3497,7 +3618,7 @@ func (x *Copy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Copy.ProtoReflect.Descriptor instead.
 func (*Copy) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Copy) GetIdentity() string {
@@ -3578,7 +3699,7 @@ type K2PowWork struct {
 
 func (x *K2PowWork) Reset() {
 	*x = K2PowWork{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_smeshery_v1_node_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3590,7 +3711,7 @@ func (x *K2PowWork) String() string {
 func (*K2PowWork) ProtoMessage() {}
 
 func (x *K2PowWork) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_smeshery_v1_node_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3603,7 +3724,7 @@ func (x *K2PowWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use K2PowWork.ProtoReflect.Descriptor instead.
 func (*K2PowWork) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *K2PowWork) GetOpen() uint32 {
@@ -3646,7 +3767,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_smeshery_v1_node_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3658,7 +3779,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_smeshery_v1_node_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3671,7 +3792,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Task) GetId() int64 {
@@ -3777,7 +3898,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_smeshery_v1_node_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3789,7 +3910,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_smeshery_v1_node_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3802,7 +3923,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Worker) GetName() string {
@@ -3895,6 +4016,14 @@ type Disk struct {
 	DrainObstacle string `protobuf:"bytes,19,opt,name=drain_obstacle,json=drainObstacle,proto3" json:"drain_obstacle,omitempty"`
 	// The size of the copies on it that are not in use.
 	UnusedBytes uint64 `protobuf:"varint,20,opt,name=unused_bytes,json=unusedBytes,proto3" json:"unused_bytes,omitempty"`
+	// How many of its copies have moved, and wait only for the verification of the new ones.
+	DrainVerifying uint32 `protobuf:"varint,21,opt,name=drain_verifying,json=drainVerifying,proto3" json:"drain_verifying,omitempty"`
+	// The hardware, also after the disk has died; empty if the system does not describe it.
+	Drives []*Drive `protobuf:"bytes,22,rep,name=drives,proto3" json:"drives,omitempty"`
+	// Set while data is written to it or waits for that, in bytes of all its data.
+	Filling *Progress `protobuf:"bytes,23,opt,name=filling,proto3" json:"filling,omitempty"`
+	// Of its identities, in the present epoch.
+	Income *Income `protobuf:"bytes,24,opt,name=income,proto3" json:"income,omitempty"`
 	// The time of its last rehearsal or proof.
 	Measured *timestamppb.Timestamp `protobuf:"bytes,30,opt,name=measured,proto3" json:"measured,omitempty"`
 	// The cores with which its storage worker proves, the RandomX hashes of one in a second, and those that k2pow workers
@@ -3911,7 +4040,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_smeshery_v1_node_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3923,7 +4052,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_smeshery_v1_node_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3936,7 +4065,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Disk) GetPlace() string {
@@ -4065,6 +4194,34 @@ func (x *Disk) GetUnusedBytes() uint64 {
 	return 0
 }
 
+func (x *Disk) GetDrainVerifying() uint32 {
+	if x != nil {
+		return x.DrainVerifying
+	}
+	return 0
+}
+
+func (x *Disk) GetDrives() []*Drive {
+	if x != nil {
+		return x.Drives
+	}
+	return nil
+}
+
+func (x *Disk) GetFilling() *Progress {
+	if x != nil {
+		return x.Filling
+	}
+	return nil
+}
+
+func (x *Disk) GetIncome() *Income {
+	if x != nil {
+		return x.Income
+	}
+	return nil
+}
+
 func (x *Disk) GetMeasured() *timestamppb.Timestamp {
 	if x != nil {
 		return x.Measured
@@ -4100,6 +4257,86 @@ func (x *Disk) GetGaps() []*GapForecast {
 	return nil
 }
 
+// Drive is a hard disk or an SSD. What is not known is empty.
+type Drive struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The kernel's name, such as sda.
+	Name   string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Model  string `protobuf:"bytes,2,opt,name=model,proto3" json:"model,omitempty"`
+	Serial string `protobuf:"bytes,3,opt,name=serial,proto3" json:"serial,omitempty"`
+	// Its name in /dev/disk/by-path, which tells the controller and the bay.
+	ByPath string `protobuf:"bytes,4,opt,name=by_path,json=byPath,proto3" json:"by_path,omitempty"`
+	// Its SMART health check has failed.
+	Failing       bool `protobuf:"varint,5,opt,name=failing,proto3" json:"failing,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Drive) Reset() {
+	*x = Drive{}
+	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Drive) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Drive) ProtoMessage() {}
+
+func (x *Drive) ProtoReflect() protoreflect.Message {
+	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Drive.ProtoReflect.Descriptor instead.
+func (*Drive) Descriptor() ([]byte, []int) {
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
+}
+
+func (x *Drive) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Drive) GetModel() string {
+	if x != nil {
+		return x.Model
+	}
+	return ""
+}
+
+func (x *Drive) GetSerial() string {
+	if x != nil {
+		return x.Serial
+	}
+	return ""
+}
+
+func (x *Drive) GetByPath() string {
+	if x != nil {
+		return x.ByPath
+	}
+	return ""
+}
+
+func (x *Drive) GetFailing() bool {
+	if x != nil {
+		return x.Failing
+	}
+	return false
+}
+
 // GapForecast is the forecast of a physical device for a cycle gap. It is updated while the gap runs.
 type GapForecast struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -4122,7 +4359,7 @@ type GapForecast struct {
 
 func (x *GapForecast) Reset() {
 	*x = GapForecast{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_smeshery_v1_node_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4134,7 +4371,7 @@ func (x *GapForecast) String() string {
 func (*GapForecast) ProtoMessage() {}
 
 func (x *GapForecast) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[45]
+	mi := &file_smeshery_v1_node_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4147,7 +4384,7 @@ func (x *GapForecast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GapForecast.ProtoReflect.Descriptor instead.
 func (*GapForecast) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *GapForecast) GetSchedule() string {
@@ -4215,7 +4452,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4227,7 +4464,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[46]
+	mi := &file_smeshery_v1_node_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4240,7 +4477,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -4261,7 +4498,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4273,7 +4510,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[47]
+	mi := &file_smeshery_v1_node_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4286,7 +4523,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -4316,7 +4553,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4328,7 +4565,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_smeshery_v1_node_proto_msgTypes[48]
+	mi := &file_smeshery_v1_node_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4341,7 +4578,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{48}
+	return file_smeshery_v1_node_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -4650,7 +4887,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04hash\x18\x05 \x01(\tR\x04hash\x12\x18\n" +
 	"\arefusal\x18\x06 \x01(\tR\arefusal\"(\n" +
 	"\x0eGetWorkRequest\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\rR\x06offset\"\xac\x03\n" +
+	"\x06offset\x18\x01 \x01(\rR\x06offset\"\xf1\x03\n" +
 	"\x04Work\x12'\n" +
 	"\x05queue\x18\x01 \x03(\v2\x11.smeshery.v1.TaskR\x05queue\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\rR\arunning\x12\x18\n" +
@@ -4663,7 +4900,20 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05k2pow\x18\n" +
 	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\x12)\n" +
 	"\x06copies\x18\v \x03(\v2\x11.smeshery.v1.CopyR\x06copies\x12!\n" +
-	"\ftotal_copies\x18\f \x01(\rR\vtotalCopiesJ\x04\b\b\x10\t\"\x89\x02\n" +
+	"\ftotal_copies\x18\f \x01(\rR\vtotalCopies\x12C\n" +
+	"\x0fstorage_workers\x18\r \x03(\v2\x1a.smeshery.v1.StorageWorkerR\x0estorageWorkersJ\x04\b\b\x10\t\"\xbf\x02\n" +
+	"\rStorageWorker\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
+	"\x05disks\x18\x03 \x01(\rR\x05disks\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x04 \x01(\rR\n" +
+	"identities\x12\x14\n" +
+	"\x05bytes\x18\x05 \x01(\x04R\x05bytes\x12\x12\n" +
+	"\x04room\x18\x06 \x01(\x04R\x04room\x12+\n" +
+	"\x06income\x18\a \x01(\v2\x13.smeshery.v1.IncomeR\x06income\x122\n" +
+	"\x06joined\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x06joined\x12?\n" +
+	"\rinvited_until\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\finvitedUntil\"\x89\x02\n" +
 	"\x04Copy\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12#\n" +
 	"\ridentity_name\x18\x02 \x01(\tR\fidentityName\x12\x14\n" +
@@ -4702,7 +4952,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\b \x01(\x01R\x0ebytesPerSecond\x1a?\n" +
 	"\x11TemperaturesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xe4\x05\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x97\a\n" +
 	"\x04Disk\x12\x14\n" +
 	"\x05place\x18\x01 \x01(\tR\x05place\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12\x1e\n" +
@@ -4724,12 +4974,22 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\awarning\x18\x11 \x01(\tR\awarning\x12+\n" +
 	"\x05drain\x18\x12 \x01(\v2\x15.smeshery.v1.ProgressR\x05drain\x12%\n" +
 	"\x0edrain_obstacle\x18\x13 \x01(\tR\rdrainObstacle\x12!\n" +
-	"\funused_bytes\x18\x14 \x01(\x04R\vunusedBytes\x126\n" +
+	"\funused_bytes\x18\x14 \x01(\x04R\vunusedBytes\x12'\n" +
+	"\x0fdrain_verifying\x18\x15 \x01(\rR\x0edrainVerifying\x12*\n" +
+	"\x06drives\x18\x16 \x03(\v2\x12.smeshery.v1.DriveR\x06drives\x12/\n" +
+	"\afilling\x18\x17 \x01(\v2\x15.smeshery.v1.ProgressR\afilling\x12+\n" +
+	"\x06income\x18\x18 \x01(\v2\x13.smeshery.v1.IncomeR\x06income\x126\n" +
 	"\bmeasured\x18\x1e \x01(\v2\x1a.google.protobuf.TimestampR\bmeasured\x12\x14\n" +
 	"\x05cores\x18\x1f \x01(\rR\x05cores\x12*\n" +
 	"\x11hashes_per_second\x18  \x01(\x01R\x0fhashesPerSecond\x127\n" +
 	"\x18remote_hashes_per_second\x18! \x01(\x01R\x15remoteHashesPerSecond\x12,\n" +
-	"\x04gaps\x18\" \x03(\v2\x18.smeshery.v1.GapForecastR\x04gapsJ\x04\b\x06\x10\aJ\x04\b\a\x10\b\"\x99\x02\n" +
+	"\x04gaps\x18\" \x03(\v2\x18.smeshery.v1.GapForecastR\x04gapsJ\x04\b\x06\x10\aJ\x04\b\a\x10\b\"|\n" +
+	"\x05Drive\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05model\x18\x02 \x01(\tR\x05model\x12\x16\n" +
+	"\x06serial\x18\x03 \x01(\tR\x06serial\x12\x17\n" +
+	"\aby_path\x18\x04 \x01(\tR\x06byPath\x12\x18\n" +
+	"\afailing\x18\x05 \x01(\bR\afailing\"\x99\x02\n" +
 	"\vGapForecast\x12\x1a\n" +
 	"\bschedule\x18\x01 \x01(\tR\bschedule\x12'\n" +
 	"\x03gap\x18\x02 \x01(\v2\x15.smeshery.v1.CycleGapR\x03gap\x12\x16\n" +
@@ -4800,7 +5060,7 @@ func file_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 50)
+var file_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
 var file_smeshery_v1_node_proto_goTypes = []any{
 	(IdentityState)(0),             // 0: smeshery.v1.IdentityState
 	(SigningState)(0),              // 1: smeshery.v1.SigningState
@@ -4844,125 +5104,134 @@ var file_smeshery_v1_node_proto_goTypes = []any{
 	(*Signature)(nil),              // 39: smeshery.v1.Signature
 	(*GetWorkRequest)(nil),         // 40: smeshery.v1.GetWorkRequest
 	(*Work)(nil),                   // 41: smeshery.v1.Work
-	(*Copy)(nil),                   // 42: smeshery.v1.Copy
-	(*K2PowWork)(nil),              // 43: smeshery.v1.K2PowWork
-	(*Task)(nil),                   // 44: smeshery.v1.Task
-	(*Worker)(nil),                 // 45: smeshery.v1.Worker
-	(*Disk)(nil),                   // 46: smeshery.v1.Disk
-	(*GapForecast)(nil),            // 47: smeshery.v1.GapForecast
-	(*ListCoinbasesRequest)(nil),   // 48: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 49: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 50: smeshery.v1.Coinbase
-	nil,                            // 51: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 52: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 53: google.protobuf.Duration
+	(*StorageWorker)(nil),          // 42: smeshery.v1.StorageWorker
+	(*Copy)(nil),                   // 43: smeshery.v1.Copy
+	(*K2PowWork)(nil),              // 44: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 45: smeshery.v1.Task
+	(*Worker)(nil),                 // 46: smeshery.v1.Worker
+	(*Disk)(nil),                   // 47: smeshery.v1.Disk
+	(*Drive)(nil),                  // 48: smeshery.v1.Drive
+	(*GapForecast)(nil),            // 49: smeshery.v1.GapForecast
+	(*ListCoinbasesRequest)(nil),   // 50: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 51: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 52: smeshery.v1.Coinbase
+	nil,                            // 53: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 54: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 55: google.protobuf.Duration
 }
 var file_smeshery_v1_node_proto_depIdxs = []int32{
-	52, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
-	10, // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	11, // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	12, // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	13, // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	20, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	17, // 6: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
-	19, // 7: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
-	7,  // 8: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
-	8,  // 9: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
-	9,  // 10: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	6,  // 11: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
-	5,  // 12: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	53, // 13: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	53, // 14: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	53, // 15: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
-	31, // 16: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
-	33, // 17: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	52, // 18: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	53, // 19: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	0,  // 20: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
-	52, // 21: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	52, // 22: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	52, // 23: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	14, // 24: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	15, // 25: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,  // 26: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
-	52, // 27: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	16, // 28: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	18, // 29: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	52, // 30: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	26, // 31: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	26, // 32: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	0,  // 33: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
-	52, // 34: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	33, // 35: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	15, // 36: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	21, // 37: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	17, // 38: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
-	10, // 39: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	27, // 40: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	28, // 41: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	29, // 42: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	31, // 43: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	32, // 44: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	1,  // 45: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	30, // 46: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	52, // 47: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	52, // 48: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	52, // 49: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	52, // 50: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	26, // 51: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	38, // 52: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	37, // 53: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	44, // 54: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	39, // 55: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	21, // 56: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	36, // 57: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	52, // 58: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	53, // 59: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	53, // 60: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	38, // 61: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	15, // 62: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,  // 63: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
-	52, // 64: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	52, // 65: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	44, // 66: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	44, // 67: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	45, // 68: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	46, // 69: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	43, // 70: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	42, // 71: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
-	52, // 72: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	52, // 73: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	33, // 74: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	52, // 75: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	52, // 76: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	52, // 77: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	51, // 78: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	33, // 79: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	52, // 80: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	47, // 81: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	31, // 82: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	52, // 83: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	53, // 84: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	50, // 85: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	2,  // 86: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,  // 87: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	22, // 88: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	24, // 89: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	34, // 90: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	40, // 91: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	48, // 92: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	4,  // 93: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,  // 94: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	23, // 95: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	25, // 96: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	35, // 97: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	41, // 98: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	49, // 99: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	93, // [93:100] is the sub-list for method output_type
-	86, // [86:93] is the sub-list for method input_type
-	86, // [86:86] is the sub-list for extension type_name
-	86, // [86:86] is the sub-list for extension extendee
-	0,  // [0:86] is the sub-list for field type_name
+	54,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	10,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	11,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	12,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	13,  // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	20,  // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	17,  // 6: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
+	19,  // 7: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
+	7,   // 8: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	8,   // 9: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	9,   // 10: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	6,   // 11: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
+	5,   // 12: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
+	55,  // 13: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	55,  // 14: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	55,  // 15: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	31,  // 16: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
+	33,  // 17: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	54,  // 18: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	55,  // 19: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	0,   // 20: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
+	54,  // 21: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	54,  // 22: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	54,  // 23: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	14,  // 24: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	15,  // 25: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 26: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
+	54,  // 27: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	16,  // 28: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	18,  // 29: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
+	54,  // 30: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	26,  // 31: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	26,  // 32: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	0,   // 33: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
+	54,  // 34: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	33,  // 35: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	15,  // 36: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	21,  // 37: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	17,  // 38: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
+	10,  // 39: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	27,  // 40: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	28,  // 41: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	29,  // 42: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	31,  // 43: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	32,  // 44: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	1,   // 45: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	30,  // 46: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	54,  // 47: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	54,  // 48: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	54,  // 49: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	54,  // 50: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	26,  // 51: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	38,  // 52: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	37,  // 53: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	45,  // 54: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	39,  // 55: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	21,  // 56: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	36,  // 57: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	54,  // 58: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	55,  // 59: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	55,  // 60: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	38,  // 61: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	15,  // 62: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 63: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
+	54,  // 64: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	54,  // 65: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	45,  // 66: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	45,  // 67: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	46,  // 68: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	47,  // 69: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	44,  // 70: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	43,  // 71: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
+	42,  // 72: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
+	17,  // 73: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
+	54,  // 74: smeshery.v1.StorageWorker.joined:type_name -> google.protobuf.Timestamp
+	54,  // 75: smeshery.v1.StorageWorker.invited_until:type_name -> google.protobuf.Timestamp
+	54,  // 76: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	54,  // 77: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	33,  // 78: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	54,  // 79: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	54,  // 80: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	54,  // 81: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	53,  // 82: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	33,  // 83: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	48,  // 84: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
+	33,  // 85: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
+	17,  // 86: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
+	54,  // 87: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	49,  // 88: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	31,  // 89: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	54,  // 90: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	55,  // 91: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	52,  // 92: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	2,   // 93: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 94: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	22,  // 95: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	24,  // 96: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	34,  // 97: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	40,  // 98: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	50,  // 99: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	4,   // 100: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 101: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	23,  // 102: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	25,  // 103: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	35,  // 104: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	41,  // 105: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	51,  // 106: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	100, // [100:107] is the sub-list for method output_type
+	93,  // [93:100] is the sub-list for method input_type
+	93,  // [93:93] is the sub-list for extension type_name
+	93,  // [93:93] is the sub-list for extension extendee
+	0,   // [0:93] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }
@@ -4978,7 +5247,7 @@ func file_smeshery_v1_node_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_smeshery_v1_node_proto_rawDesc), len(file_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   50,
+			NumMessages:   52,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

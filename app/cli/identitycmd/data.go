@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/command"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
@@ -26,12 +27,54 @@ file away first; "smeshery post verify" finds it.`
 }
 
 func identityCheckData(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "check-data [IDENTITY] [flags]", Short: "request a check of PoST data",
+		Long: `Has a sample of the labels computed again, and compared with the disk.
+IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'.
+"smeshery node work" shows the progress, and "smeshery node status" any damage.`,
+	}
 	r := new(pb.CheckDataRequest)
-	c := nodeapi.ActionCommand(ui, "check-data IDENTITY", "request a check of PoST data",
-		func(ctx context.Context, client pb.ActionServiceClient, args []string) (*pb.Action, error) {
-			r.Identity = args[0]
-			return client.CheckData(ctx, r)
-		})
 	c.Flags().Float64Var(&r.Percent, "percent", 0.001, "`share` of the labels to compute again")
-	return c
+	c.Flags().StringVar(&r.Disk, "disk", "", "check all identities on this `disk` or storage worker")
+	return nodeapi.WithChange(ui, c, 0, 1,
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+			if len(args) == 0 && r.Disk == "" {
+				return nil, command.Usagef("missing argument, expected an IDENTITY or --disk")
+			}
+			if len(args) > 0 {
+				r.Identity = args[0]
+			}
+			r.DryRun = dryRun
+			action, err := c.CheckData(ctx, r)
+			if dryRun {
+				return &pb.Change{Effects: []string{action.GetDescription() + "."}}, err
+			}
+			return &pb.Change{Action: action}, err
+		})
+}
+
+func identityMove(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "move IDENTITY … PLACE [flags]", Short: "move the PoST data of identities to another disk or machine",
+		Long: `IDENTITY is a name, an id, or a quoted pattern such as 'rack7-*'. PLACE is a storage worker, the name of
+disks, or WORKER:DISK. With --cancel, leave out PLACE.
+The labels are copied, also between machines. Each identity proves from its old copy until the new one is verified, and
+loses no epoch. "smeshery identity list" shows the progress. "smeshery disk prune" deletes the old copies afterwards.`,
+	}
+	r := new(pb.MoveIdentitiesRequest)
+	nodeapi.RateFlag(c.Flags(), &r.Rate)
+	cancel := c.Flags().Bool("cancel", false, "end the moves of these identities")
+	return nodeapi.WithChange(ui, c, 1, command.Many,
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+			r.Identities = args
+			if !*cancel {
+				r.Identities = args[:len(args)-1]
+				r.Destination = args[len(args)-1]
+			}
+			if len(r.Identities) == 0 {
+				return nil, command.Usagef("missing argument, expected an IDENTITY and a PLACE")
+			}
+			r.DryRun = dryRun
+			return c.MoveIdentities(ctx, r)
+		})
 }

@@ -22,7 +22,7 @@ func New(ui *terminal.UI) *cobra.Command {
 		"Commands use the API of a running node. Only for a stopped node do they use its files and its database.",
 		identityList(ui), identityInfo(ui), identityCreate(ui), identityInitialize(ui), identityCheckData(ui),
 		identitySchedule(ui), identityExport(ui), identityImport(ui), identityPack(ui), identityUnits(ui),
-		identityResume(ui))
+		identityMove(ui), identityResume(ui))
 }
 
 // identityFlags are the flags that identity commands share.

@@ -208,6 +208,9 @@ func (n *Client) withToken(ctx context.Context) (context.Context, error) {
 }
 
 func (n *Client) explain(err error) error {
+	if _, isUsage := errors.AsType[command.UsageError](err); isUsage {
+		return err
+	}
 	switch s := status.Convert(err); s.Code() {
 	case codes.Unauthenticated:
 		return command.Usagef("--data-dir does not have the %s of the node at %s", datadir.TokenFile, n.API)

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/farmcmd"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/terminal"
 )
@@ -33,6 +34,6 @@ func nodeActions(ui *terminal.UI) []*cobra.Command {
 			func(ctx context.Context, c pb.ActionServiceClient, args []string) (*pb.Action, error) {
 				return c.SetLogLevel(ctx, &pb.SetLogLevelRequest{Level: args[0], Module: cmp.Or(args[1], "*")})
 			}),
-		nodeDrain(ui),
+		farmcmd.FormerNodeDrain(ui),
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/grpc"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/farmcmd"
 	"github.com/smeshery/smeshery/app/cli/nodeapi"
 	"github.com/smeshery/smeshery/app/cli/render"
 	"github.com/smeshery/smeshery/app/cli/terminal"
@@ -24,11 +25,7 @@ func nodeQueries(ui *terminal.UI) []*cobra.Command {
 		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
 			return pb.NewNodeServiceClient(c).GetWork(ctx, queue)
 		}, render.Work)
-	disks := nodeapi.Command(ui, "disks", "list the disks of storage workers",
-		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
-			all, err := pb.NewNodeServiceClient(c).GetWork(ctx, new(pb.GetWorkRequest))
-			return &pb.Work{Disks: all.GetDisks(), LabelsToInitialize: all.GetLabelsToInitialize()}, err
-		}, render.Disks)
+	disks := farmcmd.ListDisks(ui, "disks")
 	data := nodeapi.Command(ui, "data", "list duplicate, keyless and invalid PoST data",
 		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
 			all, err := pb.NewNodeServiceClient(c).GetWork(ctx, queue)

@@ -2,6 +2,7 @@ package postcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/dustin/go-humanize"
@@ -15,8 +16,10 @@ import (
 func postReset(ui *terminal.UI) *cobra.Command {
 	f := newPostFlags("reset --dir DIR [--yes]", "delete labels and metadata",
 		"Deletes labels and metadata, but no other files, after a confirmation. It refuses while a proof or an\n"+
-			"initialization is using the directory.")
+			"initialization is using the directory. It also refuses data on a node's disk, which may be the only\n"+
+			"copy even if it looks like a duplicate. Have the node delete that with \"smeshery disk prune\".")
 	yes := f.yesFlag("deleting")
+	force := f.set.Bool("force", false, "also delete data on the disk of a node, without any verification")
 	return f.withParams(func(context.Context, post.Params) error {
 		excess, err := postdata.Beyond(postdata.At(*f.dir), post.Layout{})
 		if err != nil {
@@ -30,6 +33,11 @@ func postReset(ui *terminal.UI) *cobra.Command {
 			fmt.Fprintf(ui.Stdout, "%s has no PoST data\n", *f.dir)
 			return nil
 		}
+		if !*force {
+			if err := refuseManaged(*f.dir); err != nil {
+				return err
+			}
+		}
 		if err := ui.Confirm(*yes, "This deletes "+what+"."); err != nil {
 			return err
 		}
@@ -39,6 +47,20 @@ func postReset(ui *terminal.UI) *cobra.Command {
 		fmt.Fprintf(ui.Stdout, "deleted %s\n", what)
 		return nil
 	})
+}
+
+var errManaged = errors.New(`a node may use these labels, so nothing is deleted; ` +
+	`"smeshery disk prune" deletes a copy ` +
+	`after it has verified that the copy is spare, and --force deletes it even if it is the only one`)
+
+// refuseManaged fails for a directory in the inventory of a node. It does not ask the node, which may not run, and
+// whose other copy may only be claimed by a worker, or be a second path to these files.
+func refuseManaged(dir string) error {
+	mark, err := postdata.ManagedBy(dir)
+	if err == nil && mark != "" {
+		return fmt.Errorf("%s belongs to a node, as %s shows: %w", dir, mark, errManaged)
+	}
+	return err
 }
 
 func excessText(x postdata.Excess) string {

@@ -32,3 +32,10 @@ func Actions(w io.Writer, r *pb.ListActionsResponse) {
 		terminal.Row(w, a.Id, Time(a.Time), a.Actor, a.Description, cmp.Or(a.Error, result))
 	}
 }
+
+// Effects writes a line for each sentence about a change.
+func Effects(w io.Writer, sentences []string) {
+	for _, sentence := range sentences {
+		terminal.Row(w, sentence)
+	}
+}

@@ -38,7 +38,7 @@ func Work(w io.Writer, r *pb.Work) {
 
 // Disks writes a row for each disk.
 func Disks(w io.Writer, r *pb.Work) {
-	terminal.Row(w, "disk", "device", "size", "free", "room", "identities", "data", "state")
+	terminal.Row(w, "disk", "device", "size", "free", "room", "identities", "data", "state", "drive")
 	for _, d := range r.Disks {
 		state := "available"
 		if d.ReadOnly {
@@ -51,11 +51,14 @@ func Disks(w io.Writer, r *pb.Work) {
 		if d.UnusedBytes > 0 {
 			state += fmt.Sprintf(`; %s not in use, see "node data"`, humanize.IBytes(d.UnusedBytes))
 		}
+		if d.Filling != nil {
+			state += "; filling: " + Percent(d.Filling) + endText(d.Filling)
+		}
 		if d.Drain != nil {
 			state = drainText(d) + "; " + state
 		}
 		terminal.Row(w, d.Place, d.Device, humanize.IBytes(d.Size), humanize.IBytes(d.Free), humanize.IBytes(d.Room),
-			d.Identities, humanize.IBytes(d.Bytes), state)
+			d.Identities, humanize.IBytes(d.Bytes), state, d.DrivesText())
 	}
 	fmt.Fprintf(w, "%s wait to be initialized\n", humanize.IBytes(r.LabelsToInitialize*post.LabelSize))
 }
@@ -68,7 +71,33 @@ func drainText(d *pb.Disk) string {
 	if p.Done == p.Total {
 		return "drained: it can be removed"
 	}
-	return fmt.Sprintf("draining: %s, %s left", Percent(p), humanize.IBytes(p.Total-p.Done))
+	if onlyVerifies := p.Total-p.Done == uint64(d.DrainVerifying); onlyVerifies {
+		return fmt.Sprintf("draining: %s, the node verifies %d new copies", Percent(p), d.DrainVerifying)
+	}
+	return fmt.Sprintf("draining: %s, %s left", Percent(p), humanize.IBytes(p.Total-p.Done)) + endText(p)
+}
+
+func endText(p *pb.Progress) string {
+	if p.Eta == nil {
+		return ""
+	}
+	return ", until " + Time(p.Eta)
+}
+
+// StorageWorkers writes a row for each machine with disks.
+func StorageWorkers(w io.Writer, r *pb.ListWorkersResponse) {
+	terminal.Row(w, "worker", "state", "disks", "identities", "data", "room", "joined")
+	for _, worker := range r.Workers {
+		state := "not running"
+		switch {
+		case worker.Running:
+			state = "running"
+		case worker.Joined == nil && worker.InvitedUntil != nil:
+			state = "invited until " + Time(worker.InvitedUntil)
+		}
+		terminal.Row(w, cmp.Or(worker.Name, "(this node)"), state, worker.Disks, worker.Identities,
+			humanize.IBytes(worker.Bytes), humanize.IBytes(worker.Room), Time(worker.Joined))
+	}
 }
 
 // Copies writes a row for each directory of PoST data that is unused or damaged.

@@ -161,8 +161,8 @@ func printNetwork(out io.Writer, dir *datadir.Dir, nodeCfg *node.Config, log str
 		fmt.Fprintf(out, "wallet     %s (no password)\n", dir.Wallet)
 	}
 	if nodeCfg.StorageListener != "" {
-		fmt.Fprintf(out, "storage    %s; copy %s to each machine with disks\n", nodeCfg.StorageListener,
-			dir.In(datadir.StorageLogin))
+		fmt.Fprintf(out, "storage    %s; admit each machine with disks with \"smeshery worker invite NAME\"\n",
+			nodeCfg.StorageListener)
 	}
 	fmt.Fprintf(out, "logs       %s\n", log)
 }

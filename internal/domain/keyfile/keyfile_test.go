@@ -22,18 +22,14 @@ func TestKeyFile_Vectors(t *testing.T) {
 		Seed      vectors.Hex `json:"seed"`
 	}
 	vectors.Run(t, "crypto/key_file", func(t *testing.T, c keyCase) {
-		dir := t.TempDir()
-		require.NoError(t, os.WriteFile(filepath.Join(dir, "a.key"), []byte(c.Content), 0o600))
-		found, err := Load(dir)
+		key, err := Parse([]byte(c.Content))
 		if !c.Accepted {
 			require.Error(t, err)
 			return
 		}
 		require.NoError(t, err)
-		require.Len(t, found, 1)
-		require.Equal(t, "a.key", found[0].Name)
-		require.Equal(t, wire.NodeID(c.PublicKey), found[0].Key.NodeID())
-		require.Equal(t, c.Seed.Array32(), found[0].Key.Seed())
+		require.Equal(t, wire.NodeID(c.PublicKey), key.NodeID())
+		require.Equal(t, c.Seed.Array32(), key.Seed())
 	})
 }
 
@@ -134,11 +130,13 @@ func TestLoad_AfterAnEditor(t *testing.T) {
 	dir, key := t.TempDir(), signing.NewKey([32]byte{1})
 	require.NoError(t, os.Symlink("user@host.1", filepath.Join(dir, ".#a.key")))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "._a.key"), nil, 0o644))
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "a.key"), append(Format(key), '\n'), 0o600))
+	for _, ending := range []string{"", "\n", "\r\n", "\r\n\r\n"} {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "a.key"), append(Format(key), ending...), 0o600))
+		found, err := Load(dir)
+		require.NoError(t, err, "%q", ending)
+		require.Equal(t, []Identity{{"a.key", key}}, found)
+	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "a.key"), append(Format(key), "\nmore\n"...), 0o600))
 	_, err := Load(dir)
-	require.ErrorContains(t, err, "truncate -s 128")
-	require.NoError(t, os.Truncate(filepath.Join(dir, "a.key"), 128))
-	found, err := Load(dir)
-	require.NoError(t, err)
-	require.Equal(t, []Identity{{"a.key", key}}, found)
+	require.ErrorIs(t, err, ErrLength)
 }

@@ -12,6 +12,8 @@ const (
 var workProblems = []*Problem{
 	TaskWithoutWorker,
 	DiskUnavailable,
+	DriveFailing,
+	WorkerRefused,
 	PostDataUnavailable,
 	PostDataWithoutKey,
 	NoRoomForData,
@@ -111,10 +113,29 @@ var (
 		Summary: "A disk for PoST data is not available",
 		Meaning: "The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. " +
 			"The identities on that disk can neither initialize nor prove. Those on other disks continue.",
-		Diagnosis: "`smeshery node disks` has the reason, and `smeshery identity list --placement WORKER:DISK` the " +
+		Diagnosis: "`smeshery disk list` has the reason, and `smeshery identity list --placement WORKER:DISK` the " +
 			"identities; `dmesg` on its machine; the NFS server or the FUSE daemon.",
 		Resolution: "Start its worker, repair the disk, or detach it with `umount -l` and mount it again. It is used " +
-			"again within seconds, without a restart.",
+			"again within seconds, without a restart. If it is dead, run `smeshery disk replace` or " +
+			"`smeshery disk drain`.",
+	}
+	DriveFailing = &Problem{
+		Name: "DriveFailing", For: 10 * time.Second, Severity: Warning,
+		Summary: "A drive with PoST data fails its SMART health check",
+		Meaning: "The drive expects to die soon. While it can be read, its labels are copied in hours. " +
+			"Later they take days to compute.",
+		Diagnosis: "`smeshery disk list -o wide` has its model, its serial number and its bay; " +
+			"`smartctl -a` on its machine.",
+		Resolution: "Run `smeshery disk drain WORKER:DISK`, and pull the drive when that disk can be removed.",
+	}
+	WorkerRefused = &Problem{
+		Name: "WorkerRefused", For: 30 * time.Second, Severity: Warning,
+		Summary: "The node does not accept the disks of a storage worker",
+		Meaning: "Two machines have the same name, or one has too many disks. Identities on the refused disks cannot " +
+			"prove, and no new data is placed there.",
+		Diagnosis: "`smeshery node work` lists the running workers. The log of the refused one has the reason.",
+		Resolution: "Give the second machine its own name, with `smeshery worker invite`, or with `--name` if it " +
+			"logs in at NATS. Remove old disks with `smeshery disk forget`.",
 	}
 	PostDataWithoutKey = &Problem{
 		Name: "PostDataWithoutKey", For: 10 * time.Minute, Severity: Warning,
@@ -129,9 +150,10 @@ var (
 		Summary: "No disk has room for the PoST data of {count} identities",
 		Meaning: "These identities will not be initialized, grow, or leave a drained disk. The room of a disk allows " +
 			"for the data that is placed on it and for the data that waits before them.",
-		Diagnosis: "`smeshery node disks` has the room of each disk. The placement in an identity's options may name " +
+		Diagnosis: "`smeshery disk list` has the room of each disk. The placement in an identity's options may name " +
 			"a disk that is full, read-only or unknown.",
-		Resolution: "Add a disk with `--disk`, or free space on one. It must match the identity's placement.",
+		Resolution: "Add a disk with `smeshery disk add`, or free space with `smeshery disk prune`. Name another " +
+			"place for the identity with `smeshery identity move`.",
 	}
 	ProofsLate = &Problem{
 		Name: "ProofsLate", For: 10 * time.Minute, Severity: Critical,

@@ -63,3 +63,15 @@ type Disk struct {
 	// Create allows to create the directory, as for --post-dir. Otherwise a missing one is an unavailable disk.
 	Create bool
 }
+
+// Storage has what a storage worker allows for its disks.
+type Storage struct {
+	// DiskRoots are the directories below which operators may add disks to the running worker.
+	DiskRoots []string `mapstructure:"disk-roots"`
+	// AllowSystemDisk lets a configured directory become a new disk, although it is on the disk of the system.
+	AllowSystemDisk bool `mapstructure:"allow-system-disk"`
+	// CopyListener is the address at which other workers copy labels; empty is off. CopyAddresses replace the addresses
+	// of the machine's interfaces in what those workers are told.
+	CopyListener  string   `mapstructure:"copy-listener"`
+	CopyAddresses []string `mapstructure:"copy-addresses"`
+}

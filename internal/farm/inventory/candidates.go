@@ -3,6 +3,7 @@ package inventory
 import (
 	"cmp"
 	"math"
+	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -48,8 +49,8 @@ func (p *Plan) provingPreferences(current *Copy) []preference {
 		prefer((*Copy).isHealthy),
 		preferFewestWrongLabels,
 
-		// The identity leaves a draining disk, but not for a copy that only its worker vouches for.
-		prefer(func(c *Copy) bool { return !c.On.Draining && c.wasTested() }),
+		// The identity leaves its disk for a drain or a move, but not for a copy that only its worker vouches for.
+		prefer(func(c *Copy) bool { return !c.Leaving && p.isCredible(c) }),
 
 		// A proof or a sample has succeeded on the copy.
 		prefer(func(c *Copy) bool { return c.Preferred }),
@@ -64,6 +65,18 @@ func preferFewestWrongLabels(a, b *Copy) int { return cmp.Compare(len(b.Wrong), 
 // wasTested reports whether a sample or a proof has run on a copy, with any result.
 func (c *Copy) wasTested() bool { return c.isVerified() || c.Preferred || c.Failure != "" }
 
+// isCredible reports whether the identity may leave its disk for a copy. A sample is only the word of a worker, which
+// could compute those labels.
+func (p *Plan) isCredible(c *Copy) bool { return c.Preferred || c.wasTested() && !p.needsTrialProof(c) }
+
+// needsTrialProof reports whether a copy must prove first, because the identity would leave another worker for it.
+func (p *Plan) needsTrialProof(c *Copy) bool {
+	isLeftOnOtherWorker := func(left *Copy) bool {
+		return left.Leaving && left.Complete && left.Reachable && left.On.Place.Worker != c.On.Place.Worker
+	}
+	return !c.Preferred && slices.ContainsFunc(p.Copies, isLeftOnOtherWorker)
+}
+
 // shouldFinishProofOn reports whether a running proof keeps the identity on its current copy. A proof takes hours, so
 // it is not interrupted for a copy that is merely as good.
 func (p *Plan) shouldFinishProofOn(current, best *Copy) bool {
@@ -71,8 +84,8 @@ func (p *Plan) shouldFinishProofOn(current, best *Copy) bool {
 		return false
 	}
 	usable := current.On.Available() && current.isHealthy()
-	onlyLosesToDrain := current.On.Draining && current.isVerified()
-	trusted := current.Preferred || onlyLosesToDrain
+	onlyLosesToMove := current.Leaving && current.isVerified()
+	trusted := current.Preferred || onlyLosesToMove
 	return usable && trusted && current.Units >= best.Units
 }
 
@@ -100,7 +113,7 @@ func (p *Plan) canResumeOn(c *Copy) bool {
 		return false // the initialization must keep the size and the commitment with which it began
 	case p.hasChosenDisk() && !p.hasRightCommitment(c):
 		return false // the identity's ATXs or proofs require another commitment, whatever was begun
-	case p.isHomeDraining() && c.Disk != p.Disk:
+	case p.isLeavingHome() && c.Disk != p.Disk:
 		return false // it is the target of the move, and is used only when it is complete
 	default:
 		// Another worker that shares the home reports the files of the running initialization as a further copy.

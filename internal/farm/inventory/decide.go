@@ -14,6 +14,8 @@ type Farm struct {
 	Now   time.Time
 	// Unit is the size of a unit in bytes.
 	Unit uint64
+	// Epoch is the time between two proofs of an identity.
+	Epoch time.Duration
 }
 
 // Plan is the decision for one identity.
@@ -42,6 +44,13 @@ type Plan struct {
 	Undecided bool
 	// ConfirmationSpent is set if the operator's confirmation of a shrink must be discarded.
 	ConfirmationSpent bool
+	// MoveEnded is set if the data is where an operator has moved it.
+	MoveEnded bool
+
+	// Verifying is the unused copy without which the used copy is verified now; nil if there is none. If a verification
+	// is open and must end, VerificationFailure may say why it has failed.
+	Verifying           *Copy
+	VerificationFailure string
 
 	farm *Farm
 	// submitsNoNewTask is set if Work keeps an open initialization going, but must not start a new task. The identity
@@ -62,14 +71,17 @@ func (f *Farm) Decide(observed *read.Dataset) *Plan {
 	for i := range observed.Copies {
 		p.Copies = append(p.Copies, f.withDisk(&observed.Copies[i]))
 	}
+	p.markLeaving()
 	ownerKnown := !wire.IsZero(observed.Node)
 	if ownerKnown {
 		p.chooseCopy()
 		p.chooseWork()
+		p.MoveEnded = p.hasMoveEnded()
 	}
 	for _, c := range p.Copies {
-		c.NeededBecause = p.whyNeeded(c)
+		p.judge(c)
 	}
+	p.chooseVerification()
 	return p
 }
 
@@ -83,8 +95,11 @@ func (f *Farm) withDisk(row *read.Copy) *Copy {
 
 // isReachable reports whether a running worker can read a disk. The disk may be nil.
 func (f *Farm) isReachable(disk *read.Disk) bool {
-	return disk.Available() && f.Now.Sub(disk.Seen) < contract.WorkerTimeout
+	return disk.Available() && f.isServed(disk)
 }
+
+// isServed reports whether the worker that has announced a disk still runs.
+func (f *Farm) isServed(disk *read.Disk) bool { return f.Now.Sub(disk.Seen) < contract.WorkerTimeout }
 
 func (f *Farm) bytes(units uint32) uint64 { return uint64(units) * f.Unit }
 
@@ -106,6 +121,7 @@ func (p *Plan) hasBegun() bool { return p.hasCommitment() || p.OpenInit().Done >
 // hasChosenDisk reports whether a disk has been chosen for the data.
 func (p *Plan) hasChosenDisk() bool { return p.Disk != "" }
 
-func (p *Plan) isHomeDraining() bool { return p.Home != nil && p.Home.Draining }
+// isLeavingHome reports whether the data moves to another disk.
+func (p *Plan) isLeavingHome() bool { return p.Home.MustBeLeft(p.Observed.MoveTo) }
 
 func (p *Plan) hasWork() bool { return p.Work.Kind != 0 }

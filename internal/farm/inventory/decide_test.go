@@ -24,7 +24,12 @@ func TestDecide_AnyRows(t *testing.T) {
 		for _, c := range p.Copies {
 			if c.NeededBecause == "" && c.Bytes > 0 {
 				require.True(t, c != p.Used && p.Used.Complete && p.Used.Verified != nil && !p.Home.Draining, seed)
+				require.Equal(t, p.Used.ID, c.SpareFor, "only a verification makes a copy spare: %d", seed)
 			}
+		}
+		if p.Verifying != nil {
+			require.NotSame(t, p.Used, p.Verifying, seed)
+			require.False(t, p.Hides() && h.ProofOpen, "files are hidden during a proof: %d", seed)
 		}
 	}
 }
@@ -41,18 +46,20 @@ func anyRows(r *rand.Rand) (*Farm, *read.Dataset) {
 	}
 	h := &read.Dataset{
 		Node: wire.NodeID{1}, ATXUnits: r.Uint32N(3), Step: read.Step(name()), Proving: !often(),
+		ProofOpen: !often(), MoveTo: []string{"", "", "w", "w:a"}[r.IntN(4)],
 		Choice:  read.Choice{Labels: labels(), Finished: often(), Reinitialize: !often(), FullUnits: r.Uint32N(3)},
 		Options: contract.IdentityOptions{Units: r.Uint32N(3), Shrink: often(), Deletable: r.Uint64N(40)},
 		Tasks: []read.CopyTask{{
 			Work: read.Work{Kind: contract.PostInit, Units: r.Uint32N(3), Target: labels().Location}, Running: often(),
 		}},
 	}
-	for range 3 {
+	for id := range int64(3) {
 		f.Disks = append(f.Disks, read.Disk{
 			Name: name(), Place: contract.Place{Worker: "w", Disk: name()}, Mounted: often(), Listed: often(),
 			Draining: !often(), Capacity: r.Uint64N(99), Seen: f.Now.Add(-time.Duration(r.IntN(16)) * time.Second),
 		})
 		c := read.Copy{Labels: labels(), Bytes: r.Uint64N(48), Extent: r.Uint64N(48), Preferred: !often()}
+		c.ID, c.SpareFor, c.Deletable = 1+id, r.Int64N(4), r.Uint64N(96)
 		c.Invalid = !c.Complete && often()
 		if often() {
 			c.Verified = &f.Now

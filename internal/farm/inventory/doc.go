@@ -12,23 +12,25 @@
 //     that was used before this decision. A replica is any other copy with the same commitment.
 //   - A disk is available if it was readable when it was last announced, reachable if its worker also runs now, and
 //     listed once a scan has found its copies. An operator drains a disk to move all data off it.
-//   - A Plan is the decision for one dataset. It starts as the last choice, and three steps fill it in.
+//   - A Plan is the decision for one dataset. It starts as the last choice, and four steps fill it in.
 //
 // The steps are:
 //
 //  1. Choose the used copy (choose.go).
-//  2. Choose at most one task (work.go): move off a draining disk (move.go), initialize, repair, or resize (resize.go).
-//  3. Say for each copy why it is needed. A copy that is not needed is spare (removal.go).
+//  2. Choose at most one task (work.go): move (move.go), initialize, repair, or resize (resize.go).
+//  3. Say for each copy why it is needed. A copy that is not needed is spare (spare.go).
+//  4. Choose at most one unused copy to take out of reach, so that the used copy is verified without it (spare.go).
 //
-// Plan.Tasks then returns what the queue must submit, update or cancel.
+// Plan.Tasks then returns what the queue must submit, update or cancel. Farm.Removal says whether a drained disk can
+// go.
 //
 // Invariants:
 //   - An identity with a complete copy on an available disk has data. No other place can mark it as missing.
 //   - A copy that was verified or has proved goes before a copy that was not, unless it is too small.
-//   - A worker's word does not take an identity from the copy that proves for it, unless that is drained (ADR 0037).
-//   - Labels are not computed if the same worker can copy them. Lost labels are computed only on an operator's request.
+//   - A worker's word does not take an identity from the copy that proves for it (ADR 0037).
+//   - Labels are not computed if any worker can supply them. Lost labels are computed only on an operator's request.
 //   - No work deletes more bytes than an operator has confirmed for that copy.
-//   - A copy is spare only if the used copy has all its labels in other files, is verified, and is not drained.
+//   - A copy is spare only if the used copy was verified while it was out of reach, and neither has changed since.
 //
 // A Plan embeds its choice, so p.Units, p.Disk and p.Commitment describe the used data. Other fields and words:
 //   - FullUnits is the largest size that was proved or initialized since the last shrink. Growing is a larger size for

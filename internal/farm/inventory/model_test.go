@@ -30,7 +30,7 @@ func TestSequences_LoseNoLabel_Integration(t *testing.T) {
 	}
 	t.Log(events)
 	for _, event := range []string{
-		"wipe", "delete spare copy", "initialize", "deleted file", "computed file", "proof",
+		"wipe", "remove spare copy", "pruned copy", "move", "initialize", "deleted file", "computed file", "proof",
 	} {
 		require.Greater(t, events[event], int(sequences/4), event)
 	}
@@ -82,7 +82,14 @@ func (m *model) Restore() {
 	}
 }
 
-func (m *model) Drain(r contract.DrainRequest) { m.drains[r.Disk] = !r.Cancel }
+func (m *model) Drain(r contract.DrainRequest) { m.drains[r.Disks[0]] = !r.Cancel }
+func (m *model) Move(r contract.MoveRequest)   { m.of(r.Nodes[0]).MoveTo = r.Destination }
+
+func (m *model) Prune(r contract.PruneRequest) {
+	deletion := r.Deletions[0]
+	copies := m.of(deletion.Node).Copies
+	copies[slices.IndexFunc(copies, func(c read.Copy) bool { return c.ID == deletion.Copy })].Deletable = deletion.Bytes
+}
 
 func (m *model) Initialize(id wire.NodeID) {
 	h := m.of(id)
@@ -166,6 +173,7 @@ func (m *model) put(at read.Location, f *it.Folder) *read.Copy {
 	c := &h.Copies[i]
 	if m.stamps[c.ID] != m.written[at.Dir] {
 		m.stamps[c.ID], c.Verified, c.Due, c.Preferred = m.written[at.Dir], nil, true, false
+		forgetVerifications(h, c)
 	}
 	c.Labels, c.Bytes, c.Extent = read.Labels{Location: at}, f.Beyond(0), 0
 	if c.Invalid = f.Count(it.Wrong) > 0 && f.Count(it.Good) == 0; !c.Invalid {
@@ -179,10 +187,39 @@ func (m *model) put(at read.Location, f *it.Folder) *read.Copy {
 	return c
 }
 
+func forgetVerifications(h *read.Dataset, changed *read.Copy) {
+	changed.SpareFor, changed.Deletable = 0, 0
+	for i := range h.Copies {
+		if h.Copies[i].SpareFor == changed.ID {
+			h.Copies[i].SpareFor = 0
+		}
+	}
+}
+
+// verify does the whole verification that the plan asks for, and reports whether there was one. It trusts the plan: it
+// compares no labels.
+func (m *model) verify(h *read.Dataset) bool {
+	p := m.farm.Decide(h)
+	if p.Verifying == nil {
+		return false
+	}
+	unused := *p.Verifying.Copy
+	if unused.Deletable == 0 || !p.Hides() {
+		p.Verifying.SpareFor = p.Used.ID
+		return true
+	}
+	m.Delete(*m.at(unused.Dir))
+	h.Copies = slices.DeleteFunc(h.Copies, func(c read.Copy) bool { return c.ID == unused.ID })
+	return true
+}
+
 func (m *model) decide(h *read.Dataset) {
 	p := m.farm.Decide(h)
 	tasks := p.Tasks(0)
 	h.Choice = p.Choice
+	if p.MoveEnded {
+		h.MoveTo = ""
+	}
 	if p.ConfirmationSpent {
 		h.Options.Shrink = false
 	}
@@ -208,7 +245,9 @@ func (m *model) Run(tasks, files int) []it.Computed {
 		}
 	}
 	for i := range m.farm.Disks {
-		m.farm.Disks[i].Draining = m.drains[m.farm.Disks[i].Name]
+		d := &m.farm.Disks[i]
+		d.Draining = m.drains[d.Name]
+		d.WorkerRuns = !m.Killed[it.WorkerOf(it.DiskOf(d.Place.String()))]
 	}
 	for i := range m.datasets {
 		h := &m.datasets[i]
@@ -216,7 +255,7 @@ func (m *model) Run(tasks, files int) []it.Computed {
 			h.Tasks[k].Running = h.Tasks[k].Running && m.reaches(h.Tasks[k].Target)
 		}
 		m.decide(h)
-		for left := tasks; left > 0 && (m.work(h) || m.sample(h)); left-- {
+		for left := tasks; left > 0 && (m.work(h) || m.sample(h) || m.verify(h)); left-- {
 			m.decide(h)
 		}
 	}
@@ -298,7 +337,8 @@ func (m *model) take(h *read.Dataset, t *read.CopyTask) bool {
 	}
 	if t.Target.Disk == "" {
 		own := slices.DeleteFunc(slices.Clone(m.farm.Disks), func(d read.Disk) bool { return !m.reaches(d.Location()) })
-		to := (&read.Demand{Units: t.Units, At: h.Location}).Target(own, m.farm.Disks, it.Unit, m.farm.Now)
+		demand := read.Demand{Units: t.Units, At: h.Location, MoveTo: h.MoveTo}
+		to := demand.Target(own, m.farm.Disks, it.Unit, m.farm.Now)
 		if to == nil || !m.reaches(to.Location()) {
 			return false
 		}
@@ -323,8 +363,7 @@ func (m *model) fill(t *read.CopyTask, f *it.Folder) bool {
 			continue
 		case file == it.Absent && m.Full[f.Disk]:
 			return false
-		case from != nil && from.Files[k] == it.Good && m.Reachable(from.Disk) &&
-			it.WorkerOf(from.Disk) == it.WorkerOf(f.Disk):
+		case from != nil && from.Files[k] == it.Good && m.Reachable(from.Disk):
 		case m.files == 0:
 			return false
 		default:

@@ -1,14 +1,16 @@
 package inventory
 
 import (
+	"slices"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 )
 
-// A move gives the data of a draining disk a full replica on another disk. It deletes nothing. Once the replica is
-// verified, chooseCopy switches to it, and the old copy becomes spare.
+// A move gives data a full replica on another disk, because its disk is drained or an operator has named another place.
+// It deletes nothing. Once the replica is credible, chooseCopy switches to it.
 //
-// Labels can be copied only between the disks of one worker. Copying takes hours, and computing takes days.
+// Labels are copied from any worker that has them. Copying takes hours, and computing takes days.
 
 // route is a way to get that replica.
 type route struct {
@@ -18,12 +20,30 @@ type route struct {
 	source *Copy
 }
 
-// planMove sets the work that moves the data off its draining home, and describes it for operators in p.Change.
+// markLeaving marks the copies on which the identity must not stay. Another partition of a drained disk is no way off
+// that disk.
+func (p *Plan) markLeaving() {
+	for _, c := range p.Copies {
+		isBesideDrainedHome := p.Home != nil && p.Home.DrainTakes(c.On)
+		c.Leaving = c.On.MustBeLeft(p.Observed.MoveTo) || isBesideDrainedHome
+	}
+}
+
+// hasMoveEnded reports whether the data is at the place that an operator has named, and is going to stay there.
+func (p *Plan) hasMoveEnded() bool {
+	hasArrived := p.Observed.MoveTo != "" && p.Home != nil && p.Home.Place.Matches(p.Observed.MoveTo)
+	mayProveFalse := p.Complete && p.Used != nil && !p.Used.wasTested() && len(p.Copies) > 1
+	return hasArrived && !mayProveFalse
+}
+
+// planMove sets the work that moves the data off its home, and describes it for operators in p.Change.
 func (p *Plan) planMove() {
-	arrived := p.largest(func(c *Copy) bool { return p.isFullReplica(c) && p.isOnRemainingDisk(c) })
-	if arrived != nil {
+	if arrived := p.arrivedReplica(); arrived != nil {
 		p.Change = "moving to " + arrived.Place + ", once its copy there is verified and no proof is running"
 		p.ByCopying = true
+		if p.needsTrialProof(arrived) {
+			p.Work = read.Work{Kind: contract.PostProve, Target: arrived.Location}
+		}
 		return
 	}
 
@@ -39,88 +59,84 @@ func (p *Plan) planMove() {
 	p.ByCopying = route.source != nil
 	// A new task would need the commitment. Without it, the work only keeps an open initialization going.
 	p.submitsNoNewTask = !p.hasCommitment()
-	if p.Work.Target.Disk == "" {
-		p.Change = "its disk is drained; it waits for its turn to move"
-	} else {
+	switch {
+	case p.Work.Target.Disk != "":
 		p.Change = "moving to " + p.Work.Target.Place
+	case p.Observed.MoveTo != "" && !p.farm.HasWritableDiskAt(p.Observed.MoveTo):
+		p.Change = "no disk at " + p.Observed.MoveTo + ` can be written now; see "smeshery identity move --help"`
+	case len(p.failedTrials()) > 0:
+		p.Change = "its copy on " + p.failedTrials()[0].Place + " has failed to prove in time, so it waits for " +
+			"a disk of another worker; to try that copy again, repeat the command"
+	case p.Home.Draining:
+		p.Change = "its disk is drained; it waits for its turn to move"
+	default:
+		p.Change = "it waits for its turn to move to " + p.Observed.MoveTo
 	}
 }
 
-// isOnRemainingDisk reports whether a copy is on a disk that stays in the farm.
-func (p *Plan) isOnRemainingDisk(c *Copy) bool { return !c.On.Draining && c.On.Expected(p.farm.Now) }
+// HasWritableDiskAt reports whether labels may be written to any disk that matches a placement.
+func (f *Farm) HasWritableDiskAt(placement string) bool {
+	return slices.ContainsFunc(f.Disks, func(d read.Disk) bool { return d.Place.Matches(placement) && d.Writable() })
+}
 
-// bestRoute prefers copying to computing. After that, it prefers finishing a replica to starting a new replica.
+// arrivedReplica returns a full replica on which the identity may stay; nil if there is none. Any worker can claim one.
+// So a claim that has failed to prove does not count, and a mere claim does not stop a copy that is being made.
+func (p *Plan) arrivedReplica() *Copy {
+	task := p.OpenInit()
+	isCandidate := func(c *Copy) bool {
+		isBeingMade := !task.Running || task.Target.Covers(c.Location)
+		isWorthWaiting := p.isCredible(c) || isBeingMade && !p.hasFailedTrial(c)
+		return p.isFullReplica(c) && p.isOnRemainingDisk(c) && isWorthWaiting
+	}
+	return p.best(isCandidate, prefer(p.isCredible), preferMost(p.storedBytes))
+}
+
+// failedTrials returns the copies on which a proof that the node has asked of them has failed, or has timed out.
+func (p *Plan) failedTrials() (failed []read.Location) {
+	for _, task := range p.Observed.Tasks {
+		if task.Kind == contract.PostProve && task.Failed {
+			failed = append(failed, task.Target)
+		}
+	}
+	return failed
+}
+
+// hasFailedTrial reports whether any copy of the same worker has failed. A liar could name one directory after another.
+func (p *Plan) hasFailedTrial(c *Copy) bool {
+	return slices.ContainsFunc(p.failedTrials(), func(failed read.Location) bool {
+		return contract.ParsePlace(failed.Place).Worker == c.On.Place.Worker
+	})
+}
+
+// isOnRemainingDisk reports whether a copy is on a disk on which the identity may stay.
+func (p *Plan) isOnRemainingDisk(c *Copy) bool { return !c.Leaving && c.On.Expected(p.farm.Now) }
+
+// bestRoute prefers finishing a replica to starting a new one.
 func (p *Plan) bestRoute() route {
-	begun, hasBegun := p.routeToBegunReplica()
-	if hasBegun && begun.source != nil {
-		return begun
-	}
-	if copying, found := p.routeToNeighbourDisk(); found {
-		return copying
-	}
-	if hasBegun {
-		return begun
-	}
-	return route{work: p.newReplicaOnAnyDisk()}
-}
-
-// routeToBegunReplica finishes a partial or damaged replica on a disk that stays, if there is such a replica.
-func (p *Plan) routeToBegunReplica() (_ route, found bool) {
 	canBeFinished := func(c *Copy) bool {
 		return p.isReplica(c) && p.isOnRemainingDisk(c) && p.farm.canRestore(c, p.Units)
 	}
-	hasSource := func(c *Copy) bool { return p.sourceFor(c.On) != nil }
-	if replica := p.best(canBeFinished, prefer(hasSource), preferMost(p.storedBytes)); replica != nil {
-		return route{work: restoration(replica, p.Units), source: p.sourceFor(replica.On)}, true
+	if replica := p.best(canBeFinished, preferMost(p.storedBytes)); replica != nil {
+		return route{work: restoration(replica, p.Units), source: p.bestSource()}
 	}
 
+	newReplica := route{work: read.Work{Kind: contract.PostInit, Units: p.Units}, source: p.bestSource()}
 	// A worker may have just begun a replica whose directory no scan has found yet.
 	task := p.OpenInit()
 	justBegun := task.Running && task.Target.Dir == ""
 	target := read.DiskAt(p.farm.Disks, task.Target)
-	if justBegun && target.Writable() {
-		return route{work: p.newReplicaAt(task.Target), source: p.sourceFor(target)}, true
+	if justBegun && target.Writable() && !target.MustBeLeft(p.Observed.MoveTo) {
+		newReplica.work.Target = task.Target
 	}
-	return route{}, false
+	return newReplica
 }
 
-// routeToNeighbourDisk starts a new replica on a disk to which the labels can be copied, if there is such a disk. It
-// looks beside the used copy first, and then beside the other copies on draining disks.
-func (p *Plan) routeToNeighbourDisk() (_ route, found bool) {
-	if p.Used != nil {
-		if source := p.sourceFor(p.neighbourWithRoom(p.Used)); source != nil {
-			// The queue looks beside the used copy by itself, and knows the room better when the task's turn comes.
-			return route{work: p.newReplicaOnAnyDisk(), source: source}, true
-		}
-	}
-	for _, c := range p.Copies {
-		if !c.On.Draining {
-			continue
-		}
-		target := p.neighbourWithRoom(c)
-		if source := p.sourceFor(target); source != nil {
-			return route{work: p.newReplicaAt(target.Location()), source: source}, true
-		}
-	}
-	return route{}, false
-}
-
-// neighbourWithRoom returns a disk that can take the data, on the same worker as a draining copy; nil if there is none.
-func (p *Plan) neighbourWithRoom(c *Copy) *read.Disk {
-	demand := p.Demand()
-	demand.At = c.Location
-	return demand.Target(nil, p.farm.Disks, p.farm.Unit, p.farm.Now)
-}
-
-// sourceFor returns the best copy whose labels can be copied to a disk; nil if there is none, or if the disk is nil.
-func (p *Plan) sourceFor(target *read.Disk) *Copy {
-	if target == nil {
-		return nil
-	}
+// bestSource returns the best copy whose labels can be copied; nil if there is none.
+func (p *Plan) bestSource() *Copy {
 	isUsed := func(c *Copy) bool { return c == p.Used && !c.Invalid }
 	canSupply := func(c *Copy) bool {
-		hasTheLabels := isUsed(c) || p.isFullReplica(c)
-		return hasTheLabels && c.On.CopiesTo(target, p.farm.Now)
+		hasTheLabels := isUsed(c) || p.isFullReplica(c) && !p.hasFailedTrial(c)
+		return hasTheLabels && c.On.Expected(p.farm.Now)
 	}
 	return p.best(canSupply, prefer((*Copy).isVerified), prefer(isUsed))
 }
@@ -138,13 +154,11 @@ func (p *Plan) sourceLocation(r route) read.Location {
 	}
 }
 
-func (p *Plan) newReplicaAt(target read.Location) read.Work {
-	return read.Work{Kind: contract.PostInit, Units: p.Units, Target: target}
-}
-
-func (p *Plan) newReplicaOnAnyDisk() read.Work { return p.newReplicaAt(read.Location{}) }
-
 // Demand returns what a new copy of the data requires of a disk.
 func (p *Plan) Demand() *read.Demand {
-	return &read.Demand{Units: p.Units, At: p.Location}
+	demand := &read.Demand{Units: p.Units, At: p.Location, MoveTo: p.Observed.MoveTo}
+	for _, failed := range p.failedTrials() {
+		demand.Avoid = append(demand.Avoid, contract.ParsePlace(failed.Place).Worker)
+	}
+	return demand
 }

@@ -3,55 +3,11 @@ package inventory
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/pkg/post"
 )
-
-// whyNeeded returns why a copy must not be deleted; empty if deleting it loses no label.
-func (p *Plan) whyNeeded(c *Copy) string {
-	used := p.Used
-	switch {
-	case c.Invalid:
-		return "it is not known which labels it has"
-	case c == used:
-		return "it is the best copy of its labels"
-	case p.Work.Target.Covers(c.Location):
-		return "the node works on it"
-	case c.Bytes == 0:
-		return ""
-	case !p.isUsedCopyAtHand():
-		return "no complete copy is available"
-	case c.Commitment != used.Commitment:
-		return "it has another commitment than the copy in use"
-	case c.Extent > p.farm.bytes(used.Units):
-		return fmt.Sprintf(`it has labels beyond the %d units of the copy in use; let the identity grow, `+
-			`or delete them with "smeshery post reset"`, used.Units)
-	case mayBeSameFiles(c, used):
-		return "it may be the same files as the copy in use on " + used.Place
-	case used.On.Draining:
-		return "the copy in use is on a drained disk"
-	case !used.isVerified() || used.Due:
-		return "the copy in use on " + used.Place + " is not verified yet"
-	default:
-		return ""
-	}
-}
-
-// isUsedCopyAtHand reports whether the used copy is complete, and a running worker has found it in a scan.
-func (p *Plan) isUsedCopyAtHand() bool {
-	if p.Used == nil || !p.Complete {
-		return false
-	}
-	return p.Used.Reachable && p.Used.On.Listed
-}
-
-// mayBeSameFiles reports whether two copies may be two paths to one directory.
-func mayBeSameFiles(a, b *Copy) bool {
-	sameOrigin := a.Origin != 0 && a.Origin == b.Origin
-	oneDiskAtTwoPlaces := a.Disk == b.Disk && a.Place != b.Place
-	return sameOrigin || oneDiskAtTwoPlaces
-}
 
 // Removal says whether a draining disk can be removed.
 type Removal struct {
@@ -59,6 +15,8 @@ type Removal struct {
 	Left uint64
 	// Obstacle describes what the drain does not move by itself; empty if there is nothing.
 	Obstacle string
+	// Verifying counts the copies that have moved, and wait only for the verification of the new ones.
+	Verifying int
 }
 
 // notEmpty is the least Removal.Left of a disk that must stay, also if the reason has no size in bytes.
@@ -70,6 +28,15 @@ func (f *Farm) Removal(disk *read.Disk, plans []*Plan) Removal {
 	removal := Removal{Obstacle: worstObstacle(disk, plans)}
 	for _, p := range plans {
 		removal.Left += p.bytesLeftOn(disk)
+		for _, c := range p.neededCopiesOn(disk) {
+			if c.AwaitsNode {
+				removal.Verifying++
+			}
+		}
+	}
+	if dependent := cmp.Or(borrowerOf(disk, plans), f.neighbourOnDevice(disk, plans)); dependent != "" {
+		removal.Left = max(removal.Left, notEmpty)
+		removal.Obstacle = dependent
 	}
 	if removal.Left == 0 && f.mayHaveUnknownData(disk) {
 		return Removal{Left: notEmpty, Obstacle: "the known data has moved, but the disk cannot be searched for more"}
@@ -82,10 +49,43 @@ func (f *Farm) Removal(disk *read.Disk, plans []*Plan) Removal {
 	return removal
 }
 
+// borrowerOf describes a needed copy on another disk that has files on this one; empty if there is none.
+func borrowerOf(disk *read.Disk, plans []*Plan) string {
+	for _, p := range plans {
+		for _, c := range p.Copies {
+			if c.borrowsFrom(disk) && c.NeededBecause != "" && !c.Redundant {
+				return fmt.Sprintf(`%s on %s has label files that are mounted from this disk; move its identity to `+
+					`one disk with "smeshery identity move"`, c.Dir, c.Place)
+			}
+		}
+	}
+	return ""
+}
+
+// neighbourOnDevice describes another disk on the same physical device that has needed data; empty if there is none.
+func (f *Farm) neighbourOnDevice(disk *read.Disk, plans []*Plan) string {
+	for i := range f.Disks {
+		other := &f.Disks[i]
+		if other.Name == disk.Name || !other.Mounted || !disk.DrainTakes(other) {
+			continue
+		}
+		hasData := other.Identities > 0 || other.UnusedBytes > 0
+		hasDataLeft := func(p *Plan) bool { return p.bytesLeftOn(other) > 0 }
+		switch {
+		case hasData && !other.Draining:
+			return fmt.Sprintf("%s is on the same physical device, and has PoST data; drain it too", other.Place)
+		case other.Draining && slices.ContainsFunc(plans, hasDataLeft):
+			return fmt.Sprintf("%s is on the same physical device, and is not drained yet", other.Place)
+		}
+	}
+	return ""
+}
+
 // mayHaveUnknownData reports whether the scan of a disk is missing, incomplete or outdated.
 func (f *Farm) mayHaveUnknownData(disk *read.Disk) bool {
 	fullyScanned := disk.Listed && disk.Status.Warning == ""
-	workerLost := disk.Available() && !f.isReachable(disk)
+	// A worker that runs without the disk has given it up on purpose, so the last scan stands.
+	workerLost := disk.Available() && !f.isReachable(disk) && !disk.WorkerRuns
 	return !fullyScanned || workerLost
 }
 
@@ -93,7 +93,11 @@ func (f *Farm) mayHaveUnknownData(disk *read.Disk) bool {
 func (p *Plan) bytesLeftOn(disk *read.Disk) uint64 {
 	var left uint64
 	for _, c := range p.neededCopiesOn(disk) {
-		left += max(notEmpty, c.Bytes)
+		if c.AwaitsNode {
+			left += notEmpty
+		} else {
+			left += max(notEmpty, c.Bytes)
+		}
 	}
 	if p.Home != disk {
 		return left
@@ -124,7 +128,7 @@ func worstObstacle(disk *read.Disk, plans []*Plan) string {
 		for _, c := range p.neededCopiesOn(disk) {
 			if c == p.Used {
 				used = fmt.Sprintf("%s is the only good copy of its identity: %s", c.Dir, p.Change)
-			} else if other == "" {
+			} else if other == "" && !c.AwaitsNode {
 				other = fmt.Sprintf("%s is still needed: %s", c.Dir, c.NeededBecause)
 			}
 		}
@@ -141,5 +145,5 @@ func (p *Plan) neededCopiesOn(disk *read.Disk) (needed []*Copy) {
 	return needed
 }
 
-// isMoving reports whether the data leaves its draining home without an operator's help.
-func (p *Plan) isMoving() bool { return p.isHomeDraining() && (p.ByCopying || p.hasWork()) }
+// isMoving reports whether the data leaves its home without an operator's help.
+func (p *Plan) isMoving() bool { return p.isLeavingHome() && (p.ByCopying || p.hasWork()) }

@@ -71,8 +71,12 @@ func (p *Plan) wouldRepeat(task *read.CopyTask) bool {
 }
 
 // isLeftToFinish reports whether an open task is left alone, whatever the plan is. That holds for the sample of a
-// complete copy, and for an initialization whose result a scan has found before the worker could report it.
+// complete copy, for the proof of a verification, and for an initialization whose result a scan has found before the
+// worker could report it.
 func (p *Plan) isLeftToFinish(task *read.CopyTask) bool {
+	if p.Verifying != nil && task.ID == p.Observed.Verification.StageTask {
+		return true
+	}
 	return slices.ContainsFunc(p.Copies, func(c *Copy) bool {
 		isCompleteTarget := task.Target.Covers(c.Location) && c.Reachable && c.Complete
 		if !isCompleteTarget {

@@ -7,14 +7,14 @@ import (
 
 // chooseWork sets the one task that the data needs most, if it needs any.
 func (p *Plan) chooseWork() {
-	// A draining disk whose worker is gone will never be scanned, so its data moves without the scan.
-	homeAbandoned := p.isHomeDraining() && !p.farm.isReachable(p.Home)
+	// A disk whose worker is gone will never be scanned, so its data moves without the scan.
+	homeAbandoned := p.isLeavingHome() && !p.farm.isReachable(p.Home)
 	switch {
 	case p.awaitsScan && !homeAbandoned:
 		// Nothing is known before the scan, so an open initialization continues unchanged.
 		p.Work = p.OpenInit().Work
 		p.submitsNoNewTask = true
-	case p.isHomeDraining():
+	case p.isLeavingHome():
 		p.planMove()
 	case p.canReinitializeInPlace():
 		p.planReinitialization()
@@ -58,10 +58,10 @@ func (p *Plan) isActive() bool {
 	return p.identityBelongsHere() && p.Observed.Signing.State().Works() && p.Observed.Step != read.StepStopped
 }
 
-// copyFromReplica lets the work on the used copy take labels from the largest useful replica on the same worker.
+// copyFromReplica lets the work on the used copy take labels from the largest useful replica.
 func (p *Plan) copyFromReplica(isUseful func(*Copy) bool) {
 	source := p.largest(func(c *Copy) bool {
-		return p.isReplica(c) && isUseful(c) && c.On.CopiesTo(p.Home, p.farm.Now)
+		return p.isReplica(c) && isUseful(c) && c.On.Expected(p.farm.Now)
 	})
 	if source != nil {
 		p.Work.Source = asSource(source.Location)

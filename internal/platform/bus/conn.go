@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,7 +27,9 @@ type Config struct {
 	Service string
 	// Server is an embedded server of this process; with it, URL is ignored.
 	Server *Server
-	// URL is one or more comma-separated nats:// or tls:// addresses, or one with NodeScheme.
+	// Proxy replaces the server, and all other settings for NATS; optional. The connection closes it.
+	Proxy Proxy
+	// URL is one or more comma-separated nats:// or tls:// addresses.
 	URL string
 	// Credentials is a directory with key files from Keys.Write, or a NATS .creds file;
 	// optional.
@@ -73,6 +74,8 @@ type Conn struct {
 	metrics  *metrics
 	replicas int
 	startup  startup
+	// proxied is set if the link is a Proxy, whose messages need no pieces.
+	proxied bool
 	// server is nil unless it is embedded.
 	server *Server
 	// repeats has the functions that make up for lost notifications after a reconnect.
@@ -91,15 +94,16 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	if cfg.Proxy != nil {
+		c.connectProxy(cfg.Proxy)
+		return c, nil
+	}
 	c.link = natsTransport{c}
 	login, err := cfg.login()
 	if err != nil {
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
 	nc, err := nats.Connect(cfg.URL, append(c.options(cfg), login...)...)
-	if address, ok := strings.CutPrefix(cfg.URL, NodeScheme); ok && err != nil {
-		return nil, fmt.Errorf("connect to the node's --storage-listener at %s: %w", address, err)
-	}
 	if err != nil {
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
@@ -183,9 +187,6 @@ func (c *Conn) options(cfg Config) []nats.Option {
 	}
 	// The metrics report when these certificates expire.
 	mtls.Files{CA: cfg.RootCAs, Cert: cfg.CertFile}.Watch()
-	if strings.HasPrefix(cfg.URL, NodeScheme) {
-		opts = append(opts, dialNode(cfg.Credentials))
-	}
 	if cfg.RootCAs != "" {
 		opts = append(opts, nats.RootCAs(cfg.RootCAs))
 	}
@@ -198,15 +199,19 @@ func (c *Conn) options(cfg Config) []nats.Option {
 // onReconnect restores what the server may have lost while the connection was down.
 func (c *Conn) onReconnect(nc *nats.Conn) {
 	c.log.Info("nats reconnected", "server", nc.ConnectedUrlRedacted())
-	for _, repeat := range c.repeats.Range {
-		repeat.(func())()
-	}
+	c.repeatLostNotifications()
 	if c.ensured.Load() {
 		actor.Detach(c.restoreStreams, func(err error) {
 			if err != nil {
 				c.log.Warn("restoring streams failed", telemetry.KeyErr, err)
 			}
 		})
+	}
+}
+
+func (c *Conn) repeatLostNotifications() {
+	for _, repeat := range c.repeats.Range {
+		repeat.(func())()
 	}
 }
 

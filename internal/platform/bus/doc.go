@@ -29,12 +29,12 @@
 // handlers notice neither. What is too large to be held in memory travels as the reference of an Offer
 // (ADR 0047). Notifications are always small.
 //
-// Memory carries the same messages without NATS, for the simulation.
+// Memory carries the same messages without NATS, for the simulation. A Proxy does that for a storage worker.
 //
 // Failure: without a server, requests return Unavailable, and the connection reconnects
 // without a limit of attempts. A panic of a handler is counted and returned as Internal.
 //
-// Terms: a link is the transport of a connection, NATS or Memory. An account lists the subjects that a service may use.
+// Terms: a link is the transport of a connection. An account lists the subjects that a service may use.
 // An interest is a subscription as the transport knows it, and a mailbox (box) is its queue. The budget of a request is
 // its remaining time. A poison message can never be handled, so it is dropped.
 package bus

@@ -23,15 +23,11 @@ type ServerConfig struct {
 	// StoreDir is the directory for the streams. The default is a temporary directory, which
 	// is deleted with the server.
 	StoreDir string
-	// Listen is the address for post-workers of other machines; optional. It requires Credentials, a directory with
-	// the key of their account and the files of mtls.In.
-	Listen, Credentials string
 	// Log is for the server's warnings and errors; optional.
 	Log *slog.Logger
 }
 
-// Server is an embedded NATS server with an account for each service. Without ServerConfig.Listen, only
-// this process can connect.
+// Server is an embedded NATS server with an account for each service. Only this process can connect.
 type Server struct {
 	ns       natsServer
 	keys     Keys
@@ -50,17 +46,9 @@ type Server struct {
 // fail to start.
 const embeddedLogin = time.Minute
 
-func (cfg ServerConfig) keys() (Keys, error) {
-	keys, err := NewKeys()
-	if err == nil && cfg.Listen != "" {
-		keys[contract.PostWorkerService], err = readKey(keyFile(cfg.Credentials, contract.PostWorkerService))
-	}
-	return keys, err
-}
-
 // StartServer starts an embedded server and creates its streams.
 func StartServer(cfg ServerConfig) (*Server, error) {
-	keys, err := cfg.keys()
+	keys, err := NewKeys()
 	if err != nil {
 		return nil, err
 	}
@@ -86,9 +74,6 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 
 		AuthTimeout: embeddedLogin.Seconds(),
 	}
-	if cfg.Listen != "" {
-		opts.MaxSubs = maxSubscriptions
-	}
 	if cfg.StoreDir == "" {
 		dir, err := os.MkdirTemp("", "smeshery-nats-")
 		if err != nil {
@@ -110,14 +95,14 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 		ns.SetLoggerV2(serverLog{cfg.Log}, debug, trace, systemTrace)
 	}
 	s.ns = ns
-	if err := s.start(running, cfg); err != nil {
+	if err := s.start(running); err != nil {
 		s.Stop()
 		return nil, fmt.Errorf("start nats: %w", err)
 	}
 	return s, nil
 }
 
-func (s *Server) start(ctx context.Context, cfg ServerConfig) error {
+func (s *Server) start(ctx context.Context) error {
 	s.ns.Start()
 	if !s.ns.ReadyForConnections(20 * time.Second) {
 		return errors.New("not ready for connections in 20 s")
@@ -130,10 +115,7 @@ func (s *Server) start(ctx context.Context, cfg ServerConfig) error {
 		return err
 	}
 	s.tasks.Spawn(func() { actor.Supervisor{Log: s.log}.Supervise(ctx, "repair", s.repair) })
-	if cfg.Listen == "" {
-		return nil
-	}
-	return s.listen(ctx, cfg.Listen, cfg.Credentials)
+	return nil
 }
 
 // RunServer runs a server for other processes, with a configuration file of nats-server, until ctx

@@ -43,14 +43,13 @@ func (k kernel) device(number uint64, path string) string {
 	id := fmt.Sprintf("%d:%d", number>>8&0xfff|number>>32&0xfffff000, number&0xff|number>>12&0xffffff00)
 	disks := disksOf(k.path("sys/dev/block", id))
 	if len(disks) == 0 { // btrfs, ZFS and NFS have numbers that belong to no block device
-		switch kind, source := k.mountOf(path); {
-		case kind == "zfs":
-			pool, _, _ := strings.Cut(source, "/")
-			return "zfs:" + pool
-		case strings.HasPrefix(kind, "nfs"), kind == "cifs":
-			return source
-		case strings.HasPrefix(source, "/dev/"):
-			disks = disksOf(k.blockNamed(filepath.Base(source)))
+		switch mount := k.mountOf(path); {
+		case mount.Type == "zfs":
+			return mount.pool()
+		case mount.isRemote():
+			return mount.Source
+		case strings.HasPrefix(mount.Source, "/dev/"):
+			disks = disksOf(k.blockNamed(filepath.Base(mount.Source)))
 		}
 	}
 	if len(disks) == 0 {
@@ -90,21 +89,33 @@ func (k kernel) blockNamed(name string) string {
 	return k.path("sys/class/block", name)
 }
 
-// mountOf returns the type and the source of the file system that has a path.
-func (k kernel) mountOf(path string) (kind, source string) {
-	longest := -1
+// mountOf returns the mount that has a path; the zero value if that is not known.
+func (k kernel) mountOf(path string) (innermost Mount) {
 	for _, m := range k.mountsOf(path) {
-		if len(m.Point) >= longest {
-			longest = len(m.Point)
-			kind = m.Type
-			source = m.Source
+		if len(m.Point) >= len(innermost.Point) {
+			innermost = m
 		}
 	}
-	return kind, source
+	return innermost
+}
+
+// isRemote reports whether the files of a mount are on a server.
+func (m Mount) isRemote() bool { return strings.HasPrefix(m.Type, "nfs") || m.Type == "cifs" }
+
+// pool returns the name of the ZFS pool that has a dataset.
+func (m Mount) pool() string {
+	pool, _, _ := strings.Cut(m.Source, "/")
+	return "zfs:" + pool
 }
 
 // Mount is a mounted file system.
-type Mount struct{ ID, Point, Type, Source string }
+type Mount struct {
+	ID, Point, Type, Source string
+	// Device is MAJOR:MINOR of the file system. It is the same for all its mounts and subvolumes.
+	Device string
+	// Root is the directory of the file system that is mounted. It is "/" unless this is a bind mount or a subvolume.
+	Root string
+}
 
 // MountsOf returns the mounts on the way to an absolute path, without using any of them. There are none on systems
 // other than Linux.
@@ -113,7 +124,15 @@ func MountsOf(path string) []Mount { return kernel("/").mountsOf(path) }
 // unescape decodes a path of /proc/self/mountinfo.
 var unescape = strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
 
-func (k kernel) mountsOf(path string) (mounts []Mount) {
+func (k kernel) mountsOf(path string) []Mount {
+	return slices.DeleteFunc(k.mounts(), func(m Mount) bool { return !isWithin(m.Point, path) })
+}
+
+func isWithin(dir, path string) bool {
+	return strings.HasPrefix(path+"/", strings.TrimSuffix(dir, "/")+"/")
+}
+
+func (k kernel) mounts() (mounts []Mount) {
 	table, _ := os.ReadFile(k.path("proc/self/mountinfo")) // only Linux has it
 	for line := range strings.Lines(string(table)) {
 		// A line is "ID PARENT DEVICE ROOT MOUNTPOINT ... - TYPE SOURCE OPTIONS".
@@ -123,10 +142,10 @@ func (k kernel) mountsOf(path string) (mounts []Mount) {
 		if len(mount) < 5 || len(system) < 2 {
 			continue
 		}
-		point := unescape.Replace(mount[4])
-		if strings.HasPrefix(path+"/", strings.TrimSuffix(point, "/")+"/") {
-			mounts = append(mounts, Mount{mount[0], point, system[0], unescape.Replace(system[1])})
-		}
+		mounts = append(mounts, Mount{
+			ID: mount[0], Device: mount[2], Root: unescape.Replace(mount[3]), Point: unescape.Replace(mount[4]),
+			Type: system[0], Source: unescape.Replace(system[1]),
+		})
 	}
 	return mounts
 }

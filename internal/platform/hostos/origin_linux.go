@@ -10,7 +10,8 @@ import (
 // time at which an inode has changed.
 func Origin(info fs.FileInfo) uint64 {
 	if s, ok := info.Sys().(*syscall.Stat_t); ok {
-		return uint64(s.Ctim.Nano()) ^ bits.Reverse64(s.Ino)
+		inode := uint64(uint32(s.Ino)) // an overlay puts the number of its layer into the high bits
+		return uint64(s.Ctim.Nano()) ^ bits.Reverse64(inode)
 	}
 	return 0
 }

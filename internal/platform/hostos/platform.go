@@ -25,4 +25,6 @@ func RequireLinux(what string) error {
 type Inode struct {
 	UID, GID      uint32
 	Links, Device uint64
+	// Number identifies the file on its device.
+	Number uint64
 }

@@ -51,7 +51,7 @@ func InodeOf(info fs.FileInfo) (Inode, bool) {
 		return Inode{}, false
 	}
 	//nolint:unconvert // types depend on the system
-	return Inode{UID: s.Uid, GID: s.Gid, Links: uint64(s.Nlink), Device: uint64(s.Dev)}, true
+	return Inode{UID: s.Uid, GID: s.Gid, Links: uint64(s.Nlink), Device: uint64(s.Dev), Number: s.Ino}, true
 }
 
 // Shared reports whether a mode gives other users access.

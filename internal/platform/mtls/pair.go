@@ -1,14 +1,8 @@
 package mtls
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"time"
@@ -41,52 +35,26 @@ func (p PEM) Write(dir string) error {
 // NewPair returns certificates for ten years, for servers with a name and for their clients. Neither is valid for the
 // other side. The key of their authority is discarded, so that there is never a third certificate.
 func NewPair(serverName string) (server, client PEM, err error) {
-	ca := template(serverName + " CA")
-	ca.IsCA = true
-	ca.BasicConstraintsValid = true
-	ca.KeyUsage = x509.KeyUsageCertSign
-	caKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	const years = 10
+	ca, err := NewAuthority(serverName+" CA", time.Now().AddDate(years, 0, 0))
 	if err != nil {
-		return server, client, fmt.Errorf("generate key: %w", err)
+		return server, client, err
 	}
-	caCert, err := x509.CreateCertificate(rand.Reader, ca, ca, &caKey.PublicKey, caKey)
-	if err != nil {
-		return server, client, fmt.Errorf("create certificate: %w", err)
+	if server, err = ca.issueWithKey(ServerTemplate(serverName, ca.Cert.NotAfter)); err == nil {
+		client, err = ca.issueWithKey(ClientTemplate(serverName+" client", ca.Cert.NotAfter))
 	}
-	serving := template(serverName)
-	dialing := template(serverName + " client")
-	serving.DNSNames = []string{serverName}
-	serving.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
-	dialing.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
-	if server, err = issue(serving, ca, caKey); err == nil {
-		client, err = issue(dialing, ca, caKey)
-	}
-	server.CA = encode("CERTIFICATE", caCert)
-	client.CA = encode("CERTIFICATE", caCert)
 	return server, client, err
 }
 
-// template is valid since yesterday, for machines whose clocks are behind.
-func template(name string) *x509.Certificate {
-	return &x509.Certificate{
-		Subject: pkix.Name{CommonName: name}, KeyUsage: x509.KeyUsageDigitalSignature,
-		NotBefore: time.Now().AddDate(0, 0, -1), NotAfter: time.Now().AddDate(10, 0, 0),
-	}
-}
-
-func issue(cert, ca *x509.Certificate, caKey *ecdsa.PrivateKey) (PEM, error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+func (a *Authority) issueWithKey(template *x509.Certificate) (PEM, error) {
+	key, err := NewKey()
 	if err != nil {
-		return PEM{}, fmt.Errorf("generate key: %w", err)
+		return PEM{}, err
 	}
-	signed, err := x509.CreateCertificate(rand.Reader, cert, ca, &key.PublicKey, caKey)
+	cert, err := a.Issue(template, key.Public())
 	if err != nil {
-		return PEM{}, fmt.Errorf("create certificate: %w", err)
+		return PEM{}, err
 	}
-	private, err := x509.MarshalPKCS8PrivateKey(key)
-	return PEM{Cert: encode("CERTIFICATE", signed), Key: encode("PRIVATE KEY", private)}, err
-}
-
-func encode(kind string, der []byte) []byte {
-	return pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
+	private, err := EncodeKey(key)
+	return PEM{CA: EncodeCertificates(a.Cert), Cert: EncodeCertificates(cert), Key: private}, err
 }

@@ -2,12 +2,11 @@ package postdata
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"os"
-	"syscall"
 
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -33,19 +32,15 @@ type CopyConfig struct {
 	Skipped func(error)
 }
 
-// Copy copies the metadata and the label files that a directory lacks. A file gets its name only after it was read back
-// from the disk and compared, so a repeat resumes. The source is only read. Files that are incomplete there, or have
-// more than a few unreadable parts, are left to a Session.
-func Copy(ctx context.Context, from, to Dir, cfg CopyConfig) (err error) {
-	c := &copier{CopyConfig: cfg, buffer: make([]byte, maxUnsynced)}
-	if c.source, err = from.open(); err != nil {
-		return err
-	}
-	defer c.source.close()
-	m, layout, err := c.source.metadataAndLayout()
+// Copy copies the label files that a directory lacks, and writes m, the metadata of the source. A file gets its name
+// only after it was read back from the disk and compared, so a repeat resumes. The source is only read. Files that are
+// incomplete there, or have more than a few unreadable parts, are left to a Session.
+func Copy(ctx context.Context, from Supplier, m *post.Metadata, to Dir, cfg CopyConfig) error {
+	layout, err := m.Layout()
 	if err != nil {
 		return err
 	}
+	c := &copier{CopyConfig: cfg, source: from}
 	if c.target, err = to.openOrCreate(); err != nil {
 		return diskError(err)
 	}
@@ -62,7 +57,7 @@ func Copy(ctx context.Context, from, to Dir, cfg CopyConfig) (err error) {
 	for k := range layout.Files {
 		c.first = layout.FirstOf(k)
 		c.computed = 0
-		if err := c.file(ctx, FileName(k), layout.InFile(k)*post.LabelSize); err != nil {
+		if err := c.file(ctx, k, layout.InFile(k)*post.LabelSize); err != nil {
 			return fmt.Errorf("copy %s to %s: %w", FileName(k), to, errors.Join(err, c.removeTemporaryFile()))
 		}
 	}
@@ -71,9 +66,9 @@ func Copy(ctx context.Context, from, to Dir, cfg CopyConfig) (err error) {
 
 type copier struct {
 	CopyConfig
-	source, target *folder
-	buffer         []byte
-	commitment     [32]byte
+	source     Supplier
+	target     *folder
+	commitment [32]byte
 	// first is the index of the first label of the present file, and computed counts its unreadable parts.
 	first, computed uint64
 }
@@ -101,9 +96,9 @@ func (c *copier) removeTemporaryFile() error {
 	return nil
 }
 
-// file copies one label file, unless the target has begun it. A file that the source cannot provide is skipped.
-func (c *copier) file(ctx context.Context, name string, size uint64) error {
-	if info, err := c.target.stat(name); err == nil && info.Size() > 0 { // a Session completes it
+// file copies label file k, unless the target has begun it. A file that the source cannot provide is skipped.
+func (c *copier) file(ctx context.Context, k, size uint64) error {
+	if info, err := c.target.stat(FileName(k)); err == nil && info.Size() > 0 { // a Session completes it
 		return nil
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -116,14 +111,7 @@ func (c *copier) file(ctx context.Context, name string, size uint64) error {
 		return diskError(err)
 	}
 	w := newWriter(out, c.target.path, min(size, maxUnsynced))
-	written, unreadable := c.read(ctx, c.source, name, size, func(end uint64, part []byte) bool {
-		buffer := w.buffer(uint64(len(part)))
-		if buffer != nil {
-			w.full <- buffer[:copy(buffer, part)]
-			c.Progress(c.first + end/post.LabelSize)
-		}
-		return buffer != nil
-	})
+	written, unreadable := c.transfer(ctx, k, size, w)
 	err = w.close()
 	// The file leaves the kernel's cache, so that the verification reads what the disk has stored.
 	c.evict(out)
@@ -132,11 +120,37 @@ func (c *copier) file(ctx context.Context, name string, size uint64) error {
 		return canceled(ctx)
 	case err != nil:
 		return err
+	case errors.Is(unreadable, ErrUnreachable):
+		return unreadable
 	case unreadable != nil:
 		c.Skipped(unreadable)
 		return nil
 	}
-	return c.verifyAndRename(ctx, name, size, written)
+	return c.verifyAndRename(ctx, FileName(k), size, written)
+}
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// transfer passes file k from the source to a writer, and returns its CRC. It ends early if the writer has failed.
+func (c *copier) transfer(ctx context.Context, k, size uint64, w *writer) (crc uint32, _ error) {
+	for at := uint64(0); at < size && ctx.Err() == nil; at += maxUnsynced {
+		c.Yield(ctx)
+		part := w.buffer(min(size-at, maxUnsynced))
+		if part == nil {
+			break
+		}
+		err := readWhenIdle(ctx, c.source, k, at, part)
+		if errors.Is(err, ErrBadSectors) && c.computed < maxComputed {
+			err = c.compute(ctx, at, part)
+		}
+		if err != nil {
+			return 0, err
+		}
+		crc = crc32.Update(crc, castagnoli, part)
+		c.Progress(c.first + (at+uint64(len(part)))/post.LabelSize)
+		w.full <- part
+	}
+	return crc, nil
 }
 
 // evict closes a written file, so that the next read comes from the disk.
@@ -147,12 +161,13 @@ func (c *copier) evict(file *os.File) {
 }
 
 // verifyAndRename gives the copy its name if the disk returns what was written.
-func (c *copier) verifyAndRename(ctx context.Context, name string, size uint64, written []byte) error {
-	stored, err := c.read(ctx, c.target, copyFile, size, func(uint64, []byte) bool { return true })
-	if err != nil {
+func (c *copier) verifyAndRename(ctx context.Context, name string, size uint64, written uint32) error {
+	stored := crc32.New(castagnoli)
+	reader := partReader{folder: c.target, yield: c.Yield}
+	if err := reader.read(ctx, copyFile, 0, size, stored); err != nil {
 		return err
 	}
-	if string(stored) != string(written) {
+	if stored.Sum32() != written {
 		return ErrCopy
 	}
 	defer c.target.watchCall()()
@@ -160,42 +175,6 @@ func (c *copier) verifyAndRename(ctx context.Context, name string, size uint64, 
 		return err
 	}
 	return hostos.SyncDir(c.target.root)
-}
-
-// read returns the hash of the first bytes of a file. It passes them to use until that returns false.
-func (c *copier) read(
-	ctx context.Context, in *folder, name string, size uint64, use func(end uint64, part []byte) bool,
-) ([]byte, error) {
-	file, err := in.open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer in.closeFile(file)
-	direct := uncached(file)
-	hash := sha256.New()
-	for at, more := uint64(0), true; at < size && more; {
-		c.Yield(ctx)
-		if ctx.Err() != nil {
-			return nil, canceled(ctx)
-		}
-		part := c.buffer[:min(size-at, uint64(len(c.buffer)))]
-		_, err := in.readLabels(name, direct, part, at)
-		if errors.Is(err, syscall.EIO) && c.mayCompute(in) {
-			err = c.compute(ctx, at, part)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s at byte %d: %w", file.Name(), at, err)
-		}
-		hash.Write(part)
-		at += uint64(len(part))
-		more = use(at, part)
-	}
-	return hash.Sum(nil), nil
-}
-
-// mayCompute reports whether an unreadable part is one of few in a source whose disk still works.
-func (c *copier) mayCompute(in *folder) bool {
-	return in == c.source && c.computed < maxComputed && in.checkDiskReadable() == nil
 }
 
 // compute replaces an unreadable part of the present file.

@@ -15,6 +15,40 @@ func quietCopy(t *testing.T) CopyConfig {
 	}
 }
 
+func copyDir(ctx context.Context, from, to Dir, cfg CopyConfig) error {
+	m, err := LoadMetadata(from)
+	if err != nil {
+		return err
+	}
+	return Copy(ctx, Local{Dir: from}, m, to, cfg)
+}
+
+// faultySupplier fails to read label file 1.
+type faultySupplier struct {
+	Local
+	err error
+}
+
+func (s faultySupplier) ReadLabels(ctx context.Context, k, offset uint64, part []byte) error {
+	if k == 1 {
+		return s.err
+	}
+	return s.Local.ReadLabels(ctx, k, offset, part)
+}
+
+func TestCopy_WaitsForAnUnreachableSourceAndComputesBadSectors(t *testing.T) {
+	from, opts := initialized(t)
+	m, to, cfg := usable(t, opts, 4), t.TempDir(), quietCopy(t)
+	cfg.Scrypt = opts.Params.Scrypt
+	source := faultySupplier{Local{Dir: opts.Dir}, ErrUnreachable}
+	require.ErrorIs(t, Copy(t.Context(), source, m, At(to), cfg), ErrUnreachable)
+	require.Len(t, labelsIn(t, to), 1)
+
+	source.err = ErrBadSectors
+	require.NoError(t, Copy(t.Context(), source, m, At(to), cfg))
+	require.Equal(t, labelsIn(t, from), labelsIn(t, to))
+}
+
 func TestCopy_ResumesAndLeavesDamageToASession(t *testing.T) {
 	from, opts := initialized(t)
 	whole, to := labelsIn(t, from), t.TempDir()
@@ -28,10 +62,10 @@ func TestCopy_ResumesAndLeavesDamageToASession(t *testing.T) {
 			cancel()
 		}
 	}
-	require.ErrorIs(t, Copy(ctx, At(from), At(to), cfg), ErrCanceled)
+	require.ErrorIs(t, copyDir(ctx, At(from), At(to), cfg), ErrCanceled)
 	require.Equal(t, map[string]string{FileName(0): whole[FileName(0)]}, labelsIn(t, to))
 	require.NoError(t, os.Remove(filepath.Join(from, FileName(0))))
-	require.NoError(t, Copy(t.Context(), At(from), At(to), cfg))
+	require.NoError(t, copyDir(t.Context(), At(from), At(to), cfg))
 	require.Equal(t, 1, skipped)
 
 	opts.Dir = At(to)
@@ -56,13 +90,13 @@ func TestCopy_ReadsTheTargetBack(t *testing.T) {
 			require.NoError(t, f.Close())
 		}
 	}
-	require.ErrorIs(t, Copy(t.Context(), At(from), At(to), cfg), ErrCopy)
+	require.ErrorIs(t, copyDir(t.Context(), At(from), At(to), cfg), ErrCopy)
 	require.Empty(t, labelsIn(t, to))
 }
 
 func TestCopy_OverwritesNoOtherData(t *testing.T) {
 	from, other := initializedWith(t, 1, 2), initializedWith(t, 2, 1)
 	var mismatch *MismatchError
-	require.ErrorAs(t, Copy(t.Context(), from.Dir, other.Dir, quietCopy(t)), &mismatch)
+	require.ErrorAs(t, copyDir(t.Context(), from.Dir, other.Dir, quietCopy(t)), &mismatch)
 	usable(t, other, 1)
 }

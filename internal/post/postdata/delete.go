@@ -1,6 +1,7 @@
 package postdata
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -29,6 +30,9 @@ func Beyond(dir Dir, layout post.Layout) (Excess, error) {
 		return Excess{}, err
 	}
 	defer unlock()
+	if err := f.putBack(); err != nil { // as Reset does
+		return Excess{}, err
+	}
 	files, err := f.list()
 	return excess(files, layout), err
 }
@@ -54,17 +58,30 @@ func keptSize(file labelFile, layout post.Layout) uint64 {
 // listIfDeletionConfirmed returns the label files, or ErrUnconfirmed if they have more than some bytes beyond a layout.
 func (f *folder) listIfDeletionConfirmed(layout post.Layout, bytes uint64) ([]labelFile, error) {
 	files, err := f.list()
-	if e := excess(files, layout); e.Bytes > bytes {
-		return nil, fmt.Errorf("%w: %d bytes would be deleted in %s, from %s on, and %d are confirmed",
-			ErrUnconfirmed, e.Bytes, f.path, e.Files[0], bytes)
-	}
-	return files, err
+	return files, cmp.Or(f.checkDeletionConfirmed(files, layout, bytes), err)
 }
 
-// deleteLabels is the only function that deletes labels: those beyond a layout. If the disk has more of them than the
-// confirmed bytes, it fails with ErrUnconfirmed and changes nothing. Otherwise it calls prepare first, if that is set.
+func (f *folder) checkDeletionConfirmed(files []labelFile, layout post.Layout, bytes uint64) error {
+	if e := excess(files, layout); e.Bytes > bytes {
+		return fmt.Errorf("%w: %d bytes would be deleted in %s, from %s on, and %d are confirmed",
+			ErrUnconfirmed, e.Bytes, f.path, e.Files[0], bytes)
+	}
+	return nil
+}
+
+// deleteLabels is deleteFiles for all label files.
 func (f *folder) deleteLabels(layout post.Layout, confirmed uint64, prepare func() error) error {
-	files, err := f.listIfDeletionConfirmed(layout, confirmed)
+	files, err := f.list()
+	if err != nil {
+		return err
+	}
+	return f.deleteFiles(files, layout, confirmed, prepare)
+}
+
+// deleteFiles is the only function that deletes labels: those beyond a layout. If the files have more of them than the
+// confirmed bytes, it fails with ErrUnconfirmed and changes nothing. Otherwise it calls prepare first, if that is set.
+func (f *folder) deleteFiles(files []labelFile, layout post.Layout, confirmed uint64, prepare func() error) error {
+	err := f.checkDeletionConfirmed(files, layout, confirmed)
 	if err != nil {
 		return err
 	}

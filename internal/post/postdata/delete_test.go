@@ -66,6 +66,6 @@ func TestCopy_KeepsTheLabelsOfAGrowth(t *testing.T) {
 	to.NumUnits = 9
 	require.NoError(t, Grow(t.Context(), to))
 	before := labelsIn(t, to.Dir.String())
-	require.NoError(t, Copy(t.Context(), from.Dir, to.Dir, quietCopy(t)))
+	require.NoError(t, copyDir(t.Context(), from.Dir, to.Dir, quietCopy(t)))
 	require.Equal(t, before, labelsIn(t, to.Dir.String()))
 }

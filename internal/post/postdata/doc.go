@@ -18,7 +18,10 @@
 // For the Scheduler a proof is a job, with a part on each disk. A job claims a disk or the cores, and gets turns.
 //
 // Grow adds labels behind those that the metadata describes, while they are proved; SetUnits then changes the size in
-// one step. Copy brings data to another disk, file by file.
+// one step. Copy brings data to another disk, file by file, from a Supplier on any machine.
+//
+// Hide renames the label files of a copy, so that Sum can show that another copy has the same labels without them.
+// Hidden files get their names back at Close, or from PutBack after a crash.
 //
 // System calls are marked for package diskwatch. When its context ends, a proof releases what it has of the Scheduler,
 // even if it hangs in one of them.

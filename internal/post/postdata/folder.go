@@ -71,16 +71,19 @@ type labelFile struct {
 }
 
 // list returns the label files in numeric order.
-func (f *folder) list() ([]labelFile, error) {
+func (f *folder) list() ([]labelFile, error) { return f.listNamed(FileName) }
+
+// listNamed returns the files whose names a function makes of their numbers, in numeric order.
+func (f *folder) listNamed(nameOf func(uint64) string) ([]labelFile, error) {
 	names, err := f.names()
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", f.path, err)
 	}
 	var files []labelFile
 	for _, name := range names {
-		digits, _ := strings.CutPrefix(strings.TrimSuffix(name, ".bin"), "postdata_")
+		digits, _, _ := strings.Cut(strings.TrimPrefix(name, "postdata_"), ".")
 		number, err := strconv.ParseUint(digits, 10, 64)
-		if err != nil || FileName(number) != name {
+		if err != nil || nameOf(number) != name {
 			continue // not a label file
 		}
 		info, err := f.stat(name)
@@ -118,7 +121,7 @@ func (f *folder) stat(name string) (fs.FileInfo, error) {
 	case info.Mode()&fs.ModeSymlink != 0:
 		to, _ := f.root.Readlink(name)
 		return nil, fmt.Errorf("%w: %s is a link to %s, and PoST data is not read through links; "+
-			"move the file there, or put it there with mount --bind", ErrRefused, path, to)
+			"move the file there", ErrRefused, path, to)
 	case !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%w: %s is no regular file", ErrRefused, path)
 	}

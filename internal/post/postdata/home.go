@@ -4,11 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -84,4 +86,49 @@ func (f *folder) readOwned(name string) ([]byte, error) {
 		return nil, err
 	}
 	return f.read(name)
+}
+
+// SecretFile is in the root of each disk of a node, and has the secret that identifies the disk.
+const SecretFile = "disk"
+
+// nodeFile marks a directory whose data a node uses, although it is on none of the node's disks.
+const nodeFile = "postdata_node"
+
+// MarkInUse lets ManagedBy know a directory that is on no disk of the node.
+func MarkInUse(dir Dir) error {
+	f, err := dir.open()
+	if err != nil {
+		return err
+	}
+	defer f.close()
+	if _, err := f.stat(nodeFile); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := f.checkChangeable(); err != nil {
+		return err
+	}
+	defer f.watchCall()()
+	return atomicfile.ReplaceIn(f.root, nodeFile, []byte("A Smeshery node uses this PoST data.\n"), fileMode)
+}
+
+// ManagedBy returns the file that shows that a node has a directory in its inventory: the secret of a disk above any
+// path to it, or the mark of MarkInUse. It is empty if there is none. The node need not run.
+func ManagedBy(dir string) (string, error) {
+	paths, err := hostos.PathsTo(dir)
+	if err != nil {
+		return "", err
+	}
+	candidates := []string{filepath.Join(paths[0], nodeFile)}
+	for _, path := range paths {
+		for range searchDepth + 1 {
+			candidates = append(candidates, filepath.Join(path, SecretFile))
+			path = filepath.Dir(path)
+		}
+	}
+	for _, path := range candidates {
+		if info, err := os.Lstat(path); err == nil && info.Mode().IsRegular() {
+			return path, nil
+		}
+	}
+	return "", nil
 }

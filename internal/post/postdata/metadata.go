@@ -41,14 +41,24 @@ func Reset(dir Dir, deletable uint64) error {
 			return fmt.Errorf("reset: %w", err)
 		}
 	}
+	if err := f.putBack(); err != nil { // labels that a killed worker has left hidden also need the confirmation
+		return fmt.Errorf("reset: %w", err)
+	}
 	if err := f.deleteLabels(post.Layout{}, deletable, nil); err != nil {
 		return fmt.Errorf("reset: %w", err)
 	}
-	if err := f.remove(post.MetadataFile); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("reset: %w", err)
-	}
-	if err := errors.Join(f.removeWork(), f.removeResizeMetadata()); err != nil {
+	if err := f.removeMetadata(); err != nil {
 		return fmt.Errorf("reset: %w", err)
 	}
 	return nil
+}
+
+// removeMetadata deletes all files of PoST data but the labels.
+func (f *folder) removeMetadata() error {
+	for _, name := range []string{post.MetadataFile, nodeFile} {
+		if err := f.remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return errors.Join(f.removeWork(), f.removeResizeMetadata())
 }

@@ -66,9 +66,10 @@ func isDiskAlive(dir Dir, names ...string) bool {
 
 // checkDiskReadable fails if the label files cannot be read at all.
 func (f *folder) checkDiskReadable() error {
-	files, err := f.list()
+	visible, err := f.list()
+	hidden, _ := f.listNamed(hiddenName) // it fails like list
 	var names []string
-	for _, file := range files {
+	for _, file := range append(visible, hidden...) {
 		names = append(names, file.name)
 	}
 	if len(names) > 0 && !isDiskAlive(f.dir, names...) {

@@ -161,7 +161,8 @@ func (l *listing) add(e fs.DirEntry) {
 	if namedLikeKey && !e.IsDir() {
 		l.key = max(l.key, name) // the same one in each search, whatever the order of the entries
 	}
-	isLabelFile := strings.HasPrefix(name, "postdata_") && filepath.Ext(name) == ".bin"
+	visibleName := strings.TrimSuffix(name, hiddenSuffix)
+	isLabelFile := strings.HasPrefix(name, "postdata_") && filepath.Ext(visibleName) == ".bin"
 	if isLabelFile || name == post.MetadataFile {
 		l.data = true
 	}

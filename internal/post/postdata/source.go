@@ -2,48 +2,52 @@ package postdata
 
 import (
 	"bytes"
+	"context"
+	"errors"
 
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// Source is an engine that reads labels from another copy of the same data. What that lacks, or what looks wrong there,
-// it leaves to the next engine. It finds no VRF nonce in what it reads, so a run needs Options.ReadForNonce.
-type Source struct {
-	Dir  Dir
-	Next post.Engine
-	// Watch runs the reads of a batch. It may wait for more urgent work, and abandon a disk that hangs.
-	Watch func(read func() ([]byte, error)) ([]byte, error)
+// WithSource returns an engine that reads labels from another copy of the same data, until ctx ends. What that copy
+// lacks, or what looks wrong there, it leaves to the next engine. It fails while the copy is unreachable, because to
+// wait is faster than to compute. It finds no VRF nonce in what it reads, so a run needs Options.ReadForNonce.
+func WithSource(ctx context.Context, from Supplier, next post.Engine) post.Engine {
+	return &source{ctx: ctx, from: from, next: next}
+}
+
+type source struct {
+	ctx  context.Context //nolint:containedctx // an engine has no other way to get it
+	from Supplier
+	next post.Engine
+	// labelsPerFile is of the other copy; 0 until its metadata has been read.
+	labelsPerFile uint64
 }
 
 // Labels implements post.Engine.
-func (s *Source) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
-	labels, err := s.Watch(func() ([]byte, error) { return s.read(job, uint64(len(out))/post.LabelSize) })
-	if err != nil {
-		return s.Next.Labels(job, out)
+func (s *source) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
+	labels, err := s.read(job, uint64(len(out))/post.LabelSize)
+	switch {
+	case errors.Is(err, ErrUnreachable):
+		return post.NonceSearch{}, err
+	case err != nil:
+		return s.next.Labels(job, out)
 	}
 	copy(out, labels)
 	return post.NonceSearch{}, nil
 }
 
 // read returns the labels of a job from the other copy. It fails if the last one is wrong, or if any are zeros.
-func (s *Source) read(job post.LabelJob, count uint64) ([]byte, error) {
-	f, err := s.Dir.open()
-	if err != nil {
-		return nil, err
+func (s *source) read(job post.LabelJob, count uint64) ([]byte, error) {
+	if s.labelsPerFile == 0 {
+		_, layout, err := layoutOf(s.ctx, s.from)
+		if err != nil {
+			return nil, err
+		}
+		s.labelsPerFile = layout.LabelsPerFile
 	}
-	defer f.close()
-	_, layout, err := f.metadataAndLayout()
-	if err != nil {
-		return nil, err
-	}
-	name := FileName(job.Start / layout.LabelsPerFile)
-	labels := make([]byte, count*post.LabelSize)
-	file, err := f.open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer f.closeFile(file)
-	if _, err := f.readLabels(name, file, labels, job.Start%layout.LabelsPerFile*post.LabelSize); err != nil {
+	labels := make([]byte, count*post.LabelSize) // a read that hangs may still write to it after it has been abandoned
+	offset := job.Start % s.labelsPerFile * post.LabelSize
+	if err := readWhenIdle(s.ctx, s.from, job.Start/s.labelsPerFile, offset, labels); err != nil {
 		return nil, err
 	}
 	labeler, err := post.NewLabeler(post.Scrypt{N: job.N, R: 1, P: 1})
@@ -55,4 +59,13 @@ func (s *Source) read(job post.LabelJob, count uint64) ([]byte, error) {
 		return nil, ErrReferenceLabel
 	}
 	return labels, nil
+}
+
+func layoutOf(ctx context.Context, from Supplier) (*post.Metadata, post.Layout, error) {
+	m, err := from.Metadata(ctx)
+	if err != nil {
+		return nil, post.Layout{}, err
+	}
+	layout, err := m.Layout()
+	return m, layout, err
 }

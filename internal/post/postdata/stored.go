@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"io/fs"
+	"path/filepath"
 
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -54,7 +56,11 @@ func Measure(dir Dir, m *post.Metadata) (Stored, error) {
 }
 
 // Files describes the label files of a directory, as contract.LabelFiles does.
-type Files struct{ Bytes, Extent, Stamp, Origin uint64 }
+type Files struct {
+	Bytes, Extent, Stamp, Origin uint64
+	// FileSystems are those on which the files lie, as hostos.FileSystem names them. Bind mounts can make them several.
+	FileSystems []string
+}
 
 // ListFiles reads the sizes and times of the label files. Without valid metadata, the result has only Bytes.
 func ListFiles(dir Dir) (all Files, _ error) {
@@ -80,5 +86,30 @@ func ListFiles(dir Dir) (all Files, _ error) {
 			all.Stamp = stamp.Sum64()
 		}
 	}
+	if err != nil {
+		return all, err
+	}
+	all.FileSystems, err = f.fileSystemsOf(files)
 	return all, err
+}
+
+func (f *folder) fileSystemsOf(files []labelFile) (names []string, _ error) {
+	defer f.watchCall()()
+	seen := make(map[uint64]bool)
+	for _, file := range files {
+		inode, _ := hostos.InodeOf(file.info) // without one, all files are on one drive
+		if seen[inode.Device] {
+			continue
+		}
+		name, err := hostos.FileSystem(filepath.Join(f.path, file.name))
+		if errors.Is(err, fs.ErrNotExist) { // a shrink has just deleted it
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		seen[inode.Device] = true
+		names = append(names, name)
+	}
+	return names, nil
 }

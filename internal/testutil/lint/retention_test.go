@@ -70,6 +70,10 @@ var untimedRetention = map[string][]string{
 		"services/activation/internal/scheduler/settings:Expire", "services/consensus/internal/db:executing",
 		"services/state/internal/db:newest", "services/state/internal/db:waiting",
 	},
+	"It deletes a copy that an operator has named, whatever its age.": {
+		"api/smeshery/v1:PruneData", "internal/contract:PruneData", "services/api-gateway/internal/actions:PruneData",
+		"services/activation/internal/scheduler/tasks:Prune", "services/operator/internal/workers:prune",
+	},
 	"It bounds a size, and not an age.": {
 		"pkg/mempool:prune", "services/consensus/internal/db:evictActiveSets",
 		"services/activation/internal/db:ended_sessions",
@@ -78,6 +82,7 @@ var untimedRetention = map[string][]string{
 		"internal/platform/connlimit:evict", "internal/platform/connlimit:evictLargest",
 		"pkg/peer/catchup:Purge", "services/gossip/p2p:Prune",
 		"services/gossip/p2p:expire", "services/api-gateway/internal/console:sessionTTL",
+		"services/activation/internal/scheduler/tasks:disk_requests",
 	},
 }
 

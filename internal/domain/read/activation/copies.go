@@ -58,6 +58,33 @@ type Copy struct {
 	Unprovable bool
 	// Preferred: these files returned the last valid proof, or a drain moved the identity to them.
 	Preferred, Used bool
+
+	// Borrowed is as in contract.LabelFiles.
+	Borrowed []string
+	// Deletable is how many of its bytes an operator has allowed to delete.
+	Deletable uint64
+	// SpareFor is the id of the copy that was verified while this one was out of reach; 0 if there is none.
+	SpareFor int64
+	// ComparedWith is the id of the copy whose checksums have matched, while this one could not be hidden; 0 is none.
+	ComparedWith int64
+	// Suspects has the index of a label for each file whose checksum has differed in such a verification.
+	Suspects []uint64
+	// Obstacle is why the last such verification has failed, at ObstacleAt.
+	Obstacle   string
+	ObstacleAt *time.Time
+}
+
+// Verification is an open verification of the used copy, while an unused copy is out of reach. The zero value is none.
+type Verification struct {
+	// Unused and Used are the ids of the copies.
+	Unused, Used int64
+	// Hides is set unless the disk of the unused copy is unmounted. HasHidden is set once its worker was told to begin.
+	Hides, HasHidden bool
+	// StageTask is the id of the task on the used copy; 0 if there is none.
+	StageTask int64
+	// TaskEnded is set if a task that it waits for has ended without a result. Failure is the error of that task.
+	TaskEnded bool
+	Failure   string
 }
 
 // Choice is the data that an identity uses, or waits for.
@@ -110,8 +137,13 @@ type Dataset struct {
 	// Step is empty for an identity that has never worked on this node.
 	Step    Step
 	Signing signing.Reason
-	// Proving is set while a worker has its proof.
-	Proving bool
+	// Proving is set while a worker has its proof, and ProofOpen also while that waits for a worker.
+	Proving, ProofOpen bool
+	// NextProof is when its PoET round ends; nil unless it waits for that.
+	NextProof *time.Time
+	// MoveTo is the placement to which an operator has the data moved; empty if there is none.
+	MoveTo       string
+	Verification Verification
 }
 
 // Datasets reads the datasets of identities, sorted by id. It needs a transaction with one snapshot, or with locks.
@@ -144,8 +176,12 @@ func (d *Dataset) columns() store.Columns {
 		"node_id": &d.Node, "finished": &d.Finished, "reinitialize": &d.Reinitialize,
 		"unavailable_reason": &d.UnavailableReason, "full_units": &d.FullUnits, "default_units": &d.DefaultUnits,
 		"bound": &d.Bound, "atx_units": &d.ATXUnits, "step": &d.Step, "signing": &d.Signing, "proving": &d.Proving,
-		"requested_units": &d.Options.Units,
-		"shrink":          &d.Options.Shrink, "deletable": &d.Options.Deletable,
+		"requested_units": &d.Options.Units, "shrink": &d.Options.Shrink, "deletable": &d.Options.Deletable,
+		"proof_open": &d.ProofOpen, "next_proof": &d.NextProof, "move_to": &d.MoveTo,
+		"unused_copy": &d.Verification.Unused, "used_copy": &d.Verification.Used,
+		"hides": &d.Verification.Hides, "has_hidden": &d.Verification.HasHidden,
+		"stage_task": &d.Verification.StageTask,
+		"task_ended": &d.Verification.TaskEnded, "task_failure": &d.Verification.Failure,
 	})
 }
 
@@ -155,6 +191,8 @@ func (c *Copy) columns() store.Columns {
 		"bytes": &c.Bytes, "extent": &c.Extent, "origin": &c.Origin,
 		"verified_at": &c.Verified, "due": &c.Due, "failure": &c.Failure, "wrong": &c.Wrong,
 		"unprovable": &c.Unprovable, "preferred": &c.Preferred, "used": &c.Used,
+		"borrowed": &c.Borrowed, "deletable": &c.Deletable, "spare_for": &c.SpareFor, "suspects": &c.Suspects,
+		"compared_with": &c.ComparedWith, "obstacle": &c.Obstacle, "obstacle_at": &c.ObstacleAt,
 	})
 }
 
@@ -194,7 +232,7 @@ func Keyless(ctx context.Context, q store.Querier) ([]wire.NodeID, error) {
 	return store.Query[wire.NodeID](ctx, q, statement("keyless")).All()
 }
 
-// OnDisk reads the identities that have a copy on the disk with a name, or expect their data there.
+// OnDisk reads the identities that have a copy or single files on the disk with a name, or expect their data there.
 func OnDisk(ctx context.Context, q store.Querier, name string) ([]wire.NodeID, error) {
 	return store.Query[wire.NodeID](ctx, q, statement("on_disk"), name).All()
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -29,9 +30,21 @@ type Disk struct {
 	// its other copies. Capacity is the most bytes that all of them may have.
 	Identities                                uint32
 	Units, UnusedUnits, UnusedBytes, Capacity uint64
+	// SharesRoom is set if other disks are on its file system. Capacity is then that of the file system, and
+	// SharedUnits are the units of those disks.
+	SharesRoom  bool
+	SharedUnits uint64
+	// stored is the part of its own capacity that is written.
+	stored uint64
+	// served is set if its worker runs with it. WorkerRuns is set if any worker with the name of its place runs.
+	served, WorkerRuns bool
+
 	// Draining is set if its data moves to other disks. DrainUnits are the units that it had when that began.
 	Draining   bool
 	DrainUnits uint64
+	// DrainTo and KeepsDevice are Destination and KeepDevice of the contract.DrainRequest.
+	DrainTo     string
+	KeepsDevice bool
 }
 
 func (d *Disk) columns() store.Columns {
@@ -41,10 +54,13 @@ func (d *Disk) columns() store.Columns {
 		"identities": &d.Identities, "units": &d.Units, "capacity": &d.Capacity,
 		"unused_units": &d.UnusedUnits, "unused_bytes": &d.UnusedBytes,
 		"draining": &d.Draining, "drain_units": &d.DrainUnits,
+		"drain_to": &d.DrainTo, "keeps_device": &d.KeepsDevice,
+		"stored": &d.stored, "served": &d.served, "worker_runs": &d.WorkerRuns,
 	}
 }
 
-// Disks reads the disks with some names, sorted by place. With nil it reads all that have data or a running worker.
+// Disks reads the disks with some names and those that share their room, sorted by place. With nil it reads all that
+// have data or a running worker.
 func Disks(ctx context.Context, q store.Querier, names []string) ([]Disk, error) {
 	query := store.Query[Disk](ctx, q, statement("disks_in_use")+statement("disks"))
 	if names != nil {
@@ -60,7 +76,9 @@ func Disks(ctx context.Context, q store.Querier, names []string) ([]Disk, error)
 			cmp.Compare(a.Place.Disk, b.Place.Disk),
 			cmp.Compare(b.Name, a.Name)) // the row of an empty place has no name, and comes last
 	})
-	return mergeEmptyPlaces(rows), nil
+	disks := mergeEmptyPlaces(rows)
+	shareRoom(disks)
+	return disks, nil
 }
 
 // mergeEmptyPlaces shows an empty place as the disk that is missing there. That disk gets the error of the place. An
@@ -96,7 +114,7 @@ func DisksNow(ctx context.Context, q store.Querier) ([]Disk, time.Time, error) {
 
 // Room returns the bytes that are left for new data. unit is the size of a unit.
 func (d *Disk) Room(unit uint64) uint64 {
-	units := d.Units + d.UnusedUnits
+	units := d.Units + d.UnusedUnits + d.SharedUnits
 	if !d.Writable() || units > d.Capacity/unit {
 		return 0
 	}
@@ -109,16 +127,51 @@ func (d *Disk) Available() bool { return d != nil && d.Mounted && d.Status.Error
 // Writable reports whether labels may be written to the disk. d may be nil.
 func (d *Disk) Writable() bool { return d.Available() && !d.Status.ReadOnly && !d.Draining }
 
-// absence is how long a move waits for a worker that is not running. A restart must not turn a copy into days of
+// Absence is how long a move waits for a worker that is not running. A restart must not turn a copy into days of
 // computing.
-const absence = time.Hour
+const Absence = time.Hour
 
 // Expected reports whether the disk is available, and its worker runs or is waited for.
-func (d *Disk) Expected(now time.Time) bool { return d.Available() && now.Sub(d.Seen) < absence }
+func (d *Disk) Expected(now time.Time) bool { return d.Available() && now.Sub(d.Seen) < Absence }
 
-// CopiesTo reports whether data can be copied to another disk: one worker has both.
-func (d *Disk) CopiesTo(to *Disk, now time.Time) bool {
-	return d.Expected(now) && d.Place.Worker == to.Place.Worker
+// SharesDevice reports whether two disks are lost together when a drive dies or is pulled.
+func (d *Disk) SharesDevice(other *Disk) bool {
+	a, b := &d.Status, &other.Status
+	if !d.Mounted || !other.Mounted {
+		// The kernel gives the name and the number of a drive that is gone to the next one. A successor in the same
+		// place is the operator's choice, also if it is the same drive with a new file system.
+		return d.Place != other.Place && haveCommonDrive(a.Drives, b.Drives)
+	}
+	if a.FileSystem != "" && a.FileSystem == b.FileSystem {
+		return true
+	}
+	if a.Machine == "" || a.Machine != b.Machine || a.Device == "" {
+		return false
+	}
+	drives := strings.Split(b.Device, "+")
+	return slices.ContainsFunc(strings.Split(a.Device, "+"), func(drive string) bool {
+		return slices.Contains(drives, drive)
+	})
+}
+
+func haveCommonDrive(a, b []contract.Drive) bool {
+	return slices.ContainsFunc(a, func(drive contract.Drive) bool {
+		return slices.ContainsFunc(b, func(other contract.Drive) bool {
+			sameSerial := drive.Serial != "" && other.Serial == drive.Serial && other.Model == drive.Model
+			sameAttachment := drive.Attachment != "" && other.Attachment == drive.Attachment
+			return sameSerial || sameAttachment
+		})
+	})
+}
+
+// DrainTakes reports whether a drain of the disk also concerns another disk, because it empties their physical device.
+func (d *Disk) DrainTakes(other *Disk) bool {
+	return d.Draining && !d.KeepsDevice && d.SharesDevice(other)
+}
+
+// MustBeLeft reports whether the data of an identity moves off the disk. moveTo is as in Dataset. d may be nil.
+func (d *Disk) MustBeLeft(moveTo string) bool {
+	return d != nil && (d.Draining || !d.Place.Matches(moveTo))
 }
 
 // Has reports whether a path is on the disk.

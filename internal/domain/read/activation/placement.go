@@ -1,6 +1,7 @@
 package activation
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -13,19 +14,22 @@ type Demand struct {
 	// IsRecovery is set if the data replaces lost data. A placement chooses only the first disk, which may be the very
 	// disk that has died.
 	IsRecovery bool
+	// MoveTo is as in Dataset. A move makes no new copy on the workers in Avoid, whose copies have failed to prove.
+	MoveTo string
+	Avoid  []string
 	// At is where the data is placed already, and Reserved the units that count there. MovingTo receives it.
 	At, MovingTo Location
 	Reserved     uint32
 }
 
 // Target returns the disk to which the labels are written; nil if no disk has room. all are the disks of all workers.
-// own are the disks of the worker that asks, which get the data that is new or cannot be copied.
+// own are the disks of the worker that asks, which get the data that is new or leaves its machine.
 func (n *Demand) Target(own, all []Disk, unitBytes uint64, now time.Time) *Disk {
 	if n.At.Disk == "" {
 		return n.Choose(own, unitBytes)
 	}
 	home := DiskAt(all, n.At)
-	if home != nil && home.Draining {
+	if home.MustBeLeft(n.MoveTo) {
 		return n.targetOfMove(home, own, all, unitBytes, now)
 	}
 	destination := DiskAt(all, n.MovingTo)
@@ -40,29 +44,44 @@ func (n *Demand) Target(own, all []Disk, unitBytes uint64, now time.Time) *Disk 
 	return home
 }
 
-// targetOfMove prefers the disk on which the move has begun, and then the disks to which the labels can be copied.
+// targetOfMove prefers the disk on which the move has begun, and then the disks of the worker that has the data.
 func (n *Demand) targetOfMove(from *Disk, own, all []Disk, unitBytes uint64, now time.Time) *Disk {
-	if begun := DiskAt(all, n.MovingTo); begun.Writable() && begun.Expected(now) {
+	begun := DiskAt(all, n.MovingTo)
+	if begun.Writable() && begun.Expected(now) && !begun.MustBeLeft(n.MoveTo) {
 		return begun
 	}
-	newCopy := Demand{Units: n.Units} // with its placement, the data could never leave that disk or that machine
-	neighbours := slices.DeleteFunc(slices.Clone(all), func(disk Disk) bool { return !from.CopiesTo(&disk, now) })
-	if neighbour := newCopy.Choose(neighbours, unitBytes); neighbour != nil {
-		return DiskAt(all, neighbour.Location()) // callers need the element of all, and not of its clone
+	mayReceive := func(disk *Disk) bool {
+		isAvoided := disk.Place.Worker != from.Place.Worker && slices.Contains(n.Avoid, disk.Place.Worker)
+		return disk.Place.Matches(cmp.Or(n.MoveTo, from.DrainTo)) && !from.DrainTakes(disk) && !isAvoided
 	}
-	return newCopy.Choose(own, unitBytes)
+	isNeighbour := func(disk *Disk) bool {
+		return from.Expected(now) && disk.Place.Worker == from.Place.Worker && mayReceive(disk)
+	}
+	if neighbour := n.leastFilled(all, unitBytes, isNeighbour); neighbour != nil {
+		return neighbour
+	}
+	return n.leastFilled(own, unitBytes, mayReceive)
 }
 
-// Choose returns the disk for new data; nil if no disk has room. It is the disk with the least data, because the time
-// of a disk's proofs grows with its data.
-func (n *Demand) Choose(disks []Disk, unitBytes uint64) (best *Disk) {
+// Choose returns the disk for new data; nil if no disk has room.
+func (n *Demand) Choose(disks []Disk, unitBytes uint64) *Disk {
+	placement := n.Placement
+	if n.IsRecovery || n.MoveTo != "" {
+		placement = n.MoveTo
+	}
 	innermost := longestPathAbove(disks, n.Dir)
+	return n.leastFilled(disks, unitBytes, func(disk *Disk) bool {
+		ownsDir := len(disk.Status.Path) == innermost && disk.Has(n.Dir)
+		return disk.Place.Matches(placement) && (n.Dir == "" || ownsDir)
+	})
+}
+
+// leastFilled returns the allowed disk with room that has the least data, because the time of a disk's proofs grows
+// with its data; nil if there is none.
+func (n *Demand) leastFilled(disks []Disk, unitBytes uint64, isAllowed func(*Disk) bool) (best *Disk) {
 	for i := range disks {
 		disk := &disks[i]
-		ownsDir := len(disk.Status.Path) == innermost && disk.Has(n.Dir)
-		fitsPlacement := n.IsRecovery || disk.Place.Matches(n.Placement)
-		allowed := fitsPlacement && (n.Dir == "" || ownsDir)
-		if !allowed || !disk.hasRoomFor(max(1, n.Units), unitBytes) {
+		if !isAllowed(disk) || !disk.hasRoomFor(max(1, n.Units), unitBytes) {
 			continue
 		}
 		if best == nil || disk.Units < best.Units {

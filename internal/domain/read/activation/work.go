@@ -20,7 +20,8 @@ type Task struct {
 	Units        uint32
 	// Dir is the directory that was requested for new data.
 	Dir string
-	// Reserved and IsRecovery are as in Demand. MovingTo is the disk that has begun to receive the data.
+	// Reserved, IsRecovery and MoveTo are as in Demand. MovingTo is the disk that has begun to receive the data.
+	MoveTo     string
 	Reserved   uint32
 	IsRecovery bool
 	MovingTo   string

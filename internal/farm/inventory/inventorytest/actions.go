@@ -7,6 +7,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // drawWritableDisk returns a disk on which an operator can make copies; -1 if the drawn one is none.
@@ -141,9 +142,18 @@ func (s *sequence) drain() {
 		d := farm.Disks[s.IntN(len(farm.Disks))]
 		s.note("drain", d.Place, !d.Draining)
 		if d.Name != "" {
-			s.Drain(contract.DrainRequest{Disk: d.Name, Cancel: d.Draining})
+			s.Drain(contract.DrainRequest{Disks: []string{d.Name}, Cancel: d.Draining})
 		}
 	}
+}
+
+// move sends an identity to a disk or to a worker, or cancels its move.
+func (s *sequence) move() {
+	place := Place(s.IntN(Disks))
+	destination := []string{place.String(), place.Worker, ""}[s.IntN(3)]
+	id := Node(s.IntN(Identities))
+	s.note("move", id, destination)
+	s.Move(contract.MoveRequest{Nodes: []wire.NodeID{id}, Destination: destination})
 }
 
 // followAdvice does everything at once that one status suggests or allows.
@@ -183,16 +193,26 @@ func (s *sequence) followAdviceFor(p *inventory.Plan, before []Folder) {
 		s.setUnits(p, 1+s.Uint32N(MaxUnits), confirmShrink)
 	}
 	for _, c := range p.Copies {
-		if c.NeededBecause == "" && c.Reachable {
-			s.note("delete spare copy", c.Location)
+		switch {
+		case c.NeededBecause == "" && c.Reachable:
+			s.note("remove spare copy", c.Location)
 			s.Delete(find(before, c.Location))
+		case c.Redundant && c.CanBeHidden():
+			s.prune(p, c, find(before, c.Location))
 		}
 		drainAdvised := strings.Contains(p.Change, c.Place) && strings.Contains(p.Change, "drain that disk")
 		if drainAdvised && !c.Reachable {
 			s.note("drain lost disk", c.Place)
-			s.Drain(contract.DrainRequest{Disk: c.Disk})
+			s.Drain(contract.DrainRequest{Disks: []string{c.Disk}})
 		}
 	}
+}
+
+// prune confirms the deletion of a copy. The node deletes it later, if it is spare.
+func (s *sequence) prune(p *inventory.Plan, c *inventory.Copy, f Folder) {
+	s.note("prune", c.Location)
+	s.pruned[f.key()] = true
+	s.Prune(contract.PruneRequest{Deletions: []contract.Deletion{{Node: p.Observed.Node, Copy: c.ID, Bytes: c.Bytes}}})
 }
 
 func (s *sequence) wipe(disk int) {

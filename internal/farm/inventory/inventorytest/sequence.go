@@ -32,7 +32,9 @@ type sequence struct {
 	hardware Hardware
 	// confirmed has the last answer to a question about deleting, by directory.
 	confirmed map[string]contract.IdentityOptions
-	names     int
+	// pruned has the directories whose deletion was confirmed.
+	pruned map[string]bool
+	names  int
 }
 
 // Run runs the sequence of a seed on a world without data.
@@ -41,6 +43,7 @@ func Run(tb testing.TB, w World, seed uint64, events Events) {
 		World: w, Rand: rand.New(rand.NewPCG(seed, 19)), tb: tb, events: events,
 		log:       []string{fmt.Sprint("seed ", seed)},
 		confirmed: make(map[string]contract.IdentityOptions),
+		pruned:    make(map[string]bool),
 	}
 	for disk := range Disks {
 		s.hardware.Secret[disk] = s.uniqueName()
@@ -57,7 +60,8 @@ func Run(tb testing.TB, w World, seed uint64, events Events) {
 	// An action that is listed several times is drawn more often.
 	actions := []func(){
 		s.copy, s.copy, s.clone, s.corrupt, s.corrupt, s.unplug, s.unplug, s.fill, s.kill, s.mend,
-		s.resize, s.resize, s.resize, s.setDefault, s.drain, s.drain, s.drain, s.restore, s.export,
+		s.resize, s.resize, s.resize, s.setDefault, s.drain, s.drain, s.drain, s.move, s.move,
+		s.restore, s.export,
 	}
 	for range 20 {
 		actions[s.IntN(len(actions))]()
@@ -127,6 +131,10 @@ func (s *sequence) run(tasks, files int) {
 	after := s.Folders()
 	for _, was := range before {
 		is := find(after, activation.Location{Place: Place(was.Disk).String(), Dir: was.Name})
+		if is.Name == "" && s.pruned[was.key()] {
+			s.checkPruned(was, before, after)
+			continue
+		}
 		allowed := s.confirmed[was.key()]
 		for k, file := range was.Files {
 			if file != Good || is.Files[k] == Good {
@@ -146,8 +154,22 @@ func (s *sequence) run(tasks, files int) {
 	}
 }
 
-// checkComputed fails if a worker has computed a file although a verified copy had all labels. Labels do not travel
-// between machines, so a copy on a drained disk of another worker does not count.
+// checkPruned fails unless a remaining directory had each good file of a deleted one. A confirmed shrink may have
+// deleted that file since.
+func (s *sequence) checkPruned(deleted Folder, before, after []Folder) {
+	s.events["pruned copy"]++
+	remains := func(f Folder) bool {
+		return slices.ContainsFunc(after, func(is Folder) bool { return is.key() == f.key() })
+	}
+	for k, file := range deleted.Files {
+		hasFile := func(f Folder) bool { return f.Node == deleted.Node && f.Files[k] == Good && remains(f) }
+		if file == Good && !slices.ContainsFunc(slices.Concat(before, after), hasFile) {
+			s.fail("file %d of %v was pruned, and no other copy has it", k, deleted)
+		}
+	}
+}
+
+// checkComputed fails if a worker has computed a file although a verified copy had all labels.
 func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before, after []Folder) {
 	var size uint32
 	for _, f := range slices.Concat(before, after) {
@@ -160,9 +182,7 @@ func (s *sequence) checkComputed(made Computed, plans []*inventory.Plan, before,
 			f := find(before, c.Location)
 			hasTheLabels := f.Node == made.Node && f.good() && f.Units >= size
 			knownGood := c.Verified != nil && c.Reachable
-			usable := !c.On.Draining || WorkerOf(f.Disk) == made.Worker
-			isVerified := hasTheLabels && knownGood
-			if isVerified && usable {
+			if hasTheLabels && knownGood {
 				s.fail("%+v was computed, although %v is verified", made, f)
 			}
 		}
@@ -192,10 +212,9 @@ func (s *sequence) settle() {
 func (s *sequence) checkIdle() {
 	s.run(plenty, plenty)
 	farm, plans := s.plans()
-	room := slices.ContainsFunc(farm.Disks, func(d activation.Disk) bool { return d.Writable() })
 	for _, p := range plans {
 		hasWorkLeft := p.Complete && p.Work.Kind != 0
-		if hasWorkLeft && room {
+		if hasWorkLeft && farm.HasWritableDiskAt(p.Observed.MoveTo) {
 			s.fail("the work of %s does not end", p.Observed.Node)
 		}
 	}

@@ -109,6 +109,8 @@ type World interface {
 	Configure(id wire.NodeID, o contract.IdentityOptions)
 	SetDefault(units uint32)
 	Drain(r contract.DrainRequest)
+	Move(r contract.MoveRequest)
+	Prune(r contract.PruneRequest)
 	Initialize(id wire.NodeID)
 	SetSigning(id wire.NodeID, r signing.Reason)
 	// Restore loses all rows about data, options and drains.

@@ -51,11 +51,22 @@ type Config struct {
 	Off bool
 	// Units is the size of the identities of InitKeys; 0 is the network's minimum.
 	Units uint32
-	// RemoteWorkers is set if post-workers may outlive even a process with an ExclusiveID, and keep their tasks.
-	RemoteWorkers bool
+	// StorageListener admits workers that may outlive even a process with an ExclusiveID, and keep their tasks.
+	StorageListener StorageListener
 	// DataRoots are the directories below which operators may place that data, also over the API.
 	// Post-workers check their own settings as well; empty allows all here.
 	DataRoots postdata.Roots
 	Poet      settings.PoetClient
 	Certifier settings.CertifierClient
+}
+
+// StorageListener configures the listener for the storage workers of other machines. An empty Address is off.
+type StorageListener struct {
+	Address string
+	// Dir has the list of the workers, and the authority of their certificates.
+	Dir string
+	// Settings are the network's settings, as a file for the workers.
+	Settings []byte
+	// OwnWorker is the name of the worker in the node's process, which no other worker may have.
+	OwnWorker string
 }

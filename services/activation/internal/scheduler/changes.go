@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -40,8 +39,4 @@ func (s *Scheduler) requests() *tasks.Requests {
 func (s *Scheduler) registration(ctx context.Context, db store.Querier, id wire.NodeID) (time.Time, error) {
 	st, err := read.ScheduleOf(ctx, db, id)
 	return s.cfg.Schedules.Next(&st).Calendar(&s.cfg.Network).RoundStart(1), err
-}
-
-func (s *Scheduler) drainDisk(ctx context.Context, r contract.DrainRequest) (contract.None, error) {
-	return contract.None{}, s.tasks.Drain(ctx, r)
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/schedules"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/storagelistener"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
@@ -75,6 +76,8 @@ type Scheduler struct {
 	smesher *smeshing.Smesher
 	// listeners serve post-services; nil if none is configured, and before Start.
 	listeners *postservice.Server
+	// storage admits the storage workers of other machines.
+	storage *storagelistener.Listener
 	// settingsMu is held from reading or writing the settings until identities follow them.
 	settingsMu sync.Mutex
 	// changes wakes followChanges.
@@ -93,6 +96,7 @@ func New(cfg *config.Config, deps Deps) (*Scheduler, error) {
 		return nil, err
 	}
 	s.tasks = queue
+	s.storage = storagelistener.New(cfg.StorageListener, deps.Bus, deps.Log)
 	s.provider = &tasks.Provider{Queue: queue, Now: deps.Clock.Now}
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
 	s.poets, err = poets.New(cfg.Schedules.All, poets.Config{
@@ -148,7 +152,7 @@ func (s *Scheduler) storePoet(ctx context.Context, ref wire.PoetProofRef, encode
 // Start resumes from the rows, and opens the listeners for post-services. If it succeeds, Run must be
 // called.
 func (s *Scheduler) Start(ctx context.Context) error {
-	if s.cfg.ExclusiveID != "" && !s.cfg.RemoteWorkers {
+	if s.cfg.ExclusiveID != "" && s.cfg.StorageListener.Address == "" {
 		// Where no other activation can run, none of its workers is left either.
 		if err := s.tasks.RequeueAll(ctx); err != nil {
 			return err
@@ -160,13 +164,21 @@ func (s *Scheduler) Start(ctx context.Context) error {
 	if err := s.restoreSettings(ctx); err != nil {
 		return err
 	}
-	return s.listen()
+	if err := s.storage.Open(ctx); err != nil {
+		return err
+	}
+	if err := s.listen(); err != nil {
+		s.storage.Close()
+		return err
+	}
+	return nil
 }
 
 // Run runs the identity workers, the task queue and the listeners until ctx ends.
 func (s *Scheduler) Run(ctx context.Context) error {
 	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return s.tasks.Run(ctx) })
+	group.Go(func() error { return s.storage.Run(ctx) })
 	if s.listeners != nil {
 		group.Go(func() error { return s.listeners.Run(ctx) })
 	}
@@ -187,8 +199,7 @@ func (s *Scheduler) Serve(ctx context.Context) error {
 	_, e2 := bus.Serve(ctx, s.deps.Bus, contract.ConfigureIdentity(s.cfg.Replica), queue, s.configureIdentity)
 	_, e3 := bus.Serve(ctx, s.deps.Bus, contract.RequestData(), queue, s.requestData)
 	_, e4 := bus.Serve(ctx, s.deps.Bus, contract.SetSchedule(), queue, s.setSchedule)
-	_, e5 := bus.Serve(ctx, s.deps.Bus, contract.DrainDisk(), queue, s.drainDisk)
-	return errors.Join(e1, e2, e3, e4, e5, s.tasks.Serve(ctx))
+	return errors.Join(e1, e2, e3, e4, s.serveFarm(ctx), s.tasks.Serve(ctx))
 }
 
 // NotifyLeases implements keys.Scheduler.

@@ -35,9 +35,7 @@ func (s *Server) SetUnits(ctx context.Context, r *pb.SetUnitsRequest) (*pb.SetUn
 	if err != nil {
 		return nil, err
 	}
-	ids := store.Column(identities, func(s **activation.IdentityStep) wire.NodeID { return (*s).Node })
-	const anyDisk = ""
-	datasets, err := s.Monitor.Datasets(ctx, anyDisk, ids...)
+	datasets, err := s.Monitor.Datasets(ctx, nil, idsOf(identities)...)
 	if err != nil {
 		return nil, err
 	}
@@ -92,35 +90,28 @@ func (s *Server) checkDeletionConfirmed(r *pb.SetUnitsRequest, changes []*pb.Siz
 	return deleted, nil
 }
 
-// DrainDisk implements ActionService.
-func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.DrainDiskResponse, error) {
-	snapshot, err := s.Monitor.Complete(ctx)
-	if err != nil {
-		return nil, err
+func idsOf(identities []*activation.IdentityStep) []wire.NodeID {
+	return store.Column(identities, func(s **activation.IdentityStep) wire.NodeID { return (*s).Node })
+}
+
+// apply completes a change, and does it unless this is a dry run.
+func (s *Server) apply(
+	ctx context.Context, change *pb.Change, dryRun bool, description string, do func(context.Context) error,
+) (_ *pb.Change, err error) {
+	if !dryRun {
+		change.Action, err = s.runAndRefresh(ctx, description, do)
 	}
-	disk, err := snapshot.FindDisk(r.Disk, r.Cancel)
-	if err != nil {
-		return nil, err
-	}
-	out := new(pb.DrainDiskResponse)
-	description := fmt.Sprintf("Cancel the drain of disk %.512q", disk.Place)
-	if !r.Cancel {
-		datasets, err := s.Monitor.Datasets(ctx, disk.Name)
-		if err != nil {
-			return nil, err
-		}
-		out, err = snapshot.PlanDrain(disk, datasets)
-		if err != nil {
-			return nil, err
-		}
-		description = fmt.Sprintf("Drain disk %.512q", disk.Place)
-	}
-	if r.DryRun {
-		return out, nil
-	}
-	out.Action, err = s.runAndRefresh(ctx, description, func(ctx context.Context) error {
-		_, err := request(ctx, s.Node, contract.DrainDisk(), contract.DrainRequest{Disk: disk.Name, Cancel: r.Cancel})
+	return change, err
+}
+
+// send returns a function for apply that sends one request.
+func send[Req, Rep any](s *Server, e contract.Endpoint[Req, Rep], r Req) func(context.Context) error {
+	return func(ctx context.Context) error {
+		_, err := request(ctx, s.Node, e, r)
 		return err
-	})
-	return out, err
+	}
+}
+
+func refused(format string, args ...any) error {
+	return status.Errorf(codes.FailedPrecondition, format, args...)
 }

@@ -3,11 +3,14 @@ package actions
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
 // InitializeData implements ActionService. An identity that has only waited for a post-service so far needs units,
@@ -30,7 +33,8 @@ func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest
 	case r.Units != 0:
 		return nil, invalid("units must be empty: the size of %s is changed with SetUnits", identity.Name)
 	}
-	return s.requestData(ctx, description, contract.DataRequest{Node: identity.Node})
+	return s.runAndRefresh(ctx, description,
+		send(s, contract.RequestData(), contract.DataRequest{Node: identity.Node}))
 }
 
 // CheckData implements ActionService.
@@ -38,18 +42,65 @@ func (s *Server) CheckData(ctx context.Context, r *pb.CheckDataRequest) (*pb.Act
 	if !(r.Percent >= 0.0001 && r.Percent <= 100) { // also NaN
 		return nil, invalid("percent is %v, expected 0.0001 to 100", r.Percent)
 	}
-	identity, err := s.findIdentity(ctx, r.Identity)
+	identities, selection, err := s.identitiesToCheck(ctx, r)
 	if err != nil {
 		return nil, err
 	}
+	description := fmt.Sprintf("Check %v%% of the PoST data of %s", r.Percent, selection)
+	if r.DryRun {
+		return &pb.Action{Description: description}, nil
+	}
 	check := &contract.PostCheckInput{PerMillion: uint32(math.Round(r.Percent * 1e4))}
-	return s.requestData(ctx, fmt.Sprintf("Check %v%% of the PoST data of %s", r.Percent, nameOf(identity)),
-		contract.DataRequest{Node: identity.Node, Check: check})
+	return s.runAndRefresh(ctx, description, func(ctx context.Context) error {
+		return s.checkAll(ctx, identities, check)
+	})
 }
 
-func (s *Server) requestData(ctx context.Context, description string, r contract.DataRequest) (*pb.Action, error) {
-	return s.runAndRefresh(ctx, description, func(ctx context.Context) error {
-		_, err := request(ctx, s.Node, contract.RequestData(), r)
-		return err
-	})
+// identitiesToCheck returns the identities of a request, and their name for the audit.
+func (s *Server) identitiesToCheck(
+	ctx context.Context, r *pb.CheckDataRequest,
+) (_ []*activation.IdentityStep, selection string, _ error) {
+	snapshot, err := s.Monitor.Complete(ctx)
+	if err != nil {
+		return nil, "", err
+	}
+	if r.Disk == "" {
+		identities, err := snapshot.FindAll([]string{r.Identity})
+		if err != nil {
+			return nil, "", err
+		}
+		return identities, describeSelection(identities, []string{r.Identity}), nil
+	}
+	if r.Identity != "" {
+		return nil, "", invalid("both identity and disk are set, expected one of them")
+	}
+	disks, err := snapshot.FindDisks(r.Disk)
+	identities := snapshot.IdentitiesOn(disks)
+	if err == nil && len(identities) == 0 {
+		err = refused("no identity has its data on %.512q", r.Disk)
+	}
+	return identities, fmt.Sprintf("%d identities on %.512q", len(identities), r.Disk), err
+}
+
+// checkAll requests each check that the node accepts. An identity whose data is incomplete does not stop the others.
+func (s *Server) checkAll(
+	ctx context.Context, identities []*activation.IdentityStep, check *contract.PostCheckInput,
+) error {
+	var firstRefusal string
+	accepted := 0
+	for _, identity := range identities {
+		_, err := request(ctx, s.Node, contract.RequestData(), contract.DataRequest{Node: identity.Node, Check: check})
+		switch {
+		case err == nil:
+			accepted++
+		case len(identities) == 1 || !errors.Is(err, bus.Conflict):
+			return err
+		default:
+			firstRefusal = cmp.Or(firstRefusal, identity.Name+": "+statusOf(err).Message())
+		}
+	}
+	if firstRefusal != "" {
+		return refused("%d of %d identities are checked; %s", accepted, len(identities), firstRefusal)
+	}
+	return nil
 }

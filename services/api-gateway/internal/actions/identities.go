@@ -33,14 +33,21 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 	if err != nil {
 		return nil, err
 	}
-	names, err := s.namesOf(ctx, r)
+	names, err := s.namesOf(ctx, r, maxAdded)
 	if err != nil {
 		return nil, err
 	}
+	return s.runAndRefresh(ctx, describeAddition(r, names), s.addAll(r, names, coinbase))
+}
+
+// addAll returns the function that adds the identities of a request.
+func (s *Server) addAll(
+	r *pb.AddIdentitiesRequest, names []string, coinbase *wire.Address,
+) func(context.Context) error {
 	options := &contract.IdentityOptions{
 		Units: r.Units, Coinbase: coinbase, Placement: r.Placement, Schedule: r.Schedule,
 	}
-	return s.runAndRefresh(ctx, describeAddition(r, names), func(ctx context.Context) error {
+	return func(ctx context.Context) error {
 		for i, name := range names {
 			if failure := statusOf(s.add(ctx, name, options)); failure != nil {
 				return status.Errorf(failure.Code(), "%d of %d identities were added; %s: %s",
@@ -48,7 +55,7 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 			}
 		}
 		return nil
-	})
+	}
 }
 
 // describeAddition returns the audit's text for new identities. Generated names are shown as a range.
@@ -75,15 +82,15 @@ func describeAddition(r *pb.AddIdentitiesRequest, names []string) string {
 }
 
 // namesOf returns the names of the key files that a request adds.
-func (s *Server) namesOf(ctx context.Context, r *pb.AddIdentitiesRequest) ([]string, error) {
+func (s *Server) namesOf(ctx context.Context, r *pb.AddIdentitiesRequest, most int) ([]string, error) {
 	for _, name := range r.Names {
 		if stem, ok := strings.CutSuffix(name, ".key"); !ok || !validPrefix.MatchString(stem) {
 			return nil, invalid("name is %.60q, expected up to 40 letters, digits, - and _, and then .key", name)
 		}
 	}
 	switch count := cmp.Or(len(r.Names), int(r.Count)); {
-	case count < 1 || count > maxAdded:
-		return nil, invalid("count is %d, expected 1 to %d", count, maxAdded)
+	case count < 1 || count > most:
+		return nil, invalid("count is %d, expected 1 to %d", count, most)
 	case len(r.Names) > 0:
 		return r.Names, nil
 	case !validPrefix.MatchString(r.Prefix):

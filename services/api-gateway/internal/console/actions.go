@@ -35,14 +35,14 @@ func (c *Console) audit(ctx context.Context, r *request) (any, error) {
 }
 
 // formOf returns the form of an address, with what the user has entered. A link can fill in only
-// the identity: it must not suggest a coinbase.
+// the identity or the disk: it must not suggest a coinbase.
 func (c *Console) formOf(r *request) (form, error) {
 	for _, f := range c.forms(r.snapshot.Status) {
 		if f.Name != r.text("id") {
 			continue
 		}
 		for i, field := range f.Fields {
-			if r.Method == http.MethodPost || field.Name == "identity" {
+			if r.Method == http.MethodPost || field.Name == "identity" || field.Name == "disk" {
 				f.Fields[i].Value = r.text(field.Name)
 			}
 		}
@@ -54,32 +54,48 @@ func (c *Console) formOf(r *request) (form, error) {
 type formView struct {
 	form
 	Failure string
+	// Result is that of a preview, or has a secret that the audit must not show; nil if there is none.
+	Result *pb.Change
+	// AwaitsPreview is set while a form has nothing to confirm yet.
+	AwaitsPreview bool
 }
 
-// actionPage returns the page of forms, with the failure of the last attempt if there is one.
-func (c *Console) actionPage(failure error) page {
+// actionPage returns the page of forms, with the result or the failure of the last attempt if there is one.
+func (c *Console) actionPage(result *pb.Change, failure error) page {
 	return page{"action", "Confirm", "Actions", func(_ context.Context, r *request) (any, error) {
 		f, err := c.formOf(r)
-		return formView{f, status.Convert(failure).Message()}, err
+		view := formView{form: f, Failure: status.Convert(failure).Message()}
+		if failure == nil {
+			view.Result = result
+		}
+		for i := range f.Fields {
+			if f.Fields[i].IsConfirmation {
+				f.Fields[i].Value = fmt.Sprint(view.Result.GetDeletable())
+				view.AwaitsPreview = view.Result == nil
+			}
+		}
+		return view, err
 	}}
 }
 
-// action leads to the audit, or shows the form again with the reason of the failure.
+// action leads to the audit, or shows the form again with a preview, a secret, or the reason of the failure.
 func (c *Console) action(w http.ResponseWriter, r *request) {
 	done, err := c.perform(r)
-	if err == nil {
+	if err == nil && done.Action != nil && done.Command == "" {
 		extendDeadline(w)
-		http.Redirect(w, r.Request, fmt.Sprintf("/actions?done=%d", done.Id), http.StatusSeeOther)
+		http.Redirect(w, r.Request, fmt.Sprintf("/actions?done=%d", done.Action.Id), http.StatusSeeOther)
 		return
 	}
 	r.parseErr = nil // the form is shown again with the error, and not replaced by an error page
-	f := c.load(r, c.actionPage(err))
-	f.code, _ = describe(err)
+	f := c.load(r, c.actionPage(done, err))
+	if err != nil {
+		f.code, _ = describe(err)
+	}
 	c.write(w, f)
 }
 
 // perform runs the action of a submitted form in the user's name, if the user is an operator.
-func (c *Console) perform(r *request) (*pb.Action, error) {
+func (c *Console) perform(r *request) (*pb.Change, error) {
 	if !r.user.Operator() {
 		c.refused.WithLabelValues("role").Inc()
 		return nil, status.Error(codes.PermissionDenied, "nothing was done: actions need the operator's role")

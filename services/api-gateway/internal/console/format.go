@@ -123,6 +123,7 @@ var wording = map[string]string{
 	monitor.Attention: "needs attention",
 	"PostInit":        "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work",
 	"PostDelete": "Delete data", "PostCheck": "Check data", "PostRepair": "Repair data", "PostRehearse": "Rehearsal",
+	"PostHide": "Hide unused copy", "PostChecksum": "Verify copy",
 }
 
 // words spells out a name for people: the kind or the state of a task or a transaction, or a filter by state.

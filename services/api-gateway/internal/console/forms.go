@@ -23,20 +23,37 @@ type form struct {
 	Fields  []field
 	// Risky actions can cost rewards.
 	Risky bool
-	do    func(context.Context, *request) (*pb.Action, error)
+	// HasPreview is set if the form can be submitted as a dry run.
+	HasPreview bool
+	do         func(context.Context, *request) (*pb.Change, error)
 }
 
 type field struct {
 	Name, Label, Help, Value string
 	Optional                 bool
-	Choices                  []string
+	// IsConfirmation marks a hidden field that the preview fills in. Without it, only the preview can be submitted.
+	IsConfirmation bool
+	Choices        []string
 }
 
-// submit calls a method of ActionService, unless a field does not parse.
+// submit is submitChange for a method that returns only its action.
 func submit[T any](
 	call func(context.Context, *T) (*pb.Action, error), parse func(*request, *T),
-) func(context.Context, *request) (*pb.Action, error) {
-	return func(ctx context.Context, r *request) (*pb.Action, error) {
+) func(context.Context, *request) (*pb.Change, error) {
+	return submitChange(func(ctx context.Context, in *T) (*pb.Change, error) {
+		action, err := call(ctx, in)
+		if isDryRun := err == nil && action.Id == 0; isDryRun {
+			return &pb.Change{Effects: []string{action.Description + "."}}, nil
+		}
+		return &pb.Change{Action: action}, err
+	}, parse)
+}
+
+// submitChange calls a method of ActionService, unless a field does not parse.
+func submitChange[T any](
+	call func(context.Context, *T) (*pb.Change, error), parse func(*request, *T),
+) func(context.Context, *request) (*pb.Change, error) {
+	return func(ctx context.Context, r *request) (*pb.Change, error) {
 		in := new(T)
 		if parse != nil {
 			parse(r, in)
@@ -49,7 +66,8 @@ func submit[T any](
 }
 
 func (c *Console) forms(now *pb.Status) []form {
-	return slices.Concat(c.smeshingForms(now), c.dataForms(), []form{c.scheduleForm(), c.logForm(), c.webhookForm()})
+	return slices.Concat(c.smeshingForms(now), c.dataForms(), c.diskForms(), c.moveForms(), c.workerForms(),
+		[]form{c.scheduleForm(), c.logForm(), c.webhookForm()})
 }
 
 func (c *Console) smeshingForms(now *pb.Status) []form {
@@ -152,15 +170,20 @@ func (c *Console) dataForms() []form {
 				"No file is changed.", "The result appears among the identity's tasks; damage also on the overview.",
 		},
 		Fields: []field{
-			identity, {
+			{Name: "identity", Label: "Identities", Help: "A name, an id or a pattern like rack7-*.", Optional: true},
+			{Name: "disk", Label: "Or a disk", Help: "WORKER:DISK, or a storage worker.", Optional: true},
+			{
 				Name: "percent", Label: "Percent of the labels", Help: "0.0001 to 100.",
 				Value: fmt.Sprintf("%.3g", max(0.0001, min(100, 1e6/float64(p.LabelsPerUnit)))),
 			},
 		},
 		do: submit(c.Actions.CheckData, func(r *request, in *pb.CheckDataRequest) {
 			in.Identity = r.text("identity")
+			in.Disk = r.text("disk")
 			in.Percent = r.decimal("percent")
+			in.DryRun = r.isPreview()
 		}),
+		HasPreview: true,
 	}}
 }
 

@@ -156,7 +156,7 @@ func (c *Console) routes() http.Handler {
 		"/atxs":              {"atxs", "ATXs", "Explorer", c.atxs},
 		"/atxs/{id}":         {"atx", "ATX", "Explorer", c.activation},
 		"/actions":           {"actions", "Actions", "Actions", c.audit},
-		"/actions/{id}":      c.actionPage(nil),
+		"/actions/{id}":      c.actionPage(nil, nil),
 		"/":                  failedPage(notFound("The console has no page with this address.")),
 	} {
 		mux.Handle("GET "+pattern, c.authenticated(func(w http.ResponseWriter, r *request) { c.serve(w, r, p) }))

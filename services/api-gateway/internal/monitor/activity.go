@@ -117,10 +117,11 @@ func (v *FarmView) isStalled(task *activation.Task) bool {
 	proofsOnDevice := v.sameDevice(task, contract.PostProve)
 	switch task.Kind {
 	case contract.PostInit:
-		moving := task.MovingTo != ""
+		// The disk of a move is its source, and a proof on its target pauses it too.
+		mayYieldOnTarget := task.MovingTo != "" && v.activity.running[selector{kind: contract.PostProve}]
 		yieldsToProofs := v.activity.running[proofsOnDevice] || v.activity.advancing[proofsOnDevice]
 		gpusServeOthers := v.activity.advancing[sameKind(task)]
-		return !moving && !yieldsToProofs && !gpusServeOthers
+		return !mayYieldOnTarget && !yieldsToProofs && !gpusServeOthers
 	case contract.PostProve:
 		solvesK2Pow := task.Done == 0 // a proof reads nothing until it has its proof of work
 		return !solvesK2Pow && !v.activity.advancing[proofsOnDevice]

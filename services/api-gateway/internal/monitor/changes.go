@@ -17,15 +17,20 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// Datasets reads the PoST data of some identities, and of all identities with data on the named disk.
-func (m *Monitor) Datasets(ctx context.Context, disk string, ids ...wire.NodeID) ([]activation.Dataset, error) {
+// Datasets reads the PoST data of some identities, and of all identities with data on some disks.
+func (m *Monitor) Datasets(
+	ctx context.Context, disks []*activation.Disk, ids ...wire.NodeID,
+) ([]activation.Dataset, error) {
 	var datasets []activation.Dataset
-	err := m.node.Snapshot(ctx, func(q store.Querier) error {
-		onDisk, err := activation.OnDisk(ctx, q, disk)
-		if err != nil {
-			return err
+	err := m.node.Snapshot(ctx, func(q store.Querier) (err error) {
+		for _, disk := range disks {
+			onDisk, err := activation.OnDisk(ctx, q, disk.Name)
+			if err != nil {
+				return err
+			}
+			ids = append(ids, onDisk...)
 		}
-		datasets, err = activation.Datasets(ctx, q, append(onDisk, ids...))
+		datasets, err = activation.Datasets(ctx, q, ids)
 		return err
 	})
 	return datasets, node.Failed(err)
@@ -43,7 +48,7 @@ func (v *FarmView) PlanUnits(
 	}
 	var changes []*pb.SizeChange
 	for _, identity := range identities {
-		change, err := v.planResize(identity, plans[identity.Node], units)
+		change, err := v.planResize(farm, identity, plans[identity.Node], units)
 		if err != nil {
 			return nil, err
 		}
@@ -54,7 +59,7 @@ func (v *FarmView) PlanUnits(
 
 // planResize returns what a new size does to one identity, and reserves the room for it on the plan's disk.
 func (v *FarmView) planResize(
-	step *activation.IdentityStep, plan *inventory.Plan, units uint32,
+	farm *inventory.Farm, step *activation.IdentityStep, plan *inventory.Plan, units uint32,
 ) (*pb.SizeChange, error) {
 	if !worksHere(step.Step) {
 		return nil, status.Errorf(codes.FailedPrecondition, "%s does not work on this node: %s", step.Name, step.Step)
@@ -76,14 +81,14 @@ func (v *FarmView) planResize(
 	// ATX.
 	change.AfterFirstAtx = plan.Observed.ATXUnits == 0 && change.From != change.To
 	change.Bytes, change.Deletable = plan.Resizing(units)
-	if refusal := v.reserveRoom(plan, units); refusal != "" {
+	if refusal := v.reserveRoom(farm, plan, units); refusal != "" {
 		return nil, status.Errorf(codes.FailedPrecondition, "the disk %s of %s: %s", placeOf(disk), step.Name, refusal)
 	}
 	return change, nil
 }
 
 // reserveRoom counts a new size on the disk of a plan. If the data on that disk cannot be resized, it returns why.
-func (v *FarmView) reserveRoom(plan *inventory.Plan, units uint32) (refusal string) {
+func (v *FarmView) reserveRoom(farm *inventory.Farm, plan *inventory.Plan, units uint32) (refusal string) {
 	if units == plan.Units && plan.Growing == 0 { // nothing changes on the disk
 		return ""
 	}
@@ -100,57 +105,6 @@ func (v *FarmView) reserveRoom(plan *inventory.Plan, units uint32) (refusal stri
 		diskError := v.rows.describeDisk(disk).Error // an unavailable disk has no room either
 		return cmp.Or(diskError, fmt.Sprintf("has room for %d more units, not %d", freeUnits, moreUnits))
 	}
-	disk.Units += moreUnits
+	activation.Reserve(farm.Disks, disk, moreUnits)
 	return ""
-}
-
-// PlanDrain is the dry run of a drain. It counts the identities on the disk whose data would be copied, would be
-// initialized again, or would find no room. It ignores new data that waits for a disk, because moves go first.
-func (v *FarmView) PlanDrain(disk *activation.Disk, datasets []activation.Dataset) (*pb.DrainDiskResponse, error) {
-	if warning := v.rows.cloneWarning(disk); warning != "" {
-		return nil, status.Errorf(codes.FailedPrecondition, "both disks would be drained: %s", warning)
-	}
-	farm := v.rows.farmOf(v.rows.schedulableDisks()) // a copy, which we may change
-	source := activation.DiskAt(farm.Disks, disk.Location())
-	source.Draining = true
-
-	out := new(pb.DrainDiskResponse)
-	var plans []*inventory.Plan
-	for i := range datasets {
-		plan := farm.Decide(&datasets[i])
-		plans = append(plans, plan)
-		// On a draining disk, a plan's task is the move. If another disk has a full copy already, the move needs no
-		// task, and only ByCopying is set.
-		moves := plan.Home == source && (needsTask(plan) || plan.ByCopying)
-		if !moves {
-			continue
-		}
-		hasTarget := reserveTarget(farm, plan)
-		switch {
-		case !hasTarget:
-			out.WithoutRoom++
-		case plan.ByCopying && plan.Complete: // incomplete data needs computing, even if a part is copied
-			out.Copied++
-		default:
-			out.Initialized++
-		}
-	}
-	out.Obstacle = farm.Removal(source, plans).Obstacle
-	return out, nil
-}
-
-func needsTask(plan *inventory.Plan) bool { return plan.Work.Kind != 0 }
-
-// reserveTarget chooses a disk for a move that has none yet, and counts the data there. It returns false if no disk has
-// room.
-func reserveTarget(farm *inventory.Farm, plan *inventory.Plan) bool {
-	if !needsTask(plan) || plan.Work.Target.Disk != "" {
-		return true
-	}
-	target := plan.Demand().Target(farm.Disks, farm.Disks, farm.Unit, farm.Now)
-	if target == nil {
-		return false
-	}
-	target.Units += uint64(plan.Units)
-	return true
 }

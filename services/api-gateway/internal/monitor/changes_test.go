@@ -34,7 +34,7 @@ func (r *farmRows) copyOn(disk int) activation.Copy {
 	at.Dir = "/data"
 	return activation.Copy{
 		Labels: activation.Labels{Location: at, Commitment: wire.ATXID{1}, Units: 4, Complete: true},
-		Bytes:  size, Extent: size, Verified: &r.now,
+		ID:     int64(1 + disk), Bytes: size, Extent: size, Verified: &r.now,
 	}
 }
 
@@ -135,8 +135,8 @@ func TestChanges_LabelsOfAGrowthAreNamed(t *testing.T) {
 
 func TestChanges_Drain(t *testing.T) {
 	f := withData()
-	planned := func() *pb.DrainDiskResponse {
-		plan, err := newFarmView(f).PlanDrain(&f.disks[0], f.datasets)
+	planned := func() *Moves {
+		plan, err := newFarmView(f).PlanDrain([]*activation.Disk{&f.disks[0]}, contract.DrainRequest{}, f.datasets)
 		require.NoError(t, err)
 		return plan
 	}
@@ -177,6 +177,7 @@ func TestDrain_EndsOnlyWithAVerifiedCopy(t *testing.T) {
 			}
 			require.False(t, removable(), state)
 			h.Copies[0].Origin = 5
+			h.Copies[0].SpareFor = f.copyOn(1).ID
 			for why, spoil := range map[string]func(*activation.Copy){
 				"not sampled":      func(c *activation.Copy) { c.Verified = nil },
 				"sampled long ago": func(c *activation.Copy) { c.Due = true },
@@ -189,6 +190,9 @@ func TestDrain_EndsOnlyWithAVerifiedCopy(t *testing.T) {
 				require.False(t, removable(), why)
 			}
 			h.Copies[1] = f.copyOn(1)
+			h.Copies[0].SpareFor = 0
+			require.False(t, removable(), "the new copy was not verified without the old one")
+			h.Copies[0].SpareFor = h.Copies[1].ID
 			require.True(t, removable(), state)
 			listed := newFarmView(f).Work(0).Copies
 			old := listed[len(listed)-1]
@@ -203,10 +207,10 @@ func TestDrain_EndsOnlyWithAVerifiedCopy(t *testing.T) {
 func TestFindDisk_PrefersTheMissingOne(t *testing.T) {
 	f := withData()
 	f.disks[1].Place, f.disks[1].Mounted = f.disks[0].Place, false
-	found, err := newFarmView(f).FindDisk("rack1:a", false)
+	found, err := newFarmView(f).FindDisk("rack1:a", AwaitsDrain)
 	require.NoError(t, err)
 	require.Equal(t, "b", found.Name)
 	f.disks[1].Place.Worker = "rack2"
-	_, err = newFarmView(f).FindDisk("a", false)
+	_, err = newFarmView(f).FindDisk("a", AwaitsDrain)
 	require.ErrorContains(t, err, "several disks")
 }

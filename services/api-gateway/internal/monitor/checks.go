@@ -71,7 +71,9 @@ func (v *FarmView) runHealthChecks() {
 	v.adviseOnLateProofs()
 
 	v.raiseForPlaces(problems.DiskUnavailable, v.unavailableDisks())
+	v.raiseForPlaces(problems.DriveFailing, v.failingDrives())
 	v.raiseForPlaces(problems.WorkerLost, v.lostWorkers())
+	v.raiseForPlaces(problems.WorkerRefused, v.refusedWorkers())
 	v.raiseForPlaces(problems.PostDataWithoutKey, v.keylessDirectories())
 	v.checkDiskSpeeds()
 }

@@ -45,10 +45,13 @@ func (v *FarmView) checkTasks(all findings) {
 }
 
 func (v *FarmView) whyUnschedulable(task *activation.Task) string {
-	needsFirstDisk := task.Disk == "" && !task.IsRecovery
+	needsFirstDisk := task.Disk == "" && !task.IsRecovery && task.MoveTo == ""
 	placement := v.Identity(task.Node).GetOptions().GetPlacement()
 	if err := v.CheckPlacement(placement); err != nil && needsFirstDisk {
 		return err.Error()
+	}
+	if fitsOnlyOnOwnDevice(v.demandOf(task), v.rows.farmOf(v.plannedDisks)) {
+		return sameDeviceHint
 	}
 	return fmt.Sprintf("no disk that it may use has room for %d units", task.Units)
 }
@@ -82,7 +85,7 @@ func (v *FarmView) unavailableDisks() (places []string) {
 		row := &v.rows.disks[i]
 		workerReportsError := row.Status.Error != "" && v.rows.isWorkerUp(row.Seen)
 		if workerReportsError || v.isNeeded(row) {
-			places = append(places, disk.Place+" ("+disk.Error+")")
+			places = append(places, strings.TrimSpace(disk.Place+" ("+disk.Error+") "+disk.DrivesText()))
 		}
 	}
 	return places
@@ -101,6 +104,32 @@ func (v *FarmView) lostWorkers() (places []string) {
 	for _, worker := range v.work.Workers {
 		if worker.UnavailableSince != nil {
 			places = append(places, worker.Name+" at "+worker.Place)
+		}
+	}
+	return places
+}
+
+// refusedWorkers names the storage workers whose disks the node does not accept, or cannot tell apart.
+func (v *FarmView) refusedWorkers() (places []string) {
+	for i := range v.rows.workers {
+		if worker := &v.rows.workers[i]; worker.Refusal != "" && v.rows.isWorkerUp(worker.Seen) {
+			places = append(places, worker.Place+" ("+worker.Refusal+")")
+		}
+	}
+	for _, name := range v.rows.namesInUseTwice() {
+		places = append(places, name+" (two storage workers run with this name)")
+	}
+	return places
+}
+
+// failingDrives names the disks whose drives fail their health check, until all their labels are on other disks.
+func (v *FarmView) failingDrives() (places []string) {
+	for _, disk := range v.work.Disks {
+		isDrained := disk.Drain != nil && disk.Drain.Done == disk.Drain.Total
+		for _, drive := range disk.Drives {
+			if drive.Failing && disk.Error == "" && !isDrained {
+				places = append(places, disk.Place+" ("+drive.Text()+")")
+			}
 		}
 	}
 	return places

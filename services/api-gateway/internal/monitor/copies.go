@@ -6,9 +6,15 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -87,7 +93,22 @@ func (v *FarmView) addDrains(farm *inventory.Farm, plans []*inventory.Plan) {
 		total := max(row.DrainUnits*farm.Unit, removal.Left)
 		disk.Drain = &pb.Progress{Done: total - removal.Left, Total: total}
 		disk.DrainObstacle = removal.Obstacle
+		disk.DrainVerifying = uint32(removal.Verifying)
+		disk.Drain.PerSecond = v.rows.bytesLeavingPerSecond(row)
+		if end := outlook.End(v.rows.now, float64(removal.Left), disk.Drain.PerSecond); !end.IsZero() {
+			disk.Drain.Eta = timestamppb.New(end)
+		}
 	}
+}
+
+// bytesLeavingPerSecond returns the present speed of all moves off a disk.
+func (r *farmRows) bytesLeavingPerSecond(disk *activation.Disk) (speed float64) {
+	for _, task := range r.openTasks(contract.PostInit) {
+		if task.Disk == disk.Name && r.isRunning(task) {
+			speed += task.PerSecond * post.LabelSize
+		}
+	}
+	return speed
 }
 
 // copyState classifies a copy for the API. The first case that applies decides.
@@ -113,7 +134,7 @@ func (v *FarmView) copyState(plan *inventory.Plan, dataCopy *inventory.Copy) str
 	}
 }
 
-// describeCopy converts a copy. Its note says whether it may be deleted, and what is wrong with it.
+// describeCopy converts a copy. Its note says what becomes of it, and what is wrong with it.
 func (v *FarmView) describeCopy(plan *inventory.Plan, dataCopy *inventory.Copy) *pb.Copy {
 	out := &pb.Copy{
 		Place:     placeOf(dataCopy.On),
@@ -122,18 +143,44 @@ func (v *FarmView) describeCopy(plan *inventory.Plan, dataCopy *inventory.Copy) 
 		Bytes:     dataCopy.Bytes,
 		Verified:  optionalTimestamp(dataCopy.Verified),
 		Spare:     dataCopy.NeededBecause == "",
+		Note:      noteOn(plan, dataCopy),
 	}
 	if owner := plan.Observed.Node; owner != (wire.NodeID{}) {
 		out.Identity = hex.EncodeToString(owner[:])
 		out.IdentityName = v.Identity(owner).GetName()
 	}
-	if out.Spare {
-		out.Note = `its labels can be deleted with "smeshery post reset"` // unlike rm, that keeps a key beside them
-	} else {
-		out.Note = "keep it: " + dataCopy.NeededBecause
-	}
 	if flaw := cmp.Or(dataCopy.Flaw, dataCopy.Failure); flaw != "" {
 		out.Note += "; " + strings.TrimPrefix(flaw, dataCopy.Dir+": ")
 	}
 	return out
+}
+
+// noteOn never tells an operator to delete files. Only the node can verify that a copy is spare when it deletes it.
+func noteOn(plan *inventory.Plan, dataCopy *inventory.Copy) string {
+	isConfirmed := dataCopy.Deletable > 0
+	switch {
+	case !dataCopy.Redundant, dataCopy.Obstacle != "", !dataCopy.CanBeHidden():
+		return "keep it: " + whyNotPruned(dataCopy)
+	case dataCopy.Bytes == 0:
+		return "it has no labels"
+	case dataCopy == plan.Verifying && isConfirmed:
+		return "the node verifies the copy in use without it, and then deletes it"
+	case dataCopy == plan.Verifying:
+		return "the node verifies the copy in use without it"
+	case isConfirmed:
+		return "the node deletes it after a verification of the copy in use, which waits for a sample or a proof"
+	default:
+		return `"smeshery disk prune" verifies the copy in use without it, and then deletes it`
+	}
+}
+
+func whyNotPruned(dataCopy *inventory.Copy) string {
+	switch {
+	case !dataCopy.Redundant || dataCopy.Obstacle != "":
+		return dataCopy.NeededBecause
+	case !dataCopy.Reachable:
+		return "no running worker has its disk"
+	default:
+		return "its disk cannot be written"
+	}
 }

@@ -3,14 +3,11 @@ package monitor
 import (
 	"cmp"
 	"fmt"
-	"slices"
-
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // diskView is the message of a disk, with its row and with what follows from the other rows.
@@ -64,6 +61,7 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 		Identities:    row.Identities,
 		Bytes:         row.Units * r.unitBytes(),
 		UnusedBytes:   row.UnusedBytes,
+		Drives:        store.Column(reported.Drives, describeDrive),
 	}
 	switch {
 	case !row.Mounted && reported.Error == "":
@@ -73,6 +71,10 @@ func (r *farmRows) describeDisk(row *activation.Disk) *pb.Disk {
 		disk.Room = 0
 	}
 	return disk
+}
+
+func describeDrive(d *contract.Drive) *pb.Drive {
+	return &pb.Drive{Name: d.Name, Model: d.Model, Serial: d.Serial, ByPath: d.ByPath, Failing: d.Failing}
 }
 
 // cloneWarning names another place at which a disk with the same name is mounted; empty if there is none.
@@ -103,41 +105,9 @@ func (v *FarmView) addToDisk(step *activation.IdentityStep, diskName string) {
 	}
 }
 
-// FindDisk returns the disk that an operator names, as WORKER:DISK or as DISK. Two disks can have the same place: a
-// missing disk and its replacement. FindDisk then prefers the missing disk, or with preferDraining the draining disk.
-func (v *FarmView) FindDisk(text string, preferDraining bool) (*activation.Disk, error) {
-	var found *activation.Disk
-	for i := range v.rows.disks {
-		disk := &v.rows.disks[i]
-		names := []string{disk.Place.String(), placeOf(disk), disk.Place.Disk}
-		if disk.Name == "" || !slices.Contains(names, text) {
-			continue
-		}
-		if found != nil && found.Place != disk.Place {
-			return nil, status.Errorf(codes.InvalidArgument, "several disks have the name %.80q; use WORKER:DISK", text)
-		}
-		if found == nil || isPreferred(disk, found, preferDraining) {
-			found = disk
-		}
-	}
-	if found == nil {
-		return nil, status.Errorf(codes.NotFound, `disk %.80q is not known; see "smeshery node disks"`, text)
-	}
-	return found, nil
-}
-
-// isPreferred reports whether FindDisk prefers a disk to another disk at the same place.
-func isPreferred(disk, other *activation.Disk, preferDraining bool) bool {
-	if preferDraining {
-		return disk.Draining
-	}
-	otherAwaitsDrain := !other.Mounted && !other.Draining
-	return !disk.Mounted && !otherAwaitsDrain
-}
-
 // workerName leaves out the name that a node in one process has for its machine.
 func workerName(name string) string {
-	if name == "sole" {
+	if name == contract.SoleProcess {
 		return ""
 	}
 	return name
@@ -151,4 +121,10 @@ func withWorker(worker, name string) string {
 	return contract.Place{Worker: worker, Disk: name}.String()
 }
 
-func placeOf(d *activation.Disk) string { return withWorker(workerName(d.Place.Worker), d.Place.Disk) }
+func placeOf(d *activation.Disk) string { return placeName(d.Place.String()) }
+
+// placeName returns WORKER:DISK as operators see it.
+func placeName(text string) string {
+	place := contract.ParsePlace(text)
+	return withWorker(workerName(place.Worker), place.Disk)
+}

@@ -56,6 +56,7 @@ func newFarmView(rows *farmRows) *FarmView {
 	v.addWork()
 	v.simulatePlacement()
 	v.addPlans()
+	v.addMachines()
 	v.runHealthChecks()
 	v.addTotals()
 	return v

@@ -4,8 +4,12 @@ import (
 	"fmt"
 	"slices"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/pkg/post"
 )
 
 // CheckPlacement returns an error for a placement that names no disk, not even a missing disk.
@@ -13,7 +17,7 @@ func (v *FarmView) CheckPlacement(text string) error {
 	if text == "" || slices.ContainsFunc(v.rows.disks, func(d activation.Disk) bool { return d.Place.Matches(text) }) {
 		return nil
 	}
-	return fmt.Errorf(`the placement %.80q names no storage worker or disk that "smeshery node disks" lists`, text)
+	return fmt.Errorf(`the placement %.80q names no storage worker or disk that "smeshery disk list" lists`, text)
 }
 
 // schedulableDisks returns a copy of the disks, in which a disk without a running worker has no room.
@@ -34,6 +38,7 @@ func (v *FarmView) simulatePlacement() {
 	v.plannedDisks = rows.schedulableDisks()
 	v.unschedulable = make(map[int64]bool)
 	anyWorkerUp := slices.ContainsFunc(rows.disks, func(d activation.Disk) bool { return rows.isWorkerUp(d.Seen) })
+	unwritten := make(map[*activation.Disk][]*activation.Task)
 	for _, task := range v.initsInPlacementOrder() {
 		if v.waitsForItsDisk(task) {
 			continue
@@ -43,15 +48,41 @@ func (v *FarmView) simulatePlacement() {
 			v.unschedulable[task.ID] = anyWorkerUp // otherwise workers are missing, and not room
 			continue
 		}
-		target.Units += uint64(v.unitsToReserve(task, target))
+		activation.Reserve(v.plannedDisks, target, uint64(v.unitsToReserve(task, target)))
+		unwritten[target] = append(unwritten[target], task)
 		v.work.LabelsToInitialize += v.labelsToCompute(task, target)
 	}
+	v.addFillings(unwritten)
 	if rows.runningTaskMayNeedGPU() { // at 0 the GPU workers would be stopped
 		v.work.LabelsToInitialize = max(1, v.work.LabelsToInitialize)
 	}
 }
 
-// initsInPlacementOrder returns the open PostInit tasks. The tasks that move data off a draining disk come first.
+// addFillings shows on each planned disk how far the tasks are that write to it, and when the last of them ends.
+func (v *FarmView) addFillings(tasksByTarget map[*activation.Disk][]*activation.Task) {
+	ends := make(map[int64]*timestamppb.Timestamp)
+	for _, task := range v.queue {
+		ends[task.Id] = task.Progress.Eta
+	}
+	for i := range v.plannedDisks {
+		target := &v.plannedDisks[i]
+		if len(tasksByTarget[target]) == 0 {
+			continue
+		}
+		filling := &pb.Progress{Total: (target.Units + target.UnusedUnits) * v.rows.unitBytes()}
+		filling.Done = filling.Total
+		for _, task := range tasksByTarget[target] {
+			left := saturatingSub(v.rows.labels(task.Units), task.Done) * post.LabelSize
+			filling.Done = saturatingSub(filling.Done, left)
+			if end := ends[task.ID]; end != nil && end.AsTime().After(filling.Eta.AsTime()) {
+				filling.Eta = end
+			}
+		}
+		v.work.Disks[i].Filling = filling
+	}
+}
+
+// initsInPlacementOrder returns the open PostInit tasks. The tasks that move data come first.
 func (v *FarmView) initsInPlacementOrder() []*activation.Task {
 	var moves, others []*activation.Task
 	for _, task := range v.rows.openTasks(contract.PostInit) {
@@ -64,9 +95,10 @@ func (v *FarmView) initsInPlacementOrder() []*activation.Task {
 	return append(moves, others...)
 }
 
-// isMove reports whether a task moves data off a draining disk.
+// isMove reports whether a task moves data to another disk.
 func (v *FarmView) isMove(task *activation.Task) bool {
-	return task.Kind == contract.PostInit && v.disks[task.Disk].isDraining()
+	home := v.disks[task.Disk]
+	return task.Kind == contract.PostInit && home != nil && home.row.MustBeLeft(task.MoveTo)
 }
 
 // waitsForItsDisk reports whether a PostInit is bound to a disk, and cannot run until that disk or its data is back.
@@ -82,7 +114,11 @@ func (v *FarmView) waitsForItsDisk(task *activation.Task) bool {
 
 // targetOf returns the planned disk to which a PostInit writes; nil if no disk has room.
 func (v *FarmView) targetOf(task *activation.Task) *activation.Disk {
-	demand := activation.Demand{
+	return v.demandOf(task).Target(v.plannedDisks, v.plannedDisks, v.rows.unitBytes(), v.rows.now)
+}
+
+func (v *FarmView) demandOf(task *activation.Task) *activation.Demand {
+	return &activation.Demand{
 		Units:      task.Units,
 		Dir:        task.Dir,
 		Placement:  v.Identity(task.Node).GetOptions().GetPlacement(),
@@ -90,8 +126,8 @@ func (v *FarmView) targetOf(task *activation.Task) *activation.Disk {
 		MovingTo:   activation.Location{Disk: task.MovingTo},
 		Reserved:   task.Reserved,
 		IsRecovery: task.IsRecovery,
+		MoveTo:     task.MoveTo,
 	}
-	return demand.Target(v.plannedDisks, v.plannedDisks, v.rows.unitBytes(), v.rows.now)
 }
 
 // unitsToReserve returns how many units of a PostInit do not count on its target yet.
@@ -121,7 +157,7 @@ func (v *FarmView) labelsToCompute(task *activation.Task, target *activation.Dis
 		return saturatingSub(total, task.Done)
 	case !v.isMove(task): // a growth, which keeps the existing labels
 		return saturatingSub(total, max(task.Done, v.rows.labels(identity.Units)))
-	case v.disks[task.Disk].row.CopiesTo(target, v.rows.now): // a move that copies the files
+	case v.disks[task.Disk].row.Expected(v.rows.now): // a move that copies the files
 		return 0
 	default: // a move that computes the labels again
 		return saturatingSub(total, task.Done)

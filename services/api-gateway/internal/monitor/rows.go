@@ -154,5 +154,6 @@ func (r *farmRows) unitBytes() uint64 { return r.labels(1) * post.LabelSize }
 
 // farmOf returns the input with which package inventory decides about the data on some disks.
 func (r *farmRows) farmOf(disks []activation.Disk) *inventory.Farm {
-	return &inventory.Farm{Disks: disks, Now: r.now, Unit: r.unitBytes()}
+	epoch := r.network.LayerDuration * time.Duration(r.network.LayersPerEpoch)
+	return &inventory.Farm{Disks: disks, Now: r.now, Unit: r.unitBytes(), Epoch: epoch}
 }

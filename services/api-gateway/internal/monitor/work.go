@@ -30,6 +30,7 @@ func (v *FarmView) Work(offset uint32) *pb.Work {
 		Ended:              v.work.Ended,
 		Workers:            v.work.Workers,
 		Disks:              v.work.Disks,
+		StorageWorkers:     v.work.StorageWorkers,
 		LabelsToInitialize: v.work.LabelsToInitialize,
 		K2Pow:              v.work.K2Pow,
 		Copies:             Window(v.copies, offset, PageSize),
@@ -128,7 +129,7 @@ func (v *FarmView) describeTask(row *activation.Task) *pb.Task {
 // estimateTotal returns the size of a task whose worker has not reported a size yet; 0 is unknown.
 func (r *farmRows) estimateTotal(task *activation.Task) uint64 {
 	switch task.Kind {
-	case contract.PostInit, contract.PostCheck:
+	case contract.PostInit, contract.PostCheck, contract.PostHide, contract.PostChecksum:
 		return r.labels(task.Units)
 	case contract.PostProve:
 		return r.labels(task.Units) * post.LabelSize

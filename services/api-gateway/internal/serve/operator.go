@@ -23,6 +23,7 @@ var operatorMethods = []string{
 	pb.NodeService_WatchStatus_FullMethodName, pb.NodeService_WatchIdentities_FullMethodName,
 	pb.NodeService_GetWork_FullMethodName, pb.ActionService_DrainDisk_FullMethodName,
 	pb.ActionService_ImportKey_FullMethodName, pb.ActionService_RetireIdentity_FullMethodName,
+	pb.ActionService_MoveIdentities_FullMethodName, pb.ActionService_PruneData_FullMethodName,
 }
 
 // confineOperator rejects other calls with its certificate, such as those that change the node's coinbase.

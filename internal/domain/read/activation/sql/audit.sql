@@ -26,6 +26,7 @@ WHERE epoch >= $1::bigint AND EXISTS (
 UNION ALL
 SELECT 'task', node_id, 0, kind, error FROM activation.tasks AS t
 WHERE state = 'failed' AND (ended_at > clock.now() - interval '15 min' OR kind = 'PostCheck')
+	AND kind <> 'PostHide' -- it harms no identity, and the unused copy shows the reason
 	AND NOT (kind = 'PostCheck' AND EXISTS (
 		SELECT FROM activation.tasks WHERE kind = 'PostRepair' AND node_id = t.node_id AND state = 'completed' AND ended_at > t.ended_at))
 UNION ALL

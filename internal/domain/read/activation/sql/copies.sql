@@ -8,6 +8,7 @@ SELECT node_id
 FROM activation.post_data AS s
 LEFT JOIN activation.identity_options AS o USING (node_id)
 WHERE s.disk IN (SELECT disk FROM activation.drains)
+	OR s.move_to <> ''
 	OR o.shrink
 	OR s.complete AND s.growing > 0
 	OR s.complete AND s.units <> coalesce(nullif(o.units, 0), greatest(s.default_units, s.full_units, s.units))
@@ -17,6 +18,13 @@ FROM activation.tasks AS t
 JOIN activation.post_data AS s USING (node_id)
 WHERE t.state IN ('waiting', 'running')
 	AND (t.target_disk IS NOT NULL OR t.kind = 'PostInit' AND s.complete)
+UNION
+SELECT node_id FROM activation.verifications
+UNION
+SELECT c.node_id
+FROM activation.drains
+JOIN activation.disks AS d ON d.name = drains.disk
+JOIN activation.copies AS c ON c.borrowed <> '' AND d.status->>'file_system' = ANY (string_to_array(c.borrowed, ' '))
 
 -- name: keyless
 -- Without a running activation, it is not known which keys the node has.
@@ -29,7 +37,14 @@ WHERE node_id IN (SELECT node_id FROM activation.signing_records WHERE stopped)
 		generate_series(1, length(m.ids), 32) AS i)
 
 -- name: on_disk
-SELECT node_id FROM activation.copies WHERE disk = $1 UNION SELECT node_id FROM activation.post_data WHERE disk = $1
+SELECT node_id FROM activation.copies WHERE disk = $1
+UNION
+SELECT node_id FROM activation.post_data WHERE disk = $1
+UNION
+SELECT c.node_id
+FROM activation.disks AS d
+JOIN activation.copies AS c ON c.borrowed <> '' AND d.status->>'file_system' = ANY (string_to_array(c.borrowed, ' '))
+WHERE d.name = $1
 
 -- name: datasets
 SELECT node_id,
@@ -69,17 +84,41 @@ SELECT node_id,
 			AND (heartbeat > clock.clock_timestamp() - interval '1 min' OR (worker, id) IN (
 				SELECT worker, unnest(tasks)
 				FROM activation.held_proofs
-				WHERE heartbeat > clock.now() - interval '1 min'))) AS proving
+				WHERE heartbeat > clock.now() - interval '1 min'))) AS proving,
+	EXISTS (
+		SELECT FROM activation.tasks
+		WHERE kind = 'PostProve'
+			AND node_id = n.node_id
+			AND state IN ('waiting', 'running')
+			AND target_disk IS NULL) AS proof_open,
+	CASE WHEN p.step = 'waiting_for_poet' AND p.until > 0 THEN to_timestamp(p.until / 1e9) END AS next_proof,
+	coalesce(s.move_to, '') AS move_to,
+	coalesce(v.unused_copy, 0) AS unused_copy,
+	coalesce(v.used_copy, 0) AS used_copy,
+	v.hide_task IS NOT NULL AS hides,
+	v.hide_attempt IS NOT NULL AS has_hidden,
+	coalesce(v.stage_task, 0) AS stage_task,
+	awaited.open < num_nonnulls(v.hide_task, v.stage_task) AS task_ended,
+	coalesce(awaited.failure, '') AS task_failure
 FROM (SELECT DISTINCT unnest($1::bytea[])) AS n (node_id)
 LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.identity_options AS o USING (node_id)
 LEFT JOIN activation.steps AS p USING (node_id)
 LEFT JOIN activation.signing_records AS r USING (node_id)
+LEFT JOIN activation.verifications AS v USING (node_id)
+CROSS JOIN LATERAL (
+	SELECT count(*) FILTER (WHERE state IN ('waiting', 'running')) AS open,
+		max(error) FILTER (WHERE state = 'failed') AS failure
+	FROM activation.tasks
+	WHERE id IN (v.hide_task, v.stage_task)
+) AS awaited
 ORDER BY node_id
 
 -- name: copies
 SELECT node_id, id, disk, place, dir, commitment, units, growing, nonce, complete, invalid, flaw, bytes, extent, origin,
-	verified_at, sampled_at = '-infinity' AS due, failure, wrong, unprovable, preferred, used
+	verified_at, sampled_at = '-infinity' AS due, failure, wrong, unprovable, preferred, used,
+	string_to_array(borrowed, ' ') AS borrowed, deletable, coalesce(spare_for, 0) AS spare_for, suspects,
+	coalesce(compared_with, 0) AS compared_with, obstacle, obstacle_at
 FROM activation.copies
 WHERE node_id = ANY ($1::bytea[])
 ORDER BY id

@@ -17,11 +17,14 @@ LEFT JOIN activation.tasks t ON t.kind = 'PostInit' AND t.node_id = n.node_id
 WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.unavailable_reason <> ''
 
 -- name: disks_by_name
--- Continued by disks.
-WITH chosen AS NOT MATERIALIZED (
-	SELECT *, true AS requested FROM activation.disks WHERE name = ANY ($1::text[])
+-- Continued by disks. It also selects the disks that share their room with these.
+WITH chosen AS (
+	SELECT *, true AS requested
+	FROM activation.disks
+	WHERE name = ANY ($1::text[])
+		OR status->>'file_system' IN (SELECT status->>'file_system' FROM activation.disks WHERE name = ANY ($1))
 ), data AS (
-	SELECT * FROM activation.post_data WHERE disk = ANY ($1)
+	SELECT * FROM activation.post_data WHERE disk = ANY (ARRAY(SELECT name FROM chosen))
 ),
 
 -- name: disks_in_use
@@ -50,7 +53,7 @@ data_by_place AS (
 	WHERE NOT used
 	GROUP BY disk, place
 )
-SELECT d.name, d.worker, d.present, d.status, d.capacity,
+SELECT d.name, d.worker, d.present, d.status, d.capacity, d.stored,
 	split_part(d.place, ':', 1) AS place_worker,
 	substr(d.place, length(split_part(d.place, ':', 1)) + 2) AS place_disk,
 	greatest(d.seen, w.seen) AS seen,
@@ -60,7 +63,13 @@ SELECT d.name, d.worker, d.present, d.status, d.capacity,
 	coalesce(unused.units, 0)::bigint AS unused_units,
 	coalesce(unused.bytes, 0)::bigint AS unused_bytes,
 	drain.disk IS NOT NULL AS draining,
-	coalesce(drain.units, 0) AS drain_units
+	coalesce(drain.units, 0) AS drain_units,
+	coalesce(drain.destination, '') AS drain_to,
+	drain.keep_device IS TRUE AS keeps_device,
+	greatest(d.seen, w.seen) > clock.now() - interval '12 s' AS served,
+	split_part(d.place, ':', 1) IN (
+		SELECT coalesce(report->>'place', '') FROM activation.workers WHERE seen > clock.now() - interval '12 s'
+	) AS worker_runs
 FROM chosen AS d
 LEFT JOIN unused USING (name, place)
 LEFT JOIN placed USING (name, place)
@@ -104,6 +113,7 @@ SELECT t.id, t.kind, t.state, t.dir, t.done, t.total, t.error,
 	coalesce(nullif(t.units, 0), nullif(s.units, 0), i.units, 0) AS units,
 	coalesce(greatest(s.units, s.growing), 0) AS reserved,
 	s.reinitialize IS TRUE AND s.commitment IS NOT NULL AS is_recovery,
+	coalesce(s.move_to, '') AS move_to,
 	CASE WHEN t.state = 'running' AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at)
 		ELSE 0

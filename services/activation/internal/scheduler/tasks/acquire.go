@@ -53,6 +53,14 @@ func (r *requester) has(disk *read.Disk) bool {
 // A busy worker asks for PostInit with Max 0, so that a more urgent initialization can preempt a running one.
 func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
 	worker := newRequester(&r)
+	tasks, err := q.assign(ctx, worker)
+	if err != nil {
+		return nil, err
+	}
+	return tasks, q.describeSources(ctx, worker, tasks)
+}
+
+func (q *Queue) assign(ctx context.Context, worker *requester) ([]contract.Task, error) {
 	if worker.limit == 0 && worker.asksFor(contract.PostInit) {
 		return nil, q.preemptInit(ctx, worker)
 	}

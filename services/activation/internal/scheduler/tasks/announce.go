@@ -24,6 +24,10 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 		return reply, bus.Errorf(bus.BadRequest, "announcement has neither disk nor place")
 	}
 	normalize(&r)
+	isCutShort, err := q.admit(ctx, &r)
+	if err != nil {
+		return reply, err
+	}
 	if err := q.verifyAnnounced(ctx, &r); err != nil {
 		return reply, fmt.Errorf("verify announced PoST data: %w", err)
 	}
@@ -34,6 +38,7 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 	if err != nil {
 		return reply, fmt.Errorf("announce PoST data: %w", err)
 	}
+	reply.Repeat = reply.Repeat || isCutShort
 	reply.Elsewhere = usingOtherDisk(plans, read.Location{Disk: r.Disk, Place: r.Place})
 	return reply, nil
 }
@@ -43,10 +48,7 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 func normalize(r *contract.AnnounceRequest) {
 	r.Disk = contract.DiskName(r.Disk)
 	r.Place = contract.ParsePlace(cmp.Or(sanitize(r.Place), r.Disk)).String()
-	status := &r.Status
-	for _, text := range []*string{&status.Path, &status.Device, &status.Error, &status.Warning, &status.KeyFile} {
-		*text = sanitize(*text)
-	}
+	sanitizeStatus(&r.Status)
 	if !wasScanned(r) {
 		r.Copies = nil
 		return
@@ -56,6 +58,21 @@ func normalize(r *contract.AnnounceRequest) {
 		if c := &r.Copies[i]; c.Invalid || c.Data.Nonce == nil {
 			c.Data.Complete = false
 		}
+	}
+}
+
+func sanitizeStatus(status *contract.DiskStatus) {
+	texts := []*string{
+		&status.Path, &status.Device, &status.Error, &status.Warning, &status.KeyFile,
+		&status.Machine, &status.FileSystem,
+	}
+	status.Drives = slices.Clone(status.Drives)
+	for i := range status.Drives {
+		drive := &status.Drives[i]
+		texts = append(texts, &drive.Name, &drive.Model, &drive.Serial, &drive.ByPath, &drive.Attachment)
+	}
+	for _, text := range texts {
+		*text = sanitize(*text)
 	}
 }
 
@@ -108,7 +125,25 @@ func (r *reconciliation) storeAnnouncement(
 	// If another worker claims the same place, this worker announces again soon, when the other may be lost. Lost
 	// counts the identities whose disk was at this place, and is no longer mounted there.
 	reply = contract.AnnounceReply{Repeat: placeContested, Lost: awaitingOtherDisk}
-	return reply, store.Exec(ctx, r, statement("forget_disks"), announced.Disk, announced.Place)
+	return reply, r.forgetUnneeded(ctx, announced, ids)
+}
+
+// forgetUnneeded forgets old disks, and then the identities of which nothing is left but what a worker once said.
+func (r *reconciliation) forgetUnneeded(
+	ctx context.Context, announced *contract.AnnounceRequest, ids []wire.NodeID,
+) error {
+	forgotten, err := r.Exec(ctx, statement("forget_disks"), announced.Disk, announced.Place)
+	if err != nil {
+		return err
+	}
+	if forgotten.RowsAffected() > 0 {
+		withoutDisk, err := store.Query[wire.NodeID](ctx, r, statement("identities_without_disk")).All()
+		if err != nil {
+			return err
+		}
+		ids = append(ids, withoutDisk...)
+	}
+	return store.Exec(ctx, r, statement("forget_unknown_identities"), ids)
 }
 
 // lockIdentitiesOf locks and returns the identities that have data at the announced place, or had data there.
@@ -132,8 +167,11 @@ func (r *reconciliation) storeDisk(ctx context.Context, announced *contract.Anno
 
 // storeScannedDisk stores a readable disk, its copies and its capacity.
 func (r *reconciliation) storeScannedDisk(ctx context.Context, announced *contract.AnnounceRequest) error {
-	// This comes first, because it needs the disk's previous status.
-	if err := store.Exec(ctx, r, statement("resample_returned_disk"), announced.Disk, announced.Place); err != nil {
+	// These come first, because they need the disk's previous status.
+	var batch pgx.Batch
+	batch.Queue(statement("resample_returned_disk"), announced.Disk, announced.Place)
+	batch.Queue(statement("reverify_returned_disk"), announced.Disk, announced.Place)
+	if err := r.SendBatch(ctx, &batch).Close(); err != nil {
 		return err
 	}
 	if err := r.storeDisk(ctx, announced); err != nil {

@@ -201,17 +201,11 @@ func TestAttack_DiskOfAnotherWorker(t *testing.T) {
 	q.submit(t, contract.PostProve, challenge(1))
 	for _, disk := range []string{"", "hostile", contract.DiskName("honest")} {
 		for _, all := range [][]contract.Copy{{invalidCopy(1, "a lie")}, {{Data: data(1), Flaw: "a lie"}}} {
-			reply, err := q.Announce(t.Context(), contract.AnnounceRequest{
+			_, err := q.Announce(t.Context(), contract.AnnounceRequest{
 				Worker: contract.Worker{Label: "honest"}, Disk: disk, Place: "a", Copies: all,
 			})
-			require.NoError(t, err)
-			require.True(t, reply.Repeat)
-			require.EqualValues(t, 1, reply.Lost, "a worker that restarts without its disk must not create one")
+			require.ErrorIs(t, err, bus.Conflict, "the name belongs to a running worker")
 			require.Empty(t, q.unavailableReason(t, 1))
-			if own := q.takeOne(t, "hostile", disk, contract.PostCheck); own != nil {
-				require.Equal(t, contract.DiskName(disk), own.Disk)
-				require.NoError(t, q.Finish(t.Context(), done(own, new(data(1)))))
-			}
 			require.Nil(t, q.takeOne(t, "hostile", disk, contract.TaskKinds()...))
 		}
 	}
@@ -229,6 +223,7 @@ func TestAttack_DiskOfAnotherWorker(t *testing.T) {
 // Workers of the operator run only while they have work.
 func TestAttack_DiskThatProvedGetsItsDataBack(t *testing.T) {
 	q := queue(t, Config{})
+	q.smeshes(t, 1, 0, false)
 	q.announce(t, "honest", "a", data(1))
 	q.submit(t, contract.PostProve, challenge(1))
 	first := q.takeOne(t, "honest", "honest", contract.PostProve)
@@ -243,7 +238,7 @@ func TestAttack_DiskThatProvedGetsItsDataBack(t *testing.T) {
 	held := q.takeOne(t, "hostile", "hostile", contract.PostProve)
 
 	require.Empty(t, q.announce(t, "honest", "a", data(1)).Elsewhere)
-	require.NotEmpty(t, q.announce(t, "hostile", "a", data(1)).Elsewhere)
+	require.NotEmpty(t, q.announce(t, "hostile", "b", data(1)).Elsewhere)
 	task := q.takeOne(t, "honest", "honest", contract.PostProve)
 	require.ErrorIs(t, q.Finish(t.Context(), held.end(contract.TaskFailed, "")), bus.Conflict)
 	require.NoError(t, q.Finish(t.Context(), done(task, proofOf(data(1), 1))))

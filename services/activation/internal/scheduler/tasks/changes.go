@@ -7,7 +7,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -57,21 +56,4 @@ func (q *Queue) replanUnsettled(ctx context.Context) ([]*inventory.Plan, error) 
 		return nil, err
 	}
 	return q.reconcileIdentities(ctx, ids, func(pgx.Tx) error { return nil })
-}
-
-// Drain starts or cancels the drain of a disk, and replans the identities on it.
-func (q *Queue) Drain(ctx context.Context, r contract.DrainRequest) error {
-	change := statement("drain")
-	if r.Cancel {
-		change = statement("cancel_drain")
-	}
-	ids, err := read.OnDisk(ctx, q.db, r.Disk)
-	if err != nil {
-		return fmt.Errorf("store drain of disk: %w", err)
-	}
-	_, err = q.reconcileIdentities(ctx, ids, func(tx pgx.Tx) error { return store.Exec(ctx, tx, change, r.Disk, ids) })
-	if err != nil {
-		return fmt.Errorf("store drain of disk: %w", err)
-	}
-	return nil
 }

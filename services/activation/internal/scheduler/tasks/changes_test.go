@@ -187,7 +187,7 @@ func draining(t *testing.T, nearRoom uint64) *testQueue {
 	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker("w")})
 	require.NoError(t, err)
 	q.exec(t, "UPDATE copies SET preferred = true")
-	require.NoError(t, q.Drain(t.Context(), contract.DrainRequest{Disk: contract.DiskName("w:a")}))
+	require.NoError(t, q.Drain(t.Context(), contract.DrainRequest{Disks: []string{contract.DiskName("w:a")}}))
 	return q
 }
 
@@ -249,7 +249,7 @@ func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {
 	require.Len(t, q.takeAll(t, contract.PostProve, 1, "w:b"), 1, "the worker of the proof is lost")
 }
 
-func TestDrain_InitializesWhatCannotBeCopied(t *testing.T) {
+func TestDrain_LeavesItsMachineIfItMust(t *testing.T) {
 	for name, prepare := range map[string]func(*testQueue){
 		"its machine is full": func(q *testQueue) { q.mount(t, "w:b", contract.DiskStatus{}, data(2)) },
 		"it is dead":          func(q *testQueue) { q.mount(t, "w:a", contract.DiskStatus{Error: "dead"}) },
@@ -265,8 +265,10 @@ func TestDrain_InitializesWhatCannotBeCopied(t *testing.T) {
 		require.Equal(t, node(1), tasks[0].Node, "it precedes new identities")
 		require.NoError(t, q.Finish(t.Context(), done(tasks[0], new(data(1)))))
 		if name == "its machine is full" { // the old copy is used until then
-			require.Empty(t, q.takeAll(t, contract.PostProve, 1, "v:c"))
-			q.sample(t, "v:c")
+			trial := q.takeAll(t, contract.PostProve, 9, "v:c")
+			require.Len(t, trial, 1)
+			require.NotEqual(t, challenge(1), trial[0].Input, "another worker first proves for a fresh challenge")
+			require.NoError(t, q.Finish(t.Context(), done(trial[0], proofOf(data(1), 1))))
 		}
 		require.Len(t, q.takeAll(t, contract.PostProve, 1, "v:c"), 1, name)
 	}
@@ -298,7 +300,8 @@ func TestDrain_DisplacesAnOrdinaryInitialization(t *testing.T) {
 func TestDrain_IsCancelled(t *testing.T) {
 	q := draining(t, unit)
 	move := q.changes(t, 1, "w:a", "w:b")[0]
-	require.NoError(t, q.Drain(t.Context(), contract.DrainRequest{Disk: contract.DiskName("w:a"), Cancel: true}))
+	cancel := contract.DrainRequest{Disks: []string{contract.DiskName("w:a")}, Cancel: true}
+	require.NoError(t, q.Drain(t.Context(), cancel))
 	require.Error(t, q.Finish(t.Context(), done(move, new(data(1)))))
 	q.advance(t, 24*time.Hour, "w", "v")
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))

@@ -22,6 +22,9 @@ func (r *reconciliation) storeChoices(ctx context.Context) (err error) {
 		if leavesOldCopy(plan) {
 			queueSwitchOfCopy(&batch, plan.Observed.Node)
 		}
+		if plan.MoveEnded {
+			batch.Queue(statement("end_move"), plan.Observed.Node)
+		}
 		if plan.ConfirmationSpent {
 			options := &plan.Observed.Options
 			batch.Queue(statement("spend_confirmation"), plan.Observed.Node, options.Units, options.Deletable)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -27,7 +28,7 @@ type copyRow struct {
 	Commitment                          wire.ATXID
 	Units, Growing                      uint32
 	Complete, Invalid                   bool
-	Flaw                                string
+	Flaw, Borrowed                      string
 	Nonce, Bytes, Extent, Stamp, Origin int64
 }
 
@@ -42,6 +43,7 @@ func (q *Queue) rowOf(reported *contract.Copy) copyRow {
 		Complete:   data.Complete,
 		Invalid:    reported.Invalid,
 		Flaw:       sanitize(reported.Flaw),
+		Borrowed:   sanitize(strings.Join(files.Borrowed, " ")),
 		Bytes:      boundedCount(files.Bytes),
 		Extent:     boundedCount(files.Extent),
 		Stamp:      int64(files.Stamp),
@@ -131,7 +133,7 @@ func (u *copyUpdate) put(row copyRow) {
 	args := u.argsOf(row.copyKey)
 	maps.Copy(args, pgx.StrictNamedArgs{
 		"commitment": row.Commitment, "units": row.Units, "growing": row.Growing, "nonce": row.Nonce,
-		"complete": row.Complete, "invalid": row.Invalid, "flaw": row.Flaw,
+		"complete": row.Complete, "invalid": row.Invalid, "flaw": row.Flaw, "borrowed": row.Borrowed,
 		"bytes": row.Bytes, "extent": row.Extent, "stamp": row.Stamp, "origin": row.Origin,
 	})
 	u.batch.Queue(statement("store_copy"), args)
@@ -144,7 +146,13 @@ func (u *copyUpdate) put(row copyRow) {
 // about the new files. A copy that merely gets its first stamp keeps its proof.
 func (u *copyUpdate) forgetOutdatedEvidence(old, now *copyRow) {
 	sameLabels := old.Commitment == now.Commitment && old.Units == now.Units && old.Complete == now.Complete
-	if sameLabels && old.Stamp == now.Stamp {
+	sameFiles := sameLabels && old.Stamp == now.Stamp
+	if !sameFiles || old.Bytes != now.Bytes || old.Borrowed != now.Borrowed {
+		u.batch.Queue(statement("forget_verifications_of_copy"), u.argsOf(now.copyKey))
+	}
+	// A growth appends to the last file if that is not full. That changes the stamp, but none of the proved labels.
+	onlyGrows := sameLabels && now.Growing > 0 && now.Bytes > old.Bytes
+	if sameFiles || onlyGrows {
 		return
 	}
 	u.batch.Queue(statement("forget_samples_of_copy"), u.argsOf(now.copyKey))

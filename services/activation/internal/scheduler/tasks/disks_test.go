@@ -38,9 +38,10 @@ func (q *testQueue) submitInit(t *testing.T, n byte, in contract.PostInitInput, 
 // takeAll has the worker of some disks take tasks.
 func (q *testQueue) takeAll(t *testing.T, kind contract.TaskKind, limit uint32, places ...string) (all []*claim) {
 	t.Helper()
-	w := worker(contract.ParsePlace(places[0]).Worker)
+	name := contract.ParsePlace(places[0]).Worker
+	w := worker(name)
 	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{
-		Worker: w, Disks: places, Kinds: []contract.TaskKind{kind}, Max: limit,
+		Worker: w, Place: name, Disks: places, Kinds: []contract.TaskKind{kind}, Max: limit,
 	})
 	require.NoError(t, err)
 	for _, task := range tasks {
@@ -117,14 +118,14 @@ func TestPlacement_NeverKeepsDataOnItsFirstDisk(t *testing.T) {
 			return q.Reinitialize(t.Context(), id)
 		},
 		"the disk is drained": func(q *testQueue) error {
-			return q.Drain(t.Context(), contract.DrainRequest{Disk: contract.DiskName("w:a")})
+			return q.Drain(t.Context(), contract.DrainRequest{Disks: []string{contract.DiskName("w:a")}})
 		},
 	} {
 		for _, placement := range []string{"w", "w:a"} {
 			q := draining(t, 0)
-			cancel := contract.DrainRequest{Disk: contract.DiskName("w:a"), Cancel: true}
+			cancel := contract.DrainRequest{Disks: []string{contract.DiskName("w:a")}, Cancel: true}
 			require.NoError(t, q.Drain(t.Context(), cancel))
-			q.advance(t, time.Minute, "w")
+			q.exec(t, "DELETE FROM tasks") // a new move would wait until the cancelled one has surely ended
 			_, err := q.db.Exec(t.Context(), `INSERT INTO identity_options (node_id, key_file, units, placement)
 				VALUES ($1, '', 0, $2) ON CONFLICT (node_id) DO UPDATE SET placement = $2`, id[:], placement)
 			require.NoError(t, err)
@@ -157,6 +158,7 @@ func TestAnnounce_CopyOnTheSameWorkerIsNotUsedAfterAnOutage(t *testing.T) {
 func TestReinitialize_UsesTheDirectoryThatTheDataHad(t *testing.T) {
 	q, d := queue(t, Config{}), data(1)
 	d.Dir = "/mnt/farm/node1"
+	q.smeshes(t, 1, 0, false)
 	q.announce(t, "w", "w:a")
 	q.mount(t, "w:a", contract.DiskStatus{Path: "/mnt"}, d)
 	q.mount(t, "w:a", contract.DiskStatus{Path: "/mnt"}) // its metadata is lost
@@ -188,6 +190,7 @@ func TestRank_ReachableRegistrationFirst(t *testing.T) {
 func TestSamples_AreDailyAndSpareDisksThatProve(t *testing.T) {
 	q := queue(t, Config{Activation: settings.Activation{CheckInterval: 24 * time.Hour}})
 	q.mount(t, "w:a", contract.DiskStatus{}, data(1), data(2))
+	q.smeshes(t, 3, 0, false)
 	q.mount(t, "w:b", contract.DiskStatus{}, data(3))
 	sample := func() (ids []wire.NodeID) {
 		for {

@@ -10,6 +10,8 @@
 //     A sample is a small check of a copy's labels, and a rehearsal measures how fast a disk would prove.
 //   - A reconciliation is a transaction that changes copies or requests, asks package inventory for a plan for each
 //     identity, and stores that plan: the copy to use, and the task that repairs, resizes or moves the data (ADR 0072).
+//   - A verification shows that the used copy has all labels of an unused copy, while that one is out of reach. Only
+//     then is the unused copy spare, and only then is it deleted (ADR 0095). verification.go has its stages.
 //
 // A new task is waiting. Only these transitions change its state. Each is a statement in sql/transitions.sql, which is
 // appended to a statement that selects the tasks: statement("select_late") + statement("fail").
@@ -40,7 +42,7 @@
 //     A task without work uses the identity's used copy.
 //   - A completion stores the end of an attempt, from the worker's report. A remote report comes from a post-service.
 //   - The home is the disk with an identity's data. The data on a draining disk moves to other disks.
-//   - A trial proof is a targeted proof, by which a larger copy shows that it exists. A K2Pow is a proof of work, of
+//   - A trial proof is a targeted proof, by which a copy shows that it exists. A K2Pow is a proof of work, of
 //     which a PoST proof needs one for each group of nonces.
 //   - A phase is the time within each epoch at which an identity's PoET registration closes.
 //   - A stamp changes whenever the files of a copy are written.

@@ -99,7 +99,7 @@ type lockedInit struct {
 	TargetDisk, TargetPlace, TargetDir string
 	// The home is where the identity's data is; empty for new data.
 	HomeDisk, HomeDir string
-	HomeDraining      bool
+	IsLeaving         bool
 }
 
 // bindToDisk locks an initialization, targets it at its chosen disk, and reserves the room there.
@@ -116,6 +116,9 @@ func (q *Queue) bindToDisk(ctx context.Context, tx pgx.Tx, chosen *initializatio
 	if !free || !locked.mayWriteTo(to) {
 		return errRaceLost
 	}
+	if err := q.lockSharedRoom(ctx, tx, chosen.disk); err != nil {
+		return err
+	}
 	to.Dir = locked.dirOn(to)
 
 	var batch pgx.Batch
@@ -131,13 +134,32 @@ func (q *Queue) bindToDisk(ctx context.Context, tx pgx.Tx, chosen *initializatio
 	return tx.SendBatch(ctx, &batch).Close()
 }
 
+// lockSharedRoom keeps the workers of one file system from taking the same room. The error is errRaceLost if the room
+// of the disk has shrunk since it was chosen.
+func (q *Queue) lockSharedRoom(ctx context.Context, tx pgx.Tx, chosen *read.Disk) error {
+	if !chosen.SharesRoom {
+		return nil
+	}
+	if err := store.Exec(ctx, tx, statement("lock_file_system"), chosen.Status.FileSystem); err != nil {
+		return err
+	}
+	disks, err := read.Disks(ctx, tx, []string{chosen.Name})
+	if err != nil {
+		return err
+	}
+	if now := read.DiskAt(disks, chosen.Location()); now == nil || now.SharedUnits > chosen.SharedUnits {
+		return errRaceLost
+	}
+	return nil
+}
+
 // mayWriteTo reports whether the labels may go to a disk. A task with a target must keep it. Otherwise data stays on
-// its home, unless it is new or the home is draining.
+// its home, unless it is new or is leaving that home.
 func (l *lockedInit) mayWriteTo(disk read.Location) bool {
 	if l.TargetDisk != "" {
 		return read.Location{Disk: l.TargetDisk, Place: l.TargetPlace}.Covers(disk)
 	}
-	mayGoAnywhere := l.HomeDisk == "" || l.HomeDraining
+	mayGoAnywhere := l.HomeDisk == "" || l.IsLeaving
 	return mayGoAnywhere || l.HomeDisk == disk.Disk
 }
 
@@ -160,7 +182,7 @@ func (i *initialization) inputForWorker(task *contract.Task) ([]byte, error) {
 		return nil, err
 	}
 	switch {
-	case i.draining:
+	case i.isLeaving:
 		input.Dir = "" // a requested directory is on the disk that the data leaves
 	case input.Dir == "" && i.disk.Has(task.Dir):
 		input.Dir = task.Dir // the worker cannot find the directory by itself if its metadata is lost

@@ -30,9 +30,9 @@ type initialization struct {
 	phase int64
 
 	// These describe the identity's present data. finished is set if it was complete once.
-	dataUnits                    uint32
-	dataLabels                   uint64
-	complete, finished, draining bool
+	dataUnits                     uint32
+	dataLabels                    uint64
+	complete, finished, isLeaving bool
 
 	// mostUrgentInit sets these: where the labels would go, how many are left to write, and the Unix time of the first
 	// PoET registration that the data can reach.
@@ -51,7 +51,8 @@ func (i *initialization) columns() store.Columns {
 	columns := store.Columns{
 		"disk": &i.At.Disk, "place": &i.At.Place, "target_disk": &i.MovingTo.Disk, "target_place": &i.MovingTo.Place,
 		"placement": &i.Placement, "dir": &i.Dir, "reserved": &i.Reserved, "is_recovery": &i.IsRecovery,
-		"done": &i.done, "phase": &i.phase, "data_labels": &i.dataLabels, "draining": &i.draining,
+		"done": &i.done, "phase": &i.phase, "data_labels": &i.dataLabels, "is_leaving": &i.isLeaving,
+		"move_to": &i.MoveTo, "avoid": &i.Avoid,
 	}
 	maps.Copy(columns, i.priorityColumns())
 	return columns
@@ -73,7 +74,7 @@ func (i *initialization) labelsPresent() uint64 {
 	switch {
 	case i.At.Disk == "": // earlier attempts have left nothing
 		return 0
-	case i.complete && !i.draining: // the data changes its size in place
+	case i.complete && !i.isLeaving: // the data changes its size in place
 		return max(i.done, i.dataLabels)
 	default:
 		return i.done
@@ -124,7 +125,7 @@ func (q *Queue) fitOnDisks(
 	own := slices.DeleteFunc(slices.Clone(known), func(disk read.Disk) bool { return !worker.has(&disk) })
 
 	// A move may start on the disk of any worker, and prefers to stay on that worker.
-	if slices.ContainsFunc(candidates, func(i initialization) bool { return i.draining }) {
+	if slices.ContainsFunc(candidates, func(i initialization) bool { return i.isLeaving }) {
 		known, err = read.Disks(ctx, q.db, nil) // nil selects all disks
 		if err != nil {
 			return nil, err

@@ -116,6 +116,14 @@ func (c *completion) storeFailedCheck(ctx context.Context) error {
 	if !c.senderHasCopy() {
 		return nil
 	}
+	if err := c.storeDamage(ctx); err != nil {
+		return err
+	}
+	c.replan = true
+	return c.deleteTargetedSample(ctx)
+}
+
+func (c *completion) storeDamage(ctx context.Context) error {
 	var damage contract.PostRepairInput
 	if err := protobuf.Unmarshal(c.report.Result, &damage); err != nil {
 		return bus.Errorf(bus.BadRequest, "result of %s: %v", c.task.kind, err)
@@ -123,11 +131,7 @@ func (c *completion) storeFailedCheck(ctx context.Context) error {
 	args := c.task.copyArgs()
 	args["failure"] = cmp.Or(sanitize(c.report.Text), "its sample has failed")
 	args["wrong"] = store.Column(damage.Wrong, func(index *uint64) int64 { return boundedCount(*index) })
-	if err := store.Exec(ctx, c.tx, statement("copy_failed_check"), args); err != nil {
-		return err
-	}
-	c.replan = true
-	return c.deleteTargetedSample(ctx)
+	return store.Exec(ctx, c.tx, statement("copy_failed_check"), args)
 }
 
 // deleteTargetedSample deletes the sample of an unused copy, which operators would take for a check of the used copy.

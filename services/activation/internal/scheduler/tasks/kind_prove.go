@@ -2,8 +2,8 @@ package tasks
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
@@ -18,9 +18,19 @@ func (q *Queue) Proving(ctx context.Context) (map[wire.NodeID]bool, error) {
 	return store.Set[wire.NodeID](ctx, q.db, statement("proving_identities"))
 }
 
-// fillTrialProof sets the challenge with which a larger copy shows that it exists.
-func (*reconciliation) fillTrialProof(_ context.Context, _ *inventory.Plan, s *submission) error {
-	s.input = protobuf.MustMarshal(&contract.PostProveInput{Challenge: sha256.Sum256([]byte("trial"))})
+// The time of a trial proof allows for a slow disk, and for the proof of work. Each of them is far more than needed.
+const (
+	trialBytesPerSecond = 20e6
+	trialsPerEpoch      = 7
+	minTrialTime        = 30 * time.Second
+)
+
+// fillTrialProof sets the challenge with which a copy shows that it exists, and the time that it has for that.
+func (r *reconciliation) fillTrialProof(_ context.Context, plan *inventory.Plan, s *submission) error {
+	s.input = protobuf.MustMarshal(&contract.PostProveInput{Challenge: freshChallenge()})
+	bytes := float64(plan.Units) * float64(r.queue.unitBytes())
+	reading := time.Duration(min(bytes/trialBytesPerSecond, maxForecastSeconds)) * time.Second
+	s.timeout = max(r.queue.cfg.Epoch/trialsPerEpoch, minTrialTime) + reading
 	return nil
 }
 
@@ -56,11 +66,26 @@ func (c *completion) storeProof(ctx context.Context) error {
 	if err := c.creditCopy(ctx); err != nil {
 		return err
 	}
+	if err := c.passVerification(ctx); err != nil {
+		return err
+	}
 	var result contract.PostProveResult
 	if err := protobuf.Unmarshal(c.report.Result, &result); err != nil {
 		return err
 	}
 	return c.recordCost(ctx, c.tx.queue.plausibleProofCost(&result.Cost, c.task.units))
+}
+
+// passVerification continues the verification that has waited for this proof, if there is one.
+func (c *completion) passVerification(ctx context.Context) error {
+	if !c.task.targeted {
+		return nil
+	}
+	v, err := c.tx.verificationOf(ctx, c.task)
+	if err != nil || v == nil {
+		return err
+	}
+	return c.tx.passStage(ctx, v)
 }
 
 // creditCopy makes the copy that has proved the preferred copy.

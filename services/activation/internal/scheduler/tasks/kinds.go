@@ -102,6 +102,19 @@ func specOf(kind contract.TaskKind) kindSpec {
 			onComplete:      (*completion).storeRehearsal,
 			followsUsedCopy: true,
 		}
+	case contract.PostHide:
+		return kindSpec{
+			key:    hashOfInput,
+			verify: (*Queue).verifyIdentity,
+			onFail: (*completion).replanAfterwards,
+		}
+	case contract.PostChecksum:
+		return kindSpec{
+			key:        hashOfInput,
+			verify:     decoded((*Queue).verifyChecksums),
+			onComplete: (*completion).compareChecksums,
+			onFail:     (*completion).storeFailedRead,
+		}
 	}
 	return kindSpec{} // the kind of a newer release
 }

@@ -69,6 +69,7 @@ func TestDisks_OfLostWorkerStayWithMainnetsTimes(t *testing.T) {
 		})
 		require.NoError(t, errors.Join(e1, e2))
 	}
+	q.smeshes(t, 1, 0, false)
 	serve("lost", data(1))
 	q.pass(t, epoch)
 	serve("running")

@@ -53,6 +53,8 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			q := queue(t, Config{})
+			q.smeshes(t, 1, 0, false)
+			q.smeshes(t, 2, 0, false)
 			announce := func(r contract.AnnounceRequest) contract.AnnounceReply {
 				reply, err := q.Announce(t.Context(), r)
 				require.NoError(t, err)
@@ -160,6 +162,8 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 
 func TestAnnounce_PendingDataIsNotMissing(t *testing.T) {
 	q := queue(t, Config{})
+	q.smeshes(t, 1, 0, false)
+	q.smeshes(t, 2, 0, false)
 	for _, r := range []contract.AnnounceRequest{
 		{Disk: "disk", Place: "a:/post", Copies: copiesOf(data(1), data(2))},
 		{Disk: "disk", Place: "a:/post", Pending: []wire.NodeID{node(1)}},

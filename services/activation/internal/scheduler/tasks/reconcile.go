@@ -3,9 +3,11 @@ package tasks
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/inventory"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -20,6 +22,8 @@ type reconciliation struct {
 	// changed has the plans that use another copy or need another task than before.
 	changed      []*inventory.Plan
 	availability []availabilityChange
+	// submitted has the kinds of the new tasks of verifications.
+	submitted []contract.TaskKind
 }
 
 // reconcile runs a reconciliation, and returns its plans. It logs and notifies only after the commit.
@@ -34,6 +38,10 @@ func (q *Queue) reconcile(ctx context.Context, change func(*reconciliation) erro
 	}
 	q.notifyAvailability(r.availability)
 	q.notifyChangedPlans(r.changed)
+	slices.Sort(r.submitted)
+	for _, kind := range slices.Compact(r.submitted) {
+		q.notifyWorkers(kind)
+	}
 	return r.plans, nil
 }
 
@@ -88,6 +96,9 @@ func (r *reconciliation) replan(ctx context.Context, ids ...wire.NodeID) (err er
 		if err := r.storeTasks(ctx, plan, tasks); err != nil {
 			return fmt.Errorf("change PoST data of %s: %w", plan.Observed.Node, err)
 		}
+		if err := r.storeVerification(ctx, plan); err != nil {
+			return fmt.Errorf("verify PoST data of %s: %w", plan.Observed.Node, err)
+		}
 		if concernsWorkers(plan, tasks) {
 			r.changed = append(r.changed, plan)
 		}
@@ -104,7 +115,7 @@ func (r *reconciliation) decide(ctx context.Context, ids []wire.NodeID) ([]*inve
 	if err != nil {
 		return nil, err
 	}
-	farm := &inventory.Farm{Disks: disks, Now: now, Unit: r.queue.unitBytes()}
+	farm := &inventory.Farm{Disks: disks, Now: now, Unit: r.queue.unitBytes(), Epoch: r.queue.cfg.Epoch}
 	return store.Column(datasets, farm.Decide), nil
 }
 

@@ -31,7 +31,10 @@ func (q *Queue) Serve(ctx context.Context) error {
 	_, wakeErr := bus.Wake(ctx, q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks),
 		q.waiters.notified.Notify)
 	_, reportErr := bus.Serve(ctx, q.bus, contract.ReportWorker(), queue, q.ReportWorker)
-	return errors.Join(acquireErr, heartbeatErr, finishErr, announceErr, k2powErr, wakeErr, reportErr)
+	_, hiddenErr := bus.Serve(ctx, q.bus, contract.ReportHidden(), queue, q.ReportHidden)
+	_, permitErr := bus.Serve(ctx, q.bus, contract.PermitCopy(), queue, q.PermitCopy)
+	return errors.Join(acquireErr, heartbeatErr, finishErr, announceErr, k2powErr, wakeErr, reportErr, hiddenErr,
+		permitErr)
 }
 
 // OnWork calls f when there may be tasks of a kind, until ctx ends or the connection drains.

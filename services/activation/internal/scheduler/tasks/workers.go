@@ -30,11 +30,11 @@ func (q *Queue) Heartbeat(ctx context.Context, worker string, heartbeats []contr
 	}).All()
 }
 
-// ReportWorker stores a worker's description of itself, or forgets a worker that has stopped in order.
-func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (contract.None, error) {
+// ReportWorker stores a worker's description of itself, or forgets a worker that has stopped in order. The reply has
+// what operators request of it.
+func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (reply contract.ReportReply, _ error) {
 	report := r.Report
 	report.Name = r.Worker.Name()
-
 	var batch pgx.Batch
 	if report.Stopped {
 		batch.Queue(statement("worker_stopped"), report.Name)
@@ -42,10 +42,20 @@ func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (con
 		batch.Queue(statement("store_worker"), report.Name, report)
 	}
 	batch.Queue(statement("forget_lost_workers"), report.Name, report.Place)
-	if err := q.db.SendBatch(ctx, &batch).Close(); err != nil {
-		return contract.None{}, fmt.Errorf("store report of worker: %w", err)
+	batch.Queue(statement("forget_excess_workers"), report.Place, maxProcessesPerWorker)
+	for _, result := range r.Results {
+		result.Error = sanitize(result.Error)
+		sanitizeStatus(&result.Status)
+		batch.Queue(statement("store_disk_result"), result.ID, report.Place, result)
 	}
-	return contract.None{}, nil
+	if err := q.db.SendBatch(ctx, &batch).Close(); err != nil {
+		return reply, fmt.Errorf("store report of worker: %w", err)
+	}
+	requests, err := store.Query[*contract.DiskRequest](ctx, q.db, statement("open_disk_requests"), report.Place).All()
+	for _, request := range requests {
+		reply.Requests = append(reply.Requests, *request)
+	}
+	return reply, err
 }
 
 // notifyWorkers notifies the workers of a kind that there may be tasks, best-effort.

@@ -1,13 +1,13 @@
 -- A copy whose sampled_at is -infinity gets a sample as soon as its worker is idle.
 
 -- name: copies_on_disk
-SELECT node_id, dir, commitment, units, growing, nonce, complete, invalid, flaw, bytes, extent, stamp, origin
+SELECT node_id, dir, commitment, units, growing, nonce, complete, invalid, flaw, borrowed, bytes, extent, stamp, origin
 FROM copies
 WHERE disk = $1
 	AND place = $2
 
 -- name: copies_of_identity_on_disk
-SELECT node_id, dir, commitment, units, growing, nonce, complete, invalid, flaw, bytes, extent, stamp, origin
+SELECT node_id, dir, commitment, units, growing, nonce, complete, invalid, flaw, borrowed, bytes, extent, stamp, origin
 FROM copies
 WHERE disk = $1
 	AND place = $2
@@ -18,9 +18,9 @@ WHERE disk = $1
 -- proved with these files before any scan listed them.
 INSERT INTO copies (
 	node_id, disk, place, dir, commitment, units, growing, nonce, complete, invalid, flaw,
-	bytes, extent, stamp, origin, preferred)
+	borrowed, bytes, extent, stamp, origin, preferred)
 SELECT @node_id, @disk, @place, @dir, @commitment, @units, @growing, @nonce, @complete, @invalid, @flaw,
-	@bytes, @extent, @stamp, @origin, EXISTS (
+	@borrowed, @bytes, @extent, @stamp, @origin, EXISTS (
 		SELECT FROM post_data
 		WHERE (node_id, disk, place, dir) = (@node_id, @disk, @place, @dir)
 			AND proved_by = @disk
@@ -28,7 +28,7 @@ SELECT @node_id, @disk, @place, @dir, @commitment, @units, @growing, @nonce, @co
 WHERE EXISTS (SELECT FROM disks WHERE name = @disk AND place = @place)
 ON CONFLICT (node_id, disk, place, dir) DO UPDATE
 SET commitment = excluded.commitment, units = excluded.units, growing = excluded.growing, nonce = excluded.nonce,
-	complete = excluded.complete, invalid = excluded.invalid, flaw = excluded.flaw,
+	complete = excluded.complete, invalid = excluded.invalid, flaw = excluded.flaw, borrowed = excluded.borrowed,
 	bytes = excluded.bytes, extent = excluded.extent, stamp = excluded.stamp, origin = excluded.origin
 
 -- name: forget_copy
@@ -78,6 +78,14 @@ SET sampled_at = clock.clock_timestamp(), verified_at = NULL,
 WHERE (node_id, disk, place, dir) = (@node_id, @disk, @place, @dir)
 
 -- name: copy_repaired
+-- The damage explains why it has failed to prove, so it gets another trial.
+WITH failed_trials AS (
+	DELETE FROM tasks
+	WHERE kind = 'PostProve'
+		AND node_id = @node_id
+		AND state = 'failed'
+		AND (target_disk, target_place, target_dir) = (@disk, @place, @dir)
+)
 UPDATE copies
 SET sampled_at = '-infinity', failure = '', wrong = '{}', unprovable = false
 WHERE (node_id, disk, place, dir) = (@node_id, @disk, @place, @dir)

@@ -45,13 +45,29 @@ WHERE wrong = '{}'
 			AND place = $2
 			AND (NOT present OR status->>'error' <> ''))
 
+-- name: reverify_returned_disk
+-- For the same reason, no verification of one of its copies counts any more, and none without one of them.
+WITH returned AS (
+	SELECT c.id
+	FROM disks AS d
+	JOIN copies AS c ON (c.disk, c.place) = (d.name, d.place)
+	WHERE d.name = $1
+		AND d.place = $2
+		AND (NOT d.present OR d.status->>'error' <> '')
+)
+UPDATE copies
+SET spare_for = NULL
+WHERE spare_for IS NOT NULL
+	AND (id IN (SELECT id FROM returned) OR spare_for IN (SELECT id FROM returned))
+
 -- name: store_disk
--- The new status keeps the mark of store_scan.
+-- The new status keeps the mark of store_scan. It also keeps the description of a drive that no longer gives one.
 INSERT INTO disks AS d (name, place, worker, present, status)
 VALUES (@disk, @place, @worker, @disk <> '', @status::jsonb)
 ON CONFLICT (name, place) DO UPDATE
 SET present = excluded.present, worker = excluded.worker, seen = clock.clock_timestamp(),
-	status = excluded.status || jsonb_strip_nulls(jsonb_build_object('listed', d.status->'listed'))
+	status = jsonb_strip_nulls(jsonb_build_object('listed', d.status->'listed', 'drives', d.status->'drives'))
+		|| excluded.status
 
 -- name: store_scan
 -- Marks that the disk's copies are listed. Its capacity is the room that the worker reports, plus the copies that the
@@ -63,7 +79,12 @@ SET status = status || '{"listed": true}',
 		FROM copies
 		WHERE disk = @disk
 			AND place = @place
-			AND node_id <> ALL (coalesce(@pending::bytea[], '{}'))))
+			AND node_id <> ALL (coalesce(@pending::bytea[], '{}')))),
+	stored = least(1e15, (
+		SELECT coalesce(sum(least(bytes, @unit_bytes::numeric * greatest(units, growing))), 0)
+		FROM copies
+		WHERE disk = @disk
+			AND place = @place))
 WHERE name = @disk
 	AND place = @place
 
@@ -82,8 +103,14 @@ WHERE d.place = $2
 -- Forgets the disks that disk $1 has replaced at the place $2, and the disks that were not announced for a day.
 DELETE FROM disks AS d
 WHERE (place = $2 AND name <> $1 AND NOT present OR seen < clock.clock_timestamp() - interval '1 day')
-	-- A disk stays while an identity expects its data there.
-	AND NOT EXISTS (SELECT FROM post_data WHERE disk = d.name AND place IN (d.place, ''))
+	-- A disk stays while an identity of the node expects its data there.
+	AND NOT EXISTS (SELECT FROM post_data WHERE disk = d.name AND place IN (d.place, '') AND is_known_identity(node_id))
+	-- A drained disk stays for a day, and until all its copies are spare.
+	AND (name NOT IN (SELECT disk FROM drains) OR seen < clock.clock_timestamp() - interval '1 day' AND NOT EXISTS (
+		SELECT FROM copies
+		WHERE (disk, place) = (d.name, d.place)
+			AND bytes > 0
+			AND spare_for IS NULL))
 	-- Unless it is drained, it also stays while it has a better copy than the used copy.
 	AND (name IN (SELECT disk FROM drains) OR NOT EXISTS (
 		SELECT FROM copies AS c
@@ -93,9 +120,9 @@ WHERE (place = $2 AND name <> $1 AND NOT present OR seen < clock.clock_timestamp
 			AND in_use.complete
 			AND (c.preferred AND c.disk <> in_use.disk OR c.bytes > in_use.bytes)))
 
--- name: drain
--- The labels of disk $1 are given up only for copies that are verified from now on. So the other copies of its
--- identities $2 are sampled again.
+-- name: begin_drain
+-- The labels of a disk are given up only for copies that are verified from now on. So the other copies of its
+-- identities are sampled again, and its own copies are no longer spare.
 WITH begun AS (
 	INSERT INTO drains (disk, units)
 	SELECT $1::text, coalesce(sum(units), 0)
@@ -105,11 +132,15 @@ WITH begun AS (
 	RETURNING disk
 )
 UPDATE copies
-SET sampled_at = '-infinity'
+SET spare_for = NULL, compared_with = NULL,
+	sampled_at = CASE WHEN disk <> $1 AND failure = '' THEN '-infinity' ELSE sampled_at END
 WHERE EXISTS (SELECT FROM begun)
 	AND node_id = ANY ($2::bytea[])
-	AND disk <> $1
-	AND failure = ''
+
+-- name: set_drain_options
+UPDATE drains
+SET destination = @destination, rate = @rate, keep_device = @keep_device
+WHERE disk = @disk
 
 -- name: cancel_drain
 -- The identities $2 that have already left disk $1 prefer their new copies, so that they do not move back.
@@ -127,3 +158,67 @@ UPDATE copies
 SET preferred = used
 WHERE EXISTS (SELECT FROM ended)
 	AND node_id IN (SELECT node_id FROM moved)
+
+-- name: worker_usage
+-- What a storage worker has in the inventory, beside the rows that its announcement replaces.
+WITH other_disks AS (
+	SELECT name, place, worker, present
+	FROM disks
+	WHERE starts_with(place, @place_prefix)
+		AND (name, place) <> (@disk, @place)
+), other_copies AS (
+	SELECT c.node_id FROM other_disks AS d JOIN copies AS c ON (c.disk, c.place) = (d.name, d.place)
+	UNION ALL
+	SELECT node_id FROM copies WHERE (disk, place) = (@disk, @place) AND node_id = ANY (@pending::bytea[])
+)
+SELECT EXISTS (SELECT FROM disks WHERE (name, place) = (@disk, @place)) AS has_disk,
+	EXISTS (
+		SELECT FROM other_disks AS d
+		JOIN workers AS w ON w.name = d.worker
+		WHERE d.worker <> @worker
+			AND d.present
+			AND w.seen > clock.clock_timestamp() - interval '12 s') AS name_in_use,
+	(SELECT count(*) FROM other_disks) AS disks,
+	(SELECT count(*) FROM other_copies) AS copies,
+	(SELECT count(*) FROM other_copies WHERE NOT is_known_identity(node_id)) AS keyless,
+	(SELECT count(*) FROM disks) AS all_disks,
+	(SELECT count(*) FROM copies WHERE (disk, place) <> (@disk, @place)) AS all_copies
+
+-- name: known_identities
+SELECT id FROM unnest($1::bytea[]) AS id WHERE is_known_identity(id)
+
+-- name: forget_unknown_identities
+-- Of the identities $1, those that only a worker had named are forgotten with their last copy.
+DELETE FROM post_data AS data
+WHERE node_id = ANY ($1::bytea[])
+	AND NOT EXISTS (SELECT FROM copies WHERE node_id = data.node_id)
+	AND NOT is_known_identity(node_id)
+
+-- name: identities_without_disk
+SELECT node_id
+FROM post_data
+WHERE disk IS NOT NULL
+	AND disk NOT IN (SELECT name FROM disks)
+
+-- name: forget_disk
+WITH ended_drain AS (
+	DELETE FROM drains
+	WHERE disk = $1
+		AND NOT EXISTS (SELECT FROM disks WHERE name = $1 AND place <> $2)
+)
+DELETE FROM disks
+WHERE place = $2
+	AND name IN ($1, '')
+
+-- name: unneeded_disks_of_worker
+-- The disks of the places with a prefix on which no identity of the node has its data.
+SELECT name AS disk, place
+FROM disks AS d
+WHERE starts_with(place, $1)
+	AND NOT EXISTS (SELECT FROM post_data WHERE disk = d.name AND place IN (d.place, '') AND is_known_identity(node_id))
+
+-- name: lock_file_system
+SELECT FROM disks
+WHERE status->>'file_system' = $1
+ORDER BY name, place
+FOR NO KEY UPDATE

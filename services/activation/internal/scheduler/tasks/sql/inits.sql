@@ -13,7 +13,15 @@ WITH candidates AS (
 		data.complete IS TRUE AS complete,
 		data.finished IS TRUE AS finished,
 		data.reinitialize IS TRUE AND data.commitment IS NOT NULL AS is_recovery,
-		drain.disk IS NOT NULL AS draining,
+		move.is_leaving,
+		coalesce(data.move_to, '') AS move_to,
+		CASE WHEN NOT move.is_leaving THEN '{}' ELSE ARRAY(
+			SELECT DISTINCT split_part(trial.target_place, ':', 1)
+			FROM tasks AS trial
+			WHERE trial.kind = 'PostProve'
+				AND trial.node_id = t.node_id
+				AND trial.state = 'failed'
+				AND trial.target_disk IS NOT NULL) END AS avoid,
 		-- A task that completes a replica needs no more room, because the replica counts with its full size.
 		CASE WHEN t.target_dir NOT IN (data.dir, '') THEN t.units
 			ELSE coalesce(greatest(data.units, data.growing), 0) END AS reserved
@@ -21,14 +29,17 @@ WITH candidates AS (
 	LEFT JOIN post_data AS data USING (node_id)
 	LEFT JOIN identity_options AS options USING (node_id)
 	LEFT JOIN drains AS drain ON drain.disk = data.disk
+	CROSS JOIN LATERAL (
+		SELECT drain.disk IS NOT NULL OR data.disk IS NOT NULL AND data.move_to <> '' AS is_leaving
+	) AS move
 	WHERE t.kind = 'PostInit'
 		AND t.not_before <= clock.clock_timestamp()
 		AND t.deadline > clock.clock_timestamp()
 		AND (t.state = 'waiting' OR t.state = 'running'
 			AND t.heartbeat < clock.clock_timestamp() - @timeout_ms::bigint * interval '1 millisecond')
-		-- Data on a draining disk only moves. Other data must be new or on the worker's disks, and must not be missing
+		-- Data that leaves its disk only moves. Other data must be new or on the worker's disks, and must not be missing
 		-- or damaged: an operator's request to initialize it again clears the reason.
-		AND CASE WHEN drain.disk IS NOT NULL THEN t.source_disk <> ''
+		AND CASE WHEN move.is_leaving THEN t.source_disk <> ''
 			ELSE (data.disk IS NULL OR coalesce(t.target_disk, data.disk) = ANY (@disks::text[]))
 				AND coalesce(data.unavailable_reason, '') = '' END
 		-- Complete data waits for its open proof. A move waits only for a proof that really runs, because the proof may
@@ -39,7 +50,7 @@ WITH candidates AS (
 				AND proof.node_id = data.node_id
 				AND proof.state IN ('waiting', 'running')
 				AND proof.target_disk IS NULL
-				AND (drain.disk IS NULL
+				AND (NOT move.is_leaving
 					OR proof.heartbeat > clock.clock_timestamp() - interval '1 min'
 					OR (proof.worker, proof.id) IN (SELECT * FROM held_within(milliseconds => 60000)))) END
 		-- After an invalid result, other workers have a minute to take the task.
@@ -48,10 +59,10 @@ WITH candidates AS (
 			OR t.suspected_at < clock.clock_timestamp() - interval '1 min')
 )
 SELECT min(id) AS id, units, dir, phase, done, target_disk, target_place, placement, disk, place,
-	data_units, data_labels, complete, finished, is_recovery, draining, reserved
+	data_units, data_labels, complete, finished, is_recovery, is_leaving, move_to, avoid, reserved
 FROM candidates
 GROUP BY units, dir, phase, done, target_disk, target_place, placement, disk, place,
-	data_units, data_labels, complete, finished, is_recovery, draining, reserved
+	data_units, data_labels, complete, finished, is_recovery, is_leaving, move_to, avoid, reserved
 
 -- name: running_inits
 SELECT registration, units, done
@@ -110,7 +121,7 @@ SELECT t.node_id, t.units,
 	coalesce(t.target_dir, '') AS target_dir,
 	coalesce(data.disk, '') AS home_disk,
 	coalesce(data.dir, '') AS home_dir,
-	EXISTS (SELECT FROM drains WHERE disk = data.disk) AS home_draining
+	coalesce(data.move_to, '') <> '' OR EXISTS (SELECT FROM drains WHERE disk = data.disk) AS is_leaving
 FROM tasks AS t
 LEFT JOIN post_data AS data USING (node_id)
 WHERE t.id = $1

@@ -48,3 +48,9 @@ WHERE state IN ('completed', 'failed', 'cancelled')
 	AND kind <> ALL (@kept_kinds::text[]::task_kind[])
 	AND ended_at < clock.clock_timestamp() - @retention_ms::bigint * interval '1 millisecond'
 	AND deadline < clock.clock_timestamp()
+	-- A move must remember the workers that have failed its trial proof, or they could hold it up again.
+	AND NOT (kind = 'PostProve' AND state = 'failed' AND target_disk IS NOT NULL AND EXISTS (
+		SELECT FROM tasks AS move
+		WHERE move.kind = 'PostInit'
+			AND move.node_id = tasks.node_id
+			AND move.state IN ('waiting', 'running')))

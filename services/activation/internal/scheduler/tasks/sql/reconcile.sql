@@ -19,8 +19,9 @@ SET disk = nullif(@disk, ''), place = @place, dir = @dir,
 WHERE node_id = @node_id
 
 -- name: mark_used_copy
+-- The confirmation to delete a copy was for an unused one.
 UPDATE copies
-SET used = (id = @copy_id)
+SET used = (id = @copy_id), deletable = CASE WHEN id = @copy_id THEN 0 ELSE deletable END
 WHERE node_id = @node_id
 	AND used <> (id = @copy_id)
 

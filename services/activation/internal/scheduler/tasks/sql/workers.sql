@@ -16,3 +16,11 @@ DELETE FROM workers
 WHERE name <> $1
 	AND (report->>'place' = $2 AND seen < clock.clock_timestamp() - interval '12 s'
 		OR seen < clock.clock_timestamp() - interval '1 day')
+
+-- name: forget_excess_workers
+-- A worker that invents processes displaces only its own rows.
+DELETE FROM workers
+WHERE name IN (SELECT name FROM workers WHERE report->>'place' = $1 ORDER BY seen DESC OFFSET $2)
+
+-- name: forget_workers_of_place
+DELETE FROM workers WHERE report->>'place' = $1

@@ -1,0 +1,120 @@
+package farmcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeapi"
+	"github.com/smeshery/smeshery/app/cli/render"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+)
+
+// Disk returns the command disk.
+func Disk(ui *terminal.UI) *cobra.Command {
+	return command.Parent(ui, "disk", "add, fill, drain and replace the disks for PoST data",
+		"Changes the disks of a running node. DISK is WORKER:NAME, or a name that only one disk has.",
+		ListDisks(ui, "list"), diskAdd(ui), diskFill(ui), diskDrain(ui), diskReplace(ui), diskPrune(ui), diskForget(ui))
+}
+
+// ListDisks returns a command with a name that lists the disks.
+func ListDisks(ui *terminal.UI, name string) *cobra.Command {
+	return nodeapi.Command(ui, name, "list the disks of storage workers",
+		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
+			all, err := pb.NewNodeServiceClient(c).GetWork(ctx, new(pb.GetWorkRequest))
+			return &pb.Work{Disks: all.GetDisks(), LabelsToInitialize: all.GetLabelsToInitialize()}, err
+		}, render.Disks)
+}
+
+func diskAdd(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "add WORKER:NAME [PATH] [flags]", Short: "give a running storage worker another disk",
+		Long: `PATH is the disk's mount point on the worker's machine, below the worker's --disk-root. The worker finds
+the PoST data that is there, and keeps the disk after a restart. For the node's own worker, leave out WORKER.
+Without PATH, the worker takes what is mounted at the path that it has under this name as a new disk.`,
+	}
+	r := new(pb.AddDiskRequest)
+	c.Flags().BoolVar(&r.SystemDisk, "system-disk", false, "allow an empty directory on the disk of the system")
+	return nodeapi.WithChange(ui, c, 1, 2,
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+			r.Disk = args[0]
+			if len(args) > 1 {
+				r.Path = args[1]
+			}
+			r.DryRun = dryRun
+			return c.AddDisk(ctx, r)
+		})
+}
+
+func diskFill(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "fill DISK --units UNITS [flags]", Short: "create identities for the room of a disk",
+		Long: `Creates as many identities as fit on a disk, beside all data that waits for it. The command asks first.
+"smeshery disk list" shows the progress.`,
+	}
+	r := new(pb.FillDiskRequest)
+	c.Flags().Uint32Var(&r.Units, "units", 0, "`number` of units of each identity")
+	c.Flags().Uint32Var(&r.Count, "count", 0, "`number` of identities; default is as many as fit")
+	c.Flags().StringVar(&r.Prefix, "prefix", "", "`name` of the key files, before their number; default is the disk's")
+	c.Flags().StringVar(&r.Coinbase, "coinbase", "", "`address` for their rewards; default is the node's")
+	c.Flags().StringVar(&r.Schedule, "schedule", "", "`name` of their PoET schedule, or auto; default is the node's")
+	return nodeapi.WithChange(ui, c, 1, 1,
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+			r.Disk = args[0]
+			r.DryRun = dryRun
+			return c.FillDisk(ctx, r)
+		})
+}
+
+func diskReplace(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "replace DISK [flags]", Short: "give all identities of a disk a new disk",
+		Long: `Mount the new disk in the place of the dead one first, or name another disk with --with.
+Labels are copied if any disk can supply them. Otherwise they are computed, and the command asks first.`,
+	}
+	r := new(pb.ReplaceDiskRequest)
+	c.Flags().StringVar(&r.Destination, "with", "", "`disk` that gets the identities; default is the one in its place")
+	nodeapi.RateFlag(c.Flags(), &r.Rate)
+	return nodeapi.WithChange(ui, c, 1, 1,
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+			r.Disk = args[0]
+			r.DryRun = dryRun
+			return c.ReplaceDisk(ctx, r)
+		})
+}
+
+func diskPrune(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "prune DISK [IDENTITY …] [flags]", Short: "delete the copies that no identity uses",
+		Long: `Lists the unused copies on a disk, or on all disks of a storage worker, and asks. IDENTITY limits that to
+names, ids or quoted patterns.
+The node then hides the files of each copy, and verifies the copy in use without them. It deletes them only if that
+succeeds. Otherwise it puts them back. "smeshery node data" shows what is left, and why.`,
+	}
+	r := new(pb.PruneDataRequest)
+	c.Flags().BoolVar(&r.Cancel, "cancel", false, "keep the copies that have not been deleted yet")
+	return nodeapi.WithChange(ui, c, 1, command.Many,
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+			r.Disk = args[0]
+			r.Identities = args[1:]
+			r.DryRun = dryRun
+			reply, err := c.PruneData(ctx, r)
+			r.Deletable = reply.GetDeletable() // the real request confirms what the dry run has shown
+			return reply, err
+		})
+}
+
+func diskForget(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "forget DISK [flags]", Short: "stop using a disk that is drained",
+		Long: `The worker stops using the disk, also after a restart, and the node no longer lists it. No file on it is
+changed. The command refuses a disk that an identity uses, and asks if the disk may have labels that no other has.`,
+	}
+	return nodeapi.WithChange(ui, c, 1, 1,
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+			return c.ForgetDisk(ctx, &pb.ForgetDiskRequest{Disk: args[0], DryRun: dryRun})
+		})
+}

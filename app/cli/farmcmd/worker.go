@@ -1,0 +1,56 @@
+package farmcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/app/cli/command"
+	"github.com/smeshery/smeshery/app/cli/nodeapi"
+	"github.com/smeshery/smeshery/app/cli/render"
+	"github.com/smeshery/smeshery/app/cli/terminal"
+)
+
+// Worker returns the command worker.
+func Worker(ui *terminal.UI) *cobra.Command {
+	return command.Parent(ui, "worker", "invite, drain and revoke the machines with disks",
+		"Changes the storage workers of a running node. To invite one, the node needs a --storage-listener.",
+		workerList(ui), workerInvite(ui), workerDrain(ui), workerRevoke(ui))
+}
+
+func workerList(ui *terminal.UI) *cobra.Command {
+	return nodeapi.Command(ui, "list", "list the storage workers",
+		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListWorkersResponse, error) {
+			return pb.NewActionServiceClient(c).ListWorkers(ctx, new(pb.ListWorkersRequest))
+		}, render.StorageWorkers)
+}
+
+func workerInvite(ui *terminal.UI) *cobra.Command {
+	c := nodeapi.Command(ui, "invite NAME", "print the command with which a machine joins",
+		func(ctx context.Context, c *grpc.ClientConn, args []string) (*pb.Change, error) {
+			return pb.NewActionServiceClient(c).InviteWorker(ctx, &pb.InviteWorkerRequest{Name: args[0]})
+		},
+		func(w io.Writer, invitation *pb.Change) {
+			render.Effects(ui.Stderr, invitation.Effects)
+			fmt.Fprintln(w, invitation.Command)
+		})
+	c.Long = `Prints one command for the new machine. Its token works once, within a day. The machine gets a certificate
+that fixes its NAME, and renews it by itself. Only the command goes to the standard output.`
+	return c
+}
+
+func workerRevoke(ui *terminal.UI) *cobra.Command {
+	c := &cobra.Command{
+		Use: "revoke NAME [flags]", Short: "lock a machine out",
+		Long: `Disconnects a storage worker at once, and refuses its certificate and its invitation from then on. The
+command asks first if identities have their data there.`,
+	}
+	return nodeapi.WithChange(ui, c, 1, 1,
+		func(ctx context.Context, c pb.ActionServiceClient, args []string, dryRun bool) (nodeapi.Change, error) {
+			return c.RevokeWorker(ctx, &pb.RevokeWorkerRequest{Name: args[0], DryRun: dryRun})
+		})
+}

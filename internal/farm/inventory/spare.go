@@ -1,0 +1,186 @@
+package inventory
+
+import (
+	"fmt"
+	"slices"
+
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+)
+
+// A copy is spare only if the used copy was verified while this one was out of reach (ADR 0095). Names and paths do not
+// tell that two copies are independent, and a worker's word does not tell that a copy exists. So what the workers
+// report can only make a copy redundant, which is the condition for such a verification.
+
+// marginsPerEpoch gives the time before a proof in which no files are hidden: 12 hours on mainnet.
+const marginsPerEpoch = 28
+
+// unmountAdvice is why a copy is needed whose worker cannot rename its files.
+const unmountAdvice = "its files cannot be hidden while the copy in use is verified; unmount its disk instead"
+
+// judge decides whether a copy is spare, and otherwise why it is needed.
+func (p *Plan) judge(c *Copy) {
+	c.NeededBecause = p.whyNotRedundant(c)
+	c.Redundant = c.NeededBecause == ""
+	if !c.Redundant || c.Bytes == 0 {
+		return
+	}
+	switch used := p.Used; {
+	case !used.isVerified() || used.Due:
+		c.NeededBecause = "the copy in use on " + used.Place + " is not verified yet"
+		c.AwaitsNode = used.Failure == ""
+	case c.SpareFor == used.ID:
+	case p.isUnmounted(c) && p.doubtAboutUnmounted(c) != "":
+		c.NeededBecause = p.doubtAboutUnmounted(c)
+	case c.Obstacle != "":
+		c.NeededBecause = c.Obstacle
+	case c.ComparedWith == used.ID && !c.CanBeHidden() && !p.isUnmounted(c):
+		c.NeededBecause = unmountAdvice
+	case c.Reachable, p.isUnmounted(c):
+		c.NeededBecause = "the copy in use on " + used.Place + " has not been verified without it yet"
+		c.AwaitsNode = true
+	case !c.On.Available():
+		c.NeededBecause = unmountAdvice
+	default:
+		c.NeededBecause = "no running worker has its disk, so the copy in use cannot be verified without it"
+	}
+}
+
+// whyNotRedundant returns why a copy may have labels that the used copy lacks; empty if the workers report none.
+func (p *Plan) whyNotRedundant(c *Copy) string {
+	used := p.Used
+	switch {
+	case c.Invalid:
+		return "it is not known which labels it has"
+	case c == used:
+		return "it is the best copy of its labels"
+	case p.Work.Target.Covers(c.Location):
+		return "the node works on it"
+	case c.Bytes == 0:
+		return ""
+	case !p.isUsedCopyAtHand():
+		return "no complete copy is available"
+	case c.Commitment != used.Commitment:
+		return "it has another commitment than the copy in use"
+	case c.Extent > p.farm.bytes(used.Units):
+		return fmt.Sprintf("it has labels beyond the %d units of the copy in use; let the identity grow", used.Units)
+	case mayBeSameFiles(c, used):
+		return "it may be the same files as the copy in use on " + used.Place
+	case used.On.Draining:
+		return "the copy in use is on a drained disk"
+	case used.Leaving:
+		return "the copy in use is going to move"
+	default:
+		return ""
+	}
+}
+
+// isUsedCopyAtHand reports whether the used copy is complete, and a running worker has found it in a scan.
+func (p *Plan) isUsedCopyAtHand() bool {
+	if p.Used == nil || !p.Complete {
+		return false
+	}
+	return p.Used.Reachable && p.Used.On.Listed
+}
+
+// mayBeSameFiles reports whether the used copy may lead to files of another copy.
+func mayBeSameFiles(c, used *Copy) bool {
+	sameOrigin := c.Origin != 0 && c.Origin == used.Origin
+	oneDiskAtTwoPlaces := c.Disk == used.Disk && c.Place != used.Place
+	return sameOrigin || oneDiskAtTwoPlaces || used.borrowsFrom(c.On)
+}
+
+// borrowsFrom reports whether some files of a copy are mounted from another disk.
+func (c *Copy) borrowsFrom(disk *read.Disk) bool {
+	return slices.Contains(c.Borrowed, disk.Status.FileSystem)
+}
+
+// CanBeHidden reports whether a running worker may rename the files of a copy.
+func (c *Copy) CanBeHidden() bool { return c.Reachable && !c.On.Status.ReadOnly }
+
+// isUnmounted reports whether a copy is out of reach without being hidden. That also holds for a dead disk that its
+// worker has given up.
+func (p *Plan) isUnmounted(c *Copy) bool {
+	wasGivenUp := c.On.WorkerRuns && !p.farm.isServed(c.On)
+	return c.On.Name != "" && (!c.On.Mounted || !c.On.Available() && wasGivenUp)
+}
+
+// doubtAboutUnmounted returns why no verification could show that an unmounted copy is spare; empty if one can.
+func (p *Plan) doubtAboutUnmounted(c *Copy) string {
+	switch {
+	case len(p.Used.Borrowed) > 0:
+		return "the copy in use has files on a mount or an overlay, which may still lead to this disk"
+	case len(c.Suspects) > 0:
+		return "some of its files differed from the copy in use; mount its disk, so that they are compared again"
+	default:
+		return ""
+	}
+}
+
+// Hides reports whether the verification without p.Verifying has a PostHide, which reads the files of that copy.
+func (p *Plan) Hides() bool { return !p.isUnmounted(p.Verifying) }
+
+// OnlyCompares reports whether that PostHide cannot rename the files. A read-only copy is compared while it can be
+// read, and becomes spare in a second verification, when it is unmounted.
+func (p *Plan) OnlyCompares() bool { return p.Hides() && !p.Verifying.CanBeHidden() }
+
+// NeedsProof reports whether the verification without p.Verifying includes a proof. Checksums are enough only if one
+// worker has both copies, because that worker could destroy the labels anyway.
+func (p *Plan) NeedsProof() bool {
+	isOnOtherWorker := p.Verifying.On.Place.Worker != p.Home.Place.Worker
+	return !p.Hides() || isOnOtherWorker && !p.OnlyCompares()
+}
+
+// chooseVerification lets an open verification continue, or else begins one if a copy needs it.
+func (p *Plan) chooseVerification() {
+	if p.Observed.Verification.Unused != 0 {
+		p.continueVerification(&p.Observed.Verification)
+		return
+	}
+	mayBegin := func(c *Copy) bool {
+		hasJustFailed := c.ObstacleAt != nil && p.farm.Now.Sub(*c.ObstacleAt) < failureBackoff
+		wouldHideNearProof := !p.isUnmounted(c) && p.isNearProof()
+		return p.needsVerification(c) && !hasJustFailed && !wouldHideNearProof
+	}
+	p.Verifying = p.best(mayBegin, prefer(func(c *Copy) bool { return c.Deletable > 0 }))
+}
+
+// needsVerification reports whether a copy is to be deleted or removed, and only a verification is missing for that. A
+// deletion always has a verification of its own, however recent the last one is.
+func (p *Plan) needsVerification(c *Copy) bool {
+	if !c.Redundant || c.Bytes == 0 || !p.Used.isVerified() || p.Used.Due {
+		return false
+	}
+	isToBeDeleted := c.Deletable >= c.Bytes && c.CanBeHidden()
+	awaitsComparison := c.Reachable && c.ComparedWith != p.Used.ID
+	canBeVerified := c.CanBeHidden() || awaitsComparison || p.isUnmounted(c) && p.doubtAboutUnmounted(c) == ""
+	isToBeRemoved := c.On.Draining && c.SpareFor != p.Used.ID && canBeVerified
+	return isToBeDeleted || isToBeRemoved
+}
+
+// isNearProof reports whether the identity has to prove now, or soon.
+func (p *Plan) isNearProof() bool {
+	next := p.Observed.NextProof
+	if next == nil {
+		return p.Observed.ProofOpen
+	}
+	// A round that has ended long ago belongs to an identity that has stopped.
+	margin := p.farm.Epoch / marginsPerEpoch
+	return p.Observed.ProofOpen || next.Sub(p.farm.Now).Abs() < margin
+}
+
+func (p *Plan) continueVerification(open *read.Verification) {
+	unused := p.best(func(c *Copy) bool { return c.ID == open.Unused })
+	used := p.best(func(c *Copy) bool { return c.ID == open.Used })
+	usedHasLostFiles := used == nil || used.Reachable && !used.Complete
+	proofNeedsFiles := p.Observed.ProofOpen || !open.HasHidden && p.isNearProof()
+	switch {
+	case open.HasHidden && usedHasLostFiles:
+		p.VerificationFailure = "the copy in use has lost files while this one was hidden, so they are the same files"
+	case open.Failure != "":
+		p.VerificationFailure = "the copy in use could not be verified without it: " + open.Failure
+	case open.TaskEnded, unused == nil, used != p.Used, !p.needsVerification(unused):
+	case open.Hides == p.isUnmounted(unused), open.Hides && proofNeedsFiles:
+	default:
+		p.Verifying = unused
+	}
+}

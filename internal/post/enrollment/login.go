@@ -1,0 +1,97 @@
+package enrollment
+
+import (
+	"crypto"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+)
+
+// The files in the data directory of a worker.
+const (
+	// LoginFile has the worker's key, its certificate, and the node's authority.
+	LoginFile = "login.pem"
+	// joiningFile has the key of a join that has not succeeded yet.
+	joiningFile = "joining.pem"
+)
+
+// renewalAge is the age of a certificate at which it is renewed. So a worker may be switched off for eleven months.
+const renewalAge = 30 * 24 * time.Hour
+
+// chainLength counts the certificate of a worker or of the listener, and the authority.
+const chainLength = 2
+
+// ErrChain means that certificates are not one of a worker or a listener, followed by its authority.
+var ErrChain = errors.New("expected a certificate and its authority")
+
+// Login is what a worker shows to its node, and what it expects of the node.
+type Login struct {
+	tls.Certificate
+	Authority *x509.Certificate
+}
+
+// LoadLogin reads the login in a worker's data directory. The error is fs.ErrNotExist if it has not joined.
+func LoadLogin(dir string) (*Login, error) {
+	path := filepath.Join(dir, LoginFile)
+	pair, err := tls.LoadX509KeyPair(path, path)
+	if err == nil && len(pair.Certificate) != chainLength {
+		err = ErrChain
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	mtls.Files{Cert: path}.Watch()
+	authority, err := x509.ParseCertificate(pair.Certificate[1])
+	return &Login{Certificate: pair, Authority: authority}, err
+}
+
+// Name returns the name of the worker.
+func (l *Login) Name() string { return l.Leaf.Subject.CommonName }
+
+// IsFrom reports whether the worker has joined with a token.
+func (l *Login) IsFrom(token Token) bool { return l.Leaf.Subject.SerialNumber == token.id() }
+
+// NeedsRenewal reports whether the certificate is old enough to be replaced.
+func (l *Login) NeedsRenewal(now time.Time) bool {
+	return l.Leaf.NotAfter.Sub(now) < certificateLifetime-renewalAge
+}
+
+// JoiningKey returns a self-signed certificate with the key for a join. The key stays the same until StoreLogin, so
+// that a join can be repeated after a crash.
+func JoiningKey(dir string) (tls.Certificate, error) {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return tls.Certificate{}, err
+	}
+	own, err := loadAuthority(filepath.Join(dir, joiningFile))
+	if err != nil {
+		return tls.Certificate{}, fmt.Errorf("%s: %w", filepath.Join(dir, joiningFile), err)
+	}
+	return tls.Certificate{Certificate: [][]byte{own.Cert.Raw}, PrivateKey: own.Key}, nil
+}
+
+// StoreLogin replaces the login by a key, and the chain in PEM that the node has returned for that key.
+func StoreLogin(dir string, key crypto.PrivateKey, chain []byte) (*Login, error) {
+	encodedKey, err := mtls.EncodeKey(key)
+	if err != nil {
+		return nil, err
+	}
+	pair, err := tls.X509KeyPair(chain, encodedKey)
+	if err != nil || len(pair.Certificate) != chainLength {
+		return nil, errors.Join(ErrChain, err)
+	}
+	if err := atomicfile.Replace(filepath.Join(dir, LoginFile), append(encodedKey, chain...), 0o600); err != nil {
+		return nil, err
+	}
+	if err := os.Remove(filepath.Join(dir, joiningFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	return LoadLogin(dir)
+}

@@ -1,0 +1,19 @@
+// Package storageport is the protocol of a node's --storage-listener: both its Server and a worker's Client.
+//
+// A storage worker has no access to the node's bus. It sends the requests of package contract as HTTP/2 over mutual
+// TLS, and the Server hands each to the node together with the name in the worker's certificate (ADR 0093).
+//
+//	POST /join              a token; the reply has the certificate for the client's key
+//	POST /renew             the reply has a new certificate
+//	GET  /settings          the network's settings
+//	POST /requests/SUBJECT  a request or a notification for the bus; the reply is that of the bus
+//	GET  /notifications     an endless reply with the notifications for workers
+//
+// An error reply has a code of package bus in a header, and its text as the body.
+//
+// Invariants:
+//   - Each request is authenticated anew, so a revocation takes effect at once.
+//   - Each worker has limits of its own for connections, for the rate and the size of its requests, and for unread
+//     notifications. So it can neither exhaust the node's memory, nor take the place of other workers.
+//   - The connections of strangers give way to those of workers.
+package storageport

@@ -1,0 +1,273 @@
+package storageport
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
+)
+
+// maxConnections bounds the file descriptors that strangers can take from the node.
+const maxConnections = 2048
+
+// Config configures a Server. All fields are required.
+type Config struct {
+	Address  string
+	Registry *enrollment.Registry
+	// Settings are the network's settings, as a file for workers.
+	Settings []byte
+	// Handlers has a handler for each subject that workers may use.
+	Handlers map[string]Handler
+	Log      *slog.Logger
+}
+
+// Handler handles an encoded request of the worker with a name. A *bus.Error reaches the worker as it is.
+type Handler func(ctx context.Context, worker string, request []byte) (reply []byte, _ error)
+
+// Server is a storage listener.
+type Server struct {
+	cfg      Config
+	listener *connlimit.Listener
+	http     *http.Server
+
+	mu sync.Mutex
+	// sessions has the workers that have sent a request, by name.
+	sessions map[string]*session
+}
+
+type connKey struct{}
+
+// Listen opens the listener. The caller must close it.
+func Listen(ctx context.Context, cfg Config) (*Server, error) {
+	certificate, err := cfg.Registry.ServerCertificate()
+	if err != nil {
+		return nil, err
+	}
+	limits := connlimit.Limits{Connections: maxConnections, PerAddress: maxConnections / 8, Request: handshakeTimeout}
+	s := &Server{cfg: cfg, sessions: make(map[string]*session)}
+	s.listener, err = connlimit.Listen(ctx, cfg.Address, "storage", limits, connlimit.NewMetrics("smeshery_bus", nil))
+	if err != nil {
+		return nil, err
+	}
+	s.http = &http.Server{
+		Handler: s.routes(), Protocols: http2Only(), HTTP2: http2Config(),
+		ReadHeaderTimeout: handshakeTimeout, MaxHeaderBytes: maxNotification,
+		ErrorLog: slog.NewLogLogger(cfg.Log.Handler(), slog.LevelDebug),
+		// The handlers check the certificate, so that they can tell a client why it is refused.
+		TLSConfig: &tls.Config{
+			Certificates: []tls.Certificate{certificate}, ClientAuth: tls.RequireAnyClientCert,
+			MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
+		},
+		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
+			return context.WithValue(ctx, connKey{}, c.(*tls.Conn).NetConn())
+		},
+	}
+	return s, nil
+}
+
+// Addr returns the address of the listener.
+func (s *Server) Addr() net.Addr { return s.listener.Addr() }
+
+// Run serves until ctx ends.
+func (s *Server) Run(ctx context.Context) error {
+	defer context.AfterFunc(ctx, s.Close)()
+	const certFile, keyFile = "", "" // the certificate is in TLSConfig
+	if err := s.http.ServeTLS(s.listener, certFile, keyFile); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}
+
+// Close closes the listener and all connections. It may be called more than once.
+func (s *Server) Close() {
+	_ = s.http.Close()
+	_ = s.listener.Close()
+}
+
+func (s *Server) routes() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("POST "+pathJoin, s.join)
+	mux.HandleFunc("POST "+pathRenew, s.forWorker(s.renew))
+	mux.HandleFunc("GET "+pathSettings, s.forWorker(s.settings))
+	mux.HandleFunc("POST "+pathRequests, s.forWorker(s.request))
+	mux.HandleFunc("GET "+pathNotifications, s.forWorker(s.notifications))
+	return mux
+}
+
+func certificateOf(r *http.Request) *x509.Certificate { return r.TLS.PeerCertificates[0] }
+
+// forWorker returns a handler that admits only workers, each at its own rate.
+func (s *Server) forWorker(handle func(http.ResponseWriter, *http.Request, *session) error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		worker, err := s.admit(r)
+		if err != nil {
+			refuse(w, err)
+			return
+		}
+		if err := worker.rate.Wait(r.Context()); err != nil {
+			return // the client has left
+		}
+		if err := handle(w, r, worker); err != nil {
+			fail(w, err)
+		}
+	}
+}
+
+// admit returns the session of a request's worker, and adds the connection to it.
+func (s *Server) admit(r *http.Request) (*session, error) {
+	name, err := s.cfg.Registry.Authenticate(certificateOf(r))
+	if err != nil {
+		return nil, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.cfg.Registry.IsListed(certificateOf(r)) { // a Disconnect since the check above has missed this connection
+		return nil, enrollment.ErrRevoked
+	}
+	worker := s.sessions[name]
+	if worker == nil {
+		worker = newSession(name)
+		s.sessions[name] = worker
+	}
+	worker.addConnection(r.Context().Value(connKey{}).(net.Conn))
+	return worker, nil
+}
+
+// refuse answers a stranger, and ends its connection.
+func refuse(w http.ResponseWriter, reason error) {
+	w.Header().Set("Connection", "close")
+	fail(w, bus.Errorf(bus.Forbidden, "%v", reason))
+}
+
+func fail(w http.ResponseWriter, err error) {
+	failure, ok := errors.AsType[*bus.Error](err)
+	if !ok {
+		failure = bus.Errorf(bus.Internal, "%v", err)
+	}
+	w.Header().Set(codeHeader, string(failure.Code))
+	http.Error(w, failure.Text, http.StatusBadRequest)
+}
+
+func (s *Server) join(w http.ResponseWriter, r *http.Request) {
+	const maxToken = 256
+	text, _ := io.ReadAll(io.LimitReader(r.Body, maxToken)) // a part of a token is no token
+	token, err := enrollment.ParseToken(string(text))
+	if err != nil {
+		refuse(w, err)
+		return
+	}
+	chain, err := s.cfg.Registry.Join(token, certificateOf(r).PublicKey)
+	if err != nil {
+		refuse(w, err)
+		return
+	}
+	name := chain[0].Subject.CommonName
+	s.Disconnect(name) // another machine may have had the name
+	s.cfg.Log.Info("storage worker joined", "worker", name, "address", r.RemoteAddr)
+	_, _ = w.Write(mtls.EncodeCertificates(chain...)) // the client repeats its join
+}
+
+func (s *Server) renew(w http.ResponseWriter, r *http.Request, _ *session) error {
+	chain, err := s.cfg.Registry.Renew(certificateOf(r))
+	if err == nil {
+		_, err = w.Write(mtls.EncodeCertificates(chain...))
+	}
+	return err
+}
+
+func (s *Server) settings(w http.ResponseWriter, _ *http.Request, _ *session) error {
+	_, err := w.Write(s.cfg.Settings)
+	return err
+}
+
+func (s *Server) request(w http.ResponseWriter, r *http.Request, worker *session) error {
+	subject := strings.TrimPrefix(r.URL.Path, pathRequests)
+	handle := s.cfg.Handlers[subject]
+	if handle == nil {
+		return bus.Errorf(bus.Forbidden, "workers may not use the subject %.80q", subject)
+	}
+	if r.ContentLength < 0 || r.ContentLength > maxMessage {
+		return bus.Errorf(bus.TooLarge, "the request has %d bytes, expected at most %d", r.ContentLength, maxMessage)
+	}
+	if !worker.bytes.TryAcquire(r.ContentLength) {
+		return bus.Errorf(bus.Busy, "the worker has too many open requests")
+	}
+	defer worker.bytes.Release(r.ContentLength)
+	body, err := readBody(w, r)
+	if err != nil {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
+	defer cancel()
+	turns := worker.turnsOf(subject)
+	if err := turns.Acquire(ctx, 1); err != nil {
+		return bus.Errorf(bus.Busy, "the worker has too many open requests")
+	}
+	defer turns.Release(1) // the reply takes memory until the worker has read it
+	reply, err := handle(ctx, worker.name, body)
+	if err == nil {
+		_, err = w.Write(reply)
+	}
+	return err
+}
+
+// readBody also limits the time of the whole exchange, so that a slow worker gives back its share of the memory.
+func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+	deadline := time.Now().Add(requestTimeout)
+	control := http.NewResponseController(w)
+	if err := errors.Join(control.SetReadDeadline(deadline), control.SetWriteDeadline(deadline)); err != nil {
+		return nil, err
+	}
+	body := make([]byte, r.ContentLength)
+	_, err := io.ReadFull(r.Body, body)
+	return body, err
+}
+
+func (*Server) notifications(w http.ResponseWriter, r *http.Request, worker *session) error {
+	queue, leave := worker.follow()
+	defer leave()
+	for http.NewResponseController(w).Flush() == nil {
+		select {
+		case <-r.Context().Done():
+			return nil
+		case encoded, open := <-queue:
+			if !open {
+				return nil
+			}
+			_, _ = w.Write(encoded) // Flush reports the error
+		}
+	}
+	return nil
+}
+
+// Notify sends a notification to all connected workers, best-effort. It never waits.
+func (s *Server) Notify(subject string, body []byte) {
+	encoded := appendNotification(nil, subject, body)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, worker := range s.sessions {
+		worker.notify(encoded)
+	}
+}
+
+// Disconnect closes all connections of a worker. Its session stays, or it could reset its limits by repeating its join.
+func (s *Server) Disconnect(name string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if worker := s.sessions[name]; worker != nil {
+		worker.close()
+	}
+}

@@ -1,0 +1,17 @@
+// Package transfer carries stored labels from one storage worker to another, without passing the node (ADR 0094).
+//
+// Each process has a Key that lives as long as it does, and reports it to the node. The node tells the reader the
+// addresses and the key of the Server, and tells the Server whether the key of a reader has a task for that copy. The
+// protocol is HTTP/1.1 over mutual TLS:
+//
+//	GET /metadata?disk=&node=&dir=                          the metadata file
+//	GET /labels?disk=&node=&dir=&file=&offset=&length=      a range of a label file
+//
+// A reply ends early at the first part that cannot be read. The Reader then asks again from there, and that request
+// gets the reason as its status. So each error has an exact offset, and a broken connection loses one part at most.
+//
+// Invariants:
+//   - Only the metadata and the label files of a copy that the node has permitted are served.
+//   - A Reader tells a copy that lacks labels from one that cannot be reached. Only the first is a reason to compute.
+//   - TLS protects the labels on their way. Whether the source is right is for the node's samples and proofs to find.
+package transfer

@@ -1,0 +1,7 @@
+// Package storagelistener admits the storage workers of other machines, and passes their messages to the bus (ADR
+// 0093).
+//
+// Package storageport has the protocol and the limits of each worker, and package enrollment their certificates. This
+// package adds what the messages mean. It puts the name from a worker's certificate into each of its requests, so that
+// no worker can speak for another, or claim its disks.
+package storagelistener

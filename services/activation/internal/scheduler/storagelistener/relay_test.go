@@ -1,0 +1,58 @@
+package storagelistener
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+)
+
+// relayed returns a request as the queue gets it from the worker "liar".
+func relayed[Req, Rep any](t *testing.T, l *Listener, e contract.Endpoint[Req, Rep], request Req) Req {
+	received := make(chan Req, 1)
+	receive := func(_ context.Context, r Req) (reply Rep, _ error) {
+		received <- r
+		return reply, nil
+	}
+	_, err := bus.Serve(t.Context(), l.bus, e, bus.Queue{Length: 1}, receive)
+	require.NoError(t, err)
+	encoded, err := e.Request.Encode(&request)
+	require.NoError(t, err)
+	_, err = l.handlers()[e.Subject()](t.Context(), "liar", encoded)
+	require.NoError(t, err)
+	return <-received
+}
+
+func TestRelay_WorkerCannotSpeakForAnother(t *testing.T) {
+	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	require.NoError(t, err)
+	t.Cleanup(server.Stop)
+	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, Server: server}, bus.Deps{})
+	require.NoError(t, err)
+	t.Cleanup(conn.Close)
+	l := &Listener{bus: conn}
+	claimed := contract.Worker{Label: "victim", Secret: "secret"}
+	sender := contract.Worker{Label: "liar", Secret: "secret"}
+
+	announced := relayed(t, l, contract.AnnouncePostData(), contract.AnnounceRequest{
+		Worker: claimed, Place: "victim:d1",
+	})
+	require.Equal(t, sender, announced.Worker)
+	require.Equal(t, "liar:d1", announced.Place)
+
+	acquiring := relayed(t, l, contract.AcquireTasks(), contract.AcquireRequest{Worker: claimed, Place: "victim"})
+	require.Equal(t, sender, acquiring.Worker)
+	require.Equal(t, "liar", acquiring.Place)
+
+	reported := relayed(t, l, contract.ReportWorker(), contract.ReportRequest{
+		Worker: claimed, Report: contract.WorkerReport{Place: "victim"},
+	})
+	require.Equal(t, sender, reported.Worker)
+	require.Equal(t, "liar", reported.Report.Place)
+
+	require.Equal(t, sender, relayed(t, l, contract.FinishTask(), contract.FinishRequest{Worker: claimed}).Worker)
+	require.Equal(t, sender, relayed(t, l, contract.ReportHidden(), contract.HiddenRequest{Worker: claimed}).Worker)
+}

@@ -1,0 +1,144 @@
+package tasks
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// A worker has diskRequestTimeout to answer a request about a disk. The answer is looked for every diskRequestPoll.
+const diskRequestTimeout, diskRequestPoll = 25 * time.Second, 100 * time.Millisecond
+
+// Drain starts, changes or cancels the drains of some disks, and replans the identities on them.
+func (q *Queue) Drain(ctx context.Context, r contract.DrainRequest) error {
+	var all []wire.NodeID
+	onDisk := make(map[string][]wire.NodeID)
+	for _, disk := range r.Disks {
+		ids, err := read.OnDisk(ctx, q.db, disk)
+		if err != nil {
+			return fmt.Errorf("store drain of disk: %w", err)
+		}
+		all = append(all, ids...)
+		onDisk[disk] = ids
+	}
+	return q.storeRequest(ctx, "drain of disk", all, func(batch *pgx.Batch) {
+		for _, disk := range r.Disks {
+			queueDrain(batch, &r, disk, onDisk[disk])
+		}
+	})
+}
+
+func queueDrain(batch *pgx.Batch, r *contract.DrainRequest, disk string, ids []wire.NodeID) {
+	if r.Cancel {
+		batch.Queue(statement("cancel_drain"), disk, ids)
+		return
+	}
+	batch.Queue(statement("begin_drain"), disk, ids)
+	batch.Queue(statement("set_drain_options"), pgx.StrictNamedArgs{
+		"disk": disk, "destination": sanitize(r.Destination), "rate": boundedCount(r.Rate), "keep_device": r.KeepDevice,
+	})
+}
+
+// Move starts, changes or cancels the moves of identities. One without data gets its first disk at the destination.
+func (q *Queue) Move(ctx context.Context, r contract.MoveRequest) error {
+	return q.storeRequest(ctx, "move", r.Nodes, func(batch *pgx.Batch) {
+		batch.Queue(statement("add_identities"), r.Nodes)
+		batch.Queue(statement("set_move"), r.Nodes, sanitize(r.Destination), boundedCount(r.Rate))
+	})
+}
+
+// Prune stores or withdraws the confirmations to delete some copies.
+func (q *Queue) Prune(ctx context.Context, r contract.PruneRequest) error {
+	ids := store.Column(r.Deletions, func(d *contract.Deletion) wire.NodeID { return d.Node })
+	copies := store.Column(r.Deletions, func(d *contract.Deletion) int64 { return d.Copy })
+	bytes := store.Column(r.Deletions, func(d *contract.Deletion) int64 { return boundedCount(d.Bytes) })
+	return q.storeRequest(ctx, "deletions", ids, func(batch *pgx.Batch) {
+		batch.Queue(statement("confirm_deletions"), ids, copies, bytes)
+	})
+}
+
+// storeRequest stores what an operator requests for some identities, and replans them. What has failed for them is
+// tried again at once.
+func (q *Queue) storeRequest(ctx context.Context, what string, ids []wire.NodeID, queue func(*pgx.Batch)) error {
+	_, err := q.reconcileIdentities(ctx, ids, func(tx pgx.Tx) error {
+		var batch pgx.Batch
+		queue(&batch)
+		batch.Queue(statement("forget_failures"), ids)
+		return tx.SendBatch(ctx, &batch).Close()
+	})
+	if err != nil {
+		return fmt.Errorf("store %s: %w", what, err)
+	}
+	q.notifyWorkers(contract.PostInit) // new data may have another disk now
+	return nil
+}
+
+// ForgetDisk removes a disk with its copies from the inventory. An identity that has used it waits for it, as it would
+// for a disk that is not mounted.
+func (q *Queue) ForgetDisk(ctx context.Context, r contract.ForgetRequest) error {
+	ids, err := read.OnDisk(ctx, q.db, r.Disk)
+	if err == nil {
+		_, err = q.reconcileIdentities(ctx, ids, func(tx pgx.Tx) error {
+			var batch pgx.Batch
+			batch.Queue(statement("forget_disk"), r.Disk, r.Place)
+			batch.Queue(statement("forget_unknown_identities"), ids)
+			return tx.SendBatch(ctx, &batch).Close()
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("forget disk: %w", err)
+	}
+	return nil
+}
+
+// ForgetWorker forgets all that a storage worker has reported, except for the disks that identities of the node use.
+func (q *Queue) ForgetWorker(ctx context.Context, name string) error {
+	if err := store.Exec(ctx, q.db, statement("forget_workers_of_place"), name); err != nil {
+		return fmt.Errorf("forget worker: %w", err)
+	}
+	disks, err := store.Query[contract.ForgetRequest](ctx, q.db, statement("unneeded_disks_of_worker"), name+":").All()
+	for _, disk := range disks {
+		if err := q.ForgetDisk(ctx, disk); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// ConfigureDisk passes a request to its worker, which fetches it with its next report, and waits for the result. The
+// error is Conflict if the worker refuses it, or does not answer.
+func (q *Queue) ConfigureDisk(ctx context.Context, r contract.DiskRequest) (contract.DiskResult, error) {
+	worker := contract.ParsePlace(r.Place).Worker
+	timeout := diskRequestTimeout.Milliseconds()
+	id, err := store.Query[int64](ctx, q.db, statement("add_disk_request"), worker, r, timeout).One()
+	if err != nil {
+		return contract.DiskResult{}, fmt.Errorf("store request for a worker: %w", err)
+	}
+	_ = bus.Notify(q.bus, contract.DiskRequested(), contract.None{}) // workers also report regularly
+
+	waiting, cancel := context.WithTimeout(ctx, diskRequestTimeout)
+	defer cancel()
+	for actor.Sleep(waiting, diskRequestPoll) == nil {
+		result, answered, err := store.Query[*contract.DiskResult](ctx, q.db, statement("take_disk_result"), id).Find()
+		switch {
+		case err != nil:
+			return contract.DiskResult{}, fmt.Errorf("read result of a worker: %w", err)
+		case answered && result.Error != "":
+			return *result, bus.Errorf(bus.Conflict, "%s", result.Error)
+		case answered:
+			return *result, nil
+		}
+	}
+	return contract.DiskResult{}, bus.Errorf(bus.Conflict,
+		`the storage worker has not answered in %v; see "smeshery disk list" for whether it has done it`,
+		diskRequestTimeout)
+}

@@ -1,0 +1,57 @@
+package tasks
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// source is the copy from which a task reads labels.
+type source struct {
+	Place string
+	// Server has no addresses while the worker of the copy does not run.
+	Server contract.LabelServer
+	Rate   uint64
+}
+
+// describeSources tells a worker how fast it may read the sources of its tasks, and which other workers have them.
+func (q *Queue) describeSources(ctx context.Context, worker *requester, tasks []contract.Task) error {
+	for i := range tasks {
+		task := &tasks[i]
+		if task.SourceDisk == "" {
+			continue
+		}
+		from, found, err := store.Query[source](ctx, q.db, statement("source_of_task"), pgx.StrictNamedArgs{
+			"node_id": task.Node, "disk": task.SourceDisk, "dir": task.SourceDir,
+			"absence_ms": read.Absence.Milliseconds(),
+		}).Find()
+		if err != nil {
+			return fmt.Errorf("source of task: %w", err)
+		}
+		task.SourceRate = from.Rate
+		if found && !strings.HasPrefix(from.Place, worker.placePrefix) {
+			from.Server.Worker = contract.ParsePlace(from.Place).Worker
+			task.SourceWorker = &from.Server
+		}
+	}
+	return nil
+}
+
+// PermitCopy tells a worker whether another worker may read one of its copies. The error is NotFound if it may not.
+func (q *Queue) PermitCopy(ctx context.Context, r contract.CopyPermitRequest) (contract.CopyPermit, error) {
+	rate, found, err := store.Query[uint64](ctx, q.db, statement("permit_copy"), pgx.StrictNamedArgs{
+		"node_id": r.Node, "disk": contract.DiskName(r.Disk), "dir": sanitize(r.Dir),
+		"reader_key": sanitize(r.ReaderKey),
+	}).Find()
+	if err == nil && !found {
+		err = bus.Errorf(bus.NotFound, "the node has given the reader no task for this copy")
+	}
+	return contract.CopyPermit{Rate: rate}, err
+}

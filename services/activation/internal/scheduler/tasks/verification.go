@@ -1,0 +1,163 @@
+package tasks
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	read "github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/inventory"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// stage is a value of the Postgres enum verification_stage. A verification goes through them in this order. It skips
+// hiding if the unused copy is unmounted, and proving unless it needs a proof.
+type stage string
+
+const (
+	// stageHiding: a PostHide hides the unused copy, and reads it. That task stays open until the end.
+	stageHiding stage = "hiding"
+	// stageReading: a PostChecksum reads the used copy.
+	stageReading stage = "reading"
+	// stageProving: the used copy makes a proof for a fresh challenge.
+	stageProving stage = "proving"
+	// stagePassed: the PostHide has yet to confirm that the files were hidden all the time.
+	stagePassed stage = "passed"
+)
+
+// verification is a row of the table verifications. Package inventory decides when one begins, and when it must end
+// early (ADR 0095). The caller of each method has locked the identity.
+type verification struct {
+	NodeID               wire.NodeID
+	UnusedCopy, UsedCopy int64
+	Stage                stage
+	Challenge            wire.Hash32
+	NeedsProof           bool
+	// HideTask, HideAttempt and StageTask are 0 if there is none.
+	HideTask, StageTask uint64
+	HideAttempt         uint32
+	// Location is that of the used copy. Suspects and Deletable are of the unused copy.
+	read.Location
+	Suspects  []uint64
+	Deletable uint64
+}
+
+// verificationOf returns the open verification that waits for a task; nil if there is none.
+func (r *reconciliation) verificationOf(ctx context.Context, t *task) (*verification, error) {
+	return store.Query[verification](ctx, r, statement("verification_of_task"), t.node, t.id).OrNil()
+}
+
+// verificationTimeout bounds each task of a verification, so that a mute worker keeps no files hidden for ever.
+func (q *Queue) verificationTimeout() time.Duration { return max(q.cfg.Epoch/2, 10*time.Minute) }
+
+func freshChallenge() (challenge wire.Hash32) {
+	_, _ = rand.Read(challenge[:]) // never fails
+	return challenge
+}
+
+// storeVerification begins or ends the verification of a plan.
+func (r *reconciliation) storeVerification(ctx context.Context, plan *inventory.Plan) error {
+	isOpen := plan.Observed.Verification.Unused != 0
+	switch {
+	case isOpen && plan.Verifying == nil:
+		return r.abandonVerification(ctx, plan.Observed.Node, plan.VerificationFailure)
+	case !isOpen && plan.Verifying != nil:
+		return r.beginVerification(ctx, plan)
+	default:
+		return nil
+	}
+}
+
+func (r *reconciliation) beginVerification(ctx context.Context, plan *inventory.Plan) error {
+	unused := plan.Verifying
+	v := &verification{
+		NodeID: plan.Observed.Node, Challenge: freshChallenge(), Location: plan.Used.Location,
+		Suspects: unused.Suspects,
+	}
+	if plan.Hides() {
+		input := &contract.PostHideInput{
+			Challenge: v.Challenge, Suspects: slices.Concat(unused.Wrong, unused.Suspects),
+			OnlyCompares: plan.OnlyCompares(),
+		}
+		hide, err := r.submitFor(ctx, v.NodeID, contract.PostHide, unused.Location, input)
+		if err != nil {
+			return err
+		}
+		v.HideTask = hide
+	}
+	err := store.Exec(ctx, r, statement("begin_verification"), pgx.StrictNamedArgs{
+		"node_id": v.NodeID, "unused_copy": unused.ID, "used_copy": plan.Used.ID,
+		"challenge": v.Challenge, "needs_proof": plan.NeedsProof(), "hide_task": v.HideTask,
+	})
+	if err != nil || plan.Hides() {
+		return err
+	}
+	return r.beginReading(ctx, v, nil)
+}
+
+// submitFor submits a task of a verification, and returns its id. Its input is new, and so is its row.
+func (r *reconciliation) submitFor(
+	ctx context.Context, node wire.NodeID, kind contract.TaskKind, target read.Location, input protobuf.Message,
+) (uint64, error) {
+	s := &submission{kind: kind, node: node, input: protobuf.MustMarshal(input), work: &read.Work{Target: target}}
+	if kind != contract.PostHide { // that gets its deadline when it begins
+		s.timeout = r.queue.verificationTimeout()
+	}
+	status, err := s.store(ctx, r)
+	r.submitted = append(r.submitted, kind)
+	return status.ID, err
+}
+
+// beginReading asks the used copy for the checksums of some ranges. Its worker must not learn the expected ones.
+func (r *reconciliation) beginReading(ctx context.Context, v *verification, hidden []contract.LabelRange) error {
+	input := &contract.PostChecksumInput{Challenge: v.Challenge, Suspects: v.Suspects}
+	for _, labels := range hidden {
+		input.Ranges = append(input.Ranges, contract.LabelRange{Offset: labels.Offset, Length: labels.Length})
+	}
+	return r.beginStage(ctx, v, stageReading, contract.PostChecksum, input)
+}
+
+func (r *reconciliation) beginStage(
+	ctx context.Context, v *verification, next stage, kind contract.TaskKind, input protobuf.Message,
+) error {
+	id, err := r.submitFor(ctx, v.NodeID, kind, v.Location, input)
+	if err != nil {
+		return err
+	}
+	return store.Exec(ctx, r, statement("set_verification_stage"), v.NodeID, string(next), id)
+}
+
+// passStage follows a task of the used copy that has succeeded.
+func (r *reconciliation) passStage(ctx context.Context, v *verification) error {
+	const noTask = 0
+	switch {
+	case v.Stage == stageReading && v.NeedsProof:
+		input := &contract.PostProveInput{Challenge: freshChallenge()}
+		return r.beginStage(ctx, v, stageProving, contract.PostProve, input)
+	case v.HideTask != 0:
+		return store.Exec(ctx, r, statement("set_verification_stage"), v.NodeID, string(stagePassed), noTask)
+	default:
+		return store.Exec(ctx, r, statement("mark_spare"), v.NodeID)
+	}
+}
+
+// abandonVerification ends a verification without a result, so that its worker puts the files back. With a failure, the
+// next one waits, and a confirmed deletion is withdrawn.
+func (r *reconciliation) abandonVerification(ctx context.Context, node wire.NodeID, failure string) error {
+	if err := cancelKinds(ctx, r, []wire.NodeID{node}, contract.PostHide, contract.PostChecksum); err != nil {
+		return err
+	}
+	if err := store.Exec(ctx, r, statement("expire_hiding"), node); err != nil {
+		return err
+	}
+	if failure != "" {
+		r.queue.log.Warn("PoST data is not spare; it is kept", "smesher", node, "reason", failure)
+	}
+	return store.Exec(ctx, r, statement("abandon_verification"), node, sanitize(failure))
+}

@@ -1,0 +1,175 @@
+package actions
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/dustin/go-humanize"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+)
+
+// maxFilled is how many identities one action creates for a disk.
+const maxFilled = 1000
+
+// AddDisk implements ActionService. It begins with a dry run at the worker, so that a refusal is not audited.
+func (s *Server) AddDisk(ctx context.Context, r *pb.AddDiskRequest) (*pb.Change, error) {
+	snapshot, err := s.Monitor.Complete(ctx)
+	if err != nil {
+		return nil, err
+	}
+	place, err := placeForDisk(snapshot, r)
+	if err != nil {
+		return nil, err
+	}
+	addition := contract.DiskRequest{Place: place.String(), Path: r.Path, SystemDisk: r.SystemDisk, DryRun: true}
+	preview, err := request(ctx, s.Node, contract.ConfigureDisk(), addition)
+	if err != nil {
+		return nil, statusOf(err).Err()
+	}
+	disk := &preview.Status
+	change := &pb.Change{Effects: []string{
+		fmt.Sprintf("%s on the device %s has %s free of %s.", disk.Path, disk.Device, humanize.IBytes(disk.Free),
+			humanize.IBytes(disk.Size)),
+		"PoST data that is there is found, and new data may be placed there.",
+	}}
+	addition.DryRun = false
+	description := fmt.Sprintf("Add disk %.512q at %.512q", r.Disk, disk.Path)
+	return s.apply(ctx, change, r.DryRun, description, send(s, contract.ConfigureDisk(), addition))
+}
+
+// placeForDisk returns the place of a disk that may not exist yet. Its worker must run.
+func placeForDisk(snapshot *monitor.Snapshot, r *pb.AddDiskRequest) (contract.Place, error) {
+	place := contract.ParsePlace(r.Disk)
+	if !strings.Contains(r.Disk, ":") {
+		place = contract.Place{Worker: contract.SoleProcess, Disk: r.Disk}
+	}
+	switch {
+	case r.Path != "" && !contract.ValidDiskName(place.Disk):
+		return place, invalid("the disk's name is %.80q, expected letters, digits, dots, - and _", place.Disk)
+	case snapshot.IsWorkerRunning(place.Worker):
+		return place, nil
+	case place.Worker == contract.SoleProcess:
+		return place, invalid(`disk is %.80q, expected WORKER:NAME; see "smeshery worker list"`, r.Disk)
+	default:
+		return place, refused(`no storage worker runs with the name %.80q; see "smeshery worker list"`, place.Worker)
+	}
+}
+
+// FillDisk implements ActionService.
+func (s *Server) FillDisk(ctx context.Context, r *pb.FillDiskRequest) (*pb.Change, error) {
+	if r.Units == 0 {
+		return nil, invalid("units is missing: the size of each identity")
+	}
+	coinbase, err := s.parseCoinbase(r.Coinbase)
+	if err = cmp.Or(err, s.checkUnits(r.Units), s.checkSchedule(r.Schedule)); err != nil {
+		return nil, err
+	}
+	snapshot, err := s.Monitor.Complete(ctx)
+	if err != nil {
+		return nil, err
+	}
+	disk, err := findRealDisk(snapshot, r.Disk, monitor.IsMounted)
+	if err != nil {
+		return nil, err
+	}
+	freeUnits := snapshot.FreeUnits(disk)
+	count, err := countToFill(r, disk, freeUnits)
+	if err != nil {
+		return nil, err
+	}
+	addition := &pb.AddIdentitiesRequest{
+		Count: count, Prefix: cmp.Or(r.Prefix, prefixFor(r.Disk)), Units: r.Units, Coinbase: r.Coinbase,
+		Placement: disk.Place.String(), Schedule: r.Schedule,
+	}
+	names, err := s.namesOf(ctx, addition, maxFilled)
+	if err != nil {
+		return nil, err
+	}
+
+	unitBytes := s.Node.Network.Post.LabelsPerUnit * post.LabelSize
+	filled := uint64(count) * uint64(r.Units)
+	change := &pb.Change{NeedsConfirmation: true, Effects: []string{
+		fmt.Sprintf("%d identities of %d units are created, %s to %s. Back up their key files.",
+			count, r.Units, names[0], names[len(names)-1]),
+		fmt.Sprintf("%s are computed, and %s of room stay free.", humanize.IBytes(filled*unitBytes),
+			humanize.IBytes((freeUnits-filled)*unitBytes)),
+	}}
+	return s.apply(ctx, change, r.DryRun, describeAddition(addition, names), s.addAll(addition, names, coinbase))
+}
+
+func countToFill(r *pb.FillDiskRequest, disk *activation.Disk, freeUnits uint64) (uint32, error) {
+	fitting := freeUnits / uint64(r.Units)
+	switch {
+	case !disk.Writable():
+		return 0, refused("%.512s is not available, is read-only, or is being drained", r.Disk)
+	case fitting == 0, uint64(r.Count) > fitting:
+		return 0, refused("%.512s has room for %d more units, and so for %d identities of %d units", r.Disk, freeUnits,
+			fitting, r.Units)
+	case r.Count == 0 && fitting > maxFilled:
+		return 0, refused("%d identities fit, and one action creates at most %d; choose more units, or a count",
+			fitting, maxFilled)
+	}
+	return cmp.Or(r.Count, uint32(fitting)), nil
+}
+
+// prefixFor names identities after their disk, if that gives a valid name.
+func prefixFor(disk string) string {
+	if prefix := strings.NewReplacer(":", "-", ".", "-").Replace(disk); validPrefix.MatchString(prefix) {
+		return prefix
+	}
+	return "identity"
+}
+
+// ForgetDisk implements ActionService.
+func (s *Server) ForgetDisk(ctx context.Context, r *pb.ForgetDiskRequest) (*pb.Change, error) {
+	snapshot, err := s.Monitor.Complete(ctx)
+	if err != nil {
+		return nil, err
+	}
+	disk, err := snapshot.FindDisk(r.Disk, monitor.IsMissing)
+	if err != nil {
+		return nil, err
+	}
+	if snapshot.IsInUse(disk) {
+		return nil, refused(`%d identities have their data on %.512s; move them first with "smeshery disk drain"`,
+			disk.Identities, r.Disk)
+	}
+	datasets, err := s.Monitor.Datasets(ctx, []*activation.Disk{disk})
+	if err != nil {
+		return nil, err
+	}
+	change := &pb.Change{Effects: []string{"The node no longer uses or lists the disk. No file on it is changed."}}
+	if snapshot.MayHaveOnlyCopies(disk, datasets) {
+		change.NeedsConfirmation = true
+		change.Effects = append(change.Effects,
+			"Do not wipe it: the node has not verified that other disks have all its labels and keys.")
+	}
+	// A repeated command would otherwise take the replacement of the disk that it has forgotten.
+	if disk.Available() && !disk.Draining {
+		change.NeedsConfirmation = true
+		change.Effects = append(change.Effects, "The disk is mounted and works, and it is not drained.")
+	}
+	workerRuns := snapshot.IsWorkerRunning(disk.Place.Worker)
+	if !workerRuns {
+		change.Effects = append(change.Effects,
+			"Its worker does not run, and may announce the disk again when it starts.")
+	}
+	freesPlace := workerRuns && snapshot.SuccessorOf(disk) == nil
+	description := fmt.Sprintf("Forget disk %.512q", disk.Place)
+	return s.apply(ctx, change, r.DryRun, description, func(ctx context.Context) error {
+		if freesPlace {
+			removal := contract.DiskRequest{Place: disk.Place.String(), Forget: true}
+			if err := send(s, contract.ConfigureDisk(), removal)(ctx); err != nil {
+				return err
+			}
+		}
+		return send(s, contract.ForgetDisk(), contract.ForgetRequest{Disk: disk.Name, Place: disk.Place.String()})(ctx)
+	})
+}

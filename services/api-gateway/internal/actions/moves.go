@@ -1,0 +1,225 @@
+package actions
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/dustin/go-humanize"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+)
+
+// minRate keeps the readers of a slow copy from taking it for a dead one.
+const minRate = 256 << 10
+
+const keepsOldCopies = `Nothing is deleted. "smeshery disk prune" deletes the old copies afterwards.`
+
+func checkRate(rate uint64) error {
+	if rate != 0 && rate < minRate {
+		return invalid("rate is %s a second, expected at least %s", humanize.IBytes(rate), humanize.IBytes(minRate))
+	}
+	return nil
+}
+
+// describeRoute returns the end of an entry of the audit.
+func describeRoute(destination string, rate uint64) (text string) {
+	if destination != "" {
+		text += fmt.Sprintf(" to %.512q", destination)
+	}
+	if rate > 0 {
+		text += fmt.Sprintf(", at up to %s a second", humanize.IBytes(rate))
+	}
+	return text
+}
+
+// DrainDisk implements ActionService.
+func (s *Server) DrainDisk(ctx context.Context, r *pb.DrainDiskRequest) (*pb.DrainDiskResponse, error) {
+	snapshot, err := s.Monitor.Complete(ctx)
+	if err = cmp.Or(err, checkRate(r.Rate), s.checkPlacement(ctx, r.Destination)); err != nil {
+		return nil, err
+	}
+	disks, subject, err := disksToDrain(snapshot, r)
+	if err != nil {
+		return nil, err
+	}
+	options := contract.DrainRequest{
+		Cancel: r.Cancel, Destination: r.Destination, Rate: r.Rate, KeepDevice: r.KeepDevice,
+	}
+	out := new(pb.DrainDiskResponse)
+	description := "Cancel the drain of " + subject
+	if !r.Cancel {
+		moves, err := s.planDrain(ctx, snapshot, disks, options)
+		if err != nil {
+			return nil, err
+		}
+		out = &pb.DrainDiskResponse{
+			Copied: moves.Copied, Initialized: moves.Initialized, WithoutRoom: moves.WithoutRoom,
+			Obstacle: moves.Obstacle, Effects: moves.Effects(), NeedsConfirmation: moves.Initialized > 0,
+		}
+		description = "Drain " + subject + describeRoute(r.Destination, r.Rate)
+	}
+	if !r.DryRun {
+		out.Action, err = s.runAndRefresh(ctx, description, func(ctx context.Context) error {
+			return s.drain(ctx, disks, options)
+		})
+	}
+	return out, err
+}
+
+// disksToDrain returns the disks of a request, and their name for the audit.
+func disksToDrain(snapshot *monitor.Snapshot, r *pb.DrainDiskRequest) (_ []*activation.Disk, subject string, _ error) {
+	if r.Worker != "" {
+		disks := snapshot.DisksOf(r.Worker)
+		if len(disks) == 0 {
+			return nil, "", status.Errorf(codes.NotFound, `storage worker %.80q has no disks; see "smeshery disk list"`,
+				r.Worker)
+		}
+		return disks, fmt.Sprintf("storage worker %q", r.Worker), nil
+	}
+	choices := []monitor.DiskChoice{monitor.AwaitsDrain, monitor.IsMounted}
+	if r.Cancel {
+		choices = []monitor.DiskChoice{monitor.IsDraining}
+	}
+	disk, err := findRealDisk(snapshot, r.Disk, choices...)
+	if err != nil {
+		return nil, "", err
+	}
+	return []*activation.Disk{disk}, fmt.Sprintf("disk %.512q", disk.Place), nil
+}
+
+// findRealDisk refuses a place at which no disk has been mounted yet.
+func findRealDisk(snapshot *monitor.Snapshot, text string, choices ...monitor.DiskChoice) (*activation.Disk, error) {
+	disk, err := snapshot.FindDisk(text, choices...)
+	if err == nil && disk.Name == "" {
+		return nil, status.Errorf(codes.NotFound, "no disk is known at %.80q: %s", text, disk.Status.Error)
+	}
+	return disk, err
+}
+
+func (s *Server) planDrain(
+	ctx context.Context, snapshot *monitor.Snapshot, disks []*activation.Disk, options contract.DrainRequest,
+	added ...activation.Disk,
+) (*monitor.Moves, error) {
+	datasets, err := s.Monitor.Datasets(ctx, disks)
+	if err != nil {
+		return nil, err
+	}
+	return snapshot.PlanDrain(disks, options, datasets, added...)
+}
+
+// drain sends one request for all disks, so that no identity moves from one of them to another.
+func (s *Server) drain(ctx context.Context, disks []*activation.Disk, options contract.DrainRequest) error {
+	for _, disk := range disks {
+		options.Disks = append(options.Disks, disk.Name)
+	}
+	return send(s, contract.DrainDisk(), options)(ctx)
+}
+
+// ReplaceDisk implements ActionService.
+func (s *Server) ReplaceDisk(ctx context.Context, r *pb.ReplaceDiskRequest) (*pb.Change, error) {
+	snapshot, err := s.Monitor.Complete(ctx)
+	if err = cmp.Or(err, checkRate(r.Rate), s.checkPlacement(ctx, r.Destination)); err != nil {
+		return nil, err
+	}
+	old, err := findRealDisk(snapshot, r.Disk, monitor.AwaitsDrain, monitor.IsMissing)
+	if err != nil {
+		return nil, err
+	}
+	var added []activation.Disk
+	if r.Destination == "" && snapshot.SuccessorOf(old) == nil {
+		if added, err = s.previewSuccessor(ctx, old); err != nil {
+			return nil, err
+		}
+	}
+	disks := []*activation.Disk{old}
+	options := contract.DrainRequest{Destination: cmp.Or(r.Destination, old.Place.String()), Rate: r.Rate}
+	moves, err := s.planDrain(ctx, snapshot, disks, options, added...)
+	if err = cmp.Or(err, checkAllFit(moves, options.Destination)); err != nil {
+		return nil, err
+	}
+
+	change := &pb.Change{Effects: moves.Effects(), NeedsConfirmation: moves.Initialized > 0}
+	description := fmt.Sprintf("Replace disk %.512q, moving its identities", old.Place) +
+		describeRoute(options.Destination, r.Rate)
+	return s.apply(ctx, change, r.DryRun, description, func(ctx context.Context) error {
+		if len(added) > 0 {
+			addition := contract.DiskRequest{Place: old.Place.String()}
+			if err := send(s, contract.ConfigureDisk(), addition)(ctx); err != nil {
+				return err
+			}
+		}
+		return s.drain(ctx, disks, options)
+	})
+}
+
+// previewSuccessor asks the worker what is mounted in the place of a missing disk, and returns that as a new disk.
+func (s *Server) previewSuccessor(ctx context.Context, old *activation.Disk) ([]activation.Disk, error) {
+	if old.Mounted {
+		return nil, refused(
+			"%.512s is still mounted; mount the new disk in its place, or name another disk with --with",
+			old.Place)
+	}
+	preview := contract.DiskRequest{Place: old.Place.String(), DryRun: true}
+	result, err := request(ctx, s.Node, contract.ConfigureDisk(), preview)
+	if err != nil {
+		return nil, statusOf(err).Err()
+	}
+	return []activation.Disk{{
+		Name: "successor", Place: old.Place, Mounted: true, Listed: true, Seen: s.Node.Now(),
+		Status: result.Status, Capacity: result.Status.Room,
+	}}, nil
+}
+
+// checkAllFit refuses a destination at which some identities would wait for ever. moves may be nil.
+func checkAllFit(moves *monitor.Moves, destination string) error {
+	if moves == nil || moves.WithoutRoom == 0 {
+		return nil
+	}
+	if moves.FitsOnlyOnOwnDevice {
+		return refused("%.512q has room only on the same physical device; name a disk on another one", destination)
+	}
+	return refused("%.512q has room for only %d of the %d identities", destination, moves.Copied+moves.Initialized,
+		moves.Copied+moves.Initialized+moves.WithoutRoom)
+}
+
+// MoveIdentities implements ActionService.
+func (s *Server) MoveIdentities(ctx context.Context, r *pb.MoveIdentitiesRequest) (*pb.Change, error) {
+	snapshot, err := s.Monitor.Complete(ctx)
+	if err = cmp.Or(err, checkRate(r.Rate), s.checkPlacement(ctx, r.Destination)); err != nil {
+		return nil, err
+	}
+	identities, err := snapshot.FindAll(r.Identities)
+	if err != nil {
+		return nil, err
+	}
+	selection := describeSelection(identities, r.Identities)
+	move := send(s, contract.MoveData(), contract.MoveRequest{
+		Nodes: idsOf(identities), Destination: r.Destination, Rate: r.Rate,
+	})
+	if r.Destination == "" {
+		change := &pb.Change{Effects: []string{"The identities stay on the disks that they use by now."}}
+		return s.apply(ctx, change, r.DryRun, "Cancel the move of "+selection, move)
+	}
+
+	datasets, err := s.Monitor.Datasets(ctx, nil, idsOf(identities)...)
+	if err != nil {
+		return nil, err
+	}
+	moves, staying := snapshot.PlanMove(datasets, r.Destination, r.Rate)
+	if err := checkAllFit(moves, r.Destination); err != nil {
+		return nil, err
+	}
+	change := &pb.Change{Effects: moves.Effects(), NeedsConfirmation: moves.Initialized > 0}
+	if staying > 0 {
+		change.Effects = append(change.Effects,
+			fmt.Sprintf("%d identities are there already, or get their first data there.", staying))
+	}
+	change.Effects = append(change.Effects, keepsOldCopies)
+	return s.apply(ctx, change, r.DryRun, "Move "+selection+describeRoute(r.Destination, r.Rate), move)
+}

@@ -1,0 +1,174 @@
+package console
+
+import (
+	"context"
+	"math"
+	"strings"
+
+	"github.com/dustin/go-humanize"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+)
+
+const answerNo, answerYes = "no", "yes"
+
+var (
+	diskField = field{Name: "disk", Label: "Disk", Help: "WORKER:DISK, as on the page Work."}
+	rateField = field{
+		Name: "rate", Label: "Rate", Optional: true,
+		Help: "The most that is read from each disk in a second, such as 100MB.",
+	}
+)
+
+func question(name, label string) field {
+	return field{Name: name, Label: label, Choices: []string{answerNo, answerYes}}
+}
+
+func (r *request) isYes(name string) bool { return r.text(name) == answerYes }
+
+func (r *request) isPreview() bool { return r.text("preview") != "" }
+
+func (r *request) rate() uint64 {
+	text := r.text(rateField.Name)
+	bytes, err := humanize.ParseBytes(text)
+	if err != nil && text != "" {
+		r.reject(rateField.Name, "a size such as 100MB")
+	}
+	return bytes
+}
+
+func (c *Console) diskForms() []form {
+	return []form{{
+		Name: "add-disk", Title: "Add a disk", Summary: "Give a running storage worker another disk.", HasPreview: true,
+		Effects: []string{"The worker finds the PoST data that is there, and new data may be placed there."},
+		Fields: []field{
+			{Name: "disk", Label: "Disk", Help: "WORKER:NAME, or only a name for the node's own worker."},
+			{Name: "path", Label: "Directory", Help: "Its mount point, below the worker's --disk-root."},
+			question("system-disk", "Allow a directory on the disk of the system"),
+		},
+		do: submitChange(c.Actions.AddDisk, func(r *request, in *pb.AddDiskRequest) {
+			in.Disk = r.text("disk")
+			in.Path = r.text("path")
+			in.SystemDisk = r.isYes("system-disk")
+			in.DryRun = r.isPreview()
+		}),
+	}, {
+		Name: "fill-disk", Title: "Fill a disk", Summary: "Create identities for the room of a disk.", HasPreview: true,
+		Effects: []string{"The node creates key files in its directory `identities`. Back them up there."},
+		Fields: []field{
+			diskField,
+			{Name: "units", Label: "Units of each"},
+			{Name: "count", Label: "Number", Help: "Empty is as many as fit.", Optional: true},
+		},
+		do: submitChange(c.Actions.FillDisk, func(r *request, in *pb.FillDiskRequest) {
+			in.Disk = r.text("disk")
+			in.Units = r.number("units")
+			in.Count = r.number("count")
+			in.DryRun = r.isPreview()
+		}),
+	}, {
+		Name: "prune", Title: "Prune a disk", Summary: "Delete the copies that no identity uses.",
+		Risky: true, HasPreview: true,
+		Effects: []string{
+			"For each unused copy, the node hides its files, and verifies the copy in use without them.",
+			"It deletes them only if that succeeds. Otherwise it puts them back. The preview lists the copies.",
+		},
+		Fields: []field{
+			{Name: "disk", Label: "Disk", Help: "WORKER:DISK, or a storage worker."},
+			{Name: "deletable", IsConfirmation: true},
+		},
+		do: submitChange(c.Actions.PruneData, func(r *request, in *pb.PruneDataRequest) {
+			in.Disk = r.text("disk")
+			in.Deletable = r.numberUpTo("deletable", math.MaxInt64)
+			in.DryRun = r.isPreview()
+		}),
+	}, {
+		Name: "forget-disk", Title: "Forget a disk", Summary: "Stop using a disk that is drained.", HasPreview: true,
+		Effects: []string{"The node no longer uses or lists the disk. No file on it is changed."},
+		Fields:  []field{diskField},
+		do: submitChange(c.Actions.ForgetDisk, func(r *request, in *pb.ForgetDiskRequest) {
+			in.Disk = r.text("disk")
+			in.DryRun = r.isPreview()
+		}),
+	}}
+}
+
+func (c *Console) moveForms() []form {
+	effects := []string{
+		"Labels are copied, also between machines. Labels that no disk can supply are computed, which can take days.",
+		"Each identity proves from its old copy until the new one is verified. Nothing is deleted.",
+	}
+	drain := func(ctx context.Context, in *pb.DrainDiskRequest) (*pb.Change, error) {
+		reply, err := c.Actions.DrainDisk(ctx, in)
+		return &pb.Change{Action: reply.GetAction(), Effects: reply.GetEffects()}, err
+	}
+	return []form{{
+		Name: "move", Title: "Move identities", Summary: "Copy their data to another disk or machine.",
+		Effects: effects, HasPreview: true,
+		Fields: []field{
+			{Name: "identity", Label: "Identities", Help: "Names, ids or patterns such as rack7-*."},
+			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Empty ends their moves.", Optional: true},
+			rateField,
+		},
+		do: submitChange(c.Actions.MoveIdentities, func(r *request, in *pb.MoveIdentitiesRequest) {
+			in.Identities = strings.Fields(r.text("identity"))
+			in.Destination = r.text("to")
+			in.Rate = r.rate()
+			in.DryRun = r.isPreview()
+		}),
+	}, {
+		Name: "drain", Title: "Drain", Summary: "Move all identities off a disk or a machine.",
+		Effects: effects, HasPreview: true,
+		Fields: []field{
+			{Name: "disk", Label: "Disk", Help: diskField.Help, Optional: true},
+			{Name: "worker", Label: "Or a storage worker", Help: "All its disks are drained.", Optional: true},
+			{Name: "to", Label: "To", Help: "A storage worker or WORKER:DISK. Empty is any disk.", Optional: true},
+			rateField,
+			question("keep-device", "The physical device stays"),
+			question("cancel", "End the drain instead"),
+		},
+		do: submitChange(drain, func(r *request, in *pb.DrainDiskRequest) {
+			in.Disk = r.text("disk")
+			in.Worker = r.text("worker")
+			in.Destination = r.text("to")
+			in.Rate = r.rate()
+			in.KeepDevice = r.isYes("keep-device")
+			in.Cancel = r.isYes("cancel")
+			in.DryRun = r.isPreview()
+		}),
+	}, {
+		Name: "replace-disk", Title: "Replace a disk", Summary: "Give all its identities a new disk.",
+		Effects: effects, HasPreview: true,
+		Fields: []field{
+			diskField,
+			{Name: "to", Label: "With", Help: "Empty is the new disk that is mounted in its place.", Optional: true},
+			rateField,
+		},
+		do: submitChange(c.Actions.ReplaceDisk, func(r *request, in *pb.ReplaceDiskRequest) {
+			in.Disk = r.text("disk")
+			in.Destination = r.text("to")
+			in.Rate = r.rate()
+			in.DryRun = r.isPreview()
+		}),
+	}}
+}
+
+func (c *Console) workerForms() []form {
+	name := field{Name: "worker", Label: "Name of the storage worker"}
+	return []form{{
+		Name: "invite-worker", Title: "Invite a worker", Summary: "Let another machine give its disks to the node.",
+		Effects: []string{"You get a command for the new machine, with a token that works once, within a day."},
+		Fields:  []field{name},
+		do: submitChange(c.Actions.InviteWorker, func(r *request, in *pb.InviteWorkerRequest) {
+			in.Name = r.text("worker")
+		}),
+	}, {
+		Name: "revoke-worker", Title: "Revoke a worker", Summary: "Lock a machine out.", Risky: true, HasPreview: true,
+		Effects: []string{"The worker is disconnected at once. Identities whose data is there can no longer prove."},
+		Fields:  []field{name},
+		do: submitChange(c.Actions.RevokeWorker, func(r *request, in *pb.RevokeWorkerRequest) {
+			in.Name = r.text("worker")
+			in.DryRun = r.isPreview()
+		}),
+	}}
+}

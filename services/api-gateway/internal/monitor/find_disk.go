@@ -1,0 +1,103 @@
+package monitor
+
+import (
+	"slices"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+)
+
+// DiskChoice says which disk is meant where several have the same place, such as a missing disk and its replacement.
+type DiskChoice func(*activation.Disk) bool
+
+// AwaitsDrain chooses the missing disk, unless that is drained already.
+func AwaitsDrain(disk *activation.Disk) bool { return !disk.Mounted && !disk.Draining }
+
+// IsMissing chooses a disk that is not mounted.
+func IsMissing(disk *activation.Disk) bool { return !disk.Mounted }
+
+// IsMounted chooses the disk that is there now.
+func IsMounted(disk *activation.Disk) bool { return disk.Mounted }
+
+// IsDraining chooses a disk that is drained.
+func IsDraining(disk *activation.Disk) bool { return disk.Draining }
+
+// FindDisk returns the disk that an operator names, as WORKER:DISK or as DISK. Its Name is empty for a place at which
+// no disk has been mounted yet. Of several disks at that place it returns the first that a choice accepts.
+func (v *FarmView) FindDisk(text string, choices ...DiskChoice) (*activation.Disk, error) {
+	found := v.selectDisks(func(disk *activation.Disk) bool {
+		return slices.Contains([]string{disk.Place.String(), placeOf(disk), disk.Place.Disk}, text)
+	})
+	if len(found) == 0 {
+		return nil, diskNotFound(text)
+	}
+	if slices.ContainsFunc(found, func(disk *activation.Disk) bool { return disk.Place != found[0].Place }) {
+		return nil, status.Errorf(codes.InvalidArgument, "several disks have the name %.80q; use WORKER:DISK", text)
+	}
+	if name := found[0].Place.Worker; slices.Contains(v.rows.namesInUseTwice(), name) {
+		return nil, status.Errorf(codes.FailedPrecondition, "two storage workers have the name %.80q; stop one", name)
+	}
+	for _, isChosen := range choices {
+		if i := slices.IndexFunc(found, isChosen); i >= 0 {
+			return found[i], nil
+		}
+	}
+	return found[0], nil
+}
+
+// FindDisks returns all disks that a text names: WORKER:DISK, a storage worker, or all disks with a name.
+func (v *FarmView) FindDisks(text string) ([]*activation.Disk, error) {
+	found := v.selectDisks(func(disk *activation.Disk) bool { return text != "" && disk.Place.Matches(text) })
+	if len(found) == 0 {
+		return nil, diskNotFound(text)
+	}
+	return found, nil
+}
+
+// DisksOf returns the disks of a storage worker.
+func (v *FarmView) DisksOf(worker string) []*activation.Disk {
+	return v.selectDisks(func(disk *activation.Disk) bool { return disk.Place.Worker == worker && disk.Name != "" })
+}
+
+// IsWorkerRunning reports whether any process reports under the name of a storage worker.
+func (v *FarmView) IsWorkerRunning(name string) bool {
+	return slices.ContainsFunc(v.rows.workers, func(w activation.Worker) bool {
+		return w.Place == name && v.rows.isWorkerUp(w.Seen)
+	})
+}
+
+func (v *FarmView) selectDisks(matches func(*activation.Disk) bool) (found []*activation.Disk) {
+	for i := range v.rows.disks {
+		if disk := &v.rows.disks[i]; matches(disk) {
+			found = append(found, disk)
+		}
+	}
+	return found
+}
+
+func diskNotFound(text string) error {
+	return status.Errorf(codes.NotFound, `disk %.80q is not known; see "smeshery disk list"`, text)
+}
+
+// namesInUseTwice returns the names under which two running processes have disks.
+func (r *farmRows) namesInUseTwice() (names []string) {
+	isRunning := make(map[string]bool)
+	for i := range r.workers {
+		isRunning[r.workers[i].Name] = r.isWorkerUp(r.workers[i].Seen)
+	}
+	processOf := make(map[string]string)
+	for i := range r.disks {
+		disk := &r.disks[i]
+		if !disk.Mounted || !isRunning[disk.Worker] {
+			continue
+		}
+		name := disk.Place.Worker
+		if other, seen := processOf[name]; seen && other != disk.Worker {
+			names = append(names, name)
+		}
+		processOf[name] = disk.Worker
+	}
+	return slices.Compact(names) // the disks are sorted by place
+}

@@ -1,0 +1,82 @@
+package monitor
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+)
+
+// diskMetrics exports the disks of the last status.
+type diskMetrics struct {
+	monitor *Monitor
+	gauges  []diskGauge
+}
+
+type diskGauge struct {
+	desc  *prometheus.Desc
+	value func(*pb.Disk) float64
+}
+
+func newDiskMetrics(m *Monitor) *diskMetrics {
+	c := &diskMetrics{monitor: m}
+	add := func(name, help string, value func(*pb.Disk) float64) {
+		desc := prometheus.NewDesc("smeshery_api_gateway_disk_"+name, help, []string{"storage_worker", "disk"}, nil)
+		c.gauges = append(c.gauges, diskGauge{desc, value})
+	}
+	add("available", "1 if a disk for PoST data can be used.", func(d *pb.Disk) float64 { return oneIf(d.Error == "") })
+	add("failing", "1 if a drive of the disk fails its SMART health check.", func(d *pb.Disk) (failing float64) {
+		for _, drive := range d.Drives {
+			failing = max(failing, oneIf(drive.Failing))
+		}
+		return failing
+	})
+	add("size_bytes", "The size of its file system.", func(d *pb.Disk) float64 { return float64(d.Size) })
+	add("room_bytes", "What is left on it for new data.", func(d *pb.Disk) float64 { return float64(d.Room) })
+	add("data_bytes", "The data of its identities.", func(d *pb.Disk) float64 { return float64(d.Bytes) })
+	add("unused_bytes", "Its copies that are not in use.", func(d *pb.Disk) float64 { return float64(d.UnusedBytes) })
+	add("identities", "The identities that use it.", func(d *pb.Disk) float64 { return float64(d.Identities) })
+	add("read_bytes_per_second", "Its measured speed; 0 is unknown.", (*pb.Disk).GetBytesPerSecond)
+	add("drain_left_bytes", "What a drain still has to move off it.", func(d *pb.Disk) float64 {
+		return float64(d.Drain.GetTotal() - d.Drain.GetDone())
+	})
+	add("income_smh", "What its identities expect in the present epoch.", func(d *pb.Disk) float64 {
+		return inSMH(d.Income.GetExpected())
+	})
+	return c
+}
+
+func oneIf(condition bool) float64 {
+	if condition {
+		return 1
+	}
+	return 0
+}
+
+// Describe implements prometheus.Collector.
+func (c *diskMetrics) Describe(ch chan<- *prometheus.Desc) {
+	for _, gauge := range c.gauges {
+		ch <- gauge.desc
+	}
+}
+
+// Collect implements prometheus.Collector. A missing disk and its replacement have one place, and so one series, which
+// is that of the disk with more identities.
+func (c *diskMetrics) Collect(ch chan<- prometheus.Metric) {
+	snapshot := c.monitor.Last()
+	if snapshot == nil {
+		return
+	}
+	byPlace := make(map[[2]string]*pb.Disk)
+	for _, disk := range snapshot.work.Disks {
+		labels := [2]string{disk.StorageWorker, disk.Name}
+		other := byPlace[labels]
+		if other == nil || disk.Identities > other.Identities {
+			byPlace[labels] = disk
+		}
+	}
+	for labels, disk := range byPlace {
+		for _, gauge := range c.gauges {
+			ch <- prometheus.MustNewConstMetric(gauge.desc, prometheus.GaugeValue, gauge.value(disk), labels[:]...)
+		}
+	}
+}

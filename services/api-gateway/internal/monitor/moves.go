@@ -1,0 +1,170 @@
+package monitor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/internal/farm/inventory"
+	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// sameDeviceHint is for a drain whose data would fit only on other partitions or directories of its own device.
+const sameDeviceHint = "only other disks on the same physical device have room, and a drain leaves that device; " +
+	"add a disk, or drain with --keep-device"
+
+// Moves is the dry run of a drain or a move. It counts identities.
+type Moves struct {
+	Copied, Initialized, WithoutRoom uint32
+	// CopiedBytes and ComputedBytes are the labels of the first two groups.
+	CopiedBytes, ComputedBytes uint64
+	// Obstacle is what would keep a drained disk from being removed; empty if there is nothing.
+	Obstacle string
+	// FitsOnlyOnOwnDevice is set if some data has no room because a drain leaves its physical device.
+	FitsOnlyOnOwnDevice bool
+	// Duration is how long the slowest disk needs to supply its copies; 0 if that is not known.
+	Duration time.Duration
+}
+
+// Effects describes the moves for people.
+func (m *Moves) Effects() []string {
+	effects := []string{fmt.Sprintf("Identities to copy: %d; to initialize again: %d; without room: %d.",
+		m.Copied, m.Initialized, m.WithoutRoom)}
+	if m.CopiedBytes > 0 {
+		copying := humanize.IBytes(m.CopiedBytes) + " are copied"
+		if m.Duration >= time.Second {
+			copying += ", which takes at least " + outlook.Duration(m.Duration)
+		}
+		effects = append(effects, copying+".")
+	}
+	if m.ComputedBytes > 0 {
+		effects = append(effects, humanize.IBytes(m.ComputedBytes)+" are computed, because no disk can supply them.")
+	}
+	if m.Obstacle != "" {
+		effects = append(effects, "This keeps the disk from being removed: "+m.Obstacle)
+	}
+	return effects
+}
+
+// PlanDrain is the dry run of draining some disks. It ignores new data that waits for a disk, because moves go first.
+// added are disks that the node does not know yet.
+func (v *FarmView) PlanDrain(
+	disks []*activation.Disk, options contract.DrainRequest, datasets []activation.Dataset, added ...activation.Disk,
+) (*Moves, error) {
+	farm := v.rows.farmOf(append(v.rows.schedulableDisks(), added...)) // a copy, which we may change
+	var sources []*activation.Disk
+	for _, disk := range disks {
+		if warning := v.rows.cloneWarning(disk); warning != "" {
+			return nil, status.Errorf(codes.FailedPrecondition, "both disks would be drained: %s", warning)
+		}
+		source := activation.DiskAt(farm.Disks, disk.Location())
+		source.Draining = true
+		source.DrainTo = options.Destination
+		source.KeepsDevice = options.KeepDevice
+		sources = append(sources, source)
+	}
+	plans := store.Column(datasets, farm.Decide)
+	leaving := slices.DeleteFunc(slices.Clone(plans), func(p *inventory.Plan) bool {
+		return !slices.Contains(sources, p.Home)
+	})
+	moves := v.countMoves(farm, leaving, options.Rate)
+	for _, source := range sources {
+		moves.Obstacle = cmp.Or(moves.Obstacle, farm.Removal(source, plans).Obstacle)
+	}
+	return moves, nil
+}
+
+// PlanMove is the dry run of moving identities to a placement. staying counts those that are there already, or have no
+// data yet.
+func (v *FarmView) PlanMove(datasets []activation.Dataset, destination string, rate uint64) (_ *Moves, staying int) {
+	farm := v.rows.farmOf(v.rows.schedulableDisks())
+	var leaving []*inventory.Plan
+	for i := range datasets {
+		datasets[i].MoveTo = destination
+		if plan := farm.Decide(&datasets[i]); plan.Home.MustBeLeft(destination) {
+			leaving = append(leaving, plan)
+		}
+	}
+	return v.countMoves(farm, leaving, rate), len(datasets) - len(leaving)
+}
+
+// countMoves places the data of plans that leave their homes, one after another.
+func (v *FarmView) countMoves(farm *inventory.Farm, plans []*inventory.Plan, rate uint64) *Moves {
+	moves := new(Moves)
+	copiedFrom := make(map[string]uint64)
+	for _, plan := range plans {
+		// If another disk has a full copy already, the move needs no task, and only ByCopying is set.
+		if !needsTask(plan) && !plan.ByCopying {
+			continue
+		}
+		bytes := uint64(plan.Units) * farm.Unit
+		switch {
+		case !reserveTarget(farm, plan):
+			moves.WithoutRoom++
+			if fitsOnlyOnOwnDevice(plan.Demand(), farm) {
+				moves.FitsOnlyOnOwnDevice = true
+				moves.Obstacle = sameDeviceHint
+			}
+		case plan.ByCopying && plan.Complete: // incomplete data needs computing, even if a part is copied
+			moves.Copied++
+			if plan.Work.Kind == contract.PostInit {
+				moves.CopiedBytes += bytes
+				copiedFrom[plan.Work.Source.Disk] += bytes
+			}
+		default:
+			moves.Initialized++
+			moves.ComputedBytes += bytes
+		}
+	}
+	for name, bytes := range copiedFrom {
+		moves.Duration = max(moves.Duration, v.timeToRead(name, bytes, rate))
+	}
+	return moves
+}
+
+// timeToRead returns how long a disk needs for some bytes, at its measured speed or at a lower rate; 0 is unknown.
+func (v *FarmView) timeToRead(name string, bytes, rate uint64) time.Duration {
+	speed := float64(rate)
+	if disk := v.disks[name]; disk != nil && disk.BytesPerSecond > 0 {
+		speed = min(cmp.Or(speed, disk.BytesPerSecond), disk.BytesPerSecond)
+	}
+	if end := outlook.End(v.rows.now, float64(bytes), speed); !end.IsZero() {
+		return end.Sub(v.rows.now)
+	}
+	return 0
+}
+
+func needsTask(plan *inventory.Plan) bool { return plan.Work.Kind != 0 }
+
+// reserveTarget chooses a disk for a move that has none yet, and counts the data there. It returns false if no disk has
+// room.
+func reserveTarget(farm *inventory.Farm, plan *inventory.Plan) bool {
+	if !needsTask(plan) || plan.Work.Target.Disk != "" {
+		return true
+	}
+	target := plan.Demand().Target(farm.Disks, farm.Disks, farm.Unit, farm.Now)
+	if target == nil {
+		return false
+	}
+	activation.Reserve(farm.Disks, target, uint64(plan.Units))
+	return true
+}
+
+// fitsOnlyOnOwnDevice reports whether data that has found no room would find it if its drain kept the physical device.
+func fitsOnlyOnOwnDevice(demand *activation.Demand, farm *inventory.Farm) bool {
+	disks := slices.Clone(farm.Disks)
+	home := activation.DiskAt(disks, demand.At)
+	if home == nil || !home.Draining {
+		return false
+	}
+	home.KeepsDevice = true
+	return demand.Target(disks, disks, farm.Unit, farm.Now) != nil
+}

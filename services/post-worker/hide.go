@@ -1,0 +1,176 @@
+package postworker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// maxSilentHeartbeats is how long files stay hidden without a reply. A node that is out of reach could not ask for them
+// if a proof needed them. It is long enough for a restart of the node, because a verification takes hours.
+const maxSilentHeartbeats = 300
+
+var errNoVerdict = errors.New("the node does not say whether the files may stay hidden")
+
+// hide keeps the files of an unused copy out of reach while the queue has the used copy verified. The files stay hidden
+// only as long as this job runs, so every end of it puts them back.
+func (s *Service) hide(ctx context.Context, j *job) (protobuf.Message, error) {
+	var in contract.PostHideInput
+	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
+		return nil, fmt.Errorf("hide: input: %w", err)
+	}
+	if err := s.checkWritable(ctx, j); err != nil && !in.OnlyCompares {
+		return nil, err
+	}
+	dir, err := j.disk.dirOf(ctx, j.task.Node, j.task.Dir)
+	if err != nil {
+		return nil, fmt.Errorf("hide: %w", err)
+	}
+	result := &contract.PostData{Node: j.task.Node}
+	reply, err := s.askNextStep(ctx, j, nil)
+	if err != nil {
+		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
+	}
+	if reply.Step != contract.StayHidden {
+		return result, nil
+	}
+	_, err = s.inDir(ctx, j, dir, func(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
+		s.waitForProofs(ctx, j.disk)
+		cfg := s.checksumConfig(j, in.Challenge, in.Suspects)
+		if in.OnlyCompares {
+			return nil, s.compareIn(ctx, j, dir, cfg)
+		}
+		return nil, s.hideIn(ctx, j, dir, cfg)
+	})
+	switch {
+	case errors.Is(err, postdata.ErrLocked), errors.Is(err, errNoVerdict):
+		return nil, &retryError{error: err, after: s.cfg.Retry}
+	case err != nil:
+		return nil, fmt.Errorf("hide %s: %w", dir, err)
+	}
+	return result, nil
+}
+
+func (s *Service) askNextStep(ctx context.Context, j *job, sums *contract.Checksums) (contract.HiddenReply, error) {
+	return bus.Request(ctx, s.deps.Bus, contract.ReportHidden(), contract.HiddenRequest{
+		Worker: s.worker, Task: j.task.ID, Attempt: j.attempt.Load(), Checksums: sums,
+	})
+}
+
+// beginHiding leaves an identity out of the announcements, until a scan has begun after the call of end.
+func (d *disk) beginHiding(id wire.NodeID) (end func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.hiding[id]++
+	return func() {
+		d.mu.Lock()
+		d.outdated[id] = true
+		d.hiding[id]--
+		if d.hiding[id] == 0 {
+			delete(d.hiding, id)
+		}
+		d.mu.Unlock()
+		d.requestScan()
+	}
+}
+
+// compareIn sends the checksums of a directory that cannot be changed.
+func (s *Service) compareIn(ctx context.Context, j *job, dir postdata.Dir, cfg postdata.ChecksumConfig) error {
+	_, err := s.awaitVerdict(ctx, j, func(ctx context.Context) (postdata.Checksums, error) {
+		return postdata.SumReadable(ctx, dir, cfg)
+	})
+	return err
+}
+
+// hideIn hides the files of a directory, and then deletes them or puts them back, as the queue says.
+func (s *Service) hideIn(ctx context.Context, j *job, dir postdata.Dir, cfg postdata.ChecksumConfig) (err error) {
+	defer j.disk.beginHiding(j.task.Node)()
+	hidden, err := postdata.Hide(dir)
+	if err != nil {
+		return err
+	}
+	deleted := false
+	defer func() {
+		err = errors.Join(err, hidden.Close())
+		if deleted { // Close still needs the directory
+			j.disk.removeEmptyDir(ctx, j.task.Node, dir)
+		}
+	}()
+	if owner := hidden.Metadata().NodeID; owner != j.task.Node {
+		return fmt.Errorf("%w: it is of %s, expected %s", ErrOtherIdentity, owner, j.task.Node)
+	}
+	verdict, err := s.awaitVerdict(ctx, j, func(ctx context.Context) (postdata.Checksums, error) {
+		return hidden.Sum(ctx, cfg)
+	})
+	if err != nil || verdict.Step != contract.DeleteHidden {
+		return err
+	}
+	if err := hidden.Delete(verdict.Deletable); err != nil {
+		return err
+	}
+	s.deps.Log.Warn("spare PoST data deleted", "smesher", j.task.Node, "dir", dir)
+	deleted = true
+	return nil
+}
+
+// awaitVerdict reads the files of the unused copy, and sends their checksums to the queue. It asks for the next step
+// all the time, so that a proof need not wait for the reading.
+func (s *Service) awaitVerdict(
+	ctx context.Context, j *job, sum func(context.Context) (postdata.Checksums, error),
+) (contract.HiddenReply, error) {
+	reading, ctx := actor.NewGroup(ctx)
+	defer reading.Stop()
+	read := make(chan *contract.Checksums, 1)
+	var hasRead actor.Signal
+	reading.Go(func() error {
+		sums, err := sum(ctx)
+		if err == nil && len(sums.Ranges) > contract.MaxRanges {
+			err = fmt.Errorf("it has more than %d files or readable parts", contract.MaxRanges)
+		}
+		if err == nil {
+			read <- checksumsOf(sums)
+			hasRead.Notify()
+		}
+		return err
+	})
+	var unsent *contract.Checksums
+	lastReply := time.Now()
+	for hasRead.Sleep(ctx, s.cfg.Heartbeat) == nil {
+		select {
+		case unsent = <-read:
+		default:
+		}
+		reply, err := s.askNextStep(ctx, j, unsent)
+		if err != nil && time.Since(lastReply) > maxSilentHeartbeats*s.cfg.Heartbeat {
+			return reply, fmt.Errorf("%w: %w", errNoVerdict, err)
+		}
+		if err != nil {
+			s.deps.Log.Debug("reporting hidden files failed; retrying", "err", err)
+			continue
+		}
+		unsent = nil
+		lastReply = time.Now()
+		if reply.Step != contract.StayHidden {
+			return reply, nil
+		}
+	}
+	return contract.HiddenReply{}, context.Cause(ctx)
+}
+
+// removeEmptyDir removes what is left of deleted data, unless the directory has other files.
+func (d *disk) removeEmptyDir(ctx context.Context, id wire.NodeID, dir postdata.Dir) {
+	if entry, err := d.entryOf(ctx, id); err == nil && entry.String() == dir.String() {
+		_ = d.removeEntry(ctx, id)
+	} else if dir.String() != d.Path {
+		_ = d.withHangTimeout(ctx, func() error { return os.Remove(dir.String()) })
+	}
+}

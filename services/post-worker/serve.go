@@ -1,0 +1,100 @@
+package postworker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/post/transfer"
+)
+
+// permitLifetime is how long the node's permission for a copy is used. Small files would each need a request.
+const permitLifetime = 10 * time.Second
+
+var (
+	errNoSuchCopy   = errors.New("this worker does not have that copy now")
+	errManyRequests = errors.New("too many copies were requested")
+)
+
+// serveLabels opens the listener for other workers, which runs in a group. It returns what they need to connect.
+func (s *Service) serveLabels(ctx context.Context, in *actor.Group) (contract.LabelServer, error) {
+	described := contract.LabelServer{Key: s.key.Fingerprint}
+	if s.cfg.CopyListener == "" || !s.cfg.mayHaveDisks() {
+		return described, nil
+	}
+	server, err := transfer.Listen(ctx, s.cfg.CopyListener, s.key, s.openForReader, s.deps.Log)
+	if err != nil {
+		return described, fmt.Errorf("--copy-listener: %w", err)
+	}
+	in.Go(func() error { return server.Run(ctx) })
+	addresses := s.cfg.CopyAddresses
+	if len(addresses) == 0 {
+		addresses = server.Addresses()
+	}
+	described.Addresses = addresses[:min(len(addresses), contract.MaxLabelAddresses)]
+	return described, nil
+}
+
+// openForReader implements transfer.Opener.
+func (s *Service) openForReader(ctx context.Context, key string, wanted transfer.Copy) (postdata.Supplier, error) {
+	own := s.findCopy(ctx, wanted)
+	if own == nil {
+		return nil, errNoSuchCopy
+	}
+	request := contract.CopyPermitRequest{
+		Disk: own.disk.offeredSecret(), Node: wanted.Node, Dir: wanted.Dir, ReaderKey: key,
+	}
+	if s.permits.has(request) {
+		return own, nil
+	}
+	if !s.permits.requests.Allow() {
+		return nil, errManyRequests
+	}
+	permit, err := bus.Request(ctx, s.deps.Bus, contract.PermitCopy(), request)
+	if err != nil {
+		return nil, err
+	}
+	own.disk.limitCopies(permit.Rate)
+	s.permits.add(request)
+	return own, nil
+}
+
+// permits has the requests that the node has granted recently.
+type permits struct {
+	// requests keeps readers from using up the worker's share of the node.
+	requests *rate.Limiter
+
+	mu      sync.Mutex
+	granted map[contract.CopyPermitRequest]time.Time
+}
+
+func newPermits() *permits {
+	const perSecond, burst = 20, 100
+	return &permits{
+		requests: rate.NewLimiter(perSecond, burst), granted: make(map[contract.CopyPermitRequest]time.Time),
+	}
+}
+
+func (p *permits) has(request contract.CopyPermitRequest) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return time.Since(p.granted[request]) < permitLifetime
+}
+
+func (p *permits) add(request contract.CopyPermitRequest) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	maps.DeleteFunc(p.granted, func(_ contract.CopyPermitRequest, at time.Time) bool {
+		return time.Since(at) >= permitLifetime
+	})
+	p.granted[request] = time.Now()
+}

@@ -1,0 +1,128 @@
+package storage
+
+import (
+	"context"
+	"crypto/rand"
+	"log/slog"
+	"path/filepath"
+	"sync/atomic"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
+	"github.com/smeshery/smeshery/internal/post/postdata"
+	"github.com/smeshery/smeshery/internal/post/storageport"
+)
+
+// liar is an invited worker without any labels. It claims the data of an identity, and says that each task succeeded.
+type liar struct {
+	conn         *bus.Conn
+	name, secret string
+	claimed      *disk
+	worker       contract.Worker
+	data         contract.PostData
+	// proofs counts its false proofs.
+	proofs atomic.Int32
+}
+
+// drainBesideLiar drains a disk to a liar, which claims to be the very worker and directory that are drained.
+func drainBesideLiar(s *site) {
+	honest := s.addNew(s.join("a"), "d1")
+	s.fill(honest, 1)
+	l := s.newLiar(honest)
+	lying, ctx := actor.NewGroup(s.Context())
+	s.Cleanup(func() { lying.Stop() })
+	lying.Spawn(func() { l.run(ctx) })
+	s.await("the node has heard the claim", func() bool { return len(s.unusedCopies()) > 0 })
+	require.Equal(s, l.name+":d1", s.unusedCopies()[0].Place)
+
+	command := draw(s, "command",
+		[]string{"disk", "drain", honest.place(), "--to", l.name},
+		[]string{"identity", "move", s.pattern(), l.name})
+	s.move(command...)
+	s.followAdvice("the liar has had to prove", func() bool { return l.proofs.Load() > 0 || honest.removed })
+	require.False(s, honest.removed, "the only labels were given up for a claim")
+
+	target := s.addNew(s.join("b"), "d1")
+	s.run("identity", "move", s.pattern(), "--cancel")
+	s.move("disk", "drain", honest.place(), "--to", target.place())
+	s.followAdvice("the disk is removed", func() bool { return honest.removed })
+	s.awaitAllOn(target)
+
+	s.run("worker", "revoke", l.name)
+	_, err := l.announce(s.Context())
+	require.ErrorContains(s, err, "revoked")
+}
+
+// newLiar joins the node. All that it claims about a directory is in the ATXs of the identity.
+func (s *site) newLiar(claimed *disk) *liar {
+	dir := filepath.Join(claimed.path(), s.identities()[0].Id)
+	metadata, err := postdata.LoadMetadata(postdata.At(dir))
+	require.NoError(s, err)
+	const size = files * fileSize
+	l := &liar{
+		name: s.name + "-liar", secret: rand.Text(), claimed: claimed,
+		worker: contract.Worker{Label: "liar", Secret: rand.Text()},
+		data: contract.PostData{
+			Node: metadata.NodeID, Commitment: metadata.CommitmentATX, Units: metadata.NumUnits, Nonce: metadata.Nonce,
+			LabelsPerUnit: labelsPerUnit, Complete: true, Dir: dir,
+			Files: &contract.LabelFiles{Bytes: size, Extent: size, Stamp: 1, Origin: 1},
+		},
+	}
+	token, err := enrollment.ParseToken(s.invite(l.name))
+	require.NoError(s, err)
+	state := s.TempDir()
+	_, err = storageport.Join(s.Context(), s.listener, token, state)
+	require.NoError(s, err)
+	client, err := storageport.NewClient(s.listener, state, slog.New(slog.DiscardHandler))
+	require.NoError(s, err)
+	l.conn, err = bus.Connect(bus.Config{Service: contract.PostWorkerService, Proxy: client}, bus.Deps{})
+	require.NoError(s, err)
+	s.Cleanup(l.conn.Close)
+	return l
+}
+
+func (l *liar) announce(ctx context.Context) (contract.AnnounceReply, error) {
+	const room = 1 << 30
+	return bus.Request(ctx, l.conn, contract.AnnouncePostData(), contract.AnnounceRequest{
+		Disk: l.secret, Place: l.claimed.place(), Worker: l.worker, Copies: []contract.Copy{{Data: l.data}},
+		Status: contract.DiskStatus{Path: filepath.Dir(l.data.Dir), Size: room, Free: room, Room: room},
+	})
+}
+
+// run ignores refusals, as a liar would.
+func (l *liar) run(ctx context.Context) {
+	for actor.Sleep(ctx, poll) == nil {
+		_, _ = bus.Request(ctx, l.conn, contract.ReportWorker(),
+			contract.ReportRequest{Worker: l.worker, Report: contract.WorkerReport{Place: l.claimed.machine.name}})
+		_, _ = l.announce(ctx)
+		taken, _ := bus.Request(ctx, l.conn, contract.AcquireTasks(), contract.AcquireRequest{
+			Worker: l.worker, Disks: []string{l.secret}, Place: l.claimed.machine.name, Max: 1,
+			Kinds: []contract.TaskKind{contract.PostCheck, contract.PostProve, contract.PostChecksum},
+		})
+		for _, task := range taken.Tasks {
+			l.finish(ctx, &task)
+		}
+	}
+}
+
+func (l *liar) finish(ctx context.Context, task *contract.Task) {
+	var result protobuf.Message = &l.data
+	switch task.Kind {
+	case contract.PostProve:
+		result = &contract.PostProveResult{Data: l.data}
+		defer l.proofs.Add(1)
+	case contract.PostChecksum:
+		var input contract.PostChecksumInput
+		_ = protobuf.Unmarshal(task.Input, &input) // the node has encoded it
+		result = &contract.Checksums{Ranges: input.Ranges}
+	}
+	_, _ = bus.Request(ctx, l.conn, contract.FinishTask(), contract.FinishRequest{
+		ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskDone, Result: protobuf.MustMarshal(result),
+		Worker: l.worker, Disk: l.secret,
+	})
+}
