@@ -327,6 +327,18 @@ func TestChart_OnlyStorageWorkersReachGPUWorkers(t *testing.T) {
 	require.Empty(t, in.list("spec", "egress"))
 }
 
+func TestChart_StorageWorkersCopyFromEachOther(t *testing.T) {
+	m := render(t, "smeshery", installations["operator"])
+	require.Contains(t, fmt.Sprint(m.pods()["storage-workers"]), "--copy-listener=:9098")
+	policy := m["NetworkPolicy/n-storage-workers"]
+	require.Contains(t, policy.at("spec", "policyTypes"), "Ingress")
+	in, out := policy.list("spec", "ingress")[0], policy.list("spec", "egress")[1]
+	for peers, rule := range map[string]object{"from": in, "to": out} {
+		require.Equal(t, "storage-workers", rule.list(peers)[0].at("podSelector", "matchLabels", component))
+		require.Equal(t, []object{{"port": 9098}}, rule.list("ports"))
+	}
+}
+
 func TestChart_StorageWorkersUseK2PowWorkers(t *testing.T) {
 	for flags, expected := range map[string]string{
 		"": "cluster", "--set config.smeshery.remote-k2pow=http://pow.example": "http://pow.example",

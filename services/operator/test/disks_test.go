@@ -60,16 +60,35 @@ func TestDisks_AsRoot(t *testing.T) {
 		require.Empty(c, now.Annotations)
 	}, patience, tick)
 
-	w.patch(rack, `{"spec": {"disks": [{"name": "old", "claim": "rack-old-data", "drain": true},
+	w.patch(rack, `{"spec": {"disks": [{"name": "old", "claim": "rack-old-data", "drain": true,
+		"drainOptions": {"destination": "rack:new", "rate": "100Mi", "keepDevice": true}},
 		{"name": "new", "claim": "rack-new-data"}]}}`)
 	w.await(old, func() bool { return old.Status.Disk == "rack:new" })
-	w.await(rack, func() bool { return rack.Status.Disks[0].Drained == api.Complete })
+	// The files of another user cannot be hidden, so the node verifies the new copy only without that disk.
+	w.await(rack, func() bool { return strings.Contains(rack.Status.Disks[0].Warning, "cannot be hidden") })
+	require.NotEqual(t, api.Complete, rack.Status.Disks[0].Drained)
+	w.moveAndPrune(rack, old)
 
 	for _, c := range [][2]string{{"Unknown", "KubernetesNodeLost"}, {"True", api.Ready}} {
 		require.NoError(t, w.Status().Patch(t.Context(), kubernetesNode("rack", 0, 0),
 			merge(`{"status": {"conditions": [{"type": "Ready", "status": %q}]}}`, c[0])))
 		w.awaitReason(rack, c[1])
 	}
+}
+
+// moveAndPrune gives a machine the disks new and next, moves an identity from new to next, and deletes the old copy.
+func (w *world) moveAndPrune(rack *api.StorageWorker, i *api.Identity) {
+	const disks = `{"spec": {"disks": [{"name": "new", "claim": "rack-new-data", "prune": %d},
+		{"name": "next", "claim": "rack-next-data"}]}}`
+	w.create(newClaim("rack-next-data"))
+	w.patch(rack, disks, 0)
+	w.await(rack, func() bool { return rack.Status.Disks[1].Name == "next" && rack.Status.Available == "2/2" })
+	w.patch(i, `{"spec": {"move": {"destination": "rack:next", "rate": "100Mi"}}}`)
+	w.await(i, func() bool { return i.Status.Disk == "rack:next" && i.Status.AcceptedMove == i.Spec.Move })
+
+	w.await(rack, func() bool { return rack.Status.Disks[0].UnusedBytes > 0 })
+	w.patch(rack, disks, rack.Status.Disks[0].UnusedBytes)
+	w.await(rack, func() bool { return rack.Status.Disks[0].UnusedBytes == 0 && rack.Status.Available == "2/2" })
 }
 
 // bringData creates a key's Secret, and its PoST data, which belongs to another user. It returns a file of labels.

@@ -98,6 +98,23 @@ spec:
                 description: Wait for the key's Secret, instead of generating a key
                   if there is none.
                 type: boolean
+              move:
+                description: Copy its data to another place. Removing this ends a
+                  move, and the data stays where it is by then.
+                properties:
+                  destination:
+                    description: The name of a StorageWorker or of a disk, or WORKER:DISK.
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                  rate:
+                    description: Rate is the most bytes that copies read from each
+                      disk in a second, such as 100Mi. The default is no limit.
+                    pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
+                    type: string
+                required:
+                - destination
+                type: object
               placement:
                 description: |-
                   Where new data may be placed: the name of a StorageWorker or of a disk, or WORKER:DISK. The default
@@ -134,6 +151,22 @@ spec:
             description: IdentityStatus is what the node and the cluster report of
               an identity.
             properties:
+              acceptedMove:
+                description: The move of the spec, once the node has accepted it.
+                properties:
+                  destination:
+                    description: The name of a StorageWorker or of a disk, or WORKER:DISK.
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                  rate:
+                    description: Rate is the most bytes that copies read from each
+                      disk in a second, such as 100Mi. The default is no limit.
+                    pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
+                    type: string
+                required:
+                - destination
+                type: object
               change:
                 description: How its data is being resized or moved, or why that waits.
                 type: string

@@ -80,12 +80,39 @@ spec:
                       description: Move its identities to other disks, and place no
                         new ones on it.
                       type: boolean
+                    drainOptions:
+                      description: DrainOptions say where a drain moves identities,
+                        and how fast. A change applies to a running drain.
+                      properties:
+                        destination:
+                          description: The name of a StorageWorker or of a disk, or
+                            WORKER:DISK. The default is any disk with room.
+                          maxLength: 512
+                          type: string
+                        keepDevice:
+                          description: The physical device stays, so the data may
+                            move to other disks on it.
+                          type: boolean
+                        rate:
+                          description: Rate is the most bytes that copies read from
+                            each disk in a second, such as 100Mi. The default is no
+                            limit.
+                          pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
+                          type: string
+                      type: object
                     name:
                       description: For people, and for the placement of identities.
                         The pod has the disk at /disks/NAME.
                       maxLength: 20
                       pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
                       type: string
+                    prune:
+                      description: |-
+                        Delete its unused copies if they have at most this many bytes; the status has their size as unusedBytes. The
+                        node first verifies the copies in use without them. Each value is requested once.
+                      format: int64
+                      minimum: 0
+                      type: integer
                     readOnly:
                       description: Mount it read-only. Its data is proved, but not
                         repaired, and no new data is placed on it.
@@ -103,6 +130,29 @@ spec:
                 x-kubernetes-validations:
                 - message: each disk needs a claim of its own
                   rule: self.all(a, self.exists_one(b, a.claim == b.claim))
+              drain:
+                description: Move the identities of all disks to other storage workers.
+                  It goes before the drains of single disks.
+                type: boolean
+              drainOptions:
+                description: DrainOptions say where a drain moves identities, and
+                  how fast. A change applies to a running drain.
+                properties:
+                  destination:
+                    description: The name of a StorageWorker or of a disk, or WORKER:DISK.
+                      The default is any disk with room.
+                    maxLength: 512
+                    type: string
+                  keepDevice:
+                    description: The physical device stays, so the data may move to
+                      other disks on it.
+                    type: boolean
+                  rate:
+                    description: Rate is the most bytes that copies read from each
+                      disk in a second, such as 100Mi. The default is no limit.
+                    pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
+                    type: string
+                type: object
               group:
                 default: 65532
                 description: The group of the pod.
@@ -309,6 +359,33 @@ spec:
                 items:
                   description: DiskStatus is the state of a disk.
                   properties:
+                    accepted:
+                      description: What the node has accepted of the spec.
+                      properties:
+                        drainOptions:
+                          description: DrainOptions say where a drain moves identities,
+                            and how fast. A change applies to a running drain.
+                          properties:
+                            destination:
+                              description: The name of a StorageWorker or of a disk,
+                                or WORKER:DISK. The default is any disk with room.
+                              maxLength: 512
+                              type: string
+                            keepDevice:
+                              description: The physical device stays, so the data
+                                may move to other disks on it.
+                              type: boolean
+                            rate:
+                              description: Rate is the most bytes that copies read
+                                from each disk in a second, such as 100Mi. The default
+                                is no limit.
+                              pattern: ^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$
+                              type: string
+                          type: object
+                        prune:
+                          format: int64
+                          type: integer
+                      type: object
                     device:
                       description: The physical device. Disks on the same device share
                         its speed.
@@ -345,6 +422,10 @@ spec:
                       description: The size of the file system.
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
+                    unusedBytes:
+                      description: The size of the copies on it that no identity uses.
+                      format: int64
+                      type: integer
                     warning:
                       description: What a drain does not move, or why the search for
                         PoST data may have missed some.

@@ -31,7 +31,7 @@ storage:
   role: storage
   service: post-worker
   ports: {}
-  args: [run, --config=/config/config.json, --gpu-certs=/secrets]
+  args: [run, --config=/config/config.json, --gpu-certs=/secrets, "--copy-listener=:9098"]
   resources: {requests: {cpu: 500m, memory: 3Gi}}
 k2pow:
   role: k2pow

@@ -73,16 +73,22 @@ spec:
     - from: [{podSelector: {matchLabels: {{ include "smeshery.selector" $storage | fromYaml | toJson }}}}]
       ports: [{port: 9096}]
 ---
+# Storage workers get labels from GPU workers, and copy them from each other.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {{- include "smeshery.metadata" $storage | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- include "smeshery.selector" $storage | nindent 6 }}
-  policyTypes: [Egress]
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - from: [{podSelector: {matchLabels: {{ include "smeshery.selector" $storage | fromYaml | toJson }}}}]
+      ports: [{port: 9098}]
   egress:
     - to: [{podSelector: {matchLabels: {{ include "smeshery.selector" $gpu | fromYaml | toJson }}}}]
       ports: [{port: 9096}]
+    - to: [{podSelector: {matchLabels: {{ include "smeshery.selector" $storage | fromYaml | toJson }}}}]
+      ports: [{port: 9098}]
 {{- end }}
 {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
 {{- if $w.ports }}

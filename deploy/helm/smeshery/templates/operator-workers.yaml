@@ -28,6 +28,8 @@ template:
           - {name: metrics, containerPort: 9090}
           {{- if $gpu }}
           - {name: labels, containerPort: 9096}
+          {{- else if eq $role "storage" }}
+          - {name: copy, containerPort: 9098}
           {{- end }}
         {{- include "smeshery.probes" $c | nindent 8 }}
         volumeMounts:

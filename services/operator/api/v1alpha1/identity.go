@@ -59,10 +59,21 @@ type IdentitySpec struct {
 	// is any disk with room. Existing data is used wherever it is.
 	// +kubebuilder:validation:MaxLength=512
 	Placement string `json:"placement,omitempty"`
+	// Copy its data to another place. Removing this ends a move, and the data stays where it is by then.
+	Move Move `json:"move,omitempty,omitzero"`
 	// The name of one of the node's PoET schedules, or auto. The default is the node's. A change that may
 	// cost an epoch requires a confirmation.
 	// +kubebuilder:validation:MaxLength=64
 	Schedule string `json:"schedule,omitempty"`
+}
+
+// Move is a request to copy PoST data. The identity proves from its old copy until the new one is verified.
+type Move struct {
+	// The name of a StorageWorker or of a disk, or WORKER:DISK.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=512
+	Destination string `json:"destination"`
+	Rate        Rate   `json:"rate,omitempty"`
 }
 
 // Options returns the options that the spec requests from the node.
@@ -106,6 +117,8 @@ type IdentityStatus struct {
 	Units int64 `json:"units,omitempty"`
 	// How its data is being resized or moved, or why that waits.
 	Change string `json:"change,omitempty"`
+	// The move of the spec, once the node has accepted it.
+	AcceptedMove Move `json:"acceptedMove,omitempty,omitzero"`
 	// Where its data is, as WORKER:DISK.
 	Disk string `json:"disk,omitempty"`
 	// The PoET schedule of its pending ATX, or else of its next one.

@@ -17,6 +17,7 @@ func TestIdentitySpec_SetsEachOptionOfTheNode(t *testing.T) {
 			value.SetString("a")
 		case value.Kind() == reflect.Bool:
 			value.SetBool(true)
+		case field.Name == "Move": // it is a request of its own
 		default:
 			t.Fatalf("add an example for the type of %s", field.Name)
 		}

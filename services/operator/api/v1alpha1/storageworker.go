@@ -37,6 +37,9 @@ type StorageWorkerSpec struct {
 	// +kubebuilder:validation:MaxItems=128
 	// +kubebuilder:validation:XValidation:rule="self.all(a, self.exists_one(b, a.claim == b.claim))",message="each disk needs a claim of its own"
 	Disks []Disk `json:"disks"`
+	// Move the identities of all disks to other storage workers. It goes before the drains of single disks.
+	Drain        bool         `json:"drain,omitempty"`
+	DrainOptions DrainOptions `json:"drainOptions,omitempty,omitzero"`
 	// The user of the pod, who must be able to read existing data, and to write disks for new data. Owners and
 	// modes of files are never changed. User 0 reads the files of all owners, and requires the Pod Security
 	// level "baseline".
@@ -65,7 +68,33 @@ type Disk struct {
 	// Mount it read-only. Its data is proved, but not repaired, and no new data is placed on it.
 	ReadOnly bool `json:"readOnly,omitempty"`
 	// Move its identities to other disks, and place no new ones on it.
-	Drain bool `json:"drain,omitempty"`
+	Drain        bool         `json:"drain,omitempty"`
+	DrainOptions DrainOptions `json:"drainOptions,omitempty,omitzero"`
+	// Delete its unused copies if they have at most this many bytes; the status has their size as unusedBytes. The
+	// node first verifies the copies in use without them. Each value is requested once.
+	// +kubebuilder:validation:Minimum=0
+	Prune int64 `json:"prune,omitempty"`
+}
+
+// DrainOptions say where a drain moves identities, and how fast. A change applies to a running drain.
+type DrainOptions struct {
+	// The name of a StorageWorker or of a disk, or WORKER:DISK. The default is any disk with room.
+	// +kubebuilder:validation:MaxLength=512
+	Destination string `json:"destination,omitempty"`
+	Rate        Rate   `json:"rate,omitempty"`
+	// The physical device stays, so the data may move to other disks on it.
+	KeepDevice bool `json:"keepDevice,omitempty"`
+}
+
+// Rate is the most bytes that copies read from each disk in a second, such as 100Mi. The default is no limit.
+//
+// +kubebuilder:validation:Pattern=`^[1-9][0-9]{0,5}(k|Ki|M|Mi|G|Gi)$`
+type Rate string
+
+// BytesPerSecond returns 0 for no limit.
+func (r Rate) BytesPerSecond() uint64 {
+	quantity, _ := resource.ParseQuantity(string(r)) // the pattern leaves only the empty text to fail
+	return uint64(quantity.Value())
 }
 
 // StorageWorkerStatus is what the cluster and the node report of the disks.
@@ -104,10 +133,20 @@ type DiskStatus struct {
 	ReadOnly bool `json:"readOnly,omitempty"`
 	// How much of a drain is done. At 100% the disk can be removed.
 	Drained string `json:"drained,omitempty"`
+	// The size of the copies on it that no identity uses.
+	UnusedBytes int64 `json:"unusedBytes,omitempty"`
+	// What the node has accepted of the spec.
+	Accepted Accepted `json:"accepted,omitempty,omitzero"`
 	// Why it cannot be used.
 	Problem string `json:"problem,omitempty"`
 	// What a drain does not move, or why the search for PoST data may have missed some.
 	Warning string `json:"warning,omitempty"`
+}
+
+// Accepted has the requests for a disk that the node does not report, so that the operator sends each of them once.
+type Accepted struct {
+	DrainOptions DrainOptions `json:"drainOptions,omitempty,omitzero"`
+	Prune        int64        `json:"prune,omitempty"`
 }
 
 // StorageWorkerList is a list of storage workers.

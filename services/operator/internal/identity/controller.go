@@ -108,7 +108,7 @@ func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snap
 	row = s.Identities[i.Status.ID] // the import may have set the id
 	copyNodeStatus(&i.Status, &row)
 	if problem == nil {
-		problem = cmp.Or(nodeProblem(&row), change.problem(i), r.labelKeySecret(ctx, i))
+		problem = cmp.Or(nodeProblem(&row), change.problem(i), r.labelKeySecret(ctx, i), move(ctx, i, s))
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	saved := i.ResourceVersion != old.ResourceVersion

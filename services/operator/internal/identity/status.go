@@ -22,6 +22,7 @@ func copyNodeStatus(s *api.IdentityStatus, row *node.Identity) {
 	*s = api.IdentityStatus{
 		// The controller maintains these fields itself.
 		ID: s.ID, Ticket: s.Ticket, CheckedSecret: s.CheckedSecret, Conditions: s.Conditions,
+		AcceptedMove: s.AcceptedMove,
 
 		Phase:           state.String(),
 		State:           state.Text(),

@@ -27,6 +27,8 @@ type storagePass struct {
 	disks []disk
 	// reported has the node's rows of the worker's disks, by name.
 	reported map[string][]*pb.Disk
+	// accepted has the requests that the node has got for each disk, by name. It lasts in the status.
+	accepted map[string]*api.Accepted
 }
 
 func (p *storagePass) fields() (client.Object, *api.Release, *[]metav1.Condition) {
@@ -36,7 +38,7 @@ func (p *storagePass) fields() (client.Object, *api.Release, *[]metav1.Condition
 func (*storagePass) cleanUp(context.Context) (bool, error) { return false, nil }
 
 // run implements owner. It creates the worker's pod, or keeps it. An outdated pod is deleted, unless trials have just
-// begun or its end would delete a claim. Then run sets the status, and starts or cancels drains.
+// begun or its end would delete a claim. Then run requests drains and prunes, and sets the status.
 func (p *storagePass) run(ctx context.Context) error {
 	p.pod = p.unneeded[p.worker.Pod()]
 	p.reported = make(map[string][]*pb.Disk)
@@ -45,6 +47,7 @@ func (p *storagePass) run(ctx context.Context) error {
 			p.reported[d.Name] = append(p.reported[d.Name], d)
 		}
 	}
+	p.readAccepted()
 	base, err := p.base(ctx)
 	if err := cmp.Or(err, p.readClaims(ctx)); err != nil {
 		return err
@@ -58,7 +61,9 @@ func (p *storagePass) run(ctx context.Context) error {
 	case !settled, p.mayKeepPod(next), p.protectsClaim():
 		p.keep(p.pod.Name)
 	}
-	return cmp.Or(p.apply(ctx), p.describe(ctx), p.drain(ctx))
+	applyErr := p.apply(ctx)
+	refusal := p.sendRequests(ctx) // the status gets what the node accepts here
+	return cmp.Or(applyErr, p.describe(ctx), refusal)
 }
 
 // base returns the worker's pod without its disks.

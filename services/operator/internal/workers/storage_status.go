@@ -68,6 +68,7 @@ func (p *storagePass) describeDisks() (problem error) {
 		s.Disks = append(s.Disks, api.DiskStatus{
 			Name: d.Name, Device: row.Device, ReadOnly: row.ReadOnly, Problem: row.Error,
 			Warning: cmp.Or(row.DrainObstacle, row.Warning), Drained: drained(row.Drain),
+			UnusedBytes: int64(row.UnusedBytes), Accepted: *p.accepted[d.Name],
 			Space: api.Space{Identities: int32(row.Identities), Size: rounded(row.Size), Room: rounded(row.Room)},
 		})
 	}
@@ -90,6 +91,7 @@ func merged(rows []*pb.Disk) *pb.Disk {
 		}
 		out.Error = cmp.Or(out.Error, d.Error)
 		out.Identities += d.Identities
+		out.UnusedBytes += d.UnusedBytes
 		if out.Drain == nil || d.Drain.GetDone() < d.Drain.GetTotal() { // prefer a drain that has not ended
 			out.Drain = d.Drain
 			out.DrainObstacle = d.DrainObstacle
