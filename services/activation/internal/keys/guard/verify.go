@@ -109,7 +109,10 @@ func (g *Guard) distrustOldRecords(c *change, databaseInPlace bool, present jour
 	onItsVolume := c.journal.InPlace() && (replicated || c.journal.OnThisMachine())
 	fileInPlace := onItsVolume && !hasLeftReplicas
 	for i := range c.entries {
-		if e := &c.entries[i]; !e.hasTrustedCopy(databaseInPlace, fileInPlace, replicated) {
+		e := &c.entries[i]
+		// A command has accepted the place of the new database, but could not see that the bus is new too.
+		acceptedBlindly := hasLeftReplicas && e.record.Reason == signing.DatabaseMoved
+		if acceptedBlindly || !e.hasTrustedCopy(databaseInPlace, fileInPlace, replicated) {
 			e.distrust(c.now)
 		}
 	}
