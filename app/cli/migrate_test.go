@@ -60,9 +60,7 @@ func TestMigrate_AMistakeInARestoreLeavesNoDatabaseAndReplacesNone(t *testing.T)
 	require.NoError(t, os.WriteFile(dump, []byte("not a dump"), 0o600))
 	require.Contains(t, command(exitError, "migrate", "--restore-dump", dump), "not appear to be a valid archive")
 	command(exitOK, "identity", "create")
-	resume := []string{
-		"identity", "resume", "--all", "--yes", "--preset", "fastnet", "--genesis-time", "2026-01-01T00:00:00Z",
-	}
+	resume := []string{"identity", "resume", "--all", "--yes", "--config", member(t, t.TempDir(), "fastnet", "a")}
 	require.Contains(t, command(exitError, resume...), "has no database")
 	require.NoDirExists(t, filepath.Join(dir, "postgres"))
 

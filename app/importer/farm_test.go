@@ -90,7 +90,7 @@ func (f *farm) start(poet string, disks []settings.Disk) {
 	f.run(node.Run, node.Ready)
 	worker, err := postworker.New(postworker.Config{
 		Network: f.params, Place: "rack", Disks: disks, Proving: settings.Proving{Threads: 1, Nonces: 32},
-		MaxFileSize: 4 << 30, Normal: true,
+		MaxFileSize: 4 << 30, Normal: true, Storage: settings.Storage{AllowSystemDisk: true},
 		Scan: 50 * time.Millisecond, Retry: 50 * time.Millisecond,
 	}, postworker.Deps{Bus: f.connect(contract.PostWorkerService), Log: log, Pow: easyPow{}})
 	require.NoError(t, err)
@@ -179,7 +179,7 @@ func (f *farm) drain() (place string) {
 	var disk string
 	const selectDisk = "SELECT name, disks.place FROM disks JOIN post_data ON disk = name WHERE node_id = $1"
 	require.NoError(f.t, f.db.QueryRow(f.t.Context(), selectDisk, f.id[:]).Scan(&disk, &place))
-	ask(f, f.api, contract.DrainDisk(), contract.DrainRequest{Disks: []string{disk}})
+	ask(f, f.api, contract.DrainDisk(), contract.DrainRequest{Disks: []string{disk}, KeepDevice: true})
 	f.await("post_data WHERE node_id = $1 AND disk <> $2 AND complete", disk)
 	require.NoError(f.t, f.db.QueryRow(f.t.Context(), selectDisk, f.id[:]).Scan(&disk, &place))
 	return contract.ParsePlace(place).Disk
