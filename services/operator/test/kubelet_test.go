@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -134,7 +135,7 @@ func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
 		k.workers[pod.UID] = k.start(bin+"smeshery", append(k.args(pod), "--admin=", "--listen", k.gpuWorker)...)
 	case p == nil:
 		// A real kubelet mounts each claim, and all pods here have one address.
-		args := append(k.args(pod)[2:], "--allow-system-disk", "--copy-listener=127.0.0.1:0")
+		args := slices.Concat(k.args(pod)[2:], []string{"--allow-system-disk", "--copy-listener=127.0.0.1:0"})
 		k.workers[pod.UID] = k.startServices("post-worker", string(pod.UID), args...)
 	}
 	return k.markReady(ctx, pod)
