@@ -10,6 +10,7 @@ ALTER TABLE copies
 	ADD COLUMN obstacle text NOT NULL DEFAULT '',
 	ADD COLUMN obstacle_at timestamptz;
 CREATE INDEX copies_by_spare_for ON copies (spare_for) WHERE spare_for IS NOT NULL;
+CREATE INDEX copies_by_compared_with ON copies (compared_with) WHERE compared_with IS NOT NULL;
 COMMENT ON COLUMN copies.borrowed IS 'The other file systems than that of its disk on which it has files, separated by spaces.';
 COMMENT ON COLUMN copies.deletable IS 'The bytes of it whose deletion an operator has confirmed; 0 is no confirmation.';
 COMMENT ON COLUMN copies.spare_for IS 'The copy that was verified while this one was out of reach. NULL if either has changed since.';

@@ -205,3 +205,15 @@ func TestVerification_UnmountingEndsNoDoubt(t *testing.T) {
 		require.Nil(t, p.plan(t).Verifying)
 	})
 }
+
+func TestVerification_ComparisonEndsWhenTheUsedDiskWasAway(t *testing.T) {
+	p := drainReadOnly(t, withFiles())
+	p.hideCopy()
+	p.readUsedCopy(checksums(usedFile, 7))
+	require.Equal(t, contract.PutBack, p.nextStep(nil))
+	require.NotZero(t, p.unused().ComparedWith)
+
+	p.mount(t, "w:a", contract.DiskStatus{Error: "dead"})
+	p.mount(t, "w:a", contract.DiskStatus{}, withFiles())
+	require.Zero(t, p.unused().ComparedWith)
+}

@@ -56,9 +56,11 @@ WITH returned AS (
 		AND (NOT d.present OR d.status->>'error' <> '')
 )
 UPDATE copies
-SET spare_for = NULL
-WHERE spare_for IS NOT NULL
-	AND (id IN (SELECT id FROM returned) OR spare_for IN (SELECT id FROM returned))
+SET spare_for = NULL, compared_with = NULL
+WHERE (spare_for IS NOT NULL OR compared_with IS NOT NULL)
+	AND (id IN (SELECT id FROM returned)
+		OR spare_for IN (SELECT id FROM returned)
+		OR compared_with IN (SELECT id FROM returned))
 
 -- name: store_disk
 -- The new status keeps the mark of store_scan. It also keeps the description of a drive that no longer gives one.
