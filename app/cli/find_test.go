@@ -60,7 +60,7 @@ func TestSettings_AreThoseOfTheOnlyNode(t *testing.T) {
 // joinedWorker returns the data directory of a storage worker that has joined a node, which no longer runs.
 func joinedWorker(t *testing.T) string {
 	dir := t.TempDir()
-	registry, err := enrollment.Open(t.TempDir(), time.Now)
+	registry, err := enrollment.Open(t.TempDir(), nil, time.Now)
 	require.NoError(t, err)
 	token, _, err := registry.Invite("rack1")
 	require.NoError(t, err)

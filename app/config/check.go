@@ -140,9 +140,6 @@ func (c *checker) servers() {
 	if ttl != 0 && !ttlInRange {
 		c.add("smeshery.lease-ttl", "%s, expected 1s to 1m, or 0", ttl)
 	}
-	if c.Smeshery.StorageListener != "" && c.Smeshery.NATS != "" {
-		c.add("smeshery.storage-listener", "it is for the embedded NATS server; with --nats, workers connect there")
-	}
 	c.natsFiles()
 }
 

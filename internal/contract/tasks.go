@@ -10,6 +10,9 @@ func (c *ProofCost) IsRehearsal() bool { return c.Passes == 0 }
 // FeedTasks is the feed of completed tasks.
 const FeedTasks = "tasks"
 
+// FeedEnrollments is the feed of changes to the list of storage workers.
+const FeedEnrollments = "enrollments"
+
 // AcquireTasks assigns tasks to a worker. Tasks whose reply was lost are assigned again like the tasks of
 // a lost worker.
 func AcquireTasks() Endpoint[AcquireRequest, AcquireReply] {

@@ -75,8 +75,8 @@ func (t TransferSecret) Open(sealed []byte, s Statement) (signing.Key, error) {
 	return Parse(content)
 }
 
-// cipher reads the file each time, so that a new secret needs no restart.
-func (t TransferSecret) cipher() (cipher.AEAD, error) {
+// DeriveKey returns 32 bytes for a purpose. It reads the file each time, so that a new secret needs no restart.
+func (t TransferSecret) DeriveKey(purpose string) ([]byte, error) {
 	secret, err := os.ReadFile(string(t))
 	if err != nil {
 		return nil, fmt.Errorf("key-transfer-secret-file: %w", err)
@@ -84,7 +84,11 @@ func (t TransferSecret) cipher() (cipher.AEAD, error) {
 	if secret = bytes.TrimSpace(secret); len(secret) < minSecret {
 		return nil, fmt.Errorf("key-transfer-secret-file has %d bytes, expected at least %d", len(secret), minSecret)
 	}
-	key, err := hkdf.Key(sha256.New, secret, nil, "smeshery key transfer", 32)
+	return hkdf.Key(sha256.New, secret, nil, purpose, 32)
+}
+
+func (t TransferSecret) cipher() (cipher.AEAD, error) {
+	key, err := t.DeriveKey("smeshery key transfer")
 	if err != nil {
 		return nil, err
 	}

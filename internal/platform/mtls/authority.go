@@ -26,6 +26,11 @@ func NewAuthority(name string, expires time.Time) (*Authority, error) {
 	if err != nil {
 		return nil, err
 	}
+	return AuthorityWith(key, name, expires)
+}
+
+// AuthorityWith returns an authority with a given key.
+func AuthorityWith(key crypto.Signer, name string, expires time.Time) (_ *Authority, err error) {
 	own := template(name, expires)
 	own.IsCA = true
 	own.BasicConstraintsValid = true

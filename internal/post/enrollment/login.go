@@ -59,6 +59,12 @@ func (l *Login) Name() string { return l.Leaf.Subject.CommonName }
 // IsFrom reports whether the worker has joined with a token.
 func (l *Login) IsFrom(token Token) bool { return l.Leaf.Subject.SerialNumber == token.id() }
 
+// Trusts reports whether a certificate is the authority of the worker's node. Each replica of a node has a certificate
+// of its own for the same key.
+func (l *Login) Trusts(authority *x509.Certificate) bool {
+	return mtls.Fingerprint(authority) == mtls.Fingerprint(l.Authority)
+}
+
 // NeedsRenewal reports whether the certificate is old enough to be replaced.
 func (l *Login) NeedsRenewal(now time.Time) bool {
 	return l.Leaf.NotAfter.Sub(now) < certificateLifetime-renewalAge
@@ -70,7 +76,7 @@ func JoiningKey(dir string) (tls.Certificate, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return tls.Certificate{}, err
 	}
-	own, err := loadAuthority(filepath.Join(dir, joiningFile))
+	own, err := loadAuthority(filepath.Join(dir, joiningFile), nil)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("%s: %w", filepath.Join(dir, joiningFile), err)
 	}

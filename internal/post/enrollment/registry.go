@@ -50,17 +50,6 @@ var (
 
 var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$`)
 
-// worker is an entry of the list. It has an open invitation, a key, or both.
-type worker struct {
-	// Invitation and JoinedWith are ids of tokens.
-	Invitation   string    `json:"invitation,omitempty"`
-	InvitedUntil time.Time `json:"invited_until,omitzero"`
-	JoinedWith   string    `json:"joined_with,omitempty"`
-	Joined       time.Time `json:"joined,omitzero"`
-	// Key is a fingerprint.
-	Key string `json:"key,omitempty"`
-}
-
 // Registry is the node's list of storage workers. It is safe for concurrent use. A change is on the disk before it
 // takes effect.
 type Registry struct {
@@ -69,16 +58,17 @@ type Registry struct {
 	authority *mtls.Authority
 
 	mu      sync.Mutex
-	workers map[string]worker
+	workers map[string]Entry
 }
 
-// Open reads the registry in a directory, or creates it.
-func Open(dir string, now func() time.Time) (_ *Registry, err error) {
-	r := &Registry{dir: dir, now: now, workers: make(map[string]worker)}
+// Open reads the registry in a directory, or creates it. A new authority gets the key authorityKey, so that replicas
+// accept each other's certificates. If that is nil, it gets a random key.
+func Open(dir string, authorityKey crypto.Signer, now func() time.Time) (_ *Registry, err error) {
+	r := &Registry{dir: dir, now: now, workers: make(map[string]Entry)}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	if r.authority, err = loadAuthority(filepath.Join(dir, authorityFile)); err != nil {
+	if r.authority, err = loadAuthority(filepath.Join(dir, authorityFile), authorityKey); err != nil {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, authorityFile), err)
 	}
 	path := filepath.Join(dir, workersFile)
@@ -95,7 +85,8 @@ func Open(dir string, now func() time.Time) (_ *Registry, err error) {
 	return r, nil
 }
 
-func loadAuthority(path string) (*mtls.Authority, error) {
+// loadAuthority reads an authority. If there is none, it creates one with newKey, or with a random key.
+func loadAuthority(path string, newKey crypto.Signer) (*mtls.Authority, error) {
 	pair, err := tls.LoadX509KeyPair(path, path)
 	if err == nil {
 		return &mtls.Authority{Cert: pair.Leaf, Key: pair.PrivateKey.(crypto.Signer)}, nil
@@ -103,7 +94,12 @@ func loadAuthority(path string) (*mtls.Authority, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	authority, err := mtls.NewAuthority(NodeName+" CA", time.Now().AddDate(authorityYears, 0, 0))
+	if newKey == nil {
+		if newKey, err = mtls.NewKey(); err != nil {
+			return nil, err
+		}
+	}
+	authority, err := mtls.AuthorityWith(newKey, NodeName+" CA", time.Now().AddDate(authorityYears, 0, 0))
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +153,7 @@ func (r *Registry) Join(token Token, key crypto.PublicKey) ([]*x509.Certificate,
 		}
 		fingerprint := mtls.Fingerprint(chain[0])
 		if isInvited {
-			return chain, r.store(name, worker{JoinedWith: id, Joined: r.now(), Key: fingerprint})
+			return chain, r.store(name, Entry{JoinedWith: id, Joined: r.now(), Key: fingerprint})
 		}
 		if entry.Key == fingerprint {
 			return chain, nil
@@ -209,10 +205,10 @@ func (r *Registry) IsListed(cert *x509.Certificate) bool {
 func (r *Registry) Revoke(name string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if _, known := r.workers[name]; !known {
+	if r.workers[name].isRevoked() {
 		return ErrUnknown
 	}
-	return r.store(name, worker{})
+	return r.store(name, Entry{})
 }
 
 // List returns the workers, sorted by name.
@@ -221,18 +217,25 @@ func (r *Registry) List() (all []contract.Enrollment) {
 	defer r.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(r.workers)) {
 		entry := r.workers[name]
+		if entry.isRevoked() {
+			continue
+		}
 		all = append(all, contract.Enrollment{Name: name, Joined: entry.Joined, InvitedUntil: entry.InvitedUntil})
 	}
 	return all
 }
 
-// store replaces an entry, or removes it for the zero value. The caller holds r.mu.
-func (r *Registry) store(name string, entry worker) error {
+// store replaces an entry by a newer version. The caller holds r.mu.
+func (r *Registry) store(name string, entry Entry) error {
+	// The version also rises if the clock of another replica is ahead.
+	entry.Version = max(r.now().UnixMicro(), r.workers[name].Version+1)
 	next := maps.Clone(r.workers)
 	next[name] = entry
-	if entry == (worker{}) {
-		delete(next, name)
-	}
+	return r.replaceList(next)
+}
+
+// replaceList writes the list before it takes effect. The caller holds r.mu.
+func (r *Registry) replaceList(next map[string]Entry) error {
 	content, err := json.MarshalIndent(next, "", "  ")
 	if err != nil {
 		return err

@@ -29,7 +29,7 @@ func newNode(t *testing.T) *node {
 
 func (n *node) open(dir string) {
 	var err error
-	n.Registry, err = Open(dir, func() time.Time { return n.time })
+	n.Registry, err = Open(dir, nil, func() time.Time { return n.time })
 	require.NoError(n.t, err)
 }
 
@@ -150,7 +150,7 @@ func TestOpen_DoesNotReplaceDamagedFiles(t *testing.T) {
 	for _, name := range []string{workersFile, authorityFile} {
 		n := newNode(t)
 		require.NoError(t, os.WriteFile(filepath.Join(n.dir, name), []byte("{"), 0o600))
-		_, err := Open(n.dir, time.Now)
+		_, err := Open(n.dir, nil, time.Now)
 		require.ErrorContains(t, err, name)
 	}
 }

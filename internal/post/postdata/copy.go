@@ -21,6 +21,10 @@ var ErrCopy = errors.New("postdata: the copy differs from its source")
 // maxComputed is the number of unreadable parts of a file that a copy computes, on one core.
 const maxComputed = 4
 
+// readBackEvery is the distance between the parts of a file that are read back, beginning with the first. Reading all
+// of them would halve the speed of a hard disk. The old copy is deleted only after all bytes were compared (ADR 0095).
+const readBackEvery = 16 * maxUnsynced
+
 // CopyConfig configures Copy. All fields are required.
 type CopyConfig struct {
 	Scrypt post.Scrypt
@@ -33,7 +37,7 @@ type CopyConfig struct {
 }
 
 // Copy copies the label files that a directory lacks, and writes m, the metadata of the source. A file gets its name
-// only after it was read back from the disk and compared, so a repeat resumes. The source is only read. Files that are
+// only after it is on the disk and a sample was read back, so a repeat resumes. The source is only read. Files that are
 // incomplete there, or have more than a few unreadable parts, are left to a Session.
 func Copy(ctx context.Context, from Supplier, m *post.Metadata, to Dir, cfg CopyConfig) error {
 	layout, err := m.Layout()
@@ -131,7 +135,8 @@ func (c *copier) file(ctx context.Context, k, size uint64) error {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// transfer passes file k from the source to a writer, and returns its CRC. It ends early if the writer has failed.
+// transfer passes file k from the source to a writer, and returns the CRC of the parts that will be read back. It ends
+// early if the writer has failed.
 func (c *copier) transfer(ctx context.Context, k, size uint64, w *writer) (crc uint32, _ error) {
 	for at := uint64(0); at < size && ctx.Err() == nil; at += maxUnsynced {
 		c.Yield(ctx)
@@ -146,7 +151,9 @@ func (c *copier) transfer(ctx context.Context, k, size uint64, w *writer) (crc u
 		if err != nil {
 			return 0, err
 		}
-		crc = crc32.Update(crc, castagnoli, part)
+		if at%readBackEvery == 0 {
+			crc = crc32.Update(crc, castagnoli, part)
+		}
 		c.Progress(c.first + (at+uint64(len(part)))/post.LabelSize)
 		w.full <- part
 	}
@@ -164,8 +171,10 @@ func (c *copier) evict(file *os.File) {
 func (c *copier) verifyAndRename(ctx context.Context, name string, size uint64, written uint32) error {
 	stored := crc32.New(castagnoli)
 	reader := partReader{folder: c.target, yield: c.Yield}
-	if err := reader.read(ctx, copyFile, 0, size, stored); err != nil {
-		return err
+	for at := uint64(0); at < size; at += readBackEvery {
+		if err := reader.read(ctx, copyFile, at, min(size-at, maxUnsynced), stored); err != nil {
+			return err
+		}
 	}
 	if stored.Sum32() != written {
 		return ErrCopy

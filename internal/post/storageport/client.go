@@ -44,7 +44,7 @@ func NewClient(address, dir string, log *slog.Logger) (*Client, error) {
 	c := &Client{dir: dir, log: log}
 	c.login.Store(login)
 	latest := func() *tls.Certificate { return &c.login.Load().Certificate }
-	c.connection = connect(address, latest, login.Authority.Equal)
+	c.connection = connect(address, latest, login.Trusts)
 	return c, nil
 }
 

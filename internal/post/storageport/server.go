@@ -22,10 +22,15 @@ import (
 // maxConnections bounds the file descriptors that strangers can take from the node.
 const maxConnections = 2048
 
+// errListUnavailable has no details, because strangers get it.
+var errListUnavailable = bus.Errorf(bus.Unavailable, "the node cannot read its list of workers; see its status")
+
 // Config configures a Server. All fields are required.
 type Config struct {
 	Address  string
 	Registry *enrollment.Registry
+	// Sync merges the Registry with the lists of the other replicas. Strangers can cause calls at any rate.
+	Sync func(context.Context) error
 	// Settings are the network's settings, as a file for workers.
 	Settings []byte
 	// Handlers has a handler for each subject that workers may use.
@@ -128,6 +133,9 @@ func (s *Server) forWorker(handle func(http.ResponseWriter, *http.Request, *sess
 // admit returns the session of a request's worker, and adds the connection to it.
 func (s *Server) admit(r *http.Request) (*session, error) {
 	name, err := s.cfg.Registry.Authenticate(certificateOf(r))
+	if errors.Is(err, enrollment.ErrRevoked) && s.cfg.Sync(r.Context()) == nil { // it may have joined another replica
+		name, err = s.cfg.Registry.Authenticate(certificateOf(r))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -168,6 +176,10 @@ func (s *Server) join(w http.ResponseWriter, r *http.Request) {
 		refuse(w, err)
 		return
 	}
+	if err := s.cfg.Sync(r.Context()); err != nil { // another replica may have made the token, or seen it used
+		fail(w, errListUnavailable)
+		return
+	}
 	chain, err := s.cfg.Registry.Join(token, certificateOf(r).PublicKey)
 	if err != nil {
 		refuse(w, err)
@@ -175,6 +187,10 @@ func (s *Server) join(w http.ResponseWriter, r *http.Request) {
 	}
 	name := chain[0].Subject.CommonName
 	s.Disconnect(name) // another machine may have had the name
+	if err := s.cfg.Sync(r.Context()); err != nil {
+		fail(w, errListUnavailable)
+		return
+	}
 	s.cfg.Log.Info("storage worker joined", "worker", name, "address", r.RemoteAddr)
 	_, _ = w.Write(mtls.EncodeCertificates(chain...)) // the client repeats its join
 }

@@ -37,7 +37,7 @@ type node struct {
 func newNode(t *testing.T) *node {
 	n := &node{t: t, hanging: make(chan struct{}, 16)}
 	now := func() time.Time { return time.Now().Add(time.Duration(n.ahead.Load())) }
-	registry, err := enrollment.Open(t.TempDir(), now)
+	registry, err := enrollment.Open(t.TempDir(), nil, now)
 	require.NoError(t, err)
 	handlers := map[string]Handler{
 		"name": func(_ context.Context, worker string, _ []byte) ([]byte, error) { return []byte(worker), nil },
@@ -50,6 +50,7 @@ func newNode(t *testing.T) *node {
 	}
 	n.Server, err = Listen(t.Context(), Config{
 		Address: "127.0.0.1:0", Registry: registry, Settings: []byte("settings"), Handlers: handlers, Log: quiet,
+		Sync: func(context.Context) error { return nil },
 	})
 	require.NoError(t, err)
 	var running actor.Group

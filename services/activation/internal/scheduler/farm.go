@@ -29,7 +29,7 @@ func withoutReply[Req any](handle func(context.Context, Req) error) bus.Handler[
 }
 
 func (s *Scheduler) revokeWorker(ctx context.Context, r contract.WorkerName) error {
-	if err := s.storage.Revoke(r.Name); err != nil {
+	if err := s.storage.Revoke(ctx, r.Name); err != nil {
 		return err
 	}
 	return s.tasks.ForgetWorker(ctx, r.Name)

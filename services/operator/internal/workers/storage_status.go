@@ -81,7 +81,13 @@ func (p *storagePass) describeDisks() (problem error) {
 // merged sums up the rows of one mount point: its present disk, and earlier ones that identities still need.
 func merged(rows []*pb.Disk) *pb.Disk {
 	out := new(pb.Disk)
+	hasWorkingDisk := slices.ContainsFunc(rows, func(d *pb.Disk) bool { return d.Error == "" })
 	for _, d := range rows {
+		// A read-only disk gets a new name with each pod. The node remembers its old name until the next proof.
+		isUnneeded := d.Error != "" && d.Identities == 0 && d.Drain == nil
+		if isUnneeded && hasWorkingDisk {
+			continue
+		}
 		if out.Size == 0 || d.Error == "" { // prefer the figures of the disk that works
 			out.Size = d.Size
 			out.Room = d.Room

@@ -74,6 +74,18 @@ func TestStorageWorker_ShowsItsDisks(t *testing.T) {
 	w.run("DiskUnavailable", roleStorage)
 }
 
+func TestStorageWorker_IgnoresAnEarlierDiskThatNoIdentityNeeds(t *testing.T) {
+	w, s := runningRack(t)
+	earlier := &pb.Disk{StorageWorker: "rack", Name: "a", Error: "another disk is mounted in its place", UnusedBytes: 1}
+	w.snapshot.Work.Disks = append(w.snapshot.Work.Disks, earlier)
+	w.run(api.Ready, roleStorage)
+	require.Equal(t, "2/2", s.Status.Available)
+	require.Zero(t, s.Status.Disks[0].UnusedBytes)
+
+	earlier.Identities = 1
+	w.run("DiskUnavailable", roleStorage)
+}
+
 func TestStorageWorker_LeavesOutMissingClaims(t *testing.T) {
 	w, s := newRack(t)
 	w.run("VolumeLost")

@@ -7,47 +7,72 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/post/enrollment"
 	"github.com/smeshery/smeshery/internal/post/storageport"
 	"github.com/smeshery/smeshery/services/activation/internal/config"
 )
 
-var errOff = bus.Errorf(bus.Conflict, "the node has no --storage-listener; with an external NATS server, workers log "+
-	"in there instead")
+var errOff = bus.Errorf(bus.Conflict, "the node has no --storage-listener; each replica of activation needs one")
 
 // Listener is a node's storage listener. Without an address it is off, and has no workers.
 type Listener struct {
 	cfg config.StorageListener
-	bus *bus.Conn
-	log *slog.Logger
+	// secret is empty unless it is configured, as it is for replicas.
+	secret keyfile.TransferSecret
+	db     *store.DB
+	bus    *bus.Conn
+	log    *slog.Logger
 	// registry and server are nil while it is off.
 	registry *enrollment.Registry
 	server   *storageport.Server
+
+	// syncing guards the start and the result of the last merge.
+	syncing     sync.Mutex
+	lastSync    time.Time
+	lastSyncErr error
 }
 
 // New returns a listener; it does no I/O.
-func New(cfg config.StorageListener, conn *bus.Conn, log *slog.Logger) *Listener {
-	return &Listener{cfg: cfg, bus: conn, log: log}
+func New(cfg *config.Config, db *store.DB, conn *bus.Conn, log *slog.Logger) *Listener {
+	return &Listener{cfg: cfg.StorageListener, secret: cfg.TransferSecret, db: db, bus: conn, log: log}
 }
 
 // Open reads the list of workers, and listens. If it succeeds, Run or Close must be called.
-func (l *Listener) Open(ctx context.Context) (err error) {
+func (l *Listener) Open(ctx context.Context) error {
 	if l.cfg.Address == "" {
 		return nil
 	}
-	if l.registry, err = enrollment.Open(l.cfg.Dir, time.Now); err == nil {
-		l.server, err = storageport.Listen(ctx, storageport.Config{
-			Address: l.cfg.Address, Registry: l.registry, Settings: l.cfg.Settings, Handlers: l.handlers(), Log: l.log,
-		})
-	}
-	if err != nil {
+	if err := l.open(ctx); err != nil {
+		l.Close()
 		return fmt.Errorf("--storage-listener: %w", err)
 	}
 	return nil
+}
+
+func (l *Listener) open(ctx context.Context) error {
+	key, err := l.authorityKey()
+	if err != nil {
+		return err
+	}
+	if l.registry, err = enrollment.Open(l.cfg.Dir, key, time.Now); err != nil {
+		return err
+	}
+	l.server, err = storageport.Listen(ctx, storageport.Config{
+		Address: l.cfg.Address, Registry: l.registry, Sync: l.sync,
+		Settings: l.cfg.Settings, Handlers: l.handlers(), Log: l.log,
+	})
+	if err != nil {
+		return err
+	}
+	return l.sync(ctx) // a worker may have been revoked while this replica was down
 }
 
 // Run serves the workers until ctx ends.
@@ -59,7 +84,10 @@ func (l *Listener) Run(ctx context.Context) error {
 	if err := l.relayNotifications(ctx); err != nil {
 		return err
 	}
-	return l.server.Run(ctx)
+	group, ctx := actor.NewGroup(ctx)
+	group.Go(func() error { return l.followList(ctx) })
+	group.Go(func() error { return l.server.Run(ctx) })
+	return group.Wait()
 }
 
 // Close closes the listener, if it is open.
@@ -70,18 +98,24 @@ func (l *Listener) Close() {
 }
 
 // Invite returns a token with which a machine joins under a name.
-func (l *Listener) Invite(_ context.Context, r contract.WorkerName) (contract.Invitation, error) {
+func (l *Listener) Invite(ctx context.Context, r contract.WorkerName) (contract.Invitation, error) {
 	if l.server == nil {
 		return contract.Invitation{}, errOff
 	}
 	if r.Name == l.cfg.OwnWorker {
 		return contract.Invitation{}, bus.Errorf(bus.Conflict, "%q is the name of the node's own worker", r.Name)
 	}
+	if err := l.sync(ctx); err != nil { // an outdated entry could bring a revoked key back
+		return contract.Invitation{}, err
+	}
 	token, expires, err := l.registry.Invite(r.Name)
 	if errors.Is(err, enrollment.ErrName) {
-		err = bus.Errorf(bus.BadRequest, "%v", err)
+		return contract.Invitation{}, bus.Errorf(bus.BadRequest, "%v", err)
 	}
-	return contract.Invitation{Address: l.address(), Token: token.String(), Expires: expires}, err
+	if err != nil {
+		return contract.Invitation{}, err
+	}
+	return contract.Invitation{Address: l.address(), Token: token.String(), Expires: expires}, l.sync(ctx)
 }
 
 // address returns where workers connect. For a listener on all interfaces it has the name of this machine.
@@ -95,18 +129,22 @@ func (l *Listener) address() string {
 }
 
 // Revoke disconnects a worker for good, and withdraws its invitation.
-func (l *Listener) Revoke(name string) error {
+func (l *Listener) Revoke(ctx context.Context, name string) error {
 	if l.server == nil {
 		return errOff
+	}
+	if err := l.sync(ctx); err != nil {
+		return err
 	}
 	err := l.registry.Revoke(name)
 	if errors.Is(err, enrollment.ErrUnknown) {
 		return bus.Errorf(bus.NotFound, "%.80q: %v", name, err)
 	}
-	if err == nil {
-		l.server.Disconnect(name)
+	if err != nil {
+		return err
 	}
-	return err
+	l.server.Disconnect(name)
+	return l.sync(ctx)
 }
 
 // List returns the workers that have joined or are invited.

@@ -1,0 +1,95 @@
+package storagelistener
+
+import (
+	"context"
+	"crypto"
+	"crypto/ed25519"
+	"embed"
+	"fmt"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
+)
+
+//go:embed sql/*.sql
+var sqlFiles embed.FS
+
+var statement = store.MustLoadStatements(sqlFiles).Named
+
+const (
+	// repairInterval bounds the time for which a replica admits a revoked worker, if the notification was lost.
+	repairInterval = 15 * time.Second
+	// syncPause is the least time between two merges, which strangers can request.
+	syncPause   = 200 * time.Millisecond
+	syncTimeout = 5 * time.Second
+)
+
+// listChanged notifies the replicas of a new entry.
+var listChanged = contract.NewRows(contract.ActivationService, contract.FeedEnrollments)
+
+// authorityKey returns the key that all replicas derive for their authority; nil if they share no secret.
+func (l *Listener) authorityKey() (crypto.Signer, error) {
+	if l.secret == "" {
+		return nil, nil
+	}
+	seed, err := l.secret.DeriveKey("smeshery storage workers")
+	if err != nil {
+		return nil, err
+	}
+	return ed25519.NewKeyFromSeed(seed), nil
+}
+
+// followList adopts the changes of other replicas until ctx ends.
+func (l *Listener) followList(ctx context.Context) error {
+	var changed actor.Signal
+	if _, err := bus.Wake(ctx, l.bus, listChanged, changed.Notify); err != nil {
+		return err
+	}
+	for range changed.Every(ctx, repairInterval) {
+		if err := l.sync(ctx); err != nil && ctx.Err() == nil {
+			l.log.Warn("merging the list of storage workers failed; retrying", telemetry.KeyErr, err)
+		}
+	}
+	return nil
+}
+
+// sync returns after a merge of the registry with the table that began after the call. Concurrent calls share it.
+func (l *Listener) sync(ctx context.Context) error {
+	called := time.Now()
+	l.syncing.Lock()
+	defer l.syncing.Unlock()
+	if l.lastSync.After(called) {
+		return l.lastSyncErr
+	}
+	// The other callers need the result, even if this one leaves.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), syncTimeout)
+	defer cancel()
+	_ = actor.Sleep(ctx, time.Until(l.lastSync.Add(syncPause))) // the timeout is much longer
+	l.lastSync = time.Now()
+	l.lastSyncErr = l.merge(ctx)
+	return l.lastSyncErr
+}
+
+func (l *Listener) merge(ctx context.Context) error {
+	stored, err := l.db.Exec(ctx, statement("store_newer"), l.registry.Entries())
+	if err != nil {
+		return fmt.Errorf("store the list of storage workers: %w", err)
+	}
+	if stored.RowsAffected() > 0 {
+		_ = bus.Notify(l.bus, listChanged, contract.None{}) // the other replicas also poll
+	}
+	var shared map[string]enrollment.Entry
+	if err := l.db.QueryRow(ctx, statement("list")).Scan(&shared); err != nil {
+		return fmt.Errorf("read the list of storage workers: %w", err)
+	}
+	lockedOut, err := l.registry.Merge(shared)
+	for _, name := range lockedOut {
+		l.server.Disconnect(name)
+	}
+	return err
+}

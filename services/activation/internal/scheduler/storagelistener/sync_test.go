@@ -1,0 +1,143 @@
+package storagelistener
+
+import (
+	"log/slog"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/post/enrollment"
+	"github.com/smeshery/smeshery/internal/post/storageport"
+	"github.com/smeshery/smeshery/services/activation/internal/config"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+)
+
+var quiet = slog.New(slog.DiscardHandler)
+
+// cluster has what the replicas of a node share.
+type cluster struct {
+	t      *testing.T
+	db     *store.DB
+	nats   *bus.Server
+	secret keyfile.TransferSecret
+}
+
+func newCluster(t *testing.T) *cluster {
+	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	require.NoError(t, err)
+	t.Cleanup(server.Stop)
+	secret := keyfile.TransferSecret(filepath.Join(t.TempDir(), "secret"))
+	require.NoError(t, secret.Create())
+	database := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{db.Part()}})
+	return &cluster{t: t, db: database, nats: server, secret: secret}
+}
+
+type replica struct {
+	*Listener
+	stop func()
+}
+
+// start runs a replica that has its list in dir.
+func (c *cluster) start(dir string) replica {
+	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, Server: c.nats}, bus.Deps{})
+	require.NoError(c.t, err)
+	c.t.Cleanup(conn.Close)
+	cfg := &config.Config{StorageListener: config.StorageListener{Address: "127.0.0.1:0", Dir: dir}}
+	cfg.TransferSecret = c.secret
+	listener := New(cfg, c.db, conn, quiet)
+	require.NoError(c.t, listener.Open(c.t.Context()))
+	running, ctx := actor.NewGroup(c.t.Context())
+	running.Go(func() error { return listener.Run(ctx) })
+	c.t.Cleanup(running.Stop)
+	return replica{Listener: listener, stop: running.Stop}
+}
+
+func (c *cluster) invite(at replica, name string) enrollment.Token {
+	invitation, err := at.Invite(c.t.Context(), contract.WorkerName{Name: name})
+	require.NoError(c.t, err)
+	token, err := enrollment.ParseToken(invitation.Token)
+	require.NoError(c.t, err)
+	return token
+}
+
+// join returns the data directory of the new worker.
+func (c *cluster) join(at replica, token enrollment.Token) (dir string, _ error) {
+	dir = c.t.TempDir()
+	_, err := storageport.Join(c.t.Context(), at.address(), token, dir)
+	return dir, err
+}
+
+func (c *cluster) connect(to replica, workerDir string) *storageport.Client {
+	client, err := storageport.NewClient(to.address(), workerDir, quiet)
+	require.NoError(c.t, err)
+	c.t.Cleanup(client.Close)
+	return client
+}
+
+func (c *cluster) requireAdmits(at replica, workerDir string) {
+	_, err := c.connect(at, workerDir).Settings(c.t.Context())
+	require.NoError(c.t, err)
+}
+
+func (c *cluster) requireRefuses(at replica, workerDir string) {
+	_, err := c.connect(at, workerDir).Settings(c.t.Context())
+	require.ErrorContains(c.t, err, enrollment.ErrRevoked.Error())
+}
+
+func TestReplicas_AdmitAWorkerThatJoinedAnyOfThem(t *testing.T) {
+	c := newCluster(t)
+	first, second := c.start(t.TempDir()), c.start(t.TempDir())
+	token := c.invite(first, "rack")
+	worker, err := c.join(second, token)
+	require.NoError(t, err)
+	c.requireAdmits(first, worker)
+	c.requireAdmits(c.start(t.TempDir()), worker)
+
+	_, err = c.join(first, token)
+	require.ErrorContains(t, err, enrollment.ErrSpent.Error())
+}
+
+func TestReplicas_RevocationCutsTheConnectionToAnother(t *testing.T) {
+	c := newCluster(t)
+	first, second := c.start(t.TempDir()), c.start(t.TempDir())
+	worker, err := c.join(second, c.invite(second, "rack"))
+	require.NoError(t, err)
+
+	revoke := func() { require.NoError(t, first.Revoke(t.Context(), "rack")) }
+	require.Error(t, c.connect(second, worker).Follow(t.Context(), revoke, func(string, []byte) {}))
+	c.requireRefuses(second, worker)
+}
+
+func TestReplicas_OldListAdmitsNoRevokedWorker(t *testing.T) {
+	c := newCluster(t)
+	oldList := t.TempDir()
+	first, second := c.start(t.TempDir()), c.start(oldList)
+	worker, err := c.join(second, c.invite(second, "rack"))
+	require.NoError(t, err)
+	second.stop()
+
+	require.NoError(t, first.Revoke(t.Context(), "rack"))
+	c.requireRefuses(c.start(oldList), worker)
+	c.requireRefuses(first, worker)
+}
+
+func TestReplicas_LostDatabaseLocksOutNoWorker(t *testing.T) {
+	c := newCluster(t)
+	list := t.TempDir()
+	first := c.start(list)
+	worker, err := c.join(first, c.invite(first, "rack"))
+	require.NoError(t, err)
+	first.stop()
+
+	_, err = c.db.Exec(t.Context(), "DELETE FROM enrollments")
+	require.NoError(t, err)
+	c.requireAdmits(c.start(list), worker)
+	c.requireAdmits(c.start(t.TempDir()), worker)
+}
