@@ -277,8 +277,11 @@ type Status struct {
 	Smeshing       bool      `protobuf:"varint,9,opt,name=smeshing,proto3" json:"smeshing,omitempty"`
 	Coinbase       string    `protobuf:"bytes,10,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
 	NextDeadline   *Deadline `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
-	// The worst first.
+	// The causes, the worst first. Each has the problems that it has caused as its consequences.
 	Problems []*Problem `protobuf:"bytes,12,rep,name=problems,proto3" json:"problems,omitempty"`
+	// What a healthy node also goes through, such as a start. It needs no action, but all is not well yet. A notice that
+	// lasts too long becomes a problem.
+	Notices  []*Problem `protobuf:"bytes,62,rep,name=notices,proto3" json:"notices,omitempty"`
 	Services []*Service `protobuf:"bytes,13,rep,name=services,proto3" json:"services,omitempty"`
 	Totals   *Totals    `protobuf:"bytes,14,opt,name=totals,proto3" json:"totals,omitempty"`
 	// Of the last 24 epochs, ascending.
@@ -414,6 +417,13 @@ func (x *Status) GetNextDeadline() *Deadline {
 func (x *Status) GetProblems() []*Problem {
 	if x != nil {
 		return x.Problems
+	}
+	return nil
+}
+
+func (x *Status) GetNotices() []*Problem {
+	if x != nil {
+		return x.Notices
 	}
 	return nil
 }
@@ -970,7 +980,11 @@ type Problem struct {
 	// An example: an identity with its error.
 	Detail string `protobuf:"bytes,6,opt,name=detail,proto3" json:"detail,omitempty"`
 	// The console's page with more.
-	Page          string `protobuf:"bytes,7,opt,name=page,proto3" json:"page,omitempty"`
+	Page string `protobuf:"bytes,7,opt,name=page,proto3" json:"page,omitempty"`
+	// The problems that this one has caused, the worst first. They end with it, and have no consequences of their own.
+	Consequences []*Problem `protobuf:"bytes,8,rep,name=consequences,proto3" json:"consequences,omitempty"`
+	// A sentence on what the problem has cost and will cost; empty if that is nothing.
+	Cost          string `protobuf:"bytes,9,opt,name=cost,proto3" json:"cost,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1050,6 +1064,20 @@ func (x *Problem) GetDetail() string {
 func (x *Problem) GetPage() string {
 	if x != nil {
 		return x.Page
+	}
+	return ""
+}
+
+func (x *Problem) GetConsequences() []*Problem {
+	if x != nil {
+		return x.Consequences
+	}
+	return nil
+}
+
+func (x *Problem) GetCost() string {
+	if x != nil {
+		return x.Cost
 	}
 	return ""
 }
@@ -4615,7 +4643,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x16smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\xbb\a\n" +
+	"\x12WatchStatusRequest\"\xeb\a\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -4629,7 +4657,8 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"\bcoinbase\x18\n" +
 	" \x01(\tR\bcoinbase\x12:\n" +
 	"\rnext_deadline\x18\v \x01(\v2\x15.smeshery.v1.DeadlineR\fnextDeadline\x120\n" +
-	"\bproblems\x18\f \x03(\v2\x14.smeshery.v1.ProblemR\bproblems\x120\n" +
+	"\bproblems\x18\f \x03(\v2\x14.smeshery.v1.ProblemR\bproblems\x12.\n" +
+	"\anotices\x18> \x03(\v2\x14.smeshery.v1.ProblemR\anotices\x120\n" +
 	"\bservices\x18\r \x03(\v2\x14.smeshery.v1.ServiceR\bservices\x12+\n" +
 	"\x06totals\x18\x0e \x01(\v2\x13.smeshery.v1.TotalsR\x06totals\x123\n" +
 	"\arewards\x18\x0f \x03(\v2\x19.smeshery.v1.EpochRewardsR\arewards\x12+\n" +
@@ -4684,7 +4713,7 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"_step_doneJ\x04\b\x03\x10\x04\"N\n" +
 	"\bDeadline\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12.\n" +
-	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\xbb\x01\n" +
+	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\x89\x02\n" +
 	"\aProblem\x12\x14\n" +
 	"\x05alert\x18\x01 \x01(\tR\x05alert\x12\x1a\n" +
 	"\bcritical\x18\x02 \x01(\bR\bcritical\x12\x18\n" +
@@ -4694,7 +4723,9 @@ const file_smeshery_v1_node_proto_rawDesc = "" +
 	"resolution\x18\x05 \x01(\tR\n" +
 	"resolution\x12\x16\n" +
 	"\x06detail\x18\x06 \x01(\tR\x06detail\x12\x12\n" +
-	"\x04page\x18\a \x01(\tR\x04page\"\x94\x01\n" +
+	"\x04page\x18\a \x01(\tR\x04page\x128\n" +
+	"\fconsequences\x18\b \x03(\v2\x14.smeshery.v1.ProblemR\fconsequences\x12\x12\n" +
+	"\x04cost\x18\t \x01(\tR\x04cost\"\x94\x01\n" +
 	"\aService\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12G\n" +
 	"\x11unavailable_since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x10unavailableSince\x12\x16\n" +
@@ -5123,115 +5154,117 @@ var file_smeshery_v1_node_proto_depIdxs = []int32{
 	54,  // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	10,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
 	11,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	12,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	13,  // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	20,  // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	17,  // 6: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
-	19,  // 7: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
-	7,   // 8: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
-	8,   // 9: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
-	9,   // 10: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	6,   // 11: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
-	5,   // 12: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	55,  // 13: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	55,  // 14: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	55,  // 15: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
-	31,  // 16: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
-	33,  // 17: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	54,  // 18: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	55,  // 19: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	0,   // 20: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
-	54,  // 21: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	54,  // 22: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	54,  // 23: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	14,  // 24: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	15,  // 25: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 26: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
-	54,  // 27: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	16,  // 28: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	18,  // 29: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
-	54,  // 30: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	26,  // 31: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	26,  // 32: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	0,   // 33: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
-	54,  // 34: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	33,  // 35: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	15,  // 36: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	21,  // 37: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	17,  // 38: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
-	10,  // 39: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	27,  // 40: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	28,  // 41: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	29,  // 42: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	31,  // 43: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	32,  // 44: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	1,   // 45: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	30,  // 46: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	54,  // 47: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	54,  // 48: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	54,  // 49: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	54,  // 50: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	26,  // 51: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	38,  // 52: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	37,  // 53: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	45,  // 54: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	39,  // 55: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	21,  // 56: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	36,  // 57: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	54,  // 58: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	55,  // 59: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	55,  // 60: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	38,  // 61: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	15,  // 62: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	0,   // 63: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
-	54,  // 64: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	54,  // 65: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	45,  // 66: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	45,  // 67: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	46,  // 68: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	47,  // 69: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	44,  // 70: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	43,  // 71: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
-	42,  // 72: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
-	17,  // 73: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
-	54,  // 74: smeshery.v1.StorageWorker.joined:type_name -> google.protobuf.Timestamp
-	54,  // 75: smeshery.v1.StorageWorker.invited_until:type_name -> google.protobuf.Timestamp
-	54,  // 76: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
-	54,  // 77: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	33,  // 78: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	54,  // 79: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	54,  // 80: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	54,  // 81: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	53,  // 82: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	33,  // 83: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	48,  // 84: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
-	33,  // 85: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
-	17,  // 86: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
-	54,  // 87: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	49,  // 88: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	31,  // 89: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	54,  // 90: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	55,  // 91: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	52,  // 92: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	2,   // 93: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	3,   // 94: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	22,  // 95: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	24,  // 96: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	34,  // 97: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	40,  // 98: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	50,  // 99: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	4,   // 100: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	4,   // 101: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	23,  // 102: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	25,  // 103: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	35,  // 104: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	41,  // 105: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	51,  // 106: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	100, // [100:107] is the sub-list for method output_type
-	93,  // [93:100] is the sub-list for method input_type
-	93,  // [93:93] is the sub-list for extension type_name
-	93,  // [93:93] is the sub-list for extension extendee
-	0,   // [0:93] is the sub-list for field type_name
+	11,  // 3: smeshery.v1.Status.notices:type_name -> smeshery.v1.Problem
+	12,  // 4: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	13,  // 5: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	20,  // 6: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	17,  // 7: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
+	19,  // 8: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
+	7,   // 9: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	8,   // 10: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	9,   // 11: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	6,   // 12: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
+	5,   // 13: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
+	55,  // 14: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	55,  // 15: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	55,  // 16: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	31,  // 17: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
+	33,  // 18: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	54,  // 19: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	55,  // 20: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	0,   // 21: smeshery.v1.IdentityStep.state:type_name -> smeshery.v1.IdentityState
+	54,  // 22: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	54,  // 23: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	11,  // 24: smeshery.v1.Problem.consequences:type_name -> smeshery.v1.Problem
+	54,  // 25: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	14,  // 26: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	15,  // 27: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 28: smeshery.v1.StateCount.state:type_name -> smeshery.v1.IdentityState
+	54,  // 29: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	16,  // 30: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	18,  // 31: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
+	54,  // 32: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	26,  // 33: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	26,  // 34: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	0,   // 35: smeshery.v1.Identity.state:type_name -> smeshery.v1.IdentityState
+	54,  // 36: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	33,  // 37: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	15,  // 38: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	21,  // 39: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	17,  // 40: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
+	10,  // 41: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	27,  // 42: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	28,  // 43: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	29,  // 44: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	31,  // 45: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	32,  // 46: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	1,   // 47: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	30,  // 48: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	54,  // 49: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	54,  // 50: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	54,  // 51: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	54,  // 52: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	26,  // 53: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	38,  // 54: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	37,  // 55: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	45,  // 56: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	39,  // 57: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	21,  // 58: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	36,  // 59: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	54,  // 60: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	55,  // 61: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	55,  // 62: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	38,  // 63: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	15,  // 64: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	0,   // 65: smeshery.v1.Step.name:type_name -> smeshery.v1.IdentityState
+	54,  // 66: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	54,  // 67: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	45,  // 68: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	45,  // 69: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	46,  // 70: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	47,  // 71: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	44,  // 72: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	43,  // 73: smeshery.v1.Work.copies:type_name -> smeshery.v1.Copy
+	42,  // 74: smeshery.v1.Work.storage_workers:type_name -> smeshery.v1.StorageWorker
+	17,  // 75: smeshery.v1.StorageWorker.income:type_name -> smeshery.v1.Income
+	54,  // 76: smeshery.v1.StorageWorker.joined:type_name -> google.protobuf.Timestamp
+	54,  // 77: smeshery.v1.StorageWorker.invited_until:type_name -> google.protobuf.Timestamp
+	54,  // 78: smeshery.v1.Copy.verified:type_name -> google.protobuf.Timestamp
+	54,  // 79: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	33,  // 80: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	54,  // 81: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	54,  // 82: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	54,  // 83: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	53,  // 84: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	33,  // 85: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	48,  // 86: smeshery.v1.Disk.drives:type_name -> smeshery.v1.Drive
+	33,  // 87: smeshery.v1.Disk.filling:type_name -> smeshery.v1.Progress
+	17,  // 88: smeshery.v1.Disk.income:type_name -> smeshery.v1.Income
+	54,  // 89: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	49,  // 90: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	31,  // 91: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	54,  // 92: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	55,  // 93: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	52,  // 94: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	2,   // 95: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	3,   // 96: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	22,  // 97: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	24,  // 98: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	34,  // 99: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	40,  // 100: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	50,  // 101: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	4,   // 102: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	4,   // 103: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	23,  // 104: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	25,  // 105: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	35,  // 106: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	41,  // 107: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	51,  // 108: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	102, // [102:109] is the sub-list for method output_type
+	95,  // [95:102] is the sub-list for method input_type
+	95,  // [95:95] is the sub-list for extension type_name
+	95,  // [95:95] is the sub-list for extension extendee
+	0,   // [0:95] is the sub-list for field type_name
 }
 
 func init() { file_smeshery_v1_node_proto_init() }

@@ -17,3 +17,11 @@ func Catalogue() []Group {
 		{"TLS certificates", tlsProblems},
 	}
 }
+
+// All returns the problems of all groups, in the order of the runbook.
+func All() (all []*Problem) {
+	for _, group := range Catalogue() {
+		all = append(all, group.Problems...)
+	}
+	return all
+}

@@ -89,6 +89,7 @@ var (
 		Check: func(m Metrics) Values {
 			return m.Value(metric("*_database_up")).below(1)
 		},
+		CanCause:   []string{"DatabaseErrors", "LeaseRenewalFailing", "NoLeaseHeld"},
 		Summary:    "{service} cannot reach Postgres",
 		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",
 		Diagnosis:  "The server's log; its disk (DiskLow); network and credentials.",

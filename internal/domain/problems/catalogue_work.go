@@ -110,7 +110,9 @@ var (
 	}
 	DiskUnavailable = &Problem{
 		Name: "DiskUnavailable", For: 10 * time.Second, Severity: Critical,
-		Summary: "A disk for PoST data is not available",
+		CanCause: []string{"PostDataUnavailable", "TaskRequeued"},
+		Partial:  true,
+		Summary:  "A disk for PoST data is not available",
 		Meaning: "The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. " +
 			"The identities on that disk can neither initialize nor prove. Those on other disks continue.",
 		Diagnosis: "`smeshery disk list` has the reason, and `smeshery identity list --placement WORKER:DISK` the " +

@@ -28,6 +28,11 @@ type Problem struct {
 	For time.Duration
 	// Check returns where a process has the problem. It is nil for a problem that only the gateway finds.
 	Check func(Metrics) Values
+	// CanCause names the problems that can follow directly from this one.
+	CanCause []string
+	// Partial is set if the problem can concern some identities, disks or PoETs, while the others work. It then explains
+	// only the problems of those identities.
+	Partial bool
 	// Summary is one line. It may have {service} and {subject} of a finding, and its value as {count},
 	// {duration}, {percent} or {bytes}.
 	Summary string
@@ -46,10 +51,8 @@ func Named(name string) *Problem { return byName()[name] }
 
 var byName = sync.OnceValue(func() map[string]*Problem {
 	all := make(map[string]*Problem)
-	for _, g := range Catalogue() {
-		for _, p := range g.Problems {
-			all[p.Name] = p
-		}
+	for _, p := range All() {
+		all[p.Name] = p
 	}
 	return all
 })
