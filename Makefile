@@ -318,6 +318,9 @@ slice-farm: setup ## draw accidents for disks, follow all advice, and look for l
 	$(TEST) -count=1 -v ./internal/farm/inventory ./test/farm
 	$(TEST) -count=1 -v -parallel 5 ./test/storage -seed $(SEED)
 
+slice-faults: setup ## inject single faults into whole nodes, and check that the status names each cause
+	$(TEST) -count=1 -v -parallel 13 ./test/faults
+
 slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
 	$(TEST) -count=1 -v -parallel 5 -exec 'unshare --net --mount' -run 'TestMachines/$(CELLS)' ./test/replicas

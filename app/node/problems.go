@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -27,6 +28,7 @@ type selfCheck struct {
 	unable  *prometheus.GaugeVec
 	sampler *problems.Sampler
 	tracker *problems.Tracker
+	repeats *telemetry.Repeats
 	// reported are the services whose last report had problems.
 	reported map[string]bool
 }
@@ -38,9 +40,11 @@ func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
 		sampler:  problems.NewSampler(),
 		tracker:  problems.NewTracker(problems.ProcessMetric),
 		unable:   telemetry.NewUnable(),
+		repeats:  telemetry.RepeatsOf(n.log),
 		reported: make(map[string]bool),
 	}
 	c.process.MustRegister(c.tracker, c.unable, telemetry.NewDisks(dirs), telemetry.DroppedLines(), mtls.Metrics())
+	c.process.MustRegister(c.repeats)
 	return c
 }
 
@@ -71,7 +75,11 @@ func (c *selfCheck) check(now time.Time) {
 	if err != nil { // the other metrics are valid
 		c.node.log.Warn("gathering metrics failed", telemetry.KeyErr, err)
 	}
-	c.report(c.tracker.Update(now, c.sampler.Find(now, families)))
+	found := c.sampler.Find(now, families)
+	c.tracker.Update(now, found)
+	isPending := func(f problems.Finding) bool { return !c.tracker.IsDue(f) }
+	c.tracker.Export(slices.DeleteFunc(slices.Clone(found), isPending))
+	c.report(found)
 }
 
 // report sends each service's problems with that service's login.
@@ -82,8 +90,7 @@ func (c *selfCheck) report(found []problems.Finding) {
 		for _, f := range found {
 			forWholeProcess := f.Service == "" && i == 0 // the first service reports these
 			if f.Service == name || forWholeProcess {
-				finding := contract.ProblemFinding{Problem: f.Name, Subject: f.Subject, Value: f.Value}
-				r.Findings = append(r.Findings, finding)
+				r.Findings = append(r.Findings, c.describe(f))
 			}
 		}
 		r.Findings = r.Findings[:min(len(r.Findings), contract.MaxProblemFindings)]
@@ -91,5 +98,17 @@ func (c *selfCheck) report(found []problems.Finding) {
 			_ = bus.Notify(services[name].bus, contract.Problems(name), r) // the next check repeats it, or it expires
 		}
 		c.reported[name] = len(r.Findings) > 0
+	}
+}
+
+// describe adds the real error to a finding, if the log has one.
+func (c *selfCheck) describe(f problems.Finding) contract.ProblemFinding {
+	lastError := c.repeats.LastError(f.Service, f.Logs...)
+	if service, message, ok := f.FailingOperation(); ok {
+		lastError = c.repeats.LastError(service, message)
+	}
+	return contract.ProblemFinding{
+		Problem: f.Name, Subject: f.Subject, Value: f.Value, Pending: !c.tracker.IsDue(f),
+		Error: strings.ToValidUTF8(lastError, "?"),
 	}
 }

@@ -2,7 +2,7 @@ package node
 
 import (
 	"context"
-	"log/slog"
+	"io"
 	"testing"
 	"time"
 
@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 func TestSelfCheck_ExportsAndReports(t *testing.T) {
@@ -36,7 +37,7 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 	state.registry.MustRegister(age)
 	n := &Node{
 		cfg:     *configure(t, file{"smeshery.name": "state-1", "main.data-folder": t.TempDir()}.input(t)),
-		log:     slog.New(slog.DiscardHandler),
+		log:     telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig()),
 		running: map[string]running{contract.StateService: state},
 	}
 	c, now := newSelfCheck(n, nil), time.Now() // the machine's disk may be almost full
@@ -54,9 +55,12 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 		return series
 	}
 	require.Empty(t, exported(40), "it has not lasted yet")
+	require.True(t, (<-reports).Findings[0].Pending)
+	n.log.Warn("publishing the outbox failed; retrying", "err", "of the process")
+	n.logOf(contract.StateService).Warn("publishing the outbox failed; retrying", "err", "no stream")
 	require.Len(t, exported(100), 1)
 	require.Equal(t, contract.ProblemReport{
-		Replica: "state-1", Findings: []contract.ProblemFinding{{Problem: "OutboxOld", Value: 100}},
+		Replica: "state-1", Findings: []contract.ProblemFinding{{Problem: "OutboxOld", Value: 100, Error: "no stream"}},
 	}, <-reports)
 	require.Empty(t, exported(0))
 	require.Empty(t, (<-reports).Findings)

@@ -19,7 +19,8 @@ func (c *Config) api() apigateway.Config {
 		Network: c.Network, Standalone: s.Main.Standalone, Version: build.Version, Build: build.Commit,
 		Schedules: s.Schedules(), API: s.API.API, Gateway: own.Gateway, ConsoleAnyPort: s.DefaultConsole(),
 		ConnLimits: own.Limits, Socket: datadir.Socket(c.DataDir),
-		Data:          contract.DataOptions{Dir: s.Smeshing.Opts.DataDir, MaxFileSize: s.Smeshing.Opts.MaxFileSize},
+		Data:  contract.DataOptions{Dir: s.Smeshing.Opts.DataDir, MaxFileSize: s.Smeshing.Opts.MaxFileSize},
+		Setup: c.setup(), Replica: c.replicaName(),
 		CheckpointDir: filepath.Join(c.DataDir, "checkpoint"),
 	}
 	out.Console.OperatorTokenFile = cmp.Or(out.Console.OperatorTokenFile, c.tokenFile())

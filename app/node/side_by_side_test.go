@@ -75,7 +75,7 @@ func TestStart_APIReportsSlowAndFailingServices(t *testing.T) {
 	gateway := <-built
 	starting := func() map[string]string {
 		reasons := make(map[string]string)
-		for _, p := range gateway.NextStatus(t.Context(), nil, true).Problems {
+		for _, p := range gateway.NextStatus(t.Context(), nil, true).Notices {
 			if p.Alert == "ServiceStarting" {
 				reasons[p.Summary] = p.Detail
 			}

@@ -28,6 +28,10 @@ type ProblemFinding struct {
 	Problem string  `json:"problem,omitzero"`
 	Subject string  `json:"subject,omitzero"`
 	Value   float64 `json:"value,omitzero"`
+	// Error is the last error that the process has logged about it; optional.
+	Error string `json:"error,omitzero"`
+	// Pending is set until it has lasted for its delay. It is then shown only as the cause of other problems.
+	Pending bool `json:"pending,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -35,6 +39,8 @@ func (m *ProblemFinding) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "problem", MaxLen: 64}, &m.Problem, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "subject", MaxLen: 256}, &m.Subject, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "value"}, &m.Value, protobuf.Double)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "error", MaxLen: 2048}, &m.Error, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "pending"}, &m.Pending, protobuf.Bool)
 }
 
 // WebhookState is what the gateway that calls the webhook has sent.

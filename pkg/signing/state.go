@@ -48,7 +48,7 @@ type reasonEntry struct {
 
 func (r Reason) entry() reasonEntry {
 	const listens = "; it signs after the node has been in the network for two layers without a sign of another node"
-	const resume = ". Then stop this node, and run smeshery identity resume --all --data-dir DATA_DIR"
+	const resume = ". Then stop this node, and run smeshery identity resume --all with its --data-dir"
 	return [reasons]reasonEntry{
 		NoHistory: {"no_history", Listening, "this node has no signing history of the key" + listens},
 		Guarded:   {"guarded", Active, ""},

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/internal/domain/settings"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -30,6 +31,9 @@ type Config struct {
 	Schedules schedule.Set
 	// Standalone: the node is the whole network, so that having no peers is no problem.
 	Standalone bool
+	// Setup is how the node is run, and Replica names this process. Both are for the texts of problems.
+	Setup   problems.Setup
+	Replica string
 	// Version and Build are those that NodeService returns.
 	Version string
 	Build   string

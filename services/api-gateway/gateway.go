@@ -82,7 +82,7 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	}
 	s.hub = live.New(live.Deps{DB: deps.DB, Bus: deps.Bus, Users: v1.UserEvents(deps.DB), Log: deps.Log})
 	s.background = append(s.background, s.hub.Run)
-	s.monitor = monitor.New(s.node, deps.Starting)
+	s.monitor = monitor.New(s.node, monitor.Process{Setup: cfg.Setup, Replica: cfg.Replica, Starting: deps.Starting})
 	s.monitor.Register(deps.Registry)
 	s.actions = &actions.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
 	s.actions.Webhook = s.addWebhook()

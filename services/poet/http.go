@@ -145,7 +145,7 @@ func (s *Service) writeBody(ctx context.Context, w http.ResponseWriter, response
 		cancel()
 		if err != nil {
 			if ctx.Err() == nil {
-				s.deps.Log.Warn("sending a proof failed", "err", err)
+				s.deps.Log.Warn("sending a proof failed", "reason", err)
 			}
 			return
 		}

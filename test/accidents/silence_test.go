@@ -97,6 +97,7 @@ func (f *farm) awaitProblem(alert string) {
 	api := pb.NewNodeServiceClient(f.node.Operator())
 	require.Eventually(f.t, func() bool {
 		status, _ := api.GetStatus(f.t.Context(), &pb.GetStatusRequest{})
-		return slices.ContainsFunc(status.GetProblems(), func(p *pb.Problem) bool { return p.Alert == alert })
+		all := slices.Concat(status.GetProblems(), status.GetNotices())
+		return slices.ContainsFunc(all, func(p *pb.Problem) bool { return p.Alert == alert })
 	}, time.Minute, time.Second, alert)
 }

@@ -74,6 +74,9 @@ func Connect(t testing.TB, cfg bus.Config) *bus.Conn {
 // Stop implements Server. It kills the process.
 func (n *NATS) Stop() { _ = n.process.Kill() }
 
+// PID returns the process id of the last run.
+func (n *NATS) PID() int { return n.process.cmd.Process.Pid }
+
 // Flags returns those with which a node connects to the server.
 func (n *NATS) Flags() []string {
 	return []string{

@@ -6,7 +6,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
 // Postgres is an external database server.
@@ -34,7 +36,7 @@ func (p *Postgres) Stop() { p.server.Stop(p.t.Context()) }
 func (p *Postgres) Configure(changes ...string) {
 	p.t.Helper()
 	ctx := p.t.Context()
-	conn, err := pgx.Connect(ctx, p.server.URL(p.server.Database()))
+	conn, err := pgx.Connect(ctx, p.URL())
 	require.NoError(p.t, err)
 	defer conn.Close(ctx)
 	for _, change := range changes {
@@ -44,3 +46,9 @@ func (p *Postgres) Configure(changes ...string) {
 	_, err = conn.Exec(ctx, "SELECT pg_reload_conf()")
 	require.NoError(p.t, err)
 }
+
+// Admin connects as the superuser until the test ends.
+func (p *Postgres) Admin() *store.DB { return storetest.Open(p.t, p.URL(), "") }
+
+// URL has the login of the superuser.
+func (p *Postgres) URL() string { return p.server.URL(p.server.Database()) }

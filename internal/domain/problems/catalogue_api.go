@@ -4,7 +4,7 @@ import "time"
 
 var apiProblems = []*Problem{
 	{
-		Name: "ApiErrors", For: time.Minute, Severity: Warning,
+		Name: "ApiErrors", For: time.Minute, Severity: Warning, Past: true,
 		Check: func(m Metrics) Values {
 			calls := metric("api_gateway_calls_total").by("method")
 			failed := m.Rise(calls.where("code", "Internal|Unknown|Unavailable|DataLoss"), 5*time.Minute)
@@ -16,7 +16,7 @@ var apiProblems = []*Problem{
 		Resolution: "Restore the service behind it, or Postgres.",
 	},
 	{
-		Name: "ApiSlow", For: 5 * time.Minute, Severity: Warning,
+		Name: "ApiSlow", For: 5 * time.Minute, Severity: Warning, Past: true,
 		Check: func(m Metrics) Values {
 			calls := metric("api_gateway_call_seconds").by("method").except("method", ".*(Stream|Watch).*")
 			return m.Rise(calls.over(5), 5*time.Minute).per(m.Rise(calls, 5*time.Minute)).above(0.05)
@@ -29,6 +29,7 @@ var apiProblems = []*Problem{
 	{
 		Name: "WebhookFailing", For: 5 * time.Minute, Severity: Warning,
 		Check:     exceeds(metric("api_gateway_webhook_failing").by("setting"), 0),
+		Logs:      []string{"webhook request failed; retrying"},
 		Summary:   "Requests to the URL in {subject} fail",
 		Meaning:   "Problems or heartbeats do not reach you. The gateway retries until they do.",
 		Diagnosis: "Logs of api-gateway for `webhook request failed`; `smeshery node test-webhook`.",
@@ -36,8 +37,9 @@ var apiProblems = []*Problem{
 			"the chart.",
 	},
 	{
-		Name: "ApiPanicked", Severity: Critical,
+		Name: "ApiPanicked", Severity: Critical, Past: true,
 		Check:      rises(metric("api_gateway_panics_total"), 0, 15*time.Minute),
+		CanCause:   []string{"ApiErrors"},
 		Summary:    "A handler of the API panicked",
 		Meaning:    "A bug. The call failed; the process keeps running.",
 		Diagnosis:  "The log of api-gateway with method and stack.",

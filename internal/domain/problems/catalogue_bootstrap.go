@@ -6,6 +6,7 @@ var bootstrapProblems = []*Problem{
 	{
 		Name: "BootstrapDocumentOverdue", For: time.Minute, Severity: Critical,
 		Check:   exceeds(metric("bootstrap_overdue_seconds").by("document"), 0),
+		Logs:    []string{"bootstrap document not published; retrying"},
 		Summary: "The bootstrap document {subject} is overdue by {duration}",
 		Meaning: "The network may need this document for its next or its current epoch. Without a beacon the epoch " +
 			"has no ballots and no rewards.",
@@ -14,7 +15,7 @@ var bootstrapProblems = []*Problem{
 			"published one: check the PoETs and the identities. The document is then published for the next epoch.",
 	},
 	{
-		Name: "BootstrapFallbackPublished", Severity: Warning,
+		Name: "BootstrapFallbackPublished", Severity: Warning, Past: true,
 		Check:   rises(metric("bootstrap_published_total").by("document").where("reason", "fallback"), 0, time.Hour),
 		Summary: "The bootstrap server has published a fallback: {subject}",
 		Meaning: "This node had no result of the beacon protocol, or the network made no block for a whole epoch. " +
@@ -23,7 +24,7 @@ var bootstrapProblems = []*Problem{
 		Resolution: "The network continues by itself. If this repeats, find out why the protocols fail.",
 	},
 	{
-		Name: "BootstrapRequestsFailing", For: time.Minute, Severity: Warning,
+		Name: "BootstrapRequestsFailing", For: time.Minute, Severity: Warning, Past: true,
 		Check:      rises(metric("bootstrap_requests_total").by("document").where("status", "5.."), 0, 10*time.Minute),
 		Summary:    "The bootstrap server cannot send {subject}",
 		Meaning:    "Nodes cannot download the active set or the checkpoint.",

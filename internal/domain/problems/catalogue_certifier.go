@@ -9,8 +9,9 @@ func certified(status string) Query {
 
 var certifierProblems = []*Problem{
 	{
-		Name: "CertifierFailing", For: time.Minute, Severity: Warning,
+		Name: "CertifierFailing", For: time.Minute, Severity: Warning, Past: true,
 		Check:   rises(certified("5.."), 0, 10*time.Minute),
+		Logs:    []string{"certifying failed"},
 		Summary: "The certifier returns internal errors",
 		Meaning: "Identities get no certificate. They register at the PoETs with a proof of work instead, which " +
 			"takes longer.",

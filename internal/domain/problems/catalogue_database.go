@@ -10,6 +10,7 @@ var databaseProblems = []*Problem{
 			open := m.Value(metric("*_database_server_connections"))
 			return open.per(m.Value(metric("*_database_server_connections_limit"))).above(0.9)
 		},
+		CanCause:   []string{"DatabaseDown"},
 		Summary:    "Postgres has {percent} of its connections in use",
 		Meaning:    "Connections of services that restart or scale out will be refused.",
 		Diagnosis:  "`select application_name, state, count(*) from pg_stat_activity group by 1, 2`.",
@@ -21,6 +22,7 @@ var databaseProblems = []*Problem{
 			used := m.Value(metric("*_database_connections").where("state", "used"))
 			return m.Value(metric("*_database_connections_limit")).minus(used).below(1)
 		},
+		CanCause:   []string{"ApiSlow", "QueueOld", "ProposalsLate", "LeaseRenewalFailing"},
 		Summary:    "{service} uses all of its connections",
 		Meaning:    "Queries wait for connections, so duties are slow.",
 		Diagnosis:  "Dashboard Database: wait for a connection, duration of queries, oldest transaction.",
@@ -29,22 +31,24 @@ var databaseProblems = []*Problem{
 	{
 		Name: "LongTransaction", For: time.Minute, Severity: Warning,
 		Check:      exceeds(metric("state_database_oldest_transaction_seconds"), 300),
+		CanCause:   []string{"PoolExhausted"},
 		Summary:    "A transaction has been open for {duration}",
 		Meaning:    "It may hold locks, and prevents vacuum.",
 		Diagnosis:  "`pg_stat_activity` ordered by `xact_start`; backups and checkpoints take long.",
 		Resolution: "Terminate it with `pg_terminate_backend`, unless it is a backup; services retry.",
 	},
 	{
-		Name: "DatabaseErrors", For: time.Minute, Severity: Warning,
+		Name: "DatabaseErrors", For: time.Minute, Severity: Warning, Past: true,
 		Check: rises(
 			metric("*_database_query_errors_total").by("class").where("class", "connection|53|57|58|XX"),
 			0, 5*time.Minute),
-		Summary: "Queries of {service} fail with class {subject}",
+		CanCause: []string{"PoetRequestsFailing"},
+		Summary:  "Postgres has failed queries of {service}, with errors of the class {subject}",
 		Meaning: "`connection`: connection lost or refused; `53`: out of memory, disk space or connections; `57`: " +
 			"shut down or cancelled; `58` and `XX`: corruption.",
 		Diagnosis: "The server's log.",
-		Resolution: "`58` and `XX`: stop everything, back up the data directory, check the disk. Otherwise as for " +
-			"DatabaseDown.",
+		Resolution: "For the classes `58` and `XX`, stop the node, back up the data directory, and check the " +
+			"disk. Otherwise correct what the log of Postgres names.",
 	},
 	{
 		Name: "StandbyAsynchronous", For: 5 * time.Minute, Severity: Warning,
@@ -67,32 +71,51 @@ var databaseProblems = []*Problem{
 		Summary:    "{percent} of the disk with the {subject} directory is free",
 		Meaning:    "Postgres, streams and PoET rounds stop when the disk is full.",
 		Diagnosis:  "Dashboard Database: tables by service, free disk space; other users of the disk.",
-		Resolution: "Free or add disk space, before DiskFull.",
+		Resolution: "Free or add disk space before the disk is full.",
+		Advice:     adviseOnFullDisk,
+	},
+	{
+		Name: "DiskReadOnly", Severity: Critical,
+		Check:    exceeds(metric("process_disk_read_only").by("directory"), 0),
+		CanCause: []string{"DatabaseDown", "LogLinesDropped"},
+		Summary:  "The {subject} directory cannot be written",
+		Meaning: "Its file system is read-only, or the node's user lacks the permission. Linux makes a file " +
+			"system read-only after errors of its disk. Nothing is signed without a record in the data directory.",
+		Diagnosis: "`dmesg` and `findmnt` on that machine; the owner of the directory.",
+		Resolution: "Repair the file system and mount it for writing again, or give the directory to the " +
+			"node's user. The node then continues by itself.",
 	},
 	{
 		Name: "DiskFull", Severity: Critical,
 		Check: func(m Metrics) Values {
 			return m.Value(metric("process_disk_free_bytes").by("directory")).below(1 << 30)
 		},
+		CanCause:  []string{"DiskLow", "DatabaseDown", "LogLinesDropped"},
 		Summary:   "{bytes} are free on the disk with the {subject} directory",
 		Meaning:   "Less than 1 GiB: writes will fail within the hour.",
 		Diagnosis: "As for DiskLow.",
 		Resolution: "Free disk space now. Nothing needs a restart afterwards, except perhaps an external nats-server " +
 			"(docs/operations/running.md).",
+		Advice: adviseOnFullDisk,
 	},
 }
 
-// Problems that the gateway finds.
+// Problems that the gateway finds, or refers to.
 var (
 	DatabaseDown = &Problem{
 		Name: "DatabaseDown", For: 15 * time.Second, Severity: Critical,
 		Check: func(m Metrics) Values {
 			return m.Value(metric("*_database_up")).below(1)
 		},
-		CanCause:   []string{"DatabaseErrors", "LeaseRenewalFailing", "NoLeaseHeld"},
-		Summary:    "{service} cannot reach Postgres",
+		CanCause: []string{
+			"DatabaseErrors", "PoolExhausted", "LeaseRenewalFailing", "ProcessUnable", "ServiceStarting",
+			"BootstrapRequestsFailing",
+		},
+		Logs:       []string{"postgres disconnected; services wait for it"},
+		Summary:    "Postgres cannot be reached",
 		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",
 		Diagnosis:  "The server's log; its disk (DiskLow); network and credentials.",
 		Resolution: "Restore it. Services reconnect automatically, also to a database that was restored.",
+		Advice:     adviseOnDatabase,
 	}
 )

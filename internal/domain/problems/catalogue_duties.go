@@ -14,9 +14,10 @@ const beaconLayers = 12
 
 var dutiesProblems = []*Problem{
 	{
-		Name: "LayersMissed", Severity: Warning,
-		Check:   rises(metric("consensus_layers_missed_total"), 0, 15*time.Minute),
-		Summary: "{count} layers were skipped",
+		Name: "LayersMissed", Severity: Warning, Past: true,
+		Check:    rises(metric("consensus_layers_missed_total"), 0, 15*time.Minute),
+		CanCause: []string{"EligibilitiesLost"},
+		Summary:  "{count} layers were skipped",
 		Meaning: "Duties of a layer took longer than the layer, or the clock jumped. All identities lost the " +
 			"rewards of the skipped layers.",
 		Diagnosis: "Duration of duties on dashboard Consensus; time synchronisation of the machine; suspended " +
@@ -24,27 +25,33 @@ var dutiesProblems = []*Problem{
 		Resolution: "Reduce the load of the machine or of Postgres; fix time synchronisation.",
 	},
 	{
-		Name: "DutyFailed", Severity: Warning,
-		Check:   rises(metric("consensus_duties_failed_total").by("duty"), 0, 10*time.Minute),
-		Summary: "The duty {subject} failed",
+		Name: "DutyFailed", Severity: Warning, Past: true,
+		Check:    rises(metric("consensus_duties_failed_total").by("duty"), 0, 10*time.Minute),
+		CanCause: []string{"ProposalInvalid", "EligibilitiesLost"},
+		Logs:     []string{"layer duty failed"},
+		Summary:  "The duty {subject} failed",
 		Meaning: "A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, " +
 			"`lease` is a layer that was skipped because the lease was outside its trust window.",
-		Diagnosis:  "Logs of consensus for `layer duty failed` with the reason.",
-		Resolution: "Fix the reason that the log of consensus gives. The duty is retried in the next layer.",
+		Diagnosis: "Logs of consensus for `layer duty failed` with the reason.",
+		Resolution: "Correct what the error names. The duty is retried in the next layer, and this problem " +
+			"ends ten minutes after the last failure.",
 	},
 	EligibilitiesLost,
 	{
-		Name: "ProposalsLate", Severity: Warning,
-		Check:   rises(metric("consensus_proposals_late_total"), 0, 10*time.Minute),
-		Summary: "Proposals were late",
+		Name: "ProposalsLate", Severity: Warning, Past: true,
+		Check:    rises(metric("consensus_proposals_late_total"), 0, 10*time.Minute),
+		CanCause: []string{"ProposalsRefused"},
+		Summary:  "Proposals were late",
 		Meaning: "Proposals that are published after hare's preround are in no block; their identities get no " +
 			"reward for the layer.",
 		Diagnosis:  "Dashboard Consensus, delay of proposals; dashboard Identities for the guard's time.",
 		Resolution: "Check the load of the machine, and the speed of the disks with the keys and the database.",
 	},
 	{
-		Name: "ProposalInvalid", Severity: Critical,
+		Name: "ProposalInvalid", Severity: Critical, Past: true,
 		Check:     rises(metric("consensus_proposals_invalid_total"), 0, 15*time.Minute),
+		CanCause:  []string{"EligibilitiesLost"},
+		Logs:      []string{"local proposal invalid"},
 		Summary:   "Proposals of this node failed its own validation",
 		Meaning:   "They were not published, since peers would reject them as well; their rewards are lost.",
 		Diagnosis: "Logs of consensus for `local proposal invalid`, with the rule.",
@@ -53,8 +60,9 @@ var dutiesProblems = []*Problem{
 	},
 	{
 		Name: "ProposalsRefused", Severity: Critical,
-		Check:   exceeds(metric("consensus_proposals_refused_layers"), 2),
-		Summary: "The network has refused all proposals of this node in {count} layers",
+		Check:    exceeds(metric("consensus_proposals_refused_layers"), 2),
+		CanCause: []string{"EligibilitiesLost"},
+		Summary:  "The network has refused all proposals of this node in {count} layers",
 		Meaning: "Hare agreed on the proposals of others, so the identities of this node earn nothing. The protocol " +
 			"does not tell a node by which rule its peers refuse a proposal.",
 		Diagnosis: "ProposalsLate, if they were late; `beacon adopted` in the log, compared with another node; the " +
@@ -63,9 +71,11 @@ var dutiesProblems = []*Problem{
 			"what this node sends. If all is right, report it with the log.",
 	},
 	{
-		Name: "HareFailed", Severity: Warning,
-		Check:   rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 1, 15*time.Minute),
-		Summary: "Hare failed in {count} layers",
+		Name: "HareFailed", Severity: Warning, Past: true,
+		Check:    rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 1, 15*time.Minute),
+		CanCause: []string{"EligibilitiesLost"},
+		Logs:     []string{"hare failed"},
+		Summary:  "Hare failed in {count} layers",
 		Meaning: "Hare did not terminate on this node. If it did on others, the block comes with its certificate " +
 			"or is decided by the tortoise; otherwise the layer is empty.",
 		Diagnosis: "Logs `hare failed`; published and unsigned messages of local identities; their delay compared " +
@@ -73,15 +83,17 @@ var dutiesProblems = []*Problem{
 		Resolution: "Check the peers and the delay; in a standalone network, the CPU and the guard.",
 	},
 	{
-		Name: "HareOutputLost", Severity: Critical,
-		Check:   rises(metric("consensus_hare_outputs_total").where("made", "none"), 0, 15*time.Minute),
-		Summary: "No block was generated from hare's output in {count} layers",
+		Name: "HareOutputLost", Severity: Critical, Past: true,
+		Check:    rises(metric("consensus_hare_outputs_total").where("made", "none"), 0, 15*time.Minute),
+		CanCause: []string{"EligibilitiesLost"},
+		Logs:     []string{"making a block of hare's output failed"},
+		Summary:  "No block was generated from hare's output in {count} layers",
 		Meaning: "Hare terminated, but this node could not generate the block, so its identities cannot certify " +
 			"it.",
 		Diagnosis: "Logs `making a block of hare's output failed` with the reason: missing proposals, transactions, " +
 			"state.",
-		Resolution: "Fix the reason that the log of consensus gives. The node receives the block and its " +
-			"certificate from the network.",
+		Resolution: "Correct what the error names. The node receives the block and its certificate from the " +
+			"network.",
 	},
 	{
 		Name: "WeakProofsAccepted", Severity: Warning,
@@ -95,8 +107,10 @@ var dutiesProblems = []*Problem{
 	},
 	{
 		Name: "BootstrapServerFailing", Severity: Warning,
-		Check:   exceeds(metric("consensus_bootstrap_failed_polls"), 2),
-		Summary: "The last {count} polls of the bootstrap server have failed",
+		Check:    exceeds(metric("consensus_bootstrap_failed_polls"), 2),
+		CanCause: []string{"NextBeaconMissing", "BeaconMissing"},
+		Logs:     []string{"bootstrap update failed; retrying"},
+		Summary:  "The last {count} polls of the bootstrap server have failed",
 		Meaning: "The server is unreachable, or its documents are invalid. A network without the beacon protocol " +
 			"needs it for each epoch, and any other network needs it after an outage.",
 		Diagnosis: "Logs of consensus for `bootstrap update failed; retrying`, with the reason.",
@@ -125,20 +139,21 @@ var dutiesProblems = []*Problem{
 	},
 }
 
-// Problems that the gateway finds.
+// Problems that the gateway finds, or refers to.
 var (
 	EligibilitiesLost = &Problem{
-		Name: "EligibilitiesLost", Severity: Warning,
+		Name: "EligibilitiesLost", Severity: Warning, Partial: true, Past: true,
 		Summary: "{count} identities lost eligibilities in the last 16 layers",
 		Meaning: "The identities could propose in a layer, and got no reward for it.",
 		Diagnosis: "The status names the reason of each loss: `smeshery node status`, or the page of the identity. " +
 			"`docs/operations/console.md` explains the reasons. For `not signed` see IdentityWithoutLease and " +
 			"GuardRefusal, and for `proposing failed` see DutyFailed.",
-		Resolution: "Solve the node's other problems first. If it was only down or syncing, do nothing: this ends " +
-			"after 16 layers. Otherwise check the clock, the peers and the load of the machine.",
+		Resolution: "Check the clock, the peers and the load of the machine. This problem ends 16 layers " +
+			"after the last loss.",
 	}
 	BeaconMissing = &Problem{
-		Name: "BeaconMissing", For: 30 * time.Second, Severity: Critical,
+		Name: "BeaconMissing", For: 30 * time.Second, Severity: Critical, Transient: true,
+		CanCause:  []string{"BallotsWaiting", "DutyFailed", "NoBlocks"},
 		Summary:   "The beacon of this epoch is not known",
 		Meaning:   "Without the beacon no identity can propose or vote, so the rest of the epoch is lost.",
 		Diagnosis: "Beacon messages on dashboard Consensus; logs of consensus for `beacon protocol failed`.",

@@ -16,7 +16,7 @@ var identitiesProblems = []*Problem{
 	ChainBroken,
 	IdentityMalicious,
 	{
-		Name: "SigningRecordsRepaired", Severity: Warning,
+		Name: "SigningRecordsRepaired", Severity: Warning, Past: true,
 		Check:   rises(metric("activation_signing_records_repaired_total"), 0, 10*time.Minute),
 		Summary: "{count} signing records were repaired from their other copy",
 		Meaning: "Postgres or the file beside the keys lacked signatures. That follows a restore, a fail-over that " +
@@ -30,43 +30,26 @@ var identitiesProblems = []*Problem{
 	IdleKeyMissing,
 	KeyNotCopied,
 	{
-		Name: "SigningWithoutLease", For: time.Minute, Severity: Warning,
+		Name: "SigningWithoutLease", For: time.Minute, Severity: Warning, Past: true,
 		Check:      rises(metric("activation_signatures_total").where("outcome", "not_held"), 5, 10*time.Minute),
 		Summary:    "Signatures were requested from a process without the identity's lease",
 		Meaning:    "This happens once after a change of leases. If it continues, the caller uses outdated rows.",
 		Diagnosis:  "Leases on dashboard Identities; logs of consensus for identities and their holders.",
-		Resolution: "See LeaseFlapping. Restart consensus if it still calls an activation that has stopped.",
+		Resolution: "Restart consensus if it still calls a replica of activation that has stopped.",
 	},
 	SmeshingStopped,
 	StepFailing,
+	IdentityStuck,
 	RegistrationMissing,
 	ATXNotPublished,
 	ATXMissed,
 	ATXMissedEarlier,
-	{
-		Name: "PoetFailing", For: time.Minute, Severity: Warning,
-		Check:   exceeds(metric("activation_poet_failing_identities").by("poet", "reason"), 0),
-		Summary: "A PoET fails for {count} identities: {subject}",
-		Meaning: "The PoET has not accepted their registrations, or has not returned a valid proof for them. Another " +
-			"PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.",
-		Diagnosis: "Logs `PoET request failed` with the PoET and the full error; the PoET's `/v1/info`.",
-		Resolution: "For a PoET of your own see dashboard PoET. Otherwise contact its operator, or replace it in " +
-			"its schedule. The problem ends with the next request that succeeds, usually in the next round.",
-	},
-	{
-		Name: "PoetMismatch", Severity: Warning,
-		Check:   exceeds(metric("activation_poet_mismatch").by("poet", "setting"), 0),
-		Summary: "A PoET states other times than its schedule has: {subject}",
-		Meaning: "With another phase shift, no identity registers with this PoET. With another cycle gap they do, " +
-			"but its proof comes at another time than the node expects, so that its forecasts are wrong.",
-		Diagnosis: "Logs `PoET does not match its schedule` with both values; the PoET's `/v1/info`.",
-		Resolution: "Set `phase-shift` and `cycle-gap` as the PoET states them, or move the PoET to a schedule of " +
-			"its own in `smeshery.poet-schedules`. Then restart the node.",
-	},
+	PoetFailing,
+	PoetMismatch,
 	ScheduleUnknown,
 	WrongCommitment,
 	{
-		Name: "PostDataSizeDiffers", For: time.Minute, Severity: Warning,
+		Name: "PostDataSizeDiffers", For: time.Minute, Severity: Warning, Partial: true,
 		Check:   exceeds(metric("activation_post_data_other_size"), 0),
 		Summary: "The PoST data of {count} identities is larger than requested, or smaller than before",
 		Meaning: "Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data, " +
@@ -78,11 +61,12 @@ var identitiesProblems = []*Problem{
 	},
 }
 
-// Problems that the gateway finds.
+// Problems that the gateway finds, or refers to.
 var (
 	GuardRefusal = &Problem{
-		Name: "GuardRefusal", Severity: Critical,
-		Summary: "The guard refused {count} signatures of kind {subject}",
+		Name: "GuardRefusal", Severity: Critical, Partial: true, Past: true,
+		CanCause: []string{"EligibilitiesLost"},
+		Summary:  "The guard refused {count} signatures of kind {subject}",
 		Meaning: "A second, different signature was requested for a slot. Signing it would have been " +
 			"equivocation, for which the network cancels the identity. The cause is a bug or a restored database.",
 		Diagnosis: "The table `activation.audit` for outcome, slot and identity; logs with `not signed`; whether " +
@@ -90,8 +74,9 @@ var (
 		Resolution: "After a restore, nothing: the slot is lost. Otherwise back up logs and database, and report it.",
 	}
 	SigningHalted = &Problem{
-		Name: "SigningHalted", Severity: Critical,
-		Summary: "{count} identities are halted, because another node may sign for them: {subject}",
+		Name: "SigningHalted", Severity: Critical, Partial: true,
+		CanCause: []string{"StepFailing", "NoBlocks", "BeaconMissing"},
+		Summary:  "{count} identities are halted, because another node may sign for them: {subject}",
 		Meaning: "`other_signer`: the network has a signature that this node has no record of. `copied`: keys and " +
 			"database were both copied, moved or restored. `suspected_clone`: another node signs for some identity " +
 			"of this node, and may have all its keys. Two nodes with one key cancel the identity for ever.",
@@ -101,8 +86,9 @@ var (
 			"resume --all`, or confirm the key transfer of an `Identity`. See `docs/concepts/signing.md`.",
 	}
 	EvidenceMissing = &Problem{
-		Name: "EvidenceMissing", For: 2 * time.Minute, Severity: Critical,
-		Summary: "{count} identities are listening, and wait for a peer that is in the network",
+		Name: "EvidenceMissing", For: 2 * time.Minute, Severity: Critical, Partial: true, Transient: true,
+		CanCause: []string{"StepFailing", "NoBlocks", "DutyFailed"},
+		Summary:  "{count} identities are listening, and wait for a peer that is in the network",
 		Meaning: "The records of these identities may lack an ATX, and a second one would cancel them. Only a peer " +
 			"with recent ballots of other nodes can show that the network has no such ATX. No peer of this node " +
 			"has any, or all such peers have pruned an epoch that the node has synced without them.",
@@ -113,8 +99,9 @@ var (
 			"`smeshery identity resume --all --network-stopped`.",
 	}
 	ChainBroken = &Problem{
-		Name: "ChainBroken", Severity: Critical,
-		Summary: "{count} identities are halted, because the network lacks their last ATX",
+		Name: "ChainBroken", Severity: Critical, Partial: true,
+		CanCause: []string{"ATXMissed"},
+		Summary:  "{count} identities are halted, because the network lacks their last ATX",
 		Meaning: "The identity has signed an ATX that neither this node nor its peers have, usually because a " +
 			"checkpoint lacks it. An ATX on an older predecessor would let anybody who has the lost ATX cancel the " +
 			"identity, so it publishes none. `smeshery identity resume` does not change that.",
@@ -125,30 +112,36 @@ var (
 			"identity then continues by itself. See `docs/concepts/signing.md`.",
 	}
 	IdentityMalicious = &Problem{
-		Name: "IdentityMalicious", Severity: Critical,
+		Name: "IdentityMalicious", Severity: Critical, Partial: true,
+		CanCause:   []string{"NoBlocks"},
 		Summary:    "{count} identities are proven malicious",
 		Meaning:    "The network has a proof that the identity signed twice, and ignores it for ever.",
 		Diagnosis:  "Logs `identity retired` and `smeshery identity list`; which other nodes have the keys.",
 		Resolution: "Replace the identity with a new one, and protect its key.",
 	}
 	KeyMissing = &Problem{
-		Name: "KeyMissing", For: 2 * time.Minute, Severity: Critical,
-		Summary:   "Keys are missing",
+		Name: "KeyMissing", For: 2 * time.Minute, Severity: Critical, Partial: true,
+		CanCause:  []string{"IdentityWithoutLease", "ATXMissed"},
+		Summary:   "{count} identities have no key on this node",
 		Meaning:   "These identities have weight in this epoch, but they sign nothing and earn nothing.",
 		Diagnosis: "The identities in the state `no_key`; the key files of each process of activation.",
 		Resolution: "Restore the key files, and restart activation. To give an identity up, export it before its key " +
 			"is removed.",
+		Advice: adviseOnMissingKey,
 	}
 	IdleKeyMissing = &Problem{
-		Name: "IdleKeyMissing", For: 10 * time.Minute, Severity: Warning,
-		Summary:   "Keys of identities without weight are missing",
+		Name: "IdleKeyMissing", For: 10 * time.Minute, Severity: Warning, Partial: true,
+		CanCause:  []string{"ATXMissed"},
+		Summary:   "{count} identities have no key on this node, and no weight in this epoch",
 		Meaning:   "These identities build no ATXs, so they earn nothing in the coming epochs.",
 		Diagnosis: "As for KeyMissing.",
 		Resolution: "Restore the key files, and restart activation. To give an identity up, export it before its key " +
 			"is removed.",
+		Advice: adviseOnMissingKey,
 	}
 	KeyNotCopied = &Problem{
-		Name: "KeyNotCopied", For: 10 * time.Minute, Severity: Warning,
+		Name: "KeyNotCopied", For: 10 * time.Minute, Severity: Warning, Partial: true, Transient: true,
+		Logs:    []string{"copying keys between replicas failed; retrying"},
 		Summary: "A replica of activation lacks the keys of {count} identities",
 		Meaning: "That replica cannot take over these identities, and a backup of its directory lacks their keys.",
 		Diagnosis: "Logs `copying keys between replicas failed`; whether all replicas have the same " +
@@ -158,15 +151,18 @@ var (
 	}
 	SmeshingStopped = &Problem{
 		Name: "SmeshingStopped", For: 10 * time.Minute, Severity: Warning,
-		Summary: "Smeshing is stopped",
+		CanCause: []string{"ATXMissed"},
+		Summary:  "Smeshing is stopped",
 		Meaning: "The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the " +
 			"coming epochs.",
-		Diagnosis:  "The audit shows who stopped it; otherwise the setting `smeshing-start` is off.",
-		Resolution: "Start smeshing before the registration closes.",
+		Diagnosis: "The audit shows who stopped it; otherwise the setting `smeshing-start` is off.",
+		Resolution: "Start smeshing with `smeshery node start` before the registration closes. To start it " +
+			"at each start of the node, set `--smeshing-start`.",
 	}
 	WrongCommitment = &Problem{
-		Name: "WrongCommitment", Severity: Critical,
-		Summary: "The PoST data of {count} identities contradicts their first ATX",
+		Name: "WrongCommitment", Severity: Critical, Partial: true,
+		CanCause: []string{"StepFailing"},
+		Summary:  "The PoST data of {count} identities contradicts their first ATX",
 		Meaning: "An identity is bound for ever to the commitment of its first ATX. The network rejects all proofs " +
 			"of data with another commitment, so it is useless to complete or to keep such data.",
 		Diagnosis: "`smeshery identity list` shows both commitments; logs `PoST data has the wrong commitment`.",
@@ -174,14 +170,17 @@ var (
 			"`smeshery identity initialize NAME.key`, which uses the commitment of the first ATX.",
 	}
 	StepFailing = &Problem{
-		Name: "StepFailing", For: 10 * time.Minute, Severity: Warning,
-		Summary:    "Identities do not advance",
-		Meaning:    "A step towards the next ATX failed, and is retried.",
-		Diagnosis:  "The error beside each identity that needs attention; logs `ATX attempt failed`.",
-		Resolution: "Fix the cause before the identity's next deadline.",
+		Name: "StepFailing", For: time.Minute, Severity: Warning, Partial: true, Transient: true,
+		CanCause:  []string{"RegistrationMissing", "ATXNotPublished", "IdentityStuck"},
+		Logs:      []string{"ATX attempt failed; retrying"},
+		Summary:   "{count} identities do not advance towards their next ATX",
+		Meaning:   "A step towards the next ATX failed, and is retried.",
+		Diagnosis: "The error beside each identity that needs attention; logs `ATX attempt failed`.",
+		Resolution: "Correct what the error names before the identity's next deadline. The step is retried " +
+			"by itself.",
 	}
 	ScheduleUnknown = &Problem{
-		Name: "ScheduleUnknown", Severity: Warning,
+		Name: "ScheduleUnknown", Severity: Warning, Partial: true,
 		Summary: "The PoET schedule of {count} identities is not configured",
 		Meaning: "Their schedule was renamed or removed. They finish their pending ATXs, and the node chooses a " +
 			"schedule for them as for `auto`.",
@@ -191,8 +190,9 @@ var (
 			"`smeshery identity schedule`.",
 	}
 	RegistrationMissing = &Problem{
-		Name: "RegistrationMissing", Severity: Critical,
-		Summary: "An identity is not registered with any PoET and its round begins in {duration}",
+		Name: "RegistrationMissing", Severity: Critical, Partial: true,
+		CanCause: []string{"ATXMissed"},
+		Summary:  "An identity is not registered with any PoET and its round begins in {duration}",
 		Meaning: "Without a registration before the round begins, the identity has no ATX for the following " +
 			"epoch, and no rewards.",
 		Diagnosis: "Requests to PoETs on dashboard Identities; `smeshery identity list` for the identity and its " +
@@ -201,28 +201,69 @@ var (
 			"and restart activation, or choose a schedule with a later phase, which saves the epoch.",
 	}
 	ATXNotPublished = &Problem{
-		Name: "ATXNotPublished", Severity: Critical,
-		Summary: "An identity has {duration} left to publish its ATX",
+		Name: "ATXNotPublished", Severity: Critical, Partial: true,
+		CanCause: []string{"ATXMissed"},
+		Summary:  "An identity has {duration} left to publish its ATX",
 		Meaning: "A quarter of its cycle gap has passed and it does not advance, or the gap has closed. An ATX after " +
 			"the gap costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.",
 		Diagnosis: "Steps on dashboard Identities: waiting for a PoET (see PoetFailing), proving (see " +
 			"TaskWithoutWorker, TaskStalled), publishing.",
-		Resolution: "Fix the current step. More or faster workers shorten proving; any worker with the data's disk " +
-			"can run the task.",
+		Resolution: "`smeshery identity list` shows the step at which it is. If it proves, more or faster " +
+			"workers help; any worker with the data's disk can run the task.",
 	}
 	ATXMissed = &Problem{
-		Name: "ATXMissed", Severity: Critical,
-		Summary: "{count} identities missed the deadline of their ATX",
+		Name: "ATXMissed", Severity: Critical, Partial: true, Past: true,
+		CanCause: []string{"ATXMissedEarlier"},
+		Summary:  "{count} identities missed the deadline of their ATX",
 		Meaning: "These identities have no ATX for the epoch, so they do not participate in it. They retry for " +
 			"the next one.",
-		Diagnosis:  "Logs `ATX attempt failed` with the identity and the reason.",
-		Resolution: "The epoch is lost. Fix the cause before the next round begins.",
+		Diagnosis: "Logs `ATX attempt failed` with the identity and the reason.",
+		Resolution: "That epoch cannot be saved, and the identities try again for the next one. Find out why " +
+			"they failed: `smeshery identity info` shows the history of each.",
 	}
 	ATXMissedEarlier = &Problem{
-		Name: "ATXMissedEarlier", Severity: Warning,
-		Summary:    "{count} identities missed the deadline of their ATX",
-		Meaning:    "As ATXMissed, more than an hour ago.",
-		Diagnosis:  "Logs `ATX attempt failed` with the identity and the reason.",
-		Resolution: "The epoch is lost. Fix the cause before the next round begins.",
+		Name: "ATXMissedEarlier", Severity: Warning, Partial: true, Past: true,
+		CanCause: []string{"NoBlocks", "BeaconMissing", "NextBeaconMissing"},
+		Summary:  "{count} identities have no ATX for an epoch",
+		Meaning: "These identities missed the deadline of their ATX more than an hour ago, so they do not " +
+			"participate in that epoch.",
+		Diagnosis: "Logs `ATX attempt failed` with the identity and the reason.",
+		Resolution: "That epoch cannot be saved, and the identities try again for the next one. Find out why " +
+			"they failed: `smeshery identity info` shows the history of each.",
+	}
+	PoetFailing = &Problem{
+		Name: "PoetFailing", For: time.Minute, Severity: Warning, Partial: true,
+		Check:    exceeds(metric("activation_poet_failing_identities").by("poet", "reason"), 0),
+		CanCause: []string{"StepFailing"},
+		Logs:     []string{"PoET request failed"},
+		Summary:  "A PoET fails for {count} identities: {subject}",
+		Meaning: "The PoET has not accepted their registrations, or has not returned a valid proof for them. Another " +
+			"PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.",
+		Diagnosis: "Logs `PoET request failed` with the PoET and the full error; the PoET's `/v1/info`.",
+		Resolution: "Check that the PoET runs, and that this machine reaches its `/v1/info`, also through a " +
+			"proxy that the environment names. If it is not yours, contact its operator, or add another PoET to its " +
+			"schedule. The problem ends with the next request that succeeds.",
+	}
+	PoetMismatch = &Problem{
+		Name: "PoetMismatch", Severity: Warning, Partial: true,
+		Check:    exceeds(metric("activation_poet_mismatch").by("poet", "setting"), 0),
+		CanCause: []string{"PoetFailing"},
+		Summary:  "A PoET states other times than its schedule has: {subject}",
+		Meaning: "With another phase shift, no identity registers with this PoET. With another cycle gap they do, " +
+			"but its proof comes at another time than the node expects, so that its forecasts are wrong.",
+		Diagnosis: "Logs `PoET does not match its schedule` with both values; the PoET's `/v1/info`.",
+		Resolution: "Set `phase-shift` and `cycle-gap` as the PoET states them, or move the PoET to a schedule of " +
+			"its own in `smeshery.poet-schedules`. Then restart the node.",
+	}
+	IdentityStuck = &Problem{
+		Name: "IdentityStuck", Severity: Warning, Partial: true,
+		CanCause: []string{"ATXMissed"},
+		Summary:  "{count} identities have not advanced for a whole epoch",
+		Meaning: "An identity that works passes all its steps in each epoch. These have stayed in one step " +
+			"without an error, so they publish no ATX.",
+		Diagnosis: "`smeshery identity list` shows the step. `waiting_for_data` means that no post-service " +
+			"and no disk has the identity's PoST data.",
+		Resolution: "Connect the identity's post-service, or add the disk with its data. For any other step, " +
+			"restart activation, and report it with the log.",
 	}
 )

@@ -20,6 +20,7 @@ const (
 var layersProblems = []*Problem{
 	NoPeers,
 	NotSynced,
+	CatchingUp,
 	NetworkSilent,
 	ClockBehindHistory,
 	LayerNotProcessed,
@@ -29,8 +30,9 @@ var layersProblems = []*Problem{
 	LayersEmpty,
 	{
 		Name: "BallotsWaiting", For: 30 * time.Second, Severity: Critical,
-		Check:   exceeds(metric("consensus_ballots_waiting_layers"), 8),
-		Summary: "Ballots have waited for a beacon for {count} layers",
+		Check:    exceeds(metric("consensus_ballots_waiting_layers"), 8),
+		CanCause: []string{"TortoiseStalled", "NoBlocks"},
+		Summary:  "Ballots have waited for a beacon for {count} layers",
 		Meaning: "The tortoise has ballots of an epoch whose beacon it does not know. Until then, this node " +
 			"cannot vote, and its identities cannot propose.",
 		Diagnosis: "`smeshery_consensus_beacon_known`; the epoch's row in `consensus.beacons`; logs of consensus " +
@@ -40,8 +42,9 @@ var layersProblems = []*Problem{
 	},
 	{
 		Name: "BallotsRefused", Severity: Critical,
-		Check:   exceeds(metric("consensus_refused_weight_ratio").by("rule"), 1.0/3),
-		Summary: "This node refuses more than a third of the network's votes, by the rule {subject}",
+		Check:    exceeds(metric("consensus_refused_weight_ratio").by("rule"), 1.0/3),
+		CanCause: []string{"TortoiseStalled", "StateReverted", "ProposalsRefused"},
+		Summary:  "This node refuses more than a third of the network's votes, by the rule {subject}",
 		Meaning: "This node does not count ballots that others build on, so its state may differ from theirs. The " +
 			"rule is the reason why it refused the first ballot.",
 		Diagnosis: "`docs/concepts/verdicts.md` explains the rules; the debug log has `message not accepted`.",
@@ -49,7 +52,7 @@ var layersProblems = []*Problem{
 			"configuration and its clock with the network's. If they agree, report it with the log.",
 	},
 	{
-		Name: "StateReverted", Severity: Warning,
+		Name: "StateReverted", Severity: Warning, Past: true,
 		Check:   rises(metric("state_reverts_total"), 0, 15*time.Minute),
 		Summary: "Applied layers were reverted",
 		Meaning: "The network decided differently about applied blocks than this node. A single time is normal " +
@@ -59,7 +62,7 @@ var layersProblems = []*Problem{
 			"up the data directory, and report it.",
 	},
 	{
-		Name: "StateLostLayers", Severity: Warning,
+		Name: "StateLostLayers", Severity: Warning, Past: true,
 		Check:   rises(metric("consensus_layers_lost_total"), 0, 15*time.Minute),
 		Summary: "State had lost {count} applied layers, which were applied again",
 		Meaning: "Another client than consensus reverted state, or its tables were restored from an older backup. " +
@@ -86,19 +89,21 @@ var layersProblems = []*Problem{
 	},
 }
 
-// Problems that the gateway finds.
+// Problems that the gateway finds, or refers to.
 var (
 	NoPeers = &Problem{
-		Name: "NoPeers", For: time.Minute, Severity: Critical,
-		Summary: "The node has no peers",
-		Meaning: "It receives nothing from the network, and its proposals and ATXs reach no other node.",
+		Name: "NoPeers", For: time.Minute, Severity: Critical, Transient: true,
+		CanCause: []string{"NetworkSilent", "GossipBacklog", "SyncFailing", "BootstrapDocumentOverdue"},
+		Summary:  "The node has no peers",
+		Meaning:  "It receives nothing from the network, and its proposals and ATXs reach no other node.",
 		Diagnosis: "Dashboard Network, dials by outcome; logs of gossip; whether the bootnodes and direct peers " +
 			"run, and belong to the same network.",
 		Resolution: "Restore the machine's connection, or correct `bootnodes` and `direct` in the settings.",
 	}
 	LayersEmpty = &Problem{
-		Name: "LayersEmpty", Severity: Warning,
-		Summary: "{count} of the last 16 layers had proposals and no block",
+		Name: "LayersEmpty", Severity: Warning, Past: true,
+		CanCause: []string{"HareFailed"},
+		Summary:  "{count} of the last 16 layers had proposals and no block",
 		Meaning: "Hare repeatedly fails or agrees on no proposal, or its blocks are voted down. No identity is " +
 			"rewarded for these layers.",
 		Diagnosis: "The console's page Layers; logs of consensus for `hare failed`; the delay of proposals and of " +
@@ -108,6 +113,7 @@ var (
 	}
 	ClockBehindHistory = &Problem{
 		Name: "ClockBehindHistory", For: 2 * time.Minute, Severity: Critical,
+		CanCause:  []string{"NotSynced"},
 		Summary:   "The clock is {count} layers behind the stored history",
 		Meaning:   "The clock is behind now, or was ahead earlier. The node is not synced.",
 		Diagnosis: "`timedatectl`, or `chronyc tracking`; logs of consensus for `local clock was ahead`.",
@@ -115,16 +121,19 @@ var (
 			"itself. It never rewinds blocks: if it has made some in the future, wait until their time.",
 	}
 	NotSynced = &Problem{
-		Name: "NotSynced", For: 2 * time.Minute, Severity: Critical,
-		Summary: "The node is not synced and does not participate",
-		Meaning: "Consensus is behind the clock, so it neither proposes nor votes.",
+		Name: "NotSynced", For: 2 * time.Minute, Severity: Critical, Transient: true,
+		CanCause: []string{"CatchingUp"},
+		Summary:  "The node is not synced and does not participate",
+		Meaning:  "The node is behind the network and does not gain on it, so it neither proposes nor votes.",
 		Diagnosis: "Dashboard Network: layers by the clock, processed, applied. Logs of consensus for `processing " +
 			"layers failed`, `blocks missing`.",
-		Resolution: "If processed layers advance, wait until it has caught up. If not, see LayerNotProcessed.",
+		Resolution: "Check that the node's peers are in the network, with `smeshery peers`, and that the " +
+			"machine is not overloaded. The node catches up by itself.",
 	}
 	NetworkSilent = &Problem{
-		Name: "NetworkSilent", For: 2 * time.Minute, Severity: Critical,
-		Summary: "The node has peers, but receives hardly any ballots of other nodes",
+		Name: "NetworkSilent", For: 2 * time.Minute, Severity: Critical, Transient: true,
+		CanCause: []string{"NotSynced", "EvidenceMissing", "ProposalsRefused", "StateReverted"},
+		Summary:  "The node has peers, but receives hardly any ballots of other nodes",
 		Meaning: "Less than a quarter of the weight of the other identities has voted in the last two layers. Either " +
 			"the node's peers are cut off from the network too, or the network has stopped. The node goes on " +
 			"signing, but makes no blocks alone.",
@@ -132,25 +141,29 @@ var (
 		Resolution: "Restore the machine's connection, or add a peer that is in the network to `direct`.",
 	}
 	LayerNotProcessed = &Problem{
-		Name: "LayerNotProcessed", For: 30 * time.Second, Severity: Critical,
-		Summary: "The tortoise is {count} layers behind the clock",
+		Name: "LayerNotProcessed", For: 30 * time.Second, Severity: Critical, Transient: true,
+		CanCause: []string{"StateBehind", "TortoiseStalled"},
+		Summary:  "The tortoise is {count} layers behind the clock",
 		Meaning: "Votes of recent layers are not tallied. After a few more layers the node's ballots become " +
 			"useless.",
 		Diagnosis: "`smeshery_consensus_duties_failed_total{duty=\"processing\"}`, logs `processing layers failed`; " +
 			"`smeshery_state_serving`; calls from consensus on dashboard Bus.",
-		Resolution: "Fix the cause in the log: state or Postgres unavailable, blocks missing. A restart of consensus " +
-			"is safe: it recovers from the database.",
+		Resolution: "Check the load of the machine and of Postgres. If that is low, restart consensus, which " +
+			"is safe, and report it with the log.",
 	}
 	LayerNotApplied = &Problem{
-		Name: "LayerNotApplied", For: 30 * time.Second, Severity: Warning,
-		Summary: "The state is {count} layers behind the clock",
-		Meaning: "Blocks are not executed. Proposals are built on an old state and without a mesh hash.",
+		Name: "LayerNotApplied", For: 30 * time.Second, Severity: Warning, Transient: true,
+		CanCause: []string{"EligibilitiesLost"},
+		Summary:  "The state is {count} layers behind the clock",
+		Meaning:  "Blocks are not executed. Proposals are built on an old state and without a mesh hash.",
 		Diagnosis: "Dashboard Consensus, blocks from hare outputs; dashboard Network, applying a block; logs of " +
 			"state.",
-		Resolution: "As for LayerNotProcessed; if state is slow, check the durations of its phases and of Postgres.",
+		Resolution: "Check the load of the machine and of Postgres. The dashboard Network shows which phase " +
+			"of applying a block is slow.",
 	}
 	StateBehind = &Problem{
-		Name: "StateBehind", For: time.Minute, Severity: Critical,
+		Name: "StateBehind", For: time.Minute, Severity: Critical, Transient: true,
+		CanCause:  []string{"LayerNotApplied", "NoBlocks"},
 		Summary:   "The state is {count} layers behind the clock",
 		Meaning:   "No layers are applied. Clients see old balances, and rewards are not credited.",
 		Diagnosis: "As for LayerNotApplied; `smeshery_state_serving` (0 everywhere: NoLeaseHeld).",
@@ -160,14 +173,27 @@ var (
 			"rule: back up the data directory and report it.",
 	}
 	NoBlocks = &Problem{
-		Name: "NoBlocks", For: 30 * time.Second, Severity: Critical,
-		Summary: "No layer had a block for {count} layers",
+		Name: "NoBlocks", For: 30 * time.Second, Severity: Critical, Transient: true,
+		CanCause: []string{"LayersEmpty", "TortoiseStalled"},
+		Summary:  "No layer had a block for {count} layers",
 		Meaning: "The network makes no blocks, or this node does not receive them. No transactions are executed, " +
 			"and no rewards are paid. `/readyz` stays 200, since another process could not help.",
 		Diagnosis: "Whether the node also has BallotsWaiting, DutyFailed or HareFailed; whether identities have " +
 			"ATXs of this epoch; a public explorer for the network's own state.",
-		Resolution: "After a pause of the whole network wait: identities need an ATX again, and votes decide about " +
-			"the layers without ballots, which takes half as many layers as were missed, at most some two epochs. " +
-			"Otherwise see the other problems.",
+		Resolution: "If the whole network has paused, wait: identities need an ATX again, and votes decide " +
+			"about the layers without ballots. That takes half as many layers as were missed, and at most about two " +
+			"epochs. If other nodes have blocks, restart consensus, and report it with the log.",
+	}
+	CatchingUp = &Problem{
+		Name: "CatchingUp", For: 30 * time.Minute, Severity: Warning, Transient: true,
+		CanCause: []string{
+			"LayerNotProcessed", "BeaconMissing", "NextBeaconMissing", "LayersMissed", "StepFailing", "IdentityStuck",
+			"BootstrapDocumentOverdue",
+		},
+		Summary: "The node is catching up with the network",
+		Meaning: "It fetches and processes what it has missed. Until it is synced, its identities neither " +
+			"propose nor vote.",
+		Diagnosis:  "`smeshery status` shows the step of the sync, and when it will end.",
+		Resolution: "Wait. If the sync stops gaining on the network, this becomes NotSynced.",
 	}
 )

@@ -13,14 +13,16 @@ var poetProblems = []*Problem{
 			inRound := m.Value(proofDelay).when(func(delay float64) bool { return delay == 0 })
 			return m.Value(leaves).above(0).and(inRound).and(m.Rise(leaves, 5*time.Minute).below(1))
 		},
+		CanCause:   []string{"PoetProofMissing"},
 		Summary:    "The PoET's current round makes no progress",
 		Meaning:    "Sequential work has stopped. Every lost minute costs ticks of all members.",
 		Diagnosis:  "CPU of the process (one core must be busy), its disk, its logs.",
 		Resolution: "Restart it: the round resumes from its last checkpoint. Reserve a core for it.",
 	},
 	{
-		Name: "PoetRequestsFailing", For: time.Minute, Severity: Warning,
+		Name: "PoetRequestsFailing", For: time.Minute, Severity: Warning, Past: true,
 		Check:      rises(metric("poet_request_seconds").by("operation").where("status", "5.."), 0, 10*time.Minute),
+		CanCause:   []string{"PoetFailing"},
 		Summary:    "The PoET returns internal errors for {subject}",
 		Meaning:    "Members cannot register or fetch proofs.",
 		Diagnosis:  "Logs of poet; dashboard Database for its pool.",
@@ -28,8 +30,9 @@ var poetProblems = []*Problem{
 	},
 	{
 		Name: "PoetProofMissing", For: time.Minute, Severity: Critical,
-		Check:   exceeds(proofDelay, 0.1),
-		Summary: "The PoET has no proof after {percent} of the cycle gap",
+		Check:    exceeds(proofDelay, 0.1),
+		CanCause: []string{"PoetFailing"},
+		Summary:  "The PoET has no proof after {percent} of the cycle gap",
 		Meaning: "The round has ended. Its members need the proof to begin theirs, and lose an epoch if they do not " +
 			"finish within the gap.",
 		Diagnosis:  "Logs of poet: `round proved`, `leader failed; retrying`; CPU and disk of the process.",

@@ -24,6 +24,7 @@ var tlsProblems = []*Problem{
 	{
 		Name: "CertificateExpired", Severity: Warning,
 		Check:     func(m Metrics) Values { return m.Value(certificateTime).below(0) },
+		CanCause:  []string{"GPUWorkerUnreachable"},
 		Summary:   "The TLS certificate {subject} has expired",
 		Meaning:   "New connections that need this certificate are refused. Existing connections continue.",
 		Diagnosis: certificateDiagnosis, Resolution: certificateResolution,

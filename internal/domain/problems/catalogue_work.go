@@ -11,6 +11,9 @@ const (
 
 var workProblems = []*Problem{
 	TaskWithoutWorker,
+	TaskFailing,
+	DataDiskFull,
+	CopyFailing,
 	DiskUnavailable,
 	DriveFailing,
 	WorkerRefused,
@@ -26,7 +29,7 @@ var workProblems = []*Problem{
 	gpuWorkerDropped,
 	gpuWorkerWrong,
 	{
-		Name: "TaskRequeued", Severity: Warning,
+		Name: "TaskRequeued", Severity: Warning, Partial: true, Past: true,
 		Check:      rises(metric("activation_tasks_total").by("kind").where("event", "lost"), 0, 15*time.Minute),
 		Summary:    "A task of kind {subject} lost its worker",
 		Meaning:    "The heartbeats of a worker timed out, so its task was requeued. Late results are discarded.",
@@ -35,35 +38,29 @@ var workProblems = []*Problem{
 	},
 	TaskFailed,
 	{
-		Name: "TaskResultInvalid", Severity: Critical,
-		Check:   rises(metric("activation_tasks_total").by("kind").where("event", "invalid"), 0, time.Hour),
-		Summary: "A worker returned an invalid result for a task of kind {subject}",
-		Meaning: "The worker is faulty or compromised. The result was not stored, and other workers may take the task.",
+		Name: "TaskResultInvalid", Severity: Critical, Partial: true, Past: true,
+		Check:    rises(metric("activation_tasks_total").by("kind").where("event", "invalid"), 0, time.Hour),
+		CanCause: []string{"TaskFailing"},
+		Logs:     []string{"invalid result of a worker refused"},
+		Summary:  "A worker returned an invalid result for a task of kind {subject}",
+		Meaning:  "The worker is faulty or compromised. The result was not stored, and other workers may take the task.",
 		Diagnosis: "Activation's log `invalid result of a worker refused` has the worker and its disk; the worker's " +
 			"log `post-worker ready` has the same name.",
 		Resolution: "Stop the worker, and check its devices and its network settings. If its machine is compromised, " +
 			"replace the NATS key of the post-workers.",
 	},
 	{
-		Name: "TaskExpired", Severity: Warning,
-		Check:      rises(metric("activation_tasks_total").by("kind").where("event", "late"), 0, 15*time.Minute),
-		Summary:    "Tasks of kind {subject} missed their deadline",
-		Meaning:    "The deadline passed before a worker completed the task.",
-		Diagnosis:  "Duration of attempts and running tasks on dashboard PoST work.",
-		Resolution: "See TaskWithoutWorker and ProofsLate.",
+		Name: "TaskExpired", Severity: Warning, Partial: true, Past: true,
+		Check:     rises(metric("activation_tasks_total").by("kind").where("event", "late"), 0, 15*time.Minute),
+		Summary:   "Tasks of kind {subject} missed their deadline",
+		Meaning:   "The deadline passed before a worker completed the task.",
+		Diagnosis: "Duration of attempts and running tasks on dashboard PoST work.",
+		Resolution: "Check with `smeshery node forecast` that the disks and the cores are fast enough, and " +
+			"that the workers run all the time.",
 	},
+	PostServiceProofsFailing,
 	{
-		Name: "PostServiceProofsFailing", Severity: Warning,
-		Check: rises(
-			metric("activation_post_service_proofs_total").by("outcome").except("outcome", "done"),
-			0, time.Hour),
-		Summary:    "Proofs of post-services ended {subject}",
-		Meaning:    "A post-service disconnected while it was proving, or its proof is invalid.",
-		Diagnosis:  "The post-service's log; connected post-services on dashboard PoST work.",
-		Resolution: "Restart the post-service; check its data and its version.",
-	},
-	{
-		Name: "PostServiceUnproven", Severity: Warning,
+		Name: "PostServiceUnproven", Severity: Warning, Partial: true, Past: true,
 		Check:   rises(metric("activation_post_service_fallbacks_total").by("to"), 0, time.Hour),
 		Summary: "A post-service returned no proof; the node fell back to another {subject}",
 		Meaning: "Any client of the plain post listener can connect for an identity. This one does not have its " +
@@ -84,21 +81,24 @@ var workProblems = []*Problem{
 	},
 }
 
-// Problems that the gateway finds.
+// Problems that the gateway finds, or refers to.
 var (
 	TaskWithoutWorker = &Problem{
-		Name: "TaskWithoutWorker", For: 2 * time.Minute, Severity: Critical,
-		Summary: "Tasks of kind {subject} have waited {duration} without a worker",
+		Name: "TaskWithoutWorker", For: 2 * time.Minute, Severity: Critical, Partial: true,
+		CanCause: []string{"ProofsLate"},
+		Summary:  "Tasks of kind {subject} have waited {duration} without a worker",
 		Meaning: "No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a " +
 			"hard deadline. A task that waits for its turn is no problem.",
 		Diagnosis: "Dashboard PoST work; whether workers are connected, and which disks they report " +
 			"(`activation.post_data`).",
-		Resolution: "Start a worker on the machine with the data; in a cluster check the pool's scaling and node " +
-			"selectors.",
+		Resolution: "Start the storage worker of the machine that has the data. For new data, any worker " +
+			"with a disk will do.",
+		Advice: adviseOnMissingWorker,
 	}
 	PostDataUnavailable = &Problem{
-		Name: "PostDataUnavailable", For: 2 * time.Minute, Severity: Critical,
-		Summary: "The PoST data of {count} identities is missing or damaged",
+		Name: "PostDataUnavailable", For: 2 * time.Minute, Severity: Critical, Partial: true,
+		CanCause: []string{"TaskFailing", "TaskWithoutWorker", "PostDataSizeDiffers"},
+		Summary:  "The PoST data of {count} identities is missing or damaged",
 		Meaning: "Existing data is not available: a disk is not mounted, a directory was moved, a file is " +
 			"truncated or belongs to other data. It is not initialized again automatically. The identities cannot " +
 			"prove, and will lose their next ATX.",
@@ -109,20 +109,20 @@ var (
 			"If it is permanently lost, `smeshery identity initialize NAME.key` initializes the missing part again.",
 	}
 	DiskUnavailable = &Problem{
-		Name: "DiskUnavailable", For: 10 * time.Second, Severity: Critical,
-		CanCause: []string{"PostDataUnavailable", "TaskRequeued"},
-		Partial:  true,
+		Name: "DiskUnavailable", For: 10 * time.Second, Severity: Critical, Partial: true, Transient: true,
+		CanCause: []string{"PostDataUnavailable", "CopyFailing", "NoRoomForData", "TaskRequeued", "TaskStalled"},
 		Summary:  "A disk for PoST data is not available",
 		Meaning: "The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. " +
 			"The identities on that disk can neither initialize nor prove. Those on other disks continue.",
 		Diagnosis: "`smeshery disk list` has the reason, and `smeshery identity list --placement WORKER:DISK` the " +
 			"identities; `dmesg` on its machine; the NFS server or the FUSE daemon.",
-		Resolution: "Start its worker, repair the disk, or detach it with `umount -l` and mount it again. It is used " +
-			"again within seconds, without a restart. If it is dead, run `smeshery disk replace` or " +
-			"`smeshery disk drain`.",
+		Resolution: "If its storage worker does not run, start it. Otherwise repair the disk, or detach it " +
+			"with `umount -l` and mount it again. It is used again within seconds, without a restart. If it is " +
+			"dead, run `smeshery disk replace` or `smeshery disk drain`.",
+		Advice: adviseOnUnavailableDisk,
 	}
 	DriveFailing = &Problem{
-		Name: "DriveFailing", For: 10 * time.Second, Severity: Warning,
+		Name: "DriveFailing", For: 10 * time.Second, Severity: Warning, Partial: true,
 		Summary: "A drive with PoST data fails its SMART health check",
 		Meaning: "The drive expects to die soon. While it can be read, its labels are copied in hours. " +
 			"Later they take days to compute.",
@@ -131,8 +131,9 @@ var (
 		Resolution: "Run `smeshery disk drain WORKER:DISK`, and pull the drive when that disk can be removed.",
 	}
 	WorkerRefused = &Problem{
-		Name: "WorkerRefused", For: 30 * time.Second, Severity: Warning,
-		Summary: "The node does not accept the disks of a storage worker",
+		Name: "WorkerRefused", For: 30 * time.Second, Severity: Warning, Partial: true,
+		CanCause: []string{"DiskUnavailable", "NoRoomForData"},
+		Summary:  "The node does not accept the disks of a storage worker",
 		Meaning: "Two machines have the same name, or one has too many disks. Identities on the refused disks cannot " +
 			"prove, and no new data is placed there.",
 		Diagnosis: "`smeshery node work` lists the running workers. The log of the refused one has the reason.",
@@ -148,8 +149,9 @@ var (
 			"No new key can use it.",
 	}
 	NoRoomForData = &Problem{
-		Name: "NoRoomForData", For: 10 * time.Minute, Severity: Warning,
-		Summary: "No disk has room for the PoST data of {count} identities",
+		Name: "NoRoomForData", For: 10 * time.Minute, Severity: Warning, Partial: true,
+		CanCause: []string{"TaskWithoutWorker"},
+		Summary:  "No disk has room for the PoST data of {count} identities",
 		Meaning: "These identities will not be initialized, grow, or leave a drained disk. The room of a disk allows " +
 			"for the data that is placed on it and for the data that waits before them.",
 		Diagnosis: "`smeshery disk list` has the room of each disk. The placement in an identity's options may name " +
@@ -158,8 +160,9 @@ var (
 			"place for the identity with `smeshery identity move`.",
 	}
 	ProofsLate = &Problem{
-		Name: "ProofsLate", For: 10 * time.Minute, Severity: Critical,
-		Summary: "Proofs will not be ready in time",
+		Name: "ProofsLate", For: 10 * time.Minute, Severity: Critical, Partial: true,
+		CanCause: []string{"TaskExpired", "StepFailing"},
+		Summary:  "Proofs will not be ready in time",
 		Meaning: "Proofs are expected after the end of their cycle gap. Their identities publish late and miss the " +
 			"next round, so they lose the rewards of an epoch.",
 		Diagnosis: "`smeshery node forecast` and `smeshery node work`, or the console's page of work.",
@@ -167,7 +170,7 @@ var (
 			"its registration is open. `smeshery node forecast` has the numbers, and other remedies.",
 	}
 	DiskTooSlow = &Problem{
-		Name: "DiskTooSlow", For: 10 * time.Minute, Severity: Warning,
+		Name: "DiskTooSlow", For: 10 * time.Minute, Severity: Warning, Partial: true,
 		Summary: "The proofs of {count} disks may not fit into the cycle gap",
 		Meaning: "At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An " +
 			"identity that proves after the gap misses the next round, so it earns in every second epoch.",
@@ -177,26 +180,79 @@ var (
 			"disk, and whether more cores or other nonces are enough. `smeshery identity schedule` moves them.",
 	}
 	TaskStalled = &Problem{
-		Name: "TaskStalled", For: 10 * time.Minute, Severity: Warning,
+		Name: "TaskStalled", For: 10 * time.Minute, Severity: Warning, Partial: true,
+		CanCause:   []string{"ProofsLate"},
 		Summary:    "Running tasks of kind {subject} make no progress",
 		Meaning:    "The worker sends heartbeats, but makes no progress: its disk or device hangs.",
 		Diagnosis:  "The worker's logs and its machine: disk, GPU, throttling.",
 		Resolution: "Restart the worker; its task resumes, there or on another worker with the disk.",
 	}
 	WorkerLost = &Problem{
-		Name: "WorkerLost", Severity: Warning,
-		Summary:    "A worker was lost",
-		Meaning:    "A worker has stopped reporting. Its tasks go to another worker, if one has their disk.",
-		Diagnosis:  "Whether the process is running; its logs; its connection to NATS.",
-		Resolution: "Restart it. If it reconnects and is lost again, check the machine and its memory.",
+		Name: "WorkerLost", For: 10 * time.Second, Severity: Warning, Partial: true, Transient: true,
+		CanCause: []string{"DiskUnavailable"},
+		Summary:  "A worker has stopped reporting",
+		Meaning: "The worker was killed, hangs, or has lost its connection. Identities on its disks can " +
+			"neither initialize nor prove.",
+		Diagnosis: "Whether the process is running; its logs; its connection to NATS.",
+		Resolution: "Start the worker again on its machine, or repair its connection to the node. If it is " +
+			"lost again and again, check the machine and its memory.",
+		Advice: adviseOnMissingWorker,
 	}
 	TaskFailed = &Problem{
-		Name: "TaskFailed", Severity: Warning,
+		Name: "TaskFailed", Severity: Warning, Partial: true, Past: true,
+		CanCause:  []string{"StepFailing"},
+		Logs:      []string{"task failed"},
 		Summary:   "Tasks of kind {subject} failed",
 		Meaning:   "No attempt can succeed, for example because the data is damaged.",
 		Diagnosis: "`activation.tasks.error` of the newest failed tasks; the worker's logs.",
 		Resolution: "Wrong labels are repaired automatically, unless the data is read-only or of another user: then " +
 			"run `smeshery post repair` as its owner. For other damage run `smeshery post verify`, move corrupt " +
 			"files away, and run `smeshery identity initialize`.",
+	}
+	TaskFailing = &Problem{
+		Name: "TaskFailing", For: time.Minute, Severity: Warning, Partial: true, Transient: true,
+		CanCause: []string{"TaskFailed", "ProofsLate"},
+		Logs:     []string{"task will be retried"},
+		Summary:  "{count} tasks keep failing, and are retried",
+		Meaning: "A worker takes the task, fails, and tries again after a pause. The identity does not " +
+			"advance meanwhile.",
+		Diagnosis: "The status shows the last error, and `smeshery node work` each task; the worker's log " +
+			"`task will be retried`.",
+		Resolution: "Correct what the error names, on the worker's machine. The task resumes by itself.",
+	}
+	DataDiskFull = &Problem{
+		Name: "DataDiskFull", For: 10 * time.Second, Severity: Warning, Partial: true,
+		CanCause: []string{"NoRoomForData", "TaskFailing"},
+		Summary:  "A disk has filled up before the PoST data of {count} identities was complete",
+		Meaning: "Other files have taken the room that the node had reserved. The labels that were written " +
+			"are kept.",
+		Diagnosis: "`smeshery disk list` shows the free space; `du` on that machine shows what else is on " +
+			"the disk.",
+		Resolution: "Delete other files on that disk, and never label files. The work then resumes by " +
+			"itself. Or give the identity another disk with `smeshery identity move`.",
+	}
+	CopyFailing = &Problem{
+		Name: "CopyFailing", For: time.Minute, Severity: Warning, Partial: true, Transient: true,
+		CanCause: []string{"TaskFailing"},
+		Summary:  "The PoST data of {count} identities cannot be copied to its new disk",
+		Meaning: "The worker with the new disk retries the copy without success. The identities keep proving " +
+			"with the old data.",
+		Diagnosis: "The status shows the last error. A connection that is refused or times out is a " +
+			"firewall, or a wrong address.",
+		Resolution: "Let the workers reach each other: start the old disk's worker with a fixed port such as " +
+			"`--copy-listener :9098`, and open that port in the firewall. Behind NAT, also set `--copy-address`. " +
+			"The copy resumes by itself.",
+	}
+	PostServiceProofsFailing = &Problem{
+		Name: "PostServiceProofsFailing", Severity: Warning, Partial: true, Past: true,
+		Check: rises(
+			metric("activation_post_service_proofs_total").by("outcome").except("outcome", "done"),
+			0, time.Hour),
+		CanCause:   []string{"PostServiceUnproven", "StepFailing"},
+		Logs:       []string{"post-service did not prove"},
+		Summary:    "Proofs of post-services ended {subject}",
+		Meaning:    "A post-service disconnected while it was proving, or its proof is invalid.",
+		Diagnosis:  "The post-service's log; connected post-services on dashboard PoST work.",
+		Resolution: "Restart the post-service; check its data and its version.",
 	}
 )

@@ -1,12 +1,15 @@
-// Package problems defines what can go wrong with a node: the name, the severity, the threshold and
-// the entry in the runbook of each problem. The console, the CLI and the alerts show these problems
-// and define none (ADR 0030).
+// Package problems defines what can go wrong with a node: the name, the severity, the threshold, the consequences and
+// the entry in the runbook of each problem. The console, the CLI and the alerts show these problems and define none
+// (ADR 0030).
 //
 // A problem is found in one of two places:
 //
 //   - Each process finds the problems with a Check in its own metrics (Sampler), and reports them to the
 //     gateways, which add them to the node's status.
 //   - The gateway finds the others in rows and replies, with the thresholds of this package.
+//
+// Each problem declares what it can cause, and these declarations have no cycle. The status shows a problem at the top
+// only if no other problem explains it (ADR 0097).
 //
 // A process exports a problem that it finds as a metric (Tracker) after its delay. So an
 // alert about a process depends neither on NATS nor on a gateway.

@@ -30,6 +30,7 @@ var (
 var steady = strings.Join([]string{
 	`activation_lease_changes_total{event="acquired"} 1920`, "activation_lease_renewals_failed_total 0",
 	`process_unable{component="activation",cause="disk"} 0`, "process_log_lines_dropped_total 0",
+	`process_failing_seconds{component="state",operation="a"} 0`, `process_disk_read_only{directory="data"} 0`,
 	`process_certificate_remaining_seconds{certificate="a"} 2592000`,
 	"consensus_ballots_waiting_layers 1", "state_reverts_total 0", "consensus_layers_lost_total 0",
 	"consensus_layers_missed_total 0", `consensus_duties_failed_total{duty="hare"} 0`,
@@ -109,8 +110,12 @@ func newProcess() process {
 }
 
 func (p process) alerts(now time.Time, families []*dto.MetricFamily) (names []string) {
-	for _, f := range p.tracker.Update(now, p.sampler.Find(now, families)) {
-		names = append(names, f.Name)
+	found := p.sampler.Find(now, families)
+	p.tracker.Update(now, found)
+	for _, f := range found {
+		if p.tracker.IsDue(f) {
+			names = append(names, f.Name)
+		}
 	}
 	return names
 }

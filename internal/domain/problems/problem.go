@@ -30,14 +30,24 @@ type Problem struct {
 	Check func(Metrics) Values
 	// CanCause names the problems that can follow directly from this one.
 	CanCause []string
-	// Partial is set if the problem can concern some identities, disks or PoETs, while the others work. It then explains
-	// only the problems of those identities.
+	// Partial is set if the problem can concern some identities, disks or PoETs, while the others work. It then
+	// explains only their problems.
 	Partial bool
+	// Transient is set if a healthy node also has the problem for a short time, as during a restart. Until it has
+	// lasted for its delay, it is only a notice.
+	Transient bool
+	// Past is set if the problem reports recent events, and so outlasts their cause.
+	Past bool
+	// Logs are the messages of the log whose attribute "err" has the error behind the problem.
+	Logs []string
 	// Summary is one line. It may have {service} and {subject} of a finding, and its value as {count},
 	// {duration}, {percent} or {bytes}.
 	Summary string
 	// Meaning, Diagnosis and Resolution are the entry in the runbook.
 	Meaning, Diagnosis, Resolution string
+	// Advice returns a resolution that fits the way in which a node is run. If it is nil, or returns an empty text,
+	// Resolution fits.
+	Advice func(Setup, Place) string
 }
 
 // Group has the problems of one subject.
@@ -70,12 +80,16 @@ type Finding struct {
 	Place
 	// Value is a count, seconds, a fraction or bytes, as the problem's summary expects.
 	Value float64
+	// Cause is the name of the problem under which the status shows this one; empty at the top.
+	Cause string
 }
 
 var singular = strings.NewReplacer(
 	"{count} identities are", "1 identity is", "{count} identities sign", "1 identity signs",
+	"{count} identities have", "1 identity has", "{count} identities do", "1 identity does",
 	"{count} identities", "1 identity", "{count} signatures", "1 signature", "{count} layers were", "1 layer was",
 	"{count} layers", "1 layer", "{count} messages", "1 message", "{count} disks", "1 disk",
+	"{count} tasks keep", "1 task keeps",
 )
 
 // String returns the summary of the finding.

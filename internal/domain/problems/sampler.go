@@ -33,14 +33,12 @@ func NewSampler() *Sampler {
 func (s *Sampler) Find(now time.Time, families []*dto.MetricFamily) (found []Finding) {
 	s.now = now
 	s.families = families
-	for _, g := range Catalogue() {
-		for _, p := range g.Problems {
-			if p.Check == nil {
-				continue
-			}
-			for place, value := range p.Check(s) {
-				found = append(found, Finding{p, place, value})
-			}
+	for _, p := range All() {
+		if p.Check == nil {
+			continue
+		}
+		for place, value := range p.Check(s) {
+			found = append(found, Finding{Problem: p, Place: place, Value: value})
 		}
 	}
 	return found

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -15,14 +16,17 @@ const (
 	NodeMetric = "smeshery_api_gateway_problem"
 )
 
-// Tracker exports the findings that have lasted for the delays of their problems. It is safe for
-// concurrent use.
+// Tracker measures for how long findings have lasted, and exports them as a metric. It is safe for concurrent use.
+//
+// A finding is due when it has been present for its delay. While it is absent, that time runs backwards. So a fault
+// that comes and goes is due too, if it is present for most of the time.
 type Tracker struct {
 	desc *prometheus.Desc
 
-	mu    sync.Mutex
-	since map[occurrence]time.Time
-	due   []Finding
+	mu       sync.Mutex
+	updated  time.Time
+	timers   map[occurrence]timer
+	exported []Finding
 }
 
 type occurrence struct {
@@ -30,35 +34,64 @@ type occurrence struct {
 	Place
 }
 
+type timer struct {
+	// lasted is at most the delay of the problem.
+	lasted       time.Duration
+	present, due bool
+}
+
 // NewTracker returns a collector for ProcessMetric or NodeMetric.
 func NewTracker(metric string) *Tracker {
-	labels := []string{"problem", "severity", "component", "subject"} // Kubernetes gives targets a label service
+	// Kubernetes gives targets a label service.
+	labels := []string{"problem", "severity", "component", "subject", "cause"}
 	return &Tracker{desc: prometheus.NewDesc(metric, "1 for each problem that has lasted for its delay.", labels, nil)}
 }
 
-// Update replaces all findings. A finding that the last call had too keeps the time at which it began. Update returns
-// the findings that have lasted for their delay, and so are exported. The caller must not change them.
-func (t *Tracker) Update(now time.Time, found []Finding) []Finding {
+// Update replaces all findings.
+func (t *Tracker) Update(now time.Time, found []Finding) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	before := t.since
-	t.since = make(map[occurrence]time.Time, len(found))
-	t.due = nil
+	passed := max(0, now.Sub(t.updated)) // the clock may have been set back
+	t.updated = now
+	next := make(map[occurrence]timer, len(found))
 	for _, f := range found {
 		o := occurrence{f.Problem, f.Place}
-		if _, repeated := t.since[o]; repeated {
-			continue
+		running := t.timers[o]
+		if running.present {
+			running.lasted = min(running.lasted+passed, f.For)
 		}
-		since, ok := before[o]
-		if !ok {
-			since = now
-		}
-		t.since[o] = since
-		if now.Sub(since) >= f.For {
-			t.due = append(t.due, f)
+		next[o] = timer{lasted: running.lasted, present: true, due: running.due || running.lasted >= f.For}
+	}
+	for o, running := range t.timers {
+		_, isPresent := next[o]
+		if !isPresent && running.lasted > passed {
+			next[o] = timer{lasted: running.lasted - passed, due: running.due}
 		}
 	}
-	return t.due
+	t.timers = next
+}
+
+// IsDue reports whether a finding of the last Update has lasted for its delay.
+func (t *Tracker) IsDue(f Finding) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.timers[occurrence{f.Problem, f.Place}].due
+}
+
+// Export replaces the exported findings.
+func (t *Tracker) Export(found []Finding) {
+	var exported []Finding
+	for _, f := range found {
+		sameSeries := func(other Finding) bool {
+			return other.Problem == f.Problem && other.Place == f.Place && other.Cause == f.Cause
+		}
+		if !slices.ContainsFunc(exported, sameSeries) {
+			exported = append(exported, f)
+		}
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.exported = exported
 }
 
 // Describe implements prometheus.Collector.
@@ -67,10 +100,10 @@ func (t *Tracker) Describe(ch chan<- *prometheus.Desc) { ch <- t.desc }
 // Collect implements prometheus.Collector.
 func (t *Tracker) Collect(ch chan<- prometheus.Metric) {
 	t.mu.Lock()
-	due := t.due
+	exported := t.exported
 	t.mu.Unlock()
-	for _, f := range due {
-		labels := []string{f.Name, string(f.Severity), f.Service, f.Subject}
+	for _, f := range exported {
+		labels := []string{f.Name, string(f.Severity), f.Service, f.Subject, f.Cause}
 		ch <- prometheus.MustNewConstMetric(t.desc, prometheus.GaugeValue, 1, labels...)
 	}
 }

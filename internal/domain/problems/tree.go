@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 )
@@ -33,3 +34,24 @@ var reachable = sync.OnceValue(func() map[*Problem]map[*Problem]bool {
 	}
 	return all
 })
+
+// CausesFirst is a comparison that sorts each problem after all that can cause it.
+func CausesFirst(a, b *Problem) int { return cmp.Compare(causeCounts()[a], causeCounts()[b]) }
+
+// causeCounts has the number of problems that can cause each problem. A consequence has all causes of its cause, and
+// one more.
+var causeCounts = sync.OnceValue(func() map[*Problem]int {
+	counts := make(map[*Problem]int)
+	for _, consequences := range reachable() {
+		for p := range consequences {
+			counts[p]++
+		}
+	}
+	return counts
+})
+
+// ExplainsLog reports whether a message of the log belongs to the problem, or to one of its consequences.
+func (p *Problem) ExplainsLog(message string) bool {
+	hasMessage := func(other *Problem) bool { return slices.Contains(other.Logs, message) }
+	return hasMessage(p) || slices.ContainsFunc(p.Consequences(), hasMessage)
+}

@@ -87,7 +87,7 @@ func (s *Subscription) notify(ctx context.Context, in *inbound, h func(context.C
 	}()
 	if err := h(ctx); err != nil {
 		code = BadRequest
-		s.conn.log.Warn("decoding a message failed", telemetry.KeySubject, s.subject, telemetry.KeyErr, err)
+		s.conn.log.Warn("decoding a message failed", telemetry.KeySubject, s.subject, telemetry.KeyReason, err)
 	}
 }
 

@@ -65,7 +65,7 @@ func newMetrics(service string) *metrics {
 		}),
 		failed: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "query_errors_total",
-			Help: "Queries that failed, by class of SQLSTATE, or connection if there was no reply.",
+			Help: "Queries that failed, by class of SQLSTATE. Without a reply, the class is timeout or connection.",
 		}, []string{"class"}),
 		connections:  desc("connections", "Connections of the pool, by state.", "state"),
 		limit:        desc("connections_limit", "Maximum size of the pool."),
@@ -203,6 +203,9 @@ func (m *metrics) ended(ctx context.Context, err error) {
 	}
 	if class == "connection" || class == "57" { // 57: the server shuts down
 		m.suspect.Store(true)
+	}
+	if class == "connection" && ctx.Err() != nil { // the server may only be busy
+		class = "timeout"
 	}
 	m.failed.WithLabelValues(class).Inc()
 }

@@ -14,8 +14,8 @@ import (
 
 // disks collects the free space of file systems.
 type disks struct {
-	paths      map[string]string
-	free, size *prometheus.Desc
+	paths                map[string]string
+	free, size, readOnly *prometheus.Desc
 }
 
 // NewDisks returns a collector for the free space of the file systems of directories. The keys
@@ -25,9 +25,10 @@ func NewDisks(paths map[string]string) prometheus.Collector {
 		return prometheus.NewDesc("smeshery_process_disk_"+name, help, []string{"directory"}, nil)
 	}
 	return &disks{
-		paths: paths,
-		free:  desc("free_bytes", "Space available to the process on the file system of a directory."),
-		size:  desc("size_bytes", "Size of the file system of a directory."),
+		paths:    paths,
+		free:     desc("free_bytes", "Space available to the process on the file system of a directory."),
+		size:     desc("size_bytes", "Size of the file system of a directory."),
+		readOnly: desc("read_only", "1 if the process cannot create files in a directory."),
 	}
 }
 
@@ -35,6 +36,7 @@ func NewDisks(paths map[string]string) prometheus.Collector {
 func (d *disks) Describe(ch chan<- *prometheus.Desc) {
 	ch <- d.free
 	ch <- d.size
+	ch <- d.readOnly
 }
 
 // Collect implements prometheus.Collector.
@@ -49,19 +51,28 @@ func (d *disks) Collect(ch chan<- prometheus.Metric) {
 		}
 		ch <- prometheus.MustNewConstMetric(d.free, prometheus.GaugeValue, float64(s.free), name)
 		ch <- prometheus.MustNewConstMetric(d.size, prometheus.GaugeValue, float64(s.size), name)
+		readOnly := 0.0
+		if s.readOnly {
+			readOnly = 1
+		}
+		ch <- prometheus.MustNewConstMetric(d.readOnly, prometheus.GaugeValue, readOnly, name)
 	}
 }
 
 // spaceTimeout is how long one disk may delay all metrics of the process.
 const spaceTimeout = time.Second
 
-// space is in bytes.
-type space struct{ free, size uint64 }
+type space struct {
+	// free and size are in bytes.
+	free, size uint64
+	readOnly   bool
+}
 
 func spaceOf(dir string) (space, error) {
 	return diskwatch.Run(context.Background(), dir, spaceTimeout, func(context.Context) (s space, err error) {
 		defer diskwatch.Call(dir)()
 		s.free, s.size, err = hostos.Space(dir)
+		s.readOnly = hostos.Writable(dir) != nil
 		return s, err
 	})
 }

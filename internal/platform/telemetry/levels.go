@@ -145,19 +145,32 @@ func packageOf(function string) string {
 	return function
 }
 
-// leveled drops records below the level of their package.
+// leveled drops records below the level of their package, and warnings and errors that are repeated too often.
 type leveled struct {
 	slog.Handler
-	levels *Levels
+	levels  *Levels
+	repeats *Repeats
+	// service is the value of the attribute KeyService.
+	service string
 }
 
-// Enabled implements slog.Handler. The package is not known yet.
+// Enabled implements slog.Handler. The package is not known yet. Repeats needs all warnings, at any level.
 func (h *leveled) Enabled(_ context.Context, level slog.Level) bool {
-	return level >= slog.Level(h.levels.least.Load())
+	return level >= min(slog.Level(h.levels.least.Load()), slog.LevelWarn)
 }
 
 // Handle implements slog.Handler.
 func (h *leveled) Handle(ctx context.Context, r slog.Record) error {
+	if r.Level >= slog.LevelWarn {
+		write, suppressed := h.repeats.observe(ctx, h.service, &r)
+		if !write {
+			return nil
+		}
+		if suppressed > 0 {
+			r = r.Clone()
+			r.AddAttrs(slog.Int(keySuppressed, suppressed))
+		}
+	}
 	if r.Level < h.levels.of(r.PC) {
 		return nil
 	}
@@ -166,10 +179,19 @@ func (h *leveled) Handle(ctx context.Context, r slog.Record) error {
 
 // WithAttrs implements slog.Handler.
 func (h *leveled) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &leveled{h.Handler.WithAttrs(attrs), h.levels}
+	derived := *h
+	derived.Handler = h.Handler.WithAttrs(attrs)
+	for _, a := range attrs {
+		if a.Key == KeyService {
+			derived.service = a.Value.String()
+		}
+	}
+	return &derived
 }
 
 // WithGroup implements slog.Handler.
 func (h *leveled) WithGroup(name string) slog.Handler {
-	return &leveled{h.Handler.WithGroup(name), h.levels}
+	derived := *h
+	derived.Handler = h.Handler.WithGroup(name)
+	return &derived
 }

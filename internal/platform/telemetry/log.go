@@ -52,7 +52,11 @@ func NewLogger(w io.Writer, cfg LogConfig, attrs ...slog.Attr) *slog.Logger {
 	if cfg.Format == "json" {
 		h = slog.NewJSONHandler(w, opts)
 	}
-	return slog.New(&leveled{h.WithAttrs(attrs), newLevels(cfg.Level, cfg.Modules)})
+	limited := &leveled{
+		Handler: h, levels: newLevels(cfg.Level, cfg.Modules),
+		repeats: &Repeats{events: make(map[event]*history)}, service: "process",
+	}
+	return slog.New(limited.WithAttrs(attrs))
 }
 
 // ForService returns a logger that adds the name of a service to each record.

@@ -47,9 +47,14 @@ type AlteredError struct {
 	Reason string
 	// Missing is true if Check found the end of the file instead of a label.
 	Missing bool
+	// WholeFile is true if Reason describes the file, as in "is missing", and not a place in it.
+	WholeFile bool
 }
 
 func (e *AlteredError) Error() string {
+	if e.WholeFile {
+		return fmt.Sprintf("postdata: %s %s", e.File, e.Reason)
+	}
 	return fmt.Sprintf("postdata: %s is altered at byte %d: %s", e.File, e.Offset, e.Reason)
 }
 

@@ -85,13 +85,13 @@ func (f *folder) checkSizes(layout post.Layout) error {
 	for k := range layout.Files {
 		want := layout.InFile(k) * post.LabelSize
 		if k >= uint64(len(files)) || files[k].number != k {
-			return &AlteredError{File: FileName(k), Reason: "file is missing"}
+			return &AlteredError{File: FileName(k), Reason: "is missing", WholeFile: true}
 		}
 		tooLong := files[k].size > want && files[k].size > f.largestAllowedLayout(layout).InFile(k)*post.LabelSize
 		if files[k].size < want || tooLong {
 			return &AlteredError{
 				File: files[k].name, Offset: min(files[k].size, want),
-				Reason: fmt.Sprintf("size is %d, should be %d", files[k].size, want),
+				Reason: fmt.Sprintf("has %d bytes instead of %d", files[k].size, want), WholeFile: true,
 			}
 		}
 	}

@@ -40,7 +40,7 @@ func (h *Host) ping(ctx context.Context, p libpeer.ID) {
 		if reached {
 			h.log.Info("peer replies to pings again", "peer", p, "rtt", rtt)
 		} else {
-			h.log.Warn("peer does not reply to pings", "peer", p, "err", err)
+			h.log.Warn("peer does not reply to pings", "peer", p, "reason", err)
 		}
 	})
 }

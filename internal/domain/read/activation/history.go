@@ -88,6 +88,8 @@ type Incident struct {
 	Kind     uint8
 	TaskKind contract.TaskKind
 	Text     string
+	// Epoch is the one for which an ATX is missing; 0 for other incidents.
+	Epoch wire.EpochID
 }
 
 // Incidents reads the incidents of all identities.

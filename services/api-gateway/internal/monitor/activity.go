@@ -54,7 +54,8 @@ func (v *FarmView) addActivity() {
 	v.activity = activity{running: make(map[selector]bool), advancing: make(map[selector]bool)}
 	for i := range rows.tasks {
 		task := &rows.tasks[i]
-		runs := rows.isRunning(task) || rows.justHappened(task.Ended) // a worker between two tasks is busy, too
+		// A worker is also busy between two tasks, and between two attempts.
+		runs := rows.isRunning(task) || rows.justHappened(task.Ended) || task.Delayed && task.Ended == nil
 		advances := task.Done > 0 && rows.advancedRecently(task)
 		groups := []selector{sameKind(task), sameIdentity(task), v.sameWorker(task), v.sameDevice(task, task.Kind)}
 		for _, group := range groups {

@@ -21,6 +21,9 @@ var causesWorstFirst = []*problems.Problem{
 	problems.PostDataUnavailable,
 	problems.RegistrationMissing,
 	problems.ATXNotPublished,
+	problems.DataDiskFull,
+	problems.CopyFailing,
+	problems.TaskFailing,
 	problems.TaskWithoutWorker,
 	problems.NoRoomForData,
 	problems.ProofsLate,
@@ -29,6 +32,7 @@ var causesWorstFirst = []*problems.Problem{
 	problems.TaskFailed,
 	problems.TaskStalled,
 	problems.StepFailing,
+	problems.IdentityStuck,
 	problems.ScheduleUnknown,
 	problems.ATXMissedEarlier,
 	problems.EligibilitiesLost,
@@ -42,6 +46,8 @@ type finding struct {
 	// The summary of the problem shows subject and duration. Without a duration, it shows the number of findings.
 	subject  string
 	duration *time.Duration
+	// event is the layer or the epoch of a loss.
+	event uint32
 }
 
 // findings has the findings of all identities, by cause.
@@ -50,6 +56,7 @@ type findings map[*problems.Problem][]finding
 // add ignores a finding without an identity: tasks and incidents outlast identities that were removed.
 func (all findings) add(cause *problems.Problem, found finding) {
 	if found.identity != nil {
+		found.note = plainText(found.note)
 		all[cause] = append(all[cause], found)
 	}
 }
@@ -84,6 +91,12 @@ func mergeFindings(cause *problems.Problem, found []finding) problem {
 	merged := newProblem(cause, "", example.identity.Name+": "+example.note)
 	merged.affected = len(found)
 	merged.Subject = example.subject
+	merged.findings = found
+	merged.affects = make(scope, len(found))
+	for _, each := range found {
+		merged.affects[each.identity.Id] = true
+		merged.progress += float64(each.event)
+	}
 	if example.duration != nil {
 		merged.Value = max(0, example.duration.Seconds())
 	} else {

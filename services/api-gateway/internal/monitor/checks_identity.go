@@ -99,7 +99,23 @@ func (c *identityCheck) checkStep() {
 		c.raise(problems.PostDataUnavailable, step.Message)
 	case step.Message != "" && !c.waitsToSign():
 		c.raise(problems.StepFailing, step.Message)
+	case c.isStuck():
+		c.raise(problems.IdentityStuck, "it is still in the step "+string(step.Step))
 	}
+}
+
+// minStuckTime is for networks whose epochs are shorter than a proof on a busy machine.
+const minStuckTime = 10 * time.Minute
+
+// isStuck reports whether an identity has been in one step for a whole epoch. This needs no known cause: an identity
+// that works shows that by its steps. Steps with an end, and new data, have checks of their own.
+func (c *identityCheck) isStuck() bool {
+	step := c.step
+	mayTakeLong := step.Step == activation.StepInit || !step.Until.IsZero() || c.waitsToSign()
+	if mayTakeLong || !isSmeshing(step.Step) || step.Since.IsZero() {
+		return false
+	}
+	return c.rows.now.Sub(step.Since) > max(epochDuration(c.rows.network), minStuckTime)
 }
 
 // isDataUnavailable reports whether an identity's data on a disk is missing or damaged, and no post-service replaces
@@ -176,7 +192,8 @@ func (c *identityCheck) checkRewards() {
 	lost, found := c.rows.earnings.recentLosses[c.step.Node]
 	if found && c.rows.network.Clock().Start(lost.layer).After(c.signsFrom) {
 		reason := strings.ReplaceAll(string(lost.reason), "_", " ")
-		c.raise(problems.EligibilitiesLost, fmt.Sprintf("no reward in layer %d: %s", lost.layer, reason))
+		note := fmt.Sprintf("no reward in layer %d: %s", lost.layer, reason)
+		c.findings.add(problems.EligibilitiesLost, finding{identity: c.identity, note: note, event: uint32(lost.layer)})
 	}
 }
 
@@ -187,7 +204,7 @@ func (v *FarmView) checkIncidents(all findings) {
 		if step == nil { // the identity was removed
 			continue
 		}
-		found := finding{identity: v.Identity(incident.Node), note: incident.Text}
+		found := finding{identity: v.Identity(incident.Node), note: incident.Text, event: uint32(incident.Epoch)}
 		switch incident.Event {
 		case activation.IncidentRefused:
 			rule, _ := signing.RuleOf(signing.SlotKind(incident.Kind))

@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"fmt"
+	"time"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
@@ -30,6 +31,8 @@ func (h *nodeHealth) checkServices(services []*pb.Service) (found []problem) {
 			found = append(found, newProblem(problems.GossipUnavailable, service.Name, h.gossipErr.Error()))
 		case contract.PostWorkerService:
 			// The problem WorkerLost names each missing worker.
+		case contract.PoetService:
+			found = append(found, newProblem(problems.PoetStopped, service.Name, ""))
 		default:
 			found = append(found, newProblem(problems.NoLeaseHeld, service.Name, ""))
 		}
@@ -50,7 +53,10 @@ func (h *nodeHealth) checkSmeshing(totals *pb.Totals) []problem {
 }
 
 // checkSync returns the first reason why the node does not follow the network; nil if there is none.
-func (h *nodeHealth) checkSync(params *network.Params, standalone bool) *problem {
+func (h *nodeHealth) checkSync(params *network.Params, standalone bool, sync *pb.Sync) *problem {
+	if offset := h.peers.ClockOffset; offset != 0 && h.gossipReplied() && h.peers.Peers > 0 {
+		return clockProblem(offset)
+	}
 	processedFutureLayers := h.layers.Processed > max(h.layers.Current, params.EffectiveGenesis())
 	if processedFutureLayers && !h.peers.Synced {
 		return layerProblem(problems.ClockBehindHistory, float64(h.layers.Processed-h.layers.Current))
@@ -69,12 +75,26 @@ func (h *nodeHealth) checkSync(params *network.Params, standalone bool) *problem
 	if h.peers.Synced {
 		return nil
 	}
-	found := layerProblem(problems.NotSynced, noLayerCount)
+	cause := problems.NotSynced
+	if gainsOnNetwork := sync.GetProgress().GetEta() != nil; gainsOnNetwork {
+		cause = problems.CatchingUp
+	}
+	found := layerProblem(cause, noLayerCount)
 	found.detail = fmt.Sprintf("layer %d of %d, %d peers", h.layers.Processed, h.layers.Current, h.peers.Peers)
 	if h.peers.ClockDoubted {
 		found.detail += ", which have not confirmed the clock"
 	}
 	return found
+}
+
+// clockProblem returns the problem of a clock that is behind the peers' clocks by offset.
+func clockProblem(offset time.Duration) *problem {
+	found := newProblem(problems.ClockWrong, "", "this machine's clock is behind")
+	if offset < 0 {
+		found.detail = "this machine's clock is ahead"
+	}
+	found.Value = offset.Abs().Seconds()
+	return &found
 }
 
 // checkEvidence returns a problem if the node is synced, but its peers cannot end the listening of some identities.
@@ -83,17 +103,17 @@ func (h *nodeHealth) checkEvidence(identities []activation.LocalDetails) []probl
 	if !hasListedATXs {
 		return nil
 	}
-	waiting := 0
+	waiting := make(scope)
 	for i := range identities {
 		if reason := identities[i].Signing; reason.State() == signing.Listening && !h.peers.LetsSign(reason) {
-			waiting++
+			waiting[identities[i].Node.String()] = true
 		}
 	}
-	if waiting == 0 {
+	if len(waiting) == 0 {
 		return nil
 	}
-	finding := problems.Finding{Problem: problems.EvidenceMissing, Value: float64(waiting)}
-	return []problem{{Finding: finding, page: "/peers"}}
+	finding := problems.Finding{Problem: problems.EvidenceMissing, Value: float64(len(waiting))}
+	return []problem{{Finding: finding, page: "/peers", affects: waiting}}
 }
 
 // checkLayers returns the first problem of the recent layers, or nil. Each problem would cause the problems after it.

@@ -4,18 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/domain/problems"
 	"github.com/smeshery/smeshery/internal/domain/read/activation"
 	"github.com/smeshery/smeshery/internal/farm/outlook"
+	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// maxNamedPlaces is how many disks, workers or directories the detail of a problem names.
-const maxNamedPlaces = 5
-
-// checkTasks adds at most one finding for each task: it has no room, has no worker, is late, or is stalled.
+// checkTasks adds at most one finding for each task: it fails, lacks room or a worker, is late, or is stalled.
 func (v *FarmView) checkTasks(all findings) {
 	late := make(map[int64]bool)
 	for _, task := range v.queue {
@@ -27,6 +24,9 @@ func (v *FarmView) checkTasks(all findings) {
 		task := &v.rows.tasks[i]
 		found := finding{identity: v.Identity(task.Node), subject: task.Kind.String()}
 		switch {
+		case v.keepsFailing(task):
+			found.note = task.Error
+			all.add(v.whyItFails(task), found)
 		case v.unschedulable[task.ID]:
 			found.note = v.whyUnschedulable(task)
 			all.add(problems.NoRoomForData, found)
@@ -43,6 +43,35 @@ func (v *FarmView) checkTasks(all findings) {
 		}
 	}
 }
+
+// keepsFailing reports whether a task waits for a retry after an error, and not for a worker or for its turn.
+func (v *FarmView) keepsFailing(task *activation.Task) bool {
+	if task.Error == "" || v.rows.taskState(task) != waiting {
+		return false
+	}
+	hasWorker := v.disks[task.Disk].isUsable()
+	return task.Delayed || hasWorker && v.waitsFor(task) == forWorker
+}
+
+// whyItFails returns the problem of a task that keeps failing.
+func (v *FarmView) whyItFails(task *activation.Task) *problems.Problem {
+	if task.Kind != contract.PostInit {
+		return problems.TaskFailing
+	}
+	missingBytes := saturatingSub(v.rows.labels(task.Units), task.Done) * post.LabelSize
+	target := v.disks[cmp.Or(task.MovingTo, task.Disk)]
+	switch {
+	case target.isUsable() && target.Free < min(missingBytes, nearlyFull):
+		return problems.DataDiskFull
+	case v.isMove(task):
+		return problems.CopyFailing
+	default:
+		return problems.TaskFailing
+	}
+}
+
+// nearlyFull is the free space below which a disk may have refused a write of labels.
+const nearlyFull = 64 << 20
 
 func (v *FarmView) whyUnschedulable(task *activation.Task) string {
 	needsFirstDisk := task.Disk == "" && !task.IsRecovery && task.MoveTo == ""
@@ -63,87 +92,6 @@ func (v *FarmView) hasNoWorker(task *activation.Task) bool {
 	}
 	waitsLong := v.rows.taskState(task) == waiting && v.rows.now.Sub(task.Created) > problems.WorkerWait
 	return waitsLong && v.waitsFor(task) == forWorker
-}
-
-// raiseForPlaces raises one problem for some disks, workers or directories, if there are any.
-func (v *FarmView) raiseForPlaces(cause *problems.Problem, places []string) {
-	if len(places) == 0 {
-		return
-	}
-	found := newProblem(cause, "", strings.Join(Window(places, 0, maxNamedPlaces), ", "))
-	found.page = "/work"
-	found.affected = len(places)
-	v.problems = append(v.problems, found)
-}
-
-// unavailableDisks names the disks whose worker reports an error, and the missing disks that an identity needs.
-func (v *FarmView) unavailableDisks() (places []string) {
-	for i, disk := range v.work.Disks {
-		if disk.Error == "" {
-			continue
-		}
-		row := &v.rows.disks[i]
-		workerReportsError := row.Status.Error != "" && v.rows.isWorkerUp(row.Seen)
-		if workerReportsError || v.isNeeded(row) {
-			places = append(places, strings.TrimSpace(disk.Place+" ("+disk.Error+") "+disk.DrivesText()))
-		}
-	}
-	return places
-}
-
-// isNeeded reports whether an identity depends on a disk. The clone of such a disk counts only if it has identities.
-func (v *FarmView) isNeeded(row *activation.Disk) bool {
-	disk := v.disks[row.Name]
-	if disk == nil || !disk.needed {
-		return false
-	}
-	return disk.row == row || row.Identities > 0
-}
-
-func (v *FarmView) lostWorkers() (places []string) {
-	for _, worker := range v.work.Workers {
-		if worker.UnavailableSince != nil {
-			places = append(places, worker.Name+" at "+worker.Place)
-		}
-	}
-	return places
-}
-
-// refusedWorkers names the storage workers whose disks the node does not accept, or cannot tell apart.
-func (v *FarmView) refusedWorkers() (places []string) {
-	for i := range v.rows.workers {
-		if worker := &v.rows.workers[i]; worker.Refusal != "" && v.rows.isWorkerUp(worker.Seen) {
-			places = append(places, worker.Place+" ("+worker.Refusal+")")
-		}
-	}
-	for _, name := range v.rows.namesInUseTwice() {
-		places = append(places, name+" (two storage workers run with this name)")
-	}
-	return places
-}
-
-// failingDrives names the disks whose drives fail their health check, until all their labels are on other disks.
-func (v *FarmView) failingDrives() (places []string) {
-	for _, disk := range v.work.Disks {
-		isDrained := disk.Drain != nil && disk.Drain.Done == disk.Drain.Total
-		for _, drive := range disk.Drives {
-			if drive.Failing && disk.Error == "" && !isDrained {
-				places = append(places, disk.Place+" ("+drive.Text()+")")
-			}
-		}
-	}
-	return places
-}
-
-// keylessDirectories names the data of identities that have never worked on this node. An identity that has worked here
-// has the problem KeyMissing instead.
-func (v *FarmView) keylessDirectories() (places []string) {
-	for _, dataCopy := range v.copies {
-		if dataCopy.State == copyKeyless && dataCopy.IdentityName == "" {
-			places = append(places, dataCopy.Directory+" on "+dataCopy.Place)
-		}
-	}
-	return places
 }
 
 func hasOpenProofs(gap *outlook.Gap) bool { return len(gap.Ends) > 0 }

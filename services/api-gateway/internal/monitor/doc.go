@@ -31,6 +31,9 @@
 // problem of one identity, and all findings with the same cause become one problem. Other processes report their own
 // problems over the bus. A problem is due for an alert when it has lasted for its delay.
 //
+// The problems are then folded into trees: each stands below the problem that explains it (ADR 0097). A tree is only a
+// notice while a healthy node could have it too, and if it is the aftermath of a cause that has ended.
+//
 // # Fields of the rows
 //
 //   - Of a step: Remote means that a post-service must bring the data, and Connected that it is there. Message is why

@@ -60,7 +60,7 @@ func (s *seeded) monitorAt(now time.Time) *Monitor {
 	deps := node.Deps{DB: s.reader, Now: func() time.Time { return now }}
 	n, err := node.New(node.Config{Network: s.network}, deps)
 	require.NoError(s.t, err)
-	m := New(n, nil)
+	m := New(n, Process{})
 	m.health.peers.Synced = true
 	require.NoError(s.t, m.refreshFarm(s.t.Context(), noCache))
 	return m

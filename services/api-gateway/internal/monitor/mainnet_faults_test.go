@@ -57,6 +57,10 @@ func eachTask(kind contract.TaskKind, change func(*activation.Task)) func(*farm)
 	}
 }
 
+func fails(t *activation.Task) {
+	t.State, t.Heartbeat, t.Error, t.Delayed = contract.TaskStateWaiting, nil, "input/output error", true
+}
+
 // mainnetFaults has a fault for each problem that the gateway finds: when it begins, and how much later the alert may
 // come so that an operator can still act.
 var mainnetFaults = []struct {
@@ -73,10 +77,14 @@ var mainnetFaults = []struct {
 	}},
 	{problems.NoLeaseHeld, midRound, time.Minute, func(f *farm) { f.health.signs.Consensus = &midRound }},
 	// A PoET that stopped a week ago is still a problem when its proof is due.
-	{problems.NoLeaseHeld, gapOpens, time.Minute, func(f *farm) { f.health.signs.PoET = &midRound }},
+	{problems.PoetStopped, gapOpens, time.Minute, func(f *farm) { f.health.signs.PoET = &midRound }},
 
 	{problems.NoPeers, midRound, oneLayer, func(f *farm) { f.health.peers.Peers = 0 }},
 	{problems.NotSynced, midRound, oneLayer, func(f *farm) { f.health.peers.Synced = false }},
+	{problems.CatchingUp, midRound, 2 * soon, func(f *farm) {
+		f.health.peers.Synced, f.health.peers.ATXSynced = false, true
+		f.health.layers.Processed = wire.LayerID(f.now.Sub(midRound).Seconds())
+	}},
 	{problems.NetworkSilent, midRound, oneLayer, func(f *farm) { f.health.peers.Silent = true }},
 	{problems.ClockBehindHistory, midRound, oneLayer, func(f *farm) {
 		f.health.peers.Synced, f.health.layers.Processed = false, f.health.layers.Current+12
@@ -121,6 +129,9 @@ var mainnetFaults = []struct {
 	{problems.ATXNotPublished, gapOpens, 200 * time.Minute, stuckIn(activation.StepProve, 30, "it failed")},
 	// The ATX itself can still be saved, for four days.
 	{problems.ATXNotPublished, gapCloses, oneLayer, stuckIn(activation.StepProve, 30, "")},
+	{problems.IdentityStuck, midRound, soon, func(f *farm) {
+		f.steps[0].Step, f.steps[0].Publish, f.steps[0].Since = activation.StepWaitData, 0, mainnet.EpochStart(29)
+	}},
 	{problems.ATXMissed, gapCloses, oneLayer, incident(activation.IncidentExpired)},
 	{problems.ATXMissedEarlier, midRound, soon, incident(activation.IncidentMissed)},
 
@@ -135,6 +146,14 @@ var mainnetFaults = []struct {
 		f.datasets = []activation.Dataset{{Node: wire.NodeID{31: 1}, Copies: []activation.Copy{f.copyOn(0)}}}
 	}},
 	{problems.NoRoomForData, midRound, soon, func(f *farm) { f.disks[0].Capacity, f.disks[1].Capacity = 0, 0 }},
+	{problems.TaskFailing, gapOpens, soon, eachTask(contract.PostProve, fails)},
+	{problems.DataDiskFull, midRound, soon, eachTask(contract.PostInit, fails)},
+	{problems.CopyFailing, midRound, soon, func(f *farm) {
+		f.disks[1].Status.Free = 1 << 50
+		move := f.addTask(contract.PostInit, f.steps[0].Node, midRound, false)
+		move.MoveTo, move.MovingTo = "rack1", "disk1"
+		fails(move)
+	}},
 	{problems.TaskFailed, midRound, soon, incident(activation.IncidentTask)},
 	{problems.TaskWithoutWorker, gapOpens, 15 * time.Minute, eachTask(contract.PostProve, func(t *activation.Task) {
 		t.State, t.Heartbeat = contract.TaskStateWaiting, nil

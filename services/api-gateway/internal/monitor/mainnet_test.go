@@ -151,7 +151,7 @@ func (f *farm) addWaiting() {
 	}
 }
 
-// alertsOf returns the problems that a monitor finds in a farm, and those that are alerts.
+// alertsOf returns the problems that a monitor finds in a farm, and those of which an operator is notified.
 func alertsOf(m *Monitor, f *farm) (found, due []string) {
 	m.health, m.farm = f.health, newFarmView(f.farmRows)
 	_, alerts := m.status(f.now)
@@ -159,13 +159,14 @@ func alertsOf(m *Monitor, f *farm) (found, due []string) {
 		found = append(found, a.Alert)
 		if a.Due {
 			due = append(due, a.Alert)
+			due = append(due, namesOf(a.Consequences)...)
 		}
 	}
 	return found, due
 }
 
 func mainnetMonitor() *Monitor {
-	return New(&node.Node{Network: farmNetwork, Schedules: farmSchedules()}, nil)
+	return New(&node.Node{Network: farmNetwork, Schedules: farmSchedules()}, Process{})
 }
 
 func TestMainnet_HealthyEpochHasNoProblem_Integration(t *testing.T) {

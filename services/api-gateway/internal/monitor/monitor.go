@@ -28,7 +28,7 @@ const (
 // Monitor reads snapshots. It is safe for concurrent use.
 type Monitor struct {
 	node     *node.Node
-	starting func() map[string]string
+	process  Process
 	tracker  *problems.Tracker
 	reports  reports
 	calendar atx.Calendar
@@ -40,6 +40,7 @@ type Monitor struct {
 	reading        sync.Mutex
 	health         nodeHealth
 	syncSpeed      syncSpeed
+	aftermath      aftermath
 	farm           *FarmView
 	farmReadAt     time.Time
 	earnings       *earnings
@@ -48,16 +49,25 @@ type Monitor struct {
 	unavailableSince map[string]time.Time
 }
 
-// New returns a monitor. It does no I/O. starting returns the services of this process that are not ready yet, with
-// their reasons. It may be nil.
-func New(n *node.Node, starting func() map[string]string) *Monitor {
-	if starting == nil {
-		starting = func() map[string]string { return nil }
+// Process describes the process in which a monitor runs. All fields are optional.
+type Process struct {
+	Setup problems.Setup
+	// Replica is the name under which it reports its own problems.
+	Replica string
+	// Starting returns its services that are not ready yet, with their reasons.
+	Starting func() map[string]string
+}
+
+// New returns a monitor. It does no I/O.
+func New(n *node.Node, process Process) *Monitor {
+	if process.Starting == nil {
+		process.Starting = func() map[string]string { return nil }
 	}
 	noEarnings := new(earnings)
 	return &Monitor{
 		node:             n,
-		starting:         starting,
+		process:          process,
+		aftermath:        newAftermath(n.Network.LayerDuration),
 		tracker:          problems.NewTracker(problems.NodeMetric),
 		calendar:         atx.CalendarOf(&n.Network),
 		farm:             newFarmView(&farmRows{network: &n.Network, schedules: n.Schedules, earnings: noEarnings}),
@@ -71,6 +81,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 	if err := m.reports.subscribe(ctx, m.node); err != nil {
 		return err
 	}
+	m.noteStart()
 	policy := whileUsed
 	for {
 		earliestNext := time.Now().Add(interval)
@@ -92,6 +103,13 @@ func (m *Monitor) Run(ctx context.Context) error {
 	}
 }
 
+// noteStart records the start of this process as a cause that has ended. The other services may have been ready first.
+func (m *Monitor) noteStart() {
+	m.reading.Lock()
+	defer m.reading.Unlock()
+	m.aftermath.remember(m.node.Now(), newProblem(problems.ServiceStarting, contract.APIService, ""), false)
+}
+
 // idlePolicy returns the policy and the interval of the next refresh, for the case that no client appears.
 func (m *Monitor) idlePolicy(last *Snapshot) (cachePolicy, time.Duration) {
 	layer := m.node.Network.LayerDuration
@@ -99,7 +117,7 @@ func (m *Monitor) idlePolicy(last *Snapshot) (cachePolicy, time.Duration) {
 	policy := cachePolicy{ttlFactor: clamp(twiceInALayer, 1, maxIdleTTLFactor)}
 
 	// A problem must not become due because of old rows, so they are kept for longer only while no alert is pending.
-	alertPending := slices.ContainsFunc(last.Alerts, func(a Alert) bool { return !a.Due })
+	alertPending := slices.ContainsFunc(last.Alerts, func(a Alert) bool { return a.Pending })
 	if !alertPending {
 		policy.minTTL = contract.RepairInterval(layer) / 2
 	}
@@ -187,7 +205,7 @@ func (m *Monitor) lastOrFresh(ctx context.Context) *Snapshot {
 	if last == nil {
 		return m.Fresh(ctx)
 	}
-	serviceStartedSince := last.starting > 0 && last.starting != len(m.starting())
+	serviceStartedSince := last.starting > 0 && last.starting != len(m.process.Starting())
 	if serviceStartedSince {
 		return m.Fresh(ctx)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -97,7 +98,7 @@ func TestProblems_OfIdentities(t *testing.T) {
 	for summary, change := range map[string]func(*farmRows){
 		"The guard refused 1 signature of kind atx": incident(activation.IncidentRefused, uint8(signing.SlotATX)),
 		"1 identity missed the deadline":            incident(activation.IncidentExpired, 0),
-		"missed the deadline of":                    incident(activation.IncidentMissed, 0),
+		"has no ATX for an epoch":                   incident(activation.IncidentMissed, 0),
 		"1 identity is not held":                    incident(activation.IncidentLease, 0),
 		"Tasks of kind PostCheck failed": func(f *farmRows) {
 			f.incidents = []activation.Incident{{Event: activation.IncidentTask, TaskKind: contract.PostCheck}}
@@ -115,18 +116,18 @@ func TestProblems_OfIdentities(t *testing.T) {
 			f.steps[0].Unavailable, f.steps[1].Unavailable = true, true
 		},
 		"contradicts their first ATX": func(f *farmRows) { f.steps[0].WrongCommitment = true },
-		"without weight are missing":  func(f *farmRows) { delete(f.keys, wire.NodeID{1}) },
-		"Keys are missing": func(f *farmRows) {
+		"and no weight in this epoch": func(f *farmRows) { delete(f.keys, wire.NodeID{1}) },
+		"1 identity has no key": func(f *farmRows) {
 			f.earnings.weights = map[wire.NodeID]uint64{{1}: 5}
 			delete(f.keys, wire.NodeID{1})
 		},
-		"Identities do not advance":      func(f *farmRows) { f.steps[0].Message = "PoET refused" },
+		"1 identity does not advance":    func(f *farmRows) { f.steps[0].Message = "PoET refused" },
 		"will not be ready in time":      func(f *farmRows) { f.tasks[0].PerSecond /= 2 },
 		"waited 1h0m0s without a worker": func(f *farmRows) { f.tasks[1].Disk = "another" },
 		"has 9h0m0s left to publish": func(f *farmRows) {
 			f.tasks, f.steps, f.now = nil, f.steps[:1], mainnet.PublishEnds(30).Add(-9*time.Hour)
 		},
-		"A worker was lost": func(f *farmRows) {
+		"has stopped reporting": func(f *farmRows) {
 			f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}}
 		},
 		"1 disk may not fit": func(f *farmRows) { f.tasks[0].PerSecond *= 0.7 },
@@ -166,13 +167,14 @@ func TestProblems_OfTheNode(t *testing.T) {
 		"StateBehind":        func(v *nodeHealth) { v.layers.Applied -= 13 },
 		"BeaconMissing":      func(v *nodeHealth) { v.signs.Beacon = false },
 		"ClockBehindHistory": func(v *nodeHealth) { v.peers.Synced, v.layers.Processed = false, 9240 },
+		"ClockWrong":         func(v *nodeHealth) { v.peers.Synced, v.peers.ClockOffset = false, time.Minute },
 		"NoPeers":            func(v *nodeHealth) { v.peers.Peers = 0 },
 		"NetworkSilent":      func(v *nodeHealth) { v.peers.Silent = true },
 		"LayersEmpty":        func(v *nodeHealth) { v.tip.emptyLayers = 2 },
 		"NoBlocks":           func(v *nodeHealth) { v.lastBlock -= 9 },
 	} {
 		t.Run(cmp.Or(name, "healthy"), func(t *testing.T) {
-			m := New(&node.Node{Network: *f.network, Schedules: f.schedules}, nil)
+			m := New(&node.Node{Network: *f.network, Schedules: f.schedules}, Process{})
 			m.health = nodeHealth{
 				signs:     health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
 				layers:    node.Status{Current: 9000, Processed: 9000, Applied: 9000},
@@ -181,12 +183,16 @@ func TestProblems_OfTheNode(t *testing.T) {
 			change(&m.health)
 			first, _ := m.status(f.now)
 			later, _ := m.status(f.now.Add(time.Hour))
-			require.Equal(t, name,
-				strings.Join(store.Column(first.Problems, func(p **pb.Problem) string { return (*p).Alert }), ","))
+			require.Equal(t, name, strings.Join(namesOf(slices.Concat(first.Problems, first.Notices)), ","))
+			require.Equal(t, name, strings.Join(namesOf(later.Problems), ","))
 			require.Equal(t, first.Services, later.Services, "since when a service is unavailable does not change")
-			require.Equal(t, len(first.Problems), exported(m), "%s is an alert after an hour", name)
+			require.Equal(t, len(later.Problems), exported(m), "%s is an alert after an hour", name)
 		})
 	}
+}
+
+func namesOf(all []*pb.Problem) []string {
+	return store.Column(all, func(p **pb.Problem) string { return (*p).Alert })
 }
 
 // exported returns the number of series in the metric of problems.
@@ -198,8 +204,8 @@ func exported(m *Monitor) int {
 
 func TestProblems_NameTheEvidenceThatListeningIdentitiesWaitFor(t *testing.T) {
 	identities := []activation.LocalDetails{
-		{Signing: signing.Guarded}, {Signing: signing.Imported}, {Signing: signing.Confirmed},
-		{Signing: signing.NetworkStopped},
+		{Node: wire.NodeID{1}, Signing: signing.Guarded}, {Node: wire.NodeID{2}, Signing: signing.Imported},
+		{Node: wire.NodeID{3}, Signing: signing.Confirmed}, {Node: wire.NodeID{4}, Signing: signing.NetworkStopped},
 	}
 	for evidence, expected := range map[contract.Evidence][]float64{
 		contract.EvidenceFound: {}, contract.EvidenceImpossible: {1}, contract.EvidenceAwaited: {2},
@@ -234,5 +240,22 @@ func TestProblems_OnlyATXsThatThisNodeCouldHavePublishedAreMissed(t *testing.T) 
 	s.step(now, activation.StepWaitWindow, 31, "", "imported", "failed")
 	require.Len(t, s.monitorAt(now).farm.rows.incidents, 1)
 	s.network.Restored = s.network.FirstLayer(32)
+	require.Empty(t, s.monitorAt(now).farm.rows.incidents)
+}
+
+// An identity that listens registers for its next round before it may sign its ATX.
+func TestProblems_ATXIsNotMissedWhileItIsWithheld(t *testing.T) {
+	s, now := seed(t, network.Mainnet()), mainnet.EpochStart(30)
+	s.publish(29, 16, 1000, "listening")
+	s.step(now, activation.StepRegister, 29, "", "listening")
+	s.step(now, activation.StepPublish, 30, "", "listening")
+	s.exec(`INSERT INTO activation.challenges (node_id, publish_epoch, sequence, previous, positioning, withheld)
+		VALUES (sha256('listening'), 31, 2, sha256('previous'), sha256('previous'), 'ATX')`)
+	s.step(now, activation.StepRegister, 31, "", "listening")
+	require.Empty(t, s.monitorAt(now).farm.rows.incidents)
+
+	s.exec("UPDATE activation.challenges SET withheld = NULL")
+	require.Len(t, s.monitorAt(now).farm.rows.incidents, 1, "it has expired")
+	s.publish(30, 16, 1000, "listening")
 	require.Empty(t, s.monitorAt(now).farm.rows.incidents)
 }

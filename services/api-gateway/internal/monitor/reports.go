@@ -1,11 +1,9 @@
 package monitor
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -33,7 +31,13 @@ type reports struct {
 
 type report struct {
 	received time.Time
-	problems []problem
+	problems []reportedProblem
+}
+
+// reportedProblem is a problem of one process. Its detail is the last error that the process has logged about it.
+type reportedProblem struct {
+	problem
+	replica string
 }
 
 // subscribe receives reports until ctx ends.
@@ -68,50 +72,31 @@ func (r *reports) add(now time.Time, service string, received contract.ProblemRe
 }
 
 // problemsIn converts a report. It skips the problems of newer releases, and the problems that only the gateway raises.
-func problemsIn(received contract.ProblemReport, service string) (found []problem) {
+func problemsIn(received contract.ProblemReport, service string) (found []reportedProblem) {
 	for _, reported := range received.Findings {
 		cause := problems.Named(reported.Problem)
 		if cause == nil || cause.Check == nil { // a process can find only problems that have a check of metrics
 			continue
 		}
-		p := newProblem(cause, service, "on "+received.Replica)
+		p := newProblem(cause, service, reported.Error)
 		p.Subject = reported.Subject
 		p.Value = reported.Value
-		found = append(found, p)
+		p.reported = true
+		p.due = !reported.Pending
+		found = append(found, reportedProblem{problem: p, replica: received.Replica})
 	}
 	return found
 }
 
-// problems returns one example of each reported problem, with the number of its reports, in the order of the names.
-func (r *reports) problems(now time.Time) (examples []problem) {
-	byName := r.unexpiredByName(now)
-	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		all := byName[name]
-		example := slices.MinFunc(all, func(a, b problem) int { // any order will do that keeps the example stable
-			return cmp.Or(
-				cmp.Compare(a.Service, b.Service), cmp.Compare(a.detail, b.detail), cmp.Compare(a.Subject, b.Subject))
-		})
-		example.affected = len(all)
-		if len(all) > 1 {
-			example.detail += fmt.Sprintf(" (and %d more)", len(all)-1)
-		}
-		examples = append(examples, example)
-	}
-	return examples
-}
-
-// unexpiredByName drops the reports that have expired, and groups the problems of the other reports by name.
-func (r *reports) unexpiredByName(now time.Time) map[string][]problem {
+// unexpired drops the reports that have expired, and returns the problems of the others.
+func (r *reports) unexpired(now time.Time) (all []reportedProblem) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	byName := make(map[string][]problem)
 	for _, byReplica := range r.last {
-		maps.DeleteFunc(byReplica, func(_ string, last report) bool { return now.Sub(last.received) > reportTTL })
+		maps.DeleteFunc(byReplica, func(_ string, last report) bool { return now.Sub(last.received).Abs() > reportTTL })
 		for _, last := range byReplica {
-			for _, p := range last.problems {
-				byName[p.Name] = append(byName[p.Name], p)
-			}
+			all = append(all, last.problems...)
 		}
 	}
-	return byName
+	return all
 }

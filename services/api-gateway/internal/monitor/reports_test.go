@@ -18,19 +18,32 @@ func reportOf(replica string, names ...string) contract.ProblemReport {
 	return r
 }
 
+// shown returns the reported problems as the gateway "gateway" shows them.
+func shown(r *reports, now time.Time) []problem {
+	return newFarmView(healthy()).addReported(nil, r.unexpired(now), "gateway")
+}
+
 func TestReports_EndOrExpire(t *testing.T) {
 	var r reports
 	now := time.Now()
 	r.add(now, contract.StateService, reportOf("state-2", "QueueOld"))
 	r.add(now, contract.StateService, reportOf("state-1", "QueueOld", "OfANewerRelease", "NoBlocks"))
-	found := r.problems(now)
+	found := shown(&r, now)
 	require.Len(t, found, 1)
 	require.Equal(t, "A message has waited 20s in a.b of state", found[0].String())
-	require.Equal(t, "on state-1 (and 1 more)", found[0].detail)
+	require.Equal(t, "the process state-1 reports this (and 1 more)", found[0].detail)
 
 	r.add(now, contract.StateService, reportOf("state-1"))
-	require.Equal(t, "on state-2", r.problems(now.Add(reportTTL))[0].detail)
-	require.Empty(t, r.problems(now.Add(reportTTL+1)))
+	require.Equal(t, "the process state-2 reports this", shown(&r, now.Add(reportTTL))[0].detail)
+	require.Empty(t, shown(&r, now.Add(reportTTL+1)))
+}
+
+func TestReports_OfTheOwnProcessShowOnlyTheError(t *testing.T) {
+	var r reports
+	report := reportOf("gateway", "OutboxOld")
+	report.Findings[0].Error = "no stream"
+	r.add(time.Now(), contract.StateService, report)
+	require.Equal(t, "no stream", shown(&r, time.Now())[0].detail)
 }
 
 func TestReports_AreBoundedForEachService(t *testing.T) {
@@ -40,7 +53,7 @@ func TestReports_AreBoundedForEachService(t *testing.T) {
 		r.add(now, contract.PostWorkerService, reportOf(fmt.Sprint(i), "DiskLow"))
 	}
 	r.add(now, contract.StateService, reportOf("state", "OutboxOld"))
-	found := r.problems(now)
+	found := shown(&r, now)
 	require.Len(t, found, 2)
-	require.Equal(t, fmt.Sprintf("on 0 (and %d more)", maxReports-1), found[0].detail)
+	require.Equal(t, maxReports, found[0].affected)
 }

@@ -25,7 +25,7 @@ const (
 type Snapshot struct {
 	Status *pb.Status
 	*FarmView
-	// Alerts has the problems of the status.
+	// Alerts has the problems and the notices of the status, and their consequences.
 	Alerts []Alert
 	// replaced is closed when there is a newer snapshot.
 	replaced chan struct{}
@@ -77,7 +77,7 @@ func (m *Monitor) refresh(ctx context.Context, policy cachePolicy) *Snapshot {
 	defer m.reading.Unlock()
 
 	// This comes first, so that each service which is not starting has written its rows before we read them.
-	m.health.starting = m.starting()
+	m.health.starting = m.process.Starting()
 	m.health.read(ctx, m.node)
 	if m.health.databaseErr == nil {
 		m.health.databaseErr = errors.Join(

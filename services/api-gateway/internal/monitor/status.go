@@ -67,11 +67,7 @@ func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
 	for _, result := range m.health.probes(&m.node.Network) {
 		out.Services = append(out.Services, m.trackService(result, now))
 	}
-	alerts := m.alerts(now, out.Services)
-	for _, alert := range alerts {
-		out.Problems = append(out.Problems, alert.Problem)
-	}
-	return out, alerts
+	return out, m.addProblems(out, now)
 }
 
 // probe is the result of checking whether a service is available.

@@ -45,6 +45,9 @@ type problem struct {
 	Summary    string            `json:"summary"`
 	Detail     string            `json:"detail,omitempty"`
 	Resolution string            `json:"resolution,omitempty"`
+	Cost       string            `json:"cost,omitempty"`
+	// Consequences are the summaries of the problems that it has caused.
+	Consequences []string `json:"consequences,omitempty"`
 }
 
 func severity(e *entry) problems.Severity {
@@ -57,7 +60,13 @@ func severity(e *entry) problems.Severity {
 func describe(all []*entry) []problem {
 	out := make([]problem, len(all))
 	for i, e := range all {
-		out[i] = problem{e.Problem.Alert, severity(e), cut(e.Summary, maxLine), cut(e.Detail, maxLine), e.Resolution}
+		out[i] = problem{
+			Problem: e.Problem.Alert, Severity: severity(e), Summary: cut(e.Summary, maxLine),
+			Detail: cut(e.Detail, maxLine), Resolution: e.Resolution, Cost: e.Cost,
+		}
+		for _, consequence := range e.Consequences {
+			out[i].Consequences = append(out[i].Consequences, cut(consequence.Summary, maxLine))
+		}
 	}
 	return out
 }
@@ -68,7 +77,7 @@ func encode(event, node string, s *pb.Status, c changes) []byte {
 		Event: event, Node: node, Network: s.Network, Time: s.Time.AsTime().Truncate(time.Second),
 		Raised: describe(c.raised), Resolved: describe(c.resolved), Open: describe(c.open),
 	}
-	m.Title = fmt.Sprintf("Smeshery %s (%s): %s", node, s.Network, m.verdict())
+	m.Title = fmt.Sprintf("Smeshery %s (%s): %s", node, s.Network, m.verdict(s))
 	m.Text = fit(slices.Concat([]string{m.Title}, m.lines(s)))
 	m.Content = m.Text
 	m.Message = m.Text
@@ -76,10 +85,12 @@ func encode(event, node string, s *pb.Status, c changes) []byte {
 	return body
 }
 
-func (m *message) verdict() string {
+func (m *message) verdict(s *pb.Status) string {
 	switch count := len(m.Raised) + len(m.Open); {
 	case m.Event == eventTest:
 		return "this is a test"
+	case count == 0 && len(s.Notices) > 0:
+		return "no problem needs attention"
 	case count == 0:
 		return "all is well"
 	case count == 1:
@@ -97,6 +108,12 @@ func (m *message) lines(s *pb.Status) (out []string) {
 			line += " - " + p.Detail
 		}
 		out = append(out, line)
+		if len(p.Consequences) > 0 {
+			out = append(out, "It has caused: "+strings.Join(p.Consequences, "; "))
+		}
+		if p.Cost != "" {
+			out = append(out, p.Cost)
+		}
 	}
 	for _, p := range m.Resolved {
 		out = append(out, "Resolved: "+p.Summary)

@@ -190,7 +190,7 @@ func (s *Sender) send(ctx context.Context, snapshot *monitor.Snapshot) {
 	if len(unsent.raised) == 0 && len(unsent.resolved) == 0 {
 		event = eventHeartbeat
 		// A heartbeat without open problems says "all is well", which is wrong while a problem waits for its delay.
-		wouldMislead := len(unsent.open) == 0 && len(snapshot.Alerts) > 0
+		wouldMislead := len(unsent.open) == 0 && slices.ContainsFunc(snapshot.Alerts, isPending)
 		due = s.isHeartbeatDue(now) && !wouldMislead
 	}
 	if !due {
@@ -209,6 +209,8 @@ func (s *Sender) send(ctx context.Context, snapshot *monitor.Snapshot) {
 	s.failures = 0
 	s.lastMessage = now
 }
+
+func isPending(a monitor.Alert) bool { return a.Pending }
 
 func (s *Sender) isHeartbeatDue(now time.Time) bool {
 	return s.cfg.Heartbeat != 0 && now.Sub(s.lastMessage) >= s.cfg.Heartbeat

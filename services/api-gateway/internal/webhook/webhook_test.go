@@ -148,7 +148,7 @@ func TestSender_RaisesAndResolvesOnce(t *testing.T) {
 	inWorld(t, 0, func(t *testing.T, w *world) {
 		w.start()
 		early := alert("B", 1)
-		early.Due = false
+		early.Due, early.Pending = false, true
 		w.set(early)
 		require.Empty(t, w.after(10*time.Minute), "its delay has not passed")
 		w.set(alert("A", 960), alert("B", 1))

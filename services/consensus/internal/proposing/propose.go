@@ -35,6 +35,7 @@ type pendingProposal struct {
 	body     []byte // the bytes to sign next
 	proposal *wire.Proposal
 	raw      []byte // the proposal, encoded
+	refused  bool   // by the guard
 }
 
 // propose makes the proposals of members with slots in the layer.
@@ -87,6 +88,10 @@ func (b *Builder) signAndPublish(ctx context.Context, layer wire.LayerID, due []
 	until := time.Now().Add(latest.Sub(b.deps.Now())) // the same moment on the machine's clock
 	proposals := b.sign(ctx, until, signing.Ballot, due,
 		func(w *pendingProposal, sig wire.EdSignature) { w.body = w.build.SignBallot(sig) })
+	allRefused := !slices.ContainsFunc(due, func(w *pendingProposal) bool { return !w.refused })
+	if allRefused { // the identities listen or are halted, which is no failure of consensus
+		return 0, nil
+	}
 	proposals = b.sign(ctx, until, signing.Proposal, proposals,
 		func(w *pendingProposal, sig wire.EdSignature) { w.proposal = w.build.Sign(sig) })
 	if len(proposals) == 0 {
@@ -148,6 +153,7 @@ func (b *Builder) sign(
 			b.deps.Log.Warn("proposal not signed", "domain", domain, telemetry.KeySmesher, proposals[i].member.node,
 				"outcome", r.Outcome, telemetry.KeyReason, r.Reason)
 			b.deps.Metrics.unsigned.WithLabelValues(domain.String()).Inc()
+			proposals[i].refused = r.Outcome == contract.SignRefused
 			continue
 		}
 		apply(proposals[i], r.Signature)

@@ -12,25 +12,28 @@ SELECT count(*) FROM activation.audit WHERE event = 'action_result'
 -- The windows are for how long an incident is a problem. A failed check stays until another one replaces it,
 -- or the data is repaired.
 SELECT DISTINCT ON (node_id) 'refused' AS event, node_id AS node, kind, NULL::activation.task_kind AS task_kind,
-	detail AS text
+	detail AS text, 0::bigint AS epoch
 FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
 WHERE at > clock.now() - interval '10 min'
 UNION ALL
 SELECT CASE WHEN noticed > clock.now() - interval '1 hour' THEN 'expired' ELSE 'missed' END, node_id, 0, NULL,
-	'no ATX for epoch ' || epoch
+	'no ATX for epoch ' || epoch, epoch
 FROM activation.missed_epochs AS m
 -- Nothing is left to fix if the network stood still, or if the identity is new on this node.
 WHERE epoch >= $1::bigint AND EXISTS (
 	SELECT FROM activation.step_history
 	WHERE node_id = m.node_id AND publish_epoch BETWEEN 1 AND m.epoch - 1)
+	-- An identity that cannot sign yet registers for its next round first, and may still publish the ATX in time.
+	AND NOT EXISTS (SELECT FROM activation.challenges WHERE node_id = m.node_id AND withheld IS NOT NULL)
+	AND NOT EXISTS (SELECT FROM activation.atxs_of(m.node_id) WHERE publish_epoch = m.epoch - 1)
 UNION ALL
-SELECT 'task', node_id, 0, kind, error FROM activation.tasks AS t
+SELECT 'task', node_id, 0, kind, error, 0 FROM activation.tasks AS t
 WHERE state = 'failed' AND (ended_at > clock.now() - interval '15 min' OR kind = 'PostCheck')
 	AND kind <> 'PostHide' -- it harms no identity, and the unused copy shows the reason
 	AND NOT (kind = 'PostCheck' AND EXISTS (
 		SELECT FROM activation.tasks WHERE kind = 'PostRepair' AND node_id = t.node_id AND state = 'completed' AND ended_at > t.ended_at))
 UNION ALL
-SELECT 'lease', decode(substr(name, 10), 'hex'), 0, NULL, 'no process holds its lease' FROM activation.lease
+SELECT 'lease', decode(substr(name, 10), 'hex'), 0, NULL, 'no process holds its lease', 0 FROM activation.lease
 WHERE expires_at < clock.now() - interval '10 s' AND name LIKE 'identity/%'
 
 -- name: refusals

@@ -175,7 +175,7 @@ func (s *Server) serve(ctx context.Context, c *client) error {
 		return status.Error(codes.Unknown, err.Error())
 	}
 	if err := s.register(ctx, c, c.registration); err != nil {
-		log.Warn("post-service refused", "err", err)
+		log.Warn("post-service refused", "reason", err)
 		return status.Error(codes.Unknown, err.Error())
 	}
 	defer s.disconnect(c, c.registration)

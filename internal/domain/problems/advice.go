@@ -1,0 +1,121 @@
+package problems
+
+import (
+	"fmt"
+	"strings"
+)
+
+// The functions of this file are the Advice of problems.
+
+func adviseOnDatabase(s Setup, _ Place) string {
+	switch {
+	case s.PrivateDatabase:
+		return "The node runs its own Postgres, and starts it again by itself. If that fails, " +
+			s.log("Postgres") + " has the reason. Check the disk with the data directory, and the free memory."
+	case s.Manager == Kubernetes:
+		return "Look at the pods of Postgres with `kubectl get pods`, or ask the operator of your external server. " +
+			"The node reconnects by itself."
+	default:
+		return "Start the Postgres server that `--database` names, or repair the connection to it. The node " +
+			"reconnects by itself."
+	}
+}
+
+func adviseOnNATS(s Setup, _ Place) string {
+	switch {
+	case s.OneProcess:
+		return "The node has a built-in NATS server, so " + s.restart("NATS") + "."
+	case s.Manager == Kubernetes:
+		return "Look at the pods of NATS with `kubectl get pods`, or ask the operator of your external servers. " +
+			"The node reconnects by itself."
+	default:
+		return "Start a NATS server that `--nats` names, or repair the connection to it. The node reconnects by itself."
+	}
+}
+
+func adviseOnMissingService(s Setup, at Place) string {
+	switch {
+	case s.Manager == Kubernetes:
+		return fmt.Sprintf("Find the pod of %s with `kubectl get pods`. If it does not run, `kubectl describe pod` "+
+			"says why. Otherwise `kubectl logs` has the reason.", at.Service)
+	case s.OneProcess:
+		return fmt.Sprintf("If you start the node with `--target`, add %s to that list. Otherwise %s has the reason; "+
+			"correct it, or %s.", at.Service, s.log(at.Service), s.restart(at.Service))
+	default:
+		return fmt.Sprintf("Start a process whose `--target` includes %s. If one runs already, its log has the reason.",
+			at.Service)
+	}
+}
+
+func adviseOnStoppedPoet(s Setup, at Place) string {
+	if s.Manager == Kubernetes {
+		return adviseOnMissingService(s, at)
+	}
+	return "Start the node with its `--poet-listener` again. If it has that flag, " + s.log(at.Service) +
+		" has the reason. If you have removed the PoET on purpose, this problem ends after an epoch, or after a day."
+}
+
+func adviseOnUnableProcess(s Setup, at Place) string {
+	service, cause, _ := strings.Cut(at.Subject, ": ")
+	switch cause {
+	case "disk":
+		return fmt.Sprintf("Make the directory of %s writable again; `dmesg` on its machine shows errors of the disk. "+
+			"The process then resumes without a restart.", service)
+	case "nats":
+		return "Repair the connection of that process to NATS. It reconnects by itself."
+	case "hung":
+		return "Some work does not end, so " + s.restart(service) + ". `/healthz` of the process names that work."
+	default:
+		return ""
+	}
+}
+
+func adviseOnFullDisk(s Setup, _ Place) string {
+	switch {
+	case s.Manager == Kubernetes:
+		return "Enlarge the PersistentVolumeClaim of that pod now. Nothing needs a restart afterwards."
+	case s.OneProcess:
+		return "Free space on that disk now, or enlarge it. Delete nothing in the node's own directories. Nothing " +
+			"needs a restart afterwards."
+	default:
+		return ""
+	}
+}
+
+func adviseOnMissingWorker(s Setup, _ Place) string {
+	if s.Manager == Kubernetes {
+		return "`kubectl get smeshery` shows each StorageWorker and WorkerPool, and `kubectl describe` says why " +
+			"one has no running pod."
+	}
+	return ""
+}
+
+func adviseOnUnavailableDisk(s Setup, _ Place) string {
+	if s.Manager == Kubernetes {
+		return "`kubectl describe storageworkers` says what to do. A pod sees a disk that was mounted again only " +
+			"after `kubectl delete pod`. If the disk is dead, add another one to its StorageWorker, and drain this one."
+	}
+	return ""
+}
+
+func adviseOnClock(s Setup, _ Place) string {
+	if s.Manager == Kubernetes || s.Manager == Container {
+		return "A container has the clock of its machine, so synchronise the clocks of the machines with NTP. The " +
+			"node then continues by itself. If it has only one peer, check the clock of that peer too."
+	}
+	return ""
+}
+
+func adviseOnMissingKey(s Setup, _ Place) string {
+	if s.Manager == Kubernetes {
+		return "Restore the Secrets of these identities, or the volume of activation. To give an identity up, retire " +
+			"it before its key is removed."
+	}
+	return "Put the key files back into the directory `identities` of the data directory, and " +
+		s.restart("activation") + ". To give an identity up, export it before its key is removed."
+}
+
+func adviseOnFailingWork(s Setup, at Place) string {
+	service, _, _ := strings.Cut(at.Subject, ": ")
+	return failingResolution + " For more, see " + s.log(service) + "."
+}

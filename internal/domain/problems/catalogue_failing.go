@@ -1,0 +1,51 @@
+package problems
+
+import "strings"
+
+// failingWork has the operations whose log shows that they fail again and again. The subject of a finding is a service
+// and a message of its log. These problems need no list of causes: they cover all work that is retried.
+var failingWork = metric("process_failing_seconds").by("component", "operation")
+
+const (
+	layerServices = "consensus|state"
+	syncServices  = "gossip"
+
+	failingSummary    = "Work keeps failing in {subject}"
+	failingDiagnosis  = "The status shows the last error. The log of the service has the earlier ones."
+	failingResolution = "Correct what the error names. The work is retried, and the problem ends soon after a success."
+)
+
+// Problems of work that keeps failing.
+var (
+	LayerWorkFailing = &Problem{
+		Name: "LayerWorkFailing", Severity: Warning, Past: true,
+		Check:     exceeds(failingWork.where("component", layerServices), 0),
+		CanCause:  []string{"DutyFailed", "LayerNotProcessed", "HareOutputLost", "BeaconMissing", "NotSynced"},
+		Summary:   failingSummary,
+		Meaning:   "Consensus or state retries a part of its work without success. Layers may be lost meanwhile.",
+		Diagnosis: failingDiagnosis, Resolution: failingResolution, Advice: adviseOnFailingWork,
+	}
+	SyncFailing = &Problem{
+		Name: "SyncFailing", Severity: Warning, Past: true,
+		Check:     exceeds(failingWork.where("component", syncServices), 0),
+		CanCause:  []string{"NotSynced"},
+		Summary:   failingSummary,
+		Meaning:   "Gossip retries a part of its work without success, so the node may fall behind the network.",
+		Diagnosis: failingDiagnosis, Resolution: failingResolution, Advice: adviseOnFailingWork,
+	}
+	WorkFailing = &Problem{
+		Name: "WorkFailing", Severity: Warning, Past: true, Partial: true,
+		Check:     exceeds(failingWork.except("component", layerServices+"|"+syncServices), 0),
+		Summary:   failingSummary,
+		Meaning:   "A service retries a part of its work without success, and no other problem describes that.",
+		Diagnosis: failingDiagnosis, Resolution: failingResolution, Advice: adviseOnFailingWork,
+	}
+)
+
+// FailingOperation returns the service and the message of its log, if a finding is about work that keeps failing.
+func (f Finding) FailingOperation() (service, message string, ok bool) {
+	if f.Problem != LayerWorkFailing && f.Problem != SyncFailing && f.Problem != WorkFailing {
+		return "", "", false
+	}
+	return strings.Cut(f.Subject, ": ")
+}

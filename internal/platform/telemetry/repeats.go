@@ -1,0 +1,162 @@
+package telemetry
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
+)
+
+const (
+	// A warning or an error is written burstLines times at once, and then once in each lineInterval.
+	burstLines   = 30
+	lineInterval = 30 * time.Second
+	// keySuppressed is the number of equal messages that were not written since the last one.
+	keySuppressed = "suppressed"
+
+	// maxEvents bounds the memory. Only libraries make messages without end, and the excess shares one limit.
+	maxEvents = 1024
+	// memory is how long an event is remembered after it was last logged.
+	memory   = 15 * time.Minute
+	maxError = 500
+)
+
+// Repeats follows the warnings and errors of a process. It keeps a repeated message from flooding the log, and finds
+// the work that fails again and again: a message that keeps coming with the attribute KeyErr. So an error that a
+// stranger can cause at will is logged with KeyReason instead. Repeats is safe for concurrent use. Nil has no events.
+type Repeats struct {
+	mu     sync.Mutex
+	events map[event]*history
+}
+
+// event is a message of a service. The process itself is the service "process".
+type event struct{ service, message string }
+
+var excess = event{message: "further messages"}
+
+type history struct {
+	lines      *rate.Limiter
+	suppressed int
+	lastLogged time.Time
+	lastError  string
+	failures   streak
+}
+
+// RepeatsOf returns the repeats of a logger from NewLogger, or derived from one; nil for other loggers.
+func RepeatsOf(log *slog.Logger) *Repeats {
+	if h, ok := log.Handler().(*leveled); ok {
+		return h.repeats
+	}
+	return nil
+}
+
+type libraryKey struct{}
+
+// FromLibrary marks the context of a record that a library has made. Its errors are no failures of our work.
+func FromLibrary(ctx context.Context) context.Context {
+	return context.WithValue(ctx, libraryKey{}, true)
+}
+
+// observe notes a record, and reports whether it may be written. It then also returns how many before it were not.
+func (r *Repeats) observe(ctx context.Context, service string, record *slog.Record) (write bool, suppressed int) {
+	failure := ""
+	if ctx.Value(libraryKey{}) == nil {
+		failure = errorOf(record)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	h := r.historyOf(event{service, record.Message}, record.Time)
+	h.lastLogged = record.Time
+	if failure != "" {
+		h.lastError = failure
+		h.failures.add(record.Time)
+	}
+	if !h.lines.AllowN(record.Time, 1) {
+		h.suppressed++
+		return false, 0
+	}
+	suppressed = h.suppressed
+	h.suppressed = 0
+	return true, suppressed
+}
+
+// errorOf returns the error of a record; empty if it has none.
+func errorOf(record *slog.Record) (text string) {
+	record.Attrs(func(a slog.Attr) bool {
+		if a.Key == KeyErr && a.Value.Any() != nil {
+			text = fmt.Sprintf("%.*s", maxError, a.Value.String())
+		}
+		return text == ""
+	})
+	return text
+}
+
+// historyOf adds the event if it is new. The caller holds r.mu.
+func (r *Repeats) historyOf(e event, now time.Time) *history {
+	if r.events[e] == nil && len(r.events) >= maxEvents {
+		maps.DeleteFunc(r.events, func(_ event, h *history) bool { return now.Sub(h.lastLogged) > memory })
+	}
+	if r.events[e] == nil && len(r.events) >= maxEvents {
+		e = excess
+	}
+	if r.events[e] == nil {
+		r.events[e] = &history{lines: rate.NewLimiter(rate.Every(lineInterval), burstLines)}
+	}
+	return r.events[e]
+}
+
+// LastError returns the newest recent error that a service has logged with one of some messages; empty if there is
+// none. An empty service stands for all.
+func (r *Repeats) LastError(service string, messages ...string) (text string) {
+	if r == nil {
+		return ""
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	newest := time.Now().Add(-memory)
+	for e, h := range r.events {
+		isOfService := service == "" || e.service == service
+		isNewer := h.lastError != "" && h.lastLogged.After(newest)
+		if isOfService && isNewer && slices.Contains(messages, e.message) {
+			newest = h.lastLogged
+			text = h.lastError
+		}
+	}
+	return text
+}
+
+var failingDesc = prometheus.NewDesc("smeshery_process_failing_seconds",
+	"For how long an operation has failed again and again, by the message of its log.",
+	[]string{"component", "operation"}, nil)
+
+// Describe implements prometheus.Collector.
+func (*Repeats) Describe(ch chan<- *prometheus.Desc) { ch <- failingDesc }
+
+// Collect implements prometheus.Collector.
+func (r *Repeats) Collect(ch chan<- prometheus.Metric) {
+	if r == nil {
+		return
+	}
+	for e, lasted := range r.failing(time.Now()) {
+		ch <- prometheus.MustNewConstMetric(failingDesc, prometheus.GaugeValue, lasted.Seconds(), e.service, e.message)
+	}
+}
+
+// failing returns for how long each event has kept failing.
+func (r *Repeats) failing(now time.Time) map[event]time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	all := make(map[event]time.Duration)
+	for e, h := range r.events {
+		if lasted := h.failures.lasted(now); lasted > 0 {
+			all[e] = lasted
+		}
+	}
+	return all
+}

@@ -1,0 +1,53 @@
+package telemetry
+
+import "time"
+
+const (
+	// Failures within attemptGap are one attempt, such as those of a thousand identities in one moment.
+	attemptGap = 10 * time.Second
+	// streakAttempts is the number of failed attempts from which work keeps failing.
+	streakAttempts = 5
+	// minSilence is the least time without a failure that ends a streak.
+	minSilence = 45 * time.Second
+)
+
+// streak is a series of failures. The log has no successes, so a streak ends when its next failure is overdue. That
+// works for a retry in each second as well as for one in each layer. The zero value is a streak that has ended.
+type streak struct {
+	attempts    int
+	first, last time.Time
+	// pause is the time between the last two attempts.
+	pause time.Duration
+}
+
+func (s *streak) add(now time.Time) {
+	pause := now.Sub(s.last)
+	switch {
+	case s.hasEnded(now):
+		*s = streak{attempts: 1, first: now, last: now}
+	case pause >= attemptGap:
+		s.attempts++
+		s.last = now
+		s.pause = pause
+	}
+}
+
+func (s *streak) hasEnded(now time.Time) bool {
+	silence := now.Sub(s.last)
+	switch {
+	case s.attempts == 0, silence < 0: // the clock may have been set back
+		return true
+	case s.attempts == 1: // its pace is not known yet
+		return silence > memory
+	default:
+		return silence > max(s.pause*5/2, minSilence) // a pause may double, and has a random part
+	}
+}
+
+// lasted returns for how long the work has kept failing; 0 if it does not.
+func (s *streak) lasted(now time.Time) time.Duration {
+	if s.attempts < streakAttempts || s.hasEnded(now) {
+		return 0
+	}
+	return s.last.Sub(s.first)
+}

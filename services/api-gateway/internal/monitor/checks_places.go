@@ -1,0 +1,147 @@
+package monitor
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+)
+
+// maxNamedPlaces is how many disks, workers or directories the detail of a problem names.
+const maxNamedPlaces = 5
+
+// place is a disk, a worker or a directory with a problem.
+type place struct {
+	text string
+	// worker is the name of its storage worker. disk is set if the problem concerns only that disk of the worker.
+	worker string
+	disk   *activation.Disk
+}
+
+// raiseForPlaces raises one problem for some places, if there are any.
+func (v *FarmView) raiseForPlaces(cause *problems.Problem, places []place) {
+	if len(places) == 0 {
+		return
+	}
+	var texts []string
+	for _, at := range Window(places, 0, maxNamedPlaces) {
+		texts = append(texts, at.text)
+	}
+	found := newProblem(cause, "", strings.Join(texts, ", "))
+	found.page = "/work"
+	found.affected = len(places)
+	found.about = make(scope)
+	for _, at := range places {
+		found.about[workerKey(at.worker)] = true
+	}
+	if len(cause.CanCause) > 0 {
+		found.affects = v.dependentOn(places)
+	}
+	v.problems = append(v.problems, found)
+}
+
+// dependentOn returns the workers among some places, and the identities that have their data there or may get it there.
+func (v *FarmView) dependentOn(places []place) scope {
+	all := make(scope)
+	disks := map[string]bool{"": true} // an identity without a disk could have got one of these
+	for _, at := range places {
+		if at.disk == nil {
+			all[workerKey(at.worker)] = true
+		} else {
+			disks[at.disk.Name] = true
+		}
+	}
+	for i := range v.rows.disks {
+		if disk := &v.rows.disks[i]; all[workerKey(disk.Place.Worker)] {
+			disks[disk.Name] = true
+		}
+	}
+	for i := range v.rows.details {
+		details := &v.rows.details[i]
+		if step := v.stepOf(details.Node); step != nil && !step.Remote && disks[details.Disk] {
+			all[v.Identity(details.Node).Id] = true
+		}
+	}
+	for _, task := range v.rows.openTasks(contract.PostInit) {
+		if identity := v.Identity(task.Node); identity != nil && task.MovingTo != "" && disks[task.MovingTo] {
+			all[identity.Id] = true
+		}
+	}
+	return all
+}
+
+// unavailableDisks returns the disks whose worker reports an error, and the missing disks that an identity needs.
+func (v *FarmView) unavailableDisks() (places []place) {
+	for i, disk := range v.work.Disks {
+		if disk.Error == "" {
+			continue
+		}
+		row := &v.rows.disks[i]
+		workerReportsError := row.Status.Error != "" && v.rows.isWorkerUp(row.Seen)
+		if workerReportsError || v.isNeeded(row) {
+			text := strings.TrimSpace(disk.Place + " (" + disk.Error + ") " + disk.DrivesText())
+			places = append(places, place{text: text, worker: row.Place.Worker, disk: row})
+		}
+	}
+	return places
+}
+
+// isNeeded reports whether an identity depends on a disk. The clone of such a disk counts only if it has identities.
+func (v *FarmView) isNeeded(row *activation.Disk) bool {
+	disk := v.disks[row.Name]
+	if disk == nil || !disk.needed {
+		return false
+	}
+	return disk.row == row || row.Identities > 0
+}
+
+func (v *FarmView) lostWorkers() (places []place) {
+	for i := range v.rows.workers {
+		if worker := &v.rows.workers[i]; !v.rows.isWorkerUp(worker.Seen) {
+			name := cmp.Or(workerName(worker.Place), worker.Name)
+			text := name + " was last seen at " + worker.Seen.UTC().Format(time.DateTime) + " UTC"
+			places = append(places, place{text: text, worker: worker.Place})
+		}
+	}
+	return places
+}
+
+// refusedWorkers returns the storage workers whose disks the node does not accept, or cannot tell apart.
+func (v *FarmView) refusedWorkers() (places []place) {
+	for i := range v.rows.workers {
+		if worker := &v.rows.workers[i]; worker.Refusal != "" && v.rows.isWorkerUp(worker.Seen) {
+			places = append(places, place{text: worker.Place + " (" + worker.Refusal + ")", worker: worker.Place})
+		}
+	}
+	for _, name := range v.rows.namesInUseTwice() {
+		places = append(places, place{text: name + " (two storage workers run with this name)", worker: name})
+	}
+	return places
+}
+
+// failingDrives returns the disks whose drives fail their health check, until all their labels are on other disks.
+func (v *FarmView) failingDrives() (places []place) {
+	for _, disk := range v.work.Disks {
+		isDrained := disk.Drain != nil && disk.Drain.Done == disk.Drain.Total
+		for _, drive := range disk.Drives {
+			if drive.Failing && disk.Error == "" && !isDrained {
+				places = append(places, place{text: disk.Place + " (" + drive.Text() + ")", worker: disk.StorageWorker})
+			}
+		}
+	}
+	return places
+}
+
+// keylessDirectories returns the data of identities that have never worked on this node. An identity that has worked
+// here has the problem KeyMissing instead.
+func (v *FarmView) keylessDirectories() (places []place) {
+	for _, dataCopy := range v.copies {
+		if dataCopy.State == copyKeyless && dataCopy.IdentityName == "" {
+			places = append(places, place{text: dataCopy.Directory + " on " + dataCopy.Place})
+		}
+	}
+	return places
+}

@@ -1,0 +1,76 @@
+package monitor
+
+import (
+	"cmp"
+	"strings"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+)
+
+// problem is an entry of the catalogue that a health check has raised, with what only the status shows of it.
+type problem struct {
+	problems.Finding
+	// detail is an example, such as an identity with its error. page is the console's page with more.
+	detail, page string
+	// advice replaces the catalogue's resolution by a text with numbers.
+	advice string
+	// affected is the number of identities, disks or processes that have the problem; 0 counts as 1.
+	affected int
+
+	// The following fields are for a problem that is Partial. findings has the identities that have it. Without
+	// findings, about has the workers or PoETs that have it. affects has all whose other problems it can explain.
+	findings       []finding
+	about, affects scope
+
+	// progress rises with each new event of a problem that is Past. If it is 0, the value does.
+	progress float64
+	// reported is set if another process has found the problem, and has measured its delay.
+	reported bool
+	// due is set once the problem has lasted for its delay.
+	due bool
+}
+
+// scope is a set of ids of identities, of PoETs' addresses, and of keys of workers.
+type scope map[string]bool
+
+// workerKey keeps a worker's name apart from the other members of a scope.
+func workerKey(name string) string { return "worker " + name }
+
+// newProblem returns a problem. service is empty if the problem belongs to no single service.
+func newProblem(cause *problems.Problem, service, detail string) problem {
+	return problem{Finding: problems.Finding{Problem: cause, Place: problems.Place{Service: service}}, detail: detail}
+}
+
+// key is the same while the problem lasts: its name, a slash, and for some problems a service.
+func (p *problem) key() string {
+	if p.reported { // its service is only an example
+		return p.Name + "/"
+	}
+	return p.Name + "/" + p.Service
+}
+
+// isHidden reports whether the problem is shown only as the cause of others.
+func (p *problem) isHidden() bool { return p.reported && !p.due }
+
+// mayPass reports whether a healthy node could have the problem for as long as it has lasted.
+func (p *problem) mayPass() bool { return p.Transient && !p.due }
+
+// describe converts a problem for clients.
+func (p *problem) describe(setup problems.Setup) *pb.Problem {
+	return &pb.Problem{
+		Alert:      p.Name,
+		Critical:   p.Severity == problems.Critical,
+		Summary:    validUTF8(p.String()),
+		Meaning:    p.Meaning,
+		Resolution: validUTF8(cmp.Or(p.advice, setup.Advise(p.Finding))),
+		Detail:     plainText(p.detail),
+		Page:       p.page,
+	}
+}
+
+// codeWords are the parts of errors that only a programmer needs.
+var codeWords = strings.NewReplacer("postdata: ", "", "\n", "; ")
+
+// plainText prepares an error for a person.
+func plainText(text string) string { return validUTF8(codeWords.Replace(text)) }

@@ -1,0 +1,194 @@
+package monitor
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/domain/problems"
+	"github.com/smeshery/smeshery/internal/domain/read/activation"
+	"github.com/smeshery/smeshery/pkg/rewards"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// story shows a monitor a farm on mainnet at later and later times.
+type story struct {
+	*Monitor
+	now    time.Time
+	status *pb.Status
+	alerts []Alert
+	// reported is what activation reports.
+	reported []contract.ProblemFinding
+}
+
+func newStory() *story { return &story{Monitor: mainnetMonitor(), now: midRound} }
+
+// after returns the status after some time with some faults, in the form "cause(consequence) | notice".
+func (s *story) after(passed time.Duration, faults ...func(*farm)) string {
+	s.now = s.now.Add(passed)
+	f := farmAt(s.now)
+	for _, fault := range faults {
+		fault(f)
+	}
+	s.reports.add(s.now, contract.ActivationService, contract.ProblemReport{Findings: s.reported})
+	s.health, s.farm = f.health, newFarmView(f.farmRows)
+	s.status, s.alerts = s.Monitor.status(s.now)
+	if len(s.status.Notices) == 0 {
+		return outline(s.status.Problems)
+	}
+	return strings.TrimSpace(outline(s.status.Problems) + " | " + outline(s.status.Notices))
+}
+
+func outline(all []*pb.Problem) string {
+	var parts []string
+	for _, p := range all {
+		part := p.Alert
+		if len(p.Consequences) > 0 {
+			part += "(" + outline(p.Consequences) + ")"
+		}
+		parts = append(parts, part)
+	}
+	return strings.Join(parts, " ")
+}
+
+// onSecondDisk is the first identity of disk1.
+const onSecondDisk = 2 * perGap
+
+func lacksData(identity int) func(*farm) {
+	return func(f *farm) { f.steps[identity].Unavailable = true }
+}
+
+func missedATX(identity byte, epoch wire.EpochID) func(*farm) {
+	return func(f *farm) {
+		incident := activation.Incident{Event: activation.IncidentExpired, Node: wire.NodeID{identity}, Epoch: epoch}
+		f.incidents = append(f.incidents, incident)
+	}
+}
+
+func firstDiskFails(f *farm) { f.disks[0].Status.Error = "input/output error" }
+
+func noBlocks(f *farm) { f.health.lastBlock -= 2 * problems.BlockLag }
+
+func TestTree_CauseExplainsOnlyItsOwnIdentities(t *testing.T) {
+	s := newStory()
+	faults := []func(*farm){firstDiskFails, lacksData(0), lacksData(onSecondDisk), missedATX(0, 31)}
+	s.after(0, faults...)
+	later := s.after(time.Hour, faults...)
+	require.Regexp(t, `^DiskUnavailable\(PostDataUnavailable .*ATXMissed.*\) PostDataUnavailable$`, later)
+	require.Equal(t, "/identities/"+wire.NodeID{onSecondDisk}.String(), s.status.Problems[1].Page)
+}
+
+func TestTree_FewIdentitiesExplainNoFaultOfTheNode(t *testing.T) {
+	s := newStory()
+	s.after(0, lacksData(0), noBlocks)
+	require.Equal(t, "PostDataUnavailable NoBlocks", s.after(time.Minute, lacksData(0), noBlocks))
+
+	allLackData := func(f *farm) {
+		for i := range f.steps {
+			lacksData(i)(f)
+		}
+	}
+	require.Equal(t, "PostDataUnavailable(NoBlocks)", s.after(time.Minute, allLackData, noBlocks))
+}
+
+func TestTree_CauseComesFirstAlthoughItsDelayIsLonger(t *testing.T) {
+	s := newStory()
+	s.reported = []contract.ProblemFinding{{Problem: "PoetFailing", Subject: "http://a: refused", Pending: true}}
+	require.Empty(t, s.after(0))
+
+	s.now = gapCloses.Add(-time.Minute)
+	require.Equal(t, "PoetFailing(RegistrationMissing StepFailing)",
+		s.after(0, stuckIn(activation.StepRegister, 31, "refused")))
+	require.True(t, s.status.Problems[0].Critical, "a cause is as urgent as its consequences")
+	require.True(t, s.alerts[0].Due)
+	require.False(t, s.alerts[1].Due, "a consequence is no alert of its own")
+}
+
+func TestTree_FailingTaskIsNoMissingWorker(t *testing.T) {
+	s := newStory()
+	fullDisk := func(f *farm) { fails(&f.tasks[0]) }
+	require.Equal(t, "DataDiskFull", s.after(0, fullDisk))
+	require.Contains(t, s.status.Problems[0].Detail, "input/output error")
+}
+
+func TestTree_FailingWorkYieldsToItsOwnProblem(t *testing.T) {
+	s := newStory()
+	s.reported = []contract.ProblemFinding{
+		{Problem: "WorkFailing", Subject: "activation: ATX attempt failed; retrying", Value: 60, Error: "no data"},
+	}
+	require.Equal(t, "PostDataUnavailable", s.after(0, lacksData(0)))
+	require.Equal(t, "| WorkFailing", s.after(time.Second), "its last failures are still recent")
+	s.reported[0].Value += time.Hour.Seconds()
+	require.Equal(t, "WorkFailing", s.after(time.Hour))
+	require.Equal(t, "no data", s.status.Problems[0].Detail)
+}
+
+func TestNotices_BecomeProblemsAfterTheirDelay(t *testing.T) {
+	s := newStory()
+	noPeers := func(f *farm) { f.health.peers.Peers = 0 }
+	require.Equal(t, "| NoPeers", s.after(0, noPeers))
+	require.False(t, s.status.Notices[0].Critical)
+	require.Zero(t, exported(s.Monitor))
+	require.Equal(t, "NoPeers", s.after(problems.NoPeers.For, noPeers))
+	require.Equal(t, 1, exported(s.Monitor))
+}
+
+func TestAftermath_LastsUntilANewLoss(t *testing.T) {
+	s := newStory()
+	require.Equal(t, "PostDataUnavailable(ATXMissed)", s.after(0, lacksData(0), missedATX(0, 31)))
+	require.Equal(t, "| ATXMissed", s.after(time.Second, missedATX(0, 31)))
+	require.Equal(t, "| ATXMissed", s.after(time.Hour, missedATX(0, 31)))
+	require.Zero(t, exported(s.Monitor))
+	require.Equal(t, "ATXMissed", s.after(time.Hour, missedATX(0, 32)))
+}
+
+func TestAftermath_HidesNoOtherLoss(t *testing.T) {
+	s := newStory()
+	s.after(0, lacksData(0), missedATX(0, 31))
+	require.Equal(t, "| ATXMissed", s.after(time.Second, missedATX(0, 31)))
+	require.Equal(t, "ATXMissed", s.after(time.Second, missedATX(0, 31), missedATX(1, 31)))
+}
+
+func TestAftermath_OfThePresentEndsSoon(t *testing.T) {
+	s := newStory()
+	s.after(0, firstDiskFails, lacksData(0))
+	require.Equal(t, "| PostDataUnavailable", s.after(time.Second, lacksData(0)))
+	require.Equal(t, "PostDataUnavailable", s.after(recoveryTime, lacksData(0)))
+}
+
+func TestAftermath_RestartExcusesLostLayersButNoLostEpoch(t *testing.T) {
+	s := newStory()
+	s.aftermath.remember(s.now, newProblem(problems.ServiceStarting, contract.APIService, ""), false)
+	lostLayer := func(f *farm) { f.earnings.recentLosses = map[wire.NodeID]loss{{1}: {1, nodeDown}} }
+	require.Equal(t, "ATXMissed | EligibilitiesLost", s.after(time.Second, lostLayer, missedATX(0, 31)))
+}
+
+func TestAdvice_FitsHowTheNodeIsRun(t *testing.T) {
+	for advice, setup := range map[string]problems.Setup{
+		"journalctl": {Manager: problems.Systemd, PrivateDatabase: true, OneProcess: true},
+		"kubectl":    {Manager: problems.Kubernetes},
+		"--database": {},
+	} {
+		s := newStory()
+		s.process.Setup = setup
+		s.after(0, func(f *farm) { f.health.databaseErr = io.EOF })
+		require.Contains(t, s.status.Problems[0].Resolution, advice)
+	}
+}
+
+func TestCost_CountsOnlyTheIdentitiesConcerned(t *testing.T) {
+	v := newFarmView(healthy())
+	for _, identity := range v.identities {
+		identity.Income = []*pb.Income{
+			{Epoch: 29, Lost: 7 * rewards.SMH}, {Epoch: 30, Expected: 9 * rewards.SMH, Lost: rewards.SMH},
+		}
+	}
+	ofOne := mergeFindings(problems.PostDataUnavailable, []finding{{identity: v.identities[0]}})
+	require.Regexp(t, `about 10\S* SMH in each epoch, from 1 identity; 1\S* SMH`, v.costOf([]problem{ofOne}, 30))
+	require.Regexp(t, `about 20\S* SMH`, v.costOf([]problem{newProblem(problems.NoPeers, "", "")}, 30))
+}
