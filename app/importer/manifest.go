@@ -53,9 +53,10 @@ type (
 		Spec       json.RawMessage   `json:"spec,omitempty"`
 	}
 	metadata struct {
-		Name      string            `json:"name"`
-		Namespace string            `json:"namespace,omitempty"`
-		Labels    map[string]string `json:"labels"`
+		Name        string            `json:"name"`
+		Namespace   string            `json:"namespace,omitempty"`
+		Labels      map[string]string `json:"labels"`
+		Annotations map[string]string `json:"annotations,omitempty"`
 	}
 	identitySpec struct {
 		Release     string `json:"release"`
@@ -83,9 +84,13 @@ func (m *Manifest) Encode() ([]byte, error) {
 }
 
 func (m *Manifest) object(version, kind, namespace, name string, spec any) object {
-	o := object{APIVersion: version, Kind: kind, Metadata: metadata{name, namespace, map[string]string{
-		LabelImport: m.Name,
-	}}}
+	o := object{APIVersion: version, Kind: kind, Metadata: metadata{
+		Name: name, Namespace: namespace, Labels: map[string]string{LabelImport: m.Name},
+	}}
+	// Only the operator's resources can be deleted without a loss.
+	if version != operatorAPI {
+		o.Metadata.Annotations = keyfile.KeepAnnotations()
+	}
 	if spec != nil {
 		o.Spec, _ = json.Marshal(spec) // it has only texts and numbers
 	}

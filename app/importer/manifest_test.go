@@ -1,12 +1,15 @@
 package importer_test
 
 import (
+	"encoding/json"
+	"maps"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/app/importer"
+	"github.com/smeshery/smeshery/internal/domain/keyfile"
 	"github.com/smeshery/smeshery/internal/domain/schedule"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -34,6 +37,28 @@ func TestPack_KeepsScheduleAndSize(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "phase-50s", p.Schedule)
 	require.EqualValues(t, 2, p.Units, "its data has shrunk since the initial proof")
+}
+
+func TestManifest_MarksWhatMustBeKept(t *testing.T) {
+	raw, err := (&importer.Manifest{
+		Storage:    &importer.Storage{Disks: []importer.Disk{{Name: "d1"}}},
+		Identities: []importer.Packed{{Name: "a", Key: signing.NewKey([32]byte{1})}},
+	}).Encode()
+	require.NoError(t, err)
+	var list struct {
+		Items []struct {
+			Kind     string
+			Metadata struct{ Annotations map[string]string }
+		}
+	}
+	require.NoError(t, json.Unmarshal(raw, &list))
+	var kept []string
+	for _, item := range list.Items {
+		if maps.Equal(item.Metadata.Annotations, keyfile.KeepAnnotations()) {
+			kept = append(kept, item.Kind)
+		}
+	}
+	require.Equal(t, []string{"PersistentVolume", "PersistentVolumeClaim", "Secret", "Secret"}, kept)
 }
 
 func FuzzUnpack(f *testing.F) {
