@@ -11,7 +11,7 @@ import (
 
 // config has the flags, which the chart sets.
 type config struct {
-	namespace, keyNamespace, release, transferSecret, listener string
+	namespace, keyNamespace, release, namePrefix, transferSecret, listener string
 
 	node         node.Node
 	certificates []string
@@ -26,7 +26,9 @@ func parseFlags() (*config, error) {
 		{&c.namespace, "namespace", "namespace of the node and its resources"},
 		{&c.keyNamespace, "key-namespace", "namespace of the identities' Secrets, and of no others"},
 		{&c.release, "release", "spec.release of the resources to reconcile"},
+		{&c.namePrefix, "name-prefix", "start of the names of the chart's objects"},
 		{&c.node.Address, "api", "address of the node's private API, as HOST:PORT"},
+		{&c.node.ServerName, "api-server-name", "host name for which the node's certificate must be valid"},
 		{&c.node.Certificates.CA, "ca-cert", "file with the authority of the node's certificate"},
 		{&c.node.Certificates.Cert, "cert", "file with the operator's certificate"},
 		{&c.node.Certificates.Key, "key", "file with its key"},

@@ -53,6 +53,7 @@ func run(ctx context.Context, cfg *config) error {
 	c := &cluster.Client{
 		Client: m.GetClient(), Events: m.GetEventRecorder("smeshery-operator"),
 		Namespace: cfg.namespace, KeyNamespace: cfg.keyNamespace, Release: api.Release(cfg.release),
+		NamePrefix: cfg.namePrefix,
 	}
 	err = errors.Join(
 		identity.Register(m, c, n, keyfile.TransferSecret(cfg.transferSecret)),
@@ -81,7 +82,7 @@ func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {
 	}
 	api.AddToScheme(scheme.Scheme)
 	return ctrl.NewManager(rest, ctrl.Options{
-		LeaderElection: true, LeaderElectionID: cfg.release + "-operator",
+		LeaderElection: true, LeaderElectionID: cfg.namePrefix + "-operator",
 		LeaderElectionNamespace: cfg.namespace, LeaderElectionReleaseOnCancel: true,
 		Cache: cache.Options{
 			DefaultNamespaces: map[string]cache.Config{cfg.namespace: {}}, DefaultTransform: cluster.Trim,

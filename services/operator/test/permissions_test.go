@@ -56,8 +56,7 @@ func testPods(t *testing.T, w *world, operator client.Client) {
 	create := func(change func(*corev1.Pod)) error {
 		own := template.Template.DeepCopy()
 		pod := &corev1.Pod{ObjectMeta: named("a-worker"), Spec: own.Spec}
-		// The test's API server lacks the admission plugin that sets the default account.
-		pod.Labels, pod.Spec.ServiceAccountName = own.Labels, "default"
+		pod.Labels = own.Labels
 		change(pod)
 		return operator.Create(t.Context(), pod, client.DryRunAll)
 	}
@@ -87,6 +86,7 @@ func testPods(t *testing.T, w *world, operator client.Client) {
 			project(corev1.VolumeProjection{Secret: &corev1.SecretProjection{
 				LocalObjectReference: logins, Items: []corev1.KeyToPath{{Key: "seed", Path: "seed"}},
 			}}),
+			mount(corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: logins}}),
 			project(corev1.VolumeProjection{ServiceAccountToken: &corev1.ServiceAccountTokenProjection{Path: "a"}}),
 		},
 		"no variables from Secrets": {

@@ -3,7 +3,10 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     controller-gen.kubebuilder.io/version: v0.22.0
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
   name: identitysets.smeshery.io
 spec:
   group: smeshery.io
@@ -95,7 +98,7 @@ spec:
               release:
                 description: Release is the name of the Helm release in this namespace
                   whose node and operator are used.
-                maxLength: 24
+                maxLength: 53
                 minLength: 1
                 type: string
                 x-kubernetes-validations:

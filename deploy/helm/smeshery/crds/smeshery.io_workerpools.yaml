@@ -3,7 +3,10 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     controller-gen.kubebuilder.io/version: v0.22.0
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
   name: workerpools.smeshery.io
 spec:
   group: smeshery.io
@@ -90,8 +93,8 @@ spec:
                     type: object
                   resources:
                     description: |-
-                      The default requests half a core and 3 GiB, which has room for the dataset of RandomX, and for a GPU
-                      worker 1 GiB.
+                      The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
+                      for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here.
                     properties:
                       claims:
                         description: |-
@@ -200,8 +203,8 @@ spec:
                     type: object
                   resources:
                     description: |-
-                      The default requests half a core and 3 GiB, which has room for the dataset of RandomX, and for a GPU
-                      worker 1 GiB.
+                      The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
+                      for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here.
                     properties:
                       claims:
                         description: |-
@@ -318,7 +321,7 @@ spec:
               release:
                 description: Release is the name of the Helm release in this namespace
                   whose node and operator are used.
-                maxLength: 24
+                maxLength: 53
                 minLength: 1
                 type: string
                 x-kubernetes-validations:
@@ -393,11 +396,11 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               gpuWorkers:
-                description: GPU workers that are ready.
+                description: GPU workers that run.
                 format: int32
                 type: integer
               k2powWorkers:
-                description: k2pow workers that are ready.
+                description: k2pow workers that run.
                 format: int32
                 type: integer
               kubernetesNodes:

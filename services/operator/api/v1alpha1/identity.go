@@ -14,6 +14,9 @@ import (
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:categories=smeshery
+// +kubebuilder:metadata:annotations="helm.sh/resource-policy=keep"
+// +kubebuilder:metadata:annotations="argocd.argoproj.io/sync-options=Prune=false,Delete=false"
+// +kubebuilder:metadata:annotations="kustomize.toolkit.fluxcd.io/prune=disabled"
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 56",message="the name must have at most 56 characters"
 // +kubebuilder:printcolumn:name=State,type=string,JSONPath=.status.state
 // +kubebuilder:printcolumn:name=Signing,type=string,JSONPath=.status.signing
@@ -24,7 +27,7 @@ import (
 // +kubebuilder:printcolumn:name=Epoch,type=integer,JSONPath=.status.epoch
 // +kubebuilder:printcolumn:name=Weight,type=integer,JSONPath=.status.weight
 // +kubebuilder:printcolumn:name=Deadline,type=string,JSONPath=.status.deadline
-// +kubebuilder:printcolumn:name=Reward,type=date,JSONPath=.status.lastReward.time
+// +kubebuilder:printcolumn:name=Last-Reward,type=date,JSONPath=.status.lastReward.time
 // +kubebuilder:printcolumn:name=Units,type=integer,JSONPath=.status.units,priority=1
 // +kubebuilder:printcolumn:name=Disk,type=string,JSONPath=.status.disk,priority=1
 // +kubebuilder:printcolumn:name=Schedule,type=string,JSONPath=.status.schedule,priority=1
@@ -40,7 +43,7 @@ type Identity struct {
 // Release is the name of the Helm release in this namespace whose node and operator are used.
 //
 // +kubebuilder:validation:MinLength=1
-// +kubebuilder:validation:MaxLength=24
+// +kubebuilder:validation:MaxLength=53
 // +kubebuilder:validation:XValidation:rule="self == oldSelf",message="the release cannot be changed"
 type Release string
 

@@ -12,6 +12,9 @@ import (
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:categories=smeshery
+// +kubebuilder:metadata:annotations="helm.sh/resource-policy=keep"
+// +kubebuilder:metadata:annotations="argocd.argoproj.io/sync-options=Prune=false,Delete=false"
+// +kubebuilder:metadata:annotations="kustomize.toolkit.fluxcd.io/prune=disabled"
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name must have at most 40 characters"
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name=Kubernetes-Nodes,type=integer,JSONPath=.status.kubernetesNodes
@@ -44,8 +47,8 @@ type WorkerPoolSpec struct {
 type Scheduling struct {
 	NodeSelector map[string]string   `json:"nodeSelector,omitempty"`
 	Tolerations  []corev1.Toleration `json:"tolerations,omitempty"`
-	// The default requests half a core and 3 GiB, which has room for the dataset of RandomX, and for a GPU
-	// worker 1 GiB.
+	// The default is the chart's. It requests half a core and 3 GiB, which has room for the dataset of RandomX, and
+	// for a GPU worker 1 GiB. The chart's limits still apply to what has no limit here.
 	Resources        *corev1.ResourceRequirements `json:"resources,omitempty"`
 	RuntimeClassName *string                      `json:"runtimeClassName,omitempty"`
 }
@@ -82,11 +85,11 @@ type K2PowWorkers struct {
 type WorkerPoolStatus struct {
 	// Kubernetes nodes on which GPU workers can run.
 	KubernetesNodes int32 `json:"kubernetesNodes"`
-	// GPU workers that are ready.
+	// GPU workers that run.
 	GPUWorkers int32 `json:"gpuWorkers"`
 	// The PoST data that the running storage workers still have to write.
 	ToInitialize resource.Quantity `json:"toInitialize,omitempty"`
-	// k2pow workers that are ready.
+	// k2pow workers that run.
 	K2PowWorkers int32 `json:"k2powWorkers"`
 	// The start of the first cycle gap in which an identity has to prove.
 	NextGap *metav1.Time `json:"nextGap,omitempty"`

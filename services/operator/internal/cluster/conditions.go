@@ -85,6 +85,8 @@ type Client struct {
 	// KeyNamespace has the identities' Secrets. The operator has no access to any others.
 	KeyNamespace string
 	Release      api.Release
+	// NamePrefix begins the names of the chart's objects. By default it is the name of the release.
+	NamePrefix string
 }
 
 // Key returns the object key of an object in the namespace.

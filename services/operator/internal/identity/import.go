@@ -101,7 +101,7 @@ func (k *keyImport) generate(ctx context.Context) error {
 		ObjectMeta: unownedMeta(k.identity, k.SecretKey(k.identity.KeySecret())), Immutable: new(true),
 		Data: map[string][]byte{api.KeyEntry: keyfile.Format(key)},
 	}
-	secret.Annotations = map[string]string{api.MovedTo: reply.Ticket}
+	secret.Annotations[api.MovedTo] = reply.Ticket
 	if err := k.Create(ctx, secret); err != nil {
 		return fmt.Errorf("store key: %w", err)
 	}

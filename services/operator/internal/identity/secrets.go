@@ -26,6 +26,7 @@ var (
 func unownedMeta(i *api.Identity, key client.ObjectKey) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Namespace: key.Namespace, Name: key.Name, Labels: map[string]string{api.LabelIdentity: i.Name},
+		Annotations: keyfile.KeepAnnotations(),
 	}
 }
 

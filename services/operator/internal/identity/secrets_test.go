@@ -22,6 +22,7 @@ func TestLabelKeySecret_ReadsOnlyAChangedSecret(t *testing.T) {
 		ObjectMeta: unownedMeta(i, r.SecretKey(i.KeySecret())),
 		Data:       map[string][]byte{api.KeyEntry: keyfile.Format(key)},
 	}
+	require.Equal(t, keyfile.KeepAnnotations(), secret.Annotations)
 	require.NoError(t, c.Create(t.Context(), secret))
 	require.NoError(t, r.labelKeySecret(t.Context(), i))
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"sync/atomic"
 	"time"
 
@@ -18,8 +17,10 @@ import (
 
 // Node is safe for concurrent use.
 type Node struct {
-	// Address is the address of the private API, as HOST:PORT. Its certificate must be for HOST.
+	// Address is the address of the private API, as HOST:PORT.
 	Address string
+	// ServerName is the host name for which its certificate must be valid.
+	ServerName string
 	// Certificates are read for each connection, so that a renewal needs no restart.
 	Certificates mtls.Files
 	// Interval is the pause before a new connection, and before controllers check the node again.
@@ -68,11 +69,7 @@ func (n *Node) Ping(ctx context.Context) error {
 }
 
 func (n *Node) dial() (*grpc.ClientConn, error) {
-	host, _, err := net.SplitHostPort(n.Address)
-	if err != nil {
-		return nil, err
-	}
-	config, err := n.Certificates.LoadClient(host)
+	config, err := n.Certificates.LoadClient(n.ServerName)
 	if err != nil {
 		return nil, fmt.Errorf("the operator's certificate: %w", err)
 	}

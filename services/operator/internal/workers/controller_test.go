@@ -40,7 +40,7 @@ func newWorld(t *testing.T, k kind, resource client.Object, others ...client.Obj
 	api.AddToScheme(scheme)
 	for _, role := range []string{roleStorage, roleGPU, roleK2Pow} {
 		others = append(others, &corev1.PodTemplate{
-			ObjectMeta: named("node-" + role + "-workers"),
+			ObjectMeta: named("prefix-" + role + "-workers"),
 			Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 				SecurityContext: &corev1.PodSecurityContext{RunAsNonRoot: new(true)},
 				Containers: []corev1.Container{
@@ -56,7 +56,7 @@ func newWorld(t *testing.T, k kind, resource client.Object, others ...client.Obj
 	w.reconciler = &reconciler{kind: k, Client: &cluster.Client{
 		Client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(append(others, resource)...).
 			WithStatusSubresource(resource).WithInterceptorFuncs(interceptor.Funcs{Create: create}).Build(),
-		Events: new(events.FakeRecorder), Namespace: "farm", Release: "node",
+		Events: new(events.FakeRecorder), Namespace: "farm", Release: "node", NamePrefix: "prefix",
 	}}
 	return w
 }

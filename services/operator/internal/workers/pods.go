@@ -1,6 +1,7 @@
 package workers
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -17,7 +18,7 @@ import (
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 )
 
-// Values of api.LabelRole. The chart has the PodTemplate RELEASE-ROLE-workers for each of the first three.
+// Values of api.LabelRole. The chart has the PodTemplate PREFIX-ROLE-workers for each of the first three.
 const (
 	roleStorage = "storage"
 	roleGPU     = "gpu"
@@ -41,7 +42,7 @@ func hash(parts ...any) string {
 // template returns a pod of a role, with a resource's settings.
 func (p *pass) template(ctx context.Context, role string, s *api.Scheduling) (*corev1.Pod, error) {
 	var from corev1.PodTemplate
-	if err := p.Get(ctx, p.Key(fmt.Sprintf("%s-%s-workers", p.Release, role)), &from); err != nil {
+	if err := p.Get(ctx, p.Key(fmt.Sprintf("%s-%s-workers", p.NamePrefix, role)), &from); err != nil {
 		return nil, fmt.Errorf("%w; helm upgrade restores it", err)
 	}
 	t := &from.Template
@@ -54,10 +55,11 @@ func (p *pass) template(ctx context.Context, role string, s *api.Scheduling) (*c
 	}}
 	pod.Spec.NodeSelector = labels.Merge(pod.Spec.NodeSelector, s.NodeSelector)
 	pod.Spec.Tolerations = append(pod.Spec.Tolerations, s.Tolerations...)
-	pod.Spec.RuntimeClassName = s.RuntimeClassName
-	pod.Spec.Affinity = new(corev1.Affinity)
+	pod.Spec.RuntimeClassName = cmp.Or(s.RuntimeClassName, pod.Spec.RuntimeClassName)
+	pod.Spec.Affinity = cmp.Or(pod.Spec.Affinity, new(corev1.Affinity))
 	if s.Resources != nil {
-		pod.Spec.Containers[0].Resources = *s.Resources
+		c := &pod.Spec.Containers[0]
+		c.Resources = withLimitsOf(c.Resources, s.Resources)
 	}
 	return pod, nil
 }
@@ -67,20 +69,26 @@ func withRevision(pod *corev1.Pod) *corev1.Pod {
 	return pod
 }
 
-// oneShotPod returns a pod that runs one command where a worker would run, and then ends. Its volumes are empty, so it
-// has none of the worker's credentials.
+// oneShotPod returns a pod that runs one command where a worker could run, and then ends. It has none of the worker's
+// credentials, which are in a projected volume, and no other containers, which might never end.
 func oneShotPod(worker *corev1.Pod, name, role string, command ...string) *corev1.Pod {
 	pod := worker.DeepCopy()
 	pod.Name = name
 	pod.Labels[api.LabelRole] = role
 	pod.Spec.RestartPolicy = corev1.RestartPolicyNever
-	for n := range pod.Spec.Volumes {
-		pod.Spec.Volumes[n].VolumeSource = corev1.VolumeSource{EmptyDir: new(corev1.EmptyDirVolumeSource)}
+	// The rules that keep workers apart would keep this pod away from the place that it tests.
+	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: pod.Spec.Affinity.NodeAffinity}
+	pod.Spec.TopologySpreadConstraints = nil
+	for n, volume := range pod.Spec.Volumes {
+		if volume.Projected != nil {
+			pod.Spec.Volumes[n].VolumeSource = corev1.VolumeSource{EmptyDir: new(corev1.EmptyDirVolumeSource)}
+		}
 	}
+	pod.Spec.Containers = pod.Spec.Containers[:1]
 	c := &pod.Spec.Containers[0]
 	c.Command = command
 	c.Args = nil
-	c.Resources = corev1.ResourceRequirements{Limits: deviceResources(pod)}
+	c.Resources = oneShotResources(worker)
 	c.Ports = nil
 	c.StartupProbe = nil
 	c.LivenessProbe = nil

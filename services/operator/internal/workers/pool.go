@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/smeshery/smeshery/pkg/post"
@@ -58,9 +58,10 @@ func (p *poolPass) runGPUWorkers(ctx context.Context) error {
 	}
 	c := &base.Spec.Containers[0]
 	c.Image = cmp.Or(spec.Image, c.Image)
-	base.Spec.Affinity.NodeAffinity = p.withDevice()
+	allowed := nodeaffinity.GetRequiredNodeAffinity(base)
+	requireOfKubernetesNode(base, p.withDevice())
 	base = withRevision(onePerKubernetesNode(base))
-	room, noDevices := p.findDevices(ctx, base)
+	room, noDevices := p.findDevices(ctx, base, allowed)
 	labels := p.snapshot.Work.GetLabelsToInitialize()
 	needed := int(min((labels+labelsPerWorker-1)/labelsPerWorker, uint64(spec.MaxWorkers)))
 	workers := demand{needed: needed, room: room, most: int(spec.MaxWorkers)}
@@ -107,23 +108,14 @@ func (p *poolPass) nextGap() (opens time.Time) {
 // onePerKubernetesNode allows one such pod on a Kubernetes node, unless a device plugin prevents that two share a
 // device.
 func onePerKubernetesNode(pod *corev1.Pod) *corev1.Pod {
-	if len(deviceResources(pod)) == 0 {
-		pod.Spec.Affinity.PodAntiAffinity = &corev1.PodAntiAffinity{
-			RequiredDuringSchedulingIgnoredDuringExecution: sameKubernetesNode(pod),
-		}
+	if len(deviceResources(pod)) > 0 {
+		return pod
 	}
+	rules := cmp.Or(pod.Spec.Affinity.PodAntiAffinity, new(corev1.PodAntiAffinity))
+	rules.RequiredDuringSchedulingIgnoredDuringExecution = append(
+		rules.RequiredDuringSchedulingIgnoredDuringExecution, sameKubernetesNode(pod)...)
+	pod.Spec.Affinity.PodAntiAffinity = rules
 	return pod
-}
-
-// deviceResources returns the resources of device plugins that a pod needs.
-func deviceResources(pod *corev1.Pod) corev1.ResourceList {
-	found := make(corev1.ResourceList)
-	for name, amount := range pod.Spec.Containers[0].Resources.Limits {
-		if strings.Contains(string(name), "/") {
-			found[name] = amount
-		}
-	}
-	return found
 }
 
 // demand is in workers: how many there is work for, how many the Kubernetes nodes have room for, and the limit.
@@ -146,9 +138,9 @@ func (d demand) keeps(pod *corev1.Pod, have podCount) bool {
 	return d.needsMore(have)
 }
 
-// scale keeps and creates pods like base until the demand is met, and counts the ready pods. It returns a problem if a
+// scale keeps and creates pods like base until the demand is met, and counts those that run. It returns a problem if a
 // worker fails, or if no worker has found a Kubernetes node.
-func (p *poolPass) scale(ctx context.Context, base *corev1.Pod, d demand, readyWorkers *int32) (problem error) {
+func (p *poolPass) scale(ctx context.Context, base *corev1.Pod, d demand, running *int32) (problem error) {
 	if d.needed == 0 {
 		return nil
 	}
@@ -165,11 +157,12 @@ func (p *poolPass) scale(ctx context.Context, base *corev1.Pod, d demand, readyW
 		}
 		if failure := p.failure(pod); failure != nil {
 			problem = cmp.Or(problem, failure)
-		} else {
-			have.working++
+			continue
 		}
-		if ready(pod) {
-			*readyWorkers++
+		have.working++
+		// A worker can finish a small task before the kubelet has probed whether it is ready.
+		if pod.Status.Phase == corev1.PodRunning {
+			*running++
 		}
 	}
 	p.createWorkers(ctx, base, d, have, existing)

@@ -40,6 +40,8 @@ func TestPool_GPUWorkersFollowTheWork(t *testing.T) {
 	expect(api.Ready, 1, 1)
 
 	w.report(w.pods(roleGPU)[0], corev1.PodRunning, corev1.PodReady, false)
+	expect(api.Ready, 1, 1)
+	require.EqualValues(t, 1, pool.Status.GPUWorkers, "it works before it is ready")
 	w.now = w.now.Add(startTimeout + time.Second)
 	expect("WorkerFailed", 1, 2)
 	w.start(roleGPU)

@@ -15,7 +15,7 @@ import (
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
@@ -46,11 +46,25 @@ func (p *poolPass) numericLabel(m *corev1.Node, label string) int64 {
 func (p *poolPass) minMemory() int64 { return max(1, p.pool.Spec.GPU.MinMemory.Value()>>20) }
 
 // withDevice selects the Kubernetes nodes on which the probe has found devices with enough memory.
-func (p *poolPass) withDevice() *corev1.NodeAffinity {
-	return affinity(corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{{
+func (p *poolPass) withDevice() corev1.NodeSelectorRequirement {
+	return corev1.NodeSelectorRequirement{
 		Key: p.nodeLabel(labelMemory), Operator: corev1.NodeSelectorOpGt,
 		Values: []string{strconv.FormatInt(p.minMemory()-1, 10)},
-	}}})
+	}
+}
+
+// requireOfKubernetesNode adds a requirement to the node affinity that the chart has given to a pod. The terms of that
+// affinity are alternatives, so each of them gets it.
+func requireOfKubernetesNode(pod *corev1.Pod, requirement corev1.NodeSelectorRequirement) {
+	rules := cmp.Or(pod.Spec.Affinity.NodeAffinity, new(corev1.NodeAffinity))
+	anywhere := &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{}}}
+	required := cmp.Or(rules.RequiredDuringSchedulingIgnoredDuringExecution, anywhere)
+	for n := range required.NodeSelectorTerms {
+		term := &required.NodeSelectorTerms[n]
+		term.MatchExpressions = append(term.MatchExpressions, requirement)
+	}
+	rules.RequiredDuringSchedulingIgnoredDuringExecution = required
+	pod.Spec.Affinity.NodeAffinity = rules
 }
 
 func affinity(term corev1.NodeSelectorTerm) *corev1.NodeAffinity {
@@ -61,9 +75,11 @@ func affinity(term corev1.NodeSelectorTerm) *corev1.NodeAffinity {
 	}
 }
 
-// findDevices probes and counts the Kubernetes nodes. It returns for how many workers they have devices, and a problem
-// if they have none.
-func (p *poolPass) findDevices(ctx context.Context, base *corev1.Pod) (room int, err error) {
+// findDevices probes and counts the allowed Kubernetes nodes. It returns for how many workers they have devices, and a
+// problem if they have none.
+func (p *poolPass) findDevices(
+	ctx context.Context, base *corev1.Pod, allowed nodeaffinity.RequiredNodeAffinity,
+) (room int, err error) {
 	var all corev1.NodeList
 	if err := p.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
 		return 0, err
@@ -72,7 +88,8 @@ func (p *poolPass) findDevices(ctx context.Context, base *corev1.Pod) (room int,
 	var probing error
 	for n := range all.Items {
 		kubeNode := &all.Items[n]
-		if !fits(base, kubeNode) {
+		isAllowed, _ := allowed.Match(kubeNode) // an invalid term matches nothing, as in the scheduler
+		if !isAllowed || !fits(base, kubeNode) {
 			continue
 		}
 		candidates++
@@ -108,7 +125,7 @@ func workerSlots(pod *corev1.Pod, m *corev1.Node) int {
 	return int(slices.Min(counts))
 }
 
-// fits reports whether the pod could run on the Kubernetes node, if that was idle and had the device.
+// fits reports whether the resources and the taints of the Kubernetes node would let the pod run, if it was idle.
 func fits(pod *corev1.Pod, kubeNode *corev1.Node) bool {
 	for _, needs := range []corev1.ResourceList{pod.Spec.Containers[0].Resources.Requests, deviceResources(pod)} {
 		for name, amount := range needs {
@@ -124,7 +141,7 @@ func fits(pod *corev1.Pod, kubeNode *corev1.Node) bool {
 			return false
 		}
 	}
-	return labels.ValidatedSetSelector(pod.Spec.NodeSelector).Matches(labels.Set(kubeNode.Labels))
+	return true
 }
 
 // probeKubernetesNode runs a probe, and stores its result in the labels of a Kubernetes node. It probes again after a

@@ -82,13 +82,14 @@ func (p *storagePass) base(ctx context.Context) (*corev1.Pod, error) {
 		return w.Spec.Release == p.Release && w.Spec.GPU != nil
 	})
 	if hasGPUPool {
-		c.Args = append(c.Args, fmt.Sprintf("--gpu-workers=%s-gpu-workers", p.Release))
+		c.Args = append(c.Args, fmt.Sprintf("--gpu-workers=%s-gpu-workers", p.NamePrefix))
 	}
 	security.RunAsUser = spec.User
 	security.RunAsGroup = spec.Group
 	if spec.User != nil && *spec.User == 0 {
 		// Without it, root could read only its own files. It is the narrowest one that Pod Security "baseline" permits.
 		security.RunAsNonRoot = new(false)
+		c.SecurityContext.Capabilities = cmp.Or(c.SecurityContext.Capabilities, new(corev1.Capabilities))
 		c.SecurityContext.Capabilities.Add = []corev1.Capability{"DAC_OVERRIDE"}
 	}
 	return pod, nil

@@ -160,10 +160,10 @@ func TestStorageWorker_UpgradeWaitsForProofs(t *testing.T) {
 	w.snapshot.Identities, w.snapshot.Status = nil, withoutNATS()
 	w.report(w.pods(roleStorage)[0], corev1.PodRunning, corev1.PodReady, false)
 	w.run("NodeUnavailable", roleStorage)
-	require.NotContains(t, w.pods(roleStorage)[0].Spec.Containers[0].Args, "--gpu-workers=node-gpu-workers")
+	require.NotContains(t, w.pods(roleStorage)[0].Spec.Containers[0].Args, "--gpu-workers=prefix-gpu-workers")
 	w.snapshot.Status = nil
 	w.run("Starting", roleStorage)
-	require.Contains(t, w.pods(roleStorage)[0].Spec.Containers[0].Args, "--gpu-workers=node-gpu-workers")
+	require.Contains(t, w.pods(roleStorage)[0].Spec.Containers[0].Args, "--gpu-workers=prefix-gpu-workers")
 
 	w.start(roleStorage)
 	w.snapshot.Identities, s.Spec.User = proving, new(int64(0))
