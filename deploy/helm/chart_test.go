@@ -17,10 +17,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	"github.com/smeshery/smeshery/pkg/network"
 )
@@ -32,6 +34,7 @@ func TestChart_Installations(t *testing.T) {
 			checkSettings(t, m)
 			checkPods(t, m)
 			checkPorts(t, m)
+			checkKept(t, m)
 		})
 	}
 }
@@ -73,7 +76,7 @@ func checkPods(t *testing.T, m manifests) {
 		yields := strings.HasPrefix(name, "post-worker") || name == "gpu-workers" || name == "k2pow-workers"
 		require.Equal(t, yields, pod["priorityClassName"] == nil, name)
 		require.Equal(t, strings.HasSuffix(name, "-workers"), pod.at("securityContext", "fsGroup") == nil, name)
-		for _, c := range slices.Concat(pod.list("initContainers"), pod.list("containers")) {
+		for _, c := range pod.containers() {
 			require.Equal(t, true, c.at("securityContext", "readOnlyRootFilesystem"), name)
 			require.NotNil(t, c.at("resources", "requests", "memory"), name)
 		}
@@ -169,7 +172,8 @@ func TestChart_OperatorReachesOnlyThePrivateAPI(t *testing.T) {
 	require.NotContains(t, gateway, "key-transfer", "it could read keys")
 	require.NoError(t, verify(t, m, operator, gateway["operators-ca.crt"], "", x509.ExtKeyUsageClientAuth))
 	require.NoError(t, verify(t, m, gateway, operator["ca.crt"], "n-private-api", x509.ExtKeyUsageServerAuth))
-	require.Contains(t, m.pods()["operator"].list("containers")[0]["args"], "--api=n-private-api:9093")
+	require.Subset(t, m.pods()["operator"].list("containers")[0]["args"],
+		[]any{"--api=n-private-api.default.svc:9093", "--api-server-name=n-private-api"})
 	require.Equal(t, 9093, m["Service/n-private-api"].list("spec", "ports")[0]["port"])
 
 	clients := make(map[any]any)
@@ -192,7 +196,6 @@ func TestChart_OperatorReadsOnlyItsOwnSecrets(t *testing.T) {
 		}
 	}
 	require.Equal(t, []any{"default-n-keys"}, namespaces)
-	require.Equal(t, "keep", m["Namespace/default-n-keys"].at("metadata", "annotations", "helm.sh/resource-policy"))
 	require.Equal(t, map[string]string{
 		"a/tls.crt": "tls.crt", "b/ca.crt": "ca.crt",
 		"key-transfer": "key-transfer", "ca.crt": "api-ca.crt", "tls.crt": "operator.crt", "tls.key": "operator.key",
@@ -351,6 +354,8 @@ func TestChart_StorageWorkersUseK2PowWorkers(t *testing.T) {
 
 func TestChart_RefusesWrongValues(t *testing.T) {
 	for values, expected := range map[string]string{
+		"network=":                              "set network: mainnet",
+		"fullnameOverride=7up":                  "expected a letter",
 		"mode=double":                           "split",
 		"config.genesis.genesis-time=tomorrow":  "expected a time",
 		"coinbase=":                             "smeshery wallet create",
@@ -384,12 +389,14 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		"networkServices.keySecret=a,networkServices.certifier.enabled=true":                        "post_cfg",
 		"networkServices.keySecret=a,networkServices.bootnodes.instances.a.advertise=/dns4/a/p2p/b": "peer id",
 
+		"coinbase=,mode=split,operator.enabled=true,identities.count=0":           "the operator requires it",
+		"mode=split,operator.enabled=true,serviceAccount.name=n-operator":         "must differ",
+		"podDisruptionBudget.minAvailable=1,podDisruptionBudget.maxUnavailable=1": "exclude each other",
+
 		"certificateSecret=a,privateAPI.caSecret=b,postServices.caSecret=b":          "must differ",
 		"mode=split,operator.enabled=true,certificateSecret=a,privateAPI.caSecret=b": "operator.certificateSecret",
 	} {
-		out, err := template("smeshery", "--set "+values).CombinedOutput()
-		require.Error(t, err, values)
-		require.Contains(t, string(out), expected, values)
+		require.Contains(t, refusal(t, "--set "+values), expected, values)
 	}
 }
 
@@ -412,15 +419,37 @@ func TestChart_RefusesUnitsThatTheNetworkDoes(t *testing.T) {
 	}
 }
 
-func TestChart_ValuesAreDocumentedAndUsed(t *testing.T) {
-	files, err := filepath.Glob("smeshery/templates/*")
-	require.NoError(t, err)
-	var templates []byte
-	for _, f := range files {
-		raw, err := os.ReadFile(f)
-		require.NoError(t, err)
-		templates = append(templates, raw...)
+func TestChart_HasNoDefaultNetwork(t *testing.T) {
+	out, err := exec.Command("helm", "template", "n", "smeshery", "--kube-version", "1.30.0").CombinedOutput()
+	require.Error(t, err)
+	require.Contains(t, string(out), "network is missing")
+}
+
+// The notes use the same template as this error, but only an install prints them.
+func TestChart_NamesTheNetworkAsTheStatusDoes(t *testing.T) {
+	for _, c := range []struct{ preset, extraData, expected string }{
+		{"mainnet", network.Mainnet().Genesis.ExtraData, "mainnet"},
+		{"testnet", network.Testnet().Genesis.ExtraData, "testnet"},
+		{"mainnet", "ours", "ours"},
+		{"mainnet", "Not_a_name", "custom"},
+	} {
+		flags := fmt.Sprintf("--set coinbase=,network=%s,config.genesis.genesis-extra-data=%s", c.preset, c.extraData)
+		require.Contains(t, refusal(t, flags), "of the network "+c.expected+",")
 	}
+}
+
+func TestChart_HasTheVersionOfTheProgram(t *testing.T) {
+	raw, err := os.ReadFile("smeshery/Chart.yaml")
+	require.NoError(t, err)
+	var chart object
+	require.NoError(t, yaml.Unmarshal(raw, &chart))
+	release, _, _ := strings.Cut(strings.TrimPrefix(version.Get().Version, "v"), "-")
+	require.Equal(t, release, chart["version"], "see docs/releasing.md")
+	require.Equal(t, release, chart["appVersion"])
+}
+
+func TestChart_ValuesAreDocumentedAndUsed(t *testing.T) {
+	templates := slices.Concat(slices.Collect(maps.Values(readFiles(t, "smeshery/templates/*")))...)
 	raw, err := os.ReadFile("smeshery/values.yaml")
 	require.NoError(t, err)
 	values := regexp.MustCompile(`(?m)^(.*)\n *([\w-]+): `).FindAllStringSubmatch(string(raw), -1)

@@ -11,7 +11,197 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestChart_ValuesOfPodsReachEveryPod(t *testing.T) {
+func TestChart_ConventionsReachEveryPodAndObject(t *testing.T) {
+	for mode, flags := range everything {
+		m := render(t, "smeshery", flags+" -f testdata/cluster/conventions.yaml")
+		for name, template := range m.podTemplates() {
+			t.Run(mode+"/"+name, func(t *testing.T) { checkPodConventions(t, name, template) })
+		}
+		for name, o := range m {
+			t.Run(mode+"/"+name, func(t *testing.T) { checkObjectConventions(t, o) })
+		}
+		require.Equal(t, "d", m["ServiceAccount/ours"].at("metadata", "annotations", "role"))
+		require.Empty(t, m.kind("PriorityClass"))
+	}
+}
+
+func checkPodConventions(t *testing.T, name string, template object) {
+	require.Subset(t, template.at("metadata", "labels"), object{"team": "a", "tier": "b"})
+	require.Equal(t, "c", template.at("metadata", "annotations", "note"))
+	pod := template["spec"].(object)
+	require.Subset(t, pod["nodeSelector"], object{"zone": "a", "rack": "7"})
+	require.Subset(t, pod, object{
+		"priorityClassName": "high", "runtimeClassName": "sandbox", "dnsPolicy": "None",
+		"imagePullSecrets": []any{object{"name": "mirror"}, object{"name": "registry"}},
+	})
+	for _, key := range []string{"tolerations", "dnsConfig", "hostAliases"} {
+		require.NotEmpty(t, pod[key], key)
+	}
+	require.NotNil(t, pod.at("affinity", "nodeAffinity"))
+	require.Equal(t, "zone", pod.list("topologySpreadConstraints")[0]["topologyKey"])
+	require.Equal(t, name != "operator", pod["serviceAccountName"] == "ours")
+	require.Subset(t, pod["securityContext"], object{"runAsNonRoot": true, "supplementalGroups": []any{7}})
+	require.NotContains(t, pod["securityContext"], "runAsUser", "the cluster may assign it")
+
+	isWorker := strings.HasSuffix(name, "-workers")
+	ends := name == "migrate" || name == "test"
+	require.Contains(t, namesOf(pod.list("volumes")), "trust")
+	require.Equal(t, !isWorker, slices.Contains(namesOf(pod.list("volumes")), "token"))
+	require.Equal(t, !ends, slices.Contains(namesOf(pod.list("containers")), "sidecar"))
+
+	main := pod.list("containers")[0]
+	require.Equal(t, runsTheNode(name, main), strings.Contains(fmt.Sprint(main), "--log-level=debug"))
+	require.Nil(t, main["livenessProbe"])
+	if main["startupProbe"] != nil {
+		require.Equal(t, 9, main.at("startupProbe", "failureThreshold"))
+	}
+	for _, c := range pod.containers() {
+		if c["name"] != "sidecar" {
+			checkContainerConventions(t, c, isWorker)
+		}
+	}
+}
+
+func runsTheNode(name string, container object) bool {
+	args, _ := container["args"].([]any)
+	return slices.Contains(args, "run") && !slices.Contains(networkServices, name)
+}
+
+func checkContainerConventions(t *testing.T, c object, isWorker bool) {
+	require.Regexp(t, `^mirror\.example/smeshery`, c["image"])
+	require.Subset(t, c.at("resources", "limits"), object{"cpu": 2, "memory": "1G"})
+	require.Equal(t, "7m", c.at("resources", "requests", "cpu"))
+	require.Regexp(t, `^(1G|\d{1,3}Mi)$`, c.at("resources", "requests", "memory"), "it is at most the limit")
+	require.Subset(t, c["securityContext"], object{"readOnlyRootFilesystem": false, "allowPrivilegeEscalation": false})
+	require.Subset(t, c.list("env"), []object{
+		{"name": "TZ", "value": "UTC"}, {"name": "HTTPS_PROXY", "value": "http://proxy.example:3128"},
+	})
+	require.Contains(t, fmt.Sprint(c["env"]), "name:NO_PROXY value:.example,.svc")
+	require.Equal(t, !isWorker, c["envFrom"] != nil)
+	require.Contains(t, namesOf(c.list("volumeMounts")), "trust")
+	require.Equal(t, !isWorker, slices.Contains(namesOf(c.list("volumeMounts")), "token"))
+}
+
+func checkObjectConventions(t *testing.T, o object) {
+	require.Subset(t, o.at("metadata", "labels"), object{"team": "a", "app.kubernetes.io/managed-by": "Helm"})
+	require.Contains(t, o.at("metadata", "labels"), "helm.sh/chart")
+	switch o["kind"] {
+	case "Deployment", "StatefulSet":
+		require.Equal(t, "true", o.at("metadata", "annotations", "reload"))
+		require.Equal(t, 0, o.at("spec", "revisionHistoryLimit"))
+		selector := o.at("spec", "selector", "matchLabels").(object)
+		delete(selector, "smeshery.io/keys")
+		require.Equal(t, object{
+			"app.kubernetes.io/name": "smeshery", "app.kubernetes.io/instance": "n",
+			component: o.at("metadata", "labels", component),
+		}, selector, "a selector cannot be changed")
+		for _, claim := range o.list("spec", "volumeClaimTemplates") {
+			require.Equal(t, "fast", claim.at("spec", "storageClassName"))
+			require.Nil(t, claim.at("metadata", "labels"), "a claim template cannot be changed")
+		}
+	case "PersistentVolumeClaim":
+		require.Equal(t, "fast", o.at("spec", "storageClassName"))
+	case "Service":
+		require.Equal(t, "e", o.at("metadata", "labels", "kind"))
+		require.Equal(t, "f", o.at("metadata", "annotations", "pool"))
+		require.Equal(t, "PreferDualStack", o.at("spec", "ipFamilyPolicy"))
+	case "Ingress":
+		require.Equal(t, "public", o.at("spec", "ingressClassName"))
+	}
+}
+
+func namesOf(objects []object) (names []any) {
+	for _, o := range objects {
+		names = append(names, o["name"])
+	}
+	return names
+}
+
+func TestChart_EachKindOfPodHasItsOwnValues(t *testing.T) {
+	paths := map[string]string{
+		"state": "services.state", "post-worker-cpu": "workerPools.cpu", "postgres": "postgres.server",
+		"nats": "nats.server", "operator": "operator", "storage-workers": "operator.storageWorkers",
+		"gpu-workers": "operator.gpuWorkers", "k2pow-workers": "operator.k2powWorkers", "migrate": "migration",
+		"test": "test", "toolbox": "toolboxPod", "certifier": "networkServices.certifier",
+		"poet-main": "networkServices.poets.instances.main", "bootnode-1": "networkServices.bootnodes.instances.1",
+	}
+	flags := everything["split"] + " -f testdata/cluster/conventions.yaml"
+	for name, path := range paths {
+		flags += fmt.Sprintf(" --set %[1]s.podLabels.tier=%[2]s,%[1]s.resources.limits.cpu=3,%[1]s.image.tag=own"+
+			",%[1]s.extraArgs={--own},%[1]s.volumes[0].name=own,%[1]s.volumes[0].configMap.name=own", path, name)
+	}
+	m := render(t, "smeshery", flags)
+	for name, template := range m.podTemplates() {
+		_, hasOwn := paths[name]
+		main := template.list("spec", "containers")[0]
+		require.Equal(t, hasOwn, template.at("metadata", "labels", "tier") == name, name)
+		require.Equal(t, hasOwn, main.at("resources", "limits", "cpu") == 3, name)
+		require.Equal(t, "1G", main.at("resources", "limits", "memory"), name)
+		require.Equal(t, hasOwn, strings.HasSuffix(main["image"].(string), ":own"), name)
+		require.Equal(t, hasOwn && name != "toolbox", strings.Contains(fmt.Sprint(main), "--own"), name)
+		require.Equal(t, hasOwn, slices.Contains(namesOf(template.list("spec", "volumes")), "own"), name)
+		require.Contains(t, namesOf(template.list("spec", "volumes")), "trust", name)
+	}
+	policy := fmt.Sprint(m["ValidatingAdmissionPolicy/smeshery.default.n.pods"]["spec"])
+	for _, permitted := range []string{`"tier":"gpu-workers"`, `"trust"`, `"own"`, `"ours"`} {
+		require.Contains(t, policy, permitted)
+	}
+	require.NotContains(t, policy, `"token"`)
+}
+
+func TestChart_Images(t *testing.T) {
+	const split = "mode=split,"
+	for _, c := range []struct{ values, pod, expected string }{
+		{"image.registry=a.example/b", "node", "a.example/b/smeshery-full"},
+		{"image.registry=a.example/b,global.imageRegistry=mirror:5000", "node", "mirror:5000/b/smeshery-full"},
+		{"image.registry=a.example,image.repository=b/node", "node", "a.example/b/node"},
+		{"image.registry=a.example,image.repository=b.example/smeshery", "node", "b.example/smeshery-full"},
+		{"image.repository=b.example/smeshery-full", "node", "b.example/smeshery-full"},
+		{split + "image.repository=b.example/node", "state", "b.example/node"},
+		{split + "image.repository=b.example/node", "postgres", "b.example/node-full"},
+		{split + "operator.enabled=true,operator.image.repository=b.example/c", "operator", "b.example/c"},
+	} {
+		pod := render(t, "smeshery", "--set image.tag=t,"+c.values).pods()[c.pod]
+		require.Equal(t, c.expected+":t", pod.list("containers")[0]["image"], c.values)
+	}
+}
+
+func TestChart_ReplicasAndTheirBudgets(t *testing.T) {
+	const replicas = "--set mode=split,replicaCount=3,services.state.replicaCount=1,services.gossip.replicas=4"
+	m := render(t, "smeshery", replicas+",services.gossip.podDisruptionBudget.minAvailable=2,strategy.type=Recreate")
+	for name, expected := range map[string]int{
+		"Deployment/n-consensus": 3, "Deployment/n-state": 1, "StatefulSet/n-gossip": 4, "StatefulSet/n-post-worker": 1,
+	} {
+		require.Equal(t, expected, m[name].at("spec", "replicas"), name)
+	}
+	require.Equal(t, object{"type": "Recreate"}, m["Deployment/n-state"].at("spec", "strategy"))
+	require.Nil(t, m["PodDisruptionBudget/n-state"])
+	require.Equal(t, 1, m["PodDisruptionBudget/n-consensus"].at("spec", "maxUnavailable"))
+	require.Equal(t, 2, m["PodDisruptionBudget/n-gossip"].at("spec", "minAvailable"))
+	require.Nil(t, m["PodDisruptionBudget/n-gossip"].at("spec", "maxUnavailable"))
+
+	require.Empty(t, render(t, "smeshery", replicas+",podDisruptionBudget.enabled=false").kind("PodDisruptionBudget"))
+	require.Contains(t, render(t, "smeshery", "--set podDisruptionBudget.enabled=true"), "PodDisruptionBudget/n-node")
+}
+
+func TestChart_AccountsAndObjectsOfTheUser(t *testing.T) {
+	m := render(t, "smeshery", installations["operator"]+" --set global.rbac.create=false,serviceAccount.create=false"+
+		",operator.serviceAccount.create=false,operator.serviceAccount.name=theirs"+
+		",prometheus.servicemonitor.enabled=true"+
+		` --set-json extraObjects=[{"kind":"ConfigMap","metadata":{"name":"{{.Release.Name}}-more"}}]`)
+	for _, kind := range []string{"ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"} {
+		require.Empty(t, m.kind(kind))
+	}
+	require.Equal(t, "default", m.pods()["state"]["serviceAccountName"])
+	require.Equal(t, "theirs", m.pods()["operator"]["serviceAccountName"])
+	for _, policy := range []string{"smeshery.default.n", "smeshery.default.n.pods"} {
+		require.Contains(t, fmt.Sprint(m["ValidatingAdmissionPolicy/"+policy]), "serviceaccount:default:theirs'")
+	}
+	require.Contains(t, m, "ConfigMap/n-more")
+	require.Contains(t, m, "ServiceMonitor/n-metrics")
+}
+
+func TestChart_ValuesOfRelease020ReachEveryPod(t *testing.T) {
 	m := render(t, "smeshery",
 		installations["conventions"]+" --set pods.containerSecurityContext.readOnlyRootFilesystem=false")
 	for name, pod := range m.pods() {
@@ -19,7 +209,7 @@ func TestChart_ValuesOfPodsReachEveryPod(t *testing.T) {
 		require.Equal(t, []any{7}, pod.at("securityContext", "supplementalGroups"), name)
 		require.NotNil(t, pod["dnsConfig"], name)
 		require.Equal(t, !worker, strings.Contains(fmt.Sprint(pod["affinity"]), "noisy"), name)
-		for _, c := range slices.Concat(pod.list("initContainers"), pod.list("containers")) {
+		for _, c := range pod.containers() {
 			require.Equal(t, false, c.at("securityContext", "readOnlyRootFilesystem"), name)
 			require.Contains(t, c.list("env"), object{"name": "TZ", "value": "UTC"}, name)
 			require.Equal(t, !worker, strings.Contains(fmt.Sprint(c["env"]), "secretKeyRef"), name)
@@ -31,7 +221,7 @@ func TestChart_ValuesOfPodsReachEveryPod(t *testing.T) {
 		require.Subset(t, o.at("spec", "template", "metadata", "labels"), object{"team": "a", "tier": "b"})
 		require.Nil(t, o.at("spec", "selector", "matchLabels", "team"), "a selector cannot be changed")
 	}
-	require.Contains(t, fmt.Sprint(m["ValidatingAdmissionPolicy/smeshery.default.n.pods"]), `"team","tier"`)
+	require.Contains(t, fmt.Sprint(m["ValidatingAdmissionPolicy/smeshery.default.n.pods"]), `"team":"a","tier":"b"`)
 
 	state := m.pods()["state"]
 	require.Len(t, state.list("affinity", "podAntiAffinity", "preferredDuringSchedulingIgnoredDuringExecution"), 2)

@@ -44,6 +44,9 @@ func createNetwork(t *testing.T, mode string) created {
 	return created{t, render(t, "smeshery", flags), dir}
 }
 
+// serviceAddress matches a multiaddress, or a URL that NO_PROXY=.svc keeps away from a proxy.
+var serviceAddress = regexp.MustCompile(`/(n-[a-z0-9-]+)(?:\.default\.svc:|/tcp/)(\d+)`)
+
 func TestChart_ServesTheAddressesOfACreatedNetwork(t *testing.T) {
 	for mode, node := range map[string]string{"single": "node", "split": "activation"} {
 		c := createNetwork(t, mode)
@@ -53,7 +56,8 @@ func TestChart_ServesTheAddressesOfACreatedNetwork(t *testing.T) {
 		// A node learns the certifier's address from a PoET.
 		text := fmt.Sprint(c.settings(t, node), c.settings(t, "poet-main").at("smeshery"))
 		found := make(map[string]bool)
-		for _, a := range regexp.MustCompile(`/(n-[a-z0-9-]+)(?::|/tcp/)(\d+)`).FindAllStringSubmatch(text, -1) {
+		require.NotContains(t, text, "/dns4/", "a cluster may have only IPv6")
+		for _, a := range serviceAddress.FindAllStringSubmatch(text, -1) {
 			require.NotNil(t, c.manifests["Service/"+a[1]], a[0])
 			require.Equal(t, a[2], fmt.Sprint(c.manifests["Service/"+a[1]].list("spec", "ports")[0]["port"]), a[0])
 			found[a[1]] = true
@@ -78,7 +82,7 @@ func TestChart_RunsACreatedNetwork(t *testing.T) {
 		[]time.Duration{info.PhaseShift, info.CycleGap})
 	require.Equal(t, public.list("smeshery", "poet-schedules")[0].list("poet-servers")[0]["pubkey"],
 		base64.StdEncoding.EncodeToString(info.ServicePubkey))
-	require.Contains(t, info.Certifier.URL, "n-certifier:8080")
+	require.Contains(t, info.Certifier.URL, "n-certifier.default.svc:8080")
 
 	certifier := c.start("certifier")
 	certifier.await("/healthz", "ok")
@@ -112,11 +116,12 @@ func (c created) start(name string) pod {
 	spec := c.pods()[name]
 	config := strings.NewReplacer(
 		`":9090"`, `"`+p.metrics+`"`, `":10010"`, `"`+p.clients+`"`, `":8080"`, `"`+p.clients+`"`,
-		"/ip4/0.0.0.0/tcp/7513", "/ip4/127.0.0.1/tcp/"+port, "/data", dir,
+		"/ip4/0.0.0.0/tcp/7513", "/ip4/127.0.0.1/tcp/"+port, "/ip6/::/tcp/7513", "/ip6/::1/tcp/"+port, "/data", dir,
 		"/secrets/key", filepath.Join(c.dir, "keys", secretFiles(spec)["key"]),
 		// No name is resolved, and nothing listens on these ports.
-		"/dns4/n-bootnode-0/tcp/7513", "/ip4/127.0.0.1/tcp/1", "/dns4/n-bootnode-1/tcp/7513", "/ip4/127.0.0.1/tcp/2",
-		"n-bootstrap-api:8080", "127.0.0.1:1", "n-poet-main:10010", "127.0.0.1:1", "n-poet-late:10010", "127.0.0.1:2",
+		"/dns/n-bootnode-0/tcp/7513", "/ip4/127.0.0.1/tcp/1", "/dns/n-bootnode-1/tcp/7513", "/ip4/127.0.0.1/tcp/2",
+		"n-bootstrap-api.default.svc:8080", "127.0.0.1:1", "n-poet-main.default.svc:10010", "127.0.0.1:1",
+		"n-poet-late.default.svc:10010", "127.0.0.1:2",
 	).Replace(c.manifests["ConfigMap/n-"+name].at("data", "config.json").(string))
 	require.NoError(c, os.WriteFile(filepath.Join(dir, "config.json"), []byte(config), 0o600))
 

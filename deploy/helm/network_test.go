@@ -56,7 +56,7 @@ func TestChart_NetworkServicesAreProbedAndScraped(t *testing.T) {
 			require.Equal(t, "/readyz", container.at("readinessProbe", "httpGet", "path"))
 			require.Equal(t, "/healthz", container.at("livenessProbe", "httpGet", "path"))
 			require.Contains(t, m.pods()["test"].list("containers")[0]["args"],
-				fmt.Sprintf("http://%s:9090/readyz", s.at("metadata", "name")))
+				fmt.Sprintf("http://%s.default.svc:9090/readyz", s.at("metadata", "name")))
 		}
 	}
 	require.ElementsMatch(t, append([]string{"bootstrap"}, networkServices...), scraped)
@@ -70,7 +70,7 @@ func TestChart_NetworkServicesHaveTheirOwnValues(t *testing.T) {
 	require.Equal(t, 31514, m["Service/n-bootnode-1"].list("spec", "ports")[0]["nodePort"])
 	require.Equal(t, "fast", m.pods()["poet-late"].at("nodeSelector", "cores"))
 	require.Empty(t, m.pods()["poet-main"]["nodeSelector"])
-	require.Equal(t, []object{{"address": "http://n-poet-main:10010"}},
+	require.Equal(t, []object{{"address": "http://n-poet-main.default.svc:10010"}},
 		m.settings(t, "activation").list("main", "poet-servers"), "the other PoET has another phase")
 }
 

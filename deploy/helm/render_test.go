@@ -9,6 +9,7 @@ import (
 	"io"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -29,6 +30,18 @@ var installations = func() map[string]string {
 		out[strings.TrimSuffix(filepath.Base(f), ".yaml")] = "-f " + f
 	}
 	return out
+}()
+
+// everything has the flags for each mode with which the chart renders all its kinds of pods and objects.
+var everything = func() map[string]string {
+	flags := "-f testdata/network-services.yaml -f testdata/snapshot.yaml -f testdata/post-services.yaml --set " +
+		"toolbox=true,serviceMonitor.enabled=true,api.ingress.host=api.example,webhook.secret=chat," +
+		"console.host=console.example,console.tokenSecret=tokens,networkServices.bootstrap.checkpoint.enabled=true," +
+		"config.recovery.recovery-uri=http://a.example/checkpoint.json#sha256=" + strings.Repeat("a", 64)
+	return map[string]string{
+		"single": flags + ",mode=single,stopped=true --api-versions cert-manager.io/v1",
+		"split":  flags + ",operator.enabled=true -f testdata/worker-pools.yaml",
+	}
 }()
 
 // object is a manifest, or a part of one.
@@ -63,8 +76,8 @@ func (m manifests) kind(kind string) (out []object) {
 	return out
 }
 
-// pods returns the specs of all pods, by component.
-func (m manifests) pods() map[string]object {
+// podTemplates returns the metadata and the specs of all pods, by component.
+func (m manifests) podTemplates() map[string]object {
 	out := make(map[string]object)
 	for _, o := range m {
 		if template, ok := cmp.Or(o.at("spec", "template"), o["template"]).(object); ok {
@@ -75,10 +88,24 @@ func (m manifests) pods() map[string]object {
 			if o.at("metadata", "labels", "smeshery.io/keys") != nil {
 				name += "-replica"
 			}
-			out[name] = o["spec"].(object)
+			out[name] = o
 		}
 	}
 	return out
+}
+
+// pods returns the specs of all pods, by component.
+func (m manifests) pods() map[string]object {
+	out := make(map[string]object)
+	for name, template := range m.podTemplates() {
+		out[name] = template["spec"].(object)
+	}
+	return out
+}
+
+// containers returns all containers of a pod's spec.
+func (o object) containers() []object {
+	return slices.Concat(o.list("initContainers"), o.list("containers"))
 }
 
 const component = "app.kubernetes.io/component"
@@ -89,16 +116,34 @@ const preUpgrade = "pre-upgrade "
 // template returns the command that renders the release "n" of a chart.
 func template(chart, flags string) *exec.Cmd {
 	cmd := exec.Command("helm", strings.Fields("template n "+chart+" --kube-version 1.30.0 -f - "+flags)...)
-	cmd.Stdin = strings.NewReader("coinbase: sm1qqqqqq80we5pmwztmqgpxu6xasapgn65r4xjczqxu39a2")
+	cmd.Stdin = strings.NewReader("{network: mainnet, coinbase: sm1qqqqqq80we5pmwztmqgpxu6xasapgn65r4xjczqxu39a2}")
 	return cmd
 }
 
 func render(t *testing.T, chart, flags string) manifests {
 	t.Helper()
-	cmd, stderr := template(chart, flags), new(strings.Builder)
+	return renderWith(t, template(chart, flags))
+}
+
+// refusal returns the error of helm for flags that the chart must refuse.
+func refusal(t *testing.T, flags string) string {
+	t.Helper()
+	out, err := template("smeshery", flags).CombinedOutput()
+	require.Error(t, err, flags)
+	return string(out)
+}
+
+func renderWith(t *testing.T, cmd *exec.Cmd) manifests {
+	t.Helper()
+	stderr := new(strings.Builder)
 	cmd.Stderr = stderr
 	raw, err := cmd.Output()
 	require.NoError(t, err, stderr.String())
+	return decode(t, raw)
+}
+
+func decode(t *testing.T, raw []byte) manifests {
+	t.Helper()
 	out := make(manifests)
 	for d := yaml.NewDecoder(bytes.NewReader(raw)); ; {
 		var o object
@@ -107,6 +152,9 @@ func render(t *testing.T, chart, flags string) manifests {
 			return out
 		}
 		require.NoError(t, err)
+		if o == nil { // helm prints an empty document before each definition of a resource
+			continue
+		}
 		name := o["kind"].(string) + "/" + o.at("metadata", "name").(string)
 		if o.at("metadata", "annotations", "helm.sh/hook") == "pre-upgrade" {
 			name = preUpgrade + name

@@ -38,8 +38,7 @@ func TestUpgrade_StopsOnlyIncompatibleServices(t *testing.T) {
 					}
 				}
 			}
-			cluster := " --kubeconfig " + os.DevNull + " --kube-apiserver " + serveWorkloads(t, installed)
-			upgrade := render(t, "smeshery", c.flags+cluster+" --is-upgrade --dry-run=server")
+			upgrade := render(t, "smeshery", c.flags+upgradeOf(t, installed))
 
 			var stopped []string
 			for key, hook := range upgrade {
@@ -54,13 +53,55 @@ func TestUpgrade_StopsOnlyIncompatibleServices(t *testing.T) {
 	}
 }
 
-// serveWorkloads returns the URL of as much of an API server as the function lookup of Helm needs.
-func serveWorkloads(t *testing.T, installed manifests) string {
+// Kubernetes refuses any change of a claim template, and release 0.2.0 gave them no annotations.
+func TestUpgrade_LeavesClaimTemplatesAsTheyAre(t *testing.T) {
+	for _, annotated := range []bool{false, true} {
+		flags := installations["network-services"]
+		installed := render(t, "smeshery", flags)
+		for _, set := range installed.kind("StatefulSet") {
+			if !annotated {
+				set.list("spec", "volumeClaimTemplates")[0]["metadata"] = object{"name": "data"}
+			}
+		}
+		upgrade := render(t, "smeshery", flags+upgradeOf(t, installed))
+		for name, o := range installed {
+			before := o.at("spec", "volumeClaimTemplates")
+			require.Equal(t, before, upgrade[name].at("spec", "volumeClaimTemplates"), name)
+		}
+	}
+}
+
+func TestUpgrade_RefusesToLeaveTheKeysBehind(t *testing.T) {
+	upgrade := upgradeOf(t, render(t, "smeshery", installations["split"]))
+	for values, expected := range map[string]string{
+		"mode=single":                     "in the other mode",
+		"mode=split,fullnameOverride=own": "cannot be changed after the install",
+		"mode=split,nameOverride=own":     "cannot be changed after the install",
+	} {
+		require.Contains(t, refusal(t, "--set "+values+upgrade), expected)
+	}
+}
+
+// With --reuse-values, the defaults are those of release 0.2.0, which has no defaultRequests.
+func TestUpgrade_RefusesTheDefaultsOfTheLastRelease(t *testing.T) {
+	require.Contains(t, refusal(t, "--set defaultRequests=null,serviceAccount=null"), "--reset-then-reuse-values")
+}
+
+// upgradeOf returns the flags with which helm renders an upgrade of the installed objects.
+func upgradeOf(t *testing.T, installed manifests) string {
+	return " --kubeconfig " + os.DevNull + " --kube-apiserver " + serve(t, installed) + " --is-upgrade --dry-run=server"
+}
+
+// serve returns the URL of as much of an API server as the function lookup of Helm needs.
+func serve(t *testing.T, installed manifests) string {
 	plural := func(kind string) string { return strings.ToLower(kind) + "s" }
 	resource := func(kind string) object { return object{"kind": kind, "name": plural(kind), "namespaced": true} }
 	replies := map[string]object{
 		"/api/v1":       {"resources": []object{resource("Secret"), resource("PersistentVolumeClaim")}},
 		"/apis/apps/v1": {"resources": []object{resource("Deployment"), resource("StatefulSet")}},
+	}
+	replies["/api/v1/namespaces/default/persistentvolumeclaims"] = object{
+		"apiVersion": "v1", "kind": "PersistentVolumeClaimList", "items": installed.kind("PersistentVolumeClaim"),
 	}
 	for key, o := range installed {
 		kind, name, _ := strings.Cut(key, "/")

@@ -7,9 +7,10 @@ scenario_values() {
 	# A dry run does not create the namespace of keys, but needs it for the operator's role.
 	kubectl create namespace default-values-keys --dry-run=client -o yaml | kubectl apply -f - >/dev/null
 	for file in deploy/helm/testdata/*.yaml deploy/helm/smeshery/examples/{standalone,datacenter}.yaml; do
-		# A dry run creates no class of priority, and the Prometheus Operator is not installed.
+		# A dry run creates neither a class of priority nor an account for the pod of the test, and the Prometheus Operator is not installed.
 		helm template values deploy/helm/smeshery --namespace default --kube-version 1.30.0 -f - -f "$file" \
-			--set priorityClassName=system-cluster-critical,serviceMonitor.enabled=false <<<'coinbase: sm1qqqqqq80we5pmwztmqgpxu6xasapgn65r4xjczqxu39a2' |
+			--set priorityClassName=system-cluster-critical,serviceAccount.create=false,serviceMonitor.enabled=false \
+			<<<'{network: mainnet, coinbase: sm1qqqqqq80we5pmwztmqgpxu6xasapgn65r4xjczqxu39a2}' |
 			kubectl apply --namespace= --dry-run=server --warnings-as-errors -f - >/dev/null || fail "the API server refuses $file"
 	done
 }

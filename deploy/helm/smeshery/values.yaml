@@ -1,11 +1,12 @@
 # One release is one Spacemesh node. It can also run the services of a network: see networkServices.
-# The guide is docs/operations/kubernetes.md.
+# The guide is docs/operations/kubernetes.md. RELEASE stands for the release's name, or for fullnameOverride.
 
 # single: one pod with all services, Postgres and NATS. split: pods for each service.
 # It cannot be changed later.
 mode: single
-# The preset: mainnet, testnet, fastnet or standalone.
-network: mainnet
+# The preset on which the network is based: mainnet, testnet, fastnet or standalone. It is required. The values.yaml that
+# `smeshery network create` writes sets it, together with config.
+network: ""
 # The address that receives the rewards of identities without their own. It is required, unless identities.count is 0 and the operator is off.
 coinbase: ""
 # More settings, by section, as `smeshery config print` lists them. Other values for those that the chart sets are refused.
@@ -32,6 +33,9 @@ snapshot:
 image:
   # Where `make images-push` has pushed the images, such as registry.example/spacemesh.
   registry: ""
+  # The name of the image smeshery, below the registry unless it begins with a host. The other images add -full, -opencl
+  # and -operator to it. Mode single uses a name that does not end with smeshery as it is, for smeshery-full.
+  repository: smeshery
   # Default: the chart's appVersion.
   tag: ""
   # Pins the image of the node's services, as sha256:HASH. That is smeshery-full in mode single, and smeshery in mode split.
@@ -40,8 +44,6 @@ image:
   digests: {}
   # Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
-  # Names of Secrets for the registry.
-  pullSecrets: []
 
 # Stops all services of the node, for restores and imports. Postgres and NATS of mode split, bootnodes, PoETs and the certifier continue.
 stopped: false
@@ -49,67 +51,211 @@ stopped: false
 # Mode single has it only while it is stopped: its own pod has all of that.
 toolbox: false
 
-# More labels for the pods, and for the other resources in the release's namespace.
-commonLabels: {}
-
-# For all pods. single, operator, each of services and workerPools, postgres.server, nats.server, and the bootnodes, PoETs and certifier of networkServices can override them.
-pods:
-  # As in a pod's spec.
+# As in other charts. A parent chart passes these on.
+global:
+  # Replaces the host of every image, for a mirror.
+  imageRegistry: ""
+  # Secrets for the registry, in addition to imagePullSecrets.
+  imagePullSecrets: []
+  # More labels of all objects and pods.
+  commonLabels: {}
+  # The priority class of all pods, also of the workers. See priorityClassName.
+  priorityClassName: ""
+  # nodeSelector is merged over it. global also accepts runtimeClassName, revisionHistoryLimit and hostUsers.
   nodeSelector: {}
-  # As in a pod's spec.
-  tolerations: []
-  # Of the pods.
-  annotations: {}
-  # More labels of the pods.
-  labels: {}
-  # As in a pod's spec. It is added to the chart's own rules. The operator's workers do not get it.
-  affinity: {}
-  # As in a pod's spec, instead of the chart's own. One without a labelSelector counts the replicas of each service. The operator's workers do not get them.
-  topologySpreadConstraints: []
-  # What differs from the chart's security context of a pod, which has the user and the group 65532. The operator's workers get no fsGroup.
-  securityContext: {}
-  # What differs from the chart's security context of a container, which has no capabilities and a read-only root.
-  containerSecurityContext: {}
-  # More variables of all containers, such as HTTPS_PROXY. The operator's workers do not get those from Secrets.
-  env: []
-  # As in a container's spec. The operator's workers do not get it.
-  envFrom: []
-  # As in a pod's spec.
-  dnsPolicy: ""
-  # As in a pod's spec.
-  dnsConfig: {}
-  # As in a pod's spec.
-  hostAliases: []
-  # Of their volumes; empty is the cluster's default. Use block storage with a file system.
-  storageClass: ""
+  # Without create, you provide the operator's roles and their bindings.
+  rbac: {create: true}
 
-# The priority class of all pods but the chart's post-workers and the pods of a WorkerPool. Empty creates a class with the value 1000, so that workers are evicted first.
+# The label app.kubernetes.io/name. Names then begin with the release's name and this one. It cannot be changed later.
+nameOverride: ""
+# The start of all names, instead of the release's name. More than 24 characters are cut, and get a hash. It cannot be changed later.
+fullnameOverride: ""
+# The namespace of the node, for use in a parent chart. Empty is the release's.
+namespace: ""
+# Pods reach Services as NAME.NAMESPACE.svc, which works in every cluster. A domain such as cluster.local is added to these names.
+clusterDomain: ""
+
+# The values from here to storageClass apply to all pods, also to the Job, the test and the operator's workers. Each kind
+# of pod accepts them too, and its own image and priorityClassName. Its maps are merged over these, and its lists replace these.
+# This one has the requests and limits of every container. Requests that are not named here or for a kind of pod are in defaultRequests.
+resources: {}
+# More labels of the pods.
+podLabels: {}
+# Of the pods.
+podAnnotations: {}
+# Of the Deployments and StatefulSets.
+deploymentAnnotations: {}
+# Secrets for the registry, as names or as in a pod's spec.
+imagePullSecrets: []
+# As in a pod's spec.
+nodeSelector: {}
+# As in a pod's spec.
+tolerations: []
+# As in a pod's spec. It is added to the chart's own rules.
+affinity: {}
+# As in a pod's spec, instead of the chart's own. One without a labelSelector counts the replicas of each service.
+topologySpreadConstraints: []
+# As in a pod's spec.
+runtimeClassName: ""
+# Of the pods; null removes an entry. The operator's workers get no fsGroup. Without OnRootMismatch, each mount would open
+# keys and databases to the group, and the node would refuse them.
+securityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532, fsGroupChangePolicy: OnRootMismatch, seccompProfile: {type: RuntimeDefault}}
+# Of all containers.
+containerSecurityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+# No pod but the operator's own needs a token. That pod always has one, and the operator's workers never do.
+automountServiceAccountToken: false
+# As in a pod's spec. The node would take the variables of a Service named smeshery for settings.
+enableServiceLinks: false
+# More variables of all containers. The operator's workers do not get those from Secrets.
+extraEnv: []
+# As envFrom in a container's spec. The operator's workers do not get it.
+extraEnvFrom: []
+# More flags of `smeshery run`, for the node's services and its storage and k2pow workers. Other pods get only their own extraArgs.
+extraArgs: []
+# More containers, as in a pod's spec. The Job and the test do not get them, because those pods must end.
+extraContainers: []
+# More volumes; a kind of pod adds its own. The operator's workers get only those of the types configMap, emptyDir and hostPath.
+volumes: []
+# More mounts of all containers; a kind of pod adds its own.
+volumeMounts: []
+# As dnsPolicy in a pod's spec.
+podDnsPolicy: ""
+# As dnsConfig in a pod's spec.
+podDnsConfig: {}
+# As in a pod's spec.
+hostAliases: []
+# Times and thresholds that differ from the chart's probe. With enabled: false there is no such probe.
+startupProbe: {}
+# As startupProbe.
+livenessProbe: {}
+# As startupProbe.
+readinessProbe: {}
+# Of the Deployments. By default a pod is stopped only when its successor is ready.
+strategy: {}
+# Of the Deployments and StatefulSets; null is the default of Kubernetes.
+revisionHistoryLimit: null
+# By default each service with several pods has a budget with maxUnavailable: 1. With enabled, all have one, or none. It also
+# accepts minAvailable, maxUnavailable and unhealthyPodEvictionPolicy.
+podDisruptionBudget: {}
+# Of the volumes; empty is the cluster's default. Use block storage with a file system.
+storageClass: ""
+
+# The priority class of all pods but the chart's post-workers and the pods of a WorkerPool. Without it and without
+# global.priorityClassName, the chart creates a class with the value 1000, so that workers are evicted first.
 priorityClassName: ""
+# The replicas of each of services but post-worker, of the operator and of the certifier. Each can have its own replicas, or replicaCount.
+replicaCount: 2
+
+# HTTP_PROXY of all containers. Peers connect directly.
+http_proxy: ""
+# HTTPS_PROXY of all containers. For a webhook, add the proxy's port to webhook.egress.
+https_proxy: ""
+# NO_PROXY of all containers. With a proxy, the chart adds the domain of Services, and the API server for the operator.
+no_proxy: ""
+
+# Of all pods but the operator's own. It needs no permissions.
+serviceAccount:
+  # Creates it.
+  create: true
+  # Empty is RELEASE, or without create the account default.
+  name: ""
+  # Of the account.
+  annotations: {}
+  # More labels of the account.
+  labels: {}
+  # Gives the pods its token.
+  automountServiceAccountToken: false
+
+# Of all Services. Each value named service can add its own annotations and labels.
+serviceAnnotations: {}
+# More labels of all Services.
+serviceLabels: {}
+# The ipFamilyPolicy of all Services, such as PreferDualStack; empty is the cluster's default. All pods listen on IPv4 and IPv6.
+serviceIPFamilyPolicy: ""
+# The ipFamilies of all Services.
+serviceIPFamilies: []
+# The class of all Ingresses that have none of their own; empty is the cluster's default.
+ingressClassName: ""
+
+# More objects, as maps or as text. They can use the functions and the values of Helm's templates.
+extraObjects: []
+
+# What each kind of pod requests, unless resources names another amount or a lower limit. These are for a network of
+# mainnet's size. A small network needs far less: see "Sizing" in the guide.
+defaultRequests:
+  # The pod of mode single.
+  single: {cpu: 1, memory: 6Gi, ephemeral-storage: 2200Mi}
+  # Its temporary files have the lists of ATXs.
+  gossip: {cpu: 100m, memory: 512Mi, ephemeral-storage: 2200Mi}
+  # For the leader; a standby uses about half.
+  consensus: {cpu: 250m, memory: 3Gi}
+  # Each replica.
+  state: {cpu: 50m, memory: 256Mi}
+  # With the dataset of RandomX.
+  activation: {cpu: 500m, memory: 2560Mi}
+  # Each replica.
+  api-gateway: {cpu: 20m, memory: 256Mi}
+  # Also for workerPools. It has no room for the dataset of RandomX.
+  post-worker: {cpu: 20m, memory: 384Mi}
+  # Each replica.
+  bootstrap: {cpu: 10m, memory: 128Mi}
+  # On a busy Kubernetes node it needs the largest share: leases last only seconds.
+  postgres: {cpu: 500m, memory: 1Gi}
+  # The chart's own server.
+  nats: {cpu: 50m, memory: 256Mi}
+  # For a thousand identities.
+  operator: {cpu: 20m, memory: 96Mi}
+  # With the dataset of RandomX.
+  storage-workers: {cpu: 500m, memory: 3Gi}
+  # With the dataset of RandomX.
+  k2pow-workers: {cpu: 500m, memory: 3Gi}
+  # A WorkerPool adds the GPU.
+  gpu-workers: {cpu: 500m, memory: 1Gi}
+  # For a small network. A bootnode of a large one needs as much as single.
+  bootnode: {cpu: 100m, memory: 640Mi, ephemeral-storage: 16Mi}
+  # A round takes one whole core, and a slower core lowers the weight of all its members.
+  poet: {cpu: 1, memory: 384Mi}
+  # RandomX needs 256 MiB.
+  certifier: {cpu: 50m, memory: 320Mi}
+  # The Job of migration.
+  migrate: {cpu: 10m, memory: 32Mi}
+  # The container of that Job that imports a snapshot.
+  snapshot: {cpu: 1, memory: 1Gi}
+  # The pod of `helm test`.
+  test: {cpu: 10m, memory: 32Mi}
+  # Its commands may use more.
+  toolbox: {cpu: 10m, memory: 32Mi}
+
+# Values of the Job that migrates the database in mode split, and imports a snapshot. Without limits of CPU and memory
+# here or in resources, it has those of services.consensus, so that a quota admits it.
+migration: {}
+# Values of the pod of `helm test`. Its default limits are as for migration, and in mode single those of single.
+test: {}
+# Values of the toolbox, where they differ from services.activation or single. Its default limits are as for test.
+toolboxPod: {}
 
 # The pod of mode single.
 single:
   # For the database, the keys and all PoST data.
   storage: 512Gi
-  # The default requests are for mainnet's size. A small network needs far less: see "Sizing" in the guide.
-  resources: {requests: {cpu: 1, memory: 6Gi, ephemeral-storage: 2200Mi}}
 
-# The pods of mode split.
+# The pods of mode split. Each accepts replicas, and the values of pods above, such as resources.
 services:
   # Each replica is a peer in the network; its volume has its key.
-  gossip: {replicas: 2, storage: 1Gi, resources: {requests: {cpu: 100m, memory: 512Mi, ephemeral-storage: 2200Mi}}}
+  gossip: {storage: 1Gi}
   # One leader, and standbys.
-  consensus: {replicas: 2, resources: {requests: {cpu: 250m, memory: 3Gi}}}
+  consensus: {}
   # One leader, and standbys.
-  state: {replicas: 2, resources: {requests: {cpu: 50m, memory: 256Mi}}}
+  state: {}
   # Replicas divide the identities. Each has a volume with all keys. accessMode applies to the first volume, RELEASE-keys.
-  activation: {replicas: 2, storage: 1Gi, accessMode: ReadWriteOnce, resources: {requests: {cpu: 500m, memory: 2560Mi}}}
+  activation: {storage: 1Gi, accessMode: ReadWriteOnce}
   # Without state.
-  api-gateway: {replicas: 2, resources: {requests: {cpu: 20m, memory: 256Mi}}}
+  api-gateway: {}
   # Each replica has a volume, and proves the data that it initialized there: never remove one that has data.
   # With openclProvider, an id of `smeshery post providers`, it initializes on that device.
-  post-worker: {replicas: 1, storage: 512Gi, resources: {requests: {cpu: 20m, memory: 384Mi}}}
+  post-worker: {replicas: 1, storage: 512Gi}
   # Only with networkServices.bootstrap.enabled. All replicas serve the same documents, which are in the database.
-  bootstrap: {replicas: 2, resources: {requests: {cpu: 10m, memory: 128Mi}}}
+  bootstrap: {}
 
 # More post-workers of mode split, by name, with what differs from services.post-worker. A farm uses the operator instead.
 workerPools: {}
@@ -117,21 +263,25 @@ workerPools: {}
 # Of mode split: identities and machines with disks as resources, and GPU and k2pow workers only while there is
 # work. See docs/operations/operator.md.
 operator:
-  # Runs it. The chart then creates the namespace NAMESPACE-RELEASE-keys, for the Secrets of its identities.
+  # Runs it, with one leader and standbys. The chart then creates the namespace NAMESPACE-RELEASE-keys, for the Secrets of its identities.
   enabled: false
-  # One leader, and standbys.
-  replicas: 2
   # Only with privateAPI.caSecret: a Secret with the operator's tls.crt and tls.key from that authority, and the ca.crt
   # of the node's certificate, which must be valid for RELEASE-private-api. Otherwise the chart generates certificates.
   certificateSecret: ""
   # The pause before it connects to the node again. It plans workers twice in this time.
   interval: 5s
-  # For a thousand identities; see the guide.
-  resources: {requests: {cpu: 20m, memory: 96Mi}}
+  # Its own account, as serviceAccount. An empty name is RELEASE-operator.
+  serviceAccount: {create: true, name: "", annotations: {}, labels: {}}
+  # Values of the pods of all StorageWorkers. The spec of each resource adds to them.
+  storageWorkers: {}
+  # Values of the GPU workers of all WorkerPools, and of their probes.
+  gpuWorkers: {}
+  # Values of the k2pow workers of all WorkerPools.
+  k2powWorkers: {}
 
 p2p:
   # Each peer has its own Service, RELEASE-p2p-N. Its node port is nodePort + N; 0 is any. Like every value named service, it also
-  # accepts loadBalancerSourceRanges, loadBalancerClass, loadBalancerIP, externalTrafficPolicy, ipFamilyPolicy and ipFamilies.
+  # accepts labels, loadBalancerSourceRanges, loadBalancerClass, loadBalancerIP, externalTrafficPolicy, ipFamilyPolicy and ipFamilies.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
   # Also a port of each peer's Kubernetes node; 0 is none. It needs a Kubernetes node for each peer, and the Pod Security level "privileged".
   hostPort: 0
@@ -145,10 +295,10 @@ p2p:
 api:
   # RELEASE-api: the public API, gRPC on 9092 (nodePort) and JSON on 9070 (jsonNodePort).
   service: {type: ClusterIP, nodePort: 0, jsonNodePort: 0, annotations: {}}
-  # With a host: an Ingress with TLS for the JSON API. An empty class or Secret is the default of the cluster or of its controller.
-  ingress: {host: "", ingressClass: "", tlsSecret: "", annotations: {}}
+  # With a host: an Ingress with TLS for the JSON API. An empty class is ingressClassName, and an empty Secret is the controller's.
+  ingress: {host: "", ingressClassName: "", tlsSecret: "", annotations: {}}
   # The same for gRPC, with another host. The controller needs an annotation that selects gRPC for the backend.
-  grpcIngress: {host: "", ingressClass: "", tlsSecret: "", annotations: {}}
+  grpcIngress: {host: "", ingressClassName: "", tlsSecret: "", annotations: {}}
 
 # What a network needs beside its nodes. `smeshery network create` writes these values, and one release of the
 # network runs them. See docs/operations/network-services.md.
@@ -163,8 +313,6 @@ networkServices:
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
     # For its database, which grows like the database of every node.
     storage: 128Gi
-    # For a small network. A bootnode of a large one needs what single.resources requests.
-    resources: {requests: {cpu: 100m, memory: 640Mi, ephemeral-storage: 16Mi}}
   # Each PoET is one pod with its own database, so it does not depend on the node or on other PoETs.
   poets:
     # The PoETs by name. Each can have its own phaseShift and cycleGap instead of those in config.poet, and can override the values below.
@@ -173,11 +321,9 @@ networkServices:
     # RELEASE-poet-NAME, on 10010.
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
     # As api.ingress. Each instance needs its own host.
-    ingress: {host: "", ingressClass: "", tlsSecret: "", annotations: {}}
+    ingress: {host: "", ingressClassName: "", tlsSecret: "", annotations: {}}
     # For its registrations, its proofs and the files of the current round.
     storage: 16Gi
-    # A round takes one whole core, and a slower core lowers the weight of all its members.
-    resources: {requests: {cpu: 1, memory: 384Mi}}
   # It verifies the PoST proof of an identity once. The PoETs accept its certificate instead of a proof of work.
   certifier:
     # Runs it.
@@ -188,14 +334,10 @@ networkServices:
     publicKey: ""
     # The file of `smeshery certifier` without listen, metrics and signing_key. It requires post_cfg and init_cfg.
     config: {limits: {max_pending_requests: 100}}
-    # It has no state.
-    replicas: 2
     # RELEASE-certifier, on 8080.
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
     # As api.ingress.
-    ingress: {host: "", ingressClass: "", tlsSecret: "", annotations: {}}
-    # RandomX needs 256 MiB.
-    resources: {requests: {cpu: 50m, memory: 320Mi}}
+    ingress: {host: "", ingressClassName: "", tlsSecret: "", annotations: {}}
   # The bootstrap server publishes beacons and active sets. It is a service of the node, whose ATXs it reads.
   bootstrap:
     # Runs it: in mode single in the node's pod, and in mode split as services.bootstrap.
@@ -206,7 +348,7 @@ networkServices:
     # With ReadWriteOnce, all replicas of the server run on one Kubernetes node.
     checkpoint: {enabled: false, storage: 32Gi, storageClass: "", accessMode: ReadWriteOnce}
     # As api.ingress.
-    ingress: {host: "", ingressClass: "", tlsSecret: "", annotations: {}}
+    ingress: {host: "", ingressClassName: "", tlsSecret: "", annotations: {}}
     # RELEASE-bootstrap-api, on 8080.
     service: {type: ClusterIP, nodePort: 0, annotations: {}}
 
@@ -229,8 +371,8 @@ console:
   # RELEASE-console, on 10088. Another type than ClusterIP publishes the console without TLS, and requires tokenSecret.
   # With ClusterIP and without a host, only kubectl port-forward reaches the console.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
-  # Of the Ingress; empty is the cluster's default.
-  ingressClass: ""
+  # Of the Ingress; empty is ingressClassName.
+  ingressClassName: ""
   # A Secret with the host's certificate; empty is the ingress controller's.
   tlsSecret: ""
   # Of the Ingress, such as those for cert-manager or oauth2-proxy.
@@ -269,8 +411,8 @@ postgres:
   ownerSecret: ""
   # A Secret with the ca.crt of the server's certificate, which is then required and verified.
   caSecret: ""
-  # The chart's own server. On a busy Kubernetes node it needs the largest share: leases last only seconds.
-  server: {storage: 128Gi, resources: {requests: {cpu: 500m, memory: 1Gi}}}
+  # The chart's own server. Its extraArgs are flags of postgres.
+  server: {storage: 128Gi}
 
 # Of mode split.
 nats:
@@ -286,7 +428,7 @@ nats:
   # Turn it off for releases with the same output of `smeshery nats-accounts`.
   restartOnUpgrade: true
   # The chart's own server.
-  server: {storage: 4Gi, resources: {requests: {cpu: 50m, memory: 256Mi}}}
+  server: {storage: 4Gi}
 
 # Generates the services' passwords, keys and certificates once, in the Secret RELEASE-credentials. Tools that render
 # without a cluster, such as Argo CD, would generate them each time: turn it off, and provide that Secret.
@@ -297,13 +439,24 @@ networkPolicy:
   enabled: true
   # Who may read metrics, as `from` of a NetworkPolicy.
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
+  # More rules for all pods, as `ingress` of a NetworkPolicy.
+  ingress: []
   # State, API gateways and servers connect only to DNS, Postgres and NATS; post-workers not to Postgres, and storage
   # workers also to GPU workers. These are more rules for them, as `egress` of a NetworkPolicy: for a k2pow service,
   # or [{}] for everything.
   egress: []
 
+# These values are also accepted as prometheus.servicemonitor.
 serviceMonitor:
   # For the Prometheus Operator. Alerts and dashboards are in the chart deploy/monitoring.
   enabled: false
   # By which Prometheus selects it.
   labels: {}
+  # Of the ServiceMonitor.
+  annotations: {}
+  # Of the ServiceMonitor; empty is the node's.
+  namespace: ""
+  # The time between two scrapes.
+  interval: 15s
+  # Empty is the default of Prometheus.
+  scrapeTimeout: ""

@@ -1,3 +1,4 @@
+# These values have the names of release 0.2.0. The present names are in cluster/conventions.yaml.
 mode: split
 toolbox: true
 commonLabels: {team: a}

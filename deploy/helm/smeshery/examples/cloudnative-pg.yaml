@@ -2,7 +2,13 @@
 # It creates the Service db-rw, and the Secrets db-app and db-ca.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
-metadata: {name: db}
+metadata:
+  name: db
+  # Deleting the cluster deletes its volumes. With these annotations, Helm, Argo CD and Flux never do that.
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   instances: 3
   storage: {size: 256Gi}

@@ -1,4 +1,5 @@
-# A node of mainnet with external servers. Add your coinbase. Its disks, GPUs and identities are in farm.yaml.
+# A node with external servers. Put the values.yaml of your network before this file, and add your coinbase.
+# The node's disks, GPUs and identities are in farm.yaml.
 mode: split
 image: {registry: registry.example/spacemesh}
 operator: {enabled: true}

@@ -2,9 +2,15 @@
 # 32 identities.
 
 # One volume and one claim for each disk. Its file system is mounted at this path of the machine, and belongs to user 65532.
+# With these annotations, Helm, Argo CD and Flux never delete them.
 apiVersion: v1
 kind: PersistentVolume
-metadata: {name: rack1-d1}
+metadata:
+  name: rack1-d1
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   local: {path: /mnt/d1}
   capacity: {storage: 18T}
@@ -14,12 +20,22 @@ spec:
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: rack1-d1-data}
+metadata:
+  name: rack1-d1-data
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec: {volumeName: rack1-d1, storageClassName: "", accessModes: [ReadWriteOnce], resources: {requests: {storage: 18T}}}
 ---
 apiVersion: v1
 kind: PersistentVolume
-metadata: {name: rack1-d2}
+metadata:
+  name: rack1-d2
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   local: {path: /mnt/d2}
   capacity: {storage: 18T}
@@ -29,7 +45,12 @@ spec:
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {name: rack1-d2-data}
+metadata:
+  name: rack1-d2-data
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec: {volumeName: rack1-d2, storageClassName: "", accessModes: [ReadWriteOnce], resources: {requests: {storage: 18T}}}
 ---
 apiVersion: smeshery.io/v1alpha1

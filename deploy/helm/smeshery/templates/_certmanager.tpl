@@ -3,7 +3,7 @@ An authority of post-services with two certificates. It takes root, the name of 
 its ips and names. They last ten years, since a renewal has to be copied to other machines.
 */}}
 {{- define "smeshery.certManager" -}}
-{{- $release := .root.Release.Name }}{{ $ca := print .secret "-authority" }}
+{{- $prefix := include "smeshery.fullname" .root }}{{ $ca := print .secret "-authority" }}
 {{- range $name, $spec := dict "root" (dict "selfSigned" dict) "authority" (dict "ca" (dict "secretName" $ca)) }}
 ---
 apiVersion: cert-manager.io/v1
@@ -17,12 +17,13 @@ spec: {{ toJson $spec }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
-metadata: {{- include "smeshery.metadata" (dict "root" $.root "name" (print "post-" $name)) | nindent 2 }}
+{{- /* cert-manager can be set to delete a Secret with its Certificate. */}}
+metadata: {{- include "smeshery.metadata" (dict "root" $.root "name" (print "post-" $name) "keep" true) | nindent 2 }}
 spec:
   commonName: {{ $name }} of post-services
   duration: 87600h
   privateKey: {algorithm: ECDSA, encoding: PKCS8, rotationPolicy: Never}
-  issuerRef: {name: {{ $release }}-post-{{ eq $name "authority" | ternary "root" "authority" }}}
+  issuerRef: {name: {{ $prefix }}-post-{{ eq $name "authority" | ternary "root" "authority" }}}
   {{- toYaml $spec | nindent 2 }}
 {{- end }}
 {{- end }}

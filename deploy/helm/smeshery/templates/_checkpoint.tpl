@@ -12,15 +12,17 @@
 {{- if and .checkpoint (eq .root.Values.networkServices.bootstrap.checkpoint.accessMode "ReadWriteOnce") -}}
 podAffinity:
   requiredDuringSchedulingIgnoredDuringExecution:
-    - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {smeshery.io/checkpoint: {{ quote .root.Release.Name }}}}}
+    - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {smeshery.io/checkpoint: {{ include "smeshery.fullname" .root | quote }}}}}
 {{- end }}
 {{- end }}
 
 {{/* An init container that waits until the checkpoint is uploaded: it is too large for a ConfigMap. */}}
 {{- define "smeshery.awaitCheckpoint" -}}
 {{- with .checkpoint }}
+{{- /* A component's own image would have no shell. */}}
+{{- $c := merge (dict "image" "smeshery-full" "w" (omit $.w "image")) (omit $ "w") }}
 - name: checkpoint
-  {{- include "smeshery.container" (dict "root" $.root "w" $.w "image" "smeshery-full") | nindent 2 }}
+  {{- include "smeshery.container" $c | nindent 2 }}
   command:
     - sh
     - -ec
@@ -37,6 +39,7 @@ podAffinity:
       trap 'exit 1' TERM
       until [ -e {{ . }} ]; do sleep 1; done
       sleep 1 # the end of this container would end the upload's command with an error
-  volumeMounts: [{name: checkpoint, mountPath: /checkpoint}]
+  {{- include "smeshery.mounts" $c | nindent 2 }}
+    - {name: checkpoint, mountPath: /checkpoint}
 {{- end }}
 {{- end }}

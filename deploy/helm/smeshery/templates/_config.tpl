@@ -1,6 +1,6 @@
 {{/* The URL of the database, without a user. */}}
 {{- define "smeshery.database" -}}
-{{- $url := .Values.postgres.url | default (printf "postgres://%s-postgres:5432/postgres?sslmode=disable" .Release.Name) }}
+{{- $url := .Values.postgres.url | default (printf "postgres://%s:5432/postgres?sslmode=disable" (include "smeshery.host" (list . "postgres"))) }}
 {{- $url }}{{ contains "?" $url | ternary "&" "?" }}passfile=/secrets/pgpass
 {{- if .Values.postgres.caSecret }}&sslmode=verify-full&sslrootcert=/secrets/postgres-ca.crt{{ end }}
 {{- end }}
@@ -10,12 +10,17 @@
 {{- if or (int .Values.identities.count) .Values.operator.enabled }}true{{ end }}
 {{- end }}
 
+{{/* All other listeners have no host, and so accept both families. A peer starts if it can open one of these. */}}
+{{- define "smeshery.peerListeners" -}}
+listen: [/ip4/0.0.0.0/tcp/7513, "/ip6/::/tcp/7513"]
+{{- end }}
+
 {{/* The configuration file of the workload w; advertise is the address of one of its pods. */}}
 {{- define "smeshery.config" -}}
-{{- $v := .root.Values }}{{ $release := .root.Release.Name }}{{ $ports := .w.ports }}
+{{- $v := .root.Values }}{{ $ports := .w.ports }}
 {{- $own := dict "metrics-listener" ":9090" "post-init-keys" $v.identities.initialize }}
 {{- $api := dict "grpc-public-listener" ":9092" "grpc-json-listener" ":9070" "grpc-private-listener" "" "grpc-post-listener" "" }}
-{{- $p2p := dict "listen" (list "/ip4/0.0.0.0/tcp/7513") "disable-natport" true }}
+{{- $p2p := dict "disable-natport" true }}
 {{- $data := dict "smeshing-opts-numunits" $v.identities.units }}
 
 {{- if eq $v.mode "single" }}
@@ -23,7 +28,7 @@
 {{- else }}
   {{- $_ := set $own "targets" (list .w.service) }}
   {{- if ne .w.service "post-worker" }}{{ $_ := set $own "database" (include "smeshery.database" .root) }}{{ end }}
-  {{- $_ := set $own "nats" ($v.nats.url | default (printf "nats://%s-nats:4222" $release)) }}
+  {{- $_ := set $own "nats" ($v.nats.url | default (printf "nats://%s:4222" (include "smeshery.host" (list .root "nats")))) }}
   {{- $_ := merge $own (dict "nats-credentials" "/secrets" "nats-replicas" $v.nats.streamReplicas) }}
   {{- if $v.nats.caSecret }}{{ $_ := set $own "nats-tls-ca-cert" "/secrets/nats-ca.crt" }}{{ end }}
 {{- end }}
@@ -54,12 +59,12 @@
 {{- $chart := dict "main" (dict "data-folder" "/data/node") "smeshery" $own "api" $api "p2p" $p2p "smeshing" $smeshing }}
 {{- if ne $v.network "mainnet" }}{{ $_ := set $chart "preset" $v.network }}{{ end }}
 {{- include "smeshery.disjoint" (list "config" $v.config $chart) }}
-{{- $defaults := dict }}
+{{- $defaults := dict "p2p" (include "smeshery.peerListeners" . | fromYaml) }}
 {{- with include "smeshery.poetServers" .root | fromJsonArray }}{{ $_ := set $defaults "main" (dict "poet-servers" .) }}{{ end }}
 {{- if eq (.w.role | default "") "storage" }}{{ $_ := set $defaults "smeshery" (dict "remote-k2pow" "cluster") }}{{ end }}
 {{- /* Behind a proxy all clients would share the limit of one address. Another type of Service bypasses the proxy. */}}
 {{- if and $ports.bootstrap ($v.networkServices.bootstrap.ingress).host (eq $v.networkServices.bootstrap.service.type "ClusterIP") }}{{ $_ := set $defaults "smeshery" (dict "bootstrap-bandwidth" 0) }}{{ end }}
-{{- mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson }}
+{{- include "smeshery.completeAddresses" (list .root (mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson)) }}
 {{- end }}
 
 {{/* Fails if the user's settings contradict the chart's. It takes their path, and both. */}}
@@ -83,7 +88,7 @@
 
 {{/* The files in /secrets of the workload w: only its own logins. */}}
 {{- define "smeshery.secrets" -}}
-{{- $v := .root.Values }}{{ $generated := print .root.Release.Name "-credentials" }}
+{{- $v := .root.Values }}{{ $generated := print (include "smeshery.fullname" .root) "-credentials" }}
 {{- if eq $v.mode "split" }}
   {{- $key := print .w.service ".nk" }}
   {{- if ne .w.service "post-worker" }}
@@ -115,7 +120,7 @@
 
 {{/* The files in /secrets of the operator's worker w. Storage and GPU workers trust only each other's certificate. */}}
 {{- define "smeshery.workerSecrets" -}}
-{{- $generated := print .root.Release.Name "-credentials" }}
+{{- $generated := print (include "smeshery.fullname" .root) "-credentials" }}
 {{- if .w.service }}{{ include "smeshery.secrets" . }}{{ end }}
 {{- with get (dict "storage" (list "gpu-client" "gpu-worker") "gpu" (list "gpu-worker" "gpu-client")) .w.role }}
   {{- include "smeshery.secretFile" (list $generated (print (first .) ".crt") "tls.crt") }}
@@ -126,7 +131,7 @@
 
 {{/* The files in /secrets of the operator, which has no login for Postgres or NATS. */}}
 {{- define "smeshery.operatorSecrets" -}}
-{{- $generated := print .Release.Name "-credentials" }}{{ $own := .Values.operator.certificateSecret }}
+{{- $generated := print (include "smeshery.fullname" .) "-credentials" }}{{ $own := .Values.operator.certificateSecret }}
 {{- include "smeshery.secretFile" (list $generated "key-transfer" "key-transfer") }}
 {{- range $file, $key := dict "ca.crt" "api-ca.crt" "tls.crt" "operator.crt" "tls.key" "operator.key" }}
   {{- include "smeshery.secretFile" (ternary (list $generated $key $file) (list $own $file $file) (empty $own)) }}
@@ -135,6 +140,6 @@
 
 {{/* The files in /secrets of pods that log in as the database's owner. */}}
 {{- define "smeshery.ownerSecrets" -}}
-{{- include "smeshery.secretFile" (list (.Values.postgres.ownerSecret | default (print .Release.Name "-credentials")) "pgpass" "pgpass") }}
+{{- include "smeshery.secretFile" (list (.Values.postgres.ownerSecret | default (print (include "smeshery.fullname" .) "-credentials")) "pgpass" "pgpass") }}
 {{- include "smeshery.secretFile" (list .Values.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
 {{- end }}

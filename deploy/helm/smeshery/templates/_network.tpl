@@ -13,7 +13,8 @@ The services of a network that do not depend on the node, as YAML by name. Each 
   {{- end }}
 {{- end }}
 {{- if $n.certifier.enabled }}
-  {{- $_ := set $out "certifier" (merge (dict "kind" "certifier" "port" 8080) (omit $n.certifier "config")) }}
+  {{- $replicas := include "smeshery.replicas" (dict "root" . "w" $n.certifier) | int }}
+  {{- $_ := set $out "certifier" (merge (dict "kind" "certifier" "port" 8080 "replicas" $replicas) (omit $n.certifier "config" "replicas")) }}
 {{- end }}
 {{- range $w := $out }}
   {{- $siblings := list }}
@@ -34,7 +35,7 @@ matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ t
 {{- $out := list }}
 {{- range $name, $poet := .Values.networkServices.poets.instances }}
   {{- if not (or $poet.phaseShift $poet.cycleGap) }}
-    {{- $out = append $out (dict "address" (printf "http://%s-poet-%s:10010" $.Release.Name $name)) }}
+    {{- $out = append $out (dict "address" (printf "http://%s:10010" (include "smeshery.host" (list $ (print "poet-" $name))))) }}
   {{- end }}
 {{- end }}
 {{- toJson $out }}
@@ -46,11 +47,13 @@ matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ t
 {{- $chart := dict "main" (dict "data-folder" "/data/node") "smeshery" (dict "metrics-listener" ":9090") }}
 {{- $_ := set $chart "smeshing" (dict "smeshing-start" false "smeshing-coinbase" $v.coinbase) }}
 {{- if ne $v.network "mainnet" }}{{ $_ := set $chart "preset" $v.network }}{{ end }}
-{{- mergeOverwrite (.defaults | default dict) (deepCopy $v.config) $chart .own | toRawJson }}
+{{- $config := mergeOverwrite (.defaults | default dict) (deepCopy $v.config) $chart .own }}
+{{- include "smeshery.completeAddresses" (list .root (toRawJson $config)) }}
 {{- end }}
 
 {{- define "smeshery.bootnodeConfig" -}}
-{{- $p2p := dict "p2p-bootnode" true "listen" (list "/ip4/0.0.0.0/tcp/7513") "advertise-address" (list .w.advertise) "disable-natport" true "direct" list }}
+{{- $p2p := dict "p2p-bootnode" true "advertise-address" (list .w.advertise) "disable-natport" true "direct" list }}
+{{- $_ := merge $p2p (include "smeshery.peerListeners" . | fromYaml) }}
 {{- $api := dict "grpc-public-listener" "" "grpc-json-listener" "" "grpc-private-listener" "" "grpc-post-listener" "" }}
 {{- $own := dict "p2p" $p2p "api" $api "smeshery" (dict "log-file" "/dev/stderr" "p2p-key-file" "/secrets/key") }}
 {{- /* With a fraction below 1, the first peers would stay for ever, and new members would be refused. */}}

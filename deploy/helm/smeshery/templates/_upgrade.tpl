@@ -27,7 +27,7 @@ deleted at once. The upgrade then creates the workload again. Volumes stay, as t
 apiVersion: apps/v1
 kind: {{ $kind }}
 metadata:
-  {{- toYaml $metadata | nindent 2 }}
+  {{- omit $metadata "annotations" | toYaml | nindent 2 }}
   annotations:
     helm.sh/hook: pre-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -35,5 +35,12 @@ metadata:
     meta.helm.sh/release-name: {{ quote $root.Release.Name }}
 spec: {{ set $installed.spec "replicas" 0 | toJson }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* With --reuse-values, Helm takes the defaults of the installed chart. It takes the chart's context. */}}
+{{- define "smeshery.requireDefaults" -}}
+{{- if not (hasKey .Values "defaultRequests") }}
+  {{- fail "--reuse-values leaves out the defaults that this chart has added; pass your values with -f, or use --reset-then-reuse-values" }}
 {{- end }}
 {{- end }}

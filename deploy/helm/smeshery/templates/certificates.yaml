@@ -3,7 +3,7 @@
 {{- if or (not $name) (ne $name $.Values.certificateSecret) }}
   {{- fail "postServices.generateFor creates one Secret: set postServices.caSecret and certificateSecret to its name" }}
 {{- end }}
-{{- $old := lookup "v1" "Secret" $.Release.Namespace $name }}
+{{- $old := lookup "v1" "Secret" (include "smeshery.namespace" $) $name }}
 {{- $ips := list }}{{ $names := list }}
 {{- range . }}
   {{- if regexMatch "^[0-9.]+$|:" . }}{{ $ips = append $ips . }}{{ else }}{{ $names = append $names . }}{{ end }}
@@ -17,11 +17,7 @@
 {{- end }}
 apiVersion: v1
 kind: Secret
-metadata:
-  name: {{ $name }}
-  namespace: {{ quote $.Release.Namespace }}
-  labels: {{- include "smeshery.selector" (dict "root" $) | nindent 4 }}
-  annotations: {helm.sh/resource-policy: keep, smeshery.io/hosts: {{ quote $hosts }}}
+metadata: {{- include "smeshery.metadata" (dict "root" $ "objectName" $name "keep" true "annotations" (dict "smeshery.io/hosts" $hosts)) | nindent 2 }}
 {{- if $old }}
 data: {{ toJson $old.data }}
 {{- else }}

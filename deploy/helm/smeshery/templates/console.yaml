@@ -9,15 +9,10 @@
 {{- if and $c.proxy.networks (not (and $c.from .Values.networkPolicy.enabled)) }}
   {{- fail "console.proxy requires console.from and networkPolicy.enabled: otherwise any pod could send the proxy's headers" }}
 {{- end }}
-{{- $metadata := include "smeshery.metadata" (dict "root" . "name" "console") }}
 {{- $pods := include "smeshery.selector" (dict "root" . "name" (eq .Values.mode "single" | ternary "node" "api-gateway")) }}
 apiVersion: v1
 kind: Service
-metadata:
-  {{- $metadata | nindent 2 }}
-  annotations: {{ toJson $c.service.annotations }}
-spec:
-  {{- include "smeshery.serviceType" $c.service | nindent 2 }}
+{{ include "smeshery.service" (dict "root" . "name" "console" "service" $c.service) }}
   {{- /* It is needed most while the node is not ready. */}}
   publishNotReadyAddresses: true
   selector: {{- $pods | nindent 4 }}
@@ -27,7 +22,7 @@ spec:
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: {{- $metadata | nindent 2 }}
+metadata: {{- include "smeshery.metadata" (dict "root" . "name" "console") | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- $pods | nindent 6 }}

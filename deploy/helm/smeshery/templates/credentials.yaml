@@ -1,6 +1,7 @@
 {{- if and (eq .Values.mode "split") .Values.generateCredentials }}
 {{- /* All logins are derived from a seed that no pod has, so that a release can add services. */}}
-{{- $old := lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-credentials") }}
+{{- $prefix := include "smeshery.fullname" . }}
+{{- $old := lookup "v1" "Secret" (include "smeshery.namespace" .) (print $prefix "-credentials") }}
 {{- $seed := dig "data" "seed" "" $old | b64dec | default (randAlphaNum 48) }}
 {{- $lines := dict }}
 {{- range list "reader" "activation" "bootstrap" "consensus" "gossip" "poet" "state" }}
@@ -8,11 +9,8 @@
 {{- end }}
 apiVersion: v1
 kind: Secret
-metadata:
-  {{- include "smeshery.metadata" (dict "root" . "name" "credentials") | nindent 2 }}
-  annotations:
-    {{- /* The database's volume stays, too, and has the owner's password. */}}
-    helm.sh/resource-policy: keep
+{{- /* The database's volume stays, too, and has the owner's password. */}}
+metadata: {{- include "smeshery.metadata" (dict "root" . "name" "credentials" "keep" true) | nindent 2 }}
 data:
   seed: {{ b64enc $seed }}
   pgpass: {{ printf "*:*:*:*:%s\n" (print "postgres/owner/" $seed | sha256sum) | b64enc }}
@@ -29,7 +27,8 @@ data:
   {{- pick $old.data "api-ca.crt" "api.crt" "api.key" "operator.crt" "operator.key" | toYaml | nindent 2 }}
   {{- else if and .Values.operator.enabled (not .Values.privateAPI.caSecret) }}
   {{- $ca := genCA "authority of the private API" 3650 }}
-  {{- $api := genSignedCert "api-gateway" (list "127.0.0.1") (list (print .Release.Name "-private-api") "localhost") 3650 $ca }}
+  {{- $hosts := list (print $prefix "-private-api") (include "smeshery.host" (list . "private-api")) "localhost" }}
+  {{- $api := genSignedCert "api-gateway" (list "127.0.0.1" "::1") $hosts 3650 $ca }}
   {{- $operator := genSignedCert "kubernetes-operator" nil nil 3650 $ca }}
   {{- range $file, $pem := dict "api-ca.crt" $ca.Cert "api.crt" $api.Cert "api.key" $api.Key "operator.crt" $operator.Cert "operator.key" $operator.Key }}
   {{ $file }}: {{ b64enc $pem }}

@@ -4,7 +4,8 @@ No hook: before an install there is no database, and after it `helm --wait` woul
 wait for the migration. A Job cannot be changed, so its name changes with the values.
 */}}
 {{- $suffix := print (toJson .Values) .Chart.Version .Chart.AppVersion .Release.Revision | sha256sum | trunc 8 | print "-" }}
-{{- $c := dict "root" . "name" "migrate" "suffix" $suffix "image" "smeshery" }}
+{{- $prefix := include "smeshery.fullname" . }}
+{{- $c := dict "root" . "name" "migrate" "suffix" $suffix "image" "smeshery" "w" .Values.migration "auxiliary" true "ends" true }}
 {{- $_ := set $c "checkpoint" (include "smeshery.checkpointFile" .) }}
 {{- $_ := set $c "affinity" (include "smeshery.checkpointAffinity" $c) }}
 {{- $recovery := dig "recovery" "recovery-uri" "" .Values.config }}
@@ -21,11 +22,12 @@ spec:
         {{- if not .Values.postgres.url }}
         - name: wait
           {{- include "smeshery.container" $c | nindent 10 }}
-          args: [wait, "tcp://{{ .Release.Name }}-postgres:5432"]
+          args: [wait, "tcp://{{ include "smeshery.host" (list . "postgres") }}:5432"]
+          {{- include "smeshery.mounts" $c | nindent 10 }}
         {{- end }}
         {{- /* It comes first: services can log in only after the migration has set their passwords. */}}
         {{- with .Values.snapshot.url }}
-        {{- $import := merge (dict "w" (dict "resources" (dict "requests" (dict "cpu" "1" "memory" "1Gi")))) $c }}
+        {{- $import := merge (dict "requests" "snapshot") $c }}
         - name: snapshot
           {{- include "smeshery.container" $import | nindent 10 }}
             - {name: PGUSER, value: {{ quote $.Values.postgres.owner }}}
@@ -41,7 +43,7 @@ spec:
             - --config=/config/config.json
             - {{ print "--database=" (include "smeshery.database" $) | quote }}
             - --work-dir=/work
-          volumeMounts:
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
             - {name: work, mountPath: /work}
@@ -58,17 +60,18 @@ spec:
             {{- if $recovery }}
             - --config=/config/config.json
             {{- end }}
-          volumeMounts:
+            {{- include "smeshery.items" $c.w.extraArgs | indent 12 }}
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
             {{- if $c.checkpoint }}
             - {name: checkpoint, mountPath: /checkpoint, readOnly: true}
             {{- end }}
-      volumes:
+      {{- include "smeshery.volumes" $c | indent 6 }}
         {{- if $c.checkpoint }}
-        - {name: checkpoint, persistentVolumeClaim: {claimName: {{ $.Release.Name }}-checkpoint}}
+        - {name: checkpoint, persistentVolumeClaim: {claimName: {{ $prefix }}-checkpoint}}
         {{- end }}
-        - {name: config, configMap: {name: {{ .Release.Name }}-state}}
+        - {name: config, configMap: {name: {{ $prefix }}-state}}
         {{- if .Values.snapshot.url }}
         - name: work
           {{- with .Values.snapshot.storage }}
@@ -84,5 +87,5 @@ spec:
             defaultMode: 0440
             sources:
               {{- include "smeshery.ownerSecrets" . | indent 14 }}
-              {{- include "smeshery.secretFile" (list (print .Release.Name "-credentials") "services.pgpass" "services.pgpass") | indent 14 }}
+              {{- include "smeshery.secretFile" (list (print $prefix "-credentials") "services.pgpass" "services.pgpass") | indent 14 }}
 {{- end }}

@@ -1,20 +1,21 @@
+{{- define "smeshery.natsProbes" -}}
+startupProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 1, failureThreshold: 600}
+livenessProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 20, timeoutSeconds: 10}
+{{- end }}
+
 {{- if and (eq .Values.mode "split") (not .Values.nats.url) }}
-{{- $c := dict "root" . "name" "nats" "w" .Values.nats.server "image" "smeshery-full" }}
+{{- $c := dict "root" . "name" "nats" "w" .Values.nats.server "image" "smeshery-full" "probes" (include "smeshery.natsProbes" .) }}
 apiVersion: v1
 kind: Service
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-spec:
+{{ include "smeshery.service" $c }}
   selector: {{- include "smeshery.selector" $c | nindent 4 }}
   ports: [{name: nats, port: 4222}]
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-spec:
+{{ include "smeshery.controller" $c }}
   {{- include "smeshery.stateful" $c | nindent 2 }}
   updateStrategy: {type: {{ ternary "RollingUpdate" "OnDelete" .Values.nats.restartOnUpgrade }}}
-  selector:
-    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
       initContainers:
@@ -34,7 +35,7 @@ spec:
               ping_max: 2
               jetstream { store_dir: /data }
               END
-          volumeMounts:
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: secrets, mountPath: /secrets, readOnly: true}
             - {name: keys, mountPath: /keys}
             - {name: config, mountPath: /config}
@@ -42,22 +43,25 @@ spec:
         - name: nats
           {{- include "smeshery.container" $c | nindent 10 }}
           {{- /* Debian's server never drops a lost Kubernetes node's client while it has messages for it. */}}
-          args: [nats-server, /config/nats.conf]
+          args:
+            - nats-server
+            - /config/nats.conf
+            {{- include "smeshery.items" $c.w.extraArgs | indent 12 }}
           ports: [{name: nats, containerPort: 4222}]
-          startupProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 1, failureThreshold: 600}
-          livenessProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 20, timeoutSeconds: 10}
-          volumeMounts:
+          {{- include "smeshery.probes" $c | indent 10 }}
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /config, readOnly: true}
-      volumes:
+      {{- include "smeshery.volumes" $c | indent 6 }}
         - {name: config, emptyDir: {}}
         - {name: keys, emptyDir: {medium: Memory}}
         - name: secrets
           secret:
-            secretName: {{ .Release.Name }}-credentials
+            secretName: {{ include "smeshery.fullname" . }}-credentials
             defaultMode: 0440
             items:
               {{- range $service, $_ := .Values.services }}
               - {key: {{ $service }}.nk, path: {{ $service }}.nk}
               {{- end }}
+{{- include "smeshery.disruptionBudget" (set $c "pods" 1) }}
 {{- end }}

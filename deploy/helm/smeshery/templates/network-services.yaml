@@ -1,22 +1,15 @@
-{{- $v := .Values }}{{ $release := .Release.Name }}{{ $keys := $v.networkServices.keySecret }}
+{{- $v := .Values }}{{ $prefix := include "smeshery.fullname" . }}{{ $keys := $v.networkServices.keySecret }}
 {{- $all := include "smeshery.networkServices" . | fromYaml }}
 {{- range $name, $w := $all }}
 {{- $stateful := ne $w.kind "certifier" }}
 {{- $c := dict "root" $ "name" $name "w" $w "image" ($stateful | ternary "smeshery-full" "smeshery") }}
 {{- $config := include (printf "smeshery.%sConfig" $w.kind) $c }}
 {{- $_ := set $c "checksum" (sha256sum $config) }}
-{{- $metrics := merge (dict "suffix" "-metrics") $c }}
 {{- $_ := set $c "affinity" (include "smeshery.spread" $c) }}
 {{- $first := eq $name (first $w.siblings) }}
-{{- if and $first (or (rest $w.siblings) (gt (int $w.replicas) 1)) }}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: {{- include "smeshery.metadata" (dict "root" $ "name" (print $w.kind "s")) | nindent 2 }}
-spec:
-  maxUnavailable: 1
-  unhealthyPodEvictionPolicy: AlwaysAllow
-  selector: {{- include "smeshery.siblings" $c | nindent 4 }}
+{{- if $first }}
+  {{- $budget := dict "root" $ "name" (print $w.kind "s") "w" $w "pods" (mul $w.replicas (len $w.siblings)) }}
+  {{- include "smeshery.disruptionBudget" (set $budget "selector" (include "smeshery.siblings" $c)) }}
 {{- end }}
 ---
 apiVersion: v1
@@ -26,20 +19,16 @@ data: {config.json: {{ quote $config }}}
 ---
 apiVersion: apps/v1
 kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-spec:
+{{ include "smeshery.controller" $c }}
   replicas: {{ int $w.replicas }}
-  selector:
-    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
   {{- if $stateful }}
-  {{- include "smeshery.stateful" $metrics | nindent 2 }}
+  {{- include "smeshery.stateful" (merge (dict "serviceSuffix" "-metrics") $c) | nindent 2 }}
   {{- if not $first }}
   {{- /* An upgrade restarts one of each kind (ADR 0079). The null removes the default that an existing StatefulSet has. */}}
   updateStrategy: {type: OnDelete, rollingUpdate: null}
   {{- end }}
   {{- else }}
-  strategy:
-    rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
+  {{- include "smeshery.strategy" $c | nindent 2 }}
   {{- end }}
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
@@ -49,14 +38,17 @@ spec:
             {{- if not $stateful }}
             - {name: CERTIFIER_SIGNING_KEY, valueFrom: {secretKeyRef: {name: {{ $keys }}, key: certifier.key}}}
             {{- end }}
-          args: [{{ $stateful | ternary "run" "certifier" }}, --config=/config/config.json]
+          args:
+            - {{ $stateful | ternary "run" "certifier" }}
+            - --config=/config/config.json
+            {{- include "smeshery.items" $w.extraArgs | indent 12 }}
           {{- if not $stateful }}
           {{- /* Until its Service sends no more connections. */}}
           lifecycle: {preStop: {sleep: {seconds: 3}}}
           {{- end }}
           ports: [{name: metrics, containerPort: 9090}, {name: {{ $w.kind }}, containerPort: {{ $w.port }}}]
-          {{- include "smeshery.probes" $c | nindent 10 }}
-          volumeMounts:
+          {{- include "smeshery.probes" $c | indent 10 }}
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: config, mountPath: /config, readOnly: true}
             {{- if $stateful }}
             - {name: secrets, mountPath: /secrets, readOnly: true}
@@ -64,8 +56,8 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: shm, mountPath: /dev/shm}
             {{- end }}
-      volumes:
-        - {name: config, configMap: {name: {{ $release }}-{{ $name }}}}
+      {{- include "smeshery.volumes" $c | indent 6 }}
+        - {name: config, configMap: {name: {{ $prefix }}-{{ $name }}}}
         {{- if $stateful }}
         - name: secrets
           projected:
@@ -77,11 +69,7 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata:
-  {{- include "smeshery.metadata" $c | nindent 2 }}
-  annotations: {{ toJson $w.service.annotations }}
-spec:
-  {{- include "smeshery.serviceType" $w.service | nindent 2 }}
+{{ include "smeshery.service" (dict "root" $ "name" $name "service" $w.service) }}
   {{- if eq $w.kind "bootnode" }}
   {{- /* It is not ready before it has synced, and for that it needs peers. */}}
   publishNotReadyAddresses: true
@@ -91,10 +79,7 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata:
-  {{- include "smeshery.metadata" $metrics | nindent 2 }}
-    smeshery.io/network-service: {{ $name }}
-spec:
+{{ include "smeshery.service" (dict "root" $ "name" $name "suffix" "-metrics" "labels" (dict "smeshery.io/network-service" $name)) }}
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {{- include "smeshery.selector" $c | nindent 4 }}

@@ -24,6 +24,7 @@ spec:
     - from: {{ toJson . }}
       ports: [{port: 9090}]
     {{- end }}
+    {{- include "smeshery.items" .Values.networkPolicy.ingress | indent 4 }}
 {{- if eq .Values.mode "split" }}
 {{- /* The others dial addresses that the chart cannot know: peers, PoETs, bootstrap, API and snapshot servers. */}}
 {{- $internal := list "state" "api-gateway" "bootstrap" "postgres" "nats" }}

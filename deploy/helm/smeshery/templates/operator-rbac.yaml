@@ -1,10 +1,16 @@
 {{- if .Values.operator.enabled }}
-{{- $c := dict "root" . "name" "operator" }}{{ $name := print .Release.Name "-operator" }}{{ $namespace := .Release.Namespace }}
-{{- $global := dict "name" (printf "smeshery.%s.%s" $namespace .Release.Name) "labels" (include "smeshery.selector" $c | fromYaml) }}
-{{- $subjects := list (dict "kind" "ServiceAccount" "name" $name "namespace" $namespace) }}
+{{- $c := dict "root" . "name" "operator" }}{{ $namespace := include "smeshery.namespace" . }}
+{{- $name := print (include "smeshery.fullname" .) "-operator" }}{{ $account := include "smeshery.operatorAccount" . }}
+{{- $clusterName := include "smeshery.clusterName" . }}{{ $keys := include "smeshery.keyNamespace" . }}
+{{- $global := include "smeshery.metadata" (merge (dict "objectName" $clusterName "namespace" "") $c) }}
+{{- $inKeys := include "smeshery.metadata" (merge (dict "suffix" "-keys" "namespace" $keys) $c) }}
+{{- $subjects := list (dict "kind" "ServiceAccount" "name" $account "namespace" $namespace) }}
+# RBAC cannot select Secrets by label or prefix, so the Secrets of identities have a namespace of their own.
 apiVersion: v1
-kind: ServiceAccount
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+kind: Namespace
+metadata: {{- include "smeshery.metadata" (merge (dict "objectName" $keys "namespace" "" "keep" true) $c) | nindent 2 }}
+{{- include "smeshery.account" (merge (dict "objectName" $account "w" .Values.operator.serviceAccount) $c) }}
+{{- if .Values.global.rbac.create }}
 ---
 # It has no access to the Secrets of this namespace, and can only read claims.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -27,46 +33,40 @@ metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
 subjects: {{ toJson $subjects }}
 ---
-{{- $keys := include "smeshery.keyNamespace" . }}
-{{- $inKeys := dict "name" (print $name "-keys") "namespace" $keys "labels" $global.labels }}
-# RBAC cannot select Secrets by label or prefix, so the Secrets of identities have a namespace of their own. It stays after an uninstall.
-apiVersion: v1
-kind: Namespace
-metadata: {{ dict "name" $keys "labels" $global.labels "annotations" (dict "helm.sh/resource-policy" "keep") | toJson }}
----
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-metadata: {{ toJson $inKeys }}
+metadata: {{- $inKeys | nindent 2 }}
 rules:
   - {apiGroups: [""], resources: [secrets], verbs: [get, list, watch, create, update]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata: {{ toJson $inKeys }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $inKeys.name }}}
+metadata: {{- $inKeys | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-keys}
 subjects: {{ toJson $subjects }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-metadata: {{ toJson $global }}
+metadata: {{- $global | nindent 2 }}
 rules:
   - {apiGroups: [""], resources: [nodes], verbs: [list, watch, patch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
-metadata: {{ toJson $global }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $global.name }}}
+metadata: {{- $global | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $clusterName }}}
 subjects: {{ toJson $subjects }}
+{{- end }}
 ---
 # RBAC cannot limit a patch to some labels.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
-metadata: {{ toJson $global }}
+metadata: {{- $global | nindent 2 }}
 spec:
   matchConstraints:
     resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [nodes], operations: [UPDATE]}]
   matchConditions:
-    - {name: operator, expression: "request.userInfo.username == 'system:serviceaccount:{{ $namespace }}:{{ $name }}'"}
+    - {name: operator, expression: "request.userInfo.username == 'system:serviceaccount:{{ $namespace }}:{{ $account }}'"}
   validations:
     - message: the operator may change only its own labels of a node
       expression: >-
@@ -79,6 +79,6 @@ spec:
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
-metadata: {{ toJson $global }}
-spec: {policyName: {{ $global.name }}, validationActions: [Deny]}
+metadata: {{- $global | nindent 2 }}
+spec: {policyName: {{ $clusterName }}, validationActions: [Deny]}
 {{- end }}

@@ -1,17 +1,15 @@
 {{- if .Values.operator.enabled }}
-{{- $name := printf "smeshery.%s.%s.retain" .Release.Namespace .Release.Name }}
-{{- $keys := include "smeshery.keyNamespace" . }}
-{{- $labels := include "smeshery.selector" (dict "root" . "name" "operator") | fromYaml }}
-{{- /* It stays after an uninstall, like the keys and volumes. */}}
-{{- $metadata := dict "name" $name "labels" $labels "annotations" (dict "helm.sh/resource-policy" "keep") }}
+{{- $name := print (include "smeshery.clusterName" .) ".retain" }}
+{{- $namespaces := list (include "smeshery.namespace" .) (include "smeshery.keyNamespace" .) }}
+{{- $metadata := include "smeshery.metadata" (dict "root" . "name" "operator" "objectName" $name "namespace" "" "keep" true) }}
 # A deleted namespace stays Terminating until an administrator deletes its identities' keys and the claims of its disks themselves.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
-metadata: {{ toJson $metadata }}
+metadata: {{- $metadata | nindent 2 }}
 spec:
   matchConstraints:
     namespaceSelector:
-      matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: {{ list .Release.Namespace $keys | toJson }}}]
+      matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: {{ toJson $namespaces }}}]
     resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [secrets, persistentvolumeclaims], operations: [DELETE]}]
   matchConditions:
     - name: retained
@@ -24,6 +22,6 @@ spec:
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
-metadata: {{ toJson $metadata }}
+metadata: {{- $metadata | nindent 2 }}
 spec: {policyName: {{ $name }}, validationActions: [Deny]}
 {{- end }}

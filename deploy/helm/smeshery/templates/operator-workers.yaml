@@ -2,7 +2,9 @@
 {{- range $role, $w := include "smeshery.operatorWorkers" . | fromYaml }}
 {{- $gpu := eq $role "gpu" }}
 {{- $c := dict "root" $ "name" (print $role "-workers") "w" $w "image" ($gpu | ternary "smeshery-opencl" "smeshery") }}
+{{- $extraArgs := $w.extraArgs }}
 {{- if not $gpu }}
+{{- $extraArgs = (include "smeshery.podValues" $c | fromJson).extraArgs }}
 {{- $config := include "smeshery.config" $c }}
 {{- $_ := set $c "checksum" (sha256sum $config) }}
 ---
@@ -23,7 +25,7 @@ template:
         {{- include "smeshery.container" $c | nindent 8 }}
           {{- /* For the compilers of OpenCL drivers. */}}
           - {name: HOME, value: /tmp}
-        args: {{ toJson $w.args }}
+        args: {{ concat $w.args ($extraArgs | default list) | toJson }}
         ports:
           - {name: metrics, containerPort: 9090}
           {{- if $gpu }}
@@ -31,20 +33,20 @@ template:
           {{- else if eq $role "storage" }}
           - {name: copy, containerPort: 9098}
           {{- end }}
-        {{- include "smeshery.probes" $c | nindent 8 }}
-        volumeMounts:
+        {{- include "smeshery.probes" $c | indent 8 }}
+        {{- include "smeshery.mounts" $c | nindent 8 }}
           - {name: secrets, mountPath: /secrets, readOnly: true}
           - {name: tmp, mountPath: /tmp}
           {{- if not $gpu }}
           - {name: config, mountPath: /config, readOnly: true}
           - {name: data, mountPath: /data}
           {{- end }}
-    volumes:
+    {{- include "smeshery.volumes" $c | indent 4 }}
       {{- /* Without an fsGroup these files belong to root. The pod has only one user. */}}
       - {name: secrets, projected: {defaultMode: 0444, sources: {{ include "smeshery.workerSecrets" $c | fromYamlArray | toJson }}}}
       - {name: tmp, emptyDir: {}}
       {{- if not $gpu }}
-      - {name: config, configMap: {name: {{ $.Release.Name }}-{{ $c.name }}}}
+      - {name: config, configMap: {name: {{ include "smeshery.fullname" $ }}-{{ $c.name }}}}
       - {name: data, emptyDir: {}}
       {{- end }}
 ---
@@ -53,8 +55,7 @@ template:
 {{- end }}
 apiVersion: v1
 kind: Service
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-spec:
+{{ include "smeshery.service" $c }}
   clusterIP: None
   selector:
     {{- include "smeshery.selector" $c | nindent 4 }}

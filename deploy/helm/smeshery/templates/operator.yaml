@@ -1,5 +1,5 @@
 {{- if .Values.operator.enabled }}
-{{- $v := .Values }}{{ $release := .Release.Name }}
+{{- $v := .Values }}{{ $prefix := include "smeshery.fullname" . }}
 {{- $c := dict "root" . "name" "operator" "image" "smeshery-operator" "w" $v.operator }}
 {{- /* Only the public entries of these Secrets, by their paths. Resources report missing ones. */}}
 {{- $certificates := list }}{{ $sources := list }}
@@ -10,28 +10,27 @@
   {{- end }}
 {{- end }}
 {{- $_ := merge $c (dict "affinity" (include "smeshery.spread" $c) "separate" true) }}
+{{- $replicas := include "smeshery.replicas" $c | int }}
 {{- include "smeshery.stopIfIncompatible" (list "Deployment" $c) }}
 ---
 apiVersion: apps/v1
 kind: Deployment
-metadata:
-  {{- include "smeshery.metadata" $c | nindent 2 }}
-  annotations: {{- include "smeshery.compatibleFrom" $ | nindent 4 }}
-spec:
-  replicas: {{ ternary 0 (int $v.operator.replicas) $v.stopped }}
-  selector:
-    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
+{{ include "smeshery.controller" (merge (dict "annotations" (include "smeshery.compatibleFrom" . | fromYaml)) $c) }}
+  replicas: {{ ternary 0 $replicas $v.stopped }}
+  {{- include "smeshery.strategy" $c | nindent 2 }}
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
-      serviceAccountName: {{ $release }}-operator
       containers:
         - name: operator
           {{- include "smeshery.container" $c | nindent 10 }}
           args:
-            - --namespace={{ .Release.Namespace }}
+            - --namespace={{ include "smeshery.namespace" . }}
             - --key-namespace={{ include "smeshery.keyNamespace" . }}
-            - --release={{ $release }}
-            - --api={{ $release }}-private-api:9093
+            - --release={{ .Release.Name }}
+            - --name-prefix={{ $prefix }}
+            - --api={{ include "smeshery.host" (list . "private-api") }}:9093
+            {{- /* Existing certificates have only the short name. */}}
+            - --api-server-name={{ $prefix }}-private-api
             - --ca-cert=/secrets/ca.crt
             - --cert=/secrets/tls.crt
             - --key=/secrets/tls.key
@@ -41,20 +40,21 @@ spec:
             {{- end }}
             - --interval={{ $v.operator.interval }}
             - --metrics-listener=:9090
+            {{- include "smeshery.items" $v.operator.extraArgs | indent 12 }}
           ports: [{name: metrics, containerPort: 9090}]
-          {{- include "smeshery.probes" . | nindent 10 }}
-          volumeMounts:
+          {{- include "smeshery.probes" $c | indent 10 }}
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: secrets, mountPath: /secrets, readOnly: true}
             - {name: certificates, mountPath: /certificates, readOnly: true}
-      volumes:
+      {{- include "smeshery.volumes" $c | indent 6 }}
         - {name: certificates, projected: {defaultMode: 0440, sources: {{ toJson $sources }}}}
         - {name: secrets, projected: {defaultMode: 0440, sources: {{ include "smeshery.operatorSecrets" . | fromYamlArray | toJson }}}}
 ---
 apiVersion: v1
 kind: Service
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-spec:
+{{ include "smeshery.service" $c }}
   clusterIP: None
   selector: {{- include "smeshery.selector" $c | nindent 4 }}
   ports: [{name: metrics, port: 9090, targetPort: metrics}]
+{{- include "smeshery.disruptionBudget" (set $c "pods" $replicas) }}
 {{- end }}

@@ -1,24 +1,26 @@
+{{- define "smeshery.postgresProbes" -}}
+startupProbe: {exec: {command: [pg_isready]}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 3600}
+{{- end }}
+
 {{- if and (eq .Values.mode "split") (not .Values.postgres.url) }}
-{{- $c := dict "root" . "name" "postgres" "w" .Values.postgres.server "image" "smeshery-full" }}
+{{- $c := dict "root" . "name" "postgres" "w" .Values.postgres.server "image" "smeshery-full" "probes" (include "smeshery.postgresProbes" .) }}
 {{- /* A process has two pools of 8, and one more replica during a rollout. */}}
 {{- $connections := 20 }}
-{{- range omit .Values.services "post-worker" }}{{ $connections = add $connections (mul 16 (add1 .replicas)) }}{{ end }}
+{{- range omit .Values.services "post-worker" }}
+  {{- $connections = add $connections (mul 16 (include "smeshery.replicas" (dict "root" $ "w" .) | add1)) }}
+{{- end }}
 apiVersion: v1
 kind: Service
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-spec:
+{{ include "smeshery.service" $c }}
   selector: {{- include "smeshery.selector" $c | nindent 4 }}
   ports: [{name: postgres, port: 5432}]
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-spec:
+{{ include "smeshery.controller" $c }}
   {{- include "smeshery.stateful" $c | nindent 2 }}
   {{- /* Nothing is signed while it restarts, so the operator chooses when. */}}
   updateStrategy: {type: OnDelete}
-  selector:
-    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
       containers:
@@ -42,21 +44,24 @@ spec:
                 sync /data
               fi
               exec postgres -h '*' -k /tmp -c max_connections={{ $connections }} -c shared_buffers=256MB -c work_mem=16MB -c jit=off -c random_page_cost=1.1 \
-                -c wal_compression=zstd -c max_wal_size=4GB -c checkpoint_timeout=30min
+                -c wal_compression=zstd -c max_wal_size=4GB -c checkpoint_timeout=30min "$@"
+            - postgres
+            {{- include "smeshery.items" $c.w.extraArgs | indent 12 }}
           ports: [{name: postgres, containerPort: 5432}]
-          startupProbe: {exec: {command: [pg_isready]}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 3600}
+          {{- include "smeshery.probes" $c | indent 10 }}
           {{- /* After SIGTERM it would wait for all clients to leave. */}}
           lifecycle: {preStop: {exec: {command: [pg_ctl, stop, --mode=fast, --no-wait]}}}
-          volumeMounts:
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
             - {name: shm, mountPath: /dev/shm}
             - {name: secrets, mountPath: /secrets, readOnly: true}
-      volumes:
+      {{- include "smeshery.volumes" $c | indent 6 }}
         - {name: tmp, emptyDir: {}}
         - {name: shm, emptyDir: {medium: Memory}}
         - name: secrets
           projected:
             defaultMode: 0440
             sources: {{- include "smeshery.ownerSecrets" . | indent 14 }}
+{{- include "smeshery.disruptionBudget" (set $c "pods" 1) }}
 {{- end }}

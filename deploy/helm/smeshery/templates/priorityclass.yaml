@@ -1,9 +1,7 @@
-{{- if not .Values.priorityClassName }}
+{{- if not (or .Values.priorityClassName .Values.global.priorityClassName) }}
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
-metadata:
-  name: {{ include "smeshery.priorityClass" . }}
-  labels: {{- include "smeshery.selector" (dict "root" .) | nindent 4 }}
+metadata: {{- include "smeshery.metadata" (dict "root" . "objectName" (include "smeshery.clusterName" .) "namespace" "") | nindent 2 }}
 value: 1000
 description: Services that miss layers when they are evicted.
 {{- end }}

@@ -1,20 +1,24 @@
-{{- if .Values.serviceMonitor.enabled }}
+{{- /* The chart of cert-manager has these values in prometheus.servicemonitor. */}}
+{{- $monitor := mergeOverwrite (deepCopy .Values.serviceMonitor) ((.Values.prometheus).servicemonitor | default dict) }}
+{{- if $monitor.enabled }}
+{{- $namespace := include "smeshery.namespace" . }}
+{{- $c := merge (dict "root" . "name" "metrics" "namespace" ($monitor.namespace | default $namespace)) (pick $monitor "labels" "annotations") }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
-metadata:
-  {{- include "smeshery.metadata" (dict "root" . "name" "metrics") | nindent 2 }}
-    {{- range $key, $value := .Values.serviceMonitor.labels }}
-    {{- if not (hasKey ($.Values.commonLabels | default dict) $key) }}{{ dict $key $value | toYaml | nindent 4 }}{{ end }}
-    {{- end }}
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 spec:
+  namespaceSelector: {matchNames: [{{ quote $namespace }}]}
   selector:
     matchLabels: {{- include "smeshery.selector" (dict "root" .) | nindent 6 }}
   endpoints:
     - port: metrics
-      interval: 15s
+      interval: {{ $monitor.interval }}
+      {{- with $monitor.scrapeTimeout }}
+      scrapeTimeout: {{ . }}
+      {{- end }}
       honorLabels: true
       {{- /* Alerts and dashboards take all targets with the same value for one node. */}}
-      {{- $node := print .Release.Namespace "/" .Release.Name }}
+      {{- $node := print $namespace "/" .Release.Name }}
       relabelings:
         - {action: replace, targetLabel: network, replacement: {{ $node }}}
         {{- /* For the alert NetworkServiceMissing. */}}

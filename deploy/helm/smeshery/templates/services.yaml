@@ -4,12 +4,9 @@
 ---
 apiVersion: v1
 kind: Service
-metadata:
-  {{- include "smeshery.metadata" $c | nindent 2 }}
-    {{- if $w.ports.bootstrap }}
-    smeshery.io/network-service: bootstrap
-    {{- end }}
-spec:
+{{- $labels := dict }}
+{{- if $w.ports.bootstrap }}{{ $labels = dict "smeshery.io/network-service" "bootstrap" }}{{ end }}
+{{ include "smeshery.service" (dict "root" $ "name" $name "labels" $labels) }}
   clusterIP: None
   publishNotReadyAddresses: true
   selector: {{- include "smeshery.selector" $c | nindent 4 }}
@@ -26,18 +23,14 @@ spec:
   {{- if hasKey $w.ports $port }}{{ $_ := set $services (index . 0) (dict "values" $s "ports" (dict $port $s.nodePort)) }}{{ end }}
 {{- end }}
 {{- range $i := until (hasKey $w.ports "p2p" | ternary (int $w.replicas) 0) }}
-  {{- $s := $v.p2p.service }}{{ $pod := printf "%s-%s-%d" $.Release.Name $name $i }}
+  {{- $s := $v.p2p.service }}{{ $pod := printf "%s-%s-%d" (include "smeshery.fullname" $) $name $i }}
   {{- $_ := set $services (print "p2p-" $i) (dict "values" $s "ports" (dict "p2p" (and $s.nodePort (add $s.nodePort $i))) "pod" $pod) }}
 {{- end }}
 {{- range $service, $s := $services }}
 ---
 apiVersion: v1
 kind: Service
-metadata:
-  {{- include "smeshery.metadata" (dict "root" $ "name" $service) | nindent 2 }}
-  annotations: {{ toJson $s.values.annotations }}
-spec:
-  {{- include "smeshery.serviceType" $s.values | nindent 2 }}
+{{ include "smeshery.service" (dict "root" $ "name" $service "service" $s.values) }}
   {{- if or $s.pod (eq $v.mode "single") }}
   {{- /* No other pod could do better, and a node that syncs is not ready. */}}
   publishNotReadyAddresses: true

@@ -1,15 +1,15 @@
 {{- $split := eq .Values.mode "split" }}
 {{- if and .Values.toolbox (or $split .Values.stopped) }}
-{{- $w := omit (ternary .Values.services.activation .Values.single $split) "resources" }}
-{{- $c := dict "root" . "name" "toolbox" "w" $w "image" "smeshery-full" }}
+{{- $prefix := include "smeshery.fullname" . }}
+{{- /* It shares a volume with these pods, so it needs their place and their user. */}}
+{{- $w := omit (ternary .Values.services.activation .Values.single $split) "resources" "image" "extraContainers" }}
+{{- $w = mergeOverwrite (deepCopy $w) .Values.toolboxPod }}
+{{- $c := dict "root" . "name" "toolbox" "w" $w "image" "smeshery-full" "auxiliary" true }}
 {{- $_ := set $c "affinity" (include "smeshery.keysAffinity" $c) }}
 apiVersion: apps/v1
 kind: Deployment
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-spec:
+{{ include "smeshery.controller" $c }}
   strategy: {type: Recreate}
-  selector:
-    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
       terminationGracePeriodSeconds: 1
@@ -27,17 +27,17 @@ spec:
           {{- /* psql refuses a password file that the group can read. */}}
           command: [sh, -ec, mkdir -p -m 700 /data/node; install -m 600 /secrets/pgpass /tmp; exec sleep infinity]
           {{- end }}
-          volumeMounts:
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
             - {name: config, mountPath: /config, readOnly: true}
             {{- if $split }}
             - {name: secrets, mountPath: /secrets, readOnly: true}
             {{- end }}
-      volumes:
-        - {name: data, persistentVolumeClaim: {claimName: {{ printf (ternary "%s-keys" "data-%s-node-0" $split) .Release.Name }}}}
+      {{- include "smeshery.volumes" $c | indent 6 }}
+        - {name: data, persistentVolumeClaim: {claimName: {{ printf (ternary "%s-keys" "data-%s-node-0" $split) $prefix }}}}
         - {name: tmp, emptyDir: {}}
-        - {name: config, configMap: {name: {{ .Release.Name }}-{{ ternary "activation" "node" $split }}}}
+        - {name: config, configMap: {name: {{ $prefix }}-{{ ternary "activation" "node" $split }}}}
         {{- if $split }}
         - name: secrets
           projected:

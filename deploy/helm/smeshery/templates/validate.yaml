@@ -1,12 +1,19 @@
 {{- /* Rules between values, which the schema could not explain. */}}
 {{- $v := .Values }}{{ $split := eq $v.mode "split" }}
+{{- $prefix := include "smeshery.fullname" . }}{{ $network := include "smeshery.networkName" . }}
 
-{{- if not (regexMatch "^[a-z][a-z0-9-]{0,23}$" .Release.Name) }}
-  {{- fail "the release's name is part of host names: expected a letter, and at most 23 more letters, digits and dashes" }}
+{{- if not $v.network }}
+  {{- fail (print "network is missing: add -f with the values.yaml of your network, which `smeshery network create` writes, "
+    "or set network to a preset, such as standalone for a network of this node alone. "
+    "Release 0.2.0 assumed mainnet: to upgrade a node that was installed without this value, set network: mainnet") }}
+{{- end }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]*$" $prefix) }}
+  {{- fail (printf "%q would begin the names of Services: expected a letter, and then letters, digits and dashes; set fullnameOverride" $prefix) }}
 {{- end }}
 {{- $hrp := dig "main" "network-hrp" (get (dict "mainnet" "sm" "standalone" "standalone") $v.network | default "stest") $v.config }}
 {{- if and (or $v.coinbase (include "smeshery.smeshes" .)) (not (hasPrefix (print $hrp "1") $v.coinbase)) }}
-  {{- fail (printf "coinbase: %q, expected an address of %s, which begins with %s1; `smeshery wallet create` makes one, and a node with identities.count: 0 needs none" $v.coinbase $v.network $hrp) }}
+  {{- $exception := ternary "the operator requires it, as the default of its identities" "a node with identities.count: 0 needs none" $v.operator.enabled }}
+  {{- fail (printf "coinbase: %q, expected an address of the network %s, which begins with %s1; `smeshery wallet create` makes one, and %s" $v.coinbase $network $hrp $exception) }}
 {{- end }}
 {{- if and (or (eq $v.network "fastnet") (and (or $split $v.networkServices.poets.instances) (eq $v.network "standalone"))) (not (dig "genesis" "genesis-time" "" $v.config)) }}
   {{- fail (printf "config.genesis.genesis-time is missing: the preset %s has none; for a new network add --set config.genesis.genesis-time=%s, and keep that value" $v.network (dateInZone "2006-01-02T15:04:05Z" now "UTC")) }}
@@ -20,7 +27,7 @@
 {{- $units := get (dict "mainnet" (list 4 4294967295) "testnet" (list 2 4294967295) "fastnet" (list 2 4) "standalone" (list 1 2)) $v.network }}
 {{- $low := int (dig "post" "post-min-numunits" (first $units) $v.config) }}{{ $high := int (dig "post" "post-max-numunits" (last $units) $v.config) }}
 {{- if and (include "smeshery.smeshes" .) (or (lt (int $v.identities.units) $low) (gt (int $v.identities.units) $high)) }}
-  {{- fail (printf "identities.units: %v, expected %d to %d on %s" $v.identities.units $low $high $v.network) }}
+  {{- fail (printf "identities.units: %v, expected %d to %d on %s" $v.identities.units $low $high $network) }}
 {{- end }}
 {{- if and (eq $v.network "standalone") (not (include "smeshery.smeshes" .)) }}
   {{- fail "identities.count: 0, but a standalone network without identities makes no blocks" }}
@@ -30,6 +37,9 @@
 {{- end }}
 {{- if and $v.operator.enabled (gt (len (include "smeshery.keyNamespace" .)) 63) }}
   {{- fail (printf "the namespace of keys would be %s, expected at most 63 characters: use shorter names" (include "smeshery.keyNamespace" .)) }}
+{{- end }}
+{{- if and $v.operator.enabled (eq (include "smeshery.operatorAccount" .) (include "smeshery.serviceAccount" .)) }}
+  {{- fail "operator.serviceAccount.name must differ from serviceAccount.name: only the operator may read the keys of its identities" }}
 {{- end }}
 {{- if regexMatch "@|password=|user=" (print $v.postgres.url $v.nats.url) }}
   {{- fail "postgres.url and nats.url must have no user or password: each service has its own login" }}
@@ -76,11 +86,21 @@
 {{- if and $split (eq $v.network "standalone") (not $n.poets.instances) (not (dig "main" "poet-servers" "" $v.config)) }}
   {{- fail "a standalone network of mode split needs a PoET: add one to networkServices.poets.instances, such as main: {}" }}
 {{- end }}
-{{- $peers := ternary (int $v.services.gossip.replicas) 1 $split }}
+{{- $peers := ternary (include "smeshery.replicas" (dict "root" . "w" $v.services.gossip) | int) 1 $split }}
 {{- if and $v.p2p.advertise (ne (len $v.p2p.advertise) $peers) }}
   {{- fail (printf "p2p.advertise: %d addresses, expected %d, one for each peer" (len $v.p2p.advertise) $peers) }}
 {{- end }}
-{{- $other := printf (ternary "data-%s-node-0" "%s-keys" $split) .Release.Name }}
-{{- if lookup "v1" "PersistentVolumeClaim" .Release.Namespace $other }}
-  {{- fail (printf "mode: %s, but the volume %s has this node's keys in the other mode; install another release, and move the identities" $v.mode $other) }}
+
+{{- /* With other names, the node would start on empty volumes, and leave its keys behind. */}}
+{{- $namespace := include "smeshery.namespace" . }}
+{{- $keysOfMode := dict "single" (printf "data-%s-node-0" $prefix) "split" (print $prefix "-keys") }}
+{{- range (lookup "v1" "PersistentVolumeClaim" $namespace "").items }}
+  {{- $name := .metadata.name }}{{ $labels := .metadata.labels | default dict }}
+  {{- $isOfRelease := eq (get $labels "app.kubernetes.io/instance") $.Release.Name }}
+  {{- $hasKeys := and $isOfRelease (regexMatch "^data-.+-node-0$|-keys$" $name) (has (get $labels "app.kubernetes.io/component") (list "node" "keys")) }}
+  {{- if eq $name (get $keysOfMode (ternary "single" "split" $split)) }}
+    {{- fail (printf "mode: %s, but the volume %s has this node's keys in the other mode; install another release, and move the identities" $v.mode $name) }}
+  {{- else if and $hasKeys (ne $name (get $keysOfMode $v.mode)) }}
+    {{- fail (printf "the names would begin with %s, but the volume %s has this node's keys; nameOverride and fullnameOverride cannot be changed after the install" $prefix $name) }}
+  {{- end }}
 {{- end }}

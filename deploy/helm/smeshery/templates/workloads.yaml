@@ -1,4 +1,6 @@
-{{- $v := .Values }}{{ $release := .Release.Name }}
+{{- /* Helm renders this file first, and stops at its first error. */}}
+{{- include "smeshery.requireDefaults" . }}
+{{- $v := .Values }}{{ $prefix := include "smeshery.fullname" . }}
 {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
 {{- $image := eq $w.service "all" | ternary "smeshery-full" (hasKey $w "openclProvider" | ternary "smeshery-opencl" "smeshery") }}
 {{- $c := dict "root" $ "name" $name "w" $w "image" $image }}
@@ -7,7 +9,7 @@
 {{- $peerKeys := and $w.ports.p2p $v.p2p.keySecret }}
 {{- $files := dict "config.json" (include "smeshery.config" $c) }}
 {{- range $i, $address := $advertise }}
-  {{- $_ := set $files (printf "%s-%s-%d.json" $release $name $i) (include "smeshery.config" (dict "root" $ "w" $w "advertise" $address)) }}
+  {{- $_ := set $files (printf "%s-%s-%d.json" $prefix $name $i) (include "smeshery.config" (dict "root" $ "w" $w "advertise" $address)) }}
 {{- end }}
 {{- $_ := set $c "checksum" (toJson $files | sha256sum) }}
 ---
@@ -33,13 +35,8 @@ data: {{- toYaml $files | nindent 2 }}
 ---
 apiVersion: apps/v1
 kind: {{ $kind }}
-metadata:
-  {{- include "smeshery.metadata" $c | nindent 2 }}
-  annotations: {{- include "smeshery.compatibleFrom" $ | nindent 4 }}
-spec:
+{{ include "smeshery.controller" (merge (dict "annotations" (include "smeshery.compatibleFrom" $ | fromYaml)) $c) }}
   replicas: {{ ternary 0 $replicas $v.stopped }}
-  selector:
-    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
   {{- if eq $name "gossip" }}
   {{- /* A replica is ready before it has peers. */}}
   minReadySeconds: 10
@@ -47,8 +44,7 @@ spec:
   {{- if $stateful }}
   {{- include "smeshery.stateful" $c | nindent 2 }}
   {{- else }}
-  strategy:
-    rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
+  {{- include "smeshery.strategy" $c | nindent 2 }}
   {{- end }}
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
@@ -64,7 +60,7 @@ spec:
           {{- include "smeshery.container" $c | nindent 10 }}
           args: [identity, create, --total, --count={{ int $v.identities.count }}, --data-dir=/data/node
             {{- if $first }}, {{ print "--database=" (include "smeshery.database" $c.root) | quote }}{{ end }}]
-          volumeMounts:
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: secrets, mountPath: /secrets, readOnly: true}
             - {name: data, mountPath: /data}
         {{- end }}
@@ -73,7 +69,7 @@ spec:
           {{- include "smeshery.container" $c | nindent 10 }}
           args: [snapshot, import, {{ quote $v.snapshot.url }}, --if-empty, --config=/config/config.json
             {{- with $v.snapshot.sha256 }}, --sha256={{ . }}{{ end }}]
-          volumeMounts:
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: config, mountPath: /config, readOnly: true}
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
@@ -89,19 +85,20 @@ spec:
             {{- if eq $v.mode "split" }}
             - --name=$(POD)
             {{- end }}
+            {{- include "smeshery.items" (include "smeshery.podValues" $c | fromJson).extraArgs | indent 12 }}
           ports:
             - {name: metrics, containerPort: 9090}
             {{- range $port, $number := $w.ports }}
             - {name: {{ $port }}, containerPort: {{ $number }}{{ with and (eq $port "p2p") $v.p2p.hostPort }}, hostPort: {{ . }}{{ end }}}
             {{- end }}
-          {{- include "smeshery.probes" $c | nindent 10 }}
+          {{- include "smeshery.probes" $c | indent 10 }}
           {{- if has $name (list "api-gateway" "bootstrap") }}
           {{- /* Until Services send no more connections. */}}
           lifecycle: {preStop: {sleep: {seconds: 3}}}
           {{- else if $graceful }}
           lifecycle: {preStop: {httpGet: {path: /graceful-shutdown, port: metrics}}}
           {{- end }}
-          volumeMounts:
+          {{- include "smeshery.mounts" $c | nindent 10 }}
             - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
             - {name: data, mountPath: /data}
@@ -115,11 +112,11 @@ spec:
             {{- if $c.checkpoint }}
             - {name: checkpoint, mountPath: /checkpoint, readOnly: true}
             {{- end }}
-      volumes:
+      {{- include "smeshery.volumes" $c | indent 6 }}
         {{- if $c.checkpoint }}
-        - {name: checkpoint, persistentVolumeClaim: {claimName: {{ $.Release.Name }}-checkpoint}}
+        - {name: checkpoint, persistentVolumeClaim: {claimName: {{ $prefix }}-checkpoint}}
         {{- end }}
-        - {name: config, configMap: {name: {{ $release }}-{{ $name }}}}
+        - {name: config, configMap: {name: {{ $prefix }}-{{ $name }}}}
         - {name: tmp, emptyDir: {}}
         - name: secrets
           projected:
@@ -128,7 +125,7 @@ spec:
         {{- if eq $w.service "all" }}
         - {name: shm, emptyDir: {medium: Memory}}
         {{- else if $first }}
-        - {name: data, persistentVolumeClaim: {claimName: {{ $release }}-keys}}
+        - {name: data, persistentVolumeClaim: {claimName: {{ $prefix }}-keys}}
         {{- else if not $stateful }}
         - {name: data, emptyDir: {}}
         {{- end }}
@@ -136,15 +133,5 @@ spec:
         - {name: peer-keys, secret: {secretName: {{ $peerKeys }}, defaultMode: 0440}}
         {{- end }}
 {{- end }}
-{{- if gt (int $w.replicas) 1 }}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
-spec:
-  maxUnavailable: 1
-  unhealthyPodEvictionPolicy: AlwaysAllow
-  selector:
-    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
-{{- end }}
+{{- include "smeshery.disruptionBudget" (set $c "pods" $w.replicas) }}
 {{- end }}

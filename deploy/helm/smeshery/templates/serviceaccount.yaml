@@ -1,0 +1,1 @@
+{{- include "smeshery.account" (dict "root" . "objectName" (include "smeshery.serviceAccount" .) "w" .Values.serviceAccount) }}
