@@ -9,8 +9,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
-// Register registers the income, the disks, the problems that the gateway finds, and the age of the status, by which
-// an alert detects that no gateway looks for them.
+// Register registers the status with its income and its disks, the problems that the gateway finds, and the age of the
+// status, by which an alert detects that no gateway looks for them.
 func (m *Monitor) Register(r prometheus.Registerer) {
 	metric.GaugeFunc(r, "smeshery_api_gateway_status_age_seconds",
 		"Time since the node's status was computed.", func() float64 {
@@ -19,7 +19,7 @@ func (m *Monitor) Register(r prometheus.Registerer) {
 			}
 			return math.Inf(1)
 		})
-	metric.Register(r, m.tracker, newIncomeMetrics(m), newDiskMetrics(m))
+	metric.Register(r, m.tracker, newIncomeMetrics(m), newDiskMetrics(m), statusMetrics{m}, &nodeInfo{monitor: m})
 }
 
 // incomeMetrics exports the income of the last status.
